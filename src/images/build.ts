@@ -2,6 +2,7 @@ import { Readable } from 'node:stream';
 import pRetry from 'p-retry';
 import { EnvironmentError } from '../core/errors.js';
 import { timeout } from '../core/timeouts.js';
+import { formatDuration } from '../core/units.js';
 import { IMAGE_LABEL } from './build-context.js';
 import type { Engine } from '../docker/engine.js';
 import { diskFullError, describeError } from '../docker/engine-errors.js';
@@ -15,13 +16,15 @@ const NETWORK_TROUBLE =
 export interface BuildRequest {
   /** The stage of the Dockerfile. */
   target: string;
-  /** The name, with tag, to give the image. */
-  name: string;
+  /** The name, with tag, to give the image. Without one, the stage is built only for the engine's cache. */
+  name: string | undefined;
   /** The build context, as a tar archive with a Dockerfile. */
   context: Buffer;
   suite: string;
-  /** Receives each line of the build's output. */
-  log: (line: string) => void;
+  /** Called when the build of a named image begins and when it ends. */
+  log?: ((line: string) => void) | undefined;
+  /** Called with each line that the build prints. */
+  debug?: ((line: string) => void) | undefined;
   signal?: AbortSignal | undefined;
 }
 
@@ -31,20 +34,24 @@ export interface BuildRequest {
  * @throws EnvironmentError `IMAGE_BUILD_FAILED` with the last lines of the output, or `DISK_FULL`.
  */
 export async function buildImage(engine: Engine, request: BuildRequest): Promise<void> {
+  const { name, target, suite } = request;
+  const log = name === undefined ? undefined : request.log;
+  const building = `building ${name ?? `stage ${target}`}`;
+  const startedAt = performance.now();
+  log?.(`${building} from Debian ${suite}`);
   const output: string[] = [];
   const attempt = () => buildOnce(engine, request, output);
   const again = ({ error }: { error: Error }) =>
     NETWORK_TROUBLE.test([...output.slice(-SHOWN_LINES), error.message].join('\n'));
   try {
     await pRetry(attempt, { retries: 1, minTimeout: 2000, shouldRetry: again });
+    log?.(`built ${name} in ${formatDuration(performance.now() - startedAt)}`);
   } catch (cause) {
     if (request.signal?.aborted) throw cause;
-    const full =
-      diskFullError(`building ${request.name}`, cause) ??
-      diskFullError(`building ${request.name}`, output.slice(-SHOWN_LINES).join('\n'));
+    const full = diskFullError(building, cause) ?? diskFullError(building, output.slice(-SHOWN_LINES).join('\n'));
     if (full) throw full;
     const tail = output.slice(-SHOWN_LINES).map((line) => `  ${line}`);
-    throw new EnvironmentError([`building ${request.name} failed: ${describeError(cause)}`, ...tail].join('\n'), {
+    throw new EnvironmentError([`${building} failed: ${describeError(cause)}`, ...tail].join('\n'), {
       code: 'IMAGE_BUILD_FAILED',
       hint:
         '"npm run setup" provides the base image. The build installs Debian packages: containers must reach the ' +
@@ -66,15 +73,14 @@ async function buildOnce(engine: Engine, request: BuildRequest, output: string[]
 
 async function followBuild(engine: Engine, request: BuildRequest, output: string[], abortSignal: AbortSignal) {
   const progress = await engine.docker.buildImage(Readable.from(request.context), {
-    t: request.name,
+    ...(request.name === undefined ? {} : { t: request.name, labels: { [IMAGE_LABEL]: request.target } }),
     target: request.target,
     buildargs: { SUITE: request.suite, ...(await buildProxies()) },
-    labels: { [IMAGE_LABEL]: request.target },
     forcerm: true,
     abortSignal,
   });
   await followProgress(progress, (line) => {
     output.push(line);
-    request.log(line);
+    request.debug?.(`${request.target}: ${line}`);
   });
 }

@@ -13,7 +13,7 @@ import {
   type ImageTarget,
 } from './build-context.js';
 import { DEFAULT_SUITE, type Suite } from './packages.js';
-import { sliceForTarget } from './stages.js';
+import { buildInOrder, sliceForTarget } from './stages.js';
 import type { Engine } from '../docker/engine.js';
 import { found } from '../docker/engine-errors.js';
 
@@ -26,8 +26,10 @@ export interface ImageOptions {
   targets?: readonly ImageTarget[];
   /** The compose files of the topologies to come. */
   composeFiles?: readonly string[];
-  /** Called with each line of progress. */
+  /** Called when a build begins and when it ends. */
   log?: ((line: string) => void) | undefined;
+  /** Called with each line that a build prints. */
+  debug?: ((line: string) => void) | undefined;
   signal?: AbortSignal | undefined;
 }
 
@@ -47,34 +49,35 @@ export interface StackImages {
  * @throws EnvironmentError `IMAGE_BUILD_FAILED` or `DISK_FULL`.
  */
 export async function ensureImages(engine: Engine, options: ImageOptions = {}): Promise<StackImages> {
-  const { composeDir = composeDirectory(), suite = DEFAULT_SUITE, log = () => undefined } = options;
+  const { composeDir = composeDirectory(), suite = DEFAULT_SUITE, log, debug } = options;
   const { names, tag, targets, missing } = await findImages(engine, { ...options, composeDir, suite });
   const startedAt = performance.now();
   const stop = new AbortController();
   const signal = options.signal ? AbortSignal.any([options.signal, stop.signal]) : stop.signal;
   const failures: unknown[] = [];
-  const build = async (target: ImageTarget) => {
+  const dockerfile = readFileSync(join(composeDir, 'Dockerfile'), 'utf8');
+  const wanted = new Map<string, string>(missing.map((target) => [target, names[target]]));
+  const build = async (target: string) => {
+    if (signal.aborted) return;
     try {
-      const request = { target, name: names[target], context: await contextFor(composeDir, target), suite, signal };
-      await buildImage(engine, { ...request, log: (line) => log(`${target}: ${line}`) });
-      log(`${target}: built ${names[target]}`);
+      const context = await contextWith(composeDir, sliceForTarget(dockerfile, target));
+      await buildImage(engine, { target, name: wanted.get(target), context, suite, log, debug, signal });
     } catch (error) {
       failures.push(error);
       stop.abort(); // the others would be built in vain
     }
   };
-  await Promise.all(missing.map(build));
+  await buildInOrder(dockerfile, missing, build);
   options.signal?.throwIfAborted();
   if (failures.length > 0) throw failures[0]; // those after it failed only because they were stopped
   const built = missing.map((target) => names[target]);
   return { names, tag, ready: targets, built, builtMs: built.length === 0 ? 0 : performance.now() - startedAt };
 }
 
-/** The hashed files, with the Dockerfile cut down to the target's stages. */
-function contextFor(composeDir: string, target: ImageTarget): Promise<Buffer> {
-  const dockerfile = readFileSync(join(composeDir, 'Dockerfile'), 'utf8');
+/** The hashed files, with another Dockerfile. */
+function contextWith(composeDir: string, dockerfile: string): Promise<Buffer> {
   const paths = contextFiles(composeDir).filter((file) => file !== 'Dockerfile');
-  return archiveOf({ folder: composeDir, paths, made: { Dockerfile: sliceForTarget(dockerfile, target) } });
+  return archiveOf({ folder: composeDir, paths, made: { Dockerfile: dockerfile } });
 }
 
 /** Which images of the stack the engine has, and which are missing. Builds nothing. */

@@ -47,8 +47,7 @@ export async function ensurePackages(
       : [];
     const build = async (name: string, changes: readonly ImagePart[]) => {
       const context = await withParts(target, from, changes);
-      const log = (line: string) => options.log?.(`${target}: ${line}`);
-      await buildImage(engine, { target, name, context, suite, log, signal: options.signal });
+      await buildImage(engine, { target, name, context, suite, log: options.log, signal: options.signal });
     };
     if (packages.minorUpgrade && hasPatroni(target)) {
       const newer = `${names[target]}-newer`;

@@ -4,8 +4,17 @@
  * @throws Error when there is no such stage.
  */
 export function sliceForTarget(dockerfile: string, target: string): string {
-  const [preamble = '', ...stages] = dockerfile.split(/^(?=FROM\s)/im);
-  const byName = new Map(stages.map((text) => [nameOf(text), text]));
+  const needed = stagesFor(dockerfile, target);
+  const { preamble, stages } = split(dockerfile);
+  return preamble + stages.filter((text) => needed.includes(nameOf(text))).join('');
+}
+
+/**
+ * The names of `target` and of all stages that it is made from.
+ * @throws Error when there is no such stage.
+ */
+function stagesFor(dockerfile: string, target: string): string[] {
+  const byName = new Map(split(dockerfile).stages.map((text) => [nameOf(text), text]));
   const needed = new Set<string>();
   const need = (name: string) => {
     const text = byName.get(name);
@@ -15,7 +24,33 @@ export function sliceForTarget(dockerfile: string, target: string): string {
   };
   need(target);
   if (needed.size === 0) throw new Error(`the Dockerfile has no stage ${target}`);
-  return preamble + stages.filter((text) => needed.has(nameOf(text))).join('');
+  return [...needed];
+}
+
+/**
+ * Builds `targets` at the same time, each after the stages that it shares with another one. The classic builder would
+ * make a shared stage once for each build, and later builds would find only one of the copies in its cache.
+ */
+export async function buildInOrder(
+  dockerfile: string,
+  targets: readonly string[],
+  build: (stage: string) => Promise<void>,
+): Promise<void> {
+  const needed = targets.flatMap((target) => stagesFor(dockerfile, target));
+  const isShared = (stage: string) => needed.indexOf(stage) !== needed.lastIndexOf(stage);
+  const begun = new Map<string, Promise<void>>();
+  const buildOnce = (stage: string): Promise<void> => {
+    const before = stagesFor(dockerfile, stage).filter((other) => other !== stage && isShared(other));
+    const built = begun.get(stage) ?? Promise.all(before.map(buildOnce)).then(() => build(stage));
+    begun.set(stage, built);
+    return built;
+  };
+  await Promise.all(targets.map(buildOnce));
+}
+
+function split(dockerfile: string): { preamble: string; stages: string[] } {
+  const [preamble = '', ...stages] = dockerfile.split(/^(?=FROM\s)/im);
+  return { preamble, stages };
 }
 
 function nameOf(stage: string): string {

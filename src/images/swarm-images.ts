@@ -40,7 +40,6 @@ async function ensureOnTools(engine: Engine, target: string, progress: Progress,
   const context = await withParts(target, names.tools, [part]);
   const name = `patroni-chaos/${target}:${createHash('sha256').update(context).digest('hex').slice(0, 12)}`;
   if (await hasImage(engine, name)) return name;
-  const log = (line: string) => progress.log?.(`${target}: ${line}`);
-  await buildImage(engine, { target, name, context, suite: DEFAULT_SUITE, log, signal: progress.signal });
+  await buildImage(engine, { target, name, context, suite: DEFAULT_SUITE, ...progress });
   return name;
 }

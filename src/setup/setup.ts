@@ -150,7 +150,7 @@ function imagesStep(connection: Connection, signal: AbortSignal | undefined): Se
       return { ok: false, why: `${missing.join(', ')} of content ${tag} not built yet`, plan: 'build' };
     },
     make: async ({ debug }) => {
-      const { built, tag } = await ensureImages(await connection.get(), { log: debug, signal });
+      const { built, tag } = await ensureImages(await connection.get(), { debug, signal });
       return `built ${built.length} images, tag ${tag}`;
     },
   };
