@@ -97,6 +97,11 @@ describe('outages in a stream of attempts', () => {
     ]);
   });
 
+  it('is not a slow answer just before it, beside an attempt that then died with the server', () => {
+    const attempts = [...beat(0, 1000), ok(1300), failed(1000, 'CLOSED', 400), ...beat(3000, 4000, B)];
+    expect(session(attempts, 4000).outages).toMatchObject([{ fromMs: 1302, toMs: 3002 }]);
+  });
+
   it('does not call a single failure an outage, nor one that we called off ourselves a failure', () => {
     const lonely = [...beat(0, 1000), failed(1000, 'ECONNRESET'), ...beat(1100, 2000)];
     expect(session(lonely, 2000)).toEqual({ outages: [], blips: 1 });

@@ -96,13 +96,10 @@ export class Gaps {
     // Called off by us: that says nothing of the service.
     if (outcome === 'ok' || code === ABANDONED) return;
     // Our own timer ended the attempt, long after the service failed and possibly after its return.
-    const late = code === TIMEOUT;
-    const began = this.gapAt(startMs);
-    const counted = late ? began : this.gapAt(t);
+    const failedMs = code === TIMEOUT ? startMs : t;
+    const counted = this.gapAt(failedMs);
     countError(counted.errors, { code, message, outcome });
-    markDown(counted, late ? startMs : t, Math.max(startMs, counted.fromMs));
-    // The attempt may have been sent before the last success and have failed after it.
-    if (began !== counted && began.toMs !== null) began.failing = true;
+    markDown(counted, failedMs, Math.max(startMs, counted.fromMs));
   }
 
   /** Closes the session and returns all outages in order. */

@@ -39,6 +39,10 @@ describe('an outage', () => {
     ];
     expect(find([...paced(0, 100), ...back], late)).toEqual([[90, 190]]);
   });
+  it('is not a slow answer just before it, beside an attempt that then died with the server', () => {
+    const died = attempt(170, 'indeterminate', 'CLOSED', 100);
+    expect(find([...paced(0, 100), attempt(125), ...paced(900, 1000)], [died])).toEqual([[125, 900]]);
+  });
   it('that never ended reaches to the last attempt that was due', () => {
     expect(find(paced(0, 100), [attempt(800, 'rejected')], 800)).toEqual([[90, 800]]);
   });

@@ -92,9 +92,9 @@ export function longestUnseenMs(pacingMs: number): number {
 }
 
 /**
- * The gaps with a failed attempt; gap i follows success i. A failure belongs to the gap in which it began and to the
- * one in which it ended. A timeout belongs only to the first: its end comes long after the service failed, perhaps when
- * it is back.
+ * The gaps with a failed attempt; gap i follows success i. A failure belongs to the gap in which it ended: the service
+ * may have been well when it began. A timeout belongs to the gap in which it began: its end comes long after the
+ * service failed, perhaps when it is back.
  */
 function gapsWithFailures(successes: readonly Attempt[], failures: readonly Attempt[]): Set<number> {
   const gaps = new Set<number>();
@@ -108,9 +108,7 @@ function gapsWithFailures(successes: readonly Attempt[], failures: readonly Atte
     gaps.add(next - 1);
   };
   for (const failure of failures) {
-    if (wasAbandoned(failure)) continue;
-    add(failure.startMs);
-    if (failure.code !== TIMEOUT) add(failure.t);
+    if (!wasAbandoned(failure)) add(failure.code === TIMEOUT ? failure.startMs : failure.t);
   }
   return gaps;
 }
