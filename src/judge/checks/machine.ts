@@ -32,5 +32,6 @@ function describePressure({ worst, saturatedMs, measuredMs, hasBusyDisk }: Machi
   ];
   const worstSecond = parts.length === 0 ? '' : `; in the worst second ${parts.join(', ')}`;
   const what = hasBusyDisk ? 'CPU or disk' : 'CPU';
-  return `${what} saturated for ${formatDuration(saturatedMs)} of ${formatDuration(measuredMs)}${worstSecond}`;
+  const saturated = saturatedMs === 0 ? 'never saturated in' : `saturated for ${formatDuration(saturatedMs)} of`;
+  return `${what} ${saturated} ${formatDuration(measuredMs)}${worstSecond}`;
 }
