@@ -16,7 +16,7 @@ export function saysItShutsDown({ code, message = '' }: { code?: string; message
 /** invalid_password. */
 const INVALID_PASSWORD = '28P01';
 /** protocol_violation. PgBouncer has no other code for most of its errors (src/objects.c, disconnect_client). */
-const PROTOCOL_VIOLATION = '08P01';
+export const PROTOCOL_VIOLATION = '08P01';
 
 /** Whether PostgreSQL, or the PgBouncer in front of it, does not know this user with this password. */
 export function refusesPassword({ code, message = '' }: { code?: string; message?: string }): boolean {

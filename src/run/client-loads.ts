@@ -3,7 +3,7 @@ import { createInterface } from 'node:readline';
 import { PassThrough, type Duplex } from 'node:stream';
 import { containerClientRoutes, type ClientRoute } from '../components/routers.js';
 import type { ClockOrigin } from '../core/clock.js';
-import { ROUTE_LOAD } from '../core/connection-bounds.js';
+import { ROUTE_LOAD, ROUTE_NEW_PER_SECOND } from '../core/connection-bounds.js';
 import { EnvironmentError, messageOf } from '../core/errors.js';
 import { timeout } from '../core/timeouts.js';
 import { within } from '../core/wait.js';
@@ -132,7 +132,7 @@ function checkClock(nowNs: number, { route, onCrash }: Following): void {
 function settingsOf({ route, nodes }: ClientRoute, first: number, { cluster, scenario, origin }: ClientContext) {
   const { app } = cluster.topology.accounts;
   const { connectTimeout, statementTimeout, backoff } = scenario.load;
-  const { writesPerSecond, sessions, readsPerSecond, readers, outageIntervalMs } = ROUTE_LOAD;
+  const { writesPerSecond, sessions, readsPerSecond, readers, outageIntervalMs, rotateEveryMs } = ROUTE_LOAD;
   const named = (sql: string) => sql.replace(/\$(\d)/g, '%(p$1)s');
   const of = (end: typeof route.write, sql: string) => ({
     first,
@@ -152,6 +152,8 @@ function settingsOf({ route, nodes }: ClientRoute, first: number, { cluster, sce
     backoffInitialMs: backoff.initial.ms,
     backoffMaxMs: backoff.max.ms,
     outageIntervalMs,
+    rotateEveryMs,
+    newPerSecond: ROUTE_NEW_PER_SECOND,
     write: { ...of(route.write, INSERT_WRITE), perSecond: writesPerSecond, sessions },
     read: { ...of(route.read, SELECT_NEWEST), perSecond: readsPerSecond, sessions: readers },
   };

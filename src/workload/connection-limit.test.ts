@@ -56,6 +56,28 @@ describe('the limit of new sessions at a node', () => {
     expect(whole.mayOpen('probe')).toBe(true);
   });
 
+  it('gives a route that has used its share one more attempt when a new leader takes writes', () => {
+    let newLeaderMs = Number.NEGATIVE_INFINITY;
+    const route = new ConnectionLimit(clock, () => newLeaderMs).forRoute('libpq');
+    while (route.mayOpen('probe')) route.begin().heard();
+    newLeaderMs = nowMs = 100;
+    expect([route.mayOpen('probe'), route.mayOpen('pool')]).toEqual([true, false]);
+    const attempt = route.begin();
+    expect(route.mayOpen('probe')).toBe(false);
+    attempt.heard();
+    expect(route.mayOpen('probe')).toBe(false);
+  });
+
+  it('does not count what a pooler without a server refuses', () => {
+    const route = new ConnectionLimit(clock).forRoute('haproxy-pgbouncer');
+    for (let count = 0; count < MAX_NEW_PER_SECOND; count += 1) {
+      const attempt = route.begin();
+      attempt.heard();
+      attempt.refusedByPooler();
+    }
+    expect(route.mayOpen('probe')).toBe(true);
+  });
+
   it('does not start more on several routes at once than the servers may answer', () => {
     const whole = new ConnectionLimit(clock);
     const routes = Array.from({ length: 12 }, (_unused, index) => whole.forRoute(`route${index}`));

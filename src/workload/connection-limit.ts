@@ -15,6 +15,8 @@ export interface Connection {
   opened(): void;
   /** Sets the node that the connection leads to, once it is known. */
   identify(node: string): void;
+  /** The answer came from a pooler that has no server. It cost no node a session, and so does not count. */
+  refusedByPooler(): void;
   close(): void;
 }
 
@@ -56,7 +58,11 @@ export class ConnectionLimit implements NewConnections {
   private answered: Answered[] = [];
   private period: ConnectionCounts = { held: 0, begun: 0, newPerSecond: 0 };
 
-  constructor(private readonly clock: Clock) {}
+  /** `newLeaderMs`: when another node last began to take writes. */
+  constructor(
+    private readonly clock: Clock,
+    private readonly newLeaderMs = () => Number.NEGATIVE_INFINITY,
+  ) {}
 
   begin(by: Client = LOAD): Connection {
     const attempt = { by, sinceMs: this.clock.now() };
@@ -78,6 +84,9 @@ export class ConnectionLimit implements NewConnections {
       opened: waitsNoMore,
       identify: (node) => {
         if (answer) answer.node = node;
+      },
+      refusedByPooler: () => {
+        if (answer?.node === undefined) this.answered = this.answered.filter((other) => other !== answer);
       },
       close: () => {
         waitsNoMore();
@@ -110,12 +119,22 @@ export class ConnectionLimit implements NewConnections {
     return {
       begin: () => this.begin(name),
       mayOpen: (forWhat) => {
+        if (forWhat === 'probe' && this.wasRefusedBeforeNewLeader(name)) return true;
         if (this.pendingOf(name) >= ROUTE_NEW_PER_SECOND) return false;
         const isFirst = this.busiest(name) + this.waitingOf(name, SOON_MS) < ROUTE_FIRST_PER_SECOND;
         return (forWhat === 'probe' && isFirst) || this.hasRoomForRoute();
       },
       spacingMs: () => WINDOW_MS / ROUTE_NEW_PER_SECOND,
     };
+  }
+
+  /**
+   * Whether a route has used its share of this second only before the new leader took writes. Waiting for the next
+   * second would add up to 0.9 s to its outage (scenarios/FINDINGS.md, 41).
+   */
+  private wasRefusedBeforeNewLeader(route: Client): boolean {
+    const own = this.recent().filter(({ by }) => by === route);
+    return own.length > 0 && own.every(({ atMs }) => atMs < this.newLeaderMs()) && this.waitingOf(route, SOON_MS) === 0;
   }
 
   /** Whether one more attempt on an extra route leaves room for the load, and for the first ones of other routes. */

@@ -199,7 +199,7 @@ export function writeLoad(config: WriteLoadConfig, context: LoadContext): Load {
         if (readOnly) session.answeredBy ??= await askIdentity(session);
         const done = { ...ended, writer, seq, stage: 'execute' as const, nth, ...(readOnly ? session.answeredBy : {}) };
         record({ kind: 'write', ...done, ...(host === undefined ? {} : { host }), ...failure });
-        return { ...afterFailure(session, readOnly), ...nodeOf(done) };
+        return { ...afterFailure(session, readOnly), ...nodeOf(done), code: failure.code };
       }
     },
   };
@@ -252,8 +252,9 @@ export function readLoad(config: ReadLoadConfig, context: LoadContext): PacedLoa
         return { ok: true, session: 'good', ...nodeOf(read) };
       } catch (error) {
         const done = { ...operation(clock, src, startMs), reader, stage: 'execute' as const };
-        record({ kind: 'read', ...done, ...classify(error, 'execute') });
-        return afterFailure(session, false);
+        const failure = classify(error, 'execute');
+        record({ kind: 'read', ...done, ...failure });
+        return { ...afterFailure(session, false), code: failure.code };
       }
     },
   });

@@ -1,5 +1,6 @@
 import { setImmediate } from 'node:timers/promises';
 import type { Clock } from '../core/clock.js';
+import { PROTOCOL_VIOLATION } from '../core/sqlstates.js';
 import { ABANDONED, classify, TIMEOUT } from './classify.js';
 import type { Connection, NewConnections } from './connection-limit.js';
 import type { Progress, Session } from './session.js';
@@ -10,6 +11,8 @@ export interface AttemptResult {
   session: 'good' | 'read-only' | 'broken';
   /** The node that answered, if it named itself. */
   node?: string;
+  /** The code of a failure. */
+  code?: string;
 }
 
 /** Opens a connection; `signal` aborts an attempt that is no longer needed. */
@@ -99,9 +102,11 @@ export class Operations {
       connection.opened();
       return session;
     } catch (error) {
+      const { code } = classify(error, 'connect');
+      if (code === PROTOCOL_VIOLATION) connection.refusedByPooler();
       connection.close();
       if (!controller.signal.aborted) this.failed(startMs);
-      if (!GIVEN_UP.has(classify(error, 'connect').code)) attempt?.turnedAway();
+      if (!GIVEN_UP.has(code)) attempt?.turnedAway();
       connectFailed(slot, startMs, error, attempt?.host?.name);
       return null;
     } finally {
@@ -116,6 +121,7 @@ export class Operations {
     try {
       const result = await this.options.execute(slot, startMs, session, host);
       if (result.node !== undefined) this.connections.get(session)?.identify(result.node);
+      if (result.code === PROTOCOL_VIOLATION) this.connections.get(session)?.refusedByPooler();
       if (result.ok) this.succeeded(result.node);
       else this.failed(startMs);
       return result.session === 'broken' || session.usable ? result : { ...result, session: 'broken' };

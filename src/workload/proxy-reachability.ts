@@ -11,12 +11,13 @@ const HANDOVER_MS = 10_000;
  * then the next attempt may get through. Else each attempt waits at a server that may be overloaded.
  */
 export class ProxyReachability {
+  /** When the leader last changed. */
+  newLeaderMs = Number.NEGATIVE_INFINITY;
   private total: number | null = null;
   private reportedMs = Number.NEGATIVE_INFINITY;
   private firstBegunMs: number | null = null;
   private blocked = false;
   private leader: string | undefined;
-  private newLeaderMs = Number.NEGATIVE_INFINITY;
 
   /** An attempt to connect to the proxy has begun. */
   begun(atMs: number): void {

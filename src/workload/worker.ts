@@ -40,7 +40,7 @@ function main(port: NonNullable<typeof parentPort>): void {
   const context = {
     clock,
     record,
-    limit: new ConnectionLimit(clock),
+    limit: new ConnectionLimit(clock, () => reachability.newLeaderMs),
     reachability,
     ticker,
     pollRate,
