@@ -68,6 +68,13 @@ describe('the routes of a campaign', () => {
     expect(all.find(({ name }) => name === 'far')).toMatchObject({ stillHung: 2 });
   });
 
+  it.each([60, 70, 80, 100])('keep their difference to the best on a terminal of %i columns, uncut', (width) => {
+    const result = analyse(campaignByHand([cell], { routes: ['best', 'slower', 'far', 'away'] }));
+    const summary = renderCampaignSummary(result, { width, color: false, directory: 'reports/x' });
+    expect(summary).toMatch(/^ {2}slower .* \+500 ms/m);
+    expect(summary).not.toMatch(/^ {2}(route|slower) .*…$/m);
+  });
+
   it('are in every report, and in none of a campaign with one route', () => {
     const result = analyse(campaignByHand([cell], { routes: ['best', 'slower', 'far', 'away'] }));
     const summary = renderCampaignSummary(result, { width: 120, color: false, directory: 'reports/x' });

@@ -88,19 +88,28 @@ function cellLines(one: Cell, distributions: readonly Distribution[], width: num
   ];
 }
 
-/** Columns of the table of routes; the page has the others. */
-const SHOWN = 7;
+/** Columns of the table of routes, from a wide terminal to a narrow one. The page has all of them. */
+const LAYOUTS = [
+  [0, 1, 2, 3, 4, 5, 6],
+  [0, 1, 2, 3, 4, 5],
+  [0, 1, 2, 3, 4],
+  [0, 1, 2, 4],
+];
+const NARROWEST = [0, 2];
 const WIDEST_BAR = 24;
 
 /** The routes of a cell, the shortest median outage first, each with a bar of its median. */
 function routeLines(name: string, routes: readonly RouteDistribution[], width: number, c: Colors): string[] {
   if (routes.length === 0) return [];
-  const rows = [CAMPAIGN_ROUTE_COLUMNS, ...campaignRouteRows(routes)].map((cells) => cells.slice(0, SHOWN));
+  const rows = [CAMPAIGN_ROUTE_COLUMNS, ...campaignRouteRows(routes)];
   const widths = (rows[0] ?? []).map((_, index) => Math.max(...rows.map((cells) => columns(cells[index] ?? ''))));
+  const widthOf = (layout: readonly number[]) => layout.reduce((sum, index) => sum + 2 + (widths[index] ?? 0), 0);
+  const shown = LAYOUTS.find((layout) => widthOf(layout) <= width) ?? NARROWEST;
+  const barWidth = Math.max(0, Math.min(WIDEST_BAR, width - widthOf(shown) - 2));
   const longestMs = Math.max(1, ...routes.map(({ p50Ms }) => p50Ms ?? 0));
   const lines = rows.map((cells, row) => {
-    const text = cells.map((one, index) => cell(one, widths[index] ?? 0)).join('  ');
-    const bar = row === 0 ? '' : '▇'.repeat(Math.round(((routes[row - 1]?.p50Ms ?? 0) / longestMs) * WIDEST_BAR));
+    const text = shown.map((index) => cell(cells[index] ?? '', widths[index] ?? 0)).join('  ');
+    const bar = row === 0 ? '' : '▇'.repeat(Math.round(((routes[row - 1]?.p50Ms ?? 0) / longestMs) * barWidth));
     const line = clip(`  ${text}  ${bar}`.trimEnd(), width);
     return row === 0 ? c.dim(line) : line;
   });
