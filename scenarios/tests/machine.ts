@@ -1,4 +1,3 @@
-import { spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { availableParallelism, loadavg } from 'node:os';
@@ -60,20 +59,6 @@ export function machineReader(): () => Reading {
  */
 export function coresGranted(): number {
   return Math.min(availableParallelism(), ownGroup().quotaCores ?? Infinity);
-}
-
-/**
- * Minimum time to start a process in ms. The minimum leaves out the work of other processes, which pressure measures.
- * This process is large, so it shows what page faults cost: a shell starts a process in 2 ms on a machine where each
- * session of PostgreSQL takes 50 ms of CPU, and where two stacks were too many.
- */
-export function forkMs(times = 40): number {
-  const found = Array.from({ length: times }, () => {
-    const startedAt = performance.now();
-    spawnSync('/bin/true');
-    return performance.now() - startedAt;
-  });
-  return Math.min(...found);
 }
 
 /** Keeps every core busy for a while. Returns the share of that time that the host did not grant (steal, proc(5)). */

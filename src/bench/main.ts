@@ -1,4 +1,5 @@
 import Table from 'cli-table3';
+import { describeSpeed, measureSpeed } from '../core/machine-speed.js';
 import { DEFAULT_TOPOLOGY } from '../scenario/schema.js';
 import { listTopologies } from '../topology/topology.js';
 import { calibrate } from './calibration.js';
@@ -16,6 +17,10 @@ const SOON_MS = 20;
 
 /** The benchmarks by name. They print tables and fail only if they cannot measure. */
 const BENCHES: Record<string, () => Promise<void>> = {
+  quick: async () => {
+    print(`This machine: ${describeSpeed(measureSpeed())}`);
+    await Promise.resolve();
+  },
   calibration: async () => {
     const head = ['kind', 'truth', '±', 'client saw', 'at least', 'at most', 'estimate off', 'begin', 'end', 'late'];
     const table = new Table({ head });
@@ -137,7 +142,7 @@ function notify(text: string): void {
   process.stderr.write(`${text}\n`);
 }
 
-const wanted = process.argv.slice(2);
+const wanted = process.argv.slice(2).map((name) => name.replace(/^--/, ''));
 for (const [name, bench] of Object.entries(BENCHES)) {
   if (wanted.length === 0 || wanted.includes(name)) await bench();
 }

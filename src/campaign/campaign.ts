@@ -47,6 +47,8 @@ export const hostFactsSchema = z.object({
   memoryBytes: z.int(),
   /** Share of the cores' time that other guests of its hypervisor got; absent where the kernel does not say. */
   stealShare: z.number().optional(),
+  /** By the quick benchmark. Absent in older campaigns. */
+  speed: z.object({ forkMs: z.number(), scramMs: z.number() }).optional(),
   /** The write outages of its baseline rounds, which are in no distribution. */
   baselineMs: z.array(z.number()),
   /** How long these rounds took; absent in older campaigns. */

@@ -1,3 +1,4 @@
+import { describeSpeed } from '../core/machine-speed.js';
 import { formatCount } from '../report/format.js';
 import { countsForRoutes } from './route-analysis.js';
 import { formatChange, formatInterval } from './format-measures.js';
@@ -141,7 +142,8 @@ function sentenceOf(comparison: Omit<HostComparison, 'sentence'>): string {
 }
 
 /** "Kernel 6.8.0, Docker 29.1.0, overlay2, 4 cores, 1 % steal". */
-function describeHost({ kernel, engine, storage, cores, stealShare }: HostFacts): string {
+function describeHost({ kernel, engine, storage, cores, stealShare, speed }: HostFacts): string {
   const steal = stealShare === undefined ? [] : [`${(stealShare * 100).toFixed(0)} % steal`];
-  return [`Kernel ${kernel}`, `Docker ${engine}`, storage, formatCount(cores, 'core'), ...steal].join(', ');
+  const costs = speed ? [describeSpeed(speed)] : [];
+  return [`Kernel ${kernel}`, `Docker ${engine}`, storage, formatCount(cores, 'core'), ...steal, ...costs].join(', ');
 }

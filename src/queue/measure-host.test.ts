@@ -11,7 +11,10 @@ it('measures a host by the rounds that all hosts run, and keeps the outages that
     seeds.push(seed);
     return Promise.resolve(roundByHand(round, 22_000 + round, { leftOut: round === 2 ? 'too busy' : null }));
   };
-  expect(await measureHost(engine, 7, run)).toMatchObject({
+  const facts = await measureHost(engine, 7, run);
+  expect(facts.speed?.forkMs).toBeGreaterThan(0);
+  expect(facts.speed?.scramMs).toBeGreaterThan(0);
+  expect(facts).toMatchObject({
     kernel: '6.8.0',
     engine: '29.1.0',
     storage: 'overlay2',

@@ -2,6 +2,7 @@ import { hostname } from 'node:os';
 import type { HostFacts, Round } from '../campaign/campaign.js';
 import { valuesOf } from '../campaign/measures.js';
 import { planRound, type RoundPlan } from '../campaign/round.js';
+import { measureSpeed } from '../core/machine-speed.js';
 import { PressureMeter } from '../core/pressure.js';
 import type { Engine } from '../docker/engine.js';
 
@@ -9,8 +10,8 @@ import type { Engine } from '../docker/engine.js';
 const BASELINE_ROUNDS = 4;
 
 /**
- * Measures this host by baseline rounds. `seed` is the campaign's: every host runs the same rounds, and so meets the
- * same phases of the HA loop.
+ * Measures this host by the quick benchmark and by baseline rounds. `seed` is the campaign's: every host runs the same
+ * rounds, and so meets the same phases of the HA loop.
  * @throws the errors of `run`.
  */
 export async function measureHost(
@@ -18,6 +19,7 @@ export async function measureHost(
   seed: number,
   run: (plan: RoundPlan) => Promise<Round>,
 ): Promise<HostFacts> {
+  const speed = measureSpeed();
   // During the rounds, since nothing can be taken from an idle machine.
   const meter = new PressureMeter();
   const rounds: Round[] = [];
@@ -30,6 +32,7 @@ export async function measureHost(
     storage: storageDriver,
     cores,
     memoryBytes,
+    speed,
     stealShare: meter.next().stealShare,
     baselineMs: valuesOf({ rounds }, 'writeOutage'),
     baselineDurationMs: rounds.reduce((sum, { durationMs }) => sum + durationMs, 0),
