@@ -89,7 +89,6 @@ export default defineConfig({
           testTimeout: 900_000,
           setupFiles: withScope,
           fileParallelism: false,
-          maxConcurrency: Math.min(2, availableParallelism()),
           sequence: { groupOrder: 3 },
         },
       },

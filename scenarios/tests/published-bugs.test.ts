@@ -5,16 +5,13 @@ import { isShown, type Results } from '../../src/bench/track-record/record.js';
 import { outcomeOf } from '../../src/judge/bug-outcome.js';
 import type { RunResult } from '../../src/judge/run-result.js';
 import { REPORTS, startCli } from './cli.js';
-import { isWhole, publishedBugs } from './published-bugs.js';
+import { publishedBugs } from './published-bugs.js';
 
 const RECORD = new URL('../track-record/results.json', import.meta.url);
 const record = JSON.parse(readFileSync(RECORD, 'utf8')) as Results;
 const bugs = await publishedBugs();
 
-// One after another, all bugs take over half an hour. `npm run track-record` runs two at a time as well.
-const test = isWhole ? it.concurrent : it;
-
-test.each(bugs)('`matrix` tells the release with the bug of $name from the other', async ({ name, bug, suites }) => {
+it.each(bugs)('`matrix` tells the release with the bug of $name from the other', async ({ name, bug, suites }) => {
   const out = join(REPORTS, 'published-bugs', name);
   // Runs of an earlier test would answer in the place of those that could not begin.
   rmSync(out, { recursive: true, force: true });

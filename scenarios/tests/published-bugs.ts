@@ -12,7 +12,7 @@ interface PublishedBug {
 
 /** Those that reproduce in every run, and take the shortest. `test:all` runs all of them. */
 const QUICKEST = ['postmaster-kill-timeline', 'sync-patroni-restart'];
-export const isWhole = process.env['PATRONI_CHAOS_ALL'] !== undefined;
+const isWhole = process.env['PATRONI_CHAOS_ALL'] !== undefined;
 
 /** The published bugs that this run of the suite looks for. */
 export async function publishedBugs(): Promise<PublishedBug[]> {
