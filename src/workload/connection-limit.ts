@@ -119,7 +119,7 @@ export class ConnectionLimit implements NewConnections {
     return {
       begin: () => this.begin(name),
       mayOpen: (forWhat) => {
-        if (forWhat === 'probe' && this.wasRefusedBeforeNewLeader(name)) return true;
+        if (forWhat === 'probe' && this.hasNotTriedNewLeader(name)) return true;
         if (this.pendingOf(name) >= ROUTE_NEW_PER_SECOND) return false;
         const isFirst = this.busiest(name) + this.waitingOf(name, SOON_MS) < ROUTE_FIRST_PER_SECOND;
         return (forWhat === 'probe' && isFirst) || this.hasRoomForRoute();
@@ -129,10 +129,10 @@ export class ConnectionLimit implements NewConnections {
   }
 
   /**
-   * Whether a route has used its share of this second only before the new leader took writes. Waiting for the next
+   * Whether all of a route's answers in this second came before the new leader took writes. Waiting for the next
    * second would add up to 0.9 s to its outage (scenarios/FINDINGS.md, 41).
    */
-  private wasRefusedBeforeNewLeader(route: Client): boolean {
+  private hasNotTriedNewLeader(route: Client): boolean {
     const own = this.recent().filter(({ by }) => by === route);
     return own.length > 0 && own.every(({ atMs }) => atMs < this.newLeaderMs()) && this.waitingOf(route, SOON_MS) === 0;
   }
