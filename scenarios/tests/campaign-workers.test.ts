@@ -9,7 +9,7 @@ import { connectEngine } from '../../src/docker/engine.js';
 import { ROLE_LABEL } from '../../src/docker/labels.js';
 import type { RunResult } from '../../src/judge/run-result.js';
 import { newestOfSeed, REPORTS, said, startCli } from './cli.js';
-import { orphans, resourcesOf } from './engine.js';
+import { orphans, leftBy } from './engine.js';
 import { withReducedLoad } from './reduced-load.js';
 
 /** The process IDs of the workers that a campaign has started. */
@@ -39,7 +39,7 @@ it('a campaign loses nothing with a killed worker: another one runs its round, a
     expect(existsSync(join(directory, round.directory, 'history.ndjson')), round.directory).toBe(true);
     expect(readFileSync(join(directory, round.directory, 'report.html'), 'utf8')).toContain('</html>');
   }
-  expect(await resourcesOf(campaign.pid)).toEqual([]);
+  expect(await leftBy(campaign.pid)).toEqual([]);
   expect((await orphans()).filter(({ run }) => run.includes(`.p${victim}.`))).toEqual([]);
 });
 
@@ -53,7 +53,7 @@ it.runIf(isWhole)('a killed campaign takes its workers with it', async () => {
   const [worker = 0] = await workersOf(campaign);
   campaign.kill('SIGKILL');
   await vi.waitFor(() => expect(processExists(worker)).toBe(false), { timeout: 60_000, interval: 500 });
-  expect(await resourcesOf(worker)).toEqual([]);
+  expect(await leftBy(worker)).toEqual([]);
 });
 
 it.runIf(isWhole)(
@@ -78,7 +78,7 @@ it.runIf(isWhole)(
       ['replica-kill', 310],
     ]);
     expect(readFileSync(join(REPORTS, 'index.html'), 'utf8')).toContain('haproxy-kill');
-    expect(await resourcesOf(run.pid)).toEqual([]);
+    expect(await leftBy(run.pid)).toEqual([]);
   },
   600_000,
 );

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import type { CampaignResult } from '../../src/campaign/campaign.js';
 import { newestOfSeed, REPORTS, startCli } from './cli.js';
-import { resourcesOf } from './engine.js';
+import { leftBy } from './engine.js';
 import { withReducedLoad } from './reduced-load.js';
 
 function readResult(directory: string): CampaignResult {
@@ -34,13 +34,13 @@ describe('a campaign', () => {
 
     const interrupted = await runAndInterrupt(['--resume', directory], /\[2\/3\]/, 'SIGINT');
     expect(interrupted.exitCode, interrupted.stderr).toBe(130);
-    for (const { pid } of [killed, interrupted]) expect(await resourcesOf(pid)).toEqual([]);
+    for (const { pid } of [killed, interrupted]) expect(await leftBy(pid)).toEqual([]);
     expect(readResult(directory)).toMatchObject({ state: 'interrupted', counts: { done: 2 } });
     expect(interrupted.stdout).toContain(`campaign --resume`);
 
     const last = startCli(['campaign', '--resume', directory, '--json']);
     const { stdout } = await last;
-    expect(await resourcesOf(last.pid)).toEqual([]);
+    expect(await leftBy(last.pid)).toEqual([]);
     const result = JSON.parse(stdout) as CampaignResult;
     expect(result).toMatchObject({ state: 'complete', counts: { asked: 3, done: 3, error: 0 } });
     const rounds = result.cells[0]?.rounds ?? [];

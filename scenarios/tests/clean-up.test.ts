@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { readHistory } from '../../src/history/read.js';
 import { startCli } from './cli.js';
 import { lastStarted, startedUntil } from './interrupt.js';
-import { resourcesOf } from './engine.js';
+import { leftBy } from './engine.js';
 import { withReducedLoad } from './reduced-load.js';
 
 describe('what a run leaves behind', () => {
@@ -14,7 +14,7 @@ describe('what a run leaves behind', () => {
     child.stderr.destroy();
     child.kill('SIGINT');
     expect((await child).exitCode).toBe(130);
-    expect(await resourcesOf(child.pid)).toEqual([]);
+    expect(await leftBy(child.pid)).toEqual([]);
     const run = lastStarted('leader-network-loss');
     for (const file of ['run.json', 'report.html', 'report.md', 'junit.xml'])
       expect(existsSync(join(run, file)), file).toBe(true);
@@ -33,7 +33,7 @@ describe('what a run leaves behind', () => {
     await child;
     const next = await startCli([then]);
     expect(next.exitCode, next.stdout + next.stderr).toBe(0);
-    expect(await resourcesOf(child.pid)).toEqual([]);
+    expect(await leftBy(child.pid)).toEqual([]);
   });
 
   it('kill -9 during a partition leaves a history that is whole to the last moment, and nothing else', async () => {
@@ -50,6 +50,6 @@ describe('what a run leaves behind', () => {
     expect(replay.stdout).toContain('INCONCLUSIVE');
     const next = await startCli(['heal']);
     expect(next.exitCode, next.stdout + next.stderr).toBe(0);
-    expect(await resourcesOf(child.pid)).toEqual([]);
+    expect(await leftBy(child.pid)).toEqual([]);
   });
 });

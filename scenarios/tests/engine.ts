@@ -1,21 +1,27 @@
 import { connectEngine } from '../../src/docker/engine.js';
 import { MANUAL_RUN, ownerState, ownScope, parseRunLabel } from '../../src/docker/labels.js';
-import { listResources, type RunResources } from '../../src/docker/sweep.js';
+import { avoidableLeftovers, listResources, type RunResources } from '../../src/docker/sweep.js';
 
 /** What dead runs have left on the engine. Excludes stacks that another scope keeps, or that were made by hand. */
 export async function orphans(scope = ownScope()): Promise<RunResources[]> {
   const { docker } = await connectEngine();
-  return (await listResources(docker)).filter(({ run }) => {
+  const dead = (await listResources(docker)).filter(({ run }) => {
     const owner = parseRunLabel(run);
     if (owner?.kept && !owner.scope.startsWith(scope)) return false;
     return owner === null ? run !== MANUAL_RUN : ownerState(owner) === 'dead';
   });
+  return avoidableLeftovers(docker, dead);
 }
 
 /** The resources on the engine of that process's run. */
-export async function resourcesOf(pid: number | undefined): Promise<RunResources[]> {
+async function resourcesOf(pid: number | undefined): Promise<RunResources[]> {
   const { docker } = await connectEngine();
   return (await listResources(docker)).filter(({ run }) => parseRunLabel(run)?.pid === pid);
+}
+
+/** What that process, which has ended, left on the engine. */
+export async function leftBy(pid: number | undefined): Promise<RunResources[]> {
+  return avoidableLeftovers((await connectEngine()).docker, await resourcesOf(pid));
 }
 
 /** Names of the nodes of that process's run whose containers are running. */

@@ -6,7 +6,7 @@ import { connectEngine } from '../../src/docker/engine.js';
 import { COMPOSE_PROJECT } from '../../src/docker/labels.js';
 import { withLabels } from '../../src/docker/sweep.js';
 import { REPORTS, startCli } from './cli.js';
-import { resourcesOf } from './engine.js';
+import { leftBy } from './engine.js';
 
 /** With a bad machine or command line, users get an exit code and a hint what to do. */
 describe('a bad environment', () => {
@@ -33,7 +33,7 @@ describe('a bad environment', () => {
     const { exitCode, stderr } = await child;
     expect(exitCode).toBe(3);
     expect(stderr).toContain('--out');
-    expect(await resourcesOf(child.pid)).toEqual([]);
+    expect(await leftBy(child.pid)).toEqual([]);
   });
 
   it('a node that never comes up: exit 3 with its last log lines, and nothing is left', async () => {
@@ -51,7 +51,7 @@ describe('a bad environment', () => {
     expect(stderr).toMatch(/error: waited 18 s for a leader, last saw: /);
     expect(stderr).toMatch(/etcd1 exited with code \d+; its last log lines:/);
     expect(stderr).toContain('election-timeout');
-    expect(await resourcesOf(child.pid)).toEqual([]);
+    expect(await leftBy(child.pid)).toEqual([]);
   });
 
   it('a compose project without Patroni: exit 64 with what runs there, and nothing of it is left', async () => {

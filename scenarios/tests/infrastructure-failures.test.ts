@@ -10,7 +10,7 @@ import { requireCapabilities } from '../../src/faults/capabilities.js';
 import { FAULTS } from '../../src/faults/registry.js';
 import { findImages } from '../../src/images/images.js';
 import { connectEngine } from '../../src/docker/engine.js';
-import { resourcesOf } from './engine.js';
+import { leftBy } from './engine.js';
 import { withReducedLoad } from './reduced-load.js';
 
 /** A separate folder: other test files run the same scenarios at the same time. */
@@ -33,7 +33,7 @@ async function runAnd(
   });
   const { exitCode, stdout, stderr } = await child;
   await Promise.all(started);
-  const left = await resourcesOf(child.pid);
+  const left = await leftBy(child.pid);
   return { exitCode, happened: started.length > 0, story: `${stdout}\n${stderr}`, left };
 }
 

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { seededRandom } from '../../src/core/random.js';
 import { REPORTS, startCli } from './cli.js';
-import { resourcesOf } from './engine.js';
+import { leftBy } from './engine.js';
 import { withReducedLoad } from './reduced-load.js';
 
 /** Approximate duration of `leader-stop` with other runs in parallel. */
@@ -20,7 +20,7 @@ it('kill -9 at twenty random instants, from bring-up to tear-down, leaves nothin
       await child;
       const next = await startCli([then]);
       expect(next.exitCode, `${then} after ${afterMs} ms: ${next.stdout}${next.stderr}`).toBe(0);
-      expect(await resourcesOf(child.pid), `killed after ${afterMs} ms`).toEqual([]);
+      expect(await leftBy(child.pid), `killed after ${afterMs} ms`).toEqual([]);
     }
   };
   // In parallel: leftovers of one must not disturb the others, and their commands must not remove living runs.

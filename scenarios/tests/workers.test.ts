@@ -5,7 +5,7 @@ import { packageRoot } from '../../src/core/paths.js';
 import { waitFor, type Seen } from '../../src/core/wait.js';
 import { argumentsOf } from '../../src/core/process-identity.js';
 import { REPORTS, startCli, suitesIn } from './cli.js';
-import { resourcesOf, runningNodes } from './engine.js';
+import { leftBy, runningNodes } from './engine.js';
 import { withReducedLoad } from './reduced-load.js';
 
 const OUT = join(REPORTS, 'workers');
@@ -49,7 +49,7 @@ it('a worker takes its stack down and ends when the process that started it is k
   const ends = (): Seen<null> =>
     argumentsOf(pid).length > 0 ? { done: false, saw: 'the worker' } : { done: true, value: null };
   await waitFor(ends, { what: 'the end of the worker', timeoutMs: 60_000 });
-  expect(await resourcesOf(pid)).toEqual([]);
+  expect(await leftBy(pid)).toEqual([]);
 });
 
 it('`run` of several scenarios ends with 1 where one fails, and lists all in its JUnit file', async () => {

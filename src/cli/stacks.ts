@@ -17,7 +17,8 @@ import { socketFolder } from '../setup/trial-swarm.js';
 import { pinPatroniSource } from '../images/patroni-source.js';
 import { newRunOwner, reasonToLeave, runLabelOf } from '../docker/labels.js';
 import { bringUp, composeProjectOf, removeStack } from '../stack/stack.js';
-import { listResources, removeStacks } from '../docker/sweep.js';
+import { NETWORK_IN_USE } from '../docker/remove-network.js';
+import { hasOnlyNetworks, listResources, removeStacks } from '../docker/sweep.js';
 import { imageNeeds, resolveStack } from '../topology/resolve-stack.js';
 import { targetsOf, type Targets } from '../run/targets.js';
 import type { WrittenPackages } from '../topology/packages.js';
@@ -205,9 +206,9 @@ export async function downCommand(options: { all: boolean }): Promise<CommandRes
   });
   const workers = services === 0 ? [] : ['removed the workers of a campaign from the Swarm'];
   const lines = [...restored, ...workers, ...described];
-  for (const { run } of await listResources(engine.docker)) {
-    const reason = reasonToLeave(run, options);
-    if (reason !== null) lines.push(`left alone ${run.slice(0, 8)}: ${reason}`);
+  for (const left of await listResources(engine.docker)) {
+    const reason = reasonToLeave(left.run, options) ?? (hasOnlyNetworks(left) ? NETWORK_IN_USE : null);
+    if (reason !== null) lines.push(`left alone ${left.run.slice(0, 8)}: ${reason}`);
   }
   return {
     exitCode: isDone ? ExitCode.pass : ExitCode.environment,
@@ -239,7 +240,7 @@ export async function healCommand(options: { all: boolean }): Promise<CommandRes
   await sweepOwn(engine, addLine);
   let failed = !projects.isDone;
   for (const runId of unhealed) {
-    if ((await listResources(engine.docker, runId)).length > 0) {
+    if (!(await listResources(engine.docker, runId)).every(hasOnlyNetworks)) {
       failed = true;
       continue;
     }

@@ -3,6 +3,7 @@ import { timeout } from '../core/timeouts.js';
 import { waitFor, type Seen } from '../core/wait.js';
 import { found, statusOf } from './engine-errors.js';
 import { ownerState, parseRunLabel, PROJECT, PROJECT_LABEL, reasonToLeave, RUN_LABEL } from './labels.js';
+import { removeNetwork } from './remove-network.js';
 
 /** The resources on the engine that carry our labels and one run label. */
 export interface RunResources {
@@ -47,18 +48,42 @@ export async function withLabels(docker: Docker, label: readonly string[]) {
 
 /**
  * Removes a run's resources; containers first, because they hold the others. A resource that is already gone is no
- * error. Waits for a container that another process is removing.
+ * error. Waits for a container that another process is removing. Returns what is gone: all but networks that the
+ * engine holds on to.
  */
-export async function removeResources(docker: Docker, resources: RunResources): Promise<void> {
+export async function removeResources(docker: Docker, resources: RunResources): Promise<RunResources> {
   const gone = (work: Promise<unknown>) =>
     work.catch((error: unknown) => {
       if (![NOT_FOUND, CONFLICT].includes(statusOf(error))) throw error;
     });
   await Promise.all(resources.containers.map((id) => removeContainer(docker.getContainer(id))));
-  await Promise.all([
-    ...resources.networks.map((id) => gone(docker.getNetwork(id).remove())),
+  const [isRemoved] = await Promise.all([
+    Promise.all(resources.networks.map((id) => removeNetwork(docker, id))),
     ...resources.volumes.map((name) => gone(docker.getVolume(name).remove({ force: true }))),
   ]);
+  return { ...resources, networks: resources.networks.filter((_id, index) => isRemoved[index]) };
+}
+
+/** Removes the resources of one run after another. Returns the runs of which anything was removed. */
+export async function removeRuns(docker: Docker, runs: readonly RunResources[]): Promise<RunResources[]> {
+  const removed: RunResources[] = [];
+  for (const resources of runs) removed.push(await removeResources(docker, resources));
+  return removed.filter(
+    ({ containers, networks, volumes }) => containers.length + networks.length + volumes.length > 0,
+  );
+}
+
+/** Whether a run has nothing but networks on the engine. */
+export function hasOnlyNetworks({ containers, volumes }: RunResources): boolean {
+  return containers.length + volumes.length === 0;
+}
+
+/**
+ * Of runs that are over, those that left something which could have been removed. Only an attempt shows whether the
+ * engine holds on to a network, so this removes a network that is all that is left.
+ */
+export async function avoidableLeftovers(docker: Docker, runs: readonly RunResources[]): Promise<RunResources[]> {
+  return [...runs.filter((run) => !hasOnlyNetworks(run)), ...(await removeRuns(docker, runs.filter(hasOnlyNetworks)))];
 }
 
 async function removeContainer(container: Docker.Container): Promise<void> {
@@ -85,8 +110,7 @@ export async function sweepDeadRuns(docker: Docker, toHeal: readonly string[] = 
     const owner = parseRunLabel(run);
     return owner !== null && !owner.kept && ownerState(owner) === 'dead' && !toHeal.includes(run);
   });
-  for (const resources of dead) await removeResources(docker, resources);
-  return dead;
+  return removeRuns(docker, dead);
 }
 
 /**
@@ -101,6 +125,5 @@ export async function removeStacks(
   const removable = (await listResources(docker)).filter(
     ({ run }) => !toHeal.includes(run) && reasonToLeave(run, options) === null,
   );
-  for (const resources of removable) await removeResources(docker, resources);
-  return removable;
+  return removeRuns(docker, removable);
 }

@@ -8,7 +8,7 @@ import { ownerState, parseRunLabel } from '../docker/labels.js';
 import type { Engine } from '../docker/engine.js';
 import { composeProjectOf } from '../stack/stack.js';
 import { runsToHeal } from './restore-projects.js';
-import { listResources, removeResources, sweepDeadRuns, type RunResources } from '../docker/sweep.js';
+import { listResources, removeRuns, sweepDeadRuns, type RunResources } from '../docker/sweep.js';
 
 /**
  * Once nothing has appeared for this long, a run that was killed during bring-up counts as settled. On a saturated
@@ -62,9 +62,9 @@ export async function removeLateResources(
     for (const runId of runIds) {
       const still = endComposeOf(composeProjectOf(runId));
       const askedMs = performance.now();
-      const came = await listResources(docker, runId);
+      const listed = await listResources(docker, runId);
       slowestListMs = Math.max(slowestListMs, performance.now() - askedMs);
-      for (const resources of came) await removeResources(docker, resources);
+      const came = await removeRuns(docker, listed);
       late.push(...came);
       if (still > 0 || came.length > 0) quietSince = performance.now();
     }

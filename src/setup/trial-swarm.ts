@@ -6,7 +6,7 @@ import { timeout } from '../core/timeouts.js';
 import { waitFor } from '../core/wait.js';
 import { connectEngine, type Engine } from '../docker/engine.js';
 import { newRunOwner, PROJECT, PROJECT_LABEL, ROLE_LABEL, RUN_LABEL, runLabelOf } from '../docker/labels.js';
-import { listResources, removeResources } from '../docker/sweep.js';
+import { listResources, removeRuns } from '../docker/sweep.js';
 import { ensureImages, hasImage, type ImageOptions } from '../images/images.js';
 import { ensureEngineImage, ensureWorkerImage } from '../images/swarm-images.js';
 import { baseImageName } from './base-image.js';
@@ -63,7 +63,7 @@ export async function startTrialSwarm(engine: Engine, count: number, progress: P
     await joinAll(manager, others);
     return manager.url;
   } catch (error) {
-    for (const resources of await listResources(engine.docker, run)) await removeResources(engine.docker, resources);
+    await removeRuns(engine.docker, await listResources(engine.docker, run));
     throw error;
   }
 }

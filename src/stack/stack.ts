@@ -13,7 +13,7 @@ import { newRunOwner, runLabelOf } from '../docker/labels.js';
 import { choosePorts, unsharedPorts } from '../topology/ports.js';
 import { awaitReady, type ReadyTimes } from './ready.js';
 import { settingsToEnvironment, type StackSettings } from '../topology/settings.js';
-import { listResources, removeResources } from '../docker/sweep.js';
+import { listResources, removeRuns } from '../docker/sweep.js';
 import type { Topology } from '../topology/topology.js';
 import type { Cluster, Credentials } from './cluster.js';
 
@@ -116,7 +116,7 @@ export function composeProjectOf(runId: string): string {
 
 /** Removes all resources of one run from the engine; resources that are already gone are no error. */
 export async function removeStack(engine: Engine, runId: string): Promise<void> {
-  for (const resources of await listResources(engine.docker, runId)) await removeResources(engine.docker, resources);
+  await removeRuns(engine.docker, await listResources(engine.docker, runId));
 }
 
 const SCOPE = 'chaos';
