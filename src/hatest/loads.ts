@@ -80,6 +80,7 @@ function paced(name: string, context: LoadContext, execute: PacedOptions['execut
     open,
     rotateEveryMs: ROTATE_EVERY_MS,
     severalHosts,
+    sparesProxy: true,
     connectFailed: (_slot, startMs, error, host) => {
       record({ startMs, t: clock.now(), stage: 'connect', ...hostOf(host), ...classify(error, 'connect') });
     },

@@ -266,7 +266,8 @@ class Run {
     const client = workloadOf(scenario.load, targets, { seed, poolsTransactions });
     // Routes are compared by what their clients see, the wait for a silent host included.
     const listInTurn = (scenario.stack.routes ?? []).length > 1;
-    const load = { ...client, listInTurn, engineClock, clock: this.origin };
+    const sparesProxy = scenario.stack.project !== undefined || scenario.stack.haproxy !== undefined;
+    const load = { ...client, listInTurn, sparesProxy, engineClock, clock: this.origin };
     const running = await startLoads(load, {
       docker: engine.docker,
       cluster,

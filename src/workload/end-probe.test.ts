@@ -105,6 +105,37 @@ describe('the search for the end of an outage', () => {
     await drained;
   });
 
+  it.each([
+    { when: 'while the leader is dead', isHandover: false, least: 3, most: 5 },
+    { when: 'after a new leader has come', isHandover: true, least: 40, most: 48 },
+  ])("leaves few sessions in the user's silent proxy $when", async ({ isHandover, least, most }) => {
+    const reachability = new ProxyReachability();
+    if (isHandover) reachability.newLeader(performance.now());
+    const { paced, seen } = load({ open: silent, sessions: 0, sparesProxy: true, reachability });
+    paced.start();
+    await pass(10_000);
+    expect(seen.opened).toBeGreaterThanOrEqual(least);
+    expect(seen.opened).toBeLessThanOrEqual(most);
+    void paced.drain();
+  });
+
+  it("leaves the user's silent proxy to the pool, and tries often again once the pool is turned away", async () => {
+    const attempts = async (probes: number) => {
+      let answer: Open = silent;
+      const { paced, seen } = load({ open: (...args) => answer(...args), sparesProxy: true, probes });
+      paced.start();
+      await pass(15_000);
+      const inSilence = seen.opened;
+      answer = () => failing('ECONNREFUSED');
+      await pass(3000);
+      void paced.drain();
+      return { inSilence, later: seen.opened - inSilence };
+    };
+    const [ofPool, withProbe] = [await attempts(0), await attempts(5)];
+    expect(withProbe.inSilence - ofPool.inSilence).toBeLessThanOrEqual(4);
+    expect(withProbe.later - ofPool.later).toBeGreaterThan(100);
+  });
+
   it('tries every 8 ms again as soon as one attempt is turned away, though earlier ones still wait', async () => {
     let answer: Open = answering;
     const { execute, leave } = service();

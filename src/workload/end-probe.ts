@@ -1,6 +1,7 @@
 import type { Clock } from '../core/clock.js';
 import type { NewConnections } from './connection-limit.js';
 import type { Open, Operations } from './operations.js';
+import type { ProxyBudget } from './proxy-budget.js';
 import type { ProxyReachability } from './proxy-reachability.js';
 import type { Session } from './session.js';
 
@@ -25,6 +26,8 @@ export interface EndProbeOptions {
    * attempt is not given up for a newer one.
    */
   severalHosts?: boolean | undefined;
+  /** Absent where there is no proxy, or one of ours with room for all attempts. */
+  budget?: ProxyBudget | undefined;
   /** Tells what silence at the proxy means. If absent, a server is assumed to be overloaded. */
   reachability?: ProxyReachability | undefined;
   /**
@@ -109,6 +112,7 @@ export class EndProbe {
   /** The service is back. Aborts the attempts that the server has not begun to answer: it would answer all of them. */
   end(): void {
     this.isLooking = false;
+    this.options.budget?.reset();
     for (const { controller, isHeard } of this.opening) if (!isHeard) controller.abort();
     if (this.readOnlySession) this.operations.discard(this.readOnlySession);
     this.readOnlySession = null;
@@ -120,13 +124,13 @@ export class EndProbe {
   }
 
   private shouldOpen(nowMs: number): boolean {
-    const { intervalMs, limit, connections, host } = this.options;
+    const { intervalMs, limit, connections, host, budget } = this.options;
     const sinceMs = nowMs - this.begunMs;
     if (sinceMs < intervalMs() || !limit.mayOpen('probe', host?.name) || this.isBeingAnswered(nowMs)) return false;
     if (this.hangs && nowMs < this.nextIdentityMs) return false;
     if (host && !this.needsAnotherSession) return false;
     if (nowMs - this.answeredMs < limit.spacingMs(host?.name)) return false;
-    if (this.held >= connections()) return false;
+    if (this.held >= connections() || budget?.allowsAttempt(nowMs) === false) return false;
     return !this.isSilent || sinceMs >= this.unansweredIntervalMs(nowMs);
   }
 
@@ -179,6 +183,7 @@ export class EndProbe {
     const { operations, options } = this;
     this.begunMs = startMs;
     options.reachability?.begun(startMs);
+    options.budget?.begun(startMs);
     const opening: Opening = { startMs, controller: new AbortController(), isHeard: false };
     this.opening.add(opening);
     const session = await operations.open(this.slot, startMs, opening.controller, {

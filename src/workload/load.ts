@@ -74,6 +74,8 @@ export interface LoadContext {
   limit: NewConnections;
   /** Watches the route to the read-write port. */
   reachability: ProxyReachability;
+  /** As in WorkloadConfig. */
+  sparesProxy?: boolean | undefined;
   /** Timer of all loads. If absent, each has its own. */
   ticker?: Ticker;
   /** Raised while operations fail or hang. */
@@ -222,6 +224,7 @@ export function readLoad(config: ReadLoadConfig, context: LoadContext): PacedLoa
     record,
     limit: context.limit,
     pollRate: context.pollRate,
+    sparesProxy: context.sparesProxy,
     ...(context.ticker ? { ticker: context.ticker } : {}),
     ...poolOf(config),
     severalHosts: target.hosts.length > 1,

@@ -59,6 +59,10 @@ export class Operations {
   lastNode: string | undefined;
   /** How long the latest server that answered a new session took to begin, in ms. */
   answerMs = 0;
+  /** When the latest attempt to connect began. */
+  lastAttemptMs = Number.NEGATIVE_INFINITY;
+  /** The same of those that a server answered, or that were turned away. */
+  lastAnsweredAttemptMs = Number.NEGATIVE_INFINITY;
   private readonly connections = new Map<Session, Connection>();
   /** Operations and attempts to connect without an outcome yet. */
   private underWay = 0;
@@ -89,7 +93,10 @@ export class Operations {
     const { limit, connectFailed } = this.options;
     const { open } = attempt?.host ?? this.options;
     const connection = limit.begin();
+    this.lastAttemptMs = startMs;
+    const answered = () => (this.lastAnsweredAttemptMs = Math.max(this.lastAnsweredAttemptMs, startMs));
     const firstByte = (host?: string) => {
+      answered();
       this.answerMs = this.options.clock.now() - startMs;
       connection.heard(host);
       attempt?.heard();
@@ -106,7 +113,10 @@ export class Operations {
       if (code === PROTOCOL_VIOLATION) connection.refusedByPooler();
       connection.close();
       if (!controller.signal.aborted) this.failed(startMs);
-      if (!GIVEN_UP.has(code)) attempt?.turnedAway();
+      if (!GIVEN_UP.has(code)) {
+        answered();
+        attempt?.turnedAway();
+      }
       connectFailed(slot, startMs, error, attempt?.host?.name);
       return null;
     } finally {

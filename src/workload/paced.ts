@@ -6,6 +6,7 @@ import { HostProbes } from './host-probes.js';
 import { Operations, type OperationOptions } from './operations.js';
 import { outagePace } from './outage-pace.js';
 import { Pool, type Backoff } from './pool.js';
+import { ProxyBudget } from './proxy-budget.js';
 import { Ticker } from './ticker.js';
 
 export type { AttemptResult } from './operations.js';
@@ -21,6 +22,8 @@ export interface PacedOptions
   outageIntervalMs?: () => number;
   /** Maximum of connections in addition to the pool that look for the end of an outage. */
   probes?: number;
+  /** The proxy is the user's, and may have room for few sessions. */
+  sparesProxy?: boolean | undefined;
   /** The hosts of a list, at most `probes`, each to be asked by itself for the end of an outage. */
   hosts?: readonly ProbedHost[];
   /** How often one session, in turn, is replaced by a new one. */
@@ -78,6 +81,7 @@ export class PacedLoad {
       clock,
       limit,
       reachability,
+      budget: options.sparesProxy && !severalHosts ? new ProxyBudget(this.operations, reachability) : undefined,
       identify: isByHost ? undefined : identify,
       severalHosts: severalHosts && !isByHost,
       intervalMs: this.outageIntervalMs,

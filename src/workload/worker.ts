@@ -42,6 +42,7 @@ function main(port: NonNullable<typeof parentPort>): void {
     record,
     limit: new ConnectionLimit(clock, () => reachability.newLeaderMs),
     reachability,
+    sparesProxy: config.sparesProxy,
     ticker,
     pollRate,
   };

@@ -9,6 +9,7 @@ import type { Interval } from '../run-result.js';
 import { mayHaveStalled } from '../machine.js';
 import { boundedOutage } from '../predictions.js';
 import { sessionTimesOf } from '../session-times.js';
+import { describeSilentProxy } from '../silent-proxy.js';
 import { outageBounds } from '../write-outage.js';
 import { fail, inconclusive, pass, plural, WITHIN_ERROR, type CheckDefinition, type Finding } from './check.js';
 import { judgeDuration, type MeasuredDuration } from './durations.js';
@@ -27,7 +28,8 @@ export const writeOutage: CheckDefinition = {
       return inconclusive(expected, '–', 'no write was acknowledged in the whole run');
     if (outage.neverEnded && outage.main) {
       const since = formatDuration(durationOf(outage.main));
-      return fail(expected, `> ${since}`, 'writes never came back', [outage.main.last.id]);
+      const reason = ['writes never came back', describeSilentProxy(analysis)].filter(Boolean).join(': ');
+      return fail(expected, `> ${since}`, reason, [outage.main.last.id]);
     }
     // A slow load does not see a short hang.
     const unseen = { minMs: 0, maxMs: longestUnseenMs(analysis.facts.writePacingMs) };
