@@ -44,6 +44,7 @@ x-keepalived: &keepalived
 x-keepalived-environment: &keepalived-environment
   <<: *vip
   CHAOS_VIP: '10'
+  CHAOS_KEEPALIVED_ANSWERS_HIGHER: ${PATRONI_CHAOS_KEEPALIVED_ANSWERS_HIGHER:-false}
   CHAOS_KEEPALIVED_WEIGHT: ${PATRONI_CHAOS_KEEPALIVED_WEIGHT:-2}
 
 x-pgbouncer: &pgbouncer

@@ -22,6 +22,7 @@ export interface ProgramsInForce {
     advertIntMs?: number;
     checkIntervalMs?: number;
     weight?: number;
+    answersHigher?: boolean;
     gratuitousArp?: boolean;
     vipManagerIntervalMs?: number;
   };

@@ -41,6 +41,19 @@ export const VIP_SETTINGS = {
       .describe("keepalived weight: what a good check of HAProxy's process adds to the priorities 100 and 90."),
     { routers: OF_PROXIES, unit: 'count', defaultValue: 2, historyKey: 'weight', reportLabel: KEEPALIVED },
   ),
+  keepalivedAnswersHigher: vip(
+    'higher_prio_send_advert',
+    z
+      .boolean({ error: 'expected true or false' })
+      .describe('keepalived higher_prio_send_advert: a holder that gives way says so, and the other sends ARP again.'),
+    {
+      routers: OF_PROXIES,
+      unit: 'toggle',
+      defaultValue: false,
+      historyKey: 'answersHigher',
+      reportLabel: 'keepalived higher_prio_send_advert',
+    },
+  ),
   callbackGratuitousArp: vip(
     'gratuitous ARP',
     z
