@@ -35,6 +35,18 @@ export interface WaitOptions {
 /** Result of checking a condition: done with a value, or what the check saw instead. */
 export type Seen<T> = { done: true; value: T } | { done: false; saw: string };
 
+/** A wait has given up. */
+export class WaitTimeout extends EnvironmentError {
+  constructor(
+    message: string,
+    /** What its last look found. */
+    readonly saw: string,
+    hint?: string,
+  ) {
+    super(message, { code: 'WAIT_TIMEOUT', hint });
+  }
+}
+
 /**
  * Polls `check` until it is done.
  * @throws EnvironmentError `WAIT_TIMEOUT` with the deadline and what was last seen. An error of `check` counts as
@@ -57,9 +69,8 @@ export async function waitFor<T>(check: () => Promise<Seen<T>> | Seen<T>, option
     await sleep(intervalMs, signal);
   }
   const extra = (await options.onTimeout?.()) ?? '';
-  const hint = options.hint === undefined ? {} : { hint: options.hint };
   const message = `waited ${(timeoutMs / 1000).toFixed(0)} s for ${what}, last saw: ${saw}`;
-  throw new EnvironmentError(extra === '' ? message : `${message}\n${extra}`, { code: 'WAIT_TIMEOUT', ...hint });
+  throw new WaitTimeout(extra === '' ? message : `${message}\n${extra}`, saw, options.hint);
 }
 
 /**

@@ -159,7 +159,7 @@ describe('a wait for a condition', () => {
     const { cluster } = await clusterWith({ members: [LEADER, REPLICA, BEHIND] });
     const { context, events } = recording();
     expect(await awaitCondition('recovered', 'recovered', recovery(cluster), context)).toBe(false);
-    const saw = expect.stringContaining(`for recovered, last saw: ${MEMBERS} (behind)`) as string;
+    const saw = `${MEMBERS} (behind)`;
     expect(events).toMatchObject([{ kind: 'waited', what: 'recovered', reached: false, saw }]);
   });
 
@@ -212,7 +212,7 @@ describe('a cluster without load', () => {
     const direct = { patroni1: await memberAt(1000) };
     const { context, events } = recording();
     expect(await awaitCaughtUp({ direct, consumers: [subscriberAt(900)] }, context)).toBe(false);
-    const saw = expect.stringContaining('last saw: subscriber at 900') as string;
+    const saw = 'subscriber at 900';
     expect(events).toMatchObject([
       { what: 'caught-up', reached: true },
       { what: 'consumer-caught-up', reached: false, saw },

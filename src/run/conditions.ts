@@ -1,7 +1,6 @@
 import type { Clock } from '../core/clock.js';
-import { EnvironmentError } from '../core/errors.js';
 import { timeout, type TimeoutName } from '../core/timeouts.js';
-import { waitFor, type Seen } from '../core/wait.js';
+import { waitFor, WaitTimeout, type Seen } from '../core/wait.js';
 import type { RecordEvent } from '../history/events.js';
 import { routerPrograms } from '../components/routers.js';
 import {
@@ -43,7 +42,7 @@ export async function awaitCondition(
   try {
     return done(true, await waitFor(check, { what, timeoutMs: timeout(limit), signal, intervalMs: 50 }));
   } catch (error) {
-    if (error instanceof EnvironmentError && error.code === 'WAIT_TIMEOUT') return done(false, error.message);
+    if (error instanceof WaitTimeout) return done(false, error.saw);
     throw error;
   }
 }
