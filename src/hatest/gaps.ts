@@ -1,5 +1,5 @@
-import { isOutage } from '../judge/outage.js';
-import { ABANDONED, TIMEOUT } from '../workload/classify.js';
+import { failedAtMs, isOutage } from '../judge/outage.js';
+import { ABANDONED } from '../workload/classify.js';
 import type { NodeAnswer, StatementAttempt } from './attempt.js';
 
 export interface ErrorCount {
@@ -92,11 +92,10 @@ export class Gaps {
   }
 
   failure(attempt: StatementAttempt): void {
-    const { startMs, t, code = 'UNKNOWN', message = '', outcome } = attempt;
+    const { startMs, code = 'UNKNOWN', message = '', outcome } = attempt;
     // Called off by us: that says nothing of the service.
     if (outcome === 'ok' || code === ABANDONED) return;
-    // Our own timer ended the attempt, long after the service failed and possibly after its return.
-    const failedMs = code === TIMEOUT ? startMs : t;
+    const failedMs = failedAtMs(attempt);
     const counted = this.gapAt(failedMs);
     countError(counted.errors, { code, message, outcome });
     markDown(counted, failedMs, Math.max(startMs, counted.fromMs));

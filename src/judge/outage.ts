@@ -92,10 +92,14 @@ export function longestUnseenMs(pacingMs: number): number {
 }
 
 /**
- * The gaps with a failed attempt; gap i follows success i. A failure belongs to the gap in which it ended: the service
- * may have been well when it began. A timeout belongs to the gap in which it began: its end comes long after the
- * service failed, perhaps when it is back.
+ * When a failed attempt found the service down. Usually at its end: the service may have been well when it began. For a
+ * timeout, at its start: its end comes long after the service failed, perhaps when it is back.
  */
+export function failedAtMs({ code, startMs, t }: Pick<Attempt, 'code' | 'startMs' | 't'>): number {
+  return code === TIMEOUT ? startMs : t;
+}
+
+/** The gaps with a failed attempt; gap i follows success i. */
 function gapsWithFailures(successes: readonly Attempt[], failures: readonly Attempt[]): Set<number> {
   const gaps = new Set<number>();
   // Most failures lie in the same gap as the one before them.
@@ -108,7 +112,7 @@ function gapsWithFailures(successes: readonly Attempt[], failures: readonly Atte
     gaps.add(next - 1);
   };
   for (const failure of failures) {
-    if (!wasAbandoned(failure)) add(failure.code === TIMEOUT ? failure.startMs : failure.t);
+    if (!wasAbandoned(failure)) add(failedAtMs(failure));
   }
   return gaps;
 }
