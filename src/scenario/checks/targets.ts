@@ -1,6 +1,6 @@
-import { CONSUMER_MODELS, CONSUMER_NAMES, type ConsumerName } from '../../components/consumer-models.js';
+import { CONSUMER_MODELS, CONSUMER_NAMES } from '../../components/consumer-models.js';
 import { DCS_MODELS, DCS_NAMES, isDcs, type DcsName } from '../../components/dcs-models.js';
-import { PROXY_MODELS, PROXY_NAMES, type ProxyName } from '../../components/router-models.js';
+import { PROXY_MODELS, PROXY_NAMES } from '../../components/router-models.js';
 import { didYouMean, oneOf } from '../../core/nearest.js';
 import { faultOf, peersOf } from '../../faults/registry.js';
 import {
@@ -41,27 +41,14 @@ const NEEDS: Readonly<Record<Role, { role: Exclude<NodeRole, DcsName> | 'dcs' | 
 
 const ROLE_NAMES: Readonly<Record<NodeRole, string>> = {
   patroni: 'a Patroni node',
-  ...nodesOfDcs(),
-  ...proxies(),
+  ...byName(DCS_NAMES, (name) => `a node of ${DCS_MODELS[name].title}`),
+  ...byName(PROXY_NAMES, (name) => PROXY_MODELS[name].title),
   client: 'a client',
-  ...consumers(),
+  ...byName(CONSUMER_NAMES, (name) => CONSUMER_MODELS[name].title),
 };
 
-function consumers(): Record<ConsumerName, string> {
-  return Object.fromEntries(CONSUMER_NAMES.map((name) => [name, CONSUMER_MODELS[name].title])) as Record<
-    ConsumerName,
-    string
-  >;
-}
-
-function proxies(): Record<ProxyName, string> {
-  const names = PROXY_NAMES.map((name) => [name, PROXY_MODELS[name].title]);
-  return Object.fromEntries(names) as Record<ProxyName, string>;
-}
-
-function nodesOfDcs(): Record<DcsName, string> {
-  const names = DCS_NAMES.map((name) => [name, `a node of ${DCS_MODELS[name].title}`]);
-  return Object.fromEntries(names) as Record<DcsName, string>;
+function byName<Name extends string>(names: readonly Name[], title: (name: Name) => string): Record<Name, string> {
+  return Object.fromEntries(names.map((name) => [name, title(name)])) as Record<Name, string>;
 }
 
 /** The role of the target; undefined when the topology has no such node. */
