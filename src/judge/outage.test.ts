@@ -39,6 +39,13 @@ describe('an outage', () => {
     ];
     expect(find([...paced(0, 100), ...back], late)).toEqual([[90, 190]]);
   });
+  it('is not a slow answer beside an attempt that failed because of another outage', () => {
+    const successes = [...paced(0, 100), attempt(150), ...paced(900, 1000), ...paced(1060, 1100)];
+    const timedOut = attempt(600, 'indeterminate', 'TIMEOUT', 100);
+    const straggler = attempt(1020, 'rejected', 'READ_ONLY_SESSION', 800);
+    expect(find(successes, [timedOut, straggler])).toEqual([[150, 900]]);
+    expect(find(successes, [attempt(1020, 'rejected')])).toHaveLength(2);
+  });
   it('is not a slow answer just before it, beside an attempt that then died with the server', () => {
     const died = attempt(170, 'indeterminate', 'CLOSED', 100);
     expect(find([...paced(0, 100), attempt(125), ...paced(900, 1000)], [died])).toEqual([[125, 900]]);

@@ -1,5 +1,5 @@
 import type { Outcome, Skipped, Write } from '../history/events.js';
-import { lowerBound } from './sorted.js';
+import { firstWhere } from './sorted.js';
 import type { Interval } from './run-result.js';
 
 export interface Attempt {
@@ -62,22 +62,37 @@ export interface OutageInput<A extends Attempt> {
  * (at least 250 ms). O(n log n).
  */
 export function outagesOf<A extends Attempt>(input: OutageInput<A>): Outage<A>[] {
-  const { successes, failures, pacingMs } = input;
-  const failing = gapsWithFailures(successes, failures);
-  const found: Outage<A>[] = [];
-  const look = (last: A, toMs: number, index: number, first: A | null) => {
-    if (isOutage(toMs - last.t, failing.has(index), pacingMs)) found.push({ fromMs: last.t, toMs, last, first });
-  };
-  let last: A | null = null;
-  let index = -1;
-  for (const first of successes) {
-    // Nearly all gaps are too short for an outage of any kind.
-    if (last && first.t - last.t > FAILING_INTERVALS * pacingMs) look(last, first.t, index, first);
-    last = first;
-    index++;
+  const gaps = gapsOf(input);
+  const isLong = (gap: Interval) => isOutage(durationOf(gap), false, input.pacingMs);
+  const long = gaps.filter(isLong);
+  if (long.length === gaps.length) return gaps;
+  const failing = new Set<Interval | undefined>();
+  for (const failure of input.failures) {
+    // An attempt that was under way in a long outage failed because of that one, even if it ended beside a slow commit.
+    if (wasAbandoned(failure) || gapDuring(long, failure.startMs, failure.t)) continue;
+    const atMs = failedAtMs(failure);
+    failing.add(gapDuring(gaps, atMs, atMs));
   }
-  if (last) look(last, input.lastDueMs, index, null);
-  return found;
+  return gaps.filter((gap) => isLong(gap) || failing.has(gap));
+}
+
+/** The gaps between successes that are long enough for an outage of any kind. */
+function gapsOf<A extends Attempt>({ successes, pacingMs, lastDueMs }: OutageInput<A>): Outage<A>[] {
+  const leastMs = FAILING_INTERVALS * pacingMs;
+  const gaps: Outage<A>[] = [];
+  let last: A | null = null;
+  for (const first of successes) {
+    if (last && first.t - last.t > leastMs) gaps.push({ fromMs: last.t, toMs: first.t, last, first });
+    last = first;
+  }
+  if (last && lastDueMs - last.t > leastMs) gaps.push({ fromMs: last.t, toMs: lastDueMs, last, first: null });
+  return gaps;
+}
+
+/** The first of these gaps that overlaps that time. One without a success after it has no end. */
+function gapDuring(gaps: readonly Outage[], fromMs: number, toMs: number): Outage | undefined {
+  const gap = firstWhere(gaps, (one) => one.first === null || one.toMs >= fromMs);
+  return gap && gap.fromMs < toMs ? gap : undefined;
 }
 
 /** Whether a gap between two successes is an outage. `failing`: an attempt failed in it. */
@@ -97,24 +112,6 @@ export function longestUnseenMs(pacingMs: number): number {
  */
 export function failedAtMs({ code, startMs, t }: Pick<Attempt, 'code' | 'startMs' | 't'>): number {
   return code === TIMEOUT ? startMs : t;
-}
-
-/** The gaps with a failed attempt; gap i follows success i. */
-function gapsWithFailures(successes: readonly Attempt[], failures: readonly Attempt[]): Set<number> {
-  const gaps = new Set<number>();
-  // Most failures lie in the same gap as the one before them.
-  let [fromMs, toMs] = [Number.POSITIVE_INFINITY, Number.NEGATIVE_INFINITY];
-  const add = (ms: number) => {
-    if (ms > fromMs && ms <= toMs) return;
-    const next = lowerBound(successes, (success) => success.t >= ms);
-    fromMs = successes[next - 1]?.t ?? Number.NEGATIVE_INFINITY;
-    toMs = successes[next]?.t ?? Number.POSITIVE_INFINITY;
-    gaps.add(next - 1);
-  };
-  for (const failure of failures) {
-    if (!wasAbandoned(failure)) add(failedAtMs(failure));
-  }
-  return gaps;
 }
 
 /** The longest of some intervals, or null. */
