@@ -253,7 +253,7 @@ export interface Bootstrap extends Base {
 /** A wait of the runner for a state of the cluster, and whether it was reached. */
 export interface Waited extends Base {
   kind: 'waited';
-  /** `failover`, `recovered`, `caught-up`, `consumer-caught-up`. */
+  /** `failover`, `recovered`, `routes`, `reads`, `caught-up`, `consumer-caught-up`. */
   what: string;
   fromMs: number;
   reached: boolean;

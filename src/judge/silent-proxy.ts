@@ -1,3 +1,4 @@
+import { hasUsersProxy } from '../scenario/users-proxy.js';
 import type { Analysis } from './analysis.js';
 import { TIMEOUT, wasAbandoned } from './outage.js';
 
@@ -9,7 +10,7 @@ const LAST_MS = 10_000;
  * attempt to connect without an answer. So behaves a proxy whose `maxconn` is used up. Else null.
  */
 export function describeSilentProxy({ facts, scenario: { stack } }: Analysis): string | null {
-  if (stack.project === undefined && stack.haproxy === undefined) return null;
+  if (!hasUsersProxy(stack)) return null;
   const isLate = ({ t }: { t: number }) => t >= facts.load.toMs - LAST_MS;
   const direct = facts.directWrites.findLast((write) => isLate(write) && write.outcome === 'ok');
   const attempts = facts.unacknowledged.filter((write) => isLate(write) && !wasAbandoned(write));

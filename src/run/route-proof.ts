@@ -36,3 +36,23 @@ export function writtenOn(
     ? { done: true, value: `${names.length} extra routes take writes` }
     : { done: false, saw: `no acknowledged write on ${without.join(', ')}` };
 }
+
+type LastRead = ClusterView['lastRead'];
+
+/**
+ * Waits until reads are answered as they were `before` the faults. A proxy with slow checks lets a replica in seconds
+ * after it streams, and may drop the promoted node meanwhile. A load that ended then would never see reads come back.
+ */
+export async function awaitReads(before: LastRead, view: ClusterView, context: ConditionContext): Promise<void> {
+  const sinceMs = context.clock.now();
+  if (before.any !== undefined)
+    await awaitCondition('reads', 'routes', () => readAgain(before, view.lastRead, sinceMs), context);
+}
+
+/** The condition: a read was answered since `sinceMs`; by a replica, if one had answered `before`. */
+export function readAgain(before: LastRead, now: LastRead, sinceMs: number): Seen<string> {
+  const [node, atMs] = before.replica === undefined ? ['node', now.any] : ['replica', now.replica];
+  return atMs !== undefined && atMs >= sinceMs
+    ? { done: true, value: `a ${node} answers reads` }
+    : { done: false, saw: `no ${node} has answered a read` };
+}

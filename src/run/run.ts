@@ -36,7 +36,8 @@ import { startObservers } from './observers.js';
 import { startStack, type UserProject, type RunningStack } from './start-stack.js';
 import { requireFit } from './use-project.js';
 import type { StackPool } from './stack-pool.js';
-import { awaitRoutes, safeRoutes } from './route-proof.js';
+import { hasUsersProxy } from '../scenario/users-proxy.js';
+import { awaitReads, awaitRoutes, safeRoutes } from './route-proof.js';
 import { awaitFirstWrite, awaitSteadyLoad } from './steady.js';
 import { runRounds } from './run-steps.js';
 import { createTables } from './tables.js';
@@ -176,13 +177,15 @@ class Run {
     });
     const loopOffsetMs = await awaitLoopPhase(this.view.leader, this.options.loopShare, loop);
 
+    const readBefore = this.view.lastRead;
     this.enter('faults', loopOffsetMs);
     const whole = () => recovery(cluster, { view: this.view, clock: this.clock });
     await runRounds(scenario, { ...context, injector, view: this.view, recovery: whole });
 
     this.enter('recover');
     await injector.heal('all');
-    await awaitCondition('recovered', 'recovered', whole(), context);
+    const isWhole = await awaitCondition('recovered', 'recovered', whole(), context);
+    if (isWhole && hasUsersProxy(scenario.stack)) await awaitReads(readBefore, this.view, context);
     await awaitRoutes(safeRoutes(scenario.stack, cluster.topology), this.view, 'routes', context);
     await sleep(scenario.after.ms, this.signal);
 
@@ -266,8 +269,7 @@ class Run {
     const client = workloadOf(scenario.load, targets, { seed, poolsTransactions });
     // Routes are compared by what their clients see, the wait for a silent host included.
     const listInTurn = (scenario.stack.routes ?? []).length > 1;
-    const sparesProxy = scenario.stack.project !== undefined || scenario.stack.haproxy !== undefined;
-    const load = { ...client, listInTurn, sparesProxy, engineClock, clock: this.origin };
+    const load = { ...client, listInTurn, sparesProxy: hasUsersProxy(scenario.stack), engineClock, clock: this.origin };
     const running = await startLoads(load, {
       docker: engine.docker,
       cluster,

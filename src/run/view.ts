@@ -12,6 +12,8 @@ export class ClusterView {
   oldLeader: string | null = null;
   /** The last acknowledged write of the load. */
   lastWrite: { t: number; node: string; timeline: number } | null = null;
+  /** When a read of the load was last answered, in ms: by any node, and by a replica. Absent: never. */
+  lastRead: { readonly any?: number; readonly replica?: number } = {};
   firstWriteAt: number | null = null;
   /** Number of acknowledged writes of the load. */
   acknowledged = 0;
@@ -39,6 +41,8 @@ export class ClusterView {
       this.firstWriteAt ??= event.t;
       this.acknowledged += 1;
     }
+    if (event.kind === 'read' && event.outcome === 'ok' && isOfLoad(event))
+      this.lastRead = event.inRecovery ? { any: event.t, replica: event.t } : { ...this.lastRead, any: event.t };
     if (event.kind === 'write' && event.outcome === 'ok' && event.route !== undefined)
       this.lastOnRoute.set(event.route, { t: event.t, node: event.node ?? '' });
   };
