@@ -49,11 +49,16 @@ function writeOutage(result: RunResult): Card {
   const notes = [
     describeServiceOutage(result),
     ...more,
-    predicted && ms === totals?.longestMs ? `predicted ${range(predicted.minMs, predicted.maxMs)}` : '',
+    predicted && ms === totals?.longestMs ? `predicted ${unbroken(range(predicted.minMs, predicted.maxMs))}` : '',
   ];
   const note = notes.filter((part) => part !== '').join(more.length > 0 ? '; ' : ', ');
   const name = totals && totals.count > 1 ? 'longest write outage' : 'write outage';
   return { name, value, note, state: ms === null ? 'warn' : undefined };
+}
+
+/** Keeps a range on one line: no-break spaces, and a word joiner after the dash. */
+function unbroken(text: string): string {
+  return text.replaceAll(' ', '\u00a0').replace('–', '–\u2060');
 }
 
 function readOutage({ timings }: RunResult): Card {
