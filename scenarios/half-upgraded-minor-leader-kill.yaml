@@ -4,14 +4,14 @@ title: The leader dies in the middle of a minor upgrade of PostgreSQL
 act: >
   Nothing during the outage: a replica takes over, upgraded or not. Then go on with the upgrade.
 description: >
-  One replica already runs the newer image when the leader's host dies. Either replica may take over, so a node may
-  follow a leader whose PostgreSQL is newer or older than its own.
+  Both replicas already run the newer image when the leader's host dies. Until then they follow an older PostgreSQL.
+  Afterwards the old leader has to rewind from a newer one, and to follow it.
 reference: PostgreSQL's documentation on upgrading a cluster
 tags: [operations, upgrade, leader, failover]
 stack: { topology: haproxy, profile: fast, versions: { postgresql: bookworm }, minorUpgrade: true, fresh: true }
 steps:
   - fault: minor-upgrade
-    target: any-replica
+    target: all-replicas
   - wait: until-recovered
   - fault: kill
     target: leader
