@@ -76,6 +76,11 @@ describe('between what lengths the write service was down', () => {
   it('ends within a session of the answer to a write that hung on a new one', () => {
     expect(between([...BEFORE, { startMs: 1010, t: 1509, firstByteMs: 1014 }]).minMs).toBe(507 - 10 - 8 - 11);
   });
+  it('lasts as long as commits hang, also beyond the statement time-out of the pool', () => {
+    const givenUp = { startMs: 1010, t: 31_010, failed: true as const };
+    const { minMs } = between([...BEFORE, givenUp, { startMs: 31_100, t: 54_002, firstByteMs: 31_104 }]);
+    expect(minMs).toBe(53_000 - 10 - 10 - 11);
+  });
   it('may have ended when the server began to answer a session that it was slow to serve', () => {
     const asked = [...BEFORE, ...refused(1010, 1495)];
     // The begin of the last unanswered attempt; the rest of the time was the server's.

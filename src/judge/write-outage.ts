@@ -155,8 +155,13 @@ function backBeforeFirstAckMs(first: Write | null, times: SessionTimes): number 
   if (t - startMs <= hungMs(times)) return t - startMs;
   // The write was sent during the outage and answered as soon as the service was back.
   if (firstByteMs === undefined) return times.writeMs;
-  if (t - firstByteMs > slowMs(times)) return times.newSessionMs;
+  if (hungAtServer(first, times)) return times.newSessionMs;
   return firstByteMs - startMs <= hungMs(times) ? t - startMs : t - firstByteMs + times.firstByteMs;
+}
+
+/** Whether a server had accepted the new session, and then held the write for longer than any commit takes. */
+function hungAtServer({ t, firstByteMs }: Write, times: SessionTimes): boolean {
+  return firstByteMs !== undefined && t - firstByteMs > slowMs(times);
 }
 
 /** When the server that answered was asked: through a list of hosts, others may have been tried before it. */
@@ -184,7 +189,9 @@ function withoutAttemptMs(facts: Facts, { fromMs, first }: Outage<Write>): numbe
     if (wasTurnedAway(failure)) look(failure.t);
   }
   for (const ack of answeredAfter(facts, first)) look(askedMs(ack));
-  return Math.max(0, seenMs - latestMs);
+  const pauseMs = Math.max(0, seenMs - latestMs);
+  // A write that hung at the server shows that the outage went on, however long before it nothing was sent.
+  return hungAtServer(first, sessionTimesOf(facts)) ? Math.min(pauseMs, facts.writePacingMs) : pauseMs;
 }
 
 /** Whether the proxy closed or refused the connection: until then it had no server for it. */
