@@ -2,7 +2,7 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { PollRate } from '../history/poll-rate.js';
 import type { AttemptResult } from './paced.js';
 import type { Session } from './session.js';
-import { answering, fakeSession, load, pass, service, type Open } from './testing/fake-load.js';
+import { answering, fakeSession, load, pass, service, silent, type Open } from './testing/fake-load.js';
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
@@ -29,6 +29,16 @@ describe('the paced load', () => {
     await pass(2000);
     await paced.drain();
     expect(seen.opened - before).toBeGreaterThanOrEqual(3);
+  });
+
+  it('keeps the only session that works, while all others wait for a silent host', async () => {
+    let opened = 0;
+    const open: Open = (signal, progress) => ((opened += 1) === 1 ? answering : silent)(signal, progress);
+    const { paced, seen } = load({ open });
+    paced.start();
+    await pass(1500);
+    await paced.drain();
+    expect(seen.executed).toBeGreaterThan(140);
   });
 
   it('makes no more operations than it has sessions while none is answered, and says how many were due', async () => {

@@ -65,7 +65,7 @@ export class Pool {
   run(nowMs: number, mayRotate: boolean): boolean {
     const place = this.takeFree();
     if (!place?.session) return false;
-    if (mayRotate && place !== this.spare && this.isRotationDue(nowMs)) {
+    if (mayRotate && place !== this.spare && this.isRotationDue(nowMs) && this.canSpare(place)) {
       this.rotatedMs = nowMs;
       this.operations.discard(place.session);
       place.session = null;
@@ -93,6 +93,14 @@ export class Pool {
   private isRotationDue(nowMs: number): boolean {
     const { rotateEveryMs, limit } = this.options;
     return nowMs - this.rotatedMs >= rotateEveryMs() && limit.mayOpen('pool');
+  }
+
+  /**
+   * Whether the load can go on while this place reconnects. Just after an outage it may have the only session that
+   * works, and a list of hosts takes seconds for the next one. A pool of one has no other way to get new sessions.
+   */
+  private canSpare(place: Place): boolean {
+    return this.places.length === 1 || this.places.some((other) => other !== place && other.session && !other.busy);
   }
 
   /**
