@@ -14,6 +14,7 @@ const NOT_IN_BOUNDS = 'in force, but the bounds of a failover do not consider it
 const NO_LOAD = 'not used by the test load';
 const NOT_READ = 'in force, but its file is not read';
 const NO_PART = 'not part of the cluster: left alone';
+const NOT_READY = 'not all of its ports led to the cluster: choose the route with --map write=SERVICE:PORT';
 
 /** Lines of a section that the settings come from, or that only say where something is. */
 const CONSIDERED = new RegExp(
@@ -64,6 +65,11 @@ function ignoredIn(words: readonly string[]): string {
 /** An HAProxy whose file cannot be read, or has settings that ours have no form for. */
 export function unreadHaproxy(service: string): Change {
   return { at: service, was: 'HAProxy', why: NOT_READ };
+}
+
+/** A proxy that did not lead to the cluster in time. The load takes another route, or another port. */
+export function unreadyProxy(service: string): Change {
+  return { at: service, was: 'proxy', why: NOT_READY };
 }
 
 /** Keys of Patroni's dynamic configuration. Only their names: a value may hold a secret. */

@@ -1,6 +1,6 @@
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import type { Engine } from '../docker/engine.js';
-import { findProject } from './project.js';
+import { awaitProxies, findProject } from './project.js';
 import { container } from './testing/project.js';
 
 /** An engine with a project of one container, which runs nginx. */
@@ -18,4 +18,19 @@ it('a project without Patroni is refused before the time is up, with what runs t
     ...{ code: 'NO_PATRONI', exitCode: 64, hint: expect.stringContaining('--map patroni=SERVICE') as string },
     message: 'expected a compose project with Patroni, got shop: no such process in web (debian)',
   });
+});
+
+const { signal } = new AbortController();
+
+it('waits for a proxy whose first checks come after the cluster is whole', async () => {
+  const looks = [{ unready: ['haproxy'] }, { unready: [] }];
+  const look = () => Promise.resolve({ done: true as const, value: looks.shift() ?? { unready: ['again'] } });
+  expect(await awaitProxies({ unready: ['haproxy'] }, look, signal)).toEqual({ unready: [] });
+});
+
+it('goes on without a proxy that never leads to the cluster', async () => {
+  vi.stubEnv('PATRONI_CHAOS_TIMEOUT_FACTOR', '0.001');
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const look = () => Promise.resolve({ done: true as const, value: { unready: ['web-lb'] } });
+  expect(await awaitProxies({ unready: ['web-lb', 'haproxy'] }, look, signal)).toEqual({ unready: ['web-lb'] });
 });

@@ -1,7 +1,7 @@
 import type { Engine } from '../docker/engine.js';
 import { ChaosError, UsageError } from '../core/errors.js';
 import { timeout } from '../core/timeouts.js';
-import { waitFor, type Seen } from '../core/wait.js';
+import { waitFor, WaitTimeout, type Seen } from '../core/wait.js';
 import { isLeader, isStreaming, patroniStatus } from '../components/patroni/client.js';
 import type { Cluster, StackNode } from '../stack/cluster.js';
 import type { Change } from '../topology/changes.js';
@@ -11,7 +11,7 @@ import type { ComposeFile } from './compose-file.js';
 import { containersOf, type ProjectContainer } from './containers.js';
 import { findDcsMembers } from './dcs-members.js';
 import { findAccess, type Access } from './logins.js';
-import { ignoredOfMembers, ignoredServices } from './ignored.js';
+import { ignoredOfMembers, ignoredServices, unreadyProxy } from './ignored.js';
 import { refuseUnknownServices, type Mapping } from './map-option.js';
 import { findMembers, type ContainerPrograms, type Member } from './members.js';
 import { networkOf } from './network.js';
@@ -42,11 +42,14 @@ export interface FoundProject extends Pick<Cluster, 'nodes' | 'network' | 'scope
   ignored: Change[];
   /** "patroni1 (db-a): patroni", for each node. */
   lines: string[];
+  /** As in FoundRoutes. */
+  unready: string[];
 }
 
 /**
  * Asks the containers of a project what they are. Waits until it is whole: one leader, every other member streams.
- * @param timeoutMs How long that may take; longer for a project that has just been started.
+ * Then it waits for its proxies.
+ * @param timeoutMs How long the cluster may take; longer for a project that has just been started.
  * @throws UsageError `NO_PATRONI`, `TWO_CLUSTERS`, `MAP`; EnvironmentError with what was seen last.
  */
 export async function findProject(
@@ -74,7 +77,32 @@ export async function findProject(
     hint: 'A run begins with a healthy cluster: see `patronictl list` there, and the logs of its containers.',
   });
   if (found instanceof ChaosError) throw found;
-  return found;
+  return awaitProxies(found, () => lookOnce(engine, options, { usual, mayAppear: true }), signal);
+}
+
+/**
+ * Looks again until every proxy leads to the cluster, since the load would go past one that does not. A proxy may serve
+ * something else, so after the time-out this returns what was found last, which lists it.
+ */
+export async function awaitProxies<Found extends Pick<FoundProject, 'unready'>>(
+  first: Found,
+  look: () => Promise<Seen<Found>>,
+  signal: AbortSignal,
+): Promise<Found> {
+  let latest = first;
+  const ready = async (): Promise<Seen<Found>> => {
+    const seen = await look();
+    if (!seen.done) return seen;
+    latest = seen.value;
+    return latest.unready.length === 0 ? seen : { done: false, saw: `no route through ${latest.unready.join(', ')}` };
+  };
+  if (first.unready.length === 0) return first;
+  try {
+    return await waitFor(ready, { what: 'the proxies', timeoutMs: timeout('proxiesReady'), intervalMs: 500, signal });
+  } catch (error) {
+    if (error instanceof WaitTimeout) return latest;
+    throw error;
+  }
 }
 
 /** The share of the time in which some container has to run Patroni. */
@@ -104,7 +132,7 @@ async function lookOnce(
   const keys = { scope: first.scope, namespace: first.settings.namespace };
   const dcs = await findDcsMembers(engine, running, { map, cluster: keys, usual });
   const known = [...members.map(({ node }) => node), ...dcs];
-  const { nodes: proxies, routes, ...haproxy } = await findRoutes(engine, running, { map, access, known });
+  const { nodes: proxies, routes, unready, ...haproxy } = await findRoutes(engine, running, { map, access, known });
   const nodes = [...known, ...proxies];
   const { settings, ignored } = await settingsInForce(first.node);
   const password = access.password ?? '';
@@ -113,7 +141,14 @@ async function lookOnce(
     nodes,
     containers,
     settings: { ...haproxy.settings, ...settings },
-    ignored: [...haproxy.ignored, ...ignored, ...ignoredOfMembers(members), ...ignoredServices(running, nodes)],
+    ignored: [
+      ...unready.map(unreadyProxy),
+      ...haproxy.ignored,
+      ...ignored,
+      ...ignoredOfMembers(members),
+      ...ignoredServices(running, nodes),
+    ],
+    unready,
     credentials: { superuser: password, replication: '', rewind: '', app: password },
     needsTls: access.needsTls,
     network: await networkOf(engine, members),

@@ -62,3 +62,18 @@ it('says that the file of an HAProxy could not be read', async () => {
   const { ignored } = await findRoutes(ENGINE, running, { map: [], access: ACCESS, known: [] });
   expect(ignored).toEqual([{ at: 'lb', was: 'HAProxy', why: 'in force, but its file is not read' }]);
 });
+
+it('names a proxy that leads nowhere yet, but no pooler beside a replica and no other service', async () => {
+  const { container: ready } = await proxyTo('ready', 'primary');
+  const running: ContainerPrograms[] = [
+    { container: ready, programs: new Map([['haproxy', 'haproxy']]) },
+    { container: container('late'), programs: new Map([['haproxy', 'haproxy']]) },
+    { container: container('db'), programs: new Map([['pgbouncer', 'pgbouncer']]) },
+    { container: container('web'), programs: new Map() },
+  ];
+  const known = [{ name: 'db', role: 'patroni' as const, containerId: 'db', ip: '', ports: new Map() }];
+  const unreadyWith = async (map: string[]) =>
+    (await findRoutes(ENGINE, running, { map: parseMap(map), access: ACCESS, known })).unready;
+  expect(await unreadyWith([])).toEqual(['late']);
+  expect(await unreadyWith(['write=ready'])).toEqual([]);
+});

@@ -1,4 +1,4 @@
-import { PROXY_MODELS, PROXY_NAMES } from '../components/router-models.js';
+import { POOLER_NAMES, PROXY_MODELS, PROXY_NAMES } from '../components/router-models.js';
 import type { Engine } from '../docker/engine.js';
 import type { PublishedPort, StackNode } from '../stack/cluster.js';
 import type { TopologyRoute } from '../topology/routes.js';
@@ -24,6 +24,8 @@ export interface FoundRoutes {
   settings: SettingOverrides;
   /** The lines of its file that a run does not go by. */
   ignored: Change[];
+  /** Services that run a proxy which does not lead to the cluster yet, or not on all of its ports. */
+  unready: string[];
 }
 
 export interface RouteSearch {
@@ -77,7 +79,23 @@ export async function findRoutes(
     },
     settings: haproxy?.settings ?? {},
     ignored: [...(haproxy?.ignored ?? []), ...unread.map(({ node }) => unreadHaproxy(node.name))],
+    unready: running
+      .filter((one, index) => isUnready(one, found[index] ?? null, search))
+      .map(({ container }) => container.service),
   };
+}
+
+/** A proxy lets servers in only after some good checks, which is seconds after the cluster is whole. */
+function isUnready({ container, programs }: ContainerPrograms, proxy: Proxy | null, search: RouteSearch): boolean {
+  if (search.map.some(({ what }) => what === 'write' || what === 'read')) return false;
+  if (proxy) {
+    const { haproxy, node } = proxy;
+    const portFor = (purpose: string) => node.ports.get(purpose)?.container;
+    return haproxy !== null && (portFor('readWrite') !== haproxy.write || portFor('readOnly') !== haproxy.read);
+  }
+  // A pooler beside a replica never leads to the primary.
+  const isBeside = search.known.some(({ containerId }) => containerId === container.id);
+  return PROXY_NAMES.some((name) => programs.has(name) && !(isBeside && POOLER_NAMES.includes(name)));
 }
 
 /** A service that leads to the primary, or one that `--map` names for reads only. */
