@@ -59,7 +59,7 @@ function measuredCells(route: RouteOutcome): string[] {
 }
 
 function formatUpTo(ms: number | null): string {
-  return ms === null ? 'no bound' : `≤ ${formatDuration(ms)}`;
+  return ms === null ? 'no bound' : `≤ ${duration(ms)}`;
 }
 
 /** The known dangers of the routes of a run, a sentence each. */
