@@ -58,3 +58,8 @@ export function environmentOf({ inspected }: ProjectContainer): Record<string, s
   ]);
   return Object.fromEntries(entries) as Record<string, string>;
 }
+
+/** Whether a container has ended with an error. A job that has done its work ends with 0. */
+export function hasFailed({ inspected: { State } }: ProjectContainer): boolean {
+  return !State.Running && State.ExitCode !== 0;
+}

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { ignoredOfHaproxy, ignoredOfMembers, ignoredOfPatroni, ignoredServices } from './ignored.js';
+import { failedServices, ignoredOfHaproxy, ignoredOfMembers, ignoredOfPatroni, ignoredServices } from './ignored.js';
 import { container } from './testing/project.js';
 
 const CFG = `global
@@ -50,6 +50,11 @@ it('lists services that are no part of the cluster, and PgBouncer, whose file is
     { at: 'db', was: 'PgBouncer' },
     { at: 'client', was: 'debian' },
   ]);
+});
+
+it('lists a service that has failed, and no job that has done its work', () => {
+  const containers = [container('db'), container('lb', { exitCode: 1 }), container('job', { exitCode: 0 })];
+  expect(failedServices(containers)).toMatchObject([{ at: 'lb', was: 'exit code 1' }]);
 });
 
 it('names keys of the dynamic configuration without their values', () => {

@@ -4,7 +4,7 @@ import { YamlSource } from '../core/yaml/source.js';
 import type { Change } from '../topology/changes.js';
 import { writeAndReadListeners } from '../topology/custom-haproxy.js';
 import { isMapping } from '../topology/pass-through-settings.js';
-import { environmentOf, type ProjectContainer } from './containers.js';
+import { environmentOf, hasFailed, type ProjectContainer } from './containers.js';
 import type { MemberSettings } from './member-settings.js';
 import type { ContainerPrograms } from './members.js';
 
@@ -14,6 +14,7 @@ const NOT_IN_BOUNDS = 'in force, but the bounds of a failover do not consider it
 const NO_LOAD = 'not used by the test load';
 const NOT_READ = 'in force, but its file is not read';
 const NO_PART = 'not part of the cluster: left alone';
+const FAILED = 'not running: see the log of its container';
 const NOT_READY = 'not all of its ports led to the cluster: choose the route with --map write=SERVICE:PORT';
 
 /** Lines of a section that the settings come from, or that only say where something is. */
@@ -91,6 +92,13 @@ export function ignoredServices(
     const isPart = nodes.some(({ containerId }) => containerId === id);
     return isPart ? [] : [{ at: service, was: inspected.Config.Image, why: NO_PART }];
   });
+}
+
+/** Services that have ended with an error, such as a proxy that did not start. */
+export function failedServices(containers: readonly ProjectContainer[]): Change[] {
+  return containers
+    .filter(hasFailed)
+    .map(({ service, inspected }) => ({ at: service, was: `exit code ${inspected.State.ExitCode}`, why: FAILED }));
 }
 
 /** A member, with its own file where that can be read. */

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { parseMap } from './map-option.js';
-import { findMembers, type ContainerPrograms } from './members.js';
+import { deadMembers, findMembers, type ContainerPrograms } from './members.js';
 import { container, ENGINE, patroni } from './testing/project.js';
 import { usualPorts } from './usual-ports.js';
 
@@ -54,4 +54,16 @@ describe('the members of a project', () => {
     const old = await member('a', { name: 'a', version: '1.6.5' });
     await expect(find([old])).rejects.toMatchObject({ code: 'PATRONI_TOO_OLD', exitCode: 3 });
   });
+});
+
+it('a member whose container has failed is missing, unless --map leaves it out', () => {
+  const alive = container('db-a', { command: 'patroni' });
+  const containers = [
+    alive,
+    container('db-b', { command: 'patroni', exitCode: 1 }),
+    container('migrations', { command: 'patroni', exitCode: 0 }),
+    container('web', { command: 'nginx', exitCode: 1 }),
+  ];
+  expect(deadMembers(containers, [{ container: alive }], [])).toEqual(['db-b (exited with code 1)']);
+  expect(deadMembers(containers, [{ container: alive }], [{ what: 'patroni', service: 'db-a' }])).toEqual([]);
 });

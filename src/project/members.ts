@@ -5,7 +5,7 @@ import { EnvironmentError, messageOf, UsageError } from '../core/errors.js';
 import { getOnce } from '../core/http.js';
 import type { Engine } from '../docker/engine.js';
 import type { PublishedPort, StackNode } from '../stack/cluster.js';
-import { addressOf, type ProjectContainer } from './containers.js';
+import { addressOf, hasFailed, type ProjectContainer } from './containers.js';
 import type { Mapping } from './map-option.js';
 import { readMemberSettings, type Login, type MemberSettings } from './member-settings.js';
 import type { Programs } from './programs.js';
@@ -64,6 +64,23 @@ export async function findMembers(
   const members = answers.filter((member) => member !== null);
   refuseTwoClusters(members);
   return { members, silent };
+}
+
+/**
+ * The services that have ended with an error, and have the image and the command of a member. Without them the cluster
+ * would look whole, only smaller. None where `--map patroni=` names the members.
+ */
+export function deadMembers(
+  containers: readonly ProjectContainer[],
+  members: readonly Pick<Member, 'container'>[],
+  map: readonly Mapping[],
+): string[] {
+  if (map.some(({ what }) => what === 'patroni')) return [];
+  const kindOf = ({ inspected: { Config } }: ProjectContainer) => JSON.stringify([Config.Image, Config.Cmd]);
+  const ofMembers = members.map(({ container }) => kindOf(container));
+  return containers
+    .filter((one) => hasFailed(one) && ofMembers.includes(kindOf(one)))
+    .map(({ service, inspected }) => `${service} (exited with code ${inspected.State.ExitCode})`);
 }
 
 async function identify(

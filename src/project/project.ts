@@ -11,9 +11,9 @@ import type { ComposeFile } from './compose-file.js';
 import { containersOf, type ProjectContainer } from './containers.js';
 import { findDcsMembers } from './dcs-members.js';
 import { findAccess, type Access } from './logins.js';
-import { ignoredOfMembers, ignoredServices, unreadyProxy } from './ignored.js';
+import { failedServices, ignoredOfMembers, ignoredServices, unreadyProxy } from './ignored.js';
 import { refuseUnknownServices, type Mapping } from './map-option.js';
-import { findMembers, type ContainerPrograms, type Member } from './members.js';
+import { deadMembers, findMembers, type ContainerPrograms, type Member } from './members.js';
 import { networkOf } from './network.js';
 import { programsOf } from './programs.js';
 import { findRoutes, type FoundRoutes } from './routes.js';
@@ -126,7 +126,7 @@ async function lookOnce(
   const { members, silent } = await findMembers(engine, running, { map, usual });
   if (!mayAppear && members.length + silent.length === 0) throw noPatroni(name, containers);
   const [first] = members;
-  const lacks = await lackOf(members, silent);
+  const lacks = await lackOf(members, [...silent, ...deadMembers(containers, members, map)]);
   if (!first || lacks !== null) return { done: false, saw: lacks ?? 'no container that runs Patroni' };
   const access = await findAccess(members, login);
   const keys = { scope: first.scope, namespace: first.settings.namespace };
@@ -142,6 +142,7 @@ async function lookOnce(
     containers,
     settings: { ...haproxy.settings, ...settings },
     ignored: [
+      ...failedServices(containers),
       ...unready.map(unreadyProxy),
       ...haproxy.ignored,
       ...ignored,

@@ -10,18 +10,29 @@ interface Differs {
   ports?: Readonly<Record<number, number>>;
   env?: readonly string[];
   labels?: Readonly<Record<string, string>>;
+  command?: string;
+  /** It has ended with this code. */
+  exitCode?: number;
 }
 
-/** A running container of a project, with what the engine says of it. */
-export function container(service: string, { ports = {}, env = [], labels = {} }: Differs = {}): ProjectContainer {
+/** A container of a project, with what the engine says of it. */
+export function container(service: string, differs: Differs = {}): ProjectContainer {
+  const { ports = {}, env = [], labels = {}, command, exitCode } = differs;
   const published = Object.entries(ports).map(([port, HostPort]) => [
     `${port}/tcp`,
     [{ HostIp: '0.0.0.0', HostPort: String(HostPort) }],
   ]);
   const inspected = {
     Id: service,
-    State: { Running: true },
-    Config: { Env: env, Image: 'debian', Cmd: null, Hostname: service, WorkingDir: '', Labels: labels },
+    State: { Running: exitCode === undefined, ExitCode: exitCode ?? 0 },
+    Config: {
+      Env: env,
+      Image: 'debian',
+      Cmd: command ? [command] : null,
+      Hostname: service,
+      WorkingDir: '',
+      Labels: labels,
+    },
     HostConfig: { PortBindings: Object.fromEntries(published) as unknown },
     NetworkSettings: { Ports: Object.fromEntries(published) as unknown, Networks: {} },
   };
