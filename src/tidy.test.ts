@@ -28,7 +28,7 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   workload: ['core', 'history'],
   observe: ['core', 'history', 'docker', 'type stack/cluster', 'components/observer', 'components/dcs-models'],
   scenario: ['core', 'images/packages', 'images/patroni-source', 'faults/registry', 'faults/target-schema', 'faults/selectors', 'topology', 'components/consumer-models', 'components/dcs-models', 'components/patroni/dynamic-settings', 'components/router-models', 'type stack/cluster'],
-  judge: ['core', 'history', 'images/packages', 'components/bound', 'components/patroni/versions', 'components/consumer-models', 'components/dcs', 'components/dcs-models', 'type components/router-model', 'components/router-models', 'type scenario', 'scenario/steps', 'faults/registry', 'faults/selectors', 'type faults/failure-mode', 'topology/settings-table'],
+  judge: ['core', 'history', 'images/packages', 'components/bound', 'components/patroni/versions', 'components/consumer-models', 'components/dcs', 'components/dcs-models', 'type components/router-model', 'components/router-models', 'type scenario', 'scenario/steps', 'scenario/users-proxy', 'faults/registry', 'faults/selectors', 'type faults/failure-mode', 'topology/settings-table'],
   report: ['core', 'type history', 'history/route', 'components/process-models', 'judge'],
   hatest: ['core', 'history', 'workload', 'judge/outage'],
   watch: ['core', 'history', 'components', 'stack/cluster', 'workload', 'hatest', 'scenario', 'judge', 'report', 'run'],

@@ -39,6 +39,7 @@ import type { StackPool } from './stack-pool.js';
 import { hasUsersProxy } from '../scenario/users-proxy.js';
 import { awaitReads, awaitRoutes, safeRoutes } from './route-proof.js';
 import { awaitFirstWrite, awaitSteadyLoad } from './steady.js';
+import { runStartOf } from './run-start.js';
 import { runRounds } from './run-steps.js';
 import { createTables } from './tables.js';
 import { targetsOf, workloadOf, type Targets } from './targets.js';
@@ -205,7 +206,7 @@ class Run {
     const { engine, stacks, scenario, topology, settings, seed } = this.options;
     const request = { topology, settings, seed, fresh: scenario.stack.fresh };
     const stack = stacks ? await stacks.get(request) : { ...(await this.startDedicatedStack()), used: false };
-    this.recordStart(stack);
+    this.recorder.record({ ...runStartOf(this.options, stack, this.startedAt), ...this.now('runner') });
     const targets = targetsOf(stack.cluster, scenario.stack.routes);
     if (stack.used) await renewStack(engine, stack.cluster, { settings, targets }, this.conditions());
     else await createTables(targets);
@@ -220,24 +221,6 @@ class Run {
     return startStack(options, this.cleanup, (items) =>
       this.recorder.record({ kind: 'leftovers', ...this.now('engine'), items }),
     );
-  }
-
-  private recordStart({ cluster, aheadMs }: RunningStack & { aheadMs?: number }): void {
-    const { scenario, seed, engine } = this.options;
-    const { cores, memoryBytes, architecture, serverVersion: docker } = engine;
-    this.recorder.record({
-      kind: 'run-start',
-      ...this.now('runner'),
-      scenario: scenario.name,
-      seed,
-      profile: scenario.stack.profile,
-      startedAt: this.startedAt.toISOString(),
-      versions: cluster.versions,
-      host: { name: engine.name, cores, memoryBytes, architecture, docker },
-      nodes: cluster.nodes.map(({ name, role, ip }) => ({ name, role, ip })),
-      load: scenario.load,
-      ...(aheadMs === undefined ? {} : { aheadMs }),
-    });
   }
 
   private async observeAndLoad(stack: RunningStack, targets: Targets) {
