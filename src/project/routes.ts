@@ -47,9 +47,7 @@ export async function findRoutes(
 ): Promise<FoundRoutes> {
   const found = await Promise.all(running.map((one) => proxyIn(engine, one, search)));
   const services = running.flatMap(({ container }, index) => (found[index] ? container.service : []));
-  const missing = search.map.find(
-    ({ what, service }) => (what === 'write' || what === 'read') && !services.includes(service),
-  );
+  const missing = search.map.filter(namesRoute).find(({ service }) => !services.includes(service));
   if (missing) {
     // Another route would be measured instead.
     throw new Error(`expected a proxy to PostgreSQL in ${missing.service} (--map ${missing.what}=), got none`);
@@ -85,9 +83,13 @@ export async function findRoutes(
   };
 }
 
+function namesRoute({ what }: Mapping): boolean {
+  return what === 'write' || what === 'read';
+}
+
 /** A proxy lets servers in only after some good checks, which is seconds after the cluster is whole. */
 function isUnready({ container, programs }: ContainerPrograms, proxy: Proxy | null, search: RouteSearch): boolean {
-  if (search.map.some(({ what }) => what === 'write' || what === 'read')) return false;
+  if (search.map.some(namesRoute)) return false;
   if (proxy) {
     const { haproxy, node } = proxy;
     const portFor = (purpose: string) => node.ports.get(purpose)?.container;
@@ -120,7 +122,7 @@ async function proxyIn(
   { map, access, known }: RouteSearch,
 ): Promise<Proxy | null> {
   const { container, programs } = one;
-  const mapped = map.filter(({ what }) => what === 'write' || what === 'read');
+  const mapped = map.filter(namesRoute);
   const own = mapped.filter(({ service }) => service === container.service);
   const program = PROXY_NAMES.find((name) => programs.has(name)) ?? 'proxy';
   const beside = known.filter(({ containerId }) => containerId === container.id);
