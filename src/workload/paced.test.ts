@@ -41,6 +41,18 @@ describe('the paced load', () => {
     expect(seen.executed).toBeGreaterThan(140);
   });
 
+  it('replaces even its last session where logins begin to hang, so that this shows as an outage', async () => {
+    let loginsHang = false;
+    const { paced, seen } = load({ open: (signal, progress) => (loginsHang ? silent : answering)(signal, progress) });
+    paced.start();
+    await pass(1000);
+    loginsHang = true;
+    await pass(6000);
+    const before = seen.executed;
+    await pass(1000);
+    expect(seen.executed).toBe(before);
+  });
+
   it('makes no more operations than it has sessions while none is answered, and says how many were due', async () => {
     const { execute, leave, comeBack } = service();
     const { paced, seen } = load({ execute, identify: () => Promise.resolve('patroni1') });

@@ -121,7 +121,7 @@ export class PacedLoad {
   };
 
   private begin(nowMs: number, isOutage: boolean): void {
-    if (this.pool.run(nowMs, !isOutage)) {
+    if (this.pool.run(nowMs, isOutage)) {
       this.reportSkipped();
       return;
     }

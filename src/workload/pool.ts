@@ -41,6 +41,8 @@ export class Pool {
   private readonly spare: Place;
   private next = 0;
   private rotatedMs = Number.NEGATIVE_INFINITY;
+  /** No two sessions have worked since the start, or since the last outage. */
+  private refilling = true;
   private stopped = false;
 
   constructor(
@@ -62,10 +64,11 @@ export class Pool {
   }
 
   /** Runs an operation on a free session. Returns false if there is none. */
-  run(nowMs: number, mayRotate: boolean): boolean {
+  run(nowMs: number, isOutage: boolean): boolean {
+    if (isOutage) this.refilling = true;
     const place = this.takeFree();
     if (!place?.session) return false;
-    if (mayRotate && place !== this.spare && this.isRotationDue(nowMs) && this.canSpare(place)) {
+    if (!isOutage && place !== this.spare && this.isRotationDue(nowMs) && this.canSpare(place)) {
       this.rotatedMs = nowMs;
       this.operations.discard(place.session);
       place.session = null;
@@ -96,11 +99,13 @@ export class Pool {
   }
 
   /**
-   * Whether the load can go on while this place reconnects. Just after an outage it may have the only session that
-   * works, and a list of hosts takes seconds for the next one. A pool of one has no other way to get new sessions.
+   * Whether the session of this place may be replaced. Just after an outage it may be the only one that works, and a
+   * list of hosts takes seconds for the next. At any other time even the last one goes: so hanging logins show.
    */
   private canSpare(place: Place): boolean {
-    return this.places.length === 1 || this.places.some((other) => other !== place && other.session && !other.busy);
+    const isOtherFree = (other: Place) => other !== place && other.session !== null && !other.busy;
+    if (this.places.length === 1 || this.places.some(isOtherFree)) this.refilling = false;
+    return !this.refilling;
   }
 
   /**
