@@ -48,10 +48,9 @@ function judgeLength(analysis: Analysis, expected: string, one: MeasuredDuration
   const { writeOutage: expectation } = analysis.scenario.expect;
   if (expectation === 'any') return pass(expected, describeAll(analysis, worst), worst.evidence);
   if (expectation === 'none') return judgeNone(analysis, worst);
+  const seen = one.lengthMs === 0 ? 'writes were never down' : `writes were down for ${formatDuration(one.lengthMs)}`;
   const finding =
-    expectation === 'predicted'
-      ? judgePredicted(analysis, one, expected)
-      : judgeDuration(expectation, one, `writes were down for ${formatDuration(one.lengthMs)}`);
+    expectation === 'predicted' ? judgePredicted(analysis, one, expected) : judgeDuration(expectation, one, seen);
   return finding.verdict === 'pass' ? judgeOthers(analysis, one, worst, finding) : finding;
 }
 
