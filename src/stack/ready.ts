@@ -4,7 +4,7 @@ import { sleep, waitFor, type Seen, type WaitOptions } from '../core/wait.js';
 import { consumerOf, consumersOf } from '../components/consumers.js';
 import { isDcs } from '../components/dcs-models.js';
 import { dcsNodes, dcsOf } from '../components/dcs-registry.js';
-import { isLeader, isStreaming, patroniStatus, wakePatroni, type PatroniStatus } from '../components/patroni/client.js';
+import { isLeader, isStreaming, patroniStatus, type PatroniStatus } from '../components/patroni/client.js';
 import { loadEndpoints, routerPrograms } from '../components/routers.js';
 import type { Endpoint } from '../core/http.js';
 import { queryOnce } from '../core/postgres.js';
@@ -12,6 +12,7 @@ import type { RouteEndpoint } from '../core/route-endpoint.js';
 import { lastLogLines } from '../docker/container-log.js';
 import type { Engine } from '../docker/engine.js';
 import { patroniNodes, type Cluster, type StackNode } from './cluster.js';
+import { wakeNowAndThen, type Wake } from './wake.js';
 
 /** When bring-up reached each stage, in ms since it began. */
 export interface ReadyTimes {
@@ -36,7 +37,6 @@ const LOG_LINES = 12;
 const LOG_COLUMNS = 200;
 const ASK_EVERY_MS = 100;
 const LOOK_EVERY_MS = 50;
-const WAKE_EVERY_MS = 500;
 /** Each look opens a session at every member. */
 const LOOK_AT_CONSUMERS_EVERY_MS = 300;
 /** Assigns a transaction id, so that the commit is written to the WAL and acknowledged; leaves no data behind. */
@@ -79,7 +79,7 @@ export async function awaitReady(
     const firstRead = through(endpoints.read, READ, 'the first read through the route');
     // They may fail while the consumers are awaited; the errors are thrown below.
     void Promise.allSettled([firstWrite, firstRead]);
-    const wake = wakeNowAndThen();
+    const wake = wakeNowAndThen(cluster);
     await awaitConsumers(cluster, wake, { signal, onTimeout, members: watch.seen });
     const streaming = waitFor(() => allStreaming(watch.seen(), wake), {
       what: 'all replicas to stream',
@@ -99,14 +99,14 @@ export async function awaitReady(
 /** Before the wait for streaming replicas: Patroni restarts a replica to copy a logical slot to it. */
 async function awaitConsumers(
   cluster: Unversioned,
-  wake: (leader: StackNode) => Promise<void>,
+  wake: Wake,
   { members, ...options }: Pick<WaitOptions, 'signal' | 'onTimeout'> & { members: () => Member[] },
 ): Promise<void> {
   const each = consumersOf(cluster.nodes).map(({ node, consumer }) => {
     const look = async () => {
       const seen = await consumer.ready(node, cluster);
       const leader = seen.done ? undefined : leaderIn(members());
-      if (leader) await wake(leader);
+      if (leader) await wake(leader, []);
       return seen;
     };
     const limits = { timeoutMs: timeout('replicasStreaming'), intervalMs: LOOK_AT_CONSUMERS_EVERY_MS };
@@ -146,31 +146,22 @@ function findLeader(seen: Member[]): Seen<PatroniStatus> {
   return leader ? { done: true, value: leader } : { done: false, saw: describe(seen) };
 }
 
-async function allStreaming(seen: Member[], wake: (leader: StackNode) => Promise<void>): Promise<Seen<null>> {
+async function allStreaming(seen: Member[], wake: Wake): Promise<Seen<null>> {
   const leader = leaderIn(seen);
   const leading = seen.find(({ node }) => node === leader)?.status;
-  const count = seen.filter(({ node, status }) => status && isStreaming(node.name, status, leading)).length;
-  if (count === seen.length - 1) return { done: true, value: null };
-  if (leader) await wake(leader);
+  const others = seen.filter(({ node, status }) => !status || !isStreaming(node.name, status, leading));
+  if (others.length === 1) return { done: true, value: null };
+  const waiting = others.filter(({ node, status }) => node !== leader && status?.state === 'running');
+  if (leader)
+    await wake(
+      leader,
+      waiting.map(({ node }) => node),
+    );
   return { done: false, saw: describe(seen) };
 }
 
 function leaderIn(seen: Member[]): StackNode | undefined {
   return seen.find(({ status }) => status && isLeader(status))?.node;
-}
-
-/**
- * Returns a function that wakes the leader, at most every WAKE_EVERY_MS. A leader creates the slots of new members in
- * its HA cycle. Until then they ask for WAL in vain, and again after wal_retrieve_retry_interval: with loop_wait 10 s
- * this took up to 10 s of a bring-up.
- */
-function wakeNowAndThen(): (leader: StackNode) => Promise<void> {
-  let lastMs = Number.NEGATIVE_INFINITY;
-  return async (leader) => {
-    if (performance.now() - lastMs < WAKE_EVERY_MS) return;
-    lastMs = performance.now();
-    await wakePatroni(leader).catch(() => undefined);
-  };
 }
 
 /** Runs a statement on the first host that takes it. A replica refuses the write. */
