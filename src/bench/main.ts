@@ -5,6 +5,7 @@ import { listTopologies } from '../topology/topology.js';
 import { calibrate } from './calibration.js';
 import { compareTopologies, measureBringUp } from './bring-up.js';
 import { measureJudging } from './judging.js';
+import { measureNeighbours } from './neighbours.js';
 import { measureOverhead } from './overhead.js';
 import { measureReporting } from './reporting.js';
 import { median } from './median.js';
@@ -84,6 +85,14 @@ const BENCHES: Record<string, () => Promise<void>> = {
           `${maxLoopDelayMs.toFixed(0)} ms late; `) +
         `while the leader is dead: ${percent(outageShare)} of a core`,
     );
+  },
+  neighbours: async () => {
+    const table = new Table({ head: ['', 'rounds with a false outage', 'longest gap ms, median', 'worst', 'took s'] });
+    for (const { name, gapsMs, tookMs, outages } of await measureNeighbours(Number(process.env['ROUNDS'] ?? 10))) {
+      const gaps = [median(gapsMs), Math.max(...gapsMs)].map((ms) => ms.toFixed(0));
+      table.push([name, `${outages} of ${gapsMs.length}`, ...gaps, (median(tookMs) / 1000).toFixed(1)]);
+    }
+    print(`Writes of two stacks while a third comes up and is taken down\n${table.toString()}`);
   },
   throughput: async () => {
     const table = new Table({ head: ['round', 'pgbench /s', 'writer /s', 'ratio', 'harness cores', 'bytes/write'] });
