@@ -4,29 +4,13 @@ import { commentsOf, sourceFiles, type SourceFile } from './testing/sources.js';
 /** Style of the source that neither linter nor formatter sees. */
 
 const LONGEST_LINE = 120;
-/** Tables of data, a row a line: files whose rows a reader compares with each other. */
-const DATA_TABLES = [
-  'campaign/stats/stats.test.ts',
-  'faults/selectors.ts',
-  'history/events.ts',
-  'judge/checks/index.test.ts',
-  'judge/testing/cases.ts',
-  'judge/testing/red-cases.ts',
-  'judge/verdict.test.ts',
-  'report/testing/example-history.ts',
-  'report/testing/example.ts',
-  'tidy.test.ts',
-  'workload/load.test.ts',
-];
 /** Written in pieces, so that this file does not contain what it looks for. */
 const IGNORE = 'prettier' + '-ignore';
 /** A component is "it" and has a name. Only people are "who". */
 const PERSONS = /\b(?:nobody|somebody|whoever|(?<!\b(?:people|person|reader|user) )whom?|so often|for so long)\b/i;
 
-const isTable = ({ path }: SourceFile) => DATA_TABLES.includes(path);
-
 function longLines(files: readonly SourceFile[]): string[] {
-  const found = files.filter((file) => !isTable(file)).map(({ path, text }) => ({ path, lines: text.split('\n') }));
+  const found = files.map(({ path, text }) => ({ path, lines: text.split('\n') }));
   return found.flatMap(({ path, lines }) => {
     const long = lines.map((line, index) => ({ at: `${path}:${index + 1}`, columns: line.length }));
     return long.filter(({ columns }) => columns > LONGEST_LINE).map(({ at, columns }) => `${at}: ${columns} columns`);
@@ -34,7 +18,7 @@ function longLines(files: readonly SourceFile[]): string[] {
 }
 
 function packed(files: readonly SourceFile[]): string[] {
-  return files.filter((file) => !isTable(file) && file.text.includes(IGNORE)).map(({ path }) => path);
+  return files.filter((file) => file.text.includes(IGNORE)).map(({ path }) => path);
 }
 
 /** Functions and values named `…Words`: the field says `format…` or `describe…`. */
@@ -71,7 +55,7 @@ describe('the source', () => {
     expect(longLines(spoilt('x'.repeat(121)))).toEqual([`${SPOILT}:1: 121 columns`]);
   });
 
-  it('is packed by the formatter alone, but for tables of data', () => {
+  it('is packed by the formatter alone', () => {
     expect(packed(files)).toEqual([]);
     expect(packed(spoilt(`}; // ${IGNORE}`))).toEqual([SPOILT]);
   });

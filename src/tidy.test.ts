@@ -5,46 +5,14 @@ import { describe, expect, it } from 'vitest';
 import { packageRoot } from './core/paths.js';
 import { FAULTS } from './faults/registry.js';
 import { importsOf, type Import } from './testing/imports.js';
+import { MAY_IMPORT } from './testing/may-import.js';
 import { isExempt, sourceFiles, type SourceFile } from './testing/sources.js';
 
 /**
- * Layout and style that neither compiler nor linter see: the rooms of src/ (src/README.md) and which may know which.
+ * Layout and style that neither compiler nor linter see: the folders of src/ (src/README.md) and which may know which.
  */
 
-/**
- * A room, a file of it, or `type` and either: what a room may import besides itself and packages. `*` is any component.
- */
-const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
-  core: [],
-  history: ['core'],
-  docker: ['core'],
-  images: ['core', 'docker'],
-  setup: ['core', 'docker', 'images'],
-  components: ['core', 'history', 'docker', 'type images/packages', 'stack/cluster', 'type topology/routes', 'topology/setting-rows', 'topology/settings', 'topology/settings-table'],
-  topology: ['core', 'images/packages', 'components/*/settings', 'components/consumer-models', 'components/dcs-models', 'components/haproxy/config-file', 'components/haproxy/model', 'components/patroni/versions', 'components/router-models', 'type stack/cluster'],
-  stack: ['core', 'docker', 'images', 'setup/stack-images', 'components', 'topology', 'type history'],
-  faults: ['core', 'docker', 'components', 'stack/cluster', 'type history', 'topology/settings', 'workload/tables'],
-  project: ['core', 'docker', 'components', 'topology', 'stack/cluster', 'stack/discover'],
-  workload: ['core', 'history'],
-  observe: ['core', 'history', 'docker', 'type stack/cluster', 'components/observer', 'components/dcs-models'],
-  scenario: ['core', 'images/packages', 'images/patroni-source', 'faults/registry', 'faults/target-schema', 'faults/selectors', 'topology', 'components/consumer-models', 'components/dcs-models', 'components/patroni/dynamic-settings', 'components/router-models', 'type stack/cluster'],
-  judge: ['core', 'history', 'images/packages', 'components/bound', 'components/patroni/versions', 'components/consumer-models', 'components/dcs', 'components/dcs-models', 'type components/router-model', 'components/router-models', 'type scenario', 'scenario/steps', 'scenario/users-proxy', 'faults/registry', 'faults/selectors', 'type faults/failure-mode', 'topology/settings-table'],
-  report: ['core', 'type history', 'history/route', 'components/process-models', 'judge'],
-  hatest: ['core', 'history', 'workload', 'judge/outage'],
-  watch: ['core', 'history', 'components', 'stack/cluster', 'workload', 'hatest', 'scenario', 'judge', 'report', 'run'],
-  import: ['core', 'components', 'docker', 'images/packages', 'topology', 'type scenario'],
-  run: ['core', 'history', 'docker', 'images', 'components', 'topology', 'stack', 'project', 'faults', 'workload', 'observe', 'scenario', 'judge', 'report'],
-  campaign: ['core', 'history', 'docker', 'images', 'topology', 'stack', 'faults', 'workload', 'scenario', 'judge', 'report', 'run'],
-  queue: ['core', 'docker', 'images', 'setup', 'topology', 'scenario', 'run', 'campaign'],
-  bisect: ['core'],
-  cli: ['core', 'bisect', 'history', 'import', 'components/dcs-models', 'components/patroni/rest', 'docker', 'images', 'setup', 'topology', 'stack', 'project', 'faults', 'workload', 'scenario', 'judge', 'report', 'run', 'campaign', 'queue', 'hatest', 'watch'],
-  library: ['core', 'type history', 'type judge', 'docker', 'images', 'setup', 'topology', 'stack', 'scenario', 'report', 'run'],
-  'index.ts': ['core', 'library', 'type history', 'type judge', 'type scenario'],
-  'vitest.ts': ['core', 'library', 'type scenario'],
-  bench: ['core', 'history', 'docker', 'images', 'components', 'topology', 'stack', 'project', 'faults', 'workload', 'observe', 'scenario', 'judge', 'report', 'run', 'campaign', 'queue'],
-}; // prettier-ignore
-
-/** Rooms that only compute: they must be able to run where there is neither a database nor an engine. */
+/** Folders that only compute: they must be able to run where there is neither a database nor an engine. */
 const PURE = ['judge', 'report'];
 const DRIVERS = ['pg', 'dockerode', 'testcontainers', 'etcd3'];
 
@@ -60,24 +28,26 @@ const REGISTRIES = [
   'pypi' + '.org',
 ];
 
-const roomOf = (path: string) => path.split('/')[0] ?? '';
+const folderOf = (path: string) => path.split('/')[0] ?? '';
 /** How the table may name a file. */
-const namesOf = (path: string) => [roomOf(path), path, path.replace(/^components\/[\w-]+\//, 'components/*/')];
+const namesOf = (path: string) => [folderOf(path), path, path.replace(/^components\/[\w-]+\//, 'components/*/')];
 /** "judge/judge.ts imports run/steps" for each arrow that runs the wrong way. */
 function wrongArrows(files: readonly SourceFile[]): string[] {
-  return files.filter((file) => !isExempt(file)).flatMap((file) => {
-    const room = roomOf(file.path);
-    const allowed = MAY_IMPORT[room];
-    if (!allowed) return [`${file.path} is in a room that is not in the table`];
-    const fits = ({ of, isType }: Import) =>
-      namesOf(of).some((what) => allowed.includes(what) || (isType && allowed.includes(`type ${what}`)));
-    return importsOf(file)
-      .filter((target) => target.isLocal && roomOf(target.of) !== room && !fits(target))
-      .map(({ of, isType }) => `${file.path} imports ${isType ? 'a type of ' : ''}${of}`);
-  }); // prettier-ignore
+  return files
+    .filter((file) => !isExempt(file))
+    .flatMap((file) => {
+      const folder = folderOf(file.path);
+      const allowed = MAY_IMPORT[folder];
+      if (!allowed) return [`${file.path} is in a folder that is not in the table`];
+      const fits = ({ of, isType }: Import) =>
+        namesOf(of).some((what) => allowed.includes(what) || (isType && allowed.includes(`type ${what}`)));
+      return importsOf(file)
+        .filter((target) => target.isLocal && folderOf(target.of) !== folder && !fits(target))
+        .map(({ of, isType }) => `${file.path} imports ${isType ? 'a type of ' : ''}${of}`);
+    });
 }
 
-/** "judge/judge.ts needs pg" for each database or engine driver that a pure room reaches, however far down. */
+/** "judge/judge.ts needs pg" for each database or engine driver that a pure folder reaches, however far down. */
 function driversReached(files: readonly SourceFile[]): string[] {
   const imports = new Map(
     files.map((file) => [file.path.replace(/\.ts$/, ''), importsOf(file).filter(({ isType }) => !isType)]),
@@ -87,9 +57,13 @@ function driversReached(files: readonly SourceFile[]): string[] {
     seen.add(path);
     return (imports.get(path) ?? []).flatMap(({ of, isLocal }) => (isLocal ? reach(of, seen) : [of]));
   };
-  return files.filter((file) => PURE.includes(roomOf(file.path)) && !isExempt(file)).flatMap(({ path }) =>
-    DRIVERS.filter((driver) => reach(path.replace(/\.ts$/, ''), new Set()).includes(driver)).map((driver) => `${path} needs ${driver}`),
-  ); // prettier-ignore
+  return files
+    .filter((file) => PURE.includes(folderOf(file.path)) && !isExempt(file))
+    .flatMap(({ path }) =>
+      DRIVERS.filter((driver) => reach(path.replace(/\.ts$/, ''), new Set()).includes(driver)).map(
+        (driver) => `${path} needs ${driver}`,
+      ),
+    );
 }
 
 /** Where a fault's name may be asked for: its own file. */
@@ -119,7 +93,7 @@ function asksForFaults(files: readonly SourceFile[], names: readonly string[]): 
 
 const printing = (files: readonly SourceFile[]) =>
   files
-    .filter(({ path, text }) => /\bconsole\s*\./.test(text) && !MAY_PRINT.includes(roomOf(path)))
+    .filter(({ path, text }) => /\bconsole\s*\./.test(text) && !MAY_PRINT.includes(folderOf(path)))
     .map(({ path }) => path);
 
 /** Of tests and their tools, too: a file is one idea. */
@@ -191,7 +165,7 @@ describe('these rules', () => {
       'scenario/c.ts imports stack/engine',
       'stack/e.ts imports history/events',
       'topology/i.ts imports components/pgbouncer/admin',
-      'attic/h.ts is in a room that is not in the table',
+      'attic/h.ts is in a folder that is not in the table',
     ]);
   });
 

@@ -1,11 +1,25 @@
 /** Roles that can name a target. Resolved on the running cluster at the moment of injection. */
 export const SELECTORS = [
-  'leader', 'old-leader', 'any-replica', 'all-replicas', 'sync-standby', 'async-standby', 'most-lagging',
+  'leader',
+  'old-leader',
+  'any-replica',
+  'all-replicas',
+  'sync-standby',
+  'async-standby',
+  'most-lagging',
   'commit-standby',
-  'dcs-leader', 'dcs-follower', 'dcs-majority', 'all-dcs',
-  'etcd-leader', 'etcd-follower', 'etcd-majority', 'all-etcd', 'haproxy',
-  'vip-holder', 'vip-standby',
-] as const; // prettier-ignore
+  'dcs-leader',
+  'dcs-follower',
+  'dcs-majority',
+  'all-dcs',
+  'etcd-leader',
+  'etcd-follower',
+  'etcd-majority',
+  'all-etcd',
+  'haproxy',
+  'vip-holder',
+  'vip-standby',
+] as const;
 export type Selector = (typeof SELECTORS)[number];
 
 /** Names of targets from when etcd was the only DCS. They stand for the members of any. */

@@ -3,12 +3,14 @@ import type { EffectiveConfig } from './effective-config.js';
 import type { FaultStage } from './fault-stage.js';
 import type { FinalRead } from './final-read.js';
 import type { Connections, LoopDelay, MachinePressure, Skipped } from './health.js';
+import type { LogTag } from './log-tag.js';
 
 export type { Connections, LoopDelay, MachinePressure, Skipped };
 export type { ConsumerRead, ConsumerState } from './consumer.js';
 export type { EffectiveConfig } from './effective-config.js';
 export type { FaultOutcome, FaultStage } from './fault-stage.js';
 export type { FinalRead } from './final-read.js';
+export type { LogTag };
 
 /**
  * The event union. Everything that happens in a run is one of these events, on one clock.
@@ -29,8 +31,7 @@ export interface Base {
 /** `rejected`: certainly not applied. `indeterminate`: may or may not have been applied. */
 export type Outcome = 'ok' | 'rejected' | 'indeterminate';
 
-export type RunPhase =
-  | 'bring-up' | 'steady' | 'faults' | 'recover' | 'drain' | 'final-read' | 'tear-down'; // prettier-ignore
+export type RunPhase = 'bring-up' | 'steady' | 'faults' | 'recover' | 'drain' | 'final-read' | 'tear-down';
 
 export interface RunStart extends Base {
   kind: 'run-start';
@@ -143,7 +144,7 @@ export interface LeaderKey extends Base {
   revision?: string;
 }
 
-/** A change of another key under the prefix of the cluster: members/…, sync, failsafe, history, config, initialize. */
+/** A change of another key of the cluster: members/…, sync, failsafe, history, config, initialize. */
 export interface DcsKey extends Base {
   kind: 'dcs-key';
   key: string;
@@ -189,29 +190,6 @@ export interface ContainerState extends Base {
   action: string;
   exitCode?: number;
 }
-
-export type LogTag =
-  | 'promoting'
-  | 'promoted'
-  | 'accepting'
-  | 'demoting'
-  | 'lock-lost'
-  | 'no-action'
-  | 'rewind-start'
-  | 'rewind-done'
-  | 'rewind-failed'
-  | 'rewind-not-needed'
-  | 'initialized'
-  | 'basebackup-start'
-  | 'basebackup-done'
-  | 'streaming'
-  | 'diverged'
-  | 'dcs-error'
-  | 'crash-recovery'
-  | 'shutdown'
-  | 'read-only'
-  | 'config-adjusted'
-  | 'failsafe';
 
 /** A log line that is relevant to the checks. All lines are in logs/. */
 export interface LogLine extends Base {
@@ -271,9 +249,34 @@ export interface Aborted extends Base {
 }
 
 export type HistoryEvent =
-  | RunStart | Phase | EffectiveConfig | Write | Read | Probe | DirectWrite | LeaderKey | DcsKey | Member | ProxyServer
-  | VipMove | ContainerState | LogLine | FaultStage | Gap | LoopDelay | MachinePressure | Skipped | Connections | FinalRead
-  | ConsumerState | ConsumerRead | Leftovers | Bootstrap | Waited | Aborted | SessionLost; // prettier-ignore
+  | RunStart
+  | Phase
+  | EffectiveConfig
+  | Write
+  | Read
+  | Probe
+  | DirectWrite
+  | LeaderKey
+  | DcsKey
+  | Member
+  | ProxyServer
+  | VipMove
+  | ContainerState
+  | LogLine
+  | FaultStage
+  | Gap
+  | LoopDelay
+  | MachinePressure
+  | Skipped
+  | Connections
+  | FinalRead
+  | ConsumerState
+  | ConsumerRead
+  | Leftovers
+  | Bootstrap
+  | Waited
+  | Aborted
+  | SessionLost;
 
 type WithoutId<E> = E extends HistoryEvent ? Omit<E, 'id'> : never;
 

@@ -24,8 +24,13 @@ describe('the verdict', () => {
     [['inconclusive', 'fail'], 'fail'],
     [[], 'inconclusive'],
   ] as [CheckVerdict[], string][])('of %j is %s', (verdicts, merged) => {
-    expect(mergeVerdicts(verdicts.map((verdict) => check('x', verdict)), null)).toBe(merged);
-  }); // prettier-ignore
+    expect(
+      mergeVerdicts(
+        verdicts.map((verdict) => check('x', verdict)),
+        null,
+      ),
+    ).toBe(merged);
+  });
   it('of a run that the kernel could not do is skipped, whatever else was seen', () => {
     const aborted = {
       kind: 'aborted',

@@ -22,9 +22,7 @@ const message = (type: string, ...parts: (string | Buffer)[]) => {
   return Buffer.concat([head, body]);
 };
 const READY = message('Z', 'I');
-const REFUSAL = message(
-  'E', 'SERROR\0C25006\0Mcannot execute INSERT in a read-only transaction\0\0',
-); // prettier-ignore
+const REFUSAL = message('E', 'SERROR\0C25006\0Mcannot execute INSERT in a read-only transaction\0\0');
 const row = (...fields: string[]) => {
   const count = Buffer.alloc(2);
   count.writeInt16BE(fields.length);

@@ -112,7 +112,15 @@ describe('the shift', () => {
 
   // Critical values of U, two-sided 5 % (Mann and Whitney 1947; Siegel, table K): the interval begins one after them.
   it.each([
-    [4, 4, 0], [5, 5, 2], [6, 8, 8], [7, 7, 8], [8, 8, 13], [10, 10, 23], [9, 15, 34], [12, 12, 37], [20, 20, 127],
+    [4, 4, 0],
+    [5, 5, 2],
+    [6, 8, 8],
+    [7, 7, 8],
+    [8, 8, 13],
+    [10, 10, 23],
+    [9, 15, 34],
+    [12, 12, 37],
+    [20, 20, 127],
   ])('of %i and %i values leaves out the first %i differences', (m, n, critical) => {
     // Each difference is another one, and its place is known.
     const before = upTo(m);
@@ -120,7 +128,7 @@ describe('the shift', () => {
     const differences = after.flatMap((a) => before.map((b) => a - b)).sort((a, b) => a - b);
     const shift = shiftOf([{ before, after }]);
     expect(shift?.interval).toEqual({ low: differences[critical], high: differences[m * n - 1 - critical] });
-  }); // prettier-ignore
+  });
 
   it('says that three values a side are too few for an interval', () => {
     expect(shiftOf([{ before: [1, 2, 3], after: [4, 5, 6] }])).toMatchObject({

@@ -7,8 +7,10 @@ import { CHECKS } from './index.js';
 
 /** Planted on a real stack: scenarios/tests/planted. */
 const PLANTED: Record<string, string> = {
-  misroutes: 'replicas-on-read-write', 'lost-writes': 'lost-acknowledged-writes', 'stale-writes': 'frozen-patroni',
-}; // prettier-ignore
+  misroutes: 'replicas-on-read-write',
+  'lost-writes': 'lost-acknowledged-writes',
+  'stale-writes': 'frozen-patroni',
+};
 
 describe('the table of red cases', () => {
   const rows = CHECKS.map(({ name }) => {

@@ -24,9 +24,21 @@ export const STEADY_SCENARIO = scenario({
 
 /** The times of the events of `leaderKill`. */
 export const AT = {
-  steady: 1_000, killed: 10_000, keyGone: 29_500, keyTaken: 30_000, promoting: 30_050, accepting: 30_400, up: 31_000,
-  firstAck: 31_100, healing: 32_000, healed: 32_500, streaming: 38_000, drain: 45_000, finalRead: 46_000, end: 48_000,
-} as const; // prettier-ignore
+  steady: 1_000,
+  killed: 10_000,
+  keyGone: 29_500,
+  keyTaken: 30_000,
+  promoting: 30_050,
+  accepting: 30_400,
+  up: 31_000,
+  firstAck: 31_100,
+  healing: 32_000,
+  healed: 32_500,
+  streaming: 38_000,
+  drain: 45_000,
+  finalRead: 46_000,
+  end: 48_000,
+} as const;
 
 export type Spoil = (builder: HistoryBuilder) => HistoryBuilder;
 const untouched: Spoil = (builder) => builder;

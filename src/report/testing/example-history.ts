@@ -2,8 +2,21 @@ import { seededRandom } from '../../core/random.js';
 import type { FaultStage, HistoryEvent, LogTag, NewEvent, Probe, RunPhase } from '../../history/events.js';
 
 type Instant =
-  | 'load' | 'kill' | 'keyGone' | 'keyTaken' | 'promoting' | 'promoted' | 'proxyUp' | 'firstWrite' | 'heal' | 'healed'
-  | 'rewindStart' | 'rewindDone' | 'rejoined' | 'drain' | 'end'; // prettier-ignore
+  | 'load'
+  | 'kill'
+  | 'keyGone'
+  | 'keyTaken'
+  | 'promoting'
+  | 'promoted'
+  | 'proxyUp'
+  | 'firstWrite'
+  | 'heal'
+  | 'healed'
+  | 'rewindStart'
+  | 'rewindDone'
+  | 'rejoined'
+  | 'drain'
+  | 'end';
 
 /** When things happen in the example, ms since the run began. */
 export const AT: Readonly<Record<Instant, number>> = {

@@ -102,9 +102,15 @@ export function abortedRun(): Example {
       faults: [],
       leader: { before: null, after: null, timelineBefore: null, timelineAfter: null },
       timings: {
-        writeOutageMs: null, writeOutage: null, writeOutagePredicted: null, readOutageMs: null, readOutage: null,
-        milestones: {}, phases: {}, dominant: null,
-      }, // prettier-ignore
+        writeOutageMs: null,
+        writeOutage: null,
+        writeOutagePredicted: null,
+        readOutageMs: null,
+        readOutage: null,
+        milestones: {},
+        phases: {},
+        dominant: null,
+      },
       writes: NO_WRITES,
       reads: { attempted: 0, succeeded: 0, byNode: {}, maxStalenessMs: null },
       rejoin: { node: null, means: 'none', ms: null, evidence: [] },

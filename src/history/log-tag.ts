@@ -1,0 +1,23 @@
+/** What a line of a log means to the checks. */
+export type LogTag =
+  | 'promoting'
+  | 'promoted'
+  | 'accepting'
+  | 'demoting'
+  | 'lock-lost'
+  | 'no-action'
+  | 'rewind-start'
+  | 'rewind-done'
+  | 'rewind-failed'
+  | 'rewind-not-needed'
+  | 'initialized'
+  | 'basebackup-start'
+  | 'basebackup-done'
+  | 'streaming'
+  | 'diverged'
+  | 'dcs-error'
+  | 'crash-recovery'
+  | 'shutdown'
+  | 'read-only'
+  | 'config-adjusted'
+  | 'failsafe';
