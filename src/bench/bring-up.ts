@@ -20,7 +20,7 @@ export async function measureBringUp(rounds: number, topology: string): Promise<
   return rows;
 }
 
-/** How long a topology takes until every replica streams, beside the default's time. */
+/** How long a topology takes until it takes writes and every replica streams, beside the default's time. */
 export interface TopologyBringUp {
   topology: string;
   containers: number;
@@ -47,9 +47,12 @@ export async function compareTopologies(rounds: number, topologies: readonly str
       one.streaming.push(times.streamingMs);
     }
   }
+  const readyMs = ({ firstWrites, streaming }: (typeof measured)[number]) =>
+    Math.max(median(firstWrites), median(streaming));
   const [usual] = measured;
-  return measured.map(({ topology, containers, firstWrites, streaming }) => {
-    const ratio = median(streaming) / median(usual?.streaming ?? []);
+  return measured.map((one) => {
+    const { topology, containers, firstWrites, streaming } = one;
+    const ratio = readyMs(one) / readyMs(usual ?? one);
     return {
       topology,
       containers,
