@@ -41,8 +41,8 @@ export class Pool {
   private readonly spare: Place;
   private next = 0;
   private rotatedMs = Number.NEGATIVE_INFINITY;
-  /** No two sessions have worked since the start, or since the last outage. */
-  private refilling = true;
+  /** A session is new, and no second one has been seen free since. */
+  private refilling = false;
   private stopped = false;
 
   constructor(
@@ -65,7 +65,6 @@ export class Pool {
 
   /** Runs an operation on a free session. Returns false if there is none. */
   run(nowMs: number, isOutage: boolean): boolean {
-    if (isOutage) this.refilling = true;
     const place = this.takeFree();
     if (!place?.session) return false;
     if (!isOutage && place !== this.spare && this.isRotationDue(nowMs) && this.canSpare(place)) {
@@ -85,6 +84,7 @@ export class Pool {
     if (!place) return false;
     place.session = session;
     place.failures = 0;
+    this.refilling = true;
     return true;
   }
 
@@ -141,6 +141,7 @@ export class Pool {
       return;
     }
     place.session = session;
+    this.refilling = true;
     await this.execute(place, startMs, session);
   }
 
