@@ -151,12 +151,8 @@ async function allStreaming(seen: Member[], wake: Wake): Promise<Seen<null>> {
   const leading = seen.find(({ node }) => node === leader)?.status;
   const others = seen.filter(({ node, status }) => !status || !isStreaming(node.name, status, leading));
   if (others.length === 1) return { done: true, value: null };
-  const waiting = others.filter(({ node, status }) => node !== leader && status?.state === 'running');
-  if (leader)
-    await wake(
-      leader,
-      waiting.map(({ node }) => node),
-    );
+  const waiting = others.flatMap(({ node, status }) => (node !== leader && status?.state === 'running' ? [node] : []));
+  if (leader) await wake(leader, waiting);
   return { done: false, saw: describe(seen) };
 }
 
