@@ -7,6 +7,17 @@ import type { RedCase } from './red-cases.js';
 const kill = leaderKill;
 const MADE = scenario({ steps: [] }, { leader: 'stays', writeOutage: 'none', timeline: 'same', bootstrap: 'clean' });
 
+const NOT_WHOLE = {
+  kind: 'waited',
+  t: 44_000,
+  unc: 0,
+  src: 'runner',
+  what: 'recovered',
+  fromMs: 32_500,
+  reached: false,
+  saw: '1 synchronous standby to be named',
+} as const;
+
 /** By check, the histories for the checks of the state of the cluster. */
 export const CLUSTER: Record<string, RedCase[]> = {
   leader: [
@@ -213,49 +224,19 @@ export const CLUSTER: Record<string, RedCase[]> = {
     },
     {
       what: 'the same rows, but the cluster did not become whole',
-      history: () =>
-        kill().add({
-          kind: 'waited',
-          t: 44_000,
-          unc: 0,
-          src: 'runner',
-          what: 'recovered',
-          fromMs: 32_500,
-          reached: false,
-          saw: '1 synchronous standby to be named',
-        }),
+      history: () => kill().add(NOT_WHOLE),
       verdict: 'fail',
       reason: /did not become whole.*1 synchronous standby/,
     },
     {
       what: 'the cluster did not become whole on a machine that was busy for a moment',
-      history: () =>
-        kill().machine({ from: 20_000, to: 34_000 }).add({
-          kind: 'waited',
-          t: 44_000,
-          unc: 0,
-          src: 'runner',
-          what: 'recovered',
-          fromMs: 32_500,
-          reached: false,
-          saw: '1 synchronous standby to be named',
-        }),
+      history: () => kill().machine({ from: 20_000, to: 34_000 }).add(NOT_WHOLE),
       verdict: 'fail',
       reason: /did not become whole.*1 synchronous standby/,
     },
     {
       what: 'the cluster did not become whole on a busy machine',
-      history: () =>
-        kill().machine({ from: 20_000, to: 40_000 }).add({
-          kind: 'waited',
-          t: 44_000,
-          unc: 0,
-          src: 'runner',
-          what: 'recovered',
-          fromMs: 32_500,
-          reached: false,
-          saw: '1 synchronous standby to be named',
-        }),
+      history: () => kill().machine({ from: 20_000, to: 40_000 }).add(NOT_WHOLE),
       verdict: 'inconclusive',
       reason: /could not keep up.*did not become whole/,
     },
