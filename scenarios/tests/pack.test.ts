@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { packageRoot } from '../../src/core/paths.js';
-import { imageNames, contentHash } from '../../src/images/build-context.js';
+import { contentHash } from '../../src/images/build-context.js';
 
 const empty = mkdtempSync(join(tmpdir(), 'patroni-chaos-pack-'));
 const manifest = JSON.parse(readFileSync(join(packageRoot(), 'package.json'), 'utf8')) as {
@@ -63,7 +63,7 @@ describe('npm pack', () => {
 
   it('builds the same images as from the repository: they need not be built again', () => {
     const installed = join(empty, 'node_modules', 'patroni-chaos', 'compose');
-    expect(imageNames(contentHash(installed))).toEqual(imageNames(contentHash()));
+    expect(contentHash(installed)).toBe(contentHash());
   });
 
   it('can be imported without vitest', async () => {

@@ -1,6 +1,7 @@
 import { execa } from 'execa';
 import { expect, it } from 'vitest';
 import { connectEngine } from '../../src/docker/engine.js';
+import { imageName } from '../../src/images/build-context.js';
 import { ensureImages } from '../../src/images/images.js';
 
 /** The secret takes longer than the first look at the hosts' addresses, as on a busy machine. */
@@ -12,10 +13,10 @@ cat /tmp/log`;
 
 it('PgBouncer starts with its users, however long it takes to write them', async () => {
   const engine = await connectEngine();
-  const { names } = await ensureImages(engine, { targets: ['pgbouncer'] });
+  const { tag } = await ensureImages(engine, { targets: ['pgbouncer'] });
   const variables = ['CHAOS_PGBOUNCER_HOST=localhost', 'CHAOS_APP_PASSWORD=a', 'CHAOS_SUPERUSER_PASSWORD=b'];
   const options = ['--rm', '--network=none', '--entrypoint=sh', ...variables.map((one) => `--env=${one}`)];
-  const { stdout } = await execa('docker', ['run', ...options, names.pgbouncer, '-c', SLOW_START], {
+  const { stdout } = await execa('docker', ['run', ...options, imageName('pgbouncer', tag), '-c', SLOW_START], {
     env: engine.environment,
   });
   expect(stdout).toContain('process up');

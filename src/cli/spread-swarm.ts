@@ -2,6 +2,7 @@ import pg from 'pg';
 import { EnvironmentError } from '../core/errors.js';
 import type { Cleanup } from '../core/cleanup.js';
 import type { Engine } from '../docker/engine.js';
+import { imageName } from '../images/build-context.js';
 import { ensureWorkerImage } from '../images/swarm-images.js';
 import type { QueueAddress } from '../queue/address.js';
 import { startQueueServer } from '../queue/queue-server.js';
@@ -22,10 +23,10 @@ export interface SwarmStart extends SpreadContext {
  */
 export async function startInSwarm(engine: Engine, { needs, given, cleanup, signal, log }: SwarmStart) {
   const host = swarmAddressOf(engine);
-  const { ready, names } = await provideImages(engine, needs, { log, signal });
+  const { ready, tag } = await provideImages(engine, needs, { log, signal });
   const worker = await ensureWorkerImage(engine, { log, signal });
   const address = given ?? (await startQueueServer(engine, cleanup, signal, { host, bindAddress: host }));
-  const images = [worker, ...ready.map((target) => names[target])];
+  const images = [worker, ...ready.map((target) => imageName(target, tag))];
   const queue = { url: address.url, password: await passwordOf(address) };
   return { address, checkWorkers: await startSwarmWorkers(engine, { images, queue }, cleanup, log) };
 }

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { composeDirectory } from '../core/paths.js';
-import { contentHash, contextFiles, copiedPaths, IMAGE_TARGETS, imageNames } from './build-context.js';
+import { contentHash, contextFiles, copiedPaths, imageNames, tagOf, USUAL_TARGETS } from './build-context.js';
 import { sliceForTarget } from './stages.js';
 
 const DOCKERFILE = `ARG SUITE
@@ -71,8 +71,8 @@ describe('contentHash', () => {
   });
 
   it('names one image a target', () => {
-    expect(imageNames('0123456789abcdef').etcd).toBe('patroni-chaos/etcd:0123456789ab');
-    expect(Object.keys(imageNames('0'))).toEqual([...IMAGE_TARGETS]);
+    expect(imageNames(tagOf('0123456789abcdef')).etcd).toBe('patroni-chaos/etcd:0123456789ab');
+    expect(Object.keys(imageNames('0'))).toEqual([...USUAL_TARGETS]);
   });
 });
 
@@ -92,8 +92,8 @@ describe('sliceForTarget', () => {
     expect(() => sliceForTarget(DOCKERFILE, 'gone')).toThrow(/no stage gone/);
   });
 
-  it('finds every target in the Dockerfile of this package', () => {
+  it('finds the images of set-up in the Dockerfile of this package', () => {
     const dockerfile = readFileSync(join(composeDirectory(), 'Dockerfile'), 'utf8');
-    for (const target of IMAGE_TARGETS) expect(sliceForTarget(dockerfile, target)).toContain(`AS ${target}`);
+    for (const target of USUAL_TARGETS) expect(sliceForTarget(dockerfile, target)).toContain(`AS ${target}`);
   });
 });

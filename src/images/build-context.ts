@@ -4,28 +4,11 @@ import { join, relative } from 'node:path';
 import { composeDirectory } from '../core/paths.js';
 import { DEFAULT_SUITE } from './packages.js';
 
-/** The images of stacks, each a stage of compose/Dockerfile, in the order of the stages. */
-export const IMAGE_TARGETS = [
-  'etcd',
-  'haproxy',
-  'tools',
-  'patroni',
-  'pgbouncer',
-  'patroni-pgbouncer',
-  'consul',
-  'patroni-consul',
-  'zookeeper',
-  'patroni-zookeeper',
-  'haproxy-keepalived',
-  'subscriber',
-  'libpq-client',
-  'patroni-routes',
-  'all-in-one',
-] as const;
-export type ImageTarget = (typeof IMAGE_TARGETS)[number];
+/** An image of a stack: the name of its stage in compose/Dockerfile. */
+export type ImageTarget = string;
 /** The images that set-up provides. Others are built when a topology needs them for the first time. */
-export const USUAL_TARGETS: readonly ImageTarget[] = ['etcd', 'haproxy', 'tools', 'patroni'];
-export type ImageNames = Readonly<Record<ImageTarget, string>>;
+export const USUAL_TARGETS = ['etcd', 'haproxy', 'tools', 'patroni'] as const;
+export type ImageNames = Readonly<Record<(typeof USUAL_TARGETS)[number], string>>;
 
 /**
  * The files that go into an image, sorted, relative to `composeDir`: the Dockerfile and what it copies. Only these are
@@ -86,9 +69,16 @@ export function contentHash(composeDir: string = composeDirectory(), suite: stri
   return hash.digest('hex');
 }
 
-/** `patroni-chaos/<target>:<first 12 digits of the hash>` for each target. */
-export function imageNames(hash: string): ImageNames {
-  const tag = hash.slice(0, 12);
-  const names = IMAGE_TARGETS.map((target) => [target, `patroni-chaos/${target}:${tag}`]);
-  return Object.fromEntries(names) as Record<ImageTarget, string>;
+/** The tag of all images with that hash. */
+export function tagOf(hash: string): string {
+  return hash.slice(0, 12);
+}
+
+export function imageName(target: ImageTarget, tag: string): string {
+  return `patroni-chaos/${target}:${tag}`;
+}
+
+/** The names of the images that set-up provides. */
+export function imageNames(tag: string): ImageNames {
+  return Object.fromEntries(USUAL_TARGETS.map((target) => [target, imageName(target, tag)])) as ImageNames;
 }

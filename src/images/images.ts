@@ -3,12 +3,14 @@ import { join } from 'node:path';
 import { composeDirectory } from '../core/paths.js';
 import { archiveOf } from './archive.js';
 import { buildImage } from './build.js';
-import { unusualTargetsIn } from './composed.js';
+import { targetsIn } from './composed.js';
 import {
   contentHash,
   contextFiles,
   USUAL_TARGETS,
+  imageName,
   imageNames,
+  tagOf,
   type ImageNames,
   type ImageTarget,
 } from './build-context.js';
@@ -34,6 +36,7 @@ export interface ImageOptions {
 }
 
 export interface StackImages {
+  /** Of the images that set-up provides. `imageName` gives that of any other. */
   names: ImageNames;
   /** The part after the colon, the same for all images: the value of PATRONI_CHAOS_TAG. */
   tag: string;
@@ -56,7 +59,7 @@ export async function ensureImages(engine: Engine, options: ImageOptions = {}): 
   const signal = options.signal ? AbortSignal.any([options.signal, stop.signal]) : stop.signal;
   const failures: unknown[] = [];
   const dockerfile = readFileSync(join(composeDir, 'Dockerfile'), 'utf8');
-  const wanted = new Map<string, string>(missing.map((target) => [target, names[target]]));
+  const wanted = new Map<string, string>(missing.map((target) => [target, imageName(target, tag)]));
   const build = async (target: string) => {
     if (signal.aborted) return;
     try {
@@ -70,7 +73,7 @@ export async function ensureImages(engine: Engine, options: ImageOptions = {}): 
   await buildInOrder(dockerfile, missing, build);
   options.signal?.throwIfAborted();
   if (failures.length > 0) throw failures[0]; // those after it failed only because they were stopped
-  const built = missing.map((target) => names[target]);
+  const built = [...wanted.values()];
   return { names, tag, ready: targets, built, builtMs: built.length === 0 ? 0 : performance.now() - startedAt };
 }
 
@@ -83,15 +86,14 @@ function contextWith(composeDir: string, dockerfile: string): Promise<Buffer> {
 /** Which images of the stack the engine has, and which are missing. Builds nothing. */
 export async function findImages(engine: Engine, options: Omit<ImageOptions, 'log' | 'signal'> = {}) {
   const targets = wantedTargets(options);
-  const hash = contentHash(options.composeDir, options.suite);
-  const names = imageNames(hash);
-  const here = await Promise.all(targets.map((target) => hasImage(engine, names[target])));
-  return { names, tag: hash.slice(0, 12), targets, missing: targets.filter((_target, index) => !here[index]) };
+  const tag = tagOf(contentHash(options.composeDir, options.suite));
+  const here = await Promise.all(targets.map((target) => hasImage(engine, imageName(target, tag))));
+  return { names: imageNames(tag), tag, targets, missing: targets.filter((_target, index) => !here[index]) };
 }
 
 /** The images that the options ask for. */
-export function wantedTargets({ composeFiles = [], targets }: ImageOptions): readonly ImageTarget[] {
-  return targets ?? [...USUAL_TARGETS, ...unusualTargetsIn(composeFiles)];
+export function wantedTargets({ composeFiles = [], composeDir, targets }: ImageOptions): readonly ImageTarget[] {
+  return targets ?? [...new Set([...USUAL_TARGETS, ...targetsIn(composeFiles, composeDir)])];
 }
 
 /** Whether the engine has an image of that name. */

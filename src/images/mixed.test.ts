@@ -1,7 +1,7 @@
 import { Readable } from 'node:stream';
 import { expect, it } from 'vitest';
 import type { Engine } from '../docker/engine.js';
-import { contentHash, imageNames } from './build-context.js';
+import { contentHash, imageNames, tagOf } from './build-context.js';
 import { ensurePackages } from './mixed.js';
 
 /** An engine that has the images of single suites. `built`: the names of those that it builds. */
@@ -27,7 +27,7 @@ function engineWith(names: readonly string[]) {
 
 it('a mixed stack has the image of each program from its own suite, under one tag', async () => {
   const [trixie, bookworm] = (['trixie', 'bookworm'] as const).map((suite) =>
-    imageNames(contentHash(undefined, suite)),
+    imageNames(tagOf(contentHash(undefined, suite))),
   );
   const single = [trixie?.haproxy ?? '', bookworm?.etcd ?? ''];
   const { engine, tagged } = engineWith(single);
@@ -39,7 +39,7 @@ it('a mixed stack has the image of each program from its own suite, under one ta
 });
 
 it('for a minor upgrade there is a newer image of each node, made first', async () => {
-  const usual = imageNames(contentHash(undefined, 'trixie'));
+  const usual = imageNames(tagOf(contentHash(undefined, 'trixie')));
   const { engine, built } = engineWith([usual.patroni, usual.haproxy]);
   const packages = { suite: 'trixie', minorUpgrade: true } as const;
   const { names } = await ensurePackages(engine, packages, { targets: ['patroni', 'haproxy'] });

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { buildImage } from './build.js';
-import { contentHash, imageNames, type ImageTarget } from './build-context.js';
+import { contentHash, imageName, imageNames, tagOf, type ImageTarget } from './build-context.js';
 import { ensureImages, hasImage, wantedTargets, type ImageOptions, type StackImages } from './images.js';
 import { hasPatroni, suiteOf, suiteOfImage, type Packages, type Suite } from './packages.js';
 import {
@@ -34,13 +34,12 @@ export async function ensurePackages(
   }
   const startedAt = performance.now();
   const source = patroniSource === undefined ? null : await packPatroniSource(patroniSource);
-  const hash = mixHash(packages, source, options.composeDir);
-  const names = imageNames(hash);
-  const tag = hash.slice(0, 12);
+  const tag = tagOf(mixHash(packages, source, options.composeDir));
   const targets = wantedTargets(options);
   const built: string[] = [];
   const make = async (target: ImageTarget) => {
-    if (await hasImage(engine, names[target])) return;
+    const image = imageName(target, tag);
+    if (await hasImage(engine, image)) return;
     const from = await imageOf(engine, suiteOfImage(packages, target), target, options);
     const parts = hasPatroni(target)
       ? await partsOf(packages, source, (of) => imageOf(engine, of, 'patroni', options))
@@ -50,25 +49,26 @@ export async function ensurePackages(
       await buildImage(engine, { target, name, context, suite, log: options.log, signal: options.signal });
     };
     if (packages.minorUpgrade && hasPatroni(target)) {
-      const newer = `${names[target]}-newer`;
+      const newer = `${image}-newer`;
       await build(newer, [...parts, securityUpdates()]);
-      await build(names[target], [...parts, replaceableBy(newer)]);
+      await build(image, [...parts, replaceableBy(newer)]);
     } else if (parts.length > 0) {
-      await build(names[target], parts);
+      await build(image, parts);
     } else {
-      const repo = names[target].replace(/:.*/, '');
+      const repo = image.replace(/:.*/, '');
       await engine.docker.getImage(from).tag({ repo, tag });
     }
-    built.push(names[target]);
+    built.push(image);
   };
   await Promise.all(targets.map(make));
-  return { names, tag, ready: targets, built, builtMs: built.length === 0 ? 0 : performance.now() - startedAt };
+  const builtMs = built.length === 0 ? 0 : performance.now() - startedAt;
+  return { names: imageNames(tag), tag, ready: targets, built, builtMs };
 }
 
 /** The name of an image of a single suite, built if it is missing. */
 async function imageOf(engine: Engine, suite: Suite, target: ImageTarget, options: MixOptions): Promise<string> {
-  const { names } = await ensureImages(engine, { ...options, suite, targets: [target] });
-  return names[target];
+  const { tag } = await ensureImages(engine, { ...options, suite, targets: [target] });
+  return imageName(target, tag);
 }
 
 /** What an image with Patroni needs beside the packages of its own suite. */

@@ -48,6 +48,11 @@ export async function buildInOrder(
   await Promise.all(targets.map(buildOnce));
 }
 
+/** The names of all stages of a Dockerfile, in order. */
+export function stageNames(dockerfile: string): string[] {
+  return split(dockerfile).stages.map(nameOf);
+}
+
 function split(dockerfile: string): { preamble: string; stages: string[] } {
   const [preamble = '', ...stages] = dockerfile.split(/^(?=FROM\s)/im);
   return { preamble, stages };

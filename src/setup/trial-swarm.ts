@@ -7,6 +7,7 @@ import { waitFor } from '../core/wait.js';
 import { connectEngine, type Engine } from '../docker/engine.js';
 import { newRunOwner, PROJECT, PROJECT_LABEL, ROLE_LABEL, RUN_LABEL, runLabelOf } from '../docker/labels.js';
 import { listResources, removeRuns } from '../docker/sweep.js';
+import { imageName } from '../images/build-context.js';
 import { ensureImages, hasImage, type ImageOptions } from '../images/images.js';
 import { ensureEngineImage, ensureWorkerImage } from '../images/swarm-images.js';
 import { baseImageName } from './base-image.js';
@@ -44,7 +45,7 @@ export async function startTrialSwarm(engine: Engine, count: number, progress: P
   const stack = await ensureImages(engine, progress);
   // With the base image, nodes can build those of other topologies.
   const base = (await hasImage(engine, baseImageName())) ? [baseImageName()] : [];
-  const stacks = stack.ready.map((target) => stack.names[target]);
+  const stacks = stack.ready.map((target) => imageName(target, stack.tag));
   const images = [...base, ...stacks, await ensureWorkerImage(engine, progress)];
   const image = await ensureEngineImage(engine, progress);
   const run = runLabelOf(newRunOwner(true));
