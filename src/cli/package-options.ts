@@ -1,6 +1,7 @@
 import { InvalidArgumentError, Option } from 'commander';
 import { oneOf } from '../core/nearest.js';
-import { PROGRAMS, SUITES, type Packages, type Program, type Suite } from '../images/packages.js';
+import { SUITES, type Packages, type Suite } from '../images/packages.js';
+import { PROGRAMS } from '../topology/packages.js';
 
 /** The options of a stack for the packages that it is made of; scenarios have the same keys in `stack`. */
 export const SUITE_OPTION = new Option('--suite <name>', 'the Debian release of all programs').choices(SUITES);
@@ -17,7 +18,7 @@ export const PATRONI_SOURCE_OPTION = new Option(
 export function parseVersions(text: string): NonNullable<Packages['versions']> {
   const pairs = text.split(',').map((pair) => {
     const [program = '', suite = '', ...more] = pair.trim().split('=');
-    const isKnown = PROGRAMS.includes(program as Program) && SUITES.includes(suite as Suite) && more.length === 0;
+    const isKnown = PROGRAMS.includes(program) && SUITES.includes(suite as Suite) && more.length === 0;
     if (isKnown) return [program, suite];
     throw new InvalidArgumentError(`Expected ${oneOf(PROGRAMS)}, = and ${oneOf(SUITES)}: patroni=forky.`);
   });

@@ -54,6 +54,13 @@ export interface DcsModel {
   command: RegExp;
   /** Whether a wiped member can come back with another cluster token, from a file `cluster-token` on its volume. */
   hasClusterToken: boolean;
+  /** Whether Debian has its package in every suite, so that `--versions` can choose one. */
+  isInEverySuite: boolean;
+  /**
+   * The sections of a patroni.yml that `import` replaces with this DCS, and the topology for each. `why`: what differs
+   * from the user's set-up then.
+   */
+  sections: Readonly<Record<string, { topology: string; why?: string }>>;
   /** Lines of Patroni's log, besides those of every DCS, that say that it is not reached. */
   errors: RegExp;
   timing: DcsTiming;

@@ -14,15 +14,14 @@ export const POSTGRESQL_IN: Readonly<Record<Suite, string>> = {
   forky: '18',
 };
 
-/** The programs that may come from another suite than the rest of the stack. */
-export const PROGRAMS = ['patroni', 'postgresql', 'etcd', 'haproxy', 'zookeeper'] as const;
-export type Program = (typeof PROGRAMS)[number];
+/** A program that may come from another suite than the rest of the stack: one of PROGRAMS (topology/packages.ts). */
+type Program = string;
 
 /** The packages that the images of a stack are made of. */
 export interface Packages {
   suite: Suite;
   /** The suite of each program that does not come from `suite`. */
-  versions?: { [program in Program]?: Suite | undefined } | undefined;
+  versions?: Readonly<Record<Program, Suite | undefined>> | undefined;
   /** A git checkout of Patroni that replaces its package: `DIR`, or `DIR@ref`. */
   patroniSource?: string | undefined;
   /** The suite of the Patroni that the fault `patroni-upgrade` installs. The images have both. */
@@ -33,12 +32,9 @@ export interface Packages {
   minorUpgrade?: boolean | undefined;
 }
 
-/** The program that decides from which suite an image is built. Images without one are of the stack's suite. */
-const PROGRAM_OF: Partial<Record<ImageTarget, Program>> = {
-  etcd: 'etcd',
-  haproxy: 'haproxy',
+/** The program that decides from which suite an image is built, where the image does not have that program's name. */
+const PROGRAM_OF: Readonly<Record<ImageTarget, Program>> = {
   'haproxy-keepalived': 'haproxy',
-  zookeeper: 'zookeeper',
   subscriber: 'postgresql',
 };
 
@@ -51,8 +47,7 @@ export function hasPatroni(target: ImageTarget): boolean {
 export function suiteOfImage(packages: Packages, target: ImageTarget): Suite {
   // Old programs run on a newer Debian, but not the other way round.
   if (hasPatroni(target)) return packages.postgresqlUpgrade ?? suiteOf(packages, 'postgresql');
-  const program = PROGRAM_OF[target];
-  return program ? suiteOf(packages, program) : packages.suite;
+  return suiteOf(packages, PROGRAM_OF[target] ?? target);
 }
 
 /** The suite that a program comes from. */

@@ -1,3 +1,6 @@
+import type { DcsModel } from '../components/dcs.js';
+import { DCS_MODELS } from '../components/dcs-models.js';
+
 /** What becomes of the settings of a user's Patroni and PostgreSQL in a stack. */
 
 /** Dynamic settings that a stack takes besides those of the table of settings. */
@@ -123,12 +126,8 @@ export function fateOfDcsKey(key: string): string | undefined {
 }
 
 /** The topology that is nearest to a DCS, by the name of its section; `why`: the difference. */
-export const TOPOLOGY_FOR: Readonly<Record<string, { topology: string; why?: string }>> = {
-  etcd3: { topology: 'haproxy' },
-  etcd: { topology: 'haproxy', why: "changed: etcd by Patroni's client etcd3" },
-  consul: { topology: 'consul' },
-  zookeeper: { topology: 'zookeeper' },
-  exhibitor: { topology: 'zookeeper', why: 'changed: ZooKeeper without Exhibitor' },
+export const TOPOLOGY_FOR: DcsModel['sections'] = {
+  ...Object.fromEntries(Object.values(DCS_MODELS).flatMap(({ sections }) => Object.entries(sections))),
   kubernetes: { topology: 'haproxy', why: 'changed: etcd in the place of Kubernetes, which keeps its keys in etcd' },
   raft: { topology: 'haproxy', why: "changed: etcd in the place of Patroni's own Raft" },
 };

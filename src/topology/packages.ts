@@ -1,7 +1,16 @@
 import { z } from 'zod';
+import { DCS_MODELS, DCS_NAMES } from '../components/dcs-models.js';
 import { DEFAULT_SUITE, SUITES, type Packages, type Suite } from '../images/packages.js';
 import { passThroughOf, type WrittenPassThrough } from './pass-through-settings.js';
 import type { OtherSettings } from './settings.js';
+
+/** The programs that may come from another suite than the rest of the stack. */
+export const PROGRAMS: readonly string[] = [
+  'patroni',
+  'postgresql',
+  'haproxy',
+  ...DCS_NAMES.filter((name) => DCS_MODELS[name].isInEverySuite),
+];
 
 const suite = z.enum(SUITES);
 const program = suite.optional();
@@ -12,13 +21,7 @@ export const packagesShape = {
     .default(DEFAULT_SUITE)
     .describe('The Debian release that the programs come from; it decides all versions.'),
   versions: z
-    .strictObject({
-      patroni: program,
-      postgresql: program,
-      etcd: program,
-      haproxy: program,
-      zookeeper: program,
-    })
+    .strictObject(Object.fromEntries(PROGRAMS.map((name) => [name, program])))
     .optional()
     .describe('Programs that come from another release than `suite`: { patroni: forky }.'),
   patroniSource: z

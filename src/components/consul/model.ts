@@ -22,6 +22,8 @@ export const consulModel: DcsModel = {
   pgrep: '-x consul',
   command: /^(\S*\/)?consul( |$)/,
   hasClusterToken: false,
+  isInEverySuite: false,
+  sections: { consul: { topology: 'consul' } },
   errors: /Failed to renew\/create session|Our session disappeared from Consul|waiting on consul/,
   timing: {
     /**

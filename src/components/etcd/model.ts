@@ -21,6 +21,11 @@ export const etcdModel: DcsModel = {
   pgrep: '-x etcd',
   command: /^(\S*\/)?etcd( |$)/,
   hasClusterToken: true,
+  isInEverySuite: true,
+  sections: {
+    etcd3: { topology: 'haproxy' },
+    etcd: { topology: 'haproxy', why: "changed: etcd by Patroni's client etcd3" },
+  },
   errors: /Failed to get list of machines|Request to server .* failed/,
   timing: {
     expiry: ({ ttlMs }) => ({

@@ -23,6 +23,11 @@ export const zookeeperModel: DcsModel = {
   pgrep: '-x java',
   command: /QuorumPeerMain/,
   hasClusterToken: false,
+  isInEverySuite: true,
+  sections: {
+    zookeeper: { topology: 'zookeeper' },
+    exhibitor: { topology: 'zookeeper', why: 'changed: ZooKeeper without Exhibitor' },
+  },
   errors: /ZooKeeper in not responding properly|Connection dropped: |Connection time-?out/,
   timing: {
     /** The followers miss a silent leader after syncLimit, which is 5 ticks. */
