@@ -74,12 +74,18 @@ export class Pacer {
 
   private adapt({ running }: Sample): void {
     const { workers } = this;
-    if (workers > 1 && (this.mean(HOT.forMs) ?? 0) > HOT.above) {
+    if (workers > 1 && this.isHot()) {
       this.calmForMs = WARY_MS;
       this.change(workers - 1);
     } else if (workers < this.most && running === workers && (this.mean(this.calmForMs) ?? 1) < CALM.below) {
       this.change(workers + 1);
     }
+  }
+
+  /** A worker that is too many finishes its run first. The pressure until then says nothing about those that stay. */
+  private isHot(): boolean {
+    const hadTooMany = this.during(HOT.forMs)?.some(({ running }) => running > this.workers);
+    return !hadTooMany && (this.mean(HOT.forMs) ?? 0) > HOT.above;
   }
 
   private tippedOver({ running }: Sample): boolean {

@@ -21,6 +21,7 @@ class HandMade implements ScheduleEnvironment {
   readonly begun: string[] = [];
   readonly lookEveryMs = 2;
   most = 0;
+  started = 0;
   pressure = 0;
   load = 1;
   /** What a worker says of new sessions during the run of a scenario. */
@@ -36,6 +37,7 @@ class HandMade implements ScheduleEnvironment {
 
   startWorker = (listen: (message: WorkerMessage) => void) => {
     this.workers += 1;
+    this.started += 1;
     this.most = Math.max(this.most, this.workers);
     const called = new AbortController();
     const isCalledOff = () => called.signal.aborted;
@@ -146,6 +148,14 @@ describe('the schedule', () => {
     };
     expect([await stacksWith(60), await stacksWith(11)]).toEqual([1, 3]);
     vi.restoreAllMocks();
+  });
+
+  it('ends one worker for one stack less, though it is still in its run when the others ask', async () => {
+    const made = new HandMade();
+    const plans = Array.from({ length: 15 }, (_, index) => planned(`run${index}`));
+    await new Schedule(plans, { most: () => (made.begun.length < 3 ? 3 : 2), fixed: true }, made).run();
+    expect(made.begun).toHaveLength(plans.length);
+    expect(made.started).toBe(3);
   });
 
   it('gives up with the reason where no worker comes up', async () => {

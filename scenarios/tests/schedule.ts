@@ -23,6 +23,8 @@ interface Running {
   /** Scenarios assigned to it that are not over. The first may have begun. */
   assigned: Planned[];
   isInterrupted: boolean;
+  /** It was told to end, and may still be in its last run. */
+  isEnding: boolean;
   /** It came up, and asked for work. */
   isReady: boolean;
 }
@@ -97,7 +99,7 @@ export class Schedule {
 
   private start(): void {
     const worker = this.environment.startWorker((message) => this.hear(one, message));
-    const one: Running = { worker, held: null, assigned: [], isInterrupted: false, isReady: false };
+    const one: Running = { worker, held: null, assigned: [], isInterrupted: false, isEnding: false, isReady: false };
     this.running.add(one);
     void worker.ended.then(() => this.workerHasEnded(one));
   }
@@ -122,9 +124,11 @@ export class Schedule {
   }
 
   private order(one: Running): void {
-    const isTooMany = this.running.size > this.allowed || one.isInterrupted;
+    const staying = [...this.running].filter(({ isEnding }) => !isEnding);
+    const isTooMany = staying.length > this.allowed || one.isInterrupted;
     const chosen = isTooMany ? null : this.queue.take(one.held, this.running.size);
     if (!chosen) {
+      one.isEnding = true;
       one.worker.order({ kind: 'end' });
       return;
     }
