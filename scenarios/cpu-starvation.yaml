@@ -5,7 +5,7 @@ act: >
   Give the leader's host its CPU back, or stop that node so that a replica takes over: Patroni often does not. Alert
   on a proxy whose write server flaps.
 description: >
-  The leader's container may use 5 % of one core for 40 s, longer than the ttl: a noisy neighbour on an overbooked
+  The leader's container may use 3 % of one core for 40 s, longer than the ttl: a noisy neighbour on an overbooked
   host. As a rule it goes on renewing its leader key, so no replica takes over. Now and then it is too slow for
   HAProxy's checks and is taken off for some seconds; in between it serves a part of the load, with a stall at every
   turn (FINDINGS.md, 24). At times it misses the key; then another node takes over, and the old leader, too slow to
@@ -21,13 +21,14 @@ stack: { topology: haproxy, profile: fast }
 steps:
   - fault: cpu
     target: leader
-    cores: 0.05
+    # On a fast machine 5 % can be enough to pass every check of HAProxy (FINDINGS.md, 24).
+    cores: 0.03
     hold: 40s
   - heal: all
 expect:
   leader: any
-  # The longest piece was 7.70 and 4.60 s. Between DOWN and UP HAProxy needs `rise 2`: a second check, fastinter 1 s
-  # after the first. It was 11.9 to 14.1 s while our own load crowded the starved node (FINDINGS.md, 24).
+  # The longest piece was 14.1 to 20.1 s. Between DOWN and UP HAProxy needs `rise 2`: a second check, fastinter 1 s
+  # after the first.
   writeOutage: '> 1s'
   lostWrites: { sync: 0, async: bounded }
   # Both ways were measured. At most one direct write every 200 ms, for the 40 s.
