@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import type { Engine } from '../docker/engine.js';
 import { buildImage } from './build.js';
+import { imageName, tagOf } from './build-context.js';
 import { ensureImages, hasImage, type ImageOptions } from './images.js';
 import { packInstalled } from './installed-package.js';
 import { DEFAULT_SUITE } from './packages.js';
@@ -38,7 +39,7 @@ export function ensureEngineImage(engine: Engine, progress: Progress = {}): Prom
 async function ensureOnTools(engine: Engine, target: string, progress: Progress, part: ImagePart): Promise<string> {
   const { names } = await ensureImages(engine, { targets: ['tools'], ...progress });
   const context = await withParts(target, names.tools, [part]);
-  const name = `patroni-chaos/${target}:${createHash('sha256').update(context).digest('hex').slice(0, 12)}`;
+  const name = imageName(target, tagOf(createHash('sha256').update(context).digest('hex')));
   if (await hasImage(engine, name)) return name;
   await buildImage(engine, { target, name, context, suite: DEFAULT_SUITE, ...progress });
   return name;
