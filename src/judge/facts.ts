@@ -32,6 +32,7 @@ import type {
 import { isOfLoad, type ExtraRoute } from '../history/route.js';
 import { grouped } from './grouped.js';
 import { newClustersOf } from './new-clusters.js';
+import { filtered } from './filtered.js';
 import { Streaks, type Streak } from './streaks.js';
 import type { Interval } from './run-result.js';
 
@@ -270,15 +271,15 @@ function loadWindow(kinds: Kinds, lastStartMs: number): Interval {
 type SortedWrites = Pick<Facts, 'writes' | 'acks' | 'ackStreaks' | 'unacknowledged' | 'lastWriteStartMs'>;
 
 function sortOut(writes: Write[]): SortedWrites {
-  const acks: Write[] = [];
   const streaks = new Streaks();
   const unacknowledged: Write[] = [];
-  for (const write of writes) {
-    if (isAcknowledged(write)) {
-      acks.push(write);
-      streaks.add(write);
-    } else unacknowledged.push(write);
-  }
+  // One pass over the writes, since each costs as much as a check.
+  const acks = filtered(writes, (write) => {
+    const isAck = isAcknowledged(write);
+    if (isAck) streaks.add(write);
+    else unacknowledged.push(write);
+    return isAck;
+  });
   return { writes, acks, ackStreaks: streaks.all, unacknowledged, lastWriteStartMs: lastStart(writes) };
 }
 

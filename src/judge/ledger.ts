@@ -1,6 +1,7 @@
 import { NumberRanges } from '../core/number-ranges.js';
 import type { FinalRead, Write } from '../history/events.js';
 import type { Facts } from './facts.js';
+import { filtered } from './filtered.js';
 import { countAttempts, wasAbandoned } from './outage.js';
 import type { WriteCounts } from './run-result.js';
 
@@ -38,16 +39,16 @@ export const NO_WRITES: Readonly<WriteCounts> = {
 export function ledgerOf(facts: Facts, leader: string | null): Ledger {
   const truth = finalReadOf(facts, leader);
   const { writes, acks, unacknowledged } = facts.allWrites;
+  const presence = truth ? new Presence(truth.present ?? {}) : null;
+  const lost = presence ? filtered(acks, (write) => !presence.attempt(write)) : [];
   const ledger: Ledger = {
-    counts: { ...NO_WRITES, attempted: countAttempts(writes) },
+    counts: { ...NO_WRITES, attempted: countAttempts(writes), acknowledged: acks.length, lost: lost.length },
     truth,
-    lost: [],
+    lost,
     recovered: [],
     rejectedButPresent: [],
     neverAttempted: 0,
   };
-  const presence = truth ? new Presence(truth.present ?? {}) : null;
-  for (const write of acks) countAcknowledged(ledger, write, presence?.attempt(write) ?? null);
   for (const write of unacknowledged) {
     if (!wasAbandoned(write)) countUnacknowledged(ledger, write, presence?.attempt(write) ?? null);
   }
@@ -62,13 +63,6 @@ export function ledgerOf(facts: Facts, leader: string | null): Ledger {
 /** The last successful final read of a node. */
 export function finalReadOf(facts: Facts, node: string | null): FinalRead | null {
   return facts.finalReads.findLast((read) => read.node === node && read.ok) ?? null;
-}
-
-function countAcknowledged(ledger: Ledger, write: Write, there: boolean | null): void {
-  ledger.counts.acknowledged++;
-  if (there !== false) return;
-  ledger.counts.lost++;
-  ledger.lost.push(write);
 }
 
 /** An acknowledgement with a warning counts as indeterminate: the write may be present or not. */
