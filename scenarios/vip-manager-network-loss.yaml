@@ -12,7 +12,9 @@ tags: [leader, network, failover, consul, vip]
 hazard: >
   Two nodes have the address until vip-manager has its answer. No setting of 1.0.2 closes this: `interval` does not bound
   a request that is under way.
-stack: { topology: consul, profile: fast, routes: [haproxy, vip-manager] }
+# vip-manager has its answer when the agent's keep-alive fails. On a used stack that can be before the failover:
+# FINDINGS.md, 46.
+stack: { topology: consul, profile: fast, routes: [haproxy, vip-manager], fresh: true }
 steps:
   - fault: partition
     target: leader
