@@ -11,7 +11,7 @@ const RECORD = new URL('../track-record/results.json', import.meta.url);
 const record = JSON.parse(readFileSync(RECORD, 'utf8')) as Results;
 const bugs = await publishedBugs();
 
-it.each(bugs)('`matrix` finds the bug of $name where it is, of $suites', async ({ name, bug, suites }) => {
+it.each(bugs)('`matrix` tells the release with the bug of $name from the other', async ({ name, bug, suites }) => {
   const out = join(REPORTS, 'published-bugs', name);
   // Runs of an earlier test would answer in the place of those that could not begin.
   rmSync(out, { recursive: true, force: true });
@@ -27,6 +27,6 @@ it.each(bugs)('`matrix` finds the bug of $name where it is, of $suites', async (
   // On a busy machine a run by itself says nothing. The other release on the same machine is the control.
   if (isCertain || isOnBoth)
     expect(['reproduced', 'onBusyMachine'], `${name} on ${bug.presentIn}\n${stderr}`).toContain(present);
-  if (!isOnBoth && suites.includes(bug.absentIn))
+  if (!isOnBoth)
     expect(['passed', 'unclear'], `${name} on ${bug.absentIn}\n${stderr}`).toContain(outcomeOn(bug.absentIn));
 });

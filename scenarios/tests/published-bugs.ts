@@ -6,7 +6,7 @@ import { loadScenarios } from '../../src/scenario/find.js';
 interface PublishedBug {
   name: string;
   bug: Bug;
-  /** The Debian release that has the bug; in `test:all` also the one that has not. The older one first. */
+  /** The Debian release that has the bug and the one that has not, the older one first. */
   suites: Suite[];
 }
 
@@ -18,7 +18,6 @@ const isWhole = process.env['PATRONI_CHAOS_ALL'] !== undefined;
 export async function publishedBugs(): Promise<PublishedBug[]> {
   return (await loadScenarios()).flatMap(({ scenario: { name, bug } }) => {
     if (!bug || !(isWhole || QUICKEST.includes(name))) return [];
-    const suites = SUITES.filter((suite) => suite === bug.presentIn || (isWhole && suite === bug.absentIn));
-    return [{ name, bug, suites }];
+    return [{ name, bug, suites: SUITES.filter((suite) => suite === bug.presentIn || suite === bug.absentIn) }];
   });
 }
