@@ -5,7 +5,7 @@ import { commentsOf, sourceFiles, type SourceFile } from './testing/sources.js';
 
 const LONGEST_LINE = 120;
 /** Written in pieces, so that this file does not contain what it looks for. */
-const IGNORE = 'prettier' + '-ignore';
+const IGNORES = ['prettier', 'oxfmt'].map((formatter) => `${formatter}-ignore`);
 /** A component is "it" and has a name. Only people are "who". */
 const PERSONS = /\b(?:nobody|somebody|whoever|(?<!\b(?:people|person|reader|user) )whom?|so often|for so long)\b/i;
 
@@ -18,7 +18,7 @@ function longLines(files: readonly SourceFile[]): string[] {
 }
 
 function packed(files: readonly SourceFile[]): string[] {
-  return files.filter((file) => file.text.includes(IGNORE)).map(({ path }) => path);
+  return files.filter((file) => IGNORES.some((ignore) => file.text.includes(ignore))).map(({ path }) => path);
 }
 
 /** Functions and values named `…Words`: the field says `format…` or `describe…`. */
@@ -57,7 +57,7 @@ describe('the source', () => {
 
   it('is packed by the formatter alone', () => {
     expect(packed(files)).toEqual([]);
-    expect(packed(spoilt(`}; // ${IGNORE}`))).toEqual([SPOILT]);
+    for (const ignore of IGNORES) expect(packed(spoilt(`}; // ${ignore}`))).toEqual([SPOILT]);
   });
 
   it('names what makes text format… or describe…', () => {

@@ -1,10 +1,10 @@
-import ts from 'typescript';
 import { describe, expect, it } from 'vitest';
 import { CONSUMER_NAMES } from './components/consumer-models.js';
 import { DCS_NAMES } from './components/dcs-models.js';
 import { PROXY_NAMES, ROUTER_NAMES } from './components/router-models.js';
 import { importsOf } from './testing/imports.js';
 import { isExempt, sourceFiles, type SourceFile } from './testing/sources.js';
+import { walk, type Node } from './testing/syntax.js';
 
 /** What the code may know of DCS, routers and ports: as tidy.test.ts, which has the other rules. */
 
@@ -73,27 +73,32 @@ function namesPorts(files: readonly SourceFile[]): string[] {
     .filter((file) => PORTS.test(file.text) && !isExempt(file) && file.path !== FORMER_PORTS)
     .flatMap((file) => {
       const found: string[] = [];
-      const visit = (node: ts.Node) => {
-        const text = ts.isStringLiteralLike(node) || ts.isTemplateLiteralToken(node) ? node.text : null;
-        if (text !== null && PORTS.test(text)) found.push(`${file.path}: ${text}`);
-        if (ts.isNumericLiteral(node) && PORTS.test(node.text) && !isLength(node))
-          found.push(`${file.path}: ${node.text}`);
-        ts.forEachChild(node, visit);
-      };
-      visit(ts.createSourceFile(file.path, file.text, ts.ScriptTarget.Latest, true));
+      walk(file, (node, around) => {
+        const value = node.type === 'Literal' ? node.value : node.type === 'TemplateElement' ? node.value.raw : null;
+        const mayBePort = typeof value === 'string' || (typeof value === 'number' && !isLength(file, around));
+        if (mayBePort && PORTS.test(String(value))) found.push(`${file.path}: ${value}`);
+      });
       return found;
     });
 }
 
-function isLength({ parent }: ts.NumericLiteral): boolean {
-  if (ts.isPropertyAssignment(parent)) return !/port|container/i.test(parent.name.getText());
-  if (ts.isVariableDeclaration(parent) || ts.isParameter(parent)) return IN_MS.test(parent.name.getText());
-  return ts.isBinaryExpression(parent) || (ts.isArrayLiteralExpression(parent) && !isListOfPorts(parent));
+/** Whether the nodes around a number say that it is no port. */
+function isLength(file: SourceFile, around: readonly Node[]): boolean {
+  const [parent] = around;
+  if (parent?.type === 'Property') return !/port|container/i.test(nameOf(file, parent));
+  if (parent?.type === 'VariableDeclarator' || parent?.type === 'AssignmentPattern')
+    return IN_MS.test(nameOf(file, parent));
+  return parent?.type === 'BinaryExpression' || (parent?.type === 'ArrayExpression' && !isListOfPorts(file, around));
 }
 
-function isListOfPorts(list: ts.ArrayLiteralExpression): boolean {
-  const named = ts.findAncestor(list, (node) => ts.isVariableDeclaration(node) || ts.isPropertyAssignment(node));
-  return /^\w*port/i.test(named?.getText() ?? '') && !MODEL.test(list.getSourceFile().fileName);
+function isListOfPorts(file: SourceFile, around: readonly Node[]): boolean {
+  const named = around.find(({ type }) => type === 'VariableDeclarator' || type === 'Property');
+  return named !== undefined && /port/i.test(nameOf(file, named)) && !MODEL.test(file.path);
+}
+
+/** The name with which a property, a variable or a parameter begins. */
+function nameOf({ text }: SourceFile, { start, end }: Node): string {
+  return /\w+/.exec(text.slice(start, end))?.[0] ?? '';
 }
 
 const sources = sourceFiles();
@@ -123,9 +128,9 @@ describe('these rules', () => {
 
   it('see which code asks for the name of a DCS, outside its folder and tests', () => {
     const asking = [
-      "if (node.role === 'etcd') continue;",
-      "if ('consul' !== role) return;",
-      "    case 'etcd':",
+      "if (node.role === 'etcd') skip();",
+      "if ('consul' !== role) skip();",
+      "switch (role) { case 'etcd': }",
       "const needs = { role: 'consul', count: 1 };",
       "const isDcs = ['etcd', 'consul'].includes(role);",
       "import { readEtcd } from '../components/etcd/client.js';",
@@ -138,7 +143,7 @@ describe('these rules', () => {
       file('components/etcd/client.ts', ...asking),
       file('components/dcs-models.ts', ...asking),
       file('run/a.test.ts', ...asking),
-      file('run/b.ts', "record({ src: 'etcd-watch' });", "if (target === 'etcd-leader') return;"),
+      file('run/b.ts', "record({ src: 'etcd-watch' });", "if (target === 'etcd-leader') skip();"),
     ];
     expect(asksForComponents(allowed, ['etcd', 'consul'])).toEqual([]);
   });

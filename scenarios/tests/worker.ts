@@ -9,7 +9,8 @@ export type Order = { kind: 'run'; name: string } | { kind: 'end' };
 
 /** A message from a worker. `ask`: it wants an order; during a run, it adds how long a new session took there. */
 export type WorkerMessage =
-  { kind: 'ask'; newSessionMs?: number | undefined } | { kind: 'done'; name: string; result: RunResult };
+  | { kind: 'ask'; newSessionMs?: number | undefined }
+  | { kind: 'done'; name: string; result: RunResult };
 
 const PROCESS = fileURLToPath(new URL('worker-process.ts', import.meta.url));
 const SEED = '42';

@@ -1,6 +1,5 @@
-import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { format, resolveConfig } from 'prettier';
 import { scenariosDirectory } from '../core/paths.js';
 import { readHistory } from '../history/read.js';
 import type { RunResult } from '../judge/run-result.js';
@@ -8,6 +7,7 @@ import type { LabRun } from './labs/measures.js';
 import { readPublished } from './labs/published.js';
 import { labSections } from './labs/table.js';
 import { sectionOf, withSection } from './readme-sections.js';
+import { writePage } from './write-page.js';
 
 /**
  * Writes scenarios/LABS.md: what the labs published (labs/published.yaml) beside our newest run of each scenario, from
@@ -26,7 +26,7 @@ const runs = new Map(
 const text = readFileSync(FILE, 'utf8');
 const sections = labSections(published, sectionOf(text, 'labs'), (name) => runs.get(name));
 const written = withSection(text, 'labs', sections);
-writeFileSync(FILE, await format(written, { ...(await resolveConfig(FILE)), filepath: FILE }));
+await writePage(FILE, written);
 const anew = [...runs.values()].filter((run) => run !== undefined).length;
 process.stdout.write(`${FILE}: ${anew} of ${scenarios.length} scenarios anew\n`);
 

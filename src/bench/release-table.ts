@@ -1,6 +1,5 @@
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { format, resolveConfig } from 'prettier';
 import { scenariosDirectory } from '../core/paths.js';
 import { SUITES } from '../images/packages.js';
 import type { RunResult } from '../judge/run-result.js';
@@ -9,6 +8,7 @@ import { formatOutage } from '../report/format.js';
 import { tellingRuns } from '../run/find-runs.js';
 import { loadScenarios } from '../scenario/find.js';
 import { markdownTable, sectionOf, tableRows, withSection } from './readme-sections.js';
+import { writePage } from './write-page.js';
 
 /**
  * Writes the table of scenarios/RELEASES.md: the longest write outage of each scenario on each Debian release, from the
@@ -44,7 +44,7 @@ const rows = [...titles]
   .map(([scenario, link]) => [link, ...measured.map(({ cells }) => cells.get(scenario) ?? '–')]);
 const table = markdownTable(['scenario', ...measured.map(({ head }) => head)], rows);
 const text = withSection(before, 'releases', table);
-writeFileSync(RELEASES_MD, await format(text, { ...(await resolveConfig(RELEASES_MD)), filepath: RELEASES_MD }));
+await writePage(RELEASES_MD, text);
 
 function cellOf({ verdict, timings, writes }: RunResult): string {
   if (verdict === 'skipped' || verdict === 'error') return verdict;

@@ -1,12 +1,12 @@
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { format, resolveConfig } from 'prettier';
 import { scenariosDirectory } from '../core/paths.js';
 import type { RouteDistribution } from '../campaign/route-analysis.js';
 import type { CampaignResult } from '../campaign/campaign.js';
 import { formatBounds } from '../campaign/format-measures.js';
 import { duration } from '../report/format.js';
 import { markdownTable, withSection } from './readme-sections.js';
+import { writePage } from './write-page.js';
 import { PUBLISHED, ROUTE_NOTES } from './published-routes.js';
 
 /**
@@ -34,7 +34,7 @@ const measured = Object.entries(tables).filter(([, table]) => table !== '');
 if (measured.length === 0)
   throw new Error(`expected campaigns with --routes below ${out} or ${outPublished}, got none`);
 const text = measured.reduce((all, [name, table]) => withSection(all, name, table), readFileSync(README, 'utf8'));
-writeFileSync(README, await format(text, { ...(await resolveConfig(README)), filepath: README }));
+await writePage(README, text);
 process.stdout.write(`${README}: wrote ${measured.map(([name]) => name).join(' and ')}\n`);
 
 function campaignsBelow(folder: string): Campaigns {

@@ -1,6 +1,5 @@
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { format, resolveConfig } from 'prettier';
 import { scenariosDirectory } from '../core/paths.js';
 import { formatDuration } from '../core/units.js';
 import { findFault } from '../faults/registry.js';
@@ -10,6 +9,7 @@ import { formatWriteOutages, formatCount } from '../report/format.js';
 import { loadScenarios } from '../scenario/find.js';
 import { median } from './median.js';
 import { markdownTable, sectionOf, withSection } from './readme-sections.js';
+import { writePage } from './write-page.js';
 import { referenceTables } from './scenario-reference.js';
 
 /**
@@ -63,7 +63,7 @@ const sections = {
   ...referenceTables(schema),
 };
 const text = Object.entries(sections).reduce((all, [name, table]) => withSection(all, name, table), readme);
-writeFileSync(README, await format(text, { ...(await resolveConfig(README)), filepath: README }));
+await writePage(README, text);
 process.stdout.write(
   `${README}: ${measured.filter(({ runs }) => runs.length > 0).length} of ${rows.length} rows anew\n`,
 );

@@ -127,7 +127,8 @@ function isExplained(gap: Gap, { start, config }: Facts, injections: readonly In
   const { router } = routeOf(config);
   const kind = observerKind(gap.observer);
   const isWatched = { dcs: isDcs, proxy: (role: string) => role === router }[kind as 'dcs' | 'proxy'] as
-    ((role: string) => boolean) | undefined;
+    | ((role: string) => boolean)
+    | undefined;
   if (!isWatched) return false;
   // A route may lead through several proxies, whose role is not the name of its router.
   const isOwn = kind === 'proxy' && gap.node !== undefined;

@@ -1,47 +1,43 @@
+import { symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import ts from 'typescript';
+import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
 import { packageRoot } from '../core/paths.js';
+import { withTemporaryFolder } from '../core/temporary-folder.js';
 import { parseScenario } from '../scenario/load.js';
 import { readmeExamples, readmeScenarios, type Example } from './testing/readme.js';
 
 const root = packageRoot();
 
-/** What the compiler says of files that would lie in a project that has the package, by their names. */
-function issuesOf(examples: readonly Example[]): Map<string, string[]> {
-  const { options } = ts.parseJsonConfigFileContent(
-    ts.readConfigFile(join(root, 'tsconfig.json'), (path) => ts.sys.readFile(path)).config,
-    ts.sys,
-    root,
-  );
-  const settings: ts.CompilerOptions = {
-    ...options,
-    noEmit: true,
-    paths: { 'patroni-chaos': ['./src/index.ts'], 'patroni-chaos/vitest': ['./src/vitest.ts'] },
+/** What the compiler says of these files in a project that has the package: a line for each mistake. */
+function mistakesIn(examples: readonly Example[]): Promise<string[]> {
+  const paths = {
+    'patroni-chaos': [join(root, 'src/index.ts')],
+    'patroni-chaos/vitest': [join(root, 'src/vitest.ts')],
   };
-  const texts = new Map(examples.map(({ name, text }) => [join(root, name), text]));
-  const host = ts.createCompilerHost(settings);
-  host.fileExists = (path) => texts.has(path) || ts.sys.fileExists(path);
-  host.readFile = (path) => texts.get(path) ?? ts.sys.readFile(path);
-  const program = ts.createProgram([...texts.keys()], settings, host);
-  return new Map(
-    examples.map(({ name }) => {
-      const file = program.getSourceFile(join(root, name));
-      // Only these files: all that they import is checked by `npm run typecheck`.
-      const found = [...program.getSyntacticDiagnostics(file), ...program.getSemanticDiagnostics(file)];
-      return [name, found.map(({ messageText }) => ts.flattenDiagnosticMessageText(messageText, '\n'))];
-    }),
-  );
+  const settings = {
+    extends: join(root, 'tsconfig.json'),
+    compilerOptions: { noEmit: true, incremental: false, rootDir: '/', paths },
+    include: ['*.ts', join(root, 'src/**/*.d.ts')],
+  };
+  return withTemporaryFolder(async (folder) => {
+    symlinkSync(join(root, 'node_modules'), join(folder, 'node_modules'));
+    writeFileSync(join(folder, 'package.json'), JSON.stringify({ type: 'module' }));
+    writeFileSync(join(folder, 'tsconfig.json'), JSON.stringify(settings));
+    for (const { name, text } of examples) writeFileSync(join(folder, name), text);
+    const { stdout } = await execa('tsc', ['--pretty', 'false'], { cwd: folder, preferLocal: true, reject: false });
+    return stdout.split('\n').filter((line) => /^\S/.test(line));
+  });
 }
 
 describe('the examples of README.md and scenarios/README.md', () => {
-  it('compile, and would not with a mistake in them', () => {
+  it('compile, and would not with a mistake in them', async () => {
     const examples = readmeExamples();
     expect(examples.map(({ name }) => name)).toEqual(['failover.test.ts', 'own-scenario.test.ts', 'failover.ts']);
     const text = (examples[1]?.text ?? '').replace("target: 'leader'", 'targets: 1');
-    const { 'wrong.ts': wrong, ...right } = Object.fromEntries(issuesOf([...examples, { name: 'wrong.ts', text }]));
-    expect(right).toEqual({ 'failover.test.ts': [], 'own-scenario.test.ts': [], 'failover.ts': [] });
-    expect(wrong).not.toEqual([]);
+    const mistakes = await mistakesIn([...examples, { name: 'wrong.ts', text }]);
+    expect(mistakes.filter((line) => !line.startsWith('wrong.ts('))).toEqual([]);
+    expect(mistakes).not.toEqual([]);
   }, 60_000);
 
   it('are valid scenarios, and would not be with a mistake in them', async () => {

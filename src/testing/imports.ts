@@ -1,6 +1,6 @@
 import { posix } from 'node:path';
-import ts from 'typescript';
 import type { SourceFile } from './sources.js';
+import { walk, type Node } from './syntax.js';
 
 export interface Import {
   /** A path below src/ without its extension, or a package. */
@@ -18,22 +18,19 @@ export function importsOf(file: SourceFile): Import[] {
   return imports;
 }
 
-function parseImports({ path, text }: SourceFile): Import[] {
+function parseImports(file: SourceFile): Import[] {
   const found: Import[] = [];
-  const add = (specifier: ts.Node | undefined, isType: boolean) => {
-    if (!specifier || !ts.isStringLiteral(specifier)) return;
-    const isLocal = specifier.text.startsWith('.');
-    const local = posix.join(posix.dirname(path), specifier.text).replace(/\.js$/, '');
-    found.push({ of: isLocal ? local : specifier.text, isLocal, isType });
+  const add = (specifier: Node | null, isType: boolean) => {
+    if (specifier?.type !== 'Literal' || typeof specifier.value !== 'string') return;
+    const isLocal = specifier.value.startsWith('.');
+    const local = posix.join(posix.dirname(file.path), specifier.value).replace(/\.js$/, '');
+    found.push({ of: isLocal ? local : specifier.value, isLocal, isType });
   };
-  const visit = (node: ts.Node) => {
-    if (ts.isImportDeclaration(node))
-      add(node.moduleSpecifier, node.importClause?.phaseModifier === ts.SyntaxKind.TypeKeyword);
-    if (ts.isExportDeclaration(node)) add(node.moduleSpecifier, node.isTypeOnly);
-    if (ts.isCallExpression(node) && node.expression.kind === ts.SyntaxKind.ImportKeyword)
-      add(node.arguments[0], false);
-    ts.forEachChild(node, visit);
-  };
-  visit(ts.createSourceFile(path, text, ts.ScriptTarget.Latest));
+  walk(file, (node) => {
+    if (node.type === 'ImportDeclaration') add(node.source, node.importKind === 'type');
+    if (node.type === 'ExportNamedDeclaration' || node.type === 'ExportAllDeclaration')
+      add(node.source, node.exportKind === 'type');
+    if (node.type === 'ImportExpression') add(node.source, false);
+  });
   return found;
 }

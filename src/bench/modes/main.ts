@@ -1,9 +1,9 @@
-import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { format, resolveConfig } from 'prettier';
 import { scenariosDirectory } from '../../core/paths.js';
 import { REPLICATION_MODES } from '../../topology/replication-modes.js';
 import { withSection } from '../readme-sections.js';
+import { writePage } from '../write-page.js';
 import { measureCells } from './measure.js';
 import { chosenCells, MODE_SCENARIOS, modesTable, withoutPass, type Cell, type ModeRun } from './table.js';
 
@@ -25,7 +25,7 @@ const notify = (text: string) => void process.stderr.write(`${text}\n`);
 if (cells.length > 0) await measureCells(cells, { outOf: ({ mode }) => join(OUT, mode), signal: stop.signal, notify });
 
 const text = withSection(readFileSync(MODES_MD, 'utf8'), 'modes', modesTable(storedRuns()));
-writeFileSync(MODES_MD, await format(text, { ...(await resolveConfig(MODES_MD)), filepath: MODES_MD }));
+await writePage(MODES_MD, text);
 process.stdout.write(`${MODES_MD}: written from ${storedRuns().length} runs\n`);
 // A timer left behind by a library must not keep the process alive.
 process.exit(stop.signal.aborted ? 130 : 0);

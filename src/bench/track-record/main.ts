@@ -2,7 +2,6 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { execa } from 'execa';
-import { format, resolveConfig } from 'prettier';
 import type { CampaignResult } from '../../campaign/campaign.js';
 import { wallNow } from '../../core/clock.js';
 import { ExitCode, messageOf } from '../../core/errors.js';
@@ -11,6 +10,7 @@ import { outcomeOf } from '../../judge/bug-outcome.js';
 import type { RunResult } from '../../judge/run-result.js';
 import { loadScenarios } from '../../scenario/find.js';
 import { withSection } from '../readme-sections.js';
+import { writePage } from '../write-page.js';
 import { addRuns, headline, recordTable, type Bug, type Measured, type Results } from './record.js';
 
 /**
@@ -109,6 +109,6 @@ async function writeRecord(): Promise<void> {
   const results = readResults();
   const section = `${headline(bugs, results)}\n\n${recordTable(bugs, results)}`;
   const text = withSection(readFileSync(RECORD_MD, 'utf8'), 'record', section);
-  writeFileSync(RECORD_MD, await format(text, { ...(await resolveConfig(RECORD_MD)), filepath: RECORD_MD }));
+  await writePage(RECORD_MD, text);
   process.stdout.write(`${RECORD_MD}: ${headline(bugs, results)}\n`);
 }

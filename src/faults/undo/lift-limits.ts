@@ -3,7 +3,9 @@ import { defineUndo, nothingLeft } from './define-undo.js';
 
 /** The body of POST /containers/(id)/update of the engine. */
 export type ContainerLimits =
-  { CpuPeriod: number; CpuQuota: number } | { NanoCpus: number } | { Memory: number; MemorySwap: number };
+  | { CpuPeriod: number; CpuQuota: number }
+  | { NanoCpus: number }
+  | { Memory: number; MemorySwap: number };
 
 export interface LiftLimits {
   undo: 'lift-limits';
