@@ -11,7 +11,7 @@ const RECORD = new URL('../track-record/results.json', import.meta.url);
 const record = JSON.parse(readFileSync(RECORD, 'utf8')) as Results;
 const bugs = await publishedBugs();
 
-it.each(bugs)('`matrix` tells the release with the bug of $name from the other', async ({ name, bug, suites }) => {
+it.concurrent.each(bugs)('`matrix` tells the releases apart by $name', async ({ name, bug, suites }) => {
   const out = join(REPORTS, 'published-bugs', name);
   // Runs of an earlier test would answer in the place of those that could not begin.
   rmSync(out, { recursive: true, force: true });
