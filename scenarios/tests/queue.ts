@@ -25,8 +25,10 @@ export const MOST_RUNS = 3;
  */
 export class Queue {
   private readonly waiting: Planned[];
-  /** Scenarios to be repeated while no other worker runs. */
-  private readonly exclusive: Planned[] = [];
+  /** Scenarios that a saturated machine has disturbed once. They come after all others. */
+  private readonly disturbed: Planned[] = [];
+  /** Scenarios that have one run left. They come last. */
+  private readonly lastRuns: Planned[] = [];
   private readonly runs = new Map<string, number>();
   /** The groups that a worker has begun. */
   private readonly begun = new Set<string>();
@@ -39,26 +41,32 @@ export class Queue {
   }
 
   get isEmpty(): boolean {
-    return this.waiting.length === 0 && this.exclusive.length === 0;
+    return this.waiting.length + this.disturbed.length + this.lastRuns.length === 0;
   }
 
-  /** Whether all remaining scenarios have to run with no other worker. */
-  get isForOneWorker(): boolean {
-    return this.waiting.length === 0 && this.exclusive.length > 0;
+  /**
+   * How many workers may run beside each other now, where the machine carries `allowed`. A disturbed run is repeated
+   * with one stack less. A last run must not be interrupted, so it runs alone.
+   */
+  mostWorkers(allowed: number): number {
+    if (this.waiting.length > 0) return allowed;
+    const isAlone = this.disturbed.length === 0 || [...this.runs.values()].includes(MOST_RUNS);
+    return Math.min(allowed, isAlone ? 1 : Math.max(1, allowed - 1));
   }
 
-  /** The next scenario for one of `workers` workers; null if there is nothing for this worker. */
-  take(held: Held, workers: number): Planned | null {
-    if (this.waiting.length === 0) return workers === 1 ? this.handOut(this.exclusive, this.exclusive[0]) : null;
-    return this.handOut(this.waiting, this.choose(held, workers));
+  /** The next scenario for one of `workers` workers, where the machine carries `allowed`; null if it has to end. */
+  take(held: Held, workers: number, allowed = workers): Planned | null {
+    if (this.waiting.length > 0) return this.handOut(this.waiting, this.choose(held, workers));
+    const repeats = this.disturbed.length > 0 ? this.disturbed : this.lastRuns;
+    return workers <= this.mostWorkers(allowed) ? this.handOut(repeats, repeats[0]) : null;
   }
 
   /** Queues a scenario again. Returns false if it has reached the maximum of runs. */
-  putBack(scenario: Planned, { exclusive }: { exclusive: boolean }): boolean {
+  putBack(scenario: Planned, { wasDisturbed }: { wasDisturbed: boolean }): boolean {
     const made = this.runs.get(scenario.name) ?? 0;
     if (made >= MOST_RUNS) return false;
-    // The last run must not be interrupted, so it runs alone.
-    (exclusive || made === MOST_RUNS - 1 ? this.exclusive : this.waiting).push(scenario);
+    if (made === MOST_RUNS - 1) this.lastRuns.push(scenario);
+    else (wasDisturbed ? this.disturbed : this.waiting).push(scenario);
     return true;
   }
 

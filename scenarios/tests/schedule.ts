@@ -72,7 +72,7 @@ export class Schedule {
   async run(): Promise<void> {
     while ((!this.queue.isEmpty && this.failedStarts < MOST_FAILED_STARTS) || this.running.size > 0) {
       this.pace(this.environment.readMachine());
-      const allowed = this.queue.isForOneWorker ? Math.min(1, this.allowed) : this.allowed;
+      const allowed = this.queue.mostWorkers(this.allowed);
       while (this.running.size < allowed && !this.queue.isEmpty && this.failedStarts < MOST_FAILED_STARTS) this.start();
       await sleep(this.environment.lookEveryMs);
     }
@@ -126,7 +126,7 @@ export class Schedule {
   private order(one: Running): void {
     const staying = [...this.running].filter(({ isEnding }) => !isEnding);
     const isTooMany = staying.length > this.allowed || one.isInterrupted;
-    const chosen = isTooMany ? null : this.queue.take(one.held, this.running.size);
+    const chosen = isTooMany ? null : this.queue.take(one.held, this.running.size, this.allowed);
     if (!chosen) {
       one.isEnding = true;
       one.worker.order({ kind: 'end' });
@@ -143,7 +143,7 @@ export class Schedule {
     one.assigned = one.assigned.filter((other) => other !== scenario);
     const ended = result.verdict === (scenario.planted ? 'fail' : 'pass');
     const why = ended ? '' : this.excuse(one, result);
-    const again = why !== '' && this.queue.putBack(scenario, { exclusive: why === DISTURBED });
+    const again = why !== '' && this.queue.putBack(scenario, { wasDisturbed: why === DISTURBED });
     const { verdict, durationMs: ms, harness } = result;
     const { overheadMs, aheadMs = 0 } = harness;
     this.tally.push({ name, verdict, ms, overheadMs, aheadMs, workers: this.running.size, again: again ? why : '' });
@@ -167,7 +167,7 @@ export class Schedule {
     const [begun, ...others] = one.assigned;
     for (const other of others) this.queue.giveBack(other);
     if (!begun) return;
-    if (one.isInterrupted && this.queue.putBack(begun, { exclusive: false })) return;
+    if (one.isInterrupted && this.queue.putBack(begun, { wasDisturbed: false })) return;
     this.outcomes.get(begun.name)?.reject(new Error(`no run of ${begun.name}:\n${one.worker.story}`));
   }
 }

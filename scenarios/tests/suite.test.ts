@@ -70,29 +70,44 @@ describe('the queue', () => {
     expect(worker?.names).toEqual(['a', 'b', 'p', 'q']);
   });
 
-  it('hands what was disturbed out again when nothing else is left and no other worker is there', () => {
+  it('hands what was disturbed out again when nothing else is left, with one stack less', () => {
     const [a, b] = [common('a', 20), common('b', 10)];
     const queue = new Queue([a, b]);
-    expect(queue.take(null, 2)).toBe(a);
-    expect(queue.putBack(a, { exclusive: true })).toBe(true);
-    expect([queue.isEmpty, queue.isForOneWorker]).toEqual([false, false]);
-    expect(queue.take(null, 2)).toBe(b);
-    expect(queue.isForOneWorker).toBe(true);
-    expect(queue.take(usual, 2)).toBeNull();
-    expect(queue.take(usual, 1)).toBe(a);
+    expect(queue.take(null, 3)).toBe(a);
+    expect(queue.putBack(a, { wasDisturbed: true })).toBe(true);
+    expect([queue.isEmpty, queue.mostWorkers(3)]).toEqual([false, 3]);
+    expect(queue.take(null, 3)).toBe(b);
+    expect([3, 2, 1, 0].map((allowed) => queue.mostWorkers(allowed))).toEqual([2, 1, 1, 0]);
+    expect(queue.take(usual, 3, 3)).toBeNull();
+    expect(queue.take(usual, 2, 3)).toBe(a);
     expect(queue.isEmpty).toBe(true);
   });
 
-  it.each([true, false])('makes no run more often than is allowed, and the last one alone (alone: %s)', (exclusive) => {
+  it('starts nothing beside a last run, though the run before it was disturbed', () => {
+    const [a, b] = [common('a', 20), common('b', 10)];
+    const queue = new Queue([a, b]);
+    for (let made = 1; made < MOST_RUNS; made += 1) {
+      expect(queue.take(null, 1)).toBe(a);
+      queue.putBack(a, { wasDisturbed: false });
+    }
+    expect([queue.take(null, 1), queue.take(usual, 1)]).toEqual([b, a]);
+    queue.putBack(b, { wasDisturbed: true });
+    expect(queue.mostWorkers(3)).toBe(1);
+  });
+
+  it.each([
+    { wasDisturbed: true, workers: [3, 2, 1] },
+    { wasDisturbed: false, workers: [3, 3, 1] },
+  ])('makes no run more often than is allowed, and the last one alone: $workers', ({ wasDisturbed, workers }) => {
     const a = common('a', 20);
     const queue = new Queue([a]);
     let made = 0;
     do {
-      expect(queue.isForOneWorker).toBe(exclusive ? made > 0 : made === MOST_RUNS - 1);
+      expect(queue.mostWorkers(3)).toBe(workers[made]);
       expect(queue.take(null, 1)).toBe(a);
       made += 1;
       expect(queue.isLastRun('a')).toBe(made === MOST_RUNS);
-    } while (queue.putBack(a, { exclusive }));
+    } while (queue.putBack(a, { wasDisturbed }));
     expect(made).toBe(3);
     expect(queue.isEmpty).toBe(true);
   });
@@ -104,7 +119,7 @@ describe('the queue', () => {
       expect(queue.take(null, 1)).toBe(a);
       queue.giveBack(a);
     }
-    expect(queue.isForOneWorker).toBe(false);
+    expect(queue.mostWorkers(3)).toBe(3);
     expect(queue.take(null, 1)).toBe(a);
     expect(queue.isLastRun('a')).toBe(false);
   });
