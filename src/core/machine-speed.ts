@@ -1,4 +1,4 @@
-import { spawnSync } from 'node:child_process';
+import { execFileSync } from 'node:child_process';
 import { pbkdf2Sync } from 'node:crypto';
 
 /** The two costs of a new session of PostgreSQL that differ the most between machines. */
@@ -18,12 +18,24 @@ export function measureSpeed(): MachineSpeed {
   return { forkMs: forkMs(), scramMs: fastestMs(() => pbkdf2Sync('password', 'salt', SCRAM_ITERATIONS, 32, 'sha256')) };
 }
 
+/** As `fastestMs`, for a process of its own. */
+const FASTEST_FORK = `
+const { spawnSync } = require('node:child_process');
+const samples = Array.from({ length: ${SAMPLES} }, () => {
+  const startedAt = performance.now();
+  spawnSync('/bin/true');
+  return performance.now() - startedAt;
+});
+process.stdout.write(String(Math.min(...samples)));`;
+
 /**
- * Time to start a process in ms. This process is large, so it shows what page faults cost: a shell starts a process in
- * 2 ms even on a machine where each session of PostgreSQL takes 50 ms of CPU.
+ * Time to start a process in ms, measured in a new Node. That is large enough to show what page faults cost: a shell
+ * starts a process in 2 ms even on a machine where each session of PostgreSQL takes 50 ms of CPU. The caller's own size
+ * must not count: on one machine, a process of 45 MB took 2.6 ms, and one of 150 MB 12 ms.
  */
 export function forkMs(): number {
-  return fastestMs(() => spawnSync('/bin/true'));
+  const env = { ...process.env, NODE_OPTIONS: '' };
+  return Number(execFileSync(process.execPath, ['--eval', FASTEST_FORK], { env, encoding: 'utf8' }));
 }
 
 /** "1.5 ms to start a process, 0.8 ms for a SCRAM key". */
