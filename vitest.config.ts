@@ -50,7 +50,7 @@ const aroundRuns = {
  * - `catalogue`: stacks are measured in parallel.
  * - `surroundings`: what happens around a run. A few files at a time, since they mostly wait and measure little.
  * - `long`: beside them, those that take minutes each. `npm test` leaves them to `npm run test:all`.
- * - `exclusive`: with no other test at the same time. Their runs have to be conclusive.
+ * - `exclusive`: with no other test file at the same time. Their runs have to be conclusive.
  */
 export default defineConfig({
   test: {
