@@ -42,10 +42,11 @@ export function watchBringUp(isUp: () => void, goesOn: () => void): (event: Hist
 
 /**
  * Brings up the stack of the next run during the present one, after acquiring the lock. Skips a run that judges the
- * bring-up itself, since it has to observe that.
+ * bring-up itself, since it has to observe that. Also skips one that asks for a new stack: the age of a stack that has
+ * waited can change the outcome (scenarios/FINDINGS.md, 46).
  */
 export function bringUpAhead(next: Prepared, stacks: StackPool): void {
-  if (judgesBringUp(next.scenario)) return;
+  if (judgesBringUp(next.scenario) || next.scenario.stack.fresh) return;
   const lock = (signal: AbortSignal) => acquireLock(LOCK, { onWait: () => undefined, signal });
   stacks.prepare({ ...requestOf(next), seed: freshSeed() }, lock);
 }
