@@ -38,7 +38,9 @@ describe.runIf(process.env['PATRONI_CHAOS_ALL'] !== undefined)('a campaign on a 
     const { state, counts, cells } = JSON.parse(stdout) as CampaignResult;
     expect({ state, ...counts }, stderr).toMatchObject({ state: 'complete', asked: 4, done: 4, error: 0 });
     expect(cells[0]?.rounds.map(({ seed }) => seed)).toEqual([400, 401, 402, 403]);
-    expect(new Set(cells[0]?.rounds.map(({ host }) => host))).toEqual(new Set(['node1-worker', 'node2-worker']));
+    expect(new Set(cells[0]?.rounds.map(({ host }) => host)), stderr).toEqual(
+      new Set(['node1-worker', 'node2-worker']),
+    );
     expect(stderr).toContain('non-zero exit (137)');
     await nothingLeft();
   });
