@@ -4,6 +4,7 @@ import { wallNow } from '../../src/core/clock.js';
 import { messageOf } from '../../src/core/errors.js';
 import { forkMs } from '../../src/core/machine-speed.js';
 import { scenariosDirectory } from '../../src/core/paths.js';
+import { stackKey } from '../../src/run/stack-pool.js';
 import { findScenario, loadScenarios } from '../../src/scenario/find.js';
 import { loadScenarioFile } from '../../src/scenario/load.js';
 import { DEFAULT_TOPOLOGY, judgesBringUp, type Scenario } from '../../src/scenario/schema.js';
@@ -11,7 +12,7 @@ import { resolveStack } from '../../src/topology/resolve-stack.js';
 import { topologyOf } from '../../src/topology/topology.js';
 import { latestDirectory, startCli } from './cli.js';
 import { orphans } from './engine.js';
-import { coresGranted, stolenShare, watchMachine } from './machine.js';
+import { coresGranted, watchMachine } from './machine.js';
 import { PLANTED, type Planted } from './planted.js';
 import type { Planned } from './queue.js';
 import { Schedule } from './schedule.js';
@@ -85,10 +86,9 @@ async function newSchedule(): Promise<Schedule> {
   const plans = await Promise.all([...catalogue.map(plan), ...planted.map(planOfPlanted)]);
   const fixed = Number(process.env['PATRONI_CHAOS_STACKS']);
   if (fixed > 0) return new Schedule(plans, { most: () => fixed, fixed: true });
-  const measured = { cores: coresGranted(), stolen: await stolenShare(), forkMs: forkMs() };
+  const measured = { cores: coresGranted(), forkMs: forkMs() };
   const most = (newSessionMs: number) => stacksFor({ ...measured, newSessionMs });
-  const { cores, stolen } = measured;
-  const machine = `${cores} cores, ${(100 * stolen).toFixed(0)} % stolen, ${measured.forkMs.toFixed(1)} ms a process`;
+  const machine = `${measured.cores} cores, ${measured.forkMs.toFixed(1)} ms a process`;
   process.stdout.write(`at most ${most(0)} stacks at a time: ${machine}\n`);
   return new Schedule(plans, { most, fixed: false });
 }
@@ -98,7 +98,8 @@ async function plan(scenario: Scenario): Promise<Planned> {
   const wanted = await resolveStack(stack);
   return {
     name,
-    settings: JSON.stringify([wanted.topology.name, wanted.settings]),
+    stack: stackKey(wanted),
+    settings: JSON.stringify(wanted.settings),
     fresh: stack.fresh,
     bringsUp: judgesBringUp(scenario),
     planted: false,

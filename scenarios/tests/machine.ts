@@ -1,7 +1,5 @@
-import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { availableParallelism, loadavg } from 'node:os';
-import { Worker } from 'node:worker_threads';
 import { wallNow } from '../../src/core/clock.js';
 import type { RunResult } from '../../src/judge/run-result.js';
 import { ownGroup } from './control-group.js';
@@ -61,17 +59,6 @@ export function coresGranted(): number {
   return Math.min(availableParallelism(), ownGroup().quotaCores ?? Infinity);
 }
 
-/** Keeps every core busy for a while. Returns the share of that time that the host did not grant (steal, proc(5)). */
-export async function stolenShare(forMs = 1500): Promise<number> {
-  const before = cpuTimes();
-  const spin = `const until = performance.now() + ${forMs}; while (performance.now() < until);`;
-  const spinning = Array.from({ length: availableParallelism() }, () => once(new Worker(spin, { eval: true }), 'exit'));
-  await Promise.all(spinning);
-  const after = cpuTimes();
-  const busy = after.all - before.all - (after.idle - before.idle);
-  return (after.stolen - before.stolen) / Math.max(1, busy);
-}
-
 /**
  * Whether the machine was saturated while this run measured, not counting its bring-up and tear-down. For a run that
  * failed in its bring-up: whether it was saturated for most of that.
@@ -92,7 +79,6 @@ export function wasDisturbed({ startedAt, verdict, harness, durationMs }: RunRes
 interface CpuTimes {
   idle: number;
   all: number;
-  stolen: number;
   niced: number;
 }
 
@@ -103,7 +89,6 @@ function cpuTimes(): CpuTimes {
   return {
     idle: (fields[3] ?? 0) + (fields[4] ?? 0),
     all: fields.reduce((sum, value) => sum + value, 0),
-    stolen: fields[7] ?? 0,
     niced: fields[1] ?? 0,
   };
 }

@@ -49,12 +49,12 @@ describe('the pacer', () => {
   it('has one stack less when too hot, one at a time, and one more after a calm longer than the first', () => {
     const machine = new HandMadeMachine(new Pacer(3));
     machine.go(60, { pressure: () => 0.2 });
-    machine.go(60, { pressure: (running) => (running > 2 ? 0.93 : 0.7) });
+    machine.go(120, { pressure: (running) => (running > 2 ? 0.93 : 0.7) });
     const hot = machine.workers.slice(60);
     expect(new Set(hot)).toEqual(new Set([3, 2]));
     expect(hot.indexOf(2)).toBeGreaterThanOrEqual(15);
     machine.go(60, { pressure: (running) => (running > 2 ? 0.93 : 0.5) });
-    expect(machine.workers.slice(120).indexOf(3)).toBeGreaterThanOrEqual(10);
+    expect(machine.workers.slice(180).indexOf(3)).toBeGreaterThanOrEqual(10);
     expect(machine.interrupts).toBe(0);
   });
 
@@ -71,12 +71,12 @@ describe('the pacer', () => {
     expect(cooled.workers).toBe(2);
   });
 
-  it('is not moved by the seconds that a bring-up takes', () => {
+  it('is not moved by the 20 s that a bring-up takes beside other stacks', () => {
     const machine = new HandMadeMachine(new Pacer(3));
     machine.go(60, { pressure: () => 0.2 });
     for (let times = 0; times < 10; times += 1) {
-      machine.go(8, { pressure: () => 1 });
-      machine.go(20, { pressure: () => 0.6 });
+      machine.go(20, { pressure: () => 1 });
+      machine.go(30, { pressure: () => 0.6 });
     }
     expect(new Set(machine.workers.slice(60))).toEqual(new Set([3]));
   });

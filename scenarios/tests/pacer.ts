@@ -21,11 +21,12 @@ export interface Pace {
   interrupt: boolean;
 }
 
-/**
- * Measured pressure with other work on the machine: three stacks on two cores 0.3 to 0.6, and 0.5 to 0.9 in a bring-up.
- */
 const CALM = { below: 0.6, forMs: 5000 };
-const HOT = { above: 0.85, forMs: 20_000 };
+/**
+ * Much longer than a bring-up, which takes about 20 s beside two stacks, at a pressure above 0.9. A worker that ends
+ * because of that has to be replaced, which takes another bring-up.
+ */
+const HOT = { above: 0.85, forMs: 60_000 };
 /** More processes want a core than any working stack can have: sessions time out and are opened again. */
 const TIPPED = { pressureAbove: 0.95, loadAbove: 10, nicedBelow: 0.5, forMs: 15_000 };
 const AT_REST = { below: 0.3, forMs: 5000 };

@@ -1,27 +1,31 @@
+import { grouped } from '../../src/judge/grouped.js';
+
 /** A scenario with the facts that decide where and when it runs. */
 export interface Planned {
   name: string;
-  /** Key of its settings. Scenarios with the same key can share a stack without changing its settings. */
+  /** Key of its stack. Scenarios with the same key can share one. */
+  stack: string;
+  /** Key of its settings. Changing them on a shared stack takes some seconds. */
   settings: string;
-  /** It needs a stack that no run has used. Others may use the same stack afterwards. */
+  /** It needs a stack that no run has used. */
   fresh: boolean;
-  /** It judges the bring-up of its stack, which therefore cannot be started ahead. */
+  /** It judges the bring-up of its stack. It goes first, so that this is the stack that its group needs anyway. */
   bringsUp: boolean;
-  /** It is meant to fail. */
+  /** It is meant to fail. Its stack is replaced afterwards. */
   planted: boolean;
   ms: number;
 }
 
 /** What a worker ran last; null for a worker without a stack. */
-export type Held = Pick<Planned, 'settings'> | null;
+export type Held = Planned | null;
 
 /** Maximum of runs of one scenario. The last one counts, whatever its result. */
 export const MOST_RUNS = 3;
 
 /**
- * The runs that are still to be handed out. Scenarios with the most common settings go first, the longest first, to any
- * worker. Each other group of settings belongs to one worker as long as there is other work. Such a group starts as
- * late as it can without being the last to end. So stacks rarely change, and each new one comes up during another run.
+ * The runs that are still to be handed out, in groups that share a stack. A worker stays with its group. The first one
+ * takes the largest group, which needs no bring-up for a long time. Meanwhile the others take the shortest groups,
+ * which need the most. So bring-ups are spread over the whole suite, and seldom wait for each other.
  */
 export class Queue {
   private readonly waiting: Planned[];
@@ -32,12 +36,12 @@ export class Queue {
   private readonly runs = new Map<string, number>();
   /** The groups that a worker has begun. */
   private readonly begun = new Set<string>();
-  /** The settings that most scenarios have. */
+  /** The stack that most scenarios share. */
   readonly common: string | undefined;
 
   constructor(scenarios: readonly Planned[]) {
     this.waiting = [...scenarios];
-    this.common = groupsOf(scenarios).toSorted(byCount)[0]?.[0]?.settings;
+    this.common = groupsOf(scenarios).toSorted(byCount)[0]?.[0]?.stack;
   }
 
   get isEmpty(): boolean {
@@ -56,7 +60,7 @@ export class Queue {
 
   /** The next scenario for one of `workers` workers, where the machine carries `allowed`; null if it has to end. */
   take(held: Held, workers: number, allowed = workers): Planned | null {
-    if (this.waiting.length > 0) return this.handOut(this.waiting, this.choose(held, workers));
+    if (this.waiting.length > 0) return this.handOut(this.waiting, this.choose(held));
     const repeats = this.disturbed.length > 0 ? this.disturbed : this.lastRuns;
     return workers <= this.mostWorkers(allowed) ? this.handOut(repeats, repeats[0]) : null;
   }
@@ -81,34 +85,35 @@ export class Queue {
     this.waiting.push(scenario);
   }
 
-  private choose(held: Held, workers: number): Planned | undefined {
-    const groups = groupsOf(this.waiting).toSorted((a, b) => length(b) - length(a));
-    const common = groups.find((group) => settingsOf(group) === this.common);
-    const others = groups.filter((group) => group !== common);
-    const own = others.find((group) => settingsOf(group) === held?.settings);
-    const untouched = others.filter((group) => !this.begun.has(settingsOf(group)));
-    const leftMs = length(this.waiting) / workers;
-    const due = untouched.find((group) => length(group) >= leftMs);
-    const group = own ?? due ?? common ?? untouched[0] ?? others[0] ?? [];
-    return group.toSorted(byTurn)[0];
+  private choose(held: Held): Planned | undefined {
+    const groups = groupsOf(this.waiting).toSorted((a, b) => length(a) - length(b));
+    const own = held && groups.find((group) => keyOf(group) === groupKey(held));
+    const untouched = groups.filter((group) => !this.begun.has(keyOf(group)));
+    const common = untouched.find((group) => keyOf(group) === this.common);
+    const group = own ?? common ?? untouched[0] ?? groups.at(-1) ?? [];
+    return group.toSorted(byTurn(held))[0];
   }
 
   private handOut(from: Planned[], chosen: Planned | undefined): Planned | null {
     if (!chosen) return null;
     from.splice(from.indexOf(chosen), 1);
-    this.begun.add(chosen.settings);
+    this.begun.add(groupKey(chosen));
     this.runs.set(chosen.name, (this.runs.get(chosen.name) ?? 0) + 1);
     return chosen;
   }
 }
 
-function groupsOf(scenarios: readonly Planned[]): Planned[][] {
-  const keys = [...new Set(scenarios.map(({ settings }) => settings))];
-  return keys.map((key) => scenarios.filter(({ settings }) => settings === key));
+/** A scenario that costs a bring-up wherever it runs is a group by itself. */
+function groupKey({ name, stack, fresh, bringsUp, planted }: Planned): string {
+  return planted || (fresh && !bringsUp) ? name : stack;
 }
 
-function settingsOf(group: readonly Planned[]): string {
-  return group[0]?.settings ?? '';
+function groupsOf(scenarios: readonly Planned[]): Planned[][] {
+  return [...grouped(scenarios, groupKey).values()];
+}
+
+function keyOf([first]: readonly Planned[]): string {
+  return first ? groupKey(first) : '';
 }
 
 function byCount(a: readonly Planned[], b: readonly Planned[]): number {
@@ -116,12 +121,12 @@ function byCount(a: readonly Planned[], b: readonly Planned[]): number {
 }
 
 /**
- * Order within a group, so that it needs few stacks: first scenarios that judge the bring-up, last those that need a
- * new stack, and then those that are meant to fail, after which the stack is replaced. The longest first.
+ * Order within a group: first scenarios that judge the bring-up, then those with the settings that are in force. The
+ * longest first.
  */
-function byTurn(a: Planned, b: Planned): number {
-  const turn = ({ bringsUp, fresh, planted }: Planned) => (bringsUp ? 0 : planted ? 3 : fresh ? 2 : 1);
-  return turn(a) - turn(b) || b.ms - a.ms;
+function byTurn(held: Held): (a: Planned, b: Planned) => number {
+  const turn = ({ bringsUp, settings }: Planned) => (bringsUp ? 0 : settings === held?.settings ? 1 : 2);
+  return (a, b) => turn(a) - turn(b) || b.ms - a.ms;
 }
 
 function length(group: readonly Planned[]): number {

@@ -9,6 +9,7 @@ import { Schedule, type ScheduleEnvironment } from './schedule.js';
 const RUN_MS = 15;
 const planned = (name: string, ms = 20): Planned => ({
   name,
+  stack: 'usual',
   settings: 'fast',
   fresh: false,
   bringsUp: false,
@@ -108,6 +109,20 @@ describe('the schedule', () => {
     expect(schedule.tally.at(-1)).toMatchObject({ name: 'b', workers: 1 });
   });
 
+  it('repeats no run that has a verdict, although the machine was saturated', async () => {
+    const made = new HandMade((name, before) => (name === 'a' && before === 0 ? 'fail' : 'pass'));
+    made.wasDisturbed = () => true;
+    const schedule = new Schedule(
+      [planned('a'), { ...planned('b'), planted: true }],
+      { most: () => 2, fixed: true },
+      made,
+    );
+    await schedule.run();
+    expect(made.begun.toSorted()).toEqual(['a', 'b']);
+    expect(await schedule.resultOf('a')).toMatchObject({ verdict: 'fail' });
+    expect(await schedule.resultOf('b')).toMatchObject({ verdict: 'pass' });
+  });
+
   it('says what a worker printed that ended without a result; the others go on', async () => {
     const made = new HandMade((name) => (name === 'c' ? 'crash' : 'pass'));
     const schedule = newSchedule(made);
@@ -136,10 +151,10 @@ describe('the schedule', () => {
     expect(made.begun).toHaveLength(names.length + 1);
   });
 
-  it('has one stack until a run with the most common settings has shown that new sessions are cheap', async () => {
+  it('has one stack until a run on the most common stack has shown that new sessions are cheap', async () => {
     vi.spyOn(process.stdout, 'write').mockReturnValue(true);
     const isPooled = (name: string) => name > 'c';
-    const plans = names.map((name) => ({ ...planned(name), settings: isPooled(name) ? 'pooled' : 'fast' }));
+    const plans = names.map((name) => ({ ...planned(name), stack: isPooled(name) ? 'pooled' : 'usual' }));
     const stacksWith = async (newSessionMs: number) => {
       const made = new HandMade();
       made.newSessionMs = (name) => (isPooled(name) ? 5 : newSessionMs);

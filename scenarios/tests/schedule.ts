@@ -114,9 +114,9 @@ export class Schedule {
     this.order(one);
   }
 
-  /** Only runs with the most common settings count: behind PgBouncer, a new session starts no process. */
+  /** Only runs on the most common stack count: behind PgBouncer, a new session starts no process. */
   private noteSessionTime({ assigned: [current] }: Running, newSessionMs = Infinity): void {
-    if (current?.settings !== this.queue.common || newSessionMs >= this.newSessionMs) return;
+    if (current?.stack !== this.queue.common || newSessionMs >= this.newSessionMs) return;
     const isFirst = this.newSessionMs === Infinity;
     this.newSessionMs = newSessionMs;
     const most = this.options.most(newSessionMs);
@@ -141,8 +141,9 @@ export class Schedule {
     const scenario = this.plans.find((plan) => plan.name === name);
     if (!scenario) return;
     one.assigned = one.assigned.filter((other) => other !== scenario);
-    const ended = result.verdict === (scenario.planted ? 'fail' : 'pass');
-    const why = ended ? '' : this.excuse(one, result);
+    // A verdict stands, also on a busy machine: the judge has made inconclusive what the machine may explain.
+    const hasVerdict = result.verdict === 'pass' || result.verdict === 'fail';
+    const why = hasVerdict ? '' : this.excuse(one, result);
     const again = why !== '' && this.queue.putBack(scenario, { wasDisturbed: why === DISTURBED });
     const { verdict, durationMs: ms, harness } = result;
     const { overheadMs, aheadMs = 0 } = harness;

@@ -6,10 +6,11 @@ import { ownGroup } from './control-group.js';
 import { MOST_RUNS, Queue, type Held, type Planned } from './queue.js';
 import { oneOfEachLab, stacksFor } from './suite.js';
 
-const usual = { settings: 'fast', fresh: false, bringsUp: false, planted: false };
+const usual = { stack: 'usual', settings: 'fast', fresh: false, bringsUp: false, planted: false };
 const common = (name: string, ms: number): Planned => ({ ...usual, name, ms });
 const sync = (name: string, ms: number): Planned => ({ ...usual, name, settings: 'sync', ms });
-const disk = (name: string, ms: number): Planned => ({ ...usual, name, settings: 'disk', ms });
+const disk = (name: string, ms: number): Planned => ({ ...usual, name, stack: 'disk', ms });
+const lab = (name: string, ms: number): Planned => ({ ...usual, name, stack: 'lab', ms });
 const planted = (name: string, ms: number): Planned => ({ ...usual, name, planted: true, ms });
 
 /** Simulates workers that each take the next work when they have finished the last. Returns what each one did. */
@@ -47,27 +48,33 @@ describe('the queue', () => {
     }
   });
 
-  it('keeps those with the same settings in one worker while there is other work', () => {
-    const [worker, other] = worked(new Queue([...scenarios, common('e', 50)]), 2).map(({ names }) => names);
-    expect(worker).toEqual(expect.arrayContaining(['s', 't']));
-    expect(other).not.toEqual(expect.arrayContaining(['s']));
+  it('has one worker on the most common stack while another takes the rest, the shortest group first', () => {
+    const many = [common('a', 40), common('b', 30), common('c', 20), common('d', 10)];
+    const workers = worked(new Queue([lab('l', 30), lab('m', 15), ...many, disk('full', 5)]), 2);
+    expect(workers.map(({ names }) => names)).toEqual([
+      ['a', 'b', 'd'],
+      ['full', 'l', 'm', 'c'],
+    ]);
   });
 
-  it('begins with runs that judge their bring-up; then a stack that is up, a new one, another one', () => {
+  it('begins with runs that judge their bring-up, and changes settings before it changes the stack', () => {
     const made = { ...common('made', 5), fresh: true, bringsUp: true };
+    const [worker] = worked(new Queue([...scenarios, made]), 1);
+    expect(worker?.names).toEqual(['made', 'a', 'b', 'c', 'd', 's', 't', 'full']);
+  });
+
+  it('leaves runs that cost a bring-up to a worker that changes its stack anyway', () => {
     const fresh = { ...common('new', 30), fresh: true };
-    const [worker] = worked(new Queue([common('a', 40), fresh, made, disk('full', 5), common('b', 20)]), 1);
-    expect(worker?.names).toEqual(['made', 'a', 'b', 'new', 'full']);
+    const workers = worked(new Queue([planted('p', 20), common('a', 40), fresh, common('b', 20)]), 2);
+    expect(workers.map(({ names }) => names)).toEqual([
+      ['a', 'b'],
+      ['p', 'new'],
+    ]);
   });
 
-  it('begins the group that would end last while there is other work, and lets an idle worker help', () => {
-    const workers = worked(new Queue([common('a', 10), common('b', 10), sync('s', 40), sync('t', 20)]), 2);
-    expect(workers.map(({ names }) => names)).toEqual([['s'], ['a', 'b', 't']]);
-  });
-
-  it('ends with what was planted, since its stack is replaced', () => {
-    const [worker] = worked(new Queue([planted('p', 40), common('a', 20), planted('q', 40), common('b', 20)]), 1);
-    expect(worker?.names).toEqual(['a', 'b', 'p', 'q']);
+  it('lets an idle worker help with a group that another has begun', () => {
+    const workers = worked(new Queue([common('a', 10), common('b', 10), lab('l', 40), lab('m', 20)]), 2);
+    expect(workers.map(({ names }) => names)).toEqual([['a', 'b', 'm'], ['l']]);
   });
 
   it('hands what was disturbed out again when nothing else is left, with one stack less', () => {
@@ -78,8 +85,8 @@ describe('the queue', () => {
     expect([queue.isEmpty, queue.mostWorkers(3)]).toEqual([false, 3]);
     expect(queue.take(null, 3)).toBe(b);
     expect([3, 2, 1, 0].map((allowed) => queue.mostWorkers(allowed))).toEqual([2, 1, 1, 0]);
-    expect(queue.take(usual, 3, 3)).toBeNull();
-    expect(queue.take(usual, 2, 3)).toBe(a);
+    expect(queue.take(a, 3, 3)).toBeNull();
+    expect(queue.take(a, 2, 3)).toBe(a);
     expect(queue.isEmpty).toBe(true);
   });
 
@@ -90,7 +97,7 @@ describe('the queue', () => {
       expect(queue.take(null, 1)).toBe(a);
       queue.putBack(a, { wasDisturbed: false });
     }
-    expect([queue.take(null, 1), queue.take(usual, 1)]).toEqual([b, a]);
+    expect([queue.take(null, 1), queue.take(a, 1)]).toEqual([b, a]);
     queue.putBack(b, { wasDisturbed: true });
     expect(queue.mostWorkers(3)).toBe(1);
   });
@@ -127,18 +134,16 @@ describe('the queue', () => {
 
 describe('stacksFor', () => {
   it.each([
-    { cores: 1, stolen: 0, forkMs: 2, newSessionMs: 11, stacks: 1 },
-    { cores: 0.67, stolen: 0, forkMs: 2, newSessionMs: 11, stacks: 1 },
-    { cores: 2, stolen: 0.01, forkMs: 2, newSessionMs: 11, stacks: 3 },
-    { cores: 2, stolen: 0.1, forkMs: 2, newSessionMs: 11, stacks: 2 },
-    { cores: 2, stolen: 0, forkMs: 8, newSessionMs: 11, stacks: 1 },
-    { cores: 2, stolen: 0, forkMs: 2, newSessionMs: 60, stacks: 1 },
-    { cores: 2, stolen: 0, forkMs: 2, newSessionMs: Infinity, stacks: 1 },
-    { cores: 4, stolen: 0, forkMs: 2, newSessionMs: 11, stacks: 6 },
-    { cores: 16, stolen: 0, forkMs: 2, newSessionMs: 11, stacks: 6 },
-  ])(
-    '$cores cores of which $stolen is stolen, $forkMs ms a process, $newSessionMs ms a session: $stacks',
-    ({ stacks, ...measured }) => expect(stacksFor(measured)).toBe(stacks),
+    { cores: 1, forkMs: 2, newSessionMs: 11, stacks: 1 },
+    { cores: 0.67, forkMs: 2, newSessionMs: 11, stacks: 1 },
+    { cores: 2, forkMs: 2, newSessionMs: 11, stacks: 2 },
+    { cores: 2, forkMs: 8, newSessionMs: 11, stacks: 1 },
+    { cores: 2, forkMs: 2, newSessionMs: 60, stacks: 1 },
+    { cores: 2, forkMs: 2, newSessionMs: Infinity, stacks: 1 },
+    { cores: 4, forkMs: 2, newSessionMs: 11, stacks: 4 },
+    { cores: 16, forkMs: 2, newSessionMs: 11, stacks: 6 },
+  ])('$cores cores, $forkMs ms a process, $newSessionMs ms a session: $stacks', ({ stacks, ...measured }) =>
+    expect(stacksFor(measured)).toBe(stacks),
   );
 });
 

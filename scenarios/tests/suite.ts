@@ -5,8 +5,6 @@ import { z } from 'zod';
 export interface Measured {
   /** Cores that we may use. A quota need not be a whole number. */
   cores: number;
-  /** Share of the requested CPU time that the host did not grant. */
-  stolen: number;
   /** Minimum time to start a process. */
   forkMs: number;
   /** Time to open a session of PostgreSQL and write through it, in the steady phase of a run. */
@@ -14,19 +12,16 @@ export interface Measured {
 }
 
 /**
- * Maximum of stacks in parallel. Three on two cores: with its load one takes half a core, and a little more in an
- * outage, when every session is opened again. One a core if the host withholds CPU time: with 10 to 40 % stolen, none
- * of three came up in time. One on two cores if processes or sessions are expensive: PostgreSQL starts a process for
- * each session.
+ * Maximum of stacks in parallel: one for each core. With its load a stack takes 50 to 65 % of a core, and the bring-up
+ * of the next one needs the rest. One on two cores if processes or sessions are expensive: PostgreSQL starts a process
+ * for each session.
  */
-export function stacksFor({ cores, stolen, forkMs, newSessionMs }: Measured): number {
+export function stacksFor({ cores, forkMs, newSessionMs }: Measured): number {
   const isSlow = forkMs > SLOW_FORK_MS || newSessionMs > SLOW_SESSION_MS;
-  const perCore = isSlow ? PER_SLOW_CORE : stolen < MUCH_STOLEN ? 1.5 : 1;
+  const perCore = isSlow ? PER_SLOW_CORE : 1;
   return Math.max(1, Math.min(6, Math.floor(perCore * cores)));
 }
 
-/** Share of the requested CPU time. On a quiet host it is below 1 %. */
-const MUCH_STOLEN = 0.03;
 /** Usual is 1.5. Where it took four to seven times as long, the second stack on two cores drove the load to 25. */
 const SLOW_FORK_MS = 4;
 /** Usual is 11. Where each took 45 to 80 ms of CPU, three stacks on two cores drove the load to 22 a core. */
