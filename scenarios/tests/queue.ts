@@ -34,7 +34,7 @@ export class Queue {
   /** Scenarios that have one run left. They come last. */
   private readonly lastRuns: Planned[] = [];
   private readonly runs = new Map<string, number>();
-  /** The groups that a worker has begun. */
+  /** The groups that a worker has begun, and not left. */
   private readonly begun = new Set<string>();
   /** The stack that most scenarios share. */
   readonly common: string | undefined;
@@ -83,6 +83,11 @@ export class Queue {
   giveBack(scenario: Planned): void {
     this.runs.set(scenario.name, (this.runs.get(scenario.name) ?? 1) - 1);
     this.waiting.push(scenario);
+  }
+
+  /** A worker ends. The next one that needs a group may take what is left of its own. */
+  leave(held: Held): void {
+    if (held) this.begun.delete(groupKey(held));
   }
 
   private choose(held: Held): Planned | undefined {

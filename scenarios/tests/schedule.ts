@@ -158,6 +158,7 @@ export class Schedule {
 
   private workerHasEnded(one: Running): void {
     this.running.delete(one);
+    this.queue.leave(one.held);
     if (one.isReady) this.failedStarts = 0;
     else if (!one.isInterrupted) this.failedStarts += 1;
     // Workers that came up go on alone.

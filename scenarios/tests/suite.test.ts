@@ -72,6 +72,13 @@ describe('the queue', () => {
     ]);
   });
 
+  it('gives the most common stack to a new worker if the one that had it has ended', () => {
+    const [a, b] = [common('a', 20), common('b', 10)];
+    const queue = new Queue([a, b, disk('full', 5)]);
+    queue.leave(queue.take(null, 2));
+    expect(queue.take(null, 2)).toBe(b);
+  });
+
   it('lets an idle worker help with a group that another has begun', () => {
     const workers = worked(new Queue([common('a', 10), common('b', 10), lab('l', 40), lab('m', 20)]), 2);
     expect(workers.map(({ names }) => names)).toEqual([['a', 'b', 'm'], ['l']]);
