@@ -8,7 +8,9 @@ const setupFiles = ['scenarios/tests/without-colour.ts'];
 const withScope = [...setupFiles, 'scenarios/tests/with-scope.ts'];
 const CATALOGUE = 'scenarios/tests/catalogue.test.ts';
 const EXCLUSIVE = ['published-bugs', 'exclusive'].map((name) => `scenarios/tests/${name}.test.ts`);
-const LONG = ['swarm', 'kill-9', 'campaign-workers', 'campaign'].map((name) => `scenarios/tests/${name}.test.ts`);
+const LONG = ['swarm', 'kill-9', 'campaign-workers', 'campaign', 'slow-checks'].map(
+  (name) => `scenarios/tests/${name}.test.ts`,
+);
 const WITHOUT_ENGINE = ['bring-up-lock', 'pacer', 'schedule', 'suite'].map((name) => `scenarios/tests/${name}.test.ts`);
 
 /** The slowest files, which begin first. A clean checkout has no durations of earlier runs. */

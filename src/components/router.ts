@@ -51,6 +51,8 @@ export interface RouterProgram {
   routedTo: (nodes: readonly StackNode[], context: RoutingContext) => Promise<{ writes: string[]; reads: string[] }>;
   /** Brings it to a known state between two runs on one stack: these settings, no old sessions. */
   reset: (engine: Engine, nodes: readonly StackNode[], settings: StackSettings, signal: AbortSignal) => Promise<void>;
+  /** Waits until it knows the roles of the servers, before a load begins. Absent if it does not check them. */
+  settle?: (nodes: readonly StackNode[], signal: AbortSignal) => Promise<void>;
   version: (node: StackNode, cluster: KnownCluster) => Promise<string>;
 }
 

@@ -144,6 +144,11 @@ export async function resetRouters(
   await Promise.all([...routers, restartPgbouncers(engine, poolers, signal)]);
 }
 
+/** Waits until every router knows the roles of the servers. @throws EnvironmentError, as the routers do. */
+export async function settleRouters(cluster: Routed, signal: AbortSignal): Promise<void> {
+  await Promise.all(routerPrograms(cluster).map(async ({ program, nodes }) => program.settle?.(nodes, signal)));
+}
+
 type Client = Required<Pick<RouteRecord, 'connectTimeoutMs' | 'backoffMaxMs'>>;
 
 /**

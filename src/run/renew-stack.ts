@@ -1,4 +1,4 @@
-import { resetRouters } from '../components/routers.js';
+import { resetRouters, settleRouters } from '../components/routers.js';
 import { EnvironmentError } from '../core/errors.js';
 import type { Engine } from '../docker/engine.js';
 import type { Cluster } from '../stack/cluster.js';
@@ -24,6 +24,8 @@ export async function renewStack(
   await reconfigure(cluster, settings, signal);
   // If synchronous mode was just switched on, Patroni has yet to name a standby.
   await awaitWhole(cluster, signal);
+  // The previous run may have restarted a proxy, or moved the leader.
+  await settleRouters(cluster, signal);
   await resetTables(targets);
   if (await awaitCaughtUp(targets, context)) return emptyConsumers(targets);
   throw new EnvironmentError('the replicas did not replay the new tables in time', { code: 'STACK_UNFIT' });

@@ -5,7 +5,7 @@ import { consumerOf, consumersOf } from '../components/consumers.js';
 import { isDcs } from '../components/dcs-models.js';
 import { dcsNodes, dcsOf } from '../components/dcs-registry.js';
 import { isLeader, isStreaming, patroniStatus, type PatroniStatus } from '../components/patroni/client.js';
-import { loadEndpoints, routerPrograms } from '../components/routers.js';
+import { loadEndpoints, routerPrograms, settleRouters } from '../components/routers.js';
 import type { Endpoint } from '../core/http.js';
 import { queryOnce } from '../core/postgres.js';
 import type { RouteEndpoint } from '../core/route-endpoint.js';
@@ -44,8 +44,8 @@ const WRITE = 'SELECT pg_current_xact_id()';
 const READ = 'SELECT 1';
 
 /**
- * Waits for a leader, the first acknowledged write and read of a client, and until all replicas stream and the
- * consumers of the topology follow.
+ * Waits for a leader, the first acknowledged write and read of a client, and until all replicas stream, the
+ * consumers of the topology follow, and the routers know the roles of the servers.
  */
 export async function awaitReady(
   engine: Engine,
@@ -89,6 +89,7 @@ export async function awaitReady(
       onTimeout,
     }).then(elapsed);
     const [firstWriteMs, streamingMs] = await Promise.all([firstWrite, streaming, firstRead]);
+    await settleRouters(cluster, signal);
     const versions = await versionsOf(cluster, leader);
     return { versions, times: { composeMs: options.composeMs, leaderMs, firstWriteMs, streamingMs } };
   } finally {

@@ -2,6 +2,7 @@ import { firstSuccess } from '../../core/wait.js';
 import { endpointOf, portOf, type StackNode } from '../../stack/cluster.js';
 import type { RouteEndpoint } from '../../core/route-endpoint.js';
 import type { RoutedNodes, Router } from '../router.js';
+import { awaitChecked } from './checked.js';
 import { haproxyServers, haproxyVersion } from './client.js';
 import { readHaproxyLog } from './log-lines.js';
 import { HAPROXY_MODEL } from './model.js';
@@ -48,6 +49,7 @@ export const haproxyRouter: Router = {
       return { writes: up('postgres_rw'), reads: up(isOnePort ? 'postgres_rw' : 'postgres_ro') };
     },
     reset: resetHaproxy,
+    settle: awaitChecked,
     version: haproxyVersion,
   },
 };
