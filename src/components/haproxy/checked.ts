@@ -1,7 +1,7 @@
 import { timeout } from '../../core/timeouts.js';
 import { waitFor, type Seen } from '../../core/wait.js';
 import type { StackNode } from '../../stack/cluster.js';
-import { haproxyServers } from './client.js';
+import { haproxyServers, type ServerRow } from './client.js';
 
 /**
  * Waits until the proxies route by the results of their checks. A HAProxy that has just started counts a server as UP
@@ -16,11 +16,19 @@ export async function awaitChecked(proxies: readonly StackNode[], signal: AbortS
   );
 }
 
-/** `UP 1/3` is a server that was never checked, or whose last check has failed. */
 async function isChecked(proxy: StackNode): Promise<Seen<null>> {
-  const doubtful = (await haproxyServers(proxy)).filter(
-    ({ status, check }) => status.startsWith('UP') && (status.includes('/') || check === 'INI'),
+  const doubtful = (await haproxyServers(proxy)).filter((row) => row.status.startsWith('UP') && isUndecided(row));
+  return doubtful.length === 0 ? { done: true, value: null } : { done: false, saw: describeServers(doubtful) };
+}
+
+/** Whether a server was never checked, or is on its way up or down (`UP 1/3`). */
+export function isUndecided({ status, check }: ServerRow): boolean {
+  return check.startsWith('INI') || status.includes('/');
+}
+
+/** "postgres_rw/patroni1 UP 1/3 INI, …", or "none". */
+export function describeServers(rows: readonly ServerRow[]): string {
+  return (
+    rows.map(({ backend, server, status, check }) => `${backend}/${server} ${status} ${check}`).join(', ') || 'none'
   );
-  const saw = doubtful.map(({ backend, server, status, check }) => `${backend}/${server} ${status} ${check}`);
-  return doubtful.length === 0 ? { done: true, value: null } : { done: false, saw: saw.join(', ') };
 }

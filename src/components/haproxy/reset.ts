@@ -1,5 +1,6 @@
 import { timeout } from '../../core/timeouts.js';
 import { retry, waitFor } from '../../core/wait.js';
+import { describeServers, isUndecided } from './checked.js';
 import { haproxyServers, haproxySessions, haproxyWorker } from './client.js';
 import type { Engine } from '../../docker/engine.js';
 import { configureProxy, proxyEnvironment } from './proxy-settings.js';
@@ -43,10 +44,8 @@ async function isSettled(proxy: StackNode, before: number) {
   const sessions = await haproxySessions(proxy);
   if (sessions > 0) return { done: false as const, saw: `${sessions} sessions` };
   const servers = await haproxyServers(proxy);
-  const undecided = servers.filter(({ status, check }) => check.startsWith('INI') || status.includes('/'));
+  const undecided = servers.filter(isUndecided);
   const up = servers.filter(({ backend, status }) => backend === 'postgres_rw' && status.startsWith('UP'));
-  const describe = (rows: typeof servers) =>
-    rows.map(({ backend, server, status, check }) => `${backend}/${server} ${status} ${check}`).join(', ') || 'none';
-  const saw = `undecided: ${describe(undecided)}; writes would go to: ${describe(up)}`;
+  const saw = `undecided: ${describeServers(undecided)}; writes would go to: ${describeServers(up)}`;
   return undecided.length === 0 && up.length > 0 ? { done: true as const, value: null } : { done: false as const, saw };
 }
