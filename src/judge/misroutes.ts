@@ -55,3 +55,8 @@ export function misroutesOf(facts: Facts): Misroutes {
 function noticeTime({ config }: Facts): number {
   return Math.max(SETTLED_MS, config ? routerModelOf(config).noticeMs(config) : 0);
 }
+
+/** Whether another node than `leader` refused a write as read-only. Never while there is no leader. */
+export function isRefusedByReplica({ code, node }: Pick<Write, 'code' | 'node'>, leader: string | null): boolean {
+  return code === READ_ONLY && leader !== null && node !== undefined && node !== leader;
+}

@@ -172,7 +172,7 @@ class Run {
     await awaitSteadyLoad({
       forMs: scenario.steady.ms,
       writesPerSecond: scenario.load.writesPerSecond,
-      acknowledged: () => this.view.acknowledged,
+      answered: () => this.view.answered,
       begin: () => this.enter('steady'),
       signal: this.signal,
     });

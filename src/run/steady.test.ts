@@ -20,7 +20,7 @@ async function wait(shareAt: (ms: number) => number, forMs = 2500): Promise<Wait
   const waiting = awaitSteadyLoad({
     forMs,
     writesPerSecond: 1000,
-    acknowledged: () => {
+    answered: () => {
       for (; lastMs < sinceMs(); lastMs += 1) sum += shareAt(lastMs);
       return sum;
     },

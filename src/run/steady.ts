@@ -4,7 +4,7 @@ import { formatDuration } from '../core/units.js';
 import { sleep, waitFor } from '../core/wait.js';
 import type { ClusterView } from './view.js';
 
-/** Share of the paced load that has to be acknowledged. The judge requires a little less (checks/baseline.ts). */
+/** Share of the paced load that has to be answered. The judge requires a little less (checks/baseline.ts). */
 const STEADY_SHARE = 0.95;
 
 const HINT =
@@ -14,8 +14,8 @@ export interface SteadyOptions {
   /** How long the load has to be steady. */
   forMs: number;
   writesPerSecond: number;
-  /** Returns the number of writes acknowledged so far. */
-  acknowledged: () => number;
+  /** Returns the number of writes answered so far. */
+  answered: () => number;
   /** Called at the start of each attempt to measure a steady load. */
   begin: () => void;
   signal: AbortSignal;
@@ -62,15 +62,15 @@ export async function awaitSteadyLoad(options: SteadyOptions): Promise<void> {
 
 /** Measures the load for `forMs`. If that would end after the deadline, stops there if too many writes are missing. */
 async function stretch(options: SteadyOptions, beforeMs: number): Promise<{ steady: boolean; perSecond: number }> {
-  const { forMs, writesPerSecond, acknowledged, signal } = options;
+  const { forMs, writesPerSecond, answered, signal } = options;
   const missingAllowed = ((1 - STEADY_SHARE) * writesPerSecond * forMs) / 1000;
   const startMs = performance.now();
-  const before = acknowledged();
+  const before = answered();
   const measure = () => {
     const elapsedMs = performance.now() - startMs;
-    const acked = acknowledged() - before;
-    const steady = (writesPerSecond * elapsedMs) / 1000 - acked <= missingAllowed;
-    return { steady, perSecond: elapsedMs === 0 ? 0 : (acked * 1000) / elapsedMs };
+    const count = answered() - before;
+    const steady = (writesPerSecond * elapsedMs) / 1000 - count <= missingAllowed;
+    return { steady, perSecond: elapsedMs === 0 ? 0 : (count * 1000) / elapsedMs };
   };
   const untilDeadlineMs = Math.max(0, beforeMs - startMs);
   if (untilDeadlineMs >= forMs) {

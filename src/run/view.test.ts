@@ -30,3 +30,19 @@ it('a failover is over with the promotion, if the new leader waits for the old o
     value: 'patroni2 leads, and takes no write before the old leader is back',
   });
 });
+
+it('a write counts as answered if the leader acknowledged it or a replica refused it', () => {
+  const refused = { every: 10, code: '25006', stage: 'execute' } as const;
+  const view = new ClusterView();
+  history()
+    .start()
+    .fails({ ...refused, from: 100, to: 200, node: 'patroni2' })
+    .keyPut(500, 'patroni1')
+    .acks({ from: 1000, to: 1050 })
+    .fails({ ...refused, from: 2000, to: 2030, node: 'patroni2' })
+    .fails({ ...refused, from: 3000, to: 3100, node: 'patroni1' })
+    .fails({ from: 4000, to: 4100 })
+    .events()
+    .forEach(view.follow);
+  expect(view.answered).toBe(5 + 3);
+});

@@ -1,5 +1,6 @@
 import type { HistoryEvent } from '../history/events.js';
 import { awaitsOldLeader } from '../judge/bounds/strict-mode.js';
+import { isRefusedByReplica } from '../judge/misroutes.js';
 import { isOfLoad } from '../history/route.js';
 
 /** The current state that the runner needs to drive a scenario, derived from the events. */
@@ -15,8 +16,8 @@ export class ClusterView {
   /** When a read of the load was last answered, in ms: by any node, and by a replica. Absent: never. */
   lastRead: { readonly any?: number; readonly replica?: number } = {};
   firstWriteAt: number | null = null;
-  /** Number of acknowledged writes of the load. */
-  acknowledged = 0;
+  /** Number of writes of the load that were acknowledged, or that the route sent to a replica. */
+  answered = 0;
   /** The member that was last seen to be a primary. */
   lastPrimary: { t: number; node: string } | null = null;
   /** Whether a new leader takes no write before the old one is back. */
@@ -39,8 +40,9 @@ export class ClusterView {
     if (event.kind === 'write' && event.outcome === 'ok' && isOfLoad(event)) {
       this.lastWrite = { t: event.t, node: event.node ?? '', timeline: event.timeline ?? 0 };
       this.firstWriteAt ??= event.t;
-      this.acknowledged += 1;
+      this.answered += 1;
     }
+    if (event.kind === 'write' && isOfLoad(event) && isRefusedByReplica(event, this.leader)) this.answered += 1;
     if (event.kind === 'read' && event.outcome === 'ok' && isOfLoad(event))
       this.lastRead = event.inRecovery ? { any: event.t, replica: event.t } : { ...this.lastRead, any: event.t };
     if (event.kind === 'write' && event.outcome === 'ok' && event.route !== undefined)

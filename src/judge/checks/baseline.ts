@@ -1,4 +1,5 @@
 import { formatDuration } from '../../core/units.js';
+import { isRefusedByReplica } from '../misroutes.js';
 import { lowerBound } from '../sorted.js';
 import { inconclusive, pass, type CheckDefinition } from './check.js';
 
@@ -8,6 +9,7 @@ const EXPECTED = '≥ 90 % of the paced writes acknowledged for ≥ 2 s before t
 
 /**
  * Whether the load before the first fault was enough for a result; modelled on etcd's robustness tests (MinimalQPS).
+ * Writes that a replica refused count too: the machine carried them, and the route is judged by `misroutes`.
  */
 export const baseline: CheckDefinition = {
   name: 'baseline',
@@ -19,8 +21,12 @@ export const baseline: CheckDefinition = {
     const toMs = facts.firstFaultMs ?? facts.load.toMs;
     const lengthMs = toMs - firstStart;
     const acks = lowerBound(facts.acks, (ack) => ack.t >= toMs) - lowerBound(facts.acks, (ack) => ack.t >= firstStart);
-    const share = acks / Math.max(1, lengthMs / facts.writePacingMs);
-    const measured = `${(Math.min(share, 1) * 100).toFixed(0)} % for ${formatDuration(lengthMs)}`;
+    const refused = facts.unacknowledged.filter(
+      (write) => write.t >= firstStart && write.t < toMs && isRefusedByReplica(write, leadership.before),
+    ).length;
+    const share = (acks + refused) / Math.max(1, lengthMs / facts.writePacingMs);
+    const included = refused > 0 ? ` (including ${refused} refused by a replica)` : '';
+    const measured = `${(Math.min(share, 1) * 100).toFixed(0)} % for ${formatDuration(lengthMs)}${included}`;
     if (lengthMs < LEAST_MS)
       return inconclusive(EXPECTED, measured, 'the load before the first fault was too short to mean anything');
     if (share < LEAST_SHARE)
