@@ -62,7 +62,8 @@ export class Queue {
   take(held: Held, workers: number, allowed = workers): Planned | null {
     if (this.waiting.length > 0) return this.handOut(this.waiting, this.choose(held));
     const repeats = this.disturbed.length > 0 ? this.disturbed : this.lastRuns;
-    return workers <= this.mostWorkers(allowed) ? this.handOut(repeats, repeats[0]) : null;
+    const next = repeats.find((one) => held && groupKey(one) === groupKey(held)) ?? repeats[0];
+    return workers <= this.mostWorkers(allowed) ? this.handOut(repeats, next) : null;
   }
 
   /** Queues a scenario again. Returns false if it has reached the maximum of runs. */
@@ -72,6 +73,11 @@ export class Queue {
     if (made === MOST_RUNS - 1) this.lastRuns.push(scenario);
     else (wasDisturbed ? this.disturbed : this.waiting).push(scenario);
     return true;
+  }
+
+  /** Whether the current run of a scenario is not its first. */
+  isRepeat(name: string): boolean {
+    return (this.runs.get(name) ?? 0) > 1;
   }
 
   /** Whether the current run of a scenario is the last that is allowed. */

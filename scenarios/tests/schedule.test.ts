@@ -20,6 +20,8 @@ const planned = (name: string, ms = 20): Planned => ({
 /** Workers without processes. Each run takes RUN_MS and ends as `ending` returns for the number of earlier runs. */
 class HandMade implements ScheduleEnvironment {
   readonly begun: string[] = [];
+  /** Scenarios whose stack must not come up during the run before. */
+  readonly notAhead: string[] = [];
   readonly lookEveryMs = 2;
   most = 0;
   started = 0;
@@ -54,6 +56,7 @@ class HandMade implements ScheduleEnvironment {
       while (order.kind === 'run' && !isCalledOff()) {
         const before = this.begun.filter((name) => order.kind === 'run' && name === order.name).length;
         this.begun.push(order.name);
+        if (!order.mayBringUpAhead) this.notAhead.push(order.name);
         // Asks for the next order during the run, like a real worker.
         const following = next(this.newSessionMs(order.name));
         await sleep(RUN_MS, undefined, { signal: called.signal }).catch(() => undefined);
@@ -107,6 +110,19 @@ describe('the schedule', () => {
     expect(again.map(({ again: why }) => why)).toEqual(Array(3).fill('the machine was saturated'));
     expect(Math.max(...schedule.tally.slice(-3).map(({ workers }) => workers))).toBeLessThanOrEqual(2);
     expect(schedule.tally.at(-1)).toMatchObject({ name: 'b', workers: 1 });
+  });
+
+  it('repeats first what can use the stack that is up, and brings no stack up beside a repeat', async () => {
+    const made = new HandMade((name, before) => (name !== 'c' && before === 0 ? 'inconclusive' : 'pass'));
+    const plans = [
+      planned('a', 30),
+      planned('d'),
+      { ...planned('b', 30), stack: 'lab' },
+      { ...planned('c'), stack: 'lab' },
+    ];
+    await new Schedule(plans, { most: () => 1, fixed: true }, made).run();
+    expect(made.begun).toEqual(['a', 'd', 'b', 'c', 'b', 'a', 'd']);
+    expect(made.notAhead).toEqual(['a', 'd']);
   });
 
   it('repeats no run that has a verdict, although the machine was saturated', async () => {

@@ -132,9 +132,11 @@ export class Schedule {
       one.worker.order({ kind: 'end' });
       return;
     }
+    // A bring-up takes every core, and would disturb a repeat once more.
+    const mayBringUpAhead = !one.assigned.some(({ name }) => this.queue.isRepeat(name));
     one.assigned.push(chosen);
     one.held = chosen;
-    one.worker.order({ kind: 'run', name: chosen.name });
+    one.worker.order({ kind: 'run', name: chosen.name, mayBringUpAhead });
   }
 
   private isOver(one: Running, name: string, result: RunResult): void {

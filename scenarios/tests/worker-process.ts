@@ -68,7 +68,9 @@ async function work(out: string, seed: number): Promise<void> {
     const goOn = () => {
       next = ask(sessionTimesOf(indexFacts(seen, one.scenario.load)).newSessionMs);
       void next
-        .then(async (order) => order.kind === 'run' && bringUpAhead(await prepare(order.name), stacks))
+        .then(async (order) => {
+          if (order.kind === 'run' && order.mayBringUpAhead) bringUpAhead(await prepare(order.name), stacks);
+        })
         // If it fails, its own run will report why.
         .catch(() => undefined);
     };

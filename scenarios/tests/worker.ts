@@ -5,7 +5,7 @@ import type { RunResult } from '../../src/judge/run-result.js';
 import { REPORTS } from './cli.js';
 
 /** An order to a worker. */
-export type Order = { kind: 'run'; name: string } | { kind: 'end' };
+export type Order = { kind: 'run'; name: string; mayBringUpAhead: boolean } | { kind: 'end' };
 
 /** A message from a worker. `ask`: it wants an order; during a run, it adds how long a new session took there. */
 export type WorkerMessage =
