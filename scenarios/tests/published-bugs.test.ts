@@ -11,7 +11,7 @@ const RECORD = new URL('../track-record/results.json', import.meta.url);
 const record = JSON.parse(readFileSync(RECORD, 'utf8')) as Results;
 const bugs = await publishedBugs();
 
-it.concurrent.each(bugs)('`matrix` tells the releases apart by $name', async ({ name, bug, suites }) => {
+it.concurrent.each(bugs)('`matrix` shows where $name has its bug, of $suites', async ({ name, bug, suites }) => {
   const out = join(REPORTS, 'published-bugs', name);
   // Runs of an earlier test would answer in the place of those that could not begin.
   rmSync(out, { recursive: true, force: true });
@@ -27,6 +27,6 @@ it.concurrent.each(bugs)('`matrix` tells the releases apart by $name', async ({ 
   // On a busy machine a run by itself says nothing. The other release on the same machine is the control.
   if (isCertain || isOnBoth)
     expect(['reproduced', 'onBusyMachine'], `${name} on ${bug.presentIn}\n${stderr}`).toContain(present);
-  if (!isOnBoth)
+  if (!isOnBoth && suites.includes(bug.absentIn))
     expect(['passed', 'unclear'], `${name} on ${bug.absentIn}\n${stderr}`).toContain(outcomeOn(bug.absentIn));
 });
