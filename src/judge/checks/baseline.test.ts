@@ -19,6 +19,7 @@ function baselineWith(node: string, code: string) {
 it('counts writes that the route sent to a replica, and says so', () => {
   expect(baselineWith('patroni2', '25006')).toMatchObject({
     verdict: 'pass',
+    expected: expect.stringContaining('acknowledged or refused by a replica') as string,
     measured: expect.stringContaining('(including 199 refused by a replica)') as string,
   });
 });
