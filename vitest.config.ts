@@ -1,7 +1,6 @@
 import { availableParallelism } from 'node:os';
 import { defineConfig } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
-import { forkMs, SLOW_FORK_MS } from './src/core/machine-speed.js';
 
 const isWhole = process.env['PATRONI_CHAOS_ALL'] !== undefined;
 /** Some CIs set FORCE_COLOR. No test may depend on that. */
@@ -39,13 +38,20 @@ class LongestFirst extends BaseSequencer {
   }
 }
 
-const aroundRuns = { testTimeout: 900_000, hookTimeout: 300_000, setupFiles: withScope };
+const aroundRuns = {
+  testTimeout: 900_000,
+  hookTimeout: 300_000,
+  setupFiles: withScope,
+  // One more, and where processes start slowly a stack took a minute to come up, and did not carry its load.
+  maxWorkers: availableParallelism(),
+  sequence: { groupOrder: 2 },
+};
 
 /**
  * `unit` needs no Docker and takes seconds. The others run real stacks, in this order:
  * - `catalogue`: stacks are measured in parallel.
  * - `surroundings`: what happens around a run. A few files at a time, since they mostly wait and measure little.
- * - `long`: those that take minutes each. `npm test` leaves them to `npm run test:all`.
+ * - `long`: beside them, those that take minutes each. `npm test` leaves them to `npm run test:all`.
  * - `exclusive`: with no other test file at the same time. Their runs have to be conclusive.
  */
 export default defineConfig({
@@ -85,20 +91,9 @@ export default defineConfig({
           include: ['scenarios/**/*.test.ts'],
           exclude: [CATALOGUE, ...LONG, ...EXCLUSIVE, ...WITHOUT_ENGINE],
           ...aroundRuns,
-          // With one file more than cores, a stack took a minute to come up where processes start slowly.
-          maxWorkers: availableParallelism() + (forkMs() > SLOW_FORK_MS ? 0 : 1),
-          sequence: { groupOrder: 2 },
         },
       },
-      {
-        test: {
-          name: 'long',
-          include: LONG,
-          ...aroundRuns,
-          maxWorkers: availableParallelism(),
-          sequence: { groupOrder: 3 },
-        },
-      },
+      { test: { name: 'long', include: LONG, ...aroundRuns } },
       {
         test: {
           name: 'exclusive',
@@ -109,7 +104,7 @@ export default defineConfig({
           maxConcurrency: isWhole ? 1 : availableParallelism(),
           setupFiles: withScope,
           fileParallelism: false,
-          sequence: { groupOrder: 4 },
+          sequence: { groupOrder: 3 },
         },
       },
     ],

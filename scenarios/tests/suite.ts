@@ -1,6 +1,5 @@
 import { readFileSync } from 'node:fs';
 import { z } from 'zod';
-import { SLOW_FORK_MS } from '../../src/core/machine-speed.js';
 
 /** Properties of the machine. */
 export interface Measured {
@@ -23,6 +22,8 @@ export function stacksFor({ cores, forkMs, newSessionMs }: Measured): number {
   return Math.max(1, Math.min(6, Math.floor(perCore * cores)));
 }
 
+/** Usual is 1.5. Where it took four to seven times as long, the second stack on two cores drove the load to 25. */
+const SLOW_FORK_MS = 4;
 /** Usual is 11. Where each took 45 to 80 ms of CPU, three stacks on two cores drove the load to 22 a core. */
 const SLOW_SESSION_MS = 30;
 const PER_SLOW_CORE = 0.5;

@@ -9,9 +9,6 @@ export interface MachineSpeed {
   scramMs: number;
 }
 
-/** Usual is 1.5. Where it took four to seven times as long, a second stack on two cores drove the load to 25. */
-export const SLOW_FORK_MS = 4;
-
 const SAMPLES = 40;
 /** PostgreSQL's default of scram_iterations. */
 const SCRAM_ITERATIONS = 4096;
