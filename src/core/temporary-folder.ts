@@ -1,30 +1,38 @@
-import { mkdtemp, readdir, rm } from 'node:fs/promises';
+import { mkdtemp, readdir, realpath, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { hasMountIn, readMounts } from './mounts.js';
 import { processExists } from './process-identity.js';
 
 /** The number is the process it belongs to. */
 const NAME = /^patroni-chaos-(\d+)-\w{6}$/;
 
 /**
- * Calls `use` with a new temporary folder, and removes it afterwards. Folders of processes that were killed before they
- * could do so are removed first.
+ * Calls `use` with a new temporary folder in `parent`, and removes it afterwards. Folders of processes that were killed
+ * before they could do so are removed first.
  */
-export async function withTemporaryFolder<T>(use: (folder: string) => Promise<T>): Promise<T> {
-  await removeAbandoned();
-  const folder = await mkdtemp(join(tmpdir(), `patroni-chaos-${process.pid}-`));
+export async function withTemporaryFolder<T>(use: (folder: string) => Promise<T>, parent = tmpdir()): Promise<T> {
+  await removeAbandoned(parent);
+  const folder = await mkdtemp(join(parent, `patroni-chaos-${process.pid}-`));
   try {
     return await use(folder);
   } finally {
-    await rm(folder, { recursive: true, force: true });
+    await removeUnlessMountedIn(folder);
   }
 }
 
-async function removeAbandoned(): Promise<void> {
-  for (const name of await readdir(tmpdir())) {
+async function removeAbandoned(parent: string): Promise<void> {
+  for (const name of await readdir(parent)) {
     const pid = Number(NAME.exec(name)?.[1]);
     if (Number.isNaN(pid) || processExists(pid)) continue;
     // Another user's folder stays where it is.
-    await rm(join(tmpdir(), name), { recursive: true, force: true }).catch(() => undefined);
+    await removeUnlessMountedIn(join(parent, name)).catch(() => undefined);
   }
+}
+
+/** A killed mmdebstrap may leave folders of this machine, such as /dev/shm, mounted in its own. They must stay. */
+async function removeUnlessMountedIn(folder: string): Promise<void> {
+  const real = await realpath(folder).catch(() => folder);
+  if (hasMountIn(real, readMounts())) return;
+  await rm(folder, { recursive: true, force: true });
 }

@@ -1,17 +1,14 @@
-import { join } from 'node:path';
-import { execa } from 'execa';
+import { Readable } from 'node:stream';
 import { EnvironmentError } from '../core/errors.js';
-import { withTemporaryFolder } from '../core/temporary-folder.js';
 import { IMAGE_LABEL } from '../images/build-context.js';
 import type { Engine } from '../docker/engine.js';
 import { diskFullError, describeError } from '../docker/engine-errors.js';
 import { DEFAULT_SUITE, type Suite } from '../images/packages.js';
 import type { Host } from './host.js';
 import { hasImage } from '../images/images.js';
-import { installPackages } from './packages.js';
+import { makeBaseArchive } from './base-archive.js';
 import { followProgress } from '../images/progress.js';
-import { aptProxy } from '../images/proxies.js';
-import { findProgram, lastOutputLines } from '../core/programs.js';
+import { lastOutputLines } from '../core/programs.js';
 
 /** A pull that produces no output for this long is given up. */
 const PULL_SILENCE_MS = 30_000;
@@ -76,50 +73,25 @@ async function pull(engine: Engine, name: string, signal: AbortSignal | undefine
  * @throws as `ensureBaseImage`.
  */
 async function makeBaseImage(engine: Engine, host: Host, options: Required<BaseImageOptions>): Promise<void> {
-  const { suite, name, info, signal } = options;
+  const { name, info, signal } = options;
   if (engine.architecture !== thisArchitecture()) {
     throw failed(name, `the engine is ${engine.architecture}, this machine ${thisArchitecture()}`);
   }
-  if (findProgram('mmdebstrap') === null) {
-    const wanted = { packages: ['mmdebstrap', 'debian-archive-keyring'], what: 'mmdebstrap' };
-    await installPackages(host, wanted, info);
-  }
   try {
-    await withTemporaryFolder(async (folder) => {
-      const archive = join(folder, 'base.tar');
-      const mirror = host.mirror === undefined ? 'its default mirror' : "this machine's mirror";
-      info(`mmdebstrap ${suite}, from ${mirror}`);
-      await bootstrap(suite, archive, host.mirror, signal);
-      info(`importing ${name}`);
-      await importImage(engine, archive, name);
-    });
+    const archive = await makeBaseArchive(host, options);
+    info(`importing ${name}`);
+    await importImage(engine, archive, name);
   } catch (cause) {
     signal?.throwIfAborted();
+    if (cause instanceof EnvironmentError) throw cause;
     throw diskFullError('building the base image', cause) ?? failed(name, lastOutputLines(cause), cause);
   }
 }
 
-async function bootstrap(suite: string, archive: string, mirror: string | undefined, signal: AbortSignal | undefined) {
-  const proxy = await aptProxy();
-  const options = [
-    '--variant=minbase',
-    // As compose/debian/apt.conf: the lists of a testing release expire, also on a mirror that is a snapshot.
-    '--aptopt=Acquire::Check-Valid-Until "false"',
-    // With an https mirror, apt in the image needs the CA certificates.
-    ...(mirror?.startsWith('https:') ? ['--include=ca-certificates'] : []),
-  ];
-  const args = [...options, suite, archive, ...(mirror === undefined ? [] : [mirror])];
-  await execa('mmdebstrap', args, {
-    env: proxy === '' ? {} : { http_proxy: proxy },
-    stdin: 'ignore',
-    ...(signal && { cancelSignal: signal }),
-  });
-}
-
-async function importImage(engine: Engine, archive: string, name: string): Promise<void> {
+async function importImage(engine: Engine, archive: Buffer, name: string): Promise<void> {
   const [repo, tag] = name.split(':');
   const changes = [`LABEL ${IMAGE_LABEL}=base`, 'CMD ["bash"]'];
-  const stream = await engine.docker.importImage(archive, { repo, tag, changes });
+  const stream = await engine.docker.importImage(Readable.from(archive), { repo, tag, changes });
   await followProgress(stream, () => undefined);
 }
 
