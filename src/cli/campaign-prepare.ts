@@ -10,14 +10,14 @@ import { resumeCommand } from '../campaign/report/command.js';
 import { missingRounds } from '../campaign/run-campaign.js';
 import { CampaignStore, readCampaign, readCampaignDirectory } from '../campaign/store.js';
 import type { Campaign } from '../campaign/campaign.js';
-import { writeScenario } from '../run/reports.js';
+import { writeScenario } from '../run/write-file.js';
 import { findScenario } from '../scenario/find.js';
 import { loadScenarioFile } from '../scenario/load.js';
 import { choicesIn, loadToRun, type Choices } from '../scenario/to-run.js';
 import type { Topology } from '../topology/topology.js';
 import { writableBaseline } from './campaign-baseline.js';
 import { refuseProjectOptions, type ComposeOptions } from './compose-project.js';
-import { refuseSourceElsewhere, type SpreadOptions } from './spread.js';
+import { refuseSourceElsewhere, type SpreadOptions } from './spread-options.js';
 
 export interface CampaignCommandOptions extends Choices, ComposeOptions, SpreadOptions {
   runs?: number | undefined;

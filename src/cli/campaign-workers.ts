@@ -5,7 +5,8 @@ import { imageNeeds } from '../topology/resolve-stack.js';
 import { campaignReporter } from './campaign-reporter.js';
 import type { PreparedCampaign } from './campaign-prepare.js';
 import { interruptible } from './interrupt.js';
-import { withWorkers, type SpreadOptions } from './spread.js';
+import type { SpreadOptions } from './spread-options.js';
+import { withWorkers } from './spread.js';
 
 /** Has the rounds of a campaign run by workers, and puts their results into its directory. @throws as withWorkers */
 export async function spreadCampaign(

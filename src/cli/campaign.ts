@@ -22,7 +22,7 @@ import type { CommandResult } from './list.js';
 import { prepareEngine } from './prepare-engine.js';
 import { notifyOfChanges } from './run.js';
 import { terminalWidth, useColor } from './screen.js';
-import { isSpread } from './spread.js';
+import { isSpread } from './spread-options.js';
 
 /** A campaign that was carried out, or went as far as it could. */
 interface Carried {

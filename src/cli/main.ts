@@ -65,7 +65,7 @@ function program(finish: (result: CommandResult) => void): Command {
     .action(
       act(async (names: string[], options: RunCommandOptions & { setup: boolean }) => {
         // Both at once: set-up mostly waits for other programs, and loading takes a second.
-        const ready = options.setup ? import('./setup.js').then(({ setupCommand }) => setupCommand()) : undefined;
+        const ready = options.setup ? (await import('./setup.js')).setupCommand() : undefined;
         const [{ runCommand }] = await Promise.all([import('./run.js'), ready]);
         return runCommand(names, options);
       }),

@@ -7,15 +7,11 @@ import type { HistoryEvent } from '../history/events.js';
 import type { RunResult, Verdict } from '../judge/run-result.js';
 import { renderJson } from '../report/json.js';
 import { clip } from '../report/terminal/text.js';
-import type { FoundRun } from '../report/run-index/run-index.js';
 import { formatChanges } from '../report/changes.js';
 import { formatWriteOutages } from '../report/format.js';
 import type { Scenario } from '../scenario/schema.js';
-import { renderSummary } from '../report/summary.js';
 import type { LivePlan } from '../report/live.js';
 import { livePlan, suitePlace } from './live-plan.js';
-import { foundRun } from '../run/find-runs.js';
-import { writeIndex, writeJUnit } from '../run/reports.js';
 import { reproduceCommand } from '../run/reproduce.js';
 import { runScenario, type RunOptions, type RunOutcome } from '../run/run.js';
 import { findScenario } from '../scenario/find.js';
@@ -29,10 +25,11 @@ import { exitCodeOfVerdict } from './exit-code.js';
 import type { CommandResult } from './list.js';
 import { prepareEngine, type ReadyEngine } from './prepare-engine.js';
 import { selectScenarios } from './select.js';
-import { runByWorkers } from './run-workers.js';
 import { openScreen, terminalWidth } from './screen.js';
-import { isSpread, refuseSourceElsewhere, type SpreadOptions } from './spread.js';
+import { isSpread, refuseSourceElsewhere, type SpreadOptions } from './spread-options.js';
 import { summaryOptions } from './summary-options.js';
+
+// The judge, the reports and the queue are loaded where they are used, so that the stack begins to come up sooner.
 
 export interface RunCommandOptions extends Choices, ComposeOptions, SpreadOptions {
   out: string;
@@ -105,11 +102,10 @@ export async function runAll(names: readonly string[], options: RunCommandOption
   // The routes of a compose project are known later.
   let prepared = await prepareAll(names, options.compose === undefined ? options : { ...options, routes: undefined });
   notifyOfChanges(prepared, notify);
-  const resultsSoFar = () => done.map(({ result }) => result);
   // Written after every run: an unwritable file is noticed at once, and no result is lost.
   const writeTogether = async () => {
-    if (options.junit !== undefined) await writeJUnit(options.junit, resultsSoFar());
-    if (prepared.length > 1 && done.length > 0) await writeIndex(options.out, foundRuns(done, options.out));
+    if (options.junit !== undefined) await writeJUnitOf(done, options.junit);
+    if (prepared.length > 1 && done.length > 0) await writeIndexOf(done, options.out);
   };
   await writeTogether();
   const signal = options.signal ?? interruptible(notify);
@@ -118,6 +114,7 @@ export async function runAll(names: readonly string[], options: RunCommandOption
     await writeTogether();
   };
   if (isSpread(options)) {
+    const { runByWorkers } = await import('./run-workers.js');
     await runByWorkers(prepared, options, { signal, notify, onRunEnd });
     return done;
   }
@@ -165,8 +162,19 @@ export function notifyOfChanges(prepared: readonly Pick<Prepared, 'scenario'>[],
   if (changes.length > 0) notify(formatChanges(changes, isUntouched));
 }
 
-function foundRuns(done: readonly Done[], out: string): FoundRun[] {
-  return done.map(({ result, directory }) => foundRun(result, directory, out));
+async function writeJUnitOf(done: readonly Done[], file: string): Promise<void> {
+  const { writeJUnit } = await import('../run/reports.js');
+  const results = done.map(({ result }) => result);
+  await writeJUnit(file, results);
+}
+
+async function writeIndexOf(done: readonly Done[], out: string): Promise<void> {
+  const [{ writeIndex }, { foundRun }] = await Promise.all([
+    import('../run/reports.js'),
+    import('../run/find-runs.js'),
+  ]);
+  const runs = done.map(({ result, directory }) => foundRun(result, directory, out));
+  await writeIndex(out, runs);
 }
 
 /**
@@ -236,6 +244,7 @@ export function exitCodeOf(outcomes: readonly { result: RunResult; failure: Chao
 
 async function summaryOf(outcome: RunOutcome, file: string, { keep, routes }: RunCommandOptions): Promise<string> {
   const { result, events, directory, failure } = outcome;
+  const { renderSummary } = await import('../report/summary.js');
   const summary = renderSummary(result, events, await summaryOptions(result, directory, file, routes));
   const kept = keep ? '\nThe stack is left running; `npx patroni-chaos down` removes it.\n' : '';
   return `\n${summary}${kept}${failure?.hint === undefined ? '' : `\n${failure.hint}\n`}`;

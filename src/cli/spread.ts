@@ -1,6 +1,5 @@
 import { randomUUID } from 'node:crypto';
 import { Cleanup } from '../core/cleanup.js';
-import { UsageError } from '../core/errors.js';
 import { connectEngine } from '../docker/engine.js';
 import { parseQueueUrl, type QueueAddress } from '../queue/address.js';
 import { buildId } from '../queue/build-id.js';
@@ -13,38 +12,14 @@ import { RoundQueue } from '../queue/round-queue.js';
 import { formatCount } from '../report/format.js';
 import type { imageNeeds } from '../topology/resolve-stack.js';
 import { sweep } from './prepare-engine.js';
+import type { SpreadOptions } from './spread-options.js';
 import { startInSwarm } from './spread-swarm.js';
-
-/** What runs the rounds; without any of them this process does. */
-export interface SpreadOptions {
-  /** Workers to start on this machine. */
-  workers?: number | undefined;
-  /** Start a worker on every node of the Swarm that the engine manages. */
-  swarm?: boolean | undefined;
-  /** The URL of the PostgreSQL where workers take rounds from; without one, a server of our own. */
-  queue?: string | undefined;
-  /** Whole run directories of all rounds. */
-  keepAll?: boolean | undefined;
-}
 
 export interface SpreadContext {
   /** The images of all rounds. */
   needs: ReturnType<typeof imageNeeds>;
   signal: AbortSignal;
   log: (line: string) => void;
-}
-
-export function isSpread({ workers, swarm = false, queue }: SpreadOptions): boolean {
-  return workers !== undefined || queue !== undefined || swarm;
-}
-
-/** @throws UsageError `PATRONI_SOURCE` for a checkout of Patroni that workers on other machines do not have. */
-export function refuseSourceElsewhere({ swarm = false, queue }: SpreadOptions, source: string | undefined): void {
-  if (source === undefined || (queue === undefined && !swarm)) return;
-  throw new UsageError(`expected --patroni-source without --queue and --swarm: only this machine has ${source}`, {
-    code: 'PATRONI_SOURCE',
-    hint: 'Use --workers N alone, or the package of another Debian release: --versions patroni=forky.',
-  });
 }
 
 /** Has the missing rounds of campaigns run, and takes their results. @throws as collectRounds */

@@ -1,8 +1,6 @@
 import { existsSync } from 'node:fs';
-import { mkdir, readdir, writeFile } from 'node:fs/promises';
+import { mkdir, readdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { stringify } from 'yaml';
-import { EnvironmentError, messageOf } from '../core/errors.js';
 import type { HistoryEvent } from '../history/events.js';
 import type { RunResult } from '../judge/run-result.js';
 import { renderHtml } from '../report/html.js';
@@ -12,9 +10,9 @@ import { renderMarkdown } from '../report/markdown.js';
 import { renderIndexHtml } from '../report/run-index/html.js';
 import { renderIndexMarkdown } from '../report/run-index/markdown.js';
 import type { Found } from '../report/run-index/run-index.js';
-import type { Scenario } from '../scenario/schema.js';
 import type { RunDirectory } from './directory.js';
 import { reproduceCommand } from './reproduce.js';
+import { orRefuse, write } from './write-file.js';
 
 /**
  * Writes the reports next to the history. `report` can rebuild all of them from the run directory. A run of a campaign
@@ -62,22 +60,4 @@ async function filesBeside(directory: Pick<RunDirectory, 'file'>): Promise<strin
   const logs = existsSync(directory.file('logs')) ? await readdir(directory.file('logs')) : [];
   const files = ['history.ndjson', 'run.json', 'scenario.yaml', 'report.md', 'junit.xml'];
   return [...files, ...logs.sort().map((log) => `logs/${log}`)].filter((name) => existsSync(directory.file(name)));
-}
-
-/** Writes the scenario as it was run, with all defaults filled in. */
-export async function writeScenario(directory: Pick<RunDirectory, 'file'>, scenario: Scenario): Promise<void> {
-  await write(directory.file('scenario.yaml'), stringify(scenario));
-}
-
-function write(file: string, text: string): Promise<void> {
-  return orRefuse(file, () => writeFile(file, text));
-}
-
-async function orRefuse(file: string, work: () => Promise<unknown>): Promise<void> {
-  try {
-    await work();
-  } catch (error) {
-    const message = `cannot write ${file}: ${messageOf(error)}`;
-    throw new EnvironmentError(message, { code: 'REPORT_WRITE', cause: error, hint: 'Is the disk full?' });
-  }
 }

@@ -10,7 +10,6 @@ import { Injector } from '../faults/injector.js';
 import { PollRate } from '../history/poll-rate.js';
 import type { HistoryEvent, RunPhase } from '../history/events.js';
 import { Recorder } from '../history/recorder.js';
-import { judge } from '../judge/judge.js';
 import type { RunResult } from '../judge/run-result.js';
 import type { Scenario } from '../scenario/schema.js';
 import { isFault, singleSteps } from '../scenario/steps.js';
@@ -45,7 +44,7 @@ import { createTables } from './tables.js';
 import { targetsOf, workloadOf, type Targets } from './targets.js';
 import { ClusterView } from './view.js';
 import { renewStack } from './renew-stack.js';
-import { writeReports, writeScenario } from './reports.js';
+import { writeScenario } from './write-file.js';
 
 export interface RunOptions extends ResolvedStack, UserProject {
   scenario: Scenario;
@@ -94,8 +93,11 @@ export async function runScenario(options: RunOptions): Promise<RunOutcome> {
   const recorder = new Recorder(directory.file('history.ndjson'), (error) => stop.abort(error));
   if (options.onEvent) recorder.subscribe(options.onEvent);
   const run = new Run(options, directory, recorder, origin, signal, (error) => stop.abort(error), startedAt);
-  const failure = await run.carryOut();
+  // Loaded while the stack goes down, when this thread has nothing else to do.
+  const loadJudge = () => Promise.all([import('../judge/judge.js'), import('./reports.js')]);
+  const failure = await run.carryOut(() => void loadJudge().catch(() => undefined));
   await recorder.close();
+  const [{ judge }, { writeReports }] = await loadJudge();
   // A run that ended before it had a stack has neither in its history.
   const known = { startedAt: startedAt.toISOString(), seed: options.seed };
   const result = { ...judge(options.scenario, recorder.events), ...known };
@@ -129,7 +131,7 @@ class Run {
   }
 
   /** Returns the error that ended the run early, or null. Errors of the clean-up never replace it. */
-  async carryOut(): Promise<ChaosError | null> {
+  async carryOut(onTearDown: () => void): Promise<ChaosError | null> {
     let failure: ChaosError | null = null;
     const machine = observeMachine(this.clock, this.recorder.record);
     this.cleanup.add('the machine', () => machine.stop());
@@ -148,6 +150,7 @@ class Run {
       });
     }
     this.enter('tear-down');
+    onTearDown();
     // Undo needs an engine that answers. Without one, the journal and the sweep at the next start remain.
     if (failure?.code === 'ENGINE_LOST') await engineAnswers(this.options.engine).catch(() => undefined);
     const items = await this.cleanup.close();
