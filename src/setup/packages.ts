@@ -93,8 +93,10 @@ async function oneAtATime(work: () => Promise<void>): Promise<void> {
 
 async function install({ packages, optional = [] }: PackageRequest, info: (line: string) => void): Promise<void> {
   try {
-    if ((await candidateVersions(packages)).size < packages.length) await update(info);
-    const all = [...packages, ...(await candidateVersions(optional)).keys()];
+    const lookUp = () => candidateVersions([...packages, ...optional]);
+    const listed = await lookUp();
+    const known = packages.every((name) => listed.has(name)) ? listed : await update(info).then(lookUp);
+    const all = [...packages, ...optional.filter((name) => known.has(name))];
     info(`apt-get install ${all.join(' ')}`);
     await apt('install', ...all).catch(async () => {
       await update(info);
