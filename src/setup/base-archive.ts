@@ -6,10 +6,12 @@ import { execa } from 'execa';
 import { readMounts, type Mount } from '../core/mounts.js';
 import { findProgram } from '../core/programs.js';
 import { withTemporaryFolder } from '../core/temporary-folder.js';
+import { timeout } from '../core/timeouts.js';
 import type { Suite } from '../images/packages.js';
 import { aptProxy } from '../images/proxies.js';
 import type { Host } from './host.js';
 import { installPackages } from './packages.js';
+import { unpackPackage } from './throwaway-apt.js';
 
 const SHARED_MEMORY = '/dev/shm';
 /** The files, apt's downloads and the archive together take about half of this. */
@@ -31,6 +33,22 @@ export async function makeBaseArchive(host: Host, { suite, info, signal }: Archi
     await installPackages(host, wanted, info);
   }
   info(`mmdebstrap ${suite}, from ${host.mirror === undefined ? 'its default mirror' : "this machine's mirror"}`);
+  return runMmdebstrap('mmdebstrap', host, suite, signal);
+}
+
+/**
+ * As `makeBaseArchive`, but installs nothing, so it can run while apt is busy. A missing mmdebstrap is only unpacked.
+ * @throws ExecaError, also when the machine lacks what mmdebstrap depends on.
+ */
+export async function makeBaseArchiveWithoutInstalling(host: Host, suite: Suite, signal: AbortSignal): Promise<Buffer> {
+  if (findProgram('mmdebstrap') !== null) return runMmdebstrap('mmdebstrap', host, suite, signal);
+  return withTemporaryFolder(async (folder) => {
+    const unpacked = await unpackPackage('mmdebstrap', { cwd: folder, cancelSignal: signal });
+    return runMmdebstrap(join(unpacked, 'usr/bin/mmdebstrap'), host, suite, signal);
+  });
+}
+
+function runMmdebstrap(program: string, host: Host, suite: Suite, signal: AbortSignal | undefined): Promise<Buffer> {
   // On a disk, dpkg waits for every file to be written, which takes a third of the time.
   const inMemory = host.isRoot && process.env['TMPDIR'] === undefined && canHoldRoot(readMounts(), freeBytes());
   const make = async (folder: string) => {
@@ -38,7 +56,9 @@ export async function makeBaseArchive(host: Host, { suite, info, signal }: Archi
     const proxy = await aptProxy();
     // apt downloads as another user.
     if (inMemory) await chmod(folder, 0o755);
-    await execa('mmdebstrap', argumentsFor(suite, archive, host.mirror), {
+    // mmdebstrap stops only if its children get the signal too. timeout(1) passes it on to all of them.
+    const limited = ['--verbose', `${timeout('imageBuild') / 1000}s`, program];
+    await execa('timeout', [...limited, ...argumentsFor(suite, archive, host.mirror)], {
       env: { ...(proxy !== '' && { http_proxy: proxy }), ...(inMemory && { TMPDIR: folder }) },
       stdin: 'ignore',
       ...(signal && { cancelSignal: signal }),
@@ -51,6 +71,8 @@ export async function makeBaseArchive(host: Host, { suite, info, signal }: Archi
 function argumentsFor(suite: Suite, archive: string, mirror: string | undefined): string[] {
   return [
     '--variant=minbase',
+    // These packages need no /dev, /proc or /sys. So an interrupted run cannot leave them mounted.
+    '--skip=chroot/mount',
     // As compose/debian/apt.conf: the lists of a testing release expire, also on a mirror that is a snapshot.
     '--aptopt=Acquire::Check-Valid-Until "false"',
     // With an https mirror, apt in the image needs the CA certificates.

@@ -7,6 +7,7 @@ import { DEFAULT_SUITE, type Suite } from '../images/packages.js';
 import type { Host } from './host.js';
 import { hasImage } from '../images/images.js';
 import { makeBaseArchive } from './base-archive.js';
+import type { EarlyArchive } from './early-archive.js';
 import { followProgress } from '../images/progress.js';
 import { lastOutputLines } from '../core/programs.js';
 
@@ -24,6 +25,8 @@ export interface BaseImageOptions {
   name?: string;
   info?: (line: string) => void;
   signal?: AbortSignal | undefined;
+  /** The files of the image, if they are already being made. */
+  early?: EarlyArchive | undefined;
 }
 
 /**
@@ -36,7 +39,7 @@ export async function ensureBaseImage(
   host: Host,
   options: BaseImageOptions = {},
 ): Promise<'present' | 'pulled' | 'made'> {
-  const { suite = DEFAULT_SUITE, name = baseImageName(suite), info = () => undefined, signal } = options;
+  const { suite = DEFAULT_SUITE, name = baseImageName(suite), info = () => undefined, signal, early } = options;
   if (await hasImage(engine, name)) return 'present';
   try {
     info(`pulling ${name}`);
@@ -48,7 +51,7 @@ export async function ensureBaseImage(
     if (full) throw full;
     info(`${name} cannot be pulled (${describeError(cause)}); building it with mmdebstrap`);
   }
-  await makeBaseImage(engine, host, { suite, name, info, signal });
+  await makeBaseImage(engine, host, { suite, name, info, signal, early });
   return 'made';
 }
 
@@ -78,7 +81,7 @@ async function makeBaseImage(engine: Engine, host: Host, options: Required<BaseI
     throw failed(name, `the engine is ${engine.architecture}, this machine ${thisArchitecture()}`);
   }
   try {
-    const archive = await makeBaseArchive(host, options);
+    const archive = (await options.early?.result()) ?? (await makeBaseArchive(host, options));
     info(`importing ${name}`);
     await importImage(engine, archive, name);
   } catch (cause) {

@@ -44,6 +44,17 @@ describe('StepFlow', () => {
     expect(trace.indexOf('check b')).toBeLessThan(trace.indexOf('make a'));
   });
 
+  it('releases every step, whatever became of it', async () => {
+    const released: string[] = [];
+    const { states } = await run((step) =>
+      [step('a', true), step('b', false, { fails: new Error('no') }), step('c', false, { needs: ['b'] })].map(
+        (one) => ({ ...one, release: () => Promise.resolve(void released.push(one.name)) }),
+      ),
+    );
+    expect(states).toEqual(['present', 'failed', 'blocked']);
+    expect(released).toEqual(['a', 'b', 'c']);
+  });
+
   it('never makes anything in a dry run, and does not judge what needs the missing', async () => {
     const { trace, states, results } = await run(
       (step) => [step('engine', false), step('image', false, { needs: ['engine'] }), step('plugin', false)],

@@ -20,6 +20,8 @@ export interface SetupStep {
   check: () => Promise<StepCheck>;
   /** Returns what was done. Called only after a check that was not ok. */
   make: (logger: StepLogger) => Promise<string>;
+  /** Ends work that was begun for this step. Called when the step is over, also if it never ran. Must not throw. */
+  release?: () => Promise<void>;
 }
 
 type StepState = 'present' | 'made' | 'missing' | 'failed' | 'blocked';
@@ -55,7 +57,7 @@ export class StepFlow {
     if (started) return started;
     const step = this.steps.find((candidate) => candidate.name === name);
     if (!step) throw new Error(`there is no step ${name}`);
-    const result = this.afterNeeds(step, logger);
+    const result = this.afterNeeds(step, logger).finally(() => step.release?.());
     this.results.set(name, result);
     return result;
   }

@@ -1,12 +1,15 @@
 import { execa } from 'execa';
 import { EnvironmentError } from '../core/errors.js';
+import { makeBaseArchiveWithoutInstalling } from './base-archive.js';
 import { baseImageName, ensureBaseImage } from './base-image.js';
 import { composePlan, composeVersion, installCompose } from './compose-plugin.js';
 import { startDaemon } from './daemon.js';
+import { EarlyArchive } from './early-archive.js';
 import { resolveEndpoint } from '../docker/endpoint.js';
 import { connectEngine, type Engine } from '../docker/engine.js';
 import type { Host } from './host.js';
 import { ensureImages, findImages, hasImage } from '../images/images.js';
+import { DEFAULT_SUITE } from '../images/packages.js';
 import { candidateVersions, installPackages, obstacle } from './packages.js';
 import { findProgram } from '../core/programs.js';
 import type { StepCheck, SetupStep } from './setup-flow.js';
@@ -17,11 +20,14 @@ import type { StepCheck, SetupStep } from './setup-flow.js';
  */
 export function setupSteps(host: Host, stateDir: string, signal?: AbortSignal): SetupStep[] {
   const connection = new Connection();
+  const early = new EarlyArchive((released) =>
+    makeBaseArchiveWithoutInstalling(host, DEFAULT_SUITE, signal ? AbortSignal.any([signal, released]) : released),
+  );
   return [
-    engineStep(host, stateDir, connection),
+    engineStep(host, stateDir, connection, early),
     commandStep(host),
     composeStep(host),
-    baseImageStep(host, connection, signal),
+    baseImageStep(host, connection, early, signal),
     imagesStep(connection, signal),
   ];
 }
@@ -39,7 +45,7 @@ class Connection {
   }
 }
 
-function engineStep(host: Host, stateDir: string, connection: Connection): SetupStep {
+function engineStep(host: Host, stateDir: string, connection: Connection, early: EarlyArchive): SetupStep {
   return {
     name: 'Docker engine',
     needs: [],
@@ -59,6 +65,8 @@ function engineStep(host: Host, stateDir: string, connection: Connection): Setup
       if (findProgram('dockerd') === null) {
         // From Debian 13 on, the docker command is a package of its own.
         const wanted = { packages: ['docker.io', 'iptables'], optional: ['docker-cli'], what: 'the Docker engine' };
+        // A new engine has no image, and its installation keeps only one core busy.
+        if (host.mirror !== undefined && obstacle(host, wanted.packages, wanted.what) === null) early.begin();
         await installPackages(host, wanted, info);
         // Where systemd runs, the package has started it.
         const running = await connection.get().catch(() => null);
@@ -127,7 +135,12 @@ function composeStep(host: Host): SetupStep {
   };
 }
 
-function baseImageStep(host: Host, connection: Connection, signal: AbortSignal | undefined): SetupStep {
+function baseImageStep(
+  host: Host,
+  connection: Connection,
+  early: EarlyArchive,
+  signal: AbortSignal | undefined,
+): SetupStep {
   const name = baseImageName();
   return {
     name: 'base image',
@@ -136,7 +149,9 @@ function baseImageStep(host: Host, connection: Connection, signal: AbortSignal |
       if (await hasImage(await connection.get(), name)) return { ok: true, what: name };
       return { ok: false, why: `${name} is not there`, plan: 'pull it, or make it with mmdebstrap' };
     },
-    make: async ({ info }) => `${await ensureBaseImage(await connection.get(), host, { info, signal })}: ${name}`,
+    make: async ({ info }) =>
+      `${await ensureBaseImage(await connection.get(), host, { info, signal, early })}: ${name}`,
+    release: () => early.release(),
   };
 }
 

@@ -1,7 +1,7 @@
 import { copyFileSync, existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { execa } from 'execa';
+import { execa, type Options } from 'execa';
 import { withTemporaryFolder } from '../core/temporary-folder.js';
 
 const KEYRING = '/usr/share/keyrings/debian-archive-keyring.gpg';
@@ -21,13 +21,21 @@ export async function withUnpackedPackage<T>(
     const environment = prepare(root, source);
     const run = { env: { ...environment, LC_ALL: 'C.UTF-8' }, cwd: root, stdin: 'ignore' as const };
     await execa('apt-get', ['--quiet', 'update'], run);
-    await execa('apt-get', ['--quiet', 'download', source.name], run);
-    const archive = (await readdir(root)).find((name) => name.endsWith('.deb'));
-    if (archive === undefined) throw new Error(`apt-get downloaded no ${source.name}`);
-    const unpacked = join(root, 'unpacked');
-    await execa('dpkg-deb', ['--extract', archive, unpacked], run);
-    return await use(unpacked);
+    return use(await unpackPackage(source.name, run));
   });
+}
+
+/**
+ * Downloads a package into `options.cwd` and unpacks it there. Returns the folder with its files.
+ * @throws ExecaError when apt-get or dpkg-deb fail.
+ */
+export async function unpackPackage(name: string, options: Options & { cwd: string }): Promise<string> {
+  await execa('apt-get', ['--quiet', 'download', name], options);
+  const archive = (await readdir(options.cwd)).find((file) => file.endsWith('.deb'));
+  if (archive === undefined) throw new Error(`apt-get downloaded no ${name}`);
+  const unpacked = join(options.cwd, 'unpacked');
+  await execa('dpkg-deb', ['--extract', archive, unpacked], options);
+  return unpacked;
 }
 
 function prepare(root: string, source: { suite: string; mirror: string }): Record<string, string> {
