@@ -44,10 +44,14 @@ RUN groupadd --system postgres \
  && rm -r /tmp/unneeded /tmp/unneeded.deb
 
 # Patroni before 3.0.2, which may come from an older release or a checkout, needs python3-six.
+# Each Python package would compile its own modules with py3compile. One compileall on all cores is faster.
 FROM postgres-account AS patroni
 RUN apt-get update \
  && version=$(apt-cache search --names-only '^postgresql-[0-9]+$' | sed 's/^postgresql-//; s/ .*//' | sort -n | tail -1) \
- && apt-get install s6 patroni python3-etcd python3-six "postgresql-$version" \
+ && mkdir /tmp/bin && ln -s /bin/true /tmp/bin/py3compile \
+ && apt-get -o "DPkg::Path=/tmp/bin:$PATH" install s6 patroni python3-etcd python3-six "postgresql-$version" \
+ && rm -r /tmp/bin \
+ && python3 -m compileall -q -j 0 /usr/lib/python3/dist-packages \
  && rm -rf /var/lib/apt/lists/* /var/cache/apt/*.bin \
  && ln -s "/usr/lib/postgresql/$version/bin/"* /usr/local/bin/ \
  && ln -s "/usr/lib/postgresql/$version/bin" /usr/local/lib/postgresql-bin \
