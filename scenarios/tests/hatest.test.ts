@@ -1,8 +1,8 @@
 import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { RoutesSummary } from '../../src/hatest/routes-summary.js';
-import type { HatestSummary } from '../../src/hatest/summary.js';
+import type { RoutesSummary } from '../../src/watch/hatest/routes-summary.js';
+import type { HatestSummary } from '../../src/watch/hatest/summary.js';
 import type { RunResult } from '../../src/judge/run-result.js';
 import { RUN_LABEL } from '../../src/docker/labels.js';
 import { connectEngine } from '../../src/docker/engine.js';

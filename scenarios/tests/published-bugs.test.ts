@@ -1,7 +1,7 @@
 import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { isShown, type Results } from '../../src/bench/track-record/record.js';
+import { isShown, type Results } from '../../src/dev/tables/track-record/record.js';
 import { outcomeOf } from '../../src/judge/bug-outcome.js';
 import type { RunResult } from '../../src/judge/run-result.js';
 import { REPORTS, startCli } from './cli.js';

@@ -1,4 +1,4 @@
-import type { Bug } from '../../src/bench/track-record/record.js';
+import type { Bug } from '../../src/dev/tables/track-record/record.js';
 import { SUITES, type Suite } from '../../src/images/packages.js';
 import { loadScenarios } from '../../src/scenario/find.js';
 

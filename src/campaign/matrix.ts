@@ -11,7 +11,7 @@ import {
   type SettingName,
   type SettingOverrides,
   type StackSettings,
-} from '../topology/settings.js';
+} from '../components/settings.js';
 
 /** A setting of `--matrix` with its values in the given order. */
 export interface Dimension {

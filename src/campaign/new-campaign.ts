@@ -5,7 +5,7 @@ import type { Scenario } from '../scenario/schema.js';
 import { packagesOfRun } from '../images/packages.js';
 import { listPassThrough } from '../topology/pass-through-settings.js';
 import { newRunOwner, ownerState, parseRunLabel, runLabelOf } from '../docker/labels.js';
-import type { StackSettings } from '../topology/settings.js';
+import type { StackSettings } from '../components/settings.js';
 import { matrixAsText, type Dimension, type PlannedCell } from './matrix.js';
 import type { Campaign } from './campaign.js';
 

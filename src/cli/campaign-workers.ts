@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { recordCampaign, type CampaignOptions, type CampaignOutcome } from '../campaign/run-campaign.js';
-import { recordResults } from '../queue/record-results.js';
+import { recordResults } from '../campaign/queue/record-results.js';
 import { imageNeeds } from '../topology/resolve-stack.js';
 import { campaignReporter } from './campaign-reporter.js';
 import type { PreparedCampaign } from './campaign-prepare.js';

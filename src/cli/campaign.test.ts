@@ -9,7 +9,7 @@ import type { Campaign } from '../campaign/campaign.js';
 import { ChaosError, EnvironmentError, InterruptedError } from '../core/errors.js';
 import { scenariosDirectory } from '../core/paths.js';
 import { scenarioSchema } from '../scenario/schema.js';
-import { PROJECT } from '../project/testing/description.js';
+import { PROJECT } from '../user-compose/testing/description.js';
 import { saveBaseline } from './campaign-baseline.js';
 import { checkCampaign } from './campaign-prepare.js';
 import { paceOfRounds, roundLine } from './campaign-reporter.js';

@@ -6,10 +6,10 @@ import { newRunOwner, runLabelOf } from '../docker/labels.js';
 import { Journal } from '../faults/journal.js';
 import { projectResources } from '../faults/undo/restore-project.js';
 import { undo, type UndoRecord } from '../faults/undo/registry.js';
-import { readComposeFile, startProject, type ComposeFile } from '../project/compose-file.js';
-import { containersOf, runningProject } from '../project/containers.js';
-import { parseMap } from '../project/map-option.js';
-import { findProject, startTimeoutMs, type FoundProject, type ProjectOptions } from '../project/project.js';
+import { readComposeFile, startProject, type ComposeFile } from '../user-compose/compose-file.js';
+import { containersOf, runningProject } from '../user-compose/containers.js';
+import { parseMap } from '../user-compose/map-option.js';
+import { findProject, startTimeoutMs, type FoundProject, type ProjectOptions } from '../user-compose/project.js';
 import { scenarioSchema, type Scenario } from '../scenario/schema.js';
 import { loginIn, parseDsn } from './dsn.js';
 

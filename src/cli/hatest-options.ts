@@ -2,9 +2,9 @@ import { userInfo } from 'node:os';
 import { UsageError } from '../core/errors.js';
 import { didYouMean, oneOf } from '../core/nearest.js';
 import { parseDuration } from '../core/units.js';
-import type { GivenSettings, TableName } from '../hatest/hatest-settings.js';
-import { DEFAULT_TABLE } from '../hatest/table.js';
-import { SSL_MODES, type SslMode } from '../hatest/tls.js';
+import type { GivenSettings, TableName } from '../watch/hatest/hatest-settings.js';
+import { DEFAULT_TABLE } from '../watch/hatest/table.js';
+import { SSL_MODES, type SslMode } from '../watch/hatest/tls.js';
 import { parseRoutes } from './hatest-routes.js';
 
 /** Options as commander passes them. Missing ones come from libpq's environment variables. */

@@ -1,7 +1,7 @@
 import { isIPv6 } from 'node:net';
 import { UsageError } from '../core/errors.js';
 import type { Endpoint } from '../core/http.js';
-import type { GivenHost, HostList } from '../hatest/hatest-settings.js';
+import type { GivenHost, HostList } from '../watch/hatest/hatest-settings.js';
 import { loginIn, parseDsn, withoutPassword } from './dsn.js';
 
 /** A target with its name, as `--route` has it. */

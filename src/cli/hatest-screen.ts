@@ -1,7 +1,7 @@
 import { createLogUpdate } from 'log-update';
 import pc from 'picocolors';
-import type { Line } from '../hatest/progress.js';
-import type { Row } from '../hatest/routes-progress.js';
+import type { Line } from '../watch/hatest/progress.js';
+import type { Row } from '../watch/hatest/routes-progress.js';
 import { cell, clip, columns, wrap } from '../report/terminal/text.js';
 import { terminalWidth, useColor } from './screen.js';
 

@@ -2,7 +2,7 @@ import type { Engine } from '../docker/engine.js';
 import { connectEngine } from '../docker/engine.js';
 import { sweepServices } from '../docker/services.js';
 import type { StackImages } from '../images/images.js';
-import { withOverride } from '../project/compose-file.js';
+import { withOverride } from '../user-compose/compose-file.js';
 import { restoreProjects } from '../run/restore-projects.js';
 import { sweepKilledRuns } from '../run/killed-runs.js';
 import { provideImages, type ImageNeeds } from '../setup/stack-images.js';

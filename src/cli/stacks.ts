@@ -25,7 +25,7 @@ import type { WrittenPackages } from '../topology/packages.js';
 import { unsharedPorts } from '../topology/ports.js';
 import { refuseUnknownSettings, versionProblems } from '../topology/versions.js';
 import type { ReplicationMode } from '../topology/replication-modes.js';
-import type { Cluster, StackNode } from '../stack/cluster.js';
+import type { Cluster, StackNode } from '../components/cluster.js';
 import { formatChanges } from '../report/changes.js';
 import { loadStackFile } from '../scenario/stack-file.js';
 import { interruptible } from './interrupt.js';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { StackNode } from '../stack/cluster.js';
+import type { StackNode } from '../components/cluster.js';
 import { loginAt, namedRoutes } from './watch-options.js';
 
 const OPTIONS = {

@@ -1,6 +1,6 @@
 import { UsageError } from '../core/errors.js';
-import type { GivenSettings, HostList } from '../hatest/hatest-settings.js';
-import { endpointOf, type StackNode } from '../stack/cluster.js';
+import type { GivenSettings, HostList } from '../watch/hatest/hatest-settings.js';
+import { endpointOf, type StackNode } from '../components/cluster.js';
 import { settingsOf, type HatestCommandOptions } from './hatest-options.js';
 
 /** Options as commander passes them. Those for sessions are those of `hatest`. */

@@ -4,11 +4,11 @@ import { ExitCode, messageOf, UsageError, type ChaosError } from '../core/errors
 import type { HttpEndpoint } from '../core/http.js';
 import { shownPath } from '../core/shown-path.js';
 import { sleep } from '../core/wait.js';
-import { toTheSecond } from '../hatest/describe-answer.js';
-import type { HatestSettings } from '../hatest/hatest-settings.js';
-import type { Line } from '../hatest/progress.js';
-import { RoutesProgress } from '../hatest/routes-progress.js';
-import { endpointOf, type StackNode } from '../stack/cluster.js';
+import { toTheSecond } from '../watch/hatest/describe-answer.js';
+import type { HatestSettings } from '../watch/hatest/hatest-settings.js';
+import type { Line } from '../watch/hatest/progress.js';
+import { RoutesProgress } from '../watch/hatest/routes-progress.js';
+import { endpointOf, type StackNode } from '../components/cluster.js';
 import { checkAccess } from '../watch/check-access.js';
 import type { Reported } from '../watch/failover-report.js';
 import { dcsNodesOf, findCluster, type FoundCluster } from '../watch/find-cluster.js';

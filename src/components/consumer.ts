@@ -1,7 +1,7 @@
 import type { Clock } from '../core/clock.js';
 import type { Seen } from '../core/wait.js';
 import type { RecordEvent } from '../history/events.js';
-import type { Cluster, StackNode } from '../stack/cluster.js';
+import type { Cluster, StackNode } from './cluster.js';
 import type { Observer } from './observer.js';
 
 export type ConsumedCluster = Pick<Cluster, 'nodes' | 'topology' | 'credentials'>;

@@ -1,4 +1,4 @@
-import type { StackNode } from '../stack/cluster.js';
+import type { StackNode } from './cluster.js';
 import { isConsumer, type ConsumerName } from './consumer-models.js';
 import type { Consumer } from './consumer.js';
 import { subscriber } from './subscriber/consumer.js';

@@ -1,4 +1,4 @@
-import type { Cluster, StackNode } from '../stack/cluster.js';
+import type { Cluster, StackNode } from './cluster.js';
 import { consul } from './consul/dcs.js';
 import { findDcs, isDcs, type DcsName } from './dcs-models.js';
 import type { Dcs } from './dcs.js';

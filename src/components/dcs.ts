@@ -1,7 +1,7 @@
 import type { Clock } from '../core/clock.js';
 import type { DurationRange } from '../core/units.js';
 import type { RecordEvent } from '../history/events.js';
-import type { Cluster, StackNode } from '../stack/cluster.js';
+import type { Cluster, StackNode } from './cluster.js';
 import type { Observer } from './observer.js';
 
 /** What is needed to watch a cluster's keys: the members of its DCS, and its scope. */

@@ -1,5 +1,5 @@
 import type { ProgramsInForce } from '../history/effective-config.js';
-import type { NodeRole } from '../stack/cluster.js';
+import type { NodeRole } from './cluster.js';
 
 /** A program, or a process of one, that the fault `process` can signal. Reports read it, so it imports no driver. */
 export interface ProcessModel {

@@ -4,9 +4,9 @@ import type { AcceptedConnections } from '../core/accepted-connections.js';
 import type { Engine } from '../docker/engine.js';
 import type { PollRate } from '../history/poll-rate.js';
 import type { NewEvent, RecordEvent } from '../history/events.js';
-import type { Cluster, StackNetwork, StackNode } from '../stack/cluster.js';
-import type { StackSettings } from '../topology/settings.js';
-import type { TopologyRoute } from '../topology/routes.js';
+import type { Cluster, StackNetwork, StackNode } from './cluster.js';
+import type { StackSettings } from './settings.js';
+import type { TopologyRoute } from './topology-routes.js';
 import type { Observer } from './observer.js';
 import type { RouterModel } from './router-model.js';
 

@@ -1,9 +1,9 @@
 import { ROUTE_LOAD } from '../core/connection-bounds.js';
 import type { Engine } from '../docker/engine.js';
 import type { ExtraRoute, RouteRecord } from '../history/route.js';
-import { patroniNodes, type Cluster, type StackNode } from '../stack/cluster.js';
-import type { TopologyRoute } from '../topology/routes.js';
-import { settingsOnRoute, type StackSettings } from '../topology/settings.js';
+import { patroniNodes, type Cluster, type StackNode } from './cluster.js';
+import type { TopologyRoute } from './topology-routes.js';
+import { settingsOnRoute, type StackSettings } from './settings.js';
 import { addressRouter } from './address/router.js';
 import { haproxyRouter } from './haproxy/router.js';
 import { keepalivedLeaderRouter } from './keepalived-leader/router.js';

@@ -3,7 +3,7 @@ import { waitFor } from '../core/wait.js';
 import { timeout } from '../core/timeouts.js';
 import { isLeader, patroniStatus } from '../components/patroni/client.js';
 import { execute } from '../docker/exec.js';
-import type { StackNode } from '../stack/cluster.js';
+import type { StackNode } from '../components/cluster.js';
 import type { FaultTraits, ParameterProblem, TargetSituation } from './define-fault.js';
 import type { FaultContext, Injection } from './fault.js';
 

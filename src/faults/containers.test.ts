@@ -1,7 +1,7 @@
 import type Docker from 'dockerode';
 import { expect, it } from 'vitest';
 import { Duration } from '../core/duration.js';
-import type { StackNode } from '../stack/cluster.js';
+import type { StackNode } from '../components/cluster.js';
 import { restartContainer } from './containers.js';
 import type { FaultContext } from './fault.js';
 

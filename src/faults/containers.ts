@@ -3,7 +3,7 @@ import { z } from 'zod';
 import { NotPossibleError } from '../core/errors.js';
 import { timeout } from '../core/timeouts.js';
 import { waitFor } from '../core/wait.js';
-import type { StackNode } from '../stack/cluster.js';
+import type { StackNode } from '../components/cluster.js';
 import { durationOr, type Duration } from '../core/duration.js';
 import type { FaultTraits } from './define-fault.js';
 import type { FaultContext, Injection } from './fault.js';

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import type { FaultOutcome } from '../history/events.js';
-import type { StackSettings } from '../topology/settings.js';
-import type { Cluster, NodeRole, StackNode } from '../stack/cluster.js';
+import type { StackSettings } from '../components/settings.js';
+import type { Cluster, NodeRole, StackNode } from '../components/cluster.js';
 import type { FailureMode, FailureSettings } from './failure-mode.js';
 import type { FaultContext, Injection } from './fault.js';
 import { targetSchema } from './target-schema.js';

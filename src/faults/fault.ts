@@ -1,7 +1,7 @@
 import type Docker from 'dockerode';
 import type { Clock, ClockOffset } from '../core/clock.js';
 import type { FaultOutcome } from '../history/events.js';
-import type { Cluster, StackNode } from '../stack/cluster.js';
+import type { Cluster, StackNode } from '../components/cluster.js';
 import type { UndoRecord } from './undo/registry.js';
 
 export type { UndoRecord } from './undo/registry.js';

@@ -3,7 +3,7 @@ import { timeout } from '../core/timeouts.js';
 import { within } from '../core/wait.js';
 import { withNormalPriority } from '../docker/engine-priority.js';
 import type { FaultStage, RecordEvent } from '../history/events.js';
-import type { StackNode } from '../stack/cluster.js';
+import type { StackNode } from '../components/cluster.js';
 import type { FaultContext, Injection, Proof, RunContext, UndoRecord } from './fault.js';
 import type { Journal } from './journal.js';
 import { faultOf, traitsOf, type FaultParameters } from './registry.js';

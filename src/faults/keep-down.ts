@@ -3,7 +3,7 @@ import { EnvironmentError, NotPossibleError } from '../core/errors.js';
 import { waitFor } from '../core/wait.js';
 import { timeout } from '../core/timeouts.js';
 import { execute } from '../docker/exec.js';
-import type { StackNode } from '../stack/cluster.js';
+import type { StackNode } from '../components/cluster.js';
 import type { FaultContext, Injection } from './fault.js';
 import { onceThere } from './signal-process.js';
 import { timed } from './timing.js';

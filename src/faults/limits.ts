@@ -1,6 +1,6 @@
 import { NotPossibleError } from '../core/errors.js';
 import { RUN_LABEL } from '../docker/labels.js';
-import type { StackNode } from '../stack/cluster.js';
+import type { StackNode } from '../components/cluster.js';
 import type { FaultContext, Injection } from './fault.js';
 import { timed } from './timing.js';
 import type { ContainerLimits } from './undo/lift-limits.js';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { attemptScript, broadcastOf, burstScript, multicastRules, rulesFor } from './packet-filter.js';
-import type { Cluster, StackNode } from '../stack/cluster.js';
+import type { Cluster, StackNode } from '../components/cluster.js';
 import { deleteRulesScript } from './undo/delete-rules.js';
 
 const both = { direction: 'both', action: 'drop' } as const;

@@ -2,7 +2,7 @@ import { NotPossibleError } from '../core/errors.js';
 import { addressFromEnd } from '../core/ipv4.js';
 import { movingAddresses } from '../components/vip/holders.js';
 import { addressOn } from '../docker/address.js';
-import type { Cluster, StackNode } from '../stack/cluster.js';
+import type { Cluster, StackNode } from '../components/cluster.js';
 import type { FaultContext, Injection } from './fault.js';
 import { runInNode } from './helper.js';
 import { EVERYONE } from './target-schema.js';

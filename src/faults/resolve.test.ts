@@ -1,7 +1,7 @@
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import type { NodeRole, StackNode } from '../stack/cluster.js';
+import type { NodeRole, StackNode } from '../components/cluster.js';
 import { resolveTarget, type ResolveContext } from './resolve.js';
 import { SELECTORS } from './selectors.js';
 import { FakeEngine } from './testing/fake-engine.js';

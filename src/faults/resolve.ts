@@ -7,7 +7,7 @@ import { majorityOf } from '../components/dcs.js';
 import { holdersOf, movingAddresses } from '../components/vip/holders.js';
 import type { Engine } from '../docker/engine.js';
 import { patroniMembers, SYNCHRONOUS_ROLES, type PatroniMember } from '../components/patroni/client.js';
-import { nodeOf, patroniNodes, type Cluster, type StackNode } from '../stack/cluster.js';
+import { nodeOf, patroniNodes, type Cluster, type StackNode } from '../components/cluster.js';
 import { isSelector, roleNamed, type Role } from './selectors.js';
 import { isRunning } from './undo/container-state.js';
 

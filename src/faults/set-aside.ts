@@ -1,5 +1,5 @@
 import { execute } from '../docker/exec.js';
-import type { StackNode } from '../stack/cluster.js';
+import type { StackNode } from '../components/cluster.js';
 import type { FaultContext, Injection } from './fault.js';
 import { timed } from './timing.js';
 

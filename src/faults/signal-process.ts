@@ -1,7 +1,7 @@
 import { timeout } from '../core/timeouts.js';
 import { waitFor } from '../core/wait.js';
 import { PROCESS_MODELS, type ProcessName } from '../components/process-models.js';
-import type { StackNode } from '../stack/cluster.js';
+import type { StackNode } from '../components/cluster.js';
 import type { TargetSituation } from './define-fault.js';
 import type { FaultContext, Injection, Proof } from './fault.js';
 import { runInNode } from './helper.js';

@@ -2,7 +2,7 @@ import { DYNAMIC_NAMES, patroniSettingOf } from '../components/patroni/dynamic-s
 import { timesInForce } from '../components/patroni/times-in-force.js';
 import type { Change } from '../topology/changes.js';
 import { isMapping } from '../topology/pass-through-settings.js';
-import { SETTINGS, type Setting } from '../topology/settings-table.js';
+import { SETTINGS, type Setting } from '../components/settings-table.js';
 import { DYNAMIC_TAKEN, fateOfParameter, NEW_NAMES, POSTGRESQL_TAKEN, reasonFor } from './patroni-rules.js';
 
 type Scalar = string | number | boolean;

@@ -1,7 +1,7 @@
 import type { YamlSource } from '../core/yaml/source.js';
 import type { Change } from '../topology/changes.js';
 import { isMapping } from '../topology/pass-through-settings.js';
-import type { SettingOverrides } from '../topology/settings.js';
+import type { SettingOverrides } from '../components/settings.js';
 import { takeDynamic, takePostgresql, type TakenSettings } from './patroni-dynamic.js';
 import { AGENT_CHECK, fateOfDcsKey, reasonFor, TOPOLOGY_FOR } from './patroni-rules.js';
 

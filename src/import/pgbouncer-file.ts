@@ -1,7 +1,7 @@
 import { SUITES, type Suite } from '../images/packages.js';
 import type { Change } from '../topology/changes.js';
-import { settingNamed, SETTINGS, type Setting } from '../topology/settings-table.js';
-import type { SettingOverrides } from '../topology/settings.js';
+import { settingNamed, SETTINGS, type Setting } from '../components/settings-table.js';
+import type { SettingOverrides } from '../components/settings.js';
 import type { Members } from './members.js';
 
 /** What a stack takes from a pgbouncer.ini. */

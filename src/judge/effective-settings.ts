@@ -1,6 +1,6 @@
 import type { EffectiveConfig } from '../history/events.js';
 import { routeOf } from '../history/route.js';
-import { SETTING_ROWS, type Setting } from '../topology/settings-table.js';
+import { SETTING_ROWS, type Setting } from '../components/settings-table.js';
 import { formatBytes } from './lsn.js';
 
 /** The settings in force by the name that their program gives them, for the report. */

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { PROJECT } from '../project/testing/description.js';
+import { PROJECT } from '../user-compose/testing/description.js';
 import { indexFacts } from './facts.js';
 import { harnessLoadOf } from './harness-load.js';
 import { scenario } from './testing/cases.js';

@@ -3,7 +3,7 @@ import { firstSuccess, retry } from '../core/wait.js';
 import { timeout } from '../core/timeouts.js';
 import type { RecordEvent } from '../history/events.js';
 import { dcsNodes, dcsOf } from '../components/dcs-registry.js';
-import type { Cluster } from '../stack/cluster.js';
+import type { Cluster } from '../components/cluster.js';
 import { Session, type SessionTarget } from '../workload/session.js';
 
 const IDENTITY = 'SELECT system_identifier::text AS system, pg_is_in_recovery() AS replica FROM pg_control_system()';

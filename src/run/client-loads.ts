@@ -9,7 +9,7 @@ import { timeout } from '../core/timeouts.js';
 import { within } from '../core/wait.js';
 import type { RecordEvent } from '../history/events.js';
 import type { Scenario } from '../scenario/schema.js';
-import { portOf, type Cluster } from '../stack/cluster.js';
+import { portOf, type Cluster } from '../components/cluster.js';
 import { INSERT_WRITE, SELECT_NEWEST } from '../workload/tables.js';
 import { eventOf, type ClientLine } from './client-events.js';
 

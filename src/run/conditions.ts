@@ -12,7 +12,7 @@ import {
   synchronousStandbys,
   type PatroniStatus,
 } from '../components/patroni/client.js';
-import { patroniNodes, type Cluster, type StackNode } from '../stack/cluster.js';
+import { patroniNodes, type Cluster, type StackNode } from '../components/cluster.js';
 import { Session, type SessionTarget } from '../workload/session.js';
 import type { Targets } from './targets.js';
 import type { ClusterView } from './view.js';

@@ -5,10 +5,10 @@ import { patroniConfig } from '../components/patroni/client.js';
 import { loadRoute, recordsOf } from '../components/routers.js';
 import type { Scenario } from '../scenario/schema.js';
 import { refuseUnknownSettings } from '../topology/versions.js';
-import { SETTING_ROWS } from '../topology/settings-table.js';
-import { settingsOnRoute, type StackSettings } from '../topology/settings.js';
+import { SETTING_ROWS } from '../components/settings-table.js';
+import { settingsOnRoute, type StackSettings } from '../components/settings.js';
 import { usesSetting, type Topology } from '../topology/topology.js';
-import { patroniNodes, type Cluster } from '../stack/cluster.js';
+import { patroniNodes, type Cluster } from '../components/cluster.js';
 import { patroniInForce, valuesInForce, type Ask } from './in-force.js';
 import { clientOf } from './targets.js';
 

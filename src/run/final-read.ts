@@ -3,7 +3,7 @@ import { messageOf } from '../core/errors.js';
 import { retry } from '../core/wait.js';
 import type { Clock } from '../core/clock.js';
 import type { NewEvent, RecordEvent } from '../history/events.js';
-import type { PassThroughSettings } from '../topology/settings.js';
+import type { PassThroughSettings } from '../components/settings.js';
 import { Session, type SessionTarget } from '../workload/session.js';
 import { SELECT_COUNTS, SELECT_DUPLICATES, SELECT_RUNS, SELECT_STATUS } from '../workload/tables.js';
 import { parametersInForce } from './pass-through-settings.js';

@@ -4,7 +4,7 @@ import { EnvironmentError } from '../core/errors.js';
 import { timeout } from '../core/timeouts.js';
 import { sleep, within } from '../core/wait.js';
 import { followLog, wallMsOf } from '../docker/container-log.js';
-import { nodeOf, type Cluster, type StackNode } from '../stack/cluster.js';
+import { nodeOf, type Cluster, type StackNode } from '../components/cluster.js';
 
 /**
  * Patroni's log line at the end of each HA cycle of a leader (process_healthy_cluster). Patroni 2.0 does not give

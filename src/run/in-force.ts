@@ -1,7 +1,7 @@
 import type { PatroniConfig } from '../components/patroni/client.js';
 import { withTimesInForce } from '../components/patroni/times-in-force.js';
 import type { EffectiveConfig } from '../history/events.js';
-import { SETTING_ROWS, valueInForce } from '../topology/settings-table.js';
+import { SETTING_ROWS, valueInForce } from '../components/settings-table.js';
 
 /** A value as it is set; undefined where it is not. */
 export type Ask = (name: (typeof SETTING_ROWS)[number][0], own: string) => unknown;

@@ -4,19 +4,19 @@ import { Cleanup } from '../core/cleanup.js';
 import type { PollRate } from '../history/poll-rate.js';
 import type { RecordEvent } from '../history/events.js';
 import { RESOLUTION_MS, watchLoopDelay } from '../history/loop-delay.js';
-import { observeContainers } from '../observe/containers.js';
+import { observeContainers } from './observe/containers.js';
 import { consumersOf } from '../components/consumers.js';
 import { dcsNodes, dcsOf } from '../components/dcs-registry.js';
 import type { AcceptedConnections } from '../core/accepted-connections.js';
 import { loadRoute, programOf, routerPrograms } from '../components/routers.js';
 import { recordHolders } from '../components/vip/holders.js';
 import { readMove } from '../components/vip/log-lines.js';
-import { LogObserver } from '../observe/logs.js';
+import { LogObserver } from './observe/logs.js';
 import type { Observer } from '../components/observer.js';
 import { observeLeader } from '../components/patroni/leader.js';
 import { observePatroni } from '../components/patroni/observer.js';
 import type { Engine } from '../docker/engine.js';
-import { patroniNodes, type Cluster } from '../stack/cluster.js';
+import { patroniNodes, type Cluster } from '../components/cluster.js';
 
 export interface ObserverHooks {
   engineLost: (error: EnvironmentError) => void;

@@ -2,8 +2,8 @@ import { UsageError } from '../core/errors.js';
 import { retry } from '../core/wait.js';
 import { patroniStatus, rawPatroniConfig } from '../components/patroni/client.js';
 import { isMapping, listPassThrough } from '../topology/pass-through-settings.js';
-import type { PassThroughSettings } from '../topology/settings.js';
-import { patroniNodes, type Cluster, type StackNode } from '../stack/cluster.js';
+import type { PassThroughSettings } from '../components/settings.js';
+import { patroniNodes, type Cluster, type StackNode } from '../components/cluster.js';
 import { Session, type SessionTarget } from '../workload/session.js';
 import { isSameValue, type ServerParameter } from './postgres-value.js';
 

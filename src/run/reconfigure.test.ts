@@ -3,7 +3,7 @@ import type { AddressInfo } from 'node:net';
 import { expect, it, onTestFinished } from 'vitest';
 import { dynamicConfig } from '../components/patroni/dynamic-settings.js';
 import { loadProfile } from '../topology/profile.js';
-import type { Cluster, StackNode } from '../stack/cluster.js';
+import type { Cluster, StackNode } from '../components/cluster.js';
 import { reconfigure } from './reconfigure.js';
 
 const fast = await loadProfile('fast');

@@ -10,8 +10,8 @@ import {
 } from '../components/patroni/client.js';
 import { differences, dynamicConfig } from '../components/patroni/dynamic-settings.js';
 import { withNamesOf } from '../components/patroni/versions.js';
-import type { StackSettings } from '../topology/settings.js';
-import { patroniNodes, type Cluster } from '../stack/cluster.js';
+import type { StackSettings } from '../components/settings.js';
+import { patroniNodes, type Cluster } from '../components/cluster.js';
 
 /**
  * Applies settings to a running cluster, as far as Patroni can change them at runtime. Returns when every member has

@@ -1,8 +1,8 @@
 import { resetRouters, settleRouters } from '../components/routers.js';
 import { EnvironmentError } from '../core/errors.js';
 import type { Engine } from '../docker/engine.js';
-import type { Cluster } from '../stack/cluster.js';
-import type { StackSettings } from '../topology/settings.js';
+import type { Cluster } from '../components/cluster.js';
+import type { StackSettings } from '../components/settings.js';
 import { awaitCaughtUp, awaitWhole, type ConditionContext } from './conditions.js';
 import { reconfigure } from './reconfigure.js';
 import { emptyConsumers, resetTables } from './tables.js';

@@ -23,7 +23,7 @@ import { startLoads } from './loads.js';
 import { abortReason } from './abort-reason.js';
 import { recordBootstrap } from './bootstrap.js';
 import { awaitCaughtUp, awaitCondition, awaitWhole, recovery, type ConditionContext } from './conditions.js';
-import { observeMachine } from '../observe/machine.js';
+import { observeMachine } from './observe/machine.js';
 import { explainByMachine } from './busy-machine.js';
 import { createRunDirectory, type RunDirectory } from './directory.js';
 import { effectiveConfig } from './effective.js';

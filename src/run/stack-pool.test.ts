@@ -3,7 +3,7 @@ import { EnvironmentError } from '../core/errors.js';
 import type { HistoryEvent } from '../history/events.js';
 import { history } from '../judge/testing/history.js';
 import { loadProfile } from '../topology/profile.js';
-import { resolveSettings } from '../topology/settings.js';
+import { resolveSettings } from '../components/settings.js';
 import { loadTopology, topologyOf } from '../topology/topology.js';
 import type { startStack } from './start-stack.js';
 import { isFit, stackKey, StackPool } from './stack-pool.js';

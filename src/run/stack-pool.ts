@@ -1,6 +1,6 @@
 import { Cleanup } from '../core/cleanup.js';
 import { fixedSettings } from '../components/patroni/dynamic-settings.js';
-import type { StackSettings } from '../topology/settings.js';
+import type { StackSettings } from '../components/settings.js';
 import type { StackOptions } from '../stack/stack.js';
 import type { Topology } from '../topology/topology.js';
 import { startStack, type RunningStack } from './start-stack.js';

@@ -4,8 +4,8 @@ import { within } from '../core/wait.js';
 import { newRunOwner, runLabelOf } from '../docker/labels.js';
 import { Journal } from '../faults/journal.js';
 import { bringUp, removeStack, type StackOptions } from '../stack/stack.js';
-import type { FoundProject } from '../project/project.js';
-import type { Cluster } from '../stack/cluster.js';
+import type { FoundProject } from '../user-compose/project.js';
+import type { Cluster } from '../components/cluster.js';
 import { orphansOnEngine } from './residue-and-orphans.js';
 import { useProject } from './use-project.js';
 

@@ -1,7 +1,7 @@
 import { consumersOf } from '../components/consumers.js';
 import type { Seen } from '../core/wait.js';
 import { endpointsOf, loadEndpoints, workloadRoutes } from '../components/routers.js';
-import { endpointOf, patroniNodes, type Cluster } from '../stack/cluster.js';
+import { endpointOf, patroniNodes, type Cluster } from '../components/cluster.js';
 import type { Scenario } from '../scenario/schema.js';
 import type { WorkloadConfig } from '../workload/protocol.js';
 import type { RouteTarget } from '../workload/dial.js';

@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { scenariosDirectory } from '../core/paths.js';
 import { loadScenarioFile } from '../scenario/load.js';
-import { PROJECT } from '../project/testing/description.js';
+import { PROJECT } from '../user-compose/testing/description.js';
 import { requireFit } from './use-project.js';
 
 async function fit(name: string): Promise<void> {

@@ -6,12 +6,12 @@ import { newRunOwner, ownerState, parseRunLabel, runLabelOf } from '../docker/la
 import { Journal, openEntries } from '../faults/journal.js';
 import { faultOf } from '../faults/registry.js';
 import { undo, type UndoRecord } from '../faults/undo/registry.js';
-import type { FoundProject } from '../project/project.js';
+import type { FoundProject } from '../user-compose/project.js';
 import { checkScenario } from '../scenario/check.js';
 import type { Scenario } from '../scenario/schema.js';
 import { isFault, singleSteps } from '../scenario/steps.js';
 import { versionsOf } from '../stack/ready.js';
-import { endpointOf, patroniNodes } from '../stack/cluster.js';
+import { endpointOf, patroniNodes } from '../components/cluster.js';
 import { loadProfile } from '../topology/profile.js';
 import { topologyOfProject } from '../topology/project.js';
 import { orphansOnEngine } from './residue-and-orphans.js';

@@ -12,7 +12,7 @@ import { customPartsShape } from '../topology/custom-parts.js';
 import { packagesShape } from '../topology/packages.js';
 import { projectSchema } from '../topology/project.js';
 import { REPLICATION_MODES } from '../topology/replication-modes.js';
-import { settingOverridesSchema } from '../topology/settings.js';
+import { settingOverridesSchema } from '../components/settings.js';
 import { bugSchema } from './bug.js';
 
 /** The form of a scenario file. `scenarios/schema.json` is generated from it, for editors. */

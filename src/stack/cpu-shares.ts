@@ -1,5 +1,5 @@
 import type Docker from 'dockerode';
-import { patroniNodes, type Cluster } from './cluster.js';
+import { patroniNodes, type Cluster } from '../components/cluster.js';
 
 /** CPU shares of a container, as the engine counts them; 1024 is the engine's default. */
 const SHARES = { low: 256, normal: 1024 };

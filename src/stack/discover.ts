@@ -4,7 +4,7 @@ import { EnvironmentError } from '../core/errors.js';
 import type { Engine } from '../docker/engine.js';
 import { RUN_LABEL } from '../docker/labels.js';
 import type { Topology } from '../topology/topology.js';
-import type { Cluster, PublishedPort, StackNetwork, StackNode } from './cluster.js';
+import type { Cluster, PublishedPort, StackNetwork, StackNode } from '../components/cluster.js';
 
 const SERVICE_LABEL = 'com.docker.compose.service';
 const EVERY_ADDRESS = ['', '0.0.0.0', '::'];

@@ -11,7 +11,7 @@ import { queryOnce } from '../core/postgres.js';
 import type { RouteEndpoint } from '../core/route-endpoint.js';
 import { lastLogLines } from '../docker/container-log.js';
 import type { Engine } from '../docker/engine.js';
-import { patroniNodes, type Cluster, type StackNode } from './cluster.js';
+import { patroniNodes, type Cluster, type StackNode } from '../components/cluster.js';
 import { wakeNowAndThen, type Wake } from './wake.js';
 
 /** When bring-up reached each stage, in ms since it began. */

@@ -12,10 +12,10 @@ import { lowerCpuShares } from './cpu-shares.js';
 import { newRunOwner, runLabelOf } from '../docker/labels.js';
 import { choosePorts, unsharedPorts } from '../topology/ports.js';
 import { awaitReady, type ReadyTimes } from './ready.js';
-import { settingsToEnvironment, type StackSettings } from '../topology/settings.js';
+import { settingsToEnvironment, type StackSettings } from '../components/settings.js';
 import { listResources, removeRuns } from '../docker/sweep.js';
 import type { Topology } from '../topology/topology.js';
-import type { Cluster, Credentials } from './cluster.js';
+import type { Cluster, Credentials } from '../components/cluster.js';
 
 export interface StackOptions {
   engine: Engine;

@@ -1,6 +1,6 @@
 import { wakePatroni } from '../components/patroni/client.js';
 import { queryOnce } from '../core/postgres.js';
-import { endpointOf, type Cluster, type StackNode } from './cluster.js';
+import { endpointOf, type Cluster, type StackNode } from '../components/cluster.js';
 
 const EVERY_MS = 500;
 

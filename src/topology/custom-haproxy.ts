@@ -1,6 +1,6 @@
 import { listenersOf, sectionsOf, settingsIn, type Listener } from '../components/haproxy/config-file.js';
 import { acceptsLeaderOnly } from '../components/haproxy/model.js';
-import { settingsSchema, type SettingName, type SettingOverrides } from './settings.js';
+import { settingsSchema, type SettingName, type SettingOverrides } from '../components/settings.js';
 import { joined, type ComposeService } from './compose-services.js';
 import type { StackServices } from './resize.js';
 import type { Topology } from './topology.js';

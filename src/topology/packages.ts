@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { DCS_MODELS, DCS_NAMES } from '../components/dcs-models.js';
 import { DEFAULT_SUITE, SUITES, type Packages, type Suite } from '../images/packages.js';
 import { passThroughOf, type WrittenPassThrough } from './pass-through-settings.js';
-import type { OtherSettings } from './settings.js';
+import type { OtherSettings } from '../components/settings.js';
 
 /** The programs that may come from another suite than the rest of the stack. */
 export const PROGRAMS: readonly string[] = [

@@ -1,6 +1,11 @@
 import { z } from 'zod';
-import { settingNamed, SETTINGS } from './settings-table.js';
-import { settingsSchema, type PassThroughSettings, type SettingName, type SettingOverrides } from './settings.js';
+import { settingNamed, SETTINGS } from '../components/settings-table.js';
+import {
+  settingsSchema,
+  type PassThroughSettings,
+  type SettingName,
+  type SettingOverrides,
+} from '../components/settings.js';
 
 /**
  * Pass-through settings: those that the settings table does not have, as a scenario writes them below `stack:`. They

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { composeDirectory } from '../core/paths.js';
 import { namesIn, readDescription } from './descriptions.js';
-import { profileSchema, type StackSettings } from './settings.js';
+import { profileSchema, type StackSettings } from '../components/settings.js';
 
 const directory = () => join(composeDirectory(), 'profiles');
 

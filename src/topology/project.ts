@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { DCS_NAMES } from '../components/dcs-models.js';
 import { PROXY_NAMES } from '../components/router-models.js';
-import { routesSchema } from './routes.js';
+import { routesSchema } from '../components/topology-routes.js';
 import type { Topology } from './topology.js';
 
 const port = z.int().min(1).max(65_535);

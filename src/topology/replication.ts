@@ -1,5 +1,5 @@
 import type { ReplicationMode } from './replication-modes.js';
-import type { SettingOverrides, TableSettings } from './settings.js';
+import type { SettingOverrides, TableSettings } from '../components/settings.js';
 import type { Topology } from './topology.js';
 
 type ReplicationSettings = Pick<TableSettings, 'synchronousMode' | 'synchronousModeStrict' | 'synchronousNodeCount'>;

@@ -6,7 +6,7 @@ import { otherSettings, type WrittenPackages } from './packages.js';
 import { chosenSettings, replicationProblem } from './replication.js';
 import type { ReplicationMode } from './replication-modes.js';
 import type { ProjectDescription } from './project.js';
-import { resolveSettings, type SettingOverrides, type StackSettings } from './settings.js';
+import { resolveSettings, type SettingOverrides, type StackSettings } from '../components/settings.js';
 import { topologyOf, type Topology } from './topology.js';
 import { versionProblems } from './versions.js';
 

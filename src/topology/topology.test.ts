@@ -6,10 +6,11 @@ import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { readDescription } from './descriptions.js';
 import { listProfiles, loadProfile } from './profile.js';
-import { routeProblems } from './routes.js';
-import { variableOf, type SettingName } from './settings-table.js';
-import { SETTING_NAMES, settingConflicts, settingsSchema } from './settings.js';
-import { listTopologies, loadTopology, topologyOf, topologySchema, usesSetting } from './topology.js';
+import { routeProblems } from '../components/topology-routes.js';
+import { variableOf, type SettingName } from '../components/settings-table.js';
+import { SETTING_NAMES, settingConflicts, settingsSchema } from '../components/settings.js';
+import { listTopologies, loadTopology, topologyOf, usesSetting } from './topology.js';
+import { topologySchema } from '../components/topology-schema.js';
 
 const topologies = await Promise.all((await listTopologies()).map(loadTopology));
 

@@ -1,87 +1,15 @@
 import { dirname, join, resolve } from 'node:path';
-import { z } from 'zod';
-import { CONSUMER_NAMES } from '../components/consumer-models.js';
-import { DCS_NAMES } from '../components/dcs-models.js';
-import { PROXY_NAMES } from '../components/router-models.js';
 import { composeDirectory } from '../core/paths.js';
 import { refusal } from '../core/yaml/source.js';
 import { namesIn, readDescription } from './descriptions.js';
 import { hasCustomParts, withCustomParts, type CustomParts } from './custom-parts.js';
 import { WITH_PGBOUNCER } from './custom-pgbouncer.js';
 import { topologyOfProject, type ProjectDescription } from './project.js';
-import { routeProblems, routesSchema } from './routes.js';
-import { SETTINGS, type Setting, type SettingName } from './settings-table.js';
-import type { NodeRole } from '../stack/cluster.js';
+import { routeProblems } from '../components/topology-routes.js';
+import { SETTINGS, type Setting, type SettingName } from '../components/settings-table.js';
+import { topologySchema, type Topology } from '../components/topology-schema.js';
 
-const NODE_ROLES = [
-  'patroni',
-  ...DCS_NAMES,
-  ...PROXY_NAMES,
-  'client',
-  ...CONSUMER_NAMES,
-] as const satisfies readonly NodeRole[];
-
-const variable = z
-  .string()
-  .regex(/^[A-Z][A-Z0-9_]*$/, 'expected the name of an environment variable: PATRONI_CHAOS_TTL');
-const port = z.strictObject({
-  container: z.int().min(1).max(65_535).describe('The port inside the container.'),
-  env: variable.describe('The variable that says where it is published.'),
-});
-const command = z.array(z.string()).min(1);
-const account = z.strictObject({ user: z.string(), database: z.string().optional(), passwordEnv: variable });
-
-/** What the harness has to know about a stack and cannot read from its compose file: compose/topologies/*.yaml. */
-export const topologySchema = z.strictObject({
-  name: z.string(),
-  title: z.string(),
-  composeFile: z.string().describe('Relative to the description; an absolute path once loaded.'),
-  dataDiskFile: z.string().optional().describe('Added to composeFile where the setting dataDisk is not empty.'),
-  services: z
-    .array(z.strictObject({ name: z.string(), role: z.enum(NODE_ROLES), ports: z.record(z.string(), port) }))
-    .min(1)
-    .describe('One for each node; the name of the service is the name of the node and of its host.'),
-  routes: routesSchema,
-  withRoutes: z
-    .string()
-    .optional()
-    .describe('The topology with the same cluster and more routes: that of a scenario which names one of them.'),
-  sample: z
-    .string()
-    .optional()
-    .describe('The scenario that `npm test` runs on it, if it is not the default; without one, its cheapest failover.'),
-  supervisor: z
-    .strictObject({
-      pid: command,
-      kill: command,
-      killAndKeepDown: command,
-      freeze: command,
-      thaw: command,
-      stop: command,
-      start: command,
-    })
-    .optional()
-    .describe('What to run, as root, in a container of role patroni to reach the supervisor of Patroni.'),
-  proxySupervisor: z
-    .record(z.string(), z.strictObject({ pid: command, killAndKeepDown: command, start: command }))
-    .optional()
-    .describe('By program, what to run, as root, in a container that routes to reach the supervisor of that program.'),
-  accounts: z.strictObject({ superuser: account, replication: account, rewind: account, app: account }),
-  run: z
-    .strictObject({
-      id: variable,
-      imageTag: variable,
-      suite: variable,
-      bindAddress: variable,
-      scope: variable,
-      etcdToken: variable.optional(),
-      dynamicConfig: variable.optional().describe('Pass-through dynamic configuration of Patroni, as JSON.'),
-      tags: variable.optional().describe('Tags of Patroni by node, as JSON.'),
-    })
-    .describe('The variables for what belongs to a run rather than to a profile.'),
-});
-
-export type Topology = z.infer<typeof topologySchema>;
+export type { Topology };
 
 const directory = () => join(composeDirectory(), 'topologies');
 

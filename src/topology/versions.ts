@@ -1,8 +1,8 @@
 import { isSince, PATRONI_IN } from '../components/patroni/versions.js';
 import { NotPossibleError, UsageError } from '../core/errors.js';
 import { DEFAULT_SUITE, POSTGRESQL_IN, SUITES, suiteOf, type Packages } from '../images/packages.js';
-import { SETTING_ROWS, type SettingName } from './settings-table.js';
-import type { SettingOverrides, StackSettings } from './settings.js';
+import { SETTING_ROWS, type SettingName } from '../components/settings-table.js';
+import type { SettingOverrides, StackSettings } from '../components/settings.js';
 import { usesSetting, type Topology } from './topology.js';
 
 /** "4.0.7" and "17.6". */

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { NodeAnswer, StatementAttempt } from '../hatest/attempt.js';
+import type { NodeAnswer, StatementAttempt } from './hatest/attempt.js';
 import type { DirectWrite, Write } from '../history/events.js';
 import { staleAmong } from '../judge/split-brain.js';
 import { eventOf, withName } from './attempt-events.js';

@@ -1,4 +1,4 @@
-import type { NodeAnswer, StatementAttempt } from '../hatest/attempt.js';
+import type { NodeAnswer, StatementAttempt } from './hatest/attempt.js';
 import type { NewEvent } from '../history/events.js';
 
 /** The name of the member that gave an answer; undefined: not known yet. */

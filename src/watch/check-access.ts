@@ -1,9 +1,9 @@
 import { EnvironmentError, messageOf } from '../core/errors.js';
 import { refusesPassword } from '../core/sqlstates.js';
-import { openerFor } from '../hatest/connect.js';
-import { formatHosts } from '../hatest/describe-answer.js';
-import { adviceOn } from '../hatest/error-advice.js';
-import type { HatestSettings } from '../hatest/hatest-settings.js';
+import { openerFor } from './hatest/connect.js';
+import { formatHosts } from './hatest/describe-answer.js';
+import { adviceOn } from './hatest/error-advice.js';
+import type { HatestSettings } from './hatest/hatest-settings.js';
 import { codeOf } from '../workload/classify.js';
 import { NO_PASSWORD, NO_PROGRESS } from '../workload/session.js';
 

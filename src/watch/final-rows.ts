@@ -1,8 +1,8 @@
 import { messageOf } from '../core/errors.js';
 import type { Clock } from '../core/clock.js';
-import { openerFor } from '../hatest/connect.js';
-import type { HatestSettings } from '../hatest/hatest-settings.js';
-import { answerOf, deleteOld, SELECT_IDENTITY, selectRanges, type IdentityRow } from '../hatest/statements.js';
+import { openerFor } from './hatest/connect.js';
+import type { HatestSettings } from './hatest/hatest-settings.js';
+import { answerOf, deleteOld, SELECT_IDENTITY, selectRanges, type IdentityRow } from './hatest/statements.js';
 import type { NewEvent } from '../history/events.js';
 import { NO_PROGRESS, type Session } from '../workload/session.js';
 

@@ -7,7 +7,7 @@ import { EnvironmentError, messageOf, UsageError } from '../core/errors.js';
 import type { Endpoint, HttpEndpoint } from '../core/http.js';
 import { firstSuccess } from '../core/wait.js';
 import type { RunStart } from '../history/events.js';
-import type { StackNode } from '../stack/cluster.js';
+import type { StackNode } from '../components/cluster.js';
 
 /** A cluster that is not ours, its nodes in the form that the observers of our own stacks take. */
 export interface FoundCluster {

@@ -1,7 +1,7 @@
 import { createServer, type AddressInfo } from 'node:net';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { clockFrom, newClockOrigin } from '../core/clock.js';
-import type { StackNode } from '../stack/cluster.js';
+import type { StackNode } from '../components/cluster.js';
 import { Ticker } from '../workload/ticker.js';
 import { LeaderPulse } from './leader-pulse.js';
 

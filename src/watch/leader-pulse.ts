@@ -2,7 +2,7 @@ import { restOf } from '../components/patroni/client.js';
 import type { Observer } from '../components/observer.js';
 import type { Clock } from '../core/clock.js';
 import { getOnce } from '../core/http.js';
-import type { StackNode } from '../stack/cluster.js';
+import type { StackNode } from '../components/cluster.js';
 import type { Ticker } from '../workload/ticker.js';
 
 const EVERY_MS = 100;

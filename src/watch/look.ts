@@ -8,7 +8,7 @@ import {
 import { EnvironmentError, messageOf } from '../core/errors.js';
 import { firstSuccess, retry } from '../core/wait.js';
 import { patroniInForce } from '../run/in-force.js';
-import type { StackNode } from '../stack/cluster.js';
+import type { StackNode } from '../components/cluster.js';
 import type { ClusterState, MemberState } from './cluster-state.js';
 import type { MemberProbe } from './member-probe.js';
 

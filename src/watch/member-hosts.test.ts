@@ -1,10 +1,10 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { clockFrom, newClockOrigin } from '../core/clock.js';
-import type { StatementAttempt } from '../hatest/attempt.js';
-import { openerFor } from '../hatest/connect.js';
-import type { HatestSettings } from '../hatest/hatest-settings.js';
-import { steadyPace, writes } from '../hatest/loads.js';
-import type { StackNode } from '../stack/cluster.js';
+import type { StatementAttempt } from './hatest/attempt.js';
+import { openerFor } from './hatest/connect.js';
+import type { HatestSettings } from './hatest/hatest-settings.js';
+import { steadyPace, writes } from './hatest/loads.js';
+import type { StackNode } from '../components/cluster.js';
 import { answerOf, PARSED, scriptedServer } from '../workload/testing/scripted-server.js';
 import { probedMembers } from './member-hosts.js';
 

@@ -1,6 +1,6 @@
-import { openerFor } from '../hatest/connect.js';
-import type { HatestHost, HatestSettings } from '../hatest/hatest-settings.js';
-import type { StackNode } from '../stack/cluster.js';
+import { openerFor } from './hatest/connect.js';
+import type { HatestHost, HatestSettings } from './hatest/hatest-settings.js';
+import type { StackNode } from '../components/cluster.js';
 import type { ProbedHost } from '../workload/end-probe.js';
 
 /** In larger clusters the passes over the list have to do: each host that is asked by itself holds a connection. */

@@ -1,9 +1,9 @@
 import { randomUUID } from 'node:crypto';
 import { poll, type Observer } from '../components/observer.js';
 import type { Clock, ClockOffset } from '../core/clock.js';
-import { openerFor, type Open } from '../hatest/connect.js';
-import type { HatestSettings } from '../hatest/hatest-settings.js';
-import { insertInto, POSTMASTER_START } from '../hatest/statements.js';
+import { openerFor, type Open } from './hatest/connect.js';
+import type { HatestSettings } from './hatest/hatest-settings.js';
+import { insertInto, POSTMASTER_START } from './hatest/statements.js';
 import type { PollRate } from '../history/poll-rate.js';
 import type { RecordEvent } from '../history/events.js';
 import { classify } from '../workload/classify.js';

@@ -1,8 +1,8 @@
 import { expect, it, onTestFinished } from 'vitest';
 import { clockFrom, newClockOrigin } from '../core/clock.js';
-import type { HatestSettings } from '../hatest/hatest-settings.js';
+import type { HatestSettings } from './hatest/hatest-settings.js';
 import { PollRate } from '../history/poll-rate.js';
-import { endpointOf, type StackNode } from '../stack/cluster.js';
+import { endpointOf, type StackNode } from '../components/cluster.js';
 import { Ticker } from '../workload/ticker.js';
 import { MemberWatch } from './member-watch.js';
 

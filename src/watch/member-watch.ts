@@ -1,11 +1,11 @@
 import { observePatroni } from '../components/patroni/observer.js';
 import type { Observer } from '../components/observer.js';
 import type { Clock } from '../core/clock.js';
-import type { NodeAnswer } from '../hatest/attempt.js';
-import type { HatestHost, HatestSettings, HostList } from '../hatest/hatest-settings.js';
+import type { NodeAnswer } from './hatest/attempt.js';
+import type { HatestHost, HatestSettings, HostList } from './hatest/hatest-settings.js';
 import { PollRate } from '../history/poll-rate.js';
 import type { NewEvent, RecordEvent } from '../history/events.js';
-import type { StackNode } from '../stack/cluster.js';
+import type { StackNode } from '../components/cluster.js';
 import type { Ticker } from '../workload/ticker.js';
 import { LeaderPulse } from './leader-pulse.js';
 import { MemberProbe } from './member-probe.js';

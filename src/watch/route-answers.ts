@@ -1,7 +1,7 @@
 import { CONSOLE, SHOW_DATABASES, type DatabaseRow } from '../components/pgbouncer/admin.js';
-import type { StatementAttempt } from '../hatest/attempt.js';
-import { openerFor } from '../hatest/connect.js';
-import type { HatestSettings } from '../hatest/hatest-settings.js';
+import type { StatementAttempt } from './hatest/attempt.js';
+import { openerFor } from './hatest/connect.js';
+import type { HatestSettings } from './hatest/hatest-settings.js';
 import { READ_ONLY } from '../core/sqlstates.js';
 import { NO_PROGRESS } from '../workload/session.js';
 import type { RouteState } from './warnings.js';

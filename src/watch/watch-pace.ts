@@ -1,5 +1,5 @@
 import type { Clock } from '../core/clock.js';
-import type { Pace } from '../hatest/loads.js';
+import type { Pace } from './hatest/loads.js';
 import { LoopLateness } from '../history/loop-delay.js';
 import type { ProbedHost } from '../workload/end-probe.js';
 import { ProxyReachability } from '../workload/proxy-reachability.js';

@@ -1,5 +1,5 @@
 import type { RouteEndpoint } from '../../core/route-endpoint.js';
-import { endpointOf, portOf } from '../../stack/cluster.js';
+import { endpointOf, portOf } from '../cluster.js';
 import type { RoutedNodes, Router } from '../router.js';
 import { ADDRESS_MODEL } from './model.js';
 

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { get } from '../../core/http.js';
-import { endpointOf, type StackNode } from '../../stack/cluster.js';
+import { endpointOf, type StackNode } from '../cluster.js';
 import { folderOf, type KeyPlace } from '../dcs.js';
 import type { CreatedSnapshot } from '../change-recorder.js';
 

@@ -1,7 +1,7 @@
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { afterEach, expect, it } from 'vitest';
-import type { StackNode } from '../../stack/cluster.js';
+import type { StackNode } from '../cluster.js';
 import { ETCD_CLIENT_PORT, readEtcd } from './client.js';
 
 const base64 = (text: string) => Buffer.from(text).toString('base64');

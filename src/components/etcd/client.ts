@@ -2,7 +2,7 @@ import { Etcd3, type IOptions } from 'etcd3';
 import { z } from 'zod';
 import { folderOf, type KeyPlace } from '../dcs.js';
 import type { DcsSnapshot } from '../dcs-keys.js';
-import { endpointOf, type StackNode } from '../../stack/cluster.js';
+import { endpointOf, type StackNode } from '../cluster.js';
 import { get, post, type HttpResponse } from '../../core/http.js';
 
 /** The name of its port in a topology. */

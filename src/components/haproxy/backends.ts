@@ -1,5 +1,5 @@
 import type { ProxyServer } from '../../history/events.js';
-import { portOf, type StackNode } from '../../stack/cluster.js';
+import { portOf, type StackNode } from '../cluster.js';
 
 /** HAProxy's backends, and the name of the port of each in a topology (compose/haproxy/haproxy.cfg). */
 const PORTS: Readonly<Record<ProxyServer['backend'], string>> = { postgres_rw: 'readWrite', postgres_ro: 'readOnly' };

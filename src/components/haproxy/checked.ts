@@ -1,6 +1,6 @@
 import { timeout } from '../../core/timeouts.js';
 import { waitFor, type Seen } from '../../core/wait.js';
-import type { StackNode } from '../../stack/cluster.js';
+import type { StackNode } from '../cluster.js';
 import { haproxyServers, type ServerRow } from './client.js';
 
 /**

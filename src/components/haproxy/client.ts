@@ -1,4 +1,4 @@
-import { endpointOf, type StackNode } from '../../stack/cluster.js';
+import { endpointOf, type StackNode } from '../cluster.js';
 import { get } from '../../core/http.js';
 
 /** The name of the statistics page's port in a topology. */

@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { clockFrom, newClockOrigin } from '../../core/clock.js';
-import type { Cluster } from '../../stack/cluster.js';
+import type { Cluster } from '../cluster.js';
 import { observeHaproxy } from './observer.js';
 import { proxyWith } from './testing/proxy.js';
 

@@ -1,7 +1,7 @@
 import { BACKENDS, backendOf } from './backends.js';
 import { haproxyState, type ServerRow } from './client.js';
 import { HAPROXY_PROCESS } from './model.js';
-import type { StackNode } from '../../stack/cluster.js';
+import type { StackNode } from '../cluster.js';
 import { GapKeeper, poll, type Observer } from '../observer.js';
 import type { ObserveContext } from '../router.js';
 

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { loadProfile } from '../../topology/profile.js';
 import { proxyEnvironment } from './proxy-settings.js';
-import { resolveSettings } from '../../topology/settings.js';
+import { resolveSettings } from '../settings.js';
 
 const fast = await loadProfile('fast');
 

@@ -1,8 +1,8 @@
 import type Docker from 'dockerode';
 import { execute } from '../../docker/exec.js';
-import { SETTING_ROWS } from '../../topology/settings-table.js';
-import { settingsToEnvironment, type StackSettings } from '../../topology/settings.js';
-import type { StackNode } from '../../stack/cluster.js';
+import { SETTING_ROWS } from '../settings-table.js';
+import { settingsToEnvironment, type StackSettings } from '../settings.js';
+import type { StackNode } from '../cluster.js';
 
 /** The settings that HAProxy accepts with a reload. */
 const PROXY_SETTINGS = SETTING_ROWS.filter(([, { takesEffect: changes }]) => changes === 'with-a-reload').map(

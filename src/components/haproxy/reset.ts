@@ -4,8 +4,8 @@ import { describeServers, isUndecided } from './checked.js';
 import { haproxyServers, haproxySessions, haproxyWorker } from './client.js';
 import type { Engine } from '../../docker/engine.js';
 import { configureProxy, proxyEnvironment } from './proxy-settings.js';
-import type { StackSettings } from '../../topology/settings.js';
-import type { StackNode } from '../../stack/cluster.js';
+import type { StackSettings } from '../settings.js';
+import type { StackNode } from '../cluster.js';
 
 /**
  * Applies the settings to the proxies and drops the sessions that an earlier run left in them. If needed this is done

@@ -1,5 +1,5 @@
 import { firstSuccess } from '../../core/wait.js';
-import { endpointOf, portOf, type StackNode } from '../../stack/cluster.js';
+import { endpointOf, portOf, type StackNode } from '../cluster.js';
 import type { RouteEndpoint } from '../../core/route-endpoint.js';
 import type { RoutedNodes, Router } from '../router.js';
 import { awaitChecked } from './checked.js';

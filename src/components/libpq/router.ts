@@ -1,5 +1,5 @@
 import type { RouteEndpoint } from '../../core/route-endpoint.js';
-import { endpointOf } from '../../stack/cluster.js';
+import { endpointOf } from '../cluster.js';
 import { POOLER_NAMES } from '../router-models.js';
 import type { RoutedNodes, Router } from '../router.js';
 import { LIBPQ_MODEL } from './model.js';

@@ -1,7 +1,7 @@
 import { z } from 'zod';
-import { SETTING_ROWS } from '../../topology/settings-table.js';
+import { SETTING_ROWS } from '../settings-table.js';
 import { withNewNames } from './versions.js';
-import { endpointOf, type StackNode } from '../../stack/cluster.js';
+import { endpointOf, type StackNode } from '../cluster.js';
 import { get, getOnce, patch, type HttpEndpoint, type HttpResponse } from '../../core/http.js';
 
 const statusSchema = z.object({

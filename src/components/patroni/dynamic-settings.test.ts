@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { PatroniConfig } from './client.js';
 import { differences, dynamicConfig, fixedSettings } from './dynamic-settings.js';
 import { loadProfile } from '../../topology/profile.js';
-import { resolveSettings } from '../../topology/settings.js';
+import { resolveSettings } from '../settings.js';
 
 const fast = await loadProfile('fast');
 

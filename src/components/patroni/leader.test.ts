@@ -4,7 +4,7 @@ import { expect, it, onTestFinished, vi } from 'vitest';
 import { clockFrom, newClockOrigin } from '../../core/clock.js';
 import { PollRate } from '../../history/poll-rate.js';
 import type { NewEvent } from '../../history/events.js';
-import type { StackNode } from '../../stack/cluster.js';
+import type { StackNode } from '../cluster.js';
 import { observeLeader } from './leader.js';
 
 /** A REST API that names `leader`, and its node. */

@@ -2,7 +2,7 @@ import type { Clock } from '../../core/clock.js';
 import { firstSuccess } from '../../core/wait.js';
 import type { PollRate } from '../../history/poll-rate.js';
 import type { RecordEvent } from '../../history/events.js';
-import type { StackNode } from '../../stack/cluster.js';
+import type { StackNode } from '../cluster.js';
 import { GapKeeper, poll, type Observer } from '../observer.js';
 import { LEADER_ROLES, patroniMembers } from './client.js';
 

@@ -2,7 +2,7 @@ import type { Clock } from '../../core/clock.js';
 import type { PollRate } from '../../history/poll-rate.js';
 import type { RecordEvent } from '../../history/events.js';
 import { patroniStatus } from './client.js';
-import type { StackNode } from '../../stack/cluster.js';
+import type { StackNode } from '../cluster.js';
 import { poll, type Observer } from '../observer.js';
 
 const EVERY_MS = 500;

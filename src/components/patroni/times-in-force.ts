@@ -1,4 +1,4 @@
-import { SETTINGS } from '../../topology/settings-table.js';
+import { SETTINGS } from '../settings-table.js';
 import type { PatroniConfig } from './client.js';
 import { isSince } from './versions.js';
 

@@ -1,5 +1,5 @@
 import { ReopeningSession } from '../../core/postgres.js';
-import { endpointOf, type Cluster, type StackNode } from '../../stack/cluster.js';
+import { endpointOf, type Cluster, type StackNode } from '../cluster.js';
 
 /** The name of PgBouncer's port in a topology. */
 export const PGBOUNCER_PORT = 'pgbouncer';

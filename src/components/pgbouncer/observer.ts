@@ -1,6 +1,6 @@
 import type { Clock } from '../../core/clock.js';
 import type { ProxyServer, RecordEvent } from '../../history/events.js';
-import { portOf, type Cluster, type StackNode } from '../../stack/cluster.js';
+import { portOf, type Cluster, type StackNode } from '../cluster.js';
 import { GapKeeper, poll, type Observer } from '../observer.js';
 import { AdminConsole, PGBOUNCER_PORT, type AdminAccess, type ServerRow } from './admin.js';
 import { PGBOUNCER_PROCESS } from './model.js';

@@ -2,7 +2,7 @@ import { timeout } from '../../core/timeouts.js';
 import { waitFor } from '../../core/wait.js';
 import type { Engine } from '../../docker/engine.js';
 import { execute } from '../../docker/exec.js';
-import type { StackNode } from '../../stack/cluster.js';
+import type { StackNode } from '../cluster.js';
 
 /** Ends PgBouncer with all its sessions; its supervisor starts it again. */
 const RESTART = ['s6-svc', '-k', '/run/service/pgbouncer'];

@@ -1,5 +1,5 @@
 import type { RouteEndpoint } from '../../core/route-endpoint.js';
-import { endpointOf, type StackNode } from '../../stack/cluster.js';
+import { endpointOf, type StackNode } from '../cluster.js';
 import { haproxyServers } from '../haproxy/client.js';
 import { haproxyRouter } from '../haproxy/router.js';
 import { keepalivedRouter } from '../keepalived/router.js';

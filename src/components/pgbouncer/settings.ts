@@ -1,6 +1,6 @@
 import { z } from 'zod';
-import { rowsOf } from '../../topology/setting-rows.js';
-import type { Setting } from '../../topology/settings-table.js';
+import { rowsOf } from '../setting-rows.js';
+import type { Setting } from '../settings-table.js';
 
 /** A new value needs a new stack: a PgBouncer that keeps its clients would keep what they have seen of its old one. */
 const pgbouncer = rowsOf('pgbouncer', 'never');

@@ -1,5 +1,5 @@
 import type pg from 'pg';
-import { endpointOf, type StackNode } from '../../stack/cluster.js';
+import { endpointOf, type StackNode } from '../cluster.js';
 import type { ConsumedCluster } from '../consumer.js';
 
 /** The name of PostgreSQL's port in a topology. */

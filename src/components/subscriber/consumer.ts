@@ -1,6 +1,6 @@
 import { queryOnce } from '../../core/postgres.js';
 import type { Seen } from '../../core/wait.js';
-import { patroniNodes, type StackNode } from '../../stack/cluster.js';
+import { patroniNodes, type StackNode } from '../cluster.js';
 import type { ConsumedCluster, Consumer } from '../consumer.js';
 import { rawPatroniConfig } from '../patroni/client.js';
 import { superuserLogin, IS_CONNECTED } from './client.js';

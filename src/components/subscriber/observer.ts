@@ -1,7 +1,7 @@
 import { ReopeningSession } from '../../core/postgres.js';
 import type { Clock } from '../../core/clock.js';
 import type { RecordEvent } from '../../history/events.js';
-import type { StackNode } from '../../stack/cluster.js';
+import type { StackNode } from '../cluster.js';
 import type { ConsumedCluster } from '../consumer.js';
 import { poll, type Observer } from '../observer.js';
 import { IS_CONNECTED, superuserLogin } from './client.js';

@@ -1,7 +1,7 @@
 import { expect } from 'vitest';
 import type { Clock } from '../../core/clock.js';
 import type { NewEvent } from '../../history/events.js';
-import type { Cluster, StackNode } from '../../stack/cluster.js';
+import type { Cluster, StackNode } from '../cluster.js';
 import type { Dcs } from '../dcs.js';
 import type { Observer } from '../observer.js';
 

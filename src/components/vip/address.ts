@@ -1,6 +1,6 @@
 import type { Endpoint } from '../../core/http.js';
 import { addressFromEnd } from '../../core/ipv4.js';
-import { portOf, type StackNetwork } from '../../stack/cluster.js';
+import { portOf, type StackNetwork } from '../cluster.js';
 import type { RouteEndpoint } from '../../core/route-endpoint.js';
 import type { RoutedNodes } from '../router.js';
 import { requireBridgeAccess } from './bridge-access.js';

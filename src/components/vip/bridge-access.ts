@@ -1,6 +1,6 @@
 import { networkInterfaces } from 'node:os';
 import { EnvironmentError } from '../../core/errors.js';
-import type { StackNetwork } from '../../stack/cluster.js';
+import type { StackNetwork } from '../cluster.js';
 
 /** The addresses of this machine. */
 function ownAddresses(): string[] {

@@ -2,7 +2,7 @@ import type { Clock } from '../../core/clock.js';
 import { execute } from '../../docker/exec.js';
 import type { Engine } from '../../docker/engine.js';
 import type { RecordEvent } from '../../history/events.js';
-import type { Cluster, StackNode } from '../../stack/cluster.js';
+import type { Cluster, StackNode } from '../cluster.js';
 import { addressOf } from './address.js';
 
 /** A moving address of a stack, and the nodes that may have it. */

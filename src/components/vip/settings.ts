@@ -1,6 +1,6 @@
 import { z } from 'zod';
-import { rowsOf } from '../../topology/setting-rows.js';
-import type { Setting } from '../../topology/settings-table.js';
+import { rowsOf } from '../setting-rows.js';
+import type { Setting } from '../settings-table.js';
 
 /** The rows of settings-table.ts for what moves an address. */
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { StackNetwork, StackNode } from '../../stack/cluster.js';
+import type { StackNetwork, StackNode } from '../cluster.js';
 import type { RoutedNodes } from '../router.js';
 import { keepalivedRouter } from '../keepalived/router.js';
 import { KEEPALIVED_LEADER_MODEL } from '../keepalived-leader/model.js';

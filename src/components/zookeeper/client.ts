@@ -1,7 +1,7 @@
 import { connect } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { within } from '../../core/wait.js';
-import { endpointOf, type StackNode } from '../../stack/cluster.js';
+import { endpointOf, type StackNode } from '../cluster.js';
 import { folderOf, type KeyPlace } from '../dcs.js';
 import type { CreatedSnapshot } from '../change-recorder.js';
 import { ZooSession } from './session.js';

@@ -2,7 +2,7 @@ import type { Clock } from '../../core/clock.js';
 import { messageOf } from '../../core/errors.js';
 import { firstSuccess, retry, sleep } from '../../core/wait.js';
 import type { RecordEvent } from '../../history/events.js';
-import type { StackNode } from '../../stack/cluster.js';
+import type { StackNode } from '../cluster.js';
 import { ChangeRecorder } from '../change-recorder.js';
 import type { WatchedKeys } from '../dcs.js';
 import { GapKeeper, type Observer } from '../observer.js';

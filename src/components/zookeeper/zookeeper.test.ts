@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import type { StackNode } from '../../stack/cluster.js';
+import type { StackNode } from '../cluster.js';
 import { WatchedDcs } from '../testing/watched.js';
 import { zookeeper } from './dcs.js';
 import { zookeeperModel } from './model.js';

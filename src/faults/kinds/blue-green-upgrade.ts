@@ -1,4 +1,4 @@
-import { patroniNodes, type StackNode } from '../../stack/cluster.js';
+import { patroniNodes, type StackNode } from '../../components/cluster.js';
 import {
   CLUSTER_UPGRADE,
   clusterUpgradeProblems,

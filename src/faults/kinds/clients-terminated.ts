@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { execute } from '../../docker/exec.js';
-import type { StackNode } from '../../stack/cluster.js';
+import type { StackNode } from '../../components/cluster.js';
 import { defineFault } from '../define-fault.js';
 import { notPredicted } from '../failure-mode.js';
 import type { FaultContext, Injection } from '../fault.js';

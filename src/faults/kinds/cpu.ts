@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { timeout } from '../../core/timeouts.js';
 import { waitFor } from '../../core/wait.js';
-import type { StackNode } from '../../stack/cluster.js';
+import type { StackNode } from '../../components/cluster.js';
 import { defineFault } from '../define-fault.js';
 import { notPredicted } from '../failure-mode.js';
 import type { FaultContext, Injection } from '../fault.js';

@@ -4,7 +4,7 @@ import { timeout } from '../../core/timeouts.js';
 import { waitFor } from '../../core/wait.js';
 import { demultiplex } from '../../docker/container-log.js';
 import { PROJECT, PROJECT_LABEL, ROLE_LABEL, RUN_LABEL } from '../../docker/labels.js';
-import type { StackNode } from '../../stack/cluster.js';
+import type { StackNode } from '../../components/cluster.js';
 import { defineFault } from '../define-fault.js';
 import { notPredicted } from '../failure-mode.js';
 import type { FaultContext, Injection, Proof } from '../fault.js';

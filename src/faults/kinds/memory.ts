@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import type { StackNode } from '../../stack/cluster.js';
+import type { StackNode } from '../../components/cluster.js';
 import { defineFault } from '../define-fault.js';
 import { notPredicted } from '../failure-mode.js';
 import type { FaultContext, Injection } from '../fault.js';

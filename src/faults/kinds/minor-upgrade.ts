@@ -1,7 +1,7 @@
 import { addressOn } from '../../docker/address.js';
 import { execute } from '../../docker/exec.js';
 import { NEWER_LABEL } from '../../docker/labels.js';
-import type { StackNode } from '../../stack/cluster.js';
+import type { StackNode } from '../../components/cluster.js';
 import { RESTART, wholeSeconds } from '../containers.js';
 import { defineFault } from '../define-fault.js';
 import type { FaultContext, Injection } from '../fault.js';

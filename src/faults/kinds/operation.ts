@@ -4,7 +4,7 @@ import { getOnce, isAnswerLost, post, type HttpResponse } from '../../core/http.
 import { timeout } from '../../core/timeouts.js';
 import { changePatroniConfig, restOf } from '../../components/patroni/client.js';
 import type { Endpoint } from '../../core/http.js';
-import { patroniNodes, type StackNode } from '../../stack/cluster.js';
+import { patroniNodes, type StackNode } from '../../components/cluster.js';
 import { defineFault } from '../define-fault.js';
 import type { FaultContext, Injection } from '../fault.js';
 

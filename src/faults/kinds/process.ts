@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { PROCESS_MODELS, PROCESS_NAMES, type ProcessName } from '../../components/process-models.js';
 import { oneOf } from '../../core/nearest.js';
-import type { StackNode } from '../../stack/cluster.js';
+import type { StackNode } from '../../components/cluster.js';
 import { defineFault, type ParameterProblem } from '../define-fault.js';
 import type { FailureMode, FailureSettings } from '../failure-mode.js';
 import type { FaultContext, Injection } from '../fault.js';

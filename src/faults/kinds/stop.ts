@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import type { StackNode } from '../../stack/cluster.js';
+import type { StackNode } from '../../components/cluster.js';
 import { containerEnd, SIGKILLED, wholeSeconds } from '../containers.js';
 import { defineFault } from '../define-fault.js';
 import { durationOr, type Duration } from '../../core/duration.js';

@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { DCS_MODELS, DCS_NAMES, isDcs } from '../../components/dcs-models.js';
 import { oneOf } from '../../core/nearest.js';
 import { withHelper } from '../../docker/helper-container.js';
-import type { StackNode } from '../../stack/cluster.js';
+import type { StackNode } from '../../components/cluster.js';
 import { killContainer, volumesOf } from '../containers.js';
 import { defineFault } from '../define-fault.js';
 import type { FaultContext, Injection } from '../fault.js';

@@ -1,5 +1,5 @@
 import type { FaultStage } from '../../history/events.js';
-import type { Cluster, NodeRole, StackNetwork, StackNode } from '../../stack/cluster.js';
+import type { Cluster, NodeRole, StackNetwork, StackNode } from '../../components/cluster.js';
 import type { RunContext } from '../fault.js';
 import { Injector } from '../injector.js';
 import { Journal } from '../journal.js';

@@ -1,5 +1,5 @@
 import type { Path } from '../../core/yaml/source.js';
-import type { StackSettings } from '../../topology/settings.js';
+import type { StackSettings } from '../../components/settings.js';
 import type { Topology } from '../../topology/topology.js';
 
 /** Something well-formed that makes no sense: "expected …, got …", and where. */

@@ -3,7 +3,7 @@ import { didYouMean, oneOf } from '../../core/nearest.js';
 import { passThroughOf, isMapping } from '../../topology/pass-through-settings.js';
 import { chosenSettings } from '../../topology/replication.js';
 import { DYNAMIC_NAMES } from '../../components/patroni/dynamic-settings.js';
-import type { PassThroughSettings } from '../../topology/settings.js';
+import type { PassThroughSettings } from '../../components/settings.js';
 import type { Scenario } from '../schema.js';
 import type { Issue, StackContext } from './issue.js';
 

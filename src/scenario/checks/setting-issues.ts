@@ -1,5 +1,5 @@
 import { chosenSettings } from '../../topology/replication.js';
-import { mergeSettings, settingConflicts, type SettingName, type StackSettings } from '../../topology/settings.js';
+import { mergeSettings, settingConflicts, type SettingName, type StackSettings } from '../../components/settings.js';
 import { haproxySettings } from '../../topology/custom-haproxy.js';
 import { usesSetting, type Topology } from '../../topology/topology.js';
 import type { Scenario } from '../schema.js';

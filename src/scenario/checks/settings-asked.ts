@@ -1,6 +1,6 @@
 import { otherSettings } from '../../topology/packages.js';
 import { chosenSettings } from '../../topology/replication.js';
-import { mergeSettings, type StackSettings } from '../../topology/settings.js';
+import { mergeSettings, type StackSettings } from '../../components/settings.js';
 import type { Scenario } from '../schema.js';
 import type { StackContext } from './issue.js';
 

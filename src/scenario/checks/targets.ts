@@ -14,7 +14,7 @@ import {
 } from '../../faults/selectors.js';
 import { EVERYONE } from '../../faults/target-schema.js';
 import type { Topology } from '../../topology/topology.js';
-import type { NodeRole } from '../../stack/cluster.js';
+import type { NodeRole } from '../../components/cluster.js';
 import type { FaultStep, Scenario } from '../schema.js';
 import { isFault, singleSteps } from '../steps.js';
 import type { Issue, StackContext } from './issue.js';

@@ -1,6 +1,6 @@
 import { createServer, type Server, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import type { StackNode } from '../../../stack/cluster.js';
+import type { StackNode } from '../../cluster.js';
 import { CONSUL_HTTP_PORT } from '../client.js';
 
 interface Stored {

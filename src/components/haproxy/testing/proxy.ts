@@ -1,7 +1,7 @@
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { onTestFinished } from 'vitest';
-import type { StackNode } from '../../../stack/cluster.js';
+import type { StackNode } from '../../cluster.js';
 
 /** A statistics page that shows one server's states in turn, and then stays with the last. */
 export async function proxyWith(states: string[]): Promise<StackNode> {

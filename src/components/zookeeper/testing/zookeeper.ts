@@ -1,5 +1,5 @@
 import { createServer, type AddressInfo, type Server, type Socket } from 'node:net';
-import type { StackNode } from '../../../stack/cluster.js';
+import type { StackNode } from '../../cluster.js';
 import { ZOOKEEPER_PORT } from '../client.js';
 import { JuteReader, JuteWriter, Packets } from '../jute.js';
 

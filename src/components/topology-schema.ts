@@ -1,0 +1,76 @@
+import { z } from 'zod';
+import type { NodeRole } from './cluster.js';
+import { CONSUMER_NAMES } from './consumer-models.js';
+import { DCS_NAMES } from './dcs-models.js';
+import { PROXY_NAMES } from './router-models.js';
+import { routesSchema } from './topology-routes.js';
+
+const NODE_ROLES = [
+  'patroni',
+  ...DCS_NAMES,
+  ...PROXY_NAMES,
+  'client',
+  ...CONSUMER_NAMES,
+] as const satisfies readonly NodeRole[];
+
+const variable = z
+  .string()
+  .regex(/^[A-Z][A-Z0-9_]*$/, 'expected the name of an environment variable: PATRONI_CHAOS_TTL');
+const port = z.strictObject({
+  container: z.int().min(1).max(65_535).describe('The port inside the container.'),
+  env: variable.describe('The variable that says where it is published.'),
+});
+const command = z.array(z.string()).min(1);
+const account = z.strictObject({ user: z.string(), database: z.string().optional(), passwordEnv: variable });
+
+/** What the harness has to know about a stack and cannot read from its compose file: compose/topologies/*.yaml. */
+export const topologySchema = z.strictObject({
+  name: z.string(),
+  title: z.string(),
+  composeFile: z.string().describe('Relative to the description; an absolute path once loaded.'),
+  dataDiskFile: z.string().optional().describe('Added to composeFile where the setting dataDisk is not empty.'),
+  services: z
+    .array(z.strictObject({ name: z.string(), role: z.enum(NODE_ROLES), ports: z.record(z.string(), port) }))
+    .min(1)
+    .describe('One for each node; the name of the service is the name of the node and of its host.'),
+  routes: routesSchema,
+  withRoutes: z
+    .string()
+    .optional()
+    .describe('The topology with the same cluster and more routes: that of a scenario which names one of them.'),
+  sample: z
+    .string()
+    .optional()
+    .describe('The scenario that `npm test` runs on it, if it is not the default; without one, its cheapest failover.'),
+  supervisor: z
+    .strictObject({
+      pid: command,
+      kill: command,
+      killAndKeepDown: command,
+      freeze: command,
+      thaw: command,
+      stop: command,
+      start: command,
+    })
+    .optional()
+    .describe('What to run, as root, in a container of role patroni to reach the supervisor of Patroni.'),
+  proxySupervisor: z
+    .record(z.string(), z.strictObject({ pid: command, killAndKeepDown: command, start: command }))
+    .optional()
+    .describe('By program, what to run, as root, in a container that routes to reach the supervisor of that program.'),
+  accounts: z.strictObject({ superuser: account, replication: account, rewind: account, app: account }),
+  run: z
+    .strictObject({
+      id: variable,
+      imageTag: variable,
+      suite: variable,
+      bindAddress: variable,
+      scope: variable,
+      etcdToken: variable.optional(),
+      dynamicConfig: variable.optional().describe('Pass-through dynamic configuration of Patroni, as JSON.'),
+      tags: variable.optional().describe('Tags of Patroni by node, as JSON.'),
+    })
+    .describe('The variables for what belongs to a run rather than to a profile.'),
+});
+
+export type Topology = z.infer<typeof topologySchema>;

@@ -1,0 +1,71 @@
+import { clockFrom, newClockOrigin, type Clock } from '../../core/clock.js';
+import type { PollRate } from '../../history/poll-rate.js';
+import type { RecordEvent } from '../../history/events.js';
+import { createTables } from '../../run/tables.js';
+import { targetsOf, workloadOf } from '../../run/targets.js';
+import { DEFAULT_TOPOLOGY, scenarioSchema } from '../../scenario/schema.js';
+import type { ClockOffset } from '../../core/clock.js';
+import { measureEngineClock } from '../../docker/engine-clock.js';
+import { connectEngine, type Engine } from '../../docker/engine.js';
+import { ensureImages } from '../../images/images.js';
+import { loadProfile } from '../../topology/profile.js';
+import type { ReadyTimes } from '../../stack/ready.js';
+import type { StackSettings } from '../../components/settings.js';
+import { bringUp, removeStack } from '../../stack/stack.js';
+import { loadTopology } from '../../topology/topology.js';
+import type { Cluster } from '../../components/cluster.js';
+import { startWorkload, type Workload } from '../../workload/workload.js';
+
+/** A stack of the fast profile for a benchmark; taken down after the work, even if that failed. */
+export interface BenchStack {
+  engine: Engine;
+  cluster: Cluster;
+  clock: Clock;
+  engineClock: ClockOffset;
+  times: ReadyTimes;
+  /** Starts the default load; its events go to `record`. */
+  load(record: RecordEvent, pollRate?: PollRate): Promise<Workload>;
+}
+
+/** The default load of a scenario. */
+export const DEFAULT_LOAD = scenarioSchema.parse({
+  name: 'bench',
+  title: 'bench',
+  expect: { leader: 'any', writeOutage: 'any' },
+}).load;
+
+export async function withStack<T>(
+  work: (stack: BenchStack) => Promise<T>,
+  changed: Partial<StackSettings> = {},
+  topologyName = DEFAULT_TOPOLOGY,
+  lowPriority = false,
+): Promise<T> {
+  const engine = await connectEngine();
+  const topology = await loadTopology(topologyName);
+  const images = await ensureImages(engine, { composeFiles: [topology.composeFile] });
+  const settings = { ...(await loadProfile('fast')), ...changed };
+  const signal = new AbortController().signal;
+  const options = { engine, images, topology, settings, keep: false, seed: 1, signal, lowPriority };
+  const { cluster, times } = await bringUp(options);
+  const origin = newClockOrigin();
+  try {
+    return await work({
+      engine,
+      cluster,
+      clock: clockFrom(origin),
+      engineClock: await measureEngineClock(engine),
+      times,
+      load: async (record, pollRate) => {
+        const targets = targetsOf(cluster);
+        await createTables(targets);
+        const config = { ...workloadOf(DEFAULT_LOAD, targets, { seed: 1, poolsTransactions: false }), clock: origin };
+        const crash = (error: Error) => {
+          throw error;
+        };
+        return startWorkload(config, record, crash, pollRate);
+      },
+    });
+  } finally {
+    await removeStack(engine, cluster.runId);
+  }
+}

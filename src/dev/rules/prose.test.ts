@@ -1,0 +1,122 @@
+import { execFileSync } from 'node:child_process';
+import { existsSync, readFileSync } from 'node:fs';
+import { join, posix } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { packageRoot } from '../../core/paths.js';
+import { commentsOf } from './sources.js';
+
+/** Made by runs: nothing that people wrote. */
+const GENERATED = /^reports\/example\//;
+
+const root = packageRoot();
+const files = execFileSync('git', ['ls-files', '--cached', '--others', '--exclude-standard', '-z'], {
+  cwd: root,
+  encoding: 'utf8',
+})
+  .split('\0')
+  .filter((path) => path !== '' && existsSync(join(root, path)));
+const markdown = files.filter((path) => path.endsWith('.md') && !GENERATED.test(path));
+const sources = files.filter((path) => /^(src|scenarios\/tests)\/.*\.ts$/.test(path));
+const read = (path: string) => readFileSync(join(root, path), 'utf8');
+
+/** Links that lead to no file of the repository, or to no heading of a page. */
+function brokenLinks(path: string, text: string): string[] {
+  const targets = [...text.matchAll(/\]\(([^)\s]+)\)|^\[[^\]]+\]: (\S+)$|<(?:img|a) [^>]*?(?:src|href)="([^"]+)/gm)];
+  const links = targets.map((match) => match.slice(1).find(Boolean) ?? '').filter((link) => !/^[a-z]+:/.test(link));
+  return links.filter((link) => !leadsSomewhere(path, link)).map((link) => `${path}: ${link}`);
+}
+
+function leadsSomewhere(path: string, link: string): boolean {
+  const [file = '', anchor] = link.split('#');
+  const target = file === '' ? path : posix.join(posix.dirname(path), file);
+  if (!existsSync(join(root, target))) return false;
+  return anchor === undefined || anchorsOf(read(target)).includes(anchor);
+}
+
+/** The anchors that a page's headings get: lower case, without punctuation, hyphens for spaces. */
+function anchorsOf(text: string): string[] {
+  const headings = [...text.matchAll(/^#+ (.*)$/gm)].map(([, heading = '']) => heading.toLowerCase());
+  return headings.map((heading) => heading.replace(/[^\p{L}\p{N}_\- ]/gu, '').replaceAll(' ', '-'));
+}
+
+/** TypeScript, Markdown and YAML files, and paths below compose/, that a text names and that do not exist. */
+function missingFiles(path: string, text: string, known: readonly string[]): string[] {
+  const named = /(?<![\w.*/<-])(?:[\w./-]*\w\.(?:ts|md|yaml)|compose\/[\w./-]*\w)(?![\w-])/g;
+  const names = [...text.matchAll(named)].map(([name]) => name);
+  const isThere = (name: string) => {
+    const near = posix.normalize(posix.join(posix.dirname(path), name));
+    const bare = name.replace(/^(\.\/)+/, '');
+    return known.some(
+      (file) => file === near || file === bare || file.endsWith(`/${bare}`) || file.startsWith(`${bare}/`),
+    );
+  };
+  return [...new Set(names)].filter((name) => !isThere(name)).map((name) => `${path}: ${name}`);
+}
+
+/** Names that stand for a file of the reader's, or that a run writes. */
+const FOR_EXAMPLE = ['my.yaml', 'file.yaml', 'failover.ts', 'failover.test.ts', 'index.md'];
+const isExample = (finding: string) => FOR_EXAMPLE.some((name) => finding.endsWith(`: ${name}`));
+const withoutFences = (text: string) => text.replace(/^( *)```[\s\S]*?^\1```$/gm, '');
+
+/** A column of a page's table: its cell for each scenario that a row links to. */
+function cellsOf(page: string, column: number): Map<string, string> {
+  const rows = read(page).matchAll(/^\|[^\n]*\[`([a-z-]+)`\]\([^)]*\.yaml\)[^\n]*$/gm);
+  return new Map([...rows].map(([row, name = '']) => [name, row.split('|')[column]?.trim() ?? '']));
+}
+
+describe('the table of README.md', () => {
+  it('has the numbers of scenarios/README.md', () => {
+    const measured = cellsOf('scenarios/README.md', 3);
+    const told = cellsOf('README.md', 2);
+    expect(told.size).toBe(5);
+    expect([...told].map(([name]) => [name, measured.get(name)])).toEqual([...told]);
+  });
+
+  it("has the on-call advice of each scenario's `act:`", () => {
+    const advised = cellsOf('README.md', 5);
+    const actOf = (name: string) => /^act: >\n((?: {2}.*\n)+)/m.exec(read(`scenarios/${name}.yaml`))?.[1];
+    const acts = [...advised].map(([name]) => [name, actOf(name)?.trim().replace(/\s+/g, ' ')]);
+    expect(advised.size).toBe(5);
+    expect(acts).toEqual([...advised]);
+  });
+});
+
+describe.each(markdown)('%s', (path) => {
+  it('links to files that exist', () => expect(brokenLinks(path, read(path))).toEqual([]));
+  it('names files that exist', () => {
+    const missing = missingFiles(path, withoutFences(read(path)), files);
+    expect(missing.filter((finding) => !isExample(finding))).toEqual([]);
+  });
+});
+
+describe('the comments of the sources', () => {
+  it('name files that exist', () => {
+    const missing = sources.flatMap((path) => missingFiles(path, commentsOf(read(path)), files));
+    expect(missing.filter((finding) => !isExample(finding))).toEqual([]);
+  });
+});
+
+describe('these rules', () => {
+  it('see a file or a link that leads nowhere', () => {
+    const known = ['src/judge/outage.ts', 'scenarios/FINDINGS.md'];
+    const text = 'judge/outage.ts, `outage.ts` and FINDINGS.md; also profiles/*.yaml, judge/inage.ts and ../inage.ts.';
+    expect(missingFiles('src/README.md', text, known)).toEqual([
+      'src/README.md: judge/inage.ts',
+      'src/README.md: ../inage.ts',
+    ]);
+    const paths = 'compose/etcd, compose/etcd/start and compose/etcd/stop.';
+    expect(missingFiles('src/README.md', paths, ['compose/etcd/start'])).toEqual(['src/README.md: compose/etcd/stop']);
+    const links =
+      '[a](../README.md#limits) [b](../README.md#nowhere) <img src="none.svg"> [c](https://example.org)\n[1]: #one';
+    expect(brokenLinks('src/README.md', links)).toEqual([
+      'src/README.md: ../README.md#nowhere',
+      'src/README.md: none.svg',
+      'src/README.md: #one',
+    ]);
+  });
+
+  it('read comments and nothing else', () => {
+    const text = "/** judge.ts */\nconst b = 'b.ts'; // facts.ts\nfunction d(/* lsn.ts */) { // nodes.ts\n}";
+    expect(commentsOf(text).split('\n')).toEqual(['/** judge.ts */', '// facts.ts', '/* lsn.ts */', '// nodes.ts']);
+  });
+});

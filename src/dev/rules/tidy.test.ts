@@ -1,0 +1,190 @@
+import { execFileSync } from 'node:child_process';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { packageRoot } from '../../core/paths.js';
+import { FAULTS } from '../../faults/registry.js';
+import { importsOf } from './imports.js';
+import { isExempt, sourceFiles, type SourceFile } from './sources.js';
+
+/** The folders of src/, a layer a line. Each imports only those before it, types included, so there is no cycle. */
+const ORDER = [
+  ['core', 'history'],
+  ['docker', 'images', 'setup'],
+  ['components', 'topology', 'stack', 'user-compose'],
+  ['workload', 'faults', 'scenario', 'import'],
+  ['judge', 'report'],
+  ['run', 'campaign', 'bisect', 'watch'],
+  ['library', 'index.ts', 'vitest.ts', 'cli'],
+  ['dev'],
+].flat();
+
+/** Folders that only compute: they must be able to run where there is neither a database nor an engine. */
+const PURE = ['judge', 'report'];
+const DRIVERS = ['pg', 'dockerode', 'testcontainers', 'etcd3'];
+
+const MAY_PRINT = ['cli', 'report', 'dev'];
+/** Written in pieces, so that this file does not contain what it looks for. */
+const REGISTRIES = [
+  'docker' + '.io/',
+  'registry.npm' + 'js',
+  'deb.' + 'debian.org',
+  'quay' + '.io',
+  'ghcr' + '.io',
+  'pypi' + '.org',
+];
+
+const folderOf = (path: string) => path.split('/')[0] ?? '';
+/** "judge/judge.ts imports run/steps" for each arrow that runs the wrong way. */
+function wrongArrows(files: readonly SourceFile[]): string[] {
+  return files
+    .filter((file) => !isExempt(file))
+    .flatMap((file) => {
+      const allowed = ORDER.slice(0, ORDER.indexOf(folderOf(file.path)) + 1);
+      if (allowed.length === 0) return [`${file.path} is in a folder that has no place in the order`];
+      return importsOf(file)
+        .filter(({ of, isLocal }) => isLocal && !allowed.includes(folderOf(`${of}.ts`)))
+        .map(({ of, isType }) => `${file.path} imports ${isType ? 'a type of ' : ''}${of}`);
+    });
+}
+
+/** "judge/judge.ts needs pg" for each database or engine driver that a pure folder reaches, however far down. */
+function driversReached(files: readonly SourceFile[]): string[] {
+  const imports = new Map(
+    files.map((file) => [file.path.replace(/\.ts$/, ''), importsOf(file).filter(({ isType }) => !isType)]),
+  );
+  const reach = (path: string, seen: Set<string>): string[] => {
+    if (seen.has(path)) return [];
+    seen.add(path);
+    return (imports.get(path) ?? []).flatMap(({ of, isLocal }) => (isLocal ? reach(of, seen) : [of]));
+  };
+  return files
+    .filter((file) => PURE.includes(folderOf(file.path)) && !isExempt(file))
+    .flatMap(({ path }) =>
+      DRIVERS.filter((driver) => reach(path.replace(/\.ts$/, ''), new Set()).includes(driver)).map(
+        (driver) => `${path} needs ${driver}`,
+      ),
+    );
+}
+
+/** Where a fault's name may be asked for: its own file. */
+const FAULT_KINDS = 'faults/kinds/';
+
+/**
+ * "judge/rejoin.ts: fault === 'kill'" for each place that asks which fault it has instead of asking the fault: a
+ * comparison, a switch, a list of names, or a table by names.
+ */
+function asksForFaults(files: readonly SourceFile[], names: readonly string[]): string[] {
+  const name = `['"](?:${names.join('|')})['"]`;
+  const asking = [
+    `\\bfault\\s*[!=]==?\\s*${name}`,
+    `${name}\\s*[!=]==?\\s*[\\w.]*\\bfault\\b`,
+    `\\bswitch \\([\\w.]*\\bfault\\)`,
+    `\\.includes\\([\\w.]*\\bfault\\)`,
+    `\\.has\\([\\w.]*\\bfault\\)`,
+    `\\bRecord<(?:FaultName|FaultStep\\['fault'\\])`,
+    `\\b(?:FaultName|FaultStep\\['fault'\\])\\[\\]`,
+    `(?:FaultParameters|FaultStep) & \\{ fault: ${name}`,
+  ];
+  const pattern = new RegExp(asking.join('|'), 'g');
+  return files
+    .filter((file) => !isExempt(file) && !file.path.startsWith(FAULT_KINDS))
+    .flatMap(({ path, text }) => [...text.matchAll(pattern)].map(([found]) => `${path}: ${found}`));
+}
+
+const printing = (files: readonly SourceFile[]) =>
+  files
+    .filter(({ path, text }) => /\bconsole\s*\./.test(text) && !MAY_PRINT.includes(folderOf(path)))
+    .map(({ path }) => path);
+
+const root = packageRoot();
+const sources = sourceFiles();
+
+describe('src/', () => {
+  it('imports only from earlier folders', () => expect(wrongArrows(sources)).toEqual([]));
+  it('judges and reports without a database or an engine', () => expect(driversReached(sources)).toEqual([]));
+  it('prints only where a person reads', () => expect(printing(sources)).toEqual([]));
+  it('asks a fault what it does, and not which one it is', () => {
+    const names = FAULTS.map(({ name }) => name);
+    expect(asksForFaults(sources, names)).toEqual([]);
+  });
+});
+
+describe('the repository', () => {
+  it('names no registry: they are configured on the machine', () => {
+    const tracked = execFileSync('git', ['ls-files', '-z'], { cwd: root, encoding: 'utf8' })
+      .split('\0')
+      .filter(Boolean);
+    const naming = tracked.filter((path) => {
+      const text = readIfThere(join(root, path));
+      return REGISTRIES.some((registry) => text.includes(registry));
+    });
+    expect(naming).toEqual([]);
+  });
+});
+
+/** A file may be listed and already deleted in the work tree. */
+function readIfThere(path: string): string {
+  try {
+    return readFileSync(path, 'latin1');
+  } catch {
+    return '';
+  }
+}
+
+describe('these rules', () => {
+  const file = (path: string, ...lines: string[]) => ({ path, text: lines.join('\n') });
+
+  it('see an arrow that runs the wrong way, in every form of import', () => {
+    const bad = [
+      file('judge/a.ts', "import { x } from '../run/steps.js';", "import type { Y } from '../cli/main.js';"),
+      file('core/b.ts', "export * from '../history/events.js';"),
+      file('topology/c.ts', "const d = await import('../stack/engine.js');"),
+      file('stack/e.ts', "import { F } from '../history/events.js';", "import { G } from './g.js';"),
+      file('attic/h.ts', ''),
+    ];
+    expect(wrongArrows(bad)).toEqual([
+      'judge/a.ts imports run/steps',
+      'judge/a.ts imports a type of cli/main',
+      'core/b.ts imports history/events',
+      'topology/c.ts imports stack/engine',
+      'attic/h.ts is in a folder that has no place in the order',
+    ]);
+  });
+
+  it('see a driver behind another file, and not behind a type', () => {
+    const files = [
+      file('judge/a.ts', "import { b } from '../stack/b.js';"),
+      file('judge/c.ts', "import type { b } from '../stack/b.js';"),
+      file('stack/b.ts', "import './d.js';"),
+      file('stack/d.ts', "import pg from 'pg';"),
+    ];
+    expect(driversReached(files)).toEqual(['judge/a.ts needs pg']);
+  });
+
+  it('see which code asks for the name of a fault, outside its file and tests', () => {
+    const asking = [
+      "if (step.fault === 'kill') return;",
+      "if ('stop' !== injection.fault) return;",
+      'switch (step.fault) {',
+      "const silent = ['kill', 'stop'].includes(step.fault);",
+      'const modes: Record<FaultName, string> = {};',
+      "const over: readonly FaultStep['fault'][] = [];",
+      "function f(step: FaultStep & { fault: 'kill' }) {}",
+    ];
+    const found = asksForFaults([file('judge/a.ts', ...asking)], ['kill', 'stop']);
+    expect(found).toHaveLength(asking.length);
+    expect(found[0]).toBe("judge/a.ts: fault === 'kill'");
+    const allowed = [
+      file('faults/kinds/kill.ts', ...asking),
+      file('judge/a.test.ts', ...asking),
+      file('judge/b.ts', "if (signal === 'kill') return;", 'if (step.fault === earlier.fault) return;'),
+    ];
+    expect(asksForFaults(allowed, ['kill', 'stop'])).toEqual([]);
+  });
+
+  it('see which files print', () => {
+    const files = [file('core/a.ts', 'console.log(1)'), file('cli/b.ts', 'console.log(1)')];
+    expect(printing(files)).toEqual(['core/a.ts']);
+  });
+});

@@ -1,0 +1,99 @@
+import type { Scenario } from '../../../scenario/schema.js';
+import { markdownTable } from '../readme-sections.js';
+
+export type Bug = NonNullable<Scenario['bug']>;
+
+/** What all runs of a scenario on one Debian release showed, as results.json keeps it. */
+export interface Measured {
+  /** Runs that failed in a check that the bug turns red. */
+  reproduced: number;
+  /** Those of them in which the machine could not keep up. By itself such a run would say nothing. */
+  onBusyMachine: number;
+  /** Runs that passed. */
+  passed: number;
+  /** All others: failed for another reason, inconclusive, or an error. */
+  unclear: number;
+  patroni: string;
+  /** The commit of this project that reproduced it last or, if none has, that measured last; and its day. */
+  commit: string;
+  date: string;
+}
+
+/** Scenario → Debian release → its runs. */
+export type Results = Readonly<Record<string, Readonly<Record<string, Measured>>>>;
+
+/** Adds runs to earlier ones of the same version. */
+export function addRuns(before: Measured | undefined, now: Measured): Measured {
+  if (before?.patroni !== now.patroni) return now;
+  const { commit, date } = now.reproduced > 0 || before.reproduced === 0 ? now : before;
+  const sum = (key: 'reproduced' | 'onBusyMachine' | 'passed' | 'unclear') => before[key] + now[key];
+  const [reproduced, onBusyMachine] = [sum('reproduced'), sum('onBusyMachine')];
+  return {
+    reproduced,
+    onBusyMachine,
+    passed: sum('passed'),
+    unclear: sum('unclear'),
+    patroni: now.patroni,
+    commit,
+    date,
+  };
+}
+
+interface Entry {
+  name: string;
+  title: string;
+  bug: Bug;
+}
+
+/** A row for each bug: number, what it is, both releases with their rates, the command, and our commit. */
+export function recordTable(entries: readonly Entry[], results: Results): string {
+  const rows = entries.map(({ name, title, bug }) => {
+    const [present, absent] = [bug.presentIn, bug.absentIn].map((suite) => results[name]?.[suite]);
+    return [
+      bug.numbers.map(issueLink).join(', '),
+      `[${title}](track-record/${name}.yaml)`,
+      `${bug.presentIn}: ${rateText(present)}`,
+      `${bug.absentIn}: ${rateText(absent)}`,
+      `\`npx patroni-chaos campaign ${name} --suite ${bug.presentIn} --runs 5\``,
+      present && present.reproduced > 0 ? present.commit : '–',
+    ];
+  });
+  return markdownTable(['Patroni', 'the bug', 'has it', 'has it not', 'command', 'last reproduced'], rows);
+}
+
+/** Patroni's repository redirects from an issue to a pull request of that number. */
+function issueLink(number: number): string {
+  return `[#${number}](https://github.com/patroni/patroni/issues/${number})`;
+}
+
+/** "**5 of 5**, 2 on a busy machine, Patroni 3.0.2" */
+function rateText(measured: Measured | undefined): string {
+  if (!measured) return 'not run';
+  const { reproduced, onBusyMachine: busy, passed, unclear, patroni } = measured;
+  const notes = [
+    ...(busy === 0 ? [] : [`${busy} on a busy machine`]),
+    ...(unclear === 0 ? [] : [`${unclear} more could not tell`]),
+  ];
+  return [`**${reproduced} of ${reproduced + passed}**`, ...notes, `Patroni ${patroni}`].join(', ');
+}
+
+/** Runs on the release with a bug that are enough to count it as shown. */
+const ENOUGH_RUNS = 5;
+
+/** Whether runs show a bug for certain: all of ENOUGH_RUNS or more with it, and none of one or more without it. */
+export function isShown(present: Measured | undefined, absent: Measured | undefined): boolean {
+  if (!present || !absent) return false;
+  const isInEachRun = present.reproduced >= ENOUGH_RUNS && present.passed === 0;
+  return isInEachRun && absent.reproduced === 0 && absent.passed > 0;
+}
+
+/** "8 of 13 bugs are shown: …", with the rule of `isShown`. */
+export function headline(entries: readonly Entry[], results: Results): string {
+  const shown = entries.filter(({ name, bug }) =>
+    isShown(results[name]?.[bug.presentIn], results[name]?.[bug.absentIn]),
+  );
+  return (
+    `${shown.length} of ${entries.length} bugs are shown: at least ${ENOUGH_RUNS} runs could tell on the release ` +
+    'that has the bug, all of them failed, and none did on the other release.'
+  );
+}

@@ -1,0 +1,39 @@
+import { DCS_NAMES } from '../components/dcs-models.js';
+import { DCS } from '../components/dcs-registry.js';
+import type { KeyPlace } from '../components/dcs.js';
+import type { Engine } from '../docker/engine.js';
+import type { StackNode } from '../components/cluster.js';
+import { addressOf } from './containers.js';
+import type { Mapping } from './map-option.js';
+import type { ContainerPrograms } from './members.js';
+import { reachOf } from './reach.js';
+import type { UsualPort } from './usual-ports.js';
+
+/**
+ * The members of the DCS that hold this cluster's keys: containers of the project that run one, or those that `--map`
+ * names. None where it is elsewhere, or does not let us in.
+ */
+export async function findDcsMembers(
+  engine: Engine,
+  running: readonly ContainerPrograms[],
+  { map, cluster, usual }: { map: readonly Mapping[]; cluster: KeyPlace; usual: UsualPort },
+): Promise<StackNode[]> {
+  const found = await Promise.all(
+    DCS_NAMES.map(async (role) => {
+      const mapped = map.filter(({ what }) => what === role);
+      const nodes = running.flatMap(({ container, programs }) => {
+        const own = mapped.find(({ service }) => service === container.service);
+        if (mapped.length > 0 ? !own : !programs.has(role)) return [];
+        const client = reachOf(container, own?.port ?? usual(role, 'client'), engine);
+        if (!client) return [];
+        const ip = addressOf(container);
+        const name = programs.has('patroni') ? `${container.service}-${role}` : container.service;
+        return [{ name, role, containerId: container.id, ip, ports: new Map([['client', client]]) }];
+      });
+      const reads = nodes.map((node) => DCS[role].read(node, cluster, 2000).catch(() => []));
+      const holdsKeys = (await Promise.all(reads)).some((keys) => keys.some(({ key }) => key === 'leader'));
+      return holdsKeys ? nodes : [];
+    }),
+  );
+  return found.find((nodes) => nodes.length > 0) ?? [];
+}

@@ -1,0 +1,217 @@
+import type { Clock } from '../../core/clock.js';
+import { messageOf } from '../../core/errors.js';
+import { refusalOf } from '../../workload/ask-host.js';
+import { READ_ONLY } from '../../core/sqlstates.js';
+import { classify } from '../../workload/classify.js';
+import { ConnectionLimit } from '../../workload/connection-limit.js';
+import { READ_ONLY_SESSION } from '../../workload/dial.js';
+import type { ProbedHost } from '../../workload/end-probe.js';
+import { PacedLoad, type AttemptResult, type PacedOptions } from '../../workload/paced.js';
+import type { ProxyReachability } from '../../workload/proxy-reachability.js';
+import type { Session } from '../../workload/session.js';
+import { Ticker } from '../../workload/ticker.js';
+import type { NodeAnswer, StatementAttempt } from './attempt.js';
+import type { Open } from './connect.js';
+import { ROTATE_EVERY_MS, SESSIONS, type HatestSettings, type TableName } from './hatest-settings.js';
+import { ReplayLag } from './replay-lag.js';
+import {
+  answerOf,
+  freshnessOf,
+  insertInto,
+  selectFreshness,
+  SELECT_READABLE,
+  SELECT_IDENTITY,
+  type ReadRow,
+  type IdentityRow,
+} from './statements.js';
+import { ensureTable, isTableMissing, quoted } from './table.js';
+import { ChaosError, EnvironmentError } from '../../core/errors.js';
+
+export interface LoadContext {
+  settings: HatestSettings;
+  clock: Clock;
+  open: Open;
+  /** Called for every attempt once its outcome is known. */
+  record: (attempt: StatementAttempt) => void;
+  /** Called for errors that waiting cannot solve: a table that hatest did not make, a missing privilege. */
+  fatal: (error: ChaosError) => void;
+  pace: Pace;
+}
+
+/** When a load makes its attempts. */
+export interface Pace {
+  ticker: Ticker;
+  /** The interval in ms, at this moment of an outage, between attempts that are refused at once. */
+  outageIntervalMs: () => number;
+  /** Knows when the leader has changed. */
+  reachability?: ProxyReachability;
+  /** The hosts of a list that are each asked by itself for the end of an outage of writes. */
+  hosts?: readonly ProbedHost[];
+}
+
+/**
+ * The pace of a session by itself. Nothing else rests on its wake-ups, each of which costs more than an insert
+ * (workload/ticker.ts). In an outage it is no faster than requested: the cluster may not be a test cluster, and an
+ * outage must not bring it additional load.
+ */
+export function steadyPace({ rate }: HatestSettings, clock: Clock): Pace {
+  const intervalMs = 1000 / rate;
+  return { ticker: new Ticker(clock, undefined, intervalMs), outageIntervalMs: () => intervalMs };
+}
+
+const INSUFFICIENT_PRIVILEGE = '42501';
+
+/** Common part of writes and reads: pacing, and the record of a failed connection. */
+function paced(name: string, context: LoadContext, execute: PacedOptions['execute']): PacedLoad {
+  const { settings, clock, open, record, pace } = context;
+  const severalHosts = settings.hosts.length > 1;
+  return new PacedLoad({
+    name,
+    ...pace,
+    // It tells of a proxy, and a list goes past it.
+    reachability: severalHosts ? undefined : pace.reachability,
+    perSecond: settings.rate,
+    sessions: SESSIONS,
+    clock,
+    limit: new ConnectionLimit(clock),
+    // Skipped attempts need no record: they widen the uncertainty of an outage, which is computed from the attempts
+    // made.
+    record: () => undefined,
+    open,
+    rotateEveryMs: ROTATE_EVERY_MS,
+    severalHosts,
+    sparesProxy: true,
+    connectFailed: (_slot, startMs, error, host) => {
+      record({ startMs, t: clock.now(), stage: 'connect', ...hostOf(host), ...classify(error, 'connect') });
+    },
+    execute,
+  });
+}
+
+function hostOf(host: string | undefined): Pick<StatementAttempt, 'host'> {
+  return host === undefined ? {} : { host };
+}
+
+/** Inserts numbered rows. Creates the table once a primary answers, and again if a failover lost it. */
+export function writes(context: LoadContext, run: string): PacedLoad {
+  const { settings, clock, record } = context;
+  const table = new TableOnDemand(settings, context.fatal);
+  const insert = insertInto(settings.table);
+  let lastSeq = 0;
+  return paced('hatest', context, async (_slot, startMs, session, host) => {
+    // Asked first: on a replica each refused INSERT is lines in its log.
+    const refusal = host !== undefined ? await refusalOf(session, settings.connectTimeoutMs) : null;
+    if (refusal) {
+      record({ startMs, t: clock.now(), stage: 'connect', ...hostOf(host), ...classify(refusal, 'connect') });
+      return afterFailure(session, refusal.code === READ_ONLY_SESSION);
+    }
+    const base = { startMs, stage: 'execute' as const, ...hostOf(host) };
+    const sent: { seq?: number } = {};
+    try {
+      await table.ensure(session);
+      sent.seq = lastSeq += 1;
+      const answer = await session.run(insert, [run, sent.seq, clock.toWall(startMs)]);
+      const { localOnly } = session;
+      const said = { ...(answer ? { answer } : {}), ...(localOnly ? { localOnly } : {}) };
+      record({ ...base, ...sent, t: clock.now(), outcome: 'ok', ...said });
+      return { ok: true, session: 'good' };
+    } catch (error) {
+      // A row that was never sent cannot have been applied.
+      const failure = classify(error, sent.seq === undefined ? 'connect' : 'execute');
+      const t = clock.now();
+      if (isTableMissing(failure.code)) table.forget();
+      const readOnly = failure.code === READ_ONLY;
+      const answer = readOnly ? await whoIs(session) : undefined;
+      record({ ...base, ...sent, t, ...failure, ...(answer ? { answer } : {}) });
+      return afterFailure(session, readOnly || isTableMissing(failure.code));
+    }
+  });
+}
+
+/** Reads the node's identity, role and freshness. */
+export function reads(context: LoadContext): PacedLoad {
+  const { settings, clock, record } = context;
+  const tableOf = new WeakMap<Session, TableName | null>();
+  const replayLag = new ReplayLag();
+  return paced('hatest', context, async (_slot, startMs, session) => {
+    const base = { startMs, stage: 'execute' as const };
+    try {
+      const table = tableOf.get(session) ?? (await readable(session, settings.table));
+      tableOf.set(session, table);
+      const [row] = await session.query<ReadRow>({ text: selectFreshness(table), values: [] });
+      const t = clock.now();
+      record({
+        ...base,
+        t,
+        outcome: 'ok',
+        ...(row ? { answer: answerOf(row), freshness: freshnessOf(row, clock.toWall(t), replayLag) } : {}),
+      });
+      return { ok: true, session: 'good' };
+    } catch (error) {
+      record({ ...base, t: clock.now(), ...classify(error, 'connect') });
+      return afterFailure(session, false);
+    }
+  });
+}
+
+function afterFailure(session: Session, usable: boolean): AttemptResult {
+  if (!usable) session.drop();
+  return { ok: false, session: usable ? 'read-only' : 'broken' };
+}
+
+async function readable(session: Session, table: TableName): Promise<TableName | null> {
+  const [row] = await session.query<{ readable: boolean }>({
+    text: SELECT_READABLE,
+    values: [`"${table.schema}"`, quoted(table)],
+  });
+  return row?.readable ? table : null;
+}
+
+async function whoIs(session: Session): Promise<NodeAnswer | undefined> {
+  try {
+    const [row] = await session.query<IdentityRow>({ text: SELECT_IDENTITY, values: [] });
+    return row && answerOf(row);
+  } catch {
+    return undefined;
+  }
+}
+
+/** Creates the table in the first session; the others wait for it. */
+class TableOnDemand {
+  private making: Promise<void> | null = null;
+
+  constructor(
+    private readonly settings: HatestSettings,
+    private readonly fatal: (error: ChaosError) => void,
+  ) {}
+
+  async ensure(session: Session): Promise<void> {
+    this.making ??= ensureTable(session, this.settings.table);
+    const { making } = this;
+    try {
+      await making;
+    } catch (error) {
+      if (this.making === making) this.making = null;
+      const hopeless = this.hopeless(error);
+      if (hopeless) this.fatal(hopeless);
+      throw error;
+    }
+  }
+
+  forget(): void {
+    this.making = null;
+  }
+
+  private hopeless(error: unknown): ChaosError | null {
+    if (error instanceof ChaosError) return error;
+    if ((error as { code?: unknown }).code !== INSUFFICIENT_PRIVILEGE) return null;
+    const { user, database, table } = this.settings;
+    return new EnvironmentError(`cannot create the table ${table.schema}.${table.name}: ${messageOf(error)}`, {
+      code: 'TABLE_PRIVILEGE',
+      hint:
+        `GRANT CREATE ON DATABASE ${database} TO ${user}; or use --table with a schema where ${user} may create one; ` +
+        'or use --read-only.',
+      cause: error,
+    });
+  }
+}
