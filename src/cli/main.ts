@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-import { Command, CommanderError } from 'commander';
+import { Command, CommanderError, Option } from 'commander';
 import { ChaosError, ExitCode, messageOf } from '../core/errors.js';
 import { keepHeapSmall } from '../core/heap.js';
 import { packageVersion } from '../core/paths.js';
@@ -59,6 +59,8 @@ function program(finish: (result: CommandResult) => void): Command {
   );
   addProjectOptions(addSpreadOptions(run, ['keep', 'bail']), ['keep'])
     .option('--keep', 'leave the stack running afterwards', false)
+    .option('--reuse-stacks', 'scenarios with the same settings share a stack, one after another', false)
+    .addOption(new Option('--bring-up-ahead', 'has no effect').default(false).hideHelp())
     .option('--junit <file>', 'also write all runs to one JUnit file (each run always has its own)')
     .option('--setup', 'prepare this machine first, as `setup` does', false)
     .option('--json', 'print one JSON document on stdout', false)
