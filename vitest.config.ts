@@ -4,8 +4,8 @@ import { BaseSequencer, type TestSpecification } from 'vitest/node';
 
 const isWhole = process.env['PATRONI_CHAOS_ALL'] !== undefined;
 /** Some CIs set FORCE_COLOR. No test may depend on that. */
-const setupFiles = ['scenarios/tests/without-colour.ts'];
-const withScope = [...setupFiles, 'scenarios/tests/with-scope.ts'];
+const setupFiles = ['scenarios/tests/support/without-colour.ts'];
+const withScope = [...setupFiles, 'scenarios/tests/support/with-scope.ts'];
 const CATALOGUE = 'scenarios/tests/catalogue.test.ts';
 const EXCLUSIVE = ['published-bugs', 'exclusive'].map((name) => `scenarios/tests/${name}.test.ts`);
 const LONG = ['swarm', 'kill-9', 'campaign-workers', 'campaign', 'slow-checks'].map(
@@ -57,7 +57,7 @@ const aroundRuns = {
 export default defineConfig({
   test: {
     retry: 0,
-    globalSetup: 'scenarios/tests/temporary-files.ts',
+    globalSetup: 'scenarios/tests/support/temporary-files.ts',
     sequence: { sequencer: LongestFirst },
     projects: [
       {

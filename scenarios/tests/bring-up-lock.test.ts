@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { FaultStage, HistoryEvent, RunPhase } from '../../src/history/events.js';
-import { watchBringUp } from './bring-up-lock.js';
+import { watchBringUp } from './support/bring-up-lock.js';
 
 const at = { id: 0, t: 0, unc: 0, src: 'test' };
 const phase = (name: RunPhase): HistoryEvent => ({ ...at, kind: 'phase', phase: name });

@@ -8,9 +8,9 @@ import { sleep } from '../../src/core/wait.js';
 import { connectEngine } from '../../src/docker/engine.js';
 import { ROLE_LABEL } from '../../src/docker/labels.js';
 import type { RunResult } from '../../src/judge/run-result.js';
-import { newestOfSeed, REPORTS, said, startCli } from './cli.js';
-import { orphans, leftBy } from './engine.js';
-import { withReducedLoad } from './reduced-load.js';
+import { newestOfSeed, REPORTS, said, startCli } from './support/cli.js';
+import { orphans, leftBy } from './support/engine.js';
+import { withReducedLoad } from './support/reduced-load.js';
 
 /** The process IDs of the workers that a campaign has started. */
 async function workersOf({ pid }: ReturnType<typeof startCli>): Promise<number[]> {

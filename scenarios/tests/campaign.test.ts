@@ -2,9 +2,9 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import type { CampaignResult } from '../../src/campaign/campaign.js';
-import { newestOfSeed, REPORTS, startCli } from './cli.js';
-import { leftBy } from './engine.js';
-import { withReducedLoad } from './reduced-load.js';
+import { newestOfSeed, REPORTS, startCli } from './support/cli.js';
+import { leftBy } from './support/engine.js';
+import { withReducedLoad } from './support/reduced-load.js';
 
 function readResult(directory: string): CampaignResult {
   return JSON.parse(readFileSync(join(directory, 'campaign.json'), 'utf8')) as CampaignResult;

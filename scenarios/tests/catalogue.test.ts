@@ -10,14 +10,14 @@ import { loadScenarioFile } from '../../src/scenario/load.js';
 import { DEFAULT_TOPOLOGY, judgesBringUp, type Scenario } from '../../src/scenario/schema.js';
 import { resolveStack } from '../../src/topology/resolve-stack.js';
 import { topologyOf } from '../../src/topology/topology.js';
-import { latestDirectory, startCli } from './cli.js';
-import { orphans } from './engine.js';
-import { coresGranted, watchMachine } from './machine.js';
-import { PLANTED, type Planted } from './planted.js';
-import type { Planned } from './queue.js';
-import { Schedule } from './schedule.js';
-import { writeSuiteIndex } from './suite-index.js';
-import { expectedMs, oneOfEachLab, stacksFor, tallyLines } from './suite.js';
+import { latestDirectory, startCli } from './support/cli.js';
+import { orphans } from './support/engine.js';
+import { coresGranted, watchMachine } from './support/machine.js';
+import { PLANTED, type Planted } from './support/planted.js';
+import type { Planned } from './support/queue.js';
+import { Schedule } from './support/schedule.js';
+import { writeSuiteIndex } from './support/suite-index.js';
+import { expectedMs, oneOfEachLab, stacksFor, tallyLines } from './support/suite.js';
 
 /**
  * The scenarios to run: those of the default topology and one of each other, all (PATRONI_CHAOS_ALL, which

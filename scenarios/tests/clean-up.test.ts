@@ -2,10 +2,10 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { readHistory } from '../../src/history/read.js';
-import { startCli } from './cli.js';
-import { lastStarted, startedUntil } from './interrupt.js';
-import { leftBy } from './engine.js';
-import { withReducedLoad } from './reduced-load.js';
+import { startCli } from './support/cli.js';
+import { lastStarted, startedUntil } from './support/interrupt.js';
+import { leftBy } from './support/engine.js';
+import { withReducedLoad } from './support/reduced-load.js';
 
 describe('what a run leaves behind', () => {
   it('Ctrl-C in the middle of a fault heals, takes the stack down, writes what there is, and exits 130', async () => {

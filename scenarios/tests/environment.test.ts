@@ -5,8 +5,8 @@ import { describe, expect, it } from 'vitest';
 import { connectEngine } from '../../src/docker/engine.js';
 import { COMPOSE_PROJECT } from '../../src/docker/labels.js';
 import { withLabels } from '../../src/docker/sweep.js';
-import { REPORTS, startCli } from './cli.js';
-import { leftBy } from './engine.js';
+import { REPORTS, startCli } from './support/cli.js';
+import { leftBy } from './support/engine.js';
 
 /** With a bad machine or command line, users get an exit code and a hint what to do. */
 describe('a bad environment', () => {

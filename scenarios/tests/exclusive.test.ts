@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import type { CampaignResult } from '../../src/campaign/campaign.js';
-import { REPORTS, startCli } from './cli.js';
-import { orphans } from './engine.js';
-import { TESTS_SCOPE } from './with-scope.js';
+import { REPORTS, startCli } from './support/cli.js';
+import { orphans } from './support/engine.js';
+import { TESTS_SCOPE } from './support/with-scope.js';
 
 // Runs after all other tests and with none in parallel (vitest.config.ts). So its measurements count, and leftovers are
 // those of the other tests.

@@ -10,8 +10,8 @@ import { resetTables } from '../../src/run/tables.js';
 import { removeStack } from '../../src/stack/stack.js';
 import { dial } from '../../src/workload/dial.js';
 import { routeTarget } from '../../src/workload/testing/route-target.js';
-import { REPORTS, startCli } from './cli.js';
-import { countingProxy } from './counting-proxy.js';
+import { REPORTS, startCli } from './support/cli.js';
+import { countingProxy } from './support/counting-proxy.js';
 
 interface Up {
   project: string;

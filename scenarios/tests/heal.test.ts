@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { startCli } from './cli.js';
-import { startedUntil } from './interrupt.js';
-import { leftBy, runningNodes } from './engine.js';
-import { withReducedLoad } from './reduced-load.js';
+import { startCli } from './support/cli.js';
+import { startedUntil } from './support/interrupt.js';
+import { leftBy, runningNodes } from './support/engine.js';
+import { withReducedLoad } from './support/reduced-load.js';
 
 /** Matches the node that is being stopped. The sweep of an earlier killed run is printed before. */
 const STOPPING = /docker +(\S+) kill/;

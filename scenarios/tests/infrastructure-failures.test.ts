@@ -5,13 +5,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import type { RunResult } from '../../src/judge/run-result.js';
-import { REPORTS, startCli } from './cli.js';
+import { REPORTS, startCli } from './support/cli.js';
 import { requireCapabilities } from '../../src/faults/capabilities.js';
 import { FAULTS } from '../../src/faults/registry.js';
 import { findImages } from '../../src/images/images.js';
 import { connectEngine } from '../../src/docker/engine.js';
-import { leftBy } from './engine.js';
-import { withReducedLoad } from './reduced-load.js';
+import { leftBy } from './support/engine.js';
+import { withReducedLoad } from './support/reduced-load.js';
 
 /** A separate folder: other test files run the same scenarios at the same time. */
 const OUT = join(REPORTS, 'infrastructure-failures');

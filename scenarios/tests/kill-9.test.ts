@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import { seededRandom } from '../../src/core/random.js';
-import { REPORTS, startCli } from './cli.js';
-import { leftBy } from './engine.js';
-import { withReducedLoad } from './reduced-load.js';
+import { REPORTS, startCli } from './support/cli.js';
+import { leftBy } from './support/engine.js';
+import { withReducedLoad } from './support/reduced-load.js';
 
 /** Approximate duration of `leader-stop` with other runs in parallel. */
 const LONGEST_MS = 28_000;

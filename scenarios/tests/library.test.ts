@@ -5,8 +5,8 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { packageRoot } from '../../src/core/paths.js';
 import type { RunResult } from '../../src/judge/run-result.js';
 import { readmeExamples } from '../../src/library/testing/readme.js';
-import { REPORTS } from './cli.js';
-import { wasDisturbed, watchMachine } from './machine.js';
+import { REPORTS } from './support/cli.js';
+import { wasDisturbed, watchMachine } from './support/machine.js';
 
 /** A user's project with the first example of scenarios/README.md as its only test. */
 function makeProject(name: string): string {

@@ -3,7 +3,7 @@ import { connectEngine } from '../../src/docker/engine.js';
 import { newRunOwner, PROJECT, PROJECT_LABEL, RUN_LABEL, runLabelOf } from '../../src/docker/labels.js';
 import { listResources } from '../../src/docker/sweep.js';
 import { ensureImages } from '../../src/images/images.js';
-import { startCli } from './cli.js';
+import { startCli } from './support/cli.js';
 
 it('`down` says why a network that is in use stays, and removes it once it is free', async () => {
   const engine = await connectEngine();

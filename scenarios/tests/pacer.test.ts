@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { Pacer, type Sample } from './pacer.js';
+import { Pacer, type Sample } from './support/pacer.js';
 
 interface Weather {
   pressure: (running: number) => number;

@@ -4,8 +4,8 @@ import { expect, it } from 'vitest';
 import { isShown, type Results } from '../../src/dev/tables/track-record/record.js';
 import { outcomeOf } from '../../src/judge/bug-outcome.js';
 import type { RunResult } from '../../src/judge/run-result.js';
-import { REPORTS, startCli } from './cli.js';
-import { publishedBugs } from './published-bugs.js';
+import { REPORTS, startCli } from './support/cli.js';
+import { publishedBugs } from './support/published-bugs.js';
 
 const RECORD = new URL('../track-record/results.json', import.meta.url);
 const record = JSON.parse(readFileSync(RECORD, 'utf8')) as Results;

@@ -3,8 +3,8 @@ import { prepareAll } from '../../src/cli/run.js';
 import { connectEngine } from '../../src/docker/engine.js';
 import { provideImages } from '../../src/setup/stack-images.js';
 import { imageNeeds } from '../../src/topology/resolve-stack.js';
-import { REPORTS } from './cli.js';
-import { publishedBugs } from './published-bugs.js';
+import { REPORTS } from './support/cli.js';
+import { publishedBugs } from './support/published-bugs.js';
 
 // The other tests beside this one mostly wait. published-bugs.test.ts needs the images later, with nothing beside it.
 it.each(await publishedBugs())('the images for $name are built once', async ({ name, suites }) => {

@@ -2,9 +2,9 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, it, vi } from 'vitest';
 import type { RunResult } from '../../src/judge/run-result.js';
 import { exampleRun } from '../../src/report/testing/example.js';
-import type { WorkerMessage, Order } from './worker.js';
-import type { Planned } from './queue.js';
-import { Schedule, type ScheduleEnvironment } from './schedule.js';
+import type { WorkerMessage, Order } from './support/worker.js';
+import type { Planned } from './support/queue.js';
+import { Schedule, type ScheduleEnvironment } from './support/schedule.js';
 
 const RUN_MS = 15;
 const planned = (name: string, ms = 20): Planned => ({

@@ -2,9 +2,9 @@ import { describe, expect, it } from 'vitest';
 import { findScenario } from '../../src/scenario/find.js';
 import { loadScenarioFile } from '../../src/scenario/load.js';
 import { listTopologies, loadTopology, topologyOf } from '../../src/topology/topology.js';
-import { ownGroup } from './control-group.js';
-import { MOST_RUNS, Queue, type Held, type Planned } from './queue.js';
-import { oneOfEachLab, stacksFor } from './suite.js';
+import { ownGroup } from './support/control-group.js';
+import { MOST_RUNS, Queue, type Held, type Planned } from './support/queue.js';
+import { oneOfEachLab, stacksFor } from './support/suite.js';
 
 const usual = { stack: 'usual', settings: 'fast', fresh: false, bringsUp: false, planted: false };
 const common = (name: string, ms: number): Planned => ({ ...usual, name, ms });

@@ -2,9 +2,9 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { CampaignResult } from '../../src/campaign/campaign.js';
 import { connectEngine, type Engine } from '../../src/docker/engine.js';
 import { listResources } from '../../src/docker/sweep.js';
-import { REPORTS, said, startCli } from './cli.js';
-import { orphans } from './engine.js';
-import { withReducedLoad } from './reduced-load.js';
+import { REPORTS, said, startCli } from './support/cli.js';
+import { orphans } from './support/engine.js';
+import { withReducedLoad } from './support/reduced-load.js';
 
 const WORKERS = { label: ['com.docker.swarm.service.name=patroni-chaos-workers'] };
 

@@ -4,9 +4,9 @@ import { expect, it } from 'vitest';
 import { packageRoot } from '../../src/core/paths.js';
 import { waitFor, type Seen } from '../../src/core/wait.js';
 import { argumentsOf } from '../../src/core/process-identity.js';
-import { REPORTS, startCli, suitesIn } from './cli.js';
-import { leftBy, runningNodes } from './engine.js';
-import { withReducedLoad } from './reduced-load.js';
+import { REPORTS, startCli, suitesIn } from './support/cli.js';
+import { leftBy, runningNodes } from './support/engine.js';
+import { withReducedLoad } from './support/reduced-load.js';
 
 const OUT = join(REPORTS, 'workers');
 
@@ -22,7 +22,7 @@ const PARENT = `
 `;
 
 it('a worker takes its stack down and ends when the process that started it is killed with SIGKILL', async () => {
-  const worker = new URL('worker.ts', import.meta.url).href;
+  const worker = new URL('support/worker.ts', import.meta.url).href;
   const program = [
     '--import',
     'tsx',

@@ -18,7 +18,7 @@ import { referenceTables } from './scenario-reference.js';
  * distributes scenarios over its stacks. Usage: `npm run table -- reports/ci`.
  */
 const out = process.argv[2] ?? 'reports/ci';
-const DURATIONS = join(scenariosDirectory(), 'tests', 'durations.json');
+const DURATIONS = join(scenariosDirectory(), 'tests', 'support', 'durations.json');
 const README = join(scenariosDirectory(), 'README.md');
 const HEAD = ['scenario', 'what happens', 'write outage', 'leader', 'then'];
 /** A scenario's duration is the median of this many runs: one in five may wait for a minute where the others do not. */

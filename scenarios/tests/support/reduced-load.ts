@@ -1,7 +1,7 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { parseDocument } from 'yaml';
-import { scenariosDirectory } from '../../src/core/paths.js';
+import { scenariosDirectory } from '../../../src/core/paths.js';
 import { REPORTS } from './cli.js';
 
 const LOAD = { writesPerSecond: 20, readsPerSecond: 10 };

@@ -1,4 +1,4 @@
-import { grouped } from '../../src/judge/grouped.js';
+import { grouped } from '../../../src/judge/grouped.js';
 
 /** A scenario with the facts that decide where and when it runs. */
 export interface Planned {

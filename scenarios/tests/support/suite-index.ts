@@ -1,6 +1,6 @@
-import { directoryName } from '../../src/run/directory.js';
-import { findRuns } from '../../src/run/find-runs.js';
-import { writeIndex } from '../../src/run/reports.js';
+import { directoryName } from '../../../src/run/directory.js';
+import { findRuns } from '../../../src/run/find-runs.js';
+import { writeIndex } from '../../../src/run/reports.js';
 import { REPORTS } from './cli.js';
 
 /**

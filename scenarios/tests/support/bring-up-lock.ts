@@ -1,9 +1,9 @@
-import type { Prepared } from '../../src/cli/run.js';
-import { acquireLock } from '../../src/core/machine-lock.js';
-import { freshSeed } from '../../src/core/random.js';
-import type { HistoryEvent } from '../../src/history/events.js';
-import type { StackPool, StackRequest } from '../../src/run/stack-pool.js';
-import { judgesBringUp } from '../../src/scenario/schema.js';
+import type { Prepared } from '../../../src/cli/run.js';
+import { acquireLock } from '../../../src/core/machine-lock.js';
+import { freshSeed } from '../../../src/core/random.js';
+import type { HistoryEvent } from '../../../src/history/events.js';
+import type { StackPool, StackRequest } from '../../../src/run/stack-pool.js';
+import { judgesBringUp } from '../../../src/scenario/schema.js';
 
 /** A bring-up takes every core for some seconds, so processes on one machine take turns. */
 const LOCK = 'bring-up';

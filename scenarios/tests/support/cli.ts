@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
-import { packageRoot } from '../../src/core/paths.js';
+import { packageRoot } from '../../../src/core/paths.js';
 
 /** Directory for the runs of the tests. CI keeps it. */
 export const REPORTS = join(packageRoot(), 'reports', 'ci');

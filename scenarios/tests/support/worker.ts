@@ -1,7 +1,7 @@
 import { fork, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
-import type { RunResult } from '../../src/judge/run-result.js';
+import type { RunResult } from '../../../src/judge/run-result.js';
 import { REPORTS } from './cli.js';
 
 /** An order to a worker. */

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { availableParallelism, loadavg } from 'node:os';
-import { wallNow } from '../../src/core/clock.js';
-import type { RunResult } from '../../src/judge/run-result.js';
+import { wallNow } from '../../../src/core/clock.js';
+import type { RunResult } from '../../../src/judge/run-result.js';
 import { ownGroup } from './control-group.js';
 
 const EVERY_MS = 500;

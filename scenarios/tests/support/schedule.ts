@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { RunResult } from '../../src/judge/run-result.js';
+import type { RunResult } from '../../../src/judge/run-result.js';
 import { Worker, type WorkerMessage } from './worker.js';
 import { machineReader, wasDisturbed, type Reading } from './machine.js';
 import { Pacer } from './pacer.js';
