@@ -33,6 +33,14 @@ describe('a text file of a user', () => {
     });
   });
 
+  it('has at most 1 MiB, even if it has no end', async () => {
+    expect(await read(Buffer.alloc(2 ** 20, 'a'))).toHaveLength(2 ** 20);
+    await expect(read(Buffer.alloc(2 ** 20 + 1, 'a'))).rejects.toThrow(
+      'given.cfg:1:1: expected a haproxy.cfg of at most 1 MiB',
+    );
+    await expect(readUserText('/dev/zero', 'a haproxy.cfg')).rejects.toMatchObject({ code: 'FILE_TOO_LARGE' });
+  });
+
   it('has to be there', async () => {
     await expect(readUserText(directory, 'a haproxy.cfg')).rejects.toThrow('which is a folder');
     await expect(readUserText(join(directory, 'none'), 'a haproxy.cfg')).rejects.toThrow('which is not there');

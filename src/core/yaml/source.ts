@@ -10,6 +10,7 @@ import {
   type YAMLError,
 } from 'yaml';
 import { firstLine, messageOf, UsageError } from '../errors.js';
+import { excessOfText, excessOfValue } from './limits.js';
 
 export type Path = readonly (string | number)[];
 
@@ -38,10 +39,15 @@ export class YamlSource {
     readonly file: string,
     readonly text: string,
   ) {
-    this.document = parseDocument(text, { lineCounter: this.lines, prettyErrors: false });
+    const excess = excessOfText(text);
+    this.document = parseDocument(excess ? '' : text, { lineCounter: this.lines, prettyErrors: false });
     const problems = [...this.document.errors, ...this.document.warnings].map((error) => this.syntaxProblem(error));
+    if (excess) problems.push({ ...endOf(text.slice(0, excess.offset)), message: excess.message });
     try {
-      if (problems.length === 0) this.value = this.document.toJS() as unknown;
+      const value: unknown = problems.length === 0 ? this.document.toJS() : undefined;
+      const expanded = excessOfValue(value);
+      if (expanded) problems.push({ ...this.at(expanded.path), message: expanded.message });
+      else this.value = value;
     } catch (error) {
       problems.push({ line: 1, column: 1, message: `expected plain YAML, got: ${messageOf(error)}` });
     }
@@ -110,6 +116,10 @@ export class YamlSource {
   }
 }
 
+function endOf(text: string): Position {
+  return { line: text.split('\n').length, column: text.length - text.lastIndexOf('\n') };
+}
+
 function keyOf(pair: Pair): string {
   return isScalar(pair.key) ? String(pair.key.value) : '';
 }
@@ -118,9 +128,14 @@ function firstWord(text: string): string {
   return /^[^\s:]+/.exec(text)?.[0] ?? 'a key';
 }
 
+const MOST_PROBLEMS = 50;
+
 /** One error for all problems of a file: one `file:line:column: message` a line, in file order. */
 export function refusal(file: string, problems: readonly Problem[], code: string): UsageError {
   const ordered = problems.toSorted((a, b) => a.line - b.line || a.column - b.column);
   const lines = ordered.map(({ line, column, message }) => `${file}:${line}:${column}: ${message}`);
-  return new UsageError([...new Set(lines)].join('\n'), { code });
+  const shown = [...new Set(lines)];
+  const more = shown.splice(MOST_PROBLEMS).length;
+  if (more > 0) shown.push(`${file}: and ${more} more`);
+  return new UsageError(shown.join('\n'), { code });
 }
