@@ -6,7 +6,7 @@ import { readHistory } from '../history/read.js';
 import { judge } from '../judge/judge.js';
 import type { RunResult } from '../judge/run-result.js';
 import { renderJson } from '../report/json.js';
-import { renderSummary } from '../report/summary.js';
+import { renderBriefSummary, renderSummary } from '../report/summary.js';
 import { writeReports } from '../run/reports.js';
 import { loadScenarioFile } from '../scenario/load.js';
 import { exitCodeOfVerdict } from './exit-code.js';
@@ -19,11 +19,12 @@ interface Rejudged {
 }
 
 /** Judges a stored history again and prints the result; writes nothing. @throws UsageError RUN_DIRECTORY_INVALID. */
-export async function replayCommand(directory: string, { json = false } = {}): Promise<CommandResult> {
+export async function replayCommand(directory: string, { json = false, verbose = false } = {}): Promise<CommandResult> {
   const { result, events } = await rejudge(directory);
   const exitCode = exitCodeOfVerdict(result);
   if (json) return { exitCode, stdout: renderJson(result) };
-  return { exitCode, stdout: renderSummary(result, events, await summaryOptions(result, directory)) };
+  const render = verbose ? renderSummary : renderBriefSummary;
+  return { exitCode, stdout: render(result, events, await summaryOptions(result, directory)) };
 }
 
 /** Judges a stored history again and rewrites run.json and all reports. @throws UsageError RUN_DIRECTORY_INVALID. */

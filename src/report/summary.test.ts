@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { renderSummary } from './summary.js';
+import { renderBriefSummary, renderSummary } from './summary.js';
 import { columns } from './terminal/text.js';
 import { abortedRun, exampleRun, failingRun, type Example } from './testing/example.js';
 
@@ -8,6 +8,34 @@ const reproduce = 'npx patroni-chaos run leader-kill --profile fast --seed 42';
 const runDir = 'reports/leader-kill/20251103T091422Z-42';
 const summary = (run: Example, width = 80, color = false) =>
   renderSummary(run.result, run.events, { width, color, runDir, reproduce });
+
+describe('the brief summary', () => {
+  const brief = ({ result, events }: Example, width = 80) =>
+    renderBriefSummary(result, events, { width, color: false, runDir, reproduce }).trimEnd();
+
+  test('has phases and chart, and ends with verdict and report', () => {
+    expect(brief(exampleRun())).toMatch(/detection.*▲ kill.*checks passed.*\nPASS leader-kill.*report\.html/s);
+  });
+
+  test('lists only the checks that did not pass', () => {
+    const text = brief(failingRun());
+    expect(text).toMatch(/✗ lost-writes.*\? read-outage.*\nFAIL /s);
+    expect(text).not.toContain('✓');
+  });
+
+  test.each([24, 40, 80, 200])('fits a screen of %i columns, however much failed', (width) => {
+    const { result, events } = failingRun();
+    const checks = Array.from({ length: 20 }, () => result.checks).flat();
+    const worst = { result: { ...result, checks, headline: result.headline.repeat(50) }, events };
+    for (const run of [exampleRun(), failingRun(), abortedRun(), worst]) {
+      const lines = brief(run, width).split('\n');
+      expect(lines.length).toBeLessThanOrEqual(31);
+      expect(Math.max(...lines.map(columns))).toBeLessThanOrEqual(width);
+      expect(lines.join('')).toContain(`${runDir}/report.html`);
+    }
+    expect(brief(worst, width)).toMatch(/✗.*more lines.*\nFAIL /s);
+  });
+});
 
 describe('summary', () => {
   test('says the verdict first, and last what to type next', () => {

@@ -5,7 +5,7 @@ import { chartLines } from './terminal/chart.js';
 import { checkLines, painter } from './terminal/checks.js';
 import { countLines } from './terminal/counts.js';
 import { routeLines } from './terminal/routes.js';
-import { colorsFor, columns, LABEL_WIDTH, labelled, oneLine, paragraph, type Colors } from './terminal/text.js';
+import { clip, colorsFor, columns, LABEL_WIDTH, labelled, oneLine, paragraph, type Colors } from './terminal/text.js';
 import { duration, formatProfile, formatVersions, VERDICT_LABELS } from './format.js';
 
 export interface SummaryOptions {
@@ -20,19 +20,59 @@ export interface SummaryOptions {
   next?: string | null;
 }
 
-/** The final summary on a terminal: verdict first, then the evidence, then the next command. */
+/** The whole summary on a terminal: verdict first, then the evidence, then the next command. */
 export function renderSummary(result: RunResult, events: readonly HistoryEvent[], options: SummaryOptions): string {
   const width = Math.max(20, options.width);
   const c = colorsFor(options.color);
   const sections = [
-    headlineLines(result, width, c),
+    [...headlineLines(result, width, c), ...contextLines(result, width, c)],
     checkLines(result.checks, width, c),
     failoverLines(result, width, c),
     routeLines(result, width, c),
-    chartLines(events, result, width, c),
+    chartLines(events, result, { width }, c),
     countLines(result, width, c),
-    nextLines(result, options, width, c),
+    nextLines(result, options, width, c).flat(),
   ];
+  return joined(sections);
+}
+
+/** With the few lines that `run` adds, it fits a screen of 35. */
+const BRIEF_LINES = 31;
+/** A section that is cut to fewer lines says nothing. */
+const SHORTEST_SECTION = 3;
+
+/** The summary that fits one screen. It ends with the verdict and the report, which thus never scroll away. */
+export function renderBriefSummary(
+  result: RunResult,
+  events: readonly HistoryEvent[],
+  options: SummaryOptions,
+): string {
+  const width = Math.max(20, options.width);
+  const c = colorsFor(options.color);
+  const [, ...paths] = nextLines(result, options, width, c);
+  const next = paths.flat().length <= BRIEF_LINES / 4 ? paths.flat() : (paths[0] ?? []);
+  let room = BRIEF_LINES - next.length;
+  /** Takes what fits of a section, and the empty line after it. The sections that matter most ask first. */
+  const take = (lines: string[], most = room - 1): string[] => {
+    if (lines.length === 0 || most < Math.min(lines.length, SHORTEST_SECTION)) return [];
+    const more = c.dim(clip(`  … ${lines.length - most + 1} more lines with --verbose`, width));
+    const shown = lines.length <= most ? lines : [...lines.slice(0, most - 1), more];
+    room -= shown.length + 1;
+    return shown;
+  };
+  const notPassed = result.checks.filter(({ verdict }) => verdict !== 'pass');
+  const passed = `  ${result.checks.length - notPassed.length} of ${result.checks.length} checks passed; --verbose shows all`;
+  const headline = take(headlineLines(result, width, c), Math.floor(room / 2));
+  const checks = take(
+    result.checks.length === 0 ? [] : [c.dim(clip(passed, width)), ...checkLines(notPassed, width, c)],
+  );
+  const routes = take(routeLines(result, width, c));
+  const phases = take(failoverLines(result, width, c));
+  const chart = chartLines(events, result, { width, isSmall: true }, c);
+  return joined([phases, routes, chart.length < room ? chart : [], checks, headline, next]);
+}
+
+function joined(sections: readonly string[][]): string {
   return `${sections
     .filter((lines) => lines.length > 0)
     .map((lines) => lines.join('\n'))
@@ -43,9 +83,6 @@ function headlineLines(result: RunResult, width: number, c: Colors): string[] {
   const word = VERDICT_LABELS[result.verdict];
   const paint = painter(result.verdict, c);
   const [first = '', ...more] = paragraph(`${word}  ${oneLine(result.scenario)}  ${result.headline}`, width, 0);
-  const context =
-    `seed ${result.seed} · ${formatProfile(result)} · ${duration(result.durationMs)} · ` +
-    formatVersions(result.versions);
   return [
     c.bold(paint(word)) + first.slice(word.length),
     ...more,
@@ -57,8 +94,14 @@ function headlineLines(result: RunResult, width: number, c: Colors): string[] {
     ...(result.interrupted
       ? paragraph('Interrupted: what is below is what there was.', width, 0).map((line) => c.yellow(line))
       : []),
-    ...paragraph(context, width, 0).map((line) => c.dim(line)),
   ];
+}
+
+function contextLines(result: RunResult, width: number, c: Colors): string[] {
+  const context =
+    `seed ${result.seed} · ${formatProfile(result)} · ${duration(result.durationMs)} · ` +
+    formatVersions(result.versions);
+  return paragraph(context, width, 0).map((line) => c.dim(line));
 }
 
 /** The action for on-call, if it fits on one line. report.html always has it. */
@@ -68,17 +111,17 @@ function onCallLine({ act }: RunResult, width: number): string[] {
 }
 
 /** Paths of the results, and the next command. Unless the run passed, the command keeps the stack for inspection. */
-function nextLines(result: RunResult, options: SummaryOptions, width: number, c: Colors): string[] {
+function nextLines(result: RunResult, options: SummaryOptions, width: number, c: Colors): string[][] {
   const { runDir, reproduce, next = null } = options;
   const directory = oneLine(runDir).replace(/\/+$/, '');
   // The user's own project stays anyway.
   const isKept = ['pass', 'skipped'].includes(result.verdict) || result.projectOptions !== undefined;
   const keep = isKept ? '' : ' --keep';
   return [
-    ...pathLines('run', directory, width, c),
-    ...pathLines('report', `${directory}/report.html`, width, c),
-    ...commandLines(next === null ? 'next' : 'again', `${reproduce}${keep}`, width, c),
-    ...(next === null ? [] : commandLines('next', next, width, c)),
+    pathLines('run', directory, width, c),
+    pathLines('report', `${directory}/report.html`, width, c),
+    commandLines(next === null ? 'next' : 'again', `${reproduce}${keep}`, width, c),
+    next === null ? [] : commandLines('next', next, width, c),
   ];
 }
 

@@ -7,12 +7,21 @@ import { formatPowerOfTen } from '../format.js';
 import { clip, colorsFor, type Colors } from './text.js';
 
 const HEIGHT = 7;
+const SMALL_HEIGHT = 3;
 const LABEL = 8;
 /** Minimum width of a chart, in columns: below it the marks do not fit and the numbers say more. */
 const NARROWEST = 30;
 
-/** Writes per second and their latency over the run, on one time axis with marks for fault, first write and heal. */
-export function chartLines(events: readonly HistoryEvent[], result: RunResult, width: number, c: Colors): string[] {
+/**
+ * Writes per second and their latency over the run, on one time axis with marks for fault, first write and heal.
+ * The small chart is lower, and has no latency.
+ */
+export function chartLines(
+  events: readonly HistoryEvent[],
+  result: RunResult,
+  { width, isSmall = false }: { width: number; isSmall?: boolean },
+  c: Colors,
+): string[] {
   const window = windowOf(events, result);
   const room = width - LABEL - 1;
   if (!window || room < NARROWEST) return [];
@@ -20,9 +29,13 @@ export function chartLines(events: readonly HistoryEvent[], result: RunResult, w
   if (Math.max(...rates) === 0) return [c.dim('  no write was acknowledged: nothing to chart')];
   return [
     c.dim('  writes acknowledged per second'),
-    ...plotLines(rates, 0, HEIGHT, (value) => String(Math.round(value)), c),
-    c.dim(clip('  latency of the slowest write acknowledged, logarithmic', width)),
-    ...latencyLines(events, window, room, c),
+    ...plotLines(rates, 0, isSmall ? SMALL_HEIGHT : HEIGHT, (value) => String(Math.round(value)), c),
+    ...(isSmall
+      ? []
+      : [
+          c.dim(clip('  latency of the slowest write acknowledged, logarithmic', width)),
+          ...latencyLines(events, window, room, c),
+        ]),
     ...axisLines(window, room).map((line) => c.dim(line)),
     ...markLines(marksOf(result), window, room, c),
   ];

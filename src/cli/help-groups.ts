@@ -1,0 +1,46 @@
+import { Help, type Command, type Option } from 'commander';
+
+/** Names by heading, both in the order of `--help`. */
+type Groups = Readonly<Record<string, string>>;
+
+const COMMANDS: Groups = {
+  'Run scenarios:': 'run list validate',
+  'Test your own cluster:': 'import watch hatest',
+  'Repeat and compare:': 'campaign matrix bisect',
+  'Read stored runs:': 'replay report merge',
+  'Keep a test cluster, and clean up:': 'up down heal',
+  'Prepare machines:': 'setup doctor worker swarm',
+};
+
+const OPTIONS: Groups = {
+  'What to run:': 'all tag only shard runs rounds seed bail resume',
+  'What to compare:': 'suites good bad matrix baseline max-regression save-baseline',
+  'Your cluster:': 'patroni show-config haproxy pgbouncer env-file dcs host route',
+  'The test cluster:': 'stack topology profile replication routes reuse-stacks keep setup',
+  'Versions:': 'suite versions patroni-source',
+  'Your own compose project:': 'compose map dsn allow-faults',
+  'Several runs at a time:': 'workers swarm queue keep-all',
+  'Login to PostgreSQL:': 'user dbname password no-password sslmode',
+  "TLS of Patroni's REST API:": 'cacert cert key insecure',
+  'The load:': 'rate read-only table drop duration connect-timeout statement-timeout',
+  'Output:': 'out output force interval junit json verbose',
+};
+
+/** A list up to this length is read faster without headings. */
+const SHORT_LIST = 6;
+
+/** Commander's `Help.groupItems`, by task. An option stands under the same heading in every command. */
+export function groupItems<T extends Command | Option>(
+  all: T[],
+  visible: T[],
+  headingOf: (item: T) => string,
+): Map<string, T[]> {
+  if (visible.length <= SHORT_LIST) return new Help().groupItems(all, visible, headingOf);
+  const table = visible.some((item) => 'commands' in item) ? COMMANDS : OPTIONS;
+  const groups = Object.entries(table).map(([heading, names]): [string, T[]] => [
+    heading,
+    names.split(' ').flatMap((name) => visible.filter((item) => item.name() === name)),
+  ]);
+  const others = visible.filter((item) => !groups.some(([, items]) => items.includes(item)));
+  return new Map([...groups, ['More:', others]]);
+}

@@ -1,0 +1,228 @@
+import { Command, Option } from 'commander';
+import { keepHeapSmall } from '../core/heap.js';
+import { packageVersion } from '../core/paths.js';
+import { addCampaignCommands } from './campaign-commands.js';
+import type { DoctorOptions } from './doctor.js';
+import type { HatestCommandOptions } from './hatest-options.js';
+import { groupItems } from './help-groups.js';
+import type { ImportCommandOptions } from './import.js';
+import type { CommandResult } from './list.js';
+import {
+  addChoices,
+  addProjectOptions,
+  addSpreadOptions,
+  collect,
+  replicationOption,
+  STACK_OPTION,
+  seedNumber,
+} from './options.js';
+import { PATRONI_SOURCE_OPTION, SUITE_OPTION, VERSIONS_OPTION } from './package-options.js';
+import type { RunCommandOptions } from './run.js';
+import type { UpCommandOptions } from './stacks.js';
+import { addVersionCommands } from './version-commands.js';
+import type { WatchCommandOptions } from './watch-options.js';
+
+// Each command's module is loaded when called: loading all of them takes longer than most commands run.
+const EXIT_CODES = `
+Exit codes: 0 pass · 1 an expectation or invariant is violated · 2 inconclusive or skipped
+            3 environment or harness error · 64 bad usage or scenario file · 130 interrupted`;
+
+const VERBOSE_OPTION = new Option('--verbose', 'end with all checks, charts and counts').default(false);
+
+/** Defines all commands. `finish` gets the stdout and the exit code of the one that ran. */
+export function program(finish: (result: CommandResult) => void): Command {
+  const act =
+    <A extends unknown[]>(work: (...args: A) => Promise<CommandResult>) =>
+    async (...args: A) =>
+      finish(await work(...args));
+  const cli = new Command('patroni-chaos')
+    .description('Breaks a real Patroni cluster, and reports with evidence how long it was down and what was lost.')
+    .version(packageVersion())
+    .addHelpText('after', EXIT_CODES)
+    .configureHelp({ groupItems })
+    .showSuggestionAfterError()
+    .exitOverride();
+
+  const run = addChoices(
+    cli
+      .command('run')
+      .description('run scenarios on a real stack and write reports')
+      .argument('[name|file.yaml...]', 'a scenario from `list`, or a file')
+      .option('--all', 'run the whole catalogue', false)
+      .option('--tag <tag>', 'run all scenarios with this tag')
+      .option(
+        '--only <patterns>',
+        'scenarios of the catalogue whose names match: etcd-*,steady; !steady leaves one out',
+      )
+      .option('--shard <i/n>', 'run the i-th of n parts of the selection')
+      .option('--bail', 'stop after the first run that does not pass', false)
+      .option('--out <dir>', 'where run directories are created', 'reports')
+      .option('--seed <n>', 'seed for choosing targets (random by default; the report shows it)', seedNumber),
+  );
+  addProjectOptions(addSpreadOptions(run, ['keep', 'bail']), ['keep'])
+    .option('--keep', 'leave the stack running afterwards', false)
+    .option('--reuse-stacks', 'scenarios with the same settings share a stack, one after another', false)
+    .addOption(new Option('--bring-up-ahead', 'has no effect').default(false).hideHelp())
+    .option('--junit <file>', 'also write all runs to one JUnit file (each run always has its own)')
+    .addOption(VERBOSE_OPTION)
+    .option('--setup', 'prepare this machine first, as `setup` does', false)
+    .option('--json', 'print one JSON document on stdout', false)
+    .action(
+      act(async (names: string[], options: RunCommandOptions & { setup: boolean }) => {
+        // Both at once: set-up mostly waits for other programs, and loading takes a second.
+        const ready = options.setup ? (await import('./setup.js')).setupCommand() : undefined;
+        const [{ runCommand }] = await Promise.all([import('./run.js'), ready]);
+        return runCommand(names, options);
+      }),
+    );
+  addCampaignCommands(cli, act);
+  addVersionCommands(cli, act);
+  cli
+    .command('list')
+    .description('list the scenarios and the topologies')
+    .option('--topologies', 'only the topologies', false)
+    .option('--json', 'print one JSON document on stdout', false)
+    .action(
+      act(async (options: { topologies: boolean; json: boolean }) => (await import('./list.js')).listCommand(options)),
+    );
+  cli
+    .command('validate')
+    .description('check scenario files without running them')
+    .argument('<file...>')
+    .action(act(async (files: string[]) => (await import('./validate.js')).validateCommand({ files })));
+  cli
+    .command('replay')
+    .description('judge the history of a run again, without writing anything')
+    .argument('<run-dir>')
+    .addOption(VERBOSE_OPTION)
+    .option('--json', 'print one JSON document on stdout', false)
+    .action(
+      act(async (directory: string, options: { json: boolean; verbose: boolean }) =>
+        (await import('./replay.js')).replayCommand(directory, options),
+      ),
+    );
+  cli
+    .command('report')
+    .description('judge a run again and rewrite its reports, or write the index of many runs')
+    .argument('<dir...>', 'a run directory, or folders of runs to merge into one index.html')
+    .option('--out <dir>', 'where the index goes (default: the folder, or the common parent of several)')
+    .action(
+      act(async (folders: string[], options: { out?: string }) =>
+        (await import('./report.js')).reportCommand(folders, options),
+      ),
+    );
+  cli
+    .command('up')
+    .description('start a stack and leave it running, its proxy on its own ports if they are free')
+    .addOption(STACK_OPTION)
+    .option('--topology <name>', 'a file of compose/topologies (default: haproxy)')
+    .option('--profile <name>', 'a file of compose/profiles (default: fast)')
+    .addOption(replicationOption("profile's replication"))
+    .addOption(SUITE_OPTION)
+    .addOption(VERSIONS_OPTION)
+    .addOption(PATRONI_SOURCE_OPTION)
+    .option('--json', 'print one JSON document on stdout', false)
+    .action(act(async (options: UpCommandOptions) => (await import('./stacks.js')).upCommand(options)));
+  cli
+    .command('import')
+    .description('make a stack file from the configuration of your cluster; sends GETs only')
+    .argument('[url]', 'the REST API of one of its Patronis; without one, from the files alone')
+    .option('--patroni <file>', 'a patroni.yml')
+    .option('--haproxy <file>', 'a haproxy.cfg')
+    .option('--pgbouncer <file>', 'the pgbouncer.ini of the database hosts')
+    .option('-o, --output <file>', 'the stack file (default: stdout)')
+    .option('--force', 'replace the stack file if it exists', false)
+    .option('--cacert <file>', 'authority that signed the certificate of the REST API')
+    .option('--cert <file>', 'certificate to show to the REST API')
+    .option('--key <file>', 'its key (default: in the same file)')
+    .option('--insecure', 'accept any certificate of the REST API')
+    .action(
+      act(async (url: string | undefined, options: ImportCommandOptions) =>
+        (await import('./import.js')).importCommand(url, options),
+      ),
+    );
+  cli
+    .command('down')
+    .description('remove stacks that were left running, and what killed runs left behind')
+    .option('--all', 'also remove those of other scopes, other hosts or unknown owners on this engine', false)
+    .action(act(async (options: { all: boolean }) => (await import('./stacks.js')).downCommand(options)));
+  cli
+    .command('heal')
+    .description('undo faults that ended runs left active')
+    .option('--all', 'also those of other scopes, and of runs in containers or on other hosts: end those first', false)
+    .action(act(async (options: { all: boolean }) => (await import('./stacks.js')).healCommand(options)));
+  cli
+    .command('setup')
+    .description('prepare this machine: engine, Compose, base image, images')
+    .option('--check', 'only report what is missing', false)
+    .option('--stop', 'stop the engine that set-up started', false)
+    .action(
+      act(async (options: { check: boolean; stop: boolean }) => (await import('./setup.js')).setupCommand(options)),
+    );
+  cli
+    .command('doctor')
+    .description('show what the machine and the engine can do, and which topologies can run')
+    .option('--topology <name>', 'only what this topology needs, and what to do about it')
+    .option('--json', 'print one JSON document on stdout', false)
+    .action(act(async (options: DoctorOptions) => (await import('./doctor.js')).doctorCommand(options)));
+  cli
+    .command('watch')
+    .description('watch a running cluster, say what a failover would cost now, and report each one')
+    .option('--patroni <url>', 'REST API of a member, https://node1:PORT; several for times when one is down', collect)
+    .option('--dcs <url>', 'its DCS, etcd://host1:PORT,host2:PORT, for exact times (default: ask Patroni)')
+    .option('--route <name=host:port>', 'how clients reach it, as in `hatest` (default: the list of members)', collect)
+    .option('--user <name>', 'user with pg_monitor (default: PGUSER, or your user name)')
+    .option('--dbname <name>', 'database (default: PGDATABASE, or the name of the user)')
+    .option('-W, --password', 'ask for the password instead of using PGPASSWORD or the password file')
+    .option('-w, --no-password', 'never ask for a password')
+    .option('--sslmode <mode>', 'as in libpq (default: PGSSLMODE, or prefer)')
+    .option('--cacert <file>', 'authority that signed the certificate of the REST API')
+    .option('--cert <file>', 'certificate to show to the REST API')
+    .option('--key <file>', 'its key (default: in the same file)')
+    .option('--insecure', 'accept any certificate of the REST API')
+    .option('--rate <n>', 'writes per second on each route', '10')
+    .option('--read-only', 'write nothing, not even the table of `hatest`', false)
+    .option('--table <schema.name>', 'created on demand; a table that hatest did not create is refused')
+    .option('--interval <length>', 'time between two forecasts', '1min')
+    .option('--connect-timeout <length>', 'wait for a connection', '1s')
+    .option('--statement-timeout <length>', 'wait for an answer', '3s')
+    .option('--out <dir>', 'where the reports go', 'reports')
+    .action(
+      act(async (options: WatchCommandOptions) => {
+        keepHeapSmall();
+        return (await import('./watch.js')).watchCommand(options);
+      }),
+    );
+  cli
+    .command('hatest')
+    .description('write to (or only read from) any cluster, survive outages, and summarize them at Ctrl-C')
+    .argument('[port]', 'port of the proxy or of PostgreSQL, for a single target')
+    .option('--host <name>', 'server (default: PGHOST, or localhost)')
+    .option('--route <name=host:port>', 'several side by side: h1,h2:port or postgres://…, as in libpq', collect)
+    .option('--user <name>', 'user (default: PGUSER, or your user name)')
+    .option('--dbname <name>', 'database (default: PGDATABASE, or the name of the user)')
+    .option('-W, --password', 'ask for the password instead of using PGPASSWORD or the password file')
+    .option('-w, --no-password', 'never ask for a password')
+    .option('--sslmode <mode>', 'as in libpq (default: PGSSLMODE, or prefer)')
+    .option('--rate <n>', 'attempts per second', '10')
+    .option('--read-only', 'do not write; show which node answers, recovery and staleness (for replicas)', false)
+    .option('--table <schema.name>', 'created on demand; a table that hatest did not create is refused')
+    .option('--drop', 'drop the table at the end', false)
+    .option('--duration <length>', 'stop after this time: 30s, 5min')
+    .option('--interval <length>', 'time between two lines; 0 prints a line for each attempt', '1s')
+    .option('--connect-timeout <length>', 'for each attempt', '1s')
+    .option('--statement-timeout <length>', 'for each attempt', '2s')
+    .option('--json', 'print one JSON document on stdout, and progress on stderr', false)
+    .addHelpText('after', HATEST_HELP)
+    .action(
+      act(async (port: string | undefined, options: HatestCommandOptions) =>
+        (await import('./hatest.js')).hatestCommand(port, options),
+      ),
+    );
+  return cli;
+}
+
+const HATEST_HELP = `
+Exit codes: 0 no acknowledged write is missing, even after outages · 1 acknowledged writes are missing, or two
+            nodes took writes · 2 undetermined · 3 the table is not ours or cannot be created · 64 bad usage
+            With several routes: the worst of theirs, 1 before 2 before 0`;
