@@ -71,46 +71,13 @@ COPY pgbouncer/image/ /opt/pgbouncer/
 COPY pgbouncer/service/ /opt/pgbouncer/service/
 ENTRYPOINT ["/opt/pgbouncer/start"]
 
-# Patroni beside PgBouncer, as on a database host of lab B.
+# Patroni beside PgBouncer, as on a database host.
 FROM patroni AS patroni-pgbouncer
 RUN apt-get update \
  && apt-get install openssl pgbouncer \
  && rm -rf /var/lib/apt/lists/* /var/cache/apt/*.bin
 COPY pgbouncer/image/ /opt/pgbouncer/
 COPY pgbouncer/service/ /opt/patroni/service/
-
-# Only Debian 11 has Consul, and a vip-manager that knows it: later ones are built without, and say `given endpoint type
-# not supported`. Both are single Go binaries, so that their packages also serve other suites. They come from the mirror
-# of the image's own sources.
-FROM base AS bullseye
-RUN mirror=$(cat /etc/apt/sources.list /etc/apt/sources.list.d/* 2>/dev/null \
-      | grep -v '^#' | grep -oE 'https?://[^ ]+' | grep -v security | head -1) \
- && keyring=$(ls /usr/share/keyrings/debian-archive-keyring.* | head -1) \
- && echo "deb [signed-by=$keyring] $mirror bullseye main" > /tmp/bullseye.list \
- && apt-get -o Dir::Etc::sourcelist=/tmp/bullseye.list -o Dir::Etc::sourceparts=/dev/null update \
- && cd /tmp \
- && apt-get -o Dir::Etc::sourcelist=/tmp/bullseye.list -o Dir::Etc::sourceparts=/dev/null download consul vip-manager \
- && for package in *.deb; do dpkg-deb --extract "$package" /bullseye; done \
- && rm -rf /tmp/* /var/lib/apt/lists/* /var/cache/apt/*.bin
-
-FROM base AS consul
-COPY --from=bullseye /bullseye/usr/bin/consul /usr/local/bin/
-RUN useradd --system --home-dir /var/lib/consul --shell /bin/bash consul \
- && install -d -o consul -g consul -m 0700 /var/lib/consul
-COPY consul/image/ /opt/consul/
-USER consul
-CMD ["/opt/consul/start"]
-
-# Patroni beside an agent of Consul, as on a host.
-FROM patroni AS patroni-consul
-COPY --from=bullseye /bullseye/usr/bin/consul /bullseye/usr/bin/vip-manager /usr/local/bin/
-COPY consul/agent/ /opt/patroni/service/consul/
-COPY vip/ /opt/vip/
-COPY vip/service/ /opt/patroni/service/vip/
-COPY vip-manager/service/ /opt/patroni/service/
-RUN apt-get update \
- && apt-get install iproute2 python3-consul \
- && rm -rf /var/lib/apt/lists/* /var/cache/apt/*.bin
 
 FROM base AS zookeeper
 # Without the package `zookeeper`: it only adds scripts, and needs a desktop's Java.
@@ -171,3 +138,33 @@ RUN apt-get update \
  && rm -rf /var/lib/apt/lists/* /var/cache/apt/*.bin
 ENTRYPOINT []
 CMD ["bash"]
+
+# Only Debian 11 has Consul, and a vip-manager that knows it: later ones are built without, and say `given endpoint type
+# not supported`. Both are single Go binaries, so that their packages also serve other suites.
+# These stages stay last: the classic builder must not need Debian 11 for any other image.
+FROM base AS bullseye
+COPY debian/use-bullseye /opt/
+RUN /opt/use-bullseye \
+ && cd /tmp \
+ && apt-get download consul vip-manager \
+ && for package in *.deb; do dpkg-deb --extract "$package" /bullseye; done \
+ && rm -rf /tmp/* /var/lib/apt/lists/* /var/cache/apt/*.bin
+
+FROM base AS consul
+COPY --from=bullseye /bullseye/usr/bin/consul /usr/local/bin/
+RUN useradd --system --home-dir /var/lib/consul --shell /bin/bash consul \
+ && install -d -o consul -g consul -m 0700 /var/lib/consul
+COPY consul/image/ /opt/consul/
+USER consul
+CMD ["/opt/consul/start"]
+
+# Patroni beside an agent of Consul, as on a host.
+FROM patroni AS patroni-consul
+COPY --from=bullseye /bullseye/usr/bin/consul /bullseye/usr/bin/vip-manager /usr/local/bin/
+COPY consul/agent/ /opt/patroni/service/consul/
+COPY vip/ /opt/vip/
+COPY vip/service/ /opt/patroni/service/vip/
+COPY vip-manager/service/ /opt/patroni/service/
+RUN apt-get update \
+ && apt-get install iproute2 python3-consul \
+ && rm -rf /var/lib/apt/lists/* /var/cache/apt/*.bin

@@ -15,7 +15,7 @@ import {
   type ImageTarget,
 } from './build-context.js';
 import { DEFAULT_SUITE, type Suite } from './packages.js';
-import { buildInOrder, sliceForTarget } from './stages.js';
+import { buildInOrder, forSuite, sliceForTarget } from './stages.js';
 import type { Engine } from '../docker/engine.js';
 import { found } from '../docker/engine-errors.js';
 
@@ -58,7 +58,7 @@ export async function ensureImages(engine: Engine, options: ImageOptions = {}): 
   const stop = new AbortController();
   const signal = options.signal ? AbortSignal.any([options.signal, stop.signal]) : stop.signal;
   const failures: unknown[] = [];
-  const dockerfile = readFileSync(join(composeDir, 'Dockerfile'), 'utf8');
+  const dockerfile = forSuite(readFileSync(join(composeDir, 'Dockerfile'), 'utf8'), suite);
   const wanted = new Map<string, string>(missing.map((target) => [target, imageName(target, tag)]));
   const build = async (target: string) => {
     if (signal.aborted) return;

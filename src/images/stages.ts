@@ -48,6 +48,14 @@ export async function buildInOrder(
   await Promise.all(targets.map(buildOnce));
 }
 
+/** The Dockerfile for a suite. The base image of Debian 11 names sources that have left the mirrors. */
+export function forSuite(dockerfile: string, suite: string): string {
+  if (suite !== 'bullseye') return dockerfile;
+  const repair = 'COPY debian/use-bullseye /opt/\nRUN /opt/use-bullseye && rm -rf /var/lib/apt/lists/*\n';
+  const { preamble, stages } = split(dockerfile);
+  return preamble + stages.map((text) => (nameOf(text) === 'base' ? text + repair : text)).join('');
+}
+
 /** The names of all stages of a Dockerfile, in order. */
 export function stageNames(dockerfile: string): string[] {
   return split(dockerfile).stages.map(nameOf);
