@@ -1,6 +1,5 @@
 import { z } from 'zod';
-import { SETTING_ROWS } from '../settings-table.js';
-import { withNewNames } from './versions.js';
+import { readDynamicConfig, type DynamicConfig } from './dynamic-config.js';
 import { endpointOf, type StackNode } from '../cluster.js';
 import { get, getOnce, patch, type HttpEndpoint, type HttpResponse } from '../../core/http.js';
 
@@ -38,24 +37,8 @@ export function restOf(node: StackNode): HttpEndpoint {
 /** The answer to GET /patroni (docs/rest_api.rst). */
 export type PatroniStatus = z.infer<typeof statusSchema>;
 
-/** The fields that the harness computes with; the others stay as Patroni reports them. */
-const configSchema = z.looseObject({
-  ttl: z.number(),
-  loop_wait: z.number(),
-  synchronous_mode: z.union([z.boolean(), z.string()]),
-  synchronous_node_count: z.number(),
-});
-
-/** The dynamic configuration in the DCS (GET /config), completed with Patroni's defaults, by its names since 3.0. */
-export type PatroniConfig = z.infer<typeof configSchema>;
-
-/** Patroni's defaults (docs/dynamic_configuration.rst). */
-const DEFAULTS = Object.fromEntries(
-  SETTING_ROWS.filter(([, { component }]) => component === 'patroni').map(([, { nativeName, defaultValue }]) => [
-    nativeName,
-    defaultValue,
-  ]),
-);
+/** The dynamic configuration in the DCS (GET /config), as Patroni understands it. */
+export type PatroniConfig = DynamicConfig;
 
 /** The status of a member. A member that is not running answers too, with HTTP status 503. */
 export async function patroniStatus(node: StackNode, timeoutMs = 1000): Promise<PatroniStatus> {
@@ -64,8 +47,7 @@ export async function patroniStatus(node: StackNode, timeoutMs = 1000): Promise<
 }
 
 export async function patroniConfig(node: StackNode, timeoutMs = 2000): Promise<PatroniConfig> {
-  const answer = await get(restOf(node), '/config', timeoutMs);
-  return configSchema.parse({ ...DEFAULTS, ...withNewNames(JSON.parse(answer.body) as Record<string, unknown>) });
+  return readDynamicConfig(await rawPatroniConfig(node, timeoutMs));
 }
 
 /** The dynamic configuration exactly as it is in the DCS. */

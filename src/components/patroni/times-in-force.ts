@@ -28,5 +28,5 @@ function atLeast(name: 'ttl' | 'loopWait' | 'retryTimeout', seconds: number): nu
 /** The configuration as this version runs it. Before 3.2, Patroni takes any times. */
 export function withTimesInForce(config: PatroniConfig, version: string): PatroniConfig {
   if (!isSince(version, '3.2')) return config;
-  return { ...config, ...timesInForce({ ...config, retry_timeout: Number(config['retry_timeout']) }) };
+  return { ...config, ...timesInForce(config) };
 }

@@ -22,7 +22,10 @@ export function pollsShutdown(version: string): boolean {
 }
 
 /** Dynamic settings that had another name before Patroni 3.0. */
-const OLD_NAMES: Readonly<Record<string, string>> = { primary_start_timeout: 'master_start_timeout' };
+const OLD_NAMES: Readonly<Record<string, string>> = {
+  primary_start_timeout: 'master_start_timeout',
+  primary_stop_timeout: 'master_stop_timeout',
+};
 
 /** A dynamic configuration with the names that this version reads. */
 export function withNamesOf(version: string, config: Record<string, unknown>): Record<string, unknown> {

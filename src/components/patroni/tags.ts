@@ -1,0 +1,35 @@
+import { isTruthy, parseBoolean, parseInteger, scalarText, sectionOf } from './values.js';
+import { isSince } from './versions.js';
+
+/** The tags of a member as Patroni understands them (patroni/tags.py). */
+export interface MemberTags {
+  /** Also by a `failover_priority` of 0. */
+  nofailover: boolean;
+  failover_priority: number;
+  /** Also by a `sync_priority` of 0. */
+  nosync: boolean;
+  sync_priority: number;
+  nostream: boolean;
+  noloadbalance: boolean;
+  clonefrom: boolean;
+  replicatefrom: string | undefined;
+}
+
+/** Converts tags as a file or the REST API has them. A tag has no effect in a version that does not know it. */
+export function readTags(stored: unknown, version?: string): MemberTags {
+  const tags = sectionOf(stored);
+  const since = (first: string, name: string): unknown =>
+    version === undefined || isSince(version, first) ? tags[name] : undefined;
+  const failover = parseInteger(since('3.2', 'failover_priority')) ?? 1;
+  const sync = parseInteger(since('4.1', 'sync_priority')) ?? 1;
+  return {
+    nofailover: isTruthy(tags['nofailover'] ?? failover <= 0),
+    failover_priority: isTruthy(tags['nofailover']) ? 0 : failover,
+    nosync: isTruthy(tags['nosync'] ?? sync <= 0),
+    sync_priority: isTruthy(tags['nosync']) ? 0 : sync,
+    nostream: parseBoolean(since('3.3', 'nostream')) === true,
+    noloadbalance: isTruthy(tags['noloadbalance']),
+    clonefrom: isTruthy(tags['clonefrom']),
+    replicatefrom: scalarText(tags['replicatefrom']) || undefined,
+  };
+}
