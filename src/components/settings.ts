@@ -33,6 +33,14 @@ export interface PassThroughSettings {
   postgresql: Record<string, string | number | boolean>;
   /** Tags in the local configuration of each node, by node name. */
   tags: Record<string, Record<string, string | number | boolean>>;
+  /** The section `postgresql:` in the local configuration of each node, by node name. */
+  local?: Record<string, LocalSection>;
+}
+
+/** What one node has in the place of the dynamic configuration. */
+export interface LocalSection extends Record<string, unknown> {
+  parameters?: PassThroughSettings['postgresql'] | undefined;
+  recovery_conf?: PassThroughSettings['postgresql'] | undefined;
 }
 
 /** The settings with a row in settings-table.ts. */
@@ -132,5 +140,9 @@ export function settingsToEnvironment(
   settings: StackSettings,
   names: readonly SettingName[] = SETTING_NAMES,
 ): Record<string, string> {
-  return Object.fromEntries(names.map((name) => [variableOf(name), String(settings[name])]));
+  const local = settings.passThrough?.local;
+  return {
+    ...Object.fromEntries(names.map((name) => [variableOf(name), String(settings[name])])),
+    ...(local ? { PATRONI_CHAOS_LOCAL_CONFIG: JSON.stringify(local) } : {}),
+  };
 }

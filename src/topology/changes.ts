@@ -7,6 +7,7 @@ export const changesSchema = z
       at: z.string().describe('The line: haproxy.cfg:12.'),
       was: z.string().describe('What stood there, without secrets.'),
       why: z.string().describe('What became of it, and why.'),
+      routine: z.boolean().optional().describe('It cannot change a result: reports only count it.'),
     }),
   )
   .describe("What differs from the user's own configuration. Reports list it.");

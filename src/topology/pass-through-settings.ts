@@ -15,6 +15,14 @@ import {
 const MAPPING = { error: 'expected a map of names and values' };
 const SCALAR = { error: 'expected a text, a number, true or false' };
 const scalar = z.union([z.string(), z.number(), z.boolean()], SCALAR);
+const localSection = z.strictObject({
+  parameters: z.record(z.string(), scalar, MAPPING).optional(),
+  recovery_conf: z.record(z.string(), scalar, MAPPING).optional(),
+  use_pg_rewind: z.boolean().optional(),
+  remove_data_directory_on_rewind_failure: z.boolean().optional(),
+  remove_data_directory_on_diverged_timelines: z.boolean().optional(),
+  pg_ctl_timeout: z.int().optional(),
+});
 
 export const passThroughShape = {
   patroni: z
@@ -33,6 +41,12 @@ export const passThroughShape = {
     .record(z.string(), z.record(z.string(), scalar, MAPPING), MAPPING)
     .optional()
     .describe("Tags in a node's own configuration of Patroni: patroni3: { nofailover: true }."),
+  local: z
+    .record(z.string(), localSection, MAPPING)
+    .optional()
+    .describe(
+      "postgresql: of a node's own patroni.yml: patroni3: { recovery_conf: { recovery_min_apply_delay: 1h } }.",
+    ),
 };
 
 /** The keys of a scenario's `stack` that hold pass-through settings. */
@@ -40,6 +54,7 @@ export interface WrittenPassThrough {
   patroni?: Record<string, unknown> | undefined;
   postgresql?: PassThroughSettings['postgresql'] | undefined;
   tags?: PassThroughSettings['tags'] | undefined;
+  local?: PassThroughSettings['local'] | undefined;
 }
 
 /** All settings that a scenario writes, passed through or in the settings table. */
@@ -132,8 +147,18 @@ function mergeParameters(
 }
 
 /** The pass-through settings of a scenario's `stack`; undefined when there are none. */
-export function passThroughOf({ patroni, postgresql, tags }: WrittenPassThrough): PassThroughSettings | undefined {
-  const passThrough = { patroni: patroni ?? {}, postgresql: postgresql ?? {}, tags: tags ?? {} };
+export function passThroughOf({
+  patroni,
+  postgresql,
+  tags,
+  local,
+}: WrittenPassThrough): PassThroughSettings | undefined {
+  const passThrough = {
+    patroni: patroni ?? {},
+    postgresql: postgresql ?? {},
+    tags: tags ?? {},
+    ...(local ? { local } : {}),
+  };
   return Object.values(passThrough).every(isEmpty) ? undefined : passThrough;
 }
 
@@ -145,13 +170,19 @@ export function passThroughConfig({ patroni, postgresql }: PassThroughSettings):
 }
 
 /** The value of each pass-through setting by a readable name: `postgresql.work_mem`, `patroni3 nofailover`. */
-export function listPassThrough({ patroni, postgresql, tags }: PassThroughSettings): Record<string, string> {
+export function listPassThrough({
+  patroni,
+  postgresql,
+  tags,
+  local = {},
+}: PassThroughSettings): Record<string, string> {
   const lines = [
     ...flat(patroni),
     ...Object.entries(postgresql).map(([name, value]) => [`postgresql.${name}`, String(value)] as const),
     ...Object.entries(tags).flatMap(([node, own]) =>
       Object.entries(own).map(([tag, value]) => [`${node} tags.${tag}`, String(value)] as const),
     ),
+    ...Object.entries(local).flatMap(([node, own]) => flat(own, `${node} `)),
   ];
   return Object.fromEntries(lines);
 }
