@@ -1,7 +1,9 @@
 import { isDeepStrictEqual } from 'node:util';
+import type { z } from 'zod';
 import { UsageError } from '../core/errors.js';
 import { formatDuration } from '../core/units.js';
 import { formatCount } from '../report/format.js';
+import { scenarioSchema } from '../scenario/schema.js';
 import { changesOf } from './effects.js';
 import { compareHosts, withoutOddHosts } from './hosts.js';
 import { settingLabel } from './matrix.js';
@@ -37,12 +39,13 @@ export function assertComparable(subject: Subject, baseline: Campaign, file: str
 
 /** What another campaign measured otherwise: "topology: "consul" there, "haproxy" here". */
 export function differencesFrom(subject: Subject, baseline: Campaign): string[] {
+  const { load, steps } = scenarioSchema.shape;
   const differs = [
     ...difference('scenario', subject.scenario, baseline.scenario),
     ...difference('topology', subject.topology, baseline.topology),
     ...difference('routes', subject.routes ?? null, baseline.routes ?? null),
-    ...difference('load', subject.load, baseline.load),
-    ...difference('steps', subject.steps, baseline.steps),
+    ...difference('load', withDefaults(load, subject.load), withDefaults(load, baseline.load)),
+    ...difference('steps', withDefaults(steps, subject.steps), withDefaults(steps, baseline.steps)),
   ];
   for (const cell of subject.cells) {
     const other = counterpart(cell, baseline);
@@ -52,6 +55,11 @@ export function differencesFrom(subject: Subject, baseline: Campaign): string[] 
     differs.push(`settings${cell.name === '' ? '' : ` of ${cell.name}`}: ${text}`);
   }
   return differs;
+}
+
+/** A stored part of a scenario, with the defaults of keys that the version which stored it did not have. */
+function withDefaults(schema: z.ZodType, stored: unknown): unknown {
+  return schema.safeParse(stored).data ?? stored;
 }
 
 /** One line if both values differ, else none. */
