@@ -1,0 +1,76 @@
+import { cpSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { gunzipSync } from 'node:zlib';
+import { describe, expect, it } from 'vitest';
+import { analyse } from '../../campaign/analyse.js';
+import { differencesFrom } from '../../campaign/baseline.js';
+import type { CampaignResult } from '../../campaign/campaign.js';
+import { readCampaign } from '../../campaign/store.js';
+import { rejudgeCommand } from '../../cli/replay.js';
+import { reportCommand } from '../../cli/report.js';
+import type { RunResult } from '../../judge/run-result.js';
+import { loadStackFile } from '../../scenario/stack-file.js';
+import { resolveStack } from '../../topology/resolve-stack.js';
+import { RELEASES, storedJson, storedPath } from './releases.js';
+
+/** `.timings.writeOutageMs` for each field of a JSON document. */
+function fieldsOf(value: unknown, path = ''): string[] {
+  if (typeof value !== 'object' || value === null) return [path];
+  const inner = Object.entries(value).map(([key, child]) =>
+    fieldsOf(child, Array.isArray(value) ? path : `${path}.${key}`),
+  );
+  return [path, ...inner.flat()];
+}
+
+function fieldsLost(before: unknown, now: unknown) {
+  const kept = new Set(fieldsOf(now));
+  return [...new Set(fieldsOf(before))].filter((field) => !kept.has(field));
+}
+
+function unpackRun(release: string) {
+  const reports = mkdtempSync(join(tmpdir(), 'released-'));
+  const run = join(reports, 'small', 'one');
+  for (const file of ['scenario.yaml', 'run.json']) cpSync(storedPath(release, file), join(run, file));
+  writeFileSync(join(run, 'history.ndjson'), gunzipSync(readFileSync(storedPath(release, 'history.ndjson.gz'))));
+  return { reports, run };
+}
+
+describe.each(RELEASES)('what %s stored', (release) => {
+  it('a run is judged as it was, with every field and check', async () => {
+    const { run } = unpackRun(release);
+    expect((await rejudgeCommand(run)).exitCode).toBe(0);
+    const before = storedJson(release, 'run.json') as RunResult;
+    const now = JSON.parse(readFileSync(join(run, 'run.json'), 'utf8')) as RunResult;
+    const { schemaVersion, leader, timings } = before;
+    // 0626619 wrongly counted the 17 attempts that the harness itself had called off.
+    const writes = { ...before.writes, ...(release === '0626619' ? { attempted: 118, rejected: 29 } : {}) };
+    expect(now).toMatchObject({ schemaVersion, leader, writes, timings: { writeOutageMs: timings.writeOutageMs } });
+    expect(fieldsLost(before, now)).toEqual([]);
+    expect(now.checks.map(({ name }) => name)).toEqual(expect.arrayContaining(before.checks.map(({ name }) => name)));
+  });
+
+  it('a run is listed in an index', async () => {
+    const { reports } = unpackRun(release);
+    expect((await reportCommand([reports], {})).exitCode).toBe(0);
+    expect(readFileSync(join(reports, 'index.html'), 'utf8')).toContain('A switchover under a small load');
+  });
+
+  it('a campaign gives its result again', async () => {
+    const before = storedJson(release, 'campaign.json') as CampaignResult;
+    const now = analyse(await readCampaign(storedPath(release, 'campaign.json')));
+    expect(now).toMatchObject({ verdict: 'pass', counts: before.counts, headline: before.headline });
+    expect(fieldsLost(before, now)).toEqual([]);
+  });
+
+  it('a baseline opens whole, and fits a campaign of its scenario', async () => {
+    const baseline = await readCampaign(storedPath(release, 'baseline.json'));
+    expect(baseline).toMatchObject(storedJson(release, 'baseline.json') as object);
+    expect(differencesFrom(await readCampaign(storedPath('25b2268', 'campaign.json')), baseline)).toEqual([]);
+  });
+});
+
+it('a stack file of 25b2268 means the same stack', async () => {
+  const stack = await resolveStack(await loadStackFile(storedPath('25b2268', 'stack.yaml')));
+  expect(stack).toMatchObject(storedJson('25b2268', 'stack.resolved.json') as object);
+});
