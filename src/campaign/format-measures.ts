@@ -2,6 +2,7 @@ import { formatDuration } from '../core/units.js';
 import { formatOutages } from '../judge/outage-totals.js';
 import { duration, formatCount } from '../report/format.js';
 import type { ConfidenceInterval } from './stats/quantile.js';
+import { describeRoutesDown } from './route-analysis.js';
 import type { CampaignResult, Comparison, Counts, Measure, Round } from './campaign.js';
 
 /** The vocabulary of the campaign's reports. */
@@ -81,6 +82,7 @@ export function headlineOf(
   const compared = (comparison?.cells ?? []).filter(({ outcome }) => outcome === comparison?.outcome);
   return [
     ...(counts.neverBack > 0 ? [`Writes never came back in ${formatCount(counts.neverBack, 'round')}.`] : []),
+    ...describeRoutesDown(analysis),
     describeOutage(analysis),
     `${formatCounts(counts)}.`,
     ...compared.slice(0, 1).map(({ summary }) => summary),

@@ -63,6 +63,11 @@ describe('the routes of a campaign', () => {
     expect(second?.behindBest).toBeNull();
   });
 
+  it('are named by the headline if they never came back, although every round passed', () => {
+    const { headline } = analyse(campaignByHand([cellByHand(rounds)], { routes: ['best', 'slower', 'far', 'away'] }));
+    expect(headline).toMatch(/^Writes never came back on far \(1 of 6 rounds\) and away \(6 of 6 rounds\)\. Median/);
+  });
+
   it('have totals of what should not happen', () => {
     expect(all.find(({ name }) => name === 'slower')).toMatchObject({ misroutes: 6, staleReads: 6, stillHung: 0 });
     expect(all.find(({ name }) => name === 'far')).toMatchObject({ stillHung: 2 });

@@ -1,3 +1,5 @@
+import { formatList, plural } from '../judge/checks/check.js';
+import { grouped } from '../judge/grouped.js';
 import { quantile, quantileInterval, type ConfidenceInterval } from './stats/quantile.js';
 import type { Cell, Round, RoundRoute } from './campaign.js';
 import { NO_END } from './round.js';
@@ -41,6 +43,17 @@ export function routeDistributionsOf({ rounds }: Pick<Cell, 'rounds'>): RouteDis
     isBest: one === best,
     behindBest: one === best ? null : differenceOf(one.name, best.name, counted),
   }));
+}
+
+/** A sentence that names the routes on which writes stayed down in any round of any cell; none if all came back. */
+export function describeRoutesDown(cells: readonly { routes?: readonly RouteDistribution[] }[]): string[] {
+  const all = cells.flatMap(({ routes }) => routes ?? []);
+  const down = [...grouped(all, ({ name }) => name)].flatMap(([name, own]) => {
+    const rounds = own.reduce((sum, route) => sum + route.rounds, 0);
+    const back = own.reduce((sum, route) => sum + route.back, 0);
+    return back === rounds ? [] : [`${name} (${rounds - back} of ${plural(rounds, 'round')})`];
+  });
+  return down.length === 0 ? [] : [`Writes never came back on ${formatList(down)}.`];
 }
 
 function lengthOf({ p50Ms }: RouteDistribution): number {
