@@ -6,6 +6,8 @@ export interface ConsumerState extends Base {
   node: string;
   /** Whether it is connected to the cluster. */
   connected: boolean;
+  /** It has asked for a connection, and has had no answer yet. Absent in older histories. */
+  connecting?: boolean;
   /** When the newest row that it has had been sent, in ms since the run began; null for an empty table. */
   newestSentMs: number | null;
 }

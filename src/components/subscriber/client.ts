@@ -8,10 +8,10 @@ const CONNECT_TIMEOUT_MS = 1000;
 const STATEMENT_TIMEOUT_MS = 2000;
 
 /**
- * A worker that still waits for an answer to its connection has a pid, too. It has not received anything: the time is
- * -infinity then, not null (launcher.c, logicalrep_worker_launch).
+ * A worker that still waits for an answer to its connection has a pid, and its own start as last_msg_receipt_time
+ * (worker.c). Only a position shows that the leader has answered.
  */
-export const IS_CONNECTED = "st.pid IS NOT NULL AND st.last_msg_receipt_time > '-infinity'";
+export const IS_CONNECTED = 'st.received_lsn IS NOT NULL';
 
 /** How the superuser logs in to the database of the load, at the subscriber or at a member. */
 export function superuserLogin(node: StackNode, { topology, credentials }: ConsumedCluster): pg.ClientConfig {
