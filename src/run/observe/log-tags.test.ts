@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { tagOf } from './log-tags.js';
 
-/** Log lines of Patroni 4.0.7 and PostgreSQL 17, copied from the containers. */
+/** Log lines of Patroni 4.0.7 and PostgreSQL 17. */
 describe('what a log line means', () => {
   it.each([
     ['INFO: promoted self to leader by acquiring session lock', 'promoting'],
@@ -13,6 +13,16 @@ describe('what a log line means', () => {
     ['INFO: replica has been created using basebackup', 'basebackup-done'],
     ['LOG:  started streaming WAL from primary at 0/4000000 on timeline 2', 'streaming'],
     ['INFO: servers diverged at WAL location 0/4044FF8 on timeline 1', 'diverged'],
+    ['{"levelname": "INFO", "message": "initialized a new cluster"}', 'initialized'],
+    ["WARNING: ttl=10 can't be smaller than 20, adjusting...", 'config-adjusted'],
+    ['LOG:  new timeline 2 forked off current database system timeline 1 before current recovery', 'timeline-forked'],
+    [
+      'FATAL:  could not receive data from WAL stream: ERROR:  requested WAL segment 05 has already been removed',
+      'wal-removed',
+    ],
+    ['ERROR:  requested WAL segment 05 has already been removed', null],
+    ['ERROR:  could not start WAL streaming: ERROR:  replication slot "analytics" does not exist', 'slot-missing'],
+    ['INFO: data dir for the cluster is not empty, but system ID is invalid; consider doing', 'data-unusable'],
   ])('%s', (line, tag) => {
     expect(tagOf(line)).toBe(tag);
   });

@@ -124,4 +124,11 @@ export class LogObserver implements Observer {
   }
 }
 
-const REPEATING = new Set<string>(['dcs-error', 'failsafe', 'lock-lost']);
+const REPEATING = new Set<string>([
+  'dcs-error',
+  'failsafe',
+  'lock-lost',
+  'timeline-forked',
+  'wal-removed',
+  'slot-missing',
+]);
