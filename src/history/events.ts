@@ -237,6 +237,8 @@ export interface Waited extends Base {
   reached: boolean;
   /** The state that was last seen. */
   saw: string;
+  /** The node that was not waited for, since it stays out as the scenario expects. */
+  without?: string;
 }
 
 /** The end of the history of a run that was broken off. */

@@ -21,6 +21,7 @@ import { rejoinOf, type RejoinFacts } from './rejoin.js';
 import { routesOf, type RouteFacts } from './route-outcomes.js';
 import { lastBefore } from './sorted.js';
 import { splitBrainOf, type SplitBrain } from './split-brain.js';
+import { staleReadsOf, type StaleReads } from './stale-reads.js';
 import { writeOutageOf, type WriteOutage } from './write-outage.js';
 
 /**
@@ -34,6 +35,7 @@ export interface Analysis {
   readonly leadership: Leadership;
   readonly outage: WriteOutage;
   readonly readOutage: ReadOutage;
+  readonly staleReads: StaleReads;
   readonly milestones: Milestones;
   readonly predictions: Predictions | null;
   readonly phases: Phases;
@@ -63,6 +65,7 @@ export function analyse(scenario: Scenario, events: readonly HistoryEvent[]): An
     leadership: ({ injections }) => leadershipOf(facts, injections),
     outage: ({ leadership }) => writeOutageOf(facts, leadership),
     readOutage: () => readOutageOf(facts),
+    staleReads: ({ ledger }) => staleReadsOf(facts, ledger.lost),
     rejoin: ({ injections, leadership }) => rejoinOf(facts, injections, leadership, scenario.rounds),
     milestones: ({ leadership, outage, rejoin }) =>
       withRejoin(milestonesOf(facts, leadership, outage.ofFailover), rejoin),

@@ -1,9 +1,11 @@
+import { formatDuration } from '../core/units.js';
 import type { ConsumerRead, ConsumerState, Waited } from '../history/events.js';
 import type { Facts } from './facts.js';
 import type { Ledger } from './ledger.js';
 import type { Milestones } from './milestones.js';
 import { RowDifference } from './row-difference.js';
 import { lastBefore } from './sorted.js';
+import { obstacleOf } from './stuck-node.js';
 import type { ConsumerCopy } from './run-result.js';
 
 /** A copy of the ledger outside the cluster, against that of the final leader. */
@@ -14,6 +16,8 @@ export interface ConsumerFacts extends Pick<ConsumerCopy, 'node' | 'maxLagMs' | 
   difference: { missed: RowDifference; ahead: RowDifference; doubled: number } | null;
   /** The wait in which it was still following, and did not reach the leader: what it lacks may yet come. */
   unfinished: Waited | null;
+  /** Why it made no progress while the run waited for it, as a clause; null: it did, or had caught up. */
+  stuck: string | null;
 }
 
 export function consumersOf(facts: Facts, ledger: Ledger, milestones: Milestones): ConsumerFacts[] {
@@ -24,7 +28,7 @@ export function consumersOf(facts: Facts, ledger: Ledger, milestones: Milestones
       node,
       read,
       difference: read && differenceOf(read, ledger),
-      unfinished: unfinishedWait(facts, states),
+      ...progressOf(facts, node, states),
       maxLagMs: maxLagOf(facts, states),
       resumedMs: resumedOf(facts, states, milestones),
     };
@@ -56,13 +60,28 @@ function differenceOf(read: ConsumerRead, { truth }: Ledger): ConsumerFacts['dif
   };
 }
 
-/** One that was connected for less than half of the wait is stuck: what it lacks does not come. */
-function unfinishedWait({ waits }: Facts, states: readonly ConsumerState[]): Waited | null {
-  const wait = waits.findLast(({ what }) => what === 'consumer-caught-up');
-  if (!wait || wait.reached) return null;
-  const during = states.filter(({ t }) => t >= wait.fromMs && t <= wait.t);
-  const connected = during.filter((state) => state.connected).length;
-  return connected * 2 > during.length ? wait : null;
+/** One that got no row in the second half of a vain wait is stuck, connected or not: what it lacks does not come. */
+function progressOf(
+  facts: Facts,
+  node: string,
+  states: readonly ConsumerState[],
+): Pick<ConsumerFacts, 'unfinished' | 'stuck'> {
+  const wait = facts.waits.findLast(({ what }) => what === 'consumer-caught-up');
+  if (!wait || wait.reached) return { unfinished: null, stuck: null };
+  const halfMs = (wait.fromMs + wait.t) / 2;
+  const late = states.filter(({ t }) => t >= halfMs);
+  const since = states.find(({ newestSentMs }) => newestSentMs === late.at(-1)?.newestSentMs);
+  if (!since || since.t > halfMs) return { unfinished: wait, stuck: null };
+  const why = obstacleOf(facts, node, since.t)?.reason ?? describeConnection(late);
+  return { unfinished: null, stuck: `no row arrived for ${formatDuration(wait.t - since.t)}, and ${why}` };
+}
+
+function describeConnection(states: readonly ConsumerState[]): string {
+  if (states.every(({ connecting }) => connecting === true))
+    return 'its worker still waits for an answer to its connection, as when a proxy has sent that to a dead leader';
+  return states.every(({ connected }) => connected)
+    ? 'its worker runs but applies nothing'
+    : 'it is not connected to the leader';
 }
 
 /** How far the newest row of the copy was behind the newest acknowledged write, by the times when they were sent. */

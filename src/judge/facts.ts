@@ -6,6 +6,7 @@ import type {
   ConsumerRead,
   ConsumerState,
   ContainerState,
+  DcsKey,
   DirectWrite,
   EffectiveConfig,
   FaultStage,
@@ -63,6 +64,7 @@ export interface Facts {
   probesByNode: ReadonlyMap<string, Probe[]>;
   directWrites: DirectWrite[];
   leaderKeys: LeaderKey[];
+  dcsKeys: DcsKey[];
   /** When another cluster took the place of the one before, as in a major upgrade. */
   newClustersMs: number[];
   members: Member[];
@@ -201,6 +203,7 @@ export function indexFacts(events: readonly HistoryEvent[], fallbackLoad: Load):
     probesByNode: grouped(probes, ({ target }) => target),
     directWrites: before(kinds.of('direct-write')),
     leaderKeys: before(kinds.of('leader-key')),
+    dcsKeys: before(kinds.of('dcs-key')),
     newClustersMs: newClustersOf(before(kinds.of('dcs-key'))),
     members: before(kinds.of('member')),
     proxyServers: before(kinds.of('proxy-server')),

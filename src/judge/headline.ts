@@ -12,11 +12,18 @@ import { longestPhase } from './phases.js';
 import type { FailureMode } from './predictions.js';
 import { acknowledgedBy, describePeriods } from './split-brain.js';
 import type { Check, PhaseName, PhaseTiming, Timings, Verdict } from './run-result.js';
+import { hadNoReaders } from './reads.js';
+import { describeStaleReads } from './stale-reads.js';
+import { describeObstacle } from './stuck-node.js';
+import { describeUnprotectedCommits } from './unprotected-commits.js';
 import { describeRoute } from './describe-route.js';
 
+/** A healthy replica can be a few seconds behind while it turns to a new leader. */
+const BADLY_STALE_MS = 5000;
+
 /**
- * What happened, in a few short sentences: outage, loss, leader, rejoin, split-brain. If the machine may explain an
- * inconclusive run, that comes first.
+ * What happened, in a few short sentences: all that clients suffered, then leader, rejoin and split-brain. If the
+ * machine may explain an inconclusive run, that comes first.
  */
 export function headlineOf(analysis: Analysis, verdict: Verdict, checks: readonly Check[]): string {
   const { facts } = analysis;
@@ -32,7 +39,12 @@ export function headlineOf(analysis: Analysis, verdict: Verdict, checks: readonl
   if (facts.acks.length === 0) return `${machine}No write was acknowledged in the whole run.`;
   const happened = [
     describeOutage(analysis, machine !== ''),
+    describeReadOutage(analysis),
+    describeOtherRoutes(analysis),
+    (analysis.staleReads.worstMs ?? 0) >= BADLY_STALE_MS ? `${describeStaleReads(analysis.staleReads)}.` : '',
     describeLoss(analysis),
+    describeUnprotectedCommits(facts),
+    ...analysis.consumers.map(describeConsumer),
     describeLeader(analysis),
     describeSplitBrain(analysis),
   ];
@@ -65,6 +77,29 @@ function describeOutage({ outage, machine }: Analysis, isMachineNamed: boolean):
   const whileBusy = all.filter((one) => isBusyFor(machine, one));
   const mostlyBusy = !isMachineNamed && 2 * totalOf(whileBusy) >= totalOf(all);
   return `Writes were down for ${formatOutages(totals)}${mostlyBusy ? ', on a busy machine' : ''}.`;
+}
+
+function describeReadOutage({ facts, readOutage }: Analysis): string {
+  if (hadNoReaders(facts) || facts.reads.length === 0) return '';
+  if (readOutage.succeeded === 0) return 'No read succeeded.';
+  const failures = facts.reads.filter(({ outcome }) => outcome !== 'ok');
+  const felt = readOutage.all.filter(
+    ({ fromMs, toMs }) =>
+      failures.some(({ t }) => t >= fromMs && t <= toMs) || (toMs - fromMs >= SHORT_PAUSE_MS && !readOutage.mayBeOurs),
+  );
+  return felt.length === 0 ? '' : `Reads were down for ${formatOutages(outageTotals(felt))}.`;
+}
+
+/** A known hazard excuses a route from the checks, but its clients were down all the same. */
+function describeOtherRoutes({ routes }: Analysis): string {
+  const down = routes.filter(({ isOfLoad, outage }) => !isOfLoad && outage.neverEnded).map(({ record }) => record.name);
+  return down.length === 0 ? '' : `Writes never came back on ${formatList(down)}.`;
+}
+
+function describeConsumer({ difference, unfinished, stuck }: Analysis['consumers'][number]): string {
+  const missed = difference?.missed.count ?? 0;
+  if (missed === 0 || unfinished) return '';
+  return `The subscriber ${stuck === null ? '' : 'is stuck and '}misses ${plural(missed, 'row')}.`;
 }
 
 function describeLoss({ facts, ledger, leadership, splitBrain }: Analysis): string {
@@ -103,14 +138,14 @@ function describeSuccession(failovers: Analysis['failovers'], after: string): st
 
 const MEANS = { rewind: 'by pg_rewind', basebackup: 'by a base backup', restart: 'by itself' } as const;
 
-function describeRejoin({ node, means, ms, shutdownMs = 0, healedMs, leads }: Analysis['rejoin']): string {
+function describeRejoin({ node, means, ms, shutdownMs = 0, healedMs, leads, obstacle }: Analysis['rejoin']): string {
   if (node === null || leads) return '';
   if (ms !== null && means === 'none') return `${node} kept its stream and caught up in ${formatDuration(ms)}.`;
   if (ms !== null && means !== 'none') {
     const shutdown = shutdownMs > ms / 2 ? `, ${formatDuration(shutdownMs)} of it for the shutdown of PostgreSQL` : '';
     return `${node} came back ${MEANS[means]} in ${formatDuration(ms)}${shutdown}.`;
   }
-  return healedMs === null ? '' : `${node} did not come back.`;
+  return healedMs === null ? '' : `${node} did not come back${describeObstacle(obstacle)}.`;
 }
 
 function describeSplitBrain({ splitBrain, facts }: Analysis): string {

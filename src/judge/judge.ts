@@ -197,8 +197,15 @@ function misroutesResult({ misroutes }: Analysis): RunResult['misroutes'] {
   return { writeSessionsOnReplica: misroutes.writes.length, readSessionsOnPrimary: misroutes.readsOnPrimary };
 }
 
-function rejoinResult({ rejoin: { node, means, ms, shutdownMs, evidence } }: Analysis): RunResult['rejoin'] {
-  return { node, means, ms, ...(shutdownMs === undefined ? {} : { shutdownMs }), evidence };
+function rejoinResult({ rejoin: { node, means, ms, shutdownMs, obstacle, evidence } }: Analysis): RunResult['rejoin'] {
+  return {
+    node,
+    means,
+    ms,
+    ...(shutdownMs === undefined ? {} : { shutdownMs }),
+    ...(obstacle ? { reason: obstacle.reason } : {}),
+    evidence,
+  };
 }
 
 function harnessOf({ facts, scenario, machine }: Analysis): RunResult['harness'] {

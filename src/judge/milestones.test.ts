@@ -87,3 +87,10 @@ it('other outages are listed beside the main one', () => {
     otherWriteOutagesMs: 500,
   });
 });
+
+it('takes no log line for the end of recovery that the next probe contradicts', () => {
+  const events = leaderKill()
+    .log(AT.keyTaken + 20, 'patroni2', 'accepting')
+    .events();
+  expect(judge(scenario(), events).timings.milestones.T6?.atMs).toBe(AT.accepting);
+});

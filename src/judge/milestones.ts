@@ -106,10 +106,17 @@ function outOfRecovery(
     (candidate) =>
       candidate.node === node &&
       candidate.t + candidate.unc >= takenMs - CLOCK_SLACK_MS &&
-      candidate.tag === 'accepting',
+      candidate.tag === 'accepting' &&
+      isConfirmed(facts, candidate),
   );
   const first = probe && log && probe.t <= log.t ? probe : (log ?? probe);
   return first && { ...first, unc: Math.max(first.unc, first.t - lastInRecovery(facts, node, first.t)) };
+}
+
+/** Whether the node was a primary after that line: by the next probe that it answered, or else by a write. */
+function isConfirmed({ probesByNode, acks }: Facts, { node, t, unc }: LogLine): boolean {
+  const next = probesByNode.get(node)?.find(({ startMs, outcome }) => startMs > t + unc && outcome === 'ok');
+  return next ? next.inRecovery === false : acks.some((ack) => ack.node === node && ack.t >= t - unc);
 }
 
 /**

@@ -14,6 +14,7 @@ import {
 export interface ReadOutage {
   /** The longest since the first fault; null: none. */
   main: Outage | null;
+  all: Outage[];
   neverEnded: boolean;
   /** The error of its length in ms: a paced interval, or the lateness of the workload at its ends. */
   uncertaintyMs: number;
@@ -42,6 +43,7 @@ export function readOutageOf(facts: Facts): ReadOutage {
   const failed = failures.some(({ t }) => main && t >= main.fromMs && t <= main.toMs);
   return {
     main,
+    all,
     neverEnded: unended !== null,
     uncertaintyMs: Math.max(facts.readPacingMs, lateMs),
     mayBeOurs: main !== null && !failed && !isOutage(durationOf(main) - lateMs, false, facts.readPacingMs),

@@ -7,6 +7,9 @@ import type { RunResult } from './run-result.js';
 /** Tolerance for sent times, which are stored in whole microseconds. */
 const ROUNDING_MS = 0.001;
 
+/** A read is stale if it misses a write that had been acknowledged for longer than this. */
+export const STALE_MS = 1000;
+
 /** Whether the session had none: `watch` only writes. Then reads are no question. */
 export function hadNoReaders({ start }: Pick<Facts, 'start'>): boolean {
   return start?.load.readsPerSecond === 0;

@@ -14,6 +14,7 @@ describe('how a node came back', () => {
     [['rewind-start', 'rewind-done'], 'rewind'],
     [['rewind-start', 'rewind-failed', 'basebackup-start', 'basebackup-done'], 'basebackup'],
     [['crash-recovery', 'rewind-not-needed'], 'restart'],
+    [['rewind-start', 'rewind-failed'], 'restart'],
     [[], 'restart'],
   ] as [LogTag[], string][])('%j: %s', (tags, means) => {
     const rejoin = withLogs(...tags);

@@ -7,6 +7,8 @@ import { lsnBytes } from './lsn.js';
 import { milestone } from './milestones.js';
 import { shutdownsOf } from './silences.js';
 import { lastBefore } from './sorted.js';
+import { STALLED_MS, streamsAgain } from './streaming.js';
+import { obstacleOf, type Obstacle } from './stuck-node.js';
 import type { Milestone, Rejoin } from './run-result.js';
 
 export interface RejoinFacts extends Recovery {
@@ -20,6 +22,8 @@ export interface Recovery extends Rejoin {
   streaming: Milestone | null;
   /** The node leads at the end, so it had nothing to rejoin. */
   leads: boolean;
+  /** Why it did not come back; null: it did, or nothing tells. */
+  obstacle: Obstacle | null;
 }
 
 /** The node did not come back, or never left. */
@@ -29,6 +33,7 @@ const NOTHING: Omit<Recovery, 'node' | 'healedMs'> = {
   evidence: [],
   streaming: null,
   leads: false,
+  obstacle: null,
 };
 
 /**
@@ -117,15 +122,19 @@ function recoveryOf(facts: Facts, injection: Injection, leadership: Leadership):
   const leftMs = returnsByItself(injection) ? leftAt(facts, node, injection.beganMs, healedMs) : null;
   // A heal is proven a moment after it worked; by then the node may have begun to come back.
   const fromMs = leftMs ?? healing?.t ?? healedMs - healed.unc;
+  const notBack = (): Recovery => {
+    const obstacle = obstacleOf(facts, node, fromMs);
+    return { ...nothing, obstacle, evidence: obstacle?.evidence ?? [] };
+  };
   if (neverLeft(facts, node, injection.beganMs, healedMs)) {
     const missedTo = stalledAt(facts, node, leader, healedMs);
     if (missedTo === null) return { ...nothing, node: null };
     const caughtUp = receives(facts, node, fromMs, missedTo);
-    const ms = caughtUp && Math.max(0, caughtUp.atMs - healedMs);
-    return { ...nothing, ms, evidence: caughtUp ? [caughtUp.event] : [], streaming: caughtUp };
+    if (!caughtUp) return notBack();
+    return { ...nothing, ms: Math.max(0, caughtUp.atMs - healedMs), evidence: [caughtUp.event], streaming: caughtUp };
   }
   const streaming = streamsAgain(facts, node, fromMs, timeline);
-  if (!streaming) return { ...nothing, leads: leadership.after === node };
+  if (!streaming) return leadership.after === node ? { ...nothing, leads: true } : notBack();
   return {
     ...nothing,
     ...meansOf(facts.logs, node, fromMs, streaming.atMs),
@@ -156,11 +165,6 @@ function leftAt(facts: Facts, node: string, fromMs: number, toMs: number): numbe
 }
 
 /**
- * A replica that receives nothing for this long from a leader that writes is cut off, whatever its walreceiver says.
- */
-const STALLED_MS = 2000;
-
-/**
  * The leader's WAL position in bytes at the heal, if the node was behind it and had received nothing for STALLED_MS;
  * null: it was not stalled. A walreceiver that hears nothing reports `streaming` until `wal_receiver_timeout`, which is
  * 60 s.
@@ -182,35 +186,6 @@ function receives(facts: Facts, node: string, fromMs: number, bytes: number): Mi
 }
 
 /**
- * T9: the earliest of a probe, a log line and a member state of Patroni that show the node streaming on the timeline
- * that it had to rejoin, or on a later one.
- */
-function streamsAgain(facts: Facts, node: string, fromMs: number, timeline: number | null): Milestone | null {
-  const onTimeline = (own: number | undefined) => timeline === null || own === undefined || own >= timeline;
-  const probe = probesOf(facts, node).find(
-    (candidate) => candidate.t >= fromMs && isStreaming(candidate) && onTimeline(candidate.timeline),
-  );
-  const log = facts.logs.find(
-    (candidate) =>
-      candidate.node === node &&
-      candidate.tag === 'streaming' &&
-      candidate.t >= fromMs &&
-      onTimeline(timelineIn(candidate.line)),
-  );
-  const member = facts.members.find(
-    (candidate) =>
-      candidate.node === node &&
-      candidate.t >= fromMs &&
-      candidate.reachable &&
-      candidate.replicationState === 'streaming' &&
-      onTimeline(candidate.timeline),
-  );
-  const seen = [probe, log, member].filter((event) => event !== undefined);
-  const [earliest] = seen.sort((a, b) => a.t - b.t);
-  return earliest ? milestone(earliest) : null;
-}
-
-/**
  * When PostgreSQL ended a shutdown that was under way at the heal. It waits for connections that HAProxy has forgotten
  * (scenarios/FINDINGS.md, 20).
  */
@@ -219,12 +194,6 @@ function endOfShutdown(facts: Facts, node: string, healedMs: number, backMs: num
     ({ fromMs, toMs }) => fromMs < healedMs && toMs >= healedMs && toMs < backMs,
   );
   return underWay ? { shutdownMs: underWay.toMs - healedMs } : {};
-}
-
-/** The timeline of "started streaming WAL from primary at 0/3000000 on timeline 2". */
-function timelineIn(line: string): number | undefined {
-  const match = /timeline (\d+)/i.exec(line);
-  return match ? Number(match[1]) : undefined;
 }
 
 const REWOUND: readonly LogTag[] = ['rewind-done', 'rewind-start'];
@@ -249,6 +218,7 @@ function meansOf(
   const copied = ids(COPIED);
   if (copied.length > 0) return { means: 'basebackup', evidence: copied };
   const rewound = ids(REWOUND);
-  if (rewound.length > 0) return { means: 'rewind', evidence: rewound };
+  const hasFailed = ids(['rewind-failed']).length > 0 && ids(['rewind-done']).length === 0;
+  if (rewound.length > 0 && !hasFailed) return { means: 'rewind', evidence: rewound };
   return { means: 'restart', evidence: ids(['rewind-not-needed', 'crash-recovery', 'streaming']) };
 }

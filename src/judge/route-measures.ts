@@ -2,13 +2,11 @@ import type { DirectWrite, Write } from '../history/events.js';
 import type { Facts } from './facts.js';
 import type { Leadership } from './leader.js';
 import { countAttempts } from './outage.js';
-import { stalenessOf } from './reads.js';
+import { STALE_MS, stalenessOf } from './reads.js';
 import type { NewSessions, RouteOutcome, RouteReads, SteadyTimes } from './route-types.js';
 import { median } from './session-times.js';
 
 /** What can be measured of one route beside its outage; `facts` are those of the route. */
-
-const STALE_MS = 1000;
 
 export function routeReadsOf(facts: Facts): RouteReads {
   const succeeded = facts.reads.filter(({ outcome }) => outcome === 'ok');

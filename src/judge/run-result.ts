@@ -204,6 +204,8 @@ export interface Rejoin {
   ms: number | null;
   /** How much of `ms` its PostgreSQL needed to end a shutdown from before the heal. Absent: there was none. */
   shutdownMs?: number;
+  /** Why it did not come back, as a clause. Absent where it did, where nothing tells, and in older runs. */
+  reason?: string;
   /** Ids of the log lines that show it. */
   evidence: number[];
 }

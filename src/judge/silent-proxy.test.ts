@@ -15,7 +15,7 @@ function neverBack(code: string) {
 it("names maxconn where the user's proxy stays silent before a working leader", () => {
   const { verdict, reason } = checkOf('write-outage', users, neverBack('TIMEOUT'));
   expect(verdict).toBe('fail');
-  expect(reason).toMatch(/^writes never came back: patroni2 took direct writes, .* maxconn/);
+  expect(reason).toMatch(/^Writes never came back: patroni2 took direct writes, .* maxconn/);
 });
 
 it.each([
@@ -23,5 +23,5 @@ it.each([
   ['no node takes writes', users, neverBack('TIMEOUT').without(({ kind }) => kind === 'direct-write')],
   ['the proxy is ours', ours, neverBack('TIMEOUT')],
 ])('does not where %s', (_what, given, history) => {
-  expect(checkOf('write-outage', given, history).reason).toBe('writes never came back');
+  expect(checkOf('write-outage', given, history).reason).toBe('Writes never came back.');
 });

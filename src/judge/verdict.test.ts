@@ -137,7 +137,7 @@ describe('beside busy neighbours', () => {
       .without((event) => event.kind === 'write' && event.t >= AT.firstAck)
       .fails({ from: AT.firstAck, to: AT.drain });
     const quiet = writeOutage(found(never));
-    expect(quiet).toMatchObject({ verdict: 'fail', reason: 'writes never came back' });
+    expect(quiet).toMatchObject({ verdict: 'fail', reason: 'Writes never came back.' });
     const { expected, measured } = quiet ?? {};
     const check = writeOutage(found(never.machine(busy)));
     expect(check).toMatchObject({ verdict: 'inconclusive', expected, measured, explainedByMachine: true });

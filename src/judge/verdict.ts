@@ -1,5 +1,6 @@
 import { endedNodeIn, firstLine } from '../core/errors.js';
 import type { Aborted } from '../history/events.js';
+import { sentence } from './checks/check.js';
 import type { Check, Verdict } from './run-result.js';
 
 /**
@@ -36,6 +37,7 @@ const TELLING = [
   'rejoin',
   'convergence',
   'read-outage',
+  'stale-reads',
   'read-routing',
   'nothing-left-behind',
 ];
@@ -52,10 +54,6 @@ export function causeOf(verdict: Verdict, checks: readonly Check[], aborted: Abo
   const rank = (check: Check) => (order.includes(check.name) ? order.indexOf(check.name) : order.length);
   const [worst] = checks.filter((check) => check.verdict === verdict).sort((a, b) => rank(a) - rank(b));
   if (!worst) return verdict === 'inconclusive' ? 'There was nothing to judge.' : null;
+  if (verdict === 'fail' && worst.reason?.endsWith('.')) return worst.reason;
   return sentence(worst.reason ?? `${worst.name}: expected ${worst.expected}, measured ${worst.measured}`);
-}
-
-function sentence(text: string): string {
-  const begun = text.replace(/^[a-z](?=[a-z]+ )/, (letter) => letter.toUpperCase());
-  return /[.!?]$/.test(begun) ? begun : `${begun}.`;
 }

@@ -22,6 +22,8 @@ export interface ConditionContext {
   clock: Clock;
   record: RecordEvent;
   signal: AbortSignal;
+  /** Names the node that is no longer waited for (stuck-node.ts). */
+  stuckNode?: () => string | null;
 }
 
 /**
@@ -32,11 +34,13 @@ export async function awaitCondition(
   what: string,
   limit: TimeoutName,
   check: () => Promise<Seen<string>> | Seen<string>,
-  { clock, record, signal }: ConditionContext,
+  { clock, record, signal, stuckNode }: ConditionContext,
 ): Promise<boolean> {
   const fromMs = clock.now();
   const done = (reached: boolean, saw: string) => {
-    record({ kind: 'waited', t: clock.now(), unc: 0, src: 'runner', what, fromMs, reached, saw });
+    const stuck = stuckNode?.() ?? null;
+    const without = stuck === null ? {} : { without: stuck };
+    record({ kind: 'waited', t: clock.now(), unc: 0, src: 'runner', what, fromMs, reached, saw, ...without });
     return reached;
   };
   try {
@@ -74,13 +78,17 @@ export function failedOver(view: ClusterView, before: string | null, sinceMs: nu
  * - During a run, the leader holds the leader key and has acknowledged a write of the load since. The role alone proves
  *   nothing: in failsafe mode a leader goes on without its key.
  */
-export function recovery(cluster: Cluster, running?: RunningLoad): () => Promise<Seen<string>> {
-  const members = patroniNodes(cluster);
+export function recovery(
+  cluster: Cluster,
+  running?: RunningLoad,
+  stuckNode?: () => string | null,
+): () => Promise<Seen<string>> {
   const proof = running && new WriteProof(running);
   let goal: { leader: string; timeline: number | undefined; bytes: number } | null = null;
 
   const hasReceived = ({ xlog }: PatroniStatus) => goal === null || (xlog?.received_location ?? Infinity) >= goal.bytes;
   const look = async (): Promise<Seen<WholeCluster>> => {
+    const members = patroniNodes(cluster).filter(({ name }) => name !== stuckNode?.());
     const seen = await Promise.all(
       members.map(async (node) => ({ node, status: await patroniStatus(node).catch(() => null) })),
     );
@@ -160,9 +168,10 @@ async function notRoutedTo(leader: string, cluster: Cluster): Promise<string | n
  * no load. Returns whether that was reached.
  */
 export async function awaitCaughtUp(
-  { direct, consumers }: Pick<Targets, 'direct' | 'consumers'>,
+  { direct: all, consumers }: Pick<Targets, 'direct' | 'consumers'>,
   context: ConditionContext,
 ): Promise<boolean> {
+  const direct = Object.fromEntries(Object.entries(all).filter(([name]) => name !== context.stuckNode?.()));
   const members = await awaitCondition('caught-up', 'caughtUp', () => caughtUp(direct), context);
   if (consumers.length === 0) return members;
   const wal = await writtenBy(direct);

@@ -40,6 +40,7 @@ import { awaitReads, awaitRoutes, safeRoutes } from './route-proof.js';
 import { awaitFirstWrite, awaitSteadyLoad } from './steady.js';
 import { runStartOf } from './run-start.js';
 import { runRounds } from './run-steps.js';
+import { followStuckNode } from './stuck-node.js';
 import { createTables } from './tables.js';
 import { targetsOf, workloadOf, type Targets } from './targets.js';
 import { ClusterView } from './view.js';
@@ -168,7 +169,7 @@ class Run {
     const { cluster } = stack;
     const targets = targetsOf(cluster, scenario.stack.routes);
     const { injector, workload, loop } = await this.observeAndLoad(stack, targets);
-    const context = this.conditions();
+    const context = { ...this.conditions(), stuckNode: followStuckNode(scenario, this.recorder, this.clock) };
 
     await awaitFirstWrite(this.view, this.signal);
     await awaitRoutes(scenario.stack.routes, this.view, 'firstWrite', context);
@@ -183,7 +184,7 @@ class Run {
 
     const readBefore = this.view.lastRead;
     this.enter('faults', loopOffsetMs);
-    const whole = () => recovery(cluster, { view: this.view, clock: this.clock });
+    const whole = () => recovery(cluster, { view: this.view, clock: this.clock }, context.stuckNode);
     await runRounds(scenario, { ...context, injector, view: this.view, recovery: whole });
 
     this.enter('recover');

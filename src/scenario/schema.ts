@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { exactly, parseComparison, parseCount } from '../core/comparison.js';
+import { exactly, parseComparison, parseCount, type Comparison } from '../core/comparison.js';
 import { duration, durationFrom, durationOr, EXPECTED_DURATION } from '../core/duration.js';
 import { parsed } from '../core/parsed.js';
 import { parseDuration } from '../core/units.js';
@@ -30,15 +30,16 @@ const boundedSchema = z.union([z.literal('bounded'), exactCount(BOUNDED), countC
   error: BOUNDED,
 });
 
+function parseLength(text: string): Comparison | null {
+  const found = parseComparison(text, parseDuration);
+  // Nothing takes exactly so long.
+  return found?.operator === '=' && found.value > 0 ? null : found;
+}
+
 /** One of the keywords, or a comparison with a duration. */
 const lengthOr = <const Keywords extends readonly [string, ...string[]]>(keywords: Keywords) => {
   const error = `expected ${keywords.join(', ')} or a comparison with a length of time, "< 30s"`;
-  const comparison = (text: string) => {
-    const found = parseComparison(text, parseDuration);
-    // Nothing takes exactly so long.
-    return found?.operator === '=' && found.value > 0 ? null : found;
-  };
-  return z.union([z.enum(keywords), parsed(comparison, error)], { error });
+  return z.union([z.enum(keywords), parsed(parseLength, error)], { error });
 };
 
 /** How long a fault is held before the next step begins: a duration, or until something is observed. */
@@ -91,6 +92,29 @@ const stepSchema = z.union([faultStepSchema, healStepSchema, waitStepSchema, par
 
 const MEANS = ['rewind', 'basebackup', 'restart'] as const;
 
+const rejoinSchema = z.strictObject({
+  means: z
+    .union([z.enum([...MEANS, 'any']), z.array(z.enum(MEANS)).min(1)], {
+      error: `expected ${MEANS.join(', ')}, any, or a list of them`,
+    })
+    .default('any')
+    .describe('restart: neither pg_rewind nor a base backup was needed.'),
+  within: durationOr('60s', 'From the heal until it streams again.'),
+  notBefore: duration(
+    'It must stay stuck for at least this long after the heal: for a scenario that shows that hazard.',
+  ).optional(),
+});
+
+const STALE_READS = 'expected none, any, a count (0, ">= 1") or a comparison with a length of time ("< 5s")';
+const staleReadsSchema = z.union(
+  [
+    z.enum(['none', 'any']),
+    exactCount(STALE_READS),
+    parsed((text) => parseComparison(text, parseCount) ?? parseLength(text), STALE_READS),
+  ],
+  { error: STALE_READS },
+);
+
 const TIMELINE = ['+1', 'same', 'any'] as const;
 
 const expectSchema = z.strictObject({
@@ -104,6 +128,12 @@ const expectSchema = z.strictObject({
   readOutage: lengthOr(['none', 'any'])
     .prefault('any')
     .describe('none: no time without a successful read on the read-only port.'),
+  staleReads: staleReadsSchema
+    .optional()
+    .describe(
+      'A count: reads that missed a write acknowledged more than 1 s before. A time, "< 5s": how far behind the ' +
+        'worst read was.',
+    ),
   lostWrites: z
     .union(
       [
@@ -159,22 +189,12 @@ const expectSchema = z.strictObject({
         'and there is one initialise key, of that cluster.',
     ),
   rejoin: z
-    .strictObject({
-      means: z
-        .union([z.enum([...MEANS, 'any']), z.array(z.enum(MEANS)).min(1)], {
-          error: `expected ${MEANS.join(', ')}, any, or a list of them`,
-        })
-        .default('any')
-        .describe('restart: neither pg_rewind nor a base backup was needed.'),
-      within: durationOr('60s', 'From the heal until it streams again.'),
-      notBefore: duration(
-        'It must stay stuck for at least this long after the heal: for a scenario that shows that hazard.',
-      ).optional(),
-    })
+    .union([z.literal('never'), rejoinSchema], { error: 'expected never, or a map with means, within or notBefore' })
     .optional()
     .describe(
       'How the node comes back whose fault caused the failover, and how soon after its heal. Without a failover: ' +
-        'the target of the first fault on the leader, or else of the first fault.',
+        'the target of the first fault on the leader, or else of the first fault. ' +
+        'never: it stays out, and the cluster has to recover without it.',
     ),
 });
 

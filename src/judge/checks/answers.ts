@@ -21,11 +21,17 @@ export const answers: CheckDefinition = {
     const ids = asked.flatMap(({ injection }) => injection.effective?.id ?? []);
     for (const { injection, answer, outcome } of asked) {
       if (outcome === answer.expected || (outcome === 'open' && answer.open === 'right')) continue;
-      const reason = `${injection.fault} of ${injection.node}: ${injection.effective?.proof ?? 'it was not in force'}`;
+      const proof = injection.effective?.proof ?? 'it was not in force';
+      const reason = `${injection.fault} of ${injection.node}: ${proof}`;
       const isUnknown = outcome === null || (outcome === 'open' && answer.open === 'unknown');
       return isUnknown
         ? inconclusive(expected, measured, reason, ids)
-        : fail(expected, measured, `${reason}, where it had to be ${answer.expected}`, ids);
+        : fail(
+            expected,
+            measured,
+            `the ${injection.fault} of ${injection.node} had to be ${answer.expected}, but was ${outcome}: ${proof}`,
+            ids,
+          );
     }
     return pass(expected, measured, ids);
   },

@@ -54,9 +54,11 @@ function shortcomings({ makers, copies }: Made, seen: Bootstrap, patroniNodes: r
     if (!seen.slots.some(({ name, active }) => name === node && active)) wrong.push(`${node} has no active slot`);
   }
   const systems = [...new Set(Object.values(seen.systems))];
-  if (systems.length !== 1) wrong.push(`${systems.length} system identifiers: these are several clusters`);
+  if (systems.length !== 1)
+    wrong.push(`the nodes have ${systems.length} system identifiers: these are several clusters`);
   const [key, ...more] = seen.initialize;
-  if (key === undefined || more.length > 0) wrong.push(`${seen.initialize.length} initialise keys, not one`);
+  if (key === undefined || more.length > 0)
+    wrong.push(`the DCS has ${seen.initialize.length} initialise keys, not one`);
   if (key !== undefined && !systems.includes(key)) wrong.push(`the initialise key names ${key}, which no node has`);
   return wrong;
 }

@@ -1,7 +1,6 @@
 import { messageOf } from '../../core/errors.js';
 import type { Comparison } from '../../core/comparison.js';
 import type { Analysis } from '../analysis.js';
-import type { Facts } from '../facts.js';
 import type { Blindness, ObserverKind } from '../observation.js';
 import type { Check, Interval } from '../run-result.js';
 import { explainFailure } from './explain-failure.js';
@@ -16,7 +15,7 @@ export interface CheckDefinition {
    * (explain-failure.ts). False where a failure is proof under any load: lost, stale, misrouted, duplicated or
    * unexpected writes. A function where that depends on what was found.
    */
-  machineCanExplain: boolean | ((facts: Facts) => boolean);
+  machineCanExplain: boolean | ((analysis: Analysis) => boolean);
   /**
    * States that the runner waits for, and whose absence is a failure of this check. The machine explains one only if it
    * was saturated for half of the wait: after a short spell the cluster had time enough.
@@ -43,9 +42,27 @@ export interface CheckDefinition {
  */
 export function runCheck(definition: CheckDefinition, analysis: Analysis, others: readonly Check[] = []): Check | null {
   const check = judgeOne(definition, analysis, others);
-  const { machineCanExplain: can } = definition;
-  const isExplainable = typeof can === 'function' ? can(analysis.facts) : can;
-  return check && isExplainable ? explainFailure(check, analysis, definition) : check;
+  if (!check || check.verdict === 'pass') return check;
+  const explained = canMachineExplain(definition, analysis) ? explainFailure(check, analysis, definition) : check;
+  if (explained.verdict !== 'fail') return explained;
+  return { ...explained, reason: sentence(explained.reason ?? '', analysis.facts.patroniNodes) };
+}
+
+function canMachineExplain({ machineCanExplain: can }: CheckDefinition, analysis: Analysis): boolean {
+  try {
+    return typeof can === 'function' ? can(analysis) : can;
+  } catch {
+    // The check needs the same part of the analysis, and has reported the crash.
+    return false;
+  }
+}
+
+/** The text with a capital and a full stop. One of `names` at its start keeps its spelling. */
+export function sentence(text: string, names: readonly string[] = []): string {
+  const begun = text.replace(/^[a-z]{2,}(?= )/, (word) =>
+    names.includes(word) ? word : word.charAt(0).toUpperCase() + word.slice(1),
+  );
+  return /[.!?]$/.test(begun) ? begun : `${begun}.`;
 }
 
 function judgeOne(definition: CheckDefinition, analysis: Analysis, others: readonly Check[]): Check | null {
@@ -100,15 +117,36 @@ export function firstIds(events: readonly { id: number }[], limit = 10): number[
   return events.slice(0, limit).map((event) => event.id);
 }
 
+/** What a check counts. `noun` is in the singular: "failed write". */
+interface Counted {
+  count: number;
+  noun: string;
+}
+
 /** Judges a count. The finding states the expectation as the scenario does. */
 export function judgeCount(
   expected: Comparison,
-  measured: number,
-  reason: () => string,
+  counted: Counted,
+  describeExcess: () => string,
   evidence: number[] = [],
 ): Finding {
-  if (expected.holds(measured)) return pass(expected.toString(), String(measured), evidence);
-  return fail(expected.toString(), String(measured), reason(), evidence);
+  const { count } = counted;
+  if (expected.holds(count)) return pass(expected.toString(), String(count), evidence);
+  return fail(expected.toString(), String(count), describeShortfall(expected, counted) ?? describeExcess(), evidence);
+}
+
+export const OPERATOR_LABELS: Readonly<Record<Comparison['operator'], string>> = {
+  '<': 'less than',
+  '<=': 'at most',
+  '=': 'exactly',
+  '>=': 'at least',
+  '>': 'more than',
+};
+
+/** For a count that misses its limit: what was expected and seen if it is too low; null if it is too high. */
+export function describeShortfall({ operator, value }: Comparison, { count, noun }: Counted): string | null {
+  if (count > 0 && (count > value || operator === '<')) return null;
+  return `the scenario expects ${OPERATOR_LABELS[operator]} ${plural(value, noun)}, but the run had ${count === 0 ? 'none' : count}`;
 }
 
 export function plural(count: number, one: string, many = `${one}s`): string {

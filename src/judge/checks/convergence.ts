@@ -3,6 +3,7 @@ import type { Analysis } from '../analysis.js';
 import type { Facts } from '../facts.js';
 import { hits } from '../injections.js';
 import { finalReadOf, Presence } from '../ledger.js';
+import { obstacleOf } from '../stuck-node.js';
 import { waitedInVain } from '../waits.js';
 import { fail, inconclusive, leaderUnread, formatList, pass, type CheckDefinition } from './check.js';
 
@@ -14,8 +15,12 @@ const EXPECTED = 'all members: same rows, same timeline';
  */
 export const convergence: CheckDefinition = {
   name: 'convergence',
-  // A busy machine delays a member. It does not take its settings away.
-  machineCanExplain: (facts) => facts.finalReads.every((read) => lostSettings(read, settingsBefore(facts)) === null),
+  // A busy machine delays a member. It does not take its settings or its WAL away.
+  machineCanExplain: (analysis) => {
+    const { facts, rejoin } = analysis;
+    if (rejoin.obstacle?.isLasting && expectedOut(analysis) === null) return false;
+    return facts.finalReads.every((read) => lostSettings(read, settingsBefore(facts)) === null);
+  },
   waitsFor: ['recovered', 'caught-up'],
   judge: (analysis) => {
     const { facts, ledger } = analysis;
@@ -28,7 +33,9 @@ export const convergence: CheckDefinition = {
     const wrong: { node: string; what: string; id: number }[] = [];
     const unhealed: string[] = [];
     const isWatched = analysis.injections.some(({ seenMode }) => seenMode !== null);
-    for (const node of facts.patroniNodes) {
+    const out = expectedOut(analysis);
+    const members = facts.patroniNodes.filter((node) => node !== out);
+    for (const node of members) {
       const read = finalReadOf(facts, node);
       // In a cluster that was only watched, the last read does not wait for its replicas.
       const isLate =
@@ -41,10 +48,11 @@ export const convergence: CheckDefinition = {
     }
     if (wrong.length > 0) {
       const text = wrong.map(({ node, what }) => `${node} ${what}`).join('; ');
+      const causes = wrong.map(({ node }) => describeStuck(facts, node)).join('');
       return fail(
         expected,
         text,
-        `At the end ${text}${waitedInVain(facts, 'recovered') || waitedInVain(facts, 'caught-up')}.`,
+        `At the end ${text}${waitedInVain(facts, 'recovered') || waitedInVain(facts, 'caught-up')}.${causes}`,
         [truth.id, ...wrong.map(({ id }) => id)],
       );
     }
@@ -56,7 +64,7 @@ export const convergence: CheckDefinition = {
         `All members hold the same rows, but the cluster did not become whole${unwhole}.`,
         [truth.id],
       );
-    const count = `${facts.patroniNodes.length - unhealed.length} of ${facts.patroniNodes.length} members`;
+    const count = `${members.length - unhealed.length} of ${facts.patroniNodes.length} members`;
     if (unhealed.length > 0)
       return inconclusive(expected, count, `${formatList(unhealed)} was still away or behind when the run ended`, [
         truth.id,
@@ -64,6 +72,17 @@ export const convergence: CheckDefinition = {
     return pass(expected, `${count}, ${rows.total} rows, timeline ${truth.timeline ?? '?'}`, [truth.id]);
   },
 };
+
+/** The node of `rejoin: never`, unless it came back. A second primary is never excused. */
+function expectedOut({ scenario, facts, rejoin: { node, streaming, leads } }: Analysis): string | null {
+  if (scenario.expect.rejoin !== 'never' || node === null || streaming || leads) return null;
+  return finalReadOf(facts, node)?.inRecovery === false ? null : node;
+}
+
+function describeStuck(facts: Facts, node: string): string {
+  const obstacle = obstacleOf(facts, node, facts.firstFaultMs ?? 0);
+  return obstacle?.isLasting ? ` ${node} is stuck: ${obstacle.reason}.` : '';
+}
 
 function neverHealed({ injections }: Analysis, node: string): boolean {
   const own = injections.filter((injection) => hits(injection, node));

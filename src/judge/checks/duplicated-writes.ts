@@ -12,7 +12,7 @@ export const duplicatedWrites: CheckDefinition = {
     const { duplicated } = ledger.counts;
     return judgeCount(
       exactly(0),
-      duplicated,
+      { count: duplicated, noun: 'duplicated write' },
       () => `${plural(duplicated, 'write is', 'writes are')} there more than once`,
       [ledger.truth.id],
     );

@@ -1,6 +1,6 @@
 import type { Comparison } from '../../core/comparison.js';
-import type { DurationRange } from '../../core/units.js';
-import { fail, inconclusive, pass, WITHIN_ERROR, type Finding } from './check.js';
+import { formatDuration, type DurationRange } from '../../core/units.js';
+import { fail, inconclusive, OPERATOR_LABELS, pass, WITHIN_ERROR, type Finding } from './check.js';
 
 /** A measured length of time, as the checks compare it with the expectation. */
 export interface MeasuredDuration {
@@ -21,5 +21,6 @@ export function judgeDuration(expected: Comparison, measured: MeasuredDuration, 
   const outcomes = [expected.holds(between.minMs), expected.holds(between.maxMs)];
   if (outcomes.every(Boolean)) return pass(expectation, text, evidence);
   if (outcomes.some(Boolean)) return inconclusive(expectation, text, WITHIN_ERROR, evidence);
-  return fail(expectation, text, reason, evidence);
+  const limit = `${OPERATOR_LABELS[expected.operator]} ${formatDuration(expected.value)}`;
+  return fail(expectation, text, `${reason}, but the scenario expects ${limit}`, evidence);
 }

@@ -11,7 +11,9 @@ export const failedWrites: CheckDefinition = {
     if (facts.writes.length === 0) return inconclusive(wanted.toString(), '–', 'no write was attempted');
     const { count, first } = outage.failures;
     const [failed] = facts.unacknowledged.filter(({ id }) => first.includes(id));
-    const said = failed ? `: ${failed.code ?? failed.outcome} ${failed.message ?? ''}`.trimEnd() : '';
-    return judgeCount(wanted, count, () => `${plural(count, 'write')} failed, the first one${said}`, first);
+    const said = failed
+      ? `, the first one with ${failed.code ?? failed.outcome} ${failed.message ?? ''}`.trimEnd()
+      : '';
+    return judgeCount(wanted, { count, noun: 'failed write' }, () => `${plural(count, 'write')} failed${said}`, first);
   },
 };

@@ -20,6 +20,7 @@ import { readRouting } from './read-routing.js';
 import { rejoin } from './rejoin.js';
 import { routes } from './routes.js';
 import { routedSplitBrain } from './routed-split-brain.js';
+import { staleReads } from './stale-reads.js';
 import { staleWrites } from './stale-writes.js';
 import { subscriber } from './subscriber.js';
 import { timeline } from './timeline.js';
@@ -35,6 +36,7 @@ export const CHECKS: readonly CheckDefinition[] = [
   writeOutage,
   failedWrites,
   readOutage,
+  staleReads,
   lostWrites,
   staleWrites,
   routedSplitBrain,

@@ -31,7 +31,12 @@ export const lostWrites: CheckDefinition = {
     const expected = expectation === 'bounded' ? 'within the bound of asynchronous replication' : String(expectation);
     if (!ledger.truth) return inconclusive(expected, '–', leaderUnread(analysis));
     if (expectation === 'bounded') return judgeBounded(analysis, expected);
-    return judgeCount(expectation, ledger.lost.length, () => describeLoss(analysis), firstIds(ledger.lost));
+    return judgeCount(
+      expectation,
+      { count: ledger.lost.length, noun: 'lost write' },
+      () => describeLoss(analysis),
+      firstIds(ledger.lost),
+    );
   },
 };
 

@@ -23,7 +23,12 @@ export const misroutes: CheckDefinition = {
       return inconclusive(expected, '0', `${formatList(unprobed)} could not be asked directly`);
     }
     const describe = () => routes.flatMap((route) => describeMisroutes(route, routes.length > 1)).join(' ');
-    return judgeCount(scenario.expect.misroutes, writes.length, describe, firstIds(writes));
+    return judgeCount(
+      scenario.expect.misroutes,
+      { count: writes.length, noun: 'misrouted write session' },
+      describe,
+      firstIds(writes),
+    );
   },
 };
 
@@ -47,7 +52,7 @@ function describeMisroutes({ misroutes: { writes, nodes }, facts }: Judged, isNa
   const { config } = facts;
   const { title, describeEndpoint, writePolicy } = routerModelOf(config);
   const { name, write } = routeOf(config);
-  const endpoint = `${isNamed ? `${name}: ` : ''}${title}'s ${describeEndpoint(write)}`;
+  const endpoint = `${isNamed ? `On the route ${name}, ` : ''}${title}'s ${describeEndpoint(write)}`;
   const sent = `${endpoint} sent ${plural(writes.length, 'write session')} to read-only nodes (${nodes.join(', ')})`;
   if (!config) return [`${sent}.`];
   const { text, leaderOnly } = writePolicy(config);

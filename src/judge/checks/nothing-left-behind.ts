@@ -4,7 +4,7 @@ import { fail, firstIds, inconclusive, pass, plural, type CheckDefinition } from
 export const nothingLeftBehind: CheckDefinition = {
   name: 'nothing-left-behind',
   // A slow tear-down may be the machine's fault. What is found after it is ours.
-  machineCanExplain: ({ leftovers }) =>
+  machineCanExplain: ({ facts: { leftovers } }) =>
     leftovers.every(({ items, isUnfinished }) => items.length === 0 || isUnfinished === true),
   judge: ({ facts }) => {
     if (facts.leftovers.length === 0) return inconclusive('nothing', '–', 'it was not looked for');
@@ -15,7 +15,7 @@ export const nothingLeftBehind: CheckDefinition = {
     return fail(
       'nothing',
       plural(items.length, 'item'),
-      `Left behind: ${text}${items.length > 5 ? ' …' : ''}.`,
+      `The run left something behind: ${text}${items.length > 5 ? ' …' : ''}.`,
       firstIds(left),
     );
   },

@@ -24,7 +24,7 @@ export const readOutage: CheckDefinition = {
     const evidence = main ? [main.last.id, ...(main.first ? [main.first.id] : [])] : [];
     if (outage.neverEnded) return fail(expected, `> ${text}`, 'reads never came back', evidence);
     if (expectation === 'any') return pass(expected, text, evidence);
-    const reason = `reads on the read-only port were down for ${text}`;
+    const reason = `reads on the read-only port were ${main ? `down for ${text}` : 'never down'}`;
     const minMs = outage.mayBeOurs ? 0 : Math.max(0, lengthMs - error);
     const between = { minMs, maxMs: lengthMs + error };
     if (expectation !== 'none') return judgeDuration(expectation, { lengthMs, between, text, evidence }, reason);

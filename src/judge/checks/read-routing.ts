@@ -1,7 +1,7 @@
 import { routerModelOf } from '../../components/router-models.js';
 import { routeOf } from '../../history/route.js';
 import { hadNoReaders } from '../reads.js';
-import { fail, firstIds, inconclusive, pass, plural, type CheckDefinition } from './check.js';
+import { describeShortfall, fail, firstIds, inconclusive, pass, plural, type CheckDefinition } from './check.js';
 
 const capitalize = (text: string) => text.charAt(0).toUpperCase() + text.slice(1);
 
@@ -36,6 +36,7 @@ export const readRouting: CheckDefinition = {
     const reason =
       `${capitalize(endpoint)} sent ${plural(late.length, 'read')} to a node that had been primary for long, ` +
       `against its check \`${check}\`.`;
-    return fail(expected, counted, reason, firstIds(late));
+    const shortfall = describeShortfall(allowed, { count: late.length, noun: 'misrouted read' });
+    return fail(expected, counted, shortfall ?? reason, firstIds(late));
   },
 };

@@ -1,16 +1,20 @@
 import { formatDuration } from '../../core/units.js';
 import type { Analysis } from '../analysis.js';
 import type { Recovery } from '../rejoin.js';
+import { describeObstacle, staysOut } from '../stuck-node.js';
 import { fail, inconclusive, pass, type CheckDefinition, type Finding } from './check.js';
 
 /** How the target came back after its heal, and how soon. Not judged where the scenario does not ask. */
 export const rejoin: CheckDefinition = {
   name: 'rejoin',
-  machineCanExplain: true,
+  // A busy machine delays a node. It neither brings one back nor makes its WAL diverge.
+  machineCanExplain: ({ scenario, rejoin: { obstacle } }) =>
+    scenario.expect.rejoin !== 'never' && obstacle?.isLasting !== true,
   needs: { sight: ['logs'] },
   judge: (analysis) => {
     const expectation = analysis.scenario.expect.rejoin;
     if (!expectation) return null;
+    if (expectation === 'never') return judgeNever(analysis);
     const first = judgeOne(analysis, analysis.rejoin, expectation);
     const all = [first, ...analysis.rejoin.later.map((one) => judgeOne(analysis, one, expectation))];
     // With several rounds, each one counts.
@@ -19,7 +23,28 @@ export const rejoin: CheckDefinition = {
   },
 };
 
-type ExpectedRejoin = NonNullable<Analysis['scenario']['expect']['rejoin']>;
+type ExpectedRejoin = Exclude<Analysis['scenario']['expect']['rejoin'], 'never' | undefined>;
+
+function judgeNever({ facts, rejoin: recovery, leadership }: Analysis): Finding {
+  const expected = 'never';
+  const { node, healedMs, leads, streaming, ms, obstacle, evidence } = recovery;
+  const failed = (measured: string, seen: string, ids: number[] = []): Finding =>
+    fail(expected, measured, `${seen}, but the scenario expects it to stay out.`, ids);
+  if (node === null) {
+    const target = facts.patroniNodes.find((name) => name === leadership.causedBy?.node);
+    if (target !== undefined) return failed('it never left', `${target} streamed all the time`);
+    return inconclusive(expected, '–', 'no fault was aimed at a node with PostgreSQL');
+  }
+  if (leads) return failed(`${node} leads`, `${node} leads at the end`);
+  if (healedMs === null) return inconclusive(expected, '–', `${node} was never healed`);
+  if (streaming) {
+    const took = formatDuration(ms ?? 0);
+    return failed(`back after ${took}`, `${node} streamed again ${took} after its heal`, [streaming.event]);
+  }
+  const measured = `not back after ${formatDuration(facts.load.toMs - healedMs)}${describeObstacle(obstacle)}`;
+  if (staysOut(facts, recovery)) return pass(expected, measured, evidence);
+  return inconclusive(expected, measured, `the run ended while ${node} could still have come back`, evidence);
+}
 
 function judgeOne(analysis: Analysis, recovery: Recovery, expectation: ExpectedRejoin): Finding {
   const means = typeof expectation.means === 'string' ? [expectation.means] : expectation.means;
@@ -60,7 +85,15 @@ function judgeLeads(anyMeans: boolean, expected: string, node: string): Finding 
     : fail(expected, measured, `${node} leads at the end: there was nothing to rejoin.`, []);
 }
 
-function notBack({ injections }: Analysis, { healedMs }: Recovery, expected: string, node: string): Finding {
+function notBack(
+  { injections }: Analysis,
+  { healedMs, obstacle, evidence }: Recovery,
+  expected: string,
+  node: string,
+): Finding {
   const healed = injections.flatMap((injection) => (injection.healed?.t === healedMs ? injection.healed.id : []));
-  return fail(expected, 'not back', `${node} was healed and never streamed again.`, healed);
+  return fail(expected, 'not back', `${node} was healed and never streamed again${describeObstacle(obstacle)}.`, [
+    ...healed,
+    ...evidence,
+  ]);
 }

@@ -12,6 +12,9 @@ export const routedSplitBrain: CheckDefinition = {
     const reason = () =>
       `The read-write port sent writes to ${formatList(nodes)} as well as to ` +
       `${(witness && acknowledgedBy(witness)) ?? 'the new leader'}${describePeriods(periods)}, and both acknowledged.`;
-    return judgeCount(exactly(0), stale.length, reason, [...(witness ? [witness.id] : []), ...firstIds(stale)]);
+    return judgeCount(exactly(0), { count: stale.length, noun: 'stale write' }, reason, [
+      ...(witness ? [witness.id] : []),
+      ...firstIds(stale),
+    ]);
   },
 };

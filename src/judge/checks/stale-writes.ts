@@ -23,9 +23,12 @@ export const staleWrites: CheckDefinition = {
       return inconclusive(expected, '0', `${formatList(unprobed)} could not be asked directly`);
     }
     const evidence = [...(witness ? [witness.id] : []), ...firstIds(stale, 5), ...firstIds(stale.slice(-1))];
-    return judgeCount(scenario.expect.staleWrites, stale.length, () => describeStaleWrites(analysis), [
-      ...new Set(evidence),
-    ]);
+    return judgeCount(
+      scenario.expect.staleWrites,
+      { count: stale.length, noun: 'stale write' },
+      () => describeStaleWrites(analysis),
+      [...new Set(evidence)],
+    );
   },
 };
 

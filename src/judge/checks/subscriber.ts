@@ -6,6 +6,7 @@ import type { ConsumerFacts } from '../consumers.js';
 import { distinctNodes } from '../nodes.js';
 import type { RowDifference } from '../row-difference.js';
 import {
+  describeShortfall,
   fail,
   firstIds,
   formatList,
@@ -69,29 +70,29 @@ interface Violation {
 
 function violationsOf(
   { facts }: Analysis,
-  { node }: ConsumerFacts,
+  { node, stuck }: ConsumerFacts,
   { missed, doubled, ahead }: Difference,
   wanted: Wanted,
 ): Violation[] {
   const writesOf = (rows: RowDifference) => facts.allWrites.acks.filter((ack) => rows.has(ack));
   const found: Violation[] = [];
-  if (!wanted.missed.holds(missed.count)) {
-    const writes = writesOf(missed);
-    found.push({
-      text: `${node} misses ${plural(missed.count, 'row')} that the leader has${describeWrites(writes)}`,
-      writes,
-    });
-  }
-  if (!wanted.doubled.holds(doubled)) {
-    found.push({ text: `${node} has ${plural(doubled, 'row')} more often than the leader`, writes: [] });
-  }
-  if (!wanted.ahead.holds(ahead.count)) {
-    const writes = writesOf(ahead);
-    found.push({
-      text: `${node} has ${plural(ahead.count, 'row')} that the cluster lost${describeWrites(writes)}`,
-      writes,
-    });
-  }
+  const compare = (limit: Comparison, count: number, noun: string, excess: Violation): void => {
+    if (!limit.holds(count)) found.push({ ...excess, text: describeShortfall(limit, { count, noun }) ?? excess.text });
+  };
+  const [missedWrites, aheadWrites] = [writesOf(missed), writesOf(ahead)];
+  const subject = stuck === null ? node : `${node} is stuck: ${stuck}. It`;
+  compare(wanted.missed, missed.count, 'missed row', {
+    text: `${subject} misses ${plural(missed.count, 'row')} that the leader has${describeWrites(missedWrites)}`,
+    writes: missedWrites,
+  });
+  compare(wanted.doubled, doubled, 'doubled row', {
+    text: `${node} has ${plural(doubled, 'row')} more often than the leader`,
+    writes: [],
+  });
+  compare(wanted.ahead, ahead.count, 'surplus row', {
+    text: `${node} has ${plural(ahead.count, 'row')} that the cluster lost${describeWrites(aheadWrites)}`,
+    writes: aheadWrites,
+  });
   return found;
 }
 

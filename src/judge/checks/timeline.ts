@@ -15,6 +15,7 @@ export const timeline: CheckDefinition = {
     const evidence = ledger.truth ? [ledger.truth.id] : [];
     if (expectation === 'any' || after - before === (expectation === '+1' ? 1 : 0))
       return pass(expected, measured, evidence);
-    return fail(expected, measured, `The timeline went from ${before} to ${after}.`, evidence);
+    const seen = before === after ? `stayed at ${before}` : `went from ${before} to ${after}`;
+    return fail(expected, measured, `The timeline ${seen}, but the scenario expects ${expected}.`, evidence);
   },
 };

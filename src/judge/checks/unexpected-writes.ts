@@ -11,9 +11,9 @@ export const unexpectedWrites: CheckDefinition = {
     if (!ledger.truth) return inconclusive('0', '–', leaderUnread(analysis));
     const rejected = ledger.rejectedButPresent.length;
     const describe = () =>
-      `${plural(rejected, 'rejected write is', 'rejected writes are')} there all the same, ` +
+      `${plural(rejected, 'rejected write is', 'rejected writes are')} there all the same, and the leader has ` +
       `${plural(ledger.neverAttempted, 'row')} that no client wrote`;
-    return judgeCount(exactly(0), ledger.counts.unexpected, describe, [
+    return judgeCount(exactly(0), { count: ledger.counts.unexpected, noun: 'unexpected write' }, describe, [
       ledger.truth.id,
       ...firstIds(ledger.rejectedButPresent),
     ]);

@@ -123,7 +123,7 @@ function judgeNone(analysis: Analysis, { lengthMs, between, text, evidence }: Me
   if (!worst && count === 0) return pass(expected, 'none');
   const failures = plural(count, 'failed write');
   const ids = [...evidence, ...first];
-  if (!worst) return fail(expected, failures, `${failures}, without an outage`, ids);
+  if (!worst) return fail(expected, failures, `${plural(count, 'write')} failed, without an outage`, ids);
   const measured = `${text}, ${failures}`;
   if (count === 0 && !isOutage(between.minMs, false, analysis.facts.writePacingMs))
     return inconclusive(expected, measured, WITHIN_ERROR, ids);

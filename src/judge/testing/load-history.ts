@@ -110,7 +110,8 @@ export class LoadHistory {
     every = 20,
     node = 'patroni2',
     inRecovery = true,
-  }: Span & { node?: string; inRecovery?: boolean }): this {
+    newestSentMs,
+  }: Span & { node?: string; inRecovery?: boolean; newestSentMs?: number }): this {
     for (let t = from; t < to; t += every) {
       this.add({
         kind: 'read',
@@ -123,7 +124,7 @@ export class LoadHistory {
         reader: 0,
         node,
         inRecovery,
-        newestSentMs: t - 20,
+        newestSentMs: newestSentMs ?? t - 20,
       });
     }
     return this;

@@ -8,6 +8,7 @@ import { TWO_HOLDERS } from './red-two-holders.js';
 import { SUBSCRIBER } from './red-subscriber.js';
 import { WRITE_OUTAGE } from './red-write-outage.js';
 import { READS } from './red-reads.js';
+import { STALE_READS } from './red-stale-reads.js';
 import { WRITES } from './red-writes.js';
 import { CLUSTER } from './red-cluster.js';
 import { MEASUREMENT } from './red-measurement.js';
@@ -35,6 +36,7 @@ export const RED_CASES: Record<string, RedCase[]> = {
   ...MACHINE,
   answers: ANSWERS,
   'nothing-left-behind': LEFTOVERS,
+  'stale-reads': STALE_READS,
   routes: ROUTES,
   'two-holders': TWO_HOLDERS,
   subscriber: SUBSCRIBER,

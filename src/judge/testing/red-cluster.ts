@@ -151,7 +151,7 @@ export const CLUSTER: Record<string, RedCase[]> = {
           },
         ),
       verdict: 'fail',
-      reason: /^patroni3 has no active slot$/,
+      reason: /^patroni3 has no active slot\.$/,
     },
     {
       what: 'two system identifiers',

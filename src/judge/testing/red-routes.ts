@@ -99,7 +99,8 @@ export const MISROUTES_BESIDE: RedCase[] = [
     what: 'a route beside that of the load that sends writes to a replica',
     history: () => onTwoRoutes({ misrouted: true }),
     verdict: 'fail',
-    reason: /^libpq: libpq's target_session_attrs=read-write sent 5 write sessions to read-only nodes \(patroni3\)/,
+    reason:
+      /^On the route libpq, libpq's target_session_attrs=read-write sent 5 write sessions to read-only nodes \(patroni3\)/,
   },
   {
     what: 'a route of known danger that sends writes to a replica',

@@ -11,8 +11,8 @@ interface Seen {
   /** Changes its rows at the end, which are those of the leader otherwise. */
   rows?: (present: NonNullable<ConsumerRead['present']>) => NonNullable<ConsumerRead['present']>;
   duplicated?: ConsumerRead['duplicated'];
-  /** The wait for it ended at the deadline; it was connected, or not. */
-  late?: 'connected' | 'stuck' | undefined;
+  /** The wait for it ended at the deadline; it still got rows, or why it did not. */
+  late?: 'slow' | 'idle' | 'connecting' | 'disconnected' | undefined;
 }
 
 /** leaderKill with a logical subscriber; patroni1 acknowledges `lost` writes that patroni2 never gets. */
@@ -33,10 +33,10 @@ function onSubscriber(builder: HistoryBuilder, { late }: Pick<Seen, 'late'>): Hi
   const nodes = [...start.nodes, { name: NODE, role: 'subscriber', ip: '10.0.0.30' }];
   builder.without(({ kind }) => kind === 'run-start').add({ ...start, nodes });
   for (let t: number = AT.steady; t < AT.finalRead; t += 200) {
-    const isAway = t > AT.killed && t < RESUMED_MS;
-    const connected = !isAway && !(late === 'stuck' && t > RESUMED_MS);
+    const isAway = t > AT.killed && (t < RESUMED_MS || (late !== undefined && late !== 'slow'));
+    const connection = { connected: !isAway || late === 'idle', connecting: isAway && late === 'connecting' };
     const newestSentMs = isAway ? AT.killed - 20 : t - 20;
-    builder.add({ kind: 'consumer', t, unc: 2, src: NODE, node: NODE, connected, newestSentMs });
+    builder.add({ kind: 'consumer', t, unc: 2, src: NODE, node: NODE, ...connection, newestSentMs });
   }
   const wait = { kind: 'waited', unc: 0, src: 'runner', what: 'consumer-caught-up', fromMs: AT.drain + 100 } as const;
   return builder.add({ ...wait, t: AT.finalRead - 100, reached: late === undefined, saw: 'subscriber at 5000060' });
@@ -62,7 +62,7 @@ export const SUBSCRIBER: RedCase[] = [
     what: 'rows missed',
     history: () => withSubscriber({ rows: withHole }),
     verdict: 'fail',
-    reason: /^subscriber misses 3 rows that the leader has, acknowledged by patroni\d at/,
+    reason: /^Subscriber misses 3 rows that the leader has, acknowledged by patroni\d at/,
   },
   {
     what: 'rows missed, as the hazard expects',
@@ -75,30 +75,48 @@ export const SUBSCRIBER: RedCase[] = [
     scenario: scenario({}, { subscriber: { missed: '> 0' } }),
     history: () => withSubscriber(),
     verdict: 'fail',
-    reason: /misses 0 rows/,
+    reason: /expects more than 0 missed rows, but the run had none/,
   },
   {
     what: 'a row doubled',
     history: () => withSubscriber({ duplicated: [{ writer: 1, seq: 7, times: 2 }] }),
     verdict: 'fail',
-    reason: /^subscriber has 1 row more often than the leader$/,
+    reason: /^Subscriber has 1 row more often than the leader\.$/,
   },
   {
     what: 'rows that the cluster lost',
     scenario: LOSSY,
     history: () => withSubscriber({ rows: withLost }, 20),
     verdict: 'fail',
-    reason: /^subscriber has 20 rows that the cluster lost, acknowledged by patroni1 at 9\.80 s … 9\.99 s$/,
+    reason: /^Subscriber has 20 rows that the cluster lost, acknowledged by patroni1 at 9\.80 s … 9\.99 s\.$/,
   },
   {
     what: 'rows missed by one that is not connected',
-    history: () => withSubscriber({ rows: withHole, late: 'stuck' }),
+    history: () => withSubscriber({ rows: withHole, late: 'disconnected' }),
     verdict: 'fail',
-    reason: /misses 3 rows/,
+    reason: /is not connected to the leader\. It misses 3 rows/,
+  },
+  {
+    what: 'one whose connection is never answered',
+    history: () => withSubscriber({ rows: withHole, late: 'connecting' }),
+    verdict: 'fail',
+    reason: /^Subscriber is stuck: no row arrived for 35\.9 s, and its worker still waits for an answer/,
+  },
+  {
+    what: 'one that is connected and makes no progress',
+    history: () => withSubscriber({ rows: withHole, late: 'idle' }),
+    verdict: 'fail',
+    reason: /is stuck: .* applies nothing/,
+  },
+  {
+    what: 'one whose slot is gone',
+    history: () => withSubscriber({ rows: withHole, late: 'disconnected' }).log(AT.drain, NODE, 'slot-missing'),
+    verdict: 'fail',
+    reason: /is stuck: .* slot does not exist on the leader/,
   },
   {
     what: 'rows missed by one that was still catching up',
-    history: () => withSubscriber({ rows: withHole, late: 'connected' }),
+    history: () => withSubscriber({ rows: withHole, late: 'slow' }),
     verdict: 'inconclusive',
     reason: /still catching up: subscriber at 5000060/,
   },

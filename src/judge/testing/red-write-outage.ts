@@ -35,7 +35,7 @@ export const WRITE_OUTAGE: Record<string, RedCase[]> = {
           .without((event) => event.kind === 'write' && event.t >= AT.firstAck)
           .fails({ from: AT.firstAck, to: AT.drain }),
       verdict: 'fail',
-      reason: /^writes never came back$/,
+      reason: /^Writes never came back\.$/,
     },
     {
       what: 'longer than predicted',
@@ -54,7 +54,7 @@ export const WRITE_OUTAGE: Record<string, RedCase[]> = {
       scenario: STEADY_SCENARIO,
       history: () => steady(blip),
       verdict: 'fail',
-      reason: /1 failed write/,
+      reason: /1 write failed/,
     },
     {
       what: 'no write attempted',
@@ -150,7 +150,7 @@ export const WRITE_OUTAGE: Record<string, RedCase[]> = {
       scenario: scenario({}, { failedWrites: 0 }),
       history: kill,
       verdict: 'fail',
-      reason: /writes failed, the first one: /,
+      reason: /writes failed, the first one with ECONNREFUSED/,
     },
     {
       what: 'one failed write, and none was allowed',

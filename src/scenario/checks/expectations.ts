@@ -90,7 +90,7 @@ function outageIssues({ steps, expect }: Scenario, faults: NumberedFault[], topo
   return why === undefined ? [] : [{ path, message: `expected predicted, any or a length, since ${why}, got none` }];
 }
 
-function rejoinIssues({ steps, expect }: Scenario, faults: NumberedFault[], topology: Topology): Issue[] {
+function rejoinIssues({ steps, rounds, expect }: Scenario, faults: NumberedFault[], topology: Topology): Issue[] {
   if (!expect.rejoin) return [];
   const addIssue = (message: string) => [{ path: ['expect', 'rejoin'], atKey: true, message }];
   // As the judge has it: a fault on the leader comes first.
@@ -102,8 +102,10 @@ function rejoinIssues({ steps, expect }: Scenario, faults: NumberedFault[], topo
       `expected a Patroni node as the first target, since rejoin is about PostgreSQL, got ${step.target}`,
     );
   }
-  const { notBefore, within } = expect.rejoin;
-  if (notBefore !== undefined && notBefore.ms >= within.ms) {
+  if (expect.rejoin === 'never' && rounds > 1)
+    return addIssue(`expected one round, since a node that never rejoins is missing in the next, got ${rounds}`);
+  const { means, notBefore, within } = expect.rejoin === 'never' ? {} : expect.rejoin;
+  if (notBefore && within && notBefore.ms >= within.ms) {
     const message = `expected less than within (${within.text}), got ${notBefore.text}: nothing could be both`;
     return [{ path: ['expect', 'rejoin', 'notBefore'], message }];
   }
@@ -113,7 +115,7 @@ function rejoinIssues({ steps, expect }: Scenario, faults: NumberedFault[], topo
     return addIssue(
       `expected a heal of step ${index + 1} for its target to rejoin after, got none: add \`- heal: all\``,
     );
-  if (expect.rejoin.means === 'rewind' && expect.timeline === 'same') {
+  if (means === 'rewind' && expect.timeline === 'same') {
     const message =
       'expected restart, basebackup or any, since pg_rewind needs another timeline and it stays, got rewind';
     return [{ path: ['expect', 'rejoin', 'means'], message }];
