@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { judge } from './judge.js';
-import { spoilRead } from './testing/changes.js';
+import { AT, leaderKill, scenario } from './testing/cases.js';
+import { seenOf, spoilRead } from './testing/changes.js';
 import { checkOf } from './testing/check-of.js';
 import { replicaStop, stuckReplica } from './testing/stuck-replica.js';
 
@@ -17,6 +18,17 @@ describe('a node that does not come back', () => {
   it('may have failed to rewind', () => {
     const events = stuckReplica({ error: 'timeline-forked' }).log(10_500, 'patroni3', 'rewind-failed').events();
     expect(judge(replicaStop(), events).rejoin.reason).toMatch(/, and pg_rewind failed$/);
+  });
+  it.each([
+    [{ reachable: false }, 'its Patroni does not answer'],
+    [{ state: 'start failed' }, 'Patroni reports it as "start failed"'],
+    [{ replicationState: 'in archive recovery' }, 'it reads the archive and does not stream'],
+    [{ timeline: 1 }, 'it stayed on timeline 1, and the leader is on 2'],
+  ])('is explained without a log by %j', (state, reason) => {
+    const builder = leaderKill()
+      .without((event) => seenOf('patroni1', event) && event.t > AT.killed)
+      .add({ kind: 'member', t: 35_000, unc: 0, src: 'patroni-rest', node: 'patroni1', reachable: true, ...state });
+    expect(judge(scenario(), builder.events()).rejoin.reason).toBe(reason);
   });
   it('is not explained by an error that has stopped', () => {
     const events = stuckReplica({ error: null }).log(11_000, 'patroni3', 'slot-missing').events();

@@ -62,6 +62,7 @@ function unloggedObstacle({ members, acks }: Facts, node: string, logs: readonly
   const { id, reachable, state = 'running', timeline = Infinity } = last;
   if (!reachable) return found('its Patroni does not answer', id);
   if (state !== 'running') return found(`Patroni reports it as "${state}"`, id);
+  if (last.replicationState === 'in archive recovery') return found('it reads the archive and does not stream', id);
   const current = acks.at(-1)?.timeline ?? 0;
   return timeline < current ? found(`it stayed on timeline ${timeline}, and the leader is on ${current}`, id) : null;
 }

@@ -189,7 +189,7 @@ const expectSchema = z.strictObject({
         'and there is one initialise key, of that cluster.',
     ),
   rejoin: z
-    .union([z.literal('never'), rejoinSchema], { error: 'expected never, or a map with means, within or notBefore' })
+    .union([rejoinSchema, z.literal('never')], { error: 'expected never, or a map with means, within or notBefore' })
     .optional()
     .describe(
       'How the node comes back whose fault caused the failover, and how soon after its heal. Without a failover: ' +

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import type { ScenarioInput } from '../schema.js';
-import { ANY, type Steps, issuesOf, cutReplica, healAll, killLeader, quorumLost } from '../testing/issues.js';
+import { scenarioSchema, type ScenarioInput } from '../schema.js';
+import { ANY, context, type Steps, issuesOf, cutReplica, healAll, killLeader, quorumLost } from '../testing/issues.js';
+import { expectationIssues } from './expectations.js';
 
 const NO_LEADER_FAULT = 'a fault on the leader or the DCS, by which the leader can lose its key,';
 const NO_BOUNDS =
@@ -176,4 +177,11 @@ describe('expectations', () => {
     // There are only two.
     expect(issuesOf([replicaDies, replicaDies, replicaDies, healAll])).toHaveLength(1);
   });
+});
+
+it('refuses several rounds with a node that never rejoins', () => {
+  const never = { name: 'x', title: 'X', steps: [killLeader, healAll], expect: { ...ANY, rejoin: 'never' } };
+  const issues = (rounds: number) => expectationIssues(scenarioSchema.parse({ ...never, rounds }), context);
+  expect(issues(1)).toEqual([]);
+  expect(issues(2)[0]?.message).toMatch(/^expected one round/);
 });
