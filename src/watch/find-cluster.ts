@@ -130,7 +130,7 @@ async function nodeOfMember(listed: Listed, answers: readonly Answer[]): Promise
 const REACHED_MS = 1000;
 
 /** Whether something accepts a connection there. */
-function isReachable({ host, port }: Endpoint): Promise<boolean> {
+export function isReachable({ host, port }: Endpoint): Promise<boolean> {
   return new Promise((resolve) => {
     const socket = connect({ host, port, timeout: REACHED_MS });
     const done = (reached: boolean) => {

@@ -155,7 +155,8 @@ export class Watch {
       const { dcsOf } = await import('../components/dcs-registry.js');
       const keys = { nodes: dcs, scope: cluster.scope };
       const observeDcs = (recordKey: RecordEvent) => dcsOf(keys).observe(keys, clock, recordKey);
-      this.observers.push(await observeLeaderInDcs({ observeDcs, askPatroni, record, note }));
+      const read = (node: StackNode, timeoutMs: number) => dcsOf(keys).read(node, keys, timeoutMs);
+      this.observers.push(await observeLeaderInDcs({ nodes: dcs, read, observeDcs, askPatroni, record, note }));
     }
     for (const session of this.sessions) session.start();
   }
