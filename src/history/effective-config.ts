@@ -53,6 +53,10 @@ export interface EffectiveConfig extends Base, ProgramsInForce {
     quorumCommit?: true;
     synchronousModeStrict: boolean;
     failsafeMode: boolean;
+    /** primary_race_backoff, where it is in force. */
+    raceBackoffMs?: number;
+    /** Running replicas whose tags keep them from confirming a commit in strict mode. Only `watch` records it. */
+    unconfirmingReplicas?: number;
   };
   /** Absent where the DCS has no such setting, and in older histories. `sessionCheck` ends a session besides ttl. */
   dcs?: { electionMs?: number; sessionCheck?: string };

@@ -10,8 +10,8 @@ export const AWAITS_OLD_LEADER =
  * @param members The number of those that were up; undefined in histories that do not list them.
  */
 export function awaitsOldLeader(
-  { synchronousModeStrict }: EffectiveConfig['patroni'],
+  { synchronousModeStrict, unconfirmingReplicas = 0 }: EffectiveConfig['patroni'],
   members: number | undefined,
 ): boolean {
-  return synchronousModeStrict && members === 2;
+  return synchronousModeStrict && members !== undefined && members >= 2 && members - unconfirmingReplicas <= 2;
 }

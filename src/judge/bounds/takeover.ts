@@ -5,7 +5,7 @@ import { formatBound, type Bound, type FailureMode, type PredictionInput } from 
 import { leaseOf } from './lease.js';
 import { awaitsOldLeader } from './strict-mode.js';
 
-/** For the members that answer, and for the put of the key. With two stacks on two cores it took 0.8 s. */
+/** For the members that answer, and for the put of the key. */
 const MEMBERS_ANSWER_MS = 1000;
 
 /** Patroni's timeout for a member's REST API when it asks which is ahead; hard-coded (ha.py, fetch_node_status). */
@@ -46,7 +46,7 @@ export function takeoverOf(input: PredictionInput): Takeover {
   };
   // A leader that dies keeps its key for ttl, and by then failsafe mode is over for the replicas.
   const handsOver = GIVES_KEY_AWAY.includes(input.mode);
-  const usual = electionOf(input);
+  const usual = withRaceBackoff(electionOf(input), input);
   const election =
     handsOver && input.sinceFailsafeMs !== undefined
       ? afterFailsafe(usual, input.sinceFailsafeMs, input.config.patroni)
@@ -96,6 +96,25 @@ function electionOf(input: PredictionInput): Bound {
     case 'crash-in-place':
       return { minMs: 0, maxMs: 0, rule: 'none: the leader keeps its key' };
   }
+}
+
+/**
+ * With primary_race_backoff a replica sits out the cycles that begin within loop_wait of the key's loss, and further
+ * ones while WAL arrives, until the backoff is over (ha.py, process_unhealthy_cluster). The minimum stays: a named
+ * candidate does not wait.
+ */
+function withRaceBackoff(election: Bound, input: PredictionInput): Bound {
+  const { mode, config } = input;
+  const { raceBackoffMs = 0, loopWaitMs } = config.patroni;
+  if (raceBackoffMs <= 0 || mode === 'crash-in-place') return election;
+  const walGoesOn = mode === 'frozen' || mode === 'orphaned' || (mode === 'cut-from-dcs' && outlivesKey(input));
+  const waitMs = Math.max(loopWaitMs, walGoesOn ? raceBackoffMs : 0) + loopWaitMs;
+  const why = walGoesOn ? 'while WAL arrives, and a cycle' : 'up to two cycles once WAL stands still';
+  return {
+    ...election,
+    maxMs: election.maxMs + waitMs,
+    rule: `${election.rule} + ${formatBound(waitMs)} for primary_race_backoff (${why})`,
+  };
 }
 
 /**
