@@ -161,6 +161,8 @@ export interface Member extends Base {
   state?: string;
   timeline?: number;
   replicationState?: string;
+  /** For how long it had not read its DCS. Only `watch` records it, of a leader that has just lost its key. */
+  dcsUnseenMs?: number;
 }
 
 /** A change of a server in a HAProxy backend. */

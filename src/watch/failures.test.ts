@@ -26,6 +26,9 @@ const rest = (t: number, reachable: boolean): NewEvent => ({
   ...{ t, unc: 100, src: 'test', node: 'a', reachable },
 });
 
+const unseen = (t: number, dcsUnseenMs: number) => ({ ...rest(t, true), dcsUnseenMs }) as NewEvent;
+const probe = (t: number, inRecovery: boolean) => ({ ...direct(t), kind: 'probe', inRecovery }) as NewEvent;
+
 const begin = [key(0, 'a'), rest(10, true), write(10_000)];
 
 describe('what happened to a leader that lost its key', () => {
@@ -45,6 +48,12 @@ describe('what happened to a leader that lost its key', () => {
     ['frozen', [rest(10_400, false), write(37_900), key(38_000)]],
     ['isolated', [failed(12_000, 'TIMEOUT'), direct(20_000), key(38_000)]],
     ['switchover', [failed(10_100, '57P01'), key(11_500)]],
+    ['switchover', [failed(10_100, '57P01'), key(20_100), unseen(20_110, 500)]],
+    ['switchover', [failed(10_100, '08P01'), failed(10_110, '57P01'), key(11_500)]],
+    ['cut-from-dcs', [failed(10_100, '57P01'), key(20_100)]],
+    ['cut-from-dcs', [failed(10_100, '57P01'), key(11_500), unseen(11_510, 29_000)]],
+    ['cut-from-dcs', [failed(10_100, '57P01'), probe(13_000, true), key(14_000), unseen(14_010, 0)]],
+    ['cut-from-dcs', [write(37_900), key(38_000), unseen(38_010, 8000), probe(38_100, false)]],
     ['crash-failover', [failed(10_100, 'ECONNRESET'), key(11_500)]],
   ] as const)('is %s', (mode, events) => {
     expect(failuresOf([...begin, ...events, key(39_000, 'b')], PATRONI)).toMatchObject([{ node: 'a', mode }]);
@@ -66,6 +75,11 @@ describe('what happened to a leader that lost its key', () => {
     expect(found('{"leader":"a"}')).toMatchObject([{ t: 9460, unc: 40, mode: 'switchover' }]);
     // Without it, up to 0.6 s before the first sign.
     expect(found('{}')).toMatchObject([{ t: 9750, unc: 350, mode: 'switchover' }]);
+  });
+
+  it('begins within a cycle of the last renewal, where it lost its DCS', () => {
+    const events = [...begin, write(40_000), failed(40_100, '57P01'), key(50_000), key(51_000, 'b')];
+    expect(failuresOf(events, PATRONI)).toMatchObject([{ t: 25_000, unc: 5000, backMs: null }]);
   });
 
   it('has the time when its Patroni answered again', () => {

@@ -1,5 +1,6 @@
 import type { EffectiveConfig, NewEvent } from '../history/events.js';
 import type { FailureMode } from '../history/failure-mode.js';
+import { lostItsDcs } from './lost-dcs.js';
 import { refusedFrom } from './served-until.js';
 
 /** What happened to a leader before it lost its key, as far as it can be seen from outside. */
@@ -90,8 +91,12 @@ function failureOf(events: readonly NewEvent[], term: Term): Failure {
     );
   const wentOn = alone !== null && lastWriteOf(events, term) > alone.t + WENT_ON_MS;
   const request = requestOf(events, term);
+  const isOrderly = sql !== null && wasShutDown(events, term, sql);
+  if (!rest && !wentOn && lostItsDcs(events, { ...term, shutdownMs: isOrderly && !request ? sql.t : null })) {
+    return cutFromDcs(events, term, sql);
+  }
   const first = request ?? (wentOn ? alone : (sql ?? rest)) ?? { t: lostMs, unc: 0 };
-  const what = modeOf(term, { sql, rest, wentOn });
+  const what = modeOf(term, { sql, rest, wentOn, isOrderly });
   const earlierMs = request ? ASKED_WITHIN_MS / 2 : (EARLIER_MS[what.mode] ?? 0);
   return {
     node: leader,
@@ -100,6 +105,41 @@ function failureOf(events: readonly NewEvent[], term: Term): Failure {
     ...what,
     backMs: rest ? backOf(events, leader, rest.t) : first.t,
   };
+}
+
+/** Nothing shows the cut itself. It came within a cycle of the last renewal, which was ttl before the key expired. */
+function cutFromDcs(events: readonly NewEvent[], term: Term, sql: Beginning | null): Failure {
+  const { leader, sinceMs, lostMs, settings } = term;
+  const renewedMs = Math.min(lostMs - settings.ttlMs, (sql?.t ?? lostMs) - settings.loopWaitMs);
+  const fromMs = Math.max(sinceMs, renewedMs);
+  // It follows the new leader only once it has its DCS back.
+  const back = events.find(
+    (event) =>
+      event.kind === 'probe' && event.target === leader && event.t > lostMs && event.walReceiver === 'streaming',
+  );
+  return {
+    node: leader,
+    ...between(fromMs, Math.min(lostMs, fromMs + settings.loopWaitMs)),
+    mode: 'cut-from-dcs',
+    proof: `${leader} lost its DCS; its leader key expired`,
+    backMs: back?.t ?? null,
+  };
+}
+
+/** Whether PostgreSQL was shut down. A pooler may answer first, with an error of its own. */
+function wasShutDown(
+  events: readonly NewEvent[],
+  { leader, lostMs }: Term,
+  sql: Beginning & { code: string },
+): boolean {
+  const isSign = (event: NewEvent): boolean => {
+    if (event.kind === 'member') return event.node === leader && event.state === 'stopping';
+    return isAttemptAt(event, leader) && 'code' in event && event.code === '57P01';
+  };
+  return (
+    SHUTS_DOWN.includes(sql.code) ||
+    events.some((event) => event.t >= sql.t - JITTER_MS && event.t <= lostMs && isSign(event))
+  );
 }
 
 interface Beginning {
@@ -167,10 +207,14 @@ interface Seen {
   rest: Beginning | null;
   /** Its PostgreSQL took writes after its Patroni, or the way of the clients, had fallen silent. */
   wentOn: boolean;
+  /** Its PostgreSQL was shut down, and did not crash. */
+  isOrderly: boolean;
 }
 
-function modeOf({ leader, lostMs, settings }: Term, { sql, rest, wentOn }: Seen): Pick<Failure, 'mode' | 'proof'> {
-  const isOrderly = sql !== null && SHUTS_DOWN.includes(sql.code);
+function modeOf(
+  { leader, lostMs, settings }: Term,
+  { sql, rest, wentOn, isOrderly }: Seen,
+): Pick<Failure, 'mode' | 'proof'> {
   if (rest) {
     if (wentOn) return { mode: 'frozen', proof: `Patroni of ${leader} fell silent; its PostgreSQL went on` };
     const heldMs = lostMs - (sql ?? rest).t;

@@ -7,6 +7,8 @@ import { PollRate } from '../history/poll-rate.js';
 import type { NewEvent, RecordEvent } from '../history/events.js';
 import type { StackNode } from '../components/cluster.js';
 import type { Ticker } from '../workload/ticker.js';
+import { patroniStatus } from '../components/patroni/client.js';
+import { dcsUnseenMs } from './dcs-contact.js';
 import { LeaderPulse } from './leader-pulse.js';
 import { MemberProbe } from './member-probe.js';
 
@@ -114,6 +116,29 @@ export class MemberWatch {
       else if (nowMs - sinceMs > GONE_AFTER_MS) await this.remove(name);
       else this.missingSinceMs.set(name, sinceMs);
     }
+  }
+
+  /** Records when this member last read its DCS, if it tells: that shows whether it can have given its key back. */
+  async recordDcsContact(name: string): Promise<void> {
+    const { clock, record } = this.context;
+    const t = clock.now();
+    const node = this.nodes.find((known) => known.name === name);
+    const status = node && (await patroniStatus(node).catch(() => null));
+    if (!status) return;
+    const unseenMs = dcsUnseenMs(status, this.probes.get(name)?.offset);
+    if (unseenMs === null) return;
+    const { role, state } = status;
+    record({
+      kind: 'member',
+      t,
+      unc: 0,
+      src: 'patroni-rest',
+      node: name,
+      reachable: true,
+      role,
+      state,
+      dcsUnseenMs: unseenMs,
+    });
   }
 
   /** Something happens: all REST APIs are polled fast for a while. */

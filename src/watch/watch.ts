@@ -197,6 +197,9 @@ export class Watch {
     const { leader } = this.reports;
     this.reports.see(event);
     if (leader !== undefined && leader !== this.reports.leader) this.pace.newLeader();
+    if (leader !== undefined && event.kind === 'leader-key' && event.holder !== leader) {
+      void this.members.recordDcsContact(leader);
+    }
     // With a new leader the end is near, however long there was none.
     if (isAnswer(event) || event.kind === 'leader-key') this.failingSinceMs = null;
     if (this.isSign(event)) this.noteFailure();
