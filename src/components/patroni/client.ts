@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { readDynamicConfig, type DynamicConfig } from './dynamic-config.js';
+import { readTags } from './tags.js';
 import { endpointOf, type StackNode } from '../cluster.js';
 import { get, getOnce, patch, type HttpEndpoint, type HttpResponse } from '../../core/http.js';
 
@@ -24,7 +25,12 @@ const statusSchema = z.object({
   tags: z.record(z.string(), z.unknown()).optional(),
   // In bytes. A leader reports its own position, a replica what it has received and replayed.
   xlog: z
-    .object({ location: z.number().nullish(), received_location: z.number().nullish() })
+    .object({
+      location: z.number().nullish(),
+      received_location: z.number().nullish(),
+      replayed_location: z.number().nullish(),
+      paused: z.boolean().nullish(),
+    })
     .optional()
     .catch(undefined),
 });
@@ -75,6 +81,8 @@ const memberSchema = z.object({
   state: z.string(),
   // Bytes of WAL; a string where the lag is unknown.
   lag: z.union([z.number(), z.string()]).optional(),
+  // Since 4.1.
+  replay_lag: z.number().optional().catch(undefined),
   timeline: z.number().optional().catch(undefined),
   tags: z.record(z.string(), z.unknown()).optional(),
   // Where others reach its REST API and its PostgreSQL.
@@ -82,7 +90,11 @@ const memberSchema = z.object({
   host: z.string().optional(),
   port: z.number().optional(),
 });
-const clusterSchema = z.object({ members: z.array(memberSchema) });
+const clusterSchema = z.object({
+  members: z.array(memberSchema),
+  pause: z.boolean().optional(),
+  scheduled_switchover: z.object({ to: z.string().optional() }).optional(),
+});
 
 /** A member as the DCS lists it; its role is `leader`, `replica`, `sync_standby` … */
 export type PatroniMember = z.infer<typeof memberSchema>;
@@ -95,16 +107,27 @@ export const SYNCHRONOUS_ROLES: readonly string[] = ['sync_standby', 'quorum_sta
 
 /** How many synchronous standbys Patroni names, and how many replicas it never names. */
 export function synchronousStandbys(members: readonly PatroniMember[]): { named: number; never: number } {
+  const replicas = members.filter(({ role }) => !LEADER_ROLES.includes(role));
+  // Only a replica that streams from the leader itself can be named (postgresql/sync.py).
+  const isNever = ({ name, role, tags }: PatroniMember): boolean => {
+    const { nosync, nostream, replicatefrom } = readTags(tags);
+    const cascades = replicatefrom !== name && replicas.some((other) => other.name === replicatefrom);
+    return !SYNCHRONOUS_ROLES.includes(role) && (nosync || nostream || cascades);
+  };
   return {
     named: members.filter(({ role }) => SYNCHRONOUS_ROLES.includes(role)).length,
-    never: members.filter(({ role, tags }) => !LEADER_ROLES.includes(role) && tags?.['nosync'] === true).length,
+    never: replicas.filter(isNever).length,
   };
+}
+
+/** The cluster as one member reads it from the DCS (GET /cluster). */
+export async function patroniCluster(node: StackNode, timeoutMs = 2000): Promise<z.infer<typeof clusterSchema>> {
+  return clusterSchema.parse(JSON.parse((await getOnce(restOf(node), '/cluster', timeoutMs)).body));
 }
 
 /** The members of the cluster, as one of them reports them (GET /cluster). */
 export async function patroniMembers(node: StackNode, timeoutMs = 2000): Promise<PatroniMember[]> {
-  const answer = await getOnce(restOf(node), '/cluster', timeoutMs);
-  return clusterSchema.parse(JSON.parse(answer.body)).members;
+  return (await patroniCluster(node, timeoutMs)).members;
 }
 
 export function isLeader(status: PatroniStatus): boolean {
