@@ -1,4 +1,5 @@
 import { LEADER_ROLES } from '../components/patroni/client.js';
+import { readTags, type MemberTags } from '../components/patroni/tags.js';
 import type { ClockOffset } from '../core/clock.js';
 import type { EffectiveConfig } from '../history/events.js';
 
@@ -13,6 +14,15 @@ export interface MemberState {
   state: string;
   /** WAL that it has not received yet, in bytes; null where Patroni does not know it. */
   lagBytes: number | null;
+  /** WAL that it has received and not replayed yet, in bytes. */
+  backlogBytes: number;
+  isReplayPaused: boolean;
+  /** Null: its Patroni cannot find it out. */
+  timeline: number | null;
+  /** For how long it has not read the DCS; null: not known. */
+  dcsUnseenMs: number | null;
+  /** Of its Patroni. */
+  version: string;
   tags: Readonly<Record<string, unknown>>;
   /** Whether its REST API answers. */
   answers: boolean;
@@ -37,9 +47,35 @@ export interface ClusterState {
   isStandbyCluster: boolean;
   /** The dynamic configuration has `use_pg_rewind`. */
   usesRewind: boolean;
+  checksTimeline: boolean;
+  synchronousNodeCount: number;
+  /** The times as the DCS has them, before Patroni makes them fit. */
+  storedTimes: Pick<EffectiveConfig['patroni'], 'ttlMs' | 'loopWaitMs' | 'retryTimeoutMs'>;
+  /** What Patroni does not read as it is stored, a sentence each. */
+  misread: readonly string[];
+  /** `to`: its candidate, if it names one. */
+  scheduledSwitchover: { to?: string | undefined } | null;
 }
 
 /** The member that holds the leader key; undefined: none does. */
 export function leaderOf<Member extends { role: string }>(cluster: { members: readonly Member[] }): Member | undefined {
   return cluster.members.find(({ role }) => LEADER_ROLES.includes(role));
+}
+
+/** Its tags as its own Patroni reads them. */
+export function tagsOf({ tags, version }: MemberState): MemberTags {
+  return readTags(tags, version);
+}
+
+/** Whether a member has failed to read the DCS for a cycle with all its retries. */
+export function isCutFromDcs({ dcsUnseenMs }: MemberState, { patroni }: ClusterState): boolean {
+  return (dcsUnseenMs ?? 0) > patroni.loopWaitMs + patroni.retryTimeoutMs;
+}
+
+/** One segment: the bound of a promotion assumes that only the last WAL is left to replay. */
+const USUAL_BACKLOG_BYTES = 16 * 1024 ** 2;
+
+/** Whether no bound holds for its promotion: it has to replay all that it has received first. */
+export function isBehindInReplay({ backlogBytes, isReplayPaused }: MemberState): boolean {
+  return isReplayPaused || backlogBytes > USUAL_BACKLOG_BYTES;
 }

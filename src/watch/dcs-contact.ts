@@ -10,5 +10,5 @@ export function dcsUnseenMs(
   clock: ClockOffset | null | undefined,
 ): number | null {
   if (seen === undefined || !clock) return null;
-  return Math.max(0, wallNow() + clock.offset - clock.unc - (seen + 1) * 1000);
+  return Math.max(0, wallNow().getTime() + clock.offset - clock.unc - (seen + 1) * 1000);
 }

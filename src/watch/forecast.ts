@@ -3,8 +3,9 @@ import { formatBound } from '../core/units.js';
 import type { EffectiveConfig } from '../history/events.js';
 import { formatBytes } from '../judge/lsn.js';
 import { predict } from '../judge/predictions.js';
-import { leaderOf, type ClusterState } from './cluster-state.js';
-import { candidatesOf, RUNNING, type Candidate } from './eligibility.js';
+import { isBehindInReplay, leaderOf, type ClusterState, type MemberState } from './cluster-state.js';
+import { confirmersOf } from './confirmers.js';
+import { candidatesOf, type Candidate } from './eligibility.js';
 
 /** What the bounds follow from besides Patroni's settings: how clients reach the cluster, and its DCS. */
 export interface Surroundings {
@@ -19,7 +20,7 @@ export interface Surroundings {
  * "if patroni1 died now: 19 – 34 s without writes, up to 20 s of it ttl; eligible:
  * patroni3 (lag 4 MB), not patroni2 (…)"
  */
-export function describeForecast(cluster: ClusterState, { config, dcs, writePacingMs }: Surroundings): string {
+export function describeForecast(cluster: ClusterState, surroundings: Surroundings): string {
   const leader = leaderOf(cluster);
   if (cluster.isStandbyCluster) return 'a standby cluster: it follows another one, and takes no writes';
   if (!leader && cluster.isPaused)
@@ -30,29 +31,43 @@ export function describeForecast(cluster: ClusterState, { config, dcs, writePaci
   const when = leader.answers ? `if ${leader.name} died now` : `${leader.name} leads and does not answer`;
   if (cluster.isPaused) return `${when}: no failover, Patroni is paused; ${describeCandidates(candidates)}`;
   if (eligible.length === 0) return `${when}: no failover, no replica is eligible; ${describeCandidates(candidates)}`;
-  // A replica whose PostgreSQL does not work yet confirms no commit.
-  const members = cluster.members.filter(({ state }) => RUNNING.includes(state)).length;
-  const { outage, awaitsOldLeader } = predict({ config, mode: 'gone', dcs, writePacingMs, members });
+  const winners = eligible.map(({ member }) => member);
+  return `${when}: ${describeOutage(winners, cluster, surroundings)}; ${describeCandidates(candidates)}`;
+}
+
+/** The worst case among the possible winners: which of them is ahead is decided only when the leader dies. */
+function describeOutage(winners: readonly MemberState[], cluster: ClusterState, surroundings: Surroundings): string {
+  const { outage } = predict({ ...surroundings, mode: 'gone' });
   const least = Math.floor(outage.minMs / 1000);
-  const ofTtl = `up to ${formatBound(config.patroni.ttlMs)} of it ttl`;
-  const length = awaitsOldLeader
-    ? `no writes until it is back, and for at least ${least} s (synchronous_mode_strict with two members)`
-    : `${least} – ${Math.ceil(outage.maxMs / 1000)} s without writes, ${ofTtl}`;
-  return `${when}: ${length}; ${describeCandidates(candidates)}`;
+  const ifWins = (some: readonly MemberState[]) =>
+    some.length === winners.length ? '' : ` if ${some.map(({ name }) => name).join(' or ')} wins`;
+  const alone = winners.filter((winner) => confirmersOf(winner, cluster).length === 0);
+  if (cluster.patroni.synchronousModeStrict && alone.length > 0) {
+    const lack = cluster.members.length === 2 ? 'two members' : 'no other standby to confirm a commit';
+    return `no writes until it is back${ifWins(alone)}, and for at least ${least} s (synchronous_mode_strict with ${lack})`;
+  }
+  const behind = winners.filter(isBehindInReplay);
+  if (behind.length > 0)
+    return `at least ${least} s without writes, and no upper bound${ifWins(behind)}: WAL has to be replayed first`;
+  const ofTtl = `up to ${formatBound(cluster.patroni.ttlMs)} of it ttl`;
+  return `${least} – ${Math.ceil(outage.maxMs / 1000)} s without writes, ${ofTtl}`;
 }
 
 /** "eligible: patroni3 (lag 4 MB), not patroni2 (nofailover)". */
 function describeCandidates(candidates: readonly Candidate[]): string {
   const eligible = candidates.filter(({ obstacle }) => obstacle === null);
   const others = candidates.filter(({ obstacle }) => obstacle !== null);
-  const names = eligible.map(({ member: { name, lagBytes } }) => `${name} (${describeLag(lagBytes)})`);
+  const names = eligible.map(({ member }) => `${member.name} (${describeLag(member)})`);
   const refused = others.map(({ member: { name }, obstacle }) => `${name} (${obstacle ?? ''})`);
   if (candidates.length === 0) return 'there is no replica';
   const no = refused.length === 0 ? '' : `${names.length === 0 ? '' : ', '}not ${refused.join(', not ')}`;
   return `eligible: ${names.join(', ')}${no}`;
 }
 
-function describeLag(lagBytes: number | null): string {
+function describeLag(member: MemberState): string {
+  const { lagBytes, backlogBytes, isReplayPaused } = member;
+  if (isBehindInReplay(member))
+    return `${isReplayPaused ? 'replay paused, ' : ''}${formatBytes(backlogBytes)} to replay`;
   if (lagBytes === null) return 'lag unknown';
   return lagBytes === 0 ? 'no lag' : `lag ${formatBytes(lagBytes)}`;
 }

@@ -1,42 +1,62 @@
 import {
-  patroniMembers,
+  patroniCluster,
   patroniStatus,
   rawPatroniConfig,
-  patroniConfig,
+  type PatroniStatus,
   type PatroniMember,
 } from '../components/patroni/client.js';
+import { misreadValues, readDynamicConfig } from '../components/patroni/dynamic-config.js';
 import { EnvironmentError, messageOf } from '../core/errors.js';
 import { firstSuccess, retry } from '../core/wait.js';
 import { patroniInForce } from '../run/in-force.js';
 import type { StackNode } from '../components/cluster.js';
 import type { ClusterState, MemberState } from './cluster-state.js';
+import { dcsUnseenMs } from './dcs-contact.js';
 import type { MemberProbe } from './member-probe.js';
 
-interface RawConfig {
-  pause?: unknown;
-  standby_cluster?: unknown;
-  postgresql?: { use_pg_rewind?: unknown };
-}
+/** What the session with a member has found out. */
+type Probed = Pick<MemberProbe, 'canRewind' | 'offset'>;
+
+/** As long as the members wait for each other in the leader race (ha.py, fetch_node_status). */
+const ANSWER_MS = 2000;
 
 /** Asks for everything that decides how a failover would go. @throws EnvironmentError `NO_CLUSTER` if none tells. */
-export async function lookAt(
-  nodes: readonly StackNode[],
-  probes: ReadonlyMap<string, MemberProbe>,
-): Promise<ClusterState> {
-  const ask = async (node: StackNode) => ({ node, listed: await patroniMembers(node) });
+export async function lookAt(nodes: readonly StackNode[], probes: ReadonlyMap<string, Probed>): Promise<ClusterState> {
+  const ask = async (node: StackNode) => ({ node, ...(await patroniCluster(node)) });
   const asked = await firstSuccess(nodes.map(ask)).catch((error: unknown) => whyNoCluster(nodes, error));
-  const [status, config, raw, members] = await Promise.all([
+  const [{ patroni }, stored] = await Promise.all([
     retry(`the version of ${asked.node.name}`, () => patroniStatus(asked.node)),
-    patroniConfig(asked.node),
-    rawPatroniConfig(asked.node) as Promise<RawConfig>,
-    Promise.all(asked.listed.map((member) => stateOf(member, nodes, probes))),
+    rawPatroniConfig(asked.node),
   ]);
+  const members = asked.members.map(async (member) => {
+    const node = nodes.find(({ name }) => name === member.name);
+    const status = node && (await patroniStatus(node, ANSWER_MS).catch(() => undefined));
+    return { ...stateOf(member, status, probes.get(member.name)), version: (status?.patroni ?? patroni).version };
+  });
+  const config = readDynamicConfig(stored);
+  const inForce = patroniInForce(config, patroni.version);
+  const ignoresBackoff = config.primary_race_backoff > 0 && !config.standby_cluster && !inForce.raceBackoffMs;
   return {
-    members,
-    patroni: patroniInForce(config, status.patroni.version),
-    isPaused: raw.pause === true,
-    isStandbyCluster: Boolean(raw.standby_cluster),
-    usesRewind: raw.postgresql?.use_pg_rewind === true,
+    members: await Promise.all(members),
+    patroni: inForce,
+    isPaused: asked.pause ?? config.pause,
+    isStandbyCluster: config.standby_cluster !== undefined,
+    usesRewind: config.postgresql.use_pg_rewind,
+    checksTimeline: config.check_timeline,
+    synchronousNodeCount: config.synchronous_node_count,
+    storedTimes: {
+      ttlMs: config.ttl * 1000,
+      loopWaitMs: config.loop_wait * 1000,
+      retryTimeoutMs: config.retry_timeout * 1000,
+    },
+    misread: [
+      ...misreadValues(stored).map(({ message }) => message),
+      ...(ignoresBackoff ? [`Patroni ${patroni.version} does not know primary_race_backoff`] : []),
+      ...(config.synchronous_mode && !inForce.synchronousMode
+        ? [`Patroni ${patroni.version} takes synchronous_mode quorum as off`]
+        : []),
+    ],
+    scheduledSwitchover: asked.scheduled_switchover ?? null,
   };
 }
 
@@ -50,25 +70,35 @@ async function whyNoCluster(nodes: readonly StackNode[], error: unknown): Promis
   throw new EnvironmentError(`${what}: ${messageOf(error)}`, { code: 'NO_CLUSTER', cause: error });
 }
 
-async function stateOf(
-  { name, role, state, lag, tags = {}, host = '', port, api_url: api = '' }: PatroniMember,
-  nodes: readonly StackNode[],
-  probes: ReadonlyMap<string, MemberProbe>,
-): Promise<MemberState> {
-  const node = nodes.find((known) => known.name === name);
-  const status = node && (await patroniStatus(node).catch(() => null));
-  const probe = probes.get(name);
+/** What a member tells of itself is newer than its entry in the DCS. */
+function stateOf(
+  listed: PatroniMember,
+  status: PatroniStatus | undefined,
+  probe: Probed | undefined,
+): Omit<MemberState, 'version'> {
+  const { name, role, state, lag, tags = {}, host = '', port, api_url: api = '' } = listed;
   return {
     name,
     role,
-    state,
+    state: status && status.state !== 'running' ? status.state : state,
     tags,
     address: `${host}:${port ?? ''} ${api}`,
     lagBytes: typeof lag === 'number' ? lag : null,
+    backlogBytes: backlogOf(listed, status),
+    isReplayPaused: status?.xlog?.paused === true,
+    timeline: status?.timeline ?? listed.timeline ?? null,
+    dcsUnseenMs: status ? dcsUnseenMs(status, probe?.offset) : null,
     answers: Boolean(status),
     watchdogFailed: status?.watchdog_failed === true,
     isInFailsafe: status?.failsafe_mode_is_active === true,
     canRewind: probe?.canRewind ?? null,
     clock: probe?.offset ?? null,
   };
+}
+
+/** Patroni's `lag` follows the larger of the received and the replayed position, so it hides this. */
+function backlogOf({ lag, replay_lag: replayLag = 0 }: PatroniMember, status: PatroniStatus | undefined): number {
+  const { received_location: received, replayed_location: replayed } = status?.xlog ?? {};
+  if (received != null && replayed != null) return Math.max(0, received - replayed);
+  return typeof lag === 'number' ? Math.max(0, replayLag - lag) : 0;
 }

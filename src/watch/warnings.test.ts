@@ -26,7 +26,10 @@ describe('a warning', () => {
       'loop_wait 10 s + 2 × retry_timeout 15 s is more than ttl 30 s',
       cluster(undefined, { patroni: { ...PATRONI, retryTimeoutMs: 15_000 } }),
     ],
-    ['the watchdog of patroni2 does not work', cluster([member('patroni2', { watchdogFailed: true })])],
+    [
+      'the watchdog of patroni2 does not work',
+      cluster([member('patroni2', { watchdogFailed: true }), member('patroni3')]),
+    ],
     ['failsafe mode is in force', cluster([member('patroni2', { isInFailsafe: true })])],
     ['use_pg_rewind is not in the dynamic configuration', cluster(undefined, { usesRewind: false })],
     ['pg_rewind cannot work on patroni2', cluster([member('patroni2', { canRewind: false })])],

@@ -1,6 +1,8 @@
 import type { ClockOffset } from '../core/clock.js';
 import { formatDuration } from '../core/units.js';
-import { leaderOf, type ClusterState } from './cluster-state.js';
+import { formatBytes } from '../judge/lsn.js';
+import { confirmersOf } from './confirmers.js';
+import { isBehindInReplay, isCutFromDcs, leaderOf, tagsOf, type ClusterState } from './cluster-state.js';
 import { candidatesOf } from './eligibility.js';
 
 /** What the sessions of a route have shown since the last look. */
@@ -26,18 +28,24 @@ export interface Warning {
 
 /** What would make a failover longer, or impossible, or lose sessions; each with what to do. */
 export function warningsOf(cluster: ClusterState, routes: readonly RouteState[]): Warning[] {
-  return [...ofFailover(cluster), ...ofNodes(cluster), ...routes.flatMap(ofRoute)];
+  return [
+    ...ofFailover(cluster),
+    ...ofSettings(cluster),
+    ...ofStrictMode(cluster),
+    ...ofProgress(cluster),
+    ...ofNodes(cluster),
+    ...routes.flatMap(ofRoute),
+  ];
 }
 
 function ofFailover(cluster: ClusterState): Warning[] {
   const { patroni, isPaused, members } = cluster;
-  const { ttlMs, loopWaitMs, retryTimeoutMs } = patroni;
+  const { ttlMs } = patroni;
   const leader = leaderOf(cluster);
   const found: Warning[] = [];
   if (isPaused) {
     found.push({ about: 'pause', text: 'Patroni is paused: it does not fail over. End it with `patronictl resume`.' });
   }
-  // FINDINGS.md, 39.
   if (members.some((member) => member !== leader && member.isInFailsafe)) {
     const text =
       `failsafe mode is in force, or was until a moment ago: a switchover would cost up to ttl ${ttlMs / 1000} s of ` +
@@ -45,15 +53,62 @@ function ofFailover(cluster: ClusterState): Warning[] {
     found.push({ about: 'failsafe', text });
   }
   if (leader && candidatesOf(cluster).every(({ obstacle }) => obstacle !== null)) {
-    const text = 'no replica is eligible: if the leader died, writes would be down until a person acts';
+    const what = cluster.isStandbyCluster ? 'no member would lead' : 'writes would be down';
+    const text = `no replica is eligible: if the leader died, ${what} until a person acts`;
     found.push({ about: 'eligible', text });
   }
-  if (loopWaitMs + 2 * retryTimeoutMs > ttlMs) {
-    const sum = `loop_wait ${loopWaitMs / 1000} s + 2 × retry_timeout ${retryTimeoutMs / 1000} s`;
-    const risk = 'Patroni runs shorter ones instead (since 3.2), or a slow DCS costs the leader its key (before)';
-    found.push({ about: 'timing', text: `${sum} is more than ttl ${ttlMs / 1000} s: ${risk}; store values that fit` });
+  return found;
+}
+
+function ofSettings({ storedTimes: stored, patroni, misread }: ClusterState): Warning[] {
+  const found = misread.map((text) => ({ about: text, text }));
+  const list = ({ ttlMs, loopWaitMs, retryTimeoutMs }: typeof stored) =>
+    `ttl ${ttlMs / 1000} s, loop_wait ${loopWaitMs / 1000} s, retry_timeout ${retryTimeoutMs / 1000} s`;
+  const instead = list(stored) === list(patroni) ? null : `Patroni runs with ${list(patroni)} instead`;
+  if (stored.loopWaitMs + 2 * stored.retryTimeoutMs > stored.ttlMs) {
+    const sum = `loop_wait ${stored.loopWaitMs / 1000} s + 2 × retry_timeout ${stored.retryTimeoutMs / 1000} s`;
+    const risk = instead ?? 'a slow DCS costs the leader its key';
+    found.push({
+      about: 'timing',
+      text: `${sum} is more than ttl ${stored.ttlMs / 1000} s: ${risk}; store values that fit`,
+    });
+  } else if (instead !== null) {
+    found.push({ about: 'timing', text: `one of ${list(stored)} is below its minimum: ${instead}` });
   }
   return found;
+}
+
+function ofStrictMode(cluster: ClusterState): Warning[] {
+  const [first] = candidatesOf(cluster);
+  if (!cluster.patroni.synchronousModeStrict || !leaderOf(cluster) || first?.obstacle !== null) return [];
+  const confirmers = confirmersOf(first.member, cluster);
+  if (confirmers.length === 0 || confirmers.some((member) => !tagsOf(member).nosync)) return [];
+  const names = confirmers.map(({ name }) => name).join(', ');
+  const text =
+    `synchronous_mode_strict: after a failover only ${names} (nosync) could confirm commits. Releases up to 4.1 let ` +
+    'it; a later Patroni takes no writes until the old leader is back';
+  return [{ about: 'strict', text }];
+}
+
+function ofProgress(cluster: ClusterState): Warning[] {
+  const replay = cluster.members
+    .filter(isBehindInReplay)
+    .filter((member) => !tagsOf(member).nofailover)
+    .map(({ name, backlogBytes, isReplayPaused }) => ({
+      about: `replay ${name}`,
+      text:
+        `${name} has ${formatBytes(backlogBytes)} of WAL to replay before it could take writes, which Patroni does not count as lag: ` +
+        (isReplayPaused
+          ? 'replay is paused, call pg_wal_replay_resume()'
+          : 'tag it nofailover if it is delayed on purpose'),
+    }));
+  const dcs = cluster.members
+    .filter((member) => isCutFromDcs(member, cluster))
+    .map(({ name, dcsUnseenMs }) => ({
+      about: `dcs ${name}`,
+      text: `${name} has not read the DCS for ${formatDuration(dcsUnseenMs ?? 0)}: it can neither take nor renew the leader key`,
+    }));
+  return [...replay, ...dcs];
 }
 
 function ofNodes({ members, usesRewind }: ClusterState): Warning[] {

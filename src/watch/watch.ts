@@ -17,6 +17,7 @@ import type { StackNode } from '../components/cluster.js';
 import { codeOf } from '../workload/classify.js';
 import { eventOf, withName } from './attempt-events.js';
 import type { ClusterState } from './cluster-state.js';
+import { unconfirmingReplicas } from './confirmers.js';
 import { reportFailover, type Reported } from './failover-report.js';
 import { FailoverReports, type SeenFailover } from './failover-reports.js';
 import { deleteRows, readRows, type WrittenRows } from './final-rows.js';
@@ -255,7 +256,8 @@ export class Watch {
     );
   }
 
-  private configIn({ patroni }: ClusterState) {
+  private configIn(state: ClusterState) {
+    const patroni = { ...state.patroni, unconfirmingReplicas: unconfirmingReplicas(state) };
     return { patroni, ...routesInForce(this.options.routes.map((settings) => this.withHosts(settings))) };
   }
 

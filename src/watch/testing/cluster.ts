@@ -21,6 +21,11 @@ export function member(name: string, differs: Partial<MemberState> = {}): Member
     role: 'replica',
     state: 'streaming',
     lagBytes: 0,
+    backlogBytes: 0,
+    isReplayPaused: false,
+    timeline: 2,
+    dcsUnseenMs: 0,
+    version: '4.0.7',
     tags: {},
     answers: true,
     watchdogFailed: false,
@@ -43,6 +48,11 @@ export function cluster(
     isPaused: false,
     isStandbyCluster: false,
     usesRewind: true,
+    checksTimeline: false,
+    synchronousNodeCount: 1,
+    storedTimes: differs.patroni ?? PATRONI,
+    misread: [],
+    scheduledSwitchover: null,
     ...differs,
   };
 }

@@ -1,0 +1,31 @@
+import { isSince } from '../components/patroni/versions.js';
+import { isCutFromDcs, leaderOf, tagsOf, type ClusterState, type MemberState } from './cluster-state.js';
+import { RUNNING } from './eligibility.js';
+
+/** The replicas that would confirm the commits of `winner` in strict synchronous mode, with the leader dead. */
+export function confirmersOf(winner: MemberState, cluster: ClusterState): MemberState[] {
+  const others = cluster.members.filter((member) => member !== winner && member !== leaderOf(cluster));
+  return others.filter((member) => {
+    // Only its Patroni can point it to the new leader.
+    const follows = RUNNING.includes(member.state) && member.answers && !isCutFromDcs(member, cluster);
+    const cascades = others.some((other) => other !== member && other.name === tagsOf(member).replicatefrom);
+    return follows && !cascades && mayConfirm(member, winner.version);
+  });
+}
+
+/** How many running replicas never confirm a commit, by their tags. */
+export function unconfirmingReplicas(cluster: ClusterState): number {
+  const leader = leaderOf(cluster);
+  return cluster.members.filter(
+    (member) => member !== leader && RUNNING.includes(member.state) && !mayConfirm(member, (leader ?? member).version),
+  ).length;
+}
+
+/**
+ * With no standby to name, the releases up to 4.1 set synchronous_standby_names to `*`, which a nosync replica
+ * matches. Later Patroni sets a name that none has (#3435).
+ */
+function mayConfirm(member: MemberState, leaderVersion: string): boolean {
+  const { nosync, nostream } = tagsOf(member);
+  return !nostream && !(nosync && isSince(leaderVersion, '4.2'));
+}
