@@ -1,8 +1,9 @@
 import { posix } from 'node:path';
 import type Docker from 'dockerode';
-import { parse } from 'yaml';
+import { memberName, valueAt, withEnvironment } from '../components/patroni/node-config.js';
+import { parsePyYaml } from '../components/patroni/pyyaml.js';
+import { scalarText } from '../components/patroni/values.js';
 import { execute } from '../docker/exec.js';
-import { isMapping } from '../topology/pass-through-settings.js';
 import { environmentOf, type ProjectContainer } from './containers.js';
 
 /** A login; the password is absent where the server asks for none. */
@@ -51,14 +52,16 @@ export async function readMemberSettings(
   const variables = await withSecretFiles(docker, container, environment);
   const path = fileIn(command);
   const text = await readOfProcess(docker, container, path);
-  const texts = [...YAML_VARIABLES.map((name) => variables[name]), text].map(parsed);
-  const get = (...keys: string[]) => texts.map((one) => textAt(one, keys)).find((value) => value !== undefined);
-  const listen = variables['PATRONI_RESTAPI_LISTEN'] ?? get('restapi', 'listen');
+  const texts = [text, ...YAML_VARIABLES.map((name) => variables[name])].map((one) =>
+    withEnvironment(parsed(one), variables),
+  );
+  const get = (...keys: string[]) => texts.map((one) => scalarText(valueAt(one, keys))).find((value) => value !== '');
+  const listen = get('restapi', 'listen');
   const restPort = /:(\d+)$/.exec(listen ?? '')?.[1];
-  const restUser = variables['PATRONI_RESTAPI_USERNAME'] ?? get('restapi', 'authentication', 'username');
+  const restUser = get('restapi', 'authentication', 'username');
   return {
-    name: variables['PATRONI_NAME'] ?? get('name'),
-    namespace: variables['PATRONI_NAMESPACE'] ?? get('namespace'),
+    name: texts.map(memberName).find((name) => name !== undefined),
+    namespace: get('namespace'),
     restPort: restPort === undefined ? undefined : Number(restPort),
     file: path === undefined || text === undefined ? undefined : { path, text },
     rest:
@@ -66,7 +69,7 @@ export async function readMemberSettings(
         ? undefined
         : {
             user: restUser,
-            password: variables['PATRONI_RESTAPI_PASSWORD'] ?? get('restapi', 'authentication', 'password'),
+            password: get('restapi', 'authentication', 'password'),
           },
     superusers: [
       ...SUPERUSER_VARIABLES.flatMap(([user, password]) =>
@@ -127,13 +130,8 @@ export async function readIn(docker: Docker, { id }: ProjectContainer, path: str
 
 function parsed(text: string | undefined): unknown {
   try {
-    return text === undefined ? undefined : (parse(text) as unknown);
+    return text === undefined ? undefined : parsePyYaml('patroni.yml', text).value;
   } catch {
     return undefined;
   }
-}
-
-function textAt(value: unknown, path: readonly string[]): string | undefined {
-  const found = path.reduce<unknown>((at, key) => (isMapping(at) ? at[key] : undefined), value);
-  return typeof found === 'string' || typeof found === 'number' ? String(found) : undefined;
 }

@@ -1,3 +1,4 @@
+import { distance } from 'fastest-levenshtein';
 import { isTruthy, parseBoolean, parseInteger, scalarText, sectionOf } from './values.js';
 import { isSince } from './versions.js';
 
@@ -32,4 +33,17 @@ export function readTags(stored: unknown, version?: string): MemberTags {
     clonefrom: isTruthy(tags['clonefrom']),
     replicatefrom: scalarText(tags['replicatefrom']) || undefined,
   };
+}
+
+/** The tags that Patroni acts on. Any other is only a label. */
+export const TAG_NAMES: readonly string[] = Object.keys(readTags({}));
+
+/** The tags for which any text counts as true. */
+export const UNPARSED_TAGS: readonly string[] = ['nofailover', 'nosync', 'noloadbalance', 'clonefrom'];
+
+/** The tag of Patroni that a label is probably a typo of. */
+export function tagMeant(label: string): string | undefined {
+  if (TAG_NAMES.includes(label)) return undefined;
+  const letters = (name: string): string => name.toLowerCase().replaceAll(/[-_ ]/g, '');
+  return TAG_NAMES.find((name) => distance(letters(name), letters(label)) <= (name.length > 10 ? 3 : 2));
 }
