@@ -135,14 +135,11 @@ export function resolveSettings(
   throw new UsageError(conflicts.map(({ message }) => message).join('\n'), { code: 'SETTINGS_REFUSED' });
 }
 
-/** The environment of the compose file for these settings. */
-export function settingsToEnvironment(
-  settings: StackSettings,
-  names: readonly SettingName[] = SETTING_NAMES,
-): Record<string, string> {
-  const local = settings.passThrough?.local;
+/** The environment of the compose file for these settings, or for those named. */
+export function settingsToEnvironment(settings: StackSettings, names?: readonly SettingName[]): Record<string, string> {
+  const local = names ? undefined : settings.passThrough?.local;
   return {
-    ...Object.fromEntries(names.map((name) => [variableOf(name), String(settings[name])])),
+    ...Object.fromEntries((names ?? SETTING_NAMES).map((name) => [variableOf(name), String(settings[name])])),
     ...(local ? { PATRONI_CHAOS_LOCAL_CONFIG: JSON.stringify(local) } : {}),
   };
 }

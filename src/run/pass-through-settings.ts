@@ -33,7 +33,10 @@ export async function confirmPassThrough(
 ): Promise<Record<string, string>> {
   const each = patroniNodes(cluster).map(async (node) => {
     const target = direct[node.name];
-    const parameters = target ? await parameterProblems(target, free.postgresql) : [];
+    const own = free.local?.[node.name];
+    const parameters = target
+      ? await parameterProblems(target, { ...free.postgresql, ...own?.parameters }, own?.recovery_conf)
+      : [];
     const problems = [...(await configProblems(node, free)), ...parameters, ...(await tagProblems(node, free))];
     return problems.map((problem) => `${node.name}: ${problem}`);
   });
@@ -41,7 +44,7 @@ export async function confirmPassThrough(
   if (problems.length === 0) return listPassThrough(free);
   throw new UsageError(`settings of the scenario did not take effect:\n${problems.join('\n')}`, {
     code: 'SETTINGS_NOT_IN_FORCE',
-    hint: 'Correct stack.patroni, stack.postgresql or stack.tags; the logs of the nodes show how Patroni read them.',
+    hint: "Correct stack.patroni, stack.postgresql, stack.local or stack.tags; the nodes' logs show how Patroni read them.",
   });
 }
 
@@ -63,12 +66,22 @@ export function differences(wanted: Record<string, unknown>, found: unknown, pre
   });
 }
 
-async function parameterProblems(target: SessionTarget, wanted: PassThroughSettings['postgresql']): Promise<string[]> {
-  const names = Object.keys(wanted);
-  if (names.length === 0) return [];
+async function parameterProblems(
+  target: SessionTarget,
+  parameters: PassThroughSettings['postgresql'],
+  recovery: PassThroughSettings['postgresql'] = {},
+): Promise<string[]> {
+  if (Object.keys({ ...parameters, ...recovery }).length === 0) return [];
   const session = await retry('a session that asks for parameters', () => Session.open(target));
   try {
-    const rows = await askParameters(session, names);
+    // Patroni writes recovery_conf on replicas only.
+    const [state] = await session.query<{ replica: boolean }>({
+      name: 'is-replica',
+      text: 'SELECT pg_is_in_recovery() AS replica',
+      values: [],
+    });
+    const wanted = { ...parameters, ...(state?.replica ? recovery : {}) };
+    const rows = await askParameters(session, Object.keys(wanted));
     return rows.flatMap((row) => parameterProblem(row, wanted[row.name] ?? ''));
   } finally {
     session.drop();
@@ -103,8 +116,10 @@ export function parameterProblem(row: Row, wanted: string | number | boolean): s
   return isInForce(row, wanted) ? [] : [`${expected}, PostgreSQL runs ${shown}`];
 }
 
-function isInForce({ setting, unit, vartype, shown }: Row, wanted: string | number | boolean): boolean {
+function isInForce({ name, setting, unit, vartype, shown }: Row, wanted: string | number | boolean): boolean {
   if (shown === null) return false;
+  // 0 asks for the kernel's default, and the server shows that.
+  if (name.startsWith('tcp_keepalives_') && String(wanted) === '0') return true;
   const server: ServerParameter = { setting: setting ?? shown, unit, vartype: vartype ?? 'string', shown };
   return isSameValue(wanted, server);
 }

@@ -176,9 +176,14 @@ export function listPassThrough({
   tags,
   local = {},
 }: PassThroughSettings): Record<string, string> {
+  // The judge expects `postgresql.NAME` to hold on every node.
+  const labelOf = (name: string): string =>
+    Object.values(local).some(({ parameters = {} }) => name in parameters)
+      ? `other nodes parameters.${name}`
+      : `postgresql.${name}`;
   const lines = [
     ...flat(patroni),
-    ...Object.entries(postgresql).map(([name, value]) => [`postgresql.${name}`, String(value)] as const),
+    ...Object.entries(postgresql).map(([name, value]) => [labelOf(name), String(value)] as const),
     ...Object.entries(tags).flatMap(([node, own]) =>
       Object.entries(own).map(([tag, value]) => [`${node} tags.${tag}`, String(value)] as const),
     ),

@@ -2,7 +2,7 @@ import { distance } from 'fastest-levenshtein';
 import { didYouMean, oneOf } from '../../core/nearest.js';
 import { passThroughOf, isMapping } from '../../topology/pass-through-settings.js';
 import { chosenSettings } from '../../topology/replication.js';
-import { DYNAMIC_NAMES } from '../../components/patroni/dynamic-settings.js';
+import { SCALAR_NAMES } from '../../components/patroni/dynamic-config.js';
 import type { PassThroughSettings } from '../../components/settings.js';
 import type { Scenario } from '../schema.js';
 import type { Issue, StackContext } from './issue.js';
@@ -22,21 +22,8 @@ const CONTROLLED: Readonly<Record<string, string>> = {
 /** Patroni drops these from dynamic configuration (patroni/config.py, _safe_copy_dynamic_configuration). */
 const ONLY_LOCAL = ['connect_address', 'proxy_address', 'listen', 'config_dir', 'data_dir', 'pgpass', 'authentication'];
 
-/**
- * Names of Patroni's dynamic configuration that are not in the settings table. A name close to one of these is a typo.
- */
-const OTHER_DYNAMIC_NAMES = [
-  'max_timelines_history',
-  'primary_stop_timeout',
-  'primary_race_backoff',
-  'check_timeline',
-  'member_slots_ttl',
-  'postgresql',
-  'standby_cluster',
-  'slots',
-  'ignore_slots',
-  'pause',
-];
+/** Names of Patroni's dynamic configuration. A name close to one of these is a typo. */
+const KNOWN_NAMES = [...SCALAR_NAMES, 'postgresql', 'standby_cluster', 'slots', 'ignore_slots'];
 
 /** A name that differs in more letters than this may be one of another version of Patroni: it is passed on. */
 const SLIP_LETTERS = 2;
@@ -50,15 +37,17 @@ export function freeSettingComplaints({ stack }: Scenario, { topology, profile }
     ...misspelt(passThrough),
     ...onlyLocal(passThrough),
     ...controlled(passThrough, isSynchronous),
-    ...unknownNodes(passThrough, topology),
+    ...unknownNodes('tags', passThrough, topology),
+    ...unknownNodes('local', passThrough, topology),
     ...notPassedOn(passThrough, topology),
   ];
 }
 
 function misspelt({ patroni }: PassThroughSettings): Issue[] {
-  const known = [...DYNAMIC_NAMES, ...OTHER_DYNAMIC_NAMES];
   return Object.keys(patroni).flatMap((key) => {
-    const meant = known.includes(key) ? undefined : known.find((name) => distance(key, name) <= SLIP_LETTERS);
+    const meant = KNOWN_NAMES.includes(key)
+      ? undefined
+      : KNOWN_NAMES.find((name) => distance(key, name) <= SLIP_LETTERS);
     if (meant === undefined) return [];
     const message = `expected a name of Patroni's dynamic configuration, got ${key}: did you mean ${meant}?`;
     return [{ path: ['stack', 'patroni', key], atKey: true, message }];
@@ -91,21 +80,25 @@ function fateOf(name: string, value: unknown, isSynchronous: boolean): string | 
   return CONTROLLED[name];
 }
 
-function unknownNodes({ tags }: PassThroughSettings, topology: StackContext['topology']): Issue[] {
+function unknownNodes(
+  key: 'tags' | 'local',
+  passThrough: PassThroughSettings,
+  topology: StackContext['topology'],
+): Issue[] {
   const nodes = topology.services.filter(({ role }) => role === 'patroni').map(({ name }) => name);
-  return Object.keys(tags)
+  return Object.keys(passThrough[key] ?? {})
     .filter((node) => !nodes.includes(node))
     .map((node) => ({
-      path: ['stack', 'tags', node],
+      path: ['stack', key, node],
       atKey: true,
       message: `expected a Patroni node (${oneOf(nodes)}), got ${node}${didYouMean(node, nodes)}`,
     }));
 }
 
 function notPassedOn(passThrough: PassThroughSettings, { name, run }: StackContext['topology']): Issue[] {
-  const via = (key: string) => (key === 'tags' ? 'tags' : 'dynamicConfig');
-  return (['patroni', 'postgresql', 'tags'] as const)
-    .filter((key) => Object.keys(passThrough[key]).length > 0)
+  const via = (key: string) => (key === 'tags' || key === 'local' ? 'tags' : 'dynamicConfig');
+  return (['patroni', 'postgresql', 'tags', 'local'] as const)
+    .filter((key) => Object.keys(passThrough[key] ?? {}).length > 0)
     .filter((key) => run[via(key)] === undefined)
     .map((key) => ({
       path: ['stack', key],
