@@ -1,12 +1,19 @@
-import type { RunResult } from '../judge/run-result.js';
+import type { Change } from '../topology/changes.js';
 import { formatCount } from './format.js';
 
-type Changes = NonNullable<RunResult['changes']>;
+type Changes = readonly Change[];
 
-/** The changed lines of a user's configuration by what became of them, in the order of the first of each kind. */
-export function groupedChanges(changes: Changes): { why: string; lines: Changes }[] {
+/** The differences that can change a result, by what became of them, in the order of the first of each kind. */
+export function groupedChanges(all: Changes): { why: string; lines: Changes }[] {
+  const changes = all.filter(({ routine }) => !routine);
   const reasons = [...new Set(changes.map(({ why }) => why))];
   return reasons.map((why) => ({ why, lines: changes.filter((change) => change.why === why) }));
+}
+
+/** One line for all other differences; empty without any. */
+export function formatRoutineChanges(changes: Changes): string {
+  const count = changes.filter(({ routine }) => routine).length;
+  return count === 0 ? '' : `${count} routine, such as addresses, accounts, paths and logging: see the stack file`;
 }
 
 /**
@@ -22,10 +29,12 @@ export function countChanges(changes: Changes = [], isUntouched = false): string
 /** All of them for a terminal, grouped by reason. */
 export function formatChanges(changes: Changes = [], isUntouched = false): string {
   if (changes.length === 0) return '';
-  const width = Math.max(...changes.map(({ at }) => at.length));
+  const width = Math.max(...changes.map(({ at, routine }) => (routine ? 0 : at.length)));
   const groups = groupedChanges(changes).flatMap(({ why, lines }) => [
     `  ${why}`,
     ...lines.map(({ at, was }) => `    ${at.padEnd(width)}  ${was}`),
   ]);
+  const routine = formatRoutineChanges(changes);
+  if (routine !== '') groups.push(`  ${routine}`);
   return `${[`${countChanges(changes, isUntouched)}:`, ...groups].join('\n')}\n`;
 }

@@ -1,6 +1,6 @@
 import type { HistoryEvent } from '../history/events.js';
 import type { FailoverTimings, Check, PhaseTiming, RunResult, Verdict } from '../judge/run-result.js';
-import { countChanges, groupedChanges } from './changes.js';
+import { countChanges, formatRoutineChanges, groupedChanges } from './changes.js';
 import { describeEvent } from './describe.js';
 import { describeOmittedFailovers, shownFailovers } from './shape/failovers.js';
 import { ROUTE_COLUMNS, routeHazards, ROUTES_NOTE, routeRows } from './routes.js';
@@ -201,7 +201,7 @@ function settings(result: RunResult): string {
 /** What differs from the user's own configuration. */
 function changes({ changes: all = [] }: RunResult): string {
   const rows = groupedChanges(all).flatMap(({ lines }) => lines.map(({ at, was, why }) => [at, was, why].map(escape)));
-  return table(['line', 'yours', 'here'], rows);
+  return `${table(['line', 'yours', 'here'], rows)}\n\n${formatRoutineChanges(all)}`.trim();
 }
 
 /** A folded section; empty without content. */

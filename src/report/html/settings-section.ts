@@ -1,4 +1,4 @@
-import { countChanges, groupedChanges } from '../changes.js';
+import { countChanges, formatRoutineChanges, groupedChanges } from '../changes.js';
 import { describeConnections } from '../connections.js';
 import type { RunResult } from '../../judge/run-result.js';
 import { count, describeMachine, duration, formatCount } from '../format.js';
@@ -50,7 +50,7 @@ function changedLines({ changes = [], projectOptions }: RunResult): Markup {
       )}`,
   );
   const count = countChanges(changes, projectOptions !== undefined);
-  return markup`<details><summary>${count}</summary><dl>${groups}</dl></details>`;
+  return markup`<details><summary>${count}</summary><dl>${groups}</dl>${formatRoutineChanges(changes)}</details>`;
 }
 
 function definitions(entries: readonly [string, string][]): Markup {
