@@ -17,7 +17,9 @@ import { formatChanges } from '../report/changes.js';
 import type { CommandResult } from './list.js';
 
 export interface ImportCommandOptions extends RestOptions {
-  patroni?: string;
+  patroni?: string[];
+  showConfig?: string;
+  envFile?: string[];
   haproxy?: string;
   pgbouncer?: string;
   output?: string;
@@ -28,9 +30,9 @@ const notify = (text: string) => void process.stderr.write(`${text}\n`);
 
 /** Makes a stack file from the configuration of a cluster. Sends GETs only. */
 export async function importCommand(url: string | undefined, options: ImportCommandOptions): Promise<CommandResult> {
-  const { patroni, haproxy: proxy, pgbouncer } = options;
+  const { patroni, showConfig, envFile, haproxy: proxy, pgbouncer } = options;
   const rest = url === undefined ? undefined : restEndpoint(url, options);
-  const imported = await importStack({ rest, patroni, haproxy: proxy, pgbouncer });
+  const imported = await importStack({ rest, patroni, showConfig, envFile, haproxy: proxy, pgbouncer });
   const { haproxy, changes = [] } = imported.stack;
   const text = renderStack(imported, commandOf(rest, options));
   await parseStack(text, options.output ?? 'stack.yaml');
@@ -66,9 +68,11 @@ async function askHaproxy(text: string, file: string, packages: Packages | undef
   await checkHaproxy(engine, images.names.haproxy, text, file);
 }
 
-function commandOf(rest: HttpEndpoint | undefined, { patroni, haproxy, pgbouncer }: ImportCommandOptions): string {
-  const files = Object.entries({ patroni, haproxy, pgbouncer }).flatMap(([name, path]) =>
-    path === undefined ? [] : [`--${name} ${shellQuoted(path)}`],
+function commandOf(rest: HttpEndpoint | undefined, options: ImportCommandOptions): string {
+  const { patroni, showConfig, envFile, haproxy, pgbouncer } = options;
+  const given = { patroni, 'show-config': showConfig, 'env-file': envFile, haproxy, pgbouncer };
+  const files = Object.entries(given).flatMap(([name, paths = []]) =>
+    [paths].flat().map((path) => `--${name} ${shellQuoted(path)}`),
   );
   return ['patroni-chaos import', ...(rest === undefined ? [] : [formatRest(rest)]), ...files].join(' ');
 }

@@ -169,6 +169,7 @@ describe('a patroni.yml of the user', () => {
       at: 'lab-b.patroni.yml:56',
       was: 'postgresql.basebackup.checkpoint',
       why: 'left out: the stack has its own',
+      routine: true,
     });
   });
 
@@ -206,7 +207,7 @@ it('takes the health check that ends a session of Consul, and lists what the sta
   const { stack, topology } = await imported({ patroni: file });
   expect([topology.name, stack.settings.consulChecks]).toEqual(['consul', 'serfHealth']);
   const ofConsul = (stack.changes ?? []).filter(({ was }) => was.startsWith('consul'));
-  expect(ofConsul.map(({ at, was, why }) => `${at} ${was} ${why}`)).toEqual([
+  expect(ofConsul.map(({ at, was, why }) => `${at} ${was} ${why}`).toSorted()).toEqual([
     'patroni.yml:2 consul changed: the addresses of the containers',
     'patroni.yml:4 consul.checks left out: the stack has no check but serfHealth',
     'patroni.yml:5 consul.token left out: accounts and certificates',
@@ -218,7 +219,10 @@ it('takes the parameters of autovacuum, but not its memory', async () => {
   const file = join(mkdtempSync(join(tmpdir(), 'import-')), 'patroni.yml');
   const parameters = '{ autovacuum_naptime: 10s, autovacuum_work_mem: 8GB }';
   writeFileSync(file, `bootstrap: { dcs: { postgresql: { parameters: ${parameters} } } }\n`);
-  expect((await imported({ patroni: file })).stack.postgresql).toEqual({ autovacuum_naptime: '10s' });
+  expect((await imported({ patroni: file })).stack.postgresql).toEqual({
+    max_connections: 100,
+    autovacuum_naptime: '10s',
+  });
 });
 
 it('synchronous_mode_strict without synchronous_mode is off, as Patroni takes it', async () => {

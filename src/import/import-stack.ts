@@ -1,20 +1,25 @@
 import { basename } from 'node:path';
+import { memberName } from '../components/patroni/node-config.js';
+import { PATRONI_IN } from '../components/patroni/versions.js';
 import { UsageError } from '../core/errors.js';
 import type { HttpEndpoint } from '../core/http.js';
 import { readUserText } from '../core/user-text.js';
-import { YamlSource, refusal } from '../core/yaml/source.js';
+import { POSTGRESQL_IN } from '../images/packages.js';
 import type { ScenarioInput } from '../scenario/schema.js';
 import type { Change } from '../topology/changes.js';
-import { isMapping } from '../topology/pass-through-settings.js';
 import { writeAndReadListeners } from '../topology/custom-haproxy.js';
 import { WITH_PGBOUNCER } from '../topology/custom-pgbouncer.js';
 import { loadTopology, type Topology } from '../topology/topology.js';
 import { rewriteHaproxy } from './haproxy-file.js';
 import { Members } from './members.js';
-import { adjustStrictMode, adjustTimings, asBoolean, takeDynamic, type TakenSettings } from './patroni-dynamic.js';
-import { readPatroniFile, type PatroniFile } from './patroni-file.js';
+import { readEnvFile, variablesOf } from './env-file.js';
+import { takeDcs } from './patroni-dcs.js';
+import { readPatroniFiles } from './patroni-file.js';
+import { assignNodes, nodeFinder } from './patroni-nodes.js';
+import { filled, takeSettings } from './patroni-settings.js';
 import { isPgbouncerFile, readPgbouncerFile } from './pgbouncer-file.js';
 import { readCluster, type RunningCluster } from './running-cluster.js';
+import { Findings, Section } from './section.js';
 import { refuseTwoClusters } from './two-clusters.js';
 import { nearestPackages } from './versions.js';
 
@@ -25,7 +30,9 @@ export interface Sources {
   /** The REST API of one of its members. */
   rest?: HttpEndpoint | undefined;
   /** Paths. */
-  patroni?: string | undefined;
+  patroni?: string | readonly string[] | undefined;
+  showConfig?: string | undefined;
+  envFile?: readonly string[] | undefined;
   haproxy?: string | undefined;
   pgbouncer?: string | undefined;
 }
@@ -34,6 +41,7 @@ export interface ImportedStack {
   stack: StackInput;
   /** "node1 (10.0.0.11) is patroni1", for each member. */
   members: string[];
+  origins: Findings['origins'];
 }
 
 /** Settings that no profile fits better than Patroni's own defaults. */
@@ -46,22 +54,25 @@ const USUAL_TOPOLOGY = 'haproxy';
  */
 export async function importStack(sources: Sources): Promise<ImportedStack> {
   const { rest } = sources;
-  if ([rest, sources.patroni, sources.haproxy, sources.pgbouncer].every((source) => source === undefined)) {
+  if (Object.values(sources).every((source) => source === undefined)) {
     throw new UsageError("expected the URL of Patroni's REST API, or --patroni, --haproxy, --pgbouncer with a file", {
       code: 'NOTHING_TO_IMPORT',
     });
   }
   // Files first: a bad one is found before anything is asked.
-  const file = sources.patroni === undefined ? undefined : await patroniFile(sources.patroni);
+  const findings = new Findings();
+  const envFiles = await Promise.all((sources.envFile ?? []).map(readEnvFile));
+  const variables = variablesOf(envFiles.flat());
+  const paths = { patroni: [sources.patroni ?? []].flat(), showConfig: sources.showConfig };
+  const { nodes, shown } = await readPatroniFiles(paths, envFiles, findings);
   const haproxy = sources.haproxy === undefined ? undefined : await haproxyFile(sources.haproxy);
   const poolerFile = sources.pgbouncer === undefined ? undefined : await pgbouncerFile(sources.pgbouncer);
   const cluster = rest === undefined ? undefined : await readCluster(rest);
   const members = new Members();
   for (const { name, host = name, port } of cluster?.members ?? []) members.add({ name, host, port });
-  const ofFile = file?.name === undefined ? undefined : { name: file.name, host: file.host ?? file.name };
-  if (ofFile && members.find(ofFile) === null) members.add(ofFile);
-  const changes: Change[] = [];
-  const topology = await loadTopology(file?.dcs?.topology ?? USUAL_TOPOLOGY);
+  const files = assignNodes(nodes, members);
+  const dcs = takeDcs(nodes, variables, findings);
+  const topology = await loadTopology(dcs.topology);
   // Only the nodes of that one have an image with PgBouncer.
   const pgbouncer = topology.name === USUAL_TOPOLOGY ? poolerFile : undefined;
   const ports = await portsOf(topology, pgbouncer !== undefined);
@@ -69,23 +80,30 @@ export async function importStack(sources: Sources): Promise<ImportedStack> {
   const { changes: other, ...packages } = nearestPackages(cluster?.versions ?? {});
   const target = { members, suite: packages.suite };
   const pooler = pgbouncer && readPgbouncerFile(pgbouncer.text, pgbouncer.name, target);
-  const taken = settingsOf(cluster, file);
-  const tags = tagsOf(cluster, file, members);
+  const names = [...nodes.map(({ values }) => values), ...(cluster?.members ?? [])].flatMap(
+    (one) => memberName(one) ?? [],
+  );
+  const twin = {
+    postgresql: Number(POSTGRESQL_IN[packages.suite]),
+    patroni: PATRONI_IN[packages.versions?.patroni ?? packages.suite],
+    nodeOf: nodeFinder(members, names),
+  };
+  const { maxRate, ...taken } = takeSettings({ files, ...inForce(cluster, shown, findings) }, twin, findings);
+  findings.refuseProblems();
+  noteUnknown(sources, { files: files.size, members: members.count }, findings);
   const leadsToPooler = !pgbouncer && haproxy?.text.includes(`:${(await portsOf(topology, true)).clients} `);
-  changes.push(
-    ...assumed(sources, file),
+  const changes = inOrder([
+    ...findings.changes,
     ...(leadsToPooler ? [NO_POOLER] : []),
     ...(poolerFile && !pgbouncer ? [{ at: poolerFile.name, was: 'PgBouncer', why: POOLER_LEFT_OUT }] : []),
     ...other,
-    ...taken.changes,
-    ...(file?.changes ?? []),
     ...(own?.changes ?? []),
     ...(pooler?.changes ?? []),
-  );
-  const knowsNodes = cluster !== undefined || haproxy !== undefined;
+  ]);
+  const knowsNodes = cluster !== undefined || haproxy !== undefined || files.size > 1;
   const settings = {
-    ...file?.dcs?.settings,
-    ...(file?.basebackupMaxRate === undefined ? {} : { basebackupMaxRate: file.basebackupMaxRate }),
+    ...dcs.settings,
+    ...(maxRate === '' ? {} : { basebackupMaxRate: maxRate }),
     ...pooler?.settings,
   };
   const stack: StackInput = {
@@ -93,23 +111,13 @@ export async function importStack(sources: Sources): Promise<ImportedStack> {
     profile: PROFILE,
     ...packages,
     ...(knowsNodes ? { nodes: members.count } : {}),
-    ...(file?.dcs?.members === undefined ? {} : { dcsNodes: file.dcs.members }),
-    ...filled({ settings, patroni: taken.patroni, postgresql: taken.postgresql, tags }),
+    ...(dcs.members === undefined ? {} : { dcsNodes: dcs.members }),
+    ...filled({ settings, ...taken }),
     ...(pooler ? { pgbouncer: pooler.parameters } : {}),
     ...(own ? { haproxy: own.text } : {}),
     changes,
   };
-  return { stack, members: knowsNodes ? members.describe() : [] };
-}
-
-async function patroniFile(path: string): Promise<PatroniFile> {
-  const source = new YamlSource(basename(path), await readUserText(path, 'a patroni.yml'));
-  if (source.syntaxProblems.length > 0) throw refusal(path, source.syntaxProblems, 'IMPORT_PATRONI');
-  if (isMapping(source.value) && ('postgresql' in source.value || 'bootstrap' in source.value))
-    return readPatroniFile(source);
-  throw new UsageError(`${path}:1:1: expected a patroni.yml, with postgresql: or bootstrap:, got neither`, {
-    code: 'IMPORT_PATRONI',
-  });
+  return { stack, members: members.describe(), origins: findings.origins };
 }
 
 async function haproxyFile(path: string): Promise<{ name: string; text: string }> {
@@ -140,45 +148,21 @@ async function portsOf({ services }: Topology, isPooled: boolean): Promise<{ cli
   return { clients: clients.container, rest: rest.container };
 }
 
-/** Patroni reads it only when it makes a cluster. */
-const REPLACED = { was: 'bootstrap.dcs', why: 'left out: GET /config has what is in force' };
-
-/** The cluster's own dynamic configuration, or what its file began with; then what the node's file overrides. */
-function settingsOf(cluster: RunningCluster | undefined, file: PatroniFile | undefined): TakenSettings {
-  const dynamic = cluster ? takeDynamic(cluster.config, () => 'GET /config') : file?.dynamic;
-  const replaced = cluster && file?.dynamicAt !== undefined ? [{ at: file.dynamicAt, ...REPLACED }] : [];
-  const all: TakenSettings = {
-    patroni: { ...dynamic?.patroni },
-    postgresql: { ...dynamic?.postgresql, ...file?.local.postgresql },
-    changes: [...replaced, ...(dynamic?.changes ?? []), ...(file?.local.changes ?? [])],
-  };
-  const own = [dynamic, file?.local].map((from) => from?.patroni['postgresql']).filter(isMapping);
-  if (own.length > 0) all.patroni['postgresql'] = Object.assign({}, ...own) as unknown;
-  adjustTimings(all);
-  adjustStrictMode(all);
-  return all;
-}
-
-type Tags = Record<string, Record<string, string | number | boolean>>;
-
-/** The tags of each node. A tag that names a member gets its name in the stack. */
-function tagsOf(cluster: RunningCluster | undefined, file: PatroniFile | undefined, members: Members): Tags {
-  const known = [
-    ...(file?.name === undefined ? [] : [{ name: file.name, tags: file.tags }]),
-    ...(cluster?.members ?? []).map(({ name, tags = {} }) => ({ name, tags })),
-  ];
-  const result: Tags = {};
-  for (const { name, tags } of known) {
-    const node = members.find({ name, host: name });
-    for (const [tag, written] of Object.entries(tags)) {
-      const value = asBoolean(written);
-      if (node === null || (typeof value !== 'string' && typeof value !== 'number' && typeof value !== 'boolean'))
-        continue;
-      const named = typeof value === 'string' ? (members.find({ name: value, host: value }) ?? value) : value;
-      result[node] = { ...result[node], [tag]: named };
-    }
-  }
-  return result;
+/** What the cluster has now, as opposed to what its files began with. */
+function inForce(cluster: RunningCluster | undefined, shown: Section | undefined, findings: Findings) {
+  const answer = (at: string, values: Record<string, unknown>, path: string[] = []): Section =>
+    new Section(values, () => ({ at, exact: at }), findings, path);
+  if (cluster && shown)
+    findings.changes.push({
+      at: shown.place().at,
+      was: 'the whole file',
+      why: 'left out: GET /config has what is in force',
+    });
+  const tags = (cluster?.members ?? []).map(
+    (member, index) =>
+      [`patroni${index + 1}`, answer('GET /cluster', member.tags ?? {}, [member.name, 'tags'])] as const,
+  );
+  return { current: cluster ? answer('GET /config', cluster.config) : shown, tags: new Map(tags) };
 }
 
 const POOLER_LEFT_OUT = 'left out: the stack has it only beside nodes with etcd';
@@ -189,25 +173,27 @@ const NO_POOLER: Change = {
 };
 
 /** What none of the sources says. */
-function assumed({ rest, patroni, haproxy }: Sources, file: PatroniFile | undefined): Change[] {
-  const note = (was: string, why: string): Change => ({ at: 'not known', was, why: `assumed: ${why}` });
-  return [
-    ...(file?.dcs
-      ? []
-      : [note('DCS', `3 × etcd; ${patroni === undefined ? '--patroni FILE names it' : 'the file names none'}`)]),
-    ...(file?.dcs && file.dcs.members === undefined
-      ? [note('members of the DCS', '3; write dcsNodes where there are others')]
-      : []),
-    ...(rest === undefined && haproxy === undefined
-      ? [note('number of nodes', 'that of the topology; write nodes where there are others')]
-      : []),
-    ...(rest === undefined ? [note('versions', `those of Debian's usual release; write suite or versions`)] : []),
-    ...(haproxy === undefined
-      ? [note('way of clients', `HAProxy with the checks of profile ${PROFILE}; --haproxy FILE`)]
-      : []),
-  ];
+function noteUnknown({ rest, haproxy }: Sources, known: { files: number; members: number }, findings: Findings): void {
+  const { files, members } = known;
+  const countsFiles = rest === undefined && haproxy === undefined;
+  if (countsFiles)
+    findings.assume(
+      'number of nodes',
+      `${files > 1 ? 'one for each file' : 'that of the topology'}; write nodes where there are others`,
+    );
+  if (files > 0 && (files < members || (countsFiles && files === 1)))
+    findings.assume(
+      "the other nodes' files",
+      'the same, but for tags and recovery_conf; give --patroni once for each node',
+    );
+  if (rest === undefined) findings.assume('versions', "those of Debian's usual release; write suite or versions");
+  if (haproxy === undefined)
+    findings.assume('way of clients', `HAProxy with the checks of profile ${PROFILE}; --haproxy FILE`);
 }
 
-function filled<T extends Record<string, object>>(parts: T): Partial<T> {
-  return Object.fromEntries(Object.entries(parts).filter(([, part]) => Object.keys(part).length > 0)) as Partial<T>;
+/** Each difference once: first those that can change a result, then assumptions, then routine ones. */
+function inOrder(changes: readonly Change[]): Change[] {
+  const rank = ({ routine, at }: Change): number => (routine ? 2 : Number(at === 'not known'));
+  const distinct = new Map(changes.map((change) => [JSON.stringify(change), change]));
+  return [...distinct.values()].toSorted((a, b) => rank(a) - rank(b));
 }

@@ -1,150 +1,103 @@
-import { DYNAMIC_NAMES, patroniSettingOf } from '../components/patroni/dynamic-settings.js';
+import {
+  misreadValues,
+  readDynamicConfig,
+  SCALAR_NAMES,
+  type DynamicConfig,
+} from '../components/patroni/dynamic-config.js';
+import { DYNAMIC_NAMES } from '../components/patroni/dynamic-settings.js';
 import { timesInForce } from '../components/patroni/times-in-force.js';
-import type { Change } from '../topology/changes.js';
-import { isMapping } from '../topology/pass-through-settings.js';
-import { SETTINGS, type Setting } from '../components/settings-table.js';
-import { DYNAMIC_TAKEN, fateOfParameter, NEW_NAMES, POSTGRESQL_TAKEN, reasonFor } from './patroni-rules.js';
+import { isTruthy, pythonInteger, scalarText, sectionOf, type Mapping } from '../components/patroni/values.js';
+import { isSince, withNewNames } from '../components/patroni/versions.js';
+import type { Twin } from './patroni-parameters.js';
+import { IGNORED, leftOut, OFF } from './patroni-rules.js';
+import type { Reason, Section } from './section.js';
 
-type Scalar = string | number | boolean;
+const TIMES = ['ttl', 'loop_wait', 'retry_timeout'] as const;
+/** The least values that a stack takes. */
+const LEAST = {
+  maximum_lag_on_failover: 0,
+  maximum_lag_on_syncnode: -1,
+  primary_start_timeout: 0,
+  synchronous_node_count: 1,
+};
+/** Patroni takes the first of these that has any slots. */
+const SLOT_KEYS = ['permanent_replication_slots', 'permanent_slots', 'slots'];
 
-/** The settings that a stack takes from Patroni, in Patroni's own form, and what was changed or left out. */
-export interface TakenSettings {
-  patroni: Record<string, unknown>;
-  postgresql: Record<string, Scalar>;
-  changes: Change[];
-}
-
-/** Where a setting stands, by its path: "patroni.yml:12", "GET /config". */
-type Locate = (path: readonly string[]) => string;
-
-/** What a stack takes from a dynamic configuration: that of GET /config, or `bootstrap.dcs` of a patroni.yml. */
-export function takeDynamic(config: Readonly<Record<string, unknown>>, locate: Locate): TakenSettings {
-  const { postgresql, ...own } = config;
-  const taken = isMapping(postgresql)
-    ? takePostgresql(postgresql, (path) => locate(['postgresql', ...path]))
-    : { patroni: {}, postgresql: {}, changes: [] };
-  for (const [key, value] of Object.entries(own)) {
-    if (value === null) continue;
-    const name = NEW_NAMES[key] ?? key;
-    if (DYNAMIC_NAMES.includes(name))
-      taken.patroni[name] = inForce(name, asBoolean(value), (why) => note(taken, locate([key]), key, value, why));
-    else if (DYNAMIC_TAKEN.includes(name)) taken.patroni[name] = value;
-    else note(taken, locate([key]), key, undefined, reasonFor(key));
-  }
-  return taken;
-}
-
-/** What Patroni takes only from the dynamic configuration (postgresql/config.py, CMDLINE_OPTIONS). */
-const ONLY_DYNAMIC = new Set([
-  'max_connections',
-  'max_locks_per_transaction',
-  'max_prepared_transactions',
-  'max_replication_slots',
-  'max_wal_senders',
-  'max_worker_processes',
-  'track_commit_timestamp',
-  'wal_keep_segments',
-  'wal_keep_size',
-  'wal_level',
-  'wal_log_hints',
-]);
-
-/** What a stack takes from a section `postgresql:`; `isLocal`: that of a node's own file. */
-export function takePostgresql(
-  section: Readonly<Record<string, unknown>>,
-  locate: Locate,
-  { isLocal = false } = {},
-): TakenSettings {
-  const { parameters, ...own } = section;
-  const taken: TakenSettings = { patroni: {}, postgresql: {}, changes: [] };
-  const kept = Object.entries(own).filter(([key, value]) => POSTGRESQL_TAKEN.includes(key) && value !== null);
-  if (kept.length > 0) {
-    taken.patroni['postgresql'] = Object.fromEntries(kept.map(([key, value]) => [key, asBoolean(value)]));
-  }
-  for (const key of Object.keys(own)) {
-    if (!POSTGRESQL_TAKEN.includes(key))
-      note(taken, locate([key]), `postgresql.${key}`, undefined, reasonFor(`postgresql.${key}`));
-  }
-  for (const [name, value] of Object.entries(isMapping(parameters) ? parameters : {})) {
-    if (!isScalar(value)) continue;
-    const at = locate(['parameters', name]);
-    if (isLocal && ONLY_DYNAMIC.has(name)) {
-      note(taken, at, name, value, 'left out: Patroni takes it only from the dynamic configuration');
-      continue;
+/**
+ * The twin's dynamic configuration, without `postgresql`. Every setting that a profile or the stack's template has is
+ * written out, so that Patroni's default holds where the user's is unset.
+ */
+export function takeDynamic(section: Section, twin: Pick<Twin, 'patroni' | 'nodeOf'>): Record<string, unknown> {
+  const config = readDynamicConfig(section.values);
+  const unreadable = new Set(misreadValues(section.values).map(({ path }) => path.join('.')));
+  const taken = Object.fromEntries([...DYNAMIC_NAMES, 'check_timeline'].map((name) => [name, config[name]]));
+  const slotKey = SLOT_KEYS.find((key) => isTruthy(section.values[key]));
+  for (const key of section.keys.filter((one) => one !== 'postgresql')) {
+    const [name = key] = Object.keys(withNewNames({ [key]: null }));
+    if (name !== key && name in section.values) section.noteValue(key, `left out: ${name} wins`);
+    else if (key === slotKey) taken['slots'] = takeSlots(section.section(key), twin.nodeOf);
+    else if (key === 'ignore_slots' && Array.isArray(section.values[key])) taken[key] = section.take(key);
+    else if (key === 'pause' || !SCALAR_NAMES.includes(name)) section.note(key, reasonAgainst(key, config));
+    else {
+      section.take(key);
+      taken[name] = config[name];
+      if (unreadable.has(name))
+        section.noteValue(key, `changed: Patroni cannot read it, and uses ${scalarText(config[name])}`);
     }
-    const renamed = newForm(name, value);
-    if (renamed) {
-      Object.assign(taken.postgresql, renamed);
-      const [form] = Object.entries(renamed).map(([key, now]) => `${key}: ${now}`);
-      note(taken, at, name, value, `changed: later versions of PostgreSQL have it as ${form}`);
-      continue;
-    }
-    const why = fateOfParameter(name);
-    if (why === undefined) taken.postgresql[name] = value;
-    // Some hold a secret: a connection string, the key of an extension.
-    else note(taken, at, name, undefined, why);
   }
-  return taken;
+  if (config.primary_race_backoff > 0)
+    section.noteValue('primary_race_backoff', `kept, but the twin's Patroni ${twin.patroni} may not know it`);
+  return { ...taken, ...takeTimes(section, config, twin.patroni), ...adjustments(section, config, twin.patroni) };
 }
 
-/** The usual size of a WAL segment. */
-const SEGMENT_MB = 16;
-
-/** A parameter of an old PostgreSQL as later ones have it; undefined for any other. */
-function newForm(name: string, value: Scalar): Record<string, string> | undefined {
-  if (name === 'wal_keep_segments') return { wal_keep_size: `${Number(value) * SEGMENT_MB}MB` };
-  return name === 'wal_level' && /^(archive|hot_standby)$/.test(String(value)) ? { wal_level: 'replica' } : undefined;
+function reasonAgainst(key: string, config: DynamicConfig): Reason {
+  if (key === 'pause') return config.pause ? leftOut('a paused cluster does not fail over') : OFF;
+  if (key === 'standby_cluster') return config.standby_cluster ? leftOut('the twin follows no other cluster') : OFF;
+  return config[key] === null || SLOT_KEYS.includes(key) ? OFF : IGNORED;
 }
 
-/** Patroni reads YAML 1.1, where `on` and `yes` are true. */
-export function asBoolean(value: unknown): unknown {
-  if (typeof value !== 'string') return value;
-  if (/^(on|yes|true)$/i.test(value)) return true;
-  return /^(off|no|false)$/i.test(value) ? false : value;
+function takeTimes(section: Section, config: DynamicConfig, version: string): Mapping {
+  const times = timesInForce(config);
+  const who = isSince(version, '3.2') ? 'Patroni' : 'like Patroni since 3.2, the twin';
+  for (const name of TIMES) {
+    const written = section.values[name];
+    if (written !== undefined && pythonInteger(written) === undefined && section.require(name))
+      section.refuse(
+        name,
+        `expected whole seconds for ${name}, got ${JSON.stringify(written)}: Patroni cannot read that`,
+      );
+    const rule = times[name] < config[name] ? ', so that loop_wait + 2 × retry_timeout ≤ ttl' : '';
+    if (times[name] !== config[name]) section.noteValue(name, `changed: ${who} runs it as ${times[name]}${rule}`);
+  }
+  return { ...times };
 }
 
-function isScalar(value: unknown): value is Scalar {
-  return ['string', 'number', 'boolean'].includes(typeof value);
+/** The values that a stack would refuse, replaced by the nearest that it takes. */
+function adjustments(section: Section, config: DynamicConfig, version: string): Mapping {
+  const adjusted: Record<string, unknown> = {};
+  const adjust = (name: string, value: unknown, why: string): void => {
+    adjusted[name] = value;
+    section.noteValue(name, `changed: ${why}`);
+  };
+  for (const [name, least] of Object.entries(LEAST))
+    if (Number(config[name]) < least) adjust(name, least, `the least that the twin takes is ${least}`);
+  const tooOld = `Patroni ${version} takes it as off`;
+  if (config.failsafe_mode && !isSince(version, '3.0')) adjust('failsafe_mode', false, tooOld);
+  if (config.synchronous_mode === 'quorum' && !isSince(version, '4.0')) adjust('synchronous_mode', false, tooOld);
+  if (config.standby_cluster && readDynamicConfig({ ...section.values, standby_cluster: null }).synchronous_mode)
+    adjust('synchronous_mode', false, 'Patroni turns it off in a standby cluster');
+  if (config.synchronous_mode_strict && (adjusted['synchronous_mode'] ?? config.synchronous_mode) === false)
+    adjust('synchronous_mode_strict', false, 'Patroni ignores it without synchronous_mode');
+  return adjusted;
 }
 
-function note({ changes }: TakenSettings, at: string, name: string, value: unknown, why: string): void {
-  // A command may hold a password.
-  const text = isScalar(value) ? String(value) : ' ';
-  changes.push({ at, was: /\s/.test(text) ? name : `${name}: ${text}`, why });
-}
-
-/** The value that Patroni runs: it raises one below its floor, with only a line in its log. */
-function inForce(name: string, written: unknown, changed: (why: string) => void): unknown {
-  const value = typeof written === 'string' && /^-?\d+$/.test(written) ? Number(written) : written;
-  const setting = patroniSettingOf(name);
-  const floor = setting === undefined ? undefined : (SETTINGS[setting] as Setting).floor;
-  if (floor === undefined || Number(value) >= floor) return value;
-  changed(`changed: Patroni runs it as ${floor}`);
-  return floor;
-}
-
-const TIMINGS = { ttl: 30, loop_wait: 10, retry_timeout: 10 };
-
-/** Patroni ignores synchronous_mode_strict without synchronous_mode; a stack does not take the two together. */
-export function adjustStrictMode({ patroni, changes }: TakenSettings): void {
-  if (!patroni['synchronous_mode_strict'] || (patroni['synchronous_mode'] ?? false) !== false) return;
-  patroni['synchronous_mode_strict'] = false;
-  changes.push({
-    at: 'synchronous_mode_strict',
-    was: 'synchronous_mode_strict: true',
-    why: 'changed: Patroni ignores it without synchronous_mode',
+function takeSlots(slots: Section, nodeOf: Twin['nodeOf']): Mapping {
+  const physical = slots.keys.filter((name) => {
+    const { type, database } = sectionOf(slots.values[name]);
+    if (type === 'physical' || (type === undefined && database === undefined)) return true;
+    slots.note(name, leftOut('a logical slot, of a database that the twin does not have'));
+    return false;
   });
-}
-
-/** Takes the timings that Patroni runs where they break its rule loop_wait + 2 × retry_timeout ≤ ttl. */
-export function adjustTimings({ patroni, changes }: TakenSettings): void {
-  const { ttl, loop_wait, retry_timeout }: typeof TIMINGS = { ...TIMINGS, ...patroni };
-  if (loop_wait + 2 * retry_timeout <= ttl) return;
-  const adjusted = timesInForce({ ttl, loop_wait, retry_timeout });
-  Object.assign(patroni, adjusted);
-  changes.push({
-    at: "Patroni's rule loop_wait + 2 × retry_timeout ≤ ttl",
-    was: `loop_wait: ${loop_wait}, retry_timeout: ${retry_timeout}, ttl: ${ttl}`,
-    why: `changed: Patroni runs loop_wait ${adjusted.loop_wait} and retry_timeout ${adjusted.retry_timeout}`,
-  });
+  for (const name of physical) slots.take(name);
+  return Object.fromEntries(physical.map((name) => [nodeOf(name) ?? name, { type: 'physical' }]));
 }

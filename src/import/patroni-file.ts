@@ -1,124 +1,176 @@
-import type { YamlSource } from '../core/yaml/source.js';
-import type { Change } from '../topology/changes.js';
-import { isMapping } from '../topology/pass-through-settings.js';
-import type { SettingOverrides } from '../components/settings.js';
-import { takeDynamic, takePostgresql, type TakenSettings } from './patroni-dynamic.js';
-import { AGENT_CHECK, fateOfDcsKey, reasonFor, TOPOLOGY_FOR } from './patroni-rules.js';
+import { basename } from 'node:path';
+import { SCALAR_NAMES } from '../components/patroni/dynamic-config.js';
+import { DCS_SECTIONS, memberName, pathOfVariable, withEnvironment } from '../components/patroni/node-config.js';
+import { parsePyYaml } from '../components/patroni/pyyaml.js';
+import { scalarText, sectionOf, type Mapping } from '../components/patroni/values.js';
+import { withNewNames } from '../components/patroni/versions.js';
+import { UsageError } from '../core/errors.js';
+import { readUserText } from '../core/user-text.js';
+import { variablesOf, type EnvEntry } from './env-file.js';
+import { fillIn, maskPlaceholders, placeholderIn, unmask } from './placeholders.js';
+import { Section, type Findings, type Place } from './section.js';
 
-/** What a stack takes from a patroni.yml. */
-export interface PatroniFile {
-  /** The name and the host of the member that has this file. */
-  name: string | undefined;
-  host: string | undefined;
-  /** `bootstrap.dcs`: what the cluster began with; GET /config has what it has now. */
-  dynamic: TakenSettings;
-  /** Where `bootstrap.dcs` stands; undefined: the file has none. */
-  dynamicAt: string | undefined;
-  /** The node's own `postgresql:`, which overrides the dynamic one. */
-  local: TakenSettings;
-  tags: Record<string, unknown>;
-  basebackupMaxRate: string | undefined;
-  dcs: FoundDcs | undefined;
-  changes: Change[];
+/** The user's files about Patroni. */
+export interface PatroniFiles {
+  /** Each node's own configuration. */
+  nodes: Section[];
+  /** The output of `patronictl show-config`. */
+  shown: Section | undefined;
 }
 
-interface FoundDcs {
-  topology: string;
-  /** The number of its members; undefined where the file names only one of them, or an agent. */
-  members: number | undefined;
-  /** What its section has that the stack has a setting for. */
-  settings: SettingOverrides;
+interface Text {
+  path: string;
+  /** Its name in the list of differences. */
+  label: string;
+  text: string;
 }
 
-/** What became of a key. */
-interface Fate {
-  path: string[];
-  why: string;
+const INVALID = { code: 'IMPORT_PATRONI' };
+
+/**
+ * Reads patroni.yml files and the output of `patronictl show-config`, which it tells apart by their keys.
+ * @throws UsageError `IMPORT_PATRONI`
+ */
+export async function readPatroniFiles(
+  { patroni, showConfig }: { patroni: readonly string[]; showConfig: string | undefined },
+  envFiles: readonly EnvEntry[][],
+  findings: Findings,
+): Promise<PatroniFiles> {
+  const env = envFiles.flat();
+  const paths = [...new Set([...patroni, ...(showConfig === undefined ? [] : [showConfig])])];
+  const texts = await Promise.all(
+    paths.map(async (path): Promise<Text> => {
+      const isUnique = paths.filter((other) => basename(other) === basename(path)).length === 1;
+      return { path, label: isUnique ? basename(path) : path, text: await readUserText(path, 'a patroni.yml') };
+    }),
+  );
+  const [shown, second] = texts.filter((one) => isDynamic(parse(one, env).values, one.path) || one.path === showConfig);
+  if (second)
+    throw new UsageError(`${second.path}:1:1: expected one output of patronictl show-config, got a second`, INVALID);
+  const own = texts.filter((one) => one !== shown);
+  const nodes = pairWithEnv(own, envFiles).map(([text, entries]) => nodeSection(text, entries, findings));
+  refuseStrangers(nodes);
+  findings.refuseProblems();
+  for (const { name, file, line } of env.filter((entry) => isUnread(entry.name, texts)))
+    findings.changes.push({
+      at: `${basename(file)}:${line}`,
+      was: name,
+      why: 'left out: Patroni does not read this variable',
+    });
+  return { nodes: nodes.filter(({ keys }) => keys.length > 0), shown: shown && fileSection(shown, env, findings) };
 }
 
-/** The option of pg_basebackup that the stack has a setting for. */
-const MAX_RATE = 'max-rate';
+function isUnread(name: string, texts: readonly Text[]): boolean {
+  if (!name.startsWith('PATRONI_') || /_(USERNAME|PASSWORD|OPTIONS)$/.test(name) || pathOfVariable(name)) return false;
+  return name === 'PATRONI_CONFIGURATION' ? false : !texts.some(({ text }) => text.includes(name));
+}
 
-/** Keys that are read by themselves. */
-const READ = new Set(['bootstrap', 'postgresql', 'tags', ...Object.keys(TOPOLOGY_FOR)]);
+/** Env files apply to all nodes, unless several set PATRONI_NAME: then each of those is one node. */
+function pairWithEnv(texts: readonly Text[], envFiles: readonly EnvEntry[][]): [Text | undefined, EnvEntry[]][] {
+  const named = envFiles.filter((entries) => 'PATRONI_NAME' in variablesOf(entries));
+  if (named.length < 2) return (texts.length > 0 ? texts : [undefined]).map((text) => [text, envFiles.flat()]);
+  if (texts.length > 1 && texts.length !== named.length)
+    throw new UsageError(
+      `expected one patroni.yml, or one for each of ${named.length} env files, got ${texts.length}`,
+      INVALID,
+    );
+  return named.map((own, index) => [
+    texts[index] ?? texts[0],
+    envFiles.filter((one) => one === own || !named.includes(one)).flat(),
+  ]);
+}
 
-export function readPatroniFile(source: YamlSource): PatroniFile {
-  const root = isMapping(source.value) ? source.value : {};
-  const at = (path: readonly string[]) => `${source.file}:${source.atKey(path).line}`;
-  const section = (...path: string[]) => {
-    const value = source.get(path);
-    return isMapping(value) ? value : {};
-  };
-  const postgresql = section('postgresql');
-  const changes: Change[] = Object.keys(root)
-    .filter((key) => !READ.has(key))
-    .map((key) => ({ at: at([key]), was: key, why: reasonFor(key) }));
-  for (const key of Object.keys(section('bootstrap')).filter((name) => name !== 'dcs'))
-    changes.push({ at: at(['bootstrap', key]), was: `bootstrap.${key}`, why: reasonFor('bootstrap') });
-  const { basebackup, ...local } = postgresql;
-  const options = optionsOf(basebackup);
-  for (const { name, path } of options.filter((option) => option.name !== MAX_RATE)) {
-    const was = `postgresql.basebackup.${name}`;
-    changes.push({ at: at(['postgresql', 'basebackup', ...path]), was, why: reasonFor('postgresql.basebackup') });
+function nodeSection(text: Text | undefined, env: readonly EnvEntry[], findings: Findings): Section {
+  // Patroni reads this variable only without a file, and then no other.
+  const whole = text ? undefined : env.findLast(({ name }) => name === 'PATRONI_CONFIGURATION');
+  if (whole) {
+    const { file: path, line, value } = whole;
+    return fileSection({ path, label: basename(path), text: '\n'.repeat(line - 1) + value }, env, findings);
   }
-  const [dcs, fates] = dcsOf(root);
-  changes.push(...fates.map(({ path, why }) => ({ at: at(path), was: path.join('.'), why })));
-  return {
-    name: textOf(root['name'] ?? postgresql['name']),
-    host: hostOf(textOf(postgresql['connect_address'])),
-    dynamic: takeDynamic(section('bootstrap', 'dcs'), (path) => at(['bootstrap', 'dcs', ...path])),
-    dynamicAt: source.get(['bootstrap', 'dcs']) === undefined ? undefined : at(['bootstrap', 'dcs']),
-    local: takePostgresql(local, (path) => at(['postgresql', ...path]), { isLocal: true }),
-    tags: section('tags'),
-    basebackupMaxRate: textOf(options.find(({ name }) => name === MAX_RATE)?.value),
-    dcs,
-    changes,
-  };
-}
-
-function dcsOf(root: Record<string, unknown>): [FoundDcs | undefined, Fate[]] {
-  const found = Object.keys(TOPOLOGY_FOR).find((key) => root[key] !== undefined && root[key] !== null);
-  const known = found === undefined ? undefined : TOPOLOGY_FOR[found];
-  if (found === undefined || known === undefined) return [undefined, []];
-  const { topology, why = 'changed: the addresses of the containers' } = known;
-  const section: Record<string, unknown> = isMapping(root[found]) ? root[found] : {};
-  const hosts = section['hosts'];
-  const list = Array.isArray(hosts) ? hosts : typeof hosts === 'string' ? hosts.split(',') : [];
-  const checks: unknown[] = [section['checks'] ?? []].flat();
-  const fates = Object.keys(section).flatMap((key): Fate[] => {
-    const isTaken = key === 'checks' && checks.every((check) => check === AGENT_CHECK);
-    const reason = isTaken ? undefined : fateOfDcsKey(key);
-    return reason === undefined ? [] : [{ path: [found, key], why: reason }];
+  const file = fileSection(text ?? { path: '', label: '', text: '' }, env, findings);
+  const settings = env.flatMap((entry) => {
+    const path = entry.value === '' ? undefined : pathOfVariable(entry.name);
+    return path ? [{ ...entry, path }] : [];
   });
-  return [
-    {
-      topology,
-      members: list.length === 0 ? undefined : list.length,
-      settings: checks.includes(AGENT_CHECK) ? { consulChecks: AGENT_CHECK } : {},
-    },
-    [{ path: [found], why }, ...fates],
-  ];
+  const locate = (path: readonly string[]): Place => {
+    const entry = settings.findLast((one) => path.every((key, index) => one.path[index] === key));
+    if (!entry) return file.place(...path);
+    return { at: `${basename(entry.file)}:${entry.line}`, exact: `${entry.file}:${entry.line}:1` };
+  };
+  return new Section(withEnvironment(file.values, variablesOf(env)), locate, findings);
 }
 
-interface Option {
-  name: string;
-  value: unknown;
-  /** Where it stands below `basebackup:`. */
-  path: readonly string[];
+function fileSection(text: Text, env: readonly EnvEntry[], findings: Findings): Section {
+  const { values, at, replaced } = parse(text, env);
+  for (const { key, line } of replaced)
+    findings.changes.push({
+      at: `${text.label}:${line}`,
+      was: key,
+      why: 'left out: the key stands twice, and the last one wins',
+    });
+  const locate = (path: readonly string[]): Place => {
+    const { line, column } = at(path);
+    return { at: `${text.label}:${line}`, exact: `${text.path}:${line}:${column}` };
+  };
+  for (const [path, was] of placeholdersOf(values))
+    findings.changes.push({ at: locate(path).at, was, why: 'not filled in: the twin does without it', routine: true });
+  return new Section(values, locate, findings);
 }
 
-/** The options of `basebackup:`, which is a map, or a list of options with and without a value. */
-function optionsOf(basebackup: unknown, path: readonly string[] = []): Option[] {
-  if (Array.isArray(basebackup)) return basebackup.flatMap((item, index) => optionsOf(item, [String(index)]));
-  if (typeof basebackup === 'string') return [{ name: basebackup, value: undefined, path }];
-  const options = Object.entries(isMapping(basebackup) ? basebackup : {});
-  return options.map(([name, value]) => ({ name, value, path: [...path, name] }));
+/** Only those in braces: a password may look like one of the others. */
+function placeholdersOf(value: unknown, path: string[] = []): [path: string[], placeholder: string][] {
+  if (typeof value === 'object' && value !== null)
+    return Object.entries(value).flatMap(([key, each]) => placeholdersOf(each, [...path, key]));
+  return (scalarText(value).match(/\$\{\w+\}|\{\{ *[\w.]+ *\}\}/g) ?? []).map((found) => [path, found]);
 }
 
-function textOf(value: unknown): string | undefined {
-  return typeof value === 'string' || typeof value === 'number' ? String(value) : undefined;
+/** What a parser's message would not explain. Each pattern ends where the trouble begins. */
+const TRAPS: readonly [RegExp, string][] = [
+  [/^[^#'"]*?(?=[\u00a0\u2007\u202f])/, 'expected a plain space, got a no-break space, as copied from a web page'],
+  [/^[^#'"]*?(?=[\u2000-\u200d\u3000\ufeff])/, 'expected a plain space, got an invisible character of Unicode'],
+  [/^[^#'"]*?: +(?=[‘’“”„])/, 'expected plain quotes, got typographic ones'],
+  [
+    /^ *(?=\{[%#]|<%[^=]|\{\{-? *(if|range|end|with)\b)/,
+    'expected YAML, got a statement of a template: import the rendered file',
+  ],
+  [/^(?=\$\{\w+\} *$)/, 'expected YAML, got a placeholder: fill in the variable, here or with --env-file'],
+];
+
+function parse({ path, text }: Text, env: readonly EnvEntry[]) {
+  const filled = fillIn(text, variablesOf(env));
+  for (const [index, line] of filled.split('\n').entries()) {
+    for (const [pattern, message] of TRAPS) {
+      const before = pattern.exec(line)?.[0];
+      if (before !== undefined) throw new UsageError(`${path}:${index + 1}:${before.length + 1}: ${message}`, INVALID);
+    }
+  }
+  const parsed = parsePyYaml(path, maskPlaceholders(filled));
+  return { ...parsed, values: sectionOf(unmask(parsed.value)) };
 }
 
-function hostOf(address: string | undefined): string | undefined {
-  return address?.replace(/:\d+$/, '').replace(/^\[|\]$/g, '');
+function isDynamic(values: Mapping, path: string): boolean {
+  const has = (section: unknown, keys: readonly string[]): boolean => keys.some((key) => key in sectionOf(section));
+  if (has(values, ['bootstrap', 'scope', 'restapi', ...DCS_SECTIONS])) return false;
+  if (has(values['postgresql'], ['name', 'listen', 'connect_address', 'data_dir', 'authentication'])) return false;
+  if (has(withNewNames(values), [...SCALAR_NAMES, 'slots', 'standby_cluster'])) return !('name' in values);
+  if (has(values, ['postgresql', 'tags'])) return !has(values, ['name', 'tags', 'watchdog', 'citus', 'log']);
+  if (Object.keys(values).join() === 'name') return false;
+  throw new UsageError(
+    `${path}:1:1: expected a patroni.yml, with postgresql: or bootstrap:, or the output of patronictl show-config, got neither`,
+    INVALID,
+  );
+}
+
+/** The files must be those of different members of one cluster. */
+function refuseStrangers(nodes: readonly Section[]): void {
+  const scopes = nodes.map(({ values }) => scalarText(values['scope']));
+  const scope = scopes.find((one) => one !== '');
+  const names = nodes.map(({ values }) => memberName(values));
+  for (const [index, node] of nodes.entries()) {
+    const name = names[index];
+    if (scopes[index] && scopes[index] !== scope)
+      node.refuse('scope', `expected the files of one cluster, got the scopes ${scope} and ${scopes[index]}`);
+    if (name !== undefined && placeholderIn(name) === undefined && names.indexOf(name) < index)
+      node.refuse('name', `expected one file for each node, got a second one for ${name}`);
+  }
 }

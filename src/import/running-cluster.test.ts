@@ -41,9 +41,9 @@ describe('a running cluster', () => {
     const patroni = join(mkdtempSync(join(tmpdir(), 'import-')), 'patroni.yml');
     writeFileSync(patroni, 'name: a\nbootstrap:\n  dcs: { ttl: 20 }\n');
     const { stack } = await importStack({ rest, patroni });
-    expect(stack.patroni).toEqual({ ttl: 40 });
+    expect(stack.patroni).toMatchObject({ ttl: 40 });
     const why = 'left out: GET /config has what is in force';
-    expect(stack.changes).toContainEqual({ at: 'patroni.yml:3', was: 'bootstrap.dcs', why });
+    expect(stack.changes).toContainEqual({ at: 'patroni.yml:3', was: 'bootstrap.dcs', why, routine: true });
   });
 
   it('has to list its members', async () => {

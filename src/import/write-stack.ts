@@ -9,7 +9,7 @@ export function renderStack({ stack, members }: ImportedStack, command: string):
     'Its keys are those of `stack:` in a scenario. Change what you like.',
     ...members,
   ];
-  const comment = lines.map((line) => `# ${line}\n`).join('');
+  const comment = lines.map((line) => `# ${line.replaceAll(/\s+/g, ' ')}\n`).join('');
   const document = new Document(stack);
   const changes = document.get('changes');
   // A line for each.
