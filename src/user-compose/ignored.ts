@@ -1,6 +1,6 @@
 import { sectionsOf, type ConfigSection } from '../components/haproxy/config-file.js';
 import { POOLER_NAMES, PROXY_MODELS } from '../components/router-models.js';
-import { YamlSource } from '../core/yaml/source.js';
+import { tryPyYaml } from '../components/patroni/pyyaml.js';
 import type { Change } from '../topology/changes.js';
 import { writeAndReadListeners } from '../topology/custom-haproxy.js';
 import { isMapping } from '../topology/pass-through-settings.js';
@@ -145,12 +145,12 @@ function ignoredOfMember({ container, settings: { file } }: MemberFile): MemberL
     .filter((name) => !KNOWN_OF_MEMBER.test(name.slice(VARIABLE.length).toLowerCase()))
     .map((was) => ({ service, place: '', was }));
   if (file === undefined) return [{ service, place: '', was: 'patroni.yml' }, ...variables];
-  const source = new YamlSource(file.path, file.text);
-  const lines = keysIn(source.value)
+  const source = tryPyYaml(file.text);
+  const lines = keysIn(source?.value)
     .filter((path) => !KNOWN_OF_MEMBER.test(path.join('.')))
     .map((path) => ({
       service,
-      place: ` ${source.file}:${source.atKey(path).line}`,
+      place: ` ${file.path}:${source?.at(path).line ?? 1}`,
       was: path.join('.') || 'patroni.yml',
     }));
   return [...lines, ...variables];

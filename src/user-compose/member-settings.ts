@@ -1,7 +1,7 @@
 import { posix } from 'node:path';
 import type Docker from 'dockerode';
 import { memberName, valueAt, withEnvironment } from '../components/patroni/node-config.js';
-import { parsePyYaml } from '../components/patroni/pyyaml.js';
+import { tryPyYaml } from '../components/patroni/pyyaml.js';
 import { scalarText } from '../components/patroni/values.js';
 import { execute } from '../docker/exec.js';
 import { environmentOf, type ProjectContainer } from './containers.js';
@@ -53,7 +53,7 @@ export async function readMemberSettings(
   const path = fileIn(command);
   const text = await readOfProcess(docker, container, path);
   const texts = [text, ...YAML_VARIABLES.map((name) => variables[name])].map((one) =>
-    withEnvironment(parsed(one), variables),
+    withEnvironment(tryPyYaml(one ?? '')?.value, variables),
   );
   const get = (...keys: string[]) => texts.map((one) => scalarText(valueAt(one, keys))).find((value) => value !== '');
   const listen = get('restapi', 'listen');
@@ -126,12 +126,4 @@ async function readOfProcess(docker: Docker, container: ProjectContainer, path: 
 /** The text of a file in a container; undefined where it cannot be read. */
 export async function readIn(docker: Docker, { id }: ProjectContainer, path: string): Promise<string | undefined> {
   return execute(docker, id, ['cat', path]).catch(() => undefined);
-}
-
-function parsed(text: string | undefined): unknown {
-  try {
-    return text === undefined ? undefined : parsePyYaml('patroni.yml', text).value;
-  } catch {
-    return undefined;
-  }
 }

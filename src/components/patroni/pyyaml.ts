@@ -1,10 +1,10 @@
 import { isAlias, isMap, isNode, isScalar, isSeq, LineCounter, parseDocument, type Scalar, type YAMLMap } from 'yaml';
-import { firstLine } from '../../core/errors.js';
+import { firstLine, UsageError } from '../../core/errors.js';
 import { excessOfText, excessOfValue } from '../../core/yaml/limits.js';
 import { refusal, type Position } from '../../core/yaml/source.js';
 
 /** A text as Patroni's parser reads it. */
-export interface PyYaml {
+interface PyYaml {
   value: unknown;
   /** Where the key of a value stands, also behind an alias or a merge key; else the nearest key above it. */
   at: (path: readonly string[]) => Position;
@@ -49,6 +49,16 @@ export function parsePyYaml(file: string, text: string): PyYaml {
     at: (path) => position(offsetAt(root, path)),
     replaced: builder.replaced.map(({ key, offset }) => ({ key, ...position(offset) })),
   };
+}
+
+/** As `parsePyYaml`; undefined for a text that it refuses. */
+export function tryPyYaml(text: string): PyYaml | undefined {
+  try {
+    return parsePyYaml('', text);
+  } catch (error) {
+    if (error instanceof UsageError) return undefined;
+    throw error;
+  }
 }
 
 function offsetAt(node: Located, [key, ...rest]: readonly string[]): number {
