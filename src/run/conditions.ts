@@ -145,7 +145,7 @@ export async function awaitWhole(cluster: Cluster, signal: AbortSignal): Promise
  */
 async function missingSynchronous(leader: StackNode, replicas: number): Promise<number> {
   const { synchronous_mode: mode, synchronous_node_count: count } = await patroniConfig(leader);
-  if (mode === false || mode === 'off') return 0;
+  if (mode === false) return 0;
   const { named, never } = synchronousStandbys(await patroniMembers(leader));
   return Math.min(count, replicas - never) - named;
 }

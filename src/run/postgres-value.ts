@@ -1,3 +1,5 @@
+import { parseBoolean } from '../components/patroni/values.js';
+
 /** A parameter as pg_settings shows it. */
 export interface ServerParameter {
   /** In the base unit. */
@@ -45,7 +47,8 @@ export function isSameValue(written: string | number | boolean, server: ServerPa
 
 /** YAML and Patroni turn `on` and `off` into true and false. */
 function enumWord(written: string | number | boolean): string {
-  return typeof written === 'boolean' ? (written ? 'on' : 'off') : written.toString().toLowerCase();
+  const isOn = parseBoolean(written);
+  return isOn === undefined ? written.toString().toLowerCase() : isOn ? 'on' : 'off';
 }
 
 /** PostgreSQL 15 made an enum of wal_compression, and shows `on` as pglz. */
@@ -60,7 +63,7 @@ function isSameNumber(text: string, { setting, unit, vartype }: ServerParameter)
 }
 
 function inBaseUnit(text: string, unit: string | null): number | null {
-  const [, amount, written = ''] = /^(-?[\d.]+)\s*([a-zA-Z]*)$/.exec(text) ?? [];
+  const [, amount, written = ''] = /^([-+]?[\d.]+(?:[eE][-+]?\d+)?)\s*([a-zA-Z]*)$/.exec(text) ?? [];
   if (amount === undefined) return null;
   if (written === '' || unit === null) return written === '' ? Number(amount) : null;
   const [, count = '', base = ''] = /^(\d*)([a-zA-Z]+)$/.exec(unit) ?? [];

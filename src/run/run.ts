@@ -22,6 +22,7 @@ import type { Workload } from '../workload/workload.js';
 import { startLoads } from './loads.js';
 import { abortReason } from './abort-reason.js';
 import { recordBootstrap } from './bootstrap.js';
+import { withoutApplyDelay } from './apply-delay.js';
 import { awaitCaughtUp, awaitCondition, awaitWhole, recovery, type ConditionContext } from './conditions.js';
 import { observeMachine } from './observe/machine.js';
 import { explainByMachine } from './busy-machine.js';
@@ -196,7 +197,7 @@ class Run {
 
     this.enter('drain');
     await workload.drain();
-    await awaitCaughtUp(targets, context);
+    await withoutApplyDelay(settings, targets, () => awaitCaughtUp(targets, context));
 
     this.enter('final-read');
     await readAllLedgers(targets, this.clock, this.recorder.record, settings.passThrough?.postgresql);
@@ -212,8 +213,10 @@ class Run {
     const stack = stacks ? await stacks.get(request) : { ...(await this.startDedicatedStack()), used: false };
     this.recorder.record({ ...runStartOf(this.options, stack, this.startedAt), ...this.now('runner') });
     const targets = targetsOf(stack.cluster, scenario.stack.routes);
-    if (stack.used) await renewStack(engine, stack.cluster, { settings, targets }, this.conditions());
-    else await createTables(targets);
+    await withoutApplyDelay(settings, targets, async () => {
+      if (stack.used) await renewStack(engine, stack.cluster, { settings, targets }, this.conditions());
+      else await createTables(targets);
+    });
     // Patroni promotes no replica before it has named the synchronous standbys, which takes two HA cycles.
     if (!stack.used && settings.synchronousMode !== false) await awaitWhole(stack.cluster, this.signal);
     return stack;

@@ -14,7 +14,7 @@ interface Rule<Value> {
 const time = (unset: number): Rule<number> => ({ read: pythonInteger, unset });
 const integer = (unset: number, unit?: 's'): Rule<number> => ({ read: (value) => parseInteger(value, unit), unset });
 const toggle: Rule<boolean> = { read: parseBoolean, unset: false };
-const mode: Rule<boolean | string> = {
+const mode: Rule<boolean | 'quorum'> = {
   read: (value) => (scalarText(value).toLowerCase() === 'quorum' ? 'quorum' : parseBoolean(value)),
   unset: false,
 };

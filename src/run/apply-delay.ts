@@ -1,0 +1,55 @@
+import { valueAt } from '../components/patroni/node-config.js';
+import type { StackSettings } from '../components/settings.js';
+import { sleep } from '../core/wait.js';
+import { Session, type SessionTarget } from '../workload/session.js';
+import type { Targets } from './targets.js';
+
+const DELAY = 'recovery_min_apply_delay';
+/** Patroni puts its own value back in each HA cycle. */
+const AGAIN_MS = 500;
+
+/**
+ * Lets the delayed replicas of a stack replay during `work`: they need the tables before the load, and all rows for
+ * the final read. A delay that the stack's settings do not name, as in a user's compose project, is left alone.
+ */
+export async function withoutApplyDelay<T>(
+  { passThrough }: StackSettings,
+  { direct }: Pick<Targets, 'direct'>,
+  work: () => Promise<T>,
+): Promise<T> {
+  const isDelayed = (node: string): boolean =>
+    [passThrough?.local?.[node], passThrough?.patroni['postgresql']].some(
+      (section) => valueAt(section, ['recovery_conf', DELAY]) !== undefined,
+    );
+  const delayed = Object.entries(direct).flatMap(([node, target]) => (isDelayed(node) ? [target] : []));
+  if (delayed.length === 0) return work();
+  const done = new AbortController();
+  const lifting = keepLifted(delayed, done.signal);
+  try {
+    return await work();
+  } finally {
+    done.abort();
+    await lifting;
+    // A node may be down. Each run confirms its settings before the load, so a lost delay does not go unseen.
+    await Promise.allSettled(delayed.map((target) => alterSystem(target, `RESET ${DELAY}`)));
+  }
+}
+
+async function keepLifted(targets: readonly SessionTarget[], signal: AbortSignal): Promise<void> {
+  while (!signal.aborted) {
+    await Promise.allSettled([
+      sleep(AGAIN_MS, signal),
+      ...targets.map((target) => alterSystem(target, `SET ${DELAY} = 0`)),
+    ]);
+  }
+}
+
+async function alterSystem(target: SessionTarget, change: string): Promise<void> {
+  const session = await Session.open(target);
+  try {
+    await session.query({ name: 'alter', text: `ALTER SYSTEM ${change}`, values: [] });
+    await session.query({ name: 'reload', text: 'SELECT pg_reload_conf()', values: [] });
+  } finally {
+    session.drop();
+  }
+}
