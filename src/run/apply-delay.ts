@@ -15,18 +15,18 @@ const AGAIN_MS = 500;
 export async function withoutApplyDelay<T>(
   { passThrough }: StackSettings,
   { direct }: Pick<Targets, 'direct'>,
-  work: () => Promise<T>,
+  work: (hasDelay: boolean) => Promise<T>,
 ): Promise<T> {
   const isDelayed = (node: string): boolean =>
     [passThrough?.local?.[node], passThrough?.patroni['postgresql']].some(
       (section) => valueAt(section, ['recovery_conf', DELAY]) !== undefined,
     );
   const delayed = Object.entries(direct).flatMap(([node, target]) => (isDelayed(node) ? [target] : []));
-  if (delayed.length === 0) return work();
+  if (delayed.length === 0) return work(false);
   const done = new AbortController();
   const lifting = keepLifted(delayed, done.signal);
   try {
-    return await work();
+    return await work(true);
   } finally {
     done.abort();
     await lifting;

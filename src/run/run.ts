@@ -213,9 +213,10 @@ class Run {
     const stack = stacks ? await stacks.get(request) : { ...(await this.startDedicatedStack()), used: false };
     this.recorder.record({ ...runStartOf(this.options, stack, this.startedAt), ...this.now('runner') });
     const targets = targetsOf(stack.cluster, scenario.stack.routes);
-    await withoutApplyDelay(settings, targets, async () => {
+    await withoutApplyDelay(settings, targets, async (hasDelay) => {
       if (stack.used) await renewStack(engine, stack.cluster, { settings, targets }, this.conditions());
       else await createTables(targets);
+      if (hasDelay && !stack.used) await awaitCaughtUp({ ...targets, consumers: [] }, this.conditions());
     });
     // Patroni promotes no replica before it has named the synchronous standbys, which takes two HA cycles.
     if (!stack.used && settings.synchronousMode !== false) await awaitWhole(stack.cluster, this.signal);
