@@ -15,6 +15,13 @@ describe('a node that does not come back', () => {
     expect(cause).toBe(`patroni3 was healed and never streamed again: ${reason}.`);
     expect(checks.find(({ name }) => name === 'convergence')?.reason).toContain(`patroni3 is stuck: ${reason}.`);
   });
+  it('may be due to a busy machine if Patroni refused its reinit', () => {
+    const reinit = { fault: 'operation', target: 'patroni3', node: 'patroni3', injection: 2 };
+    const builder = stuckReplica()
+      .machine({ from: 5_000, to: 30_000 })
+      .fault({ ...reinit, outcome: 'refused' }, { effective: 10_500, healed: 10_600 });
+    expect(judge(replicaStop({ rejoin: {} }), builder.events()).verdict).toBe('inconclusive');
+  });
   it('may have failed to rewind', () => {
     const events = stuckReplica({ error: 'timeline-forked' }).log(10_500, 'patroni3', 'rewind-failed').events();
     expect(judge(replicaStop(), events).rejoin.reason).toMatch(/, and pg_rewind failed$/);

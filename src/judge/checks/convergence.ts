@@ -6,6 +6,7 @@ import { finalReadOf, Presence } from '../ledger.js';
 import { obstacleOf } from '../stuck-node.js';
 import { waitedInVain } from '../waits.js';
 import { fail, inconclusive, leaderUnread, formatList, pass, type CheckDefinition } from './check.js';
+import { isStuckUnderAnyLoad } from './rejoin.js';
 
 const EXPECTED = 'all members: same rows, same timeline';
 
@@ -17,8 +18,8 @@ export const convergence: CheckDefinition = {
   name: 'convergence',
   // A busy machine delays a member. It does not take its settings or its WAL away.
   machineCanExplain: (analysis) => {
-    const { facts, rejoin } = analysis;
-    if (rejoin.obstacle?.isLasting && expectedOut(analysis) === null) return false;
+    const { facts } = analysis;
+    if (isStuckUnderAnyLoad(analysis) && expectedOut(analysis) === null) return false;
     return facts.finalReads.every((read) => lostSettings(read, settingsBefore(facts)) === null);
   },
   waitsFor: ['recovered', 'caught-up'],

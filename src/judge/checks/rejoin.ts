@@ -8,8 +8,7 @@ import { fail, inconclusive, pass, type CheckDefinition, type Finding } from './
 export const rejoin: CheckDefinition = {
   name: 'rejoin',
   // A busy machine delays a node. It neither brings one back nor makes its WAL diverge.
-  machineCanExplain: ({ scenario, rejoin: { obstacle } }) =>
-    scenario.expect.rejoin !== 'never' && obstacle?.isLasting !== true,
+  machineCanExplain: (analysis) => analysis.scenario.expect.rejoin !== 'never' && !isStuckUnderAnyLoad(analysis),
   needs: { sight: ['logs'] },
   judge: (analysis) => {
     const expectation = analysis.scenario.expect.rejoin;
@@ -22,6 +21,13 @@ export const rejoin: CheckDefinition = {
     return worst ?? { ...first, measured: all.map(({ measured }) => measured).join('; ') };
   },
 };
+
+/** Whether the target is stuck however fast the machine is. A Patroni that is slow to start refuses a reinit. */
+export function isStuckUnderAnyLoad({ rejoin: { node, obstacle }, injections }: Analysis): boolean {
+  return (
+    obstacle?.isLasting === true && !injections.some((one) => one.node === node && one.effective?.outcome === 'refused')
+  );
+}
 
 type ExpectedRejoin = Exclude<Analysis['scenario']['expect']['rejoin'], 'never' | undefined>;
 
