@@ -34,11 +34,14 @@ export class Injector {
   private readonly nodesOfSteps = new Map<string, StackNode[]>();
   private injections = 0;
   private tags = 0;
+  private mayBegin: Promise<void> | undefined;
 
   constructor(
     private readonly context: RunContext & ResolveContext,
     private readonly journal: Journal,
     private readonly record: RecordEvent,
+    /** Awaited when the first fault is prepared, and nothing is changed yet. */
+    private readonly beforeFirst?: () => Promise<void>,
   ) {}
 
   /** The nodes that have a fault in force. */
@@ -59,6 +62,7 @@ export class Injector {
     const targets = await this.nodesOf(step.target);
     if (step.id !== undefined) this.nodesOfSteps.set(step.id, targets);
     const prepared = await faultOf(step).prepare(targets, step, this.faultContext());
+    await (this.mayBegin ??= this.beforeFirst?.());
     const results = await Promise.allSettled(prepared.map((injection) => this.begin(step, injection, number)));
     const failure = results.find((result) => result.status === 'rejected');
     if (failure) throw failure.reason;

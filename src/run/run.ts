@@ -38,7 +38,7 @@ import { requireFit } from './use-project.js';
 import type { StackPool } from './stack-pool.js';
 import { hasUsersProxy } from '../scenario/users-proxy.js';
 import { awaitReads, awaitRoutes, safeRoutes } from './route-proof.js';
-import { awaitFirstWrite, awaitSteadyLoad } from './steady.js';
+import { awaitBaseline, awaitFirstWrite, awaitSteadyLoad } from './steady.js';
 import { runStartOf } from './run-start.js';
 import { runRounds } from './run-steps.js';
 import { followStuckNode } from './stuck-node.js';
@@ -274,9 +274,21 @@ class Run {
     this.cleanup.add('the workload', () => running.kill());
     const context = { docker: engine.docker, cluster, clock: this.clock, engineClock, signal: this.signal };
     const resolve = { random: seededRandom(seed), oldLeader: () => this.view.oldLeader };
-    const injector = new Injector({ ...context, ...resolve }, journal, record);
+    const injector = new Injector({ ...context, ...resolve }, journal, record, () => this.awaitBaseline());
     this.cleanup.add('the faults', () => injector.heal('all'));
     return { injector, workload: running, loop: { ...context, loopWaitMs: config.patroni.loopWaitMs } };
+  }
+
+  private awaitBaseline(): Promise<void> {
+    const { recorder, view, clock, signal } = this;
+    const { writesPerSecond } = this.options.scenario.load;
+    return awaitBaseline({
+      events: recorder.events,
+      leader: view.leader,
+      writesPerSecond,
+      now: () => clock.now(),
+      signal,
+    });
   }
 
   private enter(phase: RunPhase, loopOffsetMs?: number): void {

@@ -1,5 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { awaitSteadyLoad } from './steady.js';
+import type { HistoryEvent } from '../history/events.js';
+import { awaitBaseline, awaitSteadyLoad } from './steady.js';
 
 beforeEach(() => void vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'performance'] }));
 afterEach(() => void vi.useRealTimers());
@@ -60,5 +61,29 @@ describe('the wait for a steady load', () => {
     expect(await wait(() => 0.27, 30_000)).toMatchObject({ begun: [500], endedMs: 15_000, error: { exitCode: 2 } });
     const pause = (ms: number) => (ms > 5000 && ms < 6000 ? 0 : 1);
     expect(await wait(pause, 30_000)).toEqual({ begun: [500], endedMs: 30_500, error: null });
+  });
+});
+
+describe('the last look before the first fault', () => {
+  /** How long it waits after 3 s in which `carried` of 300 writes were acknowledged, or its error. */
+  async function held(carried: number, goesOn = true): Promise<unknown> {
+    const write = { kind: 'write', outcome: 'ok', startMs: 1 };
+    const events = [{ kind: 'phase', phase: 'steady', t: 0 }, ...Array<object>(carried).fill(write)] as HistoryEvent[];
+    const startMs = performance.now();
+    const now = () => 3000 + performance.now() - startMs;
+    for (let ms = 5; goesOn && ms < 2000; ms += 10) setTimeout(() => events.push(write as HistoryEvent), ms);
+    const { signal } = new AbortController();
+    const waiting = awaitBaseline({ events, leader: 'patroni1', writesPerSecond: 100, now, signal }).then(
+      () => now() - 3000,
+      (error: unknown) => error,
+    );
+    await vi.advanceTimersByTimeAsync(20_000);
+    return waiting;
+  }
+
+  it('does not wait where the load was carried', async () => expect(await held(290)).toBe(0));
+  it('waits at 89 % until the load has caught up', async () => expect(await held(267)).toBe(1140));
+  it('ends the run where it does not catch up', async () => {
+    expect(await held(267, false)).toMatchObject({ code: 'BASELINE_NOT_REACHED' });
   });
 });

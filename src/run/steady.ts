@@ -2,6 +2,9 @@ import { BaselineError } from '../core/errors.js';
 import { timeout } from '../core/timeouts.js';
 import { formatDuration } from '../core/units.js';
 import { sleep, waitFor } from '../core/wait.js';
+import type { HistoryEvent } from '../history/events.js';
+import { isOfLoad } from '../history/route.js';
+import { isRefusedByReplica } from '../judge/misroutes.js';
 import type { ClusterView } from './view.js';
 
 /** Share of the paced load that has to be answered. The judge requires a little less (checks/baseline.ts). */
@@ -82,4 +85,39 @@ async function stretch(options: SteadyOptions, beforeMs: number): Promise<{ stea
   if (!soFar.steady) return soFar;
   await sleep(forMs - untilDeadlineMs, signal);
   return measure();
+}
+
+/** The judge's 90 %, and room for the time that it takes to journal the fault. */
+const BASELINE_SHARE = 0.92;
+const LOOK_MS = 20;
+
+interface BaselineOptions extends Pick<SteadyOptions, 'writesPerSecond' | 'signal'> {
+  /** The history so far, which grows. */
+  events: readonly HistoryEvent[];
+  leader: string | null;
+  now: () => number;
+}
+
+/**
+ * Holds the first fault back until the load since the start of the steady phase is enough for the judge. The load may
+ * have stalled since `awaitSteadyLoad`, while the run waited for the HA loop or prepared the fault.
+ * @throws BaselineError if it does not catch up in time.
+ */
+export async function awaitBaseline({ events, leader, writesPerSecond, now, signal }: BaselineOptions): Promise<void> {
+  const fromMs = events.findLast((event) => event.kind === 'phase' && event.phase === 'steady')?.t ?? 0;
+  const isCarried = (event: HistoryEvent) =>
+    event.kind === 'write' &&
+    event.startMs >= fromMs &&
+    isOfLoad(event) &&
+    (event.outcome === 'ok' || isRefusedByReplica(event, leader));
+  const beforeMs = now() + timeout('steady');
+  for (;;) {
+    const perSecond = (events.filter(isCarried).length * 1000) / (now() - fromMs);
+    if (perSecond >= BASELINE_SHARE * writesPerSecond) return;
+    if (now() >= beforeMs) {
+      const carried = `this machine carries ${Math.round(perSecond)} of ${writesPerSecond} writes/s`;
+      throw new BaselineError(`${carried}: no fault was injected`, { hint: HINT });
+    }
+    await sleep(LOOK_MS, signal);
+  }
 }
