@@ -8,7 +8,7 @@ it('counts a failure only in a check that the bug turns red', () => {
   const { checks } = failingRun().result;
   const other = checks.map((check) => ({ ...check, verdict: 'fail' as const, name: 'misroutes' }));
   const own = other.map((check, index) => (index === 0 ? { ...check, name: 'convergence' } : check));
-  const reason = 'the machine could not keep up: no core was to spare; found: patroni1 has 3 rows, the leader 5';
+  const failedOnBusyMachine = true as const;
   const excused = own.map((check) => ({
     ...check,
     verdict: 'inconclusive' as const,
@@ -18,11 +18,14 @@ it('counts a failure only in a check that the bug turns red', () => {
   expect(outcomeOf({ verdict: 'fail', checks: own }, bug)).toBe('reproduced');
   expect(outcomeOf({ verdict: 'fail', checks: other }, bug)).toBe('unclear');
   expect(outcomeOf({ verdict: 'inconclusive', checks: excused }, bug)).toBe('unclear');
-  expect(outcomeOf({ verdict: 'inconclusive', checks: excused.map((check) => ({ ...check, reason })) }, bug)).toBe(
-    'onBusyMachine',
-  );
-  const busy = { verdict: 'inconclusive' as const, checks: excused.map((check) => ({ ...check, reason })) };
-  expect(hasFailed(busy, bug)).toBe(true);
+  expect(
+    outcomeOf({ verdict: 'inconclusive', checks: excused.map((check) => ({ ...check, failedOnBusyMachine })) }, bug),
+  ).toBe('onBusyMachine');
+  const busy = {
+    verdict: 'inconclusive' as const,
+    checks: excused.map((check) => ({ ...check, failedOnBusyMachine })),
+  };
+  expect(hasFailed(busy, bug)).toBeNull();
   expect(hasFailed({ verdict: 'fail', checks: other }, bug)).toBeNull();
   expect(hasFailed({ verdict: 'fail', checks: other })).toBe(true);
   expect(hasFailed({ verdict: 'pass', checks }, bug)).toBe(false);

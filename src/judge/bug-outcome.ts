@@ -1,10 +1,10 @@
-import type { Check, RunResult } from './run-result.js';
+import type { RunResult } from './run-result.js';
 
 type BugOutcome = 'reproduced' | 'onBusyMachine' | 'passed' | 'unclear';
 
 /**
  * Whether a run shows the bug. A failure in another check proves nothing about it. One that a busy machine may explain
- * counts here: the runs on the other release are the control.
+ * is told apart: it needs runs on another release as a control.
  */
 export function outcomeOf(
   { verdict, checks }: Pick<RunResult, 'verdict' | 'checks'>,
@@ -13,16 +13,11 @@ export function outcomeOf(
   if (verdict === 'pass') return 'passed';
   const own = checks.filter(({ name }) => fails.includes(name));
   if (own.some((check) => check.verdict === 'fail')) return 'reproduced';
-  return own.some(isExplainedFailure) ? 'onBusyMachine' : 'unclear';
+  return own.some(({ failedOnBusyMachine }) => failedOnBusyMachine) ? 'onBusyMachine' : 'unclear';
 }
 
 /** Whether a run failed, in a check that the scenario's bug turns red if it names one; null: it could not tell. */
 export function hasFailed(result: Pick<RunResult, 'verdict' | 'checks'>, bug?: { fails: readonly string[] }) {
   const outcome = outcomeOf(result, bug ?? { fails: result.checks.map(({ name }) => name) });
-  return outcome === 'unclear' ? null : outcome !== 'passed';
-}
-
-/** Whether a check failed, and is inconclusive only because of the machine (judge/checks/explain-failure.ts). */
-function isExplainedFailure({ explainedByMachine, reason = '' }: Check): boolean {
-  return explainedByMachine === true && reason.includes('; found: ');
+  return outcome === 'unclear' || outcome === 'onBusyMachine' ? null : outcome === 'reproduced';
 }

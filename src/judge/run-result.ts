@@ -167,6 +167,8 @@ export interface Check {
   reason?: string;
   /** The machine could not keep up, which may explain the failure; the verdict is therefore inconclusive. */
   explainedByMachine?: true;
+  /** It would be a fail, but for the machine. */
+  failedOnBusyMachine?: true;
 }
 
 export interface FaultSummary {

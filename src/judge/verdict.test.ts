@@ -141,6 +141,7 @@ describe('beside busy neighbours', () => {
     const { expected, measured } = quiet ?? {};
     const check = writeOutage(found(never.machine(busy)));
     expect(check).toMatchObject({ verdict: 'inconclusive', expected, measured, explainedByMachine: true });
+    expect(check?.failedOnBusyMachine).toBe(true);
     expect(check?.reason).toMatch(/^the machine could not keep up: .*; found: writes never came back$/);
     expect(check?.evidence).toHaveLength(1);
   });

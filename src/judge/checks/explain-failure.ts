@@ -28,7 +28,8 @@ export function explainFailure(
   if (lasting && !isBusyFor(machine, lasting)) return check;
   const times = (during?.(analysis) ?? []).filter((time) => time !== null);
   if (times.length > 0 && !times.some((time) => wasBusyAround(machine, time))) return check;
-  return { ...inDoubt(check, `${couldNotKeepUp(machine)}; found: ${found}`), explainedByMachine: true };
+  const failed = check.verdict === 'fail' ? { failedOnBusyMachine: true as const } : {};
+  return { ...inDoubt(check, `${couldNotKeepUp(machine)}; found: ${found}`), explainedByMachine: true, ...failed };
 }
 
 /** A check that is inconclusive already keeps its own reason. */
