@@ -1,63 +1,64 @@
 import { availableParallelism } from 'node:os';
 import { defineConfig } from 'vitest/config';
-import { BaseSequencer, type TestSpecification } from 'vitest/node';
+import { BaseSequencer, type Reporter, type TestSpecification } from 'vitest/node';
+import { ofShard, STACKS, SUITE } from './scenarios/tests/support/suite.js';
 
-const isWhole = process.env['PATRONI_CHAOS_ALL'] !== undefined;
-/** Some CIs set FORCE_COLOR. No test may depend on that. */
-const setupFiles = ['scenarios/tests/support/without-colour.ts'];
-const withScope = [...setupFiles, 'scenarios/tests/support/with-scope.ts'];
-const CATALOGUE = 'scenarios/tests/catalogue.test.ts';
-const EXCLUSIVE = ['published-bugs', 'exclusive'].map((name) => `scenarios/tests/${name}.test.ts`);
-const LONG = ['swarm', 'kill-9', 'campaign-workers', 'campaign', 'slow-checks'].map(
-  (name) => `scenarios/tests/${name}.test.ts`,
-);
-const WITHOUT_ENGINE = ['bring-up-lock', 'pacer', 'schedule', 'suite'].map((name) => `scenarios/tests/${name}.test.ts`);
+const tests = (...names: string[]) => names.map((name) => `scenarios/tests/${name}.test.ts`);
+const support = (...names: string[]) => names.map((name) => `scenarios/tests/support/${name}.ts`);
 
+/** What `npm test` runs on real stacks, beside its five scenarios. */
+const QUICK = tests('twin', 'killed-run', 'library');
+const EXCLUSIVE = tests('published-bugs', 'exclusive');
+const WITHOUT_ENGINE = tests('suite');
+/** These files divide their scenarios among the shards, or look for what the others left. */
+const IN_EACH_SHARD = tests('catalogue', 'release-images', 'published-bugs', 'exclusive');
 /** The slowest files, which begin first. A clean checkout has no durations of earlier runs. */
-const LONGEST = [
-  'swarm',
-  'published-bugs',
-  'kill-9',
-  'campaign-workers',
-  'clean-up',
-  'campaign',
-  'infrastructure-failures',
-  'heal',
-  'hatest',
-  'workers',
-  'release-images',
-];
+const LONGEST = tests('swarm', 'published-bugs', 'campaign-workers', 'kill-9', 'release-images', 'hatest', 'campaign');
+
+function rankIn(files: readonly string[], { moduleId }: TestSpecification): number {
+  const index = files.findIndex((file) => moduleId.endsWith(file));
+  return index < 0 ? files.length : index;
+}
+
+const byLength = (a: TestSpecification, b: TestSpecification) => rankIn(LONGEST, a) - rankIn(LONGEST, b);
 
 class LongestFirst extends BaseSequencer {
+  override shard(files: TestSpecification[]): Promise<TestSpecification[]> {
+    const { index = 1, count = 1 } = this.ctx.config.shard ?? {};
+    const inEach = files.filter((file) => rankIn(IN_EACH_SHARD, file) < IN_EACH_SHARD.length);
+    const others = files.filter((file) => !inEach.includes(file));
+    others.sort((a, b) => byLength(a, b) || (a.moduleId < b.moduleId ? -1 : 1));
+    return Promise.resolve([...inEach, ...ofShard(others, `${index}/${count}`)]);
+  }
+
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
-    const rank = ({ moduleId }: TestSpecification) => {
-      const index = LONGEST.findIndex((name) => moduleId.endsWith(`/${name}.test.ts`));
-      return index < 0 ? LONGEST.length : index;
-    };
-    return (await super.sort(files)).toSorted((a, b) => rank(a) - rank(b));
+    return (await super.sort(files)).toSorted(byLength);
   }
 }
 
-const aroundRuns = {
-  testTimeout: 900_000,
-  hookTimeout: 300_000,
-  setupFiles: withScope,
-  // One more, and where processes start slowly a stack took a minute to come up, and did not carry its load.
-  maxWorkers: availableParallelism(),
-  sequence: { groupOrder: 2 },
+/** Vitest's own summary only counts the skipped tests. */
+const skipReasons: Reporter = {
+  onTestRunEnd(modules) {
+    for (const test of modules.flatMap(({ children }) => [...children.allTests('skipped')])) {
+      const result = test.result();
+      if (result.state === 'skipped' && result.note) process.stdout.write(`skipped: ${test.name}: ${result.note}\n`);
+    }
+  },
 };
 
+const onStacks = { testTimeout: 900_000, hookTimeout: 300_000, setupFiles: support('without-colour', 'with-scope') };
+
 /**
- * `unit` needs no Docker and takes seconds. The others run real stacks, in this order:
- * - `catalogue`: stacks are measured in parallel.
- * - `surroundings`: what happens around a run. A few files at a time, since they mostly wait and measure little.
- * - `long`: beside them, those that take minutes each. `npm test` leaves them to `npm run test:all`.
+ * `unit` needs no Docker. The others run real stacks, in this order:
+ * - `catalogue`: the scenarios.
+ * - `surroundings`: what happens around a run, a file for each stack at a time.
  * - `exclusive`: with no other test file at the same time. Their runs have to be conclusive.
  */
 export default defineConfig({
   test: {
     retry: 0,
-    globalSetup: 'scenarios/tests/support/temporary-files.ts',
+    globalSetup: support('temporary-files', 'shard'),
+    reporters: ['default', skipReasons],
     sequence: { sequencer: LongestFirst },
     projects: [
       {
@@ -65,44 +66,30 @@ export default defineConfig({
           name: 'unit',
           include: ['src/**/*.test.ts', ...WITHOUT_ENGINE],
           testTimeout: 20_000,
-          setupFiles,
-          // A process for each of the ninety files would take twice as long as the tests themselves.
+          // Some CIs set FORCE_COLOR. No test may depend on that.
+          setupFiles: support('without-colour'),
+          // A process for each file would take twice as long as the tests themselves.
           isolate: false,
           maxWorkers: availableParallelism(),
         },
       },
+      { test: { ...onStacks, name: 'catalogue', include: tests('catalogue'), sequence: { groupOrder: 1 } } },
       {
         test: {
-          name: 'catalogue',
-          include: [CATALOGUE],
-          // Most of it is waiting for a free place among the parallel stacks. With one at a time, the catalogue takes
-          // 40 min, and all scenarios two hours.
-          testTimeout: isWhole ? 14_400_000 : 5_100_000,
-          maxConcurrency: 100,
-          hookTimeout: 120_000,
-          setupFiles: withScope,
-          fileParallelism: false,
-          sequence: { groupOrder: 1 },
-        },
-      },
-      {
-        test: {
+          ...onStacks,
           name: 'surroundings',
-          include: ['scenarios/**/*.test.ts'],
-          exclude: [CATALOGUE, ...LONG, ...EXCLUSIVE, ...WITHOUT_ENGINE],
-          ...aroundRuns,
+          include: SUITE === 'quick' ? QUICK : ['scenarios/**/*.test.ts'],
+          exclude: [...tests('catalogue'), ...EXCLUSIVE, ...WITHOUT_ENGINE],
+          maxWorkers: STACKS,
+          sequence: { groupOrder: 2 },
         },
       },
-      { test: { name: 'long', include: LONG, ...aroundRuns } },
       {
         test: {
+          ...onStacks,
           name: 'exclusive',
-          include: EXCLUSIVE,
-          // Without the tests before it, it also builds the images of older releases.
-          testTimeout: 900_000,
-          // The two published bugs of `npm test` have a third of the usual load each. `test:all` takes one at a time.
-          maxConcurrency: isWhole ? 1 : availableParallelism(),
-          setupFiles: withScope,
+          include: SUITE === 'quick' ? [] : EXCLUSIVE,
+          maxConcurrency: STACKS,
           fileParallelism: false,
           sequence: { groupOrder: 3 },
         },

@@ -47,9 +47,6 @@ routes:
   # An address that moves; a client has to be on the network of the stack.
   vip-manager: { router: vip-manager, vip: 13, write: { port: postgres }, read: { port: postgres } }
 
-# The scenario that `npm test` runs on this topology; `npm run test:all` runs all.
-sample: consul-leader-kill
-
 # Commands for the supervisor in a container of role patroni, run as root. Never pass its pid to `kill` by hand: while
 # Patroni is down it is -1, and `kill -9 -1` takes PostgreSQL with it.
 supervisor:

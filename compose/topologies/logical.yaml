@@ -47,9 +47,6 @@ services:
 routes:
   haproxy: { router: haproxy, service: haproxy, write: { port: readWrite }, read: { port: readOnly } }
 
-# The scenario that `npm test` runs on this topology; `npm run test:all` runs all.
-sample: logical-switchover
-
 # Commands for the supervisor in a container of role patroni, run as root. Never pass its pid to `kill` by hand: while
 # Patroni is down it is -1, and `kill -9 -1` takes PostgreSQL with it.
 supervisor:

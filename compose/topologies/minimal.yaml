@@ -27,9 +27,6 @@ routes:
     write: { port: postgres, targetSessionAttrs: read-write }
     read: { port: postgres, targetSessionAttrs: any, loadBalanceHosts: random }
 
-# The scenario that `npm test` runs on this topology; `npm run test:all` runs all.
-sample: minimal-leader-stop
-
 # Commands for the supervisor in a container of role patroni, run as root. Never pass its pid to `kill` by hand: while
 # Patroni is down it is -1, and `kill -9 -1` takes PostgreSQL with it.
 supervisor:

@@ -173,9 +173,6 @@ routes:
     read: { port: pgbouncer, targetSessionAttrs: any, loadBalanceHosts: random }
     hazard: PgBouncer tells clients in_hot_standby as its first server had it, so they stay on the old leader
 
-# The scenario that `npm test` runs on this topology; `npm run test:all` runs all.
-sample: pgbouncer-switchover
-
 # Commands for the supervisor in a container of role patroni, run as root. Never pass its pid to `kill` by hand: while
 # Patroni is down it is -1, and `kill -9 -1` takes PostgreSQL with it.
 supervisor:

@@ -43,10 +43,7 @@ it('a campaign loses nothing with a killed worker: another one runs its round, a
   expect((await orphans()).filter(({ run }) => run.includes(`.p${victim}.`))).toEqual([]);
 });
 
-// These take several minutes: in `npm run test:all` only.
-const isWhole = process.env['PATRONI_CHAOS_ALL'] !== undefined;
-
-it.runIf(isWhole)('a killed campaign takes its workers with it', async () => {
+it('a killed campaign takes its workers with it', async () => {
   const options = ['--runs', '3', '--workers', '1', '--seed', '320', '--out', REPORTS];
   const campaign = startCli(['campaign', withReducedLoad('leader-restart'), ...options]);
   await said(campaign, /\[1\/3\]/);
@@ -56,29 +53,26 @@ it.runIf(isWhole)('a killed campaign takes its workers with it', async () => {
   expect(await leftBy(worker)).toEqual([]);
 });
 
-it.runIf(isWhole)(
-  'workers share out the scenarios of a run, and go on while the queue is away for a minute',
-  async () => {
-    const names = ['leader-restart', 'haproxy-kill', 'replica-kill'];
-    const options = ['--workers', '2', '--seed', '310', '--out', REPORTS, '--json'];
-    const run = startCli(['run', ...names.map((name) => withReducedLoad(name)), ...options]);
-    await said(run, /\[1\/3\]/);
-    const { docker } = await connectEngine();
-    const [queue] = await docker.listContainers({ filters: { label: [`${ROLE_LABEL}=queue`] } });
-    const container = docker.getContainer(queue?.Id ?? '');
-    await container.pause();
-    await said(run, /the queue does not answer/);
-    await sleep(60_000);
-    await container.unpause();
-    const { stdout, stderr } = await run;
-    const results = JSON.parse(stdout) as RunResult[];
-    expect(results.map(({ scenario, seed }) => [scenario, seed]).sort(), stderr).toEqual([
-      ['haproxy-kill', 310],
-      ['leader-restart', 310],
-      ['replica-kill', 310],
-    ]);
-    expect(readFileSync(join(REPORTS, 'index.html'), 'utf8')).toContain('haproxy-kill');
-    expect(await leftBy(run.pid)).toEqual([]);
-  },
-  600_000,
-);
+it('workers share out the scenarios of a run, and go on while the queue is away for a minute', async () => {
+  const names = ['leader-restart', 'haproxy-kill', 'replica-kill'];
+  const options = ['--workers', '2', '--seed', '310', '--out', REPORTS, '--json'];
+  const run = startCli(['run', ...names.map((name) => withReducedLoad(name)), ...options]);
+  await said(run, /\[1\/3\]/);
+  const { docker } = await connectEngine();
+  const queues = await docker.listContainers({ filters: { label: [`${ROLE_LABEL}=queue`] } });
+  const queue = queues.find(({ Labels }) => Labels['patroni-chaos.run']?.includes(`.p${run.pid}.`));
+  const container = docker.getContainer(queue?.Id ?? '');
+  await container.pause();
+  await said(run, /the queue does not answer/);
+  await sleep(60_000);
+  await container.unpause();
+  const { stdout, stderr } = await run;
+  const results = JSON.parse(stdout) as RunResult[];
+  expect(results.map(({ scenario, seed }) => [scenario, seed]).sort(), stderr).toEqual([
+    ['haproxy-kill', 310],
+    ['leader-restart', 310],
+    ['replica-kill', 310],
+  ]);
+  expect(readFileSync(join(REPORTS, 'index.html'), 'utf8')).toContain('haproxy-kill');
+  expect(await leftBy(run.pid)).toEqual([]);
+}, 600_000);

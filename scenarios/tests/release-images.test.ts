@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { prepareAll } from '../../src/cli/run.js';
+import { prepareJob } from '../../src/run/jobs/prepare.js';
 import { connectEngine } from '../../src/docker/engine.js';
 import { provideImages } from '../../src/setup/stack-images.js';
 import { imageNeeds } from '../../src/topology/resolve-stack.js';
@@ -9,9 +9,8 @@ import { publishedBugs } from './support/published-bugs.js';
 // The other tests beside this one mostly wait. published-bugs.test.ts needs the images later, with nothing beside it.
 it.each(await publishedBugs())('the images for $name are built once', async ({ name, suites }) => {
   const engine = await connectEngine();
-  const options = { out: REPORTS, keep: false, json: true };
-  const stacks = await Promise.all(suites.map((suite) => prepareAll([name], { ...options, suite })));
-  const needs = imageNeeds(stacks.flat());
+  const stacks = await Promise.all(suites.map((suite) => prepareJob(name, { out: REPORTS, suite })));
+  const needs = imageNeeds(stacks);
   await provideImages(engine, needs, {});
   const progress: string[] = [];
   await provideImages(engine, needs, { log: (line) => void progress.push(line) });

@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeEach, describe, expect, it } from 'vitest';
 import type { CampaignResult } from '../../src/campaign/campaign.js';
 import { connectEngine, type Engine } from '../../src/docker/engine.js';
 import { listResources } from '../../src/docker/sweep.js';
@@ -8,9 +8,9 @@ import { withReducedLoad } from './support/reduced-load.js';
 
 const WORKERS = { label: ['com.docker.swarm.service.name=patroni-chaos-workers'] };
 
-// It takes several minutes: in `npm run test:all` only.
-describe.runIf(process.env['PATRONI_CHAOS_ALL'] !== undefined)('a campaign on a Swarm of two engines', () => {
+describe('a campaign on a Swarm of two engines', () => {
   let manager: Engine;
+  let isStarted = false;
   const start = (...args: string[]) => startCli(args, { DOCKER_HOST: manager.url });
   const campaign = (...args: string[]) =>
     start('campaign', withReducedLoad('leader-restart'), '--swarm', '--out', REPORTS, ...args);
@@ -19,12 +19,16 @@ describe.runIf(process.env['PATRONI_CHAOS_ALL'] !== undefined)('a campaign on a 
     expect(await listResources(manager.docker)).toEqual([]);
   };
 
-  beforeAll(async () => {
+  // Only the hook of a test can skip it with a reason.
+  beforeEach(async () => {
+    if (isStarted) return;
+    isStarted = true;
     const { stdout, stderr } = await startCli(['swarm', '2']);
     expect(stdout, stderr).toMatch(/^unix:/);
     manager = await connectEngine({ DOCKER_HOST: stdout });
   }, 600_000);
   afterAll(async () => {
+    if (!isStarted) return;
     expect((await startCli(['down'])).stdout).toContain('removed');
     expect(await orphans()).toEqual([]);
   });

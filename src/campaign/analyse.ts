@@ -1,3 +1,4 @@
+import { describeRepeats } from '../run/jobs/repeats.js';
 import { effectsOf } from './effects.js';
 import { compareHosts, withoutOddHosts } from './hosts.js';
 import { measured, type Measured } from './measures.js';
@@ -33,12 +34,13 @@ export function analyse(campaign: Campaign, comparison: Comparison | null = null
     campaign.runs * campaign.cells.length,
   );
   const verdict = verdictOf(counts, comparison);
+  const repeats = describeRepeats(cells.flatMap(({ rounds }) => rounds));
   const effects = effectsOf({ ...campaign, cells });
   return {
     ...campaign,
     versions: commonVersions(campaign),
     verdict,
-    headline: headlineOf(analysis, counts, comparison),
+    headline: [headlineOf(analysis, counts, comparison), ...repeats].join(' '),
     counts,
     analysis,
     effects,

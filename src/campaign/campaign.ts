@@ -79,6 +79,8 @@ export const roundSchema = z.object({
   verdict: z.enum(['pass', 'fail', 'inconclusive', 'skipped', 'error']),
   /** Why the round did not pass. */
   cause: z.string().nullable(),
+  /** Why its first run was inconclusive; absent unless it was repeated. */
+  repeatedAfter: z.string().optional(),
   /** Why the round's times do not count; null if they do. */
   leftOut: z.string().nullable(),
   leader: z.object({ before: z.string().nullable(), after: z.string().nullable() }),

@@ -39,17 +39,17 @@ export class CampaignStore {
   }
 
   /** Creates the directory of a round. An existing one is of a round that did not count, and is renamed. */
-  roundDirectory(cellNumber: number, cellName: string, round: number): RunDirectory {
+  roundDirectory(cellNumber: number, cellName: string, round: number, why?: string): RunDirectory {
     const parent = cellName === '' ? 'rounds' : join('rounds', `${cellNumber}-${cellName.replace(/[^\w=.]+/g, '-')}`);
     const path = this.file(join(parent, String(round).padStart(2, '0')));
-    if (existsSync(path)) this.putAside(path);
+    if (existsSync(path)) this.putAside(path, why);
     return makeRunDirectory(path);
   }
 
-  /** Renames the directory of an interrupted round: it is kept as evidence, but does not count. */
-  putAside(path: string): void {
-    let aside = `${path}-interrupted`;
-    for (let count = 2; existsSync(aside); count++) aside = `${path}-interrupted-${count}`;
+  /** Renames the directory of a round, with `why` at its end: it is kept as evidence, but does not count. */
+  putAside(path: string, why = 'interrupted'): void {
+    let aside = `${path}-${why}`;
+    for (let count = 2; existsSync(aside); count++) aside = `${path}-${why}-${count}`;
     renameSync(path, aside);
   }
 

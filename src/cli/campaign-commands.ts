@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import type { CampaignCommandOptions } from './campaign-prepare.js';
+import type { CampaignCommandOptions } from '../campaign/check-campaign.js';
 import type { Act } from './list.js';
 import { addChoices, addProjectOptions, addSpreadOptions, seedNumber, wholeNumber } from './options.js';
 import type { WorkerCommandOptions } from './worker.js';

@@ -3,58 +3,25 @@ import { valuesOf } from '../campaign/measures.js';
 import { missingRounds, type CampaignReporter } from '../campaign/run-campaign.js';
 import { quantile } from '../campaign/stats/quantile.js';
 import type { Campaign, Round } from '../campaign/campaign.js';
-import { wallNow } from '../core/clock.js';
 import { noPlan } from '../report/live.js';
-import { duration, formatCount, roughly } from '../report/format.js';
-import { openScreen, type Screen } from './screen.js';
+import { duration, formatCount } from '../report/format.js';
+import type { CheckedCampaign } from '../campaign/check-campaign.js';
+import { formatLeft, paceOfRounds } from './pace.js';
+import { log, notifyOfChanges } from './run-progress.js';
+import { openScreen } from './screen.js';
 
 /** Reports progress on stderr: a line per round, and on a terminal the live view of the current one. */
-export function campaignReporter(campaign: Campaign): CampaignReporter & { close: () => void } {
-  const silent: Screen = {
-    event: () => undefined,
-    line: (text) => void process.stderr.write(`${text}\n`),
-    close: () => undefined,
-  };
-  let screen = silent;
-  const close = () => {
-    screen.close();
-    screen = silent;
-  };
+export function campaignReporter({ campaign, cells }: CheckedCampaign): CampaignReporter {
   const paceAfter = paceOfRounds();
-  silent.line(`${campaign.scenario}: ${campaign.title}, ${describePlan(campaign)}`);
+  notifyOfChanges(cells);
+  log(`${campaign.scenario}: ${campaign.title}, ${describePlan(campaign)}`);
   return {
-    line: (text) => screen.line(text),
-    event: (event) => screen.event(event),
-    roundBegins: (cell, plan) => {
-      close();
-      const which = `round ${plan.round}/${campaign.runs}`;
-      screen = openScreen(
-        noPlan(cell === '' ? `${campaign.scenario} ${which}` : `${campaign.scenario} ${cell} ${which}`),
-        false,
-      );
+    openView: ({ cell, plan }) => {
+      const title = [campaign.scenario, cell.name, `round ${plan.round}/${campaign.runs}`];
+      return openScreen(noPlan(title.filter((part) => part !== '').join(' ')), false);
     },
-    roundEnds: (now, cell, round) => {
-      close();
-      silent.line(roundLine(now, cell, round, paceAfter(round)));
-    },
-    close,
+    roundEnds: (cell, round) => log(roundLine(campaign, cell, round, paceAfter(round))),
   };
-}
-
-/** Begins to count rounds. Returns a function that takes each one as it ends, and says how often one does, in ms. */
-export function paceOfRounds(): (round: Pick<Round, 'startedAt' | 'durationMs'>) => number {
-  const startedMs = wallNow().getTime();
-  let ended = 0;
-  return ({ startedAt, durationMs }) => {
-    // With several workers a round ends more often than one takes. Those of before were only waiting to be fetched.
-    if (Date.parse(startedAt) > startedMs) ended += 1;
-    return ended === 0 ? durationMs : (wallNow().getTime() - startedMs) / ended;
-  };
-}
-
-/** "about 12 min left", "done". */
-export function formatLeft(ms: number): string {
-  return ms > 0 ? `about ${roughly(ms)} left` : 'done';
 }
 
 function describePlan({ runs, cells }: Campaign): string {

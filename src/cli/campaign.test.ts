@@ -10,9 +10,10 @@ import { ChaosError, EnvironmentError, InterruptedError } from '../core/errors.j
 import { scenariosDirectory } from '../core/paths.js';
 import { scenarioSchema } from '../scenario/schema.js';
 import { PROJECT } from '../user-compose/testing/description.js';
-import { saveBaseline } from './campaign-baseline.js';
-import { checkCampaign } from './campaign-prepare.js';
-import { paceOfRounds, roundLine } from './campaign-reporter.js';
+import { saveBaseline } from '../campaign/save-baseline.js';
+import { checkCampaign } from '../campaign/check-campaign.js';
+import { paceOfRounds } from './pace.js';
+import { roundLine } from './campaign-reporter.js';
 import { campaignCommand, exitCodeOfCampaign } from './campaign.js';
 
 let out: string;

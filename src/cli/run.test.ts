@@ -2,7 +2,7 @@ import { mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { prepareAll, runCommand } from './run.js';
+import { runCommand } from './run.js';
 
 describe('run', () => {
   it('refuses an unknown scenario among good ones, with 64, before anything is started', async () => {
@@ -24,8 +24,8 @@ describe('run', () => {
     expect(readFileSync(join(out, 'file'), 'utf8')).toBe('kept');
   });
 
-  it('does not select again what is selected already: the scenarios may have changed since', async () => {
-    const options = { out: 'unused', keep: false, json: true, tag: 'a tag that is gone', selected: ['steady'] };
-    expect((await prepareAll([], options)).map(({ scenario }) => scenario.name)).toEqual(['steady']);
+  it('refuses to keep a stack that runs share', async () => {
+    const refused = runCommand(['steady'], { out: 'unused', keep: true, reuseStacks: true, json: false });
+    await expect(refused).rejects.toThrow('--keep without --reuse-stacks');
   });
 });

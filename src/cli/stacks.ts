@@ -30,7 +30,7 @@ import { formatChanges } from '../report/changes.js';
 import { loadStackFile } from '../scenario/stack-file.js';
 import { interruptible } from './interrupt.js';
 import type { CommandResult } from './list.js';
-import { sweep, sweepOwn } from './prepare-engine.js';
+import { sweep, sweepOwn } from '../run/prepare-engine.js';
 
 const notify = (text: string) => void process.stderr.write(`${text}\n`);
 

@@ -10,7 +10,7 @@ import { work } from '../campaign/queue/worker.js';
 import { formatCount } from '../report/format.js';
 import { interruptible } from './interrupt.js';
 import type { CommandResult } from './list.js';
-import { sweep } from './prepare-engine.js';
+import { sweep } from '../run/prepare-engine.js';
 
 export interface WorkerCommandOptions {
   queue: string;

@@ -5,7 +5,7 @@ import type { RunningStack } from './start-stack.js';
 /** The event that says what runs where, without its time. */
 export function runStartOf(
   { scenario, seed, engine }: { scenario: Scenario; seed: number; engine: Engine },
-  { cluster, aheadMs }: RunningStack & { aheadMs?: number },
+  { cluster }: RunningStack,
   startedAt: Date,
 ) {
   const { cores, memoryBytes, architecture, serverVersion: docker } = engine;
@@ -19,6 +19,5 @@ export function runStartOf(
     host: { name: engine.name, cores, memoryBytes, architecture, docker },
     nodes: cluster.nodes.map(({ name, role, ip }) => ({ name, role, ip })),
     load: scenario.load,
-    ...(aheadMs === undefined ? {} : { aheadMs }),
   };
 }

@@ -5,6 +5,8 @@ import { packageRoot } from '../../../src/core/paths.js';
 
 /** Directory for the runs of the tests. CI keeps it. */
 export const REPORTS = join(packageRoot(), 'reports', 'ci');
+/** Apart from the runs that other tests interrupt or break. */
+export const CATALOGUE_REPORTS = join(REPORTS, 'catalogue');
 const MAIN = join(packageRoot(), 'dist', 'cli', 'main.js');
 
 /** Starts the compiled command line as a user would, without a terminal. */
@@ -27,7 +29,7 @@ export function newestOfSeed(directory: string, seed: number): string {
 }
 
 export function latestDirectory(name: string): string {
-  return join(REPORTS, name.split('/').at(-1) ?? name, 'latest');
+  return join(CATALOGUE_REPORTS, name.split('/').at(-1) ?? name, 'latest');
 }
 
 /** Names of the scenarios in a JUnit file, in its order. */

@@ -19,6 +19,6 @@ export async function startedUntil(sign: RegExp, args: readonly string[]) {
 }
 
 /** The directory of the last run that `startedUntil` started. */
-export function lastStarted(scenario: string): string {
-  return newestOfSeed(join(REPORTS, scenario), SEED);
+export function lastStarted(scenario: string, out = REPORTS): string {
+  return newestOfSeed(join(out, scenario), SEED);
 }

@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { expect } from 'vitest';
 import { readHistory } from '../../../src/history/read.js';
 import type { RunResult } from '../../../src/judge/run-result.js';
-import { REPORTS } from './cli.js';
+import { latestDirectory } from './cli.js';
 
 /** A cluster broken on purpose. Its scenario has to fail in that check, with the right number and cause. */
 export interface Planted {
@@ -54,7 +54,7 @@ export const PLANTED: readonly Planted[] = [
 
 /** Counts the loss a second time, the slow way: looks each acknowledged id up in the leader's rows. */
 async function missingOf(result: RunResult): Promise<number> {
-  const events = await readHistory(join(REPORTS, result.scenario, 'latest', 'history.ndjson'));
+  const events = await readHistory(join(latestDirectory(result.scenario), 'history.ndjson'));
   const leader = result.leader.after;
   const final = events.find((event) => event.kind === 'final-read' && event.node === leader);
   if (final?.kind !== 'final-read') throw new Error('the leader was not read');

@@ -5,12 +5,10 @@ import { afterNoResult, afterRound, errorsInARow } from './after-round.js';
 const campaign = { runs: 10 };
 const unmeasured = { leftOut: 'no leader' };
 
-it('gives a round that ended with an error of the harness back twice, then takes the error for its result', () => {
+it('takes an error of the harness for the result of its round, and holds it against the host in a campaign', () => {
   const failure = new EnvironmentError('no leader');
-  const after = [0, 1, 2].map((retries) => afterRound(failure, { retries }, unmeasured, campaign));
-  expect(after.map(({ isGivenBack }) => isGivenBack)).toEqual([true, true, false]);
-  // A round that fails everywhere does not end the workers.
-  expect(after.map(({ isOfHost }) => isOfHost)).toEqual([true, false, false]);
+  expect(afterRound(failure, unmeasured, campaign)).toMatchObject({ isGivenBack: false, isOfHost: true });
+  expect(afterRound(failure, unmeasured, { runs: 1 })).toMatchObject({ isGivenBack: false, isOfHost: false });
 });
 
 it('gives a round without a result back twice, whatever the error, and rests so that other hosts get it', () => {
@@ -22,7 +20,7 @@ it('gives a round without a result back twice, whatever the error, and rests so 
   }
 });
 
-it('counts the errors of a host in a row, whatever rounds of other hosts fail between them', () => {
+it('counts the errors of a host in a row, whatever single jobs fail between them', () => {
   const failure = new EnvironmentError('no leader');
   const first = errorsInARow(0, { failure, isOfHost: true });
   const other = errorsInARow(first, { failure, isOfHost: false });
@@ -32,14 +30,13 @@ it('counts the errors of a host in a row, whatever rounds of other hosts fail be
 
 it('delivers a round that was skipped, or that a busy machine could not run', () => {
   for (const failure of [new NotPossibleError('no netem'), new BaselineError('too busy')])
-    expect(afterRound(failure, { retries: 0 }, unmeasured, campaign)).toMatchObject({
+    expect(afterRound(failure, unmeasured, campaign)).toMatchObject({
       isGivenBack: false,
       isOfHost: false,
     });
 });
 
 it('rests after a round that another host may measure', () => {
-  const rests = (leftOut: string | null, runs: number) =>
-    afterRound(null, { retries: 0 }, { leftOut }, { runs }).restMs > 0;
+  const rests = (leftOut: string | null, runs: number) => afterRound(null, { leftOut }, { runs }).restMs > 0;
   expect([rests(null, 10), rests('too busy', 10), rests('too busy', 1)]).toEqual([false, true, false]);
 });

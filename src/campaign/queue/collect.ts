@@ -1,18 +1,14 @@
+import { randomUUID } from 'node:crypto';
 import { missingRounds } from '../run-campaign.js';
 import type { Campaign } from '../campaign.js';
 import { asChaosError, ChaosError, EnvironmentError, firstLine, messageOf } from '../../core/errors.js';
 import { sleep } from '../../core/wait.js';
 import { idOfRun } from './coordinators.js';
 import type { RoundQueue } from './round-queue.js';
-import type { CampaignTables, Delivery } from './tables.js';
+import type { CampaignTables, Delivery, StoredCampaign } from './tables.js';
 
 /** A campaign whose missing rounds workers are to run. */
-export interface Spread {
-  campaign: Campaign;
-  /** The text of its scenario.yaml. */
-  scenario: string;
-  /** The scenario as it is given on the command line. */
-  argument: string;
+export interface Spread extends Omit<StoredCampaign, 'keepAll'> {
   /** Puts a result where it belongs, and adds the round to `campaign`. */
   take: (delivery: Delivery) => Promise<void>;
   /** Stores what `take` has added. Called after each look at the queue, and before the results are removed there. */
@@ -52,9 +48,9 @@ const ALONE_MS = 60_000;
  */
 export async function collectRounds(spread: readonly Spread[], options: CollectOptions): Promise<void> {
   const { queue, coordinator } = options;
-  const idOf = ({ campaign, isResumable }: Spread, index: number) =>
-    isResumable ? idOfCampaign(campaign) : idOfRun(coordinator, index);
-  const byId = new Map(spread.map((one, index) => [idOf(one, index), one]));
+  const idOf = ({ campaign, isResumable }: Spread) =>
+    isResumable ? idOfCampaign(campaign) : idOfRun(coordinator, randomUUID());
+  const byId = new Map(spread.map((one) => [idOf(one), one]));
   const ids = [...byId.keys()];
   let isOver = false;
   try {

@@ -12,8 +12,8 @@ const AGAIN_MS = 5000;
  * The id, at the queue, of a run that is never resumed. It names its coordinator, which holds the lock of that name
  * while it lives (`holdRound`). The id of a campaign begins with its scenario, which has no colon.
  */
-export function idOfRun(coordinator: string, index: number): string {
-  return `run:${coordinator}:${index}`;
+export function idOfRun(coordinator: string, job: string | number): string {
+  return `run:${coordinator}:${job}`;
 }
 
 /** The runs whose coordinator does not hold its lock. @throws the errors of `pg` */

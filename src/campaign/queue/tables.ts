@@ -24,6 +24,7 @@ CREATE TABLE IF NOT EXISTS ${SCHEMA}.campaigns (
   keep_all boolean NOT NULL
 );
 ALTER TABLE ${SCHEMA}.campaigns ADD COLUMN IF NOT EXISTS argument text NOT NULL DEFAULT '';
+ALTER TABLE ${SCHEMA}.campaigns ADD COLUMN IF NOT EXISTS job jsonb;
 CREATE TABLE IF NOT EXISTS ${SCHEMA}.rounds (
   campaign text NOT NULL,
   cell integer NOT NULL,
@@ -41,6 +42,8 @@ CREATE TABLE IF NOT EXISTS ${SCHEMA}.hosts (
 );
 COMMIT`;
 
+const jobSchema = z.object({ loopShare: z.number().optional(), reproduce: z.string().optional() });
+
 /** What a worker has to know of a campaign. */
 export interface StoredCampaign {
   campaign: Campaign;
@@ -50,6 +53,8 @@ export interface StoredCampaign {
   argument: string;
   /** Every round sends its whole run directory, and not only those that are red or odd. */
   keepAll: boolean;
+  /** Of a single job, in place of what a round derives from its campaign. */
+  job?: z.infer<typeof jobSchema> | undefined;
 }
 
 /** A finished round on its way to the campaign's directory. */
@@ -83,13 +88,13 @@ export class CampaignTables {
   }
 
   /** Rounds that ended with an error of the harness are removed: a campaign that is taken up again repeats them. */
-  async addCampaign(id: string, { campaign, scenario, argument, keepAll }: StoredCampaign): Promise<void> {
+  async addCampaign(id: string, { campaign, scenario, argument, keepAll, job }: StoredCampaign): Promise<void> {
     const record = { ...campaign, cells: campaign.cells.map((cell) => ({ ...cell, rounds: [] })) };
     await this.db.executeSql(
-      `INSERT INTO ${SCHEMA}.campaigns (id, record, scenario, argument, keep_all) VALUES ($1, $2, $3, $4, $5)
+      `INSERT INTO ${SCHEMA}.campaigns (id, record, scenario, argument, keep_all, job) VALUES ($1, $2, $3, $4, $5, $6)
        ON CONFLICT (id) DO UPDATE
        SET record = excluded.record, argument = excluded.argument, keep_all = excluded.keep_all`,
-      [id, JSON.stringify(record), scenario, argument, keepAll],
+      [id, JSON.stringify(record), scenario, argument, keepAll, job ?? null],
     );
     await this.db.executeSql(
       `DELETE FROM ${SCHEMA}.rounds WHERE campaign = $1 AND result->'round'->>'verdict' = 'error'`,
@@ -99,10 +104,11 @@ export class CampaignTables {
 
   async campaign(id: string): Promise<StoredCampaign | null> {
     const { rows } = await this.db.executeSql(`SELECT * FROM ${SCHEMA}.campaigns WHERE id = $1`, [id]);
-    const [row] = rows as { record: unknown; scenario: string; argument: string; keep_all: boolean }[];
+    const [row] = rows as { record: unknown; scenario: string; argument: string; keep_all: boolean; job: unknown }[];
     if (!row) return null;
     const { record, scenario, argument, keep_all: keepAll } = row;
-    return { campaign: campaignSchema.parse(record), scenario, argument, keepAll };
+    const job = jobSchema.nullish().parse(row.job) ?? undefined;
+    return { campaign: campaignSchema.parse(record), scenario, argument, keepAll, job };
   }
 
   /** A round counts once, however many workers have run it: the first result stays. Too late is no error. */

@@ -2,19 +2,19 @@ import { mkdir, rm, writeFile } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
 import type { HostFacts } from '../campaign.js';
-import { matrixFromText, type PlannedCell } from '../matrix.js';
+import { matrixFromText } from '../matrix.js';
 import { planCampaign } from '../plan.js';
-import { planRound } from '../round.js';
-import { runRound, type RoundContext } from '../run-round.js';
+import { roundFrom, roundJob, type RoundContext } from '../round-job.js';
 import { CampaignStore } from '../store.js';
 import { asChaosError, messageOf } from '../../core/errors.js';
 import { timeout } from '../../core/timeouts.js';
 import { sleep, waitFor } from '../../core/wait.js';
 import type { Engine } from '../../docker/engine.js';
+import type { StackImages } from '../../images/images.js';
 import { makeRunDirectory } from '../../run/directory.js';
 import { writeReports } from '../../run/reports.js';
 import type { RunOutcome } from '../../run/run.js';
-import { isFit, StackPool } from '../../run/stack-pool.js';
+import { LocalExecutor } from '../../run/jobs/local.js';
 import { loadScenarioFile } from '../../scenario/load.js';
 import { provideImages } from '../../setup/stack-images.js';
 import { imageNeeds } from '../../topology/resolve-stack.js';
@@ -24,6 +24,7 @@ import { holdRound } from './hold.js';
 import { measureHost } from './measure-host.js';
 import type { RoundQueue, Task } from './round-queue.js';
 import { packRun } from './run-files.js';
+import type { StoredCampaign } from './tables.js';
 
 export interface WorkerOptions {
   queue: RoundQueue;
@@ -43,13 +44,13 @@ const LOOK_MS = 2000;
 const RESTART_MS = 180_000;
 /** Rounds in a row that could not be run: this host is not able to. */
 const MOST_ERRORS = 3;
+/** A job that must not share a stack says so in its scenario. */
+const SHARING = { reuseStacks: true };
 
-/** A campaign that this worker takes part in, with its stack. */
-interface Joined extends Omit<RoundContext, 'signal' | 'onEvent'> {
+/** A campaign that this worker takes part in. */
+interface Joined extends RoundContext, StoredCampaign {
   id: string;
-  cells: readonly PlannedCell[];
-  stacks: StackPool;
-  keepAll: boolean;
+  images: StackImages;
   /** What this host has measured of itself; absent before, and where there is nothing to compare. */
   hostFacts?: HostFacts | undefined;
 }
@@ -59,9 +60,11 @@ interface Joined extends Omit<RoundContext, 'signal' | 'onEvent'> {
  * @throws InterruptedError once the current round was given back; the last error of a host that can run none.
  */
 export async function work(options: WorkerOptions): Promise<number> {
-  const { queue, address, idleMs, signal, log } = options;
+  const { queue, address, engine, idleMs, signal, log } = options;
   let [made, errors, busyAt] = [0, 0, performance.now()];
   let joined: Joined | null = null;
+  // One for all campaigns and jobs, so that they can share its stack.
+  let executor: LocalExecutor | undefined;
   const givenBack = new Set<string>();
   try {
     for (;;) {
@@ -77,12 +80,11 @@ export async function work(options: WorkerOptions): Promise<number> {
       const release = holdRound(address, task.id);
       let after: AfterRound = { failure: null, isGivenBack: false, isOfHost: false, restMs: 0 };
       try {
-        if (joined?.id !== task.campaign) {
-          await joined?.stacks.close();
-          joined = null;
-          joined = await joinCampaign(task, options);
+        if (joined?.id !== task.campaign) joined = await joinCampaign(task, options);
+        if (joined) {
+          executor ??= new LocalExecutor({ engine, images: joined.images, project: null, signal, log }, SHARING);
+          after = await runTask(task, joined, executor, options);
         }
-        if (joined) after = await runTask(task, joined, options);
       } catch (error) {
         after = afterNoResult(asChaosError(error), task, givenBack.has(task.id));
         givenBack.add(task.id);
@@ -102,7 +104,7 @@ export async function work(options: WorkerOptions): Promise<number> {
       await sleep(restMs, signal);
     }
   } finally {
-    await joined?.stacks.close();
+    await executor?.close();
   }
 }
 
@@ -119,7 +121,7 @@ async function joinCampaign(task: Task, { queue, engine, out, signal, log }: Wor
     await queue.finish(task);
     return null;
   }
-  const { campaign, argument, keepAll } = stored;
+  const { campaign, argument } = stored;
   const store = new CampaignStore(join(out, task.campaign), argument);
   await mkdir(store.path, { recursive: true });
   await writeFile(store.file('scenario.yaml'), stored.scenario);
@@ -127,8 +129,7 @@ async function joinCampaign(task: Task, { queue, engine, out, signal, log }: Wor
   const { cells, topology } = await planCampaign(scenario, matrixFromText(campaign.matrix));
   const needs = imageNeeds(cells.map(({ settings }) => ({ topology, settings })));
   const images = await provideImages(engine, needs, { log, signal });
-  const stacks = new StackPool({ engine, images, signal }, log);
-  return { id: task.campaign, campaign, cells, topology, store, engine, images, stacks, keepAll };
+  return { ...stored, id: task.campaign, cells, topology, store, images };
 }
 
 /**
@@ -136,19 +137,22 @@ async function joinCampaign(task: Task, { queue, engine, out, signal, log }: Wor
  * in campaigns of one round, and where all workers share one host.
  * @throws the error of a baseline round: this host cannot run rounds, and none is spent to find that out.
  */
-async function hostFactsFor(joined: Joined, options: WorkerOptions): Promise<HostFacts | undefined> {
+async function hostFactsFor(
+  joined: Joined,
+  executor: LocalExecutor,
+  options: WorkerOptions,
+): Promise<HostFacts | undefined> {
   const { queue, address, engine, signal, log } = options;
-  const { id, campaign, cells, store, stacks } = joined;
-  const [cell] = cells;
-  if (!cell || campaign.runs === 1 || isForOneHost(address, engine)) return undefined;
+  const { id, campaign, store } = joined;
+  if (campaign.runs === 1 || isForOneHost(address, engine)) return undefined;
   const known = await queue.tables.hostFacts(id, hostname());
   if (known) return known;
   log(`measuring this host before its first round of ${campaign.scenario}`);
-  const context = { ...joined, signal, onEvent: () => undefined };
   const facts = await measureHost(engine, campaign.seed, async (plan) => {
-    const { round, outcome } = await runRound(plan, cell, 1, stacks, context);
+    const job = roundJob(joined, 0, plan.round);
+    const outcome = await executor.run(job);
+    const round = await roundFrom(job, outcome, store);
     await rm(store.file(round.directory), { recursive: true, force: true });
-    if (!isFit(outcome)) await stacks.replace();
     if (outcome.failure && !isOfOneRound(outcome.failure)) throw outcome.failure;
     return round;
   });
@@ -156,45 +160,44 @@ async function hostFactsFor(joined: Joined, options: WorkerOptions): Promise<Hos
   return facts;
 }
 
-/** Runs a round, and delivers it or gives it back. */
-async function runTask(task: Task, joined: Joined, options: WorkerOptions): Promise<AfterRound> {
+/** Runs a round and delivers it. */
+async function runTask(
+  task: Task,
+  joined: Joined,
+  executor: LocalExecutor,
+  options: WorkerOptions,
+): Promise<AfterRound> {
   const { queue, signal } = options;
-  const { campaign, cells, store, stacks, keepAll } = joined;
-  const cell = cells[task.cell];
-  if (!cell) throw new Error(`the campaign has no cell ${task.cell}`);
-  joined.hostFacts ??= await hostFactsFor(joined, options);
-  const plan = planRound(campaign.seed, task.round);
-  const context = { ...joined, signal, onEvent: () => undefined };
-  const { round, outcome, reproduce } = await runRound(plan, cell, task.cell + 1, stacks, context);
-  const after = afterRound(outcome.failure, task, round, campaign);
-  const directory = store.file(round.directory);
-  if (after.isGivenBack) {
-    await send(() => queue.giveBack(task, messageOf(after.failure)), signal);
-  } else {
-    const isOdd = round.verdict !== 'pass' || round.leftOut !== null;
-    if (!keepAll && !isOdd) await keepReports(directory, outcome, reproduce);
-    const { versions } = outcome.result;
-    // Empty where the run ended before it had a stack.
-    const known = versions.patroni ? { versions } : {};
-    const delivery = {
-      campaign: task.campaign,
-      cell: task.cell,
-      round: { ...round, ...known, hostFacts: joined.hostFacts },
-      worker: hostname(),
-      files: await packRun(directory),
-    };
-    await send(async () => {
-      await queue.tables.addRound(delivery);
-      await queue.finish(task);
-    }, signal);
-  }
+  const { campaign, store, keepAll, job: single } = joined;
+  joined.hostFacts ??= await hostFactsFor(joined, executor, options);
+  const own = single && { loopShare: single.loopShare, reproduce: single.reproduce };
+  const job = { ...roundJob(joined, task.cell, task.round), ...own };
+  const outcome = await executor.run(job);
+  signal.throwIfAborted();
+  const { directory } = outcome;
+  const round = await roundFrom(job, outcome, store);
+  const isOdd = round.verdict !== 'pass' || round.leftOut !== null;
+  if (!keepAll && !isOdd) await keepReports(directory, outcome, job.reproduce);
+  const { versions } = outcome.result;
+  // Empty where the run ended before it had a stack.
+  const known = versions.patroni ? { versions } : {};
+  const delivery = {
+    campaign: task.campaign,
+    cell: task.cell,
+    round: { ...round, ...known, hostFacts: joined.hostFacts },
+    worker: hostname(),
+    files: await packRun(directory),
+  };
+  await send(async () => {
+    await queue.tables.addRound(delivery);
+    await queue.finish(task);
+  }, signal);
   await rm(directory, { recursive: true, force: true });
-  if (!isFit(outcome)) await stacks.replace();
-  return after;
+  return afterRound(outcome.failure, round, campaign);
 }
 
 /** Leaves only the reports of a run, which then have no links to the other files. */
-async function keepReports(directory: string, { result, events }: RunOutcome, reproduce: string): Promise<void> {
+async function keepReports(directory: string, { result, events }: RunOutcome, reproduce?: string): Promise<void> {
   await rm(directory, { recursive: true });
   await writeReports(makeRunDirectory(directory), result, events, reproduce);
 }

@@ -64,7 +64,7 @@ try {
 process.exit(0);
 
 function sideOf(name: string, on: Engine, start: typeof startStack): Side {
-  const stacks = new StackPool({ engine: on, images, signal }, say, 0, start);
+  const stacks = new StackPool({ engine: on, images, signal }, say, start);
   cleanup.add(`the stack on the ${name}`, () => stacks.close());
   return { name, engine: on, stacks, outagesMs: [] };
 }

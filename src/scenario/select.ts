@@ -1,7 +1,7 @@
 import { UsageError } from '../core/errors.js';
 import { didYouMean } from '../core/nearest.js';
 import { scenariosDirectory } from '../core/paths.js';
-import { isInCatalogue, loadScenarios, scenarioNames } from '../scenario/find.js';
+import { isInCatalogue, loadScenarios, scenarioNames } from './find.js';
 
 export interface Selection {
   /** Names or files, as given. */

@@ -1,4 +1,4 @@
-import { UsageError } from '../core/errors.js';
+import { UsageError } from '../../core/errors.js';
 
 /** What runs the rounds; without any of them this process does. */
 export interface SpreadOptions {

@@ -1,17 +1,18 @@
 import { randomUUID } from 'node:crypto';
-import { Cleanup } from '../core/cleanup.js';
-import { connectEngine } from '../docker/engine.js';
-import { parseQueueUrl, type QueueAddress } from '../campaign/queue/address.js';
-import { buildId } from '../campaign/queue/build-id.js';
-import { collectRounds, type Spread } from '../campaign/queue/collect.js';
-import { abandonedRuns, removeAbandoned } from '../campaign/queue/coordinators.js';
-import { holdRound } from '../campaign/queue/hold.js';
-import { startWorkers } from '../campaign/queue/local-workers.js';
-import { startQueueServer } from '../campaign/queue/queue-server.js';
-import { RoundQueue } from '../campaign/queue/round-queue.js';
-import { formatCount } from '../report/format.js';
-import type { imageNeeds } from '../topology/resolve-stack.js';
-import { sweep } from './prepare-engine.js';
+import { Cleanup } from '../../core/cleanup.js';
+import { connectEngine } from '../../docker/engine.js';
+import { parseQueueUrl, type QueueAddress } from './address.js';
+import { buildId } from './build-id.js';
+import { collectRounds, type Spread } from './collect.js';
+import { abandonedRuns, removeAbandoned } from './coordinators.js';
+import { holdRound } from './hold.js';
+import { startWorkers } from './local-workers.js';
+import { startQueueServer } from './queue-server.js';
+import { RoundQueue } from './round-queue.js';
+import { formatCount } from '../../report/format.js';
+import { provideImages } from '../../setup/stack-images.js';
+import type { imageNeeds } from '../../topology/resolve-stack.js';
+import { sweep } from '../../run/prepare-engine.js';
 import type { SpreadOptions } from './spread-options.js';
 import { startInSwarm } from './spread-swarm.js';
 
@@ -23,7 +24,7 @@ export interface SpreadContext {
 }
 
 /** Has the missing rounds of campaigns run, and takes their results. @throws as collectRounds */
-type Collect = (spread: readonly Spread[]) => Promise<void>;
+export type Collect = (spread: readonly Spread[]) => Promise<void>;
 
 /**
  * Calls `use` with workers that wait for rounds, and ends those that it started afterwards.
@@ -44,8 +45,11 @@ export async function withWorkers<T>(
     return engine;
   };
   const startLocal = async () => {
-    const address = given ?? (await startQueueServer(await connect(), cleanup, signal));
-    if (given && workers > 0) await connect();
+    if (given && workers === 0) return { address: given, checkWorkers: () => undefined };
+    const engine = await connect();
+    // Before the first run: a build by one worker would disturb the run of another.
+    await provideImages(engine, needs, { log, signal });
+    const address = given ?? (await startQueueServer(engine, cleanup, signal));
     const local = startWorkers(workers, address, cleanup, log);
     // At a queue that was given, others may go on.
     return { address, checkWorkers: given ? () => undefined : local.check };

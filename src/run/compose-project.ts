@@ -11,7 +11,7 @@ import { containersOf, runningProject } from '../user-compose/containers.js';
 import { parseMap } from '../user-compose/map-option.js';
 import { findProject, startTimeoutMs, type FoundProject, type ProjectOptions } from '../user-compose/project.js';
 import { scenarioSchema, type Scenario } from '../scenario/schema.js';
-import { loginIn, parseDsn } from './dsn.js';
+import { loginIn, parseDsn } from '../cli/dsn.js';
 
 /** The options of `run` and `campaign` for the user's own compose project. */
 export interface ComposeOptions {

@@ -3,8 +3,8 @@ import { connectEngine } from '../docker/engine.js';
 import { sweepServices } from '../docker/services.js';
 import type { StackImages } from '../images/images.js';
 import { withOverride } from '../user-compose/compose-file.js';
-import { restoreProjects } from '../run/restore-projects.js';
-import { sweepKilledRuns } from '../run/killed-runs.js';
+import { restoreProjects } from './restore-projects.js';
+import { sweepKilledRuns } from './killed-runs.js';
 import { provideImages, type ImageNeeds } from '../setup/stack-images.js';
 import { nameProject, openProject, type ComposeOptions, type OpenProject } from './compose-project.js';
 

@@ -1,23 +1,23 @@
 import { join } from 'node:path';
 import { UsageError } from '../core/errors.js';
 import { freshSeed } from '../core/random.js';
-import { assertComparable, differencesFrom } from '../campaign/baseline.js';
-import { matrixFromText, parseMatrix, type PlannedCell } from '../campaign/matrix.js';
-import { newCampaign, takeUp } from '../campaign/new-campaign.js';
-import { planCampaign } from '../campaign/plan.js';
-import { DEFAULT_MAX_REGRESSION, parseMaxRegression, type MaxRegression } from '../campaign/regression.js';
-import { resumeCommand } from '../campaign/report/command.js';
-import { missingRounds } from '../campaign/run-campaign.js';
-import { CampaignStore, readCampaign, readCampaignDirectory } from '../campaign/store.js';
-import type { Campaign } from '../campaign/campaign.js';
+import { assertComparable, differencesFrom } from './baseline.js';
+import { matrixFromText, parseMatrix, type PlannedCell } from './matrix.js';
+import { newCampaign, takeUp } from './new-campaign.js';
+import { planCampaign } from './plan.js';
+import { DEFAULT_MAX_REGRESSION, parseMaxRegression, type MaxRegression } from './regression.js';
+import { resumeCommand } from './report/command.js';
+import { missingRounds } from './run-campaign.js';
+import { CampaignStore, readCampaign, readCampaignDirectory } from './store.js';
+import type { Campaign } from './campaign.js';
 import { writeScenario } from '../run/write-file.js';
 import { findScenario } from '../scenario/find.js';
 import { loadScenarioFile } from '../scenario/load.js';
 import { choicesIn, loadToRun, type Choices } from '../scenario/to-run.js';
 import type { Topology } from '../topology/topology.js';
-import { writableBaseline } from './campaign-baseline.js';
-import { refuseProjectOptions, type ComposeOptions } from './compose-project.js';
-import { refuseSourceElsewhere, type SpreadOptions } from './spread-options.js';
+import { writableBaseline } from './save-baseline.js';
+import { refuseProjectOptions, type ComposeOptions } from '../run/compose-project.js';
+import { refuseSourceElsewhere, type SpreadOptions } from './queue/spread-options.js';
 
 export interface CampaignCommandOptions extends Choices, ComposeOptions, SpreadOptions {
   runs?: number | undefined;
@@ -47,11 +47,6 @@ export interface CheckedCampaign {
   isComplete: boolean;
   /** Creates the directory, or opens that of a campaign that goes on. */
   openStore: () => Promise<CampaignStore>;
-}
-
-/** A campaign with its directory. */
-export interface PreparedCampaign extends Omit<CheckedCampaign, 'openStore'> {
-  store: CampaignStore;
 }
 
 const DEFAULT_RUNS = 10;

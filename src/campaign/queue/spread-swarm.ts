@@ -1,14 +1,14 @@
 import pg from 'pg';
-import { EnvironmentError } from '../core/errors.js';
-import type { Cleanup } from '../core/cleanup.js';
-import type { Engine } from '../docker/engine.js';
-import { imageName } from '../images/build-context.js';
-import { ensureWorkerImage } from '../images/swarm-images.js';
-import type { QueueAddress } from '../campaign/queue/address.js';
-import { startQueueServer } from '../campaign/queue/queue-server.js';
-import { startSwarmWorkers } from '../campaign/queue/swarm-workers.js';
-import { provideImages } from '../setup/stack-images.js';
-import { findPasswords } from './password.js';
+import { EnvironmentError } from '../../core/errors.js';
+import type { Cleanup } from '../../core/cleanup.js';
+import type { Engine } from '../../docker/engine.js';
+import { imageName } from '../../images/build-context.js';
+import { ensureWorkerImage } from '../../images/swarm-images.js';
+import type { QueueAddress } from './address.js';
+import { startQueueServer } from './queue-server.js';
+import { startSwarmWorkers } from './swarm-workers.js';
+import { provideImages } from '../../setup/stack-images.js';
+import { findPasswords } from '../../cli/password.js';
 import type { SpreadContext } from './spread.js';
 
 export interface SwarmStart extends SpreadContext {

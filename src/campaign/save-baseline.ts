@@ -1,8 +1,8 @@
 import { existsSync, mkdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { EnvironmentError, messageOf, UsageError } from '../core/errors.js';
-import { readCampaign, writeWhole } from '../campaign/store.js';
-import { campaignSchema, type Campaign, type CampaignResult } from '../campaign/campaign.js';
+import { readCampaign, writeWhole } from './store.js';
+import { campaignSchema, type Campaign, type CampaignResult } from './campaign.js';
 
 const DEFAULT_FILE = join('reports', 'baseline.json');
 

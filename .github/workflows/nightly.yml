@@ -1,0 +1,78 @@
+name: nightly
+on:
+  schedule:
+    - cron: '17 2 * * *'
+  workflow_dispatch:
+jobs:
+  catalogue:
+    runs-on: ubuntu-latest
+    timeout-minutes: 45
+    strategy:
+      fail-fast: false
+      matrix:
+        part: [1, 2, 3]
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 20
+          cache: npm
+      - run: npm ci
+      - run: npm run test:catalogue -- --shard ${{ matrix.part }}/3
+      - uses: actions/upload-artifact@v4
+        if: always()
+        with:
+          name: part-${{ matrix.part }}
+          # `latest` is a link to a run that is there anyway.
+          path: |
+            reports/ci/catalogue
+            !reports/ci/catalogue/**/latest
+          retention-days: 1
+
+  all:
+    runs-on: ubuntu-latest
+    timeout-minutes: 120
+    strategy:
+      fail-fast: false
+      matrix:
+        part: [1, 2, 3, 4]
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 20
+          cache: npm
+      - run: npm ci
+      - run: npm run test:all -- --shard ${{ matrix.part }}/4
+      - uses: actions/upload-artifact@v4
+        if: failure()
+        with:
+          name: all-${{ matrix.part }}
+          # The links in node_modules lead to the checkout.
+          path: |
+            reports/ci
+            !reports/ci/**/latest
+            !reports/ci/library/*/node_modules
+
+  report:
+    needs: catalogue
+    if: always()
+    runs-on: ubuntu-latest
+    timeout-minutes: 10
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 20
+          cache: npm
+      - run: npm ci
+      - uses: actions/download-artifact@v4
+        with:
+          pattern: part-*
+          path: parts
+      - run: .ci/report parts
+      - uses: actions/upload-artifact@v4
+        if: always()
+        with:
+          name: catalogue
+          path: parts

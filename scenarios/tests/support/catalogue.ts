@@ -1,0 +1,38 @@
+import { readFileSync } from 'node:fs';
+import { basename } from 'node:path';
+import { findScenario } from '../../../src/scenario/find.js';
+import { loadScenarioFile } from '../../../src/scenario/load.js';
+import { DEFAULT_TOPOLOGY } from '../../../src/scenario/schema.js';
+import { selectScenarios } from '../../../src/scenario/select.js';
+import { topologyOf } from '../../../src/topology/topology.js';
+import { PLANTED } from './planted.js';
+import type { SUITE } from './suite.js';
+
+const QUICK = ['leader-stop', 'leader-network-loss', 'patroni-kill', 'etcd-quorum-loss', 'planted/frozen-patroni'];
+
+/** Seconds by scenario, as of the last `npm run table`. */
+const MEASURED_S = JSON.parse(readFileSync(new URL('durations.json', import.meta.url), 'utf8')) as Record<
+  string,
+  number
+>;
+const USUAL_S = 40;
+
+/**
+ * The scenarios of a test command, or those that `only` and `tag` choose as they do for `run`. The longest come first,
+ * so that stacks and shards end at about the same time.
+ */
+export async function scenariosOf(suite: typeof SUITE, only?: string, tag?: string): Promise<string[]> {
+  if ((only ?? tag) !== undefined) return longestFirst(await selectScenarios({ names: [], all: true, only, tag }));
+  if (suite === 'quick') return QUICK;
+  const names = await selectScenarios({ names: [], all: true });
+  const all = longestFirst([...names, ...PLANTED.map(({ name }) => name)]);
+  if (suite === 'all') return all;
+  const loaded = await Promise.all(all.map(async (name) => loadScenarioFile(await findScenario(name))));
+  const topologies = await Promise.all(loaded.map(({ scenario }) => topologyOf(scenario.stack)));
+  return all.filter((_name, index) => topologies[index]?.name === DEFAULT_TOPOLOGY);
+}
+
+function longestFirst(names: readonly string[]): string[] {
+  const seconds = (name: string) => MEASURED_S[basename(name)] ?? USUAL_S;
+  return names.toSorted((a, b) => seconds(b) - seconds(a));
+}

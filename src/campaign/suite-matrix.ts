@@ -1,0 +1,64 @@
+import { mkdir } from 'node:fs/promises';
+import { join } from 'node:path';
+import type { Suite } from '../images/packages.js';
+import { renderMatrixHtml } from '../report/suite-matrix/html.js';
+import { renderMatrixMarkdown } from '../report/suite-matrix/markdown.js';
+import { suiteMatrix, type SuiteMatrix, type SuiteRuns } from '../report/suite-matrix/matrix.js';
+import { conclusiveRuns, foundRun } from '../run/find-runs.js';
+import type { Job, JobContext, JobListener, JobOutcome } from '../run/jobs/job.js';
+import { writeIndex } from '../run/reports.js';
+import { withExecutor, type ExecutorOptions } from './executor.js';
+import { writeWhole } from './store.js';
+
+export interface MatrixOptions extends ExecutorOptions {
+  /** Has a folder for each release. */
+  out: string;
+  /** Keep the runs in `out` that passed or failed, and run only the rest. */
+  resume: boolean;
+}
+
+/** Runs the jobs of each Debian release, and writes the pages that compare them. @throws as withExecutor */
+export async function runMatrix(
+  releases: readonly { suite: Suite; jobs: readonly Job[] }[],
+  options: MatrixOptions,
+  { signal, log, progressOf }: JobContext & { progressOf: (jobs: readonly Job[]) => JobListener<Job> },
+): Promise<{ matrix: SuiteMatrix; outcomes: JobOutcome[] }> {
+  const { out, resume } = options;
+  const columns: SuiteRuns[] = [];
+  const outcomes: JobOutcome[] = [];
+  for (const { suite, jobs } of releases) {
+    const folder = join(out, suite);
+    const kept = resume ? await conclusiveRuns(folder, jobs, out) : [];
+    const done = kept.map(({ result, path }): JobOutcome => ({ result, failure: null, directory: join(out, path) }));
+    const left = jobs.filter(({ scenario }) => !kept.some(({ result }) => result.scenario === scenario.name));
+    if (left.length > 0 && !signal.aborted) {
+      log(`${suite}:${resume ? ` ${left.length} of ${jobs.length} are left to run` : ''}`);
+      const progress = progressOf(left);
+      const onEnd: JobListener<Job>['onEnd'] = (job, { events: _events, ...outcome }) => {
+        done.push(outcome);
+        return progress.onEnd(job, outcome);
+      };
+      await withExecutor(options, { jobs: left, signal, log }, (executor) =>
+        executor.runAll(left, { ...progress, onEnd }),
+      ).catch((error: unknown) => {
+        if (!signal.aborted) throw error;
+      });
+    }
+    if (done.length === 0) continue;
+    const order = jobs.map(({ scenario }) => scenario.name);
+    done.sort((a, b) => order.indexOf(a.result.scenario) - order.indexOf(b.result.scenario));
+    const runsFrom = (base: string) => done.map(({ result, directory }) => foundRun(result, directory, base));
+    outcomes.push(...done);
+    columns.push({ suite, runs: runsFrom(out) });
+    // After each release, so that an interrupted matrix shows what there is.
+    await writeIndex(folder, runsFrom(folder));
+    await writeMatrix(out, suiteMatrix(columns));
+  }
+  return { matrix: suiteMatrix(columns), outcomes };
+}
+
+async function writeMatrix(folder: string, matrix: SuiteMatrix): Promise<void> {
+  await mkdir(folder, { recursive: true });
+  await writeWhole(join(folder, 'index.html'), renderMatrixHtml(matrix));
+  await writeWhole(join(folder, 'index.md'), renderMatrixMarkdown(matrix));
+}

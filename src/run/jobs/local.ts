@@ -1,0 +1,112 @@
+import { raiseOwnPriority } from '../../core/priority.js';
+import type { ImageNeeds } from '../../setup/stack-images.js';
+import type { ComposeOptions } from '../compose-project.js';
+import { prepareEngine, type ReadyEngine } from '../prepare-engine.js';
+import { runScenario, type RunOutcome } from '../run.js';
+import { isFit, StackPool } from '../stack-pool.js';
+import type { Executor, Job, JobContext, JobListener, JobOutcome } from './job.js';
+import { inSharingOrder } from './order.js';
+import { isExcusedByMachine } from './repeats.js';
+
+export interface LocalOptions {
+  /** Jobs share a stack while it is fit. Otherwise each run has its own. */
+  reuseStacks?: boolean | undefined;
+  /** Leave the stack of each run running. */
+  keep?: boolean | undefined;
+  /** Stop after the first job that does not pass. */
+  bail?: boolean | undefined;
+}
+
+export interface LocalOutcome extends JobOutcome, RunOutcome {
+  /** Number of its shared stack, from 1; 0 if it shared none. */
+  stack: number;
+}
+
+/** Runs jobs in this process, one at a time. Only this class decides about sharing stacks and repeating runs. */
+export class LocalExecutor implements Executor {
+  readonly userStack: Executor['userStack'];
+  private stackGroup: Job['stackGroup'];
+
+  constructor(
+    private readonly context: ReadyEngine & JobContext,
+    private readonly options: LocalOptions,
+    private readonly stacks = new StackPool(
+      { engine: context.engine, images: context.images, signal: context.signal },
+      context.log,
+    ),
+    private readonly carryOut = runScenario,
+  ) {
+    this.userStack = context.project?.stack;
+  }
+
+  async runAll<J extends Job>(jobs: readonly J[], { openView, onEnd }: JobListener<J, LocalOutcome>): Promise<void> {
+    for (const job of this.sharesStacks ? inSharingOrder(jobs) : jobs) {
+      const outcome = await this.run(job, openView);
+      await onEnd(job, outcome);
+      if (this.options.bail && outcome.result.verdict !== 'pass') return;
+    }
+  }
+
+  /** Runs a job, and once more if the machine made it inconclusive. @throws as `runAll` */
+  async run<J extends Job>(job: J, openView?: JobListener<J>['openView']): Promise<LocalOutcome> {
+    const { project, signal, log } = this.context;
+    const first = await this.runOnce(job, openView, false);
+    // A repeat would break the user's own cluster more often than asked, or leave a second stack running.
+    if (project || this.options.keep || signal.aborted || !isExcusedByMachine(first)) return first;
+    const repeatedAfter = first.result.cause ?? first.result.verdict;
+    log(`${job.scenario.name} is repeated once: ${repeatedAfter}`);
+    return { ...(await this.runOnce(job, openView, true)), repeatedAfter };
+  }
+
+  /** Takes down the shared stack, and what was started of the user's project. */
+  async close(): Promise<void> {
+    await this.stacks.close();
+    await this.context.project?.close();
+  }
+
+  private get sharesStacks(): boolean {
+    return this.options.reuseStacks === true && !this.context.project;
+  }
+
+  private async runOnce<J extends Job>(
+    job: J,
+    openView: JobListener<J>['openView'],
+    isRepeat: boolean,
+  ): Promise<LocalOutcome> {
+    const { engine, images, signal } = this.context;
+    signal.throwIfAborted();
+    const project = await this.context.project?.find();
+    const stacks = this.sharesStacks ? this.stacks : undefined;
+    if (job.stackGroup !== this.stackGroup) await stacks?.replace();
+    this.stackGroup = job.stackGroup;
+    const where = { engine, images, project, stacks, keep: this.options.keep ?? false };
+    const directory = job.createDirectory?.(isRepeat);
+    const view = await openView?.(job);
+    try {
+      const onEvent = view ? { onEvent: view.event } : {};
+      const outcome = await this.carryOut({ ...job, ...where, ...onEvent, directory, signal });
+      // In full, with the last log lines of a node that did not come up; the summary has only one sentence.
+      if (outcome.failure) view?.line(`error: ${outcome.failure.message}`);
+      // A cluster that failed this run may fail the next one for the same reason.
+      if (outcome.result.verdict === 'fail' || !isFit(outcome)) await stacks?.replace();
+      return { ...outcome, stack: this.stacks.number };
+    } finally {
+      view?.close();
+    }
+  }
+}
+
+/** Calls `use` with an executor whose engine has the images for `needs`. @throws as prepareEngine */
+export async function withLocalExecutor<T>(
+  options: LocalOptions & ComposeOptions,
+  { needs, ...context }: JobContext & { needs: readonly ImageNeeds[] },
+  use: (executor: LocalExecutor) => Promise<T>,
+): Promise<T> {
+  raiseOwnPriority();
+  const executor = new LocalExecutor({ ...context, ...(await prepareEngine(options, needs, context)) }, options);
+  try {
+    return await use(executor);
+  } finally {
+    await executor.close();
+  }
+}

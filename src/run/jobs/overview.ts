@@ -1,0 +1,15 @@
+import type { JobOutcome } from './job.js';
+
+/** Writes the JUnit file and the index of several runs, each where it has a place. @throws EnvironmentError */
+export async function writeOverview(
+  outcomes: readonly JobOutcome[],
+  { junit, indexIn }: { junit?: string | undefined; indexIn?: string | undefined },
+): Promise<void> {
+  // The reports are loaded when needed, so that the first stack begins to come up sooner.
+  const results = outcomes.map(({ result }) => result);
+  if (junit !== undefined) await (await import('../reports.js')).writeJUnit(junit, results);
+  if (indexIn === undefined || outcomes.length === 0) return;
+  const [{ writeIndex }, { foundRun }] = await Promise.all([import('../reports.js'), import('../find-runs.js')]);
+  const runs = outcomes.map(({ result, directory }) => foundRun(result, directory, indexIn));
+  await writeIndex(indexIn, runs);
+}
