@@ -38,14 +38,13 @@ export async function withStack<T>(
   work: (stack: BenchStack) => Promise<T>,
   changed: Partial<StackSettings> = {},
   topologyName = DEFAULT_TOPOLOGY,
-  lowPriority = false,
 ): Promise<T> {
   const engine = await connectEngine();
   const topology = await loadTopology(topologyName);
   const images = await ensureImages(engine, { composeFiles: [topology.composeFile] });
   const settings = { ...(await loadProfile('fast')), ...changed };
   const signal = new AbortController().signal;
-  const options = { engine, images, topology, settings, keep: false, seed: 1, signal, lowPriority };
+  const options = { engine, images, topology, settings, keep: false, seed: 1, signal };
   const { cluster, times } = await bringUp(options);
   const origin = newClockOrigin();
   try {

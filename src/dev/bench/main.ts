@@ -1,17 +1,9 @@
 import Table from 'cli-table3';
 import { describeSpeed, measureSpeed } from '../../core/machine-speed.js';
 import { DEFAULT_TOPOLOGY } from '../../scenario/schema.js';
-import { listTopologies } from '../../topology/topology.js';
 import { calibrate } from './calibration.js';
-import { compareTopologies, measureBringUp } from './bring-up.js';
-import { measureJudging } from './judging.js';
-import { measureNeighbours } from './neighbours.js';
+import { measureBringUp } from './bring-up.js';
 import { measureOverhead } from './overhead.js';
-import { measureReporting } from './reporting.js';
-import { median } from './median.js';
-import { formatOutage, range } from '../../report/format.js';
-import { measureTwin } from './twin.js';
-import { measureThroughput, type ThroughputRound } from './throughput.js';
 
 /** The target for detecting the end of an outage. */
 const SOON_MS = 20;
@@ -58,23 +50,6 @@ const BENCHES: Record<string, () => Promise<void>> = {
     rows.forEach((row, index) => table.push([index + 1, ...row.map((ms) => (ms / 1000).toFixed(2))]));
     print(`Bring-up of topology ${topology}, fast profile\n${table.toString()}`);
   },
-  topologies: async () => {
-    const head = [
-      'topology',
-      'containers',
-      'first write s',
-      'all streaming s',
-      '× the default',
-      'for as many programs',
-    ];
-    const table = new Table({ head });
-    const topologies = process.env['TOPOLOGY']?.split(',') ?? (await listTopologies());
-    for (const one of await compareTopologies(Number(process.env['ROUNDS'] ?? 3), topologies)) {
-      const times = [one.firstWriteMs, one.streamingMs].map((ms) => (ms / 1000).toFixed(2));
-      table.push([one.topology, one.containers, ...times, one.ratio.toFixed(2), one.ratioForAsMany.toFixed(2)]);
-    }
-    print(`Bring-up of topologies in turn, fast profile, medians\n${table.toString()}`);
-  },
   overhead: async () => {
     const { seconds, steadyShare, outageShare, ...rest } = await measureOverhead();
     const { writesPerSecond, readsPerSecond, maxLoopDelayMs } = rest;
@@ -84,62 +59,6 @@ const BENCHES: Record<string, () => Promise<void>> = {
         (`${writesPerSecond.toFixed(0)} writes/s, ${readsPerSecond.toFixed(0)} reads/s, event loop at most ` +
           `${maxLoopDelayMs.toFixed(0)} ms late; `) +
         `while the leader is dead: ${percent(outageShare)} of a core`,
-    );
-  },
-  neighbours: async () => {
-    const table = new Table({ head: ['', 'rounds with a false outage', 'longest gap ms, median', 'worst', 'took s'] });
-    for (const { name, gapsMs, tookMs, outages } of await measureNeighbours(Number(process.env['ROUNDS'] ?? 10))) {
-      const gaps = [median(gapsMs), Math.max(...gapsMs)].map((ms) => ms.toFixed(0));
-      table.push([name, `${outages} of ${gapsMs.length}`, ...gaps, (median(tookMs) / 1000).toFixed(1)]);
-    }
-    print(`Writes of two stacks while a third comes up and is taken down\n${table.toString()}`);
-  },
-  throughput: async () => {
-    const table = new Table({ head: ['round', 'pgbench /s', 'writer /s', 'ratio', 'harness cores', 'bytes/write'] });
-    const line = (round: ThroughputRound) => [
-      round.pgbench.toFixed(0),
-      round.writer.toFixed(0),
-      `${(round.ratio * 100).toFixed(1)} %`,
-      round.harnessCpu.toFixed(2),
-      round.bytesPerWrite.toFixed(0),
-    ];
-    const rounds = await measureThroughput(Number(process.env['ROUNDS'] ?? 5), (round) =>
-      notify(line(round).join('  ')),
-    );
-    rounds.forEach((round, index) => table.push([index + 1, ...line(round)]));
-    const ratio = median(rounds.map((round) => round.ratio));
-    print(
-      `Writer at full speed with the whole ledger, against pgbench -f insert.sql, 10 sessions each, in turns\n` +
-        `${table.toString()}\nmedian ratio ${(ratio * 100).toFixed(1)} %`,
-    );
-  },
-  twin: async () => {
-    const lines = Object.entries(await measureTwin()).map(([name, { verdict, timings }]) => {
-      const { writeOutageMs, writeOutagePredicted: predicted } = timings;
-      const bounds = range(predicted?.minMs, predicted?.maxMs);
-      return `${name}: ${formatOutage(writeOutageMs)}, predicted ${bounds} (${verdict})`;
-    });
-    print(`leader-kill on a stack, and on the one made from its import\n${lines.join('\n')}`);
-  },
-  judging: async () => {
-    for (const fate of ['kept', 'lost'] as const) {
-      const { events, ms } = measureJudging(1_000_000, fate);
-      const perSecond = ((events / ms) * 1000).toFixed(0);
-      print(`Judging: ${events} events in ${ms.toFixed(0)} ms, ${perSecond} events/s (all writes ${fate})`);
-    }
-    await Promise.resolve();
-  },
-  reporting: async () => {
-    const hour = await measureReporting(1_000_000);
-    const seconds = (ms: number) => `${(ms / 1000).toFixed(2)} s`;
-    const megabytes = (bytes: number) => `${(bytes / 1e6).toFixed(0)} MB`;
-    const replayMs = hour.readMs + hour.judgeMs + hour.summaryMs;
-    print(
-      `Reporting an hour of ${hour.events} events (${megabytes(hour.historyBytes)}): replay ${seconds(replayMs)} ` +
-        (`(read ${seconds(hour.readMs)}, judge ${seconds(hour.judgeMs)}, summary ${seconds(hour.summaryMs)}) ` +
-          `within ${megabytes(hour.replayPeakBytes)}; `) +
-        (`report.html and report.md ${seconds(hour.htmlMs)}, page of ${(hour.htmlBytes / 1e6).toFixed(2)} MB, ` +
-          `${megabytes(hour.peakBytes)} in all`),
     );
   },
 };
