@@ -66,7 +66,7 @@ x-patroni: &patroni
     CHAOS_DYNAMIC_CONFIG: ${PATRONI_CHAOS_DYNAMIC_CONFIG:-}
     CHAOS_TAGS: ${PATRONI_CHAOS_TAGS:-}
     CHAOS_LOCAL_CONFIG: ${PATRONI_CHAOS_LOCAL_CONFIG:-}
-    # For an image with PgBouncer beside Patroni. The host: 127.0.0.1, or a list of all nodes as lab B has published it.
+    # For an image with PgBouncer beside Patroni. The host: 127.0.0.1, or a list of all nodes.
     CHAOS_PGBOUNCER_HOST: ${PATRONI_CHAOS_PGBOUNCER_HOST:-127.0.0.1}
     CHAOS_PGBOUNCER_POOL_MODE: ${PATRONI_CHAOS_PGBOUNCER_POOL_MODE:-session}
     CHAOS_PGBOUNCER_SERVER_CONNECT_TIMEOUT: ${PATRONI_CHAOS_PGBOUNCER_SERVER_CONNECT_TIMEOUT:-15}

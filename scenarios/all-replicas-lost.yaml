@@ -7,7 +7,7 @@ act: >
 description: >
   With asynchronous replication the leader goes on alone; there is nothing left to fail over to. The read-only
   port has no server until a replica is back.
-reference: catalogue 36
+reference: Patroni's docs/replication_modes.rst
 tags: [replica]
 stack: { topology: haproxy, profile: fast }
 steps:

@@ -8,7 +8,7 @@ description: >
   The replicas are cut off from the leader for 5 s, then the leader dies: they are further behind than
   maximum_lag_on_failover, so none may be promoted. Writes are down until the leader is back, and nothing is
   lost. Watched for 35 s.
-reference: catalogue 27, docs/dynamic_configuration.rst
+reference: Patroni's docs/dynamic_configuration.rst
 tags: [leader, replica, network]
 stack: { topology: haproxy, profile: fast, settings: { maximumLagOnFailover: 1000 } }
 steps:

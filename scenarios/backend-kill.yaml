@@ -7,7 +7,7 @@ act: >
 description: >
   The walwriter is killed, as by the kernel's OOM killer. PostgreSQL ends all sessions, recovers and takes writes again;
   Patroni must not fail over.
-reference: catalogue 3
+reference: Patroni's features/recovery.feature
 tags: [leader, postgresql]
 stack: { topology: haproxy, profile: fast }
 steps:

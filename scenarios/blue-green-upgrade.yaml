@@ -8,7 +8,7 @@ description: >
   A replica leaves the cluster and becomes a new one, which subscribes to all tables. When it has caught up, the clients
   of the old leader are shut out, the last rows and the sequences follow, and the new cluster takes the old one's place.
   The other nodes are cloned from it. Two whole clusters side by side would spare the start of Patroni in the outage.
-reference: docs/existing_data.rst, PostgreSQL's documentation on upgrading by logical replication
+reference: Patroni's docs/existing_data.rst, PostgreSQL's documentation on upgrading by logical replication
 tags: [operations, upgrade]
 stack:
   topology: haproxy

@@ -6,7 +6,7 @@ act: >
   Patroni log before you delete anything.
 description: >
   Three nodes start at once on empty disks: one of them makes the cluster, the others copy it, and nothing else happens.
-reference: lab D, docs/replica_bootstrap.rst
+reference: Patroni's docs/replica_bootstrap.rst
 tags: [operations, no-fault]
 stack: { topology: haproxy, profile: fast, fresh: true }
 expect:

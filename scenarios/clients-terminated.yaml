@@ -8,7 +8,7 @@ description: >
   pg_terminate_backend for every client session of the leader at once, as an admin or a failing pooler does. Patroni's
   own session is ended, too; it must not fail over. Clients are back as soon as they reconnect, and reads on the
   replicas go on.
-reference: catalogue 40
+reference: patroni/postgresql/connection.py
 tags: [leader, postgresql]
 stack: { topology: haproxy, profile: fast }
 steps:

@@ -7,7 +7,7 @@ description: >
   The agent on the leader's host is frozen (SIGSTOP), and stays so. Patroni knows no other way to Consul, with three
   healthy servers next to it (patroni#1588). It must demote its PostgreSQL before the key's ttl is over and a replica
   leads. The old leader follows once its agent goes on.
-reference: catalogue 48, patroni#1588
+reference: patroni#1588
 tags: [leader, failover, dcs, consul]
 stack: { topology: consul, profile: fast }
 steps:

@@ -6,7 +6,7 @@ act: >
 description: >
   The agent on the leader's host is killed (SIGKILL) and restarted by its supervisor. Its sessions are with the servers
   and live on. Patroni tries again for retry_timeout, 9 s here, so the leader has to go on without a failed write.
-reference: catalogue 48
+reference: patroni#1588
 tags: [leader, dcs, consul]
 stack: { topology: consul, profile: fast, settings: { retryTimeout: 9 } }
 steps:

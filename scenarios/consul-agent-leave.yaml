@@ -9,7 +9,7 @@ description: >
   Consul ends the sessions of its node at once, long before ttl, and the leader key with them. The replicas see that
   there is no leader, ask it, and must not promote: it is alive. The agent is restarted, and the leader takes its key
   again (patroni#1661, #2070).
-reference: catalogue 47, patroni#1661, patroni#2070
+reference: patroni#1661, patroni#2070
 tags: [leader, dcs, consul]
 stack: { topology: consul, profile: fast }
 steps:

@@ -8,7 +8,7 @@ description: >
   As consul-leader-network-loss, with `checks: [serfHealth]`. Consul's other members take the agent for dead after some
   seconds, whatever the ttl, and Consul ends the session and deletes the leader key (patroni#2868). The replicas race
   for the key at once.
-reference: catalogue 46, patroni#2868, FINDINGS.md 40
+reference: patroni#2868, docs/findings.md#consul-health-check
 tags: [leader, failover, network, consul]
 hazard: >
   The key goes long before ttl, while the old leader may still take writes of clients that reach it. `checks: []`,

@@ -9,7 +9,7 @@ description: >
   container is killed (SIGKILL), its agent with it. Nothing releases the leader key: Consul ends the leader's session
   after twice its TTL, for which Patroni asks for half of ttl, and deletes the key with it. So the outage is that of
   leader-kill.
-reference: catalogue 2
+reference: Patroni's docs/replication_modes.rst
 tags: [leader, failover, consul]
 stack: { topology: consul, profile: fast }
 steps:

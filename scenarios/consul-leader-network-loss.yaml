@@ -8,7 +8,7 @@ description: >
   As leader-network-loss, in a cluster on Consul. Consul's members soon hold the agent for dead, but the session has no
   health check (`checks: []`), so it lives for its ttl and the leader has the time to demote itself. With a session that
   ends with its agent, replicas raced for the key within 15 s, whatever the ttl (patroni#2868, #522).
-reference: catalogue 46, patroni#2868, patroni#522
+reference: patroni#2868, patroni#522
 tags: [leader, failover, network, consul]
 stack: { topology: consul, profile: fast }
 steps:

@@ -7,7 +7,7 @@ act: >
 description: >
   Two of three Consul servers are killed. The third answers no consistent read, so the leader has to demote itself: no
   node takes writes, reads go on, and when Consul is back a node has to lead again without loss. Watched for 30 s.
-reference: catalogue 19
+reference: Patroni's docs/faq.rst, patroni#2167
 tags: [dcs, read-only, consul]
 stack: { topology: consul, profile: fast }
 steps:

@@ -7,7 +7,7 @@ description: >
   Three switchovers in synchronous mode. Patroni 3.2.0 and 3.2.1 on Consul gave the new leader its key and then postponed
   its promotion for a loop_wait (10 s here), since the /sync key had changed meanwhile: GET /leader answered 200 on a
   read-only node (patroni#2972). No write session may be routed there, and the outage has to stay well below loop_wait.
-reference: catalogue 49, patroni#2972
+reference: patroni#2972
 tags: [operations, failover, sync, consul]
 stack: { topology: consul, profile: fast, replication: sync, settings: { loopWait: 10, retryTimeout: 5 } }
 steps:

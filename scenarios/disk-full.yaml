@@ -7,7 +7,7 @@ act: >
 description: >
   Every node has a disk of its own of 384 MB; the leader's is filled to the last block for 30 s. Patroni looks at
   whether PostgreSQL runs and renews the leader key; it does not ask whether it can write.
-reference: 'catalogue 29, Patroni #1732, #2997'
+reference: patroni#1732, patroni#2997
 tags: [leader, postgresql, resources, hazard]
 hazard: >
   Writes fail for as long as the disk is full, and no replica takes over. No setting of Patroni closes this: alert on

@@ -8,7 +8,7 @@ description: >
   No name resolves in the leader's container, and Patroni is killed there. Its supervisor restarts it, but it has to
   look etcd up anew and cannot: it waits. The key expires, a replica is promoted, and PostgreSQL, which runs on
   without Patroni, takes writes until names resolve again.
-reference: catalogue 38, catalogue 9
+reference: patroni/dcs/etcd.py (DnsCachingResolver), Patroni's docs/watchdog.rst
 tags: [leader, network, process, failover, hazard]
 hazard: >
   A restart of Patroni during an outage of DNS orphans a primary that still takes writes. Write addresses, or names
@@ -30,7 +30,7 @@ expect:
   leader: changes
   writeOutage: any
   lostWrites: { sync: 0, async: bounded }
-  # The hazard has to show: were there none, the catalogue would be wrong.
+  # The hazard has to show: were there none, this scenario would be wrong.
   staleWrites: '>= 1'
   misroutes: 0
   timeline: '+1'

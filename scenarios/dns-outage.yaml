@@ -6,9 +6,9 @@ act: >
 description: >
   Patroni reaches etcd by name. No name resolves in the leader's container; 10 s later the etcd leader is killed, so
   that Patroni has to turn to another member. It keeps the addresses that it has looked up, so nothing happens.
-reference: catalogue 38
+reference: patroni/dcs/etcd.py (DnsCachingResolver)
 tags: [leader, network, dcs]
-# As in etcd-leader-loss: 3 s can be shorter than etcd's election (FINDINGS.md, 6).
+# As in etcd-leader-loss: 3 s can be shorter than etcd's election (docs/findings.md#short-retry_timeout).
 stack: { topology: haproxy, profile: fast, settings: { retryTimeout: 9 } }
 steps:
   - fault: dns-outage

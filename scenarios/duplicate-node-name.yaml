@@ -6,7 +6,7 @@ act: >
 description: >
   A second container starts with a replica's name and configuration and an empty disk. Patroni must refuse to run it;
   the cluster must not notice.
-reference: lab D, patroni/__main__.py (ensure_unique_name)
+reference: patroni/__main__.py (ensure_unique_name)
 tags: [operations]
 stack: { topology: haproxy, profile: fast }
 steps:

@@ -6,7 +6,7 @@ act: >
   endpoint health --cluster`.
 description: >
   One etcd member that does not lead is killed. Neither the cluster nor its clients may notice.
-reference: catalogue 17
+reference: etcd needs only a majority
 tags: [dcs]
 stack: { topology: haproxy, profile: fast }
 steps:

@@ -7,7 +7,7 @@ act: >
 description: >
   As etcd-leader-loss, but the member keeps its connections and answers nothing: Patroni has to time out before it asks
   another one. The freeze is longer than ttl, so a leader that went on waiting for that member would lose its key.
-reference: catalogue 18
+reference: patroni#3407
 tags: [dcs]
 stack: { topology: haproxy, profile: fast, settings: { retryTimeout: 9 } }
 steps:

@@ -6,7 +6,7 @@ act: >
 description: >
   The members of etcd lose each other, and Patroni reaches all of them. They answer with errors ("etcdserver: no leader")
   where a dead member refuses connections. Failsafe mode has to take both for an outage.
-reference: 'catalogue 62, Patroni #3572, zalando/postgres-operator #3055'
+reference: patroni#3572, zalando/postgres-operator#3055
 tags: [dcs, network, failsafe, published]
 stack: { topology: haproxy, profile: fast, settings: { failsafeMode: true } }
 steps:

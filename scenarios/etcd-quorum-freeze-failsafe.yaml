@@ -5,7 +5,7 @@ act: >
   Bring a majority of etcd back. Until then stop and restart no member: the leader goes on only while every one answers.
 description: >
   As etcd-quorum-loss-failsafe, but the members hang instead of refusing connections.
-reference: 'catalogue 62, Patroni #3403, #3572'
+reference: patroni#3403, patroni#3572
 tags: [dcs, failsafe, published]
 stack: { topology: haproxy, profile: fast, settings: { failsafeMode: true } }
 steps:

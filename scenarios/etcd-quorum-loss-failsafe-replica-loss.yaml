@@ -7,7 +7,7 @@ act: >
 description: >
   With failsafe_mode the leader goes on only while every member answers: when a replica dies as well, it has to
   demote itself.
-reference: catalogue 21, features/dcs_failsafe_mode.feature
+reference: Patroni's features/dcs_failsafe_mode.feature
 tags: [dcs, failsafe]
 stack: { topology: haproxy, profile: fast, settings: { failsafeMode: true } }
 steps:

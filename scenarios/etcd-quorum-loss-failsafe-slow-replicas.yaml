@@ -6,7 +6,7 @@ act: >
 description: >
   As etcd-quorum-loss-failsafe, with replicas that need 2.2 s for an answer. All members are alive, but Patroni waits for
   2 s only, and the leader demotes itself.
-reference: 'catalogue 59, Patroni #3550'
+reference: patroni#3550
 hazard: >
   failsafe_mode does not help when a member takes longer than 2 s to answer. That time is fixed in Patroni.
 tags: [dcs, failsafe, published, hazard]

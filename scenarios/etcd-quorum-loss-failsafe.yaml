@@ -6,7 +6,7 @@ act: >
   every one of them answers.
 description: >
   As etcd-quorum-loss with failsafe_mode: the leader hears from all members and goes on. Watched for 30 s.
-reference: catalogue 20, features/dcs_failsafe_mode.feature
+reference: Patroni's features/dcs_failsafe_mode.feature
 tags: [dcs, failsafe]
 stack: { topology: haproxy, profile: fast, settings: { failsafeMode: true } }
 steps:

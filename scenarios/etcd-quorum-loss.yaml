@@ -7,7 +7,7 @@ act: >
 description: >
   Two of three etcd members are killed. The leader cannot renew its key and has to demote itself: no node takes
   writes, reads go on, and when etcd is back the same node has to lead again without loss. Watched for 30 s.
-reference: lab B4b and B4c, catalogue 19, docs/faq.rst
+reference: Patroni's docs/faq.rst
 tags: [dcs, read-only]
 stack: { topology: haproxy, profile: fast }
 steps:
@@ -18,7 +18,8 @@ steps:
 expect:
   # etcd's new leader lets the leader key live on, so the same node has it.
   leader: stays
-  # Held for 30 s, of which the leader may go on for its ttl, 20 s; 3 to 16 s were seen (FINDINGS.md, 12).
+  # Held for 30 s, of which the leader may go on for its ttl, 20 s; 3 to 16 s were seen
+  # (docs/findings.md#late-demotion).
   writeOutage: '> 10s'
   lostWrites: 0
   staleWrites: 0

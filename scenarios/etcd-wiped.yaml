@@ -7,7 +7,7 @@ act: >
 description: >
   All three etcd members die, their disks are emptied, and they come back as a new, empty cluster. Patroni has to
   rebuild what was there, the configuration from patroni.dynamic.json, and go on with the same data.
-reference: catalogue 23, docs/faq.rst
+reference: Patroni's docs/faq.rst
 tags: [dcs]
 # A new etcd has had one election, and must not have had fewer than the old one: see etcd-wiped-lower-term.
 stack: { topology: haproxy, profile: fast, fresh: true }

@@ -6,7 +6,7 @@ act: >
   well, prefer a switchover.
 description: >
   POST /failover with a candidate, while the leader is well: as a switchover.
-reference: docs/rest_api.rst
+reference: Patroni's docs/rest_api.rst
 tags: [operations, failover]
 stack: { topology: haproxy, profile: fast }
 steps:

@@ -5,7 +5,7 @@ act: >
   Nothing during the outage: an upgraded replica takes over. Then go on with the upgrade.
 description: >
   The replicas have Patroni 4.1, and the leader still has 4.0, when the leader's host dies.
-reference: docs/releases.rst (4.1.0)
+reference: Patroni's docs/releases.rst (4.1.0)
 tags: [operations, upgrade, leader, failover]
 stack: { topology: haproxy, profile: fast, suite: trixie, patroniUpgrade: forky, fresh: true }
 steps:

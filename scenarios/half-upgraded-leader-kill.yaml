@@ -6,7 +6,7 @@ act: >
   to 3.1 first.
 description: >
   The replicas have the new Patroni, and the leader still has the old one, when the leader's host dies.
-reference: docs/releases.rst (4.0.0)
+reference: Patroni's docs/releases.rst (4.0.0)
 tags: [operations, upgrade, leader, failover]
 stack: { topology: haproxy, profile: fast, suite: bookworm, patroniUpgrade: trixie, fresh: true }
 steps:

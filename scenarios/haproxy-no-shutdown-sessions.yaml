@@ -8,7 +8,7 @@ description: >
   As leader-network-loss without on-marked-down shutdown-sessions: sessions stay pinned to the silent leader
   until the client gives up by itself. Our writers do so after their own time-out, so the outage stays near the
   usual one; an application without such time-outs hangs until timeout server.
-reference: 'catalogue 33, autobase #1562'
+reference: autobase#1562
 tags: [proxy, network, failover]
 stack: { topology: haproxy, profile: fast, settings: { haproxyOnMarkedDown: '' } }
 steps:
@@ -22,7 +22,8 @@ expect:
   lostWrites: { sync: 0, async: bounded }
   staleWrites: 0
   misroutes: 0
-  # Readers too stay where they are when their replica is promoted and marked down on 5001: FINDINGS.md, 11.
+  # Readers too stay where they are when their replica is promoted and marked down on 5001:
+  # docs/findings.md#readers-on-the-primary.
   readsOnPrimary: '< 2000'
   timeline: '+1'
   rejoin: { means: any, within: 75s }

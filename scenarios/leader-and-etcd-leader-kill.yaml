@@ -7,7 +7,7 @@ act: >
 description: >
   One host lost that ran both. The new etcd leader lets all leases begin anew when it takes over. So ttl counts from
   the election there, not from the last renewal.
-reference: catalogue 22, etcd server/lease/lessor.go
+reference: etcd server/lease/lessor.go
 tags: [leader, dcs, failover]
 stack: { topology: haproxy, profile: fast }
 steps:

@@ -8,7 +8,7 @@ description: >
   The replicas lose the leader's port 5432, and 3 s later the leader is cut off from etcd. It demotes itself while it
   is ahead of both replicas, and its REST API answers them. A replica is promoted nevertheless, and what only the old
   leader had is lost: its PostgreSQL cannot finish its shutdown, so it does not say how far it was.
-reference: 'catalogue 12, Patroni #2070, #1054'
+reference: patroni#2070, patroni#1054
 hazard: >
   What the leader acknowledged after it had lost its replicas is lost, however reachable it is. synchronous_mode
   closes this: the writes then wait for a standby. Do not shorten wal_sender_timeout for this: the old leader then
@@ -31,7 +31,7 @@ steps:
   - heal: all
 expect:
   leader: changes
-  # Did the old leader disqualify the others, there would be no leader for 45 s (FINDINGS.md, 28).
+  # Did the old leader disqualify the others, there would be no leader for 45 s (docs/findings.md#stopping-leader).
   writeOutage: predicted
   # The hazard has to show: 3 s of writes at least.
   lostWrites: { sync: 0, async: '>= 300' }

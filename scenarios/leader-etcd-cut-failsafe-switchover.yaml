@@ -7,7 +7,7 @@ act: >
 description: >
   The leader is cut off from etcd for 90 s, several times the ttl, and goes on in failsafe mode. Its keys are gone then.
   After the cut they have to come back, which a switchover needs.
-reference: 'catalogue 63, Patroni #3552'
+reference: patroni#3552
 tags: [leader, network, dcs, failsafe, published]
 stack: { topology: haproxy, profile: fast, settings: { failsafeMode: true } }
 steps:

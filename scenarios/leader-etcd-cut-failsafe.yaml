@@ -7,7 +7,7 @@ act: >
 description: >
   As leader-etcd-cut with failsafe_mode: all members still answer each other, so the leader stays primary and
   no replica races for the key. Watched for 40 s, twice the ttl.
-reference: catalogue 13, docs/dcs_failsafe_mode.rst
+reference: Patroni's docs/dcs_failsafe_mode.rst
 tags: [leader, network, dcs, failsafe]
 stack: { topology: haproxy, profile: fast, settings: { failsafeMode: true } }
 steps:

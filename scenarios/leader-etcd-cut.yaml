@@ -7,7 +7,7 @@ act: >
 description: >
   The leader is cut off from etcd only; clients and replicas still reach it. Without failsafe mode it has to
   demote itself before its key expires, and a replica is promoted.
-reference: catalogue 12
+reference: patroni/ha.py
 tags: [leader, network, dcs, failover]
 stack: { topology: haproxy, profile: fast }
 steps:

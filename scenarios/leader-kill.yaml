@@ -8,7 +8,7 @@ description: >
   The leader's container is killed (SIGKILL), as in a power loss: the leader key is not released, so the replicas wait
   for its ttl to run out before one of them promotes. The writes that had not reached that replica are lost, within the
   bounds of asynchronous replication. Then the old leader is started again and has to come back as a replica.
-reference: catalogue 2
+reference: Patroni's docs/replication_modes.rst
 tags: [leader, failover]
 stack: { topology: haproxy, profile: fast }
 steps:

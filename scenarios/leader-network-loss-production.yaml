@@ -5,9 +5,9 @@ act: >
   Nothing while it fails over. Once the network is back, give the old leader two minutes to stream again before
   you reinitialise it (`patronictl reinit`).
 description: >
-  As leader-network-loss with 30/10/10 and lab B's HAProxy (3 s/1 s, fall 3, rise 4): lab B saw no leader behind
-  HAProxy for 24.5 s.
-reference: lab B2, B2', catalogue 11
+  As leader-network-loss with Patroni's defaults (ttl 30, loop_wait 10, retry_timeout 10) and slower checks of HAProxy
+  (inter 3s, fastinter 1s, fall 3, rise 4).
+reference: Patroni's docs/dcs_failsafe_mode.rst
 tags: [leader, failover, network, production]
 stack: { topology: haproxy, profile: production }
 steps:
@@ -22,5 +22,5 @@ expect:
   staleWrites: 0
   misroutes: 0
   timeline: '+1'
-  # 80 s when it was measured: PostgreSQL's shutdown waited for authentication_timeout, FINDINGS.md, 1.
+  # 80 s when it was measured: PostgreSQL's shutdown waited for authentication_timeout, docs/findings.md#slow-rejoin.
   rejoin: { means: any, within: 120s }

@@ -9,7 +9,7 @@ description: >
   it keeps running. It has to demote itself before another node takes writes: that is what the stale writes check, by
   writing to every node directly. With its network back, the old leader has to follow the new timeline, by pg_rewind
   where it has WAL that no other node has.
-reference: lab B2, B2', catalogue 11
+reference: Patroni's docs/dcs_failsafe_mode.rst
 tags: [leader, failover, network]
 stack: { topology: haproxy, profile: fast }
 steps:
@@ -24,5 +24,5 @@ expect:
   staleWrites: 0
   misroutes: 0
   timeline: '+1'
-  # Usually 6 s; 74 s were measured where forgotten connections held up the shutdown: FINDINGS.md, 20.
+  # Usually 6 s; 74 s were measured where forgotten connections held up the shutdown: docs/findings.md#slow-rejoin.
   rejoin: { means: [restart, rewind], within: 120s }

@@ -5,9 +5,9 @@ act: >
   Nothing while it fails over. Expect to lose a few writes that the old leader acknowledged when it resumed, and set
   up a watchdog (`watchdog.mode: required`).
 description: >
-  The container of the leader is paused, as a stalled hypervisor does, and goes on after the failover. It must find
-  that it no longer leads; what it acknowledges until then is counted as stale (FINDINGS.md, 10).
-reference: 'catalogue 10, Patroni #2787'
+  The container of the leader is paused, as a stalled hypervisor does, and goes on after the failover. It must find that
+  it no longer leads; what it acknowledges until then is counted as stale (docs/findings.md#thawed-leader).
+reference: patroni#2787
 hazard: >
   What clients had sent to the leader before it froze it carries out and acknowledges when it goes on, on the old
   timeline: those writes are lost with the rewind. A watchdog closes this where it runs on while the host hangs. That of

@@ -7,7 +7,7 @@ act: >
 description: >
   The leader is cut off from both replicas, and reaches etcd and its clients. No failover, and with asynchronous
   replication no failed write. Watched for 25 s, longer than the ttl.
-reference: 'catalogue 14, Patroni #1347'
+reference: patroni#1347
 tags: [leader, network]
 stack: { topology: haproxy, profile: fast }
 steps:

@@ -6,7 +6,7 @@ act: >
   list`).
 description: >
   The leader's container is stopped gracefully and started again at once, as after an update of its host.
-reference: catalogue 1
+reference: patroni/ha.py, patroni#2067
 tags: [leader, operations]
 stack: { topology: haproxy, profile: fast }
 steps:

@@ -8,7 +8,7 @@ description: >
   The leader's container is stopped gracefully (SIGTERM), as for maintenance: PostgreSQL shuts down, its last WAL
   reaches a replica, and Patroni releases the leader key. So no replica waits for the ttl, nothing is lost, and the old
   leader follows the new one without pg_rewind once it is started again.
-reference: catalogue 1, lab A
+reference: patroni/ha.py, patroni#2067
 tags: [leader, failover]
 stack: { topology: haproxy, profile: fast }
 steps:
@@ -18,7 +18,8 @@ steps:
   - heal: all
 expect:
   leader: changes
-  # No ttl is waited for: with a key that only expires it would be 20 s (FINDINGS.md, 5), and the bound is 9 s.
+  # No ttl is waited for: with a key that only expires it would be 20 s (docs/findings.md#election-delay), and the bound
+  # is 9 s.
   writeOutage: predicted
   lostWrites: 0
   staleWrites: 0

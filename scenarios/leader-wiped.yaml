@@ -6,7 +6,7 @@ act: >
 description: >
   The leader's host is replaced within its ttl, under the same name. Patroni finds no data but its own leader key. It
   has to give the key away, and must not make a new cluster.
-reference: 'catalogue 54, Patroni #542, #420'
+reference: patroni#542, patroni#420
 tags: [leader, failover, published]
 stack: { topology: haproxy, profile: fast }
 steps:

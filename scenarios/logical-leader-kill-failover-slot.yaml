@@ -8,7 +8,7 @@ description: >
   As logical-leader-kill, but PostgreSQL 17 copies the slot to the replicas, not Patroni: the subscription has
   `failover`, and the replicas have `sync_replication_slots` and `hot_standby_feedback` on. Patroni 4.0 writes the dbname
   that this needs into primary_conninfo, and has to be told with `ignore_slots` to leave the slot alone.
-reference: catalogue 31, lab A, PostgreSQL 17 logical replication failover
+reference: PostgreSQL 17 logical replication failover
 tags: [leader, failover, logical]
 stack:
   topology: logical

@@ -5,7 +5,7 @@ act: >
   Nothing: it is planned. Afterwards check that the subscriber follows (`pg_stat_subscription` there has a pid).
 description: >
   As logical-switchover, but PostgreSQL 17 copies the slot to the replicas (sync_replication_slots), not Patroni.
-reference: catalogue 31, lab A, PostgreSQL 17 logical replication failover
+reference: PostgreSQL 17 logical replication failover
 tags: [operations, failover, logical]
 stack:
   topology: logical

@@ -6,7 +6,7 @@ act: >
 description: >
   As switchover, with a logical subscriber that follows the leader through HAProxy, and a permanent slot. The subscriber
   has to follow the new leader without a missed or doubled row.
-reference: catalogue 31, lab A
+reference: Patroni's features/permanent_slots.feature
 tags: [operations, failover, logical]
 stack: { topology: logical, profile: fast }
 steps:

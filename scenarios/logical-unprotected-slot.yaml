@@ -8,7 +8,7 @@ description: >
   As logical-switchover, but the subscription made its slot itself, and Patroni does not know it. The new leader has no
   such slot. The subscriber asks for it every 5 s in vain, and misses every row that the new leader takes. A slot made
   anew would begin at its own time: the rows before it would still be missed.
-reference: catalogue 31
+reference: Patroni's features/permanent_slots.feature
 tags: [operations, failover, logical, hazard]
 hazard: >
   A slot that CREATE SUBSCRIPTION made exists on one node. After any failover or switchover the subscriber stands still,

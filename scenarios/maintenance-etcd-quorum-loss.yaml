@@ -8,7 +8,7 @@ description: >
   Maintenance mode is on, and two of three etcd members are killed for 45 s. PostgreSQL stays a writable primary, as
   maintenance mode promises. But Patroni answers 503 on /primary once ttl has passed since it last renewed its key, so
   HAProxy takes the leader out and no client can write until etcd is back.
-reference: 'catalogue 19 and docs/pause.rst'
+reference: Patroni's docs/pause.rst
 hazard: >
   Maintenance mode keeps PostgreSQL running without etcd, but not the way to it: a proxy that checks /primary has no
   server after ttl. No setting closes this. Have a way to the leader that does not ask Patroni, or end maintenance
@@ -28,7 +28,8 @@ steps:
   - wait: 5s
   - heal: all
 expect:
-  # PostgreSQL is neither demoted nor promoted again: the same node on the same timeline (FINDINGS.md, 27).
+  # PostgreSQL is neither demoted nor promoted again: the same node on the same timeline
+  # (docs/findings.md#pause-mode-without-etcd).
   leader: stays
   timeline: same
   # 45 s without etcd, of which the REST API goes on for ttl, 20 s.

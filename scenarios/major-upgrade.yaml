@@ -7,7 +7,7 @@ act: >
 description: >
   Every node is stopped, pg_upgrade takes over the leader's data, and the replicas are cloned anew. The cluster has a
   new system identifier, so its keys in the DCS are removed in between.
-reference: docs/existing_data.rst
+reference: Patroni's docs/existing_data.rst
 tags: [operations, upgrade]
 stack: { topology: haproxy, profile: fast, versions: { postgresql: bookworm }, postgresqlUpgrade: trixie, fresh: true }
 steps:

@@ -8,7 +8,7 @@ description: >
   The smallest cluster has one etcd, so any restart of it is a loss of the DCS. The leader cannot renew its key and has
   to demote itself when its requests have failed for retry_timeout: no node takes writes, reads go on. etcd comes back
   with its data, and the same node leads again without loss. Three members would survive the loss of one. Watched for 30 s.
-reference: catalogue 41, docs/faq.rst
+reference: Patroni's docs/faq.rst
 tags: [dcs, read-only, minimal]
 stack: { topology: minimal, profile: fast }
 steps:

@@ -9,7 +9,7 @@ description: >
   takes writes (libpq, `target_session_attrs=read-write`). The leader's container is stopped gracefully; Patroni gives
   the leader key away, the only replica is promoted on the next timeline, and a client finds it with its next attempt.
   The old leader comes back as a replica and never as a second leader.
-reference: lab A
+reference: patroni/ha.py, patroni#2067
 tags: [leader, failover, minimal]
 stack: { topology: minimal, profile: fast }
 steps:

@@ -7,7 +7,7 @@ act: >
 description: >
   Only what comes in to the leader from other members is dropped; what it sends still arrives. TCP needs both
   ways, so it has to demote itself as if it were cut off.
-reference: catalogue 11
+reference: Patroni's docs/dcs_failsafe_mode.rst
 tags: [leader, failover, network]
 stack: { topology: haproxy, profile: fast }
 steps:

@@ -7,7 +7,7 @@ act: >
 description: >
   Both replicas get the new Patroni at the same time, while the old one leads. A planned switchover makes one of them
   the leader, and then the old leader is upgraded. PostgreSQL stays at its version.
-reference: docs/releases.rst (4.1.0)
+reference: Patroni's docs/releases.rst (4.1.0)
 tags: [operations, upgrade]
 stack: { topology: haproxy, profile: fast, suite: trixie, patroniUpgrade: forky, fresh: true }
 steps:

@@ -7,7 +7,7 @@ act: >
 description: >
   SIGSTOP of Patroni on the leader, PostgreSQL left alone, no watchdog: the key expires, a replica is promoted,
   and the old primary still takes writes. The planted twin of this file asks for none and has to fail.
-reference: catalogue 7, features/frozen_patroni.feature
+reference: Patroni's features/frozen_patroni.feature
 tags: [leader, process, failover, hazard]
 hazard: >
   A frozen Patroni cannot demote its PostgreSQL, which takes writes beside the new primary; a watchdog
@@ -25,7 +25,7 @@ expect:
   leader: changes
   writeOutage: any
   lostWrites: { sync: 0, async: bounded }
-  # The hazard has to show: were there none, the catalogue would be wrong.
+  # The hazard has to show: were there none, this scenario would be wrong.
   staleWrites: '>= 1'
   misroutes: 0
   timeline: '+1'

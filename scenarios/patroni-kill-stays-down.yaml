@@ -8,7 +8,7 @@ description: >
   SIGKILL of Patroni on the leader, and it is not started again: PostgreSQL is an orphan that still takes writes. The
   key expires, a replica is promoted, and two nodes are writable until Patroni is back. HAProxy takes the node
   out, since port 8008 refuses.
-reference: catalogue 9, docs/watchdog.rst
+reference: Patroni's docs/watchdog.rst
 tags: [leader, process, failover, hazard]
 hazard: >
   An orphaned primary takes writes beside the new one until Patroni is back; a watchdog (watchdog.mode required)
@@ -26,7 +26,7 @@ expect:
   leader: changes
   writeOutage: any
   lostWrites: { sync: 0, async: bounded }
-  # The hazard has to show: were there none, the catalogue would be wrong.
+  # The hazard has to show: were there none, this scenario would be wrong.
   staleWrites: '>= 1'
   misroutes: 0
   timeline: '+1'

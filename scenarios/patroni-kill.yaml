@@ -6,7 +6,7 @@ act: >
 description: >
   SIGKILL of Patroni on the leader; its supervisor starts it again at once, as systemd does. PostgreSQL goes on:
   no failover, the same timeline.
-reference: lab B3, catalogue 8
+reference: a restart of Patroni within ttl causes no failover
 tags: [leader, process]
 stack: { topology: haproxy, profile: fast }
 steps:

@@ -5,9 +5,9 @@ act: >
   Give PgBouncer one host: 127.0.0.1 where it runs beside PostgreSQL, or a proxy that follows the leader. No setting of
   PgBouncer makes it ask which node leads.
 description: >
-  No fault at all. One [databases] entry names all nodes, as lab B has published it. PgBouncer takes them in turn, so
-  that two of three new server connections lead to a replica, and a writer that gets one is told 25006.
-reference: lab B, pgbouncer#187
+  No fault at all. One [databases] entry names all nodes. PgBouncer takes them in turn, so that two of three new server
+  connections lead to a replica, and a writer that gets one is told 25006.
+reference: pgbouncer#187
 tags: [pgbouncer, hazard, routes]
 hazard: >
   Writers land on replicas. The entry `host=127.0.0.1` behind a proxy that asks Patroni closes it. PgBouncer alone has no

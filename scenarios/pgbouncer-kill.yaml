@@ -4,10 +4,10 @@ title: PgBouncer dies on the leader
 act: >
   Nothing: its supervisor starts PgBouncer again, and clients reconnect. Check that its unit has `Restart=on-failure`.
 description: >
-  SIGKILL of the PgBouncer beside the leader, as lab B has one on each database host. HAProxy's check asks Patroni, not
-  PgBouncer, so it goes on sending clients there: they are refused until PgBouncer is back. The unit of Debian 12 has no
-  Restart=, so there it stays down, while Patroni and HAProxy find the leader healthy.
-reference: lab B
+  SIGKILL of the PgBouncer beside the leader. HAProxy's check asks Patroni, not PgBouncer, so it goes on sending clients
+  there: they are refused until PgBouncer is back. The unit of Debian 12 has no Restart=, so there it stays down, while
+  Patroni and HAProxy find the leader healthy.
+reference: HAProxy's check does not see PgBouncer
 tags: [pgbouncer, process, routes]
 stack: { topology: routes, profile: fast, routes: [haproxy-pgbouncer] }
 steps:

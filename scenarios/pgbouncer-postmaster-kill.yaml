@@ -7,7 +7,7 @@ act: >
 description: >
   As postmaster-kill, with a PgBouncer before each PostgreSQL and its default server_login_retry of 15 s. PgBouncer
   fails to connect once while PostgreSQL restarts, tries no more for 15 s, and refuses every client meanwhile.
-reference: catalogue 3, pgbouncer#872
+reference: pgbouncer#872
 tags: [pgbouncer, leader, process, routes]
 hazard: >
   A crash of PostgreSQL that takes 2 s without PgBouncer takes 15 s with it. `server_login_retry = 1` closes

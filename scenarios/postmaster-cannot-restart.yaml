@@ -7,7 +7,7 @@ act: >
 description: >
   The postmaster is killed and its program is gone, as after a broken upgrade. Patroni cannot restart it: it has to give
   the leader key up, and a replica takes over.
-reference: catalogue 5
+reference: Patroni's features/recovery.feature
 tags: [leader, postgresql]
 stack: { topology: haproxy, profile: fast }
 steps:

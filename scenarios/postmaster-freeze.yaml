@@ -7,13 +7,13 @@ act: >
 description: >
   SIGSTOP of the postmaster and nothing else. Sessions that are open go on, new ones hang. Patroni sees a
   process that exists and keeps the leader key. Watched for 30 s.
-reference: 'catalogue 6, Patroni #1371'
+reference: patroni#1371
 tags: [leader, process, hazard]
 hazard: >
   Patroni does not fail over from a PostgreSQL that hangs but exists; no setting closes this gap, so watch new
   sessions from outside and alert.
 stack: { topology: haproxy, profile: fast }
-# Long: PostgreSQL first answers every client that has given up meanwhile (FINDINGS.md, 9).
+# Long: PostgreSQL first answers every client that has given up meanwhile (docs/findings.md#reconnect-storms).
 after: 30s
 steps:
   - fault: process

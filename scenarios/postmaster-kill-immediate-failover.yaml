@@ -7,7 +7,7 @@ act: >
 description: >
   As postmaster-kill, with primary_start_timeout 0: Patroni gives the leader key away instead of waiting for
   crash recovery.
-reference: catalogue 4, features/recovery.feature
+reference: Patroni's features/recovery.feature
 tags: [leader, process, failover]
 stack: { topology: haproxy, profile: fast, settings: { primaryStartTimeout: 0 } }
 steps:

@@ -7,7 +7,7 @@ act: >
 description: >
   SIGKILL of the postmaster. Patroni starts PostgreSQL again in place (primary_start_timeout 300): the same node
   leads on the same timeline, and nothing is lost.
-reference: catalogue 3, features/recovery.feature
+reference: Patroni's features/recovery.feature
 tags: [leader, process]
 stack: { topology: haproxy, profile: fast }
 steps:

@@ -7,7 +7,7 @@ act: >
 description: >
   All nodes are killed, etcd last, and started again after 5 s: the same data, one leader, no acknowledged write
   lost.
-reference: catalogue 37
+reference: a restart of all hosts loses no acknowledged write
 tags: [power]
 stack: { topology: haproxy, profile: fast }
 steps:
@@ -26,6 +26,6 @@ expect:
   writeOutage: '> 5s'
   lostWrites: 0
   staleWrites: 0
-  # A HAProxy that starts takes every server for UP until it has checked it: FINDINGS.md, 7.
+  # A HAProxy that starts takes every server for UP until it has checked it: docs/findings.md#haproxy-start.
   misroutes: '< 100'
   readsOnPrimary: '< 100'

@@ -6,7 +6,7 @@ act: >
 description: >
   As leader-kill with synchronous_mode quorum (Patroni 4.0 and later): a commit waits for any one of the two replicas,
   and only a replica that has all of it may lead. No acknowledged write may be lost.
-reference: catalogue 39, docs/replication_modes.rst
+reference: Patroni's docs/replication_modes.rst
 tags: [leader, sync, failover]
 stack: { topology: haproxy, profile: fast, patroni: { synchronous_mode: quorum } }
 steps:

@@ -4,11 +4,11 @@ title: The etcd leader dies, two nodes
 act: >
   Nothing at once. Bring the member back soon, since the next loss takes etcd's quorum.
 description: >
-  Lab B4a: one of three etcd members dies, the etcd leader. The two others elect a new one. There are errors in Patroni's
-  log, and the cluster goes on.
-reference: lab B4a, catalogue 18
+  One of three etcd members dies, the etcd leader. The two others elect a new one. There are errors in Patroni's log,
+  and the cluster goes on.
+reference: patroni#3407
 tags: [dcs, reference]
-stack: { topology: reference, profile: lab-b }
+stack: { topology: reference, profile: reference }
 steps:
   - fault: kill
     target: etcd-leader

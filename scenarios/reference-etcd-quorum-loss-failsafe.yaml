@@ -5,12 +5,11 @@ act: >
   Restore etcd's quorum soon. Until then stop and restart no member of the cluster: the leader goes on only while the
   replica answers it.
 description: >
-  Lab B4b with the lab's settings really in force: failsafe_mode is in the DCS, and the leader reaches the replica's
-  REST API. It keeps taking writes, so the lab's read-only cluster is not explained by what it published
-  (FINDINGS.md, 31).
-reference: lab B4b, catalogue 20, features/dcs_failsafe_mode.feature
+  Two of three etcd members die. failsafe_mode is in the DCS, and the leader reaches the replica's REST API. It keeps
+  taking writes (docs/findings.md#inactive-failsafe).
+reference: Patroni's features/dcs_failsafe_mode.feature
 tags: [dcs, failsafe, reference]
-stack: { topology: reference, profile: lab-b }
+stack: { topology: reference, profile: reference }
 steps:
   - fault: kill
     target: etcd-majority

@@ -6,11 +6,11 @@ act: >
   says so before etcd is lost.
 description: >
   As reference-etcd-quorum-loss-failsafe, with a firewall between the nodes that passes PostgreSQL and not the REST API.
-  Nothing shows it while etcd is well. Without etcd, the leader asks the replica in vain and has to demote itself:
-  another way to lab B's read-only cluster (FINDINGS.md, 31).
-reference: lab B4b and B4c, catalogue 21, docs/dcs_failsafe_mode.rst
+  Nothing shows it while etcd is well. Without etcd, the leader asks the replica in vain and has to demote itself, so
+  the cluster is read-only (docs/findings.md#inactive-failsafe).
+reference: Patroni's docs/dcs_failsafe_mode.rst
 tags: [dcs, failsafe, read-only, reference]
-stack: { topology: reference, profile: lab-b }
+stack: { topology: reference, profile: reference }
 steps:
   - fault: partition
     target: leader

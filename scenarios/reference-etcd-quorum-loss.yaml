@@ -5,12 +5,11 @@ act: >
   Restore etcd's quorum: start a lost member. PostgreSQL needs nothing: it is read-only until then, and a node leads
   again by itself.
 description: >
-  Lab B4b and B4c as they were observed: a second etcd member is lost, HAProxy has no leader, reads go on, and both nodes
-  refuse writes; with etcd back the same node leads again. That takes a cluster without failsafe_mode, although the lab's
-  configuration has it: FINDINGS.md, 31.
-reference: lab B4b and B4c, catalogue 19, docs/faq.rst
+  A second etcd member is lost, HAProxy has no leader, reads go on, and both nodes refuse writes; with etcd back the
+  same node leads again. That takes a cluster without failsafe_mode in force (docs/findings.md#inactive-failsafe).
+reference: Patroni's docs/faq.rst
 tags: [dcs, read-only, reference]
-stack: { topology: reference, profile: lab-b, settings: { failsafeMode: false } }
+stack: { topology: reference, profile: reference, settings: { failsafeMode: false } }
 steps:
   - fault: kill
     target: etcd-majority

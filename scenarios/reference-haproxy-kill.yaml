@@ -5,12 +5,12 @@ act: >
   Nothing at once: the address moves to the other proxy. Start the dead one soon, and expect a second, short interruption
   when it takes the address back.
 description: >
-  Lab B's pair of HAProxies with keepalived. The host with the address is killed; keepalived on the other one takes it
-  after 3 × advert_int 2 s without an advertisement, and sessions reconnect. When the first one is back, it has the
+  Two HAProxies share an address by keepalived. The host with the address is killed; keepalived on the other one takes
+  it after 3 × advert_int 2 s without an advertisement, and sessions reconnect. When the first one is back, it has the
   higher priority and takes the address again, with a HAProxy that has checked no server yet.
-reference: lab B, catalogue 35
+reference: keepalived.conf(5)
 tags: [proxy, vip, reference]
-stack: { topology: reference, profile: lab-b }
+stack: { topology: reference, profile: reference }
 steps:
   - fault: kill
     target: haproxy1
@@ -21,6 +21,6 @@ expect:
   writeOutage: '< 15s'
   lostWrites: 0
   staleWrites: 0
-  # A HAProxy that starts takes every server for UP until it has checked it: FINDINGS.md, 7.
+  # A HAProxy that starts takes every server for UP until it has checked it: docs/findings.md#haproxy-start.
   misroutes: '< 100'
   timeline: same

@@ -4,11 +4,12 @@ title: keepalived dies beside the proxy with the address
 act: >
   Nothing: the other keepalived takes the address. Start keepalived again; the address then goes back.
 description: >
-  Lab B's pair of HAProxies. SIGKILL of keepalived on the host with the address, and it stays down; HAProxy there goes
-  on. keepalived's child process ends with it, removes the address and says so to the other host (FINDINGS.md, 34).
-reference: lab B, catalogue 35
+  Two HAProxies share an address by keepalived. SIGKILL of keepalived on the host with the address, and it stays down;
+  HAProxy there goes on. keepalived's child process ends with it, removes the address and says so to the other host
+  (docs/findings.md#keepalived-weight).
+reference: keepalived.conf(5)
 tags: [proxy, vip, reference]
-stack: { topology: reference, profile: lab-b }
+stack: { topology: reference, profile: reference }
 steps:
   - fault: process
     target: vip-holder

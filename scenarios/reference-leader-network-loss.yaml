@@ -5,12 +5,11 @@ act: >
   Bring the old leader's network back, or switch synchronous_mode_strict off (`patronictl edit-config`): the new leader
   takes no commit without a standby, and it has none.
 description: >
-  Lab B2 and B2' with lab B's settings. The replica promotes, and HAProxy sends writes there. With
-  synchronous_mode_strict it may acknowledge none, since its only standby is the node that was lost. The lab saw writes
-  again once the replica had promoted, so its cluster cannot have run with that setting in force (FINDINGS.md, 30).
-reference: lab B2, B2', catalogue 25
+  The leader of two nodes is cut off. The replica promotes, and HAProxy sends writes there. With synchronous_mode_strict
+  it may acknowledge none, since its only standby is the node that was lost (docs/findings.md#strict-mode).
+reference: Patroni's docs/replication_modes.rst
 tags: [leader, failover, network, sync, reference]
-stack: { topology: reference, profile: lab-b }
+stack: { topology: reference, profile: reference }
 steps:
   - fault: partition
     target: leader

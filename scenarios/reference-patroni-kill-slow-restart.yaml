@@ -5,12 +5,11 @@ act: >
   Nothing: Patroni comes back, and PostgreSQL goes on. Let the supervisor restart it at once (systemd, RestartSec), so
   that clients do not notice.
 description: >
-  Lab B3 with a supervisor that waits for 5 s. HAProxy's checks of port 8008 fail for longer than `fall 3` allows, so it
-  ends the sessions of a healthy leader, and needs four good checks to take it again. That is the lab's 7.5 s without
-  writes.
-reference: lab B3, catalogue 8
+  Patroni is killed on the leader, and its supervisor waits for 5 s. HAProxy's checks of port 8008 fail for longer than
+  `fall 3` allows, so it ends the sessions of a healthy leader, and needs four good checks to take it again.
+reference: a restart of Patroni within ttl causes no failover
 tags: [leader, process, sync, reference]
-stack: { topology: reference, profile: lab-b }
+stack: { topology: reference, profile: reference }
 steps:
   - fault: process
     target: leader

@@ -4,12 +4,12 @@ title: Patroni dies and is restarted, two nodes
 act: >
   Nothing: its supervisor starts Patroni again, and PostgreSQL goes on. Afterwards look in its log for the cause.
 description: >
-  Lab B3: SIGKILL of Patroni on the leader; its supervisor starts it again at once, as systemd does. PostgreSQL goes on,
-  the same node leads on the same timeline. Clients notice all the same where HAProxy marks the leader down: its REST
-  API is away, and then says 503 until the first HA cycle is over. The lab saw about 7.5 s without writes.
-reference: lab B3, catalogue 8
+  SIGKILL of Patroni on the leader; its supervisor starts it again at once, as systemd does. PostgreSQL goes on, the
+  same node leads on the same timeline. Clients notice all the same where HAProxy marks the leader down: its REST API is
+  away, and then says 503 until the first HA cycle is over.
+reference: a restart of Patroni within ttl causes no failover
 tags: [leader, process, sync, reference]
-stack: { topology: reference, profile: lab-b }
+stack: { topology: reference, profile: reference }
 steps:
   - fault: process
     target: leader

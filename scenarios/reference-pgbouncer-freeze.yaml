@@ -6,11 +6,11 @@ act: >
 description: >
   PgBouncer on the leader's host freezes; PostgreSQL and Patroni are well. HAProxy's check asks Patroni on port 8008,
   which says that this node leads, and so sends every session to a pooler that does not answer.
-reference: lab B, catalogue 52
+reference: HAProxy's check does not see PgBouncer
 tags: [leader, pooler, reference]
 hazard: >
   HAProxy's check of port 8008 does not see PgBouncer: writes are down for as long as PgBouncer is, on a healthy cluster.
-stack: { topology: reference, profile: lab-b }
+stack: { topology: reference, profile: reference }
 steps:
   - fault: process
     target: leader

@@ -4,11 +4,11 @@ title: PgBouncer dies on the leader, two nodes
 act: >
   Nothing: its supervisor starts PgBouncer again, and clients reconnect. Check that its unit has `Restart=on-failure`.
 description: >
-  Lab B has a PgBouncer on each database host. That of the leader gets SIGKILL. HAProxy's check asks Patroni, not
-  PgBouncer, so it goes on sending clients there: they are refused until PgBouncer is back.
-reference: lab B
+  Each database host has a PgBouncer. That of the leader gets SIGKILL. HAProxy's check asks Patroni, not PgBouncer, so
+  it goes on sending clients there: they are refused until PgBouncer is back.
+reference: HAProxy's check does not see PgBouncer
 tags: [pgbouncer, process, reference]
-stack: { topology: reference, profile: lab-b }
+stack: { topology: reference, profile: reference }
 steps:
   - fault: process
     target: leader

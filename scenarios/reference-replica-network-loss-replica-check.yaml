@@ -5,14 +5,14 @@ act: >
   Repair the replica's network, or let readers use the leader until then (port 5000, or `/health` as HAProxy's check of
   port 5001): no other node may serve them.
 description: >
-  As lab B1, with `/replica` as HAProxy's check of port 5001: it refuses the leader. The only replica is away, so
-  readers have no server for as long as that lasts. synchronous_mode_strict is off, to show reads alone: writes wait
-  until Patroni has given up the standby.
-reference: lab B1
+  As reference-replica-network-loss, with `/replica` as HAProxy's check of port 5001: it refuses the leader. The only
+  replica is away, so readers have no server for as long as that lasts. synchronous_mode_strict is off, to show reads
+  alone: writes wait until Patroni has given up the standby.
+reference: Patroni's docs/rest_api.rst
 tags: [replica, network, sync, reference]
 stack:
   topology: reference
-  profile: lab-b
+  profile: reference
   settings: { haproxyRoCheck: OPTIONS /replica, synchronousModeStrict: false }
 steps:
   - fault: partition

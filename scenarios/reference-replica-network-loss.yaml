@@ -5,12 +5,12 @@ act: >
   Repair the replica's network at once, or switch synchronous_mode_strict off (`patronictl edit-config`): commits wait
   for the only standby. Its reads move to the leader by themselves.
 description: >
-  Lab B1 with lab B's settings. The check of port 5001 is `/health`, so that its readers move to the leader once HAProxy
-  has marked the replica down: the lab saw about 15 s from the last read to the first one of the leader. The lab does
-  not mention writes. With synchronous_mode_strict and one standby they have to wait until that standby is back.
-reference: lab B1, catalogue 25
+  The only replica is cut off. The check of port 5001 is `/health`, so that its readers move to the leader once HAProxy
+  has marked the replica down. With synchronous_mode_strict and one standby, writes have to wait until that standby is
+  back.
+reference: Patroni's docs/replication_modes.rst
 tags: [replica, network, sync, reference]
-stack: { topology: reference, profile: lab-b }
+stack: { topology: reference, profile: reference }
 steps:
   - fault: partition
     target: any-replica

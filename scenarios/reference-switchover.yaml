@@ -8,9 +8,9 @@ description: >
   POST /switchover with a PgBouncer on each database host, which leads to the PostgreSQL beside it. Sessions of the old
   leader's PgBouncer would stay on a read-only server (pgbouncer#1311); HAProxy ends them when it marks that node down
   (on-marked-down shutdown-sessions), and new ones go to the new leader's PgBouncer.
-reference: lab B, catalogue 30, catalogue 34
+reference: Patroni's docs/rest_api.rst, pgbouncer#1311
 tags: [operations, failover, sync, pooler, reference]
-stack: { topology: reference, profile: lab-b }
+stack: { topology: reference, profile: reference }
 steps:
   # A new leader names its synchronous standby in a later HA cycle; until then Patroni refuses (412).
   - wait: until-recovered

@@ -6,12 +6,12 @@ act: >
 description: >
   The second proxy does not hear the first one any more, and takes the address as well. Clients reach the host that they
   heard of last by ARP, and both of them lead to the leader that Patroni has: nothing may be lost or routed wrongly.
-reference: lab B, catalogue 51
+reference: RFC 5798
 tags: [proxy, vip, network, reference]
 hazard: >
   VRRP has no quorum: two hosts that do not hear each other both have the address. It does little harm here, since
   both proxies ask Patroni for the leader.
-stack: { topology: reference, profile: lab-b }
+stack: { topology: reference, profile: reference }
 steps:
   - fault: partition
     target: haproxy2

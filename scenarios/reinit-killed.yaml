@@ -7,7 +7,7 @@ act: >
 description: >
   A replica takes a base backup when its host dies. What it had copied is neither empty nor a database. After the start
   Patroni says so in its log, and waits. A second reinit repairs it.
-reference: 'catalogue 58, zalando/postgres-operator #1587, Patroni #747'
+reference: zalando/postgres-operator#1587, patroni#747
 hazard: >
   The replica stays out until it is reinitialised. No setting changes that.
 tags: [replica, published, hazard]

@@ -5,7 +5,7 @@ act: >
   Nothing: there is one replica less until its base backup is done. Watch `patronictl list` until it streams.
 description: >
   POST /reinitialize to a replica: it takes a new base backup while writers go on.
-reference: docs/rest_api.rst
+reference: Patroni's docs/rest_api.rst
 tags: [operations, replica]
 stack: { topology: haproxy, profile: fast }
 steps:

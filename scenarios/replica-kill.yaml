@@ -7,7 +7,7 @@ act: >
 description: >
   A replica is killed with its container and started again. Writers must not notice; reads move to the other
   replica.
-reference: catalogue 16
+reference: a lost replica causes no failover
 tags: [replica]
 stack: { topology: haproxy, profile: fast }
 steps:

@@ -7,7 +7,7 @@ act: >
 description: >
   WAL replay stands still on one replica for 20 s while it streams on. Writes and the leader must not be affected.
   Reads there return old data, and HAProxy's check does not see it.
-reference: docs/replication_modes.rst, maximum_lag_on_failover
+reference: Patroni's docs/replication_modes.rst, maximum_lag_on_failover
 tags: [replica]
 stack: { topology: haproxy, profile: fast }
 steps:

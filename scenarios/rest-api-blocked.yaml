@@ -7,7 +7,7 @@ act: >
 description: >
   A firewall rule takes port 8008 of the leader away and nothing else. Patroni keeps the key, so no replica takes
   over, yet HAProxy finds no leader: a full write outage on a healthy database.
-reference: 'catalogue 15, Patroni #2263'
+reference: patroni#2263
 tags: [leader, network, hazard]
 hazard: >
   The health checks share a port with the REST API that nothing else watches: alert when HAProxy has no server

@@ -7,8 +7,8 @@ act: >
 description: >
   The leader dies with writes that no replica has, and comes back without a working pg_rewind. Patroni keeps its data
   directory (remove_data_directory_on_diverged_timelines is off): the node stays out, watched for 20 s, and does not
-  come back when pg_rewind does (FINDINGS.md, 17). Then it is reinitialised.
-reference: catalogue 32, docs/yaml_configuration.rst
+  come back when pg_rewind does (docs/findings.md#failed-rewind). Then it is reinitialised.
+reference: Patroni's docs/yaml_configuration.rst
 tags: [leader, failover, hazard]
 hazard: >
   A node that cannot be rewound stays out, with one replica less, until it is reinitialised.

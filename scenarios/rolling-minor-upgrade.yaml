@@ -8,7 +8,7 @@ description: >
   The replicas are replaced on the same volumes, a planned switchover makes one of them the leader, and then the old
   leader is replaced. The newer image has what Debian's security archive has for the same major version. Where that is
   no newer minor version, the procedure is what is measured. The report names both versions.
-reference: PostgreSQL's documentation on upgrading a cluster, docs/releases.rst
+reference: PostgreSQL's documentation on upgrading a cluster, Patroni's docs/releases.rst
 tags: [operations, upgrade]
 stack: { topology: haproxy, profile: fast, versions: { postgresql: bookworm }, minorUpgrade: true, fresh: true }
 steps:

@@ -6,7 +6,7 @@ act: >
   last: its restart interrupts writes for seconds.
 description: >
   POST /restart to the replicas, then to the leader: no failover and a short outage.
-reference: docs/rest_api.rst
+reference: Patroni's docs/rest_api.rst
 tags: [operations]
 stack: { topology: haproxy, profile: fast }
 steps:

@@ -8,7 +8,7 @@ description: >
   As leader-kill, but clients reach the leader in two ways at the same time: through HAProxy, and with the list of all
   nodes as libpq has it. All of them see the same failover on the same clock, so their outages can be compared within
   one run, without the spread between two runs.
-reference: catalogue 2
+reference: Patroni's docs/replication_modes.rst
 tags: [leader, failover, routes]
 stack: { topology: haproxy, profile: fast, routes: [haproxy, libpq] }
 steps:

@@ -7,7 +7,7 @@ act: >
 description: >
   The leader loses its network for 65 s, and the clients wait two minutes for an answer. New sessions reach the new
   leader on every route. The column "still hung" of the report shows which routes also end the old sessions.
-reference: 'catalogue 33, autobase #1562'
+reference: autobase#1562
 tags: [leader, network, failover, routes]
 stack:
   topology: routes

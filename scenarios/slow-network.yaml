@@ -7,12 +7,12 @@ act: >
 description: >
   The leader's connections take 40 to 60 ms each way; then the link of the replica that commits do not wait for
   carries 8 kB a second. Commits wait for the network, and no replica may take over.
-reference: docs/replication_modes.rst, FINDINGS.md 25
+reference: Patroni's docs/replication_modes.rst, docs/findings.md#slow-standby
 tags: [leader, network, sync]
 stack: { topology: haproxy, profile: fast, settings: { synchronousMode: true } }
 steps:
   # Open connections are reset, so that Patroni names a synchronous standby anew: a replica that streams when it looks.
-  # It has to be named before the other one's link gets slow (FINDINGS.md, 25).
+  # It has to be named before the other one's link gets slow (docs/findings.md#slow-standby).
   - fault: latency
     target: leader
     delay: 40ms

@@ -7,7 +7,7 @@ act: >
 description: >
   The leader is cut off from etcd for 40 s and goes on in failsafe mode. As soon as it has its key again, it hands over.
   The replicas still follow it, since it told them to less than ttl ago, so for that long no node leads.
-reference: 'catalogue 64, Patroni ha.py (Failsafe.update_cluster)'
+reference: patroni/ha.py (Failsafe.update_cluster)
 hazard: >
   For ttl after failsafe mode, a planned switchover costs as much as the death of the leader. No setting changes that.
 tags: [leader, network, dcs, operations, failsafe]

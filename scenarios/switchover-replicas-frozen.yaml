@@ -6,7 +6,7 @@ act: >
 description: >
   Both replicas are frozen, and their keys are still in etcd. Patroni asks them, gets no answer, and refuses before it
   stops the leader.
-reference: 'catalogue 55, Patroni #3522, #3022'
+reference: patroni#3522, patroni#3022
 tags: [operations, replica, published]
 stack: { topology: haproxy, profile: fast }
 steps:

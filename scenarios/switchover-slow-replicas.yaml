@@ -6,7 +6,7 @@ act: >
 description: >
   The replicas are behind and have a slow link, so the old leader takes long to hand over. Patroni's REST API answers after
   20 s that the status is unknown, and goes on.
-reference: 'catalogue 60, Patroni #743, #3106'
+reference: patroni#743, patroni#3106
 tags: [operations, failover, published]
 stack: { topology: haproxy, profile: fast }
 steps:

@@ -7,7 +7,7 @@ act: >
 description: >
   POST /switchover to the leader. It has to be short, lose nothing, and the old leader follows without
   pg_rewind.
-reference: catalogue 30, docs/rest_api.rst
+reference: Patroni's docs/rest_api.rst
 tags: [operations, failover]
 stack: { topology: haproxy, profile: fast }
 steps:

@@ -7,7 +7,7 @@ act: >
 description: >
   With synchronous_mode only the standby that died too has every acknowledged write. The third node must not be
   promoted, however long it takes: watched for 40 s, twice the ttl.
-reference: catalogue 26, docs/replication_modes.rst
+reference: Patroni's docs/replication_modes.rst
 tags: [leader, replica, sync]
 stack: { topology: haproxy, profile: fast, settings: { synchronousMode: true } }
 steps:

@@ -6,7 +6,7 @@ act: >
   a Sync Standby.
 description: >
   As leader-kill with synchronous_mode, three times in a row: no acknowledged write may be lost, not one.
-reference: catalogue 2, docs/replication_modes.rst
+reference: Patroni's docs/replication_modes.rst
 tags: [leader, sync, failover]
 stack: { topology: haproxy, profile: fast, settings: { synchronousMode: true } }
 steps:

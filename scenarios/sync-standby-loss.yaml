@@ -6,7 +6,7 @@ act: >
   loss leaves the leader alone.
 description: >
   With synchronous_mode writes wait for the standby that died until Patroni names another. No failover, no loss.
-reference: catalogue 24, docs/replication_modes.rst
+reference: Patroni's docs/replication_modes.rst
 tags: [replica, sync]
 stack: { topology: haproxy, profile: fast, settings: { synchronousMode: true } }
 steps:

@@ -7,7 +7,7 @@ act: >
 description: >
   With synchronous_mode_strict and both replicas dead, writes block until a standby is back: nothing is
   acknowledged that only one node has.
-reference: catalogue 25, docs/replication_modes.rst
+reference: Patroni's docs/replication_modes.rst
 tags: [replica, sync]
 stack: { topology: haproxy, profile: fast, settings: { synchronousMode: true, synchronousModeStrict: true } }
 steps:

@@ -6,7 +6,7 @@ act: >
 description: >
   etcd still names the dead standby as the only node that may lead. Patroni has to refuse the switchover as a whole,
   and not to stop the leader first. Writes wait until another standby is named.
-reference: 'catalogue 57, zalando/postgres-operator #2278'
+reference: zalando/postgres-operator#2278
 tags: [operations, replica, sync, published]
 stack: { topology: haproxy, profile: fast, settings: { synchronousMode: true } }
 steps:

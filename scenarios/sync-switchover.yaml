@@ -5,7 +5,7 @@ act: >
   Nothing: it is planned.
 description: >
   As switchover, with synchronous_mode. Only the synchronous standby may lead.
-reference: 'catalogue 56, Patroni #2074'
+reference: patroni#2074
 tags: [operations, failover, sync, published]
 stack: { topology: haproxy, profile: fast, settings: { synchronousMode: true } }
 steps:

@@ -6,7 +6,7 @@ act: >
 description: >
   The callback of the old leader removes the address, that of the new one adds it and announces it by gratuitous ARP.
   Clients are on the network of the stack, so that they know the MAC of the old leader until then.
-reference: catalogue 30, docs/rest_api.rst
+reference: Patroni's docs/rest_api.rst
 tags: [operations, failover, vip]
 stack: { topology: routes, profile: fast, routes: [patroni-callback] }
 steps:

@@ -5,8 +5,8 @@ act: >
   Send a gratuitous ARP from the new leader: `arping -c 1 -A -I eth0 ADDRESS`. Then add that to the callback.
 description: >
   As vip-callback-switchover, without the gratuitous ARP: a client goes on sending to the MAC of the old leader, which
-  drops that, until its entry for the address is too old and it asks again (FINDINGS.md, 36).
-reference: catalogue 30, arp(7)
+  drops that, until its entry for the address is too old and it asks again (docs/findings.md#missing-arp).
+reference: arp(7)
 tags: [operations, failover, vip]
 hazard: >
   Linux announces no address that is added by `ip address add`. The script has to send a gratuitous ARP itself.

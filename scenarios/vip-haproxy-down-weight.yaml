@@ -7,7 +7,7 @@ description: >
   As vip-haproxy-down, with a weight of 20: a host without HAProxy has 100 points, and the other one 110. The outage
   is that of one interval of the check, and of the time in which the other host waits for an advertisement of more
   points than its own.
-reference: 'catalogue 35, keepalived.conf(5) weight'
+reference: keepalived.conf(5) weight
 tags: [proxy, vip]
 stack: { topology: routes, profile: fast, settings: { keepalivedWeight: 20 }, routes: [keepalived-vip] }
 steps:

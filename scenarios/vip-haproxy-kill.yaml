@@ -8,7 +8,7 @@ description: >
   The host with HAProxy and keepalived is killed (SIGKILL of its container). The other keepalived hears no advertisement
   for 3 × advert_int + skew and takes the address. Clients are on the network of the stack and learn of it by
   gratuitous ARP. The first host is preferred, so the address goes back to it.
-reference: 'catalogue 35, RFC 5798 6.1'
+reference: RFC 5798 6.1
 tags: [proxy, vip]
 stack: { topology: routes, profile: fast, routes: [keepalived-vip] }
 steps:

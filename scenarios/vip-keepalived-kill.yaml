@@ -5,8 +5,8 @@ act: >
   Nothing: the other keepalived takes the address. Start keepalived again; the address then goes back.
 description: >
   SIGKILL of keepalived, which stays down; HAProxy goes on. Its child process ends with it, removes the address and says
-  so to the other host (priority 0), which waits for its skew only (FINDINGS.md, 34).
-reference: catalogue 35
+  so to the other host (priority 0), which waits for its skew only (docs/findings.md#keepalived-weight).
+reference: keepalived.conf(5)
 tags: [proxy, vip]
 stack: { topology: routes, profile: fast, routes: [keepalived-vip] }
 steps:

@@ -7,7 +7,7 @@ description: >
   As consul-leader-kill, on two routes at once: HAProxy, and an address that vip-manager gives to the node whose name is
   in the leader key. It follows the key and not the promotion, and looks every second: in the measured run the address
   was there 0.2 s after the node took writes, and 0.3 s before HAProxy led there.
-reference: catalogue 2
+reference: Patroni's docs/replication_modes.rst
 tags: [leader, failover, consul, routes, vip]
 stack: { topology: consul, profile: fast, routes: [haproxy, vip-manager] }
 steps:

@@ -6,7 +6,7 @@ act: >
 description: >
   The leader and etcd's leader lose the rest together. Another node leads. When the zone is back, its etcd member has an
   old state for a moment. The new leader must not believe it.
-reference: 'catalogue 61, Patroni #3314'
+reference: patroni#3314
 tags: [leader, network, dcs, failover, published]
 stack: { topology: haproxy, profile: fast }
 steps:
@@ -22,7 +22,7 @@ steps:
   - wait: 20s
 expect:
   leader: changes
-  # The new leader of etcd lets all leases begin anew: up to 3 s more than ttl (catalogue 22).
+  # The new leader of etcd lets all leases begin anew: up to 3 s more than ttl.
   writeOutage: predicted
   lostWrites: { sync: 0, async: bounded }
   staleWrites: 0

@@ -8,7 +8,7 @@ description: >
   The leader of ZooKeeper is shut down; the two others elect a new one, and close all connections meanwhile. Sessions
   survive it, with their timers begun anew. PostgreSQL has to go on under the same leader without a failed write.
   retry_timeout is 9 s, as in etcd-leader-loss.
-reference: catalogue 18
+reference: patroni#3407
 tags: [dcs, zookeeper]
 stack: { topology: zookeeper, profile: fast, replication: sync, settings: { retryTimeout: 9 } }
 steps:

@@ -8,7 +8,7 @@ description: >
   Two nodes with synchronous_mode on three ZooKeeper servers. The leader's container is killed (SIGKILL). Its key is
   an ephemeral node: ZooKeeper deletes it with the session, whose timeout is ttl, at its next tick. No acknowledged
   write may be lost.
-reference: catalogue 2
+reference: Patroni's docs/replication_modes.rst
 tags: [leader, failover, sync, zookeeper]
 stack: { topology: zookeeper, profile: fast, replication: sync }
 steps:

@@ -8,7 +8,7 @@ description: >
   Two of three ZooKeeper servers are killed. The third closes all connections, so the leader cannot read the cluster's
   keys and has to demote itself: no node takes writes, reads go on, and when ZooKeeper is back a node has to lead again
   without loss. A Patroni of 2021 left its primary writable (patroni#1981). Watched for 30 s.
-reference: catalogue 19, patroni#1981
+reference: patroni#1981
 tags: [dcs, read-only, zookeeper]
 stack: { topology: zookeeper, profile: fast, replication: sync }
 steps:

@@ -1,4 +1,4 @@
-# For published numbers: Patroni's defaults (30/10/10) behind lab B's HAProxy and etcd.
+# For published numbers: Patroni's defaults (30/10/10) behind slower checks of HAProxy and slower elections of etcd.
 # docker-compose.yml has the same defaults, so a stack started by hand has this profile.
 ttl: 30
 loopWait: 10

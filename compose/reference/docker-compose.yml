@@ -1,7 +1,7 @@
-# Lab B: 3 × etcd, 2 × Patroni/PostgreSQL with PgBouncer, 2 × HAProxy with keepalived. To start it by hand:
+# 3 × etcd, 2 × Patroni/PostgreSQL with PgBouncer, 2 × HAProxy with keepalived. To start it by hand:
 # docker compose -f compose/reference/docker-compose.yml up
 # The services are those of ../docker-compose.yml, with its variables and images. The defaults here are those in which
-# profile `lab-b` differs from `production`.
+# profile `reference` differs from `production`.
 name: patroni-chaos-reference
 
 x-patroni: &patroni

@@ -92,7 +92,7 @@ services:
   haproxy:
     extends: { file: ../docker-compose.yml, service: haproxy }
 
-  # Lab B's checks, whatever the profile.
+  # The checks of profile `production`, whatever the profile.
   haproxy-lab-b:
     extends: { file: ../haproxy-service.yml, service: haproxy }
     hostname: haproxy-lab-b
@@ -140,7 +140,7 @@ services:
       - '${PATRONI_CHAOS_BIND:-127.0.0.1}:${PATRONI_CHAOS_PORT_HAPROXY_BENCH_RO:-5031}:5001'
       - '${PATRONI_CHAOS_BIND:-127.0.0.1}:${PATRONI_CHAOS_PORT_HAPROXY_BENCH_STATS:-7030}:7000'
 
-  # HAProxy in front of the PgBouncer of each database host, as lab B has it.
+  # HAProxy in front of the PgBouncer of each database host.
   haproxy-pgbouncer:
     extends: { file: ../haproxy-service.yml, service: haproxy }
     hostname: haproxy-pgbouncer
@@ -161,7 +161,7 @@ services:
       CHAOS_PGBOUNCER_READ_PORT: '5001'
     ports: ['${PATRONI_CHAOS_BIND:-127.0.0.1}:${PATRONI_CHAOS_PORT_PGBOUNCER_HAPROXY:-64331}:6432']
 
-  # All nodes in one entry, as lab B has published it.
+  # All nodes in one entry.
   pgbouncer-hosts:
     <<: *pgbouncer
     hostname: pgbouncer-hosts
@@ -188,7 +188,7 @@ services:
     restart: 'no'
     stop_grace_period: 1s
 
-  # Lab B's pair: the address is with the first as long as that lives.
+  # A pair with keepalived: the address is with the first as long as that lives.
   haproxy-vip1:
     extends: { file: ../haproxy-service.yml, service: haproxy }
     <<: *keepalived

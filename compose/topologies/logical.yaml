@@ -1,4 +1,4 @@
-# The consumer of lab A: the default cluster, and a PostgreSQL that subscribes to its tables.
+# The default cluster, and a PostgreSQL that subscribes to its tables.
 name: logical
 title: 3 × etcd, 3 × Patroni/PostgreSQL, 1 × HAProxy, a logical subscriber
 composeFile: ../logical/docker-compose.yml

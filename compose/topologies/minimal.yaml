@@ -1,4 +1,4 @@
-# Lab A: the smallest cluster that fails over. Clients have the list of both PostgreSQL nodes.
+# The smallest cluster that fails over. Clients have the list of both PostgreSQL nodes.
 name: minimal
 title: 1 × etcd, 2 × Patroni/PostgreSQL, no proxy
 composeFile: ../minimal/docker-compose.yml

@@ -1,4 +1,4 @@
-# Lab B: two proxies with an address that moves, before two nodes with PgBouncer.
+# Two proxies with an address that moves, before two nodes with PgBouncer.
 name: reference
 title: 3 × etcd, 2 × Patroni/PostgreSQL with PgBouncer, 2 × HAProxy with keepalived
 composeFile: ../reference/docker-compose.yml

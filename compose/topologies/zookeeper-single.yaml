@@ -1,4 +1,4 @@
-# Lab C as published: any restart of its only ZooKeeper is a loss of the DCS.
+# Any restart of the only ZooKeeper is a loss of the DCS.
 name: zookeeper-single
 title: 1 × ZooKeeper, 2 × Patroni/PostgreSQL, 1 × HAProxy on port 5432
 composeFile: ../zookeeper-single/docker-compose.yml

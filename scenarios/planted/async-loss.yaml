@@ -5,7 +5,7 @@ description: >
   Asynchronous replication, and a maximum_lag_on_failover so large that any replica may be promoted. The replicas are cut
   off from the leader (not from etcd, so none is promoted yet) while it goes on acknowledging writes, then it is killed.
   Those writes are gone. The run has to fail, and has to count them exactly.
-reference: planted bug b, catalogue 2
+reference: a planted bug
 tags: [planted]
 stack:
   topology: haproxy

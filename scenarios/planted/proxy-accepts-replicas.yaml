@@ -5,7 +5,7 @@ description: >
   HAProxy's check of port 5000 is /health, which every running node answers with 200, instead of /primary. Write sessions
   land on replicas and fail with "cannot execute INSERT in a read-only transaction". The run has to fail on the misroutes
   that it finds: a check that was never seen red proves nothing.
-reference: planted bug a
+reference: a planted bug
 tags: [planted]
 stack:
   topology: haproxy

@@ -4,7 +4,7 @@ title: Patroni refuses a new etcd that has elected less often than the old one
 description: >
   etcd has an election, and later loses all its data. Since the fix for members that return with old data, Patroni
   takes the new cluster's lower Raft term for one of those and never asks it again. Older versions go on by themselves.
-reference: FINDINGS.md 21; from patroni#3318 (4.0.6)
+reference: docs/findings.md#rebuilt-etcd; from patroni#3318 (4.0.6)
 tags: [track-record]
 bug: { numbers: [3318], presentIn: trixie, absentIn: bookworm, fails: [write-outage, convergence] }
 stack: { fresh: true }

@@ -9,7 +9,7 @@ describe('list', () => {
     expect(exitCode).toBe(0);
     expect(lines[0]).toMatch(/^NAME +TITLE +TAGS +REFERENCE$/);
     expect(lines.find((line) => line.startsWith('leader-kill '))).toMatch(
-      /^leader-kill +The leader dies +leader failover +catalogue 2$/,
+      /^leader-kill +The leader dies +leader failover +Patroni's docs\/replication_modes\.rst$/,
     );
     expect(stdout).not.toMatch(/\u001B| \n/);
   });
@@ -21,7 +21,7 @@ describe('list', () => {
     expect(scenarios.find(({ name }) => name === 'leader-kill')).toMatchObject({
       title: 'The leader dies',
       tags: ['leader', 'failover'],
-      reference: 'catalogue 2',
+      reference: "Patroni's docs/replication_modes.rst",
       act: expect.stringMatching(/^Nothing while it fails over\./) as string,
       stack: { topology: 'haproxy', profile: 'fast' },
     });

@@ -6,6 +6,7 @@ import type { RunResult } from '../judge/run-result.js';
 import { parseResult } from '../report/run-index/parse.js';
 import type { Found, FoundRun } from '../report/run-index/run-index.js';
 import type { LoadedScenario } from '../scenario/load.js';
+import { profileName } from '../topology/profile.js';
 import { directoryName } from './directory.js';
 
 /** Depth of `DIR/<scenario>/<run>/`. Campaigns and other folders that are not single runs lie deeper. */
@@ -62,7 +63,7 @@ async function newestRuns(
   return scenarios.flatMap(({ scenario: { name, stack } }) => {
     const own = found.filter(
       ({ result: { scenario, profile, replication } }) =>
-        scenario === name && profile === stack.profile && replication === stack.replication,
+        scenario === name && profileName(profile) === profileName(stack.profile) && replication === stack.replication,
     );
     const ofEachKind = kinds.map((isOfKind) => own.filter(({ result }) => isOfKind(result)));
     return ofEachKind.find(({ length }) => length > 0)?.slice(-1) ?? [];

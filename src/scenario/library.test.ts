@@ -45,41 +45,6 @@ it.each(ofTheCatalogue)(
   },
 );
 
-describe('scenarios/CATALOGUE.md', () => {
-  const rows = rowsOf(readFileSync(join(scenariosDirectory(), 'CATALOGUE.md'), 'utf8'));
-  const ours = scenarios.filter(({ file }) => dirname(file) === scenariosDirectory());
-
-  it('lists each scenario where its reference says, and nowhere else', () => {
-    const named = ours.flatMap(({ scenario }) =>
-      [
-        ...(scenario.reference ?? '').matchAll(
-          /\bcatalogue (\d+)|\b(?:lab |and )?(B\d[a-c]?'?(?!\w)|(?<=lab )[ACD]\b)/g,
-        ),
-      ].map(([, fact, lab]) => `${fact ?? lab}: ${scenario.name}`),
-    );
-    const listed = [...rows].flatMap(([fact, { names }]) => names.map((name) => `${fact}: ${name}`));
-    expect(listed.sort()).toEqual(named.sort());
-  });
-
-  it('numbers its facts from 1 on, and says where there is no scenario for one', () => {
-    const facts = [...rows.keys()].filter((fact) => /^\d+$/.test(fact));
-    expect(facts).toEqual(facts.map((_fact, index) => String(index + 1)));
-    const bare = [...rows].filter(([, { names, text }]) => names.length === 0 && !text.includes('none yet'));
-    expect(bare.map(([fact]) => fact)).toEqual([]);
-  });
-
-  it('and FINDINGS.md have what the scenarios point to', () => {
-    const findings = readFileSync(join(scenariosDirectory(), 'FINDINGS.md'), 'utf8');
-    const missing = scenarios.flatMap(({ scenario, source }) =>
-      [...source.matchAll(/FINDINGS\.md,? (\d+)(?: and (\d+))?/g)]
-        .flatMap(([, first, second]) => [first, second])
-        .filter((finding) => finding !== undefined && !findings.includes(`\n## ${finding}. `))
-        .map((finding) => `${scenario.name}: ${finding}`),
-    );
-    expect(missing).toEqual([]);
-  });
-});
-
 describe('scenarios/schema.json', () => {
   it('is fresh: npm run schema', () => {
     expect(readFileSync(jsonSchemaFile(), 'utf8')).toBe(scenarioJsonSchema());
@@ -114,14 +79,3 @@ describe('findScenario', () => {
     });
   });
 });
-
-/** The rows of the tables by their first cell, with the scenarios that the last one links to. */
-function rowsOf(markdown: string): Map<string, { names: string[]; text: string }> {
-  const rows = [...markdown.matchAll(/^\| (\d+|[A-D]\d?[a-c]?'?) +\|.*\| (.*?) +\|$/gm)];
-  return new Map(
-    rows.map(([, fact = '', text = '']) => {
-      const names = [...text.matchAll(/\]\(([\w-]+)\.yaml\)/g)].map(([, name = '']) => name);
-      return [fact, { names, text }];
-    }),
-  );
-}

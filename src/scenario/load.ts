@@ -5,7 +5,7 @@ import { readUserText } from '../core/user-text.js';
 import { readYaml } from '../core/yaml/read.js';
 import { refusal, type Path, type Problem, type YamlSource } from '../core/yaml/source.js';
 import { patroniNameOf } from '../components/patroni/dynamic-settings.js';
-import { listProfiles, loadProfile } from '../topology/profile.js';
+import { listProfiles, loadProfile, profileName } from '../topology/profile.js';
 import type { WrittenPackages } from '../topology/packages.js';
 import type { ReplicationMode } from '../topology/replication-modes.js';
 import { listTopologies, topologyOf } from '../topology/topology.js';
@@ -100,7 +100,7 @@ export async function problemsOnStack(scenario: Scenario, source: Places, checks
   const { topology, profile } = scenario.stack;
   const unknown = [
     ...unknownName('topology', topology, await listTopologies(), source),
-    ...unknownName('profile', profile, await listProfiles(), source),
+    ...unknownName('profile', profileName(profile), await listProfiles(), source),
   ];
   if (unknown.length > 0) return unknown;
   const context = { topology: await topologyOf(scenario.stack), profile: await loadProfile(profile) };

@@ -10,10 +10,15 @@ export function listProfiles(): Promise<string[]> {
   return namesIn(directory());
 }
 
+/** The name under which a profile is listed. `lab-b` is an alias of `reference`. */
+export function profileName(name: string): string {
+  return name === 'lab-b' ? 'reference' : name;
+}
+
 /**
  * All settings of a profile.
  * @throws UsageError `PROFILE_UNKNOWN` with the nearest names, or `PROFILE_INVALID`.
  */
 export async function loadProfile(name: string): Promise<StackSettings> {
-  return (await readDescription('profile', directory(), name, profileSchema)).value;
+  return (await readDescription('profile', directory(), profileName(name), profileSchema)).value;
 }

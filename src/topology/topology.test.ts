@@ -126,7 +126,7 @@ describe('topologies', () => {
 
 describe('profiles', () => {
   it('has those of the documentation', async () => {
-    expect(await listProfiles()).toEqual(expect.arrayContaining(['fast', 'lab-b', 'production']));
+    expect(await listProfiles()).toEqual(expect.arrayContaining(['fast', 'production', 'reference']));
   });
 
   it('runs as it is written', async () => {
@@ -135,6 +135,7 @@ describe('profiles', () => {
 
   it.each([
     ['haproxy', 'production'],
+    ['reference', 'reference'],
     ['reference', 'lab-b'],
   ])('%s is by hand what it is with profile %s', async (topology, profile) => {
     const description = await loadTopology(topology);
@@ -151,7 +152,7 @@ describe('profiles', () => {
   it('refuses an unknown name', async () => {
     await expect(loadProfile('fasst')).rejects.toMatchObject({
       code: 'PROFILE_UNKNOWN',
-      message: 'expected a profile (fast, lab-b or production), got fasst: did you mean fast?',
+      message: 'expected a profile (fast, production or reference), got fasst: did you mean fast?',
     });
   });
 

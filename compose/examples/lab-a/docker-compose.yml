@@ -1,4 +1,4 @@
-# Lab A: one etcd, two members, no proxy. Clients have the list of both.
+# One etcd, two members, no proxy. Clients have the list of both.
 x-member: &member
   image: patroni-chaos/all-in-one:${PATRONI_CHAOS_TAG:-local}
   build: { context: ../.., target: all-in-one }

@@ -1,4 +1,4 @@
-# Lab B: three etcd, two members with PgBouncer beside them, and two HAProxy hosts with keepalived.
+# Three etcd, two members with PgBouncer beside them, and two HAProxy hosts with keepalived.
 x-image: &image
   image: patroni-chaos/all-in-one:${PATRONI_CHAOS_TAG:-local}
   build: { context: ../.., target: all-in-one }

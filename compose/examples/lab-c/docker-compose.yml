@@ -1,4 +1,4 @@
-# Lab C: one ZooKeeper, two members, and HAProxy with a single port, the one that PostgreSQL usually has.
+# One ZooKeeper, two members, and HAProxy with a single port, the one that PostgreSQL usually has.
 x-member: &member
   image: patroni-chaos/all-in-one:${PATRONI_CHAOS_TAG:-local}
   build: { context: ../.., target: all-in-one }

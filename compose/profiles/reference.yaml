@@ -1,4 +1,4 @@
-# Lab B, to the letter, but for pgbouncerHost: it has both nodes there. By hand, topology `reference` has this profile.
+# As `production`, with strict synchronous mode and failsafe mode. By hand, topology `reference` has this profile.
 ttl: 30
 loopWait: 10
 retryTimeout: 10
