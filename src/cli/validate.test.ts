@@ -27,3 +27,35 @@ describe('validate', () => {
     });
   });
 });
+
+describe('a setting without effect', () => {
+  const validate = async (text: string) => {
+    const file = join(await mkdtemp(join(tmpdir(), 'validate-')), 'a.yaml');
+    await writeFile(file, text);
+    return validateCommand({ files: [file] });
+  };
+
+  it.each([
+    ['tags: { patroni1: { no_failover: true } }', 'did you mean nofailover?'],
+    ['tags: { patroni1: { nosync: "false" } }', 'as true'],
+    ['tags: { patroni1: { replicatefrom: db2 } }', '(patroni2 or patroni3), got db2'],
+    ['patroni: { postgresql: { max_connections: 200 } }', 'belongs below stack.postgresql'],
+    ['patroni: { wal_level: logical }', 'belongs below stack.postgresql'],
+    ['patroni: { use_pg_rewind: false }', 'belongs below stack.patroni.postgresql'],
+    ['patroni: { watchdog: { mode: required } }', 'containers have no watchdog'],
+    ['patroni: { standby_cluster: { port: 1 } }', 'no other cluster to follow'],
+    ['postgresql: { recovery_min_apply_delay: 1h }', 'stack.local.NODE.recovery_conf'],
+  ])('is a warning at its line: %s', async (line, warning) => {
+    const { exitCode, stdout } = await validate(
+      `name: a\ntitle: A\nexpect: { leader: any, writeOutage: any }\nstack:\n  ${line}\n`,
+    );
+    expect(exitCode).toBe(0);
+    expect(stdout).toMatch(/^\S+:5:\d+: warning: .*\n.*: ok, A\n$/);
+    expect(stdout).toContain(warning);
+  });
+
+  it('is found in a stack file too, where a label is none', async () => {
+    const { stdout } = await validate('topology: haproxy\ntags: { patroni1: { zone: a, nosynk: true } }');
+    expect(stdout).toMatch(/^\S+:2:30: warning: nosynk .*\n.*: ok, a stack file\n$/);
+  });
+});

@@ -45,7 +45,9 @@ export function withEnvironment(file: unknown, variables: Readonly<Record<string
   for (const [variable, text] of Object.entries(variables)) {
     const path = pathOfVariable(variable);
     const value = path && text ? valueOfVariable(variable, text) : undefined;
-    if (path && value !== undefined) config = withValue(config, path, value);
+    // Patroni compares the two as texts, and keeps the file's value if they are equal.
+    const isSame = typeof value === 'number' && valueAt(config, path ?? []) === String(value);
+    if (path && value !== undefined && !isSame) config = withValue(config, path, value);
   }
   return config;
 }
