@@ -153,7 +153,7 @@ function isDynamic(values: Mapping, path: string): boolean {
   if (has(values, ['bootstrap', 'scope', 'restapi', ...DCS_SECTIONS])) return false;
   if (has(values['postgresql'], ['name', 'listen', 'connect_address', 'data_dir', 'authentication'])) return false;
   if (has(withNewNames(values), [...SCALAR_NAMES, 'slots', 'standby_cluster'])) return !('name' in values);
-  if (has(values, ['postgresql', 'tags'])) return !has(values, ['name', 'tags', 'watchdog', 'citus', 'log']);
+  if (has(values, ['postgresql', 'tags'])) return Object.keys(values).join() === 'postgresql';
   if (Object.keys(values).join() === 'name') return false;
   throw new UsageError(
     `${path}:1:1: expected a patroni.yml, with postgresql: or bootstrap:, or the output of patronictl show-config, got neither`,

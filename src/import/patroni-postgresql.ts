@@ -44,8 +44,10 @@ function takeRecovery(section: Section): Record<string, string> {
   const taken: Record<string, string> = {};
   for (const key of section.keys.filter((one) => scalarText(section.values[one]) !== '')) {
     const name = key.toLowerCase();
-    if (name === 'recovery_min_apply_delay') taken[name] = scalarText(section.take(key));
-    else if (/^(recovery_target|primary_|standby_mode)/.test(name)) section.note(key, routine('Patroni sets it'));
+    if (name === 'recovery_min_apply_delay') {
+      taken[name] = scalarText(section.take(key));
+      section.noteValue(key, 'kept, but lifted after the faults; yours follows a new leader only after the delay');
+    } else if (/^(recovery_target|primary_|standby_mode)/.test(name)) section.note(key, routine('Patroni sets it'));
     else if (/^(restore|archive_cleanup)_command$/.test(name)) section.note(key, ARCHIVE);
     else section.note(key, /_(command|file)$/.test(name) ? HOST : IGNORED);
   }

@@ -5,7 +5,8 @@ const VARIABLE = /\$\{(\w+)(?:(:?[-=?])((?:\$\{\w+\}|[^{}\n]){0,500}))?\}|\$([A-
 /** Of the shell, Jinja, Go and ERB. They may hold characters that mean something to YAML. */
 const BRACKETED =
   /\$\{[^}\n]{1,200}\}|\$\([^)\n]{1,200}\)|\{\{.{1,200}?\}\}|<%=.{1,200}?%>|(?<=[ :])([%@]{1,2})[A-Z_\d]{2,80}\1/g;
-const BARE = /\$[A-Za-z_]\w*|<[\w -]{1,80}>|__[A-Z][A-Z_\d]{0,80}__|[%@][A-Z_\d]{2,80}[%@]/;
+const BARE =
+  /\b[A-Z_\d]{1,80}_PLACEHOLDER|\$[A-Za-z_]\w*|<[\w -]{1,80}>|__[A-Z][A-Z_\d]{0,80}__|[%@][A-Z_\d]{2,80}[%@]/;
 
 /** Replaces `${A}`, `${A:-default}`, `$A` and `{{ A }}`. Each line keeps its number, and an unknown name stays. */
 export function fillIn(text: string, variables: Variables): string {
