@@ -9,8 +9,9 @@ const DELAY = 'recovery_min_apply_delay';
 const AGAIN_MS = 500;
 
 /**
- * Lets the delayed replicas of a stack replay during `work`: they need the tables before the load, and all rows for
- * the final read. A delay that the stack's settings do not name, as in a user's compose project, is left alone.
+ * Lets the delayed replicas of a stack replay during `work`. They need the tables before the load and all rows for the
+ * final read, and they connect to a new leader only once they have replayed the WAL of the old one. A delay that the
+ * stack's settings do not name, as in a user's compose project, is left alone.
  */
 export async function withoutApplyDelay<T>(
   { passThrough }: StackSettings,

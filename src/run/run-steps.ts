@@ -1,4 +1,4 @@
-import { sleep, type Seen } from '../core/wait.js';
+import { sleep } from '../core/wait.js';
 import type { Injector } from '../faults/injector.js';
 import type { FaultStep, Hold, Scenario } from '../scenario/schema.js';
 import { singleSteps } from '../scenario/steps.js';
@@ -8,8 +8,8 @@ import type { ClusterView } from './view.js';
 export interface StepContext extends ConditionContext {
   injector: Injector;
   view: ClusterView;
-  /** Returns a new check for a whole cluster (conditions.ts). */
-  recovery: () => () => Promise<Seen<string>>;
+  /** Waits for a whole cluster (conditions.ts), and returns whether it came. */
+  awaitRecovered: () => Promise<boolean>;
 }
 
 /** Runs the steps of a scenario in order, once for each of its rounds. */
@@ -19,7 +19,7 @@ export async function runRounds({ steps, rounds }: Scenario, context: StepContex
     await runSteps(steps, context);
     if (round === rounds) return;
     await context.injector.heal('all');
-    await awaitCondition('recovered', 'recovered', context.recovery(), context);
+    await context.awaitRecovered();
   }
 }
 
@@ -56,7 +56,7 @@ async function hold(what: Hold, before: { leader: string | null; atMs: number },
     const check = () => failedOver(context.view, before.leader, before.atMs);
     await awaitCondition('failover', 'failover', check, context);
   } else if (what === 'until-recovered') {
-    await awaitCondition('recovered', 'recovered', context.recovery(), context);
+    await context.awaitRecovered();
   } else {
     await sleep(what.ms, context.signal);
   }

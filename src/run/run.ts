@@ -186,11 +186,13 @@ class Run {
     const readBefore = this.view.lastRead;
     this.enter('faults', loopOffsetMs);
     const whole = () => recovery(cluster, { view: this.view, clock: this.clock }, context.stuckNode);
-    await runRounds(scenario, { ...context, injector, view: this.view, recovery: whole });
+    const awaitRecovered = () =>
+      withoutApplyDelay(settings, targets, () => awaitCondition('recovered', 'recovered', whole(), context));
+    await runRounds(scenario, { ...context, injector, view: this.view, awaitRecovered });
 
     this.enter('recover');
     await injector.heal('all');
-    const isWhole = await awaitCondition('recovered', 'recovered', whole(), context);
+    const isWhole = await awaitRecovered();
     if (isWhole && hasUsersProxy(scenario.stack)) await awaitReads(readBefore, this.view, context);
     await awaitRoutes(safeRoutes(scenario.stack, cluster.topology), this.view, 'routes', context);
     await sleep(scenario.after.ms, this.signal);
