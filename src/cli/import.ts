@@ -36,7 +36,12 @@ export async function importCommand(url: string | undefined, options: ImportComm
   const { haproxy, changes = [] } = imported.stack;
   const text = renderStack(imported, commandOf(rest, options));
   await parseStack(text, options.output ?? 'stack.yaml');
-  if (haproxy !== undefined) await askHaproxy(haproxy, basename(proxy ?? ''), packagesOf(imported.stack));
+  if (haproxy !== undefined)
+    await askHaproxy(
+      haproxy,
+      { file: basename(proxy ?? ''), lines: imported.haproxyLines },
+      packagesOf(imported.stack),
+    );
   if (options.output === undefined) {
     notify(formatChanges(changes));
     return { exitCode: ExitCode.pass, stdout: text };
@@ -54,18 +59,22 @@ export async function importCommand(url: string | undefined, options: ImportComm
 }
 
 /** Without an engine the file is checked when its stack comes up. */
-async function askHaproxy(text: string, file: string, packages: Packages | undefined): Promise<void> {
+async function askHaproxy(
+  text: string,
+  origin: { file: string; lines: number[] },
+  packages: Packages | undefined,
+): Promise<void> {
   let engine: Engine;
   try {
     engine = await connectEngine();
   } catch (error) {
-    notify(`HAProxy has not checked ${file}, since there is no Docker engine: ${messageOf(error)}`);
+    notify(`HAProxy has not checked ${origin.file}, since there is no Docker engine: ${messageOf(error)}`);
     return;
   }
   const images = packages
     ? await stackImages(engine, { composeFiles: [], packages }, { log: notify })
     : await ensureImages(engine, { targets: ['haproxy'], log: notify });
-  await checkHaproxy(engine, images.names.haproxy, text, file);
+  await checkHaproxy(engine, images.names.haproxy, text, origin);
 }
 
 function commandOf(rest: HttpEndpoint | undefined, options: ImportCommandOptions): string {

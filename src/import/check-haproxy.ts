@@ -4,17 +4,22 @@ import { runHelper } from '../docker/helper-container.js';
 import { newRunOwner, runLabelOf } from '../docker/labels.js';
 
 /**
- * Has HAProxy check a file. Its lines have the numbers of the user's file.
+ * Has HAProxy check a file. `lines` has the number of the user's line for each of its own.
  * @throws UsageError `HAPROXY_REFUSED` with HAProxy's words and the user's line.
  */
-export async function checkHaproxy(engine: Engine, image: string, text: string, file: string): Promise<void> {
+export async function checkHaproxy(
+  engine: Engine,
+  image: string,
+  text: string,
+  { file, lines }: { file: string; lines: readonly number[] },
+): Promise<void> {
   const encoded = Buffer.from(`${text}\n`).toString('base64');
   const script = `
     echo ${encoded} | base64 -d > /tmp/own.cfg
     haproxy -c -f /tmp/own.cfg -f /opt/haproxy/common.cfg 2>&1 && echo accepted || true`;
   const said = await runHelper(engine.docker, { image, runId: runLabelOf(newRunOwner(false)), script });
   if (/^accepted$/m.test(said)) return;
-  throw new UsageError([`HAProxy refuses ${file}:`, ...problemsIn(said, file)].join('\n'), {
+  throw new UsageError([`HAProxy refuses ${file}:`, ...problemsIn(said, file, lines)].join('\n'), {
     code: 'HAPROXY_REFUSED',
     hint: 'Correct the file; `haproxy -c -f FILE` on your proxy shows whether its version accepts the line.',
   });
@@ -23,10 +28,11 @@ export async function checkHaproxy(engine: Engine, image: string, text: string, 
 const SUMMARY = /Fatal errors found|Error\(s\) found/;
 
 /** HAProxy's alerts with the user's lines: "haproxy.cfg:12: unknown keyword …". Without an alert, all that it said. */
-export function problemsIn(said: string, file: string): string[] {
+export function problemsIn(said: string, file: string, lines: readonly number[] = []): string[] {
   const alerts = said.split('\n').flatMap((line) => /\[ALERT\][^:]*: (?:config : )?(.*)/.exec(line)?.[1] ?? []);
   const problems = alerts
     .filter((alert) => !SUMMARY.test(alert))
+    .map((alert) => alert.replace(/(?<=own\.cfg:)\d+/g, (line) => String(lines[Number(line) - 1] ?? line)))
     .map((alert) =>
       alert.replace(/^(?:parsing )?\[[^\]]*:(\d+)\]\s*:?\s*/, `${file}:$1: `).replaceAll('/tmp/own.cfg', file),
     );

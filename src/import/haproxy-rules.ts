@@ -1,98 +1,80 @@
-/** What a haproxy.cfg may hold that has no place in a stack, and why. */
+import type { ConfigSection } from '../components/haproxy/config-file.js';
+import type { Change } from '../topology/changes.js';
 
-const PATH = 'left out: a path of your host';
-const CERTIFICATE = 'left out: the stack uses no certificates';
-const ADDRESS = 'left out: addresses of your network';
-const OWN = 'left out: the container has its own';
-const SECRET = 'left out: a secret';
+/** The sections and lines of a haproxy.cfg that have no place in a stack, and why. All others are carried over. */
 
-export const SECTIONS_LEFT_OUT: Readonly<Record<string, string>> = {
+export type Reason = Pick<Change, 'why' | 'routine'>;
+
+export const CERTIFICATE: Reason = { why: 'left out: the stack uses no certificates', routine: true };
+export const ADDRESS: Reason = { why: 'left out: addresses of your network', routine: true };
+export const SECRET: Reason = { why: 'left out: a secret', routine: true };
+export const OWN: Reason = { why: 'left out: the container has its own', routine: true };
+const PATH: Reason = { why: 'left out: a path of your host', routine: true };
+const PROGRAM: Reason = { why: 'left out: it needs a program or a file of your host' };
+const DESTINATION: Reason = { why: 'left out: it would send clients to your network' };
+const CLIENTS: Reason = { why: 'left out: it depends on addresses, certificates or files that the stack lacks' };
+
+export const SECTIONS_LEFT_OUT: Readonly<Record<string, Reason>> = {
   resolvers: ADDRESS,
   peers: ADDRESS,
   mailers: ADDRESS,
   ring: ADDRESS,
   'log-forward': ADDRESS,
   'fcgi-app': ADDRESS,
+  traces: OWN,
+  'http-errors': PATH,
   userlist: SECRET,
-  program: 'left out: a program of your host',
+  program: PROGRAM,
   'crt-store': CERTIFICATE,
   acme: CERTIFICATE,
 };
 
 const begins = (keywords: string) => new RegExp(`^(${keywords.replaceAll(' ', '|')})( |$)`);
+const action = (names: string) => new RegExp(`^(http-\\S+|tcp-re\\S+ \\S+) (${names.replaceAll(' ', '|')})([ (]|$)`);
 
-/** Keywords of `global`. */
-const OF_GLOBAL = begins(
-  'chroot daemon pidfile user group uid gid node description localpeer unix-bind set-dumpable cpu-map ' +
-    'log-send-hostname',
-);
-/** Keywords of any section. */
-const CERTIFICATES = begins('ca-base crt-base ssl-\\S+ tune\\.ssl\\S* issuers-chain-path');
-const PATHS = begins(
-  'stats\\ssocket lua-\\S+ server-state-\\S+ load-server-state\\S* errorfiles? http-error external-check email-alert',
-);
-
-/** Headers and the bytes of other checks may log in somewhere; variables often hold a password. */
-const SECRETS = begins(
-  'stats\\sauth setenv presetenv tcp-check http-request\\s(?:set|add|replace)-header http-response\\s\\S+-header',
-);
-
-/** Why a line is left out; undefined for one that stays. */
-export function fateOfLine(tokens: readonly string[], section: string): string | undefined {
-  const line = tokens.join(' ');
-  if (section === 'global' && OF_GLOBAL.test(line)) return OWN;
-  if (CERTIFICATES.test(line)) return CERTIFICATE;
-  if (PATHS.test(line)) return PATH;
-  if (line.startsWith('source ')) return ADDRESS;
-  return SECRETS.test(line) ? SECRET : undefined;
-}
-
-/** Options of `bind`, `server` and `default-server`, each with the number of words that follow it. */
-const OPTIONS: readonly [reason: string, options: Readonly<Record<string, number>>][] = [
+const RULES: readonly [RegExp, Reason][] = [
+  [begins('chroot daemon master-worker pidfile user group uid gid node description localpeer unix-bind'), OWN],
+  [begins('set-dumpable cpu-\\S+ nbproc (stats\\s)?bind-process ulimit-n setcap log-send-hostname trace'), OWN],
+  [begins('zero-warning debug resetenv unsetenv'), OWN],
   [
-    'without certificates',
-    {
-      ...{ ssl: 0, 'check-ssl': 0, 'no-check-ssl': 0, 'no-ssl': 0, 'ssl-reuse': 0, 'no-ssl-reuse': 0, 'strict-sni': 0 },
-      ...{ 'force-tlsv12': 0, 'force-tlsv13': 0, 'no-sslv3': 0, 'no-tlsv10': 0, 'no-tlsv11': 0, 'no-tls-tickets': 0 },
-      ...{ verify: 1, verifyhost: 1, 'ca-file': 1, 'ca-verify-file': 1, crt: 1, 'crt-list': 1, 'crl-file': 1, sni: 1 },
-      ...{ 'check-sni': 1, alpn: 1, 'check-alpn': 1, npn: 1, ciphers: 1, ciphersuites: 1, 'ssl-min-ver': 1 },
-      ...{ 'ssl-max-ver': 1, curves: 1, ecdhe: 1, sigalgs: 1 },
-    },
+    begins('crt ca-base crt-base key-base ssl-\\S+ tune\\.ssl\\S* issuers-chain-path ocsp-update\\S+ acme\\S+'),
+    CERTIFICATE,
   ],
-  [
-    'without what belongs to your network',
-    {
-      ...{ addr: 1, source: 1, interface: 1, namespace: 1, resolvers: 1, 'resolve-prefer': 1, 'resolve-net': 1 },
-      ...{ 'resolve-opts': 1, 'init-addr': 1, transparent: 0, 'accept-proxy': 0, 'send-proxy': 0, 'send-proxy-v2': 0 },
-      ...{ 'check-send-proxy': 0, cookie: 1, id: 1 },
-    },
-  ],
+  [begins('stats\\ssocket \\S*stats-file default-path errorfiles? http-error h1-case-adjust-file'), PATH],
+  [begins('server-state-\\S+ load-server-state\\S*'), PATH],
+  [begins('lua-\\S+ (option\\s)?external-check use-fcgi-app filter\\s(?!bwlim|comp|cache)\\S+ module-\\S+'), PROGRAM],
+  [action('send-spoe-group (use-service\\s)?lua\\.\\S+'), PROGRAM],
+  [begins('source email-alert httpclient\\S+ errorloc\\d* redirect monitor-net cookie'), ADDRESS],
+  [action('redirect expect-proxy expect-netscaler-cip set-src set-src-port'), ADDRESS],
+  [begins('dispatch (option\\s)?transparent option\\shttp_proxy'), DESTINATION],
+  [action('set-dst set-dst-port do-resolve attach-srv'), DESTINATION],
+  // Headers and the bytes of other checks may log in somewhere; variables often hold a password.
+  [begins('stats\\sauth setenv presetenv cluster-secret dynamic-cookie-key'), SECRET],
+  [action('\\S+-header'), SECRET],
+  [begins('tcp-check'), { why: 'left out: it may hold a secret, so the check only connects' }],
 ];
 
-/** The options without those that have no place in a stack, with Patroni's port there; and what was changed. */
-export function dropped(options: readonly string[], restPort: number): { kept: string[]; why: string[] } {
-  const kept: string[] = [];
-  const why = new Set<string>();
-  for (let index = 0; index < options.length; index += 1) {
-    const option = options[index] ?? '';
-    const found = OPTIONS.find(([, names]) => Object.hasOwn(names, option));
-    if (found) {
-      why.add(found[0]);
-      index += found[1][option] ?? 0;
-    } else if (option === 'port') {
-      const port = String(restPort);
-      if (options[index + 1] !== port) why.add("the port of Patroni's REST API");
-      kept.push('port', port);
-      index += 1;
-    } else kept.push(option);
-  }
-  return { kept, why: [...why] };
-}
+/** A test that the load cannot meet as the user's clients do. HAProxy also looks up the host names in it. */
+const FOREIGN_TEST = /(^acl \S+|\{) (src|dst|\w+_(src|dst)|\S*_ip|\S*ssl_\w+)[ ,(]| -f | -m ip |,map\w*\(|\blua\./;
+const IP_ADDRESS = /\b\d{1,3}(\.\d{1,3}){3}\b/;
+const REFUSES = action('reject deny silent-drop');
 
-/** A health check without the headers that it sends: `option httpchk GET /primary`. */
-export function withoutHeaders(tokens: readonly string[]): string[] {
-  if (tokens[1] === 'httpchk')
-    return tokens.filter((word, index) => index < 4 || /^HTTP\/1\.[01]$/.test(word)).slice(0, 5);
-  if (tokens[1] !== 'send') return [...tokens];
-  return tokens.filter((_word, index) => ![0, 1, 2].some((back) => tokens[index - back] === 'hdr'));
+/** Why lines of a section are left out, by their numbers. `scope` is the section with its `defaults`. */
+export function linesLeftOut(scope: readonly ConfigSection[]): Map<number, Reason> {
+  const lines = scope.flatMap((section) => section.lines).map((line) => ({ ...line, text: line.words.join(' ') }));
+  const isForeign = (text: string) =>
+    /^acl | (if|unless) /.test(text) && (FOREIGN_TEST.test(text) || IP_ADDRESS.test(text));
+  const acls = lines.filter(({ words, text }) => words[0] === 'acl' && isForeign(text)).map(({ words }) => words[1]);
+  const reasons = new Map<number, Reason>();
+  let hasLostException = false;
+  for (const { number, words, text } of lines) {
+    const named = words[0] === 'acl' ? [words[1]] : (/ (?:if|unless) (.*)/.exec(text)?.[1]?.split(/[ !]+/) ?? []);
+    const depends = isForeign(text) || named.some((name) => name === 'LOCALHOST' || acls.includes(name));
+    // After `accept if { src … }`, a bare `reject` would turn away the whole load.
+    const refusesAll = hasLostException && named.length === 0 && REFUSES.test(text);
+    const reason = RULES.find(([rule]) => rule.test(text))?.[1] ?? (depends || refusesAll ? CLIENTS : undefined);
+    if (reason) reasons.set(number, reason);
+    hasLostException ||= depends;
+  }
+  return reasons;
 }

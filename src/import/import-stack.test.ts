@@ -2,9 +2,11 @@ import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { sectionsOf } from '../components/haproxy/config-file.js';
+import { writeAndReadListeners } from '../components/haproxy/listeners.js';
 import { packageRoot } from '../core/paths.js';
 import { scenarioFrom } from '../scenario/load.js';
-import { haproxySettings, writeAndReadListeners } from '../topology/custom-haproxy.js';
+import { haproxySettings } from '../topology/custom-haproxy.js';
 import { topologyOf } from '../topology/topology.js';
 import { importStack, type Sources } from './import-stack.js';
 
@@ -45,7 +47,7 @@ describe('a haproxy.cfg of the user', () => {
     const { haproxy = '', nodes } = (await importStack({ haproxy: file })).stack;
     expect(nodes).toBe(2);
     expect(haproxy).toContain('  bind *:5000\n');
-    expect(haproxy).toMatch(/^userlist admins\n# left out\n/);
+    expect(haproxy).toMatch(/^userlist admins\n\ndefaults\n/);
   });
 
   it.each([
@@ -76,24 +78,28 @@ describe('a haproxy.cfg of the user', () => {
     });
   });
 
-  it.each(PROXIES)('%s: each line keeps its number, and each change is listed', async (name) => {
+  it.each(PROXIES)('%s: each line is kept, or listed by itself or with its section', async (name) => {
     const { readUserText } = await import('../core/user-text.js');
     const file = `${name}.haproxy.cfg`;
     const before = (await readUserText(sample(file), 'a file')).split('\n');
-    const { haproxy = '', changes = [] } = (await importStack({ haproxy: sample(file) })).stack;
-    const after = haproxy.split('\n');
-    expect(after).toHaveLength(before.length);
-    const changed = before.flatMap((line, index) =>
-      line === after[index] || line.startsWith('#') ? [] : [`${file}:${index + 1}`],
+    const { stack, haproxyLines } = await importStack({ haproxy: sample(file) });
+    const { haproxy = '', changes = [] } = stack;
+    const after = sectionsOf(haproxy).flatMap(({ lines }) => lines);
+    const fatesOf = (number: number) => changes.filter(({ at }) => at === `${file}:${number}`).map(({ why }) => why);
+    const unlisted = sectionsOf(before.join('\n'))
+      .filter(({ number }) => !fatesOf(number).some((why) => why.startsWith('left out')))
+      .flatMap(({ lines }) => lines.filter(({ number }) => fatesOf(number).length === 0));
+    expect(after.map(({ number, words }) => ({ number: haproxyLines[number - 1], words }))).toEqual(
+      expect.arrayContaining(unlisted),
     );
-    expect(changes.map(({ at }) => at).filter((at) => at.startsWith(file))).toEqual(changed);
+    expect(haproxy).not.toMatch(/#|\n\n\n/);
     expect(haproxy).not.toMatch(/10\.\d+\.\d+\.\d+|172\.18|hunter2|\.internal|ssl/);
     expect(JSON.stringify(changes)).not.toContain('hunter2');
   });
 
   it('leads writes and reads by the names that a run knows', async () => {
     const { haproxy = '' } = (await importStack({ haproxy: sample('frontends.haproxy.cfg') })).stack;
-    const ways = writeAndReadListeners(haproxy);
+    const ways = writeAndReadListeners(sectionsOf(haproxy));
     expect([ways?.write.front.name, ways?.write.back.name]).toEqual(['postgres_rw', 'postgres_rw']);
     expect([ways?.read.front.name, ways?.read.back.name]).toEqual(['postgres_ro', 'postgres_ro']);
     expect(haproxy).toContain('if { nbsrv(postgres_rw) eq 0 }');

@@ -1,26 +1,20 @@
-import { basename } from 'node:path';
 import { memberName } from '../components/patroni/node-config.js';
 import { PATRONI_IN } from '../components/patroni/versions.js';
 import { UsageError } from '../core/errors.js';
 import type { HttpEndpoint } from '../core/http.js';
-import { readUserText } from '../core/user-text.js';
 import { POSTGRESQL_IN } from '../images/packages.js';
 import type { ScenarioInput } from '../scenario/schema.js';
 import type { Change } from '../topology/changes.js';
-import { writeAndReadListeners } from '../topology/custom-haproxy.js';
-import { WITH_PGBOUNCER } from '../topology/custom-pgbouncer.js';
-import { loadTopology, type Topology } from '../topology/topology.js';
-import { rewriteHaproxy } from './haproxy-file.js';
+import { loadTopology } from '../topology/topology.js';
 import { Members } from './members.js';
 import { readEnvFile, variablesOf } from './env-file.js';
 import { takeDcs } from './patroni-dcs.js';
 import { readPatroniFiles } from './patroni-file.js';
 import { assignNodes, nodeFinder } from './patroni-nodes.js';
 import { filled, takeSettings } from './patroni-settings.js';
-import { isPgbouncerFile, readPgbouncerFile } from './pgbouncer-file.js';
+import { importProxies, readProxies } from './proxies.js';
 import { readCluster, type RunningCluster } from './running-cluster.js';
 import { Findings, Section } from './section.js';
-import { refuseTwoClusters } from './two-clusters.js';
 import { nearestPackages } from './versions.js';
 
 type StackInput = NonNullable<ScenarioInput['stack']>;
@@ -42,11 +36,12 @@ export interface ImportedStack {
   /** "node1 (10.0.0.11) is patroni1", for each member. */
   members: string[];
   origins: Findings['origins'];
+  /** For each line of `stack.haproxy`, the number of the user's line. */
+  haproxyLines: number[];
 }
 
 /** Settings that no profile fits better than Patroni's own defaults. */
 const PROFILE = 'production';
-const USUAL_TOPOLOGY = 'haproxy';
 
 /**
  * Reads a cluster's configuration, and makes the `stack` of a scenario from it.
@@ -65,21 +60,16 @@ export async function importStack(sources: Sources): Promise<ImportedStack> {
   const variables = variablesOf(envFiles.flat());
   const paths = { patroni: [sources.patroni ?? []].flat(), showConfig: sources.showConfig };
   const { nodes, shown } = await readPatroniFiles(paths, envFiles, findings);
-  const haproxy = sources.haproxy === undefined ? undefined : await haproxyFile(sources.haproxy);
-  const poolerFile = sources.pgbouncer === undefined ? undefined : await pgbouncerFile(sources.pgbouncer);
+  const proxyFiles = await readProxies(sources, variables);
   const cluster = rest === undefined ? undefined : await readCluster(rest);
   const members = new Members();
   for (const { name, host = name, port } of cluster?.members ?? []) members.add({ name, host, port });
   const files = assignNodes(nodes, members);
   const dcs = takeDcs(nodes, variables, findings);
   const topology = await loadTopology(dcs.topology);
-  // Only the nodes of that one have an image with PgBouncer.
-  const pgbouncer = topology.name === USUAL_TOPOLOGY ? poolerFile : undefined;
-  const ports = await portsOf(topology, pgbouncer !== undefined);
-  const own = haproxy && rewriteHaproxy(haproxy.text, haproxy.name, { members, ports });
   const { changes: other, ...packages } = nearestPackages(cluster?.versions ?? {});
-  const target = { members, suite: packages.suite };
-  const pooler = pgbouncer && readPgbouncerFile(pgbouncer.text, pgbouncer.name, target);
+  const target = { members, isComplete: cluster !== undefined, topology, suite: packages.suite };
+  const proxies = await importProxies(proxyFiles, target);
   const names = [...nodes.map(({ values }) => values), ...(cluster?.members ?? [])].flatMap(
     (one) => memberName(one) ?? [],
   );
@@ -91,20 +81,12 @@ export async function importStack(sources: Sources): Promise<ImportedStack> {
   const { maxRate, ...taken } = takeSettings({ files, ...inForce(cluster, shown, findings) }, twin, findings);
   findings.refuseProblems();
   noteUnknown(sources, { files: files.size, members: members.count }, findings);
-  const leadsToPooler = !pgbouncer && haproxy?.text.includes(`:${(await portsOf(topology, true)).clients} `);
-  const changes = inOrder([
-    ...findings.changes,
-    ...(leadsToPooler ? [NO_POOLER] : []),
-    ...(poolerFile && !pgbouncer ? [{ at: poolerFile.name, was: 'PgBouncer', why: POOLER_LEFT_OUT }] : []),
-    ...other,
-    ...(own?.changes ?? []),
-    ...(pooler?.changes ?? []),
-  ]);
-  const knowsNodes = cluster !== undefined || haproxy !== undefined || files.size > 1;
+  const changes = inOrder([...findings.changes, ...other, ...proxies.changes]);
+  const knowsNodes = cluster !== undefined || sources.haproxy !== undefined || files.size > 1;
   const settings = {
     ...dcs.settings,
     ...(maxRate === '' ? {} : { basebackupMaxRate: maxRate }),
-    ...pooler?.settings,
+    ...proxies.settings,
   };
   const stack: StackInput = {
     topology: topology.name,
@@ -113,39 +95,10 @@ export async function importStack(sources: Sources): Promise<ImportedStack> {
     ...(knowsNodes ? { nodes: members.count } : {}),
     ...(dcs.members === undefined ? {} : { dcsNodes: dcs.members }),
     ...filled({ settings, ...taken }),
-    ...(pooler ? { pgbouncer: pooler.parameters } : {}),
-    ...(own ? { haproxy: own.text } : {}),
+    ...proxies.parts,
     changes,
   };
-  return { stack, members: members.describe(), origins: findings.origins };
-}
-
-async function haproxyFile(path: string): Promise<{ name: string; text: string }> {
-  const text = await readUserText(path, 'a haproxy.cfg');
-  refuseTwoClusters(text, path);
-  if (writeAndReadListeners(text)) return { name: basename(path), text };
-  throw new UsageError(`${path}: expected a port whose health check only the leader passes, got none`, {
-    code: 'IMPORT_HAPROXY',
-    hint: 'Writes go through the port whose section has `option httpchk GET /primary`, or another path of that kind.',
-  });
-}
-
-async function pgbouncerFile(path: string): Promise<{ name: string; text: string }> {
-  const text = await readUserText(path, 'a pgbouncer.ini');
-  if (isPgbouncerFile(text)) return { name: basename(path), text };
-  throw new UsageError(`${path}:1:1: expected a pgbouncer.ini with a section [pgbouncer], got none`, {
-    code: 'IMPORT_PGBOUNCER',
-  });
-}
-
-/** The ports of a node: where HAProxy sends clients, and that of Patroni's REST API. */
-async function portsOf({ services }: Topology, isPooled: boolean): Promise<{ clients: number; rest: number }> {
-  const ofNode = (all: Topology['services']) => all.find(({ role }) => role === 'patroni')?.ports ?? {};
-  const { postgres, rest } = ofNode(services);
-  const { pgbouncer } = ofNode((await loadTopology(WITH_PGBOUNCER)).services);
-  const clients = isPooled ? pgbouncer : postgres;
-  if (!clients || !rest) throw new Error('a topology whose nodes have no ports');
-  return { clients: clients.container, rest: rest.container };
+  return { stack, members: members.describe(), origins: findings.origins, haproxyLines: proxies.haproxyLines };
 }
 
 /** What the cluster has now, as opposed to what its files began with. */
@@ -164,13 +117,6 @@ function inForce(cluster: RunningCluster | undefined, shown: Section | undefined
   );
   return { current: cluster ? answer('GET /config', cluster.config) : shown, tags: new Map(tags) };
 }
-
-const POOLER_LEFT_OUT = 'left out: the stack has it only beside nodes with etcd';
-const NO_POOLER: Change = {
-  at: 'not known',
-  was: "HAProxy leads to PgBouncer's usual port",
-  why: 'assumed: PostgreSQL itself; --pgbouncer FILE puts a PgBouncer beside each node',
-};
 
 /** What none of the sources says. */
 function noteUnknown({ rest, haproxy }: Sources, known: { files: number; members: number }, findings: Findings): void {

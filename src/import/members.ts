@@ -38,9 +38,9 @@ export class Members {
   /**
    * The servers of a proxy's sections, by `keyOf`. Those of one section are different members. One that has neither the
    * name nor the host of a member stands for the next member that no other server stands for: a proxy may know the
-   * nodes by other addresses.
+   * nodes by other addresses. A further one becomes a member, unless these are complete.
    */
-  match(sections: readonly (readonly KnownMember[])[]): Map<string, string> {
+  match(sections: readonly (readonly KnownMember[])[], isComplete = false): Map<string, string> {
     const found = new Map<string, string>();
     const byHost = new Map<string, string>();
     for (const servers of sections) {
@@ -61,6 +61,7 @@ export class Members {
           continue;
         }
         const free = this.members.findIndex((_member, index) => ![...found.values()].includes(nodeAt(index)));
+        if (free < 0 && isComplete) continue;
         set(server, nodeAt(free < 0 ? this.members.push(server) - 1 : free));
       }
     }

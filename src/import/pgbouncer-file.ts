@@ -1,8 +1,13 @@
-import { SUITES, type Suite } from '../images/packages.js';
-import type { Change } from '../topology/changes.js';
+import { basename } from 'node:path';
 import { settingNamed, SETTINGS, type Setting } from '../components/settings-table.js';
 import type { SettingOverrides } from '../components/settings.js';
-import type { Members } from './members.js';
+import { UsageError } from '../core/errors.js';
+import { SUITES, type Suite } from '../images/packages.js';
+import type { Change } from '../topology/changes.js';
+import { ADDRESS, CERTIFICATE, type Reason } from './haproxy-rules.js';
+import type { PgbouncerPlace } from './pgbouncer-place.js';
+import { INCLUDE, optionsOf, parameterOf, PARAMETERS, type Entry, type PgbouncerSource } from './pgbouncer-source.js';
+import { placeholderIn } from './placeholders.js';
 
 /** What a stack takes from a pgbouncer.ini. */
 interface PgbouncerFile {
@@ -12,33 +17,39 @@ interface PgbouncerFile {
   changes: Change[];
 }
 
-interface Entry {
-  line: number;
-  section: string;
-  name: string;
-  value: string;
-}
-
 /** What became of an entry, or of a part of it. */
 type Fate = Omit<Change, 'at'>;
+type Target = Omit<PgbouncerFile, 'changes'> & { path: string; suite: Suite };
 
-const OWN = 'left out: the stack has its own';
+/** PgBouncer's defaults (doc/config.md) for what compose/pgbouncer/image/pgbouncer.ini sets otherwise. */
+const UPSTREAM_DEFAULTS = { default_pool_size: 20, max_client_conn: 100 };
+
+const OWN: Reason = { why: 'left out: the stack has its own', routine: true };
 /** Every other parameter is taken as it is. */
-const LEFT_OUT: readonly [RegExp, string][] = [
-  [/^(auth_|admin_users|stats_users)/, 'left out: accounts and secrets'],
-  [/_tls/, 'left out: the stack uses no certificates'],
+const LEFT_OUT: readonly [RegExp, Reason][] = [
+  [/^(auth_|admin_users|stats_users|password)/, { why: 'left out: accounts and secrets', routine: true }],
+  [/_tls/, CERTIFICATE],
   [/^(listen_addr|listen_port|unix_socket_.*|peer_id|resolv_conf|pidfile|user|conffile|.*_name)$/, OWN],
   [/^(log|syslog|stats_period|verbose)/, OWN],
-  [/^disable_pqexec$/, 'left out: the test load uses the simple query protocol'],
+  // The image would take these for the place of its servers.
+  [/^(host|port|read_port)$/, ADDRESS],
+  [/^disable_pqexec$/, { why: 'left out: the test load uses the simple query protocol' }],
+  [
+    /^(connect_query|client_encoding|datestyle|timezone|pool_idle_timeout)$/,
+    { why: 'left out: the stack has no setting for it' },
+  ],
 ];
-const NO_FAILOVER = 'left out: it does not matter to a failover';
-const INCLUDE = '%include';
-/** The section of PgBouncer's own parameters; others have its databases and users. */
-const PARAMETERS = 'pgbouncer';
+
+/** Options of a database or a user that have another name in [pgbouncer]. */
+const GLOBAL_NAMES = new Map([
+  ['pool_size', 'default_pool_size'],
+  ['reserve_pool', 'reserve_pool_size'],
+]);
 
 /** The first release whose PgBouncer has a parameter, where not all have it: PgBouncer does not start with another. */
 const NEW_IN: Readonly<Record<string, Suite>> = {
   cancel_wait_timeout: 'trixie',
+  load_balance_hosts: 'trixie',
   max_db_client_connections: 'trixie',
   max_prepared_statements: 'trixie',
   max_user_client_connections: 'trixie',
@@ -48,104 +59,93 @@ const NEW_IN: Readonly<Record<string, Suite>> = {
   transaction_timeout: 'forky',
 };
 
-/** The entries of an INI file. Comments begin with ; or #. A line that includes another file is a section by itself. */
-function entriesOf(text: string): Entry[] {
-  let section = '';
-  return text.split('\n').flatMap((written, index) => {
-    const line = written.trim();
-    if (line.startsWith(INCLUDE)) return [{ line: index + 1, section: INCLUDE, name: line, value: '' }];
-    section = /^\[(.+)\]$/.exec(line)?.[1]?.trim().toLowerCase() ?? section;
-    const [, name, value = ''] = /^([^;#[%][^=]*?)\s*=\s*(.*)$/.exec(line) ?? [];
-    return name === undefined ? [] : [{ line: index + 1, section, name, value }];
+/**
+ * The load has one database and one user, so the options of one of each become parameters of [pgbouncer].
+ * @param suite The release that the PgBouncer of the stack comes from.
+ * @throws UsageError `IMPORT_PGBOUNCER` for a placeholder whose value the stack needs.
+ */
+export function readPgbouncerFile(source: PgbouncerSource, place: PgbouncerPlace, suite: Suite): PgbouncerFile {
+  const { path, entries } = source;
+  const settings = place.isBeforeHaproxy ? {} : { pgbouncerHost: place.host };
+  const target: Target = { path, suite, parameters: { ...UPSTREAM_DEFAULTS }, settings };
+  const staff = ['admin_users', 'stats_users', 'auth_user'].flatMap((name) =>
+    parameterOf(source, name)?.split(/[\s,]+/),
+  );
+  const user = entries.find(({ section, name }) => section === 'users' && !staff.includes(name));
+  const fatesOf = (entry: Entry): Fate[] => {
+    const { section, name: was } = entry;
+    if (section === INCLUDE) return [{ was, why: 'left out: replace this line by the content of that file' }];
+    if (section === 'users') return takeOptions(entry, entry === user, target);
+    if (section === 'databases')
+      return [
+        { was: describeDatabase(entry), ...(entry === place.entry ? place.reason : OWN) },
+        ...takeOptions(entry, entry === place.entry, target),
+      ];
+    if (section === 'peers') return [{ was: `peer ${was}`, ...ADDRESS }];
+    if (section !== PARAMETERS) return [{ was, why: 'left out: it stands in no section that PgBouncer has' }];
+    const reason = take(was.toLowerCase(), entry.value, entry, target);
+    return reason ? [{ was, ...reason }] : [];
+  };
+  // Wherever they stand, a user has priority over a database, and that over [pgbouncer].
+  const rank = ({ section }: Entry) => ['databases', 'users'].indexOf(section);
+  const fates = new Map(entries.toSorted((a, b) => rank(a) - rank(b)).map((entry) => [entry, fatesOf(entry)]));
+  const changes = entries.flatMap((entry) =>
+    (fates.get(entry) ?? []).map((fate) => ({ at: `${basename(path)}:${entry.line}`, ...fate })),
+  );
+  return { parameters: target.parameters, settings, changes };
+}
+
+/** Its name, and a placeholder in its address: that leaves PgBouncer's place in doubt. */
+function describeDatabase(entry: Entry): string {
+  const options = optionsOf(entry);
+  const placeholder = placeholderIn(`${options.get('host')} ${options.get('port')}`);
+  return placeholder ? `${entry.name} (${placeholder} has no value)` : entry.name;
+}
+
+/** The fates have no values: some are passwords. */
+function takeOptions(entry: Entry, isOfLoad: boolean, target: Target): Fate[] {
+  const options = [...optionsOf(entry)].filter(([key]) => !['host', 'port', 'dbname'].includes(key));
+  return options.map(([key, value]) => {
+    const reason = isOfLoad
+      ? (take(GLOBAL_NAMES.get(key) ?? key, value, entry, target) ?? {
+          why: `changed: it holds for all ${entry.section} of the stack`,
+        })
+      : (reasonAgainst(key, target.suite) ?? { why: `left out: the stack has one entry for all ${entry.section}` });
+    return { was: `${entry.name}: ${key}`, ...reason };
   });
 }
 
-/** Whether a text is a pgbouncer.ini: it has a section of that name. */
-export function isPgbouncerFile(text: string): boolean {
-  return /^\s*\[pgbouncer\]\s*$/im.test(text);
-}
-
-/** @param suite The release that the PgBouncer of the stack comes from. */
-export function readPgbouncerFile(
-  text: string,
-  file: string,
-  { members, suite }: { members: Members; suite: Suite },
-): PgbouncerFile {
-  const result: PgbouncerFile = { parameters: {}, settings: {}, changes: [] };
-  const ofDatabases: SettingOverrides = {};
-  for (const entry of entriesOf(text)) {
-    const fates =
-      entry.section === 'databases' ? takeDatabase(entry, members, ofDatabases) : takeParameter(entry, suite, result);
-    result.changes.push(...fates.map((fate) => ({ at: `${file}:${entry.line}`, ...fate })));
+/** Puts a parameter into `target`, or returns why it is left out. */
+function take(parameter: string, value: string, entry: Entry, target: Target): Reason | undefined {
+  const reason = reasonAgainst(parameter, target.suite);
+  if (reason) return reason;
+  const placeholder = placeholderIn(value);
+  if (placeholder) {
+    const at = `${target.path}:${entry.line}:${entry.column + entry.value.indexOf(placeholder)}`;
+    throw new UsageError(`${at}: expected a value for the placeholder, got ${placeholder}`, {
+      code: 'IMPORT_PGBOUNCER',
+      hint: 'Give variables with --env-file FILE, or import the file that PgBouncer runs with.',
+    });
   }
-  // Wherever they stand, they have priority over [pgbouncer].
-  Object.assign(result.settings, ofDatabases);
-  return result;
-}
-
-function takeParameter(entry: Entry, suite: Suite, { parameters, settings }: PgbouncerFile): Fate[] {
-  const { name, value } = entry;
-  const why = reasonFor(entry, suite);
-  if (why !== undefined) return [{ was: name, why }];
-  const parameter = name.toLowerCase();
+  const plain = value.replace(/^([\w.]+)\s+[;#].*/, '$1');
+  const typed = /^\d*\.?\d+$/.test(plain) ? Number(plain) : plain;
   const setting = settingNamed('pgbouncer', parameter);
   if (setting === undefined) {
-    parameters[parameter] = /^\d+$/.test(value) ? Number(value) : value;
-    return [];
+    // The image takes an empty text for "not set"; PgBouncer takes a space for the empty text.
+    target.parameters[parameter] = typed === '' ? ' ' : typed;
+    return undefined;
   }
   const row: Setting = SETTINGS[setting];
-  const read = row.schema.safeParse(row.unit === 's' ? Number(value) : value);
-  if (read.success) Object.assign(settings, { [setting]: read.data });
-  const expected = read.error?.issues[0]?.message;
-  return expected === undefined ? [] : [{ was: `${name} = ${value}`, why: `left out: ${expected}` }];
+  const read = row.schema.safeParse(typeof typed === 'string' ? typed.toLowerCase() : typed);
+  if (!read.success) return { why: `left out: ${read.error.issues[0]?.message}, got ${value}` };
+  Object.assign(target.settings, { [setting]: read.data });
+  return undefined;
 }
 
-/** Why an entry is left out; undefined for a parameter that the stack takes. */
-function reasonFor({ section, name, value }: Entry, suite: Suite): string | undefined {
-  if (section === INCLUDE) return 'left out: replace this line by the content of that file';
-  if (section !== PARAMETERS) return NO_FAILOVER;
-  const parameter = name.toLowerCase();
-  const why = LEFT_OUT.find(([pattern]) => pattern.test(parameter))?.[1];
-  if (why !== undefined) return why;
-  if (value === '') return 'left out: the stack takes no empty value';
+function reasonAgainst(parameter: string, suite: Suite): Reason | undefined {
   const since = NEW_IN[parameter];
-  const isNewer = since !== undefined && SUITES.indexOf(suite) < SUITES.indexOf(since);
-  return isNewer ? `left out: PgBouncer of ${suite} does not have it` : undefined;
-}
-
-/** The first entry decides where the PgBouncers connect to, and the first pool_mode holds for all databases. */
-function takeDatabase({ name, value }: Entry, members: Members, settings: SettingOverrides): Fate[] {
-  const parameters = parametersOf(value);
-  const host = parameters.find(([key]) => key === 'host')?.[1] ?? '127.0.0.1';
-  const others = parameters.filter(([key]) => !['host', 'port', 'dbname'].includes(key));
-  return [
-    { was: name, why: takeHost(host, members, settings) },
-    // Without their values: some are passwords.
-    ...others.map(([key, own]) => ({ was: `${name}: ${key}`, why: takeOfDatabase(key, own, settings) })),
-  ];
-}
-
-/** The parameters of an entry of [databases]: host=10.0.0.1 pool_mode=session connect_query='SELECT 1'. */
-function parametersOf(value: string): [key: string, value: string][] {
-  const found = value.matchAll(/(\w+)\s*=\s*(?:'((?:[^']|'')*)'|(\S+))/g);
-  return [...found].map(([, key = '', quoted, plain = '']) => [key, quoted ?? plain]);
-}
-
-function takeHost(list: string, members: Members, settings: SettingOverrides): string {
-  const hosts = list.split(',');
-  const nodes = hosts.map((host) => members.find({ name: host, host }));
-  const isLocal = hosts.every((host) => /^(127\.|localhost$|::1$|\/)/.test(host));
-  const known = nodes.every((node) => node !== null);
-  settings.pgbouncerHost ??= known && !isLocal && nodes.length > 1 ? nodes.join(',') : '127.0.0.1';
-  return known || isLocal
-    ? 'changed: the addresses of the containers'
-    : 'changed: PgBouncer connects to the PostgreSQL beside it';
-}
-
-function takeOfDatabase(key: string, value: string, settings: SettingOverrides): string {
-  const isFirst = key === 'pool_mode' && settings.pgbouncerPoolMode === undefined;
-  const mode = isFirst ? SETTINGS.pgbouncerPoolMode.schema.safeParse(value).data : undefined;
-  if (mode === undefined) return 'left out: the stack has one entry for all databases';
-  settings.pgbouncerPoolMode = mode;
-  return 'changed: it holds for all databases of the stack';
+  const isUnknown =
+    !/^[a-z_]+$/.test(parameter) || (since !== undefined && SUITES.indexOf(suite) < SUITES.indexOf(since));
+  const unknown = isUnknown ? { why: `left out: PgBouncer of ${suite} does not have it` } : undefined;
+  return LEFT_OUT.find(([pattern]) => pattern.test(parameter))?.[1] ?? unknown;
 }

@@ -258,7 +258,8 @@ class Run {
       if (failures.length > 0) throw new Error(failures.join('; '));
     });
     // On the user's own project nothing tells.
-    const poolsTransactions = poolModesIn(config).includes('transaction') || scenario.stack.project !== undefined;
+    const poolsTransactions =
+      poolModesIn(config).some((mode) => mode !== 'session') || scenario.stack.project !== undefined;
     const client = workloadOf(scenario.load, targets, { seed, poolsTransactions });
     // Routes are compared by what their clients see, the wait for a silent host included.
     const listInTurn = (scenario.stack.routes ?? []).length > 1;

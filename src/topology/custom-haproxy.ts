@@ -1,5 +1,6 @@
-import { listenersOf, sectionsOf, settingsIn, type Listener } from '../components/haproxy/config-file.js';
-import { acceptsLeaderOnly } from '../components/haproxy/model.js';
+import { sectionsOf } from '../components/haproxy/config-file.js';
+import { settingsIn } from '../components/haproxy/file-settings.js';
+import { boundPorts, listenersOfStack } from '../components/haproxy/listeners.js';
 import { settingsSchema, type SettingName, type SettingOverrides } from '../components/settings.js';
 import { joined, type ComposeService } from './compose-services.js';
 import type { StackServices } from './resize.js';
@@ -7,47 +8,37 @@ import type { Topology } from './topology.js';
 
 /** A haproxy.cfg of the user in the place of ours: `stack.haproxy`, as `patroni-chaos import` writes it. */
 
-interface WriteAndReadListeners {
-  write: Listener;
-  /** Where the file has no other way in, reads go in where writes do. */
-  read: Listener;
-}
-
-/**
- * Where writes and reads go in: the first port whose check leads to the leader, and the first one whose check does not.
- * Null: no check leads to the leader.
- */
-export function writeAndReadListeners(text: string): WriteAndReadListeners | null {
-  const listeners = listenersOf(sectionsOf(text));
-  const write = listeners.find(({ check }) => acceptsLeaderOnly(check));
-  return write ? { write, read: listeners.find(({ check }) => !acceptsLeaderOnly(check)) ?? write } : null;
-}
-
 /** The stack with what HAProxy has from its file in its settings too: bounds and checks come from those. */
-export function withHaproxySettings<Stack extends { haproxy?: string | undefined; settings: SettingOverrides }>(
-  stack: Stack,
-  complain: (path: string[], message: string) => void,
-): Stack {
-  if (stack.haproxy === undefined) return stack;
+export function withHaproxySettings<
+  Stack extends { haproxy?: string | undefined; project?: unknown; settings: SettingOverrides },
+>(stack: Stack, complain: (path: string[], message: string) => void): Stack {
+  if (stack.haproxy === undefined) {
+    for (const name of ['haproxyRwCheck', 'haproxyRoCheck'] as const)
+      if (!stack.project && stack.settings[name]?.includes(' expect '))
+        complain(['settings', name], 'expected a method and a path: `expect` needs a haproxy.cfg of your own');
+    return stack;
+  }
   const own = haproxySettings(stack.haproxy, (message) => complain(['haproxy'], message));
   return { ...stack, settings: { ...own, ...stack.settings } };
 }
 
 /** The settings in a haproxy.cfg. `complain` gets those that the table of settings has no form for. */
-export function haproxySettings(text: string, complain: (message: string) => void = () => undefined): SettingOverrides {
-  const listeners = writeAndReadListeners(text);
+export function haproxySettings(
+  text: string,
+  complain: (message: string) => void = () => undefined,
+  choose = listenersOfStack,
+): SettingOverrides {
+  const sections = sectionsOf(text);
+  const listeners = choose(sections);
   if (!listeners) {
     complain('expected a port whose health check only the leader passes: option httpchk GET /primary');
     return {};
   }
-  const entries = Object.entries(settingsIn(sectionsOf(text), listeners.write, listeners.read)).flatMap(
-    ([name, value]) => {
-      const read = settingsSchema.shape[name as SettingName].safeParse(value);
-      if (!read.success)
-        complain(`${read.error.issues[0]?.message ?? 'expected another value'}, got ${value} (${name})`);
-      return read.success ? [[name, read.data] as const] : [];
-    },
-  );
+  const entries = Object.entries(settingsIn(sections, listeners.write, listeners.read)).flatMap(([name, value]) => {
+    const read = settingsSchema.shape[name as SettingName].safeParse(value);
+    if (!read.success) complain(`${read.error.issues[0]?.message ?? 'expected another value'}, got ${value} (${name})`);
+    return read.success ? [[name, read.data] as const] : [];
+  });
   return Object.fromEntries(entries);
 }
 
@@ -92,10 +83,10 @@ const BIND = '${PATRONI_CHAOS_BIND:-127.0.0.1}';
 
 /** The ports of an HAProxy with that file. Its statistics get one that the file leaves free. */
 function customPorts({ ports }: Service, text: string) {
-  const listeners = writeAndReadListeners(text);
+  const listeners = listenersOfStack(sectionsOf(text));
   const { readWrite, readOnly, stats } = ports;
   if (!listeners || !readWrite || !readOnly || !stats) throw new Error('a haproxy.cfg without a way to the leader');
-  const taken = sectionsOf(text).flatMap(({ lines }) => lines.flatMap(({ words }) => portsOf(words)));
+  const taken = sectionsOf(text).flatMap(boundPorts);
   let free = stats.container;
   while (taken.includes(free)) free += 1;
   return {
@@ -105,11 +96,7 @@ function customPorts({ ports }: Service, text: string) {
   };
 }
 
-function portsOf([keyword, address = '']: readonly string[]): number[] {
-  return keyword === 'bind' ? [...address.matchAll(/:(\d+)/g)].map(([, port]) => Number(port)) : [];
-}
-
 /** Compose would replace variables. */
-function escaped(text: string): string {
+export function escaped(text: string): string {
   return text.replaceAll('$', '$$$$');
 }

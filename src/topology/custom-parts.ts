@@ -8,14 +8,14 @@ import { UsageError } from '../core/errors.js';
 import { stateDirectory } from '../core/paths.js';
 import { readCompose } from './compose-services.js';
 import { isProxy, withCustomHaproxy } from './custom-haproxy.js';
-import { withPgbouncer } from './custom-pgbouncer.js';
+import { withPgbouncer, withPgbouncerInFront } from './custom-pgbouncer.js';
 import { copyAs, resized, type StackServices } from './resize.js';
 import type { Topology } from './topology.js';
 
-const MOST = 9;
+export const MOST_NODES = 9;
 const countOf = (what: string) => {
-  const error = `expected a number of ${what} from 1 to ${MOST}`;
-  return z.int({ error }).min(1, { error }).max(MOST, { error });
+  const error = `expected a number of ${what} from 1 to ${MOST_NODES}`;
+  return z.int({ error }).min(1, { error }).max(MOST_NODES, { error });
 };
 
 const PARAMETERS = { error: 'expected a map of parameters and values' };
@@ -34,6 +34,10 @@ export const customPartsShape = {
     .record(z.string().regex(/^[a-z_]+$/), z.union([z.string(), z.number(), z.boolean()]), PARAMETERS)
     .optional()
     .describe('A PgBouncer beside each PostgreSQL, behind HAProxy, with these parameters: { default_pool_size: 50 }.'),
+  pgbouncerPlace: z
+    .enum(['beside', 'before-haproxy'])
+    .optional()
+    .describe('Where PgBouncer runs: beside each PostgreSQL (the default), or once, in front of HAProxy.'),
 };
 
 export interface CustomParts {
@@ -41,21 +45,23 @@ export interface CustomParts {
   dcsNodes?: number | undefined;
   haproxy?: string | undefined;
   pgbouncer?: Record<string, string | number | boolean> | undefined;
+  pgbouncerPlace?: 'beside' | 'before-haproxy' | undefined;
 }
 
 /** Whether a stack differs from its topology in what it consists of. */
-export function hasCustomParts({ nodes, dcsNodes, haproxy, pgbouncer }: CustomParts): boolean {
-  return [nodes, dcsNodes, haproxy, pgbouncer].some((part) => part !== undefined);
+export function hasCustomParts({ nodes, dcsNodes, haproxy, pgbouncer, pgbouncerPlace }: CustomParts): boolean {
+  return [nodes, dcsNodes, haproxy, pgbouncer, pgbouncerPlace].some((part) => part !== undefined);
 }
 
 /**
  * The topology with the user's own parts, and a compose file for it in the state directory. The name of that file comes
  * from its content.
- * @param pooled The topology whose nodes have a PgBouncer.
+ * @param pooled The topology that has a PgBouncer in that place.
  * @throws UsageError `TOPOLOGY_FIXED` for a topology whose parts cannot be changed.
  */
 export function withCustomParts(topology: Topology, own: CustomParts, pooled: Topology): Topology {
-  const { nodes, dcsNodes, haproxy, pgbouncer } = own;
+  const { nodes, dcsNodes, haproxy, pgbouncer = {} } = own;
+  const place = own.pgbouncerPlace ?? (own.pgbouncer && 'beside');
   refuseFixed(topology, own);
   const { services, networks = {} } = readCompose(topology.composeFile);
   const dcs = topology.services.find(({ role }) => isDcs(role))?.role;
@@ -63,8 +69,9 @@ export function withCustomParts(topology: Topology, own: CustomParts, pooled: To
   let { routes } = topology;
   if (nodes !== undefined) stack = resized(stack, 'patroni', nodes);
   if (dcsNodes !== undefined && dcs !== undefined) stack = resized(stack, dcs, dcsNodes);
-  if (pgbouncer !== undefined) ({ routes, ...stack } = withPgbouncer(stack, routes, pgbouncer, pooled));
+  if (place === 'beside') ({ routes, ...stack } = withPgbouncer(stack, routes, pgbouncer, pooled));
   if (haproxy !== undefined) stack = withCustomHaproxy(stack, haproxy);
+  if (place === 'before-haproxy') ({ routes, ...stack } = withPgbouncerInFront(stack, routes, pgbouncer, pooled));
   const { dataDiskFile, ...rest } = topology;
   const volumes = (file: string) => volumesOf(stack.services, file);
   const changed: Topology = {

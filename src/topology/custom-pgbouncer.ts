@@ -1,11 +1,13 @@
 import { UsageError } from '../core/errors.js';
 import { joined, readCompose, type ComposeService } from './compose-services.js';
-import { isProxy } from './custom-haproxy.js';
+import { escaped, isProxy } from './custom-haproxy.js';
 import { copyAs, type StackServices } from './resize.js';
 import type { Topology } from './topology.js';
 
-/** The topology whose nodes have a PgBouncer beside PostgreSQL. */
-export const WITH_PGBOUNCER = 'reference';
+/** For each place of PgBouncer, the topology that has one there. */
+export const WITH_PGBOUNCER = { beside: 'reference', 'before-haproxy': 'routes' } as const;
+/** The name of the service, and of its route. */
+const IN_FRONT = 'pgbouncer-haproxy';
 
 type Parameters = Readonly<Record<string, string | number | boolean>>;
 
@@ -26,10 +28,7 @@ export function withPgbouncer(
   if (!model || !port) throw new Error(`${like.name} has no PgBouncer`);
   const patroni = services.filter(({ role }) => role === 'patroni');
   const nodes = patroni.map(({ name }) => name);
-  const own = Object.fromEntries(
-    Object.entries(parameters).map(([name, value]) => [`CHAOS_PGBOUNCER_${name.toUpperCase()}`, String(value)]),
-  );
-  const configured = (name: string) => joined(compose[name] ?? {}, { environment: own });
+  const configured = (name: string) => joined(compose[name] ?? {}, { environment: environmentOf(parameters) });
   if (patroni.every(({ ports }) => 'pgbouncer' in ports)) {
     const changed = nodes.map((name): [string, ComposeService] => [name, configured(name)]);
     return { services, compose: { ...compose, ...Object.fromEntries(changed) }, routes };
@@ -69,6 +68,47 @@ export function withPgbouncer(
       ]),
     ),
   };
+}
+
+/**
+ * The stack with one PgBouncer in front of its HAProxy. That route comes first, so the load takes it.
+ * @throws UsageError `TOPOLOGY_FIXED` for a topology without HAProxy.
+ */
+export function withPgbouncerInFront(
+  { services, compose }: StackServices,
+  routes: Topology['routes'],
+  parameters: Parameters,
+  like: Topology,
+): StackServices & { routes: Topology['routes'] } {
+  const service = like.services.find(({ name }) => name === IN_FRONT);
+  const model = readCompose(like.composeFile).services[IN_FRONT];
+  const route = like.routes[IN_FRONT];
+  if (!service || !model || !route) throw new Error(`${like.name} has no PgBouncer in front of HAProxy`);
+  const proxy = services.find(isProxy);
+  if (!proxy)
+    throw new UsageError('expected a topology with HAProxy for pgbouncerPlace: before-haproxy, got another one', {
+      code: 'TOPOLOGY_FIXED',
+    });
+  const environment = environmentOf({
+    ...parameters,
+    host: proxy.name,
+    port: String(proxy.ports['readWrite']?.container),
+    read_port: String(proxy.ports['readOnly']?.container),
+  });
+  return {
+    services: [...services, service],
+    compose: { ...compose, [IN_FRONT]: joined(model, { environment }) },
+    routes: { [IN_FRONT]: { ...route, settings: { pgbouncerHost: proxy.name } }, ...routes },
+  };
+}
+
+function environmentOf(parameters: Parameters): Record<string, string> {
+  return Object.fromEntries(
+    Object.entries(parameters).map(([name, value]) => [
+      `CHAOS_PGBOUNCER_${name.toUpperCase()}`,
+      escaped(String(value)),
+    ]),
+  );
 }
 
 /** The image of nodes without PgBouncer: patroni-chaos/patroni. */

@@ -56,7 +56,8 @@ export async function topologyOf(
 ): Promise<Topology> {
   if (stack.project) return topologyOfProject(stack.project);
   const named = await loadTopology(stack.topology);
-  if (hasCustomParts(stack)) return withCustomParts(named, stack, await loadTopology(WITH_PGBOUNCER));
+  if (hasCustomParts(stack))
+    return withCustomParts(named, stack, await loadTopology(WITH_PGBOUNCER[stack.pgbouncerPlace ?? 'beside']));
   if (named.withRoutes === undefined) return named;
   const missing = (stack.routes ?? []).filter((name) => !(name in named.routes));
   if (missing.length === 0) return named;

@@ -1,9 +1,12 @@
 import { posix } from 'node:path';
-import { listenersOf, sectionsOf } from '../components/haproxy/config-file.js';
+import { sectionsOf } from '../components/haproxy/config-file.js';
+import { listenersOf, writeAndReadListeners } from '../components/haproxy/listeners.js';
+import { withVariables } from '../components/haproxy/variables.js';
 import type { Engine } from '../docker/engine.js';
-import { haproxySettings, writeAndReadListeners } from '../topology/custom-haproxy.js';
+import { haproxySettings } from '../topology/custom-haproxy.js';
 import type { Change } from '../topology/changes.js';
 import type { SettingOverrides } from '../components/settings.js';
+import { environmentOf } from './containers.js';
 import { ignoredOfHaproxy } from './ignored.js';
 import type { ContainerPrograms } from './members.js';
 import { readIn } from './member-settings.js';
@@ -27,11 +30,12 @@ export async function readHaproxy(
   const { haproxy = '' } = Object.fromEntries(programs);
   const file = / -f (\S+)/.exec(haproxy)?.[1];
   if (file === undefined) return null;
-  const text = await readIn(docker, container, posix.resolve(container.inspected.Config.WorkingDir || '/', file));
-  const listeners = text === undefined ? null : writeAndReadListeners(text);
-  if (text === undefined || !listeners) return null;
+  const written = await readIn(docker, container, posix.resolve(container.inspected.Config.WorkingDir || '/', file));
+  const text = withVariables(written ?? '', environmentOf(container));
+  const listeners = writeAndReadListeners(sectionsOf(text));
+  if (!listeners) return null;
   const problems: string[] = [];
-  const settings = haproxySettings(text, (problem) => problems.push(problem));
+  const settings = haproxySettings(text, (problem) => problems.push(problem), writeAndReadListeners);
   const ports = listenersOf(sectionsOf(text)).map(({ port }) => port);
   if (problems.length > 0) return null;
   return {

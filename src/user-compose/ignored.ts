@@ -1,8 +1,8 @@
 import { sectionsOf, type ConfigSection } from '../components/haproxy/config-file.js';
+import { writeAndReadListeners } from '../components/haproxy/listeners.js';
 import { POOLER_NAMES, PROXY_MODELS } from '../components/router-models.js';
 import { tryPyYaml } from '../components/patroni/pyyaml.js';
 import type { Change } from '../topology/changes.js';
-import { writeAndReadListeners } from '../topology/custom-haproxy.js';
 import { isMapping } from '../topology/pass-through-settings.js';
 import { environmentOf, hasFailed, type ProjectContainer } from './containers.js';
 import type { MemberSettings } from './member-settings.js';
@@ -30,7 +30,7 @@ const OPTIONS: Readonly<Record<string, number>> = {
 
 /** The lines of a haproxy.cfg that a run does not consider. */
 export function ignoredOfHaproxy(text: string, file: string): Change[] {
-  const listeners = writeAndReadListeners(text);
+  const listeners = writeAndReadListeners(sectionsOf(text));
   const used = listeners
     ? [listeners.write.front, listeners.write.back, listeners.read.front, listeners.read.back]
     : [];

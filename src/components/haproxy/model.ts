@@ -4,6 +4,7 @@ import { formatBound } from '../../core/units.js';
 import type { Bound } from '../bound.js';
 import type { ProxyModel } from '../process-model.js';
 import type { SettingKnob, RouterModel, RoutingPolicy } from '../router-model.js';
+import { acceptsLeaderOnly, passedBy } from './health-check.js';
 
 type HaproxyConfig = NonNullable<EffectiveConfig['haproxy']>;
 
@@ -16,11 +17,6 @@ const CLIENT_CONNECT_MS = 1000;
 function settingsIn({ haproxy }: EffectiveConfig): HaproxyConfig {
   if (!haproxy) throw new Error('the configuration in force has no settings of HAProxy');
   return haproxy;
-}
-
-/** Whether only the holder of the leader key passes HAProxy's check (Patroni's docs/rest_api.rst). */
-export function acceptsLeaderOnly(check: string): boolean {
-  return /\/(primary|master|leader|read-write)\b| \/(\?|$)/.test(check);
 }
 
 /** T6 → T7. At least 0: the check follows the lock, so HAProxy may see the new leader from T4 on. */
@@ -63,7 +59,11 @@ function noticeMs(config: EffectiveConfig): number {
 }
 
 function policyOf(check: string): RoutingPolicy {
-  return { text: check, leaderOnly: acceptsLeaderOnly(check), replicasOnly: check.includes('/replica') };
+  return {
+    text: check,
+    leaderOnly: acceptsLeaderOnly(check),
+    replicasOnly: passedBy(check) === 'replicas' && check.includes('/replica'),
+  };
 }
 
 type NumericKey = {

@@ -24,6 +24,16 @@ const endpoint = (routed: RoutedNodes, port: string): RouteEndpoint => ({
   isBalanced: false,
 });
 
+/** The nodes that these proxies send writes and reads to. A user's file may have one port for both. */
+export async function routedByHaproxy(nodes: readonly StackNode[]): Promise<{ writes: string[]; reads: string[] }> {
+  const [proxy] = nodes;
+  const isOnePort = proxy && numberOf(proxy, 'readOnly') === numberOf(proxy, 'readWrite');
+  const rows = await firstSuccess(nodes.map((node) => haproxyServers(node)));
+  const up = (wanted: string) =>
+    rows.filter(({ backend, status }) => backend === wanted && status.startsWith('UP')).map(({ server }) => server);
+  return { writes: up('postgres_rw'), reads: up(isOnePort ? 'postgres_rw' : 'postgres_ro') };
+}
+
 /** HAProxy with a port for writes and one for reads, each with a health check of Patroni's REST API. */
 export const haproxyRouter: Router = {
   name: 'haproxy',
@@ -40,14 +50,7 @@ export const haproxyRouter: Router = {
     component: 'haproxy',
     observe: observeHaproxy,
     readLog: readHaproxyLog,
-    routedTo: async (nodes, { route }) => {
-      const [proxy] = nodes;
-      const isOnePort = proxy && numberOf(proxy, route.read.port) === numberOf(proxy, route.write.port);
-      const rows = await firstSuccess(nodes.map((node) => haproxyServers(node)));
-      const up = (wanted: string) =>
-        rows.filter(({ backend, status }) => backend === wanted && status.startsWith('UP')).map(({ server }) => server);
-      return { writes: up('postgres_rw'), reads: up(isOnePort ? 'postgres_rw' : 'postgres_ro') };
-    },
+    routedTo: routedByHaproxy,
     reset: resetHaproxy,
     settle: awaitChecked,
     version: haproxyVersion,

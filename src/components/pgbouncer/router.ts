@@ -1,7 +1,6 @@
 import type { RouteEndpoint } from '../../core/route-endpoint.js';
 import { endpointOf, type StackNode } from '../cluster.js';
-import { haproxyServers } from '../haproxy/client.js';
-import { haproxyRouter } from '../haproxy/router.js';
+import { haproxyRouter, routedByHaproxy } from '../haproxy/router.js';
 import { keepalivedRouter } from '../keepalived/router.js';
 import { libpqRouter } from '../libpq/router.js';
 import type { RoutedNodes, Router, RouterProgram, RoutingContext } from '../router.js';
@@ -68,12 +67,7 @@ export const pgbouncerHaproxyRouter: Router = {
   ...pooler,
   name: 'pgbouncer-haproxy',
   model: PGBOUNCER_HAPROXY_MODEL,
-  program: program(async (_nodes, context) => {
-    const rows = (await Promise.all(hostsOf(context).map((proxy) => haproxyServers(proxy)))).flat();
-    const up = (wanted: string) =>
-      rows.filter(({ backend, status }) => backend === wanted && status.startsWith('UP')).map(({ server }) => server);
-    return { writes: up('postgres_rw'), reads: up('postgres_ro') };
-  }),
+  program: program((_nodes, context) => routedByHaproxy(hostsOf(context))),
 };
 
 /** PgBouncer with the list of all nodes, which it takes in turn. */

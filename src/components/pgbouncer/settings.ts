@@ -5,9 +5,7 @@ import type { Setting } from '../settings-table.js';
 /** A new value needs a new stack: a PgBouncer that keeps its clients would keep what they have seen of its old one. */
 const pgbouncer = rowsOf('pgbouncer', 'never');
 
-const seconds = z
-  .int({ error: 'expected whole seconds, without a unit: 15' })
-  .min(1, { error: 'expected at least 1: PgBouncer takes 0 for no limit' });
+const seconds = z.number({ error: 'expected seconds, without a unit: 15' }).min(0, { error: 'expected at least 0' });
 const hostsError = { error: 'expected a host, or several: 127.0.0.1, "patroni1,patroni2"' };
 const TIMES = 'PgBouncer server_connect_timeout / server_login_retry / query_wait_timeout';
 
@@ -24,13 +22,17 @@ export const PGBOUNCER_SETTINGS = {
   pgbouncerPoolMode: pgbouncer(
     'pool_mode',
     z
-      .enum(['session', 'transaction'])
-      .describe('PgBouncer pool_mode: a server connection belongs to a client for a session, or for a transaction.'),
+      .enum(['session', 'transaction', 'statement'])
+      .describe(
+        'PgBouncer pool_mode: a server connection belongs to a client for a session, transaction or statement.',
+      ),
     { unit: 'text', defaultValue: 'session', historyKey: 'poolMode', reportLabel: 'PgBouncer pool_mode' },
   ),
   pgbouncerServerConnectTimeout: pgbouncer(
     'server_connect_timeout',
-    seconds.describe('PgBouncer server_connect_timeout, s: how long a connection to a server may take.'),
+    seconds
+      .positive({ error: 'expected more than 0: the bounds of a failover need a limit' })
+      .describe('PgBouncer server_connect_timeout, s: how long a connection to a server may take.'),
     { unit: 's', defaultValue: 15, historyKey: 'serverConnectTimeoutMs', reportLabel: TIMES },
   ),
   pgbouncerServerLoginRetry: pgbouncer(
@@ -42,7 +44,7 @@ export const PGBOUNCER_SETTINGS = {
   ),
   pgbouncerQueryWaitTimeout: pgbouncer(
     'query_wait_timeout',
-    seconds.describe('PgBouncer query_wait_timeout, s: how long a client waits for a server connection.'),
+    seconds.describe('PgBouncer query_wait_timeout, s: how long a client waits for a server connection. 0: no limit.'),
     { unit: 's', defaultValue: 120, historyKey: 'queryWaitTimeoutMs', reportLabel: TIMES },
   ),
 } as const satisfies Record<string, Setting>;

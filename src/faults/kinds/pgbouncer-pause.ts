@@ -34,7 +34,7 @@ export const pgbouncerPause = defineFault({
     failureMode: notPredicted,
   }),
   problems: (_step, { settings: { pgbouncerPoolMode } }) =>
-    pgbouncerPoolMode === 'transaction'
+    pgbouncerPoolMode !== 'session'
       ? []
       : [
           {

@@ -1,0 +1,111 @@
+import { scopeOf, valuesOf, type ConfigSection } from './config-file.js';
+import { acceptsLeaderOnly, checkIn, passedBy } from './health-check.js';
+import { backendNamed, checkedBy, isSameNode, serversOf, splitAddress, type Server } from './servers.js';
+import { usualBackend } from './usual-backend.js';
+
+/** Servers with a health check over HTTP. */
+interface Backend {
+  back: ConfigSection;
+  /** The section that checks them: another one where they `track` it. */
+  checked: ConfigSection;
+  /** As the settings have it: "OPTIONS /primary". */
+  check: string;
+  servers: Server[];
+  checkPorts: string[];
+}
+
+/** A way in: a port, and the servers behind it. */
+export interface Listener extends Backend {
+  /** The section with the port: a `frontend`, or the `listen` that is `back` too. */
+  front: ConfigSection;
+  port: number;
+}
+
+export interface WriteAndReadListeners {
+  write: Listener;
+  /** Where the file has no other way in, reads go in where writes do. */
+  read: Listener;
+}
+
+/** The names under which a run finds the backends (compose/haproxy/haproxy.cfg). */
+export const STACK_NAMES = { write: 'postgres_rw', read: 'postgres_ro' } as const;
+/** PostgreSQL's and PgBouncer's usual ports, and those beside them. */
+const DATABASE_PORT = /^[56]43\d$/;
+
+function backendAt(back: ConfigSection, all: readonly ConfigSection[]): Backend | undefined {
+  const checked = checkedBy(back, all);
+  const check = checkIn(scopeOf(checked, all));
+  const servers = serversOf(back, all);
+  const checkPorts = serversOf(checked, all).map(({ checkPort, port }) => checkPort ?? String(port));
+  return check === undefined || servers.length === 0 ? undefined : { back, checked, check, servers, checkPorts };
+}
+
+/** The TCP ports of a section's `bind` lines. */
+export function boundPorts(front: ConfigSection): number[] {
+  const addresses = valuesOf([front], 'bind').flatMap(([list = '']) => list.split(','));
+  return addresses.flatMap((address) => splitAddress(address).port ?? []);
+}
+
+function listenerAt(
+  front: ConfigSection,
+  all: readonly ConfigSection[],
+  back = usualBackend(front, all),
+): Listener | undefined {
+  const [port] = boundPorts(front);
+  const backend = back && backendAt(back, all);
+  return backend && port !== undefined ? { ...backend, front, port } : undefined;
+}
+
+/** Whether the servers are databases whose check asks Patroni. A web service, and Patroni's API, are their own check. */
+function isDatabase({ back, check, servers, checkPorts }: Backend, all: readonly ConfigSection[]): boolean {
+  if (valuesOf(scopeOf(back, all), 'mode').at(-1)?.[0] === 'http' || passedBy(check) === undefined) return false;
+  return servers.some(({ port }) => port === 5432 || !checkPorts.includes(String(port)));
+}
+
+/** The ways in to databases under Patroni, in the order of the file. */
+export function listenersOf(all: readonly ConfigSection[]): Listener[] {
+  return all
+    .filter((front) => ['listen', 'frontend'].includes(front.kind) && valuesOf([front], 'disabled').length === 0)
+    .flatMap((front) => listenerAt(front, all) ?? [])
+    .filter((listener) => isDatabase(listener, all));
+}
+
+/** The ways in that lead to a leader. Any service may be asked for "/", so surer signs of Patroni are preferred. */
+export function writeListenersOf(all: readonly ConfigSection[]): Listener[] {
+  const found = listenersOf(all).filter(({ check }) => acceptsLeaderOnly(check));
+  const sure = found.filter(
+    ({ check, servers }) => !check.endsWith(' /') || DATABASE_PORT.test(String(servers[0]?.port)),
+  );
+  return sure.length > 0 ? sure : found;
+}
+
+/** Whether a section has databases of the cluster that `write` leads to, and asks the same Patronis about them. */
+export function isOfCluster(section: ConfigSection, write: Listener, all: readonly ConfigSection[]): boolean {
+  const backend = backendAt(section, all);
+  if (!backend || !isDatabase(backend, all)) return false;
+  const sharesNode = backend.servers.some((one) => write.servers.some((other) => isSameNode(one, other)));
+  return sharesNode && backend.checkPorts.some((port) => write.checkPorts.includes(port));
+}
+
+/** The first port that leads to the leader, and the first that leads to its replicas. Null: none leads to a leader. */
+export function writeAndReadListeners(all: readonly ConfigSection[]): WriteAndReadListeners | null {
+  const [write] = writeListenersOf(all);
+  if (!write) return null;
+  const reads = listenersOf(all).filter(
+    ({ back, check }) => !acceptsLeaderOnly(check) && isOfCluster(back, write, all),
+  );
+  // A cluster may have no replica of one of these kinds.
+  const anyReplica = reads.find(({ check }) => !/ \/(a?sync|quorum)/.test(check));
+  return { write, read: anyReplica ?? reads[0] ?? write };
+}
+
+/** The same for the file of a stack. `import` has chosen them and given them their names, and that choice holds. */
+export function listenersOfStack(all: readonly ConfigSection[]): WriteAndReadListeners | null {
+  const [write, read] = [STACK_NAMES.write, STACK_NAMES.read].map((name) => {
+    const back = backendNamed(name, all);
+    const fronts = all.filter((one) => boundPorts(one).length > 0);
+    const front = fronts.find((one) => one.name === name) ?? fronts.find((one) => usualBackend(one, all) === back);
+    return front && back && listenerAt(front, all, back);
+  });
+  return write && acceptsLeaderOnly(write.check) ? { write, read: read ?? write } : writeAndReadListeners(all);
+}

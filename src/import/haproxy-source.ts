@@ -1,0 +1,94 @@
+import { sectionsOf, tokensOf, type ConfigSection } from '../components/haproxy/config-file.js';
+import {
+  writeAndReadListeners,
+  writeListenersOf,
+  type Listener,
+  type WriteAndReadListeners,
+} from '../components/haproxy/listeners.js';
+import { isSameNode } from '../components/haproxy/servers.js';
+import { withVariables } from '../components/haproxy/variables.js';
+import { UsageError } from '../core/errors.js';
+import { fillIn, placeholderIn } from './placeholders.js';
+
+/** A haproxy.cfg of the user that leads to one cluster. */
+export interface HaproxySource extends WriteAndReadListeners {
+  path: string;
+  /** With the values of their variables. */
+  lines: string[];
+  sections: ConfigSection[];
+}
+
+type Lines = Pick<HaproxySource, 'path' | 'lines'>;
+
+/** @throws UsageError `IMPORT_HAPROXY` where no port leads to a leader; `TWO_CLUSTERS`. */
+export function parseHaproxy(
+  written: string,
+  path: string,
+  variables: Readonly<Record<string, string>>,
+): HaproxySource {
+  // Web pages indent with no-break spaces. A template's {{ name }} has to be one word.
+  const plain = written
+    .replace(/[^\S\n\t]/g, ' ')
+    .replace(/\{\{[^{}\n]*\}\}/g, (all) => fillIn(all.replaceAll(' ', ''), variables));
+  const text = withVariables(plain, variables);
+  const source = { path, lines: text.split('\n'), sections: sectionsOf(text) };
+  const listeners = writeAndReadListeners(source.sections);
+  if (!listeners) refuseWithoutLeader(source);
+  refuseTwoClusters(source.sections, path);
+  return { ...source, ...listeners };
+}
+
+/** An error at a word of a line. */
+export function refusalAt(
+  { path, lines }: Lines,
+  line: number,
+  word: string,
+  { expected, hint }: { expected: string; hint: string },
+): UsageError {
+  const column = Math.max(0, lines[line - 1]?.indexOf(word) ?? 0) + 1;
+  return new UsageError(`${path}:${line}:${column}: expected ${expected}, got ${word}`, {
+    code: 'IMPORT_HAPROXY',
+    hint,
+  });
+}
+
+/** @throws UsageError `IMPORT_HAPROXY` if `needed`, a part of that line, has a placeholder. */
+export function refusePlaceholder(source: Lines, line: number, needed: string): void {
+  // HAProxy's own formats, pages and patterns have braces, brackets and percent signs.
+  const placeholder = /^\s*(\S+-format|http-re|stats )/.test(needed) ? undefined : placeholderIn(needed);
+  if (!placeholder) return;
+  const hint = 'Give variables with --env-file FILE, or import the file that HAProxy runs with.';
+  throw refusalAt(source, line, placeholder, { expected: 'a value for the placeholder', hint });
+}
+
+const OTHER_CHECKS = [/option (external|tcp|pgsql)-check/, /agent-check|server-template/, /option httpchk( \S+){0,2}/];
+
+function refuseWithoutLeader(source: Lines): never {
+  const lines = source.lines.map((line) => tokensOf(line).join(' '));
+  for (const [index, line] of lines.entries())
+    if (/^(bind|server-template|option httpchk|http-check|[{$])/.test(line)) refusePlaceholder(source, index + 1, line);
+  const expected = 'a port whose health check only the leader passes';
+  const hint =
+    'Writes go through the TCP port whose section asks Patroni: `option httpchk GET /primary` at the port of its REST API.';
+  for (const check of OTHER_CHECKS) {
+    const index = lines.findIndex((line) => check.test(line));
+    const found = check.exec(lines[index] ?? '')?.[0];
+    if (found !== undefined) throw refusalAt(source, index + 1, found, { expected, hint });
+  }
+  throw refusalAt(source, 1, 'none', { expected, hint });
+}
+
+function refuseTwoClusters(sections: readonly ConfigSection[], path: string): void {
+  const [first, ...others] = writeListenersOf(sections);
+  const other = others.find(
+    ({ servers }) => !servers.some((one) => first?.servers.some((own) => isSameNode(one, own))),
+  );
+  if (!first || !other) return;
+  const describe = ({ front, servers }: Listener) =>
+    `${front.kind} ${front.name} (${servers.map(({ name }) => name).join(', ')})`;
+  const two = `${describe(first)}, ${describe(other)}`;
+  throw new UsageError(`${path}:${other.front.number}: expected one cluster, got two: ${two}`, {
+    code: 'TWO_CLUSTERS',
+    hint: 'Import each of them with a copy of the file that has only its own sections.',
+  });
+}

@@ -1,0 +1,121 @@
+import { basename } from 'node:path';
+import type { Server } from '../components/haproxy/servers.js';
+import type { SettingOverrides } from '../components/settings.js';
+import { readUserText } from '../core/user-text.js';
+import type { Suite } from '../images/packages.js';
+import type { Change } from '../topology/changes.js';
+import type { CustomParts } from '../topology/custom-parts.js';
+import { WITH_PGBOUNCER } from '../topology/custom-pgbouncer.js';
+import { loadTopology, type Topology } from '../topology/topology.js';
+import { rewriteHaproxy } from './haproxy-file.js';
+import type { LineContext } from './haproxy-lines.js';
+import { planHaproxy, type HaproxyPlan } from './haproxy-plan.js';
+import { parseHaproxy, type HaproxySource } from './haproxy-source.js';
+import type { Members } from './members.js';
+import { readPgbouncerFile } from './pgbouncer-file.js';
+import { placeOf, USUAL_PORTS, type PgbouncerPlace } from './pgbouncer-place.js';
+import { parsePgbouncer, type PgbouncerSource } from './pgbouncer-source.js';
+
+interface ProxySources {
+  haproxy: HaproxySource | undefined;
+  pgbouncer: PgbouncerSource | undefined;
+}
+
+interface Target {
+  /** HAProxy's servers are added to them, unless they are complete: those of a running cluster. */
+  members: Members;
+  isComplete: boolean;
+  topology: Topology;
+  suite: Suite;
+}
+
+interface ImportedProxies {
+  parts: Pick<CustomParts, 'haproxy' | 'pgbouncer' | 'pgbouncerPlace'>;
+  settings: SettingOverrides;
+  changes: Change[];
+  /** For each line of `parts.haproxy`, the number of the user's line. */
+  haproxyLines: number[];
+}
+
+/** @throws UsageError for a file that is not what it should be. */
+export async function readProxies(
+  { haproxy, pgbouncer }: { haproxy?: string | undefined; pgbouncer?: string | undefined },
+  variables: Readonly<Record<string, string>>,
+): Promise<ProxySources> {
+  return {
+    haproxy:
+      haproxy === undefined
+        ? undefined
+        : parseHaproxy(await readUserText(haproxy, 'a haproxy.cfg'), haproxy, variables),
+    pgbouncer:
+      pgbouncer === undefined
+        ? undefined
+        : parsePgbouncer(await readUserText(pgbouncer, 'a pgbouncer.ini'), pgbouncer, variables),
+  };
+}
+
+/**
+ * What a stack takes from the user's HAProxy and PgBouncer.
+ * @throws UsageError for a placeholder whose value the stack needs, and for too many servers.
+ */
+export async function importProxies({ haproxy, pgbouncer }: ProxySources, target: Target): Promise<ImportedProxies> {
+  const { members, isComplete, topology, suite } = target;
+  const plan = haproxy && planHaproxy(haproxy, members, isComplete);
+  const wanted = pgbouncer && placeOf(pgbouncer, haproxy, members);
+  const place = wanted?.isBeforeHaproxy || topology.name === POOLED_TOPOLOGY ? wanted : undefined;
+  const beside = place?.isBeforeHaproxy ? undefined : place;
+  const pooler = pgbouncer && place && readPgbouncerFile(pgbouncer, place, suite);
+  const proxy = haproxy && plan && rewriteHaproxy({ source: haproxy, plan, ports: await portsOf(haproxy, beside) });
+  return {
+    parts: {
+      ...(pooler && { pgbouncer: pooler.parameters }),
+      ...(place?.isBeforeHaproxy && { pgbouncerPlace: 'before-haproxy' }),
+      ...(proxy && { haproxy: proxy.text }),
+    },
+    settings: pooler?.settings ?? {},
+    changes: [
+      ...(pgbouncer && !place ? [{ at: basename(pgbouncer.path), ...POOLER_LEFT_OUT }] : []),
+      ...(!beside && leadsTo(haproxy, USUAL_PORTS.pgbouncer) ? [NO_POOLER] : []),
+      ...(beside && leadsTo(haproxy, beside.port) ? [PAST_POOLER] : []),
+      ...(haproxy && plan ? unreachable(haproxy, plan, members) : []),
+      ...(proxy?.changes ?? []),
+      ...(pooler?.changes ?? []),
+    ],
+    haproxyLines: proxy?.lineNumbers ?? [],
+  };
+}
+
+/** Only the nodes of this one have an image with PgBouncer. */
+const POOLED_TOPOLOGY = 'haproxy';
+const POOLER_LEFT_OUT = { was: 'PgBouncer', why: 'left out: the stack has it only beside nodes with etcd' };
+const NO_POOLER: Change = {
+  at: 'not known',
+  was: "HAProxy leads to PgBouncer's usual port",
+  why: 'assumed: PostgreSQL itself; --pgbouncer FILE puts a PgBouncer beside each node',
+};
+const PAST_POOLER: Change = {
+  at: 'not known',
+  was: 'HAProxy leads past PgBouncer, to PostgreSQL',
+  why: 'assumed: clients go through both; import without --pgbouncer for HAProxy alone',
+};
+
+/** A note where members are missing among the servers for writes. */
+function unreachable({ path, write: { back } }: HaproxySource, plan: HaproxyPlan, members: Members): Change[] {
+  const served = plan.servers.get(back)?.length ?? 0;
+  if (served >= members.count) return [];
+  const why = `kept: it has ${served} of the ${members.count} nodes, so writes fail while another one leads`;
+  return [{ at: `${basename(path)}:${back.number}`, was: `${back.kind} ${back.name}`, why }];
+}
+
+function leadsTo(haproxy: HaproxySource | undefined, wanted: number): boolean {
+  return haproxy?.write.servers.some(({ port }) => port === wanted) ?? false;
+}
+
+async function portsOf(haproxy: HaproxySource, beside: PgbouncerPlace | undefined): Promise<LineContext['ports']> {
+  const { services } = await loadTopology(WITH_PGBOUNCER.beside);
+  const { postgres, pgbouncer, rest } = services.find(({ role }) => role === 'patroni')?.ports ?? {};
+  if (!postgres || !pgbouncer || !rest) throw new Error('a topology whose nodes have no ports');
+  // Writes may go through PgBouncer, and reads past it.
+  const isDirect = ({ port }: Server) => !beside || (port === beside.port && !leadsTo(haproxy, port));
+  return { clients: (server) => (isDirect(server) ? postgres : pgbouncer).container, rest: rest.container };
+}
