@@ -14,7 +14,7 @@ export function removeStalePidFile(path: string, command: string, proc = '/proc'
 }
 
 /** The pid in a file; null without such a file, 0 when the file holds no pid. */
-export function pidIn(path: string): number | null {
+function pidIn(path: string): number | null {
   try {
     const pid = Number(readFileSync(path, 'utf8').trim());
     return Number.isInteger(pid) && pid > 0 ? pid : 0; // an empty or broken file names no process

@@ -1,7 +1,6 @@
 import { EnvironmentError, messageOf, NotPossibleError } from '../core/errors.js';
 import { timeout } from '../core/timeouts.js';
 import { within } from '../core/wait.js';
-import { withNormalPriority } from '../docker/engine-priority.js';
 import type { FaultStage, RecordEvent } from '../history/events.js';
 import type { StackNode } from '../components/cluster.js';
 import type { FaultContext, Injection, Proof, RunContext, UndoRecord } from './fault.js';
@@ -177,7 +176,7 @@ export class Injector {
     try {
       const asked = 'grace' in step ? step.grace.ms : 0;
       const grace = faultOf(step).waitsForStop ? Math.max(timeout('gracefulStop'), asked) : 0;
-      const work = withNormalPriority(() => injection.inject());
+      const work = injection.inject();
       active.work = work;
       const proof = await within(work, `${step.fault} on ${injection.node.name}`, timeout('faultEffective') + grace);
       stage('effective', proof);
@@ -199,7 +198,7 @@ export class Injector {
       if (injection.undo.containerId !== node.containerId) this.journal.replace(journalEntry, recordOf(injection));
       if (!injection.again) continue;
       try {
-        const work = withNormalPriority(injection.again);
+        const work = injection.again();
         active.work = work;
         const proof = await within(work, `the injection on ${node.name}`, timeout('faultEffective'));
         active.stage('reapplied', proof);
@@ -219,7 +218,7 @@ export class Injector {
       // An injection that is still under way could take effect after its heal, and stay.
       const over = Promise.allSettled([active.work]);
       await within(over, `the injection on ${injection.node.name}`, timeout('injectionOver')).catch(() => undefined);
-      const work = withNormalPriority(() => this.undo(active));
+      const work = this.undo(active);
       const proof = await within(work, `the heal of ${injection.node.name}`, timeout('faultHealed'));
       stage('healed', { text: proof });
     } catch (error) {

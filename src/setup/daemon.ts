@@ -3,13 +3,12 @@ import { closeSync, existsSync, mkdirSync, openSync, readFileSync } from 'node:f
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { EnvironmentError, messageOf } from '../core/errors.js';
-import { lowerSessionPriority } from '../core/priority.js';
 import { timeout } from '../core/timeouts.js';
 import { waitFor } from '../core/wait.js';
 import { containerdPidFile, SYSTEM_PLACES, type DaemonPlaces } from '../docker/daemon-places.js';
 import { connectEngine, type Engine } from '../docker/engine.js';
 import { diskFullError } from '../docker/engine-errors.js';
-import { pidIn, removeDeadSocket, removeStalePidFile } from '../docker/stale-files.js';
+import { removeDeadSocket, removeStalePidFile } from '../docker/stale-files.js';
 import { identify } from '../core/process-identity.js';
 import { findProgram, SYSTEM_FOLDERS } from '../core/programs.js';
 import { writeRecord } from '../docker/daemon-record.js';
@@ -44,15 +43,11 @@ export async function startDaemon(
   info(`starting ${dockerd}, log in ${log}`);
   const identity = child.pid === undefined ? null : identify(child.pid);
   if (identity) writeRecord(stateDir, { kind: 'process', identity, socket: places.socket, log });
-  const engine = await answering(
+  return answering(
     places.socket,
     () => ended,
     () => lastLines(log),
   );
-  // Only the containerd that this daemon started: the machine's own keeps its priority.
-  for (const pid of [child.pid, pidIn(containerdPidFile(places))]) if (pid) lowerSessionPriority(pid);
-
-  return engine;
 }
 
 async function removeStaleFiles(places: DaemonPlaces, info: (line: string) => void): Promise<void> {
