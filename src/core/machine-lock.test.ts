@@ -1,9 +1,11 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { describe, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it } from 'vitest';
 import { withLock, acquireLock } from './machine-lock.js';
 
-describe.runIf(process.platform === 'linux')('exclusively', () => {
+describe('exclusively', () => {
+  beforeEach(({ skip }) => skip(process.platform !== 'linux', 'the lock is an abstract socket of Linux'));
+
   it('lets one work at a time and says when it waits', async () => {
     const trace: string[] = [];
     const work = (name: string) =>

@@ -4,7 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { removeDeadSocket, removeStalePidFile } from '../docker/stale-files.js';
-import { identify, stillRuns } from './process-identity.js';
+import { findProgram } from './programs.js';
+import { identify, isAlive, listProcesses, stillRuns } from './process-identity.js';
 import { readRecord, writeRecord } from '../docker/daemon-record.js';
 import { stopDaemon } from '../setup/stop-daemon.js';
 
@@ -42,6 +43,18 @@ describe('the identity of a process', () => {
   it('is none for a process that only waits to be reaped', () => {
     pretend(7, 'dockerd', { ticks: 1, state: 'Z' });
     expect(identify(7, root)).toBeNull();
+  });
+
+  it('goes by the pid without /proc, and takes a zombie for dead though its pid exists', () => {
+    const own = { pid: process.pid, startTicks: 0 };
+    expect([own, { ...own, pid: 999_999_999 }].map((one) => isAlive(one, root))).toEqual([true, false]);
+    pretend(own.pid, 'node', { ticks: 1, state: 'Z' });
+    expect(isAlive(own, root)).toBe(false);
+  });
+
+  it('is listed by ps without /proc', ({ skip }) => {
+    skip(findProgram('ps') === null, 'needs ps');
+    expect(listProcesses(root).find(({ pid }) => pid === process.pid)?.args[0]).toContain('node');
   });
 
   it('is known of ourselves', () => {

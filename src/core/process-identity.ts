@@ -1,4 +1,6 @@
-import { readFileSync } from 'node:fs';
+import { spawnSync } from 'node:child_process';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { timeout } from './timeouts.js';
 
 /** Identifies one process for good; a pid alone may be reused. */
 export interface ProcessIdentity {
@@ -24,6 +26,13 @@ export function stillRuns(identity: ProcessIdentity, proc = '/proc'): boolean {
   return now !== null && now.startTicks === identity.startTicks && now.bootId === identity.bootId;
 }
 
+/** As `stillRuns`, by the pid alone where /proc is absent or hides the process, or `startTicks` is 0 for unknown. */
+export function isAlive({ pid, startTicks }: Omit<ProcessIdentity, 'bootId'>, proc = '/proc'): boolean {
+  if (!existsSync(`${proc}/${pid}/stat`)) return processExists(pid);
+  const now = identify(pid, proc);
+  return now !== null && (startTicks === 0 || now.startTicks === startTicks);
+}
+
 /** Whether any process has that pid now. Needs no /proc. */
 export function processExists(pid: number): boolean {
   try {
@@ -42,6 +51,20 @@ export function commandOf(pid: number, proc = '/proc'): string {
 /** A process's arguments; empty when there is no such process. */
 export function argumentsOf(pid: number, proc = '/proc'): string[] {
   return read(`${proc}/${pid}/cmdline`).split('\0').slice(0, -1);
+}
+
+/** All processes with their arguments. Without /proc it asks ps, which splits an argument at its spaces. */
+export function listProcesses(proc = '/proc'): { pid: number; args: string[] }[] {
+  if (existsSync(`${proc}/self`)) {
+    const pids = readdirSync(proc).map(Number).filter(Number.isInteger);
+    return pids.map((pid) => ({ pid, args: argumentsOf(pid, proc) }));
+  }
+  const ps = spawnSync('ps', ['-A', '-ww', '-o', 'pid=', '-o', 'args='], {
+    encoding: 'utf8',
+    timeout: timeout('answer'),
+  });
+  const lines = ps.status === 0 ? ps.stdout.trim().split('\n') : [];
+  return lines.map((line) => line.trim().split(/\s+/)).map(([pid, ...args]) => ({ pid: Number(pid), args }));
 }
 
 function read(path: string): string {

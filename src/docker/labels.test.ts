@@ -40,7 +40,8 @@ describe('the owner of a run, by its label', () => {
     expect(ownerState(newRunOwner(false))).toBe('alive');
   });
 
-  it('a process with the same pid that was started at another time is another one: the owner is dead', () => {
+  it('a process with the same pid that was started at another time is another one: the owner is dead', ({ skip }) => {
+    skip(process.platform !== 'linux', 'start times need /proc');
     const owner = newRunOwner(false);
     expect(ownerState({ ...owner, startTicks: owner.startTicks + 1 })).toBe('dead');
   });

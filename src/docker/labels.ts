@@ -1,8 +1,8 @@
 import { createHash, randomBytes } from 'node:crypto';
-import { readFileSync, readlinkSync } from 'node:fs';
+import { readlinkSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { UsageError } from '../core/errors.js';
-import { processExists } from '../core/process-identity.js';
+import { identify, isAlive } from '../core/process-identity.js';
 
 /** All our containers, networks and volumes carry these labels; `down` and the sweep find them by these alone. */
 export const PROJECT_LABEL = 'patroni-chaos.project';
@@ -37,7 +37,7 @@ export interface RunOwner {
 
 export function newRunOwner(kept: boolean): RunOwner {
   const id = randomBytes(4).toString('hex');
-  const startTicks = startTicksOf(process.pid) ?? 0;
+  const startTicks = identify(process.pid)?.startTicks ?? 0;
   return { id, host: thisHost(), pid: process.pid, startTicks, kept, scope: kept ? ownScope() : '' };
 }
 
@@ -92,9 +92,7 @@ export function parseRunLabel(label: string): RunOwner | null {
 /** `alive`: its process runs. `unknown`: it belongs to another host, whose processes are not visible here. */
 export function ownerState(owner: RunOwner): 'alive' | 'dead' | 'unknown' {
   if (owner.host !== thisHost()) return 'unknown';
-  const ticks = startTicksOf(owner.pid);
-  if (ticks !== null) return owner.startTicks === 0 || ticks === owner.startTicks ? 'alive' : 'dead';
-  return processExists(owner.pid) ? 'alive' : 'dead';
+  return isAlive(owner) ? 'alive' : 'dead';
 }
 
 /**
@@ -112,16 +110,5 @@ function processNamespace(): string {
     return readlinkSync('/proc/self/ns/pid');
   } catch {
     return '';
-  }
-}
-
-/** Field 22 of /proc/PID/stat; null without such a process, or without /proc. */
-function startTicksOf(pid: number): number | null {
-  try {
-    const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');
-    // The command's name, in parentheses, may contain spaces.
-    return Number(stat.slice(stat.lastIndexOf(')') + 2).split(' ')[19]);
-  } catch {
-    return null;
   }
 }

@@ -15,7 +15,7 @@ function engineWith(runs: readonly string[], removed: string[]): Docker {
 
 it('`down` removes kept stacks, but none of a process that still runs', async () => {
   const running = newRunOwner(true);
-  const over = { ...running, startTicks: running.startTicks + 1 };
+  const over = { ...running, pid: 999_999_999 };
   const elsewhere = { ...over, scope: 'other' };
   const [ofRunning, ofOver, ofElsewhere] = [running, over, elsewhere].map(runLabelOf) as [string, string, string];
   for (const [all, expected] of [

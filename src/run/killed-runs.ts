@@ -1,9 +1,8 @@
-import { readdirSync } from 'node:fs';
 import type Docker from 'dockerode';
 import { timeout } from '../core/timeouts.js';
 import { waitFor } from '../core/wait.js';
 import { forgetJournal, openEntries } from '../faults/journal.js';
-import { argumentsOf } from '../core/process-identity.js';
+import { listProcesses } from '../core/process-identity.js';
 import { ownerState, parseRunLabel } from '../docker/labels.js';
 import type { Engine } from '../docker/engine.js';
 import { composeProjectOf } from '../stack/stack.js';
@@ -79,13 +78,12 @@ export async function removeLateResources(
   return late;
 }
 
-/** Ends every `docker compose` of a project whose run is dead. Returns their number. Without /proc none are found. */
+/** Ends every `docker compose` of a project whose run is dead. Returns their number. */
 function endComposeOf(project: string): number {
-  const mine = pids().filter((pid) => {
-    const args = argumentsOf(pid);
-    return args.includes(project) && args.some((word) => /compose$/.test(word));
-  });
-  for (const pid of mine) {
+  const mine = listProcesses().filter(
+    ({ args }) => args.includes(project) && args.some((word) => /compose$/.test(word)),
+  );
+  for (const { pid } of mine) {
     try {
       process.kill(pid, 'SIGKILL');
     } catch (error) {
@@ -93,12 +91,4 @@ function endComposeOf(project: string): number {
     }
   }
   return mine.length;
-}
-
-function pids(): number[] {
-  try {
-    return readdirSync('/proc').map(Number).filter(Number.isInteger);
-  } catch {
-    return [];
-  }
 }
