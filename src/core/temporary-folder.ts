@@ -1,3 +1,4 @@
+import { rmSync } from 'node:fs';
 import { mkdtemp, readdir, realpath, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -12,13 +13,24 @@ const NAME = /^patroni-chaos-(\d+)-\w{6}$/;
  * before they could do so are removed first.
  */
 export async function withTemporaryFolder<T>(use: (folder: string) => Promise<T>, parent = tmpdir()): Promise<T> {
-  await removeAbandoned(parent);
-  const folder = await mkdtemp(join(parent, `patroni-chaos-${process.pid}-`));
+  const folder = await newFolder(parent);
   try {
     return await use(folder);
   } finally {
     await removeUnlessMountedIn(folder);
   }
+}
+
+/** A temporary folder that only this user can enter, and that is removed when the process ends. */
+export async function folderUntilExit(): Promise<string> {
+  const folder = await newFolder(tmpdir());
+  process.once('exit', () => rmSync(folder, { recursive: true, force: true }));
+  return folder;
+}
+
+async function newFolder(parent: string): Promise<string> {
+  await removeAbandoned(parent);
+  return mkdtemp(join(parent, `patroni-chaos-${process.pid}-`));
 }
 
 async function removeAbandoned(parent: string): Promise<void> {

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { dockerodeOptions, reachOf, resolveEndpoint } from './endpoint.js';
+import { destinationOf } from './ssh-tunnel.js';
 
 let home: string;
 beforeEach(() => {
@@ -59,18 +60,7 @@ describe('resolveEndpoint', () => {
 describe('dockerodeOptions', () => {
   it('gives the path of a socket and keeps docker-modem from adding a host', () => {
     const options = dockerodeOptions({ url: 'unix:///tmp/a.sock', source: 'DOCKER_HOST' });
-    expect(options).toEqual({ socketPath: '/tmp/a.sock', host: undefined });
-  });
-
-  it('splits an ssh address', () => {
-    const options = dockerodeOptions({ url: 'ssh://me@far', source: 'DOCKER_HOST' }, { SSH_AUTH_SOCK: '/agent' });
-    expect(options).toMatchObject({
-      protocol: 'ssh',
-      host: 'far',
-      port: 22,
-      username: 'me',
-      sshOptions: { agent: '/agent' },
-    });
+    expect(options).toEqual({ socketPath: '/tmp/a.sock', host: undefined, protocol: 'http' });
   });
 
   it('says which address it could not read', () => {
@@ -92,4 +82,12 @@ describe('reachOf', () => {
   it('honours the override for a harness inside a container', () => {
     expect(at('unix:///var/run/docker.sock', { TESTCONTAINERS_HOST_OVERRIDE: 'gateway' }).host).toBe('gateway');
   });
+});
+
+it.each([
+  ['ssh://far', '-- far'],
+  ['ssh://me%40corp@far:2222/run/docker.sock', '-l me@corp -p 2222 -- far'],
+  ['ssh://[::1]', '-- ::1'],
+])('%s leaves the rest to ssh_config', (url, args) => {
+  expect(destinationOf(new URL(url)).join(' ')).toBe(args);
 });

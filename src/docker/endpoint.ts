@@ -32,7 +32,7 @@ export function resolveEndpoint(env: Environment = process.env): EngineEndpoint 
     const certificates = env['DOCKER_CERT_PATH'] ?? configDir;
     return { url: host.includes('//') ? host : `tcp://${host}`, source: 'DOCKER_HOST', ...(tls && { certificates }) };
   }
-  const context = env['DOCKER_CONTEXT'] ?? currentContext(configDir);
+  const context = env['DOCKER_CONTEXT'] || currentContext(configDir);
   if (context && context !== 'default') return contextEndpoint(configDir, context);
   // Docker Desktop may leave the system-wide path alone and listen in the home directory only.
   const desktop = join(home, '.docker', 'run', 'docker.sock');
@@ -67,20 +67,16 @@ function contextEndpoint(configDir: string, name: string): EngineEndpoint {
 }
 
 /**
- * Options that make dockerode connect to the endpoint.
+ * Options that make dockerode connect to the endpoint, which for ssh is its tunnel.
  * @throws EnvironmentError `ENGINE_ADDRESS` for an invalid address, or certificates that cannot be read.
  */
-export function dockerodeOptions(endpoint: EngineEndpoint, env: Environment = process.env): Dockerode.DockerOptions {
+export function dockerodeOptions(endpoint: EngineEndpoint): Dockerode.DockerOptions {
   try {
     const local = /^(?:unix|npipe):\/\/(.+)$/.exec(endpoint.url)?.[1];
-    // host is undefined on purpose: docker-modem takes what is missing from DOCKER_HOST.
-    if (local) return { socketPath: local, host: undefined };
+    // host and protocol are given on purpose: docker-modem takes what is missing from DOCKER_HOST.
+    if (local) return { socketPath: local, host: undefined, protocol: 'http' };
     const url = new URL(endpoint.url);
     if (url.hostname === '') throw new Error('it has no host name');
-    if (url.protocol === 'ssh:') {
-      const sshOptions = { agent: env['SSH_AUTH_SOCK'] } as Dockerode.DockerOptions['sshOptions'];
-      return { protocol: 'ssh', host: url.hostname, port: url.port || 22, username: url.username, sshOptions };
-    }
     const pem = (name: string) => readFileSync(join(endpoint.certificates ?? '', name));
     if (!endpoint.certificates) return { protocol: 'http', host: url.hostname, port: url.port || 2375 };
     const keys = { ca: pem('ca.pem'), cert: pem('cert.pem'), key: pem('key.pem') };
@@ -103,11 +99,11 @@ export interface Reach {
  * How the harness reaches containers of that engine. `TESTCONTAINERS_HOST_OVERRIDE` wins: a harness in a container has
  * the engine's socket, but not the host's loopback.
  */
-export function reachOf(endpoint: EngineEndpoint, env: Environment = process.env): Reach {
+export function reachOf(endpoint: EngineEndpoint, env: Environment = process.env, sshHost?: string): Reach {
   const override = env['TESTCONTAINERS_HOST_OVERRIDE'];
   if (override) return { isLocal: false, host: override, bindAddress: '0.0.0.0' };
-  const name = /^(?:unix|npipe):/.test(endpoint.url) ? 'localhost' : new URL(endpoint.url).hostname;
-  const isLocal = name === 'localhost' || name === '[::1]' || name.startsWith('127.');
+  const name = /^(?:unix|npipe):/.test(endpoint.url) ? 'localhost' : (sshHost ?? new URL(endpoint.url).hostname);
+  const isLocal = ['localhost', '[::1]', '::1'].includes(name) || name.startsWith('127.');
   return isLocal
     ? { isLocal, host: '127.0.0.1', bindAddress: '127.0.0.1' }
     : { isLocal, host: name, bindAddress: '0.0.0.0' };

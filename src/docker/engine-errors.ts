@@ -1,5 +1,6 @@
 import { EnvironmentError, messageOf } from '../core/errors.js';
 import type { EngineEndpoint } from './endpoint.js';
+import { SSH_HINT } from './ssh-tunnel.js';
 
 const REFUSED = ['EACCES', 'EPERM'];
 
@@ -21,7 +22,7 @@ export function engineError(cause: unknown, endpoint: EngineEndpoint): Environme
       ? 'Run "npm run setup": it starts the engine, and as root on Debian or Ubuntu installs it. Otherwise install ' +
         'Docker, or set DOCKER_HOST.'
       : `The address comes from ${endpoint.source}: start that engine, or name another one. Without it, the ` +
-        'local engine is used.';
+        `local engine is used.${endpoint.url.startsWith('ssh:') ? ` ${SSH_HINT}` : ''}`;
   if (codeOf(cause) === 'TIMEOUT') {
     const busy = `the Docker engine at ${endpoint.url} does not answer: ${describeError(cause)}`;
     const wait = 'It hangs, its host cannot be reached, or the machine is too busy. ';

@@ -2,8 +2,9 @@ import Dockerode from 'dockerode';
 import { EnvironmentError, messageOf } from '../core/errors.js';
 import { timeout } from '../core/timeouts.js';
 import { waitFor, within } from '../core/wait.js';
-import { dockerodeOptions, reachOf, resolveEndpoint, type Reach } from './endpoint.js';
+import { dockerodeOptions, reachOf, resolveEndpoint, type EngineEndpoint, type Reach } from './endpoint.js';
 import { engineError } from './engine-errors.js';
+import { tunnelTo } from './ssh-tunnel.js';
 
 /** The oldest supported API version: that of Docker 20.10. */
 const MINIMUM_API = '1.41';
@@ -30,6 +31,7 @@ export interface Engine extends Reach {
   memoryBytes: number;
   /** The version of its kernel, as `uname -r` has it. */
   kernel: string;
+  isRootless: boolean;
   /** Where the other engines of its Swarm reach it; null unless it manages one. */
   swarmAddress: string | null;
   /** For child processes and testcontainers; not all of them know docker contexts. */
@@ -45,14 +47,16 @@ type Environment = Readonly<Record<string, string | undefined>>;
  */
 export async function connectEngine(env: Environment = process.env): Promise<Engine> {
   const endpoint = resolveEndpoint(env);
-  const docker = new Dockerode(dockerodeOptions(endpoint, env));
+  const tunnel = endpoint.url.startsWith('ssh:') ? await tunnelTo(endpoint.url) : undefined;
+  const direct = tunnel ? { url: tunnel.url, source: endpoint.source } : endpoint;
+  const docker = new Dockerode(dockerodeOptions(direct));
   const asked = Promise.all([docker.version(), docker.info() as Promise<EngineInfo>]);
   const [version, info] = await within(asked, 'the Docker engine', timeout('engineAnswer')).catch((error: unknown) => {
     throw engineError(error, endpoint);
   });
   if (olderThan(version.ApiVersion, MINIMUM_API)) throw tooOld(version.Version, version.ApiVersion);
   return {
-    ...reachOf(endpoint, env),
+    ...reachOf(endpoint, env, tunnel?.host),
     docker,
     name: info.Name,
     url: endpoint.url,
@@ -67,14 +71,16 @@ export async function connectEngine(env: Environment = process.env): Promise<Eng
     cores: info.NCPU,
     memoryBytes: info.MemTotal,
     kernel: info.KernelVersion,
+    isRootless: info.SecurityOptions?.includes('name=rootless') ?? false,
     swarmAddress: info.Swarm?.ControlAvailable ? info.Swarm.NodeAddr : null,
-    environment: endpoint.source.startsWith('context') ? contextEnvironment(endpoint) : {},
+    environment: environmentOf(direct),
   };
 }
 
 /** Waits until an engine that stopped answering answers again. @throws EnvironmentError `WAIT_TIMEOUT`. */
-export async function engineAnswers({ docker }: Engine): Promise<void> {
+export async function engineAnswers({ docker, url }: Engine): Promise<void> {
   const look = async () => {
+    if (url.startsWith('ssh:')) await tunnelTo(url);
     const said = await docker.ping().then(
       () => null,
       (error: unknown) => messageOf(error),
@@ -93,14 +99,12 @@ interface EngineInfo {
   NCPU: number;
   MemTotal: number;
   KernelVersion: string;
+  SecurityOptions?: string[] | null;
   Swarm?: { NodeAddr: string; ControlAvailable: boolean };
 }
 
-function contextEnvironment(endpoint: { url: string; certificates?: string }): Record<string, string> {
-  const tls: Record<string, string> = endpoint.certificates
-    ? { DOCKER_TLS_VERIFY: '1', DOCKER_CERT_PATH: endpoint.certificates }
-    : {};
-  return { DOCKER_HOST: endpoint.url, ...tls };
+function environmentOf({ url, certificates = '' }: EngineEndpoint): Record<string, string> {
+  return { DOCKER_HOST: url, DOCKER_TLS_VERIFY: certificates === '' ? '' : '1', DOCKER_CERT_PATH: certificates };
 }
 
 /** Compares versions like `1.41` numerically, part by part. */

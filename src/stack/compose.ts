@@ -1,8 +1,9 @@
 import { dirname, relative } from 'node:path';
-import { DockerComposeEnvironment, type WaitStrategy } from 'testcontainers';
+import { DockerComposeEnvironment, getContainerRuntimeClient, type WaitStrategy } from 'testcontainers';
 import { EnvironmentError, messageOf } from '../core/errors.js';
 import { timeout } from '../core/timeouts.js';
 import { within } from '../core/wait.js';
+import type { Engine } from '../docker/engine.js';
 
 /**
  * Testcontainers waits for nothing. The stack's own checks (ready.ts) look at the whole cluster, not at one container.
@@ -14,38 +15,55 @@ const startedIsEnough: WaitStrategy = {
   getStartupTimeout: () => timeout('composeUp'),
 };
 
+/** Stacks that come up at the same time must not restore each other's variables. */
+let connecting: Promise<void> | undefined;
+
 /**
- * Runs `docker compose up` on a topology's compose files; the folder of the first one is the project's. Starts all
- * services, or only those named. Testcontainers' reaper is not used: a site without a registry cannot pull its image.
+ * Runs `docker compose up` on a topology's compose files; the folder of the first one is the project's.
+ * Testcontainers' reaper is not used: a site without a registry cannot pull its image.
  * Our labels and the sweep replace it.
  * @throws EnvironmentError `PORT_TAKEN` when a published port is in use; `COMPOSE_UP` for everything else.
  */
 export async function composeUp(
+  engine: Engine,
   files: readonly string[],
   project: string,
   environment: Record<string, string>,
-  services?: string[],
 ): Promise<void> {
   process.env['TESTCONTAINERS_RYUK_DISABLED'] = 'true';
   const directory = dirname(files[0] ?? '');
   const names = files.map((file) => relative(directory, file));
   const compose = new DockerComposeEnvironment(directory, names)
     .withProjectName(project)
-    .withEnvironment({ ...inherited(), ...environment })
+    // Also among the arguments, by which the compose of a killed run is found.
+    .withClientOptions({ composeOptions: ['--project-name', project] })
+    .withEnvironment({ ...environment, ...engine.environment })
     .withAutoCleanup(false)
     .withDefaultWaitStrategy(startedIsEnough);
   try {
-    await within(compose.up(services), 'docker compose up', timeout('composeUp'));
+    connecting ??= connectTestcontainers(engine).finally(() => (connecting = undefined));
+    await connecting;
+    await within(compose.up(), 'docker compose up', timeout('composeUp'));
   } catch (error) {
     throw composeError(error);
   }
 }
 
-/** The environment of this process, which compose needs: DOCKER_HOST, PATH … */
-function inherited(): Record<string, string> {
-  return Object.fromEntries(
-    Object.entries(process.env).filter((entry): entry is [string, string] => entry[1] !== undefined),
-  );
+/**
+ * Testcontainers knows no contexts. It reads the engine's address from the process's environment, once. The variables
+ * are restored: a worker that inherited them would take a tunnel for a local engine.
+ */
+async function connectTestcontainers({ environment }: Engine): Promise<void> {
+  const before = Object.keys(environment).map((name) => [name, process.env[name]] as const);
+  Object.assign(process.env, environment);
+  try {
+    await within(getContainerRuntimeClient(), 'the Docker engine', timeout('engineAnswer'));
+  } finally {
+    for (const [name, value] of before) {
+      if (value === undefined) Reflect.deleteProperty(process.env, name);
+      else process.env[name] = value;
+    }
+  }
 }
 
 function composeError(error: unknown): EnvironmentError {

@@ -8,7 +8,6 @@ import type { Engine } from '../docker/engine.js';
 import type { StackImages } from '../images/images.js';
 import { stackImages } from '../setup/stack-images.js';
 import { passThroughConfig } from '../topology/pass-through-settings.js';
-import { lowerCpuShares } from './cpu-shares.js';
 import { newRunOwner, runLabelOf } from '../docker/labels.js';
 import { choosePorts, unsharedPorts } from '../topology/ports.js';
 import { awaitReady, type ReadyTimes } from './ready.js';
@@ -33,10 +32,6 @@ export interface StackOptions {
    */
   ownPortNumbers?: boolean;
   signal: AbortSignal;
-  /** Lowers its CPU shares during bring-up, because other stacks are being measured. */
-  lowPriority?: boolean;
-  /** Starts the containers; one `docker compose up` by default. */
-  startContainers?: typeof composeUp;
   /** The label of everything that belongs to the stack, for a caller that removes it; a new one by default. */
   runId?: string;
 }
@@ -54,7 +49,7 @@ const PORT_ATTEMPTS = 3;
  * @throws EnvironmentError with the last log lines of a node that did not come up.
  */
 export async function bringUp(options: StackOptions): Promise<Stack> {
-  const { engine, topology, runId = runLabelOf(newRunOwner(options.keep)), startContainers = composeUp } = options;
+  const { engine, topology, runId = runLabelOf(newRunOwner(options.keep)) } = options;
   const composeProject = composeProjectOf(runId);
   const credentials = newCredentials();
   const random = seededRandom(options.seed ^ process.pid ^ Number.parseInt(runId.slice(0, 8), 16));
@@ -66,9 +61,9 @@ export async function bringUp(options: StackOptions): Promise<Stack> {
     const start = async (attempt: number) => {
       const preferred = options.ownPortNumbers && attempt === 1 ? unsharedPorts(topology) : [];
       const ports = await portVariables(topology, preferred, engine.isLocal, random);
-      const environment = { ...runVariables(options, tag, runId, credentials), ...ports, ...engine.environment };
+      const environment = { ...runVariables(options, tag, runId, credentials), ...ports };
       try {
-        await startContainers(composeFiles(options), composeProject, environment);
+        await composeUp(engine, composeFiles(options), composeProject, environment);
       } catch (error) {
         await removeStack(engine, runId);
         throw error;
@@ -93,9 +88,7 @@ export async function bringUp(options: StackOptions): Promise<Stack> {
       scope: SCOPE,
       toolsImage: options.images.names.tools,
     };
-    const restoreShares = options.lowPriority ? await lowerCpuShares(engine.docker, found) : undefined;
     const { versions, times } = await awaitReady(engine, versionless, { startedAt, composeMs, signal: options.signal });
-    await restoreShares?.();
     return { cluster: { ...versionless, versions }, times };
   } catch (error) {
     await removeStack(engine, runId).catch(() => undefined);
