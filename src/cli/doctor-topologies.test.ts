@@ -1,3 +1,4 @@
+import { release } from 'node:os';
 import { createServer, type AddressInfo } from 'node:net';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import type { Engine } from '../docker/engine.js';
@@ -10,7 +11,7 @@ function engineWith(isThere: (image: string) => boolean, isLocal = true): Engine
     inspect: () =>
       isThere(name) ? Promise.resolve({}) : Promise.reject(Object.assign(new Error('none'), { statusCode: 404 })),
   });
-  return { isLocal, url: 'tcp://elsewhere:2375', docker: { getImage } } as unknown as Engine;
+  return { isLocal, kernel: release(), url: 'tcp://elsewhere:2375', docker: { getImage } } as unknown as Engine;
 }
 
 /** A topology whose clients use an address that moves. */

@@ -1,3 +1,4 @@
+import { bridgeObstacle } from '../components/vip/bridge-access.js';
 import { messageOf } from '../core/errors.js';
 import type { Engine } from '../docker/engine.js';
 import { requireTrial } from '../faults/capabilities.js';
@@ -57,9 +58,11 @@ type FoundImages = Awaited<ReturnType<typeof findImages>> | null;
 async function needsOfMovingAddress(engine: Engine | null, images: FoundImages): Promise<TopologyDiagnosis['needs']> {
   const { name } = MOVING_ADDRESS;
   if (!engine || !images) return [name, LOCAL_BRIDGE].map((each) => ({ name: each, answer: 'unknown' }));
-  const bridge = engine.isLocal
-    ? { name: LOCAL_BRIDGE, answer: 'yes' as const }
-    : { name: LOCAL_BRIDGE, answer: 'no' as const, obstacle: `the engine at ${engine.url} is on another machine` };
+  const elsewhere = bridgeObstacle(engine);
+  const bridge =
+    elsewhere === null
+      ? { name: LOCAL_BRIDGE, answer: 'yes' as const }
+      : { name: LOCAL_BRIDGE, answer: 'no' as const, obstacle: elsewhere };
   if (images.missing.includes('tools')) return [{ name, answer: 'unknown' }, bridge];
   const obstacle = await requireTrial({ engine, images }, MOVING_ADDRESS).then(() => null, messageOf);
   return [obstacle === null ? { name, answer: 'yes' } : { name, answer: 'no', obstacle }, bridge];

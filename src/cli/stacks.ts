@@ -1,7 +1,7 @@
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { isIPv6 } from 'node:net';
 import { dirname, join } from 'node:path';
-import { EnvironmentError, ExitCode, messageOf, UsageError } from '../core/errors.js';
+import { NotPossibleError, ExitCode, messageOf, UsageError } from '../core/errors.js';
 import { stateDirectory } from '../core/paths.js';
 import { freshSeed } from '../core/random.js';
 import { formatDuration } from '../core/units.js';
@@ -129,7 +129,7 @@ function reachable(cluster: Cluster, routes: string[]): Targets | null {
   try {
     return targetsOf(cluster, routes);
   } catch (error) {
-    if (error instanceof EnvironmentError && error.code === 'NO_WAY_TO_BRIDGE') return null;
+    if (error instanceof NotPossibleError && error.code === 'NO_WAY_TO_BRIDGE') return null;
     throw error;
   }
 }

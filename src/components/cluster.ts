@@ -36,6 +36,8 @@ export interface Credentials {
 
 /** The network that the nodes share; its IPv4 side. */
 export interface StackNetwork {
+  /** The engine's id, after which it names the bridge. Known for a stack of ours. */
+  id?: string;
   name: string;
   subnet: string;
   gateway: string;

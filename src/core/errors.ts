@@ -49,7 +49,7 @@ export class EnvironmentError extends ChaosError {
 
 /** The engine or its kernel cannot do what a scenario needs: exit 2, verdict skipped. */
 export class NotPossibleError extends ChaosError {
-  constructor(message: string, options: { hint?: string; cause?: unknown } = {}) {
+  constructor(message: string, options: { code?: string; hint?: string; cause?: unknown } = {}) {
     super(message, { code: 'NOT_POSSIBLE_HERE', ...options, exitCode: ExitCode.inconclusive });
   }
 }

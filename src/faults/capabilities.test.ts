@@ -33,6 +33,11 @@ describe('trialsOf', () => {
 });
 
 describe('requireCapabilities', () => {
+  it('does not take a failure of the engine for something that the kernel lacks', async () => {
+    const tried = requireCapabilities({ engine: engineWithFlags({}), images }, [{ step: { fault: 'latency' } }]);
+    await expect(tried).rejects.toThrow(/^no such image$/);
+  });
+
   it('says what the kernel lacks', async () => {
     const engine = engineWithFlags({ CpuCfsQuota: false, MemoryLimit: true });
     await expect(requireCapabilities({ engine, images }, [{ step: { fault: 'cpu' } }])).rejects.toMatchObject({
@@ -48,6 +53,6 @@ describe('tryAll', () => {
     const answers = await tryAll({ engine: engineWithFlags({ CpuCfsQuota: true, MemoryLimit: true }), images });
     expect([...answers.keys()]).toEqual(TRIALS.map(({ name }) => name));
     expect(answers.get('cpu')).toBeNull();
-    expect(answers.get('latency')).toBe('latency is not possible here: no such image');
+    expect(answers.get('latency')).toBe('no such image');
   });
 });

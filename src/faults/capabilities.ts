@@ -1,4 +1,4 @@
-import { messageOf, NotPossibleError } from '../core/errors.js';
+import { ChaosError, messageOf, NotPossibleError } from '../core/errors.js';
 import type { Engine } from '../docker/engine.js';
 import { newRunOwner, runLabelOf } from '../docker/labels.js';
 import { runHelper } from '../docker/helper-container.js';
@@ -56,6 +56,8 @@ export async function requireTrial({ engine, images }: TriedEngine, trial: Trial
     await carryOut(engine, images.names.tools, trial);
     possible.add(trial);
   } catch (error) {
+    // An engine that is slow or gone says nothing of what it can do.
+    if (!(error instanceof ChaosError && ['HELPER_FAILED', 'NOT_POSSIBLE_HERE'].includes(error.code))) throw error;
     throw new NotPossibleError(`${trial.name} is not possible here: ${messageOf(error)}`, { cause: error });
   }
 }
@@ -66,5 +68,5 @@ async function carryOut({ docker }: Engine, image: string, { how }: Trial): Prom
     return;
   }
   const info = (await docker.info()) as Partial<Record<string, boolean>>;
-  if (info[how.flag] !== true) throw new Error(`the engine's kernel has no ${how.flag}`);
+  if (info[how.flag] !== true) throw new NotPossibleError(`the engine's kernel has no ${how.flag}`);
 }

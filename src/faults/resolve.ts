@@ -90,8 +90,8 @@ async function select(role: Role, context: ResolveContext): Promise<StackNode[]>
 async function ofMovingAddress({ cluster, docker }: ResolveContext) {
   const [moving] = movingAddresses(cluster);
   if (!moving) return { holders: [], others: [] };
-  const holders = await holdersOf(docker, moving);
-  return { holders, others: holders.length === 0 ? [] : moving.nodes.filter((node) => !holders.includes(node)) };
+  const { holders, others } = await holdersOf(docker, moving);
+  return { holders, others: holders.length === 0 ? [] : others };
 }
 
 const REPLICA_ROLES: readonly string[] = ['replica', ...SYNCHRONOUS_ROLES];

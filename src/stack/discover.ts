@@ -46,7 +46,7 @@ async function networkOf(engine: Engine, runId: string): Promise<StackNetwork> {
       code: 'NETWORK_MISSING',
     });
   }
-  return found;
+  return { ...found, id: network.Id };
 }
 
 /**

@@ -56,6 +56,7 @@ export async function awaitReady(
   const members = patroniNodes(cluster);
   const { signal } = options;
   const onTimeout = () => describeUnreadyNodes(engine, cluster);
+  const endpoints = loadEndpoints(cluster);
   const watch = watchMembers(members);
   try {
     const leader = await waitFor(() => findLeader(watch.seen()), {
@@ -66,7 +67,6 @@ export async function awaitReady(
       onTimeout,
     });
     const leaderMs = elapsed();
-    const endpoints = loadEndpoints(cluster);
     const through = (endpoint: RouteEndpoint, statement: string, what: string) =>
       waitFor(() => once(cluster, endpoint, statement), {
         what,

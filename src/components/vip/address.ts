@@ -16,7 +16,7 @@ export function addressOf({ vip }: RoutedNodes['route'], { subnet }: StackNetwor
 
 /**
  * Where clients of a moving address connect: to the port in the container, since nothing is published.
- * @throws EnvironmentError `NO_WAY_TO_BRIDGE` where this machine cannot reach the address.
+ * @throws NotPossibleError `NO_WAY_TO_BRIDGE` where this machine cannot reach the address.
  */
 export function movingEndpoint(routed: RoutedNodes, port: string): RouteEndpoint {
   const { network, route } = routed;

@@ -1,3 +1,4 @@
+import type { NetworkInterfaceInfo } from 'node:os';
 import { describe, expect, it } from 'vitest';
 import type { StackNetwork, StackNode } from '../cluster.js';
 import type { RoutedNodes } from '../router.js';
@@ -7,7 +8,7 @@ import { PATRONI_CALLBACK_MODEL } from '../patroni-callback/model.js';
 import type { EffectiveConfig } from '../../history/events.js';
 import { VIP_MANAGER_MODEL } from '../vip-manager/model.js';
 import { readMove } from './log-lines.js';
-import { requireBridgeAccess } from './bridge-access.js';
+import { ownAddresses, requireBridgeAccess } from './bridge-access.js';
 
 describe('a line of compose/vip/watch', () => {
   it('tells where the address is', () => {
@@ -34,12 +35,22 @@ describe('a route with a moving address', () => {
     expect(keepalivedRouter.describe(routed).write).toBe('127.255.255.245:6000');
   });
 
+  it("does not take another engine's bridge with the same gateway for that of the stack", () => {
+    const interfaces = { 'br-0123456789ab': [{ address: '172.18.0.1' } as NetworkInterfaceInfo] };
+    expect(ownAddresses('0123456789abcdef', interfaces)).toEqual(['172.18.0.1']);
+    expect(ownAddresses('fedcba9876543210', interfaces)).toEqual([]);
+  });
+
   it('is refused where the bridge of the stack is on another machine', () => {
     expect(() => requireBridgeAccess(network, ['192.0.2.7'])).toThrow(
       /^a route with a moving address needs the bridge .* 127\.0\.0\.1 is none/,
     );
     expect(() => keepalivedRouter.endpoints({ ...routed, network: { ...network, gateway: '198.51.100.1' } })).toThrow(
-      expect.objectContaining({ code: 'NO_WAY_TO_BRIDGE', hint: expect.stringContaining('Docker Desktop') as string }),
+      expect.objectContaining({
+        code: 'NO_WAY_TO_BRIDGE',
+        name: 'NotPossibleError',
+        hint: expect.stringContaining('Docker Desktop') as string,
+      }),
     );
   });
 });

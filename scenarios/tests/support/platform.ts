@@ -1,0 +1,43 @@
+import { execa } from 'execa';
+import type { TestContext } from 'vitest';
+import { bridgeObstacle } from '../../../src/components/vip/bridge-access.js';
+import { connectEngine } from '../../../src/docker/engine.js';
+import type { RunResult } from '../../../src/judge/run-result.js';
+
+/** For each need of a test: why this platform does not meet it, or null. */
+const OBSTACLES = {
+  linux: () => (process.platform === 'linux' ? null : `needs Linux, not ${process.platform}`),
+  /** Root of a container often may not mount. */
+  mounts: async () => {
+    const { failed } = await execa('unshare', ['--mount', 'true'], { reject: false });
+    return failed ? 'needs root on Linux, with the right to mount' : null;
+  },
+  /** An engine of root on this very kernel: its bridges and its socket are within reach. */
+  'host-engine': async () => {
+    const engine = await connectEngine();
+    return bridgeObstacle(engine) ?? (engine.url.startsWith('unix:') ? null : `needs a socket, not ${engine.url}`);
+  },
+};
+
+type Skipping = Pick<TestContext, 'skip'>;
+
+/** Skips the test, with the reason, unless the platform meets all needs. */
+export async function skipWithout({ skip }: Skipping, ...needs: (keyof typeof OBSTACLES)[]): Promise<void> {
+  for (const need of needs) {
+    const obstacle = await OBSTACLES[need]();
+    if (obstacle !== null) skip(obstacle);
+  }
+}
+
+/**
+ * Skips the test, with the run's reason, if the platform made it `skipped`: no bridge, or a missing controller or kernel
+ * module. A run that was skipped for another reason is left to the test's assertions.
+ */
+export async function skipIfImpossible(
+  { skip }: Skipping,
+  { verdict, cause }: Pick<RunResult, 'verdict' | 'cause'>,
+): Promise<void> {
+  if (verdict !== 'skipped' || cause === null) return;
+  if (cause.includes('is not possible here')) skip(cause);
+  if (cause.includes('needs the bridge') && bridgeObstacle(await connectEngine()) !== null) skip(cause);
+}
