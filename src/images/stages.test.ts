@@ -1,6 +1,7 @@
+import { readFileSync } from 'node:fs';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { expect, it } from 'vitest';
-import { buildInOrder } from './stages.js';
+import { buildInOrder, forSuite, sliceForTarget, stageNames } from './stages.js';
 
 const DOCKERFILE = `
 FROM debian AS base
@@ -31,4 +32,14 @@ it('builds an image before one that is made from it', async () => {
 
 it('builds a single image in one go', async () => {
   expect(await orderOf(['patroni-pgbouncer'])).toBe('+patroni-pgbouncer -patroni-pgbouncer');
+});
+
+it('needs Debian 11 only for its own suite and for Consul, whose stages come last', () => {
+  const dockerfile = readFileSync(new URL('../../compose/Dockerfile', import.meta.url), 'utf8');
+  const stages = stageNames(dockerfile);
+  const needing = (suite: string) =>
+    stages.filter((stage) => sliceForTarget(forSuite(dockerfile, suite), stage).includes('RUN /opt/use-bullseye'));
+  expect(needing('trixie')).toEqual(['bullseye', 'consul', 'patroni-consul']);
+  expect(needing('trixie')).toEqual(stages.slice(-3));
+  expect(needing('bullseye')).toEqual(stages);
 });

@@ -1,6 +1,11 @@
-import { describe, expect, it } from 'vitest';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { findProgram } from '../core/programs.js';
+import { withTemporaryFolder } from '../core/temporary-folder.js';
+import { readHost } from './host.js';
+import { describe, expect, it, vi } from 'vitest';
 import { parseMounts } from '../core/mounts.js';
-import { canHoldRoot } from './base-archive.js';
+import { canHoldRoot, makeBaseArchive } from './base-archive.js';
 
 const GIB = 1024 ** 3;
 const shared = (options: string) => parseMounts(`tmpfs /dev/shm tmpfs ${options} 0 0`);
@@ -21,5 +26,22 @@ describe('/dev/shm for mmdebstrap', () => {
 
   it('is judged by the mount that covers the others', () => {
     expect(canHoldRoot([...shared('rw'), ...shared('rw,noexec')], 2 * GIB)).toBe(false);
+  });
+});
+
+it('takes Debian 11, and no other release, from the archive when the mirror fails', async ({
+  skip,
+  onTestFinished,
+}) => {
+  skip(findProgram('timeout') === null, 'needs timeout of GNU coreutils');
+  onTestFinished(() => void vi.unstubAllEnvs());
+  await withTemporaryFolder(async (folder) => {
+    const script = '#!/bin/sh\nshift $(($# - 2))\n[ "$2" != gone ] && printf %s "$2" > "$1"';
+    writeFileSync(join(folder, 'mmdebstrap'), script, { mode: 0o755 });
+    vi.stubEnv('PATH', `${folder}:${process.env['PATH']}`);
+    const host = { ...readHost(), mirror: 'gone' };
+    const info = () => undefined;
+    expect(String(await makeBaseArchive(host, { suite: 'bullseye', info }))).toContain('archive.debian.org');
+    await expect(makeBaseArchive(host, { suite: 'trixie', info })).rejects.toThrow('exit code 1');
   });
 });

@@ -13,6 +13,7 @@ import type { Host } from './host.js';
 import { installPackages } from './packages.js';
 import { unpackPackage } from './throwaway-apt.js';
 
+const DEBIAN_ARCHIVE = 'http://archive.debian.org/debian';
 const SHARED_MEMORY = '/dev/shm';
 /** The files, apt's downloads and the archive together take about half of this. */
 const NEEDED_BYTES = 1024 ** 3;
@@ -33,7 +34,11 @@ export async function makeBaseArchive(host: Host, { suite, info, signal }: Archi
     await installPackages(host, wanted, info);
   }
   info(`mmdebstrap ${suite}, from ${host.mirror === undefined ? 'its default mirror' : "this machine's mirror"}`);
-  return runMmdebstrap('mmdebstrap', host, suite, signal);
+  return runMmdebstrap('mmdebstrap', host, suite, signal).catch((error: unknown) => {
+    if (suite !== 'bullseye' || signal?.aborted) throw error;
+    info(`that failed; Debian 11 is leaving the mirrors, so trying ${DEBIAN_ARCHIVE}`);
+    return runMmdebstrap('mmdebstrap', { ...host, mirror: DEBIAN_ARCHIVE }, suite, signal);
+  });
 }
 
 /**
