@@ -41,6 +41,10 @@ export interface RunStart extends Base {
   /** Wall-clock time of t = 0, as ISO time in UTC. */
   startedAt: string;
   versions: { patroni: string; postgresql: string; [program: string]: string };
+  /** The priority of the harness; below 0 it was raised. Absent in older histories. */
+  nice?: number;
+  /** Whether an earlier run had used the stack. Absent in older histories. */
+  isReused?: boolean;
   /** The machine of the Docker engine; absent in older histories. */
   host?: { name?: string; cores: number; memoryBytes: number; architecture: string; docker: string };
   nodes: { name: string; role: string; ip: string }[];

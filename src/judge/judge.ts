@@ -6,6 +6,7 @@ import { analyse, predictionInput, type Analysis } from './analysis.js';
 import { brokenPartOf } from './broken-part.js';
 import { runCheck } from './checks/check.js';
 import { CHECKS } from './checks/index.js';
+import { conditionsOf } from './conditions.js';
 import { phaseStart, type Facts } from './facts.js';
 import { harnessLoadOf } from './harness-load.js';
 import type { FailoverFacts } from './failovers.js';
@@ -77,6 +78,7 @@ export function judge(scenario: Scenario, events: readonly HistoryEvent[]): RunR
     ...(scenario.stack.project === undefined ? {} : { projectOptions: scenario.stack.project.options }),
     ...(scenario.stack.changes === undefined ? {} : { changes: scenario.stack.changes }),
     settings: settingsOf(facts.config),
+    conditions: conditionsOf(scenario, facts),
     faults: orElse(() => analysis.injections.map(summaryOf), []),
     leader: orElse(() => leaderOf(analysis), UNKNOWN_LEADER),
     timings: orElse(() => timingsOf(analysis), UNKNOWN_TIMINGS),

@@ -1,3 +1,4 @@
+import type { Condition } from './conditions.js';
 import type { DurationRange } from '../core/units.js';
 import type { RunStart } from '../history/events.js';
 import type { PackagesOfRun } from '../images/packages.js';
@@ -250,6 +251,8 @@ export interface RunResult extends PackagesOfRun {
   projectOptions?: string;
   /** What was changed or left out of the user's own configuration (`patroni-chaos import`). Absent without one. */
   changes?: { at: string; was: string; why: string }[];
+  /** What makes the numbers better than those of production. Absent in older runs. */
+  conditions?: Condition[];
   /** The settings in force, by name ("ttl": "20 s"), for the report. */
   settings: { [name: string]: string };
   faults: FaultSummary[];

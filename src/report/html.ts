@@ -1,5 +1,6 @@
 import type { HistoryEvent } from '../history/events.js';
 import type { RunResult } from '../judge/run-result.js';
+import { conditionsPanel } from './conditions.js';
 import { failoverPhases } from './html/failover-phases.js';
 import { cards } from './html/cards.js';
 import { checks } from './html/checks.js';
@@ -37,6 +38,7 @@ export function renderHtml(result: RunResult, events: readonly HistoryEvent[], o
     routes(result),
     panel('timeline', 'Timeline', timeline(result, events)),
     panel('operations', 'Every operation', operations(result, events)),
+    conditionsPanel(result),
     panel('checks', 'Checks', checks(result, shown)),
     markup`<div class="pair">${[
       panel('ledger', 'Ledger', ledger(result, shown)),

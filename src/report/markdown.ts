@@ -1,6 +1,7 @@
 import type { HistoryEvent } from '../history/events.js';
 import type { FailoverTimings, Check, PhaseTiming, RunResult, Verdict } from '../judge/run-result.js';
 import { countChanges, formatRoutineChanges, groupedChanges } from './changes.js';
+import { CONDITIONS_TITLE } from './conditions.js';
 import { describeEvent } from './describe.js';
 import { describeOmittedFailovers, shownFailovers } from './shape/failovers.js';
 import { ROUTE_COLUMNS, routeHazards, ROUTES_NOTE, routeRows } from './routes.js';
@@ -50,6 +51,7 @@ export function renderMarkdown(result: RunResult, events: readonly HistoryEvent[
     phases(result),
     routes(result),
     numbers(result),
+    details(CONDITIONS_TITLE, (result.conditions ?? []).map(({ text }) => `- ${escape(text)}`).join('\n')),
     whatIf(result),
     details(`All ${result.checks.length} checks`, checks(result.checks)),
     details('Milestones', milestonesSection(result)),

@@ -1,5 +1,6 @@
 import type { HistoryEvent } from '../history/events.js';
 import type { RunResult } from '../judge/run-result.js';
+import { conditionLines } from './conditions.js';
 import { failoverLines } from './terminal/bars.js';
 import { chartLines } from './terminal/chart.js';
 import { checkLines, painter } from './terminal/checks.js';
@@ -31,6 +32,7 @@ export function renderSummary(result: RunResult, events: readonly HistoryEvent[]
     routeLines(result, width, c),
     chartLines(events, result, { width }, c),
     countLines(result, width, c),
+    conditionLines(result, width, c),
     nextLines(result, options, width, c).flat(),
   ];
   return joined(sections);

@@ -1,3 +1,4 @@
+import { getPriority } from 'node:os';
 import type { Engine } from '../docker/engine.js';
 import type { Scenario } from '../scenario/schema.js';
 import type { RunningStack } from './start-stack.js';
@@ -5,7 +6,7 @@ import type { RunningStack } from './start-stack.js';
 /** The event that says what runs where, without its time. */
 export function runStartOf(
   { scenario, seed, engine }: { scenario: Scenario; seed: number; engine: Engine },
-  { cluster }: RunningStack,
+  { cluster, used }: RunningStack & { used: boolean },
   startedAt: Date,
 ) {
   const { cores, memoryBytes, architecture, serverVersion: docker } = engine;
@@ -15,6 +16,8 @@ export function runStartOf(
     seed,
     profile: scenario.stack.profile,
     startedAt: startedAt.toISOString(),
+    nice: getPriority(),
+    isReused: used,
     versions: cluster.versions,
     host: { name: engine.name, cores, memoryBytes, architecture, docker },
     nodes: cluster.nodes.map(({ name, role, ip }) => ({ name, role, ip })),
