@@ -49,7 +49,7 @@ describe('doctor of topologies', () => {
       engineWith(() => true),
     );
     expect(here.canRun).toBe('no');
-    expect(here.advice[0]).toMatch(/^moving address \(NET_ADMIN, VRRP\) is not possible here: /);
+    expect(here.advice[0]).toMatch(/^moving address \(NET_ADMIN, VRRP\) could not be tried: /);
     const remote = await diagnoseTopology(
       topology,
       engineWith(() => true, false),

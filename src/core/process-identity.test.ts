@@ -59,7 +59,7 @@ describe('the identity of a process', () => {
 
   it('is known of ourselves', () => {
     const own = identify(process.pid);
-    expect(own && stillRuns(own)).toBe(process.platform === 'linux' ? true : null);
+    expect(own && stillRuns(own)).toBe(existsSync('/proc/self') ? true : null);
   });
 });
 

@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { isKeptElsewhere, newRunOwner, ownerState, parseRunLabel, runLabelOf } from './labels.js';
 
@@ -41,7 +42,7 @@ describe('the owner of a run, by its label', () => {
   });
 
   it('a process with the same pid that was started at another time is another one: the owner is dead', ({ skip }) => {
-    skip(process.platform !== 'linux', 'start times need /proc');
+    skip(!existsSync('/proc/self'), 'start times need /proc');
     const owner = newRunOwner(false);
     expect(ownerState({ ...owner, startTicks: owner.startTicks + 1 })).toBe('dead');
   });

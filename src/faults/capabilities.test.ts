@@ -35,7 +35,7 @@ describe('trialsOf', () => {
 describe('requireCapabilities', () => {
   it('does not take a failure of the engine for something that the kernel lacks', async () => {
     const tried = requireCapabilities({ engine: engineWithFlags({}), images }, [{ step: { fault: 'latency' } }]);
-    await expect(tried).rejects.toThrow(/^no such image$/);
+    await expect(tried).rejects.toMatchObject({ code: 'TRIAL_FAILED', exitCode: 3 });
   });
 
   it('says what the kernel lacks', async () => {
@@ -53,6 +53,6 @@ describe('tryAll', () => {
     const answers = await tryAll({ engine: engineWithFlags({ CpuCfsQuota: true, MemoryLimit: true }), images });
     expect([...answers.keys()]).toEqual(TRIALS.map(({ name }) => name));
     expect(answers.get('cpu')).toBeNull();
-    expect(answers.get('latency')).toBe('no such image');
+    expect(answers.get('latency')).toBe('latency could not be tried: no such image');
   });
 });

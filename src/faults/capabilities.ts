@@ -1,4 +1,4 @@
-import { ChaosError, messageOf, NotPossibleError } from '../core/errors.js';
+import { ChaosError, EnvironmentError, messageOf, NotPossibleError } from '../core/errors.js';
 import type { Engine } from '../docker/engine.js';
 import { newRunOwner, runLabelOf } from '../docker/labels.js';
 import { runHelper } from '../docker/helper-container.js';
@@ -47,7 +47,7 @@ export async function tryAll(tried: TriedEngine): Promise<Map<string, string | n
   return new Map(await Promise.all(answers));
 }
 
-/** Runs one trial. @throws NotPossibleError with the kernel's own message. */
+/** Runs one trial. @throws NotPossibleError with the kernel's own message; EnvironmentError `TRIAL_FAILED`. */
 export async function requireTrial({ engine, images }: TriedEngine, trial: Trial): Promise<void> {
   const possible = proven.get(engine) ?? new Set();
   proven.set(engine, possible);
@@ -57,7 +57,12 @@ export async function requireTrial({ engine, images }: TriedEngine, trial: Trial
     possible.add(trial);
   } catch (error) {
     // An engine that is slow or gone says nothing of what it can do.
-    if (!(error instanceof ChaosError && ['HELPER_FAILED', 'NOT_POSSIBLE_HERE'].includes(error.code))) throw error;
+    if (!(error instanceof ChaosError && ['HELPER_FAILED', 'NOT_POSSIBLE_HERE'].includes(error.code))) {
+      throw new EnvironmentError(`${trial.name} could not be tried: ${messageOf(error)}`, {
+        code: 'TRIAL_FAILED',
+        cause: error,
+      });
+    }
     throw new NotPossibleError(`${trial.name} is not possible here: ${messageOf(error)}`, { cause: error });
   }
 }
