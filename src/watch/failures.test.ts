@@ -54,6 +54,9 @@ describe('what happened to a leader that lost its key', () => {
     ['cut-from-dcs', [failed(10_100, '57P01'), key(11_500), unseen(11_510, 29_000)]],
     ['cut-from-dcs', [failed(10_100, '57P01'), probe(13_000, true), key(14_000), unseen(14_010, 0)]],
     ['cut-from-dcs', [write(37_900), key(38_000), unseen(38_010, 8000), probe(38_100, false)]],
+    ['cut-from-dcs', [failed(10_100, '57P01'), rest(14_000, true), rest(19_000, false), key(20_100)]],
+    ['cut-from-dcs', [failed(10_100, '57P01'), rest(10_400, false), probe(14_000, true), key(20_100)]],
+    ['graceful', [failed(10_100, '57P01'), rest(10_400, false), key(11_500), rest(13_000, true)]],
     ['crash-failover', [failed(10_100, 'ECONNRESET'), key(11_500)]],
   ] as const)('is %s', (mode, events) => {
     expect(failuresOf([...begin, ...events, key(39_000, 'b')], PATRONI)).toMatchObject([{ node: 'a', mode }]);

@@ -81,7 +81,8 @@ function failureOf(events: readonly NewEvent[], term: Term): Failure {
     .sort((a, b) => a.t - b.t);
   const losses = events.filter(({ kind, t }) => kind === 'session-lost' && t > term.sinceMs && t <= lostMs);
   const sql = beginningOf(attempts, losses);
-  const rest = silenceOf(events, term);
+  const isOrderly = sql !== null && wasShutDown(events, term, sql);
+  const rest = isOrderly && outlivedShutdown(events, term, sql.t) ? null : silenceOf(events, term);
   // What fell silent while PostgreSQL went on: its Patroni, or else the way of the clients.
   const alone =
     rest ??
@@ -91,7 +92,6 @@ function failureOf(events: readonly NewEvent[], term: Term): Failure {
     );
   const wentOn = alone !== null && lastWriteOf(events, term) > alone.t + WENT_ON_MS;
   const request = requestOf(events, term);
-  const isOrderly = sql !== null && wasShutDown(events, term, sql);
   if (!rest && !wentOn && lostItsDcs(events, { ...term, shutdownMs: isOrderly && !request ? sql.t : null })) {
     return cutFromDcs(events, term, sql);
   }
@@ -112,8 +112,8 @@ function cutFromDcs(events: readonly NewEvent[], term: Term, sql: Beginning | nu
   const { leader, sinceMs, lostMs, settings } = term;
   const renewedMs = Math.min(lostMs - settings.ttlMs, (sql?.t ?? lostMs) - settings.loopWaitMs);
   const fromMs = Math.max(sinceMs, renewedMs);
-  // It follows the new leader only once it has its DCS back.
-  const back = events.find(
+  // When it got its DCS back is not seen either, so its rejoin counts from the loss of the key.
+  const isBack = events.some(
     (event) =>
       event.kind === 'probe' && event.target === leader && event.t > lostMs && event.walReceiver === 'streaming',
   );
@@ -122,8 +122,22 @@ function cutFromDcs(events: readonly NewEvent[], term: Term, sql: Beginning | nu
     ...between(fromMs, Math.min(lostMs, fromMs + settings.loopWaitMs)),
     mode: 'cut-from-dcs',
     proof: `${leader} lost its DCS; its leader key expired`,
-    backMs: back?.t ?? null,
+    backMs: isBack ? lostMs : null,
   };
+}
+
+/**
+ * Whether Patroni answered, or started a replica, after the shutdown. One that is stopped ends its REST API first, so
+ * a later silence of this one is only slowness.
+ */
+function outlivedShutdown(events: readonly NewEvent[], { leader, lostMs }: Term, shutdownMs: number): boolean {
+  return events
+    .filter(({ t }) => t > shutdownMs + JITTER_MS && t <= lostMs)
+    .some((event) =>
+      event.kind === 'member'
+        ? event.node === leader && event.reachable
+        : event.kind === 'probe' && event.target === leader && event.inRecovery === true,
+    );
 }
 
 /** Whether PostgreSQL was shut down. A pooler may answer first, with an error of its own. */

@@ -22,12 +22,14 @@ const ANSWER_MS = 2000;
 
 /** Asks for everything that decides how a failover would go. @throws EnvironmentError `NO_CLUSTER` if none tells. */
 export async function lookAt(nodes: readonly StackNode[], probes: ReadonlyMap<string, Probed>): Promise<ClusterState> {
-  const ask = async (node: StackNode) => ({ node, ...(await patroniCluster(node)) });
+  const ask = async (node: StackNode) => ({
+    node,
+    ...(await patroniCluster(node)),
+    stored: await rawPatroniConfig(node),
+  });
   const asked = await firstSuccess(nodes.map(ask)).catch((error: unknown) => whyNoCluster(nodes, error));
-  const [{ patroni }, stored] = await Promise.all([
-    retry(`the version of ${asked.node.name}`, () => patroniStatus(asked.node)),
-    rawPatroniConfig(asked.node),
-  ]);
+  const { stored } = asked;
+  const { patroni } = await retry(`the version of ${asked.node.name}`, () => patroniStatus(asked.node));
   const members = asked.members.map(async (member) => {
     const node = nodes.find(({ name }) => name === member.name);
     const status = node && (await patroniStatus(node, ANSWER_MS).catch(() => undefined));

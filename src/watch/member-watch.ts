@@ -21,6 +21,9 @@ export const IDLE_REST_MS = 5000;
  */
 const GONE_AFTER_MS = 20 * 60_000;
 
+/** GET /patroni retries its query while PostgreSQL restarts. */
+const STATUS_TIMEOUT_MS = 5000;
+
 interface Context {
   /** The name of the member that leads. */
   leader: () => string | undefined;
@@ -123,10 +126,11 @@ export class MemberWatch {
     const { clock, record } = this.context;
     const t = clock.now();
     const node = this.nodes.find((known) => known.name === name);
-    const status = node && (await patroniStatus(node).catch(() => null));
+    const status = node && (await patroniStatus(node, STATUS_TIMEOUT_MS).catch(() => null));
     if (!status) return;
-    const unseenMs = dcsUnseenMs(status, this.probes.get(name)?.offset);
-    if (unseenMs === null) return;
+    const untilNowMs = dcsUnseenMs(status, this.probes.get(name)?.offset);
+    if (untilNowMs === null) return;
+    const unseenMs = Math.max(0, untilNowMs - (clock.now() - t));
     const { role, state } = status;
     record({
       kind: 'member',
