@@ -38,6 +38,7 @@ describe('npm pack', () => {
     for (const needed of [
       'LICENSE',
       'README.md',
+      'docs/your-cluster.md',
       'compose/docker-compose.yml',
       'compose/Dockerfile',
       'scenarios/schema.json',

@@ -30,7 +30,7 @@ function mistakesIn(examples: readonly Example[]): Promise<string[]> {
   });
 }
 
-describe('the examples of README.md and scenarios/README.md', () => {
+describe('the examples of the manual', () => {
   it('compile, and would not with a mistake in them', async () => {
     const examples = readmeExamples();
     expect(examples.map(({ name }) => name)).toEqual(['failover.test.ts', 'own-scenario.test.ts', 'failover.ts']);
@@ -45,7 +45,7 @@ describe('the examples of README.md and scenarios/README.md', () => {
     const names = await Promise.all(
       scenarios.map(async (text) => (await parseScenario(text, 'README.md')).scenario.name),
     );
-    expect(names).toEqual(['our-network-loss', 'replica-slow-then-leader-dies']);
+    expect(names).toEqual(['replica-slow-then-leader-dies']);
     const wrong = (scenarios[0] ?? '').replace('target: leader', 'target: leather');
     await expect(parseScenario(wrong, 'README.md')).rejects.toThrow(/leather/);
   });

@@ -3,6 +3,8 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { packageRoot } from '../../core/paths.js';
+import { derivedSections } from '../tables/derived-sections.js';
+import { readSection } from '../tables/write-page.js';
 import { commentsOf } from './sources.js';
 
 /** Made by runs: nothing that people wrote. */
@@ -58,27 +60,22 @@ const FOR_EXAMPLE = ['my.yaml', 'file.yaml', 'failover.ts', 'failover.test.ts', 
 const isExample = (finding: string) => FOR_EXAMPLE.some((name) => finding.endsWith(`: ${name}`));
 const withoutFences = (text: string) => text.replace(/^( *)```[\s\S]*?^\1```$/gm, '');
 
-/** A column of a page's table: its cell for each scenario that a row links to. */
-function cellsOf(page: string, column: number): Map<string, string> {
-  const rows = read(page).matchAll(/^\|[^\n]*\[`([a-z-]+)`\]\([^)]*\.yaml\)[^\n]*$/gm);
-  return new Map([...rows].map(([row, name = '']) => [name, row.split('|')[column]?.trim() ?? '']));
-}
+it('the generated sections are fresh: npm run table', async () => {
+  const unformatted = (text: string) =>
+    text
+      .replace(/-{3,}|\\/g, '')
+      .replace(/\s+/g, ' ')
+      .trim();
+  for (const [page, sections] of Object.entries(await derivedSections()))
+    for (const [name, text] of Object.entries(sections))
+      expect(unformatted(readSection(page, name)), `${page}: ${name}`).toBe(unformatted(text));
+});
 
-describe('the table of README.md', () => {
-  it('has the numbers of scenarios/README.md', () => {
-    const measured = cellsOf('scenarios/README.md', 3);
-    const told = cellsOf('README.md', 2);
-    expect(told.size).toBe(5);
-    expect([...told].map(([name]) => [name, measured.get(name)])).toEqual([...told]);
-  });
-
-  it("has the on-call advice of each scenario's `act:`", () => {
-    const advised = cellsOf('README.md', 5);
-    const actOf = (name: string) => /^act: >\n((?: {2}.*\n)+)/m.exec(read(`scenarios/${name}.yaml`))?.[1];
-    const acts = [...advised].map(([name]) => [name, actOf(name)?.trim().replace(/\s+/g, ' ')]);
-    expect(advised.size).toBe(5);
-    expect(acts).toEqual([...advised]);
-  });
+it('sources, scenarios and compose files point to headings of the manual that exist', () => {
+  const texts = files.filter((path) => /^(src|scenarios|compose)\//.test(path)).map(read);
+  const links = texts.flatMap((text) => text.match(/docs\/[\w-]+\.md#[\w-]+/g) ?? []);
+  expect(links).not.toEqual([]);
+  expect(links.filter((link) => !leadsSomewhere('.', link))).toEqual([]);
 });
 
 describe.each(markdown)('%s', (path) => {
@@ -98,8 +95,8 @@ describe('the comments of the sources', () => {
 
 describe('these rules', () => {
   it('see a file or a link that leads nowhere', () => {
-    const known = ['src/judge/outage.ts', 'scenarios/FINDINGS.md'];
-    const text = 'judge/outage.ts, `outage.ts` and FINDINGS.md; also profiles/*.yaml, judge/inage.ts and ../inage.ts.';
+    const known = ['src/judge/outage.ts', 'docs/findings.md'];
+    const text = 'judge/outage.ts, `outage.ts` and findings.md; also profiles/*.yaml, judge/inage.ts and ../inage.ts.';
     expect(missingFiles('src/README.md', text, known)).toEqual([
       'src/README.md: judge/inage.ts',
       'src/README.md: ../inage.ts',

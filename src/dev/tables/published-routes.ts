@@ -45,6 +45,6 @@ export const ROUTE_NOTES: Readonly<Record<string, string>> = {
   'keepalived-vip': 'as `haproxy`: the address is on the proxies, and does not move',
   'keepalived-leader':
     'the check has to pass, then keepalived hears no other holder for 3 × advert_int and up to 1 s: about 7 s',
-  'libpq-pgbouncer': 'each PgBouncer goes on telling clients the role that its first server had (FINDINGS.md, 35)',
+  'libpq-pgbouncer': 'each PgBouncer goes on telling clients the role that its first server had',
   'patroni-callback': 'Patroni runs the callback as soon as it has promoted PostgreSQL',
 };

@@ -1,4 +1,4 @@
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { scenariosDirectory } from '../../core/paths.js';
 import { SUITES } from '../../images/packages.js';
@@ -7,21 +7,19 @@ import { totalsOf } from '../../judge/outage-totals.js';
 import { formatOutage } from '../../report/format.js';
 import { tellingRuns } from '../../run/find-runs.js';
 import { loadScenarios } from '../../scenario/find.js';
-import { markdownTable, sectionOf, tableRows, withSection } from './readme-sections.js';
-import { writePage } from './write-page.js';
+import { markdownTable, tableRows } from './readme-sections.js';
+import { readSection, RESULTS_PAGE, writeSections } from './write-page.js';
 
 /**
- * Writes the table of scenarios/RELEASES.md: the longest write outage of each scenario on each Debian release, from the
+ * Writes a table of docs/results.md: the longest write outage of each scenario on each Debian release, from the
  * runs of `npx patroni-chaos matrix` in reports/matrix. What has no run there keeps its cell, so that one scenario or
  * one release can be measured by itself. Usage: `npm run releases`.
  */
 const OUT = process.argv[2] ?? join('reports', 'matrix');
-const RELEASES_MD = join(scenariosDirectory(), 'RELEASES.md');
 
 const scenarios = await loadScenarios();
-const before = readFileSync(RELEASES_MD, 'utf8');
-const [oldHead = [], ...oldRows] = tableRows(sectionOf(before, 'releases'));
-const titles = new Map(oldRows.map(([link = '']) => [/\((.+)\.yaml\)/.exec(link)?.[1] ?? '', link]));
+const [oldHead = [], ...oldRows] = tableRows(readSection(RESULTS_PAGE, 'releases'));
+const titles = new Map(oldRows.map(([link = '']) => [/scenarios\/(.+)\.yaml\)/.exec(link)?.[1] ?? '', link]));
 
 const columns = SUITES.map((suite) => {
   const index = oldHead.findIndex((cell) => cell.startsWith(`\`${suite}\``));
@@ -31,7 +29,7 @@ const columns = SUITES.map((suite) => {
 for (const column of columns) {
   for (const { result } of await tellingRuns(join(OUT, column.suite), scenarios, OUT)) {
     const { scenario, title, versions } = result;
-    titles.set(scenario, `[${title}](${scenario}.yaml)`);
+    titles.set(scenario, `[${title}](../scenarios/${scenario}.yaml)`);
     column.cells.set(scenario, cellOf(result));
     if (versions.patroni) column.head = `\`${column.suite}\`, Patroni ${versions.patroni}`;
   }
@@ -43,8 +41,7 @@ const rows = [...titles]
   .toSorted(([a], [b]) => a.localeCompare(b))
   .map(([scenario, link]) => [link, ...measured.map(({ cells }) => cells.get(scenario) ?? '–')]);
 const table = markdownTable(['scenario', ...measured.map(({ head }) => head)], rows);
-const text = withSection(before, 'releases', table);
-await writePage(RELEASES_MD, text);
+await writeSections(RESULTS_PAGE, { releases: table });
 
 function cellOf({ verdict, timings, writes }: RunResult): string {
   if (verdict === 'skipped' || verdict === 'error') return verdict;

@@ -1,23 +1,21 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { scenariosDirectory } from '../../core/paths.js';
 import type { RouteDistribution } from '../../campaign/route-analysis.js';
 import type { CampaignResult } from '../../campaign/campaign.js';
 import { formatBounds } from '../../campaign/format-measures.js';
 import { duration } from '../../report/format.js';
-import { markdownTable, withSection } from './readme-sections.js';
-import { writePage } from './write-page.js';
+import { markdownTable } from './readme-sections.js';
+import { RESULTS_PAGE, writeSections } from './write-page.js';
 import { PUBLISHED, ROUTE_NOTES } from './published-routes.js';
 
 /**
- * Writes the two tables of routes in scenarios/README.md from campaigns of three scenarios that were run with
+ * Writes the two tables of routes in docs/results.md from campaigns of three scenarios that were run with
  * `--routes`, in `<dir>/<scenario>/campaigns/latest`. The first folder has those with our settings. The others have
  * those with the published settings: on etcd, and on Consul, where vip-manager is. A table without campaigns stays as
  * it is. Usage: `npm run route-table -- reports/routes reports/routes-published reports/routes-consul`.
  */
 const [out = 'reports/routes', outPublished = 'reports/routes-published', outConsul = 'reports/routes-consul'] =
   process.argv.slice(2);
-const README = join(scenariosDirectory(), 'README.md');
 /** Our scenario for each of the published experiments. */
 const SCENARIOS = { hardStop: 'leader-stop', hardKill: 'leader-kill', switchover: 'switchover' } as const;
 type Column = keyof typeof SCENARIOS;
@@ -33,9 +31,8 @@ const tables = {
 const measured = Object.entries(tables).filter(([, table]) => table !== '');
 if (measured.length === 0)
   throw new Error(`expected campaigns with --routes below ${out} or ${outPublished}, got none`);
-const text = measured.reduce((all, [name, table]) => withSection(all, name, table), readFileSync(README, 'utf8'));
-await writePage(README, text);
-process.stdout.write(`${README}: wrote ${measured.map(([name]) => name).join(' and ')}\n`);
+await writeSections(RESULTS_PAGE, Object.fromEntries(measured));
+process.stdout.write(`${RESULTS_PAGE}: wrote ${measured.map(([name]) => name).join(' and ')}\n`);
 
 function campaignsBelow(folder: string): Campaigns {
   const found = COLUMNS.flatMap((column) => {
@@ -104,11 +101,8 @@ function formatMedian(route: RouteDistribution | undefined): string {
 }
 
 function conditionsOf(campaigns: Campaigns): string {
-  return COLUMNS.flatMap((column) => {
-    const campaign = campaigns[column];
-    if (!campaign) return [];
-    const { counts, profile, cores, startedAt } = campaign;
-    const day = startedAt.slice(0, 10);
-    return [`\`${SCENARIOS[column]}\` ${counts.counted} rounds, profile ${profile}, ${cores} cores, ${day}`];
-  }).join('; ');
+  const all = Object.values(campaigns).map(
+    ({ counts, profile, cores }) => `${counts.counted} rounds, profile ${profile}, ${cores} cores`,
+  );
+  return (new Set(all).size === 1 ? all.slice(0, 1) : all).join('; ');
 }

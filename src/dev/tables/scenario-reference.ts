@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { markdownTable } from './readme-sections.js';
 
-/** The reference tables of scenarios/README.md, from scenarios/schema.json. */
+/** The reference tables of the manual, from scenarios/schema.json. */
 
 interface Property {
   description?: string | undefined;

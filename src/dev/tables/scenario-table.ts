@@ -8,18 +8,16 @@ import type { RunResult } from '../../judge/run-result.js';
 import { formatWriteOutages, formatCount } from '../../report/format.js';
 import { loadScenarios } from '../../scenario/find.js';
 import { median } from '../bench/median.js';
-import { markdownTable, sectionOf, withSection } from './readme-sections.js';
-import { writePage } from './write-page.js';
-import { referenceTables } from './scenario-reference.js';
+import { markdownTable } from './readme-sections.js';
+import { readSection, RESULTS_PAGE, writeSections } from './write-page.js';
+import { derivedSections } from './derived-sections.js';
 
 /**
- * Writes the tables of scenarios/README.md: the measurements, and the reference from scenarios/schema.json. A scenario
- * without a run keeps its row. Also writes each scenario's duration to durations.json, from which `npm test`
- * distributes scenarios over its stacks. Usage: `npm run table -- reports/ci`.
+ * Writes the table of scenarios in docs/results.md, and all derived sections. A scenario without a run keeps its row.
+ * Also writes durations.json, by which the suite distributes scenarios. Usage: `npm run table -- DIR`.
  */
-const out = process.argv[2] ?? 'reports/ci';
+const out = process.argv[2] ?? 'reports/ci/catalogue';
 const DURATIONS = join(scenariosDirectory(), 'tests', 'support', 'durations.json');
-const README = join(scenariosDirectory(), 'README.md');
 const HEAD = ['scenario', 'what happens', 'write outage', 'leader', 'then'];
 /** A scenario's duration is the median of this many runs: one in five may wait for a minute where the others do not. */
 const LAST_RUNS = 5;
@@ -35,21 +33,29 @@ const MEANS: Readonly<Record<string, string>> = {
   basebackup: 'back by base backup',
 };
 
+/** GitHub repositories, by the short name that a scenario's `reference` has for them. */
+const REPOSITORIES: Readonly<Record<string, string>> = {
+  autobase: 'vitabaks/autobase',
+  'cloudnative-pg': 'cloudnative-pg/cloudnative-pg',
+  patroni: 'patroni/patroni',
+  pgbouncer: 'pgbouncer/pgbouncer',
+  'vip-manager': 'cybertec-postgresql/vip-manager',
+};
+
 /** The bugs of the track record have a table of their own. */
 const found = (await loadScenarios(scenariosDirectory())).filter(({ scenario }) => !scenario.bug);
 const measured = found.map(({ scenario }) => {
-  const { name, title, tags } = scenario;
+  const { name, title, tags, reference = '' } = scenario;
   const planted = tags.includes('planted');
   const act = 'act' in scenario && typeof scenario.act === 'string' ? scenario.act.trim().replace(/\s+/g, ' ') : '';
-  return { name, title, planted, act, runs: newestFirst(join(out, name), planted ? 'fail' : 'pass') };
+  return { name, title, planted, act, reference, runs: newestFirst(join(out, name), planted ? 'fail' : 'pass') };
 });
-const hasAct = measured.some(({ act }) => act !== '');
-const readme = readFileSync(README, 'utf8');
-const rows = measured.map(({ name, title, planted, act, runs: [result] }) => {
+const before = readSection(RESULTS_PAGE, 'results');
+const rows = measured.map(({ name, title, planted, act, reference, runs: [result] }) => {
   const cells = result
     ? [outagesOf(result), leaderOf(result), findingsOf(result, planted)]
     : (storedCells(name) ?? ['–', '–', 'not run']);
-  return [link(name, planted), title, ...cells, ...(hasAct ? [act] : [])];
+  return [link(name, planted), title, ...cells, act, withLinks(reference)];
 });
 const durations = measured.flatMap(({ name, runs }) => {
   const lastMs = runs.slice(0, LAST_RUNS).map(({ durationMs }) => durationMs);
@@ -57,30 +63,29 @@ const durations = measured.flatMap(({ name, runs }) => {
 });
 const stored = JSON.parse(readFileSync(DURATIONS, 'utf8')) as Record<string, number>;
 writeFileSync(DURATIONS, `${JSON.stringify({ ...stored, ...Object.fromEntries(durations) }, null, 2)}\n`);
-const schema: unknown = JSON.parse(readFileSync(join(scenariosDirectory(), 'schema.json'), 'utf8'));
-const sections = {
-  results: markdownTable([...HEAD, ...(hasAct ? ['what on-call does'] : [])], rows),
-  ...referenceTables(schema),
-};
-const text = Object.entries(sections).reduce((all, [name, table]) => withSection(all, name, table), readme);
-await writePage(README, text);
+await writeSections(RESULTS_PAGE, { results: markdownTable([...HEAD, 'what on-call does', 'source'], rows) });
+for (const [page, sections] of Object.entries(await derivedSections())) await writeSections(page, sections);
 process.stdout.write(
-  `${README}: ${measured.filter(({ runs }) => runs.length > 0).length} of ${rows.length} rows anew\n`,
+  `${RESULTS_PAGE}: ${measured.filter(({ runs }) => runs.length > 0).length} of ${rows.length} rows anew\n`,
 );
 
-/** The cells of the scenario's row in the README, from an earlier run: write outage, leader and findings. */
+/** The cells of the scenario's row, from an earlier run: write outage, leader and findings. */
 function storedCells(name: string): string[] | undefined {
-  const row = sectionOf(readme, 'results')
-    .split('\n')
-    .find((line) => line.includes(`[\`${name}\`]`));
+  const row = before.split('\n').find((line) => line.includes(`[\`${name}\`]`));
   return row
     ?.split('|')
     .slice(3, 1 + HEAD.length)
     .map((cell) => cell.trim());
 }
 
+function withLinks(reference: string): string {
+  const issueLink = (text: string, name: string, issue: string): string =>
+    `[${text}](https://github.com/${REPOSITORIES[name] ?? name}/issues/${issue})`;
+  return reference.replace(/([\w/-]+)#(\d+)/g, issueLink).replace(/docs\/(findings\.md#([\w-]+))/g, '[$2]($1)');
+}
+
 function link(name: string, planted: boolean): string {
-  return `[\`${name}\`](${planted ? 'planted/' : ''}${name}.yaml)`;
+  return `[\`${name}\`](../scenarios/${planted ? 'planted/' : ''}${name}.yaml)`;
 }
 
 /** Runs with the given verdict, newest first. */

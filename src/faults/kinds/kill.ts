@@ -4,7 +4,7 @@ import { defineFault } from '../define-fault.js';
 
 export const kill = defineFault({
   name: 'kill',
-  description: 'SIGKILL of the container: the node is gone as in a power loss.',
+  description: 'SIGKILL of the container: the node is gone at once, but unflushed data survives.',
   parameters: z.strictObject({}),
   targets: 'any',
   peers: [],

@@ -9,9 +9,9 @@ export interface Example {
 }
 
 /** Where people look for examples. */
-const PAGES = ['README.md', 'scenarios/README.md'];
+const PAGES = ['docs/scenarios.md', 'docs/ci.md'];
 
-/** The TypeScript examples of README.md and scenarios/README.md, as they stand there. */
+/** The TypeScript examples of the manual, as they stand there. */
 export function readmeExamples(): Example[] {
   return blocks('ts').flatMap((text) => {
     const [, name] = /^\/\/ (\S+)\n/.exec(text) ?? [];

@@ -1,19 +1,16 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { scenariosDirectory } from '../../../core/paths.js';
 import { REPLICATION_MODES } from '../../../topology/replication-modes.js';
-import { withSection } from '../readme-sections.js';
-import { writePage } from '../write-page.js';
+import { RESULTS_PAGE, writeSections } from '../write-page.js';
 import { measureCells } from './measure.js';
 import { chosenCells, MODE_SCENARIOS, modesTable, withoutPass, type Cell, type ModeRun } from './table.js';
 
 /**
- * Runs each fault in each replication mode, and writes the table of scenarios/MODES.md from all runs in reports/modes/.
+ * Runs each fault in each replication mode, and writes a table of docs/results.md from all runs in reports/modes/.
  * Usage: `npm run modes` for all, `npm run modes -- strict quorum leader-kill` for some modes and faults. `--missing`
  * leaves out what has passed before, and goes on after an end by Ctrl-C. `--table` runs nothing.
  */
 const OUT = join('reports', 'modes');
-const MODES_MD = join(scenariosDirectory(), 'MODES.md');
 
 const words = process.argv.slice(2);
 const names = words.filter((word) => !word.startsWith('--'));
@@ -24,9 +21,8 @@ for (const name of ['SIGINT', 'SIGTERM'] as const) process.once(name, () => stop
 const notify = (text: string) => void process.stderr.write(`${text}\n`);
 if (cells.length > 0) await measureCells(cells, { outOf: ({ mode }) => join(OUT, mode), signal: stop.signal, notify });
 
-const text = withSection(readFileSync(MODES_MD, 'utf8'), 'modes', modesTable(storedRuns()));
-await writePage(MODES_MD, text);
-process.stdout.write(`${MODES_MD}: written from ${storedRuns().length} runs\n`);
+await writeSections(RESULTS_PAGE, { modes: modesTable(storedRuns()) });
+process.stdout.write(`${RESULTS_PAGE}: written from ${storedRuns().length} runs\n`);
 // A timer left behind by a library must not keep the process alive.
 process.exit(stop.signal.aborted ? 130 : 0);
 

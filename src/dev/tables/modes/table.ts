@@ -55,7 +55,7 @@ export function withoutPass(cells: readonly Cell[], runs: readonly ModeRun[]): C
 export function modesTable(runs: readonly ModeRun[]): string {
   const rows = MODE_SCENARIOS.map((scenario) => {
     const own = runs.filter((run) => run.scenario === scenario);
-    const link = `[${own[0]?.title ?? scenario}](${scenario}.yaml)`;
+    const link = `[${own[0]?.title ?? scenario}](../scenarios/${scenario}.yaml)`;
     return [link, ...REPLICATION_MODES.map((mode) => cellOf(own, mode))];
   });
   return markdownTable(['fault', ...REPLICATION_MODES.map((mode) => `\`${mode}\``)], rows);

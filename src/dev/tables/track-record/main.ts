@@ -9,17 +9,15 @@ import { packageRoot, scenariosDirectory } from '../../../core/paths.js';
 import { outcomeOf } from '../../../judge/bug-outcome.js';
 import type { RunResult } from '../../../judge/run-result.js';
 import { loadScenarios } from '../../../scenario/find.js';
-import { withSection } from '../readme-sections.js';
-import { writePage } from '../write-page.js';
+import { RESULTS_PAGE, writeSections } from '../write-page.js';
 import { addRuns, headline, recordTable, type Bug, type Measured, type Results } from './record.js';
 
 /**
  * Runs the scenarios of scenarios/track-record on the Debian release that has the bug and on one that has not, and
- * writes scenarios/TRACK-RECORD.md. Usage: `npm run track-record -- --anew` for the whole record, `npm run track-record
+ * writes docs/results.md. Usage: `npm run track-record -- --anew` for the whole record, `npm run track-record
  * -- reinit-stopped --runs 3` for three more runs of one bug, `npm run track-record -- --table` for only the table.
  */
 const OUT = join('reports', 'track-record');
-const RECORD_MD = join(scenariosDirectory(), 'TRACK-RECORD.md');
 const RESULTS = join(scenariosDirectory(), 'track-record', 'results.json');
 
 const { values, positionals: wanted } = parseArgs({
@@ -108,7 +106,6 @@ function readResults(): Results {
 async function writeRecord(): Promise<void> {
   const results = readResults();
   const section = `${headline(bugs, results)}\n\n${recordTable(bugs, results)}`;
-  const text = withSection(readFileSync(RECORD_MD, 'utf8'), 'record', section);
-  await writePage(RECORD_MD, text);
-  process.stdout.write(`${RECORD_MD}: ${headline(bugs, results)}\n`);
+  await writeSections(RESULTS_PAGE, { record: section });
+  process.stdout.write(`${RESULTS_PAGE}: ${headline(bugs, results)}\n`);
 }
