@@ -43,7 +43,7 @@ it('the twin of a cluster without use_pg_rewind runs its settings, and fails ove
     config: { check_timeline: false, postgresql: { use_pg_rewind: false, parameters: { max_connections: 100 } } },
   });
   const result = JSON.parse(readFileSync(join(directory, 'leader-kill', 'latest', 'run.json'), 'utf8')) as RunResult;
-  expect(['basebackup', 'restart']).toContain(result.rejoin?.means);
+  expect(['basebackup', 'restart']).toContain(result.rejoin.means);
   expect(stdout).not.toContain('by pg_rewind');
 });
 

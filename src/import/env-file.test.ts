@@ -29,6 +29,7 @@ it.each([
   ['A=1\nB: secret', /^e:2:1: expected NAME=value, got another kind of line$/],
   ['A="secret', /^e:1:1: expected a closing quote for A, got none$/],
   [`A=xx\n${'A=$A$A\n'.repeat(40)}`, /^e:17:1: expected at most/],
+  [`A=${'x'.repeat(60_000)}\nB=${'$A'.repeat(20_000)}`, /^e:2:1: expected at most/],
 ])('refuses a bad line without showing it (%#)', (text, message) => {
   expect(() => parseEnvFile(text, 'e')).toThrow(message);
 });

@@ -127,7 +127,7 @@ function placeholdersOf(value: unknown, path: string[] = []): [path: string[], p
 /** What a parser's message would not explain. Each pattern ends where the trouble begins. */
 const TRAPS: readonly [RegExp, string][] = [
   [/^[^#'"]*?(?=[\u00a0\u2007\u202f])/, 'expected a plain space, got a no-break space, as copied from a web page'],
-  [/^[^#'"]*?(?=[\u2000-\u200d\u3000\ufeff])/, 'expected a plain space, got an invisible character of Unicode'],
+  [/^[^#'"]*?(?=[\u2000-\u200b\u3000\ufeff])/, 'expected a plain space, got an invisible character of Unicode'],
   [/^[^#'"]*?: +(?=[‘’“”„])/, 'expected plain quotes, got typographic ones'],
   [
     /^ *(?=\{[%#]|<%[^=]|\{\{-? *(if|range|end|with)\b)/,

@@ -8,15 +8,21 @@ const BRACKETED =
 const BARE =
   /\b[A-Z_\d]{1,80}_PLACEHOLDER|\$[A-Za-z_]\w*|<[\w -]{1,80}>|__[A-Z][A-Z_\d]{0,80}__|[%@][A-Z_\d]{2,80}[%@]/;
 
+/** Characters that one text may gain. Further placeholders stay, so that a small file cannot fill the memory. */
+const MAX_GROWTH = 1024 * 1024;
+
 /** Replaces `${A}`, `${A:-default}`, `$A` and `{{ A }}`. Each line keeps its number, and an unknown name stays. */
 export function fillIn(text: string, variables: Variables): string {
+  let growth = 0;
   return text.replaceAll(VARIABLE, (all: string, ...groups: (string | undefined)[]) => {
     const [braced, operator = '', fallback = '', bare, templated] = groups;
     const name = braced ?? bare ?? templated ?? '';
     const value = Object.hasOwn(variables, name) ? variables[name] : undefined;
     const isUnset = value === undefined || (value === '' && operator.startsWith(':'));
-    if (!isUnset) return value.replaceAll('\n', ' ');
-    return /[-=]/.test(operator) ? fillIn(fallback, variables) : all;
+    if (growth > MAX_GROWTH || (isUnset && !/[-=]/.test(operator))) return all;
+    const filled = isUnset ? fillIn(fallback, variables) : value.replaceAll('\n', ' ');
+    growth += filled.length;
+    return filled;
   });
 }
 
