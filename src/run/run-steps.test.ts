@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import type { NewEvent } from '../history/events.js';
 import { scenario } from '../judge/testing/cases.js';
+import { awaitCondition } from './conditions.js';
 import { runRounds, type StepContext } from './run-steps.js';
 
 it('a failover that is waited for in a step of its own counts from the last fault, in each round', async () => {
@@ -16,13 +17,13 @@ it('a failover that is waited for in a step of its own counts from the last faul
     view.lastWrite = { t: clock.now() + 1, node: view.leader };
     return Promise.resolve();
   };
-  const context = {
+  const context: StepContext = {
     injector: { inject: failover, heal: () => Promise.resolve() },
     view,
     clock,
     record: (event: NewEvent) => void events.push(event),
     signal: new AbortController().signal,
-    recovery: () => () => Promise.resolve({ done: true as const, value: 'whole' }),
+    awaitRecovered: () => awaitCondition('recovered', 'recovered', () => ({ done: true, value: 'whole' }), context),
   } as unknown as StepContext;
   await runRounds({ steps, rounds } as Parameters<typeof runRounds>[0], context);
   const waits = events.flatMap((event) => (event.kind === 'waited' ? [[event.what, event.reached]] : []));
