@@ -6,6 +6,7 @@ import { scenariosOf } from './support/catalogue.js';
 import { CATALOGUE_REPORTS, latestDirectory, startCli } from './support/cli.js';
 import { orphans } from './support/engine.js';
 import { PLANTED } from './support/planted.js';
+import { skipIfImpossible } from './support/platform.js';
 import { ofShard, STACKS, SUITE } from './support/suite.js';
 
 const names = ofShard(await scenariosOf(SUITE, process.env['PATRONI_CHAOS_ONLY'], process.env['PATRONI_CHAOS_TAG']));
@@ -36,9 +37,10 @@ describe.runIf(names.length > 0)('the catalogue on real stacks', () => {
     (names.length + 1) * EACH_MS,
   );
 
-  it.for(names)('%s', async (name) => {
+  it.for(names)('%s', async (name, context) => {
     const result = results.find(({ scenario }) => scenario === basename(name));
     if (!result) throw new Error(`\`run\` ended before ${name} had a result`);
+    await skipIfImpossible(context, result);
     const planted = PLANTED.find((one) => one.name === name);
     const expected = planted ? 'fail' : 'pass';
     const story = result.verdict === expected ? '' : (await startCli(['replay', latestDirectory(name)])).stdout;

@@ -12,6 +12,7 @@ import { FAULTS } from '../../src/faults/registry.js';
 import { findImages } from '../../src/images/images.js';
 import { connectEngine } from '../../src/docker/engine.js';
 import { leftBy } from './support/engine.js';
+import { skipWithout } from './support/platform.js';
 import { withReducedLoad } from './support/reduced-load.js';
 
 /** A separate folder: other test files run the same scenarios at the same time. */
@@ -72,7 +73,8 @@ class Passage {
 }
 
 describe('what goes wrong beside the scenario', () => {
-  it('an engine that goes away is an error of the environment; what was begun is undone when it is back', async () => {
+  it('an engine that goes away is an error of the environment; what was begun is undone when it is back', async (context) => {
+    await skipWithout(context, 'host-engine');
     const socket = (await connectEngine()).url.replace('unix://', '');
     const passage = new Passage(join(mkdtempSync(join(tmpdir(), 'chaos-')), 'engine.sock'), socket);
     await passage.open();
@@ -144,7 +146,8 @@ describe('what goes wrong beside the scenario', () => {
     });
   });
 
-  it('a full disk under the run directory is an error; the cluster is healed and taken down', async () => {
+  it('a full disk under the run directory is an error; the cluster is healed and taken down', async (context) => {
+    await skipWithout(context, 'mounts');
     const directory = mkdtempSync(join(tmpdir(), 'chaos-'));
     mkdirSync(join(directory, 'reports'));
     // The logs of a bring-up take 130 kB of it, a reduced load 20 kB a second: it is full during the fault.

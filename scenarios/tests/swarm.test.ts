@@ -4,6 +4,7 @@ import { connectEngine, type Engine } from '../../src/docker/engine.js';
 import { listResources } from '../../src/docker/sweep.js';
 import { REPORTS, said, startCli } from './support/cli.js';
 import { orphans } from './support/engine.js';
+import { skipWithout } from './support/platform.js';
 import { withReducedLoad } from './support/reduced-load.js';
 
 const WORKERS = { label: ['com.docker.swarm.service.name=patroni-chaos-workers'] };
@@ -20,7 +21,8 @@ describe('a campaign on a Swarm of two engines', () => {
   };
 
   // Only the hook of a test can skip it with a reason.
-  beforeEach(async () => {
+  beforeEach(async (context) => {
+    await skipWithout(context, 'host-engine');
     if (isStarted) return;
     isStarted = true;
     const { stdout, stderr } = await startCli(['swarm', '2']);
