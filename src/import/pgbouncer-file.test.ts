@@ -104,3 +104,8 @@ it('fills in variables, and names the place of one that it needs', async () => {
   await expect(importTexts({ pgbouncer })).rejects.toThrow(/^p.ini:3:19: .*MOST/);
   expect((await importTexts({ pgbouncer, variables: { MOST: '7' } })).parts.pgbouncer?.['max_client_conn']).toBe(7);
 });
+
+it('takes a value in quotes, or before a comment', async () => {
+  const { parameters } = await read(['[pgbouncer]', 'default_pool_size = "8"', 'max_client_conn = 9 ; was 5']);
+  expect(parameters).toEqual({ default_pool_size: 8, max_client_conn: 9 });
+});

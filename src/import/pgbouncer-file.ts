@@ -127,7 +127,7 @@ function take(parameter: string, value: string, entry: Entry, target: Target): R
       hint: 'Give variables with --env-file FILE, or import the file that PgBouncer runs with.',
     });
   }
-  const plain = value.replace(/^([\w.]+)\s+[;#].*/, '$1');
+  const plain = value.replace(/^([\w.]+)\s+[;#].*/, '$1').replace(/^(["'])([^"']*)\1$/, '$2');
   const typed = /^\d*\.?\d+$/.test(plain) ? Number(plain) : plain;
   const setting = settingNamed('pgbouncer', parameter);
   if (setting === undefined) {
