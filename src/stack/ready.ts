@@ -5,6 +5,7 @@ import { consumerOf, consumersOf } from '../components/consumers.js';
 import { isDcs } from '../components/dcs-models.js';
 import { dcsNodes, dcsOf } from '../components/dcs-registry.js';
 import { isLeader, isStreaming, patroniStatus, type PatroniStatus } from '../components/patroni/client.js';
+import { awaitPoolerUpstream } from '../components/pgbouncer/upstream.js';
 import { loadEndpoints, routerPrograms, settleRouters } from '../components/routers.js';
 import type { Endpoint } from '../core/http.js';
 import { queryOnce } from '../core/postgres.js';
@@ -67,6 +68,7 @@ export async function awaitReady(
       onTimeout,
     });
     const leaderMs = elapsed();
+    await awaitPoolerUpstream(cluster, { signal, onTimeout });
     const through = (endpoint: RouteEndpoint, statement: string, what: string) =>
       waitFor(() => once(cluster, endpoint, statement), {
         what,
