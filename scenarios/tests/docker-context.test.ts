@@ -90,7 +90,9 @@ async function startSshd(ssh: string): Promise<void> {
     ExposedPorts: { '22/tcp': {} },
     HostConfig: { Binds: [`${socket}:/var/run/docker.sock`], PortBindings: { '22/tcp': [{ HostIp: '127.0.0.1' }] } },
   });
-  onTestFinished(async () => void (await container.remove({ force: true })));
+  onTestFinished(async () => {
+    await container.remove({ force: true });
+  });
   await container.start();
   const port = (await container.inspect()).NetworkSettings.Ports['22/tcp']?.[0]?.HostPort;
   const config = `Host far

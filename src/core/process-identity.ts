@@ -49,7 +49,7 @@ export function commandOf(pid: number, proc = '/proc'): string {
 }
 
 /** A process's arguments; empty when there is no such process. */
-export function argumentsOf(pid: number, proc = '/proc'): string[] {
+function argumentsOf(pid: number, proc = '/proc'): string[] {
   return read(`${proc}/${pid}/cmdline`).split('\0').slice(0, -1);
 }
 

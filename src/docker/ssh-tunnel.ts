@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import type { Socket } from 'node:net';
 import { join } from 'node:path';
-import { execa, ExecaError } from 'execa';
+import { execa } from 'execa';
 import { EnvironmentError, messageOf } from '../core/errors.js';
 import { folderUntilExit } from '../core/temporary-folder.js';
 import { timeout } from '../core/timeouts.js';
@@ -39,7 +39,7 @@ export function tunnelTo(url: string): Promise<Tunnel> {
     tunnels.get(url) ??
     open(url).catch((cause: unknown) => {
       tunnels.delete(url);
-      const said = (cause instanceof ExecaError && String(cause.stderr ?? '')) || messageOf(cause);
+      const said = (cause as { stderr?: string }).stderr || messageOf(cause);
       const message = `no Docker engine answers at ${url}: ${said.trim()}`;
       throw new EnvironmentError(message, { code: 'ENGINE_UNREACHABLE', hint: SSH_HINT, cause });
     });
