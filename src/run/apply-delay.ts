@@ -32,23 +32,27 @@ export async function withoutApplyDelay<T>(
     done.abort();
     await lifting;
     // A node may be down. Each run confirms its settings before the load, so a lost delay does not go unseen.
-    await Promise.allSettled(delayed.map((target) => alterSystem(target, `RESET ${DELAY}`)));
+    await Promise.allSettled(delayed.map((target) => setDelay(target, 'DEFAULT')));
   }
 }
 
 async function keepLifted(targets: readonly SessionTarget[], signal: AbortSignal): Promise<void> {
   while (!signal.aborted) {
-    await Promise.allSettled([
-      sleep(AGAIN_MS, signal),
-      ...targets.map((target) => alterSystem(target, `SET ${DELAY} = 0`)),
-    ]);
+    await Promise.allSettled([sleep(AGAIN_MS, signal), ...targets.map((target) => setDelay(target, '0'))]);
   }
 }
 
-async function alterSystem(target: SessionTarget, change: string): Promise<void> {
+async function setDelay(target: SessionTarget, value: '0' | 'DEFAULT'): Promise<void> {
   const session = await Session.open(target);
   try {
-    await session.query({ name: 'alter', text: `ALTER SYSTEM ${change}`, values: [] });
+    // No needless reload: a session that reads postgresql.conf while Patroni writes it loses the name of its node.
+    const [now] = await session.query<{ delay: string }>({
+      name: 'delay',
+      text: 'SELECT current_setting($1) AS delay',
+      values: [DELAY],
+    });
+    if (now?.delay === value) return;
+    await session.query({ name: 'alter', text: `ALTER SYSTEM SET ${DELAY} = ${value}`, values: [] });
     await session.query({ name: 'reload', text: 'SELECT pg_reload_conf()', values: [] });
   } finally {
     session.drop();
