@@ -29,8 +29,20 @@ describe('what a failed operation means for its row', () => {
     ['crashed', '57P02'],
     ['internal error', 'XX000'],
     ['connection failure', '08006'],
+    ['completion unknown', '40003'],
   ])('%s after it was sent: may have been applied', (_name, code) => {
     expect(classify(failure(code), 'execute').outcome).toBe('indeterminate');
+  });
+
+  it.each([
+    ['PANIC', 'indeterminate'],
+    ['FATAL', 'indeterminate'],
+    ['PANIK', 'indeterminate'],
+    ['ERROR', 'rejected'],
+    ['FEHLER', 'rejected'],
+  ])('a full disk with the severity %s is %s', (severity, outcome) => {
+    const error = Object.assign(failure('53100'), { severity });
+    expect([classify(error, 'execute').outcome, classify(error, 'connect').outcome]).toEqual([outcome, 'rejected']);
   });
 
   it('a connection closed without a word is known as such', () => {

@@ -13,7 +13,7 @@ export interface Failure {
 export function classify(error: unknown, stage: 'connect' | 'execute'): Failure {
   const code = codeOf(error);
   const message = error instanceof Error ? error.message : String(error);
-  const definite = stage === 'connect' || (isSqlState(code) && !leavesDoubt(code));
+  const definite = stage === 'connect' || (isSqlState(code) && !leavesDoubt(code) && !endsBackend(error));
   return { outcome: definite ? 'rejected' : 'indeterminate', code, message };
 }
 
@@ -31,6 +31,15 @@ export function codeOf(error: unknown): string {
   return error instanceof Error && /terminated|closed/i.test(error.message) ? CLOSED : 'UNKNOWN';
 }
 
+/** FATAL and PANIC, also as lc_messages translates them: pg does not pass on the untranslated field. */
+const ENDS_BACKEND =
+  /^(FATAL|P[AÂÁ]NI|ВАЖНО|ФАТАЛЬНО|ПАН[ИІ]КА|KATASTROF|ÖLÜMCÜL|KR[İI]T[İI]K)|致命|치명|손상|ფატალ|პანიკ/u;
+
+/** A backend may end with any code after its commit record is written. */
+function endsBackend(error: unknown): boolean {
+  return ENDS_BACKEND.test((error as { severity?: string }).severity ?? '');
+}
+
 function isSqlState(code: string): boolean {
   return /^[0-9A-Z]{5}$/.test(code) && /\d/.test(code);
 }
@@ -38,7 +47,8 @@ function isSqlState(code: string): boolean {
 /**
  * Whether the error can follow a local commit. 57P01 and 57P02 end a backend that may be waiting for its synchronous
  * standby, with the commit already on disk. 08 is a connection failure. XX and 58 are internal and system errors.
+ * 40003 is statement_completion_unknown.
  */
 function leavesDoubt(code: string): boolean {
-  return code === '57P01' || code === '57P02' || /^(08|XX|58)/.test(code);
+  return code === '57P01' || code === '57P02' || code === '40003' || /^(08|XX|58)/.test(code);
 }
