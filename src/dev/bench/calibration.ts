@@ -80,6 +80,8 @@ export interface Calibrated {
   endSeenAfterMs: number;
   /** The longest delay of the workload's event loop. A delay at an end of the outage is included in `between`. */
   lateMs: number;
+  /** The most sessions that one node began to answer within a second. */
+  newPerSecond: number;
 }
 
 /** Takes the service away for a known time; returns both moments on the run's clock. */
@@ -157,6 +159,7 @@ async function one(events: NewEvent[], kind: string, interrupt: () => ReturnType
     holds: between.minMs <= truthMs + truth.uncertaintyMs && truthMs - truth.uncertaintyMs <= between.maxMs,
     beginSeenAfterMs: outage.fromMs - truth.fromMs,
     endSeenAfterMs: outage.toMs - truth.toMs,
+    newPerSecond: Math.max(0, ...history.map((event) => (event.kind === 'connections' ? event.newPerSecond : 0))),
     lateMs: Math.max(0, ...facts.loopDelays.map(({ maxMs }) => maxMs)),
   };
 }

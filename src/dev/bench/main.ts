@@ -4,11 +4,9 @@ import { DEFAULT_TOPOLOGY } from '../../scenario/schema.js';
 import { calibrate } from './calibration.js';
 import { measureBringUp } from './bring-up.js';
 import { measureOverhead } from './overhead.js';
+import { calibrationTargets } from './calibration-targets.js';
 
-/** The target for detecting the end of an outage. */
-const SOON_MS = 20;
-
-/** The benchmarks by name. They print tables and fail only if they cannot measure. */
+/** The benchmarks by name. They print tables; the calibration also fails if it misses a target. */
 const BENCHES: Record<string, () => Promise<void>> = {
   quick: async () => {
     print(`This machine: ${describeSpeed(measureSpeed())}`);
@@ -28,18 +26,10 @@ const BENCHES: Record<string, () => Promise<void>> = {
       const lengths = [row.truthMs, row.truthUncertaintyMs, row.seenMs, between.minMs, between.maxMs, row.errorMs];
       table.push([row.kind, ...[...lengths, begin, end, row.lateMs].map((value) => value.toFixed(1))]);
     }
-    const share = (kind: string) => {
-      const own = rows.filter((row) => row.kind === kind);
-      return `${kind} ${own.filter((row) => row.endSeenAfterMs <= SOON_MS).length} of ${own.length}`;
-    };
-    const kinds = [...new Set(rows.map(({ kind }) => kind))];
-    const worst = Math.max(...rows.map(({ errorMs }) => Math.abs(errorMs)));
-    const outside = rows.filter(({ holds }) => !holds).length;
-    print(
-      `Calibration: outages of known length, measured and judged as in a run, ms\n${table.toString()}\n` +
-        `worst error ${worst.toFixed(1)} ms; the truth outside the stated range in ${outside} of ${rows.length}\n` +
-        `the end seen within ${SOON_MS} ms: ${kinds.map(share).join(', ')}`,
-    );
+    print(`Calibration: outages of known length, measured and judged as in a run, ms\n${table.toString()}`);
+    const targets = calibrationTargets(rows);
+    print(targets.map(({ isMet, text }) => `${isMet ? '✓' : '✗'} ${text}`).join('\n'));
+    if (targets.some(({ isMet }) => !isMet)) process.exitCode = 1;
   },
   'bring-up': async () => {
     const table = new Table({
