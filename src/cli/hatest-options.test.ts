@@ -21,7 +21,7 @@ describe('the options of hatest', () => {
       hosts: [{ host: 'env-host', port: 5000 }],
       user: 'env-user',
       database: 'env-db',
-      sslmode: 'require',
+      security: { sslmode: 'require' },
       rate: 10,
       table: { schema: 'patroni_chaos_hatest', name: 'ledger' },
       durationMs: null,
@@ -39,7 +39,7 @@ describe('the options of hatest', () => {
       hosts: [{ host: 'h', port: 5001 }],
       user: 'u',
       database: 'd',
-      sslmode: 'disable',
+      security: { sslmode: 'disable' },
       table: { schema: 'mine', name: 't' },
       durationMs: 120_000,
     });
@@ -73,9 +73,9 @@ describe('the options of hatest', () => {
   it('hold for a route unless its URL says something else', () => {
     const route = ['own=postgres://me:secret@h:1/shop?sslmode=require', 'other=h:2'];
     const [own, other] = settingsOf(undefined, { ...given, route, user: 'u', dbname: 'd' }, {});
-    expect(own).toMatchObject({ user: 'me', database: 'shop', sslmode: 'require', rate: 10 });
+    expect(own).toMatchObject({ user: 'me', database: 'shop', security: { sslmode: 'require' }, rate: 10 });
     expect(own?.hosts[0].password).toBe('secret');
-    expect(other).toMatchObject({ user: 'u', database: 'd', sslmode: 'prefer' });
+    expect(other).toMatchObject({ user: 'u', database: 'd', security: { sslmode: 'prefer' } });
   });
 
   it.each([

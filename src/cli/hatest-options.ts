@@ -1,11 +1,11 @@
-import { userInfo } from 'node:os';
 import { UsageError } from '../core/errors.js';
-import { didYouMean, oneOf } from '../core/nearest.js';
 import { parseDuration } from '../core/units.js';
 import type { GivenSettings, TableName } from '../watch/hatest/hatest-settings.js';
 import { DEFAULT_TABLE } from '../watch/hatest/table.js';
-import { SSL_MODES, type SslMode } from '../watch/hatest/tls.js';
 import { parseRoutes } from './hatest-routes.js';
+import { resolveConnection, withDefaults, type Connection } from '../core/libpq/connection.js';
+import { isConninfo, parseConninfo, withoutPassword } from '../core/libpq/conninfo.js';
+import { checkedValue, type Environment, type LibpqParameters } from '../core/libpq/keywords.js';
 
 /** Options as commander passes them. Missing ones come from libpq's environment variables. */
 export interface HatestCommandOptions {
@@ -30,63 +30,75 @@ export interface HatestCommandOptions {
   json: boolean;
 }
 
-type Environment = Readonly<Record<string, string | undefined>>;
-
 const MAX_RATE = 1000;
 /** The longest delay of setTimeout. */
 const LONGEST_MS = 2 ** 31 - 1;
 
 /**
  * The settings of each route, or those of the single target.
- * @throws UsageError `HATEST_OPTION` or `HATEST_ROUTE` with the expected value.
+ * @throws UsageError `HATEST_OPTION` or `HATEST_ROUTE` with the expected value, and as resolveConnection.
  */
 export function settingsOf(
   port: string | undefined,
   options: HatestCommandOptions,
   env: Environment = process.env,
 ): GivenSettings[] {
-  const common = commonOf(options, env);
-  return targetsOf(port, options, env).map((target) => {
-    const { user = common.user } = target;
-    return { ...common, database: options.dbname ?? env['PGDATABASE'] ?? user, ...target };
-  });
-}
-
-/** Where to connect, and what the URL of a route has instead of the common options. */
-type Target = Pick<GivenSettings, 'route' | 'hosts'> & Partial<Pick<GivenSettings, 'user' | 'database' | 'sslmode'>>;
-
-function targetsOf(port: string | undefined, { host, route = [] }: HatestCommandOptions, env: Environment): Target[] {
+  const { host, route = [] } = options;
+  const login = loginParameters(options);
   if (route.length > 0) {
-    if (port !== undefined)
-      throw eitherOr(`PORT (${port})`, `Leave out PORT, or make it a route: --route NAME=HOST:${port}`);
-    if (host !== undefined) throw eitherOr(`--host ${host}`, 'Write the host into the route: --route NAME=HOST:PORT');
-    return parseRoutes(route).map(({ name, sslmode, ...own }) => ({
-      ...own,
-      route: name,
-      ...(sslmode === undefined ? {} : { sslmode: sslmodeOf(sslmode) }),
-    }));
+    if (port !== undefined) {
+      const shown = withoutPassword(port);
+      throw eitherOr(`PORT (${shown})`, `Leave out PORT, or make it a route: --route NAME=HOST:${shown}`);
+    }
+    if (host !== undefined) {
+      throw eitherOr(`--host ${withoutPassword(host)}`, 'Write the host into the route: --route NAME=HOST:PORT');
+    }
+    return parseRoutes(route).map(({ name, parameters }) =>
+      settingsFor(name, { ...login, ...parameters }, options, env),
+    );
   }
-  if (port === undefined) {
+  const given = { ...login };
+  if (host !== undefined) given.host ??= host;
+  if (port !== undefined) given.port ??= String(numberIn('PORT', port, 1, 65_535));
+  const known = withDefaults(given, env);
+  if (!known.port && !known.service && !login.host) {
     throw new UsageError('expected PORT or --route NAME=HOST:PORT, got neither', {
       code: 'HATEST_OPTION',
       hint: 'A single target: hatest PORT --host NAME. Several side by side: --route NAME=HOST:PORT for each.',
     });
   }
-  const single = { host: host ?? env['PGHOST'] ?? 'localhost', port: numberIn('PORT', port, 1, 65_535) };
-  return [{ route: null, hosts: [single] }];
+  return [settingsFor(null, given, options, env)];
+}
+
+/** The options for the login as parameters. As in psql, `--dbname` may be a connection string, which then wins. */
+export function loginParameters({ user, dbname, sslmode }: Partial<HatestCommandOptions>): LibpqParameters {
+  const login: LibpqParameters = {};
+  if (user !== undefined) login.user = user;
+  if (sslmode !== undefined) login.sslmode = checkedValue('sslmode', sslmode, '--sslmode');
+  if (dbname === undefined) return login;
+  return { ...login, ...(isConninfo(dbname) ? parseConninfo(dbname, '--dbname') : { dbname }) };
+}
+
+/** The settings of one route. Of `options` it takes all but the login. */
+export function settingsFor(
+  route: string | null,
+  given: LibpqParameters,
+  options: HatestCommandOptions,
+  env: Environment = process.env,
+): GivenSettings {
+  const settings = { route, ...loadOf(options), ...resolveConnection(given, env) };
+  const { password, connect_timeout: seconds } = given;
+  if (seconds) settings.connectTimeoutMs = 1000 * numberIn('connect_timeout', seconds, 1, 3600);
+  if (password) for (const host of settings.hosts) Object.assign(host, { password });
+  return settings;
 }
 
 function eitherOr(what: string, hint: string): UsageError {
   return new UsageError(`expected either --route or ${what}, got both`, { code: 'HATEST_OPTION', hint });
 }
 
-function commonOf(
-  options: HatestCommandOptions,
-  env: Environment,
-): Omit<GivenSettings, 'route' | 'hosts' | 'database'> {
+function loadOf(options: HatestCommandOptions): Omit<GivenSettings, 'route' | keyof Connection> {
   return {
-    user: options.user ?? env['PGUSER'] ?? userInfo().username,
-    sslmode: sslmodeOf(options.sslmode ?? env['PGSSLMODE'] ?? 'prefer'),
     rate: numberIn('--rate', options.rate, 1, MAX_RATE),
     readOnly: options.readOnly,
     table: options.table === undefined ? DEFAULT_TABLE : tableOf(options.table),
@@ -105,19 +117,13 @@ export function intervalOf({ interval }: Pick<HatestCommandOptions, 'interval'>)
 function numberIn(what: string, text: string, from: number, to: number): number {
   const value = /^\d{1,9}$/.test(text) ? Number(text) : Number.NaN;
   if (value >= from && value <= to) return value;
-  throw wrong(`expected ${what} as a whole number from ${from} to ${to}, got ${text}`);
+  throw wrong(`expected ${what} as a whole number from ${from} to ${to}, got ${withoutPassword(text)}`);
 }
 
 function durationOption(what: string, text: string): number {
   const ms = parseDuration(text);
   if (ms !== null && ms > 0 && ms <= LONGEST_MS) return ms;
   throw wrong(`expected ${what} as a length of time with its unit (500ms, 30s, 2min), got ${text}`);
-}
-
-function sslmodeOf(text: string): SslMode {
-  const mode = SSL_MODES.find((known) => known === text);
-  if (mode) return mode;
-  throw wrong(`expected --sslmode (${oneOf(SSL_MODES)}), got ${text}${didYouMean(text, SSL_MODES)}`);
 }
 
 /** Accepts plain lower-case names only: they need no quoting and allow no SQL injection. */

@@ -1,8 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { UsageError } from '../core/errors.js';
 import { parseRoutes } from './hatest-routes.js';
+import { resolveConnection } from '../core/libpq/connection.js';
 
-const hostsOf = (value: string) => parseRoutes([value])[0]?.hosts.map(({ host, port }) => `${host} ${port}`);
+const hostsOf = (value: string) =>
+  resolveConnection(parseRoutes([value])[0]?.parameters ?? {}, {}).hosts.map(({ host, port }) => `${host} ${port}`);
 
 describe('--route', () => {
   it.each([
@@ -10,6 +12,9 @@ describe('--route', () => {
     ['direct=h1:5432,h2:5433', ['h1 5432', 'h2 5433']],
     ['direct=h1,h2:5432', ['h1 5432', 'h2 5432']],
     ['direct=h1:1,h2,h3:2', ['h1 1', 'h2 2', 'h3 2']],
+    ['url=postgres://h1,h2:6432/d?target_session_attrs=read-write', ['h1 5432', 'h2 6432']],
+    ['url=postgres://h', ['h 5432']],
+    ['pairs=host=h1,h2 port=7', ['h1 7', 'h2 7']],
     ['v6=[::1]:5432', ['::1 5432']],
     ['v6=[fd00::1],db.example:5432', ['fd00::1 5432', 'db.example 5432']],
   ])('reads hosts as libpq has them: %s', (value, hosts) => expect(hostsOf(value)).toEqual(hosts));
@@ -17,11 +22,8 @@ describe('--route', () => {
   it('takes the URL of a database, with its login and its sslmode', () => {
     expect(parseRoutes(['app=postgres://me:p%40@h1:1,h2:2/shop?sslmode=require'])).toEqual([
       {
-        ...{ name: 'app', user: 'me', database: 'shop', sslmode: 'require' },
-        hosts: [
-          { host: 'h1', port: 1, password: 'p@' },
-          { host: 'h2', port: 2, password: 'p@' },
-        ],
+        name: 'app',
+        parameters: { user: 'me', password: 'p@', host: 'h1,h2', port: '1,2', dbname: 'shop', sslmode: 'require' },
       },
     ]);
   });
@@ -44,9 +46,8 @@ describe('--route', () => {
     ['a=fd00::1:5432', 'expected HOST:PORT in --route', 'An IPv6 address needs brackets: [fd00::1]:5432'],
     ['a=[h]:5432', 'expected an IPv6 address between [ and ] in --route, got h', 'Example'],
     ['a=[::1:5432', 'expected HOST:PORT in --route', 'Example'],
-    ['a=http://h:1', 'expected postgres://USER@HOST:PORT/DATABASE in --route, got a=http://h:1', '%2F'],
-    ['a=postgres://u:se/cret@h:1/x', 'in --route, got a=postgres://…@h:1/x', 'write / as %2F'],
-    ['a=postgres://u:secret@h:1/x?options=y', 'in --route a=postgres://…@h:1/x?options=y, got options', 'read-write'],
+    ['a=http://h:1', '--route a: expected postgres://USER@HOST:PORT/DATABASE', '%2F'],
+    ['a=u:secret@h:1', 'got a=…@h:1', 'Example'],
     ['postgres://u:secret@h:1/x', 'expected --route NAME=HOST:PORT, got postgres://…@h:1/x', 'Example'],
   ])('refuses %s with what was expected and what to do', (value, message, hint) => {
     expect(() => parseRoutes([value])).toThrow(UsageError);

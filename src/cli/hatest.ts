@@ -1,9 +1,8 @@
 import { clockFrom, newClockOrigin, type Clock } from '../core/clock.js';
 import { ExitCode } from '../core/errors.js';
-import type { Endpoint } from '../core/http.js';
 import { formatHosts } from '../watch/hatest/describe-answer.js';
 import { hatest, type Ends } from '../watch/hatest/hatest.js';
-import type { GivenSettings, HatestHost, HatestSettings } from '../watch/hatest/hatest-settings.js';
+import type { HatestSettings } from '../watch/hatest/hatest-settings.js';
 import type { Line } from '../watch/hatest/progress.js';
 import type { OnAttempt } from '../watch/hatest/route-session.js';
 import { RoutesProgress } from '../watch/hatest/routes-progress.js';
@@ -14,7 +13,7 @@ import { summaryText } from '../watch/hatest/summary-text.js';
 import { intervalOf, settingsOf, type HatestCommandOptions } from './hatest-options.js';
 import { openHatestScreen } from './hatest-screen.js';
 import type { CommandResult } from './list.js';
-import { findPasswords } from './password.js';
+import { withPasswords } from './password.js';
 
 const EXIT_CODES: Readonly<Record<HatestVerdict, ExitCode>> = {
   pass: ExitCode.pass,
@@ -33,22 +32,6 @@ export async function hatestCommand(port: string | undefined, options: HatestCom
   const clock = clockFrom(newClockOrigin());
   const summaries = await watched(routes, { clock, intervalMs, json: options.json });
   return resultOf(routes, summaries, options.json);
-}
-
-/** The settings with the password of each host; a prompt asks once for all routes. */
-export async function withPasswords(
-  given: readonly GivenSettings[],
-  ask: boolean | undefined,
-): Promise<HatestSettings[]> {
-  const found = await findPasswords(
-    given.flatMap(({ hosts, database, user }) => hosts.map((host) => ({ ...host, database, user }))),
-    ask,
-  );
-  return given.map((settings) => {
-    const [first, ...others] = settings.hosts;
-    const unlocked = (host: Endpoint): HatestHost => ({ ...host, password: found.shift() });
-    return { ...settings, hosts: [unlocked(first), ...others.map(unlocked)] };
-  });
 }
 
 interface Watch {

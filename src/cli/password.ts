@@ -1,57 +1,42 @@
-import pgpass from 'pgpass';
 import { read } from 'read';
 import { UsageError } from '../core/errors.js';
-
-export interface PasswordFor {
-  host: string;
-  port: number;
-  database: string;
-  user: string;
-  /** Given with the address: no other place is asked. */
-  password?: string | undefined;
-}
+import { passwordFor } from '../core/libpq/connection.js';
+import type { GivenSettings, HatestHost, HatestSettings } from '../watch/hatest/hatest-settings.js';
 
 /**
- * Finds the passwords of several servers, each as `findPassword` does; a prompt asks once for all.
+ * The settings with the password of each host, found as psql does. A prompt asks once for each user: always if `ask` is
+ * true, never if it is false, else on a terminal where no password is known.
  * @throws UsageError `NO_TERMINAL` if a prompt is required without a terminal.
  */
-export async function findPasswords(
-  targets: readonly PasswordFor[],
+export async function withPasswords(
+  given: readonly GivenSettings[],
   ask: boolean | undefined,
-): Promise<(string | undefined)[]> {
-  let prompted: Promise<string | undefined> | undefined;
-  const found: (string | undefined)[] = [];
-  // One after another: a prompt must not overlap with the next one.
-  for (const target of targets) {
-    const usual = ask === true ? undefined : (process.env['PGPASSWORD'] ?? (await fromFile(target)));
-    const known = target.password ?? usual;
-    if (known === undefined) prompted ??= findPassword(target, ask);
-    found.push(known ?? (await prompted));
+): Promise<HatestSettings[]> {
+  const typed = new Map<string, string>();
+  const routes: HatestSettings[] = [];
+  for (const settings of given) {
+    const {
+      user,
+      hosts: [first, ...others],
+    } = settings;
+    const unlocked = async (host: typeof first): Promise<HatestHost> => {
+      const known = host.password ?? (ask === true ? undefined : passwordFor(settings, host));
+      if (known === undefined && (ask ?? isAttended()) && !typed.has(user)) typed.set(user, await prompt(user));
+      return { ...host, password: known ?? typed.get(user) };
+    };
+    // One after another: a prompt must not overlap with the next one.
+    const hosts: [HatestHost, ...HatestHost[]] = [await unlocked(first)];
+    for (const host of others) hosts.push(await unlocked(host));
+    routes.push({ ...settings, hosts });
   }
-  return found;
-}
-
-/**
- * Finds the password as psql does: PGPASSWORD, then the password file (PGPASSFILE or ~/.pgpass), then a prompt on a
- * terminal. `ask` true always prompts, false never does.
- * @throws UsageError `NO_TERMINAL` if a prompt is required without a terminal.
- */
-async function findPassword(target: PasswordFor, ask: boolean | undefined): Promise<string | undefined> {
-  if (ask === true) return prompt(target);
-  const known = process.env['PGPASSWORD'] ?? (await fromFile(target));
-  if (known !== undefined || ask === false || !isAttended()) return known;
-  return (await prompt(target)) || undefined;
-}
-
-function fromFile(target: PasswordFor): Promise<string | undefined> {
-  return new Promise((resolve) => pgpass(target, resolve));
+  return routes;
 }
 
 function isAttended(): boolean {
   return process.stdin.isTTY && process.stderr.isTTY;
 }
 
-async function prompt({ user }: PasswordFor): Promise<string> {
+async function prompt(user: string): Promise<string> {
   if (!isAttended()) {
     throw new UsageError('cannot ask for a password: stdin is not a terminal', {
       code: 'NO_TERMINAL',

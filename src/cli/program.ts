@@ -21,6 +21,7 @@ import type { RunCommandOptions } from './run.js';
 import type { UpCommandOptions } from './stacks.js';
 import { addVersionCommands } from './version-commands.js';
 import type { WatchCommandOptions } from './watch-options.js';
+import { withoutPassword } from '../core/libpq/conninfo.js';
 
 // Each command's module is loaded when called: loading all of them takes longer than most commands run.
 const EXIT_CODES = `
@@ -41,6 +42,8 @@ export function program(finish: (result: CommandResult) => void): Command {
     .addHelpText('after', EXIT_CODES)
     .configureHelp({ groupItems })
     .showSuggestionAfterError()
+    // It repeats a mistyped option with its value.
+    .configureOutput({ outputError: (text, write) => write(text.replace(/(?<=').*(?=')/g, withoutPassword)) })
     .exitOverride();
 
   const run = addChoices(
@@ -174,7 +177,7 @@ export function program(finish: (result: CommandResult) => void): Command {
     .option('--dcs <url>', 'its DCS, etcd://host1:PORT,host2:PORT, for exact times (default: ask Patroni)')
     .option('--route <name=host:port>', 'how clients reach it, as in `hatest` (default: the list of members)', collect)
     .option('--user <name>', 'user with pg_monitor (default: PGUSER, or your user name)')
-    .option('--dbname <name>', 'database (default: PGDATABASE, or the name of the user)')
+    .option('--dbname <name>', 'database or connection string (default: PGDATABASE, or the user)')
     .option('-W, --password', 'ask for the password instead of using PGPASSWORD or the password file')
     .option('-w, --no-password', 'never ask for a password')
     .option('--sslmode <mode>', 'as in libpq (default: PGSSLMODE, or prefer)')
@@ -202,7 +205,7 @@ export function program(finish: (result: CommandResult) => void): Command {
     .option('--host <name>', 'server (default: PGHOST, or localhost)')
     .option('--route <name=host:port>', 'several side by side: h1,h2:port or postgres://…, as in libpq', collect)
     .option('--user <name>', 'user (default: PGUSER, or your user name)')
-    .option('--dbname <name>', 'database (default: PGDATABASE, or the name of the user)')
+    .option('--dbname <name>', 'database or connection string (default: PGDATABASE, or the user)')
     .option('-W, --password', 'ask for the password instead of using PGPASSWORD or the password file')
     .option('-w, --no-password', 'never ask for a password')
     .option('--sslmode <mode>', 'as in libpq (default: PGSSLMODE, or prefer)')

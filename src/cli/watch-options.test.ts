@@ -17,6 +17,16 @@ it('asks the members with the login of the first route, unless the options have 
   expect(other).toMatchObject({ ...member, user: 'watch', hosts: [{ host: 'node1', password: undefined }] });
 });
 
+it('protects the password at the members as on the first route', () => {
+  const options = {
+    ...OPTIONS,
+    route: ['app=host=proxy sslmode=require require_auth=md5 target_session_attrs=primary'],
+  };
+  const { security, parameters } = loginAt(options, NODE, namedRoutes(options)[0]);
+  expect(security).toMatchObject({ sslmode: 'require', authMethods: ['md5'] });
+  expect(parameters.target_session_attrs).toBeUndefined();
+});
+
 it('refuses rows in several databases, which it would not find again', () => {
   const route = [...OPTIONS.route, 'crm=postgres://proxy:1/crm'];
   expect(() => namedRoutes({ ...OPTIONS, route })).toThrow('got shop and crm');

@@ -1,7 +1,9 @@
 import { UsageError } from '../core/errors.js';
 import type { GivenSettings, HostList } from '../watch/hatest/hatest-settings.js';
 import { endpointOf, type StackNode } from '../components/cluster.js';
-import { settingsOf, type HatestCommandOptions } from './hatest-options.js';
+import { loginParameters, settingsFor, settingsOf, type HatestCommandOptions } from './hatest-options.js';
+import type { LibpqParameters } from '../core/libpq/keywords.js';
+import { requiresTls } from '../core/libpq/security.js';
 
 /** Options as commander passes them. Those for sessions are those of `hatest`. */
 export interface WatchCommandOptions extends Omit<HatestCommandOptions, 'host' | 'drop' | 'json'> {
@@ -28,9 +30,9 @@ export function addressesOf({ patroni = [] }: WatchCommandOptions): string[] {
  * @throws UsageError `WATCH_OPTION` for rows in several databases, and as hatest does for every bad option.
  */
 export function namedRoutes(options: WatchCommandOptions): GivenSettings[] {
-  commonOf(options);
+  if (!options.route) commonOf(options);
   const routes = options.route ? settingsOf(undefined, { ...options, drop: false, json: false }) : [];
-  const database = options.dbname ?? routes[0]?.database;
+  const database = loginParameters(options).dbname ?? routes[0]?.database;
   const other = routes.find((route) => !route.readOnly && route.database !== database);
   if (!other) return routes;
   // Rows that are elsewhere would be reported as lost.
@@ -47,17 +49,32 @@ export function routeToMembers(options: WatchCommandOptions, members: readonly S
 
 /** The session that asks one member, past all routes: with the login of the first one where no option has another. */
 export function loginAt(options: WatchCommandOptions, member: StackNode, first?: GivenSettings): GivenSettings {
-  const settings = commonOf(first ? { user: first.user, dbname: first.database, ...options } : options);
+  const settings = commonOf(options, first && inheritedFrom(first, options));
   const [host] = hostsOf([member]);
   const password = first?.user === settings.user ? first.hosts[0].password : undefined;
   return { ...settings, route: member.name, hosts: [{ ...host, password }] };
 }
 
+/** A password that is protected on its route must not go to the members with less. They may demand more, though. */
+function inheritedFrom({ user, database, parameters }: GivenSettings, options: WatchCommandOptions): LibpqParameters {
+  const { sslmode, password, ...others } = parameters;
+  const isSameUser = (loginParameters(options).user ?? user) === user;
+  return {
+    ...others,
+    user,
+    dbname: database,
+    connect_timeout: '',
+    ...(others.service ? { service: '' } : {}),
+    ...(sslmode && requiresTls(sslmode) ? { sslmode } : {}),
+    ...(password && isSameUser ? { password } : {}),
+  };
+}
+
 /** Everything but where to connect. */
-function commonOf(options: WatchCommandOptions): GivenSettings {
-  const [settings] = settingsOf('1', { ...options, route: [], drop: false, json: false });
-  if (!settings) throw new Error('no settings of a single target');
-  return settings;
+function commonOf(options: WatchCommandOptions, inherited: LibpqParameters = {}): GivenSettings {
+  const nowhere = { host: '', hostaddr: '', port: '', target_session_attrs: '' };
+  const given = { ...inherited, ...loginParameters(options), ...nowhere };
+  return settingsFor(null, given, { ...options, drop: false, json: false });
 }
 
 function hostsOf(members: readonly StackNode[]): HostList {

@@ -15,13 +15,13 @@ import { dcsNodesOf, findCluster, type FoundCluster } from '../watch/find-cluste
 import { RefusedLogins } from '../watch/refused-logins.js';
 import type { Warning } from '../watch/warnings.js';
 import { Watch, type WatchOptions } from '../watch/watch.js';
-import { withoutPassword } from './dsn.js';
 import { exitCodeOfVerdict } from './exit-code.js';
-import { withPasswords } from './hatest.js';
+import { withPasswords } from './password.js';
 import { intervalOf } from './hatest-options.js';
 import { openHatestScreen } from './hatest-screen.js';
 import type { CommandResult } from './list.js';
 import { addressesOf, loginAt, namedRoutes, routeToMembers, type WatchCommandOptions } from './watch-options.js';
+import { withoutPassword } from '../core/libpq/conninfo.js';
 
 /** For the first answers of all routes and members. */
 const FIRST_LOOK_MS = 3000;
@@ -90,7 +90,7 @@ function loginOf(logins: readonly HatestSettings[]): (node: StackNode) => Hatest
   };
 }
 
-/** Without passwords: those of URLs are the only ones that an option may hold. */
+/** Without passwords: those of URLs and connection strings are the only ones that an option may hold. */
 function commandLine(): string {
   return `npx patroni-chaos ${process.argv.slice(2).map(withoutPassword).join(' ')}`;
 }

@@ -1,10 +1,5 @@
-import pg from 'pg';
-
-/** Ignores PGOPTIONS: a session must not be read-only, or commit in another way, because of the user's shell. */
-export function withoutShellOptions<Client extends pg.Client>(client: Client): Client {
-  (client as unknown as { connectionParameters: { options: string } }).connectionParameters.options = '';
-  return client;
-}
+import type pg from 'pg';
+import { Client } from './libpq/client.js';
 
 /** One query in a session of its own. @throws the server's or the driver's error. */
 export async function queryOnce<Row extends pg.QueryResultRow>(
@@ -45,10 +40,7 @@ export class ReopeningSession {
   }
 
   private async open(): Promise<pg.Client> {
-    // pg takes from PGSSLMODE and PGOPTIONS what is not given. Those are for the user's own sessions.
-    const client = withoutShellOptions(new pg.Client({ ...this.config, ssl: this.config.ssl ?? false }));
-    // Without a listener, a broken connection would end the process.
-    client.on('error', () => undefined);
+    const client = new Client(this.config);
     await client.connect();
     return client;
   }

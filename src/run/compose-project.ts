@@ -11,7 +11,7 @@ import { containersOf, runningProject } from '../user-compose/containers.js';
 import { parseMap } from '../user-compose/map-option.js';
 import { findProject, startTimeoutMs, type FoundProject, type ProjectOptions } from '../user-compose/project.js';
 import { scenarioSchema, type Scenario } from '../scenario/schema.js';
-import { loginIn, parseDsn } from '../cli/dsn.js';
+import { readDsn } from '../user-compose/dsn.js';
 
 /** The options of `run` and `campaign` for the user's own compose project. */
 export interface ComposeOptions {
@@ -57,11 +57,11 @@ export async function nameProject(
   { compose, map = [], dsn, allowFaults = false }: ComposeOptions & { compose: string },
 ): Promise<NamedProject> {
   const mappings = parseMap(map);
-  const login = dsn === undefined ? undefined : loginOf(dsn);
+  const { login, shown } = dsn === undefined ? {} : readDsn(dsn);
   const given = [
     `--compose ${shellQuoted(compose)}`,
     ...map.map((word) => `--map ${shellQuoted(word)}`),
-    ...(dsn === undefined ? [] : [`--dsn ${shellQuoted(withoutSecrets(dsn))}`]),
+    ...(shown === undefined ? [] : [`--dsn ${shellQuoted(shown)}`]),
     ...(allowFaults ? ['--allow-faults'] : []),
   ].join(' ');
   const read = await readComposeFile(compose, engine);
@@ -145,25 +145,4 @@ async function requireLabels(engine: Engine, { path, project, services }: Compos
       `A run kills and cuts off its containers. Add --allow-faults, or the label ${ALLOW}=true to each service and ` +
       'run `docker compose up -d` again.',
   });
-}
-
-/** The host is that of the project, and may be left out. @throws UsageError `DSN` */
-function urlOf(dsn: string): URL {
-  const url = parseDsn(dsn)?.url;
-  if (url) return url;
-  throw new UsageError('expected a URL in --dsn, got something else', {
-    code: 'DSN',
-    hint: 'Example: --dsn postgresql://postgres@/postgres, with the password in PGPASSWORD.',
-  });
-}
-
-function withoutSecrets(dsn: string): string {
-  const { protocol, username, pathname } = urlOf(dsn);
-  return `${protocol}//${username}@${pathname}`;
-}
-
-function loginOf(dsn: string) {
-  const login = loginIn(urlOf(dsn));
-  const password = login.password ?? process.env['PGPASSWORD'];
-  return { ...login, ...(password === undefined ? {} : { password }) };
 }

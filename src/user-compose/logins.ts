@@ -3,6 +3,9 @@ import type { Endpoint } from '../core/http.js';
 import { queryOnce } from '../core/postgres.js';
 import type { Login } from './member-settings.js';
 import type { Member } from './members.js';
+import { passwordFor } from '../core/libpq/connection.js';
+import type { LibpqParameters } from '../core/libpq/keywords.js';
+import { tlsAttempts } from './dsn.js';
 
 /** A login with its database. */
 export interface Access extends Login {
@@ -40,16 +43,17 @@ export async function askPostgres({ host, port }: Endpoint, access: Access): Pro
 }
 
 /** The first login that a member lets in as a superuser: the probes need one. @throws EnvironmentError `LOGIN` */
-export async function findAccess(members: readonly Member[], given: Partial<Access> = {}): Promise<Access> {
-  const database = given.database ?? 'postgres';
+export async function findAccess(members: readonly Member[], given: LibpqParameters = {}): Promise<Access> {
+  const { user, dbname: database = 'postgres' } = given;
   const known: Login[] = members.flatMap(({ settings }) => settings.superusers);
-  const own = given.user === undefined ? [] : [{ user: given.user, password: given.password }];
   const [member] = members;
   const port = member?.node.ports.get('postgres');
+  const own = user && port ? [{ user, password: passwordFor({ user, database, parameters: given }, port) }] : [];
   let failure: unknown;
   const logins = own.length > 0 ? own : known;
-  // Plain sessions first: they cost less.
-  for (const access of [false, true].flatMap((needsTls) => logins.map((login) => ({ ...login, database, needsTls })))) {
+  for (const access of tlsAttempts(given).flatMap((needsTls) =>
+    logins.map((login) => ({ ...login, database, needsTls })),
+  )) {
     try {
       if (port && (await askPostgres(port, access)).isSuperuser) return access;
       failure = new Error(`${access.user} is no superuser`);

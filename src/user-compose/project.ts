@@ -19,6 +19,7 @@ import { programsOf } from './programs.js';
 import { findRoutes, type FoundRoutes } from './routes.js';
 import { settingsInForce } from './settings-in-force.js';
 import { usualPorts, type UsualPort } from './usual-ports.js';
+import type { LibpqParameters } from '../core/libpq/keywords.js';
 
 export interface ProjectOptions {
   file: ComposeFile;
@@ -28,7 +29,7 @@ export interface ProjectOptions {
   name: string;
   map: readonly Mapping[];
   /** The user that the load logs in as; from the containers' own configuration where absent. */
-  login?: Partial<Access> | undefined;
+  login?: LibpqParameters | undefined;
 }
 
 /** The user's own project, with everything that a run has to know. */

@@ -5,15 +5,19 @@ import { formatHosts } from './hatest/describe-answer.js';
 import { adviceOn } from './hatest/error-advice.js';
 import type { HatestSettings } from './hatest/hatest-settings.js';
 import { codeOf } from '../workload/classify.js';
-import { NO_PASSWORD, NO_PROGRESS } from '../workload/session.js';
+import { NO_PROGRESS } from '../workload/session.js';
+import { NO_PASSWORD, WEAK_LOGIN } from '../core/libpq/client.js';
+import { isTlsFailure } from '../core/libpq/transport.js';
 
 /** The role may not connect to the database. */
 const NO_CONNECT = '42501';
 /** Not let in by pg_hba.conf, no password, no such database: waiting does not help. */
-const HOPELESS: readonly string[] = ['28000', NO_PASSWORD, '3D000', NO_CONNECT];
+const HOPELESS: readonly string[] = ['28000', NO_PASSWORD, WEAK_LOGIN, '3D000', NO_CONNECT];
 
 const BY_PGBOUNCER =
   'PgBouncer refuses this user or its password: check PGPASSWORD, .pgpass, and auth_file in pgbouncer.ini';
+
+const BY_TLS = 'Check --sslmode and PGSSLROOTCERT. Members are asked with the TLS settings of the first route.';
 
 const SELECT_MONITOR = `SELECT pg_has_role('pg_read_all_stats', 'USAGE') AS may_monitor`;
 
@@ -37,12 +41,12 @@ export async function checkAccess(settings: HatestSettings): Promise<string | nu
   } catch (error) {
     const code = codeOf(error);
     const message = messageOf(error);
-    const isRefused = HOPELESS.includes(code) || refusesPassword({ code, message });
+    const isRefused = HOPELESS.includes(code) || refusesPassword({ code, message }) || isTlsFailure(error);
     if (!isRefused) return `${where} does not answer now: ${message}`;
     const hint = code === NO_CONNECT ? `GRANT CONNECT ON DATABASE ${database} TO ${user}` : adviceOn(code);
     throw new EnvironmentError(`cannot log in to ${where}, database ${database}, as ${user}: ${message}`, {
       code: 'LOGIN',
-      hint: hint ?? BY_PGBOUNCER,
+      hint: hint ?? (isTlsFailure(error) ? BY_TLS : BY_PGBOUNCER),
       cause: error,
     });
   }

@@ -5,6 +5,7 @@ import type { HatestSettings } from './hatest/hatest-settings.js';
 import { answerOf, deleteOld, SELECT_IDENTITY, selectRanges, type IdentityRow } from './hatest/statements.js';
 import type { NewEvent } from '../history/events.js';
 import { NO_PROGRESS, type Session } from '../workload/session.js';
+import { bounded } from './hatest/backend-limit.js';
 
 /** For an hour's rows. */
 const STATEMENT_MS = 15_000;
@@ -35,7 +36,9 @@ export async function readRows(
     const present: { [writer: string]: [number, number][] } = {};
     for (const { writer, run, fromSeq, toSeq } of written) {
       const values = [run, fromSeq, toSeq];
-      const rows = await session.query<{ first: number; last: number }>({ text: selectRanges(settings.table), values });
+      const rows = await session.query<{ first: number; last: number }>(
+        bounded(session, selectRanges(settings.table), values),
+      );
       present[writer] = rows.map(({ first, last }) => [first, last]);
     }
     const rows = Object.values(present)
@@ -66,7 +69,7 @@ export async function deleteRows(
   const open = openerFor({ ...settings, statementTimeoutMs: STATEMENT_MS });
   const session = await open(new AbortController().signal, NO_PROGRESS);
   try {
-    await session.query({ text: deleteOld(settings.table), values: [runs, beforeEpochMs] });
+    await session.query(bounded(session, deleteOld(settings.table), [runs, beforeEpochMs]));
   } finally {
     session.drop();
   }

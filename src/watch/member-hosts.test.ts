@@ -17,7 +17,12 @@ it('writes to a member as soon as it takes writes, and only then, while the list
     socket.write(Buffer.concat([...(text.startsWith('P') ? [PARSED] : []), answerOf(isReadOnly)]));
   });
   const settings: HatestSettings = {
-    ...{ route: 'members', hosts: [{ host: '127.0.0.1', port: 1, password: undefined }], sslmode: 'disable' },
+    ...{
+      route: 'members',
+      hosts: [{ host: '127.0.0.1', port: 1, password: undefined }],
+      security: { sslmode: 'disable' },
+      parameters: {},
+    },
     ...{ user: 'app', database: 'app', rate: 20, readOnly: false, table: { schema: 'chaos', name: 'ledger' } },
     ...{ drop: false, durationMs: null, connectTimeoutMs: 1000, statementTimeoutMs: 1000 },
   };

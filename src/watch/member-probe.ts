@@ -9,6 +9,8 @@ import type { RecordEvent } from '../history/events.js';
 import { classify } from '../workload/classify.js';
 import type { Prepared } from '../workload/prepared.js';
 import { NO_PROGRESS, type Session } from '../workload/session.js';
+import { writeInSlot } from './hatest/backend-limit.js';
+import { WAL_STATUS } from '../workload/tables.js';
 
 const EVERY_MS = 50;
 const IDLE_EVERY_MS = 1000;
@@ -29,12 +31,7 @@ interface Status {
 const STATUS: Prepared<Status> = {
   name: '',
   text: `
-SELECT ${POSTMASTER_START} AS postmaster_start, pg_is_in_recovery() AS in_recovery,
-  CASE WHEN pg_is_in_recovery() THEN (SELECT received_tli FROM pg_stat_wal_receiver)
-    ELSE ('x' || substr(pg_walfile_name(pg_current_wal_insert_lsn()), 1, 8))::bit(32)::int END AS timeline,
-  CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn() ELSE pg_current_wal_lsn() END::text AS lsn,
-  pg_last_wal_receive_lsn()::text AS received_lsn,
-  (SELECT status FROM pg_stat_wal_receiver) AS wal_receiver,
+SELECT ${POSTMASTER_START} AS postmaster_start, pg_is_in_recovery() AS in_recovery, ${WAL_STATUS},
   current_setting('wal_log_hints') = 'on' OR current_setting('data_checksums') = 'on' AS can_rewind,
   extract(epoch FROM clock_timestamp())::float8 * 1000 AS clock_ms`,
   read: ([start, inRecovery, timeline, lsn = null, receivedLsn = null, walReceiver = null, canRewind, clockMs]) => ({
@@ -134,7 +131,7 @@ export class MemberProbe {
     const startMs = clock.now();
     const seq = (this.seq += 1);
     const values = [this.run, seq, clock.toWall(startMs)];
-    const answer = await session.run(insertInto(settings.table), values).catch(() => undefined);
+    const answer = await writeInSlot(session, insertInto(settings.table), values).catch(() => undefined);
     if (answer?.timeline === undefined) return;
     const base = { kind: 'direct-write' as const, t: clock.now(), unc: 0, src: 'probe', startMs, target, seq };
     record({ ...base, outcome: 'ok', stage: 'execute', inRecovery: false, timeline: answer.timeline });

@@ -14,7 +14,12 @@ function node(name: string, port: number): StackNode {
 }
 
 const settingsOf = (member: StackNode): HatestSettings => ({
-  ...{ route: member.name, hosts: [{ ...endpointOf(member, 'postgres'), password: undefined }], sslmode: 'disable' },
+  ...{
+    route: member.name,
+    hosts: [{ ...endpointOf(member, 'postgres'), password: undefined }],
+    security: { sslmode: 'disable' },
+    parameters: {},
+  },
   ...{ user: 'app', database: 'app', rate: 10, readOnly: true, table: { schema: 'chaos', name: 'ledger' } },
   ...{ drop: false, durationMs: null, connectTimeoutMs: 1000, statementTimeoutMs: 1000 },
 });

@@ -14,7 +14,14 @@ async function session(differs: Partial<HatestSettings> = {}) {
     socket.write(DELETED);
   });
   const settings: HatestSettings = {
-    ...{ route: 'app', hosts: [{ host, port, password: undefined }], user: 'app', database: 'app', sslmode: 'disable' },
+    ...{
+      route: 'app',
+      hosts: [{ host, port, password: undefined }],
+      user: 'app',
+      database: 'app',
+      security: { sslmode: 'disable' },
+      parameters: {},
+    },
     ...{ rate: 10, readOnly: false, table: { schema: 'chaos', name: 'ledger' }, drop: false, durationMs: null },
     ...{ connectTimeoutMs: 1000, statementTimeoutMs: 1000 },
     ...differs,

@@ -32,6 +32,7 @@ import { routesInForce } from './route-records.js';
 import { RouteAnswers } from './route-answers.js';
 import { clocksOf, warningsOf, type Warning } from './warnings.js';
 import { WatchPace } from './watch-pace.js';
+import { cancelWaitingCommits } from './hatest/backend-limit.js';
 
 export interface WatchOptions {
   cluster: FoundCluster;
@@ -182,6 +183,7 @@ export class Watch {
     await this.reports.stop();
     for (const observer of [...this.observers, this.members]) await observer.stop();
     if (this.hasTable) await this.deleteRows(0).catch((error: unknown) => this.noteRowsLeft(error));
+    await cancelWaitingCommits([...this.options.routes, ...this.members.nodes.map(this.options.settingsOf)]);
   }
 
   /** Notes when the other side closes a session: that of an idle one shows to the millisecond when its server died. */

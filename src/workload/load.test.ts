@@ -13,26 +13,11 @@ import { ProxyReachability } from './proxy-reachability.js';
 import type { WorkloadConfig } from './protocol.js';
 import { fakeServer } from './testing/fake-server.js';
 import { routeTarget } from './testing/route-target.js';
+import { BOUND, describedRow, message, PARSED, READY } from './testing/scripted-server.js';
 
-const message = (type: string, ...parts: (string | Buffer)[]) => {
-  const body = Buffer.concat(parts.map((part) => Buffer.from(part)));
-  const head = Buffer.alloc(5);
-  head.write(type);
-  head.writeInt32BE(body.length + 4, 1);
-  return Buffer.concat([head, body]);
-};
-const READY = message('Z', 'I');
 const REFUSAL = message('E', 'SERROR\0C25006\0Mcannot execute INSERT in a read-only transaction\0\0');
-const row = (...fields: string[]) => {
-  const count = Buffer.alloc(2);
-  count.writeInt16BE(fields.length);
-  const values = fields.map((field) => {
-    const length = Buffer.alloc(4);
-    length.writeInt32BE(field.length);
-    return Buffer.concat([length, Buffer.from(field)]);
-  });
-  return Buffer.concat([message('1'), message('2'), message('D', count, ...values), message('C', 'SELECT 1\0')]);
-};
+const row = (...fields: string[]) =>
+  Buffer.concat([PARSED, BOUND, describedRow(...fields), message('C', 'SELECT 1\0')]);
 
 /** The part of PostgreSQL's protocol that a writer needs. The node is in recovery until it is promoted. */
 async function startNode() {

@@ -6,7 +6,6 @@ import type { PollRate } from '../history/poll-rate.js';
 import type { Read, RecordEvent, Write } from '../history/events.js';
 import { classify } from './classify.js';
 import { probedHosts, refusalOf } from './ask-host.js';
-import { ClosedLoad } from './closed.js';
 import { dial, READ_ONLY_SESSION, type RouteTarget } from './dial.js';
 import type { NewConnections } from './connection-limit.js';
 import { outagePace } from './outage-pace.js';
@@ -95,7 +94,7 @@ function afterFailure(session: Session, readOnly: boolean): AttemptResult {
 
 export interface WriteLoadConfig extends Pick<
   WorkloadConfig,
-  'readWrite' | 'writesPerSecond' | 'writers' | 'fullSpeed' | 'backoff' | 'seed' | 'listInTurn'
+  'readWrite' | 'writesPerSecond' | 'writers' | 'backoff' | 'seed' | 'listInTurn'
 > {
   /** The number of its first writer in the ledger. */
   firstWriter?: number;
@@ -205,7 +204,7 @@ export function writeLoad(config: WriteLoadConfig, context: LoadContext): Load {
       }
     },
   };
-  return config.fullSpeed ? new ClosedLoad(options) : new PacedLoad(options);
+  return new PacedLoad(options);
 }
 
 /**

@@ -23,10 +23,6 @@ export interface WorkloadConfig {
   writesPerSecond: number;
   readsPerSecond: number;
   writers: number;
-  /**
-   * Each writer writes again as soon as it has its answer, regardless of the pace. For measuring what the ledger costs.
-   */
-  fullSpeed?: boolean;
   readers: number;
   /** How long a place of a pool waits before it reconnects. */
   backoff?: Backoff;

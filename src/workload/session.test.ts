@@ -7,7 +7,7 @@ import { Session } from './session.js';
 import {
   answerOf,
   BOUND,
-  dataRow,
+  describedRow,
   scriptedServer,
   INSERTED,
   message,
@@ -23,7 +23,6 @@ const WRITE: Prepared<{ node: string | null; lsn: string }> = {
     return { node, lsn };
   },
 };
-const OTHER: Prepared<string> = { name: 'other', text: 'SELECT …', read: ([text]) => String(text) };
 
 const NOTICE = message(
   'N',
@@ -31,7 +30,6 @@ const NOTICE = message(
 );
 const ERROR = message('E', 'SERROR\0VERROR\0C40001\0Mcould not commit\0\0');
 const ENDED = message('E', 'SFATAL\0VFATAL\0C57P01\0Mterminating connection\0\0');
-const STATUS = message('S', 'in_hot_standby\0off\0');
 const WHOLE = answerOf('patroni1', '0/1');
 
 /**
@@ -66,15 +64,11 @@ const failure = (error: unknown) => {
 };
 
 describe('a statement that the session has prepared', () => {
-  it('is sent as Bind, Execute and Sync, and its answer is read without pg', async () => {
+  it('is parsed once, and its row is read as text', async () => {
     const { session, received } = await prepared([answerOf(null, '0/2')], [answerOf('nöde', '0/3')]);
     expect(await session.run(WRITE, [1, null])).toEqual({ node: null, lsn: '0/2' });
     expect(await session.run(WRITE, ['ü', 2.5])).toEqual({ node: 'nöde', lsn: '0/3' });
-    const bind = (length: string, values: string) => `B\0\0\0${length}\0write\0\0\0\0\x02${values}\0\0`;
-    const end = 'E\0\0\0\x09\0\0\0\0\0S\0\0\0\x04';
-    expect(received[0]?.startsWith('P')).toBe(true);
-    expect(received[1]).toBe(bind('\x1a', '\0\0\0\x011\xff\xff\xff\xff') + end);
-    expect(received[2]).toBe(bind('\x1e', '\0\0\0\x02\xc3\xbc\0\0\0\x032.5') + end);
+    expect(received.map((text) => text[0])).toEqual(['P', 'B', 'B']);
     session.drop();
   });
 
@@ -96,18 +90,8 @@ describe('a statement that the session has prepared', () => {
     session.drop();
   });
 
-  it('has the same result wherever the answer is cut', async () => {
-    const cuts = Array.from({ length: WHOLE.length - 1 }, (_unused, index) => index + 1);
-    const { session, received } = await prepared(...cuts.map((at) => [WHOLE.subarray(0, at), WHOLE.subarray(at)]));
-    for (const at of cuts) {
-      expect(await session.run(WRITE, [1, at]), `cut at ${at}`).toEqual({ node: 'patroni1', lsn: '0/1' });
-    }
-    expect(received.filter((text) => text.startsWith('P'))).toHaveLength(1);
-    session.drop();
-  });
-
   it('is not acknowledged before ReadyForQuery', async () => {
-    const { session, server } = await prepared([Buffer.concat([BOUND, dataRow('patroni1', '0/1'), INSERTED])]);
+    const { session, server } = await prepared([Buffer.concat([BOUND, describedRow('patroni1', '0/1'), INSERTED])]);
     let done = false;
     const run = session.run(WRITE, [1, 1]).then(() => (done = true));
     await pause(20);
@@ -118,8 +102,8 @@ describe('a statement that the session has prepared', () => {
   });
 
   it.each([
-    ['before the row', [Buffer.concat([BOUND, NOTICE, dataRow('patroni1', '0/1'), INSERTED, READY])]],
-    ['before the end', [Buffer.concat([BOUND, dataRow('patroni1', '0/1'), NOTICE, INSERTED, READY])]],
+    ['before the row', [Buffer.concat([BOUND, NOTICE, describedRow('patroni1', '0/1'), INSERTED, READY])]],
+    ['before the end', [Buffer.concat([BOUND, describedRow('patroni1', '0/1'), NOTICE, INSERTED, READY])]],
     ['first, alone', [NOTICE, WHOLE]],
     ['in parts', [NOTICE.subarray(0, 9), Buffer.concat([NOTICE.subarray(9), WHOLE])]],
   ])('tells of a local commit: a notice %s', async (_when, parts) => {
@@ -133,8 +117,8 @@ describe('a statement that the session has prepared', () => {
 
   it.each([
     ['instead of the row', [Buffer.concat([ERROR, READY])]],
-    ['after the row', [Buffer.concat([BOUND, dataRow('patroni1', '0/1'), ERROR, READY])]],
-    ['after the row, and the end later', [Buffer.concat([BOUND, dataRow('patroni1', '0/1'), ERROR]), READY]],
+    ['after the row', [Buffer.concat([BOUND, describedRow('patroni1', '0/1'), ERROR, READY])]],
+    ['after the row, and the end later', [Buffer.concat([BOUND, describedRow('patroni1', '0/1'), ERROR]), READY]],
   ])('fails with an error %s, and the session can be used again', async (_when, parts) => {
     const { session } = await prepared(parts);
     expect(failure(await session.run(WRITE, [1, 1]).catch((error: unknown) => error))).toEqual({
@@ -153,36 +137,11 @@ describe('a statement that the session has prepared', () => {
     session.drop();
   });
 
-  it('is left to pg where its answer has more than a row and the end, or less', async () => {
-    const two = [Buffer.concat([BOUND, dataRow('a', '0/1'), dataRow('b', '0/2'), INSERTED, READY])];
-    const { session } = await prepared(
-      two,
-      [Buffer.concat([BOUND, INSERTED, READY])],
-      [Buffer.concat([WHOLE, STATUS])],
-    );
-    expect(await session.run(WRITE, [1, 1])).toEqual({ node: 'b', lsn: '0/2' });
-    expect(await session.run(WRITE, [1, 2])).toBeUndefined();
-    expect(await session.run(WRITE, [1, 3])).toEqual({ node: 'patroni1', lsn: '0/1' });
-    expect(await session.run(WRITE, [1, 4])).toEqual({ node: 'patroni1', lsn: '0/1' });
-    session.drop();
-  });
-
-  it('keeps in step with a message that came in parts while the session was idle', async () => {
-    const { session, server } = await prepared([Buffer.concat([STATUS.subarray(7), WHOLE])]);
-    server()?.write(STATUS.subarray(0, 7));
-    await pause(10);
-    expect(await session.run(WRITE, [1, 1])).toEqual({ node: 'patroni1', lsn: '0/1' });
-    expect(await session.run(WRITE, [1, 2])).toEqual({ node: 'patroni1', lsn: '0/1' });
-    session.drop();
-  });
-
-  it('lets another statement wait its turn', async () => {
-    const { session, received } = await prepared([NOTICE, WHOLE]);
-    const [first, second] = [session.run(WRITE, [1, 1]), session.run(OTHER, [])];
-    expect(await first).toEqual({ node: 'patroni1', lsn: '0/1' });
-    expect(await second).toBe('patroni1');
-    expect(received[2]?.startsWith('P')).toBe(true);
-    expect(await session.run(WRITE, [1, 2])).toEqual({ node: 'patroni1', lsn: '0/1' });
+  it('returns the row of the last of several statements, or none', async () => {
+    const first = Buffer.concat([describedRow('2s', '2s'), message('C', 'SELECT 1\0')]);
+    const { session } = await prepared([first, WHOLE], [first, INSERTED, READY]);
+    expect(await session.run({ ...WRITE, name: '' }, [])).toEqual({ node: 'patroni1', lsn: '0/1' });
+    expect(await session.run({ ...WRITE, name: '' }, [])).toBeUndefined();
     session.drop();
   });
 });

@@ -1,13 +1,11 @@
-import type { Socket } from 'node:net';
+import { Socket } from 'node:net';
 import type { ConnectionOptions } from 'node:tls';
-import pg from 'pg';
+import type pg from 'pg';
+import { Client, requirePassword } from '../core/libpq/client.js';
+import type { Security } from '../core/libpq/security.js';
 import { ABANDONED, TIMEOUT } from './classify.js';
-import { Client } from './client.js';
-import { FastPath } from './fast-path.js';
-import { Execution, type Prepared } from './prepared.js';
-import { newSocket } from './socket.js';
 import type { NodeIdentity } from './node-identity.js';
-import type { Values } from './wire.js';
+import type { Prepared } from './prepared.js';
 
 export interface SessionTarget {
   host: string;
@@ -23,11 +21,10 @@ export interface SessionTarget {
   tls?: ConnectionOptions | undefined;
   /** A pooler may give each transaction another server, where a prepared statement of this session is not known. */
   poolsTransactions?: boolean;
-  /**
-   * Have the server end a statement that is given up. Without that, one that waits for a synchronous standby keeps its
-   * backend, since it does not notice that its client is gone (scenarios/FINDINGS.md, 29).
-   */
-  cancelsStatements?: boolean;
+  /** What the user demands of the login; absent on a stack. */
+  security?: Security;
+  /** libpq's `options`. */
+  options?: string | undefined;
 }
 
 /** Callbacks for the progress of a connection. */
@@ -53,6 +50,8 @@ export interface Statement {
 const READ_ONLY_PARAMETERS: readonly string[] = ['default_transaction_read_only', 'in_hot_standby'];
 const SHOW_READ_ONLY: Statement = { text: 'SHOW transaction_read_only', values: [] };
 
+const AS_TEXT = { getTypeParser: () => (text: string) => text };
+
 /** The message of the protocol, as pg emits it. */
 type ParameterStatus = Record<'parameterName' | 'parameterValue', string>;
 
@@ -69,9 +68,7 @@ export class CodedError extends Error {
 const DROPPED = new CodedError('dropped', 'CLOSED');
 
 /**
- * One connection to PostgreSQL. Every wait has a limit, and the socket can be dropped at once. Only the client
- * has time limits: a server-side statement_timeout would cancel the wait for a synchronous standby, and turn "not yet
- * acknowledged" into "acknowledged with a warning".
+ * One connection to PostgreSQL. Every wait has a limit, and the socket can be dropped at once.
  */
 export class Session {
   /** True if the server warned during the last statement that the commit is local only. */
@@ -89,10 +86,6 @@ export class Session {
   private broken: Error | null = null;
   /** What the server reports of itself; since PostgreSQL 14 this includes whether sessions are read-only. */
   private readonly reported = new Map<string, string>();
-  private readonly fastPath: FastPath;
-  /** Whether a statement waits for its answer under `answerTimer`. */
-  private isLimited = false;
-  private answerTimer: NodeJS.Timeout | undefined;
 
   private constructor(
     private readonly client: Client,
@@ -107,7 +100,6 @@ export class Session {
     });
     client.on('error', (error) => this.lost(error));
     client.on('end', () => this.lost(this.broken ?? new CodedError('the connection was closed', 'CLOSED')));
-    this.fastPath = new FastPath(socket, (execution) => void client.query(execution));
   }
 
   /**
@@ -115,17 +107,18 @@ export class Session {
    * @throws with `code` TIMEOUT, ABANDONED (by `signal`), a system code or a SQLSTATE.
    */
   static async open(target: SessionTarget, signal?: AbortSignal, progress = NO_PROGRESS): Promise<Session> {
-    const socket = newSocket(target, (bytes, length) => session.received(bytes, length));
-    socket.setNoDelay(true);
+    const socket = new Socket();
     const client = new Client({
       host: target.host,
       port: target.port,
       user: target.user,
       // Called only if the server asks for a password.
-      password: () => passwordOf(target),
+      password: () => requirePassword(target.password),
       database: target.database,
       application_name: target.applicationName,
       stream: () => socket,
+      security: target.security,
+      options: target.options,
       ssl: target.tls ?? false,
     });
     const session = new Session(client, socket, target);
@@ -159,105 +152,54 @@ export class Session {
     return row?.transaction_read_only === 'on';
   }
 
+  get statementTimeoutMs(): number {
+    return this.target.statementTimeoutMs;
+  }
+
   /** Runs one statement within statementTimeoutMs. A time-out drops the connection, since its state is unknown. */
   async query<Row extends pg.QueryResultRow>(statement: Statement): Promise<Row[]> {
     if (this.broken) throw this.broken;
     this.localOnly = false;
-    const result = await this.atPg(() => this.client.query<Row>(statement));
-    return result.rows;
+    const result = await this.limited(this.client.query<Row>(statement), {
+      ms: this.statementTimeoutMs,
+      what: 'answer',
+    });
+    // A text of several statements has a result for each.
+    return [result].flat().at(-1)?.rows ?? [];
   }
 
-  /** As `query`, for a prepared statement that returns at most one row, with a small part of the work. */
-  run<Row>(prepared: Prepared<Row>, values: Values): Promise<Row | undefined> {
-    if (this.broken) return Promise.reject(this.broken);
-    const statement = this.target.poolsTransactions ? { ...prepared, name: '' } : prepared;
-    this.localOnly = false;
-    const answered = this.limitAnswer();
-    return new Promise((resolve, reject) => {
-      const execution = new Execution(statement, values, (error, row) => {
-        answered();
-        if (error) reject(error);
-        else resolve(row);
-      });
-      if (!this.fastPath.send(execution)) this.runAtPg(execution);
-    });
+  /** As `query`, for a prepared statement that returns at most one row. */
+  async run<Row>({ name, text, read }: Prepared<Row>, values: unknown[]): Promise<Row | undefined> {
+    const statement = {
+      name: this.target.poolsTransactions ? '' : name,
+      text,
+      values,
+      rowMode: 'array',
+      types: AS_TEXT,
+    };
+    const [fields] = await this.query<(string | null)[]>(statement);
+    return fields && read(fields);
   }
 
   /** Runs several statements without values, for set-up. */
   async script(text: string): Promise<void> {
-    await this.atPg(() => this.client.query(text));
+    await this.query({ text, values: [] });
   }
 
   /** Drops the connection without a Terminate message, which could hang. */
   drop(): void {
     this.broken ??= DROPPED;
-    clearTimeout(this.answerTimer);
     this.socket.destroy();
-  }
-
-  /**
-   * Limits the wait for an answer; the returned function ends it. A session has one timer, which is set again for each
-   * statement: a new one each time would cost as much as sending the statement. Further statements that wait at the
-   * same time have their own.
-   */
-  private limitAnswer(): () => void {
-    const { ms, what } = this.answerLimit;
-    if (this.isLimited) {
-      const timer = setTimeout(() => this.giveUp(ms, what), ms);
-      return () => clearTimeout(timer);
-    }
-    this.isLimited = true;
-    if (this.answerTimer) this.answerTimer.refresh();
-    else this.answerTimer = setTimeout(() => this.isLimited && this.giveUp(ms, what), ms);
-    return this.endLimit;
-  }
-
-  private readonly endLimit = (): void => {
-    this.isLimited = false;
-    if (!this.usable) clearTimeout(this.answerTimer);
-  };
-
-  private get answerLimit(): Limit {
-    return { ms: this.target.statementTimeoutMs, what: 'answer' };
-  }
-
-  private runAtPg<Row>({ statement, values, done }: Execution<Row>): void {
-    this.fastPath.beginAtPg();
-    const execution = new Execution(statement, values, (error, row) => {
-      this.fastPath.endAtPg(error ? undefined : statement.name);
-      done(error, row);
-    });
-    this.client.query(execution);
-  }
-
-  private async atPg<T>(query: () => Promise<T>): Promise<T> {
-    this.fastPath.beginAtPg();
-    try {
-      return await this.limited(query(), this.answerLimit);
-    } finally {
-      this.fastPath.endAtPg();
-    }
-  }
-
-  /** Called with what the server sent; `bytes` are reused for the next read. pg keeps parts of messages. */
-  private received(bytes: Buffer, length: number): void {
-    if (!this.fastPath.take(bytes, length)) this.socket.emit('data', Buffer.from(bytes.subarray(0, length)));
   }
 
   private lost(error: Error): void {
     if (this.broken === null) this.onLost?.();
-    this.broken = error;
-    if (!this.isLimited) clearTimeout(this.answerTimer);
-    this.fastPath.lost()?.handleError(error);
-  }
-
-  private giveUp(ms: number, what: Limit['what']): void {
-    if (what === 'answer' && this.target.cancelsStatements) this.client.cancelStatement();
-    this.socket.destroy(new CodedError(`no ${what} within ${ms} ms`, TIMEOUT));
+    this.broken ??= error;
   }
 
   private async limited<T>(work: Promise<T>, limit: Limit): Promise<T> {
-    const timer = setTimeout(() => this.giveUp(limit.ms, limit.what), limit.ms);
+    const giveUp = () => this.socket.destroy(new CodedError(`no ${limit.what} within ${limit.ms} ms`, TIMEOUT));
+    const timer = setTimeout(giveUp, limit.ms);
     const { firstByte } = limit;
     if (firstByte) {
       this.socket.once('data', () => {
@@ -271,14 +213,6 @@ export class Session {
       clearTimeout(timer);
     }
   }
-}
-
-/** Error code: the server asks for a password and none was given. */
-export const NO_PASSWORD = 'NO_PASSWORD';
-
-function passwordOf({ password }: SessionTarget): string {
-  if (password) return password;
-  throw new CodedError('the server asks for a password and none was given', NO_PASSWORD);
 }
 
 interface Limit {

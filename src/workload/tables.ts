@@ -33,7 +33,7 @@ const IDENTITY = `
   pg_is_in_recovery() AS in_recovery`;
 
 /** The timeline that a primary writes. Fails in recovery, so it has to be guarded by a CASE. */
-const WRITE_TIMELINE = `('x' || substr(pg_walfile_name(pg_current_wal_insert_lsn()), 1, 8))::bit(32)::int`;
+export const WRITE_TIMELINE = `('x' || substr(pg_walfile_name(pg_current_wal_insert_lsn()), 1, 8))::bit(32)::int`;
 
 export const INSERT_WRITE = `
 INSERT INTO patroni_chaos.ledger (writer, seq, sent_us) VALUES ($1, $2, $3)
@@ -43,13 +43,16 @@ export const SELECT_IDENTITY = `SELECT ${IDENTITY}`;
 
 export const SELECT_NEWEST = `SELECT ${IDENTITY}, (SELECT max(sent_us) FROM patroni_chaos.ledger)::float8 AS newest_us`;
 
-export const SELECT_STATUS = `
-SELECT ${IDENTITY},
+/** The columns timeline, lsn, received_lsn and wal_receiver, of a primary or a replica. */
+export const WAL_STATUS = `
   CASE WHEN pg_is_in_recovery() THEN (SELECT received_tli FROM pg_stat_wal_receiver)
     ELSE ${WRITE_TIMELINE} END AS timeline,
   CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn() ELSE pg_current_wal_lsn() END::text AS lsn,
   pg_last_wal_receive_lsn()::text AS received_lsn,
-  (SELECT status FROM pg_stat_wal_receiver) AS wal_receiver,
+  (SELECT status FROM pg_stat_wal_receiver) AS wal_receiver`;
+
+export const SELECT_STATUS = `
+SELECT ${IDENTITY}, ${WAL_STATUS},
   pg_stat_get_db_numbackends((SELECT oid FROM pg_database WHERE datname = current_database())) AS sessions`;
 
 export const INSERT_DIRECT = `

@@ -1,18 +1,31 @@
 import { expect, it } from 'vitest';
-import { isForOneHost, parseQueueUrl } from './address.js';
+import { isForOneHost, parseQueueUrl, urlForSwarm } from './address.js';
 
 it('reads where the queue is', () => {
   const { connection } = parseQueueUrl('postgres://chaos@db.example.org:6000/queue?sslmode=require');
-  const ssl = { rejectUnauthorized: false };
-  expect(connection).toEqual({ host: 'db.example.org', port: 6000, user: 'chaos', database: 'queue', ssl });
-  expect(parseQueueUrl('postgresql://db').connection).toEqual({ host: 'db' });
-  expect(parseQueueUrl('postgres://[::1]/q?sslmode=disable').connection).toEqual({
-    ...{ host: '::1', database: 'q', ssl: false },
+  expect(connection).toMatchObject({
+    hosts: [{ host: 'db.example.org', port: 6000 }],
+    user: 'chaos',
+    database: 'queue',
   });
+  expect(connection.security.sslmode).toBe('require');
 });
 
-it.each(['db.example.org', 'http://db', 'postgres://', 'postgress://u:secret@db/q'])('refuses %s', (text) => {
-  expect(() => parseQueueUrl(text)).toThrow(/^expected the URL of a PostgreSQL in --queue, got something else$/);
+it.each([
+  ['db.example.org', 'expected postgres://USER'],
+  ['postgress://u:secret@db/q', 'expected postgres://USER'],
+  ['postgres://', 'expected one host'],
+  ['postgres://a,b', 'expected one host'],
+  ['postgres://db?sslmode=verfy-full', 'did you mean verify-full?'],
+  ['postgres://db?password=secret', 'without a password'],
+  ['host=db sslpassword=secret', 'without a password'],
+])('refuses %s', (text, message) => expect(() => parseQueueUrl(text, {})).toThrow(message));
+
+it('gives the workers of a Swarm the settings of the environment, but no password', () => {
+  const env = { PGSSLROOTCERT: 'system', PGCHANNELBINDING: 'require', PGPASSWORD: 'secret' };
+  expect(urlForSwarm(parseQueueUrl('postgres://u@db/q', env))).toBe(
+    'postgresql://u@/q?host=db&sslrootcert=system&channel_binding=require',
+  );
 });
 
 it.each(['postgres://50%@db/queue', 'postgres://chaos@db/50%'])('refuses what is not encoded: %s', (text) => {

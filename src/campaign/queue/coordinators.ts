@@ -1,4 +1,4 @@
-import pg from 'pg';
+import { connect } from '../../core/libpq/client.js';
 import { timeout } from '../../core/timeouts.js';
 import { sleep } from '../../core/wait.js';
 import type { QueueAddress } from './address.js';
@@ -19,11 +19,8 @@ export function idOfRun(coordinator: string, job: string | number): string {
 /** The runs whose coordinator does not hold its lock. @throws the errors of `pg` */
 export async function abandonedRuns({ connection }: QueueAddress): Promise<string[]> {
   const deadline = timeout('answer');
-  const client = new pg.Client({ ...connection, connectionTimeoutMillis: deadline, query_timeout: deadline });
-  // A session that breaks between two statements would end this process otherwise.
-  client.on('error', () => undefined);
+  const { client } = await connect(connection, { connectionTimeoutMillis: deadline, query_timeout: deadline });
   try {
-    await client.connect();
     const { rows } = await client.query<{ id: string }>(
       `SELECT id FROM ${SCHEMA}.campaigns
        WHERE id LIKE 'run:%' AND pg_try_advisory_xact_lock(${lockOf(`split_part(id, ':', 2)`)})`,

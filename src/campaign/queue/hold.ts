@@ -1,4 +1,4 @@
-import pg from 'pg';
+import { connect } from '../../core/libpq/client.js';
 import { timeout } from '../../core/timeouts.js';
 import { sleep, within } from '../../core/wait.js';
 import type { QueueAddress } from './address.js';
@@ -24,29 +24,36 @@ export function holdRound(address: QueueAddress, id: string): () => Promise<void
 
 async function hold({ connection }: QueueAddress, id: string, signal: AbortSignal): Promise<void> {
   while (!signal.aborted) {
-    const client = new pg.Client({
-      ...connection,
-      connectionTimeoutMillis: timeout('answer'),
-      keepAlive: true,
-      // Otherwise this side notices only after two hours that the server has ended the session.
-      keepAliveInitialDelayMillis: 10_000,
-      options: NOTICE,
-      application_name: 'patroni-chaos lock',
-    });
-    const over = new Promise<void>((resolve) => {
-      client.once('error', () => resolve());
-      client.once('end', () => resolve());
-      signal.addEventListener('abort', () => resolve(), { once: true });
-    });
-    try {
-      await client.connect();
-      // Another worker may hold it, if this one was given up for dead.
-      await Promise.race([client.query(`SELECT pg_advisory_lock(${lockOf('$1')})`, [id]), over]);
-      await over;
-    } catch {
-      // The queue is away: its rounds are not given to others before it has been back for a while.
-    }
-    await within(client.end(), 'the end of a session', timeout('answer')).catch(() => undefined);
+    // The queue may be away: its rounds are not given to others before it has been back for a while.
+    await holdInOneSession(connection, id, signal).catch(() => undefined);
     await sleep(AGAIN_MS, signal).catch(() => undefined);
+  }
+}
+
+async function holdInOneSession(
+  connection: QueueAddress['connection'],
+  id: string,
+  signal: AbortSignal,
+): Promise<void> {
+  const { client } = await connect(connection, {
+    connectionTimeoutMillis: timeout('answer'),
+    keepAlive: true,
+    // Otherwise this side notices only after two hours that the server has ended the session.
+    keepAliveInitialDelayMillis: 10_000,
+    options: NOTICE,
+    application_name: 'patroni-chaos lock',
+  });
+  const over = new Promise<void>((resolve) => {
+    client.once('error', () => resolve());
+    client.once('end', () => resolve());
+    signal.addEventListener('abort', () => resolve(), { once: true });
+  });
+  try {
+    if (signal.aborted) return;
+    // Another worker may hold it, if this one was given up for dead.
+    await Promise.race([client.query(`SELECT pg_advisory_lock(${lockOf('$1')})`, [id]), over]);
+    await over;
+  } finally {
+    await within(client.end(), 'the end of a session', timeout('answer'));
   }
 }

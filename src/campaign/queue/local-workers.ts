@@ -19,12 +19,13 @@ export interface LocalWorkers {
 /** `cleanup` ends them: each gives its round back and takes its stack down. */
 export function startWorkers(
   count: number,
-  { url, connection }: QueueAddress,
+  { url, ownPassword }: QueueAddress,
   cleanup: Cleanup,
   notify: (text: string) => void,
 ): LocalWorkers {
   const gone: string[] = [];
-  const env = connection.password === undefined ? {} : { PGPASSWORD: connection.password };
+  const unset = Object.keys(process.env).flatMap((name) => (name.startsWith('PG') ? [[name, ''] as const] : []));
+  const env = ownPassword === undefined ? {} : { ...Object.fromEntries(unset), PGPASSWORD: ownPassword };
   const forceKillAfterDelay = 2 * timeout('tearDown');
   const workers = new Set<{ stop: () => void; ended: Promise<void> }>();
   let isOver = false;

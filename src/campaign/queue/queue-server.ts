@@ -5,7 +5,7 @@ import type { Cleanup } from '../../core/cleanup.js';
 import type { Engine } from '../../docker/engine.js';
 import { newRunOwner, PROJECT, PROJECT_LABEL, ROLE_LABEL, RUN_LABEL, runLabelOf } from '../../docker/labels.js';
 import { ensureImages } from '../../images/images.js';
-import type { QueueAddress } from './address.js';
+import { parseQueueUrl, type QueueAddress } from './address.js';
 import { RoundQueue } from './round-queue.js';
 
 /** In the container. Nothing else listens there. */
@@ -44,8 +44,7 @@ export async function startQueueServer(
   const { NetworkSettings } = await container.inspect();
   const port = Number(NetworkSettings.Ports[`${PORT}/tcp`]?.[0]?.HostPort);
   const url = `postgres://postgres@${host}:${port}/postgres?sslmode=disable`;
-  const login = { user: 'postgres', database: 'postgres', password };
-  const address = { url, connection: { host, port, ...login, ssl: false as const } };
+  const address = { ...parseQueueUrl(url, { PGPASSWORD: password }), ownPassword: password };
   const look = async () => {
     await RoundQueue.open(address, 'none').then((queue) => queue.close());
     return { done: true as const, value: address };

@@ -8,6 +8,8 @@ import { seededRandom, shuffled } from '../../core/random.js';
 import { timeout } from '../../core/timeouts.js';
 import type { QueueAddress } from './address.js';
 import { CampaignTables } from './tables.js';
+import { connect } from '../../core/libpq/client.js';
+import { within } from '../../core/wait.js';
 
 const SCHEMA = 'patroni_chaos_queue';
 
@@ -37,23 +39,19 @@ export class RoundQueue {
 
   /** @throws EnvironmentError `QUEUE` if it cannot be reached, or its tables cannot be created. */
   static async open({ url, connection }: QueueAddress, build: string): Promise<RoundQueue> {
-    const boss = new PgBoss({
-      ...connection,
-      ...deadlines(),
-      schema: SCHEMA,
-      schedule: false,
-      max: 2,
-      application_name: SCHEMA,
-    });
-    // Its maintenance tries again by itself.
-    boss.on('error', () => undefined);
     const name = `rounds-${build}`;
+    let boss: PgBoss | undefined;
     try {
+      const { client, forPool } = await connect(connection, { ...deadlines(), application_name: SCHEMA });
+      await within(client.end(), 'the end of a session', timeout('answer'));
+      boss = new PgBoss({ ...forPool, schema: SCHEMA, schedule: false, max: 2 });
+      // Its maintenance tries again by itself.
+      boss.on('error', () => undefined);
       await boss.start();
       await boss.createQueue(name, { name, retryLimit: RETRIES, expireInSeconds: 3600 });
       return new RoundQueue(boss, await CampaignTables.open(boss.getDb()), name);
     } catch (error) {
-      await boss.stop({ graceful: false }).catch(() => undefined);
+      await boss?.stop({ graceful: false }).catch(() => undefined);
       throw new EnvironmentError(`cannot use the queue at ${url}: ${messageOf(error)}`, {
         code: 'QUEUE',
         cause: error,

@@ -1,15 +1,14 @@
-import pg from 'pg';
 import { EnvironmentError } from '../../core/errors.js';
 import type { Cleanup } from '../../core/cleanup.js';
 import type { Engine } from '../../docker/engine.js';
 import { imageName } from '../../images/build-context.js';
 import { ensureWorkerImage } from '../../images/swarm-images.js';
-import type { QueueAddress } from './address.js';
+import { urlForSwarm, type QueueAddress } from './address.js';
 import { startQueueServer } from './queue-server.js';
 import { startSwarmWorkers } from './swarm-workers.js';
 import { provideImages } from '../../setup/stack-images.js';
-import { findPasswords } from '../../cli/password.js';
 import type { SpreadContext } from './spread.js';
+import { passwordFor } from '../../core/libpq/connection.js';
 
 export interface SwarmStart extends SpreadContext {
   /** The queue, if it was given. */
@@ -27,7 +26,7 @@ export async function startInSwarm(engine: Engine, { needs, given, cleanup, sign
   const worker = await ensureWorkerImage(engine, { log, signal });
   const address = given ?? (await startQueueServer(engine, cleanup, signal, { host, bindAddress: host }));
   const images = [worker, ...ready.map((target) => imageName(target, tag))];
-  const queue = { url: address.url, password: await passwordOf(address) };
+  const queue = { url: urlForSwarm(address), password: passwordFor(address.connection, address.connection.hosts[0]) };
   return { address, checkWorkers: await startSwarmWorkers(engine, { images, queue }, cleanup, log) };
 }
 
@@ -37,13 +36,4 @@ function swarmAddressOf({ swarmAddress, url }: Engine): string {
     code: 'NO_SWARM',
     hint: 'Run "docker swarm init" there, or set DOCKER_HOST to a manager. To try it here: npx patroni-chaos swarm',
   });
-}
-
-/** Workers on other machines do not have the password file of this one. */
-async function passwordOf({ connection }: QueueAddress): Promise<string | undefined> {
-  if (connection.password !== undefined) return connection.password;
-  // It knows the defaults, and the variables of libpq.
-  const { host, port, database = '', user = '' } = new pg.Client(connection);
-  const [password] = await findPasswords([{ host, port, database, user }], false);
-  return password;
 }

@@ -2,6 +2,7 @@ import { expect, it } from 'vitest';
 import type { Engine } from '../../docker/engine.js';
 import type { RoundQueue, Task } from './round-queue.js';
 import { work } from './worker.js';
+import { parseQueueUrl } from './address.js';
 
 /** What a worker does with a round that cannot begin, and was returned `retries` times before. */
 async function endOfRound(retries: number, { isInterrupted = false } = {}): Promise<string[]> {
@@ -26,7 +27,7 @@ async function endOfRound(retries: number, { isInterrupted = false } = {}): Prom
     },
   } as unknown as RoundQueue;
   // Nothing listens there: the lock of the round is never held.
-  const address = { url: '', connection: { host: '127.0.0.1', port: 1 } };
+  const address = parseQueueUrl('postgres://127.0.0.1:1', {});
   const rest = { engine: {} as Engine, out: '', idleMs: 0, log: () => undefined };
   await expect(work({ queue, address, signal: interruption.signal, ...rest })).rejects.toThrow('interrupted');
   return done;

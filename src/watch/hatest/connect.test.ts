@@ -3,13 +3,15 @@ import { NO_PROGRESS } from '../../workload/session.js';
 import { fakeServer } from '../../workload/testing/fake-server.js';
 import { openerFor } from './connect.js';
 import type { HatestHost, HatestSettings, HostList } from './hatest-settings.js';
+import { securityOf } from '../../core/libpq/security.js';
 
 const settingsFor = (hosts: HostList<HatestHost>, readOnly: boolean): HatestSettings => ({
   route: 'direct',
   hosts,
   user: 'app',
   database: 'app',
-  sslmode: 'disable',
+  security: { sslmode: 'disable' },
+  parameters: {},
   rate: 10,
   readOnly,
   table: { schema: 's', name: 't' },
@@ -29,10 +31,10 @@ async function sessionsOf(pick: 'both' | 'standby', readOnly: boolean): Promise<
   return [standby.sessions, leader.sessions];
 }
 
-it('asks a server for TLS only until it has let a session in without', async () => {
+it('does not ask a server for TLS again right after it has refused that', async () => {
   const server = await fakeServer('writable');
   const host = { host: server.host, port: server.port, password: undefined };
-  const open = openerFor({ ...settingsFor([host], false), sslmode: 'prefer' });
+  const open = openerFor({ ...settingsFor([host], false), security: securityOf({}, { HOME: '/nonexistent' }) });
   for (const connections of [2, 3, 4]) {
     (await open(new AbortController().signal, NO_PROGRESS)).drop();
     expect(server.sessions).toBe(connections);

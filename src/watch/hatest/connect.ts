@@ -1,63 +1,82 @@
-import type { ConnectionOptions } from 'node:tls';
+import { overEither, transportsOf } from '../../core/libpq/transport.js';
+import { seededRandom } from '../../core/random.js';
 import { dial, type RouteTarget } from '../../workload/dial.js';
-import { Session, type Progress, type SessionTarget } from '../../workload/session.js';
-import { INVALID_AUTHORIZATION } from './error-advice.js';
-import type { HatestSettings } from './hatest-settings.js';
-import { tlsPlan, type TlsPlan } from './tls.js';
+import { CodedError, Session, type Progress, type SessionTarget } from '../../workload/session.js';
+import type { HatestHost, HatestSettings } from './hatest-settings.js';
 
 export type Open = (signal: AbortSignal, progress: Progress) => Promise<Session>;
 
+/** For this long a host is asked by its second transport first. With pg, each refusal costs it another connection. */
+const FALLBACK_MS = 10_000;
+
 /**
- * Opens the sessions of a route. With several hosts the writes are for the first that is read-write, as libpq has it
- * with target_session_attrs=read-write.
+ * Opens the sessions of a route. With several hosts the writes are for the first that is read-write, unless the route
+ * has its own target_session_attrs.
  * @param hostsNow The hosts at this moment, where they may change.
  */
 export function openerFor(settings: HatestSettings, hostsNow = () => settings.hosts): Open {
-  const { user, database, connectTimeoutMs, statementTimeoutMs, readOnly, sslmode } = settings;
-  const modes = new TlsModes(tlsPlan(sslmode));
+  const { user, database, connectTimeoutMs, statementTimeoutMs, readOnly, security, parameters } = settings;
+  const random = seededRandom(0);
+  const fellBackMs = new Map<string, number>();
+  const openOn = (target: SessionTarget & HatestHost, signal: AbortSignal, progress: Progress) => {
+    const key = `${target.host}:${target.port}`;
+    const transports = transportsOf(security, target);
+    const hasFallenBack = performance.now() - (fellBackMs.get(key) ?? -Infinity) < FALLBACK_MS;
+    return overEither(hasFallenBack ? transports.toReversed() : transports, async (tls) => {
+      const session = await Session.open({ ...target, tls }, signal, progress);
+      if (tls === transports[0]) fellBackMs.delete(key);
+      else if (!hasFallenBack) fellBackMs.set(key, performance.now());
+      return session;
+    });
+  };
   return (signal, progress) => {
     const hosts = hostsNow();
+    // A single host is asked as it is: the server's own error tells more than "read-only".
+    const wanted = parameters.target_session_attrs ?? (hosts.length > 1 && !readOnly ? 'read-write' : 'any');
     const target: RouteTarget = {
       hosts,
-      // A single host is asked as it is: the server's own error tells more than "read-only".
-      targetSessionAttrs: hosts.length > 1 && !readOnly ? 'read-write' : 'any',
-      isBalanced: false,
+      targetSessionAttrs: wanted === 'read-write' ? wanted : 'any',
+      isBalanced: parameters.load_balance_hosts === 'random',
       user,
       password: undefined,
       database,
-      applicationName: 'patroni-chaos hatest',
+      security,
+      options: parameters.options,
+      applicationName: parameters.application_name ?? 'patroni-chaos hatest',
       connectTimeoutMs,
       statementTimeoutMs,
-      cancelsStatements: true,
+      poolsTransactions: true,
     };
-    const passwordOf = ({ host, port }: SessionTarget) =>
-      hosts.find((known) => known.host === host && known.port === port)?.password;
     return dial(target, {
       signal,
       progress,
-      // With another TLS mode it is a new connection, but the same attempt: `firstByte` is reported once.
-      open: (host, aborted, told) => modes.open({ ...host, password: passwordOf(host) }, aborted, once(told)),
+      random,
+      open: async (next, _signal, told) => {
+        const known = hosts.find(({ host, port }) => host === next.host && port === next.port);
+        // With another transport it is a new connection, but the same attempt: `firstByte` is reported once.
+        return withAttribute(await openOn({ ...next, ...known }, signal, once(told)), wanted);
+      },
     });
   };
 }
 
-/** The TLS modes of an sslmode. That of the last session is tried first: another would cost the server a connection. */
-class TlsModes {
-  constructor(private plan: TlsPlan) {}
+/** The values of target_session_attrs that `dial` does not know. */
+const CONDITIONS: Readonly<Record<string, string>> = {
+  primary: 'NOT pg_is_in_recovery()',
+  standby: 'pg_is_in_recovery()',
+  'read-only': `current_setting('transaction_read_only') = 'on'`,
+};
 
-  /** Opens a session as libpq does: if the first mode fails because of TLS, the next. */
-  async open(target: SessionTarget, signal: AbortSignal | undefined, progress: Progress): Promise<Session> {
-    const [first, ...others] = this.plan;
-    const openBy = (tls: ConnectionOptions | undefined) => Session.open({ ...target, tls }, signal, progress);
-    try {
-      return await openBy(first);
-    } catch (error) {
-      const [next] = others;
-      if (others.length === 0 || signal?.aborted || !isAboutTls(error)) throw error;
-      const session = await openBy(next);
-      this.plan = [next, first];
-      return session;
-    }
+async function withAttribute(session: Session, wanted: string): Promise<Session> {
+  const condition = CONDITIONS[wanted];
+  if (condition === undefined) return session;
+  try {
+    const [row] = await session.query<{ fits: boolean }>({ text: `SELECT ${condition} AS fits`, values: [] });
+    if (row?.fits) return session;
+    throw new CodedError(`the server does not fit target_session_attrs=${wanted}`, 'SESSION_ATTRS');
+  } catch (error) {
+    session.drop();
+    throw error;
   }
 }
 
@@ -69,14 +88,4 @@ function once({ firstByte }: Progress): Progress {
       notified = true;
     },
   };
-}
-
-/**
- * Whether a connection failed because of TLS: the server has none, the handshake failed, or pg_hba.conf rejects this
- * mode. libpq then tries the other mode.
- */
-function isAboutTls(error: unknown): boolean {
-  if (!(error instanceof Error)) return false;
-  const code = 'code' in error && typeof error.code === 'string' ? error.code : '';
-  return code === INVALID_AUTHORIZATION || /^ERR_(SSL|TLS)/.test(code) || /SSL connection/.test(error.message);
 }

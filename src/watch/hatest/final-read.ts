@@ -8,6 +8,7 @@ import { NumberRanges, type NumberRange } from '../../core/number-ranges.js';
 import { answerOf, selectDuplicates, selectRanges, SELECT_IDENTITY, type IdentityRow } from './statements.js';
 import type { TableName } from './hatest-settings.js';
 import type { Tally } from './tally.js';
+import { bounded } from './backend-limit.js';
 
 /** What the final read found of the rows. */
 export interface Reconciliation {
@@ -59,11 +60,10 @@ export function settled(found: RowsFound) {
 
 async function readRows(session: Session, table: TableName, run: string): Promise<RowsFound> {
   const answer = await identityOf(session);
-  const rows = await session.query<{ first: number; last: number }>({
-    text: selectRanges(table),
-    values: [run, 1, Number.MAX_SAFE_INTEGER],
-  });
-  const [twice] = await session.query<{ duplicated: number }>({ text: selectDuplicates(table), values: [run] });
+  const rows = await session.query<{ first: number; last: number }>(
+    bounded(session, selectRanges(table), [run, 1, Number.MAX_SAFE_INTEGER]),
+  );
+  const [twice] = await session.query<{ duplicated: number }>(bounded(session, selectDuplicates(table), [run]));
   const present = new NumberRanges(rows.map(({ first, last }) => [first, last] as const));
   return { answer, present, duplicated: twice?.duplicated ?? 0 };
 }

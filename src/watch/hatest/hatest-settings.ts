@@ -1,15 +1,12 @@
 import type { Endpoint } from '../../core/http.js';
-import type { SslMode } from './tls.js';
+import type { Connection, Server } from '../../core/libpq/connection.js';
 
 /** All options of a session. Times in ms. */
-export interface HatestSettings {
+export interface HatestSettings extends Connection {
   /** Name of the route; null for a single target, which has no name. */
   route: string | null;
   /** Several are tried in turn, as libpq does; a proxy is a single host. */
   hosts: HostList<HatestHost>;
-  user: string;
-  database: string;
-  sslmode: SslMode;
   /** Attempts per second. They start on schedule, whether or not earlier ones have been answered. */
   rate: number;
   /** Only read: node, role and freshness. Creates no table. */
@@ -27,13 +24,13 @@ export interface HatestSettings {
 /** At least one host. */
 export type HostList<T extends Endpoint = Endpoint> = readonly [T, ...T[]];
 
-export interface HatestHost extends Endpoint {
+export interface HatestHost extends Server {
   /** If undefined, the server must not ask for one. */
   password: string | undefined;
 }
 
 /** A host as the command line has it: its password is there only if the URL of the route has one. */
-export type GivenHost = Endpoint & Partial<HatestHost>;
+type GivenHost = Endpoint & Partial<HatestHost>;
 
 /** Settings as the command line has them, before the other passwords are known. */
 export type GivenSettings = Omit<HatestSettings, 'hosts'> & { hosts: HostList<GivenHost> };

@@ -5,6 +5,7 @@ import { RESOLUTION_MS, watchLoopDelay } from '../../history/loop-delay.js';
 import type { HatestSettings } from './hatest-settings.js';
 import { RouteSession, type FinalRead, type OnAttempt } from './route-session.js';
 import { summarise, type HatestSummary } from './summary.js';
+import { cancelWaitingCommits } from './backend-limit.js';
 
 /** A route with the callback for its attempts; times in ms on the session's clock. */
 export interface Target {
@@ -46,6 +47,7 @@ export async function hatest(
   const endMs = clock.now();
   await Promise.all(sessions.map((session) => session.drain()));
   endLoopDelay();
+  await cancelWaitingCommits(targets.map(({ settings }) => settings));
   if (hopeless.signal.aborted) throw hopeless.signal.reason as ChaosError;
 
   if (sessions.some(({ hasWritten }) => hasWritten)) {

@@ -26,6 +26,7 @@ import {
 } from './statements.js';
 import { ensureTable, isTableMissing, quoted } from './table.js';
 import { ChaosError, EnvironmentError } from '../../core/errors.js';
+import { bounded, NoWriteSlot, writeInSlot } from './backend-limit.js';
 
 export interface LoadContext {
   settings: HatestSettings;
@@ -81,6 +82,7 @@ function paced(name: string, context: LoadContext, execute: PacedOptions['execut
     rotateEveryMs: ROTATE_EVERY_MS,
     severalHosts,
     sparesProxy: true,
+    identify: settings.readOnly ? undefined : async (session) => (await whoIs(session))?.postmasterStart,
     connectFailed: (_slot, startMs, error, host) => {
       record({ startMs, t: clock.now(), stage: 'connect', ...hostOf(host), ...classify(error, 'connect') });
     },
@@ -110,14 +112,14 @@ export function writes(context: LoadContext, run: string): PacedLoad {
     try {
       await table.ensure(session);
       sent.seq = lastSeq += 1;
-      const answer = await session.run(insert, [run, sent.seq, clock.toWall(startMs)]);
+      const answer = await writeInSlot(session, insert, [run, sent.seq, clock.toWall(startMs)]);
       const { localOnly } = session;
-      const said = { ...(answer ? { answer } : {}), ...(localOnly ? { localOnly } : {}) };
+      const said = { answer, ...(localOnly ? { localOnly } : {}) };
       record({ ...base, ...sent, t: clock.now(), outcome: 'ok', ...said });
-      return { ok: true, session: 'good' };
+      return { ok: true, session: 'good', node: answer.postmasterStart ?? '' };
     } catch (error) {
       // A row that was never sent cannot have been applied.
-      const failure = classify(error, sent.seq === undefined ? 'connect' : 'execute');
+      const failure = classify(error, sent.seq === undefined || error instanceof NoWriteSlot ? 'connect' : 'execute');
       const t = clock.now();
       if (isTableMissing(failure.code)) table.forget();
       const readOnly = failure.code === READ_ONLY;
@@ -138,7 +140,7 @@ export function reads(context: LoadContext): PacedLoad {
     try {
       const table = tableOf.get(session) ?? (await readable(session, settings.table));
       tableOf.set(session, table);
-      const [row] = await session.query<ReadRow>({ text: selectFreshness(table), values: [] });
+      const [row] = await session.query<ReadRow>(bounded(session, selectFreshness(table)));
       const t = clock.now();
       record({
         ...base,

@@ -13,6 +13,7 @@ import type { HatestSettings } from './hatest-settings.js';
 import { reads, steadyPace, writes, type Pace } from './loads.js';
 import { dropTable } from './table.js';
 import { Tally } from './tally.js';
+import { cancelWaitingCommits } from './backend-limit.js';
 
 /** Called for every attempt with an outcome. `gap` is the time since the last success, with the failures in it. */
 export type OnAttempt = (
@@ -102,6 +103,7 @@ export class RouteSession {
       return await dropTable(session, this.settings.table, runs);
     } finally {
       session.drop();
+      await cancelWaitingCommits([this.settings]);
     }
   }
 
@@ -114,10 +116,10 @@ export class RouteSession {
 const FINAL_STATEMENT_MS = 15_000;
 
 /**
- * Connecting has two steps of connectTimeoutMs each, tried with and without TLS; then up to three statements follow.
+ * Connecting has two steps of connectTimeoutMs each, tried with and without TLS; then up to four statements follow.
  * Several hosts are tried in turn, and each that answers is asked whether it is read-only.
  */
 function longestAttempt({ hosts, connectTimeoutMs, statementTimeoutMs }: HatestSettings): number {
   const perHost = 4 * connectTimeoutMs + (hosts.length > 1 ? statementTimeoutMs : 0);
-  return hosts.length * perHost + 3 * statementTimeoutMs;
+  return hosts.length * perHost + 4 * statementTimeoutMs;
 }

@@ -3,6 +3,8 @@ import type { ReplayLag } from './replay-lag.js';
 import { quoted } from './table.js';
 import type { TableName } from './hatest-settings.js';
 import type { Prepared } from '../../workload/prepared.js';
+import { WRITE_TIMELINE } from '../../workload/tables.js';
+import { HAS_WRITE_SLOT } from './backend-limit.js';
 
 /** Tells servers apart where their addresses do not: a PgBouncer beside each connects to 127.0.0.1. In µs. */
 export const POSTMASTER_START = `(extract(epoch FROM pg_postmaster_start_time()) * 1000000)::bigint::text`;
@@ -14,8 +16,6 @@ export const POSTMASTER_START = `(extract(epoch FROM pg_postmaster_start_time())
 const IDENTITY = `host(inet_server_addr()) AS address, inet_server_port() AS port,
   current_setting('chaos.node', true) AS node, pg_is_in_recovery() AS in_recovery,
   ${POSTMASTER_START} AS postmaster_start`;
-
-const TIMELINE = `('x' || substr(pg_walfile_name(pg_current_wal_insert_lsn()), 1, 8))::bit(32)::int`;
 
 export interface IdentityRow {
   address: string | null;
@@ -32,11 +32,12 @@ export interface ReadRow extends IdentityRow {
   newest_ms: number | null;
 }
 
-/** Inserts a row with the values run, seq and sent_ms. */
+/** Inserts a row with the values run, seq and sent_ms; for `writeInSlot`. */
 export const insertInto = (table: TableName): Prepared<NodeAnswer> => ({
   name: '',
-  text: `INSERT INTO ${quoted(table)} (run, seq, sent_ms) VALUES ($1, $2, $3) RETURNING ${IDENTITY},
-    ${TIMELINE} AS timeline, pg_current_wal_insert_lsn()::text AS lsn`,
+  text: `INSERT INTO ${quoted(table)} (run, seq, sent_ms)
+    SELECT $1::uuid, $2::bigint, $3::float8 WHERE ${HAS_WRITE_SLOT} RETURNING ${IDENTITY},
+    ${WRITE_TIMELINE} AS timeline, pg_current_wal_insert_lsn()::text AS lsn`,
   read: ([address = null, port, node = null, inRecovery, start, timeline, lsn]) => ({
     ...answerOf({
       address,
@@ -51,7 +52,7 @@ export const insertInto = (table: TableName): Prepared<NodeAnswer> => ({
 });
 
 export const SELECT_IDENTITY =
-  `SELECT ${IDENTITY}, CASE WHEN pg_is_in_recovery() THEN NULL ELSE ` + `${TIMELINE} END AS timeline`;
+  `SELECT ${IDENTITY}, CASE WHEN pg_is_in_recovery() THEN NULL ELSE ` + `${WRITE_TIMELINE} END AS timeline`;
 
 /**
  * The comparison of the two positions matters on an idle cluster: without new WAL its replicas would seem to fall

@@ -1,6 +1,7 @@
 import { EnvironmentError } from '../../core/errors.js';
 import type { Session } from '../../workload/session.js';
 import type { TableName } from './hatest-settings.js';
+import { bounded } from './backend-limit.js';
 
 /** Comment that marks the table and the schema as made by hatest. */
 const MARK = 'made by patroni-chaos hatest; nothing but it uses this, it may be dropped';
@@ -56,14 +57,19 @@ export async function ensureTable(session: Session, table: TableName): Promise<v
 async function createTable(session: Session, table: TableName, found: FoundRow): Promise<void> {
   const { schema, name } = table;
   const ours = `IS '${MARK}'`;
-  // Sent as one message, so it is one transaction.
-  await session.script(`
+  // Sent as one message, so it is one transaction. While its commit waits, others end at its locks.
+  await session.query(
+    bounded(
+      session,
+      `
     ${found.schema_there ? '' : `CREATE SCHEMA "${schema}"; COMMENT ON SCHEMA "${schema}" ${ours};`}
     CREATE TABLE ${quoted(table)} (run uuid NOT NULL, seq bigint NOT NULL, sent_ms double precision NOT NULL);
     COMMENT ON TABLE ${quoted(table)} ${ours};
     ALTER TABLE ${quoted(table)} REPLICA IDENTITY FULL;
     CREATE INDEX "${name}_run_seq" ON ${quoted(table)} (run, seq);
-    CREATE INDEX "${name}_sent" ON ${quoted(table)} (sent_ms);`);
+    CREATE INDEX "${name}_sent" ON ${quoted(table)} (sent_ms);`,
+    ),
+  );
 }
 
 /**
@@ -74,12 +80,12 @@ export async function dropTable(session: Session, table: TableName, own: readonl
   const found = await look(session, table);
   if (!found.table_there) return [];
   if (found.table_mark !== MARK) throw notOurs(table);
-  const [others] = await session.query<{ in_use: boolean }>({ text: selectOthers(table), values: [own, IN_USE_MS] });
+  const [others] = await session.query<{ in_use: boolean }>(bounded(session, selectOthers(table), [own, IN_USE_MS]));
   if (others?.in_use) {
     const message = `${table.schema}.${table.name} has new rows of another session`;
     throw new EnvironmentError(message, { code: 'TABLE_IN_USE' });
   }
-  await session.script(`DROP TABLE ${quoted(table)}`);
+  await session.query(bounded(session, `DROP TABLE ${quoted(table)}`));
   const [schema] = await session.query<{ drop: boolean }>({
     text: `SELECT obj_description(oid, 'pg_namespace') = $2
              AND NOT EXISTS (SELECT FROM pg_class WHERE relnamespace = pg_namespace.oid) AS drop
@@ -88,7 +94,7 @@ export async function dropTable(session: Session, table: TableName, own: readonl
   });
   const dropped = [`table ${table.schema}.${table.name}`];
   if (!schema?.drop) return dropped;
-  await session.script(`DROP SCHEMA "${table.schema}"`);
+  await session.query(bounded(session, `DROP SCHEMA "${table.schema}"`));
   return [...dropped, `schema ${table.schema}`];
 }
 

@@ -23,12 +23,19 @@ export function dataRow(...fields: (string | null)[]): Buffer {
   return message('D', count, ...columns);
 }
 
+/** A row of text columns, after its description. */
+export function describedRow(...fields: (string | null)[]): Buffer {
+  const described = fields.flatMap((_field, index) => [`c${index}\0`, Buffer.alloc(18)]);
+  return Buffer.concat([message('T', Buffer.from([0, fields.length]), ...described), dataRow(...fields)]);
+}
+
 export const PARSED = message('1');
 export const BOUND = message('2');
 export const INSERTED = message('C', 'INSERT 0 1\0');
 export const READY = message('Z', 'I');
 /** The answer to Bind, Execute and Sync. */
-export const answerOf = (...fields: (string | null)[]) => Buffer.concat([BOUND, dataRow(...fields), INSERTED, READY]);
+export const answerOf = (...fields: (string | null)[]) =>
+  Buffer.concat([BOUND, describedRow(...fields), INSERTED, READY]);
 const AUTHENTICATED = message('R', Buffer.alloc(4));
 
 /** Answers what a session sends after it has started. All messages of one execution come in one chunk. */
