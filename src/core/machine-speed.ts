@@ -33,7 +33,7 @@ process.stdout.write(String(Math.min(...samples)));`;
  * starts a process in 2 ms even on a machine where each session of PostgreSQL takes 50 ms of CPU. The caller's own size
  * must not count: on one machine, a process of 45 MB took 2.6 ms, and one of 150 MB 12 ms.
  */
-export function forkMs(): number {
+function forkMs(): number {
   const env = { ...process.env, NODE_OPTIONS: '' };
   return Number(execFileSync(process.execPath, ['--eval', FASTEST_FORK], { env, encoding: 'utf8' }));
 }

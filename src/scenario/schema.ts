@@ -293,8 +293,3 @@ export type Step = Scenario['steps'][number];
 /** How long a fault is held or a step waits: a duration, or until something is observed. */
 export type Hold = z.infer<typeof holdSchema>;
 export type FaultStep = z.infer<typeof faultStepSchema>;
-
-/** Whether a scenario judges the bring-up of its stack. If so, the stack must not be started in advance. */
-export function judgesBringUp({ expect }: Pick<Scenario, 'expect'>): boolean {
-  return expect.bootstrap !== undefined;
-}
