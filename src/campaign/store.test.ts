@@ -47,7 +47,7 @@ describe('the directory of a campaign', () => {
 
 describe('a stored campaign that is none', () => {
   it.each([
-    ['absent.json', null, /it is not there/],
+    ['absent.json', null, /which is not there/],
     ['empty.json', '', /expected a campaign of this version/],
     [
       'other.json',

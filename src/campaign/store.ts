@@ -1,7 +1,8 @@
 import { existsSync, mkdirSync, renameSync } from 'node:fs';
-import { readFile, rename, writeFile } from 'node:fs/promises';
+import { rename, writeFile } from 'node:fs/promises';
 import { join, relative } from 'node:path';
 import { EnvironmentError, messageOf, UsageError } from '../core/errors.js';
+import { readUserText } from '../core/user-text.js';
 import { directoryName, linkLatest, makeRunDirectory, type RunDirectory } from '../run/directory.js';
 import { scenarioArgument } from '../scenario/argument.js';
 import { renderCampaignHtml } from './report/html.js';
@@ -9,6 +10,7 @@ import { renderCampaignMarkdown } from './report/markdown.js';
 import { campaignSchema, type Campaign, type CampaignResult } from './campaign.js';
 
 const RECORD = 'campaign.json';
+const MAX_MIB = 64;
 
 /** A campaign's directory, `DIR/<scenario>/campaigns/<UTC time>-<seed>/`, with its rounds in `rounds/`. */
 export class CampaignStore {
@@ -93,11 +95,9 @@ export async function writeWhole(path: string, text: string): Promise<void> {
 export async function readCampaign(path: string): Promise<Campaign> {
   let text: string;
   try {
-    text = await readFile(path, 'utf8');
+    text = await readUserText(path, 'a stored campaign', MAX_MIB);
   } catch (error) {
-    const code = (error as NodeJS.ErrnoException).code ?? messageOf(error);
-    const message = `expected a stored campaign, got ${path}: ${code === 'ENOENT' ? 'it is not there' : code}`;
-    throw new UsageError(message, { code: 'CAMPAIGN_UNREADABLE', cause: error, hint: READ_HINT });
+    throw new UsageError(messageOf(error), { code: 'CAMPAIGN_UNREADABLE', cause: error, hint: READ_HINT });
   }
   const parsed = campaignSchema.safeParse(parseJson(text));
   if (parsed.success) return parsed.data;

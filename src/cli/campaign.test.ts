@@ -60,11 +60,11 @@ describe('campaign', () => {
       { maxRegression: '1s' },
       /expected --baseline FILE with --max-regression/,
     ],
-    ['a baseline that is not there', 'leader-kill', { baseline: 'absent.json' }, /absent\.json: it is not there/],
+    ['a baseline that is not there', 'leader-kill', { baseline: 'absent.json' }, /absent\.json, which is not there/],
     ['a scenario beside --resume', 'leader-kill', { resume: '.' }, /expected --resume without a scenario/],
     ['--map without --compose', 'leader-kill', { map: ['patroni=db'] }, /expected --compose FILE with --map/],
     ['a seed beside --resume', undefined, { resume: '.', seed: 1 }, /expected --resume without --seed/],
-    ['a directory that is no campaign', undefined, { resume: '.' }, /campaign\.json: it is not there/],
+    ['a directory that is no campaign', undefined, { resume: '.' }, /campaign\.json, which is not there/],
   ])('refuses %s, with 64, and leaves nothing', async (_what, name, options, message) => {
     const refused = await run(name, options).then(
       () => null,
