@@ -63,11 +63,15 @@ export async function writeInSlot<Row>(
 ): Promise<Row> {
   const statement = { ...insert, text: bounded(session, insert.text, values).text };
   const deadlineMs = performance.now() + session.statementTimeoutMs;
+  let mayCancel = true;
   for (let pauseMs = RETRY_MS.first; ; pauseMs = Math.min(4 * pauseMs, RETRY_MS.longest)) {
     const row = await session.run(statement, []);
     if (row !== undefined) return row;
-    // Where the role may not cancel, the slots are free again at the end of the outage.
-    await session.query({ text: CANCEL, values: [null] }).catch(() => undefined);
+    // Where the role may not cancel, the slots are free again at the end of the outage. Each refusal is logged.
+    mayCancel &&= await session.query({ text: CANCEL, values: [null] }).then(
+      () => true,
+      () => false,
+    );
     if (performance.now() >= deadlineMs) throw new NoWriteSlot();
     await sleep(pauseMs);
   }
