@@ -1,7 +1,7 @@
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { isIPv6 } from 'node:net';
 import { dirname, join } from 'node:path';
-import { NotPossibleError, ExitCode, messageOf, UsageError } from '../core/errors.js';
+import { EnvironmentError, NotPossibleError, ExitCode, messageOf, UsageError } from '../core/errors.js';
 import { stateDirectory } from '../core/paths.js';
 import { freshSeed } from '../core/random.js';
 import { formatDuration } from '../core/units.js';
@@ -74,7 +74,13 @@ export async function upCommand(options: UpCommandOptions): Promise<CommandResul
     ownPortNumbers: true,
     seed: freshSeed(),
     signal,
-  }).finally(() => journal.discard());
+  })
+    .catch((error: unknown) => {
+      if (!(error instanceof NotPossibleError && error.code === 'NO_WAY_TO_BRIDGE')) throw error;
+      // A run is skipped for this. `up` has nothing to skip, and exits with 3.
+      throw new EnvironmentError(error.message, { code: error.code, hint: error.hint ?? '', cause: error });
+    })
+    .finally(() => journal.discard());
   let passwordFile: string;
   try {
     refuseUnknownSettings(settings, cluster);
