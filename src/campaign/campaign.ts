@@ -94,6 +94,8 @@ export const roundSchema = z.object({
   phases: z.partialRecord(z.enum(PHASES), phaseSchema),
   lostWrites: z.int(),
   staleWrites: z.int(),
+  /** What flatters its numbers, as in run.json. Absent in older campaigns. */
+  conditions: z.array(z.object({ name: z.string(), text: z.string() })).optional(),
   /** With several routes in one run: each of them, by name. */
   routes: z.record(z.string(), routeSchema).optional(),
 });

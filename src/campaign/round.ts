@@ -1,12 +1,13 @@
 import { seededRandom } from '../core/random.js';
 import type { HistoryEvent } from '../history/events.js';
+import type { Condition } from '../judge/conditions.js';
 import { totalsOf } from '../judge/outage-totals.js';
 import type { RouteOutcome } from '../judge/route-types.js';
 import type { Check, RunResult } from '../judge/run-result.js';
 import { MEASUREMENT_CHECKS } from '../judge/verdict.js';
 import { HA_CYCLE } from '../run/ha-cycle.js';
 import { wallMsOf } from '../docker/container-log.js';
-import type { Round, RoundRoute } from './campaign.js';
+import type { Campaign, Round, RoundRoute } from './campaign.js';
 
 /** What is known of a round before it runs. */
 export type RoundPlan = Pick<Round, 'round' | 'seed' | 'loopShare'>;
@@ -73,10 +74,17 @@ export function roundOf(
     phases: Object.fromEntries(phases) as Round['phases'],
     lostWrites: result.writes.lost,
     staleWrites: result.splitBrain.staleWrites,
+    conditions: result.conditions,
     ...(result.routes
       ? { routes: Object.fromEntries(result.routes.map((route) => [route.name, routeOf(route)])) }
       : {}),
   };
+}
+
+/** The conditions that flatter the numbers of any round, each once. */
+export function conditionsOfRounds({ cells }: Pick<Campaign, 'cells'>): Condition[] {
+  const all = cells.flatMap(({ rounds }) => rounds).flatMap(({ conditions = [] }) => conditions);
+  return [...new Map(all.map((condition) => [condition.text, condition])).values()];
 }
 
 function routeOf(route: RouteOutcome): RoundRoute {

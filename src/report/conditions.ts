@@ -15,7 +15,7 @@ export function conditionLines({ conditions = [] }: RunResult, width: number, c:
 }
 
 /** The conditions of the run on its page. */
-export function conditionsPanel({ conditions = [] }: RunResult): Markup {
+export function conditionsPanel({ conditions = [] }: Pick<RunResult, 'conditions'>): Markup {
   if (conditions.length === 0) return NOTHING;
   return panel(
     'conditions',

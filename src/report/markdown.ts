@@ -51,7 +51,7 @@ export function renderMarkdown(result: RunResult, events: readonly HistoryEvent[
     phases(result),
     routes(result),
     numbers(result),
-    details(CONDITIONS_TITLE, (result.conditions ?? []).map(({ text }) => `- ${escape(text)}`).join('\n')),
+    conditionsDetails(result),
     whatIf(result),
     details(`All ${result.checks.length} checks`, checks(result.checks)),
     details('Milestones', milestonesSection(result)),
@@ -226,4 +226,9 @@ export function escape(text: string): string {
     .replace(/>/g, '&gt;')
     .replace(/[\\`*[\]|~]/g, (character) => `&#${character.charCodeAt(0)};`)
     .replace(/@(?=\w)/g, '@\u200b');
+}
+
+/** The conditions that flatter the numbers, folded. */
+export function conditionsDetails({ conditions = [] }: Pick<RunResult, 'conditions'>): string {
+  return details(CONDITIONS_TITLE, conditions.map(({ text }) => `- ${escape(text)}`).join('\n'));
 }

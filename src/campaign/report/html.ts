@@ -1,3 +1,4 @@
+import { conditionsPanel } from '../../report/conditions.js';
 import { Markup, markup, NOTHING } from '../../report/html/escape.js';
 import { panel, table } from '../../report/html/parts.js';
 import { STYLE } from '../../report/html/style.js';
@@ -14,6 +15,7 @@ import {
   signed,
 } from '../format-measures.js';
 import { asCounted } from '../hosts.js';
+import { conditionsOfRounds } from '../round.js';
 import { commandOf } from './command.js';
 import { campaignRoutes } from './routes.js';
 import { STRIP_LEGEND, stripPlot } from './strip.js';
@@ -58,6 +60,7 @@ function sections(result: CampaignResult): Markup[] {
         )
       : NOTHING,
     panel('distributions', 'In numbers', distributions(result)),
+    conditionsPanel({ conditions: conditionsOfRounds(result) }),
     panel('rounds', 'Rounds', rounds(result)),
   ];
 }

@@ -1,4 +1,4 @@
-import { details, escape, table } from '../../report/markdown.js';
+import { conditionsDetails, details, escape, table } from '../../report/markdown.js';
 import { duration, range, VERDICT_LABELS, formatProfile, formatVersions } from '../../report/format.js';
 import { MEASURES, type CampaignResult } from '../campaign.js';
 import {
@@ -10,6 +10,7 @@ import {
   signed,
 } from '../format-measures.js';
 import { asCounted } from '../hosts.js';
+import { conditionsOfRounds } from '../round.js';
 import { commandOf } from './command.js';
 import { CAMPAIGN_ROUTE_COLUMNS, campaignRouteRows } from './routes.js';
 
@@ -34,6 +35,7 @@ export function renderCampaignMarkdown(all: CampaignResult, scenario = all.scena
       titled(cell, table(CAMPAIGN_ROUTE_COLUMNS, campaignRouteRows(routes))),
     ),
     details('Change against the baseline', changes(result)),
+    conditionsDetails({ conditions: conditionsOfRounds(result) }),
     details('Rounds', rounds(result)),
     `\`${commandOf(result, scenario)}\``,
     `<sub>${escape(versions ? formatVersions(versions) : 'versions unknown')} · ` +

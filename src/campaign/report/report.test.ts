@@ -27,6 +27,13 @@ const dotsOf = (html: string, measure: string) =>
   (html.split(`data-measure="${measure}"`)[1] ?? '').split('class="strips"')[0]?.match(/<circle class="dot/g)?.length ??
   0;
 
+it.each([renderCampaignHtml, renderCampaignMarkdown])('lists once what flatters the rounds: %#', (render) => {
+  const conditions = [{ name: 'empty-database', text: 'The database is empty' }];
+  const flattered = analyse(campaignByHand([cellByHand(rounds.map((round) => ({ ...round, conditions })))]));
+  expect(render(flattered).match(/The database is empty/g)).toHaveLength(1);
+  expect(render(plain)).not.toContain('What flatters');
+});
+
 describe('the page of a campaign', () => {
   const html = renderCampaignHtml(plain);
 
