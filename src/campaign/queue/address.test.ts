@@ -21,6 +21,11 @@ it.each([
   ['host=db sslpassword=secret', 'without a password'],
 ])('refuses %s', (text, message) => expect(() => parseQueueUrl(text, {})).toThrow(message));
 
+it.each(['verify-ca', 'verify-full'])("verifies fully by the system's authorities if %s has no root", (mode) => {
+  const { security } = parseQueueUrl(`postgres://db?sslmode=${mode}`, { HOME: '/nonexistent' }).connection;
+  expect(security).toMatchObject({ sslmode: 'verify-full', tls: { rejectUnauthorized: true } });
+});
+
 it('gives the workers of a Swarm the settings of the environment, but no password', () => {
   const env = { PGSSLROOTCERT: 'system', PGCHANNELBINDING: 'require', PGPASSWORD: 'secret' };
   expect(urlForSwarm(parseQueueUrl('postgres://u@db/q', env))).toBe(

@@ -1,7 +1,9 @@
+import { existsSync } from 'node:fs';
 import { UsageError } from '../../core/errors.js';
-import { resolveConnection, type Connection } from '../../core/libpq/connection.js';
+import { resolveConnection, withDefaults, type Connection } from '../../core/libpq/connection.js';
 import { formatConninfo, parseConninfo } from '../../core/libpq/conninfo.js';
-import { badSetting, without, type Environment } from '../../core/libpq/keywords.js';
+import { inHome } from '../../core/libpq/files.js';
+import { badSetting, without, type Environment, type LibpqParameters } from '../../core/libpq/keywords.js';
 import { requiresTls } from '../../core/libpq/security.js';
 
 /** The PostgreSQL that has the queue. */
@@ -25,7 +27,7 @@ export function parseQueueUrl(text: string, env: Environment = process.env): Que
   if (given.password !== undefined || given.sslpassword !== undefined) {
     throw wrong('expected --queue without a password: every process list would show it');
   }
-  const connection = resolveConnection(given, env);
+  const connection = resolveConnection(withRoots(given, env), env);
   const { parameters, hosts } = connection;
   if (hosts.length > 1 || !(parameters.host || parameters.hostaddr)) throw wrong('expected one host in --queue');
   if (/read-only|standby/.test(parameters.target_session_attrs ?? '')) {
@@ -34,6 +36,15 @@ export function parseQueueUrl(text: string, env: Environment = process.env): Que
   // Nothing is measured on these sessions.
   if (env['PGOPTIONS']) parameters.options ??= env['PGOPTIONS'];
   return { url: text, connection };
+}
+
+/** Without a root certificate libpq refuses `verify-*`. Released URLs rely on the system's authorities there. */
+function withRoots(given: LibpqParameters, env: Environment): LibpqParameters {
+  const { sslmode, sslrootcert } = withDefaults(given, env);
+  const hasRoot = sslrootcert !== undefined || existsSync(inHome(env, '.postgresql', 'root.crt'));
+  return sslmode?.startsWith('verify-') && !hasRoot
+    ? { ...given, sslmode: 'verify-full', sslrootcert: 'system' }
+    : given;
 }
 
 /**
