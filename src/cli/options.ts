@@ -84,7 +84,7 @@ export function addSpreadOptions(command: Command, conflicts: readonly string[] 
 export function addChoices(command: Command): Command {
   return command
     .addOption(STACK_OPTION)
-    .option('--profile <name>', "fast, production or lab-b, instead of the scenario's profile")
+    .option('--profile <name>', "fast, production or reference, instead of the scenario's profile")
     .addOption(replicationOption("scenario's replication"))
     .addOption(SUITE_OPTION)
     .addOption(VERSIONS_OPTION)

@@ -18,7 +18,7 @@ export function addVersionCommands(cli: Command, act: Act): void {
     .option('--out <dir>', 'where the page and the run directories are created', 'reports/matrix')
     .option('--resume', 'keep the runs in --out that passed or failed, and run only the rest', false)
     .option('--seed <n>', 'seed for choosing targets, the same in all runs', seedNumber)
-    .option('--profile <name>', "fast, production or lab-b, instead of the scenario's profile")
+    .option('--profile <name>', "fast, production or reference, instead of the scenario's profile")
     .addOption(replicationOption("scenario's replication"));
   addSpreadOptions(matrix)
     .option('--json', 'print one JSON document on stdout', false)
@@ -36,7 +36,7 @@ export function addVersionCommands(cli: Command, act: Act): void {
     .requiredOption('--patroni-source <dir>', 'a git checkout of Patroni; it stays as it is')
     .option('--rounds <n>', 'runs of each end; more for a bug that shows only sometimes', wholeNumber, 5)
     .option('--out <dir>', 'where the log and the run directories are created', 'reports')
-    .option('--profile <name>', "fast, production or lab-b, instead of the scenario's profile")
+    .option('--profile <name>', "fast, production or reference, instead of the scenario's profile")
     .addOption(replicationOption("scenario's replication"))
     .addOption(SUITE_OPTION)
     .option('--json', 'print one JSON document on stdout', false)

@@ -151,7 +151,7 @@ describe('a haproxy.cfg of the user', () => {
 });
 
 describe('a patroni.yml of the user', () => {
-  it('lab B: settings, members of etcd, and no secret', async () => {
+  it('two nodes: settings, members of etcd, and no secret', async () => {
     const files = { patroni: sample('lab-b.patroni.yml'), haproxy: sample('lab-b.haproxy.cfg') };
     const { stack, members, topology } = await imported(files);
     expect(stack.settings).toMatchObject({

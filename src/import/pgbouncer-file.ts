@@ -21,7 +21,7 @@ interface PgbouncerFile {
 type Fate = Omit<Change, 'at'>;
 type Target = Omit<PgbouncerFile, 'changes'> & { path: string; suite: Suite };
 
-/** PgBouncer's defaults (doc/config.md) for what compose/pgbouncer/image/pgbouncer.ini sets otherwise. */
+/** PgBouncer's defaults for what compose/pgbouncer/image/pgbouncer.ini sets otherwise. */
 const UPSTREAM_DEFAULTS = { default_pool_size: 20, max_client_conn: 100 };
 
 const OWN: Reason = { why: 'left out: the stack has its own', routine: true };

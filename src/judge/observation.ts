@@ -93,8 +93,9 @@ const ANONYMOUS_SLOT_MS = 100;
 
 /**
  * Operations of the load that succeeded without naming the node that carried them out: where they were routed is
- * unknown. A Patroni that lost the setting with the name has hidden misroutes before (FINDINGS.md, 23). A few are
- * tolerated: while Patroni writes postgresql.conf, a session that reads it finds no name there.
+ * unknown. A Patroni that lost the setting with the name has hidden misroutes before
+ * (docs/findings.md#dotted-settings). A few are tolerated: while Patroni writes postgresql.conf, a session that reads
+ * it finds no name there.
  */
 function anonymousAnswers({ config, writes, ackStreaks, unacknowledged, reads }: Facts): Blindness[] {
   const slots = new Set<number>();

@@ -89,8 +89,8 @@ describe('the bounds of a failover', () => {
     expect(longest('cut-from-dcs')).toBe(11_000);
     expect(longest('frozen')).toBe(3 * 2_000 + 2 * 10_000 + 1_000);
   });
-  it('hold the published measurements of this stack and of lab B', () => {
-    // Measured by hand: 30/10/10 behind lab B's HAProxy, docker kill: 33.6 s; 20/2/3, leader partitioned: 25.2 s.
+  it('hold the measurements with fast and with default timers', () => {
+    // Measured by hand: 30/10/10 behind slow checks, docker kill: 33.6 s; 20/2/3, leader partitioned: 25.2 s.
     const labProxy = {
       interMs: 3000,
       fastinterMs: 1000,

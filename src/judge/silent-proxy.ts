@@ -18,6 +18,6 @@ export function describeSilentProxy({ facts, scenario: { stack } }: Analysis): s
   if (!direct || !isSilent) return null;
   return (
     `${direct.target} took direct writes, but the proxy answered no new connection. The attempts of the load may ` +
-    'have used up its maxconn (finding 18): try a higher one, or set `load:` to the pool of your application'
+    'have used up its maxconn: try a higher one, or set `load:` to the pool of your application'
   );
 }

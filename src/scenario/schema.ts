@@ -209,7 +209,7 @@ export const scenarioSchema = z.strictObject({
   reference: z
     .string()
     .optional()
-    .describe('The fact it checks: "lab B2", "catalogue 2" (CATALOGUE.md), "FINDINGS.md 21", a document.'),
+    .describe('The source of what it expects: a document, or an issue such as patroni#1371.'),
   tags: z.array(z.string()).default([]),
   hazard: z
     .string()

@@ -130,7 +130,7 @@ export class ConnectionLimit implements NewConnections {
 
   /**
    * Whether all of a route's answers in this second came before the new leader took writes. Waiting for the next
-   * second would add up to 0.9 s to its outage (scenarios/FINDINGS.md, 41).
+   * second would add up to 0.9 s to its outage.
    */
   private hasNotTriedNewLeader(route: Client): boolean {
     const own = this.recent().filter(({ by }) => by === route);

@@ -3,7 +3,7 @@ import type { ProcessModel } from '../process-model.js';
 import type { RouterModel } from '../router-model.js';
 
 /**
- * keepalived before several HAProxies, as lab B has it. It follows the process of HAProxy, not the leader: what happens
+ * keepalived before several HAProxies. It follows the process of HAProxy, not the leader: what happens
  * to the leader is HAProxy's to notice.
  */
 export const KEEPALIVED_MODEL: RouterModel = {

@@ -75,7 +75,7 @@ function beforePgbouncer(model: RouterModel): RouterModel {
 /** HAProxy in front of a PgBouncer on each database host: it routes, and PgBouncer may wait before it connects. */
 export const HAPROXY_PGBOUNCER_MODEL = beforePgbouncer(HAPROXY_MODEL);
 
-/** The same behind an address that keepalived moves, as lab B has it. */
+/** The same behind an address that keepalived moves. */
 export const KEEPALIVED_PGBOUNCER_MODEL = beforePgbouncer(KEEPALIVED_MODEL);
 
 /** A client with the list of the PgBouncers. */

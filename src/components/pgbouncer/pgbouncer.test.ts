@@ -49,7 +49,7 @@ describe('the models', () => {
     expect(pooled.routing(config())).toEqual(plain.routing(config()));
   });
 
-  it('know of the PgBouncer in the topology of lab B', async () => {
+  it('know of the PgBouncer in the topology reference', async () => {
     const { routes } = await loadTopology('reference');
     const route = { name: 'vip', router: routes['vip']?.router ?? '', write: '', read: '' };
     expect(routerModelOf({ route }).attempt(config(), 'crash-in-place').rule).toContain('server_login_retry 15 s');

@@ -16,7 +16,7 @@ export const PGBOUNCER_SETTINGS = {
     z
       .string(hostsError)
       .regex(/^[\w.-]+(,[\w.-]+)*$/, hostsError)
-      .describe('PgBouncer host: where it connects to, on each database host; a list as lab B has it.'),
+      .describe('PgBouncer host: where it connects to, on each database host; one host, or a list.'),
     { unit: 'text', defaultValue: '127.0.0.1', historyKey: 'host', reportLabel: 'PgBouncer host' },
   ),
   pgbouncerPoolMode: pgbouncer(

@@ -132,7 +132,7 @@ async function redirectToProxy(
  * Redirects new connections to the proxy, and resets established ones so that they are opened again. For 0.5 s arriving
  * packets are answered by a reset. That ends the connection at the other end, even if it only acknowledges. For another
  * 0.5 s the node's own packets are answered, which ends it at this end. If only the walsender is reset, a replica keeps
- * listening for 10 s (FINDINGS.md, 25).
+ * listening for 10 s.
  */
 function redirectScript(subnet: string, gateway: string, tag: string): string {
   const comment = `-m comment --comment ${tag}`;

@@ -43,7 +43,7 @@ export const replayPause = defineFault({
 /**
  * Stops WAL replay on a replica that keeps streaming: its data stands still, and its lag grows. Stops the startup
  * process. pg_wal_replay_pause() would not do, since Patroni resumes it within one loop_wait (PostgreSQL 14 and later:
- * patroni/postgresql/__init__.py, handle_parameter_change; scenarios/FINDINGS.md, 14).
+ * patroni/postgresql/__init__.py, handle_parameter_change).
  */
 function pauseReplay(node: StackNode, context: FaultContext): Injection {
   const stop = signalProcess(node, 'startup', 'stop', context);

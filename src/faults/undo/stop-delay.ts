@@ -15,7 +15,7 @@ export const stopDelay = defineUndo<StopDelay>({
   name: 'stop-delay',
   order: 'any-time',
   undo: async (docker, record) => {
-    // In this order: while rules redirect to a proxy that is gone, the node reaches no other (FINDINGS.md, 25).
+    // In this order: while rules redirect to a proxy that is gone, the node reaches no other.
     const proof = await deleteTaggedRules(docker, record);
     await removeByName(docker, record.tag);
     return proof;

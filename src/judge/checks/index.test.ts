@@ -5,10 +5,10 @@ import { checkOf } from '../testing/check-of.js';
 import { RED_CASES } from '../testing/red-cases.js';
 import { CHECKS } from './index.js';
 
-/** Planted on a real stack: scenarios/tests/planted. */
+/** Planted on a real stack: scenarios/planted. */
 const PLANTED: Record<string, string> = {
-  misroutes: 'replicas-on-read-write',
-  'lost-writes': 'lost-acknowledged-writes',
+  misroutes: 'proxy-accepts-replicas',
+  'lost-writes': 'async-loss',
   'stale-writes': 'frozen-patroni',
 };
 
@@ -23,7 +23,7 @@ describe('the table of red cases', () => {
     '# How each check was seen red',
     '',
     'Every check has hand-made histories (`red-cases.ts`) that it must fail, or must call inconclusive. Some bugs are',
-    'also planted on a real stack (`scenarios/tests/planted`).',
+    'also planted on a real stack (`scenarios/planted`).',
     '',
     '`index.test.ts` writes this page: `npx vitest run --project unit src/judge/checks -u`.',
     '',

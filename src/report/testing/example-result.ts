@@ -27,7 +27,7 @@ export function exampleResult(events: readonly HistoryEvent[]): RunResult {
     schemaVersion: 1,
     scenario: 'leader-kill',
     title: 'The leader is killed',
-    reference: 'catalogue 2',
+    reference: "Patroni's docs/replication_modes.rst",
     seed: 42,
     profile: 'fast',
     verdict: 'pass',

@@ -17,7 +17,7 @@ describe('expectations', () => {
       [cutReplica, healAll],
       { leader: 'stays', writeOutage: 'none', rejoin: { means: 'restart' } },
     ],
-    // Lab B4c: the same node promotes again once etcd is back.
+    // The same node promotes again once etcd is back.
     [
       'a new timeline with the old leader',
       [quorumLost, healAll],
