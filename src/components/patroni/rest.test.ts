@@ -54,6 +54,18 @@ describe('the address of a REST API', () => {
     expect(() => restEndpoint('https://50%@node1:8008')).toThrow(refused);
   });
 
+  it.each(['postgres://u:hunter@n', 'u:hun@ter@n:8008', 'host=n password=hunter'])(
+    'is refused without its password: %s',
+    (text) => {
+      expect(() => restEndpoint(text)).toThrow(/^expected the URL(?!.*(hun|ter))/);
+    },
+  );
+
+  it.each(['cacert', 'cert', 'key'])('takes at most 4 MiB as --%s', (option) => {
+    const large = file('large.pem', 'a'.repeat(4 * 2 ** 20 + 1));
+    expect(() => restEndpoint('https://n', { [option]: large })).toThrow(`--${option}: expected at most 4 MiB`);
+  });
+
   it('needs files that can be read', () => {
     const missing = { cacert: join(folder, 'missing') };
     expect(() => restEndpoint('https://n', missing)).toThrow(/cannot read the file of --cacert: ENOENT/);

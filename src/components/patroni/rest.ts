@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs';
+import { closeSync, openSync, readSync } from 'node:fs';
 import { EnvironmentError, messageOf, UsageError } from '../../core/errors.js';
 import { getOnce, type Endpoint, type HttpEndpoint, type HttpTls } from '../../core/http.js';
 import { decodeUrlPart } from '../../core/url-part.js';
@@ -16,6 +16,7 @@ export interface RestOptions {
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
+const MAX_PEM_MIB = 4;
 const EXAMPLE = 'Example: https://node1:PORT, with the port of restapi.listen in patroni.yml.';
 
 /**
@@ -26,7 +27,8 @@ const EXAMPLE = 'Example: https://node1:PORT, with the port of restapi.listen in
 export function restEndpoint(text: string, options: RestOptions = {}, env: Environment = process.env): HttpEndpoint {
   const url = URL.canParse(text) ? new URL(text) : null;
   if (!url || !/^https?:$/.test(url.protocol) || url.hostname === '') {
-    throw new UsageError(`expected the URL of a Patroni REST API, got ${text}`, { code: 'REST_URL', hint: EXAMPLE });
+    const shown = text.replace(/(password\s*=).*/is, '$1…').replace(/^(\w+:\/\/)?.*@/s, '$1');
+    throw new UsageError(`expected the URL of a Patroni REST API, got ${shown}`, { code: 'REST_URL', hint: EXAMPLE });
   }
   const isSecure = url.protocol === 'https:';
   const user = decodeUrlPart(url.username) || env['PATRONI_RESTAPI_USERNAME'];
@@ -56,13 +58,29 @@ function tlsOf({ cacert, cert, key, insecure }: RestOptions): HttpTls {
 
 function readPem(option: string, file: string): string {
   try {
-    return readFileSync(file, 'utf8');
+    return readLimited(file);
   } catch (error) {
     throw new UsageError(`cannot read the file of ${option}: ${messageOf(error)}`, {
       code: 'REST_CERTIFICATE',
       hint: 'Name a certificate or key in PEM.',
       cause: error,
     });
+  }
+}
+
+/** A key may come through a pipe, which has no size to ask for. */
+function readLimited(file: string): string {
+  const bytes = Buffer.alloc(MAX_PEM_MIB * 2 ** 20 + 1);
+  const descriptor = openSync(file, 'r');
+  try {
+    for (let length = 0; length < bytes.length;) {
+      const count = readSync(descriptor, bytes.subarray(length));
+      if (count === 0) return bytes.toString('utf8', 0, length);
+      length += count;
+    }
+    throw new Error(`expected at most ${MAX_PEM_MIB} MiB, got more in ${file}`);
+  } finally {
+    closeSync(descriptor);
   }
 }
 
