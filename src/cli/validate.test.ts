@@ -40,6 +40,12 @@ describe('a setting without effect', () => {
     ['tags: { patroni1: { nosync: "false" } }', 'as true'],
     ['tags: { patroni1: { replicatefrom: db2 } }', '(patroni2 or patroni3), got db2'],
     ['patroni: { postgresql: { max_connections: 200 } }', 'belongs below stack.postgresql'],
+    ['tags: { patroni1: { failover_priority: never } }', 'expected a whole number'],
+    ['tags: { patroni1: { sync_priority: 2 } }', 'needs Patroni 4.1'],
+    ['patroni: { postgresql: { watchdog: { mode: required } } }', 'containers have no watchdog'],
+    ['patroni: { postgresql: { auto_explain.log_analyze: true } }', 'belongs below stack.postgresql'],
+    ['patroni: { postgresql: { recovery_conf: { use_slots: true } } }', 'belongs below stack.patroni.postgresql'],
+    ['local: { patroni1: { recovery_conf: { recovery_min_aply_delay: 1h } } }', 'mean recovery_min_apply_delay?'],
     ['patroni: { wal_level: logical }', 'belongs below stack.postgresql'],
     ['patroni: { use_pg_rewind: false }', 'belongs below stack.patroni.postgresql'],
     ['patroni: { watchdog: { mode: required } }', 'containers have no watchdog'],
@@ -52,6 +58,10 @@ describe('a setting without effect', () => {
     expect(exitCode).toBe(0);
     expect(stdout).toMatch(/^\S+:5:\d+: warning: .*\n.*: ok, A\n$/);
     expect(stdout).toContain(warning);
+  });
+
+  it.each(['nodes: 2', 'tags: { patroni1: { nosync: true } }'])('is not found in the stack file %s', async (text) => {
+    expect((await validate(text)).stdout).toMatch(/^\S+: ok, a stack file\n$/);
   });
 
   it('is found in a stack file too, where a label is none', async () => {

@@ -16,19 +16,26 @@ export interface MemberTags {
   replicatefrom: string | undefined;
 }
 
+/** The first version of Patroni that knows a tag, where not all do. */
+export const TAG_SINCE: ReadonlyMap<string, string> = new Map([
+  ['failover_priority', '3.2'],
+  ['nostream', '3.3'],
+  ['sync_priority', '4.1'],
+]);
+
 /** Converts tags as a file or the REST API has them. A tag has no effect in a version that does not know it. */
 export function readTags(stored: unknown, version?: string): MemberTags {
   const tags = sectionOf(stored);
-  const since = (first: string, name: string): unknown =>
-    version === undefined || isSince(version, first) ? tags[name] : undefined;
-  const failover = parseInteger(since('3.2', 'failover_priority')) ?? 1;
-  const sync = parseInteger(since('4.1', 'sync_priority')) ?? 1;
+  const since = (name: string): unknown =>
+    version === undefined || isSince(version, TAG_SINCE.get(name) ?? '0') ? tags[name] : undefined;
+  const failover = parseInteger(since('failover_priority')) ?? 1;
+  const sync = parseInteger(since('sync_priority')) ?? 1;
   return {
     nofailover: isTruthy(tags['nofailover'] ?? failover <= 0),
     failover_priority: isTruthy(tags['nofailover']) ? 0 : failover,
     nosync: isTruthy(tags['nosync'] ?? sync <= 0),
     sync_priority: isTruthy(tags['nosync']) ? 0 : sync,
-    nostream: parseBoolean(since('3.3', 'nostream')) === true,
+    nostream: parseBoolean(since('nostream')) === true,
     noloadbalance: isTruthy(tags['noloadbalance']),
     clonefrom: isTruthy(tags['clonefrom']),
     replicatefrom: scalarText(tags['replicatefrom']) || undefined,

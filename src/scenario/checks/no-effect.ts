@@ -7,9 +7,9 @@ import {
 import { DCS_SECTIONS } from '../../components/patroni/node-config.js';
 import { parameterNames } from '../../components/patroni/parameter-names.js';
 import { acceptedParameters, RECOVERY_PARAMETER, type Level } from '../../components/patroni/parameters.js';
-import { readTags, TAG_NAMES, tagMeant, UNPARSED_TAGS } from '../../components/patroni/tags.js';
-import { sectionOf, type Mapping } from '../../components/patroni/values.js';
-import { withNewNames } from '../../components/patroni/versions.js';
+import { readTags, TAG_NAMES, TAG_SINCE, tagMeant, UNPARSED_TAGS } from '../../components/patroni/tags.js';
+import { parseInteger, sectionOf, type Mapping } from '../../components/patroni/values.js';
+import { isSince, withNewNames } from '../../components/patroni/versions.js';
 import { didYouMean, oneOf } from '../../core/nearest.js';
 import type { WrittenPassThrough } from '../../topology/pass-through-settings.js';
 
@@ -48,7 +48,11 @@ const LOCAL_KEYS = new Set([
 ]);
 
 /** Lists the settings of a valid `stack`, as it is written, that Patroni will ignore or read in another way. */
-export function settingsWithoutEffect(stack: WrittenPassThrough, nodes: readonly string[]): Warning[] {
+export function settingsWithoutEffect(
+  stack: WrittenPassThrough,
+  nodes: readonly string[],
+  version?: string,
+): Warning[] {
   const { patroni = {}, postgresql, tags = {}, local = {} } = stack;
   const section = sectionOf(patroni['postgresql']);
   const below = (key: string, warnings: Warning[]): Warning[] =>
@@ -58,16 +62,19 @@ export function settingsWithoutEffect(stack: WrittenPassThrough, nodes: readonly
     ...below('patroni', misreadValues(patroni)),
     ...eachKey(['patroni', 'postgresql'], section, postgresqlProblem),
     ...eachKey(['patroni', 'postgresql', 'parameters'], section['parameters'], parameterProblem('dynamic')),
+    ...eachKey(['patroni', 'postgresql', 'recovery_conf'], section['recovery_conf'], recoveryProblem),
     ...eachKey(['postgresql'], postgresql, parameterProblem('dynamic')),
-    ...Object.entries(local).flatMap(([node, own]) =>
-      eachKey(['local', node, 'parameters'], own.parameters, parameterProblem('local')),
-    ),
+    ...Object.entries(local).flatMap(([node, own]) => [
+      ...eachKey(['local', node, 'parameters'], own.parameters, parameterProblem('local')),
+      ...eachKey(['local', node, 'recovery_conf'], own.recovery_conf, recoveryProblem),
+    ]),
     ...Object.entries(tags).flatMap(([node, own]) => [
       ...eachKey(['tags', node], own, (tag) =>
         tagProblem(
           tag,
           own,
           nodes.filter((other) => other !== node),
+          version,
         ),
       ),
       ...below('tags', textsTakenAsOn(tags, node, UNPARSED_TAGS)),
@@ -110,19 +117,31 @@ function parameterProblem(level: Level): Check {
   };
 }
 
-function tagProblem(tag: string, tags: Mapping, others: readonly string[]): string | undefined {
+function recoveryProblem(key: string): string | undefined {
+  // Patroni passes on any parameter that the replica's PostgreSQL has.
+  if (RECOVERY_PARAMETER.test(key.toLowerCase()) || PARAMETERS.includes(key.toLowerCase())) return undefined;
+  return misplaced(key) ?? unknown(key, 'PostgreSQL', ['recovery_min_apply_delay', 'restore_command']);
+}
+
+function tagProblem(tag: string, tags: Mapping, others: readonly string[], version?: string): string | undefined {
   const meant = tagMeant(tag);
   if (meant !== undefined) return `has no effect: Patroni takes it as a label; did you mean ${meant}?`;
+  const since = TAG_SINCE.get(tag);
+  if (since && version && tags[tag] !== false && !isSince(version, since))
+    return `has no effect: it needs Patroni ${since}, and the stack has ${version}`;
+  if (since && tag.endsWith('_priority') && parseInteger(tags[tag]) === undefined)
+    return `has no effect: expected a whole number, got ${JSON.stringify(tags[tag])}`;
   const { replicatefrom = '' } = readTags(tags);
   if (tag !== 'replicatefrom' || others.includes(replicatefrom)) return undefined;
   return `has no effect: expected another node (${oneOf(others)}), got ${replicatefrom}`;
 }
 
 function misplaced(key: string): string | undefined {
+  if (key === 'watchdog' || key === 'standby_cluster') return topProblem(key);
   const places: [boolean, string][] = [
     [RECOVERY_PARAMETER.test(key), 'stack.local.NODE.recovery_conf'],
     [
-      key === 'parameters' || PARAMETERS.includes(key.toLowerCase()),
+      key === 'parameters' || key.includes('.') || PARAMETERS.includes(key.toLowerCase()),
       'stack.postgresql, short for patroni.postgresql.parameters',
     ],
     [key === 'tags' || TAG_NAMES.includes(key), 'stack.tags.NODE'],
