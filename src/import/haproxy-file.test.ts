@@ -134,3 +134,44 @@ it('says that a member is missing among the servers for writes', async () => {
   const { listed } = await importTexts({ haproxy: `${WRITES}${READS}server db3 db3.example:5432 check port 8008` });
   expect(listed).toContain('h.cfg:1 listen writes kept: it has 2 of the 3 nodes');
 });
+
+const withFrontend = (rules: string) =>
+  importTexts({ haproxy: `frontend all\nbind :7001,:7000\n${rules}\n${backend(WRITES)}${backend(READS)}` });
+
+it.each([
+  'acl ro dst_port 7001\nuse_backend reads if ro\ndefault_backend writes',
+  'use_backend reads if { dst_port eq 7001 }\nuse_backend writes if { dst_port 6999 7000 }',
+  'use_backend writes unless { dst_port 7001 }\nuse_backend reads if !{ dst_port 7000 }',
+])('follows a frontend that chooses by its port: %j', async (rules) => {
+  const { text } = await withFrontend(rules);
+  expect(listenersOfStack(sectionsOf(text))).toMatchObject({ write: { port: 7000 }, read: { port: 7001 } });
+});
+
+it('names a choice by port that it cannot follow', async () => {
+  await expect(withFrontend('use_backend reads if { dst_port gt 7000 }\ndefault_backend writes')).rejects.toThrow(
+    /h.cfg:3:1: .*dst_port/,
+  );
+});
+
+it.each(['{% for host in hosts %}', '{{ range service "db" }}', '<% hosts.each do |host| %>'])(
+  'refuses the loop of a template: %s',
+  async (line) => {
+    await expect(importTexts({ haproxy: `${WRITES} ${line}` })).rejects.toThrow(/h.cfg:6:2: .*the rendered file/);
+    await expect(importTexts({ pgbouncer: `[pgbouncer]\n${line}` })).rejects.toThrow(/p.ini:2:1: .*the rendered file/);
+  },
+);
+
+it.each([
+  'global\nset-var proc.token str(hunter)',
+  'http-check set-var(check.token) str(hunter)',
+  'listen page\nhttp-request deny unless { req.hdr(x-token) -m str hunter }',
+  'listen page\nacl known urlp(key) hunter',
+])('keeps no token: %j', async (lines) => {
+  const { text, listed } = await importTexts({ haproxy: WRITES + lines });
+  expect(text + listed).not.toContain('hunter');
+});
+
+it('keeps a rule on the header Host, which is no token', async () => {
+  const { text } = await withFrontend('use_backend reads if { hdr(host) ro }\ndefault_backend writes');
+  expect(text).toContain('if { hdr(host) ro }');
+});

@@ -60,7 +60,7 @@ function rewriteSection(context: LineContext): NumberedLine[] {
   }
   const own = plan.names.get(section) ?? name;
   const header =
-    own === name
+    own === name && kind !== 'frontend'
       ? tokensOf(source.lines[number - 1] ?? '')
       : [kind, own, ...(from === undefined ? [] : ['from', from])];
   const reasons = [...(own === name ? [] : [RENAMED]), ...unused(context)];

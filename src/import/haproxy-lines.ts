@@ -69,7 +69,8 @@ function withAddresses(line: ConfigLine, context: LineContext): Rewritten {
     case 'http-check send':
       return withOptions(was, tokens.slice(was.split(' ').length), context);
     default:
-      return { lines: [tokens.join(' ')], changes: [] };
+      // splitByPort drops the conditions that it has decided.
+      return { lines: [tokens.slice(0, line.words.length).join(' ')], changes: [] };
   }
 }
 

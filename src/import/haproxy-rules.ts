@@ -12,7 +12,7 @@ export const OWN: Reason = { why: 'left out: the container has its own', routine
 const PATH: Reason = { why: 'left out: a path of your host', routine: true };
 const PROGRAM: Reason = { why: 'left out: it needs a program or a file of your host' };
 const DESTINATION: Reason = { why: 'left out: it would send clients to your network' };
-const CLIENTS: Reason = { why: 'left out: it depends on addresses, certificates or files that the stack lacks' };
+const CLIENTS: Reason = { why: 'left out: it depends on addresses, credentials or files that the stack lacks' };
 
 export const SECTIONS_LEFT_OUT: Readonly<Record<string, Reason>> = {
   resolvers: ADDRESS,
@@ -51,11 +51,13 @@ const RULES: readonly [RegExp, Reason][] = [
   // Headers and the bytes of other checks may log in somewhere; variables often hold a password.
   [begins('stats\\sauth setenv presetenv cluster-secret dynamic-cookie-key'), SECRET],
   [action('\\S+-header'), SECRET],
+  [/^(http-\S+ )?set-var(-fmt|.* str\()/, SECRET],
   [begins('tcp-check'), { why: 'left out: it may hold a secret, so the check only connects' }],
 ];
 
 /** A test that the load cannot meet as the user's clients do. HAProxy also looks up the host names in it. */
-const FOREIGN_TEST = /(^acl \S+|\{) (src|dst|\w+_(src|dst)|\S*_ip|\S*ssl_\w+)[ ,(]| -f | -m ip |,map\w*\(|\blua\./;
+const FOREIGN_TEST =
+  /(^acl \S+|\{) (src|dst|\w+_(src|dst)|\S*_ip|\S*ssl_\w+|(req\.)?(f?hdr|cook|urlp|url_param)\w*(?!\([Hh]ost\)))[ ,(]| -f | -m ip |,map\w*\(|\blua\./;
 const IP_ADDRESS = /\b\d{1,3}(\.\d{1,3}){3}\b/;
 const REFUSES = action('reject deny silent-drop');
 

@@ -8,7 +8,8 @@ import {
 import { isSameNode } from '../components/haproxy/servers.js';
 import { withVariables } from '../components/haproxy/variables.js';
 import { UsageError } from '../core/errors.js';
-import { fillIn, placeholderIn } from './placeholders.js';
+import { rulesByPort, splitByPort } from './haproxy-ports.js';
+import { fillIn, placeholderIn, refuseStatements } from './placeholders.js';
 
 /** A haproxy.cfg of the user that leads to one cluster. */
 export interface HaproxySource extends WriteAndReadListeners {
@@ -26,14 +27,21 @@ export function parseHaproxy(
   path: string,
   variables: Readonly<Record<string, string>>,
 ): HaproxySource {
+  refuseStatements(written, path, 'IMPORT_HAPROXY');
   // Web pages indent with no-break spaces. A template's {{ name }} has to be one word.
   const plain = written
     .replace(/[^\S\n\t]/g, ' ')
     .replace(/\{\{[^{}\n]*\}\}/g, (all) => fillIn(all.replaceAll(' ', ''), variables));
   const text = withVariables(plain, variables);
-  const source = { path, lines: text.split('\n'), sections: sectionsOf(text) };
+  const source = { path, lines: text.split('\n'), sections: sectionsOf(text).flatMap(splitByPort) };
   const listeners = writeAndReadListeners(source.sections);
   if (!listeners) refuseWithoutLeader(source);
+  const [rule] = rulesByPort(listeners.write.front);
+  if (rule)
+    throw refusalAt(source, rule.number, 'use_backend', {
+      expected: 'a frontend whose dst_port is compared with plain ports',
+      hint: 'Import a copy with one frontend for each port.',
+    });
   refuseTwoClusters(source.sections, path);
   return { ...source, ...listeners };
 }

@@ -31,3 +31,11 @@ it('takes servers of another section for the same nodes, though a proxy knows th
   expect((reads ?? []).map((server) => found.get(keyOf(server)))).toEqual(['patroni1', 'patroni2']);
   expect(members.count).toBe(2);
 });
+
+it('gives a member the server with its port, not the first one on its host', () => {
+  const members = new Members();
+  members.add(on('h', 5433, 'second'));
+  const servers = [on('h', 5432), on('h', 5433)];
+  const found = members.match([servers]);
+  expect(servers.map((server) => found.get(keyOf(server)))).toEqual(['patroni2', 'patroni1']);
+});

@@ -50,7 +50,10 @@ export class Members {
         byHost.set(server.host, node);
         taken.add(node);
       };
-      for (const server of servers) {
+      // A server that only shares a member's host must not take it from one with its name or port.
+      const isExact = ({ name, host, port }: KnownMember) =>
+        this.members.some((one) => one.name === name || (one.host === host && one.port === port));
+      for (const server of servers.toSorted((a, b) => Number(isExact(b)) - Number(isExact(a)))) {
         const node = found.get(keyOf(server)) ?? this.find(server, taken);
         if (node !== null) set(server, node);
       }

@@ -109,3 +109,24 @@ it('takes a value in quotes, or before a comment', async () => {
   const { parameters } = await read(['[pgbouncer]', 'default_pool_size = "8"', 'max_client_conn = 9 ; was 5']);
   expect(parameters).toEqual({ default_pool_size: 8, max_client_conn: 9 });
 });
+
+it('takes no limit on connecting as an hour, not as the default', async () => {
+  const { settings, left } = await read(['[pgbouncer]', 'server_connect_timeout = 0']);
+  expect(settings.pgbouncerServerConnectTimeout).toBe(3600);
+  expect(left).toEqual([expect.stringContaining('p.ini:2 server_connect_timeout changed: 3600 s')]);
+});
+
+it("takes the pool of an application's database before that for maintenance", async () => {
+  const { parameters } = await read(['[databases]', 'postgres = pool_size=2', 'shop = pool_size=50', '[pgbouncer]']);
+  expect(parameters).toMatchObject({ default_pool_size: 50 });
+});
+
+it.each([
+  'server_check_query = select 1 from health',
+  'server_reset_query = select app.reset()',
+  'max_client_conn 500',
+])('lists a line that would not work in the twin: %s', async (line) => {
+  const { parameters, left } = await read(['[pgbouncer]', line]);
+  expect(parameters).toEqual(DEFAULTS);
+  expect(left).toEqual([expect.stringMatching(/^p.ini:2 .*left out/)]);
+});

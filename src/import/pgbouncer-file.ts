@@ -6,7 +6,15 @@ import { SUITES, type Suite } from '../images/packages.js';
 import type { Change } from '../topology/changes.js';
 import { ADDRESS, CERTIFICATE, type Reason } from './haproxy-rules.js';
 import type { PgbouncerPlace } from './pgbouncer-place.js';
-import { INCLUDE, optionsOf, parameterOf, PARAMETERS, type Entry, type PgbouncerSource } from './pgbouncer-source.js';
+import {
+  INCLUDE,
+  MALFORMED,
+  optionsOf,
+  parameterOf,
+  PARAMETERS,
+  type Entry,
+  type PgbouncerSource,
+} from './pgbouncer-source.js';
 import { placeholderIn } from './placeholders.js';
 
 /** What a stack takes from a pgbouncer.ini. */
@@ -23,6 +31,10 @@ type Target = Omit<PgbouncerFile, 'changes'> & { path: string; suite: Suite };
 
 /** PgBouncer's defaults for what compose/pgbouncer/image/pgbouncer.ini sets otherwise. */
 const UPSTREAM_DEFAULTS = { default_pool_size: 20, max_client_conn: 100 };
+
+/** Stands for "no limit" where the bounds of a failover need one. */
+const LONG_TIMEOUT_S = 3600;
+const NAMES_OBJECT = /\b(from|call)\b|\b(?!pg_catalog)[a-z_]\w*\.\w+\(/i;
 
 const OWN: Reason = { why: 'left out: the stack has its own', routine: true };
 /** Every other parameter is taken as it is. */
@@ -75,6 +87,7 @@ export function readPgbouncerFile(source: PgbouncerSource, place: PgbouncerPlace
   const fatesOf = (entry: Entry): Fate[] => {
     const { section, name: was } = entry;
     if (section === INCLUDE) return [{ was, why: 'left out: replace this line by the content of that file' }];
+    if (section === MALFORMED) return [{ was, why: 'left out: PgBouncer expects name = value' }];
     if (section === 'users') return takeOptions(entry, entry === user, target);
     if (section === 'databases')
       return [
@@ -115,7 +128,7 @@ function takeOptions(entry: Entry, isOfLoad: boolean, target: Target): Fate[] {
   });
 }
 
-/** Puts a parameter into `target`, or returns why it is left out. */
+/** Puts a parameter into `target`, and returns why it is left out or changed. */
 function take(parameter: string, value: string, entry: Entry, target: Target): Reason | undefined {
   const reason = reasonAgainst(parameter, target.suite);
   if (reason) return reason;
@@ -129,6 +142,12 @@ function take(parameter: string, value: string, entry: Entry, target: Target): R
   }
   const plain = value.replace(/^([\w.]+)\s+[;#].*/, '$1').replace(/^(["'])([^"']*)\1$/, '$2');
   const typed = /^\d*\.?\d+$/.test(plain) ? Number(plain) : plain;
+  if (parameter.endsWith('_query') && NAMES_OBJECT.test(plain))
+    return { why: 'left out: the twin has none of your objects' };
+  if (parameter === 'server_connect_timeout' && typed === 0) {
+    target.settings.pgbouncerServerConnectTimeout = LONG_TIMEOUT_S;
+    return { why: `changed: ${LONG_TIMEOUT_S} s in the place of no limit` };
+  }
   const setting = settingNamed('pgbouncer', parameter);
   if (setting === undefined) {
     // The image takes an empty text for "not set"; PgBouncer takes a space for the empty text.

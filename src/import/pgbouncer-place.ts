@@ -20,7 +20,7 @@ const LOCAL = /^(127\.|localhost$|::1$|0\.0\.0\.0$|[/@])/;
 const OWN_HOST = '127.0.0.1';
 const CONTAINERS: Reason = { why: 'changed: the addresses of the containers', routine: true };
 
-/** An entry that leads to HAProxy's port for writes decides, or else the first one. */
+/** An entry that leads to HAProxy's port for writes decides, or else the first one. Those for maintenance come last. */
 export function placeOf(source: PgbouncerSource, haproxy: HaproxySource | undefined, members: Members): PgbouncerPlace {
   const listenPort = Number(parameterOf(source, 'listen_port') ?? USUAL_PORTS.pgbouncer);
   const serverPorts = haproxy?.write.servers.map(({ port }) => port) ?? [];
@@ -47,7 +47,11 @@ export function placeOf(source: PgbouncerSource, haproxy: HaproxySource | undefi
       reason: { why: 'changed: PgBouncer stands behind HAProxy, and connects to the PostgreSQL beside it' },
     };
   };
-  const places = source.entries.filter(({ section }) => section === 'databases').map(by);
+  const rank = ({ name }: Entry): number => Number(/^(postgres|template1|pgbouncer)$/.test(name));
+  const places = source.entries
+    .filter(({ section }) => section === 'databases')
+    .toSorted((a, b) => rank(a) - rank(b))
+    .map(by);
   const inFront = places.filter(({ isBeforeHaproxy }) => isBeforeHaproxy);
   return inFront.find(({ port }) => writePorts.includes(port)) ?? inFront[0] ?? places[0] ?? by();
 }

@@ -1,5 +1,5 @@
 import { UsageError } from '../core/errors.js';
-import { fillIn } from './placeholders.js';
+import { fillIn, refuseStatements } from './placeholders.js';
 
 export interface Entry {
   line: number;
@@ -18,6 +18,8 @@ export interface PgbouncerSource {
 
 /** A line that includes another file is a section by itself. */
 export const INCLUDE = '%include';
+/** So is a line that PgBouncer cannot read. */
+export const MALFORMED = '%malformed';
 /** The section of PgBouncer's own parameters; others have its databases and users. */
 export const PARAMETERS = 'pgbouncer';
 
@@ -27,6 +29,7 @@ export function parsePgbouncer(
   path: string,
   variables: Readonly<Record<string, string>>,
 ): PgbouncerSource {
+  refuseStatements(text, path, 'IMPORT_PGBOUNCER');
   const sections: string[] = [];
   const entries = fillIn(text, variables)
     .split('\n')
@@ -36,6 +39,8 @@ export function parsePgbouncer(
       const header = /^\[([^\]]+)\]/.exec(line)?.[1];
       if (header !== undefined) sections.push(header.trim().toLowerCase());
       const [, name, value = ''] = /^([^;#[%][^=]*)=\s*(.*)$/.exec(line) ?? [];
+      if (name === undefined && /^[^;#[]/.test(line))
+        return [{ line: index + 1, column: 1, section: MALFORMED, name: 'the line', value: '' }];
       const column = written.trimEnd().length - value.length + 1;
       return name === undefined
         ? []

@@ -1,3 +1,5 @@
+import { UsageError } from '../core/errors.js';
+
 /** The variables of `--env-file`. */
 export type Variables = Readonly<Record<string, string>>;
 
@@ -29,6 +31,18 @@ export function fillIn(text: string, variables: Variables): string {
 /** The first placeholder of a text. */
 export function placeholderIn(text: string): string | undefined {
   return text.match(BRACKETED)?.[0] ?? BARE.exec(text)?.[0];
+}
+
+/** @throws UsageError with `code` at a loop or a condition of a template: which lines it gives is not known. */
+export function refuseStatements(text: string, path: string, code: string): void {
+  for (const [index, line] of text.split('\n').entries()) {
+    const indent = /^\s*(?=\{[%#]|<%[^=]|\{\{-? *(if|range|end|with)\b)/.exec(line)?.[0];
+    if (indent !== undefined)
+      throw new UsageError(
+        `${path}:${index + 1}:${indent.length + 1}: expected a setting, got a statement of a template: import the rendered file`,
+        { code },
+      );
+  }
 }
 
 const PRIVATE_USE = 0xe000;
