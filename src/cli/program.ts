@@ -130,7 +130,7 @@ export function program(finish: (result: CommandResult) => void): Command {
     .command('import')
     .description('make a stack file from the configuration of your cluster; sends GETs only')
     .argument('[url]', 'the REST API of one of its Patronis; without one, from the files alone')
-    .option('--patroni <file>', 'a patroni.yml; once for each node', collect)
+    .option('--patroni <file>', 'a patroni.yml or a configuration directory; once for each node', collect)
     .option('--show-config <file>', 'the output of `patronictl show-config`')
     .option('--env-file <file>', 'PATRONI_* variables, and values for placeholders in the files', collect)
     .option('--haproxy <file>', 'a haproxy.cfg')

@@ -71,9 +71,10 @@ function rateOf(postgresql: Section): string {
   for (const options of optionsOf(postgresql)) {
     for (const key of options.keys) {
       const text = scalarText(key === 'max-rate' ? options.take(key) : options.values[key]);
-      const [, amount, unit] = (key === 'max-rate' && /^(\d+) *([kM]?)$/.exec(text)) || [];
+      const [, amount, unit] = (key === 'max-rate' && /^(\d+(?:\.\d+)?) *([kM]?)$/.exec(text)) || [];
       const isSame = ['verbose', 'progress', 'no-sync'].includes(key) || (key === 'checkpoint' && text === 'fast');
-      if (amount !== undefined) rate = amount + (unit || 'k');
+      if (amount?.includes('.')) rate = `${Math.trunc(Number(amount) * (unit === 'M' ? 1024 : 1))}k`;
+      else if (amount !== undefined) rate = amount + (unit || 'k');
       else
         options.note(
           key,

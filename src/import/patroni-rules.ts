@@ -41,6 +41,7 @@ export function reasonFor(path: string): Reason {
 const PARAMETERS: Rules = [
   [/^(listen_addresses|port|cluster_name|hot_standby)$/, routine('Patroni sets it')],
   [RECOVERY_PARAMETER, leftOut('Patroni ignores recovery parameters below parameters:, and reads recovery_conf:')],
+  [/^include(_dir|_if_exists)?$/, HOST],
   [/^archive_(mode|command|library)$/, ARCHIVE],
   [/^(pg_stat_statements|auto_explain)\./, routine('statistics of an extension')],
   [/\.|_libraries$|^(jit_provider|default_table_access_method)$/, leftOut('an extension of your host')],

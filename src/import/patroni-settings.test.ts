@@ -206,3 +206,63 @@ describe('an import is refused', () => {
     );
   });
 });
+
+describe('a configuration directory', () => {
+  it('is one node, whose YAML files are merged in the order of their names', async () => {
+    const { stack, origins } = await twinOf({
+      'a/9.yaml': `${dcs('ttl: 60', 'failsafe_mode: null')}etcd3: null\nzookeeper: { hosts: [z] }`,
+      'a/10.yml': `${dcs('ttl: 40', 'loop_wait: 4', 'failsafe_mode: true')}name: a\netcd3: { host: e }`,
+      'a/log.yml': 'log: { level: INFO }',
+      'a/old.yml.bak': dcs('ttl: 99'),
+      'a/sub.yml/x.yml': dcs('ttl: 99'),
+      'b/1.yml': 'name: b',
+    });
+    expect(stack).toMatchObject({
+      topology: 'zookeeper',
+      nodes: 2,
+      patroni: { ttl: 60, loop_wait: 4, failsafe_mode: false },
+    });
+    expect(origins).toContainEqual({ setting: 'bootstrap.dcs.ttl', at: '9.yaml:3' });
+    expect(origins).toContainEqual({ setting: 'bootstrap.dcs.loop_wait', at: '10.yml:4' });
+  });
+
+  it('gets a note where it holds the files of several nodes', async () => {
+    const { listed } = await twinOf({ 'd/a.yml': 'name: a', 'd/b.yml': 'name: b' });
+    expect(listed).toContain('a.yml:1 name left out: a directory is one node');
+  });
+
+  it('is refused without a YAML file', async () => {
+    await expect(twinOf({ 'd/a.txt': '' })).rejects.toThrow(/expected 1 to 100 .*got 0/);
+  });
+});
+
+it('takes each env file that fills in the name as one node', async () => {
+  const { stack } = await twinOf({
+    'p.yml': 'name: db${N}\ntags: { nosync: $FAR }',
+    'a.env': 'N=1\nFAR=no',
+    'b.env': 'N=2\nFAR=yes',
+  });
+  expect(stack.tags).toEqual({ patroni1: { nosync: false }, patroni2: { nosync: true } });
+});
+
+it.each([
+  [
+    'etcd3:\n  hosts: [\n  "[::1]:1", # ]\n  b\n]\ntags: {\nzone: "a\nb" }',
+    { dcsNodes: 2, tags: { patroni1: { zone: 'a b' } } },
+  ],
+  [`tags:\n  zone: 'a\n  b'\n  nosync: true`, { tags: { patroni1: { zone: 'a b', nosync: true } } }],
+  [`scope: Paris\u00a0Nord\n${dcs('ttl: 44')}`, { patroni: { ttl: 44 } }],
+  ['postgresql: { basebackup: { max-rate: 1.5M } }', { settings: { basebackupMaxRate: '1536k' } }],
+])('reads what Patroni reads: %j', async (text, expected) => {
+  expect((await twinOf(text)).stack).toMatchObject(expected);
+});
+
+it.each<[Record<string, string>, string]>([
+  [{ 'a.env': 'SPILO_CONFIGURATION={}' }, 'a.env:1 SPILO_CONFIGURATION left out'],
+  [{ 'a.env': 'Environment=PATRONI_NAME=a' }, 'a.env:1 Environment left out'],
+  [{ 'a.env': 'PATRONI_CONFIGURATION={}', 'p.yml': 'name: a' }, 'a.env:1 PATRONI_CONFIGURATION left out'],
+  [{ 'p.yml': 'tags: { failover_priority: never }' }, '"never" changed: Patroni cannot read it, and uses 1'],
+  [{ 'p.yml': parameters('include_dir: conf.d') }, 'include_dir left out: a program or a file of your host'],
+])('lists what it does not take of %j', async (texts, line) => {
+  expect((await twinOf(texts)).listed).toContain(line);
+});

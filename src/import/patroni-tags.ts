@@ -1,4 +1,4 @@
-import { readTags, tagMeant, UNPARSED_TAGS } from '../components/patroni/tags.js';
+import { readTags, TAG_SINCE, tagMeant, UNPARSED_TAGS } from '../components/patroni/tags.js';
 import { parseInteger, scalarText } from '../components/patroni/values.js';
 import { isSince } from '../components/patroni/versions.js';
 import type { Twin } from './patroni-parameters.js';
@@ -8,8 +8,6 @@ import type { Section } from './section.js';
 
 type Tags = Record<string, string | number | boolean>;
 
-const SINCE = { failover_priority: '3.2', nostream: '3.3', sync_priority: '4.1' };
-
 /** The tags of one node, with the values that Patroni makes of them. */
 export function takeTags(section: Section, twin: Twin): Tags {
   const taken: Tags = {};
@@ -17,7 +15,7 @@ export function takeTags(section: Section, twin: Twin): Tags {
     const value = takeTag(section, key, twin);
     if (value !== undefined) taken[key] = value;
   }
-  for (const [tag, since] of Object.entries(SINCE)) {
+  for (const [tag, since] of TAG_SINCE) {
     if (tag in taken && taken[tag] !== false && !isSince(twin.patroni, since))
       section.noteValue(tag, `kept, but it needs Patroni ${since} and the twin has ${twin.patroni}; write versions`);
   }
@@ -27,7 +25,11 @@ export function takeTags(section: Section, twin: Twin): Tags {
 function takeTag(section: Section, key: string, { nodeOf }: Twin): Tags[string] | undefined {
   if (UNPARSED_TAGS.includes(key)) return takeSwitch(section, key);
   if (key === 'nostream') return readTags({ nostream: section.take(key) }).nostream;
-  if (key === 'failover_priority' || key === 'sync_priority') return parseInteger(section.take(key)) ?? 1;
+  if (key === 'failover_priority' || key === 'sync_priority') {
+    const priority = parseInteger(section.take(key));
+    if (priority === undefined) section.noteValue(key, 'changed: Patroni cannot read it, and uses 1');
+    return priority ?? 1;
+  }
   if (key !== 'replicatefrom') return takeLabel(section, key);
   const node = nodeOf(scalarText(section.take(key)));
   if (node === null) section.note(key, leftOut('no source names that member, so the node follows the leader'));

@@ -39,6 +39,18 @@ export function pathOfVariable(variable: string): string[] | undefined {
   return rule && name.replace(...rule).split('.');
 }
 
+/** A further file of a configuration directory over those before it: maps are merged, and null removes a key. */
+export function patched(config: Mapping, file: Mapping): Mapping {
+  const result = new Map(Object.entries(config));
+  for (const [key, value] of Object.entries(file)) {
+    const before = result.get(key);
+    const areMaps = [before, value].every((one) => sectionOf(one) === one);
+    if (value === null) result.delete(key);
+    else result.set(key, areMaps ? patched(sectionOf(before), sectionOf(value)) : value);
+  }
+  return Object.fromEntries(result);
+}
+
 /** A node's file, with the `PATRONI_*` variables over it. A section without content does not count. */
 export function withEnvironment(file: unknown, variables: Readonly<Record<string, string | undefined>>): Mapping {
   let config: Mapping = Object.fromEntries(Object.entries(sectionOf(file)).filter(([, value]) => value !== null));

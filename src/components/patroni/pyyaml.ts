@@ -1,7 +1,8 @@
-import { isAlias, isMap, isNode, isScalar, isSeq, LineCounter, parseDocument, type Scalar, type YAMLMap } from 'yaml';
+import { isAlias, isMap, isNode, isScalar, isSeq, LineCounter, type Scalar, type YAMLMap } from 'yaml';
 import { firstLine, UsageError } from '../../core/errors.js';
 import { excessOfText, excessOfValue } from '../../core/yaml/limits.js';
 import { refusal, type Position } from '../../core/yaml/source.js';
+import { parseLoosely } from './loose-indent.js';
 
 /** A text as Patroni's parser reads it. */
 interface PyYaml {
@@ -22,7 +23,9 @@ interface Located {
  * Parses YAML by PyYAML's rules: its subset of YAML 1.1, merge keys, and the last of two equal keys.
  * @throws UsageError `IMPORT_PATRONI` with `file:line:column`.
  */
-export function parsePyYaml(file: string, text: string): PyYaml {
+export function parsePyYaml(file: string, written: string): PyYaml {
+  const excess = excessOfText(written);
+  const { text, document } = excess ? { text: written, document: undefined } : parseLoosely(written);
   const lines = new LineCounter();
   for (const { index } of text.matchAll(/^/gm)) lines.addNewLine(index);
   const position = (offset: number): Position => ({
@@ -32,16 +35,13 @@ export function parsePyYaml(file: string, text: string): PyYaml {
   const refuse = (offset: number, message: string): never => {
     throw refusal(file, [{ ...position(offset), message }], 'IMPORT_PATRONI');
   };
-  const excess = excessOfText(text);
   if (excess) refuse(excess.offset, excess.message);
-  const document = parseDocument(text, { schema: 'failsafe', uniqueKeys: false, prettyErrors: false });
-  // PyYAML needs no space between a closing quote and a comment.
-  const error = document.errors.find(({ message }) => !message.startsWith('Comments must be separated'));
+  const error = document?.errors[0];
   if (error?.code === 'MULTIPLE_DOCS') refuse(error.pos[0], 'expected one YAML document, got another one');
   // What follows a colon in the parser's message is the user's text, which may be a password.
   if (error) refuse(error.pos[0], `expected valid YAML, got: ${firstLine(error.message).replace(/(?<=\w): .*/, '')}`);
   const builder = new Builder(refuse);
-  const root = builder.build(document.contents);
+  const root = builder.build(document?.contents);
   const expanded = excessOfValue(root.value);
   if (expanded) refuse(offsetAt(root, expanded.path), expanded.message);
   return {
