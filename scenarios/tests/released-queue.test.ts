@@ -11,7 +11,7 @@ import { connectEngine } from '../../src/docker/engine.js';
 
 it("the queue's tables of 25b2268 keep their rows, and take a job", async ({ signal, onTestFinished }) => {
   const cleanup = new Cleanup();
-  onTestFinished(async () => void (await cleanup.close()));
+  onTestFinished(async () => expect(await cleanup.close()).toEqual([]));
   const address = await startQueueServer(await connectEngine(), cleanup, signal);
   const { client } = await connect(address.connection, {});
   cleanup.add('the session', () => client.end());
