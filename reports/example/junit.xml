@@ -1,11 +1,11 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<testsuites name="patroni-chaos" tests="20" failures="0" errors="0" skipped="0" time="41.246">
-  <testsuite name="leader-kill" tests="20" failures="0" errors="0" skipped="0" time="41.246" timestamp="2026-12-22T00:43:06">
+<testsuites name="patroni-chaos" tests="20" failures="0" errors="0" skipped="0" time="42.174">
+  <testsuite name="leader-kill" tests="20" failures="0" errors="0" skipped="0" time="42.174" timestamp="2026-12-28T12:12:47">
     <properties>
       <property name="verdict" value="pass"/>
-      <property name="seed" value="41932"/>
+      <property name="seed" value="525801"/>
       <property name="profile" value="fast"/>
-      <property name="write-outages" value="22.0 s"/>
+      <property name="write-outages" value="22.8 s"/>
       <property name="version.patroni" value="4.0.7"/>
       <property name="version.postgresql" value="17.12"/>
       <property name="version.etcd" value="3.5.16"/>
@@ -26,26 +26,26 @@
       <property name="setting.HAProxy timeout check / connect" value="2 s / 2 s"/>
       <property name="setting.HAProxy on-marked-down" value="shutdown-sessions"/>
     </properties>
-    <testcase name="write-outage" classname="leader-kill" time="2.062"/>
-    <testcase name="read-outage" classname="leader-kill" time="2.062"/>
-    <testcase name="lost-writes" classname="leader-kill" time="2.062"/>
-    <testcase name="stale-writes" classname="leader-kill" time="2.062"/>
-    <testcase name="routed-split-brain" classname="leader-kill" time="2.062"/>
-    <testcase name="misroutes" classname="leader-kill" time="2.062"/>
-    <testcase name="leader" classname="leader-kill" time="2.062"/>
-    <testcase name="timeline" classname="leader-kill" time="2.062"/>
-    <testcase name="rejoin" classname="leader-kill" time="2.062"/>
-    <testcase name="duplicated-writes" classname="leader-kill" time="2.062"/>
-    <testcase name="unexpected-writes" classname="leader-kill" time="2.062"/>
-    <testcase name="read-routing" classname="leader-kill" time="2.062"/>
-    <testcase name="convergence" classname="leader-kill" time="2.062"/>
-    <testcase name="nothing-left-behind" classname="leader-kill" time="2.062"/>
-    <testcase name="baseline" classname="leader-kill" time="2.062"/>
-    <testcase name="fault-effective" classname="leader-kill" time="2.062"/>
-    <testcase name="observation" classname="leader-kill" time="2.062"/>
-    <testcase name="harness-health" classname="leader-kill" time="2.062"/>
-    <testcase name="harness-load" classname="leader-kill" time="2.062"/>
-    <testcase name="machine" classname="leader-kill" time="2.062"/>
-    <system-out>Writes were down for 22.0 s. No acknowledged write was lost. patroni3 took over; patroni1 came back by pg_rewind in 2.84 s. No two nodes took writes.</system-out>
+    <testcase name="write-outage" classname="leader-kill" time="2.109"/>
+    <testcase name="read-outage" classname="leader-kill" time="2.109"/>
+    <testcase name="lost-writes" classname="leader-kill" time="2.109"/>
+    <testcase name="stale-writes" classname="leader-kill" time="2.109"/>
+    <testcase name="routed-split-brain" classname="leader-kill" time="2.109"/>
+    <testcase name="misroutes" classname="leader-kill" time="2.109"/>
+    <testcase name="leader" classname="leader-kill" time="2.109"/>
+    <testcase name="timeline" classname="leader-kill" time="2.109"/>
+    <testcase name="rejoin" classname="leader-kill" time="2.109"/>
+    <testcase name="duplicated-writes" classname="leader-kill" time="2.109"/>
+    <testcase name="unexpected-writes" classname="leader-kill" time="2.109"/>
+    <testcase name="read-routing" classname="leader-kill" time="2.109"/>
+    <testcase name="convergence" classname="leader-kill" time="2.109"/>
+    <testcase name="nothing-left-behind" classname="leader-kill" time="2.109"/>
+    <testcase name="baseline" classname="leader-kill" time="2.109"/>
+    <testcase name="fault-effective" classname="leader-kill" time="2.109"/>
+    <testcase name="observation" classname="leader-kill" time="2.109"/>
+    <testcase name="harness-health" classname="leader-kill" time="2.109"/>
+    <testcase name="harness-load" classname="leader-kill" time="2.109"/>
+    <testcase name="machine" classname="leader-kill" time="2.109"/>
+    <system-out>Writes were down for 22.8 s. No acknowledged write was lost. patroni1 took over; patroni2 came back by pg_rewind in 3.70 s. No two nodes took writes.</system-out>
   </testsuite>
 </testsuites>

@@ -10,7 +10,7 @@ description: >
   them promotes. The writes that had not reached that replica are lost, within
   the bounds of asynchronous replication. Then the old leader is started again
   and has to come back as a replica.
-reference: catalogue 2
+reference: Patroni's docs/replication_modes.rst
 tags:
   - leader
   - failover
