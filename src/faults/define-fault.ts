@@ -2,6 +2,7 @@ import { z } from 'zod';
 import type { FaultOutcome } from '../history/events.js';
 import type { StackSettings } from '../components/settings.js';
 import type { Cluster, NodeRole, StackNode } from '../components/cluster.js';
+import type { AddOnValues } from '../topology/add-ons/registry.js';
 import type { FailureMode, FailureSettings } from './failure-mode.js';
 import type { FaultContext, Injection } from './fault.js';
 import { targetSchema } from './target-schema.js';
@@ -74,6 +75,8 @@ export interface FaultDefinition<Name extends string, Shape extends z.ZodRawShap
   peers: readonly (keyof Shape & string)[];
   /** What the kernel has to support. Tried before a stack is brought up, and by `doctor`. */
   needs: readonly Trial<Step>[];
+  /** What a stack gets for it, unless the stack has that key itself. */
+  addOns?: AddOnValues;
   /** Its injection waits until PostgreSQL has stopped, for up to `timeout('gracefulStop')` longer than others. */
   waitsForStop: boolean;
   /** Start of the rejoin time: the heal, or the injection if Patroni itself brings the node back. */

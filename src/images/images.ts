@@ -14,6 +14,7 @@ import {
   type ImageNames,
   type ImageTarget,
 } from './build-context.js';
+import { withPackageStages } from './extra-packages.js';
 import { DEFAULT_SUITE, type Suite } from './packages.js';
 import { buildInOrder, forSuite, sliceForTarget } from './stages.js';
 import type { Engine } from '../docker/engine.js';
@@ -58,7 +59,7 @@ export async function ensureImages(engine: Engine, options: ImageOptions = {}): 
   const stop = new AbortController();
   const signal = options.signal ? AbortSignal.any([options.signal, stop.signal]) : stop.signal;
   const failures: unknown[] = [];
-  const dockerfile = forSuite(readFileSync(join(composeDir, 'Dockerfile'), 'utf8'), suite);
+  const dockerfile = withPackageStages(forSuite(readFileSync(join(composeDir, 'Dockerfile'), 'utf8'), suite), missing);
   const wanted = new Map<string, string>(missing.map((target) => [target, imageName(target, tag)]));
   const build = async (target: string) => {
     if (signal.aborted) return;

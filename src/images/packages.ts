@@ -1,5 +1,6 @@
 import { shellQuoted } from '../core/shell.js';
 import type { ImageTarget } from './build-context.js';
+import { stageOf } from './extra-packages.js';
 
 /** The Debian releases whose packages can make the images of a stack, oldest first. */
 export const SUITES = ['bullseye', 'bookworm', 'trixie', 'forky'] as const;
@@ -40,14 +41,14 @@ const PROGRAM_OF: Readonly<Record<ImageTarget, Program>> = {
 
 /** Whether an image has Patroni in it. PostgreSQL decides the suite of such an image: Patroni is only Python. */
 export function hasPatroni(target: ImageTarget): boolean {
-  return target === 'patroni' || target.startsWith('patroni-');
+  return stageOf(target) === 'patroni' || target.startsWith('patroni-');
 }
 
 /** The suite that an image of the stack is built from. */
 export function suiteOfImage(packages: Packages, target: ImageTarget): Suite {
   // Old programs run on a newer Debian, but not the other way round.
   if (hasPatroni(target)) return packages.postgresqlUpgrade ?? suiteOf(packages, 'postgresql');
-  return suiteOf(packages, PROGRAM_OF[target] ?? target);
+  return suiteOf(packages, PROGRAM_OF[stageOf(target)] ?? stageOf(target));
 }
 
 /** The suite that a program comes from. */

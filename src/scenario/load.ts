@@ -9,6 +9,8 @@ import { listProfiles, loadProfile, profileName } from '../topology/profile.js';
 import type { WrittenPackages } from '../topology/packages.js';
 import type { ReplicationMode } from '../topology/replication-modes.js';
 import { listTopologies, topologyOf } from '../topology/topology.js';
+import { addOnsOf } from '../topology/add-ons/registry.js';
+import { withImpliedAddOns } from './implied-add-ons.js';
 import { checkScenario } from './check.js';
 import { versionIssues } from './checks/versions.js';
 import { stepVariant } from './step-variant.js';
@@ -57,6 +59,7 @@ export async function parseScenario(text: string, file: string, options: LoadOpt
   if (userStack) scenario.stack = inPlaceOf(scenario.stack, userStack, source);
   const given = Object.entries(chosen).filter(([, value]) => value !== undefined);
   Object.assign(scenario.stack, Object.fromEntries(given));
+  scenario.stack = withImpliedAddOns(scenario);
   // On a compose project of the user a scenario that does not fit is skipped, so that the others go on.
   const problems = userStack?.project || hasRun ? [] : await problemsOnStack(scenario, source, checksVersions);
   if (problems.length > 0) throw refusal(file, problems, INVALID);
@@ -105,6 +108,10 @@ export async function problemsOnStack(scenario: Scenario, source: Places, checks
   if (unknown.length > 0) return unknown;
   const context = { topology: await topologyOf(scenario.stack), profile: await loadProfile(profile) };
   const issues = [...checkScenario(scenario, context), ...(checksVersions ? versionIssues(scenario, context) : [])];
+  for (const { key, addOn, value } of addOnsOf(scenario.stack)) {
+    const message = addOn.problem?.(context.topology, value);
+    if (message) issues.push({ path: ['stack', key], message });
+  }
   return issues.map(({ path, atKey, message }) => {
     const written = asWritten(path, source);
     return { ...(atKey ? source.atKey(written) : source.at(written)), message };

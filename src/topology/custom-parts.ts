@@ -6,6 +6,8 @@ import { z } from 'zod';
 import { isDcs } from '../components/dcs-models.js';
 import { UsageError } from '../core/errors.js';
 import { stateDirectory } from '../core/paths.js';
+import type { StackPlan } from './add-ons/add-on.js';
+import { addOnsOf, addOnsShape, type AddOnValues } from './add-ons/registry.js';
 import { readCompose } from './compose-services.js';
 import { isProxy, withCustomHaproxy } from './custom-haproxy.js';
 import { withPgbouncer, withPgbouncerInFront } from './custom-pgbouncer.js';
@@ -38,9 +40,10 @@ export const customPartsShape = {
     .enum(['beside', 'before-haproxy'])
     .optional()
     .describe('Where PgBouncer runs: beside each PostgreSQL (the default), or once, in front of HAProxy.'),
+  ...addOnsShape,
 };
 
-export interface CustomParts {
+export interface CustomParts extends AddOnValues {
   nodes?: number | undefined;
   dcsNodes?: number | undefined;
   haproxy?: string | undefined;
@@ -48,8 +51,8 @@ export interface CustomParts {
   pgbouncerPlace?: 'beside' | 'before-haproxy' | undefined;
 }
 
-/** Whether a stack differs from its topology in what it consists of. */
-export function hasCustomParts({ nodes, dcsNodes, haproxy, pgbouncer, pgbouncerPlace }: CustomParts): boolean {
+/** Whether a stack differs from its topology in its nodes or proxies. */
+export function changesServices({ nodes, dcsNodes, haproxy, pgbouncer, pgbouncerPlace }: CustomParts): boolean {
   return [nodes, dcsNodes, haproxy, pgbouncer, pgbouncerPlace].some((part) => part !== undefined);
 }
 
@@ -62,7 +65,7 @@ export function hasCustomParts({ nodes, dcsNodes, haproxy, pgbouncer, pgbouncerP
 export function withCustomParts(topology: Topology, own: CustomParts, pooled: Topology): Topology {
   const { nodes, dcsNodes, haproxy, pgbouncer = {} } = own;
   const place = own.pgbouncerPlace ?? (own.pgbouncer && 'beside');
-  refuseFixed(topology, own);
+  if (changesServices(own)) refuseFixed(topology, own);
   const { services, networks = {} } = readCompose(topology.composeFile);
   const dcs = topology.services.find(({ role }) => isDcs(role))?.role;
   let stack: StackServices = { services: topology.services, compose: services };
@@ -74,16 +77,16 @@ export function withCustomParts(topology: Topology, own: CustomParts, pooled: To
   if (place === 'before-haproxy') ({ routes, ...stack } = withPgbouncerInFront(stack, routes, pgbouncer, pooled));
   const { dataDiskFile, ...rest } = topology;
   const volumes = (file: string) => volumesOf(stack.services, file);
-  const changed: Topology = {
-    ...rest,
-    routes,
-    services: stack.services,
-    composeFile: written({ services: stack.compose, networks, volumes: volumes(topology.composeFile) }),
+  const plan = addOnsOf(own).reduce<StackPlan>((before, { addOn, value }) => addOn.apply(before, value), {
+    topology: { ...rest, routes, services: stack.services },
+    compose: stack.compose,
+    volumes: volumes(topology.composeFile),
+  });
+  return {
+    ...plan.topology,
+    composeFile: written({ services: plan.compose, networks, volumes: plan.volumes }),
     ...(dataDiskFile === undefined ? {} : { dataDiskFile: written({ volumes: volumes(dataDiskFile) }) }),
   };
-  // That one has other parts.
-  delete changed.withRoutes;
-  return changed;
 }
 
 /** Clients of their own and PgBouncers know the nodes by name. */
@@ -104,7 +107,8 @@ function refuseFixed({ name, services }: Topology, { haproxy, dcsNodes = 1 }: Cu
 /** The volumes of these services as a compose file has them, with copies of the first one for those that are new. */
 function volumesOf(services: Topology['services'], file: string): Record<string, unknown> {
   const { volumes } = readCompose(file);
-  const like = (name: string) => Object.keys(volumes).find((known) => known === name.replace(/\d+$/, '1'));
+  const like = (name: string) =>
+    name in volumes ? name : Object.keys(volumes).find((known) => known === name.replace(/\d+$/, '1'));
   const found = services.flatMap(({ name }) => {
     const first = like(name);
     return first === undefined ? [] : [[name, copyAs(volumes[first], first, name)] as const];

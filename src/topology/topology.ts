@@ -2,7 +2,8 @@ import { dirname, join, resolve } from 'node:path';
 import { composeDirectory } from '../core/paths.js';
 import { refusal } from '../core/yaml/source.js';
 import { namesIn, readDescription } from './descriptions.js';
-import { hasCustomParts, withCustomParts, type CustomParts } from './custom-parts.js';
+import { addOnsOf } from './add-ons/registry.js';
+import { changesServices, withCustomParts, type CustomParts } from './custom-parts.js';
 import { WITH_PGBOUNCER } from './custom-pgbouncer.js';
 import { topologyOfProject, type ProjectDescription } from './project.js';
 import { routeProblems } from '../components/topology-routes.js';
@@ -56,10 +57,18 @@ export async function topologyOf(
 ): Promise<Topology> {
   if (stack.project) return topologyOfProject(stack.project);
   const named = await loadTopology(stack.topology);
-  if (hasCustomParts(stack))
-    return withCustomParts(named, stack, await loadTopology(WITH_PGBOUNCER[stack.pgbouncerPlace ?? 'beside']));
+  const isChanged = changesServices(stack);
+  const base = isChanged ? named : await havingRoutes(named, stack.routes);
+  if (!isChanged && addOnsOf(stack).length === 0) return base;
+  const changed = withCustomParts(base, stack, await loadTopology(WITH_PGBOUNCER[stack.pgbouncerPlace ?? 'beside']));
+  // That one has other parts.
+  if (isChanged) delete changed.withRoutes;
+  return changed;
+}
+
+async function havingRoutes(named: Topology, routes: readonly string[] = []): Promise<Topology> {
   if (named.withRoutes === undefined) return named;
-  const missing = (stack.routes ?? []).filter((name) => !(name in named.routes));
+  const missing = routes.filter((name) => !(name in named.routes));
   if (missing.length === 0) return named;
   const larger = await loadTopology(named.withRoutes);
   return missing.some((name) => name in larger.routes) ? larger : named;

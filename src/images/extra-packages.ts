@@ -1,0 +1,40 @@
+import type { ImageTarget } from './build-context.js';
+import { sliceForTarget } from './stages.js';
+
+/**
+ * Any stage of the Dockerfile can have further Debian packages on top. They follow its name after dots:
+ * `patroni-consul.faketime.pgbackrest`. So the Dockerfile needs no stage for each combination.
+ */
+
+/** The name of an image of ours, with these packages too. */
+export function withDebianPackages(image: string, packages: readonly string[]): string {
+  return image.replace(/^[^:]+/, (name) => {
+    const [stage = '', ...present] = name.split('.');
+    return [stage, ...new Set([...present, ...packages].sort())].join('.');
+  });
+}
+
+/** The stage of the Dockerfile that an image is made from. */
+export function stageOf(target: ImageTarget): string {
+  return target.replace(/\..*/, '');
+}
+
+/** The Dockerfile with a stage for each of these targets that has further packages. */
+export function withPackageStages(dockerfile: string, targets: readonly ImageTarget[]): string {
+  const added = targets.flatMap((target) => {
+    const [stage = '', ...packages] = target.split('.');
+    if (packages.length === 0) return [];
+    const user =
+      sliceForTarget(dockerfile, stage)
+        .match(/^USER .*/gm)
+        ?.at(-1) ?? 'USER root';
+    const install = `apt-get update && apt-get install ${packages.join(' ')}`;
+    return [
+      `FROM ${stage} AS ${target}`,
+      'USER root',
+      `RUN ${install} && rm -rf /var/lib/apt/lists/* /var/cache/apt/*.bin`,
+      user,
+    ];
+  });
+  return dockerfile + added.map((line) => `${line}\n`).join('');
+}

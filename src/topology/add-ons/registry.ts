@@ -1,0 +1,26 @@
+import type { z } from 'zod';
+import type { AddOn } from './add-on.js';
+
+/** By their key below `stack:`, in the order in which they are applied. */
+const ADD_ONS = {};
+
+type Shapes<All> = {
+  [Key in keyof All]: All[Key] extends { schema: infer S extends z.ZodType } ? z.ZodOptional<S> : never;
+};
+
+const entries = Object.entries<AddOn>(ADD_ONS);
+
+/** The keys of a scenario's `stack` for add-ons. */
+export const addOnsShape = Object.fromEntries(entries.map(([key, { schema }]) => [key, schema.optional()])) as Shapes<
+  typeof ADD_ONS
+>;
+
+export type AddOnValues = { [Key in keyof typeof ADD_ONS]?: z.output<(typeof addOnsShape)[Key]> };
+
+/** The add-ons that a stack asks for. */
+export function addOnsOf(stack: AddOnValues): { key: string; addOn: AddOn; value: unknown }[] {
+  const values: Readonly<Record<string, unknown>> = stack;
+  return entries
+    .map(([key, addOn]) => ({ key, addOn, value: values[key] }))
+    .filter(({ value }) => value !== undefined && value !== false);
+}
