@@ -6,5 +6,5 @@ import { isFault, singleSteps } from './steps.js';
 export function withImpliedAddOns({ stack, steps }: Pick<Scenario, 'stack' | 'steps'>): Scenario['stack'] {
   if (stack.project) return stack;
   const faults = singleSteps(steps).filter(isFault);
-  return faults.reduce((known, step) => ({ ...faultOf(step).addOns, ...known }), stack);
+  return faults.reduce((known, { step }) => ({ ...faultOf(step).addOns, ...known }), stack);
 }
