@@ -1,7 +1,8 @@
 import type { HistoryEvent } from '../../history/events.js';
 import type { Scenario } from '../../scenario/schema.js';
 import type { RunDirectory } from '../directory.js';
-import type { RunOptions, RunOutcome } from '../run.js';
+import type { RunOptions } from '../run-state.js';
+import type { RunOutcome } from '../run.js';
 
 /** A scenario, a seed and a phase of the HA loop, with the stack that it needs and the place of its reports. */
 export interface Job extends Pick<

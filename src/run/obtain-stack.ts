@@ -1,0 +1,31 @@
+import { withoutApplyDelay } from './apply-delay.js';
+import { awaitCaughtUp, awaitWhole } from './conditions.js';
+import { startStack, type RunningStack } from './start-stack.js';
+import { runStartOf } from './run-start.js';
+import { createTables } from './tables.js';
+import { targetsOf } from './targets.js';
+import { renewStack } from './renew-stack.js';
+import { stamp, type RunState } from './run-state.js';
+
+/** Returns a shared stack, renewed if it was used, or a stack of its own, which is released last. */
+export async function obtainStack(run: RunState): Promise<RunningStack & { used: boolean }> {
+  const { engine, stacks, scenario, topology, settings, seed } = run.options;
+  const request = { topology, settings, seed, fresh: scenario.stack.fresh };
+  const stack = stacks ? await stacks.get(request) : { ...(await startDedicatedStack(run)), used: false };
+  run.record({ ...runStartOf(run.options, stack, run.startedAt), ...stamp(run, 'runner') });
+  const targets = targetsOf(stack.cluster, scenario.stack.routes);
+  await withoutApplyDelay(settings, targets, async (hasDelay) => {
+    if (stack.used) await renewStack(engine, stack.cluster, { settings, targets }, run);
+    else await createTables(targets);
+    if (hasDelay && !stack.used) await awaitCaughtUp({ ...targets, consumers: [] }, run);
+  });
+  // Patroni promotes no replica before it has named the synchronous standbys, which takes two HA cycles.
+  if (!stack.used && settings.synchronousMode !== false) await awaitWhole(stack.cluster, run.signal);
+  return stack;
+}
+
+function startDedicatedStack(run: RunState): Promise<RunningStack> {
+  const { engine, images, topology, settings, seed, keep, project } = run.options;
+  const options = { engine, images, topology, settings, keep, seed, project, signal: run.signal };
+  return startStack(options, run.cleanup, (items) => run.record({ kind: 'leftovers', ...stamp(run, 'engine'), items }));
+}

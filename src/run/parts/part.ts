@@ -1,0 +1,37 @@
+import type { ClockOffset } from '../../core/clock.js';
+import type { Injector } from '../../faults/injector.js';
+import type { RunState } from '../run-state.js';
+import type { RunningStack } from '../start-stack.js';
+import type { Targets } from '../targets.js';
+
+/** A whole cluster that has the ledger's tables. */
+export interface ReadyStack extends RunningStack {
+  targets: Targets;
+  /** Whether an earlier run has used this stack. */
+  used: boolean;
+}
+
+/** A stack that is observed and under load. */
+export interface LoadedStack extends ReadyStack {
+  injector: Injector;
+  engineClock: ClockOffset;
+}
+
+/** In the order of a run. A hook that throws ends the run, so whatever a part starts belongs into `run.cleanup`. */
+export interface PartHooks {
+  /** Nothing has been started: the place to refuse or skip the run. */
+  beforeStack?: () => Promise<void> | void;
+  /** Nothing observes the cluster yet, and there is no load. */
+  stackReady?: (stack: ReadyStack) => Promise<void> | void;
+  /** The first write was acknowledged. The steady phase follows. */
+  loadStarted?: (stack: LoadedStack) => Promise<void> | void;
+  /** The load has been steady. */
+  beforeFaults?: (stack: LoadedStack) => Promise<void> | void;
+  /** The faults are healed and the load still runs. Other writers must stop here, so that the replicas catch up. */
+  beforeDrain?: (stack: LoadedStack) => Promise<void> | void;
+  /** The ledgers are in the history, and the stack is still up. */
+  afterFinalRead?: (stack: LoadedStack) => Promise<void> | void;
+}
+
+/** Something that only some runs do. It is called once for each run, and returns null if the run does not need it. */
+export type RunPart = (run: RunState) => PartHooks | null;

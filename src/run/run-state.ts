@@ -1,0 +1,60 @@
+import type { Clock, ClockOrigin } from '../core/clock.js';
+import type { Cleanup } from '../core/cleanup.js';
+import type { PollRate } from '../history/poll-rate.js';
+import type { HistoryEvent, RecordEvent } from '../history/events.js';
+import type { Recorder } from '../history/recorder.js';
+import type { Scenario } from '../scenario/schema.js';
+import type { Engine } from '../docker/engine.js';
+import type { StackImages } from '../images/images.js';
+import type { ResolvedStack } from '../topology/resolve-stack.js';
+import type { RunDirectory } from './directory.js';
+import type { UserProject } from './start-stack.js';
+import type { StackPool } from './stack-pool.js';
+import type { ClusterView } from './view.js';
+
+export interface RunOptions extends ResolvedStack, UserProject {
+  scenario: Scenario;
+  engine: Engine;
+  images: StackImages;
+  seed: number;
+  /** Parent of the run directories. */
+  out: string;
+  /** An existing directory to use instead of a new one below `out`. */
+  directory?: RunDirectory | undefined;
+  /** Keep the stack running after the run. */
+  keep: boolean;
+  /** The pool whose stack the run shares with others. Without a pool the run has a stack of its own. */
+  stacks?: StackPool | undefined;
+  /** Wait from an HA cycle of the leader to the faults, as a share (0 to 1) of loop_wait. Random in campaigns. */
+  loopShare?: number | undefined;
+  /** The command that repeats the run; `run` with its options by default. */
+  reproduce?: string | undefined;
+  /** Aborted with the reason when the user stops the run. */
+  signal: AbortSignal;
+  /** Called with every event as it is recorded. */
+  onEvent?: (event: HistoryEvent) => void;
+}
+
+/** The state that the phases and the parts of one run share. */
+export interface RunState {
+  readonly options: RunOptions;
+  readonly directory: RunDirectory;
+  readonly startedAt: Date;
+  readonly origin: ClockOrigin;
+  readonly clock: Clock;
+  readonly recorder: Recorder;
+  readonly record: RecordEvent;
+  readonly view: ClusterView;
+  readonly pollRate: PollRate;
+  /** Closed at the end of the run, however it ends. */
+  readonly cleanup: Cleanup;
+  /** Aborted when the user stops the run, or by `crash`. */
+  readonly signal: AbortSignal;
+  /** Ends the run with an error of work in the background. */
+  readonly crash: (error: Error) => void;
+}
+
+/** The time and the source of an event that happens now. */
+export function stamp({ clock }: Pick<RunState, 'clock'>, src: string): { t: number; unc: number; src: string } {
+  return { t: clock.now(), unc: 0, src };
+}
