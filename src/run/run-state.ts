@@ -3,13 +3,14 @@ import type { Cleanup } from '../core/cleanup.js';
 import type { PollRate } from '../history/poll-rate.js';
 import type { HistoryEvent, RecordEvent } from '../history/events.js';
 import type { Recorder } from '../history/recorder.js';
-import type { Scenario } from '../scenario/schema.js';
+import type { Scenario, Step } from '../scenario/schema.js';
 import type { Engine } from '../docker/engine.js';
 import type { StackImages } from '../images/images.js';
 import type { ResolvedStack } from '../topology/resolve-stack.js';
 import type { RunDirectory } from './directory.js';
 import type { UserProject } from './start-stack.js';
 import type { StackPool } from './stack-pool.js';
+import type { Targets } from './targets.js';
 import type { ClusterView } from './view.js';
 
 export interface RunOptions extends ResolvedStack, UserProject {
@@ -29,6 +30,8 @@ export interface RunOptions extends ResolvedStack, UserProject {
   loopShare?: number | undefined;
   /** The command that repeats the run; `run` with its options by default. */
   reproduce?: string | undefined;
+  /** Called when the load is steady, for steps that are not known before. It adds each to the scenario's. */
+  liveSteps?: ((run: RunState, targets: Targets) => AsyncIterable<Step>) | undefined;
   /** Aborted with the reason when the user stops the run. */
   signal: AbortSignal;
   /** Called with every event as it is recorded. */

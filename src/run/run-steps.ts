@@ -1,7 +1,7 @@
 import { sleep } from '../core/wait.js';
 import type { Injector } from '../faults/injector.js';
-import type { FaultStep, Hold, Scenario } from '../scenario/schema.js';
-import { singleSteps } from '../scenario/steps.js';
+import type { FaultStep, Hold, Scenario, Step } from '../scenario/schema.js';
+import { singleSteps, type SingleStep } from '../scenario/steps.js';
 import { awaitCondition, failedOver, type ConditionContext } from './conditions.js';
 import type { ClusterView } from './view.js';
 
@@ -12,8 +12,14 @@ export interface StepContext extends ConditionContext {
   awaitRecovered: () => Promise<boolean>;
 }
 
+/** The next step is asked for when the one before it is over. It may not be known earlier. */
+type Steps = Iterable<Step> | AsyncIterable<Step>;
+
 /** Runs the steps of a scenario in order, once for each of its rounds. */
-export async function runRounds({ steps, rounds }: Scenario, context: StepContext): Promise<void> {
+export async function runRounds(
+  { steps, rounds }: { steps: Steps } & Pick<Scenario, 'rounds'>,
+  context: StepContext,
+): Promise<void> {
   for (let round = 1; round <= rounds; round += 1) {
     context.view.oldLeader = context.view.leader ?? context.view.lastLeader;
     await runSteps(steps, context);
@@ -23,8 +29,8 @@ export async function runRounds({ steps, rounds }: Scenario, context: StepContex
   }
 }
 
-async function runSteps(steps: Scenario['steps'], context: StepContext): Promise<void> {
-  const numbers = new Map(singleSteps(steps).map(({ step }, number) => [step, number]));
+async function runSteps(steps: Steps, context: StepContext): Promise<void> {
+  const numbers = new Map<SingleStep, number>();
   let last = now(context);
   const inject = async (step: FaultStep) => {
     const before = now(context);
@@ -32,7 +38,8 @@ async function runSteps(steps: Scenario['steps'], context: StepContext): Promise
     await context.injector.inject(step, numbers.get(step));
     await hold(step.hold, before, context);
   };
-  for (const step of steps) {
+  for await (const step of steps) {
+    for (const single of singleSteps([step])) numbers.set(single.step, numbers.size);
     if ('fault' in step) await inject(step);
     else if ('parallel' in step) await allOf(step.parallel.map(inject));
     else if ('heal' in step) await context.injector.heal(step.heal);

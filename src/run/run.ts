@@ -160,7 +160,8 @@ class Run implements RunState {
     const whole = () => recovery(cluster, { view: this.view, clock: this.clock }, context.stuckNode);
     const awaitRecovered = () =>
       withoutApplyDelay(settings, targets, () => awaitCondition('recovered', 'recovered', whole(), context));
-    await runRounds(scenario, { ...context, injector, view: this.view, awaitRecovered });
+    const steps = this.options.liveSteps?.(this, targets) ?? scenario.steps;
+    await runRounds({ ...scenario, steps }, { ...context, injector, view: this.view, awaitRecovered });
 
     this.enter('recover');
     await injector.heal('all');
