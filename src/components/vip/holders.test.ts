@@ -1,4 +1,5 @@
 import { Readable } from 'node:stream';
+import Docker from 'dockerode';
 import { expect, it } from 'vitest';
 import type { Engine } from '../../docker/engine.js';
 import type { StackNode } from '../cluster.js';
@@ -10,6 +11,7 @@ const ADDRESSES: Record<string, string> = { holder: ' 192.0.2.1/24', standby: ' 
 const docker = {
   getContainer: (id: string) => ({
     inspect: () => ({ State: { Running: id !== 'stopped', Paused: id === 'paused' } }),
+    modem: new Docker().modem,
     exec: () => {
       const text = ADDRESSES[id];
       if (text === undefined) throw new Error('exec failed');

@@ -1,4 +1,5 @@
-import type Docker from 'dockerode';
+import { Readable } from 'node:stream';
+import Docker from 'dockerode';
 import { RUN_LABEL } from '../../docker/labels.js';
 
 interface HelperRequest {
@@ -94,6 +95,7 @@ export class FakeEngine {
         done(`update ${JSON.stringify(limits)} of`, () => (this.memoryLimit = limits.Memory ?? 0)),
       stats: () => Promise.resolve(this.usage()),
       inspect: () => Promise.resolve({ ...inspectionOf(state, this.labels), HostConfig: this.limits }),
+      modem: new Docker().modem,
       exec: ({ Cmd }: { Cmd: string[] }) => Promise.resolve(this.execution(id, Cmd.join(' '))),
     };
   }
@@ -112,10 +114,10 @@ export class FakeEngine {
         await this.before(`exec in ${id}`);
         this.log.push(`exec in ${id}: ${command}`);
         try {
-          return [framed(this.print(command, id))];
+          return Readable.from([framed(this.print(command, id))]);
         } catch (error) {
           exitCode = 1;
-          return [framed((error as Error).message)];
+          return Readable.from([framed((error as Error).message)]);
         }
       },
       inspect: () => Promise.resolve({ ExitCode: exitCode }),
