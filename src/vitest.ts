@@ -4,8 +4,10 @@ import { join } from 'node:path';
 import { test, type TestContext } from 'vitest';
 import { InterruptedError } from './core/errors.js';
 import { withLinksInto } from './library/attachment.js';
+import type { ClusterOptions, TestCluster } from './library/cluster.js';
 import { explain } from './library/explain.js';
 import { runScenario, type RunScenarioOptions } from './library/run-scenario.js';
+import { startCluster } from './library/start-cluster.js';
 import type { RunOutcome } from './library/outcome.js';
 import type { ScenarioInput } from './scenario/schema.js';
 
@@ -37,9 +39,41 @@ export function scenarioTest(
   test(title, { timeout: timeoutMs }, async (context) => {
     const outcome = await runInTest(scenario, run, context);
     await attach(outcome, context);
-    if (outcome.result.verdict !== 'pass' || outcome.failure) throw await failureOf(outcome);
+    await requirePass(outcome);
     await inspect?.(outcome);
   });
+}
+
+/**
+ * A fixture for `test.extend` that gives each test a cluster of its own, and removes it however the test ends. The
+ * bring-up counts toward the test's timeout. A test that calls `finish` gets the report attached, and decides what the
+ * verdict means. Any other test fails on every verdict but `pass`.
+ */
+export function clusterFixture(
+  options: Omit<ClusterOptions, 'signal'> = {},
+): (context: TestContext, use: (cluster: TestCluster) => Promise<void>) => Promise<void> {
+  // Vitest reads the dependencies of a fixture from this destructuring.
+  return async ({ task, signal, annotate, onTestFinished }, use) => {
+    const starting = startCluster({ title: task.name, ...options, signal });
+    // Vitest does not tear down a fixture whose test timed out during its set-up.
+    onTestFinished(() => starting.then(({ stop }) => stop(), nothing), CLEAN_UP_MS);
+    const cluster = await starting;
+    const ended = { byTest: false };
+    const stop = () => {
+      ended.byTest = true;
+      return cluster.stop();
+    };
+    const finish = async () => {
+      ended.byTest = true;
+      const outcome = await cluster.finish();
+      // Vitest takes no attachment from a hook, or after a timeout.
+      if (task.result?.state === 'run') await attach(outcome, { annotate });
+      return outcome;
+    };
+    await annotate(`report: ${join(cluster.directory, 'report.html')}`, 'patroni-chaos');
+    await use({ ...cluster, finish, stop, [Symbol.asyncDispose]: stop });
+    if (!ended.byTest && task.result?.state === 'pass') await requirePass(await cluster.finish());
+  };
 }
 
 function nameOf(scenario: string | ScenarioInput): string {
@@ -59,7 +93,7 @@ async function runInTest(
   return running;
 }
 
-async function attach({ result, directory }: RunOutcome, { annotate }: TestContext): Promise<void> {
+async function attach({ result, directory }: RunOutcome, { annotate }: Pick<TestContext, 'annotate'>): Promise<void> {
   await annotate(`${result.verdict}: ${result.headline}`, 'patroni-chaos');
   const own = await mkdtemp(join(tmpdir(), 'patroni-chaos-'));
   try {
@@ -74,10 +108,11 @@ async function attach({ result, directory }: RunOutcome, { annotate }: TestConte
 }
 
 /** The summary says it all: a stack trace into this package would only bury it. */
-async function failureOf(outcome: RunOutcome): Promise<Error> {
+async function requirePass(outcome: RunOutcome): Promise<void> {
+  if (outcome.result.verdict === 'pass' && !outcome.failure) return;
   const error = new Error(await explain(outcome), { cause: outcome.failure ?? undefined });
   error.stack = `${error.name}: ${error.message}`;
-  return error;
+  throw error;
 }
 
 /** The caller that awaits the run learns how it ended; here only that it ended matters. */

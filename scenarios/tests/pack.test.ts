@@ -70,7 +70,9 @@ describe('npm pack', () => {
   it('can be imported without vitest', async () => {
     const script = `import * as chaos from 'patroni-chaos'; process.stdout.write(Object.keys(chaos).sort().join(' '))`;
     const { stdout, stderr } = await inFolder('node', '--input-type=module', '-e', script);
-    expect(stdout, stderr).toBe('ChaosError EnvironmentError InterruptedError UsageError defineScenario runScenario');
+    expect(stdout, stderr).toBe(
+      'ChaosError EnvironmentError InterruptedError UsageError defineScenario runScenario startCluster',
+    );
   });
 
   it('has types that need no other package than vitest, and a vitest entry that works with it', async () => {

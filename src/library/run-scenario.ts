@@ -1,18 +1,11 @@
-import { resolve } from 'node:path';
-import { asChaosError, ChaosError, InterruptedError } from '../core/errors.js';
-import { freshSeed } from '../core/random.js';
 import type { HistoryEvent } from '../history/events.js';
-import { runScenario as carryOut } from '../run/run.js';
 import { findScenario } from '../scenario/find.js';
 import { loadScenarioFile, scenarioFrom, type Chosen } from '../scenario/load.js';
 import type { ScenarioInput } from '../scenario/schema.js';
-import { pinSource } from '../scenario/to-run.js';
-import { provideImages } from '../setup/stack-images.js';
 import type { Packages, Suite } from '../images/packages.js';
 import type { ReplicationMode } from '../topology/replication-modes.js';
-import { imageNeeds, resolveStack } from '../topology/resolve-stack.js';
-import { makeReady } from './make-ready.js';
 import type { RunOutcome } from './outcome.js';
+import { prepareAndRun } from './prepare-and-run.js';
 
 /** How to run a scenario. The defaults are those of the command line. */
 export interface RunScenarioOptions {
@@ -57,43 +50,9 @@ export interface RunScenarioOptions {
  * @throws ChaosError with `exitCode` 64: the scenario is wrong, the message lists all problems; 3: the run could not
  *   begin (no Docker engine, images cannot be built), with a `hint`; 130: `signal` was aborted before the run began.
  */
-export async function runScenario(
-  scenario: string | ScenarioInput,
-  options: RunScenarioOptions = {},
-): Promise<RunOutcome> {
-  const { signal } = options;
-  const interrupted = new AbortController();
-  const interrupt = () => {
-    const reason: unknown = signal?.reason;
-    interrupted.abort(reason instanceof ChaosError ? reason : new InterruptedError('its caller'));
-  };
-  if (signal?.aborted) interrupt();
-  signal?.addEventListener('abort', interrupt);
-  try {
-    return await prepareAndRun(scenario, { ...options, signal: interrupted.signal });
-  } catch (error) {
-    throw asChaosError(error);
-  } finally {
-    signal?.removeEventListener('abort', interrupt);
-  }
-}
-
-async function prepareAndRun(
-  scenario: string | ScenarioInput,
-  options: RunScenarioOptions & { signal: AbortSignal },
-): Promise<RunOutcome> {
-  const { out = 'reports', seed = freshSeed(), profile, keep = false, install = false, onEvent } = options;
-  const { replication, suite, versions, patroniSource, log = () => undefined, signal } = options;
-  const loaded = await load(scenario, { replication, suite, versions, patroniSource });
-  const { stack } = loaded;
-  if (profile !== undefined) stack.profile = profile;
-  await pinSource(loaded);
-  const { topology, settings } = await resolveStack(stack);
-  signal.throwIfAborted();
-  const { engine, images } = await makeReady({ install, log, signal });
-  await provideImages(engine, imageNeeds([{ topology, settings }]), { log, signal });
-  const run = { scenario: loaded, topology, settings, engine, images, seed, out: resolve(out), keep, signal };
-  return carryOut({ ...run, ...(onEvent ? { onEvent } : {}) });
+export function runScenario(scenario: string | ScenarioInput, options: RunScenarioOptions = {}): Promise<RunOutcome> {
+  const { replication, suite, versions, patroniSource } = options;
+  return prepareAndRun(() => load(scenario, { replication, suite, versions, patroniSource }), options);
 }
 
 async function load(scenario: string | ScenarioInput, chosen: Chosen) {

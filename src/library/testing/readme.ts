@@ -9,11 +9,11 @@ export interface Example {
 }
 
 /** Where people look for examples. */
-const PAGES = ['docs/scenarios.md', 'docs/ci.md'];
+const PAGES = ['docs/scenarios.md', 'docs/ci.md', 'docs/application.md'];
 
 /** The TypeScript examples of the manual, as they stand there. */
 export function readmeExamples(): Example[] {
-  return blocks('ts').flatMap((text) => {
+  return blocks('ts', PAGES).flatMap((text) => {
     const [, name] = /^\/\/ (\S+)\n/.exec(text) ?? [];
     return name === undefined ? [] : [{ name, text }];
   });
@@ -21,12 +21,12 @@ export function readmeExamples(): Example[] {
 
 /** Their YAML examples that are whole scenarios. */
 export function readmeScenarios(): string[] {
-  return blocks('yaml').filter((text) => /^expect:/m.test(text));
+  return blocks('yaml', ['docs/scenarios.md']).filter((text) => /^expect:/m.test(text));
 }
 
-function blocks(language: string): string[] {
+function blocks(language: string, pages: readonly string[]): string[] {
   const pattern = new RegExp(`^\`\`\`${language}\\n(.*?)^\`\`\`$`, 'gms');
-  return PAGES.flatMap((page) => {
+  return pages.flatMap((page) => {
     const text = readFileSync(join(packageRoot(), page), 'utf8');
     return [...text.matchAll(pattern)].map(([, block = '']) => block);
   });
