@@ -33,12 +33,7 @@ bootstrap:
         wal_log_hints: 'on'
         wal_keep_size: 128MB
         hot_standby: 'on'
-  initdb:
-    - encoding: UTF8
-    - locale: C.UTF-8
-    - data-checksums
-    # The container may be killed at any time, but the kernel is not. So nothing is lost without fsync.
-    - no-sync
+  initdb: ${INITDB}
   post_bootstrap: /opt/patroni/post-bootstrap
 
 postgresql:
