@@ -8,6 +8,7 @@ import type { RunPhase } from '../history/events.js';
 import type { Scenario } from '../scenario/schema.js';
 import { isFault, singleSteps, type SingleStep } from '../scenario/steps.js';
 import { topologyOf } from '../topology/topology.js';
+import { membersAt } from '../components/sites.js';
 
 /** Expectations for the live view: from the scenario, the model, and the scenario's last run in the same folder. */
 export async function livePlan(scenario: Scenario, out: string, suite: LiveSuite | null): Promise<LivePlan> {
@@ -17,7 +18,7 @@ export async function livePlan(scenario: Scenario, out: string, suite: LiveSuite
     { ms, why: 'last time' },
   ]);
   const { services } = await topologyOf(scenario.stack);
-  const [dcs, members] = [recordedDcs(services), services.filter(({ role }) => role === 'patroni').length];
+  const [dcs, members] = [recordedDcs(services), membersAt(services).length];
   const faultsMs = heldMs(scenario);
   return {
     scenario: scenario.name,

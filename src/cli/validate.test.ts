@@ -49,7 +49,7 @@ describe('a setting without effect', () => {
     ['patroni: { wal_level: logical }', 'belongs below stack.postgresql'],
     ['patroni: { use_pg_rewind: false }', 'belongs below stack.patroni.postgresql'],
     ['patroni: { watchdog: { mode: required } }', 'containers have no watchdog'],
-    ['patroni: { standby_cluster: { port: 1 } }', 'no other cluster to follow'],
+    ['patroni: { standby_cluster: { port: 1 } }', 'the topology standby-cluster has'],
     ['postgresql: { recovery_min_apply_delay: 1h }', 'stack.local.NODE.recovery_conf'],
   ])('is a warning at its line: %s', async (line, warning) => {
     const { exitCode, stdout } = await validate(

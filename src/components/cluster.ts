@@ -11,6 +11,8 @@ export type NodeRole = 'patroni' | DcsName | ProxyName | 'client' | ConsumerName
 export interface StackNode {
   name: string;
   role: NodeRole;
+  /** In a stack of two sites (sites.ts). */
+  site?: string;
   containerId: string;
   /**
    * Its address on the stack's network. A container may get another one with each start (observe/containers.ts follows

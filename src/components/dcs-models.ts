@@ -27,8 +27,13 @@ export function isDcs(role: string | undefined): role is DcsName {
 }
 
 /** The DCS among the nodes of a stack; null: it has none. */
-export function findDcs(nodes: readonly { role: string }[]): StackDcs | null {
-  const roles = nodes.map(({ role }) => role).filter(isDcs);
+export function findDcs(nodes: readonly { role: string; site?: string | undefined }[]): StackDcs | null {
+  // Two sites have one each, of the same size.
+  const first = nodes.find(({ role }) => isDcs(role));
+  const roles = nodes
+    .filter(({ site }) => site === first?.site)
+    .map(({ role }) => role)
+    .filter(isDcs);
   const [name] = roles;
   return name === undefined ? null : { model: DCS_MODELS[name], members: roles.length };
 }

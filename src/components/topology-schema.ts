@@ -4,6 +4,7 @@ import { CONSUMER_NAMES } from './consumer-models.js';
 import { DCS_NAMES } from './dcs-models.js';
 import { PROXY_NAMES } from './router-models.js';
 import { routesSchema } from './topology-routes.js';
+import { SITES } from './sites.js';
 
 const NODE_ROLES = [
   'patroni',
@@ -30,7 +31,14 @@ export const topologySchema = z.strictObject({
   composeFile: z.string().describe('Relative to the description; an absolute path once loaded.'),
   dataDiskFile: z.string().optional().describe('Added to composeFile where the setting dataDisk is not empty.'),
   services: z
-    .array(z.strictObject({ name: z.string(), role: z.enum(NODE_ROLES), ports: z.record(z.string(), port) }))
+    .array(
+      z.strictObject({
+        name: z.string(),
+        role: z.enum(NODE_ROLES),
+        site: z.enum(SITES).optional(),
+        ports: z.record(z.string(), port),
+      }),
+    )
     .min(1)
     .describe('One for each node; the name of the service is the name of the node and of its host.'),
   routes: routesSchema,

@@ -34,6 +34,8 @@ export interface FaultTraits {
   stopsService?: true;
   /** While it is in force, no replica takes over from a leader that dies. */
   stopsFailover?: true;
+  /** The role that it gives to its target, a site. */
+  siteBecomes?: 'primary' | 'standby';
   /** The failure mode if it hits the leader; null: no rule predicts the outage. */
   failureMode: (settings: FailureSettings) => FailureMode | null;
 }

@@ -24,6 +24,8 @@ import { replayPause } from './kinds/replay-pause.js';
 import { restart } from './kinds/restart.js';
 import { stop } from './kinds/stop.js';
 import { wipe } from './kinds/wipe.js';
+import { demoteSite } from './kinds/demote-site.js';
+import { promoteSite } from './kinds/promote-site.js';
 
 /** The only list of faults, in the order of scenarios/schema.json. */
 export const FAULTS = [
@@ -51,6 +53,8 @@ export const FAULTS = [
   minorUpgrade,
   majorUpgrade,
   blueGreenUpgrade,
+  promoteSite,
+  demoteSite,
 ] as const;
 
 /**

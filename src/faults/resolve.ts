@@ -10,6 +10,7 @@ import { patroniMembers, SYNCHRONOUS_ROLES, type PatroniMember } from '../compon
 import { nodeOf, patroniNodes, type Cluster, type StackNode } from '../components/cluster.js';
 import { isSelector, roleNamed, type Role } from './selectors.js';
 import { isRunning } from './undo/container-state.js';
+import { atSite, eachSite, isSite, siteOf } from '../components/sites.js';
 
 /** The context for resolving a target. */
 export interface ResolveContext {
@@ -18,6 +19,8 @@ export interface ResolveContext {
   random: Random;
   /** The node that led before the present leader; before a change, that one. null until one is known. */
   oldLeader: () => string | null;
+  /** The node that took the leader key last. With two sites, roles are those of its site. */
+  lastLeader?: () => string | null;
   signal: AbortSignal;
 }
 
@@ -43,7 +46,9 @@ export async function resolveTarget(target: string, context: ResolveContext): Pr
   });
 }
 
-async function select(role: Role, context: ResolveContext): Promise<StackNode[]> {
+async function select(role: Role, stack: ResolveContext): Promise<StackNode[]> {
+  if (isSite(role)) return stack.cluster.nodes.filter(({ site }) => site === role);
+  const context = { ...stack, cluster: atSite(stack.cluster, siteOf(stack.cluster.nodes, stack.lastLeader?.())) };
   const { cluster, random } = context;
   const oldLeader = context.oldLeader();
   const one = (nodes: readonly StackNode[]) => [pick(random, nodes)].filter((node) => node !== undefined);
@@ -51,7 +56,12 @@ async function select(role: Role, context: ResolveContext): Promise<StackNode[]>
     case 'leader':
       return withRole(context, ['leader', 'standby_leader']);
     case 'old-leader':
-      return oldLeader === null ? [] : [nodeOf(cluster, oldLeader)];
+      return oldLeader === null ? [] : [nodeOf(stack.cluster, oldLeader)];
+    case 'standby-leader': {
+      // A site that is down has none.
+      const of = (site: Cluster) => withRole({ ...stack, cluster: site }, ['standby_leader']).catch(() => []);
+      return (await Promise.all(eachSite(stack.cluster).map(of))).flat();
+    }
     case 'any-replica':
       return one(await withRole(context, REPLICA_ROLES));
     case 'all-replicas':

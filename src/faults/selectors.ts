@@ -19,6 +19,9 @@ export const SELECTORS = [
   'haproxy',
   'vip-holder',
   'vip-standby',
+  'standby-leader',
+  'first-site',
+  'second-site',
 ] as const;
 export type Selector = (typeof SELECTORS)[number];
 
@@ -46,7 +49,9 @@ function isFormer(selector: Selector): selector is FormerName {
 }
 
 /** The part of the cluster that a role belongs to. */
-export const PART_OF_ROLE: Readonly<Record<Selector, 'leader' | 'replica' | 'sync-standby' | 'dcs' | 'proxy'>> = {
+export const PART_OF_ROLE: Readonly<
+  Record<Selector, 'leader' | 'replica' | 'sync-standby' | 'dcs' | 'proxy' | 'several'>
+> = {
   leader: 'leader',
   'old-leader': 'leader',
   'any-replica': 'replica',
@@ -66,6 +71,9 @@ export const PART_OF_ROLE: Readonly<Record<Selector, 'leader' | 'replica' | 'syn
   haproxy: 'proxy',
   'vip-holder': 'proxy',
   'vip-standby': 'proxy',
+  'standby-leader': 'replica',
+  'first-site': 'several',
+  'second-site': 'several',
 };
 
 export function isSelector(target: string): target is Selector {

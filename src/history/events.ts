@@ -4,6 +4,7 @@ import type { FaultStage } from './fault-stage.js';
 import type { FinalRead } from './final-read.js';
 import type { Connections, LoopDelay, MachinePressure, Skipped } from './health.js';
 import type { LogTag } from './log-tag.js';
+import type { SiteState } from './site.js';
 
 export type { Connections, LoopDelay, MachinePressure, Skipped };
 export type { ConsumerRead, ConsumerState } from './consumer.js';
@@ -47,7 +48,7 @@ export interface RunStart extends Base {
   isReused?: boolean;
   /** The machine of the Docker engine; absent in older histories. */
   host?: { name?: string; cores: number; memoryBytes: number; architecture: string; docker: string };
-  nodes: { name: string; role: string; ip: string }[];
+  nodes: { name: string; role: string; ip: string; site?: string }[];
   load: { writesPerSecond: number; readsPerSecond: number; writers?: number; readers?: number };
   /** How long the stack had been coming up before the run began; absent if it was not started ahead. */
   aheadMs?: number;
@@ -210,6 +211,8 @@ export interface Gap extends Base {
   kind: 'gap';
   observer: string;
   node?: string;
+  /** The site whose DCS it watched. */
+  site?: string;
   /** Start of the gap; `t` is its end. */
   fromMs: number;
   reason: string;
@@ -266,6 +269,7 @@ export type HistoryEvent =
   | DirectWrite
   | LeaderKey
   | DcsKey
+  | SiteState
   | Member
   | ProxyServer
   | VipMove

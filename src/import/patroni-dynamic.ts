@@ -52,7 +52,10 @@ export function takeDynamic(section: Section, twin: Pick<Twin, 'patroni' | 'node
 
 function reasonAgainst(key: string, config: DynamicConfig): Reason {
   if (key === 'pause') return config.pause ? leftOut('a paused cluster does not fail over') : OFF;
-  if (key === 'standby_cluster') return config.standby_cluster ? leftOut('the twin follows no other cluster') : OFF;
+  if (key === 'standby_cluster')
+    return config.standby_cluster
+      ? leftOut('the twin is a primary cluster; topology: standby-cluster adds a site that follows it')
+      : OFF;
   return config[key] === null || SLOT_KEYS.includes(key) ? OFF : IGNORED;
 }
 

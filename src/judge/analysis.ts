@@ -23,6 +23,8 @@ import { lastBefore } from './sorted.js';
 import { splitBrainOf, type SplitBrain } from './split-brain.js';
 import { staleReadsOf, type StaleReads } from './stale-reads.js';
 import { writeOutageOf, type WriteOutage } from './write-outage.js';
+import { membersAt, siteOf } from '../components/sites.js';
+import { crossesSites } from './sites.js';
 
 /**
  * What the judge concludes from a history. Each part is computed once, when it is first asked for. A part that crashes
@@ -111,6 +113,8 @@ function lazily<T extends object>(parts: { [K in keyof T]: (all: T) => T[K] }): 
 function predictionsOf(seen: PredictedFrom, { causedBy, before, change, lost }: Leadership): Predictions | null {
   const { config } = seen.facts;
   if (!config || !causedBy || !hits(causedBy, before)) return null;
+  // People promote a standby cluster: no setting bounds that.
+  if (crossesSites(seen.facts, before, change?.holder)) return null;
   if (seen.injections.some((one) => keepsFromFailover(one, lost?.t ?? causedBy.beganMs))) return null;
   const mode = causedBy.seenMode ?? (causedBy.step && failureModeOf(causedBy.step, config.patroni));
   // A PostgreSQL that is restarted in place keeps its leader; all other rules are about a failover.
@@ -131,7 +135,9 @@ export function predictionInput(
   config: EffectiveConfig,
   mode: FailureMode,
 ): PredictionInput {
-  const { start, writePacingMs, patroniNodes } = facts;
+  const { start, writePacingMs } = facts;
+  const nodes = start?.nodes ?? [];
+  const site = siteOf(nodes, injections.find(({ effective }) => effective?.id === T0?.event)?.node);
   // From the request on: the leader stops answering before the fault is known to be in force.
   const upBeforeMs = injections.find(({ effective }) => effective?.id === T0?.event)?.beganMs ?? T0?.atMs ?? 0;
   const ofDcs = injections.findLast((one) => hitsDcsLeader(one) && one.beganMs < (T3?.atMs ?? Infinity));
@@ -141,7 +147,7 @@ export function predictionInput(
     dcs: recordedDcs(start?.nodes),
     writePacingMs,
     patroniVersion: start?.versions.patroni,
-    members: patroniNodes.filter((node) => wasUp(facts, node, upBeforeMs)).length,
+    members: membersAt(nodes, site).filter((node) => wasUp(facts, node, upBeforeMs)).length,
     oldLeaderBackMs: T1 && T9 && T9.atMs - T1.atMs,
     sinceFailsafeMs: config.patroni.failsafeMode && T3 ? sinceFailsafe(facts, T3.atMs) : undefined,
     dcsLeaderLostMs: T0 && ofDcs?.effective ? ofDcs.effective.t - T0.atMs : undefined,

@@ -36,6 +36,7 @@ import { newClustersOf } from './new-clusters.js';
 import { filtered } from './filtered.js';
 import { Streaks, type Streak } from './streaks.js';
 import type { Interval } from './run-result.js';
+import type { SiteState } from '../history/site.js';
 
 /**
  * The history by kind, each list in order of time. Built in one pass, so that no check has to walk the whole history.
@@ -65,6 +66,7 @@ export interface Facts {
   directWrites: DirectWrite[];
   leaderKeys: LeaderKey[];
   dcsKeys: DcsKey[];
+  sites: SiteState[];
   /** When another cluster took the place of the one before, as in a major upgrade. */
   newClustersMs: number[];
   members: Member[];
@@ -204,6 +206,7 @@ export function indexFacts(events: readonly HistoryEvent[], fallbackLoad: Load):
     directWrites: before(kinds.of('direct-write')),
     leaderKeys: before(kinds.of('leader-key')),
     dcsKeys: before(kinds.of('dcs-key')),
+    sites: before(kinds.of('site')),
     newClustersMs: newClustersOf(before(kinds.of('dcs-key'))),
     members: before(kinds.of('member')),
     proxyServers: before(kinds.of('proxy-server')),

@@ -17,6 +17,8 @@ import { describeStaleReads } from './stale-reads.js';
 import { describeObstacle } from './stuck-node.js';
 import { describeUnprotectedCommits } from './unprotected-commits.js';
 import { describeRoute } from './describe-route.js';
+import { describeSites } from './sites.js';
+import { roleChanges } from '../history/site.js';
 
 /** A healthy replica can be a few seconds behind while it turns to a new leader. */
 const BADLY_STALE_MS = 5000;
@@ -43,6 +45,7 @@ export function headlineOf(analysis: Analysis, verdict: Verdict, checks: readonl
     describeOtherRoutes(analysis),
     (analysis.staleReads.worstMs ?? 0) >= BADLY_STALE_MS ? `${describeStaleReads(analysis.staleReads)}.` : '',
     describeLoss(analysis),
+    describeSites(analysis),
     describeUnprotectedCommits(facts),
     ...analysis.consumers.map(describeConsumer),
     describeLeader(analysis),
@@ -178,7 +181,10 @@ export function dominantPhase(analysis: Explained): Timings['dominant'] {
   return { phase: longest.phase, sentence };
 }
 
-function describeCause({ facts, predictions, phases }: Explained, phase: PhaseName): string {
+function describeCause({ facts, predictions, phases, milestones }: Explained, phase: PhaseName): string {
+  const isOfSite = roleChanges(facts.sites).some(({ t }) => t === milestones.T4?.atMs);
+  if (isOfSite && (phase === 'detection' || phase === 'election'))
+    return 'went by until the standby cluster was promoted, which Patroni never does by itself.';
   const bound = phase === 'rejoin' ? undefined : predictions?.phases[phase];
   const measured = phases[phase];
   const isLonger = bound !== undefined && measured !== undefined && asLongAs(measured) > bound.maxMs;

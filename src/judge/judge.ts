@@ -24,6 +24,7 @@ import type { Check, Failover, Interval, RunResult, Timings } from './run-result
 import { causeOf, mergeVerdicts } from './verdict.js';
 import { boundedOutage } from './predictions.js';
 import { whatIf } from './what-if.js';
+import { sitePromotionsOf } from './sites.js';
 
 const UNKNOWN_LEADER = { before: null, after: null, timelineBefore: null, timelineAfter: null };
 const UNKNOWN_TIMINGS: Timings = {
@@ -84,6 +85,7 @@ export function judge(scenario: Scenario, events: readonly HistoryEvent[]): RunR
     timings: orElse(() => timingsOf(analysis), UNKNOWN_TIMINGS),
     failovers: orElse(() => analysis.failovers.map((one) => failoverResult(facts, one)), []),
     writes: orElse(() => analysis.ledger.counts, NO_WRITES),
+    ...(facts.sites.length === 0 ? {} : { sitePromotions: orElse(() => sitePromotionsOf(analysis), []) }),
     reads: readCountsOf(facts),
     ...orElse(() => consumersIn(analysis), {}),
     splitBrain: orElse(() => splitBrainResult(analysis), {

@@ -12,6 +12,7 @@ import type { RejoinFacts } from './rejoin.js';
 import { explainsSilence, silencesOf } from './silences.js';
 import type { Interval } from './run-result.js';
 import { describeRoute } from './describe-route.js';
+import { atSite } from '../components/sites.js';
 
 /** What an observer watches; checks say which of these they depend on. */
 export type ObserverKind = 'dcs' | 'proxy' | 'probe' | 'logs' | 'rest' | 'answers' | 'other';
@@ -133,7 +134,7 @@ function isExplained(gap: Gap, { start, config }: Facts, injections: readonly In
   if (!isWatched) return false;
   // A route may lead through several proxies, whose role is not the name of its router.
   const isOwn = kind === 'proxy' && gap.node !== undefined;
-  const nodes = isOwn ? [gap.node ?? ''] : namesOf(start, isWatched);
+  const nodes = isOwn ? [gap.node ?? ''] : namesOf(start && atSite(start, gap.site), isWatched);
   const down = nodes.filter((node) =>
     injections.some(
       (injection) =>

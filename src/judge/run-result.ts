@@ -3,6 +3,7 @@ import type { DurationRange } from '../core/units.js';
 import type { RunStart } from '../history/events.js';
 import type { PackagesOfRun } from '../images/packages.js';
 import type { RouteOutcome } from './route-types.js';
+import type { SitePromotion } from './sites.js';
 
 /** The result of a run: the contract of run.json. Times in ms since the run began, lengths in ms. */
 
@@ -265,6 +266,8 @@ export interface RunResult extends PackagesOfRun {
   writes: WriteCounts;
   /** The copies of the ledger outside the cluster. Absent where the topology has none. */
   consumers?: ConsumerCopy[];
+  /** Absent where the topology has no standby cluster. */
+  sitePromotions?: SitePromotion[];
   reads: { attempted: number; succeeded: number; byNode: { [node: string]: number }; maxStalenessMs: number | null };
   /**
    * `staleWrites`: writes acknowledged on an older timeline after a newer one had taken writes. `routedStaleWrites`:

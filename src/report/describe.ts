@@ -27,6 +27,8 @@ export function describeEvent(event: HistoryEvent): string {
       return `direct write to ${event.target} ${answer(event, 'acknowledged')}`;
     case 'leader-key':
       return event.op === 'put' ? `leader key taken by ${event.holder ?? '?'}` : 'leader key gone';
+    case 'site':
+      return `${event.site} is a ${event.role} cluster, led by ${event.holder ?? 'no node'}`;
     case 'dcs-key':
       return `${event.op} ${event.key}${event.value === undefined ? '' : ` ${event.value}`}`;
     case 'member':

@@ -17,6 +17,7 @@ import { Session, type SessionTarget } from '../workload/session.js';
 import type { Targets } from './targets.js';
 import type { ClusterView } from './view.js';
 import { WriteProof, type RunningLoad, type WholeCluster } from './write-proof.js';
+import { eachSite } from '../components/sites.js';
 
 export interface ConditionContext {
   clock: Clock;
@@ -108,16 +109,21 @@ export function recovery(
     const following = seen.filter(
       ({ node, status }) =>
         status &&
-        isStreaming(node.name, status, leader?.status) &&
+        isStreaming(node.name, status, ...seen.map((sender) => sender.status)) &&
         (status.timeline ?? timeline) === timeline &&
         hasReceived(status),
     );
-    const complete = leaders.length === 1 && following.length === members.length - 1;
+    const standbyLeaders = following.filter(({ status }) => status?.role === 'standby_leader').length;
+    const complete =
+      standbyLeaders === eachSite(cluster).length - 1 &&
+      leaders.length === 1 &&
+      following.length === members.length - 1;
     if (!complete || !leader) return { done: false, saw: text.join(', ') };
     const holder = running?.view.leader;
     if (holder !== undefined && holder !== leader.node.name)
       return { done: false, saw: `${text.join(', ')}, the leader key: ${holder ?? 'no node'}` };
-    const missing = await missingSynchronous(leader.node, following.length);
+    const replicas = following.filter(({ node }) => node.site === leader.node.site);
+    const missing = await missingSynchronous(leader.node, replicas.length);
     if (missing > 0) return { done: false, saw: `${text.join(', ')}, ${missing} synchronous standby to be named` };
     const elsewhere = await notRoutedTo(leader.node.name, cluster);
     return elsewhere === null

@@ -59,7 +59,11 @@ export async function observeAndLoad(run: RunState, stack: RunningStack, targets
   workload = running;
   run.cleanup.add('the workload', () => running.kill());
   const context = { docker: engine.docker, cluster, clock: run.clock, engineClock, signal: run.signal };
-  const resolve = { random: seededRandom(seed), oldLeader: () => run.view.oldLeader };
+  const resolve = {
+    random: seededRandom(seed),
+    oldLeader: () => run.view.oldLeader,
+    lastLeader: () => run.view.lastLeader,
+  };
   const injector = new Injector({ ...context, ...resolve }, journal, record, () => awaitLoadBaseline(run));
   run.cleanup.add('the faults', () => injector.heal('all'));
   return { injector, engineClock, workload: running, loop: { ...context, loopWaitMs: config.patroni.loopWaitMs } };

@@ -17,6 +17,8 @@ import { observeLeader } from '../components/patroni/leader.js';
 import { observePatroni } from '../components/patroni/observer.js';
 import type { Engine } from '../docker/engine.js';
 import { patroniNodes, type Cluster } from '../components/cluster.js';
+import { atSite, hasSites, SITES } from '../components/sites.js';
+import { SiteKeys } from './observe/site-keys.js';
 
 export interface ObserverHooks {
   engineLost: (error: EnvironmentError) => void;
@@ -63,8 +65,11 @@ export async function startObservers(
     const containers = await observeContainers(engine.docker, cluster, clock, engineClock, record, engineLost);
     cleanup.add('engine events', () => containers.stop());
     containers.onStart((name) => void logs[cluster.nodes.findIndex((node) => node.name === name)]?.restarted());
-    const keys = await observeKeys(cluster, clock, record, pollRate);
-    cleanup.add('the DCS', () => keys.stop());
+    const sites = new SiteKeys(record);
+    for (const site of hasSites(cluster.nodes) ? SITES : [undefined]) {
+      const keys = await observeKeys(atSite(cluster, site), clock, site ? sites.recorderOf(site) : record, pollRate);
+      cleanup.add('the DCS', () => keys.stop());
+    }
     for (const node of patroniNodes(cluster)) {
       const observer = observePatroni(node, { clock, record, pollRate });
       cleanup.add(node.name, () => observer.stop());

@@ -3,7 +3,8 @@ import { timeout } from '../core/timeouts.js';
 import { retry, sleep, waitFor, type Seen } from '../core/wait.js';
 import {
   changePatroniConfig,
-  patroniConfig,
+  rawPatroniConfig,
+  type PatroniConfig,
   patroniMembers,
   restOf,
   synchronousStandbys,
@@ -11,7 +12,9 @@ import {
 import { differences, dynamicConfig } from '../components/patroni/dynamic-settings.js';
 import { withNamesOf } from '../components/patroni/versions.js';
 import type { StackSettings } from '../components/settings.js';
-import { patroniNodes, type Cluster } from '../components/cluster.js';
+import { patroniNodes, type Cluster, type StackNode } from '../components/cluster.js';
+import { readDynamicConfig } from '../components/patroni/dynamic-config.js';
+import { sectionOf } from '../components/patroni/values.js';
 
 /**
  * Applies settings to a running cluster, as far as Patroni can change them at runtime. Returns when every member has
@@ -23,7 +26,7 @@ export async function reconfigure(cluster: Cluster, settings: StackSettings, sig
   const [first] = members;
   if (!first) throw new Error('a stack without a Patroni node');
   // After a loss of the DCS's majority, a member may not answer for some seconds. Both requests can be repeated.
-  const before = await retry(`the settings of ${first.name}`, () => patroniConfig(first), signal);
+  const before = await retry(`the settings of ${first.name}`, () => storedConfig(first), signal);
   const isChanged = differences(before, settings).length > 0;
   if (isChanged) {
     const change = () =>
@@ -34,13 +37,13 @@ export async function reconfigure(cluster: Cluster, settings: StackSettings, sig
   const look = async (): Promise<Seen<null>> => {
     // Each member reports the configuration that it has read itself (patroni/api.py, do_GET_config).
     const lacking = await Promise.all(
-      members.map(async (node) => [node.name, differences(await patroniConfig(node), settings)] as const),
+      members.map(async (node) => [node.name, differences(await storedConfig(node), settings)] as const),
     );
     const text = lacking.filter(([, names]) => names.length > 0).map(([name, names]) => `${name}: ${names.join(', ')}`);
     if (text.length > 0) return { done: false, saw: `not yet read by ${text.join('; ')}` };
     const { named, never } = synchronousStandbys(await patroniMembers(first));
     const { synchronousMode: mode, synchronousNodeCount: count } = settings;
-    const wanted = mode ? Math.min(count, members.length - 1 - never) : 0;
+    const wanted = mode && !before.standby_cluster ? Math.min(count, members.length - 1 - never) : 0;
     // With a quorum Patroni names more than that, and not those that must not lead (patroni/postgresql/sync.py).
     const isNamed = mode === 'quorum' ? named >= wanted : named === wanted;
     return isNamed ? { done: true, value: null } : { done: false, saw: `${named} of ${wanted} synchronous` };
@@ -48,4 +51,11 @@ export async function reconfigure(cluster: Cluster, settings: StackSettings, sig
   await waitFor(look, { what: 'the settings of this run', timeoutMs: timeout('recovered'), signal });
   // A member reads its configuration at the start of an HA cycle and has applied it by the end.
   if (isChanged) await sleep(2000 * Math.max(before.loop_wait, settings.loopWait), signal);
+}
+
+/** With the synchronous_mode that a standby cluster ignores until its promotion. */
+async function storedConfig(node: StackNode): Promise<PatroniConfig> {
+  const stored = sectionOf(await rawPatroniConfig(node));
+  const { synchronous_mode } = readDynamicConfig({ ...stored, standby_cluster: null });
+  return { ...readDynamicConfig(stored), synchronous_mode };
 }

@@ -7,6 +7,7 @@ import { awaitCaughtUp, awaitWhole, type ConditionContext } from './conditions.j
 import { reconfigure } from './reconfigure.js';
 import { emptyConsumers, resetTables } from './tables.js';
 import type { Targets } from './targets.js';
+import { eachSite } from '../components/sites.js';
 
 /**
  * Makes a used stack like a new one: proxies reset, all replicas streaming, an empty ledger on every member.
@@ -21,7 +22,7 @@ export async function renewStack(
   const { signal } = context;
   await resetRouters(engine, cluster, settings, signal);
   await awaitWhole(cluster, signal);
-  await reconfigure(cluster, settings, signal);
+  await Promise.all(eachSite(cluster).map((site) => reconfigure(site, settings, signal)));
   // If synchronous mode was just switched on, Patroni has yet to name a standby.
   await awaitWhole(cluster, signal);
   // The previous run may have restarted a proxy, or moved the leader.

@@ -20,7 +20,7 @@ export function runStartOf(
     isReused: used,
     versions: cluster.versions,
     host: { name: engine.name, cores, memoryBytes, architecture, docker },
-    nodes: cluster.nodes.map(({ name, role, ip }) => ({ name, role, ip })),
+    nodes: cluster.nodes.map(({ name, role, ip, site }) => ({ name, role, ip, ...(site && { site }) })),
     load: scenario.load,
   };
 }

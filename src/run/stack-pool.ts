@@ -5,6 +5,7 @@ import type { StackOptions } from '../stack/stack.js';
 import type { Topology } from '../topology/topology.js';
 import { startStack, type RunningStack } from './start-stack.js';
 import type { RunOutcome } from './run.js';
+import { roleChanges } from '../history/site.js';
 
 /** The stack that a run needs. */
 export interface StackRequest {
@@ -84,6 +85,7 @@ export function stackKey({ topology, settings }: Pick<StackRequest, 'topology' |
 
 /** Whether the stack can serve another run: all nodes came back, and the faults left nothing behind. */
 export function isFit({ failure, events }: Pick<RunOutcome, 'failure' | 'events'>): boolean {
+  if (roleChanges(events.filter((event) => event.kind === 'site')).length > 0) return false;
   const recovered = events.findLast((event) => event.kind === 'waited' && event.what === 'recovered');
   const clean = events.every((event) => event.kind !== 'leftovers' || event.items.length === 0);
   return failure === null && clean && recovered?.kind === 'waited' && recovered.reached && !('without' in recovered);

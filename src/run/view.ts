@@ -2,6 +2,7 @@ import type { HistoryEvent } from '../history/events.js';
 import { awaitsOldLeader } from '../judge/bounds/strict-mode.js';
 import { isRefusedByReplica } from '../judge/misroutes.js';
 import { isOfLoad } from '../history/route.js';
+import { membersAt } from '../components/sites.js';
 
 /** The current state that the runner needs to drive a scenario, derived from the events. */
 export class ClusterView {
@@ -27,7 +28,7 @@ export class ClusterView {
   readonly lastOnRoute = new Map<string, { t: number; node: string }>();
 
   readonly follow = (event: HistoryEvent): void => {
-    if (event.kind === 'run-start') this.members = event.nodes.filter(({ role }) => role === 'patroni').length;
+    if (event.kind === 'run-start') this.members = membersAt(event.nodes).length;
     if (event.kind === 'config') this.awaitsOldLeader = awaitsOldLeader(event.patroni, this.members);
     if (event.kind === 'probe' && event.inRecovery === false) this.lastPrimary = { t: event.t, node: event.target };
     if (event.kind === 'leader-key') {

@@ -9,6 +9,7 @@ import { targetIssues } from './checks/targets.js';
 import { waitIssues } from './checks/waits.js';
 import type { Scenario } from './schema.js';
 import { withStepTargets } from './steps.js';
+import { siteIssues } from './checks/sites.js';
 
 export type { Issue, StackContext } from './checks/issue.js';
 
@@ -22,6 +23,7 @@ export function checkScenario(scenario: Scenario, context: StackContext): Issue[
     ...freeSettingComplaints(scenario, context),
     ...targetIssues(resolved, context),
     ...sequenceIssues(scenario, context),
+    ...siteIssues(resolved, context),
     ...waitIssues(resolved, context),
     ...expectationIssues(resolved, context),
   ];

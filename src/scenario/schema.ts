@@ -154,6 +154,9 @@ const expectSchema = z.strictObject({
   staleWrites: countSchema
     .prefault(0)
     .describe('Acknowledged on an older timeline after a newer one had taken writes.'),
+  routedStaleWrites: countSchema
+    .optional()
+    .describe('Stale writes of the load, while its route led to two primaries; 0 by default.'),
   misroutes: countSchema.prefault(0).describe('Write sessions that were routed to a read-only node.'),
   readsOnPrimary: countSchema
     .prefault(0)

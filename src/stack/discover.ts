@@ -27,8 +27,15 @@ export async function discover(
       const host = published ? hostOf(published, engine) : engine.host;
       return [port, { host, port: Number(published?.HostPort ?? 0), container: number }];
     });
-    const { name, role } = service;
-    return { name, role, containerId: container.Id, ip: network?.IPAddress ?? '', ports: new Map(ports) };
+    const { name, role, site } = service;
+    return {
+      name,
+      role,
+      ...(site && { site }),
+      containerId: container.Id,
+      ip: network?.IPAddress ?? '',
+      ports: new Map(ports),
+    };
   });
   return { nodes, network: await networkOf(engine, runId) };
 }

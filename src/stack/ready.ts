@@ -151,8 +151,8 @@ function findLeader(seen: Member[]): Seen<PatroniStatus> {
 
 async function allStreaming(seen: Member[], wake: Wake): Promise<Seen<null>> {
   const leader = leaderIn(seen);
-  const leading = seen.find(({ node }) => node === leader)?.status;
-  const others = seen.filter(({ node, status }) => !status || !isStreaming(node.name, status, leading));
+  const senders = seen.map(({ status }) => status);
+  const others = seen.filter(({ node, status }) => !status || !isStreaming(node.name, status, ...senders));
   if (others.length === 1) return { done: true, value: null };
   const waiting = others.flatMap(({ node, status }) => (node !== leader && status?.state === 'running' ? [node] : []));
   if (leader) await wake(leader, waiting);

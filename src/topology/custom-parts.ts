@@ -13,6 +13,8 @@ import { isProxy, withCustomHaproxy } from './custom-haproxy.js';
 import { withPgbouncer, withPgbouncerInFront } from './custom-pgbouncer.js';
 import { copyAs, resized, type StackServices } from './resize.js';
 import type { Topology } from './topology.js';
+import { hasSites } from '../components/sites.js';
+import { withTwoSites } from './two-sites.js';
 
 export const MOST_NODES = 9;
 const countOf = (what: string) => {
@@ -70,8 +72,11 @@ export function withCustomParts(topology: Topology, own: CustomParts, pooled: To
   const dcs = topology.services.find(({ role }) => isDcs(role))?.role;
   let stack: StackServices = { services: topology.services, compose: services };
   let { routes } = topology;
-  if (nodes !== undefined) stack = resized(stack, 'patroni', nodes);
-  if (dcsNodes !== undefined && dcs !== undefined) stack = resized(stack, dcs, dcsNodes);
+  if (hasSites(stack.services)) stack = withTwoSites(stack, { patroni: nodes, etcd: dcsNodes });
+  else {
+    if (nodes !== undefined) stack = resized(stack, 'patroni', nodes);
+    if (dcsNodes !== undefined && dcs !== undefined) stack = resized(stack, dcs, dcsNodes);
+  }
   if (place === 'beside') ({ routes, ...stack } = withPgbouncer(stack, routes, pgbouncer, pooled));
   if (haproxy !== undefined) stack = withCustomHaproxy(stack, haproxy);
   if (place === 'before-haproxy') ({ routes, ...stack } = withPgbouncerInFront(stack, routes, pgbouncer, pooled));

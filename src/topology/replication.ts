@@ -1,6 +1,7 @@
 import type { ReplicationMode } from './replication-modes.js';
 import type { SettingOverrides, TableSettings } from '../components/settings.js';
 import type { Topology } from './topology.js';
+import { membersAt } from '../components/sites.js';
 
 type ReplicationSettings = Pick<TableSettings, 'synchronousMode' | 'synchronousModeStrict' | 'synchronousNodeCount'>;
 
@@ -44,7 +45,7 @@ export function replicationProblem(
   { name, services }: Pick<Topology, 'name' | 'services'>,
 ): string | null {
   const needed = SETTINGS_OF[mode].synchronousNodeCount + 1;
-  const nodes = services.filter(({ role }) => role === 'patroni').length;
+  const nodes = membersAt(services).length;
   if (needed <= nodes) return null;
   return `expected a topology with at least ${needed} PostgreSQL nodes for ${mode}, got ${name} with ${nodes}`;
 }

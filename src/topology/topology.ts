@@ -9,6 +9,7 @@ import { topologyOfProject, type ProjectDescription } from './project.js';
 import { routeProblems } from '../components/topology-routes.js';
 import { SETTINGS, type Setting, type SettingName } from '../components/settings-table.js';
 import { topologySchema, type Topology } from '../components/topology-schema.js';
+import { hasSites } from '../components/sites.js';
 
 export type { Topology };
 
@@ -57,7 +58,7 @@ export async function topologyOf(
 ): Promise<Topology> {
   if (stack.project) return topologyOfProject(stack.project);
   const named = await loadTopology(stack.topology);
-  const isChanged = changesServices(stack);
+  const isChanged = changesServices(stack) || hasSites(named.services);
   const base = isChanged ? named : await havingRoutes(named, stack.routes);
   if (!isChanged && addOnsOf(stack).length === 0) return base;
   const changed = withCustomParts(base, stack, await loadTopology(WITH_PGBOUNCER[stack.pgbouncerPlace ?? 'beside']));

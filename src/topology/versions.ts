@@ -4,13 +4,14 @@ import { DEFAULT_SUITE, POSTGRESQL_IN, SUITES, suiteOf, type Packages } from '..
 import { SETTING_ROWS, type SettingName } from '../components/settings-table.js';
 import type { SettingOverrides, StackSettings } from '../components/settings.js';
 import { usesSetting, type Topology } from './topology.js';
+import { hasSites } from '../components/sites.js';
 
 /** "4.0.7" and "17.6". */
 type ProgramVersions = Record<'patroni' | 'postgresql', string>;
 
 /** A setting that the versions of a stack do not have, or an upgrade that would not be one. */
 interface VersionProblem {
-  name: SettingName | (typeof UPGRADES)[number][0];
+  name: SettingName | 'topology' | (typeof UPGRADES)[number][0];
   message: string;
 }
 
@@ -42,7 +43,17 @@ export function versionProblems({ settings, topology }: Stack): VersionProblem[]
   const packages: Packages = settings.packages ?? { suite: DEFAULT_SUITE };
   const patroni = packages.patroniSource === undefined ? PATRONI_IN[suiteOf(packages, 'patroni')] : LATEST;
   const postgresql = POSTGRESQL_IN[suiteOf(packages, 'postgresql')];
-  return [...unknownTo({ patroni, postgresql }, settings, topology), ...noUpgrades(packages)];
+  return [
+    ...unknownTo({ patroni, postgresql }, settings, topology),
+    ...noUpgrades(packages),
+    ...noSites(patroni, topology),
+  ];
+}
+
+function noSites(patroni: string, { services }: Topology): VersionProblem[] {
+  if (!hasSites(services) || isSince(patroni, '2.1.3')) return [];
+  const message = `expected Patroni 2.1.3 or later for a standby cluster that follows several hosts, got ${patroni}`;
+  return [{ name: 'topology', message }];
 }
 
 /** `--suite` and `matrix` replace the release that a scenario upgrades from, and not the one that it upgrades to. */

@@ -74,6 +74,14 @@ async function postV3(node: StackNode, path: string, body: string, timeoutMs: nu
   return answer.status === 404 ? post(endpoint, `/v3beta${path}`, body, timeoutMs) : answer;
 }
 
+/** Sets a key; null deletes it. */
+export async function writeEtcd(node: StackNode, key: string, value: string | null): Promise<void> {
+  const request = { key: btoa(key), ...(value === null ? {} : { value: Buffer.from(value).toString('base64') }) };
+  const path = value === null ? '/kv/deleterange' : '/kv/put';
+  const { status, body } = await postV3(node, path, JSON.stringify(request), 5000);
+  if (status !== 200) throw new Error(`${node.name} answers ${status}: ${body.slice(0, 200)}`);
+}
+
 export async function etcdVersion(node: StackNode): Promise<string> {
   const { body } = await get(endpointOf(node, ETCD_CLIENT_PORT), '/version', 2000);
   return z.object({ etcdserver: z.string() }).parse(JSON.parse(body)).etcdserver;

@@ -135,10 +135,14 @@ export function isLeader(status: PatroniStatus): boolean {
   return (status.role === 'primary' || status.role === 'master') && status.state === 'running';
 }
 
-/** Whether the replica `name` streams, by its own status or, before Patroni 3.0.4, by that of its leader. */
-export function isStreaming(name: string, status: PatroniStatus, leader: PatroniStatus | null | undefined): boolean {
-  if (status.role !== 'replica') return false;
+/** Whether the replica `name` streams, by its own status or, before Patroni 3.0.4, by that of its sender. */
+export function isStreaming(
+  name: string,
+  status: PatroniStatus,
+  ...senders: (PatroniStatus | null | undefined)[]
+): boolean {
+  if (status.role !== 'replica' && status.role !== 'standby_leader') return false;
   if (status.replication_state !== undefined) return status.replication_state === 'streaming';
-  const connections = leader?.replication ?? [];
+  const connections = senders.flatMap((sender) => sender?.replication ?? []);
   return connections.some(({ application_name, state }) => application_name === name && state === 'streaming');
 }

@@ -7,6 +7,7 @@ import type { Endpoint } from '../../core/http.js';
 import { patroniNodes, type StackNode } from '../../components/cluster.js';
 import { defineFault } from '../define-fault.js';
 import type { FaultContext, Injection } from '../fault.js';
+import { atSite } from '../../components/sites.js';
 
 const OPERATIONS = ['switchover', 'failover', 'restart', 'reinit', 'reload', 'maintenance'] as const;
 type OperationName = (typeof OPERATIONS)[number];
@@ -76,7 +77,7 @@ export function operate(
   const { operation } = requested;
   const endpoint = restOf(node);
   const base = { containerId: node.containerId, node: node.name };
-  const endpoints = patroniNodes(context.cluster).map(restOf);
+  const endpoints = patroniNodes(atSite(context.cluster, node.site)).map(restOf);
   return {
     node,
     undo: operation === 'maintenance' ? { ...base, undo: 'end-maintenance', endpoints } : { ...base, undo: 'nothing' },

@@ -4,6 +4,7 @@ import { filterPackets } from '../packet-filter.js';
 import { isSelector, PART_OF_ROLE, roleNamed } from '../selectors.js';
 import { EVERYONE, peersSchema } from '../target-schema.js';
 import { TRIAL_RULE } from '../trial.js';
+import { isSite } from '../../components/sites.js';
 
 export const partition = defineFault({
   name: 'partition',
@@ -56,8 +57,10 @@ export const partition = defineFault({
       return isAllOfDcs(from) && action === 'drop' && !failsafeMode ? 'cut-from-dcs' : null;
     },
   }),
-  prepare: async (nodes, { from, direction, action, ports }, context) => {
-    const peers = from === EVERYONE ? EVERYONE : await context.resolve(from);
+  prepare: async (nodes, { target, from, direction, action, ports }, context) => {
+    // A site is cut off as a whole: its nodes still reach each other.
+    const others = isSite(target) ? context.cluster.nodes.filter(({ site }) => site !== target) : EVERYONE;
+    const peers = from === EVERYONE ? others : await context.resolve(from);
     return nodes.map((node) => filterPackets(node, peers, { direction, action, ports }, context));
   },
 });

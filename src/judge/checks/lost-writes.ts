@@ -17,6 +17,7 @@ import {
   type CheckDefinition,
   type Finding,
 } from './check.js';
+import { sitePromotionsOf } from '../sites.js';
 
 /** Acknowledged writes that the final leader does not have. */
 export const lostWrites: CheckDefinition = {
@@ -40,18 +41,27 @@ export const lostWrites: CheckDefinition = {
   },
 };
 
-function expectedOf({ scenario, facts }: Analysis): Comparison | 'bounded' | null {
+/** Whether a promoted standby cluster lacked all that was lost. No commit waits for one, and no setting bounds its lag. */
+function isLostWithSite(analysis: Analysis): boolean {
+  const lost = sitePromotionsOf(analysis).reduce((sum, { lostWrites: count }) => sum + (count ?? 0), 0);
+  return lost > 0 && lost === analysis.ledger.lost.length;
+}
+
+function expectedOf(analysis: Analysis): Comparison | 'bounded' | null {
+  const { scenario, facts } = analysis;
   const expectation = scenario.expect.lostWrites;
   if (expectation instanceof Comparison) return expectation;
   if (!facts.config) return null;
-  return facts.config.patroni.synchronousMode ? expectation.sync : expectation.async;
+  return facts.config.patroni.synchronousMode && !isLostWithSite(analysis) ? expectation.sync : expectation.async;
 }
 
 /** "37 acknowledged writes are missing: patroni1 acknowledged them between … without a replica having them …" */
-function describeLoss({ ledger, leadership, facts }: Analysis): string {
+function describeLoss(analysis: Analysis): string {
+  const { ledger, leadership, facts } = analysis;
   const { lost } = ledger;
   const [first, last] = [lost[0], lost.at(-1)];
   if (!first || !last) return 'no acknowledged write is missing';
+  if (isLostWithSite(analysis)) return `${missing(lost.length)}: the standby cluster was behind at its promotion.`;
   const nodes = formatList(distinctNodes(lost, ({ node }) => node).sort());
   const mode =
     facts.config?.patroni.synchronousMode === true ? 'in spite of synchronous_mode' : 'asynchronous replication';
@@ -85,6 +95,7 @@ function judgeBounded(analysis: Analysis, expected: string): Finding {
   const isLost = new Set(ledger.lost);
   const impossible = beyondReplication(analysis, isLost);
   if (impossible !== null) return fail(expected, measured, impossible, evidence);
+  if (isLostWithSite(analysis)) return pass('what the standby cluster had not received', measured, evidence);
   const losses = ofEachLeader(ledger.lost).map((lost) => config && lossOf(facts.allWrites.acks, lost, isLost, config));
   const known = losses.filter((loss) => loss !== null);
   // The loss that goes furthest beyond its bound, or comes closest to it.

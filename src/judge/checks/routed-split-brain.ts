@@ -7,14 +7,16 @@ export const routedSplitBrain: CheckDefinition = {
   name: 'routed-split-brain',
   machineCanExplain: false,
   needs: { acknowledgedWrites: true, sight: ['answers'] },
-  judge: ({ splitBrain }) => {
+  judge: ({ splitBrain, scenario }) => {
     const { stale, witness, periods, nodes } = splitBrain.routed;
     const reason = () =>
       `The read-write port sent writes to ${formatList(nodes)} as well as to ` +
       `${(witness && acknowledgedBy(witness)) ?? 'the new leader'}${describePeriods(periods)}, and both acknowledged.`;
-    return judgeCount(exactly(0), { count: stale.length, noun: 'stale write' }, reason, [
-      ...(witness ? [witness.id] : []),
-      ...firstIds(stale),
-    ]);
+    return judgeCount(
+      scenario.expect.routedStaleWrites ?? exactly(0),
+      { count: stale.length, noun: 'stale write' },
+      reason,
+      [...(witness ? [witness.id] : []), ...firstIds(stale)],
+    );
   },
 };

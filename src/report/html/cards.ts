@@ -79,7 +79,9 @@ function lost(result: RunResult): Card {
   if (isLedgerOpen(result)) return { name, value: 'unknown', note: 'see the checks', state: 'warn' };
   // A loss that the scenario allows (asynchronous replication) is still shown as a loss.
   const state = missing === 0 ? undefined : verdict === 'pass' ? 'warn' : 'bad';
-  return { name, value: count(missing), note: `of ${count(acknowledged)} acknowledged`, state };
+  const behindMs = Math.max(0, ...(result.sitePromotions ?? []).map(({ lostMs }) => lostMs ?? 0));
+  const behind = behindMs === 0 ? '' : `; the standby cluster was ${duration(behindMs)} behind`;
+  return { name, value: count(missing), note: `of ${count(acknowledged)} acknowledged${behind}`, state };
 }
 
 function splitBrain(result: RunResult): Card {

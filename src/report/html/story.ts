@@ -108,6 +108,7 @@ function lineOf(event: HistoryEvent, isProof: boolean, { beside, shown }: StoryO
 function isShown(event: HistoryEvent): boolean {
   switch (event.kind) {
     case 'log':
+    case 'site':
     case 'leader-key':
     case 'proxy-server':
     case 'container':

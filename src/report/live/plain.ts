@@ -43,6 +43,7 @@ function lineOf(event: HistoryEvent): [string, string] | null {
       return ['phase', event.phase];
     case 'fault':
       return faultLine(event);
+    case 'site':
     case 'leader-key':
       return ['leader', describeEvent(event)];
     case 'proxy-server':

@@ -8,6 +8,7 @@ import type { FaultStep, Scenario } from '../schema.js';
 import { isFault, singleSteps, waitsForFailover, type NumberedFault } from '../steps.js';
 import type { Issue, StackContext } from './issue.js';
 import { roleOf } from './targets.js';
+import { isSite } from '../../components/sites.js';
 
 /** Expectations that contradict the steps or each other, so that no run could meet them. */
 export function expectationIssues(scenario: Scenario, { topology }: StackContext): Issue[] {
@@ -125,14 +126,16 @@ function rejoinIssues({ steps, rounds, expect }: Scenario, faults: NumberedFault
 
 /** Whether the target is the leader, or a node named in the scenario that may be the leader at that time. */
 function mayBeLeader(target: string, topology: Topology): boolean {
-  return target === 'leader' || (!isSelector(target) && roleOf(target, topology) === 'patroni');
+  return target === 'leader' || isSite(target) || (!isSelector(target) && roleOf(target, topology) === 'patroni');
 }
 
 /** Whether there are rules for the length of the outage (judge/bounds), with some settings. */
 function hasBounds(step: FaultStep, topology: Topology): boolean {
   const { failureMode } = traitsOf(step);
   const settings = [false, true].map((failsafeMode) => ({ failsafeMode, primaryStartTimeoutMs: 300_000 }));
-  return mayBeLeader(step.target, topology) && settings.some((some) => failureMode(some) !== null);
+  return (
+    !isSite(step.target) && mayBeLeader(step.target, topology) && settings.some((some) => failureMode(some) !== null)
+  );
 }
 
 /** Whether the fault may cost the leader its key. Losing only its replicas does not (Patroni #1347). */

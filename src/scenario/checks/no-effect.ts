@@ -96,7 +96,8 @@ function topProblem(key: string): string | undefined {
   if (key === 'master_start_timeout') return 'has no effect: the stack sets primary_start_timeout, which wins';
   if (key === 'watchdog')
     return "has no effect: Patroni reads it from a node's own file, and containers have no watchdog";
-  if (key === 'standby_cluster') return 'will not work: the stack has no other cluster to follow';
+  if (key === 'standby_cluster')
+    return 'will not work here: the topology standby-cluster has a site that follows another';
   if (LOCAL_KEYS.has(key)) return "has no effect: Patroni reads it from a node's own file only";
   return TOP_KEYS.includes(name) ? undefined : (misplaced(key) ?? unknown(key, 'Patroni', TOP_KEYS));
 }

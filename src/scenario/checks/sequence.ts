@@ -4,6 +4,7 @@ import { stepOfTarget } from '../../faults/selectors.js';
 import type { FaultStep, Scenario } from '../schema.js';
 import { isFault, singleSteps, waitsForFailover, type NumberedStep } from '../steps.js';
 import type { Issue, StackContext } from './issue.js';
+import { membersAt } from '../../components/sites.js';
 
 /** A fault of an earlier step. */
 interface EarlierFault {
@@ -20,7 +21,7 @@ interface EarlierFault {
  * failover.
  */
 export function sequenceIssues({ steps }: Scenario, { topology }: StackContext): Issue[] {
-  const replicas = topology.services.filter(({ role }) => role === 'patroni').length - 1;
+  const replicas = membersAt(topology.services).length - 1;
   const earlier: EarlierFault[] = [];
   return singleSteps(steps).flatMap((numbered) => {
     const { step, index, path } = numbered;
@@ -146,7 +147,7 @@ function clashes(earlier: FaultStep, later: FaultStep, atOnce: boolean): boolean
   if (traits.endsWithRestart && traitsOf(later).container === 'restarted') return true;
   const isSame = traits.exclusiveKey !== null && traits.exclusiveKey === traitsOf(later).exclusiveKey;
   if (earlier.fault === later.fault && isSame) return true;
-  if (traits.stackable) return false;
+  if (traits.stackable || (ends(earlier) && !atOnce && traitsOf(later).siteBecomes === 'standby')) return false;
   const stopsAll = (step: FaultStep) => ends(step) || traitsOf(step).container === 'frozen';
   return stopsAll(earlier) || (atOnce && stopsAll(later));
 }

@@ -19,9 +19,10 @@ import type { FaultStep, Scenario } from '../schema.js';
 import { isFault, singleSteps } from '../steps.js';
 import type { Issue, StackContext } from './issue.js';
 import { settingsAsked } from './settings-asked.js';
+import { atSite, hasSites } from '../../components/sites.js';
 
 /** The role that each selector picks from, and how many nodes of that role it needs to make sense. */
-const NEEDS: Readonly<Record<Role, { role: Exclude<NodeRole, DcsName> | 'dcs' | 'vip'; count: number }>> = {
+const NEEDS: Readonly<Record<Role, { role: Exclude<NodeRole, DcsName> | 'dcs' | 'vip' | 'sites'; count: number }>> = {
   leader: { role: 'patroni', count: 1 },
   'old-leader': { role: 'patroni', count: 2 },
   'any-replica': { role: 'patroni', count: 2 },
@@ -37,6 +38,9 @@ const NEEDS: Readonly<Record<Role, { role: Exclude<NodeRole, DcsName> | 'dcs' | 
   haproxy: { role: 'haproxy', count: 1 },
   'vip-holder': { role: 'vip', count: 1 },
   'vip-standby': { role: 'vip', count: 1 },
+  'standby-leader': { role: 'sites', count: 1 },
+  'first-site': { role: 'sites', count: 1 },
+  'second-site': { role: 'sites', count: 1 },
 };
 
 const ROLE_NAMES: Readonly<Record<NodeRole, string>> = {
@@ -55,9 +59,11 @@ function byName<Name extends string>(names: readonly Name[], title: (name: Name)
 export function roleOf(target: string, topology: Topology): NodeRole | undefined {
   if (!isSelector(target)) return topology.services.find(({ name }) => name === target)?.role;
   const { role: needed, count } = NEEDS[roleNamed(target)];
+  if (needed === 'sites') return hasSites(topology.services) ? 'patroni' : undefined;
   if (needed === 'vip') return roleOfMovingAddress(topology);
   const role = needed === 'dcs' ? dcsOf(topology) : needed;
-  return topology.services.filter((service) => service.role === role).length >= count ? role : undefined;
+  const { nodes } = atSite({ nodes: topology.services });
+  return nodes.filter((service) => service.role === role).length >= count ? role : undefined;
 }
 
 /** The role of the nodes that may have the first moving address of a topology. */

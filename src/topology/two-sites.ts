@@ -1,0 +1,47 @@
+import { membersAt, roleConfig, SITES } from '../components/sites.js';
+import { joined, type ComposeService } from './compose-services.js';
+import { resized, type StackServices } from './resize.js';
+
+type Service = StackServices['services'][number];
+
+/** Makes two sites from the compose services of one cluster. `sizes`: the members of each site, by role. */
+export function withTwoSites(
+  stack: StackServices,
+  sizes: Readonly<Record<'patroni' | 'etcd', number | undefined>>,
+): StackServices {
+  const { services, compose } = doubled(doubled(stack, 'patroni', sizes.patroni), 'etcd', sizes.etcd);
+  const placed = services.map((one) => [one.name, joined(compose[one.name] ?? {}, placement(one, services))] as const);
+  return { services, compose: Object.fromEntries(placed) };
+}
+
+function doubled({ services, compose }: StackServices, role: string, size: number | undefined): StackServices {
+  const own = services.filter((service) => service.role === role);
+  const [first] = own;
+  if (!first) throw new Error(`a site without a service of role ${role}`);
+  const count = size ?? own.length / 2;
+  // Lists in variables name the members of the compose file, not those of the topology.
+  const listed = Object.keys(compose).flatMap((name) => (name.startsWith(role) ? [{ ...first, name }] : []));
+  const before = services.toSpliced(services.indexOf(first), own.length, ...listed);
+  const after = resized({ services: before, compose }, role, 2 * count);
+  const second = after.services.filter((service) => service.role === role).slice(count);
+  return { ...after, services: after.services.map((one) => (second.includes(one) ? { ...one, site: SITES[1] } : one)) };
+}
+
+function placement({ role, site }: Service, services: readonly Service[]): ComposeService {
+  if (site === undefined) return {};
+  const etcd = services.filter((one) => one.site === site && one.role === 'etcd').map(({ name }) => name);
+  if (role === 'etcd')
+    return { environment: { ETCD_INITIAL_CLUSTER: etcd.map((name) => `${name}=http://${name}:2380`).join(',') } };
+  const isFirst = site === SITES[0];
+  return {
+    // The DCS gets the lower addresses, so it keeps them when it is started again before its nodes.
+    depends_on: etcd,
+    // The sites know each other by name. Docker would ask the host's resolver about a stopped node, for seconds.
+    dns: ['127.0.0.1'],
+    environment: {
+      CHAOS_ETCD_HOSTS: etcd.map((name) => `${name}:2379`).join(','),
+      CHAOS_TOPOLOGY_CONFIG: JSON.stringify(roleConfig(services, site, isFirst ? 'primary' : 'standby')),
+      ...(isFirst ? {} : { CHAOS_ADD_ONS: 'second-site\n', CHAOS_FIRST_SITE: membersAt(services).join(',') }),
+    },
+  };
+}
