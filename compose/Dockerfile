@@ -15,6 +15,7 @@ RUN apt-get update \
  && rm -rf /var/lib/apt/lists/* /var/cache/apt/*.bin \
  && install -d -o etcd -g etcd -m 0700 /var/lib/etcd
 COPY etcd/ /opt/etcd/
+COPY tls/ /opt/tls/
 USER etcd
 CMD ["/opt/etcd/start"]
 
@@ -23,6 +24,7 @@ RUN apt-get update \
  && apt-get install haproxy \
  && rm -rf /var/lib/apt/lists/* /var/cache/apt/*.bin
 COPY haproxy/ /opt/haproxy/
+COPY tls/ /opt/tls/
 ENV CHAOS_HAPROXY_RW_PORT=5000 CHAOS_HAPROXY_STATS_PORT=7000 CHAOS_HAPROXY_SERVER_PORT=5432
 USER haproxy
 CMD ["/opt/haproxy/start"]
@@ -59,6 +61,7 @@ RUN apt-get update \
  && install -d -o postgres -g postgres -m 0755 /var/lib/postgresql /run/postgresql /etc/patroni \
  && install -d -o postgres -g postgres -m 0700 /var/lib/postgresql/data
 COPY patroni/ /opt/patroni/
+COPY tls/ /opt/tls/
 ENV PATRONICTL_CONFIG_FILE=/etc/patroni/patroni.yml
 ENTRYPOINT ["/opt/patroni/start"]
 
@@ -69,6 +72,7 @@ RUN apt-get update \
  && rm -rf /var/lib/apt/lists/* /var/cache/apt/*.bin
 COPY pgbouncer/image/ /opt/pgbouncer/
 COPY pgbouncer/service/ /opt/pgbouncer/service/
+COPY tls/ /opt/tls/
 ENTRYPOINT ["/opt/pgbouncer/start"]
 
 # Patroni beside PgBouncer, as on a database host.

@@ -4,6 +4,7 @@ import type { ProxyName } from './router-models.js';
 import type { HttpEndpoint } from '../core/http.js';
 import type { RunStart } from '../history/events.js';
 import type { Topology } from './topology-schema.js';
+import type { StackTls } from './tls.js';
 
 export type NodeRole = 'patroni' | DcsName | ProxyName | 'client' | ConsumerName;
 
@@ -26,6 +27,8 @@ export interface StackNode {
 /** Where the harness reaches a port, and its number in the container. */
 export interface PublishedPort extends HttpEndpoint {
   container: number;
+  /** For a server that hands out tokens. */
+  login?: { user: string; password: string };
 }
 
 export interface Credentials {
@@ -66,8 +69,10 @@ export interface Cluster {
   credentials: Credentials;
   /** The containers are the user's own, and not made for faults. */
   isUserProject?: true;
-  /** PostgreSQL refuses sessions without TLS. Ours do not check its certificate. */
+  /** PostgreSQL refuses sessions without TLS. */
   needsTls?: boolean | undefined;
+  /** Of a stack of ours with TLS. */
+  tls?: StackTls;
   topology: Topology;
   versions: RunStart['versions'];
   /** The image with iptables and other tools, for helper containers. */

@@ -4,7 +4,7 @@ import type { RecordEvent } from '../history/events.js';
 import type { Cluster, StackNode } from './cluster.js';
 import type { Observer } from './observer.js';
 
-export type ConsumedCluster = Pick<Cluster, 'nodes' | 'topology' | 'credentials'>;
+export type ConsumedCluster = Pick<Cluster, 'nodes' | 'topology' | 'credentials' | 'needsTls'>;
 
 /**
  * A program that takes the cluster's rows as they are written and keeps them in a PostgreSQL of its own. The rest of

@@ -66,6 +66,22 @@ export interface DcsModel {
   /** Lines of Patroni's log, besides those of every DCS, that say that it is not reached. */
   errors: RegExp;
   timing: DcsTiming;
+  /** Absent: our clients and stacks have neither TLS nor a login for it. */
+  tls?: DcsTls;
+}
+
+/** How a DCS gets TLS and logins. */
+export interface DcsTls {
+  /** Debian packages that its members need for them. */
+  packages: readonly string[];
+  /** The account that may do everything. In a stack it has the password of Patroni's. */
+  administrator: string;
+  /** Patroni's own variables for its login. */
+  loginVariables: { user: string; password: string };
+  /** The variables that change in a member. */
+  member(environment: Readonly<Record<string, string>>, password: string): Record<string, string>;
+  /** What changes in patroni.yml. */
+  patroni(password: string): Record<string, unknown>;
 }
 
 /** Patroni's settings that its client of the DCS takes its times from. */

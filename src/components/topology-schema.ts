@@ -5,6 +5,7 @@ import { DCS_NAMES } from './dcs-models.js';
 import { PROXY_NAMES } from './router-models.js';
 import { routesSchema } from './topology-routes.js';
 import { SITES } from './sites.js';
+import { TLS_PARTS } from './tls.js';
 
 const NODE_ROLES = [
   'patroni',
@@ -62,6 +63,8 @@ export const topologySchema = z.strictObject({
     .record(z.string(), z.strictObject({ pid: command, killAndKeepDown: command, start: command }))
     .optional()
     .describe('By program, what to run, as root, in a container that routes to reach the supervisor of that program.'),
+  tls: z.array(z.enum(TLS_PARTS)).optional().describe('The servers that demand TLS.'),
+  hasNodeClocks: z.boolean().optional().describe('The wall clock of a PostgreSQL node can be moved.'),
   accounts: z.strictObject({ superuser: account, replication: account, rewind: account, app: account }),
   run: z
     .strictObject({

@@ -1,4 +1,4 @@
-import { Agent, request as requestPlain, type IncomingHttpHeaders } from 'node:http';
+import { Agent, request as requestPlain, type IncomingHttpHeaders, type IncomingMessage } from 'node:http';
 import { Agent as TlsAgent, request as requestTls } from 'node:https';
 import { connect, isIP, type Socket } from 'node:net';
 import { connect as connectTls, type SecureContextOptions } from 'node:tls';
@@ -82,6 +82,26 @@ function responseOf(text: string): HttpResponse | null {
 /** Sends one POST with a JSON body, with the same rules as `get`. */
 export function post(endpoint: HttpEndpoint, path: string, body: string, timeoutMs: number): Promise<HttpResponse> {
   return ask('POST', endpoint, path, timeoutMs, body);
+}
+
+/** Sends one POST on a connection of its own, and yields the lines of an answer that goes on until the signal. */
+export async function* postForLines(
+  { host, port, tls, authorization }: HttpEndpoint,
+  path: string,
+  body: string,
+  signal: AbortSignal,
+): AsyncGenerator<string> {
+  const headers = authorization === undefined ? {} : { authorization };
+  const options = { host, port, path, method: 'POST', headers, signal, agent: false, ...tls, ...serverName(host) };
+  const response = await new Promise<IncomingMessage>((resolve, reject) => {
+    (tls ? requestTls : requestPlain)(options, resolve).on('error', reject).end(body);
+  });
+  let rest = '';
+  for await (const chunk of response.setEncoding('utf8')) {
+    const lines = (rest + String(chunk)).split('\n');
+    rest = lines.pop() ?? '';
+    yield* lines;
+  }
 }
 
 /** Sends one PATCH with a JSON body, with the same rules as `get`. */

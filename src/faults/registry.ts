@@ -2,7 +2,9 @@ import type { z } from 'zod';
 import type { FaultDefinition, FaultTraits } from './define-fault.js';
 import { bandwidth } from './kinds/bandwidth.js';
 import { blueGreenUpgrade } from './kinds/blue-green-upgrade.js';
+import { certificateExpiry } from './kinds/certificate-expiry.js';
 import { clientsTerminated } from './kinds/clients-terminated.js';
+import { clockJump } from './kinds/clock-jump.js';
 import { cpu } from './kinds/cpu.js';
 import { diskFull } from './kinds/disk-full.js';
 import { dnsOutage } from './kinds/dns-outage.js';
@@ -47,6 +49,8 @@ export const FAULTS = [
   missingProgram,
   operation,
   dnsOutage,
+  clockJump,
+  certificateExpiry,
   clientsTerminated,
   pgbouncerPause,
   patroniUpgrade,

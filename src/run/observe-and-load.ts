@@ -46,7 +46,9 @@ export async function observeAndLoad(run: RunState, stack: RunningStack, targets
   const client = workloadOf(scenario.load, targets, { seed, poolsTransactions });
   // Routes are compared by what their clients see, the wait for a silent host included.
   const listInTurn = (scenario.stack.routes ?? []).length > 1;
-  const load = { ...client, listInTurn, sparesProxy: hasUsersProxy(scenario.stack), engineClock, clock: run.origin };
+  // The time at which a node says it executed a write means nothing where its clock can jump.
+  const nodeClock = cluster.topology.hasNodeClocks ? {} : { engineClock };
+  const load = { ...client, listInTurn, sparesProxy: hasUsersProxy(scenario.stack), ...nodeClock, clock: run.origin };
   const running = await startLoads(load, {
     docker: engine.docker,
     cluster,

@@ -6,6 +6,7 @@ import type { Scenario } from '../scenario/schema.js';
 import type { WorkloadConfig } from '../workload/protocol.js';
 import type { RouteTarget } from '../workload/dial.js';
 import type { SessionTarget } from '../workload/session.js';
+import { loadTls, observerTls } from '../components/tls.js';
 
 /** The name of PostgreSQL's port in a topology. */
 const POSTGRES_PORT = 'postgres';
@@ -45,10 +46,15 @@ export function targetsOf(cluster: Cluster, names?: readonly string[]): Targets 
     password: cluster.credentials.app,
     database,
     applicationName: 'patroni-chaos',
-    ...(cluster.needsTls ? { tls: { rejectUnauthorized: false } } : {}),
+    tls: loadTls(cluster),
     ...limits,
   };
-  const asSuperuser = { ...asApp, user: superuser.user, password: cluster.credentials.superuser };
+  const asSuperuser = {
+    ...asApp,
+    user: superuser.user,
+    password: cluster.credentials.superuser,
+    tls: observerTls(cluster),
+  };
   return {
     readWrite: { ...asApp, ...write },
     readOnly: { ...asApp, ...read },
@@ -65,7 +71,7 @@ export function targetsOf(cluster: Cluster, names?: readonly string[]): Targets 
     nodeNames: Object.fromEntries(patroniNodes(cluster).map(({ name, ip }) => [ip, name])),
     consumers: consumersOf(cluster.nodes).map(({ node, consumer }) => ({
       node: node.name,
-      session: { ...endpointOf(node, POSTGRES_PORT), ...asSuperuser },
+      session: { ...endpointOf(node, POSTGRES_PORT), ...asSuperuser, tls: undefined },
       has: (wal) => consumer.has(node, cluster, wal),
       empty: () => consumer.empty(node, cluster),
     })),

@@ -14,6 +14,7 @@ import { lastLogLines } from '../docker/container-log.js';
 import type { Engine } from '../docker/engine.js';
 import { patroniNodes, type Cluster, type StackNode } from '../components/cluster.js';
 import { wakeNowAndThen, type Wake } from './wake.js';
+import { observerTls } from '../components/tls.js';
 
 /** When bring-up reached each stage, in ms since it began. */
 export interface ReadyTimes {
@@ -181,7 +182,7 @@ async function runOn(cluster: Unversioned, { host, port }: Endpoint, statement: 
   const { app } = cluster.topology.accounts;
   const limits = { connectionTimeoutMillis: 1000, query_timeout: 2000 };
   const login = { user: app.user, database: app.database ?? app.user, password: cluster.credentials.app };
-  await queryOnce({ host, port, ...login, ...limits }, statement);
+  await queryOnce({ host, port, ssl: observerTls(cluster), ...login, ...limits }, statement);
 }
 
 /** What runs there, by the versions that it reports. */

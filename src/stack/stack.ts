@@ -15,6 +15,7 @@ import { settingsToEnvironment, type StackSettings } from '../components/setting
 import { listResources, removeRuns } from '../docker/sweep.js';
 import type { Topology } from '../topology/topology.js';
 import type { Cluster, Credentials } from '../components/cluster.js';
+import { newTlsSecrets, tlsVariables, withTls } from './tls.js';
 
 export interface StackOptions {
   engine: Engine;
@@ -52,6 +53,7 @@ export async function bringUp(options: StackOptions): Promise<Stack> {
   const { engine, topology, runId = runLabelOf(newRunOwner(options.keep)) } = options;
   const composeProject = composeProjectOf(runId);
   const credentials = newCredentials();
+  const secrets = topology.tls && newTlsSecrets(engine);
   const random = seededRandom(options.seed ^ process.pid ^ Number.parseInt(runId.slice(0, 8), 16));
   try {
     // Most callers have built them; some have a topology only by now.
@@ -61,7 +63,11 @@ export async function bringUp(options: StackOptions): Promise<Stack> {
     const start = async (attempt: number) => {
       const preferred = options.ownPortNumbers && attempt === 1 ? unsharedPorts(topology) : [];
       const ports = await portVariables(topology, preferred, engine.isLocal, random);
-      const environment = { ...runVariables(options, tag, runId, credentials), ...ports };
+      const environment = {
+        ...runVariables(options, tag, runId, credentials),
+        ...(secrets && tlsVariables(secrets)),
+        ...ports,
+      };
       try {
         await composeUp(engine, composeFiles(options), composeProject, environment);
       } catch (error) {
@@ -79,7 +85,7 @@ export async function bringUp(options: StackOptions): Promise<Stack> {
     });
     const composeMs = performance.now() - startedAt;
     const found = await discover(engine, topology, runId);
-    const versionless = {
+    const plain = {
       ...found,
       runId,
       composeProject,
@@ -88,6 +94,7 @@ export async function bringUp(options: StackOptions): Promise<Stack> {
       scope: SCOPE,
       toolsImage: options.images.names.tools,
     };
+    const versionless = secrets ? await withTls(engine, plain, secrets, options.signal) : plain;
     const { versions, times } = await awaitReady(engine, versionless, { startedAt, composeMs, signal: options.signal });
     return { cluster: { ...versionless, versions }, times };
   } catch (error) {

@@ -2,11 +2,11 @@ import { Etcd3, type IOptions } from 'etcd3';
 import { z } from 'zod';
 import { folderOf, type KeyPlace } from '../dcs.js';
 import type { DcsSnapshot } from '../dcs-keys.js';
-import { endpointOf, type StackNode } from '../cluster.js';
-import { get, post, type HttpResponse } from '../../core/http.js';
-
-/** The name of its port in a topology. */
-export const ETCD_CLIENT_PORT = 'client';
+import { endpointOf, portOf, type StackNode } from '../cluster.js';
+import { get } from '../../core/http.js';
+import { ETCD_CLIENT_PORT, pairSchema, postV3, prefixRange } from './gateway.js';
+import { GatewayWatcher } from './gateway-watcher.js';
+import type { WatchClient } from './watch.js';
 
 /** The prefix of a cluster's keys in etcd. */
 export function keyPrefix(cluster: KeyPlace): string {
@@ -32,20 +32,23 @@ const NO_BREAKER: Omit<HostPolicy, '_altReturn'> = {
 };
 
 /** A client for a watch of one member; it connects to no other member. */
-export function etcdClient(node: StackNode): Etcd3 {
-  const { host, port } = endpointOf(node, ETCD_CLIENT_PORT);
-  return new Etcd3({
+export function etcdClient(node: StackNode): WatchClient {
+  const { host, port, tls, login } = portOf(node, ETCD_CLIENT_PORT);
+  if (tls || login) return { watch: (prefix, from) => new GatewayWatcher(node, prefix, from), close: () => undefined };
+  const client = new Etcd3({
     hosts: `${host}:${port}`,
     dialTimeout: 2000,
     faultHandling: { host: () => NO_BREAKER as HostPolicy, watchBackoff: AGAIN_SOON },
   });
+  return {
+    watch: (prefix, from) => client.watch().prefix(prefix).startRevision(String(from)).watcher(),
+    close: () => client.close(),
+  };
 }
 
-const base64 = z.string().transform((text) => Buffer.from(text, 'base64').toString());
-// The JSON gateway writes 64-bit numbers as strings, and omits zeros and empty lists.
 const rangeSchema = z.object({
   header: z.object({ cluster_id: z.string(), revision: z.coerce.number() }),
-  kvs: z.array(z.object({ key: base64, value: base64.default(''), mod_revision: z.coerce.number() })).default([]),
+  kvs: z.array(pairSchema).default([]),
 });
 
 /**
@@ -54,9 +57,7 @@ const rangeSchema = z.object({
  * @throws when no answer comes in time.
  */
 export async function readEtcd(node: StackNode, prefix: string, timeoutMs: number): Promise<DcsSnapshot> {
-  const encoded = (text: string) => Buffer.from(text).toString('base64');
-  const end = prefix.slice(0, -1) + String.fromCharCode(prefix.charCodeAt(prefix.length - 1) + 1);
-  const range = JSON.stringify({ key: encoded(prefix), range_end: encoded(end), serializable: false });
+  const range = JSON.stringify({ ...prefixRange(prefix), serializable: false });
   const { status, body } = await postV3(node, '/kv/range', range, timeoutMs);
   if (status !== 200) throw new Error(`${node.name} answers ${status}: ${body.slice(0, 200)}`);
   const { header, kvs } = rangeSchema.parse(JSON.parse(body));
@@ -65,13 +66,6 @@ export async function readEtcd(node: StackNode, prefix: string, timeoutMs: numbe
     revision: header.revision,
     keys: kvs.map(({ key, value, mod_revision: revision }) => ({ key: key.slice(prefix.length), value, revision })),
   };
-}
-
-/** A request to the JSON gateway of the v3 API. etcd 3.3 has it at /v3beta, which 3.5 has not. */
-async function postV3(node: StackNode, path: string, body: string, timeoutMs: number): Promise<HttpResponse> {
-  const endpoint = endpointOf(node, ETCD_CLIENT_PORT);
-  const answer = await post(endpoint, `/v3${path}`, body, timeoutMs);
-  return answer.status === 404 ? post(endpoint, `/v3beta${path}`, body, timeoutMs) : answer;
 }
 
 /** Sets a key; null deletes it. */

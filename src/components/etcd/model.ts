@@ -1,5 +1,6 @@
 import { formatBound } from '../../core/units.js';
 import type { DcsModel } from '../dcs.js';
+import { etcdTls } from './tls.js';
 
 /** etcd looks for expired leases every 500 ms (server/lease/lessor.go, runLoop). */
 const EXPIRY_SCAN_MS = 500;
@@ -27,6 +28,7 @@ export const etcdModel: DcsModel = {
     etcd: { topology: 'haproxy', why: "changed: etcd by Patroni's client etcd3" },
   },
   errors: /Failed to get list of machines|Request to server .* failed/,
+  tls: etcdTls,
   timing: {
     expiry: ({ ttlMs }) => ({
       minMs: ttlMs,

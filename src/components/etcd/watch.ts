@@ -1,5 +1,4 @@
-import { once } from 'node:events';
-import type { Etcd3, IKeyValue, Watcher } from 'etcd3';
+import { once, type EventEmitter } from 'node:events';
 import { within } from '../../core/wait.js';
 import type { Change, DcsSnapshot } from '../dcs-keys.js';
 
@@ -11,11 +10,18 @@ const BEHIND_READS = 5;
 /** Called with each change. `isLate`: it happened before the watch was connected, perhaps long before. */
 export type OnChange = (change: Change, isLate: boolean) => void;
 
-/** The part of the npm client of one member that a watch needs. */
-export type WatchClient = Pick<Etcd3, 'watch' | 'close'>;
+/** It emits `connected` with etcd's header, and `put` and `delete` with a pair. */
+type Watcher = EventEmitter & { cancel(): Promise<void> };
+type Pair = Record<'key' | 'value', Buffer | string> & { mod_revision: string | number };
+
+/** The client of one member. */
+export interface WatchClient {
+  watch(prefix: string, fromRevision: number): Watcher;
+  close(): void;
+}
 
 /**
- * The npm client's watch of all keys under a prefix at one member. It can be renewed, and closing it is certain to end
+ * A watch of all keys under a prefix at one member. It can be renewed, and closing it is certain to end
  * it. A watcher that is not cancelled reconnects for ever, even after its client is closed, and keeps the process
  * alive. `create()` returns a watcher only once it is connected, so one that never connects could not be cancelled: two
  * runs that stopped while etcd was down kept a suite of the catalogue from ending.
@@ -43,22 +49,22 @@ export class EtcdWatch {
     // A pending read may still complete after `close`.
     if (this.closing.signal.aborted) return;
     for (const watcher of this.open) void this.cancel(watcher);
-    const watcher = this.client.watch().prefix(this.prefix).startRevision(String(fromRevision)).watcher();
+    const watcher = this.client.watch(this.prefix, fromRevision);
     this.open.add(watcher);
     this.notified = fromRevision - 1;
     this.shown = 0;
     this.behind = 0;
     let connectedAt = fromRevision - 1;
-    const on = (pair: IKeyValue, value: string | null) => {
+    const on = (pair: Pair, value: string | null) => {
       // A watcher that is being cancelled may still report changes of an old history.
       if (!this.open.has(watcher)) return;
       const revision = Number(pair.mod_revision);
       this.notified = Math.max(this.notified, revision);
       this.onChange({ key: pair.key.toString().slice(this.prefix.length), value, revision }, revision <= connectedAt);
     };
-    watcher.on('connected', ({ header }) => (connectedAt = Number(header.revision)));
-    watcher.on('put', (pair) => on(pair, pair.value.toString()));
-    watcher.on('delete', (pair) => on(pair, null));
+    watcher.on('connected', ({ header }: { header: { revision: string } }) => (connectedAt = Number(header.revision)));
+    watcher.on('put', (pair: Pair) => on(pair, pair.value.toString()));
+    watcher.on('delete', (pair: Pair) => on(pair, null));
     // The watcher reconnects by itself. One that etcd has cancelled falls behind and is renewed.
     watcher.on('error', () => undefined);
     const connected = once(watcher, 'connected', { signal: this.closing.signal });

@@ -1,6 +1,7 @@
 import type pg from 'pg';
 import { endpointOf, type StackNode } from '../cluster.js';
 import type { ConsumedCluster } from '../consumer.js';
+import { observerTls } from '../tls.js';
 
 /** The name of PostgreSQL's port in a topology. */
 const POSTGRES_PORT = 'postgres';
@@ -14,10 +15,11 @@ const STATEMENT_TIMEOUT_MS = 2000;
 export const IS_CONNECTED = 'st.received_lsn IS NOT NULL';
 
 /** How the superuser logs in to the database of the load, at the subscriber or at a member. */
-export function superuserLogin(node: StackNode, { topology, credentials }: ConsumedCluster): pg.ClientConfig {
+export function superuserLogin(node: StackNode, { topology, credentials, needsTls }: ConsumedCluster): pg.ClientConfig {
   const { app, superuser } = topology.accounts;
   return {
     ...endpointOf(node, POSTGRES_PORT),
+    ssl: node.role === 'patroni' && observerTls({ needsTls }),
     user: superuser.user,
     database: app.database ?? app.user,
     password: credentials.superuser,

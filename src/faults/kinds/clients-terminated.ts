@@ -51,11 +51,11 @@ function terminateClients(node: StackNode, context: FaultContext): Injection {
 /** Of all client sessions only that of this script is spared. Walsenders are no client backends: replicas go on. */
 const TERMINATE_SCRIPT = `${FIND_SOCKET}
 output=$(psql -XAtq -v ON_ERROR_STOP=1 postgres \\
-  -c "SELECT 'before ' || extract(epoch FROM clock_timestamp())" \\
+  -c '\\! bash -c "echo before \\$EPOCHREALTIME"' \\
   -c "WITH client AS MATERIALIZED (
         SELECT pid FROM pg_stat_activity WHERE backend_type = 'client backend' AND pid <> pg_backend_pid()
       ) SELECT 'pids ' || string_agg(pid::text, ' ') FROM client WHERE pg_terminate_backend(pid)" \\
-  -c "SELECT 'after ' || extract(epoch FROM clock_timestamp())")
+  -c '\\! bash -c "echo after \\$EPOCHREALTIME"')
 pids=$(echo "$output" | sed -n 's/^pids //p')
 [ -n "$pids" ] || { echo "it has no client session" >&2; exit 1; }
 for round in $(seq 500); do

@@ -24,7 +24,7 @@ export function defineAddOn<Schema extends z.ZodType>(addOn: AddOn<Schema>): Add
   return addOn;
 }
 
-interface NodeChange {
+export interface NodeChange {
   /** Added to the service: maps are merged, and lists are joined. */
   service?: ComposeService;
   /** Installed on top of the node's image, on first use. */

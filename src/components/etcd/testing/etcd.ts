@@ -77,24 +77,13 @@ export class FakeClient {
 
   /** The fake in the type that a watch expects. */
   get client(): WatchClient {
-    return this as unknown as WatchClient;
+    return this;
   }
 
-  watch() {
-    let from = '';
-    const builder = {
-      prefix: () => builder,
-      startRevision: (revision: string) => {
-        from = revision;
-        return builder;
-      },
-      watcher: () => {
-        const watcher = new FakeWatcher(from);
-        this.watchers.push(watcher);
-        return watcher;
-      },
-    };
-    return builder;
+  watch(_prefix: string, fromRevision: number): FakeWatcher {
+    const watcher = new FakeWatcher(String(fromRevision));
+    this.watchers.push(watcher);
+    return watcher;
   }
 
   close(): void {

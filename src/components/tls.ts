@@ -1,0 +1,51 @@
+import type { ConnectionOptions } from 'node:tls';
+import type { Cluster } from './cluster.js';
+
+/** The servers of a stack that can speak TLS. A DCS goes by the role of its nodes. */
+export const TLS_PARTS = ['postgresql', 'rest', 'etcd'] as const;
+export type TlsPart = (typeof TLS_PARTS)[number];
+
+/** Where a node has its certificates (compose/tls/issue). Every user of every image can make this folder. */
+export const TLS_DIRECTORY = '/var/tmp/tls';
+export const AUTHORITY_FILE = `${TLS_DIRECTORY}/ca.crt`;
+
+/** Patroni's account at its REST API and at the DCS. */
+export const TLS_USER = 'patroni';
+
+/** The variables of the compose file for what is made for each stack. */
+export const TLS_VARIABLES = {
+  key: 'PATRONI_CHAOS_TLS_KEY',
+  hosts: 'PATRONI_CHAOS_TLS_HOSTS',
+  restPassword: 'PATRONI_CHAOS_REST_PASSWORD',
+  dcsPassword: 'PATRONI_CHAOS_DCS_PASSWORD',
+} as const;
+
+/** What a client of a stack with TLS needs. */
+export interface StackTls {
+  /** The certificate of its authority, in PEM. */
+  authority: string;
+  restPassword: string;
+  dcsPassword: string;
+}
+
+/** The certificate and the key of a server, in its node. */
+export function filesOf(server: string): { cert: string; key: string } {
+  return { cert: `${TLS_DIRECTORY}/${server}.crt`, key: `${TLS_DIRECTORY}/${server}.key` };
+}
+
+/** The role of the nodes that run a part. */
+export function roleOfPart(part: TlsPart): string {
+  return part === 'postgresql' || part === 'rest' ? 'patroni' : part;
+}
+
+/** TLS of a session that observes PostgreSQL. It accepts any certificate: an expired one must not blind the run. */
+export function observerTls({ needsTls }: Pick<Cluster, 'needsTls'>): ConnectionOptions | undefined {
+  return needsTls ? { rejectUnauthorized: false } : undefined;
+}
+
+/** TLS of the load. On a stack of ours it verifies the server as an application does, by a name that all nodes have. */
+export function loadTls(cluster: Pick<Cluster, 'needsTls' | 'tls'>): ConnectionOptions | undefined {
+  return cluster.needsTls && cluster.tls
+    ? { ca: cluster.tls.authority, servername: 'localhost' }
+    : observerTls(cluster);
+}
