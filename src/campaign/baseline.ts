@@ -17,7 +17,7 @@ import { commonVersions, withoutOtherVersions } from './versions.js';
 import type { Campaign, Cell, CellComparison, Comparison, ComparisonOutcome } from './campaign.js';
 
 /** What two campaigns must have in common to be compared. */
-export type Subject = Pick<Campaign, 'scenario' | 'topology' | 'load' | 'steps' | 'routes'> & {
+export type Subject = Pick<Campaign, 'scenario' | 'topology' | 'load' | 'steps' | 'dataOptions' | 'routes'> & {
   cells: readonly Pick<Cell, 'name' | 'settings'>[];
 };
 
@@ -40,11 +40,14 @@ export function assertComparable(subject: Subject, baseline: Campaign, file: str
 /** What another campaign measured otherwise: "topology: "consul" there, "haproxy" here". */
 export function differencesFrom(subject: Subject, baseline: Campaign): string[] {
   const { load, steps } = scenarioSchema.shape;
+  // Another checkout has the same files in another folder.
+  const dataOf = ({ dataOptions }: Subject) => dataOptions?.replace(/'\/[^']*\/|\/\S*\/|'/g, '') ?? null;
   const differs = [
     ...difference('scenario', subject.scenario, baseline.scenario),
     ...difference('topology', subject.topology, baseline.topology),
     ...difference('routes', subject.routes ?? null, baseline.routes ?? null),
     ...difference('load', withDefaults(load, subject.load), withDefaults(load, baseline.load)),
+    ...difference('data', dataOf(subject), dataOf(baseline)),
     ...difference('steps', withDefaults(steps, subject.steps), withDefaults(steps, baseline.steps)),
   ];
   for (const cell of subject.cells) {

@@ -126,6 +126,8 @@ export const campaignSchema = z.object({
   suite: z.enum(SUITES).optional(),
   suites: packagesShape.versions,
   patroniSource: z.string().optional(),
+  /** The data and the background load, as options of a command. */
+  dataOptions: z.string().optional(),
   /** The user's stack file, or the options for their compose project, if one of them decided the stack. */
   stackFile: z.string().optional(),
   projectOptions: z.string().optional(),

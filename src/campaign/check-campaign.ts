@@ -17,7 +17,7 @@ import { choicesIn, loadToRun, type Choices } from '../scenario/to-run.js';
 import type { Topology } from '../topology/topology.js';
 import { writableBaseline } from './save-baseline.js';
 import { refuseProjectOptions, type ComposeOptions } from '../run/compose-project.js';
-import { refuseSourceElsewhere, type SpreadOptions } from './queue/spread-options.js';
+import { refuseFilesElsewhere, refuseSourceElsewhere, type SpreadOptions } from './queue/spread-options.js';
 
 export interface CampaignCommandOptions extends Choices, ComposeOptions, SpreadOptions {
   runs?: number | undefined;
@@ -79,6 +79,7 @@ export async function checkCampaign(
   if (!isComplete) {
     requireProject(campaign, options);
     refuseSourceElsewhere(options, campaign.patroniSource);
+    for (const { scenario } of found.cells) refuseFilesElsewhere(options, scenario.stack);
   }
   return { ...found, baseline, saveTo, isComplete };
 }
@@ -139,6 +140,9 @@ async function resume(
     '--suite': options.suite,
     '--versions': options.versions,
     '--patroni-source': options.patroniSource,
+    '--data': options.data,
+    '--background': options.background ?? options.backgroundClients ?? options.backgroundScript,
+    '--wal-to-replay': options.walToReplay,
   };
   const [other] = Object.entries(given).find(([, value]) => value !== undefined) ?? [];
   if (other !== undefined) {

@@ -2,7 +2,7 @@ import type { ComposeOptions } from '../run/compose-project.js';
 import type { Executor, Job, JobContext } from '../run/jobs/job.js';
 import { withLocalExecutor, type LocalOptions } from '../run/jobs/local.js';
 import { imageNeeds } from '../topology/resolve-stack.js';
-import { isSpread, refuseSourceElsewhere, type SpreadOptions } from './queue/spread-options.js';
+import { isSpread, refuseFilesElsewhere, refuseSourceElsewhere, type SpreadOptions } from './queue/spread-options.js';
 
 export type ExecutorOptions = LocalOptions & ComposeOptions & SpreadOptions;
 
@@ -18,6 +18,7 @@ export async function withExecutor<T>(
   const context = { needs: imageNeeds(jobs), signal, log };
   if (!isSpread(options)) return withLocalExecutor(options, context, use);
   for (const { scenario } of jobs) refuseSourceElsewhere(options, scenario.stack.patroniSource);
+  for (const { scenario } of jobs) refuseFilesElsewhere(options, scenario.stack);
   // Loaded here, so that a local stack begins to come up sooner.
   const { withQueueExecutor } = await import('./queue/queue-executor.js');
   return withQueueExecutor(options, context, use);

@@ -8,6 +8,7 @@ import { newRunOwner, ownerState, parseRunLabel, runLabelOf } from '../docker/la
 import type { StackSettings } from '../components/settings.js';
 import { matrixAsText, type Dimension, type PlannedCell } from './matrix.js';
 import type { Campaign } from './campaign.js';
+import { dataOptionsOf } from '../scenario/data.js';
 
 /** The label of this process. It prevents a second process from resuming a campaign that is still running. */
 export function thisOwner(): string {
@@ -29,6 +30,7 @@ export function newCampaign(
     profile: scenario.stack.profile,
     ...(scenario.stack.replication === undefined ? {} : { replication: scenario.stack.replication }),
     ...packagesOfRun(scenario.stack),
+    ...dataOptionsOf(scenario.stack),
     ...(file === undefined ? {} : { stackFile: file }),
     ...(project ? { projectOptions: project.options } : {}),
     topology: project?.name ?? scenario.stack.topology,

@@ -17,6 +17,7 @@ const OPTIONS: Groups = {
   'What to compare:': 'suites good bad matrix baseline max-regression save-baseline',
   'Your cluster:': 'patroni show-config haproxy pgbouncer env-file dcs host route',
   'The test cluster:': 'stack topology profile replication routes reuse-stacks keep setup',
+  'Data and background load:': 'data background background-clients background-script wal-to-replay',
   'Versions:': 'suite versions patroni-source',
   'Your own compose project:': 'compose map dsn allow-faults',
   'Several runs at a time:': 'workers swarm queue keep-all',

@@ -1,6 +1,7 @@
 import { InvalidArgumentError, Option, type Command } from 'commander';
 import { REPLICATION_MODES } from '../topology/replication-modes.js';
 import { PATRONI_SOURCE_OPTION, SUITE_OPTION, VERSIONS_OPTION } from './package-options.js';
+import { addDataOptions } from './data-options.js';
 
 /** Parses a whole number. @throws InvalidArgumentError, which commander turns into exit code 64. */
 export function wholeNumber(text: string): number {
@@ -82,7 +83,7 @@ export function addSpreadOptions(command: Command, conflicts: readonly string[] 
 
 /** What the command line may choose in the place of a scenario's `stack`. */
 export function addChoices(command: Command): Command {
-  return command
+  return addDataOptions(command)
     .addOption(STACK_OPTION)
     .option('--profile <name>', "fast, production or reference, instead of the scenario's profile")
     .addOption(replicationOption("scenario's replication"))

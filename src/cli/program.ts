@@ -22,6 +22,7 @@ import type { UpCommandOptions } from './stacks.js';
 import { addVersionCommands } from './version-commands.js';
 import type { WatchCommandOptions } from './watch-options.js';
 import { withoutPassword } from '../core/libpq/conninfo.js';
+import { DATA_OPTION } from './data-options.js';
 
 // Each command's module is loaded when called: loading all of them takes longer than most commands run.
 const EXIT_CODES = `
@@ -121,6 +122,7 @@ export function program(finish: (result: CommandResult) => void): Command {
     .option('--topology <name>', 'a file of compose/topologies (default: haproxy)')
     .option('--profile <name>', 'a file of compose/profiles (default: fast)')
     .addOption(replicationOption("profile's replication"))
+    .addOption(DATA_OPTION)
     .addOption(SUITE_OPTION)
     .addOption(VERSIONS_OPTION)
     .addOption(PATRONI_SOURCE_OPTION)

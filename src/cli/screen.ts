@@ -14,10 +14,12 @@ export interface Screen {
 
 /**
  * Prints lines, and on a terminal the view of the cluster below them. With `printEvents` false, events update the view
- * but print no lines: for many runs in a row.
+ * but only the loading of data prints lines: for many runs in a row.
  */
 export function openScreen(plan: LivePlan, printEvents = true): Screen {
-  const reporter = printEvents ? plainReporter() : () => null;
+  const reporter = printEvents
+    ? plainReporter()
+    : (event: HistoryEvent) => (event.kind === 'data-progress' ? `data: ${event.text}` : null);
   return process.stderr.isTTY ? liveScreen(plan, reporter) : plainScreen(reporter);
 }
 

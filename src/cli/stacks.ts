@@ -31,6 +31,9 @@ import { loadStackFile } from '../scenario/stack-file.js';
 import { interruptible } from './interrupt.js';
 import type { CommandResult } from './list.js';
 import { sweep, sweepOwn } from '../run/prepare-engine.js';
+import { loadData } from '../run/data/load-data.js';
+import { hasData, type DataKeys } from '../scenario/data.js';
+import { withDataChoices } from '../scenario/data-files.js';
 
 const notify = (text: string) => void process.stderr.write(`${text}\n`);
 
@@ -38,6 +41,7 @@ export interface UpCommandOptions extends WrittenPackages {
   /** A stack file. The other options override it. */
   stack?: string | undefined;
   topology?: string | undefined;
+  data?: string[] | undefined;
   profile?: string | undefined;
   replication?: ReplicationMode | undefined;
   json: boolean;
@@ -50,10 +54,12 @@ export interface UpCommandOptions extends WrittenPackages {
 export async function upCommand(options: UpCommandOptions): Promise<CommandResult> {
   const { patroniSource } = options;
   const pinned = patroniSource === undefined ? {} : { patroniSource: await pinPatroniSource(patroniSource) };
-  const { stack, ...chosen } = options;
+  const { stack, data, ...chosen } = options;
   const own = stack === undefined ? { topology: 'haproxy', profile: 'fast' } : await loadStackFile(stack);
   const given = Object.fromEntries(Object.entries({ ...chosen, ...pinned }).filter(([, value]) => value !== undefined));
-  const { topology, settings } = await resolveStack({ ...own, ...given });
+  const named = withDataChoices<typeof own & DataKeys>({ ...own, ...given }, { data });
+  const { topology, settings } = await resolveStack(named);
+  if (named.background) notify('left out: the background load, which lasts only as long as a run');
   if ('changes' in own) notify(formatChanges(own.changes));
   const [problem] = versionProblems({ settings, topology });
   if (problem) throw new UsageError(problem.message, { code: 'SETTINGS_REFUSED' });
@@ -84,6 +90,18 @@ export async function upCommand(options: UpCommandOptions): Promise<CommandResul
   let passwordFile: string;
   try {
     refuseUnknownSettings(settings, cluster);
+    if (hasData(named)) {
+      const { direct } = targetsOf(cluster);
+      await loadData(named, {
+        docker: engine.docker,
+        cluster,
+        direct,
+        settings,
+        used: false,
+        signal,
+        onProgress: notify,
+      });
+    }
     passwordFile = writePasswordFile(cluster);
   } catch (error) {
     // It is kept: no sweep would remove it.

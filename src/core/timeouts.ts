@@ -25,6 +25,7 @@ const TABLE = {
   drain: 10_000,
   caughtUp: 20_000,
   finalRead: 60_000,
+  dataPerGigabyte: 300_000,
   helperContainer: 20_000,
   hatestFinalRead: 20_000,
   tearDown: 60_000,

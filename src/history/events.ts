@@ -5,6 +5,7 @@ import type { FinalRead } from './final-read.js';
 import type { Connections, LoopDelay, MachinePressure, Skipped } from './health.js';
 import type { LogTag } from './log-tag.js';
 import type { SiteState } from './site.js';
+import type { DataEvent } from './data.js';
 
 export type { Connections, LoopDelay, MachinePressure, Skipped };
 export type { ConsumerRead, ConsumerState } from './consumer.js';
@@ -286,6 +287,7 @@ export type HistoryEvent =
   | ConsumerRead
   | Leftovers
   | Bootstrap
+  | DataEvent
   | Waited
   | Aborted
   | SessionLost;

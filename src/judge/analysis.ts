@@ -25,6 +25,7 @@ import { staleReadsOf, type StaleReads } from './stale-reads.js';
 import { writeOutageOf, type WriteOutage } from './write-outage.js';
 import { membersAt, siteOf } from '../components/sites.js';
 import { crossesSites } from './sites.js';
+import { leaderWorkIn } from './bounds/recovery-work.js';
 
 /**
  * What the judge concludes from a history. Each part is computed once, when it is first asked for. A part that crashes
@@ -93,7 +94,7 @@ export function analyse(scenario: Scenario, events: readonly HistoryEvent[]): An
     },
     blindness: ({ injections, rejoin }) => blindnessOf(facts, injections, rejoin, scenario.rounds),
     harness: ({ outage }) => harnessHealthOf(facts, outage),
-    machine: () => machineHealthOf(facts),
+    machine: () => machineHealthOf(facts, scenario.stack.background?.rate === 'max'),
   });
   return analysis;
 }
@@ -131,7 +132,7 @@ type PredictedFrom = Pick<Analysis, 'facts' | 'milestones' | 'injections'>;
 
 /** What the bounds of a run follow from. */
 export function predictionInput(
-  { facts, injections, milestones: { T0, T1, T3, T9 } }: PredictedFrom,
+  { facts, injections, milestones: { T0, T1, T3, T8, T9 } }: PredictedFrom,
   config: EffectiveConfig,
   mode: FailureMode,
 ): PredictionInput {
@@ -148,6 +149,7 @@ export function predictionInput(
     writePacingMs,
     patroniVersion: start?.versions.patroni,
     members: membersAt(nodes, site).filter((node) => wasUp(facts, node, upBeforeMs)).length,
+    work: leaderWorkIn(facts, { fromMs: upBeforeMs, toMs: T8?.atMs ?? Infinity }),
     oldLeaderBackMs: T1 && T9 && T9.atMs - T1.atMs,
     sinceFailsafeMs: config.patroni.failsafeMode && T3 ? sinceFailsafe(facts, T3.atMs) : undefined,
     dcsLeaderLostMs: T0 && ofDcs?.effective ? ofDcs.effective.t - T0.atMs : undefined,

@@ -59,7 +59,7 @@ it("says nothing of our images for the user's project, a watched cluster, or a r
 
 it.each([
   ['patroni/patroni.yml', 'max_connections: 500'],
-  ['patroni/configure', "{'checkpoint': 'fast'}, 'no-sync'"],
+  ['patroni/configure', "[{'checkpoint': 'fast'}]) + no_sync()"],
   ['patroni/post-bootstrap', "'scram_iterations', '1'"],
   ['patroni/service/patroni/finish', 'sleep 0.1'],
   ['pgbouncer/image/pgbouncer.ini', 'default_pool_size = 800'],

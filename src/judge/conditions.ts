@@ -1,5 +1,8 @@
 import type { EffectiveConfig, RunStart } from '../history/events.js';
 import type { Scenario } from '../scenario/schema.js';
+import { hasData } from '../scenario/data.js';
+import type { DataResult } from './data.js';
+import { formatBytes } from './lsn.js';
 
 /** Something that makes the numbers of a run better than those of production. */
 export interface Condition {
@@ -13,6 +16,7 @@ interface Run {
   stack: Scenario['stack'];
   start: RunStart;
   config: EffectiveConfig | null | undefined;
+  data: DataResult | undefined;
 }
 
 /** The text of each condition by its name; false where it did not hold. */
@@ -21,10 +25,10 @@ type Texts = Record<string, string | false>;
 /** The conditions that flatter the numbers of this run. None if it never had a cluster. */
 export function conditionsOf(
   { stack }: Scenario,
-  { start, config }: { start: RunStart | null | undefined; config: Run['config'] },
+  { start, config, data }: { start: RunStart | null | undefined; config: Run['config']; data?: DataResult },
 ): Condition[] {
   if (!start) return [];
-  const run = { stack, start, config };
+  const run = { stack, start, config, data };
   const isWatched = start.profile === 'watch';
   const isOurs = !isWatched && stack.project === undefined;
   const texts: Texts = {
@@ -33,6 +37,7 @@ export function conditionsOf(
       !isWatched &&
       'All nodes share one machine: the network adds no delay of its own, and a killed node keeps unflushed data.',
     ...(isOurs && { ...ofData(run), ...ofPrograms(run), ...ofConnections(run) }),
+    ...ofLoad(run),
     ...ofHarness(run),
   };
   return Object.entries(texts).flatMap(([name, text]) => (text === false ? [] : [{ name, text }]));
@@ -59,14 +64,39 @@ function ofData({ stack, start }: Run): Texts {
   const hasOwnBackup = typeof section === 'object' && section !== null && 'basebackup' in section;
   return {
     'empty-database':
-      'The database starts nearly empty: recovery, pg_rewind and copies take far longer with real data.',
+      !stack.data && 'The database starts nearly empty: recovery, pg_rewind and copies take far longer with real data.',
     'quick-copies':
-      !hasOwnBackup && 'Base backups use a fast checkpoint and no fsync: a rejoin by copy can take minutes longer.',
+      !hasOwnBackup &&
+      !hasData(stack) &&
+      'Base backups use a fast checkpoint and no fsync: a rejoin by copy can take minutes longer.',
     'data-in-memory': Boolean(stack.settings.dataDisk) && 'The data is on tmpfs, where fsync costs nothing.',
     'reused-stack': start.isReused === true && 'An earlier run used this stack, so its caches were warm.',
     'quick-bootstrap':
       start.isReused !== true &&
-      'The bring-up skips fsync and waits of a first start: its time is not that of a real one.',
+      `The bring-up skips ${hasData(stack) ? '' : 'fsync and '}waits of a first start: its time is not that of a real one.`,
+  };
+}
+
+function ofLoad({ stack, start, data }: Run): Texts {
+  if (!data) return {};
+  const copies = start.nodes.filter(({ role }) => role === 'patroni').length;
+  const { rate, perSecond } = data.background ?? {};
+  return {
+    'cached-data':
+      Boolean(stack.data) &&
+      copies * data.databaseBytes < (start.host?.memoryBytes ?? 0) &&
+      `The database of ${formatBytes(data.databaseBytes)} fits into memory: recovery reads little from the disk.`,
+    'fresh-checkpoint':
+      !stack.project &&
+      stack.walToReplay === undefined &&
+      'The load began at a checkpoint, so a crash has little WAL to replay; --wal-to-replay adds more.',
+    'appended-wal':
+      stack.walToReplay !== undefined && 'The WAL to replay is mostly inserts; scattered updates may replay slower.',
+    'light-background':
+      typeof rate === 'number' &&
+      typeof perSecond === 'number' &&
+      perSecond < 0.8 * rate &&
+      `The background load reached only ${perSecond.toFixed(0)} of ${rate} transactions a second.`,
   };
 }
 

@@ -37,6 +37,7 @@ import { filtered } from './filtered.js';
 import { Streaks, type Streak } from './streaks.js';
 import type { Interval } from './run-result.js';
 import type { SiteState } from '../history/site.js';
+import type { BackgroundLoad, Database, RecoveryLog } from '../history/data.js';
 
 /**
  * The history by kind, each list in order of time. Built in one pass, so that no check has to walk the whole history.
@@ -74,6 +75,9 @@ export interface Facts {
   vipMoves: VipMove[];
   containers: ContainerState[];
   logs: LogLine[];
+  recoveryLogs: RecoveryLog[];
+  databases: Database[];
+  background: BackgroundLoad[];
   faults: FaultStage[];
   gaps: Gap[];
   loopDelays: LoopDelay[];
@@ -213,6 +217,9 @@ export function indexFacts(events: readonly HistoryEvent[], fallbackLoad: Load):
     vipMoves: before(kinds.of('vip')),
     containers: before(kinds.of('container')),
     logs: before(kinds.of('log')),
+    recoveryLogs: before(kinds.of('recovery-log')),
+    databases: kinds.of('database'),
+    background: kinds.of('background'),
     faults: kinds.of('fault'),
     gaps: kinds.of('gap'),
     loopDelays: kinds.of('loop-delay'),

@@ -9,6 +9,8 @@ import type { Predictions } from './predictions.js';
 import { recoveryOfTarget, type RejoinFacts, type Recovery } from './rejoin.js';
 import type { Interval } from './run-result.js';
 import { mainOutage, measureOutage, type MeasuredOutage, type WriteOutage } from './write-outage.js';
+import { extended } from './bounds/recovery-work.js';
+import { recoveryWorkOf } from './recovery-work.js';
 
 /** One failover and what the judge concludes about it. */
 export interface FailoverFacts {
@@ -181,13 +183,19 @@ export function withRejoinPhase(
 
 /** The bound of the rejoin of a failover's old leader; null where the configuration is not known. */
 export function rejoinRuleOf(
-  { config }: Facts,
+  facts: Facts,
   { causedBy }: Leadership,
-  { means, healedMs }: Pick<Recovery, 'means' | 'healedMs'>,
+  { means, healedMs, streaming }: Pick<Recovery, 'means' | 'healedMs' | 'streaming'>,
   predictions: Predictions | null,
 ): RejoinRule | null {
+  const { config } = facts;
   if (!config) return null;
   const heldMs = Math.max(0, (healedMs ?? 0) - (causedBy?.effective?.t ?? causedBy?.beganMs ?? 0));
   const electionMs = predictions?.phases.election.maxMs ?? 0;
-  return rejoinBound({ means, mode: predictions?.mode ?? null, heldMs, electionMs, config });
+  const bound = rejoinBound({ means, mode: predictions?.mode ?? null, heldMs, electionMs, config });
+  const work = recoveryWorkOf(facts).filter(
+    ({ fromMs }) => fromMs >= (causedBy?.beganMs ?? 0) && fromMs < (streaming?.atMs ?? 0),
+  );
+  const awaited = work.filter(({ kind, node }) => node === causedBy?.node || kind === 'promotion-replay');
+  return 'maxMs' in bound ? extended(bound, awaited) : bound;
 }

@@ -59,7 +59,9 @@ function mostAtServer({ facts, scenario }: Judged, maxHeld: number): number | nu
   const { stack, load } = scenario;
   if (stack.project !== undefined || poolModesIn(facts.config).length > 0) return null;
   if (load.statementTimeout.ms < USUAL_TIMEOUT_MS) return null;
-  return 2 * maxHeld + BESIDE_LOAD + facts.allWrites.unacknowledged.filter(reachedUsualTimeout).length;
+  const starts = 1 + facts.background.filter(({ ended }) => ended !== undefined).length;
+  const ofPgbench = starts * (stack.background?.clients ?? 0);
+  return 2 * maxHeld + BESIDE_LOAD + ofPgbench + facts.allWrites.unacknowledged.filter(reachedUsualTimeout).length;
 }
 
 /** Whether a write was given up only after the usual time-out. */

@@ -19,6 +19,7 @@ import { describeUnprotectedCommits } from './unprotected-commits.js';
 import { describeRoute } from './describe-route.js';
 import { describeSites } from './sites.js';
 import { roleChanges } from '../history/site.js';
+import { describeSlowWork } from './data.js';
 
 /** A healthy replica can be a few seconds behind while it turns to a new leader. */
 const BADLY_STALE_MS = 5000;
@@ -41,6 +42,7 @@ export function headlineOf(analysis: Analysis, verdict: Verdict, checks: readonl
   if (facts.acks.length === 0) return `${machine}No write was acknowledged in the whole run.`;
   const happened = [
     describeOutage(analysis, machine !== ''),
+    describeSlowWork(analysis),
     describeReadOutage(analysis),
     describeOtherRoutes(analysis),
     (analysis.staleReads.worstMs ?? 0) >= BADLY_STALE_MS ? `${describeStaleReads(analysis.staleReads)}.` : '',

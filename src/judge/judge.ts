@@ -25,6 +25,8 @@ import { causeOf, mergeVerdicts } from './verdict.js';
 import { boundedOutage } from './predictions.js';
 import { whatIf } from './what-if.js';
 import { sitePromotionsOf } from './sites.js';
+import { dataOptionsOf } from '../scenario/data.js';
+import { dataIn } from './data.js';
 
 const UNKNOWN_LEADER = { before: null, after: null, timelineBefore: null, timelineAfter: null };
 const UNKNOWN_TIMINGS: Timings = {
@@ -52,6 +54,7 @@ export function judge(scenario: Scenario, events: readonly HistoryEvent[]): RunR
     if (check) checks.push(check);
   }
   const verdict = mergeVerdicts(checks, facts.aborted);
+  const measured = orElse(() => dataIn(analysis), {});
   return {
     schemaVersion: 1,
     scenario: scenario.name,
@@ -79,7 +82,9 @@ export function judge(scenario: Scenario, events: readonly HistoryEvent[]): RunR
     ...(scenario.stack.project === undefined ? {} : { projectOptions: scenario.stack.project.options }),
     ...(scenario.stack.changes === undefined ? {} : { changes: scenario.stack.changes }),
     settings: settingsOf(facts.config),
-    conditions: conditionsOf(scenario, facts),
+    conditions: conditionsOf(scenario, { ...facts, ...measured }),
+    ...measured,
+    ...dataOptionsOf(scenario.stack),
     faults: orElse(() => analysis.injections.map(summaryOf), []),
     leader: orElse(() => leaderOf(analysis), UNKNOWN_LEADER),
     timings: orElse(() => timingsOf(analysis), UNKNOWN_TIMINGS),

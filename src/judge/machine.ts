@@ -5,6 +5,7 @@ import type { MachinePressure } from '../history/events.js';
 import { phaseStart, type Facts } from './facts.js';
 import { durationOf, overlapMs, totalOf } from './outage.js';
 import type { Interval } from './run-result.js';
+import { recoveryWorkOf } from './recovery-work.js';
 
 /** A stretch of time in which the machine was saturated. */
 interface Spell extends Interval {
@@ -19,6 +20,8 @@ export interface MachineHealth {
   spells: Spell[];
   /** The total of all saturated periods in the same time, however short the spell. */
   saturatedMs: number;
+  /** The total of the periods in which the scenario's own load or recovery work may take the whole machine. */
+  askedForMs: number;
   /** Whether some of them were saturated by a disk. */
   hasBusyDisk: boolean;
   /** The total of all measured periods. */
@@ -57,15 +60,22 @@ const SUSTAINED_MS = 3000;
 const BREAK_MS = 1500;
 
 /** Whether the machine could keep up from the first fault on. Before it, the runner checks that (run/steady.ts). */
-export function machineHealthOf(facts: Facts): MachineHealth {
+export function machineHealthOf(facts: Facts, hasUnpacedLoad = false): MachineHealth {
   const fromMs = facts.firstFaultMs ?? facts.load.fromMs;
   const periods = facts.machine.filter((period) => period.t > fromMs);
   const isDiskBusy = diskTestOf(facts);
-  const saturated = periods.filter((period) => isSaturated(period) || isDiskBusy(period));
+  // The scenario has asked for this work, so it excuses nothing. A checkpoint may be spread, and mostly sleep.
+  const work = recoveryWorkOf(facts).filter(({ kind }) => kind !== 'checkpoint');
+  const isAskedFor = ({ t, periodMs }: MachinePressure): boolean =>
+    hasUnpacedLoad || work.some((one) => t > one.fromMs && t - periodMs < one.fromMs + (one.ms ?? 0));
+  const saturated = periods.filter((period) =>
+    isAskedFor(period) ? (period.stealShare ?? 0) >= TAKEN_ABOVE : isSaturated(period) || isDiskBusy(period),
+  );
   return {
     measured: periods.length > 0,
     spells: spellsOf(saturated).filter((spell) => durationOf(spell) >= SUSTAINED_MS),
     saturatedMs: totalMs(saturated),
+    askedForMs: totalMs(periods.filter(isAskedFor)),
     hasBusyDisk: periods.some(isDiskBusy),
     measuredMs: totalMs(periods),
     worst: worstOf(periods),

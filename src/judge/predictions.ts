@@ -8,6 +8,7 @@ import { keyLossOf } from './bounds/key-loss.js';
 import { AWAITS_OLD_LEADER, awaitsOldLeader } from './bounds/strict-mode.js';
 import { takeoverOf, type Takeover } from './bounds/takeover.js';
 import type { PhaseName } from './run-result.js';
+import { withRecoveryWork } from './bounds/recovery-work.js';
 
 export type { Bound, FailureMode, PredictionInput } from './bounds/bound.js';
 
@@ -18,6 +19,8 @@ export interface Predictions {
   outage: DurationRange;
   /** Whether the new leader takes no write before the old one streams from it. */
   awaitsOldLeader: boolean;
+  /** The part of `outage.maxMs` that was measured, in words. */
+  measuredWork?: string;
 }
 
 /**
@@ -27,7 +30,7 @@ export function failureModeOf(step: FaultStep, settings: FailureSettings): Failu
   return traitsOf(step).failureMode(settings);
 }
 
-/** Assumed for crash recovery, from the last checkpoint on. No setting bounds it. */
+/** Assumed for the start and the crash recovery of a nearly empty database. No setting bounds it. */
 const CRASH_RECOVERY_MS = 3000;
 
 /**
@@ -36,6 +39,10 @@ const CRASH_RECOVERY_MS = 3000;
  * model of a dead node.
  */
 export function predict(input: PredictionInput): Predictions {
+  return withRecoveryWork(fromSettings(input), input.work);
+}
+
+function fromSettings(input: PredictionInput): Predictions {
   const { detection, withoutWrites } = keyLossOf(input);
   const takeover = takeoverOf(input);
   const { election, promotion, routing, client, takenToWritten } = takeover;

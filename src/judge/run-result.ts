@@ -4,6 +4,7 @@ import type { RunStart } from '../history/events.js';
 import type { PackagesOfRun } from '../images/packages.js';
 import type { RouteOutcome } from './route-types.js';
 import type { SitePromotion } from './sites.js';
+import type { DataResult } from './data.js';
 
 /** The result of a run: the contract of run.json. Times in ms since the run began, lengths in ms. */
 
@@ -254,6 +255,10 @@ export interface RunResult extends PackagesOfRun {
   changes?: { at: string; was: string; why: string }[];
   /** What makes the numbers better than those of production. Absent in older runs. */
   conditions?: Condition[];
+  /** With data or a background load, and on a user's project. */
+  data?: DataResult;
+  /** The data and the background load, as options of a command. */
+  dataOptions?: string;
   /** The settings in force, by name ("ttl": "20 s"), for the report. */
   settings: { [name: string]: string };
   faults: FaultSummary[];

@@ -3,6 +3,7 @@ import type { HistoryEvent, MachinePressure } from '../history/events.js';
 import { backendPort } from '../history/route.js';
 import { withoutTimestamp } from './shape/event-filter.js';
 import { duration } from './format.js';
+import { describeDataEvent } from './data-events.js';
 
 /** Describes an event without its time: for evidence, the merged log and plain progress lines. */
 export function describeEvent(event: HistoryEvent): string {
@@ -87,6 +88,11 @@ export function describeEvent(event: HistoryEvent): string {
         `made by one initdb or more: ${[...new Set(Object.values(event.systems))].join(', ')}, slots ` +
         event.slots.map(({ name }) => name).join(', ')
       );
+    case 'data-progress':
+    case 'database':
+    case 'background':
+    case 'recovery-log':
+      return describeDataEvent(event);
     case 'waited':
       return (
         `${event.reached ? 'reached' : 'gave up waiting for'} ${event.what} after ` +

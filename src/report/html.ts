@@ -20,6 +20,7 @@ import { shownFailovers } from './shape/failovers.js';
 import { milestonesSeen } from './shape/milestones-and-phases.js';
 import { timeline } from './svg/timeline.js';
 import { VERDICT_LABELS } from './format.js';
+import { dataPanel } from './data.js';
 
 export interface HtmlOptions {
   /** The command that reproduces the run. */
@@ -35,6 +36,7 @@ export function renderHtml(result: RunResult, events: readonly HistoryEvent[], o
   const title = `${VERDICT_LABELS[result.verdict]} ${result.scenario} – patroni-chaos`;
   const sections = [
     panel('anatomy', 'Where the time went', failoverPhases(result)),
+    dataPanel(result),
     routes(result),
     panel('timeline', 'Timeline', timeline(result, events)),
     panel('operations', 'Every operation', operations(result, events)),

@@ -1,5 +1,6 @@
 import type { Check, RunResult } from '../judge/run-result.js';
 import { formatWriteOutages } from './format.js';
+import { dataProperties } from './data.js';
 
 /**
  * JUnit as GitHub and GitLab read it: a suite per scenario, a case per check. Inconclusive is `skipped` with its
@@ -88,6 +89,7 @@ function properties(result: RunResult): [string, string][] {
     ['seed', String(result.seed)],
     ['profile', result.profile],
     ['write-outages', formatWriteOutages(result)],
+    ...dataProperties(result),
     ...Object.entries(result.versions).map(([name, version]): [string, string] => [`version.${name}`, version]),
     ...Object.entries(result.settings).map(([name, value]): [string, string] => [`setting.${name}`, value]),
   ];

@@ -28,6 +28,7 @@ import {
   VERDICT_LABELS,
   formatVersions,
 } from './format.js';
+import { describeData, WORK_COLUMNS, WORK_NOTE, workRows } from './data.js';
 
 /** Symbol of a verdict. */
 export const SIGN: Readonly<Record<Verdict, string>> = {
@@ -49,6 +50,7 @@ export function renderMarkdown(result: RunResult, events: readonly HistoryEvent[
     result.interrupted ? '_Interrupted: this is what there was._' : '',
     openChecks(result),
     phases(result),
+    ...data(result),
     routes(result),
     numbers(result),
     conditionsDetails(result),
@@ -84,6 +86,11 @@ function checks(all: readonly Check[]): string {
 function phases(result: RunResult): string {
   const sections = shownFailovers(result).map(({ title, timings }) => under(title, phasesOf(timings)));
   return [...sections, describeOmittedFailovers(result)].filter((part) => part !== '').join('\n\n');
+}
+
+function data(result: RunResult): string[] {
+  const rows = workRows(result).map((cells) => cells.map(escape));
+  return [escape(describeData(result)), table(WORK_COLUMNS, rows), rows.length === 0 ? '' : WORK_NOTE];
 }
 
 /** The routes of a run with several, the shortest outage first. */

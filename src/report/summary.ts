@@ -8,6 +8,7 @@ import { countLines } from './terminal/counts.js';
 import { routeLines } from './terminal/routes.js';
 import { clip, colorsFor, columns, LABEL_WIDTH, labelled, oneLine, paragraph, type Colors } from './terminal/text.js';
 import { duration, formatProfile, formatVersions, VERDICT_LABELS } from './format.js';
+import { dataLines } from './data.js';
 
 export interface SummaryOptions {
   /** Width of the terminal; no line is wider. */
@@ -29,6 +30,7 @@ export function renderSummary(result: RunResult, events: readonly HistoryEvent[]
     [...headlineLines(result, width, c), ...contextLines(result, width, c)],
     checkLines(result.checks, width, c),
     failoverLines(result, width, c),
+    dataLines(result, width),
     routeLines(result, width, c),
     chartLines(events, result, { width }, c),
     countLines(result, width, c),
@@ -70,8 +72,9 @@ export function renderBriefSummary(
   );
   const routes = take(routeLines(result, width, c));
   const phases = take(failoverLines(result, width, c));
+  const data = take(dataLines(result, width));
   const chart = chartLines(events, result, { width, isSmall: true }, c);
-  return joined([phases, routes, chart.length < room ? chart : [], checks, headline, next]);
+  return joined([phases, data, routes, chart.length < room ? chart : [], checks, headline, next]);
 }
 
 function joined(sections: readonly string[][]): string {

@@ -25,6 +25,8 @@ export interface ConditionContext {
   signal: AbortSignal;
   /** Names the node that is no longer waited for (stuck-node.ts). */
   stuckNode?: () => string | null;
+  /** Added to each deadline, in ms. */
+  allowanceMs?: () => number;
 }
 
 /**
@@ -35,9 +37,10 @@ export async function awaitCondition(
   what: string,
   limit: TimeoutName,
   check: () => Promise<Seen<string>> | Seen<string>,
-  { clock, record, signal, stuckNode }: ConditionContext,
+  { clock, record, signal, stuckNode, allowanceMs }: ConditionContext,
 ): Promise<boolean> {
   const fromMs = clock.now();
+  const timeoutMs = timeout(limit) + (allowanceMs?.() ?? 0);
   const done = (reached: boolean, saw: string) => {
     const stuck = stuckNode?.() ?? null;
     const without = stuck === null ? {} : { without: stuck };
@@ -45,7 +48,7 @@ export async function awaitCondition(
     return reached;
   };
   try {
-    return done(true, await waitFor(check, { what, timeoutMs: timeout(limit), signal, intervalMs: 50 }));
+    return done(true, await waitFor(check, { what, timeoutMs, signal, intervalMs: 50 }));
   } catch (error) {
     if (error instanceof WaitTimeout) return done(false, error.saw);
     throw error;

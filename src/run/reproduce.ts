@@ -11,6 +11,7 @@ interface Choices extends PackagesOfRun {
   replication?: string | undefined;
   chosenRoutes?: string | undefined;
   stackFile?: string | undefined;
+  dataOptions?: string | undefined;
   /** Those for a compose project that is not ours, which decides all else. */
   projectOptions?: string | undefined;
 }
@@ -47,6 +48,7 @@ export function formatChoices(run: Choices & { profile: string }): string {
   const stack = stackFile === undefined ? '' : ` --stack ${shellQuoted(stackFile)}`;
   const mode = replication === undefined ? '' : ` --replication ${replication}`;
   const routes = chosenRoutes === undefined ? '' : ` --routes ${chosenRoutes}`;
-  if (projectOptions !== undefined) return ` ${projectOptions}${routes}`;
-  return `${stack} --profile ${profile}${mode}${formatPackages(run)}${routes}`;
+  const data = run.dataOptions === undefined ? '' : ` ${run.dataOptions}`;
+  if (projectOptions !== undefined) return ` ${projectOptions}${data}${routes}`;
+  return `${stack} --profile ${profile}${mode}${formatPackages(run)}${data}${routes}`;
 }

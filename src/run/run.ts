@@ -32,6 +32,7 @@ import { stamp, type RunState, type RunOptions } from './run-state.js';
 import { obtainStack } from './obtain-stack.js';
 import { observeAndLoad } from './observe-and-load.js';
 import { PARTS } from './parts/registry.js';
+import { allowanceForData } from './data/database.js';
 
 export interface RunOutcome {
   result: RunResult;
@@ -140,7 +141,14 @@ class Run implements RunState {
     const { injector, engineClock, workload, loop } = await observeAndLoad(this, stack, targets);
     const loaded = { ...stack, targets, injector, engineClock };
     const { clock, record, signal } = this;
-    const context = { clock, record, signal, stuckNode: followStuckNode(scenario, this.recorder, this.clock) };
+    const allowanceMs = () => allowanceForData(this.recorder.events);
+    const context = {
+      clock,
+      record,
+      signal,
+      allowanceMs,
+      stuckNode: followStuckNode(scenario, this.recorder, this.clock),
+    };
 
     await awaitFirstWrite(this.view, this.signal);
     await awaitRoutes(scenario.stack.routes, this.view, 'firstWrite', context);

@@ -52,6 +52,9 @@ function withoutChoices(scenario: Scenario) {
     suite: undefined,
     versions: undefined,
     patroniSource: undefined,
+    data: undefined,
+    background: undefined,
+    walToReplay: undefined,
     fresh: false,
   };
   return { ...scenario, stack: { ...scenario.stack, ...chosen } };

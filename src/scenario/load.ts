@@ -1,4 +1,4 @@
-import { basename } from 'node:path';
+import { basename, dirname } from 'node:path';
 import { stringify } from 'yaml';
 import { didYouMean, oneOf } from '../core/nearest.js';
 import { readUserText } from '../core/user-text.js';
@@ -15,6 +15,8 @@ import { checkScenario } from './check.js';
 import { versionIssues } from './checks/versions.js';
 import { stepVariant } from './step-variant.js';
 import { scenarioSchema, type Scenario, type ScenarioInput } from './schema.js';
+import { DATA_KEYS } from './data.js';
+import { dataIssues, splitDataChoices, withDataChoices, withDataPaths, type DataChoices } from './data-files.js';
 
 export interface LoadedScenario {
   scenario: Scenario;
@@ -32,7 +34,7 @@ interface LoadOptions extends Chosen {
 }
 
 /** What a command chooses in the place of the scenario, by the keys of its `stack`. */
-export interface Chosen extends WrittenPackages {
+export interface Chosen extends DataChoices, WrittenPackages {
   replication?: ReplicationMode | undefined;
   /** The whole stack, from a file of its own (stack-file.ts). */
   userStack?: Scenario['stack'] | undefined;
@@ -54,11 +56,14 @@ export async function loadScenarioFile(path: string, options: LoadOptions = {}):
  * @throws UsageError `SCENARIO_INVALID`
  */
 export async function parseScenario(text: string, file: string, options: LoadOptions = {}): Promise<LoadedScenario> {
-  const { checksVersions = false, hasRun = false, userStack, ...chosen } = options;
+  const { checksVersions = false, hasRun = false, userStack, ...choices } = options;
+  const [dataChoices, chosen] = splitDataChoices(choices);
   const { value: scenario, source } = readYaml(text, scenarioSchema, { file, code: INVALID, variantOf: stepVariant });
+  scenario.stack = withDataPaths(scenario.stack, dirname(file));
   if (userStack) scenario.stack = inPlaceOf(scenario.stack, userStack, source);
   const given = Object.entries(chosen).filter(([, value]) => value !== undefined);
   Object.assign(scenario.stack, Object.fromEntries(given));
+  scenario.stack = withDataChoices(scenario.stack, dataChoices);
   scenario.stack = withImpliedAddOns(scenario);
   // On a compose project of the user a scenario that does not fit is skipped, so that the others go on.
   const problems = userStack?.project || hasRun ? [] : await problemsOnStack(scenario, source, checksVersions);
@@ -76,15 +81,17 @@ export function scenarioFrom(input: ScenarioInput, options: LoadOptions = {}): P
 
 /**
  * A stack of the user's own. Of the scenario's stack remains what is about the run: its routes, and whether the stack
- * has to be new. The rest is listed with the changes.
+ * has to be new; also its data and load, unless the stack has its own. The rest is listed with the changes.
  */
 function inPlaceOf(
-  { topology, routes, fresh }: Scenario['stack'],
+  { topology, routes, fresh, ...others }: Scenario['stack'],
   own: Scenario['stack'],
   source: YamlSource,
 ): Scenario['stack'] {
+  const missing = DATA_KEYS.filter((key) => others[key] !== undefined && own[key] === undefined);
+  const data = Object.fromEntries(missing.map((key) => [key, others[key]]));
   const isUsed = (key: string) =>
-    ['routes', 'fresh', 'profile'].includes(key) || (key === 'topology' && topology === own.topology);
+    key in data || ['routes', 'fresh', 'profile'].includes(key) || (key === 'topology' && topology === own.topology);
   const decides = own.project ? 'compose project' : 'stack file';
   const written = Object.entries(source.get(['stack']) ?? {}).filter(([key]) => !isUsed(key));
   const unused = written.map(([key, value]: [string, unknown]) => ({
@@ -92,7 +99,7 @@ function inPlaceOf(
     was: `stack.${key}: ${JSON.stringify(value)}`,
     why: `left out: your ${decides} decides, and not the scenario`,
   }));
-  return { ...own, ...(routes ? { routes } : {}), fresh, changes: [...(own.changes ?? []), ...unused] };
+  return { ...own, ...data, ...(routes ? { routes } : {}), fresh, changes: [...(own.changes ?? []), ...unused] };
 }
 
 /** Where the settings of a scenario stand. */
@@ -108,6 +115,7 @@ export async function problemsOnStack(scenario: Scenario, source: Places, checks
   if (unknown.length > 0) return unknown;
   const context = { topology: await topologyOf(scenario.stack), profile: await loadProfile(profile) };
   const issues = [...checkScenario(scenario, context), ...(checksVersions ? versionIssues(scenario, context) : [])];
+  issues.push(...dataIssues(scenario.stack));
   for (const { key, addOn, value } of addOnsOf(scenario.stack)) {
     const message = addOn.problem?.(context.topology, value);
     if (message) issues.push({ path: ['stack', key], message });

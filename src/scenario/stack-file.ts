@@ -1,8 +1,10 @@
+import { dirname } from 'node:path';
 import { readUserText } from '../core/user-text.js';
 import { readYaml } from '../core/yaml/read.js';
 import { refusal, type Path } from '../core/yaml/source.js';
 import { problemsOnStack } from './load.js';
 import { scenarioSchema, type Scenario } from './schema.js';
+import { withDataPaths } from './data-files.js';
 
 const INVALID = 'STACK_INVALID';
 /** A scenario that asks nothing of its stack. */
@@ -18,7 +20,8 @@ export async function loadStackFile(path: string): Promise<Scenario['stack']> {
 
 /** Parses and checks the text of a stack file. `file` is only its name in messages. @throws as loadStackFile */
 export async function parseStack(text: string, file: string): Promise<Scenario['stack']> {
-  const { value: stack, source } = readYaml(text, scenarioSchema.shape.stack, { file, code: INVALID });
+  const { value, source } = readYaml(text, scenarioSchema.shape.stack, { file, code: INVALID });
+  const stack = withDataPaths(value, dirname(file));
   // Checks name the places in a scenario: stack.settings.ttl.
   const inFile = {
     at: ([, ...rest]: Path) => source.at(rest),

@@ -3,6 +3,7 @@ import { onRoutes } from './on-routes.js';
 import { loadScenarioFile, type Chosen } from './load.js';
 import type { Scenario } from './schema.js';
 import { loadStackFile } from './stack-file.js';
+import { splitDataChoices } from './data-files.js';
 
 /** What a command line or a program may choose in the place of a scenario. */
 export interface Choices extends Chosen {
@@ -16,7 +17,8 @@ export interface Choices extends Chosen {
 /** The choices that are among the options of a command. */
 export function choicesIn({ profile, routes, stack, userStack, ...options }: Choices): Choices {
   const { replication, suite, versions, patroniSource } = options;
-  return { profile, routes, stack, userStack, replication, suite, versions, patroniSource };
+  const [data] = splitDataChoices(options);
+  return { ...data, profile, routes, stack, userStack, replication, suite, versions, patroniSource };
 }
 
 /**

@@ -1,4 +1,5 @@
 import { UsageError } from '../../core/errors.js';
+import { dataFilesOf, type DataKeys } from '../../scenario/data.js';
 
 /** What runs the rounds; without any of them this process does. */
 export interface SpreadOptions {
@@ -22,5 +23,15 @@ export function refuseSourceElsewhere({ swarm = false, queue }: SpreadOptions, s
   throw new UsageError(`expected --patroni-source without --queue and --swarm: only this machine has ${source}`, {
     code: 'PATRONI_SOURCE',
     hint: 'Use --workers N alone, or the package of another Debian release: --versions patroni=forky.',
+  });
+}
+
+/** The queue carries no dumps or scripts. @throws UsageError `DATA_ELSEWHERE` */
+export function refuseFilesElsewhere({ swarm = false, queue }: SpreadOptions, stack: DataKeys): void {
+  const [file] = dataFilesOf(stack);
+  if (file === undefined || (queue === undefined && !swarm)) return;
+  throw new UsageError(`expected your own data or scripts without --queue and --swarm: only this machine has ${file}`, {
+    code: 'DATA_ELSEWHERE',
+    hint: "Use --workers N alone, or pgbench's own: --data 1GB --background 100.",
   });
 }

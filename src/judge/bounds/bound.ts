@@ -3,6 +3,7 @@ import { formatBound } from '../../core/units.js';
 import type { StackDcs } from '../../components/dcs-models.js';
 import type { FailureMode } from '../../faults/failure-mode.js';
 import type { EffectiveConfig } from '../../history/events.js';
+import type { RecoveryWork } from '../recovery-work.js';
 
 export { formatBound, type Bound };
 export type { FailureMode } from '../../faults/failure-mode.js';
@@ -22,6 +23,8 @@ export interface PredictionInput {
   sinceFailsafeMs?: number | undefined;
   /** When the DCS lost its leader, too, in ms after the fault; negative: before it. */
   dcsLeaderLostMs?: number | undefined;
+  /** What the leaders did for their data between the fault and the next write. */
+  work?: readonly RecoveryWork[] | undefined;
 }
 
 /** Time for a put or delete in the DCS, for the watch that wakes a replica, and for the answers of healthy members. */

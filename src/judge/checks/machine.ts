@@ -21,7 +21,7 @@ export const machine: CheckDefinition = {
 };
 
 /** "CPU saturated for 12.0 s of 61.0 s; in the worst second tasks waited for 96 % of it, and 0 % was idle". */
-function describePressure({ worst, saturatedMs, measuredMs, hasBusyDisk }: MachineHealth): string {
+function describePressure({ worst, saturatedMs, measuredMs, askedForMs, hasBusyDisk }: MachineHealth): string {
   const percent = (share: number) => `${(share * 100).toFixed(0)} %`;
   const { cpuStalledShare, ioStalledShare = 0, idleShare, stealShare = 0 } = worst;
   const parts = [
@@ -33,5 +33,6 @@ function describePressure({ worst, saturatedMs, measuredMs, hasBusyDisk }: Machi
   const worstSecond = parts.length === 0 ? '' : `; in the worst second ${parts.join(', ')}`;
   const what = hasBusyDisk ? 'CPU or disk' : 'CPU';
   const saturated = saturatedMs === 0 ? 'never saturated in' : `saturated for ${formatDuration(saturatedMs)} of`;
-  return `${what} ${saturated} ${formatDuration(measuredMs)}${worstSecond}`;
+  const asked = askedForMs > 0 ? `, apart from ${formatDuration(askedForMs)} of the scenario's own work` : '';
+  return `${what} ${saturated} ${formatDuration(measuredMs)}${asked}${worstSecond}`;
 }

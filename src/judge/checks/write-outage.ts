@@ -110,10 +110,11 @@ function describeExpected({ scenario, predictions }: Analysis): string {
   if (expectation === 'none') return 'no failed write';
   if (expectation !== 'predicted') return expectation.toString();
   if (!predictions) return 'predicted';
-  const { outage, awaitsOldLeader } = predictions;
+  const { outage, awaitsOldLeader, measuredWork } = predictions;
+  const work = measuredWork === undefined ? '' : `, with ${measuredWork}`;
   const bounded = boundedOutage(predictions);
   const most = bounded ? ` … ${formatDuration(bounded.maxMs)}` : ' at least';
-  return `${formatDuration(outage.minMs)}${most} (predicted${awaitsOldLeader ? `: ${AWAITS_OLD_LEADER}` : ''})`;
+  return `${formatDuration(outage.minMs)}${most} (predicted${work}${awaitsOldLeader ? `: ${AWAITS_OLD_LEADER}` : ''})`;
 }
 
 function judgeNone(analysis: Analysis, { lengthMs, between, text, evidence }: MeasuredDuration): Finding {

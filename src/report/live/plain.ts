@@ -52,6 +52,10 @@ function lineOf(event: HistoryEvent): [string, string] | null {
       return ['docker', describeEvent(event)];
     case 'log':
       return SHOWN_TAGS.has(event.tag) ? ['log', `${event.node}: ${describeEvent(event)}`] : null;
+    case 'data-progress':
+      return ['data', event.text];
+    case 'background':
+      return event.ended === undefined ? null : ['load', describeEvent(event)];
     case 'gap':
       return ['gap', describeEvent(event)];
     case 'waited':

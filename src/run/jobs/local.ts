@@ -7,6 +7,7 @@ import { isFit, StackPool } from '../stack-pool.js';
 import type { Executor, Job, JobContext, JobListener, JobOutcome } from './job.js';
 import { inSharingOrder } from './order.js';
 import { isExcusedByMachine } from './repeats.js';
+import { hasData } from '../../scenario/data.js';
 
 export interface LocalOptions {
   /** Jobs share a stack while it is fit. Otherwise each run has its own. */
@@ -77,7 +78,9 @@ export class LocalExecutor implements Executor {
     signal.throwIfAborted();
     const project = await this.context.project?.find();
     const stacks = this.sharesStacks ? this.stacks : undefined;
-    if (job.stackGroup !== this.stackGroup) await stacks?.replace();
+    // A new stack would have to load it again.
+    const keepsData = hasData(job.scenario.stack);
+    if (job.stackGroup !== this.stackGroup && !keepsData) await stacks?.replace();
     this.stackGroup = job.stackGroup;
     const where = { engine, images, project, stacks, keep: this.options.keep ?? false };
     const directory = job.createDirectory?.(isRepeat);
@@ -88,12 +91,19 @@ export class LocalExecutor implements Executor {
       // In full, with the last log lines of a node that did not come up; the summary has only one sentence.
       if (outcome.failure) view?.line(`error: ${outcome.failure.message}`);
       // A cluster that failed this run may fail the next one for the same reason.
-      if (outcome.result.verdict === 'fail' || !isFit(outcome)) await stacks?.replace();
+      const hasFailed = outcome.result.verdict === 'fail' && !(keepsData && wasOnlySlow(outcome));
+      if (hasFailed || !isFit(outcome)) await stacks?.replace();
       return { ...outcome, stack: this.stacks.number };
     } finally {
       view?.close();
     }
   }
+}
+
+/** Whether all that failed is about time, and says nothing against the state of the cluster. */
+function wasOnlySlow({ result }: RunOutcome): boolean {
+  const ofTime = ['write-outage', 'failed-writes', 'read-outage', 'stale-reads', 'rejoin'];
+  return result.checks.every(({ name, verdict }) => verdict !== 'fail' || ofTime.includes(name));
 }
 
 /** Calls `use` with an executor whose engine has the images for `needs`. @throws as prepareEngine */

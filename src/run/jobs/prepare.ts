@@ -7,6 +7,7 @@ import { choicesIn, loadToRun, type Choices } from '../../scenario/to-run.js';
 import { resolveStack } from '../../topology/resolve-stack.js';
 import { reproduceCommand } from '../reproduce.js';
 import type { Job } from './job.js';
+import { dataOptionsOf } from '../../scenario/data.js';
 
 export interface JobChoices extends Choices {
   out: string;
@@ -26,7 +27,7 @@ export async function prepareJob(name: string, choices: JobChoices): Promise<Fil
   const scenario = await loadToRun(file, choicesIn(choices));
   const stack = await resolveStack(scenario.stack);
   const { profile, replication, file: stackFile, project } = scenario.stack;
-  const own = { stackFile, projectOptions: project?.options };
+  const own = { stackFile, projectOptions: project?.options, ...dataOptionsOf(scenario.stack) };
   const chosen = { profile, replication, ...own, ...packagesOfRun(scenario.stack), chosenRoutes };
   const reproduce = await reproduceCommand({ scenario: scenario.name, seed, ...chosen }, file);
   return { scenario, ...stack, file, seed, out, reproduce };

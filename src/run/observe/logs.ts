@@ -10,6 +10,7 @@ import { followLog, wallMsOf, type FollowedLog } from '../../docker/container-lo
 import type { StackNode } from '../../components/cluster.js';
 import type { Observer } from '../../components/observer.js';
 import { tagOf } from './log-tags.js';
+import { readRecoveryLine } from '../../history/data.js';
 
 /** Minimum interval between recorded lines with the same repeating tag. An outage of the DCS logs hundreds of them. */
 const SAME_TAG_EVERY_MS = 1000;
@@ -105,6 +106,7 @@ export class LogObserver implements Observer {
     const { t } = at;
     const change = readLine(text);
     if (change) record({ ...change, ...at });
+    if (readRecoveryLine(text)) record({ kind: 'recovery-log', ...at, node: name, line: text });
     const tag = tagOf(text);
     if (!tag) return;
     if (t - (this.lastTagged.get(tag) ?? Number.NEGATIVE_INFINITY) < SAME_TAG_EVERY_MS && REPEATING.has(tag)) return;

@@ -1,4 +1,5 @@
 import type { RunPart } from './part.js';
+import { data } from './data.js';
 
 /** At each hook, the parts are awaited in this order. */
-export const PARTS: readonly RunPart[] = [];
+export const PARTS: readonly RunPart[] = [data];

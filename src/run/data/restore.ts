@@ -1,0 +1,63 @@
+import { Readable } from 'node:stream';
+import { EnvironmentError, UsageError } from '../../core/errors.js';
+import type { CommandOptions, CommandResult } from '../../docker/exec.js';
+import type { SqlAdapter } from './adapt-sql.js';
+import type { DumpFile } from './dump-file.js';
+
+/** Runs a client program against the leader. */
+export type RunClient = (command: readonly string[], options?: CommandOptions) => Promise<CommandResult>;
+
+interface RestoreContext {
+  run: RunClient;
+  adapter: SqlAdapter;
+  /** Called with what is going on: "40 % read". */
+  onStage: (stage: string) => void;
+}
+
+const PSQL = ['psql', '--no-psqlrc', '--quiet', '--set=ON_ERROR_STOP=1', '--output=/dev/null', '--file=-'];
+const streamOf = (chunks: AsyncIterable<Buffer>): Readable => Readable.from(chunks, { objectMode: false });
+
+/** Loads a file into the application's database. @throws UsageError `DATA_INVALID` with the place of its first error. */
+export async function restore(dump: DumpFile, { run, adapter, onStage }: RestoreContext): Promise<void> {
+  const content = dump.read((share) => onStage(`${Math.floor(share * 100)} % read`));
+  const psql = async (sql: AsyncIterable<Buffer>): Promise<void> =>
+    requireLoaded(await run(PSQL, { stdin: streamOf(adapter.adapt(sql, dump.name)) }), dump);
+  if (dump.format === 'sql') return psql(content);
+
+  const shell = async (script: string, options: CommandOptions = {}): Promise<void> =>
+    requireLoaded(await run(['bash', '-o', 'pipefail', '-c', script], options), dump);
+  // The schema takes the way of an SQL file, so that the same rules hold for it. Base64 keeps its encoding.
+  const schema = async (section: string): Promise<void> => {
+    let encoded = '';
+    await shell(`pg_restore --section=${section} --file=- dump | base64`, {
+      onOutput: (text, from) => void (encoded += from === 'stdout' ? text : ''),
+    });
+    await psql(Readable.from([Buffer.from(encoded, 'base64')]));
+  };
+  const save = dump.format === 'directory' ? 'mkdir dump && tar -x --no-same-owner -C dump' : 'cat > dump';
+  await shell(save, { stdin: streamOf(content) });
+  await schema('pre-data');
+  onStage('rows');
+  await shell('pg_restore --section=data --no-owner --no-acl --exit-on-error --dbname="$PGDATABASE" dump');
+  onStage('indexes and constraints');
+  await schema('post-data');
+  await shell('chmod -R u+w dump && rm -r dump');
+}
+
+const HINTS: readonly [RegExp, string][] = [
+  [/unsupported version|pg_restore_\w+_stats/, 'The dump is of a newer PostgreSQL. Choose one with --suite forky.'],
+  [/extension .* is not available|extension control file/, 'The nodes have only the extensions of PostgreSQL itself.'],
+  [/No such file or directory/, 'A file cannot read other files. Give them as a list, in order.'],
+  [/invalid byte sequence/, "Name the file's encoding in its first line: SET client_encoding = 'LATIN1';"],
+];
+const SERVER_TROUBLE = /No space left on device|connection to server|server closed the connection/;
+
+function requireLoaded({ exitCode, stderr }: CommandResult, { name, format }: DumpFile): void {
+  if (exitCode === 0) return;
+  const error = stderr.slice(Math.max(0, stderr.search(/^.*\b(?:error|fatal):/im))).slice(0, 2000);
+  const [, line, text = ''] = /^(?:psql:<stdin>:(\d+): )?(.*)/s.exec(error.trim()) ?? [];
+  const message = `${name}${format === 'sql' && line !== undefined ? `:${line}` : ''}: ${text}`;
+  if (SERVER_TROUBLE.test(text)) throw new EnvironmentError(message, { code: 'DATA_FAILED' });
+  const [, hint] = HINTS.find(([pattern]) => pattern.test(text)) ?? [];
+  throw new UsageError(hint === undefined ? message : `${message}\n${hint}`, { code: 'DATA_INVALID' });
+}

@@ -1,0 +1,58 @@
+import { NotPossibleError } from '../../core/errors.js';
+import { readRecoveryLine } from '../../history/data.js';
+import { dataIssues } from '../../scenario/data-files.js';
+import { hasData } from '../../scenario/data.js';
+import { BackgroundLoad } from '../data/background.js';
+import { stateOf } from '../data/database.js';
+import { loadData } from '../data/load-data.js';
+import { stamp, type RunState } from '../run-state.js';
+import type { Targets } from '../targets.js';
+import type { RunPart } from './part.js';
+
+/** Loads the data, runs the background load, and measures the database. A user's project brings its own data. */
+export const data: RunPart = (run) => {
+  const { scenario, engine, settings } = run.options;
+  const { stack } = scenario;
+  if (!hasData(stack) && !stack.project) return null;
+  const background = stack.background && new BackgroundLoad(run, stack.background);
+  return {
+    beforeStack: () => {
+      if (stack.project && (stack.data || stack.walToReplay !== undefined))
+        throw new NotPossibleError(
+          `not done to the project ${stack.project.name}: the data would stay in its database`,
+        );
+      const [issue] = dataIssues(stack);
+      if (issue) throw new NotPossibleError(issue.message);
+    },
+    stackReady: async ({ cluster, targets: { direct }, used }) => {
+      if (stack.project) return;
+      const onProgress = (text: string): void => run.record({ kind: 'data-progress', ...stamp(run, 'data'), text });
+      await loadData(stack, { docker: engine.docker, cluster, direct, settings, used, signal: run.signal, onProgress });
+    },
+    loadStarted: ({ cluster, targets }) => background?.start(cluster, Object.keys(targets.direct)[0] ?? ''),
+    beforeFaults: ({ targets }) => followDatabase(run, targets),
+    beforeDrain: () => background?.stop(),
+  };
+};
+
+/** Records the leader's size and last checkpoint: now, and after each checkpoint until the first fault. */
+async function followDatabase(run: RunState, { direct }: Targets): Promise<void> {
+  const node = run.view.lastLeader;
+  if (node === null) return;
+  const over = new AbortController();
+  const signal = AbortSignal.any([run.signal, over.signal]);
+  const measure = async (): Promise<void> => {
+    const { bytes, redoLsn, maxWalSize } = await stateOf(direct[node], signal);
+    run.record({ kind: 'database', ...stamp(run, 'data'), node, bytes, redoLsn, maxWalSize });
+  };
+  const unsubscribe = run.recorder.subscribe((event) => {
+    if (event.kind === 'fault' || (event.kind === 'phase' && event.phase !== 'faults')) {
+      unsubscribe();
+      over.abort();
+    }
+    if (event.kind !== 'recovery-log' || event.node !== node) return;
+    // The fault may come first.
+    if (readRecoveryLine(event.line)?.mark === 'checkpoint-done') measure().catch(() => undefined);
+  });
+  await measure();
+}
