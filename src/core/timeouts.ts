@@ -26,6 +26,7 @@ const TABLE = {
   caughtUp: 20_000,
   finalRead: 60_000,
   dataPerGigabyte: 300_000,
+  archive: 300_000,
   helperContainer: 20_000,
   hatestFinalRead: 20_000,
   tearDown: 60_000,

@@ -7,6 +7,7 @@ import type { StackNode } from '../components/cluster.js';
 import { durationOr, type Duration } from '../core/duration.js';
 import type { FaultTraits } from './define-fault.js';
 import type { FaultContext, Injection } from './fault.js';
+import { ARCHIVE_MOUNT } from '../topology/add-ons/archive.js';
 
 /** Exit code of a process that was ended by SIGKILL. */
 export const SIGKILLED = 137;
@@ -116,10 +117,12 @@ export function wholeSeconds({ ms }: Duration): number {
   return Math.ceil(ms / 1000);
 }
 
-/** Mount points of the volumes of a container. @throws when it has none. */
+/** Mount points of the volumes that a container has for itself. @throws when it has none. */
 export async function volumesOf(node: StackNode, docker: FaultContext['docker']): Promise<string[]> {
   const { Mounts } = await docker.getContainer(node.containerId).inspect();
-  const directories = Mounts.filter(({ Type }) => Type === 'volume').map(({ Destination }) => Destination);
+  const directories = Mounts.filter(({ Type, Destination }) => Type === 'volume' && Destination !== ARCHIVE_MOUNT).map(
+    ({ Destination }) => Destination,
+  );
   if (directories.length === 0) throw new Error(`${node.name} has no volume`);
   return directories;
 }

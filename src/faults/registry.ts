@@ -28,6 +28,8 @@ import { stop } from './kinds/stop.js';
 import { wipe } from './kinds/wipe.js';
 import { demoteSite } from './kinds/demote-site.js';
 import { promoteSite } from './kinds/promote-site.js';
+import { archiveOutage } from './kinds/archive-outage.js';
+import { watchdogMissing } from './kinds/watchdog-missing.js';
 
 /** The only list of faults, in the order of scenarios/schema.json. */
 export const FAULTS = [
@@ -59,6 +61,8 @@ export const FAULTS = [
   blueGreenUpgrade,
   promoteSite,
   demoteSite,
+  watchdogMissing,
+  archiveOutage,
 ] as const;
 
 /**

@@ -6,6 +6,7 @@ import type { Connections, LoopDelay, MachinePressure, Skipped } from './health.
 import type { LogTag } from './log-tag.js';
 import type { SiteState } from './site.js';
 import type { DataEvent } from './data.js';
+import type { ArchiveRestore } from './archive-restore.js';
 
 export type { Connections, LoopDelay, MachinePressure, Skipped };
 export type { ConsumerRead, ConsumerState } from './consumer.js';
@@ -285,6 +286,7 @@ export type HistoryEvent =
   | FinalRead
   | ConsumerState
   | ConsumerRead
+  | ArchiveRestore
   | Leftovers
   | Bootstrap
   | DataEvent

@@ -22,6 +22,10 @@ export type LogTag =
   | 'dcs-error'
   | 'crash-recovery'
   | 'shutdown'
+  | 'watchdog'
+  | 'watchdog-reset'
+  | 'watchdog-boot'
+  | 'archive-error'
   | 'read-only'
   | 'config-adjusted'
   | 'failsafe';

@@ -26,6 +26,7 @@ import { writeOutageOf, type WriteOutage } from './write-outage.js';
 import { membersAt, siteOf } from '../components/sites.js';
 import { crossesSites } from './sites.js';
 import { leaderWorkIn } from './bounds/recovery-work.js';
+import { resetDuring } from './watchdog.js';
 
 /**
  * What the judge concludes from a history. Each part is computed once, when it is first asked for. A part that crashes
@@ -138,9 +139,11 @@ export function predictionInput(
 ): PredictionInput {
   const { start, writePacingMs } = facts;
   const nodes = start?.nodes ?? [];
-  const site = siteOf(nodes, injections.find(({ effective }) => effective?.id === T0?.event)?.node);
+  const site = siteOf(nodes, cause?.node);
+  const cause = injections.find(({ effective }) => effective?.id === T0?.event);
   // From the request on: the leader stops answering before the fault is known to be in force.
   const upBeforeMs = injections.find(({ effective }) => effective?.id === T0?.event)?.beganMs ?? T0?.atMs ?? 0;
+  const reset = cause && resetDuring(facts, cause);
   const ofDcs = injections.findLast((one) => hitsDcsLeader(one) && one.beganMs < (T3?.atMs ?? Infinity));
   return {
     config,
@@ -152,6 +155,7 @@ export function predictionInput(
     work: leaderWorkIn(facts, { fromMs: upBeforeMs, toMs: T8?.atMs ?? Infinity }),
     oldLeaderBackMs: T1 && T9 && T9.atMs - T1.atMs,
     sinceFailsafeMs: config.patroni.failsafeMode && T3 ? sinceFailsafe(facts, T3.atMs) : undefined,
+    resetMs: T0 && T3 && reset && reset.t < T3.atMs ? reset.t - T0.atMs : undefined,
     dcsLeaderLostMs: T0 && ofDcs?.effective ? ofDcs.effective.t - T0.atMs : undefined,
   };
 }

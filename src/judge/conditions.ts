@@ -100,10 +100,17 @@ function ofLoad({ stack, start, data }: Run): Texts {
   };
 }
 
-function ofPrograms({ start }: Run): Texts {
+function ofPrograms({ stack, start }: Run): Texts {
   const roles = new Set(start.nodes.map(({ role }) => role));
   return {
     'quick-restart': 'A Patroni that dies is restarted after 100 ms; your service manager may wait longer.',
+    'emulated-watchdog':
+      !!stack.watchdog &&
+      `The watchdog device is emulated: a reset keeps unflushed data, and the node is back after ${stack.watchdog.bootTime.text}. ` +
+        'Meanwhile it refuses connections; a silent host delays an election by 2 s.',
+    'local-archive':
+      !!stack.archive &&
+      'The archive is a local volume with a fresh backup: a remote one slows promotions, shutdowns and restores.',
     'no-dns': 'Patroni members know each other by address, so no DNS lookup between them delays a failover.',
     'consul-elections':
       roles.has('consul') && 'Consul has raft_multiplier 1: it elects a leader five times as fast as by default.',

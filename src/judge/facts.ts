@@ -38,6 +38,7 @@ import { Streaks, type Streak } from './streaks.js';
 import type { Interval } from './run-result.js';
 import type { SiteState } from '../history/site.js';
 import type { BackgroundLoad, Database, RecoveryLog } from '../history/data.js';
+import type { ArchiveRestore } from '../history/archive-restore.js';
 
 /**
  * The history by kind, each list in order of time. Built in one pass, so that no check has to walk the whole history.
@@ -90,6 +91,7 @@ export interface Facts {
   waits: Waited[];
   bootstraps: Bootstrap[];
   finalReads: FinalRead[];
+  archiveRestore: ArchiveRestore | null;
   consumerReads: ConsumerRead[];
   consumerStates: ConsumerState[];
   leftovers: Leftovers[];
@@ -231,6 +233,7 @@ export function indexFacts(events: readonly HistoryEvent[], fallbackLoad: Load):
     waits: kinds.of('waited'),
     bootstraps: kinds.of('bootstrap'),
     finalReads: kinds.of('final-read'),
+    archiveRestore: kinds.of('archive-restore')[0] ?? null,
     consumerReads: kinds.of('consumer-read'),
     consumerStates: before(kinds.of('consumer')),
     leftovers: kinds.of('leftovers'),

@@ -20,6 +20,8 @@ import { describeRoute } from './describe-route.js';
 import { describeSites } from './sites.js';
 import { roleChanges } from '../history/site.js';
 import { describeSlowWork } from './data.js';
+import { describeArchive } from './archive.js';
+import { describeResets } from './watchdog.js';
 
 /** A healthy replica can be a few seconds behind while it turns to a new leader. */
 const BADLY_STALE_MS = 5000;
@@ -50,6 +52,8 @@ export function headlineOf(analysis: Analysis, verdict: Verdict, checks: readonl
     describeSites(analysis),
     describeUnprotectedCommits(facts),
     ...analysis.consumers.map(describeConsumer),
+    describeArchive(analysis),
+    describeResets(facts),
     describeLeader(analysis),
     describeSplitBrain(analysis),
   ];

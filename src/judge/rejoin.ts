@@ -10,6 +10,7 @@ import { lastBefore } from './sorted.js';
 import { STALLED_MS, streamsAgain } from './streaming.js';
 import { obstacleOf, type Obstacle } from './stuck-node.js';
 import type { Milestone, Rejoin } from './run-result.js';
+import { healedByBoot } from './watchdog.js';
 
 export interface RejoinFacts extends Recovery {
   /** The recoveries from the same step in the other rounds. */
@@ -108,7 +109,8 @@ function situation(facts: Facts, node: string, injection: Injection, { after, ti
   return { leader, timeline: lastBefore(acks, ({ t }) => t >= lost.t)?.timeline ?? null };
 }
 
-function recoveryOf(facts: Facts, injection: Injection, leadership: Leadership): Recovery {
+function recoveryOf(facts: Facts, fault: Injection, leadership: Leadership): Recovery {
+  const injection = healedByBoot(facts, fault);
   const node = facts.patroniNodes.includes(injection.node) ? injection.node : null;
   const { healing, healed } = injection;
   const nothing = { ...NOTHING, node, healedMs: healed?.t ?? null };

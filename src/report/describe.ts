@@ -61,6 +61,10 @@ export function describeEvent(event: HistoryEvent): string {
       return event.ok
         ? `${event.node} holds ${event.rows ?? 0} rows at the end`
         : `${event.node} could not be read${because(event.message ?? '')}`;
+    case 'archive-restore':
+      return event.outcome === 'restored'
+        ? `archive restored up to timeline ${event.timeline} in ${duration(event.t - event.startMs)}`
+        : `archive not restored${because(event.message ?? '')}`;
     case 'gap':
       return (
         `${event.observer} was blind${event.node === undefined ? '' : ` to ${event.node}`} for ` +

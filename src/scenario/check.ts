@@ -10,6 +10,8 @@ import { waitIssues } from './checks/waits.js';
 import type { Scenario } from './schema.js';
 import { withStepTargets } from './steps.js';
 import { siteIssues } from './checks/sites.js';
+import { archiveIssues } from './checks/archive.js';
+import { watchdogIssues } from './checks/watchdog.js';
 
 export type { Issue, StackContext } from './checks/issue.js';
 
@@ -21,6 +23,8 @@ export function checkScenario(scenario: Scenario, context: StackContext): Issue[
     ...replicationIssues(scenario, context),
     ...settingIssues(scenario, context),
     ...freeSettingComplaints(scenario, context),
+    ...watchdogIssues(scenario, context),
+    ...archiveIssues(scenario),
     ...targetIssues(resolved, context),
     ...sequenceIssues(scenario, context),
     ...siteIssues(resolved, context),

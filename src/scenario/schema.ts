@@ -177,6 +177,14 @@ const expectSchema = z.strictObject({
     })
     .optional()
     .describe("The logical subscriber's copy of the rows at the end; by default exactly those of the final leader."),
+  archive: z
+    .strictObject({
+      missed: countSchema.prefault(0).describe('Rows that the final leader has and the restored server has not.'),
+      ahead: countSchema.prefault(0).describe('Rows that the restored server has and the cluster lost.'),
+    })
+    .optional()
+    .describe('A restore from the WAL archive at the end; by default exactly the rows of the final leader.'),
+  watchdogResets: countSchema.optional().describe('How often the emulated watchdog resets a node.'),
   readOnly: z
     .enum(['everywhere', 'replicas'])
     .optional()

@@ -51,6 +51,12 @@ const CASES: { readonly [Name in FaultName]: { step: StepOf<Name>; undo: string;
   memory: { step: { fault: 'memory', target: 'patroni1', megabytes: 64 }, undo: 'lift-limits' },
   'disk-full': { step: { fault: 'disk-full', target: 'patroni1' }, undo: 'execute' },
   'replay-pause': { step: { fault: 'replay-pause', target: 'patroni1' }, undo: 'continue-process', again: true },
+  'watchdog-missing': { step: { fault: 'watchdog-missing', target: 'patroni1' }, undo: 'execute', again: true },
+  'archive-outage': {
+    step: { fault: 'archive-outage', target: 'patroni1', action: 'stall' },
+    undo: 'execute',
+    again: true,
+  },
   'missing-program': {
     step: { fault: 'missing-program', target: 'patroni1', program: 'pg_rewind' },
     undo: 'execute',

@@ -21,6 +21,8 @@ export interface PredictionInput {
   oldLeaderBackMs?: number | undefined;
   /** How long before it gave its key away the leader last told the replicas, in failsafe mode, that it leads, in ms. */
   sinceFailsafeMs?: number | undefined;
+  /** When the watchdog reset the leader, in ms after the fault; undefined: not while it had the key. */
+  resetMs?: number | undefined;
   /** When the DCS lost its leader, too, in ms after the fault; negative: before it. */
   dcsLeaderLostMs?: number | undefined;
   /** What the leaders did for their data between the fault and the next write. */

@@ -32,6 +32,8 @@ const FAILED_START_MS = 1000;
  * and the timing of the DCS (components/dcs.ts).
  */
 export function keyLossOf(input: PredictionInput): KeyLoss {
+  // Whatever Patroni was doing: writes end with the reset at the latest, and the key is left to expire.
+  if (input.resetMs !== undefined) return expiry(input, { minMs: 0, maxMs: input.resetMs });
   switch (input.mode) {
     case 'gone':
       return expiry(input, { minMs: 0, maxMs: 0 });

@@ -27,6 +27,8 @@ import { timeline } from './timeline.js';
 import { twoHolders } from './two-holders.js';
 import { unexpectedWrites } from './unexpected-writes.js';
 import { writeOutage } from './write-outage.js';
+import { archive } from './archive.js';
+import { watchdogResets } from './watchdog-resets.js';
 
 /**
  * All checks in the order of the report: what the scenario asks, what must always hold, whether the run was able to
@@ -45,11 +47,13 @@ export const CHECKS: readonly CheckDefinition[] = [
   leader,
   timeline,
   rejoin,
+  watchdogResets,
   bootstrap,
   answers,
   duplicatedWrites,
   unexpectedWrites,
   subscriber,
+  archive,
   readRouting,
   twoHolders,
   convergence,

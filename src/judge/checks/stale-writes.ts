@@ -2,7 +2,8 @@ import type { Analysis } from '../analysis.js';
 import { unprobedNodes } from '../observation.js';
 import { failureModeOf, type FailureMode } from '../predictions.js';
 import { acknowledgedBy, describePeriods } from '../split-brain.js';
-import { firstIds, inconclusive, judgeCount, formatList, plural, type CheckDefinition } from './check.js';
+import { firstIds, inconclusive, judgeCount, formatList, pass, plural, type CheckDefinition } from './check.js';
+import { resetsOf } from '../watchdog.js';
 
 /**
  * Writes that a node acknowledged after a newer timeline had taken writes: split-brain, proven by two acknowledgements.
@@ -21,6 +22,11 @@ export const staleWrites: CheckDefinition = {
     const unprobed = unprobedNodes(facts);
     if (stale.length === 0 && unprobed.length > 0) {
       return inconclusive(expected, '0', `${formatList(unprobed)} could not be asked directly`);
+    }
+    const [reset] = resetsOf(facts);
+    // A scenario that shows the hazard may run on a stack that has the remedy.
+    if (stale.length === 0 && reset && scenario.hazard && !scenario.expect.staleWrites.holds(0)) {
+      return pass(`${expected} without a watchdog`, `0: it reset ${reset.node}`, [reset.id]);
     }
     const evidence = [...(witness ? [witness.id] : []), ...firstIds(stale, 5), ...firstIds(stale.slice(-1))];
     return judgeCount(
@@ -43,7 +49,7 @@ function describeStaleWrites({ splitBrain, leadership, facts }: Analysis): strin
   return (
     `${formatList(nodes) || 'A node'} acknowledged ${plural(stale.length, 'write')} on timeline ${timelines}` +
     `${describePeriods(periods)} after ${rightful ?? 'another node'} had taken writes on timeline ` +
-    `${witness.timeline}: it was not fenced${WHY[mode ?? 'unknown']}.`
+    `${witness.timeline}: it was not fenced${resetsOf(facts).length > 0 ? ' (the watchdog reset it too late)' : WHY[mode ?? 'unknown']}.`
   );
 }
 

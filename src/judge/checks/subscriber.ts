@@ -97,7 +97,7 @@ function violationsOf(
 }
 
 /** ", acknowledged by patroni2 at 31.1 s … 32.4 s"; empty where no write that was acknowledged is among them. */
-function describeWrites(writes: readonly Write[]): string {
+export function describeWrites(writes: readonly Write[]): string {
   const [first, last] = [writes[0], writes.at(-1)];
   if (!first || !last) return '';
   const nodes = formatList(distinctNodes(writes, ({ node }) => node).sort());

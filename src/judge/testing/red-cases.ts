@@ -13,6 +13,8 @@ import { WRITES } from './red-writes.js';
 import { CLUSTER } from './red-cluster.js';
 import { MEASUREMENT } from './red-measurement.js';
 import { MACHINE } from './red-machine.js';
+import { ARCHIVE } from './red-archive.js';
+import { WATCHDOG_RESETS } from './red-watchdog.js';
 
 /** A history and what a check has to find in it. */
 export interface RedCase {
@@ -39,5 +41,7 @@ export const RED_CASES: Record<string, RedCase[]> = {
   'stale-reads': STALE_READS,
   routes: ROUTES,
   'two-holders': TWO_HOLDERS,
+  archive: ARCHIVE,
+  'watchdog-resets': WATCHDOG_RESETS,
   subscriber: SUBSCRIBER,
 };

@@ -14,6 +14,8 @@ const SHOWN_TAGS: ReadonlySet<LogTag> = new Set([
   'rewind-not-needed',
   'basebackup-start',
   'basebackup-done',
+  'watchdog-reset',
+  'watchdog-boot',
   'config-adjusted',
   'failsafe',
 ]);
@@ -60,6 +62,7 @@ function lineOf(event: HistoryEvent): [string, string] | null {
       return ['gap', describeEvent(event)];
     case 'waited':
       return ['wait', describeEvent(event)];
+    case 'archive-restore':
     case 'final-read':
       return ['read', describeEvent(event)];
     case 'leftovers':

@@ -94,8 +94,7 @@ function eachKey(path: string[], section: unknown, check: Check): Warning[] {
 function topProblem(key: string): string | undefined {
   const [name = key] = Object.keys(withNewNames({ [key]: null }));
   if (key === 'master_start_timeout') return 'has no effect: the stack sets primary_start_timeout, which wins';
-  if (key === 'watchdog')
-    return "has no effect: Patroni reads it from a node's own file, and containers have no watchdog";
+  if (key === 'watchdog') return "has no effect: Patroni reads it from a node's own file; write stack.watchdog";
   if (key === 'standby_cluster')
     return 'will not work here: the topology standby-cluster has a site that follows another';
   if (LOCAL_KEYS.has(key)) return "has no effect: Patroni reads it from a node's own file only";

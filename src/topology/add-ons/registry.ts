@@ -3,9 +3,11 @@ import type { AddOn } from './add-on.js';
 import { clock } from './clock.js';
 import { tls } from './tls.js';
 import { background, data, walToReplay } from './data.js';
+import { archive } from './archive.js';
+import { watchdog } from './watchdog.js';
 
 /** By their key below `stack:`, in the order in which they are applied. */
-const ADD_ONS = { data, background, walToReplay, tls, clock };
+const ADD_ONS = { watchdog, archive, data, background, walToReplay, tls, clock };
 
 type Shapes<All> = {
   [Key in keyof All]: All[Key] extends { schema: infer S extends z.ZodType } ? z.ZodOptional<S> : never;

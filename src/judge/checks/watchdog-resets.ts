@@ -1,0 +1,15 @@
+import { describeResets, resetsOf } from '../watchdog.js';
+import { firstIds, judgeCount, type CheckDefinition } from './check.js';
+
+/** How often an emulated watchdog reset its node. Not judged where the scenario does not ask. */
+export const watchdogResets: CheckDefinition = {
+  name: 'watchdog-resets',
+  machineCanExplain: false,
+  needs: { sight: ['logs'] },
+  judge: ({ scenario, facts }) => {
+    const expected = scenario.expect.watchdogResets;
+    if (!expected) return null;
+    const resets = resetsOf(facts);
+    return judgeCount(expected, { count: resets.length, noun: 'reset' }, () => describeResets(facts), firstIds(resets));
+  },
+};

@@ -1,0 +1,75 @@
+import { writeFile } from 'node:fs/promises';
+import { isLeader, patroniStatus } from '../../components/patroni/client.js';
+import { patroniNodes, type Cluster, type StackNode } from '../../components/cluster.js';
+import { messageOf } from '../../core/errors.js';
+import { timeout } from '../../core/timeouts.js';
+import { formatDuration } from '../../core/units.js';
+import { execute, runCommand } from '../../docker/exec.js';
+import type { ArchiveRestore } from '../../history/archive-restore.js';
+import { ARCHIVE_SCRIPTS, PGBACKREST } from '../../topology/add-ons/archive.js';
+import { SELECT_RUNS } from '../../workload/tables.js';
+import { stamp, type RunState } from '../run-state.js';
+import type { ReadyStack, RunPart } from './part.js';
+
+type Restored = Pick<ArchiveRestore, 'outcome' | 'timeline' | 'present' | 'message'>;
+
+/** The exit code of the script `restore` that blames the archive. */
+const UNUSABLE = 10;
+
+/** The server has begun a timeline of its own. Its first checkpoint names the one that the archive reached. */
+const SELECT_RESTORED = `
+SELECT json_build_object(
+  'timeline', (SELECT prev_timeline_id FROM pg_control_checkpoint()),
+  'present', coalesce(json_object_agg(writer, ranges), '{}'))
+FROM (SELECT writer, json_agg(json_build_array(first, last) ORDER BY first) AS ranges
+      FROM (${SELECT_RUNS}) AS runs GROUP BY writer) AS writers`;
+
+/** Restores the WAL archive at the end of a run, for the check `archive`. */
+export const archive: RunPart = (run) => {
+  if (!run.options.scenario.stack.archive) return null;
+  return {
+    // The restore must not depend on the WAL of earlier runs, which may have a gap.
+    stackReady: ({ cluster, used }) => (used ? takeBackup(run, cluster) : undefined),
+    afterFinalRead: async (stack) => {
+      const startMs = run.clock.now();
+      const restored = await restore(run, stack).catch((error: unknown): Restored => {
+        run.signal.throwIfAborted();
+        return { outcome: 'unknown', message: messageOf(error) };
+      });
+      run.record({ kind: 'archive-restore', ...stamp(run, 'archive'), startMs, ...restored });
+    },
+  };
+};
+
+async function takeBackup({ options, signal }: RunState, cluster: Cluster): Promise<void> {
+  const { containerId } = await leaderOf(cluster);
+  const command = `${PGBACKREST} --type=full backup`.split(' ');
+  await execute(options.engine.docker, containerId, command, {
+    user: 'postgres',
+    timeoutMs: timeout('archive'),
+    signal,
+  });
+}
+
+async function restore({ options, signal, directory }: RunState, { cluster, targets }: ReadyStack): Promise<Restored> {
+  const { containerId } = await leaderOf(cluster);
+  const timeoutMs = timeout('archive');
+  const command = [
+    `${ARCHIVE_SCRIPTS}/restore`,
+    `${Math.ceil(timeoutMs / 1000)}`,
+    targets.readWrite.database,
+    SELECT_RESTORED,
+  ];
+  const limits = { user: 'postgres', timeoutMs, signal };
+  const { exitCode, stdout, stderr } = await runCommand(options.engine.docker, containerId, command, limits);
+  await writeFile(directory.file('logs/archive-restore.log'), stderr);
+  if (exitCode === 0) return { ...(JSON.parse(stdout) as Omit<Restored, 'outcome'>), outcome: 'restored' };
+  if (exitCode === null) return { outcome: 'unknown', message: `it took more than ${formatDuration(timeoutMs)}` };
+  const message = /(?:ERROR|FATAL|PANIC): +(.*)/.exec(stderr)?.[1] ?? 'see logs/archive-restore.log';
+  return { outcome: exitCode === UNUSABLE ? 'unusable' : 'unknown', message };
+}
+
+async function leaderOf(cluster: Cluster): Promise<StackNode> {
+  for (const node of patroniNodes(cluster)) if (await patroniStatus(node).then(isLeader, () => false)) return node;
+  throw new Error('no node leads');
+}
