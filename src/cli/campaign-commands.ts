@@ -33,6 +33,7 @@ export function addCampaignCommands(cli: Command, act: Act): void {
     .description("run rounds of other machines' campaigns, with this machine's engine")
     .requiredOption('--queue <url>', 'the PostgreSQL that `campaign --queue` uses: postgres://user@host/database')
     .option('--idle <length>', 'exit after this time without work', '10min')
+    .option('--allow-commands', "run the sql and exec steps of the queue's scenarios, inside their nodes")
     .action(act(async (options: WorkerCommandOptions) => (await import('./worker.js')).workerCommand(options)));
   cli
     .command('swarm')

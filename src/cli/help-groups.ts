@@ -13,7 +13,7 @@ const COMMANDS: Groups = {
 };
 
 const OPTIONS: Groups = {
-  'What to run:': 'all tag only shard runs rounds seed bail resume',
+  'What to run:': 'all tag only shard runs rounds seed bail resume allow-commands',
   'What to compare:': 'suites good bad matrix baseline max-regression save-baseline',
   'Your cluster:': 'patroni show-config haproxy pgbouncer env-file dcs host route',
   'The test cluster:': 'stack topology profile replication routes reuse-stacks keep setup',

@@ -9,6 +9,7 @@ import type { Scenario } from '../scenario/schema.js';
 import { isFault, singleSteps, type SingleStep } from '../scenario/steps.js';
 import { topologyOf } from '../topology/topology.js';
 import { membersAt } from '../components/sites.js';
+import { stepTraits } from '../steps/registry.js';
 
 /** Expectations for the live view: from the scenario, the model, and the scenario's last run in the same folder. */
 export async function livePlan(scenario: Scenario, out: string, suite: LiveSuite | null): Promise<LivePlan> {
@@ -45,18 +46,16 @@ const USUAL_BRING_UP_MS = 10_000;
 
 /** The duration that the scenario's steps specify, in ms. Null if a step waits for a condition, or if the sum is 0. */
 function heldMs({ steps, rounds }: Scenario): number | null {
-  const held = steps.map((step) =>
-    'parallel' in step ? Math.max(...step.parallel.map(stepDurationMs)) : stepDurationMs(step),
-  );
+  const held = steps.map((step) => Math.max(...singleSteps([step]).map((single) => stepDurationMs(single.step))));
   const sum = rounds * held.reduce((total, ms) => total + ms, 0);
   return Number.isFinite(sum) && sum > 0 ? sum : null;
 }
 
 /** Duration of one step, in ms; NaN if it waits for a condition. */
 function stepDurationMs(step: SingleStep): number {
-  if ('heal' in step) return 0;
-  const length = 'fault' in step ? step.hold : step.wait;
-  return typeof length === 'string' ? Number.NaN : length.ms;
+  const { hold, action } = stepTraits(step);
+  if (!hold) return action ? Number.NaN : 0;
+  return typeof hold.until === 'string' ? Number.NaN : hold.until.ms;
 }
 
 /** The position of a run among several; null for a single run. */

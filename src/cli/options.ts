@@ -74,6 +74,7 @@ export function addSpreadOptions(command: Command, conflicts: readonly string[] 
         [...conflicts],
       ),
     )
+    .option('--allow-commands', 'run sql and exec steps on your compose project, or on the workers that this starts')
     .option(
       '--keep-all',
       'with --queue or --swarm: fetch whole run directories, not only those of runs that did not pass',

@@ -34,6 +34,7 @@ import { sweep, sweepOwn } from '../run/prepare-engine.js';
 import { loadData } from '../run/data/load-data.js';
 import { hasData, type DataKeys } from '../scenario/data.js';
 import { withDataChoices } from '../scenario/data-files.js';
+import { makeLeader } from '../run/parts/first-leader.js';
 
 const notify = (text: string) => void process.stderr.write(`${text}\n`);
 
@@ -102,6 +103,7 @@ export async function upCommand(options: UpCommandOptions): Promise<CommandResul
         onProgress: notify,
       });
     }
+    if ('firstLeader' in own && own.firstLeader !== undefined) await makeLeader(cluster, own.firstLeader, signal);
     passwordFile = writePasswordFile(cluster);
   } catch (error) {
     // It is kept: no sweep would remove it.

@@ -16,13 +16,14 @@ export interface WorkerCommandOptions {
   queue: string;
   /** How long it waits for work. */
   idle: string;
+  allowCommands?: boolean | undefined;
 }
 
 /**
  * Runs rounds of campaigns on this machine's engine.
  * @throws UsageError for bad options; EnvironmentError `QUEUE` without a queue, and if no round can be run here.
  */
-export async function workerCommand({ queue: url, idle }: WorkerCommandOptions): Promise<CommandResult> {
+export async function workerCommand({ queue: url, idle, allowCommands }: WorkerCommandOptions): Promise<CommandResult> {
   const address = parseQueueUrl(url);
   const idleMs = durationFrom(idle)?.ms;
   if (idleMs === undefined) throw new UsageError(`--idle ${idle}: ${EXPECTED_DURATION}`, { code: 'IDLE' });
@@ -39,7 +40,9 @@ export async function workerCommand({ queue: url, idle }: WorkerCommandOptions):
   await sweep(engine, log);
   const queue = await RoundQueue.open(address, buildId());
   try {
-    const made = await withTemporaryFolder((out) => work({ queue, address, engine, out, idleMs, signal, log }));
+    const made = await withTemporaryFolder((out) =>
+      work({ queue, address, engine, out, idleMs, allowCommands, signal, log }),
+    );
     return { exitCode: ExitCode.pass, stdout: `ran ${formatCount(made, 'round')}; none is waiting for this version\n` };
   } finally {
     await queue.close();

@@ -16,6 +16,7 @@ const TABLE = {
   steady: 15_000,
   targetFound: 15_000,
   faultEffective: 15_000,
+  step: 30_000,
   faultHealed: 30_000,
   injectionOver: 10_000,
   gracefulStop: 90_000,

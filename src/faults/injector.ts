@@ -58,10 +58,9 @@ export class Injector {
    * @throws the first failure, once all injections are over.
    */
   async inject(step: FaultParameters & { id?: string | undefined }, number?: number): Promise<void> {
-    const targets = await this.nodesOf(step.target);
-    if (step.id !== undefined) this.nodesOfSteps.set(step.id, targets);
+    const targets = await this.nodesOf(step.target, step.id);
     const prepared = await faultOf(step).prepare(targets, step, this.faultContext());
-    await (this.mayBegin ??= this.beforeFirst?.());
+    await this.awaitFirst();
     const results = await Promise.allSettled(prepared.map((injection) => this.begin(step, injection, number)));
     const failure = results.find((result) => result.status === 'rejected');
     if (failure) throw failure.reason;
@@ -103,7 +102,19 @@ export class Injector {
     });
   }
 
-  private async nodesOf(target: string): Promise<StackNode[]> {
+  /** Resolves once the first fault, or another step that changes the cluster, may begin. */
+  async awaitFirst(): Promise<void> {
+    await (this.mayBegin ??= this.beforeFirst?.());
+  }
+
+  /** The nodes of a target. Later steps can refer to them by `stepId`. */
+  async nodesOf(target: string, stepId?: string): Promise<StackNode[]> {
+    const nodes = await this.resolve(target);
+    if (stepId !== undefined) this.nodesOfSteps.set(stepId, nodes);
+    return nodes;
+  }
+
+  private async resolve(target: string): Promise<StackNode[]> {
     const id = stepOfTarget(target);
     if (id === null) return resolveTarget(target, this.context);
     const nodes = this.nodesOfSteps.get(id);

@@ -128,6 +128,17 @@ export function forgetJournal(runId: string): void {
   rmSync(fileOf(runId), { force: true });
 }
 
+/** Closes the entry with that mark, in whichever journal. A heal that fails on another entry then does not repeat it. */
+export function closeMarked(mark: string): void {
+  for (const { runId } of openEntries()) {
+    for (const entry of entriesOf(textOf(fileOf(runId)) ?? '')) {
+      if (!('open' in entry && 'mark' in entry.record && entry.record.mark === mark)) continue;
+      // The last line of a killed run may lack its end.
+      appendFileSync(fileOf(runId), `\n${JSON.stringify({ close: entry.open })}\n`);
+    }
+  }
+}
+
 /** The open records in the text of a journal. A truncated last line was not yet acted upon. */
 export function recordsOf(text: string): UndoRecord[] {
   const open = new Map<number, UndoRecord>();

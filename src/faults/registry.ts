@@ -96,5 +96,7 @@ export function traitsOf(step: FaultParameters): FaultTraits {
 /** The nodes that a step names in addition to its target: the values of its peer parameters. */
 export function peersOf(step: FaultParameters): { key: string; peers: string }[] {
   const values = step as Readonly<Record<string, unknown>>;
-  return faultOf(step).peers.map((key) => ({ key, peers: String(values[key]) }));
+  return faultOf(step)
+    .peers.filter((key) => values[key] !== undefined)
+    .map((key) => ({ key, peers: String(values[key]) }));
 }

@@ -7,6 +7,7 @@ import type { LogTag } from './log-tag.js';
 import type { SiteState } from './site.js';
 import type { DataEvent } from './data.js';
 import type { ArchiveRestore } from './archive-restore.js';
+import type { StepStage } from './step-stage.js';
 
 export type { Connections, LoopDelay, MachinePressure, Skipped };
 export type { ConsumerRead, ConsumerState } from './consumer.js';
@@ -278,6 +279,7 @@ export type HistoryEvent =
   | ContainerState
   | LogLine
   | FaultStage
+  | StepStage
   | Gap
   | LoopDelay
   | MachinePressure

@@ -1,7 +1,7 @@
 import { findFault } from '../faults/registry.js';
 import { PART_OF_ROLE } from '../faults/selectors.js';
 import type { Scenario } from '../scenario/schema.js';
-import { isFault, singleSteps, withStepTargets } from '../scenario/steps.js';
+import { actionSteps, isFault, singleSteps, withStepTargets } from '../scenario/steps.js';
 import type { BrokenPart, RunResult } from './run-result.js';
 
 interface Aimed {
@@ -13,11 +13,13 @@ const partOfRole = new Map<string, BrokenPart>(Object.entries(PART_OF_ROLE));
 
 /** What a scenario breaks, from its steps. */
 export function brokenPartOf(scenario: Scenario): BrokenPart {
-  return brokenPart(
+  const part = brokenPart(
     singleSteps(withStepTargets(scenario).steps)
       .filter(isFault)
       .map(({ step }) => step),
   );
+  const acts = actionSteps(scenario.steps).some(({ action }) => action.effect !== 'none');
+  return part === 'nothing' && acts ? 'operation' : part;
 }
 
 /** What broke in a run; for an older run.json that does not say, from the faults that were injected. */

@@ -39,6 +39,7 @@ import type { Interval } from './run-result.js';
 import type { SiteState } from '../history/site.js';
 import type { BackgroundLoad, Database, RecoveryLog } from '../history/data.js';
 import type { ArchiveRestore } from '../history/archive-restore.js';
+import type { StepStage } from '../history/step-stage.js';
 
 /**
  * The history by kind, each list in order of time. Built in one pass, so that no check has to walk the whole history.
@@ -80,6 +81,7 @@ export interface Facts {
   databases: Database[];
   background: BackgroundLoad[];
   faults: FaultStage[];
+  steps: StepStage[];
   gaps: Gap[];
   loopDelays: LoopDelay[];
   machine: MachinePressure[];
@@ -104,7 +106,7 @@ export interface Facts {
   endMs: number;
   /** The load that counts: from the steady phase to the drain. */
   load: Interval;
-  /** When the injection of the first fault began; null: no fault. */
+  /** When the first fault began, or another step that acts on the cluster; null: there is none. */
   firstFaultMs: number | null;
   /** The mean time between two paced writes. */
   writePacingMs: number;
@@ -188,8 +190,10 @@ export function indexFacts(events: readonly HistoryEvent[], fallbackLoad: Load):
   const probes = before(kinds.of('probe'));
   const { writesPerSecond, readsPerSecond, writers = 0, readers = 0 } = { ...fallbackLoad, ...start?.load };
   const configs = kinds.of('config');
-  const firstFaultMs = kinds.of('fault')[0]?.t ?? null;
-  const config = configs.findLast(({ t }) => firstFaultMs === null || t <= firstFaultMs) ?? configs[0] ?? null;
+  const injectedMs = kinds.of('fault')[0]?.t;
+  const actedMs = kinds.of('step').find(({ effect }) => effect !== 'none')?.t;
+  const firstFaultMs = actedMs !== undefined && actedMs < (injectedMs ?? Infinity) ? actedMs : (injectedMs ?? null);
+  const config = configs.findLast(({ t }) => t <= (injectedMs ?? actedMs ?? Infinity)) ?? configs[0] ?? null;
   const hasExtraRoutes = config?.routes !== undefined;
   const writes = sortOut(hasExtraRoutes ? all.filter(isOfLoad) : all);
   const [reads, skipped] = [kinds.of('read'), kinds.of('skipped')];
@@ -230,6 +234,7 @@ export function indexFacts(events: readonly HistoryEvent[], fallbackLoad: Load):
     skippedReads: skipped.filter((skip) => isOfLoad(skip) && isReaders(skip)),
     connections: kinds.of('connections'),
     sessions: writers + readers,
+    steps: kinds.of('step'),
     waits: kinds.of('waited'),
     bootstraps: kinds.of('bootstrap'),
     finalReads: kinds.of('final-read'),

@@ -58,6 +58,8 @@ function firstOn({ readsPerSecond }: ExtraRoute): number {
 function mostAtServer({ facts, scenario }: Judged, maxHeld: number): number | null {
   const { stack, load } = scenario;
   if (stack.project !== undefined || poolModesIn(facts.config).length > 0) return null;
+  // A surge or a command has sessions of its own.
+  if (facts.steps.some(({ effect }) => effect !== 'none')) return null;
   if (load.statementTimeout.ms < USUAL_TIMEOUT_MS) return null;
   const starts = 1 + facts.background.filter(({ ended }) => ended !== undefined).length;
   const ofPgbench = starts * (stack.background?.clients ?? 0);

@@ -2,7 +2,7 @@ import { isSelector, roleNamed } from '../faults/selectors.js';
 import type { FaultStage } from '../history/events.js';
 import type { FailureMode } from '../history/failure-mode.js';
 import type { FaultStep, Scenario } from '../scenario/schema.js';
-import { isFault, singleSteps, type SingleStep } from '../scenario/steps.js';
+import { isFault, isHealOf, singleSteps, type SingleStep } from '../scenario/steps.js';
 import { grouped } from './grouped.js';
 import type { FaultSummary } from './run-result.js';
 
@@ -83,9 +83,7 @@ function stepMatcher(scenario: Scenario): (stage: FaultStage) => Pick<Injection,
     const place = recorded ?? current;
     const step = steps[place];
     if (!fits(step)) return { step: null, healIsAStep: false };
-    const isHealed = steps
-      .slice(place + 1)
-      .some((later) => 'heal' in later && (later.heal === 'all' || later.heal === step.id));
+    const isHealed = steps.slice(place + 1).some((later) => isHealOf(later, step.id));
     return { step, healIsAStep: isHealed || scenario.rounds > 1 };
   };
 }

@@ -27,6 +27,7 @@ import { whatIf } from './what-if.js';
 import { sitePromotionsOf } from './sites.js';
 import { dataOptionsOf } from '../scenario/data.js';
 import { dataIn } from './data.js';
+import { stepsIn } from './step-summaries.js';
 
 const UNKNOWN_LEADER = { before: null, after: null, timelineBefore: null, timelineAfter: null };
 const UNKNOWN_TIMINGS: Timings = {
@@ -86,6 +87,7 @@ export function judge(scenario: Scenario, events: readonly HistoryEvent[]): RunR
     ...measured,
     ...dataOptionsOf(scenario.stack),
     faults: orElse(() => analysis.injections.map(summaryOf), []),
+    ...stepsIn(facts.steps),
     leader: orElse(() => leaderOf(analysis), UNKNOWN_LEADER),
     timings: orElse(() => timingsOf(analysis), UNKNOWN_TIMINGS),
     failovers: orElse(() => analysis.failovers.map((one) => failoverResult(facts, one)), []),

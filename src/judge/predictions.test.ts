@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { DCS_MODELS, recordedDcs, type DcsName } from '../components/dcs-models.js';
 import type { EffectiveConfig } from '../history/events.js';
-import { faultStepSchema } from '../scenario/schema.js';
+import { faultStepSchema } from '../steps/kinds/fault.js';
 import { failureModeOf, predict, type FailureMode } from './predictions.js';
 import { CONFIG } from './testing/example-stack.js';
 

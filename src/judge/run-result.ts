@@ -5,6 +5,7 @@ import type { PackagesOfRun } from '../images/packages.js';
 import type { RouteOutcome } from './route-types.js';
 import type { SitePromotion } from './sites.js';
 import type { DataResult } from './data.js';
+import type { StepSummary } from './step-summaries.js';
 
 /** The result of a run: the contract of run.json. Times in ms since the run began, lengths in ms. */
 
@@ -262,6 +263,7 @@ export interface RunResult extends PackagesOfRun {
   /** The settings in force, by name ("ttl": "20 s"), for the report. */
   settings: { [name: string]: string };
   faults: FaultSummary[];
+  steps?: StepSummary[];
   leader: { before: string | null; after: string | null; timelineBefore: number | null; timelineAfter: number | null };
   timings: Timings;
   /**

@@ -27,6 +27,7 @@ const TELLING = [
   'misroutes',
   'unexpected-writes',
   'duplicated-writes',
+  'steps',
   'answers',
   'watchdog-resets',
   'leader',

@@ -4,6 +4,7 @@ import { backendPort } from '../history/route.js';
 import { withoutTimestamp } from './shape/event-filter.js';
 import { duration } from './format.js';
 import { describeDataEvent } from './data-events.js';
+import { describeStep } from '../history/step-stage.js';
 
 /** Describes an event without its time: for evidence, the merged log and plain progress lines. */
 export function describeEvent(event: HistoryEvent): string {
@@ -55,6 +56,10 @@ export function describeEvent(event: HistoryEvent): string {
         `${event.fault} ${event.target === event.node ? event.node : `${event.target} (${event.node})`} ` +
         `${event.stage}${event.proof === undefined ? '' : `: ${event.proof}`}`
       );
+    case 'step': {
+      const missed = event.missed === undefined ? '' : `; expected ${event.missed}`;
+      return `${describeStep(event)} ${event.stage}${event.outcome === undefined ? '' : `: ${event.outcome}`}${missed}`;
+    }
     case 'consumer':
       return event.connected ? `${event.node} follows the leader` : `${event.node} is not connected to the leader`;
     case 'consumer-read':

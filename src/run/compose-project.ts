@@ -19,6 +19,7 @@ export interface ComposeOptions {
   map?: readonly string[] | undefined;
   dsn?: string | undefined;
   allowFaults?: boolean | undefined;
+  allowCommands?: boolean | undefined;
 }
 
 /** What a compose file is, before anything is asked of its containers. */
@@ -54,7 +55,7 @@ export function refuseProjectOptions({ compose, map, dsn, allowFaults = false }:
  */
 export async function nameProject(
   engine: Engine,
-  { compose, map = [], dsn, allowFaults = false }: ComposeOptions & { compose: string },
+  { compose, map = [], dsn, allowFaults = false, allowCommands }: ComposeOptions & { compose: string },
 ): Promise<NamedProject> {
   const mappings = parseMap(map);
   const { login, shown } = dsn === undefined ? {} : readDsn(dsn);
@@ -63,6 +64,7 @@ export async function nameProject(
     ...map.map((word) => `--map ${shellQuoted(word)}`),
     ...(shown === undefined ? [] : [`--dsn ${shellQuoted(shown)}`]),
     ...(allowFaults ? ['--allow-faults'] : []),
+    ...(allowCommands ? ['--allow-commands'] : []),
   ].join(' ');
   const read = await readComposeFile(compose, engine);
   const file = { ...read, project: await runningProject(engine, read) };

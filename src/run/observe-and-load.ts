@@ -67,7 +67,6 @@ export async function observeAndLoad(run: RunState, stack: RunningStack, targets
     lastLeader: () => run.view.lastLeader,
   };
   const injector = new Injector({ ...context, ...resolve }, journal, record, () => awaitLoadBaseline(run));
-  run.cleanup.add('the faults', () => injector.heal('all'));
   return { injector, engineClock, workload: running, loop: { ...context, loopWaitMs: config.patroni.loopWaitMs } };
 }
 

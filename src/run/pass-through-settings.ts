@@ -88,7 +88,8 @@ async function parameterProblems(
   }
 }
 
-function askParameters(session: Session, names: readonly string[]): Promise<Row[]> {
+/** What the server of a session says of these parameters. */
+export function askParameters(session: Session, names: readonly string[]): Promise<Row[]> {
   return session.query<Row>({ name: 'parameters', text: PARAMETERS, values: [names] });
 }
 

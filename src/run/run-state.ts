@@ -24,6 +24,8 @@ export interface RunOptions extends ResolvedStack, UserProject {
   directory?: RunDirectory | undefined;
   /** Keep the stack running after the run. */
   keep: boolean;
+  /** Whether `sql` and `exec` steps may run; by default they may, except on a user's project. */
+  allowCommands?: boolean | undefined;
   /** The pool whose stack the run shares with others. Without a pool the run has a stack of its own. */
   stacks?: StackPool | undefined;
   /** Wait from an HA cycle of the leader to the faults, as a share (0 to 1) of loop_wait. Random in campaigns. */

@@ -18,7 +18,8 @@ it('a failover that is waited for in a step of its own counts from the last faul
     return Promise.resolve();
   };
   const context: StepContext = {
-    injector: { inject: failover, heal: () => Promise.resolve() },
+    injector: { inject: failover },
+    actions: { heal: () => Promise.resolve() },
     view,
     clock,
     record: (event: NewEvent) => void events.push(event),

@@ -1,12 +1,17 @@
 import { sleep } from '../core/wait.js';
 import type { Injector } from '../faults/injector.js';
-import type { FaultStep, Hold, Scenario, Step } from '../scenario/schema.js';
-import { singleSteps, type SingleStep } from '../scenario/steps.js';
+import type { Scenario, Step } from '../scenario/schema.js';
+import { singleSteps, waitsForFailover, type SingleStep } from '../scenario/steps.js';
+import type { Action, Actions } from '../steps/actions.js';
+import type { StepRunner } from '../steps/define-step.js';
+import type { Hold } from '../steps/fields.js';
+import { kindOf } from '../steps/registry.js';
 import { awaitCondition, failedOver, type ConditionContext } from './conditions.js';
 import type { ClusterView } from './view.js';
 
 export interface StepContext extends ConditionContext {
   injector: Injector;
+  actions: Actions;
   view: ClusterView;
   /** Waits for a whole cluster (conditions.ts), and returns whether it came. */
   awaitRecovered: () => Promise<boolean>;
@@ -24,7 +29,7 @@ export async function runRounds(
     context.view.oldLeader = context.view.leader ?? context.view.lastLeader;
     await runSteps(steps, context);
     if (round === rounds) return;
-    await context.injector.heal('all');
+    await context.actions.heal('all');
     await context.awaitRecovered();
   }
 }
@@ -32,30 +37,40 @@ export async function runRounds(
 async function runSteps(steps: Steps, context: StepContext): Promise<void> {
   const numbers = new Map<SingleStep, number>();
   let last = now(context);
-  const inject = async (step: FaultStep) => {
-    const before = now(context);
-    last = before;
-    await context.injector.inject(step, numbers.get(step));
-    await hold(step.hold, before, context);
+  let changedMs = last.atMs;
+  let wasAwaited = false;
+  const runner: Omit<StepRunner, 'action'> = {
+    inject: async (step) => {
+      const before = now(context);
+      [last, changedMs] = [before, before.atMs];
+      await context.injector.inject(step, numbers.get(step));
+      await hold(step.hold, before, context);
+    },
+    heal: (what) => {
+      changedMs = context.clock.now();
+      return context.actions.heal(what);
+    },
+    hold: (until) => hold(until, last, context),
   };
   for await (const step of steps) {
+    const kind = kindOf(step);
+    const place = { name: kind.key, step: numbers.size };
     for (const single of singleSteps([step])) numbers.set(single.step, numbers.size);
-    if ('fault' in step) await inject(step);
-    else if ('parallel' in step) await allOf(step.parallel.map(inject));
-    else if ('heal' in step) await context.injector.heal(step.heal);
-    else await hold(step.wait, last, context);
+    const action = (): Promise<Action> => {
+      const traits = kind.traits(step).action;
+      if (!traits) throw new Error(`${kind.key} is no action`);
+      if (traits.effect !== 'none') changedMs = context.clock.now();
+      // A failover that an earlier step has caused counts until a step has waited for it.
+      if (traits.effect !== 'none' && wasAwaited) [last, wasAwaited] = [now(context), false];
+      return context.actions.prepare(traits, place, changedMs);
+    };
+    await kind.run(step, { ...runner, action });
+    wasAwaited = waitsForFailover(step) || (wasAwaited && !kind.traits(step).faults);
   }
 }
 
 function now({ view, clock }: StepContext): { leader: string | null; atMs: number } {
   return { leader: view.leader ?? view.lastLeader, atMs: clock.now() };
-}
-
-/** Waits for all, so that no work continues unnoticed, and throws the first failure. */
-async function allOf(work: Promise<void>[]): Promise<void> {
-  const results = await Promise.allSettled(work);
-  const failure = results.find((result) => result.status === 'rejected');
-  if (failure) throw failure.reason;
 }
 
 async function hold(what: Hold, before: { leader: string | null; atMs: number }, context: StepContext): Promise<void> {

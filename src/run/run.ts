@@ -33,6 +33,8 @@ import { obtainStack } from './obtain-stack.js';
 import { observeAndLoad } from './observe-and-load.js';
 import { PARTS } from './parts/registry.js';
 import { allowanceForData } from './data/database.js';
+import { startActions } from './start-actions.js';
+import { requireCommandsAllowed } from '../scenario/commands.js';
 
 export interface RunOutcome {
   result: RunResult;
@@ -129,6 +131,7 @@ class Run implements RunState {
     const { scenario, settings } = this.options;
     requireVersions(this.options);
     await requireFit(scenario);
+    requireCommandsAllowed(scenario, this.options.allowCommands);
     await requireCapabilities(this.options, singleSteps(scenario.steps).filter(isFault));
     const parts = PARTS.flatMap((part) => part(this) ?? []);
     for (const part of parts) await part.beforeStack?.();
@@ -140,6 +143,7 @@ class Run implements RunState {
     for (const part of parts) await part.stackReady?.({ ...stack, targets });
     const { injector, engineClock, workload, loop } = await observeAndLoad(this, stack, targets);
     const loaded = { ...stack, targets, injector, engineClock };
+    const actions = startActions(this, loaded);
     const { clock, record, signal } = this;
     const allowanceMs = () => allowanceForData(this.recorder.events);
     const context = {
@@ -169,10 +173,10 @@ class Run implements RunState {
     const awaitRecovered = () =>
       withoutApplyDelay(settings, targets, () => awaitCondition('recovered', 'recovered', whole(), context));
     const steps = this.options.liveSteps?.(this, targets) ?? scenario.steps;
-    await runRounds({ ...scenario, steps }, { ...context, injector, view: this.view, awaitRecovered });
+    await runRounds({ ...scenario, steps }, { ...context, injector, actions, view: this.view, awaitRecovered });
 
     this.enter('recover');
-    await injector.heal('all');
+    await actions.heal('all');
     const isWhole = await awaitRecovered();
     if (isWhole && hasUsersProxy(scenario.stack)) await awaitReads(readBefore, this.view, context);
     await awaitRoutes(safeRoutes(scenario.stack, cluster.topology), this.view, 'routes', context);

@@ -83,9 +83,10 @@ export function stackKey({ topology, settings }: Pick<StackRequest, 'topology' |
   return JSON.stringify([topology.composeFile, fixedSettings(settings)]);
 }
 
-/** Whether the stack can serve another run: all nodes came back, and the faults left nothing behind. */
+/** Whether the stack can serve another run: no step changed it, all nodes came back, and nothing is left. */
 export function isFit({ failure, events }: Pick<RunOutcome, 'failure' | 'events'>): boolean {
   if (roleChanges(events.filter((event) => event.kind === 'site')).length > 0) return false;
+  if (events.some((event) => event.kind === 'step' && event.effect === 'change')) return false;
   const recovered = events.findLast((event) => event.kind === 'waited' && event.what === 'recovered');
   const clean = events.every((event) => event.kind !== 'leftovers' || event.items.length === 0);
   return failure === null && clean && recovered?.kind === 'waited' && recovered.reached && !('without' in recovered);

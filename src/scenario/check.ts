@@ -1,4 +1,6 @@
 import type { Issue, StackContext } from './checks/issue.js';
+import { configureIssues } from './checks/configure.js';
+import { namedLeaderIssues } from './checks/named-leaders.js';
 import { expectationIssues } from './checks/expectations.js';
 import { freeSettingComplaints } from './checks/pass-through-settings.js';
 import { replicationIssues } from './checks/replication.js';
@@ -28,6 +30,8 @@ export function checkScenario(scenario: Scenario, context: StackContext): Issue[
     ...targetIssues(resolved, context),
     ...sequenceIssues(scenario, context),
     ...siteIssues(resolved, context),
+    ...configureIssues(scenario, context),
+    ...namedLeaderIssues(scenario, context),
     ...waitIssues(resolved, context),
     ...expectationIssues(resolved, context),
   ];

@@ -84,14 +84,16 @@ export function scenarioFrom(input: ScenarioInput, options: LoadOptions = {}): P
  * has to be new; also its data and load, unless the stack has its own. The rest is listed with the changes.
  */
 function inPlaceOf(
-  { topology, routes, fresh, ...others }: Scenario['stack'],
+  { topology, routes, firstLeader, fresh, ...others }: Scenario['stack'],
   own: Scenario['stack'],
   source: YamlSource,
 ): Scenario['stack'] {
   const missing = DATA_KEYS.filter((key) => others[key] !== undefined && own[key] === undefined);
   const data = Object.fromEntries(missing.map((key) => [key, others[key]]));
   const isUsed = (key: string) =>
-    key in data || ['routes', 'fresh', 'profile'].includes(key) || (key === 'topology' && topology === own.topology);
+    key in data ||
+    ['routes', 'firstLeader', 'fresh', 'profile'].includes(key) ||
+    (key === 'topology' && topology === own.topology);
   const decides = own.project ? 'compose project' : 'stack file';
   const written = Object.entries(source.get(['stack']) ?? {}).filter(([key]) => !isUsed(key));
   const unused = written.map(([key, value]: [string, unknown]) => ({
@@ -99,7 +101,14 @@ function inPlaceOf(
     was: `stack.${key}: ${JSON.stringify(value)}`,
     why: `left out: your ${decides} decides, and not the scenario`,
   }));
-  return { ...own, ...data, ...(routes ? { routes } : {}), fresh, changes: [...(own.changes ?? []), ...unused] };
+  return {
+    ...own,
+    ...data,
+    ...(routes ? { routes } : {}),
+    ...(firstLeader === undefined ? {} : { firstLeader }),
+    fresh,
+    changes: [...(own.changes ?? []), ...unused],
+  };
 }
 
 /** Where the settings of a scenario stand. */

@@ -1,10 +1,9 @@
 import { z } from 'zod';
 import { exactly, parseComparison, parseCount, type Comparison } from '../core/comparison.js';
-import { duration, durationFrom, durationOr, EXPECTED_DURATION } from '../core/duration.js';
+import { duration, durationOr } from '../core/duration.js';
 import { parsed } from '../core/parsed.js';
 import { parseDuration } from '../core/units.js';
-import { FAULTS } from '../faults/registry.js';
-import { STEP_ID } from '../faults/target-schema.js';
+import { stepSchema } from '../steps/registry.js';
 import { passThroughShape, inOnePlace } from '../topology/pass-through-settings.js';
 import { changesSchema } from '../topology/changes.js';
 import { withHaproxySettings } from '../topology/custom-haproxy.js';
@@ -42,53 +41,8 @@ const lengthOr = <const Keywords extends readonly [string, ...string[]]>(keyword
   return z.union([z.enum(keywords), parsed(parseLength, error)], { error });
 };
 
-/** How long a fault is held before the next step begins: a duration, or until something is observed. */
-const HOLD = `${EXPECTED_DURATION}; or until-failover, until-recovered`;
-const holdSchema = z
-  .union([z.enum(['until-failover', 'until-recovered']), parsed(durationFrom, HOLD)], { error: HOLD })
-  .describe(
-    'A time; until-failover: until another node has the leader key and takes writes of the load; ' +
-      'until-recovered: until one node leads, all others stream from it and it takes writes of the load.',
-  );
-
-/** The keys that every fault step has. */
-const common = {
-  hold: holdSchema.prefault('0ms'),
-  id: z
-    .string()
-    .regex(STEP_ID, 'expected a lower-case word: cut-off')
-    .optional()
-    .describe('A name for `heal: <id>` and `target: { step: <id> }`.'),
-};
-
-type FaultSchemas<Faults extends readonly { step: z.ZodObject }[]> = {
-  -readonly [Place in keyof Faults]: z.ZodObject<Faults[Place]['step']['shape'] & typeof common, z.core.$strict>;
-};
-
-/** A schema for each fault of the registry, in registry order. */
-const faultSchemas = FAULTS.map(({ step }) => step.extend(common)) as unknown as FaultSchemas<typeof FAULTS>;
-
 /** The topology of a scenario that names none. */
 export const DEFAULT_TOPOLOGY = 'haproxy';
-
-export const faultStepSchema = z.discriminatedUnion('fault', faultSchemas);
-
-export const healStepSchema = z.strictObject({
-  heal: z
-    .string({ error: 'expected all or the id of an earlier step' })
-    .describe('`all`, or the id of an earlier fault step.'),
-});
-export const waitStepSchema = z.strictObject({ wait: holdSchema });
-
-export const parallelStepSchema = z.strictObject({
-  parallel: z
-    .array(faultStepSchema)
-    .min(2, 'expected at least two faults')
-    .describe('Faults injected at the same time; the step is over when the last of them has been held.'),
-});
-
-/** The kinds of steps, told apart by their keys. step-variant.ts picks the kind for messages. */
-const stepSchema = z.union([faultStepSchema, healStepSchema, waitStepSchema, parallelStepSchema]);
 
 const MEANS = ['rewind', 'basebackup', 'restart'] as const;
 
@@ -119,6 +73,7 @@ const TIMELINE = ['+1', 'same', 'any'] as const;
 
 const expectSchema = z.strictObject({
   leader: z.enum(['changes', 'stays', 'any']).describe('Whether another node leads at the end.'),
+  winner: z.string().optional().describe('The node that leads at the end: patroni3.'),
   writeOutage: lengthOr(['predicted', 'none', 'any']).describe(
     'predicted: inside the bounds computed from the effective configuration. none: no failed write at all.',
   ),
@@ -255,6 +210,7 @@ export const scenarioSchema = z.strictObject({
         .min(1, 'expected at least one route')
         .optional()
         .describe('Routes of the topology. The load takes the first; each other one gets a small load beside it.'),
+      firstLeader: z.string().optional().describe('The node that leads when the load begins: patroni2.'),
       fresh: z.boolean().default(false).describe('A stack that no other run has used, even where runs share stacks.'),
     })
     .transform((stack, context) => {
@@ -301,6 +257,4 @@ export type Scenario = z.infer<typeof scenarioSchema>;
 /** A scenario as users write it. */
 export type ScenarioInput = z.input<typeof scenarioSchema>;
 export type Step = Scenario['steps'][number];
-/** How long a fault is held or a step waits: a duration, or until something is observed. */
-export type Hold = z.infer<typeof holdSchema>;
-export type FaultStep = z.infer<typeof faultStepSchema>;
+export type { FaultStep } from '../steps/kinds/fault.js';

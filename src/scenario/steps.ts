@@ -1,6 +1,8 @@
 import { peersOf } from '../faults/registry.js';
 import { stepOfTarget } from '../faults/selectors.js';
 import type { FaultStep, Scenario, Step } from './schema.js';
+import type { ActionTraits } from '../steps/define-step.js';
+import { stepTraits } from '../steps/registry.js';
 
 /** A step that is not a `parallel:` group. */
 export type SingleStep = Exclude<Step, { parallel: unknown }>;
@@ -31,9 +33,21 @@ export function isFault(numbered: NumberedStep): numbered is NumberedFault {
 
 /** Whether a step waits until another node is the leader. */
 export function waitsForFailover(step: Step): boolean {
-  if ('parallel' in step) return step.parallel.some(waitsForFailover);
-  if ('fault' in step) return step.hold === 'until-failover';
-  return 'wait' in step && step.wait === 'until-failover';
+  return singleSteps([step]).some((single) => stepTraits(single.step).hold?.until === 'until-failover');
+}
+
+/** Whether a step heals the one with that id, or one without. */
+export function isHealOf(step: Step, id: string | undefined): boolean {
+  const { heals } = stepTraits(step);
+  return heals !== undefined && (heals === 'all' || heals === id);
+}
+
+/** The steps that are actions, such as `sql` and `surge`. */
+export function actionSteps(steps: Scenario['steps']): (NumberedStep & { action: ActionTraits })[] {
+  return singleSteps(steps).flatMap((numbered) => {
+    const { action } = stepTraits(numbered.step);
+    return action ? [{ ...numbered, action }] : [];
+  });
 }
 
 /**
@@ -48,7 +62,12 @@ export function withStepTargets(scenario: Scenario): Scenario {
     return { ...fault, target: targetOf(fault.target), ...Object.fromEntries(peers) };
   };
   const steps = scenario.steps.map((step): Step => {
-    const faults = 'parallel' in step ? step.parallel.map(resolved) : 'fault' in step ? [resolved(step)] : [];
+    const { action, faults: written = [] } = stepTraits(step);
+    if (action?.target !== undefined) {
+      if (action.id !== undefined) targets.set(action.id, targetOf(action.target));
+      return { ...step, target: targetOf(action.target) };
+    }
+    const faults = written.map(resolved);
     for (const { id, target } of faults) if (id !== undefined) targets.set(id, target);
     const [fault] = faults;
     return 'parallel' in step ? { parallel: faults } : (fault ?? step);

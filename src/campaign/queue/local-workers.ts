@@ -18,7 +18,7 @@ export interface LocalWorkers {
 
 /** `cleanup` ends them: each gives its round back and takes its stack down. */
 export function startWorkers(
-  count: number,
+  { count, flags }: { count: number; flags: readonly string[] },
   { url, ownPassword }: QueueAddress,
   cleanup: Cleanup,
   notify: (text: string) => void,
@@ -33,7 +33,7 @@ export function startWorkers(
     const startedMs = performance.now();
     // By the channel a worker learns that this process was killed.
     const options = { env, reject: false, stdout: 'ignore', ipc: true, forceKillAfterDelay } as const;
-    const worker = execa('node', [CLI, 'worker', '--queue', url], options);
+    const worker = execa('node', [CLI, 'worker', '--queue', url, ...flags], options);
     const ended = worker.then(({ exitCode, signal, stderr }) => {
       const last = stderr.split('\n').slice(-5).join('\n') || (signal ?? `exit code ${exitCode ?? 'none'}`);
       if (!isOver) notify(`a worker has ended: ${last}`);

@@ -11,6 +11,8 @@ export interface SpreadOptions {
   queue?: string | undefined;
   /** Whole run directories of all rounds. */
   keepAll?: boolean | undefined;
+  /** Passed to the workers that this command starts, and to no other. */
+  allowCommands?: boolean | undefined;
 }
 
 export function isSpread({ workers, swarm = false, queue }: SpreadOptions): boolean {

@@ -13,6 +13,7 @@ import { passwordFor } from '../../core/libpq/connection.js';
 export interface SwarmStart extends SpreadContext {
   /** The queue, if it was given. */
   given: QueueAddress | null;
+  flags: readonly string[];
   cleanup: Cleanup;
 }
 
@@ -20,14 +21,14 @@ export interface SwarmStart extends SpreadContext {
  * Starts workers on all nodes of the Swarm that the engine manages, and a queue that they reach if none was given.
  * @throws EnvironmentError `NO_SWARM`, or as startQueueServer and startSwarmWorkers
  */
-export async function startInSwarm(engine: Engine, { needs, given, cleanup, signal, log }: SwarmStart) {
+export async function startInSwarm(engine: Engine, { needs, given, flags, cleanup, signal, log }: SwarmStart) {
   const host = swarmAddressOf(engine);
   const { ready, tag } = await provideImages(engine, needs, { log, signal });
   const worker = await ensureWorkerImage(engine, { log, signal });
   const address = given ?? (await startQueueServer(engine, cleanup, signal, { host, bindAddress: host }));
   const images = [worker, ...ready.map((target) => imageName(target, tag))];
   const queue = { url: urlForSwarm(address), password: passwordFor(address.connection, address.connection.hosts[0]) };
-  return { address, checkWorkers: await startSwarmWorkers(engine, { images, queue }, cleanup, log) };
+  return { address, checkWorkers: await startSwarmWorkers(engine, { images, queue, flags }, cleanup, log) };
 }
 
 function swarmAddressOf({ swarmAddress, url }: Engine): string {

@@ -31,12 +31,13 @@ export type Collect = (spread: readonly Spread[]) => Promise<void>;
  * @throws EnvironmentError without a queue, an engine or a Swarm, and the errors of `use`.
  */
 export async function withWorkers<T>(
-  { workers = 0, swarm = false, queue: url, keepAll = false }: SpreadOptions,
+  { workers = 0, swarm = false, queue: url, keepAll = false, allowCommands }: SpreadOptions,
   { needs, signal, log }: SpreadContext,
   use: (collect: Collect) => Promise<T>,
 ): Promise<T> {
   const given = url === undefined ? null : parseQueueUrl(url);
   const cleanup = new Cleanup();
+  const flags = allowCommands ? ['--allow-commands'] : [];
   const coordinator = randomUUID();
   const connect = async () => {
     const engine = await connectEngine();
@@ -50,7 +51,7 @@ export async function withWorkers<T>(
     // Before the first run: a build by one worker would disturb the run of another.
     await provideImages(engine, needs, { log, signal });
     const address = given ?? (await startQueueServer(engine, cleanup, signal));
-    const local = startWorkers(workers, address, cleanup, log);
+    const local = startWorkers({ count: workers, flags }, address, cleanup, log);
     // At a queue that was given, others may go on.
     return { address, checkWorkers: given ? () => undefined : local.check };
   };
@@ -58,7 +59,7 @@ export async function withWorkers<T>(
     // First, so that no worker begins with the rounds of a killed command.
     const opened = given && (await openShared(given, coordinator, cleanup, { signal, log }));
     const { address, checkWorkers } = swarm
-      ? await startInSwarm(await connect(), { needs, given, cleanup, signal, log })
+      ? await startInSwarm(await connect(), { needs, given, flags, cleanup, signal, log })
       : await startLocal();
     const queue = opened ?? (await openQueue(address, cleanup));
     // On this machine nothing has to be sent far.

@@ -16,6 +16,8 @@ export interface SwarmWorkers {
   images: readonly string[];
   /** The URL of the queue, and the password for it. */
   queue: { url: string; password: string | undefined };
+  /** Further options of `worker`. */
+  flags?: readonly string[];
 }
 
 /**
@@ -47,7 +49,7 @@ export async function startSwarmWorkers(
 const WORKER_NAME = '{{.Node.Hostname}}-worker';
 
 /** The service as the engine's API takes it. */
-function serviceOf({ queue: { url, password } }: SwarmWorkers, image: string): Docker.CreateServiceOptions {
+function serviceOf({ queue: { url, password }, flags = [] }: SwarmWorkers, image: string): Docker.CreateServiceOptions {
   return {
     Name: SERVICE,
     Labels: { [PROJECT_LABEL]: PROJECT, [RUN_LABEL]: runLabelOf(newRunOwner(false)), [ROLE_LABEL]: 'workers' },
@@ -55,7 +57,7 @@ function serviceOf({ queue: { url, password } }: SwarmWorkers, image: string): D
     TaskTemplate: {
       ContainerSpec: {
         Image: image,
-        Args: ['worker', '--queue', url],
+        Args: ['worker', '--queue', url, ...flags],
         Env: [`PATRONI_CHAOS_HOST=${WORKER_NAME}`, ...(password === undefined ? [] : [`PGPASSWORD=${password}`])],
         Hostname: WORKER_NAME,
         Init: true,

@@ -34,6 +34,8 @@ export interface WorkerOptions {
   out: string;
   /** Ends after this time without work, in ms. */
   idleMs: number;
+  /** Without it, a round with `sql` or `exec` steps is skipped. Nothing in the queue can set it. */
+  allowCommands?: boolean | undefined;
   signal: AbortSignal;
   log: (line: string) => void;
 }
@@ -60,7 +62,7 @@ interface Joined extends RoundContext, StoredCampaign {
  * @throws InterruptedError once the current round was given back; the last error of a host that can run none.
  */
 export async function work(options: WorkerOptions): Promise<number> {
-  const { queue, address, engine, idleMs, signal, log } = options;
+  const { queue, address, engine, idleMs, allowCommands = false, signal, log } = options;
   let [made, errors, busyAt] = [0, 0, performance.now()];
   let joined: Joined | null = null;
   // One for all campaigns and jobs, so that they can share its stack.
@@ -82,7 +84,10 @@ export async function work(options: WorkerOptions): Promise<number> {
       try {
         if (joined?.id !== task.campaign) joined = await joinCampaign(task, options);
         if (joined) {
-          executor ??= new LocalExecutor({ engine, images: joined.images, project: null, signal, log }, SHARING);
+          executor ??= new LocalExecutor(
+            { engine, images: joined.images, project: null, signal, log },
+            { ...SHARING, allowCommands },
+          );
           after = await runTask(task, joined, executor, options);
         }
       } catch (error) {

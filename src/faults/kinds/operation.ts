@@ -8,6 +8,7 @@ import { patroniNodes, type StackNode } from '../../components/cluster.js';
 import { defineFault } from '../define-fault.js';
 import type { FaultContext, Injection } from '../fault.js';
 import { atSite } from '../../components/sites.js';
+import { targetSchema } from '../target-schema.js';
 
 const OPERATIONS = ['switchover', 'failover', 'restart', 'reinit', 'reload', 'maintenance'] as const;
 type OperationName = (typeof OPERATIONS)[number];
@@ -28,13 +29,14 @@ export const operation = defineFault({
         'switchover and failover: away from the leader. restart: PostgreSQL. reinit: a new base backup. ' +
           'reload: the configuration. maintenance: pause mode, ended by the heal.',
       ),
+    candidate: targetSchema.optional().describe('The node that is to lead after a switchover or failover.'),
     answer: z
       .enum(['accepted', 'refused'])
       .default('accepted')
       .describe('What Patroni must say, judged by the check `answers`; refused: 412 or 503.'),
   }),
   targets: ['patroni'],
-  peers: [],
+  peers: ['candidate'],
   needs: [],
   waitsForStop: true,
   returnsFrom: 'injection',
@@ -54,8 +56,13 @@ export const operation = defineFault({
     answer: { expected: answer, unrecorded: 'accepted', open: answer === 'accepted' ? 'right' : 'wrong' },
     failureMode: () => (movesLeader({ operation, answer }) ? 'switchover' : null),
   }),
+  problems: ({ operation, candidate }) => {
+    if (candidate === undefined || movesLeader({ operation })) return [];
+    return [{ key: 'candidate', message: `expected a switchover or failover for a candidate, got ${operation}` }];
+  },
   prepare: async (nodes, step, context) => {
-    const candidate = step.operation === 'failover' ? ((await context.resolve('any-replica'))[0] ?? null) : null;
+    const wanted = step.candidate ?? (step.operation === 'failover' ? 'any-replica' : null);
+    const [candidate = null] = wanted === null ? [] : await context.resolve(wanted);
     return nodes.map((node) => operate(node, step, candidate, context));
   },
 });
@@ -131,7 +138,7 @@ function call(
   const ask = (path: string, body: object) => post(endpoint, path, JSON.stringify(body), answerMs);
   switch (operation) {
     case 'switchover':
-      return ask('/switchover', { leader: name });
+      return ask('/switchover', { leader: name, ...(candidate === null ? {} : { candidate }) });
     case 'failover':
       return ask('/failover', { candidate });
     case 'restart':

@@ -3,15 +3,18 @@ import { continueProcess } from './continue-process.js';
 import type { UndoKind, UndoTarget } from './define-undo.js';
 import { deleteRules } from './delete-rules.js';
 import { dropTables } from './drop-tables.js';
+import { endCommand } from './end-command.js';
 import { endMaintenance } from './end-maintenance.js';
 import { execute } from './execute.js';
 import { liftLimits } from './lift-limits.js';
 import { nothing } from './nothing.js';
 import { removeContainer } from './remove-container.js';
+import { restoreConfig } from './restore-config.js';
 import { restoreProject } from './restore-project.js';
 import { startContainer } from './start-container.js';
 import { stopDelay } from './stop-delay.js';
 import { unpauseContainer } from './unpause-container.js';
+import { usersUndo } from './users-undo.js';
 
 /** The only list of the ways to undo an injection. */
 export const UNDO_KINDS = [
@@ -26,11 +29,14 @@ export const UNDO_KINDS = [
   endMaintenance,
   dropTables,
   restoreProject,
+  endCommand,
+  usersUndo,
+  restoreConfig,
   nothing,
 ] as const;
 
 type DataOf<Kind> = Kind extends UndoKind<infer Data> ? Data : never;
-type UndoData = DataOf<(typeof UNDO_KINDS)[number]>;
+export type UndoData = DataOf<(typeof UNDO_KINDS)[number]>;
 
 /**
  * How to undo an injection. Plain data, written to disk before the injection, so that another process can undo it after

@@ -22,6 +22,7 @@ import { routes } from './routes.js';
 import { routedSplitBrain } from './routed-split-brain.js';
 import { staleReads } from './stale-reads.js';
 import { staleWrites } from './stale-writes.js';
+import { steps } from './steps.js';
 import { subscriber } from './subscriber.js';
 import { timeline } from './timeline.js';
 import { twoHolders } from './two-holders.js';
@@ -50,6 +51,7 @@ export const CHECKS: readonly CheckDefinition[] = [
   watchdogResets,
   bootstrap,
   answers,
+  steps,
   duplicatedWrites,
   unexpectedWrites,
   subscriber,

@@ -12,12 +12,16 @@ export const leader: CheckDefinition = {
   judge: (analysis) => {
     const { scenario, leadership } = analysis;
     const { before, after, change, taken } = leadership;
-    const expectation = scenario.expect.leader;
-    const expected = { changes: 'another node leads', stays: 'the same node leads', any: 'any' }[expectation];
+    const { leader: expectation, winner } = scenario.expect;
+    const whether = { changes: 'another node leads', stays: 'the same node leads', any: 'any' }[expectation];
+    const expected =
+      winner === undefined ? whether : expectation === 'any' ? `${winner} leads` : `${whether}: ${winner}`;
     const measured = `${before ?? 'unknown'} → ${after ?? 'none'}`;
     const evidence = [change ?? taken].flatMap((key) => key?.id ?? []);
     if (before === null)
       return inconclusive(expected, measured, 'it is not known which node led before the first fault');
+    if (winner !== undefined && after !== winner)
+      return fail(expected, measured, `${describeLeader(analysis)} The scenario expects ${winner}.`, evidence);
     if (expectation === 'any') return pass(expected, measured, evidence);
     const stayed = after === before && change === null;
     if (expectation === 'stays' ? stayed : after !== null && after !== before)

@@ -15,6 +15,7 @@ import { MEASUREMENT } from './red-measurement.js';
 import { MACHINE } from './red-machine.js';
 import { ARCHIVE } from './red-archive.js';
 import { WATCHDOG_RESETS } from './red-watchdog.js';
+import { STEPS } from './red-steps.js';
 
 /** A history and what a check has to find in it. */
 export interface RedCase {
@@ -37,6 +38,7 @@ export const RED_CASES: Record<string, RedCase[]> = {
   ...MEASUREMENT,
   ...MACHINE,
   answers: ANSWERS,
+  steps: STEPS,
   'nothing-left-behind': LEFTOVERS,
   'stale-reads': STALE_READS,
   routes: ROUTES,

@@ -113,6 +113,7 @@ function isShown(event: HistoryEvent): boolean {
     case 'proxy-server':
     case 'container':
     case 'gap':
+    case 'step':
     case 'waited':
     case 'phase':
     case 'aborted':

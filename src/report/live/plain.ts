@@ -46,6 +46,8 @@ function lineOf(event: HistoryEvent): [string, string] | null {
     case 'fault':
       return faultLine(event);
     case 'site':
+    case 'step':
+      return ['step', describeEvent(event)];
     case 'leader-key':
       return ['leader', describeEvent(event)];
     case 'proxy-server':

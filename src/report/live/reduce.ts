@@ -71,6 +71,12 @@ function fold(state: LiveState, event: HistoryEvent): LiveState {
       return { ...state, config: event };
     case 'fault':
       return foldFault({ ...state, firstFaultMs: state.firstFaultMs ?? event.t, message: describeEvent(event) }, event);
+    case 'step': {
+      const others = state.steps.filter(({ action }) => action !== event.action);
+      if (event.stage !== 'began') return { ...state, steps: others, message: describeEvent(event) };
+      const firstFaultMs = state.firstFaultMs ?? (event.effect === 'none' ? null : event.t);
+      return { ...state, steps: [...others, event], firstFaultMs };
+    }
     case 'gap':
     case 'waited':
     case 'aborted':

@@ -3,6 +3,7 @@ import { noPlan, type LivePlan } from './plan.js';
 import type { EffectiveConfig, RunPhase } from '../../history/events.js';
 import { lsnBytes } from '../../judge/lsn.js';
 import type { OutageTotals } from '../../judge/run-result.js';
+import type { StepStage } from '../../history/step-stage.js';
 
 /** State of the live view, built from events only, so that a replay shows what the run showed. */
 export interface LiveState {
@@ -18,6 +19,8 @@ export interface LiveState {
   writesPerSecond: number[];
   /** Faults in force. */
   faults: LiveFault[];
+  /** The other steps that are under way. */
+  steps: StepStage[];
   /** The configuration in force; null until it was read. */
   config: EffectiveConfig | null;
   /** Time of the last acknowledged write; null before the first. */
@@ -76,6 +79,7 @@ export function initialLiveState(plan: LivePlan | string = ''): LiveState {
     ports: { write: '', read: '' },
     writesPerSecond: [],
     faults: [],
+    steps: [],
     config: null,
     lastAckMs: null,
     failedSinceAck: false,

@@ -5,6 +5,7 @@ import { count, range, roughly } from '../format.js';
 import type { LiveSuite } from './plan.js';
 import { OUTAGE_MS } from './reduce.js';
 import type { LiveFault, LiveNode, LiveState } from './state.js';
+import { describeStep } from '../../history/step-stage.js';
 
 /**
  * Renders the view for `width` columns: position in the suite, phase, faults, outage, a line per node, throughput,
@@ -17,6 +18,9 @@ export function renderLive(state: LiveState, width: number, color: boolean): str
     ...suiteLines(state.plan.suite, width, c),
     headLine(state, width, c),
     ...state.faults.map((fault) => faultLine(fault, state.elapsedMs, width, c)),
+    ...state.steps.map((step) =>
+      c.cyan(clip(`  ▹ ${seconds(state.elapsedMs - step.t)}  ${describeStep(step)}`, width)),
+    ),
     ...outageLines(state, width, c),
     ...(state.nodes.length > 0
       ? [c.dim(clip(columnsOf('node', 'role', 'TL', 'lag', state.ports.write, state.ports.read, '', name), width))]

@@ -16,6 +16,8 @@ export interface LocalOptions {
   keep?: boolean | undefined;
   /** Stop after the first job that does not pass. */
   bail?: boolean | undefined;
+  /** Whether `sql` and `exec` steps may run; by default they may, except on a user's project. */
+  allowCommands?: boolean | undefined;
 }
 
 export interface LocalOutcome extends JobOutcome, RunOutcome {
@@ -82,7 +84,8 @@ export class LocalExecutor implements Executor {
     const keepsData = hasData(job.scenario.stack);
     if (job.stackGroup !== this.stackGroup && !keepsData) await stacks?.replace();
     this.stackGroup = job.stackGroup;
-    const where = { engine, images, project, stacks, keep: this.options.keep ?? false };
+    const { keep = false, allowCommands } = this.options;
+    const where = { engine, images, project, stacks, keep, allowCommands };
     const directory = job.createDirectory?.(isRepeat);
     const view = await openView?.(job);
     try {

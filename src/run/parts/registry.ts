@@ -1,6 +1,7 @@
 import type { RunPart } from './part.js';
 import { data } from './data.js';
 import { archive } from './archive.js';
+import { firstLeader } from './first-leader.js';
 
 /** At each hook, the parts are awaited in this order. */
-export const PARTS: readonly RunPart[] = [data, archive];
+export const PARTS: readonly RunPart[] = [firstLeader, data, archive];

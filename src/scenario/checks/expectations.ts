@@ -5,10 +5,11 @@ import { isSelector } from '../../faults/selectors.js';
 import { EVERYONE } from '../../faults/target-schema.js';
 import type { Topology } from '../../topology/topology.js';
 import type { FaultStep, Scenario } from '../schema.js';
-import { isFault, singleSteps, waitsForFailover, type NumberedFault } from '../steps.js';
+import { actionSteps, isFault, isHealOf, singleSteps, waitsForFailover, type NumberedFault } from '../steps.js';
 import type { Issue, StackContext } from './issue.js';
 import { roleOf } from './targets.js';
 import { isSite } from '../../components/sites.js';
+import { stepTraits } from '../../steps/registry.js';
 
 /** Expectations that contradict the steps or each other, so that no run could meet them. */
 export function expectationIssues(scenario: Scenario, { topology }: StackContext): Issue[] {
@@ -31,11 +32,16 @@ function subscriberIssues({ expect }: Scenario, { name, services }: Topology): I
 /** Waits for a failover that no step causes; such a wait would end only at its deadline. */
 function failoverIssues({ steps }: Scenario, faults: NumberedFault[], topology: Topology): Issue[] {
   const waiting = steps.findIndex(waitsForFailover);
-  if (waiting < 0) return [];
+  if (waiting < 0 || changesCluster(steps.slice(0, waiting + 1))) return [];
   if (faults.some(({ step, index }) => index <= waiting && canMoveLeader(step, topology))) return [];
   const found = singleSteps(steps).find(({ step }) => waitsForFailover(step));
-  const path = [...(found?.path ?? []), found && 'fault' in found.step ? 'hold' : 'wait'];
+  const path = found ? [...found.path, stepTraits(found.step).hold?.key ?? ''] : [];
   return [{ path, message: `expected ${LEADER_FAULT} for until-failover to end, got none` }];
+}
+
+/** Whether a step that is no fault may move the leader: nothing is known of what a command does. */
+function changesCluster(steps: Scenario['steps']): boolean {
+  return actionSteps(steps).some(({ action }) => action.effect !== 'none');
 }
 
 const LEADER_FAULT = 'a fault on the leader or the DCS, by which the leader can lose its key,';
@@ -44,23 +50,19 @@ function leaderIssues({ steps, rounds, expect }: Scenario, faults: NumberedFault
   const issues: Issue[] = [];
   const addIssue = (key: string, message: string) => issues.push({ path: ['expect', key], message });
   const waiting = steps.findIndex(waitsForFailover);
+  const mayMove = changesCluster(steps) || faults.some(({ step }) => canMoveLeader(step, topology));
   const failovers = faults.filter(({ step }) => waitsForFailover(step)).length * rounds;
   if (expect.leader === 'stays' && waiting >= 0) {
     addIssue('leader', `expected changes or any, since step ${waiting + 1} waits until-failover, got stays`);
   }
-  if (expect.leader === 'changes' && !faults.some(({ step }) => canMoveLeader(step, topology))) {
+  if (expect.leader === 'changes' && !mayMove) {
     addIssue('leader', `expected stays or any without ${LEADER_FAULT} got changes`);
   }
   if (expect.timeline === 'same' && (expect.leader === 'changes' || waiting >= 0)) {
     addIssue('timeline', 'expected "+1" or any, since a new leader begins a new timeline, got same');
   }
   // A leader that has lost its key may be promoted again: same leader, new timeline.
-  if (
-    expect.timeline === '+1' &&
-    expect.leader === 'stays' &&
-    failovers === 0 &&
-    !faults.some(({ step }) => canMoveLeader(step, topology))
-  ) {
+  if (expect.timeline === '+1' && expect.leader === 'stays' && failovers === 0 && !mayMove) {
     addIssue(
       'timeline',
       'expected same or any, since only a promotion begins a new timeline and the leader stays, got "+1"',
@@ -111,7 +113,7 @@ function rejoinIssues({ steps, rounds, expect }: Scenario, faults: NumberedFault
     return [{ path: ['expect', 'rejoin', 'notBefore'], message }];
   }
   if (!traitsOf(step).healable) return [];
-  const healed = steps.slice(index + 1).some((later) => 'heal' in later && [step.id, 'all'].includes(later.heal));
+  const healed = steps.slice(index + 1).some((later) => isHealOf(later, step.id));
   if (!healed)
     return addIssue(
       `expected a heal of step ${index + 1} for its target to rejoin after, got none: add \`- heal: all\``,
@@ -142,7 +144,7 @@ function hasBounds(step: FaultStep, topology: Topology): boolean {
 function canMoveLeader(step: FaultStep, topology: Topology): boolean {
   const dcs = (target: string) => isDcs(roleOf(target, topology));
   if (!traitsOf(step).canMoveLeader) return false;
-  const peers = peersOf(step).map((named) => named.peers);
+  const peers = peersOf(step).flatMap((named) => (named.key === 'candidate' ? [] : named.peers));
   if (peers.length === 0 || peers.includes(EVERYONE)) return mayBeLeader(step.target, topology) || dcs(step.target);
   return peers.some(
     (peer) => (mayBeLeader(step.target, topology) && dcs(peer)) || (dcs(step.target) && mayBeLeader(peer, topology)),

@@ -2,9 +2,18 @@ import { didYouMean, oneOf } from '../../core/nearest.js';
 import { peersOf, traitsOf } from '../../faults/registry.js';
 import { stepOfTarget } from '../../faults/selectors.js';
 import type { FaultStep, Scenario } from '../schema.js';
-import { isFault, singleSteps, waitsForFailover, type NumberedStep } from '../steps.js';
+import { isFault, isHealOf, singleSteps, waitsForFailover, type NumberedStep } from '../steps.js';
 import type { Issue, StackContext } from './issue.js';
 import { membersAt } from '../../components/sites.js';
+import type { ActionTraits } from '../../steps/define-step.js';
+import { stepTraits } from '../../steps/registry.js';
+
+/** An earlier fault or action. */
+interface EarlierStep {
+  step: Pick<ActionTraits, 'id' | 'target'>;
+  index: number;
+  isOpen: boolean;
+}
 
 /** A fault of an earlier step. */
 interface EarlierFault {
@@ -23,13 +32,20 @@ interface EarlierFault {
 export function sequenceIssues({ steps }: Scenario, { topology }: StackContext): Issue[] {
   const replicas = membersAt(topology.services).length - 1;
   const earlier: EarlierFault[] = [];
+  const named: EarlierStep[] = [];
   return singleSteps(steps).flatMap((numbered) => {
     const { step, index, path } = numbered;
-    const found = 'heal' in step ? healIssues(step.heal, earlier) : faultIssues(numbered, earlier, replicas);
-    if ('heal' in step) {
-      for (const fault of earlier) if (step.heal === 'all' || step.heal === fault.step.id) fault.isOpen = false;
-    }
-    if ('fault' in step) earlier.push({ step, index, target: nameOf(step.target, earlier), isOpen: true });
+    const { heals, action, faults: [injected] = [] } = stepTraits(step);
+    const own = injected ?? action;
+    const found = [
+      ...(heals === undefined ? [] : healIssues(heals, earlier, named)),
+      ...(own ? nameIssues(own, injected ? peersOf(injected) : [], index, named) : []),
+      ...faultIssues(numbered, earlier, replicas),
+      ...(action ? awayIssues(action, earlier) : []),
+    ];
+    for (const one of [...earlier, ...named]) if (isHealOf(step, one.step.id)) one.isOpen = false;
+    if (injected) earlier.push({ step: injected, index, target: nameOf(injected.target, earlier), isOpen: true });
+    if (own) named.push({ step: own, index, isOpen: !action || action.isHealable === true });
     if (waitsForFailover(step)) {
       for (const fault of earlier) if (fault.target === 'leader') fault.target = 'old-leader';
     }
@@ -46,15 +62,6 @@ function faultIssues(numbered: NumberedStep, earlier: readonly EarlierFault[], r
   if (!isFault(numbered)) return [];
   const { step, index } = numbered;
   const issues: KeyIssue[] = [];
-  const ids = earlier.flatMap((fault) => fault.step.id ?? []);
-  if (step.id !== undefined && (ids.includes(step.id) || step.id === 'all')) {
-    issues.push({ key: 'id', message: `expected an id that no earlier step has, and not all, got ${step.id}` });
-  }
-  issues.push(...referenceIssues(numbered.step, index, earlier));
-  if (step.target === 'old-leader' && earlier.length === 0) {
-    const message = 'expected an earlier fault that makes another node the leader, got old-leader in the first one';
-    issues.push({ key: 'target', message });
-  }
   for (const { key, peers } of peersOf(step)) {
     if (peers !== step.target) continue;
     issues.push({ key, message: `expected others than the target, got ${peers} itself` });
@@ -83,10 +90,44 @@ function nameOf(target: string, earlier: readonly EarlierFault[]): string {
   return earlier.find(({ step }) => id !== null && step.id === id)?.target ?? target;
 }
 
-/** Targets that refer to a step that does not exist, is not a fault, or does not begin earlier. */
-function referenceIssues(step: FaultStep, index: number, earlier: readonly EarlierFault[]): KeyIssue[] {
-  const ids = earlier.flatMap((fault) => (fault.index < index ? (fault.step.id ?? []) : []));
-  const named = [{ key: 'target', peers: step.target }, ...peersOf(step)];
+/** An action on a node that is dead or frozen. */
+function awayIssues({ target, effect }: ActionTraits, earlier: readonly EarlierFault[]): KeyIssue[] {
+  if (target === undefined || target === 'any-replica' || effect === 'none') return [];
+  const away = earlier.find(
+    ({ step, isOpen, target: hit }) =>
+      isOpen && hit === nameOf(target, earlier) && (ends(step) || traitsOf(step).container === 'frozen'),
+  );
+  if (!away) return [];
+  return [
+    { key: 'target', message: `expected a node that runs, got ${target}, which step ${away.index + 1} has stopped` },
+  ];
+}
+
+type Peers = ReturnType<typeof peersOf>;
+
+/** An id that is taken, and targets that need an earlier step. */
+function nameIssues(
+  { id, target }: EarlierStep['step'],
+  peers: Peers,
+  index: number,
+  earlier: readonly EarlierStep[],
+): KeyIssue[] {
+  const issues: KeyIssue[] = [];
+  if (id !== undefined && (earlier.some(({ step }) => step.id === id) || id === 'all')) {
+    issues.push({ key: 'id', message: `expected an id that no earlier step has, and not all, got ${id}` });
+  }
+  if (target !== undefined)
+    issues.push(...referenceIssues([{ key: 'target', peers: target }, ...peers], index, earlier));
+  if (target === 'old-leader' && earlier.length === 0) {
+    const message = 'expected an earlier fault that makes another node the leader, got old-leader in the first one';
+    issues.push({ key: 'target', message });
+  }
+  return issues;
+}
+
+/** Targets that refer to a step that does not exist, has no target, or does not begin earlier. */
+function referenceIssues(named: Peers, index: number, earlier: readonly EarlierStep[]): KeyIssue[] {
+  const ids = earlier.flatMap((one) => (one.index < index && one.step.target !== undefined ? (one.step.id ?? []) : []));
   return named.flatMap(({ key, peers }) => {
     const id = stepOfTarget(peers);
     if (id === null || ids.includes(id)) return [];
@@ -95,12 +136,12 @@ function referenceIssues(step: FaultStep, index: number, earlier: readonly Earli
   });
 }
 
-function healIssues(heal: string, earlier: readonly EarlierFault[]): KeyIssue[] {
-  const message = healIssue(heal, earlier) ?? undoneInDeadNode(heal, earlier) ?? endedByStart(heal, earlier);
+function healIssues(heal: string, earlier: readonly EarlierFault[], named: readonly EarlierStep[]): KeyIssue[] {
+  const message = healIssue(heal, named) ?? undoneInDeadNode(heal, earlier) ?? endedByStart(heal, earlier);
   return message === undefined ? [] : [{ key: 'heal', message }];
 }
 
-function healIssue(heal: string, earlier: readonly EarlierFault[]): string | undefined {
+function healIssue(heal: string, earlier: readonly EarlierStep[]): string | undefined {
   const open = earlier.filter(({ isOpen }) => isOpen);
   if (heal === 'all')
     return open.length > 0 ? undefined : 'expected a fault before it that is not healed yet, got none';

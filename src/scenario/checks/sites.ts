@@ -1,8 +1,9 @@
 import { hasSites, isSite, membersAt, SITES } from '../../components/sites.js';
 import { faultOf, traitsOf } from '../../faults/registry.js';
 import type { FaultStep, Scenario } from '../schema.js';
-import { singleSteps, waitsForFailover } from '../steps.js';
+import { isHealOf, singleSteps, waitsForFailover } from '../steps.js';
 import type { Issue, StackContext } from './issue.js';
+import { stepTraits } from '../../steps/registry.js';
 
 /** What a stack of two sites cannot do, and steps that do not fit the roles that its sites have by then. */
 export function siteIssues(scenario: Scenario, { topology }: StackContext): Issue[] {
@@ -25,7 +26,7 @@ function stepIssues({ steps, rounds }: Scenario): Issue[] {
   const primaries = new Set<string>([SITES[0]]);
   let away: FaultStep[] = [];
   for (const { step, path } of singleSteps(steps)) {
-    if ('heal' in step) away = away.filter(({ id }) => step.heal !== 'all' && id !== step.heal);
+    away = away.filter(({ id }) => !isHealOf(step, id));
     if ('fault' in step && isSite(step.target)) {
       const { siteBecomes, takesNodeAway } = traitsOf(step);
       const message = problemOf(step, primaries.has(step.target), away);
@@ -36,7 +37,7 @@ function stepIssues({ steps, rounds }: Scenario): Issue[] {
     }
     if (waitsForFailover(step) && [...primaries].every((site) => away.some(({ target }) => target === site))) {
       const message = 'expected promote-site before until-failover, since no standby cluster promotes itself, got none';
-      issues.push({ path: [...path, 'fault' in step ? 'hold' : 'wait'], message });
+      issues.push({ path: [...path, stepTraits(step).hold?.key ?? ''], message });
     }
   }
   if (rounds > 1 && [...primaries].join() !== SITES[0])

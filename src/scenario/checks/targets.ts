@@ -16,9 +16,11 @@ import { EVERYONE } from '../../faults/target-schema.js';
 import type { Topology } from '../../topology/topology.js';
 import type { NodeRole } from '../../components/cluster.js';
 import type { FaultStep, Scenario } from '../schema.js';
-import { isFault, singleSteps } from '../steps.js';
+import { singleSteps } from '../steps.js';
 import type { Issue, StackContext } from './issue.js';
-import { settingsAsked } from './settings-asked.js';
+import { settingsAfter } from './configure.js';
+import type { StackSettings } from '../../components/settings.js';
+import { stepTraits } from '../../steps/registry.js';
 import { atSite, hasSites } from '../../components/sites.js';
 
 /** The role that each selector picks from, and how many nodes of that role it needs to make sense. */
@@ -80,26 +82,46 @@ function dcsOf({ services }: Topology): DcsName | undefined {
 
 /** Targets that the topology does not have, or on which the fault has no effect. */
 export function targetIssues(scenario: Scenario, context: StackContext): Issue[] {
-  return singleSteps(scenario.steps)
-    .filter(isFault)
-    .flatMap(({ step, path }) => faultIssues(step, path, scenario, context));
+  return singleSteps(scenario.steps).flatMap(({ step, path, index }) => {
+    const { faults = [], action } = stepTraits(step);
+    const stack = { topology: context.topology, settings: settingsAfter(index, scenario, context) };
+    if (action?.target === undefined) return faults.flatMap((fault) => faultIssues(fault, path, stack));
+    return nodeIssues(action.target, [...path, 'target'], action.needsPatroni === true, stack);
+  });
 }
 
-function faultIssues(step: FaultStep, path: Issue['path'], scenario: Scenario, context: StackContext): Issue[] {
-  const { topology } = context;
-  const settings = settingsAsked(scenario, context);
-  const peers = peersOf(step).filter((named) => named.peers !== EVERYONE);
+/** The stack as a step finds it. */
+interface StackAtStep {
+  topology: Topology;
+  settings: StackSettings;
+}
+
+function nodeIssues(
+  target: string,
+  path: Issue['path'],
+  needsPatroni: boolean,
+  { topology, settings }: StackAtStep,
+): Issue[] {
   const issues: Issue[] = [];
-  for (const { key, peers: target } of [{ key: 'target', peers: step.target }, ...peers]) {
-    // checks/sequence.ts reports references to missing steps.
-    if (roleOf(target, topology) === undefined && stepOfTarget(target) === null) {
-      issues.push({ path: [...path, key], message: unknownTarget(target, topology) });
-    }
-    if ((target === 'sync-standby' || target === 'async-standby') && !settings.synchronousMode) {
-      const message = `expected synchronousMode: true in stack.settings for target ${target}, got false`;
-      issues.push({ path: [...path, key], message });
-    }
+  const role = roleOf(target, topology);
+  // checks/sequence.ts reports references to missing steps.
+  if (role === undefined && stepOfTarget(target) === null)
+    issues.push({ path, message: unknownTarget(target, topology) });
+  if ((target === 'sync-standby' || target === 'async-standby') && !settings.synchronousMode) {
+    issues.push({ path, message: `expected synchronousMode: true in stack.settings for target ${target}, got false` });
   }
+  if (needsPatroni && role !== undefined && role !== 'patroni') {
+    issues.push({ path, message: `expected ${ROLE_NAMES.patroni}, got ${target}` });
+  }
+  return issues;
+}
+
+function faultIssues(step: FaultStep, path: Issue['path'], stack: StackAtStep): Issue[] {
+  const { topology, settings } = stack;
+  const peers = peersOf(step).filter((named) => named.peers !== EVERYONE || named.key === 'candidate');
+  const issues = [{ key: 'target', peers: step.target }, ...peers].flatMap(({ key, peers: target }) =>
+    nodeIssues(target, [...path, key], key === 'candidate', stack),
+  );
   const role = roleOf(step.target, topology);
   const fault = faultOf(step);
   if (role !== undefined && fault.targets !== 'any' && !fault.targets.includes(role)) {

@@ -1,42 +1,36 @@
 import { traitsOf } from '../../faults/registry.js';
 import { isSelector, roleNamed } from '../../faults/selectors.js';
 import type { Topology } from '../../topology/topology.js';
-import type { FaultStep, Hold, Scenario } from '../schema.js';
-import { isFault, singleSteps, type NumberedFault, type SingleStep } from '../steps.js';
+import type { FaultStep, Scenario } from '../schema.js';
+import { isFault, isHealOf, singleSteps, type NumberedFault } from '../steps.js';
 import type { Issue, StackContext } from './issue.js';
 import { roleOf } from './targets.js';
+import type { Hold } from '../../steps/fields.js';
+import { stepTraits } from '../../steps/registry.js';
 
 /** Waits that would end only at their deadline, since a fault in force keeps the cluster from what they want. */
 export function waitIssues({ steps }: Scenario, { topology }: StackContext): Issue[] {
   let open: NumberedFault[] = [];
   return singleSteps(steps).flatMap((numbered) => {
     const { step, path } = numbered;
-    if ('heal' in step) open = open.filter((fault) => step.heal !== 'all' && fault.step.id !== step.heal);
+    open = open.filter((fault) => !isHealOf(step, fault.step.id));
     if (isFault(numbered)) open = [...open, numbered];
+    const { hold } = stepTraits(step);
+    if (!hold) return [];
     const [first] = open.flatMap(({ step: fault, index }, place) => {
       const since = open.slice(place + 1).map((later) => later.step);
-      const why = whyInVain(waitOf(step), fault, since, topology);
+      const why = whyInVain(hold.until, fault, since, topology);
       return why === null ? [] : [{ why, index }];
     });
     if (!first) return [];
-    const wanted = `a heal of step ${first.index + 1} before ${String(waitOf(step))}`;
+    const wanted = `a heal of step ${first.index + 1} before ${String(hold.until)}`;
     const message = `expected ${wanted}, since ${first.why}, got none`;
-    return [{ path: [...path, 'fault' in step ? 'hold' : 'wait'], message }];
+    return [{ path: [...path, hold.key], message }];
   });
 }
 
-function waitOf(step: SingleStep): Hold | null {
-  if ('fault' in step) return step.hold;
-  return 'wait' in step ? step.wait : null;
-}
-
 /** Why a wait cannot end while this fault is in force; null: it can. `since`: the faults after it. */
-function whyInVain(
-  wait: Hold | null,
-  fault: FaultStep,
-  since: readonly FaultStep[],
-  topology: Topology,
-): string | null {
+function whyInVain(wait: Hold, fault: FaultStep, since: readonly FaultStep[], topology: Topology): string | null {
   const { container, stopsFailover } = traitsOf(fault);
   const isAway = container === 'ended' || container === 'frozen';
   const role = isSelector(fault.target) ? roleNamed(fault.target) : null;

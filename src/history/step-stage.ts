@@ -1,0 +1,29 @@
+import type { Base } from './events.js';
+
+/** One stage of an action: a step such as `sql` or `surge`, on one node or on the whole cluster. */
+export interface StepStage extends Base {
+  kind: 'step';
+  /** Identifies the action within the run, from 1. */
+  action: number;
+  /** Index among the single steps of the scenario, from 0. */
+  step: number;
+  /** The key of the step: `sql`. */
+  name: string;
+  /** What it does, in one short line. */
+  label: string;
+  node?: string;
+  effect: StepEffect;
+  stage: 'began' | 'ended' | 'undone';
+  /** What came of it: "exit code 1: no such file". */
+  outcome?: string;
+  /** What the scenario expected; only where the outcome differs. */
+  missed?: string;
+}
+
+/** `load`: the stack is as before once the step is over. `change`: it may not be, whatever an undo claims. */
+export type StepEffect = 'none' | 'load' | 'change';
+
+/** "sql on patroni1 (CHECKPOINT)" */
+export function describeStep({ name, node, label }: Pick<StepStage, 'name' | 'node' | 'label'>): string {
+  return `${name}${node === undefined ? '' : ` on ${node}`} (${label})`;
+}

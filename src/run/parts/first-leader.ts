@@ -1,0 +1,42 @@
+import { nodeOf, type Cluster } from '../../components/cluster.js';
+import { isLeader, patroniStatus, restOf } from '../../components/patroni/client.js';
+import { settleRouters } from '../../components/routers.js';
+import { NotPossibleError } from '../../core/errors.js';
+import { post } from '../../core/http.js';
+import { timeout } from '../../core/timeouts.js';
+import { retry, waitFor, type Seen } from '../../core/wait.js';
+import { outcomeOf } from '../../faults/kinds/operation.js';
+import { withoutApplyDelay } from '../apply-delay.js';
+import { awaitWhole } from '../conditions.js';
+import type { RunPart } from './part.js';
+
+/** Has `stack.firstLeader` lead before the load begins. */
+export const firstLeader: RunPart = ({ options: { scenario, settings }, signal }) => {
+  const name = scenario.stack.firstLeader;
+  if (name === undefined) return null;
+  return {
+    stackReady: ({ cluster, targets }) => withoutApplyDelay(settings, targets, () => makeLeader(cluster, name, signal)),
+  };
+};
+
+/**
+ * Hands the lead of a whole cluster to a node, unless it has it, and waits until the cluster is whole again.
+ * @throws NotPossibleError if Patroni refuses; EnvironmentError `WAIT_TIMEOUT`
+ */
+export async function makeLeader(cluster: Cluster, name: string, signal: AbortSignal): Promise<void> {
+  const node = nodeOf(cluster, name);
+  const leads = async (): Promise<Seen<null>> => {
+    const status = await patroniStatus(node);
+    return isLeader(status) ? { done: true, value: null } : { done: false, saw: `${status.role}, ${status.state}` };
+  };
+  if ((await retry(`the role of ${name}`, leads, signal)).done) return;
+  // A switchover would take only a synchronous standby. A healthy leader shuts down just as cleanly for a failover.
+  const answer = await post(restOf(node), '/failover', JSON.stringify({ candidate: name }), timeout('gracefulStop'));
+  const outcome = outcomeOf(answer);
+  if (outcome !== 'accepted' && outcome !== 'open') {
+    throw new NotPossibleError(`Patroni does not make ${name} the first leader: ${answer.body.trim()}`);
+  }
+  await waitFor(leads, { what: `${name} as the first leader`, timeoutMs: timeout('firstLeader'), signal });
+  await awaitWhole(cluster, signal);
+  await settleRouters(cluster, signal);
+}

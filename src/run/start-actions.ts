@@ -1,0 +1,35 @@
+import { join } from 'node:path';
+import { seededRandom } from '../core/random.js';
+import { Actions, type ActionContext } from '../steps/actions.js';
+import { startSurge } from '../workload/surge.js';
+import { awaitConfig } from './await-config.js';
+import { logReader } from './observe/read-log.js';
+import type { LoadedStack } from './parts/part.js';
+import type { RunState } from './run-state.js';
+import { workloadOf } from './targets.js';
+
+/** Gives the steps of a run their means. What they leave is ended and undone, however the run ends. */
+export function startActions(run: RunState, stack: LoadedStack): Actions {
+  const { clock, signal } = run;
+  const { engine, scenario, seed } = run.options;
+  const context: ActionContext = {
+    docker: engine.docker,
+    cluster: stack.cluster,
+    clock,
+    signal,
+    startSurge: (size) => {
+      const { readWrite, readOnly } = workloadOf(scenario.load, stack.targets, { seed, poolsTransactions: true });
+      const target = { ...(size.port === 'write' ? readWrite : readOnly), applicationName: 'patroni-chaos surge' };
+      return startSurge(target, size, { signal, random: seededRandom(seed) });
+    },
+    readLog: (node, sinceMs) =>
+      logReader(
+        join(run.directory.file('logs'), `${node}.log`),
+        clock.toWall(sinceMs) + stack.engineClock.offset - stack.engineClock.unc,
+      ),
+    awaitConfig: (members, patch, timeoutMs) => awaitConfig(run, stack, { members, patch, timeoutMs }),
+  };
+  const actions = new Actions(context, stack.injector, stack.journal, run.record);
+  run.cleanup.add('the faults', () => actions.heal('all'));
+  return actions;
+}

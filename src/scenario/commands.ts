@@ -1,0 +1,24 @@
+import { NotPossibleError } from '../core/errors.js';
+import { kindOf } from '../steps/registry.js';
+import type { Scenario } from './schema.js';
+import { actionSteps } from './steps.js';
+
+/** Names the parts of a scenario that run its author's code. */
+function commandsIn({ steps }: Scenario): string[] {
+  return actionSteps(steps)
+    .filter(({ action }) => action.isCommand)
+    .map(({ step, index }) => `step ${index + 1} (${kindOf(step).key})`);
+}
+
+/**
+ * `isAllowed` is the choice of whoever started this process; a scenario cannot make it. Without one, commands run only
+ * on stacks of our own.
+ * @throws NotPossibleError `COMMANDS_NOT_ALLOWED`
+ */
+export function requireCommandsAllowed(scenario: Scenario, isAllowed: boolean | undefined): void {
+  const { project } = scenario.stack;
+  const [first] = commandsIn(scenario);
+  if (first === undefined || (isAllowed ?? !project)) return;
+  const where = project ? `on the project ${project.name} only with` : 'only on a worker that was started with';
+  throw new NotPossibleError(`${first} runs ${where} --allow-commands`, { code: 'COMMANDS_NOT_ALLOWED' });
+}
