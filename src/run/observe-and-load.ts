@@ -71,6 +71,8 @@ export async function observeAndLoad(run: RunState, stack: RunningStack, targets
 }
 
 function awaitLoadBaseline(run: RunState): Promise<void> {
+  // The caller times its fault against its own code. The judge still tells if the baseline was too thin.
+  if (run.options.liveSteps) return Promise.resolve();
   const { recorder, view, clock, signal } = run;
   const { writesPerSecond } = run.options.scenario.load;
   return awaitBaseline({
