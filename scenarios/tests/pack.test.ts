@@ -1,10 +1,10 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { packageRoot } from '../../src/core/paths.js';
 import { contentHash } from '../../src/images/build-context.js';
+import { installPacked, runIn, type Packed } from './support/packed.js';
 
 const empty = mkdtempSync(join(tmpdir(), 'patroni-chaos-pack-'));
 const manifest = JSON.parse(readFileSync(join(packageRoot(), 'package.json'), 'utf8')) as {
@@ -12,24 +12,14 @@ const manifest = JSON.parse(readFileSync(join(packageRoot(), 'package.json'), 'u
   devDependencies: { vitest: string };
 };
 
-const inFolder = (command: string, ...args: string[]) =>
-  execa(command, args, { cwd: empty, reject: false, env: { NO_COLOR: '1', NODE_OPTIONS: '', VITEST: '' } });
+const inFolder = (command: string, ...args: string[]) => runIn(empty, command, ...args);
 
-interface Packed {
-  filename: string;
-  files: { path: string }[];
-}
 let packed: Packed;
 
 /** The package as a user gets it: packed, installed in an empty folder, used from there. */
 describe('npm pack', () => {
   beforeAll(async () => {
-    const { stdout } = await execa('npm', ['pack', '--json', '--pack-destination', empty], { cwd: packageRoot() });
-    // Output of `prepare` may come before.
-    [packed] = JSON.parse(stdout.slice(stdout.indexOf('[\n'))) as [Packed];
-    writeFileSync(join(empty, 'package.json'), '{ "type": "module", "private": true }');
-    const { exitCode, stderr } = await inFolder('npm', 'install', '--no-audit', '--no-fund', `./${packed.filename}`);
-    expect(exitCode, stderr).toBe(0);
+    packed = await installPacked(empty);
   }, 600_000);
   afterAll(() => rmSync(empty, { recursive: true, force: true }));
 

@@ -1,0 +1,96 @@
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import { readHistory } from '../../src/history/read.js';
+import type { RunResult } from '../../src/judge/run-result.js';
+import { readmeExamples } from '../../src/library/testing/readme.js';
+import { orphans } from './support/engine.js';
+import { installPacked, runIn } from './support/packed.js';
+
+const project = mkdtempSync(join(tmpdir(), 'patroni-chaos-application-'));
+const npx = (...args: string[]) => runIn(project, 'npx', '--no-install', ...args);
+const latest = (name: string, file = '') => join(project, 'reports', name, 'latest', file);
+const resultOf = (name: string) => JSON.parse(readFileSync(latest(name, 'run.json'), 'utf8')) as RunResult;
+
+const ENDINGS = `
+import { startCluster } from 'patroni-chaos';
+import { clusterFixture } from 'patroni-chaos/vitest';
+import { beforeEach, describe, test } from 'vitest';
+const stack = { topology: 'minimal' };
+const on = (name, options) => test.extend({ cluster: clusterFixture({ name, stack, ...options }) });
+const pause = { fault: 'pause', target: 'any-replica' };
+
+on('throws')('throws', async ({ cluster }) => {
+  await cluster.inject(pause);
+  throw new Error('a bug of the application');
+});
+describe('with a fault in force', () => {
+  beforeEach(({ cluster }) => cluster.inject(pause), 300_000);
+  on('hangs')('hangs', { timeout: 1000 }, ({ cluster }) => cluster.step({ wait: '10min' }));
+});
+on('early')('early', { timeout: 5000 }, ({ cluster }) => cluster.step({ wait: '10min' }));
+on('violated', { expect: { lostWrites: 7 } })('violated', ({ cluster }) => cluster.heal());
+test('disposed', async () => {
+  await using cluster = await startCluster({ name: 'disposed', stack });
+  await cluster.inject(pause);
+  await cluster.inject({ fault: 'kill', target: 'leather' });
+});`;
+
+beforeAll(async () => {
+  await installPacked(project, 'vitest@4.1', 'typescript@5.9', 'pg@8', '@types/pg@8', '@types/node@20');
+  for (const { name, text } of readmeExamples()) writeFileSync(join(project, name), text);
+  writeFileSync(join(project, 'endings.test.ts'), ENDINGS);
+  const strict = ['--strict', '--module', 'nodenext', '--target', 'es2023', '--skipLibCheck', '--outDir', 'built'];
+  const compiled = await npx('tsc', ...strict, 'orders.test.ts', 'twin.ts');
+  expect(compiled.exitCode, compiled.all).toBe(0);
+}, 600_000);
+afterAll(() => rmSync(project, { recursive: true, force: true }));
+
+/** Only a busy machine may keep a run from passing. */
+function expectSound({ verdict, checks, cause }: RunResult): void {
+  const wasBusy = checks.some((check) => check.name === 'machine' && check.verdict === 'inconclusive');
+  expect(verdict, cause ?? '').toBe(wasBusy ? 'inconclusive' : 'pass');
+}
+
+it("the manual's order service doubles only the blind order, and its run replays", async () => {
+  const { exitCode, all } = await npx('vitest', 'run', 'orders.test.ts');
+  expect(exitCode, all).toBe(0);
+  const result = resultOf('orders');
+  expect(result.faults.map(({ fault }) => fault)).toEqual(['partition', 'kill']);
+  const replayed = await npx('patroni-chaos', 'replay', latest('orders'), '--json');
+  expect(JSON.parse(replayed.stdout)).toEqual(result);
+  const validated = await npx('patroni-chaos', 'validate', latest('orders', 'scenario.yaml'));
+  expect(validated.exitCode, validated.all).toBe(0);
+  expectSound(result);
+});
+
+it("the manual's script switches over in an imported twin", async () => {
+  const patroni = 'name: a\netcd3: { hosts: etcd.example:2379 }\nbootstrap: { dcs: { ttl: 23, loop_wait: 1 } }\n';
+  writeFileSync(join(project, 'patroni.yml'), patroni);
+  const imported = await npx('patroni-chaos', 'import', '--patroni', 'patroni.yml', '-o', 'stack.yaml');
+  expect(imported.exitCode, imported.all).toBe(0);
+  const { exitCode, all } = await runIn(project, 'node', 'built/twin.js');
+  expect(exitCode, all).toBe(0);
+  expect(all).toMatch(/: patroni\d leads\./);
+  const events = await readHistory(latest('application', 'history.ndjson'));
+  expect(events.find(({ kind }) => kind === 'config')).toMatchObject({ patroni: { ttlMs: 23_000 } });
+  expectSound(resultOf('application'));
+});
+
+// A process for each: the start of the next cluster must not be what removes this one.
+it.for([
+  ['throws', 'Error: a bug of the application'],
+  ['hangs', 'Test timed out in 1000ms'],
+  ['early', 'Test timed out in 5000ms'],
+  ['violated', 'violated: fail'],
+  ['disposed', 'got leather'],
+] as const)('a failing test shows its own error and leaves nothing behind: %s', async ([name, message]) => {
+  const { exitCode, all } = await npx('vitest', 'run', 'endings.test.ts', '-t', name, '--testTimeout=300000');
+  expect(exitCode, all).toBe(1);
+  expect(all).toContain(message);
+  expect(all).not.toContain('Unhandled');
+  expect(await orphans()).toEqual([]);
+  // That timeout may come before there is a run.
+  if (name !== 'early') expect(resultOf(name).faults.filter(({ healedAtMs }) => healedAtMs === null)).toEqual([]);
+});
