@@ -35,6 +35,7 @@ import { loadData } from '../run/data/load-data.js';
 import { hasData, type DataKeys } from '../scenario/data.js';
 import { withDataChoices } from '../scenario/data-files.js';
 import { makeLeader } from '../run/parts/first-leader.js';
+import { describeTls, tlsFolderOf, writeTlsFiles, type TlsFiles } from './up-tls.js';
 
 const notify = (text: string) => void process.stderr.write(`${text}\n`);
 
@@ -45,6 +46,7 @@ export interface UpCommandOptions extends WrittenPackages {
   data?: string[] | undefined;
   profile?: string | undefined;
   replication?: ReplicationMode | undefined;
+  tls?: boolean | undefined;
   json: boolean;
 }
 
@@ -89,6 +91,7 @@ export async function upCommand(options: UpCommandOptions): Promise<CommandResul
     })
     .finally(() => journal.discard());
   let passwordFile: string;
+  let tls: TlsFiles | undefined;
   try {
     refuseUnknownSettings(settings, cluster);
     if (hasData(named)) {
@@ -105,6 +108,7 @@ export async function upCommand(options: UpCommandOptions): Promise<CommandResul
     }
     if ('firstLeader' in own && own.firstLeader !== undefined) await makeLeader(cluster, own.firstLeader, signal);
     passwordFile = writePasswordFile(cluster);
+    tls = writeTlsFiles(cluster, passwordFile);
   } catch (error) {
     // It is kept: no sweep would remove it.
     await removeStack(engine, cluster.runId);
@@ -115,7 +119,7 @@ export async function upCommand(options: UpCommandOptions): Promise<CommandResul
     role,
     ports: Object.fromEntries([...ports.values()].map(({ container, host, port }) => [container, `${host}:${port}`])),
   }));
-  const found = { project: cluster.composeProject, passwordFile, versions: cluster.versions, times, nodes };
+  const found = { project: cluster.composeProject, passwordFile, tls, versions: cluster.versions, times, nodes };
   if (options.json) return { exitCode: ExitCode.pass, stdout: `${JSON.stringify(found, null, 2)}\n` };
   const rows = nodes.map(({ name, ports }) => {
     const list = Object.entries(ports).map(([port, at]) => `${port} → ${at}`);
@@ -128,7 +132,7 @@ export async function upCommand(options: UpCommandOptions): Promise<CommandResul
         `streaming after ${formatDuration(times.streamingMs)}`,
       ...rows,
       ...describeTaken(cluster.nodes, unsharedPorts(topology)),
-      '',
+      ...(tls ? describeTls(cluster, tls) : ['']),
       ...clientCommands(routesFor(cluster), passwordFile),
       '  npx patroni-chaos down',
       '',
@@ -224,6 +228,7 @@ export async function downCommand(options: { all: boolean }): Promise<CommandRes
   for (const { run } of removed) {
     forgetJournal(run);
     rmSync(passwordFileOf(composeProjectOf(run)), { force: true });
+    rmSync(tlsFolderOf(composeProjectOf(run)), { recursive: true, force: true });
     rmSync(socketFolder(run), { recursive: true, force: true });
   }
   const described = removed.map(({ run, containers, networks, volumes }) => {

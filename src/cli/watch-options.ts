@@ -4,9 +4,10 @@ import { endpointOf, type StackNode } from '../components/cluster.js';
 import { loginParameters, settingsFor, settingsOf, type HatestCommandOptions } from './hatest-options.js';
 import type { LibpqParameters } from '../core/libpq/keywords.js';
 import { requiresTls } from '../core/libpq/security.js';
+import type { DcsOptions } from '../watch/dcs-nodes.js';
 
 /** Options as commander passes them. Those for sessions are those of `hatest`. */
-export interface WatchCommandOptions extends Omit<HatestCommandOptions, 'host' | 'drop' | 'json'> {
+export interface WatchCommandOptions extends DcsOptions, Omit<HatestCommandOptions, 'host' | 'drop' | 'json'> {
   patroni?: string[];
   dcs?: string;
   cacert?: string;

@@ -11,7 +11,8 @@ import { RoutesProgress } from '../watch/hatest/routes-progress.js';
 import { endpointOf, type StackNode } from '../components/cluster.js';
 import { checkAccess } from '../watch/check-access.js';
 import type { Reported } from '../watch/failover-report.js';
-import { dcsNodesOf, findCluster, type FoundCluster } from '../watch/find-cluster.js';
+import { dcsNodesOf } from '../watch/dcs-nodes.js';
+import { findCluster, type FoundCluster } from '../watch/find-cluster.js';
 import { RefusedLogins } from '../watch/refused-logins.js';
 import type { Warning } from '../watch/warnings.js';
 import { Watch, type WatchOptions } from '../watch/watch.js';
@@ -44,7 +45,7 @@ export async function watchCommand(options: WatchCommandOptions): Promise<Comman
 
 async function findAndWatch(options: WatchCommandOptions, ends: Ends): Promise<CommandResult> {
   const addresses = addressesOf(options).map((url) => restEndpoint(url, options));
-  const dcs = options.dcs === undefined ? [] : dcsNodesOf(options.dcs);
+  const dcs = options.dcs === undefined ? [] : dcsNodesOf(options.dcs, options);
   const intervalMs = intervalOf(options);
   // For hatest it means a line for each attempt.
   if (intervalMs === 0) {

@@ -2,6 +2,7 @@ import { UsageError } from '../core/errors.js';
 import type { Engine } from '../docker/engine.js';
 import { runHelper } from '../docker/helper-container.js';
 import { newRunOwner, runLabelOf } from '../docker/labels.js';
+import { UNVERIFIED, VERIFIED } from '../components/haproxy/tls-checks.js';
 
 /**
  * Has HAProxy check a file. `lines` has the number of the user's line for each of its own.
@@ -13,7 +14,8 @@ export async function checkHaproxy(
   text: string,
   { file, lines }: { file: string; lines: readonly number[] },
 ): Promise<void> {
-  const encoded = Buffer.from(`${text}\n`).toString('base64');
+  // Only a running stack has the file of the authority.
+  const encoded = Buffer.from(`${text.replaceAll(VERIFIED, UNVERIFIED)}\n`).toString('base64');
   const script = `
     echo ${encoded} | base64 -d > /tmp/own.cfg
     haproxy -c -f /tmp/own.cfg -f /opt/haproxy/common.cfg 2>&1 && echo accepted || true`;

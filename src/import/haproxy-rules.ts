@@ -5,7 +5,7 @@ import type { Change } from '../topology/changes.js';
 
 export type Reason = Pick<Change, 'why' | 'routine'>;
 
-export const CERTIFICATE: Reason = { why: 'left out: the stack uses no certificates', routine: true };
+export const CERTIFICATE: Reason = { why: 'changed: `tls` decides, with certificates of the stack', routine: true };
 export const ADDRESS: Reason = { why: 'left out: addresses of your network', routine: true };
 export const SECRET: Reason = { why: 'left out: a secret', routine: true };
 export const OWN: Reason = { why: 'left out: the container has its own', routine: true };

@@ -16,6 +16,7 @@ import { importProxies, readProxies } from './proxies.js';
 import { readCluster, type RunningCluster } from './running-cluster.js';
 import { Findings, Section } from './section.js';
 import { nearestPackages } from './versions.js';
+import { takeTls } from './tls.js';
 
 type StackInput = NonNullable<ScenarioInput['stack']>;
 
@@ -79,6 +80,8 @@ export async function importStack(sources: Sources): Promise<ImportedStack> {
     nodeOf: nodeFinder(members, names),
   };
   const { maxRate, ...taken } = takeSettings({ files, ...inForce(cluster, shown, findings) }, twin, findings);
+  const tlsSources = { nodes, current: cluster?.config ?? shown?.values, rest, haproxy: proxyFiles.haproxy };
+  const tls = takeTls(tlsSources, proxies.parts.haproxy, findings);
   findings.refuseProblems();
   noteUnknown(sources, { files: files.size, members: members.count }, findings);
   const changes = inOrder([...findings.changes, ...other, ...proxies.changes]);
@@ -96,6 +99,7 @@ export async function importStack(sources: Sources): Promise<ImportedStack> {
     ...(dcs.members === undefined ? {} : { dcsNodes: dcs.members }),
     ...filled({ settings, ...taken }),
     ...proxies.parts,
+    ...tls,
     changes,
   };
   return { stack, members: members.describe(), origins: findings.origins, haproxyLines: proxies.haproxyLines };

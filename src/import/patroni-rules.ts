@@ -45,7 +45,7 @@ const PARAMETERS: Rules = [
   [/^archive_(mode|command|library)$/, ARCHIVE],
   [/^(pg_stat_statements|auto_explain)\./, routine('statistics of an extension')],
   [/\.|_libraries$|^(jit_provider|default_table_access_method)$/, leftOut('an extension of your host')],
-  [/^ssl$/, leftOut('the twin uses no TLS')],
+  [/^ssl$/, { why: 'changed: `tls` turns it on, with certificates of the stack', routine: true }],
   [/^(ssl_|krb_|unix_socket_|bonjour)|^(password_encryption|scram_iterations|db_user_namespace)$/, OWN],
   [/^(log_|syslog_|debug_print_)|^(logging_collector|event_source|backtrace_functions|client_min_messages)$/, LOGGING],
   [/^(lc_|timezone)|^(datestyle|client_encoding|default_text_search_config)$/, routine('locale and time zone')],

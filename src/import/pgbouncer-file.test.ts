@@ -29,7 +29,7 @@ it('takes every parameter that is not left out for a reason', async () => {
   ]);
   expect(left).toEqual([
     'p.ini:6 listen_port left out: the stack has its own',
-    'p.ini:7 client_tls13_ciphers left out: the stack uses no certificates',
+    'p.ini:7 client_tls13_ciphers changed: `tls` decides, with certificates of the stack',
     'p.ini:8 auth_file left out: accounts and secrets',
   ]);
 });

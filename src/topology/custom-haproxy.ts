@@ -5,12 +5,18 @@ import { settingsSchema, type SettingName, type SettingOverrides } from '../comp
 import { joined, type ComposeService } from './compose-services.js';
 import type { StackServices } from './resize.js';
 import type { Topology } from './topology.js';
+import { checkTlsOf } from '../components/haproxy/tls-checks.js';
 
 /** A haproxy.cfg of the user in the place of ours: `stack.haproxy`, as `patroni-chaos import` writes it. */
 
 /** The stack with what HAProxy has from its file in its settings too: bounds and checks come from those. */
 export function withHaproxySettings<
-  Stack extends { haproxy?: string | undefined; project?: unknown; settings: SettingOverrides },
+  Stack extends {
+    haproxy?: string | undefined;
+    project?: unknown;
+    tls?: boolean | string[] | undefined;
+    settings: SettingOverrides;
+  },
 >(stack: Stack, complain: (path: string[], message: string) => void): Stack {
   if (stack.haproxy === undefined) {
     for (const name of ['haproxyRwCheck', 'haproxyRoCheck'] as const)
@@ -18,6 +24,9 @@ export function withHaproxySettings<
         complain(['settings', name], 'expected a method and a path: `expect` needs a haproxy.cfg of your own');
     return stack;
   }
+  const hasRestTls = Array.isArray(stack.tls) ? stack.tls.includes('rest') : stack.tls;
+  if (!hasRestTls && !stack.project && sectionsOf(stack.haproxy).some((one, _index, all) => checkTlsOf(one, all)))
+    complain(['haproxy'], 'expected tls: [rest] beside health checks with check-ssl');
   const own = haproxySettings(stack.haproxy, (message) => complain(['haproxy'], message));
   return { ...stack, settings: { ...own, ...stack.settings } };
 }

@@ -1,6 +1,5 @@
 import { connect } from 'node:net';
 import { z } from 'zod';
-import { DCS_NAMES, isDcs } from '../components/dcs-models.js';
 import { patroniMembers } from '../components/patroni/client.js';
 import { addressIn, askPatroni, formatRest, notPatroni, refuseOldPatroni } from '../components/patroni/rest.js';
 import { EnvironmentError, messageOf, UsageError } from '../core/errors.js';
@@ -155,25 +154,4 @@ function memberNode(name: string, rest: HttpEndpoint, postgres: Endpoint): Stack
 /** 170002 → "17.2". */
 function postgresVersion(number: number | undefined): string {
   return number === undefined ? 'unknown' : `${Math.floor(number / 10_000)}.${number % 10_000}`;
-}
-
-/**
- * The members of the DCS in `etcd://host1:2379,host2:2379`.
- * @throws UsageError `DCS_URL`.
- */
-export function dcsNodesOf(text: string): StackNode[] {
-  const [, role, list = ''] = /^([a-z]+):\/\/([^/]+)\/?$/.exec(text) ?? [];
-  const hosts = list.split(',').map((host) => /^(.+):(\d{1,5})$/.exec(host));
-  if (!isDcs(role) || hosts.includes(null)) {
-    throw new UsageError(`expected --dcs ${DCS_NAMES.join(', ')} with its hosts, got ${text}`, {
-      code: 'DCS_URL',
-      hint: `Example: --dcs ${DCS_NAMES[0]}://10.0.0.1:PORT,10.0.0.2:PORT. Without it Patroni is asked for its leader.`,
-    });
-  }
-  return hosts.map((match, index) => {
-    const [, host = '', port] = match ?? [];
-    const endpoint = { host: host.replace(/^\[|\]$/g, ''), port: Number(port) };
-    const ports = new Map([['client', { ...endpoint, container: endpoint.port }]]);
-    return { name: `${role}${index + 1}`, role, containerId: '', ip: endpoint.host, ports };
-  });
 }

@@ -3,7 +3,7 @@ import { createServer, type RequestListener } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { expect, it, onTestFinished } from 'vitest';
 import { dcsOf } from '../components/dcs-registry.js';
-import { dcsNodesOf } from './find-cluster.js';
+import { dcsNodesOf } from './dcs-nodes.js';
 import { observeLeaderInDcs } from './leader-key.js';
 
 it.each([

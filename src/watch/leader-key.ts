@@ -4,6 +4,7 @@ import { EnvironmentError, messageOf } from '../core/errors.js';
 import { firstSuccess } from '../core/wait.js';
 import { isReachable } from './find-cluster.js';
 import type { NewEvent, RecordEvent } from '../history/events.js';
+import { findDcs } from '../components/dcs-models.js';
 
 const READ_TIMEOUT_MS = 5000;
 
@@ -31,7 +32,7 @@ export async function observeLeaderInDcs(context: DcsContext): Promise<Observer>
     return askPatroni();
   };
   const refusal = await refusalOf(context);
-  if (refusal !== null) return instead(`cannot read the DCS (${refusal}); --dcs has no login, token or TLS`);
+  if (refusal !== null) return instead(`cannot read the DCS (${refusal}); ${describeAccess(context)}`);
   const recorded = new Set<NewEvent['kind']>();
   const observer = await observeDcs((event) => {
     recorded.add(event.kind);
@@ -43,6 +44,13 @@ export async function observeLeaderInDcs(context: DcsContext): Promise<Observer>
   return instead(
     'the DCS shows no leader key at /service/SCOPE/leader (another `namespace`, a Citus group, or an ACL that hides it)',
   );
+}
+
+function describeAccess({ nodes }: DcsContext): string {
+  const { name, tls } = findDcs(nodes)?.model ?? {};
+  if (!tls) return '--dcs has no login, token or TLS';
+  const { user, password } = tls.loginVariables;
+  return `TLS needs ${name}+https:// and --dcs-cacert, a login ${user} and ${password}`;
 }
 
 /** What a member that accepts connections says instead of the keys; null if any member tells them. */

@@ -2,7 +2,8 @@ import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { afterEach, expect, it } from 'vitest';
 import type { StackNode } from '../cluster.js';
-import { ETCD_CLIENT_PORT, readEtcd } from './client.js';
+import { readEtcd } from './client.js';
+import { ETCD_CLIENT_PORT } from './gateway.js';
 
 const base64 = (text: string) => Buffer.from(text).toString('base64');
 let server: Server;

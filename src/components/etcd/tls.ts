@@ -16,8 +16,8 @@ export const etcdTls: DcsTls = {
     ),
     ETCD_CERT_FILE: cert,
     ETCD_KEY_FILE: key,
-    ETCD_PEER_CERT_FILE: cert,
-    ETCD_PEER_KEY_FILE: key,
+    ETCD_PEER_CERT_FILE: filesOf('peer').cert,
+    ETCD_PEER_KEY_FILE: filesOf('peer').key,
     ETCD_PEER_TRUSTED_CA_FILE: AUTHORITY_FILE,
     // The password is random: stretching it would only take CPU time.
     ETCD_BCRYPT_COST: '4',

@@ -46,13 +46,14 @@ export function addressIn({ hostname, port, protocol }: URL): Endpoint {
   return { host: hostname.replace(/^\[|\]$/g, ''), port: Number(port) || (protocol === 'https:' ? 443 : 80) };
 }
 
-function tlsOf({ cacert, cert, key, insecure }: RestOptions): HttpTls {
+/** Reads the files. `prefix`: that of their options. @throws UsageError `REST_CERTIFICATE` */
+export function tlsOf({ cacert, cert, key, insecure }: RestOptions, prefix = '--'): HttpTls {
   return {
     rejectUnauthorized: insecure !== true,
-    ...(cacert === undefined ? {} : { ca: readPem('--cacert', cacert) }),
-    ...(cert === undefined ? {} : { cert: readPem('--cert', cert) }),
+    ...(cacert === undefined ? {} : { ca: readPem(`${prefix}cacert`, cacert) }),
+    ...(cert === undefined ? {} : { cert: readPem(`${prefix}cert`, cert) }),
     // One file may hold both, as Patroni's `certfile` may.
-    ...((key ?? cert) === undefined ? {} : { key: readPem('--key', key ?? cert ?? '') }),
+    ...((key ?? cert) === undefined ? {} : { key: readPem(`${prefix}key`, key ?? cert ?? '') }),
   };
 }
 
