@@ -114,15 +114,6 @@ FROM patroni AS subscriber
 COPY subscriber/ /opt/subscriber/
 ENTRYPOINT ["/opt/subscriber/start"]
 
-# The client of a route: libpq itself, with the list of all nodes.
-FROM base AS libpq-client
-RUN apt-get update \
- && apt-get install python3-psycopg2 \
- && rm -rf /var/lib/apt/lists/* /var/cache/apt/*.bin
-COPY libpq-client/ /opt/libpq-client/
-USER nobody
-CMD ["sleep", "infinity"]
-
 # Patroni beside what the routes of topology `routes` need on its host.
 FROM patroni-pgbouncer AS patroni-routes
 RUN apt-get update \
@@ -142,6 +133,43 @@ RUN apt-get update \
  && rm -rf /var/lib/apt/lists/* /var/cache/apt/*.bin
 ENTRYPOINT []
 CMD ["bash"]
+
+# Clients with real drivers. src/clients starts them, and no compose file does.
+FROM base AS client-libpq
+RUN apt-get update \
+ && apt-get install python3-psycopg2 \
+ && rm -rf /var/lib/apt/lists/* /var/cache/apt/*.bin
+COPY clients/libpq/ /opt/client/
+USER nobody
+CMD ["python3", "/opt/client/client.py"]
+
+FROM base AS client-psycopg
+RUN apt-get update \
+ && apt-get install python3-psycopg python3-psycopg-pool \
+ && rm -rf /var/lib/apt/lists/* /var/cache/apt/*.bin
+COPY clients/psycopg/ /opt/client/
+USER nobody
+CMD ["python3", "/opt/client/client.py"]
+
+# Each container gets the harness's own copy of `pg`, so the build needs no npm registry.
+FROM base AS client-node-postgres
+RUN apt-get update \
+ && apt-get install nodejs \
+ && rm -rf /var/lib/apt/lists/* /var/cache/apt/*.bin
+COPY clients/node-postgres/ /opt/client/
+USER nobody
+CMD ["node", "/opt/client/client.cjs"]
+
+FROM base AS client-pgjdbc
+RUN apt-get update \
+ && apt-get install default-jdk-headless libpostgresql-jdbc-java libhikaricp-java libgoogle-gson-java \
+ && rm -rf /var/lib/apt/lists/* /var/cache/apt/*.bin
+WORKDIR /usr/share/java
+ENV CLASSPATH=/opt/client:postgresql.jar:HikariCP.jar:gson.jar:slf4j-api.jar:slf4j-simple.jar
+COPY clients/pgjdbc/ /opt/client/
+RUN javac /opt/client/Client.java
+USER nobody
+CMD ["java", "-Xmx48m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:-UsePerfData", "Client"]
 
 # Only Debian 11 has Consul, and a vip-manager that knows it: later ones are built without, and say `given endpoint type
 # not supported`. Both are single Go binaries, so that their packages also serve other suites.

@@ -170,24 +170,6 @@ services:
       CHAOS_PGBOUNCER_HOST: patroni1,patroni2,patroni3
     ports: ['${PATRONI_CHAOS_BIND:-127.0.0.1}:${PATRONI_CHAOS_PORT_PGBOUNCER_HOSTS:-64332}:6432']
 
-  # Does nothing until the harness starts a load in it.
-  libpq-client:
-    image: patroni-chaos/libpq-client:${PATRONI_CHAOS_TAG:-local}
-    build:
-      context: ..
-      target: libpq-client
-      args:
-        SUITE: ${PATRONI_CHAOS_SUITE:-trixie}
-    hostname: libpq-client
-    init: true
-    labels:
-      patroni-chaos.project: patroni-chaos
-      patroni-chaos.run: ${PATRONI_CHAOS_RUN:-manual}
-      patroni-chaos.role: client
-    networks: [cluster]
-    restart: 'no'
-    stop_grace_period: 1s
-
   # A pair with keepalived: the address is with the first as long as that lives.
   haproxy-vip1:
     extends: { file: ../haproxy-service.yml, service: haproxy }

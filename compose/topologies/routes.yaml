@@ -73,9 +73,6 @@ services:
     role: pgbouncer
     ports:
       pgbouncer: { container: 6432, env: PATRONI_CHAOS_PORT_PGBOUNCER_HOSTS }
-  - name: libpq-client
-    role: client
-    ports: {}
   - name: haproxy-vip1
     role: haproxy
     ports:
@@ -146,7 +143,7 @@ routes:
   # The same list for libpq itself, in a container of the stack: it reaches the nodes without published ports.
   libpq-psql:
     router: libpq
-    client: libpq-client
+    client: libpq
     write: { port: postgres, targetSessionAttrs: read-write }
     read: { port: postgres, targetSessionAttrs: any, loadBalanceHosts: random }
   haproxy-pgbouncer:

@@ -6,7 +6,7 @@ import type { Job, JobContext, JobListener, JobOutcome } from '../run/jobs/job.j
 import { withLocalExecutor } from '../run/jobs/local.js';
 import { prepareJob, type JobChoices } from '../run/jobs/prepare.js';
 import { describeRepeats } from '../run/jobs/repeats.js';
-import { imageNeeds } from '../topology/resolve-stack.js';
+import { runImageNeeds } from '../run/image-needs.js';
 import { bisect, type Bisection, type RunCommit } from './bisect.js';
 import { formatBisection } from './format.js';
 import { GitSearch } from './git-search.js';
@@ -31,7 +31,7 @@ export function bisectScenario(
   const run: RunCommit = async (commit) => {
     // From the checkout, not the clone: reports name the source, and the clone is removed at the end.
     const job = await prepareJob(name, { ...chosen, out, patroniSource: `${patroniSource}@${commit}` });
-    const context = { needs: imageNeeds([job]), signal, log };
+    const context = { needs: runImageNeeds([job]), signal, log };
     const { result, repeatedAfter } = await withLocalExecutor({}, context, (executor) => executor.run(job, openView));
     signal.throwIfAborted();
     runs.push({ repeatedAfter });

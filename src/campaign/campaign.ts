@@ -19,6 +19,15 @@ const phaseSchema = z.object({
   predictedMaxMs: z.number().nullable(),
 });
 
+const clientSchema = z.object({
+  name: z.string(),
+  state: z.string(),
+  outageMs: z.number(),
+  excessMs: z.number(),
+  lost: z.int().nullable(),
+  doubled: z.int().nullable(),
+});
+
 const routeSchema = z.object({
   /** Null: writes never came back. */
   writeOutageMs: z.number().nullable(),
@@ -98,6 +107,7 @@ export const roundSchema = z.object({
   conditions: z.array(z.object({ name: z.string(), text: z.string() })).optional(),
   /** With several routes in one run: each of them, by name. */
   routes: z.record(z.string(), routeSchema).optional(),
+  clients: z.array(clientSchema).optional(),
 });
 
 /** Open to any name: a baseline of an earlier version lacks settings that were added later. */
@@ -143,6 +153,8 @@ export const campaignSchema = z.object({
   matrix: z.record(z.string(), z.array(z.string())),
   /** The routes of every round, that of the load first; absent for the one of the topology. */
   routes: z.array(z.string()).optional(),
+  /** What `--clients` said. */
+  clientsOption: z.string().optional(),
   state: z.enum(['running', 'complete', 'interrupted']),
   /** The process that runs the campaign, in the format of the run label. */
   owner: z.string(),

@@ -1,6 +1,6 @@
 import type { JobContext } from '../run/jobs/job.js';
 import { withLocalExecutor } from '../run/jobs/local.js';
-import { imageNeeds } from '../topology/resolve-stack.js';
+import { runImageNeeds } from '../run/image-needs.js';
 import { compareWithBaseline } from './baseline.js';
 import { checkCampaign, type CampaignCommandOptions, type CheckedCampaign } from './check-campaign.js';
 import { spreadCampaign } from './queue/spread-campaign.js';
@@ -44,7 +44,11 @@ export async function carryOutCampaign(
   };
   if (checked.isComplete) return carryOut(checked, (all) => recordCampaign(all, () => Promise.resolve()));
   const { cells, topology } = checked;
-  const context = { needs: imageNeeds(cells.map(({ settings }) => ({ topology, settings }))), signal, log };
+  const context = {
+    needs: runImageNeeds(cells.map(({ scenario, settings }) => ({ scenario, topology, settings }))),
+    signal,
+    log,
+  };
   if (isSpread(options))
     return withWorkers(options, context, (collect) => carryOut(checked, (all) => spreadCampaign(all, collect)));
   return withLocalExecutor({ ...options, reuseStacks: true }, context, async (executor) => {

@@ -137,6 +137,7 @@ async function resume(
     '--replication': options.replication,
     '--matrix': options.matrix,
     '--routes': options.routes,
+    '--clients': options.clients,
     '--suite': options.suite,
     '--versions': options.versions,
     '--patroni-source': options.patroniSource,

@@ -1,7 +1,7 @@
 import type { ComposeOptions } from '../run/compose-project.js';
 import type { Executor, Job, JobContext } from '../run/jobs/job.js';
 import { withLocalExecutor, type LocalOptions } from '../run/jobs/local.js';
-import { imageNeeds } from '../topology/resolve-stack.js';
+import { runImageNeeds } from '../run/image-needs.js';
 import { isSpread, refuseFilesElsewhere, refuseSourceElsewhere, type SpreadOptions } from './queue/spread-options.js';
 
 export type ExecutorOptions = LocalOptions & ComposeOptions & SpreadOptions;
@@ -15,7 +15,7 @@ export async function withExecutor<T>(
   { jobs, signal, log }: JobContext & { jobs: readonly Job[] },
   use: (executor: Executor) => Promise<T>,
 ): Promise<T> {
-  const context = { needs: imageNeeds(jobs), signal, log };
+  const context = { needs: runImageNeeds(jobs), signal, log };
   if (!isSpread(options)) return withLocalExecutor(options, context, use);
   for (const { scenario } of jobs) refuseSourceElsewhere(options, scenario.stack.patroniSource);
   for (const { scenario } of jobs) refuseFilesElsewhere(options, scenario.stack);

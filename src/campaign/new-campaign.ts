@@ -40,6 +40,7 @@ export function newCampaign(
     runs,
     matrix: matrixAsText(dimensions),
     ...(scenario.stack.routes ? { routes: scenario.stack.routes } : {}),
+    ...(scenario.clientsOption === undefined ? {} : { clientsOption: scenario.clientsOption }),
     state: 'running',
     owner: thisOwner(),
     startedAt: wallNow().toISOString(),

@@ -8,6 +8,7 @@ import { MEASUREMENT_CHECKS } from '../judge/verdict.js';
 import { HA_CYCLE } from '../run/ha-cycle.js';
 import { wallMsOf } from '../docker/container-log.js';
 import type { Campaign, Round, RoundRoute } from './campaign.js';
+import type { ClientOutcome } from '../judge/clients.js';
 
 /** What is known of a round before it runs. */
 export type RoundPlan = Pick<Round, 'round' | 'seed' | 'loopShare'>;
@@ -75,6 +76,7 @@ export function roundOf(
     lostWrites: result.writes.lost,
     staleWrites: result.splitBrain.staleWrites,
     conditions: result.conditions,
+    ...(result.clients ? { clients: result.clients.map(clientOf) } : {}),
     ...(result.routes
       ? { routes: Object.fromEntries(result.routes.map((route) => [route.name, routeOf(route)])) }
       : {}),
@@ -85,6 +87,10 @@ export function roundOf(
 export function conditionsOfRounds({ cells }: Pick<Campaign, 'cells'>): Condition[] {
   const all = cells.flatMap(({ rounds }) => rounds).flatMap(({ conditions = [] }) => conditions);
   return [...new Map(all.map((condition) => [condition.text, condition])).values()];
+}
+
+function clientOf({ name, state, outageMs, excessMs, lost, doubled }: ClientOutcome) {
+  return { name, state, outageMs, excessMs, lost, doubled };
 }
 
 function routeOf(route: RouteOutcome): RoundRoute {

@@ -91,5 +91,9 @@ export function addChoices(command: Command): Command {
     .addOption(SUITE_OPTION)
     .addOption(VERSIONS_OPTION)
     .addOption(PATRONI_SOURCE_OPTION)
+    .option(
+      '--clients <names>',
+      'real drivers in the same run: all, some of node-postgres,psycopg,pgjdbc, or a YAML file',
+    )
     .option('--routes <names>', 'several routes to the leader at once: all, or a,b; a small load on each');
 }

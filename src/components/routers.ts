@@ -80,21 +80,9 @@ export function workloadRoutes(cluster: Routed, names?: readonly string[]): Clus
   return extraRoutes(cluster, names).filter(({ route }) => route.client === undefined);
 }
 
-/** An extra route whose client is a program in a container. */
-export interface ClientRoute extends ClusterRoute {
-  /** That container. */
-  node: StackNode;
-  /** Its place among such routes, from 0. */
-  place: number;
-}
-
 /** The extra routes that a program in a container takes, instead of our own client. */
-export function containerClientRoutes(cluster: Routed, names?: readonly string[]): ClientRoute[] {
-  const found = extraRoutes(cluster, names).flatMap((route) => {
-    const node = cluster.nodes.find(({ name }) => name === route.route.client);
-    return node ? [{ ...route, node }] : [];
-  });
-  return found.map((route, place) => ({ ...route, place }));
+export function containerClientRoutes(cluster: Routed, names?: readonly string[]): ClusterRoute[] {
+  return extraRoutes(cluster, names).filter(({ route }) => route.client !== undefined);
 }
 
 /** Where the load connects for writes and for reads. */

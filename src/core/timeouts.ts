@@ -12,6 +12,7 @@ const TABLE = {
   firstLeader: 90_000,
   replicasStreaming: 90_000,
   firstWrite: 30_000,
+  clientStart: 60_000,
   proxiesReady: 30_000,
   steady: 15_000,
   targetFound: 15_000,

@@ -1,3 +1,4 @@
+import type { ClientEvent } from './client.js';
 import type { ConsumerRead, ConsumerState } from './consumer.js';
 import type { EffectiveConfig } from './effective-config.js';
 import type { FaultStage } from './fault-stage.js';
@@ -286,6 +287,7 @@ export type HistoryEvent =
   | Skipped
   | Connections
   | FinalRead
+  | ClientEvent
   | ConsumerState
   | ConsumerRead
   | ArchiveRestore

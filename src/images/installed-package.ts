@@ -1,4 +1,4 @@
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { packageRoot } from '../core/paths.js';
 import { archiveOf } from './archive.js';
@@ -25,6 +25,16 @@ export async function packInstalled(root = packageRoot()): Promise<InstalledPack
     .map((file) => relative(top, file));
   const archive = await archiveOf({ folder: top, paths: [...new Set(files)] });
   return { archive, main: join(relative(top, root), 'dist', 'cli', 'main.js') };
+}
+
+/** One dependency of this package with all that it needs, as a tar archive of a flat node_modules. */
+export function packDependency(name: string): Promise<Buffer> {
+  const folder = folderOf(name, packageRoot());
+  if (folder === null) throw new Error(`the package ${name} is not installed`);
+  const files = [folder, ...dependenciesOf(realpathSync(folder))].flatMap(filesBelow);
+  const flat = (file: string) => file.slice(file.lastIndexOf('node_modules/'));
+  const made = Object.fromEntries(files.map((file) => [flat(file), readFileSync(file)]));
+  return archiveOf({ folder, paths: [], made });
 }
 
 /** The folders of the packages that one needs at run time, each found as Node finds it. */

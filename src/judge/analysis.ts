@@ -27,6 +27,7 @@ import { membersAt, siteOf } from '../components/sites.js';
 import { crossesSites } from './sites.js';
 import { leaderWorkIn } from './bounds/recovery-work.js';
 import { resetDuring } from './watchdog.js';
+import { clientOutcomesOf, type ClientOutcome } from './clients.js';
 
 /**
  * What the judge concludes from a history. Each part is computed once, when it is first asked for. A part that crashes
@@ -48,6 +49,7 @@ export interface Analysis {
   readonly ledger: Ledger;
   /** The copies of the ledger outside the cluster; empty where the topology has none. */
   readonly consumers: readonly ConsumerFacts[];
+  readonly clients: readonly ClientOutcome[];
   readonly splitBrain: SplitBrain;
   readonly misroutes: Misroutes;
   /** With several routes: each of them. Empty otherwise. */
@@ -84,6 +86,7 @@ export function analyse(scenario: Scenario, events: readonly HistoryEvent[]): An
     },
     ledger: ({ leadership }) => ledgerOf(facts, leadership.after),
     consumers: ({ ledger, milestones }) => consumersOf(facts, ledger, milestones),
+    clients: clientOutcomesOf,
     splitBrain: () => splitBrainOf(facts),
     misroutes: () => misroutesOf(facts),
     routes: (all) => {

@@ -60,6 +60,8 @@ function mostAtServer({ facts, scenario }: Judged, maxHeld: number): number | nu
   if (stack.project !== undefined || poolModesIn(facts.config).length > 0) return null;
   // A surge or a command has sessions of its own.
   if (facts.steps.some(({ effect }) => effect !== 'none')) return null;
+  // The pools of real drivers are in the same database.
+  if (facts.clients.starts.length > 0) return null;
   if (load.statementTimeout.ms < USUAL_TIMEOUT_MS) return null;
   const starts = 1 + facts.background.filter(({ ended }) => ended !== undefined).length;
   const ofPgbench = starts * (stack.background?.clients ?? 0);

@@ -22,6 +22,7 @@ import { roleChanges } from '../history/site.js';
 import { describeSlowWork } from './data.js';
 import { describeArchive } from './archive.js';
 import { describeResets } from './watchdog.js';
+import { describeClients } from './clients.js';
 
 /** A healthy replica can be a few seconds behind while it turns to a new leader. */
 const BADLY_STALE_MS = 5000;
@@ -45,6 +46,7 @@ export function headlineOf(analysis: Analysis, verdict: Verdict, checks: readonl
   const happened = [
     describeOutage(analysis, machine !== ''),
     describeSlowWork(analysis),
+    describeClients(analysis.clients),
     describeReadOutage(analysis),
     describeOtherRoutes(analysis),
     (analysis.staleReads.worstMs ?? 0) >= BADLY_STALE_MS ? `${describeStaleReads(analysis.staleReads)}.` : '',
@@ -111,17 +113,18 @@ function describeConsumer({ difference, unfinished, stuck }: Analysis['consumers
   return `The subscriber ${stuck === null ? '' : 'is stuck and '}misses ${plural(missed, 'row')}.`;
 }
 
-function describeLoss({ facts, ledger, leadership, splitBrain }: Analysis): string {
+function describeLoss({ clients, facts, ledger, leadership, splitBrain }: Analysis): string {
   if (!ledger.truth) {
     const why = leadership.after === null ? 'no node led' : `${leadership.after} could not be read`;
     return `Whether writes were lost is unknown: ${why} at the end.`;
   }
-  const { lost } = ledger.counts;
+  const lost = clients.reduce((sum, client) => sum + (client.lost ?? 0), ledger.counts.lost);
   // Direct writes of the probes are not in the ledger; stale ones are lost with the old leader's timeline.
   if (lost === 0 && splitBrain.all.stale.length > 0)
     return `No write acknowledged ${describeRoute(facts.config)} was lost.`;
   if (lost === 0) return 'No acknowledged write was lost.';
-  return `${plural(lost, 'acknowledged write was', 'acknowledged writes were')} lost.`;
+  const ofClients = lost - ledger.counts.lost;
+  return `${plural(lost, 'acknowledged write was', 'acknowledged writes were')} lost${ofClients === 0 ? '' : `, ${ofClients} of them by clients`}.`;
 }
 
 function describeLeader({ leadership, rejoin, injections, failovers }: Analysis): string {

@@ -79,6 +79,7 @@ export function judge(scenario: Scenario, events: readonly HistoryEvent[]): RunR
     ...(facts.start?.host ? { host: facts.start.host } : {}),
     ...routeIn(facts),
     ...orElse(() => routesIn(analysis), {}),
+    ...orElse(() => clientsIn(analysis), {}),
     ...(scenario.stack.file === undefined ? {} : { stackFile: scenario.stack.file }),
     ...(scenario.stack.project === undefined ? {} : { projectOptions: scenario.stack.project.options }),
     ...(scenario.stack.changes === undefined ? {} : { changes: scenario.stack.changes }),
@@ -126,6 +127,10 @@ function routeIn({ config }: Facts): Pick<RunResult, 'route'> {
 
 function routesIn({ routes }: Analysis): Pick<RunResult, 'routes'> {
   return routes.length === 0 ? {} : { routes: routeOutcomesOf(routes) };
+}
+
+function clientsIn({ clients, scenario: { clientsOption } }: Analysis): Pick<RunResult, 'clients' | 'clientsOption'> {
+  return { ...(clients.length === 0 ? {} : { clients: [...clients] }), ...(clientsOption ? { clientsOption } : {}) };
 }
 
 function consumersIn({ consumers }: Analysis): Pick<RunResult, 'consumers'> {

@@ -39,7 +39,10 @@ export const NO_WRITES: Readonly<WriteCounts> = {
 export function ledgerOf(facts: Facts, leader: string | null): Ledger {
   const truth = finalReadOf(facts, leader);
   const { writes, acks, unacknowledged } = facts.allWrites;
-  const presence = truth ? new Presence(truth.present ?? {}) : null;
+  // The rows of clients are judged in clients.ts.
+  const isOwn = (writer: number) => !facts.clients.starts.some((client) => client.writer === writer);
+  const own = Object.entries(truth?.present ?? {}).filter(([writer]) => isOwn(Number(writer)));
+  const presence = truth ? new Presence(Object.fromEntries(own)) : null;
   const lost = presence ? filtered(acks, (write) => !presence.attempt(write)) : [];
   const ledger: Ledger = {
     counts: { ...NO_WRITES, attempted: countAttempts(writes), acknowledged: acks.length, lost: lost.length },
@@ -55,7 +58,7 @@ export function ledgerOf(facts: Facts, leader: string | null): Ledger {
   if (truth && presence) {
     ledger.neverAttempted = presence.neverAttempted();
     ledger.counts.unexpected = ledger.rejectedButPresent.length + ledger.neverAttempted;
-    ledger.counts.duplicated = (truth.duplicated ?? []).length;
+    ledger.counts.duplicated = (truth.duplicated ?? []).filter(({ writer }) => isOwn(writer)).length;
   }
   return ledger;
 }

@@ -6,6 +6,7 @@ import type { RouteOutcome } from './route-types.js';
 import type { SitePromotion } from './sites.js';
 import type { DataResult } from './data.js';
 import type { StepSummary } from './step-summaries.js';
+import type { ClientOutcome } from './clients.js';
 
 /** The result of a run: the contract of run.json. Times in ms since the run began, lengths in ms. */
 
@@ -248,6 +249,10 @@ export interface RunResult extends PackagesOfRun {
   route?: { name: string; router: string; write: string; read: string };
   /** With several routes in one run: each of them, the shortest outage first. Absent otherwise. */
   routes?: RouteOutcome[];
+  /** The clients with real drivers, the worst first. Absent where the run had none. */
+  clients?: ClientOutcome[];
+  /** What `--clients` said. */
+  clientsOption?: string;
   /** The stack file that the command line chose. Absent where it chose none. */
   stackFile?: string;
   /** The options of `run` for a compose project that is not ours. Absent without one. */

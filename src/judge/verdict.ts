@@ -33,6 +33,7 @@ const TELLING = [
   'leader',
   'write-outage',
   'routes',
+  'clients',
   'failed-writes',
   'read-only',
   'timeline',

@@ -6,10 +6,11 @@ import type { RunOptions } from '../run/run-state.js';
 import type { Scenario } from '../scenario/schema.js';
 import { pinSource } from '../scenario/to-run.js';
 import { provideImages } from '../setup/stack-images.js';
-import { imageNeeds, resolveStack } from '../topology/resolve-stack.js';
+import { resolveStack } from '../topology/resolve-stack.js';
 import { makeReady } from './make-ready.js';
 import type { RunOutcome } from './outcome.js';
 import type { RunScenarioOptions } from './run-scenario.js';
+import { runImageNeeds } from '../run/image-needs.js';
 
 /** Loads a scenario, provides the engine and the images, and runs it. @throws as runScenario */
 export async function prepareAndRun(
@@ -46,7 +47,7 @@ async function runLoaded(
   const { topology, settings } = await resolveStack(stack);
   signal.throwIfAborted();
   const { engine, images } = await makeReady({ install, log, signal });
-  await provideImages(engine, imageNeeds([{ topology, settings }]), { log, signal });
+  await provideImages(engine, runImageNeeds([{ scenario, topology, settings }]), { log, signal });
   const run = { scenario: loaded, topology, settings, engine, images, seed, out: resolve(out), keep, signal };
   return carryOut({ ...run, liveSteps, ...(onEvent ? { onEvent } : {}) });
 }

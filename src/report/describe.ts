@@ -5,6 +5,7 @@ import { withoutTimestamp } from './shape/event-filter.js';
 import { duration } from './format.js';
 import { describeDataEvent } from './data-events.js';
 import { describeStep } from '../history/step-stage.js';
+import { describeClientEvent } from './clients.js';
 
 /** Describes an event without its time: for evidence, the merged log and plain progress lines. */
 export function describeEvent(event: HistoryEvent): string {
@@ -19,6 +20,10 @@ export function describeEvent(event: HistoryEvent): string {
       );
     case 'write':
       return `write (${event.writer}, ${event.seq})${by(event)} ${answer(event, 'acknowledged')}`;
+    case 'client-start':
+    case 'client-write':
+    case 'client-end':
+      return describeClientEvent(event);
     case 'session-lost':
       return `a session of writer ${event.writer} was closed by the other side`;
     case 'read':

@@ -21,6 +21,7 @@ import { milestonesSeen } from './shape/milestones-and-phases.js';
 import { timeline } from './svg/timeline.js';
 import { VERDICT_LABELS } from './format.js';
 import { dataPanel } from './data.js';
+import { clients } from './html/clients.js';
 
 export interface HtmlOptions {
   /** The command that reproduces the run. */
@@ -35,6 +36,7 @@ export function renderHtml(result: RunResult, events: readonly HistoryEvent[], o
   const shown = evidenceOf(result, events);
   const title = `${VERDICT_LABELS[result.verdict]} ${result.scenario} – patroni-chaos`;
   const sections = [
+    clients(result),
     panel('anatomy', 'Where the time went', failoverPhases(result)),
     dataPanel(result),
     routes(result),

@@ -29,6 +29,7 @@ import {
   formatVersions,
 } from './format.js';
 import { describeData, WORK_COLUMNS, WORK_NOTE, workRows } from './data.js';
+import { brokenClients, CLIENT_COLUMNS, clientFootnotes, clientRows } from './clients.js';
 
 /** Symbol of a verdict. */
 export const SIGN: Readonly<Record<Verdict, string>> = {
@@ -51,6 +52,7 @@ export function renderMarkdown(result: RunResult, events: readonly HistoryEvent[
     openChecks(result),
     phases(result),
     ...data(result),
+    clients(result),
     routes(result),
     numbers(result),
     conditionsDetails(result),
@@ -91,6 +93,12 @@ function phases(result: RunResult): string {
 function data(result: RunResult): string[] {
   const rows = workRows(result).map((cells) => cells.map(escape));
   return [escape(describeData(result)), table(WORK_COLUMNS, rows), rows.length === 0 ? '' : WORK_NOTE];
+}
+
+function clients(result: RunResult): string {
+  const rows = clientRows(result).map((cells) => cells.map(escape));
+  const broken = brokenClients(result).map(({ title, lines }) => [title, ...lines].map(escape).join('\n- '));
+  return [table(CLIENT_COLUMNS, rows), ...clientFootnotes(result).map(escape), ...broken].join('\n\n');
 }
 
 /** The routes of a run with several, the shortest outage first. */

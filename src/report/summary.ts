@@ -9,6 +9,7 @@ import { routeLines } from './terminal/routes.js';
 import { clip, colorsFor, columns, LABEL_WIDTH, labelled, oneLine, paragraph, type Colors } from './terminal/text.js';
 import { duration, formatProfile, formatVersions, VERDICT_LABELS } from './format.js';
 import { dataLines } from './data.js';
+import { clientLines } from './terminal/clients.js';
 
 export interface SummaryOptions {
   /** Width of the terminal; no line is wider. */
@@ -32,6 +33,7 @@ export function renderSummary(result: RunResult, events: readonly HistoryEvent[]
     failoverLines(result, width, c),
     dataLines(result, width),
     routeLines(result, width, c),
+    clientLines(result, width, c),
     chartLines(events, result, { width }, c),
     countLines(result, width, c),
     conditionLines(result, width, c),
@@ -70,11 +72,12 @@ export function renderBriefSummary(
   const checks = take(
     result.checks.length === 0 ? [] : [c.dim(clip(passed, width)), ...checkLines(notPassed, width, c)],
   );
+  const clients = take(clientLines(result, width, c));
   const routes = take(routeLines(result, width, c));
   const phases = take(failoverLines(result, width, c));
   const data = take(dataLines(result, width));
   const chart = chartLines(events, result, { width, isSmall: true }, c);
-  return joined([phases, data, routes, chart.length < room ? chart : [], checks, headline, next]);
+  return joined([phases, data, routes, chart.length < room ? chart : [], clients, checks, headline, next]);
 }
 
 function joined(sections: readonly string[][]): string {

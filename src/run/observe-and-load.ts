@@ -49,15 +49,7 @@ export async function observeAndLoad(run: RunState, stack: RunningStack, targets
   // The time at which a node says it executed a write means nothing where its clock can jump.
   const nodeClock = cluster.topology.hasNodeClocks ? {} : { engineClock };
   const load = { ...client, listInTurn, sparesProxy: hasUsersProxy(scenario.stack), ...nodeClock, clock: run.origin };
-  const running = await startLoads(load, {
-    docker: engine.docker,
-    cluster,
-    scenario,
-    origin: run.origin,
-    record,
-    onCrash: run.crash,
-    pollRate: run.pollRate,
-  });
+  const running = await startLoads(load, run, cluster);
   workload = running;
   run.cleanup.add('the workload', () => running.kill());
   const context = { docker: engine.docker, cluster, clock: run.clock, engineClock, signal: run.signal };

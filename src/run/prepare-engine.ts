@@ -29,7 +29,9 @@ export async function prepareEngine(
   const { compose } = options;
   const engine = await connectEngine();
   const named = compose === undefined ? null : await nameProject(engine, { ...options, compose });
-  const own = named && [{ composeFiles: withOverride(named.file.path) }];
+  const own = named && [
+    { composeFiles: withOverride(named.file.path), besides: needs.flatMap(({ besides = [] }) => besides) },
+  ];
   const images = await provideImages(engine, own ?? needs, { log, signal });
   await sweep(engine, log, named?.file.project);
   const project = named && (await openProject(engine, named, { log, signal, imageTag: images.tag }));

@@ -10,6 +10,7 @@ type Repeatable = Pick<RunResult, 'scenario' | 'profile' | 'seed'> & Choices;
 interface Choices extends PackagesOfRun {
   replication?: string | undefined;
   chosenRoutes?: string | undefined;
+  clientsOption?: string | undefined;
   stackFile?: string | undefined;
   dataOptions?: string | undefined;
   /** Those for a compose project that is not ours, which decides all else. */
@@ -49,6 +50,7 @@ export function formatChoices(run: Choices & { profile: string }): string {
   const mode = replication === undefined ? '' : ` --replication ${replication}`;
   const routes = chosenRoutes === undefined ? '' : ` --routes ${chosenRoutes}`;
   const data = run.dataOptions === undefined ? '' : ` ${run.dataOptions}`;
-  if (projectOptions !== undefined) return ` ${projectOptions}${data}${routes}`;
-  return `${stack} --profile ${profile}${mode}${formatPackages(run)}${data}${routes}`;
+  const clients = run.clientsOption === undefined ? '' : ` --clients ${shellQuoted(run.clientsOption)}`;
+  if (projectOptions !== undefined) return ` ${projectOptions}${data}${routes}${clients}`;
+  return `${stack} --profile ${profile}${mode}${formatPackages(run)}${data}${routes}${clients}`;
 }

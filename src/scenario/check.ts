@@ -14,6 +14,7 @@ import { withStepTargets } from './steps.js';
 import { siteIssues } from './checks/sites.js';
 import { archiveIssues } from './checks/archive.js';
 import { watchdogIssues } from './checks/watchdog.js';
+import { clientIssues } from './checks/clients.js';
 
 export type { Issue, StackContext } from './checks/issue.js';
 
@@ -22,6 +23,7 @@ export function checkScenario(scenario: Scenario, context: StackContext): Issue[
   const resolved = withStepTargets(scenario);
   return [
     ...routeIssues(scenario, context),
+    ...clientIssues(scenario, context),
     ...replicationIssues(scenario, context),
     ...settingIssues(scenario, context),
     ...freeSettingComplaints(scenario, context),

@@ -17,6 +17,7 @@ import { stepVariant } from './step-variant.js';
 import { scenarioSchema, type Scenario, type ScenarioInput } from './schema.js';
 import { DATA_KEYS } from './data.js';
 import { dataIssues, splitDataChoices, withDataChoices, withDataPaths, type DataChoices } from './data-files.js';
+import { chooseClients } from './chosen-clients.js';
 
 export interface LoadedScenario {
   scenario: Scenario;
@@ -36,6 +37,8 @@ interface LoadOptions extends Chosen {
 /** What a command chooses in the place of the scenario, by the keys of its `stack`. */
 export interface Chosen extends DataChoices, WrittenPackages {
   replication?: ReplicationMode | undefined;
+  /** `all`, built-in clients with commas between them, or a file with `clients:`. */
+  clients?: string | undefined;
   /** The whole stack, from a file of its own (stack-file.ts). */
   userStack?: Scenario['stack'] | undefined;
 }
@@ -56,7 +59,7 @@ export async function loadScenarioFile(path: string, options: LoadOptions = {}):
  * @throws UsageError `SCENARIO_INVALID`
  */
 export async function parseScenario(text: string, file: string, options: LoadOptions = {}): Promise<LoadedScenario> {
-  const { checksVersions = false, hasRun = false, userStack, ...choices } = options;
+  const { checksVersions = false, hasRun = false, userStack, clients, ...choices } = options;
   const [dataChoices, chosen] = splitDataChoices(choices);
   const { value: scenario, source } = readYaml(text, scenarioSchema, { file, code: INVALID, variantOf: stepVariant });
   scenario.stack = withDataPaths(scenario.stack, dirname(file));
@@ -64,6 +67,7 @@ export async function parseScenario(text: string, file: string, options: LoadOpt
   const given = Object.entries(chosen).filter(([, value]) => value !== undefined);
   Object.assign(scenario.stack, Object.fromEntries(given));
   scenario.stack = withDataChoices(scenario.stack, dataChoices);
+  await chooseClients(scenario, clients);
   scenario.stack = withImpliedAddOns(scenario);
   // On a compose project of the user a scenario that does not fit is skipped, so that the others go on.
   const problems = userStack?.project || hasRun ? [] : await problemsOnStack(scenario, source, checksVersions);

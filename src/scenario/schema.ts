@@ -1,8 +1,7 @@
 import { z } from 'zod';
-import { exactly, parseComparison, parseCount, type Comparison } from '../core/comparison.js';
+import { parseComparison, parseCount } from '../core/comparison.js';
 import { duration, durationOr } from '../core/duration.js';
 import { parsed } from '../core/parsed.js';
-import { parseDuration } from '../core/units.js';
 import { stepSchema } from '../steps/registry.js';
 import { passThroughShape, inOnePlace } from '../topology/pass-through-settings.js';
 import { changesSchema } from '../topology/changes.js';
@@ -13,33 +12,11 @@ import { projectSchema } from '../topology/project.js';
 import { REPLICATION_MODES } from '../topology/replication-modes.js';
 import { settingOverridesSchema } from '../components/settings.js';
 import { bugSchema } from './bug.js';
+import { clientsSchema } from '../clients/schema.js';
+import { expectedClientsSchema } from './expected-clients.js';
+import { boundedSchema, COUNT, countSchema, exactCount, lengthOr, parseLength } from './limits.js';
 
 /** The form of a scenario file. `scenarios/schema.json` is generated from it, for editors. */
-
-const COUNT = 'expected a count or a comparison with one: 0, "< 10", ">= 1"';
-
-const BOUNDED = `${COUNT}; or bounded`;
-const exactCount = (error: string) => z.int({ error }).nonnegative({ error }).transform(exactly);
-const countComparison = (error: string) => parsed((text) => parseComparison(text, parseCount), error);
-
-const countSchema = z
-  .union([exactCount(COUNT), countComparison(COUNT)], { error: COUNT })
-  .describe('A count (exactly that many) or a comparison: 0, "< 10", ">= 1".');
-const boundedSchema = z.union([z.literal('bounded'), exactCount(BOUNDED), countComparison(BOUNDED)], {
-  error: BOUNDED,
-});
-
-function parseLength(text: string): Comparison | null {
-  const found = parseComparison(text, parseDuration);
-  // Nothing takes exactly so long.
-  return found?.operator === '=' && found.value > 0 ? null : found;
-}
-
-/** One of the keywords, or a comparison with a duration. */
-const lengthOr = <const Keywords extends readonly [string, ...string[]]>(keywords: Keywords) => {
-  const error = `expected ${keywords.join(', ')} or a comparison with a length of time, "< 30s"`;
-  return z.union([z.enum(keywords), parsed(parseLength, error)], { error });
-};
 
 /** The topology of a scenario that names none. */
 export const DEFAULT_TOPOLOGY = 'haproxy';
@@ -140,6 +117,7 @@ const expectSchema = z.strictObject({
     .optional()
     .describe('A restore from the WAL archive at the end; by default exactly the rows of the final leader.'),
   watchdogResets: countSchema.optional().describe('How often the emulated watchdog resets a node.'),
+  clients: expectedClientsSchema.optional(),
   readOnly: z
     .enum(['everywhere', 'replicas'])
     .optional()
@@ -211,6 +189,7 @@ export const scenarioSchema = z.strictObject({
         .optional()
         .describe('Routes of the topology. The load takes the first; each other one gets a small load beside it.'),
       firstLeader: z.string().optional().describe('The node that leads when the load begins: patroni2.'),
+      clients: clientsSchema.optional(),
       fresh: z.boolean().default(false).describe('A stack that no other run has used, even where runs share stacks.'),
     })
     .transform((stack, context) => {
@@ -240,6 +219,8 @@ export const scenarioSchema = z.strictObject({
         .describe('How a session of the pool comes back: pauses between attempts, with a jitter of half of each.'),
     })
     .prefault({}),
+  clients: clientsSchema.optional(),
+  clientsOption: z.string().optional().describe('What `--clients` said, for the command that repeats the run.'),
   steady: durationOr('2500ms', 'Undisturbed load before the first fault.'),
   after: durationOr('1s', 'Undisturbed load after the cluster has recovered.'),
   steps: z.array(stepSchema).default([]),

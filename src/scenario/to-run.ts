@@ -16,9 +16,9 @@ export interface Choices extends Chosen {
 
 /** The choices that are among the options of a command. */
 export function choicesIn({ profile, routes, stack, userStack, ...options }: Choices): Choices {
-  const { replication, suite, versions, patroniSource } = options;
+  const { replication, suite, versions, patroniSource, clients } = options;
   const [data] = splitDataChoices(options);
-  return { ...data, profile, routes, stack, userStack, replication, suite, versions, patroniSource };
+  return { ...data, profile, routes, stack, userStack, replication, suite, versions, patroniSource, clients };
 }
 
 /**

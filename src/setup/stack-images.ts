@@ -1,6 +1,6 @@
 import { withLock } from '../core/machine-lock.js';
 import type { Engine } from '../docker/engine.js';
-import { ensureImages, hasImage, type ImageOptions, type StackImages } from '../images/images.js';
+import { ensureImages, hasImage, wantedTargets, type ImageOptions, type StackImages } from '../images/images.js';
 import { ensurePackages } from '../images/mixed.js';
 import { suitesOf, type Packages } from '../images/packages.js';
 import { baseImageName, ensureBaseImage } from './base-image.js';
@@ -12,6 +12,8 @@ type Progress = Pick<ImageOptions, 'log' | 'signal'>;
 export interface ImageNeeds {
   composeFiles: readonly string[];
   packages?: Packages | undefined;
+  /** Images that no compose file names. They are always of the default suite. */
+  besides?: readonly string[];
 }
 
 /**
@@ -44,10 +46,9 @@ export async function provideImages(
   progress: Progress,
 ): Promise<StackImages> {
   const own = stacks.filter(({ packages }) => !packages).flatMap(({ composeFiles }) => composeFiles);
-  const images = await ensureImages(engine, {
-    ...(own.length === 0 ? { targets: ['tools'] } : { composeFiles: own }),
-    ...progress,
-  });
+  const usual = own.length === 0 ? ['tools'] : wantedTargets({ composeFiles: own });
+  const targets = [...new Set([...usual, ...stacks.flatMap(({ besides = [] }) => besides)])];
+  const images = await ensureImages(engine, { targets, ...progress });
   for (const stack of stacks) if (stack.packages) await stackImages(engine, stack, progress);
   return images;
 }

@@ -95,13 +95,13 @@ export function withCustomParts(topology: Topology, own: CustomParts, pooled: To
 }
 
 /** Clients of their own and PgBouncers know the nodes by name. */
-function refuseFixed({ name, services }: Topology, { haproxy, dcsNodes = 1 }: CustomParts): void {
+function refuseFixed({ name, services, routes }: Topology, { haproxy, dcsNodes = 1 }: CustomParts): void {
   const code = 'TOPOLOGY_FIXED';
   // Its members find each other by a list, and one member has none.
   if (dcsNodes > 1 && services.filter(({ role }) => isDcs(role)).length === 1) {
     throw new UsageError(`expected a topology with several members of its DCS for dcsNodes, got ${name}`, { code });
   }
-  if (services.some(({ role }) => role === 'client')) {
+  if (Object.values(routes).some(({ client }) => client !== undefined)) {
     throw new UsageError(`expected a topology whose parts can be changed, got ${name}`, { code });
   }
   if (haproxy !== undefined && !services.some(isProxy)) {

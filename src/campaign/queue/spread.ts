@@ -10,15 +10,14 @@ import { startWorkers } from './local-workers.js';
 import { startQueueServer } from './queue-server.js';
 import { RoundQueue } from './round-queue.js';
 import { formatCount } from '../../report/format.js';
-import { provideImages } from '../../setup/stack-images.js';
-import type { imageNeeds } from '../../topology/resolve-stack.js';
+import { provideImages, type ImageNeeds } from '../../setup/stack-images.js';
 import { sweep } from '../../run/prepare-engine.js';
 import type { SpreadOptions } from './spread-options.js';
 import { startInSwarm } from './spread-swarm.js';
 
 export interface SpreadContext {
   /** The images of all rounds. */
-  needs: ReturnType<typeof imageNeeds>;
+  needs: readonly ImageNeeds[];
   signal: AbortSignal;
   log: (line: string) => void;
 }

@@ -17,7 +17,7 @@ import type { RunOutcome } from '../../run/run.js';
 import { LocalExecutor } from '../../run/jobs/local.js';
 import { loadScenarioFile } from '../../scenario/load.js';
 import { provideImages } from '../../setup/stack-images.js';
-import { imageNeeds } from '../../topology/resolve-stack.js';
+import { runImageNeeds } from '../../run/image-needs.js';
 import { isForOneHost, type QueueAddress } from './address.js';
 import { afterNoResult, afterRound, errorsInARow, isOfOneRound, type AfterRound } from './after-round.js';
 import { holdRound } from './hold.js';
@@ -132,7 +132,7 @@ async function joinCampaign(task: Task, { queue, engine, out, signal, log }: Wor
   await writeFile(store.file('scenario.yaml'), stored.scenario);
   const { scenario } = await loadScenarioFile(store.file('scenario.yaml'));
   const { cells, topology } = await planCampaign(scenario, matrixFromText(campaign.matrix));
-  const needs = imageNeeds(cells.map(({ settings }) => ({ topology, settings })));
+  const needs = runImageNeeds(cells.map(({ settings }) => ({ scenario, topology, settings })));
   const images = await provideImages(engine, needs, { log, signal });
   return { ...stored, id: task.campaign, cells, topology, store, images };
 }

@@ -20,6 +20,7 @@ import { commandOf } from './command.js';
 import { campaignRoutes } from './routes.js';
 import { STRIP_LEGEND, stripPlot } from './strip.js';
 import { CAMPAIGN_STYLE } from './style.js';
+import { CAMPAIGN_CLIENT_COLUMNS, campaignClientRows } from './clients.js';
 
 /**
  * Renders the campaign as one page, without network or scripts. Its dots link to the reports of the rounds. `scenario`
@@ -40,6 +41,10 @@ ${head(result, commandOf(result, scenario))}${cards(result)}${sections(result)}
 
 function sections(result: CampaignResult): Markup[] {
   const { comparison, effects, hosts } = result;
+  const clients = table(
+    CAMPAIGN_CLIENT_COLUMNS.map((title, index) => ({ title, number: index > 0 })),
+    campaignClientRows(result).map((cells) => ({ cells })),
+  );
   const routes = campaignRoutes(result);
   const phases = MEASURES.filter((measure) => measure !== 'writeOutage').flatMap((measure) => {
     const plot = stripPlot(result, measure);
@@ -49,6 +54,7 @@ function sections(result: CampaignResult): Markup[] {
   return [
     comparison ? panel('comparison', 'Against the baseline', comparisonOf(result)) : NOTHING,
     panel('outage', 'Write outage', outagePlot(result)),
+    clients === NOTHING ? NOTHING : panel('clients', 'Clients', clients),
     routes === NOTHING ? NOTHING : panel('routes', 'Routes', routes),
     effects.length > 0 ? panel('effects', 'Which setting buys what', effectsOf(result)) : NOTHING,
     hosts.length > 0 ? panel('hosts', 'Hosts', hostsOf(result)) : NOTHING,

@@ -13,6 +13,7 @@ import { asCounted } from '../hosts.js';
 import { conditionsOfRounds } from '../round.js';
 import { commandOf } from './command.js';
 import { CAMPAIGN_ROUTE_COLUMNS, campaignRouteRows } from './routes.js';
+import { CAMPAIGN_CLIENT_COLUMNS, campaignClientRows } from './clients.js';
 
 const SIGN = { pass: '✅', fail: '❌', inconclusive: '❔', skipped: '⏭️', error: '💥' } as const;
 
@@ -31,6 +32,10 @@ export function renderCampaignMarkdown(all: CampaignResult, scenario = all.scena
     (comparison?.cells ?? []).map(({ sentence }) => `- ${escape(sentence)}`).join('\n'),
     [...effects, ...hosts].map(({ sentence }) => `- ${escape(sentence)}`).join('\n'),
     distributions(result),
+    table(
+      CAMPAIGN_CLIENT_COLUMNS,
+      campaignClientRows(result).map((cells) => cells.map(escape)),
+    ),
     ...result.analysis.map(({ cell, routes = [] }) =>
       titled(cell, table(CAMPAIGN_ROUTE_COLUMNS, campaignRouteRows(routes))),
     ),

@@ -19,6 +19,8 @@ import { formatBounds, MEASURE_LABELS } from '../format-measures.js';
 import type { RouteDistribution } from '../route-analysis.js';
 import { resumeCommand } from './command.js';
 import { CAMPAIGN_ROUTE_COLUMNS, campaignRouteRows } from './routes.js';
+import { CAMPAIGN_CLIENT_COLUMNS, campaignClientRows } from './clients.js';
+import { clientTable } from '../../report/terminal/clients.js';
 
 export interface CampaignSummaryOptions {
   width: number;
@@ -38,6 +40,7 @@ export function renderCampaignSummary(all: CampaignResult, options: CampaignSumm
     [...result.effects, ...result.hosts].flatMap(({ sentence }) => paragraph(`• ${sentence}`, width, 2)),
     ...result.cells.map((one, index) => cellLines(one, result.analysis[index]?.distributions ?? [], width, c)),
     ...result.analysis.map(({ cell: name, routes = [] }) => routeLines(name, routes, width, c)),
+    clientTable(CAMPAIGN_CLIENT_COLUMNS, campaignClientRows(result), width, c),
     roundLines(result, width, c),
     nextLines(result, options.directory, width, c),
   ];

@@ -12,7 +12,7 @@ const ORDER = [
   ['core', 'history'],
   ['docker', 'images', 'setup'],
   ['components', 'topology', 'stack', 'user-compose'],
-  ['workload', 'faults', 'steps', 'scenario', 'import'],
+  ['workload', 'clients', 'faults', 'steps', 'scenario', 'import'],
   ['judge', 'report'],
   ['run', 'campaign', 'bisect', 'watch'],
   ['library', 'index.ts', 'vitest.ts', 'cli'],

@@ -2,6 +2,7 @@ import { answers } from './answers.js';
 import { baseline } from './baseline.js';
 import { bootstrap } from './bootstrap.js';
 import type { CheckDefinition } from './check.js';
+import { clients } from './clients.js';
 import { convergence } from './convergence.js';
 import { duplicatedWrites } from './duplicated-writes.js';
 import { failedWrites } from './failed-writes.js';
@@ -38,6 +39,7 @@ import { watchdogResets } from './watchdog-resets.js';
 export const CHECKS: readonly CheckDefinition[] = [
   writeOutage,
   failedWrites,
+  clients,
   readOutage,
   staleReads,
   lostWrites,

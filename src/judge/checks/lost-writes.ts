@@ -47,7 +47,7 @@ function isLostWithSite(analysis: Analysis): boolean {
   return lost > 0 && lost === analysis.ledger.lost.length;
 }
 
-function expectedOf(analysis: Analysis): Comparison | 'bounded' | null {
+export function expectedOf(analysis: Analysis): Comparison | 'bounded' | null {
   const { scenario, facts } = analysis;
   const expectation = scenario.expect.lostWrites;
   if (expectation instanceof Comparison) return expectation;

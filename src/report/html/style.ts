@@ -67,6 +67,7 @@ font-size:14px}
 .dominant{font-size:16px;font-weight:600;margin:12px 0 0}
 .legend{font-size:12.5px;margin:10px 0 0}.legend .item{white-space:nowrap;margin-right:10px}
 .timeline{display:grid;align-items:center;column-gap:12px;row-gap:2px;grid-template-columns:130px 1fr}
+@media (min-width:721px){#clients .timeline{grid-template-columns:200px 1fr}}
 .waterfall .row{display:grid;align-items:center;column-gap:14px;grid-template-columns:250px 1fr 150px}
 .row.whole{border-bottom:1px solid var(--line);padding-bottom:4px;margin-bottom:4px}
 .name{font-size:13px;line-height:1.25;overflow-wrap:anywhere}.timeline .name{font-variant-numeric:tabular-nums}
@@ -151,6 +152,7 @@ height:8px}
 .stack td{display:block;border:0;padding:1px 0;text-align:left!important}.stack td:empty{display:none}
 .keep td:first-child{overflow-wrap:normal}
 #milestones .stack td+td,#evidence .stack td+td{display:inline-block;margin-right:14px}
+#clients .stack td+td{display:inline-block;margin-right:14px}#clients td:first-child{font-weight:600}
 .stack td[data-l]::before{content:attr(data-l) " ";color:var(--soft)}
 .log td{display:inline;padding:0 6px 0 0}.log tr{display:block;padding:3px 0}}
 @media print{:root{color-scheme:light}body{background:#fff}main{max-width:none;padding:0}section{border:0;padding:8px 0}

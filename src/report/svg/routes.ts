@@ -33,7 +33,7 @@ export function routesPicture({ routes = [], timings, faults }: RunResult): Mark
 }
 
 /** The outages, with some room around them. */
-function windowOver(outages: readonly Interval[]): Interval {
+export function windowOver(outages: readonly Interval[]): Interval {
   const fromMs = Math.min(...outages.map((outage) => outage.fromMs));
   const toMs = Math.max(...outages.map((outage) => outage.toMs));
   const roomMs = (toMs - fromMs) / 20;

@@ -27,7 +27,12 @@ export async function prepareJob(name: string, choices: JobChoices): Promise<Fil
   const scenario = await loadToRun(file, choicesIn(choices));
   const stack = await resolveStack(scenario.stack);
   const { profile, replication, file: stackFile, project } = scenario.stack;
-  const own = { stackFile, projectOptions: project?.options, ...dataOptionsOf(scenario.stack) };
+  const own = {
+    stackFile,
+    clientsOption: scenario.clientsOption,
+    projectOptions: project?.options,
+    ...dataOptionsOf(scenario.stack),
+  };
   const chosen = { profile, replication, ...own, ...packagesOfRun(scenario.stack), chosenRoutes };
   const reproduce = await reproduceCommand({ scenario: scenario.name, seed, ...chosen }, file);
   return { scenario, ...stack, file, seed, out, reproduce };

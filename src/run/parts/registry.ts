@@ -2,6 +2,7 @@ import type { RunPart } from './part.js';
 import { data } from './data.js';
 import { archive } from './archive.js';
 import { firstLeader } from './first-leader.js';
+import { clients } from './clients.js';
 
 /** At each hook, the parts are awaited in this order. */
-export const PARTS: readonly RunPart[] = [firstLeader, data, archive];
+export const PARTS: readonly RunPart[] = [firstLeader, data, archive, clients];

@@ -1,11 +1,11 @@
-#!/usr/bin/python3
-"""A small load through libpq itself, with a list of hosts. Takes its settings as JSON in CHAOS_LOAD, prints an event a
-line, and ends when its standard input does. Times are those of CLOCK_MONOTONIC in ns, which the containers of a host
-share with the host."""
+"""A small load through libpq itself, which looks for the end of an outage as the harness's own load does. It speaks the
+protocol of docs/application.md. CHAOS_LOAD describes the load (src/clients/libpq-load.ts)."""
+import itertools
 import json
 import os
 import queue
 import random
+import signal
 import sys
 import threading
 import time
@@ -13,6 +13,7 @@ import time
 import psycopg2
 
 CONFIG = json.loads(os.environ['CHAOS_LOAD'])
+SETTINGS = json.loads(os.environ['CHAOS_SETTINGS'])
 DRAIN_S = 5
 # Between attempts to find the end of an outage, and how often a session is replaced: only new ones show the route.
 PROBE_EVERY_S = CONFIG['outageIntervalMs'] / 1000
@@ -22,6 +23,7 @@ ANSWERED_EVERY_S = 1 / CONFIG['newPerSecond']
 
 stopped = threading.Event()
 printing = threading.Lock()
+ids = itertools.count(1)
 
 
 def emit(event):
@@ -58,8 +60,7 @@ class Load:
         self.last_ok = time.monotonic()
         self.next_probe = 0
         self.spare = queue.Queue()
-        self.under_way = {}
-        self.sequence = {}
+        self.under_way = set()
         # Those beyond the pool.
         self.workers = 0
         for slot in range(self.settings['sessions']):
@@ -69,60 +70,58 @@ class Load:
     def is_down(self):
         return time.monotonic() - self.last_ok > 2 * self.interval + 0.05
 
-    def open(self, start):
-        hosts = list(CONFIG['hosts'])
+    def open(self):
+        hosts = list(zip(os.environ['PGHOST'].split(','), os.environ['PGPORT'].split(',')))
         if self.settings['isBalanced']:
             random.shuffle(hosts)
         session = psycopg2.connect(
-            host=','.join(hosts), port=CONFIG['port'], user=CONFIG['user'], password=CONFIG['password'],
-            dbname=CONFIG['database'], connect_timeout=CONFIG['connectTimeoutS'],
-            target_session_attrs=self.settings['targetSessionAttrs'],
-            tcp_user_timeout=CONFIG['statementTimeoutMs'],
-            application_name='patroni-chaos libpq')
+            host=','.join(host for host, _ in hosts), port=','.join(port for _, port in hosts),
+            **{**self.settings['connection'], **SETTINGS})
         session.autocommit = True
         return {'session': session, 'nth': 0, 'openedNs': time.monotonic_ns()}
 
     def attempt(self, slot, held, start):
         """Opens a session if there is none, and runs one statement. Returns the session if it can be used again."""
-        sequence = self.sequence[slot] = self.sequence.get(slot, 0) + 1
-        event = {'kind': self.kind, 'slot': slot, 'seq': sequence, 'startNs': start, 'stage': 'connect'}
+        number = next(ids)
+        begin = {'type': 'begin', 'id': number, 'ns': start, 'read': self.kind == 'read', 'session': slot}
+        event = {'id': number}
         try:
             if held is None:
-                held = self.open(start)
-            event['stage'] = 'execute'
+                held = self.open()
             held['nth'] += 1
-            event['nth'] = held['nth']
             if held['nth'] == 1:
                 event['openedNs'] = held['openedNs']
             with self.lock:
-                # Nothing may start after give_up.
+                # Nothing may start during the drain.
                 if stopped.is_set():
                     return held
-                self.under_way[slot] = event
+                self.under_way.add(slot)
+            # Not before the session is open: what has begun and has no answer at the end is in doubt.
+            emit({**begin, 'nth': held['nth']})
             with held['session'].cursor() as cursor:
-                cursor.execute(self.settings['sql'], self.parameters(slot, sequence, start))
-                row = cursor.fetchone()
+                cursor.execute(self.settings['sql'], self.parameters(slot, number, start))
+                row = cursor.fetchone() if cursor.description else []
             self.last_ok = time.monotonic()
             # The warning of a commit that no longer waited for its standby.
             local = any('synchronous replication' in notice for notice in held['session'].notices)
             held['session'].notices.clear()
-            event.update(ok=True, row=list(row), **({'localOnly': True} if local else {}))
+            event.update(type='ok', row=list(row), **({'localOnly': True} if local else {}))
         except psycopg2.Error as error:
-            event.update(ok=False, code=code_of(error), message=str(error).strip()[:300])
+            event.update(type='error', sent=held is not None, code=code_of(error), message=str(error).strip()[:300])
             if event['code'] in ('57P03', 'READ_ONLY_SESSION'):
                 self.next_probe = max(self.next_probe, start / 1e9 + ANSWERED_EVERY_S)
-            if held is not None:
+            if held is None:
+                emit(begin)
+            else:
                 held['session'].close()
             held = None
-        with self.lock:
-            self.under_way.pop(slot, None)
-            if not event.get('given_up'):
-                emit({**event, 'endNs': time.monotonic_ns()})
+        emit({**event, 'ns': time.monotonic_ns()})
+        self.under_way.discard(slot)
         return held
 
     def parameters(self, slot, sequence, start):
         sent_us = round((start - int(CONFIG['originNs'])) / 1000)
-        return {'p1': self.settings['first'] + slot, 'p2': sequence, 'p3': sent_us}
+        return {'p1': CONFIG['writer'] + slot, 'p2': sequence, 'p3': sent_us}
 
     def take_turn(self):
         """Waits for the next paced time. Those that nothing could serve are left out."""
@@ -172,24 +171,16 @@ class Load:
             if held:
                 self.spare.put(held)
 
-    def give_up(self):
-        """What has no answer at the end may have been carried out all the same."""
-        with self.lock:
-            for event in self.under_way.values():
-                event['given_up'] = True
-                end = {'ok': False, 'code': 'TIMEOUT', 'message': 'no answer when the load ended'}
-                emit({**event, **end, 'endNs': time.monotonic_ns()})
-            self.under_way.clear()
 
-
-emit({'kind': 'clock', 'nowNs': time.monotonic_ns()})
-loads = [Load('write'), Load('read')]
-sys.stdin.read()
+# Blocked before any thread starts, so that only sigwait gets it.
+signal.pthread_sigmask(signal.SIG_BLOCK, [signal.SIGTERM])
+libpq = psycopg2.extensions.libpq_version()
+emit({'type': 'hello', 'protocol': 1, 'driver': f'libpq {libpq // 10000}.{libpq % 100}', 'ns': time.monotonic_ns()})
+loads = [Load(kind) for kind in ('write', 'read') if kind in CONFIG]
+signal.sigwait([signal.SIGTERM])
 stopped.set()
 deadline = time.monotonic() + DRAIN_S
 while time.monotonic() < deadline and any(load.under_way for load in loads):
     time.sleep(0.05)
-for load in loads:
-    load.give_up()
-emit({'kind': 'end'})
-os._exit(0)
+with printing:
+    os._exit(0)

@@ -1,0 +1,46 @@
+// An application with node-postgres's Pool. It speaks the protocol of docs/application.md.
+const { Pool } = require('pg');
+const { version } = require('pg/package.json');
+
+const { env } = process;
+const settings = JSON.parse(env.CHAOS_SETTINGS);
+const emit = (line) => process.stdout.write(`${JSON.stringify(line)}\n`);
+
+// node-postgres has no host lists. So there is a pool for each host, and an error turns to the next one.
+const ports = env.PGPORT.split(',');
+const ssl = env.PGSSLMODE === 'require' && { rejectUnauthorized: false };
+const pools = env.PGHOST.split(',').map((host, index) => {
+  const pool = new Pool({ ssl, ...settings, host, port: Number(ports[index]) });
+  // Without these listeners, a broken connection ends the process.
+  pool.on('error', (error) => process.stderr.write(`idle connection: ${error.message}\n`));
+  pool.on('connect', (client) => client.on('error', () => undefined));
+  return pool;
+});
+let turn = 0;
+
+/** Does what `pool.query` does, which drops a connection after any error, and also tells whether it got one. */
+async function write(id) {
+  const ownTurn = turn;
+  let client;
+  emit({ type: 'begin', id });
+  try {
+    client = await pools[ownTurn % pools.length].connect();
+    await client.query(env.CHAOS_SQL, [id]);
+    client.release();
+    emit({ type: 'ok', id });
+  } catch (error) {
+    client?.release(error);
+    if (turn === ownTurn) turn += 1;
+    emit({ type: 'error', id, code: error.code, message: error.message, sent: client !== undefined });
+  }
+}
+
+emit({ type: 'hello', protocol: 1, driver: `node-postgres ${version}` });
+let lastId = 0;
+let busy = 0;
+setInterval(() => {
+  if (busy >= Number(env.CHAOS_WORKERS)) return;
+  busy += 1;
+  lastId += 1;
+  void write(lastId).finally(() => (busy -= 1));
+}, Number(env.CHAOS_INTERVAL_MS));

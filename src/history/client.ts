@@ -1,0 +1,38 @@
+import type { Base, Outcome } from './events.js';
+
+/** Each client writes its rows of the ledger as one writer, from this number on. The loads of routes stay below it. */
+export const FIRST_CLIENT_WRITER = 1_000_000;
+
+/** A client with a real driver is about to start. */
+export interface ClientStart extends Base {
+  kind: 'client-start';
+  client: string;
+  writer: number;
+  route: string;
+  settings: Record<string, string | number | boolean>;
+}
+
+/** One request of a client, from before it asks its pool for a connection. `t` is when it ended. */
+export interface ClientWrite extends Base {
+  kind: 'client-write';
+  client: string;
+  seq: number;
+  startMs: number;
+  /** `unanswered`: it was under way when the client ended. */
+  outcome: Outcome | 'unanswered';
+  code?: string;
+  message?: string;
+}
+
+/** A client was told to stop, or broke. */
+export interface ClientEnd extends Base {
+  kind: 'client-end';
+  client: string;
+  /** The driver and its version, as the client named them. */
+  driver?: string | undefined;
+  /** How it broke, as the rest of a sentence: "ended with exit code 1". */
+  problem?: string;
+  lastLines?: string[];
+}
+
+export type ClientEvent = ClientStart | ClientWrite | ClientEnd;
