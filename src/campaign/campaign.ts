@@ -105,6 +105,14 @@ export const roundSchema = z.object({
   staleWrites: z.int(),
   /** What flatters its numbers, as in run.json. Absent in older campaigns. */
   conditions: z.array(z.object({ name: z.string(), text: z.string() })).optional(),
+  data: z
+    .object({
+      databaseBytes: z.number(),
+      walBytesPerSecond: z.number().nullable(),
+      walToReplayBytes: z.number().nullable(),
+      work: z.array(z.object({ kind: z.string(), ms: z.number().nullable(), bytes: z.number().nullable() })),
+    })
+    .optional(),
   /** With several routes in one run: each of them, by name. */
   routes: z.record(z.string(), routeSchema).optional(),
   clients: z.array(clientSchema).optional(),

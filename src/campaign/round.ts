@@ -76,6 +76,7 @@ export function roundOf(
     lostWrites: result.writes.lost,
     staleWrites: result.splitBrain.staleWrites,
     conditions: result.conditions,
+    ...(result.data && { data: result.data }),
     ...(result.clients ? { clients: result.clients.map(clientOf) } : {}),
     ...(result.routes
       ? { routes: Object.fromEntries(result.routes.map((route) => [route.name, routeOf(route)])) }

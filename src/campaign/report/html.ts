@@ -21,6 +21,7 @@ import { campaignRoutes } from './routes.js';
 import { STRIP_LEGEND, stripPlot } from './strip.js';
 import { CAMPAIGN_STYLE } from './style.js';
 import { CAMPAIGN_CLIENT_COLUMNS, campaignClientRows } from './clients.js';
+import { describeCampaignData } from './data.js';
 
 /**
  * Renders the campaign as one page, without network or scripts. Its dots link to the reports of the rounds. `scenario`
@@ -46,6 +47,7 @@ function sections(result: CampaignResult): Markup[] {
     campaignClientRows(result).map((cells) => ({ cells })),
   );
   const routes = campaignRoutes(result);
+  const data = describeCampaignData(result).map((text) => markup`<p>${text}</p>`);
   const phases = MEASURES.filter((measure) => measure !== 'writeOutage').flatMap((measure) => {
     const plot = stripPlot(result, measure);
     const title = result.cells.length > 1 ? markup`<h3>${MEASURE_LABELS[measure]}</h3>` : NOTHING;
@@ -56,6 +58,7 @@ function sections(result: CampaignResult): Markup[] {
     panel('outage', 'Write outage', outagePlot(result)),
     clients === NOTHING ? NOTHING : panel('clients', 'Clients', clients),
     routes === NOTHING ? NOTHING : panel('routes', 'Routes', routes),
+    data.length > 0 ? panel('data', 'Data and recovery work', markup`${data}`) : NOTHING,
     effects.length > 0 ? panel('effects', 'Which setting buys what', effectsOf(result)) : NOTHING,
     hosts.length > 0 ? panel('hosts', 'Hosts', hostsOf(result)) : NOTHING,
     phases.length > 0

@@ -14,6 +14,7 @@ import { conditionsOfRounds } from '../round.js';
 import { commandOf } from './command.js';
 import { CAMPAIGN_ROUTE_COLUMNS, campaignRouteRows } from './routes.js';
 import { CAMPAIGN_CLIENT_COLUMNS, campaignClientRows } from './clients.js';
+import { describeCampaignData } from './data.js';
 
 const SIGN = { pass: '✅', fail: '❌', inconclusive: '❔', skipped: '⏭️', error: '💥' } as const;
 
@@ -32,6 +33,7 @@ export function renderCampaignMarkdown(all: CampaignResult, scenario = all.scena
     (comparison?.cells ?? []).map(({ sentence }) => `- ${escape(sentence)}`).join('\n'),
     [...effects, ...hosts].map(({ sentence }) => `- ${escape(sentence)}`).join('\n'),
     distributions(result),
+    ...describeCampaignData(result).map(escape),
     table(
       CAMPAIGN_CLIENT_COLUMNS,
       campaignClientRows(result).map((cells) => cells.map(escape)),

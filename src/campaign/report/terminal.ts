@@ -21,6 +21,7 @@ import { resumeCommand } from './command.js';
 import { CAMPAIGN_ROUTE_COLUMNS, campaignRouteRows } from './routes.js';
 import { CAMPAIGN_CLIENT_COLUMNS, campaignClientRows } from './clients.js';
 import { clientTable } from '../../report/terminal/clients.js';
+import { describeCampaignData } from './data.js';
 
 export interface CampaignSummaryOptions {
   width: number;
@@ -41,6 +42,7 @@ export function renderCampaignSummary(all: CampaignResult, options: CampaignSumm
     ...result.cells.map((one, index) => cellLines(one, result.analysis[index]?.distributions ?? [], width, c)),
     ...result.analysis.map(({ cell: name, routes = [] }) => routeLines(name, routes, width, c)),
     clientTable(CAMPAIGN_CLIENT_COLUMNS, campaignClientRows(result), width, c),
+    describeCampaignData(result).flatMap((text) => paragraph(text, width, 2)),
     roundLines(result, width, c),
     nextLines(result, options.directory, width, c),
   ];

@@ -5,6 +5,7 @@ import { calibrate } from './calibration.js';
 import { measureBringUp } from './bring-up.js';
 import { measureOverhead } from './overhead.js';
 import { calibrationTargets } from './calibration-targets.js';
+import { compareLoading, measureLoadingMemory } from './data.js';
 
 /** The benchmarks by name. They print tables; the calibration also fails if it misses a target. */
 const BENCHES: Record<string, () => Promise<void>> = {
@@ -40,6 +41,8 @@ const BENCHES: Record<string, () => Promise<void>> = {
     rows.forEach((row, index) => table.push([index + 1, ...row.map((ms) => (ms / 1000).toFixed(2))]));
     print(`Bring-up of topology ${topology}, fast profile\n${table.toString()}`);
   },
+  data: async () => print(await compareLoading(process.env['DATA'] ?? '1GB')),
+  'data-memory': async () => print(await measureLoadingMemory((process.env['SOURCES'] ?? '100MB,1GB').split(','))),
   overhead: async () => {
     const { seconds, steadyShare, outageShare, ...rest } = await measureOverhead();
     const { writesPerSecond, readsPerSecond, maxLoopDelayMs } = rest;

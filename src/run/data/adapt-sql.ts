@@ -8,7 +8,9 @@ const ON = '(?:CREATE|ALTER|DROP|COMMENT ON)';
 
 /** Statements about the server that a dump came from. They would fail here, lock the harness out, or call home. */
 const LEFT_OUT = {
-  owners: starting(String.raw`ALTER .*(?<!,\s*)\sOWNER TO ${NAME}\s*;?\s*$|SET (?:SESSION AUTHORIZATION|ROLE)\b`),
+  owners: starting(
+    String.raw`ALTER .*\sOWNER(?<!(?:,|\s(?:RENAME|COLUMN|CONSTRAINT|ATTRIBUTE))\s*OWNER) TO ${NAME}\s*;?\s*$|SET (?:SESSION AUTHORIZATION|ROLE)\b`,
+  ),
   privileges: starting('(?:GRANT|REVOKE|ALTER DEFAULT PRIVILEGES|SECURITY LABEL) '),
   'role settings': starting(String.raw`${ON} (?:ROLE|USER|GROUP)\s(?!\s*MAPPING\s)`),
   'database settings': starting(String.raw`${ON} DATABASE |ALTER SYSTEM |UPDATE pg_catalog\.pg_database `),

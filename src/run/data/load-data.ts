@@ -111,7 +111,7 @@ async function supervised(context: LoadContext, timeoutMs: number, work: (loadin
   }
 }
 
-async function primaryOf({ direct, signal }: LoadContext): Promise<string> {
+export async function primaryOf({ direct, signal }: LoadContext): Promise<string> {
   for (const [node, target] of Object.entries(direct)) if ((await stateOf(target, signal)).isPrimary) return node;
   throw new EnvironmentError('no node takes writes, so no data can be loaded', { code: 'DATA_FAILED' });
 }

@@ -7,7 +7,7 @@ export interface Piece {
 
 /** What opens a quote or a comment, or ends a statement. The text is in latin1, so that any encoding passes. */
 const TOKEN = /[;"\\]|--|\/\*|(?<![\w$\x80-\xff])(?:[eE]'|\$(?:[A-Za-z_\x80-\xff][\w\x80-\xff]*)?\$)|'/g;
-const ROWS_FOLLOW = /^\\?copy\b[^']*\bfrom\s+stdin\b/i;
+const ROWS_FOLLOW = /^\\?copy\b(?:"[^"]*"|[^'"])*\bfrom\s+stdin\b/i;
 const END_OF_ROWS = /(?<=^|\n)\\\.\r?(?:\n|$)/;
 
 /** Splits a script as psql does. It holds no more than one statement, so that memory does not grow with the file. */

@@ -74,6 +74,14 @@ describe('stacks', () => {
   const stacksOf = async (jobs: Job[], script: RunOutcome[] = []) =>
     (await execute(jobs, script, { reuseStacks: true })).stacks;
 
+  it('keeps loaded data across cells and after a slow round, but not after a loss or for other data', async () => {
+    const loaded = await prepareJob('leader-stop', { out: 'unused', data: '1GB' });
+    const other = await prepareJob('leader-stop', { out: 'unused', data: '2GB' });
+    const script = [ended('fail', { 'write-outage': 'fail' }), ended('fail', { 'lost-writes': 'fail' })];
+    expect(await stacksOf([loaded, { ...loaded, stackGroup: 'ttl=30' }])).toEqual([1, 1]);
+    expect(await stacksOf([loaded, loaded, loaded, other], script)).toEqual([1, 1, 2, 3]);
+  });
+
   it('are shared on request, by jobs that need the same one', async () => {
     expect(await stacksOf([usual, withDisk, fresh, usual])).toEqual([1, 1, 1, 2]);
     expect((await execute([usual, usual])).stacks).toEqual([0, 0]);
