@@ -22,6 +22,7 @@ import { timeline } from './svg/timeline.js';
 import { VERDICT_LABELS } from './format.js';
 import { dataPanel } from './data.js';
 import { clients } from './html/clients.js';
+import { stepsPanel } from './steps.js';
 
 export interface HtmlOptions {
   /** The command that reproduces the run. */
@@ -41,6 +42,7 @@ export function renderHtml(result: RunResult, events: readonly HistoryEvent[], o
     dataPanel(result),
     routes(result),
     panel('timeline', 'Timeline', timeline(result, events)),
+    stepsPanel(result),
     panel('operations', 'Every operation', operations(result, events)),
     conditionsPanel(result),
     panel('checks', 'Checks', checks(result, shown)),

@@ -30,6 +30,7 @@ import {
 } from './format.js';
 import { describeData, WORK_COLUMNS, WORK_NOTE, workRows } from './data.js';
 import { brokenClients, CLIENT_COLUMNS, clientFootnotes, clientRows } from './clients.js';
+import { STEP_COLUMNS, stepRows } from './steps.js';
 
 /** Symbol of a verdict. */
 export const SIGN: Readonly<Record<Verdict, string>> = {
@@ -58,6 +59,13 @@ export function renderMarkdown(result: RunResult, events: readonly HistoryEvent[
     conditionsDetails(result),
     whatIf(result),
     details(`All ${result.checks.length} checks`, checks(result.checks)),
+    details(
+      'Steps',
+      table(
+        STEP_COLUMNS,
+        stepRows(result).map((cells) => cells.map(escape)),
+      ),
+    ),
     details('Milestones', milestonesSection(result)),
     details('Evidence of what is not a pass', evidence(result, events)),
     details('Effective settings', settings(result)),

@@ -10,6 +10,7 @@ import { clip, colorsFor, columns, LABEL_WIDTH, labelled, oneLine, paragraph, ty
 import { duration, formatProfile, formatVersions, VERDICT_LABELS } from './format.js';
 import { dataLines } from './data.js';
 import { clientLines } from './terminal/clients.js';
+import { stepLines } from './steps.js';
 
 export interface SummaryOptions {
   /** Width of the terminal; no line is wider. */
@@ -34,6 +35,7 @@ export function renderSummary(result: RunResult, events: readonly HistoryEvent[]
     dataLines(result, width),
     routeLines(result, width, c),
     clientLines(result, width, c),
+    stepLines(result, width),
     chartLines(events, result, { width }, c),
     countLines(result, width, c),
     conditionLines(result, width, c),

@@ -13,7 +13,8 @@ export const endCommand = defineUndo<EndCommand>({
   name: 'end-command',
   order: 'any-time',
   undo: async (docker, { containerId, command, mark }) => {
-    if (await isRunning(docker, containerId)) await endNodeCommand(docker, containerId, command, mark);
+    if (!(await isRunning(docker, containerId))) return 'it is gone with its container';
+    await endNodeCommand(docker, containerId, command, mark);
     return 'the command of a step has ended';
   },
   leftover: nothingLeft,

@@ -5,6 +5,7 @@ import { FakeEngine } from '../testing/fake-engine.js';
 import { residueOf, undo, undoOfEndedRun, UNDO_KINDS, undoKindOf, type UndoRecord } from './registry.js';
 
 const node = { containerId: 'a', node: 'patroni1' };
+const command = { command: { argv: ['true'], user: 'root' }, mark: 'mark' };
 const helper = { toolsImage: 'tools', runId: 'run' };
 
 /** A record of each kind, and the proof of its undo on a running node that was never touched. */
@@ -41,9 +42,15 @@ const CASES: Readonly<Record<UndoRecord['undo'], { record: UndoRecord; proof: st
     },
     proof: 'what was started of demo is gone',
   },
+  'end-command': { record: { ...node, ...command, undo: 'end-command' }, proof: 'the command of a step has ended' },
+  'users-undo': {
+    record: { ...node, ...command, undo: 'users-undo', timeoutMs: 9000 },
+    proof: expect.stringContaining("the step's undo on") as string,
+  },
+  'restore-config': { record: { ...node, undo: 'restore-config', patch: { ttl: 30 }, at: [] }, proof: 'put back ttl' },
   nothing: { record: { ...node, undo: 'nothing' }, proof: 'nothing to undo: it was over at once' },
 };
-const NEEDS_NETWORK = ['end-maintenance', 'drop-tables'];
+const NEEDS_NETWORK = ['end-maintenance', 'drop-tables', 'restore-config'];
 const withoutNetwork = Object.values(CASES).filter(({ record }) => !NEEDS_NETWORK.includes(record.undo));
 
 let engine: FakeEngine;
@@ -59,8 +66,8 @@ describe('each kind of undo', () => {
   });
 
   it.each(withoutNetwork)('$record.undo is harmless where nothing was done, and twice', async ({ record, proof }) => {
-    expect(await undo(engine.docker, record)).toBe(proof);
-    expect(await undo(engine.docker, record)).toBe(proof);
+    expect(await undo(engine.docker, record)).toEqual(proof);
+    expect(await undo(engine.docker, record)).toEqual(proof);
   });
 
   it.each(Object.values(CASES))('$record.undo is harmless where the container is gone', async ({ record }) => {

@@ -5,6 +5,7 @@ import { backendPort, isProxyOf, routeOf } from '../../history/route.js';
 import { byTime } from './event-filter.js';
 import { bounded, closeSegments, extend, type Lane, type OpenLane, type Segment } from './segments.js';
 import { staleStretches } from './stale.js';
+import type { StepStage } from '../../history/step-stage.js';
 
 /** Swimlanes of a run: the state of each component over time. */
 export interface Lanes {
@@ -23,15 +24,23 @@ const BLIND_AFTER_MS = 3000;
 /** An HTTP answer with the status of another role, as in HAProxy's statistics or its log. */
 const NOT_ME = /L7STS|Layer7 wrong status/;
 
-const DRAWN: ReadonlySet<HistoryEvent['kind']> = new Set(['run-start', 'fault', 'leader-key', 'probe', 'proxy-server']);
+const DRAWN: ReadonlySet<HistoryEvent['kind']> = new Set([
+  'run-start',
+  'fault',
+  'step',
+  'leader-key',
+  'probe',
+  'proxy-server',
+]);
 const isDrawn = (event: HistoryEvent) => DRAWN.has(event.kind);
 
 /** Builds the lanes over `window` in one pass; the number of segments per lane is bounded. */
 export function lanesOf(events: readonly HistoryEvent[], window: Interval): Lanes {
-  const faults = new Map<number, OpenLane>();
+  const faults = new Map<number | string, OpenLane>();
   const leader: OpenLane = { name: 'leader key', segments: [] };
   const nodes = new Map<string, OpenLane>();
   const proxy = new Map<string, OpenLane>();
+  const underWay = new Map<number, StepStage>();
   const route = routeOf(events.find((event) => event.kind === 'config'));
   for (const event of byTime(events.filter(isDrawn))) {
     switch (event.kind) {
@@ -40,6 +49,9 @@ export function lanesOf(events: readonly HistoryEvent[], window: Interval): Lane
         break;
       case 'fault':
         foldFault(laneOf(faults, event.injection, `${event.fault} ${event.node}`), event);
+        break;
+      case 'step':
+        if (event.effect !== 'none') foldStep(laneOf(faults, event.name, event.name), event, underWay);
         break;
       case 'leader-key':
         extend(
@@ -100,6 +112,14 @@ function foldFault(lane: OpenLane, event: Extract<HistoryEvent, { kind: 'fault' 
   else if (event.stage === 'healing') extend(lane, event.t, { state: 'healing', label: '', detail });
   else if (event.stage === 'healed' || event.stage === 'failed')
     extend(lane, event.t, { state: 'gone', label: '', detail });
+}
+
+/** Steps of one kind share a lane, which shows the newest that is under way. */
+function foldStep(lane: OpenLane, event: StepStage, underWay: Map<number, StepStage>): void {
+  if (event.stage === 'began') underWay.set(event.action, event);
+  else underWay.delete(event.action);
+  const shown = [...underWay.values()].findLast(({ name }) => name === event.name);
+  extend(lane, event.t, { state: shown ? 'effective' : 'gone', label: shown?.label ?? '', detail: shown?.node ?? '' });
 }
 
 function foldProbe(lane: OpenLane, event: Probe): void {
