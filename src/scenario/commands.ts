@@ -2,12 +2,16 @@ import { NotPossibleError } from '../core/errors.js';
 import { kindOf } from '../steps/registry.js';
 import type { Scenario } from './schema.js';
 import { actionSteps } from './steps.js';
+import { dataFilesOf } from './data.js';
 
 /** Names the parts of a scenario that run its author's code. */
-function commandsIn({ steps }: Scenario): string[] {
+function commandsIn({ steps, stack }: Scenario): string[] {
+  // On a project, pgbench's own scripts write to the user's tables too.
+  const ofData = stack.project && stack.background ? ['the background load'] : dataFilesOf(stack);
   return actionSteps(steps)
     .filter(({ action }) => action.isCommand)
-    .map(({ step, index }) => `step ${index + 1} (${kindOf(step).key})`);
+    .map(({ step, index }) => `step ${index + 1} (${kindOf(step).key})`)
+    .concat(ofData);
 }
 
 /**

@@ -10,6 +10,7 @@ import { findScenario } from './find.js';
 import { parseScenario } from './load.js';
 import { loadStackFile } from './stack-file.js';
 import { loadToRun } from './to-run.js';
+import { requireCommandsAllowed } from './commands.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'data-'));
 function file(name: string, content: string | Buffer): string {
@@ -42,6 +43,12 @@ it('lets options change a part of the load, and repeats them all', async () => {
     `--data 1GB --data '${sql}' --background 100 --background-clients 8 --wal-to-replay 500MB`,
   );
   await expect(loadToRun(loaded, { walToReplay: '2' })).rejects.toThrow('expected a size from 1MB to 500GB, got "2"');
+});
+
+it("asks a worker's permission for the user's files, and not for a size", async () => {
+  const [sized, own] = await Promise.all([loadToRun(loaded, {}), loadToRun(loaded, { data: sql })]);
+  expect(() => requireCommandsAllowed(sized, false)).not.toThrow();
+  expect(() => requireCommandsAllowed(own, false)).toThrow(/my shop.sql runs only .* --allow-commands/);
 });
 
 it.each([
