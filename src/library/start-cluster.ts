@@ -59,7 +59,7 @@ function clusterOf(waiting: WaitingRun): TestCluster {
     await running;
   };
   return {
-    ...connectionStringsOf(targets),
+    ...connectionStringsOf(targets, run.directory.path),
     directory: run.directory.path,
     leader: () => run.view.leader,
     step,

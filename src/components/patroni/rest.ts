@@ -143,6 +143,10 @@ function unreachable(url: string, { tls }: HttpEndpoint, cause: unknown): Enviro
     const hint = 'Patroni demands a certificate of its clients (restapi.verify_client): --cert FILE --key FILE.';
     return new EnvironmentError(message, { code: 'REST_CERTIFICATE', hint, cause });
   }
+  if (code === 'CERT_HAS_EXPIRED') {
+    const hint = 'Renew restapi.certfile and reload Patroni, or accept any certificate with --insecure.';
+    return new EnvironmentError(message, { code: 'REST_CERTIFICATE', hint, cause });
+  }
   if (tls && REFUSED_CERTIFICATE.test(code)) {
     const hint = 'Name the authority that signed it with --cacert FILE, or accept any certificate with --insecure.';
     return new EnvironmentError(message, { code: 'REST_CERTIFICATE', hint, cause });

@@ -76,6 +76,16 @@ const CASES: { readonly [Name in FaultName]: { step: StepOf<Name>; undo: string;
     undo: 'delete-rules',
     again: true,
   },
+  'clock-jump': {
+    step: { fault: 'clock-jump', target: 'patroni1', by: new Duration(-5000, '-5s') },
+    undo: 'execute',
+    again: true,
+  },
+  'certificate-expiry': {
+    step: { fault: 'certificate-expiry', target: 'patroni1', certificate: 'all' },
+    undo: 'execute',
+    again: true,
+  },
   'pgbouncer-pause': { step: { fault: 'pgbouncer-pause', target: 'patroni1' }, undo: 'execute' },
   'clients-terminated': { step: { fault: 'clients-terminated', target: 'patroni1' }, undo: 'nothing' },
 };
@@ -84,7 +94,8 @@ const steps = Object.values(CASES);
 let run: FakeRun;
 beforeEach(() => {
   run = fakeRun();
-  const printed = `${PRINTED}full 1.05 12\nresolved etcd1\nended 12\nclosed 12\n`;
+  run.context.cluster.topology.tls = ['rest'];
+  const printed = `${PRINTED}full 1.05 12\nresolved etcd1\nended 12\nclosed 12\nshown noon\n`;
   run.engine.print = (script) => (script === 'pid' ? '-1\n' : printed);
 });
 
