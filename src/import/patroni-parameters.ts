@@ -2,8 +2,9 @@ import { parameterNames } from '../components/patroni/parameter-names.js';
 import { acceptedParameters, type Level } from '../components/patroni/parameters.js';
 import { parseBoolean, scalarText } from '../components/patroni/values.js';
 import type { PassThroughSettings } from '../components/settings.js';
-import { leftOut, OFF, reasonAgainstParameter, routine } from './patroni-rules.js';
+import { ARCHIVE, leftOut, OFF, reasonAgainstParameter, routine } from './patroni-rules.js';
 import type { Reason, Section } from './section.js';
+import { BY_PGBACKREST, type ImportedArchive } from './patroni-archive.js';
 
 type Parameters = PassThroughSettings['postgresql'];
 
@@ -12,6 +13,7 @@ export interface Twin {
   postgresql: number;
   patroni: string;
   isSynchronous: boolean;
+  archive?: ImportedArchive | undefined;
   /** The node for the name of a member or of its slot; null where no source names it. */
   nodeOf: (name: string) => string | null;
 }
@@ -28,7 +30,10 @@ export function takeParameters(section: Section, level: Level, twin: Twin): Para
     const name = key.toLowerCase();
     const value = accepted[name];
     const against = reasonAgainstParameter(name);
-    if (against) section.note(key, isOff(name, value) ? OFF : against);
+    if (against === ARCHIVE && twin.archive && !isOff(name, value)) {
+      if (name !== 'archive_mode') section.note(key, BY_PGBACKREST);
+      else if (/^always$/i.test(scalarText(section.take(key)))) taken[name] = 'always';
+    } else if (against) section.note(key, isOff(name, value) ? OFF : against);
     else if (!known.has(name)) section.note(key, leftOut(`PostgreSQL ${twin.postgresql} has no such parameter`));
     else if (value === undefined && level === 'local')
       section.noteValue(key, 'left out: Patroni takes it only from the dynamic configuration');

@@ -4,8 +4,9 @@ import type { Level } from '../components/patroni/parameters.js';
 import { isTruthy, parseBoolean, parseInteger, scalarText, sectionOf } from '../components/patroni/values.js';
 import type { LocalSection } from '../components/settings.js';
 import { takeParameters, type Twin } from './patroni-parameters.js';
-import { ARCHIVE, HOST, IGNORED, leftOut, OFF, OWN, reasonFor, routine } from './patroni-rules.js';
+import { HOST, IGNORED, leftOut, OFF, OWN, reasonFor, routine } from './patroni-rules.js';
 import type { Reason, Section } from './section.js';
+import { BY_PGBACKREST } from './patroni-archive.js';
 
 /** What the twin takes from a section `postgresql:`, but for `use_slots` and `basebackup`. */
 export function takePostgresql(section: Section, level: Level, twin: Twin): LocalSection {
@@ -13,9 +14,10 @@ export function takePostgresql(section: Section, level: Level, twin: Twin): Loca
   for (const key of section.keys) {
     if (key === 'basebackup' || (key === 'use_slots' && level === 'dynamic')) continue;
     if (key === 'parameters') taken.parameters = takeParameters(section.section(key), level, twin);
-    else if (key === 'recovery_conf') taken.recovery_conf = takeRecovery(section.section(key));
+    else if (key === 'recovery_conf') taken.recovery_conf = takeRecovery(section.section(key), twin);
     else if (key === 'pg_ctl_timeout') taken[key] = parseInteger(section.take(key)) ?? 60;
     else if (REWIND_SWITCHES.some((name) => name === key)) taken[key] = takeSwitch(section, key);
+    else if (key.startsWith('create_replica_method') && twin.archive?.createReplicas) section.note(key, BY_PGBACKREST);
     else section.note(key, reasonAgainst(key, section.values[key]));
   }
   const rewinds = level === 'local' ? legacyRewind(section.values) : undefined;
@@ -40,7 +42,7 @@ function reasonAgainst(key: string, value: unknown): Reason {
   return 'command' in sectionOf(value) ? HOST : reasonFor(`postgresql.${key}`);
 }
 
-function takeRecovery(section: Section): Record<string, string> {
+function takeRecovery(section: Section, { archive }: Twin): Record<string, string> {
   const taken: Record<string, string> = {};
   for (const key of section.keys.filter((one) => scalarText(section.values[one]) !== '')) {
     const name = key.toLowerCase();
@@ -48,7 +50,7 @@ function takeRecovery(section: Section): Record<string, string> {
       taken[name] = scalarText(section.take(key));
       section.noteValue(key, 'kept, but lifted after the faults; yours follows a new leader only after the delay');
     } else if (/^(recovery_target|primary_|standby_mode)/.test(name)) section.note(key, routine('Patroni sets it'));
-    else if (/^(restore|archive_cleanup)_command$/.test(name)) section.note(key, ARCHIVE);
+    else if (name === 'restore_command' && archive?.restoreWal) section.note(key, BY_PGBACKREST);
     else section.note(key, /_(command|file)$/.test(name) ? HOST : IGNORED);
   }
   return taken;

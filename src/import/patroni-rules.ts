@@ -10,7 +10,7 @@ export const OWN = routine('the stack has its own');
 export const OFF = routine('it is switched off');
 export const IGNORED = leftOut('Patroni ignores it in this place');
 export const HOST = leftOut('a program or a file of your host');
-export const ARCHIVE = leftOut('the twin has no WAL archive');
+export const ARCHIVE = leftOut('it archives nothing in these sources, so the twin has no archive');
 const LOGGING = routine('the harness reads the logs in its own format');
 
 type Rules = readonly [RegExp, Reason][];
@@ -18,7 +18,6 @@ type Rules = readonly [RegExp, Reason][];
 const KEYS: Rules = [
   [/^(scope|namespace|name|restapi|ctl|bootstrap\.(initdb|pg_hba|users))$/, OWN],
   [/^log$/, LOGGING],
-  [/^watchdog$/, leftOut('containers have no watchdog')],
   [/^citus$/, leftOut('the twin is one group, without Citus')],
   [/^thread_(pool|stack)_size$/, leftOut('the size of your machine')],
   [/^bootstrap\.(method|post_init|post_bootstrap)$/, routine('it runs once, when the cluster is made')],

@@ -1,23 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { formatChanges } from '../report/changes.js';
-import { parseStack } from '../scenario/stack-file.js';
 import { importTexts } from './testing/import-texts.js';
-import { renderStack } from './write-stack.js';
+import { twinOf } from './testing/twin-of.js';
 
 const dcs = (...lines: string[]): string => `bootstrap:\n  dcs:\n${lines.map((line) => `    ${line}\n`).join('')}`;
 const parameters = (text: string): string => dcs(`postgresql: { parameters: { ${text} } }`);
-
-/** `listed` has the differences that are not routine. The stack file must be valid. */
-async function twinOf(texts: string | Record<string, string>) {
-  const imported = await importTexts(typeof texts === 'string' ? { 'p.yml': texts } : texts);
-  const text = renderStack(imported, 'import');
-  await parseStack(text, 'stack.yaml');
-  const listed = imported.stack.changes
-    ?.filter(({ routine }) => !routine)
-    .map(({ at, was, why }) => `${at} ${was} ${why}`)
-    .join('\n');
-  return { ...imported, text, listed };
-}
 
 describe('the twin', () => {
   it.each([
@@ -178,7 +165,7 @@ describe('the twin', () => {
   it('lists first what can change a result, and routine differences in one line', async () => {
     const { stack } = await twinOf('scope: a\nlog: { level: INFO }\nwatchdog: { mode: required }');
     const lines = formatChanges(stack.changes).trimEnd().split('\n');
-    expect(lines[1]).toContain('containers have no watchdog');
+    expect(lines[1]).toContain('an emulated device');
     expect(lines.at(-1)).toContain('2 routine');
     expect(lines.join()).not.toContain('scope');
   });

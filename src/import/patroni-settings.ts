@@ -7,9 +7,11 @@ import type { LocalSection, PassThroughSettings } from '../components/settings.j
 import { takeDynamic } from './patroni-dynamic.js';
 import type { Twin } from './patroni-parameters.js';
 import { takeMaxRate, takePostgresql } from './patroni-postgresql.js';
-import { leftOut, OFF, OWN, reasonFor, routine } from './patroni-rules.js';
+import { leftOut, OWN, reasonFor, routine } from './patroni-rules.js';
 import { takeTags } from './patroni-tags.js';
 import { Section, type Findings } from './section.js';
+import { findArchive, type ImportedArchive } from './patroni-archive.js';
+import { takeWatchdog, type ImportedWatchdog } from './patroni-watchdog.js';
 
 /** All that the sources say about Patroni. Maps are by the name of the twin's node. */
 interface PatroniSources {
@@ -25,11 +27,16 @@ export function takeSettings(
   { files, current, tags }: PatroniSources,
   target: Omit<Twin, 'isSynchronous'>,
   findings: Findings,
-): Required<PassThroughSettings> & { maxRate: string } {
+): Required<PassThroughSettings> & { maxRate: string; archive?: ImportedArchive; watchdog?: ImportedWatchdog } {
   const dynamic = chooseDynamic([...files.values()], current, findings);
   const patroni = takeDynamic(dynamic, target);
-  const twin = { ...target, isSynchronous: patroni['synchronous_mode'] !== false };
   const section = dynamic.section('postgresql');
+  const archive = findArchive(
+    section.values,
+    [...files.values()].map((file) => file.section('postgresql').values),
+  );
+  const watchdog = takeWatchdog([...files.values()]);
+  const twin = { ...target, archive, isSynchronous: patroni['synchronous_mode'] !== false };
   section.take('use_slots');
   const { use_pg_rewind, use_slots } = readDynamicConfig(dynamic.values).postgresql;
   const { parameters, ...switches } = takePostgresql(section, 'dynamic', twin);
@@ -49,6 +56,8 @@ export function takeSettings(
     postgresql,
     tags: filled(mapValues(allTags, (ofNode) => takeTags(ofNode, twin))),
     local: filled(shared.local),
+    ...(watchdog && { watchdog }),
+    ...(archive && { archive }),
     maxRate: takeMaxRate([dynamic, ...files.values()].map((one) => one.section('postgresql'))),
   };
 }
@@ -91,11 +100,8 @@ function splitShared(own: Record<string, LocalSection>, hasDynamicDelay: boolean
 }
 
 function noteOtherKeys(file: Section): void {
-  const read = ['bootstrap', 'postgresql', 'tags', ...DCS_SECTIONS];
-  for (const key of file.keys.filter((one) => !read.includes(one))) {
-    const isOff = key === 'watchdog' && parseBoolean(valueAt(file.values, [key, 'mode'])) === false;
-    file.note(key, isOff ? OFF : reasonFor(key));
-  }
+  const read = ['bootstrap', 'postgresql', 'tags', 'watchdog', ...DCS_SECTIONS];
+  for (const key of file.keys.filter((one) => !read.includes(one))) file.note(key, reasonFor(key));
   // The group decides whether Patroni takes the section, and with it quorum mode.
   file.section('citus').require('group');
   const bootstrap = file.section('bootstrap');
