@@ -15,6 +15,7 @@ import { siteIssues } from './checks/sites.js';
 import { archiveIssues } from './checks/archive.js';
 import { watchdogIssues } from './checks/watchdog.js';
 import { clientIssues } from './checks/clients.js';
+import { addOnIssues } from './checks/add-ons.js';
 
 export type { Issue, StackContext } from './checks/issue.js';
 
@@ -27,6 +28,7 @@ export function checkScenario(scenario: Scenario, context: StackContext): Issue[
     ...replicationIssues(scenario, context),
     ...settingIssues(scenario, context),
     ...freeSettingComplaints(scenario, context),
+    ...addOnIssues(scenario),
     ...watchdogIssues(scenario, context),
     ...archiveIssues(scenario),
     ...targetIssues(resolved, context),

@@ -92,7 +92,9 @@ function inPlaceOf(
   own: Scenario['stack'],
   source: YamlSource,
 ): Scenario['stack'] {
-  const missing = DATA_KEYS.filter((key) => others[key] !== undefined && own[key] === undefined);
+  // A scenario may try a part that the user's cluster does not have yet.
+  const tried = own.project ? [] : (['watchdog', 'archive'] as const);
+  const missing = [...DATA_KEYS, ...tried].filter((key) => others[key] !== undefined && own[key] === undefined);
   const data = Object.fromEntries(missing.map((key) => [key, others[key]]));
   const isUsed = (key: string) =>
     key in data ||

@@ -4,6 +4,7 @@ import { containerEnd, SIGKILLED, wholeSeconds } from '../containers.js';
 import { defineFault } from '../define-fault.js';
 import { durationOr, type Duration } from '../../core/duration.js';
 import type { FaultContext, Injection } from '../fault.js';
+import { lastLogLines } from '../../docker/container-log.js';
 
 export const stop = defineFault({
   name: 'stop',
@@ -43,8 +44,15 @@ function stopContainer(node: StackNode, grace: Duration, context: FaultContext):
       await context.docker.getContainer(node.containerId).stop({ t: stopGraceS });
       const { exitCode, atMs } = await containerEnd(node, context);
       const seconds = ((atMs - beforeMs) / 1000).toFixed(1);
-      const how = exitCode === SIGKILLED ? `killed after ${grace.text}: it did not stop in time` : 'stopped gracefully';
+      const inTime = (await wasReset(node, context)) ? 'reset by its watchdog' : 'stopped gracefully';
+      const how = exitCode === SIGKILLED ? `killed after ${grace.text}: it did not stop in time` : inTime;
       return { atMs: beforeMs, uncertaintyMs: 20, text: `${how}, exit code ${exitCode} after ${seconds} s` };
     },
   };
+}
+
+/** After a reset during the stop, the container ends with the emulated boot, and with exit code 0. */
+async function wasReset(node: StackNode, { docker }: FaultContext): Promise<boolean> {
+  const lines = await lastLogLines(docker, node.containerId, 3).catch(() => []);
+  return lines.some((line) => line.includes('emulated watchdog: the node has booted'));
 }
