@@ -2,7 +2,16 @@ import type Docker from 'dockerode';
 import { timeout } from '../core/timeouts.js';
 import { waitFor, type Seen } from '../core/wait.js';
 import { found, statusOf } from './engine-errors.js';
-import { ownerState, parseRunLabel, PROJECT, PROJECT_LABEL, reasonToLeave, RUN_LABEL } from './labels.js';
+import {
+  CLIENT_ROLE,
+  ROLE_LABEL,
+  ownerState,
+  parseRunLabel,
+  PROJECT,
+  PROJECT_LABEL,
+  reasonToLeave,
+  RUN_LABEL,
+} from './labels.js';
 import { removeNetwork } from './remove-network.js';
 
 /** The resources on the engine that carry our labels and one run label. */
@@ -71,6 +80,13 @@ export async function removeRuns(docker: Docker, runs: readonly RunResources[]):
   return removed.filter(
     ({ containers, networks, volumes }) => containers.length + networks.length + volumes.length > 0,
   );
+}
+
+/** Removes the clients of a run. Those of a killed run go on writing, and keep their network from being removed. */
+export async function removeClients(docker: Docker, run: string): Promise<void> {
+  const label = [`${PROJECT_LABEL}=${PROJECT}`, `${RUN_LABEL}=${run}`, `${ROLE_LABEL}=${CLIENT_ROLE}`];
+  const clients = await docker.listContainers({ all: true, filters: { label } });
+  await Promise.all(clients.map(({ Id }) => removeContainer(docker.getContainer(Id))));
 }
 
 /** Whether a run has nothing but networks on the engine. */

@@ -47,7 +47,7 @@ async function runLoaded(
   const { topology, settings } = await resolveStack(stack);
   signal.throwIfAborted();
   const { engine, images } = await makeReady({ install, log, signal });
-  await provideImages(engine, runImageNeeds([{ scenario, topology, settings }]), { log, signal });
+  await provideImages(engine, runImageNeeds([{ scenario: loaded, topology, settings }]), { log, signal });
   const run = { scenario: loaded, topology, settings, engine, images, seed, out: resolve(out), keep, signal };
   return carryOut({ ...run, liveSteps, ...(onEvent ? { onEvent } : {}) });
 }

@@ -27,6 +27,8 @@ export interface RunScenarioOptions {
   versions?: Packages['versions'];
   /** A git checkout of Patroni in the place of its package: `../patroni`, or `../patroni@v4.1.0`. */
   patroniSource?: string | undefined;
+  /** Real drivers in the same run, as `--clients` names them: `all`. Their results are in `result.clients`. */
+  clients?: string | undefined;
   /** Leave the stack running; `npx patroni-chaos down` removes it. Default: false. */
   keep?: boolean | undefined;
   /** Aborting it ends the run cleanly: faults are healed, the stack is taken down, the reports are written. */
@@ -51,8 +53,8 @@ export interface RunScenarioOptions {
  *   begin (no Docker engine, images cannot be built), with a `hint`; 130: `signal` was aborted before the run began.
  */
 export function runScenario(scenario: string | ScenarioInput, options: RunScenarioOptions = {}): Promise<RunOutcome> {
-  const { replication, suite, versions, patroniSource } = options;
-  return prepareAndRun(() => load(scenario, { replication, suite, versions, patroniSource }), options);
+  const { replication, suite, versions, patroniSource, clients } = options;
+  return prepareAndRun(() => load(scenario, { replication, suite, versions, patroniSource, clients }), options);
 }
 
 async function load(scenario: string | ScenarioInput, chosen: Chosen) {

@@ -3,6 +3,7 @@ import type { Engine } from '../docker/engine.js';
 import { reasonToLeave } from '../docker/labels.js';
 import { forgetJournal, openEntries } from '../faults/journal.js';
 import { undoKindOf, undoOfEndedRun, type UndoRecord } from '../faults/undo/registry.js';
+import { removeClients } from '../docker/sweep.js';
 
 /** Whether a journal is that of a run on a compose project that is not ours. */
 export function isOfProject(records: readonly UndoRecord[]): boolean {
@@ -39,6 +40,8 @@ export async function restoreProjects(
   // The project is taken down last: its nodes have to run for the rest.
   const isLast = ({ records }: { records: readonly UndoRecord[] }) => Number(records.some(takesDown));
   for (const { runId, records } of journalsOfProjects(engine, options).sort((a, b) => isLast(a) - isLast(b))) {
+    // A failure must not keep the faults in place. The sweep tries again, and reports it.
+    await removeClients(engine.docker, runId).catch(() => undefined);
     let isUndone = true;
     for (const record of records) {
       if (takesDown(record) && !mayTakeDown(record.project)) {

@@ -3,6 +3,7 @@ import { kindOf } from '../steps/registry.js';
 import type { Scenario } from './schema.js';
 import { actionSteps } from './steps.js';
 import { dataFilesOf } from './data.js';
+import { clientsOf } from '../clients/schema.js';
 
 /** Names the parts of a scenario that run its author's code. */
 function commandsIn({ steps, stack }: Scenario): string[] {
@@ -14,6 +15,10 @@ function commandsIn({ steps, stack }: Scenario): string[] {
     .concat(ofData);
 }
 
+function imagesIn({ clients }: Scenario): string[] {
+  return clientsOf(clients).flatMap(({ name, image }) => (image ? `the image of the client ${name}` : []));
+}
+
 /**
  * `isAllowed` is the choice of whoever started this process; a scenario cannot make it. Without one, commands run only
  * on stacks of our own.
@@ -21,7 +26,7 @@ function commandsIn({ steps, stack }: Scenario): string[] {
  */
 export function requireCommandsAllowed(scenario: Scenario, isAllowed: boolean | undefined): void {
   const { project } = scenario.stack;
-  const [first] = commandsIn(scenario);
+  const [first] = [...commandsIn(scenario), ...imagesIn(scenario)];
   if (first === undefined || (isAllowed ?? !project)) return;
   const where = project ? `on the project ${project.name} only with` : 'only on a worker that was started with';
   throw new NotPossibleError(`${first} runs ${where} --allow-commands`, { code: 'COMMANDS_NOT_ALLOWED' });

@@ -63,6 +63,10 @@ export async function parseScenario(text: string, file: string, options: LoadOpt
   const [dataChoices, chosen] = splitDataChoices(choices);
   const { value: scenario, source } = readYaml(text, scenarioSchema, { file, code: INVALID, variantOf: stepVariant });
   scenario.stack = withDataPaths(scenario.stack, dirname(file));
+  if (scenario.clients && scenario.stack.clients) {
+    const message = 'expected clients either here or at the top of the scenario, got both';
+    throw refusal(file, [{ ...source.atKey(['stack', 'clients']), message }], INVALID);
+  }
   if (userStack) scenario.stack = inPlaceOf(scenario.stack, userStack, source);
   const given = Object.entries(chosen).filter(([, value]) => value !== undefined);
   Object.assign(scenario.stack, Object.fromEntries(given));

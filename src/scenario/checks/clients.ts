@@ -12,12 +12,14 @@ export function clientIssues(scenario: Scenario, context: StackContext): Issue[]
 
 export function clientRouteIssues(scenario: Scenario, { topology }: Pick<StackContext, 'topology'>): Issue[] {
   const routes = Object.keys(topology.routes);
-  return clientsOf(scenario.clients).flatMap(({ name, route, place }): Issue[] => {
+  const { clients: ofStackFile } = scenario.stack;
+  const key = ofStackFile ? ['stack', 'clients'] : ['clients'];
+  return clientsOf(ofStackFile ?? scenario.clients).flatMap(({ name, route, place }): Issue[] => {
     if (route === undefined || routes.includes(route)) return [];
     const expected = `expected a route of topology ${topology.name} (${oneOf(routes)}) for the client ${name}`;
     const more = topology.withRoutes === undefined ? '' : `; topology ${topology.withRoutes} has more`;
     return [
-      { path: ['clients', place, 'route'], message: `${expected}, got ${route}${didYouMean(route, routes) || more}` },
+      { path: [...key, place, 'route'], message: `${expected}, got ${route}${didYouMean(route, routes) || more}` },
     ];
   });
 }
