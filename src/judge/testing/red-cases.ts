@@ -16,6 +16,7 @@ import { MACHINE } from './red-machine.js';
 import { ARCHIVE } from './red-archive.js';
 import { WATCHDOG_RESETS } from './red-watchdog.js';
 import { STEPS } from './red-steps.js';
+import { CLIENTS } from './red-clients.js';
 
 /** A history and what a check has to find in it. */
 export interface RedCase {
@@ -42,6 +43,7 @@ export const RED_CASES: Record<string, RedCase[]> = {
   'nothing-left-behind': LEFTOVERS,
   'stale-reads': STALE_READS,
   routes: ROUTES,
+  clients: CLIENTS,
   'two-holders': TWO_HOLDERS,
   archive: ARCHIVE,
   'watchdog-resets': WATCHDOG_RESETS,

@@ -1,0 +1,51 @@
+import { describe, expect, it } from 'vitest';
+import { judge } from '../judge/judge.js';
+import { scenario } from '../judge/testing/cases.js';
+import { withClient } from '../judge/testing/red-clients.js';
+import { clientRows } from './clients.js';
+import { renderHtml } from './html.js';
+import { renderMarkdown } from './markdown.js';
+import { renderBriefSummary } from './summary.js';
+
+const OPTIONS = { width: 80, color: false, runDir: 'reports/x', reproduce: 'npx patroni-chaos run x' };
+
+describe('a client in the reports', () => {
+  it('has its own counts, which stay out of the ledger of the load', () => {
+    const allowed = scenario({}, { clients: { shop: { lost: 2, doubled: 1 } } });
+    const result = judge(allowed, withClient({ lost: 2, isDoubled: true }).events());
+    expect(clientRows(result)).toEqual([['shop', '30.0 s', '+8.90 s', '1', '29.8 s', '1', '2', '1']]);
+    expect(result).toMatchObject({ verdict: 'pass', writes: { lost: 0, unexpected: 0, duplicated: 0 } });
+    expect(result.headline).toContain('The client shop was down for 30.0 s, 8.90 s longer than the cluster.');
+    expect(result.headline).toContain('2 acknowledged writes were lost, 2 of them by clients.');
+  });
+
+  it('is marked where only the heal may have ended its outage', () => {
+    const events = withClient()
+      .events()
+      .map((one) => (one.kind === 'fault' && one.t > 30_000 ? { ...one, t: one.t + 7000 } : one));
+    expect(judge(scenario(), events).headline).toContain('came back only after the heal');
+  });
+
+  it('is shown with its last lines as text when it broke', () => {
+    const events = withClient({ broke: { problem: 'ended', lastLines: ['<img src=x>', '\u001b[2Jboom'] } }).events();
+    const result = judge(scenario(), events);
+    expect(renderHtml(result, events, OPTIONS)).toContain('<pre>&lt;img src=x&gt;\n');
+    expect(renderMarkdown(result, events)).toMatch(/Its last lines:\n- (&lt;|\\<)img/);
+    expect(renderBriefSummary(result, events, OPTIONS)).toContain('<img src=x>');
+    expect(renderBriefSummary(result, events, OPTIONS)).not.toContain('\u001b');
+  });
+
+  it('is one of six in a summary that fits the screen', () => {
+    const events = withClient({ backMs: null }).events();
+    const result = judge(scenario(), events);
+    const clients = [1, 2, 3, 4, 5, 6].flatMap(
+      (n) => result.clients?.map((one) => ({ ...one, name: `node-postgres-recommende${n}` })) ?? [],
+    );
+    const lines = renderBriefSummary({ ...result, clients }, events, OPTIONS)
+      .trimEnd()
+      .split('\n');
+    expect(lines.filter((line) => /recommende\d +> 35.0 s/.test(line))).toHaveLength(6);
+    expect(lines.length).toBeLessThanOrEqual(31);
+    expect(lines.filter((line) => line.length > 80)).toEqual([]);
+  });
+});
