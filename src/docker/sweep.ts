@@ -13,6 +13,7 @@ import {
   RUN_LABEL,
 } from './labels.js';
 import { removeNetwork } from './remove-network.js';
+import { keeperOf, releaseDisks } from './disk-keeper.js';
 
 /** The resources on the engine that carry our labels and one run label. */
 export interface RunResources {
@@ -65,6 +66,7 @@ export async function removeResources(docker: Docker, resources: RunResources): 
     work.catch((error: unknown) => {
       if (![NOT_FOUND, CONFLICT].includes(statusOf(error))) throw error;
     });
+  if (resources.volumes.includes(keeperOf(resources.run))) await releaseDisks(docker, resources.run);
   await Promise.all(resources.containers.map((id) => removeContainer(docker.getContainer(id))));
   const [isRemoved] = await Promise.all([
     Promise.all(resources.networks.map((id) => removeNetwork(docker, id))),

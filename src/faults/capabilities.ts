@@ -67,7 +67,9 @@ export async function requireTrial({ engine, images }: TriedEngine, trial: Trial
   }
 }
 
-async function carryOut({ docker }: Engine, image: string, { how }: Trial): Promise<void> {
+async function carryOut(engine: Engine, image: string, { how }: Trial): Promise<void> {
+  if ('run' in how) return how.run(engine);
+  const { docker } = engine;
   if ('script' in how) {
     await runHelper(docker, { image, runId: runLabelOf(newRunOwner(false)), script: how.script });
     return;

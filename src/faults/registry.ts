@@ -30,6 +30,10 @@ import { demoteSite } from './kinds/demote-site.js';
 import { promoteSite } from './kinds/promote-site.js';
 import { archiveOutage } from './kinds/archive-outage.js';
 import { watchdogMissing } from './kinds/watchdog-missing.js';
+import { diskSlow } from './kinds/disk-slow.js';
+import { diskStall } from './kinds/disk-stall.js';
+import { etcdQuota } from './kinds/etcd-quota.js';
+import { powerLoss } from './kinds/power-loss.js';
 
 /** The only list of faults, in the order of scenarios/schema.json. */
 export const FAULTS = [
@@ -47,6 +51,10 @@ export const FAULTS = [
   cpu,
   memory,
   diskFull,
+  diskStall,
+  diskSlow,
+  powerLoss,
+  etcdQuota,
   replayPause,
   missingProgram,
   operation,

@@ -1,10 +1,17 @@
+import type { Engine } from '../docker/engine.js';
+
 /** Something that a fault needs from the engine's kernel, and a test for it. */
 export interface Trial<Step extends object = object> {
   /** Name in the output of `doctor`. */
   name: string;
   /** Which steps of the fault need it; all by default. Missing parameters have their default. */
   isNeededBy?(step: Partial<Step>): boolean;
-  how: TrialScript | KernelFlag;
+  how: TrialScript | KernelFlag | TrialRun;
+}
+
+/** Applies the fault itself, to containers that it makes and removes. */
+interface TrialRun {
+  run(engine: Engine): Promise<void>;
 }
 
 /** Does what the fault does, in a helper container with its own network namespace. */

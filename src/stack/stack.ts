@@ -16,6 +16,7 @@ import { listResources, removeRuns } from '../docker/sweep.js';
 import type { Topology } from '../topology/topology.js';
 import type { Cluster, Credentials } from '../components/cluster.js';
 import { newTlsSecrets, tlsVariables, withTls } from './tls.js';
+import { provideDisks } from './disks.js';
 
 export interface StackOptions {
   engine: Engine;
@@ -66,6 +67,7 @@ export async function bringUp(options: StackOptions): Promise<Stack> {
       const environment = {
         ...runVariables(options, tag, runId, credentials),
         ...(secrets && tlsVariables(secrets)),
+        ...(await provideDisks(options, tag, runId)),
         ...ports,
       };
       try {

@@ -50,6 +50,10 @@ const CASES: { readonly [Name in FaultName]: { step: StepOf<Name>; undo: string;
   cpu: { step: { fault: 'cpu', target: 'patroni1', cores: 0.05 }, undo: 'lift-limits' },
   memory: { step: { fault: 'memory', target: 'patroni1', megabytes: 64 }, undo: 'lift-limits' },
   'disk-full': { step: { fault: 'disk-full', target: 'patroni1' }, undo: 'execute' },
+  'disk-stall': { step: { fault: 'disk-stall', target: 'patroni1' }, undo: 'restore-disk', again: true },
+  'disk-slow': { step: { fault: 'disk-slow', target: 'patroni1', iops: 10 }, undo: 'restore-disk', again: true },
+  'power-loss': { step: { fault: 'power-loss', target: 'patroni1' }, undo: 'start-container' },
+  'etcd-quota': { step: { fault: 'etcd-quota', target: 'etcd1' }, undo: 'free-quota' },
   'replay-pause': { step: { fault: 'replay-pause', target: 'patroni1' }, undo: 'continue-process', again: true },
   'watchdog-missing': { step: { fault: 'watchdog-missing', target: 'patroni1' }, undo: 'execute', again: true },
   'archive-outage': {
@@ -132,7 +136,9 @@ describe('each fault', () => {
   it.each(steps)(
     '$step.fault: dies with its container only where it can be injected again, or a restart is refused',
     ({ step, undo, again }) => {
-      const diesWithContainer = ['delete-rules', 'stop-delay', 'continue-process', 'execute'].includes(undo);
+      const diesWithContainer = ['restore-disk', 'delete-rules', 'stop-delay', 'continue-process', 'execute'].includes(
+        undo,
+      );
       expect(again ?? traitsOf(step).endsWithRestart ?? false).toBe(diesWithContainer);
       expect(traitsOf(step).undoneInRunningNode).toBe(undo === 'execute');
       expect(undo === 'start-container').toBe(['ended', 'restarted'].includes(traitsOf(step).container));
@@ -141,6 +147,8 @@ describe('each fault', () => {
 
   // These wait for answers of Patroni: see operation.test.ts, and the scenarios with the tag upgrade.
   const waiting = ['operation', 'minor-upgrade', 'major-upgrade', 'blue-green-upgrade'];
+  // These need a kernel or an etcd: see scenarios/tests/disks.test.ts, and the scenarios with the tag disk.
+  waiting.push('disk-stall', 'disk-slow', 'power-loss', 'etcd-quota');
   const injectable = steps.filter(({ step }) => !waiting.includes(step.fault));
   it.each(injectable)('$step.fault: takes effect with a proof, and is undone', async ({ step }) => {
     await run.injector.inject(step);

@@ -15,6 +15,8 @@ import { startContainer } from './start-container.js';
 import { stopDelay } from './stop-delay.js';
 import { unpauseContainer } from './unpause-container.js';
 import { usersUndo } from './users-undo.js';
+import { freeQuota } from './free-quota.js';
+import { restoreDisk } from './restore-disk.js';
 
 /** The only list of the ways to undo an injection. */
 export const UNDO_KINDS = [
@@ -26,6 +28,8 @@ export const UNDO_KINDS = [
   removeContainer,
   stopDelay,
   liftLimits,
+  restoreDisk,
+  freeQuota,
   endMaintenance,
   dropTables,
   restoreProject,

@@ -3,6 +3,7 @@ import { data } from './data.js';
 import { archive } from './archive.js';
 import { firstLeader } from './first-leader.js';
 import { clients } from './clients.js';
+import { flushDisks } from './disks.js';
 
 /** At each hook, the parts are awaited in this order. */
-export const PARTS: readonly RunPart[] = [firstLeader, data, archive, clients];
+export const PARTS: readonly RunPart[] = [firstLeader, data, archive, clients, flushDisks];

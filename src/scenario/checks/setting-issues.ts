@@ -34,7 +34,9 @@ export function settingIssues({ stack }: Scenario, { topology, profile }: StackC
 
 /** A small disk for each node, from the scenario or from its profile, where the topology has no file for it. */
 function diskIssues({ dataDisk }: StackSettings, topology: Topology, isWritten: boolean): Issue[] {
-  if (dataDisk === '' || usesSetting(topology, 'dataDisk')) return [];
-  const message = `expected a topology with dataDiskFile for dataDisk: ${dataDisk}, got ${topology.name}`;
+  if (dataDisk === '' || (usesSetting(topology, 'dataDisk') && !topology.disks)) return [];
+  const message = topology.disks
+    ? `expected no dataDisk, which is in memory, with stack.disks or a fault that implies it, got ${dataDisk}`
+    : `expected a topology with dataDiskFile for dataDisk: ${dataDisk}, got ${topology.name}`;
   return [isWritten ? { path: path('dataDisk'), atKey: true, message } : { path: ['stack', 'profile'], message }];
 }

@@ -1,0 +1,25 @@
+import { keeperOf, releaseDisks } from '../../docker/disk-keeper.js';
+import { onDisk } from '../own-disk.js';
+import { isRunning } from './container-state.js';
+import { defineUndo, nothingLeft } from './define-undo.js';
+
+export interface RestoreDisk {
+  undo: 'restore-disk';
+  runId: string;
+  fault: 'stall' | 'slow';
+}
+
+/** Thaws the disk of a node, or lifts its limit. */
+export const restoreDisk = defineUndo<RestoreDisk>({
+  name: 'restore-disk',
+  order: 'any-time',
+  undo: async (docker, record) => {
+    if (!(await isRunning(docker, keeperOf(record.runId)))) {
+      await releaseDisks(docker, record.runId);
+      return 'the container that kept the disks has ended, and none is frozen';
+    }
+    await onDisk(docker, record, [`end-${record.fault}`]);
+    return record.fault === 'stall' ? 'the disk takes writes again' : 'the limit of the disk is lifted';
+  },
+  leftover: nothingLeft,
+});

@@ -1,0 +1,15 @@
+import { timeout } from '../../core/timeouts.js';
+import { DISK_PROGRAM, keeperOf } from '../../docker/disk-keeper.js';
+import { execute } from '../../docker/exec.js';
+import type { RunPart } from './part.js';
+
+/** Flushes the set-up to the disks. In production it is old, so a power loss must not take the tables themselves. */
+export const flushDisks: RunPart = ({ options: { engine, topology }, signal }) => {
+  if (!topology.disks) return null;
+  return {
+    loadStarted: async ({ cluster }) => {
+      const limits = { timeoutMs: timeout('recovered'), signal };
+      await execute(engine.docker, keeperOf(cluster.runId), [DISK_PROGRAM, 'flush'], limits);
+    },
+  };
+};

@@ -1,0 +1,19 @@
+import { z } from 'zod';
+import { changeNodes, defineAddOn } from './add-on.js';
+
+const error = 'expected a number of megabytes from 4 to 64';
+
+export const etcdQuotaMegabytes = defineAddOn({
+  schema: z
+    .int({ error })
+    .min(4, { error })
+    .max(64, { error })
+    .describe("etcd's quota-backend-bytes, small enough to be filled in seconds. The fault etcd-quota implies 8."),
+  problem: ({ name, services }) =>
+    services.some(({ role }) => role === 'etcd') ? null : `expected a topology with etcd for a quota, got ${name}`,
+  apply: (plan, megabytes) => {
+    const environment = { ETCD_QUOTA_BACKEND_BYTES: String(megabytes * 2 ** 20) };
+    const topology = { ...plan.topology, etcdQuotaMegabytes: megabytes };
+    return changeNodes({ ...plan, topology }, 'etcd', () => ({ service: { environment } }));
+  },
+});
