@@ -19,8 +19,8 @@ export async function withoutApplyDelay<T>(
   work: (hasDelay: boolean) => Promise<T>,
 ): Promise<T> {
   const isDelayed = (node: string): boolean =>
-    [passThrough?.local?.[node], passThrough?.patroni['postgresql']].some(
-      (section) => valueAt(section, ['recovery_conf', DELAY]) !== undefined,
+    [passThrough?.local?.[node], passThrough?.patroni['postgresql'], { parameters: passThrough?.postgresql }].some(
+      (section) => ['recovery_conf', 'parameters'].some((key) => valueAt(section, [key, DELAY]) !== undefined),
     );
   const delayed = Object.entries(direct).flatMap(([node, target]) => (isDelayed(node) ? [target] : []));
   if (delayed.length === 0) return work(false);

@@ -1,6 +1,7 @@
 import { UsageError } from '../core/errors.js';
 import { retry } from '../core/wait.js';
 import { patroniStatus, rawPatroniConfig } from '../components/patroni/client.js';
+import { RECOVERY_PARAMETER } from '../components/patroni/parameters.js';
 import { isMapping, listPassThrough } from '../topology/pass-through-settings.js';
 import type { PassThroughSettings } from '../components/settings.js';
 import { patroniNodes, type Cluster, type StackNode } from '../components/cluster.js';
@@ -81,7 +82,8 @@ async function parameterProblems(
       values: [],
     });
     const wanted = { ...parameters, ...(state?.replica ? recovery : {}) };
-    const rows = await askParameters(session, Object.keys(wanted));
+    const names = Object.keys(wanted).filter((name) => state?.replica || !RECOVERY_PARAMETER.test(name));
+    const rows = await askParameters(session, names);
     return rows.flatMap((row) => parameterProblem(row, wanted[row.name] ?? ''));
   } finally {
     session.drop();
