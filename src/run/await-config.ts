@@ -3,10 +3,11 @@ import type { StackNode } from '../components/cluster.js';
 import type { ConfigPatch } from '../components/patroni/change-config.js';
 import { rawPatroniConfig } from '../components/patroni/client.js';
 import { readDynamicConfig } from '../components/patroni/dynamic-config.js';
-import { valueAt } from '../components/patroni/node-config.js';
+import { patched, valueAt } from '../components/patroni/node-config.js';
+import { RECOVERY_PARAMETER } from '../components/patroni/parameters.js';
 import { scalarText, sectionOf } from '../components/patroni/values.js';
 import { sleep, waitFor, type Seen } from '../core/wait.js';
-import { patched } from '../steps/config-patch.js';
+import { withoutNulls } from '../steps/config-patch.js';
 import { listPassThrough } from '../topology/pass-through-settings.js';
 import { Session } from '../workload/session.js';
 import { patroniInForce } from './in-force.js';
@@ -46,10 +47,12 @@ function flat(patroni: ConfigPatch): Record<string, string> {
 
 async function readByAll(members: readonly StackNode[], patch: ConfigPatch): Promise<Seen<ConfigPatch>> {
   const answers = await Promise.allSettled(
-    members.map(async (node) => ({ node, config: patched({}, sectionOf(await rawPatroniConfig(node))) })),
+    members.map(async (node) => ({ node, config: withoutNulls(sectionOf(await rawPatroniConfig(node))) })),
   );
   const seen = answers.flatMap((answer) => (answer.status === 'fulfilled' ? [answer.value] : []));
-  const behind = seen.find(({ config }) => !isDeepStrictEqual(flat(config), flat(patched(config, patch))));
+  const behind = seen.find(
+    ({ config }) => !isDeepStrictEqual(flat(config), flat(withoutNulls(patched(config, patch)))),
+  );
   if (behind) return { done: false, saw: `${behind.node.name} has not read it` };
   return seen[0] ? { done: true, value: seen[0].config } : { done: false, saw: 'no member answers' };
 }
@@ -60,11 +63,12 @@ async function parametersApplied(
   members: readonly StackNode[],
   patch: ConfigPatch,
 ): Promise<Seen<string>> {
-  const wanted = patched({}, sectionOf(valueAt(patch, ['postgresql', 'parameters'])));
+  const wanted = withoutNulls(sectionOf(valueAt(patch, ['postgresql', 'parameters'])));
   const pending = new Set<string>();
   for (const { name: node } of members) {
     const own = options.settings.passThrough?.local?.[node]?.parameters ?? {};
-    const names = Object.keys(wanted).filter((name) => !(name in own));
+    // Patroni gives recovery parameters to replicas only.
+    const names = Object.keys(wanted).filter((name) => !(name in own) && !RECOVERY_PARAMETER.test(name));
     const target = targets.direct[node];
     const session = target && names.length > 0 ? await Session.open(target).catch(() => null) : null;
     if (!session) continue;

@@ -54,6 +54,30 @@ describe('isFit', () => {
     expect(verdict(events)).toBe(false);
   });
 
+  it('refuses one that a step has changed, but not one that it has only loaded or read', () => {
+    const step = {
+      kind: 'step',
+      t: 1,
+      unc: 0,
+      src: '',
+      action: 1,
+      step: 0,
+      name: '',
+      label: '',
+      stage: 'began',
+    } as const;
+    const effects = ['change', 'load', 'none'] as const;
+    expect(
+      effects.map((effect) =>
+        verdict(
+          recovered(true)
+            .add({ ...step, effect })
+            .events(),
+        ),
+      ),
+    ).toEqual([false, true, true]);
+  });
+
   it('refuses that of a run which came to no end', () => {
     expect(verdict(recovered(true).events(), new EnvironmentError('the engine is gone', { code: 'ENGINE_LOST' }))).toBe(
       false,

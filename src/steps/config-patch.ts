@@ -1,14 +1,10 @@
 import type { ConfigPatch } from '../components/patroni/change-config.js';
 import { isMapping } from '../topology/pass-through-settings.js';
 
-/** A configuration after a patch. */
-export function patched(config: unknown, patch: ConfigPatch): ConfigPatch {
-  const result = new Map(Object.entries(isMapping(config) ? config : {}));
-  for (const [key, value] of Object.entries(patch)) {
-    if (value === null) result.delete(key);
-    else result.set(key, isMapping(value) ? patched(result.get(key), value) : value);
-  }
-  return Object.fromEntries(result);
+/** What a patch sets, without what it removes. */
+export function withoutNulls(patch: ConfigPatch): ConfigPatch {
+  const set = Object.entries(patch).filter(([, value]) => value !== null);
+  return Object.fromEntries(set.map(([key, value]) => [key, isMapping(value) ? withoutNulls(value) : value]));
 }
 
 /** The patch that takes `patch` back, and leaves other keys as they are by then. */

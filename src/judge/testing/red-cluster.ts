@@ -22,6 +22,19 @@ const NOT_WHOLE = {
 export const CLUSTER: Record<string, RedCase[]> = {
   leader: [
     {
+      what: 'the expected winner took over',
+      scenario: scenario({}, { winner: 'patroni2' }),
+      history: kill,
+      verdict: 'pass',
+    },
+    {
+      what: 'another node than the expected winner took over',
+      scenario: scenario({}, { winner: 'patroni3' }),
+      history: kill,
+      verdict: 'fail',
+      reason: /patroni2 took over from patroni1. The scenario expects patroni3/,
+    },
+    {
       what: 'it stayed, and a change was expected',
       history: () => steady(),
       verdict: 'fail',

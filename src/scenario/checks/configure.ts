@@ -1,9 +1,11 @@
 import type { ConfigPatch } from '../../components/patroni/change-config.js';
 import { patroniNameOf } from '../../components/patroni/dynamic-settings.js';
-import { tagMeant } from '../../components/patroni/tags.js';
+import { TAG_NAMES, tagMeant, UNPARSED_TAGS } from '../../components/patroni/tags.js';
+import { parameterNames } from '../../components/patroni/parameter-names.js';
+import { sectionOf } from '../../components/patroni/values.js';
 import { settingConflicts, type StackSettings } from '../../components/settings.js';
 import { hasSites } from '../../components/sites.js';
-import { patched } from '../../steps/config-patch.js';
+import { withoutNulls } from '../../steps/config-patch.js';
 import { stepTraits } from '../../steps/registry.js';
 import { inOnePlace } from '../../topology/pass-through-settings.js';
 import { scenarioSchema, type Scenario } from '../schema.js';
@@ -19,7 +21,7 @@ export function configureIssues(scenario: Scenario, context: StackContext): Issu
     const at = [...path, 'configure'];
     if (tags) return tagIssues(tags, [...at, 'tags'], scenario);
     if (!config) return [];
-    const issues: Issue[] = [];
+    const issues = [...misplaced(config, at), ...misplaced(sectionOf(config['postgresql']), [...at, 'postgresql'])];
     const add = (below: Issue['path'], message: string): void => void issues.push({ path: [...at, ...below], message });
     const stack = asStack(config, ([, ...below], message) => add(below, message));
     const settings = settingsAfter(index, scenario, context);
@@ -57,13 +59,32 @@ export function settingsAfter(last: number, scenario: Scenario, context: StackCo
 }
 
 function asStack(config: ConfigPatch, complain: (path: string[], message: string) => void): Scenario['stack'] {
-  return inOnePlace({ ...scenarioSchema.shape.stack.parse({}), patroni: patched({}, config) }, complain);
+  return inOnePlace({ ...scenarioSchema.shape.stack.parse({}), patroni: withoutNulls(config) }, complain);
+}
+
+/** Parameters and tags outside their sections, which Patroni would store and never read. */
+function misplaced(section: ConfigPatch, path: Issue['path']): Issue[] {
+  const parameters = parameterNames();
+  return Object.keys(section).flatMap((key) => {
+    const isParameter = parameters.includes(key) || key.startsWith('postgresql.parameters.');
+    const isSection = key === 'parameters' && path.at(-1) === 'configure';
+    if (!isParameter && !isSection && !TAG_NAMES.includes(key)) return [];
+    const place = isParameter ? 'postgresql.parameters' : isSection ? 'postgresql' : 'tags';
+    return [
+      { path: [...path, key], atKey: true, message: `expected ${key} in a map below configure.${place}, got it here` },
+    ];
+  });
 }
 
 function tagIssues(tags: ConfigPatch, path: Issue['path'], { stack }: Scenario): Issue[] {
   if (stack.project)
     return [{ path, message: 'expected a stack of ours for tags, since we do not edit your patroni.yml' }];
-  return Object.keys(tags).flatMap((tag) => {
+  return Object.keys(tags).flatMap((tag): Issue[] => {
+    if (UNPARSED_TAGS.includes(tag) && typeof tags[tag] === 'string') {
+      return [
+        { path: [...path, tag], message: `expected true or false, since any text counts as true, got ${tags[tag]}` },
+      ];
+    }
     const meant = tagMeant(tag);
     const message = `expected a tag of Patroni, got ${tag}: did you mean ${meant}?`;
     return meant === undefined ? [] : [{ path: [...path, tag], atKey: true, message }];

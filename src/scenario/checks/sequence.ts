@@ -10,7 +10,7 @@ import { stepTraits } from '../../steps/registry.js';
 
 /** An earlier fault or action. */
 interface EarlierStep {
-  step: Pick<ActionTraits, 'id' | 'target'>;
+  step: Pick<ActionTraits, 'id' | 'target' | 'isHealable'>;
   index: number;
   isOpen: boolean;
 }
@@ -147,6 +147,8 @@ function healIssue(heal: string, earlier: readonly EarlierStep[]): string | unde
     return open.length > 0 ? undefined : 'expected a fault before it that is not healed yet, got none';
   if (open.some(({ step }) => step.id === heal)) return undefined;
   const ids = earlier.flatMap(({ step }) => step.id ?? []);
+  if (earlier.some(({ step }) => step.id === heal && step.isHealable === false))
+    return `expected a step with an undo or in the background, got ${heal}, which leaves nothing to heal`;
   if (ids.includes(heal)) return `expected all or the id of a fault that is not healed yet, got ${heal}, which is`;
   const known =
     ids.length > 0 ? `all or the id of an earlier step (${oneOf(ids)})` : 'all or the id of an earlier step';
