@@ -17,7 +17,8 @@ steps:
   - { fault: kill, target: first-site }
   - { fault: promote-site, target: second-site, hold: until-failover }
   - heal: all
-  - wait: 25s
+  - waitForLog: ready to accept connections
+  - wait: 8s
   - { fault: kill, target: first-site }
   - { fault: demote-site, target: first-site, rebuild: true }
   - heal: all

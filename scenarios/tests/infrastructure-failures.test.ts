@@ -7,7 +7,7 @@ import { describe, expect, it } from 'vitest';
 import { NotPossibleError } from '../../src/core/errors.js';
 import type { RunResult } from '../../src/judge/run-result.js';
 import { REPORTS, startCli } from './support/cli.js';
-import { requireCapabilities } from '../../src/faults/capabilities.js';
+import { requireCapabilities, type TriedStep } from '../../src/faults/capabilities.js';
 import { FAULTS } from '../../src/faults/registry.js';
 import { findImages } from '../../src/images/images.js';
 import { connectEngine } from '../../src/docker/engine.js';
@@ -139,7 +139,7 @@ describe('what goes wrong beside the scenario', () => {
     });
     await requireCapabilities(
       { engine, images },
-      FAULTS.map(({ name }) => ({ step: { fault: name } })),
+      FAULTS.map(({ name }) => ({ step: { fault: name } as TriedStep })),
     ).catch((error: unknown) => {
       if (error instanceof NotPossibleError) skip(error.message);
       throw error;

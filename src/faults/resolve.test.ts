@@ -62,7 +62,7 @@ async function resolved(target: string, more: Partial<ResolveContext> = {}): Pro
 }
 
 describe('a target', () => {
-  const expected: Readonly<Record<(typeof SELECTORS)[number], string[]>> = {
+  const expected: Readonly<Partial<Record<(typeof SELECTORS)[number], string[]>>> = {
     leader: ['patroni1'],
     'old-leader': ['patroni3'],
     'any-replica': ['patroni2'],
@@ -84,7 +84,24 @@ describe('a target', () => {
     'vip-standby': ['etcd1'],
   };
 
-  it.each(SELECTORS)('%s', async (selector) => {
+  const ofSites = {
+    'first-site': ['patroni1', 'patroni2', 'etcd1', 'etcd2'],
+    'second-site': ['patroni3', 'etcd3'],
+    'standby-leader': ['patroni3'],
+  };
+
+  it('is a site, its standby leader, or has its role in the serving site', async () => {
+    for (const node of nodes.slice(0, -1)) node.site = node.name.endsWith('3') ? 'second-site' : 'first-site';
+    cutOff = {
+      node: 'patroni3',
+      members: [{ name: 'patroni3', role: 'standby_leader', state: 'streaming', timeline: 2 }],
+    };
+    for (const [target, names] of Object.entries(ofSites)) expect(await resolved(target)).toEqual(names);
+    expect(await resolved('leader')).toEqual(['patroni1']);
+    expect(await resolved('all-dcs', { lastLeader: () => 'patroni3' })).toEqual(['etcd3']);
+  });
+
+  it.each(SELECTORS.filter((selector) => !(selector in ofSites)))('%s', async (selector) => {
     expect(await resolved(selector, { oldLeader: () => 'patroni3' })).toEqual(expected[selector]);
   });
 

@@ -142,8 +142,8 @@ export function predictionInput(
 ): PredictionInput {
   const { start, writePacingMs } = facts;
   const nodes = start?.nodes ?? [];
-  const site = siteOf(nodes, cause?.node);
   const cause = injections.find(({ effective }) => effective?.id === T0?.event);
+  const site = siteOf(nodes, cause?.node);
   // From the request on: the leader stops answering before the fault is known to be in force.
   const upBeforeMs = injections.find(({ effective }) => effective?.id === T0?.event)?.beganMs ?? T0?.atMs ?? 0;
   const reset = cause && resetDuring(facts, cause);

@@ -12,7 +12,7 @@ import { SETTING_NAMES, settingConflicts, settingsSchema } from '../components/s
 import { listTopologies, loadTopology, topologyOf, usesSetting } from './topology.js';
 import { topologySchema } from '../components/topology-schema.js';
 
-const topologies = await Promise.all((await listTopologies()).map(loadTopology));
+const topologies = await Promise.all((await listTopologies()).map((topology) => topologyOf({ topology })));
 
 interface ComposeFile {
   services: Record<string, { environment?: Record<string, string> }>;

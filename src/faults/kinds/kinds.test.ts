@@ -90,10 +90,14 @@ const CASES: { readonly [Name in FaultName]: { step: StepOf<Name>; undo: string;
     undo: 'execute',
     again: true,
   },
+  'promote-site': { step: { fault: 'promote-site', target: 'second-site' }, undo: 'nothing' },
+  'demote-site': { step: { fault: 'demote-site', target: 'first-site', rebuild: false }, undo: 'nothing' },
   'pgbouncer-pause': { step: { fault: 'pgbouncer-pause', target: 'patroni1' }, undo: 'execute' },
   'clients-terminated': { step: { fault: 'clients-terminated', target: 'patroni1' }, undo: 'nothing' },
 };
 const steps = Object.values(CASES);
+/** The others need the DCS of a site: see the scenarios with the tag site. */
+const ofNodes = steps.filter(({ step }) => !traitsOf(step).siteBecomes);
 
 let run: FakeRun;
 beforeEach(() => {
@@ -115,23 +119,26 @@ describe('each fault', () => {
     expect(schema?.safeParse({ ...(written as object), surplus: 1 }).success).toBe(false);
   });
 
-  it.each(steps)('$step.fault: prepares one injection a node, and does nothing yet', async ({ step, undo, again }) => {
-    const nodes = run.context.cluster.nodes.filter(({ role }) => role === 'patroni');
-    let tags = 0;
-    const injections = await faultOf(step).prepare(nodes, step, {
-      ...run.context,
-      resolve: () => Promise.resolve(nodes),
-      newTag: () => `tag-${(tags += 1)}t`,
-      helper: ({ containerId, name }) => ({ containerId, node: name, toolsImage: 'tools', runId: 'run' }),
-    });
-    expect(injections.map(({ node }) => node)).toEqual(nodes);
-    expect(injections.map((injection) => injection.undo.undo)).toEqual(nodes.map(() => undo));
-    for (const injection of injections) {
-      expect(injection.undo).toMatchObject({ containerId: injection.node.containerId, node: injection.node.name });
-      expect(injection.again !== undefined).toBe(again ?? false);
-    }
-    expect(run.engine.log).toEqual([]);
-  });
+  it.each(ofNodes)(
+    '$step.fault: prepares one injection a node, and does nothing yet',
+    async ({ step, undo, again }) => {
+      const nodes = run.context.cluster.nodes.filter(({ role }) => role === 'patroni');
+      let tags = 0;
+      const injections = await faultOf(step).prepare(nodes, step, {
+        ...run.context,
+        resolve: () => Promise.resolve(nodes),
+        newTag: () => `tag-${(tags += 1)}t`,
+        helper: ({ containerId, name }) => ({ containerId, node: name, toolsImage: 'tools', runId: 'run' }),
+      });
+      expect(injections.map(({ node }) => node)).toEqual(nodes);
+      expect(injections.map((injection) => injection.undo.undo)).toEqual(nodes.map(() => undo));
+      for (const injection of injections) {
+        expect(injection.undo).toMatchObject({ containerId: injection.node.containerId, node: injection.node.name });
+        expect(injection.again !== undefined).toBe(again ?? false);
+      }
+      expect(run.engine.log).toEqual([]);
+    },
+  );
 
   it.each(steps)(
     '$step.fault: dies with its container only where it can be injected again, or a restart is refused',
@@ -149,7 +156,7 @@ describe('each fault', () => {
   const waiting = ['operation', 'minor-upgrade', 'major-upgrade', 'blue-green-upgrade'];
   // These need a kernel or an etcd: see scenarios/tests/disks.test.ts, and the scenarios with the tag disk.
   waiting.push('disk-stall', 'disk-slow', 'power-loss', 'etcd-quota');
-  const injectable = steps.filter(({ step }) => !waiting.includes(step.fault));
+  const injectable = ofNodes.filter(({ step }) => !waiting.includes(step.fault));
   it.each(injectable)('$step.fault: takes effect with a proof, and is undone', async ({ step }) => {
     await run.injector.inject(step);
     expect(run.last(step.fault)).toMatchObject({ stage: 'effective', unc: expect.any(Number) as number });

@@ -63,7 +63,12 @@ export const operation = defineFault({
   prepare: async (nodes, step, context) => {
     const wanted = step.candidate ?? (step.operation === 'failover' ? 'any-replica' : null);
     const [candidate = null] = wanted === null ? [] : await context.resolve(wanted);
-    return nodes.map((node) => operate(node, step, candidate, context));
+    // Roles name the nodes of the serving site, and a standby leader hands over within its own.
+    const candidateFor = (node: StackNode): StackNode | null =>
+      step.candidate !== undefined || candidate === null || candidate.site === node.site
+        ? candidate
+        : (patroniNodes(atSite(context.cluster, node.site)).find((other) => other !== node) ?? null);
+    return nodes.map((node) => operate(node, step, candidateFor(node), context));
   },
 });
 

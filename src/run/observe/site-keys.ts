@@ -20,7 +20,7 @@ export class SiteKeys {
     const keys = new Map<string, KeyEvent>();
     this.keys.set(site, keys);
     let role: SiteState['role'] | undefined;
-    let holder: string | null = null;
+    let holder: string | null | undefined;
     return (event) => {
       if (event.kind !== 'leader-key' && event.kind !== 'dcs-key')
         return this.record(event.kind === 'gap' ? { ...event, site } : event);
@@ -29,10 +29,10 @@ export class SiteKeys {
       if (event.kind === 'leader-key') holder = event.holder ?? null;
       else if (event.key === 'config') role = roleIn(event.value) ?? role;
       if (site === this.primaries.at(-1)) this.record(event);
-      if (role === undefined || (role === before.role && holder === before.holder)) return;
+      if (role === undefined || holder === undefined || (role === before.role && holder === before.holder)) return;
       const state = { kind: 'site' as const, t: event.t, unc: event.unc, src: event.src, site, role, holder };
       this.record(state);
-      if (role !== before.role) this.changeRole(state);
+      if (role !== before.role || before.holder === undefined) this.changeRole(state);
     };
   }
 

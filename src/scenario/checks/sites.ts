@@ -13,6 +13,11 @@ export function siteIssues(scenario: Scenario, { topology }: StackContext): Issu
   const message = `expected a topology of one cluster, got ${topology.name}`;
   if (expect.bootstrap !== undefined) issues.push({ path: ['expect', 'bootstrap'], message });
   if (stack.postgresqlUpgrade !== undefined) issues.push({ path: ['stack', 'postgresqlUpgrade'], message });
+  if (membersAt(topology.services, SITES[1]).includes(stack.firstLeader ?? ''))
+    issues.push({
+      path: ['stack', 'firstLeader'],
+      message: `expected a node of the first site, got ${stack.firstLeader}`,
+    });
   const unknown = membersAt(topology.services, SITES[1]).filter((name) => stack.haproxy?.includes(name) === false);
   if (unknown.length > 0) {
     const missing = `expected a server for each node of the second site, got none for ${unknown.join(', ')}`;
@@ -27,6 +32,9 @@ function stepIssues({ steps, rounds }: Scenario): Issue[] {
   let away: FaultStep[] = [];
   for (const { step, path } of singleSteps(steps)) {
     away = away.filter(({ id }) => !isHealOf(step, id));
+    const { action } = stepTraits(step);
+    if (action?.needsPatroni && !action.config && isSite(action.target ?? ''))
+      issues.push({ path: [...path, 'target'], message: `expected a node, got all of ${action.target}` });
     if ('fault' in step && isSite(step.target)) {
       const { siteBecomes, takesNodeAway } = traitsOf(step);
       const message = problemOf(step, primaries.has(step.target), away);

@@ -137,6 +137,8 @@ function faultIssues(step: FaultStep, path: Issue['path'], stack: StackAtStep): 
 }
 
 function unknownTarget(target: string, topology: Topology): string {
+  if (isSelector(target) && NEEDS[roleNamed(target)].role === 'sites')
+    return `expected topology standby-cluster for ${target}, got ${topology.name}`;
   const exists = (selector: Selector) => roleOf(selector, topology) !== undefined;
   const nodes = topology.services.map(({ name }) => name);
   const known = [...new Set([...ROLES.filter(exists), ...nodes])];
