@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest';
 import { formatChanges } from '../report/changes.js';
-import { importTexts } from './testing/import-texts.js';
 import { twinOf } from './testing/twin-of.js';
 
 const dcs = (...lines: string[]): string => `bootstrap:\n  dcs:\n${lines.map((line) => `    ${line}\n`).join('')}`;

@@ -145,7 +145,7 @@ export function predictionInput(
   const cause = injections.find(({ effective }) => effective?.id === T0?.event);
   const site = siteOf(nodes, cause?.node);
   // From the request on: the leader stops answering before the fault is known to be in force.
-  const upBeforeMs = injections.find(({ effective }) => effective?.id === T0?.event)?.beganMs ?? T0?.atMs ?? 0;
+  const upBeforeMs = cause?.beganMs ?? T0?.atMs ?? 0;
   const reset = cause && resetDuring(facts, cause);
   const ofDcs = injections.findLast((one) => hitsDcsLeader(one) && one.beganMs < (T3?.atMs ?? Infinity));
   return {
