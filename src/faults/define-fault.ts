@@ -54,7 +54,7 @@ export interface TargetSituation {
   role: NodeRole | undefined;
   settings: StackSettings;
   /** How to reach supervisors. Nothing is known of those in a project that is not ours. */
-  topology: Pick<Cluster['topology'], 'supervisor' | 'proxySupervisor' | 'disks' | 'tls' | 'hasNodeClocks'>;
+  topology: Pick<Cluster['topology'], 'supervisor' | 'proxySupervisor' | 'disks' | 'tls'>;
 }
 
 /** A message "expected …, got …" about one key of the step. */

@@ -76,7 +76,7 @@ it('has http-check connect ask the REST API of the stack', async () => {
   const check = 'option httpchk\nhttp-check connect port 8443 ssl\nhttp-check send meth GET uri /primary';
   const { text, listed } = await importTexts({ haproxy: listen('w', 6000, check, 'check verify none') });
   expect(text).toContain(' http-check connect port 8008\n');
-  expect(listed).toMatch(/h.cfg:4 port 8443 changed.*\nh.cfg:4 ssl left out/);
+  expect(listed).toMatch(/h.cfg:4 port 8443 changed.*\nh.cfg:4 ssl changed/);
 });
 
 it('lists an agent as a difference that counts, without its address or what it is sent', async () => {

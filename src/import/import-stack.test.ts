@@ -93,7 +93,7 @@ describe('a haproxy.cfg of the user', () => {
       expect.arrayContaining(unlisted),
     );
     expect(haproxy).not.toMatch(/#|\n\n\n/);
-    expect(haproxy).not.toMatch(/10\.\d+\.\d+\.\d+|172\.18|hunter2|\.internal|ssl/);
+    expect(haproxy).not.toMatch(/10\.\d+\.\d+\.\d+|172\.18|hunter2|\.internal|(?<!check-)ssl/);
     expect(JSON.stringify(changes)).not.toContain('hunter2');
   });
 

@@ -26,7 +26,7 @@ it.each([
   ['tls: [etcd]', EXPIRY, /a.yaml:4:\d+: expected a node with TLS/],
   ['tls: [rest]', `${EXPIRY}, certificate: postgresql`, /expected rest for leader/],
   ['suite: bullseye', EXPIRY, /expected Patroni 2.1.0 or newer/],
-  ['clock: false', JUMP, /stack.clock: true/],
+  ['clock: false', JUMP, /expected stack.clock for clock-jump/],
   ['', JUMP.replace('leader', 'etcd1'), /for clock-jump, got etcd1/],
   ['', JUMP.replace('min', ''), /a.yaml:4:\d+: expected whole seconds/],
 ])('refuses {%s} with {%s}', async (stack, step, message) => {

@@ -57,7 +57,7 @@ async function notesAt(url: string): Promise<string[]> {
 }
 
 it.each([
-  ['etcd', 400, 'etcdserver: user name is empty', /user name is empty.*no login/],
+  ['etcd', 400, 'etcdserver: user name is empty', /user name is empty.*PATRONI_ETCD3_USERNAME/],
   ['consul', 403, 'Permission denied\n', /403: Permission denied\).*token/],
   ['consul', 404, '', /`namespace`, a Citus group, or an ACL/],
   ['zookeeper', 400, '', /cannot read the DCS .*TLS/],

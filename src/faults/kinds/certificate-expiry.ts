@@ -49,7 +49,7 @@ export const certificateExpiry = defineFault({
     failureMode: notPredicted,
   }),
   problems: ({ certificate, target }, { role, topology, settings: { packages } }) => {
-    if (role === undefined) return [];
+    if (role === undefined || !topology.tls) return [];
     const own = chosen('all', role, topology.tls);
     if (own.length === 0) return [{ key: 'target', message: `expected a node with TLS (stack.tls), got ${target}` }];
     const parts = chosen(certificate, role, own);

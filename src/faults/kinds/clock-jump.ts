@@ -52,15 +52,6 @@ export const clockJump = defineFault({
     answer: null,
     failureMode: notPredicted,
   }),
-  problems: (_step, { topology }) =>
-    topology.hasNodeClocks
-      ? []
-      : [
-          {
-            key: 'fault',
-            message: "expected nodes with clocks of their own (stack.clock: true), got the host's clock",
-          },
-        ],
   prepare: (nodes, { by }, context) => nodes.map((node) => moveClock(node, by, context)),
 });
 
