@@ -16,7 +16,8 @@ const resultOf = (name: string) => JSON.parse(readFileSync(latest(name, 'run.jso
 const ENDINGS = `
 import { startCluster } from 'patroni-chaos';
 import { clusterFixture } from 'patroni-chaos/vitest';
-import { beforeEach, describe, test } from 'vitest';
+import { Client } from 'pg';
+import { beforeEach, describe, expect, test } from 'vitest';
 const stack = { topology: 'minimal' };
 const on = (name, options) => test.extend({ cluster: clusterFixture({ name, stack, ...options }) });
 const pause = { fault: 'pause', target: 'any-replica' };
@@ -30,7 +31,16 @@ describe('with a fault in force', () => {
   on('hangs')('hangs', { timeout: 1000 }, ({ cluster }) => cluster.step({ wait: '10min' }));
 });
 on('early')('early', { timeout: 5000 }, ({ cluster }) => cluster.step({ wait: '10min' }));
-on('violated', { expect: { lostWrites: 7 } })('violated', ({ cluster }) => cluster.heal());
+on('violated', { stack: { ...stack, tls: ['postgresql'] }, data: 'shop.sql' })('violated', async ({ cluster }) => {
+  for (const url of [cluster.connectionString, cluster.nodes[cluster.leader()]]) {
+    const client = new Client(url);
+    await client.connect();
+    const { rows } = await client.query('SELECT item, ssl FROM stock, pg_stat_ssl WHERE pid = pg_backend_pid()');
+    await client.end();
+    expect(rows).toEqual([{ item: 'book', ssl: true }]);
+  }
+  await expect(cluster.step({ sql: 'SELECT 1 / 0' })).rejects.toThrow(/division by zero/);
+});
 test('disposed', async () => {
   await using cluster = await startCluster({ name: 'disposed', stack });
   await cluster.inject(pause);
@@ -41,6 +51,7 @@ beforeAll(async () => {
   await installPacked(project, 'vitest@4.1', 'typescript@5.9', 'pg@8', '@types/pg@8', '@types/node@20');
   for (const { name, text } of readmeExamples()) writeFileSync(join(project, name), text);
   writeFileSync(join(project, 'endings.test.ts'), ENDINGS);
+  writeFileSync(join(project, 'shop.sql'), "CREATE TABLE stock AS SELECT 'book' AS item;");
   const strict = ['--strict', '--module', 'nodenext', '--target', 'es2023', '--skipLibCheck', '--outDir', 'built'];
   const compiled = await npx('tsc', ...strict, 'orders.test.ts', 'twin.ts');
   expect(compiled.exitCode, compiled.all).toBe(0);

@@ -67,6 +67,13 @@ it("stores the caller's time between steps without waiting for it again, and no 
   });
 });
 
+it('gives each heal its own step, since the run numbers steps by identity', async () => {
+  const { queue, ended } = await startQueue();
+  await Promise.all([queue.add(KILL), queue.healAll(), queue.add(KILL)]);
+  queue.close();
+  expect(new Set((await ended).taken).size).toBe(4);
+});
+
 it.for([
   [{ fault: 'kil', target: 'leader' }, /did you mean kill/],
   [{ fault: 'kill', target: 'patroni9' }, /got patroni9/],
@@ -74,6 +81,7 @@ it.for([
   [{ wait: 'until-recovered' }, /expected a heal of step 1/],
   [{ heal: 'other' }, /got other/],
   [KILL, /faulted again/],
+  [{ fault: 'watchdog-missing', target: 'any-replica' }, /started with watchdog: /],
   ['kill', /expected a step/],
   [undefined, /expected a step/],
 ] as const)('refuses %j after a kill, and goes on', async ([step, message]) => {

@@ -17,7 +17,6 @@ interface Request {
   reject: (error: unknown) => void;
 }
 
-const HEAL_ALL = { heal: 'all' };
 const waitOf = (seconds: number): Step => ({ wait: new Duration(seconds * 1000, `${seconds}s`) });
 
 /** Hands the caller's steps to a run, and stores each in the run's scenario before it begins. */
@@ -45,7 +44,8 @@ export class StepQueue implements AsyncIterable<Step> {
   /** Unlike the step `heal: all`, it is no mistake when nothing is in force. */
   healAll(): Promise<HistoryEvent[]> {
     const { scenario } = this.run.options;
-    return this.request(() => (issuesOfNext(HEAL_ALL, scenario, this.context).length === 0 ? HEAL_ALL : null));
+    const step = { heal: 'all' };
+    return this.request(() => (issuesOfNext(step, scenario, this.context).length === 0 ? step : null));
   }
 
   /** Lets the run go on to its end, after the steps that are queued and a heal. */
