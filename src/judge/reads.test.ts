@@ -20,8 +20,8 @@ it('a read is as stale as the first acknowledged write that it did not see', () 
 it('an outage in which nothing was written makes no read stale', () => {
   expect(counts(188).maxStalenessMs).toBe(5998 - 5000);
 });
-it('counts which nodes answered, and knows nothing of staleness without a row', () => {
-  expect(counts(null)).toEqual({ attempted: 1, succeeded: 1, byNode: { patroni2: 1 }, maxStalenessMs: null });
+it('counts which nodes answered, and takes an empty table as stale since the first write', () => {
+  expect(counts(null)).toEqual({ attempted: 1, succeeded: 1, byNode: { patroni2: 1 }, maxStalenessMs: 5998 - 100 });
 });
 it('leaves out the reads that the harness itself called off', () => {
   const reads = history().start().reads({ from: 100, to: 200 }).failedReads({ from: 200, to: 300 }).events();

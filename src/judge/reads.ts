@@ -35,10 +35,10 @@ export function readCountsOf(facts: Facts): RunResult['reads'] {
   return { attempted: countAttempts(facts.reads), succeeded, byNode, maxStalenessMs };
 }
 
-/** The staleness of a read in ms; null where it saw no row. */
+/** The staleness of a read in ms; null where it is not recorded. One that saw an empty table has missed every write. */
 export function stalenessOf(read: Read, { acks }: Pick<Facts, 'acks'>): number | null {
-  if (typeof read.newestSentMs !== 'number') return null;
-  return Math.max(0, read.startMs - firstUnseenMs(acks, read.newestSentMs));
+  if (read.newestSentMs === undefined) return null;
+  return Math.max(0, read.startMs - firstUnseenMs(acks, read.newestSentMs ?? -Infinity));
 }
 
 /**

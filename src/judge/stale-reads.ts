@@ -8,7 +8,7 @@ import { lastBefore } from './sorted.js';
 export interface StaleReads {
   /** The reads of the load that missed a write which had been acknowledged for more than STALE_MS. */
   reads: Read[];
-  /** The worst staleness of any read; null: no read saw a row. */
+  /** The worst staleness of any read; null: no read tells. */
   worstMs: number | null;
   worstNode?: string | undefined;
 }
