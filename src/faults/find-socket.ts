@@ -4,8 +4,9 @@
  */
 export const FIND_SOCKET = `
 for process in /proc/[0-9]*; do
+  read -r postmaster 2>/dev/null < $process/cwd/postmaster.pid || continue
+  [ "/proc/$postmaster" = $process ] || continue
   data=$(readlink $process/cwd) || continue
-  [ "$(sed -n 1p "$data/postmaster.pid" 2>/dev/null)" = "\${process#/proc/}" ] || continue
   PGPORT=$(sed -n 4p "$data/postmaster.pid")
   PGHOST=$(cd "$data" && cd "$(sed -n 5p postmaster.pid)" && pwd)
   export PGPORT PGHOST
