@@ -50,7 +50,7 @@ describe('a setting without effect', () => {
     ['patroni: { use_pg_rewind: false }', 'belongs below stack.patroni.postgresql'],
     ['patroni: { watchdog: { mode: required } }', 'write stack.watchdog'],
     ['patroni: { standby_cluster: { port: 1 } }', 'the topology standby-cluster has'],
-    ['postgresql: { recovery_min_apply_delay: 1h }', 'stack.local.NODE.recovery_conf'],
+    ['patroni: { recovery_min_apply_delay: 1h }', 'stack.local.NODE.recovery_conf'],
   ])('is a warning at its line: %s', async (line, warning) => {
     const { exitCode, stdout } = await validate(
       `name: a\ntitle: A\nexpect: { leader: any, writeOutage: any }\nstack:\n  ${line}\n`,

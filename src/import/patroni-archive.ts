@@ -33,7 +33,9 @@ function useOfNode(dynamic: Mapping, own: Mapping): ImportedArchive | undefined 
   if (parseBoolean(mode) === false) return undefined;
   const archives = scalarText(mode) !== '' && (doesSomething(command) || doesSomething(library));
   // These two also give away an archive that is set up in a postgresql.conf.
-  const restoreWal = doesSomething(inLowerCase(section['recovery_conf'])['restore_command']);
+  const restoreWal = doesSomething(
+    parameters['restore_command'] ?? inLowerCase(section['recovery_conf'])['restore_command'],
+  );
   const [first = 'basebackup'] = listOf(section['create_replica_methods'] ?? section['create_replica_method']);
   const method = `${first} ${scalarText(valueAt(section, [first, 'command']))}`;
   const isTool = ARCHIVE_TOOL.test(method);

@@ -1,5 +1,5 @@
 import { parameterNames } from '../components/patroni/parameter-names.js';
-import { acceptedParameters, type Level } from '../components/patroni/parameters.js';
+import { acceptedParameters, RECOVERY_PARAMETER, type Level } from '../components/patroni/parameters.js';
 import { parseBoolean, scalarText } from '../components/patroni/values.js';
 import type { PassThroughSettings } from '../components/settings.js';
 import { ARCHIVE, leftOut, OFF, reasonAgainstParameter, routine } from './patroni-rules.js';
@@ -28,6 +28,7 @@ export function takeParameters(section: Section, level: Level, twin: Twin): Para
   const taken: Parameters = {};
   for (const key of section.keys.filter((one) => section.values[one] !== null)) {
     const name = key.toLowerCase();
+    if (RECOVERY_PARAMETER.test(name)) continue;
     const value = accepted[name];
     const against = reasonAgainstParameter(name);
     if (against === ARCHIVE && twin.archive && !isOff(name, value)) {

@@ -1,6 +1,6 @@
 import { REWIND_SWITCHES } from '../components/patroni/dynamic-config.js';
 import { legacyRewind, listOf } from '../components/patroni/node-config.js';
-import type { Level } from '../components/patroni/parameters.js';
+import { RECOVERY_PARAMETER, type Level } from '../components/patroni/parameters.js';
 import { isTruthy, parseBoolean, parseInteger, scalarText, sectionOf } from '../components/patroni/values.js';
 import type { LocalSection } from '../components/settings.js';
 import { takeParameters, type Twin } from './patroni-parameters.js';
@@ -11,9 +11,15 @@ import { BY_PGBACKREST } from './patroni-archive.js';
 /** What the twin takes from a section `postgresql:`, but for `use_slots` and `basebackup`. */
 export function takePostgresql(section: Section, level: Level, twin: Twin): LocalSection {
   const taken: LocalSection = {};
+  const recovery = Object.keys(sectionOf(section.values['parameters'])).filter((key) =>
+    RECOVERY_PARAMETER.test(key.toLowerCase()),
+  );
+  if (recovery.length > 0) taken.recovery_conf = takeRecovery(section.section('parameters'), twin, recovery);
   for (const key of section.keys) {
     if (key === 'basebackup' || (key === 'use_slots' && level === 'dynamic')) continue;
     if (key === 'parameters') taken.parameters = takeParameters(section.section(key), level, twin);
+    else if (key === 'recovery_conf' && recovery.length > 0)
+      section.note(key, leftOut('Patroni replaces it by the recovery parameters below parameters:'));
     else if (key === 'recovery_conf') taken.recovery_conf = takeRecovery(section.section(key), twin);
     else if (key === 'pg_ctl_timeout') taken[key] = parseInteger(section.take(key)) ?? 60;
     else if (REWIND_SWITCHES.some((name) => name === key)) taken[key] = takeSwitch(section, key);
@@ -42,9 +48,9 @@ function reasonAgainst(key: string, value: unknown): Reason {
   return 'command' in sectionOf(value) ? HOST : reasonFor(`postgresql.${key}`);
 }
 
-function takeRecovery(section: Section, { archive }: Twin): Record<string, string> {
+function takeRecovery(section: Section, { archive }: Twin, keys = section.keys): Record<string, string> {
   const taken: Record<string, string> = {};
-  for (const key of section.keys.filter((one) => scalarText(section.values[one]) !== '')) {
+  for (const key of keys.filter((one) => scalarText(section.values[one]) !== '')) {
     const name = key.toLowerCase();
     if (name === 'recovery_min_apply_delay') {
       taken[name] = scalarText(section.take(key));

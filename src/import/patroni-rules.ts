@@ -1,4 +1,3 @@
-import { RECOVERY_PARAMETER } from '../components/patroni/parameters.js';
 import type { Reason } from './section.js';
 
 /** The reasons against carrying a setting over. Only one that is named here can be routine. */
@@ -39,7 +38,6 @@ export function reasonFor(path: string): Reason {
 
 const PARAMETERS: Rules = [
   [/^(listen_addresses|port|cluster_name|hot_standby)$/, routine('Patroni sets it')],
-  [RECOVERY_PARAMETER, leftOut('Patroni ignores recovery parameters below parameters:, and reads recovery_conf:')],
   [/^include(_dir|_if_exists)?$/, HOST],
   [/^archive_(mode|command|library)$/, ARCHIVE],
   [/^(pg_stat_statements|auto_explain)\./, routine('statistics of an extension')],

@@ -90,13 +90,16 @@ describe('the twin', () => {
       sync_replication_slots: 'on',
       synchronous_standby_names: '*',
     });
-    expect(listed).toContain('recovery_min_apply_delay left out: Patroni ignores recovery parameters');
+    expect(listed).toContain('kept, but lifted after the faults');
     expect(listed).toContain('old_snapshot_threshold left out: PostgreSQL 17 has no such parameter');
   });
 
-  it("has no delay that stands among a node's parameters", async () => {
+  it("has a delay that stands among a node's parameters", async () => {
     const { stack } = await twinOf('name: a\npostgresql: { parameters: { recovery_min_apply_delay: 1h } }');
-    expect([stack.postgresql, stack.local]).toEqual([{ max_connections: 100 }, undefined]);
+    expect([stack.postgresql, stack.local]).toEqual([
+      { max_connections: 100 },
+      { patroni1: { recovery_conf: { recovery_min_apply_delay: '1h' } } },
+    ]);
   });
 
   it('does not count a proxy as the members of etcd', async () => {

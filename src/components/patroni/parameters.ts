@@ -39,7 +39,7 @@ export const DEFAULT_PARAMETERS: Mapping = Object.fromEntries(
   [...CLUSTER_WIDE].flatMap(([name, [, unset]]) => (unset === undefined ? [] : [[name, unset]])),
 );
 
-/** Patroni reads these below `recovery_conf`, and drops them below `parameters`. */
+/** Patroni reads these below `recovery_conf`. Any below `parameters` replace that section (postgresql/config.py). */
 export const RECOVERY_PARAMETER =
   /^(archive_cleanup_command|primary_(conninfo|slot_name)|(promote_)?trigger_file|recovery_(end_command|min_apply_delay|target\w*)|restore_command|standby_mode)$/;
 

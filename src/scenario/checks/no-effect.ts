@@ -112,7 +112,7 @@ function parameterProblem(level: Level): Check {
     const name = key.toLowerCase();
     if (!(name in acceptedParameters({ [key]: value }, level)))
       return level === 'local' ? misplaced(key) : 'has no effect: Patroni refuses this value, and uses its default';
-    if (PARAMETERS.includes(name) || name.includes('.')) return undefined;
+    if (PARAMETERS.includes(name) || RECOVERY_PARAMETER.test(name) || name.includes('.')) return undefined;
     return misplaced(key) ?? unknown(key, 'PostgreSQL', PARAMETERS);
   };
 }
