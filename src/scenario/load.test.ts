@@ -171,14 +171,17 @@ expect:
     ],
     [
       '{ heel: all }',
-      '3: expected a step with one of the keys fault, heal, wait or parallel, got heel: did you mean heal?',
+      '3: expected a step with one of the keys fault, heal, wait, parallel, sql, exec, configure, surge or waitForLog, got heel: did you mean heal?',
     ],
     [
       '{ fault: stop, target: leader, grace: 5, heal: all }',
-      '3: expected a step with one of the keys fault, heal, wait or parallel, got fault and heal: each is a step ' +
+      '3: expected a step with one of the keys fault, heal, wait, parallel, sql, exec, configure, surge or waitForLog, got fault and heal: each is a step ' +
         'of its own',
     ],
-    ['heal', '3: expected a step with one of the keys fault, heal, wait or parallel, got "heal"'],
+    [
+      'heal',
+      '3: expected a step with one of the keys fault, heal, wait, parallel, sql, exec, configure, surge or waitForLog, got "heal"',
+    ],
     [
       '{ fault: kill }',
       '3: expected the key target: a role (leader, old-leader, any-replica, all-replicas, sync-standby, ' +

@@ -32,13 +32,13 @@ export function explain(issues: readonly Issue[], source: YamlSource, options: E
   const explained = new Set<string>();
   return issues.flatMap((issue) => {
     const variant = variantAbove(issue, source, options);
-    if (!variant) return explainOne(issue, [], source, options);
+    if (!variant) return explainOne(issue, [], source, { schema: options.schema, depth: 0 });
     const { path, branch } = variant;
     if (explained.has(path.join('.'))) return [];
     explained.add(path.join('.'));
     if ('expected' in branch) return [{ ...source.at(path), message: branch.expected }];
     const inner = branch.schema.safeParse(source.get(path)).error?.issues ?? [];
-    return inner.flatMap((each) => explainOne(each, path, source, options));
+    return inner.flatMap((each) => explainOne(each, path, source, { schema: branch.schema, depth: path.length }));
   });
 }
 
@@ -53,11 +53,17 @@ function variantAbove(issue: Issue, source: YamlSource, { variantOf: variant }: 
   return undefined;
 }
 
-function explainOne(issue: Issue, above: Path, source: YamlSource, options: ExplainOptions): Problem[] {
+/** `options.schema` is that of the value `options.depth` keys below the root. */
+function explainOne(
+  issue: Issue,
+  above: Path,
+  source: YamlSource,
+  options: { schema: z.ZodType; depth: number },
+): Problem[] {
   const path = [...above, ...plain(issue.path)];
   const value = source.get(path);
   if (issue.code === 'unrecognized_keys') {
-    const known = knownKeys(options.schema, path, value);
+    const known = knownKeys(options.schema, path.slice(options.depth), value);
     return issue.keys.map((key) => ({ ...source.atKey([...path, key]), message: unknownKey(key, known) }));
   }
   const branch = issue.code === 'invalid_union' ? enteredBranch(issue, value) : undefined;
