@@ -38,7 +38,9 @@ const CRASH_RECOVERY_MS = 3000;
  * setting, it contains a constant, and its rule says so. Sources: docs/dynamic_configuration.rst of Patroni; Pigsty's
  * model of a dead node.
  */
-export function predict(input: PredictionInput): Predictions {
+export function predict(given: PredictionInput): Predictions {
+  // Whatever Patroni was doing, a leader that its watchdog has reset is gone.
+  const input: PredictionInput = given.resetMs === undefined ? given : { ...given, mode: 'gone' };
   return withRecoveryWork(fromSettings(input), input.work);
 }
 

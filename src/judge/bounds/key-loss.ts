@@ -32,11 +32,9 @@ const FAILED_START_MS = 1000;
  * and the timing of the DCS (components/dcs.ts).
  */
 export function keyLossOf(input: PredictionInput): KeyLoss {
-  // Whatever Patroni was doing: writes end with the reset at the latest, and the key is left to expire.
-  if (input.resetMs !== undefined) return expiry(input, { minMs: 0, maxMs: input.resetMs });
   switch (input.mode) {
     case 'gone':
-      return expiry(input, { minMs: 0, maxMs: 0 });
+      return expiry(input, { minMs: 0, maxMs: input.resetMs ?? 0 });
     case 'isolated':
       return clientsReachNodes(input) ? expiryAfterDemotion(input) : expiry(input, { minMs: 0, maxMs: 0 });
     case 'frozen':

@@ -71,7 +71,7 @@ function electionOf(input: PredictionInput): Bound {
   });
   const pausesMs = (WRITING_ROUNDS - 1) * loopWaitMs;
   const pauses = `with ${cycle} between them (the old leader's WAL goes on; no rule bounds their number)`;
-  switch (input.resetMs === undefined ? input.mode : 'gone') {
+  switch (input.mode) {
     case 'gone':
     case 'isolated':
       return upTo(DEAD_PEER_MS, "2 s for the dead leader's REST API (hard-coded)");
