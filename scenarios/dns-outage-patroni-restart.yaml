@@ -13,6 +13,7 @@ tags: [leader, network, process, failover, hazard]
 hazard: >
   A restart of Patroni during an outage of DNS orphans a primary that still takes writes. Write addresses, or names
   from /etc/hosts, into etcd3.hosts; a watchdog (watchdog.mode required) resets the node before the key expires.
+  Try it with stack.watchdog.
 stack: { topology: haproxy, profile: fast }
 steps:
   - fault: dns-outage

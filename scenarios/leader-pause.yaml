@@ -11,7 +11,8 @@ reference: patroni#2787
 hazard: >
   What clients had sent to the leader before it froze it carries out and acknowledges when it goes on, on the old
   timeline: those writes are lost with the rewind. A watchdog closes this where it runs on while the host hangs. That of
-  a virtual machine may stand still with it, so such a machine has to be fenced from outside.
+  a virtual machine may stand still with it, so such a machine has to be fenced from outside. The emulated one
+  (stack.watchdog) stands still too.
 tags: [leader, failover, hazard]
 stack: { topology: haproxy, profile: fast }
 steps:

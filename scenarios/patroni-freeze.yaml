@@ -11,7 +11,7 @@ reference: Patroni's features/frozen_patroni.feature
 tags: [leader, process, failover, hazard]
 hazard: >
   A frozen Patroni cannot demote its PostgreSQL, which takes writes beside the new primary; a watchdog
-  (watchdog.mode required) resets the node before the key expires.
+  (watchdog.mode required) resets the node before the key expires (watchdog-patroni-freeze).
 stack: { topology: haproxy, profile: fast }
 steps:
   - fault: process

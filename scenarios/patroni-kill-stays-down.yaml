@@ -12,7 +12,7 @@ reference: Patroni's docs/watchdog.rst
 tags: [leader, process, failover, hazard]
 hazard: >
   An orphaned primary takes writes beside the new one until Patroni is back; a watchdog (watchdog.mode required)
-  resets the node before the key expires.
+  resets the node before the key expires, if safety_margin exceeds loop_wait. Try it with stack.watchdog.
 stack: { topology: haproxy, profile: fast }
 steps:
   - fault: process
