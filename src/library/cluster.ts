@@ -13,6 +13,8 @@ export interface ClusterOptions
   extends RunScenarioOptions, Partial<Omit<ScenarioInput, 'stack' | 'steps' | 'rounds' | 'expect'>> {
   /** A scenario's `stack`, or the path of a stack file such as the twin that `patroni-chaos import` writes. */
   stack?: string | ScenarioInput['stack'];
+  /** In the place of the stack's `data`: a size such as `1GB`, SQL files or a pg_dump archive. */
+  data?: string | readonly string[] | undefined;
   /** By default any leader and any outage pass, and only the loss that the replication mode allows. */
   expect?: Partial<ScenarioInput['expect']> | undefined;
 }
@@ -48,7 +50,7 @@ export interface TestCluster extends ConnectionStrings, AsyncDisposable {
   readonly heal: (id?: string) => Promise<void>;
   /** Resolves when one node takes writes and all others stream from it. @throws EnvironmentError `WAIT_TIMEOUT` */
   readonly waitForRecovery: () => Promise<void>;
-  /** Runs any step of a scenario. */
+  /** Runs any step of a scenario. @throws ChaosError `STEP_MISSED` if its outcome is not the expected one. */
   readonly step: (step: StepInput) => Promise<void>;
   /**
    * Heals, waits for the recovery, removes the cluster and judges the run. A violated expectation is a verdict.

@@ -10,6 +10,7 @@ it.for([
   [{ steps: [] }, /no steps or rounds/],
   [{ stack: 'missing.yaml' }, /missing\.yaml/],
   [{ stack: { topology: 'haprox' } }, /got haprox/],
+  [{ data: 'missing.sql' }, /missing\.sql, which is not there/],
   [{ profile: 'quick' }, /quick/],
   [{ expect: { leader: 'moves' } }, /got "moves"/],
   [{ seed: 1, expect: { leader: 'changes' } }, /interrupted by its caller/],
@@ -28,12 +29,15 @@ it('writes URLs for proxies, lists of hosts and nodes', () => {
       readOnly: { ...list, isBalanced: true },
     },
   ];
-  const urls = connectionStringsOf({
-    readWrite: proxy,
-    readOnly: proxy,
-    routes,
-    direct: { a: node },
-  } as unknown as Targets);
+  const urls = connectionStringsOf(
+    {
+      readWrite: proxy,
+      readOnly: proxy,
+      routes,
+      direct: { a: node },
+    } as unknown as Targets,
+    '.',
+  );
   const { host, port, user, password, database } = new Client(urls.connectionString);
   expect({ host, port, user, password, database }).toEqual(node);
   expect(urls.nodes).toEqual({ a: urls.connectionString });

@@ -1,4 +1,4 @@
-import { EnvironmentError, InterruptedError, UsageError } from '../core/errors.js';
+import { ChaosError, EnvironmentError, ExitCode, InterruptedError, UsageError } from '../core/errors.js';
 import { formatDuration } from '../core/units.js';
 import type { HistoryEvent } from '../history/events.js';
 import type { RunState } from '../run/run-state.js';
@@ -29,7 +29,7 @@ interface WaitingRun {
  */
 export async function startCluster(options: ClusterOptions = {}): Promise<TestCluster> {
   const scenario = await clusterScenario(options);
-  const profile = await loadProfile(options.profile ?? scenario.stack.profile);
+  const profile = await loadProfile(scenario.stack.profile);
   const context = { topology: await topologyOf(scenario.stack), profile };
   return new Promise((resolve, reject) => {
     const running = prepareAndRun(
@@ -95,8 +95,16 @@ function throwEnded({ failure }: RunOutcome): never {
   throw failure ?? new UsageError('the cluster is gone: finish() was called before', { code: 'CLUSTER_FINISHED' });
 }
 
-/** A scenario leaves a wait in vain to the judge. The caller's next line relies on the state, so here it throws. */
+/** A scenario leaves a missed outcome to the judge. The caller's next line relies on it, so here it also throws. */
 function requireReached(events: HistoryEvent[]): HistoryEvent[] {
+  const stages = events.filter((event) => event.kind === 'step');
+  // An earlier step in the background may have ended meanwhile.
+  const own = new Set(stages.filter(({ stage }) => stage === 'began').map(({ action }) => action));
+  const wrong = stages.find((stage) => own.has(stage.action) && stage.missed !== undefined);
+  if (wrong) {
+    const message = `${wrong.label}: expected ${wrong.missed}, got ${wrong.outcome}`;
+    throw new ChaosError(message, { code: 'STEP_MISSED', exitCode: ExitCode.violated });
+  }
   const missed = events.filter((event) => event.kind === 'waited').find(({ reached }) => !reached);
   if (!missed) return events;
   const message = `waited ${formatDuration(missed.t - missed.fromMs)} for "${missed.what}", last saw: ${missed.saw}`;
