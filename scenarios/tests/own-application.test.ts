@@ -31,7 +31,7 @@ describe('with a fault in force', () => {
   on('hangs')('hangs', { timeout: 1000 }, ({ cluster }) => cluster.step({ wait: '10min' }));
 });
 on('early')('early', { timeout: 5000 }, ({ cluster }) => cluster.step({ wait: '10min' }));
-on('violated', { stack: { ...stack, tls: ['postgresql'] }, data: 'shop.sql' })('violated', async ({ cluster }) => {
+on('violated', { stack: { tls: ['postgresql'] }, data: 'shop.sql' })('violated', async ({ cluster }) => {
   for (const url of [cluster.connectionString, cluster.nodes[cluster.leader()]]) {
     const client = new Client(url);
     await client.connect();

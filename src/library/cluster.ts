@@ -10,18 +10,22 @@ export type FaultInput = Extract<StepInput, { fault: string }>;
 
 /** The keys of a scenario without its steps, and the options of a run. */
 export interface ClusterOptions
-  extends RunScenarioOptions, Partial<Omit<ScenarioInput, 'stack' | 'steps' | 'rounds' | 'expect'>> {
+  extends
+    Omit<RunScenarioOptions, 'clients'>,
+    Partial<Omit<ScenarioInput, 'stack' | 'steps' | 'rounds' | 'expect' | 'clients' | 'clientsOption'>> {
   /** A scenario's `stack`, or the path of a stack file such as the twin that `patroni-chaos import` writes. */
   stack?: string | ScenarioInput['stack'];
   /** In the place of the stack's `data`: a size such as `1GB`, SQL files or a pg_dump archive. */
   data?: string | readonly string[] | undefined;
+  /** Real drivers in the same run: a scenario's `clients`, or what `--clients` takes. */
+  clients?: string | Exclude<ScenarioInput['clients'], string>;
   /** By default any leader and any outage pass, and only the loss that the replication mode allows. */
   expect?: Partial<ScenarioInput['expect']> | undefined;
 }
 
 /** URLs in libpq's form, with the password of the application's user, who owns the database. */
 export interface ConnectionStrings {
-  /** Leads to the leader, also after a failover. */
+  /** Leads to the leader, also after a failover. Without a proxy it lists the hosts, which `pg` cannot read. */
   readonly connectionString: string;
   readonly readOnlyConnectionString: string;
 }

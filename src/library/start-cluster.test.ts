@@ -11,6 +11,8 @@ it.for([
   [{ stack: 'missing.yaml' }, /missing\.yaml/],
   [{ stack: { topology: 'haprox' } }, /got haprox/],
   [{ data: 'missing.sql' }, /missing\.sql, which is not there/],
+  [{ clients: 'cobol' }, /cobol/],
+  [{ clients: ['cobol'] }, /cobol/],
   [{ profile: 'quick' }, /quick/],
   [{ expect: { leader: 'moves' } }, /got "moves"/],
   [{ seed: 1, expect: { leader: 'changes' } }, /interrupted by its caller/],

@@ -21,7 +21,7 @@ export function readmeExamples(): Example[] {
 
 /** Their YAML examples that are whole scenarios. */
 export function readmeScenarios(): string[] {
-  return blocks('yaml', ['docs/scenarios.md']).filter((text) => /^expect:/m.test(text));
+  return blocks('yaml', ['docs/scenarios.md']).filter((text) => /^name:/m.test(text));
 }
 
 function blocks(language: string, pages: readonly string[]): string[] {

@@ -18,7 +18,7 @@ export interface LoadedStack extends ReadyStack {
 }
 
 /** In the order of a run. A hook that throws ends the run, so whatever a part starts belongs into `run.cleanup`. */
-export interface PartHooks {
+interface PartHooks {
   /** Nothing has been started: the place to refuse or skip the run. */
   beforeStack?: () => Promise<void> | void;
   /** Nothing observes the cluster yet, and there is no load. */
