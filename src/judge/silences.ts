@@ -5,6 +5,7 @@ import type { Facts } from './facts.js';
 import { hits, type Injection } from './injections.js';
 import { heldTheKey } from './leader.js';
 import type { Interval } from './run-result.js';
+import { rebootsOf } from './watchdog.js';
 
 /** A time in which the probe of a node got no answer: from its last answer to the next. */
 export interface Silence extends Interval {
@@ -20,7 +21,7 @@ export interface Silence extends Interval {
  */
 export function silencesOf(facts: Facts, injections: readonly Injection[]): Silence[] {
   return [...facts.probesByNode].flatMap(([node, probes]) =>
-    unexplained(node, probes, injections, shutdownsOf(node, facts)).filter(
+    unexplained(node, probes, injections, [...shutdownsOf(node, facts), ...rebootsOf(node, facts)]).filter(
       (silence) => !heldTheKey(facts.leaderKeys, node, silence),
     ),
   );

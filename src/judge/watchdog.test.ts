@@ -40,3 +40,12 @@ it('passes a hazard that the watchdog has closed, and excuses no stale write', (
   expect(checkOf('stale-writes', hazard, withReset(leaderKill())).verdict).toBe('pass');
   expect(checkOf('stale-writes', FROZEN_SCENARIO, withReset(frozenLeader())).reason).toContain('reset it too late');
 });
+
+it('suspects no second primary in a node that is silent after its reset', () => {
+  const silent = (): HistoryBuilder =>
+    frozenLeader()
+      .without((event) => event.kind === 'probe' && event.target === 'patroni1' && event.t > AT.keyGone)
+      .probes('patroni1', { from: AT.keyGone, to: AT.keyGone + 5000 }, { outcome: 'rejected', code: 'TIMEOUT' });
+  expect(checkOf('observation', FROZEN_SCENARIO, silent()).verdict).toBe('inconclusive');
+  expect(checkOf('observation', FROZEN_SCENARIO, withReset(silent())).verdict).toBe('pass');
+});

@@ -3,10 +3,22 @@ import type { LogLine } from '../history/events.js';
 import type { Facts } from './facts.js';
 import type { Injection } from './injections.js';
 import { streamsAgain } from './streaming.js';
+import type { Interval } from './run-result.js';
 
 /** The moments at which an emulated watchdog killed all programs of its node. */
 export function resetsOf({ logs }: Pick<Facts, 'logs'>): LogLine[] {
   return logs.filter(({ tag }) => tag === 'watchdog-reset');
+}
+
+function bootAfter({ logs }: Facts, reset: LogLine): LogLine | undefined {
+  return logs.find(({ tag, node, t }) => tag === 'watchdog-boot' && node === reset.node && t > reset.t);
+}
+
+/** The times from a reset of the node to the end of its boot, in which it cannot take a write. */
+export function rebootsOf(node: string, facts: Facts): Interval[] {
+  return resetsOf(facts)
+    .filter((reset) => reset.node === node)
+    .map((reset) => ({ fromMs: reset.t, toMs: bootAfter(facts, reset)?.t ?? facts.endMs }));
 }
 
 /** A device that was paused with its node fires just after the heal. */
@@ -26,7 +38,7 @@ export function healedByBoot(facts: Facts, injection: Injection): Injection {
   const { node, healed } = injection;
   const reset = resetDuring(facts, injection);
   if (!reset || !healed) return injection;
-  const boot = facts.logs.find((log) => log.tag === 'watchdog-boot' && log.node === node && log.t > reset.t);
+  const boot = bootAfter(facts, reset);
   if (!boot) return injection;
   const isKeptOut = boot.t < healed.t && (streamsAgain(facts, node, boot.t, null)?.atMs ?? Infinity) > healed.t;
   return isKeptOut ? injection : { ...injection, healing: null, healed: { ...healed, t: boot.t } };
