@@ -5,10 +5,11 @@ act: >
   Repair the repository before pg_wal fills up, and then take a backup. The cluster recovers without it.
 description: >
   The remedy for archive-stall-shutdown and archive-stall-promotion. Both commands run under `timeout`. The shutdown
-  and the promotion end while the repository still hangs, after one timeout for each call.
+  and the promotion end while the repository still hangs, after one timeout for each call. The old leader gives up
+  on its last segment: without archive_mode always, that would leave a gap in the archive.
 reference: patroni#1905, patroni#3603
 tags: [operations, failover, archive, incident]
-stack: { profile: fast, archive: { commandTimeout: 2s } }
+stack: { profile: fast, archive: { commandTimeout: 2s }, postgresql: { archive_mode: always } }
 load: { writesPerSecond: 20, readsPerSecond: 10 }
 steps:
   - parallel:

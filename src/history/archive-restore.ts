@@ -5,6 +5,6 @@ import type { FinalRead } from './final-read.js';
 export interface ArchiveRestore extends Base, Pick<FinalRead, 'timeline' | 'present' | 'message'> {
   kind: 'archive-restore';
   startMs: number;
-  /** `unusable`: the archive gave no server with a ledger. `unknown`: the attempt says nothing about the archive. */
+  /** `unusable`: the archive gave no server that answers. `unknown`: the attempt says nothing about the archive. */
   outcome: 'restored' | 'unusable' | 'unknown';
 }

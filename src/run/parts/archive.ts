@@ -7,7 +7,7 @@ import { formatDuration } from '../../core/units.js';
 import { execute, runCommand } from '../../docker/exec.js';
 import type { ArchiveRestore } from '../../history/archive-restore.js';
 import { ARCHIVE_SCRIPTS, PGBACKREST } from '../../topology/add-ons/archive.js';
-import { SELECT_RUNS } from '../../workload/tables.js';
+import { CREATE_TABLES, SELECT_RUNS } from '../../workload/tables.js';
 import { stamp, type RunState } from '../run-state.js';
 import type { ReadyStack, RunPart } from './part.js';
 
@@ -16,8 +16,11 @@ type Restored = Pick<ArchiveRestore, 'outcome' | 'timeline' | 'present' | 'messa
 /** The exit code of the script `restore` that blames the archive. */
 const UNUSABLE = 10;
 
-/** The server has begun a timeline of its own. Its first checkpoint names the one that the archive reached. */
-const SELECT_RESTORED = `
+/**
+ * A restore that ends before the run began has no tables, and so no rows. The server has begun a timeline of its own;
+ * its first checkpoint names the one that the archive reached.
+ */
+const SELECT_RESTORED = `${CREATE_TABLES}
 SELECT json_build_object(
   'timeline', (SELECT prev_timeline_id FROM pg_control_checkpoint()),
   'present', coalesce(json_object_agg(writer, ranges), '{}'))
