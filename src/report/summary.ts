@@ -71,10 +71,10 @@ export function renderBriefSummary(
   const notPassed = result.checks.filter(({ verdict }) => verdict !== 'pass');
   const passed = `  ${result.checks.length - notPassed.length} of ${result.checks.length} checks passed; --verbose shows all`;
   const headline = take(headlineLines(result, width, c), Math.floor(room / 2));
+  const clients = take(clientLines(result, width, c), room - SHORTEST_SECTION - 2);
   const checks = take(
     result.checks.length === 0 ? [] : [c.dim(clip(passed, width)), ...checkLines(notPassed, width, c)],
   );
-  const clients = take(clientLines(result, width, c));
   const routes = take(routeLines(result, width, c));
   const phases = take(failoverLines(result, width, c));
   const data = take(dataLines(result, width));

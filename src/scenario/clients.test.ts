@@ -27,7 +27,7 @@ describe('the clients of a scenario', () => {
   });
 
   it.each([
-    ['[psycopq]', /x.yaml:1:11: .*got psycopq.*psycopg/],
+    ['[psycopq]', /x.yaml:1:11: .*got "psycopq".*psycopg/],
     ['[all, pgjdbc]', /1:16: expected only one client with the name pgjdbc-defaults/],
     ['[{ name: a }]', /1:11: expected exactly one of the keys driver and image/],
     ['[{ driver: pgjdbc, setings: {} }]', /1:29: .*got setings.*settings/],

@@ -23,8 +23,8 @@ export function clientTable(titles: readonly string[], rows: readonly string[][]
   if (rows.length === 0) return [];
   const short = [titles.map((title) => SHORT_TITLES[title] ?? title), ...rows];
   const telling = short.map((cells) => cells.filter((_, index) => rows.some((row) => row[index] !== '0')));
-  const forms = [[titles, ...rows], short, telling].map((form) => tableLines(form));
+  const forms = [tableLines([titles, ...rows]), tableLines(short), tableLines(short, ' ')];
   const fitting = forms.find((lines) => lines.every((line) => columns(line) <= width));
-  const [head = '', ...lines] = fitting ?? tableLines(telling).map((line) => clip(line, width));
+  const [head = '', ...lines] = fitting ?? tableLines(telling, ' ').map((line) => clip(line, width));
   return [c.dim(head), ...lines];
 }

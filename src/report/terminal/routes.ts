@@ -34,7 +34,7 @@ export function routeLines(result: RunResult, width: number, c: Colors): string[
   return [...described, ...hazards];
 }
 
-export function tableLines(rows: readonly (readonly string[])[]): string[] {
+export function tableLines(rows: readonly (readonly string[])[], gap = '  '): string[] {
   const widths = (rows[0] ?? []).map((_, index) => Math.max(...rows.map((cells) => columns(cells[index] ?? ''))));
-  return rows.map((cells) => `  ${cells.map((text, index) => cell(text, widths[index] ?? 0)).join('  ')}`.trimEnd());
+  return rows.map((cells) => `  ${cells.map((text, index) => cell(text, widths[index] ?? 0)).join(gap)}`.trimEnd());
 }
