@@ -23,3 +23,9 @@ export function siteChanges(states: readonly SiteState[]): { before: SiteState; 
 export function roleChanges(states: readonly SiteState[]): SiteState[] {
   return siteChanges(states).flatMap(({ before, now }) => (before.role === now.role ? [] : [now]));
 }
+
+/** Whether the node held the leader key of a primary site then. After a promotion there can be two. */
+export function ledPrimarySite(states: readonly SiteState[], node: string, ms: number): boolean {
+  const latest = new Map(states.filter(({ t }) => t <= ms).map((state) => [state.site, state]));
+  return [...latest.values()].some(({ role, holder }) => role === 'primary' && holder === node);
+}

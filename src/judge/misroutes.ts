@@ -6,6 +6,7 @@ import { distinctNodes } from './nodes.js';
 import { isOnUsedSession } from './outage.js';
 import { RecoveryState } from './recovery-state.js';
 import { READ_ONLY } from '../core/sqlstates.js';
+import { ledPrimarySite } from '../history/site.js';
 
 export interface Misroutes {
   writes: Write[];
@@ -36,6 +37,7 @@ export function misroutesOf(facts: Facts): Misroutes {
     if (isOnUsedSession(write)) return false;
     const state = states.get(write.node)?.since(write.startMs);
     if (!state?.inRecovery || state.sinceMs > write.startMs - noticeMs) return false;
+    if (ledPrimarySite(facts.sites, write.node, write.t)) return false;
     return !mayHaveHeldTheKey(facts.leaderKeys, write.node, { fromMs: write.startMs, toMs: write.t });
   });
   const onPrimary = facts.reads.filter((read) => read.outcome === 'ok' && read.inRecovery === false);

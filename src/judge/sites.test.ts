@@ -47,3 +47,21 @@ it.each([
   const builder = leaderKill().fault(dead, { injecting: AT.killed, effective: AT.killed, healed: AT.healed });
   expect(verdictOf(judgeSites(builder.add({ ...gap, site, fromMs: AT.killed, t: AT.healed })), 'leader')).toBe(verdict);
 });
+
+it.each([
+  ['primary', 'pass'],
+  ['standby', 'fail'],
+] as const)('a write routed to the read-only leader of a returned %s site is a %s', (role, verdict) => {
+  const refused = {
+    kind: 'write',
+    unc: 0,
+    src: 'writer',
+    outcome: 'rejected',
+    stage: 'execute',
+    code: '25006',
+  } as const;
+  const builder = leaderKill()
+    .add({ kind: 'site', t: 500, unc: 0, src: 'etcd-watch', site: 'first-site', holder: 'patroni1', role })
+    .add({ ...refused, node: 'patroni1', writer: 99, seq: 1, startMs: AT.drain - 20, t: AT.drain - 10 });
+  expect(verdictOf(judgeSites(builder), 'misroutes')).toBe(verdict);
+});

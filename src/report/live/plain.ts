@@ -46,6 +46,7 @@ function lineOf(event: HistoryEvent): [string, string] | null {
     case 'fault':
       return faultLine(event);
     case 'site':
+      return ['site', describeEvent(event)];
     case 'step':
       return ['step', describeEvent(event)];
     case 'leader-key':
