@@ -15,7 +15,7 @@ import { runImageNeeds } from '../run/image-needs.js';
 /** Loads a scenario, provides the engine and the images, and runs it. @throws as runScenario */
 export async function prepareAndRun(
   load: () => Promise<Scenario> | Scenario,
-  options: RunScenarioOptions,
+  options: Omit<RunScenarioOptions, 'clients'>,
   liveSteps?: RunOptions['liveSteps'],
 ): Promise<RunOutcome> {
   const { signal } = options;
@@ -37,7 +37,7 @@ export async function prepareAndRun(
 
 async function runLoaded(
   loaded: Scenario,
-  options: RunScenarioOptions & Pick<RunOptions, 'signal' | 'liveSteps'>,
+  options: Omit<RunScenarioOptions, 'clients'> & Pick<RunOptions, 'signal' | 'liveSteps'>,
 ): Promise<RunOutcome> {
   const { out = 'reports', seed = freshSeed(), profile, keep = false, install = false, onEvent } = options;
   const { liveSteps, log = () => undefined, signal } = options;
