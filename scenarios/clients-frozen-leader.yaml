@@ -9,7 +9,7 @@ description: >
   down. Every connection of a pool waits for an answer, so none is opened to the new leader.
 reference: patroni#421
 hazard: >
-  Drivers at their defaults wait for `timeout server`, however quick the failover. clients-shutdown-sessions shows the
+  node-postgres and psycopg at their defaults wait for `timeout server`. clients-shutdown-sessions shows the
   remedy in HAProxy.
 tags: [drivers, leader, failover, hazard]
 stack:

@@ -6,17 +6,23 @@ description: >
   The leader drops all packets for 45 s. No proxy ends the sessions, and the kernel repeats their last packets for about
   15 minutes. A full pool opens no new connection, so it never tries the other hosts.
 reference: brianc/node-postgres#2973, psycopg/psycopg2#985
-hazard: Drivers at their defaults hang until the old leader answers again. The recommended settings close this.
+hazard: node-postgres and psycopg at their defaults hang until the old leader answers again. The recommended settings close this.
 tags: [drivers, leader, network, failover, hazard, incident]
-stack: { routes: [libpq] }
 load: { writesPerSecond: 20, readsPerSecond: 10 }
-clients: all
+# The load stays on HAProxy: a partition spares the ports by which the harness reaches the nodes.
+clients:
+  - { name: node-postgres-defaults, driver: node-postgres, route: libpq }
+  - { name: node-postgres-recommended, driver: node-postgres, route: libpq, recommended: true }
+  - { name: psycopg-defaults, driver: psycopg, route: libpq }
+  - { name: psycopg-recommended, driver: psycopg, route: libpq, recommended: true }
+  - { name: pgjdbc-defaults, driver: pgjdbc, route: libpq }
+  - { name: pgjdbc-recommended, driver: pgjdbc, route: libpq, recommended: true }
 steps:
   - { fault: partition, target: leader, hold: 45s }
   - heal: all
 expect:
   leader: changes
-  writeOutage: any
+  writeOutage: predicted
   lostWrites: { sync: 0, async: bounded }
   clients:
     node-postgres-defaults: { outage: '> 44s' }

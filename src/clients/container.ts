@@ -55,7 +55,7 @@ export class ClientContainer {
     return this.reader.hello;
   }
 
-  /** The clean-up of the run removes the container. A command that cannot be started is a problem of the client. */
+  /** The run's clean-up removes the container. A command that cannot be started is a problem of the client. */
   async start(docker: Docker, plan: ContainerPlan): Promise<void> {
     const container = await docker.createContainer(createOptionsOf(plan));
     this.run.cleanup.add('a client', async () => {

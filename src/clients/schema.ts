@@ -25,7 +25,10 @@ const entrySchema = z
   .strictObject({
     name: z
       .string()
-      .regex(/^(?!all$)[A-Za-z0-9][\w.-]{0,39}$/, 'expected a word of up to 40 characters, other than all: my-app')
+      .regex(
+        /^(?!all$)[A-Za-z0-9][\w.-]{0,39}$/,
+        'expected a word other than all, of up to 40 of A-Z, a-z, 0-9 and ._-',
+      )
       .optional()
       .describe("Its name in reports and in `expect.clients`; by default the driver's or the image's."),
     driver: z.enum(DRIVER_NAMES).optional(),
@@ -90,7 +93,10 @@ export function clientsOf(written: WrittenClients = []): Client[] {
     (typeof one === 'string' ? entriesOf(one) : [one]).map(({ name, recommended, settings, wait, ...entry }) => ({
       ...entry,
       name: name ?? entry.driver ?? entry.image?.replace(/^.*\//, '').replace(/[:@].*/, '') ?? '',
-      settings: { ...(recommended && entry.driver ? DRIVERS[entry.driver].recommended : {}), ...settings },
+      settings: {
+        ...(recommended && entry.driver ? DRIVERS[entry.driver].recommended : {}),
+        ...(entry.driver ? unquoted(settings) : settings),
+      },
       waitMs: wait?.ms ?? DEFAULT_WAIT_MS,
       place,
     })),
@@ -100,4 +106,13 @@ export function clientsOf(written: WrittenClients = []): Client[] {
 function entriesOf(word: string): Entry[] {
   const presets = PRESETS.filter(({ name, driver }) => ['all', name, driver].includes(word));
   return presets.length > 0 ? presets : [{ driver: word as DriverName }];
+}
+
+/** Drivers would take "false" for true, and fail on "5" only when they first compute with it. */
+function unquoted(settings: ClientSettings = {}): ClientSettings {
+  const typed = Object.entries(settings).map(([name, value]) => {
+    const isQuoted = typeof value === 'string' && /^(true|false|(0|[1-9]\d*)(\.\d+)?)$/.test(value);
+    return [name, isQuoted && !/name$/i.test(name) ? (JSON.parse(value) as number | boolean) : value] as const;
+  });
+  return Object.fromEntries(typed);
 }

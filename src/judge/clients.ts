@@ -1,6 +1,7 @@
 import { clientOutages, type ClientOutage } from '../clients/outages.js';
 import { NumberRanges } from '../core/number-ranges.js';
 import { formatDuration } from '../core/units.js';
+import { traitsOf } from '../faults/registry.js';
 import type { ClientStart, ClientWrite } from '../history/client.js';
 import type { Analysis } from './analysis.js';
 import { plural } from './checks/check.js';
@@ -43,6 +44,8 @@ export interface ClientOutcome extends Pick<ClientStart, 'route' | 'settings'> {
 const HUNG_MS = 1000;
 /** A client that is down for less than this beyond the cluster may simply be reconnecting. */
 const RECONNECT_MS = 2000;
+/** Longer than any recommended timeout. */
+const STUCK_MS = 10_000;
 const WORST_FIRST: readonly ClientOutcome['state'][] = ['broken', 'not-recovered', 'recovered', 'unknown'];
 
 /** The clients of a run, the worst first. */
@@ -54,7 +57,8 @@ export function clientOutcomesOf(analysis: Analysis): ClientOutcome[] {
     .sort((a, b) => WORST_FIRST.indexOf(a.state) - WORST_FIRST.indexOf(b.state) || b.outageMs - a.outageMs);
 }
 
-function outcomeOf(start: ClientStart, writes: ClientWrite[], { facts, outage, ledger }: Analysis): ClientOutcome {
+function outcomeOf(start: ClientStart, writes: ClientWrite[], analysis: Analysis): ClientOutcome {
+  const { facts, outage, ledger } = analysis;
   const { client: name, route, settings, writer } = start;
   const ends = facts.clients.ends.filter(({ client }) => client === name);
   const broken = ends.find(({ problem }) => problem !== undefined);
@@ -64,7 +68,6 @@ function outcomeOf(start: ClientStart, writes: ClientWrite[], { facts, outage, l
   const outages = clientOutages(writes, sinceMs, endMs);
   const excess = outages.flatMap((one) => without(one, outage.all));
   const isKnown = ends.length > 0 && acks.some(({ t }) => t <= sinceMs);
-  const heals = facts.faults.filter(({ stage }) => stage === 'healing');
   const rows = new NumberRanges(ledger.truth?.present?.[writer]);
   return {
     name,
@@ -76,7 +79,7 @@ function outcomeOf(start: ClientStart, writes: ClientWrite[], { facts, outage, l
     outageMs: totalOf(outages),
     excess,
     excessMs: totalOf(excess),
-    outlastedFault: heals.some(({ t }) => isDownBeyondCluster(excess, t)),
+    outlastedFault: outages.some((one) => outlastsFault(one, writes, analysis)),
     acknowledged: acks.length,
     ...failuresOf(writes, { fromMs: sinceMs, toMs: endMs }),
     lost: ledger.truth && acks.filter(({ seq }) => !rows.has(seq)).length,
@@ -86,10 +89,14 @@ function outcomeOf(start: ClientStart, writes: ClientWrite[], { facts, outage, l
   };
 }
 
-function isDownBeyondCluster(excess: readonly Interval[], atMs: number): boolean {
-  const before = excess.filter(({ fromMs }) => fromMs < atMs);
-  const overMs = (before.at(-1)?.toMs ?? -Infinity) - atMs;
-  return overMs >= 0 && totalOf(before) - overMs >= RECONNECT_MS;
+/** Whether a heal found the client still down, or hanging, although the cluster took writes. */
+function outlastsFault({ fromMs, toMs }: Interval, writes: ClientWrite[], { injections, outage }: Analysis): boolean {
+  return injections.some(({ step, healing }) => {
+    if (!step || !traitsOf(step).healable || !healing || healing.t <= fromMs || healing.t > toMs) return false;
+    const isClusterBack = outage.all.some((one) => one.toMs > fromMs && one.toMs <= healing.t);
+    const isStuck = writes.some(({ startMs, t }) => startMs <= healing.t - STUCK_MS && t >= healing.t);
+    return (isClusterBack && isStuck) || totalOf(without({ fromMs, toMs: healing.t }, outage.all)) >= RECONNECT_MS;
+  });
 }
 
 type Failures = Pick<ClientOutcome, 'errors' | 'usualError' | 'longestHangMs' | 'inDoubt'>;

@@ -13,17 +13,16 @@ describe('a client in the reports', () => {
   it('has its own counts, which stay out of the ledger of the load', () => {
     const allowed = scenario({}, { clients: { shop: { lost: 2, doubled: 1 } } });
     const result = judge(allowed, withClient({ lost: 2, isDoubled: true }).events());
-    expect(clientRows(result)).toEqual([['shop', '30.0 s', '+8.90 s', '1', '29.8 s', '1', '2', '1']]);
+    expect(clientRows(result)).toEqual([['shop', '30.0 s*', '+8.90 s', '1', '29.8 s', '1', '2', '1']]);
     expect(result).toMatchObject({ verdict: 'pass', writes: { lost: 0, unexpected: 0, duplicated: 0 } });
-    expect(result.headline).toContain('The client shop was down for 30.0 s, 8.90 s longer than the cluster.');
+    expect(result.headline).toContain('The client shop was down for 30.0 s, 8.90 s longer than the cluster');
     expect(result.headline).toContain('2 acknowledged writes were lost, 2 of them by clients.');
   });
 
   it('is marked where only the heal may have ended its outage', () => {
-    const events = withClient()
-      .events()
-      .map((one) => (one.kind === 'fault' && one.t > 30_000 ? { ...one, t: one.t + 7000 } : one));
-    expect(judge(scenario(), events).headline).toContain('came back only after the heal');
+    const headline = (backMs: number) => judge(scenario(), withClient({ backMs }).events()).headline;
+    expect(headline(33_000)).toContain('than the cluster, and came back only after the heal.');
+    expect(headline(31_400)).toContain('than the cluster.');
   });
 
   it('is shown with its last lines as text when it broke', () => {

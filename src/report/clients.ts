@@ -32,8 +32,8 @@ function outageCells({ state, outageMs, excessMs, outlastedFault }: ClientOutcom
 export function clientFootnotes({ clients = [] }: RunResult): string[] {
   const isCut = clients.some(({ state, outlastedFault }) => state === 'recovered' && outlastedFault);
   return [
-    ...(clients.some(({ state }) => state === 'not-recovered') ? ['> had not recovered when the run ended'] : []),
-    ...(isCut ? ['* came back only after the heal; a lasting fault may cost more'] : []),
+    ...(clients.some(({ state }) => state === 'not-recovered') ? ['“>”: had not recovered when the run ended'] : []),
+    ...(isCut ? ['“*”: came back only after the heal; a lasting fault may cost more'] : []),
   ];
 }
 

@@ -17,7 +17,7 @@ describe('the clients of a scenario', () => {
 
   it('have own settings on top of the recommended ones, also in the copy of a run', async () => {
     const written =
-      '[{ driver: node-postgres, recommended: true, settings: { query_timeout: 9 }, wait: 5s }, { image: "a:5000/shop:1" }]';
+      '[{ driver: node-postgres, recommended: true, settings: { query_timeout: "9" }, wait: 5s }, { image: "a:5000/shop:1" }]';
     const { scenario } = await parseScenario(stringify(await load(written, '{ shop: { outage: < 5s } }')), 'copy');
     expect(clientsOf(scenario.clients)).toMatchObject([
       { name: 'node-postgres', settings: { connectionTimeoutMillis: 2000, query_timeout: 9 }, waitMs: 5000 },

@@ -3,7 +3,9 @@ const { Pool } = require('pg');
 const { version } = require('pg/package.json');
 
 const { env } = process;
-const settings = JSON.parse(env.CHAOS_SETTINGS);
+/** @type {unknown} */
+const given = JSON.parse(env.CHAOS_SETTINGS);
+const settings = /** @type {import('pg').PoolConfig} */ (given);
 const emit = (line) => process.stdout.write(`${JSON.stringify(line)}\n`);
 
 // node-postgres has no host lists. So there is a pool for each host, and an error turns to the next one.
@@ -18,7 +20,10 @@ const pools = env.PGHOST.split(',').map((host, index) => {
 });
 let turn = 0;
 
-/** Does what `pool.query` does, which drops a connection after any error, and also tells whether it got one. */
+/**
+ * Does what `pool.query` does, which drops a connection after any error, and also tells whether it got one.
+ * @param {number} id
+ */
 async function write(id) {
   const ownTurn = turn;
   let client;
@@ -28,7 +33,8 @@ async function write(id) {
     await client.query(env.CHAOS_SQL, [id]);
     client.release();
     emit({ type: 'ok', id });
-  } catch (error) {
+  } catch (thrown) {
+    const error = /** @type {import('pg').DatabaseError} */ (thrown);
     client?.release(error);
     if (turn === ownTurn) turn += 1;
     emit({ type: 'error', id, code: error.code, message: error.message, sent: client !== undefined });

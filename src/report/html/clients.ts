@@ -10,7 +10,7 @@ export function clients(result: RunResult): Markup {
   if (!result.clients) return NOTHING;
   const columns = CLIENT_COLUMNS.map((title, index) => ({ title, number: index > 0 }));
   const rows = clientRows(result).map((cells) => ({ cells }));
-  const notes = [...clientFootnotes(result), CLIENTS_NOTE].map((note) => markup`<p class="soft">${note}</p>`);
+  const notes = [...clientFootnotes(result), CLIENTS_NOTE].map((note) => markup`<p class="legend">${note}</p>`);
   const broken = brokenClients(result).map(
     ({ title, lines }) => markup`<p>${title}</p><pre>${lines.map((line) => markup`${line}\n`)}</pre>`,
   );

@@ -143,7 +143,7 @@ height:8px}
 .waterfall .row{grid-template-columns:1fr auto;margin-top:8px}.waterfall .strip{grid-column:1/-1;grid-row:2}
 .value{text-align:right}
 .wide-only{display:none}.what-if table{font-size:12.5px}.what-if :is(td,th):nth-child(3){display:none}
-.what-if :is(td,th){padding-right:7px;overflow-wrap:normal}
+.what-if{overflow-x:auto}.what-if :is(td,th){padding-right:7px;overflow-wrap:normal}
 #ledger .keep td:nth-child(3){font-size:12.5px}#ledger .keep td:nth-child(4){max-width:84px;font-size:12.5px}
 .tip{left:0;right:0}.timeline{grid-template-columns:1fr}.timeline .name{margin-top:4px}
 .timeline .name:empty{display:none}
