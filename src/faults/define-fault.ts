@@ -54,7 +54,7 @@ export interface TargetSituation {
   role: NodeRole | undefined;
   settings: StackSettings;
   /** How to reach supervisors. Nothing is known of those in a project that is not ours. */
-  topology: Pick<Cluster['topology'], 'supervisor' | 'proxySupervisor' | 'disks' | 'tls'>;
+  topology: Pick<Cluster['topology'], 'supervisor' | 'proxySupervisor' | 'tls'>;
 }
 
 /** A message "expected …, got …" about one key of the step. */
@@ -87,6 +87,8 @@ export interface FaultDefinition<Name extends string, Shape extends z.ZodRawShap
   erasesData?: true;
   /** It may make its target wait for a disk. From then on, a busy disk excuses no failure. */
   stallsDisk?: true;
+  /** Its target loses what was not synced. */
+  dropsUnsynced?: true;
   /** What it breaks: the target, the network around it, or nothing (an operation, or a mistake in one). */
   breaks: 'target' | 'network' | 'operation';
   traits(step: Step): FaultTraits;

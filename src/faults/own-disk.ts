@@ -4,7 +4,7 @@ import { EnvironmentError } from '../core/errors.js';
 import { timeout } from '../core/timeouts.js';
 import { DISK_PROGRAM, diskOf, keeperOf } from '../docker/disk-keeper.js';
 import { execute, runCommand, type CommandOptions } from '../docker/exec.js';
-import type { FaultTraits, ParameterProblem, TargetSituation } from './define-fault.js';
+import type { FaultTraits } from './define-fault.js';
 import { notPredicted } from './failure-mode.js';
 import type { HelperPlace } from './fault.js';
 
@@ -19,10 +19,6 @@ export const ON_OWN_DISK = {
   waitsForStop: false,
   returnsFrom: 'heal' as const,
   breaks: 'target' as const,
-  problems: ({ fault }: { fault: string }, { topology }: TargetSituation): ParameterProblem[] => {
-    const message = `expected a disk that the run made for ${fault} (stack.disks: true), got the host's`;
-    return topology.disks ? [] : [{ key: 'fault', message }];
-  },
 };
 
 /** The traits of a fault that makes its node wait for the disk. */

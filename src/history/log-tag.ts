@@ -19,6 +19,7 @@ export type LogTag =
   | 'wal-removed'
   | 'slot-missing'
   | 'data-unusable'
+  | 'data-damaged'
   | 'dcs-error'
   | 'crash-recovery'
   | 'shutdown'

@@ -35,7 +35,7 @@ export function conditionsOf(
     'short-timers': isOurs && shortTimers(run),
     'one-machine':
       !isWatched &&
-      'All nodes share one machine: the network adds no delay of its own, and a killed node keeps unflushed data.',
+      `All nodes share one machine: the network adds no delay of its own, and a killed node keeps unflushed data${stack.disks ? ', except in a power-loss' : ''}.`,
     ...(isOurs && { ...ofData(run), ...ofPrograms(run), ...ofConnections(run) }),
     ...ofLoad(run),
     ...ofHarness(run),
@@ -68,12 +68,12 @@ function ofData({ stack, start }: Run): Texts {
     'quick-copies':
       !hasOwnBackup &&
       !hasData(stack) &&
-      'Base backups use a fast checkpoint and no fsync: a rejoin by copy can take minutes longer.',
+      `Base backups use a fast checkpoint${stack.disks ? '' : ' and no fsync'}: a rejoin by copy can take minutes longer.`,
     'data-in-memory': Boolean(stack.settings.dataDisk) && 'The data is on tmpfs, where fsync costs nothing.',
     'reused-stack': start.isReused === true && 'An earlier run used this stack, so its caches were warm.',
     'quick-bootstrap':
       start.isReused !== true &&
-      `The bring-up skips ${hasData(stack) ? '' : 'fsync and '}waits of a first start: its time is not that of a real one.`,
+      `The bring-up skips ${hasData(stack) || stack.disks ? '' : 'fsync and '}waits of a first start: its time is not that of a real one.`,
   };
 }
 

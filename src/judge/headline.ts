@@ -23,6 +23,7 @@ import { describeSlowWork } from './data.js';
 import { describeArchive } from './archive.js';
 import { describeResets } from './watchdog.js';
 import { describeClients } from './clients.js';
+import { describeDamage } from './power-loss.js';
 
 /** A healthy replica can be a few seconds behind while it turns to a new leader. */
 const BADLY_STALE_MS = 5000;
@@ -51,6 +52,7 @@ export function headlineOf(analysis: Analysis, verdict: Verdict, checks: readonl
     describeOtherRoutes(analysis),
     (analysis.staleReads.worstMs ?? 0) >= BADLY_STALE_MS ? `${describeStaleReads(analysis.staleReads)}.` : '',
     describeLoss(analysis),
+    describeDamage(analysis),
     describeSites(analysis),
     describeUnprotectedCommits(facts),
     ...analysis.consumers.map(describeConsumer),

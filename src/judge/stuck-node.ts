@@ -15,6 +15,7 @@ const REASONS: Partial<Record<LogTag, string>> = {
   'wal-removed': 'the leader has removed the WAL that it needs',
   'timeline-forked': "its WAL has diverged from the leader's",
   'data-unusable': 'its data directory is incomplete or belongs to another cluster',
+  'data-damaged': 'its data is damaged',
   'slot-missing': 'its replication slot does not exist on the leader',
 };
 const REPAIRS: readonly LogTag[] = ['rewind-start', 'basebackup-start'];

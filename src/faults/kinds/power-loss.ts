@@ -15,6 +15,7 @@ export const powerLoss = defineFault({
   parameters: z.strictObject({}),
   needs: [{ name: 'power-loss', how: { run: (engine) => withTrialDisk(engine, cutPower) } }],
   erasesData: true,
+  dropsUnsynced: true,
   traits: ({ target }) => kill.traits({ fault: 'kill', target }),
   prepare: (nodes, _step, context) => nodes.map((node) => losePower(node, context)),
 });

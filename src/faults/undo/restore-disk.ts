@@ -1,6 +1,6 @@
 import { keeperOf, releaseDisks } from '../../docker/disk-keeper.js';
 import { onDisk } from '../own-disk.js';
-import { isRunning } from './container-state.js';
+import { exists, isRunning } from './container-state.js';
 import { defineUndo, nothingLeft } from './define-undo.js';
 
 export interface RestoreDisk {
@@ -14,9 +14,10 @@ export const restoreDisk = defineUndo<RestoreDisk>({
   name: 'restore-disk',
   order: 'any-time',
   undo: async (docker, record) => {
+    if (!(await exists(docker, record.containerId))) return 'the container is gone';
     if (!(await isRunning(docker, keeperOf(record.runId)))) {
       await releaseDisks(docker, record.runId);
-      return 'the container that kept the disks has ended, and none is frozen';
+      return 'the container that kept the disks is gone, and none is frozen';
     }
     await onDisk(docker, record, [`end-${record.fault}`]);
     return record.fault === 'stall' ? 'the disk takes writes again' : 'the limit of the disk is lifted';

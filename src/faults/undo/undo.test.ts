@@ -26,6 +26,8 @@ const CASES: Readonly<Record<UndoRecord['undo'], { record: UndoRecord; proof: st
     record: { ...node, undo: 'remove-container', name: 'second' },
     proof: 'the second container is gone',
   },
+  'restore-disk': { record: { ...node, undo: 'restore-disk', runId: 'run', fault: 'stall' }, proof: '' },
+  'free-quota': { record: { ...node, undo: 'free-quota', members: [] }, proof: '' },
   'lift-limits': {
     record: { ...node, undo: 'lift-limits', update: { CpuPeriod: 1, CpuQuota: -1 } },
     proof: 'its limits are those from before',
@@ -50,7 +52,7 @@ const CASES: Readonly<Record<UndoRecord['undo'], { record: UndoRecord; proof: st
   'restore-config': { record: { ...node, undo: 'restore-config', patch: { ttl: 30 }, at: [] }, proof: 'put back ttl' },
   nothing: { record: { ...node, undo: 'nothing' }, proof: 'nothing to undo: it was over at once' },
 };
-const NEEDS_NETWORK = ['end-maintenance', 'drop-tables', 'restore-config'];
+const NEEDS_NETWORK = ['free-quota', 'restore-disk', 'end-maintenance', 'drop-tables', 'restore-config'];
 const withoutNetwork = Object.values(CASES).filter(({ record }) => !NEEDS_NETWORK.includes(record.undo));
 
 let engine: FakeEngine;

@@ -7,6 +7,7 @@ import { obstacleOf } from '../stuck-node.js';
 import { waitedInVain } from '../waits.js';
 import { fail, inconclusive, leaderUnread, formatList, pass, type CheckDefinition } from './check.js';
 import { isStuckUnderAnyLoad } from './rejoin.js';
+import { describeUnsynced } from '../power-loss.js';
 
 const EXPECTED = 'all members: same rows, same timeline';
 
@@ -49,7 +50,8 @@ export const convergence: CheckDefinition = {
     }
     if (wrong.length > 0) {
       const text = wrong.map(({ node, what }) => `${node} ${what}`).join('; ');
-      const causes = wrong.map(({ node }) => describeStuck(facts, node)).join('');
+      const causes =
+        wrong.map(({ node }) => describeStuck(facts, node)).join('') + describeUnsynced(analysis, ['fsync']);
       return fail(
         expected,
         text,

@@ -18,6 +18,7 @@ import {
   type Finding,
 } from './check.js';
 import { sitePromotionsOf } from '../sites.js';
+import { describeUnsynced } from '../power-loss.js';
 
 /** Acknowledged writes that the final leader does not have. */
 export const lostWrites: CheckDefinition = {

@@ -20,6 +20,7 @@ describe('what a log line means', () => {
       'FATAL:  could not receive data from WAL stream: ERROR:  requested WAL segment 05 has already been removed',
       'wal-removed',
     ],
+    ['PANIC:  could not locate a valid checkpoint record at 0/4036D08', 'data-damaged'],
     ['ERROR:  requested WAL segment 05 has already been removed', null],
     ['ERROR:  could not start WAL streaming: ERROR:  replication slot "analytics" does not exist', 'slot-missing'],
     ['INFO: data dir for the cluster is not empty, but system ID is invalid; consider doing', 'data-unusable'],

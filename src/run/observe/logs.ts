@@ -133,4 +133,5 @@ const REPEATING = new Set<string>([
   'timeline-forked',
   'wal-removed',
   'slot-missing',
+  'data-damaged',
 ]);

@@ -7,7 +7,7 @@ import type { RunPart } from './part.js';
 export const flushDisks: RunPart = ({ options: { engine, topology }, signal }) => {
   if (!topology.disks) return null;
   return {
-    loadStarted: async ({ cluster }) => {
+    stackReady: async ({ cluster }) => {
       const limits = { timeoutMs: timeout('recovered'), signal };
       await execute(engine.docker, keeperOf(cluster.runId), [DISK_PROGRAM, 'flush'], limits);
     },

@@ -40,6 +40,7 @@ function whyInVain(wait: Hold, fault: FaultStep, since: readonly FaultStep[], to
     case 'until-failover':
       if (isAway && (role === 'dcs-majority' || role === 'all-dcs'))
         return 'no node can take the leader key without a majority of the DCS';
+      if (stopsFailover && roleOf(fault.target, topology) !== 'patroni') return 'the DCS takes no new leader key';
       return stopsFailover && !since.some(asksForLeader) ? 'Patroni fails over to no node in maintenance mode' : null;
     default:
       return null;
