@@ -46,7 +46,9 @@ function patroniConfig({
     parameters: { archive_mode: 'on', archive_command: `${limit}${PGBACKREST} archive-push %p` },
     ...(restoreWal && { recovery_conf: { restore_command: `${limit}${PGBACKREST} archive-get %f "%p"` } }),
   };
-  const pgbackrest = { command: `${PGBACKREST} --delta restore`, keep_data: true, no_params: true };
+  // The pgBackRest of Debian 11 does not make the directory.
+  const command = `sh -c 'mkdir -p -m 0700 /var/lib/postgresql/data && exec ${PGBACKREST} --delta restore'`;
+  const pgbackrest = { command, keep_data: true, no_params: true };
   return {
     bootstrap: { dcs: { postgresql }, post_bootstrap: `${ARCHIVE_SCRIPTS}/post-bootstrap` },
     ...(createReplicas && { postgresql: { create_replica_methods: ['pgbackrest', 'basebackup'], pgbackrest } }),
