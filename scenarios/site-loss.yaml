@@ -2,12 +2,12 @@
 name: site-loss
 title: The first site is lost, and returns as a standby
 act: >
-  Make sure that the first site is down, then remove `standby_cluster` at the second. Add it at the first before any
-  Patroni starts there.
+  Fence the first site, then remove `standby_cluster` at the second. Add it at the first before any
+  Patroni starts there, then reinitialize its replicas.
 description: >
   The link between the sites fails, and 3 s later the first site dies. The standby cluster is promoted without the
   writes of those seconds, even in synchronous mode. The first site gets `standby_cluster` while only its DCS runs,
-  so its nodes are rewound and follow the second.
+  so its leader is rewound and follows the second. Patroni does not rewind its replica, which needs a reinit.
 reference: Patroni's docs/ha_multi_dc.rst
 tags: [site, failover]
 stack: { topology: standby-cluster, profile: fast }
@@ -19,6 +19,9 @@ steps:
   - heal: link
   - { fault: demote-site, target: first-site }
   - heal: all
+  - { waitForLog: the standby leader with the lock, target: first-site }
+  - { waitForLog: following a standby leader, target: first-site }
+  - { fault: operation, operation: reinit, target: standby-replicas }
 expect:
   leader: changes
   # Without the time that people need to decide.

@@ -85,20 +85,21 @@ describe('a target', () => {
   };
 
   const ofSites = {
-    'first-site': ['patroni1', 'patroni2', 'etcd1', 'etcd2'],
-    'second-site': ['patroni3', 'etcd3'],
+    'first-site': ['patroni1', 'etcd1'],
+    'second-site': ['patroni2', 'patroni3', 'etcd2', 'etcd3'],
+    'standby-replicas': ['patroni2'],
     'standby-leader': ['patroni3'],
   };
 
   it('is a site, its standby leader, or has its role in the serving site', async () => {
-    for (const node of nodes.slice(0, -1)) node.site = node.name.endsWith('3') ? 'second-site' : 'first-site';
+    for (const node of nodes.slice(0, -1)) node.site = node.name.endsWith('1') ? 'first-site' : 'second-site';
     cutOff = {
       node: 'patroni3',
       members: [{ name: 'patroni3', role: 'standby_leader', state: 'streaming', timeline: 2 }],
     };
     for (const [target, names] of Object.entries(ofSites)) expect(await resolved(target)).toEqual(names);
     expect(await resolved('leader')).toEqual(['patroni1']);
-    expect(await resolved('all-dcs', { lastLeader: () => 'patroni3' })).toEqual(['etcd3']);
+    expect(await resolved('all-dcs', { lastLeader: () => 'patroni3' })).toEqual(['etcd2', 'etcd3']);
   });
 
   it.each(SELECTORS.filter((selector) => !(selector in ofSites)))('%s', async (selector) => {

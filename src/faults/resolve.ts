@@ -62,6 +62,10 @@ async function select(role: Role, stack: ResolveContext): Promise<StackNode[]> {
       const of = (site: Cluster) => withRole({ ...stack, cluster: site }, ['standby_leader']).catch(() => []);
       return (await Promise.all(eachSite(stack.cluster).map(of))).flat();
     }
+    case 'standby-replicas':
+      return (await select('standby-leader', stack)).flatMap((leader) =>
+        patroniNodes(atSite(stack.cluster, leader.site)).filter((node) => node !== leader),
+      );
     case 'any-replica':
       return one(await withRole(context, REPLICA_ROLES));
     case 'all-replicas':

@@ -20,6 +20,7 @@ export const SELECTORS = [
   'vip-holder',
   'vip-standby',
   'standby-leader',
+  'standby-replicas',
   'first-site',
   'second-site',
 ] as const;
@@ -72,6 +73,7 @@ export const PART_OF_ROLE: Readonly<
   'vip-holder': 'proxy',
   'vip-standby': 'proxy',
   'standby-leader': 'replica',
+  'standby-replicas': 'replica',
   'first-site': 'several',
   'second-site': 'several',
 };

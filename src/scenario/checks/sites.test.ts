@@ -18,6 +18,7 @@ it.each([
   [SITES, '{ fault: kill, target: first-site, hold: until-failover }', 'no standby cluster promotes itself'],
   [SITES, `{ fault: kill, target: second-site }, ${PROMOTE}`, 'expected a heal of step 1'],
   [SITES, '{ fault: replay-pause, target: second-site }', 'expected a node'],
+  [SITES, `${PROMOTE}, { configure: { ttl: 30 } }`, 'expected a site as the target'],
   [SITES, '{ sql: SELECT 1, target: second-site }', 'expected a node'],
   [SITES, '{ fault: kill, target: dcs-follower }', 'expected a target of topology'],
   [`${SITES}, replication: two-standbys`, '', 'at least 3 PostgreSQL nodes'],

@@ -35,6 +35,8 @@ function stepIssues({ steps, rounds }: Scenario): Issue[] {
     const { action } = stepTraits(step);
     if (action?.needsPatroni && !action.config && isSite(action.target ?? ''))
       issues.push({ path: [...path, 'target'], message: `expected a node, got all of ${action.target}` });
+    if (action?.config && action.target === undefined && primaries.has(SITES[1]))
+      issues.push({ path, message: 'expected a site as the target after a promotion, got none' });
     if ('fault' in step && isSite(step.target)) {
       const { siteBecomes, takesNodeAway } = traitsOf(step);
       const message = problemOf(step, primaries.has(step.target), away);

@@ -41,6 +41,7 @@ const NEEDS: Readonly<Record<Role, { role: Exclude<NodeRole, DcsName> | 'dcs' | 
   'vip-holder': { role: 'vip', count: 1 },
   'vip-standby': { role: 'vip', count: 1 },
   'standby-leader': { role: 'sites', count: 1 },
+  'standby-replicas': { role: 'sites', count: 1 },
   'first-site': { role: 'sites', count: 1 },
   'second-site': { role: 'sites', count: 1 },
 };
