@@ -89,7 +89,7 @@ it('import verifies the cluster, and gives the twin its TLS and none of its secr
 it('hatest writes with verify-full, and not without TLS', async () => {
   const { exitCode, stdout, stderr } = await hatest('verify-full');
   expect(exitCode, stdout + stderr).toBe(0);
-  expect(stdout).toContain('TLS');
+  expect(stdout).toMatch(/Acknowledged [1-9]\d* writes; lost 0/);
   expect((await hatest('disable')).stderr).toContain('no encryption');
 });
 

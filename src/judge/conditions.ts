@@ -108,6 +108,9 @@ function ofPrograms({ stack, start }: Run): Texts {
       !!stack.watchdog &&
       `The watchdog device is emulated: a reset keeps unflushed data, and the node is back after ${stack.watchdog.bootTime.text}. ` +
         'Meanwhile it refuses connections; a silent host delays an election by 2 s.',
+    'emulated-clock':
+      !!stack.clock &&
+      "Clocks jump by libfaketime, and the heal restarts Patroni. Times here are true; a node's own log stamps are not.",
     'local-archive':
       !!stack.archive &&
       'The archive is a local volume with a fresh backup: a remote one slows promotions, shutdowns and restores.',
