@@ -157,7 +157,7 @@ export class Session {
   }
 
   /** Runs one statement within statementTimeoutMs. A time-out drops the connection, since its state is unknown. */
-  async query<Row extends pg.QueryResultRow>(statement: Statement): Promise<Row[]> {
+  async query<Row extends object>(statement: Statement): Promise<Row[]> {
     if (this.broken) throw this.broken;
     this.localOnly = false;
     const result = await this.limited(this.client.query<Row>(statement), {
