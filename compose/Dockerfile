@@ -158,7 +158,7 @@ RUN apt-get update \
  && rm -rf /var/lib/apt/lists/* /var/cache/apt/*.bin
 COPY clients/node-postgres/ /opt/client/
 USER nobody
-CMD ["node", "/opt/client/client.cjs"]
+CMD ["node", "/opt/client/client.mjs"]
 
 FROM base AS client-pgjdbc
 RUN apt-get update \

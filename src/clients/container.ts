@@ -1,5 +1,4 @@
 import type Docker from 'dockerode';
-import type { Duplex } from 'node:stream';
 import { finished } from 'node:stream/promises';
 import type { Cleanup } from '../core/cleanup.js';
 import type { Clock, ClockOrigin } from '../core/clock.js';
@@ -63,7 +62,7 @@ export class ClientContainer {
       await within(found(container.remove({ force: true, v: true })), 'the removal of a client', timeout('tearDown'));
     });
     if (plan.npmPackage) await container.putArchive(await packDependency(plan.npmPackage), { path: '/opt/client' });
-    const stream = (await container.attach({ stream: true, stdout: true, stderr: true })) as Duplex;
+    const stream = await container.attach({ stream: true, stdout: true, stderr: true });
     const password = plan.environment['PGPASSWORD'] ?? '';
     const stdout = lineWriter((line) => this.read(line, password));
     const stderr = lineWriter((line) => keep(this.log, this.remember(line, password), LOG_LINES));

@@ -1,6 +1,6 @@
 // An application with node-postgres's Pool. It speaks the protocol of docs/application.md.
-const { Pool } = require('pg');
-const { version } = require('pg/package.json');
+import { Pool } from 'pg';
+import manifest from 'pg/package.json' with { type: 'json' };
 
 const { env } = process;
 /** @type {unknown} */
@@ -41,7 +41,7 @@ async function write(id) {
   }
 }
 
-emit({ type: 'hello', protocol: 1, driver: `node-postgres ${version}` });
+emit({ type: 'hello', protocol: 1, driver: `node-postgres ${manifest.version}` });
 let lastId = 0;
 let busy = 0;
 setInterval(() => {
