@@ -35,10 +35,12 @@ it('two sites change their leaders, and then their roles, on one shared stack', 
     { fault: 'demote-site', target: 'first-site' },
     { fault: 'promote-site', target: 'second-site', hold: 'until-failover' },
     // The replica may have more WAL than the second site, and Patroni would not rewind it.
-    { waitForLog: { matches: 'streaming WAL .* timeline 3' }, target: 'standby-leader' },
+    { waitForLog: { matches: 'streaming .* on timeline 3' }, target: 'standby-leader' },
     { fault: 'wipe', target: 'standby-replicas' },
   ]);
-  const { exitCode, stdout } = await startCli(['run', leaders, roles, '--out', OUT], { PATRONI_CHAOS_STACKS: '1' });
+  const { exitCode, stdout } = await startCli(['run', leaders, roles, '--reuse-stacks', '--out', OUT], {
+    PATRONI_CHAOS_STACKS: '1',
+  });
   expect(exitCode, stdout).toBe(0);
   expect(resultOf('leaders').headline).toMatch(/patroni[34] as standby leader\. patroni[12] took over/);
   expect(resultOf('leaders').sitePromotions).toEqual([]);

@@ -80,7 +80,7 @@ function lost(result: RunResult): Card {
   // A loss that the scenario allows (asynchronous replication) is still shown as a loss.
   const state = missing === 0 ? undefined : verdict === 'pass' ? 'warn' : 'bad';
   const behindMs = Math.max(0, ...(result.sitePromotions ?? []).map(({ lostMs }) => lostMs ?? 0));
-  const behind = behindMs === 0 ? '' : `; the standby cluster was ${duration(behindMs)} behind`;
+  const behind = behindMs === 0 ? '' : `; promoted ${unbroken(duration(behindMs))} behind`;
   return { name, value: count(missing), note: `of ${count(acknowledged)} acknowledged${behind}`, state };
 }
 
