@@ -1,6 +1,5 @@
 import { Socket } from 'node:net';
 import type { ConnectionOptions } from 'node:tls';
-import type pg from 'pg';
 import { Client, requirePassword } from '../core/libpq/client.js';
 import type { Security } from '../core/libpq/security.js';
 import { ABANDONED, TIMEOUT } from './classify.js';
