@@ -19,7 +19,7 @@ it.each([
   ['fault: disk-stall, target: leader', 'disks: false', /a.yaml:4:\d+.*expected stack.disks/],
   ['fault: power-loss, target: leader', 'settings: { dataDisk: 512m }', /a.yaml:3:\d+.*expected no dataDisk/],
   ['fault: power-loss, target: haproxy', '', /a.yaml:4:\d+.*haproxy/],
-  ['fault: disk-slow, target: leader, iops: 0', '', /a.yaml:4:\d+.*iops/],
+  ['fault: disk-slow, target: leader, iops: 0', '', /a.yaml:4:\d+: expected at least 2/],
   ['fault: etcd-quota, target: dcs-leader', 'topology: consul', /a.yaml:\d+:\d+.*etcd/],
 ])('refuses { %s } with { %s }', async (step, stack, message) => {
   await expect(topologyFor(step, stack)).rejects.toThrow(message);

@@ -63,6 +63,8 @@ function describeLoss(analysis: Analysis): string {
   const [first, last] = [lost[0], lost.at(-1)];
   if (!first || !last) return 'no acknowledged write is missing';
   if (isLostWithSite(analysis)) return `${missing(lost.length)}: the standby cluster was behind at its promotion.`;
+  const unsynced = describeUnsynced(analysis, ['fsync', 'synchronous_commit']);
+  if (unsynced !== '') return `${missing(lost.length)}.${unsynced}`;
   const nodes = formatList(distinctNodes(lost, ({ node }) => node).sort());
   const mode =
     facts.config?.patroni.synchronousMode === true ? 'in spite of synchronous_mode' : 'asynchronous replication';
