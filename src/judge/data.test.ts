@@ -127,3 +127,13 @@ it('reads each kind of work from the logs', () => {
   ]);
   expect(timings.phases.promotion?.predictedMaxMs).toBe(4000);
 });
+
+it('gives no more time to a promotion that had nothing to replay', () => {
+  const lines = {
+    30: 'server promoting',
+    31: 'redo done at 0/0',
+    40: 'database system is ready to accept connections',
+  };
+  const { timings } = judge(scenario({ stack: { data: '1GB' } }), withLog(leaderKill(), 'patroni2', lines).events());
+  expect(timings.phases.promotion?.predictedMaxMs).toBe(2000);
+});

@@ -4,7 +4,7 @@ import type { Analysis } from './analysis.js';
 import type { Facts } from './facts.js';
 import { formatBytes, lsnBytes } from './lsn.js';
 import { overlapMs } from './outage.js';
-import { recoveryWorkOf, WORK_LABELS, type RecoveryWork } from './recovery-work.js';
+import { isDueToData, recoveryWorkOf, WORK_LABELS, type RecoveryWork } from './recovery-work.js';
 
 /** The database when the first fault came, and the work that its recovery took. */
 export interface DataResult {
@@ -59,12 +59,14 @@ const BLOCKING: readonly RecoveryWork['kind'][] = ['crash-recovery', 'shutdown-c
 /** For the headline: the work that took a third of the outage or more. Otherwise empty. */
 export function describeSlowWork({ facts, outage: { main }, leadership }: Analysis): string {
   if (!main) return '';
-  const slow = recoveryWorkOf(facts).find(
-    ({ kind, node, fromMs, ms }) =>
-      BLOCKING.includes(kind) &&
-      node === (kind === 'shutdown-checkpoint' ? leadership.before : leadership.after) &&
-      3 * overlapMs(main, { fromMs, toMs: fromMs + (ms ?? 0) }) >= main.toMs - main.fromMs,
-  );
+  const slow = recoveryWorkOf(facts)
+    .filter(isDueToData)
+    .find(
+      ({ kind, node, fromMs, ms }) =>
+        BLOCKING.includes(kind) &&
+        node === (kind === 'shutdown-checkpoint' ? leadership.before : leadership.after) &&
+        3 * overlapMs(main, { fromMs, toMs: fromMs + (ms ?? 0) }) >= main.toMs - main.fromMs,
+    );
   if (!slow) return '';
   const size = slow.bytes === null ? '' : ` for ${formatBytes(slow.bytes)}`;
   return `The ${WORK_LABELS[slow.kind]} took ${formatDuration(slow.ms ?? 0)}${size}.`;

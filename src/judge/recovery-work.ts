@@ -2,6 +2,7 @@ import { readRecoveryLine, type RecoveryLog } from '../history/data.js';
 import type { Facts } from './facts.js';
 import { grouped } from './grouped.js';
 import { lsnBytes } from './lsn.js';
+import { MB } from '../core/size.js';
 
 export const WORK_LABELS = {
   'crash-recovery': 'crash recovery',
@@ -32,6 +33,11 @@ export function recoveryWorkOf(facts: Facts): RecoveryWork[] {
   const lines = facts.recoveryLogs.filter(({ t }) => t >= (facts.firstFaultMs ?? Infinity));
   const byNode = [...grouped(lines, ({ node }) => node).values()];
   return byNode.flatMap((own) => [...replaysOf(own, facts), ...checkpointsOf(own), ...copiesOf(own)]).sort(byStart);
+}
+
+/** False for a promotion that had next to nothing to replay: if that is slow, the data is not the cause. */
+export function isDueToData({ kind, bytes }: RecoveryWork): boolean {
+  return kind !== 'promotion-replay' || (bytes ?? 0) >= MB;
 }
 
 const byStart = (a: RecoveryWork, b: RecoveryWork): number => a.fromMs - b.fromMs;

@@ -2,13 +2,15 @@ import { formatDuration } from '../../core/units.js';
 import type { Facts } from '../facts.js';
 import { holderAt } from '../leader.js';
 import type { Predictions } from '../predictions.js';
-import { recoveryWorkOf, WORK_LABELS, type RecoveryWork } from '../recovery-work.js';
+import { isDueToData, recoveryWorkOf, WORK_LABELS, type RecoveryWork } from '../recovery-work.js';
 import type { Interval } from '../run-result.js';
 import type { Bound } from './bound.js';
 
 /** What the holder of the leader key began in that time. No write waits for the work of another node. */
 export function leaderWorkIn(facts: Facts, { fromMs, toMs }: Interval): RecoveryWork[] {
-  const work = recoveryWorkOf(facts).filter((one) => one.ms !== null && one.fromMs >= fromMs && one.fromMs < toMs);
+  const work = recoveryWorkOf(facts)
+    .filter(isDueToData)
+    .filter((one) => one.ms !== null && one.fromMs >= fromMs && one.fromMs < toMs);
   const leader = holderAt(facts.leaderKeys, fromMs);
   return work.filter(
     (one) =>

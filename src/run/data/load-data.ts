@@ -83,7 +83,11 @@ export async function loadData(stack: DataKeys, context: LoadContext): Promise<v
 }
 
 /** Shows the progress of the work, and ends it at the deadline or before a disk is full. */
-async function supervised(context: LoadContext, timeoutMs: number, work: (loading: Loading) => Promise<void>) {
+async function supervised(
+  context: LoadContext,
+  timeoutMs: number,
+  work: (loading: Loading) => Promise<void>,
+): Promise<void> {
   const { docker, cluster, direct, settings, onProgress } = context;
   const leader = await primaryOf(context);
   const stop = new AbortController();
