@@ -23,7 +23,7 @@ const loaded = await findScenario('loaded-leader-kill');
 
 it('reads a size however it is spelled', () => {
   const holds = fc.property(fc.nat(), fc.constantFrom('MB', ' MB', 'mb', 'M', 'MiB', 'Mi'), (amount, unit) => {
-    expect(parseSize(amount + unit)).toBe(amount * MB);
+    expect(parseSize(`${amount}${unit}`)).toBe(amount * MB);
   });
   fc.assert(holds, { seed: 1 });
   expect(['1.5GB', '10', '1GB.sql', '-1GB'].map(parseSize)).toEqual([1536 * MB, null, null, null]);

@@ -42,6 +42,7 @@ export class SqlAdapter {
   private readonly filled: string[] = [];
   private readonly created = new Set<string>();
   private current: string | null = null;
+  private isDump = false;
   /** Whether a dump has begun and has created nothing yet. What `--clean` drops there does not exist. */
   private isCleaning = false;
 
@@ -50,20 +51,24 @@ export class SqlAdapter {
   /** @throws UsageError `DATA_INVALID` for a dump that ends among its rows, which psql would accept. */
   async *adapt(chunks: AsyncIterable<Buffer>, file: string): AsyncGenerator<Buffer> {
     const splitter = new SqlPieces();
-    let isDump = false;
+    this.isDump = false;
     this.current = null;
     this.isCleaning = false;
     const adapted = (piece: Piece): string => {
       if (piece.kind !== 'other') return this.rewrite(piece.text);
-      if (/^-- PostgreSQL database dump\s*$/.test(piece.text)) this.isCleaning = isDump = true;
+      if (/^-- PostgreSQL database dump\s*$/.test(piece.text)) this.isCleaning = this.isDump = true;
       return piece.text;
     };
     const joined = (pieces: Piece[]): Buffer => Buffer.from(pieces.map(adapted).join(''), 'latin1');
     for await (const chunk of chunks) yield joined(splitter.push(chunk.toString('latin1')));
     const last = joined(splitter.end());
-    if (isDump && splitter.isInRows)
-      throw new UsageError(`expected a whole dump, got ${file}, which ends within a COPY`, { code: 'DATA_INVALID' });
+    this.requireWhole(splitter, file);
     yield last;
+  }
+
+  private requireWhole({ isInRows }: SqlPieces, file: string): void {
+    if (this.isDump && isInRows)
+      throw new UsageError(`expected a whole dump, got ${file}, which ends within a COPY`, { code: 'DATA_INVALID' });
   }
 
   private rewrite(text: string): string {

@@ -106,7 +106,7 @@ export class BackgroundLoad {
     const stdin = new PassThrough();
     let output = '';
     let errorMs = Infinity;
-    let successor: string | null = null;
+    const hasMoved = (): boolean => (this.writerSince(0) ?? node) !== node;
     const onOutput = (text: string, from: string): void => {
       log.write(text);
       if (from !== 'stderr') return;
@@ -118,19 +118,17 @@ export class BackgroundLoad {
       if (errorMs !== Infinity && output.length < 2000) output += text;
     };
     const timer = setInterval(() => {
-      const writer = this.writerSince(0);
-      if (writer !== node) successor ??= writer;
-      if (successor !== null || performance.now() > errorMs + AFTER_ERROR_MS) stdin.end();
+      if (hasMoved() || performance.now() > errorMs + AFTER_ERROR_MS) stdin.end();
     }, LOOK_MS);
     const { exitCode } = await container
       .run(node, command, { stdin, onOutput, signal: this.signal })
       .finally(() => clearInterval(timer));
-    return firstError(output, this.settings.scripts) ?? (successor ? 'the leader changed' : `exit code ${exitCode}`);
+    return firstError(output, this.settings.scripts) ?? (hasMoved() ? 'the leader changed' : `exit code ${exitCode}`);
   }
 }
 
 /** The first error in pgbench's output, with the user's names for the scripts; null if there is none. */
-export function firstError(output: string, scripts: readonly string[]): string | null {
+function firstError(output: string, scripts: readonly string[]): string | null {
   const line = /(?<=\b(?:error|fatal): ).*|pgbench: not found/.exec(output)?.[0];
   const nameOf = (_: string, index: string): string => shownPath(parseScript(scripts[Number(index)] ?? '').name);
   return line?.replace(/\bscript (\d+)/, nameOf) ?? null;

@@ -21,7 +21,9 @@ export async function startClientContainer(docker: Docker, cluster: Cluster, lik
     Labels: { [PROJECT_LABEL]: PROJECT, [RUN_LABEL]: cluster.runId, [ROLE_LABEL]: 'helper' },
     HostConfig: { NetworkMode: cluster.network.name, CapDrop: ['ALL'] },
   });
-  const remove = async (): Promise<void> => void (await container.remove({ force: true, v: true }));
+  const remove = async (): Promise<void> => {
+    await container.remove({ force: true, v: true });
+  };
   await container.start().catch(async (error: unknown) => {
     await remove();
     throw error;
