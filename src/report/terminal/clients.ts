@@ -3,6 +3,8 @@ import { brokenClients, CLIENT_COLUMNS, clientFootnotes, clientRows } from '../c
 import { tableLines } from './routes.js';
 import { clip, columns, oneLine, paragraph, type Colors } from './text.js';
 
+/** Of a broken client's last lines. The other reports have more. */
+const SHOWN_LINES = 3;
 /** With these, the usual table fits 80 columns. */
 const SHORT_TITLES: Readonly<Record<string, string>> = { 'longest hang': 'hang', 'in doubt': 'doubt' };
 
@@ -13,7 +15,7 @@ export function clientLines(result: RunResult, width: number, c: Colors): string
     ...clientFootnotes(result).flatMap((note) => paragraph(note, width, 2).map((line) => c.dim(line))),
     ...brokenClients(result).flatMap(({ title, lines }) => [
       ...paragraph(title, width, 2),
-      ...lines.map((line) => c.dim(clip(`    ${oneLine(line)}`, width))),
+      ...lines.slice(-SHOWN_LINES).map((line) => c.dim(clip(`    ${oneLine(line)}`, width))),
     ]),
   ];
 }

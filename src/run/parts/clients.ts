@@ -30,8 +30,11 @@ export const clients: RunPart = (run) => {
       for (const one of all) await one.requireImage();
     },
     loadStarted: async ({ cluster }) => {
-      for (const [index, one] of all.entries()) await one.start(cluster, FIRST_CLIENT_WRITER + index);
-      for (const one of all) await one.awaitWorking();
+      // One at a time: pools that fill at once can keep a slow leader from answering any login in time.
+      for (const [index, one] of all.entries()) {
+        await one.start(cluster, FIRST_CLIENT_WRITER + index);
+        await one.awaitWorking();
+      }
     },
     beforeDrain: async () => {
       const { events } = run.recorder;
