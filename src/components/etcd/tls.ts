@@ -18,7 +18,9 @@ export const etcdTls: DcsTls = {
     ETCD_KEY_FILE: key,
     ETCD_PEER_CERT_FILE: filesOf('peer').cert,
     ETCD_PEER_KEY_FILE: filesOf('peer').key,
-    ETCD_PEER_TRUSTED_CA_FILE: AUTHORITY_FILE,
+    // Go's own variable. With ETCD_PEER_TRUSTED_CA_FILE a member would also compare a peer's address with its
+    // certificate, and refuse all that come through the proxy of the fault `latency`.
+    SSL_CERT_FILE: AUTHORITY_FILE,
     // The password is random: stretching it would only take CPU time.
     ETCD_BCRYPT_COST: '4',
     CHAOS_ETCD_PASSWORD: password,
