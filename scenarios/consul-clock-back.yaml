@@ -22,7 +22,7 @@ steps:
     hold: 45s
   - heal: all
 expect:
-  # While the heal restarts Patroni, a replica may take the free key beside the running primary.
+  # A replica takes the free key if the REST API misses one answer, as it may while the heal restarts Patroni.
   leader: any
   staleWrites: '>= 0'
   # 45 s, of which the key lasts for ttl, 20 s.
