@@ -3,7 +3,7 @@ import { MB } from '../core/size.js';
 import { renderHtml } from '../report/html.js';
 import { renderJUnit } from '../report/junit.js';
 import { renderMarkdown } from '../report/markdown.js';
-import { renderBriefSummary } from '../report/summary.js';
+import { renderSummary } from '../report/summary.js';
 import type { Scenario, ScenarioInput } from '../scenario/schema.js';
 import { judge } from './judge.js';
 import { leaderKill, scenario } from './testing/cases.js';
@@ -73,7 +73,7 @@ it('states the sizes and the work in every format, and what still flatters', () 
   const result = judge(crashing({ data: '1GB', background: { scripts: '<i>.sql' } }), events);
   const options = { width: 200, color: false, runDir: 'run', reproduce: '' };
   const marked = [renderHtml(result, events, options), renderMarkdown(result, events), renderJUnit([result])];
-  for (const report of [...marked, renderBriefSummary(result, events, options)]) {
+  for (const report of [...marked, renderSummary(result, events, options)]) {
     expect(report).toMatch(/Database 1\.0 GB, WAL rate \d+ kB\/s, WAL to replay 32\.\d MB/);
     expect(report).toMatch(/The crash recovery took 20\.0\ss for 2\.0\sGB/);
   }
