@@ -68,6 +68,16 @@ export interface DcsModel {
   timing: DcsTiming;
   /** Absent: our clients and stacks have neither TLS nor a login for it. */
   tls?: DcsTls;
+  /** Absent: it has no limit of its size. */
+  quota?: DcsQuota;
+}
+
+/** How a DCS is taken to the limit of its size, and back. Both throw unless a write proves it. */
+export interface DcsQuota {
+  /** The variable of a member for the limit, in bytes. */
+  variable: string;
+  fill: (node: StackNode, megabytes: number) => Promise<void>;
+  free: (members: readonly StackNode[]) => Promise<void>;
 }
 
 /** How a DCS gets TLS and logins. */

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import type { StackNode } from '../../components/cluster.js';
-import { fillQuota } from '../../components/etcd/quota.js';
+import { quotaOf } from '../../components/dcs-quota.js';
 import { defineFault } from '../define-fault.js';
 import { notPredicted } from '../failure-mode.js';
 import type { FaultContext, Injection } from '../fault.js';
@@ -46,8 +46,9 @@ function fill(node: StackNode, { cluster, clock }: FaultContext): Injection {
     undo: { undo: 'free-quota', containerId: node.containerId, node: node.name, members },
     inject: async () => {
       const megabytes = cluster.topology.etcdQuotaMegabytes;
-      if (megabytes === undefined) throw new Error(NO_QUOTA);
-      const { atMs, uncertaintyMs } = await timed(clock, () => fillQuota(node, megabytes));
+      const quota = quotaOf(node.role);
+      if (!quota || megabytes === undefined) throw new Error(NO_QUOTA);
+      const { atMs, uncertaintyMs } = await timed(clock, () => quota.fill(node, megabytes));
       return { atMs, uncertaintyMs, text: `${megabytes} MB filled, and a write fails with "database space exceeded"` };
     },
   };

@@ -1,5 +1,5 @@
 import type { PublishedPort, StackNode } from '../../components/cluster.js';
-import { freeQuota as free } from '../../components/etcd/quota.js';
+import { quotaOf } from '../../components/dcs-quota.js';
 import { messageOf } from '../../core/errors.js';
 import { timeout } from '../../core/timeouts.js';
 import { waitFor, type Seen } from '../../core/wait.js';
@@ -18,8 +18,10 @@ export const freeQuota = defineUndo<FreeQuota>({
   undo: async (docker, { containerId, members }) => {
     if (!(await exists(docker, containerId))) return 'the cluster is gone';
     const nodes = members.map((member) => ({ ...member, ports: new Map(member.ports) }));
+    const quota = quotaOf(nodes[0]?.role);
+    if (!quota) throw new Error('expected the members of a DCS with a quota');
     const look = (): Promise<Seen<string>> =>
-      free(nodes).then(
+      quota.free(nodes).then(
         () => ({ done: true, value: 'compacted, defragmented and disarmed: every member takes writes' }),
         (error: unknown) => ({ done: false, saw: messageOf(error) }),
       );

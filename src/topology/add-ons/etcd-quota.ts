@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { changeNodes, defineAddOn } from './add-on.js';
+import { quotaOf } from '../../components/dcs-quota.js';
 
 const error = 'expected a number of megabytes from 4 to 64';
 
@@ -10,10 +11,13 @@ export const etcdQuotaMegabytes = defineAddOn({
     .max(64, { error })
     .describe("etcd's quota-backend-bytes, small enough to be filled in seconds. The fault etcd-quota implies 8."),
   problem: ({ name, services }) =>
-    services.some(({ role }) => role === 'etcd') ? null : `expected a topology with etcd for a quota, got ${name}`,
+    services.some(({ role }) => quotaOf(role)) ? null : `expected a topology with etcd for a quota, got ${name}`,
   apply: (plan, megabytes) => {
-    const environment = { ETCD_QUOTA_BACKEND_BYTES: String(megabytes * 2 ** 20) };
+    const member = plan.topology.services.find(({ role }) => quotaOf(role));
+    const quota = quotaOf(member?.role);
+    if (!member || !quota) return plan;
+    const environment = { [quota.variable]: String(megabytes * 2 ** 20) };
     const topology = { ...plan.topology, etcdQuotaMegabytes: megabytes };
-    return changeNodes({ ...plan, topology }, 'etcd', () => ({ service: { environment } }));
+    return changeNodes({ ...plan, topology }, member.role, () => ({ service: { environment } }));
   },
 });
