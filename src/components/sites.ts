@@ -45,12 +45,13 @@ const SLOT = 'other_site';
  * standby cluster by itself (docs/standby_cluster.rst).
  */
 export function roleConfig(
-  nodes: readonly Placed[],
+  nodes: readonly (Placed & { ports: Record<string, { container: number }> })[],
   site: string,
   role: 'primary' | 'standby',
 ): { standby_cluster: object | null; slots: Record<string, object | null> } {
   if (role === 'primary') return { standby_cluster: null, slots: { [SLOT]: { type: 'physical' } } };
   const other = SITES.find((name) => name !== site);
   const host = membersAt(nodes, other).join(',');
-  return { standby_cluster: { host, port: 5432, primary_slot_name: SLOT }, slots: { [SLOT]: null } };
+  const port = nodes.find((node) => node.role === 'patroni')?.ports['postgres']?.container;
+  return { standby_cluster: { host, port, primary_slot_name: SLOT }, slots: { [SLOT]: null } };
 }

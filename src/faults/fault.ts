@@ -3,6 +3,7 @@ import type { Clock, ClockOffset } from '../core/clock.js';
 import type { FaultOutcome } from '../history/events.js';
 import type { Cluster, StackNode } from '../components/cluster.js';
 import type { UndoRecord } from './undo/registry.js';
+import type { Dcs } from '../components/dcs.js';
 
 export type { UndoRecord } from './undo/registry.js';
 
@@ -19,6 +20,8 @@ export interface RunContext {
 export interface FaultContext extends RunContext {
   /** Returns the nodes that a target stands for now. */
   resolve: (target: string) => Promise<StackNode[]>;
+  /** Returns the client of the DCS. A fault cannot import it: the judge reads faults, and loads no driver. */
+  dcs?: () => Dcs;
   /** Returns a name for rules and containers that is unique within the run. */
   newTag: () => string;
   /** Returns where a helper container for that node starts. Undo records that need one hold the same data. */

@@ -9,6 +9,7 @@ import { faultOf, traitsOf, type FaultParameters } from './registry.js';
 import { resolveTarget, type ResolveContext } from './resolve.js';
 import { stepOfTarget } from './selectors.js';
 import { undo, undoKindOf } from './undo/registry.js';
+import { dcsOf } from '../components/dcs-registry.js';
 
 interface Active {
   /** Id of the step in the scenario, for `heal: <id>`. */
@@ -131,6 +132,7 @@ export class Injector {
       engineClock,
       signal,
       resolve: (target) => this.nodesOf(target),
+      dcs: () => dcsOf(cluster),
       newTag: () => this.newTag(),
       helper: (node) => ({
         // An upgrade replaces the container, and the fault is then injected again.

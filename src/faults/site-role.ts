@@ -1,5 +1,5 @@
-import type { Cluster, StackNode } from '../components/cluster.js';
-import { dcsNodes, dcsOf } from '../components/dcs-registry.js';
+import type { StackNode } from '../components/cluster.js';
+import { isDcs } from '../components/dcs-models.js';
 import type { DcsKey } from '../components/dcs.js';
 import { readDynamicConfig } from '../components/patroni/dynamic-config.js';
 import { isSite, roleConfig, SITES } from '../components/sites.js';
@@ -45,6 +45,10 @@ export function siteOperation(node: StackNode | undefined, inject: Injection['in
   return node ? [{ node, undo: { undo: 'nothing', containerId: node.containerId, node: node.name }, inject }] : [];
 }
 
+export function dcsAmong(nodes: readonly StackNode[]): StackNode[] {
+  return nodes.filter(({ role }) => isDcs(role));
+}
+
 interface SiteDcs {
   keys: DcsKey[];
   /** Null deletes the key. */
@@ -52,16 +56,15 @@ interface SiteDcs {
 }
 
 /** Waits until the DCS among these nodes answers. */
-export function openDcs(nodes: readonly StackNode[], { cluster, signal }: FaultContext): Promise<SiteDcs> {
-  const site: Cluster = { ...cluster, nodes };
-  const dcs = dcsOf(site);
-  const { write } = dcs;
-  if (!write) throw new Error(`a site with ${dcs.model.title}, whose keys cannot be written`);
+export function openDcs(nodes: readonly StackNode[], { cluster, signal, dcs: client }: FaultContext): Promise<SiteDcs> {
+  const dcs = client?.();
+  const write = dcs?.write;
+  if (!dcs || !write) throw new Error('a site whose DCS cannot be written');
   const open = async (node: StackNode): Promise<SiteDcs> => ({
-    keys: await dcs.read(node, site, 1000),
-    write: (key, value) => write(node, site, key, value),
+    keys: await dcs.read(node, cluster, 1000),
+    write: (key, value) => write(node, cluster, key, value),
   });
-  const look = async () => ({ done: true as const, value: await firstSuccess(dcsNodes(site).map(open)) });
+  const look = async () => ({ done: true as const, value: await firstSuccess(dcsAmong(nodes).map(open)) });
   return waitFor(look, { what: "the site's DCS", timeoutMs: timeout('faultHealed'), signal });
 }
 
@@ -73,7 +76,7 @@ export async function setRole(nodes: readonly StackNode[], role: Role, context: 
   const dcs = await openDcs(nodes, context);
   const config = configIn(dcs.keys);
   if (hasRole(config)) throw new Error(`${site} is a ${role} cluster already`);
-  const change = roleConfig(context.cluster.nodes, site, role);
+  const change = roleConfig(context.cluster.topology.services, site, role);
   const slots = withoutNulls({ ...config.slots, ...change.slots });
   const atMs = context.clock.now();
   await dcs.write('config', JSON.stringify(withoutNulls({ ...config, ...change, slots })));
@@ -96,5 +99,5 @@ function withoutNulls(values: object): object {
 /** The holder of the site's leader key; without one, a member of its DCS. */
 export async function headOf(nodes: readonly StackNode[], context: FaultContext): Promise<StackNode | undefined> {
   const holder = (await openDcs(nodes, context)).keys.find(({ key }) => key === 'leader')?.value;
-  return nodes.find(({ name }) => name === holder) ?? dcsNodes({ nodes })[0];
+  return nodes.find(({ name }) => name === holder) ?? dcsAmong(nodes)[0];
 }

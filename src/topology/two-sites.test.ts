@@ -16,7 +16,7 @@ it('gives each site its number of nodes, and a DCS of its own', async () => {
   expect(environmentOf('patroni3')).toMatchObject({ CHAOS_ETCD_HOSTS: 'etcd1:2379,etcd2:2379' });
   expect(environmentOf('patroni4')).toMatchObject({
     CHAOS_ETCD_HOSTS: 'etcd3:2379,etcd4:2379',
-    CHAOS_TOPOLOGY_CONFIG: expect.stringContaining('"host":"patroni1,patroni2,patroni3"') as string,
+    CHAOS_TOPOLOGY_CONFIG: expect.stringContaining('"host":"patroni1,patroni2,patroni3","port":5432') as string,
   });
   expect(environmentOf('etcd4')).toMatchObject({
     ETCD_INITIAL_CLUSTER: 'etcd3=http://etcd3:2380,etcd4=http://etcd4:2380',

@@ -1,6 +1,7 @@
 import { membersAt, roleConfig, SITES } from '../components/sites.js';
 import { joined, type ComposeService } from './compose-services.js';
 import { resized, type StackServices } from './resize.js';
+import { isDcs } from '../components/dcs-models.js';
 
 type Service = StackServices['services'][number];
 
@@ -10,7 +11,9 @@ export function withTwoSites(
   sizes: Readonly<Record<'patroni' | 'etcd', number | undefined>>,
 ): StackServices {
   const { services, compose } = doubled(doubled(stack, 'patroni', sizes.patroni), 'etcd', sizes.etcd);
-  const placed = services.map((one) => [one.name, joined(compose[one.name] ?? {}, placement(one, services))] as const);
+  const placed = services.map(
+    (one) => [one.name, joined(compose[one.name] ?? {}, placement(one, services, compose[one.name]))] as const,
+  );
   return { services, compose: Object.fromEntries(placed) };
 }
 
@@ -27,21 +30,38 @@ function doubled({ services, compose }: StackServices, role: string, size: numbe
   return { ...after, services: after.services.map((one) => (second.includes(one) ? { ...one, site: SITES[1] } : one)) };
 }
 
-function placement({ role, site }: Service, services: readonly Service[]): ComposeService {
+function placement(
+  { role, site }: Service,
+  services: readonly Service[],
+  compose: ComposeService = {},
+): ComposeService {
   if (site === undefined) return {};
-  const etcd = services.filter((one) => one.site === site && one.role === 'etcd').map(({ name }) => name);
-  if (role === 'etcd')
-    return { environment: { ETCD_INITIAL_CLUSTER: etcd.map((name) => `${name}=http://${name}:2380`).join(',') } };
+  const dcs = services.filter((one) => isDcs(one.role));
+  const foreign = dcs.flatMap((one) => (one.site === site ? [] : [one.name]));
+  const lists = withoutMembers(compose['environment'] ?? {}, foreign);
+  if (isDcs(role)) return { environment: lists };
   const isFirst = site === SITES[0];
   return {
     // The DCS gets the lower addresses, so it keeps them when it is started again before its nodes.
-    depends_on: etcd,
+    depends_on: dcs.flatMap((one) => (one.site === site ? [one.name] : [])),
     // The sites know each other by name. Docker would ask the host's resolver about a stopped node, for seconds.
     dns: ['127.0.0.1'],
     environment: {
-      CHAOS_ETCD_HOSTS: etcd.map((name) => `${name}:2379`).join(','),
+      ...lists,
       CHAOS_TOPOLOGY_CONFIG: JSON.stringify(roleConfig(services, site, isFirst ? 'primary' : 'standby')),
       ...(isFirst ? {} : { CHAOS_ADD_ONS: 'second-site\n', CHAOS_FIRST_SITE: membersAt(services).join(',') }),
     },
   };
+}
+
+/** The variables that list one of these members, without them. */
+function withoutMembers(environment: object, names: readonly string[]): Record<string, string> {
+  const member = new RegExp(`\\b(${names.join('|')})\\b`);
+  const without = (list: string): string =>
+    list
+      .split(',')
+      .filter((item) => !member.test(item))
+      .join(',');
+  const lists = Object.entries(environment).filter(([, value]) => member.test(String(value)));
+  return Object.fromEntries(lists.map(([name, value]) => [name, without(String(value))]));
 }

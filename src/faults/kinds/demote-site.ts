@@ -1,13 +1,20 @@
 import { z } from 'zod';
 import { patroniNodes, type StackNode } from '../../components/cluster.js';
-import { dcsNodes } from '../../components/dcs-registry.js';
 import { patroniStatus } from '../../components/patroni/client.js';
 import { timeout } from '../../core/timeouts.js';
 import { waitFor, type Seen } from '../../core/wait.js';
 import { runHelper } from '../../docker/helper-container.js';
 import { defineFault } from '../define-fault.js';
 import type { FaultContext, Proof } from '../fault.js';
-import { headOf, openDcs, setRole, SITE_OPERATION, siteOperation, siteOperationTraits } from '../site-role.js';
+import {
+  dcsAmong,
+  headOf,
+  openDcs,
+  setRole,
+  SITE_OPERATION,
+  siteOperation,
+  siteOperationTraits,
+} from '../site-role.js';
 import { isRunning } from '../undo/container-state.js';
 
 const DATA_DIRECTORY = '/var/lib/postgresql/data';
@@ -27,7 +34,7 @@ export const demoteSite = defineFault({
   prepare: async (nodes, { rebuild }, context) => {
     const members = patroniNodes({ nodes });
     const up = await Promise.all(members.map(({ containerId }) => isRunning(context.docker, containerId)));
-    if (!up.includes(true)) return siteOperation(dcsNodes({ nodes })[0], () => demoteStopped(nodes, rebuild, context));
+    if (!up.includes(true)) return siteOperation(dcsAmong(nodes)[0], () => demoteStopped(nodes, rebuild, context));
     return siteOperation(await headOf(nodes, context), async () => {
       if (rebuild) throw new Error('a site that runs cannot be rebuilt');
       const proof = await setRole(nodes, 'standby', context);
@@ -48,7 +55,7 @@ async function standbyLeader(members: readonly StackNode[]): Promise<Seen<string
 async function demoteStopped(nodes: readonly StackNode[], rebuild: boolean, context: FaultContext): Promise<Proof> {
   const { docker, cluster } = context;
   // In the order of their addresses, which they would otherwise swap.
-  for (const { containerId } of dcsNodes({ nodes }).sort((a, b) => a.ip.localeCompare(b.ip, 'en', { numeric: true })))
+  for (const { containerId } of dcsAmong(nodes).sort((a, b) => a.ip.localeCompare(b.ip, 'en', { numeric: true })))
     if (!(await isRunning(docker, containerId))) await docker.getContainer(containerId).start();
   const proof = await setRole(nodes, 'standby', context);
   if (!rebuild) return proof;

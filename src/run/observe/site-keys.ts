@@ -22,8 +22,10 @@ export class SiteKeys {
     let role: SiteState['role'] | undefined;
     let holder: string | null | undefined;
     return (event) => {
-      if (event.kind !== 'leader-key' && event.kind !== 'dcs-key')
-        return this.record(event.kind === 'gap' ? { ...event, site } : event);
+      if (event.kind !== 'leader-key' && event.kind !== 'dcs-key') {
+        this.record(event.kind === 'gap' ? { ...event, site } : event);
+        return;
+      }
       const before = { role, holder };
       keys.set(event.kind === 'dcs-key' ? event.key : 'leader', event);
       if (event.kind === 'leader-key') holder = event.holder ?? null;
