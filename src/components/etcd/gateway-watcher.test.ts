@@ -6,6 +6,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import type { StackNode } from '../cluster.js';
 import { readEtcd } from './client.js';
 import { GatewayWatcher } from './gateway-watcher.js';
+import { gatewayOf, postV3 } from './gateway.js';
 
 /** A member that answers each watch with one change, then hangs up and forgets its token. */
 async function member(password: string): Promise<StackNode> {
@@ -17,6 +18,7 @@ async function member(password: string): Promise<StackNode> {
       if (asked.password) return response.writeHead(400).end('etcdserver: authentication failed');
       if (request.headers.authorization !== String(token))
         return response.writeHead(401).end('etcdserver: invalid auth token');
+      if (request.url === '/v3/hangs') return response;
       if (!asked.create_request) return response.end('{}');
       const revision = String(asked.create_request.start_revision);
       const events = [{ type: 'DELETE', kv: { key: btoa('/c/leader'), mod_revision: revision } }];
@@ -41,4 +43,12 @@ it('logs in again after a restart, and goes on after the last change', async () 
 
 it("reports a wrong password in etcd's words", async () => {
   await expect(readEtcd(await member('wrong'), '/c/', 5000)).rejects.toThrow('authentication failed');
+});
+
+it('forgets a token with which etcd does not answer', async () => {
+  const node = await member('right');
+  await postV3(node, '/kv/range', '{}', 5000);
+  expect(gatewayOf(node, '')[0].authorization).toBe('1');
+  await expect(postV3(node, '/hangs', '{}', 50)).rejects.toThrow('no answer');
+  expect(gatewayOf(node, '')[0].authorization).toBeUndefined();
 });

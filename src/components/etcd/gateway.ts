@@ -34,7 +34,11 @@ export async function postV3(node: StackNode, path: string, body: string, timeou
 
 async function send(node: StackNode, path: string, body: string, timeoutMs: number): Promise<HttpResponse> {
   const [endpoint, known] = gatewayOf(node, path);
-  const answer = await post(endpoint, known, body, timeoutMs);
+  const answer = await post(endpoint, known, body, timeoutMs).catch((error: unknown) => {
+    // A token holds a Raft index. A wiped etcd does not refuse it, but waits until it has reached that index.
+    tokens.delete(node);
+    throw error;
+  });
   if (answer.status !== 404) return answer;
   const old = await post(endpoint, `/v3beta${path}`, body, timeoutMs);
   if (old.status === 404) beta.delete(node);
