@@ -87,7 +87,9 @@ it('`heal` after kill -9 ends the commands, and runs each undo once', async () =
     { exec: 'sleep 601', target: 'patroni1', background: true },
     { waitForLog: 'never logged' },
   ];
-  onTestFinished(async () => void (await startCli(['down'])));
+  onTestFinished(async () => {
+    await startCli(['down']);
+  });
   const { child } = await startedUntil(/never logged/, [scenarioFile('killed-steps', { steps }), '--keep']);
   child.kill('SIGKILL');
   await child;

@@ -111,7 +111,7 @@ async function attach(
     over.signal.throwIfAborted();
     stream = await exec.start(stdin ? { hijack: true, stdin: true } : {});
     if (over.signal.aborted) stream.destroy();
-    container.modem.demuxStream(stream, sink('stdout'), sink('stderr'));
+    (container.modem as Docker['modem']).demuxStream(stream, sink('stdout'), sink('stderr'));
     stdin?.pipe(stream);
     await finished(stream, { writable: false }).catch((error: unknown) => {
       // A command that ends before it has read its input breaks the pipe.

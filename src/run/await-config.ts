@@ -32,7 +32,8 @@ export async function awaitConfig(
   // A member reads its configuration at the start of an HA cycle and has applied it by the end.
   await sleep(2 * Math.max(patroni.loopWaitMs, last?.patroni.loopWaitMs ?? 0), run.signal);
   if (last) {
-    const { id: _id, ...before } = last;
+    const before: Omit<typeof last, 'id'> & { id?: number } = { ...last };
+    delete before.id;
     const changed = Object.keys(flat(patch)).map((name) => name.replace('postgresql.parameters.', 'postgresql.'));
     const free = Object.fromEntries(Object.entries(last.free ?? {}).filter(([name]) => !changed.includes(name)));
     run.record({ ...before, ...stamp(run, 'patroni-rest'), patroni, free });

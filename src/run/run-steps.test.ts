@@ -26,7 +26,7 @@ it('a failover that is waited for in a step of its own counts from the last faul
     signal: new AbortController().signal,
     awaitRecovered: () => awaitCondition('recovered', 'recovered', () => ({ done: true, value: 'whole' }), context),
   } as unknown as StepContext;
-  await runRounds({ steps, rounds } as Parameters<typeof runRounds>[0], context);
+  await runRounds({ steps, rounds }, context);
   const waits = events.flatMap((event) => (event.kind === 'waited' ? [[event.what, event.reached]] : []));
   expect(waits).toEqual([
     ['failover', true],

@@ -27,7 +27,7 @@ function imagesIn({ clients }: Scenario): string[] {
 export function requireCommandsAllowed(scenario: Scenario, isAllowed: boolean | undefined): void {
   const { project } = scenario.stack;
   const [first] = [...commandsIn(scenario), ...imagesIn(scenario)];
-  if (first === undefined || (isAllowed ?? !project)) return;
+  if (first === undefined || isAllowed === true || (isAllowed === undefined && !project)) return;
   const where = project ? `on the project ${project.name} only with` : 'only on a worker that was started with';
   throw new NotPossibleError(`${first} runs ${where} --allow-commands`, { code: 'COMMANDS_NOT_ALLOWED' });
 }

@@ -18,7 +18,9 @@ export function knownKeys(schema: z.ZodType, path: Path, value: unknown): string
   let nodes = alternatives(z.toJSONSchema(schema, { io: 'input' }) as SchemaNode);
   for (const step of path) nodes = nodes.flatMap((node) => children(node, step)).flatMap(alternatives);
   const written = typeof value === 'object' && value !== null ? (value as Record<string, unknown>) : {};
-  const maps = nodes.flatMap((node) => node.properties ?? []).filter((properties) => agrees(properties, written));
+  const maps = nodes
+    .flatMap((node) => (node.properties ? [node.properties] : []))
+    .filter((properties) => agrees(properties, written));
   const shared = (properties: object) => Object.keys(written).filter((key) => key in properties).length;
   const best = maps.toSorted((a, b) => shared(b) - shared(a))[0];
   return Object.keys(best ?? {});
