@@ -27,7 +27,11 @@ function doubled({ services, compose }: StackServices, role: string, size: numbe
   const before = services.toSpliced(services.indexOf(first), own.length, ...listed);
   const after = resized({ services: before, compose }, role, 2 * count);
   const second = after.services.filter((service) => service.role === role).slice(count);
-  return { ...after, services: after.services.map((one) => (second.includes(one) ? { ...one, site: SITES[1] } : one)) };
+  // Services that the topology lacks still tell the next role's lists.
+  return {
+    compose: { ...compose, ...after.compose },
+    services: after.services.map((one) => (second.includes(one) ? { ...one, site: SITES[1] } : one)),
+  };
 }
 
 function placement(

@@ -7,6 +7,7 @@ import { get } from '../../core/http.js';
 import { ETCD_CLIENT_PORT, pairSchema, postV3, prefixRange } from './gateway.js';
 import { GatewayWatcher } from './gateway-watcher.js';
 import type { WatchClient } from './watch.js';
+import { timeout } from '../../core/timeouts.js';
 
 /** The prefix of a cluster's keys in etcd. */
 export function keyPrefix(cluster: KeyPlace): string {
@@ -72,7 +73,7 @@ export async function readEtcd(node: StackNode, prefix: string, timeoutMs: numbe
 export async function writeEtcd(node: StackNode, key: string, value: string | null): Promise<void> {
   const request = { key: btoa(key), ...(value === null ? {} : { value: Buffer.from(value).toString('base64') }) };
   const path = value === null ? '/kv/deleterange' : '/kv/put';
-  const { status, body } = await postV3(node, path, JSON.stringify(request), 5000);
+  const { status, body } = await postV3(node, path, JSON.stringify(request), timeout('answer'));
   if (status !== 200) throw new Error(`${node.name} answers ${status}: ${body.slice(0, 200)}`);
 }
 
