@@ -19,7 +19,8 @@ function scenarioFile(name: string, parts: Partial<ScenarioInput>): string {
 }
 
 const SLEEPERS = "SELECT count(*) FROM pg_stat_activity WHERE wait_event = 'PgSleep'";
-const SLEEPS = 'grep -lszx 601 /proc/[0-9]*/cmdline | wc -l';
+/** The brackets keep grep from counting itself. */
+const SLEEPS = 'grep -lszx "60[1]" /proc/[0-9]*/cmdline | wc -l';
 const HAS_TAG = 'grep -c noloadbalance /etc/patroni/patroni.yml';
 
 it('each kind of step has its effect and its undo, and only the missed outcomes fail the run', async () => {
