@@ -90,7 +90,7 @@ it('hatest writes with verify-full, and not without TLS', async () => {
   const { exitCode, stdout, stderr } = await hatest('verify-full');
   expect(exitCode, stdout + stderr).toBe(0);
   expect(stdout).toMatch(/Acknowledged [1-9]\d* writes; lost 0/);
-  expect((await hatest('disable')).stderr).toContain('no encryption');
+  expect((await hatest('disable')).stdout).toContain('no encryption');
 });
 
 it('watch names a wrong password of etcd', async () => {
