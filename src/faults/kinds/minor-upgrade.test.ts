@@ -26,7 +26,7 @@ function runWith(labels: Record<string, string>) {
   const requests: unknown[] = [];
   const container = (id: string) => ({
     id,
-    modem: engine.docker.getContainer(id).modem,
+    modem: engine.docker.getContainer(id).modem as Docker['modem'],
     exec: (request: Docker.ExecCreateOptions) => engine.docker.getContainer(id).exec(request),
     stop: () => Promise.resolve(),
     remove: () => Promise.resolve(),
