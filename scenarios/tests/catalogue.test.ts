@@ -23,7 +23,7 @@ describe.runIf(names.length > 0)('the catalogue on real stacks', () => {
 
   beforeAll(
     async () => {
-      const workers = STACKS > 1 ? ['--workers', String(STACKS)] : [];
+      const workers = STACKS > 1 ? ['--workers', String(STACKS), '--allow-commands'] : [];
       const options = ['--reuse-stacks', ...workers, '--seed', '42', '--out', CATALOGUE_REPORTS, '--json'];
       process.stdout.write(`${names.length} scenarios, ${STACKS} at a time\n`);
       const run = startCli(['run', ...names, ...options]);
