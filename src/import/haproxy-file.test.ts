@@ -72,6 +72,15 @@ it('says that reads go to the port for writes where their check does not ask Pat
   expect(listed).toContain('h.cfg:6 listen r not used by the test load: reads go to the port for writes, 6000');
 });
 
+it('takes a check that replicas pass too for that of the writes, where no other can be', async () => {
+  const anyNode = WRITES.replace('/primary', '/health');
+  const { text, listed } = await importTexts({ haproxy: READS + anyNode });
+  expect(portsOf(text)).toEqual([6000, 6001]);
+  expect(listed).toContain('h.cfg:6 listen writes assumed: the port for writes, although replicas pass its check');
+  const byAgent = listen('w', 6002, 'option external-check', 'check');
+  await expect(importTexts({ haproxy: byAgent + anyNode })).rejects.toThrow('h.cfg:3:1: expected a port whose');
+});
+
 it('has http-check connect ask the REST API of the stack', async () => {
   const check = 'option httpchk\nhttp-check connect port 8443 ssl\nhttp-check send meth GET uri /primary';
   const { text, listed } = await importTexts({ haproxy: listen('w', 6000, check, 'check verify none') });

@@ -1,4 +1,5 @@
 import { sectionsOf, tokensOf, type ConfigSection } from '../components/haproxy/config-file.js';
+import { acceptsLeaderOnly } from '../components/haproxy/health-check.js';
 import {
   writeAndReadListeners,
   writeListenersOf,
@@ -36,6 +37,9 @@ export function parseHaproxy(
   const source = { path, lines: text.split('\n'), sections: sectionsOf(text).flatMap(splitByPort) };
   const listeners = writeAndReadListeners(source.sections);
   if (!listeners) refuseWithoutLeader(source);
+  // Writes may well take the port whose check we cannot read.
+  const hasOtherCheck = source.lines.some((line) => UNREAD_CHECK.test(tokensOf(line).join(' ')));
+  if (hasOtherCheck && !acceptsLeaderOnly(listeners.write.check)) refuseWithoutLeader(source);
   const [rule] = rulesByPort(listeners.write.front);
   if (rule)
     throw refusalAt(source, rule.number, 'use_backend', {
@@ -69,6 +73,7 @@ export function refusePlaceholder(source: Lines, line: number, needed: string): 
   throw refusalAt(source, line, placeholder, { expected: 'a value for the placeholder', hint });
 }
 
+const UNREAD_CHECK = /option (external|tcp|pgsql)-check|agent-check/;
 const OTHER_CHECKS = [/option (external|tcp|pgsql)-check/, /agent-check|server-template/, /option httpchk( \S+){0,2}/];
 
 function refuseWithoutLeader(source: Lines): never {

@@ -1,4 +1,5 @@
 import { basename } from 'node:path';
+import { acceptsLeaderOnly } from '../components/haproxy/health-check.js';
 import type { Server } from '../components/haproxy/servers.js';
 import type { SettingOverrides } from '../components/settings.js';
 import { readUserText } from '../core/user-text.js';
@@ -78,6 +79,7 @@ export async function importProxies({ haproxy, pgbouncer }: ProxySources, target
       ...(!beside && leadsTo(haproxy, USUAL_PORTS.pgbouncer) ? [NO_POOLER] : []),
       ...(beside && leadsTo(haproxy, beside.port) ? [PAST_POOLER] : []),
       ...(haproxy && plan ? unreachable(haproxy, plan, members) : []),
+      ...(haproxy ? passedByReplicas(haproxy) : []),
       ...(proxy?.changes ?? []),
       ...(pooler?.changes ?? []),
     ],
@@ -105,6 +107,13 @@ function unreachable({ path, write: { back } }: HaproxySource, plan: HaproxyPlan
   if (served >= members.count) return [];
   const why = `kept: it has ${served} of the ${members.count} nodes, so writes fail while another one leads`;
   return [{ at: `${basename(path)}:${back.number}`, was: `${back.kind} ${back.name}`, why }];
+}
+
+/** A note where the port for writes is only a guess. */
+function passedByReplicas({ path, write: { front, check } }: HaproxySource): Change[] {
+  if (acceptsLeaderOnly(check)) return [];
+  const why = `assumed: the port for writes, although replicas pass its check ${check} too`;
+  return [{ at: `${basename(path)}:${front.number}`, was: `${front.kind} ${front.name}`, why }];
 }
 
 function leadsTo(haproxy: HaproxySource | undefined, wanted: number): boolean {

@@ -87,12 +87,15 @@ export function isOfCluster(section: ConfigSection, write: Listener, all: readon
   return sharesNode && backend.checkPorts.some((port) => write.checkPorts.includes(port));
 }
 
-/** The first port that leads to the leader, and the first that leads to its replicas. Null: none leads to a leader. */
+/**
+ * The first port that leads to the leader, and the first that leads to its replicas. Where no check is for the leader
+ * alone, writes take the first that every node passes. Null: no port leads to a leader.
+ */
 export function writeAndReadListeners(all: readonly ConfigSection[]): WriteAndReadListeners | null {
-  const [write] = writeListenersOf(all);
+  const write = writeListenersOf(all)[0] ?? listenersOf(all).find(({ check }) => passedBy(check) === 'all');
   if (!write) return null;
   const reads = listenersOf(all).filter(
-    ({ back, check }) => !acceptsLeaderOnly(check) && isOfCluster(back, write, all),
+    ({ back, check }) => back !== write.back && !acceptsLeaderOnly(check) && isOfCluster(back, write, all),
   );
   // A cluster may have no replica of one of these kinds.
   const anyReplica = reads.find(({ check }) => !/ \/(a?sync|quorum)/.test(check));
@@ -107,5 +110,7 @@ export function listenersOfStack(all: readonly ConfigSection[]): WriteAndReadLis
     const front = fronts.find((one) => one.name === name) ?? fronts.find((one) => usualBackend(one, all) === back);
     return front && back && listenerAt(front, all, back);
   });
-  return write && acceptsLeaderOnly(write.check) ? { write, read: read ?? write } : writeAndReadListeners(all);
+  return write && (passedBy(write.check) ?? 'replicas') !== 'replicas'
+    ? { write, read: read ?? write }
+    : writeAndReadListeners(all);
 }
