@@ -105,6 +105,7 @@ export function summaryOf(injection: Injection): FaultSummary {
     target: injection.target,
     node: injection.node,
     effectiveAtMs: injection.effective?.t ?? null,
+    healingAtMs: injection.healing?.t ?? null,
     healedAtMs: injection.healed?.t ?? null,
     proof: injection.effective?.proof ?? injection.failed?.proof ?? '',
   };

@@ -182,6 +182,8 @@ export interface FaultSummary {
   node: string;
   /** When it was proven to be in force; null: it never was. */
   effectiveAtMs: number | null;
+  /** When its heal began; null: it had none. Absent in older runs. */
+  healingAtMs?: number | null;
   healedAtMs: number | null;
   proof: string;
 }

@@ -70,3 +70,11 @@ describe('rejoin: never', () => {
     expect(verdicts).toEqual(['inconclusive', 'inconclusive', 'inconclusive', 'pass']);
   });
 });
+
+it('passes rejoin: any whether the node stays out or comes back', () => {
+  const verdicts = [stuckReplica(), stuckReplica({ backMs: 23_000 })].map(
+    (history) => checkOf('convergence', replicaStop({ rejoin: 'any' }), history).verdict,
+  );
+  expect(verdicts).toEqual(['pass', 'pass']);
+  expect(judge(replicaStop({ rejoin: 'any' }), stuckReplica().events())).toMatchObject({ verdict: 'pass' });
+});

@@ -163,6 +163,11 @@ describe('a wait for a condition', () => {
     expect(events).toMatchObject([{ kind: 'waited', what: 'recovered', reached: false, saw }]);
   });
 
+  it("gives up at the scenario's own deadline", async () => {
+    const context = { ...recording().context, timeouts: { failover: 20 } };
+    expect(await awaitCondition('failover', 'failover', () => ({ done: false, saw: 'none' }), context)).toBe(false);
+  });
+
   it('records nothing if the run is interrupted', async () => {
     const { context, events } = recording(AbortSignal.abort(new Error('interrupted')));
     const pending = () => ({ done: false as const, saw: 'nothing' });

@@ -27,6 +27,8 @@ export interface ConditionContext {
   stuckNode?: () => string | null;
   /** Added to each deadline, in ms. */
   allowanceMs?: () => number;
+  /** The scenario's own deadlines, in ms. */
+  timeouts?: Partial<Record<TimeoutName, number | undefined>>;
 }
 
 /**
@@ -37,10 +39,10 @@ export async function awaitCondition(
   what: string,
   limit: TimeoutName,
   check: () => Promise<Seen<string>> | Seen<string>,
-  { clock, record, signal, stuckNode, allowanceMs }: ConditionContext,
+  { clock, record, signal, stuckNode, allowanceMs, timeouts }: ConditionContext,
 ): Promise<boolean> {
   const fromMs = clock.now();
-  const timeoutMs = timeout(limit) + (allowanceMs?.() ?? 0);
+  const timeoutMs = (timeouts?.[limit] ?? timeout(limit)) + (allowanceMs?.() ?? 0);
   const done = (reached: boolean, saw: string) => {
     const stuck = stuckNode?.() ?? null;
     const without = stuck === null ? {} : { without: stuck };

@@ -151,6 +151,7 @@ class Run implements RunState {
       record,
       signal,
       allowanceMs,
+      timeouts: { failover: scenario.failoverTimeout?.ms },
       stuckNode: followStuckNode(scenario, this.recorder, this.clock),
     };
 

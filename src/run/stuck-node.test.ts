@@ -13,5 +13,6 @@ function stuckAfter(ms: number, scenario: Scenario): string | null {
 it('gives a node up only if the scenario expects that, and its error has lasted', () => {
   expect(stuckAfter(7_000, replicaStop({ rejoin: 'never' }))).toBeNull();
   expect(stuckAfter(17_000, replicaStop({ rejoin: 'never' }))).toBe('patroni3');
+  expect(stuckAfter(17_000, replicaStop({ rejoin: 'any' }))).toBe('patroni3');
   expect(stuckAfter(17_000, replicaStop())).toBeNull();
 });

@@ -11,8 +11,8 @@ import type { Scenario } from '../scenario/schema.js';
 const EVERY_MS = 1000;
 
 /**
- * Returns a function that names the node of `rejoin: never` once the judge would agree that it stays out. Until then,
- * and in every other scenario, it returns null, and the run waits for all nodes.
+ * Returns a function that names the node of `rejoin: never` or `any` once the judge would agree that it stays out.
+ * Until then, and in every other scenario, it returns null, and the run waits for all nodes.
  */
 export function followStuckNode(
   scenario: Scenario,
@@ -22,7 +22,7 @@ export function followStuckNode(
   let stuck: string | null = null;
   let lookedMs = Number.NEGATIVE_INFINITY;
   return () => {
-    if (scenario.expect.rejoin !== 'never' || clock.now() - lookedMs < EVERY_MS) return stuck;
+    if (typeof scenario.expect.rejoin !== 'string' || clock.now() - lookedMs < EVERY_MS) return stuck;
     lookedMs = clock.now();
     const facts = indexFacts(history.events, scenario.load);
     const injections = injectionsOf(facts.faults, scenario);

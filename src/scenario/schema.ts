@@ -133,12 +133,14 @@ const expectSchema = z.strictObject({
         'and there is one initialise key, of that cluster.',
     ),
   rejoin: z
-    .union([rejoinSchema, z.literal('never')], { error: 'expected never, or a map with means, within or notBefore' })
+    .union([rejoinSchema, z.enum(['never', 'any'])], {
+      error: 'expected never, any, or a map with means, within or notBefore',
+    })
     .optional()
     .describe(
       'How the node comes back whose fault caused the failover, and how soon after its heal. Without a failover: ' +
         'the target of the first fault on the leader, or else of the first fault. ' +
-        'never: it stays out, and the cluster has to recover without it.',
+        'never: it stays out, and the cluster has to recover without it. any: it may come back or stay out.',
     ),
 });
 
@@ -223,6 +225,7 @@ export const scenarioSchema = z.strictObject({
   clientsOption: z.string().optional().describe('What `--clients` said, for the command that repeats the run.'),
   steady: durationOr('2500ms', 'Undisturbed load before the first fault.'),
   after: durationOr('1s', 'Undisturbed load after the cluster has recovered.'),
+  failoverTimeout: duration('How long `until-failover` waits; 3min by default.').optional(),
   steps: z.array(stepSchema).default([]),
   rounds: z
     .int({ error: 'expected a number of rounds: 3' })

@@ -9,6 +9,7 @@ export interface SurgeSize {
   sessions: number;
   queriesPerSecond: number;
   port: 'write' | 'read';
+  walKilobytes?: number | undefined;
 }
 
 interface SurgeCounts {
@@ -31,15 +32,17 @@ const RAMP_MS = 10;
 const RECONNECT_MS = 1000;
 
 /** The write needs no table, yet its commit is flushed and waits for synchronous standbys. */
-const QUERIES = { write: "SELECT pg_logical_emit_message(true, 'patroni-chaos', repeat('x', 100))", read: 'SELECT 1' };
+const writeOf = (bytes: number): string =>
+  `SELECT pg_logical_emit_message(true, 'patroni-chaos', repeat('x', ${bytes}))`;
 
 /** Starts sessions beside the load. They are counted, and are no part of the ledger. */
 export function startSurge(
   target: RouteTarget,
-  { sessions, queriesPerSecond, port }: SurgeSize,
+  { sessions, queriesPerSecond, port, walKilobytes }: SurgeSize,
   options: { signal: AbortSignal; random: Random },
 ): Surge {
   const counts: SurgeCounts = { mostSessions: 0, answered: 0, failed: 0, lastError: '' };
+  const text = port === 'read' ? 'SELECT 1' : writeOf(walKilobytes === undefined ? 100 : walKilobytes * 1024);
   const open = new Set<Session>();
   const stopped = new AbortController();
   const signal = AbortSignal.any([options.signal, stopped.signal]);
@@ -59,7 +62,7 @@ export function startSurge(
     let dueMs = performance.now() + (intervalMs * (index + 1)) / sessions;
     while (session.usable && !signal.aborted) {
       if (performance.now() >= dueMs) {
-        await session.query({ text: QUERIES[port], values: [] });
+        await session.query({ text, values: [] });
         counts.answered += 1;
         dueMs = Math.max(dueMs + intervalMs, performance.now());
       }

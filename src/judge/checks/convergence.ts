@@ -76,9 +76,9 @@ export const convergence: CheckDefinition = {
   },
 };
 
-/** The node of `rejoin: never`, unless it came back. A second primary is never excused. */
+/** The node of `rejoin: never` or `any`, unless it came back. A second primary is never excused. */
 function expectedOut({ scenario, facts, rejoin: { node, streaming, leads } }: Analysis): string | null {
-  if (scenario.expect.rejoin !== 'never' || node === null || streaming || leads) return null;
+  if (typeof scenario.expect.rejoin !== 'string' || node === null || streaming || leads) return null;
   return finalReadOf(facts, node)?.inRecovery === false ? null : node;
 }
 

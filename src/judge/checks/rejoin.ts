@@ -12,7 +12,7 @@ export const rejoin: CheckDefinition = {
   needs: { sight: ['logs'] },
   judge: (analysis) => {
     const expectation = analysis.scenario.expect.rejoin;
-    if (!expectation) return null;
+    if (!expectation || expectation === 'any') return null;
     if (expectation === 'never') return judgeNever(analysis);
     const first = judgeOne(analysis, analysis.rejoin, expectation);
     const all = [first, ...analysis.rejoin.later.map((one) => judgeOne(analysis, one, expectation))];
@@ -29,7 +29,7 @@ export function isStuckUnderAnyLoad({ rejoin: { node, obstacle }, injections }: 
   );
 }
 
-type ExpectedRejoin = Exclude<Analysis['scenario']['expect']['rejoin'], 'never' | undefined>;
+type ExpectedRejoin = Exclude<Analysis['scenario']['expect']['rejoin'], string | undefined>;
 
 function judgeNever({ facts, rejoin: recovery, leadership }: Analysis): Finding {
   const expected = 'never';

@@ -105,9 +105,9 @@ function rejoinIssues({ steps, rounds, expect }: Scenario, faults: NumberedFault
       `expected a Patroni node as the first target, since rejoin is about PostgreSQL, got ${step.target}`,
     );
   }
-  if (expect.rejoin === 'never' && rounds > 1)
+  if (typeof expect.rejoin === 'string' && rounds > 1)
     return addIssue(`expected one round, since a node that never rejoins is missing in the next, got ${rounds}`);
-  const { means, notBefore, within } = expect.rejoin === 'never' ? {} : expect.rejoin;
+  const { means, notBefore, within } = typeof expect.rejoin === 'string' ? {} : expect.rejoin;
   if (notBefore && within && notBefore.ms >= within.ms) {
     const message = `expected less than within (${within.text}), got ${notBefore.text}: nothing could be both`;
     return [{ path: ['expect', 'rejoin', 'notBefore'], message }];

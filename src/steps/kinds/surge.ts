@@ -10,6 +10,7 @@ export const surge = defineStep({
         sessions: z.int().min(1).max(2000).describe('One that is refused or lost tries again each second.'),
         queriesPerSecond: z.int().min(0).max(2000).default(50).describe('Of all sessions together; 0: they are idle.'),
         port: z.enum(['write', 'read']).default('write').describe('On the write port, each query is a commit.'),
+        walKilobytes: z.int().min(1).max(16_384).optional().describe('WAL that each commit writes; 0.1 by default.'),
       })
       .describe('More sessions of the application on the route of the load, until a heal.'),
     ...holdAndId,
