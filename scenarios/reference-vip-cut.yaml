@@ -18,6 +18,8 @@ steps:
     from: haproxy1
     hold: 25s
   - heal: all
+  # The second proxy gives the address back up to a second later, and its sessions hang until they time out.
+  - wait: 10s
 expect:
   leader: stays
   writeOutage: '< 5s'
