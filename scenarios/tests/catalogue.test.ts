@@ -2,7 +2,7 @@ import { basename } from 'node:path';
 import { createInterface } from 'node:readline';
 import { beforeAll, describe, expect, it } from 'vitest';
 import type { RunResult } from '../../src/judge/run-result.js';
-import { scenariosOf } from './support/catalogue.js';
+import { needsMachineAlone, scenarioNamed, scenariosOf } from './support/catalogue.js';
 import { CATALOGUE_REPORTS, latestDirectory, startCli } from './support/cli.js';
 import { orphans } from './support/engine.js';
 import { PLANTED } from './support/planted.js';
@@ -18,21 +18,30 @@ const EVENT_LINE = /^\s*[+\d]/;
 
 /** Each cluster keeps the promises of its file, and those that are broken on purpose are detected. */
 describe.runIf(names.length > 0)('the catalogue on real stacks', () => {
-  let results: RunResult[] = [];
-  let exitCode: number | undefined;
+  const results: RunResult[] = [];
+  const exitCodes: (number | undefined)[] = [];
+
+  async function runAll(some: string[], stacks: number) {
+    if (some.length === 0) return;
+    const workers = stacks > 1 ? ['--workers', String(stacks), '--allow-commands'] : [];
+    const options = ['--reuse-stacks', ...workers, '--seed', '42', '--out', CATALOGUE_REPORTS, '--json'];
+    process.stdout.write(`${some.length} scenarios, ${stacks} at a time\n`);
+    const run = startCli(['run', ...some, ...options]);
+    // Vitest's main process has died.
+    process.once('disconnect', () => run.kill());
+    createInterface(run.stderr).on('line', (line) => EVENT_LINE.test(line) || process.stdout.write(`${line}\n`));
+    const ended = await run;
+    exitCodes.push(ended.exitCode);
+    results.push(...[JSON.parse(ended.stdout) as RunResult | RunResult[]].flat());
+  }
 
   beforeAll(
     async () => {
-      const workers = STACKS > 1 ? ['--workers', String(STACKS), '--allow-commands'] : [];
-      const options = ['--reuse-stacks', ...workers, '--seed', '42', '--out', CATALOGUE_REPORTS, '--json'];
-      process.stdout.write(`${names.length} scenarios, ${STACKS} at a time\n`);
-      const run = startCli(['run', ...names, ...options]);
-      // Vitest's main process has died.
-      process.once('disconnect', () => run.kill());
-      createInterface(run.stderr).on('line', (line) => EVENT_LINE.test(line) || process.stdout.write(`${line}\n`));
-      const ended = await run;
-      ({ exitCode } = ended);
-      results = [JSON.parse(ended.stdout) as RunResult | RunResult[]].flat();
+      const scenarios = await Promise.all(names.map(scenarioNamed));
+      const alone = names.filter((_name, index) => needsMachineAlone(scenarios[index]!));
+      const others = names.filter((name) => !alone.includes(name));
+      await runAll(others, STACKS);
+      await runAll(alone, 1);
     },
     (names.length + 1) * EACH_MS,
   );
@@ -49,13 +58,14 @@ describe.runIf(names.length > 0)('the catalogue on real stacks', () => {
       expect(result.checks.find((one) => one.name === planted.check)?.verdict, planted.finds).toBe('fail');
       await planted.prove(result);
     } else {
-      // At 100 writes/s. The steady time of 2.5 s and the second at the end are in every run.
-      expect(result.writes.acknowledged).toBeGreaterThan(300);
+      // The steady time of 2.5 s and the second at the end are in every run.
+      const { load } = await scenarioNamed(name);
+      expect(result.writes.acknowledged).toBeGreaterThan(3 * load.writesPerSecond);
     }
   });
 
   it('ends without an error of the harness, and leaves nothing', async () => {
-    expect(exitCode).toBeLessThan(3);
+    for (const exitCode of exitCodes) expect(exitCode).toBeLessThan(3);
     expect(await orphans()).toEqual([]);
   });
 });

@@ -1,8 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { basename } from 'node:path';
+import { hasData } from '../../../src/scenario/data.js';
 import { findScenario } from '../../../src/scenario/find.js';
 import { loadScenarioFile } from '../../../src/scenario/load.js';
-import { DEFAULT_TOPOLOGY } from '../../../src/scenario/schema.js';
+import { DEFAULT_TOPOLOGY, type Scenario } from '../../../src/scenario/schema.js';
 import { selectScenarios } from '../../../src/scenario/select.js';
 import { topologyOf } from '../../../src/topology/topology.js';
 import { PLANTED } from './planted.js';
@@ -27,9 +28,18 @@ export async function scenariosOf(suite: typeof SUITE, only?: string, tag?: stri
   const names = await selectScenarios({ names: [], all: true });
   const all = longestFirst([...names, ...PLANTED.map(({ name }) => name)]);
   if (suite === 'all') return all;
-  const loaded = await Promise.all(all.map(async (name) => loadScenarioFile(await findScenario(name))));
-  const topologies = await Promise.all(loaded.map(({ scenario }) => topologyOf(scenario.stack)));
+  const loaded = await Promise.all(all.map(scenarioNamed));
+  const topologies = await Promise.all(loaded.map((scenario) => topologyOf(scenario.stack)));
   return all.filter((_name, index) => topologies[index]?.name === DEFAULT_TOPOLOGY);
+}
+
+export async function scenarioNamed(name: string): Promise<Scenario> {
+  return (await loadScenarioFile(await findScenario(name))).scenario;
+}
+
+/** Data takes the disk, and a writer that logs in anew after most writes takes a core. */
+export function needsMachineAlone({ name, stack }: Scenario): boolean {
+  return hasData(stack) || name === 'pgbouncer-hosts';
 }
 
 function longestFirst(names: readonly string[]): string[] {
