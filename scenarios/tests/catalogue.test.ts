@@ -37,8 +37,8 @@ describe.runIf(names.length > 0)('the catalogue on real stacks', () => {
 
   beforeAll(
     async () => {
-      const scenarios = await Promise.all(names.map(scenarioNamed));
-      const alone = names.filter((_name, index) => needsMachineAlone(scenarios[index]!));
+      const isAlone = (await Promise.all(names.map(scenarioNamed))).map(needsMachineAlone);
+      const alone = names.filter((_name, index) => isAlone[index]);
       const others = names.filter((name) => !alone.includes(name));
       await runAll(others, STACKS);
       await runAll(alone, 1);
