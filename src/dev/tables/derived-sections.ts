@@ -13,6 +13,9 @@ import { referenceTables } from './scenario-reference.js';
 import { readSection, RESULTS_PAGE } from './write-page.js';
 
 const IN_README = [
+  'leader-kill',
+  'postmaster-kill',
+  'switchover',
   'leader-stop',
   'leader-network-loss',
   'leader-network-loss-production',
@@ -52,9 +55,11 @@ async function describeBaseline(): Promise<string> {
 function readmeResults(): string {
   const table = readSection(RESULTS_PAGE, 'results').replaceAll('](../', '](');
   const [head = [], ...rows] = tableRows(table).map((cells) => cells.slice(0, 5));
+  const rowsOf = (name: string): string[][] => rows.filter(([link]) => link?.includes(`\`${name}\``));
+  const loaded = (name: string): string => rowsOf(`loaded-${name}`)[0]?.[2] ?? '';
   return markdownTable(
-    head,
-    IN_README.flatMap((name) => rows.filter(([link]) => link?.includes(`\`${name}\``))),
+    head.toSpliced(3, 0, 'loaded'),
+    IN_README.flatMap((name) => rowsOf(name).map((cells) => cells.toSpliced(3, 0, loaded(name)))),
   );
 }
 
