@@ -5,7 +5,7 @@ import { judge } from '../judge/judge.js';
 import { scenarioSchema } from '../scenario/schema.js';
 import { failoverHistory } from './failover-history.js';
 import { failuresOf } from './failures.js';
-import { PATRONI } from './testing/cluster.js';
+import { PATRONI } from '../rules/testing/cluster.js';
 
 /** The session has been running for this long. */
 const BEGAN_MS = 1_000_000;

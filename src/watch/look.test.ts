@@ -49,7 +49,7 @@ async function printed({ config, replicas = [{}], cluster, version = '4.1.4' }: 
   }));
   const shared = {
     '/cluster': { members, ...cluster },
-    '/config': { postgresql: { use_pg_rewind: 'true' }, ...config },
+    '/config': { postgresql: { use_pg_rewind: 'true' }, failsafe_mode: true, ...config },
   };
   const own = { state: 'running', role: 'replica', patroni: { version, scope: 'demo' } };
   const nodes = await Promise.all(

@@ -5,12 +5,12 @@ import {
   type PatroniStatus,
   type PatroniMember,
 } from '../components/patroni/client.js';
-import { misreadValues, readDynamicConfig } from '../components/patroni/dynamic-config.js';
+import { readDynamicConfig } from '../components/patroni/dynamic-config.js';
 import { EnvironmentError, messageOf } from '../core/errors.js';
 import { firstSuccess, retry } from '../core/wait.js';
 import { patroniInForce } from '../run/in-force.js';
 import type { StackNode } from '../components/cluster.js';
-import type { ClusterState, MemberState } from './cluster-state.js';
+import { asStored, type ClusterState, type MemberState } from '../rules/cluster-state.js';
 import { dcsUnseenMs } from './dcs-contact.js';
 import type { MemberProbe } from './member-probe.js';
 
@@ -37,6 +37,7 @@ export async function lookAt(nodes: readonly StackNode[], probes: ReadonlyMap<st
   });
   const config = readDynamicConfig(stored);
   const inForce = patroniInForce(config, patroni.version);
+  const { storedTimes, misread } = asStored(stored);
   const ignoresBackoff = config.primary_race_backoff > 0 && !config.standby_cluster && !inForce.raceBackoffMs;
   return {
     members: await Promise.all(members),
@@ -46,13 +47,9 @@ export async function lookAt(nodes: readonly StackNode[], probes: ReadonlyMap<st
     usesRewind: config.postgresql.use_pg_rewind,
     checksTimeline: config.check_timeline,
     synchronousNodeCount: config.synchronous_node_count,
-    storedTimes: {
-      ttlMs: config.ttl * 1000,
-      loopWaitMs: config.loop_wait * 1000,
-      retryTimeoutMs: config.retry_timeout * 1000,
-    },
+    storedTimes,
     misread: [
-      ...misreadValues(stored).map(({ message }) => message),
+      ...misread,
       ...(ignoresBackoff ? [`Patroni ${patroni.version} does not know primary_race_backoff`] : []),
       ...(config.synchronous_mode && !inForce.synchronousMode
         ? [`Patroni ${patroni.version} takes synchronous_mode quorum as off`]

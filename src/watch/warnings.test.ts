@@ -1,7 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { cluster, member, PATRONI } from './testing/cluster.js';
+import { cluster as withDefaults, member, PATRONI as DEFAULTS } from '../rules/testing/cluster.js';
 import { clocksOf, warningsOf, type RouteState } from './warnings.js';
 
+const PATRONI = { ...DEFAULTS, failsafeMode: true };
+const cluster: typeof withDefaults = (replicas, differs) => withDefaults(replicas, { patroni: PATRONI, ...differs });
 const texts = (...state: Parameters<typeof warningsOf>) => warningsOf(...state).map(({ text }) => text);
 
 const route = (differs: Partial<RouteState> = {}): RouteState => ({
@@ -21,6 +23,7 @@ describe('a warning', () => {
 
   it.each([
     ['no replica is eligible', cluster([member('patroni2', { answers: false })])],
+    ['failsafe_mode is off', withDefaults()],
     ['Patroni is paused', cluster(undefined, { isPaused: true })],
     [
       'loop_wait 10 s + 2 × retry_timeout 15 s is more than ttl 30 s',

@@ -13,14 +13,14 @@ const ORDER = [
   ['docker', 'images', 'setup'],
   ['components', 'topology', 'stack', 'user-compose'],
   ['workload', 'clients', 'faults', 'steps', 'scenario', 'import'],
-  ['judge', 'report'],
-  ['run', 'campaign', 'bisect', 'watch'],
+  ['judge', 'report', 'rules'],
+  ['run', 'campaign', 'bisect', 'watch', 'audit'],
   ['library', 'index.ts', 'vitest.ts', 'cli'],
   ['dev'],
 ].flat();
 
 /** Folders that only compute: they must be able to run where there is neither a database nor an engine. */
-const PURE = ['judge', 'report'];
+const PURE = ['judge', 'report', 'rules'];
 const DRIVERS = ['pg', 'dockerode', 'testcontainers', 'etcd3'];
 
 const MAY_PRINT = ['cli', 'report', 'dev'];

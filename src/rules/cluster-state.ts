@@ -1,4 +1,5 @@
 import { LEADER_ROLES } from '../components/patroni/client.js';
+import { misreadValues, readDynamicConfig } from '../components/patroni/dynamic-config.js';
 import { readTags, type MemberTags } from '../components/patroni/tags.js';
 import type { ClockOffset } from '../core/clock.js';
 import type { EffectiveConfig } from '../history/events.js';
@@ -55,6 +56,15 @@ export interface ClusterState {
   misread: readonly string[];
   /** `to`: its candidate, if it names one. */
   scheduledSwitchover: { to?: string | undefined } | null;
+}
+
+/** What a dynamic configuration says before Patroni makes it fit. */
+export function asStored(stored: unknown): Pick<ClusterState, 'storedTimes' | 'misread'> {
+  const { ttl, loop_wait: loopWait, retry_timeout: retryTimeout } = readDynamicConfig(stored);
+  return {
+    storedTimes: { ttlMs: ttl * 1000, loopWaitMs: loopWait * 1000, retryTimeoutMs: retryTimeout * 1000 },
+    misread: misreadValues(stored).map(({ message }) => message),
+  };
 }
 
 /** The member that holds the leader key; undefined: none does. */

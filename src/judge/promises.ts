@@ -1,0 +1,94 @@
+import { acceptsLeaderOnly, passedBy } from '../components/haproxy/health-check.js';
+import type { MemberTags } from '../components/patroni/tags.js';
+import type { EffectiveConfig } from '../history/events.js';
+
+export interface ConfiguredNode {
+  name: string;
+  /** Its name in messages: the user's, where the node stands for one of theirs. */
+  label: string;
+  tags: MemberTags;
+}
+
+export type ConfiguredProxy = NonNullable<EffectiveConfig['haproxy']> & { timeoutServerMs: number };
+
+/** How a cluster is set up. An optional field is absent where the source cannot tell. */
+export interface Configuration {
+  patroni: EffectiveConfig['patroni'];
+  /** Of Patroni. */
+  version: string;
+  nodes: readonly ConfiguredNode[];
+  /** What becomes of a diverged node. `no-hints`: use_pg_rewind is on, but the WAL lacks what it needs. */
+  rewind?: 'rewinds' | 'clones' | 'off' | 'no-hints' | undefined;
+  /** False with a synchronous_commit of `off` or `local`. */
+  commitsWait?: boolean | undefined;
+  hasWatchdog?: boolean | undefined;
+  dcsMembers?: number | undefined;
+  proxy?: ConfiguredProxy | undefined;
+  /** The judge's upper bound of the write outage when the leader's host dies. */
+  failoverMs?: number | undefined;
+}
+
+/** What users can count on with a configuration, through any single failure. Undefined: it cannot be told. */
+export interface Promises {
+  /** No failover loses an acknowledged write. Otherwise the bound of asynchronous replication holds. */
+  keepsWrites: boolean;
+  /** A node that may lead, and that no other could take over from. */
+  leaderWithoutSuccessor: ConfiguredNode | undefined;
+  /** Writes go on while one PostgreSQL node is away. */
+  writesWithoutNode: boolean;
+  /** Writes go on without the DCS, as long as all nodes answer. */
+  writesWithoutDcs: boolean;
+  /** The DCS keeps its majority without one member. */
+  dcsSurvivesMember: boolean | undefined;
+  /** A leader whose Patroni hangs acknowledges no write beside its successor. */
+  fences: boolean | undefined;
+  /** A diverged node comes back by itself. */
+  rejoins: boolean | undefined;
+  writesReachLeader: boolean | undefined;
+  /** How long a session stays with a silent leader after the proxy has dropped it; 0: not at all. */
+  sessionHangMs: number | undefined;
+  /** The lag at which a replica gets no more reads; Infinity: none. Undefined also where no replica gets reads. */
+  readLagBytes: number | undefined;
+  /** By how much two equal failovers differ: a fault comes at any point of the HA loop. */
+  spreadMs: number;
+}
+
+/** Sources: Patroni's docs/replication_modes.rst, dcs_failsafe_mode.rst, watchdog.rst and rest_api.rst. */
+export function promisesOf(configuration: Configuration): Promises {
+  const { patroni, nodes, rewind, commitsWait = true, hasWatchdog, dcsMembers, proxy } = configuration;
+  const keepsWrites = patroni.synchronousMode && commitsWait;
+  return {
+    keepsWrites,
+    leaderWithoutSuccessor: nodes.find(
+      (leader) => !leader.tags.nofailover && successorsOf(leader, configuration).length === 0,
+    ),
+    writesWithoutNode: !patroni.synchronousModeStrict || !commitsWait || nodes.length > 2,
+    writesWithoutDcs: patroni.failsafeMode,
+    dcsSurvivesMember: dcsMembers === undefined ? undefined : dcsMembers > 2,
+    // The old leader's commits wait for a standby that has left it.
+    fences: keepsWrites || hasWatchdog,
+    rejoins: rewind && (rewind === 'rewinds' || rewind === 'clones'),
+    writesReachLeader: proxy && acceptsLeaderOnly(proxy.rwCheck),
+    sessionHangMs: proxy && (proxy.onMarkedDown === '' ? proxy.timeoutServerMs : 0),
+    readLagBytes: proxy && readLagOf(proxy),
+    spreadMs: patroni.loopWaitMs,
+  };
+}
+
+/** Patroni makes a `nofailover` node the synchronous standby only where no other can be (postgresql/sync.py). */
+function successorsOf(leader: ConfiguredNode, { nodes, patroni }: Configuration): ConfiguredNode[] {
+  return nodes.filter(
+    ({ name, tags }) => name !== leader.name && !tags.nofailover && !(patroni.synchronousMode && tags.nosync),
+  );
+}
+
+/** Of Patroni's paths, only these look at `lag` (api.py, do_GET). */
+const LIMITED_CHECK = /\/(?:replica|read-only|async|asynchronous)\?(?:\S*&)?lag=(\d+(?:\.\d+)?)([kMGT]?B)?(?![^&\s])/;
+/** Patroni takes a limit with any other unit for none. */
+const UNITS = ['B', 'kB', 'MB', 'GB', 'TB'];
+
+function readLagOf({ rwCheck, roCheck }: ConfiguredProxy): number | undefined {
+  if (roCheck === rwCheck || (passedBy(roCheck) ?? 'leader') === 'leader') return undefined;
+  const [, amount, unit = 'B'] = LIMITED_CHECK.exec(roCheck) ?? [];
+  return amount === undefined ? Number.POSITIVE_INFINITY : Number(amount) * 1024 ** UNITS.indexOf(unit);
+}

@@ -1,0 +1,9 @@
+import type { Rule } from '../rule.js';
+
+export const brokenWatchdog: Rule = ({ live }) =>
+  (live?.cluster.members ?? [])
+    .filter(({ watchdogFailed }) => watchdogFailed)
+    .map(({ name }) => ({
+      about: `watchdog ${name}`,
+      text: `the watchdog of ${name} does not work: Patroni will not let it lead`,
+    }));

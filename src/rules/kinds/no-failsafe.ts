@@ -1,0 +1,20 @@
+import { isSince } from '../../components/patroni/versions.js';
+import { setDynamic } from '../edit.js';
+import type { Rule } from '../rule.js';
+
+export const noFailsafe: Rule = ({ configuration: { version }, promises }) => {
+  if (promises.writesWithoutDcs) return [];
+  const isKnown = isSince(version, '3.0');
+  const fix = {
+    edits: [setDynamic('failsafe_mode', true)],
+    cost: "Every node has to reach the others' REST API. A switchover just after an outage of the DCS takes up to ttl.",
+  };
+  return [
+    {
+      about: 'no-failsafe',
+      text: `${isKnown ? 'failsafe_mode is off' : `Patroni ${version} has no failsafe_mode`}: without its DCS, a healthy leader stops taking writes`,
+      symptoms: [{ harm: 'outage', drills: ['dcs-lost', 'dcs-member-lost'], lastsUntilHeal: true }],
+      fix: isKnown ? fix : undefined,
+    },
+  ];
+};

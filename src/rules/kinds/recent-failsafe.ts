@@ -1,0 +1,10 @@
+import { leaderOf } from '../cluster-state.js';
+import type { Rule } from '../rule.js';
+
+export const recentFailsafe: Rule = ({ live, configuration: { patroni } }) => {
+  if (!live?.cluster.members.some((member) => member !== leaderOf(live.cluster) && member.isInFailsafe)) return [];
+  const text =
+    'failsafe mode is in force, or was until a moment ago: a switchover would cost up to ttl ' +
+    `${patroni.ttlMs / 1000} s of writes, so wait for that long after the DCS is back`;
+  return [{ about: 'failsafe', text }];
+};

@@ -1,0 +1,26 @@
+import { setDynamic } from '../edit.js';
+import type { Rule } from '../rule.js';
+
+/** Patroni divides it among the members of the DCS (docs/findings.md#short-retry_timeout). */
+const ENOUGH_S = 9;
+
+export const shortRetryTimeout: Rule = ({ configuration: { patroni } }) => {
+  const { ttlMs, loopWaitMs, retryTimeoutMs, failsafeMode } = patroni;
+  if (retryTimeoutMs >= ENOUGH_S * 1000) return [];
+  const ttl = loopWaitMs / 1000 + 2 * ENOUGH_S;
+  const isTtlShort = ttl > ttlMs / 1000;
+  return [
+    {
+      about: 'short-retry-timeout',
+      text: `retry_timeout is ${retryTimeoutMs / 1000} s: an election in the DCS, or a few lost packets, can demote the leader`,
+      isGuess: failsafeMode,
+      symptoms: [{ harm: 'failover', drills: ['short-dcs-stall', 'short-cut', 'dcs-member-lost'] }],
+      fix: {
+        edits: [setDynamic('retry_timeout', ENOUGH_S), ...(isTtlShort ? [setDynamic('ttl', ttl)] : [])],
+        cost: isTtlShort
+          ? `A failover takes ${ttl - ttlMs / 1000} s longer.`
+          : 'A leader that is cut off takes writes for longer before it gives up.',
+      },
+    },
+  ];
+};

@@ -1,0 +1,104 @@
+import type { Configuration, Promises } from '../judge/promises.js';
+import type { ClusterState } from './cluster-state.js';
+import type { Edit, Setting } from './edit.js';
+
+/** What the sessions of a route have shown since the last look. */
+export interface RouteState {
+  /** Null for a single target without a name. */
+  name: string | null;
+  /** Sessions for writes that a read-only node answered. */
+  onReplica: number;
+  /** Those that a primary answered. */
+  onPrimary: number;
+  /** The `host=` of a PgBouncer's entry, where the route leads to one that tells us. */
+  pgbouncerHosts: string | null;
+}
+
+/** The longest outage, and the most seconds of acknowledged writes, that the user accepts to lose. */
+export interface Objectives {
+  rtoMs?: number | undefined;
+  rpoMs?: number | undefined;
+}
+
+/** What rules look at. `audit` takes it from files, `watch` from a running cluster. */
+export interface Subject {
+  configuration: Configuration;
+  promises: Promises;
+  objectives: Objectives;
+  /** The dynamic configuration as it is written, before Patroni makes it fit. */
+  stored?: Pick<ClusterState, 'storedTimes' | 'misread'> | undefined;
+  live?: { cluster: ClusterState; routes: readonly RouteState[] };
+}
+
+/** Worst first. */
+export const HARMS = [
+  'split-brain',
+  'loss',
+  'misroutes',
+  'outage',
+  'hang',
+  'stuck',
+  'failed-check',
+  'failover',
+  'stale-reads',
+] as const;
+export type HarmKind = (typeof HARMS)[number];
+
+export const DRILL_NAMES = [
+  'host-dies',
+  'silent-cut',
+  'postgresql-crashes',
+  'patroni-frozen',
+  'switchover',
+  'standby-lost',
+  'dcs-member-lost',
+  'host-dies-with-dcs-member',
+  'dcs-lost',
+  'disk-stalls',
+  'diverged-leader-returns',
+  'replica-lags',
+  'short-cut',
+  'short-dcs-stall',
+] as const;
+export type DrillName = (typeof DRILL_NAMES)[number];
+
+/** A harm by which a mistake shows. Its fix is tried in the first of the drills that has shown it. */
+export interface Symptom {
+  harm: HarmKind;
+  drills: readonly DrillName[];
+  /** Only a harm that lasted until the heal, or only one that ended by itself. */
+  lastsUntilHeal?: boolean;
+}
+
+export interface Fix {
+  edits: readonly Edit[];
+  /** What the change costs, in sentences. */
+  cost: string;
+}
+
+export interface Warning {
+  /** What it is about: the same at every look, while the numbers in its text change. */
+  about: string;
+  text: string;
+  /** The source does not tell. It counts only if a drill shows its harm. */
+  isGuess?: boolean;
+  /** The setting to blame; by default the first that the fix changes. */
+  cause?: Setting;
+  symptoms?: readonly Symptom[];
+  fix?: Fix | undefined;
+  /** An objective that the settings alone rule out. */
+  rulesOut?: 'rto' | 'rpo' | undefined;
+  /** No setting reaches that objective. */
+  isUnreachable?: boolean;
+}
+
+export type Rule = (subject: Subject) => Warning[];
+
+/** The drills in which the leader goes for good, the plainest first. */
+export const FAILOVER_DRILLS: readonly DrillName[] = [
+  'host-dies',
+  'diverged-leader-returns',
+  'silent-cut',
+  'patroni-frozen',
+  'host-dies-with-dcs-member',
+];
