@@ -7,7 +7,7 @@ import type { ScenarioInput } from '../scenario/schema.js';
 import type { Change } from '../topology/changes.js';
 import { loadTopology } from '../topology/topology.js';
 import { Members } from './members.js';
-import { readEnvFile, variablesOf } from './env-file.js';
+import { readEnvFile, variablesOf, type EnvEntry } from './env-file.js';
 import { takeDcs } from './patroni-dcs.js';
 import { readPatroniFiles } from './patroni-file.js';
 import { assignNodes, nodeFinder } from './patroni-nodes.js';
@@ -39,6 +39,8 @@ export interface ImportedStack {
   origins: Findings['origins'];
   /** For each line of `stack.haproxy`, the number of the user's line. */
   haproxyLines: number[];
+  /** The sources as they were read, with their secrets. `nodes` is by the twin's names. */
+  read: { dynamic: Section; nodes: ReadonlyMap<string, Section>; env: readonly EnvEntry[] };
 }
 
 /** Settings that no profile fits better than Patroni's own defaults. */
@@ -49,12 +51,17 @@ const PROFILE = 'production';
  * @throws UsageError or EnvironmentError, as readCluster, and for a file that is not what it should be.
  */
 export async function importStack(sources: Sources): Promise<ImportedStack> {
-  const { rest } = sources;
   if (Object.values(sources).every((source) => source === undefined)) {
     throw new UsageError("expected the URL of Patroni's REST API, or --patroni, --haproxy, --pgbouncer with a file", {
       code: 'NOTHING_TO_IMPORT',
     });
   }
+  return importWithDefaults(sources);
+}
+
+/** As `importStack`. Without any source, the twin has Patroni's defaults. */
+export async function importWithDefaults(sources: Sources): Promise<ImportedStack> {
+  const { rest } = sources;
   // Files first: a bad one is found before anything is asked.
   const findings = new Findings();
   const envFiles = await Promise.all((sources.envFile ?? []).map(readEnvFile));
@@ -79,7 +86,7 @@ export async function importStack(sources: Sources): Promise<ImportedStack> {
     patroni: PATRONI_IN[packages.versions?.patroni ?? packages.suite],
     nodeOf: nodeFinder(members, names),
   };
-  const { maxRate, ...taken } = takeSettings({ files, ...inForce(cluster, shown, findings) }, twin, findings);
+  const { maxRate, dynamic, ...taken } = takeSettings({ files, ...inForce(cluster, shown, findings) }, twin, findings);
   const tlsSources = { nodes, current: cluster?.config ?? shown?.values, rest, haproxy: proxyFiles.haproxy };
   const tls = takeTls(tlsSources, proxies.parts.haproxy, findings);
   findings.refuseProblems();
@@ -102,7 +109,8 @@ export async function importStack(sources: Sources): Promise<ImportedStack> {
     ...tls,
     changes,
   };
-  return { stack, members: members.describe(), origins: findings.origins, haproxyLines: proxies.haproxyLines };
+  const read = { dynamic, nodes: files, env: envFiles.flat() };
+  return { stack, members: members.describe(), origins: findings.origins, haproxyLines: proxies.haproxyLines, read };
 }
 
 /** What the cluster has now, as opposed to what its files began with. */

@@ -27,7 +27,12 @@ export function takeSettings(
   { files, current, tags }: PatroniSources,
   target: Omit<Twin, 'isSynchronous'>,
   findings: Findings,
-): Required<PassThroughSettings> & { maxRate: string; archive?: ImportedArchive; watchdog?: ImportedWatchdog } {
+): Required<PassThroughSettings> & {
+  dynamic: Section;
+  maxRate: string;
+  archive?: ImportedArchive;
+  watchdog?: ImportedWatchdog;
+} {
   const dynamic = chooseDynamic([...files.values()], current, findings);
   const patroni = takeDynamic(dynamic, target);
   const section = dynamic.section('postgresql');
@@ -58,6 +63,7 @@ export function takeSettings(
     local: filled(shared.local),
     ...(watchdog && { watchdog }),
     ...(archive && { archive }),
+    dynamic,
     maxRate: takeMaxRate([dynamic, ...files.values()].map((one) => one.section('postgresql'))),
   };
 }

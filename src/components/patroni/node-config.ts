@@ -80,7 +80,7 @@ export function listOf(value: unknown): string[] {
   return items.map((item) => item.replaceAll(/^\s*- |['"]/g, '').trim()).filter((item) => item !== '');
 }
 
-function withValue(config: Mapping, [key = '', ...rest]: readonly string[], value: unknown): Mapping {
+export function withValue(config: Mapping, [key = '', ...rest]: readonly string[], value: unknown): Mapping {
   return { ...config, [key]: rest.length === 0 ? value : withValue(sectionOf(config[key]), rest, value) };
 }
 
