@@ -5,7 +5,7 @@ type Groups = Readonly<Record<string, string>>;
 
 const COMMANDS: Groups = {
   'Run scenarios:': 'run list validate',
-  'Test your own cluster:': 'import watch hatest',
+  'Test your own cluster:': 'audit import watch hatest',
   'Repeat and compare:': 'campaign matrix bisect',
   'Read stored runs:': 'replay report merge',
   'Keep a test cluster, and clean up:': 'up down heal',
@@ -13,7 +13,8 @@ const COMMANDS: Groups = {
 };
 
 const OPTIONS: Groups = {
-  'What to run:': 'all tag only shard runs rounds seed bail resume allow-commands',
+  'Your objectives:': 'rto rpo',
+  'What to run:': 'static drills all tag only shard runs rounds seed bail resume allow-commands',
   'What to compare:': 'suites good bad matrix baseline max-regression save-baseline',
   'Your cluster:': 'patroni show-config haproxy pgbouncer env-file dcs host route',
   'The test cluster:': 'stack topology profile replication tls routes clients reuse-stacks keep setup',

@@ -34,6 +34,25 @@ export function replicationOption(instead: string): Option {
 
 export const STACK_OPTION = new Option('--stack <file>', 'your own stack, as `import` writes it');
 
+export const CLIENTS_OPTION = new Option(
+  '--clients <names>',
+  'real drivers in the same run: all, some of node-postgres,psycopg,pgjdbc, or a YAML file',
+);
+
+/** Where the configuration of the user's cluster comes from. */
+export function addSourceOptions(command: Command): Command {
+  return command
+    .option('--patroni <file>', 'a patroni.yml or a configuration directory; once for each node', collect)
+    .option('--show-config <file>', 'the output of `patronictl show-config`')
+    .option('--env-file <file>', 'PATRONI_* variables, and values for placeholders in the files', collect)
+    .option('--haproxy <file>', 'a haproxy.cfg')
+    .option('--pgbouncer <file>', 'the pgbouncer.ini of the database hosts')
+    .option('--cacert <file>', 'authority that signed the certificate of the REST API')
+    .option('--cert <file>', 'certificate to show to the REST API')
+    .option('--key <file>', 'its key (default: in the same file)')
+    .option('--insecure', 'accept any certificate of the REST API');
+}
+
 /** The user's own compose project, which decides what all other options would choose. */
 export function addProjectOptions(command: Command, conflicts: readonly string[]): Command {
   const chosen = ['stack', 'profile', 'replication', 'suite', 'versions', 'patroniSource'];
@@ -91,9 +110,6 @@ export function addChoices(command: Command): Command {
     .addOption(SUITE_OPTION)
     .addOption(VERSIONS_OPTION)
     .addOption(PATRONI_SOURCE_OPTION)
-    .option(
-      '--clients <names>',
-      'real drivers in the same run: all, some of node-postgres,psycopg,pgjdbc, or a YAML file',
-    )
+    .addOption(CLIENTS_OPTION)
     .option('--routes <names>', 'several routes to the leader at once: all, or a,b; a small load on each');
 }

@@ -1,6 +1,7 @@
 import { Command, Option } from 'commander';
 import { keepHeapSmall } from '../core/heap.js';
 import { packageVersion } from '../core/paths.js';
+import { addAuditCommand } from './audit-command.js';
 import { addCampaignCommands } from './campaign-commands.js';
 import type { DoctorOptions } from './doctor.js';
 import type { HatestCommandOptions } from './hatest-options.js';
@@ -10,6 +11,7 @@ import type { CommandResult } from './list.js';
 import {
   addChoices,
   addProjectOptions,
+  addSourceOptions,
   addSpreadOptions,
   collect,
   replicationOption,
@@ -129,21 +131,12 @@ export function program(finish: (result: CommandResult) => void): Command {
     .addOption(PATRONI_SOURCE_OPTION)
     .option('--json', 'print one JSON document on stdout', false)
     .action(act(async (options: UpCommandOptions) => (await import('./stacks.js')).upCommand(options)));
-  cli
-    .command('import')
+  addAuditCommand(cli, act);
+  addSourceOptions(cli.command('import'))
     .description('make a stack file from the configuration of your cluster; sends GETs only')
     .argument('[url]', 'the REST API of one of its Patronis; without one, from the files alone')
-    .option('--patroni <file>', 'a patroni.yml or a configuration directory; once for each node', collect)
-    .option('--show-config <file>', 'the output of `patronictl show-config`')
-    .option('--env-file <file>', 'PATRONI_* variables, and values for placeholders in the files', collect)
-    .option('--haproxy <file>', 'a haproxy.cfg')
-    .option('--pgbouncer <file>', 'the pgbouncer.ini of the database hosts')
     .option('-o, --output <file>', 'the stack file (default: stdout)')
     .option('--force', 'replace the stack file if it exists', false)
-    .option('--cacert <file>', 'authority that signed the certificate of the REST API')
-    .option('--cert <file>', 'certificate to show to the REST API')
-    .option('--key <file>', 'its key (default: in the same file)')
-    .option('--insecure', 'accept any certificate of the REST API')
     .action(
       act(async (url: string | undefined, options: ImportCommandOptions) =>
         (await import('./import.js')).importCommand(url, options),

@@ -19,7 +19,7 @@ export function renderJUnit(results: readonly RunResult[]): string {
   ].join('\n');
 }
 
-interface Case {
+export interface Case {
   name: string;
   outcome: 'passed' | 'failure' | 'error' | 'skipped';
   message: string;
@@ -68,7 +68,7 @@ function suite(result: RunResult, cases: readonly Case[]): string {
   ].join('\n');
 }
 
-function testcase(one: Case, result: RunResult, time: string): string[] {
+export function testcase(one: Case, result: Pick<RunResult, 'scenario'>, time: string): string[] {
   const start = `    <testcase name="${xml(one.name)}" classname="${xml(result.scenario)}" time="${time}"`;
   if (one.outcome === 'passed') return [`${start}/>`];
   const message = `message="${xml(one.message)}"`;
@@ -95,7 +95,7 @@ function properties(result: RunResult): [string, string][] {
   ];
 }
 
-function totals(cases: readonly Case[]): string {
+export function totals(cases: readonly Case[]): string {
   const of = (outcome: Case['outcome']) => cases.filter((one) => one.outcome === outcome).length;
   return `tests="${cases.length}" failures="${of('failure')}" errors="${of('error')}" skipped="${of('skipped')}"`;
 }

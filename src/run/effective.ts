@@ -38,14 +38,14 @@ export async function effectiveConfig(
 }
 
 /** What decides when the DCS has a leader again, and when it ends a session. */
-function dcsInForce(settings: StackSettings, topology: Topology): Pick<EffectiveConfig, 'dcs'> {
+export function dcsInForce(settings: StackSettings, topology: Topology): Pick<EffectiveConfig, 'dcs'> {
   if (usesSetting(topology, 'etcdElectionMs')) return { dcs: { electionMs: settings.etcdElectionMs } };
   const sessionCheck = usesSetting(topology, 'consulChecks') ? settings.consulChecks : '';
   return sessionCheck === '' ? {} : { dcs: { sessionCheck } };
 }
 
 /** What the programs beside Patroni run with. */
-function programsInForce(settings: StackSettings, topology: Topology): ProgramsInForce {
+export function programsInForce(settings: StackSettings, topology: Topology): ProgramsInForce {
   const inForce = SETTING_ROWS.filter(([name, row]) => row.historyKey !== undefined && usesSetting(topology, name));
   const components = new Set(inForce.map(([, { component }]) => component));
   const others = [...components].filter((component) => component !== 'patroni');

@@ -52,23 +52,27 @@ async function fromCatalogue(tag: string | undefined, directory: string): Promis
  * Names that match a pattern, in catalogue order; all names if every pattern begins with `!`, which leaves out what
  * matches. Every pattern must match at least one.
  */
-function matching(names: readonly string[], only: string | undefined): readonly string[] {
+export function matching(names: readonly string[], only: string | undefined, refuse = noScenario): readonly string[] {
   if (only === undefined) return names;
   const patterns = only.split(',').map((pattern) => pattern.trim());
   const wanted = patterns.filter((pattern) => !pattern.startsWith('!'));
-  const found = new Set((wanted.length > 0 ? wanted : ['*']).flatMap((pattern) => matchingOne(names, pattern)));
+  const found = new Set((wanted.length > 0 ? wanted : ['*']).flatMap((pattern) => matchingOne(names, pattern, refuse)));
   const unwanted = patterns.filter((pattern) => pattern.startsWith('!')).map((pattern) => pattern.slice(1));
-  const leftOut = new Set(unwanted.flatMap((pattern) => matchingOne(names, pattern)));
+  const leftOut = new Set(unwanted.flatMap((pattern) => matchingOne(names, pattern, refuse)));
   return names.filter((name) => found.has(name) && !leftOut.has(name));
 }
 
 /** Names that match one pattern; `*` stands for any characters. */
-function matchingOne(names: readonly string[], only: string): string[] {
+function matchingOne(names: readonly string[], only: string, refuse: typeof noScenario): string[] {
   const parts = only.split('*').map((part) => part.replace(/[.+?^${}()|[\]\\]/g, '\\$&'));
   const pattern = new RegExp(`^${parts.join('.*')}$`);
   const found = names.filter((name) => pattern.test(name));
   if (found.length > 0) return found;
-  throw new UsageError(
+  throw refuse(only, names);
+}
+
+function noScenario(only: string, names: readonly string[]): UsageError {
+  return new UsageError(
     `expected --only with a pattern that a scenario's name matches, got ${only}${didYouMean(only, names)}`,
     {
       code: 'NOTHING_TO_RUN',

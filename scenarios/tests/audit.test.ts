@@ -1,0 +1,69 @@
+import { existsSync, mkdtempSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { describe, it } from 'vitest';
+import type { AuditResult } from '../../src/audit/result.js';
+import { OBJECTIVES, PLANTS, SECRET, writeCluster, type Plant } from '../../src/audit/testing/plants.js';
+import { REPORTS, said, startCli } from './support/cli.js';
+
+function startAudit(name: string, plant: Partial<Plant>, more: string[]) {
+  const { patroni, haproxy } = writeCluster(mkdtempSync(join(tmpdir(), 'audit-')), plant);
+  const { rtoMs, rpoMs } = plant.objectives ?? OBJECTIVES;
+  const out = join(REPORTS, 'audit', name);
+  const files = [...patroni.flatMap((file) => ['--patroni', file]), '--haproxy', haproxy];
+  const objectives = ['--rto', `${rtoMs}ms`, ...(rpoMs === undefined ? [] : ['--rpo', `${rpoMs}ms`])];
+  const run = startCli(['audit', ...files, ...objectives, ...more, '--seed', '56', '--out', out, '--json']);
+  return { run, directory: join(out, 'audit', 'latest') };
+}
+
+describe.concurrent('a mistake in a sound configuration', () => {
+  it.for(PLANTS)('$rule is found, and its fix proven', async (plant, { expect }) => {
+    const { run, directory } = startAudit(plant.rule, plant, ['--drills', plant.drill]);
+    const { stdout, stderr } = await run;
+    const { findings } = JSON.parse(stdout) as AuditResult;
+    const harm = { kind: plant.harm, drill: plant.drill };
+    expect(findings, stderr).toMatchObject([{ harm, cause: { rule: plant.rule, fix: { status: 'proven' } } }]);
+    expect(existsSync(join(directory, findings[0]?.cause?.fix?.after?.run ?? '', 'report.html'))).toBe(true);
+    const files = readdirSync(`${directory}/`, { recursive: true, encoding: 'utf8' }).map((file) =>
+      join(directory, file),
+    );
+    expect(files.filter((file) => statSync(file).isFile() && readFileSync(file).includes(SECRET))).toEqual([]);
+  });
+});
+
+describe('the sound configuration', () => {
+  it('has no finding but the stalled disk, in an audit that is interrupted and resumed', async ({ expect }) => {
+    const { run, directory } = startAudit('sound', {}, []);
+    await said(run, /^\[1\/13\]/m);
+    run.kill('SIGINT');
+    const interrupted = await run;
+    expect(interrupted.exitCode).toBe(130);
+    const before = (JSON.parse(interrupted.stdout) as AuditResult).drills.filter(({ state }) => state === 'passed');
+    expect(before.length).toBeGreaterThan(0);
+
+    const { stdout, stderr, exitCode } = await startCli(['audit', '--resume', directory, '--json']);
+    const { findings, warnings, drills } = JSON.parse(stdout) as AuditResult;
+    expect(findings, stderr).toMatchObject([{ harm: { drill: 'disk-stalls' }, others: [], isUnreachable: true }]);
+    expect(warnings).toEqual([]);
+    expect(
+      drills.filter(({ state }) => state === 'passed'),
+      stderr,
+    ).toHaveLength(12);
+    expect(drills).toEqual(expect.arrayContaining(before));
+    expect(exitCode).toBe(1);
+  });
+});
+
+describe('a compose project', () => {
+  it('is measured as it is, with a real driver, and its fix is marked as not tried', async ({ expect }) => {
+    const project = ['--compose', 'compose/examples/lab-c/docker-compose.yml', '--allow-faults'];
+    const chosen = ['--drills', 'dcs-lost,disk-stalls', '--clients', 'psycopg', '--rto', '45s'];
+    const { stdout, stderr, exitCode } = await startCli(['audit', ...project, ...chosen, '--out', REPORTS, '--json']);
+    const { findings, drills, remedies } = JSON.parse(stdout) as AuditResult;
+    expect(findings[0], stderr).toMatchObject({ cause: { rule: 'no-failsafe', fix: { status: 'not-tried' } } });
+    expect(drills.map(({ state }) => state)).toEqual(['harm', 'skipped']);
+    expect(drills[0]?.measures.map(({ text }) => text)).toContainEqual(expect.stringContaining('psycopg'));
+    expect(remedies).toMatchObject({ patchCommand: null, editConfig: expect.stringContaining('failsafe') as string });
+    expect(exitCode).toBe(1);
+  });
+});

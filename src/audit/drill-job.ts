@@ -1,0 +1,75 @@
+import type { Configuration, Promises } from '../judge/promises.js';
+import type { Objectives } from '../rules/rule.js';
+import type { Job } from '../run/jobs/job.js';
+import { splitDataChoices, type DataChoices } from '../scenario/data-files.js';
+import { scenarioFrom } from '../scenario/load.js';
+import type { ScenarioInput } from '../scenario/schema.js';
+import { pinSource } from '../scenario/to-run.js';
+import { resolveStack } from '../topology/resolve-stack.js';
+import { LOAD, type Drill } from './drills.js';
+import type { Stack } from './input.js';
+
+/** What a drill is judged by. */
+export interface Standard {
+  configuration: Configuration;
+  promises: Promises;
+  objectives: Objectives;
+}
+
+/** What the command line adds to the twin. */
+export interface Additions extends DataChoices {
+  clients?: string | undefined;
+}
+
+export type Runnable = Pick<Job, 'scenario' | 'topology' | 'settings' | 'loopShare'>;
+
+/** The longest outage that is no finding: the user's, or else what the settings explain. */
+export function outageLimitMs({ objectives, configuration, promises }: Standard): number {
+  return objectives.rtoMs ?? (configuration.failoverMs ?? Number.POSITIVE_INFINITY) + promises.spreadMs;
+}
+
+/** A drill as an ordinary scenario on a stack. @throws UsageError if the stack does not take it. */
+export async function prepareDrill(
+  drill: Drill,
+  stack: Stack,
+  standard: Standard,
+  additions: Additions,
+): Promise<Runnable> {
+  const { name, title, steps, loopShare } = drill;
+  const { failoverMs = 0, patroni } = standard.configuration;
+  const firstLeader = standard.promises.leaderWithoutSuccessor?.name ?? stack.firstLeader;
+  const { clients } = additions;
+  const input: ScenarioInput = {
+    name,
+    title,
+    tags: ['audit'],
+    stack: { ...(firstLeader !== undefined && { firstLeader }), ...(stack.routes && { routes: stack.routes }) },
+    // Most drivers wait for an answer without a limit.
+    load: name === 'silent-cut' ? { ...LOAD, statementTimeout: '10min' } : LOAD,
+    failoverTimeout: `${Math.ceil((failoverMs + patroni.loopWaitMs) / 1000) + 10}s`,
+    steps,
+    expect: expectationsOf(drill, standard),
+  };
+  const chosen = { ...splitDataChoices(additions)[0], clients };
+  const { scenario } = await scenarioFrom(input, { ...chosen, userStack: stack });
+  await pinSource(scenario);
+  return { scenario, loopShare, ...(await resolveStack(scenario.stack)) };
+}
+
+/**
+ * A time is expected only where the configuration promises an end. A busy machine may excuse a missed expectation, but
+ * not an outage that the settings foretell.
+ */
+function expectationsOf({ name, kind, isSurvived }: Drill, standard: Standard): ScenarioInput['expect'] {
+  const { promises, objectives } = standard;
+  const limitMs = outageLimitMs(standard);
+  const isBounded = isSurvived && promises.writesReachLeader !== false && Number.isFinite(limitMs);
+  const mustRejoin = name === 'diverged-leader-returns' && promises.rejoins === true && isSurvived;
+  return {
+    leader: kind === 'short' ? 'stays' : 'any',
+    writeOutage: isBounded ? `<= ${Math.ceil(limitMs)}ms` : 'any',
+    lostWrites: objectives.rpoMs === 0 || promises.keepsWrites ? 0 : { sync: '>= 0', async: 'bounded' },
+    readsOnPrimary: '>= 0',
+    ...(kind === 'failover' && { rejoin: mustRejoin ? { within: '10min' } : 'any' }),
+  };
+}

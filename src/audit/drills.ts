@@ -1,0 +1,186 @@
+import type { Configuration, Promises } from '../judge/promises.js';
+import { LAG_LIMIT_MB } from '../rules/kinds/no-lag-limit.js';
+import type { DrillName } from '../rules/rule.js';
+import type { ScenarioInput } from '../scenario/schema.js';
+
+type Steps = NonNullable<ScenarioInput['steps']>;
+
+/** Light, so that several twins fit on one machine. */
+export const LOAD = { writesPerSecond: 20, readsPerSecond: 10, writers: 4, readers: 4 };
+
+/** One thing that goes wrong in production, made to fit a cluster. */
+export interface Drill {
+  name: DrillName;
+  title: string;
+  steps: Steps;
+  /** `short`: it is over within seconds, and should cost no failover. */
+  kind: 'failover' | 'lasting' | 'short' | 'other';
+  /** Whether the configuration promises that writes come back while the fault lasts. */
+  isSurvived: boolean;
+  /** Where in the leader's HA loop the fault does most harm; absent where that makes no difference. */
+  loopShare?: number;
+  /** Why no setting helps, where none does. */
+  noRemedy?: string;
+}
+
+const HEAL = { heal: 'all' } as const;
+const MIB = 1024 ** 2;
+/** A drill writes no more WAL than this to reach a limit of lag. */
+const MOST_LAG_MB = 256;
+const SURGE_MB_PER_S = 4;
+/** Sessions that still hang this long after the failover are not about to time out with it. */
+export const HANG_S = 15;
+
+const seconds = (ms: number): string => `${Math.ceil(ms / 1000)}s`;
+
+/** The drills that fit a cluster, the longest first. */
+export function drillsFor(configuration: Configuration, promises: Promises): Drill[] {
+  const hasReplica = configuration.nodes.length > 1;
+  const all = [
+    ...(hasReplica ? failovers(promises) : [hostDies(promises)]),
+    ...(hasReplica ? [switchover(promises), standbyLost(configuration, promises)] : []),
+    ...lastingFaults(configuration, promises),
+    ...replicaLags(configuration, promises),
+    ...shortFaults(configuration),
+  ];
+  // Members of the DCS often share the hosts of the databases.
+  if (!hasReplica || promises.dcsSurvivesMember !== false) return all;
+  return [
+    {
+      ...hostDies(promises),
+      name: 'host-dies-with-dcs-member',
+      title: "The leader's host dies with a member of the DCS",
+      steps: [{ parallel: [KILL_LEADER, { fault: 'kill', target: 'dcs-leader' }] }, HEAL],
+      isSurvived: false,
+    },
+    ...all,
+  ];
+}
+
+const KILL_LEADER = { fault: 'kill', target: 'leader', hold: 'until-failover' } as const;
+
+/** Right after the leader has renewed its key, the wait for its expiry is longest. */
+function hostDies({ leaderWithoutSuccessor, writesWithoutNode }: Promises): Drill {
+  return {
+    name: 'host-dies',
+    title: "The leader's host dies",
+    steps: [KILL_LEADER, HEAL],
+    kind: 'failover',
+    isSurvived: !leaderWithoutSuccessor && writesWithoutNode,
+    loopShare: 0,
+  };
+}
+
+function failovers(promises: Promises): Drill[] {
+  const usual = hostDies(promises);
+  const { target, hold } = KILL_LEADER;
+  return [
+    {
+      ...usual,
+      name: 'silent-cut',
+      title: 'The leader silently loses its network',
+      steps: [{ fault: 'partition', target, hold }, { wait: `${HANG_S}s` }, HEAL],
+    },
+    {
+      ...usual,
+      name: 'patroni-frozen',
+      title: 'Patroni hangs on the leader',
+      steps: [{ fault: 'process', target, process: 'patroni', signal: 'stop', hold }, { wait: '5s' }, HEAL],
+    },
+    {
+      ...usual,
+      name: 'diverged-leader-returns',
+      title: 'The leader dies 2 s ahead of its replicas, and returns',
+      steps: [{ fault: 'partition', target: 'all-replicas', from: 'leader', hold: '2s' }, KILL_LEADER, HEAL],
+    },
+    usual,
+  ];
+}
+
+function switchover({ leaderWithoutSuccessor }: Promises): Drill {
+  return {
+    name: 'switchover',
+    title: 'A planned switchover',
+    steps: [{ fault: 'operation', operation: 'switchover', target: 'leader', hold: 'until-failover' }],
+    kind: 'other',
+    isSurvived: !leaderWithoutSuccessor,
+  };
+}
+
+/** Whatever Patroni does about a fault, it has done by then. */
+function holdOf({ patroni }: Configuration): string {
+  return seconds(patroni.ttlMs + patroni.loopWaitMs);
+}
+
+function standbyLost(configuration: Configuration, promises: Promises): Drill {
+  return {
+    name: 'standby-lost',
+    title: 'A standby is lost',
+    steps: [{ fault: 'kill', target: 'commit-standby', hold: holdOf(configuration) }, HEAL],
+    kind: 'lasting',
+    isSurvived: promises.writesWithoutNode,
+  };
+}
+
+function lastingFaults(configuration: Configuration, { writesWithoutDcs, dcsSurvivesMember }: Promises): Drill[] {
+  const hold = holdOf(configuration);
+  const { dcsMembers = 0 } = configuration;
+  const killDcs = (name: DrillName, title: string, target: string, isSurvived: boolean): Drill => {
+    return { name, title, steps: [{ fault: 'kill', target, hold }, HEAL], kind: 'lasting', isSurvived };
+  };
+  const survivesMember = writesWithoutDcs || dcsSurvivesMember === true;
+  return [
+    ...(dcsMembers > 0 ? [killDcs('dcs-lost', 'The DCS is lost', 'all-dcs', writesWithoutDcs)] : []),
+    ...(dcsMembers > 1
+      ? [killDcs('dcs-member-lost', 'One member of the DCS is lost', 'dcs-leader', survivesMember)]
+      : []),
+    {
+      name: 'disk-stalls',
+      title: "The leader's disk stalls",
+      steps: [{ fault: 'disk-stall', target: 'leader', hold }, HEAL],
+      kind: 'lasting',
+      isSurvived: false,
+      noRemedy:
+        'No setting reaches this: Patroni goes on renewing its key, and feeding a watchdog. ' +
+        'Alert on commits that hang, and power the host off.',
+    },
+    {
+      name: 'postgresql-crashes',
+      title: 'PostgreSQL crashes on the leader',
+      steps: [{ fault: 'process', target: 'leader', process: 'postmaster', signal: 'kill', hold: 'until-recovered' }],
+      kind: 'other',
+      isSurvived: true,
+      loopShare: 0,
+    },
+  ];
+}
+
+/** A replica learns the leader's position from the DCS: that takes a loop of each, and then the proxy's checks. */
+function replicaLags({ nodes, patroni, proxy }: Configuration, { readLagBytes }: Promises): Drill[] {
+  if (!proxy || readLagBytes === undefined || nodes.length < 2) return [];
+  const limitMb = Number.isFinite(readLagBytes) ? Math.max(LAG_LIMIT_MB, readLagBytes / MIB) : LAG_LIMIT_MB;
+  if (limitMb > MOST_LAG_MB) return [];
+  const surge = { sessions: 1, queriesPerSecond: SURGE_MB_PER_S, walKilobytes: 1024 };
+  const noticeMs = 2 * patroni.loopWaitMs + proxy.fall * Math.max(proxy.interMs, proxy.fastinterMs);
+  const steps: Steps = [
+    { fault: 'replay-pause', target: 'any-replica' },
+    { id: 'wal', surge, hold: seconds((1500 * limitMb) / SURGE_MB_PER_S) },
+    { heal: 'wal' },
+    { wait: seconds(noticeMs + 5000) },
+    HEAL,
+  ];
+  return [{ name: 'replica-lags', title: 'A replica falls behind', steps, kind: 'lasting', isSurvived: true }];
+}
+
+/** They begin just before the leader's next cycle, which they would miss otherwise. */
+function shortFaults({ patroni, dcsMembers = 0 }: Configuration): Drill[] {
+  const short = (name: DrillName, title: string, fault: Steps[number]): Drill => {
+    const loopShare = Math.max(0, 1 - 1500 / patroni.loopWaitMs);
+    return { name, title, steps: [fault, HEAL, { wait: '5s' }], kind: 'short', isSurvived: true, loopShare };
+  };
+  const stall = short('short-dcs-stall', 'The DCS stalls for 5 s', { fault: 'pause', target: 'all-dcs', hold: '5s' });
+  return [
+    short('short-cut', 'The leader loses its network for 3 s', { fault: 'partition', target: 'leader', hold: '3s' }),
+    ...(dcsMembers > 0 ? [stall] : []),
+  ];
+}

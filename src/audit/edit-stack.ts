@@ -1,0 +1,57 @@
+import { stringify } from 'yaml';
+import { sectionsOf } from '../components/haproxy/config-file.js';
+import { tableNameOf, valueOfSetting, withSetting, type ParsedFile } from '../components/haproxy/edit-file.js';
+import { listenersOfStack } from '../components/haproxy/listeners.js';
+import { patroniSettingOf } from '../components/patroni/dynamic-settings.js';
+import { valueAt, withValue } from '../components/patroni/node-config.js';
+import type { Mapping } from '../components/patroni/values.js';
+import { UsageError } from '../core/errors.js';
+import type { Edit, Setting } from '../rules/edit.js';
+import { parseStack } from '../scenario/stack-file.js';
+import type { Stack } from './input.js';
+
+/** The twin with a fix. @throws UsageError if that is no valid stack. */
+export async function withEdits(stack: Stack, edits: readonly Edit[]): Promise<Stack> {
+  return parseStack(stringify(edits.reduce(withEdit, stack)), 'the twin with its fix');
+}
+
+/** The paths at which a stack file may have a setting. A parsed stack has it at the first. */
+export function pathsInStack(setting: Setting): string[][] {
+  if (setting.of === 'dcs-members') return [['dcsNodes']];
+  if (setting.of === 'proxy') return [['settings', tableNameOf(setting)]];
+  const [key = '', ...below] = setting.path;
+  if (setting.of === 'node') return [setting.node === undefined ? [key, ...below] : [key, setting.node, ...below]];
+  const name = patroniSettingOf(key);
+  const short = name ? ['settings', name] : below[0] === 'parameters' && ['postgresql', ...below.slice(1)];
+  return [...(short ? [short] : []), ['patroni', key, ...below]];
+}
+
+function withEdit(stack: Mapping, edit: Edit): Mapping {
+  const [path = []] = pathsInStack(edit);
+  // The table describes the servers of the port for writes.
+  const isInTable = edit.of !== 'proxy' || edit.port === 'write' || edit.option === 'check';
+  const { haproxy, local = {} } = stack as Stack;
+  const edited = isInTable || haproxy === undefined ? withValue(stack, path, edit.value) : stack;
+  if (edit.of === 'proxy' && haproxy !== undefined) return { ...edited, haproxy: editedProxy(haproxy, edit) };
+  if (edit.of !== 'dynamic' || edit.path[0] !== 'postgresql') return edited;
+  // A node's own value would win.
+  const overrides = Object.keys(local).map((node) => ['local', node, ...edit.path.slice(1)]);
+  return overrides
+    .filter((own) => valueAt(stack, own) !== undefined)
+    .reduce((before, own) => withValue(before, own, edit.value), edited);
+}
+
+/** The haproxy.cfg of a stack. */
+export function parseProxy(text: string): ParsedFile | undefined {
+  const sections = sectionsOf(text);
+  const listeners = listenersOfStack(sections);
+  return listeners ? { sections, ...listeners } : undefined;
+}
+
+function editedProxy(text: string, edit: Edit & { of: 'proxy' }): string {
+  const [file, value] = [parseProxy(text), String(edit.value)];
+  const edited = file ? withSetting(text.split('\n'), file, edit, value).join('\n') : text;
+  const now = parseProxy(edited);
+  if (now && valueOfSetting(now, edit) === value) return edited;
+  throw new UsageError(`another line of the haproxy.cfg overrules ${edit.option}`, { code: 'FIX_OVERRULED' });
+}

@@ -1,0 +1,61 @@
+import { restEndpoint, type RestOptions } from '../components/patroni/rest.js';
+import { readUserText } from '../core/user-text.js';
+import { importWithDefaults, type ImportedStack } from '../import/import-stack.js';
+import { renderStack } from '../import/write-stack.js';
+import type { Scenario } from '../scenario/schema.js';
+import { parseStack } from '../scenario/stack-file.js';
+import type { WrittenPackages } from '../topology/packages.js';
+import { chosenSettings } from '../topology/replication.js';
+
+export type Stack = Scenario['stack'];
+
+/** Where the configuration comes from: the sources of `import`, a stack file, or nowhere. */
+export interface InputOptions extends RestOptions, WrittenPackages {
+  url?: string | undefined;
+  patroni?: readonly string[] | undefined;
+  showConfig?: string | undefined;
+  envFile?: readonly string[] | undefined;
+  haproxy?: string | undefined;
+  pgbouncer?: string | undefined;
+  stack?: string | undefined;
+}
+
+/** The cluster under audit, with the texts in which its settings stand. */
+export interface Input {
+  stack: Stack;
+  /** It holds the user's secrets: nothing of `read` may be written. */
+  imported?: ImportedStack;
+  haproxyPath?: string | undefined;
+  stackFile?: { path: string; text: string };
+}
+
+/** @throws as importStack and loadStackFile */
+export async function readInput(options: InputOptions): Promise<Input> {
+  const input = await readSources(options);
+  const { suite, versions, patroniSource } = options;
+  const chosen = Object.entries({ suite, versions, patroniSource }).filter(([, value]) => value !== undefined);
+  // The versions that were found for one release say nothing of another.
+  const found = suite === undefined ? input.stack : { ...input.stack, versions: undefined };
+  return { ...input, stack: { ...found, ...Object.fromEntries(chosen) } };
+}
+
+async function readSources(options: InputOptions): Promise<Input> {
+  const { url, patroni, showConfig, envFile, haproxy, pgbouncer, stack: path } = options;
+  if (path !== undefined) {
+    const text = await readUserText(path, 'a stack file');
+    return { stack: withoutMode(await parseStack(text, path)), stackFile: { path, text } };
+  }
+  const rest = url === undefined ? undefined : restEndpoint(url, options);
+  const imported = await importWithDefaults({ rest, patroni, showConfig, envFile, haproxy, pgbouncer });
+  return { stack: await parseStack(renderStack(imported, 'audit'), 'the twin'), imported, haproxyPath: haproxy };
+}
+
+/** A fix may change a setting that `replication` stands for. */
+function withoutMode({ replication, ...stack }: Stack): Stack {
+  return { ...stack, settings: chosenSettings({ replication, settings: stack.settings }) };
+}
+
+/** The user's name for a node of the twin. */
+export function labelOf({ imported }: Input, node: string): string {
+  return imported?.members.find((line) => line.endsWith(` is ${node}`))?.split(' ')[0] ?? node;
+}

@@ -1,0 +1,30 @@
+import { formatBound } from '../core/units.js';
+import { groupedChanges } from '../report/changes.js';
+import type { Endings } from './outcomes.js';
+import type { Plan } from './plan.js';
+import type { DrillOutcome } from './result.js';
+
+/** Conditions of a run that move none of an audit's results. */
+const IMMATERIAL = ['quick-bootstrap', 'reused-stack', 'cheap-logins', 'raised-priority', 'quick-copies'];
+
+/** What the twin cannot show, and what the audit has not looked at. */
+export function limitsOf(
+  { input, standard, leftOut }: Plan,
+  drills: readonly DrillOutcome[],
+  endings: Endings,
+): string[] {
+  const runs = [...endings.values()].flatMap((one) => ('result' in one ? one.result : []));
+  const conditions = runs.flatMap((run) => run.conditions ?? []).filter(({ name }) => !IMMATERIAL.includes(name));
+  const method =
+    `Each drill ran once, and each fix alone. A gain within loop_wait, ${formatBound(standard.promises.spreadMs)}, ` +
+    'is not claimed.';
+  return [
+    ...drills.flatMap(({ name, state, reason }) => (state === 'skipped' ? `No drill ${name}: ${reason}` : [])),
+    ...(leftOut.length > 0 ? [`Left out by --drills: ${leftOut.map(({ name }) => name).join(', ')}.`] : []),
+    ...(runs.length > 0 ? [method] : []),
+    ...new Map(conditions.map(({ name, text }) => [name, text])).values(),
+    ...groupedChanges(input.stack.changes ?? []).map(
+      ({ why, lines }) => `${lines.map(({ at, was }) => `${was} (${at})`).join(', ')}: ${why}`,
+    ),
+  ];
+}

@@ -1,0 +1,206 @@
+import { formatDuration } from '../core/units.js';
+import { durationOf } from '../judge/outage.js';
+import type { Interval, RunResult } from '../judge/run-result.js';
+import { MEASUREMENT_CHECKS } from '../judge/verdict.js';
+import { formatCount } from '../report/format.js';
+import type { HarmKind } from '../rules/rule.js';
+import { outageLimitMs, type Standard } from './drill-job.js';
+import { HANG_S, LOAD, type Drill } from './drills.js';
+
+export type ObjectiveName = 'rto' | 'rpo' | 'one-primary';
+
+/** What one run showed of one kind of harm. */
+export interface Measure {
+  kind: HarmKind;
+  value: number;
+  unit: 'ms' | 'writes' | 'sessions' | 'times';
+  /** In a few words: "38.2 s", "41 writes". */
+  short: string;
+  /** As a clause. */
+  text: string;
+  isHarm: boolean;
+  /** Only the heal ended it, so in production it lasts until a person acts. */
+  lastsUntilHeal?: boolean;
+  misses?: ObjectiveName | undefined;
+  /** The run cannot tell, so nothing is claimed. */
+  doubt?: string | undefined;
+}
+
+interface Run extends Standard {
+  result: RunResult;
+  drill: Drill;
+}
+
+/** An outage that begins later than this before a heal may be the heal's own. */
+const BEFORE_HEAL_MS = 2000;
+/** Failures that no other measure covers. */
+const OTHER_CHECKS = ['answers', 'unexpected-writes', 'duplicated-writes', 'two-holders', 'archive', 'convergence'];
+
+/** All that a run has measured; nothing if it was broken off. */
+export function measuresOf(result: RunResult, drill: Drill, standard: Standard): Measure[] {
+  if (result.interrupted || !('final-read' in result.harness.phasesMs)) return [];
+  const run = { ...standard, result, drill };
+  return [splitBrain, loss, misroutes, outage, hang, stuck, failedCheck, failover, staleReads].flatMap(
+    (measure) => measure(run) ?? [],
+  );
+}
+
+/** Why a check could not tell. A harm that it has seen all the same stands. */
+function doubtOf({ checks }: RunResult, ...names: string[]): string | undefined {
+  return checks.find(({ name, verdict }) => names.includes(name) && verdict === 'inconclusive')?.reason;
+}
+
+function counted(kind: HarmKind, value: number, unit: 'writes' | 'sessions', text: (count: string) => string): Measure {
+  const short = value === 0 ? 'none' : formatCount(value, unit.slice(0, -1));
+  return { kind, value, unit, short, text: text(value === 0 ? `no ${unit}` : short), isHarm: value > 0 };
+}
+
+function splitBrain({ result }: Run): Measure {
+  const { staleWrites } = result.splitBrain;
+  return {
+    ...counted('split-brain', staleWrites, 'writes', (count) => `the old leader took ${count} beside the new one`),
+    ...(staleWrites > 0 ? { misses: 'one-primary' } : { doubt: doubtOf(result, 'stale-writes') }),
+  };
+}
+
+function loss({ result, objectives: { rpoMs } }: Run): Measure {
+  const { lost } = result.writes;
+  const isBeyondPromise = result.checks.some(({ name, verdict }) => name === 'lost-writes' && verdict === 'fail');
+  const isHarm = isBeyondPromise || lossMs(lost) > (rpoMs ?? Number.POSITIVE_INFINITY);
+  return {
+    ...counted('loss', lost, 'writes', (count) => `${count} lost after the commit`),
+    isHarm,
+    ...(isHarm ? { misses: 'rpo' } : { doubt: doubtOf(result, 'lost-writes') }),
+  };
+}
+
+/** The time that the load takes for so many writes. */
+function lossMs(writes: number): number {
+  return (1000 * writes) / LOAD.writesPerSecond;
+}
+
+function misroutes({ result }: Run): Measure {
+  const count = result.misroutes.writeSessionsOnReplica;
+  return {
+    ...counted('misroutes', count, 'sessions', (sessions) => `${sessions} for writes went to a replica`),
+    ...(count > 0 ? { misses: 'rto', lastsUntilHeal: true } : { doubt: doubtOf(result, 'misroutes') }),
+  };
+}
+
+/** From the first fault until its heal began; undefined for a fault that is over by itself, or within seconds. */
+function faultTime({ result: { faults }, drill }: Run): Interval | undefined {
+  const heals = faults.flatMap(({ healingAtMs }) => healingAtMs ?? []);
+  if (heals.length === 0 || drill.kind === 'short' || drill.kind === 'other') return undefined;
+  return { fromMs: faults[0]?.effectiveAtMs ?? 0, toMs: Math.min(...heals) };
+}
+
+function timed(kind: HarmKind, value: number, lastsUntilHeal: boolean, what: string): Omit<Measure, 'isHarm'> {
+  const length = formatDuration(value);
+  const text = lastsUntilHeal ? `${what} for as long as the fault lasted (${length})` : `${what} for ${length}`;
+  return {
+    kind,
+    value,
+    unit: 'ms',
+    short: lastsUntilHeal ? `${length}, until the heal` : length,
+    text,
+    lastsUntilHeal,
+  };
+}
+
+/** Where the settings foretell no such outage, a late one is a stall that happens to span the heal. */
+function endsByHeal({ fromMs, toMs }: Interval, run: Run): boolean {
+  const fault = faultTime(run);
+  if (!fault) return false;
+  return fromMs < fault.toMs - (run.drill.isSurvived ? durationOf(fault) / 2 : BEFORE_HEAL_MS) && toMs >= fault.toMs;
+}
+
+function outage(run: Run): Measure {
+  const { result, objectives } = run;
+  const { writeOutage, otherWriteOutages = [], writeOutages } = result.timings;
+  const isOpen =
+    writeOutages?.downAtEnd === true || [writeOutage, ...otherWriteOutages].some((one) => one && endsByHeal(one, run));
+  const value = writeOutages?.longestMs ?? 0;
+  const isHarm = isOpen || value > outageLimitMs(run);
+  // An outage well within its limit is within it on a busy machine too.
+  const doubt =
+    doubtOf(result, 'fault-effective') ?? (isHarm ? doubtOf(result, 'write-outage', ...MEASUREMENT_CHECKS) : undefined);
+  return {
+    ...timed('outage', value, isOpen, 'writes were down'),
+    ...(value === 0 && { short: 'none', text: 'writes went on' }),
+    isHarm,
+    misses: isHarm && objectives.rtoMs !== undefined ? 'rto' : undefined,
+    doubt: isOpen && !run.drill.isSurvived ? undefined : doubt,
+  };
+}
+
+/** The longest that the load or a driver went without an answer, where that outlasted the cluster's outage. */
+function hang(run: Run): Measure | undefined {
+  const { result, drill, objectives, promises } = run;
+  const { longestWriteMs = 0, writeOutages } = result.timings;
+  const fault = faultTime(run);
+  const ofLoad = {
+    who: 'open sessions hung',
+    ms: longestWriteMs,
+    isOpen: !!fault && longestWriteMs > durationOf(fault) - 1000,
+  };
+  const ofClients = (result.clients ?? []).map(({ name, outageMs, outlastedFault, state }) => ({
+    who: `${name} could not write`,
+    ms: outageMs,
+    isOpen: outlastedFault || state === 'not-recovered',
+  }));
+  const [worst] = [...(drill.name === 'silent-cut' ? [ofLoad] : []), ...ofClients].sort((a, b) => b.ms - a.ms);
+  if (!worst) return undefined;
+  const [clusterMs, rtoMs] = [writeOutages?.longestMs ?? 0, objectives.rtoMs ?? Number.POSITIVE_INFINITY];
+  const isHarm = worst.ms > clusterMs + (HANG_S - 5) * 1000 || (worst.ms > rtoMs && clusterMs <= rtoMs);
+  const isOpen = isHarm && worst.isOpen;
+  const lastsMs = isOpen ? Math.max(worst.ms, promises.sessionHangMs || Number.POSITIVE_INFINITY) : worst.ms;
+  return {
+    ...timed('hang', worst.ms, isOpen, worst.who),
+    isHarm,
+    misses: isHarm && lastsMs > rtoMs ? 'rto' : undefined,
+  };
+}
+
+function occurred(kind: HarmKind, isHarm: boolean, short: string, text: string): Measure {
+  return { kind, value: Number(isHarm), unit: 'times', short, text, isHarm };
+}
+
+function stuck({ result, drill }: Run): Measure | undefined {
+  const { rejoin, leader } = result;
+  if (drill.name !== 'diverged-leader-returns' || rejoin.node === null || rejoin.node === leader.after)
+    return undefined;
+  if (rejoin.ms !== null) {
+    const length = formatDuration(rejoin.ms);
+    return occurred('stuck', false, `back in ${length}`, `the old leader streamed again after ${length}`);
+  }
+  const why = rejoin.reason === undefined ? '' : `: ${rejoin.reason}`;
+  return { ...occurred('stuck', true, 'stays out', `the old leader did not come back${why}`), lastsUntilHeal: true };
+}
+
+function failedCheck(run: Run): Measure {
+  const ofOthers = stuck(run)?.isHarm ? OTHER_CHECKS.filter((name) => name !== 'convergence') : OTHER_CHECKS;
+  const isBroken = run.result.clients?.some(({ state }) => state === 'broken') === true;
+  const names = isBroken ? ['clients', ...ofOthers] : ofOthers;
+  const failed = run.result.checks.find(({ name, verdict }) => verdict === 'fail' && names.includes(name));
+  if (!failed) return occurred('failed-check', false, 'passes', 'no check failed');
+  return occurred('failed-check', true, 'fails', (failed.reason ?? failed.measured).replace(/\.$/, ''));
+}
+
+function failover({ result, drill }: Run): Measure | undefined {
+  if (drill.kind !== 'short' && drill.name !== 'dcs-member-lost') return undefined;
+  if (!drill.isSurvived) return undefined;
+  const { before, after, timelineBefore, timelineAfter } = result.leader;
+  if (before === after && timelineBefore === timelineAfter)
+    return occurred('failover', false, 'none', 'the leader stayed');
+  const text = before === after ? 'the leader was demoted, and promoted again' : 'it cost a failover';
+  const isBusy = result.checks.some(({ name, explainedByMachine }) => name === 'leader' && explainedByMachine);
+  return { ...occurred('failover', true, 'demoted', text), doubt: isBusy ? doubtOf(result, 'leader') : undefined };
+}
+
+function staleReads(run: Run): Measure | undefined {
+  const fault = faultTime(run);
+  if (run.drill.name !== 'replica-lags' || !fault) return undefined;
+  const value = run.result.reads.maxStalenessMs ?? 0;
+  const isOpen = value > durationOf(fault) - BEFORE_HEAL_MS;
+  return { ...timed('stale-reads', value, isOpen, 'readers got ever older rows'), isHarm: isOpen };
+}

@@ -1,0 +1,44 @@
+import type { RunResult } from '../judge/run-result.js';
+import type { Drill } from './drills.js';
+import { measuresOf } from './measures.js';
+import type { Plan, Trial } from './plan.js';
+import type { DrillOutcome, Observation } from './result.js';
+
+/** What became of a trial: a run, or the reason why there is none. */
+export type Ending = { trial: Trial; result: RunResult; run: string } | { refusal: string };
+
+/** By the keys of the trials. */
+export type Endings = ReadonlyMap<string, Ending>;
+
+export function outcomeOf({ name, title }: Drill, ending: Ending | undefined): DrillOutcome {
+  const without = { name, title, run: null, measures: [] };
+  if (!ending) return { ...without, state: 'not-run' };
+  if ('refusal' in ending) return { ...without, state: 'skipped', reason: ending.refusal };
+  const { trial, result, run } = ending;
+  const measures = measuresOf(result, trial.drill, trial.standard);
+  const ran = { name, title, run, measures };
+  if (measures.length === 0) {
+    const state = result.verdict === 'error' || result.verdict === 'skipped' ? result.verdict : 'inconclusive';
+    return { ...ran, state, reason: result.cause ?? result.headline };
+  }
+  const reason = measures.find(({ doubt }) => doubt !== undefined)?.doubt;
+  if (measures.some(({ isHarm, doubt }) => isHarm && doubt === undefined)) return { ...ran, state: 'harm', reason };
+  return { ...ran, state: reason === undefined ? 'passed' : 'inconclusive', reason };
+}
+
+export function drillOutcomes({ drills }: Plan, endings: Endings): DrillOutcome[] {
+  return drills.map((drill) => outcomeOf(drill, endings.get(drill.name)));
+}
+
+/** All that was measured beyond doubt. */
+export function observationsOf(outcomes: readonly DrillOutcome[]): Observation[] {
+  return outcomes.flatMap(({ name, title, run, measures }) =>
+    measures.flatMap((one) =>
+      run === null || one.doubt !== undefined ? [] : { ...one, drill: name, when: title, run },
+    ),
+  );
+}
+
+export function harmsOf(outcomes: readonly DrillOutcome[]): Observation[] {
+  return observationsOf(outcomes).filter(({ isHarm }) => isHarm);
+}

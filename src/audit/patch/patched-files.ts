@@ -1,0 +1,94 @@
+import { readFileSync, statSync } from 'node:fs';
+import { dirname, relative, resolve, sep } from 'node:path';
+import { diffLines, formatPatch, FILE_HEADERS_ONLY, structuredPatch } from 'diff';
+
+interface File {
+  before: string;
+  lines: string[];
+  newline: string;
+}
+
+/** A key with a switch or a number, or a health check without headers. */
+const PLAIN_SETTING = new RegExp(
+  [
+    /[a-z_]+: *(["']?)(true|false|on|off|yes|no|auto|automatic|local|disabled?|-?\d{0,9})\1/,
+    /option\s+httpchk(\s+[A-Z]+)?(\s+[A-Z]*\/[a-z-]*(\?lag=\w+)?)?(\s+HTTP\/1\.[01])?/,
+    /http-check\s+send(\s+meth\s+[A-Z]+|\s+uri\s+\/[a-z-]*(\?lag=\w+)?|\s+ver\s+HTTP\/1\.[01])+/,
+  ]
+    .map(({ source }) => `^\\s*${source}\\s*$`)
+    .join('|'),
+  'i',
+);
+/** Ordinary words and short numbers, and none that announces a secret. */
+const PLAIN_COMMENT =
+  /^(?!.*(?:pass|pw|secret|token|key|cred|login|user))(?:[\s#,.;()'`-]|\b[A-Z]?[a-z_]+\b|\b\d{1,4}[a-z]?\b)*$/;
+
+/** Whether a line certainly holds no secret, so that a patch may show it. */
+function isPlain(line: string): boolean {
+  const [, setting = '', comment = ''] = /^([^#]*)(.*)$/s.exec(line.trimEnd()) ?? [];
+  return (
+    PLAIN_SETTING.test(setting) &&
+    PLAIN_COMMENT.test(comment.replace(/\b[A-Z](?=[a-z]*\b)/g, (one) => one.toLowerCase()))
+  );
+}
+
+/** The user's files with edits, in memory only. */
+export class PatchedFiles {
+  private readonly files = new Map<string, File | undefined>();
+
+  /** Applies a change, unless it fails or the patch would have to show a line that may hold a secret. */
+  edit(path: string, change: (lines: readonly string[]) => string[] | undefined): boolean {
+    const key = resolve(path);
+    if (!this.files.has(key)) this.files.set(key, readFile(key));
+    const file = this.files.get(key);
+    const lines = file && change(file.lines);
+    if (!lines) return false;
+    const removed = diffLines(file.before, textOf({ ...file, lines })).filter((part) => part.removed);
+    if (
+      !removed.every(({ value }) =>
+        value
+          .replace(/\r?\n$/, '')
+          .split('\n')
+          .every(isPlain),
+      )
+    )
+      return false;
+    file.lines = lines;
+    return true;
+  }
+
+  /** A unified diff without context, whose paths are relative to `directory`; null if nothing has changed. */
+  toPatch(): { text: string; directory: string } | null {
+    const changed = [...this.files].flatMap(([path, file]) =>
+      file && textOf(file) !== file.before ? [{ path, file }] : [],
+    );
+    if (changed.length === 0) return null;
+    let directory = dirname(changed[0]?.path ?? '');
+    while (changed.some(({ path }) => relative(directory, path).startsWith(`..${sep}`))) directory = dirname(directory);
+    const parts = changed.map(({ path, file }) => {
+      const name = relative(directory, path);
+      // `patch` takes a name with a space only before a tab.
+      const header = name.includes(' ') ? '' : undefined;
+      const patch = structuredPatch(`a/${name}`, `b/${name}`, file.before, textOf(file), header, header, {
+        context: 0,
+      });
+      return formatPatch(patch, FILE_HEADERS_ONLY);
+    });
+    return { text: parts.join(''), directory };
+  }
+}
+
+const MARK = '\ufeff';
+
+function textOf({ before, lines, newline }: File): string {
+  return (before.startsWith(MARK) ? MARK : '') + lines.join(newline);
+}
+
+/** Undefined for what no patch can change: a pipe, UTF-16, or mixed ends of lines. */
+function readFile(path: string): File | undefined {
+  if (!statSync(path, { throwIfNoEntry: false })?.isFile()) return undefined;
+  const before = readFileSync(path, 'utf8');
+  const newline = before.includes('\r\n') ? '\r\n' : '\n';
+  const lines = before.replace(MARK, '').split(newline);
+  return lines.some((line) => /[\r\n\ufffd]/.test(line)) ? undefined : { before, lines, newline };
+}

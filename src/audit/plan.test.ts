@@ -1,0 +1,119 @@
+import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { basename, join } from 'node:path';
+import { applyPatch, parsePatch } from 'diff';
+import { assert, describe, expect, it } from 'vitest';
+import { applyRules } from '../rules/registry.js';
+import { prepareDrill } from './drill-job.js';
+import { conclude } from './findings.js';
+import { readInput } from './input.js';
+import { remediesFor } from './patch/remedies.js';
+import { drillTrials, fixTrial, planAudit, type Plan } from './plan.js';
+import { OBJECTIVES, PLANTS, SECRET, writeCluster, type Plant } from './testing/plants.js';
+
+async function planted(plant?: Partial<Plant>) {
+  const directory = mkdtempSync(join(tmpdir(), 'audit-'));
+  const files = writeCluster(directory, plant);
+  const plan = async () => planAudit(await readInput(files), plant?.objectives ?? OBJECTIVES);
+  return { directory, plan: await plan(), planAgain: plan };
+}
+
+const certain = ({ warnings }: Pick<Plan, 'warnings'>) => warnings.filter(({ isGuess }) => !isGuess);
+const rulesOf = (plan: Pick<Plan, 'warnings'>) => certain(plan).map(({ about }) => about);
+const remediesOf = (plan: Plan) =>
+  remediesFor(
+    plan.input,
+    certain(plan).map(({ fix }) => fix?.edits ?? []),
+    { patchPath: 'audit.patch', version: '4.0' },
+  );
+
+function apply(patch: string, directory: string) {
+  for (const part of parsePatch(patch)) {
+    const file = join(directory, basename(part.newFileName));
+    writeFileSync(file, applyPatch(readFileSync(file, 'utf8'), part) as string);
+  }
+}
+
+describe('a sound configuration', () => {
+  it('gets no warning, and drills that are valid scenarios', async () => {
+    const { plan } = await planted();
+    expect(rulesOf(plan)).toEqual([]);
+    const jobs = drillTrials(plan).map(({ drill, stack, standard }) => prepareDrill(drill, stack, standard, {}));
+    expect(await Promise.all(jobs)).toHaveLength(13);
+  });
+});
+
+describe.for(PLANTS)('the plant $rule', (plant) => {
+  it('is the only warning, at its line', async () => {
+    const { plan, directory } = await planted(plant);
+    const { warnings } = conclude(plan, [], new Map());
+    expect(warnings.map(({ rule }) => rule)).toEqual([plant.rule]);
+    const [file = '', line] = warnings[0]?.at?.split(':') ?? [];
+    expect(file).toBe(join(directory, plant.at.file));
+    expect(readFileSync(file, 'utf8').split('\n')[Number(line) - 1]).toContain(plant.at.line);
+  });
+
+  it('is gone from the twin with the fix, which takes the same steps', async () => {
+    const { plan } = await planted(plant);
+    const [drill, [warning]] = [plan.drills.find(({ name }) => name === plant.drill), certain(plan)];
+    assert(drill && warning);
+    const trial = await fixTrial(plan, warning, drill);
+    expect(rulesOf({ warnings: applyRules(trial.standard) })).toEqual([]);
+    const before = await prepareDrill(drill, plan.input.stack, plan.standard, {});
+    const after = await prepareDrill(trial.drill, trial.stack, trial.standard, {});
+    expect(after.scenario.steps).toEqual(before.scenario.steps);
+    expect(after.scenario.stack.firstLeader).toBe(before.scenario.stack.firstLeader);
+  });
+
+  it.skipIf(plant.rule === 'small-dcs')('is gone from the patched files, and the patch has no secret', async () => {
+    const { plan, directory, planAgain } = await planted(plant);
+    const { patch, remedies } = remediesOf(plan);
+    expect(remedies.byHand).toEqual([]);
+    expect(patch).not.toContain(SECRET);
+    apply(patch ?? '', directory);
+    expect(rulesOf(await planAgain())).toEqual([]);
+  });
+});
+
+describe('remedies', () => {
+  const plant = (rule: string) => PLANTS.find((one) => one.rule === rule);
+
+  it('have the command for a running cluster', async () => {
+    const { remedies } = remediesOf((await planted(plant('no-rewind'))).plan);
+    expect(remedies.editConfig).toBe('patronictl edit-config -s postgresql.use_pg_rewind=true');
+  });
+
+  it('leave a new member of the DCS to the user', async () => {
+    const { remedies, patch } = remediesOf((await planted(plant('small-dcs'))).plan);
+    expect(patch).toBeNull();
+    expect(remedies.byHand).toEqual([expect.stringMatching(/^3 members in the DCS, at .*db1.yml:7$/)]);
+  });
+
+  it('leave a line with a secret in its comment to the user', async () => {
+    const change = (text: string) => text.replace('use_pg_rewind: true', `use_pg_rewind: false # ${SECRET}`);
+    const { remedies, patch } = remediesOf((await planted({ change })).plan);
+    expect(patch).toBeNull();
+    expect(remedies.byHand).toEqual([expect.stringContaining('`postgresql.use_pg_rewind: true`, at ')]);
+  });
+
+  it('keep the ends of lines of Windows', async () => {
+    const change = (text: string) => text.replace('    failsafe_mode: true\n', '').replaceAll('\n', '\r\n');
+    expect(remediesOf((await planted({ change })).plan).patch).toContain('+    failsafe_mode: true\r\n');
+  });
+
+  it('make the more urgent of two fixes that contradict each other', async () => {
+    const { plan } = await planted();
+    const ttl = (value: number) => [{ of: 'dynamic' as const, path: ['ttl'], value }];
+    const { remedies } = remediesFor(plan.input, [ttl(25), ttl(25), ttl(40)], { patchPath: 'p', version: '4.0' });
+    expect(remedies.editConfig).toBe('patronictl edit-config -s ttl=25');
+    expect(remedies.byHand).toEqual([expect.stringContaining('`ttl: 40` is left out')]);
+  });
+});
+
+describe('the choice of drills', () => {
+  it('refuses an unknown name, and one that does not fit the cluster', async () => {
+    const input = await readInput({});
+    await expect(planAudit(input, {}, 'host-die')).rejects.toThrow('did you mean host-dies');
+    await expect(planAudit(input, {}, 'replica-lags')).rejects.toThrow('one that fits this cluster');
+  });
+});

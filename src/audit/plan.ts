@@ -1,0 +1,80 @@
+import { didYouMean } from '../core/nearest.js';
+import { UsageError } from '../core/errors.js';
+import { promisesOf } from '../judge/promises.js';
+import { asStored } from '../rules/cluster-state.js';
+import { applyRules } from '../rules/registry.js';
+import { DRILL_NAMES, type DrillName, type Objectives, type Warning } from '../rules/rule.js';
+import { matching } from '../scenario/select.js';
+import { configurationOf } from './configuration.js';
+import type { Standard } from './drill-job.js';
+import { drillsFor, type Drill } from './drills.js';
+import { withEdits } from './edit-stack.js';
+import type { Input, Stack } from './input.js';
+
+/** All that is known before the first drill. */
+export interface Plan {
+  input: Input;
+  standard: Standard;
+  warnings: Warning[];
+  drills: Drill[];
+  /** Those that fit the cluster, and that the user did not choose. */
+  leftOut: Drill[];
+}
+
+/** A drill on the twin as it is, or with one fix. */
+export interface Trial {
+  /** The name of its run directory. */
+  key: string;
+  drill: Drill;
+  standard: Standard;
+  stack: Stack;
+}
+
+/** `only`: patterns of drills. @throws UsageError if they leave none. */
+export async function planAudit(input: Input, objectives: Objectives, only?: string): Promise<Plan> {
+  const standard = await standardOf(input, objectives);
+  const { configuration, promises } = standard;
+  const stored = asStored(input.imported?.read.dynamic.values ?? input.stack.patroni ?? {});
+  const fitting = drillsFor(configuration, promises);
+  const chosen = matching(DRILL_NAMES, only, noDrill);
+  const drills = fitting.filter(({ name }) => chosen.includes(name));
+  if (drills.length === 0) {
+    const hint = `These do: ${fitting.map(({ name }) => name).join(', ')}.`;
+    throw new UsageError(`expected --drills with one that fits this cluster, got ${only}`, { hint });
+  }
+  const leftOut = fitting.filter((drill) => !drills.includes(drill));
+  return { input, standard, warnings: applyRules({ configuration, objectives, stored }), drills, leftOut };
+}
+
+function noDrill(pattern: string, names: readonly string[]): UsageError {
+  const message = `expected --drills with names of drills, got ${pattern}${didYouMean(pattern, names)}`;
+  return new UsageError(message, { hint: `There are: ${names.join(', ')}.` });
+}
+
+async function standardOf(input: Input, objectives: Objectives): Promise<Standard> {
+  const configuration = await configurationOf(input);
+  return { configuration, promises: promisesOf(configuration), objectives };
+}
+
+export function drillTrials({ input: { stack }, standard, drills }: Plan): Trial[] {
+  return drills.map((drill) => ({ key: drill.name, drill, standard, stack }));
+}
+
+export function fixKey({ about }: Warning, drill: DrillName): string {
+  return `${drill}--${about}`;
+}
+
+/** The same steps on the twin with a warning's fix. @throws UsageError if the twin does not take the fix. */
+export async function fixTrial({ input, standard: before }: Plan, warning: Warning, drill: Drill): Promise<Trial> {
+  const edited = await withEdits(input.stack, warning.fix?.edits ?? []);
+  const firstLeader = before.promises.leaderWithoutSuccessor?.name;
+  const stack = firstLeader === undefined ? edited : { ...edited, firstLeader };
+  const standard = await standardOf({ ...input, stack }, before.objectives);
+  const now = drillsFor(standard.configuration, standard.promises).find(({ name }) => name === drill.name);
+  return {
+    key: fixKey(warning, drill.name),
+    drill: { ...drill, isSurvived: now?.isSurvived ?? true },
+    standard,
+    stack,
+  };
+}

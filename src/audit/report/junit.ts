@@ -1,0 +1,42 @@
+import { testcase, totals, type Case } from '../../report/junit.js';
+import type { AuditResult, DrillOutcome, ObjectiveOutcome } from '../result.js';
+import { describeDrill, describeWarning, describeWorst, nameOfObjective, rowsOf } from './words.js';
+
+/** A case for each objective and each drill. As the exit code, only what misses an objective is a failure. */
+export function renderJUnit(result: AuditResult): string {
+  const { objectives, drills, state, error, durationMs } = result;
+  const cases: Case[] = [
+    ...(error === undefined ? [] : [{ name: 'audit', outcome: 'error' as const, message: error, body: '' }]),
+    ...objectives.map((objective) => ofObjective(objective, result)),
+    ...(state === 'static' ? [] : drills.map((drill) => ofDrill(drill, result))),
+  ];
+  const seconds = (ms: number): string => (ms / 1000).toFixed(3);
+  const sums = `${totals(cases)} time="${seconds(durationMs)}"`;
+  return [
+    '<?xml version="1.0" encoding="UTF-8"?>',
+    `<testsuites name="patroni-chaos" ${sums}>`,
+    `  <testsuite name="audit" ${sums}>`,
+    ...cases.flatMap((one) => testcase(one, { scenario: 'audit' }, seconds(durationMs / cases.length))),
+    '  </testsuite>',
+    '</testsuites>',
+    '',
+  ].join('\n');
+}
+
+function ofObjective(objective: ObjectiveOutcome, { warnings }: AuditResult): Case {
+  const outcome = ({ met: 'passed', missed: 'failure', unknown: 'skipped' } as const)[objective.state];
+  const message = outcome === 'skipped' ? 'not measured by every drill' : describeWorst(objective);
+  const body = outcome === 'failure' && !objective.worst?.misses ? warnings.map(describeWarning).join('\n') : '';
+  return { name: nameOfObjective(objective), outcome, message, body };
+}
+
+function ofDrill(drill: DrillOutcome, { findings }: AuditResult): Case {
+  const { name, state, measures } = drill;
+  const own = findings.filter(({ harm, others }) => [harm, ...others].some((one) => one.drill === name));
+  const body = own.flatMap((finding) => rowsOf(finding).map((row) => row.join(': '))).join('\n');
+  const message = describeDrill(drill) || state;
+  if (measures.some(({ misses, doubt }) => misses && doubt === undefined))
+    return { name, outcome: 'failure', message, body };
+  if (state === 'error') return { name, outcome: 'error', message, body };
+  return { name, outcome: state === 'passed' || state === 'harm' ? 'passed' : 'skipped', message, body };
+}

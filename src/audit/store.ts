@@ -1,0 +1,85 @@
+import { existsSync, mkdirSync, readFileSync, realpathSync, rmSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
+import { stringify } from 'yaml';
+import { writeWhole } from '../campaign/store.js';
+import { EnvironmentError, messageOf, UsageError } from '../core/errors.js';
+import type { RunResult } from '../judge/run-result.js';
+import { parseResult } from '../report/run-index/parse.js';
+import { directoryName, linkLatest, makeRunDirectory, type RunDirectory } from '../run/directory.js';
+import type { Stack } from './input.js';
+import { renderHtml } from './report/html.js';
+import { renderJUnit } from './report/junit.js';
+import { renderMarkdown } from './report/markdown.js';
+import { storeRequest, type AuditRequest } from './request.js';
+import type { AuditResult } from './result.js';
+
+/** The directory of an audit: its page, its patch and its runs. */
+export class AuditStore {
+  readonly patchPath: string;
+
+  private constructor(readonly path: string) {
+    this.patchPath = join(path, 'audit.patch');
+  }
+
+  /** Makes `OUT/audit/<UTC time>-<seed>/`. @throws EnvironmentError RUN_DIRECTORY */
+  static async create(out: string, request: AuditRequest): Promise<AuditStore> {
+    const first = join(out, 'audit', directoryName(new Date(request.startedAt), request.seed));
+    let path = first;
+    for (let number = 2; existsSync(path); number += 1) path = `${first}-${number}`;
+    try {
+      mkdirSync(path, { recursive: true });
+      linkLatest(dirname(path), basename(path));
+    } catch (error) {
+      const hint = 'Choose a writable directory with --out DIR.';
+      throw new EnvironmentError(`cannot create ${path}: ${messageOf(error)}`, { code: 'RUN_DIRECTORY', hint });
+    }
+    await storeRequest(path, request);
+    return new AuditStore(path);
+  }
+
+  /** `latest` may move on while this audit lasts. */
+  static open(path: string): AuditStore {
+    return new AuditStore(realpathSync(path));
+  }
+
+  /** @throws UsageError `AUDIT_CHANGED` if the runs that are there are of another twin. */
+  async storeTwin(stack: Stack): Promise<void> {
+    const [path, text] = [join(this.path, 'stack.yaml'), stringify(stack, { lineWidth: 0 })];
+    if (!existsSync(path)) return writeWhole(path, text);
+    if (readFileSync(path, 'utf8') === text) return;
+    const hint = 'Begin a new audit, without --resume.';
+    throw new UsageError('the configuration has changed since this audit began', { code: 'AUDIT_CHANGED', hint });
+  }
+
+  /** Relative to the audit's directory. */
+  runOf(key: string): string {
+    return `runs/${key}`;
+  }
+
+  /** Replaces what an earlier attempt has left. */
+  createRun(key: string): RunDirectory {
+    const path = join(this.path, this.runOf(key));
+    rmSync(path, { recursive: true, force: true });
+    return makeRunDirectory(path);
+  }
+
+  /** The result of a run that has come to its end. */
+  finishedRun(key: string): RunResult | undefined {
+    const file = join(this.path, this.runOf(key), 'run.json');
+    const parsed = existsSync(file) ? parseResult(readFileSync(file, 'utf8')) : undefined;
+    if (!parsed || 'why' in parsed) return undefined;
+    return parsed.result.interrupted || parsed.result.verdict === 'error' ? undefined : parsed.result;
+  }
+
+  async write(result: AuditResult, patch: string | null): Promise<void> {
+    const files = {
+      'audit.json': `${JSON.stringify(result, null, 2)}\n`,
+      'report.html': renderHtml(result),
+      'report.md': renderMarkdown(result),
+      'junit.xml': renderJUnit(result),
+    };
+    for (const [name, text] of Object.entries(files)) await writeWhole(join(this.path, name), text);
+    if (patch === null) rmSync(this.patchPath, { force: true });
+    else await writeWhole(this.patchPath, patch);
+  }
+}
