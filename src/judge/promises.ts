@@ -9,7 +9,7 @@ export interface ConfiguredNode {
   tags: MemberTags;
 }
 
-export type ConfiguredProxy = NonNullable<EffectiveConfig['haproxy']> & { timeoutServerMs: number };
+type ConfiguredProxy = NonNullable<EffectiveConfig['haproxy']> & { timeoutServerMs: number };
 
 /** How a cluster is set up. An optional field is absent where the source cannot tell. */
 export interface Configuration {

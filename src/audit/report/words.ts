@@ -28,7 +28,7 @@ const STATUS: Readonly<Record<FixStatus, string>> = {
   'not-tried': 'not tried',
 };
 
-export function sentence(text: string): string {
+function sentence(text: string): string {
   const first = /^[a-z]+(?=[ ,:])/.test(text) ? text.charAt(0).toUpperCase() : text.charAt(0);
   return `${first}${text.slice(1)}${/[.?!]$/.test(text) ? '' : '.'}`;
 }
@@ -37,11 +37,11 @@ export function describeObservation({ when, text }: Observation): string {
   return `${when}: ${text}`;
 }
 
-export function describeStatus({ status, whyNotTried }: TriedFix): string {
+function describeStatus({ status, whyNotTried }: TriedFix): string {
   return whyNotTried === undefined ? STATUS[status] : `${STATUS[status]}: ${whyNotTried}`;
 }
 
-export function describeCause({ at, text }: Remark): string {
+function describeCause({ at, text }: Remark): string {
   return at === null ? sentence(text) : `\`${at}\` ${sentence(text)}`;
 }
 
