@@ -37,9 +37,12 @@ export async function scenarioNamed(name: string): Promise<Scenario> {
   return (await loadScenarioFile(await findScenario(name))).scenario;
 }
 
-/** Data takes the disk, and a writer that logs in anew after most writes takes a core. */
+/** A writer that logs in anew after most writes takes a core. A base backup must not cause the least pause. */
+const HEAVY = ['pgbouncer-hosts', 'reinit-killed', 'wal-removed'];
+
+/** Whether a second stack on two cores makes it inconclusive. */
 export function needsMachineAlone({ name, stack }: Scenario): boolean {
-  return hasData(stack) || name === 'pgbouncer-hosts';
+  return hasData(stack) || HEAVY.includes(name);
 }
 
 function longestFirst(names: readonly string[]): string[] {
