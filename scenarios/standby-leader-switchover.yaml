@@ -2,7 +2,7 @@
 name: standby-leader-switchover
 title: Switchover within a standby cluster
 act: >
-  Nothing. The timeline stays, since no node is promoted. If Patroni answers 503, the standby leader's log has the
+  Nothing: the timeline stays, since no node is promoted. If Patroni answers 503, the standby leader's log has the
   reason.
 description: >
   The standby leader hands over to its replica, which then streams from the first site. Writes must not notice. The
