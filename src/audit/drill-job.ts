@@ -61,8 +61,9 @@ export async function prepareDrill(
  * not an outage that the settings foretell.
  */
 function expectationsOf({ name, kind, isSurvived }: Drill, standard: Standard): ScenarioInput['expect'] {
-  const { promises, objectives } = standard;
-  const limitMs = outageLimitMs(standard);
+  const { configuration, promises, objectives } = standard;
+  const foretoldMs = kind === 'failover' ? (configuration.failoverMs ?? 0) : 0;
+  const limitMs = Math.max(outageLimitMs(standard), foretoldMs);
   const isBounded = isSurvived && promises.writesReachLeader !== false && Number.isFinite(limitMs);
   const mustRejoin = name === 'diverged-leader-returns' && promises.rejoins === true && isSurvived;
   return {
