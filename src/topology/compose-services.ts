@@ -20,9 +20,15 @@ export function readCompose(file: string): ComposeFile {
   return { ...rest, services: Object.fromEntries(Object.keys(services).map((name) => [name, serviceOf(file, name)])) };
 }
 
+/** By text. Each service of each scenario asks for the same few files. */
+const known = new Map<string, ComposeFile>();
+
 /** A file that is added to another one may have no services. */
 function parsed(file: string): Omit<ComposeFile, 'services'> & Partial<ComposeFile> {
-  return parse(readFileSync(file, 'utf8'), { merge: true }) as ComposeFile;
+  const text = readFileSync(file, 'utf8');
+  const value = known.get(text) ?? (parse(text, { merge: true }) as ComposeFile);
+  known.set(text, value);
+  return structuredClone(value);
 }
 
 function serviceOf(file: string, name: string): ComposeService {

@@ -4,10 +4,12 @@ import type { z } from 'zod';
 import { UsageError } from '../core/errors.js';
 import { didYouMean, oneOf } from '../core/nearest.js';
 import { packageRoot } from '../core/paths.js';
-import { readYaml } from '../core/yaml/read.js';
-import type { YamlSource } from '../core/yaml/source.js';
+import { checkYaml } from '../core/yaml/read.js';
+import { YamlSource } from '../core/yaml/source.js';
 
 const EXTENSION = '.yaml';
+/** By path and text. Each scenario asks for the same few files. */
+const sources = new Map<string, YamlSource>();
 
 /** The names of the YAML files of a folder, sorted. */
 export async function namesIn(directory: string): Promise<string[]> {
@@ -35,9 +37,9 @@ export async function readDescription<S extends z.ZodType>(
     throw new UsageError(message, { code: `${kind.toUpperCase()}_UNKNOWN` });
   }
   const path = join(directory, name + EXTENSION);
-  const read = readYaml(await readFile(path, 'utf8'), schema, {
-    file: relative(packageRoot(), path),
-    code: `${kind.toUpperCase()}_INVALID`,
-  });
-  return { ...read, path };
+  const text = await readFile(path, 'utf8');
+  const key = `${path}\n${text}`;
+  const source = sources.get(key) ?? new YamlSource(relative(packageRoot(), path), text);
+  sources.set(key, source);
+  return { ...checkYaml(source, schema, { code: `${kind.toUpperCase()}_INVALID` }), path };
 }

@@ -16,9 +16,18 @@ interface ReadOptions extends Pick<ExplainOptions, 'variantOf'> {
 export function readYaml<S extends z.ZodType>(
   text: string,
   schema: S,
-  { file, code, variantOf }: ReadOptions,
+  options: ReadOptions,
 ): { value: z.output<S>; source: YamlSource } {
-  const source = new YamlSource(file, text);
+  return checkYaml(new YamlSource(options.file, text), schema, options);
+}
+
+/** As `readYaml`, for a text that is parsed already. */
+export function checkYaml<S extends z.ZodType>(
+  source: YamlSource,
+  schema: S,
+  { code, variantOf }: Omit<ReadOptions, 'file'>,
+): { value: z.output<S>; source: YamlSource } {
+  const { file } = source;
   if (source.syntaxProblems.length > 0) throw refusal(file, source.syntaxProblems, code);
   const result = schema.safeParse(source.value);
   if (!result.success) throw refusal(file, explain(result.error.issues, source, { schema, variantOf }), code);
