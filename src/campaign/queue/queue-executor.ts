@@ -21,18 +21,20 @@ export function withQueueExecutor<T>(
   context: SpreadContext,
   use: (executor: Executor) => Promise<T>,
 ): Promise<T> {
-  return withWorkers(options, context, (collect) =>
-    use({
+  let [runs, spentMs] = [0, 0];
+  return withWorkers(options, context, async (collect) => {
+    const result = await use({
       runAll: async (jobs, { onEnd }) => {
         const spread = (reuseStacks ? inSharingOrder(jobs) : jobs).map((job) => queued(job, reuseStacks, onEnd));
         await collect(spread);
-        const spentMs = spread.reduce((sum, { campaign }) => sum + (campaign.cells[0]?.rounds[0]?.durationMs ?? 0), 0);
-        context.log(
-          `${formatCount(jobs.length, 'run')} in ${formatCount(Math.ceil(spentMs / 60_000), 'machine minute')}`,
-        );
+        runs += jobs.length;
+        spentMs += spread.reduce((sum, { campaign }) => sum + (campaign.cells[0]?.rounds[0]?.durationMs ?? 0), 0);
       },
-    }),
-  );
+    });
+    if (runs > 0)
+      context.log(`${formatCount(runs, 'run')} in ${formatCount(Math.ceil(spentMs / 60_000), 'machine minute')}`);
+    return result;
+  });
 }
 
 /** The tables of the queue hold a job as a campaign of one round. */
