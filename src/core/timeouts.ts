@@ -16,6 +16,7 @@ const TABLE = {
   proxiesReady: 30_000,
   steady: 15_000,
   targetFound: 15_000,
+  optionalTarget: 3000,
   faultEffective: 15_000,
   step: 30_000,
   faultHealed: 30_000,

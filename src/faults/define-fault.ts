@@ -5,6 +5,7 @@ import type { Cluster, NodeRole, StackNode } from '../components/cluster.js';
 import type { AddOnValues } from '../topology/add-ons/registry.js';
 import type { FailureMode, FailureSettings } from './failure-mode.js';
 import type { FaultContext, Injection } from './fault.js';
+import type { FaultHazards } from './hazards.js';
 import { targetSchema } from './target-schema.js';
 import type { Trial } from './trial.js';
 
@@ -32,10 +33,16 @@ export interface FaultTraits {
   endsWithRestart?: true;
   /** As `nodeSilent`, but only a DCS or a proxy on the node may be silent. PostgreSQL there answers the observer. */
   stopsService?: true;
+  /** The node answers its peers late. A DCS may then answer nobody in time, since any member may be its leader. */
+  slowsNode?: boolean;
   /** While it is in force, no replica takes over from a leader that dies. */
   stopsFailover?: true;
   /** The role that it gives to its target, a site. */
   siteBecomes?: 'primary' | 'standby';
+  /** Patroni ends with no chance to clean up. */
+  killsPatroni?: boolean;
+  /** The known hazards that it can bring about. */
+  hazards?: FaultHazards;
   /** The failure mode if it hits the leader; null: no rule predicts the outage. */
   failureMode: (settings: FailureSettings) => FailureMode | null;
 }
@@ -61,6 +68,15 @@ export interface TargetSituation {
 export interface ParameterProblem {
   key: string;
   message: string;
+}
+
+/** One way in which `explore` draws a fault. */
+export interface Variant<Parameters> {
+  with: Parameters;
+  /** The only role of a Patroni node on which it makes sense. */
+  on?: 'leader' | 'replica';
+  /** On a replica, it begins a base backup, or makes one last long. */
+  baseBackup?: 'begins' | 'slows';
 }
 
 /** A fault as its file in kinds/ defines it. */
@@ -91,6 +107,8 @@ export interface FaultDefinition<Name extends string, Shape extends z.ZodRawShap
   dropsUnsynced?: true;
   /** What it breaks: the target, the network around it, or nothing (an operation, or a mistake in one). */
   breaks: 'target' | 'network' | 'operation';
+  /** What `explore` draws from. Absent where the fault needs a plan around it, as an upgrade does. */
+  variants?: readonly Variant<NoInfer<z.input<z.ZodObject<Shape, z.core.$strict>>>>[];
   traits(step: Step): FaultTraits;
   /** Checks that the schema cannot express, such as parameters that contradict each other. */
   problems?(step: Step, situation: TargetSituation): ParameterProblem[];

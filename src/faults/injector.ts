@@ -6,10 +6,19 @@ import type { StackNode } from '../components/cluster.js';
 import type { FaultContext, Injection, Proof, RunContext, UndoRecord } from './fault.js';
 import type { Journal } from './journal.js';
 import { faultOf, traitsOf, type FaultParameters } from './registry.js';
+import { seededRandom } from '../core/random.js';
+import { awakeAmong, excuseOf } from './optional.js';
 import { resolveTarget, type ResolveContext } from './resolve.js';
 import { stepOfTarget } from './selectors.js';
 import { undo, undoKindOf } from './undo/registry.js';
 import { dcsOf } from '../components/dcs-registry.js';
+
+/** A fault with the keys of its step that decide where it goes. */
+type InjectedStep = FaultParameters & {
+  id?: string | undefined;
+  seed?: number | undefined;
+  optional?: boolean | undefined;
+};
 
 interface Active {
   /** Id of the step in the scenario, for `heal: <id>`. */
@@ -20,7 +29,7 @@ interface Active {
   work: Promise<unknown>;
   /** The heal has begun. The fault must not be injected again. */
   isEnding: boolean;
-  stage: (stage: FaultStage['stage'], proof?: Partial<Proof>) => void;
+  stage: (stage: FaultStage['stage'], proof?: Partial<Proof> & Pick<FaultStage, 'isPassedOver'>) => void;
 }
 
 /**
@@ -58,9 +67,12 @@ export class Injector {
    * Injects on all nodes of the target at the same time. `number` is that of the step.
    * @throws the first failure, once all injections are over.
    */
-  async inject(step: FaultParameters & { id?: string | undefined }, number?: number): Promise<void> {
-    const targets = await this.nodesOf(step.target, step.id);
-    const prepared = await faultOf(step).prepare(targets, step, this.faultContext());
+  async inject(step: InjectedStep, number?: number): Promise<void> {
+    const prepared = await this.prepare(step).catch((error: unknown) => {
+      if (!step.optional || !(error instanceof EnvironmentError) || error.code !== 'TARGET_NOT_FOUND') throw error;
+      this.remember(step.id, []);
+      return [];
+    });
     await this.awaitFirst();
     const results = await Promise.allSettled(prepared.map((injection) => this.begin(step, injection, number)));
     const failure = results.find((result) => result.status === 'rejected');
@@ -111,19 +123,38 @@ export class Injector {
   /** The nodes of a target. Later steps can refer to them by `stepId`. */
   async nodesOf(target: string, stepId?: string): Promise<StackNode[]> {
     const nodes = await this.resolve(target);
-    if (stepId !== undefined) this.nodesOfSteps.set(stepId, nodes);
+    this.remember(stepId, nodes);
     return nodes;
   }
 
-  private async resolve(target: string): Promise<StackNode[]> {
+  /** Makes `{ step: <id> }` stand for these nodes. */
+  remember(stepId: string | undefined, nodes: StackNode[]): void {
+    if (stepId !== undefined) this.nodesOfSteps.set(stepId, nodes);
+  }
+
+  private async prepare(step: InjectedStep): Promise<Injection[]> {
+    const { seed, optional } = step;
+    const context = {
+      ...this.context,
+      ...(seed !== undefined && { random: seededRandom(seed) }),
+      ...(optional && { patienceMs: timeout('optionalTarget') }),
+    };
+    const resolve = (target: string): Promise<StackNode[]> => this.resolve(target, context);
+    const named = await resolve(step.target);
+    const targets = optional ? await awakeAmong(named, context.docker) : named;
+    this.remember(step.id, targets);
+    return targets.length === 0 ? [] : faultOf(step).prepare(targets, step, { ...this.faultContext(), resolve });
+  }
+
+  private async resolve(target: string, context = this.context): Promise<StackNode[]> {
     const id = stepOfTarget(target);
-    if (id === null) return resolveTarget(target, this.context);
-    const nodes = this.nodesOfSteps.get(id);
-    if (nodes) return nodes;
+    if (id === null) return resolveTarget(target, context);
+    const nodes = this.nodesOfSteps.get(id) ?? [];
+    if (nodes.length > 0) return nodes;
     throw new EnvironmentError(`step ${id} has not been applied to any node yet`, { code: 'TARGET_NOT_FOUND' });
   }
 
-  private faultContext(): FaultContext {
+  private faultContext(): Omit<FaultContext, 'resolve'> {
     const { docker, cluster, clock, engineClock, signal } = this.context;
     return {
       docker,
@@ -131,7 +162,6 @@ export class Injector {
       clock,
       engineClock,
       signal,
-      resolve: (target) => this.nodesOf(target),
       dcs: () => dcsOf(cluster),
       newTag: () => this.newTag(),
       helper: (node) => ({
@@ -151,15 +181,11 @@ export class Injector {
     return `patroni-chaos-${this.context.cluster.runId.slice(0, 8)}-${(this.tags += 1)}t`;
   }
 
-  private async begin(
-    step: FaultParameters & { id?: string | undefined },
-    injection: Injection,
-    stepNumber: number | undefined,
-  ): Promise<void> {
+  private async begin(step: InjectedStep, injection: Injection, stepNumber: number | undefined): Promise<void> {
     const number = (this.injections += 1);
     const { record } = this;
     const { clock } = this.context;
-    const stage: Active['stage'] = (name, { atMs, uncertaintyMs, text, outcome } = {}) =>
+    const stage: Active['stage'] = (name, { atMs, uncertaintyMs, text, outcome, isPassedOver } = {}) =>
       record({
         kind: 'fault',
         t: atMs ?? clock.now(),
@@ -173,6 +199,7 @@ export class Injector {
         ...(stepNumber === undefined ? {} : { step: stepNumber }),
         ...(text === undefined ? {} : { proof: text }),
         ...(outcome === undefined ? {} : { outcome }),
+        ...(isPassedOver ? { isPassedOver } : {}),
       });
     const journalEntry = this.journal.open(injection.undo);
     const active: Active = {
@@ -186,6 +213,7 @@ export class Injector {
     this.active.push(active);
     stage('journaled');
     stage('injecting');
+    const isExcused = step.optional ? excuseOf(injection.node) : undefined;
     try {
       const asked = 'grace' in step ? step.grace.ms : 0;
       const grace = faultOf(step).waitsForStop ? Math.max(timeout('gracefulStop'), asked) : 0;
@@ -195,6 +223,12 @@ export class Injector {
       stage('effective', proof);
       if (traitsOf(step).container === 'restarted') await this.injectAgain(injection.node);
     } catch (error) {
+      if (!this.context.signal.aborted && (await isExcused?.(error))) {
+        stage('failed', { text: messageOf(error), isPassedOver: true });
+        // A part of it may be in force. The heal undoes that.
+        delete injection.again;
+        return;
+      }
       stage('failed', { text: messageOf(error) });
       const message = `${step.fault} on ${injection.node.name} did not take effect: ${messageOf(error)}`;
       // The user's own containers may lack what the fault needs.

@@ -6,6 +6,7 @@ import type { Cluster, StackNode } from '../components/cluster.js';
 import type { FaultContext, Injection } from './fault.js';
 import { runInNode } from './helper.js';
 import { EVERYONE } from './target-schema.js';
+import { NOTHING_TO_HIT } from './optional.js';
 import { momentBetweenStamps, printedNumber } from './timing.js';
 import { deleteRulesScript } from './undo/delete-rules.js';
 
@@ -57,6 +58,8 @@ export function filterPackets(
       const incite = inciteScript(parameters, cluster.network.subnet, await addressesOf());
       const script = insertScript(rules, tag, incite);
       const output = await runInNode(docker, place, 'network', script);
+      const silentS = printedNumber(output, 'silent');
+      if (silentS > 0) throw new Error(`${NOTHING_TO_HIT} packet that the rules have stopped in ${silentS} s`);
       const whose = /^burst$/m.test(output)
         ? ', of a burst of our own: the traffic of the cluster stays below the rate'
         : /^attempt$/m.test(output)
@@ -242,8 +245,7 @@ for round in $(seq ${proofSeconds * 20}); do
   if [ "$stopped" -gt 0 ]; then echo "stopped $stopped"; exit 0; fi
   sleep 0.05
 done
-echo "no packet was stopped by the rules in ${proofSeconds} s: is there any traffic?" >&2
-exit 1`;
+echo "silent ${proofSeconds}"`;
 }
 
 /** Replaces any remaining rules and proves that all of them are in place. */

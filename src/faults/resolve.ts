@@ -21,6 +21,8 @@ export interface ResolveContext {
   oldLeader: () => string | null;
   /** The node that took the leader key last. With two sites, roles are those of its site. */
   lastLeader?: () => string | null;
+  /** How long to wait for a node with the role, in ms, instead of the usual time. */
+  patienceMs?: number;
   signal: AbortSignal;
 }
 
@@ -35,7 +37,8 @@ export async function resolveTarget(target: string, context: ResolveContext): Pr
     const nodes = await select(roleNamed(target), context);
     return nodes.length > 0 ? { done: true, value: nodes } : { done: false, saw: 'no such node' };
   };
-  const options = { what: `a node that is ${target}`, timeoutMs: timeout('targetFound'), signal: context.signal };
+  const timeoutMs = context.patienceMs ?? timeout('targetFound');
+  const options = { what: `a node that is ${target}`, timeoutMs, signal: context.signal };
   return waitFor(look, options).catch((error: unknown) => {
     if (context.signal.aborted) throw error;
     throw new EnvironmentError(messageOf(error), {

@@ -5,6 +5,7 @@ import type { StackNode } from '../components/cluster.js';
 import type { TargetSituation } from './define-fault.js';
 import type { FaultContext, Injection, Proof } from './fault.js';
 import { runInNode } from './helper.js';
+import { NOTHING_TO_HIT } from './optional.js';
 import { momentOfStamp } from './timing.js';
 
 /** What to do about a process that no signal reaches. */
@@ -65,7 +66,7 @@ function signalScript(process: ProcessName, signal: Signal): string {
   const [expected, state] = isStop ? ['^State:.T', 'stopped (state T)'] : ['^State:.Z', 'dead'];
   const [which, pids] = isStop && isServedByChildren ? ['-n', `$(pgrep ${pgrep})`] : ['-o', '"$pid"'];
   return `
-pid=$(pgrep ${which} ${pgrep}) || { echo "there is no process ${process}" >&2; exit 1; }
+pid=$(pgrep ${which} ${pgrep}) || { echo "${NOTHING_TO_HIT} process ${process}" >&2; exit 1; }
 if [ "$pid" = 1 ]; then
   echo "${process} is the first process of its container, which ignores signals: ${WHOLE_CONTAINER}" >&2
   exit 1

@@ -15,6 +15,8 @@ export interface FaultStage extends Base {
   step?: number;
   /** `reapplied`: the heal of another fault started the container, and this fault was injected again. */
   stage: 'journaled' | 'injecting' | 'effective' | 'reapplied' | 'healing' | 'healed' | 'failed';
+  /** For `failed`: the step is optional, and its node was in no state to take it. The run went on. */
+  isPassedOver?: true;
   /** The proof of this stage: "exit code 137", "DROP counter 14 packets". */
   proof?: string;
   /**

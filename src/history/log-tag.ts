@@ -17,6 +17,7 @@ export type LogTag =
   | 'diverged'
   | 'timeline-forked'
   | 'wal-removed'
+  | 'wal-ahead'
   | 'slot-missing'
   | 'data-unusable'
   | 'data-damaged'

@@ -104,6 +104,7 @@ export function summaryOf(injection: Injection): FaultSummary {
     fault: injection.fault,
     target: injection.target,
     node: injection.node,
+    ...(injection.step?.id !== undefined && { id: injection.step.id }),
     effectiveAtMs: injection.effective?.t ?? null,
     healingAtMs: injection.healing?.t ?? null,
     healedAtMs: injection.healed?.t ?? null,

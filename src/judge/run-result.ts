@@ -174,12 +174,16 @@ export interface Check {
   explainedByMachine?: true;
   /** It would be a fail, but for the machine. */
   failedOnBusyMachine?: true;
+  /** It would be a fail, but this known hazard explains it, and the scenario has `knownHazards: pass`. */
+  hazard?: string;
 }
 
 export interface FaultSummary {
   fault: string;
   target: string;
   node: string;
+  /** The id of its step, if that has one. */
+  id?: string;
   /** When it was proven to be in force; null: it never was. */
   effectiveAtMs: number | null;
   /** When its heal began; null: it had none. Absent in older runs. */

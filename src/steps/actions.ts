@@ -31,6 +31,8 @@ export interface Action extends ActionContext {
   /** Records that the step begins, on a node or on the whole cluster. */
   begin: (node?: StackNode) => Act;
   journal: (node: StackNode, data: UndoData) => Journaled;
+  /** From now on the step's id stands for this node. */
+  found: (node: StackNode) => void;
 }
 
 /** A step that has begun. */
@@ -61,7 +63,7 @@ export class Actions {
 
   constructor(
     private readonly context: ActionContext,
-    private readonly injector: Pick<Injector, 'heal' | 'nodesOf' | 'awaitFirst'>,
+    private readonly injector: Pick<Injector, 'heal' | 'nodesOf' | 'awaitFirst' | 'remember'>,
     private readonly journal: Pick<Journal, 'open' | 'close'>,
     private readonly record: RecordEvent,
   ) {}
@@ -69,6 +71,7 @@ export class Actions {
   /** Finds the target of a step. @throws as resolveTarget, and BaselineError before the first change. */
   async prepare(traits: ActionTraits, step: Pick<StepStage, 'name' | 'step'>, sinceMs: number): Promise<Action> {
     const nodes = traits.target === undefined ? [] : await this.injector.nodesOf(traits.target, traits.id);
+    if (traits.findsNode) this.injector.remember(traits.id, []);
     if (traits.effect !== 'none') await this.injector.awaitFirst();
     return {
       ...this.context,
@@ -76,6 +79,7 @@ export class Actions {
       sinceMs,
       begin: (node) => this.begin(traits, { ...step, ...(node ? { node: node.name } : {}) }),
       journal: (node, data) => this.open(node, data),
+      found: (node) => this.injector.remember(traits.id, [node]),
     };
   }
 

@@ -24,6 +24,8 @@ export interface ActionTraits {
   id?: string | undefined;
   target?: string | undefined;
   needsPatroni?: boolean;
+  /** Its id stands for a node that only the run finds. */
+  findsNode?: boolean;
   /** A heal ends or undoes it. */
   isHealable?: boolean;
   /** It may do anything to a node, so a user's project and a worker want `--allow-commands`. */

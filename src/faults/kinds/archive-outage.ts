@@ -23,6 +23,7 @@ export const archiveOutage = defineFault({
   ...FILE_FAULT,
   needs: [{ name: 'stalled archive', how: { script: READ_BLOCKS } }],
   addOns: { archive: DEFAULT_ARCHIVE },
+  variants: [{ with: { action: 'stall' } }, { with: { action: 'fail' } }],
   traits: () => fileFaultTraits('repository'),
   prepare: (nodes, { action }, context) => nodes.map((node) => breakRepository(node, action, context)),
 });

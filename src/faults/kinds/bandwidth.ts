@@ -19,10 +19,12 @@ export const bandwidth = defineFault({
   waitsForStop: false,
   returnsFrom: 'heal',
   breaks: 'network',
+  variants: [{ with: { kilobytesPerSecond: 200 }, baseBackup: 'slows' }],
   traits: () => ({
     container: 'runs',
     // The observer connects via the bridge's gateway, which the rules spare.
     nodeSilent: false,
+    slowsNode: true,
     takesNodeAway: false,
     canMoveLeader: true,
     healable: true,

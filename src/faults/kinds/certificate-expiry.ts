@@ -36,6 +36,7 @@ export const certificateExpiry = defineFault({
   waitsForStop: false,
   returnsFrom: 'heal',
   breaks: 'target',
+  variants: [{ with: {} }],
   traits: () => ({
     container: 'runs',
     nodeSilent: false,

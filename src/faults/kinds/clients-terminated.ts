@@ -5,6 +5,7 @@ import { defineFault } from '../define-fault.js';
 import { notPredicted } from '../failure-mode.js';
 import type { FaultContext, Injection } from '../fault.js';
 import { FIND_SOCKET } from '../find-socket.js';
+import { NOTHING_TO_HIT } from '../optional.js';
 import { momentBetweenStamps, printedNumber } from '../timing.js';
 
 export const clientsTerminated = defineFault({
@@ -17,6 +18,7 @@ export const clientsTerminated = defineFault({
   waitsForStop: false,
   returnsFrom: 'injection',
   breaks: 'target',
+  variants: [{ with: {}, on: 'leader' }],
   traits: () => ({
     container: 'runs',
     // The observer's session is ended too, and its next one is served.
@@ -57,7 +59,7 @@ output=$(psql -XAtq -v ON_ERROR_STOP=1 postgres \\
       ) SELECT 'pids ' || string_agg(pid::text, ' ') FROM client WHERE pg_terminate_backend(pid)" \\
   -c '\\! bash -c "echo after \\$EPOCHREALTIME"')
 pids=$(echo "$output" | sed -n 's/^pids //p')
-[ -n "$pids" ] || { echo "it has no client session" >&2; exit 1; }
+[ -n "$pids" ] || { echo "${NOTHING_TO_HIT} client session" >&2; exit 1; }
 for round in $(seq 500); do
   left=$(for pid in $pids; do if [ -e /proc/$pid ]; then echo $pid; fi; done)
   if [ -z "$left" ]; then break; fi

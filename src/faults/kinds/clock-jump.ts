@@ -40,6 +40,7 @@ export const clockJump = defineFault({
   waitsForStop: false,
   returnsFrom: 'heal',
   breaks: 'target',
+  variants: [{ with: { by: '+5min' } }, { with: { by: '-5min' } }],
   traits: () => ({
     container: 'runs',
     nodeSilent: false,

@@ -21,10 +21,12 @@ export const cpu = defineFault({
   waitsForStop: false,
   returnsFrom: 'heal',
   breaks: 'target',
+  variants: [{ with: { cores: 0.05 } }],
   traits: () => ({
     container: 'runs',
     // A starved server may answer later than the probe waits.
     nodeSilent: true,
+    slowsNode: true,
     takesNodeAway: false,
     canMoveLeader: true,
     healable: true,
@@ -33,6 +35,7 @@ export const cpu = defineFault({
     // The heal sets the limits from before, which a second one would take for the owner's.
     exclusiveKey: 'cpu',
     answer: null,
+    hazards: { stale: 'cpu-starvation', stall: 'cpu-starvation' },
     failureMode: notPredicted,
   }),
   prepare: (nodes, { cores }, context) => Promise.all(nodes.map((node) => limitCpu(node, cores, context))),

@@ -30,6 +30,7 @@ export const diskSlow = defineFault({
   }),
   needs: [{ name: 'disk-slow', how: { run: (engine) => withTrialDisk(engine, throttle) } }],
   stallsDisk: true,
+  variants: [{ with: {} }],
   traits: () => WAITS_FOR_DISK,
   prepare: (nodes, { iops }, context) => nodes.map((node) => slowDisk(node, iops, context)),
 });

@@ -19,7 +19,8 @@ export const diskStall = defineFault({
   parameters: z.strictObject({}),
   needs: [{ name: 'disk-stall', how: { run: (engine) => withTrialDisk(engine, freeze) } }],
   stallsDisk: true,
-  traits: () => WAITS_FOR_DISK,
+  variants: [{ with: {} }],
+  traits: () => ({ ...WAITS_FOR_DISK, hazards: { stale: 'disk-stall', stall: 'disk-stall' } }),
   prepare: (nodes, _step, context) => nodes.map((node) => stallDisk(node, context)),
 });
 

@@ -36,6 +36,7 @@ export const dnsOutage = defineFault({
   waitsForStop: false,
   returnsFrom: 'heal',
   breaks: 'network',
+  variants: [{ with: {} }],
   traits: () => ({
     container: 'runs',
     nodeSilent: false,

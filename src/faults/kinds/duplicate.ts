@@ -30,6 +30,7 @@ export const duplicate = defineFault({
   waitsForStop: false,
   returnsFrom: 'heal',
   breaks: 'operation',
+  variants: [{ with: { answer: 'any' } }],
   traits: ({ answer }) => ({
     container: 'runs',
     nodeSilent: false,

@@ -12,6 +12,7 @@ export const kill = defineFault({
   waitsForStop: false,
   returnsFrom: 'heal',
   breaks: 'target',
+  variants: [{ with: {} }],
   traits: () => ({
     container: 'ended',
     nodeSilent: true,
@@ -22,6 +23,7 @@ export const kill = defineFault({
     stackable: false,
     exclusiveKey: null,
     answer: null,
+    killsPatroni: true,
     failureMode: () => 'gone',
   }),
   prepare: (nodes, _step, context) => nodes.map((node) => killContainer(node, context)),

@@ -52,10 +52,13 @@ export const latency = defineFault({
   waitsForStop: false,
   returnsFrom: 'heal',
   breaks: 'network',
-  traits: () => ({
+  variants: [{ with: { delay: '300ms' } }],
+  traits: ({ delay }) => ({
     container: 'runs',
     // The observer connects via the bridge's gateway, whose connections are not redirected.
     nodeSilent: false,
+    // Between two slowed members a round trip has it four times, and the observer waits for 1 s.
+    slowsNode: delay.ms >= 200,
     takesNodeAway: false,
     canMoveLeader: true,
     healable: true,

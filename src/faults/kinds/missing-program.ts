@@ -9,6 +9,7 @@ export const missingProgram = defineFault({
   parameters: z.strictObject({ program: z.enum(PROGRAMS) }),
   ...FILE_FAULT,
   needs: [],
+  variants: [{ with: { program: 'postgres' } }, { with: { program: 'pg_rewind' } }],
   traits: ({ program }) => fileFaultTraits(program),
   prepare: (nodes, { program }, context) => nodes.map((node) => setAside(node, program, context)),
 });

@@ -5,6 +5,7 @@ import { timeout } from '../../core/timeouts.js';
 import { changePatroniConfig, restOf } from '../../components/patroni/client.js';
 import type { Endpoint } from '../../core/http.js';
 import { patroniNodes, type StackNode } from '../../components/cluster.js';
+import type { FaultHazards } from '../hazards.js';
 import { defineFault } from '../define-fault.js';
 import type { FaultContext, Injection } from '../fault.js';
 import { atSite } from '../../components/sites.js';
@@ -16,8 +17,13 @@ type OperationName = (typeof OPERATIONS)[number];
 interface Requested {
   operation: OperationName;
   /** What Patroni must say; absent: `accepted`. */
-  answer?: 'accepted' | 'refused';
+  answer?: 'accepted' | 'refused' | 'any';
 }
+
+const HAZARDS: Partial<Record<OperationName, FaultHazards>> = {
+  failover: { loss: 'forced-failover' },
+  maintenance: { stale: 'maintenance-mode', stall: 'maintenance-mode' },
+};
 
 export const operation = defineFault({
   name: 'operation',
@@ -31,7 +37,7 @@ export const operation = defineFault({
       ),
     candidate: targetSchema.optional().describe('The node that is to lead after a switchover or failover.'),
     answer: z
-      .enum(['accepted', 'refused'])
+      .enum(['accepted', 'refused', 'any'])
       .default('accepted')
       .describe('What Patroni must say, judged by the check `answers`; refused: 412 or 503.'),
   }),
@@ -41,6 +47,14 @@ export const operation = defineFault({
   waitsForStop: true,
   returnsFrom: 'injection',
   breaks: 'operation',
+  variants: [
+    { with: { operation: 'switchover', answer: 'any' }, on: 'leader' },
+    { with: { operation: 'failover', answer: 'any' }, on: 'leader' },
+    { with: { operation: 'restart', answer: 'any' } },
+    { with: { operation: 'reinit', answer: 'any' }, on: 'replica', baseBackup: 'begins' },
+    { with: { operation: 'reload', answer: 'any' } },
+    { with: { operation: 'maintenance', answer: 'any' }, on: 'leader' },
+  ],
   traits: ({ operation, answer }) => ({
     container: 'runs',
     // The other operations leave PostgreSQL running, or make it log its shutdown.
@@ -53,7 +67,11 @@ export const operation = defineFault({
     stackable: true,
     exclusiveKey: null,
     // Patroni answers a slow switchover before it is over, and continues it.
-    answer: { expected: answer, unrecorded: 'accepted', open: answer === 'accepted' ? 'right' : 'wrong' },
+    answer:
+      answer === 'any'
+        ? null
+        : { expected: answer, unrecorded: 'accepted', open: answer === 'accepted' ? 'right' : 'wrong' },
+    hazards: HAZARDS[operation] ?? {},
     failureMode: () => (movesLeader({ operation, answer }) ? 'switchover' : null),
   }),
   problems: ({ operation, candidate }) => {

@@ -22,10 +22,12 @@ export const packetLoss = defineFault({
   waitsForStop: false,
   returnsFrom: 'heal',
   breaks: 'network',
+  variants: [{ with: { percent: 30 } }],
   traits: () => ({
     container: 'runs',
     // The observer connects via the bridge's gateway, which the rules spare.
     nodeSilent: false,
+    slowsNode: true,
     takesNodeAway: false,
     canMoveLeader: true,
     healable: true,

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { EnvironmentError } from '../../core/errors.js';
 import { defineFault } from '../define-fault.js';
 import { filterPackets } from '../packet-filter.js';
 import { isSelector, PART_OF_ROLE, roleNamed } from '../selectors.js';
@@ -37,6 +38,13 @@ export const partition = defineFault({
   waitsForStop: false,
   returnsFrom: 'heal',
   breaks: 'network',
+  variants: [
+    { with: {} },
+    { with: { action: 'reset' } },
+    { with: { direction: 'in' } },
+    { with: { from: 'all-dcs' } },
+    { with: { from: 'leader' }, on: 'replica' },
+  ],
   traits: ({ from, direction, action, ports }) => ({
     container: 'runs',
     // The observer connects via the bridge's gateway, which the rules spare.
@@ -61,7 +69,13 @@ export const partition = defineFault({
     // A site is cut off as a whole: its nodes still reach each other.
     const others = isSite(target) ? context.cluster.nodes.filter(({ site }) => site !== target) : EVERYONE;
     const peers = from === EVERYONE ? others : await context.resolve(from);
-    return nodes.map((node) => filterPackets(node, peers, { direction, action, ports }, context));
+    // Two roles may turn out to be one node.
+    const cut = nodes.filter((node) => peers === EVERYONE || peers.some((peer) => peer !== node));
+    if (cut.length === 0) {
+      const message = `expected another node than ${nodes[0]?.name ?? target} for \`from: ${from}\`, got only that one`;
+      throw new EnvironmentError(message, { code: 'TARGET_NOT_FOUND' });
+    }
+    return cut.map((node) => filterPackets(node, peers, { direction, action, ports }, context));
   },
 });
 

@@ -19,6 +19,7 @@ export const pause = defineFault({
   waitsForStop: false,
   returnsFrom: 'heal',
   breaks: 'target',
+  variants: [{ with: {} }],
   traits: () => ({
     container: 'frozen',
     nodeSilent: true,
@@ -29,6 +30,7 @@ export const pause = defineFault({
     stackable: false,
     exclusiveKey: null,
     answer: null,
+    hazards: { stale: 'leader-pause' },
     failureMode: () => 'gone',
   }),
   prepare: (nodes, _step, context) => nodes.map((node) => pauseContainer(node, context)),

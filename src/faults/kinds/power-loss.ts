@@ -16,6 +16,7 @@ export const powerLoss = defineFault({
   needs: [{ name: 'power-loss', how: { run: (engine) => withTrialDisk(engine, cutPower) } }],
   erasesData: true,
   dropsUnsynced: true,
+  variants: [{ with: {} }],
   traits: ({ target }) => kill.traits({ fault: 'kill', target }),
   prepare: (nodes, _step, context) => nodes.map((node) => losePower(node, context)),
 });

@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { PROCESS_MODELS, PROCESS_NAMES, type ProcessName } from '../../components/process-models.js';
 import { oneOf } from '../../core/nearest.js';
 import type { StackNode } from '../../components/cluster.js';
+import type { FaultHazards } from '../hazards.js';
 import { defineFault, type ParameterProblem } from '../define-fault.js';
 import type { FailureMode, FailureSettings } from '../failure-mode.js';
 import type { FaultContext, Injection } from '../fault.js';
@@ -19,6 +20,13 @@ interface Signalled {
 /** The names of the processes with that trait: "patroni, postmaster". */
 const processesThat = (trait: 'isServedByChildren' | 'canBeKeptDown') =>
   PROCESS_NAMES.filter((name) => PROCESS_MODELS[name][trait]).join(', ');
+
+const HAZARDS: Partial<Record<`${ProcessName} ${Signalled['signal']}`, FaultHazards>> = {
+  'patroni stop': { stale: 'patroni-freeze' },
+  'patroni keep-down': { stale: 'patroni-kill-stays-down' },
+  'patroni kill': { stale: 'dns-outage-patroni-restart' },
+  'postmaster stop': { stale: 'postmaster-freeze', stall: 'postmaster-freeze' },
+};
 
 export const processFault = defineFault({
   name: 'process',
@@ -43,6 +51,14 @@ export const processFault = defineFault({
   waitsForStop: false,
   returnsFrom: 'heal',
   breaks: 'target',
+  variants: [
+    ...SIGNALS.map((signal) => ({ with: { process: 'patroni' as const, signal } })),
+    { with: { process: 'postmaster', signal: 'kill' } },
+    { with: { process: 'postmaster', signal: 'stop' } },
+    { with: { process: 'checkpointer', signal: 'kill' } },
+    { with: { process: 'walsender', signal: 'terminate' }, on: 'leader' },
+    { with: { process: 'walreceiver', signal: 'stop' }, on: 'replica' },
+  ],
   traits: (step) => ({
     container: 'runs',
     // The server still answers if Patroni, another PostgreSQL process or one backend is hit.
@@ -55,6 +71,8 @@ export const processFault = defineFault({
     stackable: false,
     exclusiveKey: step.process,
     answer: null,
+    killsPatroni: step.process === 'patroni' && (step.signal === 'kill' || step.signal === 'keep-down'),
+    hazards: HAZARDS[`${step.process} ${step.signal}`] ?? {},
     failureMode: (settings) => failureModeOf(step, settings),
   }),
   problems: ({ process, signal, target }, { role, topology }) => {

@@ -21,6 +21,7 @@ export const replayPause = defineFault({
   waitsForStop: false,
   returnsFrom: 'heal',
   breaks: 'target',
+  variants: [{ with: {}, on: 'replica' }],
   traits: () => ({
     container: 'runs',
     nodeSilent: false,

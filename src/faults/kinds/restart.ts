@@ -7,5 +7,6 @@ export const restart = defineFault({
   ...RESTART,
   targets: 'any',
   breaks: 'target',
+  variants: [{ with: { grace: '20s' } }],
   prepare: (nodes, { grace }, context) => nodes.map((node) => restartContainer(node, grace, context)),
 });

@@ -18,6 +18,7 @@ export const stop = defineFault({
   waitsForStop: true,
   returnsFrom: 'heal',
   breaks: 'target',
+  variants: [{ with: { grace: '20s' } }],
   traits: () => ({
     container: 'ended',
     nodeSilent: true,

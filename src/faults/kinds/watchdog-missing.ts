@@ -15,6 +15,7 @@ export const watchdogMissing = defineFault({
   ...FILE_FAULT,
   needs: [{ name: 'emulated watchdog', how: { script: 'mkfifo /var/lib/pipe && echo 1 1<> /var/lib/pipe' } }],
   addOns: { watchdog: DEFAULT_WATCHDOG },
+  variants: [{ with: {} }],
   traits: () => fileFaultTraits('device'),
   prepare: (nodes, _step, context) => nodes.map((node) => removeDevice(node, context)),
 });

@@ -23,6 +23,7 @@ export const wipe = defineFault({
   returnsFrom: 'heal',
   erasesData: true,
   breaks: 'target',
+  variants: [{ with: {}, baseBackup: 'begins' }],
   traits: ({ target }) => ({
     container: 'ended',
     nodeSilent: true,

@@ -10,7 +10,7 @@ export const faultEffective: CheckDefinition = {
   judge: ({ scenario, injections }) => {
     const steps = faultSteps(scenario);
     if (steps.length === 0 && injections.length === 0) return pass('no fault', 'no fault');
-    const missing = steps.find((step) => !injections.some((injection) => injection.step === step));
+    const missing = steps.find((step) => !step.optional && !injections.some((injection) => injection.step === step));
     if (missing) {
       return inconclusive(
         EXPECTED,
@@ -18,7 +18,8 @@ export const faultEffective: CheckDefinition = {
         `the fault ${missing.fault} of ${missing.target} was never injected`,
       );
     }
-    for (const injection of injections) {
+    const made = injections.filter(({ failed }) => !failed?.isPassedOver);
+    for (const injection of made) {
       const reason = shortcoming(injection);
       if (reason !== null) {
         return inconclusive(
@@ -29,10 +30,11 @@ export const faultEffective: CheckDefinition = {
         );
       }
     }
-    const proofs = injections.map(
-      ({ fault, node, effective }) => `${fault} of ${node}: ${effective?.proof ?? 'proven'}`,
-    );
-    return pass(EXPECTED, `${plural(injections.length, 'fault')}: ${proofs.join('; ')}`, injections.flatMap(evidence));
+    const proofs = made.map(({ fault, node, effective }) => `${fault} of ${node}: ${effective?.proof ?? 'proven'}`);
+    if (made.length === 0) return inconclusive(EXPECTED, 'not injected', 'every fault was passed over');
+    const left = steps.filter((step) => !made.some((injection) => injection.step === step));
+    proofs.push(...left.map(({ fault, target }) => `${fault} of ${target} was passed over`));
+    return pass(EXPECTED, `${plural(made.length, 'fault')}: ${proofs.join('; ')}`, made.flatMap(evidence));
   },
 };
 

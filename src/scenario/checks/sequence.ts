@@ -10,7 +10,7 @@ import { stepTraits } from '../../steps/registry.js';
 
 /** An earlier fault or action. */
 interface EarlierStep {
-  step: Pick<ActionTraits, 'id' | 'target' | 'isHealable'>;
+  step: Pick<ActionTraits, 'id' | 'target' | 'isHealable' | 'findsNode'>;
   index: number;
   isOpen: boolean;
 }
@@ -127,7 +127,8 @@ function nameIssues(
 
 /** Targets that refer to a step that does not exist, has no target, or does not begin earlier. */
 function referenceIssues(named: Peers, index: number, earlier: readonly EarlierStep[]): KeyIssue[] {
-  const ids = earlier.flatMap((one) => (one.index < index && one.step.target !== undefined ? (one.step.id ?? []) : []));
+  const withNode = earlier.filter(({ step }) => step.target !== undefined || step.findsNode);
+  const ids = withNode.flatMap((one) => (one.index < index ? (one.step.id ?? []) : []));
   return named.flatMap(({ key, peers }) => {
     const id = stepOfTarget(peers);
     if (id === null || ids.includes(id)) return [];

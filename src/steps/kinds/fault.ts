@@ -3,12 +3,19 @@ import { FAULTS } from '../../faults/registry.js';
 import { defineStep } from '../define-step.js';
 import { holdAndId } from '../fields.js';
 
+/** The keys that a scenario adds to those of a fault. */
+const stepKeys = {
+  ...holdAndId,
+  seed: z.int().min(0).optional().describe("For the choice among the nodes of a role; by default the run's."),
+  optional: z.boolean().optional().describe('It is passed over where its node is missing or in no state to take it.'),
+};
+
 type FaultSchemas<Faults extends readonly { step: z.ZodObject }[]> = {
-  -readonly [Place in keyof Faults]: z.ZodObject<Faults[Place]['step']['shape'] & typeof holdAndId, z.core.$strict>;
+  -readonly [Place in keyof Faults]: z.ZodObject<Faults[Place]['step']['shape'] & typeof stepKeys, z.core.$strict>;
 };
 
 /** A schema for each fault of the registry, in registry order. */
-const faultSchemas = FAULTS.map(({ step }) => step.extend(holdAndId)) as unknown as FaultSchemas<typeof FAULTS>;
+const faultSchemas = FAULTS.map(({ step }) => step.extend(stepKeys)) as unknown as FaultSchemas<typeof FAULTS>;
 
 export const faultStepSchema = z.discriminatedUnion('fault', faultSchemas);
 
