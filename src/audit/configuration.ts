@@ -2,11 +2,11 @@ import { findDcs, recordedDcs } from '../components/dcs-models.js';
 import { readDynamicConfig } from '../components/patroni/dynamic-config.js';
 import { dynamicConfig } from '../components/patroni/dynamic-settings.js';
 import { readTags } from '../components/patroni/tags.js';
-import { isTruthy, parseBoolean, scalarText, sectionOf } from '../components/patroni/values.js';
 import { PATRONI_IN } from '../components/patroni/versions.js';
 import { haproxyTimeMs } from '../components/settings-table.js';
 import { membersAt } from '../components/sites.js';
 import type { EffectiveConfig } from '../history/events.js';
+import { writtenIn } from '../judge/configuration.js';
 import { predict } from '../judge/predictions.js';
 import type { Configuration } from '../judge/promises.js';
 import { dcsInForce, programsInForce } from '../run/effective.js';
@@ -36,11 +36,7 @@ export async function configurationOf(input: Input): Promise<Configuration> {
         ? { ...haproxy, timeoutServerMs: haproxyTimeMs(settings.haproxyTimeoutServer) }
         : undefined,
     failoverMs: predict({ ...prediction, mode: 'gone' }).outage.maxMs,
-    ...(!stack.project && {
-      rewind: rewindOf(stack, nodes),
-      commitsWait: nodes.every((node) => commitsWaitOn(stack, node)),
-      hasWatchdog: Boolean(stack.watchdog),
-    }),
+    ...writtenIn(stack, nodes),
   };
 }
 
@@ -60,23 +56,4 @@ function expectedConfig(stack: Stack, { topology, settings }: ResolvedStack, ver
 /** Otherwise the twin has the proxy of its profile, which is not the user's to fix. */
 function hasOwnProxy({ settings }: Stack): boolean {
   return Object.keys(settings).some((name) => name.startsWith('haproxy'));
-}
-
-/** That of the worst node. A twin has data checksums, so only the user's cluster can lack the hints. */
-function rewindOf({ patroni, local }: Stack, nodes: readonly string[]): Configuration['rewind'] {
-  const all = nodes.map((node) => {
-    const own: Record<string, unknown> = {
-      use_pg_rewind: true,
-      ...sectionOf(patroni?.['postgresql']),
-      ...local?.[node],
-    };
-    if (isTruthy(own['use_pg_rewind'])) return 'rewinds';
-    return isTruthy(own['remove_data_directory_on_diverged_timelines']) ? 'clones' : 'off';
-  });
-  return (['off', 'clones'] as const).find((worse) => all.includes(worse)) ?? 'rewinds';
-}
-
-function commitsWaitOn({ postgresql, local }: Stack, node: string): boolean {
-  const value = local?.[node]?.parameters?.['synchronous_commit'] ?? postgresql?.['synchronous_commit'];
-  return parseBoolean(value) !== false && scalarText(value).toLowerCase() !== 'local';
 }

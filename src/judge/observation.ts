@@ -135,16 +135,14 @@ function isExplained(gap: Gap, { start, config }: Facts, injections: readonly In
   // A route may lead through several proxies, whose role is not the name of its router.
   const isOwn = kind === 'proxy' && gap.node !== undefined;
   const nodes = isOwn ? [gap.node ?? ''] : namesOf(start && atSite(start, gap.site), isWatched);
-  const down = nodes.filter((node) =>
-    injections.some(
-      (injection) =>
-        hits(injection, node) &&
-        mayStopService(injection) &&
-        gap.fromMs >= injection.beganMs - LAST_LOOK_MS &&
-        gap.t <= (injection.healed?.t ?? Number.POSITIVE_INFINITY) + SIGHT_RETURNS_MS,
-    ),
+  const around = injections.filter(
+    ({ beganMs, healed }) =>
+      gap.fromMs >= beganMs - LAST_LOOK_MS && gap.t <= (healed?.t ?? Number.POSITIVE_INFINITY) + SIGHT_RETURNS_MS,
   );
+  const down = nodes.filter((node) => around.some((injection) => hits(injection, node) && mayStopService(injection)));
   if (kind !== 'dcs') return down.length > 0;
+  // What a slow DCS changes meanwhile, the observer learns late.
+  if (around.some(({ node, step }) => nodes.includes(node) && step !== null && traitsOf(step).slowsNode)) return true;
   const hasMajority = nodes.length - down.length >= majorityOf(nodes.length);
   return nodes.length > 0 && (!hasMajority || isElection(gap, { start, config }, injections));
 }

@@ -40,6 +40,8 @@ export interface Promises {
   writesWithoutDcs: boolean;
   /** The DCS keeps its majority without one member. */
   dcsSurvivesMember: boolean | undefined;
+  /** The leader stays through an election in the DCS. */
+  outlastsDcsElection: boolean;
   /** A leader whose Patroni hangs acknowledges no write beside its successor. */
   fences: boolean | undefined;
   /** A diverged node comes back by itself. */
@@ -53,6 +55,9 @@ export interface Promises {
   spreadMs: number;
 }
 
+/** Patroni divides it among the members of the DCS (docs/findings.md#short-retry_timeout). */
+export const ENOUGH_RETRY_TIMEOUT_S = 9;
+
 /** Sources: Patroni's docs/replication_modes.rst, dcs_failsafe_mode.rst, watchdog.rst and rest_api.rst. */
 export function promisesOf(configuration: Configuration): Promises {
   const { patroni, nodes, rewind, commitsWait = true, hasWatchdog, dcsMembers, proxy } = configuration;
@@ -65,6 +70,7 @@ export function promisesOf(configuration: Configuration): Promises {
     writesWithoutNode: !patroni.synchronousModeStrict || !commitsWait || nodes.length > 2,
     writesWithoutDcs: patroni.failsafeMode,
     dcsSurvivesMember: dcsMembers === undefined ? undefined : dcsMembers > 2,
+    outlastsDcsElection: patroni.retryTimeoutMs >= ENOUGH_RETRY_TIMEOUT_S * 1000,
     // The old leader's commits wait for a standby that has left it.
     fences: keepsWrites || hasWatchdog,
     rejoins: rewind && (rewind === 'rewinds' || rewind === 'clones'),

@@ -14,6 +14,7 @@ export interface Obstacle {
 const REASONS: Partial<Record<LogTag, string>> = {
   'wal-removed': 'the leader has removed the WAL that it needs',
   'timeline-forked': "its WAL has diverged from the leader's",
+  'wal-ahead': "it has written WAL of its own on the leader's timeline",
   'data-unusable': 'its data directory is incomplete or belongs to another cluster',
   'data-damaged': 'its data is damaged',
   'slot-missing': 'its replication slot does not exist on the leader',

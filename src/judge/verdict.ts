@@ -50,13 +50,18 @@ export const MEASUREMENT_CHECKS = ['fault-effective', 'baseline', 'harness-healt
 /** The order in which checks explain an inconclusive run: those that others follow from come first. */
 const DOUBTFUL = ['machine', ...MEASUREMENT_CHECKS];
 
+/** The check that best explains that verdict. */
+export function tellingCheck(verdict: 'fail' | 'inconclusive', checks: readonly Check[]): Check | undefined {
+  const order = verdict === 'fail' ? TELLING : DOUBTFUL;
+  const rank = (check: Check): number => (order.includes(check.name) ? order.indexOf(check.name) : order.length);
+  return checks.filter((check) => check.verdict === verdict).sort((a, b) => rank(a) - rank(b))[0];
+}
+
 /** Why the verdict is no pass, in short; null for a pass. Log lines that an error brings along are left out. */
 export function causeOf(verdict: Verdict, checks: readonly Check[], aborted: Aborted | null): string | null {
   if (aborted) return sentence(endedNodeIn(aborted.message) ?? firstLine(aborted.message));
   if (verdict !== 'fail' && verdict !== 'inconclusive') return null;
-  const order = verdict === 'fail' ? TELLING : DOUBTFUL;
-  const rank = (check: Check) => (order.includes(check.name) ? order.indexOf(check.name) : order.length);
-  const [worst] = checks.filter((check) => check.verdict === verdict).sort((a, b) => rank(a) - rank(b));
+  const worst = tellingCheck(verdict, checks);
   if (!worst) return verdict === 'inconclusive' ? 'There was nothing to judge.' : null;
   if (verdict === 'fail' && worst.reason?.endsWith('.')) return worst.reason;
   return sentence(worst.reason ?? `${worst.name}: expected ${worst.expected}, measured ${worst.measured}`);

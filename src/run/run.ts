@@ -151,7 +151,7 @@ class Run implements RunState {
       record,
       signal,
       allowanceMs,
-      timeouts: { failover: scenario.failoverTimeout?.ms },
+      timeouts: { failover: scenario.failoverTimeout?.ms, recovered: scenario.recoveryTimeout?.ms },
       stuckNode: followStuckNode(scenario, this.recorder, this.clock),
     };
 

@@ -133,7 +133,7 @@ expect:
       'x.yaml:5:31: expected a known key, got loopwait: did you mean loopWait?',
       'x.yaml:5:58: expected a time as HAProxy writes it: 500ms, 3s, 60m, got "2min"',
       'x.yaml:7:11: expected changes, stays or any, got "change": did you mean changes?',
-      'x.yaml:8:16: expected predicted, none, any or a comparison with a length of time, "< 30s", got "30s"',
+      'x.yaml:8:16: expected predicted, promised, none, any or a comparison with a length of time, "< 30s", got "30s"',
       'x.yaml:9:15: expected none, any or a comparison with a length of time, "< 30s", got "30s <"',
       'x.yaml:10:23: expected a count or a comparison with one: 0, "< 10", ">= 1", got "a"',
       'x.yaml:10:33: expected a count or a comparison with one: 0, "< 10", ">= 1"; or bounded, got "most"',
@@ -154,7 +154,10 @@ expect:
       '40: expected a length of time with its unit: 500ms, 30s, 2min; or until-failover, until-recovered, got 30',
     ],
     ['{ fault: kill, target: leader, hld: 3s }', '34: expected a known key, got hld: did you mean hold?'],
-    ['{ fault: kill, target: leader, grace: 3s }', '34: expected one of the keys fault, target, hold or id, got grace'],
+    [
+      '{ fault: kill, target: leader, grace: 3s }',
+      '34: expected one of the keys fault, target, hold, id, seed or optional, got grace',
+    ],
     [
       '{ fault: stop, target: leader, grace: 5 }',
       '41: expected a length of time with its unit: 500ms, 30s, 2min, got 5',

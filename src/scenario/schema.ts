@@ -51,8 +51,9 @@ const TIMELINE = ['+1', 'same', 'any'] as const;
 const expectSchema = z.strictObject({
   leader: z.enum(['changes', 'stays', 'any']).describe('Whether another node leads at the end.'),
   winner: z.string().optional().describe('The node that leads at the end: patroni3.'),
-  writeOutage: lengthOr(['predicted', 'none', 'any']).describe(
-    'predicted: inside the bounds computed from the effective configuration. none: no failed write at all.',
+  writeOutage: lengthOr(['predicted', 'promised', 'none', 'any']).describe(
+    'predicted: inside the bounds computed from the effective configuration. none: no failed write at all. ' +
+      'promised: while a majority is untouched, none that is longer than a failover, and none without a cause.',
   ),
   failedWrites: countSchema
     .optional()
@@ -116,6 +117,10 @@ const expectSchema = z.strictObject({
     })
     .optional()
     .describe('A restore from the WAL archive at the end; by default exactly the rows of the final leader.'),
+  knownHazards: z
+    .enum(['fail', 'pass'])
+    .optional()
+    .describe('pass: a check that only a known hazard turns red passes, and names the hazard.'),
   watchdogResets: countSchema.optional().describe('How often the emulated watchdog resets a node.'),
   clients: expectedClientsSchema.optional(),
   readOnly: z
@@ -226,6 +231,7 @@ export const scenarioSchema = z.strictObject({
   steady: durationOr('2500ms', 'Undisturbed load before the first fault.'),
   after: durationOr('1s', 'Undisturbed load after the cluster has recovered.'),
   failoverTimeout: duration('How long `until-failover` waits; 3min by default.').optional(),
+  recoveryTimeout: duration('How long a run waits for a whole cluster; 3min by default.').optional(),
   steps: z.array(stepSchema).default([]),
   rounds: z
     .int({ error: 'expected a number of rounds: 3' })

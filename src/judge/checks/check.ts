@@ -1,3 +1,4 @@
+import type { HazardName } from '../../faults/hazards.js';
 import { messageOf } from '../../core/errors.js';
 import type { Comparison } from '../../core/comparison.js';
 import type { Analysis } from '../analysis.js';
@@ -32,6 +33,8 @@ export interface CheckDefinition {
     /** Observers of which none may have been blind for a second or more. */
     sight?: readonly ObserverKind[];
   };
+  /** The known hazard that explains its failure, for `expect.knownHazards`. */
+  hazard?: (analysis: Analysis) => HazardName | undefined;
   /** The finding; null where the scenario does not ask for it. `others`: the results of the checks before this one. */
   judge: (analysis: Analysis, others: readonly Check[]) => Finding | null;
 }
@@ -70,6 +73,12 @@ function judgeOne(definition: CheckDefinition, analysis: Analysis, others: reado
   try {
     const finding = definition.judge(analysis, others);
     if (!finding) return null;
+    const isLenient = finding.verdict === 'fail' && analysis.scenario.expect.knownHazards === 'pass';
+    const hazard = isLenient ? definition.hazard?.(analysis) : undefined;
+    if (hazard) {
+      const { expected, measured, evidence } = finding;
+      return { name, ...pass(expected, `${measured}: the known hazard ${hazard}`, evidence), hazard };
+    }
     if (finding.verdict === 'fail') return { name, ...finding };
     if (needs.acknowledgedWrites && analysis.facts.acks.length === 0) {
       return { name, ...inconclusive(finding.expected, '–', 'no write was acknowledged in the whole run', []) };

@@ -1,3 +1,4 @@
+import { hazardOfAbsence } from '../known-hazards.js';
 import type { FinalRead } from '../../history/events.js';
 import type { Analysis } from '../analysis.js';
 import type { Facts } from '../facts.js';
@@ -21,9 +22,13 @@ export const convergence: CheckDefinition = {
   machineCanExplain: (analysis) => {
     const { facts } = analysis;
     if (isStuckUnderAnyLoad(analysis) && expectedOut(analysis) === null) return false;
+    // With several faults, the node that stays out need not be the one of `rejoin`.
+    const others = unlikeLeader(analysis).filter((node) => node !== analysis.rejoin.node);
+    if (others.some((node) => obstacleOf(facts, node, facts.firstFaultMs ?? 0)?.isLasting)) return false;
     return facts.finalReads.every((read) => lostSettings(read, settingsBefore(facts)) === null);
   },
   waitsFor: ['recovered', 'caught-up'],
+  hazard: (analysis) => hazardOfAbsence(analysis, unlikeLeader(analysis)),
   judge: (analysis) => {
     const { facts, ledger } = analysis;
     const { truth } = ledger;
@@ -80,6 +85,14 @@ export const convergence: CheckDefinition = {
 function expectedOut({ scenario, facts, rejoin: { node, streaming, leads } }: Analysis): string | null {
   if (typeof scenario.expect.rejoin !== 'string' || node === null || streaming || leads) return null;
   return finalReadOf(facts, node)?.inRecovery === false ? null : node;
+}
+
+/** The members that were not read, or that differ from the leader. */
+function unlikeLeader({ facts, ledger: { truth } }: Analysis): string[] {
+  return facts.patroniNodes.filter((node) => {
+    const read = finalReadOf(facts, node);
+    return !read || !truth || difference(read, truth, new Presence(truth.present ?? {})) !== null;
+  });
 }
 
 function describeStuck(facts: Facts, node: string): string {

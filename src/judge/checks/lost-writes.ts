@@ -1,3 +1,4 @@
+import { hazardOfLoss } from '../known-hazards.js';
 import { Comparison } from '../../core/comparison.js';
 import { formatDuration } from '../../core/units.js';
 import type { EffectiveConfig, Write } from '../../history/events.js';
@@ -24,6 +25,7 @@ import { describeUnsynced } from '../power-loss.js';
 export const lostWrites: CheckDefinition = {
   name: 'lost-writes',
   machineCanExplain: false,
+  hazard: hazardOfLoss,
   needs: { acknowledgedWrites: true },
   judge: (analysis) => {
     const { ledger } = analysis;

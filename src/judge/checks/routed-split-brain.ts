@@ -1,3 +1,4 @@
+import { hazardOfStaleWrites } from '../known-hazards.js';
 import { exactly } from '../../core/comparison.js';
 import { acknowledgedBy, describePeriods } from '../split-brain.js';
 import { firstIds, judgeCount, formatList, type CheckDefinition } from './check.js';
@@ -6,6 +7,7 @@ import { firstIds, judgeCount, formatList, type CheckDefinition } from './check.
 export const routedSplitBrain: CheckDefinition = {
   name: 'routed-split-brain',
   machineCanExplain: false,
+  hazard: hazardOfStaleWrites,
   needs: { acknowledgedWrites: true, sight: ['answers'] },
   judge: ({ splitBrain, scenario }) => {
     const { stale, witness, periods, nodes } = splitBrain.routed;

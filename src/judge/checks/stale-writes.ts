@@ -1,3 +1,5 @@
+import { formatDuration } from '../../core/units.js';
+import { demotedWithinMs, hazardOfStaleWrites } from '../known-hazards.js';
 import type { Analysis } from '../analysis.js';
 import { unprobedNodes } from '../observation.js';
 import { failureModeOf, type FailureMode } from '../predictions.js';
@@ -11,6 +13,7 @@ import { resetsOf } from '../watchdog.js';
 export const staleWrites: CheckDefinition = {
   name: 'stale-writes',
   machineCanExplain: false,
+  hazard: hazardOfStaleWrites,
   needs: { acknowledgedWrites: true, sight: ['probe', 'answers'] },
   judge: (analysis) => {
     const { facts, splitBrain, scenario } = analysis;
@@ -39,18 +42,31 @@ export const staleWrites: CheckDefinition = {
 };
 
 /** "patroni1 acknowledged 412 writes on timeline 1 for 18.2 s after patroni2 had taken writes on timeline 2: …" */
-function describeStaleWrites({ splitBrain, leadership, facts }: Analysis): string {
+function describeStaleWrites(analysis: Analysis): string {
+  const { splitBrain } = analysis;
   const { stale, witness, periods, nodes } = splitBrain.all;
   if (!witness) return 'no stale write';
   const timelines = formatList([...new Set(stale.map((ack) => String(ack.timeline)))]);
-  const step = leadership.causedBy?.step;
   const rightful = periods.length > 1 ? null : acknowledgedBy(witness);
-  const mode = step && facts.config ? failureModeOf(step, facts.config.patroni) : null;
   return (
     `${formatList(nodes) || 'A node'} acknowledged ${plural(stale.length, 'write')} on timeline ${timelines}` +
     `${describePeriods(periods)} after ${rightful ?? 'another node'} had taken writes on timeline ` +
-    `${witness.timeline}: it was not fenced${resetsOf(facts).length > 0 ? ' (the watchdog reset it too late)' : WHY[mode ?? 'unknown']}.`
+    `${witness.timeline}: it was not fenced${whyNotFenced(analysis)}.`
   );
+}
+
+function whyNotFenced({ splitBrain, leadership, facts, injections }: Analysis): string {
+  const { config } = facts;
+  if (resetsOf(facts).length > 0) return ' (the watchdog reset it too late)';
+  const [first, last] = [splitBrain.all.stale[0], splitBrain.all.stale.at(-1)];
+  if (!config || !first || !last) return '';
+  const healedMs = Math.max(...injections.map(({ healed }) => healed?.t ?? Infinity));
+  if (injections.length > 0 && last.t > healedMs + demotedWithinMs(config.patroni))
+    return `, and went on for ${formatDuration(last.t - healedMs)} after the last fault was over`;
+  if (config.patroni.synchronousMode && first.t > (leadership.causedBy?.healing?.t ?? Infinity))
+    return ' once its fault was over, in spite of synchronous_mode';
+  const step = leadership.causedBy?.step;
+  return WHY[(step && failureModeOf(step, config.patroni)) ?? 'unknown'];
 }
 
 const WHY: Record<FailureMode | 'unknown', string> = {

@@ -1,3 +1,4 @@
+import { worstBreach } from '../promised-outage.js';
 import { formatDuration, formatServiceOutage, type DurationRange } from '../../core/units.js';
 import type { Write } from '../../history/events.js';
 import type { Analysis } from '../analysis.js';
@@ -11,7 +12,16 @@ import { boundedOutage } from '../predictions.js';
 import { sessionTimesOf } from '../session-times.js';
 import { describeSilentProxy } from '../silent-proxy.js';
 import { outageBounds } from '../write-outage.js';
-import { fail, inconclusive, pass, plural, WITHIN_ERROR, type CheckDefinition, type Finding } from './check.js';
+import {
+  fail,
+  formatList,
+  inconclusive,
+  pass,
+  plural,
+  WITHIN_ERROR,
+  type CheckDefinition,
+  type Finding,
+} from './check.js';
 import { judgeDuration, type MeasuredDuration } from './durations.js';
 
 /** How long no write of the load was acknowledged: T1 → T8. */
@@ -21,6 +31,7 @@ export const writeOutage: CheckDefinition = {
   during: ({ outage }) => [outage.worst],
   endless: ({ outage }) => (outage.neverEnded ? outage.worst : null),
   needs: { acknowledgedWrites: true },
+  hazard: (analysis) => (analysis.outage.neverEnded ? undefined : worstBreach(analysis)?.hazard),
   judge: (analysis) => {
     const { outage, harness, scenario } = analysis;
     const expected = describeExpected(analysis);
@@ -48,10 +59,22 @@ function judgeLength(analysis: Analysis, expected: string, one: MeasuredDuration
   const { writeOutage: expectation } = analysis.scenario.expect;
   if (expectation === 'any') return pass(expected, describeAll(analysis, worst), worst.evidence);
   if (expectation === 'none') return judgeNone(analysis, worst);
+  if (expectation === 'promised') return judgePromised(analysis, expected, worst);
   const seen = one.lengthMs === 0 ? 'writes were never down' : `writes were down for ${formatDuration(one.lengthMs)}`;
   const finding =
     expectation === 'predicted' ? judgePredicted(analysis, one, expected) : judgeDuration(expectation, one, seen);
   return finding.verdict === 'pass' ? judgeOthers(analysis, one, worst, finding) : finding;
+}
+
+function judgePromised(analysis: Analysis, expected: string, worst: MeasuredDuration): Finding {
+  const breach = worstBreach(analysis);
+  if (!breach) return pass(expected, describeAll(analysis, worst), worst.evidence);
+  const { outage, touched, limitMs } = breach;
+  const { text, evidence } = measuredOf(outage, outageBounds(analysis.facts, outage));
+  const cause = touched.length === 0 ? 'no node was hit' : `only ${formatList(touched)} had been hit`;
+  const down = `Writes were down for ${formatDuration(durationOf(outage))} although ${cause}`;
+  const promise = limitMs > (analysis.facts.config?.patroni.ttlMs ?? 0) ? 'a failover takes' : 'it should cost';
+  return fail(expected, text, `${down}: ${promise} at most ${formatDuration(limitMs)}.`, evidence);
 }
 
 /** Whether a failure stands although the harness was late: writes were refused, or were down for too long anyway. */
@@ -60,6 +83,10 @@ function isBeyondLateness(analysis: Analysis, worst: MeasuredDuration): boolean 
   if (scenario.expect.writeOutage === 'none') {
     const sinceMs = facts.firstFaultMs ?? facts.load.fromMs;
     return facts.unacknowledged.some((write) => write.t >= sinceMs && wasRefused(write));
+  }
+  if (scenario.expect.writeOutage === 'promised') {
+    const breach = worstBreach(analysis);
+    return breach !== undefined && durationOf(breach) - harness.maxLoopDelayMs > breach.limitMs;
   }
   const limitMs = upperBound(analysis);
   return limitMs !== null && worst.between.minMs - harness.maxLoopDelayMs > limitMs;
@@ -108,6 +135,7 @@ function upperBound({ scenario, predictions }: Analysis): number | null {
 function describeExpected({ scenario, predictions }: Analysis): string {
   const { writeOutage: expectation } = scenario.expect;
   if (expectation === 'none') return 'no failed write';
+  if (expectation === 'promised') return 'what the configuration promises';
   if (expectation !== 'predicted') return expectation.toString();
   if (!predictions) return 'predicted';
   const { outage, awaitsOldLeader, measuredWork } = predictions;

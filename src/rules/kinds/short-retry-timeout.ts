@@ -1,8 +1,6 @@
+import { ENOUGH_RETRY_TIMEOUT_S as ENOUGH_S } from '../../judge/promises.js';
 import { setDynamic } from '../edit.js';
 import type { Rule } from '../rule.js';
-
-/** Patroni divides it among the members of the DCS (docs/findings.md#short-retry_timeout). */
-const ENOUGH_S = 9;
 
 export const shortRetryTimeout: Rule = ({ configuration: { patroni } }) => {
   const { ttlMs, loopWaitMs, retryTimeoutMs, failsafeMode } = patroni;

@@ -22,6 +22,10 @@ describe('what a log line means', () => {
     ],
     ['PANIC:  could not locate a valid checkpoint record at 0/4036D08', 'data-damaged'],
     ['ERROR:  requested WAL segment 05 has already been removed', null],
+    [
+      'FATAL:  could not receive data from WAL stream: ERROR:  requested starting point 0/7000000 is ahead of the WAL flush position of this server 0/6004378',
+      'wal-ahead',
+    ],
     ['ERROR:  could not start WAL streaming: ERROR:  replication slot "analytics" does not exist', 'slot-missing'],
     ['INFO: data dir for the cluster is not empty, but system ID is invalid; consider doing', 'data-unusable'],
   ])('%s', (line, tag) => {

@@ -24,6 +24,7 @@ const TAGS: readonly [LogTag, RegExp][] = [
   // The sender logs these errors too, without the receiver's prefix.
   ['timeline-forked', /could not start WAL streaming: .* is not in this server's history/],
   ['wal-removed', /could not receive data from WAL stream: .* has already been removed/],
+  ['wal-ahead', /could not receive data from WAL stream: .* is ahead of the WAL flush position/],
   ['slot-missing', /could not start WAL streaming: .*replication slot .* does not exist/],
   ['data-unusable', /but system ID is invalid|system ID mismatch, node/],
   ['data-damaged', /could not locate a valid checkpoint record|WAL contains references to invalid pages/],

@@ -132,6 +132,7 @@ const REPEATING = new Set<string>([
   'lock-lost',
   'timeline-forked',
   'wal-removed',
+  'wal-ahead',
   'slot-missing',
   'data-damaged',
 ]);
