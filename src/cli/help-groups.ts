@@ -6,7 +6,7 @@ type Groups = Readonly<Record<string, string>>;
 const COMMANDS: Groups = {
   'Run scenarios:': 'run list validate',
   'Test your own cluster:': 'audit import watch hatest',
-  'Repeat and compare:': 'campaign matrix bisect',
+  'Repeat, compare and search:': 'campaign matrix bisect explore',
   'Read stored runs:': 'replay report merge',
   'Keep a test cluster, and clean up:': 'up down heal',
   'Prepare machines:': 'setup doctor worker swarm',
@@ -14,7 +14,8 @@ const COMMANDS: Groups = {
 
 const OPTIONS: Groups = {
   'Your objectives:': 'rto rpo',
-  'What to run:': 'static drills all tag only shard runs rounds seed bail resume allow-commands',
+  'What to run:':
+    'for faults shrink shrink-for static drills all tag only shard runs rounds seed bail resume allow-commands',
   'What to compare:': 'suites good bad matrix baseline max-regression save-baseline',
   'Your cluster:': 'patroni show-config haproxy pgbouncer env-file dcs host route',
   'The test cluster:': 'stack topology profile replication tls routes clients reuse-stacks keep setup',

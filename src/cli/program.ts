@@ -4,6 +4,7 @@ import { packageVersion } from '../core/paths.js';
 import { addAuditCommand } from './audit-command.js';
 import { addCampaignCommands } from './campaign-commands.js';
 import type { DoctorOptions } from './doctor.js';
+import { addExploreCommand } from './explore-command.js';
 import type { HatestCommandOptions } from './hatest-options.js';
 import { groupItems } from './help-groups.js';
 import type { ImportCommandOptions } from './import.js';
@@ -132,6 +133,7 @@ export function program(finish: (result: CommandResult) => void): Command {
     .option('--json', 'print one JSON document on stdout', false)
     .action(act(async (options: UpCommandOptions) => (await import('./stacks.js')).upCommand(options)));
   addAuditCommand(cli, act);
+  addExploreCommand(cli, act);
   addSourceOptions(cli.command('import'))
     .description('make a stack file from the configuration of your cluster; sends GETs only')
     .argument('[url]', 'the REST API of one of its Patronis; without one, from the files alone')

@@ -14,7 +14,7 @@ const ORDER = [
   ['components', 'topology', 'stack', 'user-compose'],
   ['workload', 'clients', 'faults', 'steps', 'scenario', 'import'],
   ['judge', 'report', 'rules'],
-  ['run', 'campaign', 'bisect', 'watch', 'audit'],
+  ['run', 'campaign', 'bisect', 'watch', 'audit', 'explore'],
   ['library', 'index.ts', 'vitest.ts', 'cli'],
   ['dev'],
 ].flat();

@@ -1,0 +1,97 @@
+import type { Tally } from '../bisect/sequential.js';
+import { HAZARDS, type HazardName } from '../faults/hazards.js';
+import { grouped } from '../judge/grouped.js';
+import type { RunResult } from '../judge/run-result.js';
+import { coverageOf, type Cell, type StateCoverage } from './coverage.js';
+import { groupsOf } from './groups.js';
+import { isConclusive, spentOn } from './search.js';
+import type { Shrunk } from './shrink.js';
+import type { RunRecord } from './store.js';
+
+/** Runs that failed in the same way. Paths are relative to the search's directory. */
+export interface Failure {
+  check: string;
+  cause: string;
+  runs: { name: string; title: string; replication: string; isKept: boolean }[];
+  /** Absent until it is shrunk. */
+  shrunk?: Tally & {
+    steps: string;
+    faults: number;
+    end: Shrunk<unknown>['end'];
+    spentMs: number;
+    scenario: string;
+    page: string;
+    command: string;
+  };
+}
+
+/** The contract of explore.json. */
+export interface ExploreResult {
+  schemaVersion: 1;
+  verdict: 'pass' | 'fail' | 'inconclusive' | 'error';
+  /** False while it lasts, and after an interruption. */
+  isComplete: boolean;
+  error?: string | undefined;
+  seed: number;
+  startedAt: string;
+  versions: RunResult['versions'] | null;
+  /** Null with `--shrink`. */
+  search: { spentMs: number; scenarios: number; conclusive: number; coverage: StateCoverage[] } | null;
+  failures: Failure[];
+  hazards: { name: string; text: string; runs: number; example: string }[];
+  /** Runs of the search that were made again, since a busy machine had made them inconclusive. */
+  repeats: number;
+  /** The runs that could not tell, by their reason. */
+  unclear: { verdict: string; cause: string; runs: string[] }[];
+}
+
+export function failuresIn(records: readonly RunRecord[]): Failure[] {
+  return groupsOf(records.filter(({ verdict }) => verdict === 'fail')).map((group) => ({
+    check: group[0].failed[0] ?? '',
+    cause: group[0].cause ?? '',
+    runs: group.map(({ key, title, replication, isKept }) => ({ name: key, title, replication, isKept })),
+  }));
+}
+
+/** What the runs of a search come to, apart from their failures. */
+export function summarise(
+  records: readonly RunRecord[],
+  possible: readonly Cell[],
+): Pick<ExploreResult, 'search' | 'hazards' | 'repeats' | 'unclear'> {
+  const named = records.flatMap(({ hazards, title }) => hazards.map((name) => ({ name, title })));
+  const seen = records.flatMap(({ cells }) => cells);
+  return {
+    search: {
+      spentMs: spentOn(records),
+      scenarios: records.length,
+      conclusive: records.filter(isConclusive).length,
+      coverage: coverageOf(seen, possible),
+    },
+    hazards: [...grouped(named, ({ name }) => name)]
+      .map(([name, runs]) => ({
+        name,
+        text: HAZARDS[name as HazardName],
+        runs: runs.length,
+        example: runs[0]?.title ?? '',
+      }))
+      .sort((a, b) => b.runs - a.runs),
+    repeats: records.filter(({ repeatedAfter }) => repeatedAfter !== undefined).length,
+    unclear: groupsOf(records.filter((record) => !isConclusive(record))).map((group) => ({
+      verdict: group[0].verdict,
+      cause: group[0].cause ?? '',
+      runs: group.map(({ key }) => key),
+    })),
+  };
+}
+
+/** A failure counts however the search ended. A search in which most runs could not tell is no pass. */
+export function verdictOf({
+  failures,
+  search,
+  isComplete,
+  error,
+}: Pick<ExploreResult, 'failures' | 'search' | 'isComplete' | 'error'>): ExploreResult['verdict'] {
+  if (failures.length > 0) return 'fail';
+  if (error !== undefined) return 'error';
+  return isComplete && search !== null && search.conclusive > search.scenarios / 2 ? 'pass' : 'inconclusive';
+}

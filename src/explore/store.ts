@@ -1,0 +1,144 @@
+import { appendFileSync, existsSync, mkdirSync, readdirSync, readFileSync, realpathSync, rmSync } from 'node:fs';
+import { basename, dirname, join, resolve } from 'node:path';
+import { z } from 'zod';
+import { writeWhole } from '../campaign/store.js';
+import { EnvironmentError, messageOf, UsageError } from '../core/errors.js';
+import type { RunResult, Verdict } from '../judge/run-result.js';
+import { directoryName, linkLatest, makeRunDirectory, type RunDirectory } from '../run/directory.js';
+import { orRefuse } from '../run/write-file.js';
+import type { Cell } from './coverage.js';
+import type { GroundOptions } from './ground.js';
+
+/** What a search is of. It is kept for `--resume`. */
+export interface ExploreRequest extends GroundOptions {
+  seed: number;
+  startedAt: string;
+  /** The length of the search, and the most that is spent on shrinking one failure. */
+  forMs: number;
+  shrinkForMs: number;
+  bail?: boolean | undefined;
+  /** The directory of a failed run, which is shrunk in the place of a search. */
+  shrink?: string | undefined;
+}
+
+/** What remains of each run. */
+export interface RunRecord {
+  /** The name of its directory: `explore-12`, `shrink-<scenario>-<attempt>`. */
+  key: string;
+  title: string;
+  verdict: Verdict;
+  cause: string | null;
+  /** The checks that failed, the most telling first. */
+  failed: string[];
+  hazards: string[];
+  /** The faults that took effect, in the state that they were drawn for. */
+  cells: Cell[];
+  replication: string;
+  versions: RunResult['versions'];
+  isKept: boolean;
+  /** A busy machine had made its first run inconclusive. */
+  repeatedAfter?: string | undefined;
+  /** Time of the command since the run before it ended. */
+  spentMs: number;
+}
+
+const REQUEST = 'request.json';
+const RECORDS = 'runs.ndjson';
+const storedSchema = z.object({
+  schemaVersion: z.literal(1),
+  directory: z.string(),
+  request: z.looseObject({ seed: z.number(), startedAt: z.string(), forMs: z.number(), shrinkForMs: z.number() }),
+});
+
+/** The directory of a search. */
+export class ExploreStore {
+  private constructor(
+    readonly path: string,
+    readonly request: ExploreRequest,
+    /** By key, in the order of their ends. */
+    readonly records: Map<string, RunRecord>,
+  ) {}
+
+  /** Makes `OUT/explore/<UTC time>-<seed>/`. @throws EnvironmentError RUN_DIRECTORY */
+  static async create(out: string, request: ExploreRequest): Promise<ExploreStore> {
+    const first = join(out, 'explore', directoryName(new Date(request.startedAt), request.seed));
+    let path = first;
+    for (let number = 2; existsSync(path); number += 1) path = `${first}-${number}`;
+    try {
+      mkdirSync(join(path, 'runs'), { recursive: true });
+      linkLatest(dirname(path), basename(path));
+    } catch (error) {
+      const hint = 'Choose a writable directory with --out DIR.';
+      throw new EnvironmentError(`cannot create ${path}: ${messageOf(error)}`, { code: 'RUN_DIRECTORY', hint });
+    }
+    return new ExploreStore(path, request, new Map()).save();
+  }
+
+  /** Takes a search up again, with other lengths if given, and removes half-made runs. @throws UsageError */
+  static async open(given: string, lengths: Partial<ExploreRequest>): Promise<ExploreStore> {
+    const code = 'EXPLORE_UNREADABLE';
+    let store: ExploreStore;
+    let directory: string;
+    try {
+      const path = realpathSync(given);
+      const stored = storedSchema.parse(JSON.parse(readFileSync(join(path, REQUEST), 'utf8')));
+      // A kill may have cut the last line short.
+      const lines = readFileSync(join(path, RECORDS), 'utf8').split('\n').slice(0, -1);
+      const records = new Map(lines.map((line) => JSON.parse(line) as RunRecord).map((one) => [one.key, one]));
+      store = new ExploreStore(path, { ...stored.request, ...lengths }, records);
+      ({ directory } = stored);
+    } catch (error) {
+      const why = error instanceof z.ZodError ? `${REQUEST} is not that of a search` : messageOf(error);
+      throw new UsageError(`expected the directory of a search, got ${given}: ${why}`, { code, cause: error });
+    }
+    if (directory !== process.cwd()) {
+      const hint = `There: npx patroni-chaos explore --resume ${resolve(given)}`;
+      throw new UsageError(`expected to resume in ${directory}, where this search began`, { code, hint });
+    }
+    store.sweep();
+    return store.save();
+  }
+
+  directoryOf(key: string): string {
+    return join(this.path, 'runs', key);
+  }
+
+  /** Replaces what an earlier attempt has left. */
+  createRun(key: string): RunDirectory {
+    rmSync(this.directoryOf(key), { recursive: true, force: true });
+    return makeRunDirectory(this.directoryOf(key));
+  }
+
+  /** Notes the end of a run, and removes its directory unless that is kept. */
+  async add(record: RunRecord): Promise<void> {
+    const file = join(this.path, RECORDS);
+    await orRefuse(file, () => Promise.resolve().then(() => appendFileSync(file, lineOf(record))));
+    this.records.set(record.key, record);
+    if (!record.isKept) rmSync(this.directoryOf(record.key), { recursive: true, force: true });
+  }
+
+  /** Removes the runs that did not come to their end. */
+  sweep(): void {
+    mkdirSync(join(this.path, 'runs'), { recursive: true });
+    for (const key of readdirSync(join(this.path, 'runs')))
+      if (!this.records.get(key)?.isKept) rmSync(this.directoryOf(key), { recursive: true, force: true });
+  }
+
+  /** `name` is relative to the search's directory. */
+  async write(name: string, text: string): Promise<void> {
+    const file = join(this.path, name);
+    mkdirSync(dirname(file), { recursive: true });
+    await writeWhole(file, text);
+  }
+
+  private async save(): Promise<this> {
+    await this.write(RECORDS, [...this.records.values()].map(lineOf).join(''));
+    const stored = { schemaVersion: 1, directory: process.cwd(), request: this.request };
+    await this.write(REQUEST, `${JSON.stringify(stored, null, 2)}\n`);
+    return this;
+  }
+}
+
+function lineOf(record: RunRecord): string {
+  return `${JSON.stringify(record)}\n`;
+}
