@@ -7,10 +7,8 @@ import { REPORTS, said, startCli } from './support/cli.js';
 
 /** The planted bug: no replica may be promoted, so a failover that the timers promise never comes. */
 const STACK = `
-settings: { ttl: 20, loopWait: 1, retryTimeout: 9 }
-local:
-  patroni2: { pre_promote: /bin/false }
-  patroni3: { pre_promote: /bin/false }
+settings: { retryTimeout: 9 }
+patroni: { postgresql: { pre_promote: grep -qx patroni1 /etc/hostname } }
 firstLeader: patroni1
 `;
 
@@ -18,7 +16,7 @@ it('finds a planted bug, also across a kill -9, and cuts it down to one fault', 
   const stack = join(mkdtempSync(join(tmpdir(), 'explore-')), 'planted.yaml');
   writeFileSync(stack, STACK);
   const directory = join(REPORTS, 'explore', 'latest');
-  const options = ['--stack', stack, '--faults', 'kill,clients-terminated', '--seed', 'SEED', '--bail'];
+  const options = ['--stack', stack, '--faults', 'kill,clients-terminated', '--seed', '4', '--bail'];
   const first = startCli(['explore', ...options, '--for', '10min', '--shrink-for', '10min', '--out', REPORTS]);
   await said(first, /^explore-\d+: /m);
   first.kill('SIGKILL');

@@ -1,5 +1,8 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import fc from 'fast-check';
-import { beforeAll, describe, expect, it } from 'vitest';
+import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { scenarioFrom } from '../scenario/load.js';
 import type { ScenarioInput } from '../scenario/schema.js';
 import { STATES } from './coverage.js';
@@ -75,7 +78,7 @@ describe('the ground', () => {
   });
 
   it('refuses a mode that the versions cannot do', async () => {
-    await expect(prepareGround({ suite: 'bookworm', replication: 'quorum' })).rejects.toThrow(/quorum/);
+    await expect(prepareGround({ suite: 'bookworm', replication: 'quorum' })).rejects.toThrow(/^expected .*quorum/);
   });
 
   it('has a fault that needs an add-on only on request, and then every stack has that', async () => {
@@ -89,6 +92,19 @@ describe('the ground', () => {
     const others = faultsOf(await prepareGround({ faults: '!wipe', replication: 'async' }));
     expect(others).toEqual(faultsOf(ground).filter((name) => name !== 'wipe'));
     await expect(prepareGround({ faults: 'kil' })).rejects.toThrow(/got kil.*did you mean kill/);
+  });
+
+  it('is a stack file as it stands', async () => {
+    const folder = mkdtempSync(join(tmpdir(), 'ground-'));
+    onTestFinished(() => rmSync(folder, { recursive: true }));
+    writeFileSync(join(folder, 'mine.yaml'), 'settings: { ttl: 40, synchronousMode: true }');
+    const { setups } = await prepareGround({ stack: join(folder, 'mine.yaml') });
+    expect(setups).toMatchObject([
+      {
+        scenario: { stack: { changes: [] } },
+        configuration: { patroni: { ttlMs: 40_000, retryTimeoutMs: 3000, synchronousMode: true } },
+      },
+    ]);
   });
 
   it('is no standby cluster', async () => {

@@ -41,10 +41,10 @@ export async function prepareGround(options: GroundOptions): Promise<Ground> {
   const userStack = file === undefined ? undefined : await loadStackFile(file);
   const isOurs = file === undefined && profile === undefined;
   // With the profile's own, any election in the DCS may demote the leader, and nothing is promised.
-  const settings = isOurs ? { retryTimeout: ENOUGH_RETRY_TIMEOUT_S } : {};
+  const settings = isOurs ? { retryTimeout: ENOUGH_RETRY_TIMEOUT_S } : undefined;
   const expect = { leader: 'any', writeOutage: 'any' } as const;
   const input: ScenarioInput = { name: 'explore', title: 'explore', stack: { topology, settings }, expect };
-  const { scenario } = await scenarioFrom(input, { userStack, replication, suite, versions, patroniSource });
+  const { scenario } = await checked(input, { userStack, replication, suite, versions, patroniSource });
   scenario.stack.profile = profile ?? scenario.stack.profile;
   await pinSource(scenario);
   const variants = variantsOf(options.faults, scenario.stack);
@@ -72,7 +72,17 @@ async function setupOf(unchecked: Scenario): Promise<Setup> {
     const message = `expected one cluster to explore, got ${topology.name}: nothing is promised between two sites`;
     throw new UsageError(message, { code: 'SETTINGS_REFUSED' });
   }
-  const { scenario } = await scenarioFrom(unchecked as unknown as ScenarioInput, { checksVersions: true });
+  const { scenario } = await checked(unchecked as unknown as ScenarioInput, { checksVersions: true });
   const context = { topology, profile: await loadProfile(stack.profile) };
   return { scenario, context, configuration: await configurationOf({ stack }) };
+}
+
+/** The user has written options, so a place in this scenario would tell them nothing. */
+async function checked(...given: Parameters<typeof scenarioFrom>): ReturnType<typeof scenarioFrom> {
+  try {
+    return await scenarioFrom(...given);
+  } catch (error) {
+    if (!(error instanceof UsageError)) throw error;
+    throw new UsageError(error.message.replace(/^scenario explore:\d+:\d+: /gm, ''), { code: error.code });
+  }
 }
