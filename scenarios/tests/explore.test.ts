@@ -12,17 +12,29 @@ patroni: { postgresql: { pre_promote: grep -qx patroni1 /etc/hostname } }
 firstLeader: patroni1
 `;
 
+const WORKERS = ['--workers', '2'];
+
 it('finds a planted bug, also across a kill -9, and cuts it down to one fault', { timeout: 1_500_000 }, async () => {
   const stack = join(mkdtempSync(join(tmpdir(), 'explore-')), 'planted.yaml');
   writeFileSync(stack, STACK);
   const directory = join(REPORTS, 'explore', 'latest');
   const options = ['--stack', stack, '--faults', 'kill,clients-terminated', '--seed', '4', '--bail'];
-  const first = startCli(['explore', ...options, '--for', '10min', '--shrink-for', '10min', '--out', REPORTS]);
+  const first = startCli([
+    'explore',
+    ...options,
+    '--for',
+    '10min',
+    '--shrink-for',
+    '10min',
+    '--out',
+    REPORTS,
+    ...WORKERS,
+  ]);
   await said(first, /^explore-\d+: /m);
   first.kill('SIGKILL');
   await first;
 
-  const { stdout, stderr, exitCode } = await startCli(['explore', '--resume', directory, '--json']);
+  const { stdout, stderr, exitCode } = await startCli(['explore', '--resume', directory, '--json', ...WORKERS]);
   const { failures } = JSON.parse(stdout) as ExploreResult;
   expect(failures, stderr).toMatchObject([{ check: 'write-outage', shrunk: { faults: 1, passed: 0 } }]);
   expect(exitCode).toBe(1);

@@ -9,11 +9,14 @@ const BY_MODE = ['write-outage', 'lost-writes'];
 /** The same for runs that ended for the same reason, whatever their nodes and numbers. */
 export function symptomOf({ verdict, cause, failed: [check = ''], replication }: Ended): string {
   // The last sentence is the nearest to the cause.
-  const reason = (cause ?? '').split(/(?<=\.) (?=\w)/).at(-1) ?? '';
+  const sentence = (cause ?? '').split(/(?<=\.) (?=\w)/).at(-1) ?? '';
+  const [reason = ''] = verdict === 'inconclusive' ? sentence.split(': ') : [sentence];
   const words = reason
     .replace(/\([^()]*\)/g, '')
     .replace(/\b[a-z-]+\d+\b((,| and) [a-z-]+\d+\b)*/gi, 'NODE')
     .replace(/\d[\d.,]*( ?(ms|s|min|[kMG]?B)\b)?/g, 'N')
+    .replace(/N( N)+/g, 'N')
+    .replace(/ for N( in N periods)?/g, '')
     .replace(/s\b/g, '')
     .replace(/\s+/g, ' ');
   return [verdict, check, BY_MODE.includes(check) ? replication : '', words].join('/');

@@ -142,6 +142,15 @@ describe('symptoms', () => {
     );
   });
 
+  it('are equal whether or not a length is given, and for a busy machine whatever it may explain', () => {
+    expect(of('stale-writes', 'patroni1 wrote on timeline 1 for 2 min 20 s in 2 periods after patroni2.')).toBe(
+      of('stale-writes', 'patroni1 wrote on timeline 1 after patroni2.'),
+    );
+    const busy = (what: string) =>
+      symptomOf({ verdict: 'inconclusive', failed: [], replication: '', cause: `Busy: it may explain ${what}.` });
+    expect(busy('leader')).toBe(busy('observation'));
+  });
+
   it('differ by the reason, and for an outage by the replication mode', () => {
     expect(of('convergence', 'At the end x. patroni2 is stuck: its data is damaged.')).not.toBe(
       of('convergence', 'At the end x. patroni2 is stuck: the leader has removed the WAL.'),

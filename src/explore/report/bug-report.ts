@@ -21,7 +21,8 @@ interface Shown {
 const LOG_LINES = 60;
 const LINE_LENGTH = 220;
 /** Of Patroni, PostgreSQL or one of its tools, or the end of a traceback; not what a client that has left causes. */
-const MESSAGE = /^(?!.*(Traceback|processing of request|BrokenPipe|ConnectionReset))(\d{4}-|pg_|[\w.]+Error)/;
+const MESSAGE =
+  /^(?!.*(Traceback|STATEMENT:|processing of request|BrokenPipe|ConnectionReset))(\d{4}-|pg_|[\w.]+Error)/;
 
 /** A page with the questions of Patroni's form for bugs. It can be read without knowing this harness. */
 export async function renderBugReport({ result, directory, check, tally, text }: Shown): Promise<string> {
@@ -69,8 +70,8 @@ function eventsOf({ faults, steps = [], startedAt }: RunResult): string[][] {
       effectiveAtMs === null
         ? []
         : [
-            { ms: effectiveAtMs, node, what: `${fault} (${target})`, seen: proof },
-            ...(healedAtMs === null ? [] : [{ ms: healedAtMs, node, what: `end of ${fault}`, seen: '' }]),
+            { ms: effectiveAtMs, node, what: `fault: ${fault} (${target})`, seen: proof },
+            ...(healedAtMs === null ? [] : [{ ms: healedAtMs, node, what: `${fault} is healed`, seen: '' }]),
           ],
     ),
     ...steps.map(({ endedAtMs, beganAtMs, node = '', name, outcome }) => ({

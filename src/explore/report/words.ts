@@ -30,7 +30,7 @@ export function describeRuns({ runs }: Failure): string {
 }
 
 const ENDS = {
-  minimal: 'no step can go',
+  minimal: 'nothing smaller fails',
   'out-of-time': 'the time ran out: a longer --shrink-for may find less',
   'not-reproduced': 'it did not fail again, so it is not shrunk',
 };
