@@ -10,7 +10,7 @@ type Config = NonNullable<Parameters<HistoryBuilder['config']>[0]>['patroni'];
 type Hit = [node: string, step: object, healedMs?: number];
 
 /** patroni1 leads. The faults begin at 10 s and end at 90 s; writes are down from 10 s on. */
-function judged(hits: Hit[], downMs: number, patroni: Config = {}, knownHazards: 'pass' | 'fail' = 'pass') {
+function judged(hits: Hit[], downMs: number, patroni: Config = {}, knownHazards: 'pass' | 'fail' = 'pass', busyMs = 0) {
   const builder = history()
     .start()
     .config({ patroni })
@@ -19,6 +19,7 @@ function judged(hits: Hit[], downMs: number, patroni: Config = {}, knownHazards:
     .acks({ from: 1010, to: 10_000 })
     .fails({ from: 10_005, to: 10_000 + downMs, every: 100 })
     .acks({ from: 10_000 + downMs, to: 11_000 + downMs })
+    .machine({ from: 10_000, to: 10_000 + busyMs })
     .phase('drain', 11_000 + downMs);
   const steps = hits.map(([node, step, healed = 90_000], index) => {
     const own = { target: node, ...step } as { fault: string; target: string };
@@ -94,6 +95,11 @@ describe('writeOutage: promised', () => {
     expect(judged([['patroni1', FREEZE]], 20_000)).toMatchObject({ verdict: 'pass', hazard: 'postmaster-freeze' });
     expect(judged([['patroni2', FREEZE]], 20_000, SYNC)).toMatchObject({ verdict: 'pass', hazard: 'sick-standby' });
     expect(judged([['patroni1', FREEZE]], 20_000, {}, 'fail')).toMatchObject({ verdict: 'fail', hazard: undefined });
+  });
+
+  it('lets a busy machine excuse a missing failover only if it was busy for half of the wait', () => {
+    const verdicts = [16_000, 30_000].map((busyMs) => judged([['patroni1', KILL]], 45_000, {}, 'pass', busyMs).verdict);
+    expect(verdicts).toEqual(['fail', 'inconclusive']);
   });
 
   it('lets no hazard hide an outage that goes on after the heal', () => {

@@ -20,6 +20,8 @@ const STALL_MS = 5000;
 export interface Breach extends Interval {
   outage: Outage<Write>;
   limitMs: number;
+  /** The limit is that of a failover. */
+  isOfFailover?: true;
   /** The nodes that faults had hit since the cluster was last whole. */
   touched: string[];
   hazard?: HazardName;
@@ -62,7 +64,7 @@ function promiseOf(
   hits: readonly Injection[],
   configuration: Configuration,
   { facts }: Seen,
-): Pick<Breach, 'limitMs' | 'hazard'> {
+): Pick<Breach, 'limitMs' | 'isOfFailover' | 'hazard'> {
   const promises = promisesOf(configuration);
   const { patroni, nodes, dcsMembers = 0 } = configuration;
   const roleOf = ({ node }: Injection): string => facts.start?.nodes.find(({ name }) => name === node)?.role ?? '';
@@ -83,7 +85,7 @@ function promiseOf(
   if (needed.length === 0 && (ofDcs.length === 0 || promises.outlastsDcsElection)) return { limitMs: PAUSE_MS };
   if (needed.some(({ node }) => node === promises.leaderWithoutSuccessor?.name)) return { limitMs: Infinity };
   const sick = needed.find((hit) => (hit.healed?.t ?? Infinity) > part.fromMs && !isSeenByPatroni(hit, configuration));
-  if (!sick?.step) return { limitMs: failoverLimitMs(configuration) };
+  if (!sick?.step) return { limitMs: failoverLimitMs(configuration), isOfFailover: true };
   const hazard = hasLed(sick) ? (traitsOf(sick.step).hazards?.stall ?? 'sick-leader') : 'sick-standby';
   return { limitMs: STALL_MS, hazard };
 }

@@ -1,4 +1,4 @@
-import { worstBreach } from '../promised-outage.js';
+import { worstBreach, type Breach } from '../promised-outage.js';
 import { formatDuration, formatServiceOutage, type DurationRange } from '../../core/units.js';
 import type { Write } from '../../history/events.js';
 import type { Analysis } from '../analysis.js';
@@ -28,8 +28,13 @@ import { judgeDuration, type MeasuredDuration } from './durations.js';
 export const writeOutage: CheckDefinition = {
   name: 'write-outage',
   machineCanExplain: true,
-  during: ({ outage }) => [outage.worst],
-  endless: ({ outage }) => (outage.neverEnded ? outage.worst : null),
+  during: (analysis) => [breachOf(analysis)?.outage ?? analysis.outage.worst],
+  endless: (analysis) => {
+    if (analysis.outage.neverEnded) return analysis.outage.worst;
+    // A failover that has not come when the heal ends the wait might never have come.
+    const breach = breachOf(analysis);
+    return breach?.isOfFailover ? breach : null;
+  },
   needs: { acknowledgedWrites: true },
   hazard: (analysis) => (analysis.outage.neverEnded ? undefined : worstBreach(analysis)?.hazard),
   judge: (analysis) => {
@@ -66,6 +71,10 @@ function judgeLength(analysis: Analysis, expected: string, one: MeasuredDuration
   return finding.verdict === 'pass' ? judgeOthers(analysis, one, worst, finding) : finding;
 }
 
+function breachOf(analysis: Analysis): Breach | undefined {
+  return analysis.scenario.expect.writeOutage === 'promised' ? worstBreach(analysis) : undefined;
+}
+
 function judgePromised(analysis: Analysis, expected: string, worst: MeasuredDuration): Finding {
   const breach = worstBreach(analysis);
   if (!breach) return pass(expected, describeAll(analysis, worst), worst.evidence);
@@ -73,7 +82,7 @@ function judgePromised(analysis: Analysis, expected: string, worst: MeasuredDura
   const { text, evidence } = measuredOf(outage, outageBounds(analysis.facts, outage));
   const cause = touched.length === 0 ? 'no node was hit' : `only ${formatList(touched)} had been hit`;
   const down = `Writes were down for ${formatDuration(durationOf(outage))} although ${cause}`;
-  const promise = limitMs > (analysis.facts.config?.patroni.ttlMs ?? 0) ? 'a failover takes' : 'it should cost';
+  const promise = breach.isOfFailover ? 'a failover takes' : 'it should cost';
   return fail(expected, text, `${down}: ${promise} at most ${formatDuration(limitMs)}.`, evidence);
 }
 
