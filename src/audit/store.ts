@@ -1,11 +1,11 @@
-import { existsSync, mkdirSync, readFileSync, realpathSync, rmSync } from 'node:fs';
-import { basename, dirname, join } from 'node:path';
+import { existsSync, readFileSync, realpathSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
 import { stringify } from 'yaml';
 import { writeWhole } from '../campaign/store.js';
-import { EnvironmentError, messageOf, UsageError } from '../core/errors.js';
+import { UsageError } from '../core/errors.js';
 import type { RunResult } from '../judge/run-result.js';
 import { parseResult } from '../report/run-index/parse.js';
-import { directoryName, linkLatest, makeRunDirectory, type RunDirectory } from '../run/directory.js';
+import { createCommandDirectory, makeRunDirectory, type RunDirectory } from '../run/directory.js';
 import type { Stack } from './input.js';
 import { renderHtml } from './report/html.js';
 import { renderJUnit } from './report/junit.js';
@@ -23,16 +23,7 @@ export class AuditStore {
 
   /** Makes `OUT/audit/<UTC time>-<seed>/`. @throws EnvironmentError RUN_DIRECTORY */
   static async create(out: string, request: AuditRequest): Promise<AuditStore> {
-    const first = join(out, 'audit', directoryName(new Date(request.startedAt), request.seed));
-    let path = first;
-    for (let number = 2; existsSync(path); number += 1) path = `${first}-${number}`;
-    try {
-      mkdirSync(path, { recursive: true });
-      linkLatest(dirname(path), basename(path));
-    } catch (error) {
-      const hint = 'Choose a writable directory with --out DIR.';
-      throw new EnvironmentError(`cannot create ${path}: ${messageOf(error)}`, { code: 'RUN_DIRECTORY', hint });
-    }
+    const path = createCommandDirectory(join(out, 'audit'), request);
     await storeRequest(path, request);
     return new AuditStore(path);
   }

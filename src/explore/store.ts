@@ -1,10 +1,10 @@
-import { appendFileSync, existsSync, mkdirSync, readdirSync, readFileSync, realpathSync, rmSync } from 'node:fs';
-import { basename, dirname, join, resolve } from 'node:path';
+import { appendFileSync, mkdirSync, readdirSync, readFileSync, realpathSync, rmSync } from 'node:fs';
+import { dirname, join, resolve } from 'node:path';
 import { z } from 'zod';
 import { writeWhole } from '../campaign/store.js';
-import { EnvironmentError, messageOf, UsageError } from '../core/errors.js';
+import { messageOf, UsageError } from '../core/errors.js';
 import type { RunResult, Verdict } from '../judge/run-result.js';
-import { directoryName, linkLatest, makeRunDirectory, type RunDirectory } from '../run/directory.js';
+import { createCommandDirectory, makeRunDirectory, type RunDirectory } from '../run/directory.js';
 import { orRefuse } from '../run/write-file.js';
 import type { Cell } from './coverage.js';
 import type { GroundOptions } from './ground.js';
@@ -61,16 +61,7 @@ export class ExploreStore {
 
   /** Makes `OUT/explore/<UTC time>-<seed>/`. @throws EnvironmentError RUN_DIRECTORY */
   static async create(out: string, request: ExploreRequest): Promise<ExploreStore> {
-    const first = join(out, 'explore', directoryName(new Date(request.startedAt), request.seed));
-    let path = first;
-    for (let number = 2; existsSync(path); number += 1) path = `${first}-${number}`;
-    try {
-      mkdirSync(join(path, 'runs'), { recursive: true });
-      linkLatest(dirname(path), basename(path));
-    } catch (error) {
-      const hint = 'Choose a writable directory with --out DIR.';
-      throw new EnvironmentError(`cannot create ${path}: ${messageOf(error)}`, { code: 'RUN_DIRECTORY', hint });
-    }
+    const path = createCommandDirectory(join(out, 'explore'), request);
     return new ExploreStore(path, request, new Map()).save();
   }
 

@@ -1,5 +1,5 @@
-import { mkdirSync, renameSync, rmSync, symlinkSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { existsSync, mkdirSync, renameSync, rmSync, symlinkSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
 import { EnvironmentError, messageOf } from '../core/errors.js';
 
 export interface RunDirectory {
@@ -17,6 +17,27 @@ export function createRunDirectory(out: string, scenario: string, seed: number, 
   const parent = join(out, scenario);
   const name = directoryName(startedAt, seed);
   return { ...makeRunDirectory(join(parent, name)), markLatest: () => linkLatest(parent, name) };
+}
+
+/**
+ * Makes `PARENT/<UTC time>-<seed>/` for a command of many runs, and points `latest` to it.
+ * @throws EnvironmentError RUN_DIRECTORY
+ */
+export function createCommandDirectory(
+  parent: string,
+  { startedAt, seed }: { startedAt: string; seed: number },
+): string {
+  const first = join(parent, directoryName(new Date(startedAt), seed));
+  let path = first;
+  for (let number = 2; existsSync(path); number += 1) path = `${first}-${number}`;
+  try {
+    mkdirSync(path, { recursive: true });
+    linkLatest(parent, basename(path));
+  } catch (error) {
+    const hint = 'Choose a writable directory with --out DIR.';
+    throw new EnvironmentError(`cannot create ${path}: ${messageOf(error)}`, { code: 'RUN_DIRECTORY', hint });
+  }
+  return path;
 }
 
 /** Name of a run directory: `20260101T120000Z-42`. */
