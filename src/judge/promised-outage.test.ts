@@ -87,7 +87,7 @@ describe('writeOutage: promised', () => {
 
   it('says what was hit and what is promised', () => {
     expect(judged([['patroni2', KILL]], 4000).reason).toMatch(
-      /^Writes were down for 4\.0\d s although only patroni2 had been hit: it should cost at most 2\.00 s\.$/,
+      /^Writes were down for 4\.0\d s while only patroni2 had been hit: it should cost at most 2\.00 s\.$/,
     );
   });
 

@@ -80,8 +80,8 @@ function judgePromised(analysis: Analysis, expected: string, worst: MeasuredDura
   if (!breach) return pass(expected, describeAll(analysis, worst), worst.evidence);
   const { outage, touched, limitMs } = breach;
   const { text, evidence } = measuredOf(outage, outageBounds(analysis.facts, outage));
-  const cause = touched.length === 0 ? 'no node was hit' : `only ${formatList(touched)} had been hit`;
-  const down = `Writes were down for ${formatDuration(durationOf(outage))} although ${cause}`;
+  const cause = touched.length === 0 ? 'no node had been hit' : `only ${formatList(touched)} had been hit`;
+  const down = `Writes were down for ${formatDuration(durationOf(breach))} while ${cause}`;
   const promise = breach.isOfFailover ? 'a failover takes' : 'it should cost';
   return fail(expected, text, `${down}: ${promise} at most ${formatDuration(limitMs)}.`, evidence);
 }
