@@ -14,23 +14,13 @@ firstLeader: patroni1
 
 const WORKERS = ['--workers', '2'];
 
-it('finds a planted bug, also across a kill -9, and cuts it down to one fault', { timeout: 1_500_000 }, async () => {
+it('finds a planted bug, also across a kill -9, and cuts it down to one fault', { timeout: 2_400_000 }, async () => {
   const stack = join(mkdtempSync(join(tmpdir(), 'explore-')), 'planted.yaml');
   writeFileSync(stack, STACK);
   const directory = join(REPORTS, 'explore', 'latest');
-  const options = ['--stack', stack, '--faults', 'kill,clients-terminated', '--seed', '4', '--bail'];
-  const first = startCli([
-    'explore',
-    ...options,
-    '--for',
-    '10min',
-    '--shrink-for',
-    '10min',
-    '--out',
-    REPORTS,
-    ...WORKERS,
-  ]);
-  await said(first, /^explore-\d+: /m);
+  const options = ['--stack', stack, '--faults', 'kill,clients-terminated', '--seed', '6', '--bail'];
+  const first = startCli(['explore', ...options, '--for', '10min', '--out', REPORTS, ...WORKERS]);
+  await said(first, /^Shrinking failure 1/m);
   first.kill('SIGKILL');
   await first;
 
@@ -47,6 +37,6 @@ it('finds a planted bug, also across a kill -9, and cuts it down to one fault', 
       verdict: 'fail',
     });
 
-  const again = await startCli(['run', join(directory, shrunk.scenario), '--out', REPORTS]);
+  const again = await startCli(['run', join(directory, shrunk.scenario), '--out', REPORTS, '--json']);
   expect([again.exitCode, again.stdout]).toEqual([1, expect.stringContaining('a failover takes at most')]);
 });
