@@ -82,8 +82,8 @@ describe('shrinking', () => {
   it('takes a run that could not tell for no failure, and ends all the same', async () => {
     const run: Shrinking<Written>['run'] = (attempts) =>
       Promise.resolve(attempts.map(({ candidate }) => (summaryOf(candidate).length === 3 ? true : null)));
-    const { smallest } = await shrink(kills(3), oracle(new Map(), 1, 1, { run }).how);
-    expect(summaryOf(smallest)).toHaveLength(3);
+    const { smallest, end } = await shrink(kills(3), oracle(new Map(), 1, 1, { run }).how);
+    expect([summaryOf(smallest).length, end]).toEqual([3, 'undecided']);
   });
 
   it('ends with what it has when the time is up', async () => {

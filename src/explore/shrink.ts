@@ -23,8 +23,8 @@ export interface Shrunk<T> {
   smallest: T;
   /** The runs of the smallest. */
   tally: Tally;
-  /** `not-reproduced`: the scenario that was given did not fail again. */
-  end: 'minimal' | 'out-of-time' | 'not-reproduced';
+  /** `not-reproduced`: the scenario that was given did not fail again. `undecided`: a smaller one could not tell. */
+  end: 'minimal' | 'undecided' | 'out-of-time' | 'not-reproduced';
 }
 
 /** How often a scenario without the cause is taken to fail all the same. */
@@ -46,7 +46,7 @@ export async function shrink<T>(first: T, how: Shrinking<T>): Promise<Shrunk<T>>
     return ended(first, runs.countOf(first) < FIRST_RUNS.most ? 'out-of-time' : 'not-reproduced');
 
   const accepted = [first];
-  let [current, isMinimal] = [first, true];
+  let [current, isMinimal, isUndecided] = [first, true, false];
   for (const smallerThan of how.phases) {
     let candidates = await smallerThan(current);
     while (isMinimal) {
@@ -63,14 +63,17 @@ export async function shrink<T>(first: T, how: Shrinking<T>): Promise<Shrunk<T>>
         continue;
       }
       const open = candidates.filter((one) => verdictOf(one) === null);
-      if (open.length === 0) break;
+      if (open.length === 0) {
+        isUndecided ||= candidates.some((one) => decide(runs.tallyOf(one), rates, RISK) === null);
+        break;
+      }
       // One call is left for the rate.
       if (how.hasTimeFor(2)) await runs.add(open.sort((a, b) => runs.countOf(a) - runs.countOf(b)));
       else isMinimal = false;
     }
   }
   while (runs.countOf(current) < FINAL_RUNS && how.hasTimeFor(1)) await runs.add([current]);
-  return ended(current, isMinimal ? 'minimal' : 'out-of-time');
+  return ended(current, isMinimal ? (isUndecided ? 'undecided' : 'minimal') : 'out-of-time');
 }
 
 /** The outcomes of all runs, by candidate. */

@@ -31,6 +31,7 @@ export function describeRuns({ runs }: Failure): string {
 
 const ENDS = {
   minimal: 'nothing smaller fails',
+  undecided: 'the runs of a smaller one could not tell',
   'out-of-time': 'the time ran out: a longer --shrink-for may find less',
   'not-reproduced': 'it did not fail again, so it is not shrunk',
 };
