@@ -88,10 +88,11 @@ export function mapped(
   steps: readonly WrittenStep[],
   change: (part: WrittenStep) => WrittenStep | undefined,
 ): WrittenStep[] {
-  return steps.flatMap((step) => {
-    if (!('parallel' in step)) return change(step) ?? [];
-    const parts = faultsIn(step).flatMap((part) => change(part) ?? []);
-    return parts.length > 1 ? { parallel: parts } : parts;
+  return steps.flatMap((step): WrittenStep[] => {
+    const changed = (parts: WrittenStep[]): WrittenStep[] => parts.map(change).filter((part) => part !== undefined);
+    if (!('parallel' in step)) return changed([step]);
+    const parts = changed(faultsIn(step));
+    return parts.length > 1 ? [{ parallel: parts }] : parts;
   });
 }
 

@@ -16,7 +16,7 @@ export function renderScenario(
     name: `shrunk-${check}`,
     title: describeSteps(steps),
     description: `${formatTally(tally)} the check ${check}, with ${formatVersions(result.versions)}.`,
-    ...omitted(scenario, 'name', 'title', 'description', 'steps', 'expect'),
+    ...omitted<object>(scenario, 'name', 'title', 'description', 'steps', 'expect'),
     steps: tidied(steps),
     expect,
   });
