@@ -16,7 +16,9 @@ describe('a scenario in TypeScript', () => {
 
   it('is refused with what is wrong about its form', () => {
     const bad: ScenarioInput = { ...good, expect: { ...good.expect, writeOutage: 'short' } };
-    expect(() => defineScenario(bad)).toThrow(/scenario my-kill:\n.*expected predicted, none, any or a comparison/);
+    expect(() => defineScenario(bad)).toThrow(
+      /scenario my-kill:\n.*expected predicted, promised, none, any or a comparison/,
+    );
     expect(() => defineScenario(bad)).toThrow(UsageError);
   });
 });
