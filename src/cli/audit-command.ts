@@ -1,9 +1,15 @@
-import { InvalidArgumentError, Option, type Command } from 'commander';
-import { parseDuration } from '../core/units.js';
+import { Option, type Command } from 'commander';
 import type { AuditCommandOptions } from './audit.js';
 import { addDataOptions } from './data-options.js';
 import type { Act } from './list.js';
-import { addProjectOptions, addSourceOptions, addSpreadOptions, CLIENTS_OPTION, seedNumber } from './options.js';
+import {
+  addProjectOptions,
+  addSourceOptions,
+  addSpreadOptions,
+  CLIENTS_OPTION,
+  lengthOrZero,
+  seedNumber,
+} from './options.js';
 import { PATRONI_SOURCE_OPTION, SUITE_OPTION, VERSIONS_OPTION } from './package-options.js';
 
 const SOURCES = ['patroni', 'showConfig', 'envFile', 'haproxy', 'pgbouncer'];
@@ -14,11 +20,7 @@ const EXIT_CODES = `
 Exit codes: 0 no objective is missed · 1 one is missed · 2 a drill was inconclusive · 3 environment or harness error
             64 bad usage · 130 interrupted`;
 
-function objective(text: string): number {
-  const ms = text === '0' ? 0 : parseDuration(text);
-  if (ms === null) throw new InvalidArgumentError('Expected 0, or a length with its unit: 45s, 2min.');
-  return ms;
-}
+const objective = lengthOrZero('Expected 0, or a length with its unit: 45s, 2min.');
 
 export function addAuditCommand(cli: Command, act: Act): void {
   const audit = cli

@@ -1,8 +1,7 @@
-import { InvalidArgumentError, Option, type Command } from 'commander';
-import { parseDuration } from '../core/units.js';
+import { Option, type Command } from 'commander';
 import type { ExploreCommandOptions } from './explore.js';
 import type { Act } from './list.js';
-import { addSpreadOptions, replicationOption, seedNumber, STACK_OPTION } from './options.js';
+import { addSpreadOptions, lengthOrZero, replicationOption, seedNumber, STACK_OPTION } from './options.js';
 import { PATRONI_SOURCE_OPTION, SUITE_OPTION, VERSIONS_OPTION } from './package-options.js';
 
 /** What is drawn. A search keeps them, and a failed run has its own. */
@@ -22,11 +21,7 @@ const EXIT_CODES = `
 Exit codes: 0 no failure · 1 a failure · 2 most runs could not tell · 3 environment or harness error
             64 bad usage · 130 interrupted`;
 
-function length(text: string): number {
-  const ms = text === '0' ? 0 : parseDuration(text);
-  if (ms === null) throw new InvalidArgumentError('Expected a length with its unit: 30min, 2h.');
-  return ms;
-}
+const length = lengthOrZero('Expected a length with its unit: 30min, 2h.');
 
 export function addExploreCommand(cli: Command, act: Act): void {
   const explore = cli

@@ -1,4 +1,5 @@
 import { InvalidArgumentError, Option, type Command } from 'commander';
+import { parseDuration } from '../core/units.js';
 import { REPLICATION_MODES } from '../topology/replication-modes.js';
 import { PATRONI_SOURCE_OPTION, SUITE_OPTION, VERSIONS_OPTION } from './package-options.js';
 import { addDataOptions } from './data-options.js';
@@ -112,4 +113,13 @@ export function addChoices(command: Command): Command {
     .addOption(PATRONI_SOURCE_OPTION)
     .addOption(CLIENTS_OPTION)
     .option('--routes <names>', 'several routes to the leader at once: all, or a,b; a small load on each');
+}
+
+/** Returns the parser of an option that is 0 or a length of time, in ms. */
+export function lengthOrZero(refusal: string): (text: string) => number {
+  return (text) => {
+    const ms = text === '0' ? 0 : parseDuration(text);
+    if (ms === null) throw new InvalidArgumentError(refusal);
+    return ms;
+  };
 }
