@@ -1,4 +1,5 @@
 import { parse, stringify } from 'yaml';
+import { stepOfTarget } from '../faults/selectors.js';
 import { scenarioSchema, type Scenario, type ScenarioInput } from '../scenario/schema.js';
 
 /** A step as it stands in a file. */
@@ -40,6 +41,6 @@ export function faultsIn(step: WrittenStep): WrittenStep[] {
 
 /** The id in a value of the form `{ step: <id> }`, which a stored scenario writes as `step <id>`. */
 export function idReferredTo(value: unknown): string | undefined {
-  if (typeof value === 'string') return /^step (\S+)$/.exec(value)?.[1];
+  if (typeof value === 'string') return stepOfTarget(value) ?? undefined;
   return typeof value === 'object' && value !== null && 'step' in value ? String(value.step) : undefined;
 }
