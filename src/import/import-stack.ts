@@ -5,6 +5,7 @@ import type { HttpEndpoint } from '../core/http.js';
 import { POSTGRESQL_IN } from '../images/packages.js';
 import type { ScenarioInput } from '../scenario/schema.js';
 import type { Change } from '../topology/changes.js';
+import type { Legend } from '../topology/layout.js';
 import { loadTopology } from '../topology/topology.js';
 import { Members } from './members.js';
 import { readEnvFile, variablesOf, type EnvEntry } from './env-file.js';
@@ -37,6 +38,7 @@ export interface ImportedStack {
   /** "node1 (10.0.0.11) is patroni1", for each member. */
   members: string[];
   origins: Findings['origins'];
+  legend?: Legend;
   /** For each line of `stack.haproxy`, the number of the user's line. */
   haproxyLines: number[];
   /** The sources as they were read, with their secrets. `nodes` is by the twin's names. */

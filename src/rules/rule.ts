@@ -33,10 +33,14 @@ export interface Subject {
 /** Worst first. */
 export const HARMS = [
   'split-brain',
+  'no-cluster',
   'loss',
   'misroutes',
   'outage',
   'hang',
+  'unanswered',
+  'no-route',
+  'no-lead',
   'stuck',
   'failed-check',
   'failover',
@@ -45,6 +49,7 @@ export const HARMS = [
 export type HarmKind = (typeof HARMS)[number];
 
 export const DRILL_NAMES = [
+  'every-node-leads',
   'host-dies',
   'silent-cut',
   'postgresql-crashes',

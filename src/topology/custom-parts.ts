@@ -11,6 +11,7 @@ import { addOnsOf, addOnsShape, type AddOnValues } from './add-ons/registry.js';
 import { readCompose } from './compose-services.js';
 import { isProxy, withCustomHaproxy } from './custom-haproxy.js';
 import { withPgbouncer, withPgbouncerInFront } from './custom-pgbouncer.js';
+import { layoutSchema, type Layout } from './layout.js';
 import { copyAs, resized, type StackServices } from './resize.js';
 import type { Topology } from './topology.js';
 import { hasSites } from '../components/sites.js';
@@ -42,6 +43,7 @@ export const customPartsShape = {
     .enum(['beside', 'before-haproxy'])
     .optional()
     .describe('Where PgBouncer runs: beside each PostgreSQL (the default), or once, in front of HAProxy.'),
+  layout: layoutSchema.optional(),
   ...addOnsShape,
 };
 
@@ -51,6 +53,7 @@ export interface CustomParts extends AddOnValues {
   haproxy?: string | undefined;
   pgbouncer?: Record<string, string | number | boolean> | undefined;
   pgbouncerPlace?: 'beside' | 'before-haproxy' | undefined;
+  layout?: Layout | undefined;
 }
 
 /** Whether a stack differs from its topology in its nodes or proxies. */
