@@ -18,6 +18,14 @@ export interface StepStage extends Base {
   outcome?: string;
   /** What the scenario expected; only where the outcome differs. */
   missed?: string;
+  problem?: LeadProblem;
+}
+
+/** Why a `lead` step found no whole cluster: its node has not got the lead or the route, or a node does not follow. */
+export interface LeadProblem {
+  kind: 'no-lead' | 'no-route' | 'stuck';
+  node: string;
+  logLine?: string | undefined;
 }
 
 /** `load`: the stack is as before once the step is over. `change`: it may not be, whatever an undo claims. */

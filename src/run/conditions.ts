@@ -74,6 +74,9 @@ export function failedOver(view: ClusterView, before: string | null, sinceMs: nu
   return { done: false, saw: moved ? `${saw}, which has acknowledged no write yet` : saw };
 }
 
+/** The members that neither lead nor follow. */
+type Astray = { astray?: string[] };
+
 /**
  * Returns the check for a whole cluster:
  * - One leader. Every other member streams on its timeline and has received the WAL that the leader had written when
@@ -88,12 +91,12 @@ export function recovery(
   cluster: Cluster,
   running?: RunningLoad,
   stuckNode?: () => string | null,
-): () => Promise<Seen<string>> {
+): () => Promise<Seen<string> & Astray> {
   const proof = running && new WriteProof(running);
   let goal: { leader: string; timeline: number | undefined; bytes: number } | null = null;
 
   const hasReceived = ({ xlog }: PatroniStatus) => goal === null || (xlog?.received_location ?? Infinity) >= goal.bytes;
-  const look = async (): Promise<Seen<WholeCluster>> => {
+  const look = async (): Promise<Seen<WholeCluster> & Astray> => {
     const members = patroniNodes(cluster).filter(({ name }) => name !== stuckNode?.());
     const seen = await Promise.all(
       members.map(async (node) => ({ node, status: await patroniStatus(node).catch(() => null) })),
@@ -123,7 +126,8 @@ export function recovery(
       standbyLeaders === eachSite(cluster).length - 1 &&
       leaders.length === 1 &&
       following.length === members.length - 1;
-    if (!complete || !leader) return { done: false, saw: text.join(', ') };
+    const astray = seen.filter((one) => one !== leader && !following.includes(one)).map(({ node }) => node.name);
+    if (!complete || !leader) return { done: false, saw: text.join(', '), astray };
     const holder = running?.view.leader;
     if (holder !== undefined && holder !== leader.node.name)
       return { done: false, saw: `${text.join(', ')}, the leader key: ${holder ?? 'no node'}` };

@@ -39,6 +39,7 @@ async function runSteps(steps: Steps, context: StepContext): Promise<void> {
   let last = now(context);
   let changedMs = last.atMs;
   let wasAwaited = false;
+  const rest = { isSkipped: false };
   const runner: Omit<StepRunner, 'action'> = {
     inject: async (step) => {
       const before = now(context);
@@ -51,6 +52,7 @@ async function runSteps(steps: Steps, context: StepContext): Promise<void> {
       return context.actions.heal(what);
     },
     hold: (until) => hold(until, last, context),
+    skipRest: () => void (rest.isSkipped = true),
   };
   for await (const step of steps) {
     const kind = kindOf(step);
@@ -65,6 +67,7 @@ async function runSteps(steps: Steps, context: StepContext): Promise<void> {
       return context.actions.prepare(traits, place, changedMs);
     };
     await kind.run(step, { ...runner, action });
+    if (rest.isSkipped) return;
     wasAwaited = waitsForFailover(step) || (wasAwaited && !kind.traits(step).faults);
   }
 }

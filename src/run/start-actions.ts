@@ -2,15 +2,18 @@ import { join } from 'node:path';
 import { seededRandom } from '../core/random.js';
 import { Actions, type ActionContext } from '../steps/actions.js';
 import { startSurge } from '../workload/surge.js';
+import { withoutApplyDelay } from './apply-delay.js';
 import { awaitConfig } from './await-config.js';
+import { allowanceForData } from './data/database.js';
 import { logReader } from './observe/read-log.js';
 import type { LoadedStack } from './parts/part.js';
 import type { RunState } from './run-state.js';
 import { workloadOf } from './targets.js';
+import { tryLeader } from './try-leader.js';
 
 /** Gives the steps of a run their means. What they leave is ended and undone, however the run ends. */
 export function startActions(run: RunState, stack: LoadedStack): Actions {
-  const { clock, signal } = run;
+  const { clock, signal, view, recorder } = run;
   const { engine, scenario, seed } = run.options;
   const context: ActionContext = {
     docker: engine.docker,
@@ -28,6 +31,10 @@ export function startActions(run: RunState, stack: LoadedStack): Actions {
         clock.toWall(sinceMs) + stack.engineClock.offset - stack.engineClock.unc,
       ),
     awaitConfig: (members, patch, timeoutMs) => awaitConfig(run, stack, { members, patch, timeoutMs }),
+    tryLeader: (node, timeoutMs) =>
+      withoutApplyDelay(run.options.settings, stack.targets, () =>
+        tryLeader({ ...context, view, recorder }, node, timeoutMs + allowanceForData(recorder.events)),
+      ),
   };
   const actions = new Actions(context, stack.injector, stack.journal, run.record);
   run.cleanup.add('the faults', () => actions.heal('all'));

@@ -174,16 +174,16 @@ expect:
     ],
     [
       '{ heel: all }',
-      '3: expected a step with one of the keys fault, heal, wait, parallel, sql, exec, configure, surge or waitForLog, got heel: did you mean heal?',
+      '3: expected a step with one of the keys fault, heal, wait, parallel, sql, exec, configure, surge, waitForLog or lead, got heel: did you mean heal?',
     ],
     [
       '{ fault: stop, target: leader, grace: 5, heal: all }',
-      '3: expected a step with one of the keys fault, heal, wait, parallel, sql, exec, configure, surge or waitForLog, got fault and heal: each is a step ' +
+      '3: expected a step with one of the keys fault, heal, wait, parallel, sql, exec, configure, surge, waitForLog or lead, got fault and heal: each is a step ' +
         'of its own',
     ],
     [
       'heal',
-      '3: expected a step with one of the keys fault, heal, wait, parallel, sql, exec, configure, surge or waitForLog, got "heal"',
+      '3: expected a step with one of the keys fault, heal, wait, parallel, sql, exec, configure, surge, waitForLog or lead, got "heal"',
     ],
     [
       '{ fault: kill }',

@@ -7,7 +7,7 @@ import type { Journal } from '../faults/journal.js';
 import { undo, type UndoData, type UndoRecord } from '../faults/undo/registry.js';
 import { UndoFailed } from '../faults/undo/users-undo.js';
 import type { RecordEvent } from '../history/events.js';
-import type { StepStage } from '../history/step-stage.js';
+import type { LeadProblem, StepStage } from '../history/step-stage.js';
 import type { Surge, SurgeSize } from '../workload/surge.js';
 import { allOf, type ActionTraits } from './define-step.js';
 
@@ -20,6 +20,13 @@ export interface ActionContext extends Omit<RunContext, 'engineClock'> {
   readLog: (node: string, sinceMs: number) => () => Promise<string[]>;
   /** Waits until the members have applied a change, and says what needs a restart. @throws if they have not. */
   awaitConfig: (members: readonly StackNode[], patch: ConfigPatch, timeoutMs: number) => Promise<string>;
+  /** Hands the lead to a node unless it has it, and waits for a whole cluster. */
+  tryLeader: (node: StackNode, timeoutMs: number) => Promise<LeadOutcome>;
+}
+
+export interface LeadOutcome {
+  outcome: string;
+  problem?: LeadProblem;
 }
 
 /** What one step may use. */
@@ -38,7 +45,7 @@ export interface Action extends ActionContext {
 /** A step that has begun. */
 export interface Act {
   /** Records its outcome. `missed`: what was expected instead. */
-  end: (outcome: string, missed?: string) => void;
+  end: (outcome: string, missed?: string, problem?: LeadProblem) => void;
   stopAtHeal: (stop: () => Promise<void>) => void;
   /** On disk when this returns. `settle` waits until the undo has had its effect. */
   undoAtHeal: (node: StackNode, data: UndoData, settle?: () => Promise<unknown>) => void;
@@ -112,13 +119,13 @@ export class Actions {
     const line = label.trim().replaceAll(/\s+/g, ' ');
     const short = line.length > LABEL_LENGTH ? `${line.slice(0, LABEL_LENGTH - 1)}…` : line;
     const known = { ...step, action: (this.count += 1), label: short, effect, unc: 0, src: `step:${step.name}` };
-    const record = (stage: StepStage['stage'], outcome?: string, missed?: string): void => {
+    const record = (stage: StepStage['stage'], outcome?: string, missed?: string, problem?: LeadProblem): void => {
       const said = { ...(outcome === undefined ? {} : { outcome }), ...(missed === undefined ? {} : { missed }) };
-      this.record({ kind: 'step', t: this.context.clock.now(), ...known, stage, ...said });
+      this.record({ kind: 'step', t: this.context.clock.now(), ...known, stage, ...said, ...(problem && { problem }) });
     };
     record('began');
     return {
-      end: (outcome, missed) => record('ended', outcome, missed),
+      end: (outcome, missed, problem) => record('ended', outcome, missed, problem),
       stopAtHeal: (end) => void this.stops.add({ id, end }),
       undoAtHeal: (node, data, settle) => {
         const entry = this.open(node, data);

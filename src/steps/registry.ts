@@ -4,6 +4,7 @@ import { configure } from './kinds/configure.js';
 import { exec } from './kinds/exec.js';
 import { fault } from './kinds/fault.js';
 import { heal } from './kinds/heal.js';
+import { lead } from './kinds/lead.js';
 import { parallel } from './kinds/parallel.js';
 import { sql } from './kinds/sql.js';
 import { surge } from './kinds/surge.js';
@@ -11,7 +12,7 @@ import { waitForLog } from './kinds/wait-for-log.js';
 import { wait } from './kinds/wait.js';
 
 /** The only list of the kinds of steps. */
-export const STEP_KINDS = [fault, heal, wait, parallel, sql, exec, configure, surge, waitForLog] as const;
+export const STEP_KINDS = [fault, heal, wait, parallel, sql, exec, configure, surge, waitForLog, lead] as const;
 
 export const stepSchema = z.union(STEP_KINDS.map(({ schema }) => schema));
 
