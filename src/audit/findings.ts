@@ -114,6 +114,6 @@ function withoutCause(harms: readonly Observation[], { drills }: Plan, endings: 
     const noRemedy = noRemedyOf(harm);
     const usual = harm.kind === 'hang' && hasClients ? OF_DRIVER : NO_RULE;
     const advice = noRemedy === undefined ? usual : `${noRemedy} To accept it: \`--drills '!${harm.drill}'\`.`;
-    return { harm, others, advice, isUnreachable: noRemedy !== undefined };
+    return { harm, others, advice, isUnreachable: noRemedy !== undefined, ...(noRemedy && { standsApart: true }) };
   });
 }

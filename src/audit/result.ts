@@ -20,6 +20,8 @@ export type FixStatus = 'proven' | 'helps' | 'within-spread' | 'no-help' | 'not-
 export interface TriedFix {
   /** One for each setting. */
   changes: string[];
+  /** What has to be true before the change is made. */
+  preconditions?: readonly string[] | undefined;
   cost: string;
   status: FixStatus;
   /** The same drill with the fix. */
@@ -46,6 +48,8 @@ export interface Finding {
   advice?: string | undefined;
   /** No setting meets the objective that it misses. */
   isUnreachable: boolean;
+  /** No configuration survives its drill, so it decides nothing. */
+  standsApart?: true;
 }
 
 export interface ObjectiveOutcome {
@@ -53,6 +57,8 @@ export interface ObjectiveOutcome {
   /** "45 s"; null: the user set none, and what the configuration promises holds. */
   limit: string | null;
   state: 'met' | 'missed' | 'unknown';
+  /** Why it is undecided, or missed without a measure. */
+  reason?: string | undefined;
   /** The worst that a drill measured. */
   worst: Observation | null;
 }

@@ -53,6 +53,7 @@ export function rowsOf({ cause, others, advice }: Finding): [label: string, text
   const rows: [string, string | false | undefined][] = [
     ['Cause', cause && describeCause(cause)],
     [isOffered ? 'Fix' : 'Tried', fix && `${fix.changes.join(', ')} – ${describeStatus(fix)}`],
+    ['Needs', fix?.preconditions?.join(' ')],
     ['Cost', fix?.cost],
     ['Advice', advice],
     ['Also in', also.length > 0 && also.join(', ')],
@@ -62,7 +63,9 @@ export function rowsOf({ cause, others, advice }: Finding): [label: string, text
 
 export function describeWarning(warning: Remark): string {
   const { fix } = warning;
-  return `${describeCause(warning)}${fix ? ` Change: ${fix.changes.join(', ')} (${describeStatus(fix)}).` : ''}`;
+  if (!fix) return describeCause(warning);
+  const needs = fix.preconditions?.length ? ` Needs: ${fix.preconditions.join(' ')}` : '';
+  return `${describeCause(warning)} Change: ${fix.changes.join(', ')} (${describeStatus(fix)}).${needs} Cost: ${fix.cost}`;
 }
 
 const KIND: Readonly<Record<Measure['kind'], string>> = {
