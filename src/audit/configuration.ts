@@ -1,6 +1,7 @@
 import { findDcs, recordedDcs } from '../components/dcs-models.js';
 import { readDynamicConfig } from '../components/patroni/dynamic-config.js';
 import { dynamicConfig } from '../components/patroni/dynamic-settings.js';
+import { withValue } from '../components/patroni/node-config.js';
 import { readTags } from '../components/patroni/tags.js';
 import { PATRONI_IN } from '../components/patroni/versions.js';
 import { haproxyTimeMs } from '../components/settings-table.js';
@@ -9,11 +10,31 @@ import type { EffectiveConfig } from '../history/events.js';
 import { writtenIn } from '../judge/configuration.js';
 import { predict } from '../judge/predictions.js';
 import type { Configuration } from '../judge/promises.js';
+import { asStored } from '../rules/cluster-state.js';
+import type { Edit } from '../rules/edit.js';
+import { applyRules } from '../rules/registry.js';
+import type { Objectives, Warning } from '../rules/rule.js';
 import { dcsInForce, programsInForce } from '../run/effective.js';
 import { patroniInForce } from '../run/in-force.js';
 import { resolveStack, type ResolvedStack } from '../topology/resolve-stack.js';
 import { LOAD } from './drills.js';
+import { withEdits } from './edit-stack.js';
 import { labelOf, type Input, type Stack } from './input.js';
+
+/** What the rules say of the user's configuration, or of that with some edits. @throws as withEdits */
+export async function warningsOf(
+  input: Input,
+  objectives: Objectives,
+  edits: readonly Edit[] = [],
+): Promise<Warning[]> {
+  const stack = edits.length === 0 ? input.stack : await withEdits(input.stack, edits);
+  const dynamic = edits.reduce(
+    (before, edit) => (edit.of === 'dynamic' ? withValue(before, edit.path, edit.value) : before),
+    input.imported?.read.dynamic.values ?? {},
+  );
+  const configuration = await configurationOf({ ...input, stack });
+  return applyRules({ configuration, objectives, stored: input.imported && asStored(dynamic) });
+}
 
 /** What the rules and the promises go by. Of a compose project, only the settings of the table are known. */
 export async function configurationOf(input: Input): Promise<Configuration> {

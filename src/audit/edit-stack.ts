@@ -17,6 +17,7 @@ export async function withEdits(stack: Stack, edits: readonly Edit[]): Promise<S
 
 /** The paths at which a stack file may have a setting. A parsed stack has it at the first. */
 export function pathsInStack(setting: Setting): string[][] {
+  if (setting.of === 'layout') return [['layout', ...setting.path.split('.')]];
   if (setting.of === 'dcs-members') return [['dcsNodes']];
   if (setting.of === 'proxy') return [['settings', tableNameOf(setting)]];
   const [key = '', ...below] = setting.path;
@@ -27,6 +28,15 @@ export function pathsInStack(setting: Setting): string[][] {
 }
 
 function withEdit(stack: Mapping, edit: Edit): Mapping {
+  if (edit.of === 'hand') return stack;
+  if (edit.of === 'hba')
+    return edit.nodes.reduce((before, node) => {
+      const rules = (stack as Stack).layout?.nodes[node]?.postgres?.hba ?? [];
+      return withValue(before, ['layout', 'nodes', node, 'postgres', 'hba'], [edit.rule, ...rules]);
+    }, stack);
+  if (edit.of === 'node' && edit.node !== undefined && edit.inLayout)
+    return withValue(stack, ['layout', 'nodes', edit.node, ...edit.inLayout.path], edit.inLayout.value);
+  if (edit.of === 'dynamic' && edit.path[0] === 'pause') return withValue(stack, ['layout', 'paused'], undefined);
   const [path = []] = pathsInStack(edit);
   // The table describes the servers of the port for writes.
   const isInTable = edit.of !== 'proxy' || edit.port === 'write' || edit.option === 'check';

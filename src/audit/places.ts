@@ -14,7 +14,9 @@ export interface FileLine {
 }
 
 /** Where the user has a setting, or the nearest line that could have it: "patroni.yml:12". */
-export function placeOf(input: Input, setting: Setting): string | null {
+export function placeOf(input: Input, setting: Setting | Edit): string | null {
+  if (setting.of === 'hand') return null;
+  if (setting.of === 'hba') return placeOf(input, { of: 'layout', path: `nodes.${setting.nodes[0]}.postgres.hba.0` });
   const found = input.imported ? inSources(input, input.imported, setting) : inStackFile(input, setting);
   return found ? `${shownPath(found.path)}:${found.line}` : null;
 }
@@ -32,7 +34,7 @@ export function overriding(nodes: Iterable<Section>, path: readonly string[]): S
 
 function inSources(
   { stack, haproxyPath }: Input,
-  { read: { dynamic, nodes }, haproxyLines }: ImportedStack,
+  { read: { dynamic, nodes }, haproxyLines, legend }: ImportedStack,
   setting: Setting,
 ): FileLine | undefined {
   const [first] = nodes.values();
@@ -43,6 +45,12 @@ function inSources(
       return lineIn(setting.node === undefined ? first : nodes.get(setting.node), setting.path);
     case 'dcs-members':
       return lineIn(first, [DCS_SECTIONS.find((name) => first?.keys.includes(name)) ?? '', 'hosts']);
+    case 'layout': {
+      const line = haproxyLines[Number(setting.path.split('haproxy:')[1]) - 1];
+      return haproxyPath === undefined || line === undefined
+        ? legend?.places[setting.path]
+        : { path: haproxyPath, line };
+    }
     case 'proxy': {
       const file = parseProxy(stack.haproxy ?? '');
       const line = file && haproxyLines[lineOfSetting(file, setting) - 1];
@@ -68,8 +76,10 @@ export function describeEdit(input: Input, edit: Edit): string {
       return `\`${edit.path.join('.')}: ${edit.value}\``;
     case 'node':
       return `\`${edit.path.join('.')}: ${edit.value}\` on ${edit.node === undefined ? 'every node' : labelOf(input, edit.node)}`;
-    case 'dcs-members':
-      return `${edit.value} members in the DCS`;
+    case 'hba':
+      return `\`${edit.value}\` at the top of pg_hba`;
+    case 'hand':
+      return edit.value;
     case 'proxy':
       return `\`${edit.option === 'check' ? 'option httpchk' : `default-server ${edit.option}`} ${edit.value}\` on HAProxy's port for ${edit.port}s`;
   }

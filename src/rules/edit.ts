@@ -1,4 +1,5 @@
 import type { ProxySetting } from '../components/haproxy/edit-file.js';
+import type { HbaRule } from '../topology/layout.js';
 
 /** A place in a cluster's configuration. */
 export type Setting =
@@ -6,10 +7,32 @@ export type Setting =
   /** In the own file of one node, or of every node. */
   | { of: 'node'; path: readonly string[]; node?: string }
   | ({ of: 'proxy' } & ProxySetting)
-  | { of: 'dcs-members' };
+  | { of: 'dcs-members' }
+  /** A path of the legend, or `haproxy:<line of stack.haproxy>`. */
+  | { of: 'layout'; path: string };
 
 export type Value = string | number | boolean;
-export type Edit = Setting & { value: Value };
+
+/** A change to the configuration. `value` has the user's own hosts and accounts. */
+export type Edit =
+  | { of: 'dynamic'; path: readonly string[]; value: Value }
+  /** `inLayout`: the same change to the node's layout, with stand-ins. A list is added to the one that is there. */
+  | {
+      of: 'node';
+      path: readonly string[];
+      node?: string;
+      value: Value | readonly string[];
+      inLayout?: { path: readonly string[]; value: unknown };
+    }
+  /** A new first line of pg_hba. */
+  | { of: 'hba'; nodes: readonly string[]; rule: HbaRule; value: string }
+  | ({ of: 'proxy'; value: string } & ProxySetting)
+  /** What a person has to do, as an imperative. */
+  | { of: 'hand'; value: string };
+
+export function byHand(value: string): Edit {
+  return { of: 'hand', value };
+}
 
 /** Sets a key of the dynamic configuration: `postgresql.use_pg_rewind`. */
 export function setDynamic(key: string, value: Value): Edit {

@@ -77,6 +77,8 @@ export interface Symptom {
 
 export interface Fix {
   edits: readonly Edit[];
+  /** What has to be true before the change, a sentence each. */
+  preconditions: readonly [string, ...string[]];
   /** What the change costs, in sentences. */
   cost: string;
 }
@@ -84,6 +86,7 @@ export interface Fix {
 export interface Warning {
   /** What it is about: the same at every look, while the numbers in its text change. */
   about: string;
+  /** What is wrong. It gives no advice: that is a `fix`, which has its precondition and cost. */
   text: string;
   /** The source does not tell. It counts only if a drill shows its harm. */
   isGuess?: boolean;
@@ -92,7 +95,7 @@ export interface Warning {
   symptoms?: readonly Symptom[];
   fix?: Fix | undefined;
   /** An objective that the settings alone rule out. */
-  rulesOut?: 'rto' | 'rpo' | undefined;
+  rulesOut?: 'rto' | 'rpo' | 'one-primary' | undefined;
   /** No setting reaches that objective. */
   isUnreachable?: boolean;
 }

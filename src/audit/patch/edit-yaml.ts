@@ -3,7 +3,7 @@ import { stringify } from 'yaml';
 import { valueAt, withValue } from '../../components/patroni/node-config.js';
 import type { Mapping } from '../../components/patroni/values.js';
 import { UsageError } from '../../core/errors.js';
-import type { Value } from '../../rules/edit.js';
+import type { Edit } from '../../rules/edit.js';
 
 /** Reads a text as Patroni does. @throws UsageError */
 export type Parse = (text: string) => { values: Mapping; at: (path: readonly string[]) => { line: number } };
@@ -18,7 +18,7 @@ const isContent = (line: string): boolean => !/^\s*(#|$)/.test(line);
 export function withYamlValue(
   lines: readonly string[],
   path: readonly string[],
-  value: Value,
+  value: Edit['value'],
   parse: Parse,
 ): string[] | undefined {
   try {

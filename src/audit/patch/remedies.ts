@@ -79,7 +79,8 @@ function addToPatch(files: PatchedFiles, { imported, haproxyPath }: Input, edit:
     }
     case 'proxy':
       return haproxyPath !== undefined && files.edit(haproxyPath, (lines) => editedProxy(lines, edit, env));
-    case 'dcs-members':
+    case 'hba':
+    case 'hand':
       return false;
   }
 }

@@ -21,6 +21,7 @@ export const asynchronous: Rule = ({ configuration: { patroni, commitsWait }, pr
       rulesOut: rpoMs === 0 ? 'rpo' : undefined,
       fix: {
         edits,
+        preconditions: ['A replica streams without lag, and is near enough for every commit to wait for it.'],
         cost: 'Each commit waits for a standby. When that one fails, commits hang until Patroni has named another.',
       },
     },

@@ -1,13 +1,14 @@
 import { isSince } from '../../components/patroni/versions.js';
 import { setDynamic } from '../edit.js';
-import type { Rule } from '../rule.js';
+import type { Fix, Rule } from '../rule.js';
 
 export const noFailsafe: Rule = ({ configuration: { version }, promises }) => {
   if (promises.writesWithoutDcs) return [];
   const isKnown = isSince(version, '3.0');
-  const fix = {
+  const fix: Fix = {
     edits: [setDynamic('failsafe_mode', true)],
-    cost: "Every node has to reach the others' REST API. A switchover just after an outage of the DCS takes up to ttl.",
+    preconditions: ["Every node runs Patroni 3.0 or later, and reaches the others' REST API."],
+    cost: 'A switchover just after an outage of the DCS takes up to ttl.',
   };
   return [
     {

@@ -21,6 +21,7 @@ export const noLagLimit: Rule = ({ configuration: { proxy }, promises }) => {
           setProxy('read', 'check', `${method} ${path}?${[...query, `lag=${LAG_LIMIT_MB}MB`].join('&')}`),
           ...(proxy.onMarkedDown === '' ? [setProxy('read', 'on-marked-down', 'shutdown-sessions')] : []),
         ],
+        preconditions: ['The replicas usually lag by less than the limit.'],
         cost: `A burst of more than ${LAG_LIMIT_MB} MB of WAL can take all replicas out at once. Choose a limit above your usual lag.`,
       },
     },

@@ -1,5 +1,5 @@
 import { setDynamic } from '../edit.js';
-import type { Rule, Subject } from '../rule.js';
+import type { Fix, Rule, Subject } from '../rule.js';
 
 const HARM = 'an old leader that crashed may not stream again before `patronictl reinit`, a new copy of all data';
 
@@ -7,11 +7,16 @@ export const noRewind: Rule = (subject) => {
   const { configuration, promises } = subject;
   if (promises.rejoins) return [];
   const hints = setDynamic('postgresql.parameters.wal_log_hints', 'on');
-  const fix =
+  const fix: Fix =
     configuration.rewind === 'no-hints'
-      ? { edits: [hints], cost: 'PostgreSQL writes more WAL, and needs a restart.' }
+      ? {
+          edits: [hints],
+          preconditions: ['You can restart PostgreSQL.'],
+          cost: 'PostgreSQL writes more WAL, and needs a restart.',
+        }
       : {
           edits: [setDynamic('postgresql.use_pg_rewind', true)],
+          preconditions: ['The rewind user can log in.'],
           cost:
             'pg_rewind discards the writes that only the old leader has, so you cannot rescue them by hand. ' +
             'It needs wal_log_hints or data checksums.',

@@ -16,6 +16,7 @@ export const noShutdownSessions: Rule = ({ promises: { sessionHangMs = 0 } }) =>
       ],
       fix: {
         edits: [setProxy('write', 'on-marked-down', 'shutdown-sessions')],
+        preconditions: ['Your clients connect again when a session ends.'],
         cost: 'Whenever the health check fails, also while Patroni restarts, HAProxy ends all sessions of that node.',
       },
     },

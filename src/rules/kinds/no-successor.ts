@@ -2,7 +2,7 @@ import type { Configuration, ConfiguredNode } from '../../judge/promises.js';
 import { leaderOf, type ClusterState } from '../cluster-state.js';
 import { setTag, type Edit } from '../edit.js';
 import { candidatesOf } from '../eligibility.js';
-import { FAILOVER_DRILLS, type Rule, type Warning } from '../rule.js';
+import { FAILOVER_DRILLS, type Fix, type Rule, type Warning } from '../rule.js';
 
 const about = 'no-successor';
 
@@ -37,7 +37,7 @@ function remedyFor(
     ...(mustSync ? [setTag(name, 'nosync', false)] : []),
   ];
   const costs = [tags.nofailover && `${label} may become the leader.`, mustSync && `Commits wait for ${label}.`];
-  const fix = { edits, cost: costs.filter(Boolean).join(' ') };
+  const fix: Fix = { edits, preconditions: ['The node is fit to lead.'], cost: costs.filter(Boolean).join(' ') };
   const standby = replicas.find((node) => patroni.synchronousMode && !node.tags.nosync);
   if (standby) {
     const why = `its synchronous standby ${standby.label} has nofailover, and only that one may be promoted`;

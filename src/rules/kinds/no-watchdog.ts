@@ -17,6 +17,7 @@ export const noWatchdog: Rule = ({ configuration: { hasWatchdog }, promises }) =
       ],
       fix: {
         edits: [{ of: 'node', path: ['watchdog', 'mode'], value: 'required' }],
+        preconditions: ['Each host has a watchdog device that Patroni may write to.'],
         cost:
           'A host whose Patroni hangs is reset. First give each host a device that Patroni may write to ' +
           '(modprobe softdog): a node without one can no longer lead.',

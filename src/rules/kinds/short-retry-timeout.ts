@@ -15,6 +15,7 @@ export const shortRetryTimeout: Rule = ({ configuration: { patroni } }) => {
       symptoms: [{ harm: 'failover', drills: ['short-dcs-stall', 'short-cut', 'dcs-member-lost'] }],
       fix: {
         edits: [setDynamic('retry_timeout', ENOUGH_S), ...(isTtlShort ? [setDynamic('ttl', ttl)] : [])],
+        preconditions: ['Every node reaches the DCS.'],
         cost: isTtlShort
           ? `A failover takes ${ttl - ttlMs / 1000} s longer.`
           : 'A leader that is cut off takes writes for longer before it gives up.',

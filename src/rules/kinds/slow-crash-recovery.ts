@@ -15,6 +15,7 @@ export const slowCrashRecovery: Rule = ({ configuration: { patroni }, promises, 
       symptoms: [{ harm: 'outage', drills: ['postgresql-crashes'] }],
       fix: {
         edits: [setDynamic('primary_start_timeout', 0)],
+        preconditions: ['A replica that may lead streams without lag.'],
         cost: `Every crash of PostgreSQL becomes a failover.${loss}`,
       },
     },

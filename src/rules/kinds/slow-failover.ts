@@ -47,5 +47,7 @@ function quicker({ patroni, proxy }: Configuration, excessMs: number): Fix | und
     ofProxy.length > 0 && 'HAProxy asks Patroni more often, and drops a slow node sooner.',
   ];
   const edits = [...ofPatroni, ...ofProxy];
-  return edits.length === 0 ? undefined : { edits, cost: costs.filter(Boolean).join(' ') };
+  return edits.length === 0
+    ? undefined
+    : { edits, preconditions: ['The DCS answers promptly.'], cost: costs.filter(Boolean).join(' ') };
 }

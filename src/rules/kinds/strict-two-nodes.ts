@@ -11,6 +11,7 @@ export const strictTwoNodes: Rule = ({ promises }) => {
       rulesOut: 'rto',
       fix: {
         edits: [setDynamic('synchronous_mode_strict', false)],
+        preconditions: ['Taking writes matters more to you than a second copy of each.'],
         cost:
           'While one node is away, new commits are on one disk only, and there is no failover. ' +
           'A third node would let you keep strict mode.',

@@ -15,6 +15,7 @@ export const writesToReplicas: Rule = ({ live, configuration: { proxy }, promise
       rulesOut: 'rto',
       fix: {
         edits: [setProxy('write', 'check', `${method} /primary`)],
+        preconditions: ['The leader can carry the reads that come through this port.'],
         cost: 'Reads that came through this port all go to the leader.',
       },
     },

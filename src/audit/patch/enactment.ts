@@ -1,0 +1,60 @@
+import { valueAt } from '../../components/patroni/node-config.js';
+import { scalarText } from '../../components/patroni/values.js';
+import { withNamesOf } from '../../components/patroni/versions.js';
+import type { Configuration } from '../../judge/promises.js';
+import type { Edit } from '../../rules/edit.js';
+import { pathsInStack } from '../edit-stack.js';
+import type { Input } from '../input.js';
+
+/** Where an edit is made in a running cluster, and what puts it in force. */
+export interface Enactment {
+  where: 'dynamic' | 'node-file' | 'haproxy' | 'by-hand';
+  /** What follows `patronictl edit-config -s`, and the same for the way back: `ttl=20`, `ttl=null`. */
+  set?: { to: string; back: string };
+  /** The nodes whose own file changes. For a dynamic setting: those that override it. */
+  nodes: string[];
+  /** `restart-patroni` is done in a paused cluster. `restart-postgresql` follows a reload of `nodes`. */
+  by: 'nothing' | 'reload-patroni' | 'restart-patroni' | 'restart-postgresql' | 'reload-haproxy' | 'resume';
+}
+
+/** Of the settings that rules change, those that PostgreSQL reads only when it starts. */
+const AT_START = /^postgresql\.(listen|parameters\.(wal_log_hints|max_wal_senders|max_replication_slots))$/;
+
+/** `input` and `configuration` are those before the edit. */
+export function enactmentOf(input: Input, configuration: Configuration, edit: Edit): Enactment {
+  const all = configuration.nodes.map(({ name }) => name);
+  switch (edit.of) {
+    case 'dynamic': {
+      const [key = '', ...below] = edit.path;
+      if (key === 'pause') return { where: 'dynamic', nodes: [], by: 'resume' };
+      const path = pathIn(configuration.version, edit.path);
+      const name = path.join('.');
+      const old = input.imported
+        ? valueAt(input.imported.read.dynamic.values, path)
+        : valueAt(input.stack, pathsInStack(edit)[0] ?? []);
+      const nodes = all.filter(
+        (node) => key === 'postgresql' && valueAt(input.stack.local, [node, ...below]) !== undefined,
+      );
+      const set = { to: `${name}=${edit.value}`, back: `${name}=${scalarText(old) || 'null'}` };
+      const usual = nodes.length > 0 ? 'reload-patroni' : 'nothing';
+      return { where: 'dynamic', set, nodes, by: AT_START.test(name) ? 'restart-postgresql' : usual };
+    }
+    case 'node': {
+      // A reload keeps the null watchdog of a Patroni that once found no device (watchdog/base.py).
+      const usual = edit.path[0] === 'watchdog' ? 'restart-patroni' : 'reload-patroni';
+      const by = AT_START.test(edit.path.join('.')) ? 'restart-postgresql' : usual;
+      return { where: 'node-file', nodes: edit.node === undefined ? all : [edit.node], by };
+    }
+    case 'hba':
+      return { where: 'node-file', nodes: [...edit.nodes], by: 'reload-patroni' };
+    case 'proxy':
+      return { where: 'haproxy', nodes: [], by: 'reload-haproxy' };
+    case 'hand':
+      return { where: 'by-hand', nodes: [], by: 'nothing' };
+  }
+}
+
+/** A path of the dynamic configuration, with the name that this version of Patroni reads. */
+export function pathIn(version: string, [key = '', ...below]: readonly string[]): string[] {
+  return [...Object.keys(withNamesOf(version, { [key]: null })), ...below];
+}
