@@ -6,7 +6,7 @@ import { scenarioFrom } from '../scenario/load.js';
 import type { ScenarioInput } from '../scenario/schema.js';
 import { pinSource } from '../scenario/to-run.js';
 import { resolveStack } from '../topology/resolve-stack.js';
-import { LOAD, type Drill } from './drills.js';
+import { holdMs, LOAD, type Drill } from './drills.js';
 import type { Stack } from './input.js';
 
 /** What a drill is judged by. */
@@ -37,7 +37,11 @@ export async function prepareDrill(
 ): Promise<Runnable> {
   const { name, title, steps, loopShare } = drill;
   const { failoverMs = 0, patroni } = standard.configuration;
-  const firstLeader = standard.promises.leaderWithoutSuccessor?.name ?? stack.firstLeader;
+  const firstLeader = firstLeaderOf(drill, stack, standard);
+  const waitMs = Math.max(
+    failoverMs + patroni.loopWaitMs + 10_000,
+    holdMs(standard.configuration, standard.objectives),
+  );
   const { clients } = additions;
   const input: ScenarioInput = {
     name,
@@ -46,7 +50,9 @@ export async function prepareDrill(
     stack: { ...(firstLeader !== undefined && { firstLeader }), ...(stack.routes && { routes: stack.routes }) },
     // Most drivers wait for an answer without a limit.
     load: name === 'silent-cut' ? { ...LOAD, statementTimeout: '10min' } : LOAD,
-    failoverTimeout: `${Math.ceil((failoverMs + patroni.loopWaitMs) / 1000) + 10}s`,
+    failoverTimeout: `${Math.ceil(waitMs / 1000)}s`,
+    // Its last step has waited for a whole cluster.
+    ...(drill.kind === 'turns' && { recoveryTimeout: '15s' }),
     steps,
     expect: expectationsOf(drill, standard),
   };
@@ -56,11 +62,26 @@ export async function prepareDrill(
   return { scenario, loopShare, ...(await resolveStack(scenario.stack)) };
 }
 
+/** The node whose failure does most harm. Undefined where they are all alike. */
+function firstLeaderOf({ name, kind }: Drill, stack: Stack, { configuration, promises }: Standard): string | undefined {
+  const candidates = configuration.nodes.filter(({ tags }) => !tags.nofailover).map((node) => node.name);
+  if (kind === 'turns') return candidates[0];
+  const { nodes = {}, sharedHosts = [] } = stack.layout ?? {};
+  const weakness = (node: string): number =>
+    name === 'patroni-frozen'
+      ? ['required', 'automatic', 'off'].indexOf(nodes[node]?.watchdog?.mode ?? 'automatic')
+      : (sharedHosts.find((programs) => programs.includes(node))?.length ?? 1);
+  const differ = kind === 'failover' && new Set(candidates.map(weakness)).size > 1;
+  const [weakest] = differ ? candidates.toSorted((a, b) => weakness(b) - weakness(a)) : [];
+  return promises.leaderWithoutSuccessor?.name ?? weakest ?? stack.firstLeader;
+}
+
 /**
  * A time is expected only where the configuration promises an end. A busy machine may excuse a missed expectation, but
  * not an outage that the settings foretell.
  */
 function expectationsOf({ name, kind, isSurvived }: Drill, standard: Standard): ScenarioInput['expect'] {
+  if (kind === 'turns') return { leader: 'any', writeOutage: 'any', lostWrites: '>= 0', readsOnPrimary: '>= 0' };
   const { configuration, promises, objectives } = standard;
   const foretoldMs = kind === 'failover' ? (configuration.failoverMs ?? 0) : 0;
   const limitMs = Math.max(outageLimitMs(standard), foretoldMs);

@@ -1,6 +1,7 @@
+import { USUAL_PORTS } from '../import/pgbouncer-place.js';
 import type { Configuration, Promises } from '../judge/promises.js';
 import { LAG_LIMIT_MB } from '../rules/kinds/no-lag-limit.js';
-import type { DrillName } from '../rules/rule.js';
+import type { DrillName, Objectives } from '../rules/rule.js';
 import type { ScenarioInput } from '../scenario/schema.js';
 
 type Steps = NonNullable<ScenarioInput['steps']>;
@@ -13,8 +14,8 @@ export interface Drill {
   name: DrillName;
   title: string;
   steps: Steps;
-  /** `short`: it is over within seconds, and should cost no failover. */
-  kind: 'failover' | 'lasting' | 'short' | 'other';
+  /** `short`: it is over within seconds, and should cost no failover. `turns`: its outages and losses are forced. */
+  kind: 'failover' | 'lasting' | 'short' | 'turns' | 'other';
   /** Whether the configuration promises that writes come back while the fault lasts. */
   isSurvived: boolean;
   /** Where in the leader's HA loop the fault does most harm; absent where that makes no difference. */
@@ -31,15 +32,22 @@ const SURGE_MB_PER_S = 4;
 /** Sessions that still hang this long after the failover are not about to time out with it. */
 export const HANG_S = 15;
 
+/** The default of primary_start_timeout. An outage that outlasts it counts as one that only a person ends. */
+const LONGEST_HOLD_MS = 300_000;
+/** The leader gets ahead of its replicas for no longer than wal_sender_timeout. */
+const LONGEST_DIVERGENCE_MS = 60_000;
+
 const seconds = (ms: number): string => `${Math.ceil(ms / 1000)}s`;
 
 /** The drills that fit a cluster, the longest first. */
-export function drillsFor(configuration: Configuration, promises: Promises): Drill[] {
+export function drillsFor(configuration: Configuration, promises: Promises, objectives: Objectives = {}): Drill[] {
+  const hold = seconds(holdMs(configuration, objectives));
   const hasReplica = configuration.nodes.length > 1;
   const all = [
-    ...(hasReplica ? failovers(promises) : [hostDies(promises)]),
-    ...(hasReplica ? [switchover(promises), standbyLost(configuration, promises)] : []),
-    ...lastingFaults(configuration, promises),
+    ...everyNodeLeads(configuration),
+    ...(hasReplica ? failovers(configuration, promises, objectives) : [hostDies(promises)]),
+    ...(hasReplica ? [switchover(promises), standbyLost(hold, promises)] : []),
+    ...lastingFaults(hold, configuration, promises),
     ...replicaLags(configuration, promises),
     ...shortFaults(configuration),
   ];
@@ -71,7 +79,35 @@ function hostDies({ leaderWithoutSuccessor, writesWithoutNode }: Promises): Dril
   };
 }
 
-function failovers(promises: Promises): Drill[] {
+/**
+ * The lead goes round and back to the first node. Replication is cut during each handover, so the old leader has WAL
+ * of its own and needs a rewind. Without pg_rewind that would end the round at once; another drill shows it.
+ */
+function everyNodeLeads({ nodes, patroni, rewind }: Configuration): Drill[] {
+  const [first, ...others] = nodes.filter(({ tags }) => !tags.nofailover).map(({ name }) => name);
+  if (first === undefined || others.length === 0) return [];
+  const diverge = (candidate: string): Steps => [
+    { fault: 'partition', target: 'leader', from: 'all-replicas', ports: [USUAL_PORTS.postgres], action: 'reset' },
+    { fault: 'operation', operation: 'failover', target: 'leader', candidate, answer: 'any' },
+    HEAL,
+  ];
+  const steps = [...others, first].flatMap((node): Steps => [
+    ...(rewind === 'off' || rewind === 'no-hints' ? [] : diverge(node)),
+    { lead: node, timeout: seconds(40_000 + 5 * patroni.loopWaitMs) },
+  ]);
+  return [{ name: 'every-node-leads', title: 'Every node leads once', steps, kind: 'turns', isSurvived: false }];
+}
+
+/** Beyond the objective, or the drill itself would bound the loss. Commits that wait for a standby cannot get ahead. */
+function divergenceMs({ keepsWrites }: Promises, { rpoMs = 0 }: Objectives): number {
+  const beyondMs = 1.25 * rpoMs;
+  return 2000 + (keepsWrites || beyondMs > LONGEST_DIVERGENCE_MS ? 0 : beyondMs);
+}
+
+function failovers({ patroni }: Configuration, promises: Promises, objectives: Objectives): Drill[] {
+  const aheadS = Math.ceil(divergenceMs(promises, objectives) / 1000);
+  // The failover has taken at least ttl − loop_wait.
+  const hangMs = Math.max(HANG_S * 1000, beyondObjectiveMs(objectives) - patroni.ttlMs + patroni.loopWaitMs);
   const usual = hostDies(promises);
   const { target, hold } = KILL_LEADER;
   return [
@@ -79,7 +115,7 @@ function failovers(promises: Promises): Drill[] {
       ...usual,
       name: 'silent-cut',
       title: 'The leader silently loses its network',
-      steps: [{ fault: 'partition', target, hold }, { wait: `${HANG_S}s` }, HEAL],
+      steps: [{ fault: 'partition', target, hold }, { wait: seconds(hangMs) }, HEAL],
     },
     {
       ...usual,
@@ -90,8 +126,8 @@ function failovers(promises: Promises): Drill[] {
     {
       ...usual,
       name: 'diverged-leader-returns',
-      title: 'The leader dies 2 s ahead of its replicas, and returns',
-      steps: [{ fault: 'partition', target: 'all-replicas', from: 'leader', hold: '2s' }, KILL_LEADER, HEAL],
+      title: `The leader dies ${aheadS} s ahead of its replicas, and returns`,
+      steps: [{ fault: 'partition', target: 'all-replicas', from: 'leader', hold: `${aheadS}s` }, KILL_LEADER, HEAL],
     },
     usual,
   ];
@@ -107,23 +143,30 @@ function switchover({ leaderWithoutSuccessor }: Promises): Drill {
   };
 }
 
-/** Whatever Patroni does about a fault, it has done by then. */
-function holdOf({ patroni }: Configuration): string {
-  return seconds(patroni.ttlMs + patroni.loopWaitMs);
+function beyondObjectiveMs({ rtoMs }: Objectives): number {
+  return rtoMs === undefined ? 0 : Math.min(rtoMs + 2000, LONGEST_HOLD_MS);
 }
 
-function standbyLost(configuration: Configuration, promises: Promises): Drill {
+/** Whatever Patroni does about a fault, it has done by then. An outage begins within ttl, and outlasts the objective. */
+export function holdMs({ patroni }: Configuration, objectives: Objectives): number {
+  return patroni.ttlMs + Math.max(patroni.loopWaitMs, beyondObjectiveMs(objectives));
+}
+
+function standbyLost(hold: string, promises: Promises): Drill {
   return {
     name: 'standby-lost',
     title: 'A standby is lost',
-    steps: [{ fault: 'kill', target: 'commit-standby', hold: holdOf(configuration) }, HEAL],
+    steps: [{ fault: 'kill', target: 'commit-standby', hold }, HEAL],
     kind: 'lasting',
     isSurvived: promises.writesWithoutNode,
   };
 }
 
-function lastingFaults(configuration: Configuration, { writesWithoutDcs, dcsSurvivesMember }: Promises): Drill[] {
-  const hold = holdOf(configuration);
+function lastingFaults(
+  hold: string,
+  configuration: Configuration,
+  { writesWithoutDcs, dcsSurvivesMember }: Promises,
+): Drill[] {
   const { dcsMembers = 0 } = configuration;
   const killDcs = (name: DrillName, title: string, target: string, isSurvived: boolean): Drill => {
     return { name, title, steps: [{ fault: 'kill', target, hold }, HEAL], kind: 'lasting', isSurvived };
@@ -137,7 +180,7 @@ function lastingFaults(configuration: Configuration, { writesWithoutDcs, dcsSurv
     {
       name: 'disk-stalls',
       title: "The leader's disk stalls",
-      steps: [{ fault: 'disk-stall', target: 'leader', hold }, HEAL],
+      steps: [{ fault: 'disk-stall', target: 'leader', hold: seconds(holdMs(configuration, {})) }, HEAL],
       kind: 'lasting',
       isSurvived: false,
       noRemedy:

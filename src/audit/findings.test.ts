@@ -96,17 +96,6 @@ describe('a fix for an outage beyond the objective', () => {
 });
 
 describe('objectives', () => {
-  it('are met by an outage within the limit, and the rules remain warnings', async () => {
-    const { verdict, headline, warnings } = await audit('host-dies', { rtoMs: 45_000 }, { downMs: 35_000, lost: 2 });
-    expect([verdict, headline]).toEqual(['pass', 'All objectives met. No finding.']);
-    expect(warnings.map(({ rule }) => rule)).toContain('no-failsafe');
-  });
-
-  it('are missed by an outage that only the heal has ended, however short', async () => {
-    expect((await audit('dcs-lost', { rtoMs: 45_000 }, { downMs: 20_000, untilHeal: true })).verdict).toBe('fail');
-    expect((await audit('dcs-lost', {}, { downMs: 20_000, untilHeal: true })).verdict).toBe('pass');
-  });
-
   it('are not missed by a stall around the heal, long after writes came back', async () => {
     const stall = { fromMs: 27_500, toMs: 32_000 };
     expect((await audit('silent-cut', { rtoMs: 45_000 }, { downMs: 30_000, stall })).findings).toEqual([]);

@@ -6,48 +6,39 @@ import { formatCount } from '../report/format.js';
 import type { HarmKind } from '../rules/rule.js';
 import { outageLimitMs, type Standard } from './drill-job.js';
 import { HANG_S, LOAD, type Drill } from './drills.js';
+import { doubtOf, occurred, type DrillRun as Run, type Measure } from './measure.js';
+import { wholeness } from './wholeness.js';
 
-export type ObjectiveName = 'rto' | 'rpo' | 'one-primary';
-
-/** What one run showed of one kind of harm. */
-export interface Measure {
-  kind: HarmKind;
-  value: number;
-  unit: 'ms' | 'writes' | 'sessions' | 'times';
-  /** In a few words: "38.2 s", "41 writes". */
-  short: string;
-  /** As a clause. */
-  text: string;
-  isHarm: boolean;
-  /** Only the heal ended it, so in production it lasts until a person acts. */
-  lastsUntilHeal?: boolean;
-  misses?: ObjectiveName | undefined;
-  /** The run cannot tell, so nothing is claimed. */
-  doubt?: string | undefined;
-}
-
-interface Run extends Standard {
-  result: RunResult;
-  drill: Drill;
-}
+export type { Measure, ObjectiveName } from './measure.js';
 
 /** An outage that begins later than this before a heal may be the heal's own. */
 const BEFORE_HEAL_MS = 2000;
-/** Failures that no other measure covers. */
-const OTHER_CHECKS = ['answers', 'unexpected-writes', 'duplicated-writes', 'two-holders', 'archive', 'convergence'];
+
+const NO_DEVICE = 'The files do not tell whether your hosts have a watchdog device. The twin has none.';
 
 /** All that a run has measured; nothing if it was broken off. */
 export function measuresOf(result: RunResult, drill: Drill, standard: Standard): Measure[] {
   if (result.interrupted || !('final-read' in result.harness.phasesMs)) return [];
   const run = { ...standard, result, drill };
-  return [splitBrain, loss, misroutes, outage, hang, stuck, failedCheck, failover, staleReads].flatMap(
-    (measure) => measure(run) ?? [],
-  );
+  const ofFaults = drill.kind === 'turns' ? [] : [loss, outage, hang, failover, staleReads];
+  return [splitBrain, misroutes, ...ofFaults, wholeness]
+    .flatMap((measure) => measure(run) ?? [])
+    .map((measure) => ({ ...weighed(measure, run), text: withUsersNames(measure.text, standard) }));
 }
 
-/** Why a check could not tell. A harm that it has seen all the same stands. */
-function doubtOf({ checks }: RunResult, ...names: string[]): string | undefined {
-  return checks.find(({ name, verdict }) => names.includes(name) && verdict === 'inconclusive')?.reason;
+/** Takes back what a measure says of an objective where the drill cannot decide that. */
+function weighed(measure: Measure, { result, drill, configuration }: Run): Measure {
+  const { kind, isHarm, doubt } = measure;
+  // A fault that did not happen has shown nothing.
+  if (!isHarm) return { ...measure, doubt: doubt ?? doubtOf(result, 'fault-effective') };
+  if (drill.noRemedy !== undefined && (kind === 'outage' || kind === 'hang')) return { ...measure, misses: undefined };
+  const isAssumed = configuration.hasWatchdog === undefined && result.projectOptions === undefined;
+  const needsFence = drill.name === 'patroni-frozen' && (kind === 'split-brain' || kind === 'loss');
+  return isAssumed && needsFence ? { ...measure, misses: undefined, assumption: NO_DEVICE } : measure;
+}
+
+function withUsersNames(text: string, { configuration: { nodes } }: Standard): string {
+  return text.replaceAll(/\bpatroni\d\b/g, (own) => nodes.find(({ name }) => name === own)?.label ?? own);
 }
 
 function counted(kind: HarmKind, value: number, unit: 'writes' | 'sessions', text: (count: string) => string): Measure {
@@ -121,6 +112,7 @@ function outage(run: Run): Measure {
     writeOutages?.downAtEnd === true || [writeOutage, ...otherWriteOutages].some((one) => one && endsByHeal(one, run));
   const value = writeOutages?.longestMs ?? 0;
   const isHarm = isOpen || value > outageLimitMs(run);
+  const neverFailsOver = isOpen && run.drill.name === 'host-dies' && run.configuration.nodes.length > 1;
   // An outage well within its limit is within it on a busy machine too.
   const doubt =
     doubtOf(result, 'fault-effective') ?? (isHarm ? doubtOf(result, 'write-outage', ...MEASUREMENT_CHECKS) : undefined);
@@ -128,7 +120,7 @@ function outage(run: Run): Measure {
     ...timed('outage', value, isOpen, 'writes were down'),
     ...(value === 0 && { short: 'none', text: 'writes went on' }),
     isHarm,
-    misses: isHarm && objectives.rtoMs !== undefined ? 'rto' : undefined,
+    misses: (isHarm && objectives.rtoMs !== undefined) || neverFailsOver ? 'rto' : undefined,
     doubt: isOpen && !run.drill.isSurvived ? undefined : doubt,
   };
 }
@@ -153,37 +145,14 @@ function hang(run: Run): Measure | undefined {
   const [clusterMs, rtoMs] = [writeOutages?.longestMs ?? 0, objectives.rtoMs ?? Number.POSITIVE_INFINITY];
   const isHarm = worst.ms > clusterMs + (HANG_S - 5) * 1000 || (worst.ms > rtoMs && clusterMs <= rtoMs);
   const isOpen = isHarm && worst.isOpen;
+  const broken = result.clients?.find(({ state }) => state === 'broken');
   const lastsMs = isOpen ? Math.max(worst.ms, promises.sessionHangMs || Number.POSITIVE_INFINITY) : worst.ms;
   return {
     ...timed('hang', worst.ms, isOpen, worst.who),
     isHarm,
     misses: isHarm && lastsMs > rtoMs ? 'rto' : undefined,
+    doubt: broken && `The client ${broken.name} broke, so it has measured nothing.`,
   };
-}
-
-function occurred(kind: HarmKind, isHarm: boolean, short: string, text: string): Measure {
-  return { kind, value: Number(isHarm), unit: 'times', short, text, isHarm };
-}
-
-function stuck({ result, drill }: Run): Measure | undefined {
-  const { rejoin, leader } = result;
-  if (drill.name !== 'diverged-leader-returns' || rejoin.node === null || rejoin.node === leader.after)
-    return undefined;
-  if (rejoin.ms !== null) {
-    const length = formatDuration(rejoin.ms);
-    return occurred('stuck', false, `back in ${length}`, `the old leader streamed again after ${length}`);
-  }
-  const why = rejoin.reason === undefined ? '' : `: ${rejoin.reason}`;
-  return { ...occurred('stuck', true, 'stays out', `the old leader did not come back${why}`), lastsUntilHeal: true };
-}
-
-function failedCheck(run: Run): Measure {
-  const ofOthers = stuck(run)?.isHarm ? OTHER_CHECKS.filter((name) => name !== 'convergence') : OTHER_CHECKS;
-  const isBroken = run.result.clients?.some(({ state }) => state === 'broken') === true;
-  const names = isBroken ? ['clients', ...ofOthers] : ofOthers;
-  const failed = run.result.checks.find(({ name, verdict }) => verdict === 'fail' && names.includes(name));
-  if (!failed) return occurred('failed-check', false, 'passes', 'no check failed');
-  return occurred('failed-check', true, 'fails', (failed.reason ?? failed.measured).replace(/\.$/, ''));
 }
 
 function failover({ result, drill }: Run): Measure | undefined {

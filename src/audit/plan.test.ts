@@ -39,7 +39,7 @@ describe('a sound configuration', () => {
     const { plan } = await planted();
     expect(rulesOf(plan)).toEqual([]);
     const jobs = drillTrials(plan).map(({ drill, stack, standard }) => prepareDrill(drill, stack, standard, {}));
-    expect(await Promise.all(jobs)).toHaveLength(13);
+    expect(await Promise.all(jobs)).toHaveLength(14);
   });
 });
 

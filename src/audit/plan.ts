@@ -35,7 +35,7 @@ export async function planAudit(input: Input, objectives: Objectives, only?: str
   const standard = await standardOf(input, objectives);
   const { configuration, promises } = standard;
   const stored = asStored(input.imported?.read.dynamic.values ?? input.stack.patroni ?? {});
-  const fitting = drillsFor(configuration, promises);
+  const fitting = drillsFor(configuration, promises, objectives);
   const chosen = matching(DRILL_NAMES, only, noDrill);
   const drills = fitting.filter(({ name }) => chosen.includes(name));
   if (drills.length === 0) {

@@ -21,7 +21,7 @@ describe('audit --static', () => {
     expect(await auditCommand(undefined, options)).toMatchObject({ exitCode: 0 });
     const { exitCode, stdout } = await auditCommand(undefined, { ...options, rpo: 0 });
     expect(exitCode).toBe(1);
-    expect(stdout).toContain('FAIL The files rule out 1 of 2 objectives.');
+    expect(stdout).toContain('FAIL The files rule out 1 of 3 objectives.');
     expect(JSON.parse(read('audit.json')) as AuditResult).toMatchObject({ state: 'static', verdict: 'fail' });
     expect(read('junit.xml')).toContain('failures="1"');
   });

@@ -1,0 +1,89 @@
+import { formatBound } from '../core/units.js';
+import type { DrillName, HarmKind } from '../rules/rule.js';
+import { byGravity } from './diagnose.js';
+import type { Drill } from './drills.js';
+import type { Measure, ObjectiveName } from './measure.js';
+import { observationsOf } from './outcomes.js';
+import type { Plan } from './plan.js';
+import type { DrillOutcome, ObjectiveOutcome } from './result.js';
+
+interface Objective {
+  name: ObjectiveName;
+  harms: readonly HarmKind[];
+  /** It is not met without these drills, whatever `--drills` says. */
+  needs: (drill: Drill) => boolean;
+}
+
+function named(...names: DrillName[]): Objective['needs'] {
+  return ({ name }) => names.includes(name);
+}
+
+const OBJECTIVES: readonly Objective[] = [
+  {
+    name: 'rto',
+    harms: ['outage', 'hang', 'misroutes', 'no-route'],
+    needs: ({ name, kind }) => kind !== 'short' && name !== 'replica-lags',
+  },
+  { name: 'rpo', harms: ['loss'], needs: named('diverged-leader-returns', 'patroni-frozen') },
+  { name: 'one-primary', harms: ['split-brain'], needs: named('patroni-frozen', 'silent-cut') },
+  {
+    name: 'integrity',
+    harms: ['no-cluster', 'no-lead', 'stuck', 'failed-check'],
+    needs: named('every-node-leads', 'diverged-leader-returns'),
+  },
+];
+
+export function objectivesOf(plan: Plan, drills: readonly DrillOutcome[]): ObjectiveOutcome[] {
+  const { rtoMs, rpoMs } = plan.standard.objectives;
+  const limits: Partial<Record<ObjectiveName, number | undefined>> = { rto: rtoMs, rpo: rpoMs };
+  const apart = plan.drills.flatMap(({ name, noRemedy }) => (noRemedy === undefined ? [] : name));
+  const counting = observationsOf(drills).filter(({ drill, misses }) => misses !== undefined || !apart.includes(drill));
+  return OBJECTIVES.flatMap((objective): ObjectiveOutcome[] => {
+    const { name, harms } = objective;
+    const limitMs = limits[name];
+    const seen = counting.filter(({ kind, value, isHarm }) => harms.includes(kind) && (value > 0 || isHarm));
+    const [worst = null] = seen.toSorted(seen.some(({ misses }) => misses) ? byGravity : byLength);
+    const isAskedFor = !(name in limits) || limitMs !== undefined;
+    const isRuledOut = isAskedFor && plan.warnings.some(({ rulesOut }) => rulesOut === name);
+    const limit = limitMs === undefined ? null : limitMs === 0 ? '0' : formatBound(limitMs);
+    if (worst?.misses !== undefined || isRuledOut) return [{ name, limit, state: 'missed', worst }];
+    // Without a limit, no length of an outage misses anything.
+    if (name === 'rto' && !isAskedFor) return [];
+    const reason =
+      seen.find(({ assumption }) => assumption !== undefined)?.assumption ??
+      missingDrills(objective, plan, drills) ??
+      beyondDrills(name, plan);
+    return [{ name, limit, worst, ...(reason === undefined ? { state: 'met' } : { state: 'unknown', reason }) }];
+  });
+}
+
+function byLength(a: Measure, b: Measure): number {
+  return Number(b.lastsUntilHeal ?? false) - Number(a.lastsUntilHeal ?? false) || b.value - a.value;
+}
+
+/** Names the drills that should have measured an objective, and have not. */
+function missingDrills({ harms, needs }: Objective, plan: Plan, outcomes: readonly DrillOutcome[]): string | undefined {
+  const fitting = [...plan.drills, ...plan.leftOut].filter(({ noRemedy }) => noRemedy === undefined);
+  // A single node has none of the drills with a replica.
+  const isNeeded = fitting.some(needs) ? needs : named('host-dies');
+  const missing = fitting.filter((drill) => {
+    const own = outcomes.find(({ name }) => name === drill.name)?.measures.filter(({ kind }) => harms.includes(kind));
+    return own?.length ? own.some(({ doubt }) => doubt !== undefined) : isNeeded(drill);
+  });
+  if (missing.length === 0) return undefined;
+  if (outcomes.every(({ run }) => run === null)) return 'No drill has run.';
+  const names = missing.map(({ name }) => name);
+  return `No result of ${names.length > 4 ? `${names.slice(0, 3).join(', ')} and ${names.length - 3} more drills` : names.join(', ')}.`;
+}
+
+/** Why no drill of this cluster can show that an objective is met. */
+function beyondDrills(
+  name: ObjectiveName,
+  { standard: { configuration, promises, objectives } }: Plan,
+): string | undefined {
+  if (name === 'rto' && !configuration.dcsMembers)
+    return 'No drill could take the DCS away: it is outside the project.';
+  if (name === 'rpo' && objectives.rpoMs !== undefined && !promises.keepsWrites)
+    return 'Asynchronous replication limits a loss in bytes of WAL. How many seconds that is depends on your load.';
+  return undefined;
+}

@@ -1,0 +1,76 @@
+import { formatDuration } from '../core/units.js';
+import type { RunResult } from '../judge/run-result.js';
+import type { StepSummary } from '../judge/step-summaries.js';
+import type { HarmKind } from '../rules/rule.js';
+import { doubtOf, occurred, type DrillRun, type Measure } from './measure.js';
+
+/** Whether the cluster is whole after a drill: each node can lead and follow, and has the same rows. */
+
+/** Invariants that no other measure covers. */
+const INVARIANTS = ['answers', 'unexpected-writes', 'duplicated-writes', 'two-holders', 'archive', 'convergence'];
+
+function broken(kind: HarmKind, short: string, text: string): Measure {
+  return { ...occurred(kind, true, short, text), lastsUntilHeal: true, misses: 'integrity' };
+}
+
+export function wholeness(run: DrillRun): Measure[] {
+  const ofNodes = run.drill.kind === 'turns' ? turns(run) : oldLeader(run);
+  const isExplained = ofNodes.some(({ isHarm }) => isHarm);
+  return [
+    ...ofNodes,
+    invariants(
+      run.result,
+      INVARIANTS.filter((name) => !isExplained || name !== 'convergence'),
+    ),
+  ];
+}
+
+function invariants(result: RunResult, always: readonly string[]): Measure {
+  const failed = result.checks.find(({ name, verdict }) => verdict === 'fail' && always.includes(name));
+  if (!failed)
+    return { ...occurred('failed-check', false, 'passes', 'no check failed'), doubt: doubtOf(result, ...always) };
+  const text = (failed.reason ?? failed.measured).replace(/\.$/, '');
+  return { ...occurred('failed-check', true, 'fails', text), misses: 'integrity' };
+}
+
+function oldLeader({ result, drill }: DrillRun): Measure[] {
+  const { node, ms, reason } = result.rejoin;
+  if (drill.kind !== 'failover' || node === null || node === result.leader.after) return [];
+  if (ms !== null) {
+    const length = formatDuration(ms);
+    return [occurred('stuck', false, `back in ${length}`, `the old leader streamed again after ${length}`)];
+  }
+  const text = `the old leader did not come back${reason === undefined ? '' : `: ${reason}`}`;
+  return [{ ...broken('stuck', 'stays out', text), node, doubt: doubtOf(result, 'rejoin') }];
+}
+
+function turns({ result, drill }: DrillRun): Measure[] {
+  const taken = (result.steps ?? []).filter(({ name, outcome }) => name === 'lead' && outcome !== null);
+  const planned = drill.steps.filter((step) => 'lead' in step).length;
+  const tried = taken.filter(({ problem }) => !problem || problem.kind === 'no-route').length;
+  const doubt = tried < planned ? `only ${tried} of ${planned} nodes have led a whole cluster` : undefined;
+  const text = taken.map(({ node, outcome }) => `${node} leads: ${outcome}`).join('; ');
+  return (['no-lead', 'no-route', 'stuck'] as const).flatMap((kind) => {
+    const found = taken.flatMap((step) => (step.problem?.kind === kind ? problemOf(step, result) : []));
+    return found.length > 0 ? found : { ...occurred(kind, false, 'none', text), doubt };
+  });
+}
+
+function problemOf(step: StepSummary, result: RunResult): Measure[] {
+  if (!step.problem) return [];
+  const { kind, node, logLine } = step.problem;
+  const known = { node, logLine, doubt: logLine === undefined ? busyDuring(step, result) : undefined };
+  if (kind === 'no-lead')
+    return [{ ...broken(kind, 'refused', `${node} did not get the lead: ${step.outcome}`), ...known }];
+  if (kind === 'stuck') return [{ ...broken(kind, 'stays out', `${node} did not follow ${step.node}`), ...known }];
+  return [{ ...broken(kind, 'no way', `clients were not served while ${node} led`), ...known, misses: 'rto' }];
+}
+
+/** A deadline that has passed proves little if the machine was saturated for half of the time. */
+function busyDuring({ beganAtMs, endedAtMs }: StepSummary, { harness }: RunResult): string | undefined {
+  const endMs = endedAtMs ?? beganAtMs;
+  const busyMs = (harness.machine?.spells ?? [])
+    .map(({ fromMs, toMs }) => Math.max(0, Math.min(toMs, endMs) - Math.max(fromMs, beganAtMs)))
+    .reduce((sum, ms) => sum + ms, 0);
+  return busyMs > (endMs - beganAtMs) / 2 ? 'The machine could not keep up during a handover.' : undefined;
+}
