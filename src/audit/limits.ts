@@ -16,7 +16,7 @@ export function limitsOf(
   const runs = [...endings.values()].flatMap((one) => ('result' in one ? one.result : []));
   const conditions = runs.flatMap((run) => run.conditions ?? []).filter(({ name }) => !IMMATERIAL.includes(name));
   const method =
-    `Each drill ran once, and each fix alone. A gain within loop_wait, ${formatBound(standard.promises.spreadMs)}, ` +
+    `Each drill ran once, and the fixes were tried together. A gain within loop_wait, ${formatBound(standard.promises.spreadMs)}, ` +
     'is not claimed.';
   return [
     ...drills.flatMap(({ name, state, reason }) => (state === 'skipped' ? `No drill ${name}: ${reason}` : [])),

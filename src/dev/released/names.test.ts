@@ -46,6 +46,8 @@ it('keeps the exit codes', () => {
 
 it('keeps the exports', () => {
   const errors = ['ChaosError', 'EnvironmentError', 'InterruptedError', 'UsageError'];
-  expect(Object.keys(library)).toEqual(expect.arrayContaining(['runScenario', 'defineScenario', ...errors]));
-  expect(Object.keys(forVitest)).toContain('scenarioTest');
+  expect(Object.keys(library)).toEqual(
+    expect.arrayContaining(['runScenario', 'defineScenario', 'startCluster', ...errors]),
+  );
+  expect(Object.keys(forVitest)).toEqual(expect.arrayContaining(['scenarioTest', 'clusterFixture']));
 });

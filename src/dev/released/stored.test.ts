@@ -9,6 +9,9 @@ import type { CampaignResult } from '../../campaign/campaign.js';
 import { readCampaign } from '../../campaign/store.js';
 import { rejudgeCommand } from '../../cli/replay.js';
 import { reportCommand } from '../../cli/report.js';
+import { ProtocolReader } from '../../clients/protocol.js';
+import { Exploration, subjectOf } from '../../explore/explore.js';
+import { ExploreStore } from '../../explore/store.js';
 import type { RunResult } from '../../judge/run-result.js';
 import { loadStackFile } from '../../scenario/stack-file.js';
 import { resolveStack } from '../../topology/resolve-stack.js';
@@ -70,7 +73,39 @@ describe.each(RELEASES)('what %s stored', (release) => {
   });
 });
 
-it('a stack file of 25b2268 means the same stack', async () => {
-  const stack = await resolveStack(await loadStackFile(storedPath('25b2268', 'stack.yaml')));
-  expect(stack).toMatchObject(storedJson('25b2268', 'stack.resolved.json') as object);
+it.for(RELEASES.slice(1))('a stack file of %s means the same stack', async (release) => {
+  const stack = await resolveStack(await loadStackFile(storedPath(release, 'stack.yaml')));
+  expect(stack).toMatchObject(storedJson(release, 'stack.resolved.json') as object);
+});
+
+/** A copy of a command's directory, as if the command had begun here. */
+function unpackCommand(name: string) {
+  const path = mkdtempSync(join(tmpdir(), 'released-'));
+  cpSync(storedPath('c176e661', name), path, { recursive: true });
+  const stored = storedJson('c176e661', `${name}/request.json`) as object;
+  writeFileSync(join(path, 'request.json'), JSON.stringify({ ...stored, directory: process.cwd() }));
+  return path;
+}
+
+it('a search of c176e661 gives its result again', async () => {
+  const store = await ExploreStore.open(unpackCommand('explore'), {});
+  const now = await new Exploration(await subjectOf(store.request), store).write();
+  const before = storedJson('c176e661', 'explore/explore.json') as typeof now;
+  expect([...store.records.keys()]).toEqual(['explore-1']);
+  expect(fieldsLost(before, now)).toEqual([]);
+});
+
+it('a client of protocol 1 is understood', () => {
+  const reader = new ProtocolReader(0);
+  const lines = [
+    '{"type":"hello","protocol":1,"driver":"own","ns":0}',
+    '{"type":"begin","id":1,"ns":1000000}',
+    '{"type":"ok","id":1,"ns":3000000,"localOnly":false}',
+    '{"type":"begin","id":2}',
+    '{"type":"error","id":2,"code":"08006","message":"lost","sent":true}',
+  ];
+  expect(lines.flatMap((line) => reader.read(line, 10) ?? [])).toMatchObject([
+    { startMs: 1, endMs: 3, answer: { type: 'ok', localOnly: false } },
+    { startMs: 10, answer: { type: 'error', code: '08006', message: 'lost', sent: true } },
+  ]);
 });

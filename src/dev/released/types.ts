@@ -53,5 +53,10 @@ export type {
   VipMove,
   Waited,
   Write,
+  ClusterOptions,
+  ConnectionStrings,
+  FaultInput,
+  StepInput,
+  TestCluster,
 } from '../../index.js';
 export type { ScenarioTestOptions } from '../../vitest.js';
