@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { UsageError } from '../core/errors.js';
+import { Network } from './layout/network.js';
 import { Members } from './members.js';
 import { rewriteHaproxy } from './haproxy-file.js';
 import { planHaproxy } from './haproxy-plan.js';
@@ -60,8 +61,13 @@ const SECTIONS = [
 
 function rewritten(text: string, variables: Record<string, string> = {}): string {
   const source = parseHaproxy(text, 'h.cfg', variables);
-  const plan = planHaproxy(source, new Members(), false);
-  return rewriteHaproxy({ source, plan, ports: { clients: () => 5432, rest: 8008 } }).text;
+  const plan = planHaproxy(source, {
+    members: new Members(),
+    isComplete: false,
+    network: new Network(),
+    poolerPort: undefined,
+  });
+  return rewriteHaproxy({ source, plan, ports: { clients: () => 5432, rest: 8008, postgres: 5432 } }).text;
 }
 
 it('keeps no address of the user, wherever it stands, and keeps the options around it', () => {

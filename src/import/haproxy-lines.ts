@@ -2,6 +2,8 @@ import { scopeOf, tokensOf, type ConfigLine, type ConfigSection } from '../compo
 import { checkIn } from '../components/haproxy/health-check.js';
 import { backendNamed, checkedBy, splitAddress, type Server } from '../components/haproxy/servers.js';
 import type { Change } from '../topology/changes.js';
+import { CLOSED_PORT } from '../topology/layout.js';
+import type { PlacedServer } from './layout/servers.js';
 import { keptOptions } from './haproxy-options.js';
 import type { HaproxyPlan } from './haproxy-plan.js';
 import { ADDRESS, SECRET, type Reason } from './haproxy-rules.js';
@@ -12,7 +14,7 @@ export interface LineContext {
   plan: HaproxyPlan;
   section: ConfigSection;
   /** The port of a node that stands for a server's, and that of Patroni's REST API. */
-  ports: { clients: (server: Server) => number; rest: number };
+  ports: { clients: (server: Server) => number; rest: number; postgres: number };
 }
 
 /** What a line becomes: none, one or several. */
@@ -77,15 +79,24 @@ function withAddresses(line: ConfigLine, context: LineContext): Rewritten {
 function withOptions(
   start: string,
   options: readonly string[],
-  { source, plan, section, ports }: LineContext,
+  context: LineContext,
+  server?: PlacedServer,
 ): Rewritten {
-  const [server] = plan.servers.get(section) ?? [];
-  const asksPatroni =
-    !server ||
-    checkIn(scopeOf(section, source.sections)) !== undefined ||
-    source.write.checkPorts.includes(server.checkPort ?? '');
-  const { kept, changes } = keptOptions(options, asksPatroni ? ports.rest : ports.clients(server));
+  const { kept, changes } = keptOptions(options, checkPortOf(context, server));
   return { lines: [[start, ...kept].join(' ')], changes };
+}
+
+/** The twin's port for the check of a server, or for a line that holds for all servers of the section. */
+function checkPortOf({ source, plan, section, ports }: LineContext, own?: PlacedServer): number {
+  const all = plan.servers.get(section) ?? [];
+  const server = own ?? all.find(({ checks }) => checks === 'rest') ?? all[0];
+  if (!server) return ports.rest;
+  const isHttp = checkIn(scopeOf(section, source.sections)) !== undefined;
+  if (server.checks === 'rest' || server.checks === 'postgres') return ports[server.checks];
+  if (isHttp) return server.checks === 'closed' ? CLOSED_PORT : ports.rest;
+  const asksPatroni =
+    server.checkPort !== String(server.port) && source.write.checkPorts.includes(server.checkPort ?? '');
+  return asksPatroni ? ports.rest : ports.clients(server);
 }
 
 function serverLine({ number, words }: ConfigLine, tokens: readonly string[], context: LineContext): Rewritten {
@@ -100,14 +111,23 @@ function serverLine({ number, words }: ConfigLine, tokens: readonly string[], co
   );
   const all = servers.map((server) => {
     // A section that is only there to be tracked has the REST APIs as its servers.
-    const port = isTracked && server.checkPort === undefined ? ports.rest : ports.clients(server);
-    return withOptions(`server ${server.node} ${server.node}:${port}`, tokens.slice(start), context);
+    const isRest = server.reaches === 'rest' || (isTracked && server.checkPort === undefined);
+    const open = isRest ? ports.rest : ports.clients(server);
+    const address = `${server.node}:${server.reaches === 'closed' ? CLOSED_PORT : open}`;
+    const options = tokens.slice(start);
+    const checkPort = checkPortOf(context, server);
+    const isAstray =
+      server.checkPort !== undefined && (server.checks === 'closed' || checkPort !== checkPortOf(context));
+    if (isAstray && !options.includes('port')) options.push('port', String(checkPort));
+    const addr = server.checkHost === undefined ? '' : ` addr ${server.checkHost}`;
+    return withOptions(`server ${server.twinName} ${address}${addr}`, options, context, server);
   });
-  const reason = isTemplate ? { why: `assumed: ${servers.length} of its slots have a node` } : CONTAINER;
+  const assumption = isTemplate ? `${servers.length} of its slots have a node` : servers[0]?.assumption;
+  const reason = assumption === undefined ? CONTAINER : { why: `assumed: ${assumption}` };
   return {
     // A node comes back with another address.
     lines: all.flatMap(({ lines }) => lines.map((text) => `${text} resolvers docker init-addr none`)),
-    changes: [{ was: words.slice(0, start).join(' '), ...reason }, ...(all[0]?.changes ?? [])],
+    changes: [{ was: words.slice(0, start - 1).join(' '), ...reason }, ...(all[0]?.changes ?? [])],
   };
 }
 
@@ -138,7 +158,7 @@ function withNames(line: string, { source, plan, section }: LineContext): string
     return (found && plan.names.get(found)) ?? name;
   };
   const server = (name: string, within = section) =>
-    plan.servers.get(within)?.find((one) => one.name === name)?.node ?? name;
+    plan.servers.get(within)?.find((one) => one.name === name)?.twinName ?? name;
   return line
     .replace(
       /(?<=^(?:default_backend|use_backend|stats scope) "?| table |\b(?:nbsrv|connslots|\w*queue|(?:[bf]e|sc\d|src|table)_\w+)\()[\w.:-]+/g,

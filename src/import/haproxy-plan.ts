@@ -1,15 +1,17 @@
 import type { ConfigSection } from '../components/haproxy/config-file.js';
 import { boundPorts, isOfCluster, STACK_NAMES } from '../components/haproxy/listeners.js';
-import { checkedBy, serversOf, type Server } from '../components/haproxy/servers.js';
+import { checkedBy, serversOf } from '../components/haproxy/servers.js';
 import { usualBackend } from '../components/haproxy/usual-backend.js';
 import { MOST_NODES } from '../topology/custom-parts.js';
 import { refusalAt, type HaproxySource } from './haproxy-source.js';
+import type { Network } from './layout/network.js';
+import { learnAddresses, nodeAt, placeServers, type PlacedServer } from './layout/servers.js';
 import { keyOf, type Members } from './members.js';
 
 /** What the sections of a haproxy.cfg are in the stack. */
 export interface HaproxyPlan {
   /** The servers that are members, each with its node. */
-  servers: Map<ConfigSection, (Server & { node: string })[]>;
+  servers: Map<ConfigSection, PlacedServer[]>;
   /** The sections of other services. */
   foreign: Set<ConfigSection>;
   /** Only those that change. */
@@ -18,12 +20,19 @@ export interface HaproxyPlan {
   ports: Map<ConfigSection, Map<number, number>>;
 }
 
-/**
- * @param isComplete Whether `members` has all of them already; otherwise the file's servers are added to it.
- * @throws UsageError `IMPORT_HAPROXY` for more servers than a stack has nodes.
- */
-export function planHaproxy(source: HaproxySource, members: Members, isComplete: boolean): HaproxyPlan {
-  const servers = memberServers(source, members, isComplete);
+interface Cluster {
+  members: Members;
+  /** Whether `members` has all of them already; otherwise the file's servers are added to it. */
+  isComplete: boolean;
+  network: Network;
+  /** Where the user's PgBouncer listens. */
+  poolerPort: number | undefined;
+}
+
+/** @throws UsageError `IMPORT_HAPROXY` for more servers than a stack has nodes. */
+export function planHaproxy(source: HaproxySource, cluster: Cluster): HaproxyPlan {
+  const servers = memberServers(source, cluster);
+  learnAddresses(servers.get(source.write.back) ?? [], cluster.network);
   const extra = [...servers.values()].flat().find(({ node }) => node === `patroni${MOST_NODES + 1}`);
   if (extra) {
     const hint = "Add the URL of Patroni's REST API, which knows the members, or import a copy with fewer servers.";
@@ -36,13 +45,18 @@ export function planHaproxy(source: HaproxySource, members: Members, isComplete:
 
 function memberServers(
   { sections, write }: HaproxySource,
-  members: Members,
-  isComplete: boolean,
+  { members, isComplete, network, poolerPort }: Cluster,
 ): HaproxyPlan['servers'] {
   const asking = [write.back, ...sections.filter((one) => isOfCluster(one, write, sections))];
   const ours = new Set(asking.flatMap((one) => [one, checkedBy(one, sections)]));
   const known = [...ours].map((one) => serversOf(one, sections));
-  const nodes = members.match(known, isComplete);
+  const sure = known.flatMap((servers) =>
+    servers.flatMap((server): [string, string][] => {
+      const node = nodeAt(server, servers, network);
+      return node === undefined ? [] : [[keyOf(server), node]];
+    }),
+  );
+  const nodes = members.match(known, isComplete, sure);
   const entries = sections.map((section) => {
     const found = serversOf(section, sections).flatMap((server) => {
       // A section with a check of another kind may lead to the same databases.
@@ -52,7 +66,7 @@ function memberServers(
       const node = same && nodes.get(keyOf(same));
       return node === undefined ? [] : [{ ...server, node }];
     });
-    return [section, found.filter(({ node }, index) => found.findIndex((one) => one.node === node) === index)] as const;
+    return [section, placeServers(found, network, poolerPort)] as const;
   });
   return new Map(entries.filter(([, found]) => found.length > 0));
 }

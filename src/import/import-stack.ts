@@ -7,10 +7,13 @@ import type { ScenarioInput } from '../scenario/schema.js';
 import type { Change } from '../topology/changes.js';
 import type { Legend } from '../topology/layout.js';
 import { loadTopology } from '../topology/topology.js';
+import { readMachine } from './layout/machines.js';
+import { Network } from './layout/network.js';
+import { takeLayout } from './layout/take-layout.js';
 import { Members } from './members.js';
 import { readEnvFile, variablesOf, type EnvEntry } from './env-file.js';
 import { takeDcs } from './patroni-dcs.js';
-import { readPatroniFiles } from './patroni-file.js';
+import { readPatroniFiles, refuseStrangers } from './patroni-file.js';
 import { assignNodes, nodeFinder } from './patroni-nodes.js';
 import { filled, takeSettings } from './patroni-settings.js';
 import { importProxies, readProxies } from './proxies.js';
@@ -58,27 +61,35 @@ export async function importStack(sources: Sources): Promise<ImportedStack> {
       code: 'NOTHING_TO_IMPORT',
     });
   }
-  return importWithDefaults(sources);
+  return importWithDefaults(sources, { refusesBroken: true });
 }
 
-/** As `importStack`. Without any source, the twin has Patroni's defaults. */
-export async function importWithDefaults(sources: Sources): Promise<ImportedStack> {
+/** As `importStack`. Without any source, the twin has Patroni's defaults, and a broken cluster gets its twin too. */
+export async function importWithDefaults(sources: Sources, { refusesBroken = false } = {}): Promise<ImportedStack> {
   const { rest } = sources;
   // Files first: a bad one is found before anything is asked.
   const findings = new Findings();
   const envFiles = await Promise.all((sources.envFile ?? []).map(readEnvFile));
-  const variables = variablesOf(envFiles.flat());
+  const env = envFiles.flat();
+  const variables = variablesOf(env);
   const paths = { patroni: [sources.patroni ?? []].flat(), showConfig: sources.showConfig };
   const { nodes, shown } = await readPatroniFiles(paths, envFiles, findings);
+  if (refusesBroken) refuseStrangers(nodes);
+  findings.refuseProblems();
   const proxyFiles = await readProxies(sources, variables);
   const cluster = rest === undefined ? undefined : await readCluster(rest);
   const members = new Members();
-  for (const { name, host = name, port } of cluster?.members ?? []) members.add({ name, host, port });
+  const running = (cluster?.members ?? []).map(({ name, host = name, port }) => ({ name, host, port }));
+  for (const member of running) members.add(member);
   const files = assignNodes(nodes, members);
-  const dcs = takeDcs(nodes, variables, findings);
+  const machines = Array.from({ length: Math.max(members.count, files.size) }, (_one, index) =>
+    readMachine(`patroni${index + 1}`, files.get(`patroni${index + 1}`), running[index]),
+  );
+  const network = new Network(machines, proxyFiles.haproxy?.write.servers);
+  const dcs = takeDcs(nodes, env, findings);
   const topology = await loadTopology(dcs.topology);
   const { changes: other, ...packages } = nearestPackages(cluster?.versions ?? {});
-  const target = { members, isComplete: cluster !== undefined, topology, suite: packages.suite };
+  const target = { members, network, isComplete: cluster !== undefined, topology, suite: packages.suite };
   const proxies = await importProxies(proxyFiles, target);
   const names = [...nodes.map(({ values }) => values), ...(cluster?.members ?? [])].flatMap(
     (one) => memberName(one) ?? [],
@@ -91,10 +102,13 @@ export async function importWithDefaults(sources: Sources): Promise<ImportedStac
   const { maxRate, dynamic, ...taken } = takeSettings({ files, ...inForce(cluster, shown, findings) }, twin, findings);
   const tlsSources = { nodes, current: cluster?.config ?? shown?.values, rest, haproxy: proxyFiles.haproxy };
   const tls = takeTls(tlsSources, proxies.parts.haproxy, findings);
+  const knowsNodes = cluster !== undefined || sources.haproxy !== undefined || files.size > 1;
+  const nodeCount = knowsNodes ? members.count : topology.services.filter(({ role }) => role === 'patroni').length;
+  const { poolerHosts, haproxyLines } = proxies;
+  const { layout, legend, dcsNodes } = takeLayout({ network, nodeCount, dynamic, env, poolerHosts }, findings);
   findings.refuseProblems();
   noteUnknown(sources, { files: files.size, members: members.count }, findings);
   const changes = inOrder([...findings.changes, ...other, ...proxies.changes]);
-  const knowsNodes = cluster !== undefined || sources.haproxy !== undefined || files.size > 1;
   const settings = {
     ...dcs.settings,
     ...(maxRate === '' ? {} : { basebackupMaxRate: maxRate }),
@@ -105,14 +119,15 @@ export async function importWithDefaults(sources: Sources): Promise<ImportedStac
     profile: PROFILE,
     ...packages,
     ...(knowsNodes ? { nodes: members.count } : {}),
-    ...(dcs.members === undefined ? {} : { dcsNodes: dcs.members }),
+    ...(dcsNodes === undefined ? {} : { dcsNodes }),
     ...filled({ settings, ...taken }),
     ...proxies.parts,
     ...tls,
+    layout,
     changes,
   };
-  const read = { dynamic, nodes: files, env: envFiles.flat() };
-  return { stack, members: members.describe(), origins: findings.origins, haproxyLines: proxies.haproxyLines, read };
+  const read = { dynamic, nodes: files, env };
+  return { stack, members: members.describe(), origins: findings.origins, legend, haproxyLines, read };
 }
 
 /** What the cluster has now, as opposed to what its files began with. */
@@ -144,7 +159,7 @@ function noteUnknown({ rest, haproxy }: Sources, known: { files: number; members
   if (files > 0 && (files < members || (countsFiles && files === 1)))
     findings.assume(
       "the other nodes' files",
-      'the same, but for tags and recovery_conf; give --patroni once for each node',
+      'the same, but for addresses, tags and recovery_conf; give --patroni once for each node',
     );
   if (rest === undefined) findings.assume('versions', "those of Debian's usual release; write suite or versions");
   if (haproxy === undefined)

@@ -30,21 +30,25 @@ export class Members {
     return null;
   }
 
-  /** Names are unique in a cluster. */
   add(member: KnownMember): void {
-    if (!this.members.some(({ name }) => name === member.name)) this.members.push(member);
+    this.members.push(member);
   }
 
   /**
    * The servers of a proxy's sections, by `keyOf`. Those of one section are different members. One that has neither the
    * name nor the host of a member stands for the next member that no other server stands for: a proxy may know the
-   * nodes by other addresses. A further one becomes a member, unless these are complete.
+   * nodes by other addresses. A further one becomes a member, unless these are complete. `sure` has those
+   * whose address decides it.
    */
-  match(sections: readonly (readonly KnownMember[])[], isComplete = false): Map<string, string> {
-    const found = new Map<string, string>();
+  match(
+    sections: readonly (readonly KnownMember[])[],
+    isComplete = false,
+    sure: readonly [string, string][] = [],
+  ): Map<string, string> {
+    const found = new Map(sure);
     const byHost = new Map<string, string>();
     for (const servers of sections) {
-      const taken = new Set<string>();
+      const taken = new Set(servers.flatMap((server) => found.get(keyOf(server)) ?? []));
       const set = (server: KnownMember, node: string) => {
         found.set(keyOf(server), node);
         byHost.set(server.host, node);

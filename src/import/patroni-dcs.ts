@@ -1,17 +1,15 @@
 import type { DcsModel } from '../components/dcs.js';
 import { DCS_MODELS } from '../components/dcs-models.js';
 import { DCS_SECTIONS, listOf } from '../components/patroni/node-config.js';
-import { isTruthy, parseInteger } from '../components/patroni/values.js';
+import { parseInteger } from '../components/patroni/values.js';
 import type { SettingOverrides } from '../components/settings.js';
 import { leftOut, routine } from './patroni-rules.js';
-import { placeholderIn, type Variables } from './placeholders.js';
+import type { EnvEntry } from './env-file.js';
 import type { Findings, Section } from './section.js';
 
 /** The twin's DCS. */
 export interface TwinDcs {
   topology: string;
-  /** Undefined where the files name only a proxy or an agent. */
-  members: number | undefined;
   settings: SettingOverrides;
 }
 
@@ -29,19 +27,15 @@ const ACCOUNT = /^(token|username|password|auth_data|set_acls|use_ssl|verify|cac
 const AGENT_CHECK = 'serfHealth';
 
 /** The DCS that the files of the nodes name, or etcd. */
-export function takeDcs(nodes: readonly Section[], variables: Variables, findings: Findings): TwinDcs {
+export function takeDcs(nodes: readonly Section[], env: readonly EnvEntry[], findings: Findings): TwinDcs {
   const found = nodes.flatMap((node) => dcsOf(node) ?? []);
   const topology = found[0]?.topology ?? WITH_ETCD;
   for (const { node, name } of found.filter((one) => one.topology !== topology))
     node.refuse(name, `expected the same DCS on all nodes, got ${found[0]?.name} and ${name}`);
-  const longest = Math.max(0, ...found.map(({ hosts }) => hosts.length));
-  // Each node may name only the member beside it.
-  const members = longest === 1 ? new Set(found.flatMap(({ hosts }) => hosts)).size : longest || undefined;
   if (found.length === 0)
     findings.assume('DCS', `3 × etcd; ${nodes.length === 0 ? '--patroni FILE names it' : 'the file names none'}`);
-  else if (longest < 2) findings.assume('members of the DCS', `${members ?? 3}; write dcsNodes where there are others`);
   const checks = found.some(({ checksAgent }) => checksAgent) ? ({ consulChecks: AGENT_CHECK } as const) : {};
-  return { topology, members, settings: topology === WITH_ETCD ? etcdTimes(variables, findings) : checks };
+  return { topology, settings: topology === WITH_ETCD ? etcdTimes(env, findings) : checks };
 }
 
 function dcsOf(node: Section) {
@@ -60,28 +54,30 @@ function dcsOf(node: Section) {
     else if (checks.some((check) => check !== AGENT_CHECK))
       section.note(key, leftOut(`the stack has no check but ${AGENT_CHECK}`));
   }
-  return { node, name, topology, hosts: hostsOf(section), checksAgent: checks.includes(AGENT_CHECK) };
-}
-
-/** Empty where the section does not tell the members. */
-function hostsOf(section: Section): string[] {
-  const { hosts, use_proxies: usesProxies, proxy } = section.values;
-  if (isTruthy(usesProxies) || isTruthy(proxy)) return [];
-  const list = listOf(hosts);
-  const placeholder = placeholderIn(list.join());
-  if (placeholder === undefined || (list.length > 1 && !placeholder.includes(','))) return list;
-  section.note('hosts', { why: 'not filled in: give the variable with --env-file' }, placeholder);
-  return [];
+  return { node, name, topology, checksAgent: checks.includes(AGENT_CHECK) };
 }
 
 /** No file of Patroni has them. etcd's defaults hold, unless an env file has etcd's own variables. */
-function etcdTimes(variables: Variables, findings: Findings): SettingOverrides {
-  const election = parseInteger(variables['ETCD_ELECTION_TIMEOUT']);
-  const heartbeat = parseInteger(variables['ETCD_HEARTBEAT_INTERVAL']);
+function etcdTimes(env: readonly EnvEntry[], findings: Findings): SettingOverrides {
+  const [election, heartbeat] = ['ETCD_ELECTION_TIMEOUT', 'ETCD_HEARTBEAT_INTERVAL'].map((wanted) =>
+    env.findLast(({ name, value }) => name === wanted && parseInteger(value) !== undefined),
+  );
   if (election === undefined && heartbeat === undefined)
     findings.assume(
       "etcd's heartbeat and election",
       "etcd's defaults, 100 ms and 1 s; write etcdHeartbeatMs and etcdElectionMs",
     );
-  return { etcdHeartbeatMs: heartbeat ?? 100, etcdElectionMs: election ?? 1000 };
+  const etcdHeartbeatMs = parseInteger(heartbeat?.value) ?? 100;
+  const etcdElectionMs = parseInteger(election?.value) ?? 1000;
+  const refuse = (entry: EnvEntry | undefined, expected: string): void => {
+    findings.problems.add(`${entry?.file}:${entry?.line}:1: expected ${expected}: etcd does not start with that`);
+  };
+  if (etcdHeartbeatMs < 1) refuse(heartbeat, `ETCD_HEARTBEAT_INTERVAL above 0, got ${etcdHeartbeatMs}`);
+  else if (etcdElectionMs > 50_000) refuse(election, `ETCD_ELECTION_TIMEOUT of at most 50000, got ${etcdElectionMs}`);
+  else if (etcdElectionMs < 5 * etcdHeartbeatMs)
+    refuse(
+      heartbeat ?? election,
+      `ETCD_HEARTBEAT_INTERVAL of at most a fifth of ETCD_ELECTION_TIMEOUT (${etcdElectionMs} ms), got ${etcdHeartbeatMs} ms`,
+    );
+  return { etcdHeartbeatMs, etcdElectionMs };
 }

@@ -37,7 +37,8 @@ export function takeDynamic(section: Section, twin: Pick<Twin, 'patroni' | 'node
     if (name !== key && name in section.values) section.noteValue(key, `left out: ${name} wins`);
     else if (key === slotKey) taken['slots'] = takeSlots(section.section(key), twin.nodeOf);
     else if (key === 'ignore_slots' && Array.isArray(section.values[key])) taken[key] = section.take(key);
-    else if (key === 'pause' || !SCALAR_NAMES.includes(name)) section.note(key, reasonAgainst(key, config));
+    else if (key === 'pause') section.take(key);
+    else if (!SCALAR_NAMES.includes(name)) section.note(key, reasonAgainst(key, config));
     else {
       section.take(key);
       taken[name] = config[name];
@@ -51,7 +52,6 @@ export function takeDynamic(section: Section, twin: Pick<Twin, 'patroni' | 'node
 }
 
 function reasonAgainst(key: string, config: DynamicConfig): Reason {
-  if (key === 'pause') return config.pause ? leftOut('a paused cluster does not fail over') : OFF;
   if (key === 'standby_cluster')
     return config.standby_cluster
       ? leftOut('the twin is a primary cluster; topology: standby-cluster adds a site that follows it')

@@ -37,7 +37,6 @@ export async function readPatroniFiles(
     throw new UsageError(`${second.path}:1:1: expected one output of patronictl show-config, got a second`, INVALID);
   const own = texts.filter(([first]) => first !== shown);
   const nodes = pairWithEnv(own, envFiles).map(([text, entries]) => nodeSection(text, entries, findings));
-  refuseStrangers(nodes);
   findings.refuseProblems();
   for (const { name, file, line } of env) {
     const why = whyUnread(name, own.length > 0);
@@ -117,7 +116,7 @@ function isDynamic(values: Mapping, path: string): boolean {
 }
 
 /** The files must be those of different members of one cluster. */
-function refuseStrangers(nodes: readonly Section[]): void {
+export function refuseStrangers(nodes: readonly Section[]): void {
   const scopes = nodes.map(({ values }) => scalarText(values['scope']));
   const scope = scopes.find((one) => one !== '');
   const names = nodes.map(({ values }) => memberName(values));

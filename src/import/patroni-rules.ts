@@ -10,19 +10,22 @@ export const OFF = routine('it is switched off');
 export const IGNORED = leftOut('Patroni ignores it in this place');
 export const HOST = leftOut('a program or a file of your host');
 export const ARCHIVE = leftOut('it archives nothing in these sources, so the twin has no archive');
+const TRANSLATED: Reason = { why: 'changed: `layout` has it, with stand-ins', routine: true };
 const LOGGING = routine('the harness reads the logs in its own format');
 
 type Rules = readonly [RegExp, Reason][];
 
 const KEYS: Rules = [
-  [/^(scope|namespace|name|restapi|ctl|bootstrap\.(initdb|pg_hba|users))$/, OWN],
+  [/^(scope|namespace|name|restapi|bootstrap\.(initdb|pg_hba))$/, TRANSLATED],
+  [/^postgresql\.(authentication|superuser|replication|pg_hba|name|listen|connect_address)$/, TRANSLATED],
+  [/^(ctl|bootstrap\.users)$/, OWN],
   [/^log$/, LOGGING],
   [/^citus$/, leftOut('the twin is one group, without Citus')],
   [/^thread_(pool|stack)_size$/, leftOut('the size of your machine')],
   [/^bootstrap\.(method|post_init|post_bootstrap)$/, routine('it runs once, when the cluster is made')],
-  [/^postgresql\.(authentication|superuser|replication|pg_rewind|pgpass|pg_hba|pg_ident|krbsrvname|database)$/, OWN],
-  [/^postgresql\.(name|scope|listen|(connect|proxy)_address|(data|config|bin)_dir|(bin|config_base)_name)$/, OWN],
-  [/^postgresql\.use_unix_socket(_repl)?$/, OWN],
+  [/^postgresql\.(pg_rewind|pgpass|pg_ident|krbsrvname|database)$/, OWN],
+  [/^postgresql\.(scope|proxy_address|(data|config|bin)_dir|(bin|config_base)_name)$/, OWN],
+  [/^postgresql\.use_unix_socket(_repl)?$/, TRANSLATED],
   [/^postgresql\.(callbacks|custom_conf|pre_promote|before_stop)$/, HOST],
   [/^postgresql\.create_replica_methods?$/, leftOut('the stack makes replicas with pg_basebackup')],
   [
@@ -43,6 +46,7 @@ const PARAMETERS: Rules = [
   [/^(pg_stat_statements|auto_explain)\./, routine('statistics of an extension')],
   [/\.|_libraries$|^(jit_provider|default_table_access_method)$/, leftOut('an extension of your host')],
   [/^ssl$/, { why: 'changed: `tls` turns it on, with certificates of the stack', routine: true }],
+  [/^unix_socket_directories$/, TRANSLATED],
   [/^(ssl_|krb_|unix_socket_|bonjour)|^(password_encryption|scram_iterations|db_user_namespace)$/, OWN],
   [/^(log_|syslog_|debug_print_)|^(logging_collector|event_source|backtrace_functions|client_min_messages)$/, LOGGING],
   [/^(lc_|timezone)|^(datestyle|client_encoding|default_text_search_config)$/, routine('locale and time zone')],

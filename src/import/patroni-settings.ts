@@ -40,7 +40,7 @@ export function takeSettings(
     section.values,
     [...files.values()].map((file) => file.section('postgresql').values),
   );
-  const watchdog = takeWatchdog([...files.values()]);
+  const watchdog = takeWatchdog([...files.values()], findings);
   const twin = { ...target, archive, isSynchronous: patroni['synchronous_mode'] !== false };
   section.take('use_slots');
   const { use_pg_rewind, use_slots } = readDynamicConfig(dynamic.values).postgresql;
@@ -53,7 +53,10 @@ export function takeSettings(
     ...parameters,
     ...shared.parameters,
   };
-  if (parseBoolean(postgresql['wal_log_hints']) === false)
+  if (
+    parseBoolean(postgresql['wal_log_hints']) === false &&
+    ![...files.values()].some(({ values }) => isTruthy(valueAt(values, ['bootstrap', 'initdb'])))
+  )
     findings.assume('data checksums', 'on; with neither them nor wal_log_hints, your cluster cannot run pg_rewind');
   const allTags = new Map([...Object.entries(mapValues(files, (file) => file.section('tags'))), ...tags]);
   return {

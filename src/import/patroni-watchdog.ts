@@ -1,36 +1,34 @@
 import { scalarText } from '../components/patroni/values.js';
-import { leftOut, OFF, routine } from './patroni-rules.js';
-import type { Section } from './section.js';
+import type { NodeLayout } from '../topology/layout.js';
+import { leftOut, routine } from './patroni-rules.js';
+import type { Findings, Section } from './section.js';
 
 export interface ImportedWatchdog {
   mode: 'required' | 'automatic';
   safetyMargin: number;
 }
 
-/** The twin's watchdog: that of the first node that has one. */
-export function takeWatchdog(files: readonly Section[]): ImportedWatchdog | undefined {
-  const all = files.map((file) => ({ file, own: readWatchdog(file) }));
-  const taken = all.find(({ own }) => own)?.own;
-  if (!taken) return undefined;
-  const settings = `mode ${taken.mode} and safety_margin ${taken.safetyMargin}`;
-  const caveat = taken.mode === 'automatic' ? '; remove it if your hosts have no device' : '';
-  for (const { file, own } of all) {
-    const isSame = own?.mode === taken.mode && own.safetyMargin === taken.safetyMargin;
-    const now = isSame ? `an emulated device with ${settings}${caveat}` : `all nodes of the twin have ${settings}`;
-    file.note('watchdog', { why: `changed: ${now}` });
-  }
-  return taken;
+/** The twin has devices only where the files require them. Each node's own mode is in the layout. */
+export function takeWatchdog(files: readonly Section[], findings: Findings): ImportedWatchdog | undefined {
+  const all = files.map((file) => ({ file, ...readWatchdog(file) }));
+  const required = all.filter(({ mode }) => mode === 'required');
+  for (const { file } of required) file.note('watchdog', { why: 'changed: an emulated device' });
+  if (all.length === 0 || all.some(({ mode }) => mode === 'automatic'))
+    findings.assume('watchdog device', 'none; in its default mode, automatic, Patroni uses one if the host has it');
+  return required[0] && { mode: 'required', safetyMargin: required[0].safetyMargin };
 }
 
-/** As patroni/watchdog/base.py reads it. Without the section Patroni tries a device too, but few hosts offer it one. */
-function readWatchdog(file: Section): ImportedWatchdog | undefined {
-  if (!file.values['watchdog']) return undefined;
+const NO_WATCHDOG = { mode: 'off', safetyMargin: 5 } as const;
+
+/** As patroni/watchdog/base.py reads it. */
+export function readWatchdog(file: Section): NonNullable<NodeLayout['watchdog']> {
+  if (!file.values['watchdog']) return { ...NO_WATCHDOG, mode: 'automatic' };
   const section = file.section('watchdog');
   const mode = modeOf(section);
-  if (!mode) return undefined;
+  if (!mode) return NO_WATCHDOG;
   if (!['default', 'testing'].includes(scalarText(section.take('driver') ?? 'default'))) {
     section.note('driver', leftOut('Patroni has no such driver, and uses no watchdog'));
-    return undefined;
+    return NO_WATCHDOG;
   }
   for (const key of section.keys.filter((one) => !['mode', 'driver', 'safety_margin'].includes(one)))
     section.note(key, key === 'device' ? routine('a path of your host') : leftOut('Patroni has no such setting'));
@@ -41,8 +39,8 @@ function modeOf(section: Section): ImportedWatchdog['mode'] | undefined {
   const mode = 'mode' in section.values ? scalarText(section.take('mode')).toLowerCase() : 'automatic';
   if (/^required?$/.test(mode)) return 'required';
   if (/^auto(matic)?$/.test(mode)) return 'automatic';
-  if (/^(false|off|disabled?)$/.test(mode)) section.note('mode', OFF);
-  else section.noteValue('mode', 'left out: Patroni takes it as off; it knows required and automatic');
+  if (!/^(false|off|disabled?)$/.test(mode))
+    section.noteValue('mode', 'changed: Patroni takes it as off; it knows required and automatic');
   return undefined;
 }
 

@@ -1,4 +1,5 @@
 import { boundPorts } from '../components/haproxy/listeners.js';
+import { listOf } from '../components/patroni/node-config.js';
 import type { Reason } from './haproxy-rules.js';
 import type { HaproxySource } from './haproxy-source.js';
 import type { Members } from './members.js';
@@ -13,6 +14,8 @@ export interface PgbouncerPlace {
   /** The user's port that it connects to. */
   port: number;
   reason: Reason;
+  /** The nodes that a central one names in place of HAProxy. */
+  fixedNodes?: string[];
 }
 
 export const USUAL_PORTS = { postgres: 5432, pgbouncer: 6432, haproxy: 5000 } as const;
@@ -20,9 +23,13 @@ const LOCAL = /^(127\.|localhost$|::1$|0\.0\.0\.0$|[/@])/;
 const OWN_HOST = '127.0.0.1';
 const CONTAINERS: Reason = { why: 'changed: the addresses of the containers', routine: true };
 
+export function listenPortOf(source: PgbouncerSource): number {
+  return Number(parameterOf(source, 'listen_port') ?? USUAL_PORTS.pgbouncer);
+}
+
 /** An entry that leads to HAProxy's port for writes decides, or else the first one. Those for maintenance come last. */
 export function placeOf(source: PgbouncerSource, haproxy: HaproxySource | undefined, members: Members): PgbouncerPlace {
-  const listenPort = Number(parameterOf(source, 'listen_port') ?? USUAL_PORTS.pgbouncer);
+  const listenPort = listenPortOf(source);
   const serverPorts = haproxy?.write.servers.map(({ port }) => port) ?? [];
   const writePorts: number[] = haproxy ? boundPorts(haproxy.write.front) : [USUAL_PORTS.haproxy];
   const by = (entry?: Entry): PgbouncerPlace => {
@@ -42,6 +49,15 @@ export function placeOf(source: PgbouncerSource, haproxy: HaproxySource | undefi
     }
     if (isLocal) return place;
     if (isOnNodes && nodes.length > 1) return { ...place, host: nodes.join(',') };
+    // With HAProxy in front of it, or at the node's own address, it is one node's copy of the file.
+    const isCentral =
+      haproxy &&
+      !serverPorts.includes(listenPort) &&
+      !listOf(parameterOf(source, 'listen_addr')).some((one) => hosts.includes(one));
+    if (isCentral && nodes[0]) {
+      const why = 'assumed: one central PgBouncer that connects to this node, since HAProxy does not lead to its port';
+      return { ...place, isBeforeHaproxy: true, fixedNodes: [nodes[0]], reason: { why } };
+    }
     return {
       ...place,
       reason: { why: 'changed: PgBouncer stands behind HAProxy, and connects to the PostgreSQL beside it' },

@@ -12,9 +12,10 @@ import { rewriteHaproxy } from './haproxy-file.js';
 import type { LineContext } from './haproxy-lines.js';
 import { planHaproxy, type HaproxyPlan } from './haproxy-plan.js';
 import { parseHaproxy, type HaproxySource } from './haproxy-source.js';
+import type { Network } from './layout/network.js';
 import type { Members } from './members.js';
 import { readPgbouncerFile } from './pgbouncer-file.js';
-import { placeOf, USUAL_PORTS, type PgbouncerPlace } from './pgbouncer-place.js';
+import { listenPortOf, placeOf, USUAL_PORTS, type PgbouncerPlace } from './pgbouncer-place.js';
 import { parsePgbouncer, type PgbouncerSource } from './pgbouncer-source.js';
 
 interface ProxySources {
@@ -26,6 +27,7 @@ interface Target {
   /** HAProxy's servers are added to them, unless they are complete: those of a running cluster. */
   members: Members;
   isComplete: boolean;
+  network: Network;
   topology: Topology;
   suite: Suite;
 }
@@ -36,6 +38,7 @@ interface ImportedProxies {
   changes: Change[];
   /** For each line of `parts.haproxy`, the number of the user's line. */
   haproxyLines: number[];
+  poolerHosts: string[] | undefined;
 }
 
 /** @throws UsageError for a file that is not what it should be. */
@@ -60,14 +63,17 @@ export async function readProxies(
  * @throws UsageError for a placeholder whose value the stack needs, and for too many servers.
  */
 export async function importProxies({ haproxy, pgbouncer }: ProxySources, target: Target): Promise<ImportedProxies> {
-  const { members, isComplete, topology, suite } = target;
-  const plan = haproxy && planHaproxy(haproxy, members, isComplete);
+  const { members, network, topology, suite } = target;
+  const plan = haproxy && planHaproxy(haproxy, { ...target, poolerPort: pgbouncer && listenPortOf(pgbouncer) });
   const wanted = pgbouncer && placeOf(pgbouncer, haproxy, members);
   const place = wanted?.isBeforeHaproxy || topology.name === POOLED_TOPOLOGY ? wanted : undefined;
   const beside = place?.isBeforeHaproxy ? undefined : place;
   const pooler = pgbouncer && place && readPgbouncerFile(pgbouncer, place, suite);
   const proxy = haproxy && plan && rewriteHaproxy({ source: haproxy, plan, ports: await portsOf(haproxy, beside) });
+  if (pgbouncer && place?.fixedNodes && place.entry)
+    network.standIns.places['poolerHosts'] = { path: pgbouncer.path, line: place.entry.line };
   return {
+    poolerHosts: place?.fixedNodes,
     parts: {
       ...(pooler && { pgbouncer: pooler.parameters }),
       ...(place?.isBeforeHaproxy && { pgbouncerPlace: 'before-haproxy' }),
@@ -103,7 +109,12 @@ const PAST_POOLER: Change = {
 
 /** A note where members are missing among the servers for writes. */
 function unreachable({ path, write: { back } }: HaproxySource, plan: HaproxyPlan, members: Members): Change[] {
-  const served = plan.servers.get(back)?.length ?? 0;
+  const served = new Set(
+    plan.servers
+      .get(back)
+      ?.map(({ node }) => node)
+      .filter((node) => node.startsWith('patroni')),
+  ).size;
   if (served >= members.count) return [];
   const why = `kept: it has ${served} of the ${members.count} nodes, so writes fail while another one leads`;
   return [{ at: `${basename(path)}:${back.number}`, was: `${back.kind} ${back.name}`, why }];
@@ -126,5 +137,9 @@ async function portsOf(haproxy: HaproxySource, beside: PgbouncerPlace | undefine
   if (!postgres || !pgbouncer || !rest) throw new Error('a topology whose nodes have no ports');
   // Writes may go through PgBouncer, and reads past it.
   const isDirect = ({ port }: Server) => !beside || (port === beside.port && !leadsTo(haproxy, port));
-  return { clients: (server) => (isDirect(server) ? postgres : pgbouncer).container, rest: rest.container };
+  return {
+    clients: (server) => (isDirect(server) ? postgres : pgbouncer).container,
+    rest: rest.container,
+    postgres: postgres.container,
+  };
 }

@@ -14,6 +14,9 @@ const host = z
   .string()
   .regex(/^((patroni|dcs)[1-9]|loopback|nobody\d+)$/, 'expected patroni1, dcs1, loopback or nobody1');
 
+/** The port that stands for `closed`, also in HAProxy's servers. */
+export const CLOSED_PORT = 9;
+
 /** A port is named by what listens there. */
 const address = z.strictObject({ host, port: z.enum(['postgres', 'rest', 'pooler', 'dcs', 'closed']) });
 
@@ -29,7 +32,9 @@ const hbaRule = z.strictObject({
   databases: z.array(z.enum(['all', 'replication', 'postgres', 'template1', 'other'])),
   users: z.array(user).describe('Stand-ins, or all.'),
   from: hosts.optional(),
-  method: z.enum(['trust', 'reject', 'password', 'peer']).describe('password: any method that checks a secret.'),
+  method: z
+    .enum(['trust', 'reject', 'password', 'peer', 'invalid'])
+    .describe('password: any method that checks a secret. invalid: a line with which PostgreSQL does not start.'),
 });
 
 const node = z.strictObject({
@@ -79,6 +84,7 @@ export const layoutSchema = z
 export type Layout = z.infer<typeof layoutSchema>;
 export type NodeLayout = z.infer<typeof node>;
 export type HbaRule = z.infer<typeof hbaRule>;
+export type Login = z.infer<typeof login>;
 export type Address = z.infer<typeof address>;
 
 /** What the stand-ins of a layout are in the user's files. It stays out of the stack file. */

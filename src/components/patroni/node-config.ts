@@ -66,8 +66,8 @@ export function withEnvironment(file: unknown, variables: Readonly<Record<string
 
 function valueOfVariable(variable: string, text: string): unknown {
   if (/_(GROUP|PORT)$/.test(variable)) return parseInteger(text);
-  if (/_(HOSTS|CHECKS|PARTNER_ADDRS)$/.test(variable)) return listOf(text);
-  return /_(USE_PROXIES|REGISTER_SERVICE)$/.test(variable) ? parseBoolean(text) : text;
+  if (/_(HOSTS|CHECKS|PARTNER_ADDRS|ALLOWLIST)$/.test(variable)) return listOf(text);
+  return /_(USE_PROXIES|REGISTER_SERVICE|INCLUDE_MEMBERS)$/.test(variable) ? parseBoolean(text) : text;
 }
 
 /** The items of a list, or of a text with commas, as `hosts` may be. */

@@ -1,5 +1,6 @@
 import { loadTopology } from '../../topology/topology.js';
 import { parseHaproxy } from '../haproxy-source.js';
+import { Network } from '../layout/network.js';
 import { Members } from '../members.js';
 import { parsePgbouncer } from '../pgbouncer-source.js';
 import { importProxies } from '../proxies.js';
@@ -24,7 +25,14 @@ export async function importTexts(
     haproxy: haproxy === undefined ? undefined : parseHaproxy(haproxy, 'h.cfg', variables),
     pgbouncer: pgbouncer === undefined ? undefined : parsePgbouncer(pgbouncer, 'p.ini', variables),
   };
-  const result = await importProxies(sources, { members, topology, isComplete: false, suite: 'trixie', ...target });
+  const result = await importProxies(sources, {
+    members,
+    network: new Network(),
+    topology,
+    isComplete: false,
+    suite: 'trixie',
+    ...target,
+  });
   const listed = result.changes.map(({ at, was, why }) => `${at} ${was} ${why}`).join('\n');
   return { ...result, text: result.parts.haproxy ?? '', nodes: members.count, listed };
 }
