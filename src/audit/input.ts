@@ -1,7 +1,7 @@
 import { restEndpoint, type RestOptions } from '../components/patroni/rest.js';
 import { readUserText } from '../core/user-text.js';
 import { importWithDefaults, type ImportedStack } from '../import/import-stack.js';
-import { renderStack } from '../import/write-stack.js';
+import { parseImported } from '../import/parse-imported.js';
 import type { Scenario } from '../scenario/schema.js';
 import { parseStack } from '../scenario/stack-file.js';
 import type { WrittenPackages } from '../topology/packages.js';
@@ -47,7 +47,7 @@ async function readSources(options: InputOptions): Promise<Input> {
   }
   const rest = url === undefined ? undefined : restEndpoint(url, options);
   const imported = await importWithDefaults({ rest, patroni, showConfig, envFile, haproxy, pgbouncer });
-  return { stack: await parseStack(renderStack(imported, 'audit'), 'the twin'), imported, haproxyPath: haproxy };
+  return { stack: await parseImported(imported, options), imported, haproxyPath: haproxy };
 }
 
 /** A fix may change a setting that `replication` stands for. */

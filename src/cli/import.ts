@@ -1,7 +1,7 @@
 import { writeFile } from 'node:fs/promises';
 import { basename } from 'node:path';
 import { EnvironmentError, ExitCode, messageOf, UsageError } from '../core/errors.js';
-import { formatRest, restEndpoint, type RestOptions } from '../components/patroni/rest.js';
+import { restEndpoint, type RestOptions } from '../components/patroni/rest.js';
 import type { HttpEndpoint } from '../core/http.js';
 import { connectEngine, type Engine } from '../docker/engine.js';
 import { checkHaproxy } from '../import/check-haproxy.js';
@@ -10,7 +10,7 @@ import { renderStack } from '../import/write-stack.js';
 import { ensureImages } from '../images/images.js';
 import type { Packages } from '../images/packages.js';
 import { stackImages } from '../setup/stack-images.js';
-import { parseStack } from '../scenario/stack-file.js';
+import { parseImported } from '../import/parse-imported.js';
 import { packagesOf } from '../topology/packages.js';
 import { shellQuoted } from '../core/shell.js';
 import { formatChanges } from '../report/changes.js';
@@ -35,7 +35,7 @@ export async function importCommand(url: string | undefined, options: ImportComm
   const imported = await importStack({ rest, patroni, showConfig, envFile, haproxy: proxy, pgbouncer });
   const { haproxy, changes = [] } = imported.stack;
   const text = renderStack(imported, commandOf(rest, options));
-  await parseStack(text, options.output ?? 'stack.yaml');
+  await parseImported(imported, options);
   if (haproxy !== undefined)
     await askHaproxy(
       haproxy,
@@ -83,7 +83,7 @@ function commandOf(rest: HttpEndpoint | undefined, options: ImportCommandOptions
   const files = Object.entries(given).flatMap(([name, paths = []]) =>
     [paths].flat().map((path) => `--${name} ${shellQuoted(path)}`),
   );
-  return ['patroni-chaos import', ...(rest === undefined ? [] : [formatRest(rest)]), ...files].join(' ');
+  return ['patroni-chaos import', ...(rest === undefined ? [] : ['URL']), ...files].join(' ');
 }
 
 async function writeNew(path: string, text: string, force: boolean): Promise<void> {

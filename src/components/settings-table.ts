@@ -55,7 +55,7 @@ const bytesError = { error: 'expected bytes of WAL, without a unit: 1048576' };
 const timeError = { error: 'expected a time as HAProxy writes it: 500ms, 3s, 60m' };
 const haproxyTime = z.string(timeError).regex(HAPROXY_TIME, timeError);
 const checkError = { error: 'expected a method and a path: OPTIONS /primary' };
-const healthCheck = z.string(checkError).regex(/^(GET|HEAD|OPTIONS) \/\S*( expect [^'\n]+)?$/, checkError);
+const healthCheck = z.string(checkError).regex(/^(GET|HEAD|OPTIONS) \/\S*( expect [^'\n]+)?$|^TCP \/$/, checkError);
 
 const MAX_RATE = 'expected a rate as pg_basebackup takes it, 100M or 512k, or an empty text for no limit';
 const DATA_DISK = "expected a size in megabytes or gigabytes, 512m, or an empty text for the engine's disk";

@@ -44,10 +44,10 @@ export function planHaproxy(source: HaproxySource, cluster: Cluster): HaproxyPla
 }
 
 function memberServers(
-  { sections, write }: HaproxySource,
+  { sections, write, read }: HaproxySource,
   { members, isComplete, network, poolerPort }: Cluster,
 ): HaproxyPlan['servers'] {
-  const asking = [write.back, ...sections.filter((one) => isOfCluster(one, write, sections))];
+  const asking = [write.back, read.back, ...sections.filter((one) => isOfCluster(one, write, sections))];
   const ours = new Set(asking.flatMap((one) => [one, checkedBy(one, sections)]));
   const known = [...ours].map((one) => serversOf(one, sections));
   const sure = known.flatMap((servers) =>

@@ -1,6 +1,7 @@
-import { sectionsOf, tokensOf, type ConfigSection } from '../components/haproxy/config-file.js';
+import { scopeOf, sectionsOf, tokensOf, type ConfigSection } from '../components/haproxy/config-file.js';
 import { acceptsLeaderOnly } from '../components/haproxy/health-check.js';
 import {
+  intendedListeners,
   writeAndReadListeners,
   writeListenersOf,
   type Listener,
@@ -9,6 +10,7 @@ import {
 import { isSameNode } from '../components/haproxy/servers.js';
 import { withVariables } from '../components/haproxy/variables.js';
 import { UsageError } from '../core/errors.js';
+import { refuseForeignFile, renderingHint } from './foreign-files.js';
 import { rulesByPort, splitByPort } from './haproxy-ports.js';
 import { fillIn, placeholderIn, refuseStatements } from './placeholders.js';
 
@@ -18,7 +20,20 @@ export interface HaproxySource extends WriteAndReadListeners {
   /** With the values of their variables. */
   lines: string[];
   sections: ConfigSection[];
+  /** It finds the leader by a script, an agent or raw bytes, which the twin cannot have. */
+  hasUnreadCheck: boolean;
 }
+
+/** What the other sources tell about the cluster. */
+export interface HaproxyReading {
+  /** Whether a file in which no port leads to the leader is taken, with that mistake. */
+  keepsBroken?: boolean;
+  postgresPorts?: readonly number[];
+  /** The twin is a primary cluster, whose leader fails /standby-leader. */
+  isStandbyCluster?: boolean;
+}
+
+const USUAL_PATH = '/etc/haproxy/haproxy.cfg';
 
 type Lines = Pick<HaproxySource, 'path' | 'lines'>;
 
@@ -27,19 +42,30 @@ export function parseHaproxy(
   written: string,
   path: string,
   variables: Readonly<Record<string, string>>,
+  { keepsBroken = false, postgresPorts = [], isStandbyCluster = false }: HaproxyReading = {},
 ): HaproxySource {
-  refuseStatements(written, path, 'IMPORT_HAPROXY');
+  refuseForeignFile(written, path, USUAL_PATH, 'IMPORT_HAPROXY');
+  refuseStatements(written, path, 'IMPORT_HAPROXY', renderingHint(written, USUAL_PATH));
   // Web pages indent with no-break spaces. A template's {{ name }} has to be one word.
   const plain = written
     .replace(/[^\S\n\t]/g, ' ')
     .replace(/\{\{[^{}\n]*\}\}/g, (all) => fillIn(all.replaceAll(' ', ''), variables));
-  const text = withVariables(plain, variables);
+  const text = withVariables(
+    isStandbyCluster
+      ? plain.replaceAll(/^(\s*(?:option\s+httpchk|http-check)\s.*\/)standby[-_]leader/gm, '$1leader')
+      : plain,
+    variables,
+  );
   const source = { path, lines: text.split('\n'), sections: sectionsOf(text).flatMap(splitByPort) };
-  const listeners = writeAndReadListeners(source.sections);
+  const listeners = keepsBroken
+    ? intendedListeners(source.sections, postgresPorts)
+    : writeAndReadListeners(source.sections);
   if (!listeners) refuseWithoutLeader(source);
   // Writes may well take the port whose check we cannot read.
   const hasOtherCheck = source.lines.some((line) => UNREAD_CHECK.test(tokensOf(line).join(' ')));
-  if (hasOtherCheck && !acceptsLeaderOnly(listeners.write.check)) refuseWithoutLeader(source);
+  const findsLeader = acceptsLeaderOnly(listeners.write.check);
+  if (hasOtherCheck && !findsLeader && !keepsBroken) refuseWithoutLeader(source);
+  const hasUnreadCheck = !findsLeader && source.lines.some((line) => MAY_FIND_LEADER.test(tokensOf(line).join(' ')));
   const [rule] = rulesByPort(listeners.write.front);
   if (rule)
     throw refusalAt(source, rule.number, 'use_backend', {
@@ -47,7 +73,7 @@ export function parseHaproxy(
       hint: 'Import a copy with one frontend for each port.',
     });
   refuseTwoClusters(source.sections, path);
-  return { ...source, ...listeners };
+  return { ...source, ...listeners, hasUnreadCheck };
 }
 
 /** An error at a word of a line. */
@@ -74,12 +100,24 @@ export function refusePlaceholder(source: Lines, line: number, needed: string): 
 }
 
 const UNREAD_CHECK = /option (external|tcp|pgsql)-check|agent-check/;
+const MAY_FIND_LEADER = /option external-check|tcp-check expect|agent-check/;
 const OTHER_CHECKS = [/option (external|tcp|pgsql)-check/, /agent-check|server-template/, /option httpchk( \S+){0,2}/];
 
-function refuseWithoutLeader(source: Lines): never {
+function refuseWithoutLeader(source: Lines & Pick<HaproxySource, 'sections'>): never {
   const lines = source.lines.map((line) => tokensOf(line).join(' '));
   for (const [index, line] of lines.entries())
     if (/^(bind|server-template|option httpchk|http-check|[{$])/.test(line)) refusePlaceholder(source, index + 1, line);
+  const back = intendedListeners(source.sections, [])?.write.back;
+  const mode =
+    back &&
+    scopeOf(back, source.sections)
+      .flatMap((one) => one.lines)
+      .findLast(({ words }) => words[0] === 'mode');
+  if (mode?.words[1] === 'http')
+    throw refusalAt(source, mode.number, 'mode http', {
+      expected: 'mode tcp',
+      hint: 'PostgreSQL does not speak HTTP.',
+    });
   const expected = 'a port whose health check only the leader passes';
   const hint =
     'Writes go through the TCP port whose section asks Patroni: `option httpchk GET /primary` at the port of its REST API.';
@@ -88,7 +126,7 @@ function refuseWithoutLeader(source: Lines): never {
     const found = check.exec(lines[index] ?? '')?.[0];
     if (found !== undefined) throw refusalAt(source, index + 1, found, { expected, hint });
   }
-  throw refusalAt(source, 1, 'none', { expected, hint });
+  throw refusalAt(source, back?.number ?? 1, 'none', { expected, hint });
 }
 
 function refuseTwoClusters(sections: readonly ConfigSection[], path: string): void {

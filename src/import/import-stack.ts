@@ -1,4 +1,6 @@
-import { memberName } from '../components/patroni/node-config.js';
+import { bootstrapConfig, memberName, valueAt } from '../components/patroni/node-config.js';
+import { readDynamicConfig } from '../components/patroni/dynamic-config.js';
+import type { Mapping } from '../components/patroni/values.js';
 import { PATRONI_IN } from '../components/patroni/versions.js';
 import { UsageError } from '../core/errors.js';
 import type { HttpEndpoint } from '../core/http.js';
@@ -7,6 +9,8 @@ import type { ScenarioInput } from '../scenario/schema.js';
 import type { Change } from '../topology/changes.js';
 import type { Legend } from '../topology/layout.js';
 import { loadTopology } from '../topology/topology.js';
+import type { HaproxyReading } from './haproxy-source.js';
+import { parseEndpoints } from './layout/addresses.js';
 import { readMachine } from './layout/machines.js';
 import { Network } from './layout/network.js';
 import { takeLayout } from './layout/take-layout.js';
@@ -76,8 +80,11 @@ export async function importWithDefaults(sources: Sources, { refusesBroken = fal
   const { nodes, shown } = await readPatroniFiles(paths, envFiles, findings);
   if (refusesBroken) refuseStrangers(nodes);
   findings.refuseProblems();
-  const proxyFiles = await readProxies(sources, variables);
+  const proxiesFor = (current: Mapping | undefined): ReturnType<typeof readProxies> =>
+    readProxies(sources, variables, { keepsBroken: !refusesBroken, ...readingFor(nodes, current) });
+  const unasked = await proxiesFor(shown?.values);
   const cluster = rest === undefined ? undefined : await readCluster(rest);
+  const proxyFiles = cluster ? await proxiesFor(cluster.config) : unasked;
   const members = new Members();
   const running = (cluster?.members ?? []).map(({ name, host = name, port }) => ({ name, host, port }));
   for (const member of running) members.add(member);
@@ -128,6 +135,17 @@ export async function importWithDefaults(sources: Sources, { refusesBroken = fal
   };
   const read = { dynamic, nodes: files, env };
   return { stack, members: members.describe(), origins: findings.origins, legend, haproxyLines, read };
+}
+
+/** Without any dynamic configuration, a check for the standby leader is believed. */
+function readingFor(nodes: readonly Section[], current: Mapping | undefined): HaproxyReading {
+  const dynamic =
+    current ?? nodes.map(({ values }) => bootstrapConfig(values)).find((one) => Object.keys(one).length > 0);
+  const listens = nodes.flatMap(({ values }) => parseEndpoints(valueAt(values, ['postgresql', 'listen'])));
+  return {
+    isStandbyCluster: !dynamic || Boolean(readDynamicConfig(dynamic).standby_cluster),
+    postgresPorts: listens.flatMap(({ port }) => port ?? []),
+  };
 }
 
 /** What the cluster has now, as opposed to what its files began with. */

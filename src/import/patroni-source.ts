@@ -6,6 +6,7 @@ import { scalarText, sectionOf } from '../components/patroni/values.js';
 import { UsageError } from '../core/errors.js';
 import { readUserText } from '../core/user-text.js';
 import { variablesOf, type EnvEntry } from './env-file.js';
+import { PATRONI_FILE, refuseForeignFile, renderingHint } from './foreign-files.js';
 import { fillIn, maskPlaceholders, refuseStatements, unmask } from './placeholders.js';
 import { Section, type Findings, type Place } from './section.js';
 
@@ -96,7 +97,8 @@ const TRAPS: readonly [RegExp, string][] = [
 
 /** @throws UsageError `IMPORT_PATRONI` */
 export function parse({ path, text }: Text, env: readonly EnvEntry[]) {
-  refuseStatements(text, path, INVALID.code);
+  refuseForeignFile(text, path, PATRONI_FILE, INVALID.code);
+  refuseStatements(text, path, INVALID.code, renderingHint(text, PATRONI_FILE));
   const filled = fillIn(text, variablesOf(env));
   for (const [index, line] of filled.split('\n').entries()) {
     for (const [pattern, message] of TRAPS) {

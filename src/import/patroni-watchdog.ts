@@ -12,7 +12,8 @@ export interface ImportedWatchdog {
 export function takeWatchdog(files: readonly Section[], findings: Findings): ImportedWatchdog | undefined {
   const all = files.map((file) => ({ file, ...readWatchdog(file) }));
   const required = all.filter(({ mode }) => mode === 'required');
-  for (const { file } of required) file.note('watchdog', { why: 'changed: an emulated device' });
+  for (const { file, safetyMargin } of required)
+    file.note('watchdog', { why: `changed: an emulated device with safety_margin ${safetyMargin}` });
   if (all.length === 0 || all.some(({ mode }) => mode === 'automatic'))
     findings.assume('watchdog device', 'none; in its default mode, automatic, Patroni uses one if the host has it');
   return required[0] && { mode: 'required', safetyMargin: required[0].safetyMargin };

@@ -34,13 +34,13 @@ export function placeholderIn(text: string): string | undefined {
 }
 
 /** @throws UsageError with `code` at a loop or a condition of a template: which lines it gives is not known. */
-export function refuseStatements(text: string, path: string, code: string): void {
+export function refuseStatements(text: string, path: string, code: string, hint?: string): void {
   for (const [index, line] of text.split('\n').entries()) {
     const indent = /^\s*(?=\{[%#]|<%[^=]|\{\{-? *(if|range|end|with)\b)/.exec(line)?.[0];
     if (indent !== undefined)
       throw new UsageError(
         `${path}:${index + 1}:${indent.length + 1}: expected a setting, got a statement of a template: import the rendered file`,
-        { code },
+        { code, ...(hint !== undefined && { hint }) },
       );
   }
 }

@@ -1,5 +1,5 @@
 import { basename } from 'node:path';
-import { acceptsLeaderOnly } from '../components/haproxy/health-check.js';
+import { NO_HTTP_CHECK, passedBy } from '../components/haproxy/health-check.js';
 import type { Server } from '../components/haproxy/servers.js';
 import type { SettingOverrides } from '../components/settings.js';
 import { readUserText } from '../core/user-text.js';
@@ -11,7 +11,7 @@ import { loadTopology, type Topology } from '../topology/topology.js';
 import { rewriteHaproxy } from './haproxy-file.js';
 import type { LineContext } from './haproxy-lines.js';
 import { planHaproxy, type HaproxyPlan } from './haproxy-plan.js';
-import { parseHaproxy, type HaproxySource } from './haproxy-source.js';
+import { parseHaproxy, type HaproxyReading, type HaproxySource } from './haproxy-source.js';
 import type { Network } from './layout/network.js';
 import type { Members } from './members.js';
 import { readPgbouncerFile } from './pgbouncer-file.js';
@@ -45,12 +45,13 @@ interface ImportedProxies {
 export async function readProxies(
   { haproxy, pgbouncer }: { haproxy?: string | undefined; pgbouncer?: string | undefined },
   variables: Readonly<Record<string, string>>,
+  reading: HaproxyReading,
 ): Promise<ProxySources> {
   return {
     haproxy:
       haproxy === undefined
         ? undefined
-        : parseHaproxy(await readUserText(haproxy, 'a haproxy.cfg'), haproxy, variables),
+        : parseHaproxy(await readUserText(haproxy, 'a haproxy.cfg'), haproxy, variables, reading),
     pgbouncer:
       pgbouncer === undefined
         ? undefined
@@ -69,7 +70,10 @@ export async function importProxies({ haproxy, pgbouncer }: ProxySources, target
   const place = wanted?.isBeforeHaproxy || topology.name === POOLED_TOPOLOGY ? wanted : undefined;
   const beside = place?.isBeforeHaproxy ? undefined : place;
   const pooler = pgbouncer && place && readPgbouncerFile(pgbouncer, place, suite);
-  const proxy = haproxy && plan && rewriteHaproxy({ source: haproxy, plan, ports: await portsOf(haproxy, beside) });
+  const proxy =
+    haproxy && plan && !haproxy.hasUnreadCheck
+      ? rewriteHaproxy({ source: haproxy, plan, ports: await portsOf(haproxy, beside) })
+      : undefined;
   if (pgbouncer && place?.fixedNodes && place.entry)
     network.standIns.places['poolerHosts'] = { path: pgbouncer.path, line: place.entry.line };
   return {
@@ -121,9 +125,13 @@ function unreachable({ path, write: { back } }: HaproxySource, plan: HaproxyPlan
 }
 
 /** A note where the port for writes is only a guess. */
-function passedByReplicas({ path, write: { front, check } }: HaproxySource): Change[] {
-  if (acceptsLeaderOnly(check)) return [];
-  const why = `assumed: the port for writes, although replicas pass its check ${check} too`;
+function passedByReplicas({ path, write: { front, check }, hasUnreadCheck }: HaproxySource): Change[] {
+  if (passedBy(check) === 'leader') return [];
+  const flaw =
+    passedBy(check) === 'all' ? `replicas pass its check ${check} too` : `the leader fails its check ${check}`;
+  const why = hasUnreadCheck
+    ? "assumed: the file's script, agent or tcp-check finds the leader; the twin has an HAProxy of its own, so this file is not tested"
+    : `assumed: the port for writes, although ${check === NO_HTTP_CHECK ? 'it does not ask Patroni' : flaw}`;
   return [{ at: `${basename(path)}:${front.number}`, was: `${front.kind} ${front.name}`, why }];
 }
 

@@ -2,6 +2,7 @@ import { scalarText, sectionOf, type Mapping } from '../components/patroni/value
 import { UsageError } from '../core/errors.js';
 import type { Change } from '../topology/changes.js';
 import { isMapping } from '../topology/pass-through-settings.js';
+import { PATRONI_FILE, renderingHint } from './foreign-files.js';
 import { placeholderIn } from './placeholders.js';
 
 /** What became of a setting. */
@@ -26,7 +27,13 @@ export class Findings {
 
   /** @throws UsageError `IMPORT_PATRONI` with all problems, if there are any. */
   refuseProblems(): void {
-    if (this.problems.size > 0) throw new UsageError([...this.problems].join('\n'), { code: 'IMPORT_PATRONI' });
+    if (this.problems.size === 0) return;
+    const message = [...this.problems].join('\n');
+    const isTemplate = message.includes('the placeholder {{');
+    throw new UsageError(message, {
+      code: 'IMPORT_PATRONI',
+      ...(isTemplate && { hint: renderingHint(message, PATRONI_FILE) }),
+    });
   }
 }
 

@@ -1,5 +1,6 @@
 import { sectionsOf } from '../components/haproxy/config-file.js';
 import { settingsIn } from '../components/haproxy/file-settings.js';
+import { NO_HTTP_CHECK, passedBy } from '../components/haproxy/health-check.js';
 import { boundPorts, listenersOfStack } from '../components/haproxy/listeners.js';
 import { settingsSchema, type SettingName, type SettingOverrides } from '../components/settings.js';
 import { joined, type ComposeService } from './compose-services.js';
@@ -9,11 +10,14 @@ import { checkTlsOf } from '../components/haproxy/tls-checks.js';
 
 /** A haproxy.cfg of the user in the place of ours: `stack.haproxy`, as `patroni-chaos import` writes it. */
 
+const NO_LEADER = 'expected a port whose health check only the leader passes: option httpchk GET /primary';
+
 /** The stack with what HAProxy has from its file in its settings too: bounds and checks come from those. */
 export function withHaproxySettings<
   Stack extends {
     haproxy?: string | undefined;
     project?: unknown;
+    layout?: unknown;
     tls?: boolean | string[] | undefined;
     settings: SettingOverrides;
   },
@@ -22,12 +26,22 @@ export function withHaproxySettings<
     for (const name of ['haproxyRwCheck', 'haproxyRoCheck'] as const)
       if (!stack.project && stack.settings[name]?.includes(' expect '))
         complain(['settings', name], 'expected a method and a path: `expect` needs a haproxy.cfg of your own');
+      else if (!stack.project && stack.settings[name] === NO_HTTP_CHECK)
+        complain(['settings', name], 'expected a method and a path: OPTIONS /primary');
     return stack;
   }
   const hasRestTls = Array.isArray(stack.tls) ? stack.tls.includes('rest') : stack.tls;
   if (!hasRestTls && !stack.project && sectionsOf(stack.haproxy).some((one, _index, all) => checkTlsOf(one, all)))
     complain(['haproxy'], 'expected tls: [rest] beside health checks with check-ssl');
   const own = haproxySettings(stack.haproxy, (message) => complain(['haproxy'], message));
+  // Only the twin of a cluster keeps such a mistake.
+  const check = own.haproxyRwCheck;
+  if (
+    !stack.layout &&
+    check !== undefined &&
+    (check === NO_HTTP_CHECK || (passedBy(check) ?? 'replicas') === 'replicas')
+  )
+    complain(['haproxy'], NO_LEADER);
   return { ...stack, settings: { ...own, ...stack.settings } };
 }
 
@@ -40,7 +54,7 @@ export function haproxySettings(
   const sections = sectionsOf(text);
   const listeners = choose(sections);
   if (!listeners) {
-    complain('expected a port whose health check only the leader passes: option httpchk GET /primary');
+    complain(NO_LEADER);
     return {};
   }
   const entries = Object.entries(settingsIn(sections, listeners.write, listeners.read)).flatMap(([name, value]) => {

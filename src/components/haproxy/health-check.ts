@@ -2,6 +2,9 @@ import { after, valuesOf, type ConfigSection } from './config-file.js';
 
 type Passing = 'leader' | 'replicas' | 'all';
 
+/** Stands for the check of a section that does not ask Patroni: every running node passes it. */
+export const NO_HTTP_CHECK = 'TCP /';
+
 /**
  * The check over HTTP of a section with its `defaults`: "GET /primary". What it expects follows only where that changes
  * which nodes pass: "GET /primary expect status 503".
@@ -21,6 +24,7 @@ export function checkIn(scope: readonly ConfigSection[]): string | undefined {
 
 /** Which nodes of a healthy cluster pass a check; undefined: none, or Patroni has no such path. */
 export function passedBy(check: string): Passing | undefined {
+  if (check === NO_HTTP_CHECK) return 'all';
   const [, path = '', expected = ''] = /^\S+ ([^\s?]*)\S*(?: expect (.*))?$/.exec(check) ?? [];
   const answering = answeredBy(path);
   if (answering === undefined) return undefined;

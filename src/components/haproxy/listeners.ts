@@ -1,9 +1,9 @@
 import { scopeOf, valuesOf, type ConfigSection } from './config-file.js';
-import { acceptsLeaderOnly, checkIn, passedBy } from './health-check.js';
+import { acceptsLeaderOnly, checkIn, NO_HTTP_CHECK, passedBy } from './health-check.js';
 import { backendNamed, checkedBy, isSameNode, serversOf, splitAddress, type Server } from './servers.js';
 import { usualBackend } from './usual-backend.js';
 
-/** Servers with a health check over HTTP. */
+/** Servers with their health check. */
 interface Backend {
   back: ConfigSection;
   /** The section that checks them: another one where they `track` it. */
@@ -34,10 +34,10 @@ const DATABASE_PORT = /^[56]43\d$/;
 
 function backendAt(back: ConfigSection, all: readonly ConfigSection[]): Backend | undefined {
   const checked = checkedBy(back, all);
-  const check = checkIn(scopeOf(checked, all));
+  const check = checkIn(scopeOf(checked, all)) ?? NO_HTTP_CHECK;
   const servers = serversOf(back, all);
   const checkPorts = serversOf(checked, all).map(({ checkPort, port }) => checkPort ?? String(port));
-  return check === undefined || servers.length === 0 ? undefined : { back, checked, check, servers, checkPorts };
+  return servers.length === 0 ? undefined : { back, checked, check, servers, checkPorts };
 }
 
 /** The TCP ports of a section's `bind` lines. */
@@ -58,16 +58,20 @@ function listenerAt(
 
 /** Whether the servers are databases whose check asks Patroni. A web service, and Patroni's API, are their own check. */
 function isDatabase({ back, check, servers, checkPorts }: Backend, all: readonly ConfigSection[]): boolean {
+  if (check === NO_HTTP_CHECK) return false;
   if (valuesOf(scopeOf(back, all), 'mode').at(-1)?.[0] === 'http' || passedBy(check) === undefined) return false;
   return servers.some(({ port }) => port === 5432 || !checkPorts.includes(String(port)));
 }
 
 /** The ways in to databases under Patroni, in the order of the file. */
 export function listenersOf(all: readonly ConfigSection[]): Listener[] {
+  return allListeners(all).filter((listener) => isDatabase(listener, all));
+}
+
+function allListeners(all: readonly ConfigSection[]): Listener[] {
   return all
     .filter((front) => ['listen', 'frontend'].includes(front.kind) && valuesOf([front], 'disabled').length === 0)
-    .flatMap((front) => listenerAt(front, all) ?? [])
-    .filter((listener) => isDatabase(listener, all));
+    .flatMap((front) => listenerAt(front, all) ?? []);
 }
 
 /** The ways in that lead to a leader. Any service may be asked for "/", so surer signs of Patroni are preferred. */
@@ -102,6 +106,34 @@ export function writeAndReadListeners(all: readonly ConfigSection[]): WriteAndRe
   return { write, read: anyReplica ?? reads[0] ?? write };
 }
 
+/**
+ * The same for a file that may be broken: by `mode http`, or by a check that is missing or that the leader fails.
+ * `ports` are those at which PostgreSQL is known to listen. Null: no port leads to databases.
+ */
+export function intendedListeners(
+  all: readonly ConfigSection[],
+  ports: readonly number[],
+): WriteAndReadListeners | null {
+  const working = writeAndReadListeners(all);
+  const found = allListeners(all).filter(
+    (one) =>
+      isDatabase(one, all) ||
+      one.servers.some(({ port = 0 }) => ports.includes(port) || DATABASE_PORT.test(String(port))),
+  );
+  const isForReads = ({ check, back }: Listener): boolean =>
+    passedBy(check) === 'replicas' || /replica|standby|slave|read(?!.?write)|(\b|_)ro\b/i.test(back.name);
+  const write =
+    writeListenersOf(all)[0] ??
+    found.find(({ check }) => acceptsLeaderOnly(check)) ??
+    found.find((one) => !isForReads(one)) ??
+    found[0] ??
+    allListeners(all).find(({ check }) => /primary|master|leader|read-write/.test(check));
+  if (!write || write.back === working?.write.back) return working;
+  const sharesNode = ({ servers }: Listener): boolean =>
+    servers.some((one) => write.servers.some((own) => isSameNode(one, own)));
+  return { write, read: found.find((one) => one.back !== write.back && isForReads(one) && sharesNode(one)) ?? write };
+}
+
 /** The same for the file of a stack. `import` has chosen them and given them their names, and that choice holds. */
 export function listenersOfStack(all: readonly ConfigSection[]): WriteAndReadListeners | null {
   const [write, read] = [STACK_NAMES.write, STACK_NAMES.read].map((name) => {
@@ -110,7 +142,5 @@ export function listenersOfStack(all: readonly ConfigSection[]): WriteAndReadLis
     const front = fronts.find((one) => one.name === name) ?? fronts.find((one) => usualBackend(one, all) === back);
     return front && back && listenerAt(front, all, back);
   });
-  return write && (passedBy(write.check) ?? 'replicas') !== 'replicas'
-    ? { write, read: read ?? write }
-    : writeAndReadListeners(all);
+  return write ? { write, read: read ?? write } : writeAndReadListeners(all);
 }
