@@ -108,3 +108,32 @@ it('skips what --clean drops, but no later DROP', async () => {
 it('refuses a dump that was cut off among its rows', async () => {
   await expect(adapted(`${DUMP}COPY t FROM stdin;\n1\n`)).rejects.toThrow('shop.sql, which ends within a COPY');
 });
+
+it.each([
+  [
+    "CREATE SERVER s FOREIGN DATA WRAPPER postgres_fdw OPTIONS (\n  host 'db.example'\n);",
+    "CREATE SERVER s FOREIGN DATA WRAPPER postgres_fdw OPTIONS (host '/nowhere')\n\n;",
+  ],
+  [
+    "CREATE USER MAPPING FOR public SERVER s OPTIONS (password E'a\\')', \"user\" $$)$$);",
+    'CREATE USER MAPPING FOR public SERVER s ;',
+  ],
+  [
+    "CREATE FOREIGN TABLE t (server text DEFAULT 'options (a)' , b int OPTIONS (column_name 'c'))\nSERVER \"a b\"\nOPTIONS (program 'curl');",
+    "CREATE TABLE t (server text DEFAULT 'options (a)' , b int )\n\n;",
+  ],
+  ['create foreign table t partition of p default server s;', 'create table t partition of p default ;'],
+  ["COMMENT ON FOREIGN TABLE t IS 'OPTIONS (a)';", "COMMENT ON TABLE t IS 'OPTIONS (a)';"],
+  ["ALTER SERVER s\nOPTIONS (SET host 'db.example');", '\n'],
+  ["ALTER USER MAPPING FOR shop SERVER s OPTIONS (ADD password 'x');", ''],
+  ["ALTER FOREIGN TABLE ONLY t ALTER COLUMN a OPTIONS (column_name 'b');", ''],
+  ['IMPORT FOREIGN SCHEMA a FROM SERVER s INTO b;', ''],
+])('leaves no way to another server in %s', async (sql, wanted) => {
+  expect(await adapted(sql)).toBe(wanted);
+});
+
+it('lets a refresh fail to connect only where the dump has dblink', async () => {
+  const refresh = 'REFRESH MATERIALIZED VIEW v;';
+  expect(await adapted(refresh)).toBe(refresh);
+  expect(await adapted(`CREATE EXTENSION IF NOT EXISTS dblink;${refresh}`)).toContain(`${refresh} EXCEPTION WHEN`);
+});

@@ -1,5 +1,6 @@
 import { UsageError } from '../../core/errors.js';
 import { SqlPieces, type Piece } from './sql-pieces.js';
+import { optionalRefresh, withoutForeignData } from './foreign-data.js';
 
 const NAME = String.raw`(?:(?:"[^"\n]*")+|[\w$\x80-\xff]+)`;
 /** A pattern for the start of a statement, in which a blank stands for any. */
@@ -29,6 +30,7 @@ const NAMES_ROLES = starting(
   String.raw`(?:CREATE POLICY [^(]*\sTO|CREATE SCHEMA (?:[^(]*\s)?AUTHORIZATION|CREATE USER MAPPING (?:IF NOT EXISTS )?FOR|` +
     String.raw`CREATE (?:ROLE|USER|GROUP)) (${NAME}(?:\s*,\s*${NAME})*)`,
 );
+const DBLINK = starting(String.raw`CREATE EXTENSION (?:IF NOT EXISTS )?"?dblink\b`);
 const NO_ROLE = /^"?(?:public|user|current_user|current_role|session_user|pg_\w+)"?$/i;
 
 /**
@@ -43,6 +45,7 @@ export class SqlAdapter {
   private readonly created = new Set<string>();
   private current: string | null = null;
   private isDump = false;
+  private hasDblink = false;
   /** Whether a dump has begun and has created nothing yet. What `--clean` drops there does not exist. */
   private isCleaning = false;
 
@@ -86,7 +89,14 @@ export class SqlAdapter {
       this.isCleaning = false;
       if (this.current !== null && !this.filled.includes(this.current)) this.filled.push(this.current);
     }
-    return createRoles(text) + text.replace(OUR_SCHEMA, '$& IF NOT EXISTS');
+    return createRoles(text) + this.withoutOtherServers(text).replace(OUR_SCHEMA, '$& IF NOT EXISTS');
+  }
+
+  private withoutOtherServers(text: string): string {
+    this.hasDblink ||= DBLINK.test(text);
+    const local = this.hasDblink && /^REFRESH\s/i.test(text) ? optionalRefresh(text) : withoutForeignData(text);
+    if (local !== undefined) this.leftOut.add('data of other servers');
+    return local ?? text;
   }
 
   private connect(name: string): string {
