@@ -85,3 +85,6 @@ postgresql:
 
 watchdog:
   mode: 'off'
+  # The same in every mode: at a reload Patroni opens a changed driver anew, which a new mode alone does not cause.
+  driver: testing
+  device: /var/lib/watchdog/device

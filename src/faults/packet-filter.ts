@@ -15,6 +15,8 @@ export interface FilterParameters {
   action: 'drop' | 'reset';
   /** Only TCP to or from these ports; empty: all traffic. */
   ports?: readonly number[];
+  /** Addresses that stay reachable: the other programs of the node's host. */
+  spared?: readonly string[];
   /** Percentage of packets to drop; all if absent. */
   percent?: number;
   /** Limit in each direction. Packets beyond it are dropped. */
@@ -145,7 +147,7 @@ export function rulesFor(
     ...(parameters.direction === 'out' ? [] : [{ chain: 'INPUT', match: '-s', device: '! -i lo' }]),
     ...(parameters.direction === 'in' ? [] : [{ chain: 'OUTPUT', match: '-d', device: '! -o lo' }]),
   ];
-  const { ports = [], percent, kilobytesPerSecond } = parameters;
+  const { ports = [], spared = [], percent, kilobytesPerSecond } = parameters;
   const comment = `-m comment --comment ${tag}`;
   const tcp = ports.length > 0 ? `-p tcp -m multiport --ports ${ports.join(',')} ` : '';
   const share = percent === undefined ? '' : `-m statistic --mode random --probability ${percent / 100} `;
@@ -162,7 +164,9 @@ export function rulesFor(
         ? [drop]
         : [drop, insert(`${tcp === '' ? '-p tcp ' : tcp}${comment} -j REJECT --reject-with tcp-reset`)];
     }),
-    ...(gateway === null ? [] : [`-I ${chain} 1 ${match} ${gateway} ${comment} -j ACCEPT`]),
+    ...[...spared, ...(gateway === null ? [] : [gateway])].map(
+      (one) => `-I ${chain} 1 ${match} ${one} ${comment} -j ACCEPT`,
+    ),
   ]);
 }
 

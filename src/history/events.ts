@@ -9,6 +9,7 @@ import type { SiteState } from './site.js';
 import type { DataEvent } from './data.js';
 import type { ArchiveRestore } from './archive-restore.js';
 import type { StepStage } from './step-stage.js';
+import type { NoCluster } from './no-cluster.js';
 
 export type { Connections, LoopDelay, MachinePressure, Skipped };
 export type { ConsumerRead, ConsumerState } from './consumer.js';
@@ -261,6 +262,7 @@ export interface Aborted extends Base {
   reason: 'interrupted' | 'error' | 'skipped' | 'inconclusive';
   code: string;
   message: string;
+  noCluster?: NoCluster;
 }
 
 export type HistoryEvent =

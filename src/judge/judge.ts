@@ -73,6 +73,7 @@ export function judge(scenario: Scenario, events: readonly HistoryEvent[]): RunR
     headline: orElse(() => headlineOf(analysis, verdict, checks), 'The run could not be summed up.'),
     cause: causeOf(verdict, checks, facts.aborted),
     interrupted: facts.aborted?.reason === 'interrupted',
+    ...(facts.aborted?.noCluster && { noCluster: facts.aborted.noCluster }),
     startedAt: facts.start?.startedAt ?? '',
     durationMs: facts.endMs,
     versions: facts.start?.versions ?? { patroni: '', postgresql: '', etcd: '', haproxy: '' },

@@ -7,6 +7,7 @@ import type { SitePromotion } from './sites.js';
 import type { DataResult } from './data.js';
 import type { StepSummary } from './step-summaries.js';
 import type { ClientOutcome } from './clients.js';
+import type { NoCluster } from '../history/no-cluster.js';
 
 /** The result of a run: the contract of run.json. Times in ms since the run began, lengths in ms. */
 
@@ -246,6 +247,8 @@ export interface RunResult extends PackagesOfRun {
   /** Why it is not a pass, in one sentence; null for a pass. */
   cause: string | null;
   interrupted: boolean;
+  /** Present where the configuration of a twin formed no cluster. */
+  noCluster?: NoCluster;
   startedAt: string;
   durationMs: number;
   versions: RunStart['versions'];

@@ -6,13 +6,11 @@ import { routerPrograms } from '../components/routers.js';
 import {
   isLeader,
   isStreaming,
-  patroniConfig,
-  patroniMembers,
+  missingSynchronous,
   patroniStatus,
-  synchronousStandbys,
   type PatroniStatus,
 } from '../components/patroni/client.js';
-import { patroniNodes, type Cluster, type StackNode } from '../components/cluster.js';
+import { patroniNodes, type Cluster } from '../components/cluster.js';
 import { Session, type SessionTarget } from '../workload/session.js';
 import type { Targets } from './targets.js';
 import type { ClusterView } from './view.js';
@@ -152,17 +150,6 @@ export function recovery(
 /** Waits until the cluster is whole. @throws EnvironmentError `WAIT_TIMEOUT` */
 export async function awaitWhole(cluster: Cluster, signal: AbortSignal): Promise<void> {
   await waitFor(recovery(cluster), { what: 'a whole cluster', timeoutMs: timeout('recovered'), signal });
-}
-
-/**
- * Returns how many synchronous standbys Patroni has still to name. The target is what the settings in force ask for,
- * limited by the number of replicas.
- */
-async function missingSynchronous(leader: StackNode, replicas: number): Promise<number> {
-  const { synchronous_mode: mode, synchronous_node_count: count } = await patroniConfig(leader);
-  if (mode === false) return 0;
-  const { named, never } = synchronousStandbys(await patroniMembers(leader));
-  return Math.min(count, replicas - never) - named;
 }
 
 /**

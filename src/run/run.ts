@@ -35,6 +35,7 @@ import { PARTS } from './parts/registry.js';
 import { allowanceForData } from './data/database.js';
 import { startActions } from './start-actions.js';
 import { requireCommandsAllowed } from '../scenario/commands.js';
+import { NoClusterError } from '../stack/no-cluster.js';
 
 export interface RunOutcome {
   result: RunResult;
@@ -115,6 +116,7 @@ class Run implements RunState {
         reason,
         code: failure.code,
         message: failure.message,
+        ...(failure instanceof NoClusterError && { noCluster: failure.noCluster }),
       });
     }
     this.enter('tear-down');

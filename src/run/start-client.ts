@@ -7,12 +7,21 @@ import type { Client } from '../clients/schema.js';
 import type { Cluster } from '../components/cluster.js';
 import type { ClusterRoute } from '../components/routers.js';
 import { EnvironmentError } from '../core/errors.js';
-import { newRunOwner, runLabelOf } from '../docker/labels.js';
+import {
+  CLIENT_ROLE,
+  newRunOwner,
+  PROJECT,
+  PROJECT_LABEL,
+  ROLE_LABEL,
+  RUN_LABEL,
+  runLabelOf,
+} from '../docker/labels.js';
 import { imageName } from '../images/build-context.js';
 import { ensureImages } from '../images/images.js';
 import { oneLine } from '../report/terminal/text.js';
 import type { RunState } from './run-state.js';
 import { write } from './write-file.js';
+import { isolatedNamespace } from '../docker/isolation.js';
 
 interface ClientPlan {
   client: Pick<Client, 'name' | 'driver' | 'image' | 'command' | 'settings'>;
@@ -32,13 +41,17 @@ export async function startClient(run: RunState, container: ClientContainer, pla
   const load = { route: route.route, writer, sql, origin: run.origin, limits: scenario.load };
   const log = run.directory.file(`logs/client-${client.name}.log`);
   run.cleanup.add('the log of a client', () => write(log, container.log.map((line) => `${line}\n`).join('')));
+  // A kept stack is not swept, but the clients of a killed run must be.
+  const runId = keep ? runLabelOf(newRunOwner(false)) : cluster.runId;
+  const labels = { [PROJECT_LABEL]: PROJECT, [RUN_LABEL]: runId, [ROLE_LABEL]: CLIENT_ROLE };
+  const namespace = cluster.topology.isIsolated ? await isolatedNamespace(engine.docker, cluster, labels) : undefined;
+  if (namespace) run.cleanup.add('the network of a client', () => namespace.remove());
   await container.start(engine.docker, {
     image: client.image ?? (await builtImage(run, imageTargetOf(client.driver ?? ''))),
     command: client.command,
     npmPackage: driver?.npmPackage,
-    // A kept stack is not swept, but the clients of a killed run must be.
-    runId: keep ? runLabelOf(newRunOwner(false)) : cluster.runId,
-    network,
+    runId,
+    network: namespace?.mode ?? network,
     environment: {
       ...environment,
       CHAOS_PROTOCOL: String(PROTOCOL_VERSION),

@@ -15,6 +15,7 @@ import type { Engine } from '../docker/engine.js';
 import { patroniNodes, type Cluster, type StackNode } from '../components/cluster.js';
 import { wakeNowAndThen, type Wake } from './wake.js';
 import { observerTls } from '../components/tls.js';
+import { awaitNoCluster, type Member } from './no-cluster.js';
 
 /** When bring-up reached each stage, in ms since it began. */
 export interface ReadyTimes {
@@ -48,6 +49,7 @@ const READ = 'SELECT 1';
 /**
  * Waits for a leader, the first acknowledged write and read of a client, and until all replicas stream, the
  * consumers of the topology follow, and the routers know the roles of the servers.
+ * @throws NoClusterError for a twin whose configuration prevents that.
  */
 export async function awaitReady(
   engine: Engine,
@@ -56,10 +58,13 @@ export async function awaitReady(
 ): Promise<{ versions: Cluster['versions']; times: ReadyTimes }> {
   const elapsed = () => performance.now() - options.startedAt;
   const members = patroniNodes(cluster);
-  const { signal } = options;
+  const over = new AbortController();
+  const signal = AbortSignal.any([options.signal, over.signal]);
   const onTimeout = () => describeUnreadyNodes(engine, cluster);
   const endpoints = loadEndpoints(cluster);
   const watch = watchMembers(members);
+  const end = (reason?: unknown): void => over.abort(reason);
+  if (cluster.topology.twin) void awaitNoCluster(engine.docker, cluster, watch.seen, signal).then(end, end);
   try {
     const leader = await waitFor(() => findLeader(watch.seen()), {
       what: 'a leader',
@@ -97,6 +102,7 @@ export async function awaitReady(
     return { versions, times: { composeMs: options.composeMs, leaderMs, firstWriteMs, streamingMs } };
   } finally {
     watch.end();
+    end();
   }
 }
 
@@ -117,12 +123,6 @@ async function awaitConsumers(
     return waitFor(look, { what: `${node.name} to follow`, ...limits, ...options });
   });
   await Promise.all(each);
-}
-
-interface Member {
-  node: StackNode;
-  /** Its last answer; null when it does not answer. */
-  status: PatroniStatus | null;
 }
 
 /** Polls every member independently: while its PostgreSQL starts, a member can take a second to answer. */

@@ -14,9 +14,13 @@ import { awaitReady, type ReadyTimes } from './ready.js';
 import { settingsToEnvironment, type StackSettings } from '../components/settings.js';
 import { listResources, removeRuns } from '../docker/sweep.js';
 import type { Topology } from '../topology/topology.js';
-import type { Cluster, Credentials } from '../components/cluster.js';
+import { patroniNodes, type Cluster, type Credentials } from '../components/cluster.js';
 import { newTlsSecrets, tlsVariables, withTls } from './tls.js';
 import { provideDisks } from './disks.js';
+import { createNetwork } from './network.js';
+import { pauseCluster } from './pause.js';
+import { adoptRestLogin, twinVariables } from './twin-environment.js';
+import { layoutSchema } from '../topology/layout.js';
 
 export interface StackOptions {
   engine: Engine;
@@ -64,7 +68,9 @@ export async function bringUp(options: StackOptions): Promise<Stack> {
     const start = async (attempt: number) => {
       const preferred = options.ownPortNumbers && attempt === 1 ? unsharedPorts(topology) : [];
       const ports = await portVariables(topology, preferred, engine.isLocal, random);
+      const network = topology.isIsolated && (await createNetwork(engine.docker, `${composeProject}_cluster`, runId));
       const environment = {
+        ...(network && twinVariables({ topology, network, credentials, scope: SCOPE })),
         ...runVariables(options, tag, runId, credentials),
         ...(secrets && tlsVariables(secrets)),
         ...(await provideDisks(options, tag, runId)),
@@ -97,7 +103,10 @@ export async function bringUp(options: StackOptions): Promise<Stack> {
       toolsImage: options.images.names.tools,
     };
     const versionless = secrets ? await withTls(engine, plain, secrets, options.signal) : plain;
+    if (topology.twin) for (const node of patroniNodes(versionless)) adoptRestLogin(versionless, topology, node);
     const { versions, times } = await awaitReady(engine, versionless, { startedAt, composeMs, signal: options.signal });
+    if (topology.twin && layoutSchema.parse(topology.twin.layout).paused)
+      await pauseCluster(versionless, options.signal);
     return { cluster: { ...versionless, versions }, times };
   } catch (error) {
     await removeStack(engine, runId).catch(() => undefined);

@@ -16,6 +16,10 @@ import { copyAs, resized, type StackServices } from './resize.js';
 import type { Topology } from './topology.js';
 import { hasSites } from '../components/sites.js';
 import { withTwoSites } from './two-sites.js';
+import type { Change } from './changes.js';
+import { isolated } from './twin/isolated.js';
+import { NETWORK } from './twin/variables.js';
+import { withLayout, type Candidates } from './twin/with-layout.js';
 
 export const MOST_NODES = 9;
 const countOf = (what: string) => {
@@ -44,16 +48,31 @@ export const customPartsShape = {
     .optional()
     .describe('Where PgBouncer runs: beside each PostgreSQL (the default), or once, in front of HAProxy.'),
   layout: layoutSchema.optional(),
+  isolated: z
+    .boolean()
+    .optional()
+    .describe(
+      'No container can connect to outside the stack. The default for an import and for data; always with a layout.',
+    ),
   ...addOnsShape,
 };
 
-export interface CustomParts extends AddOnValues {
+export interface CustomParts extends AddOnValues, Candidates {
   nodes?: number | undefined;
   dcsNodes?: number | undefined;
   haproxy?: string | undefined;
   pgbouncer?: Record<string, string | number | boolean> | undefined;
   pgbouncerPlace?: 'beside' | 'before-haproxy' | undefined;
   layout?: Layout | undefined;
+  isolated?: boolean | undefined;
+  changes?: readonly Change[] | undefined;
+}
+
+/** Whether a stack is cut off from the outside: files and data from production may name its servers. */
+export function isIsolated(stack: CustomParts): boolean {
+  // The other changes are keys of a scenario that a stack file has replaced.
+  const isImported = stack.changes?.some(({ was }) => !was.startsWith('stack.'));
+  return stack.layout !== undefined || (stack.isolated ?? [isImported, stack.data, stack.background].some(Boolean));
 }
 
 /** Whether a stack differs from its topology in its nodes or proxies. */
@@ -85,11 +104,15 @@ export function withCustomParts(topology: Topology, own: CustomParts, pooled: To
   if (place === 'before-haproxy') ({ routes, ...stack } = withPgbouncerInFront(stack, routes, pgbouncer, pooled));
   const { dataDiskFile, ...rest } = topology;
   const volumes = (file: string) => volumesOf(stack.services, file);
-  const plan = addOnsOf(own).reduce<StackPlan>((before, { addOn, value }) => addOn.apply(before, value), {
+  let plan = addOnsOf(own).reduce<StackPlan>((before, { addOn, value }) => addOn.apply(before, value), {
     topology: { ...rest, routes, services: stack.services },
     compose: stack.compose,
     volumes: volumes(topology.composeFile),
   });
+  if (own.layout) plan = withLayout(plan, own.layout, own);
+  else if (isIsolated(own)) plan = isolated(plan);
+  // Bring-up creates it, since the rules in the containers need its addresses.
+  if (isIsolated(own)) networks['cluster'] = { external: true, name: NETWORK.name };
   return {
     ...plan.topology,
     composeFile: written({ services: plan.compose, networks, volumes: plan.volumes }),

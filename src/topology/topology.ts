@@ -3,7 +3,7 @@ import { composeDirectory } from '../core/paths.js';
 import { refusal } from '../core/yaml/source.js';
 import { namesIn, readDescription } from './descriptions.js';
 import { addOnsOf } from './add-ons/registry.js';
-import { changesServices, withCustomParts, type CustomParts } from './custom-parts.js';
+import { changesServices, isIsolated, withCustomParts, type CustomParts } from './custom-parts.js';
 import { WITH_PGBOUNCER } from './custom-pgbouncer.js';
 import { topologyOfProject, type ProjectDescription } from './project.js';
 import { routeProblems } from '../components/topology-routes.js';
@@ -60,7 +60,7 @@ export async function topologyOf(
   const named = await loadTopology(stack.topology);
   const isChanged = changesServices(stack) || hasSites(named.services);
   const base = isChanged ? named : await havingRoutes(named, stack.routes);
-  if (!isChanged && addOnsOf(stack).length === 0) return base;
+  if (!isChanged && !isIsolated(stack) && addOnsOf(stack).length === 0) return base;
   const changed = withCustomParts(base, stack, await loadTopology(WITH_PGBOUNCER[stack.pgbouncerPlace ?? 'beside']));
   // That one has other parts.
   if (isChanged) delete changed.withRoutes;

@@ -21,6 +21,11 @@ async function isChecked(proxy: StackNode): Promise<Seen<null>> {
   return doubtful.length === 0 ? { done: true, value: null } : { done: false, saw: describeServers(doubtful) };
 }
 
+/** Whether a server gets sessions. One without a check always does. */
+export function isInService({ status }: ServerRow): boolean {
+  return status.startsWith('UP') || status === 'no check';
+}
+
 /** Whether a server was never checked, or is on its way up or down (`UP 1/3`). */
 export function isUndecided({ status, check }: ServerRow): boolean {
   return check.startsWith('INI') || status.includes('/');

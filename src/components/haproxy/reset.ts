@@ -1,6 +1,6 @@
 import { timeout } from '../../core/timeouts.js';
 import { retry, waitFor } from '../../core/wait.js';
-import { describeServers, isUndecided } from './checked.js';
+import { describeServers, isInService, isUndecided } from './checked.js';
 import { haproxyServers, haproxySessions, haproxyWorker } from './client.js';
 import type { Engine } from '../../docker/engine.js';
 import { configureProxy, proxyEnvironment } from './proxy-settings.js';
@@ -45,7 +45,7 @@ async function isSettled(proxy: StackNode, before: number) {
   if (sessions > 0) return { done: false as const, saw: `${sessions} sessions` };
   const servers = await haproxyServers(proxy);
   const undecided = servers.filter(isUndecided);
-  const up = servers.filter(({ backend, status }) => backend === 'postgres_rw' && status.startsWith('UP'));
+  const up = servers.filter((row) => row.backend === 'postgres_rw' && isInService(row));
   const saw = `undecided: ${describeServers(undecided)}; writes would go to: ${describeServers(up)}`;
   return undecided.length === 0 && up.length > 0 ? { done: true as const, value: null } : { done: false as const, saw };
 }

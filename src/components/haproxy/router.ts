@@ -2,7 +2,7 @@ import { firstSuccess } from '../../core/wait.js';
 import { endpointOf, portOf, type StackNode } from '../cluster.js';
 import type { RouteEndpoint } from '../../core/route-endpoint.js';
 import type { RoutedNodes, Router } from '../router.js';
-import { awaitChecked } from './checked.js';
+import { awaitChecked, isInService } from './checked.js';
 import { haproxyServers, haproxyVersion } from './client.js';
 import { readHaproxyLog } from './log-lines.js';
 import { HAPROXY_MODEL } from './model.js';
@@ -30,7 +30,7 @@ export async function routedByHaproxy(nodes: readonly StackNode[]): Promise<{ wr
   const isOnePort = proxy && numberOf(proxy, 'readOnly') === numberOf(proxy, 'readWrite');
   const rows = await firstSuccess(nodes.map((node) => haproxyServers(node)));
   const up = (wanted: string) =>
-    rows.filter(({ backend, status }) => backend === wanted && status.startsWith('UP')).map(({ server }) => server);
+    rows.filter((row) => row.backend === wanted && isInService(row)).map(({ server }) => server);
   return { writes: up('postgres_rw'), reads: up(isOnePort ? 'postgres_rw' : 'postgres_ro') };
 }
 

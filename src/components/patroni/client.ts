@@ -130,6 +130,17 @@ export async function patroniMembers(node: StackNode, timeoutMs = 2000): Promise
   return (await patroniCluster(node, timeoutMs)).members;
 }
 
+/**
+ * Returns how many synchronous standbys Patroni has still to name. The target is what the settings in force ask for,
+ * limited by the number of replicas.
+ */
+export async function missingSynchronous(leader: StackNode, replicas: number): Promise<number> {
+  const { synchronous_mode: mode, synchronous_node_count: count } = await patroniConfig(leader);
+  if (mode === false) return 0;
+  const { named, never } = synchronousStandbys(await patroniMembers(leader));
+  return Math.min(count, replicas - never) - named;
+}
+
 export function isLeader(status: PatroniStatus): boolean {
   // Patroni reports `master` before version 4, `primary` since.
   return (status.role === 'primary' || status.role === 'master') && status.state === 'running';

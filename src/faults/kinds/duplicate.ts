@@ -9,6 +9,7 @@ import { defineFault } from '../define-fault.js';
 import { notPredicted } from '../failure-mode.js';
 import type { FaultContext, Injection, Proof } from '../fault.js';
 import { timed } from '../timing.js';
+import { NO_FORWARDING } from '../../docker/isolation.js';
 
 /** Patroni's log line about a name that another member has (patroni/__main__.py, ensure_unique_name; since 3.0.4). */
 const REFUSAL = /there is already a node named.*/;
@@ -53,6 +54,7 @@ export const duplicate = defineFault({
  */
 function startSecond(node: StackNode, context: FaultContext): Injection {
   const { docker, cluster } = context;
+  const { isIsolated } = cluster.topology;
   const name = context.newTag();
   return {
     node,
@@ -64,8 +66,12 @@ function startSecond(node: StackNode, context: FaultContext): Injection {
         Image,
         Hostname: Config.Hostname,
         Env: Config.Env,
+        ...(isIsolated && { Entrypoint: Config.Entrypoint }),
         Labels: { [PROJECT_LABEL]: PROJECT, [RUN_LABEL]: cluster.runId, [ROLE_LABEL]: 'duplicate' },
-        HostConfig: { NetworkMode: cluster.network.name },
+        HostConfig: {
+          NetworkMode: cluster.network.name,
+          ...(isIsolated && { CapAdd: ['NET_ADMIN'], ...NO_FORWARDING }),
+        },
       });
       const { atMs, uncertaintyMs } = await timed(context.clock, () => second.start());
       return { atMs, uncertaintyMs, ...(await answerTo(second, context)) };

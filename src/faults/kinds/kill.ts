@@ -1,11 +1,12 @@
 import { z } from 'zod';
 import { killContainer } from '../containers.js';
 import { defineFault } from '../define-fault.js';
+import { nodesHit, wholeHost } from '../whole-host.js';
 
 export const kill = defineFault({
   name: 'kill',
   description: 'SIGKILL of the container: the node is gone at once, but unflushed data survives.',
-  parameters: z.strictObject({}),
+  parameters: z.strictObject({ wholeHost }),
   targets: 'any',
   peers: [],
   needs: [],
@@ -26,5 +27,5 @@ export const kill = defineFault({
     killsPatroni: true,
     failureMode: () => 'gone',
   }),
-  prepare: (nodes, _step, context) => nodes.map((node) => killContainer(node, context)),
+  prepare: (nodes, step, context) => nodesHit(nodes, step, context.cluster).map((node) => killContainer(node, context)),
 });

@@ -50,7 +50,9 @@ function replaceContainer(node: StackNode, stopGraceS: number, { docker, clock, 
       const atMs = clock.now();
       await old.stop({ t: stopGraceS });
       await old.remove();
-      const networks = Object.entries(NetworkSettings.Networks as Record<string, { Aliases: string[] }>);
+      const networks = Object.entries(
+        NetworkSettings.Networks as Record<string, { Aliases: string[]; IPAMConfig: object }>,
+      );
       const created = await docker.createContainer({
         ...Config,
         name: Name.slice(1),
@@ -58,7 +60,9 @@ function replaceContainer(node: StackNode, stopGraceS: number, { docker, clock, 
         // The ports that the engine chose for the old one.
         HostConfig: { ...HostConfig, PortBindings: NetworkSettings.Ports as object },
         NetworkingConfig: {
-          EndpointsConfig: Object.fromEntries(networks.map(([name, { Aliases }]) => [name, { Aliases }])),
+          EndpointsConfig: Object.fromEntries(
+            networks.map(([name, { Aliases, IPAMConfig }]) => [name, { Aliases, IPAMConfig }]),
+          ),
         },
       });
       // Before the start, whose event has the new id.

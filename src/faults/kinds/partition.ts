@@ -6,6 +6,7 @@ import { isSelector, PART_OF_ROLE, roleNamed } from '../selectors.js';
 import { EVERYONE, peersSchema } from '../target-schema.js';
 import { TRIAL_RULE } from '../trial.js';
 import { isSite } from '../../components/sites.js';
+import { nodesHit, wholeHost } from '../whole-host.js';
 
 export const partition = defineFault({
   name: 'partition',
@@ -19,6 +20,7 @@ export const partition = defineFault({
       .max(15)
       .default([])
       .describe('Only TCP to or from these ports, as numbered in the container; empty: everything.'),
+    wholeHost,
   }),
   targets: 'any',
   peers: ['from'],
@@ -65,7 +67,8 @@ export const partition = defineFault({
       return isAllOfDcs(from) && action === 'drop' && !failsafeMode ? 'cut-from-dcs' : null;
     },
   }),
-  prepare: async (nodes, { target, from, direction, action, ports }, context) => {
+  prepare: async (nodes, step, context) => {
+    const { target, from, direction, action, ports } = step;
     // A site is cut off as a whole: its nodes still reach each other.
     const others = isSite(target) ? context.cluster.nodes.filter(({ site }) => site !== target) : EVERYONE;
     const peers = from === EVERYONE ? others : await context.resolve(from);
@@ -75,7 +78,12 @@ export const partition = defineFault({
       const message = `expected another node than ${nodes[0]?.name ?? target} for \`from: ${from}\`, got only that one`;
       throw new EnvironmentError(message, { code: 'TARGET_NOT_FOUND' });
     }
-    return cut.map((node) => filterPackets(node, peers, { direction, action, ports }, context));
+    return nodesHit(cut, step, context.cluster).map((node) => {
+      const spared = nodesHit([node], step, context.cluster)
+        .slice(1)
+        .map(({ ip }) => ip);
+      return filterPackets(node, peers, { direction, action, ports, spared }, context);
+    });
   },
 });
 

@@ -7,12 +7,13 @@ import type { StackNode } from '../../components/cluster.js';
 import { defineFault } from '../define-fault.js';
 import type { FaultContext, Injection } from '../fault.js';
 import { timed } from '../timing.js';
+import { nodesHit, wholeHost } from '../whole-host.js';
 
 export const pause = defineFault({
   name: 'pause',
   description:
     "Every process of the container frozen at once, as a stalled hypervisor does. Patroni's pause mode is maintenance.",
-  parameters: z.strictObject({}),
+  parameters: z.strictObject({ wholeHost }),
   targets: 'any',
   peers: [],
   needs: [],
@@ -33,7 +34,8 @@ export const pause = defineFault({
     hazards: { stale: 'leader-pause' },
     failureMode: () => 'gone',
   }),
-  prepare: (nodes, _step, context) => nodes.map((node) => pauseContainer(node, context)),
+  prepare: (nodes, step, context) =>
+    nodesHit(nodes, step, context.cluster).map((node) => pauseContainer(node, context)),
 });
 
 /** The freezer stops all processes of the container at any instruction. Its connections stay open and silent. */

@@ -26,6 +26,6 @@ export const watchdog = defineAddOn({
     changeNodes(plan, 'patroni', () => ({
       script: 'watchdog',
       service: { environment: { CHAOS_WATCHDOG_BOOT_S: String(bootTime.ms / 1000) } },
-      patroni: { watchdog: { mode, safety_margin: safetyMargin, driver: 'testing', device: WATCHDOG_DEVICE } },
+      patroni: { watchdog: { mode, safety_margin: safetyMargin } },
     })),
 });

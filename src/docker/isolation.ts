@@ -1,0 +1,63 @@
+import type Docker from 'dockerode';
+import { found } from './engine-errors.js';
+import { execute } from './exec.js';
+
+interface Subnet {
+  subnet: string;
+  gateway: string;
+}
+
+/** Docker's resolver forwards nothing, and with `ndots` it says at once that a stopped container has no address. */
+export const NO_FORWARDING = { Dns: ['127.0.0.1'], DnsSearch: ['.'], DnsOptions: ['ndots:1'] };
+
+/**
+ * A shell command after which a container opens connections only within its subnet, and none to the engine's host.
+ * The rules are in its own namespace and end with it. An `internal` network would publish no port, and still reach the
+ * host. `nat` has further rules for that table.
+ */
+export function isolationCommand({ subnet, gateway }: Subnet, nat: readonly string[] = []): string {
+  const refuse = (chain: string, verdict: string): string[] =>
+    // VRRP sends to a group, which no router passes on.
+    [`-d ${gateway}`, `! -d ${subnet} ! -p 112`].map(
+      (outside) => `-A ${chain} ! -o lo ${outside} -m conntrack --ctstate NEW -j ${verdict}`,
+    );
+  // Only `filter` can refuse at once. Faults put exceptions for the gateway there, so `mangle` has the last word.
+  const tables = { filter: refuse('OUTPUT', 'REJECT'), mangle: refuse('POSTROUTING', 'DROP'), nat };
+  const lines = Object.entries(tables).flatMap(([name, rules]) =>
+    rules.length === 0 ? [] : [`*${name}`, ...rules, 'COMMIT'],
+  );
+  const rules = `rules() { echo '${lines.join('\n')}'; }`;
+  return `${rules}; rules | iptables-restore --noflush || rules | iptables-legacy-restore --noflush`;
+}
+
+/** Where a further container joins a stack. */
+export interface NetworkAccess {
+  /** Its `NetworkMode`. */
+  mode: string;
+  remove(): Promise<void>;
+}
+
+/** An isolated namespace on a network, for an image that cannot set rules. An idle container holds it. */
+export async function isolatedNamespace(
+  docker: Docker,
+  { network, toolsImage }: { network: Subnet & { name: string }; toolsImage: string },
+  labels: Record<string, string>,
+): Promise<NetworkAccess> {
+  const holder = await docker.createContainer({
+    Image: toolsImage,
+    Entrypoint: ['sleep', 'infinity'],
+    Labels: labels,
+    HostConfig: { NetworkMode: network.name, CapAdd: ['NET_ADMIN'], ...NO_FORWARDING },
+  });
+  const remove = async (): Promise<void> => {
+    await found(holder.remove({ force: true, v: true }));
+  };
+  try {
+    await holder.start();
+    await execute(docker, holder.id, ['sh', '-c', isolationCommand(network)]);
+  } catch (error) {
+    await remove();
+    throw error;
+  }
+  return { mode: `container:${holder.id}`, remove };
+}
