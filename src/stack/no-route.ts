@@ -57,7 +57,7 @@ async function refusedFile(docker: Docker, { name, containerId }: StackNode): Pr
 function deadEnd(docker: Docker, cluster: Twin, port: Port): ProxyCheck {
   const { proxy, listener, sections } = port;
   const intervals = serversOf(listener.checked, sections).flatMap(({ options }) =>
-    ['inter', 'downinter'].map((key) => haproxyTimeMs(after(options, key) ?? '2s')),
+    ['inter', 'downinter'].map((key) => intervalMs(after(options, key))),
   );
   let sinceMs: number | undefined;
   let hasWorked = false;
@@ -137,4 +137,10 @@ function explain(
     text: `port ${port} of HAProxy does not lead to the leader ${leader} (${describeServers(rows)})`,
     setting: hidden ? `nodes.${leader}.${hidden}.listens` : `haproxy:${own.line}`,
   };
+}
+
+/** HAProxy's default stands in for a time that cannot be read. */
+function intervalMs(written = ''): number {
+  const [, amount = '2000', unit = 'ms'] = /^([1-9]\d*)(ms|s|m)?$/.exec(written) ?? [];
+  return haproxyTimeMs(amount + unit);
 }
