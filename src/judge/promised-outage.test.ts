@@ -85,6 +85,19 @@ describe('writeOutage: promised', () => {
     expect(judged(hits, downMs, config)).toMatchObject({ verdict, hazard: undefined });
   });
 
+  it('has its bounds where the members of the DCS are not visible', () => {
+    const builder = history()
+      .start({ dcs: 'elsewhere' })
+      .config()
+      .keyPut(500, 'patroni1')
+      .acks({ from: 1010, to: 10_000 })
+      .fault({ fault: 'kill', target: 'patroni2', node: 'patroni2' }, { effective: 9900 })
+      .fails({ from: 10_005, to: 80_000, every: 100 })
+      .acks({ from: 80_000, to: 81_000 });
+    const asked = scenario({ steps: [{ fault: 'kill', target: 'patroni2' }] }, PROMISED);
+    expect(checkOf('write-outage', asked, builder).reason).toContain('it should cost at most 2.00 s');
+  });
+
   it('says what was hit and what is promised', () => {
     expect(judged([['patroni2', KILL]], 4000).reason).toMatch(
       /^Writes were down for 4\.0\d s while only patroni2 had been hit: it should cost at most 2\.00 s\.$/,

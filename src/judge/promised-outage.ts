@@ -75,7 +75,7 @@ function promiseOf(
   const spare = promises.writesWithoutNode ? Math.max(1, Math.floor((nodes.length - 1) / 2)) : 0;
   const hasMajorities =
     count(ofPostgres) <= Math.min(spare, nodes.length - 1) &&
-    (count(ofDcs) < dcsMembers / 2 || (promises.writesWithoutDcs && ofPostgres.length === 0));
+    (ofDcs.length === 0 || count(ofDcs) < dcsMembers / 2 || (promises.writesWithoutDcs && ofPostgres.length === 0));
   if (!hasMajorities || harmful.length > ofPostgres.length + ofDcs.length) return { limitMs: Infinity };
 
   const hasLed = ({ node, beganMs }: Injection): boolean =>
