@@ -7,7 +7,7 @@ import { lastLogLines } from '../docker/container-log.js';
 import type { ClusterProblem, NoCluster } from '../history/no-cluster.js';
 import { layoutSchema, type Layout } from '../topology/layout.js';
 import { explainLog } from '../topology/twin/log-causes.js';
-import { proxyChecks } from './no-route.js';
+import { LOOK_EVERY_MS, proxyChecks } from './no-route.js';
 
 /** The configuration of a twin forms no cluster that clients can use. */
 export class NoClusterError extends EnvironmentError {
@@ -30,7 +30,6 @@ export interface Member {
   status: PatroniStatus | null;
 }
 
-const LOOK_EVERY_MS = 1000;
 /** Patroni logs a failed login with a long traceback. */
 const LOG_LINES = 300;
 
@@ -62,7 +61,9 @@ export async function awaitNoCluster(
         ? withoutFounder(layout, name, lines)
         : explainLog(lines, { layout, node: name, leader });
     });
-    const only = primaries.length === 1 ? primaries[0] : undefined;
+    // A founder is a primary before it takes the leader key, and fails HAProxy's check until then.
+    const hasKey = statuses.some((status) => status && isLeader(status) && !status.cluster_unlocked);
+    const only = hasKey && primaries.length === 1 ? primaries[0] : undefined;
     const looks = await Promise.allSettled([...inLogs, ...routes.map((check) => check(only, unready.length === 0))]);
     const problems = [
       ...furtherPrimaries(layout, primaries),

@@ -16,7 +16,7 @@ import { variableOf } from './twin-environment.js';
 
 type Twin = Omit<Cluster, 'versions'>;
 
-/** One look at a proxy. It gets the one primary, if any, and whether all other members stream. */
+/** One look at a proxy. It gets the leader, if any, and whether all other members stream. */
 type ProxyCheck = (leader: string | undefined, isWhole: boolean) => Promise<ClusterProblem | undefined>;
 
 interface Port {
@@ -26,6 +26,7 @@ interface Port {
   sections: ConfigSection[];
 }
 
+export const LOOK_EVERY_MS = 1000;
 /** Beyond two checks of each server. */
 const MARGIN_MS = 4000;
 /** HAProxy tries a closed port four times, a second apart. */
@@ -59,11 +60,13 @@ function deadEnd(docker: Docker, cluster: Twin, port: Port): ProxyCheck {
   const intervals = serversOf(listener.checked, sections).flatMap(({ options }) =>
     ['inter', 'downinter'].map((key) => intervalMs(after(options, key))),
   );
-  let sinceMs: number | undefined;
+  // Looks are counted, not timed: a stalled machine has made no checks either.
+  const needed = (2 * Math.max(0, ...intervals) + MARGIN_MS) / LOOK_EVERY_MS;
+  let inARow = 0;
   let hasWorked = false;
   return async (leader, isWhole) => {
-    const beganMs = sinceMs ?? performance.now();
-    sinceMs = undefined;
+    const before = inARow;
+    inARow = 0;
     if (leader === undefined || hasWorked || (port.name === 'readOnly' && !isWhole)) return undefined;
     const rows = (await haproxyServers(proxy)).filter(({ backend }) => backend === listener.back.name);
     const ofNodes = rows.filter((row) => !isAtNobody(cluster, listener, row));
@@ -71,8 +74,10 @@ function deadEnd(docker: Docker, cluster: Twin, port: Port): ProxyCheck {
     const answer = await answerAt(cluster, port, rows.filter(isInService).length);
     hasWorked = answer === 'served';
     if (hasWorked || (answer === 'unclear' && ofNodes.some(isInService))) return undefined;
-    sinceMs = beganMs;
-    if (performance.now() - beganMs < 2 * Math.max(0, ...intervals) + MARGIN_MS) return undefined;
+    inARow = before + 1;
+    // With the leader in service, no further check is awaited, and a look may take seconds.
+    const isRouted = rows.some((row) => row.server === leader && isInService(row));
+    if (!isWhole || inARow < (isRouted ? MARGIN_MS / LOOK_EVERY_MS : needed)) return undefined;
     const lines = rows.some(isInService) ? [] : await lastLogLines(docker, proxy.containerId, 2000);
     const logLine = lines.findLast((line) => line.includes(`'${listener.back.name}' has no server available`));
     return { node: proxy.name, ...explain(cluster, port, leader, rows), ...(logLine !== undefined && { logLine }) };
