@@ -12,6 +12,7 @@ import { resolveTarget, type ResolveContext } from './resolve.js';
 import { stepOfTarget } from './selectors.js';
 import { undo, undoKindOf } from './undo/registry.js';
 import { dcsOf } from '../components/dcs-registry.js';
+import { dcsLeadersAmong } from './whole-host.js';
 
 /** A fault with the keys of its step that decide where it goes. */
 type InjectedStep = FaultParameters & {
@@ -74,7 +75,11 @@ export class Injector {
       return [];
     });
     await this.awaitFirst();
-    const results = await Promise.allSettled(prepared.map((injection) => this.begin(step, injection, number)));
+    const hit = 'wholeHost' in step && step.wholeHost ? prepared.map(({ node }) => node) : [];
+    const leaders = await dcsLeadersAmong(hit, this.context.cluster);
+    const results = await Promise.allSettled(
+      prepared.map((injection) => this.begin(step, injection, number, leaders.includes(injection.node))),
+    );
     const failure = results.find((result) => result.status === 'rejected');
     if (failure) throw failure.reason;
   }
@@ -181,7 +186,12 @@ export class Injector {
     return `patroni-chaos-${this.context.cluster.runId.slice(0, 8)}-${(this.tags += 1)}t`;
   }
 
-  private async begin(step: InjectedStep, injection: Injection, stepNumber: number | undefined): Promise<void> {
+  private async begin(
+    step: InjectedStep,
+    injection: Injection,
+    stepNumber: number | undefined,
+    leadsDcs: boolean,
+  ): Promise<void> {
     const number = (this.injections += 1);
     const { record } = this;
     const { clock } = this.context;
@@ -200,6 +210,7 @@ export class Injector {
         ...(text === undefined ? {} : { proof: text }),
         ...(outcome === undefined ? {} : { outcome }),
         ...(isPassedOver ? { isPassedOver } : {}),
+        ...(leadsDcs ? { leadsDcs } : {}),
       });
     const journalEntry = this.journal.open(injection.undo);
     const active: Active = {

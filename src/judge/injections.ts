@@ -94,8 +94,8 @@ export function hits(injection: Injection, node: string | null): boolean {
 }
 
 /** Whether the injection was aimed at the member that led the DCS. */
-export function hitsDcsLeader({ target }: Injection): boolean {
-  return isSelector(target) && roleNamed(target) === 'dcs-leader';
+export function hitsDcsLeader({ target, effective }: Injection): boolean {
+  return effective?.leadsDcs ?? (isSelector(target) && roleNamed(target) === 'dcs-leader');
 }
 
 /** What run.json says about an injection. */
