@@ -34,6 +34,14 @@ CREATE SCHEMA shop AUTHORIZATION "Shop Owner"; CREATE EXTENSION pageinspect;
 CREATE TABLE orders (id serial PRIMARY KEY, note text DEFAULT 'GRANT Zoë;') TABLESPACE fast;
 INSERT INTO orders SELECT generate_series(1, 20000);
 CREATE MATERIALIZED VIEW notes AS SELECT note, count(*)::int FROM orders GROUP BY 1;
+CREATE EXTENSION postgres_fdw; CREATE EXTENSION dblink;
+CREATE SERVER source FOREIGN DATA WRAPPER postgres_fdw OPTIONS (host '/run/postgresql', dbname 'postgres');
+CREATE USER MAPPING FOR PUBLIC SERVER source OPTIONS (user 'postgres', password 'secret');
+CREATE FOREIGN TABLE remote (name text OPTIONS (column_name 'datname')) SERVER source
+  OPTIONS (schema_name 'pg_catalog', table_name 'pg_database');
+CREATE MATERIALIZED VIEW copied AS TABLE remote;
+CREATE MATERIALIZED VIEW linked AS SELECT * FROM dblink('source', 'SELECT 1') AS t (a int);
+CREATE MATERIALIZED VIEW relinked AS TABLE linked;
 CREATE POLICY own ON orders TO reader USING (true);
 ALTER TABLE orders OWNER TO "Shop Owner"; GRANT SELECT ON orders TO reader;
 SQL
@@ -41,6 +49,11 @@ pg_dump --create my-shop > create.sql; pg_dump --clean my-shop | gzip > clean.sq
 for format in custom directory tar; do pg_dump -F $format -f $format my-shop; done
 pg_dumpall --clean | sed "s/PASSWORD '.*'/PASSWORD 'another'/" > all.sql
 psql -c 'DROP DATABASE "my-shop"' -c 'DROP ROLE "Shop Owner", reader' -c 'DROP TABLESPACE fast'`;
+
+/** The foreign server of the dumps is the node itself, which would answer. */
+const FROM_SOURCE = `SELECT name FROM shop.copied
+  UNION SELECT matviewname FROM pg_matviews WHERE matviewname LIKE '%linked' AND ispopulated
+  UNION SELECT unnest(umoptions) FROM pg_user_mapping`;
 
 it('loads every format of pg_dump, and names what it cannot load', () =>
   withStack(
@@ -60,6 +73,7 @@ it('loads every format of pg_dump, and names what it cannot load', () =>
         await load(join(folder, name));
         const wanted = { note: 'GRANT Zoë;', count: 20_000, rolname: 'app', rolsuper: false };
         expect(await ask(replica, found, signal), name).toEqual([wanted]);
+        expect(await ask(replica, FROM_SOURCE, signal), name).toEqual([]);
         await shell("psql app -c 'DROP SCHEMA shop CASCADE; DROP ROLE reader'");
       }
       const wrong = file('wrong.sql', `GRANT x\nTO y;\nSELECT FROM nothing;\n${'SELECT 1;\n'.repeat(300_000)}`);

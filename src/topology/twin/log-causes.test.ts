@@ -1,0 +1,39 @@
+import { expect, it } from 'vitest';
+import { ACCOUNTS, layoutWith } from '../testing/layouts.js';
+import { explainLog } from './log-causes.js';
+
+const at = (host: string): string => `connection to server at "${host}", port 5432 failed:`;
+const STREAM = `FATAL:  could not connect to the primary server: ${at('192.0.2.2')}`;
+const PATRONI = 'psycopg2.OperationalError:';
+const NO_REPLICATION =
+  'FATAL:  no pg_hba.conf entry for replication connection from host "192.0.2.1", user "replicator"';
+const NO_SESSION = 'FATAL:  no pg_hba.conf entry for host "192.0.2.1", user "postgres", database "postgres"';
+
+const accounts = { ...ACCOUNTS, replication: { user: 'replicator', password: 9 } };
+const situation = {
+  layout: layoutWith({ patroni2: { postgres: { accounts } } }),
+  node: 'patroni1',
+  leader: 'patroni2',
+};
+
+it.each([
+  [`${STREAM} ${NO_REPLICATION}`, 'patroni2.postgres.hba'],
+  [`${PATRONI} ${at('192.0.2.2')} ${NO_SESSION}`, 'patroni2.postgres.hba'],
+  [`${PATRONI} ${at('192.0.2.1')} ${NO_SESSION}`, 'patroni1.postgres.hba'],
+  [`${STREAM} FATAL:  password authentication failed for user "replicator"`, 'patroni2.postgres.accounts.replication'],
+  ['pg_rewind: error: could not open file "./.s.PGSQL.5432": No such device or address', 'patroni1.postgres.sockets'],
+])('finds the setting behind %s', (logLine, setting) => {
+  expect(explainLog([logLine, 'INFO: no action'], situation)).toMatchObject({ logLine, setting: `nodes.${setting}` });
+});
+
+it.each([
+  `${STREAM} Connection refused`,
+  `${STREAM} FATAL:  the database system is starting up`,
+  `${PATRONI} ${at('localhost')} ${NO_REPLICATION}`,
+  `${PATRONI} ${at('192.0.2.1')} ${NO_REPLICATION}`,
+  'FATAL:  password authentication failed for user "app"',
+  NO_SESSION,
+  'INFO: waiting on etcd',
+])('blames no setting for %s', (line) => {
+  expect(explainLog([line], situation)).toBeUndefined();
+});
