@@ -1,4 +1,6 @@
 import { withoutApplyDelay } from './apply-delay.js';
+import { changeBeforeLoad, requestOf } from './change/change.js';
+import type { StackRequest } from './stack-pool.js';
 import { awaitCaughtUp, awaitWhole } from './conditions.js';
 import { startStack, type RunningStack } from './start-stack.js';
 import { runStartOf } from './run-start.js';
@@ -9,10 +11,11 @@ import { stamp, type RunState } from './run-state.js';
 
 /** Returns a shared stack, renewed if it was used, or a stack of its own, which is released last. */
 export async function obtainStack(run: RunState): Promise<RunningStack & { used: boolean }> {
-  const { engine, stacks, scenario, topology, settings, seed } = run.options;
-  const request = { topology, settings, seed, fresh: scenario.stack.fresh };
-  const stack = stacks ? await stacks.get(request) : { ...(await startDedicatedStack(run)), used: false };
+  const { engine, stacks, scenario, settings } = run.options;
+  const request = await requestOf(run.options);
+  const stack = stacks ? await stacks.get(request) : { ...(await startDedicatedStack(run, request)), used: false };
   run.record({ ...runStartOf(run.options, stack, run.startedAt), ...stamp(run, 'runner') });
+  if (!stack.used) await changeBeforeLoad(run, stack.cluster);
   const targets = targetsOf(stack.cluster, scenario.stack.routes);
   await withoutApplyDelay(settings, targets, async (hasDelay) => {
     if (stack.used) await renewStack(engine, stack.cluster, { settings, targets }, run);
@@ -24,8 +27,8 @@ export async function obtainStack(run: RunState): Promise<RunningStack & { used:
   return stack;
 }
 
-function startDedicatedStack(run: RunState): Promise<RunningStack> {
-  const { engine, images, topology, settings, seed, keep, project } = run.options;
+function startDedicatedStack(run: RunState, { topology, settings }: StackRequest): Promise<RunningStack> {
+  const { engine, images, seed, keep, project } = run.options;
   const options = { engine, images, topology, settings, keep, seed, project, signal: run.signal };
   return startStack(options, run.cleanup, (items) => run.record({ kind: 'leftovers', ...stamp(run, 'engine'), items }));
 }

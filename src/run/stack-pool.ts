@@ -14,6 +14,8 @@ export interface StackRequest {
   seed: number;
   /** The stack must not have been used by another run. */
   fresh?: boolean;
+  /** Identifies the change that its first run makes to it. */
+  change?: string;
 }
 
 export interface SharedStack extends RunningStack {
@@ -51,7 +53,7 @@ export class StackPool {
 
   /** As `get`, without marking the stack as used. */
   async ensure(request: StackRequest): Promise<SharedStack> {
-    const key = stackKey(request);
+    const key = stackKey(request) + (request.change ?? '');
     if (this.running?.key === key && !(request.fresh && this.running.used)) return this.running;
     await this.replace();
     this.started += 1;
@@ -86,7 +88,9 @@ export function stackKey({ topology, settings }: Pick<StackRequest, 'topology' |
 /** Whether the stack can serve another run: no step changed it, all nodes came back, and nothing is left. */
 export function isFit({ failure, events }: Pick<RunOutcome, 'failure' | 'events'>): boolean {
   if (roleChanges(events.filter((event) => event.kind === 'site')).length > 0) return false;
-  if (events.some((event) => event.kind === 'step' && event.effect === 'change')) return false;
+  const changes = events.filter((event) => event.kind === 'step').filter(({ effect }) => effect === 'change');
+  // The scenario's own change is part of the stack's key.
+  if (changes.some(({ name, missed }) => name !== 'change' || missed !== undefined)) return false;
   const recovered = events.findLast((event) => event.kind === 'waited' && event.what === 'recovered');
   const clean = events.every((event) => event.kind !== 'leftovers' || event.items.length === 0);
   return failure === null && clean && recovered?.kind === 'waited' && recovered.reached && !('without' in recovered);

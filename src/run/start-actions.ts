@@ -4,6 +4,7 @@ import { Actions, type ActionContext } from '../steps/actions.js';
 import { startSurge } from '../workload/surge.js';
 import { withoutApplyDelay } from './apply-delay.js';
 import { awaitConfig } from './await-config.js';
+import { operationsOf } from './change/change.js';
 import { allowanceForData } from './data/database.js';
 import { logReader } from './observe/read-log.js';
 import type { LoadedStack } from './parts/part.js';
@@ -31,6 +32,7 @@ export function startActions(run: RunState, stack: LoadedStack): Actions {
         clock.toWall(sinceMs) + stack.engineClock.offset - stack.engineClock.unc,
       ),
     awaitConfig: (members, patch, timeoutMs) => awaitConfig(run, stack, { members, patch, timeoutMs }),
+    operations: () => operationsOf(run, stack.cluster),
     tryLeader: (node, timeoutMs) =>
       withoutApplyDelay(run.options.settings, stack.targets, () =>
         tryLeader({ ...context, view, recorder }, node, timeoutMs + allowanceForData(recorder.events)),

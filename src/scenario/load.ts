@@ -67,8 +67,17 @@ export async function parseScenario(text: string, file: string, options: LoadOpt
     const message = 'expected clients either here or at the top of the scenario, got both';
     throw refusal(file, [{ ...source.atKey(['stack', 'clients']), message }], INVALID);
   }
-  if (userStack) scenario.stack = inPlaceOf(scenario.stack, userStack, source);
   const given = Object.entries(chosen).filter(([, value]) => value !== undefined);
+  if (scenario.change && (userStack || given.length > 0)) {
+    const message = 'expected no option that chooses another stack: a change has its own two';
+    throw refusal(file, [{ ...source.atKey(['change']), message }], INVALID);
+  }
+  const changeAt = scenario.steps.findIndex((step) => 'change' in step);
+  if (changeAt >= 0 && !scenario.change) {
+    const message = 'expected a `change` at the top of the scenario for this step';
+    throw refusal(file, [{ ...source.at(['steps', changeAt]), message }], INVALID);
+  }
+  if (userStack) scenario.stack = inPlaceOf(scenario.stack, userStack, source);
   Object.assign(scenario.stack, Object.fromEntries(given));
   scenario.stack = withDataChoices(scenario.stack, dataChoices);
   await chooseClients(scenario, clients);

@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { parseComparison, parseCount } from '../core/comparison.js';
 import { duration, durationOr } from '../core/duration.js';
 import { parsed } from '../core/parsed.js';
+import { operationSchema } from '../steps/operations.js';
 import { stepSchema } from '../steps/registry.js';
 import { passThroughShape, inOnePlace } from '../topology/pass-through-settings.js';
 import { changesSchema } from '../topology/changes.js';
@@ -149,7 +150,7 @@ const expectSchema = z.strictObject({
     ),
 });
 
-export const scenarioSchema = z.strictObject({
+const plainSchema = z.strictObject({
   name: z
     .string()
     .regex(/^[a-z0-9]+(-[a-z0-9]+)*$/, 'expected lower-case words joined by hyphens: leader-kill')
@@ -240,6 +241,19 @@ export const scenarioSchema = z.strictObject({
     .default(1)
     .describe('How often the steps are carried out; between two rounds everything is healed and the cluster recovers.'),
   expect: expectSchema,
+});
+
+// By way of unknown, the JSON schema does not spell out a stack three times.
+const sideSchema = z.unknown().pipe(plainSchema.shape.stack);
+
+export const scenarioSchema = plainSchema.extend({
+  change: z
+    .strictObject({ before: sideSchema, after: sideSchema, operations: z.array(operationSchema).min(1) })
+    .optional()
+    .describe(
+      'A runbook, as `audit` writes it. The stack starts as `before`. The operations run at the step `change`, or ' +
+        'else before the load. `stack` is the one in force when the load begins.',
+    ),
 });
 
 /** A scenario with all defaults filled in, as the runner takes it. */

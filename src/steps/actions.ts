@@ -22,6 +22,13 @@ export interface ActionContext extends Omit<RunContext, 'engineClock'> {
   awaitConfig: (members: readonly StackNode[], patch: ConfigPatch, timeoutMs: number) => Promise<string>;
   /** Hands the lead to a node unless it has it, and waits for a whole cluster. */
   tryLeader: (node: StackNode, timeoutMs: number) => Promise<LeadOutcome>;
+  /** Those of the scenario's `change`. */
+  operations: () => BoundOperation[];
+}
+
+export interface BoundOperation {
+  label: string;
+  carryOut: () => Promise<void>;
 }
 
 export interface LeadOutcome {
@@ -36,7 +43,7 @@ export interface Action extends ActionContext {
   /** When the last step began that did something to the cluster. */
   sinceMs: number;
   /** Records that the step begins, on a node or on the whole cluster. */
-  begin: (node?: StackNode) => Act;
+  begin: (node?: StackNode, label?: string) => Act;
   journal: (node: StackNode, data: UndoData) => Journaled;
   /** From now on the step's id stands for this node. */
   found: (node: StackNode) => void;
@@ -84,7 +91,8 @@ export class Actions {
       ...this.context,
       nodes,
       sinceMs,
-      begin: (node) => this.begin(traits, { ...step, ...(node ? { node: node.name } : {}) }),
+      begin: (node, label = traits.label) =>
+        this.begin({ ...traits, label }, { ...step, ...(node ? { node: node.name } : {}) }),
       journal: (node, data) => this.open(node, data),
       found: (node) => this.injector.remember(traits.id, [node]),
     };

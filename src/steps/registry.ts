@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import type { StepKind, StepTraits } from './define-step.js';
+import { change } from './kinds/change.js';
 import { configure } from './kinds/configure.js';
 import { exec } from './kinds/exec.js';
 import { fault } from './kinds/fault.js';
@@ -12,7 +13,7 @@ import { waitForLog } from './kinds/wait-for-log.js';
 import { wait } from './kinds/wait.js';
 
 /** The only list of the kinds of steps. */
-export const STEP_KINDS = [fault, heal, wait, parallel, sql, exec, configure, surge, waitForLog, lead] as const;
+export const STEP_KINDS = [fault, heal, wait, parallel, sql, exec, configure, surge, waitForLog, lead, change] as const;
 
 export const stepSchema = z.union(STEP_KINDS.map(({ schema }) => schema));
 

@@ -42,6 +42,8 @@ export interface WorkerOptions {
 
 /** Between two looks into an empty queue, and between two attempts to deliver a result. */
 const LOOK_MS = 2000;
+/** An idle stack goes after this time: it would take cores from the runs of other workers. */
+const IDLE_STACK_MS = 10_000;
 /** For a restart of the queue's database. One question may hang for a minute of it. */
 const RESTART_MS = 180_000;
 /** Rounds in a row that could not be run: this host is not able to. */
@@ -75,6 +77,7 @@ export async function work(options: WorkerOptions): Promise<number> {
       if (!task) {
         await queue.takeFromTheDead().catch(() => undefined);
         if (performance.now() - busyAt > idleMs) return made;
+        if (performance.now() - busyAt > IDLE_STACK_MS) await executor?.releaseStack();
         await sleep(LOOK_MS, signal);
         continue;
       }

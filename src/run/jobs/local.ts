@@ -61,6 +61,11 @@ export class LocalExecutor implements Executor {
     return { ...(await this.runOnce(job, openView, true)), repeatedAfter };
   }
 
+  /** Takes down the shared stack. The next job gets a new one. */
+  releaseStack(): Promise<void> {
+    return this.stacks.replace();
+  }
+
   /** Takes down the shared stack, and what was started of the user's project. */
   async close(): Promise<void> {
     await this.stacks.close();

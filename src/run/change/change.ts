@@ -1,0 +1,54 @@
+import type { Cluster } from '../../components/cluster.js';
+import { EnvironmentError, messageOf, UsageError } from '../../core/errors.js';
+import type { Scenario } from '../../scenario/schema.js';
+import type { BoundOperation } from '../../steps/actions.js';
+import { resolveStack } from '../../topology/resolve-stack.js';
+import type { RunOptions, RunState } from '../run-state.js';
+import type { StackRequest } from '../stack-pool.js';
+import { carryOut } from './operations.js';
+
+/** How the error of a change before the load begins. */
+export const CHANGE_FAILED = 'the change failed';
+
+/** Whether a step makes the scenario's change. Otherwise it is made before the load. */
+function changesUnderLoad({ steps }: Scenario): boolean {
+  return steps.some((step) => 'change' in step);
+}
+
+/** The stack to bring up. One with a change starts without it, and is shared by the runs that have the same change. */
+export async function requestOf({ scenario, topology, settings, seed }: RunOptions): Promise<StackRequest> {
+  const { change, stack } = scenario;
+  if (!change) return { topology, settings, seed, fresh: stack.fresh };
+  const after = await resolveStack(change.after);
+  return {
+    ...(await resolveStack(change.before)),
+    seed,
+    fresh: stack.fresh || changesUnderLoad(scenario),
+    change: JSON.stringify([change.operations, after.topology.composeFile, after.settings]),
+  };
+}
+
+/** The operations of the scenario's change, ready to run on this cluster. @throws UsageError without a change. */
+export function operationsOf({ options, signal }: RunState, cluster: Cluster): BoundOperation[] {
+  const { change } = options.scenario;
+  if (!change || options.project) throw new UsageError('expected a scenario with a `change`, on a stack of its own');
+  return change.operations.map((operation) => ({
+    label: operation.do,
+    carryOut: async () => {
+      const stacks = { before: await resolveStack(change.before), after: await resolveStack(change.after) };
+      await carryOut(operation, { docker: options.engine.docker, cluster, stacks, signal });
+    },
+  }));
+}
+
+/** Makes the change on a new stack, unless a step does. @throws EnvironmentError `CHANGE_FAILED` */
+export async function changeBeforeLoad(run: RunState, cluster: Cluster): Promise<void> {
+  const { scenario } = run.options;
+  if (!scenario.change || changesUnderLoad(scenario)) return;
+  for (const operation of operationsOf(run, cluster)) {
+    await operation.carryOut().catch((cause: unknown) => {
+      const message = `${CHANGE_FAILED} at ${operation.label}: ${messageOf(cause)}`;
+      throw new EnvironmentError(message, { code: 'CHANGE_FAILED', cause });
+    });
+  }
+}
