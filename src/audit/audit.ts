@@ -1,49 +1,51 @@
 import { basename } from 'node:path';
 import { withExecutor, type ExecutorOptions } from '../campaign/executor.js';
+import { isSpread } from '../campaign/queue/spread-options.js';
 import { wallNow } from '../core/clock.js';
 import { UsageError } from '../core/errors.js';
-import { shellQuoted } from '../core/shell.js';
-import { shownPath } from '../core/shown-path.js';
-import type { Warning } from '../rules/rule.js';
-import type { Executor, Job, JobContext, JobListener } from '../run/jobs/job.js';
-import { diagnose } from './diagnose.js';
-import { prepareDrill } from './drill-job.js';
-import type { Drill } from './drills.js';
-import { conclude } from './findings.js';
+import type { Executor, JobContext } from '../run/jobs/job.js';
+import { describeCluster } from './cluster/describe.js';
+import { prepareDrill, type Runnable } from './drill-job.js';
+import { Knowledge, NO_CLUSTER } from './knowledge.js';
 import { limitsOf } from './limits.js';
-import { drillOutcomes, harmsOf, outcomeOf, type Ending } from './outcomes.js';
-import { remediesFor } from './patch/remedies.js';
-import { drillTrials, fixKey, fixTrial, planAudit, type Plan, type Trial } from './plan.js';
+import { objectivesOf } from './objectives.js';
+import { outcomeOf } from './outcomes.js';
+import { drillTrials, planAudit, type Plan, type Trial } from './plan.js';
+import { describeRehearsal } from './report/runbook.js';
+import { describeDrill } from './report/words.js';
 import type { AuditRequest } from './request.js';
-import type { AuditResult, DrillOutcome } from './result.js';
+import type { AuditResult } from './result.js';
+import { changedTrial, keyWith, prepareChanged, prepareRehearsal, type Change } from './runbook/change.js';
+import { judgeRehearsal } from './runbook/rehearsal.js';
+import { jobOf, runStage, type StageContext, type StageListener, type Task } from './stage.js';
 import type { AuditStore } from './store.js';
-import { headlineOf, objectivesOf, verdictOf } from './verdict.js';
+import { headlineOf, verdictOf } from './verdict.js';
 
-export interface AuditListener extends Pick<JobListener<Job>, 'openView'> {
+export interface AuditListener extends StageListener {
   /** What the files alone show. */
   onPlan: (result: AuditResult) => void;
-  /** `later`: the number of fixes that are likely to follow these runs. */
-  onStage: (stage: 'drills' | 'fixes', runs: { now: number; later: number; usualMs: number }) => void;
-  onRun: (key: string, outcome: DrillOutcome, run: { startedAt: string; durationMs: number }) => void;
-}
-
-interface TrialJob extends Job {
-  trial: Trial;
+  /** The drills are over, and the runbook is about to be rehearsed. */
+  onFindings?: (result: AuditResult) => void;
 }
 
 /** Beside its failover, a drill brings a twin up, waits for a point of the HA loop, and for the rejoin. */
 const AROUND_FAILOVER_MS = 50_000;
+/** After so many twins that form no cluster, no further one is started. */
+const MOST_UNFORMED = 2;
 
-/** One audit: the rules, then the drills, then each fix in the drill that has shown its harm. */
+/** One audit: the rules, the drills, the runbook on a running twin, and there the drills that had findings. */
 export class Audit {
-  private readonly endings = new Map<string, Ending>();
+  private known: Knowledge;
   private state: AuditResult['state'] = 'static';
 
   constructor(
-    private plan: Plan,
+    plan: Plan,
     private readonly request: AuditRequest,
     private readonly store: AuditStore,
-  ) {}
+    private readonly open = withExecutor,
+  ) {
+    this.known = new Knowledge(plan);
+  }
 
   /** Runs what is missing. @throws as withExecutor; `write` then has what was measured. */
   async run(
@@ -51,8 +53,12 @@ export class Audit {
     openContext: () => JobContext,
     listener: AuditListener,
   ): Promise<void> {
+    const {
+      store,
+      request: { seed, drills },
+    } = this;
     const begin = async (): Promise<void> => {
-      await this.store.storeTwin(this.plan.input.stack);
+      await store.storeTwin(this.known.plan.input.stack);
       if (isStatic) return;
       listener.onPlan(await this.write());
       this.state = 'incomplete';
@@ -61,28 +67,26 @@ export class Audit {
     // Only the containers tell how a compose project is set up.
     if (options.compose === undefined) await begin();
     if (options.compose === undefined && isStatic) return;
-    const jobs = await this.possibleJobs();
-    await withExecutor(options, { ...openContext(), jobs }, async (executor) => {
+    const jobs = (await this.drillTasks()).map((task) => jobOf(task, { store, seed }));
+    await this.open(options, { ...openContext(), jobs }, async (executor) => {
       if (executor.userStack) {
-        this.plan = await planAudit({ stack: executor.userStack }, this.plan.standard.objectives, this.request.drills);
+        this.known = new Knowledge(
+          await planAudit({ stack: executor.userStack }, this.known.plan.standard.objectives, drills),
+        );
         await begin();
       }
       if (isStatic) return;
-      await this.runStage('drills', await this.drillJobs(), executor, listener);
-      if (!executor.userStack) await this.runStage('fixes', await this.fixJobs(), executor, listener);
+      await this.runStages(executor, listener, isSpread(options));
       this.state = 'complete';
     });
   }
 
   /** Stores the page as far as it is known. */
   async write(error?: string): Promise<AuditResult> {
-    const { plan, endings, request, state } = this;
-    const drills = drillOutcomes(plan, endings);
-    const { findings, warnings, fixes } = conclude(plan, drills, endings);
-    const where = { patchPath: this.store.patchPath, version: plan.standard.configuration.version };
-    const { remedies, patch } = remediesFor(plan.input, fixes, where);
-    const judged = { state, objectives: objectivesOf(plan, drills), findings, warnings, drills, error };
-    const [versions = null] = [...endings.values()].flatMap((one) => ('result' in one ? one.result.versions : []));
+    const { known, request, state } = this;
+    const { plan, drills } = known;
+    const { patch, ...concluded } = await known.conclude(this.store.patchPath);
+    const judged = { state, objectives: objectivesOf(plan, drills), ...concluded, drills, error };
     const result: AuditResult = {
       schemaVersion: 1,
       verdict: verdictOf(judged),
@@ -91,107 +95,101 @@ export class Audit {
       startedAt: request.startedAt,
       durationMs: wallNow().getTime() - Date.parse(request.startedAt),
       seed: request.seed,
-      versions,
+      versions: known.versions,
       rtoMs: request.rtoMs ?? null,
       ...judged,
-      remedies,
-      limits: limitsOf(plan, drills, endings),
+      cluster: describeCluster(plan.input),
+      limits: limitsOf(plan, drills, known.endings),
     };
     await this.store.write(result, patch);
     return result;
   }
 
-  /** All images are built before the first run: a build would disturb it. */
-  private async possibleJobs(): Promise<Job[]> {
-    const drills = await this.drillJobs();
-    const [drill] = this.plan.drills;
-    const fixes = drill && this.request.compose === undefined ? this.plan.warnings.filter(({ fix }) => fix) : [];
-    const jobs = [
-      ...drills,
-      ...(await this.jobsOfFixes(fixes.flatMap((warning) => (drill ? { warning, drill } : [])))),
-    ];
-    this.endings.clear();
-    return jobs;
+  private async runStages(executor: Executor, listener: AuditListener, isParallel: boolean): Promise<void> {
+    const { known, store } = this;
+    const context: StageContext = {
+      executor,
+      store,
+      listener,
+      isParallel,
+      seed: this.request.seed,
+      usualMs: (known.plan.standard.configuration.failoverMs ?? 0) + AROUND_FAILOVER_MS,
+      afterRun: () => this.write(),
+      isFutile: () => known.unformed >= MOST_UNFORMED,
+    };
+    await runStage('drills', await this.drillTasks(), context);
+    for (const { name, state } of context.isFutile() ? known.drills : []) {
+      if (state === 'not-run') known.endings.set(name, { refusal: NO_CLUSTER });
+    }
+    let change = await known.change();
+    if (known.obstacleTo(change) === undefined) listener.onFindings?.(await this.write());
+    // The runbook that is printed is one that has run, so it runs again without the fixes that did not help.
+    while (known.obstacleTo(change) === undefined) {
+      await runStage('rehearsal', await this.rehearsalTask(change), context);
+      if (known.outcomeOf(change).status !== 'rehearsed') return;
+      await runStage('fixes', await this.changedTasks(change), context);
+      if (!known.rejectUnhelpful(change)) return;
+      change = await known.change();
+    }
   }
 
   /** @throws UsageError if no drill can be made: then the options are to blame. */
-  private async drillJobs(): Promise<TrialJob[]> {
-    const trials = drillTrials(this.plan);
-    const jobs = (await Promise.all(trials.map((trial) => this.unlessRefused(trial.key, this.jobOf(trial))))).flat();
-    return jobs.length > 0 ? jobs : Promise.all(trials.map((trial) => this.jobOf(trial)));
+  private async drillTasks(): Promise<Task[]> {
+    const trials = drillTrials(this.known.plan);
+    const prepare = ({ drill, stack, standard }: Trial): Promise<Runnable> =>
+      prepareDrill(drill, stack, standard, this.request);
+    const tasks = await this.tasksOf(trials, prepare);
+    if (tasks.length === 0) await Promise.all(trials.map(prepare));
+    return tasks;
   }
 
-  private fixJobs(): Promise<TrialJob[]> {
-    const { plan, endings } = this;
-    const diagnoses = diagnose(plan.warnings, harmsOf(drillOutcomes(plan, endings)));
-    const fixes = diagnoses.flatMap(({ warning, harms: [harm] }) => {
-      const drill = plan.drills.find(({ name }) => name === harm.drill);
-      return warning.fix && drill ? { warning, drill } : [];
+  private async changedTasks(change: Change): Promise<Task[]> {
+    const { plan, drillsWithFindings } = this.known;
+    const trials = await Promise.all(drillsWithFindings.map((drill) => changedTrial(plan, change, drill)));
+    return this.tasksOf(trials, (trial) => prepareChanged(plan, change, trial, this.request));
+  }
+
+  private async tasksOf(trials: readonly Trial[], prepare: (trial: Trial) => Promise<Runnable>): Promise<Task[]> {
+    const { endings } = this.known;
+    const tasks = trials.map((trial) => {
+      const take: Task['take'] = (result, run) => {
+        endings.set(trial.key, { trial, result, run });
+        const outcome = outcomeOf(trial.drill, { trial, result, run });
+        return {
+          isOpen: outcome.state === 'inconclusive' || outcome.state === 'error',
+          text: `${outcome.state}, ${describeDrill(outcome)}`,
+        };
+      };
+      return unlessRefused(prepare(trial), { key: trial.key, take }, (refusal) => endings.set(trial.key, { refusal }));
     });
-    return this.jobsOfFixes(fixes);
+    return (await Promise.all(tasks)).flat();
   }
 
-  private async jobsOfFixes(fixes: readonly { warning: Warning; drill: Drill }[]): Promise<TrialJob[]> {
-    const jobs = fixes.map(({ warning, drill }) => {
-      const job = fixTrial(this.plan, warning, drill).then((trial) => this.jobOf(trial));
-      return this.unlessRefused(fixKey(warning, drill.name), job);
-    });
-    return (await Promise.all(jobs)).flat();
-  }
-
-  private async unlessRefused(key: string, job: Promise<TrialJob>): Promise<TrialJob[]> {
-    try {
-      return [await job];
-    } catch (error) {
-      if (!(error instanceof UsageError)) throw error;
-      this.endings.set(key, { refusal: error.message });
-      return [];
-    }
-  }
-
-  private async jobOf(trial: Trial): Promise<TrialJob> {
-    const { store, request } = this;
-    const file = shownPath(`${store.path}/${store.runOf(trial.key)}/scenario.yaml`);
-    const options = [trial.stack.project?.options, `--seed ${request.seed}`].filter(Boolean).join(' ');
-    return {
-      ...(await prepareDrill(trial.drill, trial.stack, trial.standard, request)),
-      trial,
-      seed: request.seed,
-      out: store.path,
-      reproduce: `npx patroni-chaos run ${shellQuoted(file)} ${options}`,
-      createDirectory: () => store.createRun(trial.key),
+  private rehearsalTask(change: Change): Promise<Task[]> {
+    const { plan, rehearsals } = this.known;
+    const take: Task['take'] = (result, run) => {
+      rehearsals.set(change.id, { result, run });
+      const outcome = judgeRehearsal(result);
+      return { isOpen: outcome.status === 'not-tried', text: describeRehearsal(outcome, null) };
     };
+    const task = { key: keyWith(change, 'rehearsal'), take };
+    return unlessRefused(prepareRehearsal(plan, change, this.request), task, (refusal) =>
+      rehearsals.set(change.id, { refusal }),
+    );
   }
+}
 
-  private async runStage(
-    stage: 'drills' | 'fixes',
-    jobs: readonly TrialJob[],
-    executor: Executor,
-    { openView, onStage, onRun }: AuditListener,
-  ): Promise<void> {
-    const { store, endings, plan } = this;
-    for (const { trial } of jobs) {
-      const result = store.finishedRun(trial.key);
-      if (result) endings.set(trial.key, { trial, result, run: store.runOf(trial.key) });
-    }
-    const missing = jobs.filter(({ trial }) => !endings.has(trial.key));
-    if (missing.length === 0) return;
-    const likely = plan.warnings.filter(({ fix, isGuess }) => fix && !isGuess);
-    onStage(stage, {
-      now: missing.length,
-      later: stage === 'drills' && !executor.userStack ? likely.length : 0,
-      usualMs: (plan.standard.configuration.failoverMs ?? 0) + AROUND_FAILOVER_MS,
-    });
-    await executor.runAll(missing, {
-      openView,
-      onEnd: async ({ trial }, { result, failure }) => {
-        if (result.interrupted && failure) throw failure;
-        const ending = { trial, result, run: store.runOf(trial.key) };
-        endings.set(trial.key, ending);
-        onRun(trial.key, outcomeOf(trial.drill, ending), result);
-        await this.write();
-      },
-    });
+async function unlessRefused(
+  runnable: Promise<Runnable>,
+  task: Pick<Task, 'key' | 'take'>,
+  refused: (why: string) => void,
+): Promise<Task[]> {
+  try {
+    return [{ ...(await runnable), ...task }];
+  } catch (error) {
+    if (!(error instanceof UsageError)) throw error;
+    refused(error.message);
+    return [];
   }
 }
 

@@ -1,58 +1,40 @@
-import type { Edit } from '../rules/edit.js';
 import type { Fix, Warning } from '../rules/rule.js';
-import { byGravity, diagnose, statusOf, unexplained, type Diagnosis } from './diagnose.js';
-import { harmsOf, observationsOf, outcomeOf, type Endings } from './outcomes.js';
+import { byGravity, diagnose, unexplained, type Diagnosis } from './diagnose.js';
+import { harmsOf, type Endings } from './outcomes.js';
 import { describeEdit, placeOf } from './places.js';
-import { fixKey, type Plan } from './plan.js';
-import {
-  isRecommended,
-  type DrillOutcome,
-  type Finding,
-  type Observation,
-  type Remark,
-  type TriedFix,
-} from './result.js';
+import type { Plan } from './plan.js';
+import type { AuditResult, DrillOutcome, Finding, Observation, Remark, TriedFix } from './result.js';
+import { describeEnactment } from './runbook/instructions.js';
+import type { Proof } from './runbook/proof.js';
 
-export interface Conclusions {
-  findings: Finding[];
-  warnings: Remark[];
-  /** The edits of each fix to make, that of the worst finding first. */
-  fixes: (readonly Edit[])[];
+/** The fixes as the runbook makes them, and what the drills say of each, by its rule. */
+interface Fixes {
+  made: readonly Warning[];
+  proofs: ReadonlyMap<string, Proof>;
 }
-
-interface Context {
-  plan: Plan;
-  harms: Observation[];
-  endings: Endings;
-}
-
-type Explained = Finding & { diagnosis: Diagnosis };
 
 const NO_RULE = 'No rule knows its cause: see the run.';
 const OF_DRIVER =
   'Give the driver timeouts and keepalives. The run compares its defaults with the recommended settings.';
 
 /** Puts together what the rules say, what the drills measured, and what the fixes did. */
-export function conclude(plan: Plan, drills: readonly DrillOutcome[], endings: Endings): Conclusions {
+export function conclude(
+  plan: Plan,
+  drills: readonly DrillOutcome[],
+  endings: Endings,
+  { made, proofs }: Fixes = { made: [], proofs: new Map() },
+): Pick<AuditResult, 'findings' | 'warnings'> {
   const harms = harmsOf(drills);
-  const diagnoses = diagnose(plan.warnings, harms);
-  const all = diagnoses.map((diagnosis) => explained(diagnosis, { plan, harms, endings }));
-  const kept = all.filter((one) => !isRefuted(one, all)).toSorted((a, b) => byGravity(worstOf(a), worstOf(b)));
-  const unshown = plan.warnings.filter(
-    (one) => !one.isGuess && !kept.some(({ diagnosis }) => diagnosis.warning === one),
-  );
-  const isOwnProject = plan.input.stack.project !== undefined;
+  const warnings = plan.warnings.map((warning) => made.find(({ about }) => about === warning.about) ?? warning);
+  const diagnoses = diagnose(warnings, harms);
+  const findings = [
+    ...diagnoses.map((diagnosis) => explained(diagnosis, plan, proofs.get(diagnosis.warning.about))),
+    ...withoutCause(unexplained(harms, diagnoses), plan, endings),
+  ];
+  const unshown = warnings.filter((one) => !one.isGuess && !diagnoses.some(({ warning }) => warning === one));
   return {
-    findings: [
-      ...kept.map(({ diagnosis: _diagnosis, ...finding }) => finding),
-      ...withoutCause(unexplained(harms, diagnoses), plan, endings),
-    ].toSorted((a, b) => byGravity(worstOf(a), worstOf(b))),
-    warnings: unshown.map(
-      (warning) => all.find(({ diagnosis }) => diagnosis.warning === warning)?.cause ?? remarkOf(warning, plan),
-    ),
-    fixes: kept.flatMap(({ cause, diagnosis: { warning } }) =>
-      warning.fix && (isOwnProject || isRecommended(cause?.fix)) ? [warning.fix.edits] : [],
-    ),
+    findings: findings.map((finding) => withPlace(finding, plan)).toSorted((a, b) => byGravity(worstOf(a), worstOf(b))),
+    warnings: unshown.map((warning) => remarkOf(warning, plan)),
   };
 }
 
@@ -60,60 +42,46 @@ function worstOf({ harm, others }: Finding): Observation {
   return [harm, ...others].toSorted(byGravity)[0] ?? harm;
 }
 
-/** Its fix did nothing, and that of another rule did: so the other one has the cause. */
-function isRefuted({ cause, diagnosis }: Explained, all: readonly Explained[]): boolean {
-  const cured = all.filter((other) => isRecommended(other.cause?.fix)).flatMap((other) => other.diagnosis.harms);
-  return cause?.fix?.status === 'no-help' && diagnosis.harms.every((harm) => cured.includes(harm));
+function withPlace(finding: Finding, { input }: Plan): Finding {
+  const path = [finding.harm, ...finding.others].find(({ setting }) => setting !== undefined)?.setting;
+  const at = path === undefined ? null : placeOf(input, { of: 'layout', path });
+  return at === null ? finding : { ...finding, at };
 }
 
-function explained(diagnosis: Diagnosis, context: Context): Explained {
-  const { warning } = diagnosis;
-  const [harm, ...others] = diagnosis.harms;
-  const remark = remarkOf(warning, context.plan);
-  const fix = remark.fix && { ...remark.fix, ...tried(diagnosis, remark.fix, context) };
+function explained({ warning, harms: [harm, ...others] }: Diagnosis, plan: Plan, proof: Proof | undefined): Finding {
+  const remark = remarkOf(warning, plan);
+  const { sideEffects = [], ...tried } = proof ?? {};
+  const fix = remark.fix && { ...remark.fix, ...tried, cost: [remark.fix.cost, ...sideEffects].join(' ') };
   const isUnreachable = warning.isUnreachable === true;
   const advice = isUnreachable ? 'No setting reaches this objective: choose another one.' : undefined;
-  return { diagnosis, harm, others, cause: { ...remark, fix }, advice, isUnreachable };
+  return { harm, others, cause: { ...remark, fix }, advice, isUnreachable };
 }
 
-function remarkOf({ about, text, cause, fix }: Warning, { input }: Plan): Remark {
+/** A warning with its place in the user's files, and its fix as not tried. */
+export function remarkOf({ about, text, cause, fix }: Warning, plan: Plan): Remark {
+  const { input } = plan;
   const blamed = cause ?? fix?.edits[0];
-  const untried = ({ edits, cost }: Fix): TriedFix => {
-    return { changes: edits.map((edit) => describeEdit(input, edit)), cost, status: 'not-tried' };
+  const untried = ({ edits, preconditions, cost }: Fix): TriedFix => {
+    const changes = edits.map((edit) => describeEdit(input, edit));
+    return { changes, how: describeEnactment(plan, edits), preconditions, cost, status: 'not-tried' };
   };
   return { rule: about, text, at: blamed ? placeOf(input, blamed) : null, fix: fix && untried(fix) };
 }
 
-function tried({ warning, harms: [harm] }: Diagnosis, { cost }: TriedFix, context: Context): Partial<TriedFix> {
-  const { plan, harms, endings } = context;
-  if (plan.input.stack.project) return { whyNotTried: 'your compose project is never changed' };
-  const drill = plan.drills.find(({ name }) => name === harm.drill);
-  const outcome = drill && outcomeOf(drill, endings.get(fixKey(warning, harm.drill)));
-  const seen = observationsOf(outcome ? [outcome] : []);
-  const after = seen.find(({ kind }) => kind === harm.kind);
-  if (!after) return { whyNotTried: outcome?.reason ?? 'its run has not measured this' };
-  const isNew = (one: Observation): boolean => !harms.some((old) => old.drill === one.drill && old.kind === one.kind);
-  const added = seen.filter((one) => one.isHarm && isNew(one));
-  const isWorse = added.some((one) => byGravity(one, harm) < 0);
-  return {
-    after,
-    status: isWorse ? 'no-help' : statusOf(harm, after, plan.standard.promises.spreadMs),
-    cost: [cost, ...added.map(({ text }) => `With it, ${text}.`)].join(' '),
-  };
+/** Why no configuration avoids a harm; undefined where one may. */
+export function standsApart({ drill, kind }: Observation, { drills }: Plan): string | undefined {
+  return kind === 'outage' || kind === 'hang' ? drills.find(({ name }) => name === drill)?.noRemedy : undefined;
 }
 
-/** One finding for each kind of harm, and one for each drill that has no remedy. */
-function withoutCause(harms: readonly Observation[], { drills }: Plan, endings: Endings): Finding[] {
+/** One finding for each kind of harm and setting, and one for each drill that has no remedy. */
+function withoutCause(harms: readonly Observation[], plan: Plan, endings: Endings): Finding[] {
   const hasClients = [...endings.values()].some((one) => 'result' in one && one.result.clients?.length);
-  const noRemedyOf = ({ drill, kind }: Observation): string | undefined =>
-    kind === 'outage' || kind === 'hang' ? drills.find(({ name }) => name === drill)?.noRemedy : undefined;
-  const groupOf = (harm: Observation): string => noRemedyOf(harm) ?? harm.kind;
-  return [...new Set(harms.map(groupOf))].flatMap((group) => {
+  const groupOf = (harm: Observation): string => standsApart(harm, plan) ?? `${harm.kind} ${harm.setting}`;
+  return [...new Set(harms.map(groupOf))].flatMap((group): Finding[] => {
     const [harm, ...others] = harms.filter((one) => groupOf(one) === group).toSorted(byGravity);
     if (!harm) return [];
-    const noRemedy = noRemedyOf(harm);
-    const usual = harm.kind === 'hang' && hasClients ? OF_DRIVER : NO_RULE;
-    const advice = noRemedy === undefined ? usual : `${noRemedy} To accept it: \`--drills '!${harm.drill}'\`.`;
-    return { harm, others, advice, isUnreachable: noRemedy !== undefined, ...(noRemedy && { standsApart: true }) };
+    const noRemedy = standsApart(harm, plan);
+    if (noRemedy !== undefined) return [{ harm, others, advice: noRemedy, isUnreachable: true, standsApart: true }];
+    return [{ harm, others, advice: harm.kind === 'hang' && hasClients ? OF_DRIVER : NO_RULE, isUnreachable: false }];
   });
 }

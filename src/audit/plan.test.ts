@@ -3,12 +3,11 @@ import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { applyPatch, parsePatch } from 'diff';
 import { assert, describe, expect, it } from 'vitest';
-import { applyRules } from '../rules/registry.js';
 import { prepareDrill } from './drill-job.js';
 import { conclude } from './findings.js';
 import { readInput } from './input.js';
 import { remediesFor } from './patch/remedies.js';
-import { drillTrials, fixTrial, planAudit, type Plan } from './plan.js';
+import { drillTrials, planAudit, type Plan } from './plan.js';
 import { OBJECTIVES, PLANTS, SECRET, writeCluster, type Plant } from './testing/plants.js';
 
 async function planted(plant?: Partial<Plant>) {
@@ -51,18 +50,6 @@ describe.for(PLANTS)('the plant $rule', (plant) => {
     const [file = '', line] = warnings[0]?.at?.split(':') ?? [];
     expect(file).toBe(join(directory, plant.at.file));
     expect(readFileSync(file, 'utf8').split('\n')[Number(line) - 1]).toContain(plant.at.line);
-  });
-
-  it.skipIf(plant.rule === 'small-dcs')('is gone from the twin with the fix, which takes the same steps', async () => {
-    const { plan } = await planted(plant);
-    const [drill, [warning]] = [plan.drills.find(({ name }) => name === plant.drill), certain(plan)];
-    assert(drill && warning);
-    const trial = await fixTrial(plan, warning, drill);
-    expect(rulesOf({ warnings: applyRules(trial.standard) })).toEqual([]);
-    const before = await prepareDrill(drill, plan.input.stack, plan.standard, {});
-    const after = await prepareDrill(trial.drill, trial.stack, trial.standard, {});
-    expect(after.scenario.steps).toEqual(before.scenario.steps);
-    expect(after.scenario.stack.firstLeader).toBe(before.scenario.stack.firstLeader);
   });
 
   it.skipIf(plant.rule === 'small-dcs')('is gone from the patched files, and the patch has no secret', async () => {

@@ -1,14 +1,11 @@
 import { didYouMean } from '../core/nearest.js';
 import { UsageError } from '../core/errors.js';
 import { promisesOf } from '../judge/promises.js';
-import { asStored } from '../rules/cluster-state.js';
-import { applyRules } from '../rules/registry.js';
-import { DRILL_NAMES, type DrillName, type Objectives, type Warning } from '../rules/rule.js';
+import { DRILL_NAMES, type Objectives, type Warning } from '../rules/rule.js';
 import { matching } from '../scenario/select.js';
-import { configurationOf } from './configuration.js';
+import { configurationOf, warningsOf } from './configuration.js';
 import type { Standard } from './drill-job.js';
 import { drillsFor, type Drill } from './drills.js';
-import { withEdits } from './edit-stack.js';
 import type { Input, Stack } from './input.js';
 
 /** All that is known before the first drill. */
@@ -21,7 +18,7 @@ export interface Plan {
   leftOut: Drill[];
 }
 
-/** A drill on the twin as it is, or with one fix. */
+/** A drill on the twin as it is, or after the runbook. */
 export interface Trial {
   /** The name of its run directory. */
   key: string;
@@ -34,7 +31,6 @@ export interface Trial {
 export async function planAudit(input: Input, objectives: Objectives, only?: string): Promise<Plan> {
   const standard = await standardOf(input, objectives);
   const { configuration, promises } = standard;
-  const stored = asStored(input.imported?.read.dynamic.values ?? input.stack.patroni ?? {});
   const fitting = drillsFor(configuration, promises, objectives);
   const chosen = matching(DRILL_NAMES, only, noDrill);
   const drills = fitting.filter(({ name }) => chosen.includes(name));
@@ -43,7 +39,7 @@ export async function planAudit(input: Input, objectives: Objectives, only?: str
     throw new UsageError(`expected --drills with one that fits this cluster, got ${only}`, { hint });
   }
   const leftOut = fitting.filter((drill) => !drills.includes(drill));
-  return { input, standard, warnings: applyRules({ configuration, objectives, stored }), drills, leftOut };
+  return { input, standard, warnings: await warningsOf(input, objectives), drills, leftOut };
 }
 
 function noDrill(pattern: string, names: readonly string[]): UsageError {
@@ -51,30 +47,11 @@ function noDrill(pattern: string, names: readonly string[]): UsageError {
   return new UsageError(message, { hint: `There are: ${names.join(', ')}.` });
 }
 
-async function standardOf(input: Input, objectives: Objectives): Promise<Standard> {
+export async function standardOf(input: Input, objectives: Objectives): Promise<Standard> {
   const configuration = await configurationOf(input);
   return { configuration, promises: promisesOf(configuration), objectives };
 }
 
 export function drillTrials({ input: { stack }, standard, drills }: Plan): Trial[] {
   return drills.map((drill) => ({ key: drill.name, drill, standard, stack }));
-}
-
-export function fixKey({ about }: Warning, drill: DrillName): string {
-  return `${drill}--${about}`;
-}
-
-/** The same steps on the twin with a warning's fix. @throws UsageError if the twin does not take the fix. */
-export async function fixTrial({ input, standard: before }: Plan, warning: Warning, drill: Drill): Promise<Trial> {
-  const edited = await withEdits(input.stack, warning.fix?.edits ?? []);
-  const firstLeader = before.promises.leaderWithoutSuccessor?.name;
-  const stack = firstLeader === undefined ? edited : { ...edited, firstLeader };
-  const standard = await standardOf({ ...input, stack }, before.objectives);
-  const now = drillsFor(standard.configuration, standard.promises).find(({ name }) => name === drill.name);
-  return {
-    key: fixKey(warning, drill.name),
-    drill: { ...drill, isSurvived: now?.isSurvived ?? true },
-    standard,
-    stack,
-  };
 }

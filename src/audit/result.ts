@@ -1,5 +1,7 @@
 import type { RunStart } from '../history/events.js';
 import type { DrillName } from '../rules/rule.js';
+import type { Operation } from '../steps/operations.js';
+import type { ClusterPicture } from './cluster/describe.js';
 import type { Measure, ObjectiveName } from './measures.js';
 
 /** The result of an audit: the contract of audit.json. Paths of runs are relative to its directory. */
@@ -20,11 +22,13 @@ export type FixStatus = 'proven' | 'helps' | 'within-spread' | 'no-help' | 'not-
 export interface TriedFix {
   /** One for each setting. */
   changes: string[];
+  /** What puts it in force. */
+  how?: string | undefined;
   /** What has to be true before the change is made. */
   preconditions?: readonly string[] | undefined;
   cost: string;
   status: FixStatus;
-  /** The same drill with the fix. */
+  /** The same drill after the runbook. */
   after?: Observation | undefined;
   whyNotTried?: string | undefined;
 }
@@ -42,6 +46,8 @@ export interface Finding {
   harm: Observation;
   /** Further harms with the same cause. */
   others: Observation[];
+  /** The line of the user's files that the twin's log points to. */
+  at?: string;
   /** Absent where no rule knows one. */
   cause?: Remark;
   /** What is left to do where no fix is recommended. */
@@ -73,7 +79,7 @@ export interface DrillOutcome {
   measures: Measure[];
 }
 
-/** How to make the recommended changes. The audit makes none of them. */
+/** The changes of the runbook, without their order; none where it has failed. */
 export interface Remedies {
   /** The command that applies audit.patch; null without a patch. */
   patchCommand: string | null;
@@ -81,6 +87,41 @@ export interface Remedies {
   editConfig: string | null;
   /** What neither of them changes. */
   byHand: string[];
+}
+
+export interface RunbookStep {
+  text: string;
+  commands: string[];
+  /** What a twin does for it. A step on the user's own files has none. */
+  operation?: Operation;
+  state?: 'done' | 'failed' | 'not-tried';
+  /** The write outages of the rehearsal that began during it. */
+  outageMs?: number;
+}
+
+export interface RunbookFix extends Pick<TriedFix, 'changes' | 'preconditions' | 'cost'> {
+  rule: string;
+  /** A drill has shown the harm that it is for. */
+  isConfirmed: boolean;
+  /** Why the steps do not make it. */
+  leftOut?: string | undefined;
+}
+
+/** All fixes as one ordered change to a running cluster. */
+export interface Runbook {
+  /** `failed`: it is not recommended. */
+  status: 'rehearsed' | 'failed' | 'not-tried';
+  reason?: string;
+  run: string | null;
+  /** The write outages that the steps themselves caused on the twin. */
+  cost?: { longestMs: number; totalMs: number; failedWrites: number };
+  fixes: RunbookFix[];
+  preconditions: string[];
+  steps: RunbookStep[];
+  /** The way back, which an audit does not rehearse. */
+  back: RunbookStep[];
+  /** The harms that the drills have shown on the changed twin. */
+  remaining: Observation[];
 }
 
 export interface AuditResult {
@@ -99,12 +140,16 @@ export interface AuditResult {
   error?: string | undefined;
   rtoMs: number | null;
   objectives: ObjectiveOutcome[];
+  /** The cluster as the audit understood it; absent where the sources name no hosts. */
+  cluster?: ClusterPicture | undefined;
   /** Worst first. */
   findings: Finding[];
   /** What the rules say, and no drill has shown. */
   warnings: Remark[];
   drills: DrillOutcome[];
   remedies: Remedies;
+  /** Absent where there is nothing to change. */
+  runbook?: Runbook;
   /** What the twin cannot show. */
   limits: string[];
 }

@@ -9,7 +9,7 @@ import { createCommandDirectory, makeRunDirectory, type RunDirectory } from '../
 import type { Stack } from './input.js';
 import { renderHtml } from './report/html.js';
 import { renderJUnit } from './report/junit.js';
-import { renderMarkdown } from './report/markdown.js';
+import { renderMarkdown, renderRunbook } from './report/markdown.js';
 import { storeRequest, type AuditRequest } from './request.js';
 import type { AuditResult } from './result.js';
 
@@ -31,6 +31,12 @@ export class AuditStore {
   /** `latest` may move on while this audit lasts. */
   static open(path: string): AuditStore {
     return new AuditStore(realpathSync(path));
+  }
+
+  /** Whether its runs are of a twin with our addresses and logins, while this one has the user's. */
+  lacksLayoutOf({ layout }: Stack): boolean {
+    const path = join(this.path, 'stack.yaml');
+    return layout !== undefined && existsSync(path) && !/^layout:/m.test(readFileSync(path, 'utf8'));
   }
 
   /** @throws UsageError `AUDIT_CHANGED` if the runs that are there are of another twin. */
@@ -59,7 +65,7 @@ export class AuditStore {
     const file = join(this.path, this.runOf(key), 'run.json');
     const parsed = existsSync(file) ? parseResult(readFileSync(file, 'utf8')) : undefined;
     if (!parsed || 'why' in parsed) return undefined;
-    return parsed.result.interrupted || parsed.result.verdict === 'error' ? undefined : parsed.result;
+    return parsed.result.interrupted ? undefined : parsed.result;
   }
 
   async write(result: AuditResult, patch: string | null): Promise<void> {
@@ -68,9 +74,12 @@ export class AuditStore {
       'report.html': renderHtml(result),
       'report.md': renderMarkdown(result),
       'junit.xml': renderJUnit(result),
+      'runbook.md': renderRunbook(result),
+      'audit.patch': patch,
     };
-    for (const [name, text] of Object.entries(files)) await writeWhole(join(this.path, name), text);
-    if (patch === null) rmSync(this.patchPath, { force: true });
-    else await writeWhole(this.patchPath, patch);
+    for (const [name, text] of Object.entries(files)) {
+      if (text === null) rmSync(join(this.path, name), { force: true });
+      else await writeWhole(join(this.path, name), text);
+    }
   }
 }

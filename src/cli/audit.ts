@@ -1,11 +1,10 @@
 import { availableParallelism } from 'node:os';
-import { join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { Audit, type AuditListener } from '../audit/audit.js';
-import { readInput } from '../audit/input.js';
+import { readInput, type Stack } from '../audit/input.js';
 import { planAudit } from '../audit/plan.js';
 import { renderJUnit } from '../audit/report/junit.js';
 import { renderTerminal, warningLines } from '../audit/report/terminal.js';
-import { describeDrill } from '../audit/report/words.js';
 import { readRequest, type AuditRequest } from '../audit/request.js';
 import { AuditStore } from '../audit/store.js';
 import { isSpread, type SpreadOptions } from '../campaign/queue/spread-options.js';
@@ -56,8 +55,9 @@ export async function auditCommand(url: string | undefined, options: AuditComman
   const withData = hasData(withDataChoices(plan.input.stack, request));
   // An unwritable file is noticed at once.
   await writeOverview([], { junit: options.junit });
-  const store = options.resume ? AuditStore.open(options.resume) : await AuditStore.create(options.out, request);
-  const audit = new Audit(plan, request, store);
+  const { store, startedAt } = await storeFor(request, plan.input.stack, options);
+  const audit = new Audit(plan, { ...request, startedAt }, store);
+  const report = shownPath(join(store.path, 'report.html'));
   const needsMachine = withData || request.clients !== undefined || request.compose !== undefined;
   const workers = isSpread(options) || needsMachine ? options.workers : Math.min(TWINS_AT_ONCE, plan.drills.length);
   const { swarm, queue, allowCommands } = options;
@@ -76,7 +76,7 @@ export async function auditCommand(url: string | undefined, options: AuditComman
     await audit.run(
       how,
       () => ({ signal: interruptible(log), log }),
-      progressOf(queue || swarm ? null : (workers ?? 1)),
+      progressOf(queue || swarm ? null : (workers ?? 1), report),
     );
   } catch (error) {
     failure = asChaosError(error);
@@ -92,7 +92,7 @@ export async function auditCommand(url: string | undefined, options: AuditComman
   const screen = {
     width: terminalWidth(stdout),
     color: useColor(stdout),
-    report: shownPath(join(store.path, 'report.html')),
+    report,
   };
   return {
     exitCode: failure?.exitCode ?? exitCodeOfVerdict(result),
@@ -108,33 +108,51 @@ async function requestOf(url: string | undefined, options: AuditCommandOptions):
   return { ...stored, url: url ?? stored.url, dsn };
 }
 
-/** `atOnce`: how many runs there are at a time; null where workers come and go. */
-function progressOf(atOnce: number | null): AuditListener {
+/** Runs of a twin without a layout may have passed for that reason alone, so such an audit begins anew. */
+async function storeFor(
+  request: AuditRequest,
+  stack: Stack,
+  { resume, out }: AuditCommandOptions,
+): Promise<{ store: AuditStore; startedAt: string }> {
+  const store = resume ? AuditStore.open(resume) : await AuditStore.create(out, request);
+  if (request.compose !== undefined || !store.lacksLayoutOf(stack)) return { store, startedAt: request.startedAt };
+  log(`The twin of ${shownPath(store.path)} lacked your addresses and logins. That audit stays, and a new one begins.`);
+  const [parent, startedAt] = [dirname(store.path), wallNow().toISOString()];
+  return {
+    store: await AuditStore.create(basename(parent) === 'audit' ? dirname(parent) : out, { ...request, startedAt }),
+    startedAt,
+  };
+}
+
+/** `workers`: how many runs there are at a time; null where workers come and go. */
+function progressOf(workers: number | null, report: string): AuditListener {
   const paceAfter = paceOfRounds();
   const lengthsMs: number[] = [];
-  let [now, later, done] = [0, 0, 0];
-  const leftAt = (eachMs: number): number =>
-    (Math.ceil((now - done) / (atOnce ?? 1)) + Math.ceil(later / (atOnce ?? 1))) * eachMs;
+  let [count, done, atOnce] = [0, 0, workers];
+  const leftAt = (eachMs: number): string => formatLeft(Math.ceil((count - done) / (atOnce ?? 1)) * eachMs);
   return {
     openView: (job) => openRunView(job),
     onPlan: (result) => {
       const lines = warningLines(result, terminalWidth(process.stderr), colorsFor(useColor(process.stderr)));
-      log(lines.length === 0 ? 'The files show nothing to warn of.\n' : `${lines.join('\n')}\n`);
+      log(lines.length === 0 ? 'Nothing found in the files.\n' : `${lines.join('\n')}\n`);
     },
+    onFindings: () => log(`The findings are in ${report} already.`),
     onStage: (stage, runs) => {
-      ({ now, later } = runs);
-      done = 0;
-      const what =
-        stage === 'drills' ? `Running ${formatCount(now, 'drill')}` : `Trying ${formatCount(now, 'fix', 'fixes')}`;
-      log(atOnce === null ? what : `${what}, ${Math.min(atOnce, now)} at a time: ${formatLeft(leftAt(runs.usualMs))}`);
+      [count, done, atOnce] = [runs.count, 0, stage === 'alone' ? 1 : workers];
+      const what = {
+        drills: `Running ${formatCount(count, 'drill')}`,
+        alone: `Repeating ${formatCount(count, 'run')} without a result`,
+        rehearsal: 'Rehearsing the runbook on a twin under load',
+        fixes: `Running ${formatCount(count, 'drill')} again, after the runbook`,
+      }[stage];
+      if (atOnce === null) log(what);
+      else log(`${what}${count > 1 ? `, ${Math.min(atOnce, count)} at a time` : ''}: ${leftAt(runs.usualMs)}`);
     },
-    onRun: (key, outcome, run) => {
+    onRun: (key, text, run) => {
       done += 1;
       lengthsMs.push(run.durationMs);
       const eachMs = atOnce === null ? paceAfter(run) : lengthsMs.reduce((sum, ms) => sum + ms) / lengthsMs.length;
-      log(
-        `[${done}/${now}] ${key}: ${outcome.state}, ${oneLine(describeDrill(outcome))} (${formatLeft(leftAt(eachMs))})`,
-      );
+      log(`[${done}/${count}] ${key}: ${oneLine(text)}${done < count ? ` (${leftAt(eachMs)})` : ''}`);
     },
   };
 }

@@ -1,6 +1,7 @@
 import { testcase, totals, type Case } from '../../report/junit.js';
 import type { AuditResult, DrillOutcome, ObjectiveOutcome } from '../result.js';
-import { describeDrill, describeWarning, describeWorst, nameOfObjective, rowsOf } from './words.js';
+import { describeRehearsal } from './runbook.js';
+import { describeDrill, describeWorst, nameOfObjective, rowsOf, warningItems } from './words.js';
 
 /** A case for each objective and each drill. As the exit code, only what misses an objective is a failure. */
 export function renderJUnit(result: AuditResult): string {
@@ -9,6 +10,8 @@ export function renderJUnit(result: AuditResult): string {
     ...(error === undefined ? [] : [{ name: 'audit', outcome: 'error' as const, message: error, body: '' }]),
     ...objectives.map((objective) => ofObjective(objective, result)),
     ...(state === 'static' ? [] : drills.map((drill) => ofDrill(drill, result))),
+    ...ofFiles(result),
+    ...ofRunbook(result),
   ];
   const seconds = (ms: number): string => (ms / 1000).toFixed(3);
   const sums = `${totals(cases)} time="${seconds(durationMs)}"`;
@@ -23,10 +26,30 @@ export function renderJUnit(result: AuditResult): string {
   ].join('\n');
 }
 
-function ofObjective(objective: ObjectiveOutcome, { warnings }: AuditResult): Case {
+function describeWarnings(result: AuditResult): string {
+  return warningItems(result)
+    .flatMap(({ text, rows }) => [text, ...rows.map((row) => row.join(': '))])
+    .join('\n');
+}
+
+/** The files alone pass nothing. */
+function ofFiles(result: AuditResult): Case[] {
+  const { state, warnings, headline } = result;
+  if (state !== 'static' && warnings.length === 0) return [];
+  return [{ name: 'files', outcome: 'skipped', message: headline, body: describeWarnings(result) }];
+}
+
+function ofRunbook({ runbook, rtoMs, verdict }: AuditResult): Case[] {
+  if (!runbook) return [];
+  const failed = verdict === 'fail' ? 'failure' : 'skipped';
+  const outcome = ({ rehearsed: 'passed', failed, 'not-tried': 'skipped' } as const)[runbook.status];
+  return [{ name: 'runbook', outcome, message: describeRehearsal(runbook, rtoMs), body: '' }];
+}
+
+function ofObjective(objective: ObjectiveOutcome, result: AuditResult): Case {
   const outcome = ({ met: 'passed', missed: 'failure', unknown: 'skipped' } as const)[objective.state];
-  const message = outcome === 'skipped' ? 'not measured by every drill' : describeWorst(objective);
-  const body = outcome === 'failure' && !objective.worst?.misses ? warnings.map(describeWarning).join('\n') : '';
+  const message = `${outcome === 'skipped' ? 'undecided: ' : ''}${describeWorst(objective)}`;
+  const body = outcome === 'failure' && !objective.worst?.misses ? describeWarnings(result) : '';
   return { name: nameOfObjective(objective), outcome, message, body };
 }
 
@@ -37,6 +60,9 @@ function ofDrill(drill: DrillOutcome, { findings }: AuditResult): Case {
   const message = describeDrill(drill) || state;
   if (measures.some(({ misses, doubt }) => misses && doubt === undefined))
     return { name, outcome: 'failure', message, body };
-  if (state === 'error') return { name, outcome: 'error', message, body };
+  const isUndecided =
+    own.some(({ standsApart }) => standsApart) || measures.some(({ isHarm, assumption }) => isHarm && assumption);
+  if (isUndecided) return { name, outcome: 'skipped', message, body };
+  if (state === 'error' && name !== 'disk-stalls') return { name, outcome: 'error', message, body };
   return { name, outcome: state === 'passed' || state === 'harm' ? 'passed' : 'skipped', message, body };
 }

@@ -1,16 +1,24 @@
-import { VERDICT_LABELS } from '../../report/format.js';
-import { cell, colorsFor, paragraph, wrap, type Colors } from '../../report/terminal/text.js';
+import { dirname, join } from 'node:path';
+import { cell, colorsFor, oneLine, paragraph, wrap, type Colors } from '../../report/terminal/text.js';
 import type { AuditResult, Finding } from '../result.js';
+import { describeRehearsal, describeRemaining, fixItems, noteOf, REMAINING_TITLE, runbookTitle } from './runbook.js';
 import {
+  APART_TITLE,
+  ASSUMED_TITLE,
+  describeApart,
   describeAudit,
   describeDrill,
   describeObservation,
-  describeWarning,
   describeWorst,
   LIMITS_TITLE,
   nameOfObjective,
   pictureOf,
-  remedySteps,
+  ownFindings,
+  shownObjectives,
+  stateOfObjective,
+  verdictLabel,
+  warningItems,
+  type Item,
   rowsOf,
   warningsTitle,
 } from './words.js';
@@ -31,17 +39,16 @@ const plain = (text: string): string => text.replaceAll('`', '');
 /** The page, with the verdict last, where it stays in sight. */
 export function renderTerminal(result: AuditResult, { width, color, report }: TerminalOptions): string {
   const c = colorsFor(color);
-  const { findings, drills, limits, verdict, headline } = result;
+  const { drills, limits, headline, runbook } = result;
+  const { label, tone } = verdictLabel(result);
   const open = drills.filter(({ state }) => state === 'inconclusive' || state === 'error');
   const more = limits.length > MOST_LIMITS ? [`${limits.length - MOST_LIMITS} more in the report`] : [];
-  const steps = remedySteps(result).flatMap(({ what, command }) => [
-    ...paragraph(plain(what), width, 2),
-    ...(command === undefined ? [] : [`    ${command}`]),
-  ]);
-  const paint = verdict === 'pass' ? c.green : verdict === 'inconclusive' ? c.yellow : c.red;
+  const paint = tone === 'pass' ? c.green : tone === 'inconclusive' ? c.yellow : c.red;
   const blocks = [
-    ...findings.map((finding, index) => findingLines(finding, index + 1, result, width, c)),
+    ...ownFindings(result).map((finding, index) => findingLines(finding, index + 1, result, width, c)),
     warningLines(result, width, c),
+    listed(ASSUMED_TITLE, result.cluster?.assumptions ?? [], width, c),
+    listed(APART_TITLE, describeApart(result), width, c),
     listed(
       'Without a result',
       open.map((one) => `${one.name}: ${describeDrill(one)}`),
@@ -49,19 +56,49 @@ export function renderTerminal(result: AuditResult, { width, color, report }: Te
       c,
     ),
     listed(LIMITS_TITLE, [...limits.slice(0, MOST_LIMITS), ...more], width, c).map((line) => c.dim(line)),
-    steps.length === 0 ? [] : [c.bold('To make the changes'), ...steps],
+    runbookLines(result, width, c),
     objectiveLines(result, width, c),
     [
-      ...wrap(`${VERDICT_LABELS[verdict]} ${headline}`, width).map((line) => c.bold(paint(line))),
+      ...wrap(`${label} ${headline}`, width).map((line) => c.bold(paint(line))),
       ...wrap(describeAudit(result), width).map((line) => c.dim(line)),
       `report  ${report}`,
+      ...(runbook ? [`runbook ${join(dirname(report), 'runbook.md')}`] : []),
     ],
   ];
   return `${blocks.flatMap((lines) => (lines.length > 0 ? lines.join('\n') : [])).join('\n\n')}\n`;
 }
 
 export function warningLines(result: AuditResult, width: number, c: Colors): string[] {
-  return listed(warningsTitle(result), result.warnings.map(describeWarning), width, c);
+  return result.warnings.length === 0 ? [] : [c.bold(warningsTitle(result)), ...itemLines(warningItems(result), width)];
+}
+
+function itemLines(items: readonly Item[], width: number): string[] {
+  return items.flatMap(({ text, rows }) => [
+    ...hanging('  - ', plain(text), width),
+    ...rows.flatMap(([label, content]) => hanging(`    ${cell(label, LABEL - 1)}`, plain(content), width)),
+  ]);
+}
+
+/** The way back is in runbook.md only. */
+function runbookLines(result: AuditResult, width: number, c: Colors): string[] {
+  const { runbook, rtoMs } = result;
+  if (!runbook) return [];
+  const paint = { rehearsed: c.green, failed: c.red, 'not-tried': c.yellow }[runbook.status];
+  const head = [c.bold(runbookTitle(runbook)), ...paragraph(describeRehearsal(runbook, rtoMs), width, 2)].map((line) =>
+    paint(line),
+  );
+  if (runbook.status === 'failed') return head;
+  const steps = runbook.steps.flatMap((step, index) => [
+    ...hanging(`${String(index + 1).padStart(3)}. `, `${plain(step.text)} ${noteOf(step, runbook)}`, width),
+    ...step.commands.map((command) => `       ${oneLine(command)}`),
+  ]);
+  return [
+    ...head,
+    ...itemLines(fixItems(runbook, result), width),
+    ...listed('Before you begin', runbook.preconditions, width, c),
+    ...(steps.length === 0 ? [] : [c.bold('Steps (the way back is in runbook.md)'), ...steps]),
+    ...listed(REMAINING_TITLE, describeRemaining(runbook), width, c),
+  ];
 }
 
 function listed(title: string, items: readonly string[], width: number, c: Colors): string[] {
@@ -88,12 +125,12 @@ function findingLines(finding: Finding, number: number, { rtoMs }: AuditResult, 
   ];
 }
 
-function objectiveLines({ objectives, state: auditState }: AuditResult, width: number, c: Colors): string[] {
-  const longest = Math.max(...objectives.map((one) => nameOfObjective(one).length));
-  const shown = objectives.filter(({ state }) => auditState !== 'static' || state === 'missed');
+function objectiveLines(result: AuditResult, width: number, c: Colors): string[] {
+  const shown = shownObjectives(result);
+  const longest = Math.max(...shown.map((one) => nameOfObjective(one).length));
   return shown.flatMap((objective) => {
     const { state } = objective;
-    const start = `  ${cell(nameOfObjective(objective), longest)}  ${cell(state, 8)}`;
+    const start = `  ${cell(nameOfObjective(objective), longest)}  ${cell(stateOfObjective(objective), 11)}`;
     const paint = state === 'met' ? c.green : state === 'missed' ? c.red : c.yellow;
     return hanging(start, describeWorst(objective), width).map((line) => line.replace(start, paint(start)).trimEnd());
   });

@@ -1,4 +1,4 @@
-import { duration, formatVersions } from '../../report/format.js';
+import { duration, formatVersions, VERDICT_LABELS } from '../../report/format.js';
 import type { Measure } from '../measures.js';
 import {
   isRecommended,
@@ -16,6 +16,38 @@ import {
 
 export const LIMITS_TITLE = 'What this audit cannot show';
 
+export const CLUSTER_TITLE = 'Your cluster, as the audit understood it';
+export const ASSUMED_TITLE = 'Assumed, since the files do not tell';
+export const APART_TITLE = 'What no configuration survives (it decides nothing)';
+
+/** The files alone never make a pass. `tone`: the verdict whose colour it has. */
+export function verdictLabel({ state, verdict, warnings }: AuditResult): {
+  label: string;
+  tone: AuditResult['verdict'];
+} {
+  if (state !== 'static' || verdict !== 'pass') return { label: VERDICT_LABELS[verdict], tone: verdict };
+  return { label: warnings.length === 0 ? 'NOT DRILLED' : 'WARNINGS', tone: 'inconclusive' };
+}
+
+export function ownFindings({ findings }: AuditResult): Finding[] {
+  return findings.filter(({ standsApart }) => !standsApart);
+}
+
+export function describeApart({ findings }: AuditResult): string[] {
+  return findings.flatMap(({ standsApart, harm, advice = '' }) =>
+    standsApart ? `${describeObservation(harm)}. ${advice}` : [],
+  );
+}
+
+/** Without drills, only what the files rule out is worth a line. */
+export function shownObjectives({ objectives, state }: AuditResult): ObjectiveOutcome[] {
+  return objectives.filter((one) => state !== 'static' || one.state === 'missed');
+}
+
+export function stateOfObjective({ state }: ObjectiveOutcome): string {
+  return state === 'unknown' ? 'undecided' : state;
+}
+
 export function warningsTitle({ state }: AuditResult): string {
   return state === 'static' ? 'What the files show' : 'In the files, and shown by no drill';
 }
@@ -28,13 +60,13 @@ const STATUS: Readonly<Record<FixStatus, string>> = {
   'not-tried': 'not tried',
 };
 
-function sentence(text: string): string {
+export function sentence(text: string): string {
   const first = /^[a-z]+(?=[ ,:])/.test(text) ? text.charAt(0).toUpperCase() : text.charAt(0);
   return `${first}${text.slice(1)}${/[.?!]$/.test(text) ? '' : '.'}`;
 }
 
-export function describeObservation({ when, text }: Observation): string {
-  return `${when}: ${text}`;
+export function describeObservation({ kind, when, text }: Observation): string {
+  return `${kind === 'no-cluster' ? 'Before any fault' : when}: ${text}`;
 }
 
 function describeStatus({ status, whyNotTried }: TriedFix): string {
@@ -45,27 +77,50 @@ function describeCause({ at, text }: Remark): string {
   return at === null ? sentence(text) : `\`${at}\` ${sentence(text)}`;
 }
 
-/** The rows below the title of a finding. */
-export function rowsOf({ cause, others, advice }: Finding): [label: string, text: string][] {
-  const fix = cause?.fix;
-  const isOffered = isRecommended(fix) || fix?.status === 'not-tried';
-  const also = others.map(({ drill, kind, short }) => `${drill} (${KIND[kind]} ${short})`);
-  const rows: [string, string | false | undefined][] = [
-    ['Cause', cause && describeCause(cause)],
-    [isOffered ? 'Fix' : 'Tried', fix && `${fix.changes.join(', ')} – ${describeStatus(fix)}`],
-    ['Needs', fix?.preconditions?.join(' ')],
-    ['Cost', fix?.cost],
-    ['Advice', advice],
-    ['Also in', also.length > 0 && also.join(', ')],
-  ];
-  return rows.flatMap(([label, text]) => (text ? [[label, text] as [string, string]] : []));
+export type Row = [label: string, text: string];
+
+function present(rows: [string, string | false | undefined][]): Row[] {
+  return rows.flatMap(([label, text]): Row[] => (text ? [[label, text]] : []));
 }
 
-export function describeWarning(warning: Remark): string {
-  const { fix } = warning;
-  if (!fix) return describeCause(warning);
-  const needs = fix.preconditions?.length ? ` Needs: ${fix.preconditions.join(' ')}` : '';
-  return `${describeCause(warning)} Change: ${fix.changes.join(', ')} (${describeStatus(fix)}).${needs} Cost: ${fix.cost}`;
+/** A change is never shown without these. */
+export function termsOf({ preconditions, cost }: Pick<TriedFix, 'preconditions' | 'cost'>): Row[] {
+  return present([
+    ['Needs', preconditions?.join(' ')],
+    ['Cost', cost],
+  ]);
+}
+
+function fixRows(fix: TriedFix | undefined): Row[] {
+  if (!fix) return [];
+  const isOffered = isRecommended(fix) || fix.status === 'not-tried';
+  const text = `${fix.changes.join(', ')} – ${describeStatus(fix).replace(/\.$/, '')}. ${fix.how ?? ''}`;
+  return [[isOffered ? 'Fix' : 'Tried', text.trimEnd()], ...termsOf(fix)];
+}
+
+/** The rows below the title of a finding. */
+export function rowsOf({ harm, cause, others, advice, at }: Finding): Row[] {
+  const also = new Set(others.map(({ drill, kind, short }) => `${drill} (${KIND[kind]} ${short})`));
+  const logLine = [harm, ...others].find((one) => one.logLine !== undefined)?.logLine;
+  return present([
+    ['Assumed', harm.assumption],
+    ['Log', logLine && `\`${logLine.replaceAll('`', "'")}\``],
+    ['See', at !== undefined && at !== cause?.at && `\`${at}\``],
+    ['Cause', cause && describeCause(cause)],
+    ...fixRows(cause?.fix),
+    ['Advice', advice],
+    ['Also in', [...also].join(', ')],
+  ]);
+}
+
+/** A line with rows below it. */
+export interface Item {
+  text: string;
+  rows: Row[];
+}
+
+export function warningItems({ warnings }: AuditResult): Item[] {
+  return warnings.map((warning) => ({ text: describeCause(warning), rows: fixRows(warning.fix) }));
 }
 
 const KIND: Readonly<Record<Measure['kind'], string>> = {
@@ -85,11 +140,13 @@ const KIND: Readonly<Record<Measure['kind'], string>> = {
 };
 
 export function nameOfObjective({ name, limit }: ObjectiveOutcome): string {
+  if (name === 'integrity') return 'A whole cluster';
   if (name === 'one-primary') return 'One primary';
   return `${name.toUpperCase()} ${limit ?? 'as configured'}`;
 }
 
-export function describeWorst({ worst, state }: ObjectiveOutcome): string {
+export function describeWorst({ worst, state, reason }: ObjectiveOutcome): string {
+  if (reason !== undefined) return reason;
   if (state === 'missed' && !worst?.misses) return 'the settings rule it out';
   return worst ? describeObservation(worst) : '';
 }
@@ -98,19 +155,11 @@ export function describeWorst({ worst, state }: ObjectiveOutcome): string {
 export function describeDrill({ state, reason, measures }: DrillOutcome): string {
   const harms = measures.filter(({ isHarm, doubt }) => isHarm && doubt === undefined);
   if (state === 'harm') return harms.map(({ text }) => text).join('; ');
-  if (state === 'passed') return measures.find(({ kind }) => kind === 'outage')?.text ?? '';
+  if (state === 'passed')
+    return (
+      (measures.find(({ kind }) => kind === 'outage') ?? measures.find(({ kind }) => kind === 'stuck'))?.text ?? ''
+    );
   return reason ?? '';
-}
-
-export function remedySteps({ remedies }: AuditResult): { what: string; command?: string }[] {
-  const { patchCommand, editConfig, byHand } = remedies;
-  return [
-    ...(patchCommand === null ? [] : [{ what: 'The files:', command: patchCommand }]),
-    ...(editConfig === null
-      ? []
-      : [{ what: 'A running cluster, which ignores `bootstrap.dcs`:', command: editConfig }]),
-    ...byHand.map((text) => ({ what: `By hand: ${text}` })),
-  ];
 }
 
 export function describeAudit({ subject, versions, seed, state, durationMs }: AuditResult): string {
@@ -132,5 +181,5 @@ export function pictureOf({ harm, cause }: Finding, rtoMs: number | null): Pictu
   const bar = (label: string, observation: Observation): Picture['bars'][number] => {
     return { label, observation, share: observation.value / whole };
   };
-  return { bars: [bar('Now', harm), ...(after ? [bar('With fix', after)] : [])], rtoShare: limit && limit / whole };
+  return { bars: [bar('Now', harm), ...(after ? [bar('After', after)] : [])], rtoShare: limit && limit / whole };
 }

@@ -1,0 +1,232 @@
+import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import type { RunResult } from '../judge/run-result.js';
+import { exampleRun } from '../report/testing/example.js';
+import type { Objectives } from '../rules/rule.js';
+import type { Executor } from '../run/jobs/job.js';
+import { Audit } from './audit.js';
+import { readInput } from './input.js';
+import { planAudit } from './plan.js';
+import { AuditStore } from './store.js';
+
+const { result } = exampleRun();
+
+interface Seen {
+  downMs?: number;
+  untilHeal?: boolean;
+  lost?: number;
+  other?: Partial<RunResult>;
+  stale?: number;
+  checks?: RunResult['checks'];
+  stall?: { fromMs: number; toMs: number };
+}
+
+function runWith({
+  downMs = 30_000,
+  untilHeal = false,
+  lost = 0,
+  stale = 0,
+  checks = [],
+  stall,
+  other,
+}: Seen): RunResult {
+  return {
+    ...result,
+    checks,
+    harness: { ...result.harness, phasesMs: { ...result.harness.phasesMs, 'final-read': 1 } },
+    faults: result.faults.map((fault) => ({
+      ...fault,
+      effectiveAtMs: 0,
+      healingAtMs: downMs + (untilHeal ? -1000 : 1000),
+    })),
+    timings: {
+      ...result.timings,
+      writeOutage: { fromMs: 0, toMs: downMs },
+      otherWriteOutages: stall ? [stall] : [],
+      writeOutages: { count: 1, longestMs: downMs, totalMs: downMs, downAtEnd: false },
+    },
+    writes: { ...result.writes, lost },
+    splitBrain: { ...result.splitBrain, staleWrites: stale },
+    ...other,
+  };
+}
+
+interface Later {
+  /** On the changed twin. */
+  after?: Seen;
+  rehearsal?: Seen;
+  /** What a drill shows when it runs a second time. */
+  again?: Seen;
+  store?: AuditStore;
+}
+
+/** Audits Patroni's defaults, with made-up runs. `batches`: the runs that were started together. */
+async function audit(drills: string, objectives: Objectives, before: Seen, later: Later = {}) {
+  const { after = before, rehearsal = { downMs: 0 }, again = before } = later;
+  const request = { ...objectives, seed: 1, startedAt: result.startedAt };
+  const store = later.store ?? (await AuditStore.create(mkdtempSync(join(tmpdir(), 'audit-')), request));
+  const batches: string[][] = [];
+  const executor: Executor = {
+    runAll: async (jobs, { onEnd }) => {
+      batches.push([]);
+      for (const job of jobs) {
+        const { name, change } = job.scenario;
+        const run = runWith(name === 'rehearsal' ? rehearsal : change ? after : batches.length > 1 ? again : before);
+        batches.at(-1)?.push(change && name !== 'rehearsal' ? `${name} changed` : name);
+        writeFileSync(job.createDirectory?.(false).file('run.json') ?? '', JSON.stringify(run));
+        await onEnd(job, { result: run, failure: null, directory: '' });
+      }
+    },
+  };
+  const plan = await planAudit(await readInput({}), objectives, drills);
+  const one = new Audit(plan, request, store, (_options, _context, use) => use(executor));
+  const quiet = () => undefined;
+  const context = { signal: new AbortController().signal, log: quiet };
+  await one.run({ isStatic: false, workers: 2 }, () => context, { onPlan: quiet, onStage: quiet, onRun: quiet });
+  const page = await one.write();
+  const read = (file: string) => readFileSync(join(store.path, file), 'utf8');
+  return { ...page, batches, store, read, fixes: page.runbook?.fixes.map(({ rule }) => rule) ?? [] };
+}
+
+describe('a fix for an outage beyond the objective', () => {
+  // With loop_wait 10 s.
+  it.for([
+    { afterMs: 24_000, status: 'proven', isKept: true },
+    { afterMs: 31_000, status: 'helps', isKept: true },
+    { afterMs: 36_000, status: 'within-spread', isKept: false },
+    { afterMs: 46_000, status: 'no-help', isKept: false },
+  ])('is $status from 45 s to $afterMs ms', async ({ afterMs, status, isKept }) => {
+    const page = await audit('host-dies', { rtoMs: 30_000 }, { downMs: 45_000 }, { after: { downMs: afterMs } });
+    expect(page.findings).toMatchObject([{ cause: { rule: 'slow-failover', fix: { status } } }]);
+    expect(page.fixes.includes('slow-failover')).toBe(isKept);
+    const round = ['rehearsal', 'host-dies changed'];
+    expect(page.batches.flat()).toEqual(['host-dies', ...round, ...(isKept ? [] : round)]);
+    expect(page.runbook?.remaining).toHaveLength(status === 'proven' ? 0 : 1);
+    expect(page.verdict).toBe('fail');
+  });
+
+  it('is not claimed within the spread, even where it meets the objective', async () => {
+    const { findings } = await audit('host-dies', { rtoMs: 30_000 }, { downMs: 33_000 }, { after: { downMs: 29_000 } });
+    expect(findings[0]?.cause?.fix?.status).toBe('within-spread');
+  });
+
+  it('is not recommended where it does graver harm', async () => {
+    const after = { downMs: 5000, lost: 3 };
+    const page = await audit('postgresql-crashes', { rtoMs: 45_000, rpoMs: 0 }, { downMs: 60_000 }, { after });
+    expect(page.findings[0]?.cause?.fix).toMatchObject({
+      status: 'no-help',
+      cost: expect.stringContaining('3 writes') as string,
+    });
+    expect(page.fixes).not.toContain('slow-crash-recovery');
+  });
+});
+
+const check = (name: string, verdict: string) => [{ name, verdict, reason: name }] as RunResult['checks'];
+
+describe('a rehearsal', () => {
+  const rehearse = (rehearsal: Seen) =>
+    audit('dcs-lost', { rtoMs: 45_000 }, { untilHeal: true }, { rehearsal, after: { downMs: 0 } });
+
+  it('tells what the change cost, and which fixes no drill has asked for', async () => {
+    const { read, runbook } = await rehearse({ downMs: 50_000 });
+    for (const file of ['report.html', 'report.md', 'runbook.md'])
+      expect(read(file)).toMatch(/cost 50.0 s of write outage.*beyond your RTO/);
+    expect(runbook?.fixes.filter(({ isConfirmed }) => isConfirmed)).toMatchObject([{ rule: 'no-failsafe' }]);
+    expect(read('runbook.md')).toContain('no drill has shown a need');
+  });
+
+  it.for(['steps', 'leader', 'lost-writes'])('that fails in %s is not recommended anywhere', async (name) => {
+    const { read, remedies, batches, findings } = await rehearse({ checks: check(name, 'fail') });
+    for (const file of ['report.html', 'report.md', 'runbook.md', 'junit.xml'])
+      expect(read(file)).toContain('Do not follow the runbook');
+    expect(remedies.editConfig).toBeNull();
+    expect(findings[0]?.cause?.fix?.status).toBe('not-tried');
+    expect(batches.flat()).toEqual(['dcs-lost', 'rehearsal']);
+  });
+
+  it('without a result proves nothing', async () => {
+    expect((await rehearse({ checks: check('lost-writes', 'inconclusive') })).runbook?.status).toBe('not-tried');
+  });
+});
+
+describe('a drill without a result', () => {
+  const brokenOff = (verdict: RunResult['verdict'], saturatedMs: number): Partial<RunResult> => ({
+    verdict,
+    versions: { patroni: '', postgresql: '' },
+    harness: { ...result.harness, phasesMs: {}, machine: { measuredMs: 9000, saturatedMs, spells: [] } },
+  });
+
+  it.for(['inconclusive', 'error'] as const)('runs again alone: %s on a busy machine', async (verdict) => {
+    const page = await audit(
+      'host-dies,dcs-lost',
+      {},
+      { other: brokenOff(verdict, 8000) },
+      { again: { downMs: 1000 } },
+    );
+    expect(page.batches).toEqual([['host-dies', 'dcs-lost'], ['host-dies'], ['dcs-lost'], ['rehearsal']]);
+    expect(page.drills.map(({ state }) => state)).toEqual(['passed', 'passed']);
+  });
+
+  it('stays an error on an idle machine', async () => {
+    const { batches, verdict } = await audit('host-dies', {}, { other: brokenOff('error', 0) });
+    expect([batches.flat(), verdict]).toEqual([['host-dies', 'rehearsal'], 'error']);
+  });
+
+  it('hides no versions, and is the only one to run when the audit is resumed', async () => {
+    const { store } = await audit('dcs-lost', {}, { downMs: 0 });
+    const open = await audit('host-dies,dcs-lost', {}, { other: brokenOff('inconclusive', 0) }, { store });
+    expect(open.versions).toEqual(result.versions);
+    expect((await audit('host-dies,dcs-lost', {}, {}, { store })).batches).toEqual([['host-dies']]);
+  });
+
+  it('is not followed by more than one other where the twin forms no cluster', async () => {
+    const noCluster = {
+      primaries: [],
+      problems: [{ node: 'patroni2', text: 'it cannot log in', logLine: 'no entry' }],
+    };
+    const { batches, runbook, state, drills } = await audit(
+      '*',
+      {},
+      { other: { ...brokenOff('error', 0), noCluster } },
+    );
+    expect([batches.flat().length, state, drills.at(-1)?.state]).toEqual([2, 'complete', 'skipped']);
+    expect(runbook).toMatchObject({ status: 'not-tried', reason: 'the twin forms no cluster' });
+  });
+});
+
+describe('the stalled disk', () => {
+  it('stands apart, fails nothing, and does not run again', async () => {
+    const { read, batches } = await audit('disk-stalls', { rtoMs: 45_000 }, { untilHeal: true });
+    expect(read('report.html')).toContain('What no configuration survives');
+    expect(read('report.html')).not.toContain('id="finding-1"');
+    expect(read('junit.xml')).toContain('failures="0"');
+    expect(batches.flat()).toEqual(['disk-stalls', 'rehearsal']);
+  });
+});
+
+describe('objectives', () => {
+  it('are not missed by a stall around the heal, long after writes came back', async () => {
+    const stall = { fromMs: 27_500, toMs: 32_000 };
+    expect((await audit('silent-cut', { rtoMs: 45_000 }, { downMs: 30_000, stall })).findings).toEqual([]);
+  });
+
+  it('include one primary without being asked for', async () => {
+    const { verdict, findings } = await audit('patroni-frozen', {}, { stale: 40 });
+    expect([verdict, findings[0]?.cause?.rule]).toEqual(['fail', 'no-watchdog']);
+  });
+
+  it.for([
+    ['host-dies', 10_000, { downMs: 35_000 }],
+    ['disk-stalls', 45_000, { untilHeal: true }],
+  ] as const)('that no setting reaches are called so: %s', async ([name, rtoMs, seen]) => {
+    expect((await audit(name, { rtoMs }, seen)).findings).toMatchObject([{ isUnreachable: true }]);
+  });
+
+  it('are neither met nor missed by an outage that a busy machine may explain', async () => {
+    const checks = [{ name: 'write-outage', verdict: 'inconclusive', reason: 'busy' }] as RunResult['checks'];
+    const { verdict, findings } = await audit('host-dies', { rtoMs: 45_000 }, { downMs: 60_000, checks });
+    expect([verdict, findings]).toEqual(['inconclusive', []]);
+  });
+});

@@ -1,0 +1,88 @@
+import { createHash } from 'node:crypto';
+import type { Warning } from '../../rules/rule.js';
+import { scenarioSchema } from '../../scenario/schema.js';
+import type { Operation } from '../../steps/operations.js';
+import { resolveStack } from '../../topology/resolve-stack.js';
+import { prepareDrill, type Additions, type Runnable } from '../drill-job.js';
+import { drillsFor, type Drill } from '../drills.js';
+import { combineFixes, type CombinedFixes } from '../patch/combine-fixes.js';
+import { standardOf, type Plan, type Trial } from '../plan.js';
+import { operationsFor } from './order.js';
+
+/** All fixes together, as a change to a running cluster. */
+export interface Change extends CombinedFixes {
+  /** Part of the names of its runs, so that a resumed audit takes none of another change. */
+  id: string;
+  operations: Operation[];
+}
+
+/** `warnings`: the most urgent first. */
+export async function planChange(plan: Plan, warnings: readonly Warning[]): Promise<Change> {
+  const combined = await combineFixes(plan.input, plan.standard.objectives, warnings);
+  const operations = operationsFor(plan, combined.edits, 'after');
+  const id = createHash('sha256')
+    .update(JSON.stringify([combined.stack, operations]))
+    .digest('hex')
+    .slice(0, 6);
+  return { ...combined, id, operations };
+}
+
+/** The name of the run of a drill, or of the `rehearsal`, with a change. */
+export function keyWith({ id }: Change, name: string): string {
+  return `${name}--change-${id}`;
+}
+
+/** The same steps as before the change, judged by what the changed configuration promises. */
+export async function changedTrial({ input, standard: before }: Plan, change: Change, drill: Drill): Promise<Trial> {
+  const { stack } = change;
+  const standard = await standardOf({ ...input, stack }, before.objectives);
+  const now = drillsFor(standard.configuration, standard.promises, standard.objectives).find(
+    ({ name }) => name === drill.name,
+  );
+  return {
+    key: keyWith(change, drill.name),
+    drill: { ...drill, isSurvived: now?.isSurvived ?? true },
+    standard,
+    stack,
+  };
+}
+
+/** A drill on a twin that starts without the fixes, and gets them by the runbook. @throws as prepareDrill */
+export async function prepareChanged(
+  plan: Plan,
+  { operations }: Change,
+  { drill, stack, standard }: Trial,
+  additions: Additions,
+): Promise<Runnable> {
+  const before = (await prepareDrill(drill, plan.input.stack, plan.standard, additions)).scenario.stack;
+  const { scenario, loopShare } = await prepareDrill(drill, stack, standard, additions);
+  // The fault has to hit the node at which it did harm.
+  const after = { ...scenario.stack, firstLeader: before.firstLeader };
+  return {
+    scenario: { ...scenario, stack: after, change: { before, after, operations } },
+    loopShare,
+    ...(await resolveStack(after)),
+  };
+}
+
+const NO_FAULT: Drill = {
+  name: 'switchover',
+  title: 'The runbook is carried out under load',
+  steps: [],
+  kind: 'other',
+  isSurvived: false,
+};
+
+/** The runbook as a scenario. It may cost an outage, but no write and no failover. @throws as prepareDrill */
+export async function prepareRehearsal(plan: Plan, change: Change, additions: Additions): Promise<Runnable> {
+  const { scenario } = await prepareChanged(plan, change, await changedTrial(plan, change, NO_FAULT), additions);
+  const stack = scenario.change?.before ?? scenario.stack;
+  const { name, steps, expect, recoveryTimeout } = scenarioSchema.parse({
+    name: 'rehearsal',
+    title: scenario.title,
+    steps: [{ change: 'now' }],
+    recoveryTimeout: '30s',
+    expect: { leader: 'stays', writeOutage: 'any', misroutes: '>= 0', readsOnPrimary: '>= 0' },
+  });
+  return { scenario: { ...scenario, name, stack, steps, expect, recoveryTimeout }, ...(await resolveStack(stack)) };
+}

@@ -1,0 +1,190 @@
+import { valueAt } from '../../components/patroni/node-config.js';
+import { scalarText } from '../../components/patroni/values.js';
+import { shellQuoted } from '../../core/shell.js';
+import { shownPath } from '../../core/shown-path.js';
+import type { Edit } from '../../rules/edit.js';
+import { patronictlArguments, type Operation } from '../../steps/operations.js';
+import { labelOf, type Input } from '../input.js';
+import { enactmentOf, type Enactment } from '../patch/enactment.js';
+import { describeEdit, lineIn } from '../places.js';
+import type { Plan } from '../plan.js';
+import type { RunbookStep } from '../result.js';
+
+/** The words and commands by which an administrator carries out operations. Backticks mark code. */
+
+const PATRONI_YML = '/etc/patroni/patroni.yml';
+const HAPROXY_CFG = '/etc/haproxy/haproxy.cfg';
+const PATRONICTL = `patronictl -c ${PATRONI_YML}`;
+
+type Instruction = Pick<RunbookStep, 'text' | 'commands'>;
+
+export interface Setup extends Pick<Plan, 'input' | 'standard'> {
+  edits: readonly Edit[];
+  /** The ending of the names of backups. */
+  backup: string;
+}
+
+function say(text: string, ...commands: string[]): Instruction {
+  return { text, commands };
+}
+
+/** What the steps take for granted, beside the preconditions of each fix. */
+export function preconditionsOf(operations: readonly Operation[]): string[] {
+  const general =
+    `The commands assume root, systemd, and files at paths such as \`${PATRONI_YML}\`. Put in your own. ` +
+    'Stop at the first step that fails, and go back.';
+  if (!operations.some((one) => one.do === 'restart-patroni')) return [general];
+  return [
+    general,
+    '`systemctl show -p KillMode patroni` says `process`. Otherwise a restart of Patroni also stops PostgreSQL, ' +
+      'which stays down during a pause.',
+    'Patroni is not PID 1 of a container. If it is, do not pause: restart the replicas one by one, switch over, and ' +
+      'restart the old leader. That way is not rehearsed.',
+  ];
+}
+
+export function backupStep(operations: readonly Operation[], { backup }: Setup): Instruction {
+  const copy = (kind: Operation['do'], path: string, where: string): string[] =>
+    operations.some((one) => one.do === kind) ? [`cp -pn ${path} ${path}.${backup}  # on each ${where}`] : [];
+  return say(
+    'Keep the present configuration.',
+    `${PATRONICTL} show-config > dynamic.${backup}`,
+    ...copy('copy-patroni', PATRONI_YML, 'node'),
+    ...copy('copy-haproxy', HAPROXY_CFG, 'host of HAProxy'),
+  );
+}
+
+export function instructionFor(operation: Operation, setup: Setup): Instruction {
+  const {
+    input,
+    standard: { configuration },
+    backup,
+  } = setup;
+  const names = 'nodes' in operation ? operation.nodes.map((node) => labelOf(input, node)).join(', ') : '';
+  const cluster = { scope: written(input, ['scope']) || 'CLUSTER', version: configuration.version };
+  const patronictl = [PATRONICTL, ...patronictlArguments(operation, cluster).map((word) => shellQuoted(word))].join(
+    ' ',
+  );
+  const loopS = Math.ceil(configuration.patroni.loopWaitMs / 1000);
+  const device = shellQuoted(written(input, ['watchdog', 'device']) || '/dev/watchdog');
+  const status = `curl -s ${written(input, ['restapi', 'certfile']) ? 'https' : 'http'}://NODE:${/:(\d+)$/.exec(written(input, ['restapi', 'listen']))?.[1] ?? 8008}/patroni`;
+  switch (operation.do) {
+    case 'verify-members':
+      return say('Check that one member leads and all others stream, unless that is what you are fixing.', patronictl);
+    case 'add-watchdog':
+      return say(
+        `On ${names}, give Patroni's user a watchdog device. Both commands must also run after each boot, or the node ` +
+          'cannot lead: add them to patroni.service as `ExecStartPre=+…`.',
+        `modprobe softdog  # unless the host has a hardware watchdog`,
+        `chown postgres ${device}`,
+      );
+    case 'copy-patroni':
+      if (operation.as === 'after') return copyToNodes(operation.nodes, setup);
+      return say(`On ${names}, put the old file back.`, `cp -p ${PATRONI_YML}.${backup} ${PATRONI_YML}`);
+    case 'reload-patroni':
+      return say(`Reload Patroni on ${names}, the leader last. Then wait ${loopS + 3} s.`, 'systemctl reload patroni');
+    case 'pause':
+      return say(
+        'Pause the cluster: no failover happens while it lasts. Go on only when every node says `"pause": true`.',
+        patronictl,
+        status,
+      );
+    case 'restart-patroni':
+      return say(
+        `Restart Patroni on ${names}, one at a time and the leader last. Each has to answer again before the next. ` +
+          'Never reload instead: that can leave the cluster without a leader.',
+        'systemctl restart patroni',
+      );
+    case 'resume':
+      return say('Resume the cluster, and wait until no node says `"pause": true`.', patronictl);
+    case 'verify-watchdog':
+      return say(
+        'Check that no node says `watchdog_failed`, and that Patroni has the device open on the leader.',
+        status,
+        `fuser -v ${device}`,
+      );
+    case 'copy-haproxy':
+      if (operation.as === 'before')
+        return say('On each host of HAProxy, put the old file back.', `cp -p ${HAPROXY_CFG}.${backup} ${HAPROXY_CFG}`);
+      if (input.haproxyPath === undefined) return say("Put the edited haproxy.cfg on each of HAProxy's hosts.");
+      return say("Copy the file to each of HAProxy's hosts.", scp(input.haproxyPath, 'PROXY', HAPROXY_CFG));
+    case 'reload-haproxy':
+      return say(
+        "Check the file there, and reload HAProxy. Open sessions stay with the old process, so renew your applications' pools.",
+        `haproxy -c -f ${HAPROXY_CFG} && systemctl reload haproxy`,
+      );
+    case 'edit-config':
+      return say(
+        `Change the dynamic configuration: a running cluster ignores \`bootstrap.dcs\`. Then wait ${2 * loopS + 3} s.`,
+        patronictl,
+      );
+    case 'restart-replicas':
+      return say('Restart PostgreSQL on the replicas that wait for it. They have to stream again.', patronictl);
+    case 'restart-leader':
+      return say('Restart PostgreSQL on the leader, if it waits for it. Writes are down meanwhile.', patronictl);
+    case 'verify-settings':
+      return say(
+        `Check for the ${operation.as === 'after' ? 'new values' : `values of \`dynamic.${backup}\``}, and that no member has a pending restart.`,
+        patronictl,
+        `${PATRONICTL} list`,
+      );
+    case 'verify-routes':
+      return say(
+        "Check that all replicas stream, and that your applications' address leads to the leader: this prints `f`.",
+        "psql -h HOST -p PORT -U USER -d postgres -Atc 'SELECT pg_is_in_recovery()'",
+      );
+  }
+}
+
+/** A value of the first node's file; empty without one. */
+function written({ imported }: Input, path: readonly string[]): string {
+  const [first] = imported?.read.nodes.values() ?? [];
+  return scalarText(valueAt(first?.values, path));
+}
+
+function scp(file: string, host: string, path: string): string {
+  return `scp -- ${shellQuoted(shownPath(file))} ${shellQuoted(`${host.includes(':') ? `[${host}]` : host}:${path}`)}`;
+}
+
+/** A file has its node's name and addresses, so it is never copied to another node. */
+function copyToNodes(nodes: readonly string[], { input, standard: { configuration }, edits }: Setup): Instruction {
+  const fileOf = (node: string): string | undefined =>
+    lineIn(input.imported?.read.nodes.get(node), ['postgresql'])?.path;
+  const hasOwn = (node: string): boolean =>
+    fileOf(node) !== undefined &&
+    configuration.nodes.every(({ name }) => name === node || fileOf(name) !== fileOf(node));
+  const [given, others] = [nodes.filter(hasOwn), nodes.filter((node) => !hasOwn(node))];
+  const theirs = edits.filter((edit) =>
+    enactmentOf(input, configuration, edit).nodes.some((node) => others.includes(node)),
+  );
+  const whose =
+    others.length === configuration.nodes.length ? 'each node' : others.map((node) => labelOf(input, node)).join(', ');
+  const sentences = [
+    given.length > 0 && 'Copy each changed file to its own host.',
+    others.length > 0 &&
+      `Edit the file of ${whose} on its host: ${theirs.map((edit) => describeEdit(input, edit)).join('; ')}.`,
+    'Reload nothing yet.',
+  ];
+  // The address in a file may be the very mistake, so the member's name stands for its host.
+  return say(
+    sentences.filter(Boolean).join(' '),
+    ...given.map((node) => scp(fileOf(node) ?? '', labelOf(input, node), PATRONI_YML)),
+  );
+}
+
+const IN_FORCE: Readonly<Record<Enactment['by'], string[]>> = {
+  nothing: [],
+  'reload-patroni': ['a reload of Patroni'],
+  'restart-patroni': ['a restart of Patroni in a paused cluster, never a reload'],
+  'restart-postgresql': ['a restart of PostgreSQL'],
+  'reload-haproxy': ['a reload of HAProxy'],
+  resume: ['`patronictl resume`'],
+};
+
+/** What puts these edits in force, in one sentence; undefined for work by hand. */
+export function describeEnactment({ input, standard }: Plan, edits: readonly Edit[]): string | undefined {
+  const means = edits
+    .map((edit) => enactmentOf(input, standard.configuration, edit))
+    .flatMap(({ set, by }) => [...(set ? ['`patronictl edit-config`'] : []), ...IN_FORCE[by]]);
+  return means.length === 0 ? undefined : `It takes ${[...new Set(means)].join(' and ')}.`;
+}

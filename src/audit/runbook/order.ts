@@ -1,0 +1,74 @@
+import type { Edit } from '../../rules/edit.js';
+import type { Operation, Side } from '../../steps/operations.js';
+import { enactmentOf, type Enactment } from '../patch/enactment.js';
+import type { Plan } from '../plan.js';
+
+type Enacted = Enactment & { edit: Edit };
+
+const TIMER = /^(ttl|loop_wait|retry_timeout)=/;
+
+/**
+ * The operations that make these edits in a running cluster (`after`), or take them back (`before`). The nodes' files
+ * come before the dynamic configuration, which relies on them: failsafe_mode on the allowlist, pg_rewind on pg_hba.
+ */
+export function operationsFor(
+  { input, standard: { configuration } }: Plan,
+  edits: readonly Edit[],
+  as: Side,
+): Operation[] {
+  if (edits.length === 0) return [];
+  const all = edits.map((edit) => ({ edit, ...enactmentOf(input, configuration, edit) }));
+  const needs = (what: Enactment['by']): boolean => all.some(({ by }) => by === what);
+  const isForward = as === 'after';
+  const { nodes = {}, paused = false } = input.stack.layout ?? {};
+  // patronictl pauses through the REST API, which may turn it away.
+  const way = Object.values(nodes).some(({ rest }) => rest?.allowlist || rest?.allowsMembers) ? { inDcs: true } : {};
+  const guarded = nodesOf(all.filter(({ edit }) => edit.of === 'node' && edit.path.join('.') === 'watchdog.mode'));
+  const pairs = all.flatMap(({ set }) => set?.[isForward ? 'to' : 'back'] ?? []);
+  // Under a ttl below twice loop_wait Patroni opens no watchdog, and then no node may lead (watchdog/base.py).
+  const timers = pairs.filter((pair) => needs('restart-patroni') && TIMER.test(pair));
+  const parts = [
+    editConfig(timers),
+    nodeFiles(all, as, paused || needs('resume') ? undefined : way),
+    when(needs('reload-haproxy'), { do: 'copy-haproxy', as }, { do: 'reload-haproxy' }),
+    when(needs('resume'), { do: isForward ? 'resume' : 'pause', ...way }),
+    when(isForward && needs('restart-patroni') && (!paused || needs('resume')), { do: 'verify-watchdog' }),
+    editConfig(pairs.filter((pair) => !timers.includes(pair))),
+  ];
+  return [
+    ...when(isForward, { do: 'verify-members' }),
+    ...when(isForward && guarded.length > 0, { do: 'add-watchdog', nodes: guarded }),
+    ...(isForward ? parts : parts.toReversed()).flat(),
+    ...when(needs('restart-postgresql') && configuration.nodes.length > 1, { do: 'restart-replicas' }),
+    ...when(needs('restart-postgresql'), { do: 'restart-leader' }),
+    { do: 'verify-settings', as },
+    { do: 'verify-routes' },
+  ];
+}
+
+function when(isNeeded: boolean, ...operations: Operation[]): Operation[] {
+  return isNeeded ? operations : [];
+}
+
+function editConfig(set: string[]): Operation[] {
+  return when(set.length > 0, { do: 'edit-config', set });
+}
+
+function nodesOf(enacted: readonly Enacted[]): string[] {
+  return [...new Set(enacted.flatMap(({ nodes }) => nodes))].toSorted();
+}
+
+/** A Patroni that needs a restart gets no reload before it. `pause` is undefined where the cluster is paused anyway. */
+function nodeFiles(all: readonly Enacted[], as: Side, pause: { inDcs?: boolean } | undefined): Operation[] {
+  const nodes = nodesOf(all);
+  const restarted = nodesOf(all.filter(({ by }) => by === 'restart-patroni'));
+  const reloaded = nodes.filter((node) => !restarted.includes(node));
+  const pauses = pause !== undefined && restarted.length > 0;
+  return [
+    ...when(nodes.length > 0, { do: 'copy-patroni', nodes, as }),
+    ...when(reloaded.length > 0, { do: 'reload-patroni', nodes: reloaded }),
+    ...when(pauses, { do: 'pause', ...pause }),
+    ...when(restarted.length > 0, { do: 'restart-patroni', nodes: restarted }),
+    ...when(pauses, { do: 'resume', ...pause }),
+  ];
+}

@@ -1,0 +1,41 @@
+import { byGravity, statusOf, type Diagnosis } from '../diagnose.js';
+import { observationsOf } from '../outcomes.js';
+import type { DrillOutcome, Observation, TriedFix } from '../result.js';
+import type { Change } from './change.js';
+
+/** What the drills say of one fix. `sideEffects`: sentences for its cost. */
+export type Proof = Pick<TriedFix, 'status' | 'after' | 'whyNotTried'> & { sideEffects?: string[] };
+
+export interface Comparison {
+  change: Change;
+  diagnoses: readonly Diagnosis[];
+  /** The harms before the change, and the drills after it. */
+  harms: readonly Observation[];
+  after: readonly DrillOutcome[];
+  /** Why no drill has run after it. */
+  whyNot: string | undefined;
+  spreadMs: number;
+}
+
+/** Compares the first harm of a diagnosis with the same drill on the changed twin. */
+export function proofOf({ warning, harms: [harm] }: Diagnosis, comparison: Comparison): Proof {
+  const { change, diagnoses, harms, whyNot, spreadMs } = comparison;
+  const notTried = (whyNotTried: string): Proof => ({ status: 'not-tried', whyNotTried });
+  const why = change.leftOut.find((one) => one.warning.about === warning.about)?.why ?? whyNot;
+  if (why !== undefined) return notTried(why);
+  const outcomes = comparison.after.filter(({ name }) => name === harm.drill);
+  const seen = observationsOf(outcomes);
+  const [after] = seen.filter(({ kind }) => kind === harm.kind).toSorted(byGravity);
+  if (!after) return notTried(outcomes[0]?.reason ?? 'no run has measured it');
+  const added = seen.filter(
+    (one) => one.isHarm && !harms.some((old) => old.drill === one.drill && old.kind === one.kind),
+  );
+  const isWorse = added.some((one) => byGravity(one, harm) < 0);
+  const status = isWorse ? 'no-help' : statusOf(harm, after, spreadMs);
+  const unfixed = diagnoses.find(
+    (other) => other.harms.includes(harm) && !change.made.some(({ about }) => about === other.warning.about),
+  );
+  if (status === 'no-help' && !isWorse && unfixed)
+    return notTried(`another cause of this harm remains (${unfixed.warning.about})`);
+  return { after, status, sideEffects: added.map(({ text }) => `With it, ${text}.`) };
+}

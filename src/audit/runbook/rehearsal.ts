@@ -1,0 +1,33 @@
+import type { RunResult } from '../../judge/run-result.js';
+import type { Runbook } from '../result.js';
+
+/** What a change must not break. Other checks may be red for the mistakes that it is about to fix. */
+const CHECKS = [
+  'lost-writes',
+  'stale-writes',
+  'unexpected-writes',
+  'duplicated-writes',
+  'leader',
+  'convergence',
+  'steps',
+];
+
+export type RehearsalOutcome = Pick<Runbook, 'status' | 'reason' | 'cost'>;
+
+/** What the run of a runbook says of it. */
+export function judgeRehearsal(result: RunResult): RehearsalOutcome {
+  const { steps = [], timings, writes, interrupted, harness } = result;
+  const missed = steps.find((step) => step.missed !== null);
+  if (missed) return { status: 'failed', reason: `${missed.label} failed: ${missed.outcome}` };
+  if (interrupted || !('final-read' in harness.phasesMs)) {
+    return { status: 'not-tried', reason: `the rehearsal has no result: ${result.cause ?? result.headline}` };
+  }
+  const checks = result.checks.filter(({ name }) => CHECKS.includes(name));
+  const failed = checks.find(({ verdict }) => verdict === 'fail');
+  if (failed) return { status: 'failed', reason: failed.reason ?? failed.measured };
+  if (timings.writeOutages?.downAtEnd) return { status: 'failed', reason: 'writes were down at the end' };
+  const open = checks.find(({ verdict }) => verdict === 'inconclusive');
+  if (open) return { status: 'not-tried', reason: `the rehearsal has no result: ${open.reason ?? open.measured}` };
+  const { longestMs = 0, totalMs = 0 } = timings.writeOutages ?? {};
+  return { status: 'rehearsed', cost: { longestMs, totalMs, failedWrites: writes.rejected + writes.indeterminate } };
+}

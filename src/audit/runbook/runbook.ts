@@ -1,0 +1,100 @@
+import type { RunResult } from '../../judge/run-result.js';
+import type { Operation } from '../../steps/operations.js';
+import { remarkOf } from '../findings.js';
+import { remediesFor } from '../patch/remedies.js';
+import type { Plan } from '../plan.js';
+import type { Finding, Observation, Remedies, Runbook, RunbookFix, RunbookStep } from '../result.js';
+import type { Change } from './change.js';
+import { backupStep, instructionFor, preconditionsOf } from './instructions.js';
+import { operationsFor } from './order.js';
+import type { RehearsalOutcome } from './rehearsal.js';
+
+/** What the twins have shown of a change. */
+export interface Evidence {
+  outcome: RehearsalOutcome;
+  rehearsal?: { result: RunResult; run: string } | undefined;
+  findings: readonly Finding[];
+  remaining: Observation[];
+}
+
+const NO_REMEDIES = { remedies: { patchCommand: null, editConfig: null, byHand: [] }, patch: null };
+
+/** The runbook of a change, with its patch. One that has failed gets no patch. */
+export function writeRunbook(
+  plan: Plan,
+  change: Change,
+  { outcome, rehearsal, findings, remaining }: Evidence,
+  patchPath: string,
+): { runbook?: Runbook; remedies: Remedies; patch: string | null } {
+  const { edits, operations } = change;
+  const fixOf = (warning: Change['made'][number], leftOut?: string): RunbookFix[] => {
+    const { rule, fix } = remarkOf(warning, plan);
+    const isConfirmed = findings.some(({ cause }) => cause?.rule === rule);
+    return fix
+      ? [{ rule, changes: fix.changes, preconditions: fix.preconditions, cost: fix.cost, isConfirmed, leftOut }]
+      : [];
+  };
+  const fixes = [
+    ...change.made.flatMap((one) => fixOf(one)),
+    ...change.leftOut.flatMap(({ warning, why }) => fixOf(warning, why)),
+  ];
+  if (fixes.length === 0) return NO_REMEDIES;
+  const { remedies, patch } = remediesFor(plan.input, [edits], {
+    patchPath,
+    version: plan.standard.configuration.version,
+  });
+  const setup = { ...plan, edits, backup: `before-${change.id}` };
+  const stepOf = (operation: Operation): RunbookStep => ({ ...instructionFor(operation, setup), operation });
+  const steps = operations.map((operation, index) => ({ ...stepOf(operation), ...seenOf(index, rehearsal?.result) }));
+  // The device comes before the patch, which may be applied to the very file that Patroni reads.
+  const patchAt = operations.findIndex((one) => one.do !== 'verify-members' && one.do !== 'add-watchdog');
+  const runbook = {
+    ...outcome,
+    run: rehearsal?.run ?? null,
+    fixes,
+    preconditions: edits.length === 0 ? [] : preconditionsOf(operations),
+    steps:
+      edits.length === 0 ? [] : steps.toSpliced(patchAt, 0, backupStep(operations, setup), ...patchSteps(remedies)),
+    back: [...operationsFor(plan, edits, 'before').map(stepOf), ...unpatchSteps(remedies)],
+    remaining,
+  };
+  if (outcome.status === 'failed') return { runbook, ...NO_REMEDIES };
+  const manual = change.leftOut.filter(({ warning }) => warning.fix?.edits.some(({ of }) => of === 'hand'));
+  const byHand = [
+    ...remedies.byHand,
+    ...manual.flatMap(({ warning }) => fixOf(warning)).flatMap(({ changes }) => changes),
+  ];
+  return { runbook, remedies: { ...remedies, byHand }, patch };
+}
+
+function patchSteps({ patchCommand, byHand }: Remedies): RunbookStep[] {
+  return [
+    ...(patchCommand === null ? [] : [{ text: 'Patch the files that were audited.', commands: [patchCommand] }]),
+    ...(byHand.length === 0
+      ? []
+      : [{ text: `Edit by hand what no patch covers: ${byHand.join('; ')}.`, commands: [] }]),
+  ];
+}
+
+function unpatchSteps({ patchCommand }: Remedies): RunbookStep[] {
+  if (patchCommand === null) return [];
+  return [
+    {
+      text: 'Take the patch out of the audited files, if they are copies.',
+      commands: [patchCommand.replace('patch ', 'patch -R ')],
+    },
+  ];
+}
+
+/** What became of an operation in the rehearsal. An outage counts for the step during which it began. */
+function seenOf(index: number, result: RunResult | undefined): Pick<RunbookStep, 'state' | 'outageMs'> {
+  const step = result?.steps?.[index];
+  if (!result || !step || step.endedAtMs === null) return { state: 'not-tried' };
+  const { beganAtMs, endedAtMs, missed } = step;
+  const { writeOutage, otherWriteOutages = [] } = result.timings;
+  const outageMs = [writeOutage ?? [], otherWriteOutages]
+    .flat()
+    .filter(({ fromMs }) => fromMs >= beganAtMs && fromMs < endedAtMs)
+    .reduce((sum, { fromMs, toMs }) => sum + toMs - fromMs, 0);
+  return { state: missed === null ? 'done' : 'failed', outageMs };
+}
