@@ -2,6 +2,7 @@ import { restEndpoint, type RestOptions } from '../components/patroni/rest.js';
 import { readUserText } from '../core/user-text.js';
 import { importWithDefaults, type ImportedStack } from '../import/import-stack.js';
 import { parseImported } from '../import/parse-imported.js';
+import { readClients } from '../scenario/chosen-clients.js';
 import type { Scenario } from '../scenario/schema.js';
 import { parseStack } from '../scenario/stack-file.js';
 import type { WrittenPackages } from '../topology/packages.js';
@@ -18,6 +19,8 @@ export interface InputOptions extends RestOptions, WrittenPackages {
   haproxy?: string | undefined;
   pgbouncer?: string | undefined;
   stack?: string | undefined;
+  /** Only checked here, so that an audit without drills does not pass over a bad file. */
+  clients?: string | undefined;
 }
 
 /** The cluster under audit, with the texts in which its settings stand. */
@@ -31,6 +34,7 @@ export interface Input {
 
 /** @throws as importStack and loadStackFile */
 export async function readInput(options: InputOptions): Promise<Input> {
+  if (options.clients !== undefined) await readClients(options.clients);
   const input = await readSources(options);
   const { suite, versions, patroniSource } = options;
   const chosen = Object.entries({ suite, versions, patroniSource }).filter(([, value]) => value !== undefined);

@@ -16,7 +16,7 @@ const fileSchema = z.strictObject({ clients: clientsSchema });
  */
 export async function chooseClients(scenario: Scenario, option: string | undefined): Promise<void> {
   const { clients: ofStack, ...stack } = scenario.stack;
-  const clients = option === undefined ? ofStack : await readOption(option);
+  const clients = option === undefined ? ofStack : await readClients(option);
   if (clients === undefined) return;
   const namesIn = (written?: WrittenClients) => clientsOf(written).flatMap(({ name }) => ['all', name]);
   const [before, after] = [namesIn(scenario.clients), namesIn(clients)];
@@ -26,7 +26,8 @@ export async function chooseClients(scenario: Scenario, option: string | undefin
   );
 }
 
-async function readOption(option: string): Promise<WrittenClients> {
+/** The clients that `--clients` names. @throws as chooseClients */
+export async function readClients(option: string): Promise<WrittenClients> {
   if (/[./]/.test(option)) {
     const text = await readUserText(option, 'a file of clients');
     return readYaml(text, fileSchema, { file: option, code }).value.clients;
