@@ -79,7 +79,7 @@ export function refuseForeignFile(text: string, path: string, usualPath: string,
     const line = text.slice(0, found.index).split('\n').length;
     const named = found.groups?.['kind'] === undefined ? kind : `${kind} (kind ${found.groups['kind']})`;
     const isProxyInPod = usualPath !== PATRONI_FILE && hint.includes('kubectl');
-    throw new UsageError(`${path}:${line}:1: expected a rendered ${usualPath.split('/').at(-1)}, got ${named}`, {
+    throw new UsageError(`${path}:${line}:1: expected a ${usualPath.split('/').at(-1)}, got ${named}`, {
       code,
       hint: isProxyInPod ? `Get it from the proxy's pod: \`${exec('', 'cat FILE > haproxy.cfg')}\`.` : hint,
     });

@@ -42,7 +42,12 @@ const RULES: readonly [RegExp, Reason][] = [
   ],
   [begins('stats\\ssocket \\S*stats-file default-path errorfiles? http-error h1-case-adjust-file'), PATH],
   [begins('server-state-\\S+ load-server-state\\S*'), PATH],
-  [begins('lua-\\S+ (option\\s)?external-check use-fcgi-app filter\\s(?!bwlim|comp|cache)\\S+ module-\\S+'), PROGRAM],
+  [
+    begins(
+      'lua-\\S+ (option\\s)?external-check use-fcgi-app filter\\s(?!bwlim|comp|cache|trace\\squiet$)\\S+ module-\\S+',
+    ),
+    PROGRAM,
+  ],
   [action('send-spoe-group (use-service\\s)?lua\\.\\S+'), PROGRAM],
   [begins('source email-alert httpclient\\S+ errorloc\\d* redirect monitor-net cookie'), ADDRESS],
   [action('redirect expect-proxy expect-netscaler-cip set-src set-src-port'), ADDRESS],

@@ -93,7 +93,7 @@ export async function importWithDefaults(sources: Sources, { refusesBroken = fal
     readMachine(`patroni${index + 1}`, files.get(`patroni${index + 1}`), running[index]),
   );
   const network = new Network(machines, proxyFiles.haproxy?.write.servers);
-  const dcs = takeDcs(nodes, env, findings);
+  const dcs = takeDcs(nodes, env, findings, refusesBroken);
   const topology = await loadTopology(dcs.topology);
   const { changes: other, ...packages } = nearestPackages(cluster?.versions ?? {});
   const target = { members, network, isComplete: cluster !== undefined, topology, suite: packages.suite };
@@ -179,6 +179,8 @@ function noteUnknown({ rest, haproxy }: Sources, known: { files: number; members
       "the other nodes' files",
       'the same, but for addresses, tags and recovery_conf; give --patroni once for each node',
     );
+  if (rest === undefined && files > 1 && files < members)
+    findings.assume('number of nodes', `${members}: each server of HAProxy is a node, also one without a file`);
   if (rest === undefined) findings.assume('versions', "those of Debian's usual release; write suite or versions");
   if (haproxy === undefined)
     findings.assume('way of clients', `HAProxy with the checks of profile ${PROFILE}; --haproxy FILE`);

@@ -27,10 +27,15 @@ const ACCOUNT = /^(token|username|password|auth_data|set_acls|use_ssl|verify|cac
 const AGENT_CHECK = 'serfHealth';
 
 /** The DCS that the files of the nodes name, or etcd. */
-export function takeDcs(nodes: readonly Section[], env: readonly EnvEntry[], findings: Findings): TwinDcs {
+export function takeDcs(
+  nodes: readonly Section[],
+  env: readonly EnvEntry[],
+  findings: Findings,
+  refusesBroken: boolean,
+): TwinDcs {
   const found = nodes.flatMap((node) => dcsOf(node) ?? []);
   const topology = found[0]?.topology ?? WITH_ETCD;
-  for (const { node, name } of found.filter((one) => one.topology !== topology))
+  for (const { node, name } of found.filter((one) => refusesBroken && one.topology !== topology))
     node.refuse(name, `expected the same DCS on all nodes, got ${found[0]?.name} and ${name}`);
   if (found.length === 0)
     findings.assume('DCS', `3 × etcd; ${nodes.length === 0 ? '--patroni FILE names it' : 'the file names none'}`);

@@ -1,6 +1,6 @@
 import { DCS_MODELS } from '../components/dcs-models.js';
 import { checkedBy } from '../components/haproxy/servers.js';
-import { checkTlsOf, UNVERIFIED, VERIFIED, withTlsChecks } from '../components/haproxy/tls-checks.js';
+import { checkTlsOf, UNVERIFIED, VERIFIED, withPlainChecks, withTlsChecks } from '../components/haproxy/tls-checks.js';
 import { DCS_SECTIONS, listOf, valueAt } from '../components/patroni/node-config.js';
 import { isTruthy, parseBoolean, scalarText, sectionOf, type Mapping } from '../components/patroni/values.js';
 import { TLS_PARTS, type TlsPart } from '../components/tls.js';
@@ -36,6 +36,10 @@ export function takeTls(
   if (has.postgresql) findings.assume('sslmode', "clients and replicas need TLS, and verify PostgreSQL's certificate");
   if (nodes.length === 0) findings.assume('TLS of other servers', 'none; --patroni FILE tells it');
   if (!has.rest || twinHaproxy === undefined) return { tls };
+  if (!check && (rest?.tls !== undefined || nodes.every(hasRestTls)))
+    return { tls, haproxy: withPlainChecks(twinHaproxy) };
+  if (check && nodes.length > 0 && !nodes.some(hasRestTls) && rest?.tls === undefined)
+    findings.assume('restapi.certfile', "the environment sets it, since HAProxy's checks use TLS");
   if (!check) findings.assume("HAProxy's checks have no check-ssl", 'they use TLS, since the REST API demands it');
   return { tls, haproxy: withTlsChecks(twinHaproxy, check?.verifies ? VERIFIED : UNVERIFIED) };
 }

@@ -2,15 +2,25 @@ import { Document, isCollection, isSeq, visit } from 'yaml';
 import type { ImportedStack } from './import-stack.js';
 
 /** The text of a stack file. It has the keys that `stack:` of a scenario has. */
-export function renderStack({ stack, members }: ImportedStack, command: string): string {
+export function renderStack({ stack, members, legend }: ImportedStack, command: string): string {
+  // Servers, members and folders are often named after their addresses.
+  const known = Object.entries(legend?.names ?? {}).filter(([standIn]) => /^(patroni|dcs|nobody)\d/.test(standIn));
+  const masked = (text: string): string =>
+    text.replaceAll(
+      /\d{1,3}(\.\d{1,3}){3}/g,
+      (found) => `<${known.find(([, one]) => one === found)?.[0] ?? 'address'}>`,
+    );
   const lines = [
     `Written by: ${command}`,
     'Run a scenario on it: npx patroni-chaos run leader-kill --stack THIS-FILE',
     'Its keys are those of `stack:` in a scenario. Change what you like.',
     ...members.map((line) => line.replace(/ \(.*\)(?= is )/, '')),
   ];
-  const comment = lines.map((line) => `# ${line.replaceAll(/\s+/g, ' ')}\n`).join('');
-  const document = new Document(stack);
+  const comment = lines.map((line) => `# ${masked(line).replaceAll(/\s+/g, ' ')}\n`).join('');
+  const document = new Document({
+    ...stack,
+    changes: stack.changes?.map((one) => ({ ...one, at: masked(one.at), was: masked(one.was) })),
+  });
   const changes = document.get('changes');
   // A line for each.
   for (const change of isSeq(changes) ? changes.items : []) if (isCollection(change)) change.flow = true;

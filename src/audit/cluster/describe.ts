@@ -102,7 +102,7 @@ function factsOf(node: string, layout: NodeLayout, input: Input): Fact[] {
     ...(listed < dcsNodes
       ? [{ text: `lists ${listed} of ${dcsNodes} members of the DCS`, isOdd: listed < (layout.dcs?.length ?? 0) }]
       : []),
-    ...((layout.cluster ?? 1) > 1 ? [{ text: 'has another scope or namespace', isOdd: true }] : []),
+    ...((layout.cluster ?? 1) > 1 ? [{ text: 'has another scope, namespace or DCS', isOdd: true }] : []),
     ...(layout.name === undefined ? [] : [{ text: 'has the name of another node', isOdd: true }]),
   ];
 }

@@ -48,7 +48,10 @@ export function takeDcsMembers(network: Network, env: readonly EnvEntry[], findi
   // Members may have joined since the first start.
   const isDeclared = initial !== undefined && initial.length >= longest;
   const found = isDeclared ? initial.members : membersIn(listings);
-  const isWhole = listings.some(({ key }) => key === 'hosts' || key === RAFT) || found.length >= USUAL_SIZE;
+  const isWhole =
+    listings.some(({ key }) => key === 'hosts' || key === RAFT) ||
+    found.length >= USUAL_SIZE ||
+    (network.isTrial && found[0]?.host === LOOPBACK);
   const count = isDeclared ? initial.length : Math.max(longest, found.length);
   const size = isDeclared || isWhole ? Math.min(count, MOST_NODES) : undefined;
   if (count > MOST_NODES) findings.assume('members of the DCS', `${MOST_NODES} of ${count}, the most that a stack has`);
@@ -154,7 +157,7 @@ function membersIn(listings: readonly Listing[]): Member[] {
     (list) => list.length === longest.length && lists.filter((one) => isWithin(list, one)).length > lists.length / 2,
   );
   if (usual && usual.length >= USUAL_SIZE) return usual;
-  const all = lists.flat();
+  const all = [...new Set(lists.flat())];
   const distinct = all.filter((one) => all.find((other) => sharesHost(one, other) && one.port === other.port) === one);
   const forms = new Set(distinct.filter(({ beside }) => !beside).map(({ host }) => isIP(host)));
   const hasAliases = forms.size > 1 || (forms.size > 0 && distinct.some(({ host }) => host === LOOPBACK));

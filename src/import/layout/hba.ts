@@ -74,7 +74,7 @@ function initdbLines(options: ReadonlyMap<string, string>): string[] {
 function translate(line: HbaLine, source: HbaSource, context: NodeContext, assume: Assume): HbaRule | undefined {
   const { machine, owner, network } = context;
   const type = typeOf(line, context, assume);
-  const method = methodOf(line, assume);
+  const method = methodOf(line, context, assume);
   const decide = <T>(parts: Coverage<T>[], what?: string): T[] => {
     if (what && parts.some(({ maybe }) => maybe.length > 0)) assume(what);
     const mayRefuse = method === 'reject' || method === 'peer';
@@ -101,11 +101,11 @@ function translate(line: HbaLine, source: HbaSource, context: NodeContext, assum
   return { type, databases, users, from, method };
 }
 
-function typeOf({ type }: HbaLine, context: NodeContext, assume: Assume): HbaRule['type'] | undefined {
+function typeOf({ type, method }: HbaLine, context: NodeContext, assume: Assume): HbaRule['type'] | undefined {
   if (type === 'local' || type === 'host') return type;
   if (type !== 'hostssl' && type !== 'hostnossl') {
     assume('the nodes use the encryption by GSSAPI that it asks for');
-    return type === 'hostgssenc' ? 'host' : undefined;
+    return method === 'reject' ? undefined : 'host';
   }
   const hasUnseenSettings = !context.file || ['custom_conf', 'config_dir'].some((key) => sectionWith(context, key));
   if (parameterIn(context, 'ssl') || !hasUnseenSettings) return type;
@@ -113,9 +113,13 @@ function typeOf({ type }: HbaLine, context: NodeContext, assume: Assume): HbaRul
   return type === 'hostssl' ? 'host' : undefined;
 }
 
-function methodOf({ type, method, options }: HbaLine, assume: Assume): HbaRule['method'] {
+function methodOf({ type, method, options }: HbaLine, context: NodeContext, assume: Assume): HbaRule['method'] {
   if (options.some((one) => one.startsWith('clientcert='))) assume('the nodes have the certificates that it asks for');
   if (method === 'trust' || method === 'reject') return method;
+  if (method === 'scram-sha-256' && parameterIn(context, 'password_encryption')?.value === 'md5')
+    assume('the passwords are stored for scram-sha-256, although password_encryption is md5');
+  if (method === 'peer' && (context.accounts.users.get('postgres') ?? 'postgres') !== 'postgres')
+    assume("Patroni runs as the system user with the superuser's name, as peer demands");
   if (/^(md5|scram-sha-256|password)$/.test(method)) return 'password';
   if (type === 'local' && /^(peer|ident)$/.test(method) && options.length === 0) return 'peer';
   assume(`logins by ${method} succeed; the twin has no such check`);

@@ -1,5 +1,6 @@
 import { posix } from 'node:path';
-import { listOf } from '../../components/patroni/node-config.js';
+import { isDeepStrictEqual } from 'node:util';
+import { listOf, valueAt } from '../../components/patroni/node-config.js';
 import { isTruthy, scalarText } from '../../components/patroni/values.js';
 import type { NodeLayout } from '../../topology/layout.js';
 import { readWatchdog } from '../patroni-watchdog.js';
@@ -66,6 +67,11 @@ function accessOf(file: Section, { machine, owner, network, accounts, findings, 
     access.login = accounts.login(file, 'rest');
     locate('rest.login', file.place(...pathOfAccount(file, 'rest')));
   }
+  const sent = valueAt(file.values, ['ctl', 'authentication']);
+  if (access.login && sent && !isDeepStrictEqual(sent, section.values['authentication']))
+    file
+      .section('ctl')
+      .note('authentication', { why: 'assumed: the other nodes accept it, although restapi has another login' });
   if (isTruthy(allowsMembers)) {
     access.allowsMembers = true;
     locate('rest.allowsMembers', section.place('allowlist_include_members'));

@@ -49,7 +49,10 @@ export function placeServers(
   const checksNodes = checkHosts.some((host) => network.at(host).length > 0);
   const placed = servers.map((server, index) => {
     const machine = network.machine(server.node);
-    const node = machine.addresses.length === 0 ? server.node : hostOf(server.host, server.node);
+    const same = servers.find(
+      ({ host, port, line }) => line < server.line && parseHost(host) && host === server.host && port === server.port,
+    );
+    const node = machine.addresses.length === 0 ? (same ?? server).node : hostOf(server.host, server.node);
     const checked = checkHosts[index] ?? server.host;
     const checkHost = checked !== server.host && checksNodes ? hostOf(checked, server.node) : node;
     const isAt = (host: string): boolean => network.at(host).includes(machine);

@@ -1,4 +1,5 @@
 import { readDynamicConfig } from '../../components/patroni/dynamic-config.js';
+import { DCS_SECTIONS } from '../../components/patroni/node-config.js';
 import { isTruthy, parseInteger } from '../../components/patroni/values.js';
 import type { Layout, Legend, NodeLayout } from '../../topology/layout.js';
 import type { EnvEntry } from '../env-file.js';
@@ -56,17 +57,20 @@ export function takeLayout(
   return { layout: plain, legend: { names: standIns.names, places: standIns.places }, dcsNodes: dcs.size };
 }
 
-/** Patroni keeps its keys below /namespace/scope, with repeated slashes as one (dcs/__init__.py). */
+/** Patroni keeps its keys below /namespace/scope (dcs/__init__.py). `etcd` and `etcd3` do not see each other's keys. */
 function identityOf({ machine, network, locate }: NodeContext, files: readonly Section[]): NodeLayout {
   const { file, name } = machine;
   if (!file) return {};
   const part = (one: Section, key: string, unset?: string): string | undefined =>
     [one, ...files].map(({ values }) => decidedText(values[key] ?? unset)).find(Boolean);
+  const dcsOf = (one: Section): string =>
+    [one, ...files].flatMap(({ values }) => DCS_SECTIONS.filter((key) => key in values))[0] ?? '';
   const pathOf = (one: Section): string =>
-    `/${part(one, 'namespace', 'service')}/${part(one, 'scope')}/`.replaceAll(/\/+/g, '/');
+    `${dcsOf(one)}/${part(one, 'namespace', 'service')}/${part(one, 'scope')}/`.replaceAll(/\/+/g, '/');
   const cluster = [...new Set(files.map(pathOf))].indexOf(pathOf(file)) + 1;
   const hasOneScope = files.every((one) => part(one, 'scope') === part(file, 'scope'));
-  locate('cluster', file.place(hasOneScope && 'namespace' in file.values ? 'namespace' : 'scope'));
+  const key = hasOneScope && 'namespace' in file.values ? 'namespace' : 'scope';
+  locate('cluster', file.place(files.every((one) => dcsOf(one) === dcsOf(file)) ? key : dcsOf(file)));
   locate('name', file.place('name'));
   const namesake = network.machines.find((one) => name !== undefined && one.name === name);
   return { cluster: cluster > 1 ? cluster : undefined, name: namesake === machine ? undefined : namesake?.node };
