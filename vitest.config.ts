@@ -8,7 +8,8 @@ const support = (...names: string[]) => names.map((name) => `scenarios/tests/sup
 
 /** What `npm test` runs on real stacks, beside its five scenarios. */
 const QUICK = tests('twin', 'killed-run', 'library');
-const EXCLUSIVE = tests('published-bugs', 'audit', 'explore', 'exclusive');
+const QUICK_EXCLUSIVE = tests('audit-short');
+const EXCLUSIVE = tests('published-bugs', 'audit', 'audit-short', 'audit-drills', 'explore', 'exclusive');
 const WITHOUT_ENGINE = tests('suite');
 /** These files divide their scenarios among the shards, or look for what the others left. */
 const IN_EACH_SHARD = tests('catalogue', 'release-images', 'published-bugs', 'exclusive');
@@ -88,7 +89,7 @@ export default defineConfig({
         test: {
           ...onStacks,
           name: 'exclusive',
-          include: SUITE === 'quick' ? [] : EXCLUSIVE,
+          include: SUITE === 'quick' ? QUICK_EXCLUSIVE : EXCLUSIVE,
           maxConcurrency: STACKS,
           fileParallelism: false,
           sequence: { groupOrder: 3 },

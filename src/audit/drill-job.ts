@@ -1,5 +1,5 @@
 import type { Configuration, Promises } from '../judge/promises.js';
-import type { Objectives } from '../rules/rule.js';
+import type { DrillName, Objectives } from '../rules/rule.js';
 import type { Job } from '../run/jobs/job.js';
 import { splitDataChoices, type DataChoices } from '../scenario/data-files.js';
 import { scenarioFrom } from '../scenario/load.js';
@@ -35,7 +35,7 @@ export async function prepareDrill(
   standard: Standard,
   additions: Additions,
 ): Promise<Runnable> {
-  const { name, title, steps, loopShare } = drill;
+  const { name, title, loopShare } = drill;
   const { failoverMs = 0, patroni } = standard.configuration;
   const firstLeader = firstLeaderOf(drill, stack, standard);
   const waitMs = Math.max(
@@ -53,13 +53,26 @@ export async function prepareDrill(
     failoverTimeout: `${Math.ceil(waitMs / 1000)}s`,
     // Its last step has waited for a whole cluster.
     ...(drill.kind === 'turns' && { recoveryTimeout: '15s' }),
-    steps,
+    steps: stepsOn(stack, drill, standard),
     expect: expectationsOf(drill, standard),
   };
   const chosen = { ...splitDataChoices(additions)[0], clients };
-  const { scenario } = await scenarioFrom(input, { ...chosen, userStack: stack });
+  const { scenario } = await scenarioFrom(input, {
+    ...chosen,
+    userStack: stack.project ? stack : { ...stack, isolated: true },
+  });
   await pinSource(scenario);
   return { scenario, loopShare, ...(await resolveStack(scenario.stack)) };
+}
+
+const OF_HOST: readonly DrillName[] = ['host-dies', 'silent-cut', 'standby-lost', 'short-cut'];
+
+/** A host fails with all its programs. Where it has every node, one drill shows that, and the others hit one node. */
+function stepsOn({ layout }: Stack, { name, steps }: Drill, { configuration: { nodes } }: Standard): Drill['steps'] {
+  const hosts = layout?.sharedHosts ?? [];
+  const isOneHost = hosts.some((programs) => nodes.every((node) => programs.includes(node.name)));
+  if (hosts.length === 0 || !OF_HOST.includes(name) || (isOneHost && name !== 'host-dies')) return steps;
+  return steps.map((step) => ('fault' in step ? { ...step, wholeHost: true } : step));
 }
 
 /** The node whose failure does most harm. Undefined where they are all alike. */

@@ -7,6 +7,9 @@ import type { DrillOutcome } from './result.js';
 /** Conditions of a run that move none of an audit's results. */
 const IMMATERIAL = ['quick-bootstrap', 'reused-stack', 'cheap-logins', 'raised-priority', 'quick-copies'];
 
+const ONE_FAILURE =
+  'The RPO holds for one failure at a time. Without `synchronous_mode_strict`, a leader that has no standby commits alone.';
+
 /** What the twin cannot show, and what the audit has not looked at. */
 export function limitsOf(
   { input, standard, leftOut }: Plan,
@@ -18,7 +21,11 @@ export function limitsOf(
   const method =
     `Each drill ran once, and the fixes were tried together. A gain within loop_wait, ${formatBound(standard.promises.spreadMs)}, ` +
     'is not claimed.';
+  const { objectives, configuration, promises } = standard;
+  const mayCommitAlone =
+    objectives.rpoMs !== undefined && promises.keepsWrites && !configuration.patroni.synchronousModeStrict;
   return [
+    ...(mayCommitAlone ? [ONE_FAILURE] : []),
     ...drills.flatMap(({ name, state, reason }) => (state === 'skipped' ? `No drill ${name}: ${reason}` : [])),
     ...(leftOut.length > 0 ? [`Left out by --drills: ${leftOut.map(({ name }) => name).join(', ')}.`] : []),
     ...(runs.length > 0 ? [method] : []),

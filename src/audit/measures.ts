@@ -7,7 +7,7 @@ import type { HarmKind } from '../rules/rule.js';
 import { outageLimitMs, type Standard } from './drill-job.js';
 import { HANG_S, LOAD, type Drill } from './drills.js';
 import { doubtOf, occurred, type DrillRun as Run, type Measure } from './measure.js';
-import { wholeness } from './wholeness.js';
+import { unformed, wholeness } from './wholeness.js';
 
 export type { Measure, ObjectiveName } from './measure.js';
 
@@ -18,12 +18,17 @@ const NO_DEVICE = 'The files do not tell whether your hosts have a watchdog devi
 
 /** All that a run has measured; nothing if it was broken off. */
 export function measuresOf(result: RunResult, drill: Drill, standard: Standard): Measure[] {
+  const measures = result.noCluster ? unformed(result.noCluster) : measuredBy({ ...standard, result, drill });
+  return measures.map((measure) => ({ ...measure, text: withUsersNames(measure.text, standard) }));
+}
+
+function measuredBy(run: Run): Measure[] {
+  const { result, drill } = run;
   if (result.interrupted || !('final-read' in result.harness.phasesMs)) return [];
-  const run = { ...standard, result, drill };
   const ofFaults = drill.kind === 'turns' ? [] : [loss, outage, hang, failover, staleReads];
   return [splitBrain, misroutes, ...ofFaults, wholeness]
     .flatMap((measure) => measure(run) ?? [])
-    .map((measure) => ({ ...weighed(measure, run), text: withUsersNames(measure.text, standard) }));
+    .map((measure) => weighed(measure, run));
 }
 
 /** Takes back what a measure says of an objective where the drill cannot decide that. */

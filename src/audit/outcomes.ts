@@ -32,11 +32,12 @@ export function drillOutcomes({ drills }: Plan, endings: Endings): DrillOutcome[
 
 /** All that was measured beyond doubt. */
 export function observationsOf(outcomes: readonly DrillOutcome[]): Observation[] {
-  return outcomes.flatMap(({ name, title, run, measures }) =>
-    measures.flatMap((one) =>
-      run === null || one.doubt !== undefined ? [] : { ...one, drill: name, when: title, run },
-    ),
-  );
+  return outcomes.flatMap(({ name, title, run, measures }) => {
+    const when = measures.some(({ kind }) => kind === 'no-cluster') ? 'The cluster starts' : title;
+    return measures.flatMap((one) =>
+      run === null || one.doubt !== undefined ? [] : { ...one, drill: name, when, run },
+    );
+  });
 }
 
 export function harmsOf(outcomes: readonly DrillOutcome[]): Observation[] {

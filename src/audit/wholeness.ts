@@ -1,4 +1,5 @@
 import { formatDuration } from '../core/units.js';
+import type { NoCluster } from '../history/no-cluster.js';
 import type { RunResult } from '../judge/run-result.js';
 import type { StepSummary } from '../judge/step-summaries.js';
 import type { HarmKind } from '../rules/rule.js';
@@ -25,6 +26,16 @@ export function wholeness(run: DrillRun): Measure[] {
   ];
 }
 
+/** What a twin shows that has not become one cluster. */
+export function unformed({ primaries, problems }: NoCluster): Measure[] {
+  const all = problems.map(({ text, ...where }) => ({ ...broken('no-cluster', 'does not form', text), ...where }));
+  const [first = broken('no-cluster', 'does not form', 'the nodes formed no cluster'), ...others] = all;
+  if (primaries.length < 2) return [first, ...others];
+  const text = `${primaries.join(' and ')} were primaries at the same time`;
+  const short = `${primaries.length} primaries`;
+  return [{ ...first, kind: 'split-brain', short, text, misses: 'one-primary' }, first, ...others];
+}
+
 function invariants(result: RunResult, always: readonly string[]): Measure {
   const failed = result.checks.find(({ name, verdict }) => verdict === 'fail' && always.includes(name));
   if (!failed)
@@ -34,14 +45,15 @@ function invariants(result: RunResult, always: readonly string[]): Measure {
 }
 
 function oldLeader({ result, drill }: DrillRun): Measure[] {
-  const { node, ms, reason } = result.rejoin;
+  const { node, ms, reason, means } = result.rejoin;
   if (drill.kind !== 'failover' || node === null || node === result.leader.after) return [];
   if (ms !== null) {
     const length = formatDuration(ms);
     return [occurred('stuck', false, `back in ${length}`, `the old leader streamed again after ${length}`)];
   }
+  const unseen = String(means) === 'unknown' ? 'Nothing tells whether the old leader is back.' : undefined;
   const text = `the old leader did not come back${reason === undefined ? '' : `: ${reason}`}`;
-  return [{ ...broken('stuck', 'stays out', text), node, doubt: doubtOf(result, 'rejoin') }];
+  return [{ ...broken('stuck', 'stays out', text), node, doubt: doubtOf(result, 'rejoin') ?? unseen }];
 }
 
 function turns({ result, drill }: DrillRun): Measure[] {
@@ -58,11 +70,12 @@ function turns({ result, drill }: DrillRun): Measure[] {
 
 function problemOf(step: StepSummary, result: RunResult): Measure[] {
   if (!step.problem) return [];
-  const { kind, node, logLine } = step.problem;
-  const known = { node, logLine, doubt: logLine === undefined ? busyDuring(step, result) : undefined };
+  const { kind, node, logLine, setting, text } = step.problem;
+  const known = { node, logLine, setting, doubt: logLine === undefined ? busyDuring(step, result) : undefined };
   if (kind === 'no-lead')
     return [{ ...broken(kind, 'refused', `${node} did not get the lead: ${step.outcome}`), ...known }];
-  if (kind === 'stuck') return [{ ...broken(kind, 'stays out', `${node} did not follow ${step.node}`), ...known }];
+  if (kind === 'stuck')
+    return [{ ...broken(kind, 'stays out', text ?? `${node} did not follow ${step.node}`), ...known }];
   return [{ ...broken(kind, 'no way', `clients were not served while ${node} led`), ...known, misses: 'rto' }];
 }
 

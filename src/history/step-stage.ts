@@ -1,4 +1,5 @@
 import type { Base } from './events.js';
+import type { ClusterProblem } from './no-cluster.js';
 
 /** One stage of an action: a step such as `sql` or `surge`, on one node or on the whole cluster. */
 export interface StepStage extends Base {
@@ -22,7 +23,7 @@ export interface StepStage extends Base {
 }
 
 /** Why a `lead` step found no whole cluster: its node has not got the lead or the route, or a node does not follow. */
-export interface LeadProblem {
+export interface LeadProblem extends Partial<Pick<ClusterProblem, 'text' | 'setting'>> {
   kind: 'no-lead' | 'no-route' | 'stuck';
   node: string;
   logLine?: string | undefined;

@@ -6,16 +6,15 @@ import { waitFor, WaitTimeout, type Seen } from '../core/wait.js';
 import { outcomeOf } from '../faults/kinds/operation.js';
 import type { HistoryEvent } from '../history/events.js';
 import type { ActionContext, LeadOutcome } from '../steps/actions.js';
+import { layoutSchema } from '../topology/layout.js';
+import { explainLog } from '../topology/twin/log-causes.js';
 import { recovery } from './conditions.js';
 import type { RunState } from './run-state.js';
 
 type Run = Pick<RunState, 'clock' | 'view' | 'signal' | 'recorder'> & Pick<ActionContext, 'readLog' | 'cluster'>;
 
-/** The lines by which PostgreSQL, pg_rewind and Patroni say that trying again will not help, the most telling first. */
-const REFUSALS = [
-  /pg_hba\.conf|authentication failed|no password supplied|role ".*" does not exist|permission denied for/,
-  /pg_rewind: (error|fatal)|number of requested standby connections|has already been removed/,
-];
+/** What PostgreSQL and pg_rewind say where no setting of the layout is to blame. */
+const REFUSAL = /pg_rewind: (error|fatal)|number of requested standby connections|has already been removed/;
 
 /** Hands the lead to a node unless it has it, and waits for a whole cluster. Says what is missing if none comes. */
 export async function tryLeader(run: Run, node: StackNode, timeoutMs: number): Promise<LeadOutcome> {
@@ -40,8 +39,10 @@ export async function tryLeader(run: Run, node: StackNode, timeoutMs: number): P
   if (stuck === undefined)
     return { outcome, problem: { kind: view.leader === node.name ? 'no-route' : 'no-lead', node: node.name } };
   const lines = await run.readLog(stuck, sinceMs)();
-  const logLine = REFUSALS.map((pattern) => lines.findLast((line) => pattern.test(line))).find(Boolean);
-  return { outcome, problem: { kind: 'stuck', node: stuck, logLine } };
+  const layout = layoutSchema.parse(cluster.topology.twin?.layout ?? {});
+  const cause = explainLog(lines, { layout, node: stuck, leader: view.leader });
+  const logLine = lines.findLast((line) => REFUSAL.test(line));
+  return { outcome, problem: { kind: 'stuck', node: stuck, logLine, ...cause } };
 }
 
 /** Returns why the node has not got the leader key; null if it has. A switchover takes only a synchronous standby. */
