@@ -3,7 +3,6 @@ import { readDynamicConfig } from '../components/patroni/dynamic-config.js';
 import { dynamicConfig } from '../components/patroni/dynamic-settings.js';
 import { withValue } from '../components/patroni/node-config.js';
 import { readTags } from '../components/patroni/tags.js';
-import { PATRONI_IN } from '../components/patroni/versions.js';
 import { haproxyTimeMs } from '../components/settings-table.js';
 import { membersAt } from '../components/sites.js';
 import type { EffectiveConfig } from '../history/events.js';
@@ -12,14 +11,17 @@ import { predict } from '../judge/predictions.js';
 import type { Configuration } from '../judge/promises.js';
 import { asStored } from '../rules/cluster-state.js';
 import type { Edit } from '../rules/edit.js';
+import type { Files } from '../rules/files.js';
+import { portsOf } from '../rules/proxy-ports.js';
 import { applyRules } from '../rules/registry.js';
 import type { Objectives, Warning } from '../rules/rule.js';
 import { dcsInForce, programsInForce } from '../run/effective.js';
 import { patroniInForce } from '../run/in-force.js';
 import { resolveStack, type ResolvedStack } from '../topology/resolve-stack.js';
 import { LOAD } from './drills.js';
-import { withEdits } from './edit-stack.js';
+import { parseProxy, withEdits } from './edit-stack.js';
 import { labelOf, type Input, type Stack } from './input.js';
+import { placeOf, versionOf } from './places.js';
 
 /** What the rules say of the user's configuration, or of that with some edits. @throws as withEdits */
 export async function warningsOf(
@@ -33,7 +35,32 @@ export async function warningsOf(
     input.imported?.read.dynamic.values ?? {},
   );
   const configuration = await configurationOf({ ...input, stack });
-  return applyRules({ configuration, objectives, stored: input.imported && asStored(dynamic) });
+  const files = stack.project ? undefined : filesOf(input, stack, configuration);
+  return applyRules({ configuration, objectives, files, stored: input.imported && asStored(dynamic) });
+}
+
+/** `stack` is that of the input, or that with edits. Places are always those of the input. */
+function filesOf(input: Input, stack: Stack, configuration: Configuration): Files {
+  const { read, legend, haproxyLines: lines = [] } = input.imported ?? {};
+  const layout = stack.layout ?? { nodes: {} };
+  const [proxy, original] = [stack, input.stack].map(({ haproxy }) => parseProxy(haproxy ?? ''));
+  const origin = read?.haproxy && original && { written: read.haproxy, original, lines };
+  return {
+    stack,
+    layout,
+    nodes: configuration.nodes.map(({ name, label, tags }) => ({
+      ...layout.nodes[name],
+      name,
+      label,
+      namesake: layout.nodes[name]?.name,
+      mayLead: !tags.nofailover,
+      written: read?.nodes.get(name)?.values,
+    })),
+    ports: proxy ? portsOf(proxy, origin) : [],
+    dynamic: read?.dynamic.values ?? {},
+    names: legend?.names ?? {},
+    placeOf: (setting) => placeOf(input, setting),
+  };
 }
 
 /** What the rules and the promises go by. Of a compose project, only the settings of the table are known. */
@@ -41,7 +68,7 @@ export async function configurationOf(input: Input): Promise<Configuration> {
   const { stack } = input;
   const resolved = await resolveStack(stack);
   const { topology, settings } = resolved;
-  const version = PATRONI_IN[stack.versions?.['patroni'] ?? stack.suite];
+  const version = versionOf(input);
   const config = expectedConfig(stack, resolved, version);
   const dcs = findDcs(topology.services);
   const nodes = membersAt(topology.services);
@@ -54,10 +81,15 @@ export async function configurationOf(input: Input): Promise<Configuration> {
     dcsMembers: dcs?.members,
     proxy:
       haproxy && hasOwnProxy(stack)
-        ? { ...haproxy, timeoutServerMs: haproxyTimeMs(settings.haproxyTimeoutServer) }
+        ? {
+            ...haproxy,
+            ...(keepsSessions(stack) && { onMarkedDown: '' }),
+            timeoutServerMs: haproxyTimeMs(settings.haproxyTimeoutServer),
+          }
         : undefined,
     failoverMs: predict({ ...prediction, mode: 'gone' }).outage.maxMs,
-    ...writtenIn(stack, nodes),
+    isStandbyCluster: stack.layout?.isStandbyCluster,
+    ...writtenIn(stack, nodes, config.patroni.ttlMs),
   };
 }
 
@@ -77,4 +109,9 @@ function expectedConfig(stack: Stack, { topology, settings }: ResolvedStack, ver
 /** Otherwise the twin has the proxy of its profile, which is not the user's to fix. */
 function hasOwnProxy({ settings }: Stack): boolean {
   return Object.keys(settings).some((name) => name.startsWith('haproxy'));
+}
+
+/** The table of settings has only the options of the first server. */
+function keepsSessions({ haproxy = '' }: Stack): boolean {
+  return parseProxy(haproxy)?.write.servers.some(({ options }) => !options.includes('shutdown-sessions')) ?? false;
 }

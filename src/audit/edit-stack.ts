@@ -1,6 +1,6 @@
 import { stringify } from 'yaml';
 import { sectionsOf } from '../components/haproxy/config-file.js';
-import { tableNameOf, valueOfSetting, withSetting, type ParsedFile } from '../components/haproxy/edit-file.js';
+import { isInForce, tableNameOf, withSetting, type ParsedFile } from '../components/haproxy/edit-file.js';
 import { listenersOfStack } from '../components/haproxy/listeners.js';
 import { patroniSettingOf } from '../components/patroni/dynamic-settings.js';
 import { valueAt, withValue } from '../components/patroni/node-config.js';
@@ -19,7 +19,7 @@ export async function withEdits(stack: Stack, edits: readonly Edit[]): Promise<S
 export function pathsInStack(setting: Setting): string[][] {
   if (setting.of === 'layout') return [['layout', ...setting.path.split('.')]];
   if (setting.of === 'dcs-members') return [['dcsNodes']];
-  if (setting.of === 'proxy') return [['settings', tableNameOf(setting)]];
+  if (setting.of === 'proxy') return [['settings', tableNameOf(setting) ?? '']];
   const [key = '', ...below] = setting.path;
   if (setting.of === 'node') return [setting.node === undefined ? [key, ...below] : [key, setting.node, ...below]];
   const name = patroniSettingOf(key);
@@ -37,12 +37,17 @@ function withEdit(stack: Mapping, edit: Edit): Mapping {
   if (edit.of === 'node' && edit.node !== undefined && edit.inLayout)
     return withValue(stack, ['layout', 'nodes', edit.node, ...edit.inLayout.path], edit.inLayout.value);
   if (edit.of === 'dynamic' && edit.path[0] === 'pause') return withValue(stack, ['layout', 'paused'], undefined);
+  if (edit.of === 'node' && edit.path[0] === 'watchdog') return withWatchdog(stack as Stack, edit);
+  if (edit.of === 'proxy') return withProxyEdit(stack as Stack, { ...edit, value: edit.inTwin ?? edit.value });
   const [path = []] = pathsInStack(edit);
-  // The table describes the servers of the port for writes.
-  const isInTable = edit.of !== 'proxy' || edit.port === 'write' || edit.option === 'check';
-  const { haproxy, local = {} } = stack as Stack;
-  const edited = isInTable || haproxy === undefined ? withValue(stack, path, edit.value) : stack;
-  if (edit.of === 'proxy' && haproxy !== undefined) return { ...edited, haproxy: editedProxy(haproxy, edit) };
+  const { local = {} } = stack as Stack;
+  const edited = withValue(stack, path, edit.value);
+  // From then on Patroni writes that parameter itself.
+  if (edit.path[0] === 'synchronous_mode')
+    return [['postgresql'], ...Object.keys(local).map((node) => ['local', node, 'parameters'])]
+      .map((section) => [...section, 'synchronous_standby_names'])
+      .filter((own) => valueAt(stack, own) !== undefined)
+      .reduce((before, own) => withValue(before, own, undefined), edited);
   if (edit.of !== 'dynamic' || edit.path[0] !== 'postgresql') return edited;
   // A node's own value would win.
   const overrides = Object.keys(local).map((node) => ['local', node, ...edit.path.slice(1)]);
@@ -58,10 +63,27 @@ export function parseProxy(text: string): ParsedFile | undefined {
   return listeners ? { sections, ...listeners } : undefined;
 }
 
-function editedProxy(text: string, edit: Edit & { of: 'proxy' }): string {
-  const [file, value] = [parseProxy(text), String(edit.value)];
-  const edited = file ? withSetting(text.split('\n'), file, edit, value).join('\n') : text;
-  const now = parseProxy(edited);
-  if (now && valueOfSetting(now, edit) === value) return edited;
-  throw new UsageError(`another line of the haproxy.cfg overrules ${edit.option}`, { code: 'FIX_OVERRULED' });
+/** A node's mode in the layout wins over that of the stack. */
+function withWatchdog(stack: Stack, { node, path, value }: Edit & { of: 'node' }): Mapping {
+  return Object.entries(stack.layout?.nodes ?? {})
+    .filter(([name, { watchdog }]) => watchdog && name === (node ?? name))
+    .reduce(
+      (before, [name]) => withValue(before, ['layout', 'nodes', name, ...path], value),
+      withValue(stack, path, value),
+    );
+}
+
+function withProxyEdit(stack: Stack, edit: Edit & { of: 'proxy' }): Mapping {
+  const name = tableNameOf(edit);
+  // The table describes the servers of the port for writes.
+  const isInTable = edit.port === 'write' || edit.option === 'check' || stack.haproxy === undefined;
+  const edited = name !== undefined && isInTable ? withValue(stack, ['settings', name], edit.value) : stack;
+  if (stack.haproxy === undefined) return edited;
+  const file = parseProxy(stack.haproxy);
+  const haproxy = file ? withSetting(stack.haproxy.split('\n'), file, edit).join('\n') : '';
+  const now = parseProxy(haproxy);
+  if (!now || !isInForce(now, edit))
+    throw new UsageError(`another line of the haproxy.cfg overrules ${edit.option}`, { code: 'FIX_OVERRULED' });
+  // Without a port of their own, reads have the check of the writes.
+  return withValue({ ...edited, haproxy }, ['settings', 'haproxyRoCheck'], now.read.check);
 }

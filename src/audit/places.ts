@@ -1,9 +1,11 @@
 import { lineOfSetting } from '../components/haproxy/edit-file.js';
 import { DCS_SECTIONS, valueAt } from '../components/patroni/node-config.js';
 import { tryPyYaml } from '../components/patroni/pyyaml.js';
+import { PATRONI_IN, withNamesOf } from '../components/patroni/versions.js';
 import { shownPath } from '../core/shown-path.js';
 import type { ImportedStack } from '../import/import-stack.js';
 import type { Section } from '../import/section.js';
+import { formatEdit } from '../rules/describe.js';
 import type { Edit, Setting } from '../rules/edit.js';
 import { parseProxy, pathsInStack } from './edit-stack.js';
 import { labelOf, type Input } from './input.js';
@@ -16,7 +18,7 @@ export interface FileLine {
 /** Where the user has a setting, or the nearest line that could have it: "patroni.yml:12". */
 export function placeOf(input: Input, setting: Setting | Edit): string | null {
   if (setting.of === 'hand') return null;
-  if (setting.of === 'hba') return placeOf(input, { of: 'layout', path: `nodes.${setting.nodes[0]}.postgres.hba.0` });
+  if (setting.of === 'hba') return placeOf(input, { of: 'layout', path: `nodes.${setting.nodes[0]}.postgres.hba` });
   const found = input.imported ? inSources(input, input.imported, setting) : inStackFile(input, setting);
   return found ? `${shownPath(found.path)}:${found.line}` : null;
 }
@@ -44,7 +46,10 @@ function inSources(
     case 'node':
       return lineIn(setting.node === undefined ? first : nodes.get(setting.node), setting.path);
     case 'dcs-members':
-      return lineIn(first, [DCS_SECTIONS.find((name) => first?.keys.includes(name)) ?? '', 'hosts']);
+      return (
+        legend?.places['dcsNodes'] ??
+        lineIn(first, [DCS_SECTIONS.find((name) => first?.keys.includes(name)) ?? '', 'hosts'])
+      );
     case 'layout': {
       const line = haproxyLines[Number(setting.path.split('haproxy:')[1]) - 1];
       return haproxyPath === undefined || line === undefined
@@ -65,22 +70,24 @@ function inStackFile({ stackFile, stack }: Input, setting: Setting): FileLine | 
   const { path } = stackFile;
   const proxy = parseProxy(stack.haproxy ?? '');
   if (setting.of === 'proxy' && proxy) return { path, line: yaml.at(['haproxy']).line + lineOfSetting(proxy, setting) };
+  if (setting.of === 'layout' && setting.path.startsWith('haproxy:'))
+    return { path, line: yaml.at(['haproxy']).line + Number(setting.path.split(':')[1]) };
   const paths = pathsInStack(setting);
   return { path, line: yaml.at(paths.find((one) => valueAt(yaml.value, one) !== undefined) ?? paths[0] ?? []).line };
 }
 
 /** "`failsafe_mode: true`", with where it goes unless that is the dynamic configuration. */
 export function describeEdit(input: Input, edit: Edit): string {
-  switch (edit.of) {
-    case 'dynamic':
-      return `\`${edit.path.join('.')}: ${edit.value}\``;
-    case 'node':
-      return `\`${edit.path.join('.')}: ${edit.value}\` on ${edit.node === undefined ? 'every node' : labelOf(input, edit.node)}`;
-    case 'hba':
-      return `\`${edit.value}\` at the top of pg_hba`;
-    case 'hand':
-      return edit.value;
-    case 'proxy':
-      return `\`${edit.option === 'check' ? 'option httpchk' : `default-server ${edit.option}`} ${edit.value}\` on HAProxy's port for ${edit.port}s`;
-  }
+  const named = edit.of === 'dynamic' ? { ...edit, path: pathIn(versionOf(input), edit.path) } : edit;
+  return formatEdit(named, (node) => labelOf(input, node));
+}
+
+/** The twin's version of Patroni. */
+export function versionOf({ stack }: Input): string {
+  return PATRONI_IN[stack.versions?.['patroni'] ?? stack.suite];
+}
+
+/** A path of the dynamic configuration, with the name that this version of Patroni reads. */
+export function pathIn(version: string, [key = '', ...below]: readonly string[]): string[] {
+  return [...Object.keys(withNamesOf(version, { [key]: null })), ...below];
 }

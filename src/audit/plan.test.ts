@@ -22,7 +22,7 @@ const rulesOf = (plan: Pick<Plan, 'warnings'>) => certain(plan).map(({ about }) 
 const remediesOf = (plan: Plan) =>
   remediesFor(
     plan.input,
-    certain(plan).map(({ fix }) => fix?.edits ?? []),
+    certain(plan).flatMap(({ fix }) => fix?.edits ?? []),
     { patchPath: 'audit.patch', version: '4.0' },
   );
 
@@ -86,14 +86,6 @@ describe('remedies', () => {
   it('keep the ends of lines of Windows', async () => {
     const change = (text: string) => text.replace('    failsafe_mode: true\n', '').replaceAll('\n', '\r\n');
     expect(remediesOf((await planted({ change })).plan).patch).toContain('+    failsafe_mode: true\r\n');
-  });
-
-  it('make the more urgent of two fixes that contradict each other', async () => {
-    const { plan } = await planted();
-    const ttl = (value: number) => [{ of: 'dynamic' as const, path: ['ttl'], value }];
-    const { remedies } = remediesFor(plan.input, [ttl(25), ttl(25), ttl(40)], { patchPath: 'p', version: '4.0' });
-    expect(remedies.editConfig).toBe('patronictl edit-config -s ttl=25');
-    expect(remedies.byHand).toEqual([expect.stringContaining('`ttl: 40` is left out')]);
   });
 });
 

@@ -14,6 +14,7 @@ import type { Reported } from '../watch/failover-report.js';
 import { dcsNodesOf } from '../watch/dcs-nodes.js';
 import { findCluster, type FoundCluster } from '../watch/find-cluster.js';
 import { RefusedLogins } from '../watch/refused-logins.js';
+import { formatWarning } from '../rules/describe.js';
 import type { Warning } from '../watch/warnings.js';
 import { Watch, type WatchOptions } from '../watch/watch.js';
 import { exitCodeOfVerdict } from './exit-code.js';
@@ -184,7 +185,7 @@ export class ForecastLines {
     try {
       const { text, warnings } = await this.watch.look();
       this.print('plain', text);
-      for (const warning of without(warnings, this.warnings)) this.print('bad', `warning: ${warning.text}`);
+      for (const warning of without(warnings, this.warnings)) this.print('bad', `warning: ${formatWarning(warning)}`);
       for (const warning of without(this.warnings, warnings)) this.print('good', `no longer: ${warning.text}`);
       this.warnings = warnings;
     } catch (error) {

@@ -11,6 +11,7 @@ import type { Legend } from '../topology/layout.js';
 import { loadTopology } from '../topology/topology.js';
 import type { HaproxyReading } from './haproxy-source.js';
 import { parseEndpoints } from './layout/addresses.js';
+import type { HaproxySource } from './haproxy-source.js';
 import { readMachine } from './layout/machines.js';
 import { Network } from './layout/network.js';
 import { takeLayout } from './layout/take-layout.js';
@@ -49,7 +50,12 @@ export interface ImportedStack {
   /** For each line of `stack.haproxy`, the number of the user's line. */
   haproxyLines: number[];
   /** The sources as they were read, with their secrets. `nodes` is by the twin's names. */
-  read: { dynamic: Section; nodes: ReadonlyMap<string, Section>; env: readonly EnvEntry[] };
+  read: {
+    dynamic: Section;
+    nodes: ReadonlyMap<string, Section>;
+    env: readonly EnvEntry[];
+    haproxy?: HaproxySource | undefined;
+  };
 }
 
 /** Settings that no profile fits better than Patroni's own defaults. */
@@ -133,7 +139,7 @@ export async function importWithDefaults(sources: Sources, { refusesBroken = fal
     layout,
     changes,
   };
-  const read = { dynamic, nodes: files, env };
+  const read = { dynamic, nodes: files, env, haproxy: proxyFiles.haproxy };
   return { stack, members: members.describe(), origins: findings.origins, legend, haproxyLines, read };
 }
 

@@ -21,7 +21,12 @@ export interface Configuration {
   rewind?: 'rewinds' | 'clones' | 'off' | 'no-hints' | undefined;
   /** False with a synchronous_commit of `off` or `local`. */
   commitsWait?: boolean | undefined;
+  /** On every node that may lead. */
   hasWatchdog?: boolean | undefined;
+  /** The least time by which a watchdog fires before the leader key expires. */
+  watchdogMarginMs?: number | undefined;
+  /** It follows another cluster, and takes no writes. */
+  isStandbyCluster?: boolean | undefined;
   dcsMembers?: number | undefined;
   proxy?: ConfiguredProxy | undefined;
   /** The judge's upper bound of the write outage when the leader's host dies. */
@@ -34,6 +39,8 @@ export interface Promises {
   keepsWrites: boolean;
   /** A node that may lead, and that no other could take over from. */
   leaderWithoutSuccessor: ConfiguredNode | undefined;
+  /** Some node may lead, and each such node has a successor. */
+  failsOver: boolean;
   /** Writes go on while one PostgreSQL node is away. */
   writesWithoutNode: boolean;
   /** Writes go on without the DCS, as long as all nodes answer. */
@@ -44,6 +51,8 @@ export interface Promises {
   outlastsDcsElection: boolean;
   /** A leader whose Patroni hangs acknowledges no write beside its successor. */
   fences: boolean | undefined;
+  /** Nor does one whose Patroni is killed: closing the device is a last keepalive, up to loop_wait after the key's. */
+  fencesKilledPatroni: boolean | undefined;
   /** A diverged node comes back by itself. */
   rejoins: boolean | undefined;
   writesReachLeader: boolean | undefined;
@@ -62,17 +71,19 @@ export const ENOUGH_RETRY_TIMEOUT_S = 9;
 export function promisesOf(configuration: Configuration): Promises {
   const { patroni, nodes, rewind, commitsWait = true, hasWatchdog, dcsMembers, proxy } = configuration;
   const keepsWrites = patroni.synchronousMode && commitsWait;
+  const leaders = nodes.filter(({ tags }) => !tags.nofailover);
+  const leaderWithoutSuccessor = leaders.find((leader) => successorsOf(leader, configuration).length === 0);
   return {
     keepsWrites,
-    leaderWithoutSuccessor: nodes.find(
-      (leader) => !leader.tags.nofailover && successorsOf(leader, configuration).length === 0,
-    ),
+    leaderWithoutSuccessor,
+    failsOver: leaders.length > 0 && !leaderWithoutSuccessor,
     writesWithoutNode: !patroni.synchronousModeStrict || !commitsWait || nodes.length > 2,
     writesWithoutDcs: patroni.failsafeMode,
     dcsSurvivesMember: dcsMembers === undefined ? undefined : dcsMembers > 2,
     outlastsDcsElection: patroni.retryTimeoutMs >= ENOUGH_RETRY_TIMEOUT_S * 1000,
     // The old leader's commits wait for a standby that has left it.
     fences: keepsWrites || hasWatchdog,
+    fencesKilledPatroni: keepsWrites || (hasWatchdog && (configuration.watchdogMarginMs ?? 0) > patroni.loopWaitMs),
     rejoins: rewind && (rewind === 'rewinds' || rewind === 'clones'),
     writesReachLeader: proxy && acceptsLeaderOnly(proxy.rwCheck),
     sessionHangMs: proxy && (proxy.onMarkedDown === '' ? proxy.timeoutServerMs : 0),
@@ -89,7 +100,8 @@ function successorsOf(leader: ConfiguredNode, { nodes, patroni }: Configuration)
 }
 
 /** Of Patroni's paths, only these look at `lag` (api.py, do_GET). */
-const LIMITED_CHECK = /\/(?:replica|read-only|async|asynchronous)\?(?:\S*&)?lag=(\d+(?:\.\d+)?)([kMGT]?B)?(?![^&\s])/;
+export const LAG_PATH = /\/(?:replica|read-only|async(?:hronous)?|(?:read-only-)?(?:sync(?:hronous)?|quorum))(?=\?|$)/;
+const LIMITED_CHECK = new RegExp(LAG_PATH.source + /\?(?:\S*&)?lag=(\d+(?:\.\d+)?)([kMGT]?B)?(?![^&\s])/.source);
 /** Patroni takes a limit with any other unit for none. */
 const UNITS = ['B', 'kB', 'MB', 'GB', 'TB'];
 

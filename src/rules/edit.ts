@@ -1,4 +1,6 @@
-import type { ProxySetting } from '../components/haproxy/edit-file.js';
+import type { ProxyEdit, ProxySetting } from '../components/haproxy/edit-file.js';
+import { NO_HTTP_CHECK } from '../components/haproxy/health-check.js';
+import type { Mapping } from '../components/patroni/values.js';
 import type { HbaRule } from '../topology/layout.js';
 
 /** A place in a cluster's configuration. */
@@ -26,7 +28,8 @@ export type Edit =
     }
   /** A new first line of pg_hba. */
   | { of: 'hba'; nodes: readonly string[]; rule: HbaRule; value: string }
-  | ({ of: 'proxy'; value: string } & ProxySetting)
+  /** `inTwin`: the value with the twin's hosts and ports. */
+  | ({ of: 'proxy'; inTwin?: string } & ProxyEdit)
   /** What a person has to do, as an imperative. */
   | { of: 'hand'; value: string };
 
@@ -39,8 +42,19 @@ export function setDynamic(key: string, value: Value): Edit {
   return { of: 'dynamic', path: key.split('.'), value };
 }
 
-export function setTag(node: string, tag: string, value: Value): Edit {
-  return { of: 'node', node, path: ['tags', tag], value };
+/** Switches a tag by the key that the node has: `patroni --validate-config` refuses a tag beside its priority. */
+export function switchTag(tags: Mapping | undefined, node: string, tag: 'nofailover' | 'nosync', isOn: boolean): Edit {
+  const priority = `${tag.slice(2)}_priority`;
+  return tags && priority in tags && !(tag in tags)
+    ? { of: 'node', node, path: ['tags', priority], value: Number(!isOn) }
+    : { of: 'node', node, path: ['tags', tag], value: isOn };
+}
+
+/** Gives the check `old` another path, and has it expect 200. */
+export function setCheck(port: ProxySetting['port'], old: string, uri: string, isSent = false): Edit {
+  const method = old === NO_HTTP_CHECK ? 'GET' : old.split(' ')[0];
+  const form = { isSent, hasWrongExpect: old.includes(' expect ') };
+  return { of: 'proxy', port, option: 'check', value: `${method} ${uri}`, form };
 }
 
 export function setProxy(port: ProxySetting['port'], option: ProxySetting['option'], value: string): Edit {

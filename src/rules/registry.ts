@@ -1,42 +1,75 @@
 import { promisesOf } from '../judge/promises.js';
-import { asynchronous } from './kinds/asynchronous.js';
+import { notListening, wrongAddress } from './kinds/addresses.js';
+import { asynchronous, notStrict, syncCount } from './kinds/asynchronous.js';
 import { brokenWatchdog } from './kinds/broken-watchdog.js';
+import { delayedCandidate, failoverLag } from './kinds/candidates.js';
 import { clockOffset } from './kinds/clock-offset.js';
 import { cutFromDcs } from './kinds/cut-from-dcs.js';
+import { DCS_RULES } from './kinds/dcs-members.js';
+import { noFsync, noFullPageWrites } from './kinds/durability.js';
+import { HBA_RULES } from './kinds/hba-refuses.js';
+import { duplicateName, twoClusters } from './kinds/identity.js';
+import { bootstrapDiffers, ignoredSettings } from './kinds/ignored-settings.js';
+import { WAL_RULES } from './kinds/kept-wal.js';
+import { failsafeRefused, loginsDiffer, restLoginsDiffer } from './kinds/logins.js';
 import { misreadValues } from './kinds/misread-values.js';
 import { noFailsafe } from './kinds/no-failsafe.js';
 import { noLagLimit } from './kinds/no-lag-limit.js';
 import { noRewind } from './kinds/no-rewind.js';
 import { noShutdownSessions } from './kinds/no-shutdown-sessions.js';
 import { noSuccessor } from './kinds/no-successor.js';
-import { noWatchdog } from './kinds/no-watchdog.js';
+import { earlyWatchdog, lateWatchdog, noWatchdog } from './kinds/no-watchdog.js';
+import { nodesOnOneHost } from './kinds/nodes-on-one-host.js';
 import { paused } from './kinds/paused.js';
+import { checkWithoutTls, proxyMaxconn, proxyMode, shortProxyTimeouts } from './kinds/proxy-options.js';
+import { wrongServers } from './kinds/proxy-servers.js';
 import { recentFailsafe } from './kinds/recent-failsafe.js';
 import { replayBacklog } from './kinds/replay-backlog.js';
 import { shortRetryTimeout } from './kinds/short-retry-timeout.js';
 import { slowCrashRecovery } from './kinds/slow-crash-recovery.js';
 import { slowFailover } from './kinds/slow-failover.js';
-import { smallDcs } from './kinds/small-dcs.js';
+import { socketInDataDir } from './kinds/socket-in-data-dir.js';
 import { storedTimers } from './kinds/stored-timers.js';
 import { strictNosync } from './kinds/strict-nosync.js';
 import { strictTwoNodes } from './kinds/strict-two-nodes.js';
-import { writesToReplicas } from './kinds/writes-to-replicas.js';
+import { deadReadPort, poolerFixedNode, writesToReplicas } from './kinds/writes-to-replicas.js';
 import type { Rule, Subject, Warning } from './rule.js';
 
 /** In the order in which they are shown. */
 const RULES: readonly Rule[] = [
+  twoClusters,
+  duplicateName,
   paused,
+  wrongAddress('postgres'),
+  wrongAddress('rest'),
+  notListening('postgres'),
+  notListening('rest'),
+  loginsDiffer,
+  ...HBA_RULES,
   recentFailsafe,
   noSuccessor,
+  nodesOnOneHost,
+  delayedCandidate,
+  failoverLag,
   misreadValues,
   storedTimers,
   strictTwoNodes,
   strictNosync,
   asynchronous,
+  noFullPageWrites,
+  noFsync,
+  proxyMode,
+  checkWithoutTls,
   writesToReplicas,
+  wrongServers('write'),
+  poolerFixedNode,
   noWatchdog,
-  smallDcs,
+  earlyWatchdog,
+  lateWatchdog,
+  ...DCS_RULES,
   noFailsafe,
+  failsafeRefused,
+  restLoginsDiffer,
   noShutdownSessions,
   slowFailover,
   slowCrashRecovery,
@@ -45,7 +78,17 @@ const RULES: readonly Rule[] = [
   cutFromDcs,
   brokenWatchdog,
   noRewind,
+  socketInDataDir,
+  deadReadPort,
+  wrongServers('read'),
   noLagLimit,
+  shortProxyTimeouts,
+  proxyMaxconn,
+  notStrict,
+  syncCount,
+  ignoredSettings,
+  bootstrapDiffers,
+  ...WAL_RULES,
   clockOffset,
 ];
 

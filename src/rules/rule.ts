@@ -1,6 +1,7 @@
 import type { Configuration, Promises } from '../judge/promises.js';
 import type { ClusterState } from './cluster-state.js';
 import type { Edit, Setting } from './edit.js';
+import type { Files } from './files.js';
 
 /** What the sessions of a route have shown since the last look. */
 export interface RouteState {
@@ -27,6 +28,7 @@ export interface Subject {
   objectives: Objectives;
   /** The dynamic configuration as it is written, before Patroni makes it fit. */
   stored?: Pick<ClusterState, 'storedTimes' | 'misread'> | undefined;
+  files?: Files | undefined;
   live?: { cluster: ClusterState; routes: readonly RouteState[] };
 }
 
@@ -91,7 +93,7 @@ export interface Warning {
   /** The source does not tell. It counts only if a drill shows its harm. */
   isGuess?: boolean;
   /** The setting to blame; by default the first that the fix changes. */
-  cause?: Setting;
+  cause?: Setting | undefined;
   symptoms?: readonly Symptom[];
   fix?: Fix | undefined;
   /** An objective that the settings alone rule out. */
@@ -110,3 +112,15 @@ export const FAILOVER_DRILLS: readonly DrillName[] = [
   'patroni-frozen',
   'host-dies-with-dcs-member',
 ];
+
+/** The symptoms of a mistake that is there whatever a drill does. */
+export function inAnyDrill(...harms: HarmKind[]): Symptom[] {
+  return harms.map((harm) => ({ harm, drills: DRILL_NAMES }));
+}
+
+/** No configuration survives the stalled disk, and only failsafe mode the loss of the DCS. */
+export const LASTING_OUTAGE: Symptom = {
+  harm: 'outage',
+  drills: DRILL_NAMES.filter((name) => name !== 'disk-stalls' && name !== 'dcs-lost'),
+  lastsUntilHeal: true,
+};

@@ -1,6 +1,6 @@
 import { UsageError } from '../../core/errors.js';
 import type { Edit } from '../../rules/edit.js';
-import type { Objectives, Warning } from '../../rules/rule.js';
+import type { Fix, Objectives, Warning } from '../../rules/rule.js';
 import { warningsOf } from '../configuration.js';
 import { withEdits } from '../edit-stack.js';
 import type { Input, Stack } from '../input.js';
@@ -39,7 +39,10 @@ export async function combineFixes(
     if (typeof next === 'string') leftOut.push({ warning, why: next });
     else state = next;
   }
-  return { edits: state.edits, stack: await withEdits(input.stack, state.edits), made: state.made, leftOut };
+  const { edits } = state;
+  const made = state.made.map((warning) => withFinalEdits(warning, edits));
+  const stack = await withEdits(input.stack, edits);
+  return { edits, stack, made, leftOut: leftOut.filter(({ warning }) => !made.some(isLike(warning))) };
 }
 
 function isLike({ about }: Warning): (other: Warning) => boolean {
@@ -49,21 +52,31 @@ function isLike({ about }: Warning): (other: Warning) => boolean {
 /** The state with a warning's fix and those that it calls for, or why there is none. */
 async function withFix(before: State, warning: Warning, judge: Judge): Promise<State | string> {
   const current = before.warnings.find(isLike(warning));
-  if (!current || (current.isGuess && !warning.isGuess)) return { ...before, made: [...before.made, warning] };
+  if (!current || (current.isGuess && !warning.isGuess))
+    return { ...before, made: withMade(before.made, warning, warning.fix) };
   const { fix } = current;
   if (!fix) return 'a more urgent fix leaves no room for it';
   if (fix.edits.some(({ of }) => of === 'hand')) return 'you have to make it by hand';
-  const edits = [...new Map([...before.edits, ...fix.edits].map((edit) => [keyOf(edit), edit])).values()];
+  const edits = [...new Map([...before.edits, ...fix.edits].map((edit) => [keyOf(edit), edit])).values()].toSorted(
+    (a, b) => rankOf(a) - rankOf(b),
+  );
   let state: State;
   try {
-    state = { edits, made: [...before.made, { ...warning, fix }], warnings: await judge(edits) };
+    state = { edits, made: withMade(before.made, warning, fix), warnings: await judge(edits) };
   } catch (error) {
     if (error instanceof UsageError) return error.message;
     throw error;
   }
-  const known = before.warnings.filter(({ isGuess }) => !isGuess);
-  for (const caused of state.warnings.filter((one) => !one.isGuess && !known.some(isLike(one)))) {
-    if (state.made.some(isLike(caused))) return `with it, ${caused.text}`;
+  // One mistake can hide another of the same rule.
+  const left = state.warnings.find((one) => isLike(warning)(one) && !one.isGuess);
+  if (left?.fix?.edits.some((edit) => !edits.some((made) => keyOf(made) === keyOf(edit)))) {
+    const next = await withFix(state, left, judge);
+    if (typeof next !== 'string') state = next;
+  }
+  const isKnown = (one: Warning): boolean =>
+    before.warnings.some((old) => isLike(one)(old) && !old.isGuess && (old.rulesOut || !one.rulesOut));
+  for (const caused of state.warnings.filter((one) => !one.isGuess && !isKnown(one))) {
+    if (before.made.some(isLike(caused))) return `with it, ${caused.text}`;
     const next = await withFix(state, caused, judge);
     if (typeof next === 'string') return `with it, ${caused.text}`;
     state = next;
@@ -72,5 +85,31 @@ async function withFix(before: State, warning: Warning, judge: Judge): Promise<S
 }
 
 function keyOf({ value: _value, ...setting }: Edit): string {
-  return JSON.stringify({ ...setting, inLayout: undefined });
+  return JSON.stringify({ ...setting, inLayout: undefined, inTwin: undefined, form: undefined });
+}
+
+/** A new server is a copy of one in the user's file, so it has to be there before the options of all change. */
+function rankOf(edit: Edit): number {
+  return edit.of === 'proxy' && edit.option === 'server' ? 0 : 1;
+}
+
+function withMade(made: readonly Warning[], warning: Warning, fix: Fix | undefined): Warning[] {
+  const earlier = made.find(isLike(warning));
+  if (!earlier?.fix || !fix) return [...made, { ...warning, fix }];
+  const both: Fix = {
+    edits: [...earlier.fix.edits, ...fix.edits],
+    preconditions: [
+      ...earlier.fix.preconditions,
+      ...fix.preconditions.filter((one) => !earlier.fix?.preconditions.includes(one)),
+    ],
+    cost: [...new Set([earlier.fix.cost, fix.cost])].join(' '),
+  };
+  return made.with(made.indexOf(earlier), { ...earlier, fix: both });
+}
+
+/** A later fix may have changed a value again, and an earlier one may have made this one needless. */
+function withFinalEdits(warning: Warning, all: readonly Edit[]): Warning {
+  const { fix } = warning;
+  const edits = all.filter((edit) => fix?.edits.some((own) => keyOf(own) === keyOf(edit)));
+  return { ...warning, fix: fix && edits.length > 0 ? { ...fix, edits } : undefined };
 }

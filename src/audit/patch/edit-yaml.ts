@@ -13,7 +13,7 @@ const isContent = (line: string): boolean => !/^\s*(#|$)/.test(line);
 
 /**
  * The lines of a YAML file with one value set, and all others as they were. Undefined where that takes more than
- * changing or adding a line, as in a map in braces or behind an alias.
+ * changing or adding a line, as in a map in braces or behind an alias. A list goes before the items that are there.
  */
 export function withYamlValue(
   lines: readonly string[],
@@ -27,16 +27,39 @@ export function withYamlValue(
     // The end of a file may lack its newline. A patch would then repeat the last line, which may have a secret.
     const key = depth === 0 ? Object.keys(values).slice(-1) : path.slice(0, depth);
     const index = at(key).line - 1;
-    const text = stringify(value, { version: '1.1' }).trim();
+    const old = valueAt(values, path);
+    const isChecked = (edited: string[], expected: unknown): boolean =>
+      isDeepStrictEqual(parse(edited.join('\n')).values, withValue(values, path, expected));
+    if (typeof value === 'object' && Array.isArray(old)) {
+      const longer = prepended(lines, index, value);
+      return isChecked(longer, [...value, ...(old as unknown[])]) ? longer : undefined;
+    }
+    const text = typeof value === 'object' ? JSON.stringify(value) : scalar(value);
     const edited =
       depth === path.length
         ? lines.with(index, (lines[index] ?? '').replace(/:\s*[^#]*?(?=\s+#|\s*$)/, `: ${text}`))
         : inserted(lines, { index, isBelow: depth > 0 }, path.slice(depth), text);
-    return isDeepStrictEqual(parse(edited.join('\n')).values, withValue(values, path, value)) ? edited : undefined;
+    return isChecked(edited, value) ? edited : undefined;
   } catch (error) {
     if (error instanceof UsageError) return undefined;
     throw error;
   }
+}
+
+function scalar(value: unknown): string {
+  return stringify(value, { version: '1.1', lineWidth: 0 }).trim();
+}
+
+/** Adds items to the list whose key is at `index`, in brackets or with dashes as it is written. */
+function prepended(lines: readonly string[], index: number, items: readonly string[]): string[] {
+  const line = lines[index] ?? '';
+  if (/^[^#]*\[/.test(line))
+    return lines.with(
+      index,
+      line.replace('[', () => `[${items.map((item) => `${JSON.stringify(item)}, `).join('')}`),
+    );
+  const indent = ' '.repeat(indentOf(lines.slice(index + 1).find(isContent)));
+  return lines.toSpliced(index + 1, 0, ...items.map((item) => `${indent}- ${scalar(item)}`));
 }
 
 /** Adds nested keys as the first below a line, or else before that line and its comments. */

@@ -1,10 +1,10 @@
-import { valueAt } from '../../components/patroni/node-config.js';
+import { listOf, valueAt } from '../../components/patroni/node-config.js';
 import { scalarText } from '../../components/patroni/values.js';
-import { withNamesOf } from '../../components/patroni/versions.js';
 import type { Configuration } from '../../judge/promises.js';
 import type { Edit } from '../../rules/edit.js';
 import { pathsInStack } from '../edit-stack.js';
 import type { Input } from '../input.js';
+import { pathIn } from '../places.js';
 
 /** Where an edit is made in a running cluster, and what puts it in force. */
 export interface Enactment {
@@ -18,11 +18,19 @@ export interface Enactment {
 }
 
 /** Of the settings that rules change, those that PostgreSQL reads only when it starts. */
-const AT_START = /^postgresql\.(listen|parameters\.(wal_log_hints|max_wal_senders|max_replication_slots))$/;
+const AT_START =
+  /^postgresql\.(listen|parameters\.(wal_log_hints|unix_socket_directories|max_wal_senders|max_replication_slots))$/;
 
-/** `input` and `configuration` are those before the edit. */
-export function enactmentOf(input: Input, configuration: Configuration, edit: Edit): Enactment {
+/** `input` and `configuration` are those before the edit. `together`: all edits of the change. */
+export function enactmentOf(
+  input: Input,
+  configuration: Configuration,
+  edit: Edit,
+  together: readonly Edit[] = [edit],
+): Enactment {
   const all = configuration.nodes.map(({ name }) => name);
+  const files = input.imported?.read.nodes;
+  const fileOf = (node: string): unknown => (files?.get(node) ?? [...(files?.values() ?? [])][0])?.values;
   switch (edit.of) {
     case 'dynamic': {
       const [key = '', ...below] = edit.path;
@@ -33,7 +41,9 @@ export function enactmentOf(input: Input, configuration: Configuration, edit: Ed
         ? valueAt(input.imported.read.dynamic.values, path)
         : valueAt(input.stack, pathsInStack(edit)[0] ?? []);
       const nodes = all.filter(
-        (node) => key === 'postgresql' && valueAt(input.stack.local, [node, ...below]) !== undefined,
+        (node) =>
+          key === 'postgresql' &&
+          (valueAt(input.stack.local, [node, ...below]) ?? valueAt(fileOf(node), path)) !== undefined,
       );
       const set = { to: `${name}=${edit.value}`, back: `${name}=${scalarText(old) || 'null'}` };
       const usual = nodes.length > 0 ? 'reload-patroni' : 'nothing';
@@ -46,6 +56,8 @@ export function enactmentOf(input: Input, configuration: Configuration, edit: Ed
       return { where: 'node-file', nodes: edit.node === undefined ? all : [edit.node], by };
     }
     case 'hba':
+      if (isOfDynamicHba(input, edit))
+        return { where: 'dynamic', set: hbaLists(input, together), nodes: [], by: 'nothing' };
       return { where: 'node-file', nodes: [...edit.nodes], by: 'reload-patroni' };
     case 'proxy':
       return { where: 'haproxy', nodes: [], by: 'reload-haproxy' };
@@ -54,7 +66,14 @@ export function enactmentOf(input: Input, configuration: Configuration, edit: Ed
   }
 }
 
-/** A path of the dynamic configuration, with the name that this version of Patroni reads. */
-export function pathIn(version: string, [key = '', ...below]: readonly string[]): string[] {
-  return [...Object.keys(withNamesOf(version, { [key]: null })), ...below];
+export function isOfDynamicHba({ stack }: Input, edit: Edit): boolean {
+  return edit.of === 'hba' && stack.layout?.nodes[edit.nodes[0] ?? '']?.postgres?.hbaFrom === 'dynamic';
+}
+
+/** `edit-config` replaces a list as a whole, so all its edits have the same arguments. */
+function hbaLists(input: Input, edits: readonly Edit[]): { to: string; back: string } {
+  const old = listOf(valueAt(input.imported?.read.dynamic.values, ['postgresql', 'pg_hba']));
+  const added = edits.filter((edit) => isOfDynamicHba(input, edit)).map(({ value }) => value);
+  const pair = (lines: readonly unknown[]): string => `postgresql.pg_hba=${JSON.stringify(lines)}`;
+  return { to: pair([...added.toReversed(), ...old]), back: pair(old) };
 }

@@ -1,6 +1,7 @@
 import { readFileSync, statSync } from 'node:fs';
 import { dirname, relative, resolve, sep } from 'node:path';
 import { diffLines, formatPatch, FILE_HEADERS_ONLY, structuredPatch } from 'diff';
+import { isPlainServer } from '../../components/haproxy/plain-lines.js';
 
 interface File {
   before: string;
@@ -8,14 +9,18 @@ interface File {
   newline: string;
 }
 
-/** A key with a switch or a number, or a health check without headers. */
+/** A key with a switch, a number or addresses, or a health check without headers. */
 const PLAIN_SETTING = new RegExp(
   [
     /[a-z_]+: *(["']?)(true|false|on|off|yes|no|auto|automatic|local|disabled?|-?\d{0,9})\1/,
+    /(listen|connect_address|allowlist|unix_socket_directories):[\w\s.,:/*'"[\]-]*/,
+    /maximum_lag_on_failover: *\d+/,
+    /mode\s+http|timeout\s+[a-z]+\s+\d+[a-z]*|http-check\s+expect\s+(!\s*)?status\s+[\d,-]+/,
+    /option\s+(tcp-check|pgsql-check(\s+user\s+\w+)?)/,
     /option\s+httpchk(\s+[A-Z]+)?(\s+[A-Z]*\/[a-z-]*(\?lag=\w+)?)?(\s+HTTP\/1\.[01])?/,
     /http-check\s+send(\s+meth\s+[A-Z]+|\s+uri\s+\/[a-z-]*(\?lag=\w+)?|\s+ver\s+HTTP\/1\.[01])+/,
   ]
-    .map(({ source }) => `^\\s*${source}\\s*$`)
+    .map(({ source }) => `^\\s*(?:${source})\\s*$`)
     .join('|'),
   'i',
 );
@@ -27,7 +32,7 @@ const PLAIN_COMMENT =
 function isPlain(line: string): boolean {
   const [, setting = '', comment = ''] = /^([^#]*)(.*)$/s.exec(line.trimEnd()) ?? [];
   return (
-    PLAIN_SETTING.test(setting) &&
+    (PLAIN_SETTING.test(setting) || isPlainServer(setting)) &&
     PLAIN_COMMENT.test(comment.replace(/\b[A-Z](?=[a-z]*\b)/g, (one) => one.toLowerCase()))
   );
 }

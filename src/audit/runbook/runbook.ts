@@ -39,7 +39,7 @@ export function writeRunbook(
     ...change.leftOut.flatMap(({ warning, why }) => fixOf(warning, why)),
   ];
   if (fixes.length === 0) return NO_REMEDIES;
-  const { remedies, patch } = remediesFor(plan.input, [edits], {
+  const { remedies, patch } = remediesFor(plan.input, edits, {
     patchPath,
     version: plan.standard.configuration.version,
   });

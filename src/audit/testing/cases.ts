@@ -81,6 +81,7 @@ export const CASES = {
   'duplicate-name': {
     change: replace('name: db3', 'name: db2'),
     rules: ['duplicate-name'],
+    rulesOut: 'one-primary',
     at: ['db3.yml', 'name'],
     isByHand: true,
   },
@@ -93,6 +94,12 @@ export const CASES = {
     isByHand: true,
   },
   'etcd-four-members': { change: replace('23:2379', '23:2379,192.0.2.24:2379'), rules: ['even-dcs'], isByHand: true },
+  'etcd-peer-port': {
+    change: replace(':2379', ':2380', 'db2.yml'),
+    rules: ['dcs-address'],
+    at: ['db2.yml', '2380'],
+    isByHand: true,
+  },
   'etcd-two-on-a-host': {
     change: replace('22:2379', '21:2479'),
     rules: ['dcs-on-one-host'],
@@ -123,6 +130,12 @@ export const CASES = {
     rules: ['write-servers'],
     at: ['haproxy.cfg', '8009'],
     rulesOut: 'rto',
+  },
+  'haproxy-checks-without-tls': {
+    change: above('listen: .*8008', 'certfile: /etc/patroni/api.pem'),
+    rules: ['check-without-tls'],
+    rulesOut: 'rto',
+    isByHand: true,
   },
   'haproxy-disabled': {
     change: replace(DB3, `${DB3} disabled`),
@@ -207,6 +220,23 @@ export const CASES = {
     says: '192.0.2.31 is no node',
     rulesOut: 'rto',
   },
+  'hba-dynamic': {
+    change: all(
+      drop('pg_hba|- local|- host'),
+      above(
+        'parameters:\n.*wal_log',
+        'pg_hba:\n      - host all all all md5\n      - host replication all 127.0.0.1/32 md5',
+      ),
+    ),
+    rules: ['hba-replication'],
+    says: '192.0.2.13/32 md5',
+  },
+  'hba-invalid': {
+    change: replace('0/24 scram', '0 scram', 'db2.yml'),
+    rules: ['hba-invalid'],
+    at: ['db2.yml', '192.0.2.0 '],
+    isByHand: true,
+  },
   'hba-lacks-node': {
     change: drop('repl 192.0.2.11'),
     rules: ['hba-replication'],
@@ -283,7 +313,7 @@ export const CASES = {
   'password-differs': {
     change: replace('-replication', '-other', 'db3.yml'),
     rules: ['logins-differ'],
-    at: ['db3.yml', 'password'],
+    at: ['db3.yml', 'replication:'],
     isByHand: true,
   },
   paused: { change: above('ttl', 'pause: true'), rules: ['pause'], at: ['db1.yml', 'pause'], rulesOut: 'rto' },
@@ -355,6 +385,17 @@ export const CASES = {
   },
   'sync-count-beyond-replicas': { change: above('ttl', 'synchronous_node_count: 3'), rules: ['sync-count'] },
   'timers-do-not-fit': { change: replace('loop_wait: 2', 'loop_wait: 10'), rules: ['timing'] },
+  'two-nodes-on-a-host': {
+    change: all(
+      replace(':5432', ':5433', 'db3.yml'),
+      replace(':8008', ':8009', 'db3.yml'),
+      replace(DB3, 'db3 192.0.2.13:5433 check port 8009'),
+      replace('2.13', '2.12'),
+    ),
+    rules: ['nodes-on-one-host'],
+    says: 'db2 and db3',
+    isByHand: true,
+  },
   'unbounded-slots': {
     change: drop('max_slot_wal_keep_size'),
     rules: ['unbounded-slots'],
@@ -366,10 +407,12 @@ export const CASES = {
     rules: ['no-watchdog'],
     says: 'uses a device if the host has one',
   },
+  'watchdog-early': { change: above('mode: required', 'safety_margin: 19'), rules: ['early-watchdog'], isByHand: true },
   'watchdog-late': {
     change: all(ASYNCHRONOUS, above('mode: required', 'safety_margin: 1')),
     objectives: {},
     rules: ['late-watchdog'],
+    isByHand: true,
   },
   'watchdog-two-off': {
     change: replace('mode: required', 'mode: off', 'db2.yml', 'db3.yml'),

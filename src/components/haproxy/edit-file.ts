@@ -1,80 +1,164 @@
-import { scopeOf, type ConfigLine, type ConfigSection } from './config-file.js';
+import { after, scopeOf, valuesOf, type ConfigLine, type ConfigSection } from './config-file.js';
 import type { WriteAndReadListeners } from './listeners.js';
 import { serversOf } from './servers.js';
 
-/** The health check of a port, or an option of its servers. */
+const SERVER_OPTIONS = ['on-marked-down', 'fastinter', 'downinter', 'maxconn', 'port'] as const;
+type Directive = 'mode' | 'filter' | `timeout ${'client' | 'server' | 'connect' | 'check' | 'tunnel'}`;
+
+/** The health check of a port, an option of all its servers, a line of its section, or a whole server. */
 export interface ProxySetting {
   port: keyof WriteAndReadListeners;
-  option: 'check' | 'on-marked-down' | 'fastinter' | 'downinter';
+  option: 'check' | (typeof SERVER_OPTIONS)[number] | Directive | 'server';
+}
+
+export interface ProxyEdit extends ProxySetting {
+  /** Of a server: the words after `server`. */
+  value: string;
+  /** The position of the server that is replaced. One beyond the last is added. */
+  index?: number;
+  /** How the user's check is written. */
+  form?: { isSent: boolean; hasWrongExpect: boolean };
 }
 
 export interface ParsedFile extends WriteAndReadListeners {
   sections: readonly ConfigSection[];
 }
 
-const TABLE_NAMES = {
+const TABLE_NAMES: Partial<Record<ProxySetting['option'], string>> = {
   'on-marked-down': 'haproxyOnMarkedDown',
   fastinter: 'haproxyFastinter',
   downinter: 'haproxyDowninter',
-} as const;
+  'timeout client': 'haproxyTimeoutClient',
+  'timeout server': 'haproxyTimeoutServer',
+  'timeout connect': 'haproxyTimeoutConnect',
+  'timeout check': 'haproxyTimeoutCheck',
+};
+const EXPECT = 'http-check expect status 200';
 
-/** Its name in the table of settings. */
-export function tableNameOf({ port, option }: ProxySetting): string {
+/** Its name in the table of settings, if it has one. */
+export function tableNameOf({ port, option }: ProxySetting): string | undefined {
   if (option !== 'check') return TABLE_NAMES[option];
   return port === 'write' ? 'haproxyRwCheck' : 'haproxyRoCheck';
 }
 
 function sectionOf(file: ParsedFile, { port, option }: ProxySetting): ConfigSection {
-  return option === 'on-marked-down' ? file[port].back : file[port].checked;
+  if (option === 'timeout client') return file[port].front;
+  return /check|inter|port/.test(option) ? file[port].checked : file[port].back;
 }
 
+/** A frontend and its backend need the same mode. */
+function sectionsWith(file: ParsedFile, setting: ProxySetting): ConfigSection[] {
+  return [...new Set([sectionOf(file, setting), ...(setting.option === 'mode' ? [file[setting.port].front] : [])])];
+}
+
+const isOfServers = (option: string): boolean => SERVER_OPTIONS.some((one) => one === option);
+const startsWith =
+  (start: string) =>
+  ({ words }: ConfigLine): boolean =>
+    `${words.join(' ')} `.startsWith(`${start} `);
 const isSend = ({ words }: ConfigLine): boolean => words[0] === 'http-check' && words.includes('uri');
-const isHttpchk = ({ words }: ConfigLine): boolean => words[0] === 'option' && words[1] === 'httpchk';
+const isHttpchk = startsWith('option httpchk');
+const isExpect = startsWith('http-check expect');
 const isServer = ({ words: [keyword = ''] }: ConfigLine): boolean => /^server(-template)?$/.test(keyword);
+const hasOption = ({ words }: ConfigLine, option: string): boolean =>
+  /server/.test(words[0] ?? '') && words.includes(option);
+
+function linesAround(file: ParsedFile, section: ConfigSection): ConfigLine[] {
+  return scopeOf(section, file.sections).flatMap(({ lines }) => lines);
+}
+
+/** Whether the path of a port's check stands in `http-check send`. */
+export function sendsUri(file: ParsedFile, port: ProxySetting['port']): boolean {
+  return linesAround(file, file[port].checked).some(isSend);
+}
 
 /** The number of the line that has the setting, or of that where a reader would look for it. */
 export function lineOfSetting(file: ParsedFile, setting: ProxySetting): number {
+  const { option, port } = setting;
   const section = sectionOf(file, setting);
-  const lines = scopeOf(section, file.sections).flatMap((one) => one.lines);
-  const found =
-    setting.option === 'check'
-      ? (lines.findLast(isSend) ?? lines.findLast(isHttpchk))
-      : (lines.findLast(({ words }) => words.includes(setting.option)) ??
-        section.lines.findLast(({ words }) => words[0] === 'default-server') ??
-        section.lines.find(isServer));
+  const lines = linesAround(file, section);
+  if (option === 'check') {
+    const expect = file[port].check.includes(' expect ') ? lines.findLast(isExpect) : undefined;
+    return (expect ?? lines.findLast(isSend) ?? lines.findLast(isHttpchk) ?? section).number;
+  }
+  if (option === 'mode') {
+    const modes = sectionsWith(file, setting).map((one) => linesAround(file, one).findLast(startsWith(option)));
+    return (modes.find((line) => line?.words[1] === 'http') ?? section).number;
+  }
+  const found = isOfServers(option)
+    ? (lines.findLast((line) => hasOption(line, option)) ??
+      section.lines.findLast(startsWith('default-server')) ??
+      section.lines.find(isServer))
+    : lines.findLast(startsWith(option));
   return (found ?? section).number;
 }
 
-/** The value in force; a check as "GET /primary". */
-export function valueOfSetting(file: ParsedFile, setting: ProxySetting): string | undefined {
-  if (setting.option === 'check') return file[setting.port].check;
-  const options = serversOf(sectionOf(file, setting), file.sections)[0]?.options ?? [];
-  return options.includes(setting.option) ? options[options.indexOf(setting.option) + 1] : undefined;
+/** The value of each server or section; a check as "GET /primary". */
+export function valuesInForce(file: ParsedFile, setting: ProxySetting): (string | undefined)[] {
+  const { option, port } = setting;
+  if (option === 'check') return [file[port].check];
+  return sectionsWith(file, setting).flatMap((section) =>
+    isOfServers(option)
+      ? serversOf(section, file.sections).map((one) => (option === 'port' ? one.checkPort : after(one.options, option)))
+      : valuesOf(scopeOf(section, file.sections), ...option.split(' ')).at(-1)?.[0],
+  );
 }
 
-/**
- * The lines of a file with one setting changed, for that port alone. Another line may overrule the change, so ask
- * `valueOfSetting` afterwards.
- */
-export function withSetting(
-  lines: readonly string[],
-  file: ParsedFile,
-  setting: ProxySetting,
-  value: string,
-): string[] {
-  const section = sectionOf(file, setting);
-  const first = (section.lines.find(isServer) ?? section).number - 1;
-  const inserted = (text: string): string[] =>
-    lines.toSpliced(first, 0, (/^\s*/.exec(lines[first] ?? '')?.[0] ?? '') + text);
-  if (setting.option !== 'check') return inserted(`default-server ${setting.option} ${value}`);
-  const [, uri = ''] = value.split(' ');
-  const own = section.lines.findLast(isSend) ?? section.lines.findLast(isHttpchk);
-  if (!own) return inserted(`option httpchk ${value}`);
-  const [pattern, now] = isSend(own)
-    ? [/(?<=\suri\s+)\S+/, uri]
-    : [/(?<=httpchk)(\s+[A-Z]+(?=\s))?(\s+[^\s#]+)?/, ` ${value}`];
-  return lines.with(
-    own.number - 1,
-    (lines[own.number - 1] ?? '').replace(pattern, () => now),
-  );
+/** False where another line overrules the edit. */
+export function isInForce(file: ParsedFile, edit: ProxyEdit): boolean {
+  if (edit.option !== 'server' && edit.option !== 'filter')
+    return valuesInForce(file, edit).every((value) => value === edit.value);
+  return file[edit.port].back.lines.some(startsWith(lineFor(edit)));
+}
+
+/** The lines that the user has to write, in backticks. */
+export function describeProxyEdit(edit: ProxyEdit): string {
+  const { form, value } = edit;
+  const line = form?.isSent ? `\`uri ${value.split(' ')[1]}\` in \`http-check send\`` : `\`${lineFor(edit)}\``;
+  return form?.hasWrongExpect ? `${line} with \`${EXPECT}\`` : line;
+}
+
+function lineFor({ option, value }: ProxyEdit): string {
+  if (option === 'check') return `option httpchk ${value}`;
+  if (option === 'port') return `default-server check port ${value}`;
+  return `${isOfServers(option) ? 'default-server ' : ''}${option} ${value}`;
+}
+
+/** The lines of a file with one setting changed, for that port alone. Ask `isInForce` afterwards. */
+export function withSetting(lines: readonly string[], file: ParsedFile, edit: ProxyEdit): string[] {
+  const edited = [...lines];
+  for (const section of sectionsWith(file, edit))
+    for (const [line, pattern, now] of replacementsIn(section, file, edit))
+      if (line) edited[line.number - 1] = (edited[line.number - 1] ?? '').replace(pattern, now);
+  return edited.join('\n').split('\n');
+}
+
+type Replacement = [line: ConfigLine | undefined, pattern: RegExp, now: (found: string) => string];
+
+function replacementsIn(section: ConfigSection, file: ParsedFile, edit: ProxyEdit): Replacement[] {
+  const { option, value, index = Infinity } = edit;
+  const servers = section.lines.filter(isServer);
+  const text = lineFor(edit);
+  const set = (line: ConfigLine | undefined, now: string): Replacement =>
+    line
+      ? [line, /\S[^#]*?(?=\s*(#|$))/, () => now]
+      : [servers[0] ?? section.lines[0], /(?<=^|\n)[ \t]*(?=[^\n]*$)/, (indent) => `${indent}${now}\n${indent}`];
+  if (option === 'server') {
+    if (servers[index]) return [set(servers[index], text)];
+    return [[servers.at(-1), /.*/, (last) => `${last}\n${/^\s*/.exec(last)?.[0]}${text}`]];
+  }
+  if (isOfServers(option)) {
+    const pattern = new RegExp(`(?<=\\s${option}\\s+)\\S+`);
+    const own = servers.filter((line) => hasOption(line, option));
+    return [...own.map((line): Replacement => [line, pattern, () => value]), set(undefined, text)];
+  }
+  if (option === 'filter') return [set(undefined, text)];
+  if (option !== 'check') return [set(section.lines.findLast(startsWith(option)), text)];
+  const [send, httpchk, expect] = [isSend, isHttpchk, isExpect].map((is) => section.lines.findLast(is));
+  const expectation = file[edit.port].check.includes(' expect ') ? [set(expect, EXPECT)] : [];
+  if (send) return [[send, /(?<=\suri\s+)\S+/, () => value.split(' ')[1] ?? ''], ...expectation];
+  if (httpchk) return [[httpchk, /(?<=httpchk)(\s+[A-Z]+(?=\s))?(\s+[^\s#]+)?/, () => ` ${value}`], ...expectation];
+  // HAProxy refuses two kinds of check in one section.
+  const other = section.lines.find(({ words }) => /^option (tcp|pgsql)-check/.test(words.join(' ')));
+  return [set(other, text), ...expectation];
 }

@@ -1,29 +1,82 @@
+import { plural } from '../../judge/checks/check.js';
 import { setDynamic } from '../edit.js';
-import { FAILOVER_DRILLS, type Rule } from '../rule.js';
+import { fileRule, parameterOf } from '../files.js';
+import { FAILOVER_DRILLS, type Rule, type Subject } from '../rule.js';
 
-export const asynchronous: Rule = ({ configuration: { patroni, commitsWait }, promises, objectives: { rpoMs } }) => {
-  if (promises.keepsWrites) return [];
+const STANDBY_NAMES = 'synchronous_standby_names';
+
+/** Patroni ignores synchronous mode in a standby cluster (global_config.py). */
+export const asynchronous: Rule = (subject) => {
+  const {
+    configuration,
+    promises,
+    objectives: { rpoMs },
+    files,
+  } = subject;
+  const { patroni, commitsWait, isStandbyCluster } = configuration;
+  if (promises.keepsWrites || isStandbyCluster) return [];
+  const isManual = commitsWait !== false && files?.nodes.some((node) => parameterOf(files, node, STANDBY_NAMES));
   const edits = [
     ...(patroni.synchronousMode ? [] : [setDynamic('synchronous_mode', true)]),
     ...(commitsWait === false ? [setDynamic('postgresql.parameters.synchronous_commit', 'on')] : []),
   ];
-  const why = patroni.synchronousMode
-    ? 'synchronous_commit does not wait for a standby'
-    : 'replication is asynchronous';
-  // Whoever allows a loss, or leaves synchronous mode off, has chosen this.
-  const isUnwanted = rpoMs === 0 || (patroni.synchronousMode && rpoMs === undefined);
   return [
     {
       about: 'asynchronous',
-      text: `${why}: a failover loses the writes that no replica has yet`,
-      isGuess: !isUnwanted,
+      text: isManual
+        ? `commits wait for a standby by ${STANDBY_NAMES}, but synchronous_mode is off: Patroni may promote another, which lacks them`
+        : describeLoss(subject),
+      // Without an objective, asynchronous replication is the user's choice.
+      isGuess: rpoMs === undefined && !patroni.synchronousMode && !isManual,
+      cause: isManual ? { of: 'dynamic', path: ['postgresql', 'parameters', STANDBY_NAMES] } : undefined,
       symptoms: [{ harm: 'loss', drills: ['diverged-leader-returns', ...FAILOVER_DRILLS] }],
-      rulesOut: rpoMs === 0 ? 'rpo' : undefined,
+      rulesOut: rpoMs === undefined ? undefined : 'rpo',
       fix: {
         edits,
         preconditions: ['A replica streams without lag, and is near enough for every commit to wait for it.'],
-        cost: 'Each commit waits for a standby. When that one fails, commits hang until Patroni has named another.',
+        cost:
+          'Each commit waits for a standby. When that one fails, commits hang until Patroni has named another. ' +
+          'This covers one failure: without strict mode, a leader that has no standby commits alone.',
       },
     },
   ];
 };
+
+function describeLoss({ configuration: { patroni }, objectives: { rpoMs } }: Subject): string {
+  const why = patroni.synchronousMode
+    ? 'synchronous_commit does not wait for a standby'
+    : 'replication is asynchronous';
+  const bound = rpoMs ? ', however old they are, since maximum_lag_on_failover limits bytes, not seconds' : '';
+  return `${why}: a failover loses the writes that no replica has yet${bound}`;
+}
+
+/** With fewer than three nodes that can confirm, strict mode would stop writes at the first failure. */
+export const notStrict: Rule = fileRule((_files, { configuration: { patroni, nodes }, promises, objectives }) => {
+  const confirming = nodes.filter(({ tags }) => !tags.nosync && !tags.nostream && !tags.replicatefrom);
+  if (objectives.rpoMs !== 0 || !promises.keepsWrites || patroni.synchronousModeStrict || confirming.length < 3)
+    return undefined;
+  return {
+    about: 'not-strict',
+    text: 'synchronous_mode_strict is off, so an RPO of 0 holds for one failure only: a leader without a standby commits alone, and those writes are lost with its disk',
+    fix: {
+      edits: [setDynamic('synchronous_mode_strict', true)],
+      preconditions: ['Two replicas stream, and a second copy of each write matters more to you than taking writes.'],
+      cost: 'While no standby streams, no commit returns. After a failover, writes wait until a replica follows the new leader.',
+    },
+  };
+});
+
+export const syncCount: Rule = fileRule(({ stack }, { configuration: { patroni, nodes } }) => {
+  const wanted = Number(stack.settings.synchronousNodeCount ?? 1);
+  const most = Math.min(nodes.length - 1, nodes.filter(({ tags }) => !tags.nosync).length);
+  if (!patroni.synchronousMode || most === 0 || wanted <= most) return undefined;
+  return {
+    about: 'sync-count',
+    text: `synchronous_node_count is ${wanted}, with at most ${plural(most, 'standby')}: Patroni makes do with those, so commits have fewer copies than it says, and wait for each standby`,
+    fix: {
+      edits: [setDynamic('synchronous_node_count', most)],
+      preconditions: ['The cluster has no further nodes.'],
+      cost: 'Nothing changes now. A node that you add later does not raise the number of copies.',
+    },
+  };
+});

@@ -2,12 +2,15 @@ import { isSince } from '../../components/patroni/versions.js';
 import { setDynamic } from '../edit.js';
 import type { Fix, Rule } from '../rule.js';
 
+export const FAILSAFE_PRECONDITION =
+  "Every node runs Patroni 3.0 or later, and may call the others' REST API: the same login, and its address in any restapi.allowlist.";
+
 export const noFailsafe: Rule = ({ configuration: { version }, promises }) => {
   if (promises.writesWithoutDcs) return [];
   const isKnown = isSince(version, '3.0');
   const fix: Fix = {
     edits: [setDynamic('failsafe_mode', true)],
-    preconditions: ["Every node runs Patroni 3.0 or later, and reaches the others' REST API."],
+    preconditions: [FAILSAFE_PRECONDITION],
     cost: 'A switchover just after an outage of the DCS takes up to ttl.',
   };
   return [

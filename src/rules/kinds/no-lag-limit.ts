@@ -1,16 +1,21 @@
+import { LAG_PATH } from '../../judge/promises.js';
+import { setCheck, setProxy } from '../edit.js';
 import { passedBy } from '../../components/haproxy/health-check.js';
-import { setProxy } from '../edit.js';
 import type { Rule } from '../rule.js';
+import { checkAtRest } from './proxy-servers.js';
 
 /** One segment of WAL. */
 export const LAG_LIMIT_MB = 16;
 
-export const noLagLimit: Rule = ({ configuration: { proxy }, promises }) => {
+export const noLagLimit: Rule = ({ configuration: { proxy }, promises, files }) => {
   if (!proxy || promises.readLagBytes !== Number.POSITIVE_INFINITY) return [];
   const [method, uri = ''] = proxy.roCheck.split(' ');
   const query = uri.split(/[?&]/).filter((part, index) => index > 0 && !part.startsWith('lag='));
-  const own = /^\/(replica|read-only|async|asynchronous)(?=\?|$)/.exec(uri)?.[0];
+  // The path decides which replicas get readers: those of /sync must not move to others.
+  const own = proxy.roCheck.includes(' expect ') ? undefined : LAG_PATH.exec(uri)?.[0];
   const path = own ?? (passedBy(proxy.roCheck) === 'all' ? '/read-only' : '/replica');
+  const port = files?.ports.find(({ use }) => use === 'read');
+  const keepsSessions = (port?.valuesOf('on-marked-down') ?? [proxy.onMarkedDown]).some((value) => !value);
   return [
     {
       about: 'no-lag-limit',
@@ -18,11 +23,14 @@ export const noLagLimit: Rule = ({ configuration: { proxy }, promises }) => {
       symptoms: [{ harm: 'stale-reads', drills: ['replica-lags'] }],
       fix: {
         edits: [
-          setProxy('read', 'check', `${method} ${path}?${[...query, `lag=${LAG_LIMIT_MB}MB`].join('&')}`),
-          ...(proxy.onMarkedDown === '' ? [setProxy('read', 'on-marked-down', 'shutdown-sessions')] : []),
+          setCheck('read', proxy.roCheck, `${path}?${[...query, `lag=${LAG_LIMIT_MB}MB`].join('&')}`, port?.isSent),
+          ...(files && port && method === 'TCP' ? checkAtRest(files, port) : []),
+          ...(keepsSessions ? [setProxy('read', 'on-marked-down', 'shutdown-sessions')] : []),
         ],
-        preconditions: ['The replicas usually lag by less than the limit.'],
-        cost: `A burst of more than ${LAG_LIMIT_MB} MB of WAL can take all replicas out at once. Choose a limit above your usual lag.`,
+        preconditions: [
+          `The replicas lag by less than ${LAG_LIMIT_MB} MB at your busiest time. If not, choose a higher limit.`,
+        ],
+        cost: `A burst of more than ${LAG_LIMIT_MB} MB of WAL can take all replicas out at once, and end their sessions.`,
       },
     },
   ];

@@ -1,5 +1,5 @@
 import { setDynamic } from '../edit.js';
-import type { Fix, Rule, Subject } from '../rule.js';
+import { inAnyDrill, type Fix, type Rule, type Subject } from '../rule.js';
 
 const HARM = 'an old leader that crashed may not stream again before `patronictl reinit`, a new copy of all data';
 
@@ -11,22 +11,24 @@ export const noRewind: Rule = (subject) => {
     configuration.rewind === 'no-hints'
       ? {
           edits: [hints],
-          preconditions: ['You can restart PostgreSQL.'],
+          preconditions: ['`SHOW data_checksums` says off, and you can restart every PostgreSQL.'],
           cost: 'PostgreSQL writes more WAL, and needs a restart.',
         }
       : {
           edits: [setDynamic('postgresql.use_pg_rewind', true)],
-          preconditions: ['The rewind user can log in.'],
-          cost:
-            'pg_rewind discards the writes that only the old leader has, so you cannot rescue them by hand. ' +
-            'It needs wal_log_hints or data checksums.',
+          preconditions: [
+            'pg_hba lets the rewind user, or else the superuser, log in from each node to the database postgres of the others.',
+            'A rewind user of your own exists, and may execute the functions that pg_rewind calls.',
+            'wal_log_hints or data checksums are on, and so is full_page_writes.',
+          ],
+          cost: 'pg_rewind discards the writes that only the old leader has, so you cannot rescue them by hand.',
         };
   return [
     {
       about: 'no-rewind',
       text: `${describeLack(subject)} ${HARM}`,
       isGuess: promises.rejoins === undefined,
-      symptoms: [{ harm: 'stuck', drills: ['diverged-leader-returns'] }],
+      symptoms: [{ harm: 'stuck', drills: ['diverged-leader-returns'] }, ...inAnyDrill('stuck')],
       fix,
     },
   ];

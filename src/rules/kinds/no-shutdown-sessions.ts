@@ -1,15 +1,21 @@
 import { roughly } from '../../report/format.js';
+import { formatList, nameOf } from '../describe.js';
 import { setProxy } from '../edit.js';
 import type { Rule } from '../rule.js';
 
-export const noShutdownSessions: Rule = ({ promises: { sessionHangMs = 0 } }) => {
+export const noShutdownSessions: Rule = ({ promises: { sessionHangMs = 0 }, files }) => {
   if (sessionHangMs === 0) return [];
+  const servers = files?.ports[0]?.servers ?? [];
+  const lacking = servers.filter(({ options }) => !options.includes('shutdown-sessions'));
+  const isPartly = files !== undefined && lacking.length < servers.length;
+  const which = isPartly ? ` for ${formatList(lacking.map(({ host }) => nameOf(files, host)))}` : '';
   return [
     {
       about: 'no-shutdown-sessions',
       text:
-        'HAProxy has no on-marked-down shutdown-sessions: open sessions stay with a silent leader until timeout ' +
+        `HAProxy has no on-marked-down shutdown-sessions${which}: open sessions stay with a silent leader until timeout ` +
         `server, ${roughly(sessionHangMs)}`,
+      cause: isPartly ? lacking[0]?.setting : undefined,
       symptoms: [
         { harm: 'hang', drills: ['silent-cut', 'patroni-frozen', 'host-dies'] },
         { harm: 'outage', drills: ['silent-cut'], lastsUntilHeal: true },

@@ -1,20 +1,22 @@
 import type { Configuration, ConfiguredNode } from '../../judge/promises.js';
 import { leaderOf, type ClusterState } from '../cluster-state.js';
-import { setTag, type Edit } from '../edit.js';
+import { formatNodes } from '../describe.js';
+import { byHand, switchTag } from '../edit.js';
 import { candidatesOf } from '../eligibility.js';
-import { FAILOVER_DRILLS, type Fix, type Rule, type Warning } from '../rule.js';
+import { applyDelayOf, type Files } from '../files.js';
+import { FAILOVER_DRILLS, inAnyDrill, type Fix, type Rule, type Warning } from '../rule.js';
 
 const about = 'no-successor';
 
-export const noSuccessor: Rule = ({ live, configuration, promises: { leaderWithoutSuccessor: leader } }) => {
+export const noSuccessor: Rule = ({ live, configuration, promises, files }) => {
   if (live) return ofRunning(live.cluster);
-  if (!leader) return [];
+  if (promises.failsOver) return [];
   const symptoms = [
-    { harm: 'outage', drills: [...FAILOVER_DRILLS, 'switchover'], lastsUntilHeal: true },
-    { harm: 'failed-check', drills: ['switchover'] },
-  ] as const;
-  const { why, ...remedy } = remedyFor(leader, configuration);
-  return [{ about, text: `no node can take over from ${leader.label}: ${why}`, symptoms, rulesOut: 'rto', ...remedy }];
+    { harm: 'outage', drills: [...FAILOVER_DRILLS, 'switchover'], lastsUntilHeal: true } as const,
+    ...inAnyDrill('failed-check', 'no-lead', 'no-cluster'),
+  ];
+  const why = explain(promises.leaderWithoutSuccessor, configuration);
+  return [{ about, ...why, symptoms, rulesOut: 'rto', fix: freeTwoNodes(configuration, files) }];
 };
 
 function ofRunning(cluster: ClusterState): Warning[] {
@@ -23,25 +25,42 @@ function ofRunning(cluster: ClusterState): Warning[] {
   return [{ about, text: `no replica is eligible: if the leader died, ${what} until a person acts` }];
 }
 
-function remedyFor(
-  leader: ConfiguredNode,
+function explain(
+  leader: ConfiguredNode | undefined,
   { nodes, patroni }: Configuration,
-): { why: string } & Pick<Warning, 'fix' | 'cause'> {
-  const replicas = nodes.filter((node) => node !== leader);
-  const chosen = replicas.find(({ tags }) => !tags.nofailover) ?? replicas[0];
-  if (!chosen) return { why: 'it has no replica' };
-  const { name, label, tags } = chosen;
-  const mustSync = patroni.synchronousMode && tags.nosync;
-  const edits: Edit[] = [
-    ...(tags.nofailover ? [setTag(name, 'nofailover', false)] : []),
-    ...(mustSync ? [setTag(name, 'nosync', false)] : []),
-  ];
-  const costs = [tags.nofailover && `${label} may become the leader.`, mustSync && `Commits wait for ${label}.`];
-  const fix: Fix = { edits, preconditions: ['The node is fit to lead.'], cost: costs.filter(Boolean).join(' ') };
-  const standby = replicas.find((node) => patroni.synchronousMode && !node.tags.nosync);
-  if (standby) {
-    const why = `its synchronous standby ${standby.label} has nofailover, and only that one may be promoted`;
-    return { why, fix, cause: { of: 'node', node: standby.name, path: ['tags', 'nofailover'] } };
-  }
-  return { why: `every replica has ${patroni.synchronousMode ? 'nosync' : 'nofailover'}`, fix };
+): Pick<Warning, 'text' | 'cause'> {
+  if (!leader) return { text: 'no node may take over: each has nofailover, or a failover_priority of 0' };
+  const start = `no node can take over from ${leader.label}`;
+  if (nodes.length === 1) return { text: `${start}: it has no replica` };
+  const standby = nodes.find((node) => node !== leader && patroni.synchronousMode && !node.tags.nosync);
+  if (!standby) return { text: `${start}: every replica has ${patroni.synchronousMode ? 'nosync' : 'nofailover'}` };
+  return {
+    text: `${start}: its synchronous standby ${standby.label} has nofailover, and only that one may be promoted`,
+    cause: { of: 'node', node: standby.name, path: ['tags', 'nofailover'] },
+  };
+}
+
+/** Two nodes that can succeed each other, with the fewest changes. A delayed replica is never one of them. */
+function freeTwoNodes({ nodes, patroni }: Configuration, files: Files | undefined): Fix {
+  const obstaclesOf = ({ tags }: ConfiguredNode): ('nofailover' | 'nosync')[] =>
+    (['nofailover', 'nosync'] as const).filter((tag) => tags[tag] && (tag === 'nofailover' || patroni.synchronousMode));
+  const rank = (node: ConfiguredNode): number => Number(node.tags.nofailover) + obstaclesOf(node).length;
+  const pair = nodes
+    .filter(({ name, tags }) => !tags.nostream && !(files && applyDelayOf(files, name)))
+    .toSorted((a, b) => rank(a) - rank(b))
+    .slice(0, 2);
+  if (pair.length < 2)
+    return {
+      edits: [byHand('add a replica that streams without a delay, and may lead')],
+      preconditions: ['It has a host of its own that can carry the load of the leader.'],
+      cost: 'The leader sends it a copy of all data.',
+    };
+  const freed = formatNodes(pair.filter((node) => rank(node) > 0));
+  return {
+    edits: pair.flatMap((node) =>
+      obstaclesOf(node).map((tag) => switchTag(files?.stack.tags?.[node.name], node.name, tag, false)),
+    ),
+    preconditions: [`The reason for the tag is gone: clients reach ${freed}, which can carry the load of the leader.`],
+    cost: `${freed} may become the leader${patroni.synchronousMode ? ', or the standby for which commits wait' : ''}.`,
+  };
 }

@@ -1,27 +1,110 @@
-import type { Rule } from '../rule.js';
+import { formatList, withPlace } from '../describe.js';
+import { byHand, setDynamic, type Edit } from '../edit.js';
+import { fileRule, inLayout, type FileNode, type Files } from '../files.js';
+import { inAnyDrill, type Rule } from '../rule.js';
+import { LEAST_LOOP_S, timersOf } from '../timers.js';
 
-export const noWatchdog: Rule = ({ configuration: { hasWatchdog }, promises }) => {
-  if (hasWatchdog) return [];
+const MODE: Edit & { of: 'node' } = { of: 'node', path: ['watchdog', 'mode'], value: 'required' };
+
+export const noWatchdog: Rule = ({ configuration: { hasWatchdog, isStandbyCluster }, promises, files }) => {
+  if (hasWatchdog || isStandbyCluster) return [];
+  const lacking =
+    files?.nodes.filter(({ mayLead, watchdog }) => mayLead && watchdog && watchdog.mode !== 'required') ?? [];
+  const isForAll = lacking.length === 0 || lacking.length === files?.nodes.length;
+  const unread =
+    hasWatchdog === false ? 'no watchdog is set up' : 'the sources do not tell whether there is a watchdog';
   // In synchronous mode it takes a leader that has no standby at that moment.
   const takes = promises.keepsWrites
-    ? 'can take writes beside its successor, if it has no standby'
+    ? 'can take writes beside its successor, if it has no standby and strict mode is off'
     : 'goes on taking writes beside its successor';
   return [
     {
       about: 'no-watchdog',
-      text: `no watchdog is set up: without one, a leader whose Patroni hangs ${takes}`,
-      isGuess: hasWatchdog === undefined,
+      text: `${files && lacking.length > 0 ? describeModes(files, lacking) : unread}: without one, a leader whose Patroni hangs ${takes}`,
+      isGuess: hasWatchdog === undefined && lacking.length === 0,
       symptoms: [
         { harm: 'split-brain', drills: ['patroni-frozen'] },
         { harm: 'loss', drills: ['patroni-frozen'] },
       ],
       fix: {
-        edits: [{ of: 'node', path: ['watchdog', 'mode'], value: 'required' }],
-        preconditions: ['Each host has a watchdog device that Patroni may write to.'],
-        cost:
-          'A host whose Patroni hangs is reset. First give each host a device that Patroni may write to ' +
-          '(modprobe softdog): a node without one can no longer lead.',
+        edits: isForAll ? [MODE] : lacking.map(({ name }) => ({ ...MODE, node: name })),
+        preconditions: [
+          'Each host has a watchdog device that Patroni may write to, also after a boot (modprobe softdog, and chown).',
+          'You restart each Patroni while the cluster is paused. A reload instead can leave it without a leader.',
+        ],
+        cost: 'A host whose Patroni hangs is reset. A node without a working device can no longer lead.',
       },
     },
   ];
 };
+
+function describeModes(files: Files, lacking: readonly FileNode[]): string {
+  const [off, automatic] = ['off', 'automatic'].map((mode) => {
+    const nodes = lacking.filter(({ watchdog }) => watchdog?.mode === mode);
+    if (nodes.length === files.nodes.length) return 'every node';
+    return formatList(nodes.map((node) => withPlace(files, node.label, inLayout(node, 'watchdog'))));
+  });
+  return [
+    off && `the watchdog is off on ${off}`,
+    automatic &&
+      `the watchdog of ${automatic} has Patroni's default mode, automatic, which uses a device if the host has one`,
+  ]
+    .filter(Boolean)
+    .join('; ');
+}
+
+/** A shorter loop closes the gap. A wider margin would too, but resets a host whose DCS is merely slow. */
+export const lateWatchdog: Rule = ({ configuration: { patroni, watchdogMarginMs = 0 }, promises }) => {
+  if (!promises.fences || promises.fencesKilledPatroni) return [];
+  const margin = watchdogMarginMs / 1000;
+  const isTiny = margin <= LEAST_LOOP_S;
+  return [
+    {
+      about: 'late-watchdog',
+      text: `the watchdog's safety_margin of ${margin} s is not above loop_wait, ${patroni.loopWaitMs / 1000} s: when Patroni is killed, the host can be reset only after another node has taken over`,
+      cause: { of: 'node', path: ['watchdog', 'safety_margin'] },
+      symptoms: [{ harm: 'split-brain', drills: margin === 0 ? ['patroni-frozen'] : [] }],
+      fix: isTiny
+        ? {
+            edits: [byHand('raise `watchdog.safety_margin` above loop_wait, and reload Patroni')],
+            preconditions: ['ttl minus the margin is well above loop_wait + retry_timeout.'],
+            cost: 'A leader whose Patroni is merely slow is reset sooner.',
+          }
+        : {
+            edits: [setDynamic('loop_wait', margin - 1)],
+            preconditions: ['The DCS can take more requests.'],
+            cost: `Each Patroni asks the DCS and its PostgreSQL every ${margin - 1} s.`,
+          },
+    },
+  ];
+};
+
+/** A cycle of the leader can take loop_wait + retry_timeout (Patroni's docs/watchdog.rst). */
+export const earlyWatchdog: Rule = fileRule(({ nodes }, { configuration: { patroni } }) => {
+  const { ttl, loop_wait: loop, retry_timeout: retry } = timersOf(patroni);
+  const timeoutOf = ({ watchdog }: FileNode): number => {
+    if (watchdog?.mode !== 'required') return Infinity;
+    return watchdog.safetyMargin === -1 ? Math.floor(ttl / 2) : ttl - watchdog.safetyMargin;
+  };
+  const node = nodes.find((one) => one.mayLead && timeoutOf(one) < loop + retry);
+  if (!node) return undefined;
+  const isRefused = timeoutOf(node) < loop;
+  const harm = isRefused
+    ? 'loop_wait: Patroni does not use it, and so does not let the node lead'
+    : 'loop_wait + retry_timeout: a slow DCS can reset a healthy leader';
+  return {
+    about: 'early-watchdog',
+    text: `ttl and safety_margin leave the watchdog of ${node.label} ${Math.max(0, timeoutOf(node))} s, less than ${harm}`,
+    cause: { of: 'node', node: node.name, path: ['watchdog', 'safety_margin'] },
+    symptoms: isRefused ? inAnyDrill('no-cluster', 'no-lead') : [{ harm: 'outage', drills: ['dcs-lost'] }],
+    fix: {
+      edits: [
+        byHand(
+          `raise ttl or lower safety_margin until the watchdog has more than ${loop + retry} s, and restart each Patroni in a paused cluster`,
+        ),
+      ],
+      preconditions: ['The margin stays above loop_wait.'],
+      cost: 'A longer ttl makes each failover longer by as much.',
+    },
+  };
+});

@@ -5,6 +5,6 @@ export const recentFailsafe: Rule = ({ live, configuration: { patroni } }) => {
   if (!live?.cluster.members.some((member) => member !== leaderOf(live.cluster) && member.isInFailsafe)) return [];
   const text =
     'failsafe mode is in force, or was until a moment ago: a switchover would cost up to ttl ' +
-    `${patroni.ttlMs / 1000} s of writes, so wait for that long after the DCS is back`;
+    `${patroni.ttlMs / 1000} s of writes, until the DCS has been back for that long`;
   return [{ about: 'failsafe', text }];
 };

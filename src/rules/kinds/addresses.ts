@@ -1,0 +1,101 @@
+import { formatHost, formatList, nameOf, withPlace } from '../describe.js';
+import { byHand, type Edit } from '../edit.js';
+import { covers, fileRule, inLayout, listenPortOf, type FileNode, type Files } from '../files.js';
+import { inAnyDrill, LASTING_OUTAGE, type Rule, type Symptom } from '../rule.js';
+
+const SERVICES = {
+  rest: {
+    section: 'restapi',
+    title: 'REST API',
+    harm: 'the other nodes cannot ask it in an election, a switchover or failsafe mode',
+    guard: 'restapi.authentication or a firewall keeps strangers from the API, which can stop the cluster.',
+    cost: 'The API opens its port anew, on all interfaces. A health check can fail meanwhile.',
+  },
+  postgres: {
+    section: 'postgresql',
+    title: 'PostgreSQL',
+    harm: 'no replica can follow such a leader',
+    guard: 'pg_hba or a firewall keeps strangers from PostgreSQL.',
+    cost: 'PostgreSQL restarts, and then listens on all interfaces.',
+  },
+} as const;
+type Service = keyof typeof SERVICES;
+
+function symptomsOf(service: Service): Symptom[] {
+  const ofFailsafe: Symptom[] = service === 'rest' ? [{ ...LASTING_OUTAGE, drills: ['dcs-lost'] }] : [];
+  return [...inAnyDrill('no-cluster', 'no-lead', 'stuck', 'failed-check'), LASTING_OUTAGE, ...ofFailsafe];
+}
+
+/** What a node announces in place of its own address; undefined where that is right, or not decided. */
+function describeAnnounced(files: Files, node: FileNode, service: Service): string | undefined {
+  const { host, port } = node[service]?.announces ?? { host: node.name, port: service };
+  if (host === 'loopback') return 'a loopback address';
+  if (host.startsWith('nobody')) return `${nameOf(files, host)}, which is no node`;
+  if (host !== node.name) return `the address of ${nameOf(files, host)}`;
+  return port === service ? undefined : 'a port at which it does not listen';
+}
+
+function announceOwn(files: Files, node: FileNode, service: Service): Edit {
+  const { section } = SERVICES[service];
+  const [host, port] = [files.names[node.name], listenPortOf(node, section)];
+  if (host === undefined || port === undefined)
+    return byHand(`set \`${section}.connect_address\` of ${node.label} to its own address, and reload Patroni`);
+  return {
+    of: 'node',
+    node: node.name,
+    path: [section, 'connect_address'],
+    value: `${formatHost(host)}:${port}`,
+    inLayout: { path: [service, 'announces'], value: { host: node.name, port: service } },
+  };
+}
+
+export function wrongAddress(service: Service): Rule {
+  const { section, harm } = SERVICES[service];
+  return fileRule((files) => {
+    const wrong = files.nodes.filter((node) => describeAnnounced(files, node, service));
+    if (!wrong[0]) return undefined;
+    const path = `${service}.announces`;
+    const parts = wrong.map(
+      (node) =>
+        `${withPlace(files, node.label, inLayout(node, path))} announces ${describeAnnounced(files, node, service)}`,
+    );
+    return {
+      about: `${service}-address`,
+      text: `as ${section}.connect_address, ${formatList(parts)}: ${harm}`,
+      cause: inLayout(wrong[0], path),
+      symptoms: symptomsOf(service),
+      fix: {
+        edits: wrong.map((node) => announceOwn(files, node, service)),
+        preconditions: ['The other nodes reach the new address. With TLS, the certificate has it.'],
+        cost: 'The other nodes and patronictl connect to the new address from then on.',
+      },
+    };
+  });
+}
+
+export function notListening(service: Service): Rule {
+  const { section, title, harm, guard, cost } = SERVICES[service];
+  const listenOnAll = (files: Files, node: FileNode): Edit => {
+    const port = listenPortOf(node, section);
+    // Without connect_address, Patroni announces what it listens on.
+    if (port === undefined || describeAnnounced(files, node, service) || files.names[node.name]?.includes(':'))
+      return byHand(
+        `give \`${section}.listen\` and \`connect_address\` of ${node.label} its own address, and restart it`,
+      );
+    const twin = { path: [service, 'listens'], value: ['all'] };
+    return { of: 'node', node: node.name, path: [section, 'listen'], value: `0.0.0.0:${port}`, inLayout: twin };
+  };
+  return fileRule((files) => {
+    const wrong = files.nodes.filter((node) => !covers(files, node[service]?.listens ?? ['all'], node.name));
+    if (!wrong[0]) return undefined;
+    const path = `${service}.listens`;
+    const where = formatList(wrong.map((node) => withPlace(files, node.label, inLayout(node, path))));
+    return {
+      about: `${service}-listen`,
+      text: `the ${title} of ${where} does not listen on the node's own address: ${harm}, and no proxy on another host gets there`,
+      cause: inLayout(wrong[0], path),
+      symptoms: [...symptomsOf(service), ...inAnyDrill('no-route')],
+      fix: { edits: wrong.map((node) => listenOnAll(files, node)), preconditions: [guard], cost },
+    };
+  });
+}

@@ -1,0 +1,101 @@
+import { plural } from '../../judge/checks/check.js';
+import { formatList, formatNodes, nameOf } from '../describe.js';
+import { byHand } from '../edit.js';
+import { fileRule, inLayout, type FileNode } from '../files.js';
+import { inAnyDrill, LASTING_OUTAGE, type Fix, type Rule, type Symptom } from '../rule.js';
+
+const MEMBER_LOST: Symptom = {
+  harm: 'outage',
+  drills: ['dcs-member-lost', 'host-dies-with-dcs-member'],
+  lastsUntilHeal: true,
+};
+
+function changeMembers(what: string): Fix {
+  return {
+    edits: [byHand(`${what}, one member at a time, and list them all in each node's file`)],
+    preconditions: [
+      'All members of the DCS are healthy, and you have a snapshot of it.',
+      'Patroni is paused meanwhile, so that the leader stays if the DCS loses its majority.',
+    ],
+    cost: 'Each member needs a host of its own. There is no failover until you resume Patroni.',
+  };
+}
+
+const LIST_ALL: Fix = {
+  edits: [
+    byHand('list the client address of every member under `hosts`, and restart each Patroni in a paused cluster'),
+  ],
+  preconditions: ['The DCS has three members or more, and each node reaches them all.'],
+  cost: 'There is no failover until you resume Patroni.',
+};
+
+const smallDcs: Rule = ({ configuration: { dcsMembers = 0 }, promises, files }) => {
+  if (promises.dcsSurvivesMember !== false) return [];
+  const sharesHost = files?.layout.sharedHosts?.flat().some((program) => program.startsWith('dcs'));
+  return [
+    {
+      about: 'small-dcs',
+      text: `the DCS has ${plural(dcsMembers, 'member')}, as far as the files tell: it loses its majority with any of them, and then there is no failover`,
+      cause: { of: 'dcs-members' },
+      symptoms: sharesHost ? [MEMBER_LOST, LASTING_OUTAGE] : [MEMBER_LOST],
+      fix: changeMembers('grow the DCS to 3 members'),
+    },
+  ];
+};
+
+const evenDcs: Rule = fileRule((_files, { configuration: { dcsMembers = 0 } }) => {
+  if (dcsMembers < 4 || dcsMembers % 2 === 1) return undefined;
+  return {
+    about: 'even-dcs',
+    text: `the DCS has ${dcsMembers} members: it survives no more failures than ${dcsMembers - 1} would, and no half of it has a majority`,
+    cause: { of: 'dcs-members' },
+    fix: changeMembers('give the DCS an odd size'),
+  };
+});
+
+const dcsOnOneHost: Rule = fileRule((files, { configuration: { dcsMembers = 0 } }) => {
+  const countOf = (programs: readonly string[]): number => programs.filter((one) => one.startsWith('dcs')).length;
+  const host = files.layout.sharedHosts?.find((programs) => countOf(programs) >= Math.max(2, dcsMembers / 2));
+  if (!host) return undefined;
+  return {
+    about: 'dcs-on-one-host',
+    text: `${countOf(host)} of the ${dcsMembers} members of the DCS run on ${nameOf(files, host[0] ?? '')}: it loses its majority with that host, and then there is no failover`,
+    cause: { of: 'dcs-members' },
+    symptoms: [MEMBER_LOST, LASTING_OUTAGE],
+    rulesOut: files.nodes.some(({ name, mayLead }) => mayLead && host.includes(name)) ? 'rto' : undefined,
+    fix: changeMembers('move the members of the DCS to separate hosts'),
+  };
+});
+
+/** A member on the node's own host is a usual choice, and they fail together. */
+const oneDcsAddress: Rule = fileRule((files, { promises }) => {
+  const isBeside = ({ name, dcs }: FileNode): boolean | undefined =>
+    files.layout.sharedHosts?.some((programs) => programs.includes(name) && programs.includes(dcs?.[0]?.host ?? ''));
+  const nodes = files.nodes.filter((node) => node.dcs?.length === 1 && !isBeside(node));
+  if (!nodes[0] || promises.dcsSurvivesMember === false) return undefined;
+  const address = formatList(nodes.map(({ dcs }) => nameOf(files, dcs?.[0]?.host ?? '')));
+  const alone = files.stack.dcsNodes === undefined ? 'either the DCS has only this member, or ' : '';
+  return {
+    about: 'one-dcs-address',
+    text: `${address} is the only address of the DCS on ${formatNodes(nodes)}: unless it is a load balancer, ${alone}Patroni cannot start while this member is away`,
+    cause: inLayout(nodes[0], 'dcs'),
+    symptoms: [MEMBER_LOST],
+    fix: LIST_ALL,
+  };
+});
+
+const wrongDcsAddress: Rule = fileRule((files) => {
+  const wrongOf = ({ dcs = [] }: FileNode): string[] =>
+    dcs.filter(({ host, port }) => host.startsWith('nobody') || port !== 'dcs').map(({ host }) => nameOf(files, host));
+  const nodes = files.nodes.filter((node) => wrongOf(node).length > 0);
+  if (!nodes[0]) return undefined;
+  return {
+    about: 'dcs-address',
+    text: `the list of the DCS on ${formatNodes(nodes)} has ${formatList(nodes.flatMap(wrongOf))} with a port at which no known member serves clients: Patroni needs a working address to start`,
+    cause: inLayout(nodes[0], 'dcs'),
+    symptoms: inAnyDrill('no-cluster'),
+    fix: LIST_ALL,
+  };
+});
+
+export const DCS_RULES: readonly Rule[] = [smallDcs, dcsOnOneHost, wrongDcsAddress, oneDcsAddress, evenDcs];

@@ -1,0 +1,104 @@
+import { formatList, formatNodes, nameOf } from '../describe.js';
+import { byHand } from '../edit.js';
+import { covers, fileRule, inLayout, type FileNode, type Files } from '../files.js';
+import { admit, refusalOf, type Connection } from '../hba.js';
+import { inAnyDrill, LASTING_OUTAGE, type Rule, type Subject } from '../rule.js';
+
+type Role = 'superuser' | 'replication' | 'rewind';
+
+function connection(caller: FileNode, role: Role, to: FileNode, from: string): Connection[] {
+  const accounts = caller.postgres?.accounts;
+  if (!accounts) return [];
+  const { user } = accounts[role] ?? accounts.superuser;
+  return [{ to, from, user, database: role === 'replication' ? role : 'postgres' }];
+}
+
+/** From each node to each other that may lead, or that it cascades from. */
+function betweenNodes({ nodes, stack }: Files, role: Role): Connection[] {
+  return nodes.flatMap((caller) => {
+    const upstream = role === 'replication' && stack.tags?.[caller.name]?.['replicatefrom'];
+    return nodes
+      .filter((to) => to !== caller && (to.mayLead || to.name === upstream))
+      .flatMap((to) => connection(caller, role, to, caller.name));
+  });
+}
+
+/** From Patroni to its own PostgreSQL (postgresql/config.py, resolve_connection_addresses). */
+function withinNodes(files: Files, role: Role): Connection[] {
+  return files.nodes.flatMap((node) => {
+    const { listens, usesSocket, usesSocketToReplicate } = node.postgres ?? {};
+    const isBySocket = role === 'replication' ? usesSocketToReplicate : usesSocket;
+    if (isBySocket) return connection(node, role, node, 'socket');
+    if (isBySocket === undefined || !listens) return [];
+    return connection(node, role, node, covers(files, listens, 'loopback') ? 'loopback' : node.name);
+  });
+}
+
+function hbaRule(
+  about: string,
+  needed: (files: Files, subject: Subject) => Connection[],
+  harm: (callers: string) => string,
+): Rule {
+  return fileRule((files, subject) => {
+    const refused = needed(files, subject).filter((one) => refusalOf(files, one));
+    const [first] = refused;
+    if (!first) return undefined;
+    const callers = formatList(refused.map(({ from }) => nameOf(files, from).replace(/^(loopback|socket)$/, 'the $1')));
+    const purpose = first.database === 'replication' ? 'for replication' : 'to the database postgres';
+    const since = first.to.postgres?.hbaFrom === 'bootstrap' ? 'as bootstrap wrote it, ' : '';
+    const ipv6 = first.from === 'loopback' ? ['Where localhost is ::1 too, you add the same line for ::1/128.'] : [];
+    return {
+      about,
+      text: `${since}pg_hba of ${formatNodes(refused.map(({ to }) => to))} does not admit ${nameOf(files, first.user)} from ${callers} ${purpose}: ${harm(callers)}`,
+      cause: refusalOf(files, first),
+      symptoms: [...inAnyDrill('no-cluster', 'stuck', 'no-lead', 'failed-check'), LASTING_OUTAGE],
+      fix: {
+        edits: admit(files, refused),
+        preconditions: ['The account has the password that Patroni is given, and is not shut out on purpose.', ...ipv6],
+        cost: 'Any program on that host can read all data, if it has the password.',
+      },
+    };
+  });
+}
+
+const invalidLine: Rule = fileRule(({ nodes }) => {
+  const indexIn = (node: FileNode): number => node.postgres?.hba?.findIndex(({ method }) => method === 'invalid') ?? -1;
+  const wrong = nodes.filter((node) => indexIn(node) >= 0);
+  if (!wrong[0]) return undefined;
+  return {
+    about: 'hba-invalid',
+    text: `pg_hba of ${formatNodes(wrong)} has a line that PostgreSQL cannot read: it keeps its old rules at a reload, and does not start again`,
+    cause: inLayout(wrong[0], `postgres.hba.${indexIn(wrong[0])}`),
+    symptoms: inAnyDrill('no-cluster', 'stuck'),
+    fix: {
+      edits: [byHand('correct the line and reload, before any restart')],
+      preconditions: ['The other lines in `pg_hba_file_rules` are as you want them.'],
+      cost: 'All changes since the last good reload come into force.',
+    },
+  };
+});
+
+export const HBA_RULES: readonly Rule[] = [
+  invalidLine,
+  hbaRule(
+    'hba-patroni',
+    (files) => withinNodes(files, 'superuser'),
+    () => 'Patroni cannot log in to its own PostgreSQL',
+  ),
+  hbaRule(
+    'hba-replication',
+    (files) => betweenNodes(files, 'replication'),
+    (callers) => `${callers} cannot stream once such a node leads`,
+  ),
+  // Patroni needs this login also to decide on a new copy (postgresql/rewind.py, _check_timeline_and_lsn).
+  hbaRule(
+    'hba-rewind',
+    (files, { promises }) => (promises.rejoins ? betweenNodes(files, 'rewind') : []),
+    () => 'pg_rewind cannot log in, so an old leader stays on its own timeline',
+  ),
+  hbaRule(
+    'hba-timeline',
+    (files) => withinNodes(files, 'replication'),
+    () => 'Patroni cannot read the timeline of its own replica, and does not rewind a running one that has diverged',
+  ),
+];

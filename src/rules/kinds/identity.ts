@@ -1,0 +1,48 @@
+import { formatList, formatNodes, withPlace } from '../describe.js';
+import { byHand } from '../edit.js';
+import { fileRule, inLayout } from '../files.js';
+import { inAnyDrill, type Rule } from '../rule.js';
+
+export const twoClusters: Rule = fileRule((files) => {
+  const sizeOf = (cluster?: number): number => files.nodes.filter((node) => node.cluster === cluster).length;
+  const [largest] = files.nodes.toSorted((a, b) => sizeOf(b.cluster) - sizeOf(a.cluster));
+  const strangers = files.nodes.filter(({ cluster }) => cluster !== largest?.cluster);
+  if (!strangers[0]) return undefined;
+  const where = formatList(strangers.map((node) => withPlace(files, node.label, inLayout(node, 'cluster'))));
+  return {
+    about: 'two-clusters',
+    text: `the scope or namespace of ${where} differs from that of ${largest?.label}: they are separate clusters, and each has its own primary`,
+    cause: inLayout(strangers[0], 'cluster'),
+    symptoms: inAnyDrill('split-brain', 'no-cluster'),
+    rulesOut: 'one-primary',
+    fix: {
+      edits: [
+        byHand(
+          `stop Patroni on ${formatNodes(strangers)}, move the data directory aside, and start it with the scope and namespace of ${largest?.label}`,
+        ),
+      ],
+      preconditions: [
+        `The cluster of ${largest?.label} has the data that you want to keep.`,
+        'You have a backup of each primary: each may have writes that the other lacks.',
+      ],
+      cost: 'The node copies all data anew. You have to merge its own writes by hand.',
+    },
+  };
+});
+
+export const duplicateName: Rule = fileRule(({ nodes }) => {
+  const second = nodes.find(({ namesake }) => namesake !== undefined);
+  if (!second) return undefined;
+  return {
+    about: 'duplicate-name',
+    text: `two nodes have the name ${second.label}: the second refuses to start, or both take the leader key for their own`,
+    cause: inLayout(second, 'name'),
+    symptoms: inAnyDrill('split-brain', 'no-cluster', 'stuck', 'no-lead', 'failed-check'),
+    rulesOut: 'one-primary',
+    fix: {
+      edits: [byHand('stop Patroni on one of the two, and start it with a name of its own')],
+      preconditions: ['That node is no primary: `SELECT pg_is_in_recovery()` returns true there.'],
+      cost: 'Its PostgreSQL restarts, and it gets a new replication slot.',
+    },
+  };
+});

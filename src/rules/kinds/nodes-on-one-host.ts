@@ -1,0 +1,24 @@
+import { formatNodes } from '../describe.js';
+import { byHand } from '../edit.js';
+import { fileRule, inLayout } from '../files.js';
+import { inAnyDrill, LASTING_OUTAGE, type Rule } from '../rule.js';
+
+export const nodesOnOneHost: Rule = fileRule(({ layout, nodes }, { configuration: { patroni } }) => {
+  const groups = layout.sharedHosts?.map((programs) => nodes.filter(({ name }) => programs.includes(name)));
+  const together = groups?.find(({ length }) => length > 1);
+  if (!together?.[1]) return undefined;
+  const hasSurvivor = nodes.some((node) => node.mayLead && !together.includes(node));
+  const standby = patroni.synchronousMode ? ', and they may be the leader and its synchronous standby' : '';
+  return {
+    about: 'nodes-on-one-host',
+    text: `${formatNodes(together)} have the same host: they fail together${hasSurvivor ? standby : ', and no other node may lead'}`,
+    cause: inLayout(together[1], 'postgres.announces'),
+    symptoms: [LASTING_OUTAGE, ...inAnyDrill('no-cluster')],
+    rulesOut: hasSurvivor ? undefined : 'rto',
+    fix: {
+      edits: [byHand('add a replica on another host, and remove one of these once it streams')],
+      preconditions: ['The addresses in the files are right, and the node that you remove does not lead.'],
+      cost: 'It takes another host, and a copy of all data.',
+    },
+  };
+});

@@ -1,0 +1,37 @@
+import { formatNodes } from '../describe.js';
+import { fileRule, inLayout, writtenFor } from '../files.js';
+import { byHand, type Edit } from '../edit.js';
+import { inAnyDrill, type Rule } from '../rule.js';
+
+const DIRECTORY = '/run/postgresql';
+
+/** Source: patroni#781, and docs/findings.md#socket-directory. */
+export const socketInDataDir: Rule = fileRule((files, { configuration: { rewind } }) => {
+  const nodes = files.nodes.filter(({ postgres }) => postgres?.sockets === 'data-directory');
+  if (!nodes[0] || rewind !== 'rewinds') return undefined;
+  // After a reload, Patroni would look for a socket that exists only after the restart.
+  const needsSocket = nodes.some((node) =>
+    ['use_unix_socket', 'use_unix_socket_repl'].some((key) => writtenFor(files, node, key)),
+  );
+  const edits = nodes.map(({ name }): Edit => ({
+    of: 'node',
+    node: name,
+    path: ['postgresql', 'parameters', 'unix_socket_directories'],
+    value: DIRECTORY,
+    inLayout: { path: ['postgres', 'sockets'], value: 'own-directory' },
+  }));
+  const stopped = `stop one replica at a time, and start it with \`unix_socket_directories: ${DIRECTORY}\` and \`local\` lines in pg_hba for Patroni; switch over for the last`;
+  return {
+    about: 'socket-in-data-dir',
+    text: `the socket of ${formatNodes(nodes)} is in the data directory: a crash leaves it there, and pg_rewind can then fail`,
+    cause: inLayout(nodes[0], 'postgres.sockets'),
+    symptoms: inAnyDrill('stuck', 'failed-check'),
+    fix: {
+      edits: needsSocket ? [byHand(stopped)] : edits,
+      preconditions: [
+        `PostgreSQL may write to ${DIRECTORY} on each host, also after a boot. Otherwise it does not start.`,
+      ],
+      cost: 'PostgreSQL restarts. Local clients have to use the new socket.',
+    },
+  };
+});
