@@ -8,23 +8,24 @@ import { planAudit } from '../../src/audit/plan.js';
 import { planChange, prepareRehearsal } from '../../src/audit/runbook/change.js';
 import { operationsFor } from '../../src/audit/runbook/order.js';
 import { judgeRehearsal } from '../../src/audit/runbook/rehearsal.js';
-import { writeCluster } from '../../src/audit/testing/plants.js';
+import { CASES } from '../../src/audit/testing/cases.js';
+import { above, all, drop, replace, writeCluster, type Change } from '../../src/audit/testing/sample.js';
 import type { RunResult } from '../../src/judge/run-result.js';
 import type { Operation } from '../../src/steps/operations.js';
 import { REPORTS, startCli } from './support/cli.js';
 
-const withoutWatchdog = (text: string) => text.replace('mode: required', "mode: 'off'");
-const withMany = (text: string) =>
-  withoutWatchdog(text)
-    .replace('    failsafe_mode: true\n', '')
-    .replace("wal_log_hints: 'on'", "wal_log_hints: 'off'\n  initdb: [{ encoding: UTF8 }]")
-    .replaceAll(' on-marked-down shutdown-sessions', '');
+const withoutWatchdog = replace('mode: required', "mode: 'off'");
+const withoutHints = CASES['rewind-without-hints'].change;
+const withMany = all(
+  withoutWatchdog,
+  withoutHints,
+  drop('failsafe_mode|pg_hba|- local|- host'),
+  above('use_pg_rewind', "pg_hba: ['host all all 127.0.0.1/32 md5', 'host replication all all md5']"),
+  replace(' on-marked-down shutdown-sessions', ''),
+);
 
 /** Runs the stored scenario of a rehearsal, with the operations that `choose` makes of the runbook's. */
-async function rehearse(
-  mistakes: (text: string) => string,
-  choose: (steps: Operation[], back: Operation[]) => Operation[],
-) {
+async function rehearse(mistakes: Change, choose: (steps: Operation[], back: Operation[]) => Operation[]) {
   const directory = mkdtempSync(join(tmpdir(), 'runbook-'));
   const plan = await planAudit(await readInput(writeCluster(directory, { change: mistakes })), {});
   const change = await planChange(
@@ -58,7 +59,7 @@ describe('a runbook on a running twin', () => {
   });
 
   it('fails where PostgreSQL is not restarted', async () => {
-    const { status, reason } = await rehearse(withMany, (steps) =>
+    const { status, reason } = await rehearse(withoutHints, (steps) =>
       steps.filter((step) => step.do === 'edit-config' || step.do === 'verify-settings'),
     );
     expect(reason).toContain('waits for a restart');
@@ -68,7 +69,7 @@ describe('a runbook on a running twin', () => {
   it('has a way back from new files, settings and restarts', async () => {
     const { status, reason, done, cost } = await rehearse(withMany, (steps, back) => [...steps, ...back]);
     expect(status, reason).toBe('rehearsed');
-    for (const step of ['restart-patroni', 'reload-haproxy', 'edit-config', 'restart-leader', 'verify-settings']) {
+    for (const step of ['restart-patroni', 'reload-haproxy', 'restart-leader', 'verify-settings']) {
       expect(done?.filter((one) => one === step)).toHaveLength(2);
     }
     expect(cost?.totalMs).toBeGreaterThan(0);

@@ -101,6 +101,8 @@ export interface RunbookStep {
 
 export interface RunbookFix extends Pick<TriedFix, 'changes' | 'preconditions' | 'cost'> {
   rule: string;
+  /** What its rule says. */
+  why: string;
   /** A drill has shown the harm that it is for. */
   isConfirmed: boolean;
   /** Why the steps do not make it. */

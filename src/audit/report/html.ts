@@ -48,7 +48,7 @@ border-right:2px dashed var(--ink);color:var(--ink);font-size:11px;line-height:2
 .card.good b{color:var(--good)}
 h2 .verdict{font-size:11.5px;margin:0 0 0 8px;vertical-align:2px;white-space:nowrap}
 #remedies pre{margin:4px 0 10px;white-space:pre-wrap;overflow-wrap:anywhere}li{margin:0 0 4px}
-li .rows{margin:4px 0 14px}.rows dd,li{overflow-wrap:anywhere}#remedies details{margin:8px 0}
+li .rows{margin:4px 0 14px}.rows dd,li{overflow-wrap:anywhere}#remedies details,#cluster details{margin:8px 0}
 @media (max-width:720px){.rows{grid-template-columns:56px 1fr;gap:6px 8px}.cards{grid-template-columns:1fr}
 .rows .bar{grid-template-columns:1fr;gap:2px}}
 `;
@@ -90,7 +90,9 @@ function card(objective: ObjectiveOutcome): Markup {
 function clusterSection({ cluster }: AuditResult): Markup {
   if (!cluster) return NOTHING;
   const assumed =
-    cluster.assumptions.length === 0 ? NOTHING : markup`<h3>${ASSUMED_TITLE}</h3>${list(cluster.assumptions)}`;
+    cluster.assumptions.length === 0
+      ? NOTHING
+      : folded(`${ASSUMED_TITLE} (${cluster.assumptions.length})`, list(cluster.assumptions));
   return panel('cluster', CLUSTER_TITLE, markup`${drawCluster(cluster)}${assumed}`);
 }
 

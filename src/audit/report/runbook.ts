@@ -34,11 +34,11 @@ export function fixItems({ fixes, run }: Runbook, page?: AuditResult): Item[] {
     const notes = [
       fix.leftOut === undefined ? [] : `NOT in the steps, and not tried: ${fix.leftOut}`,
       fix.isConfirmed || run === null ? [] : 'no drill has shown a need for it',
-      isAbove ? 'needs and cost: see above' : [],
+      isAbove ? 'needs and cost above' : [],
     ].flat();
     return {
       text: `${fix.changes.join(', ')}${notes.length > 0 ? ` (${notes.join('; ')})` : ''}`,
-      rows: isAbove ? [] : termsOf(fix),
+      rows: isAbove ? [] : [['Why', sentence(fix.why)], ...termsOf(fix)],
     };
   });
 }

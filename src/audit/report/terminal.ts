@@ -42,12 +42,11 @@ export function renderTerminal(result: AuditResult, { width, color, report }: Te
   const { drills, limits, headline, runbook } = result;
   const { label, tone } = verdictLabel(result);
   const open = drills.filter(({ state }) => state === 'inconclusive' || state === 'error');
-  const more = limits.length > MOST_LIMITS ? [`${limits.length - MOST_LIMITS} more in the report`] : [];
   const paint = tone === 'pass' ? c.green : tone === 'inconclusive' ? c.yellow : c.red;
   const blocks = [
     ...ownFindings(result).map((finding, index) => findingLines(finding, index + 1, result, width, c)),
     warningLines(result, width, c),
-    listed(ASSUMED_TITLE, result.cluster?.assumptions ?? [], width, c),
+    listed(ASSUMED_TITLE, firstOf(result.cluster?.assumptions ?? []), width, c).map((line) => c.dim(line)),
     listed(APART_TITLE, describeApart(result), width, c),
     listed(
       'Without a result',
@@ -55,7 +54,7 @@ export function renderTerminal(result: AuditResult, { width, color, report }: Te
       width,
       c,
     ),
-    listed(LIMITS_TITLE, [...limits.slice(0, MOST_LIMITS), ...more], width, c).map((line) => c.dim(line)),
+    listed(LIMITS_TITLE, firstOf(limits), width, c).map((line) => c.dim(line)),
     runbookLines(result, width, c),
     objectiveLines(result, width, c),
     [
@@ -99,6 +98,11 @@ function runbookLines(result: AuditResult, width: number, c: Colors): string[] {
     ...(steps.length === 0 ? [] : [c.bold('Steps (the way back is in runbook.md)'), ...steps]),
     ...listed(REMAINING_TITLE, describeRemaining(runbook), width, c),
   ];
+}
+
+function firstOf(items: readonly string[]): string[] {
+  const more = items.length > MOST_LIMITS ? [`${items.length - MOST_LIMITS} more in the report`] : [];
+  return [...items.slice(0, MOST_LIMITS), ...more];
 }
 
 function listed(title: string, items: readonly string[], width: number, c: Colors): string[] {

@@ -21,12 +21,12 @@ export const ASSUMED_TITLE = 'Assumed, since the files do not tell';
 export const APART_TITLE = 'What no configuration survives (it decides nothing)';
 
 /** The files alone never make a pass. `tone`: the verdict whose colour it has. */
-export function verdictLabel({ state, verdict, warnings }: AuditResult): {
+export function verdictLabel({ state, verdict }: AuditResult): {
   label: string;
   tone: AuditResult['verdict'];
 } {
   if (state !== 'static' || verdict !== 'pass') return { label: VERDICT_LABELS[verdict], tone: verdict };
-  return { label: warnings.length === 0 ? 'NOT DRILLED' : 'WARNINGS', tone: 'inconclusive' };
+  return { label: 'FILES ONLY', tone: 'inconclusive' };
 }
 
 export function ownFindings({ findings }: AuditResult): Finding[] {

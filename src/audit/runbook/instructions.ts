@@ -60,11 +60,12 @@ export function instructionFor(operation: Operation, setup: Setup): Instruction 
     standard: { configuration },
     backup,
   } = setup;
-  const names = 'nodes' in operation ? operation.nodes.map((node) => labelOf(input, node)).join(', ') : '';
+  const names = 'nodes' in operation ? describeNodes(operation.nodes, setup) : '';
   const cluster = { scope: written(input, ['scope']) || 'CLUSTER', version: configuration.version };
-  const patronictl = [PATRONICTL, ...patronictlArguments(operation, cluster).map((word) => shellQuoted(word))].join(
-    ' ',
-  );
+  const patronictl = [
+    PATRONICTL,
+    ...patronictlArguments(withUsersHba(operation, setup), cluster).map((word) => shellQuoted(word)),
+  ].join(' ');
   const loopS = Math.ceil(configuration.patroni.loopWaitMs / 1000);
   const device = shellQuoted(written(input, ['watchdog', 'device']) || '/dev/watchdog');
   const status = `curl -s ${written(input, ['restapi', 'certfile']) ? 'https' : 'http'}://NODE:${/:(\d+)$/.exec(written(input, ['restapi', 'listen']))?.[1] ?? 8008}/patroni`;
@@ -136,6 +137,22 @@ export function instructionFor(operation: Operation, setup: Setup): Instruction 
   }
 }
 
+/** An operation is stored with its runs, so it names a pg_hba without holding the user's addresses. */
+function withUsersHba(operation: Operation, { input, standard, edits }: Setup): Operation {
+  if (operation.do !== 'edit-config' || !operation.hba) return operation;
+  const [lists] = edits
+    .filter(({ of }) => of === 'hba')
+    .flatMap((edit) => enactmentOf(input, standard.configuration, edit, edits).set ?? []);
+  return lists
+    ? { ...operation, set: [...operation.set, operation.hba === 'after' ? lists.to : lists.back] }
+    : operation;
+}
+
+function describeNodes(nodes: readonly string[], { input, standard }: Setup): string {
+  if (nodes.length === standard.configuration.nodes.length) return 'every node';
+  return nodes.map((node) => labelOf(input, node)).join(', ');
+}
+
 /** A value of the first node's file; empty without one. */
 function written({ imported }: Input, path: readonly string[]): string {
   const [first] = imported?.read.nodes.values() ?? [];
@@ -147,7 +164,9 @@ function scp(file: string, host: string, path: string): string {
 }
 
 /** A file has its node's name and addresses, so it is never copied to another node. */
-function copyToNodes(nodes: readonly string[], { input, standard: { configuration }, edits }: Setup): Instruction {
+function copyToNodes(nodes: readonly string[], setup: Setup): Instruction {
+  const { input, edits } = setup;
+  const { configuration } = setup.standard;
   const fileOf = (node: string): string | undefined =>
     lineIn(input.imported?.read.nodes.get(node), ['postgresql'])?.path;
   const hasOwn = (node: string): boolean =>
@@ -157,10 +176,10 @@ function copyToNodes(nodes: readonly string[], { input, standard: { configuratio
   const theirs = edits.filter((edit) =>
     enactmentOf(input, configuration, edit).nodes.some((node) => others.includes(node)),
   );
-  const whose =
-    others.length === configuration.nodes.length ? 'each node' : others.map((node) => labelOf(input, node)).join(', ');
+  const isRest = given.length > 0 && nodes.length === configuration.nodes.length;
+  const whose = isRest ? 'every other node' : describeNodes(others, setup);
   const sentences = [
-    given.length > 0 && 'Copy each changed file to its own host.',
+    given.length > 0 && 'Copy each changed file to the host of its member, whose name stands for it here.',
     others.length > 0 &&
       `Edit the file of ${whose} on its host: ${theirs.map((edit) => describeEdit(input, edit)).join('; ')}.`,
     'Reload nothing yet.',

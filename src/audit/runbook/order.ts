@@ -22,12 +22,21 @@ export function operationsFor(
   const isForward = as === 'after';
   const { nodes = {}, paused = false } = input.stack.layout ?? {};
   // patronictl pauses through the REST API, which may turn it away.
-  const way = Object.values(nodes).some(({ rest }) => rest?.allowlist || rest?.allowsMembers) ? { inDcs: true } : {};
+  const mayRefuse =
+    Object.values(nodes).some(({ rest }) => rest?.allowlist || rest?.allowsMembers) ||
+    edits.some((edit) => edit.of === 'node' && edit.path[0] === 'restapi');
+  const way = mayRefuse ? { inDcs: true } : {};
   const guarded = nodesOf(all.filter(({ edit }) => edit.of === 'node' && edit.path.join('.') === 'watchdog.mode'));
-  const pairs = all.flatMap(({ set }) => set?.[isForward ? 'to' : 'back'] ?? []);
+  const pairs = all
+    .filter(({ edit }) => edit.of !== 'hba')
+    .flatMap(({ set }) => set?.[isForward ? 'to' : 'back'] ?? []);
   // Under a ttl below twice loop_wait Patroni opens no watchdog, and then no node may lead (watchdog/base.py).
   const timers = pairs.filter((pair) => needs('restart-patroni') && TIMER.test(pair));
   const parts = [
+    when(
+      all.some(({ edit, set }) => edit.of === 'hba' && set),
+      { do: 'edit-config', set: [], hba: as },
+    ),
     editConfig(timers),
     nodeFiles(all, as, paused || needs('resume') ? undefined : way),
     when(needs('reload-haproxy'), { do: 'copy-haproxy', as }, { do: 'reload-haproxy' }),

@@ -31,7 +31,17 @@ export function writeRunbook(
     const { rule, fix } = remarkOf(warning, plan);
     const isConfirmed = findings.some(({ cause }) => cause?.rule === rule);
     return fix
-      ? [{ rule, changes: fix.changes, preconditions: fix.preconditions, cost: fix.cost, isConfirmed, leftOut }]
+      ? [
+          {
+            rule,
+            why: warning.text,
+            changes: fix.changes,
+            preconditions: fix.preconditions,
+            cost: fix.cost,
+            isConfirmed,
+            leftOut,
+          },
+        ]
       : [];
   };
   const fixes = [
