@@ -10,7 +10,7 @@ import { CLIENT_ROLE, PROJECT, PROJECT_LABEL, ROLE_LABEL, RUN_LABEL } from '../d
 import { packDependency } from '../images/installed-package.js';
 import type { Access } from './access.js';
 import { lineWriter } from './output.js';
-import { ProtocolReader, type Request } from './protocol.js';
+import { ProtocolReader, type Connect, type Request } from './protocol.js';
 
 export interface ContainerPlan extends Access {
   image: string;
@@ -21,6 +21,7 @@ export interface ContainerPlan extends Access {
 
 export interface ClientListener {
   onRequest: (request: Request) => void;
+  onConnect?: (attempt: Connect) => void;
   /** Called at most once, when the client ends unasked or breaks the protocol. */
   onProblem: (problem: string, lastLines: string[]) => void;
 }
@@ -47,7 +48,7 @@ export class ClientContainer {
     private readonly run: { clock: Clock; origin: ClockOrigin; cleanup: Cleanup },
     private readonly listener: ClientListener,
   ) {
-    this.reader = new ProtocolReader(Number(run.origin.monotonicNs));
+    this.reader = new ProtocolReader(Number(run.origin.monotonicNs), listener.onConnect);
   }
 
   get hello(): ProtocolReader['hello'] {
@@ -87,6 +88,7 @@ export class ClientContainer {
     await within(Promise.all([stopped, ended]), 'the end of a client', timeout('engineAnswer'));
     if (this.isBroken) return;
     for (const request of this.reader.unanswered(this.run.clock.now())) this.listener.onRequest(request);
+    for (const attempt of this.reader.unconnected(this.run.clock.now())) this.listener.onConnect?.(attempt);
   }
 
   private read(line: string, password: string): void {

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import type { ConnectAttempt } from '../history/events.js';
 
 /** What a client prints on its standard output, one JSON object a line (docs/application.md). */
 export const PROTOCOL_VERSION = 1;
@@ -28,6 +29,7 @@ const lineSchema = z.discriminatedUnion('type', [
     row: absent(z.array(z.unknown())),
   }),
   z.object({ type: z.literal('error'), id, ns, code: text, message: text, sent: absent(z.boolean()) }),
+  z.object({ type: z.literal('connect'), id, ns, state: z.enum(['begin', 'ok', 'error']) }),
 ]);
 
 type Line<Type = string> = Extract<z.infer<typeof lineSchema>, { type: Type }>;
@@ -43,6 +45,8 @@ export interface Request {
   openedMs?: number | undefined;
 }
 
+export type Connect = Pick<ConnectAttempt, 'startMs' | 't' | 'outcome'>;
+
 /** A line that breaks the protocol. */
 export class ProtocolError extends Error {}
 
@@ -52,9 +56,15 @@ export class ProtocolReader {
   private sharesClock = false;
   private readonly seen = new Set<number>();
   private readonly open = new Map<number, Pick<Request, 'begin' | 'startMs'>>();
+  /** The start of each attempt to connect that is under way. */
+  private readonly connecting = new Map<number, number>();
+  private connects = 0;
 
   /** `originNs`: CLOCK_MONOTONIC when the run began. */
-  constructor(private readonly originNs: number) {}
+  constructor(
+    private readonly originNs: number,
+    private readonly onConnect?: (attempt: Connect) => void,
+  ) {}
 
   /** Returns the request that the line ends, if any. @throws ProtocolError */
   read(printed: string, arrivedMs: number): Request | null {
@@ -68,6 +78,10 @@ export class ProtocolReader {
     }
     if (!this.hello) throw new ProtocolError(`expected hello first, got ${line.type}`);
     const atMs = Math.min(arrivedMs, this.timeOf(line.ns) ?? arrivedMs);
+    if (line.type === 'connect') {
+      this.readConnect(line, atMs);
+      return null;
+    }
     if (line.type === 'begin') {
       if (this.seen.has(line.id)) throw new ProtocolError(`expected a new id, got ${line.id} again`);
       if (this.seen.size >= MOST_REQUESTS) throw new ProtocolError(`expected at most ${MOST_REQUESTS} requests`);
@@ -87,6 +101,26 @@ export class ProtocolReader {
     return [...this.open.values()].map((begun) => ({ ...begun, answer: null, endMs }));
   }
 
+  /** The attempts to connect that are still under way. */
+  unconnected(t: number): Connect[] {
+    return [...this.connecting.values()].map((startMs) => ({ startMs, t, outcome: 'unanswered' }));
+  }
+
+  private readConnect({ id: number, state }: Line<'connect'>, t: number): void {
+    const startMs = this.connecting.get(number);
+    if (state === 'begin') {
+      if (startMs !== undefined) throw new ProtocolError(`expected a new id, got ${number} again`);
+      this.connects += 1;
+      if (this.connects > MOST_REQUESTS)
+        throw new ProtocolError(`expected at most ${MOST_REQUESTS} attempts to connect`);
+      this.connecting.set(number, t);
+      return;
+    }
+    if (startMs === undefined) throw new ProtocolError(`expected the id of an attempt under way, got ${number}`);
+    this.connecting.delete(number);
+    this.onConnect?.({ startMs, t: Math.max(startMs, t), outcome: state === 'ok' ? 'ok' : 'failed' });
+  }
+
   private timeOf(ownNs: number | undefined): number | undefined {
     return this.sharesClock && ownNs !== undefined ? (ownNs - this.originNs) / 1e6 : undefined;
   }
@@ -103,6 +137,6 @@ function parse(printed: string): Line {
   if (result.success) return result.data;
   const [issue] = result.error.issues;
   const [field = 'type'] = issue?.path ?? [];
-  if (field === 'type') throw new ProtocolError('expected an object with the type hello, begin, ok or error');
+  if (field === 'type') throw new ProtocolError('expected an object with the type hello, connect, begin, ok or error');
   throw new ProtocolError(`${String(field)}: ${issue?.message.replace(/^[^:]*: /, '')}`);
 }

@@ -1,4 +1,4 @@
-import type { Base, Outcome } from './events.js';
+import type { Base, ConnectAttempt, Outcome } from './events.js';
 
 /** Each client writes its rows of the ledger as one writer, from this number on. The loads of routes stay below it. */
 export const FIRST_CLIENT_WRITER = 1_000_000;
@@ -24,6 +24,12 @@ export interface ClientWrite extends Base {
   message?: string;
 }
 
+/** An attempt of a client's pool to open a session. A user's client need not report them. */
+export interface ClientConnect extends ConnectAttempt {
+  kind: 'client-connect';
+  client: string;
+}
+
 /** A client was told to stop, or broke. */
 export interface ClientEnd extends Base {
   kind: 'client-end';
@@ -35,4 +41,4 @@ export interface ClientEnd extends Base {
   lastLines?: string[];
 }
 
-export type ClientEvent = ClientStart | ClientWrite | ClientEnd;
+export type ClientEvent = ClientStart | ClientWrite | ClientConnect | ClientEnd;

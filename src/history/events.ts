@@ -110,6 +110,21 @@ export interface SessionLost extends Base {
   writer: number;
 }
 
+/** One attempt to connect. `t` is when it ended. */
+export interface ConnectAttempt extends Base {
+  startMs: number;
+  /** `unanswered`: it still waited when its load ended. */
+  outcome: 'ok' | 'failed' | 'unanswered';
+}
+
+/** A connection without a timeout, begun during an outage. It is `ok` with the first byte of an answer. */
+export interface UntimedConnect extends ConnectAttempt {
+  kind: 'untimed-connect';
+  port: 'write' | 'read';
+  /** The route that it took, where that stands beside the one of the load. */
+  route?: string;
+}
+
 /** One attempt to read through the read-only port. */
 export interface Read extends Operation {
   kind: 'read';
@@ -271,6 +286,7 @@ export type HistoryEvent =
   | EffectiveConfig
   | Write
   | Read
+  | UntimedConnect
   | Probe
   | DirectWrite
   | LeaderKey

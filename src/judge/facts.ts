@@ -26,6 +26,7 @@ import type {
   RunPhase,
   RunStart,
   Skipped,
+  UntimedConnect,
   VipMove,
   Waited,
   Write,
@@ -40,7 +41,7 @@ import type { SiteState } from '../history/site.js';
 import type { BackgroundLoad, Database, RecoveryLog } from '../history/data.js';
 import type { ArchiveRestore } from '../history/archive-restore.js';
 import type { StepStage } from '../history/step-stage.js';
-import type { ClientEnd, ClientStart, ClientWrite } from '../history/client.js';
+import type { ClientConnect, ClientEnd, ClientStart, ClientWrite } from '../history/client.js';
 
 /**
  * The history by kind, each list in order of time. Built in one pass, so that no check has to walk the whole history.
@@ -94,7 +95,8 @@ export interface Facts {
   waits: Waited[];
   bootstraps: Bootstrap[];
   finalReads: FinalRead[];
-  clients: { starts: ClientStart[]; writes: ClientWrite[]; ends: ClientEnd[] };
+  clients: { starts: ClientStart[]; writes: ClientWrite[]; connects: ClientConnect[]; ends: ClientEnd[] };
+  untimed: UntimedConnect[];
   archiveRestore: ArchiveRestore | null;
   consumerReads: ConsumerRead[];
   consumerStates: ConsumerState[];
@@ -241,7 +243,13 @@ export function indexFacts(events: readonly HistoryEvent[], fallbackLoad: Load):
     bootstraps: kinds.of('bootstrap'),
     finalReads: kinds.of('final-read'),
     archiveRestore: kinds.of('archive-restore')[0] ?? null,
-    clients: { starts: kinds.of('client-start'), writes: kinds.of('client-write'), ends: kinds.of('client-end') },
+    clients: {
+      starts: kinds.of('client-start'),
+      writes: kinds.of('client-write'),
+      connects: kinds.of('client-connect'),
+      ends: kinds.of('client-end'),
+    },
+    untimed: kinds.of('untimed-connect'),
     consumerReads: kinds.of('consumer-read'),
     consumerStates: before(kinds.of('consumer')),
     leftovers: kinds.of('leftovers'),

@@ -49,5 +49,7 @@ export function brokenClients({ clients = [] }: RunResult): { title: string; lin
 export function describeClientEvent(event: ClientEvent): string {
   if (event.kind === 'client-start') return `the client ${event.client} starts on route ${event.route}`;
   if (event.kind === 'client-end') return `the client ${event.client} ${event.problem ?? 'is stopped'}`;
+  if (event.kind === 'client-connect')
+    return `an attempt of ${event.client} to connect: ${event.outcome} after ${duration(event.t - event.startMs)}`;
   return `write ${event.seq} of ${event.client}: ${event.message ?? event.outcome}`;
 }

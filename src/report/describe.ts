@@ -22,8 +22,11 @@ export function describeEvent(event: HistoryEvent): string {
       return `write (${event.writer}, ${event.seq})${by(event)} ${answer(event, 'acknowledged')}`;
     case 'client-start':
     case 'client-write':
+    case 'client-connect':
     case 'client-end':
       return describeClientEvent(event);
+    case 'untimed-connect':
+      return `a connection without a timeout: ${event.outcome} after ${duration(event.t - event.startMs)}`;
     case 'session-lost':
       return `a session of writer ${event.writer} was closed by the other side`;
     case 'read':

@@ -18,6 +18,7 @@ import { INSERT_WRITE, SELECT_NEWEST, SELECT_IDENTITY } from './tables.js';
 import type { Ticker } from './ticker.js';
 import { timed } from './timed-open.js';
 import { nameOfNode, nodeIdentity, type NodeIdentity } from './node-identity.js';
+import { UntimedConnections } from './untimed.js';
 
 const WRITE: Prepared<{ node: string | undefined; inRecovery: boolean; timeline: number; lsn: string }> = {
   name: 'write',
@@ -148,6 +149,7 @@ export function writeLoad(config: WriteLoadConfig, context: LoadContext): Load {
     reachability: target.hosts.length > 1 ? undefined : context.reachability,
     probes,
     hosts,
+    untimed: untimedTo(target, 'write', context),
     identify: async (session) => (await askIdentity(session)).node,
     open: timed(clock, (signal, progress) => dial(target, { signal, progress, random })),
     connectFailed,
@@ -231,6 +233,7 @@ export function readLoad(config: ReadLoadConfig, context: LoadContext): PacedLoa
     probes,
     outageIntervalMs: outagePace(outageIntervalMs, context.pollRate),
     rotateEveryMs: config.rotateEveryMs,
+    untimed: untimedTo(target, 'read', context),
     idleRotateEveryMs: IDLE_ROTATE_READERS_MS,
     open: (signal, progress) => dial(target, { signal, progress, random }),
     connectFailed: (slot, startMs, error) => {
@@ -260,6 +263,15 @@ export function readLoad(config: ReadLoadConfig, context: LoadContext): PacedLoa
       }
     },
   });
+}
+
+/** None for a list of hosts, which needs a timeout to get past a silent one. */
+function untimedTo(
+  { hosts }: RouteTarget,
+  port: 'write' | 'read',
+  context: LoadContext,
+): UntimedConnections | undefined {
+  return hosts[0] && hosts.length === 1 ? new UntimedConnections(hosts[0], port, context) : undefined;
 }
 
 function poolOf({ backoff, seed }: Pick<WorkloadConfig, 'backoff' | 'seed'>): Pick<PacedOptions, 'backoff' | 'seed'> {

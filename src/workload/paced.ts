@@ -8,6 +8,7 @@ import { outagePace } from './outage-pace.js';
 import { Pool, type Backoff } from './pool.js';
 import { ProxyBudget } from './proxy-budget.js';
 import { Ticker } from './ticker.js';
+import type { UntimedConnections } from './untimed.js';
 
 export type { AttemptResult } from './operations.js';
 
@@ -30,6 +31,7 @@ export interface PacedOptions
   rotateEveryMs?: number | undefined;
   /** The same while nothing happens (history/poll-rate.ts). */
   idleRotateEveryMs?: number;
+  untimed?: UntimedConnections | undefined;
   /** For the jitter of the back-off. */
   seed?: number;
   /** Timer of this load. If absent, the load has its own. */
@@ -102,6 +104,7 @@ export class PacedLoad {
   /** Starts nothing more and waits until every attempt has its outcome. Gives up after some seconds (operations.ts). */
   async drain(): Promise<void> {
     this.endBeat();
+    this.options.untimed?.stop();
     this.pool.stop();
     await this.operations.drain();
     this.reportSkipped();
@@ -110,6 +113,7 @@ export class PacedLoad {
   private readonly beat = (nowMs: number): number => {
     const isOutage = this.operations.isOutage(nowMs);
     this.pool.connect(nowMs);
+    this.options.untimed?.tick(nowMs, isOutage);
     if (isOutage) {
       this.options.pollRate?.speedUp();
       this.probe.tick(nowMs);

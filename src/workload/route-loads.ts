@@ -47,5 +47,8 @@ export function routeLoads(config: WorkloadConfig, context: LoadContext & { limi
 }
 
 function onRoute(event: NewEvent, route: string): NewEvent {
-  return event.kind === 'write' || event.kind === 'read' || event.kind === 'skipped' ? { ...event, route } : event;
+  const { kind } = event;
+  return kind === 'write' || kind === 'read' || kind === 'skipped' || kind === 'untimed-connect'
+    ? { ...event, route }
+    : event;
 }

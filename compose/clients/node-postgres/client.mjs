@@ -1,5 +1,5 @@
 // An application with node-postgres's Pool. It speaks the protocol of docs/application.md.
-import { Pool } from 'pg';
+import { Client, Pool } from 'pg';
 import manifest from 'pg/package.json' with { type: 'json' };
 
 const { env } = process;
@@ -8,11 +8,26 @@ const given = JSON.parse(env.CHAOS_SETTINGS);
 const settings = /** @type {import('pg').PoolConfig} */ (given);
 const emit = (line) => process.stdout.write(`${JSON.stringify(line)}\n`);
 
+let attempts = 0;
+class ReportingClient extends Client {
+  /** @param {(error?: Error) => void} done The pool always gives a callback. */
+  connect(done) {
+    const id = (attempts += 1);
+    let calls = 0;
+    emit({ type: 'connect', id, state: 'begin' });
+    super.connect((/** @type {Error | undefined} */ error) => {
+      // A socket can both end and fail.
+      if ((calls += 1) === 1) emit({ type: 'connect', id, state: error ? 'error' : 'ok' });
+      done(error);
+    });
+  }
+}
+
 // node-postgres has no host lists. So there is a pool for each host, and an error turns to the next one.
 const ports = env.PGPORT.split(',');
 const ssl = env.PGSSLMODE === 'require' && { rejectUnauthorized: false };
 const pools = env.PGHOST.split(',').map((host, index) => {
-  const pool = new Pool({ ssl, ...settings, host, port: Number(ports[index]) });
+  const pool = new Pool({ Client: ReportingClient, ssl, ...settings, host, port: Number(ports[index]) });
   // Without these listeners, a broken connection ends the process.
   pool.on('error', (error) => process.stderr.write(`idle connection: ${error.message}\n`));
   pool.on('connect', (client) => client.on('error', () => undefined));

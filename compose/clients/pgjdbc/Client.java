@@ -4,6 +4,7 @@ import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Map;
 import java.util.Objects;
@@ -11,6 +12,8 @@ import java.util.Properties;
 import java.util.StringJoiner;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicLong;
+import org.postgresql.Driver;
 import org.postgresql.PGProperty;
 import org.postgresql.util.DriverInfo;
 
@@ -20,6 +23,24 @@ public class Client {
   static final String SQL = ENV.get("CHAOS_SQL").replace("$1", "?");
   static final Gson GSON = new Gson();
 
+  public static class ReportingDriver extends Driver {
+    static final AtomicLong ATTEMPTS = new AtomicLong();
+
+    @Override
+    public Connection connect(String url, Properties properties) throws SQLException {
+      long id = ATTEMPTS.incrementAndGet();
+      var state = "error";
+      emit(Map.of("type", "connect", "id", id, "state", "begin"));
+      try {
+        var connection = super.connect(url, properties);
+        state = "ok";
+        return connection;
+      } finally {
+        emit(Map.of("type", "connect", "id", id, "state", state));
+      }
+    }
+  }
+
   public static void main(String[] arguments) throws InterruptedException {
     Thread.setDefaultUncaughtExceptionHandler((thread, error) -> {
       error.printStackTrace();
@@ -27,8 +48,8 @@ public class Client {
       System.err.println(error);
       System.exit(1);
     });
-    var pool = new HikariDataSource(config());
     emit(Map.of("type", "hello", "protocol", 1, "driver", "pgjdbc " + DriverInfo.DRIVER_VERSION + ", HikariCP"));
+    var pool = new HikariDataSource(config());
     var workers = new Semaphore(Integer.parseInt(ENV.get("CHAOS_WORKERS")));
     var threads = Executors.newCachedThreadPool();
     for (long next = 1; ; next++) {
@@ -55,6 +76,7 @@ public class Client {
     for (int index = 0; index < hosts.length; index++) url.add(hosts[index] + ":" + ports[index]);
     var config = new HikariConfig(properties);
     config.setJdbcUrl(url + URLEncoder.encode(ENV.get("PGDATABASE"), StandardCharsets.UTF_8));
+    config.setDriverClassName(ReportingDriver.class.getName());
     config.setUsername(ENV.get("PGUSER"));
     config.setPassword(ENV.get("PGPASSWORD"));
     return config;

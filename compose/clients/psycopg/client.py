@@ -16,6 +16,7 @@ SQL = os.environ['CHAOS_SQL'].replace('$1', '%s')
 SETTINGS = json.loads(os.environ['CHAOS_SETTINGS'])
 DEADLINE_S = float(SETTINGS.pop('deadline', 0))
 
+attempts = itertools.count(1)
 printing = threading.Lock()
 workers = threading.Semaphore(int(os.environ['CHAOS_WORKERS']))
 
@@ -25,6 +26,19 @@ def emit(**line: object) -> None:
         print(json.dumps(line), flush=True)
 
 
+class ReportingConnection(psycopg.Connection):
+    @classmethod
+    def connect(cls, *args, **kwargs) -> psycopg.Connection:
+        number, state = next(attempts), 'error'
+        emit(type='connect', id=number, state='begin')
+        try:
+            connection = super().connect(*args, **kwargs)
+            state = 'ok'
+            return connection
+        finally:
+            emit(type='connect', id=number, state=state)
+
+
 def take_settings_of(function) -> dict:
     return {name: SETTINGS.pop(name) for name in inspect.signature(function).parameters if name in SETTINGS}
 
@@ -32,7 +46,7 @@ def take_settings_of(function) -> dict:
 def open_pool() -> ConnectionPool:
     """Settings that neither the pool nor `connect` knows go to libpq, which refuses unknown ones."""
     check = ConnectionPool.check_connection if SETTINGS.pop('check', False) else None
-    of_pool = {'open': True, **take_settings_of(ConnectionPool.__init__)}
+    of_pool = {'open': True, 'connection_class': ReportingConnection, **take_settings_of(ConnectionPool.__init__)}
     of_connect = take_settings_of(psycopg.connect)
     of_libpq = {name: int(value) if isinstance(value, bool) else value for name, value in SETTINGS.items()}
     return ConnectionPool(psycopg.conninfo.make_conninfo(**of_libpq), kwargs=of_connect, check=check, **of_pool)
@@ -66,8 +80,8 @@ def write(number: int) -> None:
         workers.release()
 
 
-pool = open_pool()
 emit(type='hello', protocol=1, driver=f'psycopg {psycopg.__version__}, psycopg_pool {psycopg_pool.__version__}')
+pool = open_pool()
 for next_number in itertools.count(1):
     workers.acquire()
     threading.Thread(target=write, args=[next_number], daemon=True).start()

@@ -60,6 +60,8 @@ class RunningClient {
         this.writes.push(write);
         run.record(write);
       },
+      onConnect: (attempt) =>
+        run.record({ kind: 'client-connect', unc: 0, src: client.name, client: client.name, ...attempt }),
       onProblem: (problem, lastLines) => this.fail(problem, lastLines),
     });
   }
