@@ -7,7 +7,7 @@ description: >
   Patroni writes its postgresql.conf without them.
 reference: docs/findings.md#dotted-settings; from patroni#2876 (3.1.2)
 tags: [track-record]
-bug: { numbers: [2876], presentIn: trixie, absentIn: bookworm, fails: [convergence] }
+bug: dotted-setting-lost
 # On the stack of an earlier run the setting may be gone already.
 stack: { postgresql: { myapp.tenant: blue }, fresh: true }
 load: { writesPerSecond: 30, readsPerSecond: 10, writers: 3, readers: 2 }

@@ -6,7 +6,7 @@ description: >
   its own, copies the cluster, and then finds "its" key again.
 reference: patroni#1804, fixed by patroni#2724 (3.0.4)
 tags: [track-record]
-bug: { numbers: [1804, 2724], presentIn: bookworm, absentIn: trixie, fails: [answers, leader, lost-writes] }
+bug: duplicate-leader-name
 load: { writesPerSecond: 30, readsPerSecond: 10, writers: 3, readers: 2 }
 steps:
   - { fault: duplicate, target: leader, hold: 20s }

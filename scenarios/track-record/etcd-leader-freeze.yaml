@@ -7,7 +7,7 @@ description: >
   to etcd's leader one time in three, so there are twelve freezes.
 reference: patroni#3407, fixed by patroni#3595 (4.0.9, 4.1.3)
 tags: [track-record]
-bug: { numbers: [3407, 3595], presentIn: trixie, absentIn: forky, fails: [write-outage, timeline, leader] }
+bug: etcd-leader-freeze
 stack: { settings: { retryTimeout: 9 } }
 load: { writesPerSecond: 30, readsPerSecond: 10, writers: 3, readers: 2 }
 steps:

@@ -8,7 +8,7 @@ description: >
   trixie (4.0.7) has that fix, and fails by patroni#3407.
 reference: patroni#3335, fixed by patroni#3338 (4.0.6)
 tags: [track-record]
-bug: { numbers: [3335, 3338], presentIn: bookworm, absentIn: forky, fails: [write-outage, timeline, leader] }
+bug: etcd-member-isolated
 stack: { settings: { ttl: 60, retryTimeout: 25 } }
 load: { writesPerSecond: 30, readsPerSecond: 10, writers: 3, readers: 2 }
 # Dropped packets would keep the members apart for long after the heal, and the next cut would take the quorum away.

@@ -6,7 +6,7 @@ description: >
   takes the new cluster's lower Raft term for one of those and never asks it again. Older versions go on by themselves.
 reference: docs/findings.md#rebuilt-etcd; from patroni#3318 (4.0.6)
 tags: [track-record]
-bug: { numbers: [3318], presentIn: trixie, absentIn: bookworm, fails: [write-outage, convergence] }
+bug: etcd-rebuilt-lower-term
 stack: { fresh: true }
 load: { writesPerSecond: 30, readsPerSecond: 10, writers: 3, readers: 2 }
 steps:

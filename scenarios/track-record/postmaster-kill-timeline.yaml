@@ -6,7 +6,7 @@ description: >
   standby and promote it: a longer outage, and a new timeline for the replicas to follow. It can start it in place.
 reference: patroni#1733, fixed by patroni#2726 (3.0.4) and patroni#2763 (3.1.0)
 tags: [track-record]
-bug: { numbers: [1733, 2726, 2763], presentIn: bookworm, absentIn: trixie, fails: [timeline] }
+bug: postmaster-kill-timeline
 load: { writesPerSecond: 30, readsPerSecond: 10, writers: 3, readers: 2 }
 steps:
   - fault: process

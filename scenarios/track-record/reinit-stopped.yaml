@@ -6,7 +6,7 @@ description: >
   next start: "system ID is invalid", without an end.
 reference: patroni#3224, fixed by patroni#3232 (4.0.5)
 tags: [track-record]
-bug: { numbers: [3224, 3232], presentIn: bookworm, absentIn: trixie, fails: [convergence, rejoin] }
+bug: reinit-stopped
 stack: { settings: { synchronousMode: true } }
 load: { writesPerSecond: 30, readsPerSecond: 10, writers: 3, readers: 2 }
 steps:

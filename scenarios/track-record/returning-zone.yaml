@@ -7,7 +7,7 @@ description: >
   and a new timeline begins.
 reference: patroni#3314
 tags: [track-record]
-bug: { numbers: [3314], presentIn: bookworm, absentIn: trixie, fails: [timeline] }
+bug: returning-zone
 stack: { topology: haproxy, profile: fast }
 load: { writesPerSecond: 30, readsPerSecond: 10, writers: 3, readers: 2 }
 steps:

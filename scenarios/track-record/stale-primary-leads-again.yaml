@@ -7,7 +7,7 @@ description: >
   leader were lost.
 reference: patroni#2779, fixed by patroni#2787 (3.1.0)
 tags: [track-record]
-bug: { numbers: [2779, 2787], presentIn: bookworm, absentIn: trixie, fails: [lost-writes, stale-writes] }
+bug: stale-primary-leads-again
 load: { writesPerSecond: 30, readsPerSecond: 10, writers: 3, readers: 2 }
 steps:
   - { fault: pause, target: leader, id: stale, hold: until-failover }

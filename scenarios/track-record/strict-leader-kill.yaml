@@ -6,7 +6,7 @@ description: >
   No standby can connect, because its slot would be created later in that same loop.
 reference: patroni#2738, fixed by patroni#2741 (3.0.4)
 tags: [track-record]
-bug: { numbers: [2738, 2741], presentIn: bookworm, absentIn: trixie, fails: [write-outage, convergence] }
+bug: strict-leader-kill
 stack: { settings: { synchronousMode: true, synchronousModeStrict: true } }
 load: { writesPerSecond: 30, readsPerSecond: 10, writers: 3, readers: 2 }
 steps:

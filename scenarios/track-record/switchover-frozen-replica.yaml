@@ -7,7 +7,7 @@ description: >
   it.
 reference: patroni#2067 (2.1.2)
 tags: [track-record]
-bug: { numbers: [2067], presentIn: bullseye, absentIn: trixie, fails: [write-outage] }
+bug: switchover-frozen-replica
 load: { writesPerSecond: 30, readsPerSecond: 10, writers: 3, readers: 2 }
 steps:
   - { fault: pause, target: any-replica, id: ice, hold: 1s }

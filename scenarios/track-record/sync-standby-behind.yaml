@@ -7,7 +7,7 @@ description: >
   the dead standby had confirmed. Since the fix no node is promoted until a node with all writes is back.
 reference: patroni#2524 (3.0.0)
 tags: [track-record]
-bug: { numbers: [2524], presentIn: bullseye, absentIn: trixie, fails: [lost-writes] }
+bug: sync-standby-behind
 stack: { settings: { synchronousMode: true } }
 steps:
   - { fault: bandwidth, target: async-standby, kilobytesPerSecond: 8, id: slow, hold: 20s }

@@ -6,7 +6,7 @@ description: >
   to stay in synchronous_standby_names, so that every commit waited until it came back for good.
 reference: patroni#3468 and patroni#3369, fixed by patroni#3370 (4.0.6)
 tags: [track-record]
-bug: { numbers: [3468, 3369, 3370], presentIn: bookworm, absentIn: trixie, fails: [write-outage] }
+bug: sync-standby-flaps
 stack: { settings: { synchronousMode: true, synchronousNodeCount: 2 } }
 load: { writesPerSecond: 30, readsPerSecond: 10, writers: 3, readers: 2, statementTimeout: 60s }
 steps:

@@ -8,13 +8,7 @@ description: >
   enough: TCP repeats what was lost during the cut about 51 s after its begin, while new requests work at once.
 reference: patroni#2779, fixed by patroni#2689 and patroni#2693 (3.0.3)
 tags: [track-record]
-bug:
-  {
-    numbers: [2779, 2689, 2693],
-    presentIn: bookworm,
-    absentIn: trixie,
-    fails: [leader, lost-writes, timeline, routed-split-brain],
-  }
+bug: thawed-leader-takes-key-back
 load: { writesPerSecond: 30, readsPerSecond: 10, writers: 3, readers: 2 }
 steps:
   - { fault: process, target: leader, process: patroni, signal: stop, id: freeze }

@@ -22,6 +22,7 @@ import { LOAD } from './drills.js';
 import { parseProxy, withEdits } from './edit-stack.js';
 import { labelOf, type Input, type Stack } from './input.js';
 import { placeOf, versionOf } from './places.js';
+import { softwareOf } from './known-bugs.js';
 
 /** What the rules say of the user's configuration, or of that with some edits. @throws as withEdits */
 export async function warningsOf(
@@ -77,6 +78,8 @@ export async function configurationOf(input: Input): Promise<Configuration> {
   return {
     patroni: config.patroni,
     version,
+    software: softwareOf(input, hasOwnProxy(stack) ? config : {}, topology),
+    hasProxyFile: stack.haproxy !== undefined,
     nodes: nodes.map((name) => ({ name, label: labelOf(input, name), tags: readTags(stack.tags?.[name], version) })),
     dcsMembers: dcs?.members,
     proxy:

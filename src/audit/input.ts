@@ -7,6 +7,8 @@ import type { Scenario } from '../scenario/schema.js';
 import { parseStack } from '../scenario/stack-file.js';
 import type { WrittenPackages } from '../topology/packages.js';
 import { chosenSettings } from '../topology/replication.js';
+import type { Running } from '../components/known-bugs/bug.js';
+import { withNearestPackages } from '../import/versions.js';
 
 export type Stack = Scenario['stack'];
 
@@ -21,6 +23,7 @@ export interface InputOptions extends RestOptions, WrittenPackages {
   stack?: string | undefined;
   /** Only checked here, so that an audit without drills does not pass over a bad file. */
   clients?: string | undefined;
+  running?: Running | undefined;
 }
 
 /** The cluster under audit, with the texts in which its settings stand. */
@@ -28,6 +31,8 @@ export interface Input {
   stack: Stack;
   /** It holds the user's secrets: nothing of `read` may be written. */
   imported?: ImportedStack;
+  /** The user's versions, as far as they are known. */
+  running?: Running | undefined;
   haproxyPath?: string | undefined;
   stackFile?: { path: string; text: string };
 }
@@ -44,14 +49,15 @@ export async function readInput(options: InputOptions): Promise<Input> {
 }
 
 async function readSources(options: InputOptions): Promise<Input> {
-  const { url, patroni, showConfig, envFile, haproxy, pgbouncer, stack: path } = options;
+  const { url, patroni, showConfig, envFile, haproxy, pgbouncer, running, stack: path } = options;
   if (path !== undefined) {
     const text = await readUserText(path, 'a stack file');
-    return { stack: withoutMode(await parseStack(text, path)), stackFile: { path, text } };
+    const stack = withoutMode(await parseStack(text, path));
+    return { stack: running ? withNearestPackages(stack, running) : stack, running, stackFile: { path, text } };
   }
   const rest = url === undefined ? undefined : restEndpoint(url, options);
-  const imported = await importWithDefaults({ rest, patroni, showConfig, envFile, haproxy, pgbouncer });
-  return { stack: await parseImported(imported, options), imported, haproxyPath: haproxy };
+  const imported = await importWithDefaults({ rest, patroni, showConfig, envFile, haproxy, pgbouncer, running });
+  return { stack: await parseImported(imported, options), imported, running: imported.running, haproxyPath: haproxy };
 }
 
 /** A fix may change a setting that `replication` stands for. */

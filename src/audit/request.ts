@@ -20,7 +20,7 @@ export interface AuditRequest extends InputOptions, Additions, ComposeOptions, O
 const KEPT_OPTIONS = [
   ...['patroni', 'showConfig', 'envFile', 'haproxy', 'pgbouncer', 'stack', 'compose', 'map', 'allowFaults'],
   ...['cacert', 'cert', 'key', 'insecure', 'suite', 'versions', 'patroniSource', 'clients', 'drills', 'seed'],
-  ...['data', 'background', 'backgroundClients', 'backgroundScript', 'walToReplay', 'rtoMs', 'rpoMs'],
+  ...['data', 'background', 'backgroundClients', 'backgroundScript', 'walToReplay', 'rtoMs', 'rpoMs', 'running'],
 ];
 
 const FILE = 'request.json';

@@ -10,7 +10,7 @@ import {
   lengthOrZero,
   seedNumber,
 } from './options.js';
-import { PATRONI_SOURCE_OPTION, SUITE_OPTION, VERSIONS_OPTION } from './package-options.js';
+import { PATRONI_SOURCE_OPTION, RUNNING_OPTION, SUITE_OPTION, VERSIONS_OPTION } from './package-options.js';
 
 const SOURCES = ['patroni', 'showConfig', 'envFile', 'haproxy', 'pgbouncer'];
 /** All others are those that the audit began with. */
@@ -34,6 +34,7 @@ export function addAuditCommand(cli: Command, act: Act): void {
     .option('--seed <n>', 'seed for choosing targets (random by default)', seedNumber)
     .addOption(new Option('--stack <file>', 'your own stack, as `import` writes it').conflicts(SOURCES))
     .addOption(CLIENTS_OPTION)
+    .addOption(RUNNING_OPTION)
     .addOption(SUITE_OPTION)
     .addOption(VERSIONS_OPTION)
     .addOption(PATRONI_SOURCE_OPTION)

@@ -19,7 +19,7 @@ import {
   STACK_OPTION,
   seedNumber,
 } from './options.js';
-import { PATRONI_SOURCE_OPTION, SUITE_OPTION, VERSIONS_OPTION } from './package-options.js';
+import { PATRONI_SOURCE_OPTION, SUITE_OPTION, VERSIONS_OPTION, RUNNING_OPTION } from './package-options.js';
 import type { RunCommandOptions } from './run.js';
 import type { UpCommandOptions } from './stacks.js';
 import { addVersionCommands } from './version-commands.js';
@@ -189,6 +189,7 @@ export function program(finish: (result: CommandResult) => void): Command {
     .option('--rate <n>', 'writes per second on each route', '10')
     .option('--read-only', 'write nothing, not even the table of `hatest`', false)
     .option('--table <schema.name>', 'created on demand; a table that hatest did not create is refused')
+    .addOption(RUNNING_OPTION)
     .option('--interval <length>', 'time between two forecasts', '1min')
     .option('--connect-timeout <length>', 'wait for a connection', '1s')
     .option('--statement-timeout <length>', 'wait for an answer', '3s')

@@ -5,6 +5,7 @@ import { loginParameters, settingsFor, settingsOf, type HatestCommandOptions } f
 import type { LibpqParameters } from '../core/libpq/keywords.js';
 import { requiresTls } from '../core/libpq/security.js';
 import type { DcsOptions } from '../watch/dcs-nodes.js';
+import type { Running } from '../components/known-bugs/bug.js';
 
 /** Options as commander passes them. Those for sessions are those of `hatest`. */
 export interface WatchCommandOptions extends DcsOptions, Omit<HatestCommandOptions, 'host' | 'drop' | 'json'> {
@@ -14,6 +15,7 @@ export interface WatchCommandOptions extends DcsOptions, Omit<HatestCommandOptio
   cert?: string;
   key?: string;
   insecure?: boolean;
+  running?: Running;
   out: string;
 }
 

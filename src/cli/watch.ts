@@ -69,6 +69,7 @@ async function findAndWatch(options: WatchCommandOptions, ends: Ends): Promise<C
     routes,
     isToMembers: named.length === 0,
     settingsOf: loginOf(logins),
+    running: options.running,
     out: options.out,
     command: commandLine(),
   };
@@ -175,6 +176,7 @@ function opening({ cluster: { scope, members }, routes, dcs }: Known): string {
 /** Prints what a failover would be like now, and each warning when it appears and when it is gone. */
 export class ForecastLines {
   private warnings: readonly Warning[] = [];
+  private notes: readonly string[] = [];
 
   constructor(
     private readonly watch: Pick<Watch, 'look'>,
@@ -183,11 +185,13 @@ export class ForecastLines {
 
   async next(): Promise<void> {
     try {
-      const { text, warnings } = await this.watch.look();
+      const { text, warnings, notes = [] } = await this.watch.look();
       this.print('plain', text);
       for (const warning of without(warnings, this.warnings)) this.print('bad', `warning: ${formatWarning(warning)}`);
       for (const warning of without(this.warnings, warnings)) this.print('good', `no longer: ${warning.text}`);
+      for (const note of notes) if (!this.notes.includes(note)) this.print('note', note);
       this.warnings = warnings;
+      this.notes = notes;
     } catch (error) {
       this.print('bad', messageOf(error));
     }

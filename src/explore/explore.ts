@@ -9,7 +9,7 @@ import { prepareGround } from './ground.js';
 import { renderBugReport } from './report/bug-report.js';
 import { renderMarkdown } from './report/markdown.js';
 import { renderScenario } from './report/scenario-file.js';
-import { failuresIn, summarise, verdictOf, type ExploreResult, type Failure } from './result.js';
+import { failuresIn, summarise, suspectsOf, verdictOf, type ExploreResult, type Failure } from './result.js';
 import { commandOf, jobOf, Runner, type RunnerOptions } from './runner.js';
 import { isConclusive, search, searched } from './search.js';
 import { shrinkFailure } from './shrink-failure.js';
@@ -94,7 +94,14 @@ export class Exploration {
     if ('series' in this.subject) return failuresIn(searched(this.store));
     const { check, directory, result } = this.subject.failure;
     const { title, replication = '', cause } = result;
-    return [{ check, cause: cause ?? '', runs: [{ name: basename(directory), title, replication, isKept: false }] }];
+    return [
+      {
+        check,
+        cause: cause ?? '',
+        suspects: suspectsOf([result], check),
+        runs: [{ name: basename(directory), title, replication, isKept: false }],
+      },
+    ];
   }
 
   private async shrink(

@@ -13,6 +13,8 @@ export interface Failure {
   check: string;
   cause: string;
   runs: { name: string; title: string; replication: string; isKept: boolean }[];
+  /** The known bugs that fit its faults and its check. */
+  suspects?: string[];
   /** Absent until it is shrunk. */
   shrunk?: Tally & {
     steps: string;
@@ -39,6 +41,8 @@ export interface ExploreResult {
   search: { spentMs: number; scenarios: number; conclusive: number; coverage: StateCoverage[] } | null;
   failures: Failure[];
   hazards: { name: string; text: string; runs: number; example: string }[];
+  /** Those of the releases and settings that were tested, with the number of runs that showed each. */
+  knownBugs?: { id: string; text: string; remedy: string; runs: number }[];
   /** Runs of the search that were made again, since a busy machine had made them inconclusive. */
   repeats: number;
   /** The runs that could not tell, by their reason. */
@@ -49,7 +53,25 @@ export function failuresIn(records: readonly RunRecord[]): Failure[] {
   return groupsOf(records.filter(({ verdict }) => verdict === 'fail')).map((group) => ({
     check: group[0].failed[0] ?? '',
     cause: group[0].cause ?? '',
+    suspects: suspectsOf(group, group[0].failed[0] ?? ''),
     runs: group.map(({ key, title, replication, isKept }) => ({ name: key, title, replication, isKept })),
+  }));
+}
+
+export function suspectsOf(runs: readonly Pick<RunRecord, 'knownBugs'>[], check: string): string[] {
+  const fitting = runs
+    .flatMap(({ knownBugs = [] }) => knownBugs)
+    .filter(({ mayExplain }) => mayExplain.includes(check));
+  return [...new Set(fitting.map(({ text }) => text))];
+}
+
+function knownBugsIn(records: readonly RunRecord[]): NonNullable<ExploreResult['knownBugs']> {
+  const all = records.flatMap(({ knownBugs = [] }) => knownBugs);
+  return [...new Map(all.map((bug) => [bug.id, bug])).values()].map(({ id, text, remedy }) => ({
+    id,
+    text,
+    remedy,
+    runs: all.filter((one) => one.id === id && one.isShown).length,
   }));
 }
 
@@ -57,7 +79,7 @@ export function failuresIn(records: readonly RunRecord[]): Failure[] {
 export function summarise(
   records: readonly RunRecord[],
   possible: readonly Cell[],
-): Pick<ExploreResult, 'search' | 'hazards' | 'repeats' | 'unclear'> {
+): Pick<ExploreResult, 'search' | 'hazards' | 'knownBugs' | 'repeats' | 'unclear'> {
   const named = records.flatMap(({ hazards, title }) => hazards.map((name) => ({ name, title })));
   const seen = records.flatMap(({ cells }) => cells);
   return {
@@ -75,6 +97,7 @@ export function summarise(
         example: runs[0]?.title ?? '',
       }))
       .sort((a, b) => b.runs - a.runs),
+    knownBugs: knownBugsIn(records),
     repeats: records.filter(({ repeatedAfter }) => repeatedAfter !== undefined).length,
     unclear: groupsOf(records.filter((record) => !isConclusive(record))).map((group) => ({
       verdict: group[0].verdict,

@@ -82,5 +82,14 @@ function summaryOf(result: RunResult): Omit<RunRecord, 'key' | 'cells' | 'isKept
   const red = verdict === 'fail' ? checks.filter((check) => check.verdict === 'fail') : [];
   const failed = new Set([tellingCheck('fail', red) ?? [], red].flat().map(({ name }) => name));
   const hazards = new Set(verdict === 'pass' || verdict === 'fail' ? checks.flatMap(({ hazard }) => hazard ?? []) : []);
-  return { title, verdict, cause, failed: [...failed], hazards: [...hazards], replication, versions };
+  return {
+    title,
+    verdict,
+    cause,
+    failed: [...failed],
+    hazards: [...hazards],
+    replication,
+    versions,
+    knownBugs: result.knownBugs,
+  };
 }

@@ -31,6 +31,8 @@ export interface RunRecord {
   /** The checks that failed, the most telling first. */
   failed: string[];
   hazards: string[];
+  /** Absent in older searches. */
+  knownBugs?: RunResult['knownBugs'];
   /** The faults that took effect, in the state that they were drawn for. */
   cells: Cell[];
   replication: string;

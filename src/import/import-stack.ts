@@ -24,8 +24,9 @@ import { filled, takeSettings } from './patroni-settings.js';
 import { importProxies, readProxies } from './proxies.js';
 import { readCluster, type RunningCluster } from './running-cluster.js';
 import { Findings, Section } from './section.js';
-import { nearestPackages } from './versions.js';
+import { nearestPackages, runningOf } from './versions.js';
 import { takeTls } from './tls.js';
+import type { Running } from '../components/known-bugs/bug.js';
 
 type StackInput = NonNullable<ScenarioInput['stack']>;
 
@@ -39,6 +40,8 @@ export interface Sources {
   envFile?: readonly string[] | undefined;
   haproxy?: string | undefined;
   pgbouncer?: string | undefined;
+  /** What the REST API tells wins. */
+  running?: Running | undefined;
 }
 
 export interface ImportedStack {
@@ -47,6 +50,7 @@ export interface ImportedStack {
   members: string[];
   origins: Findings['origins'];
   legend?: Legend;
+  running?: Running;
   /** For each line of `stack.haproxy`, the number of the user's line. */
   haproxyLines: number[];
   /** The sources as they were read, with their secrets. `nodes` is by the twin's names. */
@@ -101,7 +105,7 @@ export async function importWithDefaults(sources: Sources, { refusesBroken = fal
   const network = new Network(machines, proxyFiles.haproxy?.write.servers);
   const dcs = takeDcs(nodes, env, findings, refusesBroken);
   const topology = await loadTopology(dcs.topology);
-  const { changes: other, ...packages } = nearestPackages(cluster?.versions ?? {});
+  const { changes: other, ...packages } = nearestPackages(cluster?.versions ?? {}, sources.running);
   const target = { members, network, isComplete: cluster !== undefined, topology, suite: packages.suite };
   const proxies = await importProxies(proxyFiles, target);
   const names = [...nodes.map(({ values }) => values), ...(cluster?.members ?? [])].flatMap(
@@ -140,7 +144,15 @@ export async function importWithDefaults(sources: Sources, { refusesBroken = fal
     changes,
   };
   const read = { dynamic, nodes: files, env, haproxy: proxyFiles.haproxy };
-  return { stack, members: members.describe(), origins: findings.origins, legend, haproxyLines, read };
+  return {
+    stack,
+    members: members.describe(),
+    running: runningOf(cluster?.versions ?? {}, sources.running),
+    origins: findings.origins,
+    legend,
+    haproxyLines,
+    read,
+  };
 }
 
 /** Without any dynamic configuration, a check for the standby leader is believed. */

@@ -28,6 +28,7 @@ import { crossesSites } from './sites.js';
 import { leaderWorkIn } from './bounds/recovery-work.js';
 import { resetDuring } from './watchdog.js';
 import { clientOutcomesOf, type ClientOutcome } from './clients.js';
+import { unansweredOf, type Unanswered } from './unanswered.js';
 
 /**
  * What the judge concludes from a history. Each part is computed once, when it is first asked for. A part that crashes
@@ -50,6 +51,7 @@ export interface Analysis {
   /** The copies of the ledger outside the cluster; empty where the topology has none. */
   readonly consumers: readonly ConsumerFacts[];
   readonly clients: readonly ClientOutcome[];
+  readonly unanswered: Unanswered | null;
   readonly splitBrain: SplitBrain;
   readonly misroutes: Misroutes;
   /** With several routes: each of them. Empty otherwise. */
@@ -85,8 +87,9 @@ export function analyse(scenario: Scenario, events: readonly HistoryEvent[]): An
       return failoversOf({ facts, injections, main, predict: (of, seen) => predictOf(facts, of, seen) });
     },
     ledger: ({ leadership }) => ledgerOf(facts, leadership.after),
-    consumers: ({ ledger, milestones }) => consumersOf(facts, ledger, milestones),
+    consumers: consumersOf,
     clients: clientOutcomesOf,
+    unanswered: unansweredOf,
     splitBrain: () => splitBrainOf(facts),
     misroutes: () => misroutesOf(facts),
     routes: (all) => {

@@ -8,6 +8,7 @@ import { plural } from './checks/check.js';
 import { grouped } from './grouped.js';
 import { totalOf } from './outage.js';
 import type { Interval } from './run-result.js';
+import { causeOfLag, type ClientCause } from './client-cause.js';
 
 /** What one client with a real driver went through, from the first fault on. */
 export interface ClientOutcome extends Pick<ClientStart, 'route' | 'settings'> {
@@ -22,6 +23,8 @@ export interface ClientOutcome extends Pick<ClientStart, 'route' | 'settings'> {
   /** The parts of its outages in which the harness's own load could write. */
   excess: Interval[];
   excessMs: number;
+  /** For a client that has not recovered, or was more than 10 s behind the cluster. */
+  cause?: ClientCause;
   /** It was still down when a fault was healed that the cluster had got over. A lasting fault may cost it more. */
   outlastedFault: boolean;
   acknowledged: number;
@@ -69,23 +72,29 @@ function outcomeOf(start: ClientStart, writes: ClientWrite[], analysis: Analysis
   const excess = outages.flatMap((one) => without(one, outage.all));
   const isKnown = ends.length > 0 && acks.some(({ t }) => t <= sinceMs);
   const rows = new NumberRanges(ledger.truth?.present?.[writer]);
+  const state = broken ? 'broken' : !isKnown ? 'unknown' : outages.at(-1)?.isOpen ? 'not-recovered' : 'recovered';
+  const isBehind =
+    state === 'recovered' ? totalOf(excess) > STUCK_MS : state === 'not-recovered' && totalOf(excess) > RECONNECT_MS;
+  const connects = facts.clients.connects.filter(({ client }) => client === name);
+  const cause = isBehind ? causeOfLag({ route, excess, writes, connects }, analysis) : undefined;
   return {
     name,
     route,
     settings,
     driver: ends[0]?.driver ?? null,
-    state: broken ? 'broken' : !isKnown ? 'unknown' : outages.at(-1)?.isOpen ? 'not-recovered' : 'recovered',
+    state,
     outages,
     outageMs: totalOf(outages),
     excess,
     excessMs: totalOf(excess),
+    ...(cause && { cause }),
     outlastedFault: outages.some((one) => outlastsFault(one, writes, analysis)),
     acknowledged: acks.length,
     ...failuresOf(writes, { fromMs: sinceMs, toMs: endMs }),
     lost: ledger.truth && acks.filter(({ seq }) => !rows.has(seq)).length,
     doubled: ledger.truth && (ledger.truth.duplicated ?? []).filter((row) => row.writer === writer).length,
     ...(broken ? { problem: broken.problem ?? '', lastLines: broken.lastLines ?? [] } : {}),
-    evidence: [(broken ?? ends[0] ?? start).id],
+    evidence: [(broken ?? ends[0] ?? start).id, ...(cause?.evidence ?? [])],
   };
 }
 

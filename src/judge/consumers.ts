@@ -7,6 +7,8 @@ import { RowDifference } from './row-difference.js';
 import { lastBefore } from './sorted.js';
 import { obstacleOf } from './stuck-node.js';
 import type { ConsumerCopy } from './run-result.js';
+import type { Analysis } from './analysis.js';
+import { describeFreeze, freezeOf } from './unanswered.js';
 
 /** A copy of the ledger outside the cluster, against that of the final leader. */
 export interface ConsumerFacts extends Pick<ConsumerCopy, 'node' | 'maxLagMs' | 'resumedMs'> {
@@ -18,9 +20,12 @@ export interface ConsumerFacts extends Pick<ConsumerCopy, 'node' | 'maxLagMs' | 
   unfinished: Waited | null;
   /** Why it made no progress while the run waited for it, as a clause; null: it did, or had caught up. */
   stuck: string | null;
+  /** The known bug behind that. */
+  bug?: string;
 }
 
-export function consumersOf(facts: Facts, ledger: Ledger, milestones: Milestones): ConsumerFacts[] {
+export function consumersOf(analysis: Analysis): ConsumerFacts[] {
+  const { facts, ledger, milestones } = analysis;
   return facts.consumerNodes.map((node) => {
     const read = facts.consumerReads.findLast((each) => each.node === node && each.ok) ?? null;
     const states = facts.consumerStates.filter((each) => each.node === node);
@@ -28,7 +33,7 @@ export function consumersOf(facts: Facts, ledger: Ledger, milestones: Milestones
       node,
       read,
       difference: read && differenceOf(read, ledger),
-      ...progressOf(facts, node, states),
+      ...progressOf(analysis, node, states),
       maxLagMs: maxLagOf(facts, states),
       resumedMs: resumedOf(facts, states, milestones),
     };
@@ -62,10 +67,11 @@ function differenceOf(read: ConsumerRead, { truth }: Ledger): ConsumerFacts['dif
 
 /** One that got no row in the second half of a vain wait is stuck, connected or not: what it lacks does not come. */
 function progressOf(
-  facts: Facts,
+  analysis: Analysis,
   node: string,
   states: readonly ConsumerState[],
-): Pick<ConsumerFacts, 'unfinished' | 'stuck'> {
+): Pick<ConsumerFacts, 'unfinished' | 'stuck' | 'bug'> {
+  const { facts } = analysis;
   const wait = facts.waits.findLast(({ what }) => what === 'consumer-caught-up');
   if (!wait || wait.reached) return { unfinished: null, stuck: null };
   const halfMs = (wait.fromMs + wait.t) / 2;
@@ -73,12 +79,17 @@ function progressOf(
   const since = states.find(({ newestSentMs }) => newestSentMs === late.at(-1)?.newestSentMs);
   if (!since || since.t > halfMs) return { unfinished: wait, stuck: null };
   const why = obstacleOf(facts, node, since.t)?.reason ?? describeConnection(late);
-  return { unfinished: null, stuck: `no row arrived for ${formatDuration(wait.t - since.t)}, and ${why}` };
+  const stuck = `no row arrived for ${formatDuration(wait.t - since.t)}, and ${why}`;
+  // Its worker began to connect after the last look that found it otherwise.
+  const startMs = states.findLast(({ t, connecting }) => t <= wait.t && !connecting)?.t ?? wait.t;
+  const freeze = startMs < halfMs && freezeOf({ startMs, t: wait.t, port: 'write' }, analysis);
+  if (!freeze) return { unfinished: null, stuck };
+  return { unfinished: null, stuck: `${stuck}, frozen by ${describeFreeze(freeze)}`, bug: freeze.found.bug.id };
 }
 
 function describeConnection(states: readonly ConsumerState[]): string {
   if (states.every(({ connecting }) => connecting === true))
-    return 'its worker still waits for an answer to its connection, as when a proxy has sent that to a dead leader';
+    return 'its worker still waits for an answer to its connection';
   return states.every(({ connected }) => connected)
     ? 'its worker runs but applies nothing'
     : 'it is not connected to the leader';

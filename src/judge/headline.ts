@@ -48,6 +48,7 @@ export function headlineOf(analysis: Analysis, verdict: Verdict, checks: readonl
     describeOutage(analysis, machine !== ''),
     describeSlowWork(analysis),
     describeClients(analysis.clients),
+    analysis.unanswered?.text,
     describeReadOutage(analysis),
     describeOtherRoutes(analysis),
     (analysis.staleReads.worstMs ?? 0) >= BADLY_STALE_MS ? `${describeStaleReads(analysis.staleReads)}.` : '',

@@ -28,6 +28,7 @@ import { sitePromotionsOf } from './sites.js';
 import { dataOptionsOf } from '../scenario/data.js';
 import { dataIn } from './data.js';
 import { stepsIn } from './step-summaries.js';
+import { knownBugsOf } from './known-bugs.js';
 
 const UNKNOWN_LEADER = { before: null, after: null, timelineBefore: null, timelineAfter: null };
 const UNKNOWN_TIMINGS: Timings = {
@@ -81,6 +82,8 @@ export function judge(scenario: Scenario, events: readonly HistoryEvent[]): RunR
     ...routeIn(facts),
     ...orElse(() => routesIn(analysis), {}),
     ...orElse(() => clientsIn(analysis), {}),
+    ...orElse(() => (analysis.unanswered ? { unanswered: analysis.unanswered } : {}), {}),
+    knownBugs: orElse(() => knownBugsOf(analysis, checks), []),
     ...(scenario.stack.file === undefined ? {} : { stackFile: scenario.stack.file }),
     ...(scenario.stack.project === undefined ? {} : { projectOptions: scenario.stack.project.options }),
     ...(scenario.stack.changes === undefined ? {} : { changes: scenario.stack.changes }),

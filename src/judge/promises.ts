@@ -1,6 +1,7 @@
 import { acceptsLeaderOnly, passedBy } from '../components/haproxy/health-check.js';
 import type { MemberTags } from '../components/patroni/tags.js';
 import type { EffectiveConfig } from '../history/events.js';
+import type { Software } from '../components/known-bugs/bug.js';
 
 export interface ConfiguredNode {
   name: string;
@@ -16,6 +17,10 @@ export interface Configuration {
   patroni: EffectiveConfig['patroni'];
   /** Of Patroni. */
   version: string;
+  /** What the user runs, which a twin may not. */
+  software?: Software | undefined;
+  /** The text of haproxy.cfg is known, so a fix can add a line. */
+  hasProxyFile?: boolean | undefined;
   nodes: readonly ConfiguredNode[];
   /** What becomes of a diverged node. `no-hints`: use_pg_rewind is on, but the WAL lacks what it needs. */
   rewind?: 'rewinds' | 'clones' | 'off' | 'no-hints' | undefined;

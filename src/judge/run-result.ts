@@ -8,6 +8,8 @@ import type { DataResult } from './data.js';
 import type { StepSummary } from './step-summaries.js';
 import type { ClientOutcome } from './clients.js';
 import type { NoCluster } from '../history/no-cluster.js';
+import type { BugOfRun } from './known-bugs.js';
+import type { Unanswered } from './unanswered.js';
 
 /** The result of a run: the contract of run.json. Times in ms since the run began, lengths in ms. */
 
@@ -262,6 +264,9 @@ export interface RunResult extends PackagesOfRun {
   clients?: ClientOutcome[];
   /** What `--clients` said. */
   clientsOption?: string;
+  /** Absent where no connection without a timeout was tried. */
+  unanswered?: Unanswered;
+  knownBugs?: BugOfRun[];
   /** The stack file that the command line chose. Absent where it chose none. */
   stackFile?: string;
   /** The options of `run` for a compose project that is not ours. Absent without one. */

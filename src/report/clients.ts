@@ -37,6 +37,11 @@ export function clientFootnotes({ clients = [] }: RunResult): string[] {
   ];
 }
 
+/** Why each client that was far behind the cluster stayed down, and what helps. */
+export function clientCauses({ clients = [] }: RunResult): string[] {
+  return clients.flatMap(({ name, cause }) => (cause ? `${name}: ${cause.text}. ${cause.remedy ?? ''}`.trim() : []));
+}
+
 /** Each client that broke, with what it printed last. */
 export function brokenClients({ clients = [] }: RunResult): { title: string; lines: string[] }[] {
   return clients.flatMap(({ name, problem, lastLines: lines = [] }) =>

@@ -23,6 +23,7 @@ import { VERDICT_LABELS } from './format.js';
 import { dataPanel } from './data.js';
 import { clients } from './html/clients.js';
 import { stepsPanel } from './steps.js';
+import { otherBugsPanel } from './html/known-bugs.js';
 
 export interface HtmlOptions {
   /** The command that reproduces the run. */
@@ -53,6 +54,7 @@ export function renderHtml(result: RunResult, events: readonly HistoryEvent[], o
     panel('milestones', 'Milestones', milestonesTable(result, shown)),
     panel('story', 'What happened', story(result, events, { beside, shown })),
     panel('settings', 'Effective settings', settings(result)),
+    otherBugsPanel(result),
     files(beside),
     shown.size > 0 ? panel('evidence', 'Evidence', evidenceTable(shown)) : NOTHING,
   ];

@@ -29,8 +29,9 @@ import {
   formatVersions,
 } from './format.js';
 import { describeData, WORK_COLUMNS, WORK_NOTE, workRows } from './data.js';
-import { brokenClients, CLIENT_COLUMNS, clientFootnotes, clientRows } from './clients.js';
+import { brokenClients, CLIENT_COLUMNS, clientCauses, clientFootnotes, clientRows } from './clients.js';
 import { STEP_COLUMNS, stepRows } from './steps.js';
+import { OTHER_BUGS_TITLE, otherBugs, tellingBugs } from './known-bugs.js';
 
 /** Symbol of a verdict. */
 export const SIGN: Readonly<Record<Verdict, string>> = {
@@ -48,6 +49,7 @@ export function renderMarkdown(result: RunResult, events: readonly HistoryEvent[
     escape(result.headline),
     result.cause === null ? '' : `**Cause:** ${escape(result.cause)}`,
     result.act ? `**On call:** ${escape(result.act)}` : '',
+    ...tellingBugs(result).map(escape),
     result.hazard ? `**Known hazard:** ${escape(result.hazard)}` : '',
     result.interrupted ? '_Interrupted: this is what there was._' : '',
     openChecks(result),
@@ -68,6 +70,12 @@ export function renderMarkdown(result: RunResult, events: readonly HistoryEvent[
     ),
     details('Milestones', milestonesSection(result)),
     details('Evidence of what is not a pass', evidence(result, events)),
+    details(
+      OTHER_BUGS_TITLE,
+      otherBugs(result)
+        .map((text) => `- ${escape(text)}`)
+        .join('\n'),
+    ),
     details('Effective settings', settings(result)),
     details(countChanges(result.changes, result.projectOptions !== undefined), changes(result)),
     `<sub>${escape(formatVersions(result.versions))} · seed ${result.seed} · ${escape(formatProfile(result))} · ` +
@@ -106,7 +114,11 @@ function data(result: RunResult): string[] {
 function clients(result: RunResult): string {
   const rows = clientRows(result).map((cells) => cells.map(escape));
   const broken = brokenClients(result).map(({ title, lines }) => [title, ...lines].map(escape).join('\n- '));
-  return [table(CLIENT_COLUMNS, rows), ...clientFootnotes(result).map(escape), ...broken].join('\n\n');
+  return [
+    table(CLIENT_COLUMNS, rows),
+    ...[...clientFootnotes(result), ...clientCauses(result)].map(escape),
+    ...broken,
+  ].join('\n\n');
 }
 
 /** The routes of a run with several, the shortest outage first. */

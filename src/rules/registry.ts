@@ -12,6 +12,7 @@ import { duplicateName, twoClusters } from './kinds/identity.js';
 import { bootstrapDiffers, ignoredSettings } from './kinds/ignored-settings.js';
 import { WAL_RULES } from './kinds/kept-wal.js';
 import { failsafeRefused, loginsDiffer, restLoginsDiffer } from './kinds/logins.js';
+import { knownBugs } from './kinds/known-bugs.js';
 import { misreadValues } from './kinds/misread-values.js';
 import { noFailsafe } from './kinds/no-failsafe.js';
 import { noLagLimit } from './kinds/no-lag-limit.js';
@@ -90,6 +91,7 @@ const RULES: readonly Rule[] = [
   bootstrapDiffers,
   ...WAL_RULES,
   clockOffset,
+  knownBugs,
 ];
 
 /** What would make a failover longer, or impossible, or lose writes or sessions. Guesses are among them. */

@@ -3,21 +3,39 @@ import { leaderOf, tagsOf, type ClusterState } from '../rules/cluster-state.js';
 import { describeClock } from '../rules/kinds/clock-offset.js';
 import { applyRules } from '../rules/registry.js';
 import type { RouteState, Warning } from '../rules/rule.js';
+import type { Running } from '../components/known-bugs/bug.js';
+import { usesEtcd } from '../judge/software.js';
+import { notesOnBugs } from '../rules/kinds/known-bugs.js';
 
 export type { RouteState, Warning } from '../rules/rule.js';
 
+/** What the command line tells. */
+interface Stated {
+  running?: Running | undefined;
+  dcs?: readonly { role: string }[];
+}
+
 /** What the rules say of a running cluster; each with what to do. */
-export function warningsOf(cluster: ClusterState, routes: readonly RouteState[]): Warning[] {
-  const subject = { configuration: configurationOf(cluster), objectives: {}, stored: cluster };
+export function warningsOf(cluster: ClusterState, routes: readonly RouteState[], stated: Stated = {}): Warning[] {
+  const subject = { configuration: configurationOf(cluster, stated), objectives: {}, stored: cluster };
   return applyRules({ ...subject, live: { cluster, routes } }).filter(({ isGuess }) => !isGuess);
 }
 
-function configurationOf(cluster: ClusterState): Configuration {
+export function notesOf(cluster: ClusterState, stated: Stated): string[] {
+  return notesOnBugs(configurationOf(cluster, stated));
+}
+
+function configurationOf(cluster: ClusterState, { running, dcs = [] }: Stated): Configuration {
   const { patroni, members, usesRewind } = cluster;
   const rewind = members.some(({ canRewind }) => canRewind === false) ? 'no-hints' : 'rewinds';
   return {
     patroni,
     version: (leaderOf(cluster) ?? members[0])?.version ?? '',
+    software: {
+      releases: { patroni: members.map(({ version }) => version || running?.patroni), haproxy: [running?.haproxy] },
+      usesEtcd: usesEtcd(dcs),
+      synchronousNodeCount: cluster.synchronousNodeCount,
+    },
     nodes: members.map((member) => ({ name: member.name, label: member.name, tags: tagsOf(member) })),
     rewind: usesRewind ? rewind : 'off',
   };

@@ -30,9 +30,10 @@ import { probedMembers } from './member-hosts.js';
 import { IDLE_REST_MS, MemberWatch } from './member-watch.js';
 import { routesInForce } from './route-records.js';
 import { RouteAnswers } from './route-answers.js';
-import { clocksOf, warningsOf, type Warning } from './warnings.js';
+import { clocksOf, notesOf, warningsOf, type Warning } from './warnings.js';
 import { WatchPace } from './watch-pace.js';
 import { cancelWaitingCommits } from './hatest/backend-limit.js';
+import type { Running } from '../components/known-bugs/bug.js';
 
 export interface WatchOptions {
   cluster: FoundCluster;
@@ -46,6 +47,8 @@ export interface WatchOptions {
   isToMembers: boolean;
   /** How to log in at a node by itself. */
   settingsOf: (node: StackNode) => HatestSettings;
+  /** Versions that the user has stated. Each member tells that of its Patroni. */
+  running?: Running | undefined;
   clock: Clock;
   /** Parent of the reports. */
   out: string;
@@ -63,6 +66,8 @@ export interface WatchOptions {
 /** What a look found: a sentence, and what would make a failover worse. */
 export interface Forecast {
   text: string;
+  /** Known bugs that are no warning. */
+  notes?: string[];
   warnings: Warning[];
 }
 
@@ -174,7 +179,11 @@ export class Watch {
     const config = { kind: 'config' as const, id: 0, t: 0, unc: 0, src: 'watch', ...this.configIn(this.state) };
     const surroundings = { config, dcs: findDcs(dcs) ?? recordedDcs(), writePacingMs: 1000 / (first?.rate ?? 1) };
     const routeStates = await Promise.all(this.answers.map((answers) => answers.take()));
-    return { text: describeForecast(this.state, surroundings), warnings: warningsOf(this.state, routeStates) };
+    return {
+      text: describeForecast(this.state, surroundings),
+      warnings: warningsOf(this.state, routeStates, this.options),
+      notes: notesOf(this.state, this.options),
+    };
   }
 
   /** Ends everything. A report that is due is still written; then the rows of this session are deleted. */

@@ -28,7 +28,7 @@ export const etcdModel: DcsModel = {
     etcd3: { topology: 'haproxy' },
     etcd: { topology: 'haproxy', why: "changed: etcd by Patroni's client etcd3" },
   },
-  errors: /Failed to get list of machines|Request to server .* failed/,
+  errors: /Failed to get list of machines|Request to server .* failed|not a primary lessor/,
   tls: etcdTls,
   quota: { variable: 'ETCD_QUOTA_BACKEND_BYTES', fill: fillQuota, free: freeQuota },
   timing: {

@@ -6,6 +6,7 @@ import type { RunResult } from '../../judge/run-result.js';
 import { formatLeaders, formatTimelines, formatVersions, formatWriteOutages } from '../../report/format.js';
 import { details, escape, table } from '../../report/markdown.js';
 import { oneLine, printable } from '../../report/terminal/text.js';
+import { suspectsOf } from '../result.js';
 
 interface Shown {
   /** A run of the shrunk scenario that failed, and its directory. */
@@ -46,6 +47,7 @@ export async function renderBugReport({ result, directory, check, tally, text }:
     escape(EXPECTED[check] ?? `${check}: ${own?.expected ?? ''}`),
     '### Versions',
     escape(formatVersions(result.versions)),
+    ...suspectsOf([result], check).map((text) => `Possibly a duplicate: ${escape(text)}`),
     '### Configuration',
     fenced(
       Object.entries(result.settings)

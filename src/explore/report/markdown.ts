@@ -8,6 +8,7 @@ export function renderMarkdown(result: ExploreResult): string {
   const section = (title: string, body: string): string => (body === '' ? '' : `### ${title}\n\n${body}`);
   const ofHazards = hazards.map(({ name, runs, text, example }) => [name, String(runs), escape(text), escape(example)]);
   const ofUnclear = unclear.map((one) => [one.verdict, one.runs.join(', '), escape(one.cause)]);
+  const ofBugs = (result.knownBugs ?? []).map(({ text, remedy, runs }) => [escape(text), escape(remedy), String(runs)]);
   const ofStates = (search?.coverage ?? []).map(({ state, seen, possible }) => [state, `${seen} of ${possible}`]);
   const parts = [
     `## ${VERDICT_LABELS[verdict]}: ${headlineOf(result)}`,
@@ -15,6 +16,7 @@ export function renderMarkdown(result: ExploreResult): string {
     error === undefined ? '' : `It ended early: ${escape(error)}`,
     ...failures.map(ofFailure),
     section('Known hazards', table(['hazard', 'runs', 'what it is', 'first seen in'], ofHazards)),
+    section('Known bugs of these releases', table(['bug', 'remedy', 'runs that prove it'], ofBugs)),
     section('Runs that could not tell', table(['verdict', 'runs', 'why'], ofUnclear)),
     search ? section('Coverage', `${describeCoverage(search)}.\n\n${table(['state', 'seen'], ofStates)}`) : '',
   ];
@@ -36,6 +38,7 @@ function ofFailure(failure: Failure, index: number): string {
   return [
     `### ${index + 1}. ${check}, in ${describeRuns(failure)}`,
     escape(cause),
+    ...(failure.suspects ?? []).map((text) => `Possibly: ${escape(text)}`),
     ...(smallest ?? []),
     details('The runs', table(['run', 'replication', 'faults'], rows)),
   ].join('\n\n');

@@ -20,6 +20,7 @@ export function renderTerminal(
     return [
       c.bold(`${index + 1}. ${check}, in ${describeRuns(failure)}`),
       ...paragraph(oneLine(cause), width, 2),
+      ...(failure.suspects ?? []).flatMap((text) => row('possibly', text)),
       ...row('steps', shrunk?.steps ?? first?.title ?? ''),
       // A wrapped command or path could not be copied.
       ...(shrunk
@@ -34,6 +35,9 @@ export function renderTerminal(
   const lines = [
     ...failures.flatMap(ofFailure),
     ...(hazards.length > 0 ? row('hazards', hazards.map(({ name, runs }) => `${name} (${runs})`).join(', ')) : []),
+    ...(result.knownBugs ?? []).flatMap(({ text, runs }) =>
+      runs > 0 ? row('known bug', `${formatCount(runs, 'run')}: ${text}`) : [],
+    ),
     ...unclear.flatMap(({ runs, cause }, index) =>
       row(index === 0 ? 'unclear' : '', clip(`${formatCount(runs.length, 'run')}: ${oneLine(cause)}`, width - 16)),
     ),

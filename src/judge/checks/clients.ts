@@ -18,7 +18,7 @@ interface Violation {
 /** Whether each client kept running, recovered, and stayed within `expect.clients`. */
 export const clients: CheckDefinition = {
   name: 'clients',
-  machineCanExplain: (analysis) => !violationsOf(analysis).some(({ isProof }) => isProof),
+  machineCanExplain: (analysis) => !violationsOf(analysis).some(({ isProof, client }) => isProof || client.cause?.bug),
   during: (analysis) => violationsOf(analysis).flatMap(({ client }) => client.outages),
   endless: (analysis) =>
     violationsOf(analysis)
@@ -31,13 +31,17 @@ export const clients: CheckDefinition = {
     const bad = [...new Set(violations.map(({ client }) => client))];
     const measured = `${all.length - bad.length} of ${all.length}`;
     const evidence = bad.flatMap((client) => client.evidence);
-    const reason = violations.map(({ client, text }) => `the client ${client.name} ${text}`).join('; ');
+    const reason = violations.map(describeViolation).join('; ');
     if (bad.length > 0) return fail(EXPECTED, measured, reason, evidence);
     const unknown = all.find(({ state }) => state === 'unknown');
     if (unknown) return inconclusive(EXPECTED, '–', `the client ${unknown.name} ${describeClient(unknown)}`);
     return analysis.ledger.truth ? pass(EXPECTED, measured) : inconclusive(EXPECTED, '–', leaderUnread(analysis));
   },
 };
+
+function describeViolation({ client: { name, cause }, text, isProof }: Violation): string {
+  return `the client ${name} ${text}${cause && !isProof ? `: ${cause.text}` : ''}`;
+}
 
 function violationsOf(analysis: Analysis): Violation[] {
   return analysis.clients.flatMap((client) => violationOf(client, analysis) ?? []);

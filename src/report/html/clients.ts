@@ -1,6 +1,6 @@
 import type { ClientOutcome } from '../../judge/clients.js';
 import type { RunResult } from '../../judge/run-result.js';
-import { brokenClients, CLIENT_COLUMNS, clientFootnotes, clientRows, CLIENTS_NOTE } from '../clients.js';
+import { brokenClients, CLIENT_COLUMNS, clientCauses, clientFootnotes, clientRows, CLIENTS_NOTE } from '../clients.js';
 import { clientsPicture } from '../svg/clients.js';
 import { markup, NOTHING, type Markup } from './escape.js';
 import { panel, table } from './parts.js';
@@ -14,7 +14,8 @@ export function clients(result: RunResult): Markup {
   const broken = brokenClients(result).map(
     ({ title, lines }) => markup`<p>${title}</p><pre>${lines.map((line) => markup`${line}\n`)}</pre>`,
   );
-  const content = markup`${clientsPicture(result)}${table(columns, rows)}${broken}${notes}
+  const causes = clientCauses(result).map((text) => markup`<p>${text}</p>`);
+  const content = markup`${clientsPicture(result)}${table(columns, rows)}${causes}${broken}${notes}
 <details><summary>Drivers, settings and errors</summary>${result.clients.map(particulars)}</details>`;
   return panel('clients', 'Clients', content);
 }

@@ -3,6 +3,7 @@ import { duration, VERDICT_LABELS, formatProfile, formatVersions } from '../form
 import { anchorOf } from './checks.js';
 import { markup, NOTHING, type Markup } from './escape.js';
 import { withCode } from './parts.js';
+import { tellingBugs } from '../known-bugs.js';
 
 /** The verdict, the run that it belongs to, and the command that reproduces it. */
 export function head(result: RunResult, reproduce: string): Markup {
@@ -19,7 +20,7 @@ export function head(result: RunResult, reproduce: string): Markup {
             <span><b>Cause.</b> ${result.cause} ${causeLinks(result)}</span>
           </p>`
     }
-    ${result.act ? markup`<p><b>On call.</b> ${withCode(result.act)}</p>` : NOTHING}
+    ${tellingBugs(result).map((text) => markup`<p>${withCode(text)}</p>`)}${result.act ? markup`<p><b>On call.</b> ${withCode(result.act)}</p>` : NOTHING}
     ${result.interrupted ? markup`<p class="inconclusive">Interrupted: this page shows what there was.</p>` : NOTHING}
     <p class="soft">
       ${formatVersions(result.versions)} · ${formatProfile(result)} · seed ${result.seed} ·

@@ -1,5 +1,5 @@
 import type { RunResult } from '../../judge/run-result.js';
-import { brokenClients, CLIENT_COLUMNS, clientFootnotes, clientRows } from '../clients.js';
+import { brokenClients, CLIENT_COLUMNS, clientCauses, clientFootnotes, clientRows } from '../clients.js';
 import { tableLines } from './routes.js';
 import { clip, columns, oneLine, paragraph, type Colors } from './text.js';
 
@@ -13,6 +13,7 @@ export function clientLines(result: RunResult, width: number, c: Colors): string
   return [
     ...clientTable(CLIENT_COLUMNS, clientRows(result), width, c),
     ...clientFootnotes(result).flatMap((note) => paragraph(note, width, 2).map((line) => c.dim(line))),
+    ...clientCauses(result).flatMap((text) => paragraph(text, width, 2)),
     ...brokenClients(result).flatMap(({ title, lines }) => [
       ...paragraph(title, width, 2),
       ...lines.slice(-SHOWN_LINES).map((line) => c.dim(clip(`    ${oneLine(line)}`, width))),

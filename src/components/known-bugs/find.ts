@@ -1,0 +1,51 @@
+import {
+  fixAfter,
+  presenceIn,
+  PROGRAM_TITLES,
+  referencesOf,
+  releaseIn,
+  type KnownBug,
+  type Presence,
+  type Program,
+  type Setup,
+  type Software,
+} from './bug.js';
+import { KNOWN_BUGS } from './table.js';
+
+export interface FoundBug {
+  bug: KnownBug;
+  release: string;
+  presence: Exclude<Presence, 'absent'>;
+}
+
+/** The known releases of a program. */
+export function releasesOf({ releases }: Software, program: Program): string[] {
+  return (releases[program] ?? []).flatMap((text) => releaseIn(text) ?? []);
+}
+
+/** The bugs that these releases have or may have, unless the settings rule them out. An unknown release has none. */
+export function findBugs(setup: Setup): FoundBug[] {
+  return KNOWN_BUGS.filter(({ exposedBy }) => exposedBy?.holds(setup) !== false).flatMap((bug) => {
+    const found = (presence: FoundBug['presence']): FoundBug | undefined => {
+      const release = releasesOf(setup, bug.program).find((one) => presenceIn(bug, one) === presence);
+      return release === undefined ? undefined : { bug, release, presence };
+    };
+    return found('present') ?? found('unestablished') ?? [];
+  });
+}
+
+/** Release, settings, effect and fix, without a full stop. */
+export function describeBug({ bug, release, presence }: FoundBug): string {
+  const has = presence === 'present' ? 'has a known bug' : 'may have a known bug (not established for this release)';
+  const fixed = fixAfter(bug, release);
+  const source = `${referencesOf(bug).at(-1)?.name}, ${fixed ? `fixed in ${fixed}` : 'no fix is known'}`;
+  const settings = bug.exposedBy ? `with ${bug.exposedBy.text}, ` : '';
+  return `${PROGRAM_TITLES[bug.program]} ${release} ${has}: ${settings}${bug.effect} (${source})`;
+}
+
+export function describeRemedy({ bug, release }: FoundBug): string {
+  const fixed = fixAfter(bug, release);
+  return [fixed && `Upgrade ${PROGRAM_TITLES[bug.program]} to ${fixed} or later.`, bug.workaround]
+    .filter(Boolean)
+    .join(' ');
+}

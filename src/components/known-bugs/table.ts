@@ -1,0 +1,237 @@
+import { UNFREEZING_FILTER } from '../haproxy/freezing.js';
+import type { KnownBug } from './bug.js';
+
+type Exposure = NonNullable<KnownBug['exposedBy']>;
+
+const ETCD: Exposure = { text: 'etcd3', holds: ({ usesEtcd }) => usesEtcd };
+/** etcd takes 7 s to answer, and Patroni gives each of three members a third of retry_timeout. */
+const PATIENT_ETCD: Exposure = {
+  text: 'etcd3 and a retry_timeout of 21 s or more',
+  holds: ({ usesEtcd, patroni }) => patroni.retryTimeoutMs >= 21_000 && usesEtcd,
+};
+const DOTTED: Exposure = { text: 'parameters such as myapp.tenant', holds: (setup) => setup.hasDottedSettings };
+const SYNCHRONOUS: Exposure = { text: 'synchronous_mode', holds: ({ patroni }) => patroni.synchronousMode };
+const STRICT: Exposure = {
+  text: 'synchronous_mode_strict',
+  holds: ({ patroni }) => patroni.synchronousMode && patroni.synchronousModeStrict,
+};
+const SEVERAL_STANDBYS: Exposure = {
+  text: 'a synchronous_node_count above 1',
+  holds: ({ patroni, synchronousNodeCount: count }) =>
+    patroni.synchronousMode && !patroni.quorumCommit && (count === undefined ? undefined : count > 1),
+};
+const BASE_BACKUP = /^(operation reinit|wipe)/;
+
+/** For a bug whose beginning is not known: `oldest` is the first release that is known to have it. */
+function seenSince(oldest: string, ...fixedIn: string[]): KnownBug['releases'] {
+  return { since: [oldest], fixedIn, unestablished: [['0', oldest]] };
+}
+
+/** How its releases were found: docs/findings.md#frozen-connections. */
+export const FROZEN_CONNECTIONS: KnownBug = {
+  id: 'haproxy-frozen-connections',
+  program: 'haproxy',
+  effect: 'a client that is connecting when its server is marked down may never get an answer',
+  releases: {
+    since: ['2.8.0'],
+    fixedIn: ['3.2.0'],
+    unestablished: [
+      ['0', '2.6.12'],
+      ['2.6.13', '2.8.0'],
+      ['2.8.17', '3.0.0'],
+      ['3.0.13', '3.1.0'],
+      ['3.1.1', '3.2.0'],
+    ],
+  },
+  exposedBy: {
+    text: 'on-marked-down shutdown-sessions',
+    holds: ({ freezingPorts }) => freezingPorts && freezingPorts.length > 0,
+  },
+  upstream: ['51611a5b7', '6365eb85e'],
+  workaround:
+    `Until then, give clients a connect timeout, or add \`filter ${UNFREEZING_FILTER}\` to each section with ` +
+    'servers (measured on 3.0.11; it costs CPU).',
+  command: 'run switchover --clients psycopg',
+  fails: [],
+  faults: [],
+};
+
+/** The known failover bugs. A release in `fixedIn` is the first tag of its branch that contains the fix. */
+export const KNOWN_BUGS: readonly KnownBug[] = [
+  FROZEN_CONNECTIONS,
+  {
+    id: 'crash-after-base-backup',
+    program: 'patroni',
+    effect: 'a replica that dies right after its base backup never streams again, and serves old rows',
+    releases: seenSince('3.0.2', '3.3.10', '4.0.9', '4.1.3'),
+    upstream: [3576, 3577],
+    workaround: 'The fix needs PostgreSQL 15 or later. Rebuild such a replica with `patronictl reinit`.',
+    command: 'explore --suite bookworm --for 60min --seed 2',
+    fails: ['convergence', 'rejoin', 'stale-reads'],
+    faults: [BASE_BACKUP],
+  },
+  {
+    id: 'dotted-setting-lost',
+    program: 'patroni',
+    effect: 'a replica loses them after a restart of Patroni',
+    releases: { since: ['3.1.2'], fixedIn: [] },
+    exposedBy: DOTTED,
+    upstream: [2876],
+    record: { presentIn: 'trixie', absentIn: 'bookworm' },
+    fails: ['convergence'],
+    faults: [/^process patroni/],
+    workaround: 'Run `patronictl reload` after each restart of Patroni.',
+  },
+  {
+    id: 'duplicate-leader-name',
+    program: 'patroni',
+    effect: "a second node with the leader's name is let in, and can take the lead",
+    releases: seenSince('2.0.2', '3.0.4'),
+    upstream: [1804, 2724],
+    record: { presentIn: 'bookworm', absentIn: 'trixie' },
+    fails: ['answers', 'leader', 'lost-writes'],
+    faults: [/^duplicate/],
+  },
+  {
+    id: 'etcd-leader-freeze',
+    program: 'patroni',
+    effect: "the leader can demote itself when etcd's leader stands still for seconds",
+    releases: seenSince('3.3.0', '3.3.10', '4.0.9', '4.1.3'),
+    exposedBy: ETCD,
+    upstream: [3407, 3595],
+    record: { presentIn: 'trixie', absentIn: 'forky' },
+    fails: ['write-outage', 'timeline', 'leader'],
+    faults: [/ on etcd/],
+    demotesAfter: /not a primary lessor/,
+  },
+  {
+    id: 'etcd-member-isolated',
+    program: 'patroni',
+    effect: 'the leader can demote itself when one member of etcd loses the others',
+    releases: seenSince('3.0.2', '3.3.7', '4.0.6'),
+    exposedBy: PATIENT_ETCD,
+    upstream: [3335, 3338],
+    record: { presentIn: 'bookworm', absentIn: 'forky' },
+    fails: ['write-outage', 'timeline', 'leader'],
+    faults: [/^partition on etcd/],
+  },
+  {
+    id: 'etcd-rebuilt-lower-term',
+    program: 'patroni',
+    effect: 'no node leads after etcd was rebuilt with the same token',
+    releases: { since: ['3.3.7', '4.0.6'], fixedIn: [] },
+    exposedBy: ETCD,
+    upstream: [3318],
+    record: { presentIn: 'trixie', absentIn: 'bookworm' },
+    fails: ['write-outage', 'convergence'],
+    faults: [/^wipe on etcd/],
+    workaround: 'Rebuild etcd with another `initial-cluster-token`, or restart every Patroni.',
+  },
+  {
+    id: 'postmaster-kill-timeline',
+    program: 'patroni',
+    effect: 'a crashed primary is started as a standby and promoted, which takes longer',
+    releases: seenSince('2.0.2', '3.1.0'),
+    upstream: [1733, 2726, 2763],
+    record: { presentIn: 'bookworm', absentIn: 'trixie' },
+    fails: ['timeline'],
+    faults: [/^process postmaster kill/],
+  },
+  {
+    id: 'reinit-stopped',
+    program: 'patroni',
+    effect: 'a replica that is stopped during its base backup never comes back',
+    releases: seenSince('2.0.2', '3.3.6', '4.0.5'),
+    upstream: [3224, 3232],
+    record: { presentIn: 'bookworm', absentIn: 'trixie' },
+    fails: ['convergence', 'rejoin'],
+    faults: [BASE_BACKUP, /^(stop|restart|process patroni term)/],
+  },
+  {
+    id: 'returning-zone',
+    program: 'patroni',
+    effect: 'a new leader can give up when a member of etcd returns with old data',
+    releases: seenSince('3.0.2', '3.3.7', '4.0.6'),
+    exposedBy: ETCD,
+    upstream: [3314, 3318],
+    record: { presentIn: 'bookworm', absentIn: 'trixie' },
+    fails: ['timeline'],
+    faults: [/^partition on etcd/],
+  },
+  {
+    id: 'stale-primary-leads-again',
+    program: 'patroni',
+    effect: 'a primary that was frozen during two failovers leads again, and writes are lost',
+    releases: seenSince('2.0.2', '3.1.0'),
+    upstream: [2779, 2787],
+    record: { presentIn: 'bookworm', absentIn: 'trixie' },
+    fails: ['lost-writes', 'stale-writes'],
+    faults: [/^pause/, /^kill/],
+    workaround: 'The fix has a gap, so reboot a host that was frozen for longer than ttl.',
+  },
+  {
+    id: 'strict-leader-kill',
+    program: 'patroni',
+    effect: 'writes may never come back after a failover',
+    releases: { since: ['3.0.0'], fixedIn: ['3.0.4'] },
+    exposedBy: STRICT,
+    upstream: [2738, 2741],
+    record: { presentIn: 'bookworm', absentIn: 'trixie' },
+    fails: ['write-outage', 'convergence'],
+    faults: [/^(kill|stop|pause|partition)/],
+  },
+  {
+    id: 'switchover-frozen-replica',
+    program: 'patroni',
+    effect: 'one frozen replica makes a switchover last a minute',
+    releases: seenSince('2.0.2', '2.1.2'),
+    upstream: [2067],
+    record: { presentIn: 'bullseye', absentIn: 'trixie' },
+    fails: ['write-outage'],
+    faults: [/^(pause|partition)/, /^(operation switchover|stop)/],
+  },
+  {
+    id: 'sync-patroni-restart',
+    program: 'patroni',
+    effect: "a restart of the leader's Patroni can make replication asynchronous",
+    releases: seenSince('2.0.2', '3.1.2'),
+    exposedBy: SYNCHRONOUS,
+    upstream: [2876, 2877],
+    record: { presentIn: 'bookworm', absentIn: 'trixie' },
+    fails: ['lost-writes', 'stale-writes'],
+    faults: [/^process patroni (?!stop)/],
+  },
+  {
+    id: 'sync-standby-behind',
+    program: 'patroni',
+    effect: 'a standby counts as synchronous before it has caught up, so a failover can lose writes',
+    releases: seenSince('2.0.2', '3.0.0'),
+    exposedBy: SYNCHRONOUS,
+    upstream: [2524],
+    record: { presentIn: 'bullseye', absentIn: 'trixie' },
+    fails: ['lost-writes'],
+    faults: [/^(bandwidth|latency|packet-loss)/],
+  },
+  {
+    id: 'sync-standby-flaps',
+    program: 'patroni',
+    effect: 'commits wait for a standby that came back only for a moment',
+    releases: seenSince('3.0.2', '3.3.7', '4.0.6'),
+    exposedBy: SEVERAL_STANDBYS,
+    upstream: [3468, 3369, 3370],
+    record: { presentIn: 'bookworm', absentIn: 'trixie' },
+    fails: ['write-outage'],
+    faults: [/^(kill|stop)/],
+  },
+  {
+    id: 'thawed-leader-takes-key-back',
+    program: 'patroni',
+    effect: "a Patroni that was frozen can take the leader key back, and the new leader's writes are lost",
+    releases: seenSince('3.0.2', '3.0.3'),
+    exposedBy: ETCD,
+    upstream: [2779, 2689, 2693],
+    record: { presentIn: 'bookworm', absentIn: 'trixie' },
+    fails: ['leader', 'lost-writes', 'timeline', 'routed-split-brain'],
+    faults: [/^(process patroni stop|pause)/],
+  },
+];

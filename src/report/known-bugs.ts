@@ -1,0 +1,26 @@
+import { formatList } from '../judge/checks/check.js';
+import type { BugOfRun } from '../judge/known-bugs.js';
+import type { RunResult } from '../judge/run-result.js';
+
+export const OTHER_BUGS_TITLE = 'Known bugs that this run did not show';
+
+type Result = Pick<RunResult, 'knownBugs'>;
+
+function isTelling({ isShown, mayExplain }: BugOfRun): boolean {
+  return isShown || mayExplain.length > 0;
+}
+
+/** The bugs that the run has shown, or that may explain its failure; a paragraph each. */
+export function tellingBugs({ knownBugs = [] }: Result): string[] {
+  return knownBugs
+    .filter(isTelling)
+    .map(({ isShown, mayExplain, text, remedy }) =>
+      isShown
+        ? `${text} ${remedy}`
+        : `${text} It fits the faults and the failure of ${formatList(mayExplain)}, which is no proof. ${remedy}`,
+    );
+}
+
+export function otherBugs({ knownBugs = [] }: Result): string[] {
+  return knownBugs.filter((bug) => !isTelling(bug)).map(({ text, remedy }) => `${text} ${remedy}`);
+}
