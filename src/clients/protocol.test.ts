@@ -16,10 +16,23 @@ function read(...lines: unknown[]): Request[] {
 }
 
 describe('the protocol', () => {
+  const connect = (id: number, state: string) => ({ type: 'connect', id, state });
+
+  it('keeps attempts to connect apart from requests', () => {
+    const ended: unknown[] = [];
+    const reader = new ProtocolReader(0, (attempt) => ended.push(attempt));
+    const lines = [HELLO, BEGIN, connect(7, 'begin'), connect(8, 'begin'), connect(7, 'error')];
+    expect(lines.flatMap((line, ms) => reader.read(JSON.stringify(line), ms) ?? [])).toEqual([]);
+    expect(ended).toEqual([{ startMs: 2, t: 4, outcome: 'failed' }]);
+    expect(reader.unconnected(9)).toEqual([{ startMs: 3, t: 9, outcome: 'unanswered' }]);
+  });
+
   it.each([
     [['Starting up'], /expected JSON/],
     [[[1]], /expected an object with the type/],
     [[{ ...HELLO, protocol: 2 }], /protocol: expected 1/],
+    [[HELLO, connect(1, 'ok')], /an attempt under way/],
+    [[HELLO, connect(1, 'begin'), connect(1, 'begin')], /a new id/],
     [[BEGIN], /hello first/],
     [[HELLO, HELLO], /one hello/],
     [[HELLO, { ...BEGIN, id: '7' }], /id: expected number/],

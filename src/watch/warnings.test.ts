@@ -15,6 +15,14 @@ const route = (differs: Partial<RouteState> = {}): RouteState => ({
 });
 
 describe('a warning', () => {
+  it('names the known bugs of any member, and those of a stated HAProxy', () => {
+    const mixed = cluster([member('patroni2', { version: '4.1.2' }), member('patroni3')]);
+    expect(texts(mixed, [], { running: { haproxy: '3.0.11' }, dcs: [{ role: 'consul' }] })).toEqual([
+      expect.stringMatching(/^HAProxy 3.0.11 .*shutdown-sessions.*fixed in 3.2.0/),
+      expect.stringMatching(/^Patroni 4.1.2 .*patroni#3577, fixed in 4.1.3/),
+    ]);
+  });
+
   it('is not given for a healthy cluster', () => {
     expect(texts(cluster(), [route(), route({ pgbouncerHosts: '10.0.0.9' })])).toEqual([]);
     // During a failover every session is turned away.

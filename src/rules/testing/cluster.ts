@@ -25,7 +25,7 @@ export function member(name: string, differs: Partial<MemberState> = {}): Member
     isReplayPaused: false,
     timeline: 2,
     dcsUnseenMs: 0,
-    version: '4.0.7',
+    version: '4.0.9',
     tags: {},
     answers: true,
     watchdogFailed: false,

@@ -1,0 +1,55 @@
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, expect, it } from 'vitest';
+import { FROZEN_CONNECTIONS } from '../components/known-bugs/table.js';
+import { withNearestPackages } from '../import/versions.js';
+import { shutdownSessionsCaveats } from '../rules/kinds/known-bugs.js';
+import { configurationOf, warningsOf } from './configuration.js';
+import { readInput } from './input.js';
+import { isBugOfTwin, limitsOfReleases } from './known-bugs.js';
+import { combineFixes } from './patch/combine-fixes.js';
+import { writeCase } from './testing/cases.js';
+
+const directory = mkdtempSync(join(tmpdir(), 'known-bugs-'));
+afterAll(() => rmSync(directory, { recursive: true }));
+const files = await writeCase(directory, 'sound');
+const { id } = FROZEN_CONNECTIONS;
+
+it.each([
+  [undefined, 'trixie', false, 1],
+  ['2.6.12', 'bookworm', false, 0],
+  ['2.8.5', 'trixie', true, 1],
+  ['3.0.11', 'trixie', true, 1],
+  ['3.0.20', 'trixie', false, 1],
+  ['3.2.4', 'forky', false, 0],
+])('gives HAProxy %s a twin of %s, and blames it: %s', async (haproxy, suite, isBlamed, caveats) => {
+  const input = await readInput({ ...files, running: { haproxy } });
+  const configuration = await configurationOf(input);
+  const warnings = (await warningsOf(input, {})).filter(({ about }) => about.startsWith('known-bug'));
+  const run = { knownBugs: [{ id, text: 'HAProxy.', remedy: '', isShown: true, mayExplain: [] }] };
+  expect(input.stack.versions?.['haproxy'] ?? input.stack.suite).toBe(suite);
+  expect(warnings).toHaveLength(Number(isBlamed));
+  expect(isBugOfTwin(id, run, configuration)).toBe(!isBlamed);
+  expect(limitsOfReleases(configuration, [run]).join().includes("The twin's HAProxy")).toBe(!isBlamed);
+  expect(shutdownSessionsCaveats(configuration)).toHaveLength(caveats);
+});
+
+it('fixes frozen connections by a filter, which the rule then accepts', async () => {
+  const input = await readInput({ ...files, running: { haproxy: '3.0.11' } });
+  const warnings = (await warningsOf(input, {})).filter(({ isGuess }) => !isGuess);
+  const { edits, stack } = await combineFixes(input, {}, warnings);
+  expect(stack.haproxy).toContain('filter trace quiet');
+  expect((await warningsOf(input, {}, edits)).filter(({ isGuess }) => !isGuess)).toEqual([]);
+});
+
+it("goes by the user's Patroni, not by the twin's", async () => {
+  const input = await readInput({ ...files, running: { patroni: '3.3.10' } });
+  expect(input.stack.suite).toBe('bookworm');
+  expect((await warningsOf(input, {})).filter(({ about }) => about.startsWith('known-bug'))).toEqual([]);
+});
+
+it('moves only the stated programs of a stack file', async () => {
+  const { stack } = await readInput(files);
+  expect(withNearestPackages(stack, { patroni: '4.1.0' }).versions).toEqual({ patroni: 'forky' });
+});
