@@ -79,7 +79,6 @@ export async function configurationOf(input: Input): Promise<Configuration> {
     patroni: config.patroni,
     version,
     software: softwareOf(input, hasOwnProxy(stack) ? config : {}, topology),
-    hasProxyFile: stack.haproxy !== undefined,
     nodes: nodes.map((name) => ({ name, label: labelOf(input, name), tags: readTags(stack.tags?.[name], version) })),
     dcsMembers: dcs?.members,
     proxy:

@@ -83,8 +83,8 @@ export function describeEdit(input: Input, edit: Edit): string {
 }
 
 /** The twin's version of Patroni. */
-export function versionOf({ stack }: Input): string {
-  return PATRONI_IN[stack.versions?.['patroni'] ?? stack.suite];
+export function versionOf({ stack, running }: Input): string {
+  return running?.patroni ?? PATRONI_IN[stack.versions?.['patroni'] ?? stack.suite];
 }
 
 /** A path of the dynamic configuration, with the name that this version of Patroni reads. */

@@ -184,7 +184,11 @@ function inForce(cluster: RunningCluster | undefined, shown: Section | undefined
 }
 
 /** What none of the sources says. */
-function noteUnknown({ rest, haproxy, running }: Sources, known: { files: number; members: number }, findings: Findings): void {
+function noteUnknown(
+  { rest, haproxy, running }: Sources,
+  known: { files: number; members: number },
+  findings: Findings,
+): void {
   const { files, members } = known;
   const countsFiles = rest === undefined && haproxy === undefined;
   if (countsFiles)
@@ -199,7 +203,8 @@ function noteUnknown({ rest, haproxy, running }: Sources, known: { files: number
     );
   if (rest === undefined && files > 1 && files < members)
     findings.assume('number of nodes', `${members}: each server of HAProxy is a node, also one without a file`);
-  if (rest === undefined && running?.patroni === undefined && running?.postgresql === undefined) findings.assume('versions', "those of Debian's usual release; write suite or versions");
+  if (rest === undefined && running?.patroni === undefined && running?.postgresql === undefined)
+    findings.assume('versions', "those of Debian's usual release; write suite or versions");
   if (haproxy === undefined)
     findings.assume('way of clients', `HAProxy with the checks of profile ${PROFILE}; --haproxy FILE`);
 }

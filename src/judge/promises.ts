@@ -19,8 +19,6 @@ export interface Configuration {
   version: string;
   /** What the user runs, which a twin may not. */
   software?: Software | undefined;
-  /** The text of haproxy.cfg is known, so a fix can add a line. */
-  hasProxyFile?: boolean | undefined;
   nodes: readonly ConfiguredNode[];
   /** What becomes of a diverged node. `no-hints`: use_pg_rewind is on, but the WAL lacks what it needs. */
   rewind?: 'rewinds' | 'clones' | 'off' | 'no-hints' | undefined;

@@ -12,11 +12,20 @@ const HUNG: Attempt = { startMs: AT.killed + 300, t: AT.drain, outcome: 'unanswe
 
 /** HAProxy marks the killed leader down 3 s later. */
 function judged(builder: HistoryBuilder, versions: object = {}, of = scenario()): RunResult {
-  const events = builder.server(600, 'patroni1', true).server(AT.killed + 3000, 'patroni1', false).events();
-  return judge(of, events.map((one) => (one.kind === 'run-start' ? { ...one, versions: { ...one.versions, haproxy: '3.0.11', ...versions } } : one)));
+  const events = builder
+    .server(600, 'patroni1', true)
+    .server(AT.killed + 3000, 'patroni1', false)
+    .events();
+  return judge(
+    of,
+    events.map((one) =>
+      one.kind === 'run-start' ? { ...one, versions: { ...one.versions, haproxy: '3.0.11', ...versions } } : one,
+    ),
+  );
 }
 
-const shownIn = ({ knownBugs = [] }: RunResult): string[] => knownBugs.filter(({ isShown }) => isShown).map(({ id }) => id);
+const shownIn = ({ knownBugs = [] }: RunResult): string[] =>
+  knownBugs.filter(({ isShown }) => isShown).map(({ id }) => id);
 
 describe('a connection without a timeout', () => {
   const untimed = (change: Partial<Attempt> = {}): HistoryBuilder =>
@@ -25,7 +34,9 @@ describe('a connection without a timeout', () => {
   it('that outlives the shutdown of its server names the bug, and leaves the verdict', () => {
     const result = judged(untimed());
     expect(result.verdict).toBe('pass');
-    expect(result.headline).toMatch(/1 connection .* at HAProxy \(port 5000\) 13.9 s after the recovery, by a known bug of HAProxy 3.0.11\./);
+    expect(result.headline).toMatch(
+      /1 connection .* at HAProxy \(port 5000\) 13.9 s after the recovery, by a known bug of HAProxy 3.0.11\./,
+    );
     expect(shownIn(result)).toEqual([BUG]);
   });
 
@@ -50,7 +61,10 @@ describe('a client far behind the cluster', () => {
   const OPENED: Attempt = { startMs: 1000, t: 1010, outcome: 'ok' };
   const failedAt = (t: number): Attempt => ({ startMs: t - 5, t, outcome: 'failed' });
   const connecting = (attempts: Attempt[]): HistoryBuilder =>
-    attempts.reduce((builder, one) => builder.add({ kind: 'client-connect', ...base, ...one }), withClient({ backMs: null }));
+    attempts.reduce(
+      (builder, one) => builder.add({ kind: 'client-connect', ...base, ...one }),
+      withClient({ backMs: null }),
+    );
 
   it.each([
     ['connect-hangs', [OPENED, HUNG]],
@@ -64,7 +78,8 @@ describe('a client far behind the cluster', () => {
 
   it('has the cause read-only', () => {
     const builder = connecting([OPENED]);
-    for (const t of [32_000, 44_000]) builder.add({ kind: 'client-write', ...base, seq: t, startMs: t, t, outcome: 'rejected', code: '25006' });
+    for (const t of [32_000, 44_000])
+      builder.add({ kind: 'client-write', ...base, seq: t, startMs: t, t, outcome: 'rejected', code: '25006' });
     expect(judged(builder).clients?.[0]?.cause?.kind).toBe('read-only');
   });
 
@@ -86,9 +101,14 @@ describe('a known bug of Patroni', () => {
 
   it('is a suspect only with its faults and its failed check', () => {
     const suspects = (builder: HistoryBuilder): string[] | undefined =>
-      judged(builder, { patroni: '3.0.2' }).knownBugs?.flatMap(({ id, mayExplain }) => (mayExplain.length > 0 ? id : []));
+      judged(builder, { patroni: '3.0.2' }).knownBugs?.flatMap(({ id, mayExplain }) =>
+        mayExplain.length > 0 ? id : [],
+      );
     const duplicated = (lost: number): HistoryBuilder =>
-      leaderKill({ lost }).fault({ fault: 'duplicate', target: 'leader', node: 'patroni2' }, { injecting: 40_000, effective: 40_100 });
+      leaderKill({ lost }).fault(
+        { fault: 'duplicate', target: 'leader', node: 'patroni2' },
+        { injecting: 40_000, effective: 40_100 },
+      );
     expect(suspects(duplicated(5))).toEqual(['duplicate-leader-name']);
     expect(suspects(duplicated(0))).toEqual([]);
     expect(suspects(leaderKill({ lost: 5 }))).toEqual([]);

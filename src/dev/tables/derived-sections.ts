@@ -11,6 +11,7 @@ import { scenarioJsonSchema } from '../../scenario/json-schema.js';
 import { markdownTable, tableRows } from './readme-sections.js';
 import { referenceTables } from './scenario-reference.js';
 import { readSection, RESULTS_PAGE } from './write-page.js';
+import { knownBugsTable } from './known-bugs.js';
 
 const IN_README = [
   'leader-kill',
@@ -36,6 +37,7 @@ export async function derivedSections(): Promise<Record<string, Record<string, s
         .commands.map(describeCommand)
         .join('\n\n'),
     },
+    'docs/findings.md': { bugs: knownBugsTable() },
     'docs/scenarios.md': { faults, expectations },
     'docs/stacks.md': { settings },
   };

@@ -6,14 +6,14 @@ import type { Configuration } from '../../judge/promises.js';
 import { byHand, setProxy } from '../edit.js';
 import { DRILL_NAMES, type Fix, type Rule, type Warning } from '../rule.js';
 
-export const knownBugs: Rule = ({ configuration }) =>
+export const knownBugs: Rule = ({ configuration, files }) =>
   bugsOf(configuration)
     .filter(isFixable)
     .map((found) => ({
       about: `known-bug-${found.bug.id}`,
       text: describeBug(found),
       fix: upgrade(found),
-      ...(found.bug === FROZEN_CONNECTIONS && ofFrozenConnections(found, configuration)),
+      ...(found.bug === FROZEN_CONNECTIONS && ofFrozenConnections(found, configuration, Boolean(files?.ports.length))),
     }));
 
 /** The bugs that are no warning: no release fixes them, or it is not established that this one has them. */
@@ -53,7 +53,7 @@ function upgrade({ bug, release }: FoundBug): Fix {
   };
 }
 
-function ofFrozenConnections(found: FoundBug, { software, hasProxyFile }: Configuration): Partial<Warning> {
+function ofFrozenConnections(found: FoundBug, { software }: Configuration, hasProxyFile: boolean): Partial<Warning> {
   const ports = software?.freezingPorts ?? [];
   const filter: Fix = {
     edits: ports.map((port) => setProxy(port, 'filter', UNFREEZING_FILTER)),

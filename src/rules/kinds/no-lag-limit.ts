@@ -3,11 +3,13 @@ import { setCheck, setProxy } from '../edit.js';
 import { passedBy } from '../../components/haproxy/health-check.js';
 import type { Rule } from '../rule.js';
 import { checkAtRest } from './proxy-servers.js';
+import { shutdownSessionsCaveats } from './known-bugs.js';
 
 /** One segment of WAL. */
 export const LAG_LIMIT_MB = 16;
 
-export const noLagLimit: Rule = ({ configuration: { proxy }, promises, files }) => {
+export const noLagLimit: Rule = ({ configuration, promises, files }) => {
+  const { proxy } = configuration;
   if (!proxy || promises.readLagBytes !== Number.POSITIVE_INFINITY) return [];
   const [method, uri = ''] = proxy.roCheck.split(' ');
   const query = uri.split(/[?&]/).filter((part, index) => index > 0 && !part.startsWith('lag='));
@@ -29,6 +31,7 @@ export const noLagLimit: Rule = ({ configuration: { proxy }, promises, files }) 
         ],
         preconditions: [
           `The replicas lag by less than ${LAG_LIMIT_MB} MB at your busiest time. If not, choose a higher limit.`,
+          ...(keepsSessions ? shutdownSessionsCaveats(configuration) : []),
         ],
         cost: `A burst of more than ${LAG_LIMIT_MB} MB of WAL can take all replicas out at once, and end their sessions.`,
       },

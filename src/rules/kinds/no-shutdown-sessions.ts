@@ -2,8 +2,9 @@ import { roughly } from '../../report/format.js';
 import { formatList, nameOf } from '../describe.js';
 import { setProxy } from '../edit.js';
 import type { Rule } from '../rule.js';
+import { shutdownSessionsCaveats } from './known-bugs.js';
 
-export const noShutdownSessions: Rule = ({ promises: { sessionHangMs = 0 }, files }) => {
+export const noShutdownSessions: Rule = ({ configuration, promises: { sessionHangMs = 0 }, files }) => {
   if (sessionHangMs === 0) return [];
   const servers = files?.ports[0]?.servers ?? [];
   const lacking = servers.filter(({ options }) => !options.includes('shutdown-sessions'));
@@ -22,7 +23,7 @@ export const noShutdownSessions: Rule = ({ promises: { sessionHangMs = 0 }, file
       ],
       fix: {
         edits: [setProxy('write', 'on-marked-down', 'shutdown-sessions')],
-        preconditions: ['Your clients connect again when a session ends.'],
+        preconditions: ['Your clients connect again when a session ends.', ...shutdownSessionsCaveats(configuration)],
         cost: 'Whenever the health check fails, also while Patroni restarts, HAProxy ends all sessions of that node.',
       },
     },
