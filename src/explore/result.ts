@@ -107,7 +107,10 @@ export function summarise(
   };
 }
 
-/** A failure counts however the search ended. A search in which most runs could not tell is no pass. */
+/** Of the runs of a search that passes, at least this share could tell. */
+const CONCLUSIVE_SHARE = 0.9;
+
+/** A failure counts however the search ended. */
 export function verdictOf({
   failures,
   search,
@@ -116,5 +119,6 @@ export function verdictOf({
 }: Pick<ExploreResult, 'failures' | 'search' | 'isComplete' | 'error'>): ExploreResult['verdict'] {
   if (failures.length > 0) return 'fail';
   if (error !== undefined) return 'error';
-  return isComplete && search !== null && search.conclusive > search.scenarios / 2 ? 'pass' : 'inconclusive';
+  if (!isComplete || search === null || search.conclusive === 0) return 'inconclusive';
+  return search.conclusive / search.scenarios >= CONCLUSIVE_SHARE ? 'pass' : 'inconclusive';
 }

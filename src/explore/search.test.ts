@@ -1,4 +1,4 @@
-import { appendFileSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { appendFileSync, writeFileSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, assert, beforeEach, describe, expect, it, vi } from 'vitest';
@@ -121,10 +121,20 @@ describe('a search', () => {
     await expect(broken).rejects.toThrow('10 runs in a row could not tell, the last: No NET_ADMIN.');
   });
 
-  it('is no pass where most runs could not tell, or where it was cut short', () => {
+  it('is no pass where over a tenth of the runs could not tell, or where it was cut short', () => {
     const ended = (conclusive: number, isComplete = true) =>
       verdictOf({ failures: [], isComplete, search: { spentMs: 1, scenarios: 10, conclusive, coverage: [] } });
-    expect([ended(9), ended(5), ended(9, false)]).toEqual(['pass', 'inconclusive', 'inconclusive']);
+    expect([ended(9), ended(8), ended(9, false)]).toEqual(['pass', 'inconclusive', 'inconclusive']);
+  });
+
+  it('resumes only with the stack file that it began with', async () => {
+    const stack = join(out, 'stack.yaml');
+    writeFileSync(stack, 'replication: sync\n');
+    const { path } = await ExploreStore.create(out, { ...REQUEST, stack });
+    appendFileSync(stack, '# a comment\n');
+    expect((await ExploreStore.open(path, {})).request.stack).toBe(stack);
+    writeFileSync(stack, 'replication: async\n');
+    await expect(ExploreStore.open(path, {})).rejects.toThrow('but it has changed');
   });
 
   it('refuses a directory that is none of a search', async () => {

@@ -1,8 +1,11 @@
+import { createHash } from 'node:crypto';
 import { appendFileSync, mkdirSync, readdirSync, readFileSync, realpathSync, rmSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { z } from 'zod';
 import { writeWhole } from '../campaign/store.js';
 import { messageOf, UsageError } from '../core/errors.js';
+import { readUserText } from '../core/user-text.js';
+import { readYaml } from '../core/yaml/read.js';
 import type { RunResult, Verdict } from '../judge/run-result.js';
 import { createCommandDirectory, makeRunDirectory, type RunDirectory } from '../run/directory.js';
 import { orRefuse } from '../run/write-file.js';
@@ -19,6 +22,8 @@ export interface ExploreRequest extends GroundOptions {
   bail?: boolean | undefined;
   /** The directory of a failed run, which is shrunk in the place of a search. */
   shrink?: string | undefined;
+  /** Of what the stack file said when the search began. Absent in older searches. */
+  stackDigest?: string | undefined;
 }
 
 /** What remains of each run. */
@@ -63,8 +68,9 @@ export class ExploreStore {
 
   /** Makes `OUT/explore/<UTC time>-<seed>/`. @throws EnvironmentError RUN_DIRECTORY */
   static async create(out: string, request: ExploreRequest): Promise<ExploreStore> {
+    const stackDigest = await digestOf(request);
     const path = createCommandDirectory(join(out, 'explore'), request);
-    return new ExploreStore(path, request, new Map()).save();
+    return new ExploreStore(path, { ...request, stackDigest }, new Map()).save();
   }
 
   /** Takes a search up again, with other lengths if given, and removes half-made runs. @throws UsageError */
@@ -87,6 +93,11 @@ export class ExploreStore {
     if (directory !== process.cwd()) {
       const hint = `There: npx patroni-chaos explore --resume ${resolve(given)}`;
       throw new UsageError(`expected to resume in ${directory}, where this search began`, { code, hint });
+    }
+    const { stack, stackDigest } = store.request;
+    if (stackDigest !== undefined && stackDigest !== (await digestOf(store.request))) {
+      const hint = 'Restore the file, or begin a new search.';
+      throw new UsageError(`expected ${stack} as it was when this search began, but it has changed`, { code, hint });
     }
     store.sweep();
     return store.save();
@@ -134,4 +145,16 @@ export class ExploreStore {
 
 function lineOf(record: RunRecord): string {
   return `${JSON.stringify(record)}\n`;
+}
+
+/** Comments and layout do not count, nor do the defaults that a later release adds. */
+async function digestOf({ stack }: ExploreRequest): Promise<string | undefined> {
+  if (stack === undefined) return undefined;
+  const { value } = readYaml(await readUserText(stack, 'a stack file'), z.unknown(), {
+    file: stack,
+    code: 'STACK_INVALID',
+  });
+  return createHash('sha256')
+    .update(JSON.stringify(value ?? null))
+    .digest('hex');
 }

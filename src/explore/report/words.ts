@@ -10,7 +10,9 @@ export function headlineOf({ failures, search, verdict, isComplete }: ExploreRes
   if (search === null) return `the run fails the check ${failures[0]?.check ?? ''}`;
   const runs = `${formatCount(search.scenarios, 'scenario')} in ${minutes(search.spentMs)}${isComplete ? '' : ' so far'}`;
   if (failures.length > 0) return `${formatCount(failures.length, 'failure')} among ${runs}`;
-  return verdict === 'pass' ? `no promise was broken by ${runs}` : `${search.conclusive} of ${runs} could tell`;
+  const unclear = search.scenarios - search.conclusive;
+  const told = unclear === 0 ? runs : `${search.conclusive} of ${runs}; ${unclear} could not tell`;
+  return verdict === 'pass' ? `no promise was broken by ${told}` : `${search.conclusive} of ${runs} could tell`;
 }
 
 export function describeSubject({ versions, seed, search, repeats }: ExploreResult): string {
