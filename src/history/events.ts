@@ -186,6 +186,8 @@ export interface Member extends Base {
   state?: string;
   timeline?: number;
   replicationState?: string;
+  /** It has the tag `nostream`, and restores WAL from the archive. */
+  followsArchive?: true;
   /** For how long it had not read its DCS. Only `watch` records it, of a leader that has just lost its key. */
   dcsUnseenMs?: number;
 }

@@ -4,6 +4,7 @@ import { waitFor, WaitTimeout, type Seen } from '../core/wait.js';
 import type { RecordEvent } from '../history/events.js';
 import { routerPrograms } from '../components/routers.js';
 import {
+  followsArchive,
   isLeader,
   isStreaming,
   missingSynchronous,
@@ -93,7 +94,10 @@ export function recovery(
   const proof = running && new WriteProof(running);
   let goal: { leader: string; timeline: number | undefined; bytes: number } | null = null;
 
-  const hasReceived = ({ xlog }: PatroniStatus) => goal === null || (xlog?.received_location ?? Infinity) >= goal.bytes;
+  const hasReceived = (status: PatroniStatus): boolean => {
+    const bytes = followsArchive(status) ? status.xlog?.replayed_location : status.xlog?.received_location;
+    return goal === null || (bytes ?? Infinity) >= goal.bytes;
+  };
   const look = async (): Promise<Seen<WholeCluster> & Astray> => {
     const members = patroniNodes(cluster).filter(({ name }) => name !== stuckNode?.());
     const seen = await Promise.all(

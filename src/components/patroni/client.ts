@@ -146,13 +146,22 @@ export function isLeader(status: PatroniStatus): boolean {
   return (status.role === 'primary' || status.role === 'master') && status.state === 'running';
 }
 
-/** Whether the replica `name` streams, by its own status or, before Patroni 3.0.4, by that of its sender. */
+/** Whether a replica restores its WAL from the archive because its tag `nostream` says so. */
+export function followsArchive({ replication_state: state, tags, patroni }: PatroniStatus): boolean {
+  return state === 'in archive recovery' && readTags(tags, patroni.version).nostream;
+}
+
+/**
+ * Whether the replica `name` streams, by its own status or, before Patroni 3.0.4, by that of its sender. The archive
+ * counts as the stream of a `nostream` node.
+ */
 export function isStreaming(
   name: string,
   status: PatroniStatus,
   ...senders: (PatroniStatus | null | undefined)[]
 ): boolean {
   if (status.role !== 'replica' && status.role !== 'standby_leader') return false;
+  if (followsArchive(status)) return true;
   if (status.replication_state !== undefined) return status.replication_state === 'streaming';
   const connections = senders.flatMap((sender) => sender?.replication ?? []);
   return connections.some(({ application_name, state }) => application_name === name && state === 'streaming');

@@ -1,7 +1,7 @@
 import type { Clock } from '../../core/clock.js';
 import type { PollRate } from '../../history/poll-rate.js';
 import type { RecordEvent } from '../../history/events.js';
-import { patroniStatus } from './client.js';
+import { followsArchive, patroniStatus } from './client.js';
 import type { StackNode } from '../cluster.js';
 import { poll, type Observer } from '../observer.js';
 
@@ -42,6 +42,7 @@ export function observePatroni(
         // Null on the replicas of older versions.
         ...(status.timeline == null ? {} : { timeline: status.timeline }),
         ...(status.replication_state === undefined ? {} : { replicationState: status.replication_state }),
+        ...(followsArchive(status) && { followsArchive: true }),
       }),
     failed: (_error, t, unc) => change(t, unc, { reachable: false }),
   });
