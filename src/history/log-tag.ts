@@ -6,6 +6,7 @@ export type LogTag =
   | 'demoting'
   | 'lock-lost'
   | 'no-action'
+  | 'following'
   | 'rewind-start'
   | 'rewind-done'
   | 'rewind-failed'

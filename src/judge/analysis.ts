@@ -7,7 +7,7 @@ import { sinceFailsafe } from './bounds/after-failsafe.js';
 import { indexFacts, type Facts } from './facts.js';
 import { failoversOf, rejoinRuleOf, withRejoin, withRejoinPhase, type FailoverFacts } from './failovers.js';
 import { harnessHealthOf, type HarnessHealth } from './harness.js';
-import { hits, hitsDcsLeader, injectionsOf, type Injection } from './injections.js';
+import { hits, hitsDcsLeader, injectionsOf, killedAfterMs, type Injection } from './injections.js';
 import { leadershipOf, type Leadership } from './leader.js';
 import { ledgerOf, type Ledger } from './ledger.js';
 import { machineHealthOf, type MachineHealth } from './machine.js';
@@ -118,9 +118,11 @@ function lazily<T extends object>(parts: { [K in keyof T]: (all: T) => T[K] }): 
 }
 
 /** Null unless the leader was the target, a rule exists for the fault, and what the rule is about happened. */
-function predictionsOf(seen: PredictedFrom, { causedBy, before, change, lost }: Leadership): Predictions | null {
+function predictionsOf(seen: PredictedFrom, { causedBy, before, after, change, lost }: Leadership): Predictions | null {
   const { config } = seen.facts;
   if (!config || !causedBy || !hits(causedBy, before)) return null;
+  // The leader changed, and its key was not seen.
+  if (!change && after !== null && after !== before) return null;
   // People promote a standby cluster: no setting bounds that.
   if (crossesSites(seen.facts, before, change?.holder)) return null;
   if (seen.injections.some((one) => keepsFromFailover(one, lost?.t ?? causedBy.beganMs))) return null;
@@ -150,6 +152,7 @@ export function predictionInput(
   // From the request on: the leader stops answering before the fault is known to be in force.
   const upBeforeMs = cause?.beganMs ?? T0?.atMs ?? 0;
   const reset = cause && resetDuring(facts, cause);
+  const endedMs = T0 && reset ? reset.t - T0.atMs : cause && killedAfterMs(cause);
   const ofDcs = injections.findLast((one) => hitsDcsLeader(one) && one.beganMs < (T3?.atMs ?? Infinity));
   return {
     config,
@@ -161,7 +164,7 @@ export function predictionInput(
     work: leaderWorkIn(facts, { fromMs: upBeforeMs, toMs: T8?.atMs ?? Infinity }),
     oldLeaderBackMs: T1 && T9 && T9.atMs - T1.atMs,
     sinceFailsafeMs: config.patroni.failsafeMode && T3 ? sinceFailsafe(facts, T3.atMs) : undefined,
-    resetMs: T0 && T3 && reset && reset.t < T3.atMs ? reset.t - T0.atMs : undefined,
+    resetMs: T0 && T3 && endedMs !== undefined && T0.atMs + endedMs < T3.atMs ? endedMs : undefined,
     dcsLeaderLostMs: T0 && ofDcs?.effective ? ofDcs.effective.t - T0.atMs : undefined,
   };
 }

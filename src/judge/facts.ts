@@ -281,6 +281,11 @@ export function phaseStart(phases: readonly Phase[], name: RunPhase): number | u
   return phases.findLast((phase) => phase.phase === name)?.t;
 }
 
+/** Whether the run was broken off before its load and its faults. */
+export function neverBegan({ aborted, writes, reads, firstFaultMs }: Facts): boolean {
+  return aborted !== null && writes.length === 0 && reads.length === 0 && firstFaultMs === null;
+}
+
 /** A history that stops before the tear-down was left by a harness that was killed. */
 function brokenOff(events: readonly HistoryEvent[], phases: readonly Phase[]): Aborted | null {
   const last = events.at(-1);

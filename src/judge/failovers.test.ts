@@ -81,7 +81,7 @@ describe('the failovers of a run', () => {
     expect(timings.phases).toEqual(failovers?.[0]?.phases);
     expect(timings.writeOutages).toEqual({ count: 2, longestMs: 21_110, totalMs: 42_120, downAtEnd: false });
     expect(headline).toMatch(/^Writes were down for 21\.1 s; 2 outages, 42\.1 s in all\. /);
-    expect(headline).toMatch(/ patroni2 took over, then patroni3; patroni1 came back by itself in 4\.00 s\./);
+    expect(headline).toMatch(/ patroni2 took over, then patroni3; patroni1 came back by unknown means in 4\.00 s\./);
   });
 
   it('share an outage where the first new leader acknowledged nothing, and it has no first write', () => {

@@ -98,6 +98,12 @@ export function hitsDcsLeader({ target, effective }: Injection): boolean {
   return effective?.leadsDcs ?? (isSelector(target) && roleNamed(target) === 'dcs-leader');
 }
 
+/** For an orderly stop that ended in a kill, by its proof: how long after its signal. */
+export function killedAfterMs({ effective }: Pick<Injection, 'effective'>): number | undefined {
+  const seconds = /^killed after .* after ([\d.]+) s/.exec(effective?.proof ?? '')?.[1];
+  return seconds === undefined ? undefined : Number(seconds) * 1000;
+}
+
 /** What run.json says about an injection. */
 export function summaryOf(injection: Injection): FaultSummary {
   return {

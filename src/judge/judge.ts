@@ -2,15 +2,18 @@ import { copyOf } from './consumers.js';
 import type { HistoryEvent } from '../history/events.js';
 import { packagesOfRun } from '../images/packages.js';
 import type { Scenario } from '../scenario/schema.js';
+import { adviceOf } from './advice.js';
 import { analyse, predictionInput, type Analysis } from './analysis.js';
 import { brokenPartOf } from './broken-part.js';
 import { runCheck } from './checks/check.js';
 import { CHECKS } from './checks/index.js';
+import { nothingLeftBehind } from './checks/nothing-left-behind.js';
 import { conditionsOf } from './conditions.js';
-import { phaseStart, type Facts } from './facts.js';
+import { neverBegan, phaseStart, type Facts } from './facts.js';
 import { harnessLoadOf } from './harness-load.js';
 import type { FailoverFacts } from './failovers.js';
-import { dominantPhase, headlineOf } from './headline.js';
+import { dominantPhase } from './dominant-phase.js';
+import { headlineOf } from './headline.js';
 import { countEvidenceOf } from './evidence.js';
 import { summaryOf } from './injections.js';
 import { longestWriteMs } from './longest-write.js';
@@ -53,7 +56,9 @@ export function judge(scenario: Scenario, events: readonly HistoryEvent[]): RunR
   const checks: Check[] = [];
   for (const definition of CHECKS) {
     const check = runCheck(definition, analysis, checks);
-    if (check) checks.push(check);
+    // Only its leftovers can be held against a run that never began.
+    const isShown = !neverBegan(facts) || (definition === nothingLeftBehind && check?.verdict === 'fail');
+    if (check && isShown) checks.push(check);
   }
   const verdict = mergeVerdicts(checks, facts.aborted);
   const measured = orElse(() => dataIn(analysis), {});
@@ -61,7 +66,7 @@ export function judge(scenario: Scenario, events: readonly HistoryEvent[]): RunR
     schemaVersion: 1,
     scenario: scenario.name,
     title: scenario.title,
-    act: scenario.act?.trim() ?? null,
+    act: orElse(() => adviceOf(analysis, verdict, checks), null),
     tags: scenario.tags,
     broke: brokenPartOf(scenario),
     reference: scenario.reference ?? null,
@@ -217,12 +222,15 @@ function misroutesResult({ misroutes }: Analysis): RunResult['misroutes'] {
   return { writeSessionsOnReplica: misroutes.writes.length, readSessionsOnPrimary: misroutes.readsOnPrimary };
 }
 
-function rejoinResult({ rejoin: { node, means, ms, shutdownMs, obstacle, evidence } }: Analysis): RunResult['rejoin'] {
+function rejoinResult({ rejoin }: Analysis): RunResult['rejoin'] {
+  const { node, means, ms, shutdownMs, obstacle, evidence, hadDiverged, followsArchive } = rejoin;
   return {
     node,
     means,
     ms,
     ...(shutdownMs === undefined ? {} : { shutdownMs }),
+    ...(hadDiverged && { hadDiverged }),
+    ...(followsArchive && { followsArchive }),
     ...(obstacle ? { reason: obstacle.reason } : {}),
     evidence,
   };

@@ -1,3 +1,4 @@
+import { isDcs } from '../components/dcs-models.js';
 import type { HazardName } from '../faults/hazards.js';
 import { traitsOf } from '../faults/registry.js';
 import type { LogTag } from '../history/events.js';
@@ -6,6 +7,7 @@ import { configurationOfRun } from './configuration.js';
 import type { Injection } from './injections.js';
 import { promisesOf, type Configuration } from './promises.js';
 import { acknowledgedBy, type TimelineAck } from './split-brain.js';
+import { obstacleOf } from './stuck-node.js';
 
 /** Each function names the known hazard that explains all that a check has found; undefined: a part is unexplained. */
 
@@ -37,10 +39,20 @@ export function hazardOfStaleWrites(analysis: Analysis): HazardName | undefined 
   return names.includes(undefined) ? undefined : names[0];
 }
 
-export function hazardOfLoss({ injections, facts }: Analysis): HazardName | undefined {
-  if (!facts.config?.patroni.synchronousMode) return undefined;
-  const carriedOut = injections.filter(({ effective }) => effective && effective.outcome !== 'refused');
-  return carriedOut.map(({ step }) => (step ? traitsOf(step).hazards?.loss : undefined)).find(Boolean);
+/** The writes of a leader that a forced failover replaced. */
+export function hazardOfLoss({ injections, facts, failovers, ledger }: Analysis): HazardName | undefined {
+  const patroni = facts.config?.patroni;
+  if (!patroni?.synchronousMode) return undefined;
+  const forced = injections.flatMap(({ step, effective, beganMs }) => {
+    const name = step && traitsOf(step).hazards?.loss;
+    if (!name || !effective || effective.outcome === 'refused') return [];
+    const next = failovers.find(({ leadership }) => (leadership.change?.t ?? 0) > beganMs)?.leadership;
+    // A leader that does not act on the request keeps its key for ttl.
+    const isOwn = next?.change && next.change.t <= effective.t + patroni.ttlMs + demotedWithinMs(patroni);
+    return isOwn ? [{ name, timeline: next.oldTimeline }] : [];
+  });
+  const names = ledger.lost.map((write) => forced.find(({ timeline }) => timeline === write.timeline)?.name);
+  return names.includes(undefined) ? undefined : names[0];
 }
 
 /** Why these nodes stay out. */
@@ -55,13 +67,20 @@ function whyOut(analysis: Analysis, node: string): HazardName | undefined {
   const lastMs = (...tags: LogTag[]): number =>
     facts.logs.findLast((log) => log.node === node && tags.includes(log.tag))?.t ?? -Infinity;
   const wellMs = lastMs('rewind-done', 'basebackup-done');
-  const isKilled = ({ step, node: hit }: Injection): boolean =>
-    hit === node && step !== null && traitsOf(step).killsPatroni === true;
-  if (lastMs('wal-removed') > wellMs) return 'wal-removed';
-  if (lastMs('timeline-forked') > wellMs && configuration && promisesOf(configuration).rejoins === false)
+  const isKilled = ({ step, node: hit, beganMs }: Injection): boolean =>
+    hit === node && beganMs < lastMs('data-unusable') && step !== null && traitsOf(step).killsPatroni === true;
+  const evidence = obstacleOf(facts, node, 0)?.evidence ?? [];
+  const obstacle = facts.logs.findLast(({ id }) => evidence.includes(id))?.tag;
+  if (obstacle === 'wal-removed') return 'wal-removed';
+  if (obstacle === 'timeline-forked' && configuration && promisesOf(configuration).rejoins === false)
     return 'rewind-off';
   const rewindMs = lastMs('rewind-start');
-  const isDisturbed = injections.some(({ healed }) => (healed?.t ?? Infinity) > rewindMs);
+  const failedMs = lastMs('rewind-failed') > rewindMs ? lastMs('rewind-failed') : Infinity;
+  const members = (facts.start?.nodes ?? []).filter(({ role }) => role === 'patroni' || isDcs(role));
+  const isDisturbed = injections.some(
+    ({ node: hit, beganMs, healed }) =>
+      members.some(({ name }) => name === hit) && beganMs < failedMs && (healed?.t ?? Infinity) > rewindMs,
+  );
   if (rewindMs > wellMs && isDisturbed) return 'rewind-impossible';
   return lastMs('data-unusable') > wellMs && injections.some(isKilled) ? 'reinit-killed' : undefined;
 }

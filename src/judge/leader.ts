@@ -109,6 +109,11 @@ function leaderKeyGap(since: readonly LeaderKey[], change: LeaderKey | null): Pi
   return { lost: since[lostAt] ?? null, taken: since.slice(lostAt).find((key) => key.op === 'put') ?? null };
 }
 
+/** Whether all changes of the leader key are in the history. */
+export function sawLeaderKey({ facts, blindness }: { facts: Facts; blindness: readonly { kind: string }[] }): boolean {
+  return facts.leaderKeys.length > 0 && !blindness.some(({ kind }) => kind === 'dcs');
+}
+
 /** Whether the probe found a primary. */
 export function isPrimary(probe: Probe): boolean {
   return probe.outcome === 'ok' && probe.inRecovery === false;

@@ -39,7 +39,7 @@ const CRASH_RECOVERY_MS = 3000;
  * model of a dead node.
  */
 export function predict(given: PredictionInput): Predictions {
-  // Whatever Patroni was doing, a leader that its watchdog has reset is gone.
+  // Whatever Patroni was doing, a leader that was reset or killed is gone.
   const input: PredictionInput = given.resetMs === undefined ? given : { ...given, mode: 'gone' };
   return withRecoveryWork(fromSettings(input), input.work);
 }

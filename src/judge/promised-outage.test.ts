@@ -150,6 +150,46 @@ describe('knownHazards: pass', () => {
     expect(checkOf('stale-writes', scenario({}, PROMISED), risen).verdict).toBe('fail');
   });
 
+  it('fails a limit that the scenario has set itself', () => {
+    const steps = [{ ...FREEZE, target: 'leader' }] as ScenarioInput['steps'];
+    const verdicts = (['promised', '< 1s'] as const).map(
+      (writeOutage) =>
+        checkOf('write-outage', scenario({ steps }, { ...PROMISED, writeOutage }), frozenLeader()).verdict,
+    );
+    expect(verdicts).toEqual(['pass', 'fail']);
+  });
+
+  it('fails too few stale writes', () => {
+    const many = scenario(
+      { steps: [{ fault: 'process', target: 'leader', process: 'patroni', signal: 'stop' }] },
+      { ...PROMISED, staleWrites: '> 1000' },
+    );
+    expect(checkOf('stale-writes', many, frozenLeader()).verdict).toBe('fail');
+  });
+
+  it.for([
+    [29_000, 'pass'],
+    [40_000, 'fail'],
+  ] as const)('judges a loss at 30 s beside a forced failover at %i ms: %s', ([effective, verdict]) => {
+    const step = { fault: 'operation', operation: 'failover', target: 'leader' } as const;
+    const builder = leaderKill({ lost: 3, config: { patroni: SYNC } }).fault(
+      { ...step, node: 'patroni1', injection: 2, step: 1 },
+      { effective },
+    );
+    const asked = scenario({ steps: [{ fault: 'kill', target: 'leader' }, step] }, PROMISED);
+    expect(checkOf('lost-writes', asked, builder).verdict).toBe(verdict);
+  });
+
+  it('passes removed WAL only while that keeps the node out, and never a second primary', () => {
+    const asked = scenario({ steps: [{ fault: 'stop', target: 'any-replica' }] }, PROMISED);
+    const runs = [
+      stuckReplica(),
+      stuckReplica({ error: 'timeline-forked' }).log(10_600, 'patroni3', 'wal-removed'),
+      stuckReplica().finalReads(30_600, 1, 'patroni3', ['patroni3']),
+    ];
+    expect(runs.map((run) => checkOf('convergence', asked, run).verdict)).toEqual(['pass', 'fail', 'fail']);
+  });
+
   const stuck = (fault: 'stop' | 'kill', tag: 'data-unusable' | 'rewind-start', atMs = 12_000) => {
     const builder = stuckReplica({ error: null })
       .without(({ kind }) => kind === 'fault')

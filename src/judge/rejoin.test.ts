@@ -15,7 +15,8 @@ describe('how a node came back', () => {
     [['rewind-start', 'rewind-failed', 'basebackup-start', 'basebackup-done'], 'basebackup'],
     [['crash-recovery', 'rewind-not-needed'], 'restart'],
     [['rewind-start', 'rewind-failed'], 'restart'],
-    [[], 'restart'],
+    [['following'], 'restart'],
+    [[], 'unknown'],
   ] as [LogTag[], string][])('%j: %s', (tags, means) => {
     const rejoin = withLogs(...tags);
     expect(rejoin).toMatchObject({ node: 'patroni1', means, ms: 5_500 });

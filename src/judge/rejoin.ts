@@ -1,13 +1,14 @@
 import { findFault, traitsOf } from '../faults/registry.js';
-import type { LogLine, LogTag, Probe } from '../history/events.js';
+import type { Probe } from '../history/events.js';
 import type { Facts } from './facts.js';
 import { hits, type Injection } from './injections.js';
 import { holderAt, isPrimary, type Leadership } from './leader.js';
 import { lsnBytes } from './lsn.js';
 import { milestone } from './milestones.js';
+import { meansOf } from './rejoin-means.js';
 import { shutdownsOf } from './silences.js';
 import { lastBefore } from './sorted.js';
-import { STALLED_MS, streamsAgain } from './streaming.js';
+import { restoresAgain, STALLED_MS, streamsAgain } from './streaming.js';
 import { obstacleOf, type Obstacle } from './stuck-node.js';
 import type { Milestone, Rejoin } from './run-result.js';
 import { healedByBoot } from './watchdog.js';
@@ -126,6 +127,7 @@ function recoveryOf(facts: Facts, fault: Injection, leadership: Leadership): Rec
   const fromMs = leftMs ?? healing?.t ?? healedMs - healed.unc;
   const notBack = (): Recovery => {
     const obstacle = obstacleOf(facts, node, fromMs);
+    if (!obstacle && !isSeenOut(facts, node, fromMs)) return { ...nothing, means: 'unknown' };
     return { ...nothing, obstacle, evidence: obstacle?.evidence ?? [] };
   };
   if (neverLeft(facts, node, injection.beganMs, healedMs)) {
@@ -135,11 +137,13 @@ function recoveryOf(facts: Facts, fault: Injection, leadership: Leadership): Rec
     if (!caughtUp) return notBack();
     return { ...nothing, ms: Math.max(0, caughtUp.atMs - healedMs), evidence: [caughtUp.event], streaming: caughtUp };
   }
-  const streaming = streamsAgain(facts, node, fromMs, timeline);
+  const restoring = restoresAgain(facts, node, fromMs, timeline);
+  const streaming = restoring ?? streamsAgain(facts, node, fromMs, timeline);
   if (!streaming) return leadership.after === node ? { ...nothing, leads: true } : notBack();
   return {
     ...nothing,
-    ...meansOf(facts.logs, node, fromMs, streaming.atMs),
+    ...meansOf(facts, node, { fromMs: injection.beganMs, toMs: streaming.atMs }, fromMs),
+    ...(restoring && { followsArchive: true }),
     ms: Math.max(0, streaming.atMs - (leftMs === null ? healedMs : injection.beganMs)),
     ...(leftMs === null ? endOfShutdown(facts, node, healedMs, streaming.atMs) : {}),
     streaming,
@@ -156,6 +160,18 @@ const isStreaming = ({ outcome, walReceiver }: Probe) => outcome === 'ok' && wal
 function neverLeft(facts: Facts, node: string, fromMs: number, toMs: number): boolean {
   const during = probesOf(facts, node).filter(({ t }) => t >= fromMs && t <= toMs);
   return during.length > 0 && during.every(isStreaming);
+}
+
+/** Whether a node without a sign of its rejoin was looked at, and nothing suggests that it follows all the same. */
+function isSeenOut(facts: Facts, node: string, fromMs: number): boolean {
+  const waits = facts.waits.filter(({ what, t }) => what === 'recovered' && t >= fromMs);
+  if (waits.some(({ reached, without }) => reached && without !== node)) return false;
+  // Without a wait, its next segment may simply not be due yet.
+  if (facts.members.findLast((state) => state.node === node)?.followsArchive) return waits.length > 0;
+  return (
+    probesOf(facts, node).some(({ t }) => t >= fromMs) ||
+    facts.finalReads.some((read) => read.node === node && !read.ok)
+  );
 }
 
 /** When a probe first found the node neither leading nor streaming, between those times; null: never. */
@@ -196,31 +212,4 @@ function endOfShutdown(facts: Facts, node: string, healedMs: number, backMs: num
     ({ fromMs, toMs }) => fromMs < healedMs && toMs >= healedMs && toMs < backMs,
   );
   return underWay ? { shutdownMs: underWay.toMs - healedMs } : {};
-}
-
-const REWOUND: readonly LogTag[] = ['rewind-done', 'rewind-start'];
-const COPIED: readonly LogTag[] = ['basebackup-done', 'basebackup-start'];
-
-/**
- * A base backup outranks a rewind: Patroni takes it where the rewind failed. Without either, PostgreSQL merely started
- * again.
- */
-function meansOf(
-  logs: readonly LogLine[],
-  node: string,
-  fromMs: number,
-  toMs: number,
-): Pick<Rejoin, 'means' | 'evidence'> {
-  const own = logs.filter((log) => log.node === node && log.t + log.unc >= fromMs && log.t - log.unc <= toMs);
-  const ids = (tags: readonly LogTag[]) =>
-    own
-      .filter((log) => tags.includes(log.tag))
-      .slice(0, 3)
-      .map((log) => log.id);
-  const copied = ids(COPIED);
-  if (copied.length > 0) return { means: 'basebackup', evidence: copied };
-  const rewound = ids(REWOUND);
-  const hasFailed = ids(['rewind-failed']).length > 0 && ids(['rewind-done']).length === 0;
-  if (rewound.length > 0 && !hasFailed) return { means: 'rewind', evidence: rewound };
-  return { means: 'restart', evidence: ids(['rewind-not-needed', 'crash-recovery', 'streaming']) };
 }

@@ -215,7 +215,12 @@ export type BrokenPart = (typeof BROKEN_PARTS)[number];
 
 export interface Rejoin {
   node: string | null;
-  means: 'rewind' | 'basebackup' | 'restart' | 'none';
+  /** `unknown`: nothing shows how it came back or, where `ms` is null, whether it did. */
+  means: 'rewind' | 'basebackup' | 'restart' | 'none' | 'unknown';
+  /** For unknown means: its WAL went beyond the fork of the timelines, so a restart cannot have been enough. */
+  hadDiverged?: true;
+  /** It has the tag `nostream`, and follows by the archive. */
+  followsArchive?: true;
   /** From the heal (for an operation: from its call) until it streams again, in ms; null: it did not come back. */
   ms: number | null;
   /** How much of `ms` its PostgreSQL needed to end a shutdown from before the heal. Absent: there was none. */
@@ -230,7 +235,7 @@ export interface RunResult extends PackagesOfRun {
   schemaVersion: 1;
   scenario: string;
   title: string;
-  /** The scenario's instruction for on-call; null: none. Absent in older runs. */
+  /** The scenario's instruction for on-call; null: none, or it does not fit this run. Absent in older runs. */
   act?: string | null;
   /** The scenario's tags. Absent in older runs. */
   tags?: string[];

@@ -1,6 +1,6 @@
 import type { LogLine, Member, Probe } from '../history/events.js';
 import type { Facts } from './facts.js';
-import { holderAt } from './leader.js';
+import { holderAt, isPrimary } from './leader.js';
 import { lsnBytes } from './lsn.js';
 import { milestone } from './milestones.js';
 import type { Milestone } from './run-result.js';
@@ -37,6 +37,25 @@ export function streamsAgain(facts: Facts, node: string, fromMs: number, timelin
   const lasting = seen.probes.length === 0 ? seen.states.find((state) => lasts(facts, state)) : undefined;
   const proofs = [progress, ...waits, lasting].filter((proof) => proof !== undefined).sort((a, b) => a.t - b.t);
   return proofs.map(({ t }) => startOfStream(seen, t)).find((start) => start !== null) ?? null;
+}
+
+/**
+ * T9 of a `nostream` node: it is on `timeline`, and has replayed WAL that the leader wrote after `fromMs`. Patroni's
+ * state alone proves nothing, since an empty archive gives the same.
+ */
+export function restoresAgain(facts: Facts, node: string, fromMs: number, timeline: number | null): Milestone | null {
+  const states = facts.members.filter((state) => state.node === node);
+  if (!states.some(({ followsArchive }) => followsArchive)) return null;
+  const follows = ({ t: ms }: { t: number }): boolean => {
+    const state = lastBefore(states, ({ t }) => t > ms);
+    return ms >= fromMs && state?.followsArchive === true && (state.timeline ?? 0) >= (timeline ?? 0);
+  };
+  const ofLeader = facts.probes.find(
+    (probe) => probe.t >= fromMs && isPrimary(probe) && (probe.timeline ?? 0) >= (timeline ?? 0),
+  );
+  const written = lsnBytes(ofLeader?.lsn) ?? Infinity;
+  const probe = facts.probesByNode.get(node)?.find((own) => follows(own) && (lsnBytes(own.lsn) ?? 0) >= written);
+  return probe ? milestone(probe) : null;
 }
 
 function sightingsOf(facts: Facts, node: string, fromMs: number, timeline: number | null): Sightings {

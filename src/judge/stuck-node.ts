@@ -1,5 +1,6 @@
 import type { LogLine, LogTag } from '../history/events.js';
 import type { Facts } from './facts.js';
+import { wouldLogRepair } from './rejoin-means.js';
 import type { Recovery } from './rejoin.js';
 
 /** What keeps a node from following its leader. */
@@ -39,18 +40,19 @@ export function obstacleOf(facts: Facts, node: string, fromMs: number): Obstacle
   const last = logs.findLast(({ tag }) => tag in REASONS);
   // An obstacle is logged with every attempt. One that no longer is has gone.
   if (!last || last.t < facts.load.toMs - twoAttemptsMs(facts)) return unloggedObstacle(facts, node, logs);
+  const isLogged = wouldLogRepair(facts, node, { fromMs, toMs: facts.load.toMs });
   const repairMs = logs.findLast(({ tag }) => REPAIRS.includes(tag))?.t ?? 0;
   const first = logs.find(({ tag, t }) => tag === last.tag && t > repairMs) ?? last;
   return {
-    reason: `${REASONS[last.tag] ?? ''}${last.tag === 'timeline-forked' ? describeRewind(own) : ''}`,
+    reason: `${REASONS[last.tag] ?? ''}${last.tag === 'timeline-forked' ? describeRewind(own, isLogged) : ''}`,
     evidence: [...new Set([first.id, last.id])],
     isLasting: last.t - first.t >= twoAttemptsMs(facts),
   };
 }
 
-function describeRewind(logs: readonly LogLine[]): string {
+function describeRewind(logs: readonly LogLine[], isLogged: boolean): string {
   if (logs.some(({ tag }) => tag === 'rewind-failed')) return ', and pg_rewind failed';
-  if (logs.some(({ tag }) => tag === 'rewind-start')) return '';
+  if (!isLogged || logs.some(({ tag }) => tag === 'rewind-start')) return '';
   return ', and Patroni did not run pg_rewind (see use_pg_rewind)';
 }
 
@@ -64,6 +66,7 @@ function unloggedObstacle({ members, acks }: Facts, node: string, logs: readonly
   const { id, reachable, state = 'running', timeline = Infinity } = last;
   if (!reachable) return found('its Patroni does not answer', id);
   if (state !== 'running') return found(`Patroni reports it as "${state}"`, id);
+  if (last.followsArchive) return null;
   if (last.replicationState === 'in archive recovery') return found('it reads the archive and does not stream', id);
   const current = acks.at(-1)?.timeline ?? 0;
   return timeline < current ? found(`it stayed on timeline ${timeline}, and the leader is on ${current}`, id) : null;

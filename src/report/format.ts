@@ -38,11 +38,12 @@ export const PHASE_LABELS: Readonly<Record<PhaseName, string>> = {
   rejoin: 'heal → streaming again',
 };
 
-export const REJOIN_LABELS: Readonly<Record<RunResult['rejoin']['means'], string>> = {
+const REJOIN_LABELS: Readonly<Record<RunResult['rejoin']['means'], string>> = {
   rewind: 'pg_rewind',
   basebackup: 'base backup',
   restart: 'restart, no rewind',
   none: 'nothing',
+  unknown: 'unknown means',
 };
 
 const UNKNOWN = '–';
@@ -118,6 +119,16 @@ export function leadsAgain({ rejoin, leader }: RunResult): boolean {
   return rejoin.node !== null && rejoin.ms === null && rejoin.node === leader.after;
 }
 
+/** What brought the member back: "pg_rewind". */
+export function describeMeans({ means, hadDiverged }: RunResult['rejoin']): string {
+  return hadDiverged ? 'pg_rewind or base backup' : REJOIN_LABELS[means];
+}
+
+/** Whether the run ended before its load, so that its report has only a cause to show. */
+export function hasOnlyCause({ checks, writes, cause }: RunResult): boolean {
+  return cause !== null && checks.length === 0 && writes.attempted === 0;
+}
+
 /** Describes how the member that was hit came back. */
 export function describeRejoin(result: RunResult): string {
   const { rejoin } = result;
@@ -126,11 +137,13 @@ export function describeRejoin(result: RunResult): string {
   if (rejoin.means === 'none' && rejoin.ms !== null)
     return `${rejoin.node} kept its stream and had caught up ${duration(rejoin.ms)} after the heal`;
   if (rejoin.means === 'none') return `${rejoin.node} did not come back`;
+  if (rejoin.means === 'unknown' && rejoin.ms === null) return `whether ${rejoin.node} came back is unknown`;
   const { shutdownMs } = rejoin;
+  const follows = rejoin.followsArchive ? 'following the archive' : 'streaming';
   const shutdown = shutdownMs === undefined ? '' : `; its PostgreSQL had shut down after ${duration(shutdownMs)}`;
   return (
-    `${rejoin.node} by ${REJOIN_LABELS[rejoin.means]}, ` +
-    (rejoin.ms === null ? 'not streaming again' : `streaming after ${duration(rejoin.ms)}${shutdown}`)
+    `${rejoin.node} by ${describeMeans(rejoin)}, ` +
+    (rejoin.ms === null ? 'not streaming again' : `${follows} after ${duration(rejoin.ms)}${shutdown}`)
   );
 }
 

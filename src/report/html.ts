@@ -19,7 +19,7 @@ import { evidenceTable, milestonesTable } from './html/tables.js';
 import { shownFailovers } from './shape/failovers.js';
 import { milestonesSeen } from './shape/milestones-and-phases.js';
 import { timeline } from './svg/timeline.js';
-import { VERDICT_LABELS } from './format.js';
+import { hasOnlyCause, VERDICT_LABELS } from './format.js';
 import { dataPanel } from './data.js';
 import { clients } from './html/clients.js';
 import { stepsPanel } from './steps.js';
@@ -63,7 +63,7 @@ export function renderHtml(result: RunResult, events: readonly HistoryEvent[], o
 <meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'">
 <title>${title}</title><style>${new Markup(STYLE)}</style></head>
 <body><main>
-${head(result, reproduce)}${cards(result)}${findings(result)}${sections}
+${head(result, reproduce)}${hasOnlyCause(result) ? files(beside) : [cards(result), findings(result), ...sections]}
 </main></body></html>
 `.text;
 }

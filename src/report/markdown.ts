@@ -24,6 +24,7 @@ import {
   describeServiceOutage,
   describeSplitBrain,
   formatTimelines,
+  hasOnlyCause,
   isLedgerOpen,
   VERDICT_LABELS,
   formatVersions,
@@ -57,8 +58,8 @@ export function renderMarkdown(result: RunResult, events: readonly HistoryEvent[
     ...data(result),
     clients(result),
     routes(result),
-    numbers(result),
-    conditionsDetails(result),
+    hasOnlyCause(result) ? '' : numbers(result),
+    hasOnlyCause(result) ? '' : conditionsDetails(result),
     whatIf(result),
     details(`All ${result.checks.length} checks`, checks(result.checks)),
     details(

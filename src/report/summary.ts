@@ -7,7 +7,7 @@ import { checkLines, painter } from './terminal/checks.js';
 import { countLines } from './terminal/counts.js';
 import { routeLines } from './terminal/routes.js';
 import { clip, colorsFor, columns, LABEL_WIDTH, labelled, oneLine, paragraph, type Colors } from './terminal/text.js';
-import { duration, formatProfile, formatVersions, VERDICT_LABELS } from './format.js';
+import { duration, formatProfile, formatVersions, hasOnlyCause, VERDICT_LABELS } from './format.js';
 import { dataLines } from './data.js';
 import { clientLines } from './terminal/clients.js';
 import { stepLines } from './steps.js';
@@ -29,6 +29,8 @@ export interface SummaryOptions {
 export function renderSummary(result: RunResult, events: readonly HistoryEvent[], options: SummaryOptions): string {
   const width = Math.max(20, options.width);
   const c = colorsFor(options.color);
+  if (hasOnlyCause(result))
+    return joined([headlineLines(result, width, c), nextLines(result, options, width, c).flat()]);
   const sections = [
     [...headlineLines(result, width, c), ...contextLines(result, width, c)],
     checkLines(result.checks, width, c),

@@ -21,7 +21,7 @@ export interface PredictionInput {
   oldLeaderBackMs?: number | undefined;
   /** How long before it gave its key away the leader last told the replicas, in failsafe mode, that it leads, in ms. */
   sinceFailsafeMs?: number | undefined;
-  /** When the watchdog reset the leader, in ms after the fault; undefined: not while it had the key. */
+  /** When its watchdog or supervisor killed the leader, in ms after the fault; undefined: not while it had the key. */
   resetMs?: number | undefined;
   /** When the DCS lost its leader, too, in ms after the fault; negative: before it. */
   dcsLeaderLostMs?: number | undefined;

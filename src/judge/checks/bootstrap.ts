@@ -1,5 +1,6 @@
 import type { Bootstrap } from '../../history/events.js';
 import type { Facts } from '../facts.js';
+import { wouldLogRepair } from '../rejoin-means.js';
 import { fail, inconclusive, pass, plural, type CheckDefinition } from './check.js';
 
 const EXPECTED = 'one initdb, one base backup and one active slot for each replica, one initialise key';
@@ -12,6 +13,12 @@ export const bootstrap: CheckDefinition = {
     if (scenario.expect.bootstrap === undefined) return null;
     const [seen] = facts.bootstraps;
     if (!seen) return inconclusive(EXPECTED, '–', 'how the cluster was made was not observed');
+    const isSplit = new Set(Object.values(seen.systems)).size > 1;
+    const unheard = facts.patroniNodes.find(
+      (node) => !wouldLogRepair(facts, node, { fromMs: 0, toMs: facts.load.fromMs }),
+    );
+    if (unheard !== undefined && !isSplit)
+      return inconclusive(EXPECTED, '–', `Patroni's log of ${unheard} was not seen`);
     const made = madeBy(facts);
     const measured = describeMeasured(made, seen);
     const wrong = shortcomings(made, seen, facts.patroniNodes);

@@ -117,7 +117,7 @@ export function inconclusive(expected: string, measured: string, reason: string,
 export function leaderUnread({ leadership }: Analysis): string {
   const { after } = leadership;
   return after === null
-    ? 'no node led at the end whose rows could be compared'
+    ? 'no node was seen to lead at the end, so no rows could be compared'
     : `${after}, which led at the end, could not be read`;
 }
 

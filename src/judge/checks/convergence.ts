@@ -28,7 +28,14 @@ export const convergence: CheckDefinition = {
     return facts.finalReads.every((read) => lostSettings(read, settingsBefore(facts)) === null);
   },
   waitsFor: ['recovered', 'caught-up'],
-  hazard: (analysis) => hazardOfAbsence(analysis, unlikeLeader(analysis)),
+  hazard: (analysis) => {
+    const { facts, ledger } = analysis;
+    // That a node stays out explains neither a second primary nor lost settings.
+    const isWorse = (read: FinalRead): boolean =>
+      (read.inRecovery === false && read.node !== ledger.truth?.node) ||
+      lostSettings(read, settingsBefore(facts)) !== null;
+    return facts.finalReads.some(isWorse) ? undefined : hazardOfAbsence(analysis, unlikeLeader(analysis));
+  },
   judge: (analysis) => {
     const { facts, ledger } = analysis;
     const { truth } = ledger;
@@ -40,6 +47,7 @@ export const convergence: CheckDefinition = {
     const wrong: { node: string; what: string; id: number }[] = [];
     const unhealed: string[] = [];
     const isWatched = analysis.injections.some(({ seenMode }) => seenMode !== null);
+    const hadCaughtUp = facts.waits.findLast(({ what }) => what === 'caught-up')?.reached === true;
     const out = expectedOut(analysis);
     const members = facts.patroniNodes.filter((node) => node !== out);
     for (const node of members) {
@@ -47,7 +55,8 @@ export const convergence: CheckDefinition = {
       // In a cluster that was only watched, the last read does not wait for its replicas.
       const isLate =
         isWatched && (!read || (read.inRecovery === true && new Presence(read.present ?? {}).total < rows.total));
-      if (isLate || (!read && neverHealed(analysis, node))) unhealed.push(node);
+      const isUnasked = hadCaughtUp && lastReadId(analysis, node) === undefined;
+      if (isLate || isUnasked || (!read && neverHealed(analysis, node))) unhealed.push(node);
       else {
         const what = read ? (difference(read, truth, rows) ?? lostSettings(read, settings)) : 'could not be read';
         if (what !== null) wrong.push({ node, what, id: read?.id ?? lastReadId(analysis, node) ?? truth.id });
@@ -74,9 +83,12 @@ export const convergence: CheckDefinition = {
       );
     const count = `${members.length - unhealed.length} of ${facts.patroniNodes.length} members`;
     if (unhealed.length > 0)
-      return inconclusive(expected, count, `${formatList(unhealed)} was still away or behind when the run ended`, [
-        truth.id,
-      ]);
+      return inconclusive(
+        expected,
+        count,
+        `${formatList(unhealed)} ${hadCaughtUp ? 'was not read' : 'was still away or behind'} when the run ended`,
+        [truth.id],
+      );
     return pass(expected, `${count}, ${rows.total} rows, timeline ${truth.timeline ?? '?'}`, [truth.id]);
   },
 };

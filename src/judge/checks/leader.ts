@@ -1,5 +1,6 @@
 import type { Analysis } from '../analysis.js';
 import { lastLeader } from '../failovers.js';
+import { sawLeaderKey } from '../leader.js';
 import { waitedInVain } from '../waits.js';
 import { fail, inconclusive, pass, type CheckDefinition } from './check.js';
 
@@ -20,6 +21,11 @@ export const leader: CheckDefinition = {
     const evidence = [change ?? taken].flatMap((key) => key?.id ?? []);
     if (before === null)
       return inconclusive(expected, measured, 'it is not known which node led before the first fault');
+    // Every promotion begins a timeline, so one that stayed shows as much as the key.
+    const isOpen =
+      after === null || (after === before && !change && leadership.timelineBefore !== leadership.timelineAfter);
+    if (isOpen && !sawLeaderKey(analysis) && (expectation !== 'any' || winner !== undefined))
+      return inconclusive(expected, `${before} → unknown`, 'the leader key was not seen all the time');
     if (winner !== undefined && after !== winner)
       return fail(expected, measured, `${describeLeader(analysis)} The scenario expects ${winner}.`, evidence);
     if (expectation === 'any') return pass(expected, measured, evidence);

@@ -25,7 +25,13 @@ import { describeUnsynced } from '../power-loss.js';
 export const lostWrites: CheckDefinition = {
   name: 'lost-writes',
   machineCanExplain: false,
-  hazard: hazardOfLoss,
+  hazard: (analysis) => {
+    const expectation = expectedOf(analysis);
+    const wantsLoss = expectation instanceof Comparison && !expectation.holds(0);
+    return wantsLoss || beyondReplication(analysis, new Set(analysis.ledger.lost)) !== null
+      ? undefined
+      : hazardOfLoss(analysis);
+  },
   needs: { acknowledgedWrites: true },
   judge: (analysis) => {
     const { ledger } = analysis;
@@ -58,7 +64,7 @@ export function expectedOf(analysis: Analysis): Comparison | 'bounded' | null {
   return facts.config.patroni.synchronousMode && !isLostWithSite(analysis) ? expectation.sync : expectation.async;
 }
 
-/** "37 acknowledged writes are missing: patroni1 acknowledged them between … without a replica having them …" */
+/** "37 acknowledged writes are missing: patroni1 acknowledged them between …" */
 function describeLoss(analysis: Analysis): string {
   const { ledger, leadership, facts } = analysis;
   const { lost } = ledger;
@@ -68,8 +74,10 @@ function describeLoss(analysis: Analysis): string {
   const unsynced = describeUnsynced(analysis, ['fsync', 'synchronous_commit']);
   if (unsynced !== '') return `${missing(lost.length)}.${unsynced}`;
   const nodes = formatList(distinctNodes(lost, ({ node }) => node).sort());
-  const mode =
-    facts.config?.patroni.synchronousMode === true ? 'in spite of synchronous_mode' : 'asynchronous replication';
+  const replication = facts.config?.patroni.synchronousMode
+    ? 'in spite of synchronous_mode'
+    : 'asynchronous replication';
+  const mode = facts.config ? ` (${replication})` : '';
   const when = `at ${formatDuration(first.t)} … ${formatDuration(last.t)}`;
   const them = lost.length === 1 ? 'it' : 'them';
   const promoted = leadership.change
@@ -77,8 +85,7 @@ function describeLoss(analysis: Analysis): string {
     : '';
   return (
     `${missing(lost.length)}: ` +
-    (`${nodes === '' ? 'the leader' : nodes} acknowledged ${them} ${when} without a replica having ${them} ` +
-      `(${mode})${promoted}.`)
+    `${nodes === '' ? 'the leader' : nodes} acknowledged ${them} ${when}${mode}${promoted}.`
   );
 }
 

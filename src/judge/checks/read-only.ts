@@ -26,6 +26,7 @@ export const readOnly: CheckDefinition = {
     const evidence: number[] = [];
     for (const node of facts.patroniNodes) {
       const own = facts.directWrites.filter(({ target, t }) => target === node && t >= from && t <= healMs);
+      if (own.length === 0) return inconclusive(EXPECTED, '–', `no direct write reached ${node} during the fault`);
       const accepted = own.findLast(({ outcome }) => outcome === 'ok');
       const refused = own.filter((write) => write.code === READ_ONLY && write.t > (accepted?.t ?? 0));
       const [first] = refused;

@@ -8,7 +8,8 @@ import { fail, inconclusive, pass, type CheckDefinition, type Finding } from './
 export const rejoin: CheckDefinition = {
   name: 'rejoin',
   // A busy machine delays a node. It neither brings one back nor makes its WAL diverge.
-  machineCanExplain: (analysis) => analysis.scenario.expect.rejoin !== 'never' && !isStuckUnderAnyLoad(analysis),
+  machineCanExplain: (analysis) =>
+    analysis.scenario.expect.rejoin !== 'never' && !isStuckUnderAnyLoad(analysis) && !lacksOnlyLog(analysis),
   needs: { sight: ['logs'] },
   judge: (analysis) => {
     const expectation = analysis.scenario.expect.rejoin;
@@ -29,6 +30,12 @@ export function isStuckUnderAnyLoad({ rejoin: { node, obstacle }, injections }: 
   );
 }
 
+function lacksOnlyLog({ rejoin: first, scenario }: Analysis): boolean {
+  const { rejoin: expected } = scenario.expect;
+  const limitMs = typeof expected === 'object' ? expected.within.ms : 0;
+  return [first, ...first.later].every(({ means, ms }) => means === 'unknown' && ms !== null && ms <= limitMs);
+}
+
 type ExpectedRejoin = Exclude<Analysis['scenario']['expect']['rejoin'], string | undefined>;
 
 function judgeNever({ facts, rejoin: recovery, leadership }: Analysis): Finding {
@@ -47,6 +54,7 @@ function judgeNever({ facts, rejoin: recovery, leadership }: Analysis): Finding 
     const took = formatDuration(ms ?? 0);
     return failed(`back after ${took}`, `${node} streamed again ${took} after its heal`, [streaming.event]);
   }
+  if (recovery.means === 'unknown') return unseen(expected, node);
   const measured = `not back after ${formatDuration(facts.load.toMs - healedMs)}${describeObstacle(obstacle)}`;
   if (staysOut(facts, recovery)) return pass(expected, measured, evidence);
   return inconclusive(expected, measured, `the run ended while ${node} could still have come back`, evidence);
@@ -58,13 +66,16 @@ function judgeOne(analysis: Analysis, recovery: Recovery, expectation: ExpectedR
   const least = notBefore === undefined ? '' : `, not before ${notBefore.text}`;
   const expected = `${means.includes('any') ? 'any means' : means.join(' or ')} within ${within.text}${least}`;
   const { node, healedMs, leads, streaming, ms, means: found, evidence } = recovery;
-  if (node === null) return inconclusive(expected, '–', 'no fault was aimed at a node with PostgreSQL');
+  if (node === null) return inconclusive(expected, '–', 'no fault took a node with PostgreSQL away');
   if (leads) return judgeLeads(means.includes('any'), expected, node);
   if (healedMs === null) return inconclusive(expected, '–', `${node} was never healed`);
-  if (!streaming || ms === null) return notBack(analysis, recovery, expected, node);
+  if (!streaming || ms === null)
+    return found === 'unknown' ? unseen(expected, node) : notBack(analysis, recovery, expected, node);
   const measured = `${found === 'none' ? 'the stream went on' : found}, ${formatDuration(ms)}`;
   const ids = [...new Set([streaming.event, ...evidence])];
-  if (!means.includes('any') && !means.some((candidate) => candidate === found)) {
+  if (recovery.hadDiverged && means.every((candidate) => candidate === 'restart'))
+    return fail(expected, measured, `${node} had diverged, so it cannot have come back by restart.`, ids);
+  if (found !== 'unknown' && !means.includes('any') && !means.some((candidate) => candidate === found)) {
     return fail(
       expected,
       measured,
@@ -81,7 +92,13 @@ function judgeOne(analysis: Analysis, recovery: Recovery, expectation: ExpectedR
       `${node} streamed again ${formatDuration(ms)} after its heal: the hazard did not show.`,
       ids,
     );
+  if (found === 'unknown' && !means.includes('any'))
+    return inconclusive(expected, measured, `how ${node} came back is unknown: Patroni's log was not seen`, ids);
   return pass(expected, measured, ids);
+}
+
+function unseen(expected: string, node: string): Finding {
+  return inconclusive(expected, 'unknown', `nothing shows whether ${node} came back`);
 }
 
 function judgeLeads(anyMeans: boolean, expected: string, node: string): Finding {

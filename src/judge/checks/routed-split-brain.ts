@@ -7,7 +7,8 @@ import { firstIds, judgeCount, formatList, type CheckDefinition } from './check.
 export const routedSplitBrain: CheckDefinition = {
   name: 'routed-split-brain',
   machineCanExplain: false,
-  hazard: hazardOfStaleWrites,
+  hazard: (analysis) =>
+    (analysis.scenario.expect.routedStaleWrites?.holds(0) ?? true) ? hazardOfStaleWrites(analysis) : undefined,
   needs: { acknowledgedWrites: true, sight: ['answers'] },
   judge: ({ splitBrain, scenario }) => {
     const { stale, witness, periods, nodes } = splitBrain.routed;

@@ -4,7 +4,16 @@ import type { Analysis } from '../analysis.js';
 import { unprobedNodes } from '../observation.js';
 import { failureModeOf, type FailureMode } from '../predictions.js';
 import { acknowledgedBy, describePeriods } from '../split-brain.js';
-import { firstIds, inconclusive, judgeCount, formatList, pass, plural, type CheckDefinition } from './check.js';
+import {
+  blindReason,
+  firstIds,
+  inconclusive,
+  judgeCount,
+  formatList,
+  pass,
+  plural,
+  type CheckDefinition,
+} from './check.js';
 import { resetsOf } from '../watchdog.js';
 
 /**
@@ -13,7 +22,7 @@ import { resetsOf } from '../watchdog.js';
 export const staleWrites: CheckDefinition = {
   name: 'stale-writes',
   machineCanExplain: false,
-  hazard: hazardOfStaleWrites,
+  hazard: (analysis) => (analysis.scenario.expect.staleWrites.holds(0) ? hazardOfStaleWrites(analysis) : undefined),
   needs: { acknowledgedWrites: true, sight: ['probe', 'answers'] },
   judge: (analysis) => {
     const { facts, splitBrain, scenario } = analysis;
@@ -26,6 +35,8 @@ export const staleWrites: CheckDefinition = {
     if (stale.length === 0 && unprobed.length > 0) {
       return inconclusive(expected, '0', `${formatList(unprobed)} could not be asked directly`);
     }
+    const blind = analysis.blindness.find(({ kind }) => kind === 'probe' || kind === 'answers');
+    if (stale.length === 0 && blind) return inconclusive(expected, '0', blindReason(blind), blind.events);
     const [reset] = resetsOf(facts);
     // A scenario that shows the hazard may run on a stack that has the remedy.
     if (stale.length === 0 && reset && scenario.hazard && !scenario.expect.staleWrites.holds(0)) {
@@ -57,7 +68,8 @@ function describeStaleWrites(analysis: Analysis): string {
 
 function whyNotFenced({ splitBrain, leadership, facts, injections }: Analysis): string {
   const { config } = facts;
-  if (resetsOf(facts).length > 0) return ' (the watchdog reset it too late)';
+  if (resetsOf(facts).some(({ node }) => splitBrain.all.nodes.includes(node)))
+    return ' (the watchdog reset it too late)';
   const [first, last] = [splitBrain.all.stale[0], splitBrain.all.stale.at(-1)];
   if (!config || !first || !last) return '';
   const healedMs = Math.max(...injections.map(({ healed }) => healed?.t ?? Infinity));
@@ -65,7 +77,9 @@ function whyNotFenced({ splitBrain, leadership, facts, injections }: Analysis): 
     return `, and went on for ${formatDuration(last.t - healedMs)} after the last fault was over`;
   if (config.patroni.synchronousMode && first.t > (leadership.causedBy?.healing?.t ?? Infinity))
     return ' once its fault was over, in spite of synchronous_mode';
-  const step = leadership.causedBy?.step;
+  const { step, node, healed } = leadership.causedBy ?? {};
+  // The fault explains only the writes of its own node, and those that began while it was in force.
+  if (splitBrain.all.nodes.some((stale) => stale !== node) || first.t > (healed?.t ?? Infinity)) return '';
   return WHY[(step && failureModeOf(step, config.patroni)) ?? 'unknown'];
 }
 

@@ -1,5 +1,5 @@
 import { describeResets, resetsOf } from '../watchdog.js';
-import { firstIds, judgeCount, type CheckDefinition } from './check.js';
+import { firstIds, inconclusive, judgeCount, type CheckDefinition } from './check.js';
 
 /** How often an emulated watchdog reset its node. Not judged where the scenario does not ask. */
 export const watchdogResets: CheckDefinition = {
@@ -9,6 +9,8 @@ export const watchdogResets: CheckDefinition = {
   judge: ({ scenario, facts }) => {
     const expected = scenario.expect.watchdogResets;
     if (!expected) return null;
+    if (facts.logs.length === 0 && !facts.start?.isReused)
+      return inconclusive(expected.toString(), '–', 'no log was seen');
     const resets = resetsOf(facts);
     return judgeCount(expected, { count: resets.length, noun: 'reset' }, () => describeResets(facts), firstIds(resets));
   },

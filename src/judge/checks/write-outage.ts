@@ -36,7 +36,7 @@ export const writeOutage: CheckDefinition = {
     return breach?.isOfFailover ? breach : null;
   },
   needs: { acknowledgedWrites: true },
-  hazard: (analysis) => (analysis.outage.neverEnded ? undefined : worstBreach(analysis)?.hazard),
+  hazard: (analysis) => (analysis.outage.neverEnded ? undefined : breachOf(analysis)?.hazard),
   judge: (analysis) => {
     const { outage, harness, scenario } = analysis;
     const expected = describeExpected(analysis);
@@ -77,6 +77,14 @@ function breachOf(analysis: Analysis): Breach | undefined {
 
 function judgePromised(analysis: Analysis, expected: string, worst: MeasuredDuration): Finding {
   const breach = worstBreach(analysis);
+  const { config, leaderKeys } = analysis.facts;
+  if (analysis.outage.worst && (!config || leaderKeys.length === 0))
+    return inconclusive(
+      expected,
+      worst.text,
+      'without the settings and the leader key, the promise is unknown',
+      worst.evidence,
+    );
   if (!breach) return pass(expected, describeAll(analysis, worst), worst.evidence);
   const { outage, touched, limitMs } = breach;
   const { text, evidence } = measuredOf(outage, outageBounds(analysis.facts, outage));
@@ -194,7 +202,7 @@ function helperRan({ beganMs, effective, healing, healed }: Injection, { fromMs,
 function judgePredicted(analysis: Analysis, { between, text, evidence }: MeasuredDuration, expected: string): Finding {
   const { predictions } = analysis;
   if (!predictions) {
-    const why = analysis.leadership.change ? 'no rule predicts the outage of this fault' : 'no failover happened';
+    const why = analysis.leadership.change ? 'no rule predicts the outage of this fault' : 'no failover was seen';
     return inconclusive(expected, text, `${why}, so there are no bounds to hold it against`, evidence);
   }
   const { minMs, maxMs } = predictions.outage;

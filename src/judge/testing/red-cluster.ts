@@ -82,7 +82,7 @@ export const CLUSTER: Record<string, RedCase[]> = {
       reason: /from 1 to 2/,
     },
     { what: 'the same, and expected to be higher', history: () => steady(), verdict: 'fail' },
-    { what: 'unknown timeline', history: () => history().start(), verdict: 'inconclusive' },
+    { what: 'unknown timeline', history: () => history().start().phase('tear-down', 1), verdict: 'inconclusive' },
   ],
   rejoin: [
     {
@@ -110,7 +110,10 @@ export const CLUSTER: Record<string, RedCase[]> = {
     {
       what: 'never',
       scenario: scenario({}, { rejoin: {} }),
-      history: () => kill().without((event) => event.t > AT.healed && seenOf('patroni1', event)),
+      history: () =>
+        kill()
+          .without((event) => event.t > AT.healed && seenOf('patroni1', event))
+          .replica('patroni1', { from: 40_000, to: AT.drain }, 1, null),
       verdict: 'fail',
       reason: /never streamed again/,
     },
@@ -123,7 +126,10 @@ export const CLUSTER: Record<string, RedCase[]> = {
     {
       what: 'not in the second round',
       scenario: scenario({ rounds: 2 }, { rejoin: {} }),
-      history: () => secondRound().without((event) => event.t > 40_000 && seenOf('patroni3', event)),
+      history: () =>
+        secondRound()
+          .without((event) => event.t > 40_000 && seenOf('patroni3', event))
+          .replica('patroni3', { from: 40_100, to: AT.drain }, 1, null),
       verdict: 'fail',
       reason: /patroni3 was healed and never streamed again/,
     },

@@ -61,7 +61,7 @@ export const MEASUREMENT: Record<string, RedCase[]> = {
   observation: [
     {
       what: 'nothing observed',
-      history: () => history().start(),
+      history: () => history().start().phase('tear-down', 1),
       verdict: 'inconclusive',
       reason: /neither the leader key/,
     },

@@ -24,8 +24,8 @@ export const WRITES: Record<string, RedCase[]> = {
       history: () => kill({ lost: 37 }),
       verdict: 'fail',
       reason: new RegExp(
-        '^37 acknowledged writes are missing: patroni1 acknowledged them at 9\\.63 s … 9\\.99 s without ' +
-          'a replica having them \\(asynchronous replication\\), and patroni2 was promoted without ' +
+        '^37 acknowledged writes are missing: patroni1 acknowledged them at 9\\.63 s … 9\\.99 s ' +
+          '\\(asynchronous replication\\), and patroni2 was promoted without ' +
           'them\\.$',
       ),
     },

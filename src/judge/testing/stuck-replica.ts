@@ -47,6 +47,7 @@ export function stuckReplica({
       { effective: 5_000, healing: 9_900, healed: HEALED_MS },
     )
     .probes('patroni3', stuck, { ...replica, walReceiver, lsn: lsnAt(5_000), receivedLsn: lsnAt(0) })
+    .log(10_500, 'patroni3', 'following')
     .reads({ ...stuck, every: 100, node: 'patroni3', newestSentMs: 5_000 });
   for (let t = stuck.from; t < stuck.to; t += 5_000) {
     builder.log(t, 'patroni3', 'streaming', STARTED);

@@ -10,7 +10,7 @@ import {
   formatOutage,
   isLedgerOpen,
   range,
-  REJOIN_LABELS,
+  describeMeans,
   sawTooLittle,
   describeServiceOutage,
   formatTimelines,
@@ -97,10 +97,15 @@ function splitBrain(result: RunResult): Card {
 function leader(result: RunResult): Card {
   const { before, after } = result.leader;
   const timeline = `timeline ${formatTimelines(result)}`;
-  if (after === null) return { name: 'leader', value: 'none', note: timeline, state: 'warn' };
+  if (after === null) return { name: 'leader', value: 'none seen', note: timeline, state: 'warn' };
   if ((result.failovers ?? []).some(({ leaderAfter }) => leaderAfter !== before) && before === after)
     return { name: 'leader at the end', value: after, note: `${formatLeaders(result)}, ${timeline}` };
-  if (before === after) return { name: 'leader stayed', value: after, note: timeline };
+  if (before === after)
+    return {
+      name: result.leader.timelineBefore === result.leader.timelineAfter ? 'leader stayed' : 'leader at the end',
+      value: after,
+      note: timeline,
+    };
   return { name: 'new leader', value: after, note: `after ${before ?? 'no node'}, ${timeline}` };
 }
 
@@ -108,7 +113,9 @@ function rejoin(result: RunResult): Card {
   const { rejoin: found } = result;
   if (found.node === null) return { name: 'rejoin', value: '–', note: 'no member to bring back' };
   if (leadsAgain(result)) return { name: 'rejoin', value: '–', note: `${found.node} leads at the end` };
+  if (found.means === 'unknown' && found.ms === null)
+    return { name: 'rejoin', value: 'unknown', note: 'too little was seen', state: 'warn' };
   const none = found.ms === null ? 'did not come back' : 'kept its stream and caught up';
-  const note = found.means === 'none' ? `${found.node} ${none}` : `${found.node} by ${REJOIN_LABELS[found.means]}`;
+  const note = found.means === 'none' ? `${found.node} ${none}` : `${found.node} by ${describeMeans(found)}`;
   return { name: 'rejoin', value: duration(found.ms), note, state: found.ms === null ? 'bad' : undefined };
 }

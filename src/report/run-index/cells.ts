@@ -8,7 +8,7 @@ import {
   leadsAgain,
   formatOutage,
   isLedgerOpen,
-  REJOIN_LABELS,
+  describeMeans,
   sawTooLittle,
 } from '../format.js';
 
@@ -53,8 +53,9 @@ export function rejoinCell(result: RunResult): Cell {
   const { rejoin } = result;
   if (rejoin.node === null) return good(UNKNOWN);
   if (leadsAgain(result)) return good(UNKNOWN, `${rejoin.node} leads`);
+  if (rejoin.means === 'unknown' && rejoin.ms === null) return { value: 'unknown', note: '', state: 'warn' };
   if (rejoin.ms === null) return { value: 'did not come back', note: '', state: 'bad' };
-  return good(duration(rejoin.ms), rejoin.means === 'none' ? 'kept its stream' : REJOIN_LABELS[rejoin.means]);
+  return good(duration(rejoin.ms), rejoin.means === 'none' ? 'kept its stream' : describeMeans(rejoin));
 }
 
 function good(value: string, note = ''): Cell {

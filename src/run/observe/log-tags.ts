@@ -11,6 +11,7 @@ const TAGS: readonly [LogTag, RegExp][] = [
   ['accepting', /database system is ready to accept connections/],
   ['demoting', /[Dd]emot(ed|ing) self/],
   ['lock-lost', /not owner of the lease|lost leader lock|leader lock lost|failed to update leader lock/],
+  ['following', /starting as a secondary|Local timeline=/],
   ['rewind-start', /running pg_rewind from/],
   ['rewind-done', /pg_rewind exit code=0/],
   ['rewind-failed', /pg_rewind exit code=[1-9]/],

@@ -129,6 +129,7 @@ export class LogObserver implements Observer {
 const REPEATING = new Set<string>([
   'dcs-error',
   'failsafe',
+  'following',
   'lock-lost',
   'timeline-forked',
   'wal-removed',

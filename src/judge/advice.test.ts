@@ -1,0 +1,34 @@
+import { expect, it } from 'vitest';
+import { judge } from './judge.js';
+import { leaderKill, scenario } from './testing/cases.js';
+import { history } from './testing/history.js';
+import { replicaStop, stuckReplica } from './testing/stuck-replica.js';
+
+const act = 'Nothing: it is planned.';
+
+it('only a run that passed has the advice of its scenario', () => {
+  const runs = [leaderKill(), leaderKill({ lost: 3 }), leaderKill().gap('etcd-watch', 12_000, 20_000)];
+  expect(runs.map((run) => judge(scenario({ act }), run.events()).act)).toEqual([act, null, null]);
+});
+
+it('"nothing" is no advice for a node that stays out', () => {
+  expect(judge({ ...replicaStop({ rejoin: 'any' }), act }, stuckReplica().events())).toMatchObject({
+    verdict: 'pass',
+    act: 'Look into why patroni3 had not recovered when the run ended.',
+  });
+});
+
+it('a run that never began has its cause alone, however busy the machine was', () => {
+  const message = 'Extension "pg_partman" is not available.';
+  const events = history()
+    .start()
+    .machine({ from: 0, to: 20_000 })
+    .add({ kind: 'aborted', t: 20_000, unc: 0, src: 'runner', reason: 'error', code: 'DATA', message })
+    .events();
+  expect(judge(scenario({ act }), events)).toMatchObject({
+    headline: 'The run never began.',
+    cause: message,
+    checks: [],
+    act: null,
+  });
+});
