@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import fc from 'fast-check';
@@ -8,9 +8,11 @@ import type { Objectives, Warning } from '../rules/rule.js';
 import { configurationOf, warningsOf } from './configuration.js';
 import { readInput, type Input, type InputOptions, type Stack } from './input.js';
 import { combineFixes, type CombinedFixes } from './patch/combine-fixes.js';
+import { enactmentOf } from './patch/enactment.js';
 import { remediesFor } from './patch/remedies.js';
 import { describeEdit, placeOf, versionOf } from './places.js';
 import { CASES, type Case } from './testing/cases.js';
+import { PLANTS } from './testing/plants.js';
 import { all, drop, OBJECTIVES, replace, SECRET, writeCluster, type Change, type Variation } from './testing/sample.js';
 
 const root = mkdtempSync(join(tmpdir(), 'cases-'));
@@ -91,7 +93,9 @@ describe('the rules', () => {
 });
 
 describe('the fixes', () => {
-  it.for(fixable)('of %s give files without a warning, and their twin', async ([, one]) => {
+  const plants = PLANTS.filter(({ rule }) => rule !== 'small-dcs').map((one): [string, Variation] => [one.rule, one]);
+
+  it.for([...fixable, ...plants])('of %s give files without a warning, and their twin', async ([, one]) => {
     const { after, stack, leftOut, byHand } = await fixed(one);
     expect([leftOut, byHand, rulesOf(after.warnings)]).toEqual([[], [], []]);
     expect(essenceOf(after.input.stack)).toEqual(essenceOf(stack));
@@ -140,6 +144,17 @@ describe('the fixes', () => {
     expect(edits.map((edit) => describeEdit(before.input, edit))).toEqual(['`master_start_timeout: 0`']);
   });
 
+  it('set a dynamic pg_hba as one list, which the way back restores', async () => {
+    const { before, edits } = await fixed(CASES['hba-dynamic']);
+    const configuration = await configurationOf(before.input);
+    const old = ['host all all all md5', 'host replication all 127.0.0.1/32 md5'];
+    const added = [13, 12, 11].map((host) => `host replication repl 192.0.2.${host}/32 md5`);
+    const [to, back] = [[...added, ...old], old].map((lines) => `postgresql.pg_hba=${JSON.stringify(lines)}`);
+    expect(edits.map((edit) => enactmentOf(before.input, configuration, edit, edits).set)).toEqual(
+      added.map(() => ({ to, back })),
+    );
+  });
+
   it('bring the login and the hints that pg_rewind needs', async () => {
     const change = all(drop('use_pg_rewind'), CASES['hba-lacks-rewind'].change, CASES['rewind-without-hints'].change);
     const { before, made, after } = await fixed({ change });
@@ -155,5 +170,31 @@ describe('the fixes', () => {
     const { leftOut, edits } = await fixed({ change: all(CASES['asynchronous-all-nosync'].change, delayed) });
     expect(edits).toEqual([]);
     expect(leftOut.at(-1)?.why).toContain('with it, no node can take over');
+  });
+});
+
+describe('the example', () => {
+  it.for([
+    ['autobase', 'no-watchdog no-failsafe unbounded-slots'],
+    ['edb', 'no-watchdog no-failsafe no-lag-limit unbounded-slots'],
+    ['lab-a', 'no-watchdog no-failsafe unbounded-slots'],
+    ['lab-b', 'strict-two-nodes no-watchdog no-lag-limit unbounded-slots'],
+    ['lab-c', 'no-watchdog small-dcs no-failsafe socket-in-data-dir unbounded-slots'],
+    ['patroni', 'no-watchdog no-failsafe unbounded-slots'],
+    ['patroni-routing-bench', 'no-watchdog no-failsafe no-lag-limit short-proxy-timeouts unbounded-slots'],
+    ['percona', 'no-watchdog no-failsafe no-lag-limit unbounded-slots'],
+    ['pigsty', 'no-watchdog small-dcs no-lag-limit unbounded-slots'],
+    // It has only a haproxy.cfg.
+    ['spilo', 'no-lag-limit'],
+  ] as const)('%s gets only the warnings that its files bear out, and takes their fixes', async ([name, rules]) => {
+    const directory = join('compose/examples', name);
+    const paths = readdirSync(directory, { recursive: true, encoding: 'utf8' }).map((file) => join(directory, file));
+    const named = (pattern: RegExp): string[] => paths.filter((path) => pattern.test(path));
+    const [[haproxy], [pgbouncer]] = [named(/\.cfg$/), named(/\.ini$/)];
+    const files = { patroni: named(/(?<!compose)\.yml$/), envFile: named(/\.env$/), haproxy, pgbouncer };
+    const { input, warnings } = await audited(files, {});
+    expect(rulesOf(warnings).join(' ')).toBe(rules);
+    const { leftOut } = await combineFixes(input, {}, warnings);
+    expect(leftOut.filter(({ why }) => !why.includes('by hand'))).toEqual([]);
   });
 });

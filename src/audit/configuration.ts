@@ -37,7 +37,18 @@ export async function warningsOf(
   );
   const configuration = await configurationOf({ ...input, stack });
   const files = stack.project ? undefined : filesOf(input, stack, configuration);
-  return applyRules({ configuration, objectives, files, stored: input.imported && asStored(dynamic) });
+  const warnings = applyRules({ configuration, objectives, files, stored: input.imported && asStored(dynamic) });
+  return warnings.map((warning) =>
+    restsOnDefaults(input, warning) ? { ...warning, isGuess: true, rulesOut: undefined } : warning,
+  );
+}
+
+/** It blames the dynamic configuration of a cluster whose files lack that. Without any file, the defaults are audited. */
+function restsOnDefaults(input: Input, { cause, fix }: Warning): boolean {
+  const { dynamic, nodes, haproxy } = input.imported?.read ?? {};
+  const blamed = cause ?? fix?.edits[0];
+  if (dynamic?.keys.length !== 0 || (!nodes?.size && !haproxy)) return false;
+  return blamed?.of === 'dynamic' && placeOf(input, blamed) === null;
 }
 
 /** `stack` is that of the input, or that with edits. Places are always those of the input. */

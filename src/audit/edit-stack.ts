@@ -1,6 +1,7 @@
 import { stringify } from 'yaml';
 import { sectionsOf } from '../components/haproxy/config-file.js';
 import { isInForce, tableNameOf, withSetting, type ParsedFile } from '../components/haproxy/edit-file.js';
+import { settingsIn } from '../components/haproxy/file-settings.js';
 import { listenersOfStack } from '../components/haproxy/listeners.js';
 import { patroniSettingOf } from '../components/patroni/dynamic-settings.js';
 import { valueAt, withValue } from '../components/patroni/node-config.js';
@@ -74,16 +75,11 @@ function withWatchdog(stack: Stack, { node, path, value }: Edit & { of: 'node' }
 }
 
 function withProxyEdit(stack: Stack, edit: Edit & { of: 'proxy' }): Mapping {
-  const name = tableNameOf(edit);
-  // The table describes the servers of the port for writes.
-  const isInTable = edit.port === 'write' || edit.option === 'check' || stack.haproxy === undefined;
-  const edited = name !== undefined && isInTable ? withValue(stack, ['settings', name], edit.value) : stack;
-  if (stack.haproxy === undefined) return edited;
+  if (stack.haproxy === undefined) return withValue(stack, pathsInStack(edit)[0] ?? [], edit.value);
   const file = parseProxy(stack.haproxy);
   const haproxy = file ? withSetting(stack.haproxy.split('\n'), file, edit).join('\n') : '';
   const now = parseProxy(haproxy);
   if (!now || !isInForce(now, edit))
     throw new UsageError(`another line of the haproxy.cfg overrules ${edit.option}`, { code: 'FIX_OVERRULED' });
-  // Without a port of their own, reads have the check of the writes.
-  return withValue({ ...edited, haproxy }, ['settings', 'haproxyRoCheck'], now.read.check);
+  return { ...stack, haproxy, settings: { ...stack.settings, ...settingsIn(now.sections, now.write, now.read) } };
 }

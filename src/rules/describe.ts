@@ -9,7 +9,7 @@ export function formatList(items: readonly string[]): string {
 }
 
 export function formatNodes(nodes: readonly { label: string }[]): string {
-  return formatList(nodes.map(({ label }) => label));
+  return formatList(nodes.map(({ label }) => label).toSorted());
 }
 
 /** "db2 (db2.yml:12)" */

@@ -407,7 +407,7 @@ export const CASES = {
     rules: ['no-watchdog'],
     says: 'uses a device if the host has one',
   },
-  'watchdog-early': { change: above('mode: required', 'safety_margin: 19'), rules: ['early-watchdog'], isByHand: true },
+  'watchdog-early': { change: above('mode: required', 'safety_margin: 15'), rules: ['early-watchdog'], isByHand: true },
   'watchdog-late': {
     change: all(ASYNCHRONOUS, above('mode: required', 'safety_margin: 1')),
     objectives: {},

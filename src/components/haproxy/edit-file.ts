@@ -28,14 +28,10 @@ const TABLE_NAMES: Partial<Record<ProxySetting['option'], string>> = {
   'on-marked-down': 'haproxyOnMarkedDown',
   fastinter: 'haproxyFastinter',
   downinter: 'haproxyDowninter',
-  'timeout client': 'haproxyTimeoutClient',
-  'timeout server': 'haproxyTimeoutServer',
-  'timeout connect': 'haproxyTimeoutConnect',
-  'timeout check': 'haproxyTimeoutCheck',
 };
 const EXPECT = 'http-check expect status 200';
 
-/** Its name in the table of settings, if it has one. */
+/** Its name in the table of settings, for those that a stack without a file can need. */
 export function tableNameOf({ port, option }: ProxySetting): string | undefined {
   if (option !== 'check') return TABLE_NAMES[option];
   return port === 'write' ? 'haproxyRwCheck' : 'haproxyRoCheck';

@@ -7,7 +7,7 @@ const SERVICES = {
   rest: {
     section: 'restapi',
     title: 'REST API',
-    harm: 'the other nodes cannot ask it in an election, a switchover or failsafe mode',
+    harm: 'the other nodes cannot ask such a node in an election, a switchover or failsafe mode',
     guard: 'restapi.authentication or a firewall keeps strangers from the API, which can stop the cluster.',
     cost: 'The API opens its port anew, on all interfaces. A health check can fail meanwhile.',
   },
@@ -55,13 +55,13 @@ export function wrongAddress(service: Service): Rule {
     const wrong = files.nodes.filter((node) => describeAnnounced(files, node, service));
     if (!wrong[0]) return undefined;
     const path = `${service}.announces`;
-    const parts = wrong.map(
-      (node) =>
-        `${withPlace(files, node.label, inLayout(node, path))} announces ${describeAnnounced(files, node, service)}`,
-    );
+    const parts = [...new Set(wrong.map((node) => describeAnnounced(files, node, service)))].map((what) => {
+      const nodes = wrong.filter((node) => describeAnnounced(files, node, service) === what);
+      return `on ${formatList(nodes.map((node) => withPlace(files, node.label, inLayout(node, path))))}, ${section}.connect_address is ${what}`;
+    });
     return {
       about: `${service}-address`,
-      text: `as ${section}.connect_address, ${formatList(parts)}: ${harm}`,
+      text: `${parts.join('; ')}: ${harm}`,
       cause: inLayout(wrong[0], path),
       symptoms: symptomsOf(service),
       fix: {

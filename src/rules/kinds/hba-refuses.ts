@@ -55,7 +55,7 @@ function hbaRule(
       fix: {
         edits: admit(files, refused),
         preconditions: ['The account has the password that Patroni is given, and is not shut out on purpose.', ...ipv6],
-        cost: 'Any program on that host can read all data, if it has the password.',
+        cost: 'Any program on that host that has the password gets all rights of the account, and so can read all data.',
       },
     };
   });

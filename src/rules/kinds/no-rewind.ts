@@ -34,11 +34,12 @@ export const noRewind: Rule = (subject) => {
   ];
 };
 
-function describeLack({ configuration: { rewind }, live }: Subject): string {
+function describeLack({ configuration: { rewind }, live, files }: Subject): string {
   const unable = live?.cluster.members.filter(({ canRewind }) => canRewind === false).map(({ name }) => name);
   if (rewind === 'no-hints')
     return `pg_rewind cannot work on ${unable?.join(', ') ?? 'any node'}: it needs wal_log_hints=on or data checksums; without it`;
-  return live
+  const lacksFiles = files && Object.keys(files.dynamic).length > 0 && !files.nodes.some(({ written }) => written);
+  return live || lacksFiles
     ? 'use_pg_rewind is not in the dynamic configuration: unless patroni.yml has it,'
     : 'use_pg_rewind is off:';
 }

@@ -15,7 +15,10 @@ export const slowCrashRecovery: Rule = ({ configuration: { patroni }, promises, 
       symptoms: [{ harm: 'outage', drills: ['postgresql-crashes'] }],
       fix: {
         edits: [setDynamic('primary_start_timeout', 0)],
-        preconditions: ['A replica that may lead streams without lag.'],
+        preconditions: [
+          'A replica that may lead streams without lag.',
+          'Before Patroni 3.0, you write master_start_timeout.',
+        ],
         cost: `Every crash of PostgreSQL becomes a failover.${loss}`,
       },
     },
