@@ -8,7 +8,10 @@ it('the sample passes the drills that decide its RPO', async () => {
   const { stdout, stderr, exitCode } = await startAudit('passes', {}, ['--rpo', '0', '--drills', drills]).run;
   const { objectives, findings, warnings } = JSON.parse(stdout) as AuditResult;
   expect({ findings, warnings }, stderr).toEqual({ findings: [], warnings: [] });
-  expect(objectives.map(({ state }) => state), stderr).toEqual(['met', 'met', 'met']);
+  expect(
+    objectives.map(({ state }) => state),
+    stderr,
+  ).toEqual(['met', 'met', 'met']);
   expect(exitCode).toBe(0);
 });
 

@@ -24,13 +24,15 @@ export function limitsOf(
   const { objectives, configuration, promises } = standard;
   const mayCommitAlone =
     objectives.rpoMs !== undefined && promises.keepsWrites && !configuration.patroni.synchronousModeStrict;
+  // The drawing of the cluster lists the assumptions.
+  const changes = (input.stack.changes ?? []).filter(({ why }) => !input.stack.layout || !why.startsWith('assumed'));
   return [
     ...(mayCommitAlone ? [ONE_FAILURE] : []),
     ...drills.flatMap(({ name, state, reason }) => (state === 'skipped' ? `No drill ${name}: ${reason}` : [])),
     ...(leftOut.length > 0 ? [`Left out by --drills: ${leftOut.map(({ name }) => name).join(', ')}.`] : []),
     ...(runs.length > 0 ? [method] : []),
     ...new Map(conditions.map(({ name, text }) => [name, text])).values(),
-    ...groupedChanges(input.stack.changes ?? []).map(
+    ...groupedChanges(changes).map(
       ({ why, lines }) => `${lines.map(({ at, was }) => `${was} (${at})`).join(', ')}: ${why}`,
     ),
   ];
