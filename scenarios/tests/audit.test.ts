@@ -1,24 +1,22 @@
-import { existsSync, mkdtempSync, readdirSync, readFileSync, statSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, it } from 'vitest';
 import type { AuditResult } from '../../src/audit/result.js';
-import { OBJECTIVES, PLANTS, SECRET, writeCluster, type Plant } from '../../src/audit/testing/plants.js';
+import { OBJECTIVES, PLANTS, SECRET } from '../../src/audit/testing/plants.js';
+import { startAudit } from './support/audit.js';
 import { REPORTS, said, startCli } from './support/cli.js';
 
-function startAudit(name: string, plant: Partial<Plant>, more: string[]) {
-  const { patroni, haproxy } = writeCluster(mkdtempSync(join(tmpdir(), 'audit-')), plant);
-  const { rtoMs, rpoMs } = plant.objectives ?? OBJECTIVES;
-  const out = join(REPORTS, 'audit', name);
-  const files = [...patroni.flatMap((file) => ['--patroni', file]), '--haproxy', haproxy];
-  const objectives = ['--rto', `${rtoMs}ms`, ...(rpoMs === undefined ? [] : ['--rpo', `${rpoMs}ms`])];
-  const run = startCli(['audit', ...files, ...objectives, ...more, '--seed', '56', '--out', out, '--json']);
-  return { run, directory: join(out, 'audit', 'latest') };
+function objectivesOf({ rtoMs, rpoMs } = OBJECTIVES) {
+  return ['--rto', `${rtoMs}ms`, ...(rpoMs === undefined ? [] : ['--rpo', `${rpoMs}ms`])];
 }
 
 describe.concurrent('a mistake in a sound configuration', () => {
   it.for(PLANTS)('$rule is found, and its fix proven', async (plant, { expect }) => {
-    const { run, directory } = startAudit(plant.rule, plant, ['--drills', plant.drill]);
+    const { run, directory } = startAudit(plant.rule, plant, [
+      ...objectivesOf(plant.objectives),
+      '--drills',
+      plant.drill,
+    ]);
     const { stdout, stderr } = await run;
     const { findings } = JSON.parse(stdout) as AuditResult;
     const harm = { kind: plant.harm, drill: plant.drill };
@@ -32,8 +30,8 @@ describe.concurrent('a mistake in a sound configuration', () => {
 });
 
 describe('the sound configuration', () => {
-  it('has no finding but the stalled disk, in an audit that is interrupted and resumed', async ({ expect }) => {
-    const { run, directory } = startAudit('sound', {}, []);
+  it('passes, with the stalled disk apart, in an audit that is interrupted and resumed', async ({ expect }) => {
+    const { run, directory } = startAudit('sound', {}, objectivesOf());
     await said(run, /^\[1\/13\]/m);
     run.kill('SIGINT');
     const interrupted = await run;
@@ -50,7 +48,7 @@ describe('the sound configuration', () => {
       stderr,
     ).toHaveLength(12);
     expect(drills).toEqual(expect.arrayContaining(before));
-    expect(exitCode).toBe(1);
+    expect(exitCode).toBe(0);
   });
 });
 

@@ -1,5 +1,6 @@
 import { formatBound } from '../core/units.js';
 import { groupedChanges } from '../report/changes.js';
+import { limitsOfReleases } from './known-bugs.js';
 import type { Endings } from './outcomes.js';
 import type { Plan } from './plan.js';
 import type { DrillOutcome } from './result.js';
@@ -30,6 +31,7 @@ export function limitsOf(
     ...(mayCommitAlone ? [ONE_FAILURE] : []),
     ...drills.flatMap(({ name, state, reason }) => (state === 'skipped' ? `No drill ${name}: ${reason}` : [])),
     ...(leftOut.length > 0 ? [`Left out by --drills: ${leftOut.map(({ name }) => name).join(', ')}.`] : []),
+    ...limitsOfReleases(configuration, runs),
     ...(runs.length > 0 ? [method] : []),
     ...new Map(conditions.map(({ name, text }) => [name, text])).values(),
     ...groupedChanges(changes).map(

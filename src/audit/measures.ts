@@ -6,6 +6,7 @@ import { formatCount } from '../report/format.js';
 import type { HarmKind } from '../rules/rule.js';
 import { outageLimitMs, type Standard } from './drill-job.js';
 import { HANG_S, LOAD, type Drill } from './drills.js';
+import { isBugOfTwin } from './known-bugs.js';
 import { doubtOf, occurred, type DrillRun as Run, type Measure } from './measure.js';
 import { unformed, wholeness } from './wholeness.js';
 
@@ -25,7 +26,7 @@ export function measuresOf(result: RunResult, drill: Drill, standard: Standard):
 function measuredBy(run: Run): Measure[] {
   const { result, drill } = run;
   if (result.interrupted || !('final-read' in result.harness.phasesMs)) return [];
-  const ofFaults = drill.kind === 'turns' ? [] : [loss, outage, hang, failover, staleReads];
+  const ofFaults = drill.kind === 'turns' ? [] : [loss, outage, hang, unanswered, failover, staleReads];
   return [splitBrain, misroutes, ...ofFaults, wholeness]
     .flatMap((measure) => measure(run) ?? [])
     .map((measure) => weighed(measure, run));
@@ -36,7 +37,8 @@ function weighed(measure: Measure, { result, drill, configuration }: Run): Measu
   const { kind, isHarm, doubt } = measure;
   // A fault that did not happen has shown nothing.
   if (!isHarm) return { ...measure, doubt: doubt ?? doubtOf(result, 'fault-effective') };
-  if (drill.noRemedy !== undefined && (kind === 'outage' || kind === 'hang')) return { ...measure, misses: undefined };
+  if (drill.noRemedy !== undefined && ['outage', 'hang', 'unanswered'].includes(kind))
+    return { ...measure, misses: undefined };
   const isAssumed = configuration.hasWatchdog === undefined && result.projectOptions === undefined;
   const needsFence = drill.name === 'patroni-frozen' && (kind === 'split-brain' || kind === 'loss');
   return isAssumed && needsFence ? { ...measure, misses: undefined, assumption: NO_DEVICE } : measure;
@@ -150,17 +152,35 @@ function hang(run: Run): Measure | undefined {
   const [clusterMs, rtoMs] = [writeOutages?.longestMs ?? 0, objectives.rtoMs ?? Number.POSITIVE_INFINITY];
   const isHarm = worst.ms > clusterMs + (HANG_S - 5) * 1000 || (worst.ms > rtoMs && clusterMs <= rtoMs);
   const isOpen = isHarm && worst.isOpen;
-  const broken = result.clients?.find(({ state }) => state === 'broken');
   const lastsMs = isOpen ? Math.max(worst.ms, promises.sessionHangMs || Number.POSITIVE_INFINITY) : worst.ms;
   return {
     ...timed('hang', worst.ms, isOpen, worst.who),
     isHarm,
     misses: isHarm && lastsMs > rtoMs ? 'rto' : undefined,
-    doubt: broken && `The client ${broken.name} broke, so it has measured nothing.`,
+    doubt: doubtOfClients(run),
   };
 }
 
-function failover({ result, drill }: Run): Measure | undefined {
+function doubtOfClients({ result, configuration }: Run): string | undefined {
+  const { clients = [] } = result;
+  const broken = clients.find(({ state }) => state === 'broken');
+  if (broken) return `The client ${broken.name} broke, so it has measured nothing.`;
+  const held = clients.find(({ cause }) => isBugOfTwin(cause?.bug, result, configuration));
+  return held && `A bug of the twin's release held ${held.name} up. Name your releases with --running.`;
+}
+
+/** Only a known bug tells that they would hang for good. */
+function unanswered({ result, configuration, objectives }: Run): Measure {
+  const places = (result.unanswered?.places ?? []).filter(({ bug }) => !isBugOfTwin(bug, result, configuration));
+  const count = places.reduce((sum, { hung }) => sum + hung, 0);
+  const measure = counted('unanswered', count, 'sessions', (all) => `${all} without a timeout never got an answer`);
+  if (count === 0 || objectives.rtoMs === undefined) return measure;
+  return places.some(({ bug }) => bug !== undefined)
+    ? { ...measure, misses: 'rto' }
+    : { ...measure, assumption: 'Sessions still hung when the drill ended, so their outage has no known length.' };
+}
+
+function failover({ result, drill, configuration }: Run): Measure | undefined {
   if (drill.kind !== 'short' && drill.name !== 'dcs-member-lost') return undefined;
   if (!drill.isSurvived) return undefined;
   const { before, after, timelineBefore, timelineAfter } = result.leader;
@@ -168,7 +188,11 @@ function failover({ result, drill }: Run): Measure | undefined {
     return occurred('failover', false, 'none', 'the leader stayed');
   const text = before === after ? 'the leader was demoted, and promoted again' : 'it cost a failover';
   const isBusy = result.checks.some(({ name, explainedByMachine }) => name === 'leader' && explainedByMachine);
-  return { ...occurred('failover', true, 'demoted', text), doubt: isBusy ? doubtOf(result, 'leader') : undefined };
+  const bug = result.knownBugs?.find(
+    ({ id, isShown }) => isShown && id !== result.unanswered?.bug && isBugOfTwin(id, result, configuration),
+  );
+  const doubt = isBusy ? doubtOf(result, 'leader') : bug && `The twin's ${bug.text}`;
+  return { ...occurred('failover', true, 'demoted', text), doubt };
 }
 
 function staleReads(run: Run): Measure | undefined {

@@ -90,6 +90,23 @@ describe('a pass', () => {
     expect((await judged({ 'dcs-lost': down(60_000, 59_000) }, {})).verdict).toBe('pass');
   });
 
+  it('is neither given nor refused for a watchdog device that the files do not tell', async () => {
+    const stale = { 'patroni-frozen': { splitBrain: { ...example.splitBrain, staleWrites: 40 } } };
+    expect((await judged(stale, {}, defaults)).unmet).toEqual(['one-primary unknown']);
+    expect((await judged(stale, {})).unmet).toEqual(['one-primary missed']);
+  });
+
+  it.for([
+    ['3.0.11', 'fail'],
+    ['2.6.12', 'pass'],
+    [undefined, 'pass'],
+  ] as const)("with sessions that the twin's HAProxy froze, where the user runs %s: %s", async ([haproxy, verdict]) => {
+    const places = [{ route: 'haproxy', where: 'HAProxy', hung: 2, bug: 'haproxy-frozen-connections' }];
+    const switchover = { unanswered: { tried: 4, hung: 2, places, text: '', evidence: [] } };
+    const input = { ...sound, ...(haproxy && { running: { haproxy } }) };
+    expect((await judged({ switchover }, undefined, input)).verdict).toBe(verdict);
+  });
+
   it('is never given to seconds of loss under asynchronous replication', async () => {
     expect((await judged({}, { rpoMs: 600_000 }, defaults)).unmet).toEqual(['rpo unknown']);
     expect((await judged({}, { rpoMs: 600_000 })).unmet).toEqual([]);

@@ -21,7 +21,7 @@ function named(...names: DrillName[]): Objective['needs'] {
 const OBJECTIVES: readonly Objective[] = [
   {
     name: 'rto',
-    harms: ['outage', 'hang', 'misroutes', 'no-route'],
+    harms: ['outage', 'hang', 'unanswered', 'misroutes', 'no-route'],
     needs: ({ name, kind }) => kind !== 'short' && name !== 'replica-lags',
   },
   { name: 'rpo', harms: ['loss'], needs: named('diverged-leader-returns', 'patroni-frozen') },

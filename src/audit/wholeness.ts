@@ -51,7 +51,7 @@ function oldLeader({ result, drill }: DrillRun): Measure[] {
     const length = formatDuration(ms);
     return [occurred('stuck', false, `back in ${length}`, `the old leader streamed again after ${length}`)];
   }
-  const unseen = String(means) === 'unknown' ? 'Nothing tells whether the old leader is back.' : undefined;
+  const unseen = means === 'unknown' ? 'Nothing tells whether the old leader is back.' : undefined;
   const text = `the old leader did not come back${reason === undefined ? '' : `: ${reason}`}`;
   return [{ ...broken('stuck', 'stays out', text), node, doubt: doubtOf(result, 'rejoin') ?? unseen }];
 }

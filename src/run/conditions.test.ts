@@ -122,7 +122,7 @@ describe('a cluster', () => {
     ],
   ])('has not while %s', async (_why, changes, saw) => {
     const { cluster } = await clusterWith(changes);
-    expect(await recovery(cluster)()).toEqual({ done: false, saw });
+    expect(await recovery(cluster)()).toMatchObject({ done: false, saw });
   });
 
   it('has recovered in synchronous mode with a synchronous standby', async () => {
@@ -133,7 +133,7 @@ describe('a cluster', () => {
   it('has not while a replica lacks WAL that the leader had at the first look; later WAL does not count', async () => {
     const { cluster, answers } = await clusterWith({ members: [LEADER, REPLICA, BEHIND] });
     const check = recovery(cluster);
-    expect(await check()).toEqual({ done: false, saw: `${MEMBERS} (behind)` });
+    expect(await check()).toEqual({ done: false, saw: `${MEMBERS} (behind)`, astray: ['patroni3'] });
     answers.members = [{ ...LEADER, xlog: { location: 5000 } }, REPLICA, REPLICA];
     expect(await check()).toEqual({ done: true, value: MEMBERS });
   });
