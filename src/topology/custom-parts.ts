@@ -7,7 +7,7 @@ import { isDcs } from '../components/dcs-models.js';
 import { UsageError } from '../core/errors.js';
 import { stateDirectory } from '../core/paths.js';
 import type { StackPlan } from './add-ons/add-on.js';
-import { addOnsOf, addOnsShape, type AddOnValues } from './add-ons/registry.js';
+import { addOnsOf, addOnsShape } from './add-ons/registry.js';
 import { readCompose } from './compose-services.js';
 import { isProxy, withCustomHaproxy } from './custom-haproxy.js';
 import { withPgbouncer, withPgbouncerInFront } from './custom-pgbouncer.js';
@@ -19,7 +19,7 @@ import { withTwoSites } from './two-sites.js';
 import type { Change } from './changes.js';
 import { isolated } from './twin/isolated.js';
 import { NETWORK } from './twin/variables.js';
-import { withLayout, type Candidates } from './twin/with-layout.js';
+import { withLayout, type TwinKeys } from './twin/with-layout.js';
 
 export const MOST_NODES = 9;
 const countOf = (what: string) => {
@@ -57,7 +57,7 @@ export const customPartsShape = {
   ...addOnsShape,
 };
 
-export interface CustomParts extends AddOnValues, Candidates {
+export interface CustomParts extends TwinKeys {
   nodes?: number | undefined;
   dcsNodes?: number | undefined;
   haproxy?: string | undefined;

@@ -1,8 +1,9 @@
 import { z } from 'zod';
 import { DCS_MODELS, DCS_NAMES } from '../components/dcs-models.js';
-import { DEFAULT_SUITE, SUITES, type Packages, type Suite } from '../images/packages.js';
+import { DEFAULT_SUITE, suiteOf, SUITES, type Packages, type Suite } from '../images/packages.js';
 import { passThroughOf, type WrittenPassThrough } from './pass-through-settings.js';
 import type { OtherSettings } from '../components/settings.js';
+import { PATRONI_IN } from '../components/patroni/versions.js';
 
 /** The programs that may come from another suite than the rest of the stack. */
 export const PROGRAMS: readonly string[] = [
@@ -56,6 +57,14 @@ export function packagesOf({ suite = DEFAULT_SUITE, versions = {}, ...written }:
   if (suite === DEFAULT_SUITE && others.length === 0 && Object.keys(added).length === 0) return undefined;
   const packages: Packages = { suite, versions: Object.fromEntries(others), ...added };
   return packages;
+}
+
+/** Later than any version that a setting needs. */
+const LATEST = '999';
+
+/** The Patroni of these packages. A checkout counts as the latest. */
+export function patroniVersionOf(packages: Packages = { suite: DEFAULT_SUITE }): string {
+  return packages.patroniSource === undefined ? PATRONI_IN[suiteOf(packages, 'patroni')] : LATEST;
 }
 
 /** The settings of a stack that are not in the settings table. */

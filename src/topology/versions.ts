@@ -1,10 +1,11 @@
-import { isSince, PATRONI_IN } from '../components/patroni/versions.js';
+import { isSince } from '../components/patroni/versions.js';
 import { NotPossibleError, UsageError } from '../core/errors.js';
 import { DEFAULT_SUITE, POSTGRESQL_IN, SUITES, suiteOf, type Packages } from '../images/packages.js';
 import { SETTING_ROWS, type SettingName } from '../components/settings-table.js';
 import type { SettingOverrides, StackSettings } from '../components/settings.js';
 import { usesSetting, type Topology } from './topology.js';
 import { hasSites } from '../components/sites.js';
+import { patroniVersionOf } from './packages.js';
 
 /** "4.0.7" and "17.6". */
 type ProgramVersions = Record<'patroni' | 'postgresql', string>;
@@ -41,7 +42,7 @@ function unknownTo(running: ProgramVersions, settings: SettingOverrides, topolog
  */
 export function versionProblems({ settings, topology }: Stack): VersionProblem[] {
   const packages: Packages = settings.packages ?? { suite: DEFAULT_SUITE };
-  const patroni = packages.patroniSource === undefined ? PATRONI_IN[suiteOf(packages, 'patroni')] : LATEST;
+  const patroni = patroniVersionOf(packages);
   const postgresql = POSTGRESQL_IN[suiteOf(packages, 'postgresql')];
   return [
     ...unknownTo({ patroni, postgresql }, settings, topology),
@@ -70,9 +71,6 @@ interface Stack {
   settings: StackSettings;
   topology: Topology;
 }
-
-/** Later than any version that a setting needs. */
-const LATEST = '999';
 
 /** Before a run comes up, so that it is skipped and measures nothing else than it says. @throws NotPossibleError */
 export function requireVersions(stack: Stack): void {

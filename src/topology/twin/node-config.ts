@@ -12,6 +12,8 @@ export interface Twin {
   nodes: readonly string[];
   hosts: TwinHosts;
   logins: TwinLogins;
+  /** Since Patroni 4.0, POST /failsafe ignores `allowlist_include_members` (patroni#3113). */
+  failsafeIgnoresMembers: boolean;
 }
 
 /** `md5` takes a SCRAM secret too. */
@@ -44,8 +46,9 @@ function restSectionOf(twin: Twin, node: string): Mapping {
   const { hosts, logins, layout, nodes } = twin;
   const { listens, announces, allowlist, allowsMembers } = layout.nodes[node]?.rest ?? {};
   const host = listensOutside(twin, node, listens) ? '0.0.0.0' : hosts.addressOf(listens?.[0] ?? 'loopback');
-  // POST /failsafe looks only at the list, if there is one. With the gateway alone it would refuse the members.
-  const allowed = allowlist ?? (allowsMembers ? nodes : undefined);
+  // The harness needs a list. That must not refuse a POST /failsafe which gets in without one.
+  const members = twin.failsafeIgnoresMembers ? nodes : [];
+  const allowed = allowlist ?? (allowsMembers ? members : undefined);
   return {
     listen: `${host}:${hosts.portOf({ port: 'rest' })}`,
     connect_address: announces && hosts.endpointOf(announces, node),

@@ -56,6 +56,11 @@ it.each<[NodeLayout, object]>([
   expect(await configOf({ layout })).toMatchObject(wanted);
 });
 
+it('does not list the members for a Patroni that forgets them without its DCS', async () => {
+  const layout = layoutWith({ all: { rest: { allowsMembers: true } } });
+  expect(await configOf({ layout, suite: 'bookworm' })).toMatchObject({ restapi: { allowlist: ['GATEWAY'] } });
+});
+
 it('adds nothing to pg_hba that a member could use', async () => {
   const layout = layoutWith({ all: { postgres: { hba: hbaFor(['patroni3'], []), usesSocket: true } } });
   expect(valueAt(await configOf({ layout }), ['postgresql', 'pg_hba'])).toEqual([

@@ -11,9 +11,11 @@ import { isolated } from './isolated.js';
 import { TwinLogins } from './logins.js';
 import { listensOutside, nodeConfigOf, type Twin } from './node-config.js';
 import { addressOf, NETWORK } from './variables.js';
+import { isSince } from '../../components/patroni/versions.js';
+import { packagesOf, patroniVersionOf, type WrittenPackages } from '../packages.js';
 
-/** The keys of a stack that decide who bootstraps its twin. */
-export interface Candidates {
+/** The keys of a stack that its twin depends on, beside the layout. */
+export interface TwinKeys extends AddOnValues, WrittenPackages {
   firstLeader?: string | undefined;
   tags?: Readonly<Record<string, unknown>> | undefined;
 }
@@ -22,7 +24,7 @@ export interface Candidates {
  * The isolated stack in which a layout has its effect.
  * @throws UsageError `TOPOLOGY_FIXED` for two sites.
  */
-export function withLayout(plan: StackPlan, layout: Layout, stack: Candidates & AddOnValues): StackPlan {
+export function withLayout(plan: StackPlan, layout: Layout, stack: TwinKeys): StackPlan {
   const { name: topology, services, accounts } = plan.topology;
   if (services.some(({ site }) => site !== undefined))
     throw new UsageError(`expected a topology with one cluster for a layout, got ${topology}`, {
@@ -31,7 +33,9 @@ export function withLayout(plan: StackPlan, layout: Layout, stack: Candidates & 
   const nodes = services.filter(({ role }) => role === 'patroni').map(({ name }) => name);
   const founders = foundersOf(nodes, layout, stack);
   const hosts = new TwinHosts(services, layout);
-  const twin = { plan, layout, nodes, hosts, logins: new TwinLogins(accounts, layout, founders[0]) };
+  const logins = new TwinLogins(accounts, layout, founders[0]);
+  const failsafeIgnoresMembers = isSince(patroniVersionOf(packagesOf(stack)), '4.0');
+  const twin = { plan, layout, nodes, hosts, logins, failsafeIgnoresMembers };
   const { compose } = changeNodes(plan, 'patroni', (node): NodeChange => {
     const environment = {
       CHAOS_TWIN: founders.includes(node) ? 'founder' : 'member',
@@ -52,7 +56,7 @@ export function withLayout(plan: StackPlan, layout: Layout, stack: Candidates & 
 }
 
 /** The node that bootstraps each cluster. A race would decide by chance whether a mistake shows at bring-up. */
-function foundersOf(nodes: readonly string[], layout: Layout, { firstLeader, tags = {} }: Candidates): string[] {
+function foundersOf(nodes: readonly string[], layout: Layout, { firstLeader, tags = {} }: TwinKeys): string[] {
   const able = nodes.filter((node) => !readTags(tags[node]).nofailover);
   const ordered = [...new Set([...able.filter((node) => node === firstLeader), ...able])];
   const clusterOf = (node: string): number => layout.nodes[node]?.cluster ?? 1;
