@@ -67,5 +67,5 @@ function withoutMode({ replication, ...stack }: Stack): Stack {
 
 /** The user's name for a node of the twin. */
 export function labelOf({ imported }: Input, node: string): string {
-  return imported?.members.find((line) => line.endsWith(` is ${node}`))?.split(' ')[0] ?? node;
+  return imported?.members.find((line) => line.endsWith(` is ${node}`))?.replace(/( \(.*\))? is \w+$/, '') ?? node;
 }

@@ -1,6 +1,6 @@
 import type { ConfigSection } from '../components/haproxy/config-file.js';
-import { boundPorts, isOfCluster, STACK_NAMES } from '../components/haproxy/listeners.js';
-import { checkedBy, serversOf } from '../components/haproxy/servers.js';
+import { boundPorts, isOfCluster, STACK_NAMES, type Listener } from '../components/haproxy/listeners.js';
+import { checkedBy, serversOf, type Server } from '../components/haproxy/servers.js';
 import { usualBackend } from '../components/haproxy/usual-backend.js';
 import { MOST_NODES } from '../topology/custom-parts.js';
 import { refusalAt, type HaproxySource } from './haproxy-source.js';
@@ -56,6 +56,9 @@ function memberServers(
       return node === undefined ? [] : [[keyOf(server), node]];
     }),
   );
+  // A single file without a name has made no member yet.
+  const unnamed = known.flat().find((server) => members.count === 0 && keyOf(server) === sure[0]?.[0]);
+  if (unnamed) members.add(unnamed);
   const nodes = members.match(known, isComplete, sure);
   const entries = sections.map((section) => {
     const found = serversOf(section, sections).flatMap((server) => {
@@ -64,11 +67,21 @@ function memberServers(
         ? server
         : known.flat().find(({ host, port }) => host === server.host && port === server.port);
       const node = same && nodes.get(keyOf(same));
-      return node === undefined ? [] : [{ ...server, node }];
+      return node === undefined ? [] : [{ ...server, ...portOfClient(server, section, [write, read]), node }];
     });
     return [section, placeServers(found, network, poolerPort)] as const;
   });
   return new Map(entries.filter(([, found]) => found.length > 0));
+}
+
+/** HAProxy connects to a server without a port at the port that the client came to. */
+function portOfClient(
+  { line, host }: Server,
+  section: ConfigSection,
+  listeners: readonly Listener[],
+): Partial<PlacedServer> {
+  const hasNoPort = section.lines.find(({ number }) => number === line)?.words[2] === host;
+  return hasNoPort ? { hasNoPort, port: listeners.find(({ back }) => back === section)?.port } : {};
 }
 
 function foreignSections(all: readonly ConfigSection[], servers: HaproxyPlan['servers']): Set<ConfigSection> {

@@ -1,7 +1,8 @@
 import { scopeOf, sectionsOf, tokensOf, type ConfigSection } from '../components/haproxy/config-file.js';
-import { acceptsLeaderOnly } from '../components/haproxy/health-check.js';
+import { acceptsLeaderOnly, checkIn } from '../components/haproxy/health-check.js';
 import {
   intendedListeners,
+  TELLS_ROLE,
   writeAndReadListeners,
   writeListenersOf,
   type Listener,
@@ -65,7 +66,7 @@ export function parseHaproxy(
   const hasOtherCheck = source.lines.some((line) => UNREAD_CHECK.test(tokensOf(line).join(' ')));
   const findsLeader = acceptsLeaderOnly(listeners.write.check);
   if (hasOtherCheck && !findsLeader && !keepsBroken) refuseWithoutLeader(source);
-  const hasUnreadCheck = !findsLeader && source.lines.some((line) => MAY_FIND_LEADER.test(tokensOf(line).join(' ')));
+  const hasUnreadCheck = !findsLeader && source.lines.some((line) => TELLS_ROLE.test(tokensOf(line).join(' ')));
   const [rule] = rulesByPort(listeners.write.front);
   if (rule)
     throw refusalAt(source, rule.number, 'use_backend', {
@@ -100,7 +101,6 @@ export function refusePlaceholder(source: Lines, line: number, needed: string): 
 }
 
 const UNREAD_CHECK = /option (external|tcp|pgsql)-check|agent-check/;
-const MAY_FIND_LEADER = /option external-check|tcp-check expect|agent-check/;
 const OTHER_CHECKS = [/option (external|tcp|pgsql)-check/, /agent-check|server-template/, /option httpchk( \S+){0,2}/];
 
 function refuseWithoutLeader(source: Lines & Pick<HaproxySource, 'sections'>): never {
@@ -117,6 +117,12 @@ function refuseWithoutLeader(source: Lines & Pick<HaproxySource, 'sections'>): n
     throw refusalAt(source, mode.number, 'mode http', {
       expected: 'mode tcp',
       hint: 'PostgreSQL does not speak HTTP.',
+    });
+  const asking = source.sections.find((one) => acceptsLeaderOnly(checkIn([one]) ?? ''));
+  if (asking && !back)
+    throw refusalAt(source, asking.number, `${asking.kind} ${asking.name}`.trim(), {
+      expected: 'a section with databases as its servers and a TCP port that leads to it',
+      hint: 'Check its `server` lines, and its `bind` or that of its frontend.',
     });
   const expected = 'a port whose health check only the leader passes';
   const hint =

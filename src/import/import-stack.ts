@@ -117,6 +117,9 @@ export async function importWithDefaults(sources: Sources, { refusesBroken = fal
     nodeOf: nodeFinder(members, names),
   };
   const { maxRate, dynamic, ...taken } = takeSettings({ files, ...inForce(cluster, shown, findings) }, twin, findings);
+  // A stack refuses a margin with which no node can lead. The layout keeps it for the audit.
+  const mostMargin = Number(taken.patroni['ttl']) - Number(taken.patroni['loop_wait']);
+  if (!refusesBroken && (taken.watchdog?.safetyMargin ?? 0) > mostMargin) delete taken.watchdog;
   const tlsSources = { nodes, current: cluster?.config ?? shown?.values, rest, haproxy: proxyFiles.haproxy };
   const tls = takeTls(tlsSources, proxies.parts.haproxy, findings);
   const knowsNodes = cluster !== undefined || sources.haproxy !== undefined || files.size > 1;

@@ -27,7 +27,7 @@ export async function parseImported(imported: ImportedStack, sources: Sources): 
 /** `lines` are those of the stack file up to the problem. */
 function placeOf(lines: readonly string[], message: string, imported: ImportedStack, sources: Sources): string {
   const keyOf = (line = ''): string => /[\w.]+/.exec(line)?.[0] ?? '';
-  const key = keyOf(lines.at(-1));
+  const key = message.includes('safety_margin') ? 'safety_margin' : keyOf(lines.at(-1));
   const part = keyOf(lines.findLast((line) => /^\w/.test(line)));
   if (part === 'haproxy') {
     const [, value = '\n', setting = ''] = /got (?:[A-Z]+ )?(.*) \((\w+)\)$/.exec(message) ?? [];

@@ -16,7 +16,8 @@ export function assignNodes(files: readonly Section[], members: Members): Map<st
     // Files with the same host are different members all the same.
     const find = (): string | null => (member ? members.find(member, new Set(nodes.keys())) : null);
     if (member && find() === null) members.add(member);
-    const node = find();
+    const unnamed = member ? undefined : memberOf(file, '');
+    const node = unnamed ? members.find(unnamed, new Set(nodes.keys())) : find();
     if (node === null) unknown.push(file);
     else nodes.set(node, file);
   }

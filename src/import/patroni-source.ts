@@ -92,6 +92,7 @@ const TRAPS: readonly [RegExp, string][] = [
   ],
   [/^[^#'"]*?(?=[\u2000-\u200b\u3000\ufeff])/, 'expected a plain space, got an invisible character of Unicode'],
   [/^[^#'"]*?: +(?=[‘’“”„])/, 'expected plain quotes, got typographic ones'],
+  [/^(?=```)/, 'expected YAML, got a fence of Markdown: remove this line'],
   [/^(?=\$\{\w+\} *$)/, 'expected YAML, got a placeholder: fill in the variable, here or with --env-file'],
 ];
 

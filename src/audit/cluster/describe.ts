@@ -72,7 +72,8 @@ function programOf(program: string, input: Input): ClusterHost['programs'][numbe
     };
   const [file] = input.imported?.read.nodes.values() ?? [];
   const kind = DCS_SECTIONS.find((name) => file && name in file.values)?.replace(/3$/, '') ?? 'DCS';
-  return { kind: 'dcs', name: `${kind} member ${program.slice(3)}`, facts: [] };
+  const isKnown = input.stack.dcsNodes !== undefined || program === 'dcs1' || input.imported?.legend?.names[program];
+  return { kind: 'dcs', name: `${kind} member ${program.slice(3)}${isKnown ? '' : ' (assumed)'}`, facts: [] };
 }
 
 function addressOf(host: string, input: Input): string {

@@ -32,6 +32,9 @@ export const STACK_NAMES = { write: 'postgres_rw', read: 'postgres_ro' } as cons
 /** PostgreSQL's and PgBouncer's usual ports, and those beside them. */
 const DATABASE_PORT = /^[56]43\d$/;
 
+/** Checks that may tell a node's role in a way that we cannot read. */
+export const TELLS_ROLE = /option external-check|tcp-check expect|agent-check/;
+
 function backendAt(back: ConfigSection, all: readonly ConfigSection[]): Backend | undefined {
   const checked = checkedBy(back, all);
   const check = checkIn(scopeOf(checked, all)) ?? NO_HTTP_CHECK;
@@ -128,10 +131,17 @@ export function intendedListeners(
     found.find((one) => !isForReads(one)) ??
     found[0] ??
     allListeners(all).find(({ check }) => /primary|master|leader|read-write/.test(check));
-  if (!write || write.back === working?.write.back) return working;
+  if (!write || (write.back === working?.write.back && working.read !== working.write)) return working;
+  const isUnread = ({ back }: Listener): boolean =>
+    scopeOf(back, all).some(({ lines }) => lines.some(({ words }) => TELLS_ROLE.test(words.join(' '))));
   const sharesNode = ({ servers }: Listener): boolean =>
-    servers.some((one) => write.servers.some((own) => isSameNode(one, own)));
-  return { write, read: found.find((one) => one.back !== write.back && isForReads(one) && sharesNode(one)) ?? write };
+    servers.some((one) =>
+      write.servers.some((own) => isSameNode(one, own) && (one.port === own.port || ports.includes(one.port ?? 0))),
+    );
+  return {
+    write,
+    read: found.find((one) => one.back !== write.back && isForReads(one) && sharesNode(one) && !isUnread(one)) ?? write,
+  };
 }
 
 /** The same for the file of a stack. `import` has chosen them and given them their names, and that choice holds. */

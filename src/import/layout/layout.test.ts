@@ -48,6 +48,8 @@ it.each<[string, Replacement[], string, unknown]>([
   ["PostgreSQL's port for REST", [['db3', '13:8008', '13:5432']], 'rest.announces', at('patroni3')],
   ['a second network', [['db', /192.0.2(.1\d:8008)/, '198.51.100$1']], 'rest.announces', at('patroni3', 'rest')],
   ['forwarded ports', [['', /(\.1\d):5432/g, '$1:15432']], 'postgres.announces', at('patroni3')],
+  ['a virtual address', [['db', /1\d:5432/, '100:5432']], 'postgres.announces', undefined],
+  ['too large a margin', [['db', /$/, 'watchdog: { mode: required, safety_margin: 25 }']], 'watchdog.safetyMargin', 25],
   ['a placeholder', [['db', /192\S+:5432/, '${IP}:5432']], 'postgres.announces', undefined],
   ['a trial on one machine', TRIAL, 'postgres.announces', at('patroni3')],
   ['another scope', [['db3', 'shop', 'Shop']], 'cluster', 2],
@@ -169,6 +171,8 @@ describe('HAProxy', () => {
     ["another node's check", 'patroni3 patroni3:5432 addr patroni1 check port 8008', ['h', /\n$/, ' addr 192.0.2.11']],
     ['another network', SOUND, ['h', /192.0.2/g, '198.51.100']],
     ['names', SOUND, ['h', NAMES[1], NAMES[2]]],
+    ['one file without a name', SOUND, ['db1', 'name: db1', ''], ...ONE_FILE],
+    ['no port', 'patroni3 patroni3:9 check port 8008', ['h', /:5432/g, '']],
     ['poolers', SOUND, ['h', /5432/g, '6432']],
     ['its address in its name', SOUND, ['h', /db(\d)/g, 'pg_192.0.2.1$1_5432'], ...ONE_FILE],
     ['a trial', SOUND, ...TRIAL],
@@ -196,6 +200,11 @@ describe('HAProxy', () => {
     expect((await twin(['h', /$/, 'filter trace quiet'])).stack.haproxy).toContain('filter trace quiet');
   });
 
+  it('keeps a port for reads that does not ask Patroni', async () => {
+    const { stack } = await twin(['h', /$/, 'listen reads\nbind :5001\nserver db2 192.0.2.12:5432 check']);
+    expect(stack.settings).toMatchObject({ haproxyRwCheck: 'GET /primary', haproxyRoCheck: 'TCP /' });
+  });
+
   it('does not take a script for a missing check', async () => {
     const { stack, assumed } = await twin(['h', /httpchk.*/, 'external-check']);
     expect(stack.haproxy).toBeUndefined();
@@ -219,6 +228,7 @@ it('keeps pause, and the node of a central PgBouncer', async () => {
 it.each<[Replacement, RegExp]>([
   [['e', '', 'ETCD_HEARTBEAT_INTERVAL=500'], /e\.env:1:1: expected ETCD_HEARTBEAT_INTERVAL of at most a fifth/],
   [['h', '1s', '1s fall 0'], /h\.cfg:5:1: .*got 0 \(fall\)$/],
+  [['h', 'bind :5000', ''], /h\.cfg:1:1: expected a section with .* a TCP port/],
   [['h', '1s', 'soon'], /h\.cfg:5:1: .*got soon \(inter\)$/m],
 ])("names the user's line and word for %j", async (replacement, message) => {
   await expect(twin(replacement)).rejects.toThrow(message);

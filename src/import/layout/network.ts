@@ -1,4 +1,5 @@
 import { isIP } from 'node:net';
+import { isDeepStrictEqual } from 'node:util';
 import type { Server } from '../../components/haproxy/servers.js';
 import type { Address } from '../../topology/layout.js';
 import { isSameHost, LOOPBACK, parseHost, type Endpoint } from './addresses.js';
@@ -57,13 +58,22 @@ export class Network {
   /** Where the address leads that a node announces. */
   announcedBy(machine: Machine, service: ServiceName): Address | undefined {
     const { announces } = machine[service];
-    if (!announces) return undefined;
+    if (!announces || this.isVirtual(announces)) return undefined;
     const there = this.at(announces.host).toSorted((a, b) => Number(b === machine) - Number(a === machine));
     const owner = there.find((one) => this.serviceAt(one, announces.port, service) === service) ?? there[0];
     return {
       host: owner?.node ?? (announces.host === LOOPBACK ? 'loopback' : this.standIns.nameOf('nobody', announces.host)),
       port: this.serviceAt(owner ?? machine, announces.port, service) ?? service,
     };
+  }
+
+  /** Whether all nodes announce this endpoint, although each has an address of its own. */
+  isVirtual({ host, port }: Endpoint): boolean {
+    const given = this.machines.filter(({ file }) => file);
+    const announcesIt = (one: Machine): boolean =>
+      SERVICES.some((service) => isDeepStrictEqual(one[service].announces, { host, port }));
+    const hasOwn = ({ addresses }: Machine): boolean => addresses.some((one) => one !== host);
+    return host !== LOOPBACK && given.length > 1 && given.every((one) => announcesIt(one) && hasOwn(one));
   }
 
   /** Whether a node announces another address or port than it listens at, and nothing shows that to be a mistake. */

@@ -35,7 +35,12 @@ function addressesOf(context: NodeContext, service: ServiceName): Pick<Rest, 'li
   if (!section) return { announces };
   locate(`${service}.listens`, section.place('listen'));
   locate(`${service}.announces`, section.place(section.values['connect_address'] ? 'connect_address' : 'listen'));
-  if (!announces) findings.assume('connect_address', 'each node announces its own; --env-file FILE fills in variables');
+  if (!announces && machine[service].announces)
+    section.note('connect_address', {
+      why: "assumed: a virtual address, since all nodes have it; Patroni needs each node's own, as the twin has",
+    });
+  else if (!announces)
+    findings.assume('connect_address', 'each node announces its own; --env-file FILE fills in variables');
   if (network.isForwarded(machine, service))
     section.note('connect_address', { why: 'assumed: it is forwarded to the address and port of listen' });
   else if (machine.addresses.length > 1 && !network.isTrial)

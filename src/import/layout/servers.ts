@@ -16,6 +16,7 @@ export interface PlacedServer extends Server {
   checks?: Address['port'] | undefined;
   /** Where `addr` sends its check, if that is another host. */
   checkHost?: string | undefined;
+  hasNoPort?: boolean;
   assumption?: string | undefined;
 }
 
@@ -78,7 +79,11 @@ export function placeServers(
 }
 
 /** A pooler runs on all nodes, and seldom at the ports of further PostgreSQL instances. */
-function mayBePooler({ port }: Server, all: readonly Omit<PlacedServer, 'twinName'>[]): boolean {
+function mayBePooler(
+  { port, hasNoPort }: Omit<PlacedServer, 'twinName'>,
+  all: readonly Omit<PlacedServer, 'twinName'>[],
+): boolean {
+  if (hasNoPort && port !== 6432) return false;
   if (all.some(({ reaches }) => reaches === 'postgres') || /^543[3-9]$/.test(String(port))) return false;
   const others = all.filter((one) => one.port !== port);
   return others.length < 2 || new Set(others.map((one) => one.port)).size > 1;
