@@ -23,8 +23,8 @@ it.each([
 ])('recognises %j, and says how to get the real file', async (text, kind, command) => {
   await expect(importTexts({ file: text })).rejects.toMatchObject({
     code: 'IMPORT_PATRONI',
-    message: expect.stringMatching(kind),
-    hint: expect.stringContaining(command),
+    message: expect.stringMatching(kind) as string,
+    hint: expect.stringContaining(command) as string,
   });
 });
 

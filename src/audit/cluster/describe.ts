@@ -47,7 +47,7 @@ export function describeCluster(input: Input): ClusterPicture | undefined {
   const { layout, dcsNodes = USUAL_DCS_SIZE, nodes = 3, changes = [] } = input.stack;
   if (!layout) return undefined;
   const numbered = (prefix: string, length: number): string[] =>
-    Array.from({ length }, (_one, index) => prefix + (index + 1));
+    Array.from({ length }, (_one, index) => `${prefix}${index + 1}`);
   const programs = [...numbered('patroni', nodes), ...numbered('dcs', dcsNodes)];
   const hostOf = (program: string): string => layout.sharedHosts?.find((one) => one.includes(program))?.[0] ?? program;
   const entries = entriesOf(input, hostOf);

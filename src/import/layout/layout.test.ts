@@ -146,7 +146,7 @@ describe('pg_hba', () => {
     );
     expect(third?.postgres?.hba?.map(({ method }) => method).join()).toBe('trust,password,trust,password,reject');
     expect(legend?.places['nodes.patroni3.postgres.hba.4']).toEqual({
-      path: expect.stringMatching(/db1.yml$/),
+      path: expect.stringMatching(/db1.yml$/) as string,
       line: 12,
     });
     expect(stack.layout?.initdb).toEqual({ walSegmentMegabytes: 64 });
