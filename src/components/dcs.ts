@@ -60,9 +60,9 @@ export interface DcsModel {
   isInEverySuite: boolean;
   /**
    * The sections of a patroni.yml that `import` replaces with this DCS, and the topology for each. `why`: what differs
-   * from the user's set-up then.
+   * from the user's set-up then. `namesAgent`: its address is that of an agent, which tells nothing about the members.
    */
-  sections: Readonly<Record<string, { topology: string; why?: string }>>;
+  sections: Readonly<Record<string, { topology: string; why?: string; namesAgent?: boolean }>>;
   /** Lines of Patroni's log, besides those of every DCS, that say that it is not reached. */
   errors: RegExp;
   timing: DcsTiming;

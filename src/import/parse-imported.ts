@@ -29,21 +29,27 @@ function placeOf(lines: readonly string[], message: string, imported: ImportedSt
   const keyOf = (line = ''): string => /[\w.]+/.exec(line)?.[0] ?? '';
   const key = message.includes('safety_margin') ? 'safety_margin' : keyOf(lines.at(-1));
   const part = keyOf(lines.findLast((line) => /^\w/.test(line)));
-  if (part === 'haproxy') {
-    const [, value = '\n', setting = ''] = /got (?:[A-Z]+ )?(.*) \((\w+)\)$/.exec(message) ?? [];
-    const keyword = withOwnNames(setting);
-    const own = imported.stack.haproxy?.split('\n') ?? [];
-    const index = [`${keyword} ${value}`, ` ${keyword} `, value]
-      .map((words) => own.findIndex((line) => line.includes(words)))
-      .find((found) => found >= 0);
-    return `${sources.haproxy}:${imported.haproxyLines[index ?? 0]}:1`;
-  }
+  const finder = FINDERS[part];
+  if (finder) return finder(message, imported, sources);
   if (`${part} ${key}`.includes('pgbouncer')) return `${sources.pgbouncer}: ${withOwnNames(key)}`;
   const variable = imported.read.env.findLast(({ name }) => name === withOwnNames(key));
   if (variable) return `${variable.file}:${variable.line}:1`;
   const names = [withOwnNames(key), ...(withOwnNames(message).match(/\w+/g) ?? [])];
   const origins = names.flatMap((name) => imported.origins.filter(({ setting }) => `.${setting}`.endsWith(`.${name}`)));
   return `${origins[0]?.at ?? [sources.patroni, sources.showConfig].flat().find(Boolean) ?? 'GET /config'}: ${names[0]}`;
+}
+
+/** For the keys of a stack that hold a whole file. */
+const FINDERS: Readonly<Record<string, typeof placeInHaproxy>> = { haproxy: placeInHaproxy };
+
+function placeInHaproxy(message: string, imported: ImportedStack, sources: Sources): string {
+  const [, value = '\n', setting = ''] = /got (?:[A-Z]+ )?(.*) \((\w+)\)$/.exec(message) ?? [];
+  const keyword = withOwnNames(setting);
+  const own = imported.stack.haproxy?.split('\n') ?? [];
+  const index = [`${keyword} ${value}`, ` ${keyword} `, value]
+    .map((words) => own.findIndex((line) => line.includes(words)))
+    .find((found) => found >= 0);
+  return `${sources.haproxy}:${imported.haproxyLines[index ?? 0]}:1`;
 }
 
 const OWN_NAMES: Readonly<Record<string, string>> = {

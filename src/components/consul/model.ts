@@ -23,7 +23,7 @@ export const consulModel: DcsModel = {
   command: /^(\S*\/)?consul( |$)/,
   hasClusterToken: false,
   isInEverySuite: false,
-  sections: { consul: { topology: 'consul' } },
+  sections: { consul: { topology: 'consul', namesAgent: true } },
   errors: /Failed to renew\/create session|Our session disappeared from Consul|waiting on consul/,
   timing: {
     /**

@@ -1,4 +1,5 @@
 import { isIP } from 'node:net';
+import { DCS_MODELS } from '../../components/dcs-models.js';
 import { DCS_SECTIONS, listOf } from '../../components/patroni/node-config.js';
 import { isTruthy } from '../../components/patroni/values.js';
 import { MOST_NODES } from '../../topology/custom-parts.js';
@@ -107,8 +108,8 @@ function listingsOf(network: Network): Listing[] {
 function listingOf(machine: Machine, network: Network): Listing | undefined {
   const name = dcsName(machine) ?? '';
   const section = machine.file?.section(name);
-  if (!section || name === 'consul' || ['use_proxies', 'proxy'].some((key) => isTruthy(section.values[key])))
-    return undefined;
+  const namesAgent = Object.values(DCS_MODELS).some(({ sections }) => sections[name]?.namesAgent);
+  if (!section || namesAgent || ['use_proxies', 'proxy'].some((key) => isTruthy(section.values[key]))) return undefined;
   const key = [RAFT, 'url', 'hosts', 'host'].find((one) => isTruthy(section.values[one]));
   if (key === undefined) return undefined;
   const written = listOf(section.values[key]);
@@ -119,7 +120,7 @@ function listingOf(machine: Machine, network: Network): Listing | undefined {
   }
   const list = [...new Set([...listOf(section.values['self_addr']), ...written])];
   const members = list
-    .flatMap((one) => parseEndpoints(one, name.startsWith('etcd') ? 2379 : undefined))
+    .flatMap((one) => parseEndpoints(one))
     .map(({ host, port }) =>
       isLocal(host)
         ? { host: LOOPBACK, port, beside: network.at(LOOPBACK)[0] ?? machine }
@@ -158,7 +159,10 @@ function membersIn(listings: readonly Listing[]): Member[] {
   );
   if (usual && usual.length >= USUAL_SIZE) return usual;
   const all = [...new Set(lists.flat())];
-  const distinct = all.filter((one) => all.find((other) => sharesHost(one, other) && one.port === other.port) === one);
+  const distinct = all.filter(
+    (one) =>
+      all.find((other) => sharesHost(one, other) && (one.port ?? other.port) === (other.port ?? one.port)) === one,
+  );
   const forms = new Set(distinct.filter(({ beside }) => !beside).map(({ host }) => isIP(host)));
   const hasAliases = forms.size > 1 || (forms.size > 0 && distinct.some(({ host }) => host === LOOPBACK));
   return hasAliases && longest.length > 1 ? longest : distinct;

@@ -3,6 +3,7 @@ import type { Server } from '../../components/haproxy/servers.js';
 import { DCS_SECTIONS, listOf, memberName, valueAt } from '../../components/patroni/node-config.js';
 import { sectionOf } from '../../components/patroni/values.js';
 import type { KnownMember } from '../members.js';
+import { USUAL_PORTS } from '../pgbouncer-place.js';
 import type { Section } from '../section.js';
 import { decidedText, isLocal, LOOPBACK, parseEndpoints, parseHost, type Endpoint } from './addresses.js';
 
@@ -38,7 +39,7 @@ export function readMachine(node: string, file?: Section, running?: KnownMember)
 /** Without `connect_address`, Patroni announces where it connects itself (`resolve_connection_addresses`, api.py). */
 function readService(file: Section | undefined, service: ServiceName): Service {
   const { listen, connect_address: written } = sectionOf(file?.values[SECTION_OF[service]]);
-  const usualPort = service === 'postgres' ? 5432 : undefined;
+  const usualPort = service === 'postgres' ? USUAL_PORTS.postgres : undefined;
   const listens = parseEndpoints(listen, usualPort);
   const found = written
     ? parseEndpoints(written, usualPort)[0]
