@@ -4,7 +4,7 @@ import { leaderKill, scenario } from './testing/cases.js';
 import { history } from './testing/history.js';
 import { replicaStop, stuckReplica } from './testing/stuck-replica.js';
 
-const act = 'Nothing: it is planned.';
+const act = 'Nothing: it is planned. Check the lag.';
 
 it('only a run that passed has the advice of its scenario', () => {
   const runs = [leaderKill(), leaderKill({ lost: 3 }), leaderKill().gap('etcd-watch', 12_000, 20_000)];
@@ -14,7 +14,7 @@ it('only a run that passed has the advice of its scenario', () => {
 it('"nothing" is no advice for a node that stays out', () => {
   expect(judge({ ...replicaStop({ rejoin: 'any' }), act }, stuckReplica().events())).toMatchObject({
     verdict: 'pass',
-    act: 'Look into why patroni3 had not recovered when the run ended.',
+    act: 'Look into why patroni3 had not recovered when the run ended. Check the lag.',
   });
 });
 

@@ -3,6 +3,8 @@ import { formatList } from './checks/check.js';
 import { killedAfterMs } from './injections.js';
 import type { Check, Verdict } from './run-result.js';
 
+const FIRST_SENTENCE = /^.*?(\.(?=\s)|$)/s;
+
 /** The advice for on-call. A scenario's `act` is written for the course that it expects; null after any other. */
 export function adviceOf(analysis: Analysis, verdict: Verdict, checks: readonly Check[]): string | null {
   const { scenario, injections } = analysis;
@@ -11,11 +13,11 @@ export function adviceOf(analysis: Analysis, verdict: Verdict, checks: readonly 
   if (act === null || injections.some(({ seenMode }) => seenMode !== null)) return act;
   if (verdict !== 'pass' || checks.some(({ hazard }) => hazard !== undefined)) return null;
   const open = /^nothing\b/i.test(act) ? openMatters(analysis) : [];
-  return open.length === 0 ? act : `Look into ${formatList(open)}.`;
+  return open.length === 0 ? act : act.replace(FIRST_SENTENCE, () => `Look into ${formatList(open)}.`);
 }
 
 /** What a run can pass with, and what "nothing" is no answer to. */
-function openMatters({ rejoin, routes, clients, injections, facts }: Analysis): string[] {
+function openMatters({ rejoin, routes, clients, injections, facts, unanswered }: Analysis): string[] {
   const { node, healedMs, streaming, leads } = rejoin;
   const down = [
     ...routes.filter(({ outage }) => outage.neverEnded).map(({ record }) => `the route ${record.name}`),
@@ -25,6 +27,7 @@ function openMatters({ rejoin, routes, clients, injections, facts }: Analysis): 
   const killed = injections.filter((one) => facts.patroniNodes.includes(one.node) && killedAfterMs(one) !== undefined);
   return [
     ...(down.length === 0 ? [] : [`why ${formatList(down)} had not recovered when the run ended`]),
+    ...(unanswered?.hung ? ['the connections that were never answered'] : []),
     ...new Set(killed.map((one) => `why ${one.node} did not stop in time`)),
   ];
 }

@@ -34,7 +34,8 @@ export function headlineOf(analysis: Analysis, verdict: Verdict, checks: readonl
     return facts.firstFaultMs === null
       ? 'This machine does not carry the load of the scenario: no fault was injected.'
       : 'This machine could not keep up: the run was broken off during its faults.';
-  if (neverBegan(facts)) return 'The run never began.';
+  if (neverBegan(facts))
+    return facts.aborted?.noCluster ? 'This configuration formed no cluster.' : 'The run never began.';
   const machine = machineSentence(verdict, checks);
   // A session that only reads can still tell which node took over.
   if (facts.writes.length === 0 && analysis.leadership.change) {

@@ -23,14 +23,14 @@ export function demotedWithinMs({ loopWaitMs, retryTimeoutMs }: Configuration['p
 export function hazardOfStaleWrites(analysis: Analysis): HazardName | undefined {
   const configuration = configurationOfRun(analysis);
   if (!configuration) return undefined;
-  const { keepsWrites, fences } = promisesOf(configuration);
+  const { keepsWrites, fences, fencesKilledPatroni } = promisesOf(configuration);
   const graceMs = demotedWithinMs(configuration.patroni);
   const explains = (ack: TimelineAck, { step, node, beganMs, healed }: Injection): HazardName | undefined => {
     if (step === null || ack.t < beganMs || ack.t > (healed?.t ?? Infinity) + graceMs) return undefined;
-    const { hazards, container, stopsFailover } = traitsOf(step);
+    const { hazards, container, stopsFailover, killsPatroni } = traitsOf(step);
     if (stopsFailover) return hazards?.stale;
     // A watchdog stands still with its machine.
-    const isFenced = container === 'frozen' ? keepsWrites : fences;
+    const isFenced = container === 'frozen' ? keepsWrites : killsPatroni ? fencesKilledPatroni : fences;
     return node === acknowledgedBy(ack) && !isFenced ? hazards?.stale : undefined;
   };
   const names = analysis.splitBrain.all.stale.map((ack) =>

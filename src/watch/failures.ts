@@ -237,6 +237,7 @@ function modeOf(
       : { mode: 'gone', proof: `${leader} stopped answering; its leader key expired` };
   }
   if (wentOn) return { mode: 'isolated', proof: `${leader} was cut off; its PostgreSQL went on` };
+  if (!sql) return { mode: 'crash-failover', proof: `${leader} lost the leader key for an unknown reason` };
   return isOrderly
     ? { mode: 'switchover', proof: `Patroni of ${leader} shut PostgreSQL down and gave the leader key back` }
     : { mode: 'crash-failover', proof: `PostgreSQL of ${leader} failed; its Patroni gave the leader key back` };
