@@ -1,0 +1,115 @@
+import { readdirSync, readFileSync } from 'node:fs';
+import { gunzipSync } from 'node:zlib';
+import fc from 'fast-check';
+import { describe, expect, it } from 'vitest';
+import type { HistoryEvent } from '../../history/events.js';
+import { judge } from '../../judge/judge.js';
+import type { RunResult } from '../../judge/run-result.js';
+import { scenarioSchema, type ScenarioInput } from '../../scenario/schema.js';
+
+/** Each file of this folder holds the scenario and the history of a real run. */
+interface Stored {
+  scenario: ScenarioInput;
+  events: HistoryEvent[];
+}
+
+const HERE = new URL('.', import.meta.url);
+const RUNS = new Map(
+  readdirSync(HERE)
+    .filter((file) => file.endsWith('.json.gz'))
+    .map((file) => JSON.parse(gunzipSync(readFileSync(new URL(file, HERE))).toString()) as Stored)
+    .map((run) => [run.scenario.name, run]),
+);
+
+type Observer = (event: HistoryEvent) => boolean;
+
+function judged(
+  name: string,
+  without: Observer = () => false,
+  asked: Partial<ScenarioInput['expect']> = {},
+): RunResult {
+  const { scenario, events } = RUNS.get(name) as Stored;
+  const changed = scenarioSchema.parse({ ...scenario, expect: { ...scenario.expect, ...asked } });
+  return judge(
+    changed,
+    events.filter((event) => !without(event)),
+  );
+}
+
+const isOfPatroni = (line: string): boolean => /\b(INFO|WARNING): \S|pg_rewind/.test(line);
+const OBSERVERS = {
+  logs: ({ src }) => src.startsWith('log:'),
+  patroniLog: (event) => event.kind === 'log' && isOfPatroni(event.line),
+  postgresLog: (event) => 'line' in event && !isOfPatroni(event.line),
+  probes: ({ kind }) => kind === 'probe' || kind === 'direct-write',
+  directWrites: ({ kind }) => kind === 'direct-write',
+  dcs: ({ kind }) => kind === 'leader-key' || kind === 'dcs-key',
+  rest: ({ kind }) => kind === 'member',
+  proxy: ({ kind }) => kind === 'proxy-server',
+  containers: ({ kind }) => kind === 'container',
+  finalReads: ({ kind }) => kind === 'final-read',
+  settings: ({ kind }) => kind === 'config',
+} satisfies Record<string, Observer>;
+
+/** Each clause of the prose and each verdict, but for those that say unknown. Another observer may give other times. */
+function claimsOf({ headline, timings, checks, rejoin, act, leader }: RunResult): string[] {
+  const clauses = [headline, timings.dominant?.sentence ?? '', act ?? '']
+    .flatMap((text) =>
+      text
+        .replace(/\b\d[\d.]*( m?s\b)?/g, 'N')
+        .replace(', on a busy machine', '')
+        .split(/[.;](?: |$)/),
+    )
+    .filter((sentence) => !/unknown|says nothing certain/.test(sentence))
+    .flatMap((sentence) => sentence.split(/[:,] /));
+  const isRepaired = rejoin.means === 'rewind' || rejoin.means === 'basebackup' || rejoin.hadDiverged;
+  return [
+    ...clauses.filter((clause) => !/had diverged$|pg_rewind or a base backup/.test(clause)),
+    isRepaired ? 'repaired' : '',
+    rejoin.means === 'unknown' ? '' : `means ${rejoin.means}`,
+    leader.after === null ? '' : `${leader.after} leads`,
+    ...checks.filter(({ verdict }) => verdict !== 'inconclusive').map(({ name, verdict }) => `${name} ${verdict}`),
+  ].filter((claim) => claim !== '');
+}
+
+it.for([...RUNS.keys()])('%s without an observer makes no other claim', { timeout: 60_000 }, (name) => {
+  const whole = judged(name);
+  // What cast doubt on a check may go with its observer.
+  const doubtful = whole.checks
+    .filter(({ verdict }) => verdict === 'inconclusive')
+    .map((check) => `${check.name} pass`);
+  const claims = [...claimsOf(whole), ...doubtful];
+  const observers = Object.keys(OBSERVERS) as (keyof typeof OBSERVERS)[];
+  const nodes = fc.constantFrom<string>('patroni1', 'patroni2', 'patroni3');
+  const property = fc.property(fc.constantFrom(...observers), nodes, (observer, node) => {
+    const isOfNode: Observer = (event) =>
+      node === 'all' || node === ('target' in event ? event.target : 'node' in event && event.node);
+    const left = judged(name, (event) => OBSERVERS[observer](event) && isOfNode(event));
+    expect(claimsOf(left).filter((claim) => !claims.includes(claim))).toEqual([]);
+  });
+  fc.assert(property, { seed: 1, numRuns: 50, examples: observers.map((one): [typeof one, string] => [one, 'all']) });
+});
+
+describe('without logs', () => {
+  const verdictOf = (name: string, means: 'restart' | 'rewind' | 'any'): string | undefined =>
+    judged(name, OBSERVERS.logs, { rejoin: { means, within: '5min' } }).checks.find((one) => one.name === 'rejoin')
+      ?.verdict;
+
+  it('positions show that a leader had diverged', () => {
+    expect(judged('leader-network-loss', OBSERVERS.logs).headline).toContain(
+      'had diverged, and came back by pg_rewind or',
+    );
+    expect(verdictOf('leader-network-loss', 'restart')).toBe('fail');
+    expect(judged('leader-network-loss', OBSERVERS.logs).cause).toMatch(/^How patroni. came back is unknown/);
+    expect(verdictOf('leader-network-loss', 'rewind')).toBe('inconclusive');
+  });
+
+  it('unknown means pass only `any`', () => {
+    expect([verdictOf('switchover', 'restart'), verdictOf('switchover', 'any')]).toEqual(['inconclusive', 'pass']);
+  });
+});
+
+it('the headline rules a second primary out only if its check does', () => {
+  const { headline } = judged('dcs-lost', (event) => event.kind === 'probe' && event.target === 'patroni2');
+  expect(headline).toMatch(/Whether two nodes took writes is unknown\.$/);
+});
