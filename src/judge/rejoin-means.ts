@@ -36,13 +36,16 @@ export function meansOf(facts: Facts, node: string, away: Interval, healMs: numb
  */
 export function wouldLogRepair({ logs, gaps, start }: Facts, node: string, time: Interval): boolean {
   const own = logs.filter((log) => log.node === node);
-  // Only the built-in stacks are reused, and there both programs share one log.
-  const isHeard =
-    start?.isReused === true || own.some(({ tag, line }) => OF_PATRONI.includes(tag) || /\bINFO: /.test(line));
+  const isHeard = ranBefore(start) || own.some(({ tag, line }) => OF_PATRONI.includes(tag) || /\bINFO: /.test(line));
   const wasBlind = gaps.some(
     (gap) => gap.observer === 'logs' && (gap.node ?? node) === node && gap.t > time.fromMs && gap.fromMs < time.toMs,
   );
   return isHeard && !wasBlind && own.some((log) => isWithin(log, time));
+}
+
+/** Whether the history lacks the lines of bring-up. Only built-in stacks do, whose programs share one log. */
+export function ranBefore(start: Facts['start']): boolean {
+  return start?.isReused === true || start?.aheadMs !== undefined;
 }
 
 function isWithin({ t, unc }: { t: number; unc: number }, { fromMs, toMs }: Interval): boolean {

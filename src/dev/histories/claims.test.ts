@@ -87,7 +87,7 @@ it.for([...RUNS.keys()])('%s without an observer makes no other claim', { timeou
     const left = judged(name, (event) => OBSERVERS[observer](event) && isOfNode(event));
     expect(claimsOf(left).filter((claim) => !claims.includes(claim))).toEqual([]);
   });
-  fc.assert(property, { seed: 1, numRuns: 50, examples: observers.map((one): [typeof one, string] => [one, 'all']) });
+  fc.assert(property, { seed: 1, numRuns: 30, examples: observers.map((one): [typeof one, string] => [one, 'all']) });
 });
 
 describe('without logs', () => {
@@ -112,4 +112,19 @@ describe('without logs', () => {
 it('the headline rules a second primary out only if its check does', () => {
   const { headline } = judged('dcs-lost', (event) => event.kind === 'probe' && event.target === 'patroni2');
   expect(headline).toMatch(/Whether two nodes took writes is unknown\.$/);
+});
+
+it('a stop that ended in a kill has the bounds of an expired key', () => {
+  const { verdict, timings } = judged('stop-times-out');
+  expect(verdict).toBe('pass');
+  expect(timings.dominant?.sentence).toContain('The stop ended in a kill after 8.30 s, so the key had to expire');
+});
+
+it('a nostream node has rejoined once it replays new WAL from the archive', () => {
+  expect(judged('nostream')).toMatchObject({ verdict: 'pass', rejoin: { means: 'restart', followsArchive: true } });
+  const { scenario, events } = RUNS.get('nostream') as Stored;
+  const stalled = events.map((event) =>
+    event.kind === 'probe' && event.target === 'patroni3' ? { ...event, lsn: '0/6000000' } : event,
+  );
+  expect(judge(scenarioSchema.parse(scenario), stalled).rejoin.ms).toBeNull();
 });

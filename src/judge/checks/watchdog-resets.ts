@@ -1,3 +1,4 @@
+import { ranBefore } from '../rejoin-means.js';
 import { describeResets, resetsOf } from '../watchdog.js';
 import { firstIds, inconclusive, judgeCount, type CheckDefinition } from './check.js';
 
@@ -9,7 +10,7 @@ export const watchdogResets: CheckDefinition = {
   judge: ({ scenario, facts }) => {
     const expected = scenario.expect.watchdogResets;
     if (!expected) return null;
-    if (facts.logs.length === 0 && !facts.start?.isReused)
+    if (facts.logs.length === 0 && !ranBefore(facts.start))
       return inconclusive(expected.toString(), '–', 'no log was seen');
     const resets = resetsOf(facts);
     return judgeCount(expected, { count: resets.length, noun: 'reset' }, () => describeResets(facts), firstIds(resets));
