@@ -28,7 +28,11 @@ export function listenPortOf(source: PgbouncerSource): number {
 }
 
 /** An entry that leads to HAProxy's port for writes decides, or else the first one. Those for maintenance come last. */
-export function placeOf(source: PgbouncerSource, haproxy: HaproxySource | undefined, members: Members): PgbouncerPlace {
+export function placeOf(
+  source: PgbouncerSource,
+  haproxy: HaproxySource | undefined,
+  members: Pick<Members, 'find'>,
+): PgbouncerPlace {
   const listenPort = listenPortOf(source);
   const serverPorts = haproxy?.write.servers.map(({ port }) => port) ?? [];
   const writePorts: number[] = haproxy ? boundPorts(haproxy.write.front) : [USUAL_PORTS.haproxy];

@@ -66,7 +66,11 @@ export async function readProxies(
 export async function importProxies({ haproxy, pgbouncer }: ProxySources, target: Target): Promise<ImportedProxies> {
   const { members, network, topology, suite } = target;
   const plan = haproxy && planHaproxy(haproxy, { ...target, poolerPort: pgbouncer && listenPortOf(pgbouncer) });
-  const wanted = pgbouncer && placeOf(pgbouncer, haproxy, members);
+  // A node whose file has placeholders is known only by its server.
+  const servers = [...(plan?.servers.values() ?? [])].flat().filter(({ node }) => node.startsWith('patroni'));
+  const find: Members['find'] = (one) =>
+    members.find(one) ?? servers.find(({ host }) => host === one.host)?.node ?? null;
+  const wanted = pgbouncer && placeOf(pgbouncer, haproxy, { find });
   const place = wanted?.isBeforeHaproxy || topology.name === POOLED_TOPOLOGY ? wanted : undefined;
   const beside = place?.isBeforeHaproxy ? undefined : place;
   const pooler = pgbouncer && place && readPgbouncerFile(pgbouncer, place, suite);
@@ -74,7 +78,7 @@ export async function importProxies({ haproxy, pgbouncer }: ProxySources, target
     haproxy && plan && !haproxy.hasUnreadCheck
       ? rewriteHaproxy({ source: haproxy, plan, ports: await portsOf(haproxy, beside) })
       : undefined;
-  if (pgbouncer && place?.fixedNodes && place.entry)
+  if (pgbouncer && place?.entry)
     network.standIns.places['poolerHosts'] = { path: pgbouncer.path, line: place.entry.line };
   return {
     poolerHosts: place?.fixedNodes,
