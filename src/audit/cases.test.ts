@@ -113,7 +113,14 @@ describe('the fixes', () => {
       expect(leftOut.map(({ warning }) => warning.about)).toEqual(expect.arrayContaining(rulesOf(after.warnings)));
       expect(essenceOf(after.input.stack)).toEqual(essenceOf(stack));
     });
-    await fc.assert(property, { seed: 7, numRuns: 25 });
+    await fc.assert(property, {
+      seed: 7,
+      numRuns: 25,
+      examples: [
+        [['advice-http-check-send', 'haproxy-tcp-check-only']],
+        [['haproxy-checks-postgres', 'haproxy-reads-sync']],
+      ],
+    });
   });
 
   it('leave timers that Patroni runs as written, with room for a third retry', { timeout: 120_000 }, async () => {
@@ -178,7 +185,7 @@ describe('the example', () => {
     ['autobase', 'no-watchdog no-failsafe unbounded-slots'],
     ['edb', 'no-watchdog no-failsafe no-lag-limit unbounded-slots'],
     ['lab-a', 'no-watchdog no-failsafe unbounded-slots'],
-    ['lab-b', 'strict-two-nodes no-watchdog no-lag-limit unbounded-slots'],
+    ['lab-b', 'strict-two-nodes pooler-fixed-node no-watchdog no-lag-limit unbounded-slots'],
     ['lab-c', 'no-watchdog small-dcs no-failsafe socket-in-data-dir unbounded-slots'],
     ['patroni', 'no-watchdog no-failsafe unbounded-slots'],
     ['patroni-routing-bench', 'no-watchdog no-failsafe no-lag-limit short-proxy-timeouts unbounded-slots'],

@@ -18,6 +18,7 @@ import type { Objectives, Warning } from '../rules/rule.js';
 import { dcsInForce, programsInForce } from '../run/effective.js';
 import { patroniInForce } from '../run/in-force.js';
 import { resolveStack, type ResolvedStack } from '../topology/resolve-stack.js';
+import { loadTopology } from '../topology/topology.js';
 import { LOAD } from './drills.js';
 import { parseProxy, withEdits } from './edit-stack.js';
 import { labelOf, type Input, type Stack } from './input.js';
@@ -36,7 +37,7 @@ export async function warningsOf(
     input.imported?.read.dynamic.values ?? {},
   );
   const configuration = await configurationOf({ ...input, stack });
-  const files = stack.project ? undefined : filesOf(input, stack, configuration);
+  const files = stack.project ? undefined : await filesOf(input, stack, configuration);
   const warnings = applyRules({ configuration, objectives, files, stored: input.imported && asStored(dynamic) });
   return warnings.map((warning) =>
     restsOnDefaults(input, warning) ? { ...warning, isGuess: true, rulesOut: undefined } : warning,
@@ -52,7 +53,9 @@ function restsOnDefaults(input: Input, { cause, fix }: Warning): boolean {
 }
 
 /** `stack` is that of the input, or that with edits. Places are always those of the input. */
-function filesOf(input: Input, stack: Stack, configuration: Configuration): Files {
+async function filesOf(input: Input, stack: Stack, configuration: Configuration): Promise<Files> {
+  const { services } = await loadTopology(stack.topology);
+  const restPort = services.find(({ role }) => role === 'patroni')?.ports['rest']?.container;
   const { read, legend, haproxyLines: lines = [] } = input.imported ?? {};
   const layout = stack.layout ?? { nodes: {} };
   const [proxy, original] = [stack, input.stack].map(({ haproxy }) => parseProxy(haproxy ?? ''));
@@ -68,7 +71,7 @@ function filesOf(input: Input, stack: Stack, configuration: Configuration): File
       mayLead: !tags.nofailover,
       written: read?.nodes.get(name)?.values,
     })),
-    ports: proxy ? portsOf(proxy, origin) : [],
+    ports: proxy ? portsOf(proxy, origin, String(restPort)) : [],
     dynamic: read?.dynamic.values ?? {},
     names: legend?.names ?? {},
     placeOf: (setting) => placeOf(input, setting),

@@ -3,9 +3,6 @@ import { sendsUri, valuesInForce, type ParsedFile, type ProxySetting } from '../
 import { serversOf, type Server } from '../components/haproxy/servers.js';
 import type { Setting } from './edit.js';
 
-/** Patroni's port in a twin. */
-export const TWIN_REST_PORT = '8008';
-
 export interface ServerLine extends Server {
   /** The words after its address. */
   own: readonly string[];
@@ -28,6 +25,8 @@ export interface ProxyPort {
   /** The check's path stands in `http-check send`, which overrules `option httpchk`. */
   isSent: boolean;
   servers: ProxyServer[];
+  /** Patroni's port in the twin. */
+  restPort: string;
   /** The most sessions that HAProxy and this port take. */
   maxconn: number;
   valuesOf: (option: ProxySetting['option']) => (string | undefined)[];
@@ -40,7 +39,7 @@ export interface ProxyOrigin {
   lines: readonly number[];
 }
 
-export function portsOf(file: ParsedFile, origin: ProxyOrigin | undefined): ProxyPort[] {
+export function portsOf(file: ParsedFile, origin: ProxyOrigin | undefined, restPort: string): ProxyPort[] {
   const uses = file.read.back === file.write.back ? (['write'] as const) : (['write', 'read'] as const);
   return uses.map((use) => {
     const { check, front, checked } = file[use];
@@ -61,6 +60,7 @@ export function portsOf(file: ParsedFile, origin: ProxyOrigin | undefined): Prox
       check,
       isSent: sendsUri(file, use),
       servers,
+      restPort,
       maxconn: Math.min(...scopes.map((scope) => Number(valuesOf(scope, 'maxconn').at(-1)?.[0]) || Infinity)),
       valuesOf: (option) => valuesInForce(file, { port: use, option }),
     };

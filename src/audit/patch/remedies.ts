@@ -97,7 +97,10 @@ function editedProxy(
   const read = (from: readonly string[]): ReturnType<typeof parseHaproxy> =>
     parseHaproxy(from.join('\n'), '', variablesOf(env), reading);
   try {
-    const edited = withSetting(lines, read(lines), edit);
+    const file = read(lines);
+    // After an earlier edit, another section may look like this port.
+    if (file[edit.port].back.name !== haproxy?.[edit.port].back.name) return undefined;
+    const edited = withSetting(lines, file, edit);
     return isInForce(read(edited), edit) ? edited : undefined;
   } catch (error) {
     if (error instanceof UsageError) return undefined;

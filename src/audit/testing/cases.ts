@@ -190,6 +190,11 @@ export const CASES = {
     rules: ['read-servers'],
     at: ['haproxy.cfg', '5433'],
   },
+  'haproxy-reads-expect-201': {
+    change: readPort('option httpchk GET /replica?lag=1MB', 'http-check expect status 201'),
+    rules: ['read-check'],
+    at: ['haproxy.cfg', '201'],
+  },
   'haproxy-reads-sync': {
     change: readPort('option httpchk GET /read-only-sync'),
     rules: ['no-lag-limit'],
@@ -359,6 +364,11 @@ export const CASES = {
     at: ['db1.yml', 'wal_log_hints'],
   },
   'rewind-with-checksums': { change: replace("hints: 'on'", "hints: 'off'"), rules: [] },
+  'shutdown-nor-timeout': {
+    change: all(drop('timeout server'), replace('150 on-marked-down shutdown-sessions', '150')),
+    rules: ['no-shutdown-sessions'],
+    says: 'without a timeout server',
+  },
   'shutdown-only-first': {
     change: all(
       replace('150 on-marked-down shutdown-sessions', '150'),
@@ -407,7 +417,7 @@ export const CASES = {
     rules: ['no-watchdog'],
     says: 'uses a device if the host has one',
   },
-  'watchdog-early': { change: above('mode: required', 'safety_margin: 15'), rules: ['early-watchdog'], isByHand: true },
+  'watchdog-early': { change: above('mode: required', 'safety_margin: 19'), rules: ['early-watchdog'], isByHand: true },
   'watchdog-late': {
     change: all(ASYNCHRONOUS, above('mode: required', 'safety_margin: 1')),
     objectives: {},

@@ -11,14 +11,14 @@ export const twoClusters: Rule = fileRule((files) => {
   const where = formatList(strangers.map((node) => withPlace(files, node.label, inLayout(node, 'cluster'))));
   return {
     about: 'two-clusters',
-    text: `the scope or namespace of ${where} differs from that of ${largest?.label}: they are separate clusters, and each has its own primary`,
+    text: `the scope, namespace or DCS of ${where} differs from that of ${largest?.label}: they are separate clusters, and each has its own primary`,
     cause: inLayout(strangers[0], 'cluster'),
     symptoms: inAnyDrill('split-brain', 'no-cluster'),
     rulesOut: 'one-primary',
     fix: {
       edits: [
         byHand(
-          `stop Patroni on ${formatNodes(strangers)}, move the data directory aside, and start it with the scope and namespace of ${largest?.label}`,
+          `stop Patroni on ${formatNodes(strangers)}, move the data directory aside, and start it with the scope, namespace and DCS of ${largest?.label}`,
         ),
       ],
       preconditions: [

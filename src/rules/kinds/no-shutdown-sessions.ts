@@ -9,13 +9,13 @@ export const noShutdownSessions: Rule = ({ configuration, promises: { sessionHan
   const servers = files?.ports[0]?.servers ?? [];
   const lacking = servers.filter(({ options }) => !options.includes('shutdown-sessions'));
   const isPartly = files !== undefined && lacking.length < servers.length;
+  const isEndless = files?.ports[0]?.valuesOf('timeout server').includes(undefined);
+  const until = isEndless ? 'without a timeout server to end them' : `until timeout server, ${roughly(sessionHangMs)}`;
   const which = isPartly ? ` for ${formatList(lacking.map(({ host }) => nameOf(files, host)))}` : '';
   return [
     {
       about: 'no-shutdown-sessions',
-      text:
-        `HAProxy has no on-marked-down shutdown-sessions${which}: open sessions stay with a silent leader until timeout ` +
-        `server, ${roughly(sessionHangMs)}`,
+      text: `HAProxy has no on-marked-down shutdown-sessions${which}: open sessions stay with a silent leader ${until}`,
       cause: isPartly ? lacking[0]?.setting : undefined,
       symptoms: [
         { harm: 'hang', drills: ['silent-cut', 'patroni-frozen', 'host-dies'] },

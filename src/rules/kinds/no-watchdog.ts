@@ -6,7 +6,7 @@ import { LEAST_LOOP_S, timersOf } from '../timers.js';
 
 const MODE: Edit & { of: 'node' } = { of: 'node', path: ['watchdog', 'mode'], value: 'required' };
 
-export const noWatchdog: Rule = ({ configuration: { hasWatchdog, isStandbyCluster }, promises, files }) => {
+export const noWatchdog: Rule = ({ configuration: { hasWatchdog, isStandbyCluster, patroni }, promises, files }) => {
   if (hasWatchdog || isStandbyCluster) return [];
   const lacking =
     files?.nodes.filter(({ mayLead, watchdog }) => mayLead && watchdog && watchdog.mode !== 'required') ?? [];
@@ -14,9 +14,10 @@ export const noWatchdog: Rule = ({ configuration: { hasWatchdog, isStandbyCluste
   const unread =
     hasWatchdog === false ? 'no watchdog is set up' : 'the sources do not tell whether there is a watchdog';
   // In synchronous mode it takes a leader that has no standby at that moment.
-  const takes = promises.keepsWrites
-    ? 'can take writes beside its successor, if it has no standby and strict mode is off'
-    : 'goes on taking writes beside its successor';
+  const inSync = patroni.synchronousModeStrict
+    ? 'stays a primary beside its successor: its reads are stale, and its commits hang'
+    : 'can take writes beside its successor, if it has no standby';
+  const takes = promises.keepsWrites ? inSync : 'goes on taking writes beside its successor';
   return [
     {
       about: 'no-watchdog',

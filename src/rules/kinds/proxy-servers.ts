@@ -4,11 +4,11 @@ import { CLOSED_PORT } from '../../topology/layout.js';
 import { formatHost, nameOf, withPlace } from '../describe.js';
 import { byHand, type Edit } from '../edit.js';
 import { fileRule, listenPortOf, type FileNode, type Files } from '../files.js';
-import { TWIN_REST_PORT, type ProxyPort, type ProxyServer } from '../proxy-ports.js';
+import type { ProxyPort, ProxyServer } from '../proxy-ports.js';
 import { inAnyDrill, LASTING_OUTAGE, type Rule } from '../rule.js';
 
-function asksRest({ check }: ProxyServer): boolean {
-  return check?.port === TWIN_REST_PORT;
+function asksRest({ servers, restPort }: ProxyPort): boolean[] {
+  return servers.map(({ check }) => check?.port === restPort);
 }
 
 /** What keeps a server from leading to its node exactly when that node has the role. */
@@ -18,13 +18,13 @@ function describeDefect(files: Files, port: ProxyPort, server: ProxyServer): str
   if (host.startsWith('nobody')) return `${name} is no node`;
   if (port.servers.find((one) => one.host === host && one.port === server.port) !== server)
     return `${name} has a second server`;
-  if (server.port === CLOSED_PORT || String(server.port) === TWIN_REST_PORT)
+  if (server.port === CLOSED_PORT || String(server.port) === port.restPort)
     return `the server of ${name} has a port that is not PostgreSQL's`;
   if (server.isDisabled) return `the server of ${name} is disabled`;
   if (port.check === NO_HTTP_CHECK) return undefined;
   if (!check) return `the server of ${name} has no check, and is always up`;
   if (check.host !== host) return `the check of ${name} asks ${nameOf(files, check.host)}`;
-  return asksRest(server) ? undefined : `the check of ${name} asks a port that is not Patroni's`;
+  return check.port === port.restPort ? undefined : `the check of ${name} asks a port that is not Patroni's`;
 }
 
 export function wrongServers(use: ProxyPort['use']): Rule {
@@ -71,12 +71,12 @@ export function wrongServers(use: ProxyPort['use']): Rule {
 }
 
 /** The edits that send the checks of all servers to Patroni; none if they go there. */
-export function checkAtRest(files: Files, { use, servers }: ProxyPort): Edit[] {
-  if (servers.every(asksRest)) return [];
+export function checkAtRest(files: Files, port: ProxyPort): Edit[] {
+  if (asksRest(port).every(Boolean)) return [];
   const [value, other] = new Set(files.nodes.flatMap((node) => listenPortOf(node, 'restapi') ?? []));
   if (value === undefined || other !== undefined)
     return [byHand("give each server `check port` with the port of its node's REST API")];
-  return [{ of: 'proxy', port: use, option: 'port', value, inTwin: TWIN_REST_PORT }];
+  return [{ of: 'proxy', port: port.use, option: 'port', value, inTwin: port.restPort }];
 }
 
 /** Gives each unserved node a copy of a sound server, in place of a wrong one. Undefined: the files do not decide it. */
@@ -85,7 +85,7 @@ function repair(
   port: ProxyPort,
   { sound, wrong, unserved }: { sound: ProxyServer[]; wrong: ProxyServer[]; unserved: FileNode[] },
 ): Edit[] | undefined {
-  if (port.check !== NO_HTTP_CHECK && !port.servers.some(asksRest)) return checkAtRest(files, port);
+  if (port.check !== NO_HTTP_CHECK && !asksRest(port).includes(true)) return checkAtRest(files, port);
   const model = sound.find(
     ({ written, host }) => written && written.host === files.names[host] && !/backup|addr/.test(written.own.join()),
   );

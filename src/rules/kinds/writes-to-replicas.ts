@@ -12,9 +12,13 @@ const PASSING = {
 };
 
 const FOLLOW_LEADER: Fix = {
-  edits: [byHand('give PgBouncer one host that always leads to the leader, such as a proxy that checks /primary')],
-  preconditions: ['PgBouncer is a central one, not the copy beside one node, and pg_hba admits the proxy.'],
-  cost: 'PgBouncer opens its connections anew, and all of them go to the leader through one more hop.',
+  edits: [
+    byHand(
+      'give PgBouncer one host: for a central one a proxy that checks /primary, and behind such a proxy its own node',
+    ),
+  ],
+  preconditions: ['You know whether PgBouncer stands before or behind the proxy, and pg_hba admits its new way.'],
+  cost: 'PgBouncer opens its connections anew, and all of them go to the leader.',
 };
 
 export const writesToReplicas: Rule = ({ live, configuration: { proxy, isStandbyCluster }, files }) => {
