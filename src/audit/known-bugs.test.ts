@@ -39,7 +39,9 @@ it('fixes frozen connections by a filter, which the rule then accepts', async ()
   const input = await readInput({ ...files, running: { haproxy: '3.0.11' } });
   const warnings = (await warningsOf(input, {})).filter(({ isGuess }) => !isGuess);
   const { edits, stack } = await combineFixes(input, {}, warnings);
-  expect(stack.haproxy).toContain('filter trace quiet');
+  expect(stack.haproxy?.match(/filter trace quiet/g)).toHaveLength(
+    stack.haproxy?.match(/^listen postgres/gm)?.length ?? 0,
+  );
   expect((await warningsOf(input, {}, edits)).filter(({ isGuess }) => !isGuess)).toEqual([]);
 });
 

@@ -82,7 +82,7 @@ export function describeEdit(input: Input, edit: Edit): string {
   return formatEdit(named, (node) => labelOf(input, node));
 }
 
-/** The twin's version of Patroni. */
+/** The user's version of Patroni, or else the twin's. */
 export function versionOf({ stack, running }: Input): string {
   return running?.patroni ?? PATRONI_IN[stack.versions?.['patroni'] ?? stack.suite];
 }

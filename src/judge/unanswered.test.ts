@@ -106,7 +106,7 @@ describe('a known bug of Patroni', () => {
       );
     const duplicated = (lost: number): HistoryBuilder =>
       leaderKill({ lost }).fault(
-        { fault: 'duplicate', target: 'leader', node: 'patroni2' },
+        { fault: 'duplicate', target: 'leader', node: 'patroni2', injection: 2 },
         { injecting: 40_000, effective: 40_100 },
       );
     expect(suspects(duplicated(5))).toEqual(['duplicate-leader-name']);

@@ -12,7 +12,8 @@ export function freezingPortsOf(text: string | undefined, onMarkedDown: string |
   const sections = sectionsOf(text ?? '');
   const listeners = listenersOfStack(sections);
   if (!listeners) return onMarkedDown ? [...PORTS] : [];
-  return PORTS.filter((port) => {
+  const ports = listeners.read.back === listeners.write.back ? PORTS.slice(0, 1) : PORTS;
+  return ports.filter((port) => {
     const { front, back } = listeners[port];
     const shuts = serversOf(back, sections).some(
       ({ options }) => after(options, 'on-marked-down') === 'shutdown-sessions',

@@ -50,7 +50,7 @@ export const FROZEN_CONNECTIONS: KnownBug = {
   upstream: ['51611a5b7', '6365eb85e'],
   workaround:
     `Until then, give clients a connect timeout, or add \`filter ${UNFREEZING_FILTER}\` to each section with ` +
-    'servers (measured on 3.0.11; it costs CPU).',
+    'servers.',
   command: 'run switchover --clients psycopg',
   fails: [],
   faults: [],

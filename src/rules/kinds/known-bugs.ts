@@ -57,11 +57,8 @@ function ofFrozenConnections(found: FoundBug, { software }: Configuration, hasPr
   const ports = software?.freezingPorts ?? [];
   const filter: Fix = {
     edits: ports.map((port) => setProxy(port, 'filter', UNFREEZING_FILTER)),
-    preconditions: [
-      `You cannot yet upgrade HAProxy to ${fixAfter(found.bug, found.release)}, which is the real fix.`,
-      'HAProxy has CPU to spare.',
-    ],
-    cost: 'The filter is meant for debugging. It logs nothing, but all data passes through it. Remove it after the upgrade.',
+    preconditions: [`You cannot yet upgrade HAProxy to ${fixAfter(found.bug, found.release)}, which is the real fix.`],
+    cost: 'The filter is meant for debugging. It logs nothing, but all data passes through it, for a few percent more CPU. Remove it after the upgrade.',
   };
   return {
     cause: { of: 'proxy', port: ports[0] ?? 'write', option: 'on-marked-down' },
