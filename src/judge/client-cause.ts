@@ -31,7 +31,25 @@ type Span = Pick<ClientWrite, 'startMs' | 't'>;
 
 /** The most direct evidence comes first. */
 export function causeOfLag(lag: Lag, analysis: Analysis): ClientCause {
-  return readOnly(lag) ?? connectHangs(lag, analysis) ?? backsOff(lag) ?? requestHangs(lag) ?? unknown(lag);
+  return readOnly(lag) ?? connectHangs(lag, analysis) ?? backsOff(lag) ?? requestHangs(lag) ?? unknown(lag, analysis);
+}
+
+/** A shorter delay may be that of any reconnect. */
+const FELT_MS = 2000;
+
+/** The known bug that froze an attempt of a late client; for one that reports none, that froze others on its route. */
+export function suspectOfLag({ route, excess, connects }: Lag, analysis: Analysis): string | undefined {
+  if (totalOf(excess) <= FELT_MS) return undefined;
+  if (connects.length === 0) return analysis.unanswered?.places.find((one) => one.route === route && one.bug)?.bug;
+  return connects
+    .filter(
+      ({ outcome, startMs, t }) =>
+        outcome !== 'ok' &&
+        t - startMs > FELT_MS &&
+        excess.some((one) => t > one.fromMs + FELT_MS && startMs < one.toMs),
+    )
+    .map((one) => freezeOf({ ...one, port: 'write', route }, analysis)?.found.bug.id)
+    .find(Boolean);
 }
 
 /** Whether one wait took most of the time to explain. */
@@ -114,12 +132,13 @@ function requestHangs(lag: Lag): ClientCause | undefined {
   };
 }
 
-function unknown(lag: Lag): ClientCause {
+function unknown(lag: Lag, analysis: Analysis): ClientCause {
   const [hung, errors] = [hungRequests(lag), errorsOf(lag)];
   const seen = [
     hung.length > 0 && `${plural(hung.length, 'request')} hung for up to ${longestOf(hung)}`,
     errors.length > 0 && `${plural(errors.length, 'request')} failed`,
     lag.connects.length === 0 && 'it reported no attempts to connect',
+    suspectOfLag(lag, analysis) && 'HAProxy froze connections on its route',
   ].filter(Boolean);
   return {
     kind: 'unknown',

@@ -8,7 +8,7 @@ import { plural } from './checks/check.js';
 import { grouped } from './grouped.js';
 import { totalOf } from './outage.js';
 import type { Interval } from './run-result.js';
-import { causeOfLag, type ClientCause } from './client-cause.js';
+import { causeOfLag, suspectOfLag, type ClientCause } from './client-cause.js';
 
 /** What one client with a real driver went through, from the first fault on. */
 export interface ClientOutcome extends Pick<ClientStart, 'route' | 'settings'> {
@@ -25,6 +25,8 @@ export interface ClientOutcome extends Pick<ClientStart, 'route' | 'settings'> {
   excessMs: number;
   /** For a client that has not recovered, or was more than 10 s behind the cluster. */
   cause?: ClientCause;
+  /** A known bug that held it up for any time, or may have. */
+  suspectedBug?: string;
   /** It was still down when a fault was healed that the cluster had got over. A lasting fault may cost it more. */
   outlastedFault: boolean;
   acknowledged: number;
@@ -76,7 +78,9 @@ function outcomeOf(start: ClientStart, writes: ClientWrite[], analysis: Analysis
   const isBehind =
     state === 'recovered' ? totalOf(excess) > STUCK_MS : state === 'not-recovered' && totalOf(excess) > RECONNECT_MS;
   const connects = facts.clients.connects.filter(({ client }) => client === name);
-  const cause = isBehind ? causeOfLag({ route, excess, writes, connects }, analysis) : undefined;
+  const lag = { route, excess, writes, connects };
+  const cause = isBehind ? causeOfLag(lag, analysis) : undefined;
+  const suspectedBug = suspectOfLag(lag, analysis);
   return {
     name,
     route,
@@ -88,6 +92,7 @@ function outcomeOf(start: ClientStart, writes: ClientWrite[], analysis: Analysis
     excess,
     excessMs: totalOf(excess),
     ...(cause && { cause }),
+    ...(suspectedBug && { suspectedBug }),
     outlastedFault: outages.some((one) => outlastsFault(one, writes, analysis)),
     acknowledged: acks.length,
     ...failuresOf(writes, { fromMs: sinceMs, toMs: endMs }),

@@ -83,6 +83,13 @@ describe('a client far behind the cluster', () => {
     expect(judged(builder).clients?.[0]?.cause?.kind).toBe('read-only');
   });
 
+  it('that reports no attempts only has a suspect in the frozen connections of its route', () => {
+    const builder = connecting([]).add({ kind: 'untimed-connect', unc: 0, src: 'untimed', port: 'write', ...HUNG });
+    expect(judged(builder).clients?.[0]).toMatchObject({ cause: { kind: 'unknown' }, suspectedBug: BUG });
+    expect(judged(connecting([])).clients?.[0]?.suspectedBug).toBeUndefined();
+    expect(judged(connecting([HUNG])).clients?.[0]?.suspectedBug).toBe(BUG);
+  });
+
   it('blames HAProxy only where its release has the bug', () => {
     expect(judged(connecting([HUNG])).cause).toContain('known bug of HAProxy 3.0.11 when it marked patroni1 down');
     for (const haproxy of ['2.6.12', '3.2.26'])

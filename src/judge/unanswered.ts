@@ -28,6 +28,8 @@ export interface Unanswered {
 const RETRY_MS = 5000;
 /** HAProxy ends the sessions of a server at once when it marks that down. */
 const SHUTDOWN_MS = 1000;
+/** How far the time of a line in HAProxy's log may be off. */
+const LOG_ERROR_MS = 100;
 /** With more places than this, the sentence gives their number. */
 const MOST_NAMED = 3;
 
@@ -54,12 +56,16 @@ export function freezeOf({ startMs, t, port, route }: Attempt, analysis: Analysi
   const backend = port === 'write' ? 'postgres_rw' : 'postgres_ro';
   const changes = facts.proxyServers.filter((one) => one.backend === backend && isProxyOf(one.proxy, routeOf(config)));
   const wasUp = ({ proxy, server }: ProxyServer): boolean =>
-    changes.findLast((one) => one.t < startMs && one.proxy === proxy && one.server === server)?.up === true;
-  const markedDown = changes.find((one) => !one.up && one.t >= startMs && one.t <= t - SHUTDOWN_MS && wasUp(one));
-  // A fault on the proxy itself silences connections too.
+    [startMs - LOG_ERROR_MS, startMs + LOG_ERROR_MS].some(
+      (ms) => changes.findLast((one) => one.t < ms && one.proxy === proxy && one.server === server)?.up,
+    );
+  const markedDown = changes.find(
+    (one) => !one.up && one.t >= startMs - LOG_ERROR_MS && one.t <= t - SHUTDOWN_MS && wasUp(one),
+  );
+  // A fault on the proxy itself silences connections too, but not for long after its heal.
   const isProxyHit = analysis.injections.some(
-    ({ node, beganMs, healed }) =>
-      node === markedDown?.proxy && beganMs <= markedDown.t && (healed?.t ?? Infinity) >= startMs,
+    ({ node, beganMs, healing }) =>
+      node === markedDown?.proxy && beganMs <= markedDown.t && (healing?.t ?? Infinity) > t - RETRY_MS,
   );
   return markedDown && !isProxyHit ? { found, markedDown } : undefined;
 }

@@ -24,3 +24,8 @@ export function tellingBugs({ knownBugs = [] }: Result): string[] {
 export function otherBugs({ knownBugs = [] }: Result): string[] {
   return knownBugs.filter((bug) => !isTelling(bug)).map(({ text, remedy }) => `${text} ${remedy}`);
 }
+
+/** As `tellingBugs`, but only the remedy of a bug that the headline has named. */
+export function briefBugs({ knownBugs = [], unanswered }: Pick<RunResult, 'knownBugs' | 'unanswered'>): string[] {
+  return knownBugs.flatMap((bug) => (bug.id === unanswered?.bug ? bug.remedy : tellingBugs({ knownBugs: [bug] })));
+}

@@ -11,7 +11,7 @@ import { duration, formatProfile, formatVersions, hasOnlyCause, VERDICT_LABELS }
 import { dataLines } from './data.js';
 import { clientLines } from './terminal/clients.js';
 import { stepLines } from './steps.js';
-import { tellingBugs } from './known-bugs.js';
+import { briefBugs } from './known-bugs.js';
 
 export interface SummaryOptions {
   /** Width of the terminal; no line is wider. */
@@ -102,7 +102,7 @@ function headlineLines(result: RunResult, width: number, c: Colors): string[] {
     ...(result.cause === null || result.headline.includes(result.cause)
       ? []
       : paragraph(`Cause: ${result.cause}`, width, 0).map(paint)),
-    ...tellingBugs(result).flatMap((text) => paragraph(text, width, 0).map((line) => c.yellow(line))),
+    ...briefBugs(result).flatMap((text) => paragraph(text, width, 0).map((line) => c.yellow(line))),
     ...(result.hazard ? paragraph(`Known hazard: ${result.hazard}`, width, 0).map((line) => c.yellow(line)) : []),
     ...onCallLine(result, width),
     ...(result.interrupted
