@@ -1,8 +1,6 @@
 import { formatCount } from '../report/format.js';
 import type { AuditResult, DrillOutcome } from './result.js';
 
-export { objectivesOf } from './objectives.js';
-
 type Judged = Pick<AuditResult, 'state' | 'objectives' | 'drills' | 'findings' | 'warnings' | 'error'>;
 
 /** No configuration survives a stalled disk, so the lack of that result changes no answer. */
@@ -30,7 +28,7 @@ export function headlineOf({ state, objectives, drills, findings, warnings }: Ju
     return `${missed ? `The files rule out ${missed}. ` : ''}${found} in the files; no drill has run.`;
   }
   const open = drills.filter((one) => one.state !== 'passed' && one.state !== 'harm').length;
-  const own = findings.filter(({ isUnreachable, cause }) => !isUnreachable || cause !== undefined);
+  const own = findings.filter(({ standsApart }) => !standsApart);
   const proven = own.filter(({ cause }) => cause?.fix?.status === 'proven').length;
   return [
     missed && `${missed} missed.`,
