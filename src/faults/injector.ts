@@ -8,11 +8,10 @@ import type { Journal } from './journal.js';
 import { faultOf, traitsOf, type FaultParameters } from './registry.js';
 import { seededRandom } from '../core/random.js';
 import { awakeAmong, excuseOf } from './optional.js';
-import { resolveTarget, type ResolveContext } from './resolve.js';
+import { dcsLeadersAmong, resolveTarget, type ResolveContext } from './resolve.js';
 import { stepOfTarget } from './selectors.js';
 import { undo, undoKindOf } from './undo/registry.js';
 import { dcsOf } from '../components/dcs-registry.js';
-import { dcsLeadersAmong } from './whole-host.js';
 
 /** A fault with the keys of its step that decide where it goes. */
 type InjectedStep = FaultParameters & {

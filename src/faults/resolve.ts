@@ -166,3 +166,17 @@ async function dcsByRole(cluster: Cluster): Promise<{ leaders: StackNode[]; foll
   if (leaders.length !== 1) throw new Error(`${leaders.length} members say that they lead`);
   return { leaders, followers: nodes.filter((node) => !leaders.includes(node)) };
 }
+
+/** Those that lead the DCS now. The election that follows blinds the observer, and renews the leader's lease. */
+export async function dcsLeadersAmong(nodes: readonly StackNode[], cluster: Cluster): Promise<StackNode[]> {
+  const leads = await Promise.all(
+    nodes.map(
+      async (node) =>
+        dcsNodes(cluster).includes(node) &&
+        dcsOf(cluster)
+          .leads(node)
+          .catch(() => false),
+    ),
+  );
+  return nodes.filter((_node, index) => leads[index]);
+}

@@ -1,7 +1,5 @@
 import { z } from 'zod';
 import type { Cluster, StackNode } from '../components/cluster.js';
-import { isDcs } from '../components/dcs-models.js';
-import { dcsOf } from '../components/dcs-registry.js';
 
 export const wholeHost = z
   .boolean()
@@ -17,18 +15,4 @@ export function nodesHit(
   const hosts = step.wholeHost ? (cluster.topology.twin?.sharedHosts ?? []) : [];
   const names = hosts.filter((programs) => targets.some(({ name }) => programs.includes(name))).flat();
   return [...new Set([...targets, ...cluster.nodes.filter(({ name }) => names.includes(name))])];
-}
-
-/** Those that lead the DCS now. The election that follows blinds the observer, and renews the lease of the leader key. */
-export async function dcsLeadersAmong(nodes: readonly StackNode[], cluster: Cluster): Promise<StackNode[]> {
-  const leads = await Promise.all(
-    nodes.map(
-      async (node) =>
-        isDcs(node.role) &&
-        dcsOf(cluster)
-          .leads(node)
-          .catch(() => false),
-    ),
-  );
-  return nodes.filter((_node, index) => leads[index]);
 }
