@@ -68,7 +68,8 @@ export function instructionFor(operation: Operation, setup: Setup): Instruction 
   ].join(' ');
   const loopS = Math.ceil(configuration.patroni.loopWaitMs / 1000);
   const device = shellQuoted(written(input, ['watchdog', 'device']) || '/dev/watchdog');
-  const status = `curl -s ${written(input, ['restapi', 'certfile']) ? 'https' : 'http'}://NODE:${/:(\d+)$/.exec(written(input, ['restapi', 'listen']))?.[1] ?? 8008}/patroni`;
+  const [, port = 'REST_PORT'] = /:(\d+)$/.exec(written(input, ['restapi', 'listen'])) ?? [];
+  const status = `curl -s ${written(input, ['restapi', 'certfile']) ? 'https' : 'http'}://NODE:${port}/patroni`;
   switch (operation.do) {
     case 'verify-members':
       return say('Check that one member leads and all others stream, unless that is what you are fixing.', patronictl);
@@ -108,7 +109,10 @@ export function instructionFor(operation: Operation, setup: Setup): Instruction 
       if (operation.as === 'before')
         return say('On each host of HAProxy, put the old file back.', `cp -p ${HAPROXY_CFG}.${backup} ${HAPROXY_CFG}`);
       if (input.haproxyPath === undefined) return say("Put the edited haproxy.cfg on each of HAProxy's hosts.");
-      return say("Copy the file to each of HAProxy's hosts.", scp(input.haproxyPath, 'PROXY', HAPROXY_CFG));
+      return say(
+        "Copy the file to each of HAProxy's hosts, if the two were the same before.",
+        ...copiesToProxy(setup).map(scp),
+      );
     case 'reload-haproxy':
       return say(
         "Check the file there, and reload HAProxy. Open sessions stay with the old process, so renew your applications' pools.",
@@ -159,36 +163,68 @@ function written({ imported }: Input, path: readonly string[]): string {
   return scalarText(valueAt(first?.values, path));
 }
 
-function scp(file: string, host: string, path: string): string {
-  return `scp -- ${shellQuoted(shownPath(file))} ${shellQuoted(`${host.includes(':') ? `[${host}]` : host}:${path}`)}`;
+/** An audited file with its place on a host. */
+interface Copy {
+  file: string;
+  host: string;
+  path: string;
 }
 
-/** A file has its node's name and addresses, so it is never copied to another node. */
+function scp({ file, host, path }: Copy): string {
+  return `scp -- ${shellQuoted(shownPath(file))} ${shellQuoted(`${host}:${path}`)}`;
+}
+
+/**
+ * A file has its node's name and addresses, so it is never copied to another node. The member's name stands for the
+ * host, since the address in the file may be the very mistake.
+ */
+function copiesTo(node: string, { input, standard }: Setup): Copy[] {
+  const fileOf = (name: string): string | undefined =>
+    lineIn(input.imported?.read.nodes.get(name), ['postgresql'])?.path;
+  const file = fileOf(node);
+  const isShared = standard.configuration.nodes.some(
+    ({ name }) => name !== node && (fileOf(name) === file || labelOf(input, name) === labelOf(input, node)),
+  );
+  return file === undefined || isShared ? [] : [{ file, host: labelOf(input, node), path: PATRONI_YML }];
+}
+
+function copiesToProxy({ input: { haproxyPath } }: Setup): Copy[] {
+  return haproxyPath === undefined ? [] : [{ file: haproxyPath, host: 'PROXY', path: HAPROXY_CFG }];
+}
+
+/** The check that no copy will overwrite a file that differs from the audited one. */
+export function compareSteps(operations: readonly Operation[], setup: Setup): Instruction[] {
+  const commands = operations
+    .flatMap((one) => {
+      if (one.do === 'copy-patroni') return one.nodes.flatMap((node) => copiesTo(node, setup));
+      return one.do === 'copy-haproxy' ? copiesToProxy(setup) : [];
+    })
+    .map(
+      ({ file, host, path }) => `ssh -- ${shellQuoted(host)} cat ${path} | diff -- - ${shellQuoted(shownPath(file))}`,
+    );
+  const text =
+    "Check that the hosts have exactly the audited files; a member's name stands for its host. Never copy a file " +
+    'that differs, such as a template or one without its passwords: make its edits on the host instead.';
+  return commands.length === 0 ? [] : [say(text, ...commands)];
+}
+
 function copyToNodes(nodes: readonly string[], setup: Setup): Instruction {
   const { input, edits } = setup;
   const { configuration } = setup.standard;
-  const fileOf = (node: string): string | undefined =>
-    lineIn(input.imported?.read.nodes.get(node), ['postgresql'])?.path;
-  const hasOwn = (node: string): boolean =>
-    fileOf(node) !== undefined &&
-    configuration.nodes.every(({ name }) => name === node || fileOf(name) !== fileOf(node));
-  const [given, others] = [nodes.filter(hasOwn), nodes.filter((node) => !hasOwn(node))];
+  const given = nodes.flatMap((node) => copiesTo(node, setup));
+  const others = nodes.filter((node) => copiesTo(node, setup).length === 0);
   const theirs = edits.filter((edit) =>
     enactmentOf(input, configuration, edit).nodes.some((node) => others.includes(node)),
   );
   const isRest = given.length > 0 && nodes.length === configuration.nodes.length;
   const whose = isRest ? 'every other node' : describeNodes(others, setup);
   const sentences = [
-    given.length > 0 && 'Copy each changed file to the host of its member, whose name stands for it here.',
+    given.length > 0 && 'Copy each changed file to its host, if the two were the same before.',
     others.length > 0 &&
       `Edit the file of ${whose} on its host: ${theirs.map((edit) => describeEdit(input, edit)).join('; ')}.`,
     'Reload nothing yet.',
   ];
-  // The address in a file may be the very mistake, so the member's name stands for its host.
-  return say(
-    sentences.filter(Boolean).join(' '),
-    ...given.map((node) => scp(fileOf(node) ?? '', labelOf(input, node), PATRONI_YML)),
-  );
+  return say(sentences.filter(Boolean).join(' '), ...given.map(scp));
 }
 
 const IN_FORCE: Readonly<Record<Enactment['by'], string[]>> = {

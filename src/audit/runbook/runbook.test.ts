@@ -38,7 +38,7 @@ describe('a runbook', () => {
   it('restarts a paused Patroni for a watchdog, and reloads it for no other fix', async () => {
     const { steps, commands } = await runbookOf({ change: all(NO_WATCHDOG, CASES['hba-lacks-rewind'].change) });
     expect(order(steps)).toBe('add-watchdog copy-patroni pause restart-patroni resume verify-watchdog');
-    expect(commands).toMatch(/chown postgres.*cp -p.*patch .*scp .*patronictl -c \S+ pause --wait/s);
+    expect(commands).toMatch(/chown postgres.*diff .*cp -p.*patch .*scp .*patronictl -c \S+ pause --wait/s);
   });
 
   it('opens the allowlist before failsafe_mode, and closes it afterwards on the way back', async () => {

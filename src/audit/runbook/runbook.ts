@@ -5,7 +5,7 @@ import { remediesFor } from '../patch/remedies.js';
 import type { Plan } from '../plan.js';
 import type { Finding, Observation, Remedies, Runbook, RunbookFix, RunbookStep } from '../result.js';
 import type { Change } from './change.js';
-import { backupStep, instructionFor, preconditionsOf } from './instructions.js';
+import { backupStep, compareSteps, instructionFor, preconditionsOf } from './instructions.js';
 import { operationsFor } from './order.js';
 import type { RehearsalOutcome } from './rehearsal.js';
 
@@ -64,7 +64,15 @@ export function writeRunbook(
     fixes,
     preconditions: edits.length === 0 ? [] : preconditionsOf(operations),
     steps:
-      edits.length === 0 ? [] : steps.toSpliced(patchAt, 0, backupStep(operations, setup), ...patchSteps(remedies)),
+      edits.length === 0
+        ? []
+        : steps.toSpliced(
+            patchAt,
+            0,
+            ...compareSteps(operations, setup),
+            backupStep(operations, setup),
+            ...patchSteps(remedies),
+          ),
     back: [...operationsFor(plan, edits, 'before').map(stepOf), ...unpatchSteps(remedies)],
     remaining,
   };
