@@ -70,7 +70,9 @@ export function remarkOf({ about, text, cause, fix }: Warning, plan: Plan): Rema
 
 /** Why no configuration avoids a harm; undefined where one may. */
 export function standsApart({ drill, kind }: Observation, { drills }: Plan): string | undefined {
-  return kind === 'outage' || kind === 'hang' ? drills.find(({ name }) => name === drill)?.noRemedy : undefined;
+  return ['outage', 'hang', 'unanswered'].includes(kind)
+    ? drills.find(({ name }) => name === drill)?.noRemedy
+    : undefined;
 }
 
 /** One finding for each kind of harm and setting, and one for each drill that has no remedy. */

@@ -1,3 +1,4 @@
+import { FROZEN_CONNECTIONS } from '../components/known-bugs/table.js';
 import { formatDuration } from '../core/units.js';
 import { durationOf } from '../judge/outage.js';
 import type { Interval, RunResult } from '../judge/run-result.js';
@@ -165,7 +166,7 @@ function doubtOfClients({ result, configuration }: Run): string | undefined {
   const { clients = [] } = result;
   const broken = clients.find(({ state }) => state === 'broken');
   if (broken) return `The client ${broken.name} broke, so it has measured nothing.`;
-  const held = clients.find(({ cause }) => isBugOfTwin(cause?.bug, result, configuration));
+  const held = clients.find(({ suspectedBug }) => isBugOfTwin(suspectedBug, result, configuration));
   return held && `A bug of the twin's release held ${held.name} up. Name your releases with --running.`;
 }
 
@@ -189,7 +190,7 @@ function failover({ result, drill, configuration }: Run): Measure | undefined {
   const text = before === after ? 'the leader was demoted, and promoted again' : 'it cost a failover';
   const isBusy = result.checks.some(({ name, explainedByMachine }) => name === 'leader' && explainedByMachine);
   const bug = result.knownBugs?.find(
-    ({ id, isShown }) => isShown && id !== result.unanswered?.bug && isBugOfTwin(id, result, configuration),
+    ({ id, isShown }) => isShown && id !== FROZEN_CONNECTIONS.id && isBugOfTwin(id, result, configuration),
   );
   const doubt = isBusy ? doubtOf(result, 'leader') : bug && `The twin's ${bug.text}`;
   return { ...occurred('failover', true, 'demoted', text), doubt };
