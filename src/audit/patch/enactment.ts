@@ -1,5 +1,5 @@
 import { listOf, valueAt } from '../../components/patroni/node-config.js';
-import { scalarText } from '../../components/patroni/values.js';
+import { tryPyYaml } from '../../components/patroni/pyyaml.js';
 import type { Configuration } from '../../judge/promises.js';
 import type { Edit } from '../../rules/edit.js';
 import { pathsInStack } from '../edit-stack.js';
@@ -45,7 +45,7 @@ export function enactmentOf(
           key === 'postgresql' &&
           (valueAt(input.stack.local, [node, ...below]) ?? valueAt(fileOf(node), path)) !== undefined,
       );
-      const set = { to: `${name}=${edit.value}`, back: `${name}=${scalarText(old) || 'null'}` };
+      const set = { to: `${name}=${asYaml(edit.value)}`, back: `${name}=${asYaml(old)}` };
       const usual = nodes.length > 0 ? 'reload-patroni' : 'nothing';
       return { where: 'dynamic', set, nodes, by: AT_START.test(name) ? 'restart-postgresql' : usual };
     }
@@ -76,4 +76,10 @@ function hbaLists(input: Input, edits: readonly Edit[]): { to: string; back: str
   const added = edits.filter((edit) => isOfDynamicHba(input, edit)).map(({ value }) => value);
   const pair = (lines: readonly unknown[]): string => `postgresql.pg_hba=${JSON.stringify(lines)}`;
   return { to: pair([...added.toReversed(), ...old]), back: pair(old) };
+}
+
+/** `edit-config` reads a value as YAML, in which a bare `on` is `true`. */
+function asYaml(value: unknown): string {
+  const isPlain = typeof value === 'string' && valueAt(tryPyYaml(`value: ${value}`)?.value, ['value']) === value;
+  return isPlain ? value : JSON.stringify(value ?? null);
 }
