@@ -212,9 +212,10 @@ describe('objectives', () => {
     expect((await audit('silent-cut', { rtoMs: 45_000 }, { downMs: 30_000, stall })).findings).toEqual([]);
   });
 
-  it('include one primary without being asked for', async () => {
-    const { verdict, findings } = await audit('patroni-frozen', {}, { stale: 40 });
-    expect([verdict, findings[0]?.cause?.rule]).toEqual(['fail', 'no-watchdog']);
+  it('stay undecided by a split-brain that rests on an unknown watchdog, and the page says so', async () => {
+    const { verdict, findings, read } = await audit('patroni-frozen', {}, { stale: 40 });
+    expect([verdict, findings[0]?.cause?.rule]).toEqual(['inconclusive', 'no-watchdog']);
+    expect(read('report.md')).toContain('**Assumed:**');
   });
 
   it.for([

@@ -105,6 +105,8 @@ export interface RunbookFix extends Pick<TriedFix, 'changes' | 'preconditions' |
   why: string;
   /** A drill has shown the harm that it is for. */
   isConfirmed: boolean;
+  /** Another fix needs it. */
+  isCalledFor: boolean;
   /** Why the steps do not make it. */
   leftOut?: string | undefined;
 }
@@ -116,7 +118,7 @@ export interface Runbook {
   reason?: string;
   run: string | null;
   /** The write outages that the steps themselves caused on the twin. */
-  cost?: { longestMs: number; totalMs: number; failedWrites: number };
+  cost?: { longestMs: number; totalMs: number };
   fixes: RunbookFix[];
   preconditions: string[];
   steps: RunbookStep[];

@@ -36,6 +36,7 @@ describe('audit --static', () => {
     for (const page of [stdout, ...['report.html', 'report.md', 'runbook.md', 'junit.xml'].map(read)]) {
       for (const term of [...terms, 'edit-config', 'Not tried']) expect(letters(page)).toContain(letters(term));
     }
+    expect(read('report.html')).toContain('show-config\npatronictl');
     expect(runbook?.status).toBe('not-tried');
     expect(read('audit.patch')).toContain('+    synchronous_mode: true');
   });

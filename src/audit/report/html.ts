@@ -124,7 +124,9 @@ function runbookSection(result: AuditResult): Markup {
   if (!runbook) return NOTHING;
   const { status, run, steps, back, preconditions, remaining } = runbook;
   const step = (one: RunbookStep): Markup => {
-    const commands = one.commands.length === 0 ? NOTHING : markup`<pre>${one.commands.join('\n')}</pre>`;
+    // Escaping joins the lines of a text.
+    const lines = new Markup(one.commands.map((command) => markup`${command}`.text).join('\n'));
+    const commands = one.commands.length === 0 ? NOTHING : markup`<pre>${lines}</pre>`;
     return markup`<li>${withCode(one.text)} <b class="fail">${noteOf(one, runbook)}</b>${commands}</li>`;
   };
   const tone = { rehearsed: 'pass', failed: 'fail', 'not-tried': 'inconclusive' }[status];

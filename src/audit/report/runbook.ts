@@ -1,5 +1,4 @@
 import { formatDuration } from '../../core/units.js';
-import { formatCount } from '../../report/format.js';
 import type { AuditResult, Runbook, RunbookStep } from '../result.js';
 import type { RehearsalOutcome } from '../runbook/rehearsal.js';
 import { describeObservation, sentence, termsOf, type Item } from './words.js';
@@ -18,12 +17,11 @@ export function describeRehearsal({ status, reason = '', cost }: RehearsalOutcom
   if (status === 'failed')
     return `Do not follow the runbook: it failed on the twin, so no patch is written. ${sentence(reason)}`;
   if (!cost) return sentence(`Not tried: ${reason}`);
-  const { longestMs, totalMs, failedWrites } = cost;
+  const { longestMs, totalMs } = cost;
   const longest = longestMs < totalMs ? ` (at most ${formatDuration(longestMs)} at a time)` : '';
   const outage = totalMs === 0 ? 'no write outage' : `${formatDuration(totalMs)} of write outage${longest}`;
-  const failed = failedWrites === 0 ? 'no failed write' : formatCount(failedWrites, 'failed write');
   const beyond = rtoMs !== null && longestMs > rtoMs ? ' That is beyond your RTO.' : '';
-  return `On a twin under load, the change itself cost ${outage} and ${failed}.${beyond}`;
+  return `On a twin under load, the change itself cost ${outage}.${beyond}`;
 }
 
 /** Each fix with its preconditions and cost, unless `page` shows them above. */
@@ -33,7 +31,8 @@ export function fixItems({ fixes, run }: Runbook, page?: AuditResult): Item[] {
     const isAbove = shown.includes(fix.rule);
     const notes = [
       fix.leftOut === undefined ? [] : `NOT in the steps, and not tried: ${fix.leftOut}`,
-      fix.isConfirmed || run === null ? [] : 'no drill has shown a need for it',
+      fix.isCalledFor ? 'another fix needs it' : [],
+      fix.isConfirmed || fix.isCalledFor || run === null ? [] : 'no drill has shown a need for it',
       isAbove ? 'needs and cost above' : [],
     ].flat();
     return {

@@ -16,7 +16,7 @@ export type RehearsalOutcome = Pick<Runbook, 'status' | 'reason' | 'cost'>;
 
 /** What the run of a runbook says of it. */
 export function judgeRehearsal(result: RunResult): RehearsalOutcome {
-  const { steps = [], timings, writes, interrupted, harness } = result;
+  const { steps = [], timings, interrupted, harness } = result;
   const missed = steps.find((step) => step.missed !== null);
   if (missed) return { status: 'failed', reason: `${missed.label} failed: ${missed.outcome}` };
   if (interrupted || !('final-read' in harness.phasesMs)) {
@@ -29,5 +29,5 @@ export function judgeRehearsal(result: RunResult): RehearsalOutcome {
   const open = checks.find(({ verdict }) => verdict === 'inconclusive');
   if (open) return { status: 'not-tried', reason: `the rehearsal has no result: ${open.reason ?? open.measured}` };
   const { longestMs = 0, totalMs = 0 } = timings.writeOutages ?? {};
-  return { status: 'rehearsed', cost: { longestMs, totalMs, failedWrites: writes.rejected + writes.indeterminate } };
+  return { status: 'rehearsed', cost: { longestMs, totalMs } };
 }

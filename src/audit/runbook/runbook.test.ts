@@ -42,11 +42,12 @@ describe('a runbook', () => {
   });
 
   it('opens the allowlist before failsafe_mode, and closes it afterwards on the way back', async () => {
-    const { steps, back } = await runbookOf({
+    const { steps, back, fixes } = await runbookOf({
       change: all(CASES['allowlist-blocks-failsafe'].change, drop('failsafe_mode')),
     });
     expect(order(steps)).toBe('copy-patroni reload-patroni edit-config');
     expect(order(back)).toBe('edit-config copy-patroni reload-patroni');
+    expect(fixes.map(({ isCalledFor }) => isCalledFor)).toEqual([false, true]);
     expect(back[0]?.commands[0]).toContain('-s failsafe_mode=null');
   });
 
@@ -64,7 +65,7 @@ describe('a runbook', () => {
     const { commands } = await runbookOf({
       change: all(CASES['rewind-without-hints'].change, replace('scope: shop', 'scope: a;b')),
     });
-    expect(commands).toMatch(/edit-config.*restart 'a;b' --role replica.*restart 'a;b' --role leader/s);
+    expect(commands).toMatch(/wal_log_hints="on".*restart 'a;b' --role replica.*restart 'a;b' --role leader/s);
   });
 
   it("never copies one node's file to another", async () => {

@@ -30,6 +30,7 @@ export function writeRunbook(
   const fixOf = (warning: Change['made'][number], leftOut?: string): RunbookFix[] => {
     const { rule, fix } = remarkOf(warning, plan);
     const isConfirmed = findings.some(({ cause }) => cause?.rule === rule);
+    const isCalledFor = !isConfirmed && !plan.warnings.some(({ about, isGuess }) => about === rule && !isGuess);
     return fix
       ? [
           {
@@ -39,6 +40,7 @@ export function writeRunbook(
             preconditions: fix.preconditions,
             cost: fix.cost,
             isConfirmed,
+            isCalledFor,
             leftOut,
           },
         ]
