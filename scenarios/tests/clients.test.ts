@@ -58,3 +58,20 @@ it('injects no fault when a driver refuses its settings', async () => {
   expect(output).toContain('socketTimout');
   expect(JSON.parse(read('run.json'))).toMatchObject({ faults: [] });
 });
+
+it('names HAProxy for a pool that a switchover has frozen, and a connect timeout helps', async () => {
+  const { exitCode, output, read } = await run('frozen-pool', [
+    { name: 'plain', driver: 'psycopg', wait: '15s' },
+    { name: 'timed', driver: 'psycopg', settings: { connect_timeout: 2 } },
+  ]);
+  const bug = 'haproxy-frozen-connections';
+  expect(exitCode, output).toBe(1);
+  expect(output).toContain('Upgrade HAProxy');
+  expect(JSON.parse(read('run.json'))).toMatchObject({
+    unanswered: { bug },
+    clients: [
+      { name: 'plain', cause: { bug } },
+      { name: 'timed', state: 'recovered' },
+    ],
+  });
+});

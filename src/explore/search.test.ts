@@ -63,6 +63,15 @@ async function searchWith(store: ExploreStore, endOf: (job: Job) => Partial<RunR
 const numberOf = ({ scenario }: Job) => Number(scenario.name.split('-')[1]);
 
 describe('a search', () => {
+  it('names the known bug that fits a failure, and counts only the runs that prove one', async () => {
+    const records = await searchWith(await ExploreStore.create(out, REQUEST), (job) => {
+      const bug = { id: 'old', text: 'An old bug.', remedy: '', isShown: numberOf(job) === 3, mayExplain: ['rejoin'] };
+      return { knownBugs: [bug], ...[{}, red('rejoin', 'Out.'), red('leader', 'Gone.')][numberOf(job)] };
+    });
+    expect(failuresIn(records).map(({ suspects }) => suspects)).toEqual([['An old bug.'], []]);
+    expect(summarise(records, []).knownBugs).toMatchObject([{ id: 'old', runs: 1 }]);
+  });
+
   it('lasts as long as asked, groups equal failures, and keeps three runs of each and no other', async () => {
     const store = await ExploreStore.create(out, REQUEST);
     const hazard = { checks: [{ ...passed.checks[0], hazard: 'patroni-freeze' }] } as Partial<RunResult>;
