@@ -37,3 +37,11 @@ it.each([
 ])('blames no setting for %s', (line) => {
   expect(explainLog([line], situation)).toBeUndefined();
 });
+
+it("blames the line for replication where Patroni's own session for the timeline is refused", () => {
+  const line =
+    'psycopg2.OperationalError: connection to server at "192.0.2.12", port 5432 failed: FATAL:  no pg_hba.conf entry ' +
+    'for replication connection from host "192.0.2.11", user "replicator", no encryption';
+  const cause = explainLog([line], { layout: { nodes: {} }, node: 'patroni1', leader: 'patroni2' });
+  expect(cause?.text).toBe('pg_hba of patroni2 does not let patroni1 replicate');
+});

@@ -26,6 +26,10 @@ const AT_ITSELF =
   /connection to server (?:on socket|at "(?:localhost|127\.)|at "([\d.]+)".*host "\1")|host "(?:\[local\]|127\.0\.0\.1|::1)"/;
 const NO_ENTRY = /no pg_hba\.conf entry|pg_hba\.conf rejects|(?:Peer|Ident) authentication failed/;
 const NO_LOGIN = /password authentication failed|no password supplied|role "\w+" does not exist|to start WAL ?sender/i;
+/** Before a rewind, Patroni also asks the leader for its timeline, over a replication connection. */
+const AS_REPLICA = new RegExp(
+  `${REPLICATION.source}|(?:${AT_LEADER.source}).*(?:replication connection|failed for user "replicator")`,
+);
 const AS_SUPERUSER = /^(?!.*replication connection).*user "(?:postgres|user\d+)"/;
 
 const CAUSES: readonly Cause[] = [
@@ -38,14 +42,14 @@ const CAUSES: readonly Cause[] = [
     },
   },
   {
-    patterns: [REPLICATION, NO_ENTRY],
+    patterns: [AS_REPLICA, NO_ENTRY],
     explain: ({ node, leader }) => ({
       text: `pg_hba of ${leader} does not let ${node} replicate`,
       setting: `nodes.${leader}.postgres.hba`,
     }),
   },
   {
-    patterns: [REPLICATION, NO_LOGIN],
+    patterns: [AS_REPLICA, NO_LOGIN],
     explain: ({ layout, node, leader }) => ({
       text: `${leader} refuses the replication login of ${node}`,
       setting: oddAccount(layout, [node, leader], 'replication'),
