@@ -13,7 +13,7 @@ import { writeCase } from './testing/cases.js';
 
 const directory = mkdtempSync(join(tmpdir(), 'known-bugs-'));
 afterAll(() => rmSync(directory, { recursive: true }));
-const files = await writeCase(directory, 'sound');
+const files = writeCase(directory, 'sound');
 const { id } = FROZEN_CONNECTIONS;
 
 it.each([

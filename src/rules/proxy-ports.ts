@@ -3,7 +3,7 @@ import { sendsUri, valuesInForce, type ParsedFile, type ProxySetting } from '../
 import { serversOf, type Server } from '../components/haproxy/servers.js';
 import type { Setting } from './edit.js';
 
-export interface ServerLine extends Server {
+interface ServerLine extends Server {
   /** The words after its address. */
   own: readonly string[];
 }

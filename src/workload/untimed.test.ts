@@ -10,7 +10,9 @@ async function against(serve: (socket: Socket) => void): Promise<{ untimed: Unti
   const outcomes: string[] = [];
   const untimed = new UntimedConnections({ host: '127.0.0.1', port: (server.address() as AddressInfo).port }, 'write', {
     clock: { now: () => 0 },
-    record: (event) => void (event.kind === 'untimed-connect' && outcomes.push(event.outcome)),
+    record: (event) => {
+      if (event.kind === 'untimed-connect') outcomes.push(event.outcome);
+    },
   });
   return { untimed, outcomes };
 }

@@ -67,7 +67,7 @@ export const notStrict: Rule = fileRule((_files, { configuration: { patroni, nod
 });
 
 export const syncCount: Rule = fileRule(({ stack }, { configuration: { patroni, nodes } }) => {
-  const wanted = Number(stack.settings.synchronousNodeCount ?? 1);
+  const wanted = stack.settings.synchronousNodeCount ?? 1;
   const most = Math.min(nodes.length - 1, nodes.filter(({ tags }) => !tags.nosync).length);
   if (!patroni.synchronousMode || most === 0 || wanted <= most) return undefined;
   return {

@@ -18,7 +18,8 @@ export const change = defineStep({
       } catch (error) {
         action.signal.throwIfAborted();
         act.end(messageOf(error), 'success');
-        return runner.skipRest();
+        runner.skipRest();
+        return;
       }
     }
   },

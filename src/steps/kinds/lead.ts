@@ -19,7 +19,10 @@ export const lead = defineStep({
       const { outcome, problem } = await action.tryLeader(node, timeout.ms);
       act.end(outcome, problem && `a whole cluster under ${node.name}`, problem);
       // What later steps found would be the consequence of this.
-      if (problem?.kind === 'stuck') return runner.skipRest();
+      if (problem?.kind === 'stuck') {
+        runner.skipRest();
+        return;
+      }
     }
   },
 });
