@@ -1,4 +1,5 @@
 import { basename, dirname } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import { stringify } from 'yaml';
 import { didYouMean, oneOf } from '../core/nearest.js';
 import { readUserText } from '../core/user-text.js';
@@ -68,7 +69,8 @@ export async function parseScenario(text: string, file: string, options: LoadOpt
     throw refusal(file, [{ ...source.atKey(['stack', 'clients']), message }], INVALID);
   }
   const given = Object.entries(chosen).filter(([, value]) => value !== undefined);
-  if (scenario.change && (userStack || given.length > 0)) {
+  const isOwnStack = isDeepStrictEqual({ ...scenario.stack, ...Object.fromEntries(given) }, scenario.stack);
+  if (scenario.change && (userStack || !isOwnStack)) {
     const message = 'expected no option that chooses another stack: a change has its own two';
     throw refusal(file, [{ ...source.atKey(['change']), message }], INVALID);
   }
