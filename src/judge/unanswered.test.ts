@@ -40,6 +40,18 @@ describe('a connection without a timeout', () => {
     expect(shownIn(result)).toEqual([BUG]);
   });
 
+  it('of a reader names the bug where one port serves writes and reads', () => {
+    const route = { name: 'haproxy', router: 'haproxy', write: '5000', read: '5000', hosts: 1 };
+    const events = leaderKill()
+      .add({ kind: 'untimed-connect', unc: 0, src: 'untimed', port: 'read', ...HUNG })
+      .server(600, 'patroni1', true)
+      .server(AT.killed + 3000, 'patroni1', false)
+      .events()
+      .map((one) => (one.kind === 'config' ? { ...one, route } : one))
+      .map((one) => (one.kind === 'run-start' ? { ...one, versions: { ...one.versions, haproxy: '3.0.11' } } : one));
+    expect(judge(scenario(), events).unanswered).toMatchObject({ hung: 1, bug: BUG });
+  });
+
   it.each([
     ['on a release with the fix', {}, '3.2.26'],
     ['on an unknown release', {}, 'unknown'],

@@ -53,7 +53,8 @@ export function freezeOf({ startMs, t, port, route }: Attempt, analysis: Analysi
   const config = configOf(facts, route);
   const found = config && bugsInForce(analysis, config).find(({ bug }) => bug === FROZEN_CONNECTIONS);
   if (!found) return undefined;
-  const backend = port === 'write' ? 'postgres_rw' : 'postgres_ro';
+  // A user's file may have one port for both.
+  const backend = routeOf(config)[port] === routeOf(config).write ? 'postgres_rw' : 'postgres_ro';
   const changes = facts.proxyServers.filter((one) => one.backend === backend && isProxyOf(one.proxy, routeOf(config)));
   const wasUp = ({ proxy, server }: ProxyServer): boolean =>
     [startMs - LOG_ERROR_MS, startMs + LOG_ERROR_MS].some(
