@@ -3,6 +3,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
+import { Audit } from '../../audit/audit.js';
+import { readInput } from '../../audit/input.js';
+import { planAudit } from '../../audit/plan.js';
+import { readRequest } from '../../audit/request.js';
+import type { AuditResult } from '../../audit/result.js';
+import { AuditStore } from '../../audit/store.js';
 import { analyse } from '../../campaign/analyse.js';
 import { differencesFrom } from '../../campaign/baseline.js';
 import type { CampaignResult } from '../../campaign/campaign.js';
@@ -13,6 +19,7 @@ import { ProtocolReader } from '../../clients/protocol.js';
 import { Exploration, subjectOf } from '../../explore/explore.js';
 import { ExploreStore } from '../../explore/store.js';
 import type { RunResult } from '../../judge/run-result.js';
+import type { Executor } from '../../run/jobs/job.js';
 import { loadStackFile } from '../../scenario/stack-file.js';
 import { resolveStack } from '../../topology/resolve-stack.js';
 import { RELEASES, storedJson, storedPath } from './releases.js';
@@ -92,6 +99,30 @@ it('a search of c176e661 gives its result again', async () => {
   const now = await new Exploration(await subjectOf(store.request), store).write();
   const before = storedJson('c176e661', 'explore/explore.json') as typeof now;
   expect([...store.records.keys()]).toEqual(['explore-1']);
+  expect(fieldsLost(before, now)).toEqual([]);
+});
+
+it('an audit of c176e661 opens, and its run gives the same finding with every field', async () => {
+  const path = unpackCommand('audit');
+  const request = { ...(await readRequest(path)), patroni: [join(path, 'patroni.yml')] };
+  const plan = await planAudit(await readInput(request), request, request.drills);
+  expect(AuditStore.open(path).lacksLayoutOf(plan.input.stack)).toBe(true);
+  const executor: Executor = {
+    runAll: async (jobs, { onEnd }) => {
+      for (const job of jobs) {
+        const result = storedJson('c176e661', job.scenario.change ? 'audit/fixed.json' : 'audit/run.json') as RunResult;
+        await onEnd(job, { result, failure: null, directory: '' });
+      }
+    },
+  };
+  const audit = new Audit(plan, request, await AuditStore.create(path, request), (_how, _context, use) =>
+    use(executor),
+  );
+  const quiet = () => undefined;
+  const context = { signal: new AbortController().signal, log: quiet };
+  await audit.run({ isStatic: false }, () => context, { onPlan: quiet, onStage: quiet, onRun: quiet });
+  const [before, now] = [storedJson('c176e661', 'audit/audit.json') as AuditResult, await audit.write()];
+  expect(now).toMatchObject({ verdict: before.verdict, findings: [{ harm: before.findings[0]?.harm }] });
   expect(fieldsLost(before, now)).toEqual([]);
 });
 
