@@ -20,7 +20,9 @@ describe.concurrent('a mistake in a sound configuration', () => {
     const { stdout, stderr } = await run;
     const { findings } = JSON.parse(stdout) as AuditResult;
     const harm = { kind: plant.harm, drill: plant.drill };
-    expect(findings, stderr).toMatchObject([{ harm, cause: { rule: plant.rule, fix: { status: 'proven' } } }]);
+    // Only a person can add a member to a running DCS.
+    const status = plant.rule === 'small-dcs' ? 'not-tried' : 'proven';
+    expect(findings, stderr).toMatchObject([{ harm, cause: { rule: plant.rule, fix: { status } } }]);
     expect(existsSync(join(directory, findings[0]?.cause?.fix?.after?.run ?? '', 'report.html'))).toBe(true);
     const files = readdirSync(`${directory}/`, { recursive: true, encoding: 'utf8' }).map((file) =>
       join(directory, file),

@@ -146,6 +146,14 @@ describe('a rehearsal', () => {
     expect(batches.flat()).toEqual(['dcs-lost', 'rehearsal']);
   });
 
+  it('whose step fails on a saturated machine runs again, and is not recommended meanwhile', async () => {
+    const step = { name: 'change', label: 'pause', effect: 'change' as const, beganAtMs: 0, endedAtMs: 9000 };
+    const machine = { measuredMs: 9000, saturatedMs: 9000, spells: [{ fromMs: 0, toMs: 9000 }] };
+    const steps = [{ ...step, outcome: 'late', undone: null, missed: 'success' }];
+    const { batches, runbook } = await rehearse({ other: { steps, harness: { ...result.harness, machine } } });
+    expect([...batches.flat(), runbook?.status]).toEqual(['dcs-lost', 'rehearsal', 'rehearsal', 'failed']);
+  });
+
   it('without a result proves nothing', async () => {
     expect((await rehearse({ checks: check('lost-writes', 'inconclusive') })).runbook?.status).toBe('not-tried');
   });

@@ -170,7 +170,10 @@ export class Audit {
     const take: Task['take'] = (result, run) => {
       rehearsals.set(change.id, { result, run });
       const outcome = judgeRehearsal(result);
-      return { isOpen: outcome.status === 'not-tried', text: describeRehearsal(outcome, null) };
+      return {
+        isOpen: outcome.status === 'not-tried' || outcome.isInDoubt === true,
+        text: describeRehearsal(outcome, null),
+      };
     };
     const task = { key: keyWith(change, 'rehearsal'), take };
     return unlessRefused(prepareRehearsal(plan, change, this.request), task, (refusal) =>

@@ -21,7 +21,12 @@ export function unexplained(harms: readonly Observation[], diagnoses: readonly D
 
 function confirmed(warnings: readonly Warning[], harms: readonly Observation[]): Diagnosis[] {
   return warnings.flatMap((warning) => {
-    const [first, ...others] = new Set((warning.symptoms ?? []).flatMap((symptom) => shownBy(symptom, harms)));
+    const possible = harms.filter(
+      ({ logLine }) =>
+        logLine === undefined ||
+        (warning.logged?.test(logLine) ?? !warnings.some(({ logged }) => logged?.test(logLine))),
+    );
+    const [first, ...others] = new Set((warning.symptoms ?? []).flatMap((symptom) => shownBy(symptom, possible)));
     return first ? [{ warning, harms: [first, ...others] }] : [];
   });
 }

@@ -28,7 +28,10 @@ export function conclude(
   const warnings = plan.warnings.map((warning) => made.find(({ about }) => about === warning.about) ?? warning);
   const diagnoses = diagnose(warnings, harms);
   const findings = [
-    ...diagnoses.map((diagnosis) => explained(diagnosis, plan, proofs.get(diagnosis.warning.about))),
+    ...diagnoses.map((diagnosis) => ({
+      ...explained(diagnosis, plan, proofs.get(diagnosis.warning.about)),
+      hasRivals: diagnoses.some((other) => other !== diagnosis && other.harms.includes(diagnosis.harms[0])),
+    })),
     ...withoutCause(unexplained(harms, diagnoses), plan, endings),
   ];
   const unshown = warnings.filter((one) => !one.isGuess && !diagnoses.some(({ warning }) => warning === one));

@@ -3,7 +3,7 @@ import { CHANGE_FAILED } from '../run/change/change.js';
 import { byGravity, diagnose, type Diagnosis } from './diagnose.js';
 import type { Drill } from './drills.js';
 import { conclude, standsApart } from './findings.js';
-import { drillOutcomes, harmsOf, outcomeOf, type Ending } from './outcomes.js';
+import { drillOutcomes, harmsOf, observationsOf, outcomeOf, type Ending } from './outcomes.js';
 import type { Plan } from './plan.js';
 import type { AuditResult, DrillOutcome, Observation } from './result.js';
 import { keyWith, planChange, type Change } from './runbook/change.js';
@@ -121,12 +121,12 @@ export class Knowledge {
   }
 
   private proofs(change: Change): [rule: string, Proof][] {
-    const harms = harmsOf(this.drills);
-    const diagnoses = diagnose(this.plan.warnings, harms);
+    const before = observationsOf(this.drills);
+    const diagnoses = diagnose(this.plan.warnings, harmsOf(this.drills));
     const { status, reason } = this.outcomeOf(change);
     const whyNot = status === 'failed' ? 'the runbook failed on the twin, so do not make this change yet' : reason;
     const { spreadMs } = this.plan.standard.promises;
-    const comparison = { change, diagnoses, harms, after: this.drillsAfter(change), whyNot, spreadMs };
+    const comparison = { change, diagnoses, before, after: this.drillsAfter(change), whyNot, spreadMs };
     const isOpen = ({ warning: { fix, about } }: Diagnosis): boolean => fix !== undefined && !this.rejected.has(about);
     return diagnoses.filter(isOpen).map((one) => [one.warning.about, proofOf(one, comparison)]);
   }

@@ -1,4 +1,5 @@
 import type { RunResult } from '../judge/run-result.js';
+import type { StepSummary } from '../judge/step-summaries.js';
 import type { HarmKind } from '../rules/rule.js';
 import type { Standard } from './drill-job.js';
 import type { Drill } from './drills.js';
@@ -41,4 +42,13 @@ export function doubtOf({ checks }: RunResult, ...names: string[]): string | und
 
 export function occurred(kind: HarmKind, isHarm: boolean, short: string, text: string): Measure {
   return { kind, value: Number(isHarm), unit: 'times', short, text, isHarm };
+}
+
+/** A deadline that has passed proves little if the machine was saturated for half of the time. */
+export function busyDuring({ beganAtMs, endedAtMs }: StepSummary, { harness }: RunResult): string | undefined {
+  const endMs = endedAtMs ?? beganAtMs;
+  const busyMs = (harness.machine?.spells ?? [])
+    .map(({ fromMs, toMs }) => Math.max(0, Math.min(toMs, endMs) - Math.max(fromMs, beganAtMs)))
+    .reduce((sum, ms) => sum + ms, 0);
+  return busyMs > (endMs - beganAtMs) / 2 ? 'The machine could not keep up during a step.' : undefined;
 }

@@ -50,6 +50,8 @@ export interface Finding {
   at?: string;
   /** Absent where no rule knows one. */
   cause?: Remark;
+  /** Other mistakes could explain the harm too, and the run does not tell which one did it. */
+  hasRivals?: boolean;
   /** What is left to do where no fix is recommended. */
   advice?: string | undefined;
   /** No setting meets the objective that it misses. */

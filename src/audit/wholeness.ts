@@ -3,7 +3,7 @@ import type { NoCluster } from '../history/no-cluster.js';
 import type { RunResult } from '../judge/run-result.js';
 import type { StepSummary } from '../judge/step-summaries.js';
 import type { HarmKind } from '../rules/rule.js';
-import { doubtOf, occurred, type DrillRun, type Measure } from './measure.js';
+import { busyDuring, doubtOf, occurred, type DrillRun, type Measure } from './measure.js';
 
 /** Whether the cluster is whole after a drill: each node can lead and follow, and has the same rows. */
 
@@ -77,13 +77,4 @@ function problemOf(step: StepSummary, result: RunResult): Measure[] {
   if (kind === 'stuck')
     return [{ ...broken(kind, 'stays out', text ?? `${node} did not follow ${step.node}`), ...known }];
   return [{ ...broken(kind, 'no way', `clients were not served while ${node} led`), ...known, misses: 'rto' }];
-}
-
-/** A deadline that has passed proves little if the machine was saturated for half of the time. */
-function busyDuring({ beganAtMs, endedAtMs }: StepSummary, { harness }: RunResult): string | undefined {
-  const endMs = endedAtMs ?? beganAtMs;
-  const busyMs = (harness.machine?.spells ?? [])
-    .map(({ fromMs, toMs }) => Math.max(0, Math.min(toMs, endMs) - Math.max(fromMs, beganAtMs)))
-    .reduce((sum, ms) => sum + ms, 0);
-  return busyMs > (endMs - beganAtMs) / 2 ? 'The machine could not keep up during a handover.' : undefined;
 }

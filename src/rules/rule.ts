@@ -95,6 +95,8 @@ export interface Warning {
   /** The setting to blame; by default the first that the fix changes. */
   cause?: Setting | undefined;
   symptoms?: readonly Symptom[];
+  /** How the mistake reads in a node's log. It explains no harm that has another line as its evidence. */
+  logged?: RegExp;
   fix?: Fix | undefined;
   /** An objective that the settings alone rule out. */
   rulesOut?: 'rto' | 'rpo' | 'one-primary' | undefined;

@@ -99,14 +99,14 @@ function fixRows(fix: TriedFix | undefined): Row[] {
 }
 
 /** The rows below the title of a finding. */
-export function rowsOf({ harm, cause, others, advice, at }: Finding): Row[] {
+export function rowsOf({ harm, cause, others, advice, at, hasRivals }: Finding): Row[] {
   const also = new Set(others.map(({ drill, kind, short }) => `${drill} (${KIND[kind]} ${short})`));
   const logLine = [harm, ...others].find((one) => one.logLine !== undefined)?.logLine;
   return present([
     ['Assumed', harm.assumption],
     ['Log', logLine && `\`${logLine.replaceAll('`', "'")}\``],
     ['See', at !== undefined && at !== cause?.at && `\`${at}\``],
-    ['Cause', cause && describeCause(cause)],
+    ['Cause', cause && `${describeCause(cause)}${hasRivals ? ' It is one of several possible causes.' : ''}`],
     ...fixRows(cause?.fix),
     ['Advice', advice],
     ['Also in', [...also].join(', ')],

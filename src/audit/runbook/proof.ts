@@ -9,8 +9,8 @@ export type Proof = Pick<TriedFix, 'status' | 'after' | 'whyNotTried'> & { sideE
 export interface Comparison {
   change: Change;
   diagnoses: readonly Diagnosis[];
-  /** The harms before the change, and the drills after it. */
-  harms: readonly Observation[];
+  /** What was measured before the change, and the drills after it. */
+  before: readonly Observation[];
   after: readonly DrillOutcome[];
   /** Why no drill has run after it. */
   whyNot: string | undefined;
@@ -19,7 +19,7 @@ export interface Comparison {
 
 /** Compares the first harm of a diagnosis with the same drill on the changed twin. */
 export function proofOf({ warning, harms: [harm] }: Diagnosis, comparison: Comparison): Proof {
-  const { change, diagnoses, harms, whyNot, spreadMs } = comparison;
+  const { change, diagnoses, before, whyNot, spreadMs } = comparison;
   const notTried = (whyNotTried: string): Proof => ({ status: 'not-tried', whyNotTried });
   const why = change.leftOut.find((one) => one.warning.about === warning.about)?.why ?? whyNot;
   if (why !== undefined) return notTried(why);
@@ -27,8 +27,9 @@ export function proofOf({ warning, harms: [harm] }: Diagnosis, comparison: Compa
   const seen = observationsOf(outcomes);
   const [after] = seen.filter(({ kind }) => kind === harm.kind).toSorted(byGravity);
   if (!after) return notTried(outcomes[0]?.reason ?? 'no run has measured it');
+  // A harm that the old mistake has kept the drill from measuring is not of the change.
   const added = seen.filter(
-    (one) => one.isHarm && !harms.some((old) => old.drill === one.drill && old.kind === one.kind),
+    (one) => one.isHarm && before.some((old) => !old.isHarm && old.drill === one.drill && old.kind === one.kind),
   );
   const isWorse = added.some((one) => byGravity(one, harm) < 0);
   const status = isWorse ? 'no-help' : statusOf(harm, after, spreadMs);

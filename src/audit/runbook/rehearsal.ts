@@ -1,4 +1,5 @@
 import type { RunResult } from '../../judge/run-result.js';
+import { busyDuring } from '../measure.js';
 import type { Runbook } from '../result.js';
 
 /** What a change must not break. Other checks may be red for the mistakes that it is about to fix. */
@@ -12,13 +13,19 @@ const CHECKS = [
   'steps',
 ];
 
-export type RehearsalOutcome = Pick<Runbook, 'status' | 'reason' | 'cost'>;
+export type RehearsalOutcome = Pick<Runbook, 'status' | 'reason' | 'cost'> & {
+  /** A busy machine may explain the failure, so the rehearsal is worth repeating. */
+  isInDoubt?: boolean;
+};
 
 /** What the run of a runbook says of it. */
 export function judgeRehearsal(result: RunResult): RehearsalOutcome {
   const { steps = [], timings, interrupted, harness } = result;
   const missed = steps.find((step) => step.missed !== null);
-  if (missed) return { status: 'failed', reason: `${missed.label} failed: ${missed.outcome}` };
+  if (missed) {
+    const [reason, busy] = [`${missed.label} failed: ${missed.outcome}`, busyDuring(missed, result)];
+    return { status: 'failed', reason: busy ? `${reason}. ${busy}` : reason, ...(busy && { isInDoubt: true }) };
+  }
   if (interrupted || !('final-read' in harness.phasesMs)) {
     return { status: 'not-tried', reason: `the rehearsal has no result: ${result.cause ?? result.headline}` };
   }

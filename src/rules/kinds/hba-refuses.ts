@@ -34,6 +34,9 @@ function withinNodes(files: Files, role: Role): Connection[] {
   });
 }
 
+const REFUSED_REPLICATION = /pg_hba\.conf.*replication connection|(Peer|Ident) authentication failed/;
+const REFUSED_LOGIN = /pg_hba\.conf.*database "|(Peer|Ident) authentication failed/;
+
 function hbaRule(
   about: string,
   needed: (files: Files, subject: Subject) => Connection[],
@@ -51,6 +54,7 @@ function hbaRule(
       about,
       text: `${since}pg_hba of ${formatNodes(refused.map(({ to }) => to))} does not admit ${nameOf(files, first.user)} from ${callers} ${purpose}: ${harm(callers)}`,
       cause: refusalOf(files, first),
+      logged: first.database === 'replication' ? REFUSED_REPLICATION : REFUSED_LOGIN,
       symptoms: [...inAnyDrill('no-cluster', 'stuck', 'no-lead', 'failed-check'), LASTING_OUTAGE],
       fix: {
         edits: admit(files, refused),

@@ -32,6 +32,7 @@ export const loginsDiffer: Rule = fileRule((files) => {
     about: 'logins-differ',
     text: `the user or password in ${formatList(wrong.map(({ text }) => text))} differs from the other files: all nodes share the roles that the first leader made, so one of the logins can fail`,
     cause: wrong[0].cause,
+    logged: /password|role "\w+" does not exist|to start WAL ?sender/i,
     symptoms: [...inAnyDrill('no-cluster', 'stuck', 'no-lead', 'failed-check'), LASTING_OUTAGE],
     fix: {
       edits: [byHand('write the same accounts into every file, and reload Patroni')],

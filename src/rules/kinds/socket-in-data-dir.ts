@@ -25,6 +25,7 @@ export const socketInDataDir: Rule = fileRule((files, { configuration: { rewind 
     about: 'socket-in-data-dir',
     text: `the socket of ${formatNodes(nodes)} is in the data directory: a crash leaves it there, and pg_rewind can then fail`,
     cause: inLayout(nodes[0], 'postgres.sockets'),
+    logged: /\.s\.PGSQL/,
     symptoms: inAnyDrill('stuck', 'failed-check'),
     fix: {
       edits: needsSocket ? [byHand(stopped)] : edits,

@@ -1,0 +1,42 @@
+import { mkdtempSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import { conclude } from './findings.js';
+import { readInput } from './input.js';
+import { occurred } from './measure.js';
+import { planAudit } from './plan.js';
+import { rowsOf } from './report/words.js';
+import { CASES } from './testing/cases.js';
+import { all, writeCluster } from './testing/sample.js';
+
+const change = all(
+  CASES['hba-lacks-node'].change,
+  CASES['hba-lacks-rewind'].change,
+  CASES['socket-in-data-dir'].change,
+);
+const plan = await planAudit(await readInput(writeCluster(mkdtempSync(join(tmpdir(), 'audit-')), { change })), {});
+
+function findingsOf(logLine?: string) {
+  const measures = [{ ...occurred('stuck', true, 'stays out', 'db1 did not follow db2'), logLine }];
+  return conclude(plan, [{ name: 'every-node-leads', title: '', state: 'harm', run: 'run', measures }], new Map())
+    .findings;
+}
+
+it.for([
+  ['no pg_hba.conf entry for replication connection from host "192.0.2.11"', 'hba-replication'],
+  ['no pg_hba.conf entry for host "192.0.2.11", user "postgres", database "postgres"', 'hba-rewind'],
+  ['pg_rewind: error: could not open target file "data/.s.PGSQL.5432"', 'socket-in-data-dir'],
+  ['requested WAL segment has already been removed', undefined],
+])('of three mistakes, the line %s blames %s', ([logLine, rule]) => {
+  const findings = findingsOf(logLine);
+  expect(findings.map(({ cause }) => cause?.rule)).toEqual([rule]);
+  expect(findings.flatMap(rowsOf)).toContainEqual(['Log', `\`${logLine}\``]);
+});
+
+it('calls each mistake a possible cause where no line tells', () => {
+  const causes = findingsOf()
+    .flatMap(rowsOf)
+    .filter(([label]) => label === 'Cause');
+  expect(causes.map(([, text]) => text.endsWith('one of several possible causes.'))).toEqual([true, true, true]);
+});
