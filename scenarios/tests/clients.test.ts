@@ -13,14 +13,14 @@ const SCRIPT = /```sh\n(echo '\{"type":"hello".*?)```/s.exec(MANUAL)?.[1] ?? '';
 /** It has psql. */
 const image = imageName('patroni', tagOf(contentHash()));
 
-async function run(name: string, clients: unknown[]) {
+async function run(name: string, clients: unknown[], stack = {}) {
   const file = join(DIRECTORY, `${name}.yaml`);
   const load = { writesPerSecond: 20, readsPerSecond: 10 };
   const steps = [{ fault: 'operation', target: 'leader', operation: 'switchover', hold: 'until-failover' }];
   mkdirSync(DIRECTORY, { recursive: true });
   writeFileSync(
     file,
-    stringify({ name, title: name, load, clients, steps, expect: { leader: 'any', writeOutage: 'any' } }),
+    stringify({ name, title: name, stack, load, clients, steps, expect: { leader: 'any', writeOutage: 'any' } }),
   );
   const { exitCode, stdout, stderr } = await startCli(['run', file, '--out', DIRECTORY]);
   const read = (path: string) => readFileSync(join(DIRECTORY, name, 'latest', path), 'utf8');
@@ -60,10 +60,12 @@ it('injects no fault when a driver refuses its settings', async () => {
 });
 
 it('names HAProxy for a pool that a switchover has frozen, and a connect timeout helps', async () => {
-  const { exitCode, output, read } = await run('frozen-pool', [
-    { name: 'plain', driver: 'psycopg', wait: '15s' },
-    { name: 'timed', driver: 'psycopg', settings: { connect_timeout: 2 } },
-  ]);
+  // A pool lives on while one of its workers is free. With these retries, the only one waits until the server is down.
+  const clients = [
+    { name: 'plain', driver: 'psycopg', settings: { num_workers: 1 }, wait: '15s' },
+    { name: 'timed', driver: 'psycopg', settings: { num_workers: 1, connect_timeout: 2 } },
+  ];
+  const { exitCode, output, read } = await run('frozen-pool', clients, { settings: { haproxyRetries: 10 } });
   const bug = 'haproxy-frozen-connections';
   expect(exitCode, output).toBe(1);
   expect(output).toContain('Upgrade HAProxy');

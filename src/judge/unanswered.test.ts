@@ -52,6 +52,11 @@ describe('a connection without a timeout', () => {
     expect(judge(scenario(), events).unanswered).toMatchObject({ hung: 1, bug: BUG });
   });
 
+  it('for reads is frozen by the servers for writes, where those take both', () => {
+    const builder = leaderKill().add({ kind: 'untimed-connect', unc: 0, src: 'untimed', port: 'read', ...HUNG });
+    expect(judged(builder).unanswered).toMatchObject({ hung: 1, bug: BUG });
+  });
+
   it.each([
     ['on a release with the fix', {}, '3.2.26'],
     ['on an unknown release', {}, 'unknown'],

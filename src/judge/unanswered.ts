@@ -53,12 +53,15 @@ export function freezeOf({ startMs, t, port, route }: Attempt, analysis: Analysi
   const config = configOf(facts, route);
   const found = config && bugsInForce(analysis, config).find(({ bug }) => bug === FROZEN_CONNECTIONS);
   if (!found) return undefined;
-  // A user's file may have one port for both.
-  const backend = routeOf(config)[port] === routeOf(config).write ? 'postgres_rw' : 'postgres_ro';
-  const changes = facts.proxyServers.filter((one) => one.backend === backend && isProxyOf(one.proxy, routeOf(config)));
-  const wasUp = ({ proxy, server }: ProxyServer): boolean =>
+  // Reads may go to the servers for writes: in a file with one port, or as a fallback.
+  const changes = facts.proxyServers.filter(
+    (one) => (port === 'read' || one.backend === 'postgres_rw') && isProxyOf(one.proxy, routeOf(config)),
+  );
+  const wasUp = ({ proxy, backend, server }: ProxyServer): boolean =>
     [startMs - LOG_ERROR_MS, startMs + LOG_ERROR_MS].some(
-      (ms) => changes.findLast((one) => one.t < ms && one.proxy === proxy && one.server === server)?.up,
+      (ms) =>
+        changes.findLast((one) => one.t < ms && one.proxy === proxy && one.backend === backend && one.server === server)
+          ?.up,
     );
   const markedDown = changes.find(
     (one) => !one.up && one.t >= startMs - LOG_ERROR_MS && one.t <= t - SHUTDOWN_MS && wasUp(one),
