@@ -6,7 +6,7 @@ import { sleep } from '../core/wait.js';
 import { lastLogLines } from '../docker/container-log.js';
 import type { ClusterProblem, NoCluster } from '../history/no-cluster.js';
 import { layoutSchema, type Layout } from '../topology/layout.js';
-import { explainLog } from '../topology/twin/log-causes.js';
+import { explainLog, withoutRewindChecks } from '../topology/twin/log-causes.js';
 import { LOOK_EVERY_MS, proxyChecks } from './no-route.js';
 
 /** The configuration of a twin forms no cluster that clients can use. */
@@ -59,7 +59,16 @@ export async function awaitNoCluster(
       const lines = await lastLogLines(docker, containerId, LOG_LINES);
       return leader === undefined
         ? withoutFounder(layout, name, lines)
-        : explainLog(lines, { layout, node: name, leader });
+        : explainLog(
+            leader === name
+              ? lines
+              : withoutRewindChecks(lines, cluster.nodes.find((one) => one.name === leader)?.ip ?? ''),
+            {
+              layout,
+              node: name,
+              leader,
+            },
+          );
     });
     // A founder is a primary before it takes the leader key, and fails HAProxy's check until then.
     const hasKey = statuses.some((status) => status && isLeader(status) && !status.cluster_unlocked);

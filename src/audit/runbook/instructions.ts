@@ -33,9 +33,13 @@ export function preconditionsOf(operations: readonly Operation[]): string[] {
   const general =
     `The commands assume root, systemd, and files at paths such as \`${PATRONI_YML}\`. Put in your own. ` +
     'Stop at the first step that fails, and go back.';
-  if (!operations.some((one) => one.do === 'restart-patroni')) return [general];
+  const admitted = operations.some((one) => one.do === 'restart-leader')
+    ? ['You have a host for `patronictl restart` that the `restapi.allowlist` of every node admits, if there is one.']
+    : [];
+  if (!operations.some((one) => one.do === 'restart-patroni')) return [general, ...admitted];
   return [
     general,
+    ...admitted,
     '`systemctl show -p KillMode patroni` says `process`. Otherwise a restart of Patroni also stops PostgreSQL, ' +
       'which stays down during a pause.',
     'Patroni is not PID 1 of a container. If it is, do not pause: restart the replicas one by one, switch over, and ' +

@@ -80,7 +80,15 @@ export const failsafeRefused: Rule = fileRule((files, { configuration: { patroni
     cause: inLayout(first, first.rest?.allowlist ? 'rest.allowlist' : 'rest.allowsMembers'),
     symptoms: WITHOUT_FAILSAFE,
     fix: {
-      edits: refusing.map((node) => allow(files, node, refusedBy(node))),
+      // With the node itself, or patronictl on a node would be admitted by all but its own.
+      edits: refusing.map((node) => {
+        const own = covers(files, node.rest?.allowlist ?? [], node.name) ? [] : [node];
+        return allow(
+          files,
+          node,
+          files.nodes.filter((one) => [...refusedBy(node), ...own].includes(one)),
+        );
+      }),
       preconditions: ['The nodes call each other from these addresses, and not through NAT.'],
       cost: 'These hosts may make every call of the API, also a restart or a failover.',
     },

@@ -1,7 +1,8 @@
 import { nodeOf, patroniNodes, type StackNode } from '../../components/cluster.js';
 import { haproxyWorker } from '../../components/haproxy/client.js';
-import { isLeader } from '../../components/patroni/client.js';
+import { isLeader, restOf } from '../../components/patroni/client.js';
 import { settleRouters } from '../../components/routers.js';
+import { post } from '../../core/http.js';
 import { timeout } from '../../core/timeouts.js';
 import { retry, sleep } from '../../core/wait.js';
 import { execute } from '../../docker/exec.js';
@@ -84,8 +85,15 @@ async function patronictl(operation: Operation, twin: Changing): Promise<void> {
   const words = patronictlArguments(operation, { scope, version: versions.patroni });
   const output = await inNode(node, ['patronictl', '-c', '/etc/patroni/patroni.yml', ...words], twin);
   // It ends with 0 after a refusal. A member that needs no restart is none.
-  const [refusal] = /^Failed: (?!.*restart conditions are not satisfied).*/m.exec(output) ?? [];
+  const [refusal] =
+    /^Failed: (?!.*restart conditions are not satisfied|restart .*Access is denied).*/m.exec(output) ?? [];
   if (refusal) throw new Error(`patronictl ${words.join(' ')}: ${refusal}`);
+  // The runbook asks for a host that the allowlist admits. Where that is no node, the harness stands for it.
+  for (const [, name = ''] of output.matchAll(/^Failed: restart for member (\w+), .*Access is denied/gm)) {
+    const rest = restOf(nodeOf(twin.cluster, name));
+    const { status, body } = await post(rest, '/restart', '{"restart_pending":true}', timeout('gracefulStop'));
+    if (status >= 300 && !body.includes('conditions are not satisfied')) throw new Error(`${name}: ${body}`);
+  }
 }
 
 async function editConfig(operation: Operation & { do: 'edit-config' }, twin: Changing): Promise<void> {

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { ACCOUNTS, layoutWith } from '../testing/layouts.js';
-import { explainLog } from './log-causes.js';
+import { explainLog, withoutRewindChecks } from './log-causes.js';
 
 const at = (host: string): string => `connection to server at "${host}", port 5432 failed:`;
 const STREAM = `FATAL:  could not connect to the primary server: ${at('192.0.2.2')}`;
@@ -44,4 +44,10 @@ it("blames the line for replication where Patroni's own session for the timeline
     'for replication connection from host "192.0.2.11", user "replicator", no encryption';
   const cause = explainLog([line], { layout: { nodes: {} }, node: 'patroni1', leader: 'patroni2' });
   expect(cause?.text).toBe('pg_hba of patroni2 does not let patroni1 replicate');
+});
+
+it('takes a refused check for a rewind as no obstacle to a new replica', () => {
+  const refused = 'connection to server at "192.0.2.12", port 5432 failed: FATAL:  no pg_hba.conf entry';
+  const lines = [`pg_basebackup: error: ${refused}`, `psycopg2.OperationalError: ${refused}`];
+  expect(withoutRewindChecks(lines, '192.0.2.12')).toEqual(lines.slice(0, 1));
 });

@@ -142,6 +142,11 @@ export function explainLog(lines: readonly string[], { layout, node, leader }: S
   return undefined;
 }
 
+/** Patroni may ask the leader whether a new replica needs a rewind. If that session is refused, it streams all the same. */
+export function withoutRewindChecks(lines: readonly string[], leaderIp: string): string[] {
+  return lines.filter((line) => !line.includes(`OperationalError: connection to server at "${leaderIp}"`));
+}
+
 function isHostOf({ sharedHosts = [] }: Layout, node: string, host: string): boolean {
   return host === 'all' || host === node || sharedHosts.some((names) => names.includes(node) && names.includes(host));
 }
