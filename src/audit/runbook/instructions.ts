@@ -128,7 +128,11 @@ export function instructionFor(operation: Operation, setup: Setup): Instruction 
         patronictl,
       );
     case 'restart-replicas':
-      return say('Restart PostgreSQL on the replicas that wait for it. They have to stream again.', patronictl);
+      return say(
+        'Wait until the list shows the pending restarts. Then restart PostgreSQL on those replicas. They have to stream again.',
+        `${PATRONICTL} list`,
+        patronictl,
+      );
     case 'restart-leader':
       return say('Restart PostgreSQL on the leader, if it waits for it. Writes are down meanwhile.', patronictl);
     case 'verify-settings':

@@ -58,6 +58,8 @@ export async function carryOut(operation: Operation, twin: Changing): Promise<vo
       return verifyPause(twin, operation.do === 'pause');
     case 'restart-replicas':
     case 'restart-leader':
+      // `--pending` passes over a member that has not noticed yet, as right after a resume.
+      await sleep(loopWaitMs(twin) + APPLY_MS, signal);
       await patronictl(operation, twin);
       return withoutApplyDelay(stacks.after.settings, targetsOf(cluster, undefined), () => verifyMembers(twin));
     case 'verify-members':
