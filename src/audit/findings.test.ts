@@ -40,3 +40,9 @@ it('calls each mistake a possible cause where no line tells', () => {
     .filter(([label]) => label === 'Cause');
   expect(causes.map(([, text]) => text.endsWith('one of several possible causes.'))).toEqual([true, true, true]);
 });
+
+it('names a change once that several nodes need', () => {
+  expect(findingsOf('.s.PGSQL.5432')[0]?.cause?.fix?.changes).toEqual([
+    '`postgresql.parameters.unix_socket_directories: /run/postgresql` on db1, db2 and db3',
+  ]);
+});

@@ -1,3 +1,5 @@
+import { formatList } from '../judge/checks/check.js';
+import { grouped } from '../judge/grouped.js';
 import type { Fix, Warning } from '../rules/rule.js';
 import { byGravity, diagnose, unexplained, type Diagnosis } from './diagnose.js';
 import { harmsOf, type Endings } from './outcomes.js';
@@ -65,10 +67,19 @@ export function remarkOf({ about, text, cause, fix }: Warning, plan: Plan): Rema
   const { input } = plan;
   const blamed = cause ?? fix?.edits[0];
   const untried = ({ edits, preconditions, cost }: Fix): TriedFix => {
-    const changes = edits.map((edit) => describeEdit(input, edit));
+    const changes = perSetting(edits.map((edit) => describeEdit(input, edit)));
     return { changes, how: describeEnactment(plan, edits), preconditions, cost, status: 'not-tried' };
   };
   return { rule: about, text, at: blamed ? placeOf(input, blamed) : null, fix: fix && untried(fix) };
+}
+
+/** "X on db1" and "X on db2" become "X on db1 and db2". */
+function perSetting(changes: readonly string[]): string[] {
+  const parts = changes.map((change) => change.split(/(?<=`) on (?=\S+$)/));
+  return [...grouped(parts, ([what = '']) => what)].map(([what, same]) => {
+    const nodes = same.flatMap(([, node]) => node ?? []);
+    return nodes.length === 0 ? what : `${what} on ${formatList(nodes)}`;
+  });
 }
 
 /** Why no configuration avoids a harm; undefined where one may. */

@@ -94,7 +94,7 @@ export class Knowledge {
     if ('refusal' in rehearsal) return { status: 'not-tried', reason: rehearsal.refusal };
     const failed = this.drillsAfter(change).find(({ reason }) => reason?.toLowerCase().includes(CHANGE_FAILED));
     return failed
-      ? { status: 'failed', reason: `on the twin for ${failed.name}, ${failed.reason}` }
+      ? { status: 'failed', reason: `on the twin for ${failed.name}: ${failed.reason}` }
       : judgeRehearsal(rehearsal.result);
   }
 

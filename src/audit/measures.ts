@@ -36,8 +36,9 @@ function measuredBy(run: Run): Measure[] {
 /** Takes back what a measure says of an objective where the drill cannot decide that. */
 function weighed(measure: Measure, { result, drill, configuration }: Run): Measure {
   const { kind, isHarm, doubt } = measure;
-  // A fault that did not happen has shown nothing.
-  if (!isHarm) return { ...measure, doubt: doubt ?? doubtOf(result, 'fault-effective') };
+  // A fault that did not happen has shown nothing. After a stuck node, the other handovers are left out on purpose.
+  const hasEndedEarly = result.steps?.some(({ problem }) => problem?.kind === 'stuck');
+  if (!isHarm) return hasEndedEarly ? measure : { ...measure, doubt: doubt ?? doubtOf(result, 'fault-effective') };
   if (drill.noRemedy !== undefined && ['outage', 'hang', 'unanswered'].includes(kind))
     return { ...measure, misses: undefined };
   const isAssumed = configuration.hasWatchdog === undefined && result.projectOptions === undefined;

@@ -156,7 +156,7 @@ expect:
     ['{ fault: kill, target: leader, hld: 3s }', '34: expected a known key, got hld: did you mean hold?'],
     [
       '{ fault: kill, target: leader, grace: 3s }',
-      '34: expected one of the keys fault, target, hold, id, seed or optional, got grace',
+      '34: expected one of the keys fault, target, wholeHost, hold, id, seed or optional, got grace',
     ],
     [
       '{ fault: stop, target: leader, grace: 5 }',
@@ -174,16 +174,16 @@ expect:
     ],
     [
       '{ heel: all }',
-      '3: expected a step with one of the keys fault, heal, wait, parallel, sql, exec, configure, surge, waitForLog or lead, got heel: did you mean heal?',
+      '3: expected a step with one of the keys fault, heal, wait, parallel, sql, exec, configure, surge, waitForLog, lead or change, got heel: did you mean heal?',
     ],
     [
       '{ fault: stop, target: leader, grace: 5, heal: all }',
-      '3: expected a step with one of the keys fault, heal, wait, parallel, sql, exec, configure, surge, waitForLog or lead, got fault and heal: each is a step ' +
+      '3: expected a step with one of the keys fault, heal, wait, parallel, sql, exec, configure, surge, waitForLog, lead or change, got fault and heal: each is a step ' +
         'of its own',
     ],
     [
       'heal',
-      '3: expected a step with one of the keys fault, heal, wait, parallel, sql, exec, configure, surge, waitForLog or lead, got "heal"',
+      '3: expected a step with one of the keys fault, heal, wait, parallel, sql, exec, configure, surge, waitForLog, lead or change, got "heal"',
     ],
     [
       '{ fault: kill }',

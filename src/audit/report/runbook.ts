@@ -36,7 +36,7 @@ export function fixItems({ fixes, run }: Runbook, page?: AuditResult): Item[] {
       isAbove ? 'needs and cost above' : [],
     ].flat();
     return {
-      text: `${fix.changes.join(', ')}${notes.length > 0 ? ` (${notes.join('; ')})` : ''}`,
+      text: `${fix.changes.join('; ')}${notes.length > 0 ? ` (${notes.join('; ')})` : ''}`,
       rows: isAbove ? [] : [['Why', sentence(fix.why)], ...termsOf(fix)],
     };
   });

@@ -94,7 +94,7 @@ export function termsOf({ preconditions, cost }: Pick<TriedFix, 'preconditions' 
 function fixRows(fix: TriedFix | undefined): Row[] {
   if (!fix) return [];
   const isOffered = isRecommended(fix) || fix.status === 'not-tried';
-  const text = `${fix.changes.join(', ')} – ${describeStatus(fix).replace(/\.$/, '')}. ${fix.how ?? ''}`;
+  const text = `${fix.changes.join('; ')} – ${describeStatus(fix).replace(/\.$/, '')}. ${fix.how ?? ''}`;
   return [[isOffered ? 'Fix' : 'Tried', text.trimEnd()], ...termsOf(fix)];
 }
 
