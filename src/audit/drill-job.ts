@@ -1,7 +1,8 @@
 import type { Configuration, Promises } from '../judge/promises.js';
 import type { DrillName, Objectives } from '../rules/rule.js';
 import type { Job } from '../run/jobs/job.js';
-import { splitDataChoices, type DataChoices } from '../scenario/data-files.js';
+import { splitDataChoices, withDataChoices, type DataChoices } from '../scenario/data-files.js';
+import { hasData } from '../scenario/data.js';
 import { scenarioFrom } from '../scenario/load.js';
 import type { ScenarioInput } from '../scenario/schema.js';
 import { pinSource } from '../scenario/to-run.js';
@@ -54,7 +55,7 @@ export async function prepareDrill(
     // Its last step has waited for a whole cluster.
     ...(drill.kind === 'turns' && { recoveryTimeout: '15s' }),
     steps: stepsOn(stack, drill, standard),
-    expect: expectationsOf(drill, standard),
+    expect: expectationsOf(drill, standard, stack.project !== undefined || hasData(withDataChoices(stack, additions))),
   };
   const chosen = { ...splitDataChoices(additions)[0], clients };
   const { scenario } = await scenarioFrom(input, {
@@ -93,18 +94,20 @@ function firstLeaderOf({ name, kind }: Drill, stack: Stack, { configuration, pro
  * A time is expected only where the configuration promises an end. A busy machine may excuse a missed expectation, but
  * not an outage that the settings foretell.
  */
-function expectationsOf({ name, kind, isSurvived }: Drill, standard: Standard): ScenarioInput['expect'] {
+function expectationsOf({ kind, isSurvived }: Drill, standard: Standard, withData: boolean): ScenarioInput['expect'] {
   if (kind === 'turns') return { leader: 'any', writeOutage: 'any', lostWrites: '>= 0', readsOnPrimary: '>= 0' };
   const { configuration, promises, objectives } = standard;
   const foretoldMs = kind === 'failover' ? (configuration.failoverMs ?? 0) : 0;
   const limitMs = Math.max(outageLimitMs(standard), foretoldMs);
   const isBounded = isSurvived && promises.writesReachLeader !== false && Number.isFinite(limitMs);
-  const mustRejoin = name === 'diverged-leader-returns' && promises.rejoins === true && isSurvived;
   return {
     leader: kind === 'short' ? 'stays' : 'any',
     writeOutage: isBounded ? `<= ${Math.ceil(limitMs)}ms` : 'any',
     lostWrites: objectives.rpoMs === 0 || promises.keepsWrites ? 0 : { sync: '>= 0', async: 'bounded' },
     readsOnPrimary: '>= 0',
-    ...(kind === 'failover' && { rejoin: mustRejoin ? { within: '10min' } : 'any' }),
+    // `any` gives a node up after a minute, and a recovery with data can take longer.
+    ...(kind === 'failover' && {
+      rejoin: withData && promises.rejoins !== false && isSurvived ? { within: '10min' } : 'any',
+    }),
   };
 }

@@ -45,10 +45,13 @@ export function occurred(kind: HarmKind, isHarm: boolean, short: string, text: s
 }
 
 /** A deadline that has passed proves little if the machine was saturated for half of the time. */
-export function busyDuring({ beganAtMs, endedAtMs }: StepSummary, { harness }: RunResult): string | undefined {
+export function busyDuring(
+  { beganAtMs, endedAtMs }: Pick<StepSummary, 'beganAtMs' | 'endedAtMs'>,
+  { harness }: RunResult,
+): string | undefined {
   const endMs = endedAtMs ?? beganAtMs;
   const busyMs = (harness.machine?.spells ?? [])
     .map(({ fromMs, toMs }) => Math.max(0, Math.min(toMs, endMs) - Math.max(fromMs, beganAtMs)))
     .reduce((sum, ms) => sum + ms, 0);
-  return busyMs > (endMs - beganAtMs) / 2 ? 'The machine could not keep up during a step.' : undefined;
+  return busyMs > (endMs - beganAtMs) / 2 ? 'The machine could not keep up during the wait.' : undefined;
 }

@@ -52,8 +52,10 @@ function oldLeader({ result, drill }: DrillRun): Measure[] {
     return [occurred('stuck', false, `back in ${length}`, `the old leader streamed again after ${length}`)];
   }
   const unseen = means === 'unknown' ? 'Nothing tells whether the old leader is back.' : undefined;
+  const beganAtMs = result.faults.at(-1)?.healedAtMs ?? 0;
+  const busy = busyDuring({ beganAtMs, endedAtMs: beganAtMs + (result.harness.phasesMs['recover'] ?? 0) }, result);
   const text = `the old leader did not come back${reason === undefined ? '' : `: ${reason}`}`;
-  return [{ ...broken('stuck', 'stays out', text), node, doubt: doubtOf(result, 'rejoin') ?? unseen }];
+  return [{ ...broken('stuck', 'stays out', text), node, doubt: doubtOf(result, 'rejoin') ?? unseen ?? busy }];
 }
 
 function turns({ result, drill }: DrillRun): Measure[] {

@@ -80,7 +80,14 @@ export function staysOut(facts: Facts, { node, healedMs, streaming, leads, obsta
   const isInRepair = facts.logs.some(
     (log) => log.node === node && REPAIRS.includes(log.tag) && log.t > toMs - twoAttemptsMs(facts),
   );
-  return obstacle?.isLasting === true || (!isInRepair && toMs - healedMs >= WATCHED_MS);
+  return obstacle?.isLasting === true || (!isInRepair && toMs - readyMs(facts, node, healedMs) >= WATCHED_MS);
+}
+
+/** A shutdown from before the heal can take a minute (docs/findings.md#slow-rejoin). The node's time begins after it. */
+function readyMs({ members }: Facts, node: string, healedMs: number): number {
+  const own = members.filter((member) => member.node === node && member.reachable);
+  if (own.findLast(({ t }) => t <= healedMs)?.state !== 'stopping') return healedMs;
+  return own.find(({ t, state }) => t > healedMs && state !== 'stopping')?.t ?? Infinity;
 }
 
 /** ": the leader has removed the WAL that it needs"; empty without an obstacle. */

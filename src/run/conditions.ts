@@ -136,7 +136,8 @@ export function recovery(
     const replicas = following.filter(({ node }) => node.site === leader.node.site);
     const missing = await missingSynchronous(leader.node, replicas.length);
     if (missing > 0) return { done: false, saw: `${text.join(', ')}, ${missing} synchronous standby to be named` };
-    const elsewhere = await notRoutedTo(leader.node.name, cluster);
+    // The only replica may be the one that stays out.
+    const elsewhere = await notRoutedTo(leader.node.name, cluster, following.length > 0 || !stuckNode?.());
     return elsewhere === null
       ? { done: true, value: { leader: leader.node.name, members: text.join(', ') } }
       : { done: false, saw: elsewhere };
@@ -160,10 +161,10 @@ export async function awaitWhole(cluster: Cluster, signal: AbortSignal): Promise
  * Where a program sends writes and reads that does not send writes to the leader, or reads to no node; null if there is
  * none. A route without a program has no view.
  */
-async function notRoutedTo(leader: string, cluster: Cluster): Promise<string | null> {
+async function notRoutedTo(leader: string, cluster: Cluster, needsReads: boolean): Promise<string | null> {
   for (const { program, nodes, route } of routerPrograms(cluster)) {
     const { writes, reads } = await program.routedTo(nodes, { route, cluster });
-    if (!writes.includes(leader) || reads.length === 0)
+    if (!writes.includes(leader) || (needsReads && reads.length === 0))
       return `${route.service ?? 'route'} sends writes to: ${writes.join(', ')}, reads to: ${reads.join(', ')}`;
   }
   return null;

@@ -181,7 +181,8 @@ class Run implements RunState {
     this.enter('recover');
     await actions.heal('all');
     const isWhole = await awaitRecovered();
-    if (isWhole && hasUsersProxy(scenario.stack)) await awaitReads(readBefore, this.view, context);
+    const hasReplica = context.stuckNode() === null || Object.keys(targets.direct).length > 2;
+    if (isWhole && hasReplica && hasUsersProxy(scenario.stack)) await awaitReads(readBefore, this.view, context);
     await awaitRoutes(safeRoutes(scenario.stack, cluster.topology), this.view, 'routes', context);
     await sleep(scenario.after.ms, this.signal);
     for (const part of parts) await part.beforeDrain?.(loaded);
