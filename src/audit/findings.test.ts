@@ -2,11 +2,15 @@ import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
+import { diagnose } from './diagnose.js';
 import { conclude } from './findings.js';
 import { readInput } from './input.js';
 import { occurred } from './measure.js';
+import { harmsOf } from './outcomes.js';
 import { planAudit } from './plan.js';
 import { rowsOf } from './report/words.js';
+import { planChange } from './runbook/change.js';
+import { proofOf } from './runbook/proof.js';
 import { CASES } from './testing/cases.js';
 import { all, writeCluster } from './testing/sample.js';
 
@@ -17,11 +21,12 @@ const change = all(
 );
 const plan = await planAudit(await readInput(writeCluster(mkdtempSync(join(tmpdir(), 'audit-')), { change })), {});
 
-function findingsOf(logLine?: string) {
+function drillsWith(logLine?: string) {
   const measures = [{ ...occurred('stuck', true, 'stays out', 'db1 did not follow db2'), logLine }];
-  return conclude(plan, [{ name: 'every-node-leads', title: '', state: 'harm', run: 'run', measures }], new Map())
-    .findings;
+  return [{ name: 'every-node-leads' as const, title: '', state: 'harm' as const, run: 'run', measures }];
 }
+
+const findingsOf = (logLine?: string) => conclude(plan, drillsWith(logLine), new Map()).findings;
 
 it.for([
   ['no pg_hba.conf entry for replication connection from host "192.0.2.11"', 'hba-replication'],
@@ -45,4 +50,14 @@ it('names a change once that several nodes need', () => {
   expect(findingsOf('.s.PGSQL.5432')[0]?.cause?.fix?.changes).toEqual([
     '`postgresql.parameters.unix_socket_directories: /run/postgresql` on db1, db2 and db3',
   ]);
+});
+
+it.for([
+  ['.s.PGSQL.5432', 'no-help'],
+  [undefined, 'not-tried'],
+])('where a node stays out with the line %s, the fix of its socket is %s', async ([logLine, status]) => {
+  const before = harmsOf(drillsWith('.s.PGSQL.5432'));
+  const diagnoses = diagnose(plan.warnings, before);
+  const known = { change: await planChange(plan, plan.warnings), diagnoses, before, whyNot: undefined, spreadMs: 0 };
+  expect(diagnoses.map((one) => proofOf(one, { ...known, after: drillsWith(logLine) }).status)).toEqual([status]);
 });

@@ -38,5 +38,7 @@ export function proofOf({ warning, harms: [harm] }: Diagnosis, comparison: Compa
   );
   if (status === 'no-help' && !isWorse && unfixed)
     return notTried(`another cause of this harm remains (${unfixed.warning.about})`);
+  const hasOtherCause = harm.logLine !== undefined && warning.logged?.test(after.logLine ?? '') === false;
+  if (status === 'no-help' && !isWorse && hasOtherCause) return notTried(`its log line is gone, but ${after.text}`);
   return { after, status, sideEffects: added.map(({ text }) => `With it, ${text}.`) };
 }

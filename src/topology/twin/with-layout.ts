@@ -40,6 +40,8 @@ export function withLayout(plan: StackPlan, layout: Layout, stack: TwinKeys): St
     const environment = {
       CHAOS_TWIN: founders.includes(node) ? 'founder' : 'member',
       CHAOS_ADD_ONS: addOnScriptsOf(twin, node, stack),
+      ...(founders.includes(node) &&
+        layout.nodes[node]?.postgres?.sockets === 'data-directory' && { CHAOS_SKIP_PIDS: '1500' }),
       // pg_hba may ask the superuser for a password in any other database.
       ...(stack.archive && { PGBACKREST_PG1_DATABASE: accounts.app.database }),
     };
