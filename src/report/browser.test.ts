@@ -79,7 +79,6 @@ describe.skipIf(executablePath === undefined)('report.html in a browser', () => 
     ['pass', 390, 'dark'],
     ['fail', 1280, 'dark'],
     ['fail', 390, 'light'],
-    ['aborted', 390, 'light'],
   ] as const)(
     '%s at %i px, %s: every section, no error, no request, nothing beside the page',
     async (name, width, scheme) => {
@@ -93,6 +92,15 @@ describe.skipIf(executablePath === undefined)('report.html in a browser', () => 
       await page.close();
     },
   );
+
+  test('a run that never began shows its cause alone', async () => {
+    const { page, problems } = await open('aborted', { width: 390, scheme: 'light' });
+    expect(await page.locator('main').innerText()).toContain(abortedRun().result.cause);
+    expect(await page.locator(SECTIONS.map((id) => `section#${id}`).join()).count()).toBe(0);
+    expect(await sidewaysPx(page)).toBeLessThanOrEqual(0);
+    expect(problems).toEqual([]);
+    await page.close();
+  });
 
   test.each([
     [1280, 'light'],

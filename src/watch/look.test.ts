@@ -80,11 +80,18 @@ it.each<Answers>([
   { config: { standby_cluster: { create_replica_methods: ['basebackup'] } } },
   { config: QUORUM, replicas: [VOTER] },
   { replicas: [{ timeline: 2 }] },
-  { replicas: [{ tags: { failover_priority: 0 } }], version: '3.0.2' },
 ])('forecasts a usual failover, and warns of nothing: %j', async (answers) => {
   expect(await printed(answers)).toBe(
     'if a died now: 19 – 44 s without writes, up to 30 s of it ttl; eligible: b (no lag)',
   );
+});
+
+it('ignores failover_priority on Patroni 3.0.2, and warns only of the bugs of that release', async () => {
+  const text = await printed({ replicas: [{ tags: { failover_priority: 0 } }], version: '3.0.2' });
+  expect(text.split('\n').filter((line) => !line.startsWith('Patroni 3.0.2 has a known bug'))).toEqual([
+    'if a died now: 19 – 44 s without writes, up to 30 s of it ttl; eligible: b (no lag)',
+  ]);
+  expect(text).toContain('patroni#2693, fixed in 3.0.3');
 });
 
 it.each<[string, Answers]>([
