@@ -11,6 +11,10 @@ const IMMATERIAL = ['quick-bootstrap', 'reused-stack', 'cheap-logins', 'raised-p
 const ONE_FAILURE =
   'The RPO holds for one failure at a time. Without `synchronous_mode_strict`, a leader that has no standby commits alone.';
 
+const ONLY_MEMBERS =
+  'Before Patroni 4.0, `allowlist_include_members` without an `allowlist` defeats `failsafe_mode`. ' +
+  'Name your release with --running.';
+
 /** What the twin cannot show, and what the audit has not looked at. */
 export function limitsOf(
   { input, standard, leftOut }: Plan,
@@ -25,9 +29,13 @@ export function limitsOf(
   const { objectives, configuration, promises } = standard;
   const mayCommitAlone =
     objectives.rpoMs !== undefined && promises.keepsWrites && !configuration.patroni.synchronousModeStrict;
+  const admitsOnlyMembers = Object.values(input.stack.layout?.nodes ?? {}).some(
+    ({ rest }) => rest?.allowsMembers && !rest.allowlist,
+  );
   // The drawing of the cluster lists the assumptions.
   const changes = (input.stack.changes ?? []).filter(({ why }) => !input.stack.layout || !why.startsWith('assumed'));
   return [
+    ...(configuration.patroni.failsafeMode && admitsOnlyMembers && !input.running?.patroni ? [ONLY_MEMBERS] : []),
     ...(mayCommitAlone ? [ONE_FAILURE] : []),
     ...drills.flatMap(({ name, state, reason }) => (state === 'skipped' ? `No drill ${name}: ${reason}` : [])),
     ...(leftOut.length > 0 ? [`Left out by --drills: ${leftOut.map(({ name }) => name).join(', ')}.`] : []),
