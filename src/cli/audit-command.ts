@@ -17,7 +17,7 @@ const SOURCES = ['patroni', 'showConfig', 'envFile', 'haproxy', 'pgbouncer'];
 const WITH_RESUME = ['resume', 'dsn', 'workers', 'swarm', 'queue', 'keepAll', 'allowCommands', 'junit', 'json'];
 
 const EXIT_CODES = `
-Exit codes: 0 no objective is missed · 1 one is missed · 2 a drill was inconclusive · 3 environment or harness error
+Exit codes: 0 no objective is missed · 1 one is missed · 2 one is undecided · 3 environment or harness error
             64 bad usage · 130 interrupted`;
 
 const objective = lengthOrZero('Expected 0, or a length with its unit: 45s, 2min.');
