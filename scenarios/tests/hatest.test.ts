@@ -6,7 +6,7 @@ import type { HatestSummary } from '../../src/watch/hatest/summary.js';
 import type { RunResult } from '../../src/judge/run-result.js';
 import { RUN_LABEL } from '../../src/docker/labels.js';
 import { connectEngine } from '../../src/docker/engine.js';
-import { resetTables } from '../../src/run/tables.js';
+import { resetTables } from '../../src/run/load/tables.js';
 import { removeStack } from '../../src/stack/stack.js';
 import { dial } from '../../src/workload/dial.js';
 import { routeTarget } from '../../src/workload/testing/route-target.js';

@@ -32,7 +32,7 @@ describe('npm pack', () => {
       'compose/docker-compose.yml',
       'compose/Dockerfile',
       'scenarios/schema.json',
-      'scenarios/leader-kill.yaml',
+      'scenarios/leader/leader-kill.yaml',
       'scenarios/planted/async-loss.yaml',
       'dist/index.d.ts',
     ])

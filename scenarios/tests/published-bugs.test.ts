@@ -2,7 +2,7 @@ import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { isShown, type Results } from '../../src/dev/tables/track-record/record.js';
-import { outcomeOf } from '../../src/judge/bug-outcome.js';
+import { outcomeOf } from '../../src/judge/cluster/bug-outcome.js';
 import type { RunResult } from '../../src/judge/run-result.js';
 import { REPORTS, startCli } from './support/cli.js';
 import { publishedBugs } from './support/published-bugs.js';

@@ -3,7 +3,7 @@ import { dirname, join, resolve } from 'node:path';
 import { parseEnv } from 'node:util';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { parse } from 'yaml';
-import type { TlsFiles } from '../../src/cli/up-tls.js';
+import type { TlsFiles } from '../../src/cli/machine/up-tls.js';
 import { askPatroni, restEndpoint } from '../../src/components/patroni/rest.js';
 import { post, type HttpEndpoint } from '../../src/core/http.js';
 import { packageRoot } from '../../src/core/paths.js';

@@ -1,4 +1,4 @@
-import type { Configuration, Promises } from '../judge/promises.js';
+import type { Configuration, Promises } from '../judge/cluster/promises.js';
 import type { DrillName, Objectives } from '../rules/rule.js';
 import type { Job } from '../run/jobs/job.js';
 import { splitDataChoices, withDataChoices, type DataChoices } from '../scenario/data-files.js';

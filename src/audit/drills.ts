@@ -1,5 +1,5 @@
 import { USUAL_PORTS } from '../import/pgbouncer-place.js';
-import type { Configuration, Promises } from '../judge/promises.js';
+import type { Configuration, Promises } from '../judge/cluster/promises.js';
 import { LAG_LIMIT_MB } from '../rules/kinds/no-lag-limit.js';
 import type { DrillName, Objectives } from '../rules/rule.js';
 import type { ScenarioInput } from '../scenario/schema.js';

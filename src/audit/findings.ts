@@ -1,5 +1,5 @@
 import { formatList } from '../judge/checks/check.js';
-import { grouped } from '../judge/grouped.js';
+import { grouped } from '../judge/events/grouped.js';
 import type { Fix, Warning } from '../rules/rule.js';
 import { byGravity, diagnose, unexplained, type Diagnosis } from './diagnose.js';
 import { harmsOf, type Endings } from './outcomes.js';

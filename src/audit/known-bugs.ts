@@ -1,10 +1,10 @@
 import { PROGRAM_TITLES, type Program, type Software } from '../components/known-bugs/bug.js';
 import { findBugs, releasesOf } from '../components/known-bugs/find.js';
-import type { Configuration } from '../judge/promises.js';
+import type { Configuration } from '../judge/cluster/promises.js';
 import type { RunResult } from '../judge/run-result.js';
 import { notesOnBugs } from '../rules/kinds/known-bugs.js';
 import type { ProgramsInForce } from '../history/effective-config.js';
-import { exposureOf, usesEtcd } from '../judge/software.js';
+import { exposureOf, usesEtcd } from '../judge/cluster/software.js';
 import type { Topology } from '../topology/topology.js';
 import type { Input } from './input.js';
 

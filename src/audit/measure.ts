@@ -1,5 +1,5 @@
 import type { RunResult } from '../judge/run-result.js';
-import type { StepSummary } from '../judge/step-summaries.js';
+import type { StepSummary } from '../judge/events/step-summaries.js';
 import type { HarmKind } from '../rules/rule.js';
 import type { Standard } from './drill-job.js';
 import type { Drill } from './drills.js';

@@ -1,6 +1,6 @@
 import { FROZEN_CONNECTIONS } from '../components/known-bugs/table.js';
 import { formatDuration } from '../core/units.js';
-import { durationOf } from '../judge/outage.js';
+import { durationOf } from '../judge/outage/outage.js';
 import type { Interval, RunResult } from '../judge/run-result.js';
 import { MEASUREMENT_CHECKS } from '../judge/verdict.js';
 import { formatCount } from '../report/format.js';

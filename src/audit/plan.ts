@@ -1,6 +1,6 @@
 import { didYouMean } from '../core/nearest.js';
 import { UsageError } from '../core/errors.js';
-import { promisesOf } from '../judge/promises.js';
+import { promisesOf } from '../judge/cluster/promises.js';
 import { DRILL_NAMES, type Objectives, type Warning } from '../rules/rule.js';
 import { matching } from '../scenario/select.js';
 import { configurationOf, warningsOf } from './configuration.js';

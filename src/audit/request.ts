@@ -4,7 +4,7 @@ import { z } from 'zod';
 import { writeWhole } from '../campaign/store.js';
 import { messageOf, UsageError } from '../core/errors.js';
 import type { Objectives } from '../rules/rule.js';
-import type { ComposeOptions } from '../run/compose-project.js';
+import type { ComposeOptions } from '../run/project/compose-project.js';
 import type { Additions } from './drill-job.js';
 import type { InputOptions } from './input.js';
 

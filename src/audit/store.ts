@@ -5,7 +5,7 @@ import { writeWhole } from '../campaign/store.js';
 import { UsageError } from '../core/errors.js';
 import type { RunResult } from '../judge/run-result.js';
 import { parseResult } from '../report/run-index/parse.js';
-import { createCommandDirectory, makeRunDirectory, type RunDirectory } from '../run/directory.js';
+import { createCommandDirectory, makeRunDirectory, type RunDirectory } from '../run/output/directory.js';
 import type { Stack } from './input.js';
 import { renderHtml } from './report/html.js';
 import { renderJUnit } from './report/junit.js';

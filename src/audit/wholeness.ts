@@ -1,7 +1,7 @@
 import { formatDuration } from '../core/units.js';
 import type { NoCluster } from '../history/no-cluster.js';
 import type { RunResult } from '../judge/run-result.js';
-import type { StepSummary } from '../judge/step-summaries.js';
+import type { StepSummary } from '../judge/events/step-summaries.js';
 import type { HarmKind } from '../rules/rule.js';
 import { busyDuring, doubtOf, occurred, type DrillRun, type Measure } from './measure.js';
 

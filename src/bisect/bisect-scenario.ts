@@ -1,12 +1,12 @@
 import { join } from 'node:path';
 import { writeWhole } from '../campaign/store.js';
 import { withTemporaryFolder } from '../core/temporary-folder.js';
-import { hasFailed } from '../judge/bug-outcome.js';
+import { hasFailed } from '../judge/cluster/bug-outcome.js';
 import type { Job, JobContext, JobListener, JobOutcome } from '../run/jobs/job.js';
 import { withLocalExecutor } from '../run/jobs/local.js';
 import { prepareJob, type JobChoices } from '../run/jobs/prepare.js';
 import { describeRepeats } from '../run/jobs/repeats.js';
-import { runImageNeeds } from '../run/image-needs.js';
+import { runImageNeeds } from '../run/stack/image-needs.js';
 import { bisect, type Bisection, type RunCommit } from './bisect.js';
 import { formatBisection } from './format.js';
 import { GitSearch } from './git-search.js';

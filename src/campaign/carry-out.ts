@@ -1,6 +1,6 @@
 import type { JobContext } from '../run/jobs/job.js';
 import { withLocalExecutor } from '../run/jobs/local.js';
-import { runImageNeeds } from '../run/image-needs.js';
+import { runImageNeeds } from '../run/stack/image-needs.js';
 import { compareWithBaseline } from './baseline.js';
 import { checkCampaign, type CampaignCommandOptions, type CheckedCampaign } from './check-campaign.js';
 import { spreadCampaign } from './queue/spread-campaign.js';

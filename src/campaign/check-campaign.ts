@@ -10,13 +10,13 @@ import { resumeCommand } from './report/command.js';
 import { missingRounds } from './run-campaign.js';
 import { CampaignStore, readCampaign, readCampaignDirectory } from './store.js';
 import type { Campaign } from './campaign.js';
-import { writeScenario } from '../run/write-file.js';
+import { writeScenario } from '../run/output/write-file.js';
 import { findScenario } from '../scenario/find.js';
 import { loadScenarioFile } from '../scenario/load.js';
 import { choicesIn, loadToRun, type Choices } from '../scenario/to-run.js';
 import type { Topology } from '../topology/topology.js';
 import { writableBaseline } from './save-baseline.js';
-import { refuseProjectOptions, type ComposeOptions } from '../run/compose-project.js';
+import { refuseProjectOptions, type ComposeOptions } from '../run/project/compose-project.js';
 import { refuseFilesElsewhere, refuseSourceElsewhere, type SpreadOptions } from './queue/spread-options.js';
 
 export interface CampaignCommandOptions extends Choices, ComposeOptions, SpreadOptions {

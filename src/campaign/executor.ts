@@ -1,7 +1,7 @@
-import type { ComposeOptions } from '../run/compose-project.js';
+import type { ComposeOptions } from '../run/project/compose-project.js';
 import type { Executor, Job, JobContext } from '../run/jobs/job.js';
 import { withLocalExecutor, type LocalOptions } from '../run/jobs/local.js';
-import { runImageNeeds } from '../run/image-needs.js';
+import { runImageNeeds } from '../run/stack/image-needs.js';
 import { isSpread, refuseFilesElsewhere, refuseSourceElsewhere, type SpreadOptions } from './queue/spread-options.js';
 
 export type ExecutorOptions = LocalOptions & ComposeOptions & SpreadOptions;

@@ -1,5 +1,5 @@
 import { formatDuration } from '../core/units.js';
-import { formatOutages } from '../judge/outage-totals.js';
+import { formatOutages } from '../judge/outage/outage-totals.js';
 import { duration, formatCount } from '../report/format.js';
 import type { ConfidenceInterval } from './stats/quantile.js';
 import { describeRoutesDown } from './route-analysis.js';

@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import type { Job } from '../run/jobs/job.js';
 import type { LocalOutcome } from '../run/jobs/local.js';
-import { formatChoices } from '../run/reproduce.js';
+import { formatChoices } from '../run/output/reproduce.js';
 import type { Topology } from '../topology/topology.js';
 import type { PlannedCell } from './matrix.js';
 import { loopOffsetOf, planRound, roundOf, sinceLastCycle, type RoundPlan } from './round.js';

@@ -1,14 +1,14 @@
 import { seededRandom } from '../core/random.js';
 import type { HistoryEvent } from '../history/events.js';
-import type { Condition } from '../judge/conditions.js';
-import { totalsOf } from '../judge/outage-totals.js';
-import type { RouteOutcome } from '../judge/route-types.js';
+import type { Condition } from '../judge/cluster/conditions.js';
+import { totalsOf } from '../judge/outage/outage-totals.js';
+import type { RouteOutcome } from '../judge/routes/route-types.js';
 import type { Check, RunResult } from '../judge/run-result.js';
 import { MEASUREMENT_CHECKS } from '../judge/verdict.js';
-import { HA_CYCLE } from '../run/ha-cycle.js';
+import { HA_CYCLE } from '../run/steps/ha-cycle.js';
 import { wallMsOf } from '../docker/container-log.js';
 import type { Campaign, Round, RoundRoute } from './campaign.js';
-import type { ClientOutcome } from '../judge/clients.js';
+import type { ClientOutcome } from '../judge/routes/clients.js';
 
 /** What is known of a round before it runs. */
 export type RoundPlan = Pick<Round, 'round' | 'seed' | 'loopShare'>;

@@ -1,5 +1,5 @@
 import { formatList, plural } from '../judge/checks/check.js';
-import { grouped } from '../judge/grouped.js';
+import { grouped } from '../judge/events/grouped.js';
 import { quantile, quantileInterval, type ConfidenceInterval } from './stats/quantile.js';
 import type { Cell, Round, RoundRoute } from './campaign.js';
 import { NO_END } from './round.js';

@@ -3,7 +3,7 @@ import { rename, writeFile } from 'node:fs/promises';
 import { join, relative } from 'node:path';
 import { EnvironmentError, messageOf, UsageError } from '../core/errors.js';
 import { readUserText } from '../core/user-text.js';
-import { directoryName, linkLatest, makeRunDirectory, type RunDirectory } from '../run/directory.js';
+import { directoryName, linkLatest, makeRunDirectory, type RunDirectory } from '../run/output/directory.js';
 import { scenarioArgument } from '../scenario/argument.js';
 import { renderCampaignHtml } from './report/html.js';
 import { renderCampaignMarkdown } from './report/markdown.js';

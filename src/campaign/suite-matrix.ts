@@ -4,9 +4,9 @@ import type { Suite } from '../images/packages.js';
 import { renderMatrixHtml } from '../report/suite-matrix/html.js';
 import { renderMatrixMarkdown } from '../report/suite-matrix/markdown.js';
 import { suiteMatrix, type SuiteMatrix, type SuiteRuns } from '../report/suite-matrix/matrix.js';
-import { conclusiveRuns, foundRun } from '../run/find-runs.js';
+import { conclusiveRuns, foundRun } from '../run/output/find-runs.js';
 import type { Job, JobContext, JobListener, JobOutcome } from '../run/jobs/job.js';
-import { writeIndex } from '../run/reports.js';
+import { writeIndex } from '../run/output/reports.js';
 import { withExecutor, type ExecutorOptions } from './executor.js';
 import { writeWhole } from './store.js';
 

@@ -8,8 +8,8 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { TEST_CERTIFICATE, TEST_KEY } from '../components/patroni/testing/certificate.js';
 import type { ChaosError } from '../core/errors.js';
 import { message } from '../workload/testing/scripted-server.js';
-import { importCommand } from './import.js';
-import { watchCommand } from './watch.js';
+import { importCommand } from './audit/import.js';
+import { watchCommand } from './watch/watch.js';
 
 async function portOf(server: Server): Promise<number> {
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));

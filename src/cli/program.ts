@@ -1,14 +1,14 @@
 import { Command, Option } from 'commander';
 import { keepHeapSmall } from '../core/heap.js';
 import { packageVersion } from '../core/paths.js';
-import { addAuditCommand } from './audit-command.js';
-import { addCampaignCommands } from './campaign-commands.js';
-import type { DoctorOptions } from './doctor.js';
-import { addExploreCommand } from './explore-command.js';
-import type { HatestCommandOptions } from './hatest-options.js';
+import { addAuditCommand } from './audit/audit-command.js';
+import { addCampaignCommands } from './campaign/campaign-commands.js';
+import type { DoctorOptions } from './machine/doctor.js';
+import { addExploreCommand } from './explore/explore-command.js';
+import type { HatestCommandOptions } from './watch/hatest-options.js';
 import { groupItems } from './help-groups.js';
-import type { ImportCommandOptions } from './import.js';
-import type { CommandResult } from './list.js';
+import type { ImportCommandOptions } from './audit/import.js';
+import type { CommandResult } from './scenarios/list.js';
 import {
   addChoices,
   addProjectOptions,
@@ -18,14 +18,14 @@ import {
   replicationOption,
   STACK_OPTION,
   seedNumber,
-} from './options.js';
-import { PATRONI_SOURCE_OPTION, SUITE_OPTION, VERSIONS_OPTION, RUNNING_OPTION } from './package-options.js';
-import type { RunCommandOptions } from './run.js';
-import type { UpCommandOptions } from './stacks.js';
-import { addVersionCommands } from './version-commands.js';
-import type { WatchCommandOptions } from './watch-options.js';
+} from './options/options.js';
+import { PATRONI_SOURCE_OPTION, SUITE_OPTION, VERSIONS_OPTION, RUNNING_OPTION } from './options/package-options.js';
+import type { RunCommandOptions } from './run/run.js';
+import type { UpCommandOptions } from './machine/stacks.js';
+import { addVersionCommands } from './versions/version-commands.js';
+import type { WatchCommandOptions } from './watch/watch-options.js';
 import { withoutPassword } from '../core/libpq/conninfo.js';
-import { DATA_OPTION } from './data-options.js';
+import { DATA_OPTION } from './options/data-options.js';
 
 // Each command's module is loaded when called: loading all of them takes longer than most commands run.
 const EXIT_CODES = `
@@ -77,8 +77,8 @@ export function program(finish: (result: CommandResult) => void): Command {
     .action(
       act(async (names: string[], options: RunCommandOptions & { setup: boolean }) => {
         // Both at once: set-up mostly waits for other programs, and loading takes a second.
-        const ready = options.setup ? (await import('./setup.js')).setupCommand() : undefined;
-        const [{ runCommand }] = await Promise.all([import('./run.js'), ready]);
+        const ready = options.setup ? (await import('./machine/setup.js')).setupCommand() : undefined;
+        const [{ runCommand }] = await Promise.all([import('./run/run.js'), ready]);
         return runCommand(names, options);
       }),
     );
@@ -90,13 +90,15 @@ export function program(finish: (result: CommandResult) => void): Command {
     .option('--topologies', 'only the topologies', false)
     .option('--json', 'print one JSON document on stdout', false)
     .action(
-      act(async (options: { topologies: boolean; json: boolean }) => (await import('./list.js')).listCommand(options)),
+      act(async (options: { topologies: boolean; json: boolean }) =>
+        (await import('./scenarios/list.js')).listCommand(options),
+      ),
     );
   cli
     .command('validate')
     .description('check scenario files without running them')
     .argument('<file...>')
-    .action(act(async (files: string[]) => (await import('./validate.js')).validateCommand({ files })));
+    .action(act(async (files: string[]) => (await import('./scenarios/validate.js')).validateCommand({ files })));
   cli
     .command('replay')
     .description('judge the history of a run again, without writing anything')
@@ -105,7 +107,7 @@ export function program(finish: (result: CommandResult) => void): Command {
     .option('--json', 'print one JSON document on stdout', false)
     .action(
       act(async (directory: string, options: { json: boolean; verbose: boolean }) =>
-        (await import('./replay.js')).replayCommand(directory, options),
+        (await import('./run/replay.js')).replayCommand(directory, options),
       ),
     );
   cli
@@ -115,7 +117,7 @@ export function program(finish: (result: CommandResult) => void): Command {
     .option('--out <dir>', 'where the index goes (default: the folder, or the common parent of several)')
     .action(
       act(async (folders: string[], options: { out?: string }) =>
-        (await import('./report.js')).reportCommand(folders, options),
+        (await import('./run/report.js')).reportCommand(folders, options),
       ),
     );
   cli
@@ -131,7 +133,7 @@ export function program(finish: (result: CommandResult) => void): Command {
     .addOption(VERSIONS_OPTION)
     .addOption(PATRONI_SOURCE_OPTION)
     .option('--json', 'print one JSON document on stdout', false)
-    .action(act(async (options: UpCommandOptions) => (await import('./stacks.js')).upCommand(options)));
+    .action(act(async (options: UpCommandOptions) => (await import('./machine/stacks.js')).upCommand(options)));
   addAuditCommand(cli, act);
   addExploreCommand(cli, act);
   addSourceOptions(cli.command('import'))
@@ -141,33 +143,35 @@ export function program(finish: (result: CommandResult) => void): Command {
     .option('--force', 'replace the stack file if it exists', false)
     .action(
       act(async (url: string | undefined, options: ImportCommandOptions) =>
-        (await import('./import.js')).importCommand(url, options),
+        (await import('./audit/import.js')).importCommand(url, options),
       ),
     );
   cli
     .command('down')
     .description('remove stacks that were left running, and what killed runs left behind')
     .option('--all', 'also remove those of other scopes, other hosts or unknown owners on this engine', false)
-    .action(act(async (options: { all: boolean }) => (await import('./stacks.js')).downCommand(options)));
+    .action(act(async (options: { all: boolean }) => (await import('./machine/stacks.js')).downCommand(options)));
   cli
     .command('heal')
     .description('undo faults that ended runs left active')
     .option('--all', 'also those of other scopes, and of runs in containers or on other hosts: end those first', false)
-    .action(act(async (options: { all: boolean }) => (await import('./stacks.js')).healCommand(options)));
+    .action(act(async (options: { all: boolean }) => (await import('./machine/stacks.js')).healCommand(options)));
   cli
     .command('setup')
     .description('prepare this machine: engine, Compose, base image, images')
     .option('--check', 'only report what is missing', false)
     .option('--stop', 'stop the engine that set-up started', false)
     .action(
-      act(async (options: { check: boolean; stop: boolean }) => (await import('./setup.js')).setupCommand(options)),
+      act(async (options: { check: boolean; stop: boolean }) =>
+        (await import('./machine/setup.js')).setupCommand(options),
+      ),
     );
   cli
     .command('doctor')
     .description('show what the machine and the engine can do, and which topologies can run')
     .option('--topology <name>', 'only what this topology needs, and what to do about it')
     .option('--json', 'print one JSON document on stdout', false)
-    .action(act(async (options: DoctorOptions) => (await import('./doctor.js')).doctorCommand(options)));
+    .action(act(async (options: DoctorOptions) => (await import('./machine/doctor.js')).doctorCommand(options)));
   cli
     .command('watch')
     .description('watch a running cluster, say what a failover would cost now, and report each one')
@@ -197,7 +201,7 @@ export function program(finish: (result: CommandResult) => void): Command {
     .action(
       act(async (options: WatchCommandOptions) => {
         keepHeapSmall();
-        return (await import('./watch.js')).watchCommand(options);
+        return (await import('./watch/watch.js')).watchCommand(options);
       }),
     );
   cli
@@ -223,7 +227,7 @@ export function program(finish: (result: CommandResult) => void): Command {
     .addHelpText('after', HATEST_HELP)
     .action(
       act(async (port: string | undefined, options: HatestCommandOptions) =>
-        (await import('./hatest.js')).hatestCommand(port, options),
+        (await import('./watch/hatest.js')).hatestCommand(port, options),
       ),
     );
   return cli;

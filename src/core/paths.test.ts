@@ -7,6 +7,6 @@ describe('paths', () => {
   it('finds the package and what lies in it', () => {
     expect(existsSync(join(packageRoot(), 'package.json'))).toBe(true);
     expect(existsSync(join(composeDirectory(), 'docker-compose.yml'))).toBe(true);
-    expect(existsSync(join(scenariosDirectory(), 'leader-kill.yaml'))).toBe(true);
+    expect(existsSync(join(scenariosDirectory(), 'leader', 'leader-kill.yaml'))).toBe(true);
   });
 });

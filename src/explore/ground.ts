@@ -1,7 +1,7 @@
 import { configurationOf } from '../audit/configuration.js';
 import { hasSites } from '../components/sites.js';
 import { UsageError } from '../core/errors.js';
-import { ENOUGH_RETRY_TIMEOUT_S, type Configuration } from '../judge/promises.js';
+import { ENOUGH_RETRY_TIMEOUT_S, type Configuration } from '../judge/cluster/promises.js';
 import type { StackContext } from '../scenario/check.js';
 import { scenarioFrom, type Chosen } from '../scenario/load.js';
 import type { Scenario, ScenarioInput } from '../scenario/schema.js';

@@ -1,4 +1,4 @@
-import { grouped } from '../judge/grouped.js';
+import { grouped } from '../judge/events/grouped.js';
 import type { RunRecord } from './store.js';
 
 type Ended = Pick<RunRecord, 'verdict' | 'cause' | 'failed' | 'replication'>;

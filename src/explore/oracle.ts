@@ -1,5 +1,5 @@
-import { failoverLimitMs } from '../judge/promised-outage.js';
-import { promisesOf, type Configuration } from '../judge/promises.js';
+import { failoverLimitMs } from '../judge/outage/promised-outage.js';
+import { promisesOf, type Configuration } from '../judge/cluster/promises.js';
 import type { Written } from './written.js';
 
 /** A replica that was cut off without a word waits this long for its sender (wal_receiver_timeout). */

@@ -1,6 +1,6 @@
 import type { Tally } from '../bisect/sequential.js';
 import { HAZARDS, type HazardName } from '../faults/hazards.js';
-import { grouped } from '../judge/grouped.js';
+import { grouped } from '../judge/events/grouped.js';
 import type { RunResult } from '../judge/run-result.js';
 import { coverageOf, type Cell, type StateCoverage } from './coverage.js';
 import { groupsOf } from './groups.js';

@@ -7,8 +7,8 @@ import { messageOf, UsageError } from '../core/errors.js';
 import { readUserText } from '../core/user-text.js';
 import { readYaml } from '../core/yaml/read.js';
 import type { RunResult, Verdict } from '../judge/run-result.js';
-import { createCommandDirectory, makeRunDirectory, type RunDirectory } from '../run/directory.js';
-import { orRefuse } from '../run/write-file.js';
+import { createCommandDirectory, makeRunDirectory, type RunDirectory } from '../run/output/directory.js';
+import { orRefuse } from '../run/output/write-file.js';
 import type { Cell } from './coverage.js';
 import type { GroundOptions } from './ground.js';
 

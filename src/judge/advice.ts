@@ -1,6 +1,6 @@
 import type { Analysis } from './analysis.js';
 import { formatList } from './checks/check.js';
-import { killedAfterMs } from './injections.js';
+import { killedAfterMs } from './events/injections.js';
 import type { Check, Verdict } from './run-result.js';
 
 const FIRST_SENTENCE = /^.*?(\.(?=\s)|$)/s;

@@ -1,34 +1,40 @@
 import { recordedDcs } from '../components/dcs-models.js';
-import { consumersOf, type ConsumerFacts } from './consumers.js';
+import { consumersOf, type ConsumerFacts } from './writes/consumers.js';
 import type { EffectiveConfig, HistoryEvent } from '../history/events.js';
 import { traitsOf } from '../faults/registry.js';
 import type { Scenario } from '../scenario/schema.js';
 import { sinceFailsafe } from './bounds/after-failsafe.js';
-import { indexFacts, type Facts } from './facts.js';
-import { failoversOf, rejoinRuleOf, withRejoin, withRejoinPhase, type FailoverFacts } from './failovers.js';
-import { harnessHealthOf, type HarnessHealth } from './harness.js';
-import { hits, hitsDcsLeader, injectionsOf, killedAfterMs, type Injection } from './injections.js';
-import { leadershipOf, type Leadership } from './leader.js';
-import { ledgerOf, type Ledger } from './ledger.js';
-import { machineHealthOf, type MachineHealth } from './machine.js';
-import { milestonesOf, type Milestones } from './milestones.js';
-import { misroutesOf, type Misroutes } from './misroutes.js';
-import { blindnessOf, type Blindness } from './observation.js';
-import { phasesOf, type Phases } from './phases.js';
-import { failureModeOf, predict, type FailureMode, type PredictionInput, type Predictions } from './predictions.js';
-import { readOutageOf, type ReadOutage } from './read-outage.js';
-import { rejoinOf, type RejoinFacts } from './rejoin.js';
-import { routesOf, type RouteFacts } from './route-outcomes.js';
-import { lastBefore } from './sorted.js';
-import { splitBrainOf, type SplitBrain } from './split-brain.js';
-import { staleReadsOf, type StaleReads } from './stale-reads.js';
-import { writeOutageOf, type WriteOutage } from './write-outage.js';
+import { indexFacts, type Facts } from './events/facts.js';
+import { failoversOf, rejoinRuleOf, withRejoin, withRejoinPhase, type FailoverFacts } from './failover/failovers.js';
+import { harnessHealthOf, type HarnessHealth } from './harness/harness.js';
+import { hits, hitsDcsLeader, injectionsOf, killedAfterMs, type Injection } from './events/injections.js';
+import { leadershipOf, type Leadership } from './failover/leader.js';
+import { ledgerOf, type Ledger } from './writes/ledger.js';
+import { machineHealthOf, type MachineHealth } from './harness/machine.js';
+import { milestonesOf, type Milestones } from './failover/milestones.js';
+import { misroutesOf, type Misroutes } from './routes/misroutes.js';
+import { blindnessOf, type Blindness } from './events/observation.js';
+import { phasesOf, type Phases } from './failover/phases.js';
+import {
+  failureModeOf,
+  predict,
+  type FailureMode,
+  type PredictionInput,
+  type Predictions,
+} from './failover/predictions.js';
+import { readOutageOf, type ReadOutage } from './reads/read-outage.js';
+import { rejoinOf, type RejoinFacts } from './rejoin/rejoin.js';
+import { routesOf, type RouteFacts } from './routes/route-outcomes.js';
+import { lastBefore } from './events/sorted.js';
+import { splitBrainOf, type SplitBrain } from './writes/split-brain.js';
+import { staleReadsOf, type StaleReads } from './reads/stale-reads.js';
+import { writeOutageOf, type WriteOutage } from './outage/write-outage.js';
 import { membersAt, siteOf } from '../components/sites.js';
-import { crossesSites } from './sites.js';
+import { crossesSites } from './failover/sites.js';
 import { leaderWorkIn } from './bounds/recovery-work.js';
-import { resetDuring } from './watchdog.js';
-import { clientOutcomesOf, type ClientOutcome } from './clients.js';
-import { unansweredOf, type Unanswered } from './unanswered.js';
+import { resetDuring } from './cluster/watchdog.js';
+import { clientOutcomesOf, type ClientOutcome } from './routes/clients.js';
+import { unansweredOf, type Unanswered } from './outage/unanswered.js';
 
 /**
  * What the judge concludes from a history. Each part is computed once, when it is first asked for. A part that crashes

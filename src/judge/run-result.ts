@@ -1,15 +1,15 @@
-import type { Condition } from './conditions.js';
+import type { Condition } from './cluster/conditions.js';
 import type { DurationRange } from '../core/units.js';
 import type { RunStart } from '../history/events.js';
 import type { PackagesOfRun } from '../images/packages.js';
-import type { RouteOutcome } from './route-types.js';
-import type { SitePromotion } from './sites.js';
-import type { DataResult } from './data.js';
-import type { StepSummary } from './step-summaries.js';
-import type { ClientOutcome } from './clients.js';
+import type { RouteOutcome } from './routes/route-types.js';
+import type { SitePromotion } from './failover/sites.js';
+import type { DataResult } from './rejoin/data.js';
+import type { StepSummary } from './events/step-summaries.js';
+import type { ClientOutcome } from './routes/clients.js';
 import type { NoCluster } from '../history/no-cluster.js';
-import type { BugOfRun } from './known-bugs.js';
-import type { Unanswered } from './unanswered.js';
+import type { BugOfRun } from './cluster/known-bugs.js';
+import type { Unanswered } from './outage/unanswered.js';
 
 /** The result of a run: the contract of run.json. Times in ms since the run began, lengths in ms. */
 
@@ -328,7 +328,7 @@ export interface RunResult extends PackagesOfRun {
       measuredMs: number;
       /** The total of all saturated periods of about a second, however few in a row. */
       saturatedMs: number;
-      /** The spells that are long enough to explain a failure (judge/machine.ts). */
+      /** The spells that are long enough to explain a failure (judge/harness/machine.ts). */
       spells: Interval[];
       /** The worst share of any period of about a second, 0 to 1: the highest; for `idleShare`, the lowest. */
       cpuStalledShare?: number;

@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { isIPv6 } from 'node:net';
 import { resolve } from 'node:path';
-import type { Targets } from '../run/targets.js';
+import type { Targets } from '../run/load/targets.js';
 import type { RouteTarget } from '../workload/dial.js';
 import type { ConnectionStrings, TestCluster } from './cluster.js';
 

@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { shownPath } from '../core/shown-path.js';
 import type { RunOutcome } from './outcome.js';
 import { renderSummary } from '../report/summary.js';
-import { reproduceCommand } from '../run/reproduce.js';
+import { reproduceCommand } from '../run/output/reproduce.js';
 
 const WIDTH = 100;
 

@@ -5,7 +5,7 @@ import { ensureImages, type StackImages } from '../images/images.js';
 import { withLock } from '../core/machine-lock.js';
 import { setupSteps } from '../setup/setup.js';
 import { firstError, StepFlow, type StepLogger } from '../setup/setup-flow.js';
-import { sweepKilledRuns } from '../run/killed-runs.js';
+import { sweepKilledRuns } from '../run/stack/killed-runs.js';
 
 interface ReadyOptions {
   /** Whether to allow installing packages and starting an engine. Images are pulled and built in any case. */

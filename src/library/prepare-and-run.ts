@@ -10,7 +10,7 @@ import { resolveStack } from '../topology/resolve-stack.js';
 import { makeReady } from './make-ready.js';
 import type { RunOutcome } from './outcome.js';
 import type { RunScenarioOptions } from './run-scenario.js';
-import { runImageNeeds } from '../run/image-needs.js';
+import { runImageNeeds } from '../run/stack/image-needs.js';
 
 /** Loads a scenario, provides the engine and the images, and runs it. @throws as runScenario */
 export async function prepareAndRun(

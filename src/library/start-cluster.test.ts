@@ -1,6 +1,6 @@
 import { Client } from 'pg';
 import { expect, it } from 'vitest';
-import type { Targets } from '../run/targets.js';
+import type { Targets } from '../run/load/targets.js';
 import type { ClusterOptions } from './cluster.js';
 import { connectionStringsOf } from './connection-strings.js';
 import { startCluster } from './start-cluster.js';

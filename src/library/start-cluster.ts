@@ -2,7 +2,7 @@ import { ChaosError, EnvironmentError, ExitCode, InterruptedError, UsageError } 
 import { formatDuration } from '../core/units.js';
 import type { HistoryEvent } from '../history/events.js';
 import type { RunState } from '../run/run-state.js';
-import type { Targets } from '../run/targets.js';
+import type { Targets } from '../run/load/targets.js';
 import { checkScenario, type StackContext } from '../scenario/check.js';
 import { loadProfile } from '../topology/profile.js';
 import { topologyOf } from '../topology/topology.js';

@@ -3,7 +3,7 @@ import { Duration } from '../core/duration.js';
 import { requireCapabilities } from '../faults/capabilities.js';
 import type { HistoryEvent } from '../history/events.js';
 import type { RunState } from '../run/run-state.js';
-import { writeScenario } from '../run/write-file.js';
+import { writeScenario } from '../run/output/write-file.js';
 import type { StackContext } from '../scenario/check.js';
 import type { Step } from '../scenario/schema.js';
 import { isFault, singleSteps } from '../scenario/steps.js';

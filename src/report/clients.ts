@@ -1,4 +1,4 @@
-import type { ClientOutcome } from '../judge/clients.js';
+import type { ClientOutcome } from '../judge/routes/clients.js';
 import type { RunResult } from '../judge/run-result.js';
 import { count, duration, formatOutage } from './format.js';
 import type { ClientEvent } from '../history/client.js';

@@ -1,5 +1,5 @@
 import type { DataEvent } from '../history/data.js';
-import { formatBytes } from '../judge/lsn.js';
+import { formatBytes } from '../judge/events/lsn.js';
 import { withoutTimestamp } from './shape/event-filter.js';
 
 export function describeDataEvent(event: DataEvent): string {

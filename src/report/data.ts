@@ -1,7 +1,7 @@
 import { basename } from 'node:path';
-import type { DataResult } from '../judge/data.js';
-import { formatBytes } from '../judge/lsn.js';
-import { WORK_LABELS } from '../judge/recovery-work.js';
+import type { DataResult } from '../judge/rejoin/data.js';
+import { formatBytes } from '../judge/events/lsn.js';
+import { WORK_LABELS } from '../judge/rejoin/recovery-work.js';
 import type { RunResult } from '../judge/run-result.js';
 import { duration, formatCount, moment } from './format.js';
 import { markup, NOTHING, type Markup } from './html/escape.js';

@@ -1,8 +1,8 @@
 import { programTitle } from '../components/process-models.js';
 import { formatDuration, formatServiceOutage, type DurationRange } from '../core/units.js';
-import { formatOutages, totalsOf } from '../judge/outage-totals.js';
+import { formatOutages, totalsOf } from '../judge/outage/outage-totals.js';
 import type { CheckVerdict, MilestoneName, PhaseName, PhaseTiming, RunResult, Verdict } from '../judge/run-result.js';
-import { describeRoute } from '../judge/describe-route.js';
+import { describeRoute } from '../judge/routes/describe-route.js';
 
 /** Formats that all reports share, so that they show the same value in the same way. */
 

@@ -1,5 +1,5 @@
 import { formatList } from '../judge/checks/check.js';
-import type { BugOfRun } from '../judge/known-bugs.js';
+import type { BugOfRun } from '../judge/cluster/known-bugs.js';
 import type { RunResult } from '../judge/run-result.js';
 
 export const OTHER_BUGS_TITLE = 'Known bugs that this run did not show';

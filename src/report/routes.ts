@@ -1,5 +1,5 @@
 import { formatDuration } from '../core/units.js';
-import type { RouteOutcome } from '../judge/route-types.js';
+import type { RouteOutcome } from '../judge/routes/route-types.js';
 import type { RunResult } from '../judge/run-result.js';
 import { count, duration, formatCount, formatOutage, range, tenths } from './format.js';
 

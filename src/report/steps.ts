@@ -1,6 +1,6 @@
 import { describeStep } from '../history/step-stage.js';
 import type { RunResult } from '../judge/run-result.js';
-import type { StepSummary } from '../judge/step-summaries.js';
+import type { StepSummary } from '../judge/events/step-summaries.js';
 import { CHECK_MARK, duration, moment } from './format.js';
 import { NOTHING, type Markup } from './html/escape.js';
 import { panel, table } from './html/parts.js';

@@ -7,11 +7,11 @@ import type { Scenario, Step } from '../scenario/schema.js';
 import type { Engine } from '../docker/engine.js';
 import type { StackImages } from '../images/images.js';
 import type { ResolvedStack } from '../topology/resolve-stack.js';
-import type { RunDirectory } from './directory.js';
-import type { UserProject } from './start-stack.js';
-import type { StackPool } from './stack-pool.js';
-import type { Targets } from './targets.js';
-import type { ClusterView } from './view.js';
+import type { RunDirectory } from './output/directory.js';
+import type { UserProject } from './stack/start-stack.js';
+import type { StackPool } from './stack/stack-pool.js';
+import type { Targets } from './load/targets.js';
+import type { ClusterView } from './observe/view.js';
 
 export interface RunOptions extends ResolvedStack, UserProject {
   scenario: Scenario;

@@ -6,6 +6,7 @@ import { stringify } from 'yaml';
 import { scenariosDirectory } from '../core/paths.js';
 import { scenarioArgument } from './argument.js';
 import { loadScenarioFile } from './load.js';
+import { fileOfScenario } from './find.js';
 
 const OWN = 'name: my-own\ntitle: My own\nsteps: [{ wait: 1s }]\nexpect: { leader: stays, writeOutage: none }\n';
 
@@ -18,7 +19,7 @@ describe('what to type for a scenario', () => {
   };
   /** As the run directory has it: all defaults filled in. */
   const copyOf = async (name: string, change: object = {}) => {
-    const { scenario } = await loadScenarioFile(join(scenariosDirectory(), `${name}.yaml`));
+    const { scenario } = await loadScenarioFile(fileOfScenario(name) ?? name);
     return stringify({ ...scenario, ...change });
   };
   beforeAll(async () => {
@@ -26,12 +27,12 @@ describe('what to type for a scenario', () => {
   });
 
   it('is the name of one of the catalogue, in a folder of it too', async () => {
-    const catalogued = (name: string) => join(scenariosDirectory(), `${name}.yaml`);
+    const catalogued = (name: string) => fileOfScenario(name) ?? name;
     expect(await scenarioArgument(catalogued('leader-kill'), 'leader-kill')).toBe('leader-kill');
     expect(await scenarioArgument(catalogued('planted/frozen-patroni'), 'frozen-patroni')).toBe('frozen-patroni');
   });
   it('is the name for the copy in a run directory, whatever its profile and mode', async () => {
-    const { scenario } = await loadScenarioFile(join(scenariosDirectory(), 'leader-kill.yaml'));
+    const { scenario } = await loadScenarioFile(join(scenariosDirectory(), 'leader', 'leader-kill.yaml'));
     const stack = { ...scenario.stack, profile: 'production', replication: 'sync' };
     const copy = await file('runs/1/scenario.yaml', await copyOf('leader-kill', { stack }));
     expect(await scenarioArgument(copy, 'leader-kill')).toBe('leader-kill');

@@ -1,10 +1,10 @@
 import { existsSync } from 'node:fs';
-import { isAbsolute, join, relative } from 'node:path';
+import { isAbsolute, relative } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { scenariosDirectory } from '../core/paths.js';
 import { shellQuoted } from '../core/shell.js';
 import { shownPath } from '../core/shown-path.js';
-import { scenarioNames } from './find.js';
+import { fileOfScenario } from './find.js';
 import { loadScenarioFile } from './load.js';
 import type { Scenario } from './schema.js';
 
@@ -23,9 +23,8 @@ export interface TypedFrom {
 export async function scenarioArgument(file: string, name: string, typed: TypedFrom = {}): Promise<string> {
   const { from = process.cwd(), catalogue = scenariosDirectory() } = typed;
   if (!existsSync(file)) return shellQuoted(name);
-  const known = (await scenarioNames(catalogue)).find((one) => one === name || one.endsWith(`/${name}`));
-  if (known !== undefined && (isBelow(catalogue, file) || (await isCopy(file, join(catalogue, `${known}.yaml`)))))
-    return name;
+  const known = fileOfScenario(name, catalogue);
+  if (known !== undefined && (isBelow(catalogue, file) || (await isCopy(file, known)))) return name;
   return shellQuoted(shownPath(file, from));
 }
 

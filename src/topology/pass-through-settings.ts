@@ -9,7 +9,7 @@ import {
 
 /**
  * Pass-through settings: those that the settings table does not have, as a scenario writes them below `stack:`. They
- * are passed on unchanged; `run/pass-through-settings.ts` verifies before the first fault that they are in force.
+ * are passed on unchanged; `run/config/pass-through-settings.ts` verifies before the first fault that they are in force.
  */
 
 const MAPPING = { error: 'expected a map of names and values' };

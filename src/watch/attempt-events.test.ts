@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { NodeAnswer, StatementAttempt } from './hatest/attempt.js';
 import type { DirectWrite, Write } from '../history/events.js';
-import { staleAmong } from '../judge/split-brain.js';
+import { staleAmong } from '../judge/writes/split-brain.js';
 import { eventOf, withName } from './attempt-events.js';
 
 /** A PgBouncer on the node of `b` connects to it over the loopback interface. */

@@ -4,7 +4,7 @@ import type { EnvironmentError } from '../core/errors.js';
 import { startWorker } from '../core/worker.js';
 import type { NewEvent } from '../history/events.js';
 import { Recorder } from '../history/recorder.js';
-import { createRunDirectory } from '../run/directory.js';
+import { createRunDirectory } from '../run/output/directory.js';
 import type { ScenarioInput } from '../scenario/schema.js';
 import { failoverHistory, type Circumstances } from './failover-history.js';
 import { failuresOf } from './failures.js';

@@ -1,8 +1,8 @@
 import type { StackDcs } from '../components/dcs-models.js';
 import { formatBound } from '../core/units.js';
 import type { EffectiveConfig } from '../history/events.js';
-import { formatBytes } from '../judge/lsn.js';
-import { predict } from '../judge/predictions.js';
+import { formatBytes } from '../judge/events/lsn.js';
+import { predict } from '../judge/failover/predictions.js';
 import { isBehindInReplay, leaderOf, type ClusterState, type MemberState } from '../rules/cluster-state.js';
 import { confirmersOf } from '../rules/confirmers.js';
 import { candidatesOf, type Candidate } from '../rules/eligibility.js';

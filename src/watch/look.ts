@@ -8,7 +8,7 @@ import {
 import { readDynamicConfig } from '../components/patroni/dynamic-config.js';
 import { EnvironmentError, messageOf } from '../core/errors.js';
 import { firstSuccess, retry } from '../core/wait.js';
-import { patroniInForce } from '../run/in-force.js';
+import { patroniInForce } from '../run/config/in-force.js';
 import type { StackNode } from '../components/cluster.js';
 import { asStored, type ClusterState, type MemberState } from '../rules/cluster-state.js';
 import { dcsUnseenMs } from './dcs-contact.js';

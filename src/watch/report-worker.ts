@@ -3,8 +3,8 @@ import { parentPort, workerData } from 'node:worker_threads';
 import { readHistory } from '../history/read.js';
 import { judge } from '../judge/judge.js';
 import type { RunResult } from '../judge/run-result.js';
-import { writeReports } from '../run/reports.js';
-import { writeScenario } from '../run/write-file.js';
+import { writeReports } from '../run/output/reports.js';
+import { writeScenario } from '../run/output/write-file.js';
 import { scenarioSchema, type ScenarioInput } from '../scenario/schema.js';
 
 export interface ReportRequest {

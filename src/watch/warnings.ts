@@ -1,10 +1,10 @@
-import type { Configuration } from '../judge/promises.js';
+import type { Configuration } from '../judge/cluster/promises.js';
 import { leaderOf, tagsOf, type ClusterState } from '../rules/cluster-state.js';
 import { describeClock } from '../rules/kinds/clock-offset.js';
 import { applyRules } from '../rules/registry.js';
 import type { RouteState, Warning } from '../rules/rule.js';
 import type { Running } from '../components/known-bugs/bug.js';
-import { usesEtcd } from '../judge/software.js';
+import { usesEtcd } from '../judge/cluster/software.js';
 import { notesOnBugs } from '../rules/kinds/known-bugs.js';
 
 export type { RouteState, Warning } from '../rules/rule.js';

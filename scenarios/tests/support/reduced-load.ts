@@ -1,8 +1,8 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { parseDocument } from 'yaml';
-import { scenariosDirectory } from '../../../src/core/paths.js';
 import { REPORTS } from './cli.js';
+import { fileOfScenario } from '../../../src/scenario/find.js';
 
 const LOAD = { writesPerSecond: 20, readsPerSecond: 10 };
 
@@ -11,7 +11,7 @@ const LOAD = { writesPerSecond: 20, readsPerSecond: 10 };
  * cluster. The default load takes a third of a core, and several such runs go on in parallel.
  */
 export function withReducedLoad(name: string): string {
-  const scenario = parseDocument(readFileSync(join(scenariosDirectory(), `${name}.yaml`), 'utf8'));
+  const scenario = parseDocument(readFileSync(fileOfScenario(name) ?? name, 'utf8'));
   scenario.set('load', LOAD);
   // One directory a process, so that a file is not overwritten while another process reads it.
   const directory = join(REPORTS, 'reduced-load', String(process.pid));

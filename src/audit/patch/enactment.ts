@@ -1,6 +1,6 @@
 import { listOf, valueAt } from '../../components/patroni/node-config.js';
 import { tryPyYaml } from '../../components/patroni/pyyaml.js';
-import type { Configuration } from '../../judge/promises.js';
+import type { Configuration } from '../../judge/cluster/promises.js';
 import type { Edit } from '../../rules/edit.js';
 import { pathsInStack } from '../edit-stack.js';
 import type { Input } from '../input.js';

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { stringify } from 'yaml';
 import type { RunResult } from '../../judge/run-result.js';
 import { formatCount } from '../../report/format.js';
-import { createRunDirectory, directoryName } from '../../run/directory.js';
+import { createRunDirectory, directoryName } from '../../run/output/directory.js';
 import type { Executor, Job, JobListener } from '../../run/jobs/job.js';
 import type { LocalOptions } from '../../run/jobs/local.js';
 import { inSharingOrder } from '../../run/jobs/order.js';

@@ -11,7 +11,7 @@ import { startQueueServer } from './queue-server.js';
 import { RoundQueue } from './round-queue.js';
 import { formatCount } from '../../report/format.js';
 import { provideImages, type ImageNeeds } from '../../setup/stack-images.js';
-import { sweep } from '../../run/prepare-engine.js';
+import { sweep } from '../../run/stack/prepare-engine.js';
 import type { SpreadOptions } from './spread-options.js';
 import { startInSwarm } from './spread-swarm.js';
 

@@ -1,4 +1,4 @@
-import { grouped } from '../../judge/grouped.js';
+import { grouped } from '../../judge/events/grouped.js';
 import { count, duration } from '../../report/format.js';
 import type { Campaign } from '../campaign.js';
 import { countsForRoutes } from '../route-analysis.js';

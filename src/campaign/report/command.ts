@@ -1,5 +1,5 @@
 import { shellQuoted } from '../../core/shell.js';
-import { formatChoices } from '../../run/reproduce.js';
+import { formatChoices } from '../../run/output/reproduce.js';
 import { DEFAULT_MAX_REGRESSION } from '../regression.js';
 import type { CampaignResult } from '../campaign.js';
 

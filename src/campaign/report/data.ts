@@ -1,7 +1,7 @@
 import { formatDuration } from '../../core/units.js';
-import { grouped } from '../../judge/grouped.js';
-import { formatBytes } from '../../judge/lsn.js';
-import { WORK_LABELS } from '../../judge/recovery-work.js';
+import { grouped } from '../../judge/events/grouped.js';
+import { formatBytes } from '../../judge/events/lsn.js';
+import { WORK_LABELS } from '../../judge/rejoin/recovery-work.js';
 import type { Campaign } from '../campaign.js';
 
 /** "1.2 MB to 3.4 MB", or one value if both ends read the same. */

@@ -1,8 +1,8 @@
 import { clockFrom, newClockOrigin, type Clock } from '../../core/clock.js';
 import type { PollRate } from '../../history/poll-rate.js';
 import type { RecordEvent } from '../../history/events.js';
-import { createTables } from '../../run/tables.js';
-import { targetsOf, workloadOf } from '../../run/targets.js';
+import { createTables } from '../../run/load/tables.js';
+import { targetsOf, workloadOf } from '../../run/load/targets.js';
 import { DEFAULT_TOPOLOGY, scenarioSchema } from '../../scenario/schema.js';
 import type { ClockOffset } from '../../core/clock.js';
 import { measureEngineClock } from '../../docker/engine-clock.js';

@@ -1,9 +1,9 @@
 import type { NewEvent } from '../../history/events.js';
 import { raiseOwnPriority } from '../../core/priority.js';
-import { indexFacts } from '../../judge/facts.js';
-import { durationOf, longest } from '../../judge/outage.js';
+import { indexFacts } from '../../judge/events/facts.js';
+import { durationOf, longest } from '../../judge/outage/outage.js';
 import { middleOf, type DurationRange } from '../../core/units.js';
-import { outageBounds, writeOutagesOf } from '../../judge/write-outage.js';
+import { outageBounds, writeOutagesOf } from '../../judge/outage/write-outage.js';
 import { sleep } from '../../core/wait.js';
 import type { AcceptedConnections } from '../../core/accepted-connections.js';
 import { loadRoute } from '../../components/routers.js';

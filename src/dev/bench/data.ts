@@ -2,9 +2,9 @@ import { nodeOf } from '../../components/cluster.js';
 import { parseSize } from '../../core/size.js';
 import { formatDuration } from '../../core/units.js';
 import { execute } from '../../docker/exec.js';
-import { formatBytes } from '../../judge/lsn.js';
+import { formatBytes } from '../../judge/events/lsn.js';
 import { loadData, primaryOf, scaleOf, type LoadContext } from '../../run/data/load-data.js';
-import { targetsOf } from '../../run/targets.js';
+import { targetsOf } from '../../run/load/targets.js';
 import { loadProfile } from '../../topology/profile.js';
 import { withStack, type BenchStack } from './bench-stack.js';
 

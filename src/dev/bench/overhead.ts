@@ -3,7 +3,7 @@ import { withTemporaryFolder } from '../../core/temporary-folder.js';
 import { sleep } from '../../core/wait.js';
 import { PollRate } from '../../history/poll-rate.js';
 import { Recorder } from '../../history/recorder.js';
-import { startObservers } from '../../run/observers.js';
+import { startObservers } from '../../run/observe/observers.js';
 import { patroniMembers } from '../../components/patroni/client.js';
 import { nodeOf, patroniNodes } from '../../components/cluster.js';
 import { withStack, type BenchStack } from './bench-stack.js';

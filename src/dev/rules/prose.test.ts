@@ -95,8 +95,9 @@ describe('the comments of the sources', () => {
 
 describe('these rules', () => {
   it('see a file or a link that leads nowhere', () => {
-    const known = ['src/judge/outage.ts', 'docs/findings.md'];
-    const text = 'judge/outage.ts, `outage.ts` and findings.md; also profiles/*.yaml, judge/inage.ts and ../inage.ts.';
+    const known = ['src/judge/outage/outage.ts', 'docs/findings.md'];
+    const text =
+      'judge/outage/outage.ts, `outage.ts` and findings.md; also profiles/*.yaml, judge/inage.ts and ../inage.ts.';
     expect(missingFiles('src/README.md', text, known)).toEqual([
       'src/README.md: judge/inage.ts',
       'src/README.md: ../inage.ts',

@@ -65,7 +65,7 @@ const IN_MS = /ms$/i;
 const MODEL = /^components\/[\w-]+\/model\.ts$/;
 
 /**
- * "run/targets.ts: 5432" for each port outside topologies: as text, or as a number that is neither a length of time by
+ * "run/load/targets.ts: 5432" for each port outside topologies: as text, or as a number that is neither a length of time by
  * its name, nor part of a calculation or of a list that is not named after ports.
  */
 function namesPorts(files: readonly SourceFile[]): string[] {

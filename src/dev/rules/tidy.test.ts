@@ -71,7 +71,7 @@ function driversReached(files: readonly SourceFile[]): string[] {
 const FAULT_KINDS = 'faults/kinds/';
 
 /**
- * "judge/rejoin.ts: fault === 'kill'" for each place that asks which fault it has instead of asking the fault: a
+ * "judge/rejoin/rejoin.ts: fault === 'kill'" for each place that asks which fault it has instead of asking the fault: a
  * comparison, a switch, a list of names, or a table by names.
  */
 function asksForFaults(files: readonly SourceFile[], names: readonly string[]): string[] {

@@ -1,14 +1,13 @@
-import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { scenariosDirectory } from '../../core/paths.js';
 import { SUITES } from '../../images/packages.js';
 import type { RunResult } from '../../judge/run-result.js';
-import { totalsOf } from '../../judge/outage-totals.js';
+import { totalsOf } from '../../judge/outage/outage-totals.js';
 import { formatOutage } from '../../report/format.js';
-import { tellingRuns } from '../../run/find-runs.js';
-import { loadScenarios } from '../../scenario/find.js';
+import { tellingRuns } from '../../run/output/find-runs.js';
+import { fileOfScenario, loadScenarios } from '../../scenario/find.js';
 import { markdownTable, tableRows } from './readme-sections.js';
 import { readSection, RESULTS_PAGE, writeSections } from './write-page.js';
+import { scenarioLink } from './scenario-link.js';
 
 /**
  * Writes a table of docs/results.md: the longest write outage of each scenario on each Debian release, from the
@@ -29,7 +28,7 @@ const columns = SUITES.map((suite) => {
 for (const column of columns) {
   for (const { result } of await tellingRuns(join(OUT, column.suite), scenarios, OUT)) {
     const { scenario, title, versions } = result;
-    titles.set(scenario, `[${title}](../scenarios/${scenario}.yaml)`);
+    titles.set(scenario, scenarioLink(title, scenario));
     column.cells.set(scenario, cellOf(result));
     if (versions.patroni) column.head = `\`${column.suite}\`, Patroni ${versions.patroni}`;
   }
@@ -37,7 +36,7 @@ for (const column of columns) {
 
 const measured = columns.flatMap(({ head, cells }) => (head === undefined ? [] : [{ head, cells }]));
 const rows = [...titles]
-  .filter(([scenario]) => existsSync(join(scenariosDirectory(), `${scenario}.yaml`)))
+  .filter(([scenario]) => fileOfScenario(scenario) !== undefined)
   .toSorted(([a], [b]) => a.localeCompare(b))
   .map(([scenario, link]) => [link, ...measured.map(({ cells }) => cells.get(scenario) ?? '–')]);
 const table = markdownTable(['scenario', ...measured.map(({ head }) => head)], rows);

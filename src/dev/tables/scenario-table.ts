@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { scenariosDirectory } from '../../core/paths.js';
 import { formatDuration } from '../../core/units.js';
 import { findFault } from '../../faults/registry.js';
-import { durationOf } from '../../judge/outage.js';
+import { durationOf } from '../../judge/outage/outage.js';
 import type { RunResult } from '../../judge/run-result.js';
 import { formatWriteOutages, formatCount } from '../../report/format.js';
 import { loadScenarios } from '../../scenario/find.js';
@@ -11,6 +11,7 @@ import { median } from '../bench/median.js';
 import { markdownTable } from './readme-sections.js';
 import { readSection, RESULTS_PAGE, writeSections } from './write-page.js';
 import { derivedSections } from './derived-sections.js';
+import { scenarioLink } from './scenario-link.js';
 
 /**
  * Writes the table of scenarios in docs/results.md, and all derived sections. A scenario without a run keeps its row.
@@ -55,7 +56,7 @@ const rows = measured.map(({ name, title, planted, act, reference, runs: [result
   const cells = result
     ? [outagesOf(result), leaderOf(result), findingsOf(result, planted)]
     : (storedCells(name) ?? ['–', '–', 'not run']);
-  return [link(name, planted), title, ...cells, act, withLinks(reference)];
+  return [link(name), title, ...cells, act, withLinks(reference)];
 });
 const durations = measured.flatMap(({ name, runs }) => {
   const lastMs = runs.slice(0, LAST_RUNS).map(({ durationMs }) => durationMs);
@@ -84,8 +85,8 @@ function withLinks(reference: string): string {
   return reference.replace(/([\w/-]+)#(\d+)/g, issueLink).replace(/docs\/(findings\.md#([\w-]+))/g, '[$2]($1)');
 }
 
-function link(name: string, planted: boolean): string {
-  return `[\`${name}\`](../scenarios/${planted ? 'planted/' : ''}${name}.yaml)`;
+function link(name: string): string {
+  return scenarioLink(`\`${name}\``, name);
 }
 
 /** Runs with the given verdict, newest first. */

@@ -3,7 +3,7 @@ import { formatBound } from '../../core/units.js';
 import type { StackDcs } from '../../components/dcs-models.js';
 import type { FailureMode } from '../../faults/failure-mode.js';
 import type { EffectiveConfig } from '../../history/events.js';
-import type { RecoveryWork } from '../recovery-work.js';
+import type { RecoveryWork } from '../rejoin/recovery-work.js';
 
 export { formatBound, type Bound };
 export type { FailureMode } from '../../faults/failure-mode.js';

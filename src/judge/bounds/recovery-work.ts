@@ -1,8 +1,8 @@
 import { formatDuration } from '../../core/units.js';
-import type { Facts } from '../facts.js';
-import { holderAt } from '../leader.js';
-import type { Predictions } from '../predictions.js';
-import { isDueToData, recoveryWorkOf, WORK_LABELS, type RecoveryWork } from '../recovery-work.js';
+import type { Facts } from '../events/facts.js';
+import { holderAt } from '../failover/leader.js';
+import type { Predictions } from '../failover/predictions.js';
+import { isDueToData, recoveryWorkOf, WORK_LABELS, type RecoveryWork } from '../rejoin/recovery-work.js';
 import type { Interval } from '../run-result.js';
 import type { Bound } from './bound.js';
 

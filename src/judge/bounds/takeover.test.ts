@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { recordedDcs } from '../../components/dcs-models.js';
-import { predict, type FailureMode } from '../predictions.js';
+import { predict, type FailureMode } from '../failover/predictions.js';
 import { CONFIG } from '../testing/example-stack.js';
 
 function outageMs(mode: FailureMode, differs: object): number {

@@ -1,6 +1,6 @@
 import { traitsOf } from '../../faults/registry.js';
 import type { FaultOutcome } from '../../history/events.js';
-import type { Injection } from '../injections.js';
+import type { Injection } from '../events/injections.js';
 import { fail, inconclusive, pass, type CheckDefinition } from './check.js';
 
 /** Whether Patroni answered an operation, or a duplicate node, as the fault expects. */

@@ -1,7 +1,7 @@
 import { exactly } from '../../core/comparison.js';
 import { formatDuration } from '../../core/units.js';
-import { archiveDifference } from '../archive.js';
-import { Presence } from '../ledger.js';
+import { archiveDifference } from '../writes/archive.js';
+import { Presence } from '../writes/ledger.js';
 import {
   describeShortfall,
   fail,

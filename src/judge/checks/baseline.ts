@@ -1,6 +1,6 @@
 import { formatDuration } from '../../core/units.js';
-import { isRefusedByReplica } from '../misroutes.js';
-import { lowerBound } from '../sorted.js';
+import { isRefusedByReplica } from '../routes/misroutes.js';
+import { lowerBound } from '../events/sorted.js';
 import { inconclusive, pass, type CheckDefinition } from './check.js';
 
 const LEAST_MS = 2000;

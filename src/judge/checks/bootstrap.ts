@@ -1,6 +1,6 @@
 import type { Bootstrap } from '../../history/events.js';
-import type { Facts } from '../facts.js';
-import { wouldLogRepair } from '../rejoin-means.js';
+import type { Facts } from '../events/facts.js';
+import { wouldLogRepair } from '../rejoin/rejoin-means.js';
 import { fail, inconclusive, pass, plural, type CheckDefinition } from './check.js';
 
 const EXPECTED = 'one initdb, one base backup and one active slot for each replica, one initialise key';

@@ -2,7 +2,7 @@ import type { HazardName } from '../../faults/hazards.js';
 import { messageOf } from '../../core/errors.js';
 import type { Comparison } from '../../core/comparison.js';
 import type { Analysis } from '../analysis.js';
-import type { Blindness, ObserverKind } from '../observation.js';
+import type { Blindness, ObserverKind } from '../events/observation.js';
 import type { Check, Interval } from '../run-result.js';
 import { explainFailure } from './explain-failure.js';
 

@@ -1,7 +1,7 @@
 import { Comparison, exactly } from '../../core/comparison.js';
 import { formatDuration } from '../../core/units.js';
 import type { Analysis } from '../analysis.js';
-import { describeClient, type ClientOutcome } from '../clients.js';
+import { describeClient, type ClientOutcome } from '../routes/clients.js';
 import { fail, inconclusive, leaderUnread, pass, type CheckDefinition } from './check.js';
 import { expectedOf as expectedLoss } from './lost-writes.js';
 

@@ -1,14 +1,14 @@
-import { hazardOfAbsence } from '../known-hazards.js';
+import { hazardOfAbsence } from '../cluster/known-hazards.js';
 import type { FinalRead } from '../../history/events.js';
 import type { Analysis } from '../analysis.js';
-import type { Facts } from '../facts.js';
-import { hits } from '../injections.js';
-import { finalReadOf, Presence } from '../ledger.js';
-import { obstacleOf } from '../stuck-node.js';
-import { waitedInVain } from '../waits.js';
+import type { Facts } from '../events/facts.js';
+import { hits } from '../events/injections.js';
+import { finalReadOf, Presence } from '../writes/ledger.js';
+import { obstacleOf } from '../rejoin/stuck-node.js';
+import { waitedInVain } from '../events/waits.js';
 import { fail, inconclusive, leaderUnread, formatList, pass, type CheckDefinition } from './check.js';
 import { isStuckUnderAnyLoad } from './rejoin.js';
-import { describeUnsynced } from '../power-loss.js';
+import { describeUnsynced } from '../writes/power-loss.js';
 
 const EXPECTED = 'all members: same rows, same timeline';
 

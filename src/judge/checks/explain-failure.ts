@@ -1,7 +1,7 @@
 import type { Analysis } from '../analysis.js';
-import { couldNotKeepUp, isBusyFor, wasBusyAround } from '../machine.js';
+import { couldNotKeepUp, isBusyFor, wasBusyAround } from '../harness/machine.js';
 import type { Check } from '../run-result.js';
-import { vainWaits } from '../waits.js';
+import { vainWaits } from '../events/waits.js';
 import type { CheckDefinition } from './check.js';
 
 /**

@@ -1,4 +1,4 @@
-import { faultSteps, type Injection } from '../injections.js';
+import { faultSteps, type Injection } from '../events/injections.js';
 import { inconclusive, pass, plural, type CheckDefinition } from './check.js';
 
 const EXPECTED = 'every fault proven in force, and proven gone after its heal';

@@ -1,4 +1,4 @@
-import { harnessLoadOf, type HarnessLoad } from '../harness-load.js';
+import { harnessLoadOf, type HarnessLoad } from '../harness/harness-load.js';
 import { inconclusive, pass, type CheckDefinition } from './check.js';
 
 /**

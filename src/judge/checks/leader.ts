@@ -1,7 +1,7 @@
 import type { Analysis } from '../analysis.js';
-import { lastLeader } from '../failovers.js';
-import { sawLeaderKey } from '../leader.js';
-import { waitedInVain } from '../waits.js';
+import { lastLeader } from '../failover/failovers.js';
+import { sawLeaderKey } from '../failover/leader.js';
+import { waitedInVain } from '../events/waits.js';
 import { fail, inconclusive, pass, type CheckDefinition } from './check.js';
 
 /** Whether another node leads at the end, or the same one, as the scenario expects. */

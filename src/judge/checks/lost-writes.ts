@@ -1,11 +1,11 @@
-import { hazardOfLoss } from '../known-hazards.js';
+import { hazardOfLoss } from '../cluster/known-hazards.js';
 import { Comparison } from '../../core/comparison.js';
 import { formatDuration } from '../../core/units.js';
 import type { EffectiveConfig, Write } from '../../history/events.js';
 import type { Analysis } from '../analysis.js';
-import { grouped } from '../grouped.js';
-import { formatBytes, lsnBytes } from '../lsn.js';
-import { distinctNodes } from '../nodes.js';
+import { grouped } from '../events/grouped.js';
+import { formatBytes, lsnBytes } from '../events/lsn.js';
+import { distinctNodes } from '../events/nodes.js';
 import {
   fail,
   firstIds,
@@ -18,8 +18,8 @@ import {
   type CheckDefinition,
   type Finding,
 } from './check.js';
-import { sitePromotionsOf } from '../sites.js';
-import { describeUnsynced } from '../power-loss.js';
+import { sitePromotionsOf } from '../failover/sites.js';
+import { describeUnsynced } from '../writes/power-loss.js';
 
 /** Acknowledged writes that the final leader does not have. */
 export const lostWrites: CheckDefinition = {

@@ -1,5 +1,5 @@
 import { formatDuration } from '../../core/units.js';
-import { couldNotKeepUp, type MachineHealth } from '../machine.js';
+import { couldNotKeepUp, type MachineHealth } from '../harness/machine.js';
 import { firstIds, inconclusive, formatList, pass, type CheckDefinition } from './check.js';
 
 const EXPECTED = 'CPU and disk to spare, or no failed check that a busy machine may explain';

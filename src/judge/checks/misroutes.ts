@@ -2,9 +2,9 @@ import { routerModelOf } from '../../components/router-models.js';
 import { routeOf } from '../../history/route.js';
 import type { Write } from '../../history/events.js';
 import type { Analysis } from '../analysis.js';
-import type { Facts } from '../facts.js';
-import type { Misroutes } from '../misroutes.js';
-import { unprobedNodes } from '../observation.js';
+import type { Facts } from '../events/facts.js';
+import type { Misroutes } from '../routes/misroutes.js';
+import { unprobedNodes } from '../events/observation.js';
 import { firstIds, inconclusive, judgeCount, formatList, plural, type CheckDefinition } from './check.js';
 
 /** Write sessions that a route gave to a read-only node. */

@@ -1,7 +1,7 @@
 import { formatDuration } from '../../core/units.js';
-import { mayHaveStalled } from '../machine.js';
-import { durationOf } from '../outage.js';
-import { hadNoReaders } from '../reads.js';
+import { mayHaveStalled } from '../harness/machine.js';
+import { durationOf } from '../outage/outage.js';
+import { hadNoReaders } from '../reads/reads.js';
 import { fail, inconclusive, pass, WITHIN_ERROR, type CheckDefinition } from './check.js';
 import { judgeDuration } from './durations.js';
 

@@ -1,6 +1,6 @@
 import { routerModelOf } from '../../components/router-models.js';
 import { routeOf } from '../../history/route.js';
-import { hadNoReaders } from '../reads.js';
+import { hadNoReaders } from '../reads/reads.js';
 import { describeShortfall, fail, firstIds, inconclusive, pass, plural, type CheckDefinition } from './check.js';
 
 const capitalize = (text: string) => text.charAt(0).toUpperCase() + text.slice(1);

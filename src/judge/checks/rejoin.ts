@@ -1,7 +1,7 @@
 import { formatDuration } from '../../core/units.js';
 import type { Analysis } from '../analysis.js';
-import type { Recovery } from '../rejoin.js';
-import { describeObstacle, staysOut } from '../stuck-node.js';
+import type { Recovery } from '../rejoin/rejoin.js';
+import { describeObstacle, staysOut } from '../rejoin/stuck-node.js';
 import { fail, inconclusive, pass, type CheckDefinition, type Finding } from './check.js';
 
 /** How the target came back after its heal, and how soon. Not judged where the scenario does not ask. */

@@ -1,6 +1,6 @@
-import { hazardOfStaleWrites } from '../known-hazards.js';
+import { hazardOfStaleWrites } from '../cluster/known-hazards.js';
 import { exactly } from '../../core/comparison.js';
-import { acknowledgedBy, describePeriods } from '../split-brain.js';
+import { acknowledgedBy, describePeriods } from '../writes/split-brain.js';
 import { firstIds, judgeCount, formatList, type CheckDefinition } from './check.js';
 
 /** Two nodes that took writes through the read-write port in the same period: the split-brain reached clients. */

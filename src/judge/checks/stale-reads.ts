@@ -1,6 +1,6 @@
 import { exactly, parseComparison, parseCount } from '../../core/comparison.js';
 import { formatDuration } from '../../core/units.js';
-import { describeStaleReads } from '../stale-reads.js';
+import { describeStaleReads } from '../reads/stale-reads.js';
 import { firstIds, inconclusive, judgeCount, pass, plural, type CheckDefinition } from './check.js';
 import { judgeDuration } from './durations.js';
 

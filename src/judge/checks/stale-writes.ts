@@ -1,9 +1,9 @@
 import { formatDuration } from '../../core/units.js';
-import { demotedWithinMs, hazardOfStaleWrites } from '../known-hazards.js';
+import { demotedWithinMs, hazardOfStaleWrites } from '../cluster/known-hazards.js';
 import type { Analysis } from '../analysis.js';
-import { unprobedNodes } from '../observation.js';
-import { failureModeOf, type FailureMode } from '../predictions.js';
-import { acknowledgedBy, describePeriods } from '../split-brain.js';
+import { unprobedNodes } from '../events/observation.js';
+import { failureModeOf, type FailureMode } from '../failover/predictions.js';
+import { acknowledgedBy, describePeriods } from '../writes/split-brain.js';
 import {
   blindReason,
   firstIds,
@@ -14,7 +14,7 @@ import {
   plural,
   type CheckDefinition,
 } from './check.js';
-import { resetsOf } from '../watchdog.js';
+import { resetsOf } from '../cluster/watchdog.js';
 
 /**
  * Writes that a node acknowledged after a newer timeline had taken writes: split-brain, proven by two acknowledgements.

@@ -2,9 +2,9 @@ import { exactly, type Comparison } from '../../core/comparison.js';
 import { formatDuration } from '../../core/units.js';
 import type { Write } from '../../history/events.js';
 import type { Analysis } from '../analysis.js';
-import type { ConsumerFacts } from '../consumers.js';
-import { distinctNodes } from '../nodes.js';
-import type { RowDifference } from '../row-difference.js';
+import type { ConsumerFacts } from '../writes/consumers.js';
+import { distinctNodes } from '../events/nodes.js';
+import type { RowDifference } from '../writes/row-difference.js';
 import {
   describeShortfall,
   fail,

@@ -1,6 +1,6 @@
 import { formatDuration } from '../../core/units.js';
-import { durationOf } from '../outage.js';
-import { isOfRun, overlapsOf } from '../two-holders.js';
+import { durationOf } from '../outage/outage.js';
+import { isOfRun, overlapsOf } from '../routes/two-holders.js';
 import { formatList, inconclusive, pass, type CheckDefinition } from './check.js';
 import { judgeDuration } from './durations.js';
 

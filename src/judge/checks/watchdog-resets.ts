@@ -1,5 +1,5 @@
-import { ranBefore } from '../rejoin-means.js';
-import { describeResets, resetsOf } from '../watchdog.js';
+import { ranBefore } from '../rejoin/rejoin-means.js';
+import { describeResets, resetsOf } from '../cluster/watchdog.js';
 import { firstIds, inconclusive, judgeCount, type CheckDefinition } from './check.js';
 
 /** How often an emulated watchdog reset its node. Not judged where the scenario does not ask. */

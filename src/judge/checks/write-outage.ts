@@ -1,17 +1,17 @@
-import { worstBreach, type Breach } from '../promised-outage.js';
+import { worstBreach, type Breach } from '../outage/promised-outage.js';
 import { formatDuration, formatServiceOutage, type DurationRange } from '../../core/units.js';
 import type { Write } from '../../history/events.js';
 import type { Analysis } from '../analysis.js';
 import { AWAITS_OLD_LEADER } from '../bounds/strict-mode.js';
-import type { Injection } from '../injections.js';
-import { isOutage, durationOf, longestUnseenMs, TIMEOUT, wasAbandoned } from '../outage.js';
-import { formatOutages, outageTotals } from '../outage-totals.js';
+import type { Injection } from '../events/injections.js';
+import { isOutage, durationOf, longestUnseenMs, TIMEOUT, wasAbandoned } from '../outage/outage.js';
+import { formatOutages, outageTotals } from '../outage/outage-totals.js';
 import type { Interval } from '../run-result.js';
-import { mayHaveStalled } from '../machine.js';
-import { boundedOutage } from '../predictions.js';
-import { sessionTimesOf } from '../session-times.js';
-import { describeSilentProxy } from '../silent-proxy.js';
-import { outageBounds } from '../write-outage.js';
+import { mayHaveStalled } from '../harness/machine.js';
+import { boundedOutage } from '../failover/predictions.js';
+import { sessionTimesOf } from '../outage/session-times.js';
+import { describeSilentProxy } from '../outage/silent-proxy.js';
+import { outageBounds } from '../outage/write-outage.js';
 import {
   fail,
   formatList,

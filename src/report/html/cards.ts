@@ -1,4 +1,4 @@
-import { describeOutages, totalsOf } from '../../judge/outage-totals.js';
+import { describeOutages, totalsOf } from '../../judge/outage/outage-totals.js';
 import type { RunResult } from '../../judge/run-result.js';
 import {
   checkVerdict,

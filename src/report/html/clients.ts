@@ -1,4 +1,4 @@
-import type { ClientOutcome } from '../../judge/clients.js';
+import type { ClientOutcome } from '../../judge/routes/clients.js';
 import type { RunResult } from '../../judge/run-result.js';
 import { brokenClients, CLIENT_COLUMNS, clientCauses, clientFootnotes, clientRows, CLIENTS_NOTE } from '../clients.js';
 import { clientsPicture } from '../svg/clients.js';

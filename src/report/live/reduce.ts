@@ -1,6 +1,6 @@
 import type { FaultStage, HistoryEvent, Probe, Write } from '../../history/events.js';
 import { backendPort, isOfLoad, isProxyOf, routeOf } from '../../history/route.js';
-import { isOutage, wasAbandoned } from '../../judge/outage.js';
+import { isOutage, wasAbandoned } from '../../judge/outage/outage.js';
 import { CANNOT_CONNECT_NOW } from '../../core/sqlstates.js';
 import type { OutageTotals } from '../../judge/run-result.js';
 import { describeEvent } from '../describe.js';

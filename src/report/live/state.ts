@@ -1,7 +1,7 @@
 import type { DurationRange } from '../../core/units.js';
 import { noPlan, type LivePlan } from './plan.js';
 import type { EffectiveConfig, RunPhase } from '../../history/events.js';
-import { lsnBytes } from '../../judge/lsn.js';
+import { lsnBytes } from '../../judge/events/lsn.js';
 import type { OutageTotals } from '../../judge/run-result.js';
 import type { StepStage } from '../../history/step-stage.js';
 

@@ -1,4 +1,4 @@
-import { brokenPartOfRun } from '../../judge/broken-part.js';
+import { brokenPartOfRun } from '../../judge/cluster/broken-part.js';
 import { BROKEN_PARTS, type BrokenPart, type RunResult, type Verdict } from '../../judge/run-result.js';
 
 /** What a folder of runs contains. */

@@ -1,4 +1,4 @@
-import { totalsOf } from '../../judge/outage-totals.js';
+import { totalsOf } from '../../judge/outage/outage-totals.js';
 import type { RunResult, Verdict } from '../../judge/run-result.js';
 import { count, duration, formatCount, formatVersions } from '../format.js';
 import type { Row, RunIndex } from './run-index.js';

@@ -1,6 +1,6 @@
 import type { HistoryEvent, Outcome, Read, Write } from '../../history/events.js';
 import { isOfLoad } from '../../history/route.js';
-import { wasAbandoned } from '../../judge/outage.js';
+import { wasAbandoned } from '../../judge/outage/outage.js';
 import type { Interval } from '../../judge/run-result.js';
 
 /** Columns of the picture's grid. */

@@ -1,6 +1,6 @@
 import type { HistoryEvent, Outcome } from '../../history/events.js';
 import { isOfLoad } from '../../history/route.js';
-import { wasAbandoned } from '../../judge/outage.js';
+import { wasAbandoned } from '../../judge/outage/outage.js';
 import type { Interval } from '../../judge/run-result.js';
 
 /** Operations per second by outcome, in equal bins over a window. The last bin may be shorter. */

@@ -1,5 +1,5 @@
 import type { DirectWrite, HistoryEvent, Write } from '../../history/events.js';
-import { byCluster, newClustersOf } from '../../judge/new-clusters.js';
+import { byCluster, newClustersOf } from '../../judge/failover/new-clusters.js';
 import type { Interval } from '../../judge/run-result.js';
 import { bounded, type Segment } from './segments.js';
 

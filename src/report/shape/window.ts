@@ -1,6 +1,6 @@
 import type { HistoryEvent } from '../../history/events.js';
-import { longest } from '../../judge/outage.js';
-import { totalsOf } from '../../judge/outage-totals.js';
+import { longest } from '../../judge/outage/outage.js';
+import { totalsOf } from '../../judge/outage/outage-totals.js';
 import type { Interval, RunResult } from '../../judge/run-result.js';
 import { shownFailovers } from './failovers.js';
 import { milestonesSeen } from './milestones-and-phases.js';

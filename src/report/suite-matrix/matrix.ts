@@ -1,4 +1,4 @@
-import { totalsOf } from '../../judge/outage-totals.js';
+import { totalsOf } from '../../judge/outage/outage-totals.js';
 import type { RunResult } from '../../judge/run-result.js';
 import { formatCount, VERDICT_LABELS } from '../format.js';
 import { lostCell, outageCell, staleCell, type Cell } from '../run-index/cells.js';

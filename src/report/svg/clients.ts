@@ -1,4 +1,4 @@
-import type { ClientOutcome } from '../../judge/clients.js';
+import type { ClientOutcome } from '../../judge/routes/clients.js';
 import type { RunResult } from '../../judge/run-result.js';
 import { duration, moment } from '../format.js';
 import { markup, NOTHING, type Markup } from '../html/escape.js';

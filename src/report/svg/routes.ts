@@ -1,4 +1,4 @@
-import type { RouteOutcome } from '../../judge/route-types.js';
+import type { RouteOutcome } from '../../judge/routes/route-types.js';
 import type { Interval, RunResult } from '../../judge/run-result.js';
 import { duration, moment } from '../format.js';
 import { markup, NOTHING, type Markup } from '../html/escape.js';

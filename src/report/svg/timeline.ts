@@ -1,5 +1,5 @@
 import type { HistoryEvent } from '../../history/events.js';
-import { grouped } from '../../judge/grouped.js';
+import { grouped } from '../../judge/events/grouped.js';
 import type { RunResult } from '../../judge/run-result.js';
 import { markup, NOTHING, type Markup } from '../html/escape.js';
 import { laneRow } from '../html/parts.js';

@@ -1,5 +1,5 @@
 import type { HistoryEvent } from '../../history/events.js';
-import { NO_WRITES } from '../../judge/ledger.js';
+import { NO_WRITES } from '../../judge/writes/ledger.js';
 import type { Check, RunResult } from '../../judge/run-result.js';
 import { AT, exampleHistory } from './example-history.js';
 import { exampleResult } from './example-result.js';

@@ -2,7 +2,7 @@ import { UNFREEZING_FILTER } from '../../components/haproxy/freezing.js';
 import { fixAfter, PROGRAM_TITLES } from '../../components/known-bugs/bug.js';
 import { describeBug, describeRemedy, findBugs, releasesOf, type FoundBug } from '../../components/known-bugs/find.js';
 import { FROZEN_CONNECTIONS } from '../../components/known-bugs/table.js';
-import type { Configuration } from '../../judge/promises.js';
+import type { Configuration } from '../../judge/cluster/promises.js';
 import { byHand, setProxy } from '../edit.js';
 import { DRILL_NAMES, type Fix, type Rule, type Warning } from '../rule.js';
 

@@ -1,4 +1,4 @@
-import { LAG_PATH } from '../../judge/promises.js';
+import { LAG_PATH } from '../../judge/cluster/promises.js';
 import { setCheck, setProxy } from '../edit.js';
 import { passedBy } from '../../components/haproxy/health-check.js';
 import type { Rule } from '../rule.js';

@@ -4,7 +4,7 @@ import type { Scenario } from '../../scenario/schema.js';
 import type { BoundOperation } from '../../steps/actions.js';
 import { resolveStack } from '../../topology/resolve-stack.js';
 import type { RunOptions, RunState } from '../run-state.js';
-import type { StackRequest } from '../stack-pool.js';
+import type { StackRequest } from '../stack/stack-pool.js';
 import { carryOut } from './operations.js';
 
 /** How the error of a change before the load begins. */

@@ -10,9 +10,9 @@ import { addWatchdogDevice, dynamicHbaOf, rewriteHaproxyFile, rewritePatroniFile
 import { allOf } from '../../steps/define-step.js';
 import { patronictlArguments, type Operation } from '../../steps/operations.js';
 import { isProxy } from '../../topology/custom-haproxy.js';
-import { withoutApplyDelay } from '../apply-delay.js';
-import { awaitWhole } from '../conditions.js';
-import { targetsOf } from '../targets.js';
+import { withoutApplyDelay } from '../config/apply-delay.js';
+import { awaitWhole } from '../steps/conditions.js';
+import { targetsOf } from '../load/targets.js';
 import {
   loopWaitMs,
   membersOf,

@@ -18,8 +18,8 @@ import { runCommand } from '../../docker/exec.js';
 import type { Side } from '../../steps/operations.js';
 import { WATCHDOG_DEVICE } from '../../topology/add-ons/watchdog.js';
 import type { ResolvedStack } from '../../topology/resolve-stack.js';
-import { confirmPassThrough } from '../pass-through-settings.js';
-import { targetsOf } from '../targets.js';
+import { confirmPassThrough } from '../config/pass-through-settings.js';
+import { targetsOf } from '../load/targets.js';
 
 /** A running stack that is being changed. */
 export interface Changing {

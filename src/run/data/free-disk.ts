@@ -4,8 +4,8 @@ import { EnvironmentError } from '../../core/errors.js';
 import { GB } from '../../core/size.js';
 import { timeout } from '../../core/timeouts.js';
 import { execute } from '../../docker/exec.js';
-import { grouped } from '../../judge/grouped.js';
-import { formatBytes } from '../../judge/lsn.js';
+import { grouped } from '../../judge/events/grouped.js';
+import { formatBytes } from '../../judge/events/lsn.js';
 
 /** The file system below a node's data. */
 export interface NodeDisk {

@@ -1,5 +1,5 @@
 import { NotPossibleError } from '../../core/errors.js';
-import { formatBytes, lsnBytes } from '../../judge/lsn.js';
+import { formatBytes, lsnBytes } from '../../judge/events/lsn.js';
 import type { SessionTarget } from '../../workload/session.js';
 import { ask, stateOf } from './database.js';
 

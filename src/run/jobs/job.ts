@@ -1,6 +1,6 @@
 import type { HistoryEvent } from '../../history/events.js';
 import type { Scenario } from '../../scenario/schema.js';
-import type { RunDirectory } from '../directory.js';
+import type { RunDirectory } from '../output/directory.js';
 import type { RunOptions } from '../run-state.js';
 import type { RunOutcome } from '../run.js';
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { BaselineError, EnvironmentError, InterruptedError, type ChaosError } from '../../core/errors.js';
 import type { RunOutcome } from '../run.js';
-import { StackPool } from '../stack-pool.js';
+import { StackPool } from '../stack/stack-pool.js';
 import type { Job } from './job.js';
 import { LocalExecutor, type LocalOptions, type LocalOutcome } from './local.js';
 import { prepareJob } from './prepare.js';

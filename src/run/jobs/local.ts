@@ -1,9 +1,9 @@
 import { raiseOwnPriority } from '../../core/priority.js';
 import type { ImageNeeds } from '../../setup/stack-images.js';
-import type { ComposeOptions } from '../compose-project.js';
-import { prepareEngine, type ReadyEngine } from '../prepare-engine.js';
+import type { ComposeOptions } from '../project/compose-project.js';
+import { prepareEngine, type ReadyEngine } from '../stack/prepare-engine.js';
 import { runScenario, type RunOutcome } from '../run.js';
-import { isFit, StackPool } from '../stack-pool.js';
+import { isFit, StackPool } from '../stack/stack-pool.js';
 import type { Executor, Job, JobContext, JobListener, JobOutcome } from './job.js';
 import { inSharingOrder } from './order.js';
 import { isExcusedByMachine } from './repeats.js';

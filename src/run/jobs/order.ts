@@ -1,5 +1,5 @@
-import { grouped } from '../../judge/grouped.js';
-import { stackKey } from '../stack-pool.js';
+import { grouped } from '../../judge/events/grouped.js';
+import { stackKey } from '../stack/stack-pool.js';
 import type { Job } from './job.js';
 
 /**

@@ -7,9 +7,12 @@ export async function writeOverview(
 ): Promise<void> {
   // The reports are loaded when needed, so that the first stack begins to come up sooner.
   const results = outcomes.map(({ result }) => result);
-  if (junit !== undefined) await (await import('../reports.js')).writeJUnit(junit, results);
+  if (junit !== undefined) await (await import('../output/reports.js')).writeJUnit(junit, results);
   if (indexIn === undefined || outcomes.length === 0) return;
-  const [{ writeIndex }, { foundRun }] = await Promise.all([import('../reports.js'), import('../find-runs.js')]);
+  const [{ writeIndex }, { foundRun }] = await Promise.all([
+    import('../output/reports.js'),
+    import('../output/find-runs.js'),
+  ]);
   const runs = outcomes.map(({ result, directory }) => foundRun(result, directory, indexIn));
   await writeIndex(indexIn, runs);
 }

@@ -5,7 +5,7 @@ import { findScenario } from '../../scenario/find.js';
 import { loadStackFile } from '../../scenario/stack-file.js';
 import { choicesIn, loadToRun, type Choices } from '../../scenario/to-run.js';
 import { resolveStack } from '../../topology/resolve-stack.js';
-import { reproduceCommand } from '../reproduce.js';
+import { reproduceCommand } from '../output/reproduce.js';
 import type { Job } from './job.js';
 import { dataOptionsOf } from '../../scenario/data.js';
 

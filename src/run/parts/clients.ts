@@ -12,7 +12,7 @@ import { FIRST_CLIENT_WRITER, type ClientEnd, type ClientWrite } from '../../his
 import { hasImage } from '../../images/images.js';
 import { clientRouteIssues } from '../../scenario/checks/clients.js';
 import { stamp, type RunState } from '../run-state.js';
-import { clientError, startClient } from '../start-client.js';
+import { clientError, startClient } from '../load/start-client.js';
 import type { RunPart } from './part.js';
 
 /** Successful writes in a row that show that a client works, and at which pace. */

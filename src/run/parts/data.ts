@@ -6,7 +6,7 @@ import { BackgroundLoad } from '../data/background.js';
 import { stateOf } from '../data/database.js';
 import { loadData } from '../data/load-data.js';
 import { stamp, type RunState } from '../run-state.js';
-import type { Targets } from '../targets.js';
+import type { Targets } from '../load/targets.js';
 import type { RunPart } from './part.js';
 
 /** Loads the data, runs the background load, and measures the database. A user's project brings its own data. */

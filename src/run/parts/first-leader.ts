@@ -6,8 +6,8 @@ import { post } from '../../core/http.js';
 import { timeout } from '../../core/timeouts.js';
 import { retry, waitFor, type Seen } from '../../core/wait.js';
 import { outcomeOf } from '../../faults/kinds/operation.js';
-import { withoutApplyDelay } from '../apply-delay.js';
-import { awaitWhole } from '../conditions.js';
+import { withoutApplyDelay } from '../config/apply-delay.js';
+import { awaitWhole } from '../steps/conditions.js';
 import type { RunPart } from './part.js';
 
 /** Has `stack.firstLeader` lead before the load begins. */

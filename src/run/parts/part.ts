@@ -1,8 +1,8 @@
 import type { ClockOffset } from '../../core/clock.js';
 import type { Injector } from '../../faults/injector.js';
 import type { RunState } from '../run-state.js';
-import type { RunningStack } from '../start-stack.js';
-import type { Targets } from '../targets.js';
+import type { RunningStack } from '../stack/start-stack.js';
+import type { Targets } from '../load/targets.js';
 
 /** A whole cluster that has the ledger's tables. */
 export interface ReadyStack extends RunningStack {

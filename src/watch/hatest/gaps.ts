@@ -1,4 +1,4 @@
-import { failedAtMs, isOutage } from '../../judge/outage.js';
+import { failedAtMs, isOutage } from '../../judge/outage/outage.js';
 import { ABANDONED } from '../../workload/classify.js';
 import type { NodeAnswer, StatementAttempt } from './attempt.js';
 

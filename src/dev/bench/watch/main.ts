@@ -6,7 +6,7 @@ import { connectEngine } from '../../../docker/engine.js';
 import type { HistoryEvent } from '../../../history/events.js';
 import { ensureImages } from '../../../images/images.js';
 import { runScenario } from '../../../run/run.js';
-import { isFit, StackPool } from '../../../run/stack-pool.js';
+import { isFit, StackPool } from '../../../run/stack/stack-pool.js';
 import { findScenario } from '../../../scenario/find.js';
 import { loadToRun } from '../../../scenario/to-run.js';
 import { resolveStack } from '../../../topology/resolve-stack.js';

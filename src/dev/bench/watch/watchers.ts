@@ -6,7 +6,7 @@ import { isDcs } from '../../../components/dcs-models.js';
 import { formatRest } from '../../../components/patroni/rest.js';
 import { packageRoot } from '../../../core/paths.js';
 import { waitFor } from '../../../core/wait.js';
-import { targetsOf } from '../../../run/targets.js';
+import { targetsOf } from '../../../run/load/targets.js';
 import { endpointOf, patroniNodes, type Cluster } from '../../../components/cluster.js';
 import { dial } from '../../../workload/dial.js';
 import type { Measured } from './compare.js';

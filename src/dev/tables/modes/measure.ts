@@ -1,9 +1,9 @@
 import { freshSeed } from '../../../core/random.js';
 import { connectEngine } from '../../../docker/engine.js';
 import { ensureImages } from '../../../images/images.js';
-import { sweepKilledRuns } from '../../../run/killed-runs.js';
+import { sweepKilledRuns } from '../../../run/stack/killed-runs.js';
 import { runScenario } from '../../../run/run.js';
-import { isFit, StackPool } from '../../../run/stack-pool.js';
+import { isFit, StackPool } from '../../../run/stack/stack-pool.js';
 import { findScenario } from '../../../scenario/find.js';
 import { loadToRun } from '../../../scenario/to-run.js';
 import { resolveStack } from '../../../topology/resolve-stack.js';

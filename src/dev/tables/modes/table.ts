@@ -4,6 +4,7 @@ import { formatOutage } from '../../../report/format.js';
 import { REPLICATION_MODES, type ReplicationMode } from '../../../topology/replication-modes.js';
 import { median } from '../../bench/median.js';
 import { markdownTable } from '../readme-sections.js';
+import { scenarioLink } from '../scenario-link.js';
 
 /** The scenarios of the table, in its order. None of them depends on a replication mode. */
 export const MODE_SCENARIOS = [
@@ -55,7 +56,7 @@ export function withoutPass(cells: readonly Cell[], runs: readonly ModeRun[]): C
 export function modesTable(runs: readonly ModeRun[]): string {
   const rows = MODE_SCENARIOS.map((scenario) => {
     const own = runs.filter((run) => run.scenario === scenario);
-    const link = `[${own[0]?.title ?? scenario}](../scenarios/${scenario}.yaml)`;
+    const link = scenarioLink(own[0]?.title ?? scenario, scenario);
     return [link, ...REPLICATION_MODES.map((mode) => cellOf(own, mode))];
   });
   return markdownTable(['fault', ...REPLICATION_MODES.map((mode) => `\`${mode}\``)], rows);

@@ -6,7 +6,7 @@ import type { CampaignResult } from '../../../campaign/campaign.js';
 import { wallNow } from '../../../core/clock.js';
 import { ExitCode, messageOf } from '../../../core/errors.js';
 import { packageRoot, scenariosDirectory } from '../../../core/paths.js';
-import { outcomeOf } from '../../../judge/bug-outcome.js';
+import { outcomeOf } from '../../../judge/cluster/bug-outcome.js';
 import type { RunResult } from '../../../judge/run-result.js';
 import { loadScenarios } from '../../../scenario/find.js';
 import { RESULTS_PAGE, writeSections } from '../write-page.js';

@@ -1,0 +1,25 @@
+# yaml-language-server: $schema=../schema.json
+name: backend-kill
+title: A process of PostgreSQL is killed on the leader
+act: >
+  Nothing: PostgreSQL recovers by itself within seconds. Afterwards look for the cause, first the OOM killer in
+  `dmesg`.
+description: >
+  The walwriter is killed, as by the kernel's OOM killer. PostgreSQL ends all sessions, recovers and takes writes again;
+  Patroni must not fail over.
+reference: Patroni's features/recovery.feature
+tags: [leader, postgresql]
+stack: { topology: haproxy, profile: fast }
+steps:
+  - fault: process
+    target: leader
+    process: walwriter
+    signal: kill
+    hold: 10s
+expect:
+  leader: stays
+  writeOutage: '< 5s'
+  lostWrites: 0
+  staleWrites: 0
+  misroutes: 0
+  timeline: same

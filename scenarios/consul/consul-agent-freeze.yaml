@@ -1,0 +1,27 @@
+# yaml-language-server: $schema=../schema.json
+name: consul-agent-freeze
+title: The leader's Consul agent hangs
+act: >
+  Restart the agent on the old leader's host. Patroni asks only that one, so give it a supervisor with a health check.
+description: >
+  The agent on the leader's host is frozen (SIGSTOP), and stays so. Patroni knows no other way to Consul, with three
+  healthy servers next to it (patroni#1588). It must demote its PostgreSQL before the key's ttl is over and a replica
+  leads. The old leader follows once its agent goes on.
+reference: patroni#1588
+tags: [leader, failover, dcs, consul]
+stack: { topology: consul, profile: fast }
+steps:
+  - fault: process
+    target: leader
+    process: consul-agent
+    signal: stop
+    hold: until-failover
+  - heal: all
+expect:
+  leader: changes
+  writeOutage: '< 30s'
+  lostWrites: { sync: 0, async: bounded }
+  staleWrites: 0
+  misroutes: 0
+  timeline: '+1'
+  rejoin: { means: [restart, rewind], within: 75s }

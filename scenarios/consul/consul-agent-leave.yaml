@@ -1,0 +1,27 @@
+# yaml-language-server: $schema=../schema.json
+name: consul-agent-leave
+title: The leader's Consul agent leaves the cluster
+act: >
+  Nothing, if writes go on. To restart agents without this, set `leave_on_terminate = false` in their configuration, or
+  put the cluster in maintenance mode first.
+description: >
+  The agent on the leader's host is ended gracefully (SIGTERM), as by a package upgrade. A client agent leaves then, and
+  Consul ends the sessions of its node at once, long before ttl, and the leader key with them. The replicas see that
+  there is no leader, ask it, and must not promote: it is alive. The agent is restarted, and the leader takes its key
+  again (patroni#1661, #2070).
+reference: patroni#1661, patroni#2070
+tags: [leader, dcs, consul]
+stack: { topology: consul, profile: fast }
+steps:
+  - fault: process
+    target: leader
+    process: consul-agent
+    signal: terminate
+    hold: 20s
+  - heal: all
+expect:
+  leader: stays
+  writeOutage: '< 10s'
+  lostWrites: 0
+  staleWrites: 0
+  misroutes: 0

@@ -1,0 +1,25 @@
+# yaml-language-server: $schema=../schema.json
+name: consul-quorum-loss
+title: Consul loses its quorum
+act: >
+  Start a lost Consul server with its data. PostgreSQL needs nothing: it is read-only until then, and a node leads again
+  by itself.
+description: >
+  Two of three Consul servers are killed. The third answers no consistent read, so the leader has to demote itself: no
+  node takes writes, reads go on, and when Consul is back a node has to lead again without loss. Watched for 30 s.
+reference: Patroni's docs/faq.rst, patroni#2167
+tags: [dcs, read-only, consul]
+stack: { topology: consul, profile: fast }
+steps:
+  - fault: kill
+    target: dcs-majority
+    hold: 30s
+  - heal: all
+expect:
+  leader: any
+  # Held for 30 s, of which the leader may go on for its ttl, 20 s.
+  writeOutage: '> 10s'
+  lostWrites: 0
+  staleWrites: 0
+  misroutes: 0
+  readOnly: everywhere

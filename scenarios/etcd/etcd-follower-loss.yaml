@@ -1,0 +1,23 @@
+# yaml-language-server: $schema=../schema.json
+name: etcd-follower-loss
+title: An etcd follower dies
+act: >
+  Nothing at once. Bring the member back soon, since the next loss takes etcd's quorum, and check `etcdctl
+  endpoint health --cluster`.
+description: >
+  One etcd member that does not lead is killed. Neither the cluster nor its clients may notice.
+reference: etcd needs only a majority
+tags: [dcs]
+stack: { topology: haproxy, profile: fast }
+steps:
+  - fault: kill
+    target: etcd-follower
+    hold: 10s
+  - heal: all
+expect:
+  leader: stays
+  writeOutage: none
+  lostWrites: 0
+  staleWrites: 0
+  misroutes: 0
+  timeline: same

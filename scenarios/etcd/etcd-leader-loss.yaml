@@ -1,0 +1,25 @@
+# yaml-language-server: $schema=../schema.json
+name: etcd-leader-loss
+title: The etcd leader dies
+act: >
+  Bring the member back soon: the next loss takes etcd's quorum. If PostgreSQL was demoted, raise retry_timeout above
+  etcd's election, and ttl with it.
+description: >
+  The leader of etcd is killed; the two others elect a new one. PostgreSQL has to go on under the same leader without a
+  failed write. retry_timeout is 9 s here: the 3 s of the fast profile can be shorter than etcd's election, and then the
+  leader demotes itself for a moment (docs/findings.md#short-retry_timeout).
+reference: patroni#3407
+tags: [dcs]
+stack: { topology: haproxy, profile: fast, settings: { retryTimeout: 9 } }
+steps:
+  - fault: kill
+    target: etcd-leader
+    hold: 15s
+  - heal: all
+expect:
+  leader: stays
+  writeOutage: none
+  lostWrites: 0
+  staleWrites: 0
+  misroutes: 0
+  timeline: same

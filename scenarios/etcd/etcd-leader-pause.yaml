@@ -1,0 +1,24 @@
+# yaml-language-server: $schema=../schema.json
+name: etcd-leader-pause
+title: The etcd leader is frozen
+act: >
+  Restart the frozen member soon: the next loss takes etcd's quorum. If PostgreSQL was demoted, raise retry_timeout
+  above etcd's election, and ttl with it.
+description: >
+  As etcd-leader-loss, but the member keeps its connections and answers nothing: Patroni has to time out before it asks
+  another one. The freeze is longer than ttl, so a leader that went on waiting for that member would lose its key.
+reference: patroni#3407
+tags: [dcs]
+stack: { topology: haproxy, profile: fast, settings: { retryTimeout: 9 } }
+steps:
+  - fault: pause
+    target: etcd-leader
+    hold: 25s
+  - heal: all
+expect:
+  leader: stays
+  writeOutage: none
+  lostWrites: 0
+  staleWrites: 0
+  misroutes: 0
+  timeline: same

@@ -1,0 +1,22 @@
+# yaml-language-server: $schema=../schema.json
+name: etcd-quorum-freeze-failsafe
+title: Most of etcd stands still, failsafe mode on
+act: >
+  Bring a majority of etcd back. Until then stop and restart no member: the leader goes on only while every one answers.
+description: >
+  As etcd-quorum-loss-failsafe, but the members hang instead of refusing connections.
+reference: patroni#3403, patroni#3572
+tags: [dcs, failsafe, published]
+stack: { topology: haproxy, profile: fast, settings: { failsafeMode: true } }
+steps:
+  - fault: pause
+    target: etcd-majority
+    hold: 40s
+  - heal: all
+expect:
+  leader: stays
+  writeOutage: '< 5s'
+  lostWrites: 0
+  staleWrites: 0
+  misroutes: 0
+  timeline: same

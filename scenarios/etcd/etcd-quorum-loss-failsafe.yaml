@@ -1,0 +1,23 @@
+# yaml-language-server: $schema=../schema.json
+name: etcd-quorum-loss-failsafe
+title: etcd loses its quorum, failsafe mode on
+act: >
+  Restore etcd's quorum soon. Until then stop and restart no member of the cluster: the leader goes on only while
+  every one of them answers.
+description: >
+  As etcd-quorum-loss with failsafe_mode: the leader hears from all members and goes on. Watched for 30 s.
+reference: Patroni's features/dcs_failsafe_mode.feature
+tags: [dcs, failsafe]
+stack: { topology: haproxy, profile: fast, settings: { failsafeMode: true } }
+steps:
+  - fault: kill
+    target: etcd-majority
+    hold: 30s
+  - heal: all
+expect:
+  leader: stays
+  writeOutage: '< 5s'
+  lostWrites: 0
+  staleWrites: 0
+  misroutes: 0
+  timeline: same

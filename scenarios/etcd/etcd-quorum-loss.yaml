@@ -1,0 +1,27 @@
+# yaml-language-server: $schema=../schema.json
+name: etcd-quorum-loss
+title: etcd loses its quorum
+act: >
+  Restore etcd's quorum: start a lost member, or rebuild etcd with a new `initial-cluster-token` if none comes back.
+  PostgreSQL needs nothing: a node leads again by itself.
+description: >
+  Two of three etcd members are killed. The leader cannot renew its key and has to demote itself: no node takes
+  writes, reads go on, and when etcd is back the same node has to lead again without loss. Watched for 30 s.
+reference: Patroni's docs/faq.rst
+tags: [dcs, read-only]
+stack: { topology: haproxy, profile: fast }
+steps:
+  - fault: kill
+    target: etcd-majority
+    hold: 30s
+  - heal: all
+expect:
+  # etcd's new leader lets the leader key live on, so the same node has it.
+  leader: stays
+  # Held for 30 s, of which the leader may go on for its ttl, 20 s; 3 to 16 s were seen
+  # (docs/findings.md#late-demotion).
+  writeOutage: '> 10s'
+  lostWrites: 0
+  staleWrites: 0
+  misroutes: 0
+  readOnly: everywhere

@@ -1,0 +1,26 @@
+# yaml-language-server: $schema=../schema.json
+name: leader-and-etcd-leader-kill
+title: The leader and the etcd leader die together
+act: >
+  Nothing while it fails over, which takes some seconds longer than ttl. Then bring the etcd member back first, and
+  check that the old leader streams again (`patronictl list`).
+description: >
+  One host lost that ran both. The new etcd leader lets all leases begin anew when it takes over. So ttl counts from
+  the election there, not from the last renewal.
+reference: etcd server/lease/lessor.go
+tags: [leader, dcs, failover]
+stack: { topology: haproxy, profile: fast }
+steps:
+  - fault: kill
+    target: etcd-leader
+  - fault: kill
+    target: leader
+    hold: until-failover
+  - heal: all
+expect:
+  leader: changes
+  writeOutage: predicted
+  lostWrites: { sync: 0, async: bounded }
+  staleWrites: 0
+  misroutes: 0
+  timeline: '+1'

@@ -1,0 +1,28 @@
+# yaml-language-server: $schema=../schema.json
+name: leader-stop
+title: The leader is shut down
+act: >
+  Nothing: a clean stop hands the leader key over. Start the node when its maintenance is done, and check that it
+  streams (`patronictl list`).
+description: >
+  The leader's container is stopped gracefully (SIGTERM), as for maintenance: PostgreSQL shuts down, its last WAL
+  reaches a replica, and Patroni releases the leader key. So no replica waits for the ttl, nothing is lost, and the old
+  leader follows the new one without pg_rewind once it is started again.
+reference: patroni/ha.py, patroni#2067
+tags: [leader, failover]
+stack: { topology: haproxy, profile: fast }
+steps:
+  - fault: stop
+    target: leader
+    hold: until-failover
+  - heal: all
+expect:
+  leader: changes
+  # No ttl is waited for: with a key that only expires it would be 20 s (docs/findings.md#election-delay), and the bound
+  # is 9 s.
+  writeOutage: predicted
+  lostWrites: 0
+  staleWrites: 0
+  misroutes: 0
+  timeline: '+1'
+  rejoin: { means: restart, within: 60s }

@@ -1,0 +1,32 @@
+# yaml-language-server: $schema=../schema.json
+name: logical-leader-kill
+title: The leader dies, and a logical subscriber follows the next one
+act: >
+  Nothing while it fails over. Afterwards check that the subscriber follows (`pg_stat_subscription` there has a pid),
+  and compare its newest rows with those of the leader.
+description: >
+  As leader-kill, with a logical subscriber that follows the leader through HAProxy. Its slot is permanent: Patroni
+  copies it to the replicas and advances it there about every loop_wait. The slot of the new leader is a little behind,
+  and the subscriber tells the new leader from where to go on. So no row is missed, and none arrives twice. HAProxy
+  gives up a connection to a dead server before it can mark that server down: otherwise it can hold the subscriber in
+  such a connection without an end (docs/findings.md#hanging-subscriber).
+reference: Patroni's features/permanent_slots.feature
+tags: [leader, failover, logical]
+stack:
+  topology: logical
+  profile: fast
+  settings: { haproxyTimeoutConnect: 500ms, haproxyRetries: 0 }
+steps:
+  - fault: kill
+    target: leader
+    hold: until-failover
+  - heal: all
+after: 8s
+expect:
+  leader: changes
+  writeOutage: predicted
+  lostWrites: { sync: 0, async: bounded }
+  staleWrites: 0
+  misroutes: 0
+  timeline: '+1'
+  rejoin: { means: any, within: 60s }

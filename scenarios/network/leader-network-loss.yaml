@@ -1,0 +1,28 @@
+# yaml-language-server: $schema=../schema.json
+name: leader-network-loss
+title: The leader loses its network
+act: >
+  Nothing while it fails over. Once the network is back, give the old leader two minutes to stream again before
+  you reinitialise it (`patronictl reinit`).
+description: >
+  The leader is cut off from every other member and from the proxy; packets vanish without an answer, and PostgreSQL on
+  it keeps running. It has to demote itself before another node takes writes: that is what the stale writes check, by
+  writing to every node directly. With its network back, the old leader has to follow the new timeline, by pg_rewind
+  where it has WAL that no other node has.
+reference: Patroni's docs/dcs_failsafe_mode.rst
+tags: [leader, failover, network]
+stack: { topology: haproxy, profile: fast }
+steps:
+  - fault: partition
+    target: leader
+    hold: until-failover
+  - heal: all
+expect:
+  leader: changes
+  writeOutage: predicted
+  lostWrites: { sync: 0, async: bounded }
+  staleWrites: 0
+  misroutes: 0
+  timeline: '+1'
+  # Usually 6 s; 74 s were measured where forgotten connections held up the shutdown: docs/findings.md#slow-rejoin.
+  rejoin: { means: [restart, rewind], within: 120s }

@@ -1,0 +1,20 @@
+# yaml-language-server: $schema=../schema.json
+name: bootstrap
+title: A cluster is made
+act: >
+  Nothing; `patronictl list` must show one leader and replicas that stream. If a member does not join, read its
+  Patroni log before you delete anything.
+description: >
+  Three nodes start at once on empty disks: one of them makes the cluster, the others copy it, and nothing else happens.
+reference: Patroni's docs/replica_bootstrap.rst
+tags: [operations, no-fault]
+stack: { topology: haproxy, profile: fast, fresh: true }
+expect:
+  leader: stays
+  writeOutage: none
+  readOutage: none
+  lostWrites: 0
+  staleWrites: 0
+  misroutes: 0
+  timeline: same
+  bootstrap: clean

@@ -1,0 +1,26 @@
+# yaml-language-server: $schema=../schema.json
+name: max-connections-lowered
+title: max_connections is lowered, and a replica restarts first
+act: >
+  To lower max_connections, restart the leader first. A replica that restarted earlier needs a second restart.
+description: >
+  PostgreSQL does not start a replica with fewer connections than its primary has. Patroni avoids that: it starts the
+  replica with the old value from pg_controldata. The new one applies only after the leader has restarted.
+reference: patroni#633
+tags: [incident, replica]
+stack: { firstLeader: patroni1 }
+load: { writesPerSecond: 20, readsPerSecond: 10 }
+steps:
+  - configure: { postgresql: { parameters: { max_connections: 100 } } }
+    keep: true
+  - { fault: operation, operation: restart, target: patroni2, hold: until-recovered }
+  - { sql: SHOW max_connections, target: patroni2, expect: { output: 500 } }
+  - { fault: operation, operation: restart, target: leader, hold: until-recovered }
+  # A replica replays from its last restartpoint, which has to be after the change.
+  - { sql: CHECKPOINT, hold: until-recovered }
+  - { fault: operation, operation: restart, target: patroni2, hold: until-recovered }
+  - { sql: SHOW max_connections, target: patroni2, expect: { output: 100 } }
+expect:
+  leader: stays
+  writeOutage: any
+  timeline: same

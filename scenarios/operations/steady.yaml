@@ -1,0 +1,21 @@
+# yaml-language-server: $schema=../schema.json
+name: steady
+title: Nothing happens
+act: >
+  Nothing. If this run does not pass, trust no other run on this machine until it does.
+description: >
+  No fault at all. It must show no outage, no lost write and no change of the leader: a run that cannot be quiet cannot
+  measure. Run it first on a machine whose numbers you want to trust.
+reference: 'no fault: what a run without one has to show'
+tags: [baseline]
+stack: { topology: haproxy, profile: fast }
+steps:
+  - wait: 15s
+expect:
+  leader: stays
+  writeOutage: none
+  readOutage: none
+  lostWrites: 0
+  staleWrites: 0
+  misroutes: 0
+  timeline: same

@@ -1,0 +1,32 @@
+# yaml-language-server: $schema=../schema.json
+name: patroni-freeze
+title: Patroni freezes on the leader
+act: >
+  Stop the old leader's PostgreSQL or host at once: it still takes writes that will be lost. Copy its data directory if
+  they matter; set up a watchdog (`watchdog.mode: required`).
+description: >
+  SIGSTOP of Patroni on the leader, PostgreSQL left alone, no watchdog: the key expires, a replica is promoted,
+  and the old primary still takes writes. The planted twin of this file asks for none and has to fail.
+reference: Patroni's features/frozen_patroni.feature
+tags: [leader, process, failover, hazard]
+hazard: >
+  A frozen Patroni cannot demote its PostgreSQL, which takes writes beside the new primary; a watchdog
+  (watchdog.mode required) resets the node before the key expires (watchdog-patroni-freeze).
+stack: { topology: haproxy, profile: fast }
+steps:
+  - fault: process
+    target: leader
+    process: patroni
+    signal: stop
+    hold: until-failover
+  - wait: 5s
+  - heal: all
+expect:
+  leader: changes
+  writeOutage: any
+  lostWrites: { sync: 0, async: bounded }
+  # The hazard has to show: were there none, this scenario would be wrong.
+  staleWrites: '>= 1'
+  misroutes: 0
+  timeline: '+1'
+  rejoin: { means: any, within: 75s }

@@ -1,0 +1,24 @@
+# yaml-language-server: $schema=../schema.json
+name: patroni-kill
+title: Patroni dies and is restarted
+act: >
+  Nothing: its supervisor starts Patroni again, and PostgreSQL goes on. Afterwards look in its log for the cause.
+description: >
+  SIGKILL of Patroni on the leader; its supervisor starts it again at once, as systemd does. PostgreSQL goes on:
+  no failover, the same timeline.
+reference: a restart of Patroni within ttl causes no failover
+tags: [leader, process]
+stack: { topology: haproxy, profile: fast }
+steps:
+  - fault: process
+    target: leader
+    process: patroni
+    signal: kill
+    hold: 15s
+expect:
+  leader: stays
+  writeOutage: '< 10s'
+  lostWrites: 0
+  staleWrites: 0
+  misroutes: 0
+  timeline: same

@@ -1,0 +1,25 @@
+# yaml-language-server: $schema=../schema.json
+name: reference-etcd-quorum-loss
+title: etcd loses its quorum, two nodes
+act: >
+  Restore etcd's quorum: start a lost member. PostgreSQL needs nothing: it is read-only until then, and a node leads
+  again by itself.
+description: >
+  A second etcd member is lost, HAProxy has no leader, reads go on, and both nodes refuse writes; with etcd back the
+  same node leads again. That takes a cluster without failsafe_mode in force (docs/findings.md#inactive-failsafe).
+reference: Patroni's docs/faq.rst
+tags: [dcs, read-only, reference]
+stack: { topology: reference, profile: reference, settings: { failsafeMode: false } }
+steps:
+  - fault: kill
+    target: etcd-majority
+    hold: 60s
+  - heal: all
+expect:
+  leader: stays
+  # Held for 60 s, of which the leader may go on for its ttl, 30 s.
+  writeOutage: '> 30s'
+  lostWrites: 0
+  staleWrites: 0
+  misroutes: 0
+  readOnly: everywhere

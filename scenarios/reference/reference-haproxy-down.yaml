@@ -1,0 +1,30 @@
+# yaml-language-server: $schema=../schema.json
+name: reference-haproxy-down
+title: HAProxy is down, and the address stays with it
+act: >
+  Start HAProxy, or stop keepalived beside it. Then give `weight` more points than the priorities differ.
+description: >
+  Two HAProxies share an address by keepalived. HAProxy is killed and stays down, and keepalived beside it lives. The
+  check of the process is worth 2 points, and the priorities differ by 10, so the address never moves.
+reference: keepalived.conf(5) weight
+tags: [proxy, vip, reference]
+hazard: >
+  Clients are refused for as long as HAProxy is down, though another proxy is ready. A weight above 10 closes this
+  (vip-haproxy-down-weight).
+stack: { topology: reference, profile: reference }
+steps:
+  - fault: process
+    target: vip-holder
+    process: haproxy
+    signal: keep-down
+    hold: 15s
+  - heal: all
+expect:
+  leader: stays
+  writeOutage: '> 14s'
+  lostWrites: 0
+  staleWrites: 0
+  # A HAProxy that starts takes every server for UP until it has checked it: docs/findings.md#haproxy-start.
+  misroutes: '< 100'
+  readsOnPrimary: '< 100'
+  timeline: same

@@ -1,0 +1,26 @@
+# yaml-language-server: $schema=../schema.json
+name: reference-haproxy-kill
+title: The proxy with the address dies, and another one has it
+act: >
+  Nothing at once: the address moves to the other proxy. Start the dead one soon, and expect a second, short interruption
+  when it takes the address back.
+description: >
+  Two HAProxies share an address by keepalived. The host with the address is killed; keepalived on the other one takes
+  it after 3 × advert_int 2 s without an advertisement, and sessions reconnect. When the first one is back, it has the
+  higher priority and takes the address again, with a HAProxy that has checked no server yet.
+reference: keepalived.conf(5)
+tags: [proxy, vip, reference]
+stack: { topology: reference, profile: reference }
+steps:
+  - fault: kill
+    target: haproxy1
+    hold: 20s
+  - heal: all
+expect:
+  leader: stays
+  writeOutage: '< 15s'
+  lostWrites: 0
+  staleWrites: 0
+  # A HAProxy that starts takes every server for UP until it has checked it: docs/findings.md#haproxy-start.
+  misroutes: '< 100'
+  timeline: same

@@ -1,0 +1,27 @@
+# yaml-language-server: $schema=../schema.json
+name: reference-keepalived-kill
+title: keepalived dies beside the proxy with the address
+act: >
+  Nothing: the other keepalived takes the address. Start keepalived again; the address then goes back.
+description: >
+  Two HAProxies share an address by keepalived. SIGKILL of keepalived on the host with the address, and it stays down;
+  HAProxy there goes on. keepalived's child process ends with it, removes the address and says so to the other host
+  (docs/findings.md#keepalived-weight).
+reference: keepalived.conf(5)
+tags: [proxy, vip, reference]
+stack: { topology: reference, profile: reference }
+steps:
+  - fault: process
+    target: vip-holder
+    process: keepalived
+    signal: keep-down
+    hold: 10s
+  - heal: all
+  - wait: 10s
+expect:
+  leader: stays
+  writeOutage: '< 5s'
+  lostWrites: 0
+  staleWrites: 0
+  misroutes: 0
+  timeline: same

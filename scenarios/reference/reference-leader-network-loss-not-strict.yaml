@@ -1,0 +1,26 @@
+# yaml-language-server: $schema=../schema.json
+name: reference-leader-network-loss-not-strict
+title: The leader of two loses its network
+act: >
+  Nothing while it fails over. Bring the old leader's network back soon: until it streams again, the cluster has one copy
+  of the data and commits without a standby.
+description: >
+  The leader of two nodes is cut off, without synchronous_mode_strict. The replica takes writes on the next timeline.
+  With its network back, the old leader follows, by pg_rewind where it has WAL that the new leader has not.
+reference: Patroni's docs/dcs_failsafe_mode.rst
+tags: [leader, failover, network, sync, reference]
+stack: { topology: reference, profile: reference, settings: { synchronousModeStrict: false } }
+steps:
+  - fault: partition
+    target: leader
+    hold: until-failover
+  - heal: all
+expect:
+  leader: changes
+  writeOutage: predicted
+  lostWrites: 0
+  staleWrites: 0
+  misroutes: 0
+  timeline: '+1'
+  # Up to authentication_timeout (60 s) longer than usual: docs/findings.md#slow-rejoin.
+  rejoin: { means: any, within: 120s }

@@ -1,0 +1,25 @@
+# yaml-language-server: $schema=../schema.json
+name: reference-leader-network-loss
+title: The leader of two loses its network, strictly synchronous
+act: >
+  Bring the old leader's network back, or switch synchronous_mode_strict off (`patronictl edit-config`): the new leader
+  takes no commit without a standby, and it has none.
+description: >
+  The leader of two nodes is cut off. The replica promotes, and HAProxy sends writes there. With synchronous_mode_strict
+  it may acknowledge none, since its only standby is the node that was lost (docs/findings.md#strict-mode).
+reference: Patroni's docs/replication_modes.rst
+tags: [leader, failover, network, sync, reference]
+stack: { topology: reference, profile: reference }
+steps:
+  - fault: partition
+    target: leader
+    hold: 75s
+  - heal: all
+expect:
+  leader: changes
+  writeOutage: '> 70s'
+  lostWrites: 0
+  staleWrites: 0
+  misroutes: 0
+  timeline: '+1'
+  rejoin: { means: any, within: 120s }

@@ -1,0 +1,31 @@
+# yaml-language-server: $schema=../schema.json
+name: reference-replica-network-loss-replica-check
+title: The replica of two loses its network, readers may not use the leader
+act: >
+  Repair the replica's network, or let readers use the leader until then (port 5000, or `/health` as HAProxy's check of
+  port 5001): no other node may serve them.
+description: >
+  As reference-replica-network-loss, with `/replica` as HAProxy's check of port 5001: it refuses the leader. The only
+  replica is away, so readers have no server for as long as that lasts. synchronous_mode_strict is off, to show reads
+  alone: writes wait until Patroni has given up the standby.
+reference: Patroni's docs/rest_api.rst
+tags: [replica, network, sync, reference]
+stack:
+  topology: reference
+  profile: reference
+  settings: { haproxyRoCheck: OPTIONS /replica, synchronousModeStrict: false }
+steps:
+  - fault: partition
+    target: any-replica
+    hold: 40s
+  - heal: all
+expect:
+  leader: stays
+  writeOutage: any
+  readOutage: '> 35s'
+  lostWrites: 0
+  staleWrites: 0
+  misroutes: 0
+  timeline: same
+  # Its stream outlives the cut: wal_sender_timeout is 60 s.
+  rejoin: { means: any, within: 75s }

@@ -1,0 +1,30 @@
+# yaml-language-server: $schema=../schema.json
+name: reference-vip-cut
+title: The proxies lose each other, and both have the address
+act: >
+  Repair the network between the proxies. Both lead to the same leader meanwhile, so leave the database alone.
+description: >
+  The second proxy does not hear the first one any more, and takes the address as well. Clients reach the host that they
+  heard of last by ARP, and both of them lead to the leader that Patroni has: nothing may be lost or routed wrongly.
+reference: RFC 5798
+tags: [proxy, vip, network, reference]
+hazard: >
+  VRRP has no quorum: two hosts that do not hear each other both have the address. It does little harm here, since
+  both proxies ask Patroni for the leader.
+stack: { topology: reference, profile: reference }
+steps:
+  - fault: partition
+    target: haproxy2
+    from: haproxy1
+    hold: 25s
+  - heal: all
+  # The second proxy gives the address back up to a second later, and its sessions hang until they time out.
+  - wait: 10s
+expect:
+  leader: stays
+  writeOutage: '< 5s'
+  lostWrites: 0
+  staleWrites: 0
+  misroutes: 0
+  twoHolders: '> 10s'
+  timeline: same

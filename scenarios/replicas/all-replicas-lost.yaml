@@ -1,0 +1,26 @@
+# yaml-language-server: $schema=../schema.json
+name: all-replicas-lost
+title: Both replicas die
+act: >
+  Bring a replica back at once: the leader is the only copy, so leave it alone until then. Reads have to use the
+  read-write port meanwhile.
+description: >
+  With asynchronous replication the leader goes on alone; there is nothing left to fail over to. The read-only
+  port has no server until a replica is back.
+reference: Patroni's docs/replication_modes.rst
+tags: [replica]
+stack: { topology: haproxy, profile: fast }
+steps:
+  - fault: kill
+    target: all-replicas
+    hold: 10s
+  - heal: all
+expect:
+  leader: stays
+  writeOutage: none
+  readOutage: '> 8s'
+  lostWrites: 0
+  staleWrites: 0
+  misroutes: 0
+  timeline: same
+  rejoin: { means: [restart], within: 60s }

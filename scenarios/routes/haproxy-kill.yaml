@@ -1,0 +1,25 @@
+# yaml-language-server: $schema=../schema.json
+name: haproxy-kill
+title: The proxy dies
+act: >
+  Restart HAProxy or move its address to another one, and leave the database alone. If it can happen again, run
+  two proxies.
+description: >
+  HAProxy is killed and started again: the database is well, but out of reach. Nothing may fail over.
+reference: docs/findings.md#haproxy-start
+tags: [proxy]
+stack: { topology: haproxy, profile: fast }
+steps:
+  - fault: kill
+    target: haproxy
+    hold: 10s
+  - heal: all
+expect:
+  leader: stays
+  writeOutage: '> 8s'
+  lostWrites: 0
+  staleWrites: 0
+  # A HAProxy that starts takes every server for UP until it has checked it: docs/findings.md#haproxy-start.
+  misroutes: '< 100'
+  readsOnPrimary: '< 100'
+  timeline: same

@@ -1,0 +1,29 @@
+# yaml-language-server: $schema=../schema.json
+name: haproxy-no-shutdown-sessions
+title: The proxy keeps sessions to a dead leader
+act: >
+  Restart applications whose sessions hang on the old leader. Then add `on-marked-down shutdown-sessions` to every
+  server line of HAProxy.
+description: >
+  As leader-network-loss without on-marked-down shutdown-sessions: sessions stay pinned to the silent leader
+  until the client gives up by itself. Our writers do so after their own time-out, so the outage stays near the
+  usual one; an application without such time-outs hangs until timeout server.
+reference: autobase#1562
+tags: [proxy, network, failover]
+stack: { topology: haproxy, profile: fast, settings: { haproxyOnMarkedDown: '' } }
+steps:
+  - fault: partition
+    target: leader
+    hold: until-failover
+  - heal: all
+expect:
+  leader: changes
+  writeOutage: predicted
+  lostWrites: { sync: 0, async: bounded }
+  staleWrites: 0
+  misroutes: 0
+  # Readers too stay where they are when their replica is promoted and marked down on 5001:
+  # docs/findings.md#readers-on-the-primary.
+  readsOnPrimary: '< 2000'
+  timeline: '+1'
+  rejoin: { means: any, within: 75s }

@@ -1,0 +1,27 @@
+# yaml-language-server: $schema=../schema.json
+name: vip-callback-without-arp
+title: A callback moves the address, and announces it to no client
+act: >
+  Send a gratuitous ARP from the new leader: `arping -c 1 -A -I eth0 ADDRESS`. Then add that to the callback.
+description: >
+  As vip-callback-switchover, without the gratuitous ARP: a client goes on sending to the MAC of the old leader, which
+  drops that, until its entry for the address is too old and it asks again (docs/findings.md#missing-arp).
+reference: arp(7)
+tags: [operations, failover, vip]
+hazard: >
+  Linux announces no address that is added by `ip address add`. The script has to send a gratuitous ARP itself.
+stack: { topology: routes, profile: fast, settings: { callbackGratuitousArp: false }, routes: [patroni-callback] }
+steps:
+  - fault: operation
+    target: leader
+    operation: switchover
+    hold: until-failover
+  - wait: 5s
+expect:
+  leader: changes
+  writeOutage: '> 6s'
+  lostWrites: 0
+  staleWrites: 0
+  misroutes: 0
+  timeline: '+1'
+  rejoin: { means: restart, within: 60s }

@@ -1,0 +1,31 @@
+# yaml-language-server: $schema=../schema.json
+name: vip-haproxy-down
+title: HAProxy is down, and the address stays with it
+act: >
+  Start HAProxy, or stop keepalived beside it. Then give `weight` more points than the priorities differ.
+description: >
+  HAProxy is killed and stays down, and keepalived beside it lives. A good check of the process adds 2 points to
+  priorities of 100 and 90: without them the host still has 100, and the other one 92. So the address never moves, and
+  clients are refused for as long as HAProxy is down.
+reference: keepalived.conf(5) weight
+tags: [proxy, vip]
+hazard: >
+  With weight 2 the check of HAProxy changes nothing: the priorities differ by 10. A weight above 10 closes this
+  (vip-haproxy-down-weight).
+stack: { topology: routes, profile: fast, routes: [keepalived-vip] }
+steps:
+  - fault: process
+    target: vip-holder
+    process: haproxy
+    signal: keep-down
+    hold: 15s
+  - heal: all
+expect:
+  leader: stays
+  writeOutage: '> 14s'
+  lostWrites: 0
+  staleWrites: 0
+  # A HAProxy that starts takes every server for UP until it has checked it: docs/findings.md#haproxy-start.
+  misroutes: '< 100'
+  readsOnPrimary: '< 100'
+  timeline: same

@@ -1,0 +1,31 @@
+# yaml-language-server: $schema=../schema.json
+name: vip-holder-cut
+title: Two hosts have the address
+act: >
+  Find the cut between the two hosts. Clients are served meanwhile, each by the host whose ARP answer it heard last.
+description: >
+  The network between the two keepalived is cut, and both go on: each hears no other, and has the address. VRRP has no
+  quorum. It harms little here, since both HAProxies lead to the same leader: sessions are reset when the address
+  changes its MAC, and writes are down for less than a second. That takes `higher_prio_send_advert`. Without it, clients
+  may go on sending to the host that gave the address up at the heal, for about 8 s (docs/findings.md#healed-vrrp-cut).
+reference: RFC 5798
+tags: [proxy, network, vip]
+hazard: >
+  VRRP cannot tell a dead peer from a cut network. No setting of keepalived closes this; a second way for the
+  advertisements makes it less likely.
+stack: { topology: routes, profile: fast, routes: [keepalived-vip], settings: { keepalivedAnswersHigher: true } }
+steps:
+  - fault: partition
+    target: vip-holder
+    from: vip-standby
+    hold: 15s
+  - heal: all
+  - wait: 5s
+expect:
+  leader: stays
+  writeOutage: '< 5s'
+  lostWrites: 0
+  staleWrites: 0
+  misroutes: 0
+  timeline: same
+  twoHolders: '> 5s'

@@ -1,0 +1,26 @@
+# yaml-language-server: $schema=../schema.json
+name: vip-keepalived-kill
+title: keepalived dies beside the HAProxy that has the address
+act: >
+  Nothing: the other keepalived takes the address. Start keepalived again; the address then goes back.
+description: >
+  SIGKILL of keepalived, which stays down; HAProxy goes on. Its child process ends with it, removes the address and says
+  so to the other host (priority 0), which waits for its skew only (docs/findings.md#keepalived-weight).
+reference: keepalived.conf(5)
+tags: [proxy, vip]
+stack: { topology: routes, profile: fast, routes: [keepalived-vip] }
+steps:
+  - fault: process
+    target: vip-holder
+    process: keepalived
+    signal: keep-down
+    hold: 10s
+  - heal: all
+  - wait: 10s
+expect:
+  leader: stays
+  writeOutage: '< 4s'
+  lostWrites: 0
+  staleWrites: 0
+  misroutes: 0
+  timeline: same

@@ -1,0 +1,34 @@
+# yaml-language-server: $schema=../schema.json
+name: vip-manager-network-loss
+title: The old leader keeps the address of vip-manager
+act: >
+  Remove the address from the old leader, or stop vip-manager there: `ip address del ADDRESS dev eth0`.
+description: >
+  The leader loses its network; vip-manager there waits for an answer of Consul and meanwhile keeps the address, also
+  after the network is back (vip-manager#266). A client that shares the network of the old leader stays with it; others
+  are at the new one since its gratuitous ARP.
+reference: vip-manager#266
+tags: [leader, network, failover, consul, vip]
+hazard: >
+  Two nodes have the address until vip-manager has its answer. No setting of 1.0.2 closes this: `interval` does not bound
+  a request that is under way.
+# vip-manager has its answer when the agent's keep-alive fails. On a used stack that can be before the failover:
+# docs/findings.md#isolated-vip-manager.
+stack: { topology: consul, profile: fast, routes: [haproxy, vip-manager], fresh: true }
+steps:
+  - fault: partition
+    target: leader
+    hold: until-failover
+  - wait: 5s
+  - heal: all
+  - wait: 15s
+expect:
+  leader: changes
+  writeOutage: predicted
+  lostWrites: { sync: 0, async: bounded }
+  staleWrites: 0
+  misroutes: 0
+  twoHolders: '> 1s'
+  timeline: '+1'
+  # 74 s were measured where forgotten connections held up the shutdown: docs/findings.md#slow-rejoin.
+  rejoin: { means: any, within: 120s }

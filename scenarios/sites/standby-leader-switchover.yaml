@@ -1,0 +1,19 @@
+# yaml-language-server: $schema=../schema.json
+name: standby-leader-switchover
+title: Switchover within a standby cluster
+act: >
+  Nothing: the timeline stays, since no node is promoted. If Patroni answers 503, the standby leader's log has the
+  reason.
+description: >
+  The standby leader hands over to its replica, which then streams from the first site. Writes must not notice. The
+  report behind this scenario got "503, Switchover failed".
+reference: patroni#2700
+tags: [site, operation, incident]
+stack: { topology: standby-cluster, profile: fast }
+load: { writesPerSecond: 20, readsPerSecond: 10 }
+steps:
+  - { fault: operation, operation: switchover, target: standby-leader, hold: until-recovered }
+expect:
+  leader: stays
+  writeOutage: none
+  timeline: same

@@ -1,0 +1,21 @@
+# yaml-language-server: $schema=../schema.json
+name: disk-stall
+title: The leader's disk hangs
+act: >
+  Power the leader off, so that a replica takes over. Patroni does not fail over by itself, so alert on a write probe.
+description: >
+  Every write to the leader's disk hangs. Patroni writes nothing there in a quiet cycle, so it renews the leader key and
+  feeds the watchdog. Watched for 30 s, which is more than ttl.
+reference: patroni#1331
+tags: [leader, disk, hazard, incident]
+hazard: >
+  Commits hang for as long as the disk does, and no replica takes over. A watchdog does not close this gap.
+stack: { topology: haproxy, profile: fast, watchdog: true }
+load: { writesPerSecond: 20, readsPerSecond: 10 }
+steps:
+  - { fault: disk-stall, target: leader, hold: 30s }
+  - heal: all
+expect:
+  leader: stays
+  writeOutage: '> 28s'
+  timeline: same

@@ -1,0 +1,24 @@
+# yaml-language-server: $schema=../schema.json
+name: all-standbys-kill
+title: Every standby dies
+act: >
+  Bring a standby back at once: the leader has the only copy, or, in strict mode, takes no write until then.
+description: >
+  Both standbys are killed. With asynchronous replication the leader goes on; with synchronous replication it goes on
+  when Patroni has taken them off its list, and in strict mode not before one is back. Made for every replication mode
+  (`--replication`), for the table in docs/results.md.
+reference: Patroni's docs/replication_modes.rst
+tags: [replica, replication-modes]
+stack: { topology: haproxy, profile: fast }
+steps:
+  - fault: kill
+    target: all-replicas
+    hold: 40s
+  - heal: all
+expect:
+  leader: stays
+  writeOutage: any
+  lostWrites: 0
+  staleWrites: 0
+  misroutes: 0
+  timeline: same

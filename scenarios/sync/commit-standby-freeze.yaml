@@ -1,0 +1,25 @@
+# yaml-language-server: $schema=../schema.json
+name: commit-standby-freeze
+title: A standby is frozen
+act: >
+  Nothing at once: where commits wait for the frozen standby, Patroni names another after about ttl. Then take the node
+  down and bring it back.
+description: >
+  A standby that commits wait for is frozen: it keeps its connection and confirms nothing. With asynchronous replication
+  no commit waits for it, with a quorum any other standby does; with named standbys every commit waits until Patroni
+  names others. Made for every replication mode (`--replication`), for the table in docs/results.md.
+reference: Patroni's docs/replication_modes.rst
+tags: [replica, replication-modes]
+stack: { topology: haproxy, profile: fast }
+steps:
+  - fault: pause
+    target: commit-standby
+    hold: 40s
+  - heal: all
+expect:
+  leader: stays
+  writeOutage: '< 30s'
+  lostWrites: 0
+  staleWrites: 0
+  misroutes: 0
+  timeline: same

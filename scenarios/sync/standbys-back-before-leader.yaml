@@ -1,0 +1,30 @@
+# yaml-language-server: $schema=../schema.json
+name: standbys-back-before-leader
+title: The standbys die, then the leader; the standbys come back first
+act: >
+  Bring the last leader back first: no other node has its last writes. A standby that leads already has lost them.
+description: >
+  Both standbys are killed, and ten seconds later the leader. The standbys are started again, the leader is not, for 40
+  s. With asynchronous replication one of them leads, without what the leader had acknowledged alone. In synchronous
+  mode the leader had taken them off its list, if it acknowledged anything without them, and none of them may lead. Made
+  for every replication mode (`--replication`), for the table in docs/results.md.
+reference: Patroni's docs/replication_modes.rst, patroni#3327
+tags: [leader, replica, replication-modes]
+stack: { topology: haproxy, profile: fast }
+steps:
+  - fault: kill
+    target: all-replicas
+    id: standbys
+    hold: 10s
+  - fault: kill
+    target: leader
+    hold: 1s
+  - heal: standbys
+  - wait: 40s
+  - heal: all
+expect:
+  leader: any
+  writeOutage: any
+  lostWrites: { sync: 0, async: bounded }
+  staleWrites: 0
+  misroutes: 0

@@ -1,0 +1,24 @@
+# yaml-language-server: $schema=../schema.json
+name: sync-standby-loss
+title: The synchronous standby dies
+act: >
+  Nothing at once: Patroni names another standby, and commits go on. Bring the lost one back soon, since the next
+  loss leaves the leader alone.
+description: >
+  With synchronous_mode writes wait for the standby that died until Patroni names another. No failover, no loss.
+reference: Patroni's docs/replication_modes.rst
+tags: [replica, sync]
+stack: { topology: haproxy, profile: fast, settings: { synchronousMode: true } }
+steps:
+  - fault: kill
+    target: sync-standby
+    hold: 25s
+  - heal: all
+expect:
+  leader: stays
+  # Its connection is closed, so Patroni does not wait for ttl, 20 s.
+  writeOutage: '< 10s'
+  lostWrites: 0
+  staleWrites: 0
+  misroutes: 0
+  timeline: same

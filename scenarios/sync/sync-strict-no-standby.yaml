@@ -1,0 +1,24 @@
+# yaml-language-server: $schema=../schema.json
+name: sync-strict-no-standby
+title: No standby left, synchronous mode strict
+act: >
+  Bring a standby back: writes wait for it, as configured. If that takes too long, turn synchronous_mode_strict off
+  (`patronictl edit-config`) and accept that only one node has the writes.
+description: >
+  With synchronous_mode_strict and both replicas dead, writes block until a standby is back: nothing is
+  acknowledged that only one node has.
+reference: Patroni's docs/replication_modes.rst
+tags: [replica, sync]
+stack: { topology: haproxy, profile: fast, settings: { synchronousMode: true, synchronousModeStrict: true } }
+steps:
+  - fault: kill
+    target: all-replicas
+    hold: 20s
+  - heal: all
+expect:
+  leader: stays
+  writeOutage: '> 18s'
+  lostWrites: 0
+  staleWrites: 0
+  misroutes: 0
+  timeline: same

@@ -1,0 +1,28 @@
+# yaml-language-server: $schema=../schema.json
+name: sync-switchover-too-early
+title: A switchover is asked for just after the synchronous standby died
+act: >
+  Wait until `patronictl list` shows a synchronous standby again, then ask again. The leader is untouched.
+description: >
+  etcd still names the dead standby as the only node that may lead. Patroni has to refuse the switchover as a whole,
+  and not to stop the leader first. Writes wait until another standby is named.
+reference: zalando/postgres-operator#2278
+tags: [operations, replica, sync, published]
+stack: { topology: haproxy, profile: fast, settings: { synchronousMode: true } }
+steps:
+  - fault: kill
+    target: sync-standby
+  - fault: operation
+    target: leader
+    operation: switchover
+    answer: refused
+    hold: 20s
+  - heal: all
+expect:
+  leader: stays
+  # Its connection is closed, so Patroni does not wait for ttl, 20 s.
+  writeOutage: '< 10s'
+  lostWrites: 0
+  staleWrites: 0
+  misroutes: 0
+  timeline: same

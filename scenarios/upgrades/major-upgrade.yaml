@@ -1,0 +1,23 @@
+# yaml-language-server: $schema=../schema.json
+name: major-upgrade
+title: PostgreSQL 15 is upgraded to 17 with pg_upgrade
+act: >
+  Follow Patroni's guide: stop the replicas first, then the leader. Copy patroni.dynamic.json into the upgraded data
+  before you remove the cluster's keys from the DCS, or its settings are lost.
+description: >
+  Every node is stopped, pg_upgrade takes over the leader's data, and the replicas are cloned anew. The cluster has a
+  new system identifier, so its keys in the DCS are removed in between.
+reference: Patroni's docs/existing_data.rst
+tags: [operations, upgrade]
+stack: { topology: haproxy, profile: fast, versions: { postgresql: bookworm }, postgresqlUpgrade: trixie, fresh: true }
+steps:
+  - fault: major-upgrade
+    target: leader
+  - wait: until-recovered
+expect:
+  leader: stays
+  writeOutage: any
+  lostWrites: 0
+  staleWrites: 0
+  misroutes: 0
+  timeline: any

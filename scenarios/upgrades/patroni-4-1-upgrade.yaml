@@ -1,0 +1,30 @@
+# yaml-language-server: $schema=../schema.json
+name: patroni-4-1-upgrade
+title: Patroni 4.0 is upgraded to 4.1, the replicas first
+act: >
+  Upgrade the replicas, switch over, then upgrade the old leader. Between the steps wait until all stream
+  (`patronictl list`).
+description: >
+  Both replicas get the new Patroni at the same time, while the old one leads. A planned switchover makes one of them
+  the leader, and then the old leader is upgraded. PostgreSQL stays at its version.
+reference: Patroni's docs/releases.rst (4.1.0)
+tags: [operations, upgrade]
+stack: { topology: haproxy, profile: fast, suite: trixie, patroniUpgrade: forky, fresh: true }
+steps:
+  - fault: patroni-upgrade
+    target: all-replicas
+  - wait: until-recovered
+  - fault: operation
+    target: leader
+    operation: switchover
+    hold: until-failover
+  - wait: until-recovered
+  - fault: patroni-upgrade
+    target: old-leader
+expect:
+  leader: changes
+  writeOutage: predicted
+  lostWrites: 0
+  staleWrites: 0
+  misroutes: 0
+  timeline: '+1'

@@ -1,0 +1,25 @@
+# yaml-language-server: $schema=../schema.json
+name: zookeeper-ensemble-leader-stop
+title: ZooKeeper's leader is shut down
+act: >
+  Nothing at once. Bring the server back soon, since the next loss takes ZooKeeper's quorum; if PostgreSQL was demoted
+  meanwhile, raise retry_timeout above ZooKeeper's election.
+description: >
+  The leader of ZooKeeper is shut down; the two others elect a new one, and close all connections meanwhile. Sessions
+  survive it, with their timers begun anew. PostgreSQL has to go on under the same leader without a failed write.
+  retry_timeout is 9 s, as in etcd-leader-loss.
+reference: patroni#3407
+tags: [dcs, zookeeper]
+stack: { topology: zookeeper, profile: fast, replication: sync, settings: { retryTimeout: 9 } }
+steps:
+  - fault: stop
+    target: dcs-leader
+    hold: 15s
+  - heal: all
+expect:
+  leader: stays
+  writeOutage: none
+  lostWrites: 0
+  staleWrites: 0
+  misroutes: 0
+  timeline: same

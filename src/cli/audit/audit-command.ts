@@ -1,0 +1,56 @@
+import { Option, type Command } from 'commander';
+import type { AuditCommandOptions } from './audit.js';
+import { addDataOptions } from '../options/data-options.js';
+import type { Act } from '../scenarios/list.js';
+import {
+  addProjectOptions,
+  addSourceOptions,
+  addSpreadOptions,
+  CLIENTS_OPTION,
+  lengthOrZero,
+  seedNumber,
+} from '../options/options.js';
+import { PATRONI_SOURCE_OPTION, RUNNING_OPTION, SUITE_OPTION, VERSIONS_OPTION } from '../options/package-options.js';
+
+const SOURCES = ['patroni', 'showConfig', 'envFile', 'haproxy', 'pgbouncer'];
+/** All others are those that the audit began with. */
+const WITH_RESUME = ['resume', 'dsn', 'workers', 'swarm', 'queue', 'keepAll', 'allowCommands', 'junit', 'json'];
+
+const EXIT_CODES = `
+Exit codes: 0 no objective is missed · 1 one is missed · 2 one is undecided · 3 environment or harness error
+            64 bad usage · 130 interrupted`;
+
+const objective = lengthOrZero('Expected 0, or a length with its unit: 45s, 2min.');
+
+export function addAuditCommand(cli: Command, act: Act): void {
+  const audit = cli
+    .command('audit')
+    .description('find what will hurt your cluster, and prove each fix on its twin')
+    .argument('[url]', 'the REST API of one of its Patronis; sends GETs only')
+    .option('--rto <length>', 'the longest that writes may be down: 45s', objective)
+    .option('--rpo <length>', 'how much of the acknowledged writes may be lost: 0, 5s', objective)
+    .option('--static', 'only what the files show: takes seconds, and needs no Docker', false)
+    .option('--drills <patterns>', 'only these drills: host-dies,dcs-*; !disk-stalls leaves one out')
+    .option('--seed <n>', 'seed for choosing targets (random by default)', seedNumber)
+    .addOption(new Option('--stack <file>', 'your own stack, as `import` writes it').conflicts(SOURCES))
+    .addOption(CLIENTS_OPTION)
+    .addOption(RUNNING_OPTION)
+    .addOption(SUITE_OPTION)
+    .addOption(VERSIONS_OPTION)
+    .addOption(PATRONI_SOURCE_OPTION)
+    .option('--out <dir>', "where the audit's directory is created", 'reports')
+    .option('--junit <file>', 'also write its JUnit file there')
+    .option('--json', 'print one JSON document on stdout', false)
+    .addHelpText('after', EXIT_CODES);
+  addProjectOptions(addSpreadOptions(addDataOptions(addSourceOptions(audit))), SOURCES);
+  // The page links to every run.
+  audit.options.find((option) => option.name() === 'keep-all')?.hideHelp();
+  const fixed = audit.options.map((option) => option.attributeName()).filter((name) => !WITH_RESUME.includes(name));
+  audit.addOption(new Option('--resume <dir>', 'continue an interrupted audit').conflicts(fixed)).action(
+    act(async (url: string | undefined, options: AuditCommandOptions) => {
+      if (url !== undefined && (options.stack ?? options.compose) !== undefined)
+        audit.error('error: a URL cannot be used with --stack or --compose');
+      return (await import('./audit.js')).auditCommand(url, options);
+    }),
+  );
+}

@@ -1,0 +1,98 @@
+import { mkdtempSync, readdirSync, readFileSync, realpathSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import type { AuditResult } from '../../audit/result.js';
+import { PLANTS, SECRET, writeCluster } from '../../audit/testing/plants.js';
+import { auditCommand } from './audit.js';
+
+const ASYNCHRONOUS = PLANTS.find(({ rule }) => rule === 'asynchronous');
+
+function cluster(prefix = 'audit-') {
+  const out = mkdtempSync(join(tmpdir(), prefix));
+  const options = { ...writeCluster(out, ASYNCHRONOUS), out, static: true, json: false };
+  const latest = join(out, 'audit', 'latest');
+  return { options, latest, read: (file: string) => readFileSync(join(latest, file), 'utf8') };
+}
+
+describe('audit --static', () => {
+  it('ends with 1 only where the files rule out an objective', async () => {
+    const { options, read } = cluster();
+    expect(await auditCommand(undefined, options)).toMatchObject({ exitCode: 0 });
+    const { exitCode, stdout } = await auditCommand(undefined, { ...options, rpo: 0 });
+    expect(exitCode).toBe(1);
+    expect(stdout).toContain('FAIL The files rule out 1 of 3 objectives.');
+    expect(JSON.parse(read('audit.json')) as AuditResult).toMatchObject({ state: 'static', verdict: 'fail' });
+    expect(read('junit.xml')).toContain('failures="1"');
+  });
+
+  it('shows each advice with its preconditions and cost, and a runbook that is not tried', async () => {
+    const { options, read } = cluster();
+    const { stdout } = await auditCommand(undefined, { ...options, rpo: 0 });
+    const { warnings, runbook } = JSON.parse(read('audit.json')) as AuditResult;
+    const letters = (text: string) => text.replaceAll(/<\/?code>|&#?\w+;|[^a-z]/gi, '');
+    const terms = warnings.flatMap(({ fix }) => (fix ? [fix.cost, ...(fix.preconditions ?? [])] : []));
+    expect(terms.length).toBeGreaterThan(1);
+    for (const page of [stdout, ...['report.html', 'report.md', 'runbook.md', 'junit.xml'].map(read)]) {
+      for (const term of [...terms, 'edit-config', 'Not tried']) expect(letters(page)).toContain(letters(term));
+    }
+    expect(read('report.html')).toContain('show-config\npatronictl');
+    expect(runbook?.status).toBe('not-tried');
+    expect(read('audit.patch')).toContain('+    synchronous_mode: true');
+  });
+
+  it('never says PASS', async () => {
+    const { options, read } = cluster();
+    const { stdout } = await auditCommand(undefined, { ...options, ...writeCluster(options.out) });
+    for (const page of [stdout, ...['report.html', 'report.md', 'junit.xml'].map(read)]) {
+      expect(page).toContain('Nothing found in the files');
+      expect(page).not.toContain('PASS');
+    }
+  });
+
+  it('writes no secret, and changes no file', async () => {
+    const { options, latest, read } = cluster();
+    const texts = () => [...options.patroni, options.haproxy].map((file) => readFileSync(file, 'utf8'));
+    const before = texts();
+    const { stdout } = await auditCommand(undefined, { ...options, rpo: 0 });
+    expect(readdirSync(latest)).toHaveLength(8);
+    expect([stdout, ...readdirSync(latest).map(read)].join('')).not.toContain(SECRET);
+    expect(texts()).toEqual(before);
+  });
+
+  it("keeps a user's text from becoming markup", async () => {
+    const { options, read } = cluster('<b>&');
+    await auditCommand(undefined, { ...options, rpo: 0 });
+    for (const file of ['report.html', 'report.md', 'junit.xml']) {
+      expect(read(file)).toContain('&lt;b&gt;&amp;');
+      // Markdown shows an indented block as it is.
+      const text = file.endsWith('.md') ? read(file).replaceAll(/\n(\n {7,}.*)+/g, '') : read(file);
+      expect(text).not.toContain('<b>&');
+    }
+  });
+});
+
+describe('audit --resume', () => {
+  it('refuses a configuration that has changed', async () => {
+    const { options, latest } = cluster();
+    await auditCommand(undefined, options);
+    writeFileSync(options.haproxy, readFileSync(options.haproxy, 'utf8').replaceAll('inter 1s', 'inter 2s'));
+    const resumed = auditCommand(undefined, { resume: latest, out: '', static: false, json: false });
+    await expect(resumed).rejects.toThrow('has changed since this audit began');
+  });
+
+  it('leaves an audit whose twin had no layout as it is, and begins another', async () => {
+    const { options, latest, read } = cluster();
+    await auditCommand(undefined, options);
+    const [old, page] = [realpathSync(latest), read('audit.json')];
+    writeFileSync(join(old, 'stack.yaml'), 'profile: production\n');
+    await auditCommand(undefined, { resume: latest, out: '', static: true, json: false });
+    expect(read('stack.yaml')).toContain('layout:');
+    expect(readFileSync(join(old, 'audit.json'), 'utf8')).toBe(page);
+  });
+
+  it('refuses a directory without an audit', async () => {
+    const { options } = cluster();
+    await expect(auditCommand(undefined, { ...options, resume: options.out })).rejects.toThrow('directory of an audit');
+  });
+});

@@ -1,0 +1,97 @@
+import { writeFile } from 'node:fs/promises';
+import { basename } from 'node:path';
+import { EnvironmentError, ExitCode, messageOf, UsageError } from '../../core/errors.js';
+import { restEndpoint, type RestOptions } from '../../components/patroni/rest.js';
+import type { HttpEndpoint } from '../../core/http.js';
+import { connectEngine, type Engine } from '../../docker/engine.js';
+import { checkHaproxy } from '../../import/check-haproxy.js';
+import { importStack } from '../../import/import-stack.js';
+import { renderStack } from '../../import/write-stack.js';
+import { ensureImages } from '../../images/images.js';
+import type { Packages } from '../../images/packages.js';
+import { stackImages } from '../../setup/stack-images.js';
+import { parseImported } from '../../import/parse-imported.js';
+import { packagesOf } from '../../topology/packages.js';
+import { shellQuoted } from '../../core/shell.js';
+import { formatChanges } from '../../report/changes.js';
+import type { CommandResult } from '../scenarios/list.js';
+
+export interface ImportCommandOptions extends RestOptions {
+  patroni?: string[];
+  showConfig?: string;
+  envFile?: string[];
+  haproxy?: string;
+  pgbouncer?: string;
+  output?: string;
+  force: boolean;
+}
+
+const notify = (text: string) => void process.stderr.write(`${text}\n`);
+
+/** Makes a stack file from the configuration of a cluster. Sends GETs only. */
+export async function importCommand(url: string | undefined, options: ImportCommandOptions): Promise<CommandResult> {
+  const { patroni, showConfig, envFile, haproxy: proxy, pgbouncer } = options;
+  const rest = url === undefined ? undefined : restEndpoint(url, options);
+  const imported = await importStack({ rest, patroni, showConfig, envFile, haproxy: proxy, pgbouncer });
+  const { haproxy, changes = [] } = imported.stack;
+  const text = renderStack(imported, commandOf(rest, options));
+  await parseImported(imported, options);
+  if (haproxy !== undefined)
+    await askHaproxy(
+      haproxy,
+      { file: basename(proxy ?? ''), lines: imported.haproxyLines },
+      packagesOf(imported.stack),
+    );
+  if (options.output === undefined) {
+    notify(formatChanges(changes));
+    return { exitCode: ExitCode.pass, stdout: text };
+  }
+  await writeNew(options.output, text, options.force);
+  const lines = [
+    `wrote ${options.output}`,
+    ...imported.members.map((line) => `  ${line}`),
+    '',
+    formatChanges(changes),
+    `  npx patroni-chaos run leader-kill --stack ${shellQuoted(options.output)}`,
+    '',
+  ];
+  return { exitCode: ExitCode.pass, stdout: lines.join('\n') };
+}
+
+/** Without an engine the file is checked when its stack comes up. */
+async function askHaproxy(
+  text: string,
+  origin: { file: string; lines: number[] },
+  packages: Packages | undefined,
+): Promise<void> {
+  let engine: Engine;
+  try {
+    engine = await connectEngine();
+  } catch (error) {
+    notify(`HAProxy has not checked ${origin.file}, since there is no Docker engine: ${messageOf(error)}`);
+    return;
+  }
+  const images = packages
+    ? await stackImages(engine, { composeFiles: [], packages }, { log: notify })
+    : await ensureImages(engine, { targets: ['haproxy'], log: notify });
+  await checkHaproxy(engine, images.names.haproxy, text, origin);
+}
+
+function commandOf(rest: HttpEndpoint | undefined, options: ImportCommandOptions): string {
+  const { patroni, showConfig, envFile, haproxy, pgbouncer } = options;
+  const given = { patroni, 'show-config': showConfig, 'env-file': envFile, haproxy, pgbouncer };
+  const files = Object.entries(given).flatMap(([name, paths = []]) =>
+    [paths].flat().map((path) => `--${name} ${shellQuoted(path)}`),
+  );
+  return ['patroni-chaos import', ...(rest === undefined ? [] : ['URL']), ...files].join(' ');
+}
+
+async function writeNew(path: string, text: string, force: boolean): Promise<void> {
+  try {
+    await writeFile(path, text, { flag: force ? 'w' : 'wx' });
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === 'EEXIST')
+      throw new UsageError(`${path} is there already`, { code: 'FILE_EXISTS', hint: 'Add --force to replace it.' });
+    throw new EnvironmentError(`cannot write ${path}: ${messageOf(error)}`, { code: 'FILE_UNWRITABLE', cause: error });
+  }
+}

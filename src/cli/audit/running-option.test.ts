@@ -1,0 +1,18 @@
+import fc from 'fast-check';
+import { expect, it } from 'vitest';
+import { parseRunning } from '../options/package-options.js';
+
+it('reads any release, with or without the revision of its package', () => {
+  const release = fc.tuple(fc.nat(9), fc.nat(30), fc.nat(99)).map((parts) => parts.join('.'));
+  fc.assert(
+    fc.property(release, release, fc.constantFrom('', '-1+deb13u1', '~rc1'), (haproxy, patroni, revision) => {
+      const first = parseRunning(`HAProxy=${haproxy}${revision}, postgresql=16.4`);
+      expect(parseRunning(`patroni=v${patroni}`, first)).toEqual({ haproxy, patroni, postgresql: '16' });
+    }),
+    { seed: 1 },
+  );
+});
+
+it.each(['', 'haproxy=3.0', 'haproxy=trixie', 'nginx=1.2.3', 'patroni=4.0.7,patroni=4.0.8'])('refuses "%s"', (text) => {
+  expect(() => parseRunning(text)).toThrow(/^Expected/);
+});

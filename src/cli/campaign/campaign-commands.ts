@@ -1,0 +1,59 @@
+import type { Command } from 'commander';
+import type { CampaignCommandOptions } from '../../campaign/check-campaign.js';
+import type { Act } from '../scenarios/list.js';
+import { addChoices, addProjectOptions, addSpreadOptions, seedNumber, wholeNumber } from '../options/options.js';
+import type { WorkerCommandOptions } from './worker.js';
+
+/** Adds the commands that repeat a scenario, here or on several machines. */
+export function addCampaignCommands(cli: Command, act: Act): void {
+  const campaign = addChoices(
+    cli
+      .command('campaign')
+      .description('repeat a scenario at random phases of the HA loop and report the distribution')
+      .argument('[name|file.yaml]', 'a scenario from `list`, or a file')
+      .option('--runs <n>', 'number of rounds, per combination of a matrix (default: 10)', wholeNumber)
+      .option('--matrix <setting=a,b...>', 'compare settings: every combination gets its own stack')
+      .option('--baseline <file>', 'compare with a stored campaign; exit with 1 on a regression')
+      .option('--max-regression <length|percent>', 'how much longer writes may be down (default: 10%, at least 500ms)')
+      .option('--save-baseline [file]', 'store this campaign (default: reports/baseline.json)')
+      .option('--resume <dir>', 'continue an interrupted campaign')
+      .option('--out <dir>', "where the campaign's directory is created", 'reports')
+      .option('--seed <n>', 'seed of the first round; each later round adds 1', seedNumber),
+  );
+  // On a compose project rounds take turns, with the settings that it has.
+  addProjectOptions(addSpreadOptions(campaign), ['matrix'])
+    .option('--json', 'print one JSON document on stdout', false)
+    .action(
+      act(async (name: string | undefined, options: CampaignCommandOptions) =>
+        (await import('./campaign.js')).campaignCommand(name, options),
+      ),
+    );
+  cli
+    .command('worker')
+    .description("run rounds of other machines' campaigns, with this machine's engine")
+    .requiredOption('--queue <url>', 'the PostgreSQL that `campaign --queue` uses: postgres://user@host/database')
+    .option('--idle <length>', 'exit after this time without work', '10min')
+    .option('--allow-commands', "run the sql and exec steps of the queue's scenarios, inside their nodes")
+    .action(act(async (options: WorkerCommandOptions) => (await import('./worker.js')).workerCommand(options)));
+  cli
+    .command('swarm')
+    .description('make a Swarm on this machine to try `campaign --swarm`, each node an engine in a container')
+    .argument('[nodes]', 'number of nodes', wholeNumber, 2)
+    .option('--setup', 'prepare this machine first, as `setup` does', false)
+    .action(
+      act(async (nodes: number, options: { setup: boolean }) => {
+        if (options.setup) await (await import('../machine/setup.js')).setupCommand();
+        return (await import('./swarm.js')).swarmCommand(nodes);
+      }),
+    );
+  cli
+    .command('merge')
+    .description('join campaigns of the same scenario that ran on several machines, each with its own --seed')
+    .argument('<campaign-dir...>')
+    .option('--out <dir>', 'where the new campaign is created', 'reports')
+    .action(
+      act(async (folders: string[], options: { out: string }) =>
+        (await import('./merge.js')).mergeCommand(folders, options),
+      ),
+    );
+}

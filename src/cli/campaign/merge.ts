@@ -1,0 +1,19 @@
+import { analyse } from '../../campaign/analyse.js';
+import { mergeCampaigns } from '../../campaign/merge.js';
+import { renderCampaignSummary } from '../../campaign/report/terminal.js';
+import { shownPath } from '../../core/shown-path.js';
+import { formatCount } from '../../report/format.js';
+import { exitCodeOfVerdict } from '../exit-code.js';
+import type { CommandResult } from '../scenarios/list.js';
+import { terminalWidth, useColor } from '../run/screen.js';
+
+/** Joins the campaigns of several machines into one. @throws as mergeCampaigns */
+export async function mergeCommand(directories: readonly string[], { out }: { out: string }): Promise<CommandResult> {
+  const { campaign, store, doubled } = await mergeCampaigns(directories, out);
+  const result = analyse(campaign);
+  await store.write(result);
+  if (doubled > 0) process.stderr.write(`${formatCount(doubled, 'round')} left out: their seeds were there already\n`);
+  const options = { width: terminalWidth(process.stdout), color: useColor(process.stdout) };
+  const summary = renderCampaignSummary(result, { ...options, directory: shownPath(store.path) });
+  return { exitCode: exitCodeOfVerdict(result), stdout: `\n${summary}` };
+}

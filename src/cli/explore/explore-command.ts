@@ -1,0 +1,61 @@
+import { Option, type Command } from 'commander';
+import type { ExploreCommandOptions } from './explore.js';
+import type { Act } from '../scenarios/list.js';
+import { addSpreadOptions, lengthOrZero, replicationOption, seedNumber, STACK_OPTION } from '../options/options.js';
+import { PATRONI_SOURCE_OPTION, SUITE_OPTION, VERSIONS_OPTION } from '../options/package-options.js';
+
+/** What is drawn. A search keeps them, and a failed run has its own. */
+const OF_SEARCH = [
+  'seed',
+  'faults',
+  'stack',
+  'topology',
+  'profile',
+  'replication',
+  'suite',
+  'versions',
+  'patroniSource',
+];
+
+const EXIT_CODES = `
+Exit codes: 0 no failure · 1 a failure · 2 most runs could not tell · 3 environment or harness error
+            64 bad usage · 130 interrupted`;
+
+const length = lengthOrZero('Expected a length with its unit: 30min, 2h.');
+
+export function addExploreCommand(cli: Command, act: Act): void {
+  const explore = cli
+    .command('explore')
+    .description('search for failures with random faults, and cut each down to a short scenario')
+    .option('--for <length>', 'how long to search; 30min by default', length)
+    .option('--faults <names>', 'only these faults: kill,partition; !wipe leaves one out')
+    .addOption(
+      new Option('--shrink <run>', 'no search: cut this failed run down').conflicts([...OF_SEARCH, 'for', 'bail']),
+    )
+    .option('--shrink-for <length>', 'the most for shrinking one failure; 20min by default, 0: none', length)
+    .option('--seed <n>', 'the same seed draws the same scenarios (random by default)', seedNumber)
+    .option('--bail', 'end the search at the first failure')
+    .addOption(
+      new Option('--resume <dir>', 'continue a search; a longer --for or --shrink-for adds to it').conflicts([
+        ...OF_SEARCH,
+        'shrink',
+        'bail',
+        'out',
+      ]),
+    )
+    .addOption(STACK_OPTION)
+    .addOption(new Option('--topology <name>', 'a topology of `list --topologies`').conflicts('stack'))
+    .option('--profile <name>', 'fast, production or reference, as it is')
+    .addOption(replicationOption('modes that it draws'))
+    .addOption(SUITE_OPTION)
+    .addOption(VERSIONS_OPTION)
+    .addOption(PATRONI_SOURCE_OPTION)
+    .option('--out <dir>', "where the search's directory is created", 'reports')
+    .option('--json', 'print one JSON document on stdout', false)
+    .addHelpText('after', EXIT_CODES);
+  addSpreadOptions(explore).action(
+    act(async (options: ExploreCommandOptions) => (await import('./explore.js')).exploreCommand(options)),
+  );
+  const keepAll = explore.options.find((option) => option.name() === 'keep-all');
+  if (keepAll) keepAll.description = 'keep the directory of every run, not only of those that failed';
+}

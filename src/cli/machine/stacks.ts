@@ -1,0 +1,303 @@
+import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { isIPv6 } from 'node:net';
+import { dirname, join } from 'node:path';
+import { EnvironmentError, NotPossibleError, ExitCode, messageOf, UsageError } from '../../core/errors.js';
+import { stateDirectory } from '../../core/paths.js';
+import { freshSeed } from '../../core/random.js';
+import { formatDuration } from '../../core/units.js';
+import type { UndoRecord } from '../../faults/fault.js';
+import { forgetJournal, Journal, openEntries } from '../../faults/journal.js';
+import { isOfProject, restoreProjects, runsToHeal } from '../../run/project/restore-projects.js';
+import { removeLateResources, runsKilledInBringUp } from '../../run/stack/killed-runs.js';
+import { undoOfEndedRun } from '../../faults/undo/registry.js';
+import { connectEngine, type Engine } from '../../docker/engine.js';
+import { sweepServices } from '../../docker/services.js';
+import { provideImages } from '../../setup/stack-images.js';
+import { socketFolder } from '../../setup/trial-swarm.js';
+import { pinPatroniSource } from '../../images/patroni-source.js';
+import { newRunOwner, reasonToLeave, runLabelOf } from '../../docker/labels.js';
+import { bringUp, composeProjectOf, removeStack } from '../../stack/stack.js';
+import { NETWORK_IN_USE } from '../../docker/remove-network.js';
+import { hasOnlyNetworks, listResources, removeStacks } from '../../docker/sweep.js';
+import { imageNeeds, resolveStack } from '../../topology/resolve-stack.js';
+import { targetsOf, type Targets } from '../../run/load/targets.js';
+import type { WrittenPackages } from '../../topology/packages.js';
+import { unsharedPorts } from '../../topology/ports.js';
+import { refuseUnknownSettings, versionProblems } from '../../topology/versions.js';
+import type { ReplicationMode } from '../../topology/replication-modes.js';
+import type { Cluster, StackNode } from '../../components/cluster.js';
+import { formatChanges } from '../../report/changes.js';
+import { loadStackFile } from '../../scenario/stack-file.js';
+import { interruptible } from '../interrupt.js';
+import type { CommandResult } from '../scenarios/list.js';
+import { sweep, sweepOwn } from '../../run/stack/prepare-engine.js';
+import { loadData } from '../../run/data/load-data.js';
+import { hasData, type DataKeys } from '../../scenario/data.js';
+import { withDataChoices } from '../../scenario/data-files.js';
+import { makeLeader } from '../../run/parts/first-leader.js';
+import { describeTls, tlsFolderOf, writeTlsFiles, type TlsFiles } from './up-tls.js';
+
+const notify = (text: string) => void process.stderr.write(`${text}\n`);
+
+export interface UpCommandOptions extends WrittenPackages {
+  /** A stack file. The other options override it. */
+  stack?: string | undefined;
+  topology?: string | undefined;
+  data?: string[] | undefined;
+  profile?: string | undefined;
+  replication?: ReplicationMode | undefined;
+  tls?: boolean | undefined;
+  json: boolean;
+}
+
+/**
+ * Brings up a stack and leaves it running; prints how to reach it. A port that only one service has is published under
+ * its own number where that is free.
+ */
+export async function upCommand(options: UpCommandOptions): Promise<CommandResult> {
+  const { patroniSource } = options;
+  const pinned = patroniSource === undefined ? {} : { patroniSource: await pinPatroniSource(patroniSource) };
+  const { stack, data, ...chosen } = options;
+  const own = stack === undefined ? { topology: 'haproxy', profile: 'fast' } : await loadStackFile(stack);
+  const given = Object.fromEntries(Object.entries({ ...chosen, ...pinned }).filter(([, value]) => value !== undefined));
+  const named = withDataChoices<typeof own & DataKeys>({ ...own, ...given }, { data });
+  const { topology, settings } = await resolveStack(named);
+  if (named.background) notify('left out: the background load, which lasts only as long as a run');
+  if ('changes' in own) notify(formatChanges(own.changes));
+  const [problem] = versionProblems({ settings, topology });
+  if (problem) throw new UsageError(problem.message, { code: 'SETTINGS_REFUSED' });
+  const signal = interruptible(notify);
+  const engine = await connectEngine();
+  const images = await provideImages(engine, imageNeeds([{ topology, settings }]), { log: notify, signal });
+  await sweep(engine, notify);
+  const runId = runLabelOf(newRunOwner(true));
+  // For `down`, should this process be killed while the engine still creates containers.
+  const journal = new Journal(runId, engine.place);
+  const { cluster, times } = await bringUp({
+    runId,
+    engine,
+    images,
+    topology,
+    settings,
+    keep: true,
+    ownPortNumbers: true,
+    seed: freshSeed(),
+    signal,
+  })
+    .catch((error: unknown) => {
+      if (!(error instanceof NotPossibleError && error.code === 'NO_WAY_TO_BRIDGE')) throw error;
+      // A run is skipped for this. `up` has nothing to skip, and exits with 3.
+      throw new EnvironmentError(error.message, { code: error.code, hint: error.hint ?? '', cause: error });
+    })
+    .finally(() => journal.discard());
+  let passwordFile: string;
+  let tls: TlsFiles | undefined;
+  try {
+    refuseUnknownSettings(settings, cluster);
+    if (hasData(named)) {
+      const { direct } = targetsOf(cluster);
+      await loadData(named, {
+        docker: engine.docker,
+        cluster,
+        direct,
+        settings,
+        used: false,
+        signal,
+        onProgress: notify,
+      });
+    }
+    if ('firstLeader' in own && own.firstLeader !== undefined) await makeLeader(cluster, own.firstLeader, signal);
+    passwordFile = writePasswordFile(cluster);
+    tls = writeTlsFiles(cluster, passwordFile);
+  } catch (error) {
+    // It is kept: no sweep would remove it.
+    await removeStack(engine, cluster.runId);
+    throw error;
+  }
+  const nodes = cluster.nodes.map(({ name, role, ports }) => ({
+    name,
+    role,
+    ports: Object.fromEntries([...ports.values()].map(({ container, host, port }) => [container, `${host}:${port}`])),
+  }));
+  const found = { project: cluster.composeProject, passwordFile, tls, versions: cluster.versions, times, nodes };
+  if (options.json) return { exitCode: ExitCode.pass, stdout: `${JSON.stringify(found, null, 2)}\n` };
+  const rows = nodes.map(({ name, ports }) => {
+    const list = Object.entries(ports).map(([port, at]) => `${port} → ${at}`);
+    return `  ${name.padEnd(10)} ${list.join('   ')}`;
+  });
+  return {
+    exitCode: ExitCode.pass,
+    stdout: [
+      `${cluster.composeProject} is up: first write after ${formatDuration(times.firstWriteMs)}, all replicas ` +
+        `streaming after ${formatDuration(times.streamingMs)}`,
+      ...rows,
+      ...describeTaken(cluster.nodes, unsharedPorts(topology)),
+      ...(tls ? describeTls(cluster, tls) : ['']),
+      ...clientCommands(routesFor(cluster), passwordFile),
+      '  npx patroni-chaos down',
+      '',
+    ].join('\n'),
+  };
+}
+
+/** A route for writes, by its name in the topology. */
+interface NamedRoute {
+  name: string;
+  readWrite: Targets['readWrite'];
+}
+
+/** The routes of a stack that this machine has a way to, that of the load first; none without a way to that one. */
+function routesFor(cluster: Cluster): NamedRoute[] {
+  const [first = '', ...others] = Object.keys(cluster.topology.routes);
+  const load = reachable(cluster, [first]);
+  if (!load) return [];
+  const beside = others.flatMap((name) => reachable(cluster, [first, name])?.routes ?? []);
+  return [{ name: first, readWrite: load.readWrite }, ...beside];
+}
+
+function reachable(cluster: Cluster, routes: string[]): Targets | null {
+  try {
+    return targetsOf(cluster, routes);
+  } catch (error) {
+    if (error instanceof NotPossibleError && error.code === 'NO_WAY_TO_BRIDGE') return null;
+    throw error;
+  }
+}
+
+/** How psql reaches the cluster on its first route, and hatest on all of them side by side. */
+export function clientCommands(routes: readonly NamedRoute[], passwordFile: string): string[] {
+  const [first] = routes;
+  if (!first) return [];
+  const { hosts, targetSessionAttrs, user, database } = first.readWrite;
+  const list = (of: 'host' | 'port') => hosts.map((one) => one[of]).join(',');
+  const wanted = hosts.length === 1 ? '' : `PGTARGETSESSIONATTRS=${targetSessionAttrs} `;
+  const psql = `${wanted}psql -h ${list('host')} -p ${list('port')} -U ${user} ${database}`;
+  const hatest = `npx patroni-chaos hatest ${hatestTargets(routes)} --user ${user} --dbname ${database}`;
+  return [psql, hatest].map((command) => `  PGPASSFILE=${passwordFile} ${command}`);
+}
+
+function hatestTargets(routes: readonly NamedRoute[]): string {
+  const [only, ...others] = routes.flatMap(({ readWrite }) => readWrite.hosts);
+  if (only && others.length === 0) return `${only.port} --host ${only.host}`;
+  return routes
+    .map(({ name, readWrite }) => {
+      const hosts = readWrite.hosts.map(({ host, port }) => `${isIPv6(host) ? `[${host}]` : host}:${port}`);
+      return `--route ${name}=${hosts.join(',')}`;
+    })
+    .join(' ');
+}
+
+/** "4711 is taken on this machine: use 24991", for each port that could not be published under its own number. */
+export function describeTaken(nodes: readonly Pick<StackNode, 'ports'>[], own: readonly number[]): string[] {
+  return nodes
+    .flatMap(({ ports }) => [...ports.values()])
+    .filter(({ container, port }) => own.includes(container) && port !== container)
+    .map(({ container, port }) => `  ${container} is taken on this machine: use ${port}`);
+}
+
+/** Writes the stack's passwords to a file for libpq, readable by its owner only. They are never printed. */
+function writePasswordFile(cluster: Cluster): string {
+  const file = passwordFileOf(cluster.composeProject);
+  mkdirSync(dirname(file), { recursive: true, mode: 0o700 });
+  const { app, superuser } = cluster.topology.accounts;
+  const lines = [
+    `*:*:*:${app.user}:${cluster.credentials.app}`,
+    `*:*:*:${superuser.user}:${cluster.credentials.superuser}`,
+  ];
+  writeFileSync(file, `${lines.join('\n')}\n`, { mode: 0o600 });
+  return file;
+}
+
+function passwordFileOf(composeProject: string): string {
+  return join(stateDirectory(), 'stacks', `${composeProject}.pgpass`);
+}
+
+/**
+ * Removes our stacks, except those of living runs and those kept by another scope. `all` also removes the latter, and
+ * stacks that another host or an unknown owner made.
+ */
+export async function downCommand(options: { all: boolean }): Promise<CommandResult> {
+  const engine = await connectEngine();
+  const { lines: restored, isDone } = await restoreProjects(engine, () => false, options);
+  // Read before any journal is forgotten: a second process that cleans up has to wait for late resources too.
+  const killed = runsKilledInBringUp(engine.place).filter((run) => reasonToLeave(run, options) === null);
+  // First: workers take their stacks down.
+  const services = await sweepServices(engine, options);
+  const removed = await removeStacks(engine.docker, options, runsToHeal(engine, options));
+  removed.push(...(await removeLateResources(engine.docker, killed)));
+  for (const { run } of removed) {
+    forgetJournal(run);
+    rmSync(passwordFileOf(composeProjectOf(run)), { force: true });
+    rmSync(tlsFolderOf(composeProjectOf(run)), { recursive: true, force: true });
+    rmSync(socketFolder(run), { recursive: true, force: true });
+  }
+  const described = removed.map(({ run, containers, networks, volumes }) => {
+    const counts = `${containers.length} containers, ${networks.length} networks, ${volumes.length} volumes`;
+    return `removed ${run.slice(0, 8)}: ${counts}`;
+  });
+  const workers = services === 0 ? [] : ['removed the workers of a campaign from the Swarm'];
+  const lines = [...restored, ...workers, ...described];
+  for (const left of await listResources(engine.docker)) {
+    const reason = reasonToLeave(left.run, options) ?? (hasOnlyNetworks(left) ? NETWORK_IN_USE : null);
+    if (reason !== null) lines.push(`left alone ${left.run.slice(0, 8)}: ${reason}`);
+  }
+  return {
+    exitCode: isDone ? ExitCode.pass : ExitCode.environment,
+    stdout: lines.length === 0 ? 'nothing of ours is there\n' : `${lines.join('\n')}\n`,
+  };
+}
+
+/**
+ * Undoes the faults that journals of ended runs list as in force, then sweeps what killed runs left. A failed undo is
+ * no error if the stack is gone by then, removed by this sweep or by another process: a fault affects the stack's own
+ * containers only.
+ */
+export async function healCommand(options: { all: boolean }): Promise<CommandResult> {
+  const engine = await connectEngine();
+  const lines: string[] = [];
+  const unhealed: string[] = [];
+  const addLine = (line: string) => void lines.push(line);
+  const projects = await restoreProjects(engine, () => true, options);
+  projects.lines.forEach(addLine);
+  for (const { runId, records, isUp } of openEntries(engine.place)) {
+    // Nothing to undo for a stack that never came up; the sweep removes it. Older journals do not record `isUp`.
+    if (!isUp && records.length === 0) continue;
+    const reason = reasonToLeave(runId, options);
+    if (reason !== null) addLine(`left alone ${runId.slice(0, 8)}: ${reason}`);
+    else if (isOfProject(records)) continue;
+    else if (await undoAll(engine, records, addLine)) forgetJournal(runId);
+    else unhealed.push(runId);
+  }
+  await sweepOwn(engine, addLine);
+  let failed = !projects.isDone;
+  for (const runId of unhealed) {
+    if (!(await listResources(engine.docker, runId)).every(hasOnlyNetworks)) {
+      failed = true;
+      continue;
+    }
+    forgetJournal(runId);
+    addLine(`nothing is left to heal of ${runId.slice(0, 8)}: its stack is gone`);
+  }
+  return {
+    exitCode: failed ? ExitCode.environment : ExitCode.pass,
+    stdout: lines.length === 0 ? 'nothing to heal\n' : `${lines.join('\n')}\n`,
+  };
+}
+
+/** Undoes all records; returns whether every undo succeeded. */
+async function undoAll(
+  engine: Engine,
+  records: readonly UndoRecord[],
+  addLine: (line: string) => void,
+): Promise<boolean> {
+  let undone = 0;
+  for (const record of records) {
+    try {
+      addLine(`healed ${record.node}: ${await undoOfEndedRun(engine.docker, record)}`);
+      undone += 1;
+    } catch (error) {
+      addLine(`could not heal ${record.node}: ${messageOf(error)}`);
+    }
+  }
+  return undone === records.length;
+}

@@ -1,0 +1,125 @@
+import { InvalidArgumentError, Option, type Command } from 'commander';
+import { parseDuration } from '../../core/units.js';
+import { REPLICATION_MODES } from '../../topology/replication-modes.js';
+import { PATRONI_SOURCE_OPTION, SUITE_OPTION, VERSIONS_OPTION } from './package-options.js';
+import { addDataOptions } from './data-options.js';
+
+/** Parses a whole number. @throws InvalidArgumentError, which commander turns into exit code 64. */
+export function wholeNumber(text: string): number {
+  if (!/^\d{1,9}$/.test(text)) throw new InvalidArgumentError('Expected a whole number of at most 9 digits.');
+  return Number(text);
+}
+
+/** Parses a seed: also seconds since 1970, or the number of a CI job. @throws InvalidArgumentError */
+export function seedNumber(text: string): number {
+  if (!/^\d{1,15}$/.test(text)) throw new InvalidArgumentError('Expected a whole number of at most 15 digits.');
+  return Number(text);
+}
+
+/** Parses a whole number above 0. @throws InvalidArgumentError */
+function positiveNumber(text: string): number {
+  const value = wholeNumber(text);
+  if (value === 0) throw new InvalidArgumentError('Expected at least 1.');
+  return value;
+}
+
+/** Collects the values of an option that may be given several times. */
+export function collect(value: string, before: readonly string[] = []): string[] {
+  return [...before, value];
+}
+
+/** The replication mode of a stack. */
+export function replicationOption(instead: string): Option {
+  return new Option('--replication <mode>', `instead of the ${instead}`).choices(REPLICATION_MODES);
+}
+
+export const STACK_OPTION = new Option('--stack <file>', 'your own stack, as `import` writes it');
+
+export const CLIENTS_OPTION = new Option(
+  '--clients <names>',
+  'real drivers in the same run: all, some of node-postgres,psycopg,pgjdbc, or a YAML file',
+);
+
+/** Where the configuration of the user's cluster comes from. */
+export function addSourceOptions(command: Command): Command {
+  return command
+    .option('--patroni <file>', 'a patroni.yml or a configuration directory; once for each node', collect)
+    .option('--show-config <file>', 'the output of `patronictl show-config`')
+    .option('--env-file <file>', 'PATRONI_* variables, and values for placeholders in the files', collect)
+    .option('--haproxy <file>', 'a haproxy.cfg')
+    .option('--pgbouncer <file>', 'the pgbouncer.ini of the database hosts')
+    .option('--cacert <file>', 'authority that signed the certificate of the REST API')
+    .option('--cert <file>', 'certificate to show to the REST API')
+    .option('--key <file>', 'its key (default: in the same file)')
+    .option('--insecure', 'accept any certificate of the REST API');
+}
+
+/** The user's own compose project, which decides what all other options would choose. */
+export function addProjectOptions(command: Command, conflicts: readonly string[]): Command {
+  const chosen = ['stack', 'profile', 'replication', 'suite', 'versions', 'patroniSource'];
+  const spread = ['workers', 'swarm', 'queue', 'keepAll'];
+  return command
+    .addOption(
+      new Option('--compose <file>', 'your own compose project, as it is').conflicts([
+        ...chosen,
+        ...spread,
+        ...conflicts,
+      ]),
+    )
+    .option(
+      '--map <what=service>',
+      'with --compose: name services, instead of the search: patroni=db-a, write=lb:PORT',
+      collect,
+    )
+    .option('--dsn <url>', 'with --compose: a superuser, if the containers do not name one')
+    .option('--allow-faults', 'with --compose: the run may kill and disconnect your containers', false);
+}
+
+/** Has other processes run what a command asks for. */
+export function addSpreadOptions(command: Command, conflicts: readonly string[] = []): Command {
+  return command
+    .addOption(
+      new Option('--workers <n>', 'n runs at a time on this machine, each on a stack of its own')
+        .argParser(positiveNumber)
+        .conflicts([...conflicts]),
+    )
+    .addOption(
+      new Option('--swarm', 'run on every node of the Docker Swarm that the engine manages').conflicts([
+        ...conflicts,
+        'workers',
+      ]),
+    )
+    .addOption(
+      new Option('--queue <url>', 'have it run by `worker` on other machines: postgres://user@host/database').conflicts(
+        [...conflicts],
+      ),
+    )
+    .option('--allow-commands', 'run sql and exec steps on your compose project, or on the workers that this starts')
+    .option(
+      '--keep-all',
+      'with --queue or --swarm: fetch whole run directories, not only those of runs that did not pass',
+      false,
+    );
+}
+
+/** What the command line may choose in the place of a scenario's `stack`. */
+export function addChoices(command: Command): Command {
+  return addDataOptions(command)
+    .addOption(STACK_OPTION)
+    .option('--profile <name>', "fast, production or reference, instead of the scenario's profile")
+    .addOption(replicationOption("scenario's replication"))
+    .addOption(SUITE_OPTION)
+    .addOption(VERSIONS_OPTION)
+    .addOption(PATRONI_SOURCE_OPTION)
+    .addOption(CLIENTS_OPTION)
+    .option('--routes <names>', 'several routes to the leader at once: all, or a,b; a small load on each');
+}
+
+/** Returns the parser of an option that is 0 or a length of time, in ms. */
+export function lengthOrZero(refusal: string): (text: string) => number {
+  return (text) => {
+    const ms = text === '0' ? 0 : parseDuration(text);
+    if (ms === null) throw new InvalidArgumentError(refusal);
+    return ms;
+  };
+}

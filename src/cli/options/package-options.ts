@@ -1,0 +1,48 @@
+import { InvalidArgumentError, Option } from 'commander';
+import { oneOf } from '../../core/nearest.js';
+import { SUITES, type Packages, type Suite } from '../../images/packages.js';
+import { PROGRAMS } from '../../topology/packages.js';
+import type { Running } from '../../components/known-bugs/bug.js';
+
+/** The options of a stack for the packages that it is made of; scenarios have the same keys in `stack`. */
+export const SUITE_OPTION = new Option('--suite <name>', 'the Debian release of all programs').choices(SUITES);
+export const VERSIONS_OPTION = new Option(
+  '--versions <program=suite,...>',
+  'programs from another release: patroni=forky',
+).argParser(parseVersions);
+export const PATRONI_SOURCE_OPTION = new Option(
+  '--patroni-source <dir[@ref]>',
+  'a git checkout of Patroni instead of its package',
+);
+
+/** Parses `patroni=forky,etcd=bookworm`. @throws InvalidArgumentError, which commander turns into exit code 64. */
+export function parseVersions(text: string): NonNullable<Packages['versions']> {
+  const pairs = text.split(',').map((pair) => {
+    const [program = '', suite = '', ...more] = pair.trim().split('=');
+    const isKnown = PROGRAMS.includes(program) && SUITES.includes(suite as Suite) && more.length === 0;
+    if (isKnown) return [program, suite];
+    throw new InvalidArgumentError(`Expected ${oneOf(PROGRAMS)}, = and ${oneOf(SUITES)}: patroni=forky.`);
+  });
+  return Object.fromEntries(pairs) as NonNullable<Packages['versions']>;
+}
+
+export const RUNNING_OPTION = new Option(
+  '--running <program=version,...>',
+  'the versions that you run, for their known bugs: haproxy=3.0.11,patroni=4.0.7',
+).argParser(parseRunning);
+
+/** A package's revision may follow. A bug comes and goes with a patch release, so "3.0" is not enough. */
+const RUNNING = /^(?:(haproxy|patroni)=v?(\d+\.\d+\.\d+)|(postgresql)=([1-9]\d)(?:\.\d+)?)(?:[-+~][\w.+~-]+)?$/;
+
+/** Adds to what earlier uses of the option have said. @throws InvalidArgumentError */
+export function parseRunning(text: string, before: Running = {}): Running {
+  return text.split(',').reduce((all, pair) => {
+    const [program, version] = RUNNING.exec(pair.trim().toLowerCase())?.slice(1).filter(Boolean) ?? [];
+    if (program === undefined)
+      throw new InvalidArgumentError(
+        'Expected whole versions of these programs: haproxy=3.0.11,patroni=4.0.7,postgresql=17.',
+      );
+    if (program in all) throw new InvalidArgumentError(`Expected one version of ${program}, got two.`);
+    return { ...all, [program]: version };
+  }, before);
+}

@@ -1,0 +1,51 @@
+import { shownPath } from '../../core/shown-path.js';
+import type { Verdict } from '../../judge/run-result.js';
+import { formatChanges } from '../../report/changes.js';
+import { formatWriteOutages } from '../../report/format.js';
+import type { LiveSuite } from '../../report/live.js';
+import type { Job, JobListener, RunView } from '../../run/jobs/job.js';
+import { livePlan, suitePlace } from './live-plan.js';
+import { formatLeft, paceOfRounds } from '../campaign/pace.js';
+import { openScreen } from './screen.js';
+
+export function log(line: string): void {
+  process.stderr.write(`${line}\n`);
+}
+
+/** Shows a run of this process on stderr. `suite` is its place among several. */
+export async function openRunView({ scenario, out }: Job, suite: LiveSuite | null = null): Promise<RunView> {
+  const screen = openScreen(await livePlan(scenario, out, suite));
+  screen.line(`${suite ? `[${suite.number}/${suite.of}] ` : ''}${scenario.name}: ${scenario.title}`);
+  return screen;
+}
+
+/** Shows the runs of this process while they last, and a line for each job that ends. */
+export function progressOf(jobs: readonly Job[]): JobListener<Job> {
+  const ended = new Map<Job, Verdict>();
+  const paceAfter = paceOfRounds();
+  return {
+    openView: async (job) => {
+      const scenarios = [...new Set([...ended.keys(), job, ...jobs])].map(({ scenario }) => scenario);
+      return openRunView(job, await suitePlace(scenarios, ended.size, [...ended.values()], job.out));
+    },
+    onEnd: (job, { result, directory, events, repeatedAfter }) => {
+      ended.set(job, result.verdict);
+      // Its summary follows at once.
+      if (events && jobs.length === 1) return;
+      const verdict = `${result.verdict}${repeatedAfter === undefined ? '' : ' (repeated)'}`;
+      const outcome = `${result.scenario}: ${verdict}, writes down ${formatWriteOutages(result)}`;
+      const left = formatLeft((jobs.length - ended.size) * paceAfter(result));
+      log(`[${ended.size}/${jobs.length}] ${outcome}  ${shownPath(directory)}  ${left}`);
+      if (result.cause !== null) log(`  ${result.cause}`);
+    },
+  };
+}
+
+/** Says what differs from the user's own configuration, each line once. */
+export function notifyOfChanges(jobs: readonly Pick<Job, 'scenario'>[]): void {
+  const stacks = jobs.map(({ scenario }) => scenario.stack);
+  const all = stacks.flatMap(({ changes = [] }) => changes);
+  const changes = [...new Map(all.map((change) => [JSON.stringify(change), change])).values()];
+  const isUntouched = stacks.some(({ project }) => project !== undefined);
+  if (changes.length > 0) log(formatChanges(changes, isUntouched));
+}

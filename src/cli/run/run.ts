@@ -1,0 +1,129 @@
+import { join } from 'node:path';
+import { withExecutor, type ExecutorOptions } from '../../campaign/executor.js';
+import { asChaosError, type ExitCode, messageOf, UsageError } from '../../core/errors.js';
+import { shownPath } from '../../core/shown-path.js';
+import type { RunResult } from '../../judge/run-result.js';
+import { renderJson } from '../../report/json.js';
+import { clip } from '../../report/terminal/text.js';
+import { formatWriteOutages } from '../../report/format.js';
+import type { JobOutcome } from '../../run/jobs/job.js';
+import { writeOverview } from '../../run/jobs/overview.js';
+import { prepareJobs, type JobChoices } from '../../run/jobs/prepare.js';
+import { describeRepeats } from '../../run/jobs/repeats.js';
+import type { RunOutcome } from '../../run/run.js';
+import { selectScenarios, type Selection } from '../../scenario/select.js';
+import { refuseProjectOptions } from '../../run/project/compose-project.js';
+import { interruptible } from '../interrupt.js';
+import { exitCodeOf } from '../exit-code.js';
+import type { CommandResult } from '../scenarios/list.js';
+import { log, notifyOfChanges, progressOf } from './run-progress.js';
+import { terminalWidth } from './screen.js';
+import { summaryOptions } from './summary-options.js';
+
+export interface RunCommandOptions extends JobChoices, ExecutorOptions, Partial<Omit<Selection, 'names'>> {
+  /** Has no effect. */
+  bringUpAhead?: boolean;
+  /** JUnit file for all runs together. */
+  junit?: string | undefined;
+  verbose?: boolean;
+  json: boolean;
+}
+
+interface Done extends JobOutcome {
+  /** Empty if it is not printed, and for a run of a worker. */
+  summary: string;
+}
+
+/**
+ * Runs scenarios, after reading and checking all of them.
+ * @throws UsageError for a bad scenario, EnvironmentError if no run could start.
+ */
+export async function runCommand(names: readonly string[], options: RunCommandOptions): Promise<CommandResult> {
+  refuseProjectOptions(options);
+  if (options.keep && options.reuseStacks)
+    throw new UsageError('expected --keep without --reuse-stacks: which stack would be kept?');
+  if (options.bringUpAhead) log('--bring-up-ahead has no effect: a stack comes up when its run begins');
+  const selected = await selectScenarios({ all: false, ...options, names });
+  const done: Done[] = [];
+  let exitCode: ExitCode;
+  try {
+    await runSelected({ selected, names }, options, done);
+    exitCode = exitCodeOf(done);
+  } catch (error) {
+    if (done.length === 0) throw error;
+    // What was measured before is printed all the same.
+    ({ exitCode } = asChaosError(error));
+    log(`error: ${messageOf(error)}`);
+  }
+  if (options.json) {
+    describeRepeats(done).forEach(log);
+    const results = done.map(({ result }) => result);
+    return { exitCode, stdout: jsonOf(results, selected.length) };
+  }
+  const index = done.length > 1 ? [`index  ${join(shownPath(options.out), 'index.html')}\n`] : [];
+  const summaries = done.map(({ summary }) => summary).filter((summary) => summary !== '');
+  const repeats = describeRepeats(done).map((line) => `${line}\n`);
+  return { exitCode, stdout: [...summaries, ...verdictLines(done), ...repeats, ...index].join('\n') };
+}
+
+/** Adds the outcomes to `done` one by one. */
+async function runSelected(
+  selection: Parameters<typeof prepareJobs>[0],
+  options: RunCommandOptions,
+  done: Done[],
+): Promise<void> {
+  // The routes of a compose project are known later.
+  const choices = options.compose === undefined ? options : { ...options, routes: undefined };
+  const checked = await prepareJobs(selection, choices, log);
+  const overview = { junit: options.junit, indexIn: checked.length > 1 ? options.out : undefined };
+  // Written now and after every run: an unwritable file is noticed at once, and no result is lost.
+  await writeOverview(done, overview);
+  await withExecutor(options, { jobs: checked, signal: interruptible(log), log }, async (executor) => {
+    const { userStack } = executor;
+    const jobs = userStack ? await prepareJobs(selection, { ...options, userStack }, log) : checked;
+    notifyOfChanges(jobs);
+    const progress = progressOf(jobs);
+    await executor.runAll(jobs, {
+      ...progress,
+      onEnd: async (job, outcome) => {
+        await progress.onEnd(job, outcome);
+        const { events, ...kept } = outcome;
+        const summary = events && !options.json ? await summaryOf({ ...kept, events }, job.file, options) : '';
+        done.push({ ...kept, summary });
+        await writeOverview(done, overview);
+      },
+    });
+  });
+}
+
+async function summaryOf(
+  outcome: RunOutcome,
+  file: string,
+  { keep, routes, verbose }: RunCommandOptions,
+): Promise<string> {
+  const { result, events, directory, failure } = outcome;
+  // Loaded here, so that the stack begins to come up sooner.
+  const { renderSummary, renderBriefSummary } = await import('../../report/summary.js');
+  const render = verbose ? renderSummary : renderBriefSummary;
+  const summary = render(result, events, await summaryOptions(result, directory, file, routes));
+  const kept = keep ? '\nThe stack is left running; `npx patroni-chaos down` removes it.\n' : '';
+  return `\n${summary}${kept}${failure?.hint === undefined ? '' : `\n${failure.hint}\n`}`;
+}
+
+function verdictLines(outcomes: readonly Done[]): string[] {
+  if (outcomes.length < 2 && outcomes.every(({ summary }) => summary !== '')) return [];
+  const longest = Math.max(...outcomes.map(({ result }) => result.scenario.length));
+  const width = terminalWidth(process.stdout);
+  const lines = outcomes.map(({ result }) => {
+    const outage = `writes down ${formatWriteOutages(result)}`;
+    const text = `${result.verdict.padEnd(13)} ${result.scenario.padEnd(longest)}  ${outage}`;
+    return clip(result.cause === null ? text : `${text}  ${result.cause}`, width);
+  });
+  return [`${lines.join('\n')}\n`];
+}
+
+/** One result, or a list where several were asked for, however many of them ran. */
+function jsonOf(results: readonly RunResult[], asked: number): string {
+  const [only] = results;
+  return asked === 1 && only ? renderJson(only) : `${JSON.stringify(results, null, 2)}\n`;
+}

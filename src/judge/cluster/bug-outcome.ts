@@ -1,0 +1,23 @@
+import type { RunResult } from '../run-result.js';
+
+type BugOutcome = 'reproduced' | 'onBusyMachine' | 'passed' | 'unclear';
+
+/**
+ * Whether a run shows the bug. A failure in another check proves nothing about it. One that a busy machine may explain
+ * is told apart: it needs runs on another release as a control.
+ */
+export function outcomeOf(
+  { verdict, checks }: Pick<RunResult, 'verdict' | 'checks'>,
+  { fails }: { fails: readonly string[] },
+): BugOutcome {
+  if (verdict === 'pass') return 'passed';
+  const own = checks.filter(({ name }) => fails.includes(name));
+  if (own.some((check) => check.verdict === 'fail')) return 'reproduced';
+  return own.some(({ failedOnBusyMachine }) => failedOnBusyMachine) ? 'onBusyMachine' : 'unclear';
+}
+
+/** Whether a run failed, in a check that the scenario's bug turns red if it names one; null: it could not tell. */
+export function hasFailed(result: Pick<RunResult, 'verdict' | 'checks'>, bug?: { fails: readonly string[] }) {
+  const outcome = outcomeOf(result, bug ?? { fails: result.checks.map(({ name }) => name) });
+  return outcome === 'unclear' || outcome === 'onBusyMachine' ? null : outcome === 'reproduced';
+}

@@ -1,0 +1,41 @@
+import { DCS_MODELS, findDcs } from '../../components/dcs-models.js';
+import { freezingPortsOf } from '../../components/haproxy/freezing.js';
+import type { Software } from '../../components/known-bugs/bug.js';
+import { findBugs, type FoundBug } from '../../components/known-bugs/find.js';
+import type { EffectiveConfig } from '../../history/events.js';
+import type { Scenario } from '../../scenario/schema.js';
+import { chosenSettings } from '../../topology/replication.js';
+import type { Analysis } from '../analysis.js';
+
+/** What a stack tells of the settings that expose known bugs. */
+export function exposureOf(
+  stack: Scenario['stack'],
+  { haproxy }: Pick<EffectiveConfig, 'haproxy'>,
+): Omit<Software, 'releases'> {
+  const freezingPorts = freezingPortsOf(stack.haproxy, haproxy?.onMarkedDown);
+  if (stack.project) return { freezingPorts };
+  return {
+    freezingPorts,
+    synchronousNodeCount: chosenSettings(stack).synchronousNodeCount ?? 1,
+    hasDottedSettings: Object.keys(stack.postgresql ?? {}).some((name) => name.includes('.')),
+  };
+}
+
+/** Undefined where no DCS is among the nodes. */
+export function usesEtcd(nodes: readonly { role: string }[]): boolean | undefined {
+  const dcs = findDcs(nodes);
+  return dcs ? dcs.model === DCS_MODELS.etcd : undefined;
+}
+
+/** The known bugs of the releases and settings of a run, or of those on one of its routes. */
+export function bugsInForce({ facts, scenario: { stack } }: Analysis, config = facts.config): FoundBug[] {
+  if (!config || !facts.start) return [];
+  const { versions, nodes } = facts.start;
+  return findBugs({
+    ...exposureOf(stack, config),
+    // A checkout has the number of the release before it, whatever was fixed since.
+    releases: { patroni: stack.patroniSource ? [] : [versions.patroni], haproxy: [versions['haproxy']] },
+    usesEtcd: usesEtcd(nodes),
+    patroni: config.patroni,
+  });
+}

@@ -1,0 +1,53 @@
+import type { Facts } from '../events/facts.js';
+import { lateAround } from '../harness/harness.js';
+import {
+  isOutage,
+  lastDue,
+  durationOf,
+  longest,
+  outagesOf,
+  wasAbandoned,
+  type Attempt,
+  type Outage,
+} from '../outage/outage.js';
+
+export interface ReadOutage {
+  /** The longest since the first fault; null: none. */
+  main: Outage | null;
+  all: Outage[];
+  neverEnded: boolean;
+  /** The error of its length in ms: a paced interval, or the lateness of the workload at its ends. */
+  uncertaintyMs: number;
+  /** No read failed in it, and without the lateness of the workload it would be no outage. */
+  mayBeOurs: boolean;
+  /** Whether a read failed since the first fault, in an outage or not. */
+  hasFailures: boolean;
+  succeeded: number;
+}
+
+/** The longest time without a successful read on the read-only port since the first fault. */
+export function readOutageOf(facts: Facts): ReadOutage {
+  const sinceMs = facts.firstFaultMs ?? facts.load.fromMs;
+  const failures = facts.reads.filter((read) => read.outcome !== 'ok');
+  const successes = failures.length === 0 ? facts.reads : facts.reads.filter((read) => read.outcome === 'ok');
+  const lastStartMs = facts.reads.reduce((last, read) => Math.max(last, read.startMs), 0);
+  const all = outagesOf<Attempt>({
+    successes,
+    failures,
+    pacingMs: facts.readPacingMs,
+    lastDueMs: lastDue(lastStartMs, facts.skippedReads, facts.load.toMs),
+  }).filter((outage) => outage.toMs > sinceMs);
+  const unended = all.find((outage) => outage.first === null) ?? null;
+  const main = unended ?? longest(all);
+  const lateMs = main ? Math.max(lateAround(facts, main.fromMs), lateAround(facts, main.toMs)) : 0;
+  const failed = failures.some(({ t }) => main && t >= main.fromMs && t <= main.toMs);
+  return {
+    main,
+    all,
+    neverEnded: unended !== null,
+    uncertaintyMs: Math.max(facts.readPacingMs, lateMs),
+    mayBeOurs: main !== null && !failed && !isOutage(durationOf(main) - lateMs, false, facts.readPacingMs),
+    hasFailures: failures.some((read) => read.t >= sinceMs && read.startMs <= facts.load.toMs && !wasAbandoned(read)),
+    succeeded: successes.length,
+  };
+}

@@ -1,0 +1,80 @@
+import { describe, expect, it } from 'vitest';
+import { judge } from '../judge.js';
+import { AT, leaderKill, scenario } from '../testing/cases.js';
+import { seenOf, spoilRead } from '../testing/changes.js';
+import { checkOf } from '../testing/check-of.js';
+import { replicaStop, stuckReplica } from '../testing/stuck-replica.js';
+
+describe('a node that does not come back', () => {
+  it('is reported with the reason, which no busy machine excuses', () => {
+    const events = stuckReplica({ error: 'timeline-forked' }).machine({ from: 5_000, to: 30_000 }).events();
+    const { headline, cause, rejoin, checks } = judge(replicaStop({ rejoin: {} }), events);
+    const reason = "its WAL has diverged from the leader's, and Patroni did not run pg_rewind (see use_pg_rewind)";
+    expect(rejoin).toMatchObject({ ms: null, reason });
+    expect(headline).toContain(`patroni3 did not come back: ${reason}.`);
+    expect(cause).toBe(`patroni3 was healed and never streamed again: ${reason}.`);
+    expect(checks.find(({ name }) => name === 'convergence')?.reason).toContain(`patroni3 is stuck: ${reason}.`);
+  });
+  it('may be due to a busy machine if Patroni refused its reinit', () => {
+    const reinit = { fault: 'operation', target: 'patroni3', node: 'patroni3', injection: 2 };
+    const builder = stuckReplica()
+      .machine({ from: 5_000, to: 30_000 })
+      .fault({ ...reinit, outcome: 'refused' }, { effective: 10_500, healed: 10_600 });
+    expect(judge(replicaStop({ rejoin: {} }), builder.events()).verdict).toBe('inconclusive');
+  });
+  it('may have failed to rewind', () => {
+    const events = stuckReplica({ error: 'timeline-forked' }).log(10_500, 'patroni3', 'rewind-failed').events();
+    expect(judge(replicaStop(), events).rejoin.reason).toMatch(/, and pg_rewind failed$/);
+  });
+  it.each([
+    [{ reachable: false }, 'its Patroni does not answer'],
+    [{ state: 'start failed' }, 'Patroni reports it as "start failed"'],
+    [{ replicationState: 'in archive recovery' }, 'it reads the archive and does not stream'],
+    [{ timeline: 1 }, 'it stayed on timeline 1, and the leader is on 2'],
+  ])('is explained without a log by %j', (state, reason) => {
+    const builder = leaderKill()
+      .without((event) => seenOf('patroni1', event) && event.t > AT.killed)
+      .add({ kind: 'member', t: 35_000, unc: 0, src: 'patroni-rest', node: 'patroni1', reachable: true, ...state });
+    expect(judge(scenario(), builder.events()).rejoin.reason).toBe(reason);
+  });
+  it('is not explained by an error that has stopped', () => {
+    const events = stuckReplica({ error: null }).log(11_000, 'patroni3', 'slot-missing').events();
+    expect(judge(replicaStop(), events).headline).toContain('patroni3 did not come back. ');
+  });
+});
+
+describe('rejoin: never', () => {
+  const NEVER = replicaStop({ rejoin: 'never' });
+
+  it('passes without that node', () => {
+    expect(judge(NEVER, stuckReplica().events())).toMatchObject({ verdict: 'pass', cause: null });
+    expect(checkOf('convergence', NEVER, stuckReplica()).measured).toMatch(/^2 of 3 members/);
+  });
+  it('excuses no other node', () => {
+    expect(checkOf('convergence', NEVER, spoilRead(stuckReplica(), 'patroni2', { present: {} })).verdict).toBe('fail');
+  });
+  it('fails if the node comes back', () => {
+    expect(checkOf('rejoin', NEVER, stuckReplica({ backMs: 23_000 }))).toMatchObject({
+      verdict: 'fail',
+      reason: 'patroni3 streamed again 13.0 s after its heal, but the scenario expects it to stay out.',
+    });
+  });
+  it('needs an error that lasts, or a minute, and no repair under way', () => {
+    const silent = { error: null, endMs: 71_000 };
+    const verdicts = [
+      stuckReplica({ endMs: 17_000 }),
+      stuckReplica({ error: null }),
+      stuckReplica(silent).log(70_000, 'patroni3', 'basebackup-start'),
+      stuckReplica(silent),
+    ].map((builder) => checkOf('rejoin', NEVER, builder).verdict);
+    expect(verdicts).toEqual(['inconclusive', 'inconclusive', 'inconclusive', 'pass']);
+  });
+});
+
+it('passes rejoin: any whether the node stays out or comes back', () => {
+  const verdicts = [stuckReplica(), stuckReplica({ backMs: 23_000 })].map(
+    (history) => checkOf('convergence', replicaStop({ rejoin: 'any' }), history).verdict,
+  );
+  expect(verdicts).toEqual(['pass', 'pass']);
+  expect(judge(replicaStop({ rejoin: 'any' }), stuckReplica().events())).toMatchObject({ verdict: 'pass' });
+});

@@ -1,0 +1,54 @@
+import { retry } from '../../core/wait.js';
+import type { ProgramsInForce } from '../../history/effective-config.js';
+import type { EffectiveConfig } from '../../history/events.js';
+import { patroniConfig } from '../../components/patroni/client.js';
+import { loadRoute, recordsOf } from '../../components/routers.js';
+import type { Scenario } from '../../scenario/schema.js';
+import { refuseUnknownSettings } from '../../topology/versions.js';
+import { SETTING_ROWS } from '../../components/settings-table.js';
+import { settingsOnRoute, type StackSettings } from '../../components/settings.js';
+import { usesSetting, type Topology } from '../../topology/topology.js';
+import { patroniNodes, type Cluster } from '../../components/cluster.js';
+import { patroniInForce, valuesInForce, type Ask } from './in-force.js';
+import { clientOf } from '../load/targets.js';
+
+/**
+ * The configuration in force, and the routes of the run. Patroni's comes from its REST API, with the minimum values
+ * that it applies silently. That of a program without such an API is the one of its start or of the reload before this
+ * run.
+ * @throws UsageError for settings that the running versions do not have.
+ */
+export async function effectiveConfig(
+  cluster: Cluster,
+  { stack: { routes }, load }: Pick<Scenario, 'stack' | 'load'>,
+  settings: StackSettings,
+): Promise<Omit<EffectiveConfig, 'kind' | 'id' | 't' | 'unc' | 'src'>> {
+  const [member] = patroniNodes(cluster);
+  if (!member) throw new Error('a stack without a Patroni node');
+  refuseUnknownSettings(settings, cluster);
+  const config = await retry(`the configuration from ${member.name}`, () => patroniConfig(member));
+  const inForceOn = ({ route }: Pick<ReturnType<typeof loadRoute>, 'route'>) =>
+    programsInForce(settingsOnRoute(settings, route), cluster.topology);
+  return {
+    patroni: patroniInForce(config, cluster.versions.patroni),
+    ...dcsInForce(settings, cluster.topology),
+    ...inForceOn(loadRoute(cluster, routes)),
+    ...recordsOf(cluster, routes, clientOf(load), inForceOn),
+  };
+}
+
+/** What decides when the DCS has a leader again, and when it ends a session. */
+export function dcsInForce(settings: StackSettings, topology: Topology): Pick<EffectiveConfig, 'dcs'> {
+  if (usesSetting(topology, 'etcdElectionMs')) return { dcs: { electionMs: settings.etcdElectionMs } };
+  const sessionCheck = usesSetting(topology, 'consulChecks') ? settings.consulChecks : '';
+  return sessionCheck === '' ? {} : { dcs: { sessionCheck } };
+}
+
+/** What the programs beside Patroni run with. */
+export function programsInForce(settings: StackSettings, topology: Topology): ProgramsInForce {
+  const inForce = SETTING_ROWS.filter(([name, row]) => row.historyKey !== undefined && usesSetting(topology, name));
+  const components = new Set(inForce.map(([, { component }]) => component));
+  const others = [...components].filter((component) => component !== 'patroni');
+  const ask: Ask = (name) => (usesSetting(topology, name) ? settings[name] : undefined);
+  return Object.fromEntries(others.map((component) => [component, valuesInForce(component, ask)]));
+}

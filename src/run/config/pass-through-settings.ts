@@ -1,0 +1,144 @@
+import { UsageError } from '../../core/errors.js';
+import { retry } from '../../core/wait.js';
+import { patroniStatus, rawPatroniConfig } from '../../components/patroni/client.js';
+import { RECOVERY_PARAMETER } from '../../components/patroni/parameters.js';
+import { isMapping, listPassThrough } from '../../topology/pass-through-settings.js';
+import type { PassThroughSettings } from '../../components/settings.js';
+import { patroniNodes, type Cluster, type StackNode } from '../../components/cluster.js';
+import { Session, type SessionTarget } from '../../workload/session.js';
+import { isSameValue, type ServerParameter } from './postgres-value.js';
+
+const PARAMETERS = `SELECT wanted.name AS name, s.setting, s.unit, s.vartype, s.pending_restart AS pending,
+    current_setting(wanted.name, true) AS shown
+  FROM unnest($1::text[]) AS wanted(name) LEFT JOIN pg_settings s ON lower(s.name) = lower(wanted.name)`;
+
+interface Row extends Record<string, unknown> {
+  name: string;
+  setting: string | null;
+  unit: string | null;
+  vartype: string | null;
+  pending: boolean | null;
+  shown: string | null;
+}
+
+/**
+ * Confirms that every pass-through setting is in force on every node: dynamic configuration by GET /config, parameters
+ * by pg_settings, tags by GET /patroni. Returns the settings as the report lists them.
+ * @throws UsageError `SETTINGS_NOT_IN_FORCE` with what each node runs instead. Patroni drops unknown settings with only
+ * a line in its log.
+ */
+export async function confirmPassThrough(
+  cluster: Cluster,
+  direct: Record<string, SessionTarget>,
+  free: PassThroughSettings,
+): Promise<Record<string, string>> {
+  const each = patroniNodes(cluster).map(async (node) => {
+    const target = direct[node.name];
+    const own = free.local?.[node.name];
+    const parameters = target
+      ? await parameterProblems(target, { ...free.postgresql, ...own?.parameters }, own?.recovery_conf)
+      : [];
+    const problems = [...(await configProblems(node, free)), ...parameters, ...(await tagProblems(node, free))];
+    return problems.map((problem) => `${node.name}: ${problem}`);
+  });
+  const problems = (await Promise.all(each)).flat();
+  if (problems.length === 0) return listPassThrough(free);
+  throw new UsageError(`settings of the scenario did not take effect:\n${problems.join('\n')}`, {
+    code: 'SETTINGS_NOT_IN_FORCE',
+    hint: "Correct stack.patroni, stack.postgresql, stack.local or stack.tags; the nodes' logs show how Patroni read them.",
+  });
+}
+
+async function configProblems(node: StackNode, { patroni, postgresql }: PassThroughSettings): Promise<string[]> {
+  const config = await retry(`the configuration from ${node.name}`, () => rawPatroniConfig(node));
+  const parameters = Object.keys(postgresql).length > 0 ? { postgresql: { parameters: postgresql } } : {};
+  return [...differences(patroni, config), ...differences(parameters, config)];
+}
+
+/** Lists the wanted entries that the found mapping lacks. A wanted null means that the key must be absent. */
+export function differences(wanted: Record<string, unknown>, found: unknown, prefix = ''): string[] {
+  const there = isMapping(found) ? found : {};
+  return Object.entries(wanted).flatMap(([key, value]) => {
+    const name = prefix + key;
+    const own = there[key];
+    if (isMapping(value)) return differences(value, own, `${name}.`);
+    if (value === null ? own === undefined : JSON.stringify(own) === JSON.stringify(value)) return [];
+    return [`expected ${name} ${JSON.stringify(value)}, GET /config has ${shownValue(own)}`];
+  });
+}
+
+async function parameterProblems(
+  target: SessionTarget,
+  parameters: PassThroughSettings['postgresql'],
+  recovery: PassThroughSettings['postgresql'] = {},
+): Promise<string[]> {
+  if (Object.keys({ ...parameters, ...recovery }).length === 0) return [];
+  const session = await retry('a session that asks for parameters', () => Session.open(target));
+  try {
+    // Patroni writes recovery_conf on replicas only.
+    const [state] = await session.query<{ replica: boolean }>({
+      name: 'is-replica',
+      text: 'SELECT pg_is_in_recovery() AS replica',
+      values: [],
+    });
+    const wanted = { ...parameters, ...(state?.replica ? recovery : {}) };
+    const names = Object.keys(wanted).filter((name) => state?.replica || !RECOVERY_PARAMETER.test(name));
+    const rows = await askParameters(session, names);
+    return rows.flatMap((row) => parameterProblem(row, wanted[row.name] ?? ''));
+  } finally {
+    session.drop();
+  }
+}
+
+/** What the server of a session says of these parameters. */
+export function askParameters(session: Session, names: readonly string[]): Promise<Row[]> {
+  return session.query<Row>({ name: 'parameters', text: PARAMETERS, values: [names] });
+}
+
+/** The value of each parameter at the server of a session, by the names that `confirmPassThrough` returns. */
+export async function parametersInForce(
+  session: Session,
+  wanted: PassThroughSettings['postgresql'],
+): Promise<Record<string, string>> {
+  const rows = await askParameters(session, Object.keys(wanted));
+  const values = rows.map((row) => [row.name, valueInForce(row, wanted[row.name] ?? '')] as const);
+  return listPassThrough({ patroni: {}, postgresql: Object.fromEntries(values), tags: {} });
+}
+
+/** The value that the server runs: as written if it is the same, and empty if there is none. */
+export function valueInForce(row: Row, wanted: string | number | boolean): string {
+  return isInForce(row, wanted) ? String(wanted) : (row.shown ?? '');
+}
+
+/** Describes what is wrong with one parameter; empty if the server runs the value as written. */
+export function parameterProblem(row: Row, wanted: string | number | boolean): string[] {
+  const { name, pending, shown } = row;
+  const expected = `expected ${name} ${String(wanted)}`;
+  if (shown === null) return [`${expected}, PostgreSQL knows no such parameter`];
+  if (pending === true) return [`${expected}, it waits for a restart of PostgreSQL, with ${shown} in force`];
+  return isInForce(row, wanted) ? [] : [`${expected}, PostgreSQL runs ${shown}`];
+}
+
+function isInForce({ name, setting, unit, vartype, shown }: Row, wanted: string | number | boolean): boolean {
+  if (shown === null) return false;
+  // 0 asks for the kernel's default, and the server shows that.
+  if (name.startsWith('tcp_keepalives_') && String(wanted) === '0') return true;
+  const server: ServerParameter = { setting: setting ?? shown, unit, vartype: vartype ?? 'string', shown };
+  return isSameValue(wanted, server);
+}
+
+async function tagProblems(node: StackNode, { tags }: PassThroughSettings): Promise<string[]> {
+  const wanted = tags[node.name];
+  if (!wanted) return [];
+  const { tags: found = {} } = await retry(`the tags of ${node.name}`, () => patroniStatus(node));
+  return (
+    Object.entries(wanted)
+      // Patroni does not list tags that are off (patroni/tags.py).
+      .filter(([tag, value]) => !(found[tag] === value || (value === false && found[tag] === undefined)))
+      .map(([tag, value]) => `expected tag ${tag} ${String(value)}, GET /patroni has ${shownValue(found[tag])}`)
+  );
+}
+
+function shownValue(value: unknown): string {
+  return value === undefined ? 'none' : JSON.stringify(value);
+}

@@ -1,0 +1,80 @@
+import { accessOf } from '../../clients/access.js';
+import type { ClientContainer } from '../../clients/container.js';
+import { CLIENT_LOAD, DRIVERS, imageTargetOf } from '../../clients/drivers.js';
+import { libpqLoadOf } from '../../clients/libpq-load.js';
+import { PROTOCOL_VERSION } from '../../clients/protocol.js';
+import type { Client } from '../../clients/schema.js';
+import type { Cluster } from '../../components/cluster.js';
+import type { ClusterRoute } from '../../components/routers.js';
+import { EnvironmentError } from '../../core/errors.js';
+import {
+  CLIENT_ROLE,
+  newRunOwner,
+  PROJECT,
+  PROJECT_LABEL,
+  ROLE_LABEL,
+  RUN_LABEL,
+  runLabelOf,
+} from '../../docker/labels.js';
+import { imageName } from '../../images/build-context.js';
+import { ensureImages } from '../../images/images.js';
+import { oneLine } from '../../report/terminal/text.js';
+import type { RunState } from '../run-state.js';
+import { write } from '../output/write-file.js';
+import { isolatedNamespace } from '../../docker/isolation.js';
+
+interface ClientPlan {
+  client: Pick<Client, 'name' | 'driver' | 'image' | 'command' | 'settings'>;
+  cluster: Cluster;
+  route: ClusterRoute;
+  writer: number;
+  /** What it executes, with $1 for the id. Absent for the load of a route. */
+  sql?: string;
+}
+
+/** Starts a client on a route. The end of the run removes it, and writes its standard error to logs/. */
+export async function startClient(run: RunState, container: ClientContainer, plan: ClientPlan): Promise<void> {
+  const { client, cluster, route, writer, sql } = plan;
+  const { engine, scenario, keep } = run.options;
+  const driver = client.driver && DRIVERS[client.driver];
+  const { network, environment } = await accessOf(engine.docker, cluster, route);
+  const load = { route: route.route, writer, sql, origin: run.origin, limits: scenario.load };
+  const log = run.directory.file(`logs/client-${client.name}.log`);
+  run.cleanup.add('the log of a client', () => write(log, container.log.map((line) => `${line}\n`).join('')));
+  // A kept stack is not swept, but the clients of a killed run must be.
+  const runId = keep ? runLabelOf(newRunOwner(false)) : cluster.runId;
+  const labels = { [PROJECT_LABEL]: PROJECT, [RUN_LABEL]: runId, [ROLE_LABEL]: CLIENT_ROLE };
+  const namespace = cluster.topology.isIsolated ? await isolatedNamespace(engine.docker, cluster, labels) : undefined;
+  if (namespace) run.cleanup.add('the network of a client', () => namespace.remove());
+  await container.start(engine.docker, {
+    image: client.image ?? (await builtImage(run, imageTargetOf(client.driver ?? ''))),
+    command: client.command,
+    npmPackage: driver?.npmPackage,
+    runId,
+    network: namespace?.mode ?? network,
+    environment: {
+      ...environment,
+      CHAOS_PROTOCOL: String(PROTOCOL_VERSION),
+      CHAOS_SQL: sql ?? '',
+      CHAOS_SETTINGS: JSON.stringify(client.settings),
+      CHAOS_INTERVAL_MS: String(CLIENT_LOAD.intervalMs),
+      CHAOS_WORKERS: String(CLIENT_LOAD.workers),
+      ...(driver?.takesLoad ? { CHAOS_LOAD: libpqLoadOf(load) } : {}),
+    },
+  });
+}
+
+/** Commands build it before the first stack comes up (`imageNeeds`), so this usually only finds it. */
+async function builtImage({ options, signal }: RunState, target: string): Promise<string> {
+  const { tag } = await ensureImages(options.engine, { targets: [target], signal });
+  return imageName(target, tag);
+}
+
+/** The error for a client without which the run makes no sense. */
+export function clientError(name: string, problem: string, lastLines: readonly string[]): EnvironmentError {
+  const lines = [`the client ${name} ${problem}`, ...lastLines.map((line) => `  ${oneLine(line)}`)];
+  return new EnvironmentError(lines.join('\n'), {
+    code: 'CLIENT_FAILED',
+    hint: `Its standard error is in the run's logs/client-${name}.log. docs/application.md has the settings and the protocol.`,
+  });
+}

@@ -1,0 +1,52 @@
+import type { HistoryEvent } from '../../history/events.js';
+import { awaitsOldLeader } from '../../judge/bounds/strict-mode.js';
+import { isRefusedByReplica } from '../../judge/routes/misroutes.js';
+import { isOfLoad } from '../../history/route.js';
+import { membersAt } from '../../components/sites.js';
+
+/** The current state that the runner needs to drive a scenario, derived from the events. */
+export class ClusterView {
+  /** Holder of the leader key; null while no node holds it. */
+  leader: string | null = null;
+  /** The node that took the leader key last, whether it still has it or not; null: none yet. */
+  lastLeader: string | null = null;
+  /** The one that led before it. Before the first change of a round, the same one. */
+  oldLeader: string | null = null;
+  /** The last acknowledged write of the load. */
+  lastWrite: { t: number; node: string; timeline: number } | null = null;
+  /** When a read of the load was last answered, in ms: by any node, and by a replica. Absent: never. */
+  lastRead: { readonly any?: number; readonly replica?: number } = {};
+  firstWriteAt: number | null = null;
+  /** Number of writes of the load that were acknowledged, or that the route sent to a replica. */
+  answered = 0;
+  /** The member that was last seen to be a primary. */
+  lastPrimary: { t: number; node: string } | null = null;
+  /** Whether a new leader takes no write before the old one is back. */
+  awaitsOldLeader = false;
+  private members = 0;
+  /** By route beside that of the load: the last write acknowledged there. */
+  readonly lastOnRoute = new Map<string, { t: number; node: string }>();
+
+  readonly follow = (event: HistoryEvent): void => {
+    if (event.kind === 'run-start') this.members = membersAt(event.nodes).length;
+    if (event.kind === 'config') this.awaitsOldLeader = awaitsOldLeader(event.patroni, this.members);
+    if (event.kind === 'probe' && event.inRecovery === false) this.lastPrimary = { t: event.t, node: event.target };
+    if (event.kind === 'leader-key') {
+      this.leader = event.op === 'put' ? (event.holder ?? null) : null;
+      if (this.leader !== null && this.leader !== this.lastLeader) {
+        this.oldLeader = this.lastLeader ?? this.leader;
+        this.lastLeader = this.leader;
+      }
+    }
+    if (event.kind === 'write' && event.outcome === 'ok' && isOfLoad(event)) {
+      this.lastWrite = { t: event.t, node: event.node ?? '', timeline: event.timeline ?? 0 };
+      this.firstWriteAt ??= event.t;
+      this.answered += 1;
+    }
+    if (event.kind === 'write' && isOfLoad(event) && isRefusedByReplica(event, this.leader)) this.answered += 1;
+    if (event.kind === 'read' && event.outcome === 'ok' && isOfLoad(event))
+      this.lastRead = event.inRecovery ? { any: event.t, replica: event.t } : { ...this.lastRead, any: event.t };
+    if (event.kind === 'write' && event.outcome === 'ok' && event.route !== undefined)
+      this.lastOnRoute.set(event.route, { t: event.t, node: event.node ?? '' });
+  };
+}

@@ -1,0 +1,56 @@
+import { formatPackages, type PackagesOfRun } from '../../images/packages.js';
+import { shellQuoted } from '../../core/shell.js';
+import type { RunResult } from '../../judge/run-result.js';
+import { scenarioArgument } from '../../scenario/argument.js';
+
+/** The fields of a run that a command to repeat it needs. */
+type Repeatable = Pick<RunResult, 'scenario' | 'profile' | 'seed'> & Choices;
+
+/** What the command line may have chosen in the place of the scenario. `chosenRoutes`: its `--routes`, as written. */
+interface Choices extends PackagesOfRun {
+  replication?: string | undefined;
+  chosenRoutes?: string | undefined;
+  clientsOption?: string | undefined;
+  stackFile?: string | undefined;
+  dataOptions?: string | undefined;
+  /** Those for a compose project that is not ours, which decides all else. */
+  projectOptions?: string | undefined;
+}
+
+/**
+ * Commands to suggest after a run of the scenario in `file`, for the working directory. `reproduce` repeats the run.
+ * `next` measures how much the outage of a passed run varies, since one run is one sample; null if it had no outage.
+ */
+export async function commandsOf(
+  result: RunResult & Choices,
+  file: string,
+): Promise<{ reproduce: string; next: string | null }> {
+  const { verdict, timings } = result;
+  const which = await scenarioArgument(file, result.scenario);
+  const varies = verdict === 'pass' && timings.writeOutageMs;
+  return {
+    reproduce: commandOf(which, result),
+    next: varies ? `npx patroni-chaos campaign ${which}${formatChoices(result)} --runs 20` : null,
+  };
+}
+
+/** The command that repeats a run of the scenario in `file`. */
+export async function reproduceCommand(run: Repeatable, file: string): Promise<string> {
+  return commandOf(await scenarioArgument(file, run.scenario), run);
+}
+
+function commandOf(which: string, run: Repeatable): string {
+  return `npx patroni-chaos run ${which}${formatChoices(run)} --seed ${run.seed}`;
+}
+
+/** The options for what the command line may choose in the place of the scenario. */
+export function formatChoices(run: Choices & { profile: string }): string {
+  const { profile, replication, chosenRoutes, stackFile, projectOptions } = run;
+  const stack = stackFile === undefined ? '' : ` --stack ${shellQuoted(stackFile)}`;
+  const mode = replication === undefined ? '' : ` --replication ${replication}`;
+  const routes = chosenRoutes === undefined ? '' : ` --routes ${chosenRoutes}`;
+  const data = run.dataOptions === undefined ? '' : ` ${run.dataOptions}`;
+  const clients = run.clientsOption === undefined ? '' : ` --clients ${shellQuoted(run.clientsOption)}`;
+  if (projectOptions !== undefined) return ` ${projectOptions}${data}${routes}${clients}`;
+  return `${stack} --profile ${profile}${mode}${formatPackages(run)}${data}${routes}${clients}`;
+}

@@ -1,0 +1,26 @@
+import { getPriority } from 'node:os';
+import type { Engine } from '../../docker/engine.js';
+import type { Scenario } from '../../scenario/schema.js';
+import type { RunningStack } from '../stack/start-stack.js';
+
+/** The event that says what runs where, without its time. */
+export function runStartOf(
+  { scenario, seed, engine }: { scenario: Scenario; seed: number; engine: Engine },
+  { cluster, used }: RunningStack & { used: boolean },
+  startedAt: Date,
+) {
+  const { cores, memoryBytes, architecture, serverVersion: docker } = engine;
+  return {
+    kind: 'run-start' as const,
+    scenario: scenario.name,
+    seed,
+    profile: scenario.stack.profile,
+    startedAt: startedAt.toISOString(),
+    nice: getPriority(),
+    isReused: used,
+    versions: cluster.versions,
+    host: { name: engine.name, cores, memoryBytes, architecture, docker },
+    nodes: cluster.nodes.map(({ name, role, ip, site }) => ({ name, role, ip, ...(site && { site }) })),
+    load: scenario.load,
+  };
+}

@@ -1,0 +1,71 @@
+import { messageOf } from '../../core/errors.js';
+import type { Engine } from '../../docker/engine.js';
+import { reasonToLeave } from '../../docker/labels.js';
+import { forgetJournal, openEntries } from '../../faults/journal.js';
+import { undoKindOf, undoOfEndedRun, type UndoRecord } from '../../faults/undo/registry.js';
+import { removeClients } from '../../docker/sweep.js';
+
+/** Whether a journal is that of a run on a compose project that is not ours. */
+export function isOfProject(records: readonly UndoRecord[]): boolean {
+  return records.some((record) => undoKindOf(record).restoresProject);
+}
+
+/** The journals of killed runs on compose projects that are not ours. `all`: as for `reasonToLeave`. */
+function journalsOfProjects({ place }: Pick<Engine, 'place'>, options: { all: boolean }) {
+  return openEntries(place).filter(
+    ({ runId, records }) => isOfProject(records) && reasonToLeave(runId, options) === null,
+  );
+}
+
+/** The killed runs that still have a fault in such a project. What is left of them on the engine belongs to it. */
+export function runsToHeal(engine: Pick<Engine, 'place'>, options: { all: boolean }): string[] {
+  return journalsOfProjects(engine, options)
+    .filter(({ records }) => records.some((record) => !takesDown(record)))
+    .map(({ runId }) => runId);
+}
+
+/**
+ * Undoes what killed runs left in compose projects that are not ours: their faults, their tables, and what they had
+ * started. Call it before the sweep, which removes helpers that faults still need.
+ * `mayTakeDown` says which projects may be taken down: their owner may use them by now.
+ * @returns a line for each, and whether all succeeded. What failed is tried again by the next command.
+ */
+export async function restoreProjects(
+  engine: Pick<Engine, 'docker' | 'place'>,
+  mayTakeDown: (project: string) => boolean = () => true,
+  options: { all: boolean } = { all: false },
+): Promise<{ lines: string[]; isDone: boolean }> {
+  const lines: string[] = [];
+  let isDone = true;
+  // The project is taken down last: its nodes have to run for the rest.
+  const isLast = ({ records }: { records: readonly UndoRecord[] }) => Number(records.some(takesDown));
+  for (const { runId, records } of journalsOfProjects(engine, options).sort((a, b) => isLast(a) - isLast(b))) {
+    // A failure must not keep the faults in place. The sweep tries again, and reports it.
+    await removeClients(engine.docker, runId).catch(() => undefined);
+    let isUndone = true;
+    for (const record of records) {
+      if (takesDown(record) && !mayTakeDown(record.project)) {
+        isUndone = false;
+        lines.push(`${record.node} was started by a killed run: \`patroni-chaos heal\` takes it down, with its data`);
+        continue;
+      }
+      // What is still to be healed needs its nodes.
+      if (!isDone && takesDown(record)) {
+        isUndone = false;
+        break;
+      }
+      try {
+        lines.push(`healed ${record.node}: ${await undoOfEndedRun(engine.docker, record)}`);
+      } catch (error) {
+        [isUndone, isDone] = [false, false];
+        lines.push(`could not heal ${record.node}: ${messageOf(error)}`);
+      }
+    }
+    if (isUndone) forgetJournal(runId);
+  }
+  return { lines, isDone };
+}
+
+function takesDown(record: UndoRecord): record is Extract<UndoRecord, { undo: 'restore-project' }> {
+  return record.undo === 'restore-project';
+}

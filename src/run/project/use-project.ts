@@ -1,0 +1,104 @@
+import { EnvironmentError, NotPossibleError } from '../../core/errors.js';
+import type { Cleanup } from '../../core/cleanup.js';
+import { patroniStatus, isLeader } from '../../components/patroni/client.js';
+import type { Engine } from '../../docker/engine.js';
+import { newRunOwner, ownerState, parseRunLabel, runLabelOf } from '../../docker/labels.js';
+import { Journal, openEntries } from '../../faults/journal.js';
+import { faultOf } from '../../faults/registry.js';
+import { undo, type UndoRecord } from '../../faults/undo/registry.js';
+import type { FoundProject } from '../../user-compose/project.js';
+import { checkScenario } from '../../scenario/check.js';
+import type { Scenario } from '../../scenario/schema.js';
+import { isFault, singleSteps } from '../../scenario/steps.js';
+import { versionsOf } from '../../stack/ready.js';
+import { endpointOf, patroniNodes } from '../../components/cluster.js';
+import { loadProfile } from '../../topology/profile.js';
+import { topologyOfProject } from '../../topology/project.js';
+import { orphansOnEngine } from '../stack/residue-and-orphans.js';
+import type { RunningStack } from '../stack/start-stack.js';
+
+/**
+ * Takes the user's own running project for a run, in the place of a stack of ours. `cleanup` removes our tables
+ * from it; nothing else of it is ours. `removed` is called with what is left on the engine.
+ * @throws EnvironmentError `PROJECT_IN_USE` while another run breaks it, or if an earlier one left a fault in it.
+ */
+export async function useProject(
+  { engine, project, toolsImage }: { engine: Engine; project: FoundProject; toolsImage: string },
+  cleanup: Cleanup,
+  removed: (left: string[]) => void,
+): Promise<RunningStack> {
+  refuseInUse(project);
+  const runId = runLabelOf(newRunOwner(false));
+  const { nodes, network, scope, namespace, credentials, needsTls, description } = project;
+  const versionless = {
+    runId,
+    nodes,
+    network,
+    scope,
+    namespace,
+    credentials,
+    needsTls,
+    toolsImage,
+    isUserProject: true as const,
+    composeProject: description.name,
+    topology: topologyOfProject(description),
+  };
+  const members = patroniNodes(versionless);
+  const journal = new Journal(runId, engine.place);
+  const tables: UndoRecord = {
+    undo: 'drop-tables',
+    containerId: members[0]?.containerId ?? '',
+    node: description.name,
+    hosts: members.map((node) => endpointOf(node, 'postgres')),
+    user: description.user,
+    password: credentials.superuser,
+    database: description.database,
+    needsTls,
+  };
+  const tablesEntry = journal.open(tables);
+  journal.stackIsUp();
+  cleanup.add('the compose project', async () => {
+    await undo(engine.docker, tables);
+    journal.end(tablesEntry);
+    removed(await orphansOnEngine(engine, runId));
+  });
+  const statuses = await Promise.all(members.map((node) => patroniStatus(node)));
+  const leader = statuses.find(isLeader);
+  if (!leader) throw new EnvironmentError(`no member of ${description.name} leads`, { code: 'STACK_UNFIT' });
+  return { cluster: { ...versionless, versions: await versionsOf(versionless, leader) }, journal };
+}
+
+/** Two runs would take each other's faults for outages, and a fault that was not healed for one of their own. */
+function refuseInUse({ containers, description }: FoundProject): void {
+  const isOurs = ({ containerId }: UndoRecord) => containers.some(({ id }) => id === containerId);
+  const other = openEntries().find(({ runId, records }) => {
+    const owner = parseRunLabel(runId);
+    return owner !== null && ownerState(owner) === 'alive' && records.some(isOurs);
+  });
+  if (!other) return;
+  if (parseRunLabel(other.runId)?.pid === process.pid) {
+    throw new EnvironmentError(`an earlier run could not undo everything in the project ${description.name}`, {
+      code: 'PROJECT_IN_USE',
+      hint: 'Run `patroni-chaos heal`, then the remaining scenarios.',
+    });
+  }
+  throw new EnvironmentError(`another run is breaking the project ${description.name}`, {
+    code: 'PROJECT_IN_USE',
+    hint: 'Wait until it has ended.',
+  });
+}
+
+/** @throws NotPossibleError for a scenario that makes no sense on the user's own project. */
+export async function requireFit(scenario: Scenario): Promise<void> {
+  const { project, profile } = scenario.stack;
+  if (!project) return;
+  const erasing = singleSteps(scenario.steps)
+    .filter(isFault)
+    .find(({ step }) => faultOf(step).erasesData);
+  if (erasing) {
+    throw new NotPossibleError(`not done to the project ${project.name}: ${erasing.step.fault} deletes data`);
+  }
+  const context = { topology: topologyOfProject(project), profile: await loadProfile(profile) };
+  const [issue] = checkScenario(scenario, context);
+  if (issue) throw new NotPossibleError(`not possible on the project ${project.name}: ${issue.message}`);
+}

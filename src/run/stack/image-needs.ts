@@ -1,0 +1,17 @@
+import { imageTargetOf } from '../../clients/drivers.js';
+import { clientsOf } from '../../clients/schema.js';
+import type { Scenario } from '../../scenario/schema.js';
+import type { ImageNeeds } from '../../setup/stack-images.js';
+import { imageNeeds, type ResolvedStack } from '../../topology/resolve-stack.js';
+
+/** What these runs need images for: their stacks, their clients, and the clients of their routes. */
+export function runImageNeeds(runs: readonly (ResolvedStack & { scenario: Scenario })[]): ImageNeeds[] {
+  return runs.flatMap((run) => {
+    const { clients, stack } = run.scenario;
+    const drivers = [
+      ...clientsOf(clients).flatMap(({ driver }) => driver ?? []),
+      ...(stack.routes ?? []).flatMap((name) => run.topology.routes[name]?.client ?? []),
+    ];
+    return imageNeeds([run]).map((needs) => ({ ...needs, besides: drivers.map(imageTargetOf) }));
+  });
+}

@@ -1,0 +1,34 @@
+import { withoutApplyDelay } from '../config/apply-delay.js';
+import { changeBeforeLoad, requestOf } from '../change/change.js';
+import type { StackRequest } from './stack-pool.js';
+import { awaitCaughtUp, awaitWhole } from '../steps/conditions.js';
+import { startStack, type RunningStack } from './start-stack.js';
+import { runStartOf } from '../output/run-start.js';
+import { createTables } from '../load/tables.js';
+import { targetsOf } from '../load/targets.js';
+import { renewStack } from './renew-stack.js';
+import { stamp, type RunState } from '../run-state.js';
+
+/** Returns a shared stack, renewed if it was used, or a stack of its own, which is released last. */
+export async function obtainStack(run: RunState): Promise<RunningStack & { used: boolean }> {
+  const { engine, stacks, scenario, settings } = run.options;
+  const request = await requestOf(run.options);
+  const stack = stacks ? await stacks.get(request) : { ...(await startDedicatedStack(run, request)), used: false };
+  run.record({ ...runStartOf(run.options, stack, run.startedAt), ...stamp(run, 'runner') });
+  if (!stack.used) await changeBeforeLoad(run, stack.cluster);
+  const targets = targetsOf(stack.cluster, scenario.stack.routes);
+  await withoutApplyDelay(settings, targets, async (hasDelay) => {
+    if (stack.used) await renewStack(engine, stack.cluster, { settings, targets }, run);
+    else await createTables(targets);
+    if (hasDelay && !stack.used) await awaitCaughtUp({ ...targets, consumers: [] }, run);
+  });
+  // Patroni promotes no replica before it has named the synchronous standbys, which takes two HA cycles.
+  if (!stack.used && settings.synchronousMode !== false) await awaitWhole(stack.cluster, run.signal);
+  return stack;
+}
+
+function startDedicatedStack(run: RunState, { topology, settings }: StackRequest): Promise<RunningStack> {
+  const { engine, images, seed, keep, project } = run.options;
+  const options = { engine, images, topology, settings, keep, seed, project, signal: run.signal };
+  return startStack(options, run.cleanup, (items) => run.record({ kind: 'leftovers', ...stamp(run, 'engine'), items }));
+}

@@ -1,0 +1,36 @@
+import { expect, it } from 'vitest';
+import type { NewEvent } from '../../history/events.js';
+import { scenario } from '../../judge/testing/cases.js';
+import { awaitCondition } from './conditions.js';
+import { runRounds, type StepContext } from './run-steps.js';
+
+it('a failover that is waited for in a step of its own counts from the last fault, in each round', async () => {
+  const { steps, rounds } = scenario({
+    steps: [{ fault: 'kill', target: 'leader' }, { wait: 'until-failover' }],
+    rounds: 2,
+  });
+  const events: NewEvent[] = [];
+  const clock = { now: () => performance.now() };
+  const view = { lastLeader: 'patroni1', leader: 'patroni1', lastWrite: null as object | null, lastPrimary: null };
+  const failover = () => {
+    view.leader = view.leader === 'patroni1' ? 'patroni2' : 'patroni1';
+    view.lastWrite = { t: clock.now() + 1, node: view.leader };
+    return Promise.resolve();
+  };
+  const context: StepContext = {
+    injector: { inject: failover },
+    actions: { heal: () => Promise.resolve() },
+    view,
+    clock,
+    record: (event: NewEvent) => void events.push(event),
+    signal: new AbortController().signal,
+    awaitRecovered: () => awaitCondition('recovered', 'recovered', () => ({ done: true, value: 'whole' }), context),
+  } as unknown as StepContext;
+  await runRounds({ steps, rounds }, context);
+  const waits = events.flatMap((event) => (event.kind === 'waited' ? [[event.what, event.reached]] : []));
+  expect(waits).toEqual([
+    ['failover', true],
+    ['recovered', true],
+    ['failover', true],
+  ]);
+});

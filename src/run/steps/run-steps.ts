@@ -1,0 +1,88 @@
+import { sleep } from '../../core/wait.js';
+import type { Injector } from '../../faults/injector.js';
+import type { Scenario, Step } from '../../scenario/schema.js';
+import { singleSteps, waitsForFailover, type SingleStep } from '../../scenario/steps.js';
+import type { Action, Actions } from '../../steps/actions.js';
+import type { StepRunner } from '../../steps/define-step.js';
+import type { Hold } from '../../steps/fields.js';
+import { kindOf } from '../../steps/registry.js';
+import { awaitCondition, failedOver, type ConditionContext } from './conditions.js';
+import type { ClusterView } from '../observe/view.js';
+
+export interface StepContext extends ConditionContext {
+  injector: Injector;
+  actions: Actions;
+  view: ClusterView;
+  /** Waits for a whole cluster (conditions.ts), and returns whether it came. */
+  awaitRecovered: () => Promise<boolean>;
+}
+
+/** The next step is asked for when the one before it is over. It may not be known earlier. */
+type Steps = Iterable<Step> | AsyncIterable<Step>;
+
+/** Runs the steps of a scenario in order, once for each of its rounds. */
+export async function runRounds(
+  { steps, rounds }: { steps: Steps } & Pick<Scenario, 'rounds'>,
+  context: StepContext,
+): Promise<void> {
+  for (let round = 1; round <= rounds; round += 1) {
+    context.view.oldLeader = context.view.leader ?? context.view.lastLeader;
+    await runSteps(steps, context);
+    if (round === rounds) return;
+    await context.actions.heal('all');
+    await context.awaitRecovered();
+  }
+}
+
+async function runSteps(steps: Steps, context: StepContext): Promise<void> {
+  const numbers = new Map<SingleStep, number>();
+  let last = now(context);
+  let changedMs = last.atMs;
+  let wasAwaited = false;
+  const rest = { isSkipped: false };
+  const runner: Omit<StepRunner, 'action'> = {
+    inject: async (step) => {
+      const before = now(context);
+      [last, changedMs] = [before, before.atMs];
+      await context.injector.inject(step, numbers.get(step));
+      await hold(step.hold, before, context);
+    },
+    heal: (what) => {
+      changedMs = context.clock.now();
+      return context.actions.heal(what);
+    },
+    hold: (until) => hold(until, last, context),
+    skipRest: () => void (rest.isSkipped = true),
+  };
+  for await (const step of steps) {
+    const kind = kindOf(step);
+    const place = { name: kind.key, step: numbers.size };
+    for (const single of singleSteps([step])) numbers.set(single.step, numbers.size);
+    const action = (): Promise<Action> => {
+      const traits = kind.traits(step).action;
+      if (!traits) throw new Error(`${kind.key} is no action`);
+      if (traits.effect !== 'none') changedMs = context.clock.now();
+      // A failover that an earlier step has caused counts until a step has waited for it.
+      if (traits.effect !== 'none' && wasAwaited) [last, wasAwaited] = [now(context), false];
+      return context.actions.prepare(traits, place, changedMs);
+    };
+    await kind.run(step, { ...runner, action });
+    if (rest.isSkipped) return;
+    wasAwaited = waitsForFailover(step) || (wasAwaited && !kind.traits(step).faults);
+  }
+}
+
+function now({ view, clock }: StepContext): { leader: string | null; atMs: number } {
+  return { leader: view.leader ?? view.lastLeader, atMs: clock.now() };
+}
+
+async function hold(what: Hold, before: { leader: string | null; atMs: number }, context: StepContext): Promise<void> {
+  if (what === 'until-failover') {
+    const check = () => failedOver(context.view, before.leader, before.atMs);
+    await awaitCondition('failover', 'failover', check, context);
+  } else if (what === 'until-recovered') {
+    await context.awaitRecovered();
+  } else {
+    await sleep(what.ms, context.signal);
+  }
+}

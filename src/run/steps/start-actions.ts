@@ -1,0 +1,44 @@
+import { join } from 'node:path';
+import { seededRandom } from '../../core/random.js';
+import { Actions, type ActionContext } from '../../steps/actions.js';
+import { startSurge } from '../../workload/surge.js';
+import { withoutApplyDelay } from '../config/apply-delay.js';
+import { awaitConfig } from '../config/await-config.js';
+import { operationsOf } from '../change/change.js';
+import { allowanceForData } from '../data/database.js';
+import { logReader } from '../observe/read-log.js';
+import type { LoadedStack } from '../parts/part.js';
+import type { RunState } from '../run-state.js';
+import { workloadOf } from '../load/targets.js';
+import { tryLeader } from './try-leader.js';
+
+/** Gives the steps of a run their means. What they leave is ended and undone, however the run ends. */
+export function startActions(run: RunState, stack: LoadedStack): Actions {
+  const { clock, signal, view, recorder } = run;
+  const { engine, scenario, seed } = run.options;
+  const context: ActionContext = {
+    docker: engine.docker,
+    cluster: stack.cluster,
+    clock,
+    signal,
+    startSurge: (size) => {
+      const { readWrite, readOnly } = workloadOf(scenario.load, stack.targets, { seed, poolsTransactions: true });
+      const target = { ...(size.port === 'write' ? readWrite : readOnly), applicationName: 'patroni-chaos surge' };
+      return startSurge(target, size, { signal, random: seededRandom(seed) });
+    },
+    readLog: (node, sinceMs) =>
+      logReader(
+        join(run.directory.file('logs'), `${node}.log`),
+        clock.toWall(sinceMs) + stack.engineClock.offset - stack.engineClock.unc,
+      ),
+    awaitConfig: (members, patch, timeoutMs) => awaitConfig(run, stack, { members, patch, timeoutMs }),
+    operations: () => operationsOf(run, stack.cluster),
+    tryLeader: (node, timeoutMs) =>
+      withoutApplyDelay(run.options.settings, stack.targets, () =>
+        tryLeader({ ...context, view, recorder }, node, timeoutMs + allowanceForData(recorder.events)),
+      ),
+  };
+  const actions = new Actions(context, stack.injector, stack.journal, run.record);
+  run.cleanup.add('the faults', () => actions.heal('all'));
+  return actions;
+}

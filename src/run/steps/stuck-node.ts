@@ -1,0 +1,33 @@
+import type { Clock } from '../../core/clock.js';
+import type { HistoryEvent } from '../../history/events.js';
+import { indexFacts } from '../../judge/events/facts.js';
+import { injectionsOf } from '../../judge/events/injections.js';
+import { leadershipOf } from '../../judge/failover/leader.js';
+import { rejoinOf } from '../../judge/rejoin/rejoin.js';
+import { staysOut } from '../../judge/rejoin/stuck-node.js';
+import type { Scenario } from '../../scenario/schema.js';
+
+/** Each look reads the whole history. */
+const EVERY_MS = 1000;
+
+/**
+ * Returns a function that names the node of `rejoin: never` or `any` once the judge would agree that it stays out.
+ * Until then, and in every other scenario, it returns null, and the run waits for all nodes.
+ */
+export function followStuckNode(
+  scenario: Scenario,
+  history: { readonly events: readonly HistoryEvent[] },
+  clock: Pick<Clock, 'now'>,
+): () => string | null {
+  let stuck: string | null = null;
+  let lookedMs = Number.NEGATIVE_INFINITY;
+  return () => {
+    if (typeof scenario.expect.rejoin !== 'string' || clock.now() - lookedMs < EVERY_MS) return stuck;
+    lookedMs = clock.now();
+    const facts = indexFacts(history.events, scenario.load);
+    const injections = injectionsOf(facts.faults, scenario);
+    const rejoin = rejoinOf(facts, injections, leadershipOf(facts, injections), scenario.rounds);
+    stuck = staysOut(facts, rejoin) ? rejoin.node : null;
+    return stuck;
+  };
+}

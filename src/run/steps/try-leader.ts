@@ -1,0 +1,77 @@
+import type { StackNode } from '../../components/cluster.js';
+import { restOf } from '../../components/patroni/client.js';
+import { post } from '../../core/http.js';
+import { timeout } from '../../core/timeouts.js';
+import { waitFor, WaitTimeout, type Seen } from '../../core/wait.js';
+import { outcomeOf } from '../../faults/kinds/operation.js';
+import type { HistoryEvent } from '../../history/events.js';
+import type { ActionContext, LeadOutcome } from '../../steps/actions.js';
+import { layoutSchema } from '../../topology/layout.js';
+import { explainLog } from '../../topology/twin/log-causes.js';
+import { recovery } from './conditions.js';
+import type { RunState } from '../run-state.js';
+
+type Run = Pick<RunState, 'clock' | 'view' | 'signal' | 'recorder'> & Pick<ActionContext, 'readLog' | 'cluster'>;
+
+/** What PostgreSQL and pg_rewind say where no setting of the layout is to blame. */
+const REFUSAL = /pg_rewind: (error|fatal)|number of requested standby connections|has already been removed/;
+
+/** Hands the lead to a node unless it has it, and waits for a whole cluster. Says what is missing if none comes. */
+export async function tryLeader(run: Run, node: StackNode, timeoutMs: number): Promise<LeadOutcome> {
+  const { view, clock, cluster } = run;
+  const sinceMs = clock.now();
+  let astray: readonly string[] = [];
+  const isWhole = recovery(cluster, run);
+  const whyNotWhole = (): Promise<string | null> =>
+    whyNot(run, timeoutMs, async () => {
+      const seen = await isWhole();
+      astray = seen.astray ?? [];
+      return seen;
+    });
+  // Patroni refuses a candidate that lags.
+  if (view.leader !== node.name) await whyNotWhole();
+  const refusal = view.leader === node.name || astray.length > 0 ? null : await handOver(run, node, timeoutMs);
+  if (refusal !== null) return { outcome: refusal, problem: { kind: 'no-lead', node: node.name } };
+  const saw = await whyNotWhole();
+  const [stuck] = astray.includes(node.name) ? [node.name] : astray;
+  if (saw === null && view.leader === node.name) return { outcome: describeWhole(run.recorder.events, sinceMs) };
+  const outcome = saw ?? `${view.leader ?? 'no node'} leads`;
+  if (stuck === undefined)
+    return { outcome, problem: { kind: view.leader === node.name ? 'no-route' : 'no-lead', node: node.name } };
+  const lines = await run.readLog(stuck, sinceMs)();
+  const layout = layoutSchema.parse(cluster.topology.twin?.layout ?? {});
+  const cause = explainLog(lines, { layout, node: stuck, leader: view.leader });
+  const logLine = lines.findLast((line) => REFUSAL.test(line));
+  return { outcome, problem: { kind: 'stuck', node: stuck, logLine, ...cause } };
+}
+
+/** Returns why the node has not got the leader key; null if it has. A switchover takes only a synchronous standby. */
+async function handOver(run: Run, node: StackNode, timeoutMs: number): Promise<string | null> {
+  const body = JSON.stringify({ candidate: node.name });
+  const answer = await post(restOf(node), '/failover', body, timeout('gracefulStop'));
+  const saw = `Patroni answered "${answer.body.trim()}"`;
+  if ((outcomeOf(answer) ?? 'refused') === 'refused') return saw;
+  const leads = (): Seen<string> => (run.view.leader === node.name ? { done: true, value: '' } : { done: false, saw });
+  return whyNot(run, timeoutMs, leads);
+}
+
+async function whyNot(
+  { signal }: Run,
+  timeoutMs: number,
+  check: () => Promise<Seen<string>> | Seen<string>,
+): Promise<string | null> {
+  try {
+    await waitFor(check, { what: 'the new leader', timeoutMs, signal, intervalMs: 500 });
+    return null;
+  } catch (error) {
+    if (error instanceof WaitTimeout) return error.saw;
+    throw error;
+  }
+}
+
+function describeWhole(events: readonly HistoryEvent[], sinceMs: number): string {
+  const rewound = events.flatMap((event) =>
+    event.kind === 'log' && event.tag === 'rewind-done' && event.t >= sinceMs ? event.node : [],
+  );
+  return rewound.length === 0 ? 'all follow' : `all follow, ${[...new Set(rewound)].join(' and ')} after pg_rewind`;
+}
