@@ -7,7 +7,8 @@ import { sleep } from '../core/wait.js';
 
 /** A result keeps this many characters, the last, of each output. */
 const KEPT_CHARACTERS = 4 * 1024 * 1024;
-const MARK = 'PATRONI_CHAOS_COMMAND';
+/** The environment variable that holds the mark of a command. */
+export const MARK = 'PATRONI_CHAOS_COMMAND';
 /** Kills the processes that have $0 in their environment, and their groups. */
 const KILL_MARKED = `for file in $(grep -lsF -- "$0" /proc/[0-9]*/environ); do
   pid=\${file#/proc/}; pid=\${pid%/environ}; kill -9 "-$pid" "$pid" 2>/dev/null
@@ -61,8 +62,12 @@ export async function runCommand(
  * not read the environment of others.
  */
 export async function killCommand(docker: Docker, containerId: string, mark: string, user?: string): Promise<void> {
-  const command = ['sh', '-c', KILL_MARKED, `${MARK}=${mark}`];
-  await attach(docker.getContainer(containerId), command, { user, timeoutMs: timeout('answer') });
+  await attach(docker.getContainer(containerId), killMarkedCommand(mark), { user, timeoutMs: timeout('answer') });
+}
+
+/** The command that kills the one with that mark. */
+export function killMarkedCommand(mark: string): string[] {
+  return ['sh', '-c', KILL_MARKED, `${MARK}=${mark}`];
 }
 
 /**
@@ -75,11 +80,21 @@ export async function execute(
   command: readonly string[],
   options: Omit<CommandOptions, 'onOutput'> = {},
 ): Promise<string> {
+  return outputOf(command, options.timeoutMs, (onOutput) =>
+    runCommand(docker, containerId, command, { ...options, onOutput }),
+  );
+}
+
+/** Both outputs of the command that `run` runs. @throws as `execute` */
+export async function outputOf(
+  command: readonly string[],
+  timeoutMs: number | undefined,
+  run: (onOutput: (text: string) => void) => Promise<CommandResult>,
+): Promise<string> {
   let output = '';
-  const onOutput = (text: string): void => void (output += text);
-  const { exitCode } = await runCommand(docker, containerId, command, { ...options, onOutput });
+  const { exitCode } = await run((text) => void (output += text));
   if (exitCode === 0) return output;
-  const how = exitCode === null ? `did not end within ${options.timeoutMs} ms` : `failed (exit code ${exitCode})`;
+  const how = exitCode === null ? `did not end within ${timeoutMs} ms` : `failed (exit code ${exitCode})`;
   throw new Error(`${command.join(' ')} ${how}: ${output.trim()}`);
 }
 

@@ -10,8 +10,8 @@ import { isExempt, sourceFiles, type SourceFile } from './sources.js';
 /** The folders of src/, a layer a line. Each imports only those before it, types included, so there is no cycle. */
 const ORDER = [
   ['core', 'history'],
-  ['docker', 'images', 'setup'],
-  ['components', 'topology', 'stack', 'user-compose'],
+  ['docker', 'remote', 'images', 'setup'],
+  ['components', 'topology', 'stack', 'hosts', 'user-compose'],
   ['workload', 'clients', 'faults', 'steps', 'scenario', 'import'],
   ['judge', 'report', 'rules'],
   ['run', 'campaign', 'bisect', 'watch', 'audit', 'explore'],
