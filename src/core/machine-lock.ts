@@ -1,6 +1,5 @@
 import { once } from 'node:events';
 import { createServer, connect, type Socket } from 'node:net';
-import { userInfo } from 'node:os';
 
 /** Runs `work` while holding the lock `name`. One process of this user on this machine holds it at a time. */
 export async function withLock<T>(name: string, onWait: () => void, work: () => Promise<T>): Promise<T> {
@@ -56,7 +55,8 @@ async function listenAt(address: string): Promise<(() => void) | null> {
 }
 
 function addressOf(name: string): string {
-  return `\0patroni-chaos-${userInfo().uid}-${name}`;
+  // Not os.userInfo(): it throws for a uid without an account, as in `docker run --user`.
+  return `\0patroni-chaos-${process.geteuid?.()}-${name}`;
 }
 
 /** Waits until the lock is free. True when another process held it, or still held it when the wait was aborted. */
