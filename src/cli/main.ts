@@ -1,6 +1,7 @@
 #!/usr/bin/env node
 import { CommanderError } from 'commander';
 import { ChaosError, ExitCode, messageOf } from '../core/errors.js';
+import { pathHint } from './path-hint.js';
 import { program } from './program.js';
 
 // A terminal that is closed, or a `tee` that dies of the same Ctrl-C, must not end a run before it has healed.
@@ -45,6 +46,7 @@ function written(stream: NodeJS.WriteStream): Promise<void> {
 }
 
 const exitCode = await main();
+process.stderr.write(pathHint(process.env));
 await Promise.all([written(process.stdout), written(process.stderr)]);
 // Exits explicitly: a timer left by a library must not keep a pipeline waiting.
 process.exit(exitCode);
