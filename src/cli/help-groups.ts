@@ -4,7 +4,7 @@ import { Help, type Command, type Option } from 'commander';
 type Groups = Readonly<Record<string, string>>;
 
 const COMMANDS: Groups = {
-  'Run scenarios:': 'run list validate',
+  'Run scenarios:': 'run list validate samples',
   'Test your own cluster:': 'audit import watch hatest',
   'Repeat, compare and search:': 'campaign matrix bisect explore',
   'Read stored runs:': 'replay report merge',

@@ -100,6 +100,11 @@ export function program(finish: (result: CommandResult) => void): Command {
     .argument('<file...>')
     .action(act(async (files: string[]) => (await import('./scenarios/validate.js')).validateCommand({ files })));
   cli
+    .command('samples')
+    .description("copy a sample cluster's files and a sample scenario into a folder")
+    .argument('[dir]', 'the folder; no file in it is replaced', 'samples')
+    .action(act(async (directory: string) => (await import('./scenarios/samples.js')).samplesCommand(directory)));
+  cli
     .command('replay')
     .description('judge the history of a run again, without writing anything')
     .argument('<run-dir>')

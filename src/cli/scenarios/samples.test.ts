@@ -1,0 +1,30 @@
+import { mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import { samplesCommand } from './samples.js';
+import { validateCommand } from './validate.js';
+
+const empty = () => mkdtempSync(join(tmpdir(), 'samples-'));
+
+it('copies the cluster and a valid scenario into a new folder', async () => {
+  const folder = join(empty(), 'a', 'b');
+  const { stdout } = await samplesCommand(folder);
+  const names = ['db1.yml', 'db2.yml', 'db3.yml', 'haproxy.cfg', 'scenario.yaml'];
+  expect(stdout.trim().split('\n')).toEqual(names.map((name) => join(folder, name)));
+  expect(await validateCommand({ files: [join(folder, 'scenario.yaml')] })).toMatchObject({ exitCode: 0 });
+});
+
+it("copies nothing beside a user's file of the same name", async () => {
+  const folder = empty();
+  writeFileSync(join(folder, 'haproxy.cfg'), 'mine');
+  await expect(samplesCommand(folder)).rejects.toThrow(/haproxy\.cfg exists already/);
+  expect(readdirSync(folder)).toEqual(['haproxy.cfg']);
+  expect(readFileSync(join(folder, 'haproxy.cfg'), 'utf8')).toBe('mine');
+});
+
+it('refuses a file as the folder', async () => {
+  const file = join(empty(), 'file');
+  writeFileSync(file, '');
+  await expect(samplesCommand(file)).rejects.toMatchObject({ exitCode: 64 });
+});
