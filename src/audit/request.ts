@@ -49,6 +49,6 @@ export async function readRequest(directory: string): Promise<AuditRequest> {
     throw new UsageError(`expected the directory of an audit, got ${directory}: ${why}`, { code, cause: error });
   }
   if (stored.directory === process.cwd()) return stored.request;
-  const hint = `There: npx patroni-chaos audit --resume ${resolve(directory)}`;
+  const hint = `There: patroni-chaos audit --resume ${resolve(directory)}`;
   throw new UsageError(`expected to resume in ${stored.directory}, where this audit began`, { code, hint });
 }

@@ -39,7 +39,7 @@ export interface StageContext {
 export function jobOf(task: Task, { store, seed }: Pick<StageContext, 'store' | 'seed'>): Job & Task {
   const file = shownPath(`${store.path}/${store.runOf(task.key)}/scenario.yaml`);
   const options = [task.scenario.stack.project?.options, `--seed ${seed}`].filter(Boolean).join(' ');
-  const reproduce = `npx patroni-chaos run ${shellQuoted(file)} ${options}`;
+  const reproduce = `patroni-chaos run ${shellQuoted(file)} ${options}`;
   return { ...task, seed, out: store.path, reproduce, createDirectory: () => store.createRun(task.key) };
 }
 

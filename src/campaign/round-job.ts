@@ -40,7 +40,7 @@ export function roundJob(context: RoundContext, index: number, round: number): R
     settings,
     seed: plan.seed,
     loopShare: plan.loopShare,
-    reproduce: `npx patroni-chaos campaign ${argument}${formatChoices(campaign)} --runs 1 --seed ${plan.seed}${matrix}`,
+    reproduce: `patroni-chaos campaign ${argument}${formatChoices(campaign)} --runs 1 --seed ${plan.seed}${matrix}`,
     out: store.path,
     createDirectory: (isRepeat) => store.roundDirectory(index + 1, name, round, isRepeat ? 'inconclusive' : undefined),
   };

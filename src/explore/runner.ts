@@ -73,7 +73,7 @@ export async function jobOf(wanted: Omit<Wanted, 'keeps'>, store: ExploreStore):
 }
 
 export function commandOf(file: string, seed: number): string {
-  return `npx patroni-chaos run ${shellQuoted(shownPath(file))} --seed ${seed}`;
+  return `patroni-chaos run ${shellQuoted(shownPath(file))} --seed ${seed}`;
 }
 
 function summaryOf(result: RunResult): Omit<RunRecord, 'key' | 'cells' | 'isKept' | 'spentMs'> {

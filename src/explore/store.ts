@@ -91,7 +91,7 @@ export class ExploreStore {
       throw new UsageError(`expected the directory of a search, got ${given}: ${why}`, { code, cause: error });
     }
     if (directory !== process.cwd()) {
-      const hint = `There: npx patroni-chaos explore --resume ${resolve(given)}`;
+      const hint = `There: patroni-chaos explore --resume ${resolve(given)}`;
       throw new UsageError(`expected to resume in ${directory}, where this search began`, { code, hint });
     }
     const { stack, stackDigest } = store.request;

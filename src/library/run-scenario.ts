@@ -29,7 +29,7 @@ export interface RunScenarioOptions {
   patroniSource?: string | undefined;
   /** Real drivers in the same run, as `--clients` names them: `all`. Their results are in `result.clients`. */
   clients?: string | undefined;
-  /** Leave the stack running; `npx patroni-chaos down` removes it. Default: false. */
+  /** Leave the stack running; `patroni-chaos down` removes it. Default: false. */
   keep?: boolean | undefined;
   /** Aborting it ends the run cleanly: faults are healed, the stack is taken down, the reports are written. */
   signal?: AbortSignal | undefined;

@@ -52,7 +52,7 @@ describe.skipIf(executablePath === undefined)('report.html in a browser', () => 
   /** Opens a run's page; `problems` collects what the console and the network say. */
   async function open(name: string, options: Options) {
     const { result, events } = (RUNS[name] ?? exampleRun)();
-    const html = renderHtml(result, events, { reproduce: 'npx patroni-chaos run leader-kill --seed 42' });
+    const html = renderHtml(result, events, { reproduce: 'patroni-chaos run leader-kill --seed 42' });
     return openPage(name, html, options);
   }
 

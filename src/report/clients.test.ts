@@ -7,7 +7,7 @@ import { renderHtml } from './html.js';
 import { renderMarkdown } from './markdown.js';
 import { renderBriefSummary } from './summary.js';
 
-const OPTIONS = { width: 80, color: false, runDir: 'reports/x', reproduce: 'npx patroni-chaos run x' };
+const OPTIONS = { width: 80, color: false, runDir: 'reports/x', reproduce: 'patroni-chaos run x' };
 
 describe('a client in the reports', () => {
   it('has its own counts, which stay out of the ledger of the load', () => {

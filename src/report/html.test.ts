@@ -4,7 +4,7 @@ import { renderHtml } from './html.js';
 import { abortedRun, exampleRun, failingRun, type Example } from './testing/example.js';
 
 const page = ({ result, events }: Example) =>
-  renderHtml(result, events, { reproduce: 'npx patroni-chaos run "x" --seed 42' });
+  renderHtml(result, events, { reproduce: 'patroni-chaos run "x" --seed 42' });
 
 describe('html', () => {
   test('has every section, needs no network and no script', () => {

@@ -13,12 +13,12 @@ const all = ({ result, events }: Example) => ({
     width: 80,
     color: false,
     runDir: 'reports/x/y',
-    reproduce: 'npx patroni-chaos run x',
+    reproduce: 'patroni-chaos run x',
   }),
   markdown: renderMarkdown(result, events),
   junit: renderJUnit([result]),
   json: renderJson(result),
-  html: renderHtml(result, events, { reproduce: 'npx patroni-chaos run leader-kill --seed 42' }),
+  html: renderHtml(result, events, { reproduce: 'patroni-chaos run leader-kill --seed 42' }),
 });
 
 const named = (result: RunResult, checks: readonly Check[]): RunResult => ({ ...result, checks: [...checks] });

@@ -4,7 +4,7 @@ import { columns } from './terminal/text.js';
 import { abortedRun, exampleRun, failingRun, type Example } from './testing/example.js';
 
 const ESC = String.fromCharCode(27);
-const reproduce = 'npx patroni-chaos run leader-kill --profile fast --seed 42';
+const reproduce = 'patroni-chaos run leader-kill --profile fast --seed 42';
 const runDir = 'reports/leader-kill/20251103T091422Z-42';
 const summary = (run: Example, width = 80, color = false) =>
   renderSummary(run.result, run.events, { width, color, runDir, reproduce });
@@ -47,7 +47,7 @@ describe('summary', () => {
   });
 
   test('goes on with what it was given, and keeps the way to do it again', () => {
-    const next = 'npx patroni-chaos campaign leader-kill --profile fast --runs 20';
+    const next = 'patroni-chaos campaign leader-kill --profile fast --runs 20';
     const { result, events } = exampleRun();
     const lines = renderSummary(result, events, { width: 80, color: false, runDir, reproduce, next }).trimEnd();
     expect(lines.split('\n').slice(-2)).toEqual([`  again        ${reproduce}`, `  next         ${next}`]);
@@ -55,11 +55,11 @@ describe('summary', () => {
 
   test('breaks a command that is wider than the terminal so that it can be pasted', () => {
     const { result, events } = exampleRun();
-    const long = `npx patroni-chaos run ${runDir}/copies/of/it/scenario.yaml --profile fast --seed 42`;
+    const long = `patroni-chaos run ${runDir}/copies/of/it/scenario.yaml --profile fast --seed 42`;
     const text = renderSummary(result, events, { width: 80, color: false, runDir, reproduce: long });
     const lines = text.trimEnd().split('\n');
     expect(lines.slice(lines.indexOf('  next') + 1)).toEqual([
-      'npx patroni-chaos run \\',
+      'patroni-chaos run \\',
       `${runDir}/copies/of/it/scenario.yaml --profile \\`,
       'fast --seed 42',
     ]);

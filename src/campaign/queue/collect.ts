@@ -104,7 +104,7 @@ async function takeUntilComplete(byId: ReadonlyMap<string, Spread>, options: Col
       if (await queue.isWorkedOn()) [workedOnAt, isAlone] = [performance.now(), false];
       else if (!isAlone && performance.now() - workedOnAt > aloneMs) {
         isAlone = true;
-        notify('No worker takes the rounds. Start some, of the same build: npx patroni-chaos worker --queue URL');
+        notify('No worker takes the rounds. Start some, of the same build: patroni-chaos worker --queue URL');
       }
       isAway = false;
     } catch (error) {

@@ -35,6 +35,6 @@ function swarmAddressOf({ swarmAddress, url }: Engine): string {
   if (swarmAddress !== null) return swarmAddress;
   throw new EnvironmentError(`the engine at ${url} manages no Swarm`, {
     code: 'NO_SWARM',
-    hint: 'Run "docker swarm init" there, or set DOCKER_HOST to a manager. To try it here: npx patroni-chaos swarm',
+    hint: 'Run "docker swarm init" there, or set DOCKER_HOST to a manager. To try it here: patroni-chaos swarm',
   });
 }

@@ -15,12 +15,12 @@ export function commandOf(result: CampaignResult, scenario = result.scenario): s
   const isChosen = maxRegression !== undefined && maxRegression !== DEFAULT_MAX_REGRESSION.text;
   const most = isChosen ? ` --max-regression ${shellQuoted(maxRegression)}` : '';
   const against = baseline === undefined ? '' : ` --baseline ${shellQuoted(baseline)}${most}`;
-  const base = `npx patroni-chaos campaign ${scenario}${formatChoices(result)} --runs ${runs} --seed ${seed}`;
+  const base = `patroni-chaos campaign ${scenario}${formatChoices(result)} --runs ${runs} --seed ${seed}`;
   return `${base}${on}${more}${against}`;
 }
 
 /** The command that runs the rounds that a campaign still lacks. */
 export function resumeCommand(directory: string, { projectOptions }: Pick<CampaignResult, 'projectOptions'>): string {
   const project = projectOptions === undefined ? '' : ` ${projectOptions}`;
-  return `npx patroni-chaos campaign --resume ${shellQuoted(directory)}${project}`;
+  return `patroni-chaos campaign --resume ${shellQuoted(directory)}${project}`;
 }

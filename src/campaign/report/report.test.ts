@@ -90,7 +90,7 @@ describe('the summary on a terminal', () => {
     expect(text(plain)).toContain('✓✓✓✓✓✓✓✓✓✓✓✓?');
     expect(text(plain)).toContain('round 13: inconclusive, not in the distributions.');
     expect(text(plain)).not.toContain('go on');
-    expect(text(cut)).toContain('npx patroni-chaos campaign --resume reports/leader-kill/campaigns/x');
+    expect(text(cut)).toContain('patroni-chaos campaign --resume reports/leader-kill/campaigns/x');
     expect(text(plain)).not.toMatch(/\u001b/);
   });
 });
@@ -101,8 +101,7 @@ describe('the comment on a pull request', () => {
     expect(text).toMatch(/^### ❌ FAIL: leader-kill, 12 rounds\n/);
     expect(text).toMatch(/\|  \| write outage \| 12 \| 2\d\.\d s \|/);
     expect(text).toContain(
-      '`npx patroni-chaos campaign leader-kill --profile fast --runs 12 --seed 42 --baseline ' +
-        'reports/baseline.json`',
+      '`patroni-chaos campaign leader-kill --profile fast --runs 12 --seed 42 --baseline ' + 'reports/baseline.json`',
     );
     expect(renderCampaignMarkdown(plain)).toMatch(/--runs \d+ --seed 42`/);
     expect(renderCampaignMarkdown(matrix)).toContain('--matrix ttl=20,30 loop_wait=1,2`');

@@ -86,7 +86,7 @@ export async function auditCommand(url: string | undefined, options: AuditComman
   if (options.junit !== undefined) await writeWhole(options.junit, renderJUnit(result));
   if (failure) {
     log([`error: ${failure.message}`, failure.hint].filter(Boolean).join('\n'));
-    log(`To go on: npx patroni-chaos audit --resume ${shellQuoted(shownPath(store.path))}`);
+    log(`To go on: patroni-chaos audit --resume ${shellQuoted(shownPath(store.path))}`);
   }
   const { stdout } = process;
   const screen = {

@@ -52,7 +52,7 @@ export async function importCommand(url: string | undefined, options: ImportComm
     ...imported.members.map((line) => `  ${line}`),
     '',
     formatChanges(changes),
-    `  npx patroni-chaos run leader-kill --stack ${shellQuoted(options.output)}`,
+    `  patroni-chaos run leader-kill --stack ${shellQuoted(options.output)}`,
     '',
   ];
   return { exitCode: ExitCode.pass, stdout: lines.join('\n') };

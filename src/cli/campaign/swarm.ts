@@ -13,6 +13,6 @@ export async function swarmCommand(nodes: number): Promise<CommandResult> {
   const notify = (text: string) => void process.stderr.write(`${text}\n`);
   const engine = await connectEngine();
   const address = await startTrialSwarm(engine, nodes, { log: notify, signal: interruptible(notify) });
-  notify(`a Swarm of ${nodes} is up; \`npx patroni-chaos down\` removes it. Its manager, for DOCKER_HOST:`);
+  notify(`a Swarm of ${nodes} is up; \`patroni-chaos down\` removes it. Its manager, for DOCKER_HOST:`);
   return { exitCode: ExitCode.pass, stdout: `${address}\n` };
 }

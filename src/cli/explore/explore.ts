@@ -56,7 +56,7 @@ export async function exploreCommand(options: ExploreCommandOptions): Promise<Co
   const result = await exploration.write(failure?.exitCode === ExitCode.interrupted ? undefined : failure?.message);
   if (failure) {
     log([`error: ${failure.message}`, failure.hint].filter(Boolean).join('\n'));
-    log(`To go on: npx patroni-chaos explore --resume ${shellQuoted(shownPath(store.path))}`);
+    log(`To go on: patroni-chaos explore --resume ${shellQuoted(shownPath(store.path))}`);
   }
   const screen = { width: terminalWidth(process.stdout), color: useColor(process.stdout), directory: store.path };
   return {

@@ -28,7 +28,7 @@ describe('doctor of topologies', () => {
     expect(all.map(({ name }) => name)).toEqual(expect.arrayContaining(['haproxy', 'minimal', 'zookeeper', 'consul']));
     for (const { canRun, missingImages, advice } of all) {
       expect([canRun, missingImages]).toEqual(['unknown', null]);
-      expect(advice[0]).toContain('npx patroni-chaos setup');
+      expect(advice[0]).toContain('patroni-chaos setup');
     }
     await expect(diagnoseTopologies(null, ['minimla'])).rejects.toThrow(/minimal/);
   });

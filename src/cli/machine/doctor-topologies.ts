@@ -76,7 +76,7 @@ function adviceFor(
   const missing = missingImages ?? [];
   const taken = ports.filter(({ isFree: free }) => !free).map(({ number }) => number);
   return [
-    ...(engine ? [] : ['no engine answers: `npx patroni-chaos setup` starts one']),
+    ...(engine ? [] : ['no engine answers: `patroni-chaos setup` starts one']),
     ...needs.flatMap(({ answer, obstacle }) => (answer === 'no' && obstacle !== undefined ? [obstacle] : [])),
     ...(missing.length === 0
       ? []

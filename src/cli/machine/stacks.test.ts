@@ -31,7 +31,7 @@ describe('up says how to connect', () => {
     const readWrite = { ...target, hosts, targetSessionAttrs: 'any' as const };
     expect(clientCommands([{ name: 'haproxy', readWrite }], 'F')).toEqual([
       '  PGPASSFILE=F psql -h 127.0.0.1 -p 5000 -U app app',
-      '  PGPASSFILE=F npx patroni-chaos hatest 5000 --host 127.0.0.1 --user app --dbname app',
+      '  PGPASSFILE=F patroni-chaos hatest 5000 --host 127.0.0.1 --user app --dbname app',
     ]);
   });
 
@@ -42,12 +42,12 @@ describe('up says how to connect', () => {
     const list = 'libpq=127.0.0.1:15001,127.0.0.1:15002';
     expect(clientCommands([libpq], 'F')).toEqual([
       psql,
-      `  PGPASSFILE=F npx patroni-chaos hatest --route ${list} --user app --dbname app`,
+      `  PGPASSFILE=F patroni-chaos hatest --route ${list} --user app --dbname app`,
     ]);
     const proxy = { name: 'haproxy', readWrite: { ...libpq.readWrite, hosts: [{ host: '::1', port: 5000 }] } };
     expect(clientCommands([libpq, proxy], 'F')).toEqual([
       psql,
-      `  PGPASSFILE=F npx patroni-chaos hatest --route ${list} --route haproxy=[::1]:5000 --user app --dbname app`,
+      `  PGPASSFILE=F patroni-chaos hatest --route ${list} --route haproxy=[::1]:5000 --user app --dbname app`,
     ]);
   });
 });

@@ -134,7 +134,7 @@ export async function upCommand(options: UpCommandOptions): Promise<CommandResul
       ...describeTaken(cluster.nodes, unsharedPorts(topology)),
       ...(tls ? describeTls(cluster, tls) : ['']),
       ...clientCommands(routesFor(cluster), passwordFile),
-      '  npx patroni-chaos down',
+      '  patroni-chaos down',
       '',
     ].join('\n'),
   };
@@ -172,7 +172,7 @@ export function clientCommands(routes: readonly NamedRoute[], passwordFile: stri
   const list = (of: 'host' | 'port') => hosts.map((one) => one[of]).join(',');
   const wanted = hosts.length === 1 ? '' : `PGTARGETSESSIONATTRS=${targetSessionAttrs} `;
   const psql = `${wanted}psql -h ${list('host')} -p ${list('port')} -U ${user} ${database}`;
-  const hatest = `npx patroni-chaos hatest ${hatestTargets(routes)} --user ${user} --dbname ${database}`;
+  const hatest = `patroni-chaos hatest ${hatestTargets(routes)} --user ${user} --dbname ${database}`;
   return [psql, hatest].map((command) => `  PGPASSFILE=${passwordFile} ${command}`);
 }
 

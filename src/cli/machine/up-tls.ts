@@ -61,7 +61,7 @@ export function describeTls(cluster: Cluster, { servers, authorityFile, loginFil
     `  logins     ${loginFile}`,
     '',
     `  . ${shellQuoted(loginFile)}`,
-    `  npx patroni-chaos import ${rest}`,
-    `  npx patroni-chaos watch --patroni ${rest}${dcs} --user ${cluster.topology.accounts.superuser.user}`,
+    `  patroni-chaos import ${rest}`,
+    `  patroni-chaos watch --patroni ${rest}${dcs} --user ${cluster.topology.accounts.superuser.user}`,
   ];
 }

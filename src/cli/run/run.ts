@@ -106,7 +106,7 @@ async function summaryOf(
   const { renderSummary, renderBriefSummary } = await import('../../report/summary.js');
   const render = verbose ? renderSummary : renderBriefSummary;
   const summary = render(result, events, await summaryOptions(result, directory, file, routes));
-  const kept = keep ? '\nThe stack is left running; `npx patroni-chaos down` removes it.\n' : '';
+  const kept = keep ? '\nThe stack is left running; `patroni-chaos down` removes it.\n' : '';
   return `\n${summary}${kept}${failure?.hint === undefined ? '' : `\n${failure.hint}\n`}`;
 }
 

@@ -95,7 +95,7 @@ function loginOf(logins: readonly HatestSettings[]): (node: StackNode) => Hatest
 
 /** Without passwords: those of URLs and connection strings are the only ones that an option may hold. */
 function commandLine(): string {
-  return `npx patroni-chaos ${process.argv.slice(2).map(withoutPassword).join(' ')}`;
+  return `patroni-chaos ${process.argv.slice(2).map(withoutPassword).join(' ')}`;
 }
 
 type Known = Omit<WatchOptions, 'clock' | 'attempt' | 'fatal' | 'reported' | 'notReported' | 'note'>;

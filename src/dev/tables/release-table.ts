@@ -11,7 +11,7 @@ import { scenarioLink } from './scenario-link.js';
 
 /**
  * Writes a table of docs/results.md: the longest write outage of each scenario on each Debian release, from the
- * runs of `npx patroni-chaos matrix` in reports/matrix. What has no run there keeps its cell, so that one scenario or
+ * runs of `patroni-chaos matrix` in reports/matrix. What has no run there keeps its cell, so that one scenario or
  * one release can be measured by itself. Usage: `npm run releases`.
  */
 const OUT = process.argv[2] ?? join('reports', 'matrix');

@@ -41,7 +41,7 @@ export async function renderBugReport({ result, directory, check, tally, text }:
     '### How can we reproduce it?',
     'On a healthy cluster that takes writes:',
     table(['time (UTC)', 'node', 'what', 'seen'], eventsOf(result)),
-    `${formatTally(tally)} in this way. Save this as \`bug.yaml\`, and run \`npx patroni-chaos run bug.yaml --seed ${result.seed} --setup\`:`,
+    `${formatTally(tally)} in this way. Save this as \`bug.yaml\`, and run \`patroni-chaos run bug.yaml --seed ${result.seed} --setup\`:`,
     fenced(text, 'yaml'),
     '### What did you expect to happen?',
     escape(EXPECTED[check] ?? `${check}: ${own?.expected ?? ''}`),

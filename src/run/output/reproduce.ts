@@ -30,7 +30,7 @@ export async function commandsOf(
   const varies = verdict === 'pass' && timings.writeOutageMs;
   return {
     reproduce: commandOf(which, result),
-    next: varies ? `npx patroni-chaos campaign ${which}${formatChoices(result)} --runs 20` : null,
+    next: varies ? `patroni-chaos campaign ${which}${formatChoices(result)} --runs 20` : null,
   };
 }
 
@@ -40,7 +40,7 @@ export async function reproduceCommand(run: Repeatable, file: string): Promise<s
 }
 
 function commandOf(which: string, run: Repeatable): string {
-  return `npx patroni-chaos run ${which}${formatChoices(run)} --seed ${run.seed}`;
+  return `patroni-chaos run ${which}${formatChoices(run)} --seed ${run.seed}`;
 }
 
 /** The options for what the command line may choose in the place of the scenario. */

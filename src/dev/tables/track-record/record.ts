@@ -54,7 +54,7 @@ export function recordTable(entries: readonly Entry[], results: Results): string
       `[${title}](../scenarios/track-record/${name}.yaml)`,
       `${bug.presentIn}: ${rateText(present)}`,
       `${bug.absentIn}: ${rateText(absent)}`,
-      `\`npx patroni-chaos campaign ${name} --suite ${bug.presentIn} --runs 5\``,
+      `\`patroni-chaos campaign ${name} --suite ${bug.presentIn} --runs 5\``,
       present && present.reproduced > 0 ? present.commit : '–',
     ];
   });
