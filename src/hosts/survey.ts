@@ -30,25 +30,30 @@ export interface HostSurvey {
   /** Without loopback and link-local ones. */
   addresses: string[];
   programs: HostProgram[];
+  /** Of all processes. A program that has dropped its privileges may hide which are its own. */
+  listeners: Listener[];
 }
 
-/** Other text of a process is printed as base64, since it may hold any byte. Processes of containers are left out. */
+/**
+ * Text of a process is printed as base64, since it may hold any byte. Processes of containers are left out. Where root
+ * lacks CAP_SYS_PTRACE, only a process's own user may look into it.
+ */
 const SURVEY = `
 b() { base64 2>/dev/null | tr -d '\\n'; }
 echo "boot $(sed -n 's/^btime //p' /proc/stat) $(getconf CLK_TCK 2>/dev/null || echo 100)"
 echo addresses $( (ip -o addr show scope global || hostname -I | tr ' ' '\\n' | sed 's/^/- - - /') 2>/dev/null | while read -r x x x a x; do echo "\${a%/*}"; done)
 grep -hs ' 0A ' /proc/net/tcp /proc/net/tcp6 | while read -r x at x x x x x x x inode x; do echo "socket $inode $at"; done
-own=$(readlink /proc/self/ns/pid)
 for file in $(grep -lsaE '[p]atroni|[e]tcd|[h]aproxy|[p]gbouncer|[c]onsul|[Q]uorumPeerMain|[k]eepalived|[p]ost(gres|master)' /proc/[0-9]*/cmdline); do
   p=\${file%/cmdline}; first=; read -r first x 2>/dev/null < "$file"
   case $first in postgres:*) continue;; esac
-  [ "$(readlink "$p/ns/pid" 2>/dev/null || echo "$own")" = "$own" ] || continue
+  grep -q '^NSpid:.[0-9]*[[:space:]]' "$p/status" && continue
   read -r stat 2>/dev/null < "$p/stat" || continue
   set -- \${stat##*) }
   unit=$(grep -sE '^(0:|[0-9]+:name=systemd):' "$p/cgroup" | grep -v /user.slice/ | grep -oE '[^/]+[.]service' | tail -n 1)
   main=$([ -z "$unit" ] || systemctl show -p MainPID -- "$unit" 2>/dev/null); main=\${main#*=}
   case $main:$(cat "/proc/$main/comm" 2>/dev/null) in "\${p#/proc/}":*|"$2":*sh|"$2":su|"$2":sudo|"$2":runuser) ;; *) unit=;; esac
-  echo "process,\${p#/proc/},$2,\${20},$(stat -c %U "$p"),$(printf %s "$unit" | b),$(cat "$file" | b),$(cat "$p/environ" | b),$(readlink -n "$p/cwd" | b),$(readlink -n "$p/exe" | b),$(ls -l "$p/fd" | sed -n 's/.*socket:.\\([0-9]*\\).$/\\1/p' | tr '\\n' ' ')"
+  as=; readlink "$p/cwd" >/dev/null || as="setpriv --reuid $(stat -c %u "$p") --regid $(stat -c %g "$p") --clear-groups"
+  echo "process,\${p#/proc/},$2,\${20},$(stat -c %U "$p"),$(printf %s "$unit" | b),$(cat "$file" | b),$($as cat "$p/environ" | b),$($as readlink -n "$p/cwd" | b),$($as readlink -n "$p/exe" | b),$($as ls -l "$p/fd" | sed -n 's/.*socket:.\\([0-9]*\\).$/\\1/p' | tr '\\n' ' ')"
 done 2>/dev/null
 true`;
 
@@ -100,7 +105,8 @@ export function parseSurvey(output: string): HostSurvey {
       const listens = [program, ...childrenOf(program)].flatMap((one) => one.listens);
       return { ...program, listens: [...new Map(listens.map((one) => [`${one.address} ${one.port}`, one])).values()] };
     });
-  return { addresses: rows('addresses').flat(), programs: programs.sort((a, b) => a.startedAtMs - b.startedAtMs) };
+  programs.sort((a, b) => a.startedAtMs - b.startedAtMs);
+  return { addresses: rows('addresses').flat(), programs, listeners: [...sockets.values()] };
 }
 
 function decoded(base64: string): string {
