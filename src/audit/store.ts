@@ -4,12 +4,14 @@ import { stringify } from 'yaml';
 import { writeWhole } from '../campaign/store.js';
 import { UsageError } from '../core/errors.js';
 import type { RunResult } from '../judge/run-result.js';
+import { toHtml } from '../report/document/html.js';
+import { toMarkdown } from '../report/document/markdown.js';
 import { parseResult } from '../report/run-index/parse.js';
 import { createCommandDirectory, makeRunDirectory, type RunDirectory } from '../run/output/directory.js';
 import type { Stack } from './input.js';
-import { renderHtml } from './report/html.js';
 import { renderJUnit } from './report/junit.js';
-import { renderMarkdown, renderRunbook } from './report/markdown.js';
+import { auditPage } from './report/page.js';
+import { renderRunbook } from './report/runbook.js';
 import { storeRequest, type AuditRequest } from './request.js';
 import type { AuditResult } from './result.js';
 
@@ -69,10 +71,11 @@ export class AuditStore {
   }
 
   async write(result: AuditResult, patch: string | null): Promise<void> {
+    const page = auditPage(result);
     const files = {
       'audit.json': `${JSON.stringify(result, null, 2)}\n`,
-      'report.html': renderHtml(result),
-      'report.md': renderMarkdown(result),
+      'report.html': toHtml(page),
+      'report.md': toMarkdown(page),
       'junit.xml': renderJUnit(result),
       'runbook.md': renderRunbook(result),
       'audit.patch': patch,

@@ -4,7 +4,7 @@ import { conditionsPanel } from './conditions.js';
 import { failoverPhases } from './html/failover-phases.js';
 import { cards } from './html/cards.js';
 import { checks } from './html/checks.js';
-import { markup, NOTHING, Markup } from './html/escape.js';
+import { markup, NOTHING } from './html/escape.js';
 import { files } from './html/files.js';
 import { findings } from './html/findings.js';
 import { head } from './html/head.js';
@@ -14,7 +14,7 @@ import { panel, type Shown } from './html/parts.js';
 import { routes } from './html/routes.js';
 import { settings } from './html/settings-section.js';
 import { story } from './html/story.js';
-import { STYLE } from './html/style.js';
+import { shell } from './html/shell.js';
 import { evidenceTable, milestonesTable } from './html/tables.js';
 import { shownFailovers } from './shape/failovers.js';
 import { milestonesSeen } from './shape/milestones-and-phases.js';
@@ -36,7 +36,6 @@ export interface HtmlOptions {
 export function renderHtml(result: RunResult, events: readonly HistoryEvent[], options: HtmlOptions): string {
   const { reproduce, beside = [] } = options;
   const shown = evidenceOf(result, events);
-  const title = `${VERDICT_LABELS[result.verdict]} ${result.scenario} – patroni-chaos`;
   const sections = [
     clients(result),
     panel('anatomy', 'Where the time went', failoverPhases(result)),
@@ -58,14 +57,8 @@ export function renderHtml(result: RunResult, events: readonly HistoryEvent[], o
     files(beside),
     shown.size > 0 ? panel('evidence', 'Evidence', evidenceTable(shown)) : NOTHING,
   ];
-  return markup`<!doctype html>
-<html lang="en"><head><meta charset="utf-8"><meta name="viewport" content="width=device-width, initial-scale=1">
-<meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'">
-<title>${title}</title><style>${new Markup(STYLE)}</style></head>
-<body><main>
-${head(result, reproduce)}${hasOnlyCause(result) ? files(beside) : [cards(result), findings(result), ...sections]}
-</main></body></html>
-`.text;
+  const body = hasOnlyCause(result) ? files(beside) : [cards(result), findings(result), ...sections];
+  return shell(`${VERDICT_LABELS[result.verdict]} ${result.scenario}`, markup`${head(result, reproduce)}${body}`);
 }
 
 /** Maximum number of events shown per check: each takes 0.9 kB with its line of the history. run.json has all. */

@@ -1,12 +1,12 @@
 import type { HistoryEvent } from '../history/events.js';
-import type { FailoverTimings, Check, PhaseTiming, RunResult, Verdict } from '../judge/run-result.js';
+import type { FailoverTimings, Check, PhaseTiming, RunResult } from '../judge/run-result.js';
 import { countChanges, formatRoutineChanges, groupedChanges } from './changes.js';
 import { CONDITIONS_TITLE } from './conditions.js';
 import { describeEvent } from './describe.js';
 import { describeOmittedFailovers, shownFailovers } from './shape/failovers.js';
 import { ROUTE_COLUMNS, routeHazards, ROUTES_NOTE, routeRows } from './routes.js';
 import { milestonesSeen, phasesSeen } from './shape/milestones-and-phases.js';
-import { oneLine } from './terminal/text.js';
+import { details, escape, SIGN, table } from './document/markdown.js';
 import {
   asPredicted,
   count,
@@ -33,15 +33,6 @@ import { describeData, WORK_COLUMNS, WORK_NOTE, workRows } from './data.js';
 import { brokenClients, CLIENT_COLUMNS, clientCauses, clientFootnotes, clientRows } from './clients.js';
 import { STEP_COLUMNS, stepRows } from './steps.js';
 import { OTHER_BUGS_TITLE, otherBugs, tellingBugs } from './known-bugs.js';
-
-/** Symbol of a verdict. */
-export const SIGN: Readonly<Record<Verdict, string>> = {
-  pass: '✅',
-  fail: '❌',
-  inconclusive: '❔',
-  skipped: '⏭️',
-  error: '💥',
-};
 
 /** Renders the run as a pull request comment: verdict and checks visible, the rest folded. */
 export function renderMarkdown(result: RunResult, events: readonly HistoryEvent[]): string {
@@ -240,28 +231,6 @@ function settings(result: RunResult): string {
 function changes({ changes: all = [] }: RunResult): string {
   const rows = groupedChanges(all).flatMap(({ lines }) => lines.map(({ at, was, why }) => [at, was, why].map(escape)));
   return `${table(['line', 'yours', 'here'], rows)}\n\n${formatRoutineChanges(all)}`.trim();
-}
-
-/** A folded section; empty without content. */
-export function details(summary: string, body: string): string {
-  return body === '' ? '' : `<details><summary>${summary}</summary>\n\n${body}\n\n</details>`;
-}
-
-/** A table; empty without rows. The cells are Markdown. */
-export function table(head: readonly string[], rows: readonly string[][]): string {
-  if (rows.length === 0) return '';
-  const line = (cells: readonly string[]) => `| ${cells.join(' | ')} |`;
-  return [line(head), line(head.map(() => '---')), ...rows.map(line)].join('\n');
-}
-
-/** Escapes foreign text: one line, no markup, no table cell, no mention. */
-export function escape(text: string): string {
-  return oneLine(text)
-    .replace(/&/g, '&amp;')
-    .replace(/</g, '&lt;')
-    .replace(/>/g, '&gt;')
-    .replace(/[\\`*[\]|~]/g, (character) => `&#${character.charCodeAt(0)};`)
-    .replace(/@(?=\w)/g, '@\u200b');
 }
 
 /** The conditions that flatter the numbers, folded. */

@@ -1,7 +1,7 @@
 import { testcase, totals, type Case } from '../../report/junit.js';
 import type { AuditResult, DrillOutcome, ObjectiveOutcome } from '../result.js';
 import { describeRehearsal } from './runbook.js';
-import { describeDrill, describeWorst, nameOfObjective, rowsOf, warningItems } from './words.js';
+import { describeCause, describeDrill, describeWorst, fixRows, nameOfObjective, rowsOf } from './words.js';
 
 /** A case for each objective and each drill. As the exit code, only what misses an objective is a failure. */
 export function renderJUnit(result: AuditResult): string {
@@ -26,10 +26,8 @@ export function renderJUnit(result: AuditResult): string {
   ].join('\n');
 }
 
-function describeWarnings(result: AuditResult): string {
-  return warningItems(result)
-    .flatMap(({ text, rows }) => [text, ...rows.map((row) => row.join(': '))])
-    .join('\n');
+function describeWarnings({ warnings }: AuditResult): string {
+  return warnings.flatMap((one) => [describeCause(one), ...fixRows(one.fix).map((row) => row.join(': '))]).join('\n');
 }
 
 /** The files alone pass nothing. */

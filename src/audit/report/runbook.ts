@@ -1,16 +1,62 @@
 import { formatDuration } from '../../core/units.js';
+import { blocksToMarkdown } from '../../report/document/markdown.js';
+import { coded, strong, type Block, type Section } from '../../report/document/model.js';
 import type { AuditResult, Runbook, RunbookStep } from '../result.js';
 import type { RehearsalOutcome } from '../runbook/rehearsal.js';
-import { describeObservation, sentence, termsOf, type Item } from './words.js';
+import { codedRows, describeAudit, describeObservation, linkToRun, sentence, termsOf } from './words.js';
 
-/** The words about a runbook that all forms of the page share. */
+const STATUS = {
+  rehearsed: { label: 'rehearsed', tone: 'pass' },
+  failed: { label: 'NOT RECOMMENDED', tone: 'fail' },
+  'not-tried': { label: 'not tried', tone: 'inconclusive' },
+} as const;
 
-export const FIXES_TITLE = 'What it changes';
-export const REMAINING_TITLE = 'What the drills still showed after it';
-export const BACK_TITLE = 'The way back (not rehearsed; skip what you had not done)';
+/** runbook.md, which needs no other page; null where there is nothing to change. */
+export function renderRunbook(result: AuditResult): string | null {
+  const section = runbookSection({ ...result, findings: [], warnings: [] });
+  return section ? `${blocksToMarkdown({ ...section, blocks: [describeAudit(result), section.blocks] }, 1)}\n` : null;
+}
 
-export function runbookTitle({ status }: Runbook): string {
-  return `Runbook: ${{ rehearsed: 'rehearsed', failed: 'NOT RECOMMENDED', 'not-tried': 'not tried' }[status]}`;
+/** The runbook below the findings and warnings of a page. A terminal shows nothing to follow of one that has failed. */
+export function runbookSection(result: AuditResult): Section | undefined {
+  const { runbook, rtoMs } = result;
+  if (!runbook) return undefined;
+  const { status, run, steps, back, preconditions, remaining } = runbook;
+  const numbered = (all: readonly RunbookStep[]): Block => ({
+    isNumbered: true,
+    list: all.map((step) => [
+      { text: [coded(step.text), ' ', strong(noteOf(step, runbook), 'fail')] },
+      { code: step.commands },
+    ]),
+  });
+  const ordered: Block = [
+    { title: 'Before you begin', blocks: { list: preconditions.map(coded) } },
+    {
+      title: 'Steps',
+      blocks: [numbered(steps), back.length > 0 && { only: ['terminal'], blocks: 'The way back is in runbook.md.' }],
+    },
+    {
+      title: 'The way back (not rehearsed; skip what you had not done)',
+      foldedIn: ['html', 'terminal'],
+      blocks: numbered(back),
+    },
+  ];
+  const changes: Block = [
+    {
+      title: 'What the drills still showed after it',
+      blocks: { list: remaining.map((one) => coded(describeObservation(one))) },
+    },
+    { title: 'What it changes', blocks: { list: fixItems(runbook, result) } },
+    status === 'failed' ? { title: 'The steps that failed', foldedIn: ['html'], blocks: ordered } : ordered,
+  ];
+  const rehearsal = run === null ? '' : linkToRun('The rehearsal', run);
+  const blocks: Block = [
+    strong(describeRehearsal(runbook, rtoMs), STATUS[status].tone),
+    { only: ['html'], blocks: { text: [rehearsal && [rehearsal, ' · '], { text: 'runbook.md', href: 'runbook.md' }] } },
+    { only: ['markdown'], blocks: rehearsal },
+    status === 'failed' ? { only: ['html', 'markdown'], blocks: changes } : changes,
+  ];
+  return { id: 'remedies', title: `Runbook: ${STATUS[status].label}`, blocks };
 }
 
 export function describeRehearsal({ status, reason = '', cost }: RehearsalOutcome, rtoMs: number | null): string {
@@ -24,9 +70,9 @@ export function describeRehearsal({ status, reason = '', cost }: RehearsalOutcom
   return `On a twin under load, the change itself cost ${outage}.${beyond}`;
 }
 
-/** Each fix with its preconditions and cost, unless `page` shows them above. */
-export function fixItems({ fixes, run }: Runbook, page?: AuditResult): Item[] {
-  const shown = page ? [...page.findings.map(({ cause }) => cause), ...page.warnings].map((one) => one?.rule) : [];
+/** Each fix with its preconditions and cost, unless a finding or a warning shows them above. */
+function fixItems({ fixes, run }: Runbook, { findings, warnings }: AuditResult): Block[] {
+  const shown = [...findings.map(({ cause }) => cause), ...warnings].map((one) => one?.rule);
   return fixes.map((fix) => {
     const isAbove = shown.includes(fix.rule);
     const notes = [
@@ -35,19 +81,15 @@ export function fixItems({ fixes, run }: Runbook, page?: AuditResult): Item[] {
       fix.isConfirmed || fix.isCalledFor || run === null ? [] : 'no drill has shown a need for it',
       isAbove ? 'needs and cost above' : [],
     ].flat();
-    return {
-      text: `${fix.changes.join('; ')}${notes.length > 0 ? ` (${notes.join('; ')})` : ''}`,
-      rows: isAbove ? [] : [['Why', sentence(fix.why)], ...termsOf(fix)],
-    };
+    return [
+      coded(`${fix.changes.join('; ')}${notes.length > 0 ? ` (${notes.join('; ')})` : ''}`),
+      !isAbove && { rows: codedRows([['Why', sentence(fix.why)], ...termsOf(fix)]) },
+    ];
   });
 }
 
-export function describeRemaining({ remaining }: Runbook): string[] {
-  return remaining.map(describeObservation);
-}
-
 /** What the rehearsal has to say against a step; empty if nothing. */
-export function noteOf({ state, outageMs = 0 }: RunbookStep, { run }: Runbook): string {
+function noteOf({ state, outageMs = 0 }: RunbookStep, { run }: Runbook): string {
   if (state === 'failed') return 'This step failed on the twin.';
   if (state === 'not-tried' && run !== null) return 'Not tried.';
   return outageMs > 0 ? `On the twin, writes were down for ${formatDuration(outageMs)}.` : '';

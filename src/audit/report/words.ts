@@ -1,3 +1,4 @@
+import { coded, type Span } from '../../report/document/model.js';
 import { duration, formatVersions, VERDICT_LABELS } from '../../report/format.js';
 import type { Measure } from '../measures.js';
 import {
@@ -14,12 +15,6 @@ import {
 
 /** The words that all forms of the page share. Backticks mark code. */
 
-export const LIMITS_TITLE = 'What this audit cannot show';
-
-export const CLUSTER_TITLE = 'Your cluster, as the audit understood it';
-export const ASSUMED_TITLE = 'Assumed, since the files do not tell';
-export const APART_TITLE = 'What no configuration survives (it decides nothing)';
-
 /** The files alone never make a pass. `tone`: the verdict whose colour it has. */
 export function verdictLabel({ state, verdict }: AuditResult): {
   label: string;
@@ -27,29 +22,6 @@ export function verdictLabel({ state, verdict }: AuditResult): {
 } {
   if (state !== 'static' || verdict !== 'pass') return { label: VERDICT_LABELS[verdict], tone: verdict };
   return { label: 'FILES ONLY', tone: 'inconclusive' };
-}
-
-export function ownFindings({ findings }: AuditResult): Finding[] {
-  return findings.filter(({ standsApart }) => !standsApart);
-}
-
-export function describeApart({ findings }: AuditResult): string[] {
-  return findings.flatMap(({ standsApart, harm, advice = '' }) =>
-    standsApart ? `${describeObservation(harm)}. ${advice}` : [],
-  );
-}
-
-/** Without drills, only what the files rule out is worth a line. */
-export function shownObjectives({ objectives, state }: AuditResult): ObjectiveOutcome[] {
-  return objectives.filter((one) => state !== 'static' || one.state === 'missed');
-}
-
-export function stateOfObjective({ state }: ObjectiveOutcome): string {
-  return state === 'unknown' ? 'undecided' : state;
-}
-
-export function warningsTitle({ state }: AuditResult): string {
-  return state === 'static' ? 'What the files show' : 'In the files, and shown by no drill';
 }
 
 const STATUS: Readonly<Record<FixStatus, string>> = {
@@ -73,11 +45,11 @@ function describeStatus({ status, whyNotTried }: TriedFix): string {
   return whyNotTried === undefined ? STATUS[status] : `${STATUS[status]}: ${whyNotTried}`;
 }
 
-function describeCause({ at, text }: Remark): string {
+export function describeCause({ at, text }: Remark): string {
   return at === null ? sentence(text) : `\`${at}\` ${sentence(text)}`;
 }
 
-export type Row = [label: string, text: string];
+type Row = [label: string, text: string];
 
 function present(rows: [string, string | false | undefined][]): Row[] {
   return rows.flatMap(([label, text]): Row[] => (text ? [[label, text]] : []));
@@ -91,7 +63,7 @@ export function termsOf({ preconditions, cost }: Pick<TriedFix, 'preconditions' 
   ]);
 }
 
-function fixRows(fix: TriedFix | undefined): Row[] {
+export function fixRows(fix: TriedFix | undefined): Row[] {
   if (!fix) return [];
   const isOffered = isRecommended(fix) || fix.status === 'not-tried';
   const text = `${fix.changes.join('; ')} – ${describeStatus(fix).replace(/\.$/, '')}. ${fix.how ?? ''}`;
@@ -113,14 +85,12 @@ export function rowsOf({ harm, cause, others, advice, at, hasRivals }: Finding):
   ]);
 }
 
-/** A line with rows below it. */
-export interface Item {
-  text: string;
-  rows: Row[];
+export function codedRows(rows: readonly Row[]): [string, Span][] {
+  return rows.map(([label, text]) => [label, coded(text)]);
 }
 
-export function warningItems({ warnings }: AuditResult): Item[] {
-  return warnings.map((warning) => ({ text: describeCause(warning), rows: fixRows(warning.fix) }));
+export function linkToRun(text: string, run: string | null): Span {
+  return run === null ? { text } : { text, href: `${run}/report.html`, markdownHref: `${run}/report.md` };
 }
 
 const KIND: Readonly<Record<Measure['kind'], string>> = {
@@ -165,21 +135,4 @@ export function describeDrill({ state, reason, measures }: DrillOutcome): string
 export function describeAudit({ subject, versions, seed, state, durationMs }: AuditResult): string {
   const ofRuns = state === 'static' ? [] : [`seed ${seed}`, `took ${duration(durationMs)}`];
   return [subject, versions && formatVersions(versions), ...ofRuns].filter(Boolean).join(' · ');
-}
-
-/** The before-and-after picture of a finding. Shares are of the longest bar, or of the objective beyond it. */
-export interface Picture {
-  bars: { label: string; observation: Observation; share: number }[];
-  rtoShare: number | null;
-}
-
-export function pictureOf({ harm, cause }: Finding, rtoMs: number | null): Picture {
-  const after = cause?.fix?.after;
-  // The length of what only the heal has ended is that of the drill.
-  const limit = (harm.kind === 'outage' || harm.kind === 'hang') && !harm.lastsUntilHeal ? rtoMs : null;
-  const whole = Math.max(harm.value, after?.value ?? 0, limit ?? 0) || 1;
-  const bar = (label: string, observation: Observation): Picture['bars'][number] => {
-    return { label, observation, share: observation.value / whole };
-  };
-  return { bars: [bar('Now', harm), ...(after ? [bar('After', after)] : [])], rtoShare: limit && limit / whole };
 }

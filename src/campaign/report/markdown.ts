@@ -1,4 +1,5 @@
-import { conditionsDetails, details, escape, table } from '../../report/markdown.js';
+import { details, escape, table } from '../../report/document/markdown.js';
+import { conditionsDetails } from '../../report/markdown.js';
 import { duration, range, VERDICT_LABELS, formatProfile, formatVersions } from '../../report/format.js';
 import { MEASURES, type CampaignResult } from '../campaign.js';
 import {

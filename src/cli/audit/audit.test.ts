@@ -65,8 +65,8 @@ describe('audit --static', () => {
     await auditCommand(undefined, { ...options, rpo: 0 });
     for (const file of ['report.html', 'report.md', 'junit.xml']) {
       expect(read(file)).toContain('&lt;b&gt;&amp;');
-      // Markdown shows an indented block as it is.
-      const text = file.endsWith('.md') ? read(file).replaceAll(/\n(\n {7,}.*)+/g, '') : read(file);
+      // Markdown shows a fenced block as it is.
+      const text = file.endsWith('.md') ? read(file).replaceAll(/^ *```$[^]*?^ *```$/gm, '') : read(file);
       expect(text).not.toContain('<b>&');
     }
   });

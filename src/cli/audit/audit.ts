@@ -4,7 +4,8 @@ import { Audit, type AuditListener } from '../../audit/audit.js';
 import { readInput, type Stack } from '../../audit/input.js';
 import { planAudit } from '../../audit/plan.js';
 import { renderJUnit } from '../../audit/report/junit.js';
-import { renderTerminal, warningLines } from '../../audit/report/terminal.js';
+import { warningSection } from '../../audit/report/page.js';
+import { renderTerminal } from '../../audit/report/terminal.js';
 import { readRequest, type AuditRequest } from '../../audit/request.js';
 import { AuditStore } from '../../audit/store.js';
 import { isSpread, type SpreadOptions } from '../../campaign/queue/spread-options.js';
@@ -14,8 +15,9 @@ import { asChaosError, ExitCode, type ChaosError } from '../../core/errors.js';
 import { freshSeed } from '../../core/random.js';
 import { shellQuoted } from '../../core/shell.js';
 import { shownPath } from '../../core/shown-path.js';
+import { toLines } from '../../report/document/terminal.js';
 import { formatCount } from '../../report/format.js';
-import { colorsFor, oneLine } from '../../report/terminal/text.js';
+import { oneLine } from '../../report/terminal/text.js';
 import { refuseProjectOptions } from '../../run/project/compose-project.js';
 import { writeOverview } from '../../run/jobs/overview.js';
 import { withDataChoices } from '../../scenario/data-files.js';
@@ -133,7 +135,10 @@ function progressOf(workers: number | null, report: string): AuditListener {
   return {
     openView: (job) => openRunView(job),
     onPlan: (result) => {
-      const lines = warningLines(result, terminalWidth(process.stderr), colorsFor(useColor(process.stderr)));
+      const lines = toLines(warningSection(result), {
+        width: terminalWidth(process.stderr),
+        color: useColor(process.stderr),
+      });
       log(lines.length === 0 ? 'Nothing found in the files.\n' : `${lines.join('\n')}\n`);
     },
     onFindings: () => log(`The findings are in ${report} already.`),

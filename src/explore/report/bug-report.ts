@@ -4,7 +4,7 @@ import { basename, join } from 'node:path';
 import { formatTally, type Tally } from '../../bisect/sequential.js';
 import type { RunResult } from '../../judge/run-result.js';
 import { formatLeaders, formatTimelines, formatVersions, formatWriteOutages } from '../../report/format.js';
-import { details, escape, table } from '../../report/markdown.js';
+import { details, escape, table } from '../../report/document/markdown.js';
 import { oneLine, printable } from '../../report/terminal/text.js';
 import { suspectsOf } from '../result.js';
 

@@ -1,5 +1,5 @@
 import { VERDICT_LABELS } from '../../report/format.js';
-import { details, escape, table } from '../../report/markdown.js';
+import { details, escape, table } from '../../report/document/markdown.js';
 import type { ExploreResult, Failure } from '../result.js';
 import { describeCoverage, describeRate, describeRuns, describeSubject, headlineOf } from './words.js';
 

@@ -60,6 +60,8 @@ tr:target{background:var(--warn-bg)}
 font-size:14px}
 .settings div{display:flex;justify-content:space-between;gap:12px;border-bottom:1px solid var(--line);padding:5px 0}
 .settings dt{color:var(--soft)}.settings dd{margin:0;text-align:right}
+.rows{display:grid;grid-template-columns:minmax(70px,max-content) 1fr;gap:4px 14px;margin:0;align-items:baseline}
+.rows dt{color:var(--soft);font-size:13px}.rows dd{margin:0;min-width:0}
 .pair{display:grid;grid-template-columns:1fr 1fr;gap:16px}.pair section{margin:0}
 .log td{padding:3px 12px 3px 0;border:0}.log td:nth-child(-n+2){white-space:nowrap;color:var(--soft)}
 .log tr.milestone td{font-weight:600;color:var(--ink);border-top:1px solid var(--line);padding-top:6px}
@@ -137,7 +139,7 @@ outline:1px dashed var(--predicted-line)}
 .key.whisker{background:none;border-left:1.5px solid var(--ink);border-right:1.5px solid var(--ink);border-radius:0;
 height:8px}
 @media (max-width:720px){main{padding:14px 12px 40px}h1{font-size:20px}section{padding:14px 12px}
-.pair{grid-template-columns:1fr}
+.pair{grid-template-columns:1fr}.rows{grid-template-columns:minmax(56px,max-content) 1fr;gap:6px 8px}
 .cards{grid-template-columns:1fr 1fr;gap:8px}.card{padding:10px 12px}.card b{font-size:18px}
 
 .waterfall .row{grid-template-columns:1fr auto;margin-top:8px}.waterfall .strip{grid-column:1/-1;grid-row:2}

@@ -1,4 +1,4 @@
-import { details, escape, SIGN, table } from '../markdown.js';
+import { details, escape, SIGN, table } from '../document/markdown.js';
 import { count, duration, formatWriteOutages, VERDICT_LABELS } from '../format.js';
 import { lostCell, rejoinCell, staleCell, type Cell } from './cells.js';
 import { hrefOf } from './html.js';

@@ -1,5 +1,5 @@
 import { formatVersions, VERDICT_LABELS } from '../format.js';
-import { escape, SIGN, table } from '../markdown.js';
+import { escape, SIGN, table } from '../document/markdown.js';
 import { cellText, link } from '../run-index/markdown.js';
 import { CHANGED, headlineOf, LEGEND, type MatrixRun, type SuiteMatrix } from './matrix.js';
 

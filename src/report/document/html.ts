@@ -1,0 +1,78 @@
+import { escapeHtml, Markup, markup, NOTHING } from '../html/escape.js';
+import { table } from '../html/parts.js';
+import { shell } from '../html/shell.js';
+import { encodePath, isArray, partsOf, type Block, type Document, type Part, type Span, type Text } from './model.js';
+
+/** The document as one page, without network or scripts. */
+export function toHtml({ title, verdict, subject = '', headline, notes, blocks, style }: Document): string {
+  const label = verdict ? inline({ text: verdict.label, style: 'badge', tone: verdict.tone }) : NOTHING;
+  const body = markup`<header><p>${label}${inline(subject)}</p>
+<h1>${headline}</h1>${render(notes)}</header>
+${partsOf(blocks, 'html').map((part) => renderPart(part, true))}`;
+  return shell(title, body, style);
+}
+
+function render(block: Block): Markup {
+  return markup`${partsOf(block, 'html').map((part) => renderPart(part))}`;
+}
+
+/** The content of a cell, an item or a row, whose first text needs no paragraph. */
+function compact(block: Block): Markup {
+  const [first = NOTHING, ...others] = partsOf(block, 'html');
+  return markup`${first instanceof Markup || !('text' in first) ? renderPart(first) : inline(first)}${render(others)}`;
+}
+
+function renderPart(part: Part | Markup, isPanel = false): Markup {
+  if (part instanceof Markup) return part;
+  if ('text' in part) {
+    if (part.style === 'alarm') return markup`<p class="cause error"><span>${inline(part.text)}</span></p>\n`;
+    return part.style === 'small'
+      ? markup`<p class="legend">${inline(part.text)}</p>\n`
+      : markup`<p>${inline(part)}</p>\n`;
+  }
+  if ('title' in part) {
+    const [title, content] = [inline(part.title), render(part.blocks)];
+    if (part.foldedIn?.includes('html')) return markup`<details><summary>${title}</summary>${content}</details>\n`;
+    if (!isPanel) return markup`<h3>${title}</h3>${content}`;
+    return markup`<section${part.id === undefined ? NOTHING : markup` id="${part.id}"`}><h2>${title}</h2>\n${content}</section>\n`;
+  }
+  if ('list' in part) {
+    const items = part.list.map((item) => markup`<li>${compact(item)}</li>\n`);
+    return part.isNumbered ? markup`<ol>${items}</ol>` : markup`<ul>${items}</ul>`;
+  }
+  if ('rows' in part)
+    return markup`<dl class="rows">${part.rows.map(([label, value]) => markup`<dt>${label}</dt><dd>${compact(value)}</dd>\n`)}</dl>`;
+  if ('code' in part) return markup`<pre>${new Markup(part.code.map(escapeHtml).join('\n'))}</pre>`;
+  if ('cells' in part) {
+    const rows = part.cells.map((row) => ({ cells: row.map(compact) }));
+    return table(part.columns, rows);
+  }
+  const cards = part.cards.map(
+    ({ name, value, note, tone = '' }) =>
+      markup`<div class="card ${tone}"><span>${name}</span><b>${value}</b><span>${note}</span></div>\n`,
+  );
+  return markup`<div class="cards">${cards}</div>\n`;
+}
+
+const ELEMENTS: Readonly<Record<NonNullable<Span['style']>, [tag: string, className?: string]>> = {
+  code: ['code'],
+  strong: ['b'],
+  soft: ['span', 'soft'],
+  small: ['small'],
+  marked: ['mark'],
+  verdict: ['b'],
+  badge: ['span', 'verdict'],
+  alarm: ['b', 'error'],
+};
+
+function inline(text: Text): Markup {
+  if (typeof text === 'string') return markup`${text}`;
+  if (isArray(text)) return markup`${text.map(inline)}`;
+  const { style, tone, href } = text;
+  const content =
+    href === undefined ? inline(text.text) : markup`<a href="${encodePath(href)}">${inline(text.text)}</a>`;
+  if (!style && !tone) return content;
+  const [tag, className] = style ? ELEMENTS[style] : ['span'];
+  const classes = [className, tone].filter(Boolean).join(' ');
+  return markup`<${tag}${classes && markup` class="${classes}"`}>${content}</${tag}>`;
+}

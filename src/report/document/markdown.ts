@@ -1,0 +1,124 @@
+import type { Verdict } from '../../judge/run-result.js';
+import { printable } from '../terminal/text.js';
+import { encodePath, isArray, partsOf, plainText, strong, verdictMark } from './model.js';
+import type { Block, Document, Part, Text } from './model.js';
+
+/** Symbol of a verdict. */
+export const SIGN: Readonly<Record<Verdict, string>> = {
+  pass: '✅',
+  fail: '❌',
+  inconclusive: '❔',
+  skipped: '⏭️',
+  error: '💥',
+};
+
+/** The document for a pull request or a ticket. */
+export function toMarkdown({ verdict, subject = '', headline, notes, blocks }: Document): string {
+  const title = [verdict ? [verdictMark(verdict.tone, verdict.label), ': '] : [], headline];
+  return `## ${inline(title).trim()}\n\n${blocksToMarkdown([{ text: subject }, notes, blocks], 3)}\n`;
+}
+
+/** `level` is that of the outermost headings. */
+export function blocksToMarkdown(block: Block, level: number): string {
+  return partsOf(block, 'markdown')
+    .map((part) => renderPart(part, level))
+    .join('\n\n');
+}
+
+function renderPart(part: Part, level: number): string {
+  if ('text' in part) return paragraph(part);
+  if ('title' in part) {
+    const content = blocksToMarkdown(part.blocks, level + 1);
+    if (part.foldedIn?.includes('markdown')) return details(escape(plainText(part.title)), content);
+    return `${'#'.repeat(level)} ${inline(part.title).trim()}\n\n${content}`;
+  }
+  if ('list' in part) {
+    const items = part.list.map((item, index) => {
+      const start = part.isNumbered ? `${index + 1}. ` : '- ';
+      const parts = partsOf(item, 'markdown').map((inner) => renderPart(inner, level));
+      return start + parts.join('\n').replace(/\n(?=.)/g, `\n${' '.repeat(start.length)}`);
+    });
+    return items.join('\n');
+  }
+  if ('code' in part) {
+    const text = part.code.map((line) => line.replace(/[^\t]+/g, printable)).join('\n');
+    const fence = '`'.repeat(Math.max(2, ...(text.match(/`+/g) ?? []).map(({ length }) => length)) + 1);
+    return `${fence}${part.language ?? ''}\n${text}\n${fence}`;
+  }
+  if ('rows' in part) return part.rows.map(([label, value]) => `- **${escape(label)}:** ${oneCell(value)}`).join('\n');
+  if ('cells' in part) {
+    const head = part.columns.map(({ title }) => escape(title));
+    const rows = part.cells.map((row) => row.map(oneCell));
+    return table(head, rows);
+  }
+  const cards = part.cards.map(({ name, value, note }) => ({
+    text: [`${name}: `, strong(value), note && ` – ${note}`],
+  }));
+  return renderPart({ list: cards }, level);
+}
+
+/** A cell has to be one line. */
+function oneCell(block: Block): string {
+  const lines = partsOf(block, 'markdown').flatMap((part) => {
+    if ('text' in part) return inline(part).trim();
+    if ('rows' in part) return part.rows.map(([label, value]) => `${escape(label)} ${oneCell(value)}`);
+    if ('title' in part) return `${inline(part.title)}: ${oneCell(part.blocks)}`;
+    throw new TypeError('a cell can hold only text, rows and sections');
+  });
+  return lines.join('<br>');
+}
+
+/** Its first characters must not begin a list or a rule. */
+function paragraph(text: Text): string {
+  return inline(text)
+    .trim()
+    .replace(/^[-+](?=[- ]|$)|(?<=^\d+)[.)](?= |$)/, entity);
+}
+
+function inline(text: Text): string {
+  if (typeof text === 'string') return escapeKeepingSpaces(text);
+  if (isArray(text)) return text.map(inline).join('');
+  const { style, tone, href, markdownHref = href } = text;
+  const plain = printable(plainText(text));
+  if (plain.trim() === '') return plain;
+  // Markdown is also read as plain text, where a code span is easier on the eye than an element.
+  if (style === 'code') return /[<>&|`]|^ | $/.test(plain) ? `<code>${inline(plain)}</code>` : `\`${plain}\``;
+  const content = markdownHref == null ? inline(text.text) : `[${inline(text.text)}](${encodePath(markdownHref)})`;
+  if (style === 'verdict' && tone) return `${SIGN[tone]} ${content}`;
+  if (style === 'small') return `<sub>${content}</sub>`;
+  if (style === 'badge') return `(${content})`;
+  return style === 'strong' || style === 'marked' || style === 'alarm' ? `**${content.trim()}**` : content;
+}
+
+/** A folded section; empty without content. */
+export function details(summary: string, body: string): string {
+  return body === '' ? '' : `<details><summary>${summary}</summary>\n\n${body}\n\n</details>`;
+}
+
+/** A table; empty without rows. The cells are Markdown. */
+export function table(head: readonly string[], rows: readonly string[][]): string {
+  if (rows.length === 0) return '';
+  const line = (cells: readonly string[]) => `| ${cells.join(' | ')} |`;
+  return [line(head), line(head.map(() => '---')), ...rows.map(line)].join('\n');
+}
+
+/** Escapes foreign text: one line, no markup, no table cell, no mention. */
+export function escape(text: string): string {
+  return escapeKeepingSpaces(text).trim();
+}
+
+/** An underscore inside a word and a `#` that begins one mean nothing, and stay readable. A last `!` makes a link an image. */
+const MARKUP = /[\\`*[\]|~]|(?<![\p{L}\d])_|_(?![\p{L}\d])|(?<!\S)#(?=#*(?!\S))|!$/gu;
+
+function escapeKeepingSpaces(text: string): string {
+  return printable(text)
+    .replace(/&/g, '&amp;')
+    .replace(/</g, '&lt;')
+    .replace(/>/g, '&gt;')
+    .replace(MARKUP, entity)
+    .replace(/@(?=\w)/g, '@\u200b');
+}
+
+function entity(character: string): string {
+  return `&#${character.charCodeAt(0)};`;
+}

@@ -1,0 +1,150 @@
+import type { Verdict } from '../../judge/run-result.js';
+import { VERDICT_LABELS } from '../format.js';
+import { Markup } from '../html/escape.js';
+import type { Column } from '../html/parts.js';
+
+/** What a page says, apart from its form. Every string in it is plain text: only the renderers escape. */
+export interface Document {
+  /** For the browser's tab. */
+  title: string;
+  verdict?: { label: string; tone: Verdict };
+  /** Beside the verdict. */
+  subject?: Text;
+  headline: string;
+  /** Right below the headline. */
+  notes?: Block;
+  blocks: Block;
+  /** CSS in addition to the base style. */
+  style?: string;
+}
+
+export type Form = 'html' | 'markdown' | 'terminal';
+
+export type Text = string | Span | readonly Text[];
+
+/** Styled text. Among blocks it is a paragraph. */
+export interface Span {
+  text: Text;
+  style?: 'code' | 'strong' | 'soft' | 'small' | 'marked' | 'verdict' | 'badge' | 'alarm' | undefined;
+  /** The verdict whose colour it has. */
+  tone?: Verdict | undefined;
+  /** A relative path, not encoded. */
+  href?: string | undefined;
+  /** Where Markdown links to instead; null for no link. */
+  markdownHref?: string | null;
+}
+
+export interface Section {
+  title: Text;
+  blocks: Block;
+  id?: string;
+  /** The forms that show it on request only. A terminal leaves it out. */
+  foldedIn?: readonly Form[];
+}
+
+export interface Card {
+  name: string;
+  value: string;
+  note: string;
+  tone?: Verdict | undefined;
+}
+
+export type Row = readonly [label: string, value: Block];
+
+type Content =
+  | Span
+  | Section
+  | { list: readonly Block[]; isNumbered?: boolean }
+  | { rows: readonly Row[] }
+  | { code: readonly string[]; language?: string }
+  | { cards: readonly Card[] };
+
+/** A column whose cells are all `false` is left out. */
+export interface Table<Head = string | Column> {
+  columns: readonly Head[];
+  cells: readonly (readonly Block[])[];
+}
+
+/** `Markup` is a figure, which only HTML shows. Whatever is empty is left out, and so is a section with nothing else. */
+export type Block =
+  | Content
+  | Table
+  | Markup
+  | { only: readonly Form[]; blocks: Block }
+  | string
+  | false
+  | undefined
+  | readonly Block[];
+
+export type Part = Content | Table<Column>;
+
+/** What a form shows of a block, in order. */
+export function partsOf(block: Block, form: 'html'): (Part | Markup)[];
+export function partsOf(block: Block, form: 'markdown' | 'terminal'): Part[];
+export function partsOf(block: Block, form: Form): (Part | Markup)[] {
+  return shownIn(form, block);
+}
+
+function shownIn(form: Form, block: Block): (Part | Markup)[] {
+  const isShown = (inner: Block): boolean => shownIn(form, inner).length > 0;
+  if (!block) return [];
+  if (typeof block === 'string') return [{ text: block }];
+  if (block instanceof Markup) return form === 'html' && block.text !== '' ? [block] : [];
+  if (isArray(block)) return block.flatMap((inner) => shownIn(form, inner));
+  if ('only' in block) return block.only.includes(form) ? shownIn(form, block.blocks) : [];
+  if ('text' in block) return plainText(block) === '' ? [] : [block];
+  if ('title' in block) return isShown(block.blocks) ? [block] : [];
+  if ('cells' in block) return block.cells.length > 0 ? [withoutUnused(block)] : [];
+  if ('rows' in block) {
+    const rows = block.rows.filter(([, value]) => isShown(value));
+    return rows.length > 0 ? [{ rows }] : [];
+  }
+  return ('list' in block ? block.list : 'code' in block ? block.code : block.cards).length > 0 ? [block] : [];
+}
+
+function withoutUnused({ columns, cells }: Table): Table<Column> {
+  const isUsed = (_cell: unknown, index: number): boolean => cells.some((row) => row[index] !== false);
+  return {
+    columns: columns.filter(isUsed).map((column) => (typeof column === 'string' ? { title: column } : column)),
+    cells: cells.map((row) => row.filter(isUsed)),
+  };
+}
+
+/** `Array.isArray` does not narrow a readonly array. */
+export function isArray(value: unknown): value is readonly unknown[] {
+  return Array.isArray(value);
+}
+
+export function plainText(text: Text): string {
+  if (typeof text === 'string') return text;
+  if (isArray(text)) return text.map(plainText).join('');
+  return text.style === 'badge' ? `(${plainText(text.text)})` : plainText(text.text);
+}
+
+/** Our own sentences mark code with backticks. */
+export function coded(text = ''): Span {
+  return { text: text.split('`').map((part, index) => (index % 2 === 1 ? { text: part, style: 'code' } : part)) };
+}
+
+export function strong(text: Text, tone?: Verdict): Span {
+  return { text, style: 'strong', tone };
+}
+
+export function small(text: Text): Span {
+  return { text, style: 'small' };
+}
+
+export function verdictMark(tone: Verdict, text: Text = VERDICT_LABELS[tone]): Span {
+  return { text, style: 'verdict', tone };
+}
+
+/** Right-aligned columns. */
+export function numbers(...titles: string[]): Column[] {
+  return titles.map((title) => ({ title, number: true }));
+}
+
+/** A path as the address of a link. A parenthesis would end a link in Markdown. */
+export function encodePath(path: string): string {
+  const wellFormed = path.replace(/\p{Surrogate}/gu, '\ufffd');
+  return encodeURIComponent(wellFormed).replaceAll('%2F', '/').replaceAll('(', '%28').replaceAll(')', '%29');
+}

@@ -1,0 +1,57 @@
+import { clientTable } from '../terminal/clients.js';
+import { cell, colorsFor, columns, printable, wrap, type Colors } from '../terminal/text.js';
+import { partsOf, plainText, type Block, type Part, type Span } from './model.js';
+
+export interface Screen {
+  width: number;
+  color: boolean;
+}
+
+/** The lines of a block. A paragraph has one style and no links. Code is never wrapped, so that it can be copied. */
+export function toLines(block: Block, screen: Screen): string[] {
+  return partsOf(block, 'terminal').flatMap((part) => renderPart(part, screen));
+}
+
+/** Groups of lines, with an empty line between them. */
+export function joinGroups(groups: readonly (readonly string[])[]): string {
+  return `${groups.flatMap((lines) => (lines.length > 0 ? lines.join('\n') : [])).join('\n\n')}\n`;
+}
+
+/** So that the values of most rows on a screen begin in the same column. */
+const LEAST_LABEL = 7;
+
+function renderPart(part: Part, screen: Screen): string[] {
+  const c = colorsFor(screen.color);
+  const hanging = (start: string, block: Block): string[] =>
+    toLines(block, { ...screen, width: Math.max(1, screen.width - columns(start)) }).map((line, index) =>
+      ((index === 0 ? start : ' '.repeat(columns(start))) + line).trimEnd(),
+    );
+  if ('text' in part) return wrap(plainText(part), screen.width).map((line) => paint(line, part, c));
+  if ('title' in part) {
+    if (part.foldedIn?.includes('terminal')) return [];
+    return [...toLines({ text: part.title }, screen).map(c.bold), ...hanging('  ', part.blocks)];
+  }
+  if ('list' in part)
+    return part.list.flatMap((item, index) => hanging(part.isNumbered ? `${index + 1}. ` : '- ', item));
+  if ('code' in part) return part.code.map(printable);
+  if ('rows' in part) {
+    const longest = Math.max(LEAST_LABEL, ...part.rows.map(([label]) => columns(label)));
+    return part.rows.flatMap(([label, value]) => hanging(c.dim(cell(label, longest + 2)), value));
+  }
+  if ('cells' in part) {
+    const titles = part.columns.map(({ title }) => title);
+    const rows = part.cells.map((row) => row.map((one) => toLines(one, { width: Infinity, color: false }).join(' ')));
+    return clientTable(titles, rows, screen.width, c);
+  }
+  const longest = (key: 'name' | 'value'): number => Math.max(...part.cards.map((card) => columns(card[key]))) + 2;
+  return part.cards.flatMap(({ name, value, note, tone }) =>
+    hanging(paint(`  ${cell(name, longest('name'))}${cell(value, longest('value'))}`, { tone }, c), note || ' '),
+  );
+}
+
+function paint(line: string, { style, tone }: Omit<Span, 'text'>, c: Colors): string {
+  const colored = tone
+    ? { pass: c.green, fail: c.red, error: c.red, inconclusive: c.yellow, skipped: c.yellow }[tone](line)
+    : line;
+  return style === 'soft' || style === 'small' ? c.dim(colored) : style ? c.bold(colored) : colored;
+}
