@@ -8,7 +8,7 @@ const COMMANDS: Groups = {
   'Test your own cluster:': 'audit import watch hatest',
   'Repeat, compare and search:': 'campaign matrix bisect explore',
   'Read stored runs:': 'replay report merge',
-  'Keep a test cluster, and clean up:': 'up down heal',
+  'Keep a test cluster, and clean up:': 'up lab down heal',
   'Prepare machines:': 'setup doctor worker swarm',
 };
 

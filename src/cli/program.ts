@@ -4,6 +4,7 @@ import { packageVersion } from '../core/paths.js';
 import { addAuditCommand } from './audit/audit-command.js';
 import { addCampaignCommands } from './campaign/campaign-commands.js';
 import type { DoctorOptions } from './machine/doctor.js';
+import { addLabCommand } from './machine/lab-command.js';
 import { addExploreCommand } from './explore/explore-command.js';
 import type { HatestCommandOptions } from './watch/hatest-options.js';
 import { groupItems } from './help-groups.js';
@@ -139,6 +140,7 @@ export function program(finish: (result: CommandResult) => void): Command {
     .addOption(PATRONI_SOURCE_OPTION)
     .option('--json', 'print one JSON document on stdout', false)
     .action(act(async (options: UpCommandOptions) => (await import('./machine/stacks.js')).upCommand(options)));
+  addLabCommand(cli, act);
   addAuditCommand(cli, act);
   addExploreCommand(cli, act);
   addSourceOptions(cli.command('import'))

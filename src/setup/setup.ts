@@ -12,6 +12,7 @@ import { ensureImages, findImages, hasImage } from '../images/images.js';
 import { DEFAULT_SUITE } from '../images/packages.js';
 import { candidateVersions, installPackages, obstacle } from './packages.js';
 import { findProgram } from '../core/programs.js';
+import { ensureSshClient, hasSshClient, SSH_PACKAGES } from './ssh-client.js';
 import type { StepCheck, SetupStep } from './setup-flow.js';
 
 /**
@@ -29,6 +30,7 @@ export function setupSteps(host: Host, stateDir: string, signal?: AbortSignal): 
     composeStep(host),
     baseImageStep(host, connection, early, signal),
     imagesStep(connection, signal),
+    sshStep(host),
   ];
 }
 
@@ -132,6 +134,23 @@ function composeStep(host: Host): SetupStep {
       return { ok: false, why: 'there is no Compose v2', plan: await composePlan(host) };
     },
     make: ({ info }) => installCompose(host, info),
+  };
+}
+
+/** Only the lab and `--ssh` need it, so a machine on which it may not be installed is ready without it. */
+function sshStep(host: Host): SetupStep {
+  return {
+    name: 'ssh command',
+    needs: [],
+    check: async () => {
+      if (hasSshClient()) return { ok: true, what: 'OpenSSH' };
+      if (obstacle(host, SSH_PACKAGES, 'it')) return { ok: true, what: 'none; only `lab` and --ssh need it' };
+      return { ok: false, why: 'there is none', plan: 'install openssh-client' };
+    },
+    make: async ({ info }) => {
+      await ensureSshClient(host, info);
+      return 'installed: OpenSSH';
+    },
   };
 }
 

@@ -15,6 +15,7 @@ import { sweepServices } from '../../docker/services.js';
 import { provideImages } from '../../setup/stack-images.js';
 import { socketFolder } from '../../setup/trial-swarm.js';
 import { pinPatroniSource } from '../../images/patroni-source.js';
+import { forgetLab } from '../../lab/files.js';
 import { newRunOwner, reasonToLeave, runLabelOf } from '../../docker/labels.js';
 import { bringUp, composeProjectOf, removeStack } from '../../stack/stack.js';
 import { NETWORK_IN_USE } from '../../docker/remove-network.js';
@@ -227,6 +228,7 @@ export async function downCommand(options: { all: boolean }): Promise<CommandRes
   removed.push(...(await removeLateResources(engine.docker, killed)));
   for (const { run } of removed) {
     forgetJournal(run);
+    forgetLab(run);
     rmSync(passwordFileOf(composeProjectOf(run)), { force: true });
     rmSync(tlsFolderOf(composeProjectOf(run)), { recursive: true, force: true });
     rmSync(socketFolder(run), { recursive: true, force: true });

@@ -11,7 +11,7 @@ import { isExempt, sourceFiles, type SourceFile } from './sources.js';
 const ORDER = [
   ['core', 'history'],
   ['docker', 'remote', 'images', 'setup'],
-  ['components', 'topology', 'stack', 'hosts', 'user-compose'],
+  ['components', 'topology', 'stack', 'hosts', 'user-compose', 'lab'],
   ['workload', 'clients', 'faults', 'steps', 'scenario', 'import'],
   ['judge', 'report', 'rules'],
   ['run', 'campaign', 'bisect', 'watch', 'audit', 'explore'],
