@@ -62,7 +62,7 @@ RUN apt-get update \
  && install -d -o postgres -g postgres -m 0700 /var/lib/postgresql/data
 COPY patroni/ /opt/patroni/
 COPY tls/ /opt/tls/
-ENV PATRONICTL_CONFIG_FILE=/etc/patroni/patroni.yml
+ENV PGDATA=/var/lib/postgresql/data PATRONICTL_CONFIG_FILE=/etc/patroni/patroni.yml
 ENTRYPOINT ["/opt/patroni/start"]
 
 # PgBouncer on a host of its own.
