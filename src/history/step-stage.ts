@@ -15,6 +15,8 @@ export interface StepStage extends Base {
   node?: string;
   effect: StepEffect;
   stage: 'began' | 'ended' | 'undone';
+  /** For `undone`: when the undo began. */
+  sinceMs?: number;
   /** What came of it: "exit code 1: no such file". */
   outcome?: string;
   /** What the scenario expected; only where the outcome differs. */

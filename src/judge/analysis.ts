@@ -7,7 +7,8 @@ import { sinceFailsafe } from './bounds/after-failsafe.js';
 import { indexFacts, type Facts } from './events/facts.js';
 import { failoversOf, rejoinRuleOf, withRejoin, withRejoinPhase, type FailoverFacts } from './failover/failovers.js';
 import { harnessHealthOf, type HarnessHealth } from './harness/harness.js';
-import { hits, hitsDcsLeader, injectionsOf, killedAfterMs, type Injection } from './events/injections.js';
+import { hits, hitsDcsLeader, killedAfterMs, type Injection } from './events/injections.js';
+import { causesOf } from './failover/command-causes.js';
 import { leadershipOf, type Leadership } from './failover/leader.js';
 import { ledgerOf, type Ledger } from './writes/ledger.js';
 import { machineHealthOf, type MachineHealth } from './harness/machine.js';
@@ -75,7 +76,7 @@ export function analyse(scenario: Scenario, events: readonly HistoryEvent[]): An
   const analysis: Analysis = lazily<Analysis>({
     scenario: () => scenario,
     facts: () => facts,
-    injections: () => injectionsOf(facts.faults, scenario),
+    injections: () => causesOf(facts, scenario),
     leadership: ({ injections }) => leadershipOf(facts, injections),
     outage: ({ leadership }) => writeOutageOf(facts, leadership),
     readOutage: () => readOutageOf(facts),

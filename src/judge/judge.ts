@@ -96,7 +96,7 @@ export function judge(scenario: Scenario, events: readonly HistoryEvent[]): RunR
     conditions: conditionsOf(scenario, { ...facts, ...measured }),
     ...measured,
     ...dataOptionsOf(scenario.stack),
-    faults: orElse(() => analysis.injections.map(summaryOf), []),
+    faults: orElse(() => analysis.injections.filter(({ command }) => !command).map(summaryOf), []),
     ...stepsIn(facts.steps),
     leader: orElse(() => leaderOf(analysis), UNKNOWN_LEADER),
     timings: orElse(() => timingsOf(analysis), UNKNOWN_TIMINGS),

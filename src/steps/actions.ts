@@ -127,26 +127,32 @@ export class Actions {
     const line = label.trim().replaceAll(/\s+/g, ' ');
     const short = line.length > LABEL_LENGTH ? `${line.slice(0, LABEL_LENGTH - 1)}…` : line;
     const known = { ...step, action: (this.count += 1), label: short, effect, unc: 0, src: `step:${step.name}` };
-    const record = (stage: StepStage['stage'], outcome?: string, missed?: string, problem?: LeadProblem): void => {
+    const record = (
+      stage: StepStage['stage'],
+      outcome?: string,
+      missed?: string,
+      more?: Partial<Pick<StepStage, 'problem' | 'sinceMs'>>,
+    ): void => {
       const said = { ...(outcome === undefined ? {} : { outcome }), ...(missed === undefined ? {} : { missed }) };
-      this.record({ kind: 'step', t: this.context.clock.now(), ...known, stage, ...said, ...(problem && { problem }) });
+      this.record({ kind: 'step', t: this.context.clock.now(), ...known, stage, ...said, ...more });
     };
     record('began');
     return {
-      end: (outcome, missed, problem) => record('ended', outcome, missed, problem),
+      end: (outcome, missed, problem) => record('ended', outcome, missed, problem && { problem }),
       stopAtHeal: (end) => void this.stops.add({ id, end }),
       undoAtHeal: (node, data, settle) => {
         const entry = this.open(node, data);
         const end = async (): Promise<void> => {
+          const since = { sinceMs: this.context.clock.now() };
           try {
             const proof = await entry.undo();
             // The old values are stored. A node that does not come back with them is a matter of the recovery.
             await settle?.().catch(() => undefined);
-            record('undone', proof);
+            record('undone', proof, undefined, since);
           } catch (error) {
             if (!(error instanceof UndoFailed)) throw error;
             entry.close();
-            record('undone', error.message, 'an undo that succeeds');
+            record('undone', error.message, 'an undo that succeeds', since);
           }
         };
         this.undos.add({ id, end });

@@ -7,7 +7,8 @@ const EXPECTED = 'every fault proven in force, and proven gone after its heal';
 export const faultEffective: CheckDefinition = {
   name: 'fault-effective',
   machineCanExplain: true,
-  judge: ({ scenario, injections }) => {
+  judge: ({ scenario, injections: causes }) => {
+    const injections = causes.filter(({ command }) => !command);
     const steps = faultSteps(scenario);
     if (steps.length === 0 && injections.length === 0) return pass('no fault', 'no fault');
     const missing = steps.find((step) => !step.optional && !injections.some((injection) => injection.step === step));

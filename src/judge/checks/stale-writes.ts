@@ -1,6 +1,7 @@
 import { formatDuration } from '../../core/units.js';
 import { demotedWithinMs, hazardOfStaleWrites } from '../cluster/known-hazards.js';
 import type { Analysis } from '../analysis.js';
+import { isOpenEnded } from '../events/injections.js';
 import { unprobedNodes } from '../events/observation.js';
 import { failureModeOf, type FailureMode } from '../failover/predictions.js';
 import { acknowledgedBy, describePeriods } from '../writes/split-brain.js';
@@ -72,7 +73,7 @@ function whyNotFenced({ splitBrain, leadership, facts, injections }: Analysis): 
     return ' (the watchdog reset it too late)';
   const [first, last] = [splitBrain.all.stale[0], splitBrain.all.stale.at(-1)];
   if (!config || !first || !last) return '';
-  const healedMs = Math.max(...injections.map(({ healed }) => healed?.t ?? Infinity));
+  const healedMs = Math.max(...injections.map((one) => (isOpenEnded(one) ? Infinity : (one.healed?.t ?? Infinity))));
   if (injections.length > 0 && last.t > healedMs + demotedWithinMs(config.patroni))
     return `, and went on for ${formatDuration(last.t - healedMs)} after the last fault was over`;
   if (config.patroni.synchronousMode && first.t > (leadership.causedBy?.healing?.t ?? Infinity))

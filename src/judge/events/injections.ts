@@ -1,6 +1,7 @@
 import { isSelector, roleNamed } from '../../faults/selectors.js';
 import type { FaultStage } from '../../history/events.js';
 import type { FailureMode } from '../../history/failure-mode.js';
+import type { StepStage } from '../../history/step-stage.js';
 import type { FaultStep, Scenario } from '../../scenario/schema.js';
 import { isFault, isHealOf, singleSteps, type SingleStep } from '../../scenario/steps.js';
 import { grouped } from './grouped.js';
@@ -20,6 +21,8 @@ export interface Injection {
   failed: FaultStage | null;
   /** The step of the scenario that it belongs to; null: none. */
   step: FaultStep | null;
+  /** It is no fault, but the `exec` or `sql` step behind a failover (failover/command-causes.ts). */
+  command?: StepStage;
   /** For a failure that was seen, not injected: what it amounts to. Null: an injection. */
   seenMode: FailureMode | null;
   /** Whether a step of the scenario heals it, rather than the clean-up at the end of the run. */
@@ -86,6 +89,11 @@ function stepMatcher(scenario: Scenario): (stage: FaultStage) => Pick<Injection,
     const isHealed = steps.slice(place + 1).some((later) => isHealOf(later, step.id));
     return { step, healIsAStep: isHealed || scenario.rounds > 1 };
   };
+}
+
+/** Whether it is a command that no undo has ended. Its `healed` is then the time at which its node left. */
+export function isOpenEnded({ command, healing }: Injection): boolean {
+  return command !== undefined && healing === null;
 }
 
 /** Whether the injection was aimed at that node. */

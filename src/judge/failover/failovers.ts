@@ -55,7 +55,7 @@ interface Handover {
   taken: LeaderKey | null;
 }
 
-function handoversOf(keys: readonly LeaderKey[], before: string | null, sinceMs: number): Handover[] {
+export function handoversOf(keys: readonly LeaderKey[], before: string | null, sinceMs: number): Handover[] {
   const found: Handover[] = [];
   let holder = before;
   let lost: LeaderKey | null = null;

@@ -4,7 +4,7 @@ import { faultOf, traitsOf } from '../../faults/registry.js';
 import type { Write } from '../../history/events.js';
 import type { Analysis } from '../analysis.js';
 import { configurationOfRun } from '../cluster/configuration.js';
-import type { Injection } from '../events/injections.js';
+import { isOpenEnded, type Injection } from '../events/injections.js';
 import { durationOf, type Outage } from './outage.js';
 import { promisesOf, type Configuration } from '../cluster/promises.js';
 import type { Interval } from '../run-result.js';
@@ -38,7 +38,10 @@ export function failoverLimitMs(configuration: Configuration): number {
 export function worstBreach(seen: Seen): Breach | undefined {
   const configuration = configurationOfRun(seen);
   if (!configuration) return undefined;
-  const changesMs = seen.injections.flatMap(({ beganMs, healed }) => [beganMs, healed?.t ?? Infinity]);
+  const changesMs = seen.injections.flatMap((one) => [
+    one.beganMs,
+    isOpenEnded(one) ? Infinity : (one.healed?.t ?? Infinity),
+  ]);
   const breaches = seen.outage.all.flatMap((outage) => {
     const inside = changesMs.filter((ms) => ms > outage.fromMs && ms < outage.toMs).sort((a, b) => a - b);
     return [outage.fromMs, ...inside].flatMap((fromMs, index): Breach[] => {

@@ -1,7 +1,7 @@
 import { findFault, traitsOf } from '../../faults/registry.js';
 import type { Probe } from '../../history/events.js';
 import type { Facts } from '../events/facts.js';
-import { hits, type Injection } from '../events/injections.js';
+import { hits, isOpenEnded, type Injection } from '../events/injections.js';
 import { holderAt, isPrimary, type Leadership } from '../failover/leader.js';
 import { lsnBytes } from '../events/lsn.js';
 import { milestone } from '../failover/milestones.js';
@@ -50,8 +50,9 @@ export function rejoinOf(
 ): RejoinFacts {
   const { causedBy } = leadership;
   if (!causedBy) return { ...NOTHING, node: null, healedMs: null, later: [] };
+  const stepOf = ({ step, command }: Injection) => step ?? command?.step ?? null;
   const others = injections.filter(
-    (other) => rounds > 1 && other !== causedBy && other.step !== null && other.step === causedBy.step,
+    (other) => rounds > 1 && other !== causedBy && stepOf(other) !== null && stepOf(other) === stepOf(causedBy),
   );
   const recovery = (injection: Injection) => recoveryOf(facts, injection, leadership);
   const departure = rounds === 1 ? departureDuring(injections, causedBy) : null;
@@ -81,8 +82,8 @@ function takesAway(injection: Injection): boolean {
   return injection.step !== null && !returnsByItself(injection) && traitsOf(injection.step).nodeSilent;
 }
 
-function returnsByItself({ fault }: Injection): boolean {
-  return findFault(fault)?.returnsFrom === 'injection';
+function returnsByItself(injection: Injection): boolean {
+  return isOpenEnded(injection) || findFault(injection.fault)?.returnsFrom === 'injection';
 }
 
 interface Situation {
@@ -122,7 +123,8 @@ function recoveryOf(facts: Facts, fault: Injection, leadership: Leadership): Rec
   if (!healed) return nothing;
   const healedMs = healed.t;
   // An operation has nothing to heal: if the node left, its recovery counts from the call.
-  const leftMs = returnsByItself(injection) ? leftAt(facts, node, injection.beganMs, healedMs) : null;
+  const untilMs = isOpenEnded(injection) ? Infinity : healedMs;
+  const leftMs = returnsByItself(injection) ? leftAt(facts, node, injection.beganMs, untilMs) : null;
   // A heal is proven a moment after it worked; by then the node may have begun to come back.
   const fromMs = leftMs ?? healing?.t ?? healedMs - healed.unc;
   const notBack = (): Recovery => {

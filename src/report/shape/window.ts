@@ -38,6 +38,9 @@ export function marksOf(result: RunResult): Mark[] {
       marks.push({ atMs: fault.effectiveAtMs, label: `${fault.fault} ${fault.node}`, kind: 'fault' });
     if (fault.healedAtMs !== null) marks.push({ atMs: fault.healedAtMs, label: 'heal', kind: 'heal' });
   }
+  const causesMs = shownFailovers(result).map(({ timings }) => timings.milestones.T0?.atMs);
+  for (const { name, node = '', beganAtMs } of result.steps ?? [])
+    if (causesMs.includes(beganAtMs)) marks.push({ atMs: beganAtMs, label: `${name} ${node}`, kind: 'fault' });
   for (const atMs of writesBack(result)) marks.push({ atMs, label: 'writes back', kind: 'write' });
   const { writeOutage } = result.timings;
   if (writeOutage && totalsOf(result.timings)?.downAtEnd)

@@ -38,7 +38,9 @@ export const clients: RunPart = (run) => {
     },
     beforeDrain: async () => {
       const { events } = run.recorder;
-      const faultMs = events.find(({ kind }) => kind === 'fault')?.t;
+      const faultMs = events.find(
+        (event) => event.kind === 'fault' || (event.kind === 'step' && event.effect === 'change'),
+      )?.t;
       const steadyMs = events.findLast((event) => event.kind === 'phase' && event.phase === 'steady')?.t;
       await Promise.all(all.map((one) => one.stopWhenRecovered(faultMs ?? steadyMs ?? 0)));
     },

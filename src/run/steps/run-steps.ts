@@ -63,12 +63,15 @@ async function runSteps(steps: Steps, context: StepContext): Promise<void> {
       if (!traits) throw new Error(`${kind.key} is no action`);
       if (traits.effect !== 'none') changedMs = context.clock.now();
       // A failover that an earlier step has caused counts until a step has waited for it.
-      if (traits.effect !== 'none' && wasAwaited) [last, wasAwaited] = [now(context), false];
+      // A step that waits for a failover of its own does not count one that is over.
+      const isOver = waitsForFailover(step) && failedOver(context.view, last.leader, last.atMs).done;
+      if (traits.effect !== 'none' && (wasAwaited || isOver)) [last, wasAwaited] = [now(context), false];
       return context.actions.prepare(traits, place, changedMs);
     };
     await kind.run(step, { ...runner, action });
     if (rest.isSkipped) return;
-    wasAwaited = waitsForFailover(step) || (wasAwaited && !kind.traits(step).faults);
+    const { faults, hold: held } = kind.traits(step);
+    wasAwaited = waitsForFailover(step) || held?.until === 'until-recovered' || (wasAwaited && !faults);
   }
 }
 

@@ -1,7 +1,7 @@
 import type { Clock } from '../../core/clock.js';
 import type { HistoryEvent } from '../../history/events.js';
 import { indexFacts } from '../../judge/events/facts.js';
-import { injectionsOf } from '../../judge/events/injections.js';
+import { causesOf } from '../../judge/failover/command-causes.js';
 import { leadershipOf } from '../../judge/failover/leader.js';
 import { rejoinOf } from '../../judge/rejoin/rejoin.js';
 import { staysOut } from '../../judge/rejoin/stuck-node.js';
@@ -25,7 +25,7 @@ export function followStuckNode(
     if (typeof scenario.expect.rejoin !== 'string' || clock.now() - lookedMs < EVERY_MS) return stuck;
     lookedMs = clock.now();
     const facts = indexFacts(history.events, scenario.load);
-    const injections = injectionsOf(facts.faults, scenario);
+    const injections = causesOf(facts, scenario);
     const rejoin = rejoinOf(facts, injections, leadershipOf(facts, injections), scenario.rounds);
     stuck = staysOut(facts, rejoin) ? rejoin.node : null;
     return stuck;

@@ -103,7 +103,7 @@ describe('expectations', () => {
       'a rejoin of nothing',
       [{ wait: '5s' }],
       { ...ANY, rejoin: {} },
-      ['rejoin: expected a fault after which a node can rejoin, got no fault step'],
+      ['rejoin: expected a fault or a command after which a node can rejoin, got none'],
     ],
     [
       'a rejoin without a heal',

@@ -4,7 +4,7 @@ import { peersOf, traitsOf } from '../../faults/registry.js';
 import { isSelector } from '../../faults/selectors.js';
 import { EVERYONE } from '../../faults/target-schema.js';
 import type { Topology } from '../../topology/topology.js';
-import type { FaultStep, Scenario } from '../schema.js';
+import type { FaultStep, Scenario, Step } from '../schema.js';
 import { actionSteps, isFault, isHealOf, singleSteps, waitsForFailover, type NumberedFault } from '../steps.js';
 import type { Issue, StackContext } from './issue.js';
 import { roleOf } from './targets.js';
@@ -44,6 +44,10 @@ function changesCluster(steps: Scenario['steps']): boolean {
   return actionSteps(steps).some(({ action }) => action.effect !== 'none');
 }
 
+function isCommand(step: Step): boolean {
+  return 'exec' in step || 'sql' in step;
+}
+
 const LEADER_FAULT = 'a fault on the leader or the DCS, by which the leader can lose its key,';
 
 function leaderIssues({ steps, rounds, expect }: Scenario, faults: NumberedFault[], topology: Topology): Issue[] {
@@ -77,8 +81,9 @@ function leaderIssues({ steps, rounds, expect }: Scenario, faults: NumberedFault
 function outageIssues({ steps, expect }: Scenario, faults: NumberedFault[], topology: Topology): Issue[] {
   const path = ['expect', 'writeOutage'];
   if (expect.writeOutage === 'predicted' && !faults.some(({ step }) => hasBounds(step, topology))) {
-    const message =
-      'expected none, any or a length, since no fault on the leader has an outage with bounds, got predicted';
+    const message = steps.some(isCommand)
+      ? 'expected promised, any or a length ("< 30s"), since no rule predicts what a command does, got predicted'
+      : 'expected none, any or a length, since no fault on the leader has an outage with bounds, got predicted';
     return [{ path, message }];
   }
   if (expect.writeOutage !== 'none') return [];
@@ -96,13 +101,13 @@ function outageIssues({ steps, expect }: Scenario, faults: NumberedFault[], topo
 function rejoinIssues({ steps, rounds, expect }: Scenario, faults: NumberedFault[], topology: Topology): Issue[] {
   if (!expect.rejoin) return [];
   const addIssue = (message: string) => [{ path: ['expect', 'rejoin'], atKey: true, message }];
-  // As the judge has it: a fault on the leader comes first.
-  const first = faults.find(({ step }) => mayBeLeader(step.target, topology)) ?? faults[0];
-  if (!first) return addIssue('expected a fault after which a node can rejoin, got no fault step');
-  const { step, index } = first;
-  if (roleOf(step.target, topology) !== 'patroni') {
+  // As the judge has it: a fault on the leader comes first, and then a command, which may cause a failover.
+  const first =
+    faults.find(({ step }) => mayBeLeader(step.target, topology)) ?? (steps.some(isCommand) ? null : faults[0]);
+  if (first === undefined) return addIssue('expected a fault or a command after which a node can rejoin, got none');
+  if (first && roleOf(first.step.target, topology) !== 'patroni') {
     return addIssue(
-      `expected a Patroni node as the first target, since rejoin is about PostgreSQL, got ${step.target}`,
+      `expected a Patroni node as the first target, since rejoin is about PostgreSQL, got ${first.step.target}`,
     );
   }
   if (typeof expect.rejoin === 'string' && rounds > 1)
@@ -112,7 +117,8 @@ function rejoinIssues({ steps, rounds, expect }: Scenario, faults: NumberedFault
     const message = `expected less than within (${within.text}), got ${notBefore.text}: nothing could be both`;
     return [{ path: ['expect', 'rejoin', 'notBefore'], message }];
   }
-  if (!traitsOf(step).healable) return [];
+  if (!first || !traitsOf(first.step).healable) return [];
+  const { step, index } = first;
   const healed = steps.slice(index + 1).some((later) => isHealOf(later, step.id));
   if (!healed)
     return addIssue(
