@@ -69,6 +69,8 @@ export interface Cluster {
   credentials: Credentials;
   /** The containers are the user's own, and not made for faults. */
   isUserProject?: true;
+  /** In a user's project: the path of each member's patroni.yml, where it is known. */
+  patroniFiles?: Readonly<Record<string, string | undefined>>;
   /** PostgreSQL refuses sessions without TLS. */
   needsTls?: boolean | undefined;
   /** Of a stack of ours with TLS. */

@@ -34,10 +34,13 @@ export function issuesOfNext(step: Step, scenario: Scenario, context: StackConte
   return issues.filter(({ path }) => path[0] !== 'expect');
 }
 
-/** A scenario gets the add-ons of its faults by itself. A stack that is already up cannot. */
+/**
+ * A scenario gets the add-ons of its faults by itself. A stack that is already up cannot. Without `dynamicDefaults`
+ * most changes work all the same, and `configure` names those that do not.
+ */
 function missingAddOns(scenario: Scenario): Issue[] {
   return Object.entries(withImpliedAddOns(scenario))
-    .filter(([key]) => !(key in scenario.stack))
+    .filter(([key]) => !(key in scenario.stack) && key !== 'dynamicDefaults')
     .map(([key, value]) => ({
       path: ['stack', key],
       message: `expected a cluster that was started with ${key}: ${JSON.stringify(value)} in its stack, got none`,

@@ -8,7 +8,7 @@ import { describeResult, runNodeCommand, type NodeCommand } from '../faults/node
 import { targetSchema } from '../faults/target-schema.js';
 import type { UsersUndo } from '../faults/undo/users-undo.js';
 import type { Action } from './actions.js';
-import type { StepTraits } from './define-step.js';
+import type { ActionTraits, StepTraits } from './define-step.js';
 import { describeExpected, isAsExpected, type ExpectedOutcome } from './expected-outcome.js';
 import { holdAndId, timeoutSchema } from './fields.js';
 
@@ -26,7 +26,10 @@ export const commandShape = {
 type CommandStep = z.infer<z.ZodObject<typeof commandShape>> & { expect: ExpectedOutcome; undo?: unknown };
 
 /** The traits of an `sql` or `exec` step. */
-export function commandTraits(step: CommandStep, own: { label: string; needsPatroni: boolean }): StepTraits {
+export function commandTraits(
+  step: CommandStep,
+  own: Pick<ActionTraits, 'label' | 'needsPatroni' | 'addOns'>,
+): StepTraits {
   const { id, target, hold, background, undo } = step;
   return {
     hold: { key: 'hold', until: hold },

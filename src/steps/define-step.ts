@@ -1,6 +1,7 @@
 import type { z } from 'zod';
 import type { ConfigPatch } from '../components/patroni/change-config.js';
 import type { StepEffect } from '../history/step-stage.js';
+import type { AddOnValues } from '../topology/add-ons/registry.js';
 import type { Action } from './actions.js';
 import type { Hold } from './fields.js';
 import type { FaultStep } from './kinds/fault.js';
@@ -30,6 +31,8 @@ export interface ActionTraits {
   isHealable?: boolean;
   /** It may do anything to a node, so a user's project and a worker want `--allow-commands`. */
   isCommand?: boolean;
+  /** What a stack gets for it, unless the stack has that key itself. */
+  addOns?: AddOnValues;
   /** Its change of the dynamic configuration. */
   config?: ConfigPatch | undefined;
   /** Its change of the target's tags. */

@@ -33,7 +33,10 @@ export interface ProjectOptions {
 }
 
 /** The user's own project, with everything that a run has to know. */
-export interface FoundProject extends Pick<Cluster, 'nodes' | 'network' | 'scope' | 'namespace' | 'credentials'> {
+export interface FoundProject extends Pick<
+  Cluster,
+  'nodes' | 'network' | 'scope' | 'namespace' | 'credentials' | 'patroniFiles'
+> {
   needsTls: boolean;
   description: ProjectDescription;
   containers: readonly ProjectContainer[];
@@ -139,6 +142,7 @@ async function lookOnce(
   const password = access.password ?? '';
   const value = {
     ...keys,
+    patroniFiles: Object.fromEntries(members.map((one) => [one.node.name, one.settings.file?.path])),
     nodes,
     containers,
     settings: { ...haproxy.settings, ...settings },

@@ -3,22 +3,24 @@ import type { StackNode } from '../../components/cluster.js';
 import type { ConfigPatch } from '../../components/patroni/change-config.js';
 import { rawPatroniConfig } from '../../components/patroni/client.js';
 import { readDynamicConfig } from '../../components/patroni/dynamic-config.js';
-import { patched, valueAt } from '../../components/patroni/node-config.js';
-import { RECOVERY_PARAMETER } from '../../components/patroni/parameters.js';
-import { scalarText, sectionOf } from '../../components/patroni/values.js';
+import { patched } from '../../components/patroni/node-config.js';
+import { sectionOf } from '../../components/patroni/values.js';
+import { messageOf, UsageError } from '../../core/errors.js';
 import { sleep, waitFor, type Seen } from '../../core/wait.js';
 import { withoutNulls } from '../../steps/config-patch.js';
 import { listPassThrough } from '../../topology/pass-through-settings.js';
 import { Session } from '../../workload/session.js';
 import { patroniInForce } from './in-force.js';
 import type { ReadyStack } from '../parts/part.js';
-import { askParameters, parameterProblem } from './pass-through-settings.js';
+import { askServer, readOwnFile, type Unapplied } from './ask-server.js';
+import { overriddenBy, refusedByPatroni } from './without-effect.js';
 import { stamp, type RunState } from '../run-state.js';
 
 /**
  * Waits until the members that answer have applied a change of the dynamic configuration, and records what is in force
  * then. Returns a text that names the parameters which need a restart.
- * @throws EnvironmentError `WAIT_TIMEOUT` with what a member runs instead.
+ * @throws UsageError `SETTINGS_NOT_IN_FORCE` with the reason, or EnvironmentError `WAIT_TIMEOUT` with what a member runs
+ * instead.
  */
 export async function awaitConfig(
   run: RunState,
@@ -38,7 +40,13 @@ export async function awaitConfig(
     const free = Object.fromEntries(Object.entries(last.free ?? {}).filter(([name]) => !changed.includes(name)));
     run.record({ ...before, ...stamp(run, 'patroni-rest'), patroni, free });
   }
-  return waitFor(() => parametersApplied(run, stack, members, patch), wait);
+  const refused = refusedByPatroni(patch, config, stack.cluster.versions.patroni);
+  const applied =
+    refused.length > 0
+      ? { refusal: refused.join('; ') }
+      : await waitFor(() => appliedByAll(stack, { members, patch, config }), wait);
+  if ('outcome' in applied) return applied.outcome;
+  throw new UsageError(`not in force: ${applied.refusal}`, { code: 'SETTINGS_NOT_IN_FORCE' });
 }
 
 /** Patroni compares values as text, too (patroni/utils.py, patch_config). */
@@ -58,26 +66,70 @@ async function readByAll(members: readonly StackNode[], patch: ConfigPatch): Pro
   return seen[0] ? { done: true, value: seen[0].config } : { done: false, saw: 'no member answers' };
 }
 
-async function parametersApplied(
-  { options }: RunState,
-  { targets }: ReadyStack,
-  members: readonly StackNode[],
-  patch: ConfigPatch,
-): Promise<Seen<string>> {
-  const wanted = withoutNulls(sectionOf(valueAt(patch, ['postgresql', 'parameters'])));
-  const pending = new Set<string>();
-  for (const { name: node } of members) {
-    const own = options.settings.passThrough?.local?.[node]?.parameters ?? {};
-    // Patroni gives recovery parameters to replicas only.
-    const names = Object.keys(wanted).filter((name) => !(name in own) && !RECOVERY_PARAMETER.test(name));
-    const target = targets.direct[node];
-    const session = target && names.length > 0 ? await Session.open(target).catch(() => null) : null;
-    if (!session) continue;
-    for (const row of await askParameters(session, names).finally(() => session.drop())) {
-      const [problem] = parameterProblem(row, scalarText(wanted[row.name]));
-      if (row.pending === true) pending.add(row.name);
-      else if (problem !== undefined) return { done: false, saw: `${node}: ${problem}` };
-    }
+/** Where a node of ours has its own configuration. */
+const OWN_FILE = '/etc/patroni/patroni.yml';
+
+/** The keys of `postgresql` whose value in force a server shows, or that no node's file can override. */
+const SHOWN = ['parameters', 'recovery_conf', 'pg_hba', 'pg_ident', 'use_slots'];
+
+interface Change {
+  members: readonly StackNode[];
+  patch: ConfigPatch;
+  /** The whole configuration after the patch. */
+  config: ConfigPatch;
+}
+
+/** `refusal`: why waiting does not help. */
+type Applied = { outcome: string } | { refusal: string };
+
+async function appliedByAll(stack: ReadyStack, change: Change): Promise<Seen<Applied>> {
+  const asked = await Promise.all(
+    change.members.map(async ({ name }) => ({ name, found: await askMember(stack, name, change) })),
+  );
+  const unseen = asked.filter(({ found }) => found === null).map(({ name }) => name);
+  const having = (state: Unapplied['state']): string[] => {
+    const texts = asked.flatMap(({ found }) => found ?? []).filter((one) => one.state === state);
+    return [...new Set(texts.map(({ text }) => text))];
+  };
+  const onNodes = (text: string): string => {
+    const nodes = asked.filter(({ found }) => found?.some((one) => one.text === text));
+    return `${nodes.map(({ name }) => name).join(', ')}: ${text}`;
+  };
+  const [never, notYet, pending] = [having('never'), having('not-yet'), having('pending-restart')];
+  if (never.length > 0) return { done: true, value: { refusal: never.map(onNodes).join('; ') } };
+  if (notYet.length > 0) return { done: false, saw: notYet.map(onNodes).join('; ') };
+  if (unseen.length === asked.length)
+    return { done: false, saw: 'it is stored, but no PostgreSQL lets the superuser in and shows its settings' };
+  const outcome = pending.length === 0 ? 'in force' : `pending restart for ${pending.join(', ')}`;
+  return {
+    done: true,
+    value: { outcome: unseen.length === 0 ? outcome : `${outcome}; unknown on ${unseen.join(', ')}` },
+  };
+}
+
+/** What is not in force on one member; null if that cannot be told. */
+async function askMember(
+  { cluster, targets }: ReadyStack,
+  node: string,
+  { patch, config }: Change,
+): Promise<Unapplied[] | null> {
+  const changed = sectionOf(patch['postgresql']);
+  if (Object.keys(changed).every((key) => key === 'use_slots')) return [];
+  const target = targets.direct[node];
+  const session = target && (await Session.open(target).catch(() => null));
+  if (!session) return null;
+  try {
+    const path = cluster.isUserProject ? cluster.patroniFiles?.[node] : OWN_FILE;
+    const file = path === undefined ? undefined : await readOwnFile(session, path);
+    const overridden = file ? overriddenBy(file, patch, config) : [];
+    if (overridden.length > 0) return [{ state: 'never', text: `its own ${path} overrides ${overridden.join(', ')}` }];
+    const hidden = file ? [] : Object.keys(changed).filter((key) => !SHOWN.includes(key));
+    if (hidden.length > 0)
+      return [{ state: 'never', text: `its own file cannot be read, and may override ${hidden.join(', ')}` }];
+    return await askServer(session, changed);
+  } catch (error) {
+    return [{ state: 'not-yet', text: `it could not be asked: ${messageOf(error)}` }];
+  } finally {
+    session.drop();
   }
-  return { done: true, value: pending.size === 0 ? 'in force' : `pending restart for ${[...pending].join(', ')}` };
 }

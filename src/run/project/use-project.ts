@@ -36,6 +36,7 @@ export async function useProject(
     network,
     scope,
     namespace,
+    patroniFiles: project.patroniFiles ?? {},
     credentials,
     needsTls,
     toolsImage,

@@ -54,6 +54,7 @@ export const configure = defineStep({
         needsPatroni: true,
         isHealable: !keep,
         isCommand: settings.some(([name]) => RUNS_CODE.test(name)),
+        ...('postgresql' in patch && { addOns: { dynamicDefaults: true } }),
         ...(patch.tags ? { tags: patch.tags } : { config: patch }),
       },
     };

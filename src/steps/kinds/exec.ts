@@ -20,7 +20,11 @@ export const exec = defineStep({
     undo: commandSchema.optional().describe('A command for the heal, on the same node.'),
     ...commandShape,
   }),
-  traits: (step) => commandTraits(step, { label: [step.exec].flat().join(' '), needsPatroni: false }),
+  traits: (step) => {
+    const label = [step.exec].flat().join(' ');
+    const addOns = /\bedit-config\b/.test(label) ? { dynamicDefaults: true } : {};
+    return commandTraits(step, { label, needsPatroni: false, addOns });
+  },
   run: async (step, runner) => {
     const action = await runner.action();
     const commandOf = (written: string | string[]): NodeCommand => ({

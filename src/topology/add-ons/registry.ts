@@ -6,10 +6,22 @@ import { background, data, walToReplay } from './data.js';
 import { archive } from './archive.js';
 import { watchdog } from './watchdog.js';
 import { disks } from './disks.js';
+import { dynamicDefaults } from './dynamic-defaults.js';
 import { etcdQuotaMegabytes } from './etcd-quota.js';
 
 /** By their key below `stack:`, in the order in which they are applied. */
-const ADD_ONS = { watchdog, archive, data, background, walToReplay, tls, clock, disks, etcdQuotaMegabytes };
+const ADD_ONS = {
+  watchdog,
+  archive,
+  data,
+  background,
+  walToReplay,
+  tls,
+  clock,
+  disks,
+  etcdQuotaMegabytes,
+  dynamicDefaults,
+};
 
 type Shapes<All> = {
   [Key in keyof All]: All[Key] extends { schema: infer S extends z.ZodType } ? z.ZodOptional<S> : never;
