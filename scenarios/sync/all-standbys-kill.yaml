@@ -6,7 +6,7 @@ act: >
 description: >
   Both standbys are killed. With asynchronous replication the leader goes on; with synchronous replication it goes on
   when Patroni has taken them off its list, and in strict mode not before one is back. Made for every replication mode
-  (`--replication`), for the table in docs/results.md.
+  (`--replication`), for docs/results/sync.md.
 reference: Patroni's docs/replication_modes.rst
 tags: [replica, replication-modes]
 stack: { topology: haproxy, profile: fast }

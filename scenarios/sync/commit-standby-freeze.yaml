@@ -7,7 +7,7 @@ act: >
 description: >
   A standby that commits wait for is frozen: it keeps its connection and confirms nothing. With asynchronous replication
   no commit waits for it, with a quorum any other standby does; with named standbys every commit waits until Patroni
-  names others. Made for every replication mode (`--replication`), for the table in docs/results.md.
+  names others. Made for every replication mode (`--replication`), for docs/results/sync.md.
 reference: Patroni's docs/replication_modes.rst
 tags: [replica, replication-modes]
 stack: { topology: haproxy, profile: fast }

@@ -7,7 +7,7 @@ description: >
   Both standbys are killed, and ten seconds later the leader. The standbys are started again, the leader is not, for 40
   s. With asynchronous replication one of them leads, without what the leader had acknowledged alone. In synchronous
   mode the leader had taken them off its list, if it acknowledged anything without them, and none of them may lead. Made
-  for every replication mode (`--replication`), for the table in docs/results.md.
+  for every replication mode (`--replication`), for docs/results/sync.md.
 reference: Patroni's docs/replication_modes.rst, patroni#3327
 tags: [leader, replica, replication-modes]
 stack: { topology: haproxy, profile: fast }

@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Command } from 'commander';
 import { formatBounds } from '../../campaign/format-measures.js';
@@ -5,22 +6,19 @@ import { valuesOf } from '../../campaign/measures.js';
 import { quantile, quantileInterval } from '../../campaign/stats/quantile.js';
 import { readCampaign } from '../../campaign/store.js';
 import { program } from '../../cli/program.js';
-import { packageRoot } from '../../core/paths.js';
+import { composeDirectory, packageRoot } from '../../core/paths.js';
 import { duration } from '../../report/format.js';
 import { scenarioJsonSchema } from '../../scenario/json-schema.js';
-import { markdownTable, tableRows } from './readme-sections.js';
+import { markdownTable } from './readme-sections.js';
 import { referenceTables } from './scenario-reference.js';
-import { readSection, RESULTS_PAGE } from './write-page.js';
+import { storedRows, subjectIndex } from './subject-pages.js';
 import { knownBugsTable } from './known-bugs.js';
 
 const IN_README = [
   'leader-kill',
-  'postmaster-kill',
-  'switchover',
-  'leader-stop',
   'leader-network-loss',
-  'leader-network-loss-production',
-  'patroni-kill',
+  'switchover',
+  'postmaster-kill',
   'patroni-freeze',
   'etcd-quorum-loss',
 ];
@@ -30,8 +28,8 @@ export async function derivedSections(): Promise<Record<string, Record<string, s
   const { faults, expectations, settings } = referenceTables(JSON.parse(scenarioJsonSchema()));
   const baseline = await describeBaseline();
   return {
-    'README.md': { baseline, results: readmeResults() },
-    [RESULTS_PAGE]: { baseline },
+    'README.md': { scenario: sampleScenario(), results: readmeResults() },
+    'docs/results.md': { baseline, subjects: subjectIndex() },
     'docs/commands.md': {
       options: program(() => undefined)
         .commands.map(describeCommand)
@@ -55,14 +53,22 @@ async function describeBaseline(): Promise<string> {
 }
 
 function readmeResults(): string {
-  const table = readSection(RESULTS_PAGE, 'results').replaceAll('](../', '](');
-  const [head = [], ...rows] = tableRows(table).map((cells) => cells.slice(0, 5));
-  const rowsOf = (name: string): string[][] => rows.filter(([link]) => link?.includes(`\`${name}\``));
-  const loaded = (name: string): string => rowsOf(`loaded-${name}`)[0]?.[2] ?? '';
-  return markdownTable(
-    head.toSpliced(3, 0, 'loaded'),
-    IN_README.flatMap((name) => rowsOf(name).map((cells) => cells.toSpliced(3, 0, loaded(name)))),
-  );
+  const stored = storedRows();
+  const rows = IN_README.map((name) => {
+    const [, title = '', outages = '', leader = '', then = ''] = stored.get(name) ?? [];
+    const longest = outages.replace(/; \d+ outages, .* in all/, '');
+    return [
+      title,
+      `\`${name}\``,
+      longest,
+      [`the leader ${leader}`, /\*\*.*\*\*/.exec(then)?.[0]].filter(Boolean).join('; '),
+    ];
+  });
+  return markdownTable(['what happens', 'scenario', 'longest write outage', 'outcome'], rows);
+}
+
+function sampleScenario(): string {
+  return `\`\`\`yaml\n${readFileSync(join(composeDirectory(), 'examples', 'audit', 'scenario.yaml'), 'utf8')}\`\`\``;
 }
 
 function describeCommand(command: Command): string {

@@ -6,19 +6,21 @@ import { formatOutage } from '../../report/format.js';
 import { tellingRuns } from '../../run/output/find-runs.js';
 import { fileOfScenario, loadScenarios } from '../../scenario/find.js';
 import { markdownTable, tableRows } from './readme-sections.js';
-import { readSection, RESULTS_PAGE, writeSections } from './write-page.js';
+import { readSection, resultsPage, writeSections } from './write-page.js';
 import { scenarioLink } from './scenario-link.js';
 
+const PAGE = resultsPage('releases');
+
 /**
- * Writes a table of docs/results.md: the longest write outage of each scenario on each Debian release, from the
+ * Writes a table of docs/results/releases.md: the longest write outage of each scenario on each Debian release, from the
  * runs of `patroni-chaos matrix` in reports/matrix. What has no run there keeps its cell, so that one scenario or
  * one release can be measured by itself. Usage: `npm run releases`.
  */
 const OUT = process.argv[2] ?? join('reports', 'matrix');
 
 const scenarios = await loadScenarios();
-const [oldHead = [], ...oldRows] = tableRows(readSection(RESULTS_PAGE, 'releases'));
-const titles = new Map(oldRows.map(([link = '']) => [/scenarios\/(.+)\.yaml\)/.exec(link)?.[1] ?? '', link]));
+const [oldHead = [], ...oldRows] = tableRows(readSection(PAGE, 'releases'));
+const titles = new Map(oldRows.map(([link = '']) => [/([\w-]+)\.yaml\)/.exec(link)?.[1] ?? '', link]));
 
 const columns = SUITES.map((suite) => {
   const index = oldHead.findIndex((cell) => cell.startsWith(`\`${suite}\``));
@@ -40,7 +42,7 @@ const rows = [...titles]
   .toSorted(([a], [b]) => a.localeCompare(b))
   .map(([scenario, link]) => [link, ...measured.map(({ cells }) => cells.get(scenario) ?? '–')]);
 const table = markdownTable(['scenario', ...measured.map(({ head }) => head)], rows);
-await writeSections(RESULTS_PAGE, { releases: table });
+await writeSections(PAGE, { releases: table });
 
 function cellOf({ verdict, timings, writes }: RunResult): string {
   if (verdict === 'skipped' || verdict === 'error') return verdict;

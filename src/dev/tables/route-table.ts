@@ -5,11 +5,13 @@ import type { CampaignResult } from '../../campaign/campaign.js';
 import { formatBounds } from '../../campaign/format-measures.js';
 import { duration } from '../../report/format.js';
 import { markdownTable } from './readme-sections.js';
-import { RESULTS_PAGE, writeSections } from './write-page.js';
+import { resultsPage, writeSections } from './write-page.js';
 import { PUBLISHED, ROUTE_NOTES } from './published-routes.js';
 
+const PAGE = resultsPage('routes');
+
 /**
- * Writes the two tables of routes in docs/results.md from campaigns of three scenarios that were run with
+ * Writes the two tables of routes in docs/results/routes.md from campaigns of three scenarios that were run with
  * `--routes`, in `<dir>/<scenario>/campaigns/latest`. The first folder has those with our settings. The others have
  * those with the published settings: on etcd, and on Consul, where vip-manager is. A table without campaigns stays as
  * it is. Usage: `npm run route-table -- reports/routes reports/routes-published reports/routes-consul`.
@@ -31,8 +33,8 @@ const tables = {
 const measured = Object.entries(tables).filter(([, table]) => table !== '');
 if (measured.length === 0)
   throw new Error(`expected campaigns with --routes below ${out} or ${outPublished}, got none`);
-await writeSections(RESULTS_PAGE, Object.fromEntries(measured));
-process.stdout.write(`${RESULTS_PAGE}: wrote ${measured.map(([name]) => name).join(' and ')}\n`);
+await writeSections(PAGE, Object.fromEntries(measured));
+process.stdout.write(`${PAGE}: wrote ${measured.map(([name]) => name).join(' and ')}\n`);
 
 function campaignsBelow(folder: string): Campaigns {
   const found = COLUMNS.flatMap((column) => {

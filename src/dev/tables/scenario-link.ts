@@ -2,7 +2,7 @@ import { relative } from 'node:path';
 import { packageRoot } from '../../core/paths.js';
 import { fileOfScenario } from '../../scenario/find.js';
 
-/** A Markdown link from a page of docs/ to a scenario's file. */
+/** A Markdown link from a page of docs/results/ to a scenario's file. */
 export function scenarioLink(text: string, name: string): string {
-  return `[${text}](../${relative(packageRoot(), fileOfScenario(name) ?? name)})`;
+  return `[${text}](../../${relative(packageRoot(), fileOfScenario(name) ?? name)})`;
 }

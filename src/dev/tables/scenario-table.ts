@@ -6,20 +6,21 @@ import { findFault } from '../../faults/registry.js';
 import { durationOf } from '../../judge/outage/outage.js';
 import type { RunResult } from '../../judge/run-result.js';
 import { formatWriteOutages, formatCount } from '../../report/format.js';
-import { loadScenarios } from '../../scenario/find.js';
+import { fileOfScenario, loadScenarios } from '../../scenario/find.js';
 import { median } from '../bench/median.js';
 import { markdownTable } from './readme-sections.js';
-import { readSection, RESULTS_PAGE, writeSections } from './write-page.js';
+import { storedRows, subjectOf, writeSubject } from './subject-pages.js';
+import { writeSections } from './write-page.js';
 import { derivedSections } from './derived-sections.js';
 import { scenarioLink } from './scenario-link.js';
 
 /**
- * Writes the table of scenarios in docs/results.md, and all derived sections. A scenario without a run keeps its row.
+ * Writes the tables of scenarios in docs/results/, and all derived sections. A scenario without a run keeps its row.
  * Also writes durations.json, by which the suite distributes scenarios. Usage: `npm run table -- DIR`.
  */
 const out = process.argv[2] ?? 'reports/ci/catalogue';
 const DURATIONS = join(scenariosDirectory(), 'tests', 'support', 'durations.json');
-const HEAD = ['scenario', 'what happens', 'write outage', 'leader', 'then'];
+const HEAD = ['scenario', 'what happens', 'write outage', 'leader', 'then', 'what on-call does', 'source'];
 /** A scenario's duration is the median of this many runs: one in five may wait for a minute where the others do not. */
 const LAST_RUNS = 5;
 /** A replica that streams again faster than this had never stopped. */
@@ -51,12 +52,13 @@ const measured = found.map(({ scenario }) => {
   const act = 'act' in scenario && typeof scenario.act === 'string' ? scenario.act.trim().replace(/\s+/g, ' ') : '';
   return { name, title, planted, act, reference, runs: newestFirst(join(out, name), planted ? 'fail' : 'pass') };
 });
-const before = readSection(RESULTS_PAGE, 'results');
+const before = storedRows();
 const rows = measured.map(({ name, title, planted, act, reference, runs: [result] }) => {
   const cells = result
     ? [outagesOf(result), leaderOf(result), findingsOf(result, planted)]
-    : (storedCells(name) ?? ['–', '–', 'not run']);
-  return [link(name), title, ...cells, act, withLinks(reference)];
+    : (before.get(name)?.slice(2, 5) ?? ['–', '–', 'not run']);
+  const subject = subjectOf(fileOfScenario(name) ?? name);
+  return { subject, cells: [link(name), title, ...cells, act, withLinks(reference)] };
 });
 const durations = measured.flatMap(({ name, runs }) => {
   const lastMs = runs.slice(0, LAST_RUNS).map(({ durationMs }) => durationMs);
@@ -64,25 +66,19 @@ const durations = measured.flatMap(({ name, runs }) => {
 });
 const stored = JSON.parse(readFileSync(DURATIONS, 'utf8')) as Record<string, number>;
 writeFileSync(DURATIONS, `${JSON.stringify({ ...stored, ...Object.fromEntries(durations) }, null, 2)}\n`);
-await writeSections(RESULTS_PAGE, { results: markdownTable([...HEAD, 'what on-call does', 'source'], rows) });
+for (const subject of new Set(rows.map((row) => row.subject))) {
+  const own = rows.filter((row) => row.subject === subject).map(({ cells }) => cells);
+  await writeSubject(subject, markdownTable(HEAD, own));
+}
 for (const [page, sections] of Object.entries(await derivedSections())) await writeSections(page, sections);
 process.stdout.write(
-  `${RESULTS_PAGE}: ${measured.filter(({ runs }) => runs.length > 0).length} of ${rows.length} rows anew\n`,
+  `docs/results: ${measured.filter(({ runs }) => runs.length > 0).length} of ${rows.length} rows anew\n`,
 );
-
-/** The cells of the scenario's row, from an earlier run: write outage, leader and findings. */
-function storedCells(name: string): string[] | undefined {
-  const row = before.split('\n').find((line) => line.includes(`[\`${name}\`]`));
-  return row
-    ?.split('|')
-    .slice(3, 1 + HEAD.length)
-    .map((cell) => cell.trim());
-}
 
 function withLinks(reference: string): string {
   const issueLink = (text: string, name: string, issue: string): string =>
     `[${text}](https://github.com/${REPOSITORIES[name] ?? name}/issues/${issue})`;
-  return reference.replace(/([\w/-]+)#(\d+)/g, issueLink).replace(/docs\/(findings\.md#([\w-]+))/g, '[$2]($1)');
+  return reference.replace(/([\w/-]+)#(\d+)/g, issueLink).replace(/docs\/(findings\.md#([\w-]+))/g, '[$2](../$1)');
 }
 
 function link(name: string): string {
@@ -107,10 +103,11 @@ function newestFirst(directory: string, wanted: RunResult['verdict']): RunResult
 /** The write outages; marked if the longest lasted until its fault was healed, and so says how long the fault did. */
 function outagesOf(result: RunResult): string {
   const { writeOutage: longest } = result.timings;
-  const isHealedWithin = result.faults.some(({ fault, effectiveAtMs, healedAtMs }) => {
+  const isHealedWithin = result.faults.some(({ fault, effectiveAtMs, healingAtMs, healedAtMs }) => {
     if (!longest || findFault(fault)?.returnsFrom === 'injection' || effectiveAtMs === null || healedAtMs === null)
       return false;
-    const isWithin = healedAtMs > longest.fromMs && healedAtMs <= longest.toMs;
+    // Writes can be back before the heal has been proven, as when a disk is thawed.
+    const isWithin = healedAtMs > longest.fromMs && (healingAtMs ?? healedAtMs) <= longest.toMs;
     return isWithin && 2 * (healedAtMs - effectiveAtMs) > durationOf(longest);
   });
   return `${formatWriteOutages(result)}${isHealedWithin ? ENDS_WITH_FAULT : ''}`;

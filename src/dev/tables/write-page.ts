@@ -4,7 +4,10 @@ import { execa } from 'execa';
 import { packageRoot } from '../../core/paths.js';
 import { sectionOf, withSection } from './readme-sections.js';
 
-export const RESULTS_PAGE = 'docs/results.md';
+/** The page with the results of one subject, relative to the package. */
+export function resultsPage(subject: string): string {
+  return `docs/results/${subject}.md`;
+}
 
 /** Reads a generated section of a page, whose path is relative to the package. */
 export function readSection(page: string, name: string): string {

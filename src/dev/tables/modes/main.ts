@@ -1,12 +1,14 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { REPLICATION_MODES } from '../../../topology/replication-modes.js';
-import { RESULTS_PAGE, writeSections } from '../write-page.js';
+import { resultsPage, writeSections } from '../write-page.js';
 import { measureCells } from './measure.js';
 import { chosenCells, MODE_SCENARIOS, modesTable, withoutPass, type Cell, type ModeRun } from './table.js';
 
+const PAGE = resultsPage('sync');
+
 /**
- * Runs each fault in each replication mode, and writes a table of docs/results.md from all runs in reports/modes/.
+ * Runs each fault in each replication mode, and writes a table of docs/results/sync.md from all runs in reports/modes/.
  * Usage: `npm run modes` for all, `npm run modes -- strict quorum leader-kill` for some modes and faults. `--missing`
  * leaves out what has passed before, and goes on after an end by Ctrl-C. `--table` runs nothing.
  */
@@ -21,8 +23,8 @@ for (const name of ['SIGINT', 'SIGTERM'] as const) process.once(name, () => stop
 const notify = (text: string) => void process.stderr.write(`${text}\n`);
 if (cells.length > 0) await measureCells(cells, { outOf: ({ mode }) => join(OUT, mode), signal: stop.signal, notify });
 
-await writeSections(RESULTS_PAGE, { modes: modesTable(storedRuns()) });
-process.stdout.write(`${RESULTS_PAGE}: written from ${storedRuns().length} runs\n`);
+await writeSections(PAGE, { modes: modesTable(storedRuns()) });
+process.stdout.write(`${PAGE}: written from ${storedRuns().length} runs\n`);
 // A timer left behind by a library must not keep the process alive.
 process.exit(stop.signal.aborted ? 130 : 0);
 

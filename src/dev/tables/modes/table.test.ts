@@ -29,7 +29,7 @@ describe('the table of replication modes', () => {
     ];
     const [, , row] = modesTable(runs).split('\n');
     expect(row).toBe(
-      '| [The leader dies](../scenarios/leader/leader-kill.yaml) | 0 – 7 lost, down 22.0 s, waits 2.40 s | 0 lost, down 21.0 s, waits ' +
+      '| [The leader dies](../../scenarios/leader/leader-kill.yaml) | 0 – 7 lost, down 22.0 s, waits 2.40 s | 0 lost, down 21.0 s, waits ' +
         '2.10 s | 2 lost, down 21.0 s, waits 2.10 s (fail) | – | – |',
     );
   });

@@ -9,12 +9,14 @@ import { packageRoot, scenariosDirectory } from '../../../core/paths.js';
 import { outcomeOf } from '../../../judge/cluster/bug-outcome.js';
 import type { RunResult } from '../../../judge/run-result.js';
 import { loadScenarios } from '../../../scenario/find.js';
-import { RESULTS_PAGE, writeSections } from '../write-page.js';
+import { resultsPage, writeSections } from '../write-page.js';
 import { addRuns, headline, recordTable, type Bug, type Measured, type Results } from './record.js';
+
+const PAGE = resultsPage('track-record');
 
 /**
  * Runs the scenarios of scenarios/track-record on the Debian release that has the bug and on one that has not, and
- * writes docs/results.md. Usage: `npm run track-record -- --anew` for the whole record, `npm run track-record
+ * writes docs/results/track-record.md. Usage: `npm run track-record -- --anew` for the whole record, `npm run track-record
  * -- reinit-stopped --runs 3` for three more runs of one bug, `npm run track-record -- --table` for only the table.
  */
 const OUT = join('reports', 'track-record');
@@ -106,6 +108,6 @@ function readResults(): Results {
 async function writeRecord(): Promise<void> {
   const results = readResults();
   const section = `${headline(bugs, results)}\n\n${recordTable(bugs, results)}`;
-  await writeSections(RESULTS_PAGE, { record: section });
-  process.stdout.write(`${RESULTS_PAGE}: ${headline(bugs, results)}\n`);
+  await writeSections(PAGE, { record: section });
+  process.stdout.write(`${PAGE}: ${headline(bugs, results)}\n`);
 }

@@ -51,7 +51,7 @@ export function recordTable(entries: readonly Entry[], results: Results): string
     const [present, absent] = [bug.presentIn, bug.absentIn].map((suite) => results[name]?.[suite]);
     return [
       bug.numbers.map(issueLink).join(', '),
-      `[${title}](../scenarios/track-record/${name}.yaml)`,
+      `[${title}](../../scenarios/track-record/${name}.yaml)`,
       `${bug.presentIn}: ${rateText(present)}`,
       `${bug.absentIn}: ${rateText(absent)}`,
       `\`patroni-chaos campaign ${name} --suite ${bug.presentIn} --runs 5\``,
