@@ -9,7 +9,7 @@ const support = (...names: string[]) => names.map((name) => `scenarios/tests/sup
 /** What `npm test` runs on real stacks, beside its five scenarios. */
 const QUICK = tests('twin', 'killed-run', 'library');
 const QUICK_EXCLUSIVE = tests('audit-short');
-const EXCLUSIVE = tests('published-bugs', 'audit', 'audit-short', 'audit-drills', 'explore', 'exclusive');
+const EXCLUSIVE = tests('published-bugs', 'audit', 'audit-short', 'audit-drills', 'explore', 'tutorial', 'exclusive');
 const WITHOUT_ENGINE = tests('suite');
 /** These files divide their scenarios among the shards, or look for what the others left. */
 const IN_EACH_SHARD = tests('catalogue', 'release-images', 'published-bugs', 'exclusive');
