@@ -21,6 +21,7 @@ const KEPT_OPTIONS = [
   ...['patroni', 'showConfig', 'envFile', 'haproxy', 'pgbouncer', 'stack', 'compose', 'map', 'allowFaults'],
   ...['cacert', 'cert', 'key', 'insecure', 'suite', 'versions', 'patroniSource', 'clients', 'drills', 'seed'],
   ...['data', 'background', 'backgroundClients', 'backgroundScript', 'walToReplay', 'rtoMs', 'rpoMs', 'running'],
+  ...['extension', 'locale'],
 ];
 
 const FILE = 'request.json';

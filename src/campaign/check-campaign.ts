@@ -142,6 +142,8 @@ async function resume(
     '--versions': options.versions,
     '--patroni-source': options.patroniSource,
     '--data': options.data,
+    '--extension': options.extension,
+    '--locale': options.locale,
     '--background': options.background ?? options.backgroundClients ?? options.backgroundScript,
     '--wal-to-replay': options.walToReplay,
   };

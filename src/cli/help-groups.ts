@@ -19,7 +19,7 @@ const OPTIONS: Groups = {
   'What to compare:': 'suites good bad matrix baseline max-regression save-baseline',
   'Your cluster:': 'patroni show-config haproxy pgbouncer env-file dcs host route',
   'The test cluster:': 'stack topology profile replication tls routes clients reuse-stacks keep setup',
-  'Data and background load:': 'data background background-clients background-script wal-to-replay',
+  'Data and background load:': 'data extension locale background background-clients background-script wal-to-replay',
   'Versions:': 'suite versions patroni-source',
   'Your own compose project:': 'compose map dsn allow-faults',
   'Several runs at a time:': 'workers swarm queue keep-all',

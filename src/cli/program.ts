@@ -26,7 +26,7 @@ import type { UpCommandOptions } from './machine/stacks.js';
 import { addVersionCommands } from './versions/version-commands.js';
 import type { WatchCommandOptions } from './watch/watch-options.js';
 import { withoutPassword } from '../core/libpq/conninfo.js';
-import { DATA_OPTION } from './options/data-options.js';
+import { DATA_OPTION, EXTENSION_OPTION, LOCALE_OPTION } from './options/data-options.js';
 
 // Each command's module is loaded when called: loading all of them takes longer than most commands run.
 const EXIT_CODES = `
@@ -134,6 +134,8 @@ export function program(finish: (result: CommandResult) => void): Command {
     .option('--profile <name>', 'a file of compose/profiles (default: fast)')
     .addOption(replicationOption("profile's replication"))
     .addOption(DATA_OPTION)
+    .addOption(EXTENSION_OPTION)
+    .addOption(LOCALE_OPTION)
     .option('--tls', 'TLS for PostgreSQL, REST and etcd, with logins')
     .addOption(SUITE_OPTION)
     .addOption(VERSIONS_OPTION)

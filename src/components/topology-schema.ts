@@ -67,6 +67,7 @@ export const topologySchema = z.strictObject({
     .describe('By program, what to run, as root, in a container that routes to reach the supervisor of that program.'),
   tls: z.array(z.enum(TLS_PARTS)).optional().describe('The servers that demand TLS.'),
   hasNodeClocks: z.boolean().optional().describe('The wall clock of a PostgreSQL node can be moved.'),
+  extensions: z.array(z.string()).optional().describe('The extensions that are installed for PostgreSQL.'),
   isIsolated: z.boolean().optional().describe('No container can open a connection to outside the stack.'),
   twin: z
     .strictObject({ layout: z.unknown(), founders: z.array(z.string()), sharedHosts: z.array(z.array(z.string())) })

@@ -6,6 +6,23 @@ import { sliceForTarget } from './stages.js';
  * `patroni-consul.faketime.pgbackrest`. So the Dockerfile needs no stage for each combination.
  */
 
+/** A package of extensions has PostgreSQL's version in its name, and only the build knows that. */
+const EXTENSION = 'ext-';
+/** The languages that PostgreSQL itself brings have the version last. */
+const LANGUAGES = ['plperl', 'plpython3', 'pltcl'];
+
+/** What stands for the package `postgresql-N-<name>` among an image's packages. */
+export function extensionPackage(name: string): string {
+  return EXTENSION + name;
+}
+
+/** A package's name for apt, as a word of the shell. */
+function aptName(packageName: string): string {
+  if (!packageName.startsWith(EXTENSION)) return packageName;
+  const [name, version] = [packageName.slice(EXTENSION.length), '$(ls /usr/lib/postgresql)'];
+  return LANGUAGES.includes(name) ? `postgresql-${name}-${version}` : `postgresql-${version}-${name}`;
+}
+
 /** The name of an image of ours, with these packages too. */
 export function withDebianPackages(image: string, packages: readonly string[]): string {
   return image.replace(/^[^:]+/, (name) => {
@@ -28,7 +45,7 @@ export function withPackageStages(dockerfile: string, targets: readonly ImageTar
       sliceForTarget(dockerfile, stage)
         .match(/^USER .*/gm)
         ?.at(-1) ?? 'USER root';
-    const install = `apt-get update && apt-get install ${packages.join(' ')}`;
+    const install = `apt-get update && apt-get install ${packages.map(aptName).join(' ')}`;
     return [
       `FROM ${stage} AS ${target}`,
       'USER root',

@@ -54,6 +54,8 @@ function withoutChoices(scenario: Scenario) {
     data: undefined,
     background: undefined,
     walToReplay: undefined,
+    extensions: undefined,
+    locales: undefined,
     fresh: false,
   };
   return { ...scenario, stack: { ...scenario.stack, ...chosen } };

@@ -17,12 +17,15 @@ export interface DataChoices {
   backgroundClients?: number | undefined;
   backgroundScript?: readonly string[] | undefined;
   walToReplay?: string | undefined;
+  /** These two add to what the stack names. */
+  extension?: readonly string[] | undefined;
+  locale?: readonly string[] | undefined;
 }
 
 /** Takes them out of a command's options. */
 export function splitDataChoices<T extends DataChoices>(options: T): [DataChoices, Omit<T, keyof DataChoices>] {
-  const { data, background, backgroundClients, backgroundScript, walToReplay, ...others } = options;
-  return [{ data, background, backgroundClients, backgroundScript, walToReplay }, others];
+  const { data, background, backgroundClients, backgroundScript, walToReplay, extension, locale, ...others } = options;
+  return [{ data, background, backgroundClients, backgroundScript, walToReplay, extension, locale }, others];
 }
 
 /** The stack with these choices, whose paths are relative to the working directory. @throws UsageError `DATA_INVALID` */
@@ -33,10 +36,14 @@ export function withDataChoices<T extends DataKeys>(stack: T, choices: DataChoic
     ...(data !== undefined && { data }),
     ...(load.length > 0 && { background: { ...stack.background, ...Object.fromEntries(load) } }),
     ...(walToReplay !== undefined && { walToReplay }),
+    ...(choices.extension && { extensions: [...new Set([...(stack.extensions ?? []), ...choices.extension])] }),
+    ...(choices.locale && { locales: [...new Set([...(stack.locales ?? []), ...choices.locale])] }),
   };
   const chosen = z.object(addOnsShape).safeParse(written, { reportInput: true });
   if (!chosen.success) {
-    const problems = chosen.error.issues.map(({ message, input }) => `${message}, got ${JSON.stringify(input)}`);
+    const problems = chosen.error.issues.map(({ message, input }) =>
+      message.includes(', got ') ? message : `${message}, got ${JSON.stringify(input)}`,
+    );
     throw new UsageError(problems.join('\n'), { code: 'DATA_INVALID' });
   }
   const resolved = withDataPaths(chosen.data, '.');

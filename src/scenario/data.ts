@@ -5,7 +5,9 @@ import type { Scenario } from './schema.js';
 
 /** The keys of a stack that say what its database holds and does. */
 export const DATA_KEYS = ['data', 'background', 'walToReplay'] as const;
-export type DataKeys = Pick<Scenario['stack'], (typeof DATA_KEYS)[number]>;
+/** The keys that say what its nodes have installed for that. */
+export const INSTALLED_KEYS = ['extensions', 'locales'] as const;
+export type DataKeys = Pick<Scenario['stack'], (typeof DATA_KEYS)[number] | (typeof INSTALLED_KEYS)[number]>;
 
 /** Whether a stack is more than an empty database under the ledger. */
 export function hasData(stack: DataKeys): boolean {
@@ -27,7 +29,8 @@ export function dataFilesOf({ data, background }: DataKeys): string[] {
 }
 
 /** The options of a command that give these keys; no field for a stack without them. */
-export function dataOptionsOf({ data, background, walToReplay }: DataKeys): { dataOptions?: string } {
+export function dataOptionsOf(stack: DataKeys): { dataOptions?: string } {
+  const { data, background, walToReplay, extensions = [], locales = [] } = stack;
   const words = (data || []).flatMap((source) => ['--data', source]);
   if (background) {
     const { rate, clients, scripts } = background;
@@ -37,5 +40,6 @@ export function dataOptionsOf({ data, background, walToReplay }: DataKeys): { da
     if (scripts.join() !== usual.scripts.join()) words.push(...scripts.flatMap((one) => ['--background-script', one]));
   }
   if (walToReplay !== undefined) words.push('--wal-to-replay', walToReplay);
+  words.push(...extensions.flatMap((name) => ['--extension', name]), ...locales.flatMap((name) => ['--locale', name]));
   return words.length === 0 ? {} : { dataOptions: words.map(shellQuoted).join(' ') };
 }

@@ -16,7 +16,7 @@ import { checkScenario } from './check.js';
 import { versionIssues } from './checks/versions.js';
 import { stepVariant } from './step-variant.js';
 import { scenarioSchema, type Scenario, type ScenarioInput } from './schema.js';
-import { DATA_KEYS } from './data.js';
+import { DATA_KEYS, INSTALLED_KEYS } from './data.js';
 import { dataIssues, splitDataChoices, withDataChoices, withDataPaths, type DataChoices } from './data-files.js';
 import { chooseClients } from './chosen-clients.js';
 
@@ -109,7 +109,9 @@ function inPlaceOf(
 ): Scenario['stack'] {
   // A scenario may try a part that the user's cluster does not have yet.
   const tried = own.project ? [] : (['watchdog', 'archive'] as const);
-  const missing = [...DATA_KEYS, ...tried].filter((key) => others[key] !== undefined && own[key] === undefined);
+  const missing = [...DATA_KEYS, ...INSTALLED_KEYS, ...tried].filter(
+    (key) => others[key] !== undefined && own[key] === undefined,
+  );
   const data = Object.fromEntries(missing.map((key) => [key, others[key]]));
   const isUsed = (key: string) =>
     key in data ||

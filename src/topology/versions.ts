@@ -1,5 +1,6 @@
 import { isSince } from '../components/patroni/versions.js';
 import { NotPossibleError, UsageError } from '../core/errors.js';
+import { describeSuitesOf, packagesOfExtensions, suitesOfExtension } from '../images/extensions.js';
 import { DEFAULT_SUITE, POSTGRESQL_IN, SUITES, suiteOf, type Packages } from '../images/packages.js';
 import { SETTING_ROWS, type SettingName } from '../components/settings-table.js';
 import type { SettingOverrides, StackSettings } from '../components/settings.js';
@@ -12,7 +13,7 @@ type ProgramVersions = Record<'patroni' | 'postgresql', string>;
 
 /** A setting that the versions of a stack do not have, or an upgrade that would not be one. */
 interface VersionProblem {
-  name: SettingName | 'topology' | (typeof UPGRADES)[number][0];
+  name: SettingName | 'topology' | 'extensions' | (typeof UPGRADES)[number][0];
   message: string;
 }
 
@@ -48,7 +49,23 @@ export function versionProblems({ settings, topology }: Stack): VersionProblem[]
     ...unknownTo({ patroni, postgresql }, settings, topology),
     ...noUpgrades(packages),
     ...noSites(patroni, topology),
+    ...noExtensions(packages, topology),
   ];
+}
+
+function noExtensions(packages: Packages, { extensions = [] }: Topology): VersionProblem[] {
+  const messages = extensions.flatMap((name) => extensionProblem(name, packages) ?? []);
+  return messages.map((message) => ({ name: 'extensions', message }));
+}
+
+/** Why a stack of these packages cannot have an extension that some release has; null if it can. */
+export function extensionProblem(name: string, packages: Packages): string | null {
+  const suite = suiteOf(packages, 'postgresql');
+  if (!suitesOfExtension(name).includes(suite))
+    return `expected an extension of ${suite} (PostgreSQL ${POSTGRESQL_IN[suite]}), got ${name}: ${describeSuitesOf(name)}`;
+  // Such an image has the packages of the newer PostgreSQL only.
+  if (packages.postgresqlUpgrade === undefined || packagesOfExtensions([name]).length === 0) return null;
+  return `expected only PostgreSQL's own extensions in a stack with postgresqlUpgrade, got ${name}`;
 }
 
 function noSites(patroni: string, { services }: Topology): VersionProblem[] {

@@ -45,6 +45,8 @@ export interface UpCommandOptions extends WrittenPackages {
   stack?: string | undefined;
   topology?: string | undefined;
   data?: string[] | undefined;
+  extension?: string[] | undefined;
+  locale?: string[] | undefined;
   profile?: string | undefined;
   replication?: ReplicationMode | undefined;
   tls?: boolean | undefined;
@@ -58,10 +60,10 @@ export interface UpCommandOptions extends WrittenPackages {
 export async function upCommand(options: UpCommandOptions): Promise<CommandResult> {
   const { patroniSource } = options;
   const pinned = patroniSource === undefined ? {} : { patroniSource: await pinPatroniSource(patroniSource) };
-  const { stack, data, ...chosen } = options;
+  const { stack, data, extension, locale, ...chosen } = options;
   const own = stack === undefined ? { topology: 'haproxy', profile: 'fast' } : await loadStackFile(stack);
   const given = Object.fromEntries(Object.entries({ ...chosen, ...pinned }).filter(([, value]) => value !== undefined));
-  const named = withDataChoices<typeof own & DataKeys>({ ...own, ...given }, { data });
+  const named = withDataChoices<typeof own & DataKeys>({ ...own, ...given }, { data, extension, locale });
   const { topology, settings } = await resolveStack(named);
   if (named.background) notify('left out: the background load, which lasts only as long as a run');
   if ('changes' in own) notify(formatChanges(own.changes));

@@ -21,6 +21,10 @@ export const data: RunPart = (run) => {
         throw new NotPossibleError(
           `not done to the project ${stack.project.name}: the data would stay in its database`,
         );
+      if (stack.project && (stack.extensions || stack.locales))
+        throw new NotPossibleError(
+          `not done to the project ${stack.project.name}: its own images decide what is installed`,
+        );
       const [issue] = dataIssues(stack);
       if (issue) throw new NotPossibleError(issue.message);
     },

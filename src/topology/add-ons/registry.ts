@@ -3,6 +3,7 @@ import type { AddOn } from './add-on.js';
 import { clock } from './clock.js';
 import { tls } from './tls.js';
 import { background, data, walToReplay } from './data.js';
+import { extensions, locales } from './extensions.js';
 import { archive } from './archive.js';
 import { watchdog } from './watchdog.js';
 import { disks } from './disks.js';
@@ -21,6 +22,8 @@ const ADD_ONS = {
   disks,
   etcdQuotaMegabytes,
   dynamicDefaults,
+  extensions,
+  locales,
 };
 
 type Shapes<All> = {
