@@ -2,6 +2,7 @@ import { existsSync, readFileSync, realpathSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { stringify } from 'yaml';
 import { writeWhole } from '../campaign/store.js';
+import { encodeLossless } from '../core/user-text.js';
 import { UsageError } from '../core/errors.js';
 import type { RunResult } from '../judge/run-result.js';
 import { toHtml } from '../report/document/html.js';
@@ -78,7 +79,7 @@ export class AuditStore {
       'report.md': toMarkdown(page),
       'junit.xml': renderJUnit(result),
       'runbook.md': renderRunbook(result),
-      'audit.patch': patch,
+      'audit.patch': patch === null ? null : encodeLossless(patch),
     };
     for (const [name, text] of Object.entries(files)) {
       if (text === null) rmSync(join(this.path, name), { force: true });

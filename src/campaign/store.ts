@@ -77,7 +77,7 @@ export class CampaignStore {
 }
 
 /** Writes a file atomically. @throws EnvironmentError REPORT_WRITE */
-export async function writeWhole(path: string, text: string): Promise<void> {
+export async function writeWhole(path: string, text: string | Buffer): Promise<void> {
   const fresh = `${path}.${process.pid}`;
   try {
     await writeFile(fresh, text);

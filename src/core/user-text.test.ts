@@ -1,8 +1,9 @@
 import { mkdtemp, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { readUserText } from './user-text.js';
+import { decodeLossless, encodeLossless, readUserText, readUserTextOrLatin1 } from './user-text.js';
 
 const directory = await mkdtemp(join(tmpdir(), 'user-text-'));
 
@@ -28,9 +29,26 @@ describe('a text file of a user', () => {
   it('is refused in another encoding, with what to do', async () => {
     await expect(read(Buffer.from(text, 'latin1'))).rejects.toMatchObject({
       code: 'FILE_ENCODING',
-      message: expect.stringContaining('expected a haproxy.cfg in UTF-8') as string,
+      message: expect.stringContaining('given.cfg:1:10: expected a haproxy.cfg in UTF-8, got the byte 0xf6') as string,
       hint: expect.stringContaining('iconv') as string,
     });
+  });
+
+  it('may mix UTF-8 and Latin-1 where its program takes any bytes, but not be UTF-16 without a mark', async () => {
+    const file = join(directory, 'mixed.cfg');
+    await writeFile(file, Buffer.concat([Buffer.from('\uFEFF# € 𐂀\r\n'), Buffer.from(text, 'latin1')]));
+    expect(await readUserTextOrLatin1(file, 'a haproxy.cfg')).toBe(`# € 𐂀\n${text}`);
+    await writeFile(file, Buffer.from(text, 'utf16le'));
+    await expect(readUserTextOrLatin1(file, 'a haproxy.cfg')).rejects.toThrow('mixed.cfg:1:2: expected a haproxy.cfg');
+  });
+
+  it('keeps its bytes through a decoding and an encoding', () => {
+    const part = fc.oneof(fc.uint8Array({ maxLength: 4 }), fc.constantFrom('ä', '€', '\u{10080}', '\ufffd').map((one) => Buffer.from(one)));
+    const holds = fc.property(fc.array(part), (parts) => {
+      const bytes = Buffer.concat(parts);
+      expect(encodeLossless(decodeLossless(bytes)).toString('hex')).toBe(bytes.toString('hex'));
+    });
+    fc.assert(holds, { seed: 1, numRuns: 500 });
   });
 
   it('has at most 1 MiB, even if it has no end', async () => {

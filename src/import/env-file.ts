@@ -1,5 +1,5 @@
 import { UsageError } from '../core/errors.js';
-import { readUserText } from '../core/user-text.js';
+import { readUserTextOrLatin1 } from '../core/user-text.js';
 import { fillIn, type Variables } from './placeholders.js';
 
 /** A variable of an env file, and where it stands. */
@@ -19,7 +19,7 @@ const MAX_LENGTH = 65_536;
 
 /** Reads a file as Compose, systemd and the shell write them. @throws UsageError `IMPORT_ENV_FILE` */
 export async function readEnvFile(path: string): Promise<EnvEntry[]> {
-  return parseEnvFile(await readUserText(path, 'an env file'), path);
+  return parseEnvFile(await readUserTextOrLatin1(path, 'an env file'), path);
 }
 
 /** Node's `parseEnv` has no line numbers, and skips a bad line without a word. */

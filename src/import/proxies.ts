@@ -2,7 +2,7 @@ import { basename } from 'node:path';
 import { NO_HTTP_CHECK, passedBy } from '../components/haproxy/health-check.js';
 import type { Server } from '../components/haproxy/servers.js';
 import type { SettingOverrides } from '../components/settings.js';
-import { readUserText } from '../core/user-text.js';
+import { readUserTextOrLatin1 } from '../core/user-text.js';
 import type { Suite } from '../images/packages.js';
 import type { Change } from '../topology/changes.js';
 import type { CustomParts } from '../topology/custom-parts.js';
@@ -51,11 +51,11 @@ export async function readProxies(
     haproxy:
       haproxy === undefined
         ? undefined
-        : parseHaproxy(await readUserText(haproxy, 'a haproxy.cfg'), haproxy, variables, reading),
+        : parseHaproxy(await readUserTextOrLatin1(haproxy, 'a haproxy.cfg'), haproxy, variables, reading),
     pgbouncer:
       pgbouncer === undefined
         ? undefined
-        : parsePgbouncer(await readUserText(pgbouncer, 'a pgbouncer.ini'), pgbouncer, variables),
+        : parsePgbouncer(await readUserTextOrLatin1(pgbouncer, 'a pgbouncer.ini'), pgbouncer, variables),
   };
 }
 

@@ -2,6 +2,7 @@ import { readFileSync, statSync } from 'node:fs';
 import { dirname, relative, resolve, sep } from 'node:path';
 import { diffLines, formatPatch, FILE_HEADERS_ONLY, structuredPatch } from 'diff';
 import { isPlainServer } from '../../components/haproxy/plain-lines.js';
+import { decodeLossless, withLatin1 } from '../../core/user-text.js';
 
 interface File {
   before: string;
@@ -31,9 +32,11 @@ const PLAIN_COMMENT =
 /** Whether a line certainly holds no secret, so that a patch may show it. */
 function isPlain(line: string): boolean {
   const [, setting = '', comment = ''] = /^([^#]*)(.*)$/s.exec(line.trimEnd()) ?? [];
+  // Letters with accents count as ordinary ones, also in Latin-1.
+  const words = withLatin1(comment).replace(/[^\P{L}A-Za-z]/gu, 'a');
   return (
     (PLAIN_SETTING.test(setting) || isPlainServer(setting)) &&
-    PLAIN_COMMENT.test(comment.replace(/\b[A-Z](?=[a-z]*\b)/g, (one) => one.toLowerCase()))
+    PLAIN_COMMENT.test(words.replace(/\b[A-Z](?=[a-z]*\b)/g, (one) => one.toLowerCase()))
   );
 }
 
@@ -62,7 +65,10 @@ export class PatchedFiles {
     return true;
   }
 
-  /** A unified diff without context, whose paths are relative to `directory`; null if nothing has changed. */
+  /**
+   * A unified diff without context, whose paths are relative to `directory`; null if nothing has changed.
+   * `encodeLossless` gives its lines the bytes that they have in the files.
+   */
   toPatch(): { text: string; directory: string } | null {
     const changed = [...this.files].flatMap(([path, file]) =>
       file && textOf(file) !== file.before ? [{ path, file }] : [],
@@ -92,8 +98,8 @@ function textOf({ before, lines, newline }: File): string {
 /** Undefined for what no patch can change: a pipe, UTF-16, or mixed ends of lines. */
 function readFile(path: string): File | undefined {
   if (!statSync(path, { throwIfNoEntry: false })?.isFile()) return undefined;
-  const before = readFileSync(path, 'utf8');
+  const before = decodeLossless(readFileSync(path));
   const newline = before.includes('\r\n') ? '\r\n' : '\n';
   const lines = before.replace(MARK, '').split(newline);
-  return lines.some((line) => /[\r\n\ufffd]/.test(line)) ? undefined : { before, lines, newline };
+  return lines.some((line) => /[\r\n\0]/.test(line)) ? undefined : { before, lines, newline };
 }

@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readdirSync, readFileSync, realpathSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -39,6 +40,27 @@ describe('audit --static', () => {
     expect(read('report.html')).toContain('show-config\npatronictl');
     expect(runbook?.status).toBe('not-tried');
     expect(read('audit.patch')).toContain('+    synchronous_mode: true');
+  });
+
+  it('reads Latin-1 where the program does, and patches such a file byte for byte', async () => {
+    const { options, latest } = cluster();
+    const [envFile, pgbouncer] = [join(options.out, 'patroni.env'), join(options.out, 'pgbouncer.ini')];
+    const wrong = `# Gr\xf6\xdfe \xe2\x82\xac\n${readFileSync(options.haproxy, 'latin1')}`.replace(
+      ' on-marked-down shutdown-sessions',
+      '',
+    ).replace('GET /primary', 'GET /health # Pr\xfcfung');
+    writeFileSync(options.haproxy, wrong, 'latin1');
+    writeFileSync(envFile, '# Größe\nA=1 # für uns\n', 'latin1');
+    writeFileSync(pgbouncer, '; Größe\n[databases]\n* = host=127.0.0.1\n[pgbouncer]\nlisten_port = 6432\n', 'latin1');
+    await auditCommand(undefined, { ...options, envFile: [envFile], pgbouncer });
+    execFileSync('patch', ['--binary', '-p1', '-d', options.out, '-i', join(latest, 'audit.patch')]);
+    const patched = readFileSync(options.haproxy, 'latin1');
+    expect(patched).toContain('# Gr\xf6\xdfe \xe2\x82\xac\n');
+    expect(patched).toContain('/primary # Pr\xfcfung\n');
+
+    const [first = ''] = options.patroni;
+    writeFileSync(first, `---\n# Größe\n${readFileSync(first, 'latin1')}`, 'latin1');
+    await expect(auditCommand(undefined, options)).rejects.toThrow('db1.yml:2:5: expected a patroni.yml in UTF-8');
   });
 
   it('never says PASS', async () => {
