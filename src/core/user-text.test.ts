@@ -43,7 +43,10 @@ describe('a text file of a user', () => {
   });
 
   it('keeps its bytes through a decoding and an encoding', () => {
-    const part = fc.oneof(fc.uint8Array({ maxLength: 4 }), fc.constantFrom('ä', '€', '\u{10080}', '\ufffd').map((one) => Buffer.from(one)));
+    const part = fc.oneof(
+      fc.uint8Array({ maxLength: 4 }),
+      fc.constantFrom('ä', '€', '\u{10080}', '\ufffd').map((one) => Buffer.from(one)),
+    );
     const holds = fc.property(fc.array(part), (parts) => {
       const bytes = Buffer.concat(parts);
       expect(encodeLossless(decodeLossless(bytes)).toString('hex')).toBe(bytes.toString('hex'));

@@ -1,4 +1,4 @@
-import { didYouMean, oneOf } from '../core/nearest.js';
+import { nearest, oneOf } from '../core/nearest.js';
 import { EXTENSION_TABLE } from './extension-table.js';
 import { POSTGRESQL_IN, SUITES, type Suite } from './packages.js';
 
@@ -69,9 +69,9 @@ export function suitesOfExtension(name: string): readonly Suite[] {
   return extensionNamed(name)?.suites ?? [];
 }
 
-/** ": did you mean postgis?", or nothing. */
+/** The extensions that a name may be a typo of: "postgis or pgtap", or nothing. */
 export function similarExtensions(name: string): string {
-  return didYouMean(name, [...EXTENSIONS.keys()]);
+  return oneOf(nearest(name, [...EXTENSIONS.keys()]));
 }
 
 /** "only --suite trixie or forky has it", for an extension that some release has. */

@@ -41,9 +41,7 @@ export function withDataChoices<T extends DataKeys>(stack: T, choices: DataChoic
   };
   const chosen = z.object(addOnsShape).safeParse(written, { reportInput: true });
   if (!chosen.success) {
-    const problems = chosen.error.issues.map(({ message, input }) =>
-      message.includes(', got ') ? message : `${message}, got ${JSON.stringify(input)}`,
-    );
+    const problems = chosen.error.issues.map(({ message, input }) => `${message}, got ${JSON.stringify(input)}`);
     throw new UsageError(problems.join('\n'), { code: 'DATA_INVALID' });
   }
   const resolved = withDataPaths(chosen.data, '.');

@@ -16,6 +16,7 @@ import { checkScenario } from './check.js';
 import { versionIssues } from './checks/versions.js';
 import { stepVariant } from './step-variant.js';
 import { scenarioSchema, type Scenario, type ScenarioInput } from './schema.js';
+import { withDumpNeeds } from './dumps/dump-needs.js';
 import { DATA_KEYS, INSTALLED_KEYS } from './data.js';
 import { dataIssues, splitDataChoices, withDataChoices, withDataPaths, type DataChoices } from './data-files.js';
 import { chooseClients } from './chosen-clients.js';
@@ -84,6 +85,11 @@ export async function parseScenario(text: string, file: string, options: LoadOpt
   scenario.stack = withDataChoices(scenario.stack, dataChoices);
   await chooseClients(scenario, clients);
   scenario.stack = withImpliedAddOns(scenario);
+  if (!hasRun && !scenario.stack.project)
+    scenario.stack = await withDumpNeeds(
+      scenario.stack,
+      checksVersions || (chosen.suite ?? chosen.versions) === undefined,
+    );
   // On a compose project of the user a scenario that does not fit is skipped, so that the others go on.
   const problems = userStack?.project || hasRun ? [] : await problemsOnStack(scenario, source, checksVersions);
   if (problems.length > 0) throw refusal(file, problems, INVALID);

@@ -45,10 +45,9 @@ describe('audit --static', () => {
   it('reads Latin-1 where the program does, and patches such a file byte for byte', async () => {
     const { options, latest } = cluster();
     const [envFile, pgbouncer] = [join(options.out, 'patroni.env'), join(options.out, 'pgbouncer.ini')];
-    const wrong = `# Gr\xf6\xdfe \xe2\x82\xac\n${readFileSync(options.haproxy, 'latin1')}`.replace(
-      ' on-marked-down shutdown-sessions',
-      '',
-    ).replace('GET /primary', 'GET /health # Pr\xfcfung');
+    const wrong = `# Gr\xf6\xdfe \xe2\x82\xac\n${readFileSync(options.haproxy, 'latin1')}`
+      .replace(' on-marked-down shutdown-sessions', '')
+      .replace('GET /primary', 'GET /health # Pr\xfcfung');
     writeFileSync(options.haproxy, wrong, 'latin1');
     writeFileSync(envFile, '# Größe\nA=1 # für uns\n', 'latin1');
     writeFileSync(pgbouncer, '; Größe\n[databases]\n* = host=127.0.0.1\n[pgbouncer]\nlisten_port = 6432\n', 'latin1');

@@ -21,6 +21,7 @@ import { oneLine } from '../../report/terminal/text.js';
 import { refuseProjectOptions } from '../../run/project/compose-project.js';
 import { writeOverview } from '../../run/jobs/overview.js';
 import { withDataChoices } from '../../scenario/data-files.js';
+import { withDumpNeeds } from '../../scenario/dumps/dump-needs.js';
 import { hasData } from '../../scenario/data.js';
 import { exitCodeOfVerdict } from '../exit-code.js';
 import { interruptible } from '../interrupt.js';
@@ -54,7 +55,7 @@ export async function auditCommand(url: string | undefined, options: AuditComman
     { rtoMs, rpoMs },
     request.compose ? undefined : request.drills,
   );
-  const withData = hasData(withDataChoices(plan.input.stack, request));
+  const withData = hasData(await withDumpNeeds(withDataChoices(plan.input.stack, request)));
   // An unwritable file is noticed at once.
   await writeOverview([], { junit: options.junit });
   const { store, startedAt } = await storeFor(request, plan.input.stack, options);

@@ -35,6 +35,7 @@ import { sweep, sweepOwn } from '../../run/stack/prepare-engine.js';
 import { loadData } from '../../run/data/load-data.js';
 import { hasData, type DataKeys } from '../../scenario/data.js';
 import { withDataChoices } from '../../scenario/data-files.js';
+import { withDumpNeeds } from '../../scenario/dumps/dump-needs.js';
 import { makeLeader } from '../../run/parts/first-leader.js';
 import { describeTls, tlsFolderOf, writeTlsFiles, type TlsFiles } from './up-tls.js';
 
@@ -63,7 +64,9 @@ export async function upCommand(options: UpCommandOptions): Promise<CommandResul
   const { stack, data, extension, locale, ...chosen } = options;
   const own = stack === undefined ? { topology: 'haproxy', profile: 'fast' } : await loadStackFile(stack);
   const given = Object.fromEntries(Object.entries({ ...chosen, ...pinned }).filter(([, value]) => value !== undefined));
-  const named = withDataChoices<typeof own & DataKeys>({ ...own, ...given }, { data, extension, locale });
+  const named = await withDumpNeeds(
+    withDataChoices<typeof own & DataKeys>({ ...own, ...given }, { data, extension, locale }),
+  );
   const { topology, settings } = await resolveStack(named);
   if (named.background) notify('left out: the background load, which lasts only as long as a run');
   if ('changes' in own) notify(formatChanges(own.changes));

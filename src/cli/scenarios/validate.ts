@@ -4,6 +4,7 @@ import { scenariosDirectory } from '../../core/paths.js';
 import { readUserText } from '../../core/user-text.js';
 import { YamlSource } from '../../core/yaml/source.js';
 import { settingsWithoutEffect } from '../../scenario/checks/no-effect.js';
+import { withDumpNeeds } from '../../scenario/dumps/dump-needs.js';
 import { findScenario } from '../../scenario/find.js';
 import { parseScenario } from '../../scenario/load.js';
 import { scenarioSchema } from '../../scenario/schema.js';
@@ -45,7 +46,7 @@ async function validateFile(name: string, path: string): Promise<string[]> {
   const isStack =
     has(...Object.keys(scenarioSchema.shape.stack.unwrap().in.shape)) && !has('name', 'title', 'expect', 'steps');
   const { stack, title } = isStack
-    ? { stack: await parseStack(source.text, path), title: 'a stack file' }
+    ? { stack: await withDumpNeeds(await parseStack(source.text, path)), title: 'a stack file' }
     : (await parseScenario(source.text, path, { checksVersions: true })).scenario;
   const nodes = (await topologyOf(stack)).services.filter(({ role }) => role === 'patroni').map((node) => node.name);
   const suite = stack.patroniUpgrade ?? stack.versions?.['patroni'] ?? stack.suite;

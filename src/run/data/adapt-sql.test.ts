@@ -1,9 +1,9 @@
 import { Readable } from 'node:stream';
-import { text } from 'node:stream/consumers';
+import { buffer, text } from 'node:stream/consumers';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { SqlAdapter } from './adapt-sql.js';
-import { SqlPieces } from './sql-pieces.js';
+import { SqlPieces } from '../../scenario/dumps/sql-pieces.js';
 
 const DUMP = '-- PostgreSQL database dump\n';
 
@@ -67,6 +67,12 @@ it('loses no byte of any text when it splits it', () => {
     expect(pieces.map((piece) => piece.text).join('')).toBe(chunks.join(''));
   });
   fc.assert(holds, { seed: 1, numRuns: 500 });
+});
+
+it('takes Latin-1 out of comments, which the server would refuse, and out of nothing else', async () => {
+  const sql = '/* ö */ SELECT \'ö\' -- ö\n, $$ -- ö $$ AS "/* ö */";\nCOPY t FROM stdin;\n-- ö\n\\.\n';
+  const sent = await buffer(new SqlAdapter('app').adapt(Readable.from([Buffer.from(sql, 'latin1')]), 'shop.sql'));
+  expect(sent.toString('latin1')).toBe(sql.replace('/* ö', '/* ?').replace('-- ö', '-- ?'));
 });
 
 it('passes rows on before their COPY has ended', () => {

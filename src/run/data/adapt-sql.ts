@@ -1,5 +1,5 @@
 import { UsageError } from '../../core/errors.js';
-import { SqlPieces, type Piece } from './sql-pieces.js';
+import { SqlPieces, withAsciiComments, type Piece } from '../../scenario/dumps/sql-pieces.js';
 import { optionalRefresh, withoutForeignData } from './foreign-data.js';
 
 const NAME = String.raw`(?:(?:"[^"\n]*")+|[\w$\x80-\xff]+)`;
@@ -58,9 +58,9 @@ export class SqlAdapter {
     this.current = null;
     this.isCleaning = false;
     const adapted = (piece: Piece): string => {
-      if (piece.kind !== 'other') return this.rewrite(piece.text);
+      if (piece.kind !== 'other') return this.rewrite(withAsciiComments(piece));
       if (/^-- PostgreSQL database dump\s*$/.test(piece.text)) this.isCleaning = this.isDump = true;
-      return piece.text;
+      return withAsciiComments(piece);
     };
     const joined = (pieces: Piece[]): Buffer => Buffer.from(pieces.map(adapted).join(''), 'latin1');
     for await (const chunk of chunks) yield joined(splitter.push(chunk.toString('latin1')));

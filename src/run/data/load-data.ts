@@ -5,6 +5,8 @@ import { EnvironmentError } from '../../core/errors.js';
 import { GB, MB, parseSize } from '../../core/size.js';
 import { formatDuration } from '../../core/units.js';
 import { sleep } from '../../core/wait.js';
+import { DEFAULT_SUITE, POSTGRESQL_IN, suiteOf, type Packages } from '../../images/packages.js';
+import { scanDump } from '../../scenario/dumps/scan-dump.js';
 import { formatBytes } from '../../judge/events/lsn.js';
 import { parseScript, type DataKeys } from '../../scenario/data.js';
 import { withoutApplyDelay } from '../config/apply-delay.js';
@@ -12,7 +14,7 @@ import type { Targets } from '../load/targets.js';
 import { SqlAdapter } from './adapt-sql.js';
 import { startClientContainer } from './client-container.js';
 import { ask, deadlineFor, stateOf } from './database.js';
-import { openDump, type DumpFile } from './dump-file.js';
+import { openDump, type DumpFile } from '../../scenario/dumps/dump-file.js';
 import { disksOf, requireFreeDisk } from './free-disk.js';
 import { restore, type RunClient } from './restore.js';
 import { EMPTY_WAL_TABLE, writeWal } from './write-wal.js';
@@ -63,6 +65,8 @@ export async function loadData(stack: DataKeys, context: LoadContext): Promise<v
   await supervised(context, deadlineFor(bytes), async (loading) => {
     const { signal, onStage } = loading;
     const leader = direct[loading.leader];
+    const installed = [...(stack.extensions ?? []), ...(stack.locales ?? [])];
+    if (!used && installed.length > 0) onProgress(`installed on every node: ${installed.join(', ')}`);
     if (!used && (sources.length > 0 || needsPgbench)) await loadRows(sources, needsPgbench, loading);
     if (walBytes > 0) await ask(leader, EMPTY_WAL_TABLE, signal);
     // Otherwise a crash would replay the load, and each round of a campaign more than the one before.
@@ -125,6 +129,7 @@ async function loadRows(sources: readonly Source[], needsPgbench: boolean, loadi
   const { user, database = user } = cluster.topology.accounts.app;
   const sql = (text: string): Promise<object[]> => ask(direct[leader], text, signal);
   const adapter = new SqlAdapter(database);
+  const { packages = { suite: DEFAULT_SUITE } } = loading.settings;
   const container = await startClientContainer(docker, cluster, leader);
   const run: RunClient = (command, options) =>
     container.run(leader, command, { ...options, signal, environment: { PGOPTIONS } });
@@ -132,8 +137,12 @@ async function loadRows(sources: readonly Source[], needsPgbench: boolean, loadi
     // For extensions and the like. Loaded by the application's user, everything belongs to it.
     await sql(`ALTER ROLE ${user} SUPERUSER`);
     for (const source of sources) {
-      onProgress(`loading ${typeof source === 'number' ? `${formatBytes(source)} with pgbench` : source.name}`);
-      await (typeof source === 'number' ? generate(source, run, onStage) : restore(source, { run, adapter, onStage }));
+      onProgress(
+        `loading ${typeof source === 'number' ? `${formatBytes(source)} with pgbench` : await describeDump(source, packages)}`,
+      );
+      await (typeof source === 'number'
+        ? generate(source, run, onStage)
+        : restore(source, { run, adapter, packages, onStage }));
     }
     if (adapter.leftOut.size > 0) onProgress(`${user} owns everything; left out: ${[...adapter.leftOut].join(', ')}`);
     if (needsPgbench && (await sql("SELECT FROM pg_tables WHERE tablename = 'pgbench_branches'")).length === 0)
@@ -145,6 +154,13 @@ async function loadRows(sources: readonly Source[], needsPgbench: boolean, loadi
   } finally {
     await container.remove();
   }
+}
+
+/** Its name, and its version if that is newer than the server's. Most such dumps load. */
+async function describeDump({ name, path }: DumpFile, packages: Packages): Promise<string> {
+  const { source } = await scanDump(path);
+  const running = Number(POSTGRESQL_IN[suiteOf(packages, 'postgresql')]);
+  return source && source.version > running ? `${name}, a dump of PostgreSQL ${source.version}, into ${running}` : name;
 }
 
 function generate(bytes: number, run: RunClient, onStage: Loading['onStage']): Promise<void> {

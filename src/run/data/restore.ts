@@ -1,8 +1,11 @@
 import { Readable } from 'node:stream';
 import { EnvironmentError, UsageError } from '../../core/errors.js';
 import type { CommandOptions, CommandResult } from '../../docker/exec.js';
+import { POSTGRESQL_IN, SUITES, suiteOf, type Packages } from '../../images/packages.js';
+import { describeSuite } from '../../scenario/dumps/dump-needs.js';
+import { scanDump, type DumpScan } from '../../scenario/dumps/scan-dump.js';
 import type { SqlAdapter } from './adapt-sql.js';
-import type { DumpFile } from './dump-file.js';
+import type { DumpFile } from '../../scenario/dumps/dump-file.js';
 
 /** Runs a client program against the leader. */
 export type RunClient = (command: readonly string[], options?: CommandOptions) => Promise<CommandResult>;
@@ -10,6 +13,7 @@ export type RunClient = (command: readonly string[], options?: CommandOptions) =
 interface RestoreContext {
   run: RunClient;
   adapter: SqlAdapter;
+  packages: Packages;
   /** Called with what is going on: "40 % read". */
   onStage: (stage: string) => void;
 }
@@ -18,14 +22,14 @@ const PSQL = ['psql', '--no-psqlrc', '--quiet', '--set=ON_ERROR_STOP=1', '--outp
 const streamOf = (chunks: AsyncIterable<Buffer>): Readable => Readable.from(chunks, { objectMode: false });
 
 /** Loads a file into the application's database. @throws UsageError `DATA_INVALID` with the place of its first error. */
-export async function restore(dump: DumpFile, { run, adapter, onStage }: RestoreContext): Promise<void> {
+export async function restore(dump: DumpFile, { run, adapter, packages, onStage }: RestoreContext): Promise<void> {
   const content = dump.read((share) => onStage(`${Math.floor(share * 100)} % read`));
   const psql = async (sql: AsyncIterable<Buffer>): Promise<void> =>
-    requireLoaded(await run(PSQL, { stdin: streamOf(adapter.adapt(sql, dump.name)) }), dump);
+    requireLoaded(await run(PSQL, { stdin: streamOf(adapter.adapt(sql, dump.name)) }), dump, packages);
   if (dump.format === 'sql') return psql(content);
 
   const shell = async (script: string, options: CommandOptions = {}): Promise<void> =>
-    requireLoaded(await run(['bash', '-o', 'pipefail', '-c', script], options), dump);
+    requireLoaded(await run(['bash', '-o', 'pipefail', '-c', script], options), dump, packages);
   // The schema takes the way of an SQL file, so that the same rules hold for it. Base64 keeps its encoding.
   const schema = async (section: string): Promise<void> => {
     let encoded = '';
@@ -45,19 +49,46 @@ export async function restore(dump: DumpFile, { run, adapter, onStage }: Restore
 }
 
 const HINTS: readonly [RegExp, string][] = [
-  [/unsupported version|pg_restore_\w+_stats/, 'The dump is of a newer PostgreSQL. Choose one with --suite forky.'],
-  [/extension .* is not available|extension control file/, 'The nodes have only the extensions of PostgreSQL itself.'],
+  [
+    /extension .* is not available|extension control file|could not access file/,
+    'Name the extension with --extension.',
+  ],
+  [/preload/, 'Name the library in the stack: postgresql: { shared_preload_libraries: NAME }.'],
+  [
+    /collation .* does not exist|could not create locale|"lc_\w+"/,
+    'Name the locale with --locale. The database is in UTF-8.',
+  ],
   [/No such file or directory/, 'A file cannot read other files. Give them as a list, in order.'],
   [/invalid byte sequence/, "Name the file's encoding in its first line: SET client_encoding = 'LATIN1';"],
 ];
 const SERVER_TROUBLE = /No space left on device|connection to server|server closed the connection/;
+/** What a server says about SQL that only a newer one knows. */
+const UNKNOWN_SQL =
+  /syntax error|unrecognized|unsupported|not supported|(?:function|type|operator|procedure) .*does not exist|\bpg_\w+.* does not exist/;
 
-function requireLoaded({ exitCode, stderr }: CommandResult, { name, format }: DumpFile): void {
+async function requireLoaded({ exitCode, stderr }: CommandResult, dump: DumpFile, packages: Packages): Promise<void> {
   if (exitCode === 0) return;
+  const { name, format } = dump;
   const error = stderr.slice(Math.max(0, stderr.search(/^.*\b(?:error|fatal):/im))).slice(0, 2000);
   const [, line, text = ''] = /^(?:psql:<stdin>:(\d+): )?(.*)/s.exec(error.trim()) ?? [];
   const message = `${name}${format === 'sql' && line !== undefined ? `:${line}` : ''}: ${text}`;
   if (SERVER_TROUBLE.test(text)) throw new EnvironmentError(message, { code: 'DATA_FAILED' });
-  const [, hint] = HINTS.find(([pattern]) => pattern.test(text)) ?? [];
-  throw new UsageError(hint === undefined ? message : `${message}\n${hint}`, { code: 'DATA_INVALID' });
+  const [, hint = versionHint(text, await scanDump(dump.path), packages)] =
+    HINTS.find(([pattern]) => pattern.test(text)) ?? [];
+  throw new UsageError(hint === null ? message : `${message}\n${hint}`, { code: 'DATA_INVALID' });
+}
+
+/** What to try if the version of the server may have caused an error; otherwise null. */
+export function versionHint(error: string, { source }: Pick<DumpScan, 'source'>, packages: Packages): string | null {
+  const running = Number(POSTGRESQL_IN[suiteOf(packages, 'postgresql')]);
+  const newer = SUITES.filter((suite) => Number(POSTGRESQL_IN[suite]) > running);
+  const isNewer = source !== undefined && source.version > running;
+  // A header can be older than what was added to the file by hand.
+  if (!isNewer && (newer.length === 0 || !UNKNOWN_SQL.test(error))) return null;
+  const suite =
+    (isNewer ? newer.find((one) => Number(POSTGRESQL_IN[one]) >= source.version) : undefined) ?? newer.at(-1);
+  const cause = isNewer
+    ? `The dump is of PostgreSQL ${source.version}, and the stack has ${running}.`
+    : `The stack has PostgreSQL ${running}; the statement may need a newer one.`;
+  return suite ? `${cause} ${describeSuite(suite, packages)}` : cause;
 }

@@ -2,6 +2,7 @@ import { NotPossibleError } from '../../core/errors.js';
 import { readRecoveryLine } from '../../history/data.js';
 import { dataIssues } from '../../scenario/data-files.js';
 import { hasData } from '../../scenario/data.js';
+import { dumpNeedsOf } from '../../scenario/dumps/dump-needs.js';
 import { BackgroundLoad } from '../data/background.js';
 import { stateOf } from '../data/database.js';
 import { loadData } from '../data/load-data.js';
@@ -16,7 +17,7 @@ export const data: RunPart = (run) => {
   if (!hasData(stack) && !stack.project) return null;
   const background = stack.background && new BackgroundLoad(run, stack.background);
   return {
-    beforeStack: () => {
+    beforeStack: async () => {
       if (stack.project && (stack.data || stack.walToReplay !== undefined))
         throw new NotPossibleError(
           `not done to the project ${stack.project.name}: the data would stay in its database`,
@@ -27,6 +28,8 @@ export const data: RunPart = (run) => {
         );
       const [issue] = dataIssues(stack);
       if (issue) throw new NotPossibleError(issue.message);
+      const { message } = await dumpNeedsOf(stack);
+      if (message !== null) throw new NotPossibleError(message);
     },
     stackReady: async ({ cluster, targets: { direct }, used }) => {
       if (stack.project) return;

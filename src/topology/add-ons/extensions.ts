@@ -19,12 +19,12 @@ function names(error: string, name: z.ZodType<string, string>) {
   return z.preprocess(listed, z.array(name, { error }).min(1, { error }));
 }
 
-const EXTENSION = 'expected an extension that Debian packages (postgis, vector, pg_partman)';
+const EXTENSION = 'expected an extension that Debian packages';
 const extension = z
   .string({ error: EXTENSION })
   .overwrite(extensionName)
   .refine((name) => suitesOfExtension(name).length > 0, {
-    error: ({ input }) => `${EXTENSION}, got ${String(input)}${similarExtensions(String(input))}`,
+    error: ({ input }) => `${EXTENSION}, such as ${similarExtensions(String(input)) || 'postgis or vector'}`,
   });
 
 export const extensions = defineAddOn({

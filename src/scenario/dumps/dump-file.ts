@@ -9,6 +9,7 @@ import { shownPath } from '../../core/shown-path.js';
 
 /** A file of SQL or an archive of pg_dump, recognised by its content. */
 export interface DumpFile {
+  path: string;
   name: string;
   format: 'sql' | 'archive' | 'directory';
   /** A guess at its size in a database, with indexes. */
@@ -29,7 +30,13 @@ export async function openDump(path: string): Promise<DumpFile> {
     let expectedBytes = 0;
     for (const file of await readdir(path))
       expectedBytes += (await stat(join(path, file))).size * (file.endsWith('.dat') ? PLAIN_GROWTH : PACKED_GROWTH);
-    return { name, format: 'directory', expectedBytes, read: () => chunksOf(pack(path, { dereference: true }), name) };
+    return {
+      path,
+      name,
+      format: 'directory',
+      expectedBytes,
+      read: () => chunksOf(pack(path, { dereference: true }), name),
+    };
   }
   const isGzip = (await headOf(chunksOf(createReadStream(path), name))).toString('hex', 0, 2) === '1f8b';
   const unpacked: DumpFile['read'] = async function* (onRead) {
@@ -43,12 +50,12 @@ export async function openDump(path: string): Promise<DumpFile> {
   const isCustom = head.toString('latin1', 0, 5) === 'PGDMP';
   const isTar = head.toString('latin1', 257, 262) === 'ustar' && head.includes(0);
   const expectedBytes = stats.size * (isGzip || isCustom ? PACKED_GROWTH : PLAIN_GROWTH);
-  if (isCustom || isTar) return { name, format: 'archive', expectedBytes, read: unpacked };
+  if (isCustom || isTar) return { path, name, format: 'archive', expectedBytes, read: unpacked };
   const encoding = head.toString('hex', 0, 3) === 'efbbbf' ? 'utf-8' : UTF_16[head.toString('hex', 0, 2)];
   if (encoding === undefined && head.includes(0))
     throw new UsageError(`expected SQL or a pg_dump archive, got ${name}, which is neither`, { code: 'DATA_INVALID' });
   const read: DumpFile['read'] = encoding === undefined ? unpacked : (onRead) => asUtf8(unpacked(onRead), encoding);
-  return { name, format: 'sql', expectedBytes, read };
+  return { path, name, format: 'sql', expectedBytes, read };
 }
 
 async function* chunksOf(stream: AsyncIterable<unknown>, name: string): AsyncGenerator<Buffer> {

@@ -3,6 +3,35 @@ export interface Piece {
   /** `other`: blanks and comments between statements, and the rows of a COPY. */
   kind: 'statement' | 'command' | 'other';
   text: string;
+  /** Its comments, strings and quoted names, in order. */
+  spans?: readonly Span[];
+}
+
+interface Span {
+  kind: 'comment' | 'string' | 'name';
+  from: number;
+  to: number;
+}
+
+/** The text with blanks for comments, nothing but blanks between the quotes of strings, and names as one word each. */
+export function codeOf(piece: Piece): string {
+  return withSpans(piece, (kind, text) => {
+    if (kind === 'name') return text.replace(/[^\w"]/g, '_');
+    return text.replace(kind === 'comment' ? /[^\n]/g : /(?!^)[^](?!$)|[^']/g, ' ');
+  });
+}
+
+/** The server refuses a comment that is not in the session's encoding, unless psql has dropped it. */
+export function withAsciiComments(piece: Piece): string {
+  if (!piece.spans || !/[\x80-\xff]/.test(piece.text)) return piece.text;
+  return withSpans(piece, (kind, text) => (kind === 'comment' ? text.replace(/[\x80-\xff]/g, '?') : text));
+}
+
+function withSpans({ text, spans = [] }: Piece, change: (kind: Span['kind'], text: string) => string): string {
+  const parts = spans.map(
+    ({ kind, from, to }, index) => text.slice(spans[index - 1]?.to ?? 0, from) + change(kind, text.slice(from, to)),
+  );
+  return parts.join('') + text.slice(spans.at(-1)?.to ?? 0);
 }
 
 /** What opens a quote or a comment, or ends a statement. The text is in latin1, so that any encoding passes. */
@@ -14,6 +43,7 @@ const END_OF_ROWS = /(?<=^|\n)\\\.\r?(?:\n|$)/;
 export class SqlPieces {
   private partialLine = '';
   private statement = '';
+  private spans: Span[] = [];
   /** The token that began the quote or comment that is still open. */
   private opened: string | null = null;
   private commentDepth = 0;
@@ -61,7 +91,7 @@ export class SqlPieces {
     this.statement += code.slice(blanks);
     if (token === '--' || token === '\\') {
       const text = lines.slice(index, lines.indexOf('\n', index) + 1 || undefined);
-      if (token === '--') this.addFiller(text);
+      if (token === '--') this.addComment(text);
       else {
         // A statement that ends in a command, such as \gexec, is passed on as it is.
         this.endStatement('other');
@@ -69,18 +99,20 @@ export class SqlPieces {
       }
       return index + text.length;
     }
-    if (token === '/*') this.addFiller(token);
-    else this.statement += token;
-    if (token === ';') this.endStatement();
-    else if (token !== '') this.opened = token;
+    if (token === ';') {
+      this.statement += token;
+      this.endStatement();
+    } else if (token !== '') {
+      this.opened = token;
+      this.addQuoted(token, token);
+    }
     return index + token.length;
   }
 
   private readQuoted(lines: string, at: number, opened: string): number {
     const end = this.endOf(opened, lines, at);
     const text = lines.slice(at, end);
-    if (opened === '/*') this.addFiller(text);
-    else this.statement += text;
+    this.addQuoted(text, opened);
     if (end !== undefined) this.opened = null;
     return at + text.length;
   }
@@ -100,20 +132,39 @@ export class SqlPieces {
     return undefined;
   }
 
-  /** Blanks and comments belong to a statement once it has begun. */
+  /** Blanks, like comments, belong to a statement once it has begun. */
   private addFiller(text: string): void {
     if (this.statement === '') this.add('other', text);
     else this.statement += text;
   }
 
-  private endStatement(kind: Piece['kind'] = 'statement'): void {
-    this.add(kind, this.statement);
-    this.statement = '';
+  private addComment(text: string): void {
+    if (this.statement === '') this.add('other', text, [{ kind: 'comment', from: 0, to: text.length }]);
+    else this.addSpan('comment', text);
   }
 
-  private add(kind: Piece['kind'], text: string): void {
+  private addQuoted(text: string, opened: string): void {
+    if (opened === '/*') this.addComment(text);
+    else this.addSpan(opened === '"' ? 'name' : 'string', text);
+  }
+
+  private addSpan(kind: Span['kind'], text: string): void {
+    const from = this.statement.length;
+    const last = this.spans.at(-1);
+    this.statement += text;
+    if (last?.kind === kind && last.to === from) last.to = this.statement.length;
+    else this.spans.push({ kind, from, to: this.statement.length });
+  }
+
+  private endStatement(kind: Piece['kind'] = 'statement'): void {
+    this.add(kind, this.statement, this.spans);
+    this.statement = '';
+    this.spans = [];
+  }
+
+  private add(kind: Piece['kind'], text: string, spans: readonly Span[] = []): void {
     if (text === '') return;
-    this.pieces.push({ kind, text });
+    this.pieces.push(spans.length === 0 ? { kind, text } : { kind, text, spans });
     if (kind !== 'other') this.isInRows = ROWS_FOLLOW.test(text);
   }
 }
