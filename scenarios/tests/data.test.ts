@@ -12,6 +12,7 @@ import { loadContextOf } from '../../src/dev/bench/data.js';
 import { execute } from '../../src/docker/exec.js';
 import { ask } from '../../src/run/data/database.js';
 import { loadData, primaryOf } from '../../src/run/data/load-data.js';
+import { containerIdOf } from '../../src/remote/docker.js';
 import { REPORTS, startCli } from './support/cli.js';
 import { leftBy } from './support/engine.js';
 
@@ -62,7 +63,7 @@ it('loads every format of pg_dump, and names what it cannot load', () =>
       const { docker, cluster, direct, signal } = context;
       const leader = await primaryOf(context);
       const replica = Object.values(direct).find((target) => target !== direct[leader]);
-      const { containerId } = nodeOf(cluster, leader);
+      const containerId = containerIdOf(nodeOf(cluster, leader));
       const shell = (script: string) => execute(docker, containerId, ['sh', '-ec', script], { user: 'postgres' });
       const load = (source: string) => loadData({ data: [source] }, context);
       await shell(MAKE_DUMPS);

@@ -7,6 +7,7 @@ import { runHelper } from '../../src/docker/helper-container.js';
 import { insertRules, rulesFor } from '../../src/faults/packet-filter.js';
 import { startClientContainer } from '../../src/run/data/client-container.js';
 import { createNetwork } from '../../src/stack/network.js';
+import { containerIdOf } from '../../src/remote/docker.js';
 import { withTwin } from './support/twin.js';
 
 /** Without isolation the same attempts get through, which proves the listeners. */
@@ -36,7 +37,7 @@ it.for([
     const { stdout } = await client.run('patroni1', ['bash', '-c', `${script}\npsql -XAtc 'SELECT 1'`], {});
     expect(stdout).toBe(`${both}\n1\n`);
 
-    const { containerId } = nodeOf(cluster, 'patroni2');
+    const containerId = containerIdOf(nodeOf(cluster, 'patroni2'));
     await docker.getContainer(containerId).restart({ t: 0 });
     await expect.poll(() => shell('patroni2', 'cat /proc/1/comm'), { timeout: 30_000 }).toBe('s6-svscan');
     const partition = insertRules(

@@ -54,7 +54,7 @@ it('shows a mistake once another node leads, and takes its fix while it runs', (
     await post(restOf(next), '/failover', '{"candidate": "patroni2"}', 60_000);
     const situation = { layout, node: old.name, leader: next.name };
     await expect
-      .poll(async () => explainLog(await lastLogLines(docker, old.containerId, 300), situation), SOON)
+      .poll(async () => explainLog(await lastLogLines(docker, old.ref.id, 300), situation), SOON)
       .toMatchObject({ text: 'pg_hba of patroni2 does not let patroni1 replicate' });
 
     const haproxy = HAPROXY.replace('rise 1', 'rise 2');
@@ -65,16 +65,16 @@ it('shows a mistake once another node leads, and takes its fix while it runs', (
     await post(restOf(next), '/reload', '{}', 10_000);
     await expect.poll(() => patroniStatus(old), SOON).toMatchObject({ replication_state: 'streaming' });
     await expect
-      .poll(async () => (await lastLogLines(docker, next.containerId, 300)).join(), SOON)
+      .poll(async () => (await lastLogLines(docker, next.ref.id, 300)).join(), SOON)
       .toContain('watchdog: armed');
     await rewriteHaproxyFile(docker, cluster, nodeOf(cluster, 'haproxy'), edited);
     await resetRouters(engine, cluster, edited.settings, signal);
     expect(await shell('haproxy', 'cat /tmp/haproxy.cfg', 'root')).toContain('rise 2');
 
-    for (const { containerId } of [old, next]) await docker.getContainer(containerId).stop({ t: 0 });
-    for (const { containerId, ip } of [next, old]) {
-      await docker.getContainer(containerId).start();
-      expect(await addressOn(docker, containerId, cluster.network.name)).toBe(ip);
+    for (const { ref } of [old, next]) await docker.getContainer(ref.id).stop({ t: 0 });
+    for (const { ref, ip } of [next, old]) {
+      await docker.getContainer(ref.id).start();
+      expect(await addressOn(docker, ref.id, cluster.network.name)).toBe(ip);
     }
     await expect.poll(() => patroniStatus(next), SOON).toMatchObject({ state: 'running' });
     expect(await shell(next.name, 'cat /etc/patroni/patroni.yml')).toContain('mode: required');

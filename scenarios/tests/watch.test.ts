@@ -10,7 +10,7 @@ import { waitFor } from '../../src/core/wait.js';
 import { connectEngine } from '../../src/docker/engine.js';
 import { execute } from '../../src/docker/exec.js';
 import { newRunOwner, runLabelOf } from '../../src/docker/labels.js';
-import { runInNode } from '../../src/faults/helper.js';
+import { remotesOf, runScript } from '../../src/remote/remotes.js';
 import type { RunResult } from '../../src/judge/run-result.js';
 import { provideImages } from '../../src/setup/stack-images.js';
 import { bringUp, removeStack } from '../../src/stack/stack.js';
@@ -37,8 +37,8 @@ async function startStack(named: Parameters<typeof resolveStack>[0], signal: Abo
     if (!found) throw new Error(`no node ${String(name)}`);
     return found;
   };
-  const run = ({ containerId }: StackNode, ...command: string[]) =>
-    execute(engine.docker, containerId, command, { user: 'postgres' });
+  const run = ({ ref }: StackNode, ...command: string[]) =>
+    execute(engine.docker, ref.id, command, { user: 'postgres' });
   return {
     cluster,
     node,
@@ -47,15 +47,10 @@ async function startStack(named: Parameters<typeof resolveStack>[0], signal: Abo
     sql: (at: StackNode, text: string) => run(at, 'psql', '-c', text),
     configure: async (change: object) =>
       expect((await changePatroniConfig(restOf(node('patroni1')), change)).status).toBe(200),
-    container: ({ containerId }: StackNode) => engine.docker.getContainer(containerId),
+    container: ({ ref }: StackNode) => engine.docker.getContainer(ref.id),
     /** Adds or deletes the rule that drops its packets to the DCS. */
-    dcsRule: ({ containerId, name }: StackNode, change: '-A' | '-D', port: number) =>
-      runInNode(
-        engine.docker,
-        { containerId, node: name, runId, toolsImage: cluster.toolsImage },
-        'network',
-        `iptables ${change} OUTPUT -p tcp --dport ${port} -j DROP`,
-      ),
+    dcsRule: (at: StackNode, change: '-A' | '-D', port: number) =>
+      runScript(remotesOf(engine, cluster), at, 'network', `iptables ${change} OUTPUT -p tcp --dport ${port} -j DROP`),
   };
 }
 

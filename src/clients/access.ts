@@ -1,6 +1,7 @@
 import type Docker from 'dockerode';
 import { portOf, type Cluster } from '../components/cluster.js';
 import { endpointsOf, type ClusterRoute } from '../components/routers.js';
+import { containerIdOf } from '../remote/docker.js';
 
 /** How a container reaches the write endpoint of a route. */
 export interface Access {
@@ -16,7 +17,7 @@ export interface Access {
 export async function accessOf(docker: Docker, cluster: Cluster, routed: ClusterRoute): Promise<Access> {
   const { write, vip, client } = routed.route;
   const nodes = routed.nodes.filter(({ ports }) => ports.has(write.port));
-  const inspected = await Promise.all(nodes.map(({ containerId }) => docker.getContainer(containerId).inspect()));
+  const inspected = await Promise.all(nodes.map((node) => docker.getContainer(containerIdOf(node)).inspect()));
   const networks = inspected.map(({ NetworkSettings }) => NetworkSettings.Networks);
   // A proxy of the user's project need not be on the network of the members.
   const names = Object.keys(networks[0] ?? {});

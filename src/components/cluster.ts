@@ -1,3 +1,4 @@
+import type { NodeRef } from '../remote/remote.js';
 import type { ConsumerName } from './consumer-models.js';
 import type { DcsName } from './dcs-models.js';
 import type { ProxyName } from './router-models.js';
@@ -8,13 +9,14 @@ import type { StackTls } from './tls.js';
 
 export type NodeRole = 'patroni' | DcsName | ProxyName | 'client' | ConsumerName;
 
-/** One container of the stack. Found by labels, so that a restarted container keeps its node. */
+/** One program of the cluster. In a stack of ours it has a container to itself, which is found by labels. */
 export interface StackNode {
   name: string;
   role: NodeRole;
   /** In a stack of two sites (sites.ts). */
   site?: string;
-  containerId: string;
+  /** Its container or host, which other nodes may share. An upgrade replaces a container. */
+  ref: NodeRef;
   /**
    * Its address on the stack's network. A container may get another one with each start (observe/containers.ts follows
    * it). That of a node that is down stays here until another node gets it.

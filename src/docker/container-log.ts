@@ -28,20 +28,28 @@ export function wallMsOf(line: string): number {
   return Date.parse(`${whole}Z`) + Number(`0.${fraction}`) * 1000;
 }
 
-export interface FollowedLog {
+/** The reverse of `wallMsOf`. */
+export function formatStamp(wallMs: number): string {
+  const micros = Math.round(wallMs * 1000);
+  return new Date(Math.floor(micros / 1000))
+    .toISOString()
+    .replace('Z', `${String(micros % 1000).padStart(3, '0')}000Z`);
+}
+
+interface FollowedLog {
   /** Each line starts with the engine's timestamp. The lines end with the container, or with `stop`. */
   lines: Interface;
   stop: () => void;
 }
 
 /**
- * Follows the log of a container. `since` is in whole seconds since the epoch; `tail: 0` gives new lines only. `broken`
+ * Follows the log of a container. `since` is in whole seconds since the epoch. `broken`
  * is called with the error when the stream breaks.
  */
 export async function followLog(
   docker: Docker,
   containerId: string,
-  from: { since: number } | { tail: 0 },
+  from: { since: number },
   broken: (error: Error) => void = () => undefined,
 ): Promise<FollowedLog> {
   const options = { follow: true, stdout: true, stderr: true, timestamps: true } as const;

@@ -61,7 +61,7 @@ export async function runCommand(
  * Kills a command of `runCommand`, for which the engine has no call. `user` is the command's: in a container, root may
  * not read the environment of others.
  */
-export async function killCommand(docker: Docker, containerId: string, mark: string, user?: string): Promise<void> {
+async function killCommand(docker: Docker, containerId: string, mark: string, user?: string): Promise<void> {
   await attach(docker.getContainer(containerId), killMarkedCommand(mark), { user, timeoutMs: timeout('answer') });
 }
 

@@ -3,7 +3,7 @@ import { EnvironmentError, messageOf } from '../core/errors.js';
 import { timeout } from '../core/timeouts.js';
 import { within } from '../core/wait.js';
 import { demultiplex } from './container-log.js';
-import { execute } from './exec.js';
+import { execute, type CommandOptions, type CommandResult } from './exec.js';
 import { PROJECT, PROJECT_LABEL, ROLE_LABEL, RUN_LABEL } from './labels.js';
 
 export interface HelperOptions {
@@ -24,17 +24,36 @@ export interface HelperOptions {
  * @throws EnvironmentError `HELPER_FAILED` with the script's output when its exit code is not 0.
  */
 export async function runHelper(docker: Docker, options: HelperOptions & { script: string }): Promise<string> {
-  return withContainer(docker, options, strict(options.script), async (container) => {
+  const { exitCode, stdout } = await runInHelper(docker, options, strict(options.script));
+  if (exitCode !== 0) throw helperFailed(exitCode, stdout);
+  return stdout;
+}
+
+/**
+ * Runs a command as root in a helper container, to its end. Both outputs come as `stdout`, once it has ended.
+ * @throws EnvironmentError `TIMEOUT` at the deadline.
+ */
+export async function runInHelper(
+  docker: Docker,
+  options: HelperOptions,
+  command: readonly string[],
+  { timeoutMs = timeout('helperContainer'), onOutput, signal, user, environment, stdin }: CommandOptions = {},
+): Promise<CommandResult> {
+  if (user ?? environment ?? stdin) throw new Error('a helper container takes no user, environment or input');
+  signal?.throwIfAborted();
+  return withContainer(docker, options, command, async (container) => {
     const ended = container.wait() as Promise<{ StatusCode: number }>;
-    const { StatusCode } = await within(ended, 'a helper container', timeout('helperContainer'));
-    const output = demultiplex(await container.logs({ stdout: true, stderr: true }));
-    if (StatusCode !== 0) {
-      throw new EnvironmentError(`a helper container failed (exit code ${StatusCode}): ${output.trim()}`, {
-        code: 'HELPER_FAILED',
-        hint: '`patroni-chaos doctor` shows what the engine and its kernel can do.',
-      });
-    }
-    return output;
+    const { StatusCode } = await within(ended, 'a helper container', timeoutMs);
+    const stdout = demultiplex(await container.logs({ stdout: true, stderr: true }));
+    onOutput?.(stdout, 'stdout');
+    return { exitCode: StatusCode, stdout, stderr: '' };
+  });
+}
+
+export function helperFailed(exitCode: number | null, output: string): EnvironmentError {
+  return new EnvironmentError(`a helper container failed (exit code ${exitCode}): ${output.trim()}`, {
+    code: 'HELPER_FAILED',
+    hint: '`patroni-chaos doctor` shows what the engine and its kernel can do.',
   });
 }
 
@@ -52,7 +71,8 @@ export async function withHelper<T>(
   return withContainer(docker, options, command, ({ id }) => work((script) => execute(docker, id, strict(script))));
 }
 
-function strict(script: string): string[] {
+/** The command for a bash script that ends at its first failure. */
+export function strict(script: string): string[] {
   return ['bash', '-c', `set -euo pipefail\n${script}`];
 }
 

@@ -4,6 +4,7 @@ import { timeout } from '../core/timeouts.js';
 import { isLeader, patroniStatus } from '../components/patroni/client.js';
 import { execute } from '../docker/exec.js';
 import type { StackNode } from '../components/cluster.js';
+import { containerOf } from '../remote/docker.js';
 import type { FaultTraits, ParameterProblem, TargetSituation } from './define-fault.js';
 import type { FaultContext, Injection } from './fault.js';
 
@@ -52,17 +53,18 @@ export function clusterUpgradeProblems(
 
 /** One step of an upgrade script (compose/upgrade) in a node. Returns its output. */
 export async function upgradeStep(
-  { docker }: Pick<FaultContext, 'docker'>,
+  context: Pick<FaultContext, 'docker'>,
   node: StackNode,
   command: readonly [script: 'postgresql' | 'new-cluster', ...step: string[]],
 ): Promise<string> {
   const [script, ...step] = command;
-  return (await execute(docker, node.containerId, [`/opt/upgrade/${script}`, ...step])).trim();
+  const { docker, containerId } = containerOf(context, node);
+  return (await execute(docker, containerId, [`/opt/upgrade/${script}`, ...step])).trim();
 }
 
 /** An injection that leaves nothing to undo: the new version stays. */
 export function upgradeOf(node: StackNode, inject: Injection['inject']): Injection {
-  return { node, undo: { undo: 'nothing', containerId: node.containerId, node: node.name }, inject };
+  return { node, undo: { undo: 'nothing', ref: node.ref, node: node.name }, inject };
 }
 
 /** Waits until the node leads the upgraded cluster. */

@@ -18,7 +18,7 @@ function restartElsewhere(host: string) {
   };
   const docker = { getContainer: () => container } as unknown as Docker;
   const ports = new Map([['rest', { host, port: 1, container: 1 }]]);
-  const node: StackNode = { name: 'patroni1', role: 'patroni', containerId: 'a', ip: '10.0.0.2', ports };
+  const node: StackNode = { name: 'patroni1', role: 'patroni', ref: { via: 'docker', id: 'a' }, ip: '10.0.0.2', ports };
   const context = { docker, clock: { now: () => 0 } } as unknown as FaultContext;
   return restartContainer(node, new Duration(1000, '1s'), context).inject();
 }

@@ -5,6 +5,7 @@ import { timeout } from '../core/timeouts.js';
 import { waitFor } from '../core/wait.js';
 import type { StackNode } from '../components/cluster.js';
 import { durationOr, type Duration } from '../core/duration.js';
+import { containerOf } from '../remote/docker.js';
 import type { FaultTraits } from './define-fault.js';
 import type { FaultContext, Injection } from './fault.js';
 import { ARCHIVE_MOUNT } from '../topology/add-ons/archive.js';
@@ -14,10 +15,10 @@ export const SIGKILLED = 137;
 
 /** SIGKILL of all processes of the container at once. The heal starts it again. */
 export function killContainer(node: StackNode, context: FaultContext): Injection {
-  const container = context.docker.getContainer(node.containerId);
+  const { container } = containerOf(context, node);
   return {
     node,
-    undo: { undo: 'start-container', containerId: node.containerId, node: node.name },
+    undo: { undo: 'start-container', ref: node.ref, node: node.name },
     inject: async () => {
       const beforeMs = context.clock.now();
       await container.kill({ signal: 'SIGKILL' });
@@ -57,12 +58,12 @@ export const RESTART = {
 
 /** Graceful stop and start in one request, as after an update of the host. In force from the request on. */
 export function restartContainer(node: StackNode, grace: Duration, context: FaultContext): Injection {
-  const { docker, clock } = context;
-  const container = docker.getContainer(node.containerId);
+  const { clock } = context;
+  const { container } = containerOf(context, node);
   const stopGraceS = wholeSeconds(grace);
   return {
     node,
-    undo: { undo: 'start-container', containerId: node.containerId, node: node.name, stopGraceS },
+    undo: { undo: 'start-container', ref: node.ref, node: node.name, stopGraceS },
     inject: async () => {
       const before = await container.inspect();
       const beforeMs = clock.now();
@@ -103,9 +104,10 @@ export async function containerEnd(
 ): Promise<{ exitCode: number; atMs: number }> {
   return waitFor(
     async () => {
-      const { State } = await context.docker.getContainer(node.containerId).inspect();
+      const { State } = await containerOf(context, node).container.inspect();
       if (State.Running) return { done: false, saw: 'it is still running' };
-      const atMs = context.clock.fromWall(Date.parse(State.FinishedAt) - context.engineClock.offset);
+      const { offset } = await context.remoteOf(node.ref).clock();
+      const atMs = context.clock.fromWall(Date.parse(State.FinishedAt) - offset);
       return { done: true, value: { exitCode: State.ExitCode, atMs } };
     },
     { what: `the end of ${node.name}`, timeoutMs: timeout('faultEffective'), intervalMs: 20, signal: context.signal },
@@ -118,8 +120,8 @@ export function wholeSeconds({ ms }: Duration): number {
 }
 
 /** Mount points of the volumes that a container has for itself. @throws when it has none. */
-export async function volumesOf(node: StackNode, docker: FaultContext['docker']): Promise<string[]> {
-  const { Mounts } = await docker.getContainer(node.containerId).inspect();
+export async function volumesOf(node: StackNode, context: FaultContext): Promise<string[]> {
+  const { Mounts } = await containerOf(context, node).container.inspect();
   const directories = Mounts.filter(({ Type, Destination }) => Type === 'volume' && Destination !== ARCHIVE_MOUNT).map(
     ({ Destination }) => Destination,
   );

@@ -1,18 +1,16 @@
-import type Docker from 'dockerode';
-import type { Clock, ClockOffset } from '../core/clock.js';
+import type { Clock } from '../core/clock.js';
 import type { FaultOutcome } from '../history/events.js';
 import type { Cluster, StackNode } from '../components/cluster.js';
+import type { Remotes } from '../remote/remotes.js';
 import type { UndoRecord } from './undo/registry.js';
 import type { Dcs } from '../components/dcs.js';
 
 export type { UndoRecord } from './undo/registry.js';
 
 /** The part of a run that the injector gets. */
-export interface RunContext {
-  docker: Docker;
+export interface RunContext extends Remotes {
   cluster: Cluster;
   clock: Clock;
-  engineClock: ClockOffset;
   signal: AbortSignal;
 }
 
@@ -24,16 +22,6 @@ export interface FaultContext extends RunContext {
   dcs?: () => Dcs;
   /** Returns a name for rules and containers that is unique within the run. */
   newTag: () => string;
-  /** Returns where a helper container for that node starts. Undo records that need one hold the same data. */
-  helper: (node: StackNode) => HelperPlace;
-}
-
-/** The data needed to start a helper container in a node's namespaces. Plain data. */
-export interface HelperPlace {
-  containerId: string;
-  node: string;
-  toolsImage: string;
-  runId: string;
 }
 
 /** A time in ms since the run began, and the proof that the fault was in force then. */

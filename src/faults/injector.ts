@@ -3,6 +3,7 @@ import { timeout } from '../core/timeouts.js';
 import { within } from '../core/wait.js';
 import type { FaultStage, RecordEvent } from '../history/events.js';
 import type { StackNode } from '../components/cluster.js';
+import { isSameRef } from '../remote/remote.js';
 import type { FaultContext, Injection, Proof, RunContext, UndoRecord } from './fault.js';
 import type { Journal } from './journal.js';
 import { faultOf, traitsOf, type FaultParameters } from './registry.js';
@@ -99,15 +100,15 @@ export class Injector {
     const started = starts.sort(byAddress).map((active) => {
       const own = previous.catch(() => undefined).then(() => this.end(active));
       previous = own;
-      startOf.set(active.injection.node.containerId, own);
+      startOf.set(active.injection.node.ref.id, own);
       return own.then(() => this.injectAgain(active.injection.node));
     });
     const lastOn = new Map<string, Promise<unknown>>();
     const ended = others.map((active) => {
       const { undo: record, node } = active.injection;
-      const start = undoKindOf(record).order === 'in-running-node' ? startOf.get(node.containerId) : undefined;
-      const own = Promise.allSettled([start, lastOn.get(node.containerId)]).then(() => this.end(active));
-      lastOn.set(node.containerId, own);
+      const start = undoKindOf(record).order === 'in-running-node' ? startOf.get(node.ref.id) : undefined;
+      const own = Promise.allSettled([start, lastOn.get(node.ref.id)]).then(() => this.end(active));
+      lastOn.set(node.ref.id, own);
       return own;
     });
     const results = await Promise.allSettled([...ended, ...started]);
@@ -145,7 +146,7 @@ export class Injector {
     };
     const resolve = (target: string): Promise<StackNode[]> => this.resolve(target, context);
     const named = await resolve(step.target);
-    const targets = optional ? await awakeAmong(named, context.docker) : named;
+    const targets = optional ? await awakeAmong(named, context) : named;
     this.remember(step.id, targets);
     return targets.length === 0 ? [] : faultOf(step).prepare(targets, step, { ...this.faultContext(), resolve });
   }
@@ -159,25 +160,8 @@ export class Injector {
   }
 
   private faultContext(): Omit<FaultContext, 'resolve'> {
-    const { docker, cluster, clock, engineClock, signal } = this.context;
-    return {
-      docker,
-      cluster,
-      clock,
-      engineClock,
-      signal,
-      dcs: () => dcsOf(cluster),
-      newTag: () => this.newTag(),
-      helper: (node) => ({
-        // An upgrade replaces the container, and the fault is then injected again.
-        get containerId() {
-          return node.containerId;
-        },
-        node: node.name,
-        toolsImage: cluster.toolsImage,
-        runId: cluster.runId,
-      }),
-    };
+    const { remoteOf, docker, cluster, clock, signal } = this.context;
+    return { remoteOf, docker, cluster, clock, signal, dcs: () => dcsOf(cluster), newTag: () => this.newTag() };
   }
 
   private newTag(): string {
@@ -252,7 +236,7 @@ export class Injector {
     for (const active of this.active.filter(({ injection, isEnding }) => !isEnding && isOn(node, injection))) {
       const { injection, journalEntry } = active;
       // An upgrade has replaced the container that the journal names.
-      if (injection.undo.containerId !== node.containerId) this.journal.replace(journalEntry, recordOf(injection));
+      if (!isSameRef(injection.undo.ref, node.ref)) this.journal.replace(journalEntry, recordOf(injection));
       if (!injection.again) continue;
       try {
         const work = injection.again();
@@ -295,13 +279,13 @@ export class Injector {
       ({ injection, isEnding }) => !isEnding && isOn(node, injection) && startsNode(injection),
     );
     if (startsNode(active.injection) && isKeptDown) return 'it stays down: a later fault has ended it';
-    return undo(this.context.docker, recordOf(active.injection));
+    return undo(this.context, recordOf(active.injection));
   }
 }
 
 /** What to undo, in the container that the node has now: an upgrade may have replaced it. */
 function recordOf({ undo: record, node }: Injection): UndoRecord {
-  return { ...record, containerId: node.containerId };
+  return { ...record, ref: node.ref };
 }
 
 /** Whether the heal of an injection starts the node. */
@@ -309,9 +293,9 @@ function startsNode({ undo: record }: Injection): boolean {
   return undoKindOf(record).order === 'starts-node';
 }
 
-/** Whether the injection was made on that node's container. */
+/** Whether the injection was made on that node's container or host. */
 function isOn(node: StackNode, injection: Injection): boolean {
-  return injection.node.containerId === node.containerId;
+  return isSameRef(injection.node.ref, node.ref);
 }
 
 function partitioned<T>(items: readonly T[], test: (item: T) => boolean): [T[], T[]] {

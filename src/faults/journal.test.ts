@@ -6,7 +6,11 @@ import type { UndoRecord } from './fault.js';
 import { forgetJournal, Journal, openEntries, recordsOf } from './journal.js';
 import { ownState } from './testing/own-state.js';
 
-const start = (node: string): UndoRecord => ({ undo: 'start-container', containerId: `id-${node}`, node });
+const start = (node: string): UndoRecord => ({
+  undo: 'start-container',
+  ref: { via: 'docker', id: `id-${node}` },
+  node,
+});
 
 ownState();
 

@@ -11,6 +11,7 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { stateDirectory } from '../core/paths.js';
+import type { NodeRef } from '../remote/remote.js';
 import type { UndoRecord } from './fault.js';
 
 interface Opened {
@@ -22,6 +23,8 @@ interface Closed {
 }
 interface Up {
   up: true;
+  /** For helper containers. */
+  toolsImage?: string | undefined;
 }
 interface On {
   engine: string;
@@ -50,8 +53,8 @@ export class Journal {
   /**
    * Records that the stack is up. If a process dies before that, the engine may still be creating containers for it.
    */
-  stackIsUp(): void {
-    this.append({ up: true });
+  stackIsUp(toolsImage?: string): void {
+    this.append({ up: true, toolsImage });
   }
 
   /** Records an injection that is about to be made. On disk when this returns. Returns its number. */
@@ -94,11 +97,20 @@ export class Journal {
   }
 }
 
+/** What a journal on disk says. */
+export interface StoredJournal {
+  runId: string;
+  /** Those that are open, newest first. */
+  records: UndoRecord[];
+  isUp: boolean;
+  toolsImage?: string | undefined;
+}
+
 /**
  * The open entries of all journals, newest first, and whether their stacks ever came up. With the place of an engine,
  * those of runs on other engines are left out.
  */
-export function openEntries(engine?: string): { runId: string; records: UndoRecord[]; isUp: boolean }[] {
+export function openEntries(engine?: string): StoredJournal[] {
   if (!existsSync(journalDirectory())) return [];
   return readdirSync(journalDirectory())
     .filter((name) => name.endsWith('.ndjson'))
@@ -109,7 +121,9 @@ export function openEntries(engine?: string): { runId: string; records: UndoReco
       const isElsewhere = entries.some((entry) => 'engine' in entry && entry.engine !== engine);
       if (engine !== undefined && isElsewhere) return [];
       const isUp = entries.some((entry) => 'up' in entry);
-      return [{ runId: name.slice(0, -'.ndjson'.length), records: recordsOf(text), isUp }];
+      return [
+        { runId: name.slice(0, -'.ndjson'.length), records: recordsOf(text), isUp, toolsImage: toolsImageOf(entries) },
+      ];
     });
 }
 
@@ -143,10 +157,24 @@ export function closeMarked(mark: string): void {
 export function recordsOf(text: string): UndoRecord[] {
   const open = new Map<number, UndoRecord>();
   for (const entry of entriesOf(text)) {
-    if ('open' in entry) open.set(entry.open, entry.record);
+    if ('open' in entry) open.set(entry.open, withRef(entry.record));
     else if ('close' in entry) open.delete(entry.close);
   }
   return [...open.values()].reverse();
+}
+
+/** Earlier versions name a container by `containerId`, also in `members`. That of a whole project is empty. */
+function withRef<T extends object>(stored: T): T {
+  const { containerId: id, ...rest } = stored as { containerId?: string; project?: string; members?: object[] };
+  if (id === undefined) return stored;
+  const ref: NodeRef = id === '' ? { via: 'none', id: rest.project ?? '' } : { via: 'docker', id };
+  return { ...rest, ref, ...(rest.members && { members: rest.members.map(withRef) }) } as T;
+}
+
+/** Earlier versions have it in each record that needs it. */
+function toolsImageOf(entries: readonly Entry[]): string | undefined {
+  const holders: object[] = entries.map((entry) => ('record' in entry ? entry.record : entry));
+  return holders.find((one): one is Up => 'toolsImage' in one)?.toolsImage;
 }
 
 function entriesOf(text: string): Entry[] {

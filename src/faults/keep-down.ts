@@ -2,8 +2,8 @@ import type { ProcessName } from '../components/process-models.js';
 import { EnvironmentError, NotPossibleError } from '../core/errors.js';
 import { waitFor } from '../core/wait.js';
 import { timeout } from '../core/timeouts.js';
-import { execute } from '../docker/exec.js';
 import type { StackNode } from '../components/cluster.js';
+import { execute } from '../remote/remote.js';
 import type { FaultContext, Injection } from './fault.js';
 import { onceThere } from './signal-process.js';
 import { timed } from './timing.js';
@@ -37,13 +37,13 @@ function keepDown(node: StackNode, name: string, supervisor: Supervisor | undefi
       hint: 'Add `supervisor:` or `proxySupervisor:` to the topology in compose/topologies/.',
     });
   }
-  const base = { containerId: node.containerId, node: node.name };
+  const base = { ref: node.ref, node: node.name };
   const inject = async () => {
-    const kill = () => execute(context.docker, node.containerId, supervisor.killAndKeepDown);
+    const kill = () => execute(context.remoteOf(node.ref), supervisor.killAndKeepDown);
     const { atMs, uncertaintyMs } = await timed(context.clock, kill);
     await waitFor(
       async () => {
-        const pid = (await execute(context.docker, node.containerId, supervisor.pid)).trim();
+        const pid = (await execute(context.remoteOf(node.ref), supervisor.pid)).trim();
         return pid === '-1' ? { done: true, value: pid } : { done: false, saw: `${name} runs as pid ${pid}` };
       },
       {

@@ -1,6 +1,7 @@
 import { NotPossibleError } from '../core/errors.js';
 import { RUN_LABEL } from '../docker/labels.js';
 import type { StackNode } from '../components/cluster.js';
+import { containerOf } from '../remote/docker.js';
 import type { FaultContext, Injection } from './fault.js';
 import { timed } from './timing.js';
 import type { ContainerLimits } from './undo/lift-limits.js';
@@ -20,10 +21,10 @@ export function limitContainer(
   context: FaultContext,
   prove: (before: Usage) => Promise<string>,
 ): Injection {
-  const container = context.docker.getContainer(node.containerId);
+  const { container } = containerOf(context, node);
   return {
     node,
-    undo: { undo: 'lift-limits', containerId: node.containerId, node: node.name, update: lift },
+    undo: { undo: 'lift-limits', ref: node.ref, node: node.name, update: lift },
     inject: async () => {
       const before = await usageOf(node, context);
       const { atMs, uncertaintyMs } = await timed(context.clock, () => container.update(set));
@@ -33,8 +34,8 @@ export function limitContainer(
 }
 
 /** The limits that a container has from its owner; 0: none. `isOurs`: it is of a stack that the harness made. */
-export async function ownLimits(node: StackNode, { docker }: Pick<FaultContext, 'docker'>) {
-  const { HostConfig, Config } = await docker.getContainer(node.containerId).inspect();
+export async function ownLimits(node: StackNode, context: Pick<FaultContext, 'docker'>) {
+  const { HostConfig, Config } = await containerOf(context, node).container.inspect();
   const { Memory = 0, MemorySwap = 0, NanoCpus = 0, CpuPeriod = 0, CpuQuota = 0 } = HostConfig;
   return { Memory, MemorySwap, NanoCpus, CpuPeriod, CpuQuota, isOurs: RUN_LABEL in Config.Labels };
 }
@@ -50,6 +51,6 @@ export function noLimitYet({ name }: StackNode, setting: string): NotPossibleErr
 }
 
 /** Without `one-shot` the engine waits for a second sample. */
-export async function usageOf(node: StackNode, { docker }: Pick<FaultContext, 'docker'>): Promise<Usage> {
-  return await docker.getContainer(node.containerId).stats({ stream: false, 'one-shot': true });
+export async function usageOf(node: StackNode, context: Pick<FaultContext, 'docker'>): Promise<Usage> {
+  return await containerOf(context, node).container.stats({ stream: false, 'one-shot': true });
 }

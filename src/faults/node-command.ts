@@ -1,7 +1,6 @@
 import { PassThrough } from 'node:stream';
-import type Docker from 'dockerode';
 import { timeout } from '../core/timeouts.js';
-import { killCommand, runCommand, type CommandOptions, type CommandResult } from '../docker/exec.js';
+import { killMarked, type CommandOptions, type CommandResult, type Remote } from '../remote/remote.js';
 import { FIND_SOCKET } from './find-socket.js';
 
 /** A superuser of PostgreSQL. */
@@ -42,14 +41,13 @@ const HOLD = `SELECT now() <> statement_timestamp() AS chaos_open \\gset
 ROLLBACK;
 \\endif`;
 
-/** Runs it inside a node. @throws as runCommand */
+/** Runs it inside a node. @throws as `exec` */
 export async function runNodeCommand(
-  docker: Docker,
-  containerId: string,
+  remote: Remote,
   command: NodeCommand,
   { onConnected, holdTransaction, ...options }: NodeCommandOptions,
 ): Promise<CommandResult> {
-  if ('argv' in command) return runCommand(docker, containerId, command.argv, { ...options, user: command.user });
+  if ('argv' in command) return remote.exec(command.argv, { ...options, user: command.user });
   const { sql, login, role = '' } = command;
   const before = `\\! echo >&2 ${CONNECTED}${role === '' ? '' : 'SET SESSION AUTHORIZATION :"chaos_role";'}`;
   const argv = ['bash', '-c', PSQL, String(Buffer.byteLength(sql)), role, before, holdTransaction ? HOLD : ''];
@@ -67,7 +65,7 @@ export async function runNodeCommand(
     if (text.includes(CONNECTED)) onConnected?.();
     if (text.includes(HOLDING)) void holdTransaction?.().then(() => stdin.end());
   };
-  const result = await runCommand(docker, containerId, argv, {
+  const result = await remote.exec(argv, {
     ...options,
     user: 'postgres',
     environment,
@@ -82,17 +80,12 @@ export async function runNodeCommand(
 }
 
 /** Ends what still runs of it. A backend does not notice that its psql is gone before its statement is over. */
-export async function endNodeCommand(
-  docker: Docker,
-  containerId: string,
-  command: NodeCommand,
-  mark: string,
-): Promise<void> {
-  await killCommand(docker, containerId, mark, 'argv' in command ? command.user : 'postgres');
+export async function endNodeCommand(remote: Remote, command: NodeCommand, mark: string): Promise<void> {
+  await killMarked(remote, mark, 'argv' in command ? command.user : 'postgres');
   if ('argv' in command) return;
   const sql = `SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE application_name = '${sessionName(mark)}'`;
   const options = { mark: `end-${mark}`, timeoutMs: timeout('answer') };
-  await runNodeCommand(docker, containerId, { sql, login: command.login }, options);
+  await runNodeCommand(remote, { sql, login: command.login }, options);
 }
 
 function sessionName(mark: string): string {

@@ -1,15 +1,15 @@
-import type Docker from 'dockerode';
 import type { StackNode } from '../components/cluster.js';
 import { patroniStatus } from '../components/patroni/client.js';
 import { messageOf } from '../core/errors.js';
+import type { Remotes } from '../remote/remotes.js';
 
 /** How a fault begins its message where the process, session or traffic that it is about does not exist. */
 export const NOTHING_TO_HIT = 'there is no';
 
-/** The nodes whose container runs and is not frozen. */
-export async function awakeAmong(nodes: readonly StackNode[], docker: Docker): Promise<StackNode[]> {
-  const states = await Promise.all(nodes.map(({ containerId }) => docker.getContainer(containerId).inspect()));
-  return nodes.filter((_node, index) => states[index]?.State.Running === true && !states[index].State.Paused);
+/** The nodes that run and are not frozen. */
+export async function awakeAmong(nodes: readonly StackNode[], { remoteOf }: Remotes): Promise<StackNode[]> {
+  const states = await Promise.all(nodes.map(({ ref }) => remoteOf(ref).state()));
+  return nodes.filter((_node, index) => states[index]?.is === 'up');
 }
 
 /**

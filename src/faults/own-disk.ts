@@ -4,12 +4,24 @@ import { EnvironmentError } from '../core/errors.js';
 import { timeout } from '../core/timeouts.js';
 import { DISK_PROGRAM, diskOf, keeperOf } from '../docker/disk-keeper.js';
 import { execute, runCommand, type CommandOptions } from '../docker/exec.js';
+import { containerOf } from '../remote/docker.js';
 import type { FaultTraits } from './define-fault.js';
 import { notPredicted } from './failure-mode.js';
-import type { HelperPlace } from './fault.js';
+import type { StackNode } from '../components/cluster.js';
+import type { FaultContext } from './fault.js';
 
 /** A node that has a disk of its own. */
-export type DiskPlace = Pick<HelperPlace, 'runId' | 'node' | 'containerId'>;
+export interface DiskPlace {
+  runId: string;
+  node: string;
+  containerId: string;
+}
+
+/** The engine and the place of a node's disk, with the container that the node has now. @throws as containerOf */
+export function placeOf(node: StackNode, context: FaultContext): [Docker, DiskPlace] {
+  const { docker, containerId } = containerOf(context, node);
+  return [docker, { runId: context.cluster.runId, node: node.name, containerId }];
+}
 
 /** What all faults have in common that act on a node's own disk. */
 export const ON_OWN_DISK = {
@@ -41,7 +53,7 @@ export const WAITS_FOR_DISK: FaultTraits = {
  */
 export async function onDisk(
   docker: Docker,
-  { runId, node }: DiskPlace,
+  { runId, node }: Omit<DiskPlace, 'containerId'>,
   [command, ...values]: readonly [string, ...string[]],
   options: Pick<CommandOptions, 'onOutput'> = {},
 ): Promise<string> {

@@ -1,10 +1,9 @@
 import { NotPossibleError } from '../core/errors.js';
 import { addressFromEnd } from '../core/ipv4.js';
 import { movingAddresses } from '../components/vip/holders.js';
-import { addressOn } from '../docker/address.js';
 import type { Cluster, StackNode } from '../components/cluster.js';
+import { runScript } from '../remote/remotes.js';
 import type { FaultContext, Injection } from './fault.js';
-import { runInNode } from './helper.js';
 import { EVERYONE } from './target-schema.js';
 import { NOTHING_TO_HIT } from './optional.js';
 import { momentBetweenStamps, printedNumber } from './timing.js';
@@ -43,8 +42,7 @@ export function filterPackets(
   context: FaultContext,
 ): Injection {
   requireIpv4Only(context);
-  const { cluster, docker } = context;
-  const place = context.helper(node);
+  const { cluster } = context;
   const tag = context.newTag();
   const addressesOf = async () => (peers === EVERYONE ? [] : currentAddresses(peers, context));
   const currentRules = async () => {
@@ -54,12 +52,12 @@ export function filterPackets(
   };
   return {
     node,
-    undo: { undo: 'delete-rules', ...place, tag },
+    undo: { undo: 'delete-rules', ref: node.ref, node: node.name, tag },
     inject: async () => {
       const rules = await currentRules();
       const incite = inciteScript(parameters, cluster.network.subnet, await addressesOf());
       const script = insertScript(rules, tag, incite);
-      const output = await runInNode(docker, place, 'network', script);
+      const output = await runScript(context, node, 'network', script);
       const silentS = printedNumber(output, 'silent');
       if (silentS > 0) throw new Error(`${NOTHING_TO_HIT} packet that the rules have stopped in ${silentS} s`);
       const whose = /^burst$/m.test(output)
@@ -68,16 +66,16 @@ export function filterPackets(
           ? ', of connections of our own: the cluster opened none there'
           : '';
       return {
-        ...momentBetweenStamps(output, context),
+        ...(await momentBetweenStamps(output, node, context)),
         text: `${printedNumber(output, 'stopped')} packets stopped by the rules${whose}`,
       };
     },
     // No stopped packet is required here: the rules were proven before, and a node just started may send nothing yet.
     again: async () => {
       const rules = await currentRules();
-      const output = await runInNode(docker, place, 'network', insertAgainScript(rules, tag));
+      const output = await runScript(context, node, 'network', insertAgainScript(rules, tag));
       return {
-        ...momentBetweenStamps(output, context),
+        ...(await momentBetweenStamps(output, node, context)),
         text: `${rules.length} rules inserted again after its start`,
       };
     },
@@ -129,10 +127,8 @@ export function requireIpv4Only({ cluster: { network } }: FaultContext): void {
  * Looks the addresses up, since a restarted container may have a new one. One that is down has none, and comes back
  * with its own.
  */
-async function currentAddresses(peers: readonly StackNode[], { docker, cluster }: FaultContext): Promise<string[]> {
-  const addresses = await Promise.all(
-    peers.map(async ({ containerId, ip }) => (await addressOn(docker, containerId, cluster.network.name)) || ip),
-  );
+async function currentAddresses(peers: readonly StackNode[], { remoteOf }: FaultContext): Promise<string[]> {
+  const addresses = await Promise.all(peers.map(async ({ ref, ip }) => (await remoteOf(ref).state()).ip ?? ip));
   return addresses.filter((address) => address !== '');
 }
 

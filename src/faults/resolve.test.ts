@@ -38,7 +38,7 @@ async function nodeNamed(name: string, index: number): Promise<StackNode> {
   const endpoint = { host: '127.0.0.1', port: (server.address() as AddressInfo).port, container: 1 };
   const role = name.replace(/\d+$/, '') as NodeRole;
   const ports = new Map(['rest', 'client'].map((port) => [port, endpoint]));
-  return { name, role, containerId: name, ip: `10.0.0.${index + 2}`, ports };
+  return { name, role, ref: { via: 'docker', id: name }, ip: `10.0.0.${index + 2}`, ports };
 }
 
 function answerOf(name: string): object {
@@ -52,7 +52,7 @@ function stack() {
   engine.print = (_script, id) => `7: eth0 inet 10.0.0.${id === 'haproxy' ? 245 : 2}/24 scope global secondary eth0`;
   const routes = { libpq: {}, vip: { vip: 10, service: 'haproxy', standbys: ['etcd1'] } };
   const network = { name: 'net', subnet: '10.0.0.0/24', gateway: '10.0.0.1', hasIpv6: false };
-  return { docker: engine.docker, cluster: { nodes, network, topology: { routes } } };
+  return { ...engine.remotes, cluster: { nodes, network, topology: { routes } } };
 }
 
 async function resolved(target: string, more: Partial<ResolveContext> = {}): Promise<string[]> {

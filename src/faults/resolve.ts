@@ -5,16 +5,14 @@ import { sleep, waitFor, type Seen } from '../core/wait.js';
 import { dcsNodes, dcsOf } from '../components/dcs-registry.js';
 import { majorityOf } from '../components/dcs.js';
 import { holdersOf, movingAddresses } from '../components/vip/holders.js';
-import type { Engine } from '../docker/engine.js';
 import { patroniMembers, SYNCHRONOUS_ROLES, type PatroniMember } from '../components/patroni/client.js';
 import { nodeOf, patroniNodes, type Cluster, type StackNode } from '../components/cluster.js';
+import type { Remotes } from '../remote/remotes.js';
 import { isSelector, roleNamed, type Role } from './selectors.js';
-import { isRunning } from './undo/container-state.js';
 import { atSite, eachSite, isSite, siteOf } from '../components/sites.js';
 
 /** The context for resolving a target. */
-export interface ResolveContext {
-  docker: Engine['docker'];
+export interface ResolveContext extends Remotes {
   cluster: Cluster;
   random: Random;
   /** The node that led before the present leader; before a change, that one. null until one is known. */
@@ -104,10 +102,10 @@ async function select(role: Role, stack: ResolveContext): Promise<StackNode[]> {
 }
 
 /** The nodes that may have the first moving address of the stack: those that have it now, and the others. */
-async function ofMovingAddress({ cluster, docker }: ResolveContext) {
+async function ofMovingAddress({ cluster, remoteOf }: ResolveContext) {
   const [moving] = movingAddresses(cluster);
   if (!moving) return { holders: [], others: [] };
-  const { holders, others } = await holdersOf(docker, moving);
+  const { holders, others } = await holdersOf(remoteOf, moving);
   return { holders, others: holders.length === 0 ? [] : others };
 }
 
@@ -134,7 +132,7 @@ const OTHERS_MS = 250;
  * The members with these roles, by the answer with the latest timeline: a member that was just cut off still names the
  * leader of before. Leaves out replicas whose container is down, which Patroni lists until their keys expire.
  */
-async function membersOf({ cluster, docker }: ResolveContext, roles: readonly string[]): Promise<PatroniMember[]> {
+async function membersOf({ cluster, remoteOf }: ResolveContext, roles: readonly string[]): Promise<PatroniMember[]> {
   const answers = patroniNodes(cluster).map((node) => patroniMembers(node, 1500));
   const seen: PatroniMember[][] = [];
   const all = Promise.allSettled(answers.map(async (answer) => seen.push(await answer)));
@@ -148,7 +146,7 @@ async function membersOf({ cluster, docker }: ResolveContext, roles: readonly st
   const isDown = await Promise.all(
     wanted.map(async ({ name, role }) => {
       const node = REPLICA_ROLES.includes(role) ? cluster.nodes.find((one) => one.name === name) : undefined;
-      return node !== undefined && !(await isRunning(docker, node.containerId));
+      return node !== undefined && (await remoteOf(node.ref).state()).is === 'down';
     }),
   );
   return wanted.filter((_member, index) => !isDown[index]);

@@ -1,5 +1,5 @@
-import { execute } from '../docker/exec.js';
 import type { StackNode } from '../components/cluster.js';
+import { execute } from '../remote/remote.js';
 import type { FaultContext, Injection } from './fault.js';
 import { timed } from './timing.js';
 
@@ -9,17 +9,17 @@ export type ProgramName = (typeof PROGRAMS)[number];
 
 /** Renames a program of PostgreSQL, so that it cannot be started. A running process is not affected. */
 export function setAside(node: StackNode, program: ProgramName, context: FaultContext): Injection {
-  const { docker, clock } = context;
+  const { remoteOf, clock } = context;
   const run = async (script: string) => {
-    const { atMs, uncertaintyMs } = await timed(clock, () => execute(docker, node.containerId, shell(script)));
-    await execute(docker, node.containerId, shell(`! "$(cat ${noteOf(program)})" --version 2>/dev/null`));
+    const { atMs, uncertaintyMs } = await timed(clock, () => execute(remoteOf(node.ref), shell(script)));
+    await execute(remoteOf(node.ref), shell(`! "$(cat ${noteOf(program)})" --version 2>/dev/null`));
     return { atMs, uncertaintyMs, text: `${program} cannot be started` };
   };
   return {
     node,
     undo: {
       undo: 'execute',
-      containerId: node.containerId,
+      ref: node.ref,
       node: node.name,
       command: shell(putBack(program)),
       proof: `${program} is in its place`,

@@ -2,9 +2,9 @@ import { timeout } from '../core/timeouts.js';
 import { waitFor } from '../core/wait.js';
 import { PROCESS_MODELS, type ProcessName } from '../components/process-models.js';
 import type { StackNode } from '../components/cluster.js';
+import { runScript } from '../remote/remotes.js';
 import type { TargetSituation } from './define-fault.js';
 import type { FaultContext, Injection, Proof } from './fault.js';
-import { runInNode } from './helper.js';
 import { NOTHING_TO_HIT } from './optional.js';
 import { momentOfStamp } from './timing.js';
 
@@ -34,18 +34,17 @@ const SIGNALS: Readonly<Record<Signal, string>> = { kill: 'KILL', terminate: 'TE
  * of the process: a signal that hits nothing, or PID 1 of its own namespace, fails silently.
  */
 export function signalProcess(node: StackNode, process: ProcessName, signal: Signal, context: FaultContext): Injection {
-  const place = context.helper(node);
   const inject = async () => {
-    const output = await runInNode(context.docker, place, 'processes', signalScript(process, signal));
+    const output = await runScript(context, node, 'processes', signalScript(process, signal));
     const [, pid = '', state = ''] = /^done [\d.]+ pid (\d+) (.*)$/m.exec(output) ?? [];
-    return { ...momentOfStamp(output, 'done', context), text: `${process} (pid ${pid}) is ${state}` };
+    return { ...(await momentOfStamp(output, 'done', node, context)), text: `${process} (pid ${pid}) is ${state}` };
   };
   if (signal !== 'stop') {
-    return { node, undo: { undo: 'nothing', containerId: node.containerId, node: node.name }, inject };
+    return { node, undo: { undo: 'nothing', ref: node.ref, node: node.name }, inject };
   }
   return {
     node,
-    undo: { undo: 'continue-process', ...place, process },
+    undo: { undo: 'continue-process', ref: node.ref, node: node.name, process },
     inject,
     again: onceThere(`${process} on ${node.name}`, inject, context),
   };

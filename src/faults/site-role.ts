@@ -42,7 +42,7 @@ export function siteOperationTraits(siteBecomes: Role): FaultTraits {
 
 /** One injection for a whole site, recorded for `node`. Like a switchover, it is not undone. */
 export function siteOperation(node: StackNode | undefined, inject: Injection['inject']): Injection[] {
-  return node ? [{ node, undo: { undo: 'nothing', containerId: node.containerId, node: node.name }, inject }] : [];
+  return node ? [{ node, undo: { undo: 'nothing', ref: node.ref, node: node.name }, inject }] : [];
 }
 
 export function dcsAmong(nodes: readonly StackNode[]): StackNode[] {

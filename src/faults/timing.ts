@@ -1,4 +1,5 @@
 import type { Clock } from '../core/clock.js';
+import type { StackNode } from '../components/cluster.js';
 import type { Proof, RunContext } from './fault.js';
 
 /** The time of an event, as a proof holds it. */
@@ -24,18 +25,26 @@ export function printedNumber(output: string, name: string): number {
   return Number(new RegExp(`^${name} ([\\d.]+)\\b`, 'm').exec(output)?.[1] ?? Number.NaN);
 }
 
-/** The time in the line `<name> $EPOCHREALTIME` of a script on the engine's host, in ms since the run began. */
-function stampOf(output: string, name: string, { clock, engineClock }: RunContext): number {
-  return clock.fromWall(printedNumber(output, name) * 1000 - engineClock.offset);
+/** The time in the line `<name> $EPOCHREALTIME` of a script on that node, in ms since the run began. */
+async function stampOf(output: string, name: string, node: StackNode, context: RunContext): Promise<Moment> {
+  const { offset, unc } = await context.remoteOf(node.ref).clock();
+  return { atMs: context.clock.fromWall(printedNumber(output, name) * 1000 - offset), uncertaintyMs: unc };
 }
 
-/** The moment between the lines `before …` and `after …` of a script. */
-export function momentBetweenStamps(output: string, context: RunContext): Moment {
-  const { atMs, uncertaintyMs } = between(stampOf(output, 'before', context), stampOf(output, 'after', context));
-  return { atMs, uncertaintyMs: uncertaintyMs + context.engineClock.unc };
+/** The moment between the lines `before …` and `after …` of a script on that node. */
+export async function momentBetweenStamps(output: string, node: StackNode, context: RunContext): Promise<Moment> {
+  const before = await stampOf(output, 'before', node, context);
+  const { atMs, uncertaintyMs } = between(before.atMs, (await stampOf(output, 'after', node, context)).atMs);
+  return { atMs, uncertaintyMs: uncertaintyMs + before.uncertaintyMs };
 }
 
-/** The moment of the line `<name> $EPOCHREALTIME` of a script. */
-export function momentOfStamp(output: string, name: string, context: RunContext): Moment {
-  return { atMs: stampOf(output, name, context), uncertaintyMs: SCRIPT_MS + context.engineClock.unc };
+/** The moment of the line `<name> $EPOCHREALTIME` of a script on that node. */
+export async function momentOfStamp(
+  output: string,
+  name: string,
+  node: StackNode,
+  context: RunContext,
+): Promise<Moment> {
+  const { atMs, uncertaintyMs } = await stampOf(output, name, node, context);
+  return { atMs, uncertaintyMs: SCRIPT_MS + uncertaintyMs };
 }

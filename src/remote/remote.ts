@@ -5,10 +5,17 @@ import { killMarkedCommand, outputOf, type CommandOptions, type CommandResult } 
 export type { CommandOptions, CommandResult } from '../docker/exec.js';
 
 /** Where a node is: a container's id, or a destination of `ssh` with its configuration file. Plain data, journalled. */
-export type NodeRef = { via: 'docker'; id: string } | { via: 'ssh'; id: string; config?: string };
+export type NodeRef =
+  | { via: 'docker'; id: string }
+  | { via: 'ssh'; id: string; config?: string }
+  /** Known by name, with no way in: a member that `watch` reaches at its ports, or a whole compose project. */
+  | { via: 'none'; id: string };
 
 export interface ExecOptions extends CommandOptions {
-  /** The command needs iptables (`network`) or pgrep and kill (`processes`), which a container may lack. */
+  /**
+   * The command needs iptables (`network`) or pgrep and kill (`processes`), which a container may lack. Docker then runs
+   * it as `runInHelper` does.
+   */
   tools?: 'network' | 'processes';
 }
 
@@ -36,6 +43,7 @@ export interface Remote {
    * @throws when the node cannot be reached, and the reason of the signal.
    */
   exec(argv: readonly string[], options?: ExecOptions): Promise<CommandResult>;
+  /** @throws when the Docker engine does not answer. */
   state(): Promise<NodeState>;
   /**
    * Follows the lines that are stamped later than `sinceWallMs`. Resolves once it follows. The lines end with the node

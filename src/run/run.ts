@@ -10,6 +10,7 @@ import type { RunResult } from '../judge/run-result.js';
 import { isFault, singleSteps } from '../scenario/steps.js';
 import { engineAnswers } from '../docker/engine.js';
 import { requireVersions } from '../topology/versions.js';
+import { remotesOf } from '../remote/remotes.js';
 import { abortReason } from './abort-reason.js';
 import { withoutApplyDelay } from './config/apply-delay.js';
 import { awaitCaughtUp, awaitCondition, recovery } from './steps/conditions.js';
@@ -142,9 +143,10 @@ class Run implements RunState {
     const stack = await obtainStack(this);
     const { cluster } = stack;
     const targets = targetsOf(cluster, scenario.stack.routes);
-    for (const part of parts) await part.stackReady?.({ ...stack, targets });
-    const { injector, engineClock, workload, loop } = await observeAndLoad(this, stack, targets);
-    const loaded = { ...stack, targets, injector, engineClock };
+    const ready = { ...stack, targets, remotes: remotesOf(this.options.engine, cluster) };
+    for (const part of parts) await part.stackReady?.(ready);
+    const { injector, workload, loop } = await observeAndLoad(this, ready);
+    const loaded = { ...ready, injector };
     const actions = startActions(this, loaded);
     const { clock, record, signal } = this;
     const allowanceMs = () => allowanceForData(this.recorder.events);
@@ -194,7 +196,7 @@ class Run implements RunState {
     this.enter('final-read');
     await readAllLedgers(targets, this.clock, this.record, settings.passThrough?.postgresql);
     for (const part of parts) await part.afterFinalRead?.(loaded);
-    const items = await residueInNodes(this.options.engine, injector.undone);
+    const items = await residueInNodes(ready.remotes, injector.undone);
     this.record({ kind: 'leftovers', ...stamp(this, 'runner'), items });
   }
 

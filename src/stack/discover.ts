@@ -32,7 +32,7 @@ export async function discover(
       name,
       role,
       ...(site && { site }),
-      containerId: container.Id,
+      ref: { via: 'docker', id: container.Id },
       ip: network?.IPAddress ?? '',
       ports: new Map(ports),
     };

@@ -7,6 +7,7 @@ import { lastLogLines } from '../docker/container-log.js';
 import type { ClusterProblem, NoCluster } from '../history/no-cluster.js';
 import { layoutSchema, type Layout } from '../topology/layout.js';
 import { explainLog, withoutRewindChecks } from '../topology/twin/log-causes.js';
+import { containerIdOf } from '../remote/docker.js';
 import { LOOK_EVERY_MS, proxyChecks } from './no-route.js';
 
 /** The configuration of a twin forms no cluster that clients can use. */
@@ -54,9 +55,9 @@ export async function awaitNoCluster(
     const unready = members.filter(
       ({ node, status }) => !status || !(isLeader(status) || isStreaming(node.name, status, ...statuses)),
     );
-    const inLogs = unready.map(async ({ node: { name, containerId } }) => {
+    const inLogs = unready.map(async ({ node: { name, ref } }) => {
       const leader = founders.find((one) => clusterOf(layout, one) === clusterOf(layout, name));
-      const lines = await lastLogLines(docker, containerId, LOG_LINES);
+      const lines = await lastLogLines(docker, containerIdOf({ ref }), LOG_LINES);
       return leader === undefined
         ? withoutFounder(layout, name, lines)
         : explainLog(

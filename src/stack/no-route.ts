@@ -12,6 +12,7 @@ import { queryOnce } from '../core/postgres.js';
 import { lastLogLines } from '../docker/container-log.js';
 import type { ClusterProblem } from '../history/no-cluster.js';
 import { layoutSchema } from '../topology/layout.js';
+import { containerIdOf } from '../remote/docker.js';
 import { variableOf } from './twin-environment.js';
 
 type Twin = Omit<Cluster, 'versions'>;
@@ -45,8 +46,8 @@ export function proxyChecks(docker: Docker, cluster: Twin): ProxyCheck[] {
   });
 }
 
-async function refusedFile(docker: Docker, { name, containerId }: StackNode): Promise<ClusterProblem | undefined> {
-  const lines = await lastLogLines(docker, containerId, 50);
+async function refusedFile(docker: Docker, { name, ref }: StackNode): Promise<ClusterProblem | undefined> {
+  const lines = await lastLogLines(docker, containerIdOf({ ref }), 50);
   if (!lines.some((line) => /errors?\S* found in configuration/i.test(line))) return undefined;
   const logLine = lines.find((line) => line.includes('[ALERT]')) ?? '';
   const [, number] = /haproxy\.cfg\S*?:(\d+)/.exec(logLine) ?? [];
@@ -78,7 +79,7 @@ function deadEnd(docker: Docker, cluster: Twin, port: Port): ProxyCheck {
     // With the leader in service, no further check is awaited, and a look may take seconds.
     const isRouted = rows.some((row) => row.server === leader && isInService(row));
     if (!isWhole || inARow < (isRouted ? MARGIN_MS / LOOK_EVERY_MS : needed)) return undefined;
-    const lines = rows.some(isInService) ? [] : await lastLogLines(docker, proxy.containerId, 2000);
+    const lines = rows.some(isInService) ? [] : await lastLogLines(docker, containerIdOf(proxy), 2000);
     const logLine = lines.findLast((line) => line.includes(`'${listener.back.name}' has no server available`));
     return { node: proxy.name, ...explain(cluster, port, leader, rows), ...(logLine !== undefined && { logLine }) };
   };

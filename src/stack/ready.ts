@@ -13,6 +13,7 @@ import type { RouteEndpoint } from '../core/route-endpoint.js';
 import { lastLogLines } from '../docker/container-log.js';
 import type { Engine } from '../docker/engine.js';
 import { patroniNodes, type Cluster, type StackNode } from '../components/cluster.js';
+import { containerIdOf } from '../remote/docker.js';
 import { wakeNowAndThen, type Wake } from './wake.js';
 import { observerTls } from '../components/tls.js';
 import { awaitNoCluster, type Member } from './no-cluster.js';
@@ -209,11 +210,11 @@ async function describeUnreadyNodes(engine: Engine, cluster: Unversioned): Promi
   const members = await Promise.all(patroniNodes(cluster).map((node) => patroniStatus(node).catch(() => null)));
   const leader = members.find((status) => status && isLeader(status));
   for (const node of cluster.nodes) {
-    const { State } = await engine.docker.getContainer(node.containerId).inspect();
+    const { State } = await engine.docker.getContainer(containerIdOf(node)).inspect();
     const well = State.Running && (await isReady(node, cluster, leader).catch(() => false));
     if (well) continue;
     const state = State.Running ? 'is up but not ready' : `exited with code ${State.ExitCode}`;
-    const lines = await lastLogLines(engine.docker, node.containerId, LOG_LINES).catch((error: unknown) => [
+    const lines = await lastLogLines(engine.docker, containerIdOf(node), LOG_LINES).catch((error: unknown) => [
       messageOf(error),
     ]);
     const shown = lines.map((line) => `  ${line.slice(0, LOG_COLUMNS)}`);

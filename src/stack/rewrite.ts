@@ -5,6 +5,7 @@ import { valueAt } from '../components/patroni/node-config.js';
 import { execute } from '../docker/exec.js';
 import { passThroughConfig } from '../topology/pass-through-settings.js';
 import type { ResolvedStack } from '../topology/resolve-stack.js';
+import { containerIdOf } from '../remote/docker.js';
 import { addedConfigOf, adoptRestLogin, variableOf } from './twin-environment.js';
 
 /** Changes to the files of a running stack, as an operator makes them. They last across restarts, and reload nothing. */
@@ -24,7 +25,9 @@ export async function rewritePatroniFile(
   };
   const script =
     'cd /etc/patroni && (umask 077 && printenv EDITED > edited.json) && rm -f tags.json && /opt/patroni/configure';
-  await execute(docker, node.containerId, ['sh', '-c', script], { environment: { EDITED: JSON.stringify(variables) } });
+  await execute(docker, containerIdOf(node), ['sh', '-c', script], {
+    environment: { EDITED: JSON.stringify(variables) },
+  });
   adoptRestLogin(cluster, topology, node);
 }
 
@@ -41,7 +44,7 @@ export async function rewriteHaproxyFile(
 
 /** Gives a node a watchdog device, unless it has one. */
 export async function addWatchdogDevice(docker: Docker, node: StackNode): Promise<void> {
-  await execute(docker, node.containerId, ['/opt/patroni/add-ons/watchdog/install']);
+  await execute(docker, containerIdOf(node), ['/opt/patroni/add-ons/watchdog/install']);
 }
 
 /** pg_hba for the dynamic configuration, with the twin's addresses; undefined where the nodes have their own. */

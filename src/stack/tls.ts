@@ -5,6 +5,7 @@ import { AUTHORITY_FILE, TLS_USER, TLS_VARIABLES } from '../components/tls.js';
 import { timeout } from '../core/timeouts.js';
 import type { Engine } from '../docker/engine.js';
 import { execute } from '../docker/exec.js';
+import { containerIdOf } from '../remote/docker.js';
 
 /** What is made anew for each stack with TLS. The key of its authority is in no file outside the engine. */
 export type TlsSecrets = Record<keyof typeof TLS_VARIABLES, string>;
@@ -45,7 +46,9 @@ export async function withTls(
   });
   const read = ['sh', '-c', `until cat ${AUTHORITY_FILE} 2> /dev/null; do sleep 0.1; done`];
   const limits = { timeoutMs: timeout('firstLeader'), signal };
-  const authority = await execute(docker, patroniNodes(cluster)[0]?.containerId ?? '', read, limits);
+  const [first] = patroniNodes(cluster);
+  if (!first) throw new Error('a stack without members');
+  const authority = await execute(docker, containerIdOf(first), read, limits);
   return { ...cluster, nodes, needsTls: parts.includes('postgresql'), tls: { authority, restPassword, dcsPassword } };
 }
 

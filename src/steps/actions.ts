@@ -14,7 +14,7 @@ import { allOf, type ActionTraits } from './define-step.js';
 const LABEL_LENGTH = 70;
 
 /** The part of a run that actions get. */
-export interface ActionContext extends Omit<RunContext, 'engineClock'> {
+export interface ActionContext extends RunContext {
   startSurge: (size: SurgeSize) => Surge;
   /** Returns a function that gives the lines which a node has logged from that time on, each once. */
   readLog: (node: string, sinceMs: number) => () => Promise<string[]>;
@@ -162,7 +162,7 @@ export class Actions {
 
   private open(node: StackNode, data: UndoData): Journaled {
     // An upgrade may replace the container.
-    const current = (): UndoRecord => ({ ...data, containerId: node.containerId, node: node.name });
+    const current = (): UndoRecord => ({ ...data, ref: node.ref, node: node.name });
     let entry: number | null = this.journal.open(current());
     const close = (): void => {
       if (entry !== null) this.journal.close(entry);
@@ -171,7 +171,7 @@ export class Actions {
     return {
       close,
       undo: async () => {
-        const proof = entry === null ? '' : await undo(this.context.docker, current());
+        const proof = entry === null ? '' : await undo(this.context, current());
         close();
         return proof;
       },

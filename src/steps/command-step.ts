@@ -73,7 +73,7 @@ export async function runOnNode(
   };
   const end = (outcome: string, isMet: boolean): void =>
     act.end(outcome, isMet ? undefined : describeExpected(step.expect));
-  const work = runNodeCommand(action.docker, node.containerId, command, options).then(
+  const work = runNodeCommand(action.remoteOf(node.ref), command, options).then(
     async (result) => {
       end(describeResult(command, result), isAsExpected(step.expect, result));
       if (result.exitCode !== null) running.close();

@@ -28,7 +28,9 @@ export async function findDcsMembers(
         if (!client) return [];
         const ip = addressOf(container);
         const name = programs.has('patroni') ? `${container.service}-${role}` : container.service;
-        return [{ name, role, containerId: container.id, ip, ports: new Map([['client', client]]) }];
+        return [
+          { name, role, ref: { via: 'docker' as const, id: container.id }, ip, ports: new Map([['client', client]]) },
+        ];
       });
       const reads = nodes.map((node) => DCS[role].read(node, cluster, 2000).catch(() => []));
       const holdsKeys = (await Promise.all(reads)).some((keys) => keys.some(({ key }) => key === 'leader'));

@@ -46,7 +46,9 @@ it('lists services that are no part of the cluster, and PgBouncer, whose file is
   const db = { container: container('db'), programs: new Map([['pgbouncer', 'pgbouncer /p.ini']] as const) };
   const client = { container: container('client'), programs: new Map() };
   const lb = { container: container('lb'), programs: new Map() };
-  expect(ignoredServices([db, client, lb], [{ containerId: 'db' }, { containerId: 'lb' }])).toMatchObject([
+  expect(
+    ignoredServices([db, client, lb], [{ ref: { via: 'docker', id: 'db' } }, { ref: { via: 'docker', id: 'lb' } }]),
+  ).toMatchObject([
     { at: 'db', was: 'PgBouncer' },
     { at: 'client', was: 'debian' },
   ]);

@@ -4,6 +4,7 @@ import { POOLER_NAMES, PROXY_MODELS } from '../components/router-models.js';
 import { tryPyYaml } from '../components/patroni/pyyaml.js';
 import type { Change } from '../topology/changes.js';
 import { isMapping } from '../topology/pass-through-settings.js';
+import type { NodeRef } from '../remote/remote.js';
 import { environmentOf, hasFailed, type ProjectContainer } from './containers.js';
 import type { MemberSettings } from './member-settings.js';
 import type { ContainerPrograms } from './members.js';
@@ -82,14 +83,11 @@ export function ignoredOfPatroni(keys: readonly string[]): Change[] {
  * Services that are no part of the cluster, and poolers, whose settings are not asked for. Without their commands,
  * which may hold a secret.
  */
-export function ignoredServices(
-  services: readonly ContainerPrograms[],
-  nodes: readonly { containerId: string }[],
-): Change[] {
+export function ignoredServices(services: readonly ContainerPrograms[], nodes: readonly { ref: NodeRef }[]): Change[] {
   return services.flatMap(({ container: { id, service, inspected }, programs }) => {
     const pooler = POOLER_NAMES.find((name) => programs.has(name));
     if (pooler !== undefined) return [{ at: service, was: PROXY_MODELS[pooler].title, why: NOT_READ }];
-    const isPart = nodes.some(({ containerId }) => containerId === id);
+    const isPart = nodes.some(({ ref }) => ref.id === id);
     return isPart ? [] : [{ at: service, was: inspected.Config.Image, why: NO_PART }];
   });
 }

@@ -26,7 +26,9 @@ describe('the members of a project', () => {
     const env = ['PATRONI_SUPERUSER_PASSWORD=secret', 'PATRONI_RESTAPI_USERNAME=admin', 'PATRONI_RESTAPI_PASSWORD=x'];
     const { members, silent } = await find([web, await member('db-a', { name: 'node1' }, env)]);
     expect(silent).toEqual([]);
-    expect(members).toMatchObject([{ scope: 'demo', node: { name: 'node1', role: 'patroni', containerId: 'db-a' } }]);
+    expect(members).toMatchObject([
+      { scope: 'demo', node: { name: 'node1', role: 'patroni', ref: { via: 'docker', id: 'db-a' } } },
+    ]);
     expect(members[0]?.settings.superusers[0]).toEqual({ user: 'postgres', password: 'secret' });
     expect(members[0]?.node.ports.get('rest')?.authorization).toBe(`Basic ${btoa('admin:x')}`);
   });

@@ -101,7 +101,7 @@ async function identify(
   const { rest: login } = settings;
   const ports = new Map([['rest', { ...endpoint, ...(login ? { authorization: basic(login) } : {}) }]]);
   const ip = addressOf(container);
-  const node: StackNode = { name: told ?? '', role: 'patroni', containerId: container.id, ip, ports };
+  const node: StackNode = { name: told ?? '', role: 'patroni', ref: { via: 'docker', id: container.id }, ip, ports };
   const listed = await patroniMembers(node, ANSWER_MS);
   const own = listed.find(({ name }) => name === (told ?? settings.name ?? container.inspected.Config.Hostname));
   if (!own) throw new Error('the cluster does not list it yet');

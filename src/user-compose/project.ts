@@ -175,8 +175,8 @@ function noPatroni(project: string, containers: readonly ProjectContainer[]): Us
   });
 }
 
-function lineOf({ name, role, containerId }: StackNode, containers: readonly ProjectContainer[]): string {
-  const service = containers.find(({ id }) => id === containerId)?.service ?? '';
+function lineOf({ name, role, ref }: StackNode, containers: readonly ProjectContainer[]): string {
+  const service = containers.find(({ id }) => id === ref.id)?.service ?? '';
   return `${name}${service === name ? '' : ` (${service})`}: ${role}`;
 }
 

@@ -71,7 +71,9 @@ it('names a proxy that leads nowhere yet, but no pooler beside a replica and no 
     { container: container('db'), programs: new Map([['pgbouncer', 'pgbouncer']]) },
     { container: container('web'), programs: new Map() },
   ];
-  const known = [{ name: 'db', role: 'patroni' as const, containerId: 'db', ip: '', ports: new Map() }];
+  const known = [
+    { name: 'db', role: 'patroni' as const, ref: { via: 'docker' as const, id: 'db' }, ip: '', ports: new Map() },
+  ];
   const unreadyWith = async (map: string[]) =>
     (await findRoutes(ENGINE, running, { map: parseMap(map), access: ACCESS, known })).unready;
   expect(await unreadyWith([])).toEqual(['late']);

@@ -4,6 +4,7 @@ import type { PublishedPort, StackNode } from '../components/cluster.js';
 import type { TopologyRoute } from '../components/topology-routes.js';
 import type { Change } from '../topology/changes.js';
 import type { SettingOverrides } from '../components/settings.js';
+import { isSameRef } from '../remote/remote.js';
 import { addressOf } from './containers.js';
 import { readHaproxy, type HaproxyFile } from './haproxy-file.js';
 import { unreadHaproxy } from './ignored.js';
@@ -55,7 +56,7 @@ export async function findRoutes(
   const proxies = found
     .filter((proxy) => proxy !== null)
     .sort((a, b) => PROGRAMS.indexOf(a.program) - PROGRAMS.indexOf(b.program));
-  const isBeside = ({ node }: Proxy) => search.known.some(({ containerId }) => containerId === node.containerId);
+  const isBeside = ({ node }: Proxy) => search.known.some(({ ref }) => isSameRef(ref, node.ref));
   const readers = proxies.filter(({ node }) => !node.ports.has('readWrite'));
   const writers = proxies.filter((proxy) => !readers.includes(proxy));
   const own = writers.filter((proxy) => !isBeside(proxy));
@@ -96,7 +97,7 @@ function isUnready({ container, programs }: ContainerPrograms, proxy: Proxy | nu
     return haproxy !== null && (portFor('readWrite') !== haproxy.write || portFor('readOnly') !== haproxy.read);
   }
   // A pooler beside a replica never leads to the primary.
-  const isBeside = search.known.some(({ containerId }) => containerId === container.id);
+  const isBeside = search.known.some(({ ref }) => ref.id === container.id);
   return PROXY_NAMES.some((name) => programs.has(name) && !(isBeside && POOLER_NAMES.includes(name)));
 }
 
@@ -125,7 +126,7 @@ async function proxyIn(
   const mapped = map.filter(namesRoute);
   const own = mapped.filter(({ service }) => service === container.service);
   const program = PROXY_NAMES.find((name) => programs.has(name)) ?? 'proxy';
-  const beside = known.filter(({ containerId }) => containerId === container.id);
+  const beside = known.filter(({ ref }) => ref.id === container.id);
   if (mapped.length > 0 ? own.length === 0 : beside.length > 0 && program === 'proxy') return null;
   const taken = beside.flatMap(({ ports }) => [...ports.values()].map((port) => port.container));
   const numbers = own.flatMap(({ port }) => port ?? []);
@@ -153,7 +154,7 @@ async function proxyIn(
   const isUnread = haproxy === null && programs.has('haproxy');
   // A node of role haproxy has settings, which reports show.
   const role = haproxy === null ? 'client' : 'haproxy';
-  return { node: { name, role, containerId: container.id, ip, ports }, program, haproxy, isUnread };
+  return { node: { name, role, ref: { via: 'docker', id: container.id }, ip, ports }, program, haproxy, isUnread };
 }
 
 /** The services that `--map` names for reads only, while it names others for writes. */

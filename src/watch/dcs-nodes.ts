@@ -49,7 +49,7 @@ export function dcsNodesOf(text: string, options: DcsOptions = {}, env: Environm
     const [, host = '', port] = match ?? [];
     const endpoint = { host: host.replace(/^\[|\]$/g, ''), port: Number(port) };
     const ports = new Map([['client', { ...endpoint, ...access, container: endpoint.port }]]);
-    return { name: `${role}${index + 1}`, role, containerId: '', ip: endpoint.host, ports };
+    return { name: `${role}${index + 1}`, role, ref: { via: 'none', id: endpoint.host }, ip: endpoint.host, ports };
   });
 }
 

@@ -148,7 +148,7 @@ function memberNode(name: string, rest: HttpEndpoint, postgres: Endpoint): Stack
     ['rest', { ...rest, container: rest.port }],
     ['postgres', { ...postgres, container: postgres.port }],
   ]);
-  return { name, role: 'patroni', containerId: '', ip: postgres.host, ports };
+  return { name, role: 'patroni', ref: { via: 'none', id: name }, ip: postgres.host, ports };
 }
 
 /** 170002 → "17.2". */

@@ -21,7 +21,7 @@ it('dates the silence of a frozen leader between the last request that it answer
   onTestFinished(() => void server.close());
   const { port } = server.address() as AddressInfo;
   const ports = new Map([['rest', { host: '127.0.0.1', port, container: port }]]);
-  const leader: StackNode = { name: 'a', role: 'patroni', containerId: '', ip: '127.0.0.1', ports };
+  const leader: StackNode = { name: 'a', role: 'patroni', ref: { via: 'none', id: 'node' }, ip: '127.0.0.1', ports };
   const silent = vi.fn();
   const pulse = new LeaderPulse({ clock, ticker: new Ticker(clock), leader: () => leader, silent });
   pulse.start();

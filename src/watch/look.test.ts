@@ -30,7 +30,7 @@ async function serve(name: string, answers: Record<string, unknown> | null): Pro
   return {
     name,
     role: 'patroni',
-    containerId: '',
+    ref: { via: 'none', id: 'node' },
     ip: '',
     ports: new Map([['rest', { host: '127.0.0.1', port, container: port }]]),
   };

@@ -26,7 +26,13 @@ it('writes to a member as soon as it takes writes, and only then, while the list
     ...{ user: 'app', database: 'app', rate: 20, readOnly: false, table: { schema: 'chaos', name: 'ledger' } },
     ...{ drop: false, durationMs: null, connectTimeoutMs: 1000, statementTimeoutMs: 1000 },
   };
-  const member: StackNode = { name: 'b', role: 'patroni', containerId: '', ip: host, ports: new Map() };
+  const member: StackNode = {
+    name: 'b',
+    role: 'patroni',
+    ref: { via: 'none', id: 'node' },
+    ip: host,
+    ports: new Map(),
+  };
   const clock = clockFrom(newClockOrigin());
   const attempts: StatementAttempt[] = [];
   const hosts = probedMembers([member], settings, () => ({ host, port, password: undefined }));

@@ -10,7 +10,7 @@ import { MemberWatch } from './member-watch.js';
 function node(name: string, port: number): StackNode {
   const endpoint = { host: '127.0.0.1', port, container: port };
   const ports = new Map(['rest', 'postgres'].map((each) => [each, endpoint]));
-  return { name, role: 'patroni', containerId: '', ip: '127.0.0.1', ports };
+  return { name, role: 'patroni', ref: { via: 'none', id: 'node' }, ip: '127.0.0.1', ports };
 }
 
 const settingsOf = (member: StackNode): HatestSettings => ({

@@ -26,7 +26,7 @@ const PATIENT: Prepared<{ answer: NodeIdentity & { timeline: number }; executedM
   }),
 };
 
-/** What the probes of all nodes share. */
+/** What the probes of a node need. */
 export interface ProbeContext {
   clock: Clock;
   record: RecordEvent;
@@ -34,7 +34,7 @@ export interface ProbeContext {
   /** The node is asked less often while nothing happens. If absent, always as often as possible. */
   pollRate?: PollRate | undefined;
   /** Null: the time at which a node executed a write is known from its answer only. */
-  engineClock: ClockOffset | null;
+  nodeClock: ClockOffset | null;
 }
 
 /**
@@ -131,10 +131,9 @@ export class PatientWriter {
    * The earliest time on the clock of the run at which the node can have executed the write, by the clock of its host.
    */
   private notBefore(executedMs: number): { notBeforeMs?: number } {
-    if (!this.context.engineClock) return {};
+    if (!this.context.nodeClock) return {};
     return {
-      notBeforeMs:
-        this.context.clock.fromWall(executedMs - this.context.engineClock.offset) - this.context.engineClock.unc,
+      notBeforeMs: this.context.clock.fromWall(executedMs - this.context.nodeClock.offset) - this.context.nodeClock.unc,
     };
   }
 }

@@ -33,7 +33,7 @@ async function firstPause(port: number): Promise<number> {
   };
   const seen: string[] = [];
   const record = (event: { kind: string }) => void seen.push(event.kind);
-  const probe = new NodeProbe('patroni1', target, { clock, record, ticker, engineClock: null });
+  const probe = new NodeProbe('patroni1', target, { clock, record, ticker, nodeClock: null });
   probe.start();
   await expect.poll(() => seen.length).toBeGreaterThan(0);
   await probe.stop();

@@ -30,8 +30,8 @@ export interface WorkloadConfig {
   seed?: number;
   /** The probes look less often while nothing happens. If absent, they always look as often as possible. */
   slowsWhenIdle?: boolean;
-  /** If absent, the time at which a node executed a write is known from its answer only. */
-  engineClock?: ClockOffset;
+  /** By node. Where absent, the time at which a node executed a write is known from its answer only. */
+  nodeClocks?: Record<string, ClockOffset>;
 }
 
 export type ToWorkload =

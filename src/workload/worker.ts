@@ -6,6 +6,7 @@ import type { NewEvent } from '../history/events.js';
 import { ConnectionLimit } from './connection-limit.js';
 import { readLoad, writeLoad, type Load } from './load.js';
 import { nameNodes } from './node-identity.js';
+import type { ProbeContext } from './patient.js';
 import { NodeProbe } from './probe.js';
 import type { FromWorkload, ToWorkload, WorkloadConfig } from './protocol.js';
 import { routeLoads } from './route-loads.js';
@@ -61,8 +62,8 @@ function main(port: NonNullable<typeof parentPort>): void {
     },
     { mayBeLate: true },
   );
-  const probing = { ...context, engineClock: config.engineClock ?? null };
-  const probes = Object.entries(config.direct).map(([name, target]) => new NodeProbe(name, target, probing));
+  const probing = (name: string): ProbeContext => ({ ...context, nodeClock: config.nodeClocks?.[name] ?? null });
+  const probes = Object.entries(config.direct).map(([name, target]) => new NodeProbe(name, target, probing(name)));
 
   const drain = async () => {
     await Promise.all([...loads.map((load) => load.drain()), ...probes.map((probe) => probe.stop())]);

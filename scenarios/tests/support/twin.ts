@@ -45,7 +45,7 @@ export async function withTwin(stack: WrittenStack, work?: (twin: RunningTwin) =
   const images = await ensureImages(engine, { targets: ['tools'] });
   const { cluster } = await bringUp({ engine, images, ...(await resolved(stack)), keep: false, seed: 1, signal });
   const shell: RunningTwin['shell'] = async (node, script, user = 'postgres') =>
-    (await execute(docker, nodeOf(cluster, node).containerId, ['bash', '-c', script], { user })).trim();
+    (await execute(docker, nodeOf(cluster, node).ref.id, ['bash', '-c', script], { user })).trim();
   try {
     await work?.({ engine, docker, cluster, signal, shell });
   } finally {

@@ -31,7 +31,7 @@ async function useEmptyEngine(): Promise<void> {
 it('leaves a run alone that may still be going on in a container, unless it is told to', async () => {
   await useEmptyEngine();
   const run = runLabelOf({ ...newRunOwner(false), host: '00000000' });
-  new Journal(run).open({ undo: 'start-container', containerId: 'a', node: 'patroni1' });
+  new Journal(run).open({ undo: 'start-container', ref: { via: 'docker', id: 'a' }, node: 'patroni1' });
   const { stdout } = await healCommand({ all: false });
   expect(stdout).toBe(
     `left alone ${run.slice(0, 8)}: its run may still be going on, in a container or on another host; if it is not, ` +

@@ -10,7 +10,7 @@ import { forgetJournal, Journal, openEntries } from '../../faults/journal.js';
 import { isOfProject, restoreProjects, runsToHeal } from '../../run/project/restore-projects.js';
 import { removeLateResources, runsKilledInBringUp } from '../../run/stack/killed-runs.js';
 import { undoOfEndedRun } from '../../faults/undo/registry.js';
-import { connectEngine, type Engine } from '../../docker/engine.js';
+import { connectEngine } from '../../docker/engine.js';
 import { sweepServices } from '../../docker/services.js';
 import { provideImages } from '../../setup/stack-images.js';
 import { socketFolder } from '../../setup/trial-swarm.js';
@@ -37,6 +37,7 @@ import { hasData, type DataKeys } from '../../scenario/data.js';
 import { withDataChoices } from '../../scenario/data-files.js';
 import { withDumpNeeds } from '../../scenario/dumps/dump-needs.js';
 import { makeLeader } from '../../run/parts/first-leader.js';
+import { remotesOf, type Remotes } from '../../remote/remotes.js';
 import { describeTls, tlsFolderOf, writeTlsFiles, type TlsFiles } from './up-tls.js';
 
 const notify = (text: string) => void process.stderr.write(`${text}\n`);
@@ -266,13 +267,14 @@ export async function healCommand(options: { all: boolean }): Promise<CommandRes
   const addLine = (line: string) => void lines.push(line);
   const projects = await restoreProjects(engine, () => true, options);
   projects.lines.forEach(addLine);
-  for (const { runId, records, isUp } of openEntries(engine.place)) {
+  for (const journal of openEntries(engine.place)) {
+    const { runId, records, isUp } = journal;
     // Nothing to undo for a stack that never came up; the sweep removes it. Older journals do not record `isUp`.
     if (!isUp && records.length === 0) continue;
     const reason = reasonToLeave(runId, options);
     if (reason !== null) addLine(`left alone ${runId.slice(0, 8)}: ${reason}`);
     else if (isOfProject(records)) continue;
-    else if (await undoAll(engine, records, addLine)) forgetJournal(runId);
+    else if (await undoAll(remotesOf(engine, journal), records, addLine)) forgetJournal(runId);
     else unhealed.push(runId);
   }
   await sweepOwn(engine, addLine);
@@ -293,14 +295,14 @@ export async function healCommand(options: { all: boolean }): Promise<CommandRes
 
 /** Undoes all records; returns whether every undo succeeded. */
 async function undoAll(
-  engine: Engine,
+  remotes: Remotes,
   records: readonly UndoRecord[],
   addLine: (line: string) => void,
 ): Promise<boolean> {
   let undone = 0;
   for (const record of records) {
     try {
-      addLine(`healed ${record.node}: ${await undoOfEndedRun(engine.docker, record)}`);
+      addLine(`healed ${record.node}: ${await undoOfEndedRun(remotes, record)}`);
       undone += 1;
     } catch (error) {
       addLine(`could not heal ${record.node}: ${messageOf(error)}`);

@@ -7,7 +7,7 @@ const OPTIONS = {
   route: ['app=postgres://me:secret@proxy:1/shop'],
 };
 const ports = new Map([['postgres', { host: 'node1', port: 2, container: 2 }]]);
-const NODE: StackNode = { name: 'node1', role: 'patroni', containerId: '', ip: 'node1', ports };
+const NODE: StackNode = { name: 'node1', role: 'patroni', ref: { via: 'none', id: 'node' }, ip: 'node1', ports };
 
 it('asks the members with the login of the first route, unless the options have another', () => {
   const [first] = namedRoutes(OPTIONS);

@@ -31,7 +31,7 @@ async function member(password: string): Promise<StackNode> {
   onTestFinished(() => void server.close());
   const { port } = server.address() as AddressInfo;
   const ports = new Map([['client', { host: '127.0.0.1', port, container: port, login: { user: 'u', password } }]]);
-  return { name: 'etcd1', role: 'etcd', containerId: '', ip: '', ports };
+  return { name: 'etcd1', role: 'etcd', ref: { via: 'none', id: 'node' }, ip: '', ports };
 }
 
 it('logs in again after a restart, and goes on after the last change', async () => {

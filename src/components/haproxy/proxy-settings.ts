@@ -3,6 +3,7 @@ import { execute } from '../../docker/exec.js';
 import { SETTING_ROWS } from '../settings-table.js';
 import { settingsToEnvironment, type StackSettings } from '../settings.js';
 import type { StackNode } from '../cluster.js';
+import { containerIdOf } from '../../remote/docker.js';
 
 /** The settings that HAProxy accepts with a reload. */
 const PROXY_SETTINGS = SETTING_ROWS.filter(([, { takesEffect: changes }]) => changes === 'with-a-reload').map(
@@ -25,9 +26,12 @@ export function proxyEnvironment(settings: StackSettings): Record<string, string
  */
 export async function configureProxy(
   docker: Docker,
-  proxy: Pick<StackNode, 'containerId'>,
+  proxy: Pick<StackNode, 'ref'>,
   environment: Readonly<Record<string, string>>,
 ): Promise<boolean> {
-  const said = await execute(docker, proxy.containerId, ['/opt/haproxy/configure'], { user: 'haproxy', environment });
+  const said = await execute(docker, containerIdOf(proxy), ['/opt/haproxy/configure'], {
+    user: 'haproxy',
+    environment,
+  });
   return /^changed$/m.test(said);
 }

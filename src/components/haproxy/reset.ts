@@ -1,5 +1,6 @@
 import { timeout } from '../../core/timeouts.js';
 import { retry, waitFor } from '../../core/wait.js';
+import { containerIdOf } from '../../remote/docker.js';
 import { describeServers, isInService, isUndecided } from './checked.js';
 import { haproxyServers, haproxySessions, haproxyWorker } from './client.js';
 import type { Engine } from '../../docker/engine.js';
@@ -33,7 +34,7 @@ async function resetOne(engine: Engine, proxy: StackNode, environment: Record<st
   if (!isChanged && sessions === 0) return;
   const before = await retry(`the worker of ${proxy.name}`, () => haproxyWorker(proxy), signal);
   // Signals the master process: it starts a new worker, and the old one keeps the old sessions (management guide, 4).
-  await engine.docker.getContainer(proxy.containerId).kill({ signal: 'SIGUSR2' });
+  await engine.docker.getContainer(containerIdOf(proxy)).kill({ signal: 'SIGUSR2' });
   const options = { what: `a new worker of ${proxy.name}`, timeoutMs: timeout('recovered'), signal };
   await waitFor(() => isSettled(proxy, before), options);
 }

@@ -1,8 +1,7 @@
-import type Docker from 'dockerode';
 import { post, type HttpEndpoint, type HttpResponse } from '../../core/http.js';
 import { timeout } from '../../core/timeouts.js';
 import { waitFor, type Seen } from '../../core/wait.js';
-import { execute } from '../../docker/exec.js';
+import { execute, type Remote } from '../../remote/remote.js';
 import { changePatroniConfig } from './client.js';
 
 /** As the body of PATCH /config: maps are merged, and null removes a key. */
@@ -34,14 +33,9 @@ file.with_name('tags.json').write_text(json.dumps(config['tags']))
 file.write_text(yaml.safe_dump(config, sort_keys=False))`;
 
 /** Changes the tags of a node of ours, and has Patroni reload. @throws EnvironmentError `WAIT_TIMEOUT` */
-export function patchTags(
-  docker: Docker,
-  { containerId, rest }: { containerId: string; rest: HttpEndpoint },
-  patch: ConfigPatch,
-  deadline: Deadline,
-): Promise<void> {
+export function patchTags(remote: Remote, rest: HttpEndpoint, patch: ConfigPatch, deadline: Deadline): Promise<void> {
   const ask = async (): Promise<HttpResponse> => {
-    await execute(docker, containerId, ['/usr/bin/python3', '-c', PATCH_TAGS, JSON.stringify(patch)], deadline);
+    await execute(remote, ['/usr/bin/python3', '-c', PATCH_TAGS, JSON.stringify(patch)], deadline);
     return post(rest, '/reload', '{}', timeout('answer'));
   };
   return untilAccepted('Patroni to reload its tags', ask, deadline);

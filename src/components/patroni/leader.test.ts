@@ -21,7 +21,7 @@ async function member(name: string, leader: { name: string | null }): Promise<{ 
   onTestFinished(() => void server.close());
   const { port } = server.address() as AddressInfo;
   const ports = new Map([['rest', { host: '127.0.0.1', port, container: port }]]);
-  return { node: { name, role: 'patroni', containerId: '', ip: '', ports }, server };
+  return { node: { name, role: 'patroni', ref: { via: 'none', id: 'node' }, ip: '', ports }, server };
 }
 
 it('follows the leader key through the members that answer', async () => {

@@ -3,6 +3,7 @@ import { waitFor } from '../../core/wait.js';
 import type { Engine } from '../../docker/engine.js';
 import { execute } from '../../docker/exec.js';
 import type { StackNode } from '../cluster.js';
+import { containerIdOf } from '../../remote/docker.js';
 
 /** Ends PgBouncer with all its sessions; its supervisor starts it again. */
 const RESTART = ['s6-svc', '-k', '/run/service/pgbouncer'];
@@ -19,7 +20,8 @@ export async function restartPgbouncers(
   signal: AbortSignal,
 ): Promise<void> {
   await Promise.all(
-    nodes.map(async ({ name, containerId }) => {
+    nodes.map(async ({ name, ref }) => {
+      const containerId = containerIdOf({ ref });
       const pid = () => execute(engine.docker, containerId, PID);
       const before = await pid();
       await execute(engine.docker, containerId, RESTART);

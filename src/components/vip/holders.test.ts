@@ -2,6 +2,7 @@ import { Readable } from 'node:stream';
 import Docker from 'dockerode';
 import { expect, it } from 'vitest';
 import type { Engine } from '../../docker/engine.js';
+import { fakeRemotes } from '../../faults/testing/fake-engine.js';
 import type { StackNode } from '../cluster.js';
 import { holdersOf } from './holders.js';
 
@@ -10,7 +11,10 @@ const ADDRESSES: Record<string, string> = { holder: ' 192.0.2.1/24', standby: ' 
 /** An engine whose containers are what their ids say. */
 const docker = {
   getContainer: (id: string) => ({
-    inspect: () => ({ State: { Running: id !== 'stopped', Paused: id === 'paused' } }),
+    inspect: () => ({
+      State: { Running: id !== 'stopped', Paused: id === 'paused' },
+      NetworkSettings: { Networks: {} },
+    }),
     modem: new Docker().modem,
     exec: () => {
       const text = ADDRESSES[id];
@@ -22,7 +26,10 @@ const docker = {
 } as unknown as Engine['docker'];
 
 const among = (...names: string[]) =>
-  holdersOf(docker, { address: '192.0.2.1', nodes: names.map((name) => ({ name, containerId: name }) as StackNode) });
+  holdersOf(fakeRemotes(docker).remoteOf, {
+    address: '192.0.2.1',
+    nodes: names.map((name) => ({ name, ref: { via: 'docker', id: name } }) as StackNode),
+  });
 
 it('knows that a stopped node has no address, and claims nothing of a paused one', async () => {
   expect(await among('holder', 'standby', 'stopped', 'paused')).toMatchObject({

@@ -3,10 +3,9 @@ import { EnvironmentError } from '../../core/errors.js';
 import { timeout } from '../../core/timeouts.js';
 import { within } from '../../core/wait.js';
 import { describeError } from '../../docker/engine-errors.js';
-import { execute } from '../../docker/exec.js';
-import type { Engine } from '../../docker/engine.js';
 import type { RecordEvent } from '../../history/events.js';
 import type { Cluster, StackNode } from '../cluster.js';
+import { execute, type Remote, type RemoteOf } from '../../remote/remote.js';
 import { addressOf } from './address.js';
 
 /** A moving address of a stack, and the nodes that may have it. */
@@ -30,12 +29,12 @@ export function movingAddresses(cluster: Pick<Cluster, 'topology' | 'nodes' | 'n
  * @throws EnvironmentError `HOLDER_UNKNOWN` when a running node does not say.
  */
 export async function holdersOf(
-  docker: Engine['docker'],
+  remoteOf: RemoteOf,
   { address, nodes }: MovingAddress,
 ): Promise<{ holders: StackNode[]; others: StackNode[] }> {
   const has = await Promise.all(
-    nodes.map(({ name, containerId }) =>
-      within(holds(docker, containerId, address), 'ip address', timeout('engineAnswer')).catch((cause: unknown) => {
+    nodes.map(({ name, ref }) =>
+      within(holds(remoteOf(ref), address), 'ip address', timeout('engineAnswer')).catch((cause: unknown) => {
         const message = `cannot tell whether ${name} has the address ${address}: ${describeError(cause)}`;
         throw new EnvironmentError(message, { code: 'HOLDER_UNKNOWN', cause });
       }),
@@ -45,13 +44,13 @@ export async function holdersOf(
   return { holders: withAnswer(true), others: withAnswer(false) };
 }
 
-async function holds(docker: Engine['docker'], containerId: string, address: string): Promise<boolean | 'unknown'> {
+async function holds(remote: Remote, address: string): Promise<boolean | 'unknown'> {
   try {
-    return (await execute(docker, containerId, ['ip', '-4', '-o', 'address', 'show'])).includes(` ${address}/`);
+    return (await execute(remote, ['ip', '-4', '-o', 'address', 'show'])).includes(` ${address}/`);
   } catch (error) {
-    const { State } = await docker.getContainer(containerId).inspect();
-    if (State.Paused) return 'unknown';
-    if (!State.Running) return false;
+    const { is } = await remote.state();
+    if (is === 'frozen') return 'unknown';
+    if (is === 'down') return false;
     throw error;
   }
 }
@@ -61,12 +60,12 @@ async function holds(docker: Engine['docker'], containerId: string, address: str
  * before. Later moves are in the logs.
  */
 export async function recordHolders(
-  docker: Engine['docker'],
+  remoteOf: RemoteOf,
   cluster: Cluster,
   { clock, record }: { clock: Clock; record: RecordEvent },
 ): Promise<void> {
   for (const moving of movingAddresses(cluster)) {
-    for (const { name } of (await holdersOf(docker, moving)).holders) {
+    for (const { name } of (await holdersOf(remoteOf, moving)).holders) {
       const base = { kind: 'vip' as const, t: clock.now(), unc: 0, src: 'ip-address' };
       record({ ...base, node: name, address: moving.address, held: true });
     }

@@ -11,6 +11,7 @@ import type { Interval } from '../../judge/run-result.js';
 import { patroniMembers } from '../../components/patroni/client.js';
 import { nodeOf, patroniNodes } from '../../components/cluster.js';
 import { runHelper } from '../../docker/helper-container.js';
+import { containerIdOf } from '../../remote/docker.js';
 import { DEFAULT_LOAD, withStack, type BenchStack } from './bench-stack.js';
 
 /** Rules in the proxy's network namespace, by table. They match nothing while the xt_recent list is empty. */
@@ -191,7 +192,7 @@ async function block(stack: BenchStack, kind: string, seconds: number) {
   const output = await runHelper(stack.engine.docker, {
     image: stack.cluster.toolsImage,
     runId: stack.cluster.runId,
-    containerId: proxy.containerId,
+    containerId: containerIdOf(proxy),
     network: true,
     // The pauses keep the measurement away from the helper's own start and end, which load the machine for a moment.
     script: ['sleep 1', ...steps, change('-D')].join('\n'),
@@ -219,7 +220,7 @@ async function hang(stack: BenchStack, seconds: number) {
   const output = await runHelper(stack.engine.docker, {
     image: stack.cluster.toolsImage,
     runId: stack.cluster.runId,
-    containerId: nodeOf(stack.cluster, standby.name).containerId,
+    containerId: containerIdOf(nodeOf(stack.cluster, standby.name)),
     processes: true,
     script: steps.join('\n'),
   });

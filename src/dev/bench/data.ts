@@ -6,6 +6,7 @@ import { formatBytes } from '../../judge/events/lsn.js';
 import { loadData, primaryOf, scaleOf, type LoadContext } from '../../run/data/load-data.js';
 import { targetsOf } from '../../run/load/targets.js';
 import { loadProfile } from '../../topology/profile.js';
+import { containerIdOf } from '../../remote/docker.js';
 import { withStack, type BenchStack } from './bench-stack.js';
 
 export async function loadContextOf({ engine: { docker }, cluster }: BenchStack): Promise<LoadContext> {
@@ -27,7 +28,7 @@ export async function compareLoading(size: string): Promise<string> {
     return timed(() => loadData({ data: [size] }, context));
   });
   const plainMs = await withStack(async (stack) => {
-    const { containerId } = nodeOf(stack.cluster, await primaryOf(await loadContextOf(stack)));
+    const containerId = containerIdOf(nodeOf(stack.cluster, await primaryOf(await loadContextOf(stack))));
     const command = ['pgbench', '-i', '-q', '-s', String(scaleOf(parseSize(size) ?? 0)), 'app'];
     return timed(() => execute(stack.engine.docker, containerId, command, { user: 'postgres' }));
   });

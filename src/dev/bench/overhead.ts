@@ -6,6 +6,8 @@ import { Recorder } from '../../history/recorder.js';
 import { startObservers } from '../../run/observe/observers.js';
 import { patroniMembers } from '../../components/patroni/client.js';
 import { nodeOf, patroniNodes } from '../../components/cluster.js';
+import { containerIdOf } from '../../remote/docker.js';
+import { remotesOf } from '../../remote/remotes.js';
 import { withStack, type BenchStack } from './bench-stack.js';
 
 const SETTLE_MS = 3000;
@@ -21,11 +23,18 @@ export async function measureOverhead() {
         throw error;
       };
       const recorder = new Recorder(join(directory, 'history.ndjson'), giveUp);
-      const { engine, cluster, clock, engineClock } = stack;
+      const { engine, cluster, clock } = stack;
       const pollRate = new PollRate(clock);
       recorder.subscribe(pollRate.follow);
       const hooks = { pollRate, engineLost: giveUp, reportAccepted: () => undefined };
-      const observers = await startObservers(engine, cluster, directory, clock, engineClock, recorder.record, hooks);
+      const observers = await startObservers(
+        remotesOf(engine, cluster),
+        cluster,
+        directory,
+        clock,
+        recorder.record,
+        hooks,
+      );
       const { events } = recorder;
       const workload = await stack.load(recorder.record, pollRate);
       await sleep(SETTLE_MS);
@@ -65,5 +74,5 @@ async function killLeader({ engine, cluster }: BenchStack): Promise<void> {
   const [member] = patroniNodes(cluster);
   const leader = member && (await patroniMembers(member)).find(({ role }) => role === 'leader');
   if (!leader) throw new Error('Patroni names no leader');
-  await engine.docker.getContainer(nodeOf(cluster, leader.name).containerId).kill();
+  await engine.docker.getContainer(containerIdOf(nodeOf(cluster, leader.name))).kill();
 }

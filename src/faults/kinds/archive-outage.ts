@@ -1,12 +1,12 @@
 import { z } from 'zod';
 import type { StackNode } from '../../components/cluster.js';
-import { execute } from '../../docker/exec.js';
 import { ARCHIVE_SCRIPTS, DEFAULT_ARCHIVE } from '../../topology/add-ons/archive.js';
 import { defineFault } from '../define-fault.js';
 import type { FaultContext, Injection, Proof } from '../fault.js';
 import { FILE_FAULT, fileFaultTraits } from '../file-fault.js';
 import { onceThere } from '../signal-process.js';
 import { timed } from '../timing.js';
+import { execute } from '../../remote/remote.js';
 
 const REPOSITORY = `${ARCHIVE_SCRIPTS}/repository`;
 const READ_BLOCKS = 'mkfifo /var/lib/pipe; code=0; timeout 0.1 cat /var/lib/pipe || code=$?; [ $code = 124 ]';
@@ -30,14 +30,14 @@ export const archiveOutage = defineFault({
 
 function breakRepository(node: StackNode, action: string, context: FaultContext): Injection {
   const inject = async (): Promise<Proof> => {
-    const change = (): Promise<string> => execute(context.docker, node.containerId, [REPOSITORY, action]);
+    const change = (): Promise<string> => execute(context.remoteOf(node.ref), [REPOSITORY, action]);
     const { value, ...moment } = await timed(context.clock, change);
     return { ...moment, text: value.trim() };
   };
   const proof = 'pgBackRest reads the repository again';
   return {
     node,
-    undo: { undo: 'execute', containerId: node.containerId, node: node.name, command: [REPOSITORY, 'heal'], proof },
+    undo: { undo: 'execute', ref: node.ref, node: node.name, command: [REPOSITORY, 'heal'], proof },
     inject,
     again: onceThere(`the repository on ${node.name}`, inject, context),
   };

@@ -4,12 +4,12 @@ import { DCS_MODELS, DCS_NAMES } from '../../components/dcs-models.js';
 import { isSince, PATRONI_IN } from '../../components/patroni/versions.js';
 import { roleOfPart, TLS_PARTS, type TlsPart } from '../../components/tls.js';
 import { retry } from '../../core/wait.js';
-import { execute } from '../../docker/exec.js';
 import { suiteOf } from '../../images/packages.js';
 import { defineFault } from '../define-fault.js';
 import { notPredicted } from '../failure-mode.js';
 import type { FaultContext, Injection, Proof } from '../fault.js';
 import { momentBetweenStamps } from '../timing.js';
+import { execute } from '../../remote/remote.js';
 
 const SERVE = '/opt/tls/serve';
 /** The first Patroni that reloads the certificate of its REST API (docs/releases.rst). */
@@ -78,17 +78,17 @@ function chosen(certificate: TlsPart | 'all', role: string, parts: readonly TlsP
 /** Has the servers reload certificates that have just ended. The proof is a handshake that fails for this reason. */
 function expire(node: StackNode, parts: readonly TlsPart[], context: FaultContext): Injection {
   const serve = async (): Promise<Proof> => {
-    const output = await execute(context.docker, node.containerId, [SERVE, 'expired', ...parts]);
+    const output = await execute(context.remoteOf(node.ref), [SERVE, 'expired', ...parts]);
     const found = (part: TlsPart): string =>
       output.includes(`${part} expired`)
         ? `${part}: "certificate has expired"`
         : `${part} is down, and starts with the expired file`;
-    return { ...momentBetweenStamps(output, context), text: parts.map(found).join('; ') };
+    return { ...(await momentBetweenStamps(output, node, context)), text: parts.map(found).join('; ') };
   };
   const command = [SERVE, 'valid', ...parts];
   return {
     node,
-    undo: { undo: 'execute', containerId: node.containerId, node: node.name, command, proof: 'renewed and reloaded' },
+    undo: { undo: 'execute', ref: node.ref, node: node.name, command, proof: 'renewed and reloaded' },
     inject: serve,
     // A new container has no certificates yet.
     again: () => retry(`the certificates of ${node.name}`, serve),

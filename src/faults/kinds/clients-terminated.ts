@@ -1,5 +1,4 @@
 import { z } from 'zod';
-import { execute } from '../../docker/exec.js';
 import type { StackNode } from '../../components/cluster.js';
 import { defineFault } from '../define-fault.js';
 import { notPredicted } from '../failure-mode.js';
@@ -7,6 +6,7 @@ import type { FaultContext, Injection } from '../fault.js';
 import { FIND_SOCKET } from '../find-socket.js';
 import { NOTHING_TO_HIT } from '../optional.js';
 import { momentBetweenStamps, printedNumber } from '../timing.js';
+import { execute } from '../../remote/remote.js';
 
 export const clientsTerminated = defineFault({
   name: 'clients-terminated',
@@ -40,12 +40,12 @@ export const clientsTerminated = defineFault({
 function terminateClients(node: StackNode, context: FaultContext): Injection {
   return {
     node,
-    undo: { undo: 'nothing', containerId: node.containerId, node: node.name },
+    undo: { undo: 'nothing', ref: node.ref, node: node.name },
     inject: async () => {
       const command = ['bash', '-ec', TERMINATE_SCRIPT];
-      const output = await execute(context.docker, node.containerId, command, { user: 'postgres' });
+      const output = await execute(context.remoteOf(node.ref), command, { user: 'postgres' });
       const text = `${printedNumber(output, 'ended')} client sessions ended`;
-      return { ...momentBetweenStamps(output, context), text };
+      return { ...(await momentBetweenStamps(output, node, context)), text };
     },
   };
 }

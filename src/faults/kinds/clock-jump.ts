@@ -2,11 +2,11 @@ import { z } from 'zod';
 import type { StackNode } from '../../components/cluster.js';
 import { Duration } from '../../core/duration.js';
 import { parsed } from '../../core/parsed.js';
-import { execute } from '../../docker/exec.js';
 import { defineFault } from '../define-fault.js';
 import { notPredicted } from '../failure-mode.js';
 import type { FaultContext, Injection, Proof } from '../fault.js';
 import { momentBetweenStamps } from '../timing.js';
+import { execute } from '../../remote/remote.js';
 
 const SCRIPTS = '/opt/patroni/add-ons/clock';
 const UNIT_S: Readonly<Record<string, number>> = { s: 1, min: 60, h: 3600, d: 86_400 };
@@ -60,14 +60,17 @@ export const clockJump = defineFault({
 function moveClock(node: StackNode, by: Duration, context: FaultContext): Injection {
   const inject = async (): Promise<Proof> => {
     const command = [`${SCRIPTS}/set`, `${by.ms > 0 ? '+' : ''}${by.ms / 1000}`];
-    const output = await execute(context.docker, node.containerId, command);
+    const output = await execute(context.remoteOf(node.ref), command);
     const offset = `${by.text.replace(/[+-]/, '')} ${by.ms > 0 ? 'ahead' : 'behind'}`;
-    return { ...momentBetweenStamps(output, context), text: `${/^shown (.*)/m.exec(output)?.[1]}, ${offset}` };
+    return {
+      ...(await momentBetweenStamps(output, node, context)),
+      text: `${/^shown (.*)/m.exec(output)?.[1]}, ${offset}`,
+    };
   };
   const proof = 'its clock is right, and Patroni was restarted';
   return {
     node,
-    undo: { undo: 'execute', containerId: node.containerId, node: node.name, command: [`${SCRIPTS}/reset`], proof },
+    undo: { undo: 'execute', ref: node.ref, node: node.name, command: [`${SCRIPTS}/reset`], proof },
     inject,
     again: inject,
   };

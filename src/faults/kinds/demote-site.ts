@@ -15,7 +15,7 @@ import {
   siteOperation,
   siteOperationTraits,
 } from '../site-role.js';
-import { isRunning } from '../undo/container-state.js';
+import { containerOf } from '../../remote/docker.js';
 
 const DATA_DIRECTORY = '/var/lib/postgresql/data';
 
@@ -33,8 +33,9 @@ export const demoteSite = defineFault({
   traits: () => siteOperationTraits('standby'),
   prepare: async (nodes, { rebuild }, context) => {
     const members = patroniNodes({ nodes });
-    const up = await Promise.all(members.map(({ containerId }) => isRunning(context.docker, containerId)));
-    if (!up.includes(true)) return siteOperation(dcsAmong(nodes)[0], () => demoteStopped(nodes, rebuild, context));
+    const states = await Promise.all(members.map(({ ref }) => context.remoteOf(ref).state()));
+    if (states.every(({ is }) => is === 'down'))
+      return siteOperation(dcsAmong(nodes)[0], () => demoteStopped(nodes, rebuild, context));
     return siteOperation(await headOf(nodes, context), async () => {
       if (rebuild) throw new Error('a site that runs cannot be rebuilt');
       const proof = await setRole(nodes, 'standby', context);
@@ -53,13 +54,14 @@ async function standbyLeader(members: readonly StackNode[]): Promise<Seen<string
 }
 
 async function demoteStopped(nodes: readonly StackNode[], rebuild: boolean, context: FaultContext): Promise<Proof> {
-  const { docker, cluster } = context;
+  const { remoteOf, cluster } = context;
   // In the order of their addresses, which they would otherwise swap.
-  for (const { containerId } of dcsAmong(nodes).sort((a, b) => a.ip.localeCompare(b.ip, 'en', { numeric: true })))
-    if (!(await isRunning(docker, containerId))) await docker.getContainer(containerId).start();
+  for (const node of dcsAmong(nodes).sort((a, b) => a.ip.localeCompare(b.ip, 'en', { numeric: true })))
+    if ((await remoteOf(node.ref).state()).is === 'down') await containerOf(context, node).container.start();
   const proof = await setRole(nodes, 'standby', context);
   if (!rebuild) return proof;
-  for (const { containerId } of patroniNodes({ nodes })) {
+  for (const node of patroniNodes({ nodes })) {
+    const { docker, containerId } = containerOf(context, node);
     const helper = { image: cluster.toolsImage, runId: cluster.runId, containerId, volumes: true };
     await runHelper(docker, { ...helper, script: `rm -rf ${DATA_DIRECTORY}` });
   }

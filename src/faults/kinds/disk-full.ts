@@ -1,11 +1,11 @@
 import { z } from 'zod';
-import { execute } from '../../docker/exec.js';
 import type { StackNode } from '../../components/cluster.js';
 import { volumesOf } from '../containers.js';
 import { defineFault } from '../define-fault.js';
 import { notPredicted } from '../failure-mode.js';
 import type { FaultContext, Injection } from '../fault.js';
 import { momentOfStamp } from '../timing.js';
+import { execute } from '../../remote/remote.js';
 
 /** A larger disk is that of the host and not the small one of `stack.settings.dataDisk`. It must not be filled. */
 const LARGEST_MB = 4096;
@@ -47,23 +47,22 @@ export const diskFull = defineFault({
 
 /** Fills the volume with the data directory to the last block. The proof is a byte that cannot be written. */
 function fillDisk(node: StackNode, context: FaultContext): Injection {
-  const { docker } = context;
   const everywhere = `for directory in $(awk '$2 ~ "^/var/lib/" { print $2 }' /proc/mounts); do`;
   return {
     node,
     undo: {
       undo: 'execute',
-      containerId: node.containerId,
+      ref: node.ref,
       node: node.name,
       command: ['sh', '-ec', `${everywhere} rm -f "$directory/${FILLER}"; done`],
       proof: 'the filler is gone',
     },
     inject: async () => {
-      const [directory = ''] = await volumesOf(node, docker);
-      const output = await execute(docker, node.containerId, ['bash', '-ec', fillScript(directory)]);
+      const [directory = ''] = await volumesOf(node, context);
+      const output = await execute(context.remoteOf(node.ref), ['bash', '-ec', fillScript(directory)]);
       const [, megabytes = ''] = /^full [\d.]+ (\d+)$/m.exec(output) ?? [];
       const text = `${megabytes} MB filled, no byte more can be written`;
-      return { ...momentOfStamp(output, 'full', context), text };
+      return { ...(await momentOfStamp(output, 'full', node, context)), text };
     },
   };
 }

@@ -4,7 +4,7 @@ import type { StackNode } from '../../components/cluster.js';
 import { NotPossibleError } from '../../core/errors.js';
 import { defineFault } from '../define-fault.js';
 import type { FaultContext, Injection, Proof } from '../fault.js';
-import { ON_OWN_DISK, onDisk, pidOf, probeDisk, WAITS_FOR_DISK, type DiskPlace } from '../own-disk.js';
+import { ON_OWN_DISK, onDisk, pidOf, probeDisk, WAITS_FOR_DISK, placeOf, type DiskPlace } from '../own-disk.js';
 import { momentOfStamp, printedNumber } from '../timing.js';
 import { withTrialDisk } from '../trial-disk.js';
 
@@ -36,12 +36,16 @@ export const diskSlow = defineFault({
 });
 
 function slowDisk(node: StackNode, iops: number, context: FaultContext): Injection {
-  const place = context.helper(node);
   const inject = async (): Promise<Proof> => {
-    const { output, text } = await throttle(context.docker, place, iops);
-    return { ...momentOfStamp(output, 'slowed', context), text };
+    const { output, text } = await throttle(...placeOf(node, context), iops);
+    return { ...(await momentOfStamp(output, 'slowed', node, context)), text };
   };
-  return { node, undo: { undo: 'restore-disk', fault: 'slow', ...place }, inject, again: inject };
+  return {
+    node,
+    undo: { undo: 'restore-disk', fault: 'slow', runId: context.cluster.runId, ref: node.ref, node: node.name },
+    inject,
+    again: inject,
+  };
 }
 
 /** Limits the node's cgroup on its disk. @throws NotPossibleError if writes in the node are quicker all the same. */

@@ -3,7 +3,7 @@ import { z } from 'zod';
 import type { StackNode } from '../../components/cluster.js';
 import { defineFault } from '../define-fault.js';
 import type { FaultContext, Injection, Proof } from '../fault.js';
-import { ON_OWN_DISK, onDisk, pidOf, probeDisk, WAITS_FOR_DISK, type DiskPlace } from '../own-disk.js';
+import { ON_OWN_DISK, onDisk, pidOf, placeOf, probeDisk, WAITS_FOR_DISK, type DiskPlace } from '../own-disk.js';
 import { momentOfStamp } from '../timing.js';
 import { withTrialDisk } from '../trial-disk.js';
 
@@ -25,12 +25,16 @@ export const diskStall = defineFault({
 });
 
 function stallDisk(node: StackNode, context: FaultContext): Injection {
-  const place = context.helper(node);
   const inject = async (): Promise<Proof> => ({
-    ...momentOfStamp(await freeze(context.docker, place), 'stalled', context),
+    ...(await momentOfStamp(await freeze(...placeOf(node, context)), 'stalled', node, context)),
     text: 'its file system is frozen, and a test write hangs',
   });
-  return { node, undo: { undo: 'restore-disk', fault: 'stall', ...place }, inject, again: inject };
+  return {
+    node,
+    undo: { undo: 'restore-disk', fault: 'stall', runId: context.cluster.runId, ref: node.ref, node: node.name },
+    inject,
+    again: inject,
+  };
 }
 
 /** Freezes the node's file system. @throws unless a write then hangs. */

@@ -3,11 +3,11 @@ import type { StackNode } from '../../components/cluster.js';
 import { defineFault } from '../define-fault.js';
 import { notPredicted } from '../failure-mode.js';
 import type { FaultContext, Injection } from '../fault.js';
-import { runInNode } from '../helper.js';
 import { insertRules } from '../packet-filter.js';
 import { momentBetweenStamps, printedNumber } from '../timing.js';
 import { TRIAL_RULE } from '../trial.js';
 import { deleteRulesScript } from '../undo/delete-rules.js';
+import { runScript } from '../../remote/remotes.js';
 
 /** Docker's resolver in each container. Its port 53 is redirected to another port before the filter sees the packet. */
 const EMBEDDED_DNS = '127.0.0.11';
@@ -54,21 +54,20 @@ export const dnsOutage = defineFault({
 
 /** Packet filter rules in the node's network namespace. The proof is a name that resolved before and no longer does. */
 function stopLookups(node: StackNode, action: Action, context: FaultContext): Injection {
-  const { docker, cluster } = context;
-  const place = context.helper(node);
+  const { cluster } = context;
   const tag = context.newTag();
   // The own name of a node is in /etc/hosts.
   const names = cluster.nodes.filter(({ name }) => name !== node.name).map(({ name }) => name);
   const run = async (script: string) => {
-    const output = await runInNode(docker, place, 'network', script);
+    const output = await runScript(context, node, 'network', script);
     const [, name = ''] = /^resolved (\S+)$/m.exec(output) ?? [];
     const stopped = printedNumber(output, 'stopped');
     const text = `${name} cannot be resolved any more: ${stopped} packets of lookups stopped`;
-    return { ...momentBetweenStamps(output, context), text };
+    return { ...(await momentBetweenStamps(output, node, context)), text };
   };
   return {
     node,
-    undo: { undo: 'delete-rules', ...place, tag },
+    undo: { undo: 'delete-rules', ref: node.ref, node: node.name, tag },
     inject: () => run(outageScript(names, action, tag)),
     again: () => run(`(${deleteRulesScript(tag)}) > /dev/null\n${outageScript(names, action, tag)}`),
   };

@@ -10,6 +10,7 @@ import { notPredicted } from '../failure-mode.js';
 import type { FaultContext, Injection, Proof } from '../fault.js';
 import { timed } from '../timing.js';
 import { NO_FORWARDING } from '../../docker/isolation.js';
+import { containerOf } from '../../remote/docker.js';
 
 /** Patroni's log line about a name that another member has (patroni/__main__.py, ensure_unique_name; since 3.0.4). */
 const REFUSAL = /there is already a node named.*/;
@@ -53,14 +54,15 @@ export const duplicate = defineFault({
  * `answers` judges.
  */
 function startSecond(node: StackNode, context: FaultContext): Injection {
-  const { docker, cluster } = context;
+  const { cluster } = context;
+  const { docker, container } = containerOf(context, node);
   const { isIsolated } = cluster.topology;
   const name = context.newTag();
   return {
     node,
-    undo: { undo: 'remove-container', containerId: node.containerId, node: node.name, name },
+    undo: { undo: 'remove-container', ref: node.ref, node: node.name, name },
     inject: async () => {
-      const { Config, Image } = await docker.getContainer(node.containerId).inspect();
+      const { Config, Image } = await container.inspect();
       const second = await docker.createContainer({
         name,
         Image,

@@ -43,7 +43,7 @@ function fill(node: StackNode, { cluster, clock }: FaultContext): Injection {
     .map((member) => ({ ...member, ports: [...member.ports] }));
   return {
     node,
-    undo: { undo: 'free-quota', containerId: node.containerId, node: node.name, members },
+    undo: { undo: 'free-quota', ref: node.ref, node: node.name, members },
     inject: async () => {
       const megabytes = cluster.topology.etcdQuotaMegabytes;
       const quota = quotaOf(node.role);

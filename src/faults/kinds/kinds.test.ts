@@ -128,12 +128,11 @@ describe('each fault', () => {
         ...run.context,
         resolve: () => Promise.resolve(nodes),
         newTag: () => `tag-${(tags += 1)}t`,
-        helper: ({ containerId, name }) => ({ containerId, node: name, toolsImage: 'tools', runId: 'run' }),
       });
       expect(injections.map(({ node }) => node)).toEqual(nodes);
       expect(injections.map((injection) => injection.undo.undo)).toEqual(nodes.map(() => undo));
       for (const injection of injections) {
-        expect(injection.undo).toMatchObject({ containerId: injection.node.containerId, node: injection.node.name });
+        expect(injection.undo).toMatchObject({ ref: injection.node.ref, node: injection.node.name });
         expect(injection.again !== undefined).toBe(again ?? false);
       }
       expect(run.engine.log).toEqual([]);

@@ -8,12 +8,13 @@ import { defineFault } from '../define-fault.js';
 import { duration, durationOr, type Duration } from '../../core/duration.js';
 import { notPredicted } from '../failure-mode.js';
 import type { FaultContext, Injection, Proof } from '../fault.js';
-import { runInNode } from '../helper.js';
 import { requireIpv4Only } from '../packet-filter.js';
 import { momentBetweenStamps } from '../timing.js';
 import { TRIAL_RULE } from '../trial.js';
 import { deleteRulesScript } from '../undo/delete-rules.js';
 import { removeByName } from '../undo/remove-container.js';
+import { containerOf } from '../../remote/docker.js';
+import { runScript } from '../../remote/remotes.js';
 
 /** The port of the proxy in the target. The stack does not use it. */
 const PORT = 15_999;
@@ -81,16 +82,15 @@ export const latency = defineFault({
  */
 function delayTcp(node: StackNode, parameters: Delay, context: FaultContext): Injection {
   requireIpv4Only(context);
-  const { docker } = context;
-  const place = context.helper(node);
+  const { docker } = containerOf(context, node);
   const tag = context.newTag();
   const inject = () => redirectToProxy(node, parameters, tag, context);
   return {
     node,
-    undo: { undo: 'stop-delay', ...place, tag },
+    undo: { undo: 'stop-delay', ref: node.ref, node: node.name, tag },
     inject,
     again: async () => {
-      await runInNode(docker, place, 'network', deleteRulesScript(tag));
+      await runScript(context, node, 'network', deleteRulesScript(tag));
       await removeByName(docker, tag);
       return inject();
     },
@@ -104,13 +104,14 @@ async function redirectToProxy(
   tag: string,
   context: FaultContext,
 ): Promise<Proof> {
-  const { cluster, docker } = context;
+  const { cluster } = context;
+  const { docker, containerId } = containerOf(context, node);
   const proxy = await docker.createContainer({
     name: tag,
     Image: cluster.toolsImage,
     Entrypoint: ['/opt/tools/delay', ...[PORT, delay.ms, jitter.ms, MARK, LAST_PORT].map(String)],
     Labels: { [PROJECT_LABEL]: PROJECT, [RUN_LABEL]: cluster.runId, [ROLE_LABEL]: 'helper' },
-    HostConfig: { NetworkMode: `container:${node.containerId}`, CapAdd: ['NET_ADMIN'] },
+    HostConfig: { NetworkMode: `container:${containerId}`, CapAdd: ['NET_ADMIN'] },
   });
   await proxy.start();
   const said = async (word: string) => {
@@ -124,11 +125,11 @@ async function redirectToProxy(
   await said('listening');
   const { subnet, gateway } = cluster.network;
   const script = redirectScript(subnet, gateway, tag);
-  const output = await runInNode(docker, context.helper(node), 'network', script);
+  const output = await runScript(context, node, 'network', script);
   await said('carried');
   const added = jitter.ms > 0 ? ` + 0 … ${jitter.text}` : '';
   const text = `connections of ${node.name} pass by a proxy that takes ${delay.text}${added} each way`;
-  return { ...momentBetweenStamps(output, context), text };
+  return { ...(await momentBetweenStamps(output, node, context)), text };
 }
 
 /**

@@ -4,6 +4,7 @@ import { defineFault } from '../define-fault.js';
 import { notPredicted } from '../failure-mode.js';
 import type { FaultContext, Injection } from '../fault.js';
 import { limitContainer, noLimitYet, ownLimits, usageOf } from '../limits.js';
+import { requireDocker } from '../../remote/docker.js';
 
 const MEGABYTE = 1024 * 1024;
 
@@ -33,7 +34,7 @@ export const memory = defineFault({
     failureMode: notPredicted,
   }),
   prepare: async (nodes, { megabytes }, context) => {
-    const hostBytes = ((await context.docker.info()) as { MemTotal: number }).MemTotal;
+    const hostBytes = ((await requireDocker(context.docker, 'a memory limit').info()) as { MemTotal: number }).MemTotal;
     return Promise.all(
       nodes.map(async (node) => {
         const { Memory, MemorySwap, isOurs } = await ownLimits(node, context);

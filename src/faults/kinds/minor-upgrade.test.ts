@@ -59,7 +59,7 @@ it('replaces the container by one with the same name, volumes and published port
       NetworkingConfig: { EndpointsConfig: { net: { Aliases: ['patroni1'] } } },
     }),
   ]);
-  expect(node).toMatchObject({ name: 'patroni1', containerId: 'second', ip: '10.0.0.7' });
+  expect(node).toMatchObject({ name: 'patroni1', ref: { via: 'docker', id: 'second' }, ip: '10.0.0.7' });
 });
 
 it('leaves the container alone if its image names no newer one', async () => {
@@ -83,5 +83,5 @@ it('takes the faults that are in force into the new container, for `heal` too', 
   await injector.inject(step);
   expect(seen().slice(-2)).toEqual(['partition patroni1 reapplied', 'missing-program patroni1 reapplied']);
   expect(engine.storyOf('second').join('\n')).toMatch(/iptables-restore --noflush <<[^]*mv "\$path"/);
-  expect(openEntries()[0]?.records.map(({ containerId }) => containerId)).toEqual(['second', 'second', 'second']);
+  expect(openEntries()[0]?.records.map(({ ref }) => ref.id)).toEqual(['second', 'second', 'second']);
 });

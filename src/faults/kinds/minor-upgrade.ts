@@ -1,10 +1,11 @@
 import { addressOn } from '../../docker/address.js';
-import { execute } from '../../docker/exec.js';
 import { NEWER_LABEL } from '../../docker/labels.js';
 import type { StackNode } from '../../components/cluster.js';
 import { RESTART, wholeSeconds } from '../containers.js';
 import { defineFault } from '../define-fault.js';
 import type { FaultContext, Injection } from '../fault.js';
+import { execute } from '../../remote/remote.js';
+import { containerOf } from '../../remote/docker.js';
 
 export const minorUpgrade = defineFault({
   name: 'minor-upgrade',
@@ -36,13 +37,14 @@ function oneAfterAnother(injections: readonly Injection[]): Injection[] {
 }
 
 /** In force from the request to stop on. The node gets the id and the address of the new container. */
-function replaceContainer(node: StackNode, stopGraceS: number, { docker, clock, cluster }: FaultContext): Injection {
-  const version = async () => (await execute(docker, node.containerId, ['postgres', '--version'])).trim();
+function replaceContainer(node: StackNode, stopGraceS: number, context: FaultContext): Injection {
+  const { remoteOf, clock, cluster } = context;
+  const version = async () => (await execute(remoteOf(node.ref), ['postgres', '--version'])).trim();
   return {
     node,
-    undo: { undo: 'start-container', containerId: node.containerId, node: node.name, stopGraceS },
+    undo: { undo: 'start-container', ref: node.ref, node: node.name, stopGraceS },
     inject: async () => {
-      const old = docker.getContainer(node.containerId);
+      const { docker, container: old } = containerOf(context, node);
       const before = await version();
       const { Name, Config, HostConfig, NetworkSettings } = await old.inspect();
       const image = Config.Labels[NEWER_LABEL];
@@ -66,7 +68,7 @@ function replaceContainer(node: StackNode, stopGraceS: number, { docker, clock, 
         },
       });
       // Before the start, whose event has the new id.
-      node.containerId = created.id;
+      node.ref = { via: 'docker', id: created.id };
       await created.start();
       node.ip = await addressOn(docker, created.id, cluster.network.name);
       const seconds = ((clock.now() - atMs) / 1000).toFixed(1);

@@ -23,7 +23,7 @@ async function request(answer: RequestListener, requested = SWITCHOVER) {
 
 function requestAt(port: number, requested: Requested) {
   const ports = new Map([['rest', { host: '127.0.0.1', port, container: 8008 }]]);
-  const node: StackNode = { name: 'patroni1', role: 'patroni', containerId: 'a', ip: '10.0.0.2', ports };
+  const node: StackNode = { name: 'patroni1', role: 'patroni', ref: { via: 'docker', id: 'a' }, ip: '10.0.0.2', ports };
   const context = { clock: { now: () => 1000 }, cluster: { nodes: [node] } } as unknown as FaultContext;
   return operate(node, requested, null, context).inject();
 }

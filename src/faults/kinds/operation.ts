@@ -106,7 +106,7 @@ export function operate(
 ): Injection {
   const { operation } = requested;
   const endpoint = restOf(node);
-  const base = { containerId: node.containerId, node: node.name };
+  const base = { ref: node.ref, node: node.name };
   const endpoints = patroniNodes(atSite(context.cluster, node.site)).map(restOf);
   return {
     node,

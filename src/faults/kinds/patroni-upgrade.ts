@@ -1,7 +1,7 @@
-import { execute } from '../../docker/exec.js';
 import { RESTART, restartContainer } from '../containers.js';
 import { defineFault } from '../define-fault.js';
 import type { FaultContext, Injection } from '../fault.js';
+import { execute } from '../../remote/remote.js';
 
 export const patroniUpgrade = defineFault({
   name: 'patroni-upgrade',
@@ -18,11 +18,11 @@ export const patroniUpgrade = defineFault({
 });
 
 /** Installs the other Patroni while the old one runs, then restarts the container. The heal leaves it there. */
-function upgradePatroni(restart: Injection, { docker }: FaultContext): Injection {
+function upgradePatroni(restart: Injection, { remoteOf }: FaultContext): Injection {
   return {
     ...restart,
     inject: async () => {
-      const output = await execute(docker, restart.node.containerId, ['/opt/upgrade/patroni']);
+      const output = await execute(remoteOf(restart.node.ref), ['/opt/upgrade/patroni']);
       const proof = await restart.inject();
       return { ...proof, text: `Patroni ${output.trim()}, ${proof.text}` };
     },

@@ -8,6 +8,7 @@ import { defineFault } from '../define-fault.js';
 import type { FaultContext, Injection } from '../fault.js';
 import { timed } from '../timing.js';
 import { nodesHit, wholeHost } from '../whole-host.js';
+import { containerOf } from '../../remote/docker.js';
 
 export const pause = defineFault({
   name: 'pause',
@@ -39,11 +40,12 @@ export const pause = defineFault({
 });
 
 /** The freezer stops all processes of the container at any instruction. Its connections stay open and silent. */
-function pauseContainer(node: StackNode, { docker, clock, signal }: FaultContext): Injection {
-  const container = docker.getContainer(node.containerId);
+function pauseContainer(node: StackNode, context: FaultContext): Injection {
+  const { clock, signal } = context;
+  const { container } = containerOf(context, node);
   return {
     node,
-    undo: { undo: 'unpause-container', containerId: node.containerId, node: node.name },
+    undo: { undo: 'unpause-container', ref: node.ref, node: node.name },
     inject: async () => {
       const { atMs, uncertaintyMs } = await timed(clock, () => freeze(container, node.name, signal));
       const { State } = await container.inspect();

@@ -1,10 +1,10 @@
 import { z } from 'zod';
-import { execute } from '../../docker/exec.js';
 import type { StackNode } from '../../components/cluster.js';
 import { defineFault } from '../define-fault.js';
 import { notPredicted } from '../failure-mode.js';
 import type { FaultContext, Injection } from '../fault.js';
 import { momentOfStamp, printedNumber } from '../timing.js';
+import { execute } from '../../remote/remote.js';
 
 const PAUSE = ['/opt/pgbouncer/pause'];
 /** SIGUSR2 is RESUME (PgBouncer's documentation, "Signals"). */
@@ -49,15 +49,14 @@ export const pgbouncerPause = defineFault({
 
 /** PAUSE closes each server connection once it is given back. The proof is that none is left. */
 function pausePooler(node: StackNode, context: FaultContext): Injection {
-  const { containerId, name } = node;
   return {
     node,
-    undo: { undo: 'execute', containerId, node: name, command: RESUME, proof: 'RESUME' },
+    undo: { undo: 'execute', ref: node.ref, node: node.name, command: RESUME, proof: 'RESUME' },
     inject: async () => {
-      const output = await execute(context.docker, containerId, PAUSE);
+      const output = await execute(context.remoteOf(node.ref), PAUSE);
       const closed = printedNumber(output, 'closed');
       const text = `PAUSE: ${closed} server connections closed, none is left`;
-      return { ...momentOfStamp(output, 'done', context), text };
+      return { ...(await momentOfStamp(output, 'done', node, context)), text };
     },
   };
 }

@@ -4,7 +4,7 @@ import type { StackNode } from '../../components/cluster.js';
 import { killContainer } from '../containers.js';
 import { defineFault } from '../define-fault.js';
 import type { FaultContext, Injection } from '../fault.js';
-import { ON_OWN_DISK, onDisk, pidOf, type DiskPlace } from '../own-disk.js';
+import { ON_OWN_DISK, onDisk, pidOf, placeOf, type DiskPlace } from '../own-disk.js';
 import { withTrialDisk } from '../trial-disk.js';
 import { kill } from './kill.js';
 
@@ -27,7 +27,7 @@ function losePower(node: StackNode, context: FaultContext): Injection {
     node,
     undo: killing.undo,
     inject: async () => {
-      const proof = await dropUnsynced(context.docker, context.helper(node), () => killing.inject());
+      const proof = await dropUnsynced(...placeOf(node, context), () => killing.inject());
       return { ...proof, text: `${proof.text}, and a test write that was not synced is gone` };
     },
   };

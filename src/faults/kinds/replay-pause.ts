@@ -1,12 +1,12 @@
 import { z } from 'zod';
 import { sleep } from '../../core/wait.js';
-import { execute } from '../../docker/exec.js';
 import type { StackNode } from '../../components/cluster.js';
 import { defineFault } from '../define-fault.js';
 import { notPredicted } from '../failure-mode.js';
 import type { FaultContext, Injection } from '../fault.js';
 import { FIND_SOCKET } from '../find-socket.js';
 import { onceThere, signalProcess } from '../signal-process.js';
+import { execute, type Remote } from '../../remote/remote.js';
 
 /** Time between two looks at the replay position. At the default load a replica replays every 10 ms. */
 const LOOK_AGAIN_MS = 300;
@@ -48,7 +48,7 @@ export const replayPause = defineFault({
  */
 function pauseReplay(node: StackNode, context: FaultContext): Injection {
   const stop = signalProcess(node, 'startup', 'stop', context);
-  const positions = () => replayPositions(context.docker, node.containerId);
+  const positions = () => replayPositions(context.remoteOf(node.ref));
   const inject = async () => {
     const proof = await stop.inject();
     const before = await positions();
@@ -69,12 +69,9 @@ const RUN_SQL = `${FIND_SOCKET}
 exec psql -XAtqc "$0" postgres`;
 
 /** Queries through the node's own socket, as superuser. */
-async function replayPositions(
-  docker: FaultContext['docker'],
-  containerId: string,
-): Promise<{ replayed: string; received: string }> {
+async function replayPositions(remote: Remote): Promise<{ replayed: string; received: string }> {
   const sql = 'SELECT pg_last_wal_replay_lsn(), pg_last_wal_receive_lsn()';
-  const output = await execute(docker, containerId, ['bash', '-ec', RUN_SQL, sql], { user: 'postgres' });
+  const output = await execute(remote, ['bash', '-ec', RUN_SQL, sql], { user: 'postgres' });
   const [replayed = '', received = ''] = output.trim().split('|');
   return { replayed, received };
 }

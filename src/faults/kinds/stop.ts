@@ -5,6 +5,7 @@ import { defineFault } from '../define-fault.js';
 import { durationOr, type Duration } from '../../core/duration.js';
 import type { FaultContext, Injection } from '../fault.js';
 import { lastLogLines } from '../../docker/container-log.js';
+import { containerOf } from '../../remote/docker.js';
 
 export const stop = defineFault({
   name: 'stop',
@@ -36,13 +37,14 @@ export const stop = defineFault({
 
 /** SIGTERM, as for maintenance: Patroni stops PostgreSQL and releases the leader key. In force from the signal on. */
 function stopContainer(node: StackNode, grace: Duration, context: FaultContext): Injection {
+  const { container } = containerOf(context, node);
   const stopGraceS = wholeSeconds(grace);
   return {
     node,
-    undo: { undo: 'start-container', containerId: node.containerId, node: node.name, stopGraceS },
+    undo: { undo: 'start-container', ref: node.ref, node: node.name, stopGraceS },
     inject: async () => {
       const beforeMs = context.clock.now();
-      await context.docker.getContainer(node.containerId).stop({ t: stopGraceS });
+      await container.stop({ t: stopGraceS });
       const { exitCode, atMs } = await containerEnd(node, context);
       const seconds = ((atMs - beforeMs) / 1000).toFixed(1);
       const inTime = (await wasReset(node, context)) ? 'reset by its watchdog' : 'stopped gracefully';
@@ -53,7 +55,8 @@ function stopContainer(node: StackNode, grace: Duration, context: FaultContext):
 }
 
 /** After a reset during the stop, the container ends with the emulated boot, and with exit code 0. */
-async function wasReset(node: StackNode, { docker }: FaultContext): Promise<boolean> {
-  const lines = await lastLogLines(docker, node.containerId, 3).catch(() => []);
+async function wasReset(node: StackNode, context: FaultContext): Promise<boolean> {
+  const { docker, containerId } = containerOf(context, node);
+  const lines = await lastLogLines(docker, containerId, 3).catch(() => []);
   return lines.some((line) => line.includes('emulated watchdog: the node has booted'));
 }

@@ -1,12 +1,12 @@
 import { z } from 'zod';
 import type { StackNode } from '../../components/cluster.js';
-import { execute } from '../../docker/exec.js';
 import { DEFAULT_WATCHDOG, WATCHDOG_DEVICE } from '../../topology/add-ons/watchdog.js';
 import { defineFault } from '../define-fault.js';
 import type { FaultContext, Injection, Proof } from '../fault.js';
 import { FILE_FAULT, fileFaultTraits } from '../file-fault.js';
 import { onceThere } from '../signal-process.js';
 import { timed } from '../timing.js';
+import { execute } from '../../remote/remote.js';
 
 export const watchdogMissing = defineFault({
   name: 'watchdog-missing',
@@ -24,13 +24,13 @@ function removeDevice(node: StackNode, context: FaultContext): Injection {
   const shell = (script: string): string[] => ['sh', '-ec', script, WATCHDOG_DEVICE];
   const inject = async (): Promise<Proof> => {
     const remove = shell('test -p "${0%/*}/pipe"; rm -f "$0"; test ! -e "$0"');
-    const { atMs, uncertaintyMs } = await timed(context.clock, () => execute(context.docker, node.containerId, remove));
+    const { atMs, uncertaintyMs } = await timed(context.clock, () => execute(context.remoteOf(node.ref), remove));
     return { atMs, uncertaintyMs, text: 'the device is gone' };
   };
   const command = shell('ln -sf pipe "$0"; test -p "$0"');
   return {
     node,
-    undo: { undo: 'execute', containerId: node.containerId, node: node.name, command, proof: 'the device is back' },
+    undo: { undo: 'execute', ref: node.ref, node: node.name, command, proof: 'the device is back' },
     inject,
     again: onceThere(`the watchdog of ${node.name}`, inject, context),
   };

@@ -6,6 +6,7 @@ import type { StackNode } from '../../components/cluster.js';
 import { killContainer, volumesOf } from '../containers.js';
 import { defineFault } from '../define-fault.js';
 import type { FaultContext, Injection } from '../fault.js';
+import { containerOf } from '../../remote/docker.js';
 
 export const wipe = defineFault({
   name: 'wipe',
@@ -61,15 +62,16 @@ export const wipe = defineFault({
  * it from the volume, since the environment of a container cannot be changed.
  */
 function wipeNode(node: StackNode, token: string | null, context: FaultContext): Injection {
-  const { cluster, docker } = context;
+  const { cluster } = context;
   const kill = killContainer(node, context);
   return {
     node,
     undo: kill.undo,
     inject: async () => {
-      const directories = await volumesOf(node, docker);
+      const directories = await volumesOf(node, context);
+      const { docker, containerId } = containerOf(context, node);
       const { toolsImage: image, runId } = cluster;
-      const helper = { image, runId, containerId: node.containerId, volumes: true };
+      const helper = { image, runId, containerId, volumes: true };
       // Started before the kill, after which there may be no core left to start another container.
       return withHelper(docker, helper, async (run) => {
         const proof = await kill.inject();

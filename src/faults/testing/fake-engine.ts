@@ -1,6 +1,8 @@
 import { Readable } from 'node:stream';
 import Docker from 'dockerode';
 import { RUN_LABEL } from '../../docker/labels.js';
+import { containerIdOf, dockerRemote } from '../../remote/docker.js';
+import type { Remotes } from '../../remote/remotes.js';
 
 interface HelperRequest {
   name?: string;
@@ -61,6 +63,11 @@ export class FakeEngine {
       listVolumes: () => Promise.resolve({ Volumes: null }),
       info: () => Promise.resolve({ MemTotal: 4096 * MEGABYTE }),
     } as unknown as Docker;
+  }
+
+  /** Its containers as remotes, with our own clock. */
+  get remotes(): Remotes {
+    return fakeRemotes(this.docker);
   }
 
   /** The helper scripts that ran in a node, and the actions on the node. */
@@ -162,6 +169,13 @@ export class FakeEngine {
       remove: () => Promise.resolve(),
     };
   }
+}
+
+/** The remotes of any fake of the engine's client. */
+export function fakeRemotes(docker: Docker): Remotes {
+  const clock = (): Promise<{ offset: number; unc: number }> => Promise.resolve({ offset: 0, unc: 0 });
+  const access = { docker, clock, tools: { image: 'tools', runId: 'run' } };
+  return { docker, remoteOf: (ref) => dockerRemote(access, containerIdOf({ ref })) };
 }
 
 function inspectionOf({ running, paused, exitCode, starts }: FakeContainer, labels: Record<string, string>) {

@@ -50,10 +50,9 @@ function contextOf(engine: FakeEngine, network: StackNetwork, names: readonly st
     topology: { supervisor, proxySupervisor: { haproxy: { ...supervisor, start: ['start-haproxy'] } }, routes: {} },
   } as unknown as Cluster;
   return {
-    docker: engine.docker,
+    ...engine.remotes,
     cluster,
     clock: { now: () => 0, fromWall: (wallMs: number) => wallMs, toWall: (ms: number) => ms },
-    engineClock: { offset: 0, unc: 0 },
     signal: new AbortController().signal,
     random: () => 0,
     oldLeader: () => null,
@@ -63,5 +62,5 @@ function contextOf(engine: FakeEngine, network: StackNetwork, names: readonly st
 function nodeNamed(name: string, index: number): StackNode {
   const role = name.replace(/\d+$/, '') as NodeRole;
   const ports = new Map([['rest', { host: '127.0.0.1', port: 1, container: 8008 }]]);
-  return { name, role, containerId: name, ip: `10.0.0.${index + 2}`, ports };
+  return { name, role, ref: { via: 'docker', id: name }, ip: `10.0.0.${index + 2}`, ports };
 }

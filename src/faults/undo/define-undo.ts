@@ -1,8 +1,9 @@
-import type Docker from 'dockerode';
+import type { NodeRef } from '../../remote/remote.js';
+import type { Remotes } from '../../remote/remotes.js';
 
 /** The node of an injection. */
 export interface UndoTarget {
-  containerId: string;
+  ref: NodeRef;
   node: string;
 }
 
@@ -18,16 +19,17 @@ export interface UndoKind<Data extends { undo: string }> {
   restoresProject?: true;
   /**
    * Undoes the injection and proves that it is gone. Returns the proof as text. Must be harmless if there is nothing to
-   * undo: the container is gone, was restarted (its namespaces took the fault along), or was never touched.
+   * undo: the container is gone, was restarted (its namespaces took the fault along), or was never touched. Only
+   * `down` shows that a fault went with its node: on one that is `unknown`, the undo has to succeed or throw.
    */
-  undo(docker: Docker, record: UndoTarget & Data): Promise<string>;
+  undo(remotes: Remotes, record: UndoTarget & Data): Promise<string>;
   /** Describes what is still left in the node; null: nothing. Read-only. */
-  leftover(docker: Docker, record: UndoTarget & Data): Promise<string | null>;
+  leftover(remotes: Remotes, record: UndoTarget & Data): Promise<string | null>;
   /**
    * Finishes an engine request that a killed run left under way, so that the undo comes after it. Returns what it did;
    * null: nothing.
    */
-  finishInjection?(docker: Docker, record: UndoTarget & Data): Promise<string | null>;
+  finishInjection?(remotes: Remotes, record: UndoTarget & Data): Promise<string | null>;
 }
 
 /** Defines a way to undo. It takes effect once registry.ts in this folder lists it. */

@@ -1,18 +1,14 @@
-import type Docker from 'dockerode';
-import { runInNode } from '../helper.js';
-import { isRunning } from './container-state.js';
-import { defineUndo } from './define-undo.js';
+import { runScript, type Remotes } from '../../remote/remotes.js';
+import { defineUndo, type UndoTarget } from './define-undo.js';
 
 export interface DeleteRules {
   undo: 'delete-rules';
-  toolsImage: string;
-  runId: string;
   /** The comment of each rule of this injection, and of no other. */
   tag: string;
 }
 
 /** The data needed to delete tagged rules. Shared by several kinds of undo. */
-type TaggedRules = Pick<DeleteRules, 'toolsImage' | 'runId' | 'tag'> & { containerId: string; node: string };
+type TaggedRules = Pick<DeleteRules, 'tag'> & UndoTarget;
 
 /** Deletes the packet filter rules of one injection in the node's network namespace. */
 export const deleteRules = defineUndo<DeleteRules>({
@@ -22,15 +18,16 @@ export const deleteRules = defineUndo<DeleteRules>({
   leftover: taggedRulesLeft,
 });
 
-export async function deleteTaggedRules(docker: Docker, record: TaggedRules): Promise<string> {
-  if (!(await isRunning(docker, record.containerId))) return 'its network namespace, and the rules, are gone';
-  await runInNode(docker, record, 'network', deleteRulesScript(record.tag));
+export async function deleteTaggedRules(remotes: Remotes, record: TaggedRules): Promise<string> {
+  if ((await remotes.remoteOf(record.ref).state()).is === 'down')
+    return 'its network namespace, and the rules, are gone';
+  await runScript(remotes, record, 'network', deleteRulesScript(record.tag));
   return 'no rule of ours is left';
 }
 
-export async function taggedRulesLeft(docker: Docker, record: TaggedRules): Promise<string | null> {
-  if (!(await docker.getContainer(record.containerId).inspect()).State.Running) return null;
-  const output = await runInNode(docker, record, 'network', `iptables-save | grep -c -- ${record.tag} || true`);
+export async function taggedRulesLeft(remotes: Remotes, record: TaggedRules): Promise<string | null> {
+  if ((await remotes.remoteOf(record.ref).state()).is === 'down') return null;
+  const output = await runScript(remotes, record, 'network', `iptables-save | grep -c -- ${record.tag} || true`);
   const count = Number(output.trim());
   return count === 0 ? null : `${count} packet filter rules in ${record.node}`;
 }

@@ -3,7 +3,6 @@ import { queryOnce } from '../../core/postgres.js';
 import { timeout } from '../../core/timeouts.js';
 import { waitFor } from '../../core/wait.js';
 import { DROP_OWN } from '../../workload/tables.js';
-import { exists, isRunning } from './container-state.js';
 import { defineUndo, nothingLeft } from './define-undo.js';
 
 export interface DropTables {
@@ -26,9 +25,10 @@ export const dropTables = defineUndo<DropTables>({
   name: 'drop-tables',
   order: 'in-running-node',
   restoresProject: true,
-  undo: async (docker, { containerId, hosts, ...login }) => {
-    if (!(await exists(docker, containerId))) return 'the cluster is gone';
-    if (!(await isRunning(docker, containerId))) {
+  undo: async ({ remoteOf }, { ref, hosts, ...login }) => {
+    const { is, isGone } = await remoteOf(ref).state();
+    if (isGone) return 'the cluster is gone';
+    if (is === 'down' && ref.via === 'docker') {
       throw new Error(
         'our tables are still there, and its containers are stopped: start them, then `patroni-chaos heal`',
       );

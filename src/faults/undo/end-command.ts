@@ -1,5 +1,4 @@
 import { endNodeCommand, type NodeCommand } from '../node-command.js';
-import { isRunning } from './container-state.js';
 import { defineUndo, nothingLeft } from './define-undo.js';
 
 export interface EndCommand {
@@ -12,9 +11,9 @@ export interface EndCommand {
 export const endCommand = defineUndo<EndCommand>({
   name: 'end-command',
   order: 'any-time',
-  undo: async (docker, { containerId, command, mark }) => {
-    if (!(await isRunning(docker, containerId))) return 'it is gone with its container';
-    await endNodeCommand(docker, containerId, command, mark);
+  undo: async ({ remoteOf }, { ref, command, mark }) => {
+    if ((await remoteOf(ref).state()).is === 'down') return 'it is gone with its container';
+    await endNodeCommand(remoteOf(ref), command, mark);
     return 'the command of a step has ended';
   },
   leftover: nothingLeft,

@@ -3,7 +3,6 @@ import { timeout } from '../../core/timeouts.js';
 import { waitFor } from '../../core/wait.js';
 import { changePatroniConfig } from '../../components/patroni/client.js';
 import type { Endpoint } from '../../core/http.js';
-import { exists } from './container-state.js';
 import { defineUndo, nothingLeft } from './define-undo.js';
 
 export interface EndMaintenance {
@@ -16,8 +15,8 @@ export interface EndMaintenance {
 export const endMaintenance = defineUndo<EndMaintenance>({
   name: 'end-maintenance',
   order: 'any-time',
-  undo: async (docker, { containerId, endpoints }) => {
-    if (!(await exists(docker, containerId))) return 'the cluster is gone';
+  undo: async ({ remoteOf }, { ref, endpoints }) => {
+    if ((await remoteOf(ref).state()).isGone) return 'the cluster is gone';
     return waitFor(
       async () => {
         const answer = await Promise.any(endpoints.map(endAt)).catch((error: unknown) => error as AggregateError);

@@ -1,6 +1,5 @@
 import { retry } from '../../core/wait.js';
-import { execute as run } from '../../docker/exec.js';
-import { isRunning } from './container-state.js';
+import { execute as run } from '../../remote/remote.js';
 import { defineUndo, nothingLeft } from './define-undo.js';
 
 export interface Execute {
@@ -11,16 +10,17 @@ export interface Execute {
 }
 
 /**
- * Runs a command in the container, to undo changes that outlive a restart: a program that was set aside, a full disk.
+ * Runs a command on the node, to undo changes that outlive a restart: a program that was set aside, a full disk.
  * The command must fail if it cannot undo them. It is tried again for a while: in a container that was just started,
  * the supervisor may not listen yet.
  */
 export const execute = defineUndo<Execute>({
   name: 'execute',
   order: 'in-running-node',
-  undo: async (docker, { containerId, command, proof }) => {
-    if (!(await isRunning(docker, containerId))) return 'it is gone with its container';
-    await retry('the command that undoes it', () => run(docker, containerId, command));
+  undo: async ({ remoteOf }, { ref, command, proof }) => {
+    // A host that is down comes back with the change.
+    if (ref.via === 'docker' && (await remoteOf(ref).state()).is === 'down') return 'it is gone with its container';
+    await retry('the command that undoes it', () => run(remoteOf(ref), command));
     return proof;
   },
   leftover: nothingLeft,

@@ -3,7 +3,6 @@ import { quotaOf } from '../../components/dcs-quota.js';
 import { messageOf } from '../../core/errors.js';
 import { timeout } from '../../core/timeouts.js';
 import { waitFor, type Seen } from '../../core/wait.js';
-import { exists } from './container-state.js';
 import { defineUndo, nothingLeft } from './define-undo.js';
 
 export interface FreeQuota {
@@ -15,8 +14,8 @@ export interface FreeQuota {
 export const freeQuota = defineUndo<FreeQuota>({
   name: 'free-quota',
   order: 'any-time',
-  undo: async (docker, { containerId, members }) => {
-    if (!(await exists(docker, containerId))) return 'the cluster is gone';
+  undo: async ({ remoteOf }, { ref, members }) => {
+    if ((await remoteOf(ref).state()).isGone) return 'the cluster is gone';
     const nodes = members.map((member) => ({ ...member, ports: new Map(member.ports) }));
     const quota = quotaOf(nodes[0]?.role);
     if (!quota) throw new Error('expected the members of a DCS with a quota');

@@ -1,4 +1,4 @@
-import { exists } from './container-state.js';
+import { containerOf } from '../../remote/docker.js';
 import { defineUndo, nothingLeft } from './define-undo.js';
 
 /** The body of POST /containers/(id)/update of the engine. */
@@ -17,9 +17,9 @@ export interface LiftLimits {
 export const liftLimits = defineUndo<LiftLimits>({
   name: 'lift-limits',
   order: 'any-time',
-  undo: async (docker, { containerId, update }) => {
-    if (!(await exists(docker, containerId))) return 'the container is gone';
-    await docker.getContainer(containerId).update(update);
+  undo: async (remotes, record) => {
+    if ((await remotes.remoteOf(record.ref).state()).isGone) return 'the container is gone';
+    await containerOf(remotes, record).container.update(record.update);
     return 'its limits are those from before';
   },
   leftover: nothingLeft,

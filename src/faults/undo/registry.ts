@@ -1,4 +1,4 @@
-import type Docker from 'dockerode';
+import type { Remotes } from '../../remote/remotes.js';
 import { continueProcess } from './continue-process.js';
 import type { UndoKind, UndoTarget } from './define-undo.js';
 import { deleteRules } from './delete-rules.js';
@@ -58,18 +58,18 @@ export function undoKindOf(record: UndoRecord): UndoKind<UndoData> {
 }
 
 /** Undoes an injection by its record and proves that it is gone. Returns the proof as text. */
-export function undo(docker: Docker, record: UndoRecord): Promise<string> {
-  return undoKindOf(record).undo(docker, record);
+export function undo(remotes: Remotes, record: UndoRecord): Promise<string> {
+  return undoKindOf(record).undo(remotes, record);
 }
 
 /** As `undo`, for a run that has ended, possibly in the middle of the injection. */
-export async function undoOfEndedRun(docker: Docker, record: UndoRecord): Promise<string> {
-  const finished = (await undoKindOf(record).finishInjection?.(docker, record)) ?? null;
-  const proof = await undo(docker, record);
+export async function undoOfEndedRun(remotes: Remotes, record: UndoRecord): Promise<string> {
+  const finished = (await undoKindOf(record).finishInjection?.(remotes, record)) ?? null;
+  const proof = await undo(remotes, record);
   return finished === null ? proof : `${finished}, and it was ${proof}`;
 }
 
 /** Describes what an undone injection still left in its node; null: nothing. */
-export function residueOf(docker: Docker, record: UndoRecord): Promise<string | null> {
-  return undoKindOf(record).leftover(docker, record);
+export function residueOf(remotes: Remotes, record: UndoRecord): Promise<string | null> {
+  return undoKindOf(record).leftover(remotes, record);
 }

@@ -1,4 +1,5 @@
 import type Docker from 'dockerode';
+import { containerOf } from '../../remote/docker.js';
 import { defineUndo, nothingLeft } from './define-undo.js';
 
 export interface RemoveContainer {
@@ -10,8 +11,8 @@ export interface RemoveContainer {
 export const removeContainer = defineUndo<RemoveContainer>({
   name: 'remove-container',
   order: 'any-time',
-  undo: async (docker, { name }) => {
-    await removeByName(docker, name);
+  undo: async (remotes, record) => {
+    await removeByName(containerOf(remotes, record).docker, record.name);
     return 'the second container is gone';
   },
   leftover: nothingLeft,

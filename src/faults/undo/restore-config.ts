@@ -1,7 +1,6 @@
 import { patchConfig, patchTags, type ConfigPatch } from '../../components/patroni/change-config.js';
 import type { HttpEndpoint } from '../../core/http.js';
 import { timeout } from '../../core/timeouts.js';
-import { exists } from './container-state.js';
 import { defineUndo, nothingLeft } from './define-undo.js';
 
 export interface RestoreConfig {
@@ -15,11 +14,11 @@ export interface RestoreConfig {
 export const restoreConfig = defineUndo<RestoreConfig>({
   name: 'restore-config',
   order: 'in-running-node',
-  undo: async (docker, { containerId, patch, at }) => {
-    if (!(await exists(docker, containerId))) return 'the cluster is gone';
+  undo: async ({ remoteOf }, { ref, patch, at }) => {
+    if ((await remoteOf(ref).state()).isGone) return 'the cluster is gone';
     const deadline = { timeoutMs: timeout('faultHealed') };
     if (Array.isArray(at)) await patchConfig(at, patch, deadline);
-    else await patchTags(docker, { containerId, rest: at }, patch, deadline);
+    else await patchTags(remoteOf(ref), at, patch, deadline);
     return `put back ${Object.keys(patch).join(', ')}`;
   },
   leftover: nothingLeft,

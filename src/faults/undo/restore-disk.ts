@@ -1,6 +1,6 @@
 import { keeperOf, releaseDisks } from '../../docker/disk-keeper.js';
 import { onDisk } from '../own-disk.js';
-import { exists, isRunning } from './container-state.js';
+import { containerOf } from '../../remote/docker.js';
 import { defineUndo, nothingLeft } from './define-undo.js';
 
 export interface RestoreDisk {
@@ -13,9 +13,10 @@ export interface RestoreDisk {
 export const restoreDisk = defineUndo<RestoreDisk>({
   name: 'restore-disk',
   order: 'any-time',
-  undo: async (docker, record) => {
-    if (!(await exists(docker, record.containerId))) return 'the container is gone';
-    if (!(await isRunning(docker, keeperOf(record.runId)))) {
+  undo: async (remotes, record) => {
+    const { docker } = containerOf(remotes, record);
+    if ((await remotes.remoteOf(record.ref).state()).isGone) return 'the container is gone';
+    if ((await remotes.remoteOf({ via: 'docker', id: keeperOf(record.runId) }).state()).is === 'down') {
       await releaseDisks(docker, record.runId);
       return 'the container that kept the disks is gone, and none is frozen';
     }

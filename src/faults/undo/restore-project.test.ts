@@ -1,5 +1,6 @@
 import type Docker from 'dockerode';
 import { expect, it } from 'vitest';
+import { fakeRemotes } from '../testing/fake-engine.js';
 import { restoreProject } from './restore-project.js';
 
 /** An engine with the resources of one project: two containers, one of them new, and a new volume. */
@@ -27,7 +28,7 @@ it('removes what came after, stops what was stopped, and leaves the rest', async
   const { docker, done } = engine();
   const before = { containers: ['db'], running: [], networks: ['net'], volumes: ['old'] };
   const record = { undo: 'restore-project', project: 'demo', before } as const;
-  await restoreProject.undo(docker, { ...record, containerId: '', node: 'demo' });
+  await restoreProject.undo(fakeRemotes(docker), { ...record, ref: { via: 'none', id: 'node' }, node: 'demo' });
   expect(done).toEqual(['stop db', 'remove lb', 'remove new']);
 });
 
@@ -35,6 +36,6 @@ it('touches nothing that was there and ran', async () => {
   const { docker, done } = engine();
   const before = { containers: ['db', 'lb'], running: ['db', 'lb'], networks: ['net'], volumes: ['old', 'new'] };
   const record = { undo: 'restore-project', project: 'demo', before } as const;
-  await restoreProject.undo(docker, { ...record, containerId: '', node: 'demo' });
+  await restoreProject.undo(fakeRemotes(docker), { ...record, ref: { via: 'none', id: 'node' }, node: 'demo' });
   expect(done).toEqual([]);
 });

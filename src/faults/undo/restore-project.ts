@@ -1,6 +1,7 @@
 import type Docker from 'dockerode';
 import { COMPOSE_PROJECT } from '../../docker/labels.js';
 import { removeResources, withLabels } from '../../docker/sweep.js';
+import { requireDocker } from '../../remote/docker.js';
 import { defineUndo, nothingLeft } from './define-undo.js';
 
 /** What a compose project has on the engine. */
@@ -24,7 +25,8 @@ export const restoreProject = defineUndo<RestoreProject>({
   name: 'restore-project',
   order: 'any-time',
   restoresProject: true,
-  undo: async (docker, { project, before }) => {
+  undo: async (remotes, { project, before }) => {
+    const docker = requireDocker(remotes.docker, `the project ${project}`);
     const now = await projectResources(docker, project);
     const added = (kind: 'containers' | 'networks' | 'volumes') => now[kind].filter((id) => !before[kind].includes(id));
     const started = before.containers.filter((id) => now.running.includes(id) && !before.running.includes(id));

@@ -1,4 +1,4 @@
-import { exists, isRunning } from './container-state.js';
+import { containerOf } from '../../remote/docker.js';
 import { defineUndo, nothingLeft } from './define-undo.js';
 
 export interface StartContainer {
@@ -11,18 +11,20 @@ export interface StartContainer {
 export const startContainer = defineUndo<StartContainer>({
   name: 'start-container',
   order: 'starts-node',
-  undo: async (docker, { containerId }) => {
-    if (!(await exists(docker, containerId))) return 'the container is gone';
-    const container = docker.getContainer(containerId);
-    if ((await container.inspect()).State.Running) return 'it was running';
+  undo: async (remotes, record) => {
+    const { container } = containerOf(remotes, record);
+    const { is, isGone } = await remotes.remoteOf(record.ref).state();
+    if (isGone) return 'the container is gone';
+    if (is !== 'down') return 'it was running';
     await container.start();
     return 'started again';
   },
   leftover: nothingLeft,
   // A stop still under way would end the node after it was found running.
-  finishInjection: async (docker, { containerId, stopGraceS }) => {
-    if (stopGraceS === undefined || !(await isRunning(docker, containerId))) return null;
-    await docker.getContainer(containerId).stop({ t: stopGraceS });
+  finishInjection: async (remotes, record) => {
+    const { stopGraceS } = record;
+    if (stopGraceS === undefined || (await remotes.remoteOf(record.ref).state()).is === 'down') return null;
+    await containerOf(remotes, record).container.stop({ t: stopGraceS });
     return 'its stop was brought to an end';
   },
 });

@@ -1,11 +1,10 @@
+import { containerOf } from '../../remote/docker.js';
 import { defineUndo } from './define-undo.js';
 import { deleteTaggedRules, taggedRulesLeft } from './delete-rules.js';
 import { removeByName } from './remove-container.js';
 
 export interface StopDelay {
   undo: 'stop-delay';
-  toolsImage: string;
-  runId: string;
   /** Tag of the rules, and name of the proxy's container. */
   tag: string;
 }
@@ -14,10 +13,10 @@ export interface StopDelay {
 export const stopDelay = defineUndo<StopDelay>({
   name: 'stop-delay',
   order: 'any-time',
-  undo: async (docker, record) => {
+  undo: async (remotes, record) => {
     // In this order: while rules redirect to a proxy that is gone, the node reaches no other.
-    const proof = await deleteTaggedRules(docker, record);
-    await removeByName(docker, record.tag);
+    const proof = await deleteTaggedRules(remotes, record);
+    await removeByName(containerOf(remotes, record).docker, record.tag);
     return proof;
   },
   leftover: taggedRulesLeft,

@@ -4,21 +4,20 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { FakeEngine } from '../testing/fake-engine.js';
 import { residueOf, undo, undoOfEndedRun, UNDO_KINDS, undoKindOf, type UndoRecord } from './registry.js';
 
-const node = { containerId: 'a', node: 'patroni1' };
+const node = { ref: { via: 'docker', id: 'a' }, node: 'patroni1' } as const;
 const command = { command: { argv: ['true'], user: 'root' }, mark: 'mark' };
-const helper = { toolsImage: 'tools', runId: 'run' };
 
 /** A record of each kind, and the proof of its undo on a running node that was never touched. */
 const CASES: Readonly<Record<UndoRecord['undo'], { record: UndoRecord; proof: string }>> = {
   'start-container': { record: { ...node, undo: 'start-container' }, proof: 'it was running' },
   'unpause-container': { record: { ...node, undo: 'unpause-container' }, proof: 'it was not paused' },
   'delete-rules': {
-    record: { ...node, ...helper, undo: 'delete-rules', tag: 'tag-1t' },
+    record: { ...node, undo: 'delete-rules', tag: 'tag-1t' },
     proof: 'no rule of ours is left',
   },
-  'stop-delay': { record: { ...node, ...helper, undo: 'stop-delay', tag: 'tag-1t' }, proof: 'no rule of ours is left' },
+  'stop-delay': { record: { ...node, undo: 'stop-delay', tag: 'tag-1t' }, proof: 'no rule of ours is left' },
   'continue-process': {
-    record: { ...node, ...helper, undo: 'continue-process', process: 'walreceiver' },
+    record: { ...node, undo: 'continue-process', process: 'walreceiver' },
     proof: 'no process is stopped',
   },
   execute: { record: { ...node, undo: 'execute', command: ['put', 'back'], proof: 'it is back' }, proof: 'it is back' },
@@ -68,13 +67,13 @@ describe('each kind of undo', () => {
   });
 
   it.each(withoutNetwork)('$record.undo is harmless where nothing was done, and twice', async ({ record, proof }) => {
-    expect(await undo(engine.docker, record)).toEqual(proof);
-    expect(await undo(engine.docker, record)).toEqual(proof);
+    expect(await undo(engine.remotes, record)).toEqual(proof);
+    expect(await undo(engine.remotes, record)).toEqual(proof);
   });
 
   it.each(Object.values(CASES))('$record.undo is harmless where the container is gone', async ({ record }) => {
     engine.forget('a');
-    expect(await undo(engine.docker, record)).toMatch(/gone|nothing to undo/);
+    expect(await undo(engine.remotes, record)).toMatch(/gone|nothing to undo/);
     expect(engine.log).toEqual([]);
   });
 
@@ -91,17 +90,17 @@ describe('each kind of undo', () => {
 describe('what an undo does', () => {
   it('start-container starts what has ended', async () => {
     await engine.docker.getContainer('a').kill();
-    expect(await undo(engine.docker, CASES['start-container'].record)).toBe('started again');
+    expect(await undo(engine.remotes, CASES['start-container'].record)).toBe('started again');
     expect(engine.log).toEqual(['kill a', 'start a']);
   });
 
   it('unpause-container thaws', async () => {
     await engine.docker.getContainer('a').pause();
-    expect(await undo(engine.docker, CASES['unpause-container'].record)).toBe('unpaused');
+    expect(await undo(engine.remotes, CASES['unpause-container'].record)).toBe('unpaused');
   });
 
   it('delete-rules deletes what bears its tag, in filter and nat', async () => {
-    await undo(engine.docker, CASES['delete-rules'].record);
+    await undo(engine.remotes, CASES['delete-rules'].record);
     expect(engine.log[0]).toMatch(/^helper in a: [^]*for table in filter nat[^]*grep -- tag-1t/);
   });
 
@@ -109,47 +108,47 @@ describe('what an undo does', () => {
     engine.print = () => {
       throw new Error('-A OUTPUT … tag-1t');
     };
-    await expect(undo(engine.docker, CASES['delete-rules'].record)).rejects.toMatchObject({ code: 'HELPER_FAILED' });
+    await expect(undo(engine.remotes, CASES['delete-rules'].record)).rejects.toMatchObject({ code: 'HELPER_FAILED' });
   });
 
   it('stop-delay deletes the rules before it removes the proxy', async () => {
     engine.added.set('tag-1t', '');
-    await undo(engine.docker, CASES['stop-delay'].record);
+    await undo(engine.remotes, CASES['stop-delay'].record);
     expect(engine.log.map((line) => line.split(':')[0])).toEqual(['helper in a', 'remove tag-1t']);
   });
 
   it('stop-delay removes the proxy of a node that is dead', async () => {
     await engine.docker.getContainer('a').kill();
     engine.added.set('tag-1t', '');
-    expect(await undo(engine.docker, CASES['stop-delay'].record)).toBe(
+    expect(await undo(engine.remotes, CASES['stop-delay'].record)).toBe(
       'its network namespace, and the rules, are gone',
     );
     expect([...engine.added.keys()]).toEqual([]);
   });
 
   it('continue-process sends SIGCONT', async () => {
-    await undo(engine.docker, CASES['continue-process'].record);
+    await undo(engine.remotes, CASES['continue-process'].record);
     expect(engine.log[0]).toContain('kill -CONT');
   });
 
   it('execute runs its command, and fails with it', async () => {
-    await undo(engine.docker, CASES.execute.record);
+    await undo(engine.remotes, CASES.execute.record);
     expect(engine.log).toEqual(['exec in a: put back']);
     vi.stubEnv('PATRONI_CHAOS_TIMEOUT_FACTOR', '0.01');
     engine.print = () => {
       throw new Error('no such file');
     };
-    await expect(undo(engine.docker, CASES.execute.record)).rejects.toThrow('put back failed (exit code 1): no such');
+    await expect(undo(engine.remotes, CASES.execute.record)).rejects.toThrow('put back failed (exit code 1): no such');
   });
 
   it('remove-container removes the one of that name', async () => {
     engine.added.set('second', '').set('secondary', '');
-    await undo(engine.docker, CASES['remove-container'].record);
+    await undo(engine.remotes, CASES['remove-container'].record);
     expect([...engine.added.keys()]).toEqual(['secondary']);
   });
 
   it('lift-limits gives the engine its update', async () => {
-    await undo(engine.docker, CASES['lift-limits'].record);
+    await undo(engine.remotes, CASES['lift-limits'].record);
     expect(engine.log).toEqual(['update {"CpuPeriod":1,"CpuQuota":-1} of a']);
   });
 
@@ -166,7 +165,7 @@ describe('what an undo does', () => {
       const { port } = server.address() as AddressInfo;
       const endpoints = [1, port].map((one) => ({ host: '127.0.0.1', port: one }));
       const record: UndoRecord = { ...node, undo: 'end-maintenance', endpoints };
-      expect(await undo(engine.docker, record)).toBe('pause mode ended');
+      expect(await undo(engine.remotes, record)).toBe('pause mode ended');
       expect(bodies).toEqual(['PATCH /config {"pause":null}']);
     } finally {
       server.close();
@@ -176,14 +175,14 @@ describe('what an undo does', () => {
   it('end-maintenance fails where no member answers', async () => {
     vi.stubEnv('PATRONI_CHAOS_TIMEOUT_FACTOR', '0.04');
     const record: UndoRecord = { ...node, undo: 'end-maintenance', endpoints: [{ host: '127.0.0.1', port: 1 }] };
-    await expect(undo(engine.docker, record)).rejects.toMatchObject({ code: 'WAIT_TIMEOUT' });
+    await expect(undo(engine.remotes, record)).rejects.toMatchObject({ code: 'WAIT_TIMEOUT' });
   });
 });
 
 describe('what is left after an undo', () => {
   it.each(withoutNetwork)('$record.undo: nothing in a container that is dead', async ({ record }) => {
     await engine.docker.getContainer('a').kill();
-    expect(await residueOf(engine.docker, record)).toBeNull();
+    expect(await residueOf(engine.remotes, record)).toBeNull();
   });
 
   it.each([
@@ -192,16 +191,16 @@ describe('what is left after an undo', () => {
     ['continue-process', '2 stopped processes in patroni1'],
   ] as const)('%s counts', async (kind, left) => {
     engine.print = () => '2\n';
-    expect(await residueOf(engine.docker, CASES[kind].record)).toBe(left);
+    expect(await residueOf(engine.remotes, CASES[kind].record)).toBe(left);
     engine.print = () => '0\n';
-    expect(await residueOf(engine.docker, CASES[kind].record)).toBeNull();
+    expect(await residueOf(engine.remotes, CASES[kind].record)).toBeNull();
   });
 });
 
 describe('the undo of a run that has ended in the middle', () => {
   it('brings its stop to an end first', async () => {
     const record: UndoRecord = { ...node, undo: 'start-container', stopGraceS: 5 };
-    expect(await undoOfEndedRun(engine.docker, record)).toBe(
+    expect(await undoOfEndedRun(engine.remotes, record)).toBe(
       'its stop was brought to an end, and it was started again',
     );
     expect(engine.log).toEqual(['stop a', 'start a']);
@@ -209,7 +208,34 @@ describe('the undo of a run that has ended in the middle', () => {
 
   it('is the usual one for all others', async () => {
     const record: UndoRecord = { ...node, undo: 'start-container' };
-    expect(await undoOfEndedRun(engine.docker, record)).toBe('it was running');
+    expect(await undoOfEndedRun(engine.remotes, record)).toBe('it was running');
     expect(engine.log).toEqual([]);
+  });
+});
+
+describe('a host that does not answer', () => {
+  const refuse = () => Promise.reject(new Error('no route to host'));
+  const remote = {
+    state: () => Promise.resolve({ is: 'unknown' as const }),
+    exec: refuse,
+    logs: refuse,
+    clock: refuse,
+  };
+  const onHost = (kind: UndoRecord['undo']): UndoRecord => ({ ...CASES[kind].record, ref: { via: 'ssh', id: 'db1' } });
+
+  it.each(['delete-rules', 'continue-process', 'execute', 'end-command'] as const)(
+    'is not healed by %s',
+    async (kind) => {
+      vi.stubEnv('PATRONI_CHAOS_TIMEOUT_FACTOR', '0.01');
+      await expect(undo({ remoteOf: () => remote }, onHost(kind))).rejects.toThrow('no route to host');
+    },
+  );
+
+  it.each(['delete-rules', 'continue-process'] as const)('is not said to be free of %s', async (kind) => {
+    await expect(residueOf({ remoteOf: () => remote }, onHost(kind))).rejects.toThrow('no route to host');
+  });
+
+  it('is no container to start', async () => {
+    await expect(undo({ remoteOf: () => remote }, onHost('start-container'))).rejects.toThrow('db1 is not a container');
   });
 });

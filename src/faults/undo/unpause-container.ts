@@ -1,4 +1,4 @@
-import { exists } from './container-state.js';
+import { containerOf } from '../../remote/docker.js';
 import { defineUndo, nothingLeft } from './define-undo.js';
 
 export interface UnpauseContainer {
@@ -9,10 +9,11 @@ export interface UnpauseContainer {
 export const unpauseContainer = defineUndo<UnpauseContainer>({
   name: 'unpause-container',
   order: 'any-time',
-  undo: async (docker, { containerId }) => {
-    if (!(await exists(docker, containerId))) return 'the container is gone';
-    const container = docker.getContainer(containerId);
-    if (!(await container.inspect()).State.Paused) return 'it was not paused';
+  undo: async (remotes, record) => {
+    const { container } = containerOf(remotes, record);
+    const { is, isGone } = await remotes.remoteOf(record.ref).state();
+    if (isGone) return 'the container is gone';
+    if (is !== 'frozen') return 'it was not paused';
     await container.unpause();
     return 'unpaused';
   },

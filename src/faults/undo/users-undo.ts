@@ -1,10 +1,9 @@
 import { randomUUID } from 'node:crypto';
-import type Docker from 'dockerode';
 import { timeout } from '../../core/timeouts.js';
 import { waitFor, type Seen } from '../../core/wait.js';
 import { closeMarked } from '../journal.js';
 import { describeResult, endNodeCommand, runNodeCommand, type NodeCommand, type SqlLogin } from '../node-command.js';
-import { exists } from './container-state.js';
+import type { RemoteOf } from '../../remote/remote.js';
 import { defineUndo, nothingLeft, type UndoTarget } from './define-undo.js';
 
 export interface UsersUndo {
@@ -23,13 +22,13 @@ export class UndoFailed extends Error {}
 export const usersUndo = defineUndo<UsersUndo>({
   name: 'users-undo',
   order: 'in-running-node',
-  undo: async (docker, record) => {
+  undo: async ({ remoteOf }, record) => {
     const { command, mark, timeoutMs } = record;
-    if (!(await exists(docker, record.containerId))) return 'it is gone with its container';
-    const { containerId, node } = 'sql' in command ? await awaitServer(docker, record, command.login) : record;
-    const result = await runNodeCommand(docker, containerId, command, { mark, timeoutMs });
+    if ((await remoteOf(record.ref).state()).isGone) return 'it is gone with its container';
+    const { ref, node } = 'sql' in command ? await awaitServer(remoteOf, record, command.login) : record;
+    const result = await runNodeCommand(remoteOf(ref), command, { mark, timeoutMs });
     closeMarked(mark);
-    if (result.exitCode === null) await endNodeCommand(docker, containerId, command, mark).catch(() => undefined);
+    if (result.exitCode === null) await endNodeCommand(remoteOf(ref), command, mark).catch(() => undefined);
     const text = `the step's undo on ${node}: ${describeResult(command, result)}`;
     if (result.exitCode !== 0) throw new UndoFailed(text);
     return text;
@@ -38,11 +37,11 @@ export const usersUndo = defineUndo<UsersUndo>({
 });
 
 /** The node for an undo in SQL, once it answers. A leader that was just thawed is a second primary for a moment. */
-function awaitServer(docker: Docker, record: UsersUndo & UndoTarget, login: SqlLogin): Promise<UndoTarget> {
+function awaitServer(remoteOf: RemoteOf, record: UsersUndo & UndoTarget, login: SqlLogin): Promise<UndoTarget> {
   const nodes = record.members ?? [record];
   const sql = record.members ? 'SELECT NOT pg_is_in_recovery()' : 'SELECT true';
-  const fits = ({ containerId }: UndoTarget): Promise<boolean> =>
-    runNodeCommand(docker, containerId, { sql, login }, { mark: randomUUID(), timeoutMs: timeout('answer') }).then(
+  const fits = ({ ref }: UndoTarget): Promise<boolean> =>
+    runNodeCommand(remoteOf(ref), { sql, login }, { mark: randomUUID(), timeoutMs: timeout('answer') }).then(
       ({ stdout }) => stdout.trim() === 't',
       () => false,
     );

@@ -13,6 +13,7 @@ import { isProxy } from '../../topology/custom-haproxy.js';
 import { withoutApplyDelay } from '../config/apply-delay.js';
 import { awaitWhole } from '../steps/conditions.js';
 import { targetsOf } from '../load/targets.js';
+import { containerIdOf } from '../../remote/docker.js';
 import {
   loopWaitMs,
   membersOf,
@@ -77,7 +78,7 @@ export async function carryOut(operation: Operation, twin: Changing): Promise<vo
 }
 
 function inNode(node: StackNode, command: string[], { docker, signal }: Changing): Promise<string> {
-  return execute(docker, node.containerId, command, { signal, timeoutMs: timeout('recovered') });
+  return execute(docker, containerIdOf(node), command, { signal, timeoutMs: timeout('recovered') });
 }
 
 async function patronictl(operation: Operation, twin: Changing): Promise<void> {
@@ -121,7 +122,7 @@ async function restartPatroni(node: StackNode, twin: Changing): Promise<void> {
 
 async function reloadHaproxy(proxy: StackNode, twin: Changing): Promise<void> {
   const before = await retry(`the worker of ${proxy.name}`, () => haproxyWorker(proxy), twin.signal);
-  await twin.docker.getContainer(proxy.containerId).kill({ signal: 'SIGUSR2' });
+  await twin.docker.getContainer(containerIdOf(proxy)).kill({ signal: 'SIGUSR2' });
   await verify(`a new worker of ${proxy.name}`, twin, async () =>
     (await haproxyWorker(proxy)) === before ? ['the old one'] : [],
   );

@@ -20,6 +20,7 @@ import { WATCHDOG_DEVICE } from '../../topology/add-ons/watchdog.js';
 import type { ResolvedStack } from '../../topology/resolve-stack.js';
 import { confirmPassThrough } from '../config/pass-through-settings.js';
 import { targetsOf } from '../load/targets.js';
+import { containerIdOf } from '../../remote/docker.js';
 
 /** A running stack that is being changed. */
 export interface Changing {
@@ -103,7 +104,7 @@ export function verifyWatchdog(twin: Changing): Promise<void> {
     const options = { user: 'postgres', timeoutMs: timeout('answer') };
     const { exitCode } = await runCommand(
       twin.docker,
-      leader.containerId,
+      containerIdOf(leader),
       ['sh', '-c', HOLDS_DEVICE, WATCHDOG_DEVICE],
       options,
     );

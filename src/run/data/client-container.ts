@@ -3,6 +3,7 @@ import { nodeOf, portOf, type Cluster } from '../../components/cluster.js';
 import { runCommand, type CommandOptions, type CommandResult } from '../../docker/exec.js';
 import { PROJECT, PROJECT_LABEL, ROLE_LABEL, RUN_LABEL } from '../../docker/labels.js';
 import { isolatedNamespace } from '../../docker/isolation.js';
+import { containerIdOf } from '../../remote/docker.js';
 
 /** Runs PostgreSQL's client programs. A user's SQL can call a shell, so it runs neither on the host nor in a node. */
 export interface ClientContainer {
@@ -13,7 +14,7 @@ export interface ClientContainer {
 
 /** Starts it on the stack's network from the image of a node, so that the programs have the server's version. */
 export async function startClientContainer(docker: Docker, cluster: Cluster, like: string): Promise<ClientContainer> {
-  const { Image } = await docker.getContainer(nodeOf(cluster, like).containerId).inspect();
+  const { Image } = await docker.getContainer(containerIdOf(nodeOf(cluster, like))).inspect();
   const Labels = { [PROJECT_LABEL]: PROJECT, [RUN_LABEL]: cluster.runId, [ROLE_LABEL]: 'helper' };
   const namespace = cluster.topology.isIsolated ? await isolatedNamespace(docker, cluster, Labels) : undefined;
   const container = await docker.createContainer({

@@ -6,6 +6,7 @@ import { timeout } from '../../core/timeouts.js';
 import { execute } from '../../docker/exec.js';
 import { grouped } from '../../judge/events/grouped.js';
 import { formatBytes } from '../../judge/events/lsn.js';
+import { containerIdOf } from '../../remote/docker.js';
 
 /** The file system below a node's data. */
 export interface NodeDisk {
@@ -19,8 +20,10 @@ const SCRIPT = `cd /var/lib/postgresql/data && stat -c %d . && stat -f -c '%S %b
 
 /** Asks the nodes, since the engine may be on another machine, and a node may have a disk of its own. */
 export function disksOf(docker: Docker, cluster: Cluster): Promise<NodeDisk[]> {
-  const asked = patroniNodes(cluster).map(async ({ name, containerId }) => {
-    const output = await execute(docker, containerId, ['sh', '-c', SCRIPT], { timeoutMs: timeout('engineAnswer') });
+  const asked = patroniNodes(cluster).map(async ({ name, ref }) => {
+    const output = await execute(docker, containerIdOf({ ref }), ['sh', '-c', SCRIPT], {
+      timeoutMs: timeout('engineAnswer'),
+    });
     const [device, block = 0, total = 0, free = 0] = output.trim().split(/\s+/).map(Number);
     return { node: name, device: String(device), totalBytes: block * total, freeBytes: block * free };
   });

@@ -2,25 +2,26 @@ import { seededRandom } from '../../core/random.js';
 import type { AcceptedConnections } from '../../core/accepted-connections.js';
 import { poolModesIn } from '../../components/router-models.js';
 import { Injector } from '../../faults/injector.js';
-import { measureEngineClock } from '../../docker/engine-clock.js';
 import type { Workload } from '../../workload/workload.js';
 import { startLoads } from './loads.js';
 import { recordBootstrap } from '../stack/bootstrap.js';
 import { effectiveConfig } from '../config/effective.js';
 import { confirmPassThrough } from '../config/pass-through-settings.js';
 import { startObservers } from '../observe/observers.js';
-import type { RunningStack } from '../stack/start-stack.js';
+import type { ReadyStack } from '../parts/part.js';
 import { hasUsersProxy } from '../../scenario/users-proxy.js';
 import { awaitBaseline } from './steady.js';
-import { workloadOf, type Targets } from './targets.js';
+import { workloadOf } from './targets.js';
 import { stamp, type RunState } from '../run-state.js';
 
 /** Records the configuration in force, and starts the observers, the load and the injector. */
-export async function observeAndLoad(run: RunState, stack: RunningStack, targets: Targets) {
-  const { engine, scenario, seed, settings } = run.options;
-  const { cluster, journal } = stack;
+export async function observeAndLoad(run: RunState, stack: ReadyStack) {
+  const { scenario, seed, settings } = run.options;
+  const { cluster, journal, targets, remotes } = stack;
   const { record } = run.recorder;
-  const engineClock = await measureEngineClock(engine);
+  const clocks = await Promise.all(
+    cluster.nodes.map(async ({ name, ref }) => [name, await remotes.remoteOf(ref).clock()] as const),
+  );
   const config = await effectiveConfig(cluster, scenario, settings);
   const free = settings.passThrough
     ? { free: await confirmPassThrough(cluster, targets.direct, settings.passThrough) }
@@ -35,7 +36,7 @@ export async function observeAndLoad(run: RunState, stack: RunningStack, targets
     routes: scenario.stack.routes,
   };
   let workload: Workload | null = null;
-  const observers = await startObservers(engine, cluster, logsDir, run.clock, engineClock, record, hooks);
+  const observers = await startObservers(remotes, cluster, logsDir, run.clock, record, hooks);
   run.cleanup.add('the observers', async () => {
     const failures = await observers.close();
     if (failures.length > 0) throw new Error(failures.join('; '));
@@ -47,19 +48,19 @@ export async function observeAndLoad(run: RunState, stack: RunningStack, targets
   // Routes are compared by what their clients see, the wait for a silent host included.
   const listInTurn = (scenario.stack.routes ?? []).length > 1;
   // The time at which a node says it executed a write means nothing where its clock can jump.
-  const nodeClock = cluster.topology.hasNodeClocks ? {} : { engineClock };
+  const nodeClock = cluster.topology.hasNodeClocks ? {} : { nodeClocks: Object.fromEntries(clocks) };
   const load = { ...client, listInTurn, sparesProxy: hasUsersProxy(scenario.stack), ...nodeClock, clock: run.origin };
   const running = await startLoads(load, run, cluster);
   workload = running;
   run.cleanup.add('the workload', () => running.kill());
-  const context = { docker: engine.docker, cluster, clock: run.clock, engineClock, signal: run.signal };
+  const context = { ...remotes, cluster, clock: run.clock, signal: run.signal };
   const resolve = {
     random: seededRandom(seed),
     oldLeader: () => run.view.oldLeader,
     lastLeader: () => run.view.lastLeader,
   };
   const injector = new Injector({ ...context, ...resolve }, journal, record, () => awaitLoadBaseline(run));
-  return { injector, engineClock, workload: running, loop: { ...context, loopWaitMs: config.patroni.loopWaitMs } };
+  return { injector, workload: running, loop: { ...context, loopWaitMs: config.patroni.loopWaitMs } };
 }
 
 function awaitLoadBaseline(run: RunState): Promise<void> {

@@ -3,6 +3,7 @@ import { PassThrough } from 'node:stream';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { clockFrom, newClockOrigin } from '../../core/clock.js';
 import type { Cluster } from '../../components/cluster.js';
+import { fakeRemotes } from '../../faults/testing/fake-engine.js';
 import { observeContainers } from './containers.js';
 
 const addresses: Record<string, string> = { a: '10.0.0.2', b: '10.0.0.3' };
@@ -21,14 +22,14 @@ function start(id: string, address: string): void {
 }
 
 it('follows nodes that swap their addresses', async () => {
-  const nodes = ['a', 'b'].map((id) => ({ name: id, containerId: id, ip: addresses[id] }));
+  const nodes = ['a', 'b'].map((id) => ({ name: id, ref: { via: 'docker', id }, ip: addresses[id] }));
   // In a project that is not ours, etcd may run beside PostgreSQL.
-  const etcd = { name: 'a-etcd', containerId: 'a', ip: addresses['a'] };
+  const etcd = { name: 'a-etcd', ref: { via: 'docker', id: 'a' }, ip: addresses['a'] };
   const cluster = { nodes: [...nodes, etcd], network: { name: 'net' } } as unknown as Cluster;
   const addressesSeen = () => nodes.map(({ ip }) => ip);
   const clock = clockFrom(newClockOrigin());
   const nothing = () => undefined;
-  const observer = await observeContainers(docker, cluster, clock, { offset: 0, unc: 0 }, nothing, nothing);
+  const observer = await observeContainers(fakeRemotes(docker), cluster, clock, nothing, nothing);
   onTestFinished(() => void observer.stop());
   start('b', '10.0.0.2');
   // The other one is down, and its address is taken: it will get the one that is free.

@@ -1,13 +1,16 @@
 import type Docker from 'dockerode';
 import { createInterface } from 'node:readline';
 import { z } from 'zod';
-import type { Clock, ClockOffset } from '../../core/clock.js';
+import type { Clock } from '../../core/clock.js';
 import { EnvironmentError, messageOf } from '../../core/errors.js';
 import type { RecordEvent } from '../../history/events.js';
 import { addressOn } from '../../docker/address.js';
 import { COMPOSE_PROJECT } from '../../docker/labels.js';
 import type { Cluster, StackNode } from '../../components/cluster.js';
 import type { Observer } from '../../components/observer.js';
+import { isSameRef } from '../../remote/remote.js';
+import { containerOf } from '../../remote/docker.js';
+import type { Remotes } from '../../remote/remotes.js';
 
 const ACTIONS = ['start', 'die', 'kill', 'stop', 'pause', 'unpause', 'oom', 'restart', 'destroy'];
 
@@ -27,13 +30,16 @@ export interface ContainerObserver extends Observer {
  * ended. A restarting engine takes the containers down, which no fault of the scenario did.
  */
 export async function observeContainers(
-  docker: Docker,
+  remotes: Remotes,
   cluster: Cluster,
   clock: Clock,
-  engineClock: ClockOffset,
   record: RecordEvent,
   engineLost: (error: EnvironmentError) => void,
 ): Promise<ContainerObserver> {
+  const [first] = cluster.nodes;
+  if (!first) throw new Error('a cluster without nodes');
+  const { docker } = containerOf(remotes, first);
+  const { offset, unc } = await remotes.remoteOf(first.ref).clock();
   const filters = { type: ['container'], label: [`${COMPOSE_PROJECT}=${cluster.composeProject}`], event: ACTIONS };
   const stream = await docker.getEvents({ filters: JSON.stringify(filters) });
   const listeners: ((node: string) => void)[] = [];
@@ -45,11 +51,11 @@ export async function observeContainers(
     const event = eventSchema.safeParse(JSON.parse(line));
     if (!event.success) return;
     const { Action, timeNano, Actor } = event.data;
-    const node = cluster.nodes.find(({ containerId }) => containerId === Actor.ID);
+    const node = cluster.nodes.find(({ ref }) => ref.id === Actor.ID);
     if (!node) return;
     const exitCode = Actor.Attributes['exitCode'];
-    const t = clock.fromWall(timeNano / 1e6 - engineClock.offset);
-    const base = { kind: 'container' as const, t, unc: engineClock.unc, src: 'engine-events', node: node.name };
+    const t = clock.fromWall(timeNano / 1e6 - offset);
+    const base = { kind: 'container' as const, t, unc, src: 'engine-events', node: node.name };
     record({ ...base, action: Action, ...(exitCode === undefined ? {} : { exitCode: Number(exitCode) }) });
     if (Action !== 'start') return;
     // The container may be gone again.
@@ -83,12 +89,12 @@ export async function observeContainers(
  * of another node. That node will get the one that is free now.
  */
 async function followAddress(docker: Docker, { nodes, network }: Cluster, node: StackNode): Promise<void> {
-  const ip = await addressOn(docker, node.containerId, network.name);
+  const ip = await addressOn(docker, node.ref.id, network.name);
   if (ip === '') return;
   const freed = node.ip === ip ? '' : node.ip;
   for (const other of nodes) {
     // In a project that is not ours, one container may have several nodes.
-    if (other.containerId === node.containerId) other.ip = ip;
+    if (isSameRef(other.ref, node.ref)) other.ip = ip;
     else if (other.ip === ip) other.ip = freed;
   }
 }

@@ -1,4 +1,3 @@
-import type Docker from 'dockerode';
 import { createWriteStream, type WriteStream } from 'node:fs';
 import { join } from 'node:path';
 import { finished } from 'node:stream/promises';
@@ -6,9 +5,10 @@ import type { Clock, ClockOffset } from '../../core/clock.js';
 import { messageOf } from '../../core/errors.js';
 import { sleep } from '../../core/wait.js';
 import type { NewEvent, RecordEvent } from '../../history/events.js';
-import { followLog, wallMsOf, type FollowedLog } from '../../docker/container-log.js';
+import { formatStamp } from '../../docker/container-log.js';
 import type { StackNode } from '../../components/cluster.js';
 import type { Observer } from '../../components/observer.js';
+import type { RemoteOf, LogLine } from '../../remote/remote.js';
 import { tagOf } from './log-tags.js';
 import { readRecoveryLine } from '../../history/data.js';
 
@@ -19,12 +19,11 @@ const FOLLOW_ATTEMPTS = 5;
 const FOLLOW_AGAIN_MS = 300;
 
 export interface LogOptions {
-  docker: Docker;
+  remoteOf: RemoteOf;
   node: StackNode;
   /** Where the file with all lines goes. */
   logsDir: string;
   clock: Clock;
-  engineClock: ClockOffset;
   record: RecordEvent;
   /** The event that a line of this node's own program is, besides the tags that all programs share. */
   readLine: (line: string) => LoggedChange | null;
@@ -36,46 +35,57 @@ type LoggedChange =
   | Omit<Extract<NewEvent, { kind: 'vip' }>, 't' | 'unc' | 'src'>;
 
 /**
- * Follows the log of one node. Every line goes to a file, and relevant lines become events with the engine's time
- * stamp. A log stream ends with its container; `restarted` continues after the last line read.
+ * Follows the log of one node. Every line goes to a file, and relevant lines become events with their own time
+ * stamp. A log stream ends with its node; `restarted` continues after the last line read.
  */
 export class LogObserver implements Observer {
   private readonly file: WriteStream;
-  private log: FollowedLog | null = null;
+  private readonly over = new AbortController();
   private reading: Promise<void> = Promise.resolve();
-  private lastStamp: string;
-  private stopped = false;
+  private following: Promise<void> = Promise.resolve();
+  private willFollowAgain = false;
+  private lastWallMs: number | null = null;
   /** Start and reason of a gap: the log was lost and could not be followed again. */
   private lost: { fromMs: number; reason: string } | null = null;
   private readonly lastTagged = new Map<string, number>();
 
   constructor(private readonly options: LogOptions) {
-    const { node, logsDir, clock, engineClock } = options;
-    // A shared stack may have served earlier runs. Their lines are skipped.
-    this.lastStamp = new Date(clock.toWall(0) + engineClock.offset).toISOString();
+    const { node, logsDir, clock } = options;
     this.file = createWriteStream(join(logsDir, `${node.name}.log`));
     this.file.on('error', (error) => this.gap(clock.now(), `cannot write the log file: ${messageOf(error)}`));
   }
 
-  async follow(): Promise<void> {
-    // `since` has whole seconds only, so some lines are read twice. Their time stamps tell which to skip.
-    const since = Math.floor(wallMsOf(this.lastStamp) / 1000);
-    const broken = (error: Error) => this.blindSince(messageOf(error));
-    const { docker, node } = this.options;
-    const log = await followLog(docker, node.containerId, { since }, broken);
-    this.log = log;
-    if (this.stopped) log.stop();
-    log.lines.on('line', (line) => this.line(line));
-    this.reading = new Promise((resolve) => log.lines.on('close', resolve));
+  private get stopped(): boolean {
+    return this.over.signal.aborted;
   }
 
-  /** Continues in a new stream after the container was started again, from the last line read. */
-  async restarted(): Promise<void> {
+  async follow(): Promise<void> {
+    const { remoteOf, node, clock } = this.options;
+    const remote = remoteOf(node.ref);
+    const nodeClock = await remote.clock();
+    // A shared stack may have served earlier runs. Their lines are skipped.
+    const lines = await remote.logs(this.lastWallMs ?? clock.toWall(0) + nodeClock.offset, this.over.signal);
+    this.lost = null;
+    const read = async (): Promise<void> => {
+      for await (const line of lines) this.line(line, nodeClock);
+    };
+    this.reading = read().catch((error: unknown) => this.blindSince(messageOf(error)));
+  }
+
+  /** Continues in a new stream, from the last line read, once the present one has ended. */
+  restarted(): Promise<void> {
+    if (this.willFollowAgain) return this.following;
+    this.willFollowAgain = true;
+    this.following = this.following.then(() => this.followAgain());
+    return this.following;
+  }
+
+  private async followAgain(): Promise<void> {
     await this.reading;
+    this.willFollowAgain = false;
     for (let attempt = 0; attempt < FOLLOW_ATTEMPTS && !this.stopped; attempt++) {
       try {
         await this.follow();
-        this.lost = null;
         return;
       } catch (error) {
         this.blindSince(messageOf(error));
@@ -86,23 +96,20 @@ export class LogObserver implements Observer {
 
   async stop(): Promise<void> {
     if (this.lost) this.gap(this.lost.fromMs, this.lost.reason);
-    this.stopped = true;
-    this.log?.stop();
+    this.over.abort();
     await this.reading;
     this.file.end();
     await finished(this.file).catch(() => undefined);
   }
 
-  private line(line: string): void {
-    const blank = line.indexOf(' ');
-    const stamp = line.slice(0, blank);
-    if (stamp <= this.lastStamp) return;
-    this.lastStamp = stamp;
-    this.file.write(`${line}\n`);
-    const text = line.slice(blank + 1);
-    const { clock, engineClock, node, record, readLine } = this.options;
+  private line({ wallMs, text }: LogLine, { offset, unc }: ClockOffset): void {
+    if (this.file.writableEnded) return;
+    this.lastWallMs = Math.max(wallMs, this.lastWallMs ?? 0);
+    this.file.write(`${formatStamp(wallMs)} ${text}
+`);
+    const { clock, node, record, readLine } = this.options;
     const { name } = node;
-    const at = { t: clock.fromWall(wallMsOf(stamp) - engineClock.offset), unc: engineClock.unc, src: `log:${name}` };
+    const at = { t: clock.fromWall(wallMs - offset), unc, src: `log:${name}` };
     const { t } = at;
     const change = readLine(text);
     if (change) record({ ...change, ...at });

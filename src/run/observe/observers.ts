@@ -1,9 +1,10 @@
-import type { Clock, ClockOffset } from '../../core/clock.js';
+import type { Clock } from '../../core/clock.js';
 import type { EnvironmentError } from '../../core/errors.js';
 import { Cleanup } from '../../core/cleanup.js';
 import type { PollRate } from '../../history/poll-rate.js';
 import type { RecordEvent } from '../../history/events.js';
 import { RESOLUTION_MS, watchLoopDelay } from '../../history/loop-delay.js';
+import type { Remotes } from '../../remote/remotes.js';
 import { observeContainers } from './containers.js';
 import { consumersOf } from '../../components/consumers.js';
 import { dcsNodes, dcsOf } from '../../components/dcs-registry.js';
@@ -15,7 +16,6 @@ import { LogObserver } from './logs.js';
 import type { Observer } from '../../components/observer.js';
 import { observeLeader } from '../../components/patroni/leader.js';
 import { observePatroni } from '../../components/patroni/observer.js';
-import type { Engine } from '../../docker/engine.js';
 import { patroniNodes, type Cluster } from '../../components/cluster.js';
 import { atSite, hasSites, SITES } from '../../components/sites.js';
 import { SiteKeys } from './site-keys.js';
@@ -43,11 +43,10 @@ async function observeKeys(
 
 /** Starts every observer of a stack. Closing the returned `Cleanup` stops them all. */
 export async function startObservers(
-  engine: Engine,
+  remotes: Remotes,
   cluster: Cluster,
   logsDir: string,
   clock: Clock,
-  engineClock: ClockOffset,
   record: RecordEvent,
   { engineLost, reportAccepted, routes, pollRate }: ObserverHooks,
 ): Promise<Cleanup> {
@@ -57,12 +56,12 @@ export async function startObservers(
     const logs = cluster.nodes.map((node) => {
       const program = programOf(cluster, node);
       const readLine = (line: string) => readMove(node.name, line) ?? program?.readLog(node, line) ?? null;
-      return new LogObserver({ docker: engine.docker, node, logsDir, clock, engineClock, record, readLine });
+      return new LogObserver({ remoteOf: remotes.remoteOf, node, logsDir, clock, record, readLine });
     });
     for (const log of logs) cleanup.add('a log', () => log.stop());
     await Promise.all(logs.map((log) => log.follow()));
-    await recordHolders(engine.docker, cluster, { clock, record });
-    const containers = await observeContainers(engine.docker, cluster, clock, engineClock, record, engineLost);
+    await recordHolders(remotes.remoteOf, cluster, { clock, record });
+    const containers = await observeContainers(remotes, cluster, clock, record, engineLost);
     cleanup.add('engine events', () => containers.stop());
     containers.onStart((name) => void logs[cluster.nodes.findIndex((node) => node.name === name)]?.restarted());
     const sites = new SiteKeys(record);

@@ -3,7 +3,7 @@ import { buffer } from 'node:stream/consumers';
 import { wallMsOf } from '../../docker/container-log.js';
 
 /**
- * Reads the growing file of a LogObserver, from a time by the engine's clock. Each call of the result gives the whole
+ * Reads the growing file of a LogObserver, from a time by the node's clock. Each call of the result gives the whole
  * lines that are new, without their timestamps.
  */
 export function logReader(file: string, sinceWallMs: number): () => Promise<string[]> {

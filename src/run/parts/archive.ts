@@ -9,6 +9,7 @@ import type { ArchiveRestore } from '../../history/archive-restore.js';
 import { ARCHIVE_SCRIPTS, PGBACKREST } from '../../topology/add-ons/archive.js';
 import { CREATE_TABLES, SELECT_RUNS } from '../../workload/tables.js';
 import { stamp, type RunState } from '../run-state.js';
+import { containerIdOf } from '../../remote/docker.js';
 import type { ReadyStack, RunPart } from './part.js';
 
 type Restored = Pick<ArchiveRestore, 'outcome' | 'timeline' | 'present' | 'message'>;
@@ -45,7 +46,7 @@ export const archive: RunPart = (run) => {
 };
 
 async function takeBackup({ options, signal }: RunState, cluster: Cluster): Promise<void> {
-  const { containerId } = await leaderOf(cluster);
+  const containerId = containerIdOf(await leaderOf(cluster));
   const command = `${PGBACKREST} --type=full backup`.split(' ');
   await execute(options.engine.docker, containerId, command, {
     user: 'postgres',
@@ -55,7 +56,7 @@ async function takeBackup({ options, signal }: RunState, cluster: Cluster): Prom
 }
 
 async function restore({ options, signal, directory }: RunState, { cluster, targets }: ReadyStack): Promise<Restored> {
-  const { containerId } = await leaderOf(cluster);
+  const containerId = containerIdOf(await leaderOf(cluster));
   const timeoutMs = timeout('archive');
   const command = [
     `${ARCHIVE_SCRIPTS}/restore`,

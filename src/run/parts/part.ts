@@ -1,12 +1,13 @@
-import type { ClockOffset } from '../../core/clock.js';
 import type { Injector } from '../../faults/injector.js';
 import type { RunState } from '../run-state.js';
 import type { RunningStack } from '../stack/start-stack.js';
 import type { Targets } from '../load/targets.js';
+import type { Remotes } from '../../remote/remotes.js';
 
 /** A whole cluster that has the ledger's tables. */
 export interface ReadyStack extends RunningStack {
   targets: Targets;
+  remotes: Remotes;
   /** Whether an earlier run has used this stack. */
   used: boolean;
 }
@@ -14,7 +15,6 @@ export interface ReadyStack extends RunningStack {
 /** A stack that is observed and under load. */
 export interface LoadedStack extends ReadyStack {
   injector: Injector;
-  engineClock: ClockOffset;
 }
 
 /** In the order of a run. A hook that throws ends the run, so whatever a part starts belongs into `run.cleanup`. */

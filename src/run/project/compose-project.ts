@@ -12,6 +12,7 @@ import { parseMap } from '../../user-compose/map-option.js';
 import { findProject, startTimeoutMs, type FoundProject, type ProjectOptions } from '../../user-compose/project.js';
 import { scenarioSchema, type Scenario } from '../../scenario/schema.js';
 import { readDsn } from '../../user-compose/dsn.js';
+import { remotesOf } from '../../remote/remotes.js';
 
 /** The options of `run` and `campaign` for the user's own compose project. */
 export interface ComposeOptions {
@@ -107,11 +108,12 @@ async function startIt(
   { log, signal, imageTag }: Parameters<typeof openProject>[2],
 ): Promise<() => Promise<void>> {
   log(`${file.project} is not up: starting it with docker compose up, and taking it down at the end`);
-  const journal = new Journal(runLabelOf(newRunOwner(false)), engine.place);
+  const runId = runLabelOf(newRunOwner(false));
+  const journal = new Journal(runId, engine.place);
   const before = await projectResources(engine.docker, file.project);
   const record: UndoRecord = {
     undo: 'restore-project',
-    containerId: '',
+    ref: { via: 'none', id: file.project },
     node: `project ${file.project}`,
     project: file.project,
     before,
@@ -120,7 +122,7 @@ async function startIt(
   // What cannot be undone now is tried again by the next command.
   journal.stackIsUp();
   const close = async () => {
-    await undo(engine.docker, record);
+    await undo(remotesOf(engine, { runId }), record);
     journal.discard();
   };
   try {

@@ -1,4 +1,8 @@
-import { expect, it } from 'vitest';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it, vi } from 'vitest';
+import { stateDirectory } from '../../core/paths.js';
+import type { Engine } from '../../docker/engine.js';
 import { newRunOwner, runLabelOf } from '../../docker/labels.js';
 import { Journal, openEntries } from '../../faults/journal.js';
 import { FakeEngine } from '../../faults/testing/fake-engine.js';
@@ -9,11 +13,18 @@ import { restoreProjects, runsToHeal } from './restore-projects.js';
 ownState();
 
 const HERE = 'lab /var/lib/docker';
-const on = ({ docker }: FakeEngine) => ({ docker, place: HERE });
+const on = ({ docker }: FakeEngine) => ({ docker, place: HERE }) as Engine;
 const deadRun = () => runLabelOf({ ...newRunOwner(false), pid: 999_999_999 });
-const rules = { undo: 'delete-rules', containerId: 'a', node: 'a', toolsImage: '', runId: '', tag: 't1t' } as const;
+const rules = {
+  undo: 'delete-rules',
+  ref: { via: 'docker', id: 'a' },
+  node: 'a',
+  toolsImage: '',
+  runId: '',
+  tag: 't1t',
+} as const;
 const started: UndoRecord = {
-  ...{ undo: 'restore-project', containerId: '', node: 'project demo', project: 'demo' },
+  ...{ undo: 'restore-project', ref: { via: 'none', id: 'node' }, node: 'project demo', project: 'demo' },
   before: { containers: [], running: [], networks: [], volumes: [] },
 };
 
@@ -42,7 +53,7 @@ it('leaves living runs alone, and stacks of ours, which the sweep removes', asyn
 
 it('undoes the rest where one undo fails', async () => {
   const journal = new Journal(deadRun());
-  for (const node of ['b', 'a']) journal.open({ ...rules, containerId: node, node });
+  for (const node of ['b', 'a']) journal.open({ ...rules, ref: { via: 'docker', id: node }, node });
   journal.open(started);
   const engine = new FakeEngine(['a', 'b']);
   engine.before = (what) => (what.includes(' a') ? Promise.reject(new Error('busy')) : undefined);
@@ -89,4 +100,35 @@ it('leaves a run alone whose processes are not visible here, unless it is told t
   expect(await restoreProjects(engine)).toEqual({ lines: [], isDone: true });
   const { lines } = await restoreProjects(engine, undefined, { all: true });
   expect(lines).toEqual(['healed project demo: what was started of demo is gone']);
+});
+
+it('heals by the journal of a version that named containers by containerId', async () => {
+  const runId = deadRun();
+  new Journal(runId);
+  const before = '{"containers":[],"running":[],"networks":[],"volumes":[]}';
+  const lines = [
+    `{"engine":"${HERE}"}`,
+    `{"open":1,"record":{"undo":"restore-project","containerId":"","node":"project demo","project":"demo","before":${before}}}`,
+    '{"up":true}',
+    `{"open":2,"record":{"undo":"delete-rules","containerId":"a","node":"db1","toolsImage":"tools:old","runId":"${runId}","tag":"t1t"}}`,
+    '{"open":3,"record":{"undo":"start-container","containerId":"b","node":"db2"}}',
+    '{"open":4,"record":{"undo":"users-undo","containerId":"a","node":"db1","command":{"argv":["true"],"user":"root"},"mark":"m","timeoutMs":9000,"members":[{"node":"db2","containerId":"b"}]}}',
+  ];
+  writeFileSync(join(stateDirectory(), 'journal', `${runId}.ndjson`), `${lines.join('\n')}\n`);
+  expect(openEntries()[0]?.records[0]).toMatchObject({ members: [{ node: 'db2', ref: { via: 'docker', id: 'b' } }] });
+  const engine = new FakeEngine(['a', 'b']);
+  await engine.docker.getContainer('b').kill();
+  const here = on(engine);
+  const created = vi.spyOn(here.docker, 'createContainer');
+  expect(await restoreProjects(here)).toEqual({
+    isDone: true,
+    lines: [
+      expect.stringContaining("healed db1: the step's undo on db1: ok"),
+      'healed db2: started again',
+      'healed db1: no rule of ours is left',
+      'healed project demo: what was started of demo is gone',
+    ],
+  });
+  expect(created.mock.calls).toMatchObject([[{ Image: 'tools:old', HostConfig: { NetworkMode: 'container:a' } }]]);
+  expect(openEntries()).toEqual([]);
 });

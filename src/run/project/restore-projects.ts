@@ -4,6 +4,7 @@ import { reasonToLeave } from '../../docker/labels.js';
 import { forgetJournal, openEntries } from '../../faults/journal.js';
 import { undoKindOf, undoOfEndedRun, type UndoRecord } from '../../faults/undo/registry.js';
 import { removeClients } from '../../docker/sweep.js';
+import { remotesOf } from '../../remote/remotes.js';
 
 /** Whether a journal is that of a run on a compose project that is not ours. */
 export function isOfProject(records: readonly UndoRecord[]): boolean {
@@ -31,7 +32,7 @@ export function runsToHeal(engine: Pick<Engine, 'place'>, options: { all: boolea
  * @returns a line for each, and whether all succeeded. What failed is tried again by the next command.
  */
 export async function restoreProjects(
-  engine: Pick<Engine, 'docker' | 'place'>,
+  engine: Engine,
   mayTakeDown: (project: string) => boolean = () => true,
   options: { all: boolean } = { all: false },
 ): Promise<{ lines: string[]; isDone: boolean }> {
@@ -39,7 +40,9 @@ export async function restoreProjects(
   let isDone = true;
   // The project is taken down last: its nodes have to run for the rest.
   const isLast = ({ records }: { records: readonly UndoRecord[] }) => Number(records.some(takesDown));
-  for (const { runId, records } of journalsOfProjects(engine, options).sort((a, b) => isLast(a) - isLast(b))) {
+  for (const journal of journalsOfProjects(engine, options).sort((a, b) => isLast(a) - isLast(b))) {
+    const { runId, records } = journal;
+    const remotes = remotesOf(engine, journal);
     // A failure must not keep the faults in place. The sweep tries again, and reports it.
     await removeClients(engine.docker, runId).catch(() => undefined);
     let isUndone = true;
@@ -55,7 +58,7 @@ export async function restoreProjects(
         break;
       }
       try {
-        lines.push(`healed ${record.node}: ${await undoOfEndedRun(engine.docker, record)}`);
+        lines.push(`healed ${record.node}: ${await undoOfEndedRun(remotes, record)}`);
       } catch (error) {
         [isUndone, isDone] = [false, false];
         lines.push(`could not heal ${record.node}: ${messageOf(error)}`);

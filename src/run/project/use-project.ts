@@ -16,6 +16,8 @@ import { loadProfile } from '../../topology/profile.js';
 import { topologyOfProject } from '../../topology/project.js';
 import { orphansOnEngine } from '../stack/residue-and-orphans.js';
 import type { RunningStack } from '../stack/start-stack.js';
+import { isSameRef } from '../../remote/remote.js';
+import { remotesOf } from '../../remote/remotes.js';
 
 /**
  * Takes the user's own running project for a run, in the place of a stack of ours. `cleanup` removes our tables
@@ -45,10 +47,12 @@ export async function useProject(
     topology: topologyOfProject(description),
   };
   const members = patroniNodes(versionless);
+  const [first] = members;
+  if (!first) throw new Error('a project without members');
   const journal = new Journal(runId, engine.place);
   const tables: UndoRecord = {
     undo: 'drop-tables',
-    containerId: members[0]?.containerId ?? '',
+    ref: first.ref,
     node: description.name,
     hosts: members.map((node) => endpointOf(node, 'postgres')),
     user: description.user,
@@ -57,9 +61,9 @@ export async function useProject(
     needsTls,
   };
   const tablesEntry = journal.open(tables);
-  journal.stackIsUp();
+  journal.stackIsUp(toolsImage);
   cleanup.add('the compose project', async () => {
-    await undo(engine.docker, tables);
+    await undo(remotesOf(engine, versionless), tables);
     journal.end(tablesEntry);
     removed(await orphansOnEngine(engine, runId));
   });
@@ -70,8 +74,9 @@ export async function useProject(
 }
 
 /** Two runs would take each other's faults for outages, and a fault that was not healed for one of their own. */
-function refuseInUse({ containers, description }: FoundProject): void {
-  const isOurs = ({ containerId }: UndoRecord) => containers.some(({ id }) => id === containerId);
+function refuseInUse({ containers, nodes, description }: FoundProject): void {
+  const isOurs = ({ ref }: UndoRecord) =>
+    containers.some(({ id }) => id === ref.id) || nodes.some((node) => isSameRef(node.ref, ref));
   const other = openEntries().find(({ runId, records }) => {
     const owner = parseRunLabel(runId);
     return owner !== null && ownerState(owner) === 'alive' && records.some(isOurs);

@@ -2,10 +2,11 @@ import type { UndoRecord } from '../../faults/fault.js';
 import { residueOf } from '../../faults/undo/registry.js';
 import type { Engine } from '../../docker/engine.js';
 import { avoidableLeftovers, listResources } from '../../docker/sweep.js';
+import type { Remotes } from '../../remote/remotes.js';
 
 /** Describes what faults left in their nodes, such as rules and stopped processes. Should be empty. */
-export async function residueInNodes(engine: Engine, records: readonly UndoRecord[]): Promise<string[]> {
-  const found = await Promise.all(records.map((record) => residueOf(engine.docker, record)));
+export async function residueInNodes(remotes: Remotes, records: readonly UndoRecord[]): Promise<string[]> {
+  const found = await Promise.all(records.map((record) => residueOf(remotes, record)));
   return found.filter((item) => item !== null);
 }
 

@@ -42,6 +42,6 @@ export async function startStack(
     removed(await orphansOnEngine(engine, runId));
   });
   const { cluster } = await bringUp({ ...options, runId });
-  journal.stackIsUp();
+  journal.stackIsUp(cluster.toolsImage);
   return { cluster, journal };
 }

@@ -61,7 +61,7 @@ async function nodeNamed(name: string, answer: (path: string) => string | null):
   const endpoint = { host: '127.0.0.1', port: (server.address() as AddressInfo).port };
   const names = ['rest', 'stats', 'readWrite', 'readOnly'];
   const ports = new Map(names.map((port, container) => [port, { ...endpoint, container }] as const));
-  return { name, role: name.replace(/\d+$/, '') as NodeRole, containerId: name, ip: '', ports };
+  return { name, role: name.replace(/\d+$/, '') as NodeRole, ref: { via: 'docker', id: name }, ip: '', ports };
 }
 
 function answerOf(answers: Answers, index: number, path: string): string | null {

@@ -1,10 +1,9 @@
-import type Docker from 'dockerode';
-import type { Clock, ClockOffset } from '../../core/clock.js';
+import type { Clock } from '../../core/clock.js';
 import { EnvironmentError } from '../../core/errors.js';
 import { timeout } from '../../core/timeouts.js';
 import { sleep, within } from '../../core/wait.js';
-import { followLog, wallMsOf } from '../../docker/container-log.js';
 import { nodeOf, type Cluster, type StackNode } from '../../components/cluster.js';
+import type { RemoteOf } from '../../remote/remote.js';
 
 /**
  * Patroni's log line at the end of each HA cycle of a leader (process_healthy_cluster). Patroni 2.0 does not give
@@ -13,10 +12,9 @@ import { nodeOf, type Cluster, type StackNode } from '../../components/cluster.j
 export const HA_CYCLE = /no action\. +I am (?:\(\S+\), )?the leader with the lock/i;
 
 export interface HaCycleContext {
-  docker: Docker;
+  remoteOf: RemoteOf;
   cluster: Cluster;
   clock: Clock;
-  engineClock: ClockOffset;
   /** The loop_wait in force. The wait may take twice as long, plus the time of an answer. */
   loopWaitMs: number;
   signal: AbortSignal;
@@ -47,17 +45,19 @@ export async function awaitLoopPhase(
 }
 
 /**
- * Waits for the end of an HA cycle in the leader's log. Returns its time in ms on the clock of the run, by the engine's
+ * Waits for the end of an HA cycle in the leader's log. Returns its time in ms on the clock of the run, by the line's
  * time stamp.
  * @throws EnvironmentError `TIMEOUT` when none ends, Error when the log ends before.
  */
 async function endOfHaCycle(leader: StackNode, context: HaCycleContext): Promise<number> {
-  const { docker, clock, engineClock, loopWaitMs, signal } = context;
-  const log = await followLog(docker, leader.containerId, { tail: 0 });
-  signal.addEventListener('abort', log.stop, { once: true });
+  const { remoteOf, clock, loopWaitMs, signal } = context;
+  const remote = remoteOf(leader.ref);
+  const { offset } = await remote.clock();
+  const over = new AbortController();
   const cycle = async () => {
-    for await (const line of log.lines) {
-      if (HA_CYCLE.test(line)) return clock.fromWall(wallMsOf(line) - engineClock.offset);
+    const lines = await remote.logs(clock.toWall(clock.now()) + offset, AbortSignal.any([signal, over.signal]));
+    for await (const { wallMs, text } of lines) {
+      if (HA_CYCLE.test(text)) return clock.fromWall(wallMs - offset);
     }
     signal.throwIfAborted();
     throw new Error(`the log of ${leader.name} ended`);
@@ -65,7 +65,6 @@ async function endOfHaCycle(leader: StackNode, context: HaCycleContext): Promise
   try {
     return await within(cycle(), `an HA cycle of ${leader.name}`, 2 * loopWaitMs + timeout('answer'));
   } finally {
-    signal.removeEventListener('abort', log.stop);
-    log.stop();
+    over.abort();
   }
 }

@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { nodeOf } from '../../components/cluster.js';
 import { seededRandom } from '../../core/random.js';
 import { Actions, type ActionContext } from '../../steps/actions.js';
 import { startSurge } from '../../workload/surge.js';
@@ -15,9 +16,9 @@ import { tryLeader } from './try-leader.js';
 /** Gives the steps of a run their means. What they leave is ended and undone, however the run ends. */
 export function startActions(run: RunState, stack: LoadedStack): Actions {
   const { clock, signal, view, recorder } = run;
-  const { engine, scenario, seed } = run.options;
+  const { scenario, seed } = run.options;
   const context: ActionContext = {
-    docker: engine.docker,
+    ...stack.remotes,
     cluster: stack.cluster,
     clock,
     signal,
@@ -26,11 +27,14 @@ export function startActions(run: RunState, stack: LoadedStack): Actions {
       const target = { ...(size.port === 'write' ? readWrite : readOnly), applicationName: 'patroni-chaos surge' };
       return startSurge(target, size, { signal, random: seededRandom(seed) });
     },
-    readLog: (node, sinceMs) =>
-      logReader(
-        join(run.directory.file('logs'), `${node}.log`),
-        clock.toWall(sinceMs) + stack.engineClock.offset - stack.engineClock.unc,
-      ),
+    readLog: (node, sinceMs) => {
+      let read: (() => Promise<string[]>) | undefined;
+      return async () => {
+        const { offset, unc } = await stack.remotes.remoteOf(nodeOf(stack.cluster, node).ref).clock();
+        read ??= logReader(join(run.directory.file('logs'), `${node}.log`), clock.toWall(sinceMs) + offset - unc);
+        return read();
+      };
+    },
     awaitConfig: (members, patch, timeoutMs) => awaitConfig(run, stack, { members, patch, timeoutMs }),
     operations: () => operationsOf(run, stack.cluster),
     tryLeader: (node, timeoutMs) =>

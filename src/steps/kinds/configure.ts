@@ -97,14 +97,19 @@ async function changeConfig(
   return action.awaitConfig(members, patch, timeout.ms);
 }
 
-async function changeTags(step: ConfigureStep, node: StackNode, { docker, signal }: Action, act: Act): Promise<string> {
+async function changeTags(
+  step: ConfigureStep,
+  node: StackNode,
+  { remoteOf, signal }: Action,
+  act: Act,
+): Promise<string> {
   const [patch, rest] = [step.configure.tags ?? {}, restOf(node)];
   const deadline = { timeoutMs: step.timeout.ms, signal };
   const awaitTags = (wanted: ConfigPatch): Promise<string> =>
     waitFor(() => hasTags(node, wanted), { what: 'the tags in the DCS', intervalMs: 250, ...deadline });
   const back = inverseOf(patch, (await retry(`the tags of ${node.name}`, () => patroniStatus(node), signal)).tags);
   if (!step.keep) act.undoAtHeal(node, { undo: 'restore-config', patch: back, at: rest }, () => awaitTags(back));
-  await patchTags(docker, { containerId: node.containerId, rest }, patch, deadline);
+  await patchTags(remoteOf(node.ref), rest, patch, deadline);
   return awaitTags(patch);
 }
 

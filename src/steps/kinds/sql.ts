@@ -4,6 +4,7 @@ import { commandShape, commandTraits, runOnNode } from '../command-step.js';
 import { allOf, defineStep } from '../define-step.js';
 import { expectedOutcomeSchema } from '../expected-outcome.js';
 import { textSchema } from '../fields.js';
+import type { NodeRef } from '../../remote/remote.js';
 
 const SQLSTATE = 'expected a SQLSTATE of five characters, in quotes: "08006"';
 const sqlstateSchema = z.union(
@@ -35,8 +36,8 @@ export const sql = defineStep({
       ? patroniNodes(action.cluster).map((node) => ({
           node: node.name,
           // An upgrade replaces the container.
-          get containerId(): string {
-            return node.containerId;
+          get ref(): NodeRef {
+            return node.ref;
           },
         }))
       : undefined;

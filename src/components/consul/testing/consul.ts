@@ -47,7 +47,13 @@ export class FakeConsul {
     this.servers.push(server);
     await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
     const endpoint = { host: '127.0.0.1', port: (server.address() as AddressInfo).port, container: 8500 };
-    return { name, role: 'consul', containerId: name, ip: '10.0.0.2', ports: new Map([[CONSUL_HTTP_PORT, endpoint]]) };
+    return {
+      name,
+      role: 'consul',
+      ref: { via: 'docker', id: name },
+      ip: '10.0.0.2',
+      ports: new Map([[CONSUL_HTTP_PORT, endpoint]]),
+    };
   }
 
   close(): void {

@@ -13,5 +13,5 @@ export async function proxyWith(states: string[]): Promise<StackNode> {
   onTestFinished(() => void server.close());
   const { port } = server.address() as AddressInfo;
   const ports = ['stats', 'readWrite'].map((name) => [name, { host: '127.0.0.1', port, container: port }] as const);
-  return { name: 'haproxy', role: 'haproxy', containerId: '', ip: '', ports: new Map(ports) };
+  return { name: 'haproxy', role: 'haproxy', ref: { via: 'none', id: 'node' }, ip: '', ports: new Map(ports) };
 }

@@ -70,7 +70,7 @@ export class FakeZooKeeper {
     await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
     const endpoint = { host: '127.0.0.1', port: (server.address() as AddressInfo).port, container: 2181 };
     const ports = new Map([[ZOOKEEPER_PORT, endpoint]]);
-    return { name, role: 'zookeeper', containerId: name, ip: '10.0.0.2', ports };
+    return { name, role: 'zookeeper', ref: { via: 'docker', id: name }, ip: '10.0.0.2', ports };
   }
 
   close(): void {
