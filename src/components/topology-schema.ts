@@ -39,6 +39,7 @@ export const topologySchema = z.strictObject({
         name: z.string(),
         role: z.enum(NODE_ROLES),
         site: z.enum(SITES).optional(),
+        host: z.string().optional().describe('Services with the same one stand for programs of one host.'),
         ports: z.record(z.string(), port),
       }),
     )
@@ -70,9 +71,9 @@ export const topologySchema = z.strictObject({
   extensions: z.array(z.string()).optional().describe('The extensions that are installed for PostgreSQL.'),
   isIsolated: z.boolean().optional().describe('No container can open a connection to outside the stack.'),
   twin: z
-    .strictObject({ layout: z.unknown(), founders: z.array(z.string()), sharedHosts: z.array(z.array(z.string())) })
+    .strictObject({ layout: z.unknown(), founders: z.array(z.string()) })
     .optional()
-    .describe('Set for a stack with a layout: the nodes that bootstrap, and the services that share a host.'),
+    .describe('Set for a stack with a layout: the nodes that bootstrap.'),
   accounts: z.strictObject({ superuser: account, replication: account, rewind: account, app: account }),
   run: z
     .strictObject({

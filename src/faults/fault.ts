@@ -37,6 +37,8 @@ export interface Proof {
 /** One fault on one node. The injector drives its stages. */
 export interface Injection {
   node: StackNode;
+  /** The other programs of the node's host, where the fault is one of the host. */
+  alsoHits?: readonly StackNode[];
   undo: UndoRecord;
   /** Injects the fault and proves that it took effect. @throws when it did not. */
   inject(): Promise<Proof>;

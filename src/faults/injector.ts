@@ -56,7 +56,7 @@ export class Injector {
 
   /** The nodes that have a fault in force. */
   get faultyNodes(): string[] {
-    return this.active.map(({ injection }) => injection.node.name);
+    return this.active.flatMap(({ injection }) => nodesOf(injection).map(({ name }) => name));
   }
 
   /** Records of all injections that were healed. Their nodes are searched for leftovers. */
@@ -75,11 +75,10 @@ export class Injector {
       return [];
     });
     await this.awaitFirst();
-    const hit = 'wholeHost' in step && step.wholeHost ? prepared.map(({ node }) => node) : [];
+    const isOfHost = 'wholeHost' in step && step.wholeHost === true;
+    const hit = prepared.filter(({ alsoHits }) => isOfHost || alsoHits).flatMap(nodesOf);
     const leaders = await dcsLeadersAmong(hit, this.context.cluster);
-    const results = await Promise.allSettled(
-      prepared.map((injection) => this.begin(step, injection, number, leaders.includes(injection.node))),
-    );
+    const results = await Promise.allSettled(prepared.map((injection) => this.begin(step, injection, number, leaders)));
     const failure = results.find((result) => result.status === 'rejected');
     if (failure) throw failure.reason;
   }
@@ -173,28 +172,32 @@ export class Injector {
     step: InjectedStep,
     injection: Injection,
     stepNumber: number | undefined,
-    leadsDcs: boolean,
+    dcsLeaders: readonly StackNode[],
   ): Promise<void> {
-    const number = (this.injections += 1);
+    const numbered = nodesOf(injection).map((node) => ({ node, number: (this.injections += 1) }));
     const { record } = this;
     const { clock } = this.context;
-    const stage: Active['stage'] = (name, { atMs, uncertaintyMs, text, outcome, isPassedOver } = {}) =>
-      record({
-        kind: 'fault',
-        t: atMs ?? clock.now(),
-        unc: uncertaintyMs ?? 0,
-        src: `fault:${step.fault}`,
-        injection: number,
-        fault: step.fault,
-        target: step.target,
-        node: injection.node.name,
-        stage: name,
-        ...(stepNumber === undefined ? {} : { step: stepNumber }),
-        ...(text === undefined ? {} : { proof: text }),
-        ...(outcome === undefined ? {} : { outcome }),
-        ...(isPassedOver ? { isPassedOver } : {}),
-        ...(leadsDcs ? { leadsDcs } : {}),
-      });
+    const stage: Active['stage'] = (name, { atMs, uncertaintyMs, text, outcome, isPassedOver } = {}) => {
+      const t = atMs ?? clock.now();
+      for (const { node, number } of numbered)
+        record({
+          kind: 'fault',
+          t,
+          unc: uncertaintyMs ?? 0,
+          src: `fault:${step.fault}`,
+          injection: number,
+          fault: step.fault,
+          target: step.target,
+          node: node.name,
+          stage: name,
+          ...(node === injection.node ? {} : { beside: injection.node.name }),
+          ...(stepNumber === undefined ? {} : { step: stepNumber }),
+          ...(text === undefined ? {} : { proof: text }),
+          ...(outcome === undefined ? {} : { outcome }),
+          ...(isPassedOver ? { isPassedOver } : {}),
+          ...(dcsLeaders.includes(node) ? { leadsDcs: true as const } : {}),
+        });
+    };
     const journalEntry = this.journal.open(injection.undo);
     const active: Active = {
       stepId: step.id ?? null,
@@ -281,6 +284,11 @@ export class Injector {
     if (startsNode(active.injection) && isKeptDown) return 'it stays down: a later fault has ended it';
     return undo(this.context, recordOf(active.injection));
   }
+}
+
+/** The nodes that an injection hits, its own first. */
+function nodesOf({ node, alsoHits = [] }: Injection): StackNode[] {
+  return [node, ...alsoHits];
 }
 
 /** What to undo, in the container that the node has now: an upgrade may have replaced it. */

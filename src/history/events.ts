@@ -53,7 +53,8 @@ export interface RunStart extends Base {
   isReused?: boolean;
   /** The machine of the Docker engine; absent in older histories. */
   host?: { name?: string; cores: number; memoryBytes: number; architecture: string; docker: string };
-  nodes: { name: string; role: string; ip: string; site?: string }[];
+  /** Nodes with the same `host` are programs of one host. */
+  nodes: { name: string; role: string; ip: string; site?: string; host?: string }[];
   load: { writesPerSecond: number; readsPerSecond: number; writers?: number; readers?: number };
   /** How long the stack had been coming up before the run began; absent if it was not started ahead. */
   aheadMs?: number;

@@ -17,6 +17,8 @@ export interface FaultStage extends Base {
   stage: 'journaled' | 'injecting' | 'effective' | 'reapplied' | 'healing' | 'healed' | 'failed';
   /** For `failed`: the step is optional, and its node was in no state to take it. The run went on. */
   isPassedOver?: true;
+  /** The fault was done to the host of that node, and this one runs there too. */
+  beside?: string;
   /** The node was hit with its host, and led the DCS at that time. */
   leadsDcs?: true;
   /** The proof of this stage: "exit code 137", "DROP counter 14 packets". */

@@ -17,6 +17,7 @@ export const projectSchema = z
         z.strictObject({
           name: z.string().describe("For a member its name in Patroni, else the service's."),
           role: z.enum(['patroni', ...DCS_NAMES, ...PROXY_NAMES, 'client']),
+          host: z.string().optional().describe('Services with the same one are programs of one host.'),
           ports: z.record(z.string(), port),
         }),
       )

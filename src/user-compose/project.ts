@@ -20,6 +20,7 @@ import { findRoutes, type FoundRoutes } from './routes.js';
 import { settingsInForce } from './settings-in-force.js';
 import { usualPorts, type UsualPort } from './usual-ports.js';
 import type { LibpqParameters } from '../core/libpq/keywords.js';
+import { isSameRef } from '../remote/remote.js';
 
 export interface ProjectOptions {
   file: ComposeFile;
@@ -207,13 +208,19 @@ function describe(
     options,
     user,
     database,
-    services: nodes.map(({ name: node, role, ports }) => ({
+    services: nodes.map(({ name: node, role, ports, ref }) => ({
       name: node,
+      ...sharedHost(nodes.filter((other) => isSameRef(other.ref, ref))),
       role: role as ProjectDescription['services'][number]['role'],
       ports: Object.fromEntries([...ports].map(([key, { container }]) => [key, container])),
     })),
     routes: { ...routes, libpq: toMembers },
   };
+}
+
+/** A container with several programs is a host, named after the first of them: its member, if it has one. */
+function sharedHost([first, second]: readonly StackNode[]): { host?: string } {
+  return first && second ? { host: first.name } : {};
 }
 
 /** How long a project may take that has just been started. */

@@ -4,6 +4,7 @@ import { notPredicted } from '../failure-mode.js';
 import { filterPackets } from '../packet-filter.js';
 import { EVERYONE } from '../target-schema.js';
 import { TRIAL_RULE } from '../trial.js';
+import { injectionsOn } from '../whole-host.js';
 
 const TRIAL_LIMIT = '-m hashlimit --hashlimit-above 8kb/s --hashlimit-burst 256kb --hashlimit-name trial';
 
@@ -36,6 +37,8 @@ export const bandwidth = defineFault({
   }),
   prepare: (nodes, { kilobytesPerSecond }, context) => {
     const parameters = { direction: 'both', action: 'drop', kilobytesPerSecond } as const;
-    return nodes.map((node) => filterPackets(node, EVERYONE, parameters, context));
+    return injectionsOn(nodes, {}, context.cluster, {
+      onHost: (node) => filterPackets(node, EVERYONE, parameters, context),
+    });
   },
 });

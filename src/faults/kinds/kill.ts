@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { killContainer } from '../containers.js';
 import { defineFault } from '../define-fault.js';
-import { nodesHit, wholeHost } from '../whole-host.js';
+import { injectionsOn, wholeHost } from '../whole-host.js';
 
 export const kill = defineFault({
   name: 'kill',
@@ -27,5 +27,6 @@ export const kill = defineFault({
     killsPatroni: true,
     failureMode: () => 'gone',
   }),
-  prepare: (nodes, step, context) => nodesHit(nodes, step, context.cluster).map((node) => killContainer(node, context)),
+  prepare: (nodes, step, context) =>
+    injectionsOn(nodes, step, context.cluster, { onHost: (node) => killContainer(node, context) }),
 });

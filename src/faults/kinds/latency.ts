@@ -15,6 +15,7 @@ import { deleteRulesScript } from '../undo/delete-rules.js';
 import { removeByName } from '../undo/remove-container.js';
 import { containerOf } from '../../remote/docker.js';
 import { runScript } from '../../remote/remotes.js';
+import { injectionsOn } from '../whole-host.js';
 
 /** The port of the proxy in the target. The stack does not use it. */
 const PORT = 15_999;
@@ -70,7 +71,8 @@ export const latency = defineFault({
     answer: null,
     failureMode: notPredicted,
   }),
-  prepare: (nodes, step, context) => nodes.map((node) => delayTcp(node, step, context)),
+  prepare: (nodes, step, context) =>
+    injectionsOn(nodes, step, context.cluster, { onHost: (node) => delayTcp(node, step, context) }),
 });
 
 /**

@@ -4,6 +4,7 @@ import { notPredicted } from '../failure-mode.js';
 import { filterPackets } from '../packet-filter.js';
 import { EVERYONE } from '../target-schema.js';
 import { TRIAL_RULE } from '../trial.js';
+import { injectionsOn } from '../whole-host.js';
 
 export const packetLoss = defineFault({
   name: 'packet-loss',
@@ -39,6 +40,8 @@ export const packetLoss = defineFault({
   }),
   prepare: (nodes, { percent }, context) => {
     const parameters = { direction: 'both', action: 'drop', percent } as const;
-    return nodes.map((node) => filterPackets(node, EVERYONE, parameters, context));
+    return injectionsOn(nodes, {}, context.cluster, {
+      onHost: (node) => filterPackets(node, EVERYONE, parameters, context),
+    });
   },
 });

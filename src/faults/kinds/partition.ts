@@ -1,12 +1,14 @@
 import { z } from 'zod';
-import { EnvironmentError } from '../../core/errors.js';
+import { EnvironmentError, NotPossibleError } from '../../core/errors.js';
 import { defineFault } from '../define-fault.js';
 import { filterPackets } from '../packet-filter.js';
 import { isSelector, PART_OF_ROLE, roleNamed } from '../selectors.js';
 import { EVERYONE, peersSchema } from '../target-schema.js';
 import { TRIAL_RULE } from '../trial.js';
 import { isSite } from '../../components/sites.js';
-import { nodesHit, wholeHost } from '../whole-host.js';
+import { injectionsOn, nodesBeside, nodesHit, wholeHost } from '../whole-host.js';
+import type { StackNode } from '../../components/cluster.js';
+import type { Injection } from '../fault.js';
 
 export const partition = defineFault({
   name: 'partition',
@@ -78,12 +80,18 @@ export const partition = defineFault({
       const message = `expected another node than ${nodes[0]?.name ?? target} for \`from: ${from}\`, got only that one`;
       throw new EnvironmentError(message, { code: 'TARGET_NOT_FOUND' });
     }
-    return nodesHit(cut, step, context.cluster).map((node) => {
+    const onHost = (node: StackNode): Injection => {
+      const beside = nodesBeside(node, context.cluster);
+      const near = peers === EVERYONE ? undefined : beside.find((other) => peers.includes(other));
+      if (near && !step.wholeHost) {
+        throw new NotPossibleError(`${node.name} cannot be cut off from ${near.name}: they share a host`);
+      }
       const spared = nodesHit([node], step, context.cluster)
-        .slice(1)
+        .filter((other) => other !== node && !beside.includes(other))
         .map(({ ip }) => ip);
       return filterPackets(node, peers, { direction, action, ports, spared }, context);
-    });
+    };
+    return injectionsOn(cut, step, context.cluster, { onHost });
   },
 });
 

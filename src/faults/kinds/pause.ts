@@ -7,7 +7,7 @@ import type { StackNode } from '../../components/cluster.js';
 import { defineFault } from '../define-fault.js';
 import type { FaultContext, Injection } from '../fault.js';
 import { timed } from '../timing.js';
-import { nodesHit, wholeHost } from '../whole-host.js';
+import { injectionsOn, wholeHost } from '../whole-host.js';
 import { containerOf } from '../../remote/docker.js';
 
 export const pause = defineFault({
@@ -36,7 +36,7 @@ export const pause = defineFault({
     failureMode: () => 'gone',
   }),
   prepare: (nodes, step, context) =>
-    nodesHit(nodes, step, context.cluster).map((node) => pauseContainer(node, context)),
+    injectionsOn(nodes, step, context.cluster, { onHost: (node) => pauseContainer(node, context) }),
 });
 
 /** The freezer stops all processes of the container at any instruction. Its connections stay open and silent. */

@@ -7,6 +7,7 @@ import type { FaultContext, Injection } from '../fault.js';
 import { ON_OWN_DISK, onDisk, pidOf, placeOf, type DiskPlace } from '../own-disk.js';
 import { withTrialDisk } from '../trial-disk.js';
 import { kill } from './kill.js';
+import { injectionsOn } from '../whole-host.js';
 
 export const powerLoss = defineFault({
   ...ON_OWN_DISK,
@@ -18,7 +19,8 @@ export const powerLoss = defineFault({
   dropsUnsynced: true,
   variants: [{ with: {} }],
   traits: ({ target }) => kill.traits({ fault: 'kill', target }),
-  prepare: (nodes, _step, context) => nodes.map((node) => losePower(node, context)),
+  prepare: (nodes, step, context) =>
+    injectionsOn(nodes, step, context.cluster, { onHost: (node) => losePower(node, context) }),
 });
 
 function losePower(node: StackNode, context: FaultContext): Injection {

@@ -1,5 +1,6 @@
 import { RESTART, restartContainer } from '../containers.js';
 import { defineFault } from '../define-fault.js';
+import { injectionsOn } from '../whole-host.js';
 
 export const restart = defineFault({
   name: 'restart',
@@ -8,5 +9,6 @@ export const restart = defineFault({
   targets: 'any',
   breaks: 'target',
   variants: [{ with: { grace: '20s' } }],
-  prepare: (nodes, { grace }, context) => nodes.map((node) => restartContainer(node, grace, context)),
+  prepare: (nodes, step, context) =>
+    injectionsOn(nodes, step, context.cluster, { onHost: (node) => restartContainer(node, step.grace, context) }),
 });

@@ -6,6 +6,7 @@ import { durationOr, type Duration } from '../../core/duration.js';
 import type { FaultContext, Injection } from '../fault.js';
 import { lastLogLines } from '../../docker/container-log.js';
 import { containerOf } from '../../remote/docker.js';
+import { injectionsOn } from '../whole-host.js';
 
 export const stop = defineFault({
   name: 'stop',
@@ -32,7 +33,11 @@ export const stop = defineFault({
     answer: null,
     failureMode: () => 'graceful',
   }),
-  prepare: (nodes, { grace }, context) => nodes.map((node) => stopContainer(node, grace, context)),
+  prepare: (nodes, step, context) =>
+    injectionsOn(nodes, step, context.cluster, {
+      onHost: (node) => stopContainer(node, step.grace, context),
+      isPatroniAlone: true,
+    }),
 });
 
 /** SIGTERM, as for maintenance: Patroni stops PostgreSQL and releases the leader key. In force from the signal on. */

@@ -2,6 +2,7 @@ import { getPriority } from 'node:os';
 import type { Engine } from '../../docker/engine.js';
 import type { Scenario } from '../../scenario/schema.js';
 import type { RunningStack } from '../stack/start-stack.js';
+import { hostOf } from '../../components/shared-hosts.js';
 
 /** The event that says what runs where, without its time. */
 export function runStartOf(
@@ -20,7 +21,10 @@ export function runStartOf(
     isReused: used,
     versions: cluster.versions,
     host: { name: engine.name, cores, memoryBytes, architecture, docker },
-    nodes: cluster.nodes.map(({ name, role, ip, site }) => ({ name, role, ip, ...(site && { site }) })),
+    nodes: cluster.nodes.map(({ name, role, ip, site }) => {
+      const host = hostOf(cluster.topology.services, name);
+      return { name, role, ip, ...(site && { site }), ...(host && { host }) };
+    }),
     load: scenario.load,
   };
 }

@@ -49,9 +49,13 @@ export function withLayout(plan: StackPlan, layout: Layout, stack: TwinKeys): St
     return { patroni: nodeConfigOf(twin, node), service: { environment, sysctls } };
   });
   const placed = services.map(({ name }) => [name, atFixedAddress(name, compose[name] ?? {}, hosts)] as const);
+  const withHost = (service: (typeof services)[number]): typeof service => {
+    const [host] = hosts.shared.find((names) => names.includes(service.name)) ?? [];
+    return host === undefined ? service : { ...service, host };
+  };
   const translated = {
     ...plan,
-    topology: { ...plan.topology, twin: { layout, founders, sharedHosts: hosts.shared } },
+    topology: { ...plan.topology, services: services.map(withHost), twin: { layout, founders } },
     compose: { ...compose, ...Object.fromEntries(placed) },
   };
   return isolated(translated, (service) => (nodes.includes(service) ? harnessRules(twin, service) : []));
