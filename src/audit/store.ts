@@ -1,6 +1,7 @@
 import { existsSync, readFileSync, realpathSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { stringify } from 'yaml';
+import { storeRequest } from '../campaign/resume.js';
 import { writeWhole } from '../campaign/store.js';
 import { encodeLossless } from '../core/user-text.js';
 import { UsageError } from '../core/errors.js';
@@ -8,12 +9,12 @@ import type { RunResult } from '../judge/run-result.js';
 import { toHtml } from '../report/document/html.js';
 import { toMarkdown } from '../report/document/markdown.js';
 import { parseResult } from '../report/run-index/parse.js';
-import { createCommandDirectory, makeRunDirectory, type RunDirectory } from '../run/output/directory.js';
+import { createCommandDirectory, replaceRunDirectory, type RunDirectory } from '../run/output/directory.js';
 import type { Stack } from './input.js';
 import { renderJUnit } from './report/junit.js';
 import { auditPage } from './report/page.js';
 import { renderRunbook } from './report/runbook.js';
-import { storeRequest, type AuditRequest } from './request.js';
+import { keptOf, type AuditRequest } from './request.js';
 import type { AuditResult } from './result.js';
 
 /** The directory of an audit: its page, its patch and its runs. */
@@ -27,7 +28,7 @@ export class AuditStore {
   /** Makes `OUT/audit/<UTC time>-<seed>/`. @throws EnvironmentError RUN_DIRECTORY */
   static async create(out: string, request: AuditRequest): Promise<AuditStore> {
     const path = createCommandDirectory(join(out, 'audit'), request);
-    await storeRequest(path, request);
+    await storeRequest(path, keptOf(request));
     return new AuditStore(path);
   }
 
@@ -56,11 +57,8 @@ export class AuditStore {
     return `runs/${key}`;
   }
 
-  /** Replaces what an earlier attempt has left. */
   createRun(key: string): RunDirectory {
-    const path = join(this.path, this.runOf(key));
-    rmSync(path, { recursive: true, force: true });
-    return makeRunDirectory(path);
+    return replaceRunDirectory(join(this.path, this.runOf(key)));
   }
 
   /** The result of a run that has come to its end. */

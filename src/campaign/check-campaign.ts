@@ -6,7 +6,7 @@ import { matrixFromText, parseMatrix, type PlannedCell } from './matrix.js';
 import { newCampaign, takeUp } from './new-campaign.js';
 import { planCampaign } from './plan.js';
 import { DEFAULT_MAX_REGRESSION, parseMaxRegression, type MaxRegression } from './regression.js';
-import { resumeCommand } from './report/command.js';
+import { resumeCommand } from './resume.js';
 import { missingRounds } from './run-campaign.js';
 import { CampaignStore, readCampaign, readCampaignDirectory } from './store.js';
 import type { Campaign } from './campaign.js';
@@ -71,7 +71,7 @@ export async function checkCampaign(
   }
   const isKnown = options.compose === undefined || options.userStack !== undefined;
   const own = isKnown ? options : { ...options, routes: undefined };
-  const found = options.resume === undefined ? await begin(name, own) : await resume(name, options, options.resume);
+  const found = options.resume === undefined ? await begin(name, own) : await resume(options, options.resume);
   const { campaign } = found;
   const baseline = isKnown ? await readBaseline(campaign, options.baseline, maxRegression) : null;
   const saveTo = isKnown ? await writableBaseline(options.saveBaseline, campaign) : null;
@@ -91,7 +91,10 @@ function requireProject(campaign: Campaign, { compose, resume: directory }: Camp
   const message = isOnProject
     ? 'expected --compose with --resume: the campaign runs on your compose project'
     : 'expected --resume without --compose: the campaign runs on stacks of our own';
-  throw new UsageError(message, { code: 'RESUME', hint: resumeCommand(directory, campaign) });
+  throw new UsageError(message, {
+    code: 'RESUME',
+    hint: resumeCommand('campaign', directory, campaign.projectOptions),
+  });
 }
 
 async function readBaseline(campaign: Campaign, file: string | undefined, max: MaxRegression) {
@@ -124,35 +127,7 @@ async function begin(name: string | undefined, options: CampaignCommandOptions):
 }
 
 /** Reads the campaign from its directory. Only --runs may be changed. */
-async function resume(
-  name: string | undefined,
-  options: CampaignCommandOptions,
-  directory: string,
-): Promise<PreparedParts> {
-  const given = {
-    'a scenario': name,
-    '--seed': options.seed,
-    '--profile': options.profile,
-    '--stack': options.stack,
-    '--replication': options.replication,
-    '--matrix': options.matrix,
-    '--routes': options.routes,
-    '--clients': options.clients,
-    '--suite': options.suite,
-    '--versions': options.versions,
-    '--patroni-source': options.patroniSource,
-    '--data': options.data,
-    '--extension': options.extension,
-    '--locale': options.locale,
-    '--background': options.background ?? options.backgroundClients ?? options.backgroundScript,
-    '--wal-to-replay': options.walToReplay,
-  };
-  const [other] = Object.entries(given).find(([, value]) => value !== undefined) ?? [];
-  if (other !== undefined) {
-    throw new UsageError(`expected --resume without ${other}: the directory already defines the campaign`, {
-      code: 'RESUME',
-    });
-  }
+async function resume(options: CampaignCommandOptions, directory: string): Promise<PreparedParts> {
   const campaign = takeUp(await readCampaignDirectory(directory), options.runs, directory);
   const { scenario } = await loadScenarioFile(join(directory, 'scenario.yaml'));
   const { userStack } = options;

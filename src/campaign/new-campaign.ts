@@ -1,19 +1,13 @@
 import { availableParallelism, hostname } from 'node:os';
 import { wallNow } from '../core/clock.js';
-import { UsageError } from '../core/errors.js';
 import type { Scenario } from '../scenario/schema.js';
 import { packagesOfRun } from '../images/packages.js';
 import { listPassThrough } from '../topology/pass-through-settings.js';
-import { newRunOwner, ownerState, parseRunLabel, runLabelOf } from '../docker/labels.js';
 import type { StackSettings } from '../components/settings.js';
 import { matrixAsText, type Dimension, type PlannedCell } from './matrix.js';
 import type { Campaign } from './campaign.js';
 import { dataOptionsOf } from '../scenario/data.js';
-
-/** The label of this process. It prevents a second process from resuming a campaign that is still running. */
-export function thisOwner(): string {
-  return runLabelOf(newRunOwner(false));
-}
+import { refuseIfOwned, thisOwner } from './resume.js';
 
 /** A campaign before its first round. */
 export function newCampaign(
@@ -62,12 +56,7 @@ export function newCampaign(
  * @throws UsageError `CAMPAIGN_RUNNING` while another process runs it.
  */
 export function takeUp(stored: Campaign, runs: number | undefined, directory: string): Campaign {
-  const owner = parseRunLabel(stored.owner);
-  if (stored.state === 'running' && owner && ownerState(owner) === 'alive' && owner.pid !== process.pid) {
-    throw new UsageError(`the campaign in ${directory} is still running, as process ${owner.pid}`, {
-      code: 'CAMPAIGN_RUNNING',
-    });
-  }
+  if (stored.state === 'running') refuseIfOwned('campaign', directory, stored.owner);
   // Workers may go on with other versions: those of the rounds so far have to be known then.
   const versions = stored.versions ?? undefined;
   const cells = stored.cells.map((cell) => ({

@@ -1,9 +1,9 @@
-import { existsSync, mkdirSync, renameSync } from 'node:fs';
+import { existsSync, renameSync } from 'node:fs';
 import { rename, writeFile } from 'node:fs/promises';
 import { join, relative } from 'node:path';
 import { EnvironmentError, messageOf, UsageError } from '../core/errors.js';
 import { readUserText } from '../core/user-text.js';
-import { directoryName, linkLatest, makeRunDirectory, type RunDirectory } from '../run/output/directory.js';
+import { createCommandDirectory, makeRunDirectory, type RunDirectory } from '../run/output/directory.js';
 import { scenarioArgument } from '../scenario/argument.js';
 import { renderCampaignHtml } from './report/html.js';
 import { renderCampaignMarkdown } from './report/markdown.js';
@@ -22,18 +22,8 @@ export class CampaignStore {
 
   /** @throws EnvironmentError CAMPAIGN_DIRECTORY if it cannot be created. */
   static create(out: string, scenario: string, seed: number, startedAt: Date): CampaignStore {
-    const parent = join(out, scenario, 'campaigns');
-    const name = directoryName(startedAt, seed);
-    try {
-      mkdirSync(parent, { recursive: true });
-      mkdirSync(join(parent, name));
-      linkLatest(parent, name);
-    } catch (error) {
-      const message = `cannot make the directory of the campaign ${join(parent, name)}: ${messageOf(error)}`;
-      const hint = 'Choose a writable directory with --out DIR.';
-      throw new EnvironmentError(message, { code: 'CAMPAIGN_DIRECTORY', cause: error, hint });
-    }
-    return new CampaignStore(join(parent, name));
+    const name = { startedAt: startedAt.toISOString(), seed };
+    return new CampaignStore(createCommandDirectory(join(out, scenario, 'campaigns'), name, 'CAMPAIGN_DIRECTORY'));
   }
 
   file(name: string): string {

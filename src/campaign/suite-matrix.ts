@@ -1,5 +1,6 @@
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
+import { asChaosError, type ChaosError } from '../core/errors.js';
 import type { Suite } from '../images/packages.js';
 import { renderMatrixHtml } from '../report/suite-matrix/html.js';
 import { renderMatrixMarkdown } from '../report/suite-matrix/markdown.js';
@@ -17,32 +18,31 @@ export interface MatrixOptions extends ExecutorOptions {
   resume: boolean;
 }
 
-/** Runs the jobs of each Debian release, and writes the pages that compare them. @throws as withExecutor */
+/** Runs the jobs of each Debian release, and writes the pages that compare them. It ends at the first error. */
 export async function runMatrix(
   releases: readonly { suite: Suite; jobs: readonly Job[] }[],
   options: MatrixOptions,
   { signal, log, progressOf }: JobContext & { progressOf: (jobs: readonly Job[]) => JobListener<Job> },
-): Promise<{ matrix: SuiteMatrix; outcomes: JobOutcome[] }> {
+): Promise<{ matrix: SuiteMatrix; outcomes: JobOutcome[]; failure: ChaosError | null }> {
   const { out, resume } = options;
   const columns: SuiteRuns[] = [];
   const outcomes: JobOutcome[] = [];
+  let failure: ChaosError | null = null;
   for (const { suite, jobs } of releases) {
     const folder = join(out, suite);
     const kept = resume ? await conclusiveRuns(folder, jobs, out) : [];
     const done = kept.map(({ result, path }): JobOutcome => ({ result, failure: null, directory: join(out, path) }));
     const left = jobs.filter(({ scenario }) => !kept.some(({ result }) => result.scenario === scenario.name));
-    if (left.length > 0 && !signal.aborted) {
+    if (left.length > 0 && !signal.aborted && !failure) {
       log(`${suite}:${resume ? ` ${left.length} of ${jobs.length} are left to run` : ''}`);
       const progress = progressOf(left);
       const onEnd: JobListener<Job>['onEnd'] = (job, { events: _events, ...outcome }) => {
         done.push(outcome);
         return progress.onEnd(job, outcome);
       };
-      await withExecutor(options, { jobs: left, signal, log }, (executor) =>
+      failure = await withExecutor(options, { jobs: left, signal, log }, (executor) =>
         executor.runAll(left, { ...progress, onEnd }),
-      ).catch((error: unknown) => {
-        if (!signal.aborted) throw error;
-      });
+      ).then(() => null, asChaosError);
     }
     if (done.length === 0) continue;
     const order = jobs.map(({ scenario }) => scenario.name);
@@ -54,7 +54,7 @@ export async function runMatrix(
     await writeIndex(folder, runsFrom(folder));
     await writeMatrix(out, suiteMatrix(columns));
   }
-  return { matrix: suiteMatrix(columns), outcomes };
+  return { matrix: suiteMatrix(columns), outcomes, failure: signal.aborted ? asChaosError(signal.reason) : failure };
 }
 
 async function writeMatrix(folder: string, matrix: SuiteMatrix): Promise<void> {

@@ -13,12 +13,15 @@ import type { CommandResult } from './scenarios/list.js';
 import {
   addChoices,
   addProjectOptions,
+  addSelection,
   addSourceOptions,
   addSpreadOptions,
   collect,
+  JSON_OPTION,
+  outOption,
   replicationOption,
-  STACK_OPTION,
   seedNumber,
+  STACK_OPTION,
 } from './options/options.js';
 import { PATRONI_SOURCE_OPTION, SUITE_OPTION, VERSIONS_OPTION, RUNNING_OPTION } from './options/package-options.js';
 import type { RunCommandOptions } from './run/run.js';
@@ -52,19 +55,11 @@ export function program(finish: (result: CommandResult) => void): Command {
     .exitOverride();
 
   const run = addChoices(
-    cli
-      .command('run')
+    addSelection(cli.command('run'))
       .description('run scenarios on a real stack and write reports')
-      .argument('[name|file.yaml...]', 'a scenario from `list`, or a file')
-      .option('--all', 'run the whole catalogue', false)
-      .option('--tag <tag>', 'run all scenarios with this tag')
-      .option(
-        '--only <patterns>',
-        'scenarios of the catalogue whose names match: etcd-*,steady; !steady leaves one out',
-      )
       .option('--shard <i/n>', 'run the i-th of n parts of the selection')
       .option('--bail', 'stop after the first run that does not pass', false)
-      .option('--out <dir>', 'where run directories are created', 'reports')
+      .addOption(outOption('where run directories are created'))
       .option('--seed <n>', 'seed for choosing targets (random by default; the report shows it)', seedNumber),
   );
   addProjectOptions(addSpreadOptions(run, ['keep', 'bail']), ['keep'])
@@ -74,7 +69,7 @@ export function program(finish: (result: CommandResult) => void): Command {
     .option('--junit <file>', 'also write all runs to one JUnit file (each run always has its own)')
     .addOption(VERBOSE_OPTION)
     .option('--setup', 'prepare this machine first, as `setup` does', false)
-    .option('--json', 'print one JSON document on stdout', false)
+    .addOption(JSON_OPTION)
     .action(
       act(async (names: string[], options: RunCommandOptions & { setup: boolean }) => {
         // Both at once: set-up mostly waits for other programs, and loading takes a second.
@@ -89,7 +84,7 @@ export function program(finish: (result: CommandResult) => void): Command {
     .command('list')
     .description('list the scenarios and the topologies')
     .option('--topologies', 'only the topologies', false)
-    .option('--json', 'print one JSON document on stdout', false)
+    .addOption(JSON_OPTION)
     .action(
       act(async (options: { topologies: boolean; json: boolean }) =>
         (await import('./scenarios/list.js')).listCommand(options),
@@ -110,7 +105,7 @@ export function program(finish: (result: CommandResult) => void): Command {
     .description('judge the history of a run again, without writing anything')
     .argument('<run-dir>')
     .addOption(VERBOSE_OPTION)
-    .option('--json', 'print one JSON document on stdout', false)
+    .addOption(JSON_OPTION)
     .action(
       act(async (directory: string, options: { json: boolean; verbose: boolean }) =>
         (await import('./run/replay.js')).replayCommand(directory, options),
@@ -140,7 +135,7 @@ export function program(finish: (result: CommandResult) => void): Command {
     .addOption(SUITE_OPTION)
     .addOption(VERSIONS_OPTION)
     .addOption(PATRONI_SOURCE_OPTION)
-    .option('--json', 'print one JSON document on stdout', false)
+    .addOption(JSON_OPTION)
     .action(act(async (options: UpCommandOptions) => (await import('./machine/stacks.js')).upCommand(options)));
   addLabCommand(cli, act);
   addAuditCommand(cli, act);
@@ -179,7 +174,7 @@ export function program(finish: (result: CommandResult) => void): Command {
     .command('doctor')
     .description('show what the machine and the engine can do, and which topologies can run')
     .option('--topology <name>', 'only what this topology needs, and what to do about it')
-    .option('--json', 'print one JSON document on stdout', false)
+    .addOption(JSON_OPTION)
     .action(act(async (options: DoctorOptions) => (await import('./machine/doctor.js')).doctorCommand(options)));
   cli
     .command('watch')
@@ -206,7 +201,7 @@ export function program(finish: (result: CommandResult) => void): Command {
     .option('--interval <length>', 'time between two forecasts', '1min')
     .option('--connect-timeout <length>', 'wait for a connection', '1s')
     .option('--statement-timeout <length>', 'wait for an answer', '3s')
-    .option('--out <dir>', 'where the reports go', 'reports')
+    .addOption(outOption('where the reports go'))
     .action(
       act(async (options: WatchCommandOptions) => {
         keepHeapSmall();

@@ -1,13 +1,14 @@
 import { createHash } from 'node:crypto';
 import { appendFileSync, mkdirSync, readdirSync, readFileSync, realpathSync, rmSync } from 'node:fs';
-import { dirname, join, resolve } from 'node:path';
+import { dirname, join } from 'node:path';
 import { z } from 'zod';
+import { resumeRequest, storeRequest } from '../campaign/resume.js';
 import { writeWhole } from '../campaign/store.js';
 import { messageOf, UsageError } from '../core/errors.js';
 import { readUserText } from '../core/user-text.js';
 import { readYaml } from '../core/yaml/read.js';
 import type { RunResult, Verdict } from '../judge/run-result.js';
-import { createCommandDirectory, makeRunDirectory, type RunDirectory } from '../run/output/directory.js';
+import { createCommandDirectory, replaceRunDirectory, type RunDirectory } from '../run/output/directory.js';
 import { orRefuse } from '../run/output/write-file.js';
 import type { Cell } from './coverage.js';
 import type { GroundOptions } from './ground.js';
@@ -49,12 +50,12 @@ export interface RunRecord {
   spentMs: number;
 }
 
-const REQUEST = 'request.json';
 const RECORDS = 'runs.ndjson';
-const storedSchema = z.object({
-  schemaVersion: z.literal(1),
-  directory: z.string(),
-  request: z.looseObject({ seed: z.number(), startedAt: z.string(), forMs: z.number(), shrinkForMs: z.number() }),
+const storedSchema = z.looseObject({
+  seed: z.number(),
+  startedAt: z.string(),
+  forMs: z.number(),
+  shrinkForMs: z.number(),
 });
 
 /** The directory of a search. */
@@ -76,23 +77,14 @@ export class ExploreStore {
   /** Takes a search up again, with other lengths if given, and removes half-made runs. @throws UsageError */
   static async open(given: string, lengths: Partial<ExploreRequest>): Promise<ExploreStore> {
     const code = 'EXPLORE_UNREADABLE';
-    let store: ExploreStore;
-    let directory: string;
+    const request = { ...(await resumeRequest('explore', given, storedSchema)), ...lengths };
+    const store = new ExploreStore(realpathSync(given), request, new Map());
     try {
-      const path = realpathSync(given);
-      const stored = storedSchema.parse(JSON.parse(readFileSync(join(path, REQUEST), 'utf8')));
       // A kill may have cut the last line short.
-      const lines = readFileSync(join(path, RECORDS), 'utf8').split('\n').slice(0, -1);
-      const records = new Map(lines.map((line) => JSON.parse(line) as RunRecord).map((one) => [one.key, one]));
-      store = new ExploreStore(path, { ...stored.request, ...lengths }, records);
-      ({ directory } = stored);
+      const lines = readFileSync(join(store.path, RECORDS), 'utf8').split('\n').slice(0, -1);
+      for (const record of lines.map((line) => JSON.parse(line) as RunRecord)) store.records.set(record.key, record);
     } catch (error) {
-      const why = error instanceof z.ZodError ? `${REQUEST} is not that of a search` : messageOf(error);
-      throw new UsageError(`expected the directory of a search, got ${given}: ${why}`, { code, cause: error });
-    }
-    if (directory !== process.cwd()) {
-      const hint = `There: patroni-chaos explore --resume ${resolve(given)}`;
-      throw new UsageError(`expected to resume in ${directory}, where this search began`, { code, hint });
+      throw new UsageError(`cannot read ${join(given, RECORDS)}: ${messageOf(error)}`, { code, cause: error });
     }
     const { stack, stackDigest } = store.request;
     if (stackDigest !== undefined && stackDigest !== (await digestOf(store.request))) {
@@ -107,10 +99,8 @@ export class ExploreStore {
     return join(this.path, 'runs', key);
   }
 
-  /** Replaces what an earlier attempt has left. */
   createRun(key: string): RunDirectory {
-    rmSync(this.directoryOf(key), { recursive: true, force: true });
-    return makeRunDirectory(this.directoryOf(key));
+    return replaceRunDirectory(this.directoryOf(key));
   }
 
   /** Notes the end of a run, and removes its directory unless that is kept. */
@@ -137,8 +127,7 @@ export class ExploreStore {
 
   private async save(): Promise<this> {
     await this.write(RECORDS, [...this.records.values()].map(lineOf).join(''));
-    const stored = { schemaVersion: 1, directory: process.cwd(), request: this.request };
-    await this.write(REQUEST, `${JSON.stringify(stored, null, 2)}\n`);
+    await storeRequest(this.path, this.request);
     return this;
   }
 }

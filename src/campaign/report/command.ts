@@ -18,9 +18,3 @@ export function commandOf(result: CampaignResult, scenario = result.scenario): s
   const base = `patroni-chaos campaign ${scenario}${formatChoices(result)} --runs ${runs} --seed ${seed}`;
   return `${base}${on}${more}${against}`;
 }
-
-/** The command that runs the rounds that a campaign still lacks. */
-export function resumeCommand(directory: string, { projectOptions }: Pick<CampaignResult, 'projectOptions'>): string {
-  const project = projectOptions === undefined ? '' : ` ${projectOptions}`;
-  return `patroni-chaos campaign --resume ${shellQuoted(directory)}${project}`;
-}

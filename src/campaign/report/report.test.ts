@@ -90,7 +90,6 @@ describe('the summary on a terminal', () => {
     expect(text(plain)).toContain('✓✓✓✓✓✓✓✓✓✓✓✓?');
     expect(text(plain)).toContain('round 13: inconclusive, not in the distributions.');
     expect(text(plain)).not.toContain('go on');
-    expect(text(cut)).toContain('patroni-chaos campaign --resume reports/leader-kill/campaigns/x');
     expect(text(plain)).not.toMatch(/\u001b/);
   });
 });

@@ -17,7 +17,6 @@ import type { CampaignResult, Cell, Distribution } from '../campaign.js';
 import { asCounted, machineTimeOf } from '../hosts.js';
 import { formatBounds, MEASURE_LABELS } from '../format-measures.js';
 import type { RouteDistribution } from '../route-analysis.js';
-import { resumeCommand } from './command.js';
 import { CAMPAIGN_ROUTE_COLUMNS, campaignRouteRows } from './routes.js';
 import { CAMPAIGN_CLIENT_COLUMNS, campaignClientRows } from './clients.js';
 import { clientTable } from '../../report/terminal/clients.js';
@@ -44,7 +43,7 @@ export function renderCampaignSummary(all: CampaignResult, options: CampaignSumm
     clientTable(CAMPAIGN_CLIENT_COLUMNS, campaignClientRows(result), width, c),
     describeCampaignData(result).flatMap((text) => paragraph(text, width, 2)),
     roundLines(result, width, c),
-    nextLines(result, options.directory, width, c),
+    copied('report', `${options.directory.replace(/\/+$/, '')}/report.html`, width, c),
   ];
   const filled = sections.filter((lines) => lines.length > 0).map((lines) => lines.join('\n'));
   return `${filled.join('\n\n')}\n`;
@@ -175,12 +174,6 @@ function roundLines({ cells }: CampaignResult, width: number, c: Colors): string
       }),
     ];
   });
-}
-
-function nextLines(result: CampaignResult, directory: string, width: number, c: Colors): string[] {
-  const path = directory.replace(/\/+$/, '');
-  const next = result.state === 'complete' ? [] : copied('go on', resumeCommand(path, result), width, c);
-  return [...copied('report', `${path}/report.html`, width, c), ...next];
 }
 
 /** Text to be copied moves to its own line rather than being broken beside its label. */

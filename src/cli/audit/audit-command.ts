@@ -7,14 +7,15 @@ import {
   addSourceOptions,
   addSpreadOptions,
   CLIENTS_OPTION,
+  JSON_OPTION,
   lengthOrZero,
+  outOption,
   seedNumber,
 } from '../options/options.js';
 import { PATRONI_SOURCE_OPTION, RUNNING_OPTION, SUITE_OPTION, VERSIONS_OPTION } from '../options/package-options.js';
+import { addResumeOption } from '../options/resume.js';
 
 const SOURCES = ['patroni', 'showConfig', 'envFile', 'haproxy', 'pgbouncer'];
-/** All others are those that the audit began with. */
-const WITH_RESUME = ['resume', 'dsn', 'workers', 'swarm', 'queue', 'keepAll', 'allowCommands', 'junit', 'json'];
 
 const EXIT_CODES = `
 Exit codes: 0 no objective is missed · 1 one is missed · 2 one is undecided · 3 environment or harness error
@@ -38,15 +39,14 @@ export function addAuditCommand(cli: Command, act: Act): void {
     .addOption(SUITE_OPTION)
     .addOption(VERSIONS_OPTION)
     .addOption(PATRONI_SOURCE_OPTION)
-    .option('--out <dir>', "where the audit's directory is created", 'reports')
+    .addOption(outOption("where the audit's directory is created"))
     .option('--junit <file>', 'also write its JUnit file there')
-    .option('--json', 'print one JSON document on stdout', false)
+    .addOption(JSON_OPTION)
     .addHelpText('after', EXIT_CODES);
   addProjectOptions(addSpreadOptions(addDataOptions(addSourceOptions(audit))), SOURCES);
   // The page links to every run.
   audit.options.find((option) => option.name() === 'keep-all')?.hideHelp();
-  const fixed = audit.options.map((option) => option.attributeName()).filter((name) => !WITH_RESUME.includes(name));
-  audit.addOption(new Option('--resume <dir>', 'continue an interrupted audit').conflicts(fixed)).action(
+  addResumeOption(audit, 'continue an interrupted audit', ['arguments']).action(
     act(async (url: string | undefined, options: AuditCommandOptions) => {
       if (url !== undefined && (options.stack ?? options.compose) !== undefined)
         audit.error('error: a URL cannot be used with --stack or --compose');

@@ -9,24 +9,23 @@ import { renderTerminal } from '../../audit/report/terminal.js';
 import { readRequest, type AuditRequest } from '../../audit/request.js';
 import { AuditStore } from '../../audit/store.js';
 import { isSpread, type SpreadOptions } from '../../campaign/queue/spread-options.js';
+import { resumeCommand } from '../../campaign/resume.js';
 import { writeWhole } from '../../campaign/store.js';
 import { wallNow } from '../../core/clock.js';
-import { asChaosError, ExitCode, type ChaosError } from '../../core/errors.js';
 import { freshSeed } from '../../core/random.js';
-import { shellQuoted } from '../../core/shell.js';
 import { shownPath } from '../../core/shown-path.js';
 import { toLines } from '../../report/document/terminal.js';
-import { formatCount } from '../../report/format.js';
-import { oneLine } from '../../report/terminal/text.js';
+import { formatCount, roughly } from '../../report/format.js';
 import { refuseProjectOptions } from '../../run/project/compose-project.js';
 import { writeOverview } from '../../run/jobs/overview.js';
 import { withDataChoices } from '../../scenario/data-files.js';
 import { withDumpNeeds } from '../../scenario/dumps/dump-needs.js';
 import { hasData } from '../../scenario/data.js';
+import { endWith, errorOf, failureOf, type SummaryScreen } from '../ending.js';
 import { exitCodeOfVerdict } from '../exit-code.js';
 import { interruptible } from '../interrupt.js';
 import type { CommandResult } from '../scenarios/list.js';
-import { formatLeft, paceOfRounds } from '../campaign/pace.js';
+import { Progress } from '../progress.js';
 import { log, openRunView } from '../run/run-progress.js';
 import { terminalWidth, useColor } from '../run/screen.js';
 
@@ -74,33 +73,13 @@ export async function auditCommand(url: string | undefined, options: AuditComman
     keepAll: true,
     isStatic: options.static,
   };
-  let failure: ChaosError | undefined;
-  try {
-    await audit.run(
-      how,
-      () => ({ signal: interruptible(log), log }),
-      progressOf(queue || swarm ? null : (workers ?? 1), report),
-    );
-  } catch (error) {
-    failure = asChaosError(error);
-    if (failure.exitCode === ExitCode.usage) throw failure;
-  }
-  const result = await audit.write(failure?.exitCode === ExitCode.interrupted ? undefined : failure?.message);
+  const openContext = () => ({ signal: interruptible(log), log });
+  const failure = await failureOf(audit.run(how, openContext, listenerOf(how, report)));
+  const result = await audit.write(errorOf(failure));
   if (options.junit !== undefined) await writeWhole(options.junit, renderJUnit(result));
-  if (failure) {
-    log([`error: ${failure.message}`, failure.hint].filter(Boolean).join('\n'));
-    log(`To go on: patroni-chaos audit --resume ${shellQuoted(shownPath(store.path))}`);
-  }
-  const { stdout } = process;
-  const screen = {
-    width: terminalWidth(stdout),
-    color: useColor(stdout),
-    report,
-  };
-  return {
-    exitCode: failure?.exitCode ?? exitCodeOfVerdict(result),
-    stdout: options.json ? `${JSON.stringify(result, null, 2)}\n` : `\n${renderTerminal(result, screen)}`,
-  };
+  const resume = resumeCommand('audit', shownPath(store.path));
+  const summary = (screen: SummaryScreen) => renderTerminal(result, { ...screen, report });
+  return endWith({ exitCode: exitCodeOfVerdict(result), failure, resume, document: result, summary }, options.json);
 }
 
 async function requestOf(url: string | undefined, options: AuditCommandOptions): Promise<AuditRequest> {
@@ -127,12 +106,8 @@ async function storeFor(
   };
 }
 
-/** `workers`: how many runs there are at a time; null where workers come and go. */
-function progressOf(workers: number | null, report: string): AuditListener {
-  const paceAfter = paceOfRounds();
-  const lengthsMs: number[] = [];
-  let [count, done, atOnce] = [0, 0, workers];
-  const leftAt = (eachMs: number): string => formatLeft(Math.ceil((count - done) / (atOnce ?? 1)) * eachMs);
+function listenerOf(spread: SpreadOptions, report: string): AuditListener {
+  let progress: Progress;
   return {
     openView: (job) => openRunView(job),
     onPlan: (result) => {
@@ -143,22 +118,17 @@ function progressOf(workers: number | null, report: string): AuditListener {
       log(lines.length === 0 ? 'Nothing found in the files.\n' : `${lines.join('\n')}\n`);
     },
     onFindings: () => log(`The findings are in ${report} already.`),
-    onStage: (stage, runs) => {
-      [count, done, atOnce] = [runs.count, 0, stage === 'alone' ? 1 : workers];
+    onStage: (stage, { count, usualMs }) => {
+      progress = new Progress(count, stage === 'alone' ? {} : spread);
       const what = {
         drills: `Running ${formatCount(count, 'drill')}`,
         alone: `Repeating ${formatCount(count, 'run')} without a result`,
         rehearsal: 'Rehearsing the runbook on a twin under load',
         fixes: `Running ${formatCount(count, 'drill')} again, after the runbook`,
       }[stage];
-      if (atOnce === null) log(what);
-      else log(`${what}${count > 1 ? `, ${Math.min(atOnce, count)} at a time` : ''}: ${leftAt(runs.usualMs)}`);
+      const width = count > 1 ? `, ${progress.atOnce} at a time` : '';
+      log(progress.atOnce === null ? what : `${what}${width}: about ${roughly(progress.leftMs(usualMs))}`);
     },
-    onRun: (key, text, run) => {
-      done += 1;
-      lengthsMs.push(run.durationMs);
-      const eachMs = atOnce === null ? paceAfter(run) : lengthsMs.reduce((sum, ms) => sum + ms) / lengthsMs.length;
-      log(`[${done}/${count}] ${key}: ${oneLine(text)}${done < count ? ` (${leftAt(eachMs)})` : ''}`);
-    },
+    onRun: (name, outcome, run) => log(progress.add({ name, outcome }, run)),
   };
 }

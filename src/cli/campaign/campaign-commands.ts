@@ -1,8 +1,19 @@
 import type { Command } from 'commander';
 import type { CampaignCommandOptions } from '../../campaign/check-campaign.js';
 import type { Act } from '../scenarios/list.js';
-import { addChoices, addProjectOptions, addSpreadOptions, seedNumber, wholeNumber } from '../options/options.js';
+import {
+  addChoices,
+  addProjectOptions,
+  addSpreadOptions,
+  JSON_OPTION,
+  outOption,
+  seedNumber,
+  wholeNumber,
+} from '../options/options.js';
 import type { WorkerCommandOptions } from './worker.js';
+import { addResumeOption } from '../options/resume.js';
+
+const WITH_RESUME = ['runs', 'baseline', 'maxRegression', 'saveBaseline', 'compose', 'map', 'allowFaults', 'out'];
 
 /** Adds the commands that repeat a scenario, here or on several machines. */
 export function addCampaignCommands(cli: Command, act: Act): void {
@@ -16,13 +27,13 @@ export function addCampaignCommands(cli: Command, act: Act): void {
       .option('--baseline <file>', 'compare with a stored campaign; exit with 1 on a regression')
       .option('--max-regression <length|percent>', 'how much longer writes may be down (default: 10%, at least 500ms)')
       .option('--save-baseline [file]', 'store this campaign (default: reports/baseline.json)')
-      .option('--resume <dir>', 'continue an interrupted campaign')
-      .option('--out <dir>', "where the campaign's directory is created", 'reports')
+      .addOption(outOption("where the campaign's directory is created"))
       .option('--seed <n>', 'seed of the first round; each later round adds 1', seedNumber),
   );
+  addResumeOption(campaign, 'continue an interrupted campaign', WITH_RESUME);
   // On a compose project rounds take turns, with the settings that it has.
   addProjectOptions(addSpreadOptions(campaign), ['matrix'])
-    .option('--json', 'print one JSON document on stdout', false)
+    .addOption(JSON_OPTION)
     .action(
       act(async (name: string | undefined, options: CampaignCommandOptions) =>
         (await import('./campaign.js')).campaignCommand(name, options),
@@ -50,7 +61,7 @@ export function addCampaignCommands(cli: Command, act: Act): void {
     .command('merge')
     .description('join campaigns of the same scenario that ran on several machines, each with its own --seed')
     .argument('<campaign-dir...>')
-    .option('--out <dir>', 'where the new campaign is created', 'reports')
+    .addOption(outOption('where the new campaign is created'))
     .action(
       act(async (folders: string[], options: { out: string }) =>
         (await import('./merge.js')).mergeCommand(folders, options),

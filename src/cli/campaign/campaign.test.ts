@@ -6,15 +6,13 @@ import { analyse } from '../../campaign/analyse.js';
 import { CampaignStore } from '../../campaign/store.js';
 import { campaignByHand, cellByHand, roundByHand, roundsAround } from '../../campaign/testing/example.js';
 import type { Campaign } from '../../campaign/campaign.js';
-import { ChaosError, EnvironmentError, InterruptedError } from '../../core/errors.js';
+import { ChaosError } from '../../core/errors.js';
 import { scenariosDirectory } from '../../core/paths.js';
 import { scenarioSchema } from '../../scenario/schema.js';
 import { PROJECT } from '../../user-compose/testing/description.js';
 import { saveBaseline } from '../../campaign/save-baseline.js';
 import { checkCampaign } from '../../campaign/check-campaign.js';
-import { paceOfRounds } from './pace.js';
-import { roundLine } from './campaign-reporter.js';
-import { campaignCommand, exitCodeOfCampaign } from './campaign.js';
+import { campaignCommand } from './campaign.js';
 
 let out: string;
 beforeEach(() => {
@@ -61,9 +59,7 @@ describe('campaign', () => {
       /expected --baseline FILE with --max-regression/,
     ],
     ['a baseline that is not there', 'leader-kill', { baseline: 'absent.json' }, /absent\.json, which is not there/],
-    ['a scenario beside --resume', 'leader-kill', { resume: '.' }, /expected --resume without a scenario/],
     ['--map without --compose', 'leader-kill', { map: ['patroni=db'] }, /expected --compose FILE with --map/],
-    ['a seed beside --resume', undefined, { resume: '.', seed: 1 }, /expected --resume without --seed/],
     ['a directory that is no campaign', undefined, { resume: '.' }, /campaign\.json, which is not there/],
   ])('refuses %s, with 64, and leaves nothing', async (_what, name, options, message) => {
     const refused = await run(name, options).then(
@@ -155,27 +151,5 @@ describe('campaign', () => {
       /is now the baseline: 12 of 12 rounds count/,
     );
     expect(JSON.parse(readFileSync(file, 'utf8'))).toEqual(campaignAround(22_700));
-  });
-
-  it('ends with the code of what ended it, else with that of its verdict', () => {
-    const code = (verdict: 'pass' | 'fail' | 'inconclusive' | 'error', failure: ChaosError | null = null) =>
-      exitCodeOfCampaign({ result: { verdict }, failure });
-    expect([code('pass'), code('fail'), code('inconclusive'), code('error')]).toEqual([0, 1, 2, 3]);
-    expect(code('inconclusive', new InterruptedError('SIGINT'))).toBe(130);
-    expect(code('fail', new EnvironmentError('no engine'))).toBe(3);
-  });
-
-  it('tells a round in a line, with how many are finished and how long the rest will take', () => {
-    const campaign = campaignByHand([cellByHand(roundsAround(22_700, 3))], { runs: 12 });
-    const [first] = campaign.cells[0]?.rounds ?? [];
-    expect(first && roundLine(campaign, '', first, 45_000)).toMatch(
-      /^\[ 3\/12\] {2}round {2}1 {2}pass +2\d\.\d s +p50 2\d\.\d s {2}about 7 min left$/,
-    );
-    const cells = [...campaign.cells, cellByHand([], 'ttl=30')];
-    expect(first && roundLine({ ...campaign, cells }, '', first, 45_000)).toMatch(/^\[ 3\/24\] /);
-  });
-
-  it('tells the pace from its own rounds, and not from those that were waiting to be fetched', () => {
-    expect(paceOfRounds()({ startedAt: '2020-01-01T00:00:00.000Z', durationMs: 45_000 })).toBe(45_000);
   });
 });

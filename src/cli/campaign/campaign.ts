@@ -1,16 +1,23 @@
-import { ChaosError, ExitCode } from '../../core/errors.js';
-import { shownPath } from '../../core/shown-path.js';
+import type { Campaign } from '../../campaign/campaign.js';
 import { carryOutCampaign } from '../../campaign/carry-out.js';
+import type { CampaignCommandOptions, CheckedCampaign } from '../../campaign/check-campaign.js';
+import { formatRoundOutages } from '../../campaign/format-measures.js';
+import { valuesOf } from '../../campaign/measures.js';
 import { renderCampaignSummary } from '../../campaign/report/terminal.js';
-import type { CampaignOutcome } from '../../campaign/run-campaign.js';
-import type { CampaignResult } from '../../campaign/campaign.js';
-import type { CampaignCommandOptions } from '../../campaign/check-campaign.js';
-import { campaignReporter } from './campaign-reporter.js';
+import { resumeCommand } from '../../campaign/resume.js';
+import { missingRounds, type CampaignReporter } from '../../campaign/run-campaign.js';
+import { quantile } from '../../campaign/stats/quantile.js';
+import { shellQuoted } from '../../core/shell.js';
+import { shownPath } from '../../core/shown-path.js';
+import { duration, formatCount } from '../../report/format.js';
+import { noPlan } from '../../report/live.js';
+import { endWith } from '../ending.js';
 import { exitCodeOfVerdict } from '../exit-code.js';
 import { interruptible } from '../interrupt.js';
+import { Progress } from '../progress.js';
+import { log, notifyOfChanges } from '../run/run-progress.js';
+import { openScreen } from '../run/screen.js';
 import type { CommandResult } from '../scenarios/list.js';
-import { log } from '../run/run-progress.js';
-import { terminalWidth, useColor } from '../run/screen.js';
 
 /**
  * Repeats a scenario and reports the distribution. All checks come before the first stack.
@@ -20,30 +27,51 @@ export async function campaignCommand(
   name: string | undefined,
   options: CampaignCommandOptions,
 ): Promise<CommandResult> {
-  const context = { interruption: () => interruptible(log), log, reporterFor: campaignReporter };
-  const outcome = await carryOutCampaign(name, options, context);
-  const exitCode = exitCodeOfCampaign(outcome);
-  if (outcome.failure && exitCode === ExitCode.environment) log(`error: ${outcome.failure.message}`);
-  return { exitCode, stdout: options.json ? jsonOf(outcome.result) : summaryOf(shownPath(outcome.directory), outcome) };
+  const reporterFor = (checked: CheckedCampaign) => reporterOf(checked, options);
+  const context = { interruption: () => interruptible(log), log, reporterFor };
+  const { result, failure, directory: path } = await carryOutCampaign(name, options, context);
+  const directory = shownPath(path);
+  return endWith(
+    {
+      exitCode: exitCodeOfVerdict(result),
+      failure,
+      resume: resumeCommand('campaign', directory, optionsToRepeat(result, options)),
+      document: result,
+      summary: (screen) => renderCampaignSummary(result, { ...screen, directory }),
+    },
+    options.json,
+  );
 }
 
-/** The error that ended the campaign early decides; otherwise its verdict, ranked as for several runs. */
-export function exitCodeOfCampaign({
-  result,
-  failure,
-}: {
-  result: Pick<CampaignResult, 'verdict'>;
-  failure: ChaosError | null;
-}): ExitCode {
-  return failure ? failure.exitCode : exitCodeOfVerdict(result);
+/** A campaign stores neither its baselines nor the permission to harm a compose project. */
+function optionsToRepeat({ projectOptions }: Campaign, options: CampaignCommandOptions): string {
+  const { baseline, maxRegression, saveBaseline } = options;
+  const given = Object.entries({ baseline, 'max-regression': maxRegression, 'save-baseline': saveBaseline });
+  const flags = given.map(
+    ([flag, value]) => value && (value === true ? `--${flag}` : `--${flag} ${shellQuoted(value)}`),
+  );
+  return [projectOptions, ...flags].filter(Boolean).join(' ');
 }
 
-function jsonOf(result: CampaignResult): string {
-  return `${JSON.stringify(result, null, 2)}\n`;
-}
-
-function summaryOf(directory: string, { result, failure }: CampaignOutcome): string {
-  const width = terminalWidth(process.stdout);
-  const summary = renderCampaignSummary(result, { width, color: useColor(process.stdout), directory });
-  return `\n${summary}${failure?.hint === undefined ? '' : `\n${failure.hint}\n`}`;
+/** Reports progress on stderr: a line per round, and on a terminal the live view of the current one. */
+function reporterOf({ campaign, cells }: CheckedCampaign, options: CampaignCommandOptions): CampaignReporter {
+  const { scenario, title, runs } = campaign;
+  const done = campaign.cells.reduce((sum, { rounds }) => sum + runs - missingRounds(rounds, runs).length, 0);
+  const progress = new Progress(runs * cells.length, options, done);
+  const each = formatCount(runs, 'round');
+  const all = cells.length > 1 ? `${cells.length} combinations of settings, ${each} each` : each;
+  notifyOfChanges(cells);
+  log(`${scenario}: ${title}, ${all}${done > 0 ? `, ${done} of them made before` : ''}`);
+  return {
+    openView: ({ cell, plan }) =>
+      openScreen(noPlan([scenario, cell.name, `round ${plan.round}/${runs}`].filter(Boolean).join(' ')), false),
+    roundEnds: (cell, round) => {
+      const own = campaign.cells.find(({ name }) => name === cell);
+      const p50 = duration(own ? quantile(valuesOf(own, 'writeOutage'), 0.5) : null);
+      const outage = `${formatRoundOutages(round)}${round.leftOut === null ? '' : ' (not counted)'}`;
+      const outcome = `${round.verdict}, writes down ${outage}, p50 ${p50}`;
+      const cause = round.verdict === 'pass' ? null : round.cause;
+      log(progress.add({ name: `${cell} round ${round.round}`.trim(), outcome, cause }, round));
+    },
+  };
 }

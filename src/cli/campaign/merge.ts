@@ -3,9 +3,9 @@ import { mergeCampaigns } from '../../campaign/merge.js';
 import { renderCampaignSummary } from '../../campaign/report/terminal.js';
 import { shownPath } from '../../core/shown-path.js';
 import { formatCount } from '../../report/format.js';
+import { endWith, type SummaryScreen } from '../ending.js';
 import { exitCodeOfVerdict } from '../exit-code.js';
 import type { CommandResult } from '../scenarios/list.js';
-import { terminalWidth, useColor } from '../run/screen.js';
 
 /** Joins the campaigns of several machines into one. @throws as mergeCampaigns */
 export async function mergeCommand(directories: readonly string[], { out }: { out: string }): Promise<CommandResult> {
@@ -13,7 +13,7 @@ export async function mergeCommand(directories: readonly string[], { out }: { ou
   const result = analyse(campaign);
   await store.write(result);
   if (doubled > 0) process.stderr.write(`${formatCount(doubled, 'round')} left out: their seeds were there already\n`);
-  const options = { width: terminalWidth(process.stdout), color: useColor(process.stdout) };
-  const summary = renderCampaignSummary(result, { ...options, directory: shownPath(store.path) });
-  return { exitCode: exitCodeOfVerdict(result), stdout: `\n${summary}` };
+  const summary = (screen: SummaryScreen) =>
+    renderCampaignSummary(result, { ...screen, directory: shownPath(store.path) });
+  return endWith({ exitCode: exitCodeOfVerdict(result), document: result, summary }, false);
 }

@@ -1,8 +1,17 @@
 import { Option, type Command } from 'commander';
 import type { ExploreCommandOptions } from './explore.js';
 import type { Act } from '../scenarios/list.js';
-import { addSpreadOptions, lengthOrZero, replicationOption, seedNumber, STACK_OPTION } from '../options/options.js';
+import {
+  addSpreadOptions,
+  JSON_OPTION,
+  lengthOrZero,
+  outOption,
+  replicationOption,
+  seedNumber,
+  STACK_OPTION,
+} from '../options/options.js';
 import { PATRONI_SOURCE_OPTION, SUITE_OPTION, VERSIONS_OPTION } from '../options/package-options.js';
+import { addResumeOption } from '../options/resume.js';
 
 /** What is drawn. A search keeps them, and a failed run has its own. */
 const OF_SEARCH = [
@@ -35,14 +44,6 @@ export function addExploreCommand(cli: Command, act: Act): void {
     .option('--shrink-for <length>', 'the most for shrinking one failure; 20min by default, 0: none', length)
     .option('--seed <n>', 'the same seed draws the same scenarios (random by default)', seedNumber)
     .option('--bail', 'end the search at the first failure')
-    .addOption(
-      new Option('--resume <dir>', 'continue a search; a longer --for or --shrink-for adds to it').conflicts([
-        ...OF_SEARCH,
-        'shrink',
-        'bail',
-        'out',
-      ]),
-    )
     .addOption(STACK_OPTION)
     .addOption(new Option('--topology <name>', 'a topology of `list --topologies`').conflicts('stack'))
     .option('--profile <name>', 'fast, production or reference, as it is')
@@ -50,9 +51,10 @@ export function addExploreCommand(cli: Command, act: Act): void {
     .addOption(SUITE_OPTION)
     .addOption(VERSIONS_OPTION)
     .addOption(PATRONI_SOURCE_OPTION)
-    .option('--out <dir>', "where the search's directory is created", 'reports')
-    .option('--json', 'print one JSON document on stdout', false)
+    .addOption(outOption("where the search's directory is created"))
+    .addOption(JSON_OPTION)
     .addHelpText('after', EXIT_CODES);
+  addResumeOption(explore, 'continue a search; a longer --for or --shrink-for adds to it', ['for', 'shrinkFor']);
   addSpreadOptions(explore).action(
     act(async (options: ExploreCommandOptions) => (await import('./explore.js')).exploreCommand(options)),
   );

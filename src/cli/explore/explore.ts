@@ -1,10 +1,9 @@
 import { realpathSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { isSpread, type SpreadOptions } from '../../campaign/queue/spread-options.js';
+import { resumeCommand } from '../../campaign/resume.js';
 import { wallNow } from '../../core/clock.js';
-import { asChaosError, ExitCode, type ChaosError } from '../../core/errors.js';
 import { freshSeed } from '../../core/random.js';
-import { shellQuoted } from '../../core/shell.js';
 import { shownPath } from '../../core/shown-path.js';
 import { Exploration, subjectOf, type Subject } from '../../explore/explore.js';
 import type { GroundOptions } from '../../explore/ground.js';
@@ -13,12 +12,12 @@ import { minutes } from '../../explore/report/words.js';
 import { searched, spentOn } from '../../explore/search.js';
 import { ExploreStore, type ExploreRequest, type RunRecord } from '../../explore/store.js';
 import { oneLine } from '../../report/terminal/text.js';
+import { endWith, errorOf, failureOf, type SummaryScreen } from '../ending.js';
 import { exitCodeOfVerdict } from '../exit-code.js';
 import { interruptible } from '../interrupt.js';
 import type { CommandResult } from '../scenarios/list.js';
-import { formatLeft } from '../campaign/pace.js';
+import { progressLine } from '../progress.js';
 import { log, openRunView } from '../run/run-progress.js';
-import { terminalWidth, useColor } from '../run/screen.js';
 
 export interface ExploreCommandOptions extends GroundOptions, SpreadOptions {
   /** In ms. */
@@ -43,26 +42,14 @@ export async function exploreCommand(options: ExploreCommandOptions): Promise<Co
   const exploration = new Exploration(subject, store);
   const { forMs, seed } = store.request;
   if ('series' in subject) log(`Searching for ${minutes(forMs)} with seed ${seed}, in ${shownPath(store.path)}`);
-  const onRun = (record: RunRecord): void => log(progressOf(record, store));
-  let failure: ChaosError | undefined;
-  try {
-    const how = { workers, swarm, queue, keepAll, allowCommands, width, onRun, openView: openRunView };
-    await exploration.run(how, { signal: interruptible(log), log });
-  } catch (error) {
-    failure = asChaosError(error);
-    if (failure.exitCode === ExitCode.usage) throw failure;
-    store.sweep();
-  }
-  const result = await exploration.write(failure?.exitCode === ExitCode.interrupted ? undefined : failure?.message);
-  if (failure) {
-    log([`error: ${failure.message}`, failure.hint].filter(Boolean).join('\n'));
-    log(`To go on: patroni-chaos explore --resume ${shellQuoted(shownPath(store.path))}`);
-  }
-  const screen = { width: terminalWidth(process.stdout), color: useColor(process.stdout), directory: store.path };
-  return {
-    exitCode: failure?.exitCode ?? exitCodeOfVerdict(result),
-    stdout: options.json ? `${JSON.stringify(result, null, 2)}\n` : `\n${renderTerminal(result, screen)}`,
-  };
+  const onRun = (record: RunRecord): void => log(lineOf(record, store));
+  const how = { workers, swarm, queue, keepAll, allowCommands, width, onRun, openView: openRunView };
+  const failure = await failureOf(exploration.run(how, { signal: interruptible(log), log }));
+  if (failure) store.sweep();
+  const result = await exploration.write(errorOf(failure));
+  const resume = resumeCommand('explore', shownPath(store.path));
+  const summary = (screen: SummaryScreen) => renderTerminal(result, { ...screen, directory: store.path });
+  return endWith({ exitCode: exitCodeOfVerdict(result), failure, resume, document: result, summary }, options.json);
 }
 
 /** Bad input is refused before a directory is made. */
@@ -93,12 +80,11 @@ function usualWidth(subject: Subject): number {
   return Math.min(6, availableParallelism() + ('series' in subject ? 1 : 0));
 }
 
-function progressOf(record: RunRecord, store: ExploreStore): string {
+function lineOf(record: RunRecord, store: ExploreStore): string {
   const { key, title, verdict, cause, hazards } = record;
   const known = hazards.length > 0 ? `, with the hazard ${hazards.join(', ')}` : '';
-  const why = cause === null ? '' : `\n    ${oneLine(cause)}`;
   const done = searched(store);
   if (!done.includes(record)) return `  ${verdict}: ${oneLine(title)}`;
-  const left = formatLeft(Math.max(0, store.request.forMs - spentOn(done)));
-  return `${key}: ${verdict}${known}: ${title} (${left})${why}`;
+  const run = { name: key, outcome: `${verdict}${known}, ${title}`, cause };
+  return progressLine(String(done.length), run, store.request.forMs - spentOn(done));
 }

@@ -33,6 +33,26 @@ export function replicationOption(instead: string): Option {
   return new Option('--replication <mode>', `instead of the ${instead}`).choices(REPLICATION_MODES);
 }
 
+export function outOption(description: string, usual = 'reports'): Option {
+  return new Option('--out <dir>', description).default(usual);
+}
+
+export const JSON_OPTION = new Option('--json', 'print one JSON document on stdout').default(false);
+
+export const PROFILE_OPTION = new Option(
+  '--profile <name>',
+  "fast, production or reference, instead of the scenario's profile",
+);
+
+/** Which scenarios to run. */
+export function addSelection(command: Command): Command {
+  return command
+    .argument('[name|file.yaml...]', 'a scenario from `list`, or a file')
+    .option('--all', 'run the whole catalogue', false)
+    .option('--tag <tag>', 'run all scenarios with this tag')
+    .option('--only <patterns>', 'scenarios of the catalogue whose names match: etcd-*,steady; !steady leaves one out');
+}
+
 export const STACK_OPTION = new Option('--stack <file>', 'your own stack, as `import` writes it');
 
 export const CLIENTS_OPTION = new Option(
@@ -106,7 +126,7 @@ export function addSpreadOptions(command: Command, conflicts: readonly string[] 
 export function addChoices(command: Command): Command {
   return addDataOptions(command)
     .addOption(STACK_OPTION)
-    .option('--profile <name>', "fast, production or reference, instead of the scenario's profile")
+    .addOption(PROFILE_OPTION)
     .addOption(replicationOption("scenario's replication"))
     .addOption(SUITE_OPTION)
     .addOption(VERSIONS_OPTION)

@@ -1,3 +1,4 @@
+import type { SpreadOptions } from '../../campaign/queue/spread-options.js';
 import { shownPath } from '../../core/shown-path.js';
 import type { Verdict } from '../../judge/run-result.js';
 import { formatChanges } from '../../report/changes.js';
@@ -5,7 +6,7 @@ import { formatWriteOutages } from '../../report/format.js';
 import type { LiveSuite } from '../../report/live.js';
 import type { Job, JobListener, RunView } from '../../run/jobs/job.js';
 import { livePlan, suitePlace } from './live-plan.js';
-import { formatLeft, paceOfRounds } from '../campaign/pace.js';
+import { Progress } from '../progress.js';
 import { openScreen } from './screen.js';
 
 export function log(line: string): void {
@@ -20,9 +21,9 @@ export async function openRunView({ scenario, out }: Job, suite: LiveSuite | nul
 }
 
 /** Shows the runs of this process while they last, and a line for each job that ends. */
-export function progressOf(jobs: readonly Job[]): JobListener<Job> {
+export function progressOf(jobs: readonly Job[], options: SpreadOptions): JobListener<Job> {
   const ended = new Map<Job, Verdict>();
-  const paceAfter = paceOfRounds();
+  const progress = new Progress(jobs.length, options);
   return {
     openView: async (job) => {
       const scenarios = [...new Set([...ended.keys(), job, ...jobs])].map(({ scenario }) => scenario);
@@ -33,10 +34,8 @@ export function progressOf(jobs: readonly Job[]): JobListener<Job> {
       // Its summary follows at once.
       if (events && jobs.length === 1) return;
       const verdict = `${result.verdict}${repeatedAfter === undefined ? '' : ' (repeated)'}`;
-      const outcome = `${result.scenario}: ${verdict}, writes down ${formatWriteOutages(result)}`;
-      const left = formatLeft((jobs.length - ended.size) * paceAfter(result));
-      log(`[${ended.size}/${jobs.length}] ${outcome}  ${shownPath(directory)}  ${left}`);
-      if (result.cause !== null) log(`  ${result.cause}`);
+      const outcome = `${verdict}, writes down ${formatWriteOutages(result)}, in ${shownPath(directory)}`;
+      log(progress.add({ name: result.scenario, outcome, cause: result.cause }, result));
     },
   };
 }

@@ -1,9 +1,7 @@
 import { join } from 'node:path';
 import { withExecutor, type ExecutorOptions } from '../../campaign/executor.js';
-import { asChaosError, type ExitCode, messageOf, UsageError } from '../../core/errors.js';
+import { asChaosError, UsageError } from '../../core/errors.js';
 import { shownPath } from '../../core/shown-path.js';
-import type { RunResult } from '../../judge/run-result.js';
-import { renderJson } from '../../report/json.js';
 import { clip } from '../../report/terminal/text.js';
 import { formatWriteOutages } from '../../report/format.js';
 import type { JobOutcome } from '../../run/jobs/job.js';
@@ -13,6 +11,7 @@ import { describeRepeats } from '../../run/jobs/repeats.js';
 import type { RunOutcome } from '../../run/run.js';
 import { selectScenarios, type Selection } from '../../scenario/select.js';
 import { refuseProjectOptions } from '../../run/project/compose-project.js';
+import { endWith } from '../ending.js';
 import { interruptible } from '../interrupt.js';
 import { exitCodeOf } from '../exit-code.js';
 import type { CommandResult } from '../scenarios/list.js';
@@ -45,25 +44,18 @@ export async function runCommand(names: readonly string[], options: RunCommandOp
   if (options.bringUpAhead) log('--bring-up-ahead has no effect: a stack comes up when its run begins');
   const selected = await selectScenarios({ all: false, ...options, names });
   const done: Done[] = [];
-  let exitCode: ExitCode;
-  try {
-    await runSelected({ selected, names }, options, done);
-    exitCode = exitCodeOf(done);
-  } catch (error) {
+  const failure = await runSelected({ selected, names }, options, done).catch((error: unknown) => {
     if (done.length === 0) throw error;
-    // What was measured before is printed all the same.
-    ({ exitCode } = asChaosError(error));
-    log(`error: ${messageOf(error)}`);
-  }
-  if (options.json) {
-    describeRepeats(done).forEach(log);
-    const results = done.map(({ result }) => result);
-    return { exitCode, stdout: jsonOf(results, selected.length) };
-  }
+    return asChaosError(error);
+  });
+  describeRepeats(done).forEach(log);
+  const results = done.map(({ result }) => result);
   const index = done.length > 1 ? [`index  ${join(shownPath(options.out), 'index.html')}\n`] : [];
   const summaries = done.map(({ summary }) => summary).filter((summary) => summary !== '');
-  const repeats = describeRepeats(done).map((line) => `${line}\n`);
-  return { exitCode, stdout: [...summaries, ...verdictLines(done), ...repeats, ...index].join('\n') };
+  const summary = () => [...summaries, ...verdictLines(done), ...index].join('\n');
+  // A list where several were asked for, however many of them ran.
+  const document = selected.length === 1 ? results[0] : results;
+  return endWith({ exitCode: exitCodeOf(done), failure: failure ?? null, document, summary }, options.json);
 }
 
 /** Adds the outcomes to `done` one by one. */
@@ -82,7 +74,7 @@ async function runSelected(
     const { userStack } = executor;
     const jobs = userStack ? await prepareJobs(selection, { ...options, userStack }, log) : checked;
     notifyOfChanges(jobs);
-    const progress = progressOf(jobs);
+    const progress = progressOf(jobs, options);
     await executor.runAll(jobs, {
       ...progress,
       onEnd: async (job, outcome) => {
@@ -107,7 +99,7 @@ async function summaryOf(
   const render = verbose ? renderSummary : renderBriefSummary;
   const summary = render(result, events, await summaryOptions(result, directory, file, routes));
   const kept = keep ? '\nThe stack is left running; `patroni-chaos down` removes it.\n' : '';
-  return `\n${summary}${kept}${failure?.hint === undefined ? '' : `\n${failure.hint}\n`}`;
+  return `${summary}${kept}${failure?.hint === undefined ? '' : `\n${failure.hint}\n`}`;
 }
 
 function verdictLines(outcomes: readonly Done[]): string[] {
@@ -120,10 +112,4 @@ function verdictLines(outcomes: readonly Done[]): string[] {
     return clip(result.cause === null ? text : `${text}  ${result.cause}`, width);
   });
   return [`${lines.join('\n')}\n`];
-}
-
-/** One result, or a list where several were asked for, however many of them ran. */
-function jsonOf(results: readonly RunResult[], asked: number): string {
-  const [only] = results;
-  return asked === 1 && only ? renderJson(only) : `${JSON.stringify(results, null, 2)}\n`;
 }

@@ -1,48 +1,64 @@
+import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
+import { z } from 'zod';
+import { resumeRequest, storeRequest, resumeCommand } from '../../campaign/resume.js';
 import { runMatrix, type MatrixOptions } from '../../campaign/suite-matrix.js';
-import { ExitCode, UsageError } from '../../core/errors.js';
+import { UsageError } from '../../core/errors.js';
 import { didYouMean } from '../../core/nearest.js';
 import { shownPath } from '../../core/shown-path.js';
 import { SUITES, type Suite } from '../../images/packages.js';
 import { matrixJson } from '../../report/suite-matrix/matrix.js';
 import { renderMatrixText } from '../../report/suite-matrix/terminal.js';
+import type { Job } from '../../run/jobs/job.js';
 import { prepareJobs } from '../../run/jobs/prepare.js';
 import { describeRepeats } from '../../run/jobs/repeats.js';
+import { orRefuse } from '../../run/output/write-file.js';
 import { selectScenarios } from '../../scenario/select.js';
+import { endWith, type SummaryScreen } from '../ending.js';
 import { exitCodeOf } from '../exit-code.js';
 import { interruptible } from '../interrupt.js';
 import type { CommandResult } from '../scenarios/list.js';
 import { log, notifyOfChanges, progressOf } from '../run/run-progress.js';
 import type { RunCommandOptions } from '../run/run.js';
-import { terminalWidth, useColor } from '../run/screen.js';
 
 export interface MatrixCommandOptions extends Omit<RunCommandOptions, 'suite' | 'keep'>, MatrixOptions {
   /** Debian releases with commas between them. */
-  suites: string;
+  suites?: string | undefined;
 }
+
+/** What a matrix keeps for `--resume DIR`. */
+const KEPT_OPTIONS = ['suites', 'all', 'tag', 'only', 'seed', 'profile', 'replication'];
+const storedSchema = z.looseObject({ names: z.array(z.string()), suites: z.string() });
 
 /**
  * Runs scenarios on several Debian releases, and shows them side by side. The runs of each are in a folder of its own.
+ * Without `suites` it resumes the matrix that is stored in `out`.
  * @throws UsageError for a bad release or scenario, before the first run; EnvironmentError if no run could start.
  */
-export async function matrixCommand(names: readonly string[], options: MatrixCommandOptions): Promise<CommandResult> {
-  const { out, json } = options;
-  const suites = parseSuites(options.suites);
-  const selection = { names, selected: await selectScenarios({ all: false, ...options, names }) };
+export async function matrixCommand(named: readonly string[], given: MatrixCommandOptions): Promise<CommandResult> {
+  const { out, suites: list } = given;
+  const kept = Object.fromEntries(Object.entries(given).filter(([key]) => KEPT_OPTIONS.includes(key)));
+  const request =
+    list === undefined ? await resumeRequest('matrix', out, storedSchema) : { ...kept, names: named, suites: list };
+  const options = { ...given, ...request };
+  const suites = parseSuites(request.suites);
+  const selection = { names: request.names, selected: await selectScenarios({ all: false, ...options }) };
   const jobsOf = (suite: Suite) => prepareJobs(selection, { ...options, suite, out: join(out, suite) }, log);
   const releases = await Promise.all(suites.map(async (suite) => ({ suite, jobs: await jobsOf(suite) })));
   notifyOfChanges(releases.flatMap(({ jobs }) => jobs));
-  const signal = interruptible(log);
-  const { matrix, outcomes } = await runMatrix(releases, options, { signal, log, progressOf });
+  await orRefuse(out, () => mkdir(out, { recursive: true }));
+  await storeRequest(out, request);
+  const context = { signal: interruptible(log), log, progressOf: (jobs: readonly Job[]) => progressOf(jobs, options) };
+  const { matrix, outcomes, failure } = await runMatrix(releases, options, context);
+  if (failure && outcomes.length === 0 && !context.signal.aborted) throw failure;
   describeRepeats(outcomes).forEach(log);
-  const text = () =>
-    renderMatrixText(matrix, { width: terminalWidth(process.stdout), color: useColor(process.stdout) });
-  return {
-    exitCode: signal.aborted ? ExitCode.interrupted : exitCodeOf(outcomes),
-    stdout: json
-      ? `${JSON.stringify(matrixJson(matrix), null, 2)}\n`
-      : `\n${text()}\nmatrix  ${join(shownPath(out), 'index.html')}\n`,
-  };
+  const resume = resumeCommand('matrix', shownPath(out));
+  const summary = (screen: SummaryScreen) =>
+    `${renderMatrixText(matrix, screen)}\nmatrix  ${join(shownPath(out), 'index.html')}\n`;
+  return endWith(
+    { exitCode: exitCodeOf(outcomes), failure, resume, document: matrixJson(matrix), summary },
+    given.json,
+  );
 }
 
 /** @throws UsageError `SUITE_UNKNOWN` */

@@ -2,30 +2,40 @@ import type { Command } from 'commander';
 import type { BisectCommandOptions } from './bisect.js';
 import type { Act } from '../scenarios/list.js';
 import type { MatrixCommandOptions } from './matrix.js';
-import { addSpreadOptions, replicationOption, seedNumber, wholeNumber } from '../options/options.js';
+import {
+  addSelection,
+  addSpreadOptions,
+  JSON_OPTION,
+  outOption,
+  PROFILE_OPTION,
+  replicationOption,
+  seedNumber,
+  wholeNumber,
+} from '../options/options.js';
 import { SUITE_OPTION } from '../options/package-options.js';
+import { refuseBesideResume } from '../options/resume.js';
 
 /** Adds the commands that compare versions. */
 export function addVersionCommands(cli: Command, act: Act): void {
-  const matrix = cli
-    .command('matrix')
+  const matrix = addSelection(cli.command('matrix'))
     .description('run scenarios on several Debian releases, and show what differs between them')
-    .argument('[name|file.yaml...]', 'a scenario from `list`, or a file')
-    .requiredOption('--suites <names>', 'the releases, oldest first: bookworm,trixie,forky')
-    .option('--all', 'run the whole catalogue', false)
-    .option('--tag <tag>', 'run all scenarios with this tag')
-    .option('--only <patterns>', 'scenarios of the catalogue whose names match: etcd-*,steady; !steady leaves one out')
-    .option('--out <dir>', 'where the page and the run directories are created', 'reports/matrix')
-    .option('--resume', 'keep the runs in --out that passed or failed, and run only the rest', false)
+    .option('--suites <names>', 'the releases, oldest first: bookworm,trixie,forky')
+    .addOption(outOption('where the page and the run directories are created', 'reports/matrix'))
+    .option(
+      '--resume',
+      '--resume <dir> continues an interrupted matrix; with --suites, run only what --out lacks',
+      false,
+    )
     .option('--seed <n>', 'seed for choosing targets, the same in all runs', seedNumber)
-    .option('--profile <name>', "fast, production or reference, instead of the scenario's profile")
+    .addOption(PROFILE_OPTION)
     .addOption(replicationOption("scenario's replication"));
   addSpreadOptions(matrix)
-    .option('--json', 'print one JSON document on stdout', false)
+    .addOption(JSON_OPTION)
     .action(
-      act(async (names: string[], options: MatrixCommandOptions) =>
-        (await import('./matrix.js')).matrixCommand(names, options),
-      ),
+      act(async (names: string[], options: MatrixCommandOptions) => {
+        const out = options.suites === undefined ? directoryToResume(matrix, options) : options.out;
+        return (await import('./matrix.js')).matrixCommand(names, { ...options, out });
+      }),
     );
   cli
     .command('bisect')
@@ -35,14 +45,22 @@ export function addVersionCommands(cli: Command, act: Act): void {
     .requiredOption('--bad <ref>', 'one with which it fails; it may be the older one, or on another branch')
     .requiredOption('--patroni-source <dir>', 'a git checkout of Patroni; it stays as it is')
     .option('--rounds <n>', 'runs of each end; more for a bug that shows only sometimes', wholeNumber, 5)
-    .option('--out <dir>', 'where the log and the run directories are created', 'reports')
-    .option('--profile <name>', "fast, production or reference, instead of the scenario's profile")
+    .addOption(outOption('where the log and the run directories are created'))
+    .addOption(PROFILE_OPTION)
     .addOption(replicationOption("scenario's replication"))
     .addOption(SUITE_OPTION)
-    .option('--json', 'print one JSON document on stdout', false)
+    .addOption(JSON_OPTION)
     .action(
       act(async (name: string, options: BisectCommandOptions) =>
         (await import('./bisect.js')).bisectCommand(name, options),
       ),
     );
+}
+
+/** The flag takes no value, so that scenarios may follow it where --suites is given. The directory is an argument. */
+function directoryToResume(matrix: Command, { resume, out }: MatrixCommandOptions): string {
+  const [directory, ...more] = matrix.args;
+  if (!resume || more.length > 0) matrix.error("error: expected '--suites <names>', or '--resume <dir>'");
+  refuseBesideResume(matrix, [directory === undefined ? 'out' : 'arguments']);
+  return directory ?? out;
 }

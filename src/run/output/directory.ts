@@ -26,6 +26,7 @@ export function createRunDirectory(out: string, scenario: string, seed: number, 
 export function createCommandDirectory(
   parent: string,
   { startedAt, seed }: { startedAt: string; seed: number },
+  code = 'RUN_DIRECTORY',
 ): string {
   const first = join(parent, directoryName(new Date(startedAt), seed));
   let path = first;
@@ -35,7 +36,7 @@ export function createCommandDirectory(
     linkLatest(parent, basename(path));
   } catch (error) {
     const hint = 'Choose a writable directory with --out DIR.';
-    throw new EnvironmentError(`cannot create ${path}: ${messageOf(error)}`, { code: 'RUN_DIRECTORY', hint });
+    throw new EnvironmentError(`cannot create ${path}: ${messageOf(error)}`, { code, hint });
   }
   return path;
 }
@@ -69,8 +70,14 @@ export function makeRunDirectory(path: string): RunDirectory {
   return { path, file: (file) => join(path, file), markLatest: () => undefined };
 }
 
+/** As `makeRunDirectory`, in the place of what an earlier attempt has left. */
+export function replaceRunDirectory(path: string): RunDirectory {
+  rmSync(path, { recursive: true, force: true });
+  return makeRunDirectory(path);
+}
+
 /** Points `parent/latest` to one of its folders. The replacement is atomic. */
-export function linkLatest(parent: string, name: string): void {
+function linkLatest(parent: string, name: string): void {
   const link = join(parent, 'latest');
   const fresh = join(parent, `.latest-${process.pid}`);
   rmSync(fresh, { force: true });

@@ -1,0 +1,42 @@
+import { asChaosError, ExitCode, type ChaosError } from '../core/errors.js';
+import { log } from './run/run-progress.js';
+import { terminalWidth, useColor } from './run/screen.js';
+import type { CommandResult } from './scenarios/list.js';
+
+export type SummaryScreen = { width: number; color: boolean };
+
+/** How a command of many runs has ended. */
+interface Ending {
+  /** That of its runs. The code of `failure` takes precedence. */
+  exitCode: ExitCode;
+  /** What ended it early. */
+  failure?: ChaosError | null;
+  /** The command line that goes on after a failure. */
+  resume?: string;
+  /** What `--json` prints. */
+  document: unknown;
+  summary: (screen: SummaryScreen) => string;
+}
+
+/** Waits for the runs of a command. Returns what ended them early, if anything did. @throws UsageError */
+export async function failureOf(runs: Promise<unknown>): Promise<ChaosError | null> {
+  const failure = await runs.then(() => null, asChaosError);
+  if (failure?.exitCode === ExitCode.usage) throw failure;
+  return failure;
+}
+
+/** What a report says of a failure. Ctrl-C is no error. */
+export function errorOf(failure: ChaosError | null | undefined): string | undefined {
+  return failure?.exitCode === ExitCode.interrupted ? undefined : failure?.message;
+}
+
+/** Prints what was measured, however the command has ended, and last how to go on. */
+export function endWith({ exitCode, failure, resume, document, summary }: Ending, json: boolean): CommandResult {
+  const error = errorOf(failure);
+  if (error !== undefined) log([`error: ${error}`, failure?.hint].filter(Boolean).join('\n  '));
+  const next = failure && resume !== undefined ? `\nTo go on: ${resume}\n` : '';
+  if (json) process.stderr.write(next);
+  const screen = { width: terminalWidth(process.stdout), color: useColor(process.stdout) };
+  const stdout = json ? `${JSON.stringify(document, null, 2)}\n` : `\n${summary(screen)}${next}`;
+  return { exitCode: failure?.exitCode ?? exitCode, stdout };
+}
