@@ -2,7 +2,7 @@
 ttl: 20
 loopWait: 1
 retryTimeout: 3
-maximumLagOnFailover: 1048576
+maximumLagOnFailover: 1MB
 primaryStartTimeout: 300
 synchronousMode: false
 synchronousModeStrict: false

@@ -3,7 +3,7 @@
 ttl: 30
 loopWait: 10
 retryTimeout: 10
-maximumLagOnFailover: 1048576
+maximumLagOnFailover: 1MB
 primaryStartTimeout: 300
 synchronousMode: false
 synchronousModeStrict: false

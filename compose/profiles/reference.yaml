@@ -2,7 +2,7 @@
 ttl: 30
 loopWait: 10
 retryTimeout: 10
-maximumLagOnFailover: 1048576
+maximumLagOnFailover: 1MB
 primaryStartTimeout: 30
 synchronousMode: true
 synchronousModeStrict: true
@@ -29,5 +29,5 @@ pgbouncerPoolMode: session
 keepalivedAdvertInt: 2
 keepalivedCheckInterval: 2
 keepalivedWeight: 2
-basebackupMaxRate: 100M
+basebackupMaxRate: 100MB/s
 dataDisk: ''

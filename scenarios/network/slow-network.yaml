@@ -20,7 +20,7 @@ steps:
     hold: 8s
   - fault: bandwidth
     target: async-standby
-    kilobytesPerSecond: 8
+    rate: 8kB/s
     hold: 15s
   - heal: all
 expect:

@@ -16,7 +16,7 @@ steps:
   # Slow, so that the backup is still under way.
   - fault: bandwidth
     target: async-standby
-    kilobytesPerSecond: 200
+    rate: 200kB/s
     id: slow
   - fault: operation
     target: { step: slow }

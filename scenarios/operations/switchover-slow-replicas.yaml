@@ -12,7 +12,7 @@ stack: { topology: haproxy, profile: fast }
 steps:
   - fault: bandwidth
     target: all-replicas
-    kilobytesPerSecond: 20
+    rate: 20kB/s
     hold: 25s
   - fault: operation
     target: leader

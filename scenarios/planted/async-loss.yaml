@@ -10,7 +10,7 @@ tags: [planted]
 stack:
   topology: haproxy
   profile: fast
-  settings: { maximumLagOnFailover: 1073741824 }
+  settings: { maximumLagOnFailover: 1GB }
 steps:
   - fault: partition
     target: all-replicas

@@ -13,7 +13,7 @@ stack: { topology: haproxy, profile: fast, fresh: true }
 steps:
   - fault: memory
     target: leader
-    megabytes: 144
+    size: 144MB
     hold: 20s
   - heal: all
 expect:

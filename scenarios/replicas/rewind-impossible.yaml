@@ -14,7 +14,7 @@ hazard: >
   A node that cannot be rewound stays out, with one replica less, until it is reinitialised.
   remove_data_directory_on_rewind_failure and remove_data_directory_on_diverged_timelines let Patroni make it anew
   instead, at the price of its old data.
-stack: { topology: haproxy, profile: fast, settings: { maximumLagOnFailover: 104857600 } }
+stack: { topology: haproxy, profile: fast, settings: { maximumLagOnFailover: 100MB } }
 steps:
   - fault: missing-program
     target: leader

@@ -12,7 +12,7 @@ tags: [leader, postgresql, resources, hazard]
 hazard: >
   Writes fail for as long as the disk is full, and no replica takes over. No setting of Patroni closes this: alert on
   the free space, and keep WAL and data on disks of their own.
-stack: { topology: haproxy, profile: fast, settings: { dataDisk: 384m } }
+stack: { topology: haproxy, profile: fast, settings: { dataDisk: 384MB } }
 steps:
   - fault: disk-full
     target: leader

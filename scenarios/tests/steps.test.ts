@@ -67,6 +67,7 @@ it('each kind of step has its effect and its undo, and only the missed outcomes 
   const directory = join(REPORTS, 'all-steps', 'latest');
   const result = JSON.parse(readFileSync(join(directory, 'run.json'), 'utf8')) as RunResult;
   expect(result.steps?.filter(({ missed }) => missed !== null)).toMatchObject([
+    { outcome: 'not in force: patroni3: its own /etc/patroni/patroni.yml overrides work_mem (7MB)' },
     { missed: 'ok', outcome: 'exit code 3: <b>no</b>' },
     { missed: 'an undo that succeeds' },
     { missed: 'such a line within 1s' },
@@ -103,4 +104,51 @@ it('`heal` after kill -9 ends the commands, and runs each undo once', async () =
   const look = `cat /tmp/undos; ${SLEEPS}; psql -Atc "SELECT to_regclass('t') IS NULL" app
     patronictl -c /etc/patroni/patroni.yml show-config | grep ^ttl`;
   expect(await execute(docker, id, ['sh', '-c', look], { user: 'postgres' })).toBe('undone\n0\nt\nttl: 20\n');
+});
+
+async function ran(name: string, parts: Partial<ScenarioInput>): Promise<RunResult> {
+  await startCli(['run', scenarioFile(name, parts), '--out', REPORTS, '--setup']);
+  return JSON.parse(readFileSync(join(REPORTS, name, 'latest', 'run.json'), 'utf8')) as RunResult;
+}
+
+const HBA = ['host all marker all reject', 'local all,replication all trust', 'host all,replication all all md5'];
+const REJECTS = "SELECT count(*) FROM pg_hba_file_rules WHERE auth_method = 'reject'";
+
+it('configure replaces the defaults of a stack, and names what overrides it', async () => {
+  const everywhere = ['leader', 'all-replicas'];
+  const { steps = [] } = await ran('configure', {
+    steps: [
+      { configure: { postgresql: { pg_hba: HBA, parameters: { log_connections: true, shared_buffers: '200MB' } } } },
+      { sql: REJECTS, target: everywhere, expect: { output: 1 } },
+      { heal: 'all' },
+      { sql: REJECTS, target: everywhere, expect: { output: 0 } },
+      { sql: "ALTER SYSTEM SET work_mem = '5MB'" },
+      { configure: { postgresql: { parameters: { work_mem: '6MB' } } } },
+      { configure: { postgresql: { pg_hba: ['host all all all nonsense'] } } },
+    ],
+  });
+  expect(steps.filter(({ name }) => name === 'sql').map(({ missed }) => missed)).toEqual(Array(7).fill(null));
+  expect(steps.filter(({ name }) => name === 'configure').map(({ outcome }) => outcome)).toEqual([
+    'pending restart for shared_buffers',
+    expect.stringContaining('ALTER SYSTEM overrides work_mem (5MB)'),
+    expect.stringContaining('PostgreSQL keeps its old pg_hba'),
+  ]);
+});
+
+it.each<[string, NonNullable<ScenarioInput['stack']>]>([
+  ['tls', { tls: true }],
+  ['twin', { layout: {} }],
+  ['consul', { topology: 'consul' }],
+  ['zookeeper', { topology: 'zookeeper-single' }],
+])('a switchover by the patronictl of any user is judged as a failover: %s', async (name, stack) => {
+  const result = await ran(`patronictl-${name}`, {
+    stack,
+    steps: [
+      { exec: 'test -f "$PGDATA/PG_VERSION"', target: ['leader', 'any-replica'] },
+      { exec: 'patronictl switchover --force', user: 'nobody', hold: 'until-failover' },
+    ],
+    expect: { leader: 'changes', writeOutage: 'promised', rejoin: { within: '60s' } },
+  });
+  expect(result.timings.milestones.T0?.source).toBe('step:exec');
+  expect(result.verdict, result.headline).toBe('pass');
 });

@@ -10,7 +10,7 @@ bug: reinit-stopped
 stack: { settings: { synchronousMode: true } }
 load: { writesPerSecond: 30, readsPerSecond: 10, writers: 3, readers: 2 }
 steps:
-  - { fault: bandwidth, target: async-standby, kilobytesPerSecond: 200, id: slow }
+  - { fault: bandwidth, target: async-standby, rate: 200kB/s, id: slow }
   - { fault: operation, target: async-standby, operation: reinit, hold: 5s }
   - { fault: stop, target: async-standby, grace: 20s, id: gone, hold: 3s }
   - heal: all

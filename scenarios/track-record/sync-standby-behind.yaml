@@ -10,7 +10,7 @@ tags: [track-record]
 bug: sync-standby-behind
 stack: { settings: { synchronousMode: true } }
 steps:
-  - { fault: bandwidth, target: async-standby, kilobytesPerSecond: 8, id: slow, hold: 20s }
+  - { fault: bandwidth, target: async-standby, rate: 8kB/s, id: slow, hold: 20s }
   - { fault: kill, target: sync-standby, id: other, hold: 8s }
   - { fault: kill, target: leader, id: death, hold: 45s }
   - heal: all

@@ -203,7 +203,7 @@ function replicaLags({ nodes, patroni, proxy }: Configuration, { readLagBytes }:
   if (!proxy || readLagBytes === undefined || nodes.length < 2) return [];
   const limitMb = Number.isFinite(readLagBytes) ? Math.max(LAG_LIMIT_MB, readLagBytes / MIB) : LAG_LIMIT_MB;
   if (limitMb > MOST_LAG_MB) return [];
-  const surge = { sessions: 1, queriesPerSecond: SURGE_MB_PER_S, walKilobytes: 1024 };
+  const surge = { sessions: 1, queriesPerSecond: SURGE_MB_PER_S, wal: '1MB' };
   const noticeMs = 2 * patroni.loopWaitMs + proxy.fall * Math.max(proxy.interMs, proxy.fastinterMs);
   const steps: Steps = [
     { fault: 'replay-pause', target: 'any-replica' },

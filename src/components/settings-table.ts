@@ -1,4 +1,6 @@
 import { z } from 'zod';
+import { KB, parseRate, parseSize } from '../core/size.js';
+import { parsed } from '../core/parsed.js';
 import type { ConsumerName } from './consumer-models.js';
 import type { DcsName } from './dcs-models.js';
 import { PGBOUNCER_SETTINGS } from './pgbouncer/settings.js';
@@ -22,6 +24,8 @@ export interface Setting<Schema extends z.ZodType = z.ZodType> {
   nativeName: string;
   /** Form, floor and a one-sentence description. */
   schema: Schema;
+  /** The text for its variable in the compose file, where the program spells the value otherwise. */
+  toVariable?: (value: unknown) => string;
   /** How to read the value in force, for example as whole seconds or as a time in HAProxy notation. */
   unit: 's' | 'ms' | 'bytes' | 'count' | 'haproxy-time' | 'toggle' | 'text';
   /** How a running stack accepts a change: over Patroni's REST API, with a reload of the proxy, or never. */
@@ -51,14 +55,18 @@ const silently = (floor: number, what: string) => ({
 const seconds = (floor: number, what: string) => z.int(wholeSeconds).min(floor, silently(floor, what));
 const checks = z.int({ error: 'expected a number of checks: 3' }).min(1);
 const toggle = z.boolean({ error: 'expected true or false' });
-const bytesError = { error: 'expected bytes of WAL, without a unit: 1048576' };
+const WAL = 'expected a size of WAL, 1MB, or a number of bytes';
+const walSize = (least: number) => z.union([z.int({ error: WAL }).min(least), parsed(parseSize, WAL)], { error: WAL });
+/** The kernel and pg_basebackup both take a number with `k`. */
+const inKilobytes = (value: unknown): string =>
+  value === '' ? '' : `${Math.ceil((parseRate(String(value)) ?? 0) / KB)}k`;
 const timeError = { error: 'expected a time as HAProxy writes it: 500ms, 3s, 60m' };
 const haproxyTime = z.string(timeError).regex(HAPROXY_TIME, timeError);
 const checkError = { error: 'expected a method and a path: OPTIONS /primary' };
 const healthCheck = z.string(checkError).regex(/^(GET|HEAD|OPTIONS) \/\S*( expect [^'\n]+)?$|^TCP \/$/, checkError);
 
-const MAX_RATE = 'expected a rate as pg_basebackup takes it, 100M or 512k, or an empty text for no limit';
-const DATA_DISK = "expected a size in megabytes or gigabytes, 512m, or an empty text for the engine's disk";
+const MAX_RATE = 'expected a rate with its unit, 100MB/s, or an empty text for no limit';
+const DATA_DISK = "expected a size with its unit, 512MB, or an empty text for the engine's disk";
 /** The report puts the port of the route in the place of its endpoint. */
 const CHECK_OF = { rw: 'HAProxy check of {write}', ro: 'HAProxy check of {read}' };
 const INTERVALS = 'HAProxy inter / fastinter / downinter';
@@ -85,18 +93,14 @@ export const SETTINGS = {
   ),
   maximumLagOnFailover: patroni(
     'maximum_lag_on_failover',
-    z
-      .int(bytesError)
-      .nonnegative()
-      .describe('Patroni maximum_lag_on_failover, bytes: a replica further behind is not promoted.'),
+    walSize(0).describe('Patroni maximum_lag_on_failover, such as 1MB: a replica further behind is not promoted.'),
     { unit: 'bytes', defaultValue: 1_048_576, historyKey: 'maximumLagOnFailoverBytes' },
   ),
   maximumLagOnSyncnode: patroni(
     'maximum_lag_on_syncnode',
-    z
-      .int(bytesError)
-      .min(-1)
-      .describe('Patroni maximum_lag_on_syncnode, bytes: a synchronous standby further behind is replaced; -1: off.'),
+    walSize(-1).describe(
+      'Patroni maximum_lag_on_syncnode, such as 1MB: a synchronous standby further behind is replaced; -1: off.',
+    ),
     { unit: 'bytes', defaultValue: -1, historyKey: 'maximumLagOnSyncnodeBytes' },
   ),
   primaryStartTimeout: patroni(
@@ -147,8 +151,9 @@ export const SETTINGS = {
     nativeName: 'postgresql.basebackup.max-rate',
     schema: z
       .string({ error: MAX_RATE })
-      .regex(/^(\d+[kM])?$/, { error: MAX_RATE })
-      .describe('pg_basebackup max-rate, a second, for a new replica: 100M. Empty: no limit.'),
+      .refine((text) => text === '' || parseRate(text) !== null, { error: MAX_RATE })
+      .describe('pg_basebackup max-rate for a new replica: 100MB/s. Empty: no limit.'),
+    toVariable: inKilobytes,
     defaultValue: '',
     takesEffect: 'never',
     unit: 'text',
@@ -250,10 +255,11 @@ export const SETTINGS = {
     nativeName: 'size',
     schema: z
       .string({ error: DATA_DISK })
-      .regex(/^(\d+[mg])?$/, { error: DATA_DISK })
+      .refine((text) => text === '' || parseSize(text) !== null, { error: DATA_DISK })
       .describe(
-        "Size of a disk of its own for each PostgreSQL, in memory: 512m. Empty: a volume on the engine's disk.",
+        "Size of a disk of its own for each PostgreSQL, in memory: 512MB. Empty: a volume on the engine's disk.",
       ),
+    toVariable: inKilobytes,
     takesEffect: 'never',
     unit: 'text',
   },

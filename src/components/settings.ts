@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { UsageError } from '../core/errors.js';
 import type { Packages } from '../images/packages.js';
-import { SETTING_ROWS, variableOf, type SettingName, type SETTINGS } from './settings-table.js';
+import { SETTING_ROWS, SETTINGS, variableOf, type Setting, type SettingName } from './settings-table.js';
 
 type Shape = { [Name in SettingName]: (typeof SETTINGS)[Name]['schema'] };
 
@@ -137,9 +137,10 @@ export function resolveSettings(
 
 /** The environment of the compose file for these settings, or for those named. */
 export function settingsToEnvironment(settings: StackSettings, names?: readonly SettingName[]): Record<string, string> {
+  const textOf = (name: SettingName): string => ((SETTINGS[name] as Setting).toVariable ?? String)(settings[name]);
   const local = names ? undefined : settings.passThrough?.local;
   return {
-    ...Object.fromEntries((names ?? SETTING_NAMES).map((name) => [variableOf(name), String(settings[name])])),
+    ...Object.fromEntries((names ?? SETTING_NAMES).map((name) => [variableOf(name), textOf(name)])),
     ...(local ? { PATRONI_CHAOS_LOCAL_CONFIG: JSON.stringify(local) } : {}),
   };
 }

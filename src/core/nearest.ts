@@ -5,9 +5,27 @@ const TOLERANCE = 0.4;
 /** A name that is further off than the nearest one by more than this share is not suggested. */
 const MARGIN = 0.15;
 
+/** What people write for one of our words. No distance of letters finds these. */
+const MEANT: ReadonlyMap<string, string> = new Map([
+  ['primary', 'leader'],
+  ['master', 'leader'],
+  ['replica', 'any-replica'],
+  ['standby', 'any-replica'],
+  ['replicas', 'all-replicas'],
+  ['duration', 'hold'],
+  ['name', 'id'],
+  ['pause', 'maintenance'],
+  ['postgres', 'postmaster'],
+  ['sigkill', 'kill'],
+  ['sigstop', 'stop'],
+  ['sigterm', 'terminate'],
+]);
+
 /** The known names that `name` may be a typo of: nearest first, three at most. */
 export function nearest(name: string, known: readonly string[]): string[] {
   const wanted = name.toLowerCase();
+  const meant = MEANT.get(wanted);
+  if (meant !== undefined && known.includes(meant) && !known.includes(wanted)) return [meant];
   const near = known
     .map((candidate) => ({ candidate, off: slip(wanted, candidate.toLowerCase()) }))
     .filter(({ off }) => off <= TOLERANCE)

@@ -10,7 +10,7 @@ import { faultOf, traitsOf, type FaultParameters } from './registry.js';
 import { seededRandom } from '../core/random.js';
 import { awakeAmong, excuseOf } from './optional.js';
 import { dcsLeadersAmong, resolveTarget, type ResolveContext } from './resolve.js';
-import { stepOfTarget } from './selectors.js';
+import { isDrawn, stepOfTarget, targetsIn } from './selectors.js';
 import { undo, undoKindOf } from './undo/registry.js';
 import { dcsOf } from '../components/dcs-registry.js';
 
@@ -75,8 +75,8 @@ export class Injector {
       return [];
     });
     await this.awaitFirst();
-    const isOfHost = 'wholeHost' in step && step.wholeHost === true;
-    const hit = prepared.filter(({ alsoHits }) => isOfHost || alsoHits).flatMap(nodesOf);
+    const hitsSeveral = ('wholeHost' in step && step.wholeHost === true) || targetsIn(step.target).length > 1;
+    const hit = prepared.filter(({ alsoHits }) => hitsSeveral || alsoHits).flatMap(nodesOf);
     const leaders = await dcsLeadersAmong(hit, this.context.cluster);
     const results = await Promise.allSettled(prepared.map((injection) => this.begin(step, injection, number, leaders)));
     const failure = results.find((result) => result.status === 'rejected');
@@ -151,6 +151,14 @@ export class Injector {
   }
 
   private async resolve(target: string, context = this.context): Promise<StackNode[]> {
+    const taken: StackNode[] = [];
+    // Roles that draw a node come last, so that they draw another one.
+    const targets = targetsIn(target).sort((a, b) => Number(isDrawn(a)) - Number(isDrawn(b)));
+    for (const one of targets) taken.push(...(await this.resolveOne(one, { ...context, taken })));
+    return [...new Set(taken)];
+  }
+
+  private async resolveOne(target: string, context: ResolveContext): Promise<StackNode[]> {
     const id = stepOfTarget(target);
     if (id === null) return resolveTarget(target, context);
     const nodes = this.nodesOfSteps.get(id) ?? [];

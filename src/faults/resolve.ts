@@ -19,6 +19,8 @@ export interface ResolveContext extends Remotes {
   oldLeader: () => string | null;
   /** The node that took the leader key last. With two sites, roles are those of its site. */
   lastLeader?: () => string | null;
+  /** Nodes that a role such as `any-replica` does not draw, since the same list has them already. */
+  taken?: readonly StackNode[];
   /** How long to wait for a node with the role, in ms, instead of the usual time. */
   patienceMs?: number;
   signal: AbortSignal;
@@ -52,7 +54,9 @@ async function select(role: Role, stack: ResolveContext): Promise<StackNode[]> {
   const context = { ...stack, cluster: atSite(stack.cluster, siteOf(stack.cluster.nodes, stack.lastLeader?.())) };
   const { cluster, random } = context;
   const oldLeader = context.oldLeader();
-  const one = (nodes: readonly StackNode[]) => [pick(random, nodes)].filter((node) => node !== undefined);
+  const isFree = (node: StackNode): boolean => !stack.taken?.includes(node);
+  const one = (nodes: readonly StackNode[]) =>
+    [pick(random, nodes.filter(isFree))].filter((node) => node !== undefined);
   switch (role) {
     case 'leader':
       return withRole(context, ['leader', 'standby_leader']);

@@ -93,3 +93,20 @@ export function stepTarget(id: string): string {
 export function stepOfTarget(target: string): string | null {
   return target.startsWith(STEP) ? target.slice(STEP.length) : null;
 }
+
+/** How histories and resolved scenarios write a list of targets: `leader, patroni2`. */
+export function listTarget(targets: readonly string[]): string {
+  return targets.join(', ');
+}
+
+/** The roles, nodes and steps that a target lists; for most, only the target itself. */
+export function targetsIn(target: string): string[] {
+  return target.split(/\s*,\s*/);
+}
+
+const DRAWN: readonly Role[] = ['any-replica', 'async-standby', 'commit-standby', 'dcs-follower'];
+
+/** Whether the target is a role that draws one of several nodes. */
+export function isDrawn(target: string): boolean {
+  return isSelector(target) && DRAWN.includes(roleNamed(target));
+}

@@ -1,25 +1,31 @@
 import { z } from 'zod';
-import { ROLES, SELECTORS, stepTarget } from './selectors.js';
+import { listTarget, ROLES, SELECTORS, stepTarget } from './selectors.js';
 
 /** Format of step ids. */
 export const STEP_ID = /^[a-z][a-z0-9-]*$/;
 
-const OR_NODE = 'the name of a node: patroni1, or that of an earlier step: { step: <id> }';
-const EXPECTED = `expected a role (${ROLES.join(', ')}), ${OR_NODE}`;
+const EXPECTED =
+  'expected a role such as leader or any-replica, a node such as patroni1, { step: <id> }, or a list of them';
 
 const nodeOfStep = z
-  .strictObject({ step: z.string().regex(STEP_ID).describe('The id of an earlier fault step.') })
+  .strictObject({ step: z.string().regex(STEP_ID).describe('The id of an earlier step.') })
   .transform(({ step }) => stepTarget(step));
 
+const ONE = [z.enum(SELECTORS), nodeOfStep, z.string()] as const;
+const list = z
+  .array(z.union(ONE, { error: EXPECTED }))
+  .min(1, EXPECTED)
+  .transform(listTarget);
+
 /**
- * The target of a fault. Any text passes: unknown node names are refused by scenario/checks/targets.ts, which can
+ * The target of a step. Any text passes: unknown node names are refused by scenario/checks/targets.ts, which can
  * suggest the nearest name.
  */
 export const targetSchema = z
-  .union([z.enum(SELECTORS), nodeOfStep, z.string()], { error: EXPECTED })
+  .union([...ONE, list], { error: EXPECTED })
   .describe(
     `A role, resolved at injection (${ROLES.join(', ')}), or a node's name such as patroni1. ` +
-      '{ step: <id> }: the nodes that an earlier step hit.',
+      '{ step: <id> }: the nodes that an earlier step hit. A list: all of them at the same time.',
   );
 
 /** All other members of the cluster. A value of parameters that name peers. */

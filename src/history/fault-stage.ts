@@ -19,7 +19,7 @@ export interface FaultStage extends Base {
   isPassedOver?: true;
   /** The fault was done to the host of that node, and this one runs there too. */
   beside?: string;
-  /** The node was hit with its host, and led the DCS at that time. */
+  /** The node was hit with its host or as one of a list, and led the DCS at that time. */
   leadsDcs?: true;
   /** The proof of this stage: "exit code 137", "DROP counter 14 packets". */
   proof?: string;

@@ -159,7 +159,7 @@ describe('a patroni.yml of the user', () => {
       failsafeMode: true,
       synchronousModeStrict: true,
       primaryStartTimeout: 30,
-      basebackupMaxRate: '100M',
+      basebackupMaxRate: '100MB/s',
     });
     expect(stack.postgresql).toEqual({ max_connections: 2000, wal_log_hints: 'on' });
     expect(stack.tags?.['patroni1']).toEqual({ nofailover: false, noloadbalance: false, clonefrom: true });
@@ -181,7 +181,7 @@ describe('a patroni.yml of the user', () => {
 
   it('Spilo: what Patroni adjusts itself is adjusted, and said', async () => {
     const { stack } = await imported({ patroni: sample('spilo.patroni.yml') });
-    expect(stack.settings).toMatchObject({ ttl: 20, loopWait: 1, retryTimeout: 9, basebackupMaxRate: '200M' });
+    expect(stack.settings).toMatchObject({ ttl: 20, loopWait: 1, retryTimeout: 9, basebackupMaxRate: '200MB/s' });
     expect(stack.postgresql).toMatchObject({
       wal_keep_size: '128MB',
       wal_level: 'replica',

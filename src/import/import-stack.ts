@@ -131,7 +131,7 @@ export async function importWithDefaults(sources: Sources, { refusesBroken = fal
   const changes = inOrder([...findings.changes, ...other, ...proxies.changes]);
   const settings = {
     ...dcs.settings,
-    ...(maxRate === '' ? {} : { basebackupMaxRate: maxRate }),
+    ...(maxRate === '' ? {} : { basebackupMaxRate: `${maxRate}B/s` }),
     ...proxies.settings,
   };
   const stack: StackInput = {

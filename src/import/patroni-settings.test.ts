@@ -241,7 +241,7 @@ it.each([
   ],
   [`tags:\n  zone: 'a\n  b'\n  nosync: true`, { tags: { patroni1: { zone: 'a b', nosync: true } } }],
   [`scope: Paris\u00a0Nord\n${dcs('ttl: 44')}`, { patroni: { ttl: 44 } }],
-  ['postgresql: { basebackup: { max-rate: 1.5M } }', { settings: { basebackupMaxRate: '1536k' } }],
+  ['postgresql: { basebackup: { max-rate: 1.5M } }', { settings: { basebackupMaxRate: '1536kB/s' } }],
 ])('reads what Patroni reads: %j', async (text, expected) => {
   expect((await twinOf(text)).stack).toMatchObject(expected);
 });

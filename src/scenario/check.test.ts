@@ -43,7 +43,7 @@ describe('targets', () => {
     [
       "a full disk that is the host's",
       [{ fault: 'disk-full', target: 'leader' }],
-      "steps.0.fault: expected a small disk of its own for disk-full (stack.settings.dataDisk: 512m), got the host's",
+      "steps.0.fault: expected a small disk of its own for disk-full (stack.settings.dataDisk: 512MB), got the host's",
     ],
     [
       'a second etcd of the same name',

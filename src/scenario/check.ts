@@ -22,7 +22,7 @@ export type { Issue, StackContext } from './checks/issue.js';
 /** Everything in a well-formed scenario that makes no sense on its stack. Empty when the scenario can be run. */
 export function checkScenario(scenario: Scenario, context: StackContext): Issue[] {
   const resolved = withStepTargets(scenario);
-  return [
+  const issues = [
     ...routeIssues(scenario, context),
     ...clientIssues(scenario, context),
     ...replicationIssues(scenario, context),
@@ -39,4 +39,6 @@ export function checkScenario(scenario: Scenario, context: StackContext): Issue[
     ...waitIssues(resolved, context),
     ...expectationIssues(resolved, context),
   ];
+  // The targets of a list are checked one by one, and may all have the same issue.
+  return [...new Map(issues.map((issue) => [JSON.stringify(issue), issue])).values()];
 }

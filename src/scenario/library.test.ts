@@ -52,7 +52,7 @@ describe('scenarios/schema.json', () => {
 
   it('leaves out nothing that has a default, and requires the rest', () => {
     const schema = JSON.parse(scenarioJsonSchema()) as { required: string[] };
-    expect(schema.required).toEqual(['name', 'title', 'expect']);
+    expect(schema.required).toEqual(['name', 'expect']);
   });
 });
 

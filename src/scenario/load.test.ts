@@ -123,7 +123,6 @@ expect:
   rejoin: { means: [x], within: 5 }
 `;
     expect(await refused(text)).toEqual([
-      'x.yaml:1:1: expected the key title: a text, got none',
       'x.yaml:1:7: expected lower-case words joined by hyphens: leader-kill, got "Leader Kill"',
       'x.yaml:2:1: expected a known key, got titel: did you mean title?',
       'x.yaml:3:9: expected a length of time with its unit: 500ms, 30s, 2min, got 30',
@@ -167,7 +166,7 @@ expect:
       '{ fault: process, target: leader, process: patrony, signal: stop }',
       `46: expected ${oneOf(PROCESS_NAMES)}, got "patrony": did you mean patroni?`,
     ],
-    ['{ heal: 1 }', '11: expected all or the id of an earlier step, got 1'],
+    ['{ heal: 1 }', '11: expected all or the id of one earlier step, got 1'],
     [
       '{ wait: "30" }',
       '11: expected a length of time with its unit: 500ms, 30s, 2min; or until-failover, until-recovered, got "30"',
@@ -187,10 +186,8 @@ expect:
     ],
     [
       '{ fault: kill }',
-      '3: expected the key target: a role (leader, old-leader, any-replica, all-replicas, sync-standby, ' +
-        'async-standby, most-lagging, commit-standby, dcs-leader, dcs-follower, dcs-majority, all-dcs, haproxy, ' +
-        'vip-holder, vip-standby, standby-leader, standby-replicas, first-site, second-site), ' +
-        'the name of a node: patroni1, or that of an earlier step: { step: <id> }, got none',
+      '3: expected the key target: a role such as leader or any-replica, a node such as patroni1, ' +
+        '{ step: <id> }, or a list of them, got none',
     ],
   ])('refuses the step %s', async (step, message) => {
     expect(await refused(withSteps(QUIET, 'steps:', `- ${step}`))).toEqual([`x.yaml:5:${message}`]);

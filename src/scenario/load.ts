@@ -64,6 +64,7 @@ export async function parseScenario(text: string, file: string, options: LoadOpt
   const { checksVersions = false, hasRun = false, userStack, clients, ...choices } = options;
   const [dataChoices, chosen] = splitDataChoices(choices);
   const { value: scenario, source } = readYaml(text, scenarioSchema, { file, code: INVALID, variantOf: stepVariant });
+  scenario.title ||= scenario.name;
   scenario.stack = withDataPaths(scenario.stack, dirname(file));
   if (scenario.clients && scenario.stack.clients) {
     const message = 'expected clients either here or at the top of the scenario, got both';

@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { parseComparison, parseCount } from '../core/comparison.js';
 import { duration, durationOr } from '../core/duration.js';
 import { parsed } from '../core/parsed.js';
+import { MB, parseSize, sizeSchema } from '../core/size.js';
 import { operationSchema } from '../steps/operations.js';
 import { stepSchema } from '../steps/registry.js';
 import { passThroughShape, inOnePlace } from '../topology/pass-through-settings.js';
@@ -49,113 +50,125 @@ const staleReadsSchema = z.union(
 
 const TIMELINE = ['+1', 'same', 'any'] as const;
 
-const expectSchema = z.strictObject({
-  leader: z.enum(['changes', 'stays', 'any']).describe('Whether another node leads at the end.'),
-  winner: z.string().optional().describe('The node that leads at the end: patroni3.'),
-  writeOutage: lengthOr(['predicted', 'promised', 'none', 'any']).describe(
-    'predicted: inside the bounds computed from the effective configuration. none: no failed write at all. ' +
-      'promised: while a majority is untouched, none that is longer than a failover, and none without a cause.',
-  ),
-  failedWrites: countSchema
-    .optional()
-    .describe('Writes that failed from the first fault on: 0 where clients may wait, but must not see an error.'),
-  readOutage: lengthOr(['none', 'any'])
-    .prefault('any')
-    .describe('none: no time without a successful read on the read-only port.'),
-  staleReads: staleReadsSchema
-    .optional()
-    .describe(
-      'A count: reads that missed a write acknowledged more than 1 s before. A time, "< 5s": how far behind the ' +
-        'worst read was.',
+/** `ifAbsent` tells the manual what holds without a key that has no default value. */
+const SAME_ROWS = 'all 0, if the stack has one';
+
+const EXPECT = 'expected a map with at least leader and writeOutage: { leader: any, writeOutage: any }';
+
+const expectSchema = z.strictObject(
+  {
+    leader: z.enum(['changes', 'stays', 'any']).describe('Whether another node leads at the end.'),
+    winner: z.string().optional().describe('The node that leads at the end: patroni3.'),
+    writeOutage: lengthOr(['predicted', 'promised', 'none', 'any']).describe(
+      'How long writes may be down: a time such as "< 30s". predicted: within the bounds that follow from the ' +
+        'settings, for a fault on the leader. none: no write fails at all. ' +
+        'promised: as long as a majority is untouched, no outage is longer than a failover, and none is without a cause.',
     ),
-  lostWrites: z
-    .union(
-      [
-        countSchema,
-        z.strictObject({
-          sync: countSchema.prefault(0),
-          async: boundedSchema
-            .prefault('bounded')
-            .describe(
-              'bounded: what asynchronous replication may lose: maximum_lag_on_failover + the WAL of the last ttl.',
-            ),
-        }),
-      ],
-      { error: `${COUNT}; or sync: and async: with one each, and bounded below async:` },
-    )
-    .prefault(0)
-    .describe('Acknowledged writes that may be missing at the end; by replication mode, or one bound for both.'),
-  staleWrites: countSchema
-    .prefault(0)
-    .describe('Acknowledged on an older timeline after a newer one had taken writes.'),
-  routedStaleWrites: countSchema
-    .optional()
-    .describe('Stale writes of the load, while its route led to two primaries; 0 by default.'),
-  misroutes: countSchema.prefault(0).describe('Write sessions that were routed to a read-only node.'),
-  readsOnPrimary: countSchema
-    .prefault(0)
-    .describe('Reads that were routed to a node that had been primary for long, against the policy of the route.'),
-  twoHolders: lengthOr(['any'])
-    .prefault('< 1s')
-    .describe('The longest time for which two nodes have the same moving address of a route.'),
-  timeline: z
-    // YAML reads an unquoted +1 as the number 1.
-    .union([z.enum(TIMELINE), z.literal(1).transform(() => '+1' as const)], { error: `expected "+1", same or any` })
-    .default('any')
-    .describe('Of the leader at the end, against that at the start.'),
-  subscriber: z
-    .strictObject({
-      missed: countSchema.prefault(0).describe('Rows that the final leader has and the subscriber has not.'),
-      doubled: countSchema.prefault(0).describe('Rows that the subscriber has more often than the final leader.'),
-      ahead: countSchema.prefault(0).describe('Rows that the subscriber has and the cluster lost.'),
-    })
-    .optional()
-    .describe("The logical subscriber's copy of the rows at the end; by default exactly those of the final leader."),
-  archive: z
-    .strictObject({
-      missed: countSchema.prefault(0).describe('Rows that the final leader has and the restored server has not.'),
-      ahead: countSchema.prefault(0).describe('Rows that the restored server has and the cluster lost.'),
-    })
-    .optional()
-    .describe('A restore from the WAL archive at the end; by default exactly the rows of the final leader.'),
-  knownHazards: z
-    .enum(['fail', 'pass'])
-    .optional()
-    .describe('pass: a check that only a known hazard turns red passes, and names the hazard.'),
-  watchdogResets: countSchema.optional().describe('How often the emulated watchdog resets a node.'),
-  clients: expectedClientsSchema.optional(),
-  readOnly: z
-    .enum(['everywhere', 'replicas'])
-    .optional()
-    .describe(
-      'everywhere: before the first heal every node refused writes with SQLSTATE 25006, and went on doing so. ' +
-        'replicas: every replica did, before the first fault and at the end.',
-    ),
-  bootstrap: z
-    .literal('clean')
-    .optional()
-    .describe(
-      'clean: one node made the cluster, every other one took one base backup of it and streams by its own slot, ' +
-        'and there is one initialise key, of that cluster.',
-    ),
-  rejoin: z
-    .union([rejoinSchema, z.enum(['never', 'any'])], {
-      error: 'expected never, any, or a map with means, within or notBefore',
-    })
-    .optional()
-    .describe(
-      'How the node comes back whose fault caused the failover, and how soon after its heal. Without a failover: ' +
-        'the target of the first fault on the leader, or else of the first fault. ' +
-        'never: it stays out, and the cluster has to recover without it. any: it may come back or stay out.',
-    ),
-});
+    failedWrites: countSchema
+      .optional()
+      .describe('Writes that failed from the first fault on: 0 where clients may wait, but must not see an error.'),
+    readOutage: lengthOr(['none', 'any'])
+      .prefault('any')
+      .describe('How long reads on the read-only port may be down: a time such as "< 5s". none: they are never down.'),
+    staleReads: staleReadsSchema
+      .optional()
+      .describe(
+        'A count: reads that missed a write acknowledged more than 1 s before. A time, "< 5s": how far behind the ' +
+          'worst read was.',
+      ),
+    lostWrites: z
+      .union(
+        [
+          countSchema,
+          z.strictObject({
+            sync: countSchema.prefault(0),
+            async: boundedSchema
+              .prefault('bounded')
+              .describe(
+                'bounded: what asynchronous replication may lose: maximum_lag_on_failover + the WAL of the last ttl.',
+              ),
+          }),
+        ],
+        { error: `${COUNT}; or sync: and async: with one each, and bounded below async:` },
+      )
+      .prefault(0)
+      .describe('Acknowledged writes that may be missing at the end; by replication mode, or one bound for both.'),
+    staleWrites: countSchema
+      .prefault(0)
+      .describe('Writes that were acknowledged on an older timeline after a newer one had taken writes: split-brain.'),
+    routedStaleWrites: countSchema
+      .optional()
+      .meta({ description: 'Stale writes that the load made while its route led to two primaries.', ifAbsent: '`0`' }),
+    misroutes: countSchema.prefault(0).describe('Write sessions that were routed to a read-only node.'),
+    readsOnPrimary: countSchema
+      .prefault(0)
+      .describe('Reads that reached a long-standing primary, although the route should send reads to replicas only.'),
+    twoHolders: lengthOr(['any'])
+      .prefault('< 1s')
+      .describe('The longest time for which two nodes have the same moving address of a route.'),
+    timeline: z
+      // YAML reads an unquoted +1 as the number 1.
+      .union([z.enum(TIMELINE), z.literal(1).transform(() => '+1' as const)], { error: `expected "+1", same or any` })
+      .default('any')
+      .describe('The timeline at the end, compared with that at the start. After several failovers, write any.'),
+    subscriber: z
+      .strictObject({
+        missed: countSchema.prefault(0).describe('Rows that the final leader has and the subscriber has not.'),
+        doubled: countSchema.prefault(0).describe('Rows that the subscriber has more often than the final leader.'),
+        ahead: countSchema.prefault(0).describe('Rows that the subscriber has and the cluster lost.'),
+      })
+      .optional()
+      .meta({ description: "The logical subscriber's copy of the rows at the end.", ifAbsent: SAME_ROWS }),
+    archive: z
+      .strictObject({
+        missed: countSchema.prefault(0).describe('Rows that the final leader has and the restored server has not.'),
+        ahead: countSchema.prefault(0).describe('Rows that the restored server has and the cluster lost.'),
+      })
+      .optional()
+      .meta({ description: 'The rows of a restore from the WAL archive at the end.', ifAbsent: SAME_ROWS }),
+    knownHazards: z.enum(['fail', 'pass']).optional().meta({
+      description: 'pass: a check that fails only because of a known hazard passes, and names the hazard.',
+      ifAbsent: '`fail`',
+    }),
+    watchdogResets: countSchema.optional().describe('How often the emulated watchdog resets a node.'),
+    clients: expectedClientsSchema.optional(),
+    readOnly: z
+      .enum(['everywhere', 'replicas'])
+      .optional()
+      .describe(
+        'everywhere: before the first heal every node refused writes with SQLSTATE 25006, and went on doing so. ' +
+          'replicas: every replica did, before the first fault and at the end.',
+      ),
+    bootstrap: z
+      .literal('clean')
+      .optional()
+      .describe(
+        'clean: one node made the cluster, every other one took one base backup of it and streams by its own slot, ' +
+          'and there is one initialise key, of that cluster.',
+      ),
+    rejoin: z
+      .union(
+        [rejoinSchema, z.enum(['never', 'any']), z.enum(MEANS).transform((means) => rejoinSchema.parse({ means }))],
+        {
+          error: `expected never, any, ${MEANS.join(', ')}, or a map with means, within or notBefore`,
+        },
+      )
+      .optional()
+      .describe(
+        'How and how soon the old leader comes back. Without a failover, it is about the target of the first fault on ' +
+          'the leader, or else of the first fault. A means alone is short for a map with that means. ' +
+          'never: it stays out, and the cluster has to recover without it. any: it may come back or stay out.',
+      ),
+  },
+  { error: ({ code }) => (code === 'invalid_type' ? EXPECT : undefined) },
+);
 
 const plainSchema = z.strictObject({
   name: z
     .string()
     .regex(/^[a-z0-9]+(-[a-z0-9]+)*$/, 'expected lower-case words joined by hyphens: leader-kill')
     .describe('Lower-case words joined by hyphens; also the name of the run directory.'),
-  title: z.string().min(1).describe('One line, in plain words.'),
+  title: z.string().default('').describe('One line, in plain words; by default the name.'),
   act: z.string().optional().describe('What on-call does when this happens, in one or two sentences.'),
   description: z.string().optional().describe('What a reader has to know: why this fault, what is to be learnt.'),
   reference: z
@@ -188,6 +201,11 @@ const plainSchema = z.strictObject({
         .describe('Settings that differ from the profile: ttl, loopWait, synchronousMode, haproxyRwCheck …'),
       ...passThroughShape,
       ...customPartsShape,
+      etcdQuota: sizeSchema(4 * MB, 64 * MB)
+        .optional()
+        .describe(
+          "etcd's quota-backend-bytes, small enough to be filled in seconds. The fault etcd-quota implies 8MB.",
+        ),
       changes: changesSchema.optional(),
       project: projectSchema.optional(),
       file: z.string().optional().describe('The stack file that all this comes from (`--stack`).'),
@@ -200,7 +218,8 @@ const plainSchema = z.strictObject({
       clients: clientsSchema.optional(),
       fresh: z.boolean().default(false).describe('A stack that no other run has used, even where runs share stacks.'),
     })
-    .transform((stack, context) => {
+    .transform(({ etcdQuota, ...stack }, context) => {
+      if (etcdQuota !== undefined) stack.etcdQuotaMegabytes = Math.round((parseSize(etcdQuota) ?? 0) / MB);
       const complain = (path: string[], message: string) => {
         context.addIssue({ code: 'custom', path, message });
       };

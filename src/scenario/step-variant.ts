@@ -24,5 +24,7 @@ export function stepVariant(path: Path, value: unknown): UnionVariant | undefine
       expected: `${STEP}, got ${[first, ...more].map(({ key }) => key).join(' and ')}: each is a step of its own`,
     };
   }
+  if ('hold' in value && (first.key === 'heal' || first.key === 'parallel'))
+    return { expected: `expected a step \`wait\` after this one, since ${first.key} takes no hold, got hold` };
   return { schema: first.schema };
 }

@@ -1,5 +1,5 @@
 import { peersOf } from '../faults/registry.js';
-import { stepOfTarget } from '../faults/selectors.js';
+import { listTarget, stepOfTarget, targetsIn } from '../faults/selectors.js';
 import type { FaultStep, Scenario, Step } from './schema.js';
 import type { ActionTraits } from '../steps/define-step.js';
 import { stepTraits } from '../steps/registry.js';
@@ -20,6 +20,15 @@ export function singleSteps(steps: Scenario['steps']): NumberedStep[] {
   return steps.flatMap((step, index): NumberedStep[] => {
     if (!('parallel' in step)) return [{ step, index, path: ['steps', index] }];
     return step.parallel.map((part, place) => ({ step: part, index, path: ['steps', index, 'parallel', place] }));
+  });
+}
+
+/** As `singleSteps`, with a step for each target of a list. They share their index and their path. */
+export function stepsByTarget(steps: Scenario['steps']): NumberedStep[] {
+  return singleSteps(steps).flatMap((numbered) => {
+    const { step } = numbered;
+    const targets = 'target' in step && step.target !== undefined ? targetsIn(step.target) : [];
+    return targets.length < 2 ? numbered : targets.map((target) => ({ ...numbered, step: { ...step, target } }));
   });
 }
 
@@ -56,7 +65,8 @@ export function actionSteps(steps: Scenario['steps']): (NumberedStep & { action:
  */
 export function withStepTargets(scenario: Scenario): Scenario {
   const targets = new Map<string, string>();
-  const targetOf = (target: string) => targets.get(stepOfTarget(target) ?? '') ?? target;
+  const targetOf = (target: string) =>
+    listTarget(targetsIn(target).map((one) => targets.get(stepOfTarget(one) ?? '') ?? one));
   const resolved = (fault: FaultStep): FaultStep => {
     const peers = peersOf(fault).map(({ key, peers }) => [key, targetOf(peers)] as const);
     return { ...fault, target: targetOf(fault.target), ...Object.fromEntries(peers) };

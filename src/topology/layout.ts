@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { GB, MB, sizeSchema } from '../core/size.js';
 
 /**
  * Who listens where, who announces what, and who may log in from where. The twin is built from it, and the rules read
@@ -72,7 +73,11 @@ export const layoutSchema = z
     nodes: z.record(program, node).default({}),
     sharedHosts: z.array(z.array(program).min(2)).optional().describe('Programs on one host: [[patroni1, dcs1]].'),
     initdb: z
-      .strictObject({ checksums: z.boolean().optional(), walSegmentMegabytes: z.int().min(1).max(1024).optional() })
+      .strictObject({
+        checksums: z.boolean().optional(),
+        walSegmentSize: sizeSchema(MB, GB).optional(),
+        walSegmentMegabytes: z.int().min(1).max(1024).optional().meta({ deprecated: true }),
+      })
       .optional()
       .describe("Without checksums, initdb's own default holds."),
     paused: z.boolean().optional(),

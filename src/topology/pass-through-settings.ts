@@ -109,6 +109,8 @@ function asToggle(value: unknown): unknown {
 function problemOf(name: SettingName, value: unknown, other: unknown): string | null {
   const read = settingsSchema.shape[name].safeParse(value);
   if (!read.success) return read.error.issues[0]?.message ?? 'expected another value';
+  if (SETTINGS[name].unit === 'bytes' && typeof value === 'string')
+    return `expected a number of bytes, since Patroni reads no unit here: ${String(read.data)}`;
   if (other === undefined || other === read.data) return null;
   return `expected ${JSON.stringify(other)}, which settings.${name} has`;
 }

@@ -18,7 +18,6 @@ describe('validate', () => {
     expect(await validateCommand({ files: [file, 'nope.yaml', 'steady'] })).toEqual({
       exitCode: 64,
       stdout: [
-        `${file}:1:1: expected the key title: a text, got none`,
         `${file}:2:9: expected a length of time with its unit: 500ms, 30s, 2min, got 5`,
         'expected the name of a scenario or the path of a .yaml file, got nope.yaml: there is no such file',
         'steady: ok, Nothing happens',

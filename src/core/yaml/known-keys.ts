@@ -4,6 +4,7 @@ import type { Path } from './source.js';
 /** The part of a JSON schema that says which keys a map may have. */
 interface SchemaNode {
   const?: unknown;
+  deprecated?: boolean;
   properties?: { [key: string]: SchemaNode };
   additionalProperties?: SchemaNode | boolean;
   items?: SchemaNode;
@@ -23,7 +24,7 @@ export function knownKeys(schema: z.ZodType, path: Path, value: unknown): string
     .filter((properties) => agrees(properties, written));
   const shared = (properties: object) => Object.keys(written).filter((key) => key in properties).length;
   const best = maps.toSorted((a, b) => shared(b) - shared(a))[0];
-  return Object.keys(best ?? {});
+  return Object.keys(best ?? {}).filter((key) => !best?.[key]?.deprecated);
 }
 
 function alternatives(node: SchemaNode): SchemaNode[] {

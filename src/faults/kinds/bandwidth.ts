@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { KB, MB, parseRate, sizeProblems, sizeSchema } from '../../core/size.js';
 import { defineFault } from '../define-fault.js';
 import { notPredicted } from '../failure-mode.js';
 import { filterPackets } from '../packet-filter.js';
@@ -12,7 +13,10 @@ export const bandwidth = defineFault({
   name: 'bandwidth',
   description: 'What goes beyond a rate between the target and other members is dropped, as by a policer.',
   parameters: z.strictObject({
-    kilobytesPerSecond: z.int().min(8).max(1_000_000).describe('The rate, in each direction.'),
+    rate: sizeSchema(8 * KB, 900 * MB, '/s')
+      .optional()
+      .describe('In each direction, such as 200kB/s. It must be given.'),
+    kilobytesPerSecond: z.int().min(8).max(1_000_000).optional().meta({ deprecated: true, description: 'Write rate.' }),
   }),
   targets: 'any',
   peers: [],
@@ -20,7 +24,7 @@ export const bandwidth = defineFault({
   waitsForStop: false,
   returnsFrom: 'heal',
   breaks: 'network',
-  variants: [{ with: { kilobytesPerSecond: 200 }, baseBackup: 'slows' }],
+  variants: [{ with: { rate: '200kB/s' }, baseBackup: 'slows' }],
   traits: () => ({
     container: 'runs',
     // The observer connects via the bridge's gateway, which the rules spare.
@@ -35,7 +39,9 @@ export const bandwidth = defineFault({
     answer: null,
     failureMode: notPredicted,
   }),
-  prepare: (nodes, { kilobytesPerSecond }, context) => {
+  problems: (step) => sizeProblems(step, 'rate', 'kilobytesPerSecond', '200kB/s'),
+  prepare: (nodes, { rate = '', kilobytesPerSecond: former = 0 }, context) => {
+    const kilobytesPerSecond = Math.round((parseRate(rate) ?? former * KB) / KB);
     const parameters = { direction: 'both', action: 'drop', kilobytesPerSecond } as const;
     return injectionsOn(nodes, {}, context.cluster, {
       onHost: (node) => filterPackets(node, EVERYONE, parameters, context),

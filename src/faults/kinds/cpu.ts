@@ -13,7 +13,11 @@ export const cpu = defineFault({
   name: 'cpu',
   description: 'CPU starvation: the target may use so much of a core, and no more.',
   parameters: z.strictObject({
-    cores: z.number().min(0.01).max(64).describe('E.g. 0.05: 5 ms of CPU time in 100 ms.'),
+    cores: z
+      .number()
+      .min(0.01)
+      .max(64)
+      .describe('A number such as 0.05, which allows 5 ms of CPU time in every 100 ms.'),
   }),
   targets: 'any',
   peers: [],

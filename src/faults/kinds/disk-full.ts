@@ -39,7 +39,7 @@ export const diskFull = defineFault({
   }),
   problems: (_step, { settings }) => {
     if (settings.dataDisk !== '') return [];
-    const expected = 'expected a small disk of its own for disk-full (stack.settings.dataDisk: 512m)';
+    const expected = 'expected a small disk of its own for disk-full (stack.settings.dataDisk: 512MB)';
     return [{ key: 'fault', message: `${expected}, got the host's` }];
   },
   prepare: (nodes, _step, context) => nodes.map((node) => fillDisk(node, context)),

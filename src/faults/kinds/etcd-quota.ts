@@ -6,7 +6,7 @@ import { notPredicted } from '../failure-mode.js';
 import type { FaultContext, Injection } from '../fault.js';
 import { timed } from '../timing.js';
 
-const NO_QUOTA = 'expected an etcd that the run gave a small quota (stack.etcdQuotaMegabytes), got none';
+const NO_QUOTA = 'expected an etcd that the run gave a small quota (stack.etcdQuota), got none';
 
 export const etcdQuota = defineFault({
   name: 'etcd-quota',

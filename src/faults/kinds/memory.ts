@@ -1,17 +1,21 @@
 import { z } from 'zod';
 import type { StackNode } from '../../components/cluster.js';
+import { GB, MB, parseSize, sizeProblems, sizeSchema } from '../../core/size.js';
 import { defineFault } from '../define-fault.js';
 import { notPredicted } from '../failure-mode.js';
 import type { FaultContext, Injection } from '../fault.js';
 import { limitContainer, noLimitYet, ownLimits, usageOf } from '../limits.js';
 import { requireDocker } from '../../remote/docker.js';
 
-const MEGABYTE = 1024 * 1024;
-
 export const memory = defineFault({
   name: 'memory',
   description: 'Memory pressure: the target may have so much memory, its page cache included.',
-  parameters: z.strictObject({ megabytes: z.int().min(8).max(1_000_000) }),
+  parameters: z.strictObject({
+    size: sizeSchema(8 * MB, 1024 * GB)
+      .optional()
+      .describe('The limit, such as 256MB. It must be given.'),
+    megabytes: z.int().min(8).max(1_000_000).optional().meta({ deprecated: true, description: 'Write size.' }),
+  }),
   targets: 'any',
   peers: [],
   needs: [{ name: 'memory', how: { flag: 'MemoryLimit' } }],
@@ -33,7 +37,9 @@ export const memory = defineFault({
     answer: null,
     failureMode: notPredicted,
   }),
-  prepare: async (nodes, { megabytes }, context) => {
+  problems: (step) => sizeProblems(step, 'size', 'megabytes', '256MB'),
+  prepare: async (nodes, { size = '', megabytes: former = 0 }, context) => {
+    const megabytes = Math.round((parseSize(size) ?? former * MB) / MB);
     const hostBytes = ((await requireDocker(context.docker, 'a memory limit').info()) as { MemTotal: number }).MemTotal;
     return Promise.all(
       nodes.map(async (node) => {
@@ -57,7 +63,7 @@ function limitMemory(
   lift: { Memory: number; MemorySwap: number },
   context: FaultContext,
 ): Injection {
-  const bytes = megabytes * MEGABYTE;
+  const bytes = megabytes * MB;
   const limits = { set: { Memory: bytes, MemorySwap: bytes }, lift };
   return limitContainer(node, limits, context, async (before) => {
     const { memory_stats: now } = await usageOf(node, context);
@@ -68,5 +74,5 @@ function limitMemory(
 }
 
 function formatMegabytes(bytes: number | undefined): string {
-  return `${Math.round((bytes ?? 0) / MEGABYTE)} MB`;
+  return `${Math.round((bytes ?? 0) / MB)} MB`;
 }

@@ -32,14 +32,14 @@ export const operation = defineFault({
     operation: z
       .enum(OPERATIONS)
       .describe(
-        'switchover and failover: away from the leader. restart: PostgreSQL. reinit: a new base backup. ' +
-          'reload: the configuration. maintenance: pause mode, ended by the heal.',
+        'switchover and failover take the lead from the target. restart restarts its PostgreSQL, reinit gives it a ' +
+          'new base backup, and reload rereads its configuration. maintenance is `patronictl pause`, until the heal.',
       ),
     candidate: targetSchema.optional().describe('The node that is to lead after a switchover or failover.'),
     answer: z
       .enum(['accepted', 'refused', 'any'])
       .default('accepted')
-      .describe('What Patroni must say, judged by the check `answers`; refused: 412 or 503.'),
+      .describe('What Patroni must answer, for the check `answers`. A refusal is HTTP status 412 or 503.'),
   }),
   targets: ['patroni'],
   peers: ['candidate'],

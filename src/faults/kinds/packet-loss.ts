@@ -10,7 +10,11 @@ export const packetLoss = defineFault({
   name: 'packet-loss',
   description: 'The target loses a share of all packets from and to other members.',
   parameters: z.strictObject({
-    percent: z.number().min(1).max(99).describe('How many of a hundred packets are lost, in each direction.'),
+    percent: z
+      .number()
+      .min(1)
+      .max(99)
+      .describe('A number such as 5: how many of a hundred packets are lost, in each direction.'),
   }),
   targets: 'any',
   peers: [],

@@ -10,16 +10,19 @@ import { injectionsOn, nodesBeside, nodesHit, wholeHost } from '../whole-host.js
 import type { StackNode } from '../../components/cluster.js';
 import type { Injection } from '../fault.js';
 
+const port = z.int().min(1).max(65535);
+
 export const partition = defineFault({
   name: 'partition',
   description: 'Cuts the target off the other members; the observer still sees it.',
   parameters: z.strictObject({
-    from: peersSchema.default(EVERYONE).describe('Cut off from everyone, or from one group of peers.'),
+    from: peersSchema
+      .default(EVERYONE)
+      .describe('Cut off from everyone, or only from these: a target, or a list of them.'),
     direction: z.enum(['both', 'in', 'out']).default('both'),
     action: z.enum(['drop', 'reset']).default('drop').describe('drop: silence. reset: TCP answers with RST at once.'),
     ports: z
-      .array(z.int().min(1).max(65535))
-      .max(15)
+      .union([z.array(port).max(15), port.transform((one) => [one])], { error: 'expected a port or a list of ports' })
       .default([])
       .describe('Only TCP to or from these ports, as numbered in the container; empty: everything.'),
     wholeHost,

@@ -35,8 +35,8 @@ export const processFault = defineFault({
     process: z
       .enum(PROCESS_NAMES)
       .describe(
-        `The oldest of that name; ${processesThat('isServedByChildren')} with stop: all of them; ` +
-          'session: a client session of the load; consul-agent: that beside Patroni. Any other is one of PostgreSQL.',
+        `The signal goes to the oldest process of that name; stop goes to all of ${processesThat('isServedByChildren')}. ` +
+          'postmaster is the main process of PostgreSQL, session serves the load, and consul-agent runs beside Patroni.',
       ),
     signal: z
       .enum(SIGNALS)

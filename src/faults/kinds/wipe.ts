@@ -5,6 +5,7 @@ import { withHelper } from '../../docker/helper-container.js';
 import type { StackNode } from '../../components/cluster.js';
 import { killContainer, volumesOf } from '../containers.js';
 import { defineFault } from '../define-fault.js';
+import { targetsIn } from '../selectors.js';
 import type { FaultContext, Injection } from '../fault.js';
 import { containerOf } from '../../remote/docker.js';
 
@@ -35,7 +36,7 @@ export const wipe = defineFault({
     stackable: false,
     exclusiveKey: null,
     answer: null,
-    failureMode: () => (target === 'leader' || target === 'old-leader' ? 'gone' : null),
+    failureMode: () => (targetsIn(target).some((one) => one === 'leader' || one === 'old-leader') ? 'gone' : null),
   }),
   problems: ({ token, target }, { role }) => {
     const hasToken = role !== undefined && isDcs(role) && DCS_MODELS[role].hasClusterToken;

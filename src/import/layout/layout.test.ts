@@ -149,7 +149,7 @@ describe('pg_hba', () => {
       path: expect.stringMatching(/db1.yml$/) as string,
       line: 12,
     });
-    expect(stack.layout?.initdb).toEqual({ walSegmentMegabytes: 64 });
+    expect(stack.layout?.initdb).toEqual({ walSegmentSize: '64MB' });
   });
 });
 

@@ -105,6 +105,6 @@ function initdbOf(bootstrap: Section): Layout['initdb'] {
   const last = [...options.keys()].findLast((name) => name.endsWith('data-checksums'));
   return {
     checksums: last === undefined ? undefined : !last.startsWith('no-'),
-    walSegmentMegabytes: hasSize ? megabytes : undefined,
+    walSegmentSize: hasSize ? `${megabytes}MB` : undefined,
   };
 }

@@ -1,5 +1,5 @@
 import { findFault } from '../../faults/registry.js';
-import { PART_OF_ROLE } from '../../faults/selectors.js';
+import { PART_OF_ROLE, targetsIn } from '../../faults/selectors.js';
 import type { Scenario } from '../../scenario/schema.js';
 import { actionSteps, isFault, singleSteps, withStepTargets } from '../../scenario/steps.js';
 import type { BrokenPart, RunResult } from '../run-result.js';
@@ -31,7 +31,9 @@ export function brokenPartOfRun({ broke, faults }: Pick<RunResult, 'broke' | 'fa
 const DROPPED_FIRST: readonly BrokenPart[] = ['operation', 'node', 'network'];
 
 function brokenPart(faults: readonly Aimed[]): BrokenPart {
-  const parts = new Set(faults.map(partOf));
+  const parts = new Set(
+    faults.flatMap(({ fault, target }) => targetsIn(target).map((one) => partOf({ fault, target: one }))),
+  );
   for (const part of DROPPED_FIRST) if (parts.size > 1) parts.delete(part);
   const [first = 'nothing'] = parts;
   return parts.size > 1 ? 'several' : first;

@@ -1,11 +1,19 @@
 import { isConsumer } from '../../components/consumer-models.js';
 import { isDcs } from '../../components/dcs-models.js';
 import { peersOf, traitsOf } from '../../faults/registry.js';
-import { isSelector } from '../../faults/selectors.js';
+import { isSelector, targetsIn } from '../../faults/selectors.js';
 import { EVERYONE } from '../../faults/target-schema.js';
 import type { Topology } from '../../topology/topology.js';
 import type { FaultStep, Scenario, Step } from '../schema.js';
-import { actionSteps, isFault, isHealOf, singleSteps, waitsForFailover, type NumberedFault } from '../steps.js';
+import {
+  actionSteps,
+  isFault,
+  isHealOf,
+  singleSteps,
+  stepsByTarget,
+  waitsForFailover,
+  type NumberedFault,
+} from '../steps.js';
 import type { Issue, StackContext } from './issue.js';
 import { roleOf } from './targets.js';
 import { isSite } from '../../components/sites.js';
@@ -13,7 +21,7 @@ import { stepTraits } from '../../steps/registry.js';
 
 /** Expectations that contradict the steps or each other, so that no run could meet them. */
 export function expectationIssues(scenario: Scenario, { topology }: StackContext): Issue[] {
-  const faults = singleSteps(scenario.steps).filter(isFault);
+  const faults = stepsByTarget(scenario.steps).filter(isFault);
   return [
     ...failoverIssues(scenario, faults, topology),
     ...leaderIssues(scenario, faults, topology),
@@ -55,7 +63,7 @@ function leaderIssues({ steps, rounds, expect }: Scenario, faults: NumberedFault
   const addIssue = (key: string, message: string) => issues.push({ path: ['expect', key], message });
   const waiting = steps.findIndex(waitsForFailover);
   const mayMove = changesCluster(steps) || faults.some(({ step }) => canMoveLeader(step, topology));
-  const failovers = faults.filter(({ step }) => waitsForFailover(step)).length * rounds;
+  const failovers = singleSteps(steps).filter(({ step }) => 'fault' in step && waitsForFailover(step)).length * rounds;
   if (expect.leader === 'stays' && waiting >= 0) {
     addIssue('leader', `expected changes or any, since step ${waiting + 1} waits until-failover, got stays`);
   }
@@ -150,7 +158,7 @@ function hasBounds(step: FaultStep, topology: Topology): boolean {
 function canMoveLeader(step: FaultStep, topology: Topology): boolean {
   const dcs = (target: string) => isDcs(roleOf(target, topology));
   if (!traitsOf(step).canMoveLeader) return false;
-  const peers = peersOf(step).flatMap((named) => (named.key === 'candidate' ? [] : named.peers));
+  const peers = peersOf(step).flatMap((named) => (named.key === 'candidate' ? [] : targetsIn(named.peers)));
   if (peers.length === 0 || peers.includes(EVERYONE)) return mayBeLeader(step.target, topology) || dcs(step.target);
   return peers.some(
     (peer) => (mayBeLeader(step.target, topology) && dcs(peer)) || (dcs(step.target) && mayBeLeader(peer, topology)),

@@ -1,8 +1,8 @@
 import { didYouMean, oneOf } from '../../core/nearest.js';
 import { peersOf, traitsOf } from '../../faults/registry.js';
-import { stepOfTarget } from '../../faults/selectors.js';
+import { stepOfTarget, targetsIn } from '../../faults/selectors.js';
 import type { FaultStep, Scenario } from '../schema.js';
-import { isFault, isHealOf, singleSteps, waitsForFailover, type NumberedStep } from '../steps.js';
+import { isFault, isHealOf, stepsByTarget, waitsForFailover, type NumberedStep } from '../steps.js';
 import type { Issue, StackContext } from './issue.js';
 import { membersAt } from '../../components/sites.js';
 import type { ActionTraits } from '../../steps/define-step.js';
@@ -12,6 +12,7 @@ import { stepTraits } from '../../steps/registry.js';
 interface EarlierStep {
   step: Pick<ActionTraits, 'id' | 'target' | 'isHealable' | 'findsNode'>;
   index: number;
+  path: NumberedStep['path'];
   isOpen: boolean;
 }
 
@@ -20,6 +21,7 @@ interface EarlierFault {
   step: FaultStep;
   /** Index of its step, from 0. */
   index: number;
+  path: NumberedStep['path'];
   /** Its target's current name: after a failover, the leader is the old leader. */
   target: string;
   isOpen: boolean;
@@ -33,20 +35,28 @@ export function sequenceIssues({ steps }: Scenario, { topology }: StackContext):
   const replicas = membersAt(topology.services).length - 1;
   const earlier: EarlierFault[] = [];
   const named: EarlierStep[] = [];
-  return singleSteps(steps).flatMap((numbered) => {
+  const all = stepsByTarget(steps);
+  return all.flatMap((numbered, place) => {
     const { step, index, path } = numbered;
     const { heals, action, faults: [injected] = [] } = stepTraits(step);
     const own = injected ?? action;
+    // The targets of a list share their path, and their id.
+    const isLast = all[place + 1]?.path !== path;
+    const others = named.filter((one) => one.path !== path);
     const found = [
       ...(heals === undefined ? [] : healIssues(heals, earlier, named)),
-      ...(own ? nameIssues(own, injected ? peersOf(injected) : [], index, named) : []),
-      ...faultIssues(numbered, earlier, replicas),
+      ...(own ? nameIssues(own, injected ? peersOf(injected) : [], index, others) : []),
+      ...faultIssues(
+        numbered,
+        earlier.filter((one) => one.path !== path),
+        replicas,
+      ),
       ...(action ? awayIssues(action, earlier) : []),
     ];
     for (const one of [...earlier, ...named]) if (isHealOf(step, one.step.id)) one.isOpen = false;
-    if (injected) earlier.push({ step: injected, index, target: nameOf(injected.target, earlier), isOpen: true });
-    if (own) named.push({ step: own, index, isOpen: !action || action.isHealable === true });
-    if (waitsForFailover(step)) {
+    if (injected) earlier.push({ step: injected, index, path, target: nameOf(injected.target, earlier), isOpen: true });
+    if (own) named.push({ step: own, index, path, isOpen: !action || action.isHealable === true });
+    if (isLast && waitsForFailover(step)) {
       for (const fault of earlier) if (fault.target === 'leader') fault.target = 'old-leader';
     }
     return found.map(({ key, message }) => ({ path: [...path, key], message }));
@@ -129,7 +139,8 @@ function nameIssues(
 function referenceIssues(named: Peers, index: number, earlier: readonly EarlierStep[]): KeyIssue[] {
   const withNode = earlier.filter(({ step }) => step.target !== undefined || step.findsNode);
   const ids = withNode.flatMap((one) => (one.index < index ? (one.step.id ?? []) : []));
-  return named.flatMap(({ key, peers }) => {
+  const single = named.flatMap(({ key, peers }) => targetsIn(peers).map((one) => ({ key, peers: one })));
+  return single.flatMap(({ key, peers }) => {
     const id = stepOfTarget(peers);
     if (id === null || ids.includes(id)) return [];
     const known = ids.length > 0 ? ` (${oneOf(ids)})` : '';

@@ -4,11 +4,13 @@ import { PROXY_MODELS, PROXY_NAMES } from '../../components/router-models.js';
 import { didYouMean, oneOf } from '../../core/nearest.js';
 import { faultOf, peersOf } from '../../faults/registry.js';
 import {
+  isDrawn,
   isSelector,
   roleNamed,
   ROLES,
   SELECTORS,
   stepOfTarget,
+  targetsIn,
   type Role,
   type Selector,
 } from '../../faults/selectors.js';
@@ -16,12 +18,12 @@ import { EVERYONE } from '../../faults/target-schema.js';
 import type { Topology } from '../../topology/topology.js';
 import type { NodeRole } from '../../components/cluster.js';
 import type { FaultStep, Scenario } from '../schema.js';
-import { singleSteps } from '../steps.js';
+import { singleSteps, stepsByTarget, type NumberedStep } from '../steps.js';
 import type { Issue, StackContext } from './issue.js';
 import { settingsAfter } from './configure.js';
 import type { StackSettings } from '../../components/settings.js';
 import { stepTraits } from '../../steps/registry.js';
-import { atSite, hasSites } from '../../components/sites.js';
+import { atSite, hasSites, isSite } from '../../components/sites.js';
 
 /** The role that each selector picks from, and how many nodes of that role it needs to make sense. */
 const NEEDS: Readonly<Record<Role, { role: Exclude<NodeRole, DcsName> | 'dcs' | 'vip' | 'sites'; count: number }>> = {
@@ -83,12 +85,39 @@ function dcsOf({ services }: Topology): DcsName | undefined {
 
 /** Targets that the topology does not have, or on which the fault has no effect. */
 export function targetIssues(scenario: Scenario, context: StackContext): Issue[] {
-  return singleSteps(scenario.steps).flatMap(({ step, path, index }) => {
+  const issues = stepsByTarget(scenario.steps).flatMap(({ step, path, index }) => {
     const { faults = [], action } = stepTraits(step);
     const stack = { topology: context.topology, settings: settingsAfter(index, scenario, context) };
     if (action?.target === undefined) return faults.flatMap((fault) => faultIssues(fault, path, stack));
-    return nodeIssues(action.target, [...path, 'target'], action.needsPatroni === true, stack);
+    return nodeIssues(
+      action.target,
+      [...path, 'lead' in step ? 'lead' : 'target'],
+      action.needsPatroni === true,
+      stack,
+    );
   });
+  return [...singleSteps(scenario.steps).flatMap((numbered) => listIssues(numbered, context.topology)), ...issues];
+}
+
+/** Lists where only one node makes sense, and lists that ask for more nodes than there are. */
+function listIssues({ step, path }: NumberedStep, topology: Topology): Issue[] {
+  const { action, faults: [fault] = [] } = stepTraits(step);
+  const issues: Issue[] = [];
+  const add = (key: string, message: string): void => void issues.push({ path: [...path, key], message });
+  if ('candidate' in step && targetsIn(step.candidate ?? '').length > 1)
+    add('candidate', 'expected one node, got a list');
+  const targets = targetsIn((fault ?? action)?.target ?? '');
+  if (targets.length < 2) return issues;
+  const site = targets.find(isSite);
+  if (site) add('target', `expected a step of its own for a site, got ${site} in a list`);
+  if (action?.config) add('target', 'expected one site for the dynamic configuration, got a list');
+  const drawn = targets.find(isDrawn);
+  const role = drawn === undefined ? undefined : roleOf(drawn, topology);
+  if (role === undefined) return issues;
+  const wanted = targets.filter((one) => isDrawn(one) && roleOf(one, topology) === role).length;
+  const followers = atSite({ nodes: topology.services }).nodes.filter((node) => node.role === role).length - 1;
+  if (wanted > followers) add('target', `expected at most ${followers} of ${drawn}, as the stack has, got ${wanted}`);
+  return issues;
 }
 
 /** The stack as a step finds it. */
@@ -97,12 +126,10 @@ interface StackAtStep {
   settings: StackSettings;
 }
 
-function nodeIssues(
-  target: string,
-  path: Issue['path'],
-  needsPatroni: boolean,
-  { topology, settings }: StackAtStep,
-): Issue[] {
+function nodeIssues(target: string, path: Issue['path'], needsPatroni: boolean, stack: StackAtStep): Issue[] {
+  const listed = targetsIn(target);
+  if (listed.length > 1) return listed.flatMap((one) => nodeIssues(one, path, needsPatroni, stack));
+  const { topology, settings } = stack;
   const issues: Issue[] = [];
   const role = roleOf(target, topology);
   // checks/sequence.ts reports references to missing steps.
@@ -140,6 +167,8 @@ function faultIssues(step: FaultStep, path: Issue['path'], stack: StackAtStep): 
 function unknownTarget(target: string, topology: Topology): string {
   if (isSelector(target) && NEEDS[roleNamed(target)].role === 'sites')
     return `expected topology standby-cluster for ${target}, got ${topology.name}`;
+  if (/^all(-nodes)?$/.test(target))
+    return `expected a role or a node, got ${target}: for every PostgreSQL, write [leader, all-replicas]`;
   const exists = (selector: Selector) => roleOf(selector, topology) !== undefined;
   const nodes = topology.services.map(({ name }) => name);
   const known = [...new Set([...ROLES.filter(exists), ...nodes])];

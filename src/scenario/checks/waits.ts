@@ -2,7 +2,7 @@ import { traitsOf } from '../../faults/registry.js';
 import { isSelector, roleNamed } from '../../faults/selectors.js';
 import type { Topology } from '../../topology/topology.js';
 import type { FaultStep, Scenario } from '../schema.js';
-import { isFault, isHealOf, singleSteps, type NumberedFault } from '../steps.js';
+import { isFault, isHealOf, stepsByTarget, type NumberedFault } from '../steps.js';
 import type { Issue, StackContext } from './issue.js';
 import { roleOf } from './targets.js';
 import type { Hold } from '../../steps/fields.js';
@@ -11,7 +11,7 @@ import { stepTraits } from '../../steps/registry.js';
 /** Waits that would end only at their deadline, since a fault in force keeps the cluster from what they want. */
 export function waitIssues({ steps }: Scenario, { topology }: StackContext): Issue[] {
   let open: NumberedFault[] = [];
-  return singleSteps(steps).flatMap((numbered) => {
+  return stepsByTarget(steps).flatMap((numbered) => {
     const { step, path } = numbered;
     open = open.filter((fault) => !isHealOf(step, fault.step.id));
     if (isFault(numbered)) open = [...open, numbered];

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { KB, MB, parseSize, sizeSchema } from '../../core/size.js';
 import { defineStep } from '../define-step.js';
 import { holdAndId } from '../fields.js';
 
@@ -10,7 +11,10 @@ export const surge = defineStep({
         sessions: z.int().min(1).max(2000).describe('One that is refused or lost tries again each second.'),
         queriesPerSecond: z.int().min(0).max(2000).default(50).describe('Of all sessions together; 0: they are idle.'),
         port: z.enum(['write', 'read']).default('write').describe('On the write port, each query is a commit.'),
-        walKilobytes: z.int().min(1).max(16_384).optional().describe('WAL that each commit writes; 0.1 by default.'),
+        wal: sizeSchema(100, 16 * MB)
+          .optional()
+          .describe('WAL that each commit writes; 100B by default.'),
+        walKilobytes: z.int().min(1).max(16_384).optional().meta({ deprecated: true, description: 'Write wal.' }),
       })
       .describe('More sessions of the application on the route of the load, until a heal.'),
     ...holdAndId,
@@ -22,7 +26,8 @@ export const surge = defineStep({
   run: async (step, runner) => {
     const action = await runner.action();
     const act = action.begin();
-    const running = action.startSurge(step.surge);
+    const bytes = parseSize(step.surge.wal ?? '');
+    const running = action.startSurge({ ...step.surge, ...(bytes !== null && { walKilobytes: bytes / KB }) });
     act.stopAtHeal(async () => {
       const { mostSessions, answered, failed, lastError } = await running.stop();
       const failures = failed === 0 ? '' : `, ${failed} attempts failed: ${lastError}`;

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { z } from 'zod';
-import { GB, MB, parseSize } from '../../core/size.js';
+import { GB, MB, parseSize, sizeSchema } from '../../core/size.js';
 import { changeNodes, defineAddOn, type StackPlan } from './add-on.js';
 
 const SCRIPTS = '/opt/patroni/add-ons/data';
@@ -56,14 +56,8 @@ export const background = defineAddOn({
   apply: (plan, { scripts }) => withRealCopies(plan, { CHAOS_BACKGROUND: fingerprint(scripts) }),
 });
 
-const WAL = { error: 'expected a size from 1MB to 500GB' };
-const isWalSize = (text: string): boolean => (parseSize(text) ?? 0) >= MB && (parseSize(text) ?? 0) <= 500 * GB;
-
 export const walToReplay = defineAddOn({
-  schema: z
-    .string(WAL)
-    .refine(isWalSize, WAL)
-    .describe('WAL that is written after the last checkpoint and before the load: 2GB.'),
+  schema: sizeSchema(MB, 500 * GB).describe('WAL that is written after the last checkpoint and before the load: 2GB.'),
   apply: (plan, size) => {
     // A checkpoint begins at about half of max_wal_size, and the load adds WAL of its own.
     const parameters = { max_wal_size: `${Math.ceil((GB + 2 * (parseSize(size) ?? 0)) / MB)}MB` };

@@ -9,7 +9,7 @@ export const etcdQuotaMegabytes = defineAddOn({
     .int({ error })
     .min(4, { error })
     .max(64, { error })
-    .describe("etcd's quota-backend-bytes, small enough to be filled in seconds. The fault etcd-quota implies 8."),
+    .meta({ deprecated: true, description: 'Write etcdQuota.' }),
   problem: ({ name, services }) =>
     services.some(({ role }) => quotaOf(role)) ? null : `expected a topology with etcd for a quota, got ${name}`,
   apply: (plan, megabytes) => {

@@ -1,5 +1,6 @@
 import { valueAt } from '../../components/patroni/node-config.js';
 import { sectionOf, type Mapping } from '../../components/patroni/values.js';
+import { MB, parseSize } from '../../core/size.js';
 import type { StackPlan } from '../add-ons/add-on.js';
 import type { Address, Layout, NodeLayout } from '../layout.js';
 import { LOOPBACK, type TwinHosts } from './hosts.js';
@@ -132,7 +133,8 @@ function dcsSectionOf({ plan, hosts }: Twin, node: string, listed: readonly Addr
 
 function initdbOf({ plan, layout: { initdb } }: Twin, node: string): unknown[] | undefined {
   if (!initdb) return undefined;
-  const { checksums, walSegmentMegabytes } = initdb;
+  const { checksums, walSegmentSize } = initdb;
+  const walSegmentMegabytes = walSegmentSize ? (parseSize(walSegmentSize) ?? 0) / MB : initdb.walSegmentMegabytes;
   return [
     { encoding: 'UTF8' },
     { locale: 'C.UTF-8' },
