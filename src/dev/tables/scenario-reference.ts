@@ -6,6 +6,9 @@ import { markdownTable } from './readme-sections.js';
 interface Property {
   description?: string | undefined;
   default?: unknown;
+  deprecated?: unknown;
+  /** What holds for an expectation that is left out, and has no default value. */
+  ifAbsent?: string | undefined;
   const?: unknown;
   enum?: unknown[] | undefined;
   minimum?: number | undefined;
@@ -32,7 +35,7 @@ const propertySchema: z.ZodType<Property> = z.lazy(() =>
 );
 
 /** Fields of every fault step; the text describes them once. */
-const OF_EVERY_FAULT = ['fault', 'target', 'hold', 'id'];
+const OF_EVERY_FAULT = ['fault', 'target', 'hold', 'id', 'seed', 'optional'];
 
 export interface ReferenceTables {
   faults: string;
@@ -46,13 +49,17 @@ export function referenceTables(schema: unknown): ReferenceTables {
   const steps = properties['steps']?.items?.anyOf ?? [];
   const faults = steps.flatMap(({ oneOf, anyOf }) => oneOf ?? anyOf ?? []);
   const faultRows = faults.map(({ properties: of = {} }) => {
-    const parameters = Object.entries(of).filter(([name]) => !OF_EVERY_FAULT.includes(name));
+    const parameters = Object.entries(of).filter(
+      ([name, { deprecated }]) => !OF_EVERY_FAULT.includes(name) && !deprecated,
+    );
     const listed = parameters.map(([name, property]) => describeParameter(name, property));
     return [`\`${String(of['fault']?.const)}\``, of['fault']?.description ?? '', listed.join('<br>')];
   });
   const expectations = properties['expect'] ?? {};
   const expectationRows = Object.entries(expectations.properties ?? {}).map(([name, property]) => {
-    const withoutDefault = expectations.required?.includes(name) ? 'must be given' : 'not checked';
+    const withoutDefault = expectations.required?.includes(name)
+      ? 'must be given'
+      : (property.ifAbsent ?? 'not checked');
     const values = [valuesOf(property), ...partsOf(property)].filter(Boolean).join('<br>');
     return [`\`${name}\``, property.description ?? '', values, defaultOf(property) || withoutDefault];
   });
@@ -69,7 +76,7 @@ export function referenceTables(schema: unknown): ReferenceTables {
 
 /** "`grace` (60s): How long …", with the allowed values if they are limited. */
 function describeParameter(name: string, property: Property): string {
-  const values = valuesOf(property) === '' ? '' : ` ${valuesOf(property)}`;
+  const values = valuesOf(property) === '' ? '' : ` (${valuesOf(property)})`;
   const preset = defaultOf(property);
   const description = property.description ? `: ${property.description}` : '';
   return `\`${name}\`${values}${preset === '' ? '' : `, default ${preset}`}${description}`;
@@ -83,7 +90,9 @@ function partsOf({ properties = {}, anyOf = [] }: Property): string[] {
 
 function valuesOf({ enum: words, const: only, anyOf = [] }: Property): string {
   const all = [...(only === undefined ? [] : [only]), ...(words ?? []), ...anyOf.flatMap((one) => one.enum ?? [])];
-  return all.map((word) => `\`${String(word)}\``).join(' ');
+  // The text lists the roles once.
+  if (all.includes('any-replica')) return 'a [target](#targets)';
+  return all.map((word) => `\`${String(word)}\``).join(', ');
 }
 
 function defaultOf({ default: preset }: Property): string {
