@@ -41,12 +41,12 @@ const judged = (steps: Steps, builder: HistoryBuilder, expected: Partial<Scenari
 const failed = ({ checks }: ReturnType<typeof judge>) =>
   checks.filter(({ verdict }) => verdict !== 'pass').map(({ name }) => name);
 
-test('a failover by exec has T0, phases, a rejoin from the command on, and their headline', () => {
+test('a failover by exec has T0, phases, a rejoin from its stop on, and their headline', () => {
   const result = judged([STOP], stopped());
   expect(failed(result)).toEqual([]);
   expect(result.timings.milestones.T0).toMatchObject({ atMs: AT.killed - 50, source: 'step:exec' });
   expect(result.timings.phases.detection?.measuredMs).toBe(AT.keyGone - AT.killed + 50);
-  expect(result.headline).toContain('patroni2 took over; patroni1 came back by pg_rewind in 28.1 s.');
+  expect(result.headline).toContain('patroni2 took over; patroni1 came back by pg_rewind in 27.9 s.');
   expect(result.faults).toEqual([]);
 });
 
@@ -63,7 +63,7 @@ test('with an undo, the rejoin counts from that', () => {
 
 test.each([
   [false, AT.streaming - AT.healed],
-  [true, AT.streaming - AT.killed + 50],
+  [true, AT.streaming - AT.killed - 100],
 ])('a later exec is the repair only where Patroni was down (reachable: %s)', (reachable, ms) => {
   const builder = ran(stopped(), 1, 'exec', 'patroni1', { began: AT.healing, ended: AT.healed });
   builder.add({ kind: 'member', node: 'patroni1', reachable, t: AT.killed + 500, unc: 0, src: 'patroni-rest' });

@@ -122,7 +122,8 @@ function recoveryOf(facts: Facts, fault: Injection, leadership: Leadership): Rec
 
   if (!healed) return nothing;
   const healedMs = healed.t;
-  // An operation has nothing to heal: if the node left, its recovery counts from the call.
+  // An operation has nothing to heal: if the node left, its recovery counts from the call. That of a command counts
+  // from when it left, since a script may do other things first.
   const untilMs = isOpenEnded(injection) ? Infinity : healedMs;
   const leftMs = returnsByItself(injection) ? leftAt(facts, node, injection.beganMs, untilMs) : null;
   // A heal is proven a moment after it worked; by then the node may have begun to come back.
@@ -146,7 +147,7 @@ function recoveryOf(facts: Facts, fault: Injection, leadership: Leadership): Rec
     ...nothing,
     ...meansOf(facts, node, { fromMs: injection.beganMs, toMs: streaming.atMs }, fromMs),
     ...(restoring && { followsArchive: true }),
-    ms: Math.max(0, streaming.atMs - (leftMs === null ? healedMs : injection.beganMs)),
+    ms: Math.max(0, streaming.atMs - (leftMs === null ? healedMs : injection.command ? leftMs : injection.beganMs)),
     ...(leftMs === null ? endOfShutdown(facts, node, healedMs, streaming.atMs) : {}),
     streaming,
   };
