@@ -47,7 +47,7 @@ export class AuditStore {
   async storeTwin(stack: Stack): Promise<void> {
     const [path, text] = [join(this.path, 'stack.yaml'), stringify(stack, { lineWidth: 0 })];
     if (!existsSync(path)) return writeWhole(path, text);
-    if (readFileSync(path, 'utf8') === text) return;
+    if (withSizesOfToday(readFileSync(path, 'utf8')) === withSizesOfToday(text)) return;
     const hint = 'Begin a new audit, without --resume.';
     throw new UsageError('the configuration has changed since this audit began', { code: 'AUDIT_CHANGED', hint });
   }
@@ -84,4 +84,11 @@ export class AuditStore {
       else await writeWhole(join(this.path, name), text);
     }
   }
+}
+
+/** An earlier `import` spelt two sizes otherwise. */
+function withSizesOfToday(stack: string): string {
+  return stack
+    .replace(/(basebackupMaxRate: \d+[kM])$/m, '$1B/s')
+    .replace(/walSegmentMegabytes: (\d+)$/m, 'walSegmentSize: $1MB');
 }
