@@ -121,11 +121,11 @@ describe('a target', () => {
   });
 
   it('is not a replica that is down, which Patroni lists until its key expires', async () => {
-    const { docker, cluster } = stack();
-    await docker.getContainer('patroni2').kill();
-    expect(await resolved('any-replica', { docker, cluster } as unknown as ResolveContext)).toEqual(['patroni3']);
+    const own = stack();
+    await own.docker?.getContainer('patroni2').kill();
+    expect(await resolved('any-replica', own as unknown as ResolveContext)).toEqual(['patroni3']);
     members[1] = { name: 'patroni2', role: 'replica', state: 'streaming', lag: 'unknown' };
-    expect(await resolved('most-lagging', { docker, cluster } as unknown as ResolveContext)).toEqual(['patroni3']);
+    expect(await resolved('most-lagging', own as unknown as ResolveContext)).toEqual(['patroni3']);
   });
 
   it('is told by the member that knows the latest timeline, whichever answers first', async () => {
