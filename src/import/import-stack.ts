@@ -22,7 +22,7 @@ import { readPatroniFiles, refuseStrangers } from './patroni-file.js';
 import { assignNodes, nodeFinder } from './patroni-nodes.js';
 import { filled, takeSettings } from './patroni-settings.js';
 import { importProxies, readProxies } from './proxies.js';
-import { readCluster, type RunningCluster } from './running-cluster.js';
+import { discoverCluster, type RunningCluster } from '../components/patroni/discover.js';
 import { Findings, Section } from './section.js';
 import { nearestPackages, runningOf } from './versions.js';
 import { takeTls } from './tls.js';
@@ -67,7 +67,7 @@ const PROFILE = 'production';
 
 /**
  * Reads a cluster's configuration, and makes the `stack` of a scenario from it.
- * @throws UsageError or EnvironmentError, as readCluster, and for a file that is not what it should be.
+ * @throws UsageError or EnvironmentError, as discoverCluster, and for a file that is not what it should be.
  */
 export async function importStack(sources: Sources): Promise<ImportedStack> {
   if (Object.values(sources).every((source) => source === undefined)) {
@@ -93,7 +93,7 @@ export async function importWithDefaults(sources: Sources, { refusesBroken = fal
   const proxiesFor = (current: Mapping | undefined): ReturnType<typeof readProxies> =>
     readProxies(sources, variables, { keepsBroken: !refusesBroken, ...readingFor(nodes, current) });
   const unasked = await proxiesFor(shown?.values);
-  const cluster = rest === undefined ? undefined : await readCluster(rest);
+  const cluster = rest === undefined ? undefined : await discoverCluster(rest);
   const proxyFiles = cluster ? await proxiesFor(cluster.config) : unasked;
   const members = new Members();
   const running = (cluster?.members ?? []).map(({ name, host = name, port }) => ({ name, host, port }));

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
 import { importStack } from './import-stack.js';
-import { readCluster } from './running-cluster.js';
+import { discoverCluster } from '../components/patroni/discover.js';
 
 let server: Server | undefined;
 afterEach(() => server?.close());
@@ -23,14 +23,21 @@ async function serving(answers: Record<string, unknown>) {
 
 const PATRONI = {
   '/config': { ttl: 40 },
-  '/cluster': { members: [{ name: 'a', host: '10.0.0.1' }, { name: 'b' }] },
-  '/patroni': { server_version: 150_004, patroni: { version: '3.2.1' } },
+  '/cluster': {
+    pause: true,
+    members: [
+      { name: 'a', role: 'leader', state: 'running', host: '10.0.0.1' },
+      { name: 'b', role: 'replica', state: 'stopped', api_url: null },
+    ],
+  },
+  '/patroni': { server_version: 150_004, patroni: { version: '3.2.1', scope: 'demo' } },
 };
 
 describe('a running cluster', () => {
   it('is asked with three GETs', async () => {
     const { rest, asked } = await serving(PATRONI);
-    const { config, members, versions } = await readCluster(rest);
+    const { config, members, versions, scope, isPaused } = await discoverCluster(rest);
+    expect([scope, isPaused]).toEqual(['demo', true]);
     expect([config, members.map(({ name }) => name)]).toEqual([{ ttl: 40 }, ['a', 'b']]);
     expect(versions).toEqual({ patroni: '3.2.1', postgresql: '15' });
     expect(asked).toEqual(['GET /patroni', 'GET /config', 'GET /cluster']);
@@ -50,7 +57,7 @@ describe('a running cluster', () => {
     // It answers every unknown path with its status.
     const status = { patroni: { version: '1.6.0', scope: 'old' } };
     const { rest } = await serving({ '/config': status, '/cluster': status, '/patroni': status });
-    await expect(readCluster(rest)).rejects.toMatchObject({
+    await expect(discoverCluster(rest)).rejects.toMatchObject({
       ...{ code: 'PATRONI_TOO_OLD', exitCode: 3 },
       message: expect.stringContaining('is Patroni 1.6.0, expected 1.6.1 or newer') as string,
     });
@@ -58,6 +65,6 @@ describe('a running cluster', () => {
 
   it('has to be Patroni', async () => {
     const { rest } = await serving({ ...PATRONI, '/cluster': { members: [] } });
-    await expect(readCluster(rest)).rejects.toMatchObject({ code: 'NOT_PATRONI', exitCode: 3 });
+    await expect(discoverCluster(rest)).rejects.toMatchObject({ code: 'NOT_PATRONI', exitCode: 3 });
   });
 });

@@ -1,7 +1,7 @@
 import { connect } from 'node:net';
-import { z } from 'zod';
-import { patroniMembers } from '../components/patroni/client.js';
-import { addressIn, askPatroni, formatRest, notPatroni, refuseOldPatroni } from '../components/patroni/rest.js';
+import type { PatroniMember } from '../components/patroni/client.js';
+import { identifyMember, listMembers, type MemberIdentity } from '../components/patroni/discover.js';
+import { addressIn, formatRest } from '../components/patroni/rest.js';
 import { EnvironmentError, messageOf, UsageError } from '../core/errors.js';
 import type { Endpoint, HttpEndpoint } from '../core/http.js';
 import { firstSuccess } from '../core/wait.js';
@@ -16,16 +16,6 @@ export interface FoundCluster {
   /** What was not as it should be, and does not keep us from watching. */
   notes: string[];
 }
-
-const answerSchema = z.object({
-  patroni: z.object({ version: z.string(), scope: z.string(), name: z.string().optional() }),
-  server_version: z.number().optional(),
-  database_system_identifier: z.string().optional(),
-});
-
-type Answer = z.infer<typeof answerSchema> & { rest: HttpEndpoint };
-
-const LIST_TIMEOUT_MS = 5000;
 
 /**
  * Asks each address, and finds the other members by what the first one knows.
@@ -42,23 +32,23 @@ export async function findCluster(addresses: readonly HttpEndpoint[]): Promise<F
   const listed = await listFrom(answers);
   const members = await Promise.all(listed.map((member) => nodeOfMember(member, answers)));
   if (members.every((node) => node === null)) {
-    const message = `${formatRest(first.rest)} lists no member of ${first.patroni.scope} with an address`;
+    const message = `${formatRest(first.rest)} lists no member of ${first.scope} with an address`;
     throw new EnvironmentError(message, {
       code: 'NO_MEMBERS',
       hint: 'Is the cluster initialised? See `patronictl list`.',
     });
   }
   return {
-    scope: first.patroni.scope,
+    scope: first.scope,
     members: members.filter((node) => node !== null),
-    versions: { patroni: first.patroni.version, postgresql: postgresVersion(first.server_version) },
+    versions: { patroni: first.versions.patroni, postgresql: postgresVersion(first.serverVersion) },
     notes: failures.map((error) => `${messageOf(error)}; the others answer`),
   };
 }
 
 /** Asks all: Patroni reads the list of members from its DCS at each request, but tells of itself without it. */
-function listFrom(answers: readonly Answer[]): Promise<Listed[]> {
-  const ask = ({ rest }: Answer) => patroniMembers(memberNode('', rest, rest), LIST_TIMEOUT_MS);
+function listFrom(answers: readonly MemberIdentity[]): Promise<PatroniMember[]> {
+  const ask = async ({ rest }: MemberIdentity) => (await listMembers(rest)).members;
   return firstSuccess(answers.map(ask)).catch((cause: unknown) => {
     const asked = answers.map(({ rest }) => `${formatRest(rest)}/cluster`).join(', ');
     throw new EnvironmentError(`Patroni answers, but cannot read its DCS: asked ${asked}: ${messageOf(cause)}`, {
@@ -69,12 +59,10 @@ function listFrom(answers: readonly Answer[]): Promise<Listed[]> {
   });
 }
 
-async function identify(rest: HttpEndpoint): Promise<Answer> {
-  const answer = answerSchema.safeParse(await askPatroni(rest, '/patroni'));
-  if (!answer.success) throw notPatroni(`${formatRest(rest)}/patroni`, 'JSON without its version and its scope');
-  refuseOldPatroni(rest, answer.data.patroni.version);
-  refuseOldPostgresql(rest, answer.data.server_version);
-  return { ...answer.data, rest };
+async function identify(rest: HttpEndpoint): Promise<MemberIdentity> {
+  const identity = await identifyMember(rest);
+  refuseOldPostgresql(rest, identity.serverVersion);
+  return identity;
 }
 
 /** The first version whose functions speak of WAL, and with the role pg_monitor. */
@@ -89,35 +77,31 @@ function refuseOldPostgresql(rest: HttpEndpoint, version = OLDEST_POSTGRESQL): v
   });
 }
 
-function refuseTwoClusters(answers: readonly Answer[]): void {
+function refuseTwoClusters(answers: readonly MemberIdentity[]): void {
   const [first, ...others] = answers;
   const other = others.find(
-    ({ patroni, database_system_identifier: id }) =>
-      patroni.scope !== first?.patroni.scope ||
-      (id !== undefined && first.database_system_identifier !== undefined && id !== first.database_system_identifier),
+    ({ scope, systemId: id }) =>
+      scope !== first?.scope || (id !== undefined && first.systemId !== undefined && id !== first.systemId),
   );
   if (!first || !other) return;
-  const name = ({ rest, patroni, database_system_identifier: id }: Answer) =>
-    `${formatRest(rest)} belongs to ${patroni.scope}${id === undefined ? '' : ` (system ${id})`}`;
+  const name = ({ rest, scope, systemId: id }: MemberIdentity) =>
+    `${formatRest(rest)} belongs to ${scope}${id === undefined ? '' : ` (system ${id})`}`;
   throw new UsageError(`expected the members of one cluster, got two: ${name(first)}, ${name(other)}`, {
     code: 'TWO_CLUSTERS',
     hint: 'Start a `watch` for each of them.',
   });
 }
 
-type Listed = Awaited<ReturnType<typeof patroniMembers>>[number];
-
 /**
  * The member as a node, at the address that the cluster itself uses. Where that is not reachable from here, PostgreSQL
  * is taken to be on the host of the URL that was given. Null: Patroni does not say where the member is.
  */
-async function nodeOfMember(listed: Listed, answers: readonly Answer[]): Promise<StackNode | null> {
+async function nodeOfMember(listed: PatroniMember, answers: readonly MemberIdentity[]): Promise<StackNode | null> {
   const { name, api_url: url, host, port } = listed;
   const api = url !== undefined && URL.canParse(url) ? new URL(url) : null;
   const told = api && addressIn(api);
   const given = answers.find(
-    ({ patroni, rest }) =>
-      patroni.name === name || (patroni.name === undefined && rest.host === told?.host && rest.port === told.port),
+    ({ name: own, rest }) => own === name || (own === undefined && rest.host === told?.host && rest.port === told.port),
   )?.rest;
   const [first] = answers;
   const rest = given ?? (told && first && { ...first.rest, ...told });

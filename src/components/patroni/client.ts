@@ -4,7 +4,7 @@ import { readTags } from './tags.js';
 import { endpointOf, type StackNode } from '../cluster.js';
 import { get, getOnce, patch, type HttpEndpoint, type HttpResponse } from '../../core/http.js';
 
-const statusSchema = z.object({
+export const statusSchema = z.object({
   state: z.string(),
   role: z.string(),
   server_version: z.number().optional(),
@@ -86,11 +86,11 @@ const memberSchema = z.object({
   timeline: z.number().optional().catch(undefined),
   tags: z.record(z.string(), z.unknown()).optional(),
   // Where others reach its REST API and its PostgreSQL.
-  api_url: z.string().optional(),
+  api_url: z.string().optional().catch(undefined),
   host: z.string().optional(),
   port: z.number().optional(),
 });
-const clusterSchema = z.object({
+export const clusterSchema = z.object({
   members: z.array(memberSchema),
   pause: z.boolean().optional(),
   scheduled_switchover: z.object({ to: z.string().optional() }).optional(),
