@@ -7,7 +7,7 @@ import { runHelper } from '../../src/docker/helper-container.js';
 import { insertRules, rulesFor } from '../../src/faults/packet-filter.js';
 import { startClientContainer } from '../../src/run/data/client-container.js';
 import { createNetwork } from '../../src/stack/network.js';
-import { containerIdOf } from '../../src/remote/docker.js';
+import { containerIdOf, requireDocker } from '../../src/remote/docker.js';
 import { withTwin } from './support/twin.js';
 
 /** Without isolation the same attempts get through, which proves the listeners. */
@@ -43,7 +43,7 @@ it.for([
     const partition = insertRules(
       rulesFor([network.subnet], network.gateway, { direction: 'both', action: 'drop' }, 'cut'),
     );
-    await runHelper(docker, { image: toolsImage, runId, containerId, network: true, script: partition });
+    await runHelper(docker, { image: requireDocker(toolsImage), runId, containerId, network: true, script: partition });
     expect(await shell('patroni2', script)).toBe(both);
   }),
 );

@@ -79,8 +79,8 @@ export interface Cluster {
   tls?: StackTls;
   topology: Topology;
   versions: RunStart['versions'];
-  /** The image with iptables and other tools, for helper containers. */
-  toolsImage: string;
+  /** The image with iptables and other tools, for helper containers; absent without an engine. */
+  toolsImage?: string | undefined;
 }
 
 /** The node of that name. @throws Error (a bug) when the stack has none. */

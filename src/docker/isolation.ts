@@ -40,9 +40,10 @@ export interface NetworkAccess {
 /** An isolated namespace on a network, for an image that cannot set rules. An idle container holds it. */
 export async function isolatedNamespace(
   docker: Docker,
-  { network, toolsImage }: { network: Subnet & { name: string }; toolsImage: string },
+  { network, toolsImage }: { network: Subnet & { name: string }; toolsImage?: string | undefined },
   labels: Record<string, string>,
 ): Promise<NetworkAccess> {
+  if (toolsImage === undefined) throw new Error('an isolated stack without the image of its tools');
   const holder = await docker.createContainer({
     Image: toolsImage,
     Entrypoint: ['sleep', 'infinity'],

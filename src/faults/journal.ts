@@ -103,12 +103,14 @@ export interface StoredJournal {
   /** Those that are open, newest first. */
   records: UndoRecord[];
   isUp: boolean;
+  /** Its run had no engine. No engine can tell whether its faults are gone, so only their undo ends it. */
+  isOfHosts?: true;
   toolsImage?: string | undefined;
 }
 
 /**
  * The open entries of all journals, newest first, and whether their stacks ever came up. With the place of an engine,
- * those of runs on other engines are left out.
+ * those of runs on other engines and on hosts are left out.
  */
 export function openEntries(engine?: string): StoredJournal[] {
   if (!existsSync(journalDirectory())) return [];
@@ -119,12 +121,17 @@ export function openEntries(engine?: string): StoredJournal[] {
       if (text === null) return [];
       const entries = entriesOf(text);
       const isElsewhere = entries.some((entry) => 'engine' in entry && entry.engine !== engine);
-      if (engine !== undefined && isElsewhere) return [];
+      const isOfHosts = entries.some(isOnHost) && !entries.some((entry) => 'engine' in entry);
+      if (engine !== undefined && (isElsewhere || isOfHosts)) return [];
       const isUp = entries.some((entry) => 'up' in entry);
-      return [
-        { runId: name.slice(0, -'.ndjson'.length), records: recordsOf(text), isUp, toolsImage: toolsImageOf(entries) },
-      ];
+      const runId = name.slice(0, -'.ndjson'.length);
+      const toolsImage = toolsImageOf(entries);
+      return [{ runId, records: recordsOf(text), isUp, toolsImage, ...(isOfHosts && { isOfHosts }) }];
     });
+}
+
+function isOnHost(entry: Entry): boolean {
+  return 'record' in entry && withRef(entry.record).ref.via === 'ssh';
 }
 
 /** Returns null if another process has just removed the file: its run has nothing left to undo. */

@@ -51,7 +51,7 @@ export interface RunStart extends Base {
   nice?: number;
   /** Whether an earlier run had used the stack. Absent in older histories. */
   isReused?: boolean;
-  /** The machine of the Docker engine; absent in older histories. */
+  /** The machine of the Docker engine; absent in older histories, and in a run on hosts. */
   host?: { name?: string; cores: number; memoryBytes: number; architecture: string; docker: string };
   /** Nodes with the same `host` are programs of one host. */
   nodes: { name: string; role: string; ip: string; site?: string; host?: string }[];

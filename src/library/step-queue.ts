@@ -36,7 +36,8 @@ export class StepQueue implements AsyncIterable<Step> {
     const { options } = this.run;
     return this.request(async () => {
       const step = nextStep(input, options.scenario, this.context);
-      await requireCapabilities(options, singleSteps([step]).filter(isFault));
+      const { engine, images } = options;
+      if (engine && images) await requireCapabilities({ engine, images }, singleSteps([step]).filter(isFault));
       return step;
     });
   }

@@ -15,8 +15,9 @@ import type { ClusterView } from './observe/view.js';
 
 export interface RunOptions extends ResolvedStack, UserProject {
   scenario: Scenario;
-  engine: Engine;
-  images: StackImages;
+  /** Absent in a run on hosts, as are the images. */
+  engine?: Engine | undefined;
+  images?: StackImages | undefined;
   seed: number;
   /** Parent of the run directories. */
   out: string;

@@ -123,7 +123,8 @@ class Run implements RunState {
     this.enter('tear-down');
     onTearDown();
     // Undo needs an engine that answers. Without one, the journal and the sweep at the next start remain.
-    if (failure?.code === 'ENGINE_LOST') await engineAnswers(this.options.engine).catch(() => undefined);
+    const { engine } = this.options;
+    if (engine && failure?.code === 'ENGINE_LOST') await engineAnswers(engine).catch(() => undefined);
     const items = await this.cleanup.close();
     if (items.length > 0) this.record({ kind: 'leftovers', ...stamp(this, 'runner'), isUnfinished: true, items });
     return failure;
@@ -131,11 +132,11 @@ class Run implements RunState {
 
   /** The flow of every run. */
   private async phases(): Promise<void> {
-    const { scenario, settings } = this.options;
+    const { scenario, settings, engine, images } = this.options;
     requireVersions(this.options);
     await requireFit(scenario);
     requireCommandsAllowed(scenario, this.options.allowCommands);
-    await requireCapabilities(this.options, singleSteps(scenario.steps).filter(isFault));
+    if (engine && images) await requireCapabilities({ engine, images }, singleSteps(scenario.steps).filter(isFault));
     const parts = PARTS.flatMap((part) => part(this) ?? []);
     for (const part of parts) await part.beforeStack?.();
 
@@ -143,7 +144,7 @@ class Run implements RunState {
     const stack = await obtainStack(this);
     const { cluster } = stack;
     const targets = targetsOf(cluster, scenario.stack.routes);
-    const ready = { ...stack, targets, remotes: remotesOf(this.options.engine, cluster) };
+    const ready = { ...stack, targets, remotes: remotesOf(engine, cluster) };
     for (const part of parts) await part.stackReady?.(ready);
     const { injector, workload, loop } = await observeAndLoad(this, ready);
     const loaded = { ...ready, injector };

@@ -1,5 +1,8 @@
+import { mkdtempSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { newRunOwner, runLabelOf } from '../../docker/labels.js';
 import { Journal, openEntries } from '../../faults/journal.js';
@@ -7,6 +10,15 @@ import { ownState } from '../../faults/testing/own-state.js';
 import { healCommand } from './stacks.js';
 
 ownState();
+
+const host = vi.hoisted(() => ({ answers: false }));
+vi.mock('../../remote/ssh/remote.js', () => ({
+  sshRemote: () => ({
+    state: () => Promise.resolve({ is: host.answers ? 'up' : 'unknown' }),
+    exec: () =>
+      host.answers ? Promise.resolve({ exitCode: 0, stdout: '', stderr: '' }) : Promise.reject(new Error('no route')),
+  }),
+}));
 
 const ANSWERS: Readonly<Record<string, unknown>> = {
   version: { Version: '28.0.0', ApiVersion: '1.48', Arch: 'amd64' },
@@ -39,5 +51,17 @@ it('leaves a run alone that may still be going on in a container, unless it is t
   );
   expect(openEntries()).toHaveLength(1);
   expect(await healCommand({ all: true })).toEqual({ exitCode: 0, stdout: 'healed patroni1: the container is gone\n' });
+  expect(openEntries()).toEqual([]);
+});
+
+it('keeps the journal of a host until that has answered, and heals it without an engine', async () => {
+  const run = runLabelOf({ ...newRunOwner(false), pid: 999_999_999 });
+  new Journal(run).open({ undo: 'delete-rules', ref: { via: 'ssh', id: 'db1' }, node: 'db1', tag: 't1t' });
+  await useEmptyEngine();
+  expect(await healCommand({ all: true })).toEqual({ exitCode: 3, stdout: 'could not heal db1: no route\n' });
+  expect(openEntries()).toHaveLength(1);
+  vi.stubEnv('DOCKER_HOST', `unix://${join(mkdtempSync(join(tmpdir(), 'heal-')), 'none.sock')}`);
+  host.answers = true;
+  expect(await healCommand({ all: false })).toEqual({ exitCode: 0, stdout: 'healed db1: no rule of ours is left\n' });
   expect(openEntries()).toEqual([]);
 });

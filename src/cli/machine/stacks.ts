@@ -10,7 +10,7 @@ import { forgetJournal, Journal, openEntries } from '../../faults/journal.js';
 import { isOfProject, restoreProjects, runsToHeal } from '../../run/project/restore-projects.js';
 import { removeLateResources, runsKilledInBringUp } from '../../run/stack/killed-runs.js';
 import { undoOfEndedRun } from '../../faults/undo/registry.js';
-import { connectEngine } from '../../docker/engine.js';
+import { connectEngine, type Engine } from '../../docker/engine.js';
 import { sweepServices } from '../../docker/services.js';
 import { provideImages } from '../../setup/stack-images.js';
 import { socketFolder } from '../../setup/trial-swarm.js';
@@ -261,10 +261,34 @@ export async function downCommand(options: { all: boolean }): Promise<CommandRes
  * containers only.
  */
 export async function healCommand(options: { all: boolean }): Promise<CommandResult> {
-  const engine = await connectEngine();
-  const lines: string[] = [];
-  const unhealed: string[] = [];
+  const journals = openEntries();
+  const onHosts = journals.filter(({ isOfHosts }) => isOfHosts);
+  const { lines, isDone } = await restoreProjects(undefined, () => true, options);
   const addLine = (line: string) => void lines.push(line);
+  for (const { runId } of onHosts) {
+    const reason = reasonToLeave(runId, options);
+    if (reason !== null) addLine(`left alone ${runId.slice(0, 8)}: ${reason}`);
+  }
+  // Drills on hosts need no engine, so this machine may have none.
+  const engine = await connectEngine().catch((error: unknown) => {
+    if (onHosts.length === 0) throw error;
+    if (journals.length > onHosts.length) addLine(`could not heal the runs on Docker: ${messageOf(error)}`);
+    return null;
+  });
+  const isEngineDone = engine ? await healOnEngine(engine, options, addLine) : journals.length === onHosts.length;
+  return {
+    exitCode: isDone && isEngineDone ? ExitCode.pass : ExitCode.environment,
+    stdout: lines.length === 0 ? 'nothing to heal\n' : `${lines.join('\n')}\n`,
+  };
+}
+
+/** Returns whether nothing is left to heal there. */
+async function healOnEngine(
+  engine: Engine,
+  options: { all: boolean },
+  addLine: (line: string) => void,
+): Promise<boolean> {
+  const unhealed: string[] = [];
   const projects = await restoreProjects(engine, () => true, options);
   projects.lines.forEach(addLine);
   for (const journal of openEntries(engine.place)) {
@@ -287,10 +311,7 @@ export async function healCommand(options: { all: boolean }): Promise<CommandRes
     forgetJournal(runId);
     addLine(`nothing is left to heal of ${runId.slice(0, 8)}: its stack is gone`);
   }
-  return {
-    exitCode: failed ? ExitCode.environment : ExitCode.pass,
-    stdout: lines.length === 0 ? 'nothing to heal\n' : `${lines.join('\n')}\n`,
-  };
+  return !failed;
 }
 
 /** Undoes all records; returns whether every undo succeeded. */

@@ -11,7 +11,7 @@ import type { Interval } from '../../judge/run-result.js';
 import { patroniMembers } from '../../components/patroni/client.js';
 import { nodeOf, patroniNodes } from '../../components/cluster.js';
 import { runHelper } from '../../docker/helper-container.js';
-import { containerIdOf } from '../../remote/docker.js';
+import { containerIdOf, requireDocker } from '../../remote/docker.js';
 import { DEFAULT_LOAD, withStack, type BenchStack } from './bench-stack.js';
 
 /** Rules in the proxy's network namespace, by table. They match nothing while the xt_recent list is empty. */
@@ -190,7 +190,7 @@ async function block(stack: BenchStack, kind: string, seconds: number) {
     stamped(name, `echo ${sign}${ANY_ADDRESS} > /proc/net/xt_recent/${LIST}`);
   const steps = [change('-I'), 'sleep 0.3', list('block', '+'), `sleep ${seconds}`, list('open', '-'), 'sleep 1'];
   const output = await runHelper(stack.engine.docker, {
-    image: stack.cluster.toolsImage,
+    image: requireDocker(stack.cluster.toolsImage),
     runId: stack.cluster.runId,
     containerId: containerIdOf(proxy),
     network: true,
@@ -218,7 +218,7 @@ async function hang(stack: BenchStack, seconds: number) {
     'sleep 1',
   ];
   const output = await runHelper(stack.engine.docker, {
-    image: stack.cluster.toolsImage,
+    image: requireDocker(stack.cluster.toolsImage),
     runId: stack.cluster.runId,
     containerId: containerIdOf(nodeOf(stack.cluster, standby.name)),
     processes: true,

@@ -15,7 +15,7 @@ import {
   siteOperation,
   siteOperationTraits,
 } from '../site-role.js';
-import { containerOf } from '../../remote/docker.js';
+import { containerOf, requireDocker } from '../../remote/docker.js';
 
 const DATA_DIRECTORY = '/var/lib/postgresql/data';
 
@@ -62,7 +62,7 @@ async function demoteStopped(nodes: readonly StackNode[], rebuild: boolean, cont
   if (!rebuild) return proof;
   for (const node of patroniNodes({ nodes })) {
     const { docker, containerId } = containerOf(context, node);
-    const helper = { image: cluster.toolsImage, runId: cluster.runId, containerId, volumes: true };
+    const helper = { image: requireDocker(cluster.toolsImage), runId: cluster.runId, containerId, volumes: true };
     await runHelper(docker, { ...helper, script: `rm -rf ${DATA_DIRECTORY}` });
   }
   // While `initialize` exists, empty nodes wait for a leader of their own cluster (patroni/ha.py, bootstrap).

@@ -13,9 +13,9 @@ import { momentBetweenStamps } from '../timing.js';
 import { TRIAL_RULE } from '../trial.js';
 import { deleteRulesScript } from '../undo/delete-rules.js';
 import { removeByName } from '../undo/remove-container.js';
-import { containerOf } from '../../remote/docker.js';
 import { runScript } from '../../remote/remotes.js';
 import { injectionsOn } from '../whole-host.js';
+import { containerOf, requireDocker } from '../../remote/docker.js';
 
 /** The port of the proxy in the target. The stack does not use it. */
 const PORT = 15_999;
@@ -110,7 +110,7 @@ async function redirectToProxy(
   const { docker, containerId } = containerOf(context, node);
   const proxy = await docker.createContainer({
     name: tag,
-    Image: cluster.toolsImage,
+    Image: requireDocker(cluster.toolsImage),
     Entrypoint: ['/opt/tools/delay', ...[PORT, delay.ms, jitter.ms, MARK, LAST_PORT].map(String)],
     Labels: { [PROJECT_LABEL]: PROJECT, [RUN_LABEL]: cluster.runId, [ROLE_LABEL]: 'helper' },
     HostConfig: { NetworkMode: `container:${containerId}`, CapAdd: ['NET_ADMIN'] },

@@ -7,7 +7,7 @@ import { killContainer, volumesOf } from '../containers.js';
 import { defineFault } from '../define-fault.js';
 import { targetsIn } from '../selectors.js';
 import type { FaultContext, Injection } from '../fault.js';
-import { containerOf } from '../../remote/docker.js';
+import { containerOf, requireDocker } from '../../remote/docker.js';
 
 export const wipe = defineFault({
   name: 'wipe',
@@ -71,8 +71,7 @@ function wipeNode(node: StackNode, token: string | null, context: FaultContext):
     inject: async () => {
       const directories = await volumesOf(node, context);
       const { docker, containerId } = containerOf(context, node);
-      const { toolsImage: image, runId } = cluster;
-      const helper = { image, runId, containerId, volumes: true };
+      const helper = { image: requireDocker(cluster.toolsImage), runId: cluster.runId, containerId, volumes: true };
       // Started before the kill, after which there may be no core left to start another container.
       return withHelper(docker, helper, async (run) => {
         const proof = await kill.inject();

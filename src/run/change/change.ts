@@ -5,6 +5,7 @@ import type { BoundOperation } from '../../steps/actions.js';
 import { resolveStack } from '../../topology/resolve-stack.js';
 import type { RunOptions, RunState } from '../run-state.js';
 import type { StackRequest } from '../stack/stack-pool.js';
+import { requireDocker } from '../../remote/docker.js';
 import { carryOut } from './operations.js';
 
 /** How the error of a change before the load begins. */
@@ -36,7 +37,7 @@ export function operationsOf({ options, signal }: RunState, cluster: Cluster): B
     label: operation.do,
     carryOut: async () => {
       const stacks = { before: await resolveStack(change.before), after: await resolveStack(change.after) };
-      await carryOut(operation, { docker: options.engine.docker, cluster, stacks, signal });
+      await carryOut(operation, { docker: requireDocker(options.engine).docker, cluster, stacks, signal });
     },
   }));
 }

@@ -10,6 +10,7 @@ import { sleep, waitFor, type Seen } from '../../core/wait.js';
 import { parseScript } from '../../scenario/data.js';
 import type { Background } from '../../topology/add-ons/data.js';
 import { stamp, type RunState } from '../run-state.js';
+import { requireDocker } from '../../remote/docker.js';
 import { startClientContainer, type ClientContainer } from './client-container.js';
 import { scaleOf } from './load-data.js';
 
@@ -42,7 +43,11 @@ export class BackgroundLoad {
   /** Returns once transactions end. An error of pgbench before the faults ends the run with `BACKGROUND_FAILED`. */
   async start(cluster: Cluster, leader: string): Promise<void> {
     const { options, cleanup, directory, crash } = this.run;
-    const container = await startClientContainer(options.engine.docker, cluster, leader);
+    const container = await startClientContainer(
+      requireDocker(options.engine, 'a background load').docker,
+      cluster,
+      leader,
+    );
     const log = createWriteStream(directory.file('logs/pgbench.log')).on('error', crash);
     cleanup.add('the background load', async () => {
       await this.stop();

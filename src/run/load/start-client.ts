@@ -22,6 +22,7 @@ import { oneLine } from '../../report/terminal/text.js';
 import type { RunState } from '../run-state.js';
 import { write } from '../output/write-file.js';
 import { isolatedNamespace } from '../../docker/isolation.js';
+import { requireDocker } from '../../remote/docker.js';
 
 interface ClientPlan {
   client: Pick<Client, 'name' | 'driver' | 'image' | 'command' | 'settings'>;
@@ -35,7 +36,8 @@ interface ClientPlan {
 /** Starts a client on a route. The end of the run removes it, and writes its standard error to logs/. */
 export async function startClient(run: RunState, container: ClientContainer, plan: ClientPlan): Promise<void> {
   const { client, cluster, route, writer, sql } = plan;
-  const { engine, scenario, keep } = run.options;
+  const { scenario, keep } = run.options;
+  const engine = requireDocker(run.options.engine, `the client ${client.name}`);
   const driver = client.driver && DRIVERS[client.driver];
   const { network, environment } = await accessOf(engine.docker, cluster, route);
   const load = { route: route.route, writer, sql, origin: run.origin, limits: scenario.load };
@@ -66,7 +68,7 @@ export async function startClient(run: RunState, container: ClientContainer, pla
 
 /** Commands build it before the first stack comes up (`imageNeeds`), so this usually only finds it. */
 async function builtImage({ options, signal }: RunState, target: string): Promise<string> {
-  const { tag } = await ensureImages(options.engine, { targets: [target], signal });
+  const { tag } = await ensureImages(requireDocker(options.engine), { targets: [target], signal });
   return imageName(target, tag);
 }
 

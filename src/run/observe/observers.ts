@@ -12,6 +12,7 @@ import type { AcceptedConnections } from '../../core/accepted-connections.js';
 import { loadRoute, programOf, routerPrograms } from '../../components/routers.js';
 import { recordHolders } from '../../components/vip/holders.js';
 import { readMove } from '../../components/vip/log-lines.js';
+import { pollNodeStates } from './node-states.js';
 import { LogObserver } from './logs.js';
 import type { Observer } from '../../components/observer.js';
 import { observeLeader } from '../../components/patroni/leader.js';
@@ -61,7 +62,9 @@ export async function startObservers(
     for (const log of logs) cleanup.add('a log', () => log.stop());
     await Promise.all(logs.map((log) => log.follow()));
     await recordHolders(remotes.remoteOf, cluster, { clock, record });
-    const containers = await observeContainers(remotes, cluster, clock, record, engineLost);
+    const containers = cluster.nodes.every(({ ref }) => ref.via === 'docker')
+      ? await observeContainers(remotes, cluster, clock, record, engineLost)
+      : await pollNodeStates(remotes.remoteOf, cluster, { clock, record });
     cleanup.add('engine events', () => containers.stop());
     containers.onStart((name) => void logs[cluster.nodes.findIndex((node) => node.name === name)]?.restarted());
     const sites = new SiteKeys(record);

@@ -1,16 +1,16 @@
 import { getPriority } from 'node:os';
 import type { Engine } from '../../docker/engine.js';
+import type { RunStart } from '../../history/events.js';
 import type { Scenario } from '../../scenario/schema.js';
 import type { RunningStack } from '../stack/start-stack.js';
 import { hostOf } from '../../components/shared-hosts.js';
 
 /** The event that says what runs where, without its time. */
 export function runStartOf(
-  { scenario, seed, engine }: { scenario: Scenario; seed: number; engine: Engine },
+  { scenario, seed, engine }: { scenario: Scenario; seed: number; engine?: Engine | undefined },
   { cluster, used }: RunningStack & { used: boolean },
   startedAt: Date,
 ) {
-  const { cores, memoryBytes, architecture, serverVersion: docker } = engine;
   return {
     kind: 'run-start' as const,
     scenario: scenario.name,
@@ -20,11 +20,15 @@ export function runStartOf(
     nice: getPriority(),
     isReused: used,
     versions: cluster.versions,
-    host: { name: engine.name, cores, memoryBytes, architecture, docker },
+    ...(engine && { host: machineOf(engine) }),
     nodes: cluster.nodes.map(({ name, role, ip, site }) => {
       const host = hostOf(cluster.topology.services, name);
       return { name, role, ip, ...(site && { site }), ...(host && { host }) };
     }),
     load: scenario.load,
   };
+}
+
+function machineOf({ name, cores, memoryBytes, architecture, serverVersion }: Engine): NonNullable<RunStart['host']> {
+  return { name, cores, memoryBytes, architecture, docker: serverVersion };
 }

@@ -9,7 +9,7 @@ import type { ArchiveRestore } from '../../history/archive-restore.js';
 import { ARCHIVE_SCRIPTS, PGBACKREST } from '../../topology/add-ons/archive.js';
 import { CREATE_TABLES, SELECT_RUNS } from '../../workload/tables.js';
 import { stamp, type RunState } from '../run-state.js';
-import { containerIdOf } from '../../remote/docker.js';
+import { containerIdOf, requireDocker } from '../../remote/docker.js';
 import type { ReadyStack, RunPart } from './part.js';
 
 type Restored = Pick<ArchiveRestore, 'outcome' | 'timeline' | 'present' | 'message'>;
@@ -48,7 +48,7 @@ export const archive: RunPart = (run) => {
 async function takeBackup({ options, signal }: RunState, cluster: Cluster): Promise<void> {
   const containerId = containerIdOf(await leaderOf(cluster));
   const command = `${PGBACKREST} --type=full backup`.split(' ');
-  await execute(options.engine.docker, containerId, command, {
+  await execute(requireDocker(options.engine).docker, containerId, command, {
     user: 'postgres',
     timeoutMs: timeout('archive'),
     signal,
@@ -65,7 +65,12 @@ async function restore({ options, signal, directory }: RunState, { cluster, targ
     SELECT_RESTORED,
   ];
   const limits = { user: 'postgres', timeoutMs, signal };
-  const { exitCode, stdout, stderr } = await runCommand(options.engine.docker, containerId, command, limits);
+  const { exitCode, stdout, stderr } = await runCommand(
+    requireDocker(options.engine).docker,
+    containerId,
+    command,
+    limits,
+  );
   await writeFile(directory.file('logs/archive-restore.log'), stderr);
   if (exitCode === 0) return { ...(JSON.parse(stdout) as Omit<Restored, 'outcome'>), outcome: 'restored' };
   if (exitCode === null) return { outcome: 'unknown', message: `it took more than ${formatDuration(timeoutMs)}` };

@@ -13,6 +13,7 @@ import { hasImage } from '../../images/images.js';
 import { clientRouteIssues } from '../../scenario/checks/clients.js';
 import { stamp, type RunState } from '../run-state.js';
 import { clientError, startClient } from '../load/start-client.js';
+import { requireDocker } from '../../remote/docker.js';
 import type { RunPart } from './part.js';
 
 /** Successful writes in a row that show that a client works, and at which pace. */
@@ -70,7 +71,8 @@ class RunningClient {
 
   async requireImage(): Promise<void> {
     const { image, name } = this.client;
-    if (image === undefined || (await hasImage(this.run.options.engine, image))) return;
+    if (image === undefined || (await hasImage(requireDocker(this.run.options.engine, `the client ${name}`), image)))
+      return;
     throw new EnvironmentError(`the engine has no image ${image} for the client ${name}`, {
       code: 'CLIENT_IMAGE_MISSING',
       hint: 'Build or pull it first.',

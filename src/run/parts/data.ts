@@ -8,6 +8,7 @@ import { stateOf } from '../data/database.js';
 import { loadData } from '../data/load-data.js';
 import { stamp, type RunState } from '../run-state.js';
 import type { Targets } from '../load/targets.js';
+import { requireDocker } from '../../remote/docker.js';
 import type { RunPart } from './part.js';
 
 /** Loads the data, runs the background load, and measures the database. A user's project brings its own data. */
@@ -34,7 +35,15 @@ export const data: RunPart = (run) => {
     stackReady: async ({ cluster, targets: { direct }, used }) => {
       if (stack.project) return;
       const onProgress = (text: string): void => run.record({ kind: 'data-progress', ...stamp(run, 'data'), text });
-      await loadData(stack, { docker: engine.docker, cluster, direct, settings, used, signal: run.signal, onProgress });
+      await loadData(stack, {
+        docker: requireDocker(engine).docker,
+        cluster,
+        direct,
+        settings,
+        used,
+        signal: run.signal,
+        onProgress,
+      });
     },
     loadStarted: ({ cluster, targets }) => background?.start(cluster, Object.keys(targets.direct)[0] ?? ''),
     beforeFaults: ({ targets }) => followDatabase(run, targets),

@@ -1,6 +1,7 @@
 import { timeout } from '../../core/timeouts.js';
 import { DISK_PROGRAM, keeperOf } from '../../docker/disk-keeper.js';
 import { execute } from '../../docker/exec.js';
+import { requireDocker } from '../../remote/docker.js';
 import type { RunPart } from './part.js';
 
 /** Flushes the set-up to the disks. In production it is old, so a power loss must not take the tables themselves. */
@@ -9,7 +10,7 @@ export const flushDisks: RunPart = ({ options: { engine, topology }, signal }) =
   return {
     stackReady: async ({ cluster }) => {
       const limits = { timeoutMs: timeout('recovered'), signal };
-      await execute(engine.docker, keeperOf(cluster.runId), [DISK_PROGRAM, 'flush'], limits);
+      await execute(requireDocker(engine).docker, keeperOf(cluster.runId), [DISK_PROGRAM, 'flush'], limits);
     },
   };
 };

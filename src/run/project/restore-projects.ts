@@ -11,10 +11,11 @@ export function isOfProject(records: readonly UndoRecord[]): boolean {
   return records.some((record) => undoKindOf(record).restoresProject);
 }
 
-/** The journals of killed runs on compose projects that are not ours. `all`: as for `reasonToLeave`. */
-function journalsOfProjects({ place }: Pick<Engine, 'place'>, options: { all: boolean }) {
-  return openEntries(place).filter(
-    ({ runId, records }) => isOfProject(records) && reasonToLeave(runId, options) === null,
+/** The journals of killed runs on compose projects that are not ours; without an engine, on hosts. `all`: as for `reasonToLeave`. */
+function journalsOfProjects(engine: Pick<Engine, 'place'> | undefined, options: { all: boolean }) {
+  return openEntries(engine?.place).filter(
+    ({ runId, records, isOfHosts }) =>
+      (engine ? isOfProject(records) : isOfHosts) && reasonToLeave(runId, options) === null,
   );
 }
 
@@ -28,11 +29,12 @@ export function runsToHeal(engine: Pick<Engine, 'place'>, options: { all: boolea
 /**
  * Undoes what killed runs left in compose projects that are not ours: their faults, their tables, and what they had
  * started. Call it before the sweep, which removes helpers that faults still need.
+ * Without an engine it does that for the runs on hosts.
  * `mayTakeDown` says which projects may be taken down: their owner may use them by now.
  * @returns a line for each, and whether all succeeded. What failed is tried again by the next command.
  */
 export async function restoreProjects(
-  engine: Engine,
+  engine: Engine | undefined,
   mayTakeDown: (project: string) => boolean = () => true,
   options: { all: boolean } = { all: false },
 ): Promise<{ lines: string[]; isDone: boolean }> {
@@ -44,7 +46,7 @@ export async function restoreProjects(
     const { runId, records } = journal;
     const remotes = remotesOf(engine, journal);
     // A failure must not keep the faults in place. The sweep tries again, and reports it.
-    await removeClients(engine.docker, runId).catch(() => undefined);
+    if (engine) await removeClients(engine.docker, runId).catch(() => undefined);
     let isUndone = true;
     for (const record of records) {
       if (takesDown(record) && !mayTakeDown(record.project)) {

@@ -25,7 +25,11 @@ import { remotesOf } from '../../remote/remotes.js';
  * @throws EnvironmentError `PROJECT_IN_USE` while another run breaks it, or if an earlier one left a fault in it.
  */
 export async function useProject(
-  { engine, project, toolsImage }: { engine: Engine; project: FoundProject; toolsImage: string },
+  {
+    engine,
+    project,
+    toolsImage,
+  }: { engine: Engine | undefined; project: FoundProject; toolsImage: string | undefined },
   cleanup: Cleanup,
   removed: (left: string[]) => void,
 ): Promise<RunningStack> {
@@ -49,7 +53,7 @@ export async function useProject(
   const members = patroniNodes(versionless);
   const [first] = members;
   if (!first) throw new Error('a project without members');
-  const journal = new Journal(runId, engine.place);
+  const journal = new Journal(runId, engine?.place);
   const tables: UndoRecord = {
     undo: 'drop-tables',
     ref: first.ref,
@@ -65,7 +69,7 @@ export async function useProject(
   cleanup.add('the compose project', async () => {
     await undo(remotesOf(engine, versionless), tables);
     journal.end(tablesEntry);
-    removed(await orphansOnEngine(engine, runId));
+    removed(engine ? await orphansOnEngine(engine, runId) : []);
   });
   const statuses = await Promise.all(members.map((node) => patroniStatus(node)));
   const leader = statuses.find(isLeader);

@@ -1,5 +1,6 @@
 import { withoutApplyDelay } from '../config/apply-delay.js';
 import { changeBeforeLoad, requestOf } from '../change/change.js';
+import { requireDocker } from '../../remote/docker.js';
 import type { StackRequest } from './stack-pool.js';
 import { awaitCaughtUp, awaitWhole } from '../steps/conditions.js';
 import { startStack, type RunningStack } from './start-stack.js';
@@ -18,7 +19,7 @@ export async function obtainStack(run: RunState): Promise<RunningStack & { used:
   if (!stack.used) await changeBeforeLoad(run, stack.cluster);
   const targets = targetsOf(stack.cluster, scenario.stack.routes);
   await withoutApplyDelay(settings, targets, async (hasDelay) => {
-    if (stack.used) await renewStack(engine, stack.cluster, { settings, targets }, run);
+    if (stack.used) await renewStack(requireDocker(engine), stack.cluster, { settings, targets }, run);
     else await createTables(targets);
     if (hasDelay && !stack.used) await awaitCaughtUp({ ...targets, consumers: [] }, run);
   });

@@ -10,8 +10,9 @@ import { nameProject, openProject, type ComposeOptions, type OpenProject } from 
 
 /** What the runs of one command share. */
 export interface ReadyEngine {
-  engine: Engine;
-  images: StackImages;
+  /** Absent for runs on hosts, as are the images. */
+  engine?: Engine | undefined;
+  images?: StackImages | undefined;
   /** The user's own compose project; to be closed. */
   project: OpenProject | null;
 }

@@ -1,9 +1,8 @@
 import { Cleanup } from '../../core/cleanup.js';
 import { fixedSettings } from '../../components/patroni/dynamic-settings.js';
 import type { StackSettings } from '../../components/settings.js';
-import type { StackOptions } from '../../stack/stack.js';
 import type { Topology } from '../../topology/topology.js';
-import { startStack, type RunningStack } from './start-stack.js';
+import { startStack, type RunningStack, type StartOptions } from './start-stack.js';
 import type { RunOutcome } from '../run.js';
 import { roleChanges } from '../../history/site.js';
 
@@ -30,7 +29,7 @@ export class StackPool {
   private started = 0;
 
   constructor(
-    private readonly options: Pick<StackOptions, 'engine' | 'images' | 'signal'>,
+    private readonly options: Pick<StartOptions, 'engine' | 'images' | 'signal'>,
     /** Called with each resource of a stack that could not be released. */
     private readonly notify: (text: string) => void,
     private readonly start = startStack,

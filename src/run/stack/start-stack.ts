@@ -6,6 +6,7 @@ import { Journal } from '../../faults/journal.js';
 import { bringUp, removeStack, type StackOptions } from '../../stack/stack.js';
 import type { FoundProject } from '../../user-compose/project.js';
 import type { Cluster } from '../../components/cluster.js';
+import { requireDocker } from '../../remote/docker.js';
 import { orphansOnEngine } from './residue-and-orphans.js';
 import { useProject } from '../project/use-project.js';
 
@@ -14,6 +15,10 @@ export interface UserProject {
   /** The user's own compose project. */
   project?: FoundProject | undefined;
 }
+
+/** A run on hosts has neither an engine nor images. */
+export type StartOptions = Omit<StackOptions, 'runId' | 'engine' | 'images'> &
+  UserProject & { engine?: StackOptions['engine'] | undefined; images?: StackOptions['images'] | undefined };
 
 /** A running stack with the journal of its faults. */
 export interface RunningStack {
@@ -27,12 +32,15 @@ export interface RunningStack {
  * @throws EnvironmentError when it does not come up.
  */
 export async function startStack(
-  options: Omit<StackOptions, 'runId'> & UserProject,
+  options: StartOptions,
   cleanup: Cleanup,
   removed: (left: string[]) => void = () => undefined,
 ): Promise<RunningStack> {
-  const { engine, keep, project, images } = options;
-  if (project) return useProject({ engine, project, toolsImage: images.names.tools }, cleanup, removed);
+  const { keep, project } = options;
+  const toolsImage = options.images?.names.tools;
+  if (project) return useProject({ engine: options.engine, project, toolsImage }, cleanup, removed);
+  const engine = requireDocker(options.engine, 'a stack of our own');
+  const images = requireDocker(options.images, 'a stack of our own');
   const runId = runLabelOf(newRunOwner(keep));
   const journal = new Journal(runId, engine.place);
   cleanup.add('the stack', async () => {
@@ -41,7 +49,7 @@ export async function startStack(
     journal.discard();
     removed(await orphansOnEngine(engine, runId));
   });
-  const { cluster } = await bringUp({ ...options, runId });
+  const { cluster } = await bringUp({ ...options, engine, images, runId });
   journal.stackIsUp(cluster.toolsImage);
   return { cluster, journal };
 }
