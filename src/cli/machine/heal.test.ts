@@ -1,4 +1,4 @@
-import { mkdtempSync } from 'node:fs';
+import { mkdtempSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
@@ -7,18 +7,10 @@ import { expect, it, onTestFinished, vi } from 'vitest';
 import { newRunOwner, runLabelOf } from '../../docker/labels.js';
 import { Journal, openEntries } from '../../faults/journal.js';
 import { ownState } from '../../faults/testing/own-state.js';
+import type { UndoData } from '../../faults/undo/registry.js';
 import { healCommand } from './stacks.js';
 
 ownState();
-
-const host = vi.hoisted(() => ({ answers: false }));
-vi.mock('../../remote/ssh/remote.js', () => ({
-  sshRemote: () => ({
-    state: () => Promise.resolve({ is: host.answers ? 'up' : 'unknown' }),
-    exec: () =>
-      host.answers ? Promise.resolve({ exitCode: 0, stdout: '', stderr: '' }) : Promise.reject(new Error('no route')),
-  }),
-}));
 
 const ANSWERS: Readonly<Record<string, unknown>> = {
   version: { Version: '28.0.0', ApiVersion: '1.48', Arch: 'amd64' },
@@ -54,14 +46,29 @@ it('leaves a run alone that may still be going on in a container, unless it is t
   expect(openEntries()).toEqual([]);
 });
 
-it('keeps the journal of a host until that has answered, and heals it without an engine', async () => {
+/** The journal of a killed drill, on a machine without an engine, whose only `ssh` reaches nothing. */
+function killedOnHost(data: UndoData): void {
+  const folder = mkdtempSync(join(tmpdir(), 'heal-'));
+  writeFileSync(join(folder, 'ssh'), '#!/bin/sh\necho no route >&2\nexit 255\n', { mode: 0o755 });
+  vi.stubEnv('PATH', folder);
+  vi.stubEnv('DOCKER_HOST', `unix://${join(folder, 'none.sock')}`);
+  onTestFinished(() => void vi.unstubAllEnvs());
   const run = runLabelOf({ ...newRunOwner(false), pid: 999_999_999 });
-  new Journal(run).open({ undo: 'delete-rules', ref: { via: 'ssh', id: 'db1' }, node: 'db1', tag: 't1t' });
+  new Journal(run).open({ ...data, ref: { via: 'ssh', id: '127.0.0.1' }, node: 'db1' });
+}
+
+it('keeps the journal of a host that does not answer, with an engine or without', async () => {
+  killedOnHost({ undo: 'delete-rules', tag: 't1t' });
+  const failed = { exitCode: 3, stdout: 'could not heal db1: cannot reach 127.0.0.1 by ssh: no route\n' };
+  expect(await healCommand({ all: true })).toEqual(failed);
   await useEmptyEngine();
-  expect(await healCommand({ all: true })).toEqual({ exitCode: 3, stdout: 'could not heal db1: no route\n' });
+  expect(await healCommand({ all: true })).toEqual(failed);
   expect(openEntries()).toHaveLength(1);
-  vi.stubEnv('DOCKER_HOST', `unix://${join(mkdtempSync(join(tmpdir(), 'heal-')), 'none.sock')}`);
-  host.answers = true;
-  expect(await healCommand({ all: false })).toEqual({ exitCode: 0, stdout: 'healed db1: no rule of ours is left\n' });
+});
+
+it('ends the journal of a run on hosts without an engine', async () => {
+  killedOnHost({ undo: 'nothing' });
+  const stdout = 'healed db1: nothing to undo: it was over at once\n';
+  expect(await healCommand({ all: false })).toEqual({ exitCode: 0, stdout });
   expect(openEntries()).toEqual([]);
 });
