@@ -15,8 +15,7 @@ const MOST_NAME_LENGTH = 170;
 
 /** A name, or a list of names; always a list after parsing. */
 function names(error: string, name: z.ZodType<string, string>) {
-  const listed = (value: unknown): unknown => (typeof value === 'string' ? [value] : value);
-  return z.preprocess(listed, z.array(name, { error }).min(1, { error }));
+  return z.union([name.transform((one) => [one]), z.array(name).min(1, { error })], { error });
 }
 
 const EXTENSION = 'expected an extension that Debian packages';
