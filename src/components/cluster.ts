@@ -1,5 +1,6 @@
 import type { NodeRef } from '../remote/remote.js';
 import type { ConsumerName } from './consumer-models.js';
+import type { LogSource } from './log-source.js';
 import type { DcsName } from './dcs-models.js';
 import type { ProxyName } from './router-models.js';
 import type { HttpEndpoint } from '../core/http.js';
@@ -15,6 +16,8 @@ export interface StackNode {
   role: NodeRole;
   /** In a stack of two sites (sites.ts). */
   site?: string;
+  /** In a user's cluster: where it logs, beside the output of a container. Found when the observers start. */
+  logs?: readonly LogSource[];
   /** Its container or host, which other nodes may share. An upgrade replaces a container. */
   ref: NodeRef;
   /**

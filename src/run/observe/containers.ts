@@ -51,16 +51,18 @@ export async function observeContainers(
     const event = eventSchema.safeParse(JSON.parse(line));
     if (!event.success) return;
     const { Action, timeNano, Actor } = event.data;
-    const node = cluster.nodes.find(({ ref }) => ref.id === Actor.ID);
+    const nodes = cluster.nodes.filter(({ ref }) => ref.id === Actor.ID);
+    const [node] = nodes;
     if (!node) return;
     const exitCode = Actor.Attributes['exitCode'];
     const t = clock.fromWall(timeNano / 1e6 - offset);
-    const base = { kind: 'container' as const, t, unc, src: 'engine-events', node: node.name };
-    record({ ...base, action: Action, ...(exitCode === undefined ? {} : { exitCode: Number(exitCode) }) });
+    const base = { kind: 'container' as const, t, unc, src: 'engine-events', action: Action };
+    for (const { name } of nodes)
+      record({ ...base, node: name, ...(exitCode === undefined ? {} : { exitCode: Number(exitCode) }) });
     if (Action !== 'start') return;
     // The container may be gone again.
     void followAddress(docker, cluster, node).catch(() => undefined);
-    for (const listener of listeners) listener(node.name);
+    for (const listener of listeners) for (const { name } of nodes) listener(name);
   });
   const lost = (reason: string) => {
     if (stopped) return;

@@ -8,7 +8,10 @@ import type { NewEvent, RecordEvent } from '../../history/events.js';
 import { formatStamp } from '../../docker/container-log.js';
 import type { StackNode } from '../../components/cluster.js';
 import type { Observer } from '../../components/observer.js';
-import type { RemoteOf, LogLine } from '../../remote/remote.js';
+import type { LogSource } from '../../components/log-source.js';
+import { followLog } from '../../hosts/logs/follow.js';
+import { findLogSources } from '../../hosts/logs/sources.js';
+import { isSameRef, type LogLine, type NodeRef, type RemoteOf } from '../../remote/remote.js';
 import { tagOf } from './log-tags.js';
 import { readRecoveryLine } from '../../history/data.js';
 
@@ -17,6 +20,7 @@ const SAME_TAG_EVERY_MS = 1000;
 /** Attempts to follow a log. An engine may not return it at once. */
 const FOLLOW_ATTEMPTS = 5;
 const FOLLOW_AGAIN_MS = 300;
+const RECENT_LINES = 1000;
 
 export interface LogOptions {
   remoteOf: RemoteOf;
@@ -47,6 +51,11 @@ export class LogObserver implements Observer {
   private lastWallMs: number | null = null;
   /** Start and reason of a gap: the log was lost and could not be followed again. */
   private lost: { fromMs: number; reason: string } | null = null;
+  private ofSources: Promise<unknown> | undefined;
+  /** As `lost`, for each of the node's logs on its host. */
+  private readonly broken = new Map<LogSource, { fromMs: number; reason: string }>();
+  /** The latest lines, and where each came from. A container may also print what it writes to a file. */
+  private readonly recent = new Map<string, LogSource | undefined>();
   private readonly lastTagged = new Map<string, number>();
 
   constructor(private readonly options: LogOptions) {
@@ -63,13 +72,35 @@ export class LogObserver implements Observer {
     const { remoteOf, node, clock } = this.options;
     const remote = remoteOf(node.ref);
     const nodeClock = await remote.clock();
+    this.ofSources ??= Promise.all((node.logs ?? []).map((source) => this.followSource(source, nodeClock)));
+    if (!usesOutput(node)) {
+      if (!node.logs?.length && node.role === 'patroni') this.blindSince('it logs to neither the journal nor a file');
+      return;
+    }
     // A shared stack may have served earlier runs. Their lines are skipped.
     const lines = await remote.logs(this.lastWallMs ?? clock.toWall(0) + nodeClock.offset, this.over.signal);
     this.lost = null;
     const read = async (): Promise<void> => {
-      for await (const line of lines) this.line(line, nodeClock);
+      for await (const line of lines) {
+        this.lastWallMs = Math.max(line.wallMs, this.lastWallMs ?? 0);
+        this.line(line, nodeClock);
+      }
     };
     this.reading = read().catch((error: unknown) => this.blindSince(messageOf(error)));
+  }
+
+  private followSource(source: LogSource, nodeClock: ClockOffset): Promise<void> {
+    const { remoteOf, node, clock } = this.options;
+    return followLog(remoteOf(node.ref), source, {
+      sinceWallMs: clock.toWall(0) + nodeClock.offset,
+      hostNow: () => clock.toWall(clock.now()) + nodeClock.offset,
+      signal: this.over.signal,
+      onLine: (line) => this.line(line, nodeClock, source),
+      onBreak: (reason) => {
+        if (reason === null) this.broken.delete(source);
+        else this.broken.set(source, { fromMs: this.broken.get(source)?.fromMs ?? clock.now(), reason });
+      },
+    });
   }
 
   /** Continues in a new stream, from the last line read, once the present one has ended. */
@@ -96,15 +127,15 @@ export class LogObserver implements Observer {
 
   async stop(): Promise<void> {
     if (this.lost) this.gap(this.lost.fromMs, this.lost.reason);
+    for (const { fromMs, reason } of this.broken.values()) this.gap(fromMs, reason);
     this.over.abort();
-    await this.reading;
+    await Promise.all([this.reading, this.ofSources]);
     this.file.end();
     await finished(this.file).catch(() => undefined);
   }
 
-  private line({ wallMs, text }: LogLine, { offset, unc }: ClockOffset): void {
-    if (this.file.writableEnded) return;
-    this.lastWallMs = Math.max(wallMs, this.lastWallMs ?? 0);
+  private line({ wallMs, text }: LogLine, { offset, unc }: ClockOffset, source?: LogSource): void {
+    if (this.file.writableEnded || this.isCopy(text, source)) return;
     this.file.write(`${formatStamp(wallMs)} ${text}
 `);
     const { clock, node, record, readLine } = this.options;
@@ -121,6 +152,15 @@ export class LogObserver implements Observer {
     record({ kind: 'log', ...at, node: name, tag, line: text });
   }
 
+  private isCopy(text: string, source: LogSource | undefined): boolean {
+    if (!this.options.node.logs?.length) return false;
+    if (this.recent.has(text) && this.recent.get(text) !== source) return true;
+    this.recent.set(text, source);
+    const [oldest = ''] = this.recent.keys();
+    if (this.recent.size > RECENT_LINES) this.recent.delete(oldest);
+    return false;
+  }
+
   private blindSince(reason: string): void {
     this.lost ??= { fromMs: this.options.clock.now(), reason };
   }
@@ -131,6 +171,25 @@ export class LogObserver implements Observer {
     const base = { kind: 'gap' as const, t: clock.now(), unc: 0, src: 'logs', observer: 'logs' };
     record({ ...base, node: node.name, fromMs, reason });
   }
+}
+
+/** Whether a node's lines are in the output of its container. Under systemd that is only the console. */
+export function usesOutput({ ref, logs = [] }: StackNode): boolean {
+  return ref.via === 'docker' && !logs.some(({ kind }) => kind === 'journal');
+}
+
+/** Notes where the nodes of a user's cluster log. A container without a shell has only its output. */
+export async function findLogs(remoteOf: RemoteOf, nodes: readonly StackNode[]): Promise<void> {
+  const hosts = new Map(nodes.map(({ ref }) => [ref.id, ref]));
+  const find = async (ref: NodeRef): Promise<void> => {
+    const own = nodes.filter((node) => isSameRef(node.ref, ref));
+    const found = await findLogSources(remoteOf(ref), own).catch((error: unknown) => {
+      if (ref.via !== 'docker') throw error;
+      return [];
+    });
+    for (const [index, node] of own.entries()) node.logs = found[index] ?? [];
+  };
+  await Promise.all([...hosts.values()].map(find));
 }
 
 const REPEATING = new Set<string>([

@@ -13,7 +13,7 @@ import { loadRoute, programOf, routerPrograms } from '../../components/routers.j
 import { recordHolders } from '../../components/vip/holders.js';
 import { readMove } from '../../components/vip/log-lines.js';
 import { pollNodeStates } from './node-states.js';
-import { LogObserver } from './logs.js';
+import { findLogs, LogObserver } from './logs.js';
 import type { Observer } from '../../components/observer.js';
 import { observeLeader } from '../../components/patroni/leader.js';
 import { observePatroni } from '../../components/patroni/observer.js';
@@ -54,6 +54,7 @@ export async function startObservers(
   const cleanup = new Cleanup();
   try {
     cleanup.add('event loop delay', watchLoopDelay('main', RESOLUTION_MS.elsewhere, clock, record));
+    if (cluster.isUserProject) await findLogs(remotes.remoteOf, cluster.nodes);
     const logs = cluster.nodes.map((node) => {
       const program = programOf(cluster, node);
       const readLine = (line: string) => readMove(node.name, line) ?? program?.readLog(node, line) ?? null;

@@ -1,9 +1,12 @@
 import type { Clock } from '../../core/clock.js';
 import { EnvironmentError } from '../../core/errors.js';
 import { timeout } from '../../core/timeouts.js';
-import { sleep, within } from '../../core/wait.js';
+import { firstSuccess, sleep, within } from '../../core/wait.js';
 import { nodeOf, type Cluster, type StackNode } from '../../components/cluster.js';
-import type { RemoteOf } from '../../remote/remote.js';
+import type { LogSource } from '../../components/log-source.js';
+import { followLog } from '../../hosts/logs/follow.js';
+import type { LogLine, RemoteOf } from '../../remote/remote.js';
+import { usesOutput } from '../observe/logs.js';
 
 /**
  * Patroni's log line at the end of each HA cycle of a leader (process_healthy_cluster). Patroni 2.0 does not give
@@ -54,8 +57,18 @@ async function endOfHaCycle(leader: StackNode, context: HaCycleContext): Promise
   const remote = remoteOf(leader.ref);
   const { offset } = await remote.clock();
   const over = new AbortController();
+  const hostNow = (): number => clock.toWall(clock.now()) + offset;
+  const until = AbortSignal.any([signal, over.signal]);
+  const inSource = (source: LogSource): Promise<number> =>
+    new Promise((resolve, reject) => {
+      const onLine = ({ wallMs, text }: LogLine): void => {
+        if (HA_CYCLE.test(text)) resolve(clock.fromWall(wallMs - offset));
+      };
+      const following = followLog(remote, source, { sinceWallMs: hostNow(), hostNow, signal: until, onLine });
+      void following.then(() => reject(until.reason as Error));
+    });
   const cycle = async () => {
-    const lines = await remote.logs(clock.toWall(clock.now()) + offset, AbortSignal.any([signal, over.signal]));
+    const lines = await remote.logs(hostNow(), until);
     for await (const { wallMs, text } of lines) {
       if (HA_CYCLE.test(text)) return clock.fromWall(wallMs - offset);
     }
@@ -63,7 +76,8 @@ async function endOfHaCycle(leader: StackNode, context: HaCycleContext): Promise
     throw new Error(`the log of ${leader.name} ended`);
   };
   try {
-    return await within(cycle(), `an HA cycle of ${leader.name}`, 2 * loopWaitMs + timeout('answer'));
+    const seen = [...(leader.logs ?? []).map(inSource), ...(usesOutput(leader) ? [cycle()] : [])];
+    return await within(firstSuccess(seen), `an HA cycle of ${leader.name}`, 2 * loopWaitMs + timeout('answer'));
   } finally {
     over.abort();
   }
