@@ -196,8 +196,17 @@ async function unlessRefused(
   }
 }
 
-function subjectOf({ url, patroni = [], showConfig, haproxy, pgbouncer, stack, compose }: AuditRequest): string {
+function subjectOf({
+  ssh = [],
+  url,
+  patroni = [],
+  showConfig,
+  haproxy,
+  pgbouncer,
+  stack,
+  compose,
+}: AuditRequest): string {
   const files = [...patroni, showConfig, haproxy, pgbouncer, stack, compose].flatMap((path) => path ?? []);
-  const sources = [...(url === undefined ? [] : [new URL(url).origin]), ...files.map((path) => basename(path))];
+  const sources = [...ssh, ...(url === undefined ? [] : [new URL(url).origin]), ...files.map((path) => basename(path))];
   return sources.length === 0 ? "Patroni's defaults" : [...new Set(sources)].join(', ');
 }

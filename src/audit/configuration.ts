@@ -104,6 +104,7 @@ export async function configurationOf(input: Input): Promise<Configuration> {
           }
         : undefined,
     failoverMs: predict({ ...prediction, mode: 'gone' }).outage.maxMs,
+    knowsUnits: nodes.some((name) => stack.layout?.nodes[name]?.unit),
     isStandbyCluster: stack.layout?.isStandbyCluster,
     ...writtenIn(stack, nodes, config.patroni.ttlMs),
   };

@@ -7,6 +7,7 @@ import { scenarioFrom } from '../scenario/load.js';
 import type { ScenarioInput } from '../scenario/schema.js';
 import { pinSource } from '../scenario/to-run.js';
 import { resolveStack } from '../topology/resolve-stack.js';
+import { downtimeMs, sparesPostgres, usesWatchdog } from '../topology/twin/unit.js';
 import { holdMs, LOAD, type Drill } from './drills.js';
 import type { Stack } from './input.js';
 
@@ -79,14 +80,22 @@ function stepsOn({ layout }: Stack, { name, steps }: Drill, { configuration: { n
 /** The node whose failure does most harm. Undefined where they are all alike. */
 function firstLeaderOf({ name, kind }: Drill, stack: Stack, { configuration, promises }: Standard): string | undefined {
   const candidates = configuration.nodes.filter(({ tags }) => !tags.nofailover).map((node) => node.name);
-  if (kind === 'turns') return candidates[0];
   const { nodes = {}, sharedHosts = [] } = stack.layout ?? {};
-  const weakness = (node: string): number =>
-    name === 'patroni-frozen'
-      ? ['required', 'automatic', 'off'].indexOf(nodes[node]?.watchdog?.mode ?? 'automatic')
-      : (sharedHosts.find((programs) => programs.includes(node))?.length ?? 1);
-  const differ = kind === 'failover' && new Set(candidates.map(weakness)).size > 1;
-  const [weakest] = differ ? candidates.toSorted((a, b) => weakness(b) - weakness(a)) : [];
+  const canLead = (node: string): boolean => {
+    const watchdog = nodes[node]?.watchdog;
+    return watchdog?.mode !== 'required' || usesWatchdog(watchdog) === true;
+  };
+  if (kind === 'turns') return candidates.find(canLead) ?? candidates[0];
+  const weakness = (node: string): number => {
+    const { watchdog, unit } = nodes[node] ?? {};
+    const unfenced = [true, undefined, false].indexOf(watchdog && usesWatchdog(watchdog));
+    if (name === 'patroni-frozen') return unfenced;
+    if (name !== 'patroni-killed') return sharedHosts.find((programs) => programs.includes(node))?.length ?? 1;
+    if (!unit) return 0;
+    return sparesPostgres(unit) ? (1 + unfenced) * Math.min(downtimeMs(unit), configuration.patroni.ttlMs) : 1000;
+  };
+  const differ = (kind === 'failover' || name === 'patroni-killed') && new Set(candidates.map(weakness)).size > 1;
+  const [weakest] = differ ? candidates.filter(canLead).toSorted((a, b) => weakness(b) - weakness(a)) : [];
   return promises.leaderWithoutSuccessor?.name ?? weakest ?? stack.firstLeader;
 }
 

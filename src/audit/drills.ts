@@ -46,6 +46,7 @@ export function drillsFor(configuration: Configuration, promises: Promises, obje
   const all = [
     ...everyNodeLeads(configuration),
     ...(hasReplica ? failovers(configuration, promises, objectives) : [hostDies(promises)]),
+    ...(hasReplica && configuration.knowsUnits ? [patroniKilled(configuration, promises)] : []),
     ...(hasReplica ? [switchover(promises), standbyLost(hold, promises)] : []),
     ...lastingFaults(hold, configuration, promises),
     ...replicaLags(configuration, promises),
@@ -131,6 +132,18 @@ function failovers({ patroni }: Configuration, promises: Promises, objectives: O
     },
     usual,
   ];
+}
+
+/** The unit decides whether a failover follows. The heal starts Patroni, as an administrator would. */
+function patroniKilled({ patroni: { ttlMs, loopWaitMs } }: Configuration, promises: Promises): Drill {
+  const hold = seconds(ttlMs + 2 * loopWaitMs + 10_000);
+  return {
+    ...hostDies(promises),
+    name: 'patroni-killed',
+    title: 'Patroni is killed on the leader',
+    steps: [{ fault: 'process', target: 'leader', process: 'patroni', signal: 'kill', hold }, HEAL],
+    kind: 'lasting',
+  };
 }
 
 function switchover({ leaderWithoutSuccessor }: Promises): Drill {

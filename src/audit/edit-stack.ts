@@ -7,7 +7,7 @@ import { patroniSettingOf } from '../components/patroni/dynamic-settings.js';
 import { valueAt, withValue } from '../components/patroni/node-config.js';
 import type { Mapping } from '../components/patroni/values.js';
 import { UsageError } from '../core/errors.js';
-import type { Edit, Setting } from '../rules/edit.js';
+import { UNIT_PATHS, type Edit, type Setting } from '../rules/edit.js';
 import { parseStack } from '../scenario/stack-file.js';
 import type { Stack } from './input.js';
 
@@ -30,6 +30,10 @@ export function pathsInStack(setting: Setting): string[][] {
 
 function withEdit(stack: Mapping, edit: Edit): Mapping {
   if (edit.of === 'hand') return stack;
+  if (edit.of === 'unit') {
+    const value = typeof edit.value === 'number' ? edit.value * 1000 : edit.value;
+    return withValue(stack, ['layout', 'nodes', edit.node, ...UNIT_PATHS[edit.key].split('.')], value);
+  }
   if (edit.of === 'hba')
     return edit.nodes.reduce((before, node) => {
       const rules = (stack as Stack).layout?.nodes[node]?.postgres?.hba ?? [];
@@ -64,12 +68,15 @@ export function parseProxy(text: string): ParsedFile | undefined {
   return listeners ? { sections, ...listeners } : undefined;
 }
 
-/** A node's mode in the layout wins over that of the stack. */
+/** A node's mode in the layout wins over that of the stack. The runbook gives each such node a device. */
 function withWatchdog(stack: Stack, { node, path, value }: Edit & { of: 'node' }): Mapping {
   return Object.entries(stack.layout?.nodes ?? {})
     .filter(([name, { watchdog }]) => watchdog && name === (node ?? name))
     .reduce(
-      (before, [name]) => withValue(before, ['layout', 'nodes', name, ...path], value),
+      (before, [name, { watchdog }]) => {
+        const edited = withValue(before, ['layout', 'nodes', name, ...path], value);
+        return watchdog?.device ? withValue(edited, ['layout', 'nodes', name, 'watchdog', 'device'], 'usable') : edited;
+      },
       withValue(stack, path, value),
     );
 }

@@ -1,5 +1,7 @@
 import { restEndpoint, type RestOptions } from '../components/patroni/rest.js';
 import { readUserText } from '../core/user-text.js';
+import type { SshOptions } from '../hosts/connect.js';
+import { readNamedHosts } from '../import/hosts/read-hosts.js';
 import { importWithDefaults, type ImportedStack } from '../import/import-stack.js';
 import { parseImported } from '../import/parse-imported.js';
 import { readClients } from '../scenario/chosen-clients.js';
@@ -13,7 +15,8 @@ import { withNearestPackages } from '../import/versions.js';
 export type Stack = Scenario['stack'];
 
 /** Where the configuration comes from: the sources of `import`, a stack file, or nowhere. */
-export interface InputOptions extends RestOptions, WrittenPackages {
+export interface InputOptions extends RestOptions, SshOptions, WrittenPackages {
+  cluster?: string | undefined;
   url?: string | undefined;
   patroni?: readonly string[] | undefined;
   showConfig?: string | undefined;
@@ -56,8 +59,10 @@ async function readSources(options: InputOptions): Promise<Input> {
     return { stack: running ? withNearestPackages(stack, running) : stack, running, stackFile: { path, text } };
   }
   const rest = url === undefined ? undefined : restEndpoint(url, options);
-  const imported = await importWithDefaults({ rest, patroni, showConfig, envFile, haproxy, pgbouncer, running });
-  return { stack: await parseImported(imported, options), imported, running: imported.running, haproxyPath: haproxy };
+  const hosts = await readNamedHosts(options);
+  const imported = await importWithDefaults({ rest, patroni, showConfig, envFile, haproxy, pgbouncer, running, hosts });
+  const haproxyPath = imported.read.haproxy?.path;
+  return { stack: await parseImported(imported, options), imported, running: imported.running, haproxyPath };
 }
 
 /** A fix may change a setting that `replication` stands for. */

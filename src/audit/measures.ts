@@ -42,7 +42,7 @@ function weighed(measure: Measure, { result, drill, configuration }: Run): Measu
   if (drill.noRemedy !== undefined && ['outage', 'hang', 'unanswered'].includes(kind))
     return { ...measure, misses: undefined };
   const isAssumed = configuration.hasWatchdog === undefined && result.projectOptions === undefined;
-  const needsFence = drill.name === 'patroni-frozen' && (kind === 'split-brain' || kind === 'loss');
+  const needsFence = drill.name.startsWith('patroni-') && (kind === 'split-brain' || kind === 'loss');
   return isAssumed && needsFence ? { ...measure, misses: undefined, assumption: NO_DEVICE } : measure;
 }
 

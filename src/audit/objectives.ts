@@ -24,8 +24,8 @@ const OBJECTIVES: readonly Objective[] = [
     harms: ['outage', 'hang', 'unanswered', 'misroutes', 'no-route'],
     needs: ({ name, kind }) => kind !== 'short' && name !== 'replica-lags',
   },
-  { name: 'rpo', harms: ['loss'], needs: named('diverged-leader-returns', 'patroni-frozen') },
-  { name: 'one-primary', harms: ['split-brain'], needs: named('patroni-frozen', 'silent-cut') },
+  { name: 'rpo', harms: ['loss'], needs: named('diverged-leader-returns', 'patroni-frozen', 'patroni-killed') },
+  { name: 'one-primary', harms: ['split-brain'], needs: named('patroni-frozen', 'patroni-killed', 'silent-cut') },
   {
     name: 'integrity',
     harms: ['no-cluster', 'no-lead', 'stuck', 'failed-check'],

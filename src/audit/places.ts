@@ -3,10 +3,11 @@ import { DCS_SECTIONS, valueAt } from '../components/patroni/node-config.js';
 import { tryPyYaml } from '../components/patroni/pyyaml.js';
 import { PATRONI_IN, withNamesOf } from '../components/patroni/versions.js';
 import { shownPath } from '../core/shown-path.js';
+import { located } from '../import/hosts/facts.js';
 import type { ImportedStack } from '../import/import-stack.js';
 import type { Section } from '../import/section.js';
 import { formatEdit } from '../rules/describe.js';
-import type { Edit, Setting } from '../rules/edit.js';
+import { UNIT_PATHS, type Edit, type Setting } from '../rules/edit.js';
 import { parseProxy, pathsInStack } from './edit-stack.js';
 import { labelOf, type Input } from './input.js';
 
@@ -18,8 +19,12 @@ export interface FileLine {
 /** Where the user has a setting, or the nearest line that could have it: "patroni.yml:12". */
 export function placeOf(input: Input, setting: Setting | Edit): string | null {
   if (setting.of === 'hand') return null;
+  if (setting.of === 'unit')
+    return placeOf(input, { of: 'layout', path: `nodes.${setting.node}.${UNIT_PATHS[setting.key]}` });
   if (setting.of === 'hba') return placeOf(input, { of: 'layout', path: `nodes.${setting.nodes[0]}.postgres.hba` });
   const found = input.imported ? inSources(input, input.imported, setting) : inStackFile(input, setting);
+  const hosts = input.imported?.read.hosts;
+  if (found && hosts) return located(`${found.path}:${found.line}`, hosts);
   return found ? `${shownPath(found.path)}:${found.line}` : null;
 }
 

@@ -2,6 +2,7 @@ import { Command, Option } from 'commander';
 import { keepHeapSmall } from '../core/heap.js';
 import { packageVersion } from '../core/paths.js';
 import { addAuditCommand } from './audit/audit-command.js';
+import { addHostSources } from './audit/host-sources.js';
 import { addCampaignCommands } from './campaign/campaign-commands.js';
 import type { DoctorOptions } from './machine/doctor.js';
 import { addLabCommand } from './machine/lab-command.js';
@@ -140,7 +141,7 @@ export function program(finish: (result: CommandResult) => void): Command {
   addLabCommand(cli, act);
   addAuditCommand(cli, act);
   addExploreCommand(cli, act);
-  addSourceOptions(cli.command('import'))
+  addHostSources(addSourceOptions(cli.command('import')))
     .description('make a stack file from the configuration of your cluster; sends GETs only')
     .argument('[url]', 'the REST API of one of its Patronis; without one, from the files alone')
     .option('-o, --output <file>', 'the stack file (default: stdout)')

@@ -10,6 +10,7 @@ import type { Change } from '../topology/changes.js';
 import type { Legend } from '../topology/layout.js';
 import { loadTopology } from '../topology/topology.js';
 import type { HaproxyReading } from './haproxy-source.js';
+import { located, withHostFacts, type HostFacts, type NodeFacts } from './hosts/facts.js';
 import { parseEndpoints } from './layout/addresses.js';
 import type { HaproxySource } from './haproxy-source.js';
 import { readMachine } from './layout/machines.js';
@@ -18,7 +19,7 @@ import { takeLayout } from './layout/take-layout.js';
 import { Members } from './members.js';
 import { readEnvFile, variablesOf, type EnvEntry } from './env-file.js';
 import { takeDcs } from './patroni-dcs.js';
-import { readPatroniFiles, refuseStrangers } from './patroni-file.js';
+import { patroniFilesOf, readPatroniFiles, refuseStrangers } from './patroni-file.js';
 import { assignNodes, nodeFinder } from './patroni-nodes.js';
 import { filled, takeSettings } from './patroni-settings.js';
 import { importProxies, readProxies } from './proxies.js';
@@ -40,6 +41,8 @@ export interface Sources {
   envFile?: readonly string[] | undefined;
   haproxy?: string | undefined;
   pgbouncer?: string | undefined;
+  /** What `--ssh` has read, in place of all those. */
+  hosts?: HostFacts | undefined;
   /** What the REST API tells wins. */
   running?: Running | undefined;
 }
@@ -59,6 +62,8 @@ export interface ImportedStack {
     nodes: ReadonlyMap<string, Section>;
     env: readonly EnvEntry[];
     haproxy?: HaproxySource | undefined;
+    hosts?: HostFacts | undefined;
+    onHosts: ReadonlyMap<string, NodeFacts>;
   };
 }
 
@@ -71,41 +76,60 @@ const PROFILE = 'production';
  */
 export async function importStack(sources: Sources): Promise<ImportedStack> {
   if (Object.values(sources).every((source) => source === undefined)) {
-    throw new UsageError("expected the URL of Patroni's REST API, or --patroni, --haproxy, --pgbouncer with a file", {
-      code: 'NOTHING_TO_IMPORT',
-    });
+    throw new UsageError(
+      "expected the URL of Patroni's REST API, or --patroni, --haproxy, --pgbouncer with a file, or --ssh",
+      {
+        code: 'NOTHING_TO_IMPORT',
+      },
+    );
   }
   return importWithDefaults(sources, { refusesBroken: true });
 }
 
 /** As `importStack`. Without any source, the twin has Patroni's defaults, and a broken cluster gets its twin too. */
 export async function importWithDefaults(sources: Sources, { refusesBroken = false } = {}): Promise<ImportedStack> {
-  const { rest } = sources;
+  try {
+    return await importSources(sources, refusesBroken);
+  } catch (error) {
+    if (error instanceof UsageError && sources.hosts) error.message = located(error.message, sources.hosts);
+    throw error;
+  }
+}
+
+async function importSources(sources: Sources, refusesBroken: boolean): Promise<ImportedStack> {
+  const { rest, hosts } = sources;
+  const stated = hosts ? { ...sources.running, ...hosts.running } : sources.running;
   // Files first: a bad one is found before anything is asked.
   const findings = new Findings();
   const envFiles = await Promise.all((sources.envFile ?? []).map(readEnvFile));
-  const env = envFiles.flat();
+  const env = hosts?.env ?? envFiles.flat();
   const variables = variablesOf(env);
   const paths = { patroni: [sources.patroni ?? []].flat(), showConfig: sources.showConfig };
-  const { nodes, shown } = await readPatroniFiles(paths, envFiles, findings);
+  const { nodes, shown } = hosts ? patroniFilesOf(hosts, findings) : await readPatroniFiles(paths, envFiles, findings);
   if (refusesBroken) refuseStrangers(nodes);
   findings.refuseProblems();
   const proxiesFor = (current: Mapping | undefined): ReturnType<typeof readProxies> =>
     readProxies(sources, variables, { keepsBroken: !refusesBroken, ...readingFor(nodes, current) });
-  const unasked = await proxiesFor(shown?.values);
-  const cluster = rest === undefined ? undefined : await discoverCluster(rest);
+  const unasked = await proxiesFor(hosts?.cluster?.config ?? shown?.values);
+  const cluster = rest === undefined ? hosts?.cluster : await discoverCluster(rest);
   const proxyFiles = cluster ? await proxiesFor(cluster.config) : unasked;
   const members = new Members();
   const running = (cluster?.members ?? []).map(({ name, host = name, port }) => ({ name, host, port }));
   for (const member of running) members.add(member);
   const files = assignNodes(nodes, members);
+  const onHosts = new Map(
+    [...files].flatMap(([node, file]) => {
+      const facts = hosts?.nodes[nodes.indexOf(file)];
+      return facts ? [[node, facts] as const] : [];
+    }),
+  );
   const machines = Array.from({ length: Math.max(members.count, files.size) }, (_one, index) =>
     readMachine(`patroni${index + 1}`, files.get(`patroni${index + 1}`), running[index]),
-  );
+  ).map((machine) => ({ ...machine, onHost: onHosts.get(machine.node) }));
   const network = new Network(machines, proxyFiles.haproxy?.write.servers);
   const dcs = takeDcs(nodes, env, findings, refusesBroken);
   const topology = await loadTopology(dcs.topology);
-  const { changes: other, ...packages } = nearestPackages(cluster?.versions ?? {}, sources.running);
+  const { changes: other, ...packages } = nearestPackages(cluster?.versions ?? {}, stated);
   const target = { members, network, isComplete: cluster !== undefined, topology, suite: packages.suite };
   const proxies = await importProxies(proxyFiles, target);
   const names = [...nodes.map(({ values }) => values), ...(cluster?.members ?? [])].flatMap(
@@ -116,19 +140,29 @@ export async function importWithDefaults(sources: Sources, { refusesBroken = fal
     patroni: PATRONI_IN[packages.versions?.patroni ?? packages.suite],
     nodeOf: nodeFinder(members, names),
   };
-  const { maxRate, dynamic, ...taken } = takeSettings({ files, ...inForce(cluster, shown, findings) }, twin, findings);
+  const knowsDevices = machines.every(({ onHost }) => onHost?.watchdog?.device);
+  const { maxRate, dynamic, ...taken } = takeSettings(
+    { files, knowsDevices, ...inForce(cluster, shown, findings) },
+    twin,
+    findings,
+  );
   // A stack refuses a margin with which no node can lead. The layout keeps it for the audit.
   const mostMargin = Number(taken.patroni['ttl']) - Number(taken.patroni['loop_wait']);
   if (!refusesBroken && (taken.watchdog?.safetyMargin ?? 0) > mostMargin) delete taken.watchdog;
   const tlsSources = { nodes, current: cluster?.config ?? shown?.values, rest, haproxy: proxyFiles.haproxy };
   const tls = takeTls(tlsSources, proxies.parts.haproxy, findings);
-  const knowsNodes = cluster !== undefined || sources.haproxy !== undefined || files.size > 1;
+  const knowsNodes = cluster !== undefined || proxyFiles.haproxy !== undefined || files.size > 1;
   const nodeCount = knowsNodes ? members.count : topology.services.filter(({ role }) => role === 'patroni').length;
   const { poolerHosts, haproxyLines } = proxies;
-  const { layout, legend, dcsNodes } = takeLayout({ network, nodeCount, dynamic, env, poolerHosts }, findings);
+  const { layout, legend, dcsNodes } = takeLayout(
+    { network, nodeCount, dynamic, env, poolerHosts, dcsMembers: hosts?.dcsMembers },
+    findings,
+  );
   findings.refuseProblems();
-  noteUnknown(sources, { files: files.size, members: members.count }, findings);
-  const changes = inOrder([...findings.changes, ...other, ...proxies.changes]);
+  const given = { rest: cluster, haproxy: proxyFiles.haproxy, running: stated };
+  noteUnknown(given, { files: files.size, members: members.count }, findings);
+  const found = [...findings.changes, ...other, ...proxies.changes];
+  const changes = inOrder(hosts ? withHostFacts(found, hosts) : found);
   const settings = {
     ...dcs.settings,
     ...(maxRate === '' ? {} : { basebackupMaxRate: `${maxRate}B/s` }),
@@ -146,11 +180,11 @@ export async function importWithDefaults(sources: Sources, { refusesBroken = fal
     layout,
     changes,
   };
-  const read = { dynamic, nodes: files, env, haproxy: proxyFiles.haproxy };
+  const read = { dynamic, nodes: files, env, haproxy: proxyFiles.haproxy, hosts, onHosts };
   return {
     stack,
     members: members.describe(),
-    running: runningOf(cluster?.versions ?? {}, sources.running),
+    running: runningOf(cluster?.versions ?? {}, stated),
     origins: findings.origins,
     legend,
     haproxyLines,
@@ -188,7 +222,7 @@ function inForce(cluster: RunningCluster | undefined, shown: Section | undefined
 
 /** What none of the sources says. */
 function noteUnknown(
-  { rest, haproxy, running }: Sources,
+  { rest, haproxy, running }: { rest: unknown; haproxy: unknown; running: Running | undefined },
   known: { files: number; members: number },
   findings: Findings,
 ): void {

@@ -1,6 +1,7 @@
 import { UsageError } from '../core/errors.js';
 import type { Scenario } from '../scenario/schema.js';
 import { parseStack } from '../scenario/stack-file.js';
+import { located } from './hosts/facts.js';
 import type { ImportedStack, Sources } from './import-stack.js';
 import { renderStack } from './write-stack.js';
 
@@ -20,7 +21,8 @@ export async function parseImported(imported: ImportedStack, sources: Sources): 
       const place = placeOf(text.split('\n').slice(0, Number(line)), message, imported, sources);
       return `${place}: ${withOwnNames(message)}`;
     });
-    throw new UsageError([...new Set(problems)].join('\n'), { code: error.code });
+    const all = [...new Set(problems)].join('\n');
+    throw new UsageError(imported.read.hosts ? located(all, imported.read.hosts) : all, { code: error.code });
   }
 }
 
@@ -31,7 +33,8 @@ function placeOf(lines: readonly string[], message: string, imported: ImportedSt
   const part = keyOf(lines.findLast((line) => /^\w/.test(line)));
   const finder = FINDERS[part];
   if (finder) return finder(message, imported, sources);
-  if (`${part} ${key}`.includes('pgbouncer')) return `${sources.pgbouncer}: ${withOwnNames(key)}`;
+  if (`${part} ${key}`.includes('pgbouncer'))
+    return `${imported.read.hosts?.pgbouncer?.path ?? sources.pgbouncer}: ${withOwnNames(key)}`;
   const variable = imported.read.env.findLast(({ name }) => name === withOwnNames(key));
   if (variable) return `${variable.file}:${variable.line}:1`;
   const names = [withOwnNames(key), ...(withOwnNames(message).match(/\w+/g) ?? [])];
@@ -49,7 +52,7 @@ function placeInHaproxy(message: string, imported: ImportedStack, sources: Sourc
   const index = [`${keyword} ${value}`, ` ${keyword} `, value]
     .map((words) => own.findIndex((line) => line.includes(words)))
     .find((found) => found >= 0);
-  return `${sources.haproxy}:${imported.haproxyLines[index ?? 0]}:1`;
+  return `${imported.read.haproxy?.path ?? sources.haproxy}:${imported.haproxyLines[index ?? 0]}:1`;
 }
 
 const OWN_NAMES: Readonly<Record<string, string>> = {

@@ -5,6 +5,7 @@ import { scalarText, sectionOf, type Mapping } from '../components/patroni/value
 import { withNewNames } from '../components/patroni/versions.js';
 import { UsageError } from '../core/errors.js';
 import { variablesOf, type EnvEntry } from './env-file.js';
+import type { HostFacts } from './hosts/facts.js';
 import { fileSection, INVALID, mergedSection, parse, readTexts, type Text } from './patroni-source.js';
 import { fillIn, placeholderIn } from './placeholders.js';
 import { Section, type Findings, type Place } from './section.js';
@@ -46,6 +47,14 @@ export async function readPatroniFiles(
   return { nodes: nodes.filter(({ keys }) => keys.length > 0), shown: shown && fileSection(shown, env, findings) };
 }
 
+/** As `readPatroniFiles`, for what the hosts have told. */
+export function patroniFilesOf({ nodes, saved }: HostFacts, findings: Findings): PatroniFiles {
+  return {
+    nodes: nodes.map(({ files, env }) => nodeSection(files, env, findings)),
+    shown: saved && fileSection(saved, [], findings),
+  };
+}
+
 function whyUnread(name: string, hasFile: boolean): string | undefined {
   if (name === 'Environment') return 'a line of a systemd unit; write it as NAME=value';
   if (name === 'SPILO_CONFIGURATION') return 'import the postgres.yml that Spilo makes of it';
@@ -82,7 +91,8 @@ function pairWithEnv(texts: readonly Text[][], envFiles: readonly EnvEntry[][]):
   ]);
 }
 
-function nodeSection(texts: readonly Text[], env: readonly EnvEntry[], findings: Findings): Section {
+/** The configuration that a Patroni makes of its files and variables. */
+export function nodeSection(texts: readonly Text[], env: readonly EnvEntry[], findings: Findings): Section {
   // Patroni reads this variable only without a file, and then no other.
   const whole = texts.length > 0 ? undefined : env.findLast(({ name }) => name === 'PATRONI_CONFIGURATION');
   if (whole) {

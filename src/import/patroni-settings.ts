@@ -16,6 +16,8 @@ import { takeWatchdog, type ImportedWatchdog } from './patroni-watchdog.js';
 /** All that the sources say about Patroni. Maps are by the name of the twin's node. */
 interface PatroniSources {
   files: ReadonlyMap<string, Section>;
+  /** The host of each node has told whether it has a watchdog device. */
+  knowsDevices?: boolean;
   /** The dynamic configuration as it is now, of `GET /config` or `patronictl show-config`. */
   current: Section | undefined;
   /** The tags of a running cluster. */
@@ -24,7 +26,7 @@ interface PatroniSources {
 
 /** The twin's settings of Patroni and PostgreSQL. What all given files agree on holds for every node. */
 export function takeSettings(
-  { files, current, tags }: PatroniSources,
+  { files, current, tags, knowsDevices }: PatroniSources,
   target: Omit<Twin, 'isSynchronous'>,
   findings: Findings,
 ): Required<PassThroughSettings> & {
@@ -40,7 +42,7 @@ export function takeSettings(
     section.values,
     [...files.values()].map((file) => file.section('postgresql').values),
   );
-  const watchdog = takeWatchdog([...files.values()], findings);
+  const watchdog = takeWatchdog([...files.values()], findings, knowsDevices);
   const twin = { ...target, archive, isSynchronous: patroni['synchronous_mode'] !== false };
   section.take('use_slots');
   const { use_pg_rewind, use_slots } = readDynamicConfig(dynamic.values).postgresql;

@@ -9,12 +9,16 @@ export interface ImportedWatchdog {
 }
 
 /** The twin has devices only where the files require them. Each node's own mode is in the layout. */
-export function takeWatchdog(files: readonly Section[], findings: Findings): ImportedWatchdog | undefined {
+export function takeWatchdog(
+  files: readonly Section[],
+  findings: Findings,
+  knowsDevices = false,
+): ImportedWatchdog | undefined {
   const all = files.map((file) => ({ file, ...readWatchdog(file) }));
   const required = all.filter(({ mode }) => mode === 'required');
   for (const { file, safetyMargin } of required)
     file.note('watchdog', { why: `changed: an emulated device with safety_margin ${safetyMargin}` });
-  if (all.length === 0 || all.some(({ mode }) => mode === 'automatic'))
+  if (!knowsDevices && (all.length === 0 || all.some(({ mode }) => mode === 'automatic')))
     findings.assume('watchdog device', 'none; in its default mode, automatic, Patroni uses one if the host has it');
   return required[0] && { mode: 'required', safetyMargin: required[0].safetyMargin };
 }

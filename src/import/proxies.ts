@@ -12,6 +12,7 @@ import { rewriteHaproxy } from './haproxy-file.js';
 import type { LineContext } from './haproxy-lines.js';
 import { planHaproxy, type HaproxyPlan } from './haproxy-plan.js';
 import { parseHaproxy, type HaproxyReading, type HaproxySource } from './haproxy-source.js';
+import type { Sources } from './import-stack.js';
 import type { Network } from './layout/network.js';
 import type { Members } from './members.js';
 import { readPgbouncerFile } from './pgbouncer-file.js';
@@ -43,10 +44,17 @@ interface ImportedProxies {
 
 /** @throws UsageError for a file that is not what it should be. */
 export async function readProxies(
-  { haproxy, pgbouncer }: { haproxy?: string | undefined; pgbouncer?: string | undefined },
+  { haproxy, pgbouncer, hosts }: Pick<Sources, 'haproxy' | 'pgbouncer' | 'hosts'>,
   variables: Readonly<Record<string, string>>,
   reading: HaproxyReading,
 ): Promise<ProxySources> {
+  if (hosts) {
+    const [proxy, pooler] = [hosts.proxies[0], hosts.pgbouncer];
+    return {
+      haproxy: proxy && parseHaproxy(proxy.text, proxy.path, variables, reading),
+      pgbouncer: pooler && parsePgbouncer(pooler.text, pooler.path, {}),
+    };
+  }
   return {
     haproxy:
       haproxy === undefined

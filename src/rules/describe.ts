@@ -43,6 +43,10 @@ export function formatEdit(edit: Edit, labelOf: (node: string) => string = Strin
       return `\`${edit.value}\` at the top of pg_hba on ${formatList(edit.nodes.map(labelOf))}`;
     case 'proxy':
       return `${describeProxyEdit(edit)} on HAProxy's port for ${edit.port}s`;
+    case 'unit': {
+      const what = edit.key === 'enabled' ? '`systemctl enable`' : `\`${edit.key}=${edit.value}\``;
+      return `${edit.key === 'device' ? 'a `modprobe softdog` and `chown`' : what} on ${labelOf(edit.node)}`;
+    }
     case 'hand':
       return edit.value;
   }

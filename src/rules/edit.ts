@@ -15,6 +15,17 @@ export type Setting =
 
 export type Value = string | number | boolean;
 
+/** Where a node's layout has each. */
+export const UNIT_PATHS = {
+  Restart: 'unit.restart',
+  RestartSec: 'unit.restartDelayMs',
+  KillMode: 'unit.killMode',
+  TimeoutStopSec: 'unit.stopTimeoutMs',
+  enabled: 'unit.startsAtBoot',
+  device: 'watchdog.device',
+} as const;
+type UnitKey = keyof typeof UNIT_PATHS;
+
 /** A change to the configuration. `value` has the user's own hosts and accounts. */
 export type Edit =
   | { of: 'dynamic'; path: readonly string[]; value: Value }
@@ -30,11 +41,17 @@ export type Edit =
   | { of: 'hba'; nodes: readonly string[]; rule: HbaRule; value: string }
   /** `inTwin`: the value with the twin's hosts and ports. */
   | ({ of: 'proxy'; inTwin?: string } & ProxyEdit)
+  /** A key of the node's systemd unit, with times in seconds. `device` is that of its watchdog. */
+  | { of: 'unit'; node: string; key: UnitKey; value: Value }
   /** What a person has to do, as an imperative. */
   | { of: 'hand'; value: string };
 
 export function byHand(value: string): Edit {
   return { of: 'hand', value };
+}
+
+export function setUnit({ name }: { name: string }, key: UnitKey, value: Value): Edit {
+  return { of: 'unit', node: name, key, value };
 }
 
 /** Sets a key of the dynamic configuration: `postgresql.use_pg_rewind`. */

@@ -70,7 +70,8 @@ function editFor(files: Files, { to, from, user, database }: Connection, refusin
   // A command repeats the whole dynamic list, whose options and comments may hold secrets.
   const isMechanical = source === 'dynamic' ? !/[=#${]/.test(lines) : source === 'file';
   if (!isMechanical || !/^[\w ./:-]+$/.test(value)) {
-    const list = source === 'bootstrap' ? 'pg_hba.conf itself, and of bootstrap.pg_hba,' : 'postgresql.pg_hba';
+    const written = source === 'host' ? 'pg_hba.conf' : 'postgresql.pg_hba';
+    const list = source === 'bootstrap' ? 'pg_hba.conf itself, and of bootstrap.pg_hba,' : written;
     return byHand(`put \`${value}\` at the top of ${list} on ${formatNodes(nodes)}, and reload`);
   }
   const hosts = from === 'socket' ? {} : { from: [from] };

@@ -33,6 +33,7 @@ import { socketInDataDir } from './kinds/socket-in-data-dir.js';
 import { storedTimers } from './kinds/stored-timers.js';
 import { strictNosync } from './kinds/strict-nosync.js';
 import { strictTwoNodes } from './kinds/strict-two-nodes.js';
+import { UNIT_RULES } from './kinds/units.js';
 import { deadReadPort, poolerFixedNode, writesToReplicas } from './kinds/writes-to-replicas.js';
 import type { Rule, Subject, Warning } from './rule.js';
 
@@ -64,6 +65,7 @@ const RULES: readonly Rule[] = [
   writesToReplicas,
   wrongServers('write'),
   poolerFixedNode,
+  ...UNIT_RULES,
   noWatchdog,
   earlyWatchdog,
   lateWatchdog,

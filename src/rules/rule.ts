@@ -56,6 +56,7 @@ export const DRILL_NAMES = [
   'silent-cut',
   'postgresql-crashes',
   'patroni-frozen',
+  'patroni-killed',
   'switchover',
   'standby-lost',
   'dcs-member-lost',

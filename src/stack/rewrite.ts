@@ -42,6 +42,17 @@ export async function rewriteHaproxyFile(
   await configureProxy(docker, node, { ...proxyEnvironment(settings), CHAOS_EDITED_HAPROXY_CFG });
 }
 
+/** Has a node's supervisor behave as the unit of the edited stack, from now on. */
+export async function rewriteUnit(
+  docker: Docker,
+  cluster: Cluster,
+  node: StackNode,
+  { topology }: ResolvedStack,
+): Promise<void> {
+  const environment = { EDITED_UNIT: variableOf(cluster, topology, node.name, 'CHAOS_UNIT') };
+  await execute(docker, containerIdOf(node), ['sh', '-e', '/opt/patroni/add-ons/unit/start'], { environment });
+}
+
 /** Gives a node a watchdog device, unless it has one. */
 export async function addWatchdogDevice(docker: Docker, node: StackNode): Promise<void> {
   await execute(docker, containerIdOf(node), ['/opt/patroni/add-ons/watchdog/install']);

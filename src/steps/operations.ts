@@ -7,7 +7,7 @@ const nodes = z.array(z.string()).min(1);
 
 export const operationSchema = z.discriminatedUnion('do', [
   z.strictObject({ do: z.enum(['add-watchdog', 'reload-patroni', 'restart-patroni']), nodes }),
-  z.strictObject({ do: z.literal('copy-patroni'), nodes, as: side }),
+  z.strictObject({ do: z.enum(['copy-patroni', 'edit-unit']), nodes, as: side }),
   z.strictObject({ do: z.enum(['copy-haproxy', 'verify-settings']), as: side }),
   z.strictObject({
     do: z.literal('edit-config'),

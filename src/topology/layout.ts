@@ -38,6 +38,15 @@ const hbaRule = z.strictObject({
     .describe('password: any method that checks a secret. invalid: a line with which PostgreSQL does not start.'),
 });
 
+/** The systemd unit that runs Patroni. */
+export const unitSchema = z.strictObject({
+  restart: z.enum(['no', 'always', 'on-success', 'on-failure', 'on-abnormal', 'on-abort', 'on-watchdog']),
+  restartDelayMs: z.int().min(0).default(100),
+  killMode: z.enum(['control-group', 'mixed', 'process', 'none']),
+  stopTimeoutMs: z.int().min(1).optional().describe('Without it, there is no limit.'),
+  startsAtBoot: z.boolean().optional().describe('For the rules: a heal starts the node all the same.'),
+});
+
 const node = z.strictObject({
   cluster: z.int().min(1).optional().describe('Nodes with the same scope and namespace have the same number; 1.'),
   name: program.optional().describe('The earlier node whose name it has too.'),
@@ -57,15 +66,26 @@ const node = z.strictObject({
       announces: address.optional(),
       accounts: z.strictObject({ superuser: login, replication: login, rewind: login.optional() }).optional(),
       hba: z.array(hbaRule).optional().describe('All of pg_hba.conf, in its order.'),
-      hbaFrom: z.enum(['file', 'dynamic', 'bootstrap']).optional().describe("bootstrap: appended to initdb's, once."),
+      hbaFrom: z
+        .enum(['file', 'dynamic', 'bootstrap', 'host'])
+        .optional()
+        .describe("bootstrap: appended to initdb's, once. host: a pg_hba.conf that Patroni does not write."),
       sockets: z.enum(['own-directory', 'data-directory', 'none']).optional(),
       usesSocket: z.boolean().optional(),
       usesSocketToReplicate: z.boolean().optional(),
     })
     .optional(),
   watchdog: z
-    .strictObject({ mode: z.enum(['off', 'automatic', 'required']), safetyMargin: z.int().min(-1) })
+    .strictObject({
+      mode: z.enum(['off', 'automatic', 'required']),
+      safetyMargin: z.int().min(-1),
+      device: z
+        .enum(['usable', 'denied', 'missing', 'no-driver'])
+        .optional()
+        .describe("denied: Patroni's user cannot open it. no-driver: it is missing, and so is softdog."),
+    })
     .optional(),
+  unit: unitSchema.optional().describe("The twin's supervisor behaves as this systemd unit does."),
 });
 
 export const layoutSchema = z
@@ -88,6 +108,7 @@ export const layoutSchema = z
 
 export type Layout = z.infer<typeof layoutSchema>;
 export type NodeLayout = z.infer<typeof node>;
+export type Unit = z.infer<typeof unitSchema>;
 export type HbaRule = z.infer<typeof hbaRule>;
 export type Login = z.infer<typeof login>;
 export type Address = z.infer<typeof address>;

@@ -8,13 +8,20 @@ import { pathIn } from '../places.js';
 
 /** Where an edit is made in a running cluster, and what puts it in force. */
 export interface Enactment {
-  where: 'dynamic' | 'node-file' | 'haproxy' | 'by-hand';
+  where: 'dynamic' | 'node-file' | 'haproxy' | 'unit' | 'by-hand';
   /** What follows `patronictl edit-config -s`, and the same for the way back: `ttl=20`, `ttl=null`. */
   set?: { to: string; back: string };
   /** The nodes whose own file changes. For a dynamic setting: those that override it. */
   nodes: string[];
   /** `restart-patroni` is done in a paused cluster. `restart-postgresql` follows a reload of `nodes`. */
-  by: 'nothing' | 'reload-patroni' | 'restart-patroni' | 'restart-postgresql' | 'reload-haproxy' | 'resume';
+  by:
+    | 'nothing'
+    | 'reload-patroni'
+    | 'restart-patroni'
+    | 'restart-postgresql'
+    | 'reload-haproxy'
+    | 'resume'
+    | 'edit-unit';
 }
 
 /** Of the settings that rules change, those that PostgreSQL reads only when it starts. */
@@ -61,6 +68,8 @@ export function enactmentOf(
       return { where: 'node-file', nodes: [...edit.nodes], by: 'reload-patroni' };
     case 'proxy':
       return { where: 'haproxy', nodes: [], by: 'reload-haproxy' };
+    case 'unit':
+      return { where: 'unit', nodes: [], by: 'edit-unit' };
     case 'hand':
       return { where: 'by-hand', nodes: [], by: 'nothing' };
   }

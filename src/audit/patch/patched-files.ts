@@ -44,10 +44,13 @@ function isPlain(line: string): boolean {
 export class PatchedFiles {
   private readonly files = new Map<string, File | undefined>();
 
+  /** `texts`: by their paths, where the files are not on this machine. */
+  constructor(private readonly texts?: ReadonlyMap<string, string>) {}
+
   /** Applies a change, unless it fails or the patch would have to show a line that may hold a secret. */
   edit(path: string, change: (lines: readonly string[]) => string[] | undefined): boolean {
-    const key = resolve(path);
-    if (!this.files.has(key)) this.files.set(key, readFile(key));
+    const key = this.texts ? path : resolve(path);
+    if (!this.files.has(key)) this.files.set(key, fileOf(this.texts ? this.texts.get(key) : readFile(key)));
     const file = this.files.get(key);
     const lines = file && change(file.lines);
     if (!lines) return false;
@@ -65,22 +68,26 @@ export class PatchedFiles {
     return true;
   }
 
+  changed(): { path: string; before: string; after: string }[] {
+    return [...this.files].flatMap(([path, file]) =>
+      file && textOf(file) !== file.before ? [{ path, before: file.before, after: textOf(file) }] : [],
+    );
+  }
+
   /**
    * A unified diff without context, whose paths are relative to `directory`; null if nothing has changed.
    * `encodeLossless` gives its lines the bytes that they have in the files.
    */
   toPatch(): { text: string; directory: string } | null {
-    const changed = [...this.files].flatMap(([path, file]) =>
-      file && textOf(file) !== file.before ? [{ path, file }] : [],
-    );
+    const changed = this.changed();
     if (changed.length === 0) return null;
     let directory = dirname(changed[0]?.path ?? '');
     while (changed.some(({ path }) => relative(directory, path).startsWith(`..${sep}`))) directory = dirname(directory);
-    const parts = changed.map(({ path, file }) => {
+    const parts = changed.map(({ path, before, after }) => {
       const name = relative(directory, path);
       // `patch` takes a name with a space only before a tab.
       const header = name.includes(' ') ? '' : undefined;
-      const patch = structuredPatch(`a/${name}`, `b/${name}`, file.before, textOf(file), header, header, {
+      const patch = structuredPatch(`a/${name}`, `b/${name}`, before, after, header, header, {
         context: 0,
       });
       return formatPatch(patch, FILE_HEADERS_ONLY);
@@ -95,10 +102,13 @@ function textOf({ before, lines, newline }: File): string {
   return (before.startsWith(MARK) ? MARK : '') + lines.join(newline);
 }
 
+function readFile(path: string): string | undefined {
+  return statSync(path, { throwIfNoEntry: false })?.isFile() ? decodeLossless(readFileSync(path)) : undefined;
+}
+
 /** Undefined for what no patch can change: a pipe, UTF-16, or mixed ends of lines. */
-function readFile(path: string): File | undefined {
-  if (!statSync(path, { throwIfNoEntry: false })?.isFile()) return undefined;
-  const before = decodeLossless(readFileSync(path));
+function fileOf(before: string | undefined): File | undefined {
+  if (before === undefined) return undefined;
   const newline = before.includes('\r\n') ? '\r\n' : '\n';
   const lines = before.replace(MARK, '').split(newline);
   return lines.some((line) => /[\r\n\0]/.test(line)) ? undefined : { before, lines, newline };

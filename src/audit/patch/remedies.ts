@@ -12,6 +12,7 @@ import type { Edit } from '../../rules/edit.js';
 import type { Input } from '../input.js';
 import { describeEdit, lineIn, overriding, pathIn, placeOf } from '../places.js';
 import type { Remedies } from '../result.js';
+import { changesOnHosts, type FileChange } from '../runbook/on-hosts.js';
 import { withYamlValue } from './edit-yaml.js';
 import { isOfDynamicHba } from './enactment.js';
 import { PatchedFiles } from './patched-files.js';
@@ -22,9 +23,8 @@ export function remediesFor(
   edits: readonly Edit[],
   { patchPath, version }: { patchPath: string; version: string },
 ): { remedies: Remedies; patch: string | null } {
-  const files = new PatchedFiles();
-  const left = edits.filter((edit) => !addToPatch(files, input, edit, version));
-  const patch = files.toPatch();
+  const { files, left } = patchedBy(input, edits, version);
+  const patch = input.imported?.read.hosts ? null : files.toPatch();
   const settings = edits.flatMap((edit) =>
     edit.of === 'dynamic' ? `-s ${pathIn(version, edit.path).join('.')}=${edit.value}` : [],
   );
@@ -38,6 +38,19 @@ export function remediesFor(
   return { remedies, patch: patch?.text ?? null };
 }
 
+/** The same edits for files that were read on hosts, where a runbook makes them. */
+export function hostChangesFor(input: Input, edits: readonly Edit[], version: string): FileChange[] {
+  const hosts = input.imported?.read.hosts;
+  return hosts ? changesOnHosts(patchedBy(input, edits, version).files, hosts) : [];
+}
+
+function patchedBy(input: Input, edits: readonly Edit[], version: string): { files: PatchedFiles; left: Edit[] } {
+  const hosts = input.imported?.read.hosts;
+  const texts = hosts && [...hosts.nodes.flatMap((node) => node.files), ...hosts.proxies];
+  const files = new PatchedFiles(texts && new Map(texts.map(({ path, text }) => [path, text])));
+  return { files, left: edits.filter((edit) => !addToPatch(files, input, edit, version)) };
+}
+
 /** Returns whether the patch and `patronictl` together make the edit. */
 function addToPatch(
   files: PatchedFiles,
@@ -45,6 +58,7 @@ function addToPatch(
   edit: Edit,
   version: string,
 ): boolean {
+  if (edit.of === 'unit') return true;
   if (!imported) return edit.of === 'dynamic';
   const { nodes, env } = imported.read;
   const set = (file: Section, path: readonly string[]): boolean => {
@@ -67,8 +81,11 @@ function addToPatch(
       const own = [...nodes].filter(([name]) => name === (edit.node ?? name));
       return own.length > 0 && own.map(([, file]) => set(file, edit.path)).every(Boolean);
     }
-    case 'proxy':
-      return haproxyPath !== undefined && files.edit(haproxyPath, (lines) => editedProxy(lines, edit, imported));
+    case 'proxy': {
+      const paths = imported.read.hosts?.proxies.map(({ path }) => path) ?? [haproxyPath ?? []].flat();
+      const made = paths.map((path) => files.edit(path, (lines) => editedProxy(lines, edit, imported)));
+      return made.length > 0 && made.every(Boolean);
+    }
     case 'hba': {
       const path = ['postgresql', 'pg_hba'];
       const initial = ['bootstrap', 'dcs', ...path];

@@ -9,6 +9,7 @@ import { enactmentOf, type Enactment } from '../patch/enactment.js';
 import { describeEdit, lineIn } from '../places.js';
 import type { Plan } from '../plan.js';
 import type { RunbookStep } from '../result.js';
+import { backupOnHosts, instructionOnHosts, unitLines } from './host-instructions.js';
 
 /** The words and commands by which an administrator carries out operations. Backticks mark code. */
 
@@ -16,7 +17,7 @@ const PATRONI_YML = '/etc/patroni/patroni.yml';
 const HAPROXY_CFG = '/etc/haproxy/haproxy.cfg';
 const PATRONICTL = `patronictl -c ${PATRONI_YML}`;
 
-type Instruction = Pick<RunbookStep, 'text' | 'commands'>;
+export type Instruction = Pick<RunbookStep, 'text' | 'commands'>;
 
 export interface Setup extends Pick<Plan, 'input' | 'standard'> {
   edits: readonly Edit[];
@@ -29,14 +30,20 @@ function say(text: string, ...commands: string[]): Instruction {
 }
 
 /** What the steps take for granted, beside the preconditions of each fix. */
-export function preconditionsOf(operations: readonly Operation[]): string[] {
-  const general =
-    `The commands assume root, systemd, and files at paths such as \`${PATRONI_YML}\`. Put in your own. ` +
-    'Stop at the first step that fails, and go back.';
+export function preconditionsOf(operations: readonly Operation[], { input }: Setup): string[] {
+  const hosts = input.imported?.read.hosts;
+  const where = hosts
+    ? 'Run the commands on the machine of this audit: they reach each host by `ssh`.'
+    : `The commands assume root, systemd, and files at paths such as \`${PATRONI_YML}\`. Put in your own.`;
+  const variables = hosts?.nodes[0]?.env.length
+    ? " patronictl needs the `PATRONI_*` variables of Patroni's process."
+    : '';
+  const general = `${where}${variables} Stop at the first step that fails, and go back.`;
   const admitted = operations.some((one) => one.do === 'restart-leader')
     ? ['You have a host for `patronictl restart` that the `restapi.allowlist` of every node admits, if there is one.']
     : [];
-  if (!operations.some((one) => one.do === 'restart-patroni')) return [general, ...admitted];
+  const knowsUnits = hosts?.nodes.every(({ unit }) => unit) ?? false;
+  if (knowsUnits || !operations.some((one) => one.do === 'restart-patroni')) return [general, ...admitted];
   return [
     general,
     ...admitted,
@@ -47,7 +54,10 @@ export function preconditionsOf(operations: readonly Operation[]): string[] {
   ];
 }
 
-export function backupStep(operations: readonly Operation[], { backup }: Setup): Instruction {
+export function backupStep(operations: readonly Operation[], setup: Setup): Instruction {
+  const { backup, input } = setup;
+  const hosts = input.imported?.read.hosts;
+  if (hosts) return say('Keep the present configuration.', ...backupOnHosts(setup, hosts));
   const copy = (kind: Operation['do'], path: string, where: string): string[] =>
     operations.some((one) => one.do === kind) ? [`cp -pn ${path} ${path}.${backup}  # on each ${where}`] : [];
   return say(
@@ -59,17 +69,21 @@ export function backupStep(operations: readonly Operation[], { backup }: Setup):
 }
 
 export function instructionFor(operation: Operation, setup: Setup): Instruction {
+  const { input, standard } = setup;
+  const cluster = { scope: written(input, ['scope']) || 'CLUSTER', version: standard.configuration.version };
+  const words = patronictlArguments(withUsersHba(operation, setup), cluster);
+  const usual = usualInstruction(operation, setup, [PATRONICTL, ...words.map((word) => shellQuoted(word))].join(' '));
+  const hosts = input.imported?.read.hosts;
+  return hosts ? instructionOnHosts(operation, setup, hosts, { usual, words }) : usual;
+}
+
+function usualInstruction(operation: Operation, setup: Setup, patronictl: string): Instruction {
   const {
     input,
     standard: { configuration },
     backup,
   } = setup;
   const names = 'nodes' in operation ? describeNodes(operation.nodes, setup) : '';
-  const cluster = { scope: written(input, ['scope']) || 'CLUSTER', version: configuration.version };
-  const patronictl = [
-    PATRONICTL,
-    ...patronictlArguments(withUsersHba(operation, setup), cluster).map((word) => shellQuoted(word)),
-  ].join(' ');
   const loopS = Math.ceil(configuration.patroni.loopWaitMs / 1000);
   const device = shellQuoted(written(input, ['watchdog', 'device']) || '/dev/watchdog');
   const [, port = 'REST_PORT'] = /:(\d+)$/.exec(written(input, ['restapi', 'listen'])) ?? [];
@@ -84,6 +98,25 @@ export function instructionFor(operation: Operation, setup: Setup): Instruction 
         `modprobe softdog  # unless the host has a hardware watchdog`,
         `chown postgres ${device}`,
       );
+    case 'edit-unit': {
+      const lines = [...new Set(operation.nodes.flatMap((node) => unitLines(setup.edits, node)))];
+      const enables = setup.edits.some((edit) => edit.of === 'unit' && edit.key === 'enabled');
+      const what = [lines.length > 0 && `add a drop-in with \`${lines.join('`, `')}\``, enables && 'enable it'];
+      if (operation.as === 'before')
+        return say(
+          `On ${names}, put Patroni's unit back as it was.`,
+          'systemctl edit patroni',
+          'systemctl daemon-reload',
+        );
+      return say(
+        `Change Patroni's unit on ${names}: ${what.filter(Boolean).join(', and ')}. Patroni goes on running. Check that systemd shows the new values.`,
+        ...(lines.length > 0
+          ? ['systemctl edit patroni  # put the lines below [Service]', 'systemctl daemon-reload']
+          : []),
+        ...(enables ? ['systemctl enable patroni'] : []),
+        'systemctl show -p Restart,RestartUSec,KillMode,TimeoutStopUSec,UnitFileState patroni',
+      );
+    }
     case 'copy-patroni':
       if (operation.as === 'after') return copyToNodes(operation.nodes, setup);
       return say(`On ${names}, put the old file back.`, `cp -p ${PATRONI_YML}.${backup} ${PATRONI_YML}`);
@@ -202,6 +235,7 @@ function copiesToProxy({ input: { haproxyPath } }: Setup): Copy[] {
 
 /** The check that no copy will overwrite a file that differs from the audited one. */
 export function compareSteps(operations: readonly Operation[], setup: Setup): Instruction[] {
+  if (setup.input.imported?.read.hosts) return [];
   const commands = operations
     .flatMap((one) => {
       if (one.do === 'copy-patroni') return one.nodes.flatMap((node) => copiesTo(node, setup));
@@ -241,6 +275,7 @@ const IN_FORCE: Readonly<Record<Enactment['by'], string[]>> = {
   'restart-patroni': ['a restart of Patroni in a paused cluster, never a reload'],
   'restart-postgresql': ['a restart of PostgreSQL'],
   'reload-haproxy': ['a reload of HAProxy'],
+  'edit-unit': ['no restart of Patroni'],
   resume: ['`patronictl resume`'],
 };
 

@@ -26,13 +26,21 @@ export function operationsFor(
     Object.values(nodes).some(({ rest }) => rest?.allowlist || rest?.allowsMembers) ||
     edits.some((edit) => edit.of === 'node' && edit.path[0] === 'restapi');
   const way = mayRefuse ? { inDcs: true } : {};
-  const guarded = nodesOf(all.filter(({ edit }) => edit.of === 'node' && edit.path.join('.') === 'watchdog.mode'));
+  const ofUnits = edits.filter((edit) => edit.of === 'unit');
+  const supervised = [...new Set(ofUnits.filter(({ key }) => key !== 'device').map(({ node }) => node))].toSorted();
+  const guarded = [
+    ...new Set([
+      ...nodesOf(all.filter(({ edit }) => edit.of === 'node' && edit.path.join('.') === 'watchdog.mode')),
+      ...ofUnits.filter(({ key }) => key === 'device').map(({ node }) => node),
+    ]),
+  ];
   const pairs = all
     .filter(({ edit }) => edit.of !== 'hba')
     .flatMap(({ set }) => set?.[isForward ? 'to' : 'back'] ?? []);
   // Under a ttl below twice loop_wait Patroni opens no watchdog, and then no node may lead (watchdog/base.py).
   const timers = pairs.filter((pair) => needs('restart-patroni') && TIMER.test(pair));
   const parts = [
+    when(supervised.length > 0, { do: 'edit-unit', nodes: supervised, as }),
     when(
       all.some(({ edit, set }) => edit.of === 'hba' && set),
       { do: 'edit-config', set: [], hba: as },

@@ -5,6 +5,7 @@ import { remediesFor } from '../patch/remedies.js';
 import type { Plan } from '../plan.js';
 import type { Finding, Observation, Remedies, Runbook, RunbookFix, RunbookStep } from '../result.js';
 import type { Change } from './change.js';
+import { editStepsOnHosts } from './host-instructions.js';
 import { backupStep, compareSteps, instructionFor, preconditionsOf } from './instructions.js';
 import { operationsFor } from './order.js';
 import type { RehearsalOutcome } from './rehearsal.js';
@@ -64,7 +65,7 @@ export function writeRunbook(
     ...outcome,
     run: rehearsal?.run ?? null,
     fixes,
-    preconditions: edits.length === 0 ? [] : preconditionsOf(operations),
+    preconditions: edits.length === 0 ? [] : preconditionsOf(operations, setup),
     steps:
       edits.length === 0
         ? []
@@ -73,9 +74,14 @@ export function writeRunbook(
             0,
             ...compareSteps(operations, setup),
             backupStep(operations, setup),
+            ...editStepsOnHosts(setup, true),
             ...patchSteps(remedies),
           ),
-    back: [...operationsFor(plan, edits, 'before').map(stepOf), ...unpatchSteps(remedies)],
+    back: [
+      ...editStepsOnHosts(setup, false),
+      ...operationsFor(plan, edits, 'before').map(stepOf),
+      ...unpatchSteps(remedies),
+    ],
     remaining,
   };
   if (outcome.status === 'failed') return { runbook, ...NO_REMEDIES };

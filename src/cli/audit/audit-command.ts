@@ -12,6 +12,7 @@ import {
   outOption,
   seedNumber,
 } from '../options/options.js';
+import { addHostSources } from './host-sources.js';
 import { PATRONI_SOURCE_OPTION, RUNNING_OPTION, SUITE_OPTION, VERSIONS_OPTION } from '../options/package-options.js';
 import { addResumeOption } from '../options/resume.js';
 
@@ -44,6 +45,7 @@ export function addAuditCommand(cli: Command, act: Act): void {
     .addOption(JSON_OPTION)
     .addHelpText('after', EXIT_CODES);
   addProjectOptions(addSpreadOptions(addDataOptions(addSourceOptions(audit))), SOURCES);
+  addHostSources(audit);
   // The page links to every run.
   audit.options.find((option) => option.name() === 'keep-all')?.hideHelp();
   addResumeOption(audit, 'continue an interrupted audit', ['arguments']).action(

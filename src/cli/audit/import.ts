@@ -4,6 +4,9 @@ import { EnvironmentError, ExitCode, messageOf, UsageError } from '../../core/er
 import { restEndpoint, type RestOptions } from '../../components/patroni/rest.js';
 import type { HttpEndpoint } from '../../core/http.js';
 import { connectEngine, type Engine } from '../../docker/engine.js';
+import type { SshOptions } from '../../hosts/connect.js';
+import { located } from '../../import/hosts/facts.js';
+import { readNamedHosts } from '../../import/hosts/read-hosts.js';
 import { checkHaproxy } from '../../import/check-haproxy.js';
 import { importStack } from '../../import/import-stack.js';
 import { renderStack } from '../../import/write-stack.js';
@@ -16,7 +19,8 @@ import { shellQuoted } from '../../core/shell.js';
 import { formatChanges } from '../../report/changes.js';
 import type { CommandResult } from '../scenarios/list.js';
 
-export interface ImportCommandOptions extends RestOptions {
+export interface ImportCommandOptions extends RestOptions, SshOptions {
+  cluster?: string;
   patroni?: string[];
   showConfig?: string;
   envFile?: string[];
@@ -32,16 +36,20 @@ const notify = (text: string) => void process.stderr.write(`${text}\n`);
 export async function importCommand(url: string | undefined, options: ImportCommandOptions): Promise<CommandResult> {
   const { patroni, showConfig, envFile, haproxy: proxy, pgbouncer } = options;
   const rest = url === undefined ? undefined : restEndpoint(url, options);
-  const imported = await importStack({ rest, patroni, showConfig, envFile, haproxy: proxy, pgbouncer });
+  const hosts = await readNamedHosts(options);
+  const imported = await importStack({ rest, patroni, showConfig, envFile, haproxy: proxy, pgbouncer, hosts });
   const { haproxy, changes = [] } = imported.stack;
   const text = renderStack(imported, commandOf(rest, options));
   await parseImported(imported, options);
   if (haproxy !== undefined)
     await askHaproxy(
       haproxy,
-      { file: basename(proxy ?? ''), lines: imported.haproxyLines },
+      { file: basename(imported.read.haproxy?.path ?? ''), lines: imported.haproxyLines },
       packagesOf(imported.stack),
-    );
+    ).catch((error: unknown) => {
+      if (hosts && error instanceof Error) error.message = located(error.message, hosts);
+      throw error;
+    });
   if (options.output === undefined) {
     notify(formatChanges(changes));
     return { exitCode: ExitCode.pass, stdout: text };
@@ -79,7 +87,15 @@ async function askHaproxy(
 
 function commandOf(rest: HttpEndpoint | undefined, options: ImportCommandOptions): string {
   const { patroni, showConfig, envFile, haproxy, pgbouncer } = options;
-  const given = { patroni, 'show-config': showConfig, 'env-file': envFile, haproxy, pgbouncer };
+  const given = {
+    ssh: options.ssh?.join(','),
+    cluster: options.cluster,
+    patroni,
+    'show-config': showConfig,
+    'env-file': envFile,
+    haproxy,
+    pgbouncer,
+  };
   const files = Object.entries(given).flatMap(([name, paths = []]) =>
     [paths].flat().map((path) => `--${name} ${shellQuoted(path)}`),
   );

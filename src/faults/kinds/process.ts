@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { valueAt } from '../../components/patroni/node-config.js';
 import { PROCESS_MODELS, PROCESS_NAMES, type ProcessName } from '../../components/process-models.js';
 import { oneOf } from '../../core/nearest.js';
 import type { StackNode } from '../../components/cluster.js';
@@ -103,6 +104,13 @@ export const processFault = defineFault({
 });
 
 function prepareOne(node: StackNode, { process, signal }: Signalled, context: FaultContext): Injection {
+  const { twin, supervisor } = context.cluster.topology;
+  if (process === 'patroni' && signal === 'kill' && supervisor && valueAt(twin?.layout, ['nodes', node.name, 'unit'])) {
+    // The user's unit may leave it down.
+    const undo = { undo: 'execute', ref: node.ref, node: node.name } as const;
+    const injection = signalProcess(node, process, signal, context);
+    return { ...injection, undo: { ...undo, command: supervisor.start, proof: 'Patroni is wanted up again' } };
+  }
   if (signal !== 'keep-down') return signalProcess(node, process, signal, context);
   if (process === 'postmaster') return keepPostgresDown(node, context);
   return process === 'patroni' ? keepPatroniDown(node, context) : keepProxyDown(node, process, context);

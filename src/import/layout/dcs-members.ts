@@ -41,13 +41,21 @@ const ETCD_PEER_PORT = 2380;
 const RAFT = 'partner_addrs';
 
 /** The members of the DCS, where they run, and which of them each node lists. */
-export function takeDcsMembers(network: Network, env: readonly EnvEntry[], findings: Findings): DcsMembers {
+export function takeDcsMembers(
+  network: Network,
+  env: readonly EnvEntry[],
+  findings: Findings,
+  real?: readonly Endpoint[],
+): DcsMembers {
   const { standIns } = network;
   const listings = listingsOf(network);
   const longest = Math.max(0, ...listings.map(({ length }) => length));
-  const initial = initialCluster(env, network);
+  const told = real?.map((one) => ({ ...one, beside: network.named(one.host)[0] }));
+  const initial = told
+    ? { length: told.length, members: told, place: listings[0]?.place }
+    : initialCluster(env, network);
   // Members may have joined since the first start.
-  const isDeclared = initial !== undefined && initial.length >= longest;
+  const isDeclared = initial !== undefined && (told !== undefined || initial.length >= longest);
   const found = isDeclared ? initial.members : membersIn(listings);
   const isWhole =
     listings.some(({ key }) => key === 'hosts' || key === RAFT) ||

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import { valueAt } from '../../components/patroni/node-config.js';
 import { isTruthy, scalarText } from '../../components/patroni/values.js';
 import type { HbaRule, NodeLayout } from '../../topology/layout.js';
@@ -21,7 +22,7 @@ const INVALID: HbaRule = { type: 'local', databases: ['other'], users: ['all'], 
 /** A node's pg_hba.conf; empty where the sources do not have all of it. */
 export function takeHba(context: NodeContext): Hba {
   const { findings, locate } = context;
-  const source = sourceOf(context);
+  const source = inForce(context) ?? sourceOf(context);
   const lines = (source?.lines ?? []).map(({ text, place }) => ({ line: parseHbaLine(text), place }));
   if (!source || lines.some(({ line }) => line === 'unknown')) {
     findings.assume('pg_hba.conf', 'it lets the nodes replicate and rewind; the sources do not have all of its lines');
@@ -36,6 +37,21 @@ export function takeHba(context: NodeContext): Hba {
     if (rule) locate(`postgres.hba.${hba.push(rule) - 1}`, place);
   }
   return { hba, hbaFrom: source.from };
+}
+
+/** The file that PostgreSQL uses, unless that is the list which Patroni writes: a fix has to go there. */
+function inForce(context: NodeContext): HbaSource | undefined {
+  const lines = context.machine.onHost?.hba?.map(({ file, number, text }) => ({
+    text,
+    place: { at: `${file.path}:${number}`, exact: `${file.path}:${number}:1` },
+  }));
+  if (!lines?.[0]) return undefined;
+  const written = sourceOf(context);
+  const rulesOf = (source: HbaSource['lines']): unknown[] =>
+    source.map(({ text }) => parseHbaLine(text)).filter((line) => line !== 'empty');
+  if (written && written.from !== 'bootstrap' && isDeepStrictEqual(rulesOf(written.lines), rulesOf(lines)))
+    return written;
+  return { from: 'host', place: lines[0].place, lines };
 }
 
 /** As `replace_pg_hba` and `append_pg_hba` in Patroni's postgresql/config.py. Replicas copy the first leader's file. */
@@ -107,7 +123,10 @@ function typeOf({ type, method }: HbaLine, context: NodeContext, assume: Assume)
     assume('the nodes use the encryption by GSSAPI that it asks for');
     return method === 'reject' ? undefined : 'host';
   }
-  const hasUnseenSettings = !context.file || ['custom_conf', 'config_dir'].some((key) => sectionWith(context, key));
+  const hasUnseenSettings =
+    !context.file ||
+    context.machine.onHost !== undefined ||
+    ['custom_conf', 'config_dir'].some((key) => sectionWith(context, key));
   if (parameterIn(context, 'ssl') || !hasUnseenSettings) return type;
   assume('a file that is not given turns ssl on; the twin takes hostssl for host');
   return type === 'hostssl' ? 'host' : undefined;

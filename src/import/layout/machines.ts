@@ -2,6 +2,7 @@ import { isIP } from 'node:net';
 import type { Server } from '../../components/haproxy/servers.js';
 import { DCS_SECTIONS, listOf, memberName, valueAt } from '../../components/patroni/node-config.js';
 import { sectionOf } from '../../components/patroni/values.js';
+import type { NodeFacts } from '../hosts/facts.js';
 import type { KnownMember } from '../members.js';
 import { USUAL_PORTS } from '../pgbouncer-place.js';
 import type { Section } from '../section.js';
@@ -25,6 +26,7 @@ export interface Machine extends Record<ServiceName, Service> {
   addresses: string[];
   /** The address by which only HAProxy knows it. The nodes may use another network. */
   alias?: string;
+  onHost?: NodeFacts | undefined;
 }
 
 /** `running` is the member as a running cluster lists it. */

@@ -44,8 +44,8 @@ export class Network {
     const found = this.at(host);
     return found.length > 0
       ? found
-      : this.machines.filter(({ name, alias }) =>
-          [name, alias].some((one) => one && isSameHost(one.toLowerCase(), host)),
+      : this.machines.filter(({ name, alias, onHost }) =>
+          [name, alias, ...(onHost?.aliases ?? [])].some((one) => one && isSameHost(one.toLowerCase(), host)),
         );
   }
 

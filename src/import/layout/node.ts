@@ -17,15 +17,25 @@ type Postgres = NonNullable<NodeLayout['postgres']>;
 
 /** A node's part of the layout, but for what only a comparison with the others tells. */
 export function takeNode(context: NodeContext): NodeLayout {
-  const { file, locate } = context;
+  const { file, machine, locate } = context;
   const postgres = { ...addressesOf(context, 'postgres'), ...takeHba(context), ...socketsOf(context) };
   if (!file) return { postgres };
-  if ('watchdog' in file.values) locate('watchdog', file.place('watchdog', 'mode'));
+  if ('watchdog' in file.values || machine.onHost) locate('watchdog', file.place('watchdog', 'mode'));
   return {
     postgres: { ...postgres, accounts: accountsOf(file, context) },
     rest: { ...addressesOf(context, 'rest'), ...accessOf(file, context) },
-    watchdog: readWatchdog(file),
+    watchdog: { ...readWatchdog(file), device: machine.onHost?.watchdog?.device },
+    unit: takeUnit(context),
   };
+}
+
+function takeUnit({ machine: { node, onHost }, network: { standIns } }: NodeContext): NodeLayout['unit'] {
+  if (onHost?.watchdog?.owner) standIns.names[`${node}.watchdog`] = onHost.watchdog.owner;
+  if (!onHost?.unit) return undefined;
+  const { name, places, settings } = onHost.unit;
+  standIns.names[`${node}.unit`] = name;
+  for (const [setting, place] of Object.entries(places)) standIns.places[`nodes.${node}.${setting}`] = place;
+  return settings;
 }
 
 function addressesOf(context: NodeContext, service: ServiceName): Pick<Rest, 'listens' | 'announces'> {

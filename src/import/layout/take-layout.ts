@@ -6,7 +6,7 @@ import type { EnvEntry } from '../env-file.js';
 import { leftOut, routine } from '../patroni-rules.js';
 import type { Findings, Place, Section } from '../section.js';
 import { Accounts } from './accounts.js';
-import { decidedText } from './addresses.js';
+import { decidedText, type Endpoint } from './addresses.js';
 import { initdbOptions, type NodeContext } from './context.js';
 import { takeDcsMembers } from './dcs-members.js';
 import type { Network } from './network.js';
@@ -18,11 +18,13 @@ interface LayoutSources {
   dynamic: Section;
   env: readonly EnvEntry[];
   poolerHosts: string[] | undefined;
+  /** As the DCS itself lists them. */
+  dcsMembers?: readonly Endpoint[] | undefined;
 }
 
 /** Translates the user's hosts, addresses and logins into stand-ins, with their mistakes. */
 export function takeLayout(
-  { network, nodeCount, dynamic, env, poolerHosts }: LayoutSources,
+  { network, nodeCount, dynamic, env, poolerHosts, dcsMembers }: LayoutSources,
   findings: Findings,
 ): { layout: Layout; legend: Legend; dcsNodes: number | undefined } {
   const { standIns } = network;
@@ -30,7 +32,7 @@ export function takeLayout(
   const files = machines.flatMap(({ file }) => file ?? []);
   const bootstrap = files.map((file) => file.section('bootstrap')).find(({ keys }) => keys.length > 0);
   const shared = { dynamic, bootstrap, network, findings, accounts: new Accounts(files, standIns, findings) };
-  const dcs = takeDcsMembers(network, env, findings);
+  const dcs = takeDcsMembers(network, env, findings, dcsMembers);
   const nodes = machines.map((machine): [string, NodeLayout] => {
     const { node, addresses } = machine;
     const owner = [machine, ...machines].find(({ file }) => file) ?? machine;

@@ -3,6 +3,7 @@ import { readTags } from '../../components/patroni/tags.js';
 import { isTruthy, parseBoolean, scalarText, sectionOf } from '../../components/patroni/values.js';
 import { POSTGRESQL_IN } from '../../images/packages.js';
 import type { Scenario } from '../../scenario/schema.js';
+import { usesWatchdog } from '../../topology/twin/unit.js';
 import type { Analysis } from '../analysis.js';
 import { predict } from '../failover/predictions.js';
 import type { Configuration } from './promises.js';
@@ -42,18 +43,19 @@ export function writtenIn(
   };
 }
 
-/** In the user's files, only the mode `required` tells that there is a device. */
+/** In the user's files, only the mode `required` tells that there is a device. Their hosts tell it in any mode. */
 function watchdogOf(
   { layout, watchdog, tags }: Stack,
   nodes: readonly string[],
   ttlMs: number,
 ): Pick<Configuration, 'hasWatchdog' | 'watchdogMarginMs'> {
-  const unset = { mode: layout ? 'automatic' : 'off', safetyMargin: 0 };
+  const unset = { mode: layout ? 'automatic' : 'off', safetyMargin: 0 } as const;
   const all = nodes
     .filter((node) => !readTags(tags?.[node]).nofailover)
-    .map((node) => layout?.nodes[node]?.watchdog ?? (watchdog ? { ...watchdog, mode: 'required' } : unset));
-  if (all.some(({ mode }) => mode === 'off')) return { hasWatchdog: false };
-  if (all.some(({ mode }) => mode === 'automatic')) return {};
+    .map((node) => layout?.nodes[node]?.watchdog ?? (watchdog ? { ...watchdog, mode: 'required' as const } : unset));
+  const used = all.map(usesWatchdog);
+  if (used.includes(false)) return { hasWatchdog: false };
+  if (used.includes(undefined)) return {};
   const margins = all.map(({ safetyMargin }) => (safetyMargin === -1 ? ttlMs / 2 : safetyMargin * 1000));
   return { hasWatchdog: true, watchdogMarginMs: Math.min(ttlMs, ...margins) };
 }

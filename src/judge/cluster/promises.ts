@@ -28,6 +28,8 @@ export interface Configuration {
   hasWatchdog?: boolean | undefined;
   /** The least time by which a watchdog fires before the leader key expires. */
   watchdogMarginMs?: number | undefined;
+  /** The systemd unit of some node is known. */
+  knowsUnits?: boolean | undefined;
   /** It follows another cluster, and takes no writes. */
   isStandbyCluster?: boolean | undefined;
   dcsMembers?: number | undefined;

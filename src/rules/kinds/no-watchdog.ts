@@ -1,15 +1,22 @@
+import { sparesPostgres, usesWatchdog } from '../../topology/twin/unit.js';
 import { formatList, withPlace } from '../describe.js';
-import { byHand, setDynamic, type Edit } from '../edit.js';
+import { byHand, setDynamic, setUnit, type Edit } from '../edit.js';
 import { fileRule, inLayout, type FileNode, type Files } from '../files.js';
 import { inAnyDrill, type Rule } from '../rule.js';
 import { LEAST_LOOP_S, timersOf } from '../timers.js';
+import { describeDevices, withoutDriver } from './units.js';
 
 const MODE: Edit & { of: 'node' } = { of: 'node', path: ['watchdog', 'mode'], value: 'required' };
 
 export const noWatchdog: Rule = ({ configuration: { hasWatchdog, isStandbyCluster, patroni }, promises, files }) => {
   if (hasWatchdog || isStandbyCluster) return [];
-  const lacking =
-    files?.nodes.filter(({ mayLead, watchdog }) => mayLead && watchdog && watchdog.mode !== 'required') ?? [];
+  const unfenced = files?.nodes.filter(({ mayLead, watchdog }) => mayLead && watchdog && !usesWatchdog(watchdog)) ?? [];
+  const lacking = unfenced.filter(({ watchdog }) => watchdog?.mode !== 'required');
+  // A required device that is missing has a rule of its own.
+  if (unfenced.length > 0 && lacking.length === 0) return [];
+  const manual = withoutDriver(lacking);
+  // The restart in a paused cluster must leave PostgreSQL running.
+  const spared = lacking.filter(({ unit }) => unit && !sparesPostgres(unit));
   const isForAll = lacking.length === 0 || lacking.length === files?.nodes.length;
   const unread =
     hasWatchdog === false ? 'no watchdog is set up' : 'the sources do not tell whether there is a watchdog';
@@ -23,12 +30,19 @@ export const noWatchdog: Rule = ({ configuration: { hasWatchdog, isStandbyCluste
       about: 'no-watchdog',
       text: `${files && lacking.length > 0 ? describeModes(files, lacking) : unread}: without one, a leader whose Patroni hangs ${takes}`,
       isGuess: hasWatchdog === undefined && lacking.length === 0,
+      ...(lacking[0] && manual.length > 0 && { cause: inLayout(lacking[0], 'watchdog') }),
       symptoms: [
         { harm: 'split-brain', drills: ['patroni-frozen'] },
         { harm: 'loss', drills: ['patroni-frozen'] },
       ],
       fix: {
-        edits: isForAll ? [MODE] : lacking.map(({ name }) => ({ ...MODE, node: name })),
+        edits:
+          manual.length > 0
+            ? manual
+            : [
+                ...(isForAll ? [MODE] : lacking.map(({ name }) => ({ ...MODE, node: name }))),
+                ...spared.map((node) => setUnit(node, 'KillMode', 'process')),
+              ],
         preconditions: [
           'Each host has a watchdog device that Patroni may write to, also after a boot (modprobe softdog, and chown).',
           'You restart each Patroni while the cluster is paused. A reload instead can leave it without a leader.',
@@ -41,14 +55,16 @@ export const noWatchdog: Rule = ({ configuration: { hasWatchdog, isStandbyCluste
 
 function describeModes(files: Files, lacking: readonly FileNode[]): string {
   const [off, automatic] = ['off', 'automatic'].map((mode) => {
-    const nodes = lacking.filter(({ watchdog }) => watchdog?.mode === mode);
+    const nodes = lacking.filter(({ watchdog }) => watchdog?.mode === mode && (mode === 'off' || !watchdog.device));
     if (nodes.length === files.nodes.length) return 'every node';
     return formatList(nodes.map((node) => withPlace(files, node.label, inLayout(node, 'watchdog'))));
   });
+  const inspected = lacking.filter(({ watchdog }) => watchdog?.mode === 'automatic' && watchdog.device);
   return [
     off && `the watchdog is off on ${off}`,
     automatic &&
       `the watchdog of ${automatic} has Patroni's default mode, automatic, which uses a device if the host has one`,
+    inspected.length > 0 && `Patroni runs without a watchdog, since ${describeDevices(files, inspected)}`,
   ]
     .filter(Boolean)
     .join('; ');
@@ -84,12 +100,12 @@ export const lateWatchdog: Rule = ({ configuration: { patroni, watchdogMarginMs 
 export const earlyWatchdog: Rule = fileRule(({ nodes }, { configuration: { patroni } }) => {
   const { ttl, loop_wait: loop, retry_timeout: retry } = timersOf(patroni);
   const timeoutOf = ({ watchdog }: FileNode): number => {
-    if (watchdog?.mode !== 'required') return Infinity;
+    if (!watchdog || !usesWatchdog(watchdog)) return Infinity;
     return watchdog.safetyMargin === -1 ? Math.floor(ttl / 2) : ttl - watchdog.safetyMargin;
   };
   const node = nodes.find((one) => one.mayLead && timeoutOf(one) < loop + retry);
   if (!node) return undefined;
-  const isRefused = timeoutOf(node) < loop;
+  const isRefused = timeoutOf(node) < loop && node.watchdog?.mode === 'required';
   const harm = isRefused
     ? 'loop_wait: Patroni does not use it, and so does not let the node lead'
     : 'loop_wait + retry_timeout: a slow DCS can reset a healthy leader';

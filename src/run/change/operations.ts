@@ -6,7 +6,13 @@ import { post } from '../../core/http.js';
 import { timeout } from '../../core/timeouts.js';
 import { retry, sleep } from '../../core/wait.js';
 import { execute } from '../../docker/exec.js';
-import { addWatchdogDevice, dynamicHbaOf, rewriteHaproxyFile, rewritePatroniFile } from '../../stack/rewrite.js';
+import {
+  addWatchdogDevice,
+  dynamicHbaOf,
+  rewriteHaproxyFile,
+  rewritePatroniFile,
+  rewriteUnit,
+} from '../../stack/rewrite.js';
 import { allOf } from '../../steps/define-step.js';
 import { patronictlArguments, type Operation } from '../../steps/operations.js';
 import { isProxy } from '../../topology/custom-haproxy.js';
@@ -40,6 +46,8 @@ export async function carryOut(operation: Operation, twin: Changing): Promise<vo
       return allOf(nodes.map((node) => addWatchdogDevice(docker, node)));
     case 'copy-patroni':
       return allOf(nodes.map((node) => rewritePatroniFile(docker, cluster, node, stacks[operation.as])));
+    case 'edit-unit':
+      return allOf(nodes.map((node) => rewriteUnit(docker, cluster, node, stacks[operation.as])));
     case 'copy-haproxy':
       return allOf(proxies.map((node) => rewriteHaproxyFile(docker, cluster, node, stacks[operation.as])));
     case 'reload-haproxy':

@@ -10,6 +10,7 @@ import { LOOPBACK, TwinHosts } from './hosts.js';
 import { isolated } from './isolated.js';
 import { TwinLogins } from './logins.js';
 import { listensOutside, nodeConfigOf, type Twin } from './node-config.js';
+import { supervisorSettings, usesWatchdog } from './unit.js';
 import { addressOf, NETWORK } from './variables.js';
 import { isSince } from '../../components/patroni/versions.js';
 import { packagesOf, patroniVersionOf, type WrittenPackages } from '../packages.js';
@@ -37,9 +38,11 @@ export function withLayout(plan: StackPlan, layout: Layout, stack: TwinKeys): St
   const failsafeIgnoresMembers = isSince(patroniVersionOf(packagesOf(stack)), '4.0');
   const twin = { plan, layout, nodes, hosts, logins, failsafeIgnoresMembers };
   const { compose } = changeNodes(plan, 'patroni', (node): NodeChange => {
+    const unit = layout.nodes[node]?.unit;
     const environment = {
       CHAOS_TWIN: founders.includes(node) ? 'founder' : 'member',
-      CHAOS_ADD_ONS: addOnScriptsOf(twin, node, stack),
+      CHAOS_ADD_ONS: addOnScriptsOf(twin, node, stack) + (unit ? 'unit\n' : ''),
+      ...(unit && { CHAOS_UNIT: supervisorSettings(unit) }),
       ...(founders.includes(node) &&
         layout.nodes[node]?.postgres?.sockets === 'data-directory' && { CHAOS_SKIP_PIDS: '1500' }),
       // pg_hba may ask the superuser for a password in any other database.
@@ -63,18 +66,23 @@ export function withLayout(plan: StackPlan, layout: Layout, stack: TwinKeys): St
 
 /** The node that bootstraps each cluster. A race would decide by chance whether a mistake shows at bring-up. */
 function foundersOf(nodes: readonly string[], layout: Layout, { firstLeader, tags = {} }: TwinKeys): string[] {
-  const able = nodes.filter((node) => !readTags(tags[node]).nofailover);
+  const lacksDevice = (node: string): boolean => {
+    const watchdog = layout.nodes[node]?.watchdog;
+    return watchdog?.mode === 'required' && !usesWatchdog(watchdog);
+  };
+  const allowed = nodes.filter((node) => !readTags(tags[node]).nofailover);
+  const able = allowed.every(lacksDevice) ? allowed : allowed.filter((node) => !lacksDevice(node));
   const ordered = [...new Set([...able.filter((node) => node === firstLeader), ...able])];
   const clusterOf = (node: string): number => layout.nodes[node]?.cluster ?? 1;
   return ordered.filter((node) => ordered.find((other) => clusterOf(other) === clusterOf(node)) === node);
 }
 
-/** With `automatic`, a node has a watchdog device only if the stack says that such nodes have one. */
+/** With `automatic`, a node has a watchdog device only if its host has one, or the stack says so. */
 function addOnScriptsOf({ plan, layout }: Twin, node: string, { watchdog }: AddOnValues): string {
   const scripts = scalarText(valueAt(plan.compose, [node, 'environment', 'CHAOS_ADD_ONS']));
-  const mode = layout.nodes[node]?.watchdog?.mode;
-  if (mode === undefined) return scripts;
-  const hasDevice = mode === 'required' || (watchdog && watchdog.mode === mode);
+  const own = layout.nodes[node]?.watchdog;
+  if (own === undefined) return scripts;
+  const hasDevice = usesWatchdog(own) ?? (watchdog && watchdog.mode === own.mode);
   return scripts.replace('watchdog\n', '') + (hasDevice ? 'watchdog\n' : '');
 }
 

@@ -1,0 +1,52 @@
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { execa } from 'execa';
+import { expect, it } from 'vitest';
+import type { AuditResult } from '../../src/audit/result.js';
+import type { Lab } from '../../src/lab/lab.js';
+import { REPORTS, startCli } from './support/cli.js';
+import { onHost, withLab } from './support/lab.js';
+
+const OUT = join(REPORTS, 'audit', 'hosts');
+const LATEST = join(OUT, 'audit', 'latest');
+
+async function audit({ sshConfig }: Lab) {
+  const hosts = ['--ssh', 'db1,db2,db3', '--ssh-config', sshConfig];
+  const { stdout, stderr, exitCode } = await startCli(['audit', ...hosts, '--static', '--out', OUT, '--json']);
+  expect(stdout, stderr).not.toBe('');
+  return { exitCode, ...(JSON.parse(stdout) as AuditResult) };
+}
+
+/** Pastes the code of runbook.md into a shell, up to the way back. */
+async function followRunbook(): Promise<void> {
+  const [forward = ''] = readFileSync(join(LATEST, 'runbook.md'), 'utf8').split(/^#+ The way back/m);
+  const input = forward.match(/^ {7,}\S.*/gm)?.join('\n') ?? '';
+  expect(input).toContain('daemon-reload');
+  await execa('bash', ['-e', '-o', 'pipefail'], { input: `${input}\n`, cwd: LATEST });
+}
+
+it("warns of the two primaries of Debian's patroni@.service, until the runbook has been followed", async () => {
+  await withLab({ name: 'audit', unit: 'patroni@' }, async (lab) => {
+    const before = await audit(lab);
+    expect(before.exitCode).toBe(1);
+    expect(before.warnings.find(({ rule }) => rule === 'unit-no-restart')).toMatchObject({
+      text: expect.stringContaining('two primaries') as string,
+      at: expect.stringMatching(/^db1:\/.*\/patroni@\.service:\d+$/) as string,
+    });
+
+    const passwords = await onHost(
+      lab,
+      'db1',
+      String.raw`sudo -n sh -c 'sed -n "s/^ *password: *//p" /etc/patroni/*.yml'`,
+    );
+    const stored = readdirSync(LATEST).map((name) => readFileSync(join(LATEST, name), 'utf8'));
+    for (const password of passwords.split('\n')) expect(stored.join()).not.toContain(password.replaceAll(/['"]/g, ''));
+
+    await followRunbook();
+    const after = await audit(lab);
+    const manual = before.runbook?.fixes.filter(({ leftOut }) => leftOut !== undefined).map(({ rule }) => rule);
+    expect(manual).not.toContain('unit-no-restart');
+    expect(after.warnings.filter(({ fix }) => fix).map(({ rule }) => rule)).toEqual(manual);
+    expect(after.exitCode).toBe(0);
+  });
+});

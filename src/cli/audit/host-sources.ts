@@ -1,0 +1,16 @@
+import type { Command } from 'commander';
+import { addSshOptions } from '../options/ssh-options.js';
+
+const OTHER_SOURCES = ['patroni', 'showConfig', 'envFile', 'haproxy', 'pgbouncer', 'stack', 'compose'];
+
+/** Adds `--ssh` as the source of a configuration, in place of files and a URL. */
+export function addHostSources(command: Command): Command {
+  addSshOptions(command, 'read what is in force on these hosts, and change nothing there: db1,db2,db3')
+    .option('--cluster <name>', 'its scope, where the hosts of --ssh have several')
+    .hook('preAction', () => {
+      if (command.args.length > 0 && command.getOptionValue('ssh') !== undefined)
+        command.error('error: a URL cannot be used with --ssh');
+    });
+  command.options.find((option) => option.name() === 'ssh')?.conflicts(OTHER_SOURCES);
+  return command;
+}
