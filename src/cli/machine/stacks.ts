@@ -35,7 +35,7 @@ import { sweep, sweepOwn } from '../../run/stack/prepare-engine.js';
 import { loadData } from '../../run/data/load-data.js';
 import { hasData, type DataKeys } from '../../scenario/data.js';
 import { withDataChoices } from '../../scenario/data-files.js';
-import { withDumpNeeds } from '../../scenario/dumps/dump-needs.js';
+import { dumpNeedsOf, withDumpNeeds } from '../../scenario/dumps/dump-needs.js';
 import { makeLeader } from '../../run/parts/first-leader.js';
 import { remotesOf, type Remotes } from '../../remote/remotes.js';
 import { describeTls, tlsFolderOf, writeTlsFiles, type TlsFiles } from './up-tls.js';
@@ -69,6 +69,7 @@ export async function upCommand(options: UpCommandOptions): Promise<CommandResul
     withDataChoices<typeof own & DataKeys>({ ...own, ...given }, { data, extension, locale }),
   );
   const { topology, settings } = await resolveStack(named);
+  (await dumpNeedsOf(named)).warnings.forEach(notify);
   if (named.background) notify('left out: the background load, which lasts only as long as a run');
   if ('changes' in own) notify(formatChanges(own.changes));
   const [problem] = versionProblems({ settings, topology });

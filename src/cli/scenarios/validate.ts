@@ -4,7 +4,7 @@ import { scenariosDirectory } from '../../core/paths.js';
 import { readUserText } from '../../core/user-text.js';
 import { YamlSource } from '../../core/yaml/source.js';
 import { settingsWithoutEffect } from '../../scenario/checks/no-effect.js';
-import { withDumpNeeds } from '../../scenario/dumps/dump-needs.js';
+import { dumpNeedsOf, withDumpNeeds } from '../../scenario/dumps/dump-needs.js';
 import { findScenario } from '../../scenario/find.js';
 import { parseScenario } from '../../scenario/load.js';
 import { scenarioSchema } from '../../scenario/schema.js';
@@ -56,5 +56,5 @@ async function validateFile(name: string, path: string): Promise<string[]> {
     .map((warning) => ({ ...source.atKey([...root, ...warning.path]), message: warning.message }))
     .toSorted((a, b) => a.line - b.line || a.column - b.column)
     .map(({ line, column, message }) => `${path}:${line}:${column}: warning: ${message}`);
-  return [...warnings, `${name}: ok, ${title}`];
+  return [...warnings, ...(await dumpNeedsOf(stack)).warnings, `${name}: ok, ${title}`];
 }

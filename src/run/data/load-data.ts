@@ -5,8 +5,7 @@ import { EnvironmentError } from '../../core/errors.js';
 import { GB, MB, parseSize } from '../../core/size.js';
 import { formatDuration } from '../../core/units.js';
 import { sleep } from '../../core/wait.js';
-import { DEFAULT_SUITE, POSTGRESQL_IN, suiteOf, type Packages } from '../../images/packages.js';
-import { scanDump } from '../../scenario/dumps/scan-dump.js';
+import { DEFAULT_SUITE } from '../../images/packages.js';
 import { formatBytes } from '../../judge/events/lsn.js';
 import { parseScript, type DataKeys } from '../../scenario/data.js';
 import { withoutApplyDelay } from '../config/apply-delay.js';
@@ -137,9 +136,7 @@ async function loadRows(sources: readonly Source[], needsPgbench: boolean, loadi
     // For extensions and the like. Loaded by the application's user, everything belongs to it.
     await sql(`ALTER ROLE ${user} SUPERUSER`);
     for (const source of sources) {
-      onProgress(
-        `loading ${typeof source === 'number' ? `${formatBytes(source)} with pgbench` : await describeDump(source, packages)}`,
-      );
+      onProgress(`loading ${typeof source === 'number' ? `${formatBytes(source)} with pgbench` : source.name}`);
       await (typeof source === 'number'
         ? generate(source, run, onStage)
         : restore(source, { run, adapter, packages, onStage }));
@@ -154,13 +151,6 @@ async function loadRows(sources: readonly Source[], needsPgbench: boolean, loadi
   } finally {
     await container.remove();
   }
-}
-
-/** Its name, and its version if that is newer than the server's. Most such dumps load. */
-async function describeDump({ name, path }: DumpFile, packages: Packages): Promise<string> {
-  const { source } = await scanDump(path);
-  const running = Number(POSTGRESQL_IN[suiteOf(packages, 'postgresql')]);
-  return source && source.version > running ? `${name}, a dump of PostgreSQL ${source.version}, into ${running}` : name;
 }
 
 function generate(bytes: number, run: RunClient, onStage: Loading['onStage']): Promise<void> {

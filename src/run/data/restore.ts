@@ -2,7 +2,7 @@ import { Readable } from 'node:stream';
 import { EnvironmentError, UsageError } from '../../core/errors.js';
 import type { CommandOptions, CommandResult } from '../../docker/exec.js';
 import { POSTGRESQL_IN, SUITES, suiteOf, type Packages } from '../../images/packages.js';
-import { describeSuite } from '../../scenario/dumps/dump-needs.js';
+import { describeNewerDump, describeSuite } from '../../scenario/dumps/dump-needs.js';
 import { scanDump, type DumpScan } from '../../scenario/dumps/scan-dump.js';
 import type { SqlAdapter } from './adapt-sql.js';
 import type { DumpFile } from '../../scenario/dumps/dump-file.js';
@@ -80,15 +80,11 @@ async function requireLoaded({ exitCode, stderr }: CommandResult, dump: DumpFile
 
 /** What to try if the version of the server may have caused an error; otherwise null. */
 export function versionHint(error: string, { source }: Pick<DumpScan, 'source'>, packages: Packages): string | null {
-  const running = Number(POSTGRESQL_IN[suiteOf(packages, 'postgresql')]);
-  const newer = SUITES.filter((suite) => Number(POSTGRESQL_IN[suite]) > running);
-  const isNewer = source !== undefined && source.version > running;
+  const newerDump = describeNewerDump(source, packages);
+  if (newerDump !== null) return newerDump;
   // A header can be older than what was added to the file by hand.
-  if (!isNewer && (newer.length === 0 || !UNKNOWN_SQL.test(error))) return null;
-  const suite =
-    (isNewer ? newer.find((one) => Number(POSTGRESQL_IN[one]) >= source.version) : undefined) ?? newer.at(-1);
-  const cause = isNewer
-    ? `The dump is of PostgreSQL ${source.version}, and the stack has ${running}.`
-    : `The stack has PostgreSQL ${running}; the statement may need a newer one.`;
-  return suite ? `${cause} ${describeSuite(suite, packages)}` : cause;
+  const [running, newest = running] = [suiteOf(packages, 'postgresql'), SUITES.at(-1)];
+  if (running === newest || !UNKNOWN_SQL.test(error)) return null;
+  const cause = `The stack has PostgreSQL ${POSTGRESQL_IN[running]}; the statement may need a newer one.`;
+  return `${cause} ${describeSuite(newest, packages)}`;
 }

@@ -17,6 +17,7 @@ export const data: RunPart = (run) => {
   const { stack } = scenario;
   if (!hasData(stack) && !stack.project) return null;
   const background = stack.background && new BackgroundLoad(run, stack.background);
+  const onProgress = (text: string): void => run.record({ kind: 'data-progress', ...stamp(run, 'data'), text });
   return {
     beforeStack: async () => {
       if (stack.project && (stack.data || stack.walToReplay !== undefined))
@@ -29,12 +30,12 @@ export const data: RunPart = (run) => {
         );
       const [issue] = dataIssues(stack);
       if (issue) throw new NotPossibleError(issue.message);
-      const { message } = await dumpNeedsOf(stack);
+      const { message, warnings } = await dumpNeedsOf(stack);
       if (message !== null) throw new NotPossibleError(message);
+      warnings.forEach(onProgress);
     },
     stackReady: async ({ cluster, targets: { direct }, used }) => {
       if (stack.project) return;
-      const onProgress = (text: string): void => run.record({ kind: 'data-progress', ...stamp(run, 'data'), text });
       await loadData(stack, {
         docker: requireDocker(engine).docker,
         cluster,

@@ -99,6 +99,13 @@ it('names everything that cannot be installed in one message, with the release t
   ]);
 });
 
+it('warns of a dump whose header alone is newer than the server', async () => {
+  const sql = '--\n-- Dumped from database version 18.1\nSELECT;';
+  const warning = /shop.sql:2:1: warning: The dump is of PostgreSQL 18, and the stack has 17.*--suite forky/;
+  expect(await needsOf(sql)).toMatchObject({ message: null, warnings: [expect.stringMatching(warning)] });
+  expect(await needsOf(sql, { versions: { postgresql: 'forky' } })).toMatchObject({ warnings: [] });
+});
+
 it('takes a function that another file defines, and Latin-1 where the file declares it', async () => {
   const declared = Buffer.from("SET client_encoding = 'LATIN1'; SELECT 'ö', uuidv7();", 'latin1');
   const data = [file('CREATE FUNCTION uuidv7() RETURNS int RETURN 1;'), file(declared)];

@@ -23,6 +23,8 @@ interface DumpNeeds {
   locales: string[];
   /** All that cannot be installed, a line each, and what to do; null if there is nothing. */
   message: string | null;
+  /** A line for each dump of a newer server. Most of those load. */
+  warnings: string[];
   /** Whether another release of Debian is all that is missing. */
   isOfVersions: boolean;
 }
@@ -73,6 +75,10 @@ export async function dumpNeedsOf(stack: Stack): Promise<DumpNeeds> {
     extensions: met('extension').filter(hasPackage),
     locales: met('locale'),
     message: lines.length === 0 ? null : [...lines, ...advice].join('\n'),
+    warnings: scans.flatMap(({ source }) => {
+      const newer = describeNewerDump(source, packages);
+      return source && newer !== null ? [`${source.at}: warning: ${newer}`] : [];
+    }),
     isOfVersions: wrongBytes.length === 0 && unmet.every((need) => isOfVersion(need, packages)),
   };
 }
@@ -121,6 +127,15 @@ function suiteAdvice(needs: readonly Need[], scans: readonly DumpScan[], package
   const newest = Math.max(...scans.map(({ source }) => source?.version ?? 0));
   const suite = fitting.find((one) => Number(POSTGRESQL_IN[one]) >= newest) ?? fitting.at(-1);
   return [suite ? describeSuite(suite, packages) : 'No release of Debian has all that the data needs.'];
+}
+
+/** What to say about a dump whose header names a newer server than the stack's; otherwise null. */
+export function describeNewerDump(source: DumpScan['source'], packages: Packages): string | null {
+  const running = Number(POSTGRESQL_IN[suiteOf(packages, 'postgresql')]);
+  if (!source || source.version <= running) return null;
+  const suite = SUITES.find((one) => Number(POSTGRESQL_IN[one]) >= source.version);
+  const fact = `The dump is of PostgreSQL ${source.version}, and the stack has ${running}.`;
+  return suite ? `${fact} ${describeSuite(suite, packages)}` : fact;
 }
 
 /** How a stack gets the PostgreSQL of that release. */
