@@ -1,4 +1,5 @@
 import { existsSync } from 'node:fs';
+import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { UsageError } from '../../core/errors.js';
 import type { HistoryEvent } from '../../history/events.js';
@@ -45,5 +46,16 @@ async function rejudge(directory: string): Promise<Rejudged> {
   };
   const events = await readHistory(file('history.ndjson'));
   const { scenario } = await loadScenarioFile(file('scenario.yaml'), { hasRun: true });
-  return { result: judge(scenario, events), events };
+  const began = events.some(({ kind }) => kind === 'run-start');
+  return { result: { ...judge(scenario, events), ...(began ? {} : await storedStart(directory)) }, events };
+}
+
+/** Only run.json has the seed and the start of a run that ended before it had a stack. A killed run has no run.json. */
+async function storedStart(directory: string): Promise<Partial<Pick<RunResult, 'seed' | 'startedAt'>>> {
+  try {
+    const { seed, startedAt } = JSON.parse(await readFile(join(directory, 'run.json'), 'utf8')) as Partial<RunResult>;
+    return typeof seed === 'number' && typeof startedAt === 'string' ? { seed, startedAt } : {};
+  } catch {
+    return {};
+  }
 }
