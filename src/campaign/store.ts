@@ -1,9 +1,10 @@
 import { existsSync, renameSync } from 'node:fs';
 import { rename, writeFile } from 'node:fs/promises';
 import { join, relative } from 'node:path';
-import { EnvironmentError, messageOf, UsageError } from '../core/errors.js';
+import { messageOf, UsageError } from '../core/errors.js';
 import { readUserText } from '../core/user-text.js';
 import { createCommandDirectory, makeRunDirectory, type RunDirectory } from '../run/output/directory.js';
+import { orRefuse } from '../run/output/write-file.js';
 import { scenarioArgument } from '../scenario/argument.js';
 import { renderCampaignHtml } from './report/html.js';
 import { renderCampaignMarkdown } from './report/markdown.js';
@@ -69,13 +70,7 @@ export class CampaignStore {
 /** Writes a file atomically. @throws EnvironmentError REPORT_WRITE */
 export async function writeWhole(path: string, text: string | Buffer): Promise<void> {
   const fresh = `${path}.${process.pid}`;
-  try {
-    await writeFile(fresh, text);
-    await rename(fresh, path);
-  } catch (error) {
-    const message = `cannot write ${path}: ${messageOf(error)}`;
-    throw new EnvironmentError(message, { code: 'REPORT_WRITE', cause: error, hint: 'Is the disk full?' });
-  }
+  await orRefuse(path, () => writeFile(fresh, text).then(() => rename(fresh, path)));
 }
 
 /**

@@ -1,11 +1,10 @@
 import { asChaosError, ExitCode, type ChaosError } from '../core/errors.js';
-import { log } from './run/run-progress.js';
 import { terminalWidth, useColor } from './run/screen.js';
 import type { CommandResult } from './scenarios/list.js';
 
 export type SummaryScreen = { width: number; color: boolean };
 
-/** How a command of many runs has ended. */
+/** How a long command has ended. */
 interface Ending {
   /** That of its runs. The code of `failure` takes precedence. */
   exitCode: ExitCode;
@@ -33,7 +32,7 @@ export function errorOf(failure: ChaosError | null | undefined): string | undefi
 /** Prints what was measured, however the command has ended, and last how to go on. */
 export function endWith({ exitCode, failure, resume, document, summary }: Ending, json: boolean): CommandResult {
   const error = errorOf(failure);
-  if (error !== undefined) log([`error: ${error}`, failure?.hint].filter(Boolean).join('\n  '));
+  if (error !== undefined) process.stderr.write(`error: ${[error, failure?.hint].filter(Boolean).join('\n  ')}\n`);
   const next = failure && resume !== undefined ? `\nTo go on: ${resume}\n` : '';
   if (json) process.stderr.write(next);
   const screen = { width: terminalWidth(process.stdout), color: useColor(process.stdout) };

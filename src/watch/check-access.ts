@@ -1,11 +1,10 @@
 import { EnvironmentError, messageOf } from '../core/errors.js';
 import { refusesPassword } from '../core/sqlstates.js';
-import { openerFor } from './hatest/connect.js';
+import { withSession } from './hatest/connect.js';
 import { formatHosts } from './hatest/describe-answer.js';
 import { adviceOn } from './hatest/error-advice.js';
 import type { HatestSettings } from './hatest/hatest-settings.js';
 import { codeOf } from '../workload/classify.js';
-import { NO_PROGRESS } from '../workload/session.js';
 import { NO_PASSWORD, WEAK_LOGIN } from '../core/libpq/client.js';
 import { isTlsFailure } from '../core/libpq/transport.js';
 
@@ -29,15 +28,12 @@ export async function checkAccess(settings: HatestSettings): Promise<string | nu
   const { user, database, hosts } = settings;
   const where = `PostgreSQL at ${formatHosts(hosts)}`;
   try {
-    const session = await openerFor({ ...settings, readOnly: true })(new AbortController().signal, NO_PROGRESS);
-    try {
-      const [row] = await session.query<{ may_monitor: boolean }>({ text: SELECT_MONITOR, values: [] });
-      return row?.may_monitor === false
-        ? `${user} may not see whether replicas stream: GRANT pg_monitor TO ${user}`
-        : null;
-    } finally {
-      session.drop();
-    }
+    const [row] = await withSession({ ...settings, readOnly: true }, (session) =>
+      session.query<{ may_monitor: boolean }>({ text: SELECT_MONITOR, values: [] }),
+    );
+    return row?.may_monitor === false
+      ? `${user} may not see whether replicas stream: GRANT pg_monitor TO ${user}`
+      : null;
   } catch (error) {
     const code = codeOf(error);
     const message = messageOf(error);

@@ -38,7 +38,7 @@ it('writes to a member as soon as it takes writes, and only then, while the list
   const hosts = probedMembers([member], settings, () => ({ host, port, password: undefined }));
   const load = writes(
     {
-      ...{ settings, clock, open: openerFor(settings), fatal: () => undefined },
+      ...{ settings, index: 0, clock, open: openerFor(settings), fatal: () => undefined },
       record: (attempt) => attempts.push(attempt),
       pace: { ...steadyPace(settings, clock), hosts },
     },

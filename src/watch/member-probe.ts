@@ -132,7 +132,7 @@ export class MemberProbe {
     const seq = (this.seq += 1);
     const values = [this.run, seq, clock.toWall(startMs)];
     const answer = await writeInSlot(session, insertInto(settings.table), values).catch(() => undefined);
-    if (answer?.timeline === undefined) return;
+    if (!answer) return;
     const base = { kind: 'direct-write' as const, t: clock.now(), unc: 0, src: 'probe', startMs, target, seq };
     record({ ...base, outcome: 'ok', stage: 'execute', inRecovery: false, timeline: answer.timeline });
   }

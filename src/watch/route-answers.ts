@@ -1,9 +1,8 @@
 import { CONSOLE, SHOW_DATABASES, type DatabaseRow } from '../components/pgbouncer/admin.js';
 import type { StatementAttempt } from './hatest/attempt.js';
-import { openerFor } from './hatest/connect.js';
+import { withSession } from './hatest/connect.js';
 import type { HatestSettings } from './hatest/hatest-settings.js';
 import { READ_ONLY } from '../core/sqlstates.js';
-import { NO_PROGRESS } from '../workload/session.js';
 import type { RouteState } from './warnings.js';
 
 /** Where a route has led the sessions for writes, since the last look. */
@@ -34,11 +33,8 @@ export class RouteAnswers {
 /** The hosts of PgBouncer's entry for our database; null where there is no PgBouncer, or it does not let us in. */
 async function hostsOf(settings: HatestSettings): Promise<string | null> {
   if (settings.hosts.length > 1) return null;
-  const session = await openerFor({ ...settings, database: CONSOLE })(new AbortController().signal, NO_PROGRESS);
-  try {
-    const rows = await session.query<DatabaseRow & { [column: string]: unknown }>({ text: SHOW_DATABASES, values: [] });
-    return rows.find(({ name }) => name === settings.database)?.host ?? null;
-  } finally {
-    session.drop();
-  }
+  const rows = await withSession({ ...settings, database: CONSOLE }, (session) =>
+    session.query<DatabaseRow & { [column: string]: unknown }>({ text: SHOW_DATABASES, values: [] }),
+  );
+  return rows.find(({ name }) => name === settings.database)?.host ?? null;
 }

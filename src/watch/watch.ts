@@ -5,22 +5,21 @@ import type { Clock } from '../core/clock.js';
 import { messageOf, type ChaosError } from '../core/errors.js';
 import type { HttpEndpoint } from '../core/http.js';
 import { sleep } from '../core/wait.js';
-import type { NodeAnswer } from './hatest/attempt.js';
-import { openerFor, type Open } from './hatest/connect.js';
+import { forHistory, named, type NodeAnswer } from './hatest/attempt.js';
+import { openerFor, patient, withSession, type Open } from './hatest/connect.js';
+import { readMember, type WrittenRows } from './hatest/final-read.js';
 import type { HatestSettings } from './hatest/hatest-settings.js';
 import { RouteSession, type OnAttempt } from './hatest/route-session.js';
-import { isTableMissing } from './hatest/table.js';
+import { deleteRows, isTableMissing } from './hatest/table.js';
 import { PollRate } from '../history/poll-rate.js';
 import type { NewEvent, RecordEvent } from '../history/events.js';
 import { reportDelay } from '../history/loop-delay.js';
 import type { StackNode } from '../components/cluster.js';
 import { codeOf } from '../workload/classify.js';
-import { eventOf, withName } from './attempt-events.js';
 import type { ClusterState } from '../rules/cluster-state.js';
 import { unconfirmingReplicas } from '../rules/confirmers.js';
 import { reportFailover, type Reported } from './failover-report.js';
 import { FailoverReports, type SeenFailover } from './failover-reports.js';
-import { deleteRows, readRows, type WrittenRows } from './final-rows.js';
 import type { FoundCluster } from './find-cluster.js';
 import { describeForecast } from './forecast.js';
 import { observeLeader } from '../components/patroni/leader.js';
@@ -132,9 +131,8 @@ export class Watch {
     });
     this.answers = routes.map((settings) => new RouteAnswers(settings));
     this.sessions = routes.map((settings, index) => {
-      const source = { index, name: settings.route, nameOf: this.nameOf };
       const attempt: OnAttempt = (seen, gap) => {
-        this.record(eventOf(seen, source, settings.readOnly));
+        this.record(named(seen, this.nameOf));
         this.answers[index]?.add(seen);
         options.attempt(index, seen, gap);
       };
@@ -143,7 +141,7 @@ export class Watch {
         index,
       );
       const hosts = options.isToMembers ? probedMembers(options.cluster.members, settings, this.hostOf) : [];
-      return new RouteSession({ settings, open, clock, attempt, fatal, pace: pace.with(hosts) });
+      return new RouteSession({ settings, index, open, clock, attempt, fatal, pace: pace.with(hosts) });
     });
   }
 
@@ -243,12 +241,12 @@ export class Watch {
   private async writeReport({ events: seen, endMs }: SeenFailover): Promise<void> {
     const { clock, cluster, dcs, routes, settingsOf, reported } = this.options;
     await sleep(REPLAYED_MS);
-    const events = seen.map((event) => withName(event, this.nameOf));
+    const events = seen.map((event) => forHistory(event, this.nameOf));
     // The settings may have changed since the last look.
     const state = await lookAt(this.members.nodes, this.members.probes).catch(() => this.state);
     if (!state) throw new Error('no member tells its settings');
     const written = this.writtenIn(events);
-    const reads = this.members.nodes.map((node) => readRows(node.name, settingsOf(node), written, clock));
+    const reads = this.members.nodes.map((node) => readMember(node.name, settingsOf(node), written, clock));
     const [first] = routes;
     const nodes = [...this.members.nodes, ...dcs].map(({ name, role, ip }) => ({ name, role, ip }));
     const { out, command } = this.options;
@@ -300,7 +298,8 @@ export class Watch {
     const [first] = routes;
     if (!first || first.readOnly) return;
     const runs = [...this.sessions.map(({ run }) => run), ...this.members.runs];
-    await deleteRows(this.withHosts(first), runs, clock.toWall(clock.now()) - ageMs);
+    const beforeMs = clock.toWall(clock.now()) - ageMs;
+    await withSession(patient(this.withHosts(first)), (session) => deleteRows(session, first.table, runs, beforeMs));
   }
 
   private noteRowsLeft(error: unknown): void {

@@ -88,7 +88,7 @@ function operation(clock: Clock, src: string, startMs: number) {
 }
 
 /** A failed connection is in an unknown state, unless its node answered that it is read-only. */
-function afterFailure(session: Session, readOnly: boolean): AttemptResult {
+export function afterFailure(session: Session, readOnly: boolean): AttemptResult {
   if (!readOnly) session.drop();
   return { ok: false, session: readOnly ? 'read-only' : 'broken' };
 }

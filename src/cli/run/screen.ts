@@ -1,51 +1,42 @@
 import { createLogUpdate } from 'log-update';
 import type { HistoryEvent } from '../../history/events.js';
 import { advance, initialLiveState, plainReporter, reduceLive, renderLive, type LivePlan } from '../../report/live.js';
+import type { RunView } from '../../run/jobs/job.js';
 
 const REDRAW_EVERY_MS = 200;
 const DEFAULT_WIDTH = 80;
-
-/** The view of a run while it lasts; all output goes to stderr. */
-export interface Screen {
-  event(event: HistoryEvent): void;
-  line(text: string): void;
-  close(): void;
-}
 
 /**
  * Prints lines, and on a terminal the view of the cluster below them. With `printEvents` false, events update the view
  * but only the loading of data prints lines: for many runs in a row.
  */
-export function openScreen(plan: LivePlan, printEvents = true): Screen {
+export function openScreen(plan: LivePlan, printEvents = true): RunView {
   const reporter = printEvents
     ? plainReporter()
     : (event: HistoryEvent) => (event.kind === 'data-progress' ? `data: ${event.text}` : null);
-  return process.stderr.isTTY ? liveScreen(plan, reporter) : plainScreen(reporter);
-}
-
-type PlainReporter = ReturnType<typeof plainReporter>;
-
-function plainScreen(plainLine: PlainReporter): Screen {
-  const line = (text: string) => void process.stderr.write(`${text}\n`);
-  return {
-    event: (event) => {
-      const text = plainLine(event);
-      if (text !== null) line(text);
-    },
-    line,
-    close: () => undefined,
-  };
-}
-
-function liveScreen(plan: LivePlan, plainLine: PlainReporter): Screen {
-  const update = createLogUpdate(process.stderr);
-  const color = useColor(process.stderr);
+  const { stderr } = process;
   let state = initialLiveState(plan);
-  let height = 0;
   let lastEvent = { t: 0, seenAt: performance.now() };
-  const draw = () => {
+  const lines = pinBelowLines(stderr, () => {
     const t = lastEvent.t + performance.now() - lastEvent.seenAt;
-    const view = `\n${renderLive(advance(state, t), terminalWidth(process.stderr), color)}`;
+    return `\n${renderLive(advance(state, t), terminalWidth(stderr), useColor(stderr))}`;
+  });
+  const event = (seen: HistoryEvent) => {
+    if (stderr.isTTY) state = reduceLive(state, seen);
+    if (seen.t > lastEvent.t) lastEvent = { t: seen.t, seenAt: performance.now() };
+    const text = reporter(seen);
+    if (text !== null) lines.line(text);
+  };
+  return { ...lines, event };
+}
+
+/** Prints lines. On a terminal the text of `render` stands below them, and is redrawn five times a second. */
+export function pinBelowLines(stream: NodeJS.WriteStream, render: () => string): Omit<RunView, 'event'> {
+  if (!stream.isTTY) return { line: (text) => void stream.write(`${text}\n`), close: () => undefined };
+  const update = createLogUpdate(stream);
+  let height = 0;
+  const draw = () => {
+    const view = render();
     const rows = view.split('\n').length;
     // log-update 7 patches changed lines; if a line is inserted or removed in the middle, it leaves those below
     // unchanged.
@@ -54,19 +45,12 @@ function liveScreen(plan: LivePlan, plainLine: PlainReporter): Screen {
     update(view);
   };
   const timer = setInterval(draw, REDRAW_EVERY_MS);
-  const line = (text: string) => {
-    update.clear();
-    process.stderr.write(`${text}\n`);
-    draw();
-  };
   return {
-    event: (event) => {
-      state = reduceLive(state, event);
-      if (event.t > lastEvent.t) lastEvent = { t: event.t, seenAt: performance.now() };
-      const text = plainLine(event);
-      if (text !== null) line(text);
+    line: (text) => {
+      update.clear();
+      stream.write(`${text}\n`);
+      draw();
     },
-    line,
     close: () => {
       clearInterval(timer);
       update.clear();

@@ -1,11 +1,9 @@
-import { createLogUpdate } from 'log-update';
 import pc from 'picocolors';
 import type { Line } from '../../watch/hatest/progress.js';
 import type { Row } from '../../watch/hatest/routes-progress.js';
 import { cell, clip, columns, wrap } from '../../report/terminal/text.js';
-import { terminalWidth, useColor } from '../run/screen.js';
+import { pinBelowLines, terminalWidth, useColor } from '../run/screen.js';
 
-const REDRAW_EVERY_MS = 200;
 /** Width of the time before the columns of a row: `12:03:27.412  `. */
 const TIME_WIDTH = 14;
 const MIN_COLUMN_WIDTH = 12;
@@ -28,22 +26,13 @@ interface Options {
 export function openHatestScreen(stream: NodeJS.WriteStream, { names, status }: Options): HatestScreen {
   const colors = pc.createColors(useColor(stream));
   const paint = { good: colors.green, bad: colors.red, note: colors.yellow, plain: String };
-  if (!stream.isTTY) {
-    return { line: ({ text }) => void stream.write(`${text}\n`), row: null, close: () => undefined };
-  }
-  const update = createLogUpdate(stream);
-  const draw = () => {
+  const { line: print, close } = pinBelowLines(stream, () => {
     const width = terminalWidth(stream);
     const head = names.length > 1 ? [' '.repeat(TIME_WIDTH) + columnsOf(names, width).join('')] : [];
     const live = [...head, ...status()].map((line) => colors.bold(clip(line, width - 1)));
-    update([...live, colors.dim('Ctrl-C: stop and sum up')].join('\n'));
-  };
-  const timer = setInterval(draw, REDRAW_EVERY_MS);
-  const print = (text: string) => {
-    update.clear();
-    stream.write(`${text}\n`);
-    draw();
-  };
+    return [...live, colors.dim('Ctrl-C: stop and sum up')].join('\n');
+  });
+  if (!stream.isTTY) return { line: ({ text }) => print(text), row: null, close };
   const row = ({ time, cells }: Row) => {
     const texts = columnsOf(
       cells.map(({ text }) => text),
@@ -54,11 +43,7 @@ export function openHatestScreen(stream: NodeJS.WriteStream, { names, status }: 
   return {
     line: ({ mood, text }) => print(hanging(text, terminalWidth(stream)).map(paint[mood]).join('\n')),
     row: names.length > 1 ? row : null,
-    close: () => {
-      clearInterval(timer);
-      update.clear();
-      update.done();
-    },
+    close,
   };
 }
 

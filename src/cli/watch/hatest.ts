@@ -10,16 +10,12 @@ import { summariseRoutes } from '../../watch/hatest/routes-summary.js';
 import { routesSummaryText } from '../../watch/hatest/routes-summary-text.js';
 import type { HatestSummary, HatestVerdict } from '../../watch/hatest/summary.js';
 import { summaryText } from '../../watch/hatest/summary-text.js';
+import { endWith } from '../ending.js';
+import { exitCodeOfVerdict } from '../exit-code.js';
 import { intervalOf, settingsOf, type HatestCommandOptions } from './hatest-options.js';
 import { openHatestScreen } from './hatest-screen.js';
 import type { CommandResult } from '../scenarios/list.js';
 import { withPasswords } from './password.js';
-
-const EXIT_CODES: Readonly<Record<HatestVerdict, ExitCode>> = {
-  pass: ExitCode.pass,
-  fail: ExitCode.violated,
-  inconclusive: ExitCode.inconclusive,
-};
 
 /**
  * Writes or reads through a port, or through several routes, until Ctrl-C, then prints a summary. Progress goes to
@@ -31,7 +27,13 @@ export async function hatestCommand(port: string | undefined, options: HatestCom
   const routes = await withPasswords(settingsOf(port, options), options.password);
   const clock = clockFrom(newClockOrigin());
   const summaries = await watched(routes, { clock, intervalMs, json: options.json });
-  return resultOf(routes, summaries, options.json);
+  const end = <T extends { verdict: HatestVerdict }>(document: T, format: (summary: T) => string) =>
+    endWith({ exitCode: exitCodeOfVerdict(document), document, summary: () => format(document) }, options.json);
+  const names = routes.flatMap(({ route }) => route ?? []);
+  const [single] = summaries;
+  return names.length === 0 && single
+    ? end(single, summaryText)
+    : end(summariseRoutes(names, summaries), routesSummaryText);
 }
 
 interface Watch {
@@ -79,26 +81,6 @@ async function watched(
     endTicker();
     screen.close();
   }
-}
-
-function resultOf(
-  routes: readonly HatestSettings[],
-  summaries: readonly HatestSummary[],
-  json: boolean,
-): CommandResult {
-  const names = routes.flatMap(({ route }) => route ?? []);
-  const [single] = summaries;
-  if (names.length === 0 && single) return result(single, json, summaryText);
-  return result(summariseRoutes(names, summaries), json, routesSummaryText);
-}
-
-function result<T extends { verdict: HatestVerdict }>(
-  summary: T,
-  json: boolean,
-  format: (summary: T) => string,
-): CommandResult {
-  const stdout = json ? `${JSON.stringify(summary, null, 2)}\n` : `\n${format(summary)}`;
-  return { exitCode: EXIT_CODES[summary.verdict], stdout };
 }
 
 const HOW_TO_STOP = 'Ctrl-C stops and sums up.';

@@ -1,7 +1,7 @@
 import { exactly } from '../../core/comparison.js';
 import { formatDuration } from '../../core/units.js';
 import { archiveDifference } from '../writes/archive.js';
-import { Presence } from '../writes/ledger.js';
+import { countRows } from '../writes/row-difference.js';
 import {
   describeShortfall,
   fail,
@@ -36,7 +36,7 @@ export const archive: CheckDefinition = {
     const difference = archiveDifference(analysis);
     if (!difference) return inconclusive(expected, '–', leaderUnread(analysis));
     const measured =
-      `${difference.missed.count} missed, ${difference.ahead.count} ahead; ${plural(new Presence(present).total, 'row')} ` +
+      `${difference.missed.count} missed, ${difference.ahead.count} ahead; ${plural(countRows(present), 'row')} ` +
       `up to timeline ${timeline} restored in ${formatDuration(t - startMs)}`;
     const wrong = DIFFERENCES.find(({ key }) => !wanted[key].holds(difference[key].count));
     if (!wrong) return pass(expected, measured, [id]);

@@ -3,7 +3,8 @@ import type { FinalRead } from '../../history/events.js';
 import type { Analysis } from '../analysis.js';
 import type { Facts } from '../events/facts.js';
 import { hits } from '../events/injections.js';
-import { finalReadOf, Presence } from '../writes/ledger.js';
+import { finalReadOf } from '../writes/ledger.js';
+import { countRows, RowDifference } from '../writes/row-difference.js';
 import { obstacleOf } from '../rejoin/stuck-node.js';
 import { waitedInVain } from '../events/waits.js';
 import { fail, inconclusive, leaderUnread, formatList, pass, type CheckDefinition } from './check.js';
@@ -41,7 +42,7 @@ export const convergence: CheckDefinition = {
     const { truth } = ledger;
     if (!truth) return inconclusive(EXPECTED, '–', leaderUnread(analysis));
     if (facts.patroniNodes.length === 0) return inconclusive(EXPECTED, '–', 'the members of the cluster are unknown');
-    const rows = new Presence(truth.present ?? {});
+    const rows = countRows(truth.present);
     const settings = settingsBefore(facts);
     const expected = truth.settings && settings ? `${EXPECTED}, same settings` : EXPECTED;
     const wrong: { node: string; what: string; id: number }[] = [];
@@ -53,12 +54,11 @@ export const convergence: CheckDefinition = {
     for (const node of members) {
       const read = finalReadOf(facts, node);
       // In a cluster that was only watched, the last read does not wait for its replicas.
-      const isLate =
-        isWatched && (!read || (read.inRecovery === true && new Presence(read.present ?? {}).total < rows.total));
+      const isLate = isWatched && (!read || (read.inRecovery === true && countRows(read.present) < rows));
       const isUnasked = hadCaughtUp && lastReadId(analysis, node) === undefined;
       if (isLate || isUnasked || (!read && neverHealed(analysis, node))) unhealed.push(node);
       else {
-        const what = read ? (difference(read, truth, rows) ?? lostSettings(read, settings)) : 'could not be read';
+        const what = read ? (difference(read, truth) ?? lostSettings(read, settings)) : 'could not be read';
         if (what !== null) wrong.push({ node, what, id: read?.id ?? lastReadId(analysis, node) ?? truth.id });
       }
     }
@@ -89,7 +89,7 @@ export const convergence: CheckDefinition = {
         `${formatList(unhealed)} ${hadCaughtUp ? 'was not read' : 'was still away or behind'} when the run ended`,
         [truth.id],
       );
-    return pass(expected, `${count}, ${rows.total} rows, timeline ${truth.timeline ?? '?'}`, [truth.id]);
+    return pass(expected, `${count}, ${rows} rows, timeline ${truth.timeline ?? '?'}`, [truth.id]);
   },
 };
 
@@ -103,7 +103,7 @@ function expectedOut({ scenario, facts, rejoin: { node, streaming, leads } }: An
 function unlikeLeader({ facts, ledger: { truth } }: Analysis): string[] {
   return facts.patroniNodes.filter((node) => {
     const read = finalReadOf(facts, node);
-    return !read || !truth || difference(read, truth, new Presence(truth.present ?? {})) !== null;
+    return !read || !truth || difference(read, truth) !== null;
   });
 }
 
@@ -117,16 +117,14 @@ function neverHealed({ injections }: Analysis, node: string): boolean {
   return own.some((injection) => !injection.healed && !injection.healIsAStep);
 }
 
-function difference(read: FinalRead, truth: FinalRead, rows: Presence): string | null {
+function difference(read: FinalRead, truth: FinalRead): string | null {
   if (read !== truth && read.inRecovery === false) return 'is a primary as well';
   if (read.timeline !== undefined && read.timeline !== truth.timeline) {
     return `is on timeline ${read.timeline}, not ${truth.timeline ?? '?'}`;
   }
-  const own = new Presence(read.present ?? {});
-  if (own.equals(rows)) return null;
-  return own.total === rows.total
-    ? 'has other rows than the leader'
-    : `has ${own.total} rows, the leader ${rows.total}`;
+  const [own, rows] = [countRows(read.present), countRows(truth.present)];
+  if (own !== rows) return `has ${own} rows, the leader ${rows}`;
+  return new RowDifference(read.present ?? {}, truth.present ?? {}).count > 0 ? 'has other rows than the leader' : null;
 }
 
 /** The scenario's settings. A major upgrade makes a new cluster, which may have others. */

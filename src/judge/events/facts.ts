@@ -42,6 +42,7 @@ import type { BackgroundLoad, Database, RecoveryLog } from '../../history/data.j
 import type { ArchiveRestore } from '../../history/archive-restore.js';
 import type { StepStage } from '../../history/step-stage.js';
 import type { ClientConnect, ClientEnd, ClientStart, ClientWrite } from '../../history/client.js';
+import { isAcknowledged } from '../writes/ledger.js';
 
 /**
  * The history by kind, each list in order of time. Built in one pass, so that no check has to walk the whole history.
@@ -124,14 +125,6 @@ export interface RouteWrites extends SortedWrites {
   skippedWrites: Skipped[];
   reads: Read[];
   skippedReads: Skipped[];
-}
-
-/**
- * Whether the client may rely on the write. An acknowledgement with the warning that the wait for the synchronous
- * standby was cancelled does not count: the write may be on one node only (docs/replication_modes.rst).
- */
-function isAcknowledged(write: Write): boolean {
-  return write.outcome === 'ok' && write.localOnly !== true;
 }
 
 interface Kind {

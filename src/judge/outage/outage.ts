@@ -33,7 +33,7 @@ export const TIMEOUT = 'TIMEOUT';
 const ABANDONED = 'ABANDONED';
 
 /** Whether the harness itself called the attempt off, which says nothing about the service. */
-export function wasAbandoned(attempt: Attempt): boolean {
+export function wasAbandoned(attempt: Pick<Attempt, 'code'>): boolean {
   return attempt.code === ABANDONED;
 }
 

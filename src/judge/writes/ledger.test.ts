@@ -1,7 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { indexFacts } from '../events/facts.js';
-import { ledgerOf, Presence } from './ledger.js';
+import { ledgerOf, WriterLedger } from './ledger.js';
+import { countRows } from './row-difference.js';
 import { history } from '../testing/history.js';
 
 const LOAD = { writesPerSecond: 100, readsPerSecond: 50 };
@@ -16,27 +17,19 @@ describe('the rows of a final read', () => {
         const set = new Set(
           runs.flatMap(([from, to]) => Array.from({ length: to - from + 1 }, (_, index) => from + index)),
         );
-        const presence = new Presence({ '0': runs });
-        expect(presence.total).toBe(set.size);
-        for (let seq = 0; seq <= 70; seq++) expect(presence.attempt({ writer: 0, seq })).toBe(set.has(seq));
-        expect(presence.attempt({ writer: 1, seq: 5 })).toBe(false);
+        expect(countRows({ '0': runs })).toBe(set.size);
+        const ledger = new WriterLedger();
+        const outcomeOf = (seq: number) => (['ok', 'rejected', 'indeterminate'] as const)[seq % 3] ?? 'ok';
+        const all = Array.from({ length: 70 }, (_, index) => index + 1);
+        for (const seq of all) ledger.add({ seq, outcome: outcomeOf(seq) });
+        const { lost, recovered, unexpected } = ledger.against(runs);
+        for (const seq of all) {
+          expect(lost.has(seq)).toBe(outcomeOf(seq) === 'ok' && !set.has(seq));
+          expect(recovered.has(seq)).toBe(outcomeOf(seq) === 'indeterminate' && set.has(seq));
+          expect(unexpected.has(seq)).toBe(outcomeOf(seq) === 'rejected' && set.has(seq));
+        }
       }),
     );
-  });
-  it('are compared by content, not by how the runs were cut', () => {
-    const whole = new Presence({ '0': [[1, 10]] });
-    expect(
-      whole.equals(
-        new Presence({
-          '0': [
-            [6, 10],
-            [1, 5],
-          ],
-        }),
-      ),
-    ).toBe(true);
-    expect(whole.equals(new Presence({ '0': [[1, 9]], '1': [[1, 1]] }))).toBe(false);
-    expect(whole.equals(new Presence({ '1': [[1, 10]] }))).toBe(false);
   });
 });
 

@@ -1,9 +1,10 @@
-import { NumberRanges } from '../../core/number-ranges.js';
+import { NumberRanges, type NumberRange } from '../../core/number-ranges.js';
 import type { FinalRead, Write } from '../../history/events.js';
 import type { Facts } from '../events/facts.js';
 import { filtered } from '../events/filtered.js';
-import { countAttempts, wasAbandoned } from '../outage/outage.js';
+import { wasAbandoned } from '../outage/outage.js';
 import type { WriteCounts } from '../run-result.js';
+import type { Present } from './row-difference.js';
 
 /** The outcome of every write. */
 export interface Ledger {
@@ -32,6 +33,37 @@ export const NO_WRITES: Readonly<WriteCounts> = {
 };
 
 /**
+ * Whether the client may rely on the write. An acknowledgement with the warning that the wait for the synchronous
+ * standby was cancelled does not count: the write may be on one node only (docs/replication_modes.rst).
+ */
+export function isAcknowledged(write: Pick<Write, 'outcome' | 'localOnly'>): boolean {
+  return write.outcome === 'ok' && write.localOnly !== true;
+}
+
+/** What one writer was told of its rows. It keeps ranges of numbers, so `hatest` can add to it for days. */
+export class WriterLedger {
+  readonly acknowledged = new NumberRanges();
+  /** Sent, and not acknowledged for certain: the row may be present or not. */
+  readonly indeterminate = new NumberRanges();
+
+  add(write: Pick<Write, 'seq' | 'outcome' | 'localOnly' | 'code'>): void {
+    if (isAcknowledged(write)) this.acknowledged.add(write.seq);
+    else if (write.outcome !== 'rejected' && !wasAbandoned(write)) this.indeterminate.add(write.seq);
+  }
+
+  /** Compares it with the writer's rows in a final read. `unexpected` rows were rejected, or never attempted. */
+  against(present: readonly NumberRange[] = []): Record<'lost' | 'recovered' | 'unexpected', NumberRanges> {
+    const { acknowledged, indeterminate } = this;
+    const rows = new NumberRanges(present);
+    return {
+      lost: acknowledged.without(rows),
+      recovered: indeterminate.without(indeterminate.without(rows)),
+      unexpected: rows.without(acknowledged).without(indeterminate),
+    };
+  }
+}
+
+/**
  * The ledger of all writes through the routes, in the vocabulary of Jepsen's `set` checker. Without the final leader's
  * read, nothing is known of lost, recovered, unexpected and duplicated writes: their counts are 0, and `truth` is null.
  * Attempts that the harness itself called off are left out: they never got a session.
@@ -41,103 +73,38 @@ export function ledgerOf(facts: Facts, leader: string | null): Ledger {
   const { writes, acks, unacknowledged } = facts.allWrites;
   // The rows of clients are judged in clients.ts.
   const isOwn = (writer: number) => !facts.clients.starts.some((client) => client.writer === writer);
-  const own = Object.entries(truth?.present ?? {}).filter(([writer]) => isOwn(Number(writer)));
-  const presence = truth ? new Presence(Object.fromEntries(own)) : null;
-  const lost = presence ? filtered(acks, (write) => !presence.attempt(write)) : [];
-  const ledger: Ledger = {
-    counts: { ...NO_WRITES, attempted: countAttempts(writes), acknowledged: acks.length, lost: lost.length },
-    truth,
-    lost,
-    recovered: [],
-    rejectedButPresent: [],
-    neverAttempted: 0,
+  const rows = Object.entries(truth?.present ?? {}).filter(([writer]) => isOwn(Number(writer)));
+  const fates = fatesOf(truth ? writes : [], Object.fromEntries(rows));
+  const failed = unacknowledged.filter((write) => !wasAbandoned(write));
+  const rejected = failed.filter(({ outcome }) => outcome === 'rejected');
+  const lost = filtered(acks, ({ writer, seq }) => fates.get(writer)?.lost.has(seq) === true);
+  const recovered = failed.filter(({ writer, seq }) => fates.get(writer)?.recovered.has(seq));
+  const rejectedButPresent = rejected.filter(({ writer, seq }) => fates.get(writer)?.unexpected.has(seq));
+  const unexpected = [...fates.values()].reduce((sum, fate) => sum + fate.unexpected.size, 0);
+  const counts = {
+    attempted: acks.length + failed.length,
+    acknowledged: acks.length,
+    rejected: rejected.length,
+    indeterminate: failed.length - rejected.length,
+    lost: lost.length,
+    recovered: recovered.length,
+    unexpected,
+    duplicated: (truth?.duplicated ?? []).filter(({ writer }) => isOwn(writer)).length,
   };
-  for (const write of unacknowledged) {
-    if (!wasAbandoned(write)) countUnacknowledged(ledger, write, presence?.attempt(write) ?? null);
+  return { counts, truth, lost, recovered, rejectedButPresent, neverAttempted: unexpected - rejectedButPresent.length };
+}
+
+/** By writer, also for those that have rows and no write. */
+function fatesOf(writes: readonly Write[], present: Present): Map<number, ReturnType<WriterLedger['against']>> {
+  const ledgers = new Map(Object.keys(present).map((writer) => [Number(writer), new WriterLedger()]));
+  for (const write of writes) {
+    if (!ledgers.has(write.writer)) ledgers.set(write.writer, new WriterLedger());
+    ledgers.get(write.writer)?.add(write);
   }
-  if (truth && presence) {
-    ledger.neverAttempted = presence.neverAttempted();
-    ledger.counts.unexpected = ledger.rejectedButPresent.length + ledger.neverAttempted;
-    ledger.counts.duplicated = (truth.duplicated ?? []).filter(({ writer }) => isOwn(writer)).length;
-  }
-  return ledger;
+  return new Map([...ledgers].map(([writer, ledger]) => [writer, ledger.against(present[writer])]));
 }
 
 /** The last successful final read of a node. */
 export function finalReadOf(facts: Facts, node: string | null): FinalRead | null {
   return facts.finalReads.findLast((read) => read.node === node && read.ok) ?? null;
-}
-
-/** An acknowledgement with a warning counts as indeterminate: the write may be present or not. */
-function countUnacknowledged(ledger: Ledger, write: Write, there: boolean | null): void {
-  const { counts } = ledger;
-  if (write.outcome === 'rejected') {
-    counts.rejected++;
-    if (there === true) ledger.rejectedButPresent.push(write);
-  } else {
-    counts.indeterminate++;
-    if (there !== true) return;
-    counts.recovered++;
-    ledger.recovered.push(write);
-  }
-}
-
-/** The rows of one writer. */
-class WriterRows {
-  /** The attempts whose row is present. */
-  private readonly attempted = new NumberRanges();
-
-  constructor(readonly rows: NumberRanges) {}
-
-  attempt(seq: number): boolean {
-    if (!this.rows.has(seq)) return false;
-    this.attempted.add(seq);
-    return true;
-  }
-
-  get neverAttempted(): number {
-    return this.rows.size - this.attempted.size;
-  }
-}
-
-const NO_ROWS = new NumberRanges();
-
-/** The rows of a final read, by writer. */
-export class Presence {
-  private readonly writers: ReadonlyMap<number, WriterRows>;
-
-  constructor(present: NonNullable<FinalRead['present']>) {
-    const rows = Object.entries(present).map(
-      ([writer, ranges]) => [Number(writer), new WriterRows(new NumberRanges(ranges))] as const,
-    );
-    this.writers = new Map(rows);
-  }
-
-  get total(): number {
-    return this.sum(({ rows }) => rows.size);
-  }
-
-  /** Whether the row of an attempted write is there. */
-  attempt({ writer, seq }: Pick<Write, 'writer' | 'seq'>): boolean {
-    return this.writers.get(writer)?.attempt(seq) ?? false;
-  }
-
-  /** How many rows have not been attempted. */
-  neverAttempted(): number {
-    return this.sum((writer) => writer.neverAttempted);
-  }
-
-  /** Whether both hold the same rows. */
-  equals(other: Presence): boolean {
-    const writers = new Set([...this.writers.keys(), ...other.writers.keys()]);
-    return [...writers].every((writer) => this.rowsOf(writer).equals(other.rowsOf(writer)));
-  }
-
-  private rowsOf(writer: number): NumberRanges {
-    return this.writers.get(writer)?.rows ?? NO_ROWS;
-  }
-
-  private sum(of: (writer: WriterRows) => number): number {
-    return [...this.writers.values()].reduce((sum, writer) => sum + of(writer), 0);
-  }
 }

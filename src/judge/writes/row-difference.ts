@@ -1,7 +1,7 @@
 import { NumberRanges } from '../../core/number-ranges.js';
 import type { FinalRead, Write } from '../../history/events.js';
 
-type Present = NonNullable<FinalRead['present']>;
+export type Present = NonNullable<FinalRead['present']>;
 
 /** The rows that are in one copy of the ledger and not in another. */
 export class RowDifference {
@@ -20,4 +20,8 @@ export class RowDifference {
   has({ writer, seq }: Pick<Write, 'writer' | 'seq'>): boolean {
     return this.writers.get(writer)?.has(seq) ?? false;
   }
+}
+
+export function countRows(rows: Present = {}): number {
+  return new RowDifference(rows, {}).count;
 }

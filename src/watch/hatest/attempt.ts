@@ -1,4 +1,4 @@
-import type { Outcome } from '../../history/events.js';
+import type { NewEvent } from '../../history/events.js';
 
 /** The server that answered, as it describes itself. */
 export interface NodeAnswer {
@@ -26,23 +26,26 @@ export interface Freshness {
   newestRowMs: number | null;
 }
 
-/** One attempt to write or read, with its outcome. Times in ms since the session began. */
-export interface StatementAttempt {
-  startMs: number;
-  t: number;
-  outcome: Outcome;
-  stage: 'connect' | 'execute';
-  /** The host that was asked by itself, past the list of the route. */
-  host?: string;
-  /** SQLSTATE or system error code of a failure. */
-  code?: string;
-  message?: string;
-  /** Sequence number of the row, once it was sent. */
-  seq?: number;
+/** The event of a write or a read, with what the screen shows beyond it. A history gets it through `forHistory`. */
+export type StatementAttempt = Extract<NewEvent, { kind: 'write' | 'read' }> & {
   answer?: NodeAnswer;
   freshness?: Freshness;
-  /** Acknowledged with the warning that the wait for the synchronous standby was cancelled. */
-  localOnly?: boolean;
+};
+
+/** The name of the member that gave an answer; undefined: not known yet. */
+type NameOf = (answer: NodeAnswer) => string | undefined;
+
+/** Names the node of an attempt if that is known. An address in its place would look like a second primary. */
+export function named(attempt: StatementAttempt, nameOf: NameOf): StatementAttempt {
+  const node = attempt.node ?? attempt.answer?.node ?? (attempt.answer && nameOf(attempt.answer));
+  return node === undefined ? attempt : { ...attempt, node };
+}
+
+/** An event as a history stores it. The name of its node may have become known since it was recorded. */
+export function forHistory(event: NewEvent, nameOf: NameOf): NewEvent {
+  if (event.kind !== 'write' && event.kind !== 'read') return event;
+  const { answer: _answer, freshness: _freshness, ...stored } = named(event, nameOf);
+  return stored;
 }
 
 /** Whether two answers come from the same node in the same role. */

@@ -9,8 +9,8 @@ import pg from 'pg';
 import { sleep } from '../../core/wait.js';
 import { TIMEOUT } from '../../workload/classify.js';
 import type { Prepared } from '../../workload/prepared.js';
-import { CodedError, NO_PROGRESS, type Session } from '../../workload/session.js';
-import { openerFor } from './connect.js';
+import { CodedError, type Session } from '../../workload/session.js';
+import { withSession } from './connect.js';
 import type { HatestSettings } from './hatest-settings.js';
 
 /** Writes that may be under way in one database, of all routes, probes and processes together. */
@@ -79,10 +79,8 @@ export async function writeInSlot<Row>(
 
 /** Cancels the commits of this process that still wait, at each host that answers. Call it after the last write. */
 export async function cancelWaitingCommits(routes: readonly HatestSettings[]): Promise<void> {
-  const cancel = async (settings: HatestSettings) => {
-    const session = await openerFor(settings)(new AbortController().signal, NO_PROGRESS);
-    await session.query({ text: CANCEL, values: [PROCESS_ID] }).finally(() => session.drop());
-  };
+  const cancel = (settings: HatestSettings) =>
+    withSession(settings, (session) => session.query({ text: CANCEL, values: [PROCESS_ID] }));
   const writing = routes.filter(({ readOnly }) => !readOnly);
   await Promise.allSettled(writing.flatMap((route) => route.hosts.map((host) => cancel({ ...route, hosts: [host] }))));
 }

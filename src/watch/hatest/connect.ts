@@ -1,7 +1,7 @@
 import { overEither, transportsOf } from '../../core/libpq/transport.js';
 import { seededRandom } from '../../core/random.js';
 import { dial, type RouteTarget } from '../../workload/dial.js';
-import { CodedError, Session, type Progress, type SessionTarget } from '../../workload/session.js';
+import { CodedError, NO_PROGRESS, Session, type Progress, type SessionTarget } from '../../workload/session.js';
 import type { HatestHost, HatestSettings } from './hatest-settings.js';
 
 export type Open = (signal: AbortSignal, progress: Progress) => Promise<Session>;
@@ -58,6 +58,21 @@ export function openerFor(settings: HatestSettings, hostsNow = () => settings.ho
       },
     });
   };
+}
+
+/** Calls `use` with a session of its own, and ends that. */
+export async function withSession<T>(
+  settings: HatestSettings,
+  use: (session: Session) => Promise<T>,
+  signal: AbortSignal = new AbortController().signal,
+): Promise<T> {
+  const session = await openerFor(settings)(signal, NO_PROGRESS);
+  return use(session).finally(() => session.drop());
+}
+
+/** The settings for statements over up to a day's rows, which take longer than those of the load. */
+export function patient(settings: HatestSettings): HatestSettings {
+  return { ...settings, statementTimeoutMs: 15_000 };
 }
 
 /** The values of target_session_attrs that `dial` does not know. */

@@ -1,54 +1,79 @@
+import type { Clock } from '../../core/clock.js';
 import { messageOf } from '../../core/errors.js';
 import { timeout } from '../../core/timeouts.js';
 import { waitFor } from '../../core/wait.js';
-import { NO_PROGRESS, type Session } from '../../workload/session.js';
+import type { FinalRead } from '../../history/events.js';
+import { countRows } from '../../judge/writes/row-difference.js';
+import { codeOf } from '../../workload/classify.js';
+import type { Session } from '../../workload/session.js';
 import type { NodeAnswer } from './attempt.js';
-import type { Open } from './connect.js';
-import { NumberRanges, type NumberRange } from '../../core/number-ranges.js';
-import { answerOf, selectDuplicates, selectRanges, SELECT_IDENTITY, type IdentityRow } from './statements.js';
-import type { TableName } from './hatest-settings.js';
-import type { Tally } from './tally.js';
 import { bounded } from './backend-limit.js';
+import { patient, withSession } from './connect.js';
+import type { HatestSettings, TableName } from './hatest-settings.js';
+import { identityOf } from './statements.js';
+import { isTableMissing, quoted } from './table.js';
 
-/** What the final read found of the rows. */
-export interface Reconciliation {
-  /** The node that was read. */
-  answer: NodeAnswer;
-  /** Acknowledged, but missing. */
-  lost: number;
-  /** Sequence numbers of the first SHOWN_RANGES ranges of lost rows. */
-  lostRanges: NumberRange[];
-  /** Indeterminate, but present. */
-  recovered: number;
-  /** Rejected or never sent, but present. */
-  unexpected: number;
-  /** Present more than once. */
-  duplicated: number;
+/** The rows of one route to read: those with its id `run`, from one sequence number to another. */
+export interface WrittenRows {
+  writer: number;
+  run: string;
+  fromSeq: number;
+  toSeq: number;
 }
 
-interface RowsFound {
-  answer: NodeAnswer;
-  present: NumberRanges;
-  duplicated: number;
+/** What a node holds of them. */
+export type RowsFound = Required<Pick<FinalRead, 'present' | 'duplicated'>> & { answer: NodeAnswer };
+
+async function rowsAt(session: Session, table: TableName, written: readonly WrittenRows[]): Promise<RowsFound> {
+  const found: RowsFound = { answer: await identityOf(session), present: {}, duplicated: [] };
+  const rows = `${quoted(table)} WHERE run = $1 AND seq BETWEEN $2 AND $3`;
+  const selectRanges = `SELECT min(seq)::float8 AS first, max(seq)::float8 AS last
+    FROM (SELECT seq, seq - row_number() OVER (ORDER BY seq) AS run FROM (SELECT DISTINCT seq FROM ${rows}) AS rows) AS numbered
+    GROUP BY run ORDER BY first`;
+  const selectDuplicates = `SELECT seq::float8, count(*)::int AS times FROM ${rows} GROUP BY seq HAVING count(*) > 1`;
+  for (const { writer, run, fromSeq, toSeq } of written) {
+    const values = [run, fromSeq, toSeq];
+    const ranges = await session.query<{ first: number; last: number }>(bounded(session, selectRanges, values));
+    const twice = await session.query<{ seq: number; times: number }>(bounded(session, selectDuplicates, values));
+    found.present[writer] = ranges.map(({ first, last }) => [first, last]);
+    found.duplicated.push(...twice.map((row) => ({ writer, ...row })));
+  }
+  return found;
+}
+
+/** The final read of one member. One that cannot be read is recorded as such. */
+export async function readMember(
+  node: string,
+  settings: HatestSettings,
+  written: readonly WrittenRows[],
+  clock: Clock,
+): Promise<Omit<FinalRead, 'id'>> {
+  const read = await withSession(patient(settings), (session) => rowsAt(session, settings.table, written)).then(
+    ({ answer: { inRecovery, timeline }, ...found }) => ({
+      ok: true,
+      inRecovery,
+      ...(timeline !== undefined && { timeline }),
+      rows: countRows(found.present),
+      ...found,
+    }),
+    (error: unknown) => ({ ok: false, message: messageOf(error) }),
+  );
+  return { kind: 'final-read', t: clock.now(), unc: 0, src: 'final-read', node, ...read };
 }
 
 /**
- * Reads the rows of a run from a primary; waits until one answers.
+ * Reads all rows of a run, as writer 0, from the primary that a route leads to; waits until one answers.
  * @throws EnvironmentError at the deadline.
  */
-export async function readBack(open: Open, table: TableName, run: string, signal: AbortSignal): Promise<RowsFound> {
-  const look = async () => {
-    const session = await open(signal, NO_PROGRESS);
-    try {
-      return settled(await readRows(session, table, run));
-    } catch (error) {
-      // The table does not exist on this node. On a primary the failover came before it was replicated.
-      if ((error as { code?: unknown }).code === '42P01') return settled(await nothing(session));
-      return { done: false as const, saw: messageOf(error) };
-    } finally {
-      session.drop();
-    }
-  };
+export function readBack(settings: HatestSettings, run: string, signal: AbortSignal): Promise<RowsFound> {
+  const all = [{ writer: 0, run, fromSeq: 1, toSeq: Number.MAX_SAFE_INTEGER }];
+  const read = (session: Session) =>
+    rowsAt(session, settings.table, all).catch((error: unknown) => {
+      if (!isTableMissing(codeOf(error))) throw error;
+      // On a primary: the failover came before the table was replicated, so its rows are lost.
+      return rowsAt(session, settings.table, []);
+    });
+  const look = async () => settled(await withSession(patient(settings), read, signal));
   return waitFor(look, { what: 'the final read', timeoutMs: timeout('hatestFinalRead'), intervalMs: 500, signal });
 }
 
@@ -56,44 +81,4 @@ export async function readBack(open: Open, table: TableName, run: string, signal
 export function settled(found: RowsFound) {
   if (!found.answer.inRecovery) return { done: true as const, value: found };
   return { done: false as const, saw: 'a node in recovery, which may not have everything yet' };
-}
-
-async function readRows(session: Session, table: TableName, run: string): Promise<RowsFound> {
-  const answer = await identityOf(session);
-  const rows = await session.query<{ first: number; last: number }>(
-    bounded(session, selectRanges(table), [run, 1, Number.MAX_SAFE_INTEGER]),
-  );
-  const [twice] = await session.query<{ duplicated: number }>(bounded(session, selectDuplicates(table), [run]));
-  const present = new NumberRanges(rows.map(({ first, last }) => [first, last] as const));
-  return { answer, present, duplicated: twice?.duplicated ?? 0 };
-}
-
-async function nothing(session: Session): Promise<RowsFound> {
-  return { answer: await identityOf(session), present: new NumberRanges(), duplicated: 0 };
-}
-
-async function identityOf(session: Session): Promise<NodeAnswer> {
-  const [row] = await session.query<IdentityRow>({ text: SELECT_IDENTITY, values: [] });
-  if (!row) throw new Error('a SELECT without FROM returned no row');
-  return answerOf(row);
-}
-
-/** Maximum number of ranges of lost rows that are listed; a query of the table by the run's id gives all. */
-export const SHOWN_RANGES = 5;
-
-/** Compares the acknowledged rows with those that are present. */
-export function reconcile(
-  { acknowledged, doubtful }: Pick<Tally, 'acknowledged' | 'doubtful'>,
-  found: RowsFound,
-): Reconciliation {
-  const { present, duplicated, answer } = found;
-  const lost = acknowledged.without(present);
-  return {
-    answer,
-    lost: lost.size,
-    lostRanges: lost.ranges.slice(0, SHOWN_RANGES),
-    recovered: doubtful.size - doubtful.without(present).size,
-    unexpected: present.without(acknowledged).without(doubtful).size,
-    duplicated,
-  };
 }

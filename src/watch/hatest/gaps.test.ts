@@ -1,27 +1,20 @@
 import { describe, expect, it } from 'vitest';
 import type { StatementAttempt } from './attempt.js';
 import { Gaps } from './gaps.js';
+import { ok as written, refused } from './testing/attempts.js';
 
 const A = { address: '10.0.0.1', port: 5432, inRecovery: false, timeline: 1 };
 const B = { address: '10.0.0.2', port: 5432, inRecovery: false, timeline: 2 };
 
-const ok = (startMs: number, answer = A): StatementAttempt => ({
-  startMs,
-  t: startMs + 2,
-  outcome: 'ok',
-  stage: 'execute',
-  answer,
-});
+const ok = (startMs: number, answer = A) => written(startMs, 1, answer);
 const failed = (
   startMs: number,
   code: string,
   lasted = 1,
-  change: Partial<StatementAttempt> = {},
+  change: Partial<Pick<StatementAttempt, 'outcome' | 'stage'>> = {},
 ): StatementAttempt => ({
-  startMs,
+  ...refused(startMs),
   t: startMs + lasted,
-  outcome: 'rejected',
-  stage: 'connect',
   code,
   message: code.toLowerCase(),
   ...change,
@@ -31,8 +24,7 @@ const failed = (
 function session(attempts: readonly StatementAttempt[], endMs: number) {
   const gaps = new Gaps(0, 100, 5000);
   for (const attempt of attempts) {
-    if (attempt.outcome === 'ok') gaps.success(attempt);
-    else gaps.failure(attempt);
+    gaps.add(attempt);
   }
   const outages = gaps.end(endMs);
   return { outages, blips: gaps.blips };

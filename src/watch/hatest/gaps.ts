@@ -11,11 +11,13 @@ export interface ErrorCount {
 }
 
 /** Counts failures by code and outcome; keeps the first message of each. */
-export function countError(errors: Map<string, ErrorCount>, failure: Omit<ErrorCount, 'count'>): void {
-  const key = `${failure.code} ${failure.outcome}`;
-  const known = errors.get(key);
+export function countError(
+  errors: Map<string, ErrorCount>,
+  { code = 'UNKNOWN', message = '', outcome }: StatementAttempt,
+): void {
+  const known = errors.get(`${code} ${outcome}`);
   if (known) known.count += 1;
-  else errors.set(key, { ...failure, count: 1 });
+  else if (outcome !== 'ok') errors.set(`${code} ${outcome}`, { code, message, outcome, count: 1 });
 }
 
 /** A time without a success that the judge's rule counts as an outage. */
@@ -80,25 +82,26 @@ export class Gaps {
     return { fromMs: this.open.fromMs, failing: this.open.failing, errors: [...this.open.errors.values()] };
   }
 
-  /** Returns how long nothing had succeeded, and whether attempts failed in that time. */
-  success({ t, answer }: StatementAttempt): { lengthMs: number; failing: boolean } {
+  add(attempt: StatementAttempt): void {
+    if (attempt.outcome === 'ok') this.success(attempt);
+    // Called off by us: that says nothing of the service.
+    else if (attempt.code !== ABANDONED) this.failure(attempt);
+  }
+
+  private success({ t, answer }: StatementAttempt): void {
     const closed = this.open;
     closed.toMs = t;
     closed.after = answer ?? null;
     this.recent.push(closed);
     this.open = gap(t, answer ?? null);
     this.settle(t - this.settleMs);
-    return { lengthMs: t - closed.fromMs, failing: closed.failing };
   }
 
-  failure(attempt: StatementAttempt): void {
-    const { startMs, code = 'UNKNOWN', message = '', outcome } = attempt;
-    // Called off by us: that says nothing of the service.
-    if (outcome === 'ok' || code === ABANDONED) return;
+  private failure(attempt: StatementAttempt): void {
     const failedMs = failedAtMs(attempt);
     const counted = this.gapAt(failedMs);
-    countError(counted.errors, { code, message, outcome });
-    markDown(counted, failedMs, Math.max(startMs, counted.fromMs));
+    countError(counted.errors, attempt);
+    markDown(counted, failedMs, Math.max(attempt.startMs, counted.fromMs));
   }
 
   /** Closes the session and returns all outages in order. */

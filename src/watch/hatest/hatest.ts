@@ -3,7 +3,7 @@ import { messageOf, type ChaosError } from '../../core/errors.js';
 import { sleep } from '../../core/wait.js';
 import { RESOLUTION_MS, watchLoopDelay } from '../../history/loop-delay.js';
 import type { HatestSettings } from './hatest-settings.js';
-import { RouteSession, type FinalRead, type OnAttempt } from './route-session.js';
+import { RouteSession, type OnAttempt } from './route-session.js';
 import { summarise, type HatestSummary } from './summary.js';
 import { cancelWaitingCommits } from './backend-limit.js';
 
@@ -37,7 +37,7 @@ export async function hatest(
   const startMs = clock.now();
   const hopeless = new AbortController();
   const fatal = (error: ChaosError) => hopeless.abort(error);
-  const sessions = targets.map((target) => new RouteSession({ ...target, clock, fatal }));
+  const sessions = targets.map((target, index) => new RouteSession({ ...target, index, clock, fatal }));
   let lateMs = 0;
   const endLoopDelay = watchLoopDelay('main', RESOLUTION_MS.whereTimesAreTaken, clock, (event) => {
     if (event.kind === 'loop-delay') lateMs = Math.max(lateMs, event.maxMs);
@@ -50,32 +50,12 @@ export async function hatest(
   await cancelWaitingCommits(targets.map(({ settings }) => settings));
   if (hopeless.signal.aborted) throw hopeless.signal.reason as ChaosError;
 
-  if (sessions.some(({ hasWritten }) => hasWritten)) {
+  if (sessions.some(({ tally }) => tally.hasWritten)) {
     note('reading back what was acknowledged (Ctrl-C once more: leave that out)');
   }
-  // The outages end with the load, not with the final read.
-  const seen = sessions.map((session) => session.outages(endMs));
-  const read = await Promise.all(sessions.map((session) => session.finalRead(ends.leave)));
-  const dropped = await dropAtEnd(sessions, read, note, ends.leave);
-  return sessions.map(({ settings, run, tally }, index) =>
-    summarise({
-      settings,
-      run,
-      startedAt,
-      startMs,
-      endMs,
-      tally,
-      outages: [],
-      blips: 0,
-      ...seen[index],
-      lateMs,
-      clock,
-      reconciliation: null,
-      reconciliationFailure: null,
-      ...read[index],
-      dropped,
-    }),
-  );
+  await Promise.all(sessions.map((session) => session.finalRead(ends.leave)));
+  const dropped = await dropAtEnd(sessions, note, ends.leave);
+  return sessions.map((session) => summarise(session, { startedAt, startMs, endMs, lateMs, clock, dropped }));
 }
 
 /**
@@ -84,13 +64,12 @@ export async function hatest(
  */
 async function dropAtEnd(
   sessions: readonly RouteSession[],
-  read: readonly FinalRead[],
   note: (text: string) => void,
   leave: AbortSignal,
 ): Promise<string[]> {
-  const able = sessions.filter(({ settings }, index) => settings.drop && read[index]?.reconciliation);
+  const able = sessions.filter(({ settings, found }) => settings.drop && found);
   if (able.length === 0) return [];
-  if (read.some(({ reconciliationFailure }) => reconciliationFailure !== null)) {
+  if (sessions.some(({ readFailure }) => readFailure !== null)) {
     note('the table stays: not every route could read its rows back');
     return [];
   }

@@ -6,7 +6,8 @@ import { classify } from '../../workload/classify.js';
 import { ConnectionLimit } from '../../workload/connection-limit.js';
 import { READ_ONLY_SESSION } from '../../workload/dial.js';
 import type { ProbedHost } from '../../workload/end-probe.js';
-import { PacedLoad, type AttemptResult, type PacedOptions } from '../../workload/paced.js';
+import { afterFailure } from '../../workload/load.js';
+import { PacedLoad, type PacedOptions } from '../../workload/paced.js';
 import type { ProxyReachability } from '../../workload/proxy-reachability.js';
 import type { Session } from '../../workload/session.js';
 import { Ticker } from '../../workload/ticker.js';
@@ -17,12 +18,11 @@ import { ReplayLag } from './replay-lag.js';
 import {
   answerOf,
   freshnessOf,
+  identityOf,
   insertInto,
   selectFreshness,
   SELECT_READABLE,
-  SELECT_IDENTITY,
   type ReadRow,
-  type IdentityRow,
 } from './statements.js';
 import { ensureTable, isTableMissing, quoted } from './table.js';
 import { ChaosError, EnvironmentError } from '../../core/errors.js';
@@ -30,6 +30,8 @@ import { bounded, NoWriteSlot, writeInSlot } from './backend-limit.js';
 
 export interface LoadContext {
   settings: HatestSettings;
+  /** The place of its route among those of the session, from 0; the first is that of the load. */
+  index: number;
   clock: Clock;
   open: Open;
   /** Called for every attempt once its outcome is known. */
@@ -62,12 +64,21 @@ export function steadyPace({ rate }: HatestSettings, clock: Clock): Pace {
 
 const INSUFFICIENT_PRIVILEGE = '42501';
 
-/** Common part of writes and reads: pacing, and the record of a failed connection. */
-function paced(name: string, context: LoadContext, execute: PacedOptions['execute']): PacedLoad {
-  const { settings, clock, open, record, pace } = context;
+/** The fields of an attempt that ends now. */
+function operation({ settings: { route }, index, clock }: LoadContext, startMs: number) {
+  return { t: clock.now(), unc: 0, startMs, ...(index > 0 && route !== null && { route }) };
+}
+
+function answeredBy(answer: NodeAnswer | undefined) {
+  return answer && { answer, inRecovery: answer.inRecovery };
+}
+
+/** Common part of writes and reads. */
+function paced(context: LoadContext, own: Pick<PacedOptions, 'connectFailed' | 'execute'>): PacedLoad {
+  const { settings, clock, open, pace } = context;
   const severalHosts = settings.hosts.length > 1;
   return new PacedLoad({
-    name,
+    name: 'hatest',
     ...pace,
     // It tells of a proxy, and a list goes past it.
     reachability: severalHosts ? undefined : pace.reachability,
@@ -83,82 +94,88 @@ function paced(name: string, context: LoadContext, execute: PacedOptions['execut
     severalHosts,
     sparesProxy: true,
     identify: settings.readOnly ? undefined : async (session) => (await whoIs(session))?.postmasterStart,
-    connectFailed: (_slot, startMs, error, host) => {
-      record({ startMs, t: clock.now(), stage: 'connect', ...hostOf(host), ...classify(error, 'connect') });
-    },
-    execute,
+    ...own,
   });
-}
-
-function hostOf(host: string | undefined): Pick<StatementAttempt, 'host'> {
-  return host === undefined ? {} : { host };
 }
 
 /** Inserts numbered rows. Creates the table once a primary answers, and again if a failover lost it. */
 export function writes(context: LoadContext, run: string): PacedLoad {
-  const { settings, clock, record } = context;
+  const { settings, index, clock, record } = context;
   const table = new TableOnDemand(settings, context.fatal);
   const insert = insertInto(settings.table);
-  let lastSeq = 0;
-  return paced('hatest', context, async (_slot, startMs, session, host) => {
+  let [lastSeq, lastUnsent] = [0, 0];
+  // The judge knows a write by its number. One that sent no row gets a negative number, which no row has.
+  const write = (startMs: number, host: string | undefined, seq = (lastUnsent -= 1)) => ({
+    kind: 'write' as const,
+    src: `writer-${index}`,
+    writer: index,
+    seq,
+    ...operation(context, startMs),
+    ...(host !== undefined && { host }),
+  });
+  const connectFailed: PacedOptions['connectFailed'] = (_slot, startMs, error, host) =>
+    record({ ...write(startMs, host), stage: 'connect', ...classify(error, 'connect') });
+  const execute: PacedOptions['execute'] = async (slot, startMs, session, host) => {
     // Asked first: on a replica each refused INSERT is lines in its log.
     const refusal = host !== undefined ? await refusalOf(session, settings.connectTimeoutMs) : null;
     if (refusal) {
-      record({ startMs, t: clock.now(), stage: 'connect', ...hostOf(host), ...classify(refusal, 'connect') });
+      connectFailed(slot, startMs, refusal, host);
       return afterFailure(session, refusal.code === READ_ONLY_SESSION);
     }
-    const base = { startMs, stage: 'execute' as const, ...hostOf(host) };
-    const sent: { seq?: number } = {};
+    let seq: number | undefined;
     try {
       await table.ensure(session);
-      sent.seq = lastSeq += 1;
-      const answer = await writeInSlot(session, insert, [run, sent.seq, clock.toWall(startMs)]);
-      const { localOnly } = session;
-      const said = { answer, ...(localOnly ? { localOnly } : {}) };
-      record({ ...base, ...sent, t: clock.now(), outcome: 'ok', ...said });
+      seq = lastSeq += 1;
+      const answer = await writeInSlot(session, insert, [run, seq, clock.toWall(startMs)]);
+      const { timeline, lsn } = answer;
+      const said = { ...answeredBy(answer), timeline, lsn, ...(session.localOnly && { localOnly: true }) };
+      record({ ...write(startMs, host, seq), stage: 'execute', outcome: 'ok', ...said });
       return { ok: true, session: 'good', node: answer.postmasterStart ?? '' };
     } catch (error) {
       // A row that was never sent cannot have been applied.
-      const failure = classify(error, sent.seq === undefined || error instanceof NoWriteSlot ? 'connect' : 'execute');
-      const t = clock.now();
+      const failure = classify(error, seq === undefined || error instanceof NoWriteSlot ? 'connect' : 'execute');
+      const ended = write(startMs, host, seq);
       if (isTableMissing(failure.code)) table.forget();
       const readOnly = failure.code === READ_ONLY;
-      const answer = readOnly ? await whoIs(session) : undefined;
-      record({ ...base, ...sent, t, ...failure, ...(answer ? { answer } : {}) });
+      record({ ...ended, stage: 'execute', ...failure, ...answeredBy(readOnly ? await whoIs(session) : undefined) });
       return afterFailure(session, readOnly || isTableMissing(failure.code));
     }
-  });
+  };
+  return paced(context, { connectFailed, execute });
 }
 
 /** Reads the node's identity, role and freshness. */
 export function reads(context: LoadContext): PacedLoad {
-  const { settings, clock, record } = context;
+  const { settings, index, clock, record } = context;
   const tableOf = new WeakMap<Session, TableName | null>();
   const replayLag = new ReplayLag();
-  return paced('hatest', context, async (_slot, startMs, session) => {
-    const base = { startMs, stage: 'execute' as const };
-    try {
-      const table = tableOf.get(session) ?? (await readable(session, settings.table));
-      tableOf.set(session, table);
-      const [row] = await session.query<ReadRow>(bounded(session, selectFreshness(table)));
-      const t = clock.now();
-      record({
-        ...base,
-        t,
-        outcome: 'ok',
-        ...(row ? { answer: answerOf(row), freshness: freshnessOf(row, clock.toWall(t), replayLag) } : {}),
-      });
-      return { ok: true, session: 'good' };
-    } catch (error) {
-      record({ ...base, t: clock.now(), ...classify(error, 'connect') });
-      return afterFailure(session, false);
-    }
+  const read = (startMs: number) => ({
+    kind: 'read' as const,
+    src: `reader-${index}`,
+    reader: index,
+    ...operation(context, startMs),
   });
-}
-
-function afterFailure(session: Session, usable: boolean): AttemptResult {
-  if (!usable) session.drop();
-  return { ok: false, session: usable ? 'read-only' : 'broken' };
+  return paced(context, {
+    connectFailed: (_slot, startMs, error) =>
+      record({ ...read(startMs), stage: 'connect', ...classify(error, 'connect') }),
+    execute: async (_slot, startMs, session) => {
+      try {
+        const table = tableOf.get(session) ?? (await readable(session, settings.table));
+        tableOf.set(session, table);
+        const [row] = await session.query<ReadRow>(bounded(session, selectFreshness(table)));
+        const ended = read(startMs);
+        const said = row && {
+          ...answeredBy(answerOf(row)),
+          freshness: freshnessOf(row, clock.toWall(ended.t), replayLag),
+        };
+        record({ ...ended, stage: 'execute', outcome: 'ok', ...said });
+        return { ok: true, session: 'good' };
+      } catch (error) {
+        record({ ...read(startMs), stage: 'execute', ...classify(error, 'connect') });
+        return afterFailure(session, false);
+      }
+    },
+  });
 }
 
 async function readable(session: Session, table: TableName): Promise<TableName | null> {
@@ -169,13 +186,8 @@ async function readable(session: Session, table: TableName): Promise<TableName |
   return row?.readable ? table : null;
 }
 
-async function whoIs(session: Session): Promise<NodeAnswer | undefined> {
-  try {
-    const [row] = await session.query<IdentityRow>({ text: SELECT_IDENTITY, values: [] });
-    return row && answerOf(row);
-  } catch {
-    return undefined;
-  }
+function whoIs(session: Session): Promise<NodeAnswer | undefined> {
+  return identityOf(session).catch(() => undefined);
 }
 
 /** Creates the table in the first session; the others wait for it. */

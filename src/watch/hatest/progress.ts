@@ -101,7 +101,7 @@ export class Progress {
   private failedOne(attempt: StatementAttempt, gap: CurrentGap, wasFailing: boolean): Line[] {
     const { code = 'UNKNOWN', message = '', outcome, t, answer } = attempt;
     if (outcome === 'ok') return [];
-    countError(this.failed, { code, message, outcome });
+    countError(this.failed, attempt);
     // It began in an outage that is over by now.
     if (code === TIMEOUT && attempt.startMs < gap.fromMs) return [];
     const isNew = gap.errors.find((error) => error.code === code && error.outcome === outcome)?.count === 1;

@@ -3,6 +3,7 @@ import type { ReplayLag } from './replay-lag.js';
 import { quoted } from './table.js';
 import type { TableName } from './hatest-settings.js';
 import type { Prepared } from '../../workload/prepared.js';
+import type { Session } from '../../workload/session.js';
 import { WRITE_TIMELINE } from '../../workload/tables.js';
 import { HAS_WRITE_SLOT } from './backend-limit.js';
 
@@ -17,7 +18,7 @@ const IDENTITY = `host(inet_server_addr()) AS address, inet_server_port() AS por
   current_setting('chaos.node', true) AS node, pg_is_in_recovery() AS in_recovery,
   ${POSTMASTER_START} AS postmaster_start`;
 
-export interface IdentityRow {
+interface IdentityRow {
   address: string | null;
   port: number | null;
   node: string | null;
@@ -33,7 +34,7 @@ export interface ReadRow extends IdentityRow {
 }
 
 /** Inserts a row with the values run, seq and sent_ms; for `writeInSlot`. */
-export const insertInto = (table: TableName): Prepared<NodeAnswer> => ({
+export const insertInto = (table: TableName): Prepared<NodeAnswer & { timeline: number; lsn: string }> => ({
   name: '',
   text: `INSERT INTO ${quoted(table)} (run, seq, sent_ms)
     SELECT $1::uuid, $2::bigint, $3::float8 WHERE ${HAS_WRITE_SLOT} RETURNING ${IDENTITY},
@@ -45,13 +46,14 @@ export const insertInto = (table: TableName): Prepared<NodeAnswer> => ({
       port: port == null ? null : Number(port),
       in_recovery: inRecovery === 't',
       postmaster_start: start ?? '',
-      timeline: Number(timeline),
+      timeline: null,
     }),
+    timeline: Number(timeline),
     lsn: lsn ?? '',
   }),
 });
 
-export const SELECT_IDENTITY =
+const SELECT_IDENTITY =
   `SELECT ${IDENTITY}, CASE WHEN pg_is_in_recovery() THEN NULL ELSE ` + `${WRITE_TIMELINE} END AS timeline`;
 
 /**
@@ -72,20 +74,11 @@ export const selectFreshness = (table: TableName | null) =>
 export const SELECT_READABLE = `SELECT COALESCE(CASE WHEN has_schema_privilege(to_regnamespace($1), 'USAGE')
   THEN has_table_privilege(to_regclass($2), 'SELECT') END, false) AS readable`;
 
-/** The rows of one run from one sequence number to another, as inclusive runs of such numbers. */
-export const selectRanges = (table: TableName) => `
-SELECT min(seq)::float8 AS first, max(seq)::float8 AS last
-FROM (SELECT seq, seq - row_number() OVER (ORDER BY seq) AS run
-      FROM (SELECT DISTINCT seq FROM ${quoted(table)} WHERE run = $1 AND seq BETWEEN $2 AND $3) AS rows) AS numbered
-GROUP BY run ORDER BY first`;
-
-/** Removes the rows of some runs that were sent before a time. */
-export const deleteOld = (table: TableName) =>
-  `DELETE FROM ${quoted(table)} WHERE run = ANY($1::uuid[]) AND sent_ms < $2`;
-
-export const selectDuplicates = (table: TableName) => `
-SELECT count(*)::int AS duplicated
-FROM (SELECT FROM ${quoted(table)} WHERE run = $1 GROUP BY seq HAVING count(*) > 1) AS twice`;
+export async function identityOf(session: Session): Promise<NodeAnswer> {
+  const [row] = await session.query<IdentityRow>({ text: SELECT_IDENTITY, values: [] });
+  if (!row) throw new Error('a SELECT without FROM returned no row');
+  return answerOf(row);
+}
 
 export function answerOf(row: IdentityRow): NodeAnswer {
   return {

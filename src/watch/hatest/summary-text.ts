@@ -1,7 +1,6 @@
 import Table from 'cli-table3';
 import { formatDuration } from '../../core/units.js';
-import type { HatestSummary, OutageSummary } from './summary.js';
-import { SHOWN_RANGES } from './final-read.js';
+import { SHOWN_RANGES, type HatestSummary, type OutageSummary } from './summary.js';
 import { describeAnswer, describeError, formatHosts, timeOfDay, toTheSecond } from './describe-answer.js';
 
 const SHOWN_ERRORS = 6;

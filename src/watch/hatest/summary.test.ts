@@ -1,9 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import type { StatementAttempt } from './attempt.js';
+import type { RowsFound } from './final-read.js';
 import { Gaps } from './gaps.js';
 import { Progress } from './progress.js';
 import type { HatestSettings } from './hatest-settings.js';
-import { summarise, type SummaryInput } from './summary.js';
+import { summarise, type Route } from './summary.js';
 import { summaryText } from './summary-text.js';
 import { Tally } from './tally.js';
 import { OLD as old, ok, refused } from './testing/attempts.js';
@@ -33,32 +34,29 @@ const failover: StatementAttempt[] = [
   ...Array.from({ length: 10 }, (_unused, index) => ok(3000 + index * 100, index + 11, fresh)),
 ];
 
-function summary(attempts: readonly StatementAttempt[], change: Partial<SummaryInput> = {}) {
+function summary(attempts: readonly StatementAttempt[], change: Partial<Route> = {}) {
   const tally = new Tally();
   const gaps = new Gaps(0, 100, 5000);
   for (const attempt of attempts) {
     tally.add(attempt);
-    if (attempt.outcome === 'ok') gaps.success(attempt);
-    else gaps.failure(attempt);
+    gaps.add(attempt);
   }
-  const reconciliation = { answer: fresh, lost: 0, lostRanges: [], recovered: 0, unexpected: 0, duplicated: 0 };
-  const outages = gaps.end(4000);
-  return summarise({
+  const route = {
     settings,
     run: 'r',
-    startedAt: new Date(0),
-    startMs: 0,
-    endMs: 4000,
     tally,
-    outages,
-    blips: gaps.blips,
-    lateMs: 0,
-    clock,
-    reconciliation,
-    reconciliationFailure: null,
-    dropped: [],
-    ...change,
-  });
+    gaps,
+    found: holding(tally.ledger.acknowledged.ranges),
+    readFailure: null,
+  };
+  return summarise(
+    { ...route, ...change },
+    { startedAt: new Date(0), startMs: 0, endMs: 4000, lateMs: 0, clock, dropped: [] },
+  );
+}
+
+function holding(rows: readonly (readonly [number, number])[], duplicated = [] as RowsFound['duplicated']): RowsFound {
+  return { answer: fresh, present: { 0: rows.map(([first, last]) => [first, last]) }, duplicated };
 }
 
 describe('the summary of a session', () => {
@@ -77,7 +75,7 @@ describe('the summary of a session', () => {
     const tally = new Tally();
     tally.add({ ...ok(0, 1), localOnly: true });
     tally.add(ok(100, 2));
-    expect([tally.ok, tally.acknowledged.size, tally.doubtful.size]).toEqual([2, 1, 1]);
+    expect([tally.ok, tally.ledger.acknowledged.size, tally.ledger.indeterminate.size]).toEqual([2, 1, 1]);
   });
 
   it('does not count what we called off ourselves', () => {
@@ -87,17 +85,29 @@ describe('the summary of a session', () => {
   });
 
   it('fails when acknowledged writes are missing, and names them', () => {
-    const reconciliation = {
-      answer: fresh,
-      lost: 3,
-      lostRanges: [[8, 10]] as const,
-      recovered: 0,
-      unexpected: 0,
-      duplicated: 0,
-    };
-    const lossy = summary(failover, { reconciliation: { ...reconciliation, lostRanges: [[8, 10]] } });
+    const lossy = summary(failover, {
+      found: holding([
+        [1, 7],
+        [11, 20],
+      ]),
+    });
     expect(lossy).toMatchObject({ verdict: 'fail', cause: '3 acknowledged writes are missing', writes: { lost: 3 } });
     expect(summaryText(lossy)).toContain('Lost: seq 8–10 of run r');
+  });
+
+  it('tells what was in doubt and is there, and fails for what should not be', () => {
+    const inDoubt = [21, 22].map((seq) => ({ ...refused(4000), seq, outcome: 'indeterminate' as const }));
+    const found = holding(
+      [
+        [1, 21],
+        [30, 30],
+      ],
+      [{ writer: 0, seq: 2, times: 2 }],
+    );
+    expect(summary([...failover, ...inDoubt], { found })).toMatchObject({
+      cause: '1 rows are there unexpectedly, 1 more than once',
+      writes: { lost: 0, indeterminate: 2, recovered: 1, unexpected: 1, duplicated: 1 },
+    });
   });
 
   it('fails when a write was acknowledged on the old timeline after the new one had taken writes', () => {
@@ -108,10 +118,10 @@ describe('the summary of a session', () => {
   });
 
   it('is inconclusive when it could not be read back, or no node ever answered', () => {
-    const unread = summary(failover, { reconciliation: null, reconciliationFailure: 'no answer' });
+    const unread = summary(failover, { found: null, readFailure: 'no answer' });
     expect(unread).toMatchObject({ verdict: 'inconclusive', writes: { lost: null } });
     expect(summaryText(unread)).toContain('lost unknown');
-    const never = summary([refused(0), refused(100)], { reconciliation: null });
+    const never = summary([refused(0), refused(100)], { found: null });
     expect(never).toMatchObject({ verdict: 'inconclusive', writes: { acknowledged: 0, lost: 0 } });
     expect(never.cause).toContain('2 × ECONNREFUSED connect ECONNREFUSED — nothing listens there');
   });
@@ -120,9 +130,11 @@ describe('the summary of a session', () => {
     const replica = { ...old, inRecovery: true };
     const read: StatementAttempt = {
       ...ok(0, 1, replica),
+      kind: 'read',
+      reader: 0,
       freshness: { replayLagMs: 0, receiving: false, newestRowMs: 1500 },
     };
-    const summed = summary([read], { settings: { ...settings, readOnly: true }, reconciliation: null });
+    const summed = summary([read], { settings: { ...settings, readOnly: true }, found: null });
     expect(summed).toMatchObject({
       verdict: 'pass',
       writes: null,
@@ -152,8 +164,7 @@ describe('the progress of a session', () => {
     const progress = new Progress({ readOnly: false, each, toWall: clock.toWall });
     const lines = attempts.flatMap((attempt) => {
       const before = gaps.current;
-      if (attempt.outcome === 'ok') gaps.success(attempt);
-      else gaps.failure(attempt);
+      gaps.add(attempt);
       return progress.attempt(attempt, attempt.outcome === 'ok' ? before : gaps.current);
     });
     return { progress, lines: lines.map(({ mood, text }) => `${mood} ${text.slice(14)}`) };

@@ -1,9 +1,9 @@
 import type { Clock } from '../../core/clock.js';
 import type { Endpoint } from '../../core/http.js';
 import type { NodeAnswer } from './attempt.js';
-import type { Reconciliation } from './final-read.js';
-import type { ErrorCount, StreamOutage } from './gaps.js';
+import type { ErrorCount } from './gaps.js';
 import type { HatestSettings } from './hatest-settings.js';
+import type { RouteSession } from './route-session.js';
 import type { Tally } from './tally.js';
 import { describeError, hintOn } from './describe-answer.js';
 
@@ -65,33 +65,35 @@ export interface HatestSummary {
   harnessLateMs: number;
 }
 
-export interface SummaryInput {
-  settings: HatestSettings;
-  run: string;
+/** Maximum number of ranges of lost rows that are listed; a query of the table by the run's id gives all. */
+export const SHOWN_RANGES = 5;
+
+export type Route = Pick<RouteSession, 'settings' | 'run' | 'tally' | 'gaps' | 'found' | 'readFailure'>;
+
+/** What all routes share. */
+interface SummaryInput {
   startedAt: Date;
   startMs: number;
+  /** The outages end with the load, not with the final read. */
   endMs: number;
-  tally: Tally;
-  outages: readonly StreamOutage[];
-  blips: number;
   lateMs: number;
   clock: Pick<Clock, 'toWall'>;
-  reconciliation: Reconciliation | null;
-  reconciliationFailure: string | null;
   dropped: string[];
 }
 
 /** Builds the summary of a session. */
-export function summarise(input: SummaryInput): HatestSummary {
-  const { settings, tally, clock, endMs, outages } = input;
+export function summarise(route: Route, input: SummaryInput): HatestSummary {
+  const { settings, run, tally, gaps } = route;
+  const { clock, endMs } = input;
+  const [outages, writes] = [gaps.end(endMs), writesOf(route)];
   const { readOnly, rate } = settings;
   const { attempted, ok, rejected, indeterminate } = tally;
   const iso = (ms: number) => new Date(clock.toWall(ms)).toISOString();
   return {
     schemaVersion: 1,
-    ...verdictOf(input),
+    ...verdictOf(tally, writes),
     target: targetOf(settings),
-    run: input.run,
+    run,
     startedAt: input.startedAt.toISOString(),
     durationMs: endMs - input.startMs,
     rate,
@@ -104,7 +106,7 @@ export function summarise(input: SummaryInput): HatestSummary {
       ...rest,
     })),
     longestOutageMs: outages.reduce((longest, { fromMs, toMs }) => Math.max(longest, toMs - fromMs), 0),
-    failuresOutsideOutages: input.blips,
+    failuresOutsideOutages: gaps.blips,
     errors: [...tally.errors.values()].sort((a, b) => b.count - a.count),
     answered: tally.seen.map(({ answer, count, firstMs, lastMs }) => ({
       answer,
@@ -112,7 +114,7 @@ export function summarise(input: SummaryInput): HatestSummary {
       from: iso(firstMs),
       to: iso(lastMs),
     })),
-    writes: readOnly ? null : writesOf(input),
+    writes: readOnly ? null : writes,
     freshness: readOnly
       ? {
           maxReplayLagMs: tally.maxReplayLagMs,
@@ -131,51 +133,42 @@ function targetOf({ hosts, user, database, readOnly }: HatestSettings): HatestSu
   return { host, port, ...(all.length > 1 ? { hosts: all } : {}), user, database, readOnly };
 }
 
-function writesOf({
-  tally,
-  reconciliation,
-  reconciliationFailure,
-}: SummaryInput): NonNullable<HatestSummary['writes']> {
-  const nothingSent = tally.acknowledged.size + tally.doubtful.size === 0;
-  const none = nothingSent ? 0 : null;
+type Writes = NonNullable<HatestSummary['writes']>;
+
+function writesOf({ tally, found, readFailure }: Route): Writes {
+  const { ledger } = tally;
+  const fates = readFailure === null ? ledger.against(found?.present[0]) : null;
   return {
-    acknowledged: tally.acknowledged.size,
-    lost: reconciliation?.lost ?? none,
-    lostNumbers: reconciliation?.lostRanges ?? [],
-    indeterminate: tally.doubtful.size,
-    recovered: reconciliation?.recovered ?? none,
-    unexpected: reconciliation?.unexpected ?? none,
-    duplicated: reconciliation?.duplicated ?? none,
+    acknowledged: ledger.acknowledged.size,
+    lost: fates && fates.lost.size,
+    lostNumbers: fates?.lost.ranges.slice(0, SHOWN_RANGES) ?? [],
+    indeterminate: ledger.indeterminate.size,
+    recovered: fates && fates.recovered.size,
+    unexpected: fates && fates.unexpected.size,
+    duplicated: fates && (found?.duplicated.length ?? 0),
     acknowledgedLocallyOnly: tally.localOnly,
     stale: tally.stale,
     answeredByReadOnlyNode: tally.readOnlyAnswers,
-    readBackFrom: reconciliation?.answer ?? null,
-    readBackFailure: reconciliationFailure,
+    readBackFrom: found?.answer ?? null,
+    readBackFailure: readFailure,
   };
 }
 
 /** An outage is expected and no violation; a lost write is one. */
-function verdictOf({
-  tally,
-  reconciliation,
-  reconciliationFailure,
-}: SummaryInput): Pick<HatestSummary, 'verdict' | 'cause'> {
+function verdictOf(tally: Tally, writes: Writes): Pick<HatestSummary, 'verdict' | 'cause'> {
+  const { lost, unexpected, duplicated, readBackFailure } = writes;
   const fail = (cause: string) => ({ verdict: 'fail' as const, cause });
-  if (reconciliation && reconciliation.lost > 0) return fail(`${reconciliation.lost} acknowledged writes are missing`);
+  if (lost) return fail(`${lost} acknowledged writes are missing`);
   if (tally.stale > 0)
     return fail(`${tally.stale} writes were acknowledged on an older timeline: two nodes took writes`);
-  if (reconciliation && reconciliation.unexpected + reconciliation.duplicated > 0) {
-    return fail(
-      `${reconciliation.unexpected} rows are there unexpectedly, ${reconciliation.duplicated} more than once`,
-    );
-  }
+  if (unexpected || duplicated) return fail(`${unexpected} rows are there unexpectedly, ${duplicated} more than once`);
   if (tally.ok === 0) {
     const [first] = [...tally.errors.values()].sort((a, b) => b.count - a.count);
     const why = first ? `: ${describeError(first)}${hintOn(first.code)}` : '';
     return { verdict: 'inconclusive', cause: `no attempt succeeded${why}` };
   }
-  if (reconciliationFailure !== null) {
-    return { verdict: 'inconclusive', cause: `what was acknowledged could not be read back: ${reconciliationFailure}` };
+  if (readBackFailure !== null) {
+    return { verdict: 'inconclusive', cause: `what was acknowledged could not be read back: ${readBackFailure}` };
   }
   return { verdict: 'pass', cause: null };
 }

@@ -98,6 +98,17 @@ export async function dropTable(session: Session, table: TableName, own: readonl
   return [...dropped, `schema ${table.schema}`];
 }
 
+/** Deletes the rows of some sessions that were written before a time, in ms since the epoch. */
+export async function deleteRows(
+  session: Session,
+  table: TableName,
+  runs: readonly string[],
+  beforeMs: number,
+): Promise<void> {
+  const text = `DELETE FROM ${quoted(table)} WHERE run = ANY($1::uuid[]) AND sent_ms < $2`;
+  await session.query(bounded(session, text, [runs, beforeMs]));
+}
+
 async function look(session: Session, table: TableName): Promise<FoundRow> {
   const [row] = await session.query<FoundRow>({
     text: `SELECT to_regnamespace($1) IS NOT NULL AS schema_there, to_regclass($2) IS NOT NULL AS table_there,

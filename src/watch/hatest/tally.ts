@@ -2,7 +2,7 @@ import { ABANDONED } from '../../workload/classify.js';
 import { isSameNode, type NodeAnswer, type StatementAttempt } from './attempt.js';
 import { countError, type ErrorCount } from './gaps.js';
 import { Latencies } from './latencies.js';
-import { NumberRanges } from '../../core/number-ranges.js';
+import { WriterLedger } from '../../judge/writes/ledger.js';
 
 /** A node that answered, with the number and the time span of its answers. */
 export interface Responder {
@@ -26,8 +26,7 @@ export class Tally {
   maxReplayLagMs: number | null = null;
   maxNewestRowMs: number | null = null;
   notReceiving = 0;
-  readonly acknowledged = new NumberRanges();
-  readonly doubtful = new NumberRanges();
+  readonly ledger = new WriterLedger();
   readonly seen: Responder[] = [];
   readonly errors = new Map<string, ErrorCount>();
   private readonly latencies = new Latencies();
@@ -39,21 +38,26 @@ export class Tally {
     this.attempted += 1;
     const { answer } = attempt;
     if (answer) this.see(answer, attempt.t);
+    if (attempt.kind === 'write') this.ledger.add(attempt);
+    this[attempt.outcome] += 1;
     if (attempt.outcome !== 'ok') {
-      this.fail(attempt, attempt.outcome);
+      if (answer?.inRecovery) this.readOnlyAnswers += 1;
+      countError(this.errors, attempt);
       return;
     }
-    this.ok += 1;
     this.latencies.add(attempt.t - attempt.startMs);
-    // Without the synchronous standby nothing was promised.
-    if (attempt.seq !== undefined) (attempt.localOnly ? this.doubtful : this.acknowledged).add(attempt.seq);
-    if (attempt.localOnly) this.localOnly += 1;
+    if (attempt.kind === 'write' && attempt.localOnly) this.localOnly += 1;
     if (answer?.timeline !== undefined) this.followTimeline(answer.timeline, attempt);
     const { freshness } = attempt;
     if (!freshness) return;
     this.maxReplayLagMs = largest(this.maxReplayLagMs, freshness.replayLagMs);
     this.maxNewestRowMs = largest(this.maxNewestRowMs, freshness.newestRowMs);
     if (freshness.receiving === false) this.notReceiving += 1;
+  }
+
+  /** Whether any row may be in the table. */
+  get hasWritten(): boolean {
+    return this.ledger.acknowledged.size + this.ledger.indeterminate.size > 0;
   }
 
   /** Latency of successful attempts, in ms; includes connecting where a new session was opened. */
@@ -70,16 +74,6 @@ export class Tally {
       known.count += 1;
       known.lastMs = t;
     }
-  }
-
-  private fail(
-    { code = 'UNKNOWN', message = '', seq, answer }: StatementAttempt,
-    outcome: 'rejected' | 'indeterminate',
-  ): void {
-    this[outcome] += 1;
-    if (answer?.inRecovery) this.readOnlyAnswers += 1;
-    if (outcome === 'indeterminate' && seq !== undefined) this.doubtful.add(seq);
-    countError(this.errors, { code, message, outcome });
   }
 
   private followTimeline(timeline: number, { startMs, t }: StatementAttempt): void {
