@@ -23,11 +23,13 @@ describe('the rows of a final read', () => {
         const all = Array.from({ length: 70 }, (_, index) => index + 1);
         for (const seq of all) ledger.add({ seq, outcome: outcomeOf(seq) });
         const { lost, recovered, unexpected } = ledger.against(runs);
-        for (const seq of all) {
-          expect(lost.has(seq)).toBe(outcomeOf(seq) === 'ok' && !set.has(seq));
-          expect(recovered.has(seq)).toBe(outcomeOf(seq) === 'indeterminate' && set.has(seq));
-          expect(unexpected.has(seq)).toBe(outcomeOf(seq) === 'rejected' && set.has(seq));
-        }
+        const of = (outcome: string, isThere: boolean) =>
+          all.filter((seq) => outcomeOf(seq) === outcome && set.has(seq) === isThere);
+        expect([lost, recovered, unexpected].map((rows) => all.filter((seq) => rows.has(seq)))).toEqual([
+          of('ok', false),
+          of('indeterminate', true),
+          of('rejected', true),
+        ]);
       }),
     );
   });
