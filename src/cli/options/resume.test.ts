@@ -6,6 +6,10 @@ import { thisOwner } from '../../campaign/resume.js';
 import { renderJson } from '../../report/json.js';
 import { exampleRun } from '../../report/testing/example.js';
 import { program } from '../program.js';
+// The commands load these when they are called, which would count towards the time of a test.
+import '../audit/audit.js';
+import '../explore/explore.js';
+import '../versions/matrix.js';
 
 async function cli(...words: string[]) {
   let stdout = '';
