@@ -115,6 +115,12 @@ describe('a target', () => {
     expect(await resolved('any-replica', { random: () => 0.9 })).toEqual(['patroni3']);
   });
 
+  it('is drawn among the nodes that its list does not have yet', async () => {
+    const context = stack() as unknown as ResolveContext;
+    const taken = context.cluster.nodes.filter(({ name }) => name === 'patroni2');
+    expect(await resolved('any-replica', { cluster: context.cluster, taken })).toEqual(['patroni3']);
+  });
+
   it('whose lag is not known is further behind than any', async () => {
     members[1] = { name: 'patroni2', role: 'replica', state: 'streaming', lag: 'unknown' };
     expect(await resolved('most-lagging')).toEqual(['patroni2']);
