@@ -96,3 +96,13 @@ test('a command that disturbs nothing is no cause', () => {
   const builder = ran(steady(), 0, 'sql', 'patroni1', { began: 5000, ended: 5100 });
   expect(analyse(scenario({ steps: [{ sql: 'CHECKPOINT' }] }), builder.events()).injections).toEqual([]);
 });
+
+test.each([
+  ['ECONNREFUSED', ['patroni2']],
+  ['TIMEOUT', []],
+])('without a failover, a command is the cause of a stop and not of a slow answer: %s', (code, nodes) => {
+  const builder = ran(steady(), 0, 'exec', 'patroni2', { began: 5000, ended: 5100 });
+  builder.probes('patroni2', { from: 5150, to: 5400 }, { outcome: 'rejected', code });
+  const { injections } = analyse(scenario({ steps: [{ exec: 'pg_ctl restart' }] }), builder.events());
+  expect(injections.map(({ node }) => node)).toEqual(nodes);
+});

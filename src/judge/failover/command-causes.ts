@@ -1,5 +1,6 @@
 import { isDcs } from '../../components/dcs-models.js';
 import { majorityOf } from '../../components/dcs.js';
+import { CANNOT_CONNECT_NOW } from '../../core/sqlstates.js';
 import { faultOf, traitsOf } from '../../faults/registry.js';
 import type { FaultStage } from '../../history/events.js';
 import type { StepStage } from '../../history/step-stage.js';
@@ -79,10 +80,14 @@ function failoversIn({ leaderKeys, firstFaultMs }: Facts): Departure[] {
   );
 }
 
+/** Codes of a probe that finds PostgreSQL down. A time-out may be that of a busy machine. */
+const NOT_SERVING = ['ECONNREFUSED', 'ECONNRESET', 'CLOSED', CANNOT_CONNECT_NOW];
+
 /** In a run without a fault or a failover: the first node that refused a probe after a command had run on it. */
 function firstToStop({ probes }: Facts, commands: readonly Command[]): Departure[] {
   const probe = probes.find(
-    ({ outcome, target, t }) => outcome !== 'ok' && commands.some(({ began }) => began.node === target && began.t <= t),
+    ({ code = '', target, t }) =>
+      NOT_SERVING.includes(code) && commands.some(({ began }) => began.node === target && began.t <= t),
   );
   return probe ? [{ node: probe.target, sinceMs: 0, atMs: probe.t }] : [];
 }
