@@ -36,6 +36,7 @@ import { leaderWorkIn } from './bounds/recovery-work.js';
 import { resetDuring } from './cluster/watchdog.js';
 import { clientOutcomesOf, type ClientOutcome } from './routes/clients.js';
 import { unansweredOf, type Unanswered } from './outage/unanswered.js';
+import { ownProxyOf } from './routes/own-proxy.js';
 
 /**
  * What the judge concludes from a history. Each part is computed once, when it is first asked for. A part that crashes
@@ -172,6 +173,7 @@ export function predictionInput(
     oldLeaderBackMs: T1 && T9 && T9.atMs - T1.atMs,
     sinceFailsafeMs: config.patroni.failsafeMode && T3 ? sinceFailsafe(facts, T3.atMs) : undefined,
     resetMs: T0 && T3 && endedMs !== undefined && T0.atMs + endedMs < T3.atMs ? endedMs : undefined,
+    wroteThroughOwnProxy: ownProxyOf(facts, cause) !== null,
     dcsLeaderLostMs: T0 && ofDcs?.effective ? ofDcs.effective.t - T0.atMs : undefined,
   };
 }

@@ -20,6 +20,7 @@ import { describeArchive } from './writes/archive.js';
 import { describeResets } from './cluster/watchdog.js';
 import { describeClients } from './routes/clients.js';
 import { describeDamage } from './writes/power-loss.js';
+import { describeOwnProxy } from './routes/own-proxy.js';
 
 /** A healthy replica can be a few seconds behind while it turns to a new leader. */
 const BADLY_STALE_MS = 5000;
@@ -51,6 +52,7 @@ export function headlineOf(analysis: Analysis, verdict: Verdict, checks: readonl
     describeOtherRoutes(analysis),
     (analysis.staleReads.worstMs ?? 0) >= BADLY_STALE_MS ? `${describeStaleReads(analysis.staleReads)}.` : '',
     describeLoss(analysis),
+    describeOwnProxy(facts, analysis.leadership.causedBy, analysis.ledger.lost),
     describeDamage(analysis),
     describeSites(analysis),
     describeUnprotectedCommits(facts),

@@ -185,6 +185,8 @@ export interface FaultSummary {
   fault: string;
   target: string;
   node: string;
+  /** The fault was done once, to the host of that node, on which this one runs too. */
+  beside?: string;
   /** The id of its step, if that has one. */
   id?: string;
   /** When it was proven to be in force; null: it never was. */

@@ -60,6 +60,7 @@ export function describeEvent(event: HistoryEvent): string {
     case 'log':
       return withoutTimestamp(event.line);
     case 'fault':
+      if (event.beside !== undefined) return `${event.fault} ${event.node}, with ${event.beside}, ${event.stage}`;
       return (
         `${event.fault} ${event.target === event.node ? event.node : `${event.target} (${event.node})`} ` +
         `${event.stage}${event.proof === undefined ? '' : `: ${event.proof}`}`

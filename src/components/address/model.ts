@@ -30,7 +30,7 @@ export const ADDRESS_MODEL: RouterModel = {
   routing: () => ({ minMs: 0, maxMs: 0, rule: 'none: what routes behind the address is not seen' }),
   leastRoutingMs: () => 0,
   untilGivenUp: () => ({ minMs: Number.POSITIVE_INFINITY, maxMs: Number.POSITIVE_INFINITY }),
-  noticeMs: (config) => checksOf(config).maxMs,
+  noticeMs: (config) => (config.haproxy ? HAPROXY_MODEL.noticeMs(config) : PROXY_NOTICES_MS),
   attempt: (config) => {
     const { maxMs, rule } = checksOf(config);
     const { hosts = 1, connectTimeoutMs = 0 } = routeOf(config);

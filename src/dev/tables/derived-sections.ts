@@ -72,9 +72,11 @@ function sampleScenario(): string {
 }
 
 function describeCommand(command: Command): string {
+  if (command.commands.length > 0) return command.commands.map(describeCommand).join('\n\n');
+  const name = command.parent?.parent ? `${command.parent.name()} ${command.name()}` : command.name();
   const help = command.createHelp();
   const rows = command.options
     .filter(({ hidden }) => !hidden)
     .map((option) => [`\`${option.flags}\``, help.optionDescription(option).replace(' (default: false)', '')]);
-  return `### ${command.name()}\n\n${markdownTable([`\`${command.name()} ${command.usage()}\``, command.description()], rows)}`;
+  return `### ${name}\n\n${markdownTable([`\`${name} ${command.usage()}\``, command.description()], rows)}`;
 }

@@ -54,10 +54,10 @@ export function keyLossOf(input: PredictionInput): KeyLoss {
   }
 }
 
-/** A cut between the nodes is none for clients that connect to the leader itself. */
-function clientsReachNodes({ config }: PredictionInput): boolean {
+/** A cut between the nodes is none for clients that connect to the leader itself, or to a proxy on its host. */
+function clientsReachNodes({ config, wroteThroughOwnProxy }: PredictionInput): boolean {
   const { isDirect, movesAddress } = routerModelOf(config);
-  return isDirect === true || movesAddress === true;
+  return isDirect === true || movesAddress === true || wroteThroughOwnProxy === true;
 }
 
 /** The lease expires. `goesOn`: how long the old leader takes writes after the fault. */

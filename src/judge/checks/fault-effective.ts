@@ -1,5 +1,5 @@
 import { faultSteps, type Injection } from '../events/injections.js';
-import { inconclusive, pass, plural, type CheckDefinition } from './check.js';
+import { formatList, inconclusive, pass, plural, type CheckDefinition } from './check.js';
 
 const EXPECTED = 'every fault proven in force, and proven gone after its heal';
 
@@ -19,7 +19,7 @@ export const faultEffective: CheckDefinition = {
         `the fault ${missing.fault} of ${missing.target} was never injected`,
       );
     }
-    const made = injections.filter(({ failed }) => !failed?.isPassedOver);
+    const made = injections.filter(({ failed, beside }) => !failed?.isPassedOver && beside === undefined);
     for (const injection of made) {
       const reason = shortcoming(injection);
       if (reason !== null) {
@@ -31,13 +31,21 @@ export const faultEffective: CheckDefinition = {
         );
       }
     }
-    const proofs = made.map(({ fault, node, effective }) => `${fault} of ${node}: ${effective?.proof ?? 'proven'}`);
+    const proofs = made.map(
+      (one) => `${one.fault} of ${namesHit(one, injections)}: ${one.effective?.proof ?? 'proven'}`,
+    );
     if (made.length === 0) return inconclusive(EXPECTED, 'not injected', 'every fault was passed over');
     const left = steps.filter((step) => !made.some((injection) => injection.step === step));
     proofs.push(...left.map(({ fault, target }) => `${fault} of ${target} was passed over`));
     return pass(EXPECTED, `${plural(made.length, 'fault')}: ${proofs.join('; ')}`, made.flatMap(evidence));
   },
 };
+
+/** "db1", or for a fault on its host "db1 with db1-etcd and db1-haproxy". */
+function namesHit({ node, beganMs }: Injection, all: readonly Injection[]): string {
+  const beside = all.filter((other) => other.beside === node && other.beganMs === beganMs).map((other) => other.node);
+  return beside.length === 0 ? node : `${node} with ${formatList(beside)}`;
+}
 
 function shortcoming({ failed, effective, healed, healIsAStep }: Injection): string | null {
   if (failed) return `it failed${failed.proof === undefined ? '' : `, ${failed.proof}`}`;

@@ -13,6 +13,8 @@ export interface Injection {
   fault: string;
   target: string;
   node: string;
+  /** The fault was done to the host of that node, on which this one runs too. */
+  beside?: string | undefined;
   /** When its first stage was recorded: the fault had no effect before. */
   beganMs: number;
   effective: FaultStage | null;
@@ -43,6 +45,7 @@ export function injectionsOf(stages: readonly FaultStage[], scenario: Scenario):
         fault: first.fault,
         target: first.target,
         node: first.node,
+        beside: first.beside,
         beganMs: first.t,
         effective: find('effective'),
         healing: find('healing'),
@@ -118,6 +121,7 @@ export function summaryOf(injection: Injection): FaultSummary {
     fault: injection.fault,
     target: injection.target,
     node: injection.node,
+    ...(injection.beside !== undefined && { beside: injection.beside }),
     ...(injection.step?.id !== undefined && { id: injection.step.id }),
     effectiveAtMs: injection.effective?.t ?? null,
     healingAtMs: injection.healing?.t ?? null,

@@ -61,7 +61,7 @@ export function blindnessOf(
   if (rounds === 1 && streaming && injections.every(({ healed }) => healed !== null))
     window.toMs = Math.max(streaming.atMs, ...injections.map(({ healed }) => healed?.t ?? 0));
   const gaps = facts.gaps
-    .filter((gap) => !isOfOtherRoute(gap, facts) && !isExplained(gap, facts, injections))
+    .filter((gap) => !isOfOtherRoute(gap, facts) && !isOfUnreadLog(gap, facts) && !isExplained(gap, facts, injections))
     .map(({ observer, node = null, reason, id, fromMs, t }) => ({
       observer,
       node,
@@ -87,6 +87,12 @@ export function blindnessOf(
 /** What a proxy beside the route of the load says is only about that proxy's own route. */
 function isOfOtherRoute({ observer, node }: Gap, { config }: Facts): boolean {
   return observerKind(observer) === 'proxy' && node !== undefined && !isProxyOf(node, routeOf(config));
+}
+
+/** Where a proxy is only known by its address, checks read the logs of the PostgreSQL nodes alone. */
+function isOfUnreadLog({ observer, node }: Gap, { start, config }: Facts): boolean {
+  const { role = 'patroni' } = start?.nodes.find(({ name }) => name === node) ?? {};
+  return observerKind(observer) === 'logs' && role !== 'patroni' && routeOf(config).router === 'address';
 }
 
 /** Answers without a node's name are counted as time: each slot of this length with such an answer counts in full. */

@@ -95,7 +95,11 @@ function causingInjection(
 ): Injection | null {
   if (!change) return injections.find((injection) => hits(injection, before)) ?? injections[0] ?? null;
   const earlier = injections.filter((injection) => injection.beganMs <= change.t);
-  return earlier.findLast((injection) => hits(injection, before)) ?? earlier.at(-1) ?? null;
+  return (
+    earlier.findLast((injection) => hits(injection, before)) ??
+    earlier.findLast(({ beside }) => beside === undefined) ??
+    null
+  );
 }
 
 /** A key that was overwritten without a deletion was lost and taken at once. */

@@ -8,6 +8,7 @@ import { isOpenEnded, type Injection } from '../events/injections.js';
 import { durationOf, type Outage } from './outage.js';
 import { promisesOf, type Configuration } from '../cluster/promises.js';
 import type { Interval } from '../run-result.js';
+import { isProxyOf, routeOf } from '../../history/route.js';
 
 /** Where nothing needs to fail over. A demotion costs more; a busy machine less. */
 const PAUSE_MS = 2000;
@@ -79,13 +80,18 @@ function promiseOf(
   const hasMajorities =
     count(ofPostgres) <= Math.min(spare, nodes.length - 1) &&
     (ofDcs.length === 0 || count(ofDcs) < dcsMembers / 2 || (promises.writesWithoutDcs && ofPostgres.length === 0));
-  if (!hasMajorities || harmful.length > ofPostgres.length + ofDcs.length) return { limitMs: Infinity };
+  // Where each host has a proxy, clients go on to the next of their list.
+  const route = routeOf(facts.config);
+  const ofList = harmful.filter(({ node, beside }) => beside !== undefined && isProxyOf(node, route));
+  const spared = count(ofList) <= (route.standbys?.length ?? 0) ? ofList : [];
+  if (!hasMajorities || harmful.length > ofPostgres.length + ofDcs.length + spared.length) return { limitMs: Infinity };
 
   const hasLed = ({ node, beganMs }: Injection): boolean =>
     facts.leaderKeys.findLast(({ t, holder }) => t <= beganMs && holder !== undefined)?.holder === node ||
     facts.leaderKeys.some(({ t, holder }) => t > beganMs && t < part.toMs && holder === node);
   const needed = ofPostgres.filter((hit) => patroni.synchronousMode || hasLed(hit));
-  if (needed.length === 0 && (ofDcs.length === 0 || promises.outlastsDcsElection)) return { limitMs: PAUSE_MS };
+  if (needed.length + spared.length === 0 && (ofDcs.length === 0 || promises.outlastsDcsElection))
+    return { limitMs: PAUSE_MS };
   if (needed.some(({ node }) => node === promises.leaderWithoutSuccessor?.name)) return { limitMs: Infinity };
   const sick = needed.find((hit) => (hit.healed?.t ?? Infinity) > part.fromMs && !isSeenByPatroni(hit, configuration));
   if (!sick?.step) return { limitMs: failoverLimitMs(configuration), isOfFailover: true };

@@ -51,8 +51,14 @@ export function rejoinOf(
   const { causedBy } = leadership;
   if (!causedBy) return { ...NOTHING, node: null, healedMs: null, later: [] };
   const stepOf = ({ step, command }: Injection) => step ?? command?.step ?? null;
+  const isOfNode = ({ beside, node }: Injection): boolean => beside === undefined || facts.patroniNodes.includes(node);
   const others = injections.filter(
-    (other) => rounds > 1 && other !== causedBy && stepOf(other) !== null && stepOf(other) === stepOf(causedBy),
+    (other) =>
+      rounds > 1 &&
+      other !== causedBy &&
+      isOfNode(other) &&
+      stepOf(other) !== null &&
+      stepOf(other) === stepOf(causedBy),
   );
   const recovery = (injection: Injection) => recoveryOf(facts, injection, leadership);
   const departure = rounds === 1 ? departureDuring(injections, causedBy) : null;

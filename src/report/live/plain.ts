@@ -78,7 +78,7 @@ function lineOf(event: HistoryEvent): [string, string] | null {
 }
 
 function faultLine(event: FaultStage): [string, string] | null {
-  if (event.stage === 'journaled' || event.stage === 'injecting') return null;
+  if (event.stage === 'journaled' || event.stage === 'injecting' || event.beside !== undefined) return null;
   const word = event.stage === 'healing' || event.stage === 'healed' ? 'heal' : 'fault';
   return [word, describeEvent(event)];
 }

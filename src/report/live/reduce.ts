@@ -70,6 +70,7 @@ function fold(state: LiveState, event: HistoryEvent): LiveState {
     case 'config':
       return { ...state, config: event };
     case 'fault':
+      if (event.beside !== undefined) return state;
       return foldFault({ ...state, firstFaultMs: state.firstFaultMs ?? event.t, message: describeEvent(event) }, event);
     case 'step': {
       const others = state.steps.filter(({ action }) => action !== event.action);

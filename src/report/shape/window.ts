@@ -33,7 +33,7 @@ export function windowOf(events: readonly HistoryEvent[], result: RunResult): In
 /** Faults, heals and ends of outages, in order of time. */
 export function marksOf(result: RunResult): Mark[] {
   const marks: Mark[] = [];
-  for (const fault of result.faults) {
+  for (const fault of result.faults.filter(({ beside }) => beside === undefined)) {
     if (fault.effectiveAtMs !== null)
       marks.push({ atMs: fault.effectiveAtMs, label: `${fault.fault} ${fault.node}`, kind: 'fault' });
     if (fault.healedAtMs !== null) marks.push({ atMs: fault.healedAtMs, label: 'heal', kind: 'heal' });
