@@ -6,8 +6,9 @@ import { readUserText } from '../core/user-text.js';
 import { createCommandDirectory, makeRunDirectory, type RunDirectory } from '../run/output/directory.js';
 import { orRefuse } from '../run/output/write-file.js';
 import { scenarioArgument } from '../scenario/argument.js';
-import { renderCampaignHtml } from './report/html.js';
-import { renderCampaignMarkdown } from './report/markdown.js';
+import { toHtml } from '../report/document/html.js';
+import { toMarkdown } from '../report/document/markdown.js';
+import { campaignPage } from './report/page.js';
 import { campaignSchema, type Campaign, type CampaignResult } from './campaign.js';
 
 const RECORD = 'campaign.json';
@@ -62,8 +63,8 @@ export class CampaignStore {
   async write(result: CampaignResult): Promise<void> {
     const scenario = await this.scenarioArgument(result);
     await writeWhole(this.file(RECORD), `${JSON.stringify(result, null, 2)}\n`);
-    await writeWhole(this.file('report.html'), renderCampaignHtml(result, scenario));
-    await writeWhole(this.file('report.md'), renderCampaignMarkdown(result, scenario));
+    await writeWhole(this.file('report.html'), toHtml(campaignPage(result, scenario)));
+    await writeWhole(this.file('report.md'), toMarkdown(campaignPage(result, scenario)));
   }
 }
 

@@ -2,8 +2,9 @@ import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { asChaosError, type ChaosError } from '../core/errors.js';
 import type { Suite } from '../images/packages.js';
-import { renderMatrixHtml } from '../report/suite-matrix/html.js';
-import { renderMatrixMarkdown } from '../report/suite-matrix/markdown.js';
+import { toHtml } from '../report/document/html.js';
+import { toMarkdown } from '../report/document/markdown.js';
+import { matrixPage } from '../report/suite-matrix/page.js';
 import { suiteMatrix, type SuiteMatrix, type SuiteRuns } from '../report/suite-matrix/matrix.js';
 import { conclusiveRuns, foundRun } from '../run/output/find-runs.js';
 import type { Job, JobContext, JobListener, JobOutcome } from '../run/jobs/job.js';
@@ -59,6 +60,6 @@ export async function runMatrix(
 
 async function writeMatrix(folder: string, matrix: SuiteMatrix): Promise<void> {
   await mkdir(folder, { recursive: true });
-  await writeWhole(join(folder, 'index.html'), renderMatrixHtml(matrix));
-  await writeWhole(join(folder, 'index.md'), renderMatrixMarkdown(matrix));
+  await writeWhole(join(folder, 'index.html'), toHtml(matrixPage(matrix)));
+  await writeWhole(join(folder, 'index.md'), toMarkdown(matrixPage(matrix)));
 }

@@ -7,7 +7,9 @@ import { Series } from './draw.js';
 import { readFailedRun, type FailedRun } from './failed-run.js';
 import { prepareGround } from './ground.js';
 import { renderBugReport } from './report/bug-report.js';
-import { renderMarkdown } from './report/markdown.js';
+import { toHtml } from '../report/document/html.js';
+import { toMarkdown } from '../report/document/markdown.js';
+import { explorePage } from './report/page.js';
 import { renderScenario } from './report/scenario-file.js';
 import { failuresIn, summarise, suspectsOf, verdictOf, type ExploreResult, type Failure } from './result.js';
 import { commandOf, jobOf, Runner, type RunnerOptions } from './runner.js';
@@ -86,7 +88,8 @@ export class Exploration {
     };
     const result: ExploreResult = { schemaVersion: 1, verdict: verdictOf(found), ...found };
     await store.write('explore.json', `${JSON.stringify(result, null, 2)}\n`);
-    await store.write('report.md', renderMarkdown(result));
+    await store.write('report.html', toHtml(explorePage(result)));
+    await store.write('report.md', toMarkdown(explorePage(result)));
     return result;
   }
 

@@ -9,7 +9,8 @@ import { parseScenario } from '../scenario/load.js';
 import { Series } from './draw.js';
 import { prepareGround } from './ground.js';
 import { symptomOf } from './groups.js';
-import { renderMarkdown } from './report/markdown.js';
+import { toMarkdown } from '../report/document/markdown.js';
+import { explorePage } from './report/page.js';
 import { renderScenario } from './report/scenario-file.js';
 import { failuresIn, summarise, verdictOf } from './result.js';
 import { Runner } from './runner.js';
@@ -96,8 +97,8 @@ describe('a search', () => {
       unclear: [{ runs: ['explore-1'] }],
     });
     const found = { ...REQUEST, ...summary, failures, isComplete: true, versions: null };
-    const page = renderMarkdown({ schemaVersion: 1, verdict: verdictOf(found), ...found });
-    expect(page).toMatch(/^## FAIL: 2 failures among 31 scenarios in 10 min\n/);
+    const page = toMarkdown(explorePage({ schemaVersion: 1, verdict: verdictOf(found), ...found }));
+    expect(page).toMatch(/^## ❌ FAIL: 2 failures among 31 scenarios in 10 min\n/);
     expect(page).toContain('&lt;b&gt;Two');
   });
 

@@ -5,7 +5,8 @@ import { join } from 'node:path';
 import { chromium, type Browser, type Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { renderHtml } from './html.js';
-import { renderIndexHtml } from './run-index/html.js';
+import { toHtml } from './document/html.js';
+import { indexPage } from './run-index/page.js';
 import { abortedRun, exampleRun, failingRun, type Example } from './testing/example.js';
 
 /** The page in a real browser: Debian's chromium, or the one that CHROMIUM names. Nothing is downloaded. */
@@ -113,11 +114,11 @@ describe.skipIf(executablePath === undefined)('report.html in a browser', () => 
         hasReport: true,
         result: { ...make().result, scenario: name, act: 'Check that it streams (`patronictl list`).' },
       }));
-      const { page, problems } = await openPage('index', renderIndexHtml(runs), { width, scheme });
-      expect(await page.locator('.runs tbody tr').count()).toBe(runs.length);
+      const { page, problems } = await openPage('index', toHtml(indexPage(runs)), { width, scheme });
+      expect(await page.locator('[id^=runs] tbody tr').count()).toBe(runs.length);
       expect(await page.locator('#open a').allTextContents()).toEqual(['aborted', 'fail']);
-      await page.locator('.runs summary').first().click();
-      expect(await page.locator('.runs details p').first().isVisible()).toBe(true);
+      await page.locator('[id^=runs] summary').first().click();
+      expect(await page.locator('[id^=runs] details p').first().isVisible()).toBe(true);
       expect(await sidewaysPx(page)).toBeLessThanOrEqual(0);
       expect(problems).toEqual([]);
       await page.close();

@@ -234,6 +234,6 @@ function changes({ changes: all = [] }: RunResult): string {
 }
 
 /** The conditions that flatter the numbers, folded. */
-export function conditionsDetails({ conditions = [] }: Pick<RunResult, 'conditions'>): string {
+function conditionsDetails({ conditions = [] }: Pick<RunResult, 'conditions'>): string {
   return details(CONDITIONS_TITLE, conditions.map(({ text }) => `- ${escape(text)}`).join('\n'));
 }

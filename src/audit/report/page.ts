@@ -1,13 +1,6 @@
 import type { Verdict } from '../../judge/run-result.js';
-import {
-  coded,
-  strong,
-  type Block,
-  type Card,
-  type Document,
-  type Row,
-  type Section,
-} from '../../report/document/model.js';
+import { coded, soft, strong } from '../../report/document/model.js';
+import type { Block, Card, Document, Row, Section } from '../../report/document/model.js';
 import { markup, NOTHING } from '../../report/html/escape.js';
 import { formatCluster } from '../cluster/describe.js';
 import { drawCluster } from '../cluster/draw.js';
@@ -50,7 +43,7 @@ export function auditPage(result: AuditResult): Document {
   return {
     title: `${verdict.label} audit`,
     verdict,
-    subject: [strong('audit'), ' ', { text: describeAudit(result), style: 'soft' }],
+    subject: [strong('audit'), ' ', soft(describeAudit(result))],
     headline,
     notes: alarms.map((text) => ({ text, style: 'alarm' })),
     blocks: [

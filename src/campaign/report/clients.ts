@@ -1,14 +1,13 @@
 import { grouped } from '../../judge/events/grouped.js';
+import { numbers, type Table } from '../../report/document/model.js';
 import { count, duration } from '../../report/format.js';
 import type { Campaign } from '../campaign.js';
 import { countsForRoutes } from '../route-analysis.js';
 import { quantile, sorted } from '../stats/quantile.js';
 
-export const CAMPAIGN_CLIENT_COLUMNS = ['client', 'recovered', 'p50', 'longest', 'excess p50', 'lost', 'doubled'];
-
 /** A row for each client of each cell. Times are those of the rounds in which it recovered; counts are totals. */
-export function campaignClientRows({ cells }: Pick<Campaign, 'cells'>): string[][] {
-  return cells.flatMap((cell) => {
+export function clientTable({ cells }: Pick<Campaign, 'cells'>): Table {
+  const rows = cells.flatMap((cell) => {
     const all = cell.rounds.filter(countsForRoutes).flatMap(({ clients = [] }) => clients);
     return [...grouped(all, ({ name }) => name)].map(([name, rounds]) => {
       const back = rounds.filter(({ state }) => state === 'recovered');
@@ -25,4 +24,8 @@ export function campaignClientRows({ cells }: Pick<Campaign, 'cells'>): string[]
       ];
     });
   });
+  return {
+    columns: ['client', ...numbers('recovered', 'p50', 'longest', 'excess p50', 'lost', 'doubled')],
+    cells: rows,
+  };
 }

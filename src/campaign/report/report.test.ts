@@ -3,8 +3,9 @@ import { analyse } from '../analyse.js';
 import { compareWithBaseline } from '../baseline.js';
 import { DEFAULT_MAX_REGRESSION } from '../regression.js';
 import { campaignByHand, cellByHand, matrixByHand, roundByHand, roundsAround } from '../testing/example.js';
-import { renderCampaignHtml } from './html.js';
-import { renderCampaignMarkdown } from './markdown.js';
+import { toHtml } from '../../report/document/html.js';
+import { toMarkdown } from '../../report/document/markdown.js';
+import { campaignPage } from './page.js';
 import { renderCampaignSummary } from './terminal.js';
 
 const HOSTILE = '<script>alert(1)</script> | `x`';
@@ -27,15 +28,15 @@ const dotsOf = (html: string, measure: string) =>
   (html.split(`data-measure="${measure}"`)[1] ?? '').split('class="strips"')[0]?.match(/<circle class="dot/g)?.length ??
   0;
 
-it.each([renderCampaignHtml, renderCampaignMarkdown])('lists once what flatters the rounds: %#', (render) => {
+it.each([toHtml, toMarkdown])('lists once what flatters the rounds: %#', (render) => {
   const conditions = [{ name: 'empty-database', text: 'The database is empty' }];
   const flattered = analyse(campaignByHand([cellByHand(rounds.map((round) => ({ ...round, conditions })))]));
-  expect(render(flattered).match(/The database is empty/g)).toHaveLength(1);
-  expect(render(plain)).not.toContain('What flatters');
+  expect(render(campaignPage(flattered)).match(/The database is empty/g)).toHaveLength(1);
+  expect(render(campaignPage(plain))).not.toContain('What flatters');
 });
 
 describe('the page of a campaign', () => {
-  const html = renderCampaignHtml(plain);
+  const html = toHtml(campaignPage(plain));
 
   it('draws every round that counts once, over what was predicted', () => {
     expect(dotsOf(html, 'writeOutage')).toBe(12);
@@ -54,7 +55,7 @@ describe('the page of a campaign', () => {
   });
 
   it('has a row for each combination of a matrix, and says which setting buys what', () => {
-    const page = renderCampaignHtml(matrix);
+    const page = toHtml(campaignPage(matrix));
     expect(page.split('data-measure="writeOutage"')[1]?.match(/<b>ttl=\d+ loop_wait=\d<\/b>/g)).toHaveLength(16);
     expect(dotsOf(page, 'writeOutage')).toBe(20);
     expect(page).toContain('<h2>Which setting buys what</h2>');
@@ -62,15 +63,15 @@ describe('the page of a campaign', () => {
   });
 
   it('shows the comparison first, with what differs besides', () => {
-    const page = renderCampaignHtml(compared);
+    const page = toHtml(campaignPage(compared));
     expect(page.indexOf('Against the baseline')).toBeLessThan(page.indexOf('<h2>Write outage'));
     expect(page).toMatch(/<b class="fail">Regression: writes were down/);
     expect(page).toContain('the baseline was measured on 8 cores, this on 2');
   });
 
   it('says what is not there yet', () => {
-    expect(renderCampaignHtml(cut)).toContain('Interrupted: this page shows what there is.');
-    expect(renderCampaignHtml(empty)).toContain('No round measured one.');
+    expect(toHtml(campaignPage(cut))).toContain('Interrupted: this page shows what there is.');
+    expect(toHtml(campaignPage(empty))).toContain('No round measured one.');
   });
 });
 
@@ -96,18 +97,19 @@ describe('the summary on a terminal', () => {
 
 describe('the comment on a pull request', () => {
   it('has verdict, numbers and the command', () => {
-    const text = renderCampaignMarkdown(compared);
-    expect(text).toMatch(/^### ❌ FAIL: leader-kill, 12 rounds\n/);
-    expect(text).toMatch(/\|  \| write outage \| 12 \| 2\d\.\d s \|/);
+    const text = toMarkdown(campaignPage(compared));
+    expect(text).toMatch(/^## ❌ FAIL: Median write outage: .*\n\n\*\*leader-kill\*\*/);
+    expect(text).toMatch(/\| write outage \| 12 \| 2\d\.\d s \|/);
     expect(text).toContain(
-      '`patroni-chaos campaign leader-kill --profile fast --runs 12 --seed 42 --baseline ' + 'reports/baseline.json`',
+      '\npatroni-chaos campaign leader-kill --profile fast --runs 12 --seed 42 --baseline reports/baseline.json\n',
     );
-    expect(renderCampaignMarkdown(plain)).toMatch(/--runs \d+ --seed 42`/);
-    expect(renderCampaignMarkdown(matrix)).toContain('--matrix ttl=20,30 loop_wait=1,2`');
+    expect(text).not.toContain('](');
+    expect(toMarkdown(campaignPage(plain))).toMatch(/--runs \d+ --seed 42\n/);
+    expect(toMarkdown(campaignPage(matrix))).toContain('--matrix ttl=20,30 loop_wait=1,2\n');
   });
 
   it('lets nothing from elsewhere be markup', () => {
-    const text = renderCampaignMarkdown(plain);
+    const text = toMarkdown(campaignPage(plain));
     expect(text).not.toContain('<script');
     expect(text).not.toContain('`x`');
   });

@@ -1,95 +1,60 @@
 import asciichart from 'asciichart';
 import { sorted } from '../stats/quantile.js';
 import { duration, formatCount, range, VERDICT_LABELS, formatProfile, formatVersions } from '../../report/format.js';
-import {
-  cell,
-  cellRight,
-  clip,
-  colorsFor,
-  columns,
-  LABEL_WIDTH,
-  labelled,
-  paragraph,
-  type Colors,
-} from '../../report/terminal/text.js';
+import { soft, strong, type Block } from '../../report/document/model.js';
+import { joinGroups, toLines, type Screen } from '../../report/document/terminal.js';
+import { cell, clip, colorsFor, columns, LABEL_WIDTH, labelled, paragraph } from '../../report/terminal/text.js';
+import type { Colors } from '../../report/terminal/text.js';
 import { valuesOf } from '../measures.js';
 import type { CampaignResult, Cell, Distribution } from '../campaign.js';
 import { asCounted, machineTimeOf } from '../hosts.js';
 import { formatBounds, MEASURE_LABELS } from '../format-measures.js';
 import type { RouteDistribution } from '../route-analysis.js';
 import { CAMPAIGN_ROUTE_COLUMNS, campaignRouteRows } from './routes.js';
-import { CAMPAIGN_CLIENT_COLUMNS, campaignClientRows } from './clients.js';
-import { clientTable } from '../../report/terminal/clients.js';
+import { clientTable } from './clients.js';
 import { describeCampaignData } from './data.js';
 
-export interface CampaignSummaryOptions {
-  width: number;
-  color: boolean;
-  /** The campaign's directory as the reader would type it. */
-  directory: string;
-}
-
 /** The final summary on a terminal: verdict first, then the distributions, then the next command. */
-export function renderCampaignSummary(all: CampaignResult, options: CampaignSummaryOptions): string {
+export function renderCampaignSummary(all: CampaignResult, options: Screen & { directory: string }): string {
   const result = asCounted(all);
   const width = Math.max(40, options.width);
   const c = colorsFor(options.color);
-  const sections = [
-    headlineLines(result, width, c),
-    (result.comparison?.cells ?? []).flatMap(({ sentence }) => paragraph(`• ${sentence}`, width, 2)),
-    [...result.effects, ...result.hosts].flatMap(({ sentence }) => paragraph(`• ${sentence}`, width, 2)),
-    ...result.cells.map((one, index) => cellLines(one, result.analysis[index]?.distributions ?? [], width, c)),
+  const lines = (block: Block): string[] => toLines(block, { width, color: options.color });
+  const sentences = [...(result.comparison?.cells ?? []), ...result.effects, ...result.hosts];
+  return joinGroups([
+    lines(head(result)),
+    lines({ list: sentences.map(({ sentence }) => sentence) }),
+    ...result.cells.map((one, index) => [
+      ...lines(distributionTable(one, result.analysis[index]?.distributions ?? [])),
+      ...chartLines(valuesOf(one, 'writeOutage'), width, c),
+    ]),
     ...result.analysis.map(({ cell: name, routes = [] }) => routeLines(name, routes, width, c)),
-    clientTable(CAMPAIGN_CLIENT_COLUMNS, campaignClientRows(result), width, c),
-    describeCampaignData(result).flatMap((text) => paragraph(text, width, 2)),
+    lines(clientTable(result)),
+    lines(describeCampaignData(result)),
     roundLines(result, width, c),
     copied('report', `${options.directory.replace(/\/+$/, '')}/report.html`, width, c),
-  ];
-  const filled = sections.filter((lines) => lines.length > 0).map((lines) => lines.join('\n'));
-  return `${filled.join('\n\n')}\n`;
+  ]);
 }
 
-function headlineLines(result: CampaignResult, width: number, c: Colors): string[] {
-  const label = VERDICT_LABELS[result.verdict];
-  const paint = { pass: c.green, fail: c.red, error: c.red, inconclusive: c.yellow }[result.verdict];
-  const [first = '', ...more] = paragraph(`${label}  ${result.scenario}  ${result.headline}`, width, 0);
-  const { versions, seed, comparison, state } = result;
+function head(result: CampaignResult): Block {
+  const { verdict, scenario, headline, versions, seed, comparison, state } = result;
   const programs = versions ? formatVersions(versions) : 'versions unknown';
   const cost = formatCount(Math.ceil(machineTimeOf(result.cells) / 60_000), 'machine minute');
-  const context = `seed ${seed} · ${formatProfile(result)} · ${programs} · ${cost}`;
   return [
-    c.bold(paint(label)) + first.slice(label.length),
-    ...more,
-    ...(state === 'interrupted' ? paragraph('Interrupted: this is what there is.', width, 0).map(c.yellow) : []),
-    ...(comparison?.warnings ?? []).flatMap((text) => paragraph(`Note: ${text}.`, width, 0).map(c.yellow)),
-    ...paragraph(context, width, 0).map((line) => c.dim(line)),
+    strong(`${VERDICT_LABELS[verdict]} ${scenario}`, verdict),
+    headline,
+    state === 'interrupted' && { text: 'Interrupted: this is what there is.', tone: 'inconclusive' },
+    comparison?.warnings.map((text) => ({ text: `Note: ${text}.`, tone: 'inconclusive' })),
+    soft(`seed ${seed} · ${formatProfile(result)} · ${programs} · ${cost}`),
   ];
 }
 
-const NAME = 13;
-const NUMBER = 9;
-const BOUNDS = 18;
-
-/** The distributions of one cell as a table, with its write outages as a chart. */
-function cellLines(one: Cell, distributions: readonly Distribution[], width: number, c: Colors): string[] {
-  if (distributions.length === 0) return [];
-  const line = (name: string, numbers: readonly string[], predicted: string) => {
-    const [p50 = '', bounds = '', p95 = '', most = ''] = numbers;
-    const text =
-      `  ${cell(name, NAME)}${cellRight(p50, NUMBER)}  ` +
-      `${cell(bounds, BOUNDS)}${cellRight(p95, NUMBER)}${cellRight(most, NUMBER)}  ${predicted}`;
-    return clip(text, width).trimEnd();
-  };
-  return [
-    ...(one.name === '' ? [] : [c.bold(clip(one.name, width))]),
-    c.dim(line('', ['p50', '95 % CI', 'p95', 'max'], 'predicted')),
-    ...distributions.map((d) => {
-      const numbers = [duration(d.p50Ms), formatBounds(d.p50Interval), duration(d.p95Ms), duration(d.maxMs)];
-      const text = line(MEASURE_LABELS[d.measure], numbers, range(d.predicted?.minMs, d.predicted?.maxMs));
-      return d.measure === 'writeOutage' ? c.bold(text) : text;
-    }),
-    ...chartLines(valuesOf(one, 'writeOutage'), width, c),
-  ];
+function distributionTable({ name }: Cell, distributions: readonly Distribution[]): Block {
+  const cells = distributions.map((d) => {
+    const numbers = [duration(d.p50Ms), formatBounds(d.p50Interval), duration(d.p95Ms), duration(d.maxMs)];
+    return [MEASURE_LABELS[d.measure], ...numbers, range(d.predicted?.minMs, d.predicted?.maxMs)];
+  });
+  return cells.length > 0 && [strong(name), { columns: ['', 'p50', '95 % CI', 'p95', 'max', 'predicted'], cells }];
 }
 
 /** Columns of the table of routes, from a wide terminal to a narrow one. The page has all of them. */
@@ -166,11 +131,11 @@ function roundLines({ cells }: CampaignResult, width: number, c: Colors): string
     const marks = rounds.map(({ verdict }) => mark[verdict]).join('');
     const listed = rounds.filter(({ verdict, leftOut }) => verdict !== 'pass' || leftOut !== null);
     return [
-      `  ${c.dim(cell('rounds', NAME))}${marks}${name === '' ? '' : `  ${c.dim(name)}`}`,
+      `  ${c.dim(cell('rounds', LABEL_WIDTH))}${marks}${name === '' ? '' : `  ${c.dim(name)}`}`,
       ...listed.flatMap((round) => {
         const left = round.leftOut === null ? '' : ', not in the distributions';
         const why = round.cause ?? round.leftOut ?? '';
-        return paragraph(`round ${round.round}: ${round.verdict}${left}. ${why}`, width, 2 + NAME);
+        return paragraph(`round ${round.round}: ${round.verdict}${left}. ${why}`, width, 2 + LABEL_WIDTH);
       }),
     ];
   });

@@ -8,7 +8,7 @@ import { shownPath } from '../../core/shown-path.js';
 import { Exploration, subjectOf, type Subject } from '../../explore/explore.js';
 import type { GroundOptions } from '../../explore/ground.js';
 import { renderTerminal } from '../../explore/report/terminal.js';
-import { minutes } from '../../explore/report/words.js';
+import { minutes } from '../../explore/report/page.js';
 import { searched, spentOn } from '../../explore/search.js';
 import { ExploreStore, type ExploreRequest, type RunRecord } from '../../explore/store.js';
 import { oneLine } from '../../report/terminal/text.js';

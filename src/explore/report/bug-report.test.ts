@@ -26,7 +26,7 @@ it('has the steps, the rate and each kind of log line once, and foreign text sta
 
   const tally = { failed: 4, passed: 1 };
   const page = await renderBugReport({ result, directory, check: 'convergence', tally, text: 'name: x\n' });
-  expect(page).toMatch(/^# &lt;img src=x&gt;\n/);
+  expect(page).toMatch(/^## &lt;img src=x&gt;\n/);
   expect(page).toMatch(/\| \d\d:\d\d:\d\d\.\d \| patroni\d \| fault: kill \(leader\) \|/);
   expect(page).toContain('4 of 5 runs failed');
   expect(page.slice(page.indexOf('<details>')).split('\n').filter(Boolean)).toEqual([

@@ -4,8 +4,9 @@ import { basename, join } from 'node:path';
 import { formatTally, type Tally } from '../../bisect/sequential.js';
 import type { RunResult } from '../../judge/run-result.js';
 import { formatLeaders, formatTimelines, formatVersions, formatWriteOutages } from '../../report/format.js';
-import { details, escape, table } from '../../report/document/markdown.js';
-import { oneLine, printable } from '../../report/terminal/text.js';
+import { toMarkdown } from '../../report/document/markdown.js';
+import { coded, type Section } from '../../report/document/model.js';
+import { oneLine } from '../../report/terminal/text.js';
 import { suspectsOf } from '../result.js';
 
 interface Shown {
@@ -29,36 +30,30 @@ const MESSAGE =
 export async function renderBugReport({ result, directory, check, tally, text }: Shown): Promise<string> {
   const own = result.checks.find(({ name }) => name === check);
   const { acknowledged, lost } = result.writes;
-  const parts = [
-    `# ${escape(result.title)}`,
-    '### What happened?',
-    escape(own?.reason ?? result.cause ?? ''),
-    [
-      `- Leader: ${escape(formatLeaders(result))}; timeline: ${escape(formatTimelines(result))}`,
-      `- Writes were down: ${escape(formatWriteOutages(result))}`,
-      `- Acknowledged writes: ${acknowledged}, of which lost: ${lost}`,
-    ].join('\n'),
-    '### How can we reproduce it?',
-    'On a healthy cluster that takes writes:',
-    table(['time (UTC)', 'node', 'what', 'seen'], eventsOf(result)),
-    `${formatTally(tally)} in this way. Save this as \`bug.yaml\`, and run \`patroni-chaos run bug.yaml --seed ${result.seed} --setup\`:`,
-    fenced(text, 'yaml'),
-    '### What did you expect to happen?',
-    escape(EXPECTED[check] ?? `${check}: ${own?.expected ?? ''}`),
-    '### Versions',
-    escape(formatVersions(result.versions)),
-    ...suspectsOf([result], check).map((text) => `Possibly a duplicate: ${escape(text)}`),
-    '### Configuration',
-    fenced(
-      Object.entries(result.settings)
-        .map(([name, value]) => `${name}: ${value}`)
-        .join('\n'),
-    ),
-    '### Logs',
-    'From the first fault on. A line that differs from an earlier one only in its numbers is left out.',
-    ...(await logsOf(directory, result)),
+  const seen = [
+    `Leader: ${formatLeaders(result)}; timeline: ${formatTimelines(result)}`,
+    `Writes were down: ${formatWriteOutages(result)}`,
+    `Acknowledged writes: ${acknowledged}, of which lost: ${lost}`,
   ];
-  return `${parts.filter(Boolean).join('\n\n')}\n`;
+  const command = `patroni-chaos run bug.yaml --seed ${result.seed} --setup`;
+  const steps = [
+    'On a healthy cluster that takes writes:',
+    { columns: ['time (UTC)', 'node', 'what', 'seen'], cells: eventsOf(result) },
+    coded(`${formatTally(tally)} in this way. Save this as \`bug.yaml\`, and run \`${command}\`:`),
+    { code: text.trimEnd().split('\n'), language: 'yaml' },
+  ];
+  const suspects = suspectsOf([result], check).map((bug) => `Possibly a duplicate: ${bug}`);
+  const settings = Object.entries(result.settings).map(([name, value]) => `${name}: ${value}`);
+  const shortened = 'From the first fault on. A line that differs from an earlier one only in its numbers is left out.';
+  const blocks = [
+    { title: 'What happened?', blocks: [own?.reason ?? result.cause ?? '', { list: seen }] },
+    { title: 'How can we reproduce it?', blocks: steps },
+    { title: 'What did you expect to happen?', blocks: EXPECTED[check] ?? `${check}: ${own?.expected ?? ''}` },
+    { title: 'Versions', blocks: [formatVersions(result.versions), suspects] },
+    { title: 'Configuration', blocks: { code: settings } },
+    { title: 'Logs', blocks: [shortened, await logsOf(directory, result)] },
+  ];
+  return toMarkdown({ headline: result.title, blocks });
 }
 
 const EXPECTED: Readonly<Partial<Record<string, string>>> = {
@@ -84,13 +79,11 @@ function eventsOf({ faults, steps = [], startedAt }: RunResult): string[][] {
     })),
   ];
   const time = (ms: number): string => new Date(Date.parse(startedAt) + ms).toISOString().slice(11, 21);
-  return events
-    .sort((a, b) => a.ms - b.ms)
-    .map(({ ms, node, what, seen }) => [time(ms), ...[node, what, seen].map(escape)]);
+  return events.sort((a, b) => a.ms - b.ms).map(({ ms, node, what, seen }) => [time(ms), node, what, seen]);
 }
 
 /** Patroni and its PostgreSQL write to the same log. */
-async function logsOf(directory: string, { startedAt, faults }: RunResult): Promise<string[]> {
+async function logsOf(directory: string, { startedAt, faults }: RunResult): Promise<Section[]> {
   const folder = join(directory, 'logs');
   const files = existsSync(folder) ? (await readdir(folder)).sort() : [];
   const sinceMs = Date.parse(startedAt) + (faults[0]?.effectiveAtMs ?? 0) - 1000;
@@ -98,7 +91,7 @@ async function logsOf(directory: string, { startedAt, faults }: RunResult): Prom
   return files.flatMap((file, index) => {
     const text = texts[index] ?? '';
     if (!/Lock owner: |no action\. I am /.test(text)) return [];
-    return details(escape(basename(file, '.log')), fenced(excerptOf(text, sinceMs).join('\n')));
+    return { title: basename(file, '.log'), foldedIn: ['markdown'], blocks: { code: excerptOf(text, sinceMs) } };
   });
 }
 
@@ -110,15 +103,9 @@ function excerptOf(log: string, sinceMs: number): string[] {
     const shape = text.replace(/[\dA-F]*\d[\dA-F]*\b(?<![a-z]\d)/g, '');
     if (!(Date.parse(stamp) >= sinceMs) || !MESSAGE.test(text) || seen.has(shape)) return [];
     seen.add(shape);
-    return oneLine(printable(text)).slice(0, LINE_LENGTH);
+    return oneLine(text).slice(0, LINE_LENGTH);
   });
   if (lines.length <= LOG_LINES) return lines;
   const half = LOG_LINES / 2;
   return [...lines.slice(0, half), `… ${lines.length - LOG_LINES} more lines …`, ...lines.slice(-half)];
-}
-
-/** The fence is longer than any in the text. */
-function fenced(text: string, language = ''): string {
-  const fence = '`'.repeat(Math.max(2, ...(text.match(/`+/g) ?? []).map(({ length }) => length)) + 1);
-  return `${fence}${language}\n${text.trimEnd()}\n${fence}`;
 }

@@ -9,7 +9,7 @@ export function toHtml({ title, verdict, subject = '', headline, notes, blocks, 
   const body = markup`<header><p>${label}${inline(subject)}</p>
 <h1>${headline}</h1>${render(notes)}</header>
 ${partsOf(blocks, 'html').map((part) => renderPart(part, true))}`;
-  return shell(title, body, style);
+  return shell(title ?? headline, body, style);
 }
 
 function render(block: Block): Markup {

@@ -26,7 +26,7 @@ export function blocksToMarkdown(block: Block, level: number): string {
 }
 
 function renderPart(part: Part, level: number): string {
-  if ('text' in part) return paragraph(part);
+  if ('text' in part) return part.style === 'small' ? `<sub>${inline(part.text).trim()}</sub>` : paragraph(part);
   if ('title' in part) {
     const content = blocksToMarkdown(part.blocks, level + 1);
     if (part.foldedIn?.includes('markdown')) return details(escape(plainText(part.title)), content);
@@ -85,8 +85,7 @@ function inline(text: Text): string {
   if (style === 'code') return /[<>&|`]|^ | $/.test(plain) ? `<code>${inline(plain)}</code>` : `\`${plain}\``;
   const content = markdownHref == null ? inline(text.text) : `[${inline(text.text)}](${encodePath(markdownHref)})`;
   if (style === 'verdict' && tone) return `${SIGN[tone]} ${content}`;
-  if (style === 'small') return `<sub>${content}</sub>`;
-  if (style === 'badge') return `(${content})`;
+  if (style === 'small' || style === 'badge') return `(${content})`;
   return style === 'strong' || style === 'marked' || style === 'alarm' ? `**${content.trim()}**` : content;
 }
 

@@ -5,8 +5,8 @@ import type { Column } from '../html/parts.js';
 
 /** What a page says, apart from its form. Every string in it is plain text: only the renderers escape. */
 export interface Document {
-  /** For the browser's tab. */
-  title: string;
+  /** For the browser's tab; by default the headline. */
+  title?: string;
   verdict?: { label: string; tone: Verdict };
   /** Beside the verdict. */
   subject?: Text;
@@ -128,6 +128,10 @@ export function coded(text = ''): Span {
 
 export function strong(text: Text, tone?: Verdict): Span {
   return { text, style: 'strong', tone };
+}
+
+export function soft(text: Text): Span {
+  return { text, style: 'soft' };
 }
 
 export function small(text: Text): Span {

@@ -1,8 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import type { RunResult } from '../../judge/run-result.js';
 import { abortedRun, exampleRun, failingRun } from '../testing/example.js';
-import { renderIndexHtml } from './html.js';
-import { renderIndexMarkdown } from './markdown.js';
+import { toHtml } from '../document/html.js';
+import { toMarkdown } from '../document/markdown.js';
+import { indexPage } from './page.js';
 import { parseResult } from './parse.js';
 import { runIndex, type Found, type FoundRun } from './run-index.js';
 import { headlineOf, surroundings, totals } from './totals.js';
@@ -39,8 +40,8 @@ describe('the index of many runs', () => {
     expect(open.map(({ result }) => result.scenario)).toEqual(['a-failure', 'unsure']);
     expect(unreadable.map(({ path }) => path)).toEqual(['broken/1']);
     expect(verdict).toBe('error');
-    const html = renderIndexHtml(MANY);
-    expect(html.indexOf('id="open"')).toBeLessThan(html.indexOf('class="runs"'));
+    const html = toHtml(indexPage(MANY));
+    expect(html.indexOf('id="open"')).toBeLessThan(html.indexOf('id="runs-1"'));
   });
 
   it('groups by what broke, what did not pass first in each', () => {
@@ -70,7 +71,7 @@ describe('the index of many runs', () => {
     expect(index.rows.map(({ path, earlier }) => [path, earlier.map((one) => one.path)])).toEqual([
       ['leader-kill/2', ['leader-kill/1']],
     ]);
-    for (const text of [renderIndexHtml([run(failed), later]), renderIndexMarkdown([run(failed), later])])
+    for (const text of [toHtml(indexPage([run(failed), later])), toMarkdown(indexPage([run(failed), later]))])
       expect(text).toContain('1 earlier run does not (1 fail)');
   });
 
@@ -92,7 +93,7 @@ describe('the index of many runs', () => {
   it('takes a planted bug that was not found for a failure', () => {
     const index = runIndex([run(passed, { tags: ['planted'] })]);
     expect(index.verdict).toBe('fail');
-    expect(renderIndexHtml([run(passed, { tags: ['planted'] })])).toContain('planted and not found');
+    expect(toHtml(indexPage([run(passed, { tags: ['planted'] })]))).toContain('planted and not found');
     expect(runIndex([run(failed, { tags: ['planted'] })]).verdict).toBe('pass');
   });
 
@@ -120,23 +121,23 @@ describe('the index of many runs', () => {
   });
 
   it('does not depend on the order in which runs were found', () => {
-    expect(renderIndexHtml(MANY.toReversed())).toBe(renderIndexHtml(MANY));
-    expect(renderIndexMarkdown(MANY.toReversed())).toBe(renderIndexMarkdown(MANY));
+    expect(toHtml(indexPage(MANY.toReversed()))).toBe(toHtml(indexPage(MANY)));
+    expect(toMarkdown(indexPage(MANY.toReversed()))).toBe(toMarkdown(indexPage(MANY)));
   });
 });
 
 describe('its page and its summary', () => {
   it('give of each run the outage, what was lost, and a link to its report', () => {
-    const html = renderIndexHtml(MANY);
+    const html = toHtml(indexPage(MANY));
     expect(html).toContain('href="leader-kill/1/report.html"');
     expect(html).toContain('<code>patronictl list</code>');
-    const md = renderIndexMarkdown(MANY);
+    const md = toMarkdown(indexPage(MANY));
     expect(md).toContain('[leader-kill](leader-kill/1/report.html)');
     expect(md).toMatch(/❌ FAIL \| \[a-failure\].*\| 20\.\d s \| 17 \(of [\d,]+\) \| 214 \(3 through HAProxy\) \|/);
   });
 
   it('need no network and no script, and stay inside the page', () => {
-    expect(renderIndexHtml(MANY)).not.toMatch(/<script|<link|<img|\ssrc=|url\(|https?:\/\//);
+    expect(toHtml(indexPage(MANY))).not.toMatch(/<script|<link|<img|\ssrc=|url\(|https?:\/\//);
   });
 
   it('hold text from elsewhere as text', () => {
@@ -145,8 +146,8 @@ describe('its page and its summary', () => {
       run(failed, { title: hostile, cause: hostile, act: hostile }, 'a b/(1)'),
       { path: hostile, why: hostile },
     ];
-    expect(renderIndexHtml(found)).not.toContain('<script');
-    const md = renderIndexMarkdown(found);
+    expect(toHtml(indexPage(found))).not.toContain('<script');
+    const md = toMarkdown(indexPage(found));
     expect(md).not.toContain('<script');
     expect(md).toContain('](a%20b/%281%29/report.html)');
   });
@@ -154,12 +155,12 @@ describe('its page and its summary', () => {
   it('show no NaN, undefined or Infinity, not even of runs that never began or of none', () => {
     const found = [run(abortedRun().result, { startedAt: '' })];
     for (const one of [found, []])
-      for (const text of [renderIndexHtml(one), renderIndexMarkdown(one)])
+      for (const text of [toHtml(indexPage(one)), toMarkdown(indexPage(one))])
         expect(text).not.toMatch(/\bNaN\b|\bundefined\b|Infinity/);
   });
 
   it('link to nothing where a run has no report', () => {
-    expect(renderIndexHtml([{ ...run(passed), hasReport: false }])).not.toContain('href');
+    expect(toHtml(indexPage([{ ...run(passed), hasReport: false }]))).not.toContain('href');
   });
 });
 

@@ -2,8 +2,9 @@ import { expect, it } from 'vitest';
 import type { RunResult } from '../../judge/run-result.js';
 import type { FoundRun } from '../run-index/run-index.js';
 import { exampleRun, failingRun } from '../testing/example.js';
-import { renderMatrixHtml } from './html.js';
-import { renderMatrixMarkdown } from './markdown.js';
+import { toHtml } from '../document/html.js';
+import { toMarkdown } from '../document/markdown.js';
+import { matrixPage } from './page.js';
 import { changedFacts, headlineOf, matrixJson, suiteMatrix } from './matrix.js';
 import { renderMatrixText } from './terminal.js';
 
@@ -54,8 +55,8 @@ it('names the hosts where the runs of a scenario were on several', () => {
     [undefined, undefined],
   ]);
   expect(renderMatrixText(spread, { width: 80, color: false })).toMatch(/\n +host node2\n/);
-  expect(renderMatrixMarkdown(spread)).toContain('<br>host node2');
-  expect(renderMatrixHtml(spread)).toContain('<dt>host</dt><dd>node2</dd>');
+  expect(toMarkdown(matrixPage(spread))).toContain('<br>host node2');
+  expect(toHtml(matrixPage(spread))).toContain('<dt>host</dt><dd>node2</dd>');
   expect(matrixJson(spread).scenarios[1]?.runs[0]?.host).toBe('node1');
 });
 
@@ -63,7 +64,7 @@ it('has the same marks in the terminal, Markdown, HTML and JSON', () => {
   const text = renderMatrixText(matrix, { width: 80, color: false });
   expect(text).toMatch(/trixie +Δ PASS/);
   expect(text.split('\n').every((line) => line.length <= 80)).toBe(true);
-  expect(renderMatrixMarkdown(matrix)).toContain('Δ ✅ [PASS](bookworm/leader-kill/1/report.html)');
-  expect(renderMatrixHtml(matrix)).toContain('href="bookworm/leader-kill/1/report.html"');
+  expect(toMarkdown(matrixPage(matrix))).toContain('**Δ ✅ [PASS](bookworm/leader-kill/1/report.html)**');
+  expect(toHtml(matrixPage(matrix))).toContain('href="bookworm/leader-kill/1/report.html"');
   expect(matrixJson(matrix).scenarios[0]?.runs[1]?.changed).toContain('verdict');
 });

@@ -7,8 +7,9 @@ import { renderHtml } from '../../report/html.js';
 import { renderJson } from '../../report/json.js';
 import { renderJUnit } from '../../report/junit.js';
 import { renderMarkdown } from '../../report/markdown.js';
-import { renderIndexHtml } from '../../report/run-index/html.js';
-import { renderIndexMarkdown } from '../../report/run-index/markdown.js';
+import { toHtml } from '../../report/document/html.js';
+import { toMarkdown } from '../../report/document/markdown.js';
+import { indexPage } from '../../report/run-index/page.js';
 import type { Found } from '../../report/run-index/run-index.js';
 import type { RunDirectory } from './directory.js';
 import { reproduceCommand } from './reproduce.js';
@@ -51,8 +52,8 @@ export async function writeJUnit(file: string, results: readonly RunResult[]): P
  */
 export async function writeIndex(folder: string, found: readonly Found[]): Promise<void> {
   await orRefuse(folder, () => mkdir(folder, { recursive: true }));
-  await write(join(folder, 'index.html'), renderIndexHtml(found));
-  await write(join(folder, 'index.md'), renderIndexMarkdown(found));
+  await write(join(folder, 'index.html'), toHtml(indexPage(found)));
+  await write(join(folder, 'index.md'), toMarkdown(indexPage(found)));
 }
 
 /** The files that the HTML report can link to. */

@@ -1,0 +1,114 @@
+import { coded, numbers, small, soft, strong, verdictMark } from '../document/model.js';
+import type { Block, Card, Document, Section, Span } from '../document/model.js';
+import { count, duration, formatCount, VERDICT_LABELS } from '../format.js';
+import { lostCell, outageCell, rejoinCell, staleCell, type Cell } from './cells.js';
+import { runIndex, verdictOf, type Found, type FoundRun, type Group, type Row, type RunIndex } from './run-index.js';
+import { describeEarlier, describeSpan, headlineOf, surroundings, totals } from './totals.js';
+
+/** The tables of all groups have the same columns. */
+const STYLE = `
+h2 .soft{font-weight:400;font-size:14px;margin-left:4px}#surroundings th{white-space:nowrap}
+[id^=runs] table{table-layout:fixed}[id^=runs] th{width:100px}[id^=runs] th:nth-child(2){width:auto}
+[id^=runs] th:is(:nth-child(1),:nth-child(3)){width:126px}[id^=runs] th:nth-child(6){width:112px}
+[id^=runs] td.n:not(:last-child){white-space:normal}td.n small{display:block;font-size:12px;line-height:1.35}
+td:first-child>b{white-space:nowrap;font-size:13px}td>span{font-weight:600}td p,td .legend{margin:0}
+td details{font-size:13px}td summary{color:var(--soft)}#open p{margin:4px 0 0}#open td:nth-child(2){min-width:180px}
+@media (max-width:720px){[id^=runs] .stack td.n{display:inline-block;margin-right:14px}td.n small{display:inline}
+#open td:nth-child(2){min-width:0}:is([id^=runs],#open) .stack td:nth-child(2)::before{display:none}}
+`;
+
+const LEGEND =
+  'lost: acknowledged writes that no member has at the end. stale: writes acknowledged on an older timeline after a ' +
+  'newer one had taken writes. rejoin: from the heal until the member that was hit streams again.';
+
+/** index.html and index.md of many runs, with links to their reports. What did not pass comes first, and is not folded. */
+export function indexPage(found: readonly Found[]): Document {
+  const index = runIndex(found);
+  const { verdict, rows, groups } = index;
+  const machines = {
+    columns: ['versions', 'profile', 'machine', 'kept up', ...numbers('runs')],
+    cells: surroundings(index).map((one) => [one.versions, one.profile, one.machine, one.keptUp, count(one.runs)]),
+  };
+  return {
+    title: `${VERDICT_LABELS[verdict]} ${formatCount(rows.length, 'run')}`,
+    verdict: { label: VERDICT_LABELS[verdict], tone: verdict },
+    subject: soft(describeSpan(index)),
+    headline: headlineOf(index),
+    blocks: [
+      { cards: cards(index) },
+      openRuns(index),
+      groups.map(group),
+      { id: 'surroundings', title: 'Versions and machine', foldedIn: ['markdown'], blocks: machines },
+      small(`${LEGEND} ${describeEarlier(index)}`),
+    ],
+    style: STYLE,
+  };
+}
+
+function cards(index: RunIndex): Card[] {
+  const { acknowledged, lost, lostBeyond, stale, staleBeyond, longest, durationMs } = totals(index);
+  const runs = index.rows.filter(({ isPlanted }) => !isPlanted);
+  const tone = runs.every(({ isAsExpected }) => isAsExpected) ? undefined : 'fail';
+  return [
+    { name: 'passed', value: formatPassed(runs), note: 'runs', tone },
+    { name: 'longest write outage', value: longest ? duration(longest.ms) : 'none', note: longest?.scenario ?? '' },
+    beyondCard('writes lost', lost, lostBeyond, `of ${count(acknowledged)} acknowledged`),
+    beyondCard('stale writes', stale, staleBeyond, 'acknowledged on an older timeline'),
+    { name: 'time', value: duration(durationMs), note: 'one run after another' },
+  ];
+}
+
+function formatPassed(rows: readonly Row[]): string {
+  return `${count(rows.filter(({ isAsExpected }) => isAsExpected).length)} of ${count(rows.length)}`;
+}
+
+/** A sum that is bad only if some runs are `beyond` what their scenarios allow. */
+function beyondCard(name: string, value: number, beyond: number, note: string): Card {
+  const bounds = beyond === 0 ? 'within bounds' : `beyond bounds in ${formatCount(beyond, 'run')}`;
+  const tone = beyond > 0 ? 'fail' : undefined;
+  return { name, value: count(value), note: value === 0 ? note : `${note}, ${bounds}`, tone };
+}
+
+/** Each run that is not as expected, with its cause and the action for on-call. */
+function openRuns({ open, unreadable }: RunIndex): Section {
+  const cause = ({ isPlanted, result }: Row): Block => [
+    isPlanted ? 'This bug was planted and not found.' : (result.cause ?? result.headline),
+    result.act ? soft([strong('On call.'), ' ', coded(result.act)]) : false,
+  ];
+  const cells = [
+    ...unreadable.map(({ path, why }) => [verdictMark('error'), path, coded(why)]),
+    ...open.map((row) => [verdictMark(verdictOf(row)), linkToRun(row), cause(row)]),
+  ];
+  return { id: 'open', title: 'Did not pass', blocks: { columns: ['', 'scenario', 'cause'], cells } };
+}
+
+function group({ title, rows }: Group, place: number): Section {
+  const cells = rows.map((row): Block[] => {
+    const { result, isPlanted, isAsExpected } = row;
+    const earlier = row.earlier.map((run) => [' ', linkToRun(run, VERDICT_LABELS[run.result.verdict])]);
+    const onCall: Block = { title: 'on call', foldedIn: ['html'], blocks: coded(result.act ?? '') };
+    return [
+      isPlanted && isAsExpected ? verdictMark('pass', 'FOUND') : verdictMark(result.verdict),
+      [linkToRun(row), result.title, onCall, earlier.length > 0 && small(['earlier:', earlier])],
+      ...[outageCell, lostCell, staleCell, rejoinCell].map((cell) => cellText(cell(result))),
+      duration(result.durationMs),
+    ];
+  });
+  return {
+    id: `runs-${place + 1}`,
+    title: [title, ' ', soft(`(${formatPassed(rows)})`)],
+    foldedIn: ['markdown'],
+    blocks: { columns: ['', 'scenario', ...numbers('write outage', 'lost', 'stale', 'rejoin', 'took')], cells },
+  };
+}
+
+/** Plain text if the run has no report. */
+export function linkToRun({ path, hasReport, result }: FoundRun, text = result.scenario): Span {
+  return { text, href: hasReport ? `${path}/report.html` : undefined };
+}
+
+/** A value, coloured by its state, with its note. */
+export function cellText({ value, note, state }: Cell): Span {
+  const tone = ({ bad: 'fail', warn: 'inconclusive', '': undefined } as const)[state];
+  return { text: [{ text: value, tone }, note && [' ', small(note)]] };
+}
