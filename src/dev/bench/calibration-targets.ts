@@ -1,6 +1,6 @@
 import { MAX_NEW_PER_SECOND } from '../../core/connection-bounds.js';
 import type { Calibrated } from './calibration.js';
-import { median } from './median.js';
+import { median } from '../../core/median.js';
 
 const INSIDE = { least: 29, of: 30 };
 const MEDIAN_ERROR_MS = 25;

@@ -7,7 +7,7 @@ import { durationOf } from '../../judge/outage/outage.js';
 import type { RunResult } from '../../judge/run-result.js';
 import { formatWriteOutages, formatCount } from '../../report/format.js';
 import { fileOfScenario, loadScenarios } from '../../scenario/find.js';
-import { median } from '../bench/median.js';
+import { median } from '../../core/median.js';
 import { markdownTable } from './readme-sections.js';
 import { storedRows, subjectOf, writeSubject } from './subject-pages.js';
 import { writeSections } from './write-page.js';

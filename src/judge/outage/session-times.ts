@@ -1,3 +1,4 @@
+import { median } from '../../core/median.js';
 import type { Facts } from '../events/facts.js';
 import { lowerBound } from '../events/sorted.js';
 
@@ -56,11 +57,10 @@ function measure({ acks, load, firstFaultMs }: Facts): SessionTimes {
 }
 
 function medianOr(usual: number, values: number[]): number {
-  return median(values) ?? usual;
+  return medianOfEnough(values) ?? usual;
 }
 
 /** The median of enough samples; null for too few. */
-export function median(values: readonly number[]): number | null {
-  if (values.length < LEAST_SAMPLES) return null;
-  return [...values].sort((a, b) => a - b)[Math.floor(values.length / 2)] ?? null;
+export function medianOfEnough(values: readonly number[]): number | null {
+  return values.length < LEAST_SAMPLES ? null : median(values);
 }

@@ -4,7 +4,7 @@ import type { Leadership } from '../failover/leader.js';
 import { countAttempts } from '../outage/outage.js';
 import { STALE_MS, stalenessOf } from '../reads/reads.js';
 import type { NewSessions, RouteOutcome, RouteReads, SteadyTimes } from './route-types.js';
-import { median } from '../outage/session-times.js';
+import { medianOfEnough } from '../outage/session-times.js';
 
 /** What can be measured of one route beside its outage; `facts` are those of the route. */
 
@@ -27,9 +27,11 @@ export function steadyTimesOf({ acks, directWrites, load, firstFaultMs }: Facts)
   const isSteady = ({ startMs, t }: Write | DirectWrite) => startMs >= load.fromMs && t < (firstFaultMs ?? load.toMs);
   const steady = acks.filter(isSteady);
   const of = (isFirst: boolean) =>
-    median(steady.filter(({ firstByteMs }) => (firstByteMs !== undefined) === isFirst).map(tookMs));
+    medianOfEnough(steady.filter(({ firstByteMs }) => (firstByteMs !== undefined) === isFirst).map(tookMs));
   const [newMs, writeMs] = [of(true), of(false)];
-  const directMs = median(directWrites.filter((write) => write.outcome === 'ok' && isSteady(write)).map(tookMs));
+  const directMs = medianOfEnough(
+    directWrites.filter((write) => write.outcome === 'ok' && isSteady(write)).map(tookMs),
+  );
   return { openMs: less(newMs, writeMs), writeMs, addedMs: less(writeMs, directMs) };
 }
 

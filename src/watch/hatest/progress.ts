@@ -1,3 +1,4 @@
+import { median } from '../../core/median.js';
 import { formatDuration } from '../../core/units.js';
 import { ABANDONED, TIMEOUT } from '../../workload/classify.js';
 import { isSameNode, type NodeAnswer, type StatementAttempt } from './attempt.js';
@@ -113,7 +114,7 @@ export class Progress {
   }
 
   private workingLine(at: string, answer: NodeAnswer, latencies: number[], last: StatementAttempt): Line {
-    const middle = middleOf(latencies);
+    const middle = median(latencies);
     const counted = this.options.each ? formatDuration(middle) : `${latencies.length} × ${formatDuration(middle)}`;
     const fresh = last.freshness ? describeFreshness(last.freshness) : '';
     const { failures } = this;
@@ -130,7 +131,7 @@ export class Progress {
     }
     const nodes = this.answered.map(({ answer, latencies }) => {
       const name = answer.node ?? answer.address ?? 'local socket';
-      return `${name} ${latencies.length} × ${formatDuration(middleOf(latencies))}`;
+      return `${name} ${latencies.length} × ${formatDuration(median(latencies))}`;
     });
     const text = `${nodes.join(', ')}${failures === 0 ? '' : `, ${failures} failed`}`;
     return { mood: failures === 0 ? 'plain' : 'note', text };
@@ -148,8 +149,4 @@ export class Progress {
     const length = formatDuration(nowMs - fromMs);
     return `${this.lastAnswer === null ? 'Trying to connect' : 'DOWN'} for ${length}: ${why}`;
   }
-}
-
-function middleOf(latencies: readonly number[]): number {
-  return latencies.toSorted((a, b) => a - b)[Math.floor(latencies.length / 2)] ?? Number.NaN;
 }

@@ -1,6 +1,6 @@
 import type { DurationRange } from '../../../core/units.js';
 import type { MilestoneName, RunResult, Timings } from '../../../judge/run-result.js';
-import { median } from '../median.js';
+import { median } from '../../../core/median.js';
 
 /** What the comparison needs of run.json. */
 export type Measured = Pick<RunResult, 'scenario' | 'startedAt'> & {
