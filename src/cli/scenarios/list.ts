@@ -1,6 +1,6 @@
-import Table from 'cli-table3';
 import { ExitCode } from '../../core/errors.js';
 import { scenariosDirectory } from '../../core/paths.js';
+import { alignedLines } from '../../report/terminal/text.js';
 import { loadScenarios } from '../../scenario/find.js';
 import { listedTopologies, topologyLines } from './list-topologies.js';
 
@@ -12,24 +12,6 @@ export interface CommandResult {
 
 /** Turns the work of a command into what commander calls. */
 export type Act = <A extends unknown[]>(work: (...args: A) => Promise<CommandResult>) => (...args: A) => Promise<void>;
-
-const FRAMELESS = {
-  top: '',
-  'top-mid': '',
-  'top-left': '',
-  'top-right': '',
-  bottom: '',
-  'bottom-mid': '',
-  'bottom-left': '',
-  'bottom-right': '',
-  left: '',
-  'left-mid': '',
-  mid: '',
-  'mid-mid': '',
-  right: '',
-  'right-mid': '',
-  middle: '  ',
-};
 
 /**
  * Lists the scenarios that `run` knows by name, and the topologies that they run on. With `json` the scenarios only;
@@ -58,15 +40,7 @@ export async function listCommand({
     file,
   }));
   if (json) return { exitCode: ExitCode.pass, stdout: `${JSON.stringify(scenarios, null, 2)}\n` };
-  const table = new Table({
-    head: ['NAME', 'TITLE', 'TAGS', 'REFERENCE'],
-    chars: FRAMELESS,
-    style: { head: [], border: [], 'padding-left': 0, 'padding-right': 0 },
-  });
-  for (const { name, title, tags, reference } of scenarios) table.push([name, title, tags.join(' '), reference ?? '']);
-  const lines = table
-    .toString()
-    .split('\n')
-    .map((line) => line.trimEnd());
+  const rows = scenarios.map(({ name, title, tags, reference }) => [name, title, tags.join(' '), reference ?? '']);
+  const lines = alignedLines([['NAME', 'TITLE', 'TAGS', 'REFERENCE'], ...rows]);
   return { exitCode: ExitCode.pass, stdout: `${lines.join('\n')}\n\n${listed}` };
 }

@@ -1,5 +1,4 @@
 import { describeConnections } from '../connections.js';
-import Table from 'cli-table3';
 import type { RunResult } from '../../judge/run-result.js';
 import {
   count,
@@ -12,7 +11,7 @@ import {
   formatTimelines,
   isLedgerOpen,
 } from '../format.js';
-import { columns, labelled, LABEL_WIDTH, type Colors } from './text.js';
+import { alignedLines, columns, labelled, LABEL_WIDTH, type Colors } from './text.js';
 
 /** The numbers of writes, reads and roles. */
 export function countLines(result: RunResult, width: number, c: Colors): string[] {
@@ -27,27 +26,7 @@ function writeTable(result: RunResult, width: number, c: Colors): string[] {
   const { writes } = result;
   const atEnd = (value: number) => (isLedgerOpen(result) ? 'unknown' : count(value));
   const bad = (value: number) => (value > 0 ? c.red(count(value)) : atEnd(value));
-  const table = new Table({
-    style: { head: [], border: [], 'padding-left': 0, 'padding-right': 2, compact: true },
-    chars: {
-      top: '',
-      'top-mid': '',
-      'top-left': '',
-      'top-right': '',
-      bottom: '',
-      'bottom-mid': '',
-      'bottom-left': '',
-      'bottom-right': '',
-      left: '  ',
-      'left-mid': '',
-      mid: '',
-      'mid-mid': '',
-      right: '',
-      'right-mid': '',
-      middle: '',
-    },
-  });
-  table.push(
+  const lines = alignedLines([
     [
       c.dim('writes'.padEnd(LABEL_WIDTH - 2)),
       'attempted',
@@ -59,11 +38,7 @@ function writeTable(result: RunResult, width: number, c: Colors): string[] {
     ],
     ['', 'indeterminate', count(writes.indeterminate), 'recovered', atEnd(writes.recovered), 'lost', bad(writes.lost)],
     ['', 'unexpected', bad(writes.unexpected), 'duplicated', bad(writes.duplicated), '', ''],
-  );
-  const lines = table
-    .toString()
-    .split('\n')
-    .map((line) => line.trimEnd());
+  ]).map((line) => `  ${line}`);
   const plain =
     `attempted ${count(writes.attempted)}, acknowledged ${count(writes.acknowledged)}, rejected ` +
     `${count(writes.rejected)}, indeterminate ${count(writes.indeterminate)}, recovered ` +

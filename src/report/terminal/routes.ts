@@ -1,6 +1,6 @@
 import type { RunResult } from '../../judge/run-result.js';
 import { ROUTE_COLUMNS, routeHazards, routeRows } from '../routes.js';
-import { cell, columns, oneLine, paragraph, type Colors } from './text.js';
+import { alignedLines, columns, oneLine, paragraph, printable, type Colors } from './text.js';
 
 /** Columns that a narrow terminal does without, the first to be left out first. */
 const LEFT_OUT = [
@@ -35,6 +35,6 @@ export function routeLines(result: RunResult, width: number, c: Colors): string[
 }
 
 export function tableLines(rows: readonly (readonly string[])[], gap = '  '): string[] {
-  const widths = (rows[0] ?? []).map((_, index) => Math.max(...rows.map((cells) => columns(cells[index] ?? ''))));
-  return rows.map((cells) => `  ${cells.map((text, index) => cell(text, widths[index] ?? 0)).join(gap)}`.trimEnd());
+  const texts = rows.map((cells) => cells.map(printable));
+  return alignedLines(texts, gap).map((line) => `  ${line}`);
 }

@@ -81,3 +81,10 @@ export function cellRight(text: string, width: number): string {
   const cut = clip(text, width);
   return ' '.repeat(Math.max(0, width - columns(cut))) + cut;
 }
+
+/** A table without a frame. Its cells are printed as they are, so they may have colours. */
+export function alignedLines(rows: readonly (readonly string[])[], gap = '  '): string[] {
+  const widths = (rows[0] ?? []).map((_, index) => Math.max(...rows.map((cells) => columns(cells[index] ?? ''))));
+  const padded = (text: string, index: number): string => text + ' '.repeat((widths[index] ?? 0) - columns(text));
+  return rows.map((cells) => cells.map(padded).join(gap).trimEnd());
+}
