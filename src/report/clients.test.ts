@@ -29,7 +29,7 @@ describe('a client in the reports', () => {
     const events = withClient({ broke: { problem: 'ended', lastLines: ['<img src=x>', '\u001b[2Jboom'] } }).events();
     const result = judge(scenario(), events);
     expect(renderHtml(result, events, OPTIONS)).toContain('<pre>&lt;img src=x&gt;\n');
-    expect(renderMarkdown(result, events)).toMatch(/Its last lines:\n- (&lt;|\\<)img/);
+    expect(renderMarkdown(result, events)).toContain('Its last lines:\n\n```\n<img src=x>\nboom\n```');
     expect(renderBriefSummary(result, events, OPTIONS)).toContain('<img src=x>');
     expect(renderBriefSummary(result, events, OPTIONS)).not.toContain('\u001b');
   });

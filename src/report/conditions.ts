@@ -1,9 +1,8 @@
 import type { RunResult } from '../judge/run-result.js';
-import { markup, NOTHING, type Markup } from './html/escape.js';
-import { panel } from './html/parts.js';
+import type { Section } from './document/model.js';
 import { paragraph, type Colors } from './terminal/text.js';
 
-export const CONDITIONS_TITLE = 'What flatters these numbers';
+const CONDITIONS_TITLE = 'What flatters these numbers';
 
 /** The conditions of the run on a terminal. */
 export function conditionLines({ conditions = [] }: RunResult, width: number, c: Colors): string[] {
@@ -15,11 +14,7 @@ export function conditionLines({ conditions = [] }: RunResult, width: number, c:
 }
 
 /** The conditions of the run on its page. */
-export function conditionsPanel({ conditions = [] }: Pick<RunResult, 'conditions'>): Markup {
-  if (conditions.length === 0) return NOTHING;
-  return panel(
-    'conditions',
-    CONDITIONS_TITLE,
-    markup`<ul>${conditions.map(({ text }) => markup`<li>${text}</li>`)}</ul>`,
-  );
+export function conditionsSection({ conditions = [] }: Pick<RunResult, 'conditions'>): Section {
+  const list = conditions.map(({ text }) => text);
+  return { id: 'conditions', title: CONDITIONS_TITLE, foldedIn: ['markdown'], blocks: { list } };
 }

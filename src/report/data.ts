@@ -4,14 +4,12 @@ import { formatBytes } from '../judge/events/lsn.js';
 import { WORK_LABELS } from '../judge/rejoin/recovery-work.js';
 import type { RunResult } from '../judge/run-result.js';
 import { duration, formatCount, moment } from './format.js';
-import { markup, NOTHING, type Markup } from './html/escape.js';
-import { panel, table } from './html/parts.js';
+import { numbers, soft, type Section } from './document/model.js';
 import { paragraph } from './terminal/text.js';
 
 type WithData = Pick<RunResult, 'data'>;
 
-export const WORK_COLUMNS = ['work', 'node', 'size', 'took', 'began'];
-export const WORK_NOTE =
+const WORK_NOTE =
   'This work has no upper bound: it grows with the data and the WAL. Predicted bounds include it as measured here.';
 
 const size = (bytes: number | null): string => (bytes === null ? 'unknown' : formatBytes(bytes));
@@ -40,8 +38,8 @@ function describeBackground({
   return ` Background: ${reached}, ${formatCount(clients, 'client')}, ${names}${broken}.`;
 }
 
-/** The recovery work, by WORK_COLUMNS. */
-export function workRows({ data }: WithData): string[][] {
+/** Of each piece of recovery work: its kind, node, size, length and start. */
+function workRows({ data }: WithData): string[][] {
   return (data?.work ?? []).map(({ kind, node, bytes, ms, fromMs }) => [
     WORK_LABELS[kind],
     node,
@@ -62,12 +60,13 @@ export function dataLines(result: WithData, width: number): string[] {
 }
 
 /** The same on the run's page. */
-export function dataPanel(result: WithData): Markup {
-  if (!result.data) return NOTHING;
-  const columns = WORK_COLUMNS.map((title, index) => ({ title, number: index > 1 }));
-  const rows = workRows(result).map((cells) => ({ cells }));
-  const note = rows.length === 0 ? NOTHING : markup`<p class="soft">${WORK_NOTE}</p>`;
-  return panel('data', 'Data and recovery work', markup`<p>${describeData(result)}</p>${table(columns, rows)}${note}`);
+export function dataSection(result: WithData): Section {
+  const cells = workRows(result);
+  const work = cells.length > 0 && [
+    { columns: ['work', 'node', ...numbers('size', 'took', 'began')], cells },
+    soft(WORK_NOTE),
+  ];
+  return { id: 'data', title: 'Data and recovery work', blocks: [describeData(result), work] };
 }
 
 /** The same as properties of a JUnit suite. */

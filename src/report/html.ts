@@ -1,6 +1,7 @@
 import type { HistoryEvent } from '../history/events.js';
 import type { RunResult } from '../judge/run-result.js';
-import { conditionsPanel } from './conditions.js';
+import { conditionsSection } from './conditions.js';
+import { panels } from './document/html.js';
 import { failoverPhases } from './html/failover-phases.js';
 import { cards } from './html/cards.js';
 import { checks } from './html/checks.js';
@@ -11,7 +12,7 @@ import { head } from './html/head.js';
 import { ledger, splitBrain } from './html/ledger.js';
 import { operations } from './html/operations.js';
 import { panel, type Shown } from './html/parts.js';
-import { routes } from './html/routes.js';
+import { routesSection } from './routes-section.js';
 import { settings } from './html/settings-section.js';
 import { story } from './html/story.js';
 import { shell } from './html/shell.js';
@@ -20,10 +21,10 @@ import { shownFailovers } from './shape/failovers.js';
 import { milestonesSeen } from './shape/milestones-and-phases.js';
 import { timeline } from './svg/timeline.js';
 import { hasOnlyCause, VERDICT_LABELS } from './format.js';
-import { dataPanel } from './data.js';
-import { clients } from './html/clients.js';
-import { stepsPanel } from './steps.js';
-import { otherBugsPanel } from './html/known-bugs.js';
+import { dataSection } from './data.js';
+import { clientsSection } from './clients-section.js';
+import { stepsSection } from './steps.js';
+import { otherBugsSection } from './known-bugs.js';
 
 export interface HtmlOptions {
   /** The command that reproduces the run. */
@@ -37,14 +38,14 @@ export function renderHtml(result: RunResult, events: readonly HistoryEvent[], o
   const { reproduce, beside = [] } = options;
   const shown = evidenceOf(result, events);
   const sections = [
-    clients(result),
+    clientsSection(result),
     panel('anatomy', 'Where the time went', failoverPhases(result)),
-    dataPanel(result),
-    routes(result),
+    dataSection(result),
+    routesSection(result),
     panel('timeline', 'Timeline', timeline(result, events)),
-    stepsPanel(result),
+    stepsSection(result),
     panel('operations', 'Every operation', operations(result, events)),
-    conditionsPanel(result),
+    conditionsSection(result),
     panel('checks', 'Checks', checks(result, shown)),
     markup`<div class="pair">${[
       panel('ledger', 'Ledger', ledger(result, shown)),
@@ -53,11 +54,11 @@ export function renderHtml(result: RunResult, events: readonly HistoryEvent[], o
     panel('milestones', 'Milestones', milestonesTable(result, shown)),
     panel('story', 'What happened', story(result, events, { beside, shown })),
     panel('settings', 'Effective settings', settings(result)),
-    otherBugsPanel(result),
+    otherBugsSection(result),
     files(beside),
     shown.size > 0 ? panel('evidence', 'Evidence', evidenceTable(shown)) : NOTHING,
   ];
-  const body = hasOnlyCause(result) ? files(beside) : [cards(result), findings(result), ...sections];
+  const body = hasOnlyCause(result) ? files(beside) : [cards(result), findings(result), panels(sections)];
   return shell(`${VERDICT_LABELS[result.verdict]} ${result.scenario}`, markup`${head(result, reproduce)}${body}`);
 }
 

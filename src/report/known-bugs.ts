@@ -1,8 +1,7 @@
 import { formatList } from '../judge/checks/check.js';
 import type { BugOfRun } from '../judge/cluster/known-bugs.js';
 import type { RunResult } from '../judge/run-result.js';
-
-export const OTHER_BUGS_TITLE = 'Known bugs that this run did not show';
+import { coded, type Section } from './document/model.js';
 
 type Result = Pick<RunResult, 'knownBugs'>;
 
@@ -21,8 +20,10 @@ export function tellingBugs({ knownBugs = [] }: Result): string[] {
     );
 }
 
-export function otherBugs({ knownBugs = [] }: Result): string[] {
-  return knownBugs.filter((bug) => !isTelling(bug)).map(({ text, remedy }) => `${text} ${remedy}`);
+export function otherBugsSection({ knownBugs = [] }: Result): Section {
+  const list = knownBugs.filter((bug) => !isTelling(bug)).map(({ text, remedy }) => coded(`${text} ${remedy}`));
+  const title = 'Known bugs that this run did not show';
+  return { id: 'known-bugs', title, foldedIn: ['markdown'], blocks: { list } };
 }
 
 /** As `tellingBugs`, but only the remedy of a bug that the headline has named. */

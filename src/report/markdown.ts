@@ -1,12 +1,13 @@
 import type { HistoryEvent } from '../history/events.js';
 import type { FailoverTimings, Check, PhaseTiming, RunResult } from '../judge/run-result.js';
 import { countChanges, formatRoutineChanges, groupedChanges } from './changes.js';
-import { CONDITIONS_TITLE } from './conditions.js';
+import { conditionsSection } from './conditions.js';
 import { describeEvent } from './describe.js';
 import { describeOmittedFailovers, shownFailovers } from './shape/failovers.js';
-import { ROUTE_COLUMNS, routeHazards, ROUTES_NOTE, routeRows } from './routes.js';
+import { routesSection } from './routes-section.js';
 import { milestonesSeen, phasesSeen } from './shape/milestones-and-phases.js';
-import { details, escape, SIGN, table } from './document/markdown.js';
+import { blocksToMarkdown, SIGN } from './document/markdown.js';
+import { coded, small, strong, verdictMark, type Block, type Text } from './document/model.js';
 import {
   asPredicted,
   count,
@@ -26,118 +27,78 @@ import {
   formatTimelines,
   hasOnlyCause,
   isLedgerOpen,
-  VERDICT_LABELS,
   formatVersions,
 } from './format.js';
-import { describeData, WORK_COLUMNS, WORK_NOTE, workRows } from './data.js';
-import { brokenClients, CLIENT_COLUMNS, clientCauses, clientFootnotes, clientRows } from './clients.js';
-import { STEP_COLUMNS, stepRows } from './steps.js';
-import { OTHER_BUGS_TITLE, otherBugs, tellingBugs } from './known-bugs.js';
+import { dataSection } from './data.js';
+import { clientsSection } from './clients-section.js';
+import { stepsSection } from './steps.js';
+import { otherBugsSection, tellingBugs } from './known-bugs.js';
 
 /** Renders the run as a pull request comment: verdict and checks visible, the rest folded. */
 export function renderMarkdown(result: RunResult, events: readonly HistoryEvent[]): string {
-  const sections = [
-    `### ${SIGN[result.verdict]} ${VERDICT_LABELS[result.verdict]}: ${escape(result.scenario)}`,
-    escape(result.headline),
-    result.cause === null ? '' : `**Cause:** ${escape(result.cause)}`,
-    result.act ? `**On call:** ${escape(result.act)}` : '',
-    ...tellingBugs(result).map(escape),
-    result.hazard ? `**Known hazard:** ${escape(result.hazard)}` : '',
-    result.interrupted ? '_Interrupted: this is what there was._' : '',
+  const { versions, seed, durationMs, startedAt } = result;
+  const failovers = shownFailovers(result);
+  const milestones = failovers.map(({ title, timings }) => [strong(title ?? ''), milestonesOf(timings)]);
+  const blocks = [
+    result.headline,
+    labelled('Cause:', result.cause),
+    labelled('On call:', result.act && coded(result.act)),
+    tellingBugs(result).map(coded),
+    labelled('Known hazard:', result.hazard),
+    result.interrupted && 'Interrupted: this is what there was.',
     openChecks(result),
-    phases(result),
-    ...data(result),
-    clients(result),
-    routes(result),
-    hasOnlyCause(result) ? '' : numbers(result),
-    hasOnlyCause(result) ? '' : conditionsDetails(result),
-    whatIf(result),
-    details(`All ${result.checks.length} checks`, checks(result.checks)),
-    details(
-      'Steps',
-      table(
-        STEP_COLUMNS,
-        stepRows(result).map((cells) => cells.map(escape)),
-      ),
+    failovers.map(({ title, timings }) => [strong(title ?? ''), phasesOf(timings)]),
+    describeOmittedFailovers(result),
+    !hasOnlyCause(result) && [numbers(result), conditionsSection(result)],
+    dataSection(result),
+    clientsSection(result),
+    routesSection(result),
+    folded('Other settings, as the model predicts', whatIf(result)),
+    folded(`All ${result.checks.length} checks`, checks(result.checks)),
+    stepsSection(result),
+    folded('Milestones', milestones),
+    folded('Evidence of what is not a pass', evidence(result, events)),
+    otherBugsSection(result),
+    folded('Effective settings', { columns: ['setting', 'in force'], cells: Object.entries(result.settings) }),
+    folded(countChanges(result.changes, result.projectOptions !== undefined), changes(result)),
+    small(
+      [formatVersions(versions), `seed ${seed}`, formatProfile(result), duration(durationMs), startedAt].join(' · '),
     ),
-    details('Milestones', milestonesSection(result)),
-    details('Evidence of what is not a pass', evidence(result, events)),
-    details(
-      OTHER_BUGS_TITLE,
-      otherBugs(result)
-        .map((text) => `- ${escape(text)}`)
-        .join('\n'),
-    ),
-    details('Effective settings', settings(result)),
-    details(countChanges(result.changes, result.projectOptions !== undefined), changes(result)),
-    `<sub>${escape(formatVersions(result.versions))} · seed ${result.seed} · ${escape(formatProfile(result))} · ` +
-      `${duration(result.durationMs)} · ${escape(result.startedAt)}</sub>`,
   ];
-  return `${sections.filter((section) => section !== '').join('\n\n')}\n`;
+  return `${blocksToMarkdown({ title: [verdictMark(result.verdict), `: ${result.scenario}`], blocks }, 3)}\n`;
+}
+
+function labelled(label: string, text: Text | null | undefined): Block {
+  return text ? { text: [strong(label), ' ', text] } : false;
+}
+
+function folded(title: string, blocks: Block): Block {
+  return { title, foldedIn: ['markdown'], blocks };
 }
 
 /** Lists the checks that did not pass and counts the others. */
-function openChecks({ checks: all }: RunResult): string {
+function openChecks({ checks: all }: RunResult): Block {
   const open = all.filter(({ verdict }) => verdict !== 'pass');
-  if (all.length === 0) return '_Nothing was checked._';
+  if (all.length === 0) return 'Nothing was checked.';
   if (open.length === 0) return `All ${all.length} checks passed.`;
-  return `${checks(open)}\n\n${all.length - open.length} of ${all.length} checks passed.`;
+  return [checks(open), `${all.length - open.length} of ${all.length} checks passed.`];
 }
 
-function checks(all: readonly Check[]): string {
-  const rows = all.map((check) => {
-    const reason = check.verdict === 'pass' || check.reason === undefined ? '' : `<br>${escape(check.reason)}`;
-    return [SIGN[check.verdict], escape(check.name), escape(check.expected), escape(check.measured) + reason];
+function checks(all: readonly Check[]): Block {
+  const cells = all.map(({ verdict, name, expected, measured, reason }) => {
+    return [SIGN[verdict], name, expected, [measured, verdict !== 'pass' && reason]];
   });
-  return table(['', 'check', 'expected', 'measured'], rows);
+  return { columns: ['', 'check', 'expected', 'measured'], cells };
 }
 
-/** The phases of each failover. */
-function phases(result: RunResult): string {
-  const sections = shownFailovers(result).map(({ title, timings }) => under(title, phasesOf(timings)));
-  return [...sections, describeOmittedFailovers(result)].filter((part) => part !== '').join('\n\n');
-}
-
-function data(result: RunResult): string[] {
-  const rows = workRows(result).map((cells) => cells.map(escape));
-  return [escape(describeData(result)), table(WORK_COLUMNS, rows), rows.length === 0 ? '' : WORK_NOTE];
-}
-
-function clients(result: RunResult): string {
-  const rows = clientRows(result).map((cells) => cells.map(escape));
-  const broken = brokenClients(result).map(({ title, lines }) => [title, ...lines].map(escape).join('\n- '));
-  return [
-    table(CLIENT_COLUMNS, rows),
-    ...[...clientFootnotes(result), ...clientCauses(result)].map(escape),
-    ...broken,
-  ].join('\n\n');
-}
-
-/** The routes of a run with several, the shortest outage first. */
-function routes(result: RunResult): string {
-  const rows = table(
-    ROUTE_COLUMNS,
-    routeRows(result).map((cells) => cells.map(escape)),
-  );
-  const note = rows === '' ? '' : ROUTES_NOTE;
-  return [rows, note, ...routeHazards(result).map(escape)].filter((part) => part !== '').join('\n\n');
-}
-
-/** A section with its title. Empty if it has neither a title nor content. */
-function under(title: string | null, body: string): string {
-  const heading = title === null ? '' : `**${escape(title)}**`;
-  return [heading, body].filter((part) => part !== '').join('\n\n');
-}
-
-function phasesOf(timings: FailoverTimings): string {
-  const rows = phasesSeen(timings).map((phase) => [
+function phasesOf(timings: FailoverTimings): Block {
+  const cells = phasesSeen(timings).map((phase) => [
     phase.name,
     PHASE_LABELS[phase.name],
     `${duration(phase.measuredMs)}${outside(phase)}`,
     range(phase.predictedMinMs, phase.predictedMaxMs),
   ]);
-  const dominant = timings.dominant ? `\n\n${escape(timings.dominant.sentence)}` : '';
-  return table(['phase', '', 'measured', 'predicted'], rows) + dominant;
+  return [{ columns: ['phase', '', 'measured', 'predicted'], cells }, timings.dominant?.sentence];
 }
 
 function outside(phase: PhaseTiming): string {
@@ -146,94 +107,71 @@ function outside(phase: PhaseTiming): string {
 }
 
 /** Predictions for other values of the settings that govern the longest phase. */
-function whatIf({ timings }: RunResult): string {
-  const rows = (timings.whatIf ?? []).flatMap(({ setting, rows: values }) =>
-    values.map(({ value, inForce, phase, outage }) => [
-      escape(setting),
-      inForce ? `**${escape(value)}** (this run)` : escape(value),
+function whatIf({ timings: { whatIf: settings = [], dominant } }: RunResult): Block {
+  const cells = settings.flatMap(({ setting, rows }) =>
+    rows.map(({ value, inForce, phase, outage }) => [
+      setting,
+      inForce ? { text: [strong(value), ' (this run)'] } : value,
       range(phase.minMs, phase.maxMs),
       range(outage.minMs, outage.maxMs),
     ]),
   );
-  if (rows.length === 0) return '';
-  const costs = (timings.whatIf ?? []).map(({ setting, cost }) => `- ${escape(`${setting}: ${cost}`)}.`);
-  return details(
-    'Other settings, as the model predicts',
-    `${table(['setting', 'value', timings.dominant?.phase ?? '', 'writes down'], rows)}\n\n${costs.join('\n')}`,
-  );
+  const costs = settings.map(({ setting, cost }) => `${setting}: ${cost}.`);
+  return [{ columns: ['setting', 'value', dominant?.phase ?? '', 'writes down'], cells }, { list: costs }];
 }
 
-function numbers(result: RunResult): string {
+function numbers(result: RunResult): Block {
   const { writes, reads, timings } = result;
   const machine = describeMachine(result);
-  return table(
-    ['', ''],
+  const cells = [
+    ['write outage', formatWriteOutages(result, describeServiceOutage(result))],
+    ['read outage', formatOutage(timings.readOutageMs)],
     [
-      ['write outage', formatWriteOutages(result, describeServiceOutage(result))],
-      ['read outage', formatOutage(timings.readOutageMs)],
-      [
-        'writes',
-        `${count(writes.attempted)} attempted, ${count(writes.acknowledged)} acknowledged, ` +
-          `${count(writes.rejected)} rejected, ${count(writes.indeterminate)} indeterminate`,
-      ],
-      [
-        'in the end',
-        isLedgerOpen(result)
-          ? 'unknown'
-          : `${count(writes.lost)} lost, ${count(writes.recovered)} recovered, ${count(writes.unexpected)} ` +
-            `unexpected, ${count(writes.duplicated)} duplicated`,
-      ],
-      ['reads', `${count(reads.succeeded)} of ${count(reads.attempted)} answered`],
-      ['split-brain', escape(describeSplitBrain(result))],
-      ['misroutes', count(result.misroutes.writeSessionsOnReplica)],
-      ['leader', escape(`${formatLeaders(result)}, timeline ${formatTimelines(result)}`)],
-      ['rejoin', escape(describeRejoin(result))],
-      ...(machine === '' ? [] : [['machine', escape(machine)]]),
+      'writes',
+      `${count(writes.attempted)} attempted, ${count(writes.acknowledged)} acknowledged, ` +
+        `${count(writes.rejected)} rejected, ${count(writes.indeterminate)} indeterminate`,
     ],
-  );
+    [
+      'in the end',
+      isLedgerOpen(result)
+        ? 'unknown'
+        : `${count(writes.lost)} lost, ${count(writes.recovered)} recovered, ${count(writes.unexpected)} ` +
+          `unexpected, ${count(writes.duplicated)} duplicated`,
+    ],
+    ['reads', `${count(reads.succeeded)} of ${count(reads.attempted)} answered`],
+    ['split-brain', describeSplitBrain(result)],
+    ['misroutes', count(result.misroutes.writeSessionsOnReplica)],
+    ['leader', `${formatLeaders(result)}, timeline ${formatTimelines(result)}`],
+    ['rejoin', describeRejoin(result)],
+    ...(machine === '' ? [] : [['machine', machine]]),
+  ];
+  return { columns: ['', ''], cells };
 }
 
-function milestonesSection(result: RunResult): string {
-  const sections = shownFailovers(result).map(({ title, timings }) => under(title, milestonesOf(timings)));
-  return sections.filter((part) => part !== '').join('\n\n');
-}
-
-function milestonesOf(timings: FailoverTimings): string {
-  const rows = milestonesSeen(timings).map(({ name, atMs, uncertaintyMs, source }) => [
+function milestonesOf(timings: FailoverTimings): Block {
+  const cells = milestonesSeen(timings).map(({ name, atMs, uncertaintyMs, source }) => [
     name,
     MILESTONE_LABELS[name],
     moment(atMs),
     `± ${duration(uncertaintyMs)}`,
-    escape(source),
+    source,
   ]);
-  return table(['', 'milestone', 'at', '', 'source'], rows);
+  return { columns: ['', 'milestone', 'at', '', 'source'], cells };
 }
 
 const MOST_EVIDENCE = 20;
 
-function evidence(result: RunResult, events: readonly HistoryEvent[]): string {
+function evidence(result: RunResult, events: readonly HistoryEvent[]): Block {
   const ids = new Set(result.checks.filter((check) => check.verdict !== 'pass').flatMap((check) => check.evidence));
-  const rows = events
+  const cells = events
     .filter((event) => ids.has(event.id))
     .slice(0, MOST_EVIDENCE)
-    .map((event) => [String(event.id), moment(event.t), escape(event.src), escape(describeEvent(event))]);
-  return table(['event', 'at', 'source', 'what'], rows);
-}
-
-function settings(result: RunResult): string {
-  return table(
-    ['setting', 'in force'],
-    Object.entries(result.settings).map(([name, value]) => [escape(name), escape(value)]),
-  );
+    .map((event) => [String(event.id), moment(event.t), event.src, describeEvent(event)]);
+  return { columns: ['event', 'at', 'source', 'what'], cells };
 }
 
 /** What differs from the user's own configuration. */
-function changes({ changes: all = [] }: RunResult): string {
-  const rows = groupedChanges(all).flatMap(({ lines }) => lines.map(({ at, was, why }) => [at, was, why].map(escape)));
-  return `${table(['line', 'yours', 'here'], rows)}\n\n${formatRoutineChanges(all)}`.trim();
-}
-
-/** The conditions that flatter the numbers, folded. */
-function conditionsDetails({ conditions = [] }: Pick<RunResult, 'conditions'>): string {
-  return details(CONDITIONS_TITLE, conditions.map(({ text }) => `- ${escape(text)}`).join('\n'));
+function changes({ changes: all = [] }: RunResult): Block {
+  const cells = groupedChanges(all).flatMap(({ lines }) => lines.map(({ at, was, why }) => [at, was, why]));
+  return [{ columns: ['line', 'yours', 'here'], cells }, formatRoutineChanges(all)];
 }

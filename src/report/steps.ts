@@ -2,14 +2,11 @@ import { describeStep } from '../history/step-stage.js';
 import type { RunResult } from '../judge/run-result.js';
 import type { StepSummary } from '../judge/events/step-summaries.js';
 import { CHECK_MARK, duration, moment } from './format.js';
-import { NOTHING, type Markup } from './html/escape.js';
-import { panel, table } from './html/parts.js';
+import { numbers, type Section } from './document/model.js';
 import { paragraph } from './terminal/text.js';
 
-export const STEP_COLUMNS = ['at', 'step', 'took', 'outcome'];
-
 /** A row for each step that is no fault, and each of its nodes. */
-export function stepRows({ steps = [] }: RunResult): string[][] {
+function stepRows({ steps = [] }: RunResult): string[][] {
   return steps.map((step) => [
     moment(step.beganAtMs),
     describeStep(step),
@@ -33,8 +30,7 @@ export function stepLines(result: RunResult, width: number): string[] {
 }
 
 /** The steps on the page of a run. */
-export function stepsPanel(result: RunResult): Markup {
-  const rows = stepRows(result).map((cells) => ({ cells }));
-  const columns = STEP_COLUMNS.map((title) => ({ title, number: title === 'at' || title === 'took' }));
-  return rows.length === 0 ? NOTHING : panel('steps', 'Steps', table(columns, rows));
+export function stepsSection(result: RunResult): Section {
+  const columns = [...numbers('at'), 'step', ...numbers('took'), 'outcome'];
+  return { id: 'steps', title: 'Steps', foldedIn: ['markdown'], blocks: { columns, cells: stepRows(result) } };
 }

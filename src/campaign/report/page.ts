@@ -1,4 +1,4 @@
-import { CONDITIONS_TITLE } from '../../report/conditions.js';
+import { conditionsSection } from '../../report/conditions.js';
 import {
   numbers,
   small,
@@ -41,7 +41,6 @@ export function campaignPage(all: CampaignResult, scenario = all.scenario): Docu
   const startedAt = result.startedAt.replace('T', ' ').replace(/(\.\d+)?Z$/, ' UTC');
   const unfinished = `${state === 'running' ? 'Still running' : 'Interrupted'}: this page shows what there is.`;
   const outage = stripPlot(result, 'writeOutage');
-  const conditions = conditionsOfRounds(result).map(({ text }) => text);
   return {
     title: `${VERDICT_LABELS[verdict]} ${result.scenario}, ${counts.done} rounds`,
     verdict: { label: VERDICT_LABELS[verdict], tone: verdict },
@@ -63,7 +62,7 @@ export function campaignPage(all: CampaignResult, scenario = all.scenario): Docu
       { id: 'hosts', title: 'Hosts', blocks: { list: hosts.map(({ sentence }) => sentence) } },
       { only: ['html'], blocks: { id: 'phases', title: 'Where the time went', blocks: phases(result) } },
       { id: 'distributions', title: 'In numbers', blocks: distributions(result) },
-      { id: 'conditions', title: CONDITIONS_TITLE, foldedIn: ['markdown'], blocks: { list: conditions } },
+      conditionsSection({ conditions: conditionsOfRounds(result) }),
       { id: 'rounds', title: 'Rounds', foldedIn: ['markdown'], blocks: rounds(result) },
     ],
     style: STYLE,

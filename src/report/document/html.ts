@@ -8,8 +8,13 @@ export function toHtml({ title, verdict, subject = '', headline, notes, blocks, 
   const label = verdict ? inline({ text: verdict.label, style: 'badge', tone: verdict.tone }) : NOTHING;
   const body = markup`<header><p>${label}${inline(subject)}</p>
 <h1>${headline}</h1>${render(notes)}</header>
-${partsOf(blocks, 'html').map((part) => renderPart(part, true))}`;
+${panels(blocks)}`;
   return shell(title ?? headline, body, style);
+}
+
+/** Blocks directly below the head of a page, where each section is a panel. */
+export function panels(block: Block): Markup {
+  return markup`${partsOf(block, 'html').map((part) => renderPart(part, true))}`;
 }
 
 function render(block: Block): Markup {

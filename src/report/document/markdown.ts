@@ -29,7 +29,8 @@ function renderPart(part: Part, level: number): string {
   if ('text' in part) return part.style === 'small' ? `<sub>${inline(part.text).trim()}</sub>` : paragraph(part);
   if ('title' in part) {
     const content = blocksToMarkdown(part.blocks, level + 1);
-    if (part.foldedIn?.includes('markdown')) return details(escape(plainText(part.title)), content);
+    if (part.foldedIn?.includes('markdown'))
+      return `<details><summary>${escape(plainText(part.title))}</summary>\n\n${content}\n\n</details>`;
     return `${'#'.repeat(level)} ${inline(part.title).trim()}\n\n${content}`;
   }
   if ('list' in part) {
@@ -49,7 +50,7 @@ function renderPart(part: Part, level: number): string {
   if ('cells' in part) {
     const head = part.columns.map(({ title }) => escape(title));
     const rows = part.cells.map((row) => row.map(oneCell));
-    return table(head, rows);
+    return [head, head.map(() => '---'), ...rows].map((cells) => `| ${cells.join(' | ')} |`).join('\n');
   }
   const cards = part.cards.map(({ name, value, note }) => ({
     text: [`${name}: `, strong(value), note && ` – ${note}`],
@@ -76,7 +77,7 @@ function paragraph(text: Text): string {
 }
 
 function inline(text: Text): string {
-  if (typeof text === 'string') return escapeKeepingSpaces(text);
+  if (typeof text === 'string') return escape(text);
   if (isArray(text)) return text.map(inline).join('');
   const { style, tone, href, markdownHref = href } = text;
   const plain = printable(plainText(text));
@@ -89,27 +90,11 @@ function inline(text: Text): string {
   return style === 'strong' || style === 'marked' || style === 'alarm' ? `**${content.trim()}**` : content;
 }
 
-/** A folded section; empty without content. */
-export function details(summary: string, body: string): string {
-  return body === '' ? '' : `<details><summary>${summary}</summary>\n\n${body}\n\n</details>`;
-}
-
-/** A table; empty without rows. The cells are Markdown. */
-export function table(head: readonly string[], rows: readonly string[][]): string {
-  if (rows.length === 0) return '';
-  const line = (cells: readonly string[]) => `| ${cells.join(' | ')} |`;
-  return [line(head), line(head.map(() => '---')), ...rows.map(line)].join('\n');
-}
-
-/** Escapes foreign text: one line, no markup, no table cell, no mention. */
-export function escape(text: string): string {
-  return escapeKeepingSpaces(text).trim();
-}
-
 /** An underscore inside a word and a `#` that begins one mean nothing, and stay readable. A last `!` makes a link an image. */
 const MARKUP = /[\\`*[\]|~]|(?<![\p{L}\d])_|_(?![\p{L}\d])|(?<!\S)#(?=#*(?!\S))|!$/gu;
 
-function escapeKeepingSpaces(text: string): string {
+/** One line, no markup, no table cell, no mention. */
+function escape(text: string): string {
   return printable(text)
     .replace(/&/g, '&amp;')
     .replace(/</g, '&lt;')
