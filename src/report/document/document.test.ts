@@ -48,13 +48,16 @@ describe("a user's text", () => {
 
   it('adds no line, cell, emphasis, link or element to Markdown', () => {
     const syntax = (text: string) => toMarkdown(documentOf(text)).replace(/[^\n|*~`[\]<>\\]/g, '');
-    forAll((text) => expect(syntax(text)).toBe(syntax('x')));
+    forAll((text) => {
+      expect(syntax(text)).toBe(syntax('x'));
+    });
   });
 
   it('begins no heading, list or rule in Markdown, mentions nobody, and reads the same', () => {
     forAll((text) => {
       const paragraph = blocksToMarkdown(text, 1);
-      expect(paragraph).not.toMatch(/^(#+|[-+]|\d+[.)])( |$)|^--|^ |(^|[ ;])_|_( |$)|@\w|!$/);
+      expect(paragraph).not.toMatch(/^(#+|[-+]|\d+[.)])( |$)|^--|^ |(^|[ ;])_|_( |$)|@\w/);
+      expect(blocksToMarkdown({ text: [text, { text: 'link', href: 'a' }] }, 1)).not.toContain('![');
       expect(decoded(paragraph).replaceAll('\u200b', '')).toBe(oneLine(text));
     });
   });

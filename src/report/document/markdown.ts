@@ -46,7 +46,8 @@ function renderPart(part: Part, level: number): string {
     const fence = '`'.repeat(Math.max(2, ...(text.match(/`+/g) ?? []).map(({ length }) => length)) + 1);
     return `${fence}${part.language ?? ''}\n${text}\n${fence}`;
   }
-  if ('rows' in part) return part.rows.map(([label, value]) => `- **${escape(label)}:** ${oneCell(value)}`).join('\n');
+  if ('rows' in part)
+    return part.rows.map(([label, value]) => `- ${inline(strong(`${label}:`))} ${oneCell(value)}`).join('\n');
   if ('cells' in part) {
     const head = part.columns.map(({ title }) => escape(title));
     const rows = part.cells.map((row) => row.map(oneCell));

@@ -18,7 +18,7 @@ export interface Document {
   style?: string;
 }
 
-export type Form = 'html' | 'markdown' | 'terminal';
+type Form = 'html' | 'markdown' | 'terminal';
 
 export type Text = string | Span | readonly Text[];
 
