@@ -5,7 +5,7 @@ import { execa } from 'execa';
 import { afterAll, expect, it } from 'vitest';
 import type { AuditResult } from '../../src/audit/result.js';
 import { packageRoot } from '../../src/core/paths.js';
-import { REPORTS } from './support/cli.js';
+import { REPORTS, startCli } from './support/cli.js';
 
 const MINUTES = 30;
 /** What a new login would have too: the way to the engine, and to the package mirrors. */
@@ -90,3 +90,8 @@ it(
   },
   (MINUTES + 5) * 60_000,
 );
+
+it("the README's scenario passes", async () => {
+  const { exitCode, stdout } = await startCli(['run', 'compose/examples/audit/scenario.yaml', '--out', REPORTS]);
+  expect(exitCode, stdout).toBe(0);
+});

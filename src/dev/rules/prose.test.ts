@@ -78,6 +78,11 @@ it('sources, scenarios and compose files point to headings of the manual that ex
   expect(links.filter((link) => !leadsSomewhere('.', link))).toEqual([]);
 });
 
+it('no page and no message starts the command with npx, which would fetch that name from the registry', () => {
+  const current = files.filter((path) => !/^src\/dev\/(released|histories)\//.test(path));
+  expect(current.filter((path) => /npx\s+patroni-chaos/.test(read(path)))).toEqual([]);
+});
+
 describe.each(markdown)('%s', (path) => {
   it('links to files that exist', () => expect(brokenLinks(path, read(path))).toEqual([]));
   it('names files that exist', () => {
