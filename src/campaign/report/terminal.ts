@@ -41,8 +41,7 @@ function head(result: CampaignResult): Block {
   const programs = versions ? formatVersions(versions) : 'versions unknown';
   const cost = formatCount(Math.ceil(machineTimeOf(result.cells) / 60_000), 'machine minute');
   return [
-    strong(`${VERDICT_LABELS[verdict]} ${scenario}`, verdict),
-    headline,
+    strong(`${VERDICT_LABELS[verdict]} ${scenario} ${headline}`, verdict),
     state === 'interrupted' && { text: 'Interrupted: this is what there is.', tone: 'inconclusive' },
     comparison?.warnings.map((text) => ({ text: `Note: ${text}.`, tone: 'inconclusive' })),
     soft(`seed ${seed} · ${formatProfile(result)} · ${programs} · ${cost}`),
