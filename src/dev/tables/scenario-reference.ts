@@ -74,12 +74,11 @@ export function referenceTables(schema: unknown): ReferenceTables {
   };
 }
 
-/** "`grace` (60s): How long …", with the allowed values if they are limited. */
+/** "`grace` (default 60s) How long …", with the allowed values if they are limited. */
 function describeParameter(name: string, property: Property): string {
-  const values = valuesOf(property) === '' ? '' : ` (${valuesOf(property)})`;
   const preset = defaultOf(property);
-  const description = property.description ? `: ${property.description}` : '';
-  return `\`${name}\`${values}${preset === '' ? '' : `, default ${preset}`}${description}`;
+  const values = [valuesOf(property), preset && `default ${preset}`].filter(Boolean).join('; ');
+  return `**\`${name}\`**${values && ` (${values})`} ${property.description ?? ''}`.trim();
 }
 
 /** The parts of a value that is an object, or may be one. */

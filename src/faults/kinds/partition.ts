@@ -16,15 +16,18 @@ export const partition = defineFault({
   name: 'partition',
   description: 'Cuts the target off the other members; the observer still sees it.',
   parameters: z.strictObject({
-    from: peersSchema
-      .default(EVERYONE)
-      .describe('Cut off from everyone, or only from these: a target, or a list of them.'),
+    from: peersSchema.default(EVERYONE).describe('The nodes from which it is cut off. By default it is `everyone`.'),
     direction: z.enum(['both', 'in', 'out']).default('both'),
-    action: z.enum(['drop', 'reset']).default('drop').describe('drop: silence. reset: TCP answers with RST at once.'),
+    action: z
+      .enum(['drop', 'reset'])
+      .default('drop')
+      .describe('With drop, packets vanish. With reset, TCP answers with RST at once.'),
     ports: z
       .union([z.array(port).max(15), port.transform((one) => [one])], { error: 'expected a port or a list of ports' })
       .default([])
-      .describe('Only TCP to or from these ports, as numbered in the container; empty: everything.'),
+      .describe(
+        'Blocks only TCP to or from these ports, as numbered in the container. By default it blocks everything.',
+      ),
     wholeHost,
   }),
   targets: 'any',

@@ -36,7 +36,7 @@ export const processFault = defineFault({
     process: z
       .enum(PROCESS_NAMES)
       .describe(
-        `The signal goes to the oldest process of that name; stop goes to all of ${processesThat('isServedByChildren')}. ` +
+        `The signal goes to the oldest process of that name; for ${processesThat('isServedByChildren')}, stop goes to all of them. ` +
           'postmaster is the main process of PostgreSQL, session serves the load, and consul-agent runs beside Patroni.',
       ),
     signal: z
