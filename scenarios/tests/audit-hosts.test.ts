@@ -20,7 +20,7 @@ async function audit({ sshConfig }: Lab) {
 /** Pastes the code of runbook.md into a shell, up to the way back. */
 async function followRunbook(): Promise<void> {
   const [forward = ''] = readFileSync(join(LATEST, 'runbook.md'), 'utf8').split(/^#+ The way back/m);
-  const input = forward.match(/^ {7,}\S.*/gm)?.join('\n') ?? '';
+  const input = [...forward.matchAll(/^ *```\n([^]*?)^ *```$/gm)].map(([, code]) => code).join('');
   expect(input).toContain('daemon-reload');
   await execa('bash', ['-e', '-o', 'pipefail'], { input: `${input}\n`, cwd: LATEST });
 }

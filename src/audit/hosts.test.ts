@@ -31,7 +31,7 @@ async function auditOf({ hosts, directory }: Sample, cluster?: string) {
   return {
     ...{ result, plan, stack, store, imported },
     warnings: result.warnings
-      .filter(({ rule }) => !rule.startsWith('known-bug'))
+      
       .map(({ rule, at }) => `${rule} ${short(at)}`),
     notes: (stack.changes ?? []).map(({ at, was, why }) => short(`${at} ${was}: ${why}`)).join('\n'),
     commands: result.runbook?.steps.flatMap(({ commands }) => commands) ?? [],
@@ -49,7 +49,7 @@ describe('the hosts of a sound cluster', () => {
     expect(notes.split('\n').filter((line) => line.includes('assumed'))).toEqual([
       expect.stringMatching(/etcd's heartbeat.*no etcd runs on the named hosts$/),
     ]);
-    expect(imported.running).toEqual({ patroni: '4.1.0', postgresql: '17', haproxy: '3.2.9' });
+    expect(imported.running).toEqual({ patroni: '4.1.5', postgresql: '17', haproxy: '3.2.9' });
     expect(stack.layout?.nodes['patroni2']).toMatchObject({
       unit: { restart: 'on-failure', killMode: 'process', stopTimeoutMs: 30_000, startsAtBoot: true },
       watchdog: { device: 'usable' },
@@ -182,6 +182,31 @@ it('says what it could not read, and what is possibly not in force', async () =>
   expect(notes).toMatch(/other nodes' files: .*no named host runs the Patroni of db3$/m);
   expect(notes).toMatch(/way of clients: .*no HAProxy on the named hosts/m);
   expect(notes).toMatch(/pg_hba in force: .*db2: PostgreSQL does not run/);
+});
+
+it('leaves out an HAProxy that only leads to another service of the same hosts', async () => {
+  const { notes, stack } = await audit({
+    files: { 'haproxy.cfg': 'listen etcd\n  bind *:2378\n  server db1 192.0.2.11:2379' },
+  });
+  expect(notes).toContain('the HAProxy on db1 leads to no member');
+  expect(stack.haproxy).toBeUndefined();
+});
+
+it("reads PgBouncer's includes, and names the line in which another host differs", async () => {
+  const sample = await sampleHosts({
+    files: {
+      'pool.ini': '[databases]\n%include ROOT/databases.ini\n[pgbouncer]\npool_mode = transaction',
+      'databases.ini': 'shop = host=127.0.0.1',
+    },
+    programs: (usual, _host, root) => [
+      ...usual,
+      program(root, 'pgbouncer', ['pgbouncer', '-u', 'postgres', 'pool.ini'], 6432),
+    ],
+  });
+  writeFileSync(join(sample.directory, 'db3/databases.ini'), '; Another one.\nshop = host=192.0.2.11');
+  const { notes, stack } = await auditOf(sample);
+  expect(stack.settings).toMatchObject({ pgbouncerPoolMode: 'transaction' });
+  expect(notes.match(/^\S+(?= the file from here on)/gm)).toEqual(['db3:/databases.ini:2']);
 });
 
 it('takes the configuration that Patroni has saved where no REST API answers', async () => {

@@ -106,7 +106,7 @@ async function serveRest(config: unknown): Promise<number> {
     state: 'running',
     role: 'primary',
     server_version: 170_002,
-    patroni: { version: '4.1.0', scope: 'shop' },
+    patroni: { version: '4.1.5', scope: 'shop' },
   };
   const answers: Record<string, unknown> = { '/patroni': status, '/config': config, '/cluster': { members } };
   const server = createServer(({ url = '' }, response) => response.end(config ? JSON.stringify(answers[url]) : ''));

@@ -57,6 +57,7 @@ export async function readDcsMembers(patroni: Patroni): Promise<Endpoint[]> {
   const [name, section] = dcsOf(patroni);
   const [path, body = '', usualPort] = QUESTIONS[name] ?? [];
   if (path === undefined) throw new Unread(`${name} is not asked for its members`);
+  if (!/python[^/]*$/.test(program.executable)) throw new Unread(`${host.name}: Patroni has no Python to ask with`);
   const scheme = scalarText(section['protocol'] ?? section['scheme']) || 'http';
   const bases = listOf(section['url'] ?? section['proxy'] ?? section['hosts'] ?? section['host']).map((one) => {
     if (one.includes('://')) return one.replace(/\/$/, '');

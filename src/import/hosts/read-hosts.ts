@@ -148,6 +148,7 @@ function signsOf(own: readonly Patroni[], all: readonly Patroni[], cluster: Runn
       ...own.flatMap(({ host, values }) => [host.name, ...host.addresses, memberName(values) ?? '']),
       ...(cluster?.members ?? []).flatMap(({ name, host }) => [name, host ?? name]),
     ],
+    ports: portsOf(own),
     foreignPorts: portsOf(all).filter((port) => !portsOf(own).includes(port)),
   };
 }

@@ -5,7 +5,8 @@ import { withVariables } from '../../components/haproxy/variables.js';
 import type { Host } from '../../hosts/connect.js';
 import type { HostProgram } from '../../hosts/survey.js';
 import type { EnvEntry } from '../env-file.js';
-import { isLocal } from '../layout/addresses.js';
+import { isLocal, parseHost } from '../layout/addresses.js';
+import { USUAL_PORTS } from '../pgbouncer-place.js';
 import { optionsOf, parsePgbouncer } from '../pgbouncer-source.js';
 import { environmentOf, type HostLine, type JoinedText, type Notes, type ProxyFacts } from './facts.js';
 import { accessTo, ask, joined, noteChanged, pathFor, readLines, Unread } from './host-files.js';
@@ -14,6 +15,8 @@ import { accessTo, ask, joined, noteChanged, pathFor, readLines, Unread } from '
 export interface Signs {
   /** Of its members and their hosts. */
   names: readonly string[];
+  /** Of their PostgreSQL and REST API. */
+  ports: readonly number[];
   /** Those that only other clusters have on the named hosts. */
   foreignPorts: readonly number[];
 }
@@ -39,14 +42,20 @@ export async function readHaproxy(host: Host, program: HostProgram, signs: Signs
   const { text } = joined('', all);
   const sections = sectionsOf(withVariables(text, environment));
   const isNear = ({ name, host: address }: Server): boolean =>
-    signs.names.includes(name) || signs.names.includes(address) || (isLocal(address) && hasPatroni(host));
+    signs.names.includes(name) ||
+    signs.names.includes(address) ||
+    (isLocal(parseHost(address) ?? address) && hasPatroni(host));
   const isForeign = ({ port, checkPort }: Server): boolean => signs.foreignPorts.includes(Number(checkPort ?? port));
   const servers = sections.map((section) => serversOf(section, sections));
   // It may know the nodes by other names.
   const trustsAll = !servers.flat().some(isNear) && writeAndReadListeners(sections);
-  const isOurs = servers.map((own) => own.some((one) => (trustsAll || isNear(one)) && !isForeign(one)));
-  if (!isOurs.includes(true)) throw new Unread(`the HAProxy on ${host.name} leads to no member`);
-  const others = sections.filter((_section, index) => servers[index]?.length && !isOurs[index]);
+  const isOurs = servers.map((some) => some.some((one) => (trustsAll || isNear(one)) && !isForeign(one)));
+  // The same hosts may run other services behind it.
+  const isDatabase = ({ port = 0 }: Server): boolean => [...signs.ports, USUAL_PORTS.pgbouncer].includes(port);
+  const own = sections.filter((_section, index) => isOurs[index] || servers[index]?.length === 0);
+  if (!servers.some((some, index) => isOurs[index] && some.some(isDatabase)) && !writeAndReadListeners(own))
+    throw new Unread(`the HAProxy on ${host.name} leads to no member`);
+  const others = sections.filter((section) => !own.includes(section));
   const name = `${host.name}:HAProxy`;
   for (const { kind, name: title, number } of others)
     notes.changes.push({ at: `${name}:${number}`, was: `${kind} ${title}`, why: 'left out: it leads to no member' });
@@ -82,7 +91,7 @@ export async function readPgbouncer(host: Host, program: HostProgram, signs: Sig
   });
   const text = joined(`${host.name}:PgBouncer`, lines);
   const databases = parsePgbouncer(text.text, text.path, {}).entries.filter(({ section }) => section === 'databases');
-  const ports = databases.map((entry) => Number(optionsOf(entry).get('port') ?? 5432));
+  const ports = databases.map((entry) => Number(optionsOf(entry).get('port') ?? USUAL_PORTS.postgres));
   if (ports.length > 0 && ports.every((port) => signs.foreignPorts.includes(port)))
     throw new Unread(`the PgBouncer on ${host.name} leads to another cluster`);
   noteChanged(

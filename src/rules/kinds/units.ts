@@ -80,18 +80,19 @@ const notEnabled: Rule = fileRule((files) => {
 const killsPostgres: Rule = fileRule((files) => {
   const nodes = withUnit(files, ({ unit }) => unit.killMode === 'control-group');
   if (!nodes[0]) return undefined;
+  // Without a watchdog, nothing else would end a PostgreSQL that has lost its Patroni.
+  const isFenced = nodes.every(({ watchdog }) => watchdog && usesWatchdog(watchdog));
   return {
     about: 'unit-kill-mode',
     text: `${formatUnits(files, nodes)} has KillMode=control-group: systemd signals all of PostgreSQL's processes whenever Patroni stops or crashes, also in a paused cluster, so the WAL senders can end before the last WAL is sent`,
     cause: inLayout(nodes[0], 'unit.killMode'),
-    symptoms: [{ harm: 'outage', drills: ['patroni-killed'] }],
+    symptoms: isFenced ? [{ harm: 'outage', drills: ['patroni-killed'] }] : [],
     fix: {
-      edits: nodes.map((node) => setUnit(node, 'KillMode', 'process')),
-      preconditions: [
-        'The node has a watchdog. If it cannot have one, choose KillMode=mixed instead.',
-        NO_OTHER_MANAGER,
-      ],
-      cost: 'PostgreSQL outlives a Patroni that cannot start again, and then only the watchdog fences it.',
+      edits: nodes.map((node) => setUnit(node, 'KillMode', isFenced ? 'process' : 'mixed')),
+      preconditions: [NO_OTHER_MANAGER],
+      cost: isFenced
+        ? 'PostgreSQL outlives a Patroni that cannot start again, and then only the watchdog fences it.'
+        : 'With `mixed`, systemd still kills a PostgreSQL that Patroni leaves running, as in a paused cluster.',
     },
   };
 });
