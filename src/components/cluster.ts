@@ -7,6 +7,7 @@ import type { HttpEndpoint } from '../core/http.js';
 import type { RunStart } from '../history/events.js';
 import type { Topology } from './topology-schema.js';
 import type { StackTls } from './tls.js';
+import type { DrillHosts, RunningProgram } from './host.js';
 
 export type NodeRole = 'patroni' | DcsName | ProxyName | 'client' | ConsumerName;
 
@@ -27,6 +28,8 @@ export interface StackNode {
   ip: string;
   /** Its published ports by the names that the topology gives them: postgres, rest, client … */
   ports: ReadonlyMap<string, PublishedPort>;
+  /** Known on a host, and in a container of the user's that has systemd or several programs. */
+  program?: RunningProgram;
 }
 
 /** Where the harness reaches a port, and its number in the container. */
@@ -34,6 +37,8 @@ export interface PublishedPort extends HttpEndpoint {
   container: number;
   /** For a server that hands out tokens. */
   login?: { user: string; password: string };
+  /** Where it leads, if it is a tunnel of ssh. That ends with this process. */
+  tunnel?: { ref: Extract<NodeRef, { via: 'ssh' }>; address: string; port: number };
 }
 
 export interface Credentials {
@@ -74,6 +79,8 @@ export interface Cluster {
   credentials: Credentials;
   /** The containers are the user's own, and not made for faults. */
   isUserProject?: true;
+  /** Its nodes run on hosts that are reached by SSH. */
+  drill?: DrillHosts | undefined;
   /** In a user's project: the path of each member's patroni.yml, where it is known. */
   patroniFiles?: Readonly<Record<string, string | undefined>>;
   /** PostgreSQL refuses sessions without TLS. */

@@ -28,6 +28,8 @@ export interface Dcs {
    * @throws when no answer comes in time.
    */
   read(node: StackNode, cluster: KeyPlace, timeoutMs: number): Promise<DcsKey[]>;
+  /** The names of all keys, of whichever user. @throws when it does not tell, or has too many. */
+  allKeys(node: StackNode): Promise<string[]>;
   /** Sets a key of the cluster; null deletes it. Only the DCS of a site needs it. */
   write?: (node: StackNode, cluster: KeyPlace, key: string, value: string | null) => Promise<void>;
   /** Whether this member considers itself the leader of the DCS; false when it does not answer. */

@@ -22,6 +22,8 @@ const TABLE = {
   faultHealed: 30_000,
   injectionOver: 10_000,
   gracefulStop: 90_000,
+  // A server with much memory tests it for minutes.
+  hostBoot: 600_000,
   failover: 180_000,
   recovered: 180_000,
   routes: 60_000,

@@ -8,6 +8,7 @@ import type { FaultContext, Injection } from './fault.js';
 import type { FaultHazards } from './hazards.js';
 import { targetSchema } from './target-schema.js';
 import type { Trial } from './trial.js';
+import type { HostAction, HostScene } from './on-host/action.js';
 
 /** The facts about a fault that the rest of the harness needs. None has a default, so the compiler asks for each. */
 export interface FaultTraits {
@@ -114,6 +115,12 @@ export interface FaultDefinition<Name extends string, Shape extends z.ZodRawShap
   problems?(step: Step, situation: TargetSituation): ParameterProblem[];
   /** Returns the injections of a step, one for each node. Does not touch the nodes yet. */
   prepare(nodes: readonly StackNode[], step: Step, context: FaultContext): Injection[] | Promise<Injection[]>;
+  /**
+   * The scripts that do it to a host, or to one of several programs in a container; null: `prepare` does it. Without
+   * this, hosts that are reached by SSH are spared the fault.
+   * @throws NotPossibleError with the reason.
+   */
+  onHost?(node: StackNode, step: Step, scene: HostScene): HostAction | null;
 }
 
 /** The keys that every fault step has. */

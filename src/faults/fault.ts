@@ -48,4 +48,8 @@ export interface Injection {
    * @throws when it is not in force.
    */
   again?: () => Promise<Proof>;
+  /** Resolves once the fault has lasted long enough to be healed. */
+  beforeHeal?: () => Promise<void>;
+  /** How much longer than others its injection and its heal may take. */
+  slowMs?: number;
 }

@@ -13,6 +13,7 @@ import { dcsLeadersAmong, resolveTarget, type ResolveContext } from './resolve.j
 import { isDrawn, stepOfTarget, targetsIn } from './selectors.js';
 import { undo, undoKindOf } from './undo/registry.js';
 import { dcsOf } from '../components/dcs-registry.js';
+import { prepareFault } from './on-host/prepare.js';
 
 /** A fault with the keys of its step that decide where it goes. */
 type InjectedStep = FaultParameters & {
@@ -90,6 +91,7 @@ export class Injector {
    */
   async heal(what: string): Promise<void> {
     const chosen = this.active.filter(({ stepId }) => what === 'all' || stepId === what).reverse();
+    await Promise.allSettled(chosen.map(async ({ injection }) => injection.beforeHeal?.()));
     for (const active of chosen) active.isEnding = true;
     const [starts, others] = partitioned(chosen, ({ injection }) => startsNode(injection));
     // Started one by one in the order of their addresses: the engine gives out the lowest free one, so each keeps its
@@ -147,7 +149,7 @@ export class Injector {
     const named = await resolve(step.target);
     const targets = optional ? await awakeAmong(named, context) : named;
     this.remember(step.id, targets);
-    return targets.length === 0 ? [] : faultOf(step).prepare(targets, step, { ...this.faultContext(), resolve });
+    return targets.length === 0 ? [] : prepareFault(targets, step, { ...this.faultContext(), resolve });
   }
 
   private async resolve(target: string, context = this.context): Promise<StackNode[]> {
@@ -221,7 +223,7 @@ export class Injector {
     const isExcused = step.optional ? excuseOf(injection.node) : undefined;
     try {
       const asked = 'grace' in step ? step.grace.ms : 0;
-      const grace = faultOf(step).waitsForStop ? Math.max(timeout('gracefulStop'), asked) : 0;
+      const grace = injection.slowMs ?? (faultOf(step).waitsForStop ? Math.max(timeout('gracefulStop'), asked) : 0);
       const work = injection.inject();
       active.work = work;
       const proof = await within(work, `${step.fault} on ${injection.node.name}`, timeout('faultEffective') + grace);
@@ -271,7 +273,11 @@ export class Injector {
       const over = Promise.allSettled([active.work]);
       await within(over, `the injection on ${injection.node.name}`, timeout('injectionOver')).catch(() => undefined);
       const work = this.undo(active);
-      const proof = await within(work, `the heal of ${injection.node.name}`, timeout('faultHealed'));
+      const proof = await within(
+        work,
+        `the heal of ${injection.node.name}`,
+        timeout('faultHealed') + (injection.slowMs ?? 0),
+      );
       stage('healed', { text: proof });
     } catch (error) {
       stage('failed', { text: `heal: ${messageOf(error)}` });

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { nodeOf, type Cluster, type StackNode } from '../components/cluster.js';
+import { nodeOf, type Cluster } from '../components/cluster.js';
 import { topologyOf } from '../topology/topology.js';
 import { rulesFor } from './packet-filter.js';
 import { fakeRun } from './testing/fake-run.js';
 import { ownState } from './testing/own-state.js';
-import { injectionsOn, nodesHit } from './whole-host.js';
+import { nodesHit } from './whole-host.js';
 
 it.each([
   ['patroni2', true, ['patroni2', 'consul1']],
@@ -34,32 +34,6 @@ describe('on a host with several programs', () => {
     Object.assign(cluster.topology, { services });
     return { ...run, cluster };
   }
-
-  it.each([
-    [['patroni1'], {}, {}, ['host patroni1 etcd1']],
-    [['patroni1'], {}, { isPatroniAlone: true }, ['program patroni1']],
-    [['etcd1'], {}, {}, ['program etcd1']],
-    [['etcd1'], {}, { onProgram: undefined }, ['host etcd1 patroni1']],
-    [['etcd1'], { wholeHost: true }, {}, ['host etcd1 patroni1']],
-    [['patroni1', 'etcd1', 'haproxy'], {}, {}, ['host patroni1 etcd1', 'host haproxy']],
-    [['patroni2'], {}, { isPatroniAlone: true }, ['host patroni2']],
-  ])('does a step on %j with %j and %j as %j', (names, step, ways, done) => {
-    const { cluster } = sharedRun();
-    const way = (how: string) => (node: StackNode) => ({ node, undo: how }) as never;
-    const all = { onHost: way('host'), onProgram: way('program'), ...(ways as object) };
-    const injections = injectionsOn(
-      names.map((name) => nodeOf(cluster, name)),
-      step,
-      cluster,
-      all,
-    );
-    const seen = injections.map(({ undo, node, alsoHits = [] }) => [
-      undo as unknown as string,
-      node.name,
-      ...alsoHits.map(({ name }) => name),
-    ]);
-    expect(seen.map((words) => words.join(' '))).toEqual(done);
-  });
 
   it('kills the host once, and records that for each program', async () => {
     const { injector, stages } = sharedRun();

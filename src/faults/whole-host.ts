@@ -14,16 +14,6 @@ interface Reach {
   wholeHost?: boolean | undefined;
 }
 
-/** How a fault is done where a container or a host carries several programs. */
-export interface Ways {
-  /** To the node's container or host, and so to all that runs there. */
-  onHost: (node: StackNode) => Injection;
-  /** To the node's program alone. Absent for a fault that cannot tell the programs apart. */
-  onProgram?: ((node: StackNode) => Injection) | undefined;
-  /** Patroni is hit alone, too. Otherwise a Patroni node stands for its host. */
-  isPatroniAlone?: true;
-}
-
 /** The nodes that a step hits: its targets, and with `wholeHost` the other programs of their hosts after them. */
 export function nodesHit(targets: readonly StackNode[], step: Reach, { topology, nodes }: Cluster): StackNode[] {
   if (!step.wholeHost) return [...targets];
@@ -38,19 +28,20 @@ export function nodesBeside(node: StackNode, { nodes }: Pick<Cluster, 'nodes'>):
 }
 
 /**
- * The injections of a step. A fault on a host is done once, and names the other programs there, for which the injector
- * records it too. A member of the DCS or a proxy that shares its host is hit alone, unless the step says `wholeHost`.
+ * The injections of a fault on the containers of a step's nodes. It is done once to each, and names the other programs
+ * there, for which the injector records it too.
  */
-export function injectionsOn(targets: readonly StackNode[], step: object, cluster: Cluster, ways: Ways): Injection[] {
-  const reach: Reach = step;
+export function injectionsOn(
+  targets: readonly StackNode[],
+  step: object,
+  cluster: Cluster,
+  inContainer: (node: StackNode) => Injection,
+): Injection[] {
   const injections: Injection[] = [];
-  for (const node of nodesHit(targets, reach, cluster)) {
+  for (const node of nodesHit(targets, step, cluster)) {
     if (injections.some(({ alsoHits }) => alsoHits?.includes(node))) continue;
     const beside = nodesBeside(node, cluster);
-    const mayBeAlone = !reach.wholeHost && (node.role !== 'patroni' || ways.isPatroniAlone);
-    if (beside.length === 0) injections.push(ways.onHost(node));
-    else if (mayBeAlone && ways.onProgram) injections.push(ways.onProgram(node));
-    else injections.push({ ...ways.onHost(node), alsoHits: beside });
+    injections.push(beside.length === 0 ? inContainer(node) : { ...inContainer(node), alsoHits: beside });
   }
   return injections;
 }

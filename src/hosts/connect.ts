@@ -23,9 +23,9 @@ export interface Host extends HostSurvey {
   remote: Remote;
   login: Login;
   /** Where this machine reaches a port of the host: directly if it can, else through a tunnel. */
-  reach(listener: Listener): Promise<PublishedPort>;
+  reach: (listener: Listener) => Promise<PublishedPort>;
   /** A tunnel to an address as the host reaches it, such as its own loopback. */
-  tunnel(listener: Listener): Promise<PublishedPort>;
+  tunnel: (listener: Listener) => Promise<PublishedPort>;
 }
 
 const DIRECT_MS = 1000;
@@ -38,6 +38,8 @@ export async function openHosts({ ssh = [], sshConfig }: SshOptions): Promise<Ho
   const config = sshConfig === undefined ? {} : { config: resolve(sshConfig) };
   const hosts = await Promise.all(ssh.map((id) => openHost({ via: 'ssh', id, ...config })));
   for (const host of hosts) {
+    // A cut of the cluster's network spares only SSH, also towards a harness on one of its hosts.
+    if (hosts.some(({ addresses }) => addresses.includes(host.login.clientAddress))) host.reach = host.tunnel;
     const first = hosts.find(
       ({ login }) => login.bootId === host.login.bootId && login.serverAddress === host.login.serverAddress,
     );
@@ -57,11 +59,15 @@ async function openHost(ref: Extract<NodeRef, { via: 'ssh' }>): Promise<Host> {
   const resolved = hostname === undefined ? [] : await lookup(hostname, { all: true }).catch(() => []);
   const own = login.serverAddress;
   const isNear = resolved.some(({ address }) => address === own) && survey.addresses.includes(own);
-  const tunnel = async ({ address, port }: Listener): Promise<PublishedPort> => ({
-    host: '127.0.0.1',
-    port: await connection.tunnel(address === '*' ? '127.0.0.1' : address, port),
-    container: port,
-  });
+  const tunnel = async ({ address: given, port }: Listener): Promise<PublishedPort> => {
+    const address = given === '*' ? '127.0.0.1' : given;
+    return {
+      host: '127.0.0.1',
+      port: await connection.tunnel(address, port),
+      container: port,
+      tunnel: { ref, address, port },
+    };
+  };
   const reach = async ({ address, port }: Listener): Promise<PublishedPort> =>
     isNear && (address === '*' || address === own) && (await accepts(own, port))
       ? { host: own, port, container: port }

@@ -55,6 +55,13 @@ export async function readConsul(
   };
 }
 
+/** The names of all keys. @throws when its ACLs hide some. */
+export async function allConsulKeys(node: StackNode): Promise<string[]> {
+  const { headers, body } = await get(endpointOf(node, CONSUL_HTTP_PORT), '/v1/kv/?keys', 5000);
+  if (headers['x-consul-results-filtered-by-acls'] === 'true') throw new Error(`${node.name} hides some keys`);
+  return z.array(z.string()).parse(JSON.parse(body));
+}
+
 const selfSchema = z.object({
   Config: z.object({ Version: z.string() }),
   // Consul writes this flag as text.

@@ -1,5 +1,5 @@
 import type { Dcs } from '../dcs.js';
-import { consulVersion, isConsulLeader, keyPrefix, readConsul } from './client.js';
+import { allConsulKeys, consulVersion, isConsulLeader, keyPrefix, readConsul } from './client.js';
 import { consulModel } from './model.js';
 import { observeConsul } from './observer.js';
 
@@ -7,6 +7,7 @@ export const consul: Dcs = {
   model: consulModel,
   observe: observeConsul,
   read: async (node, cluster, timeoutMs) => (await readConsul(node, keyPrefix(cluster), timeoutMs)).keys,
+  allKeys: allConsulKeys,
   leads: isConsulLeader,
   version: consulVersion,
 };

@@ -69,6 +69,18 @@ export async function readEtcd(node: StackNode, prefix: string, timeoutMs: numbe
   };
 }
 
+const MOST_KEYS = 10_000;
+
+/** The names of all keys. @throws when the account may not read them all, or there are too many. */
+export async function allEtcdKeys(node: StackNode): Promise<string[]> {
+  const range = JSON.stringify({ key: btoa('\0'), range_end: btoa('\0'), keys_only: true, limit: MOST_KEYS });
+  const { status, body } = await postV3(node, '/kv/range', range, timeout('answer'));
+  if (status !== 200) throw new Error(`${node.name} answers ${status}: ${body.slice(0, 200)}`);
+  const { kvs } = rangeSchema.parse(JSON.parse(body));
+  if (kvs.length >= MOST_KEYS) throw new Error(`${node.name} has over ${MOST_KEYS} keys`);
+  return kvs.map(({ key }) => key);
+}
+
 /** Sets a key; null deletes it. */
 export async function writeEtcd(node: StackNode, key: string, value: string | null): Promise<void> {
   const request = { key: btoa(key), ...(value === null ? {} : { value: Buffer.from(value).toString('base64') }) };

@@ -51,6 +51,21 @@ export async function readZooKeeper(node: StackNode, root: string, timeoutMs: nu
   }
 }
 
+/** The paths of all nodes down to a cluster's keys, without ZooKeeper's own. @throws when it does not tell. */
+export async function allZooKeeperKeys(node: StackNode): Promise<string[]> {
+  const session = await openSession(node, 5000);
+  const below = async (path: string, depth: number): Promise<string[]> => {
+    const { names } = depth === 0 ? { names: [] } : await session.children(path || '/');
+    const children = names.map((name) => `${path}/${name}`).filter((child) => child !== '/zookeeper');
+    return children.length === 0 ? [path] : (await Promise.all(children.map((one) => below(one, depth - 1)))).flat();
+  };
+  try {
+    return await below('', 4);
+  } finally {
+    session.close();
+  }
+}
+
 /** Asks for a server's state with `srvr`, one of its commands of four letters. @throws when no answer comes in time. */
 async function askServer(node: StackNode, timeoutMs: number): Promise<string> {
   const { host, port } = endpointOf(node, ZOOKEEPER_PORT);

@@ -43,8 +43,6 @@ export const bandwidth = defineFault({
   prepare: (nodes, { rate = '', kilobytesPerSecond: former = 0 }, context) => {
     const kilobytesPerSecond = Math.round((parseRate(rate) ?? former * KB) / KB);
     const parameters = { direction: 'both', action: 'drop', kilobytesPerSecond } as const;
-    return injectionsOn(nodes, {}, context.cluster, {
-      onHost: (node) => filterPackets(node, EVERYONE, parameters, context),
-    });
+    return injectionsOn(nodes, {}, context.cluster, (node) => filterPackets(node, EVERYONE, parameters, context));
   },
 });

@@ -1,6 +1,9 @@
 import { z } from 'zod';
 import { killContainer } from '../containers.js';
 import { defineFault } from '../define-fault.js';
+import { drillOf, programAlone } from '../on-host/action.js';
+import { killHost } from '../on-host/power.js';
+import { keepProgramDown } from '../on-host/programs.js';
 import { injectionsOn, wholeHost } from '../whole-host.js';
 
 export const kill = defineFault({
@@ -27,6 +30,10 @@ export const kill = defineFault({
     killsPatroni: true,
     failureMode: () => 'gone',
   }),
-  prepare: (nodes, step, context) =>
-    injectionsOn(nodes, step, context.cluster, { onHost: (node) => killContainer(node, context) }),
+  onHost: (node, step, scene) => {
+    const [program, onHost] = [programAlone(node, scene, step), drillOf(node, scene.cluster)];
+    if (program) return keepProgramDown(program);
+    return onHost ? killHost(onHost, scene.tag) : null;
+  },
+  prepare: (nodes, step, context) => injectionsOn(nodes, step, context.cluster, (node) => killContainer(node, context)),
 });

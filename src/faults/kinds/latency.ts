@@ -72,7 +72,7 @@ export const latency = defineFault({
     failureMode: notPredicted,
   }),
   prepare: (nodes, step, context) =>
-    injectionsOn(nodes, step, context.cluster, { onHost: (node) => delayTcp(node, step, context) }),
+    injectionsOn(nodes, step, context.cluster, (node) => delayTcp(node, step, context)),
 });
 
 /**

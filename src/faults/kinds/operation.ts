@@ -10,6 +10,7 @@ import { defineFault } from '../define-fault.js';
 import type { FaultContext, Injection } from '../fault.js';
 import { atSite } from '../../components/sites.js';
 import { targetSchema } from '../target-schema.js';
+import { notOnHosts } from '../on-host/action.js';
 
 const OPERATIONS = ['switchover', 'failover', 'restart', 'reinit', 'reload', 'maintenance'] as const;
 type OperationName = (typeof OPERATIONS)[number];
@@ -77,6 +78,11 @@ export const operation = defineFault({
   problems: ({ operation, candidate }) => {
     if (candidate === undefined || movesLeader({ operation })) return [];
     return [{ key: 'candidate', message: `expected a switchover or failover for a candidate, got ${operation}` }];
+  },
+  onHost: (_node, { operation }, { cluster }) => {
+    if (cluster.drill && operation === 'reinit') throw notOnHosts('reinit deletes data');
+    if (cluster.drill && operation === 'maintenance') throw notOnHosts('no host could end the pause by itself');
+    return null;
   },
   prepare: async (nodes, step, context) => {
     const wanted = step.candidate ?? (step.operation === 'failover' ? 'any-replica' : null);

@@ -44,8 +44,6 @@ export const packetLoss = defineFault({
   }),
   prepare: (nodes, { percent }, context) => {
     const parameters = { direction: 'both', action: 'drop', percent } as const;
-    return injectionsOn(nodes, {}, context.cluster, {
-      onHost: (node) => filterPackets(node, EVERYONE, parameters, context),
-    });
+    return injectionsOn(nodes, {}, context.cluster, (node) => filterPackets(node, EVERYONE, parameters, context));
   },
 });

@@ -6,6 +6,8 @@ import { isSelector, PART_OF_ROLE, roleNamed } from '../selectors.js';
 import { EVERYONE, peersSchema } from '../target-schema.js';
 import { TRIAL_RULE } from '../trial.js';
 import { isSite } from '../../components/sites.js';
+import { drillOf, notOnHosts } from '../on-host/action.js';
+import { cutOf, cutOff } from '../on-host/firewall.js';
 import { injectionsOn, nodesBeside, nodesHit, wholeHost } from '../whole-host.js';
 import type { StackNode } from '../../components/cluster.js';
 import type { Injection } from '../fault.js';
@@ -75,6 +77,15 @@ export const partition = defineFault({
       return isAllOfDcs(from) && action === 'drop' && !failsafeMode ? 'cut-from-dcs' : null;
     },
   }),
+  onHost: (node, step, { cluster, tag, peers }) => {
+    const onHost = drillOf(node, cluster);
+    if (!onHost) return null;
+    const isPartial = step.from !== EVERYONE;
+    const shared = [node, ...peers].find((one) => isPartial && nodesBeside(one, cluster).length > 0);
+    if (shared) throw notOnHosts(`${shared.name} shares its host, so a cut from ${step.from} would part others too`);
+    const others = isPartial ? peers.flatMap((peer) => drillOf(peer, cluster)?.host ?? []) : 'all';
+    return cutOff({ ...step, ...cutOf(onHost.host, others, onHost.drill) }, tag);
+  },
   prepare: async (nodes, step, context) => {
     const { target, from, direction, action, ports } = step;
     // A site is cut off as a whole: its nodes still reach each other.
@@ -97,7 +108,7 @@ export const partition = defineFault({
         .map(({ ip }) => ip);
       return filterPackets(node, peers, { direction, action, ports, spared }, context);
     };
-    return injectionsOn(cut, step, context.cluster, { onHost });
+    return injectionsOn(cut, step, context.cluster, onHost);
   },
 });
 

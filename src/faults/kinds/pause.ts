@@ -9,6 +9,8 @@ import type { FaultContext, Injection } from '../fault.js';
 import { timed } from '../timing.js';
 import { injectionsOn, wholeHost } from '../whole-host.js';
 import { containerOf } from '../../remote/docker.js';
+import { notOnHosts, programAlone } from '../on-host/action.js';
+import { freezeProgram } from '../on-host/programs.js';
 
 export const pause = defineFault({
   name: 'pause',
@@ -35,8 +37,13 @@ export const pause = defineFault({
     hazards: { stale: 'leader-pause' },
     failureMode: () => 'gone',
   }),
+  onHost: (node, step, scene) => {
+    const program = programAlone(node, scene, step);
+    if (!program && scene.cluster.drill) throw notOnHosts('a frozen host could not thaw itself');
+    return program ? freezeProgram(program) : null;
+  },
   prepare: (nodes, step, context) =>
-    injectionsOn(nodes, step, context.cluster, { onHost: (node) => pauseContainer(node, context) }),
+    injectionsOn(nodes, step, context.cluster, (node) => pauseContainer(node, context)),
 });
 
 /** The freezer stops all processes of the container at any instruction. Its connections stay open and silent. */

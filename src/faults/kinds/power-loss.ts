@@ -19,8 +19,7 @@ export const powerLoss = defineFault({
   dropsUnsynced: true,
   variants: [{ with: {} }],
   traits: ({ target }) => kill.traits({ fault: 'kill', target }),
-  prepare: (nodes, step, context) =>
-    injectionsOn(nodes, step, context.cluster, { onHost: (node) => losePower(node, context) }),
+  prepare: (nodes, step, context) => injectionsOn(nodes, step, context.cluster, (node) => losePower(node, context)),
 });
 
 function losePower(node: StackNode, context: FaultContext): Injection {

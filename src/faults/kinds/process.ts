@@ -10,6 +10,9 @@ import type { FaultContext, Injection } from '../fault.js';
 import { keepPatroniDown, keepProxyDown } from '../keep-down.js';
 import { setAside } from '../set-aside.js';
 import { hitsFirstProcess, signalProcess, WHOLE_CONTAINER } from '../signal-process.js';
+import type { RunningProgram } from '../../components/host.js';
+import { drillOf, notOnHosts, type HostAction } from '../on-host/action.js';
+import { crashPostgres, endProgram, freezeProgram, keepProgramDown } from '../on-host/programs.js';
 
 const SIGNALS = ['kill', 'stop', 'terminate', 'keep-down'] as const;
 
@@ -100,6 +103,17 @@ export const processFault = defineFault({
     }
     return problems;
   },
+  onHost: (node, step, { cluster }) => {
+    const { process, signal } = step;
+    const name = process === 'postmaster' ? 'patroni' : process;
+    const running = [node.program, ...(drillOf(node, cluster)?.host.programs ?? [])];
+    const program = running.find((one) => one?.name === name);
+    if (!cluster.drill && (!program?.unit || process === 'postmaster')) return null;
+    if (!program) throw notOnHosts(`no signal goes to ${process} there`);
+    if (process !== 'postmaster') return signalProgram(program, signal);
+    if (signal === 'keep-down') throw notOnHosts('keeping PostgreSQL down would change its files');
+    return signal === 'stop' ? freezeProgram(program, 'postmaster') : crashPostgres(program);
+  },
   prepare: (nodes, step, context) => nodes.map((node) => prepareOne(node, step, context)),
 });
 
@@ -114,6 +128,11 @@ function prepareOne(node: StackNode, { process, signal }: Signalled, context: Fa
   if (signal !== 'keep-down') return signalProcess(node, process, signal, context);
   if (process === 'postmaster') return keepPostgresDown(node, context);
   return process === 'patroni' ? keepPatroniDown(node, context) : keepProxyDown(node, process, context);
+}
+
+function signalProgram(program: RunningProgram, signal: Signalled['signal']): HostAction {
+  if (signal === 'stop') return freezeProgram(program);
+  return signal === 'keep-down' ? keepProgramDown(program) : endProgram(program, signal === 'kill' ? 'KILL' : 'TERM');
 }
 
 /** SIGKILL of PostgreSQL, which then cannot be started. Patroni goes on. */

@@ -6,6 +6,8 @@ import { durationOr, type Duration } from '../../core/duration.js';
 import type { FaultContext, Injection } from '../fault.js';
 import { lastLogLines } from '../../docker/container-log.js';
 import { containerOf } from '../../remote/docker.js';
+import { programAlone } from '../on-host/action.js';
+import { stopProgram } from '../on-host/programs.js';
 import { injectionsOn } from '../whole-host.js';
 
 export const stop = defineFault({
@@ -33,11 +35,12 @@ export const stop = defineFault({
     answer: null,
     failureMode: () => 'graceful',
   }),
+  onHost: (node, _step, scene) => {
+    const program = programAlone(node, scene, { isPatroniAlone: true });
+    return program ? stopProgram(program, 'stop') : null;
+  },
   prepare: (nodes, step, context) =>
-    injectionsOn(nodes, step, context.cluster, {
-      onHost: (node) => stopContainer(node, step.grace, context),
-      isPatroniAlone: true,
-    }),
+    injectionsOn(nodes, step, context.cluster, (node) => stopContainer(node, step.grace, context)),
 });
 
 /** SIGTERM, as for maintenance: Patroni stops PostgreSQL and releases the leader key. In force from the signal on. */

@@ -23,6 +23,8 @@ export interface UndoKind<Data extends { undo: string }> {
    * `down` shows that a fault went with its node: on one that is `unknown`, the undo has to succeed or throw.
    */
   undo(remotes: Remotes, record: UndoTarget & Data): Promise<string>;
+  /** Replaces `undo` once the run has ended, however long ago. */
+  undoOfEndedRun?(remotes: Remotes, record: UndoTarget & Data): Promise<string>;
   /** Describes what is still left in the node; null: nothing. Read-only. */
   leftover(remotes: Remotes, record: UndoTarget & Data): Promise<string | null>;
   /**

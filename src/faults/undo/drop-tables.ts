@@ -4,11 +4,13 @@ import { timeout } from '../../core/timeouts.js';
 import { waitFor } from '../../core/wait.js';
 import { DROP_OWN } from '../../workload/tables.js';
 import { defineUndo, nothingLeft } from './define-undo.js';
+import type { PublishedPort } from '../../components/cluster.js';
+import { connectionTo } from '../../remote/ssh/connection.js';
 
 export interface DropTables {
   undo: 'drop-tables';
   /** Where the members are reached; one of them is the primary. */
-  hosts: readonly Endpoint[];
+  hosts: readonly (Endpoint & { tunnel?: PublishedPort['tunnel'] })[];
   user: string;
   /** The journal is readable by its owner only. */
   password: string;
@@ -34,13 +36,22 @@ export const dropTables = defineUndo<DropTables>({
       );
     }
     const look = async () => {
-      await Promise.any(hosts.map((host) => dropAt(host, login)));
+      await Promise.any(hosts.map(async (host) => dropAt(await reached(host), login)));
       return { done: true as const, value: 'the tables of the load are gone' };
     };
-    return waitFor(look, { what: 'a primary, to drop our tables', timeoutMs: timeout('recovered'), intervalMs: 500 });
+    return waitFor(look, {
+      what: 'a primary, to drop our tables',
+      timeoutMs: timeout(is === 'unknown' ? 'answer' : 'recovered'),
+      intervalMs: 500,
+    });
   },
   leftover: nothingLeft,
 });
+
+/** The tunnel of a killed run is gone, and its port may lead to anything by now. */
+async function reached({ tunnel, ...endpoint }: DropTables['hosts'][number]): Promise<Endpoint> {
+  return tunnel ? { ...endpoint, port: await connectionTo(tunnel.ref).tunnel(tunnel.address, tunnel.port) } : endpoint;
+}
 
 async function dropAt(
   { host, port }: Endpoint,

@@ -17,6 +17,8 @@ import { unpauseContainer } from './unpause-container.js';
 import { usersUndo } from './users-undo.js';
 import { freeQuota } from './free-quota.js';
 import { restoreDisk } from './restore-disk.js';
+import { bootHost } from './boot-host.js';
+import { hostScript } from './host-script.js';
 
 /** The only list of the ways to undo an injection. */
 export const UNDO_KINDS = [
@@ -36,6 +38,8 @@ export const UNDO_KINDS = [
   endCommand,
   usersUndo,
   restoreConfig,
+  hostScript,
+  bootHost,
   nothing,
 ] as const;
 
@@ -64,7 +68,9 @@ export function undo(remotes: Remotes, record: UndoRecord): Promise<string> {
 
 /** As `undo`, for a run that has ended, possibly in the middle of the injection. */
 export async function undoOfEndedRun(remotes: Remotes, record: UndoRecord): Promise<string> {
-  const finished = (await undoKindOf(record).finishInjection?.(remotes, record)) ?? null;
+  const kind = undoKindOf(record);
+  if (kind.undoOfEndedRun) return kind.undoOfEndedRun(remotes, record);
+  const finished = (await kind.finishInjection?.(remotes, record)) ?? null;
   const proof = await undo(remotes, record);
   return finished === null ? proof : `${finished}, and it was ${proof}`;
 }

@@ -49,6 +49,8 @@ const CASES: Readonly<Record<UndoRecord['undo'], { record: UndoRecord; proof: st
     proof: expect.stringContaining("the step's undo on") as string,
   },
   'restore-config': { record: { ...node, undo: 'restore-config', patch: { ttl: 30 }, at: [] }, proof: 'put back ttl' },
+  'host-script': { record: { ...node, undo: 'host-script', script: 'true', left: 'true' }, proof: 'nothing is left' },
+  'boot-host': { record: { ...node, undo: 'boot-host', left: 'true' }, proof: 'nothing is left' },
   nothing: { record: { ...node, undo: 'nothing' }, proof: 'nothing to undo: it was over at once' },
 };
 const NEEDS_NETWORK = ['free-quota', 'restore-disk', 'end-maintenance', 'drop-tables', 'restore-config'];

@@ -1,0 +1,35 @@
+import { messageOf } from '../../core/errors.js';
+import { timeout } from '../../core/timeouts.js';
+import { powerOn } from '../on-host/power-switch.js';
+import { runOnHost } from '../on-host/run-script.js';
+import { defineUndo, type UndoKind } from './define-undo.js';
+import { hostScript, undoByScript, type HostScript } from './host-script.js';
+
+export interface BootHost extends Pick<HostScript, 'left'> {
+  undo: 'boot-host';
+  /** The user's command, which runs on this machine. Absent after a reboot. */
+  powerOn?: string | undefined;
+}
+
+/** Switches a host on if it was switched off, and waits until its programs run. */
+export const bootHost: UndoKind<BootHost> = defineUndo<BootHost>({
+  name: 'boot-host',
+  order: 'starts-node',
+  restoresProject: true,
+  undo: async (remotes, record) => {
+    if (record.powerOn !== undefined) await powerOn(record.powerOn);
+    // The units have to start by themselves, in the order of a boot.
+    return undoByScript(remotes, { ...record, script: 'true' }, timeout('hostBoot')).catch((cause: unknown) => {
+      const way = record.powerOn === undefined ? 'look at its console' : `\`${record.powerOn}\` switches it on`;
+      throw new Error(`${messageOf(cause instanceof Error ? (cause.cause ?? cause) : cause)}; ${way}`, { cause });
+    });
+  },
+  undoOfEndedRun: async (remotes, record) => {
+    const isUp = await runOnHost(remotes, record, 'true').then(
+      () => true,
+      () => false,
+    );
+    return isUp ? 'the host runs' : bootHost.undo(remotes, record);
+  },
+  leftover: (remotes, record) => hostScript.leftover(remotes, { ...record, undo: 'host-script', script: 'true' }),
+});

@@ -1,0 +1,16 @@
+import type { StackNode } from '../components/cluster.js';
+import type { RunningProgram } from '../components/host.js';
+import type { HostProgram } from './survey.js';
+
+/** What a run keeps of a program: not its environment, and not its pid, which changes. */
+export function runningOf({ name, argv, unit }: HostProgram, dataDirectory?: string): RunningProgram {
+  return { name, argv, unit, dataDirectory: dataDirectory || undefined };
+}
+
+/** The program of a node's host that has its ports, or else the one of its role: HAProxy may hide its ports. */
+export function programOfNode(node: StackNode, programs: readonly HostProgram[]): HostProgram | undefined {
+  const ports = [...node.ports.values()].map(({ container }) => container);
+  const hasPort = ({ name, listens }: HostProgram): boolean =>
+    name !== 'postmaster' && listens.some(({ port }) => ports.includes(port));
+  return programs.find(hasPort) ?? programs.find(({ name }) => name === node.role);
+}
