@@ -16,7 +16,7 @@ import { loadScenarioFile } from '../scenario/load.js';
 import { choicesIn, loadToRun, type Choices } from '../scenario/to-run.js';
 import type { Topology } from '../topology/topology.js';
 import { writableBaseline } from './save-baseline.js';
-import { refuseProjectOptions, type ComposeOptions } from '../run/project/compose-project.js';
+import { namesProject, refuseProjectOptions, type ComposeOptions } from '../run/project/compose-project.js';
 import { refuseFilesElsewhere, refuseSourceElsewhere, type SpreadOptions } from './queue/spread-options.js';
 
 export interface CampaignCommandOptions extends Choices, ComposeOptions, SpreadOptions {
@@ -69,7 +69,7 @@ export async function checkCampaign(
       code: 'BASELINE_MISSING',
     });
   }
-  const isKnown = options.compose === undefined || options.userStack !== undefined;
+  const isKnown = !namesProject(options) || options.userStack !== undefined;
   const own = isKnown ? options : { ...options, routes: undefined };
   const found = options.resume === undefined ? await begin(name, own) : await resume(options, options.resume);
   const { campaign } = found;
@@ -85,12 +85,13 @@ export async function checkCampaign(
 }
 
 /** A campaign on a compose project goes on there, with a new permission. @throws UsageError `RESUME` */
-function requireProject(campaign: Campaign, { compose, resume: directory }: CampaignCommandOptions): void {
+function requireProject(campaign: Campaign, options: CampaignCommandOptions): void {
+  const { resume: directory } = options;
   const isOnProject = campaign.projectOptions !== undefined;
-  if (directory === undefined || isOnProject === (compose !== undefined)) return;
+  if (directory === undefined || isOnProject === namesProject(options)) return;
   const message = isOnProject
-    ? 'expected --compose with --resume: the campaign runs on your compose project'
-    : 'expected --resume without --compose: the campaign runs on stacks of our own';
+    ? `expected ${campaign.projectOptions?.split(' ')[0]} with --resume: the campaign runs on your own cluster`
+    : 'expected --resume without --compose or --ssh: the campaign runs on stacks of our own';
   throw new UsageError(message, {
     code: 'RESUME',
     hint: resumeCommand('campaign', directory, campaign.projectOptions),
@@ -142,7 +143,7 @@ async function resume(options: CampaignCommandOptions, directory: string): Promi
 function requireUnchanged(begun: Campaign, now: Campaign): void {
   const differs = differencesFrom(now, begun);
   if (differs.length === 0) return;
-  throw new UsageError(`the compose project is not as it was when the campaign began:\n${differs.join('\n')}`, {
+  throw new UsageError(`the cluster is not as it was when the campaign began:\n${differs.join('\n')}`, {
     code: 'RESUME',
     hint: 'Begin a new campaign, or undo the change.',
   });

@@ -3,6 +3,7 @@ import { CommanderError } from 'commander';
 import { ChaosError, ExitCode, messageOf } from '../core/errors.js';
 import { pathHint } from './path-hint.js';
 import { program } from './program.js';
+import { withNamedConsent } from './options/ssh-options.js';
 
 // A terminal that is closed, or a `tee` that dies of the same Ctrl-C, must not end a run before it has healed.
 for (const stream of [process.stdout, process.stderr]) stream.on('error', () => undefined);
@@ -13,7 +14,7 @@ async function main(): Promise<ExitCode> {
     await program((result) => {
       process.stdout.write(result.stdout);
       exitCode = result.exitCode;
-    }).parseAsync();
+    }).parseAsync(withNamedConsent(process.argv));
     return exitCode;
   } catch (error) {
     return explain(error);

@@ -31,6 +31,7 @@ import { addVersionCommands } from './versions/version-commands.js';
 import type { WatchCommandOptions } from './watch/watch-options.js';
 import { withoutPassword } from '../core/libpq/conninfo.js';
 import { DATA_OPTION, EXTENSION_OPTION, LOCALE_OPTION } from './options/data-options.js';
+import { addDrillOptions } from './options/ssh-options.js';
 
 // Each command's module is loaded when called: loading all of them takes longer than most commands run.
 const EXIT_CODES = `
@@ -63,7 +64,7 @@ export function program(finish: (result: CommandResult) => void): Command {
       .addOption(outOption('where run directories are created'))
       .option('--seed <n>', 'seed for choosing targets (random by default; the report shows it)', seedNumber),
   );
-  addProjectOptions(addSpreadOptions(run, ['keep', 'bail']), ['keep'])
+  addDrillOptions(addProjectOptions(addSpreadOptions(run, ['keep', 'bail']), ['keep']))
     .option('--keep', 'leave the stack running afterwards', false)
     .option('--reuse-stacks', 'scenarios with the same settings share a stack, one after another', false)
     .addOption(new Option('--bring-up-ahead', 'has no effect').default(false).hideHelp())

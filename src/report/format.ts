@@ -228,7 +228,11 @@ export function formatProfile({
   profile: string;
   projectOptions?: string | undefined;
 }): string {
-  return projectOptions === undefined ? `profile ${profile}` : 'your compose project';
+  return projectOptions === undefined
+    ? `profile ${profile}`
+    : projectOptions.startsWith('--ssh')
+      ? 'your hosts'
+      : 'your compose project';
 }
 
 /** "Patroni 4.0.4 · PostgreSQL 17.2 · …", with the versions that are known. */

@@ -134,7 +134,7 @@ class Run implements RunState {
   private async phases(): Promise<void> {
     const { scenario, settings, engine, images } = this.options;
     requireVersions(this.options);
-    await requireFit(scenario);
+    await requireFit(scenario, this.options.project);
     requireCommandsAllowed(scenario, this.options.allowCommands);
     if (engine && images) await requireCapabilities({ engine, images }, singleSteps(scenario.steps).filter(isFault));
     const parts = PARTS.flatMap((part) => part(this) ?? []);

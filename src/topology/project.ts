@@ -11,6 +11,7 @@ export const projectSchema = z
   .strictObject({
     name: z.string().describe('The name of the compose project.'),
     file: z.string().describe('Its compose file.'),
+    hosts: z.array(z.string()).optional().describe('With `--ssh` the hosts; the name is then that of the cluster.'),
     options: z.string().describe('The options of `run` that lead to it, to repeat a run.'),
     services: z
       .array(
@@ -26,7 +27,9 @@ export const projectSchema = z
     user: z.string().describe('The user that the load logs in as.'),
     database: z.string(),
   })
-  .describe("The user's own compose project, as `--compose` found it: written by the harness, for `replay`.");
+  .describe(
+    "The user's own compose project, or cluster on hosts, as `--compose` or `--ssh` found it: written by the harness, for `replay`.",
+  );
 
 export type ProjectDescription = z.infer<typeof projectSchema>;
 
@@ -34,12 +37,20 @@ export type ProjectDescription = z.infer<typeof projectSchema>;
 const NO_VARIABLE = '';
 
 /** The project as the rest of the code knows stacks. */
-export function topologyOfProject({ name, file, services, routes, user, database }: ProjectDescription): Topology {
+export function topologyOfProject({
+  name,
+  file,
+  hosts,
+  services,
+  routes,
+  user,
+  database,
+}: ProjectDescription): Topology {
   const account = { user, database, passwordEnv: NO_VARIABLE };
   const variables = ['id', 'imageTag', 'suite', 'bindAddress', 'scope'] as const;
   return {
     name,
-    title: `compose project ${name}`,
+    title: hosts ? `cluster ${name} on ${hosts.join(', ')}` : `compose project ${name}`,
     composeFile: file,
     services: services.map(({ ports, ...service }) => ({
       ...service,

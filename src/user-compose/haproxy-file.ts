@@ -31,7 +31,12 @@ export async function readHaproxy(
   const file = / -f (\S+)/.exec(haproxy)?.[1];
   if (file === undefined) return null;
   const written = await readIn(docker, container, posix.resolve(container.inspected.Config.WorkingDir || '/', file));
-  const text = withVariables(written ?? '', environmentOf(container));
+  return parseHaproxy(written ?? '', file, environmentOf(container));
+}
+
+/** What the text of a haproxy.cfg says; null: a run cannot go by it. */
+export function parseHaproxy(written: string, file: string, environment: Record<string, string>): HaproxyFile | null {
+  const text = withVariables(written, environment);
   const listeners = writeAndReadListeners(sectionsOf(text));
   if (!listeners) return null;
   const problems: string[] = [];

@@ -1,8 +1,8 @@
 import { EnvironmentError, messageOf } from '../core/errors.js';
 import type { Endpoint } from '../core/http.js';
 import { queryOnce } from '../core/postgres.js';
-import type { Login } from './member-settings.js';
-import type { Member } from './members.js';
+import type { Login, MemberSettings } from './member-settings.js';
+import type { StackNode } from '../components/cluster.js';
 import { passwordFor } from '../core/libpq/connection.js';
 import type { LibpqParameters } from '../core/libpq/keywords.js';
 import { tlsAttempts } from './dsn.js';
@@ -43,7 +43,10 @@ export async function askPostgres({ host, port }: Endpoint, access: Access): Pro
 }
 
 /** The first login that a member lets in as a superuser: the probes need one. @throws EnvironmentError `LOGIN` */
-export async function findAccess(members: readonly Member[], given: LibpqParameters = {}): Promise<Access> {
+export async function findAccess(
+  members: readonly { node: StackNode; settings: Pick<MemberSettings, 'superusers'> }[],
+  given: LibpqParameters = {},
+): Promise<Access> {
   const { user, dbname: database = 'postgres' } = given;
   const known: Login[] = members.flatMap(({ settings }) => settings.superusers);
   const [member] = members;
@@ -62,7 +65,7 @@ export async function findAccess(members: readonly Member[], given: LibpqParamet
       failure ??= error;
     }
   }
-  const where = member?.container.service ?? '';
+  const where = member?.node.name ?? '';
   throw new EnvironmentError(`cannot log in to PostgreSQL of ${where} as a superuser: ${messageOf(failure)}`, {
     code: 'LOGIN',
     hint: 'Name a superuser: --dsn postgresql://postgres@/postgres, with its password in PGPASSWORD.',

@@ -1,5 +1,10 @@
 import type Docker from 'dockerode';
 import { PROCESS_MODELS, PROCESS_NAMES, type ProcessName } from '../components/process-models.js';
+import type { StackNode } from '../components/cluster.js';
+import type { Engine } from '../docker/engine.js';
+import { programOfNode, runningOf } from '../hosts/running.js';
+import { surveyHost } from '../hosts/survey.js';
+import { remotesOf } from '../remote/remotes.js';
 
 /** What runs in a container, each with its command line. */
 export type Programs = ReadonlyMap<ProcessName, string>;
@@ -12,6 +17,23 @@ export async function programsOf(docker: Docker, containerId: string): Promise<P
     .top(top)
     .catch(() => ({}))) as { Processes?: string[][] };
   return programsIn(Processes.map((columns) => columns.at(-1) ?? ''));
+}
+
+/** The nodes, each with the way in which its program runs if it has a systemd unit or shares its container. */
+export async function withRunningPrograms(nodes: readonly StackNode[], engine: Engine): Promise<StackNode[]> {
+  const { remoteOf } = remotesOf(engine, { runId: '' });
+  const refs = [...new Map(nodes.map(({ ref }) => [ref.id, ref])).values()];
+  // An image may have no shell.
+  const surveys = await Promise.all(refs.map((ref) => surveyHost(remoteOf(ref)).catch(() => undefined)));
+  return nodes.map((node) => {
+    const programs = surveys[refs.findIndex(({ id }) => id === node.ref.id)]?.programs ?? [];
+    const program = programOfNode(node, programs);
+    const isShared = nodes.some((other) => other !== node && other.ref.id === node.ref.id);
+    const postmaster = programs.find(({ name }) => name === 'postmaster' && node.role === 'patroni');
+    return program && (program.unit !== undefined || isShared)
+      ? { ...node, program: runningOf(program, postmaster?.directory) }
+      : node;
+  });
 }
 
 export function programsIn(commandLines: readonly string[]): Programs {

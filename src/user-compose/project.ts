@@ -15,7 +15,7 @@ import { failedServices, ignoredOfMembers, ignoredServices, unreadyProxy } from 
 import { refuseUnknownServices, type Mapping } from './map-option.js';
 import { deadMembers, findMembers, type ContainerPrograms, type Member } from './members.js';
 import { networkOf } from './network.js';
-import { programsOf } from './programs.js';
+import { programsOf, withRunningPrograms } from './programs.js';
 import { findRoutes, type FoundRoutes } from './routes.js';
 import { settingsInForce } from './settings-in-force.js';
 import { usualPorts, type UsualPort } from './usual-ports.js';
@@ -36,7 +36,7 @@ export interface ProjectOptions {
 /** The user's own project, with everything that a run has to know. */
 export interface FoundProject extends Pick<
   Cluster,
-  'nodes' | 'network' | 'scope' | 'namespace' | 'credentials' | 'patroniFiles'
+  'nodes' | 'network' | 'scope' | 'namespace' | 'credentials' | 'drill' | 'patroniFiles'
 > {
   needsTls: boolean;
   description: ProjectDescription;
@@ -138,7 +138,7 @@ async function lookOnce(
   const dcs = await findDcsMembers(engine, running, { map, cluster: keys, usual });
   const known = [...members.map(({ node }) => node), ...dcs];
   const { nodes: proxies, routes, unready, ...haproxy } = await findRoutes(engine, running, { map, access, known });
-  const nodes = [...known, ...proxies];
+  const nodes = await withRunningPrograms([...known, ...proxies], engine);
   const { settings, ignored } = await settingsInForce(first.node);
   const password = access.password ?? '';
   const value = {
@@ -159,7 +159,7 @@ async function lookOnce(
     credentials: { superuser: password, replication: '', rewind: '', app: password },
     needsTls: access.needsTls,
     network: await networkOf(engine, members),
-    description: describe(options, { nodes, routes }, access),
+    description: describeProject({ ...options, file: file.path }, { nodes, routes }, access),
     lines: nodes.map((node) => lineOf(node, containers)),
   };
   return { done: true, value };
@@ -182,7 +182,10 @@ function lineOf({ name, role, ref }: StackNode, containers: readonly ProjectCont
 }
 
 /** What the cluster lacks to be whole; null: nothing. */
-async function lackOf(members: readonly Member[], silent: readonly string[]): Promise<string | null> {
+export async function lackOf(
+  members: readonly Pick<Member, 'node'>[],
+  silent: readonly string[],
+): Promise<string | null> {
   if (silent.length > 0) return `no answer of Patroni in ${silent.join(', ')}`;
   const seen = await Promise.all(members.map(async ({ node }) => ({ node, status: await patroniStatus(node) })));
   const leader = seen.find(({ status }) => isLeader(status));
@@ -193,8 +196,9 @@ async function lackOf(members: readonly Member[], silent: readonly string[]): Pr
     .join(', ');
 }
 
-function describe(
-  { file, name, options }: Pick<ProjectOptions, 'file' | 'name' | 'options'>,
+/** What a scenario's `stack.project` says of these nodes and routes. */
+export function describeProject(
+  { file, name, options }: Pick<ProjectDescription, 'file' | 'name' | 'options'>,
   { nodes, routes }: Pick<FoundRoutes, 'nodes' | 'routes'>,
   { user, database }: Access,
 ): ProjectDescription {
@@ -204,7 +208,7 @@ function describe(
   const toMembers = { router: 'libpq' as const, write: end('read-write', 'disable'), read: end('any', 'random') };
   return {
     name,
-    file: file.path,
+    file,
     options,
     user,
     database,

@@ -4,7 +4,7 @@ import type { PublishedPort, StackNode } from '../components/cluster.js';
 import type { TopologyRoute } from '../components/topology-routes.js';
 import type { Change } from '../topology/changes.js';
 import type { SettingOverrides } from '../components/settings.js';
-import { isSameRef } from '../remote/remote.js';
+import { isSameRef, type NodeRef } from '../remote/remote.js';
 import { addressOf } from './containers.js';
 import { readHaproxy, type HaproxyFile } from './haproxy-file.js';
 import { unreadHaproxy } from './ignored.js';
@@ -12,6 +12,7 @@ import { askPostgres, type Access } from './logins.js';
 import type { Mapping } from './map-option.js';
 import type { ContainerPrograms } from './members.js';
 import { portsOf, reachOf } from './reach.js';
+import type { Programs } from './programs.js';
 
 const USUAL_PORTS = PROXY_NAMES.flatMap((name) => PROXY_MODELS[name].usualPorts);
 /** In a project with several kinds, clients usually come in by the first. `proxy` is one that we do not know. */
@@ -36,18 +37,44 @@ export interface RouteSearch {
   known: readonly StackNode[];
 }
 
+/** A container or a host, which may have a proxy. */
+export interface Place {
+  service: string;
+  ref: NodeRef;
+  ip: string;
+  programs: Programs;
+  /** The ports to try, given the usual ones of proxies and those of its HAProxy. */
+  ports(usual: readonly number[], ofHaproxy: readonly number[]): number[];
+  reach(port: number): Promise<PublishedPort | null>;
+  readHaproxy(): Promise<HaproxyFile | null>;
+}
+
+/** As `routesAmong`, for containers. */
+export function findRoutes(
+  engine: Engine,
+  running: readonly ContainerPrograms[],
+  search: RouteSearch,
+): Promise<FoundRoutes> {
+  const places = running.map(({ container, programs }): Place => ({
+    service: container.service,
+    ref: { via: 'docker', id: container.id },
+    ip: addressOf(container),
+    programs,
+    ports: (usual, ofHaproxy) => portsOf(container, [...usual, ...ofHaproxy]),
+    reach: (port) => Promise.resolve(reachOf(container, port, engine)),
+    readHaproxy: () => readHaproxy(engine, { container, programs }),
+  }));
+  return routesAmong(places, search);
+}
+
 /**
  * Finds the services that lead to the primary by trying their ports, or takes those that `--map write=` and `read=`
  * name: also one for writes and another for reads. Proxies on the hosts of the members are one route: clients have the
  * list of all of them.
  */
-export async function findRoutes(
-  engine: Engine,
-  running: readonly ContainerPrograms[],
-  search: RouteSearch,
-): Promise<FoundRoutes> {
-  const found = await Promise.all(running.map((one) => proxyIn(engine, one, search)));
-  const services = running.flatMap(({ container }, index) => (found[index] ? container.service : []));
+export async function routesAmong(running: readonly Place[], search: RouteSearch): Promise<FoundRoutes> {
+  const found = await Promise.all(running.map((one) => proxyIn(one, search)));
+  const services = running.flatMap(({ service }, index) => (found[index] ? service : []));
   const missing = search.map.filter(namesRoute).find(({ service }) => !services.includes(service));
   if (missing) {
     // Another route would be measured instead.
@@ -78,9 +105,7 @@ export async function findRoutes(
     },
     settings: haproxy?.settings ?? {},
     ignored: [...(haproxy?.ignored ?? []), ...unread.map(({ node }) => unreadHaproxy(node.name))],
-    unready: running
-      .filter((one, index) => isUnready(one, found[index] ?? null, search))
-      .map(({ container }) => container.service),
+    unready: running.filter((one, index) => isUnready(one, found[index] ?? null, search)).map(({ service }) => service),
   };
 }
 
@@ -89,7 +114,7 @@ function namesRoute({ what }: Mapping): boolean {
 }
 
 /** A proxy lets servers in only after some good checks, which is seconds after the cluster is whole. */
-function isUnready({ container, programs }: ContainerPrograms, proxy: Proxy | null, search: RouteSearch): boolean {
+function isUnready({ ref: own, programs }: Place, proxy: Proxy | null, search: RouteSearch): boolean {
   if (search.map.some(namesRoute)) return false;
   if (proxy) {
     const { haproxy, node } = proxy;
@@ -97,7 +122,7 @@ function isUnready({ container, programs }: ContainerPrograms, proxy: Proxy | nu
     return haproxy !== null && (portFor('readWrite') !== haproxy.write || portFor('readOnly') !== haproxy.read);
   }
   // A pooler beside a replica never leads to the primary.
-  const isBeside = search.known.some(({ ref }) => ref.id === container.id);
+  const isBeside = search.known.some(({ ref }) => isSameRef(ref, own));
   return PROXY_NAMES.some((name) => programs.has(name) && !(isBeside && POOLER_NAMES.includes(name)));
 }
 
@@ -117,24 +142,21 @@ interface AnsweringPort {
   leadsTo: 'primary' | 'replica';
 }
 
-async function proxyIn(
-  engine: Engine,
-  one: ContainerPrograms,
-  { map, access, known }: RouteSearch,
-): Promise<Proxy | null> {
-  const { container, programs } = one;
+async function proxyIn(place: Place, { map, access, known }: RouteSearch): Promise<Proxy | null> {
+  const { programs, ip } = place;
   const mapped = map.filter(namesRoute);
-  const own = mapped.filter(({ service }) => service === container.service);
+  const own = mapped.filter(({ service }) => service === place.service);
   const program = PROXY_NAMES.find((name) => programs.has(name)) ?? 'proxy';
-  const beside = known.filter(({ ref }) => ref.id === container.id);
+  const beside = known.filter(({ ref }) => isSameRef(ref, place.ref));
   if (mapped.length > 0 ? own.length === 0 : beside.length > 0 && program === 'proxy') return null;
   const taken = beside.flatMap(({ ports }) => [...ports.values()].map((port) => port.container));
   const numbers = own.flatMap(({ port }) => port ?? []);
-  const haproxy = await readHaproxy(engine, one);
-  const usual = [...USUAL_PORTS, ...(haproxy?.ports ?? [])];
-  const tried = (numbers.length > 0 ? numbers : portsOf(container, usual)).filter((port) => !taken.includes(port));
+  const haproxy = await place.readHaproxy();
+  const tried = (numbers.length > 0 ? numbers : place.ports(USUAL_PORTS, haproxy?.ports ?? [])).filter(
+    (port) => !taken.includes(port),
+  );
   const answering = (
-    await Promise.all(tried.map((port) => answeringPort(reachOf(container, port, engine), access)))
+    await Promise.all(tried.map(async (port) => answeringPort(await place.reach(port), access)))
   ).flat();
   const first = (leadsTo: AnsweringPort['leadsTo']) =>
     answering.filter((one) => one.leadsTo === leadsTo).sort((a, b) => a.port.container - b.port.container)[0];
@@ -144,17 +166,16 @@ async function proxyIn(
   const write = mappedTo('write') ?? onPort(haproxy?.write) ?? first('primary');
   const read = mappedTo('read') ?? onPort(haproxy?.read) ?? first('replica') ?? write;
   const readers = readersIn(map);
-  const isReader = readers.includes(container.service);
+  const isReader = readers.includes(place.service);
   if (!read || !(write || isReader)) return null;
   const ports = new Map<string, PublishedPort>();
   if (write && !isReader) ports.set('readWrite', write.port);
   if (readers.length === 0 || own.some(({ what }) => what === 'read')) ports.set('readOnly', read.port);
-  const ip = addressOf(container);
-  const name = beside.length > 0 ? `${container.service}-${program}` : container.service;
+  const name = beside.length > 0 ? `${place.service}-${program}` : place.service;
   const isUnread = haproxy === null && programs.has('haproxy');
   // A node of role haproxy has settings, which reports show.
   const role = haproxy === null ? 'client' : 'haproxy';
-  return { node: { name, role, ref: { via: 'docker', id: container.id }, ip, ports }, program, haproxy, isUnread };
+  return { node: { name, role, ref: place.ref, ip, ports }, program, haproxy, isUnread };
 }
 
 /** The services that `--map` names for reads only, while it names others for writes. */

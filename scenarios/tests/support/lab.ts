@@ -1,6 +1,8 @@
+import { join } from 'node:path';
 import { execa } from 'execa';
 import type { Lab, LabOptions } from '../../../src/lab/lab.js';
-import { startCli } from './cli.js';
+import type { RunResult } from '../../../src/judge/run-result.js';
+import { REPORTS, startCli } from './cli.js';
 
 /** Starts a lab as a user would, runs `work` on it, and removes it. Each test file needs a name of its own. */
 export async function withLab<T>(
@@ -23,4 +25,35 @@ export async function withLab<T>(
 export async function onHost({ sshConfig }: Lab, host: string, command: string): Promise<string> {
   const login = ['-F', sshConfig, '-o', 'BatchMode=yes', host];
   return (await execa('ssh', [...login, command], { stdin: 'ignore', timeout: 60_000 })).stdout;
+}
+
+/** The options that lead to a lab over SSH. */
+export function sshOptions({ hosts, sshConfig }: Lab): string[] {
+  return ['--ssh', hosts.map(({ name }) => name).join(','), '--ssh-config', sshConfig];
+}
+
+/** Starts a drill on a lab, with no engine in reach. */
+export function startDrill(lab: Lab, args: readonly string[], consent = lab.cluster): ReturnType<typeof startCli> {
+  const options = [...sshOptions(lab), '--allow-faults', consent, '--out', join(REPORTS, lab.name)];
+  return startCli([...args, ...options], { DOCKER_HOST: 'unix:///no/engine.sock' });
+}
+
+/** The result of one drill. */
+export async function drill(lab: Lab, name: string, ...options: string[]): Promise<RunResult> {
+  const { stdout, stderr } = await startDrill(lab, ['run', name, '--json', ...options]);
+  const result = JSON.parse(stdout) as RunResult | { error: unknown };
+  if ('error' in result) throw new Error(stderr);
+  return result;
+}
+
+const LEFT = `sudo -n sh -c 'ls -d /run/patroni-chaos 2>/dev/null; nft list tables | grep chaos; ps -eo stat,comm | grep ^T
+systemctl is-active etcd haproxy | grep -v ^active; pgrep -x patroni >/dev/null || echo no patroni; true'`;
+
+/** What keeps a lab from being whole and free of faults; nothing once it is. */
+export async function troubleOf(lab: Lab): Promise<string[]> {
+  const left = await Promise.all(lab.hosts.map(({ name }) => onHost(lab, name, LEFT).catch(() => 'no login')));
+  const list = 'sudo -n patronictl -c "$(pgrep -ax patroni | grep -o \'/etc/[^ ]*\')" list -f tsv';
+  const members = await onHost(lab, 'db1', list).catch(() => '');
+  const isWhole = /\tLeader\trunning/.test(members) && members.match(/\tstreaming/g)?.length === 2;
+  return [...left.filter(Boolean), ...(isWhole ? [] : [`not whole: ${members}`])];
 }

@@ -12,8 +12,10 @@ import {
 } from '../options/options.js';
 import type { WorkerCommandOptions } from './worker.js';
 import { addResumeOption } from '../options/resume.js';
+import { addDrillOptions } from '../options/ssh-options.js';
 
 const WITH_RESUME = ['runs', 'baseline', 'maxRegression', 'saveBaseline', 'compose', 'map', 'allowFaults', 'out'];
+const OF_HOSTS = ['ssh', 'sshConfig', 'allowFaultsOn', 'powerOff', 'powerOn'];
 
 /** Adds the commands that repeat a scenario, here or on several machines. */
 export function addCampaignCommands(cli: Command, act: Act): void {
@@ -30,9 +32,9 @@ export function addCampaignCommands(cli: Command, act: Act): void {
       .addOption(outOption("where the campaign's directory is created"))
       .option('--seed <n>', 'seed of the first round; each later round adds 1', seedNumber),
   );
-  addResumeOption(campaign, 'continue an interrupted campaign', WITH_RESUME);
+  addResumeOption(campaign, 'continue an interrupted campaign', [...WITH_RESUME, ...OF_HOSTS]);
   // On a compose project rounds take turns, with the settings that it has.
-  addProjectOptions(addSpreadOptions(campaign), ['matrix'])
+  addDrillOptions(addProjectOptions(addSpreadOptions(campaign), ['matrix']))
     .addOption(JSON_OPTION)
     .action(
       act(async (name: string | undefined, options: CampaignCommandOptions) =>

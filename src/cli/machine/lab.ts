@@ -34,8 +34,7 @@ function describeLab({ name, cluster, unit, hosts, power, ...files }: Lab): stri
     ['Over SSH', `--ssh ${hosts.map((host) => host.name).join(',')} --ssh-config ${config}`],
     ['Through Docker', `--compose ${shellQuoted(files.composeFile)}`],
     ['Consent', `--allow-faults ${cluster}`],
-    ['Kill a host', power.off],
-    ['Start a host', power.on],
+    ['Power', `--power-off ${shellQuoted(power.off)} --power-on ${shellQuoted(power.on)}`],
     ['Remove the lab', `patroni-chaos lab down${name === 'lab' ? '' : ` --name ${name}`}`],
   ];
   const lines = rows.map(([label = '', text]) => `  ${label.padEnd(15)} ${text}`);

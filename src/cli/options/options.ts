@@ -74,25 +74,32 @@ export function addSourceOptions(command: Command): Command {
     .option('--insecure', 'accept any certificate of the REST API');
 }
 
+/** The user's own cluster is as it is, and takes one run at a time. */
+export const NOT_ON_PROJECTS = [
+  ...['stack', 'profile', 'replication', 'suite', 'versions', 'patroniSource'],
+  ...['workers', 'swarm', 'queue', 'keepAll'],
+];
+
 /** The user's own compose project, which decides what all other options would choose. */
 export function addProjectOptions(command: Command, conflicts: readonly string[]): Command {
-  const chosen = ['stack', 'profile', 'replication', 'suite', 'versions', 'patroniSource'];
-  const spread = ['workers', 'swarm', 'queue', 'keepAll'];
   return command
     .addOption(
       new Option('--compose <file>', 'your own compose project, as it is').conflicts([
-        ...chosen,
-        ...spread,
+        ...NOT_ON_PROJECTS,
         ...conflicts,
       ]),
     )
     .option(
       '--map <what=service>',
-      'with --compose: name services, instead of the search: patroni=db-a, write=lb:PORT',
+      'name your services or hosts, instead of the search: patroni=db-a, write=lb:PORT',
       collect,
     )
-    .option('--dsn <url>', 'with --compose: a superuser, if the containers do not name one')
-    .option('--allow-faults', 'with --compose: the run may kill and disconnect your containers', false);
+    .option('--dsn <url>', 'a superuser, if your containers or hosts do not name one')
+    .option(
+      '--allow-faults',
+      'the run may break your containers; with --ssh, follow it by the name of the cluster',
+      false,
+    );
 }
 
 /** Has other processes run what a command asks for. */

@@ -1,4 +1,5 @@
-import { InvalidArgumentError, type Command } from 'commander';
+import { InvalidArgumentError, Option, type Command } from 'commander';
+import { NOT_ON_PROJECTS } from './options.js';
 
 /** Parses `db1,admin@db2`. A destination must not look like an option of ssh, or mean anything to a shell. */
 export function destinations(text: string, before: readonly string[] = []): string[] {
@@ -7,6 +8,33 @@ export function destinations(text: string, before: readonly string[] = []): stri
     throw new InvalidArgumentError('Expected hosts as ssh takes them, with commas: db1,admin@db2,ssh://db3:2222.');
   }
   return [...before, ...named];
+}
+
+const CONSENT = '--allow-faults';
+
+/**
+ * With `--ssh`, `--allow-faults` is followed by names. With `--compose` it is a flag, which a scenario's name may follow.
+ * So the first form becomes an option of its own before commander reads the line.
+ */
+export function withNamedConsent(argv: readonly string[]): string[] {
+  if (!argv.some((word) => /^--ssh(=|$)/.test(word))) return [...argv];
+  const hasNames = (word: string, next = '-'): boolean =>
+    word.startsWith(`${CONSENT}=`) || (word === CONSENT && !next.startsWith('-'));
+  return argv.map((word, index) => (hasNames(word, argv[index + 1]) ? word.replace(CONSENT, `${CONSENT}-on`) : word));
+}
+
+/** Adds the options of a drill on real hosts. */
+export function addDrillOptions(command: Command): Command {
+  const names = (text: string, before: readonly string[] = []): string[] => [...before, ...text.split(',')];
+  addSshOptions(command, `break the cluster on these hosts: db1,db2,db3; needs ${CONSENT} CLUSTER`)
+    .addOption(new Option(`${CONSENT}-on <names>`).argParser(names).hideHelp())
+    .option('--dry-run', 'with --ssh: print every command for every host, and change nothing')
+    .option('--power-off <command>', 'with --ssh: a command of this machine that cuts the power of {host}')
+    .option('--power-on <command>', 'with --ssh: the command that switches {host} on again');
+  command.options
+    .find((option) => option.name() === 'ssh')
+    ?.conflicts([...NOT_ON_PROJECTS, 'compose', 'keep', 'matrix']);
+  return command;
 }
 
 /** Adds the options that name real hosts. */

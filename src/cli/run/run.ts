@@ -10,7 +10,7 @@ import { prepareJobs, type JobChoices } from '../../run/jobs/prepare.js';
 import { describeRepeats } from '../../run/jobs/repeats.js';
 import type { RunOutcome } from '../../run/run.js';
 import { selectScenarios, type Selection } from '../../scenario/select.js';
-import { refuseProjectOptions } from '../../run/project/compose-project.js';
+import { namesProject, refuseProjectOptions } from '../../run/project/compose-project.js';
 import { endWith } from '../ending.js';
 import { interruptible } from '../interrupt.js';
 import { exitCodeOf } from '../exit-code.js';
@@ -43,6 +43,7 @@ export async function runCommand(names: readonly string[], options: RunCommandOp
     throw new UsageError('expected --keep without --reuse-stacks: which stack would be kept?');
   if (options.bringUpAhead) log('--bring-up-ahead has no effect: a stack comes up when its run begins');
   const selected = await selectScenarios({ all: false, ...options, names });
+  if (options.dryRun) return (await import('./dry-run.js')).dryRunCommand(selected, options);
   const done: Done[] = [];
   const failure = await runSelected({ selected, names }, options, done).catch((error: unknown) => {
     if (done.length === 0) throw error;
@@ -65,7 +66,7 @@ async function runSelected(
   done: Done[],
 ): Promise<void> {
   // The routes of a compose project are known later.
-  const choices = options.compose === undefined ? options : { ...options, routes: undefined };
+  const choices = namesProject(options) ? { ...options, routes: undefined } : options;
   const checked = await prepareJobs(selection, choices, log);
   const overview = { junit: options.junit, indexIn: checked.length > 1 ? options.out : undefined };
   // Written now and after every run: an unwritable file is noticed at once, and no result is lost.

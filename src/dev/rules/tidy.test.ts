@@ -12,7 +12,7 @@ const ORDER = [
   ['core', 'history'],
   ['docker', 'remote', 'images', 'setup'],
   ['components', 'topology', 'stack', 'hosts', 'user-compose', 'lab'],
-  ['workload', 'clients', 'faults', 'steps', 'scenario', 'import'],
+  ['workload', 'clients', 'faults', 'steps', 'scenario', 'import', 'user-hosts'],
   ['judge', 'report', 'rules'],
   ['run', 'campaign', 'bisect', 'watch', 'audit', 'explore'],
   ['library', 'index.ts', 'vitest.ts', 'cli'],

@@ -3,6 +3,8 @@ import type { Scenario } from '../../scenario/schema.js';
 import { hasData } from '../../scenario/data.js';
 import type { DataResult } from '../rejoin/data.js';
 import { formatBytes } from '../events/lsn.js';
+import { STAND_IN } from '../../faults/on-host/power.js';
+import type { FaultStage } from '../../history/events.js';
 
 /** Something that makes the numbers of a run better than those of production. */
 export interface Condition {
@@ -25,7 +27,12 @@ type Texts = Record<string, string | false>;
 /** The conditions that flatter the numbers of this run. None if it never had a cluster. */
 export function conditionsOf(
   { stack }: Scenario,
-  { start, config, data }: { start: RunStart | null | undefined; config: Run['config']; data?: DataResult },
+  {
+    start,
+    config,
+    data,
+    faults = [],
+  }: { start: RunStart | null | undefined; config: Run['config']; data?: DataResult; faults?: readonly FaultStage[] },
 ): Condition[] {
   if (!start) return [];
   const run = { stack, start, config, data };
@@ -35,7 +42,11 @@ export function conditionsOf(
     'short-timers': isOurs && shortTimers(run),
     'one-machine':
       !isWatched &&
+      !stack.project?.hosts &&
       `All nodes share one machine: the network adds no delay of its own, and a killed node keeps unflushed data${stack.disks ? ', except in a power-loss' : ''}.`,
+    'no-power-command':
+      faults.some(({ proof }) => proof?.startsWith(STAND_IN)) &&
+      'The host kept its power: SIGKILL of its programs and a cut of its network stood in for its death. So it kept unflushed data, and did not have to boot.',
     ...(isOurs && { ...ofData(run), ...ofPrograms(run), ...ofConnections(run) }),
     ...ofLoad(run),
     ...ofHarness(run),

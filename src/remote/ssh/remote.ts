@@ -20,11 +20,19 @@ const LOST = 255;
 const KEPT_CHARACTERS = 4 * 1024 * 1024;
 const CLOCK_ROUNDS = 8;
 
+let listener: ((host: string, argv: readonly string[]) => void) | undefined;
+
+/** Has every command of this process told before it runs, for a dry run. */
+export function onCommand(told: NonNullable<typeof listener>): void {
+  listener = told;
+}
+
 /** A host by the user's own `ssh`. Commands run as root, through `sudo -n` unless the login is root's. */
 export function sshRemote(target: SshTarget): Remote {
   const connection = connectionTo(target);
   const remote: Remote = {
     exec: async (argv, { mark = randomUUID(), ...options } = {}) => {
+      listener?.(target.id, argv);
       let result: CommandResult | undefined;
       try {
         const environment = { ...options.environment, [MARK]: mark };

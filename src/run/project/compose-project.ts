@@ -13,9 +13,10 @@ import { findProject, startTimeoutMs, type FoundProject, type ProjectOptions } f
 import { scenarioSchema, type Scenario } from '../../scenario/schema.js';
 import { readDsn } from '../../user-compose/dsn.js';
 import { remotesOf } from '../../remote/remotes.js';
+import type { HostsOptions } from './hosts-project.js';
 
 /** The options of `run` and `campaign` for the user's own compose project. */
-export interface ComposeOptions {
+export interface ComposeOptions extends HostsOptions {
   compose?: string | undefined;
   map?: readonly string[] | undefined;
   dsn?: string | undefined;
@@ -40,7 +41,12 @@ const ALLOW = 'patroni-chaos.allow';
 const ANSWER_MS = 15_000;
 
 /** @throws UsageError `NO_COMPOSE_FILE` for options that mean nothing without `--compose`. */
-export function refuseProjectOptions({ compose, map, dsn, allowFaults = false }: ComposeOptions): void {
+export function refuseProjectOptions(options: ComposeOptions): void {
+  const { compose, ssh, map, dsn, allowFaults = false, sshConfig, powerOff, powerOn, dryRun } = options;
+  if (ssh !== undefined) return;
+  const ofHosts = { '--ssh-config': sshConfig, '--power-off': powerOff, '--power-on': powerOn, '--dry-run': dryRun };
+  const [flag] = Object.entries(ofHosts).find(([, value]) => value !== undefined) ?? [];
+  if (flag !== undefined) throw new UsageError(`expected --ssh HOSTS with ${flag}`, { code: 'NO_HOSTS' });
   if (compose !== undefined) return;
   const given = Object.entries({ '--map': map, '--dsn': dsn, '--allow-faults': allowFaults || undefined });
   const [option] = given.find(([, value]) => value !== undefined) ?? [];
@@ -90,15 +96,23 @@ export async function openProject(
   try {
     const found = await findProject(engine, options, { timeoutMs: isUp ? ANSWER_MS : startTimeoutMs(), signal });
     log(`compose project ${file.project}: ${found.lines.join(', ')}`);
-    const { settings, ignored: changes, description: project } = found;
-    // Patroni's own defaults: what differs is in force, and asked for.
-    const stack = scenarioSchema.shape.stack.parse({ profile: 'production', settings, project, changes });
     const find = () => findProject(engine, options, { timeoutMs: timeout('recovered'), signal });
-    return { find, stack, close };
+    return { find, stack: stackOfProject(found), close };
   } catch (error) {
     await close();
     throw error;
   }
+}
+
+/** The `stack` of a scenario that runs on what was found. */
+export function stackOfProject({ settings, ignored: changes, description: project }: FoundProject): Scenario['stack'] {
+  // Patroni's own defaults: what differs is in force, and asked for.
+  return scenarioSchema.shape.stack.parse({ profile: 'production', settings, project, changes });
+}
+
+/** Whether the options name a cluster of the user's, whose nodes and routes are known only once it is found. */
+export function namesProject({ compose, ssh }: ComposeOptions): boolean {
+  return compose !== undefined || ssh !== undefined;
 }
 
 /** As its owner would, with `docker compose up -d`. Returns the way back, which is journaled first. */

@@ -6,16 +6,23 @@ import { undoKindOf, undoOfEndedRun, type UndoRecord } from '../../faults/undo/r
 import { removeClients } from '../../docker/sweep.js';
 import { remotesOf } from '../../remote/remotes.js';
 
+/** `all` is as for `reasonToLeave`. With `hosts`, runs that touched any other host are left alone. */
+interface Which {
+  all: boolean;
+  hosts?: readonly string[] | undefined;
+}
+
 /** Whether a journal is that of a run on a compose project that is not ours. */
 export function isOfProject(records: readonly UndoRecord[]): boolean {
   return records.some((record) => undoKindOf(record).restoresProject);
 }
 
 /** The journals of killed runs on compose projects that are not ours; without an engine, on hosts. `all`: as for `reasonToLeave`. */
-function journalsOfProjects(engine: Pick<Engine, 'place'> | undefined, options: { all: boolean }) {
+function journalsOfProjects(engine: Pick<Engine, 'place'> | undefined, options: Which) {
+  const isNamed = ({ ref }: UndoRecord): boolean => options.hosts?.includes(ref.id) ?? true;
   return openEntries(engine?.place).filter(
     ({ runId, records, isOfHosts }) =>
-      (engine ? isOfProject(records) : isOfHosts) && reasonToLeave(runId, options) === null,
+      (engine ? isOfProject(records) : isOfHosts && records.every(isNamed)) && reasonToLeave(runId, options) === null,
   );
 }
 
@@ -36,7 +43,7 @@ export function runsToHeal(engine: Pick<Engine, 'place'>, options: { all: boolea
 export async function restoreProjects(
   engine: Engine | undefined,
   mayTakeDown: (project: string) => boolean = () => true,
-  options: { all: boolean } = { all: false },
+  options: Which = { all: false },
 ): Promise<{ lines: string[]; isDone: boolean }> {
   const lines: string[] = [];
   let isDone = true;

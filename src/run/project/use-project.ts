@@ -11,13 +11,15 @@ import { checkScenario } from '../../scenario/check.js';
 import type { Scenario } from '../../scenario/schema.js';
 import { isFault, singleSteps } from '../../scenario/steps.js';
 import { versionsOf } from '../../stack/ready.js';
-import { endpointOf, patroniNodes } from '../../components/cluster.js';
+import { endpointOf, patroniNodes, portOf } from '../../components/cluster.js';
 import { loadProfile } from '../../topology/profile.js';
 import { topologyOfProject } from '../../topology/project.js';
 import { orphansOnEngine } from '../stack/residue-and-orphans.js';
-import type { RunningStack } from '../stack/start-stack.js';
+import type { RunningStack, UserProject } from '../stack/start-stack.js';
 import { isSameRef } from '../../remote/remote.js';
 import { remotesOf } from '../../remote/remotes.js';
+import { leaseHosts } from '../../user-hosts/lease.js';
+import { requireFitOnHosts } from '../../user-hosts/plan.js';
 
 /**
  * Takes the user's own running project for a run, in the place of a stack of ours. `cleanup` removes our tables
@@ -29,7 +31,8 @@ export async function useProject(
     engine,
     project,
     toolsImage,
-  }: { engine: Engine | undefined; project: FoundProject; toolsImage: string | undefined },
+    crash = () => undefined,
+  }: UserProject & { engine: Engine | undefined; project: FoundProject; toolsImage: string | undefined },
   cleanup: Cleanup,
   removed: (left: string[]) => void,
 ): Promise<RunningStack> {
@@ -47,6 +50,7 @@ export async function useProject(
     needsTls,
     toolsImage,
     isUserProject: true as const,
+    drill: project.drill,
     composeProject: description.name,
     topology: topologyOfProject(description),
   };
@@ -54,11 +58,16 @@ export async function useProject(
   const [first] = members;
   if (!first) throw new Error('a project without members');
   const journal = new Journal(runId, engine?.place);
+  const remotes = remotesOf(engine, versionless);
+  let dropped = 0;
+  cleanup.add('the journal', () => journal.end(dropped));
+  // Before the tables are ours to drop: another drill may be using them.
+  await leaseHosts(project.drill?.hosts ?? [], { remotes, runId, journal, cleanup, crash });
   const tables: UndoRecord = {
     undo: 'drop-tables',
     ref: first.ref,
     node: description.name,
-    hosts: members.map((node) => endpointOf(node, 'postgres')),
+    hosts: members.map((node) => ({ ...endpointOf(node, 'postgres'), tunnel: portOf(node, 'postgres').tunnel })),
     user: description.user,
     password: credentials.superuser,
     database: description.database,
@@ -66,11 +75,14 @@ export async function useProject(
   };
   const tablesEntry = journal.open(tables);
   journal.stackIsUp(toolsImage);
-  cleanup.add('the compose project', async () => {
-    await undo(remotesOf(engine, versionless), tables);
-    journal.end(tablesEntry);
-    removed(engine ? await orphansOnEngine(engine, runId) : []);
-  });
+  cleanup.add(
+    project.drill ? `the schema patroni_chaos in the database ${description.database}` : 'the compose project',
+    async () => {
+      await undo(remotes, tables);
+      dropped = tablesEntry;
+      removed(engine ? await orphansOnEngine(engine, runId) : []);
+    },
+  );
   const statuses = await Promise.all(members.map((node) => patroniStatus(node)));
   const leader = statuses.find(isLeader);
   if (!leader) throw new EnvironmentError(`no member of ${description.name} leads`, { code: 'STACK_UNFIT' });
@@ -99,7 +111,7 @@ function refuseInUse({ containers, nodes, description }: FoundProject): void {
 }
 
 /** @throws NotPossibleError for a scenario that makes no sense on the user's own project. */
-export async function requireFit(scenario: Scenario): Promise<void> {
+export async function requireFit(scenario: Scenario, found?: FoundProject): Promise<void> {
   const { project, profile } = scenario.stack;
   if (!project) return;
   const erasing = singleSteps(scenario.steps)
@@ -111,4 +123,5 @@ export async function requireFit(scenario: Scenario): Promise<void> {
   const context = { topology: topologyOfProject(project), profile: await loadProfile(profile) };
   const [issue] = checkScenario(scenario, context);
   if (issue) throw new NotPossibleError(`not possible on the project ${project.name}: ${issue.message}`);
+  if (found?.drill) requireFitOnHosts(scenario, { ...found, topology: context.topology });
 }

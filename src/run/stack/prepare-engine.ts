@@ -7,6 +7,7 @@ import { restoreProjects } from '../project/restore-projects.js';
 import { sweepKilledRuns } from './killed-runs.js';
 import { provideImages, type ImageNeeds } from '../../setup/stack-images.js';
 import { nameProject, openProject, type ComposeOptions, type OpenProject } from '../project/compose-project.js';
+import { openHostsProject } from '../project/hosts-project.js';
 
 /** What the runs of one command share. */
 export interface ReadyEngine {
@@ -27,7 +28,8 @@ export async function prepareEngine(
   needs: readonly ImageNeeds[],
   { log, signal }: { log: (line: string) => void; signal: AbortSignal },
 ): Promise<ReadyEngine> {
-  const { compose } = options;
+  const { compose, ssh } = options;
+  if (ssh !== undefined) return { project: await openHostsProject(options, { log, signal }) };
   const engine = await connectEngine();
   const named = compose === undefined ? null : await nameProject(engine, { ...options, compose });
   const own = named && [

@@ -14,6 +14,8 @@ import { useProject } from '../project/use-project.js';
 export interface UserProject {
   /** The user's own compose project. */
   project?: FoundProject | undefined;
+  /** Ends the run with an error of work in the background. */
+  crash?: ((error: Error) => void) | undefined;
 }
 
 /** A run on hosts has neither an engine nor images. */
@@ -38,7 +40,8 @@ export async function startStack(
 ): Promise<RunningStack> {
   const { keep, project } = options;
   const toolsImage = options.images?.names.tools;
-  if (project) return useProject({ engine: options.engine, project, toolsImage }, cleanup, removed);
+  if (project)
+    return useProject({ engine: options.engine, project, toolsImage, crash: options.crash }, cleanup, removed);
   const engine = requireDocker(options.engine, 'a stack of our own');
   const images = requireDocker(options.images, 'a stack of our own');
   const runId = runLabelOf(newRunOwner(keep));

@@ -1,0 +1,118 @@
+import { messageOf, NotPossibleError } from '../core/errors.js';
+import { guarded } from '../faults/on-host/inject.js';
+import { drillOf } from '../faults/on-host/action.js';
+import { LEASE_S, leaseScript, releaseScript, RENEW_EVERY_MS } from '../hosts/guard.js';
+import type { Scenario } from '../scenario/schema.js';
+import { topologyOfProject } from '../topology/project.js';
+import type { FoundProject } from '../user-compose/project.js';
+import { CREATE_TABLES } from '../workload/tables.js';
+import { lackingConsent, planOnHosts, type PlannedFault } from './plan.js';
+
+/** Commands that a drill would run, and where. */
+export interface PlannedCommands {
+  hosts: string[];
+  purpose: string;
+  commands: string;
+}
+
+/** What `--dry-run` prints. */
+export interface DryRun {
+  cluster: string;
+  /** The value of `--allow-faults` that the scenarios need. */
+  consent: string[];
+  always: PlannedCommands[];
+  scenarios: { name: string; skipped: string | null; steps: PlannedCommands[] }[];
+}
+
+/** Stands for the id of the run. */
+const RUN = 'RUN';
+const LEASE = leaseScript(RUN);
+
+/** The commands of these scenarios on the hosts of a cluster. `reading`: those that found it, and that follow it. */
+export function dryRunOf(scenarios: readonly Scenario[], project: FoundProject, reading: PlannedCommands[]): DryRun {
+  const cluster = { ...project, topology: topologyOfProject(project.description) };
+  const hosts = project.drill?.hosts.map(({ name }) => name) ?? [];
+  const planned = scenarios.map((scenario) => {
+    try {
+      return { name: scenario.name, skipped: null, plan: planOnHosts(scenario, cluster) };
+    } catch (error) {
+      if (!(error instanceof NotPossibleError)) throw error;
+      return { name: scenario.name, skipped: messageOf(error), plan: [] };
+    }
+  });
+  const renewal = `take the host, and renew its lease of ${LEASE_S} s every ${RENEW_EVERY_MS / 1000} s and before a fault`;
+  return {
+    cluster: project.scope,
+    consent: [
+      project.scope,
+      ...lackingConsent(
+        planned.flatMap(({ plan }) => plan),
+        [project.scope],
+      ),
+    ],
+    always: [
+      ...reading,
+      { hosts, purpose: renewal, commands: LEASE },
+      {
+        hosts: ['the primary'],
+        purpose: 'SQL for the tables of the load, which are dropped at the end',
+        commands: CREATE_TABLES,
+      },
+      { hosts, purpose: 'free the host at the end', commands: releaseScript(RUN) },
+    ],
+    scenarios: planned.map(({ plan, ...scenario }) => ({
+      ...scenario,
+      steps: merged(plan.flatMap((fault) => commandsOf(fault, drillOf(fault.node, cluster)?.host.name ?? ''))),
+    })),
+  };
+}
+
+function commandsOf({ number, step, tag, action }: PlannedFault, host: string): PlannedCommands[] {
+  const name = `step ${number}, ${'operation' in step ? step.operation : step.fault} of ${step.target}`;
+  const at = (purpose: string, commands: string, where = host): PlannedCommands => ({
+    hosts: [where],
+    purpose: `${name}: ${purpose}`,
+    commands,
+  });
+  if (!action) return [at('no command', '# one POST to the REST API of its Patroni')];
+  const { boots, left } = action;
+  const { inject, undo } = guarded(action, RUN, tag);
+  const proof = at('look for what is left', left);
+  if (typeof boots === 'object') {
+    return [
+      at(`switch ${host} off`, boots.off, 'this machine'),
+      at(`switch ${host} on`, boots.on, 'this machine'),
+      proof,
+    ];
+  }
+  const fault = inject.slice(LEASE.length + 1);
+  return boots ? [at('inject', fault), proof] : [at('arm the undo, then inject', fault), at('heal', undo), proof];
+}
+
+/** Hosts with the same commands are listed together. */
+export function merged(all: readonly PlannedCommands[]): PlannedCommands[] {
+  const byText = new Map<string, PlannedCommands>();
+  for (const one of all) {
+    const key = `${one.purpose}\n${one.commands}`;
+    byText.set(key, { ...one, hosts: [...new Set([...(byText.get(key)?.hosts ?? []), ...one.hosts])] });
+  }
+  return [...byText.values()];
+}
+
+export function formatDryRun({ cluster, consent, always, scenarios }: DryRun): string {
+  const block = ({ hosts, purpose, commands }: PlannedCommands): string =>
+    `# on ${hosts.join(', ')}: ${purpose}\n${commands.trim().replaceAll(/^/gm, '    ')}\n`;
+  const own = scenarios.flatMap(({ name, skipped, steps }) => [
+    skipped === null
+      ? `## ${name}: a step goes only to the hosts that have its role at that time\n`
+      : `## ${name} is skipped, ${skipped}\n`,
+    ...steps.map(block),
+  ]);
+  const end = `Nothing was changed. To break ${cluster}, replace --dry-run by --allow-faults ${consent.join(',')}\n`;
+  return [
+    `## Every drill of ${cluster}: commands run as root, and ${RUN} is the id of the run\n`,
+    ...always.map(block),
+    ...own,
+    end,
+  ].join('\n');
+}
