@@ -1,8 +1,9 @@
 import { randomBytes } from 'node:crypto';
 import { rmSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:net';
 import { execa } from 'execa';
 import type { StackNetwork } from '../components/cluster.js';
-import { canReachBridge } from '../components/vip/bridge-access.js';
+import { bridgeObstacle } from '../components/vip/bridge-access.js';
 import { UsageError } from '../core/errors.js';
 import type { Endpoint } from '../core/http.js';
 import { withLock } from '../core/machine-lock.js';
@@ -114,13 +115,21 @@ function claimNetwork(engine: Engine, name: string, run: string): Promise<StackN
 }
 
 async function planHosts(engine: Engine, project: string, network: StackNetwork): Promise<LabHost[]> {
-  const toPublish = canReachBridge(network) ? [] : HOSTS.map(() => null);
+  const toPublish = bridgeObstacle(engine) === null && (await isOwnAddress(network.gateway)) ? [] : HOSTS.map(() => null);
   const ports = await choosePorts(toPublish, engine.isLocal, seededRandom(freshSeed()));
   return HOSTS.map((name, index) => {
     const address = network.gateway.replace(/\d+$/, (last) => String(Number(last) + 10 + index));
     const port = ports[index];
     const ssh = port === undefined ? { host: address, port: 22 } : { host: engine.host, port };
     return { name, address, container: `${project}-${name}-1`, ssh };
+  });
+}
+
+/** Whether this machine has that address. Node does not list it while its bridge has no container. */
+function isOwnAddress(address: string): Promise<boolean> {
+  return new Promise((resolve) => {
+    const server = createServer().once('error', () => resolve(false));
+    server.listen(0, address, () => server.close(() => resolve(true)));
   });
 }
 
