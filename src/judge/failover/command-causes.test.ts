@@ -106,3 +106,14 @@ test.each([
   const { injections } = analyse(scenario({ steps: [{ exec: 'pg_ctl restart' }] }), builder.events());
   expect(injections.map(({ node }) => node)).toEqual(nodes);
 });
+
+test.each<[Steps[number], Steps[number]]>([
+  [{ fault: 'memory', target: 'leader', size: '512MB' }, { exec: STOP.exec }],
+  [{ fault: 'pause', target: 'leader' }, STOP],
+])('a fault on the leader that was healed before the command is not the cause: %j', (fault, command) => {
+  const builder = ran(withoutFaults(), 2, 'exec', 'patroni1', { began: AT.killed - 50, ended: AT.killed });
+  const aimed = { fault: 'fault' in fault ? fault.fault : '', target: 'leader', node: 'patroni1' };
+  builder.fault(aimed, { injecting: 5000, effective: 5100, healing: 9600, healed: 9700 });
+  const { leadership } = analyse(scenario({ steps: [fault, { heal: 'all' }, command] }), builder.events());
+  expect(leadership.causedBy?.fault).toBe('exec');
+});

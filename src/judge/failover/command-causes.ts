@@ -121,7 +121,9 @@ function hasAskedFor(
 function isOfFault(departure: Departure, command: Command, faults: readonly Injection[], facts: Facts): boolean {
   const { node, sinceMs, atMs } = departure;
   const { config, start } = facts;
-  const overMs = Math.max(sinceMs, atMs - (config?.patroni.ttlMs ?? 0));
+  // A healed fault can cost the key for ttl more. But the leader still served when this command began.
+  const isMeant = command.waitsForFailover || hasAskedFor(departure, command, facts);
+  const overMs = Math.max(sinceMs, isMeant ? command.began.t : 0, atMs - (config?.patroni.ttlMs ?? 0));
   const inForce = faults.filter(
     ({ beganMs, healed, failed }) => beganMs <= atMs && (healed?.t ?? Infinity) >= overMs && !failed?.isPassedOver,
   );
@@ -136,7 +138,9 @@ function isOfFault(departure: Departure, command: Command, faults: readonly Inje
   const onLeader = inForce.filter((fault) => hits(fault, node) && !isOver(fault));
   if (onLeader.some(takesLead)) return true;
   if (hasAskedFor(departure, command, facts)) return false;
-  if (onLeader.some(({ step }) => step !== null && faultOf(step).breaks !== 'operation')) return true;
+  const mayHarm = ({ step, healed }: Injection): boolean =>
+    step !== null && faultOf(step).breaks !== 'operation' && (healed?.t ?? Infinity) > command.began.t;
+  if (onLeader.some(mayHarm)) return true;
   const members = (start?.nodes ?? []).filter(({ role }) => isDcs(role));
   const hit = members.filter(({ name }) => inForce.some((fault) => hits(fault, name)));
   // A fault through one member, such as a full quota, may stop them all.
