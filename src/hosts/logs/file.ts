@@ -3,8 +3,9 @@ import type { LogLine } from '../../remote/remote.js';
 import type { LogReader } from './reader.js';
 
 /**
- * Takes the kind, the path, and the inode and offset to go on from; without these it begins at the end. For each line
- * of input it prints what is new, and then a mark with the position. A file that was rotated is read to its end first.
+ * Takes the kind, the path, and the inode and offset to go on from; without these it begins at the end, and first
+ * prints when the file was last written, with its last stamp. For each line of input it prints what is new, and then a
+ * mark with the position. A file that was rotated is read to its end first.
  */
 const FOLLOW = `kind=$1 path=$2 inode=$3 at=$4 opened=
 look() {
@@ -15,7 +16,10 @@ look() {
 }
 open() { exec 3< "$1"; dd bs=1 skip="$2" count=0 <&3 2>/dev/null; opened=1; }
 look; [ -n "$now" ] || { echo "no such file" >&2; exit 1; }
-[ -n "$inode" ] || inode=\${now% *} at=\${now#* }
+if [ -z "$inode" ]; then
+  inode=\${now% *} at=\${now#* }
+  echo "$(stat -Lc %Y -- "$file") $(tail -n 200 -- "$file" | grep -aE '^.{0,40}[0-9]{4}-..-...[0-9:]{8}' | tail -n 1)"
+fi
 old=$(find -L "\${file%/*}/" -maxdepth 1 -inum "$inode" 2>/dev/null | head -n 1)
 [ -z "$old" ] || open "$old" "$at"
 while :; do
@@ -53,9 +57,12 @@ export function fileReader(source: Exclude<LogSource, { kind: 'journal' }>, host
     const texts = (partial + piece).split('\n');
     partial = texts.pop() ?? '';
     // pg_rewind overwrites the logs in a data directory with those of the leader, whose lines are older.
-    const oldestMs = source.kind === 'collector' ? lookedMs - WRITTEN_WITHIN_MS : Number.NEGATIVE_INFINITY;
+    const sinceMs = lookedMs;
     lookedMs = hostNow();
-    return texts.map((text) => ({ wallMs: timeOf(text, lookedMs), text })).filter(({ wallMs }) => wallMs >= oldestMs);
+    const isNew = ({ wallMs }: LogLine): boolean =>
+      wallMs >= sinceMs - WRITTEN_WITHIN_MS && wallMs <= lookedMs + WRITTEN_WITHIN_MS;
+    const lines = texts.map((text) => ({ wallMs: timeOf(text, lookedMs), text }));
+    return source.kind === 'collector' ? lines.filter(isNew) : lines;
   };
   return {
     title: source.kind === 'file' ? path : `the log of PostgreSQL in ${path}`,
@@ -67,6 +74,11 @@ export function fileReader(source: Exclude<LogSource, { kind: 'journal' }>, host
     read: (output) => {
       const parts = (unconfirmed + output).split(POSITION);
       unconfirmed = parts.pop() ?? '';
+      if (position.length === 0 && parts.length > 0) {
+        const [head = '', writtenS, last = ''] = /^(\d*) ([^\n]*)\n/.exec(parts[0] ?? '') ?? [];
+        timeOf(last, Number(writtenS) * 1000);
+        parts[0] = parts[0]?.slice(head.length) ?? '';
+      }
       position = parts.at(-1)?.split(' ') ?? position;
       return parts.length === 0 ? [] : linesOf(parts.filter((_part, index) => index % 2 === 0).join(''));
     },
@@ -75,7 +87,7 @@ export function fileReader(source: Exclude<LogSource, { kind: 'journal' }>, host
 
 /**
  * Dates the lines of one log, given when each was read. A stamp is in a zone that it may not name, or only by an
- * ambiguous abbreviation. So the zone is the one in which the first line, read soon after it was written, is recent.
+ * ambiguous abbreviation. So the zone is the first one in which a line turns out to be just written.
  */
 export function lineTimes(): (text: string, readMs: number) => number {
   let zoneMs: number | undefined;
@@ -85,8 +97,8 @@ export function lineTimes(): (text: string, readMs: number) => number {
     const localMs = Date.parse(`${day}T${time}Z`) + 1000 * Number(`0.${fraction ?? 0}`);
     // An indented line continues the one before.
     if (Number.isNaN(localMs)) return /^\s/.test(text) ? (lastMs ?? readMs) : readMs;
-    zoneMs ??= Math.round((localMs - readMs) / ZONE_STEP_MS) * ZONE_STEP_MS;
-    const wallMs = localMs - zoneMs;
+    const wallMs = localMs - (zoneMs ?? Math.round((localMs - readMs) / ZONE_STEP_MS) * ZONE_STEP_MS);
+    if (Math.abs(readMs - wallMs) <= WRITTEN_WITHIN_MS) zoneMs ??= Math.round(localMs - wallMs);
     lastMs = fraction === undefined ? Math.max(wallMs, Math.min(readMs, wallMs + 999)) : wallMs;
     return lastMs;
   };

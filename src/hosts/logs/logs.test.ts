@@ -53,7 +53,7 @@ describe('a log file', () => {
     const path = join(folder, 'patroni.log');
     writeFileSync(path, 'before\n');
     const seen = follow({ kind: 'file', path });
-    await soon(() => expect(seen.output).toBeGreaterThan(0));
+    await soon(() => expect(seen.output).toBeGreaterThan(1));
     appendFileSync(path, 'one\ntw');
     await soon(() => expect(seen.texts).toEqual(['one']));
     appendFileSync(path, 'o\n');
@@ -85,6 +85,19 @@ describe('a log file', () => {
     writeFileSync(join(folder, 'current_logfiles'), 'stderr log/b.log\n');
     await soon(() => expect(seen.texts.at(-1)).toContain('started streaming'));
     expect(seen.texts).toHaveLength(2);
+  }, 60_000);
+
+  it('takes no old line for a new one of another zone, where PostgreSQL had been silent', async () => {
+    const inIndia = (agoMs: number) =>
+      new Date(Date.now() + 19_800_000 - agoMs).toISOString().replace('T', ' ').replace('Z', ' IST');
+    const path = join(folder, 'a.log');
+    writeFileSync(path, `${inIndia(0)} LOG:  checkpoint complete, and more than that\n`.repeat(9));
+    writeFileSync(join(folder, 'current_logfiles'), `stderr ${path}\n`);
+    const seen = follow({ kind: 'collector', dataDirectory: folder });
+    await soon(() => expect(seen.output).toBeGreaterThan(1));
+    writeFileSync(path, `${inIndia(900_000)} starting\n${inIndia(600_000)} selected new timeline\n${inIndia(0)} new\n`);
+    await soon(() => expect(seen.texts.at(-1)).toMatch(/ new$/));
+    expect(seen.texts).toHaveLength(1);
   }, 60_000);
 
   it('says why it cannot be read', async () => {
