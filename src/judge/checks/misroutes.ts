@@ -6,6 +6,7 @@ import type { Facts } from '../events/facts.js';
 import type { Misroutes } from '../routes/misroutes.js';
 import { unprobedNodes } from '../events/observation.js';
 import { firstIds, inconclusive, judgeCount, formatList, plural, type CheckDefinition } from './check.js';
+import { isPrimary } from '../failover/leader.js';
 
 /** Write sessions that a route gave to a read-only node. */
 export const misroutes: CheckDefinition = {
@@ -21,6 +22,11 @@ export const misroutes: CheckDefinition = {
     const unprobed = unprobedNodes(facts);
     if (writes.length === 0 && unprobed.length > 0) {
       return inconclusive(expected, '0', `${formatList(unprobed)} could not be asked directly`);
+    }
+    const leadsLater = ({ node = '', t }: Write): boolean =>
+      (facts.probesByNode.get(node) ?? []).some((probe) => probe.t > t && isPrimary(probe));
+    if (writes.length > 0 && facts.leaderKeys.length === 0 && writes.every(leadsLater)) {
+      return inconclusive(expected, '–', 'the leader key was not seen: a read-only node may have held it already');
     }
     const describe = () => routes.flatMap((route) => describeMisroutes(route, routes.length > 1)).join(' ');
     return judgeCount(
