@@ -10,7 +10,7 @@ const OUT = join(REPORTS, 'lab-compose');
 it('judges the faults of a cluster whose hosts carry several programs', { timeout: 900_000 }, () =>
   withLab({ name: 'compose' }, async (lab) => {
     const run = async (name: string) => {
-      const target = ['--compose', lab.composeFile, '--allow-faults', lab.cluster];
+      const target = ['--compose', lab.composeFile, '--allow-faults'];
       const { exitCode, stdout, stderr } = await startCli(['run', name, ...target, '--out', OUT]);
       expect(exitCode, `${name}: ${stdout}\n${stderr}`).toBe(0);
       const result = JSON.parse(readFileSync(join(OUT, name, 'latest', 'run.json'), 'utf8')) as RunResult;

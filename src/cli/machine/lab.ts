@@ -25,16 +25,14 @@ export async function labDownCommand({ name }: { name: string }): Promise<Comman
 
 function describeLab({ name, cluster, unit, hosts, power, ...files }: Lab): string {
   const config = shellQuoted(files.sshConfig);
-  const [first] = hosts;
-  const psql = `PGPASSFILE=${shellQuoted(files.passwordFile)} psql -h ${first?.address} -p 5000 -U postgres`;
   const rows = [
     ['Hosts', hosts.map((host) => `${host.name} ${host.address}`).join(', ')],
     ['Log in', `ssh -F ${config} db1`],
-    ...(first?.ssh.host === first?.address ? [['Write', psql]] : []),
+    ['Password', `PGPASSFILE=${shellQuoted(files.passwordFile)}`],
     ['Over SSH', `--ssh ${hosts.map((host) => host.name).join(',')} --ssh-config ${config}`],
-    ['Through Docker', `--compose ${shellQuoted(files.composeFile)}`],
     ['Consent', `--allow-faults ${cluster}`],
     ['Power', `--power-off ${shellQuoted(power.off)} --power-on ${shellQuoted(power.on)}`],
+    ['Or by Docker', `--compose ${shellQuoted(files.composeFile)} --allow-faults`],
     ['Remove the lab', `patroni-chaos lab down${name === 'lab' ? '' : ` --name ${name}`}`],
   ];
   const lines = rows.map(([label = '', text]) => `  ${label.padEnd(15)} ${text}`);

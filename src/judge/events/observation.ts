@@ -1,6 +1,6 @@
 import { isDcs, recordedDcs, watchesDcs } from '../../components/dcs-models.js';
 import { majorityOf } from '../../components/dcs.js';
-import { watchesProxy } from '../../components/router-models.js';
+import { routerModelOf, watchesProxy } from '../../components/router-models.js';
 import { traitsOf } from '../../faults/registry.js';
 import type { Gap } from '../../history/events.js';
 import { isProxyOf, routeOf } from '../../history/route.js';
@@ -89,10 +89,11 @@ function isOfOtherRoute({ observer, node }: Gap, { config }: Facts): boolean {
   return observerKind(observer) === 'proxy' && node !== undefined && !isProxyOf(node, routeOf(config));
 }
 
-/** Where a proxy is only known by its address, checks read the logs of the PostgreSQL nodes alone. */
+/** No check reads the log of a DCS, or of a proxy that shares a host and is known by its address. */
 function isOfUnreadLog({ observer, node }: Gap, { start, config }: Facts): boolean {
-  const { role = 'patroni' } = start?.nodes.find(({ name }) => name === node) ?? {};
-  return observerKind(observer) === 'logs' && role !== 'patroni' && routeOf(config).router === 'address';
+  const { role = 'patroni', host } = start?.nodes.find(({ name }) => name === node) ?? {};
+  const isUnseenProxy = role !== 'patroni' && host !== undefined && !routerModelOf(config).hasView;
+  return observerKind(observer) === 'logs' && (isDcs(role) || isUnseenProxy);
 }
 
 /** Answers without a node's name are counted as time: each slot of this length with such an answer counts in full. */

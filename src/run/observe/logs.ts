@@ -173,7 +173,7 @@ export class LogObserver implements Observer {
   }
 }
 
-/** Whether a node's lines are in the output of its container. Under systemd that is only the console. */
+/** Whether a node's lines are in the output of its container. Under systemd that has only the messages of the boot. */
 export function usesOutput({ ref, logs = [] }: StackNode): boolean {
   return ref.via === 'docker' && !logs.some(({ kind }) => kind === 'journal');
 }
