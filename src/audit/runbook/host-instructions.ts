@@ -11,6 +11,7 @@ import { editCommand, onHost, patronictlOn, printLines, type FileChange } from '
 
 /** The steps of a runbook for hosts that were read, with their own units, paths and users. */
 
+const OPEN_FILES = 'ls -l /proc/[0-9]*/fd 2> /dev/null; true';
 const UNCHANGED = 'Each command fails, and edits nothing, if its file has changed since the audit.';
 
 /** The lines of a node's drop-in. */
@@ -73,8 +74,8 @@ export function instructionOnHosts(
   const ctl = (...all: string[][]): string[] =>
     all.flatMap((one) => hosts.nodes.slice(0, 1).map((node) => patronictlOn(node, one)));
   const loopS = Math.ceil(standard.configuration.patroni.loopWaitMs / 1000);
-  const status = (): string[] =>
-    each(({ host }, _unit, node) => [onHost(host, ['curl', '-sSk', statusUrl(setup, node)])]);
+  const status = (check: string): string[] =>
+    each((facts, _unit, node) => [`${statusCommand(facts, setup, node)} | ${check}`]);
   switch (operation.do) {
     case 'edit-unit':
       return byUnit(each(({ host }, unit, node) => unitCommands(host, unit, node, setup, operation.as === 'after')));
@@ -106,19 +107,28 @@ export function instructionOnHosts(
     }
     case 'restart-patroni':
       return byUnit(
-        each(({ host }, unit, node) => [
-          `${onHost(host, ['systemctl', 'restart', unit])} && sleep ${loopS + 3}`,
-          onHost(host, ['curl', '-sSk', statusUrl(setup, node)]),
+        each((facts, unit, node) => [
+          onHost(facts.host, ['systemctl', 'restart', unit]),
+          `for try in $(seq 30); do sleep 2; ${statusCommand(facts, setup, node)} > /dev/null 2>&1 && break; done`,
+          statusCommand(facts, setup, node),
         ]),
       );
     case 'pause':
     case 'resume':
-      return say([...ctl(words), `sleep ${loopS + 3}`, ...status()]);
+      return say([
+        ...ctl(words),
+        `sleep ${loopS + 3}`,
+        ...status(`grep ${operation.do === 'pause' ? '' : '-v '}'"pause": true'`),
+      ]);
     case 'verify-watchdog':
       return say([
-        ...status(),
-        ...each(({ host, watchdog }, _unit, node) =>
-          isLeader(node) ? [onHost(host, ['fuser', '-v', watchdog?.path ?? ''])] : [],
+        ...status('grep -v watchdog_failed'),
+        ...each(({ host, user, watchdog }, _unit, node) =>
+          isLeader(node)
+            ? [
+                `${onHost(host, ['runuser', '-u', user, '--', 'sh', '-c', OPEN_FILES])} | grep -F ${shellQuoted(watchdog?.path ?? '')}`,
+              ]
+            : [],
         ),
       ]);
     case 'edit-config':
@@ -138,11 +148,16 @@ export function instructionOnHosts(
   }
 }
 
-function statusUrl({ input }: Setup, node: string): string {
+/** Not every host has curl, but each has Patroni's Python. */
+function statusCommand({ host, user, python }: NodeFacts, { input }: Setup, node: string): string {
   const rest = (key: string): string =>
     scalarText(valueAt(input.imported?.read.nodes.get(node)?.values, ['restapi', key]));
   const address = rest('listen').replace(/^(0\.0\.0\.0|\*|\[?::\]?)?:(?=\d+$)/, 'localhost:');
-  return `${rest('certfile') ? 'https' : 'http'}://${address}/patroni`;
+  const url = `${rest('certfile') ? 'https' : 'http'}://${address}/patroni`;
+  if (python === undefined) return onHost(host, ['curl', '-sSk', url]);
+  const get =
+    'import ssl, sys, urllib.request as u; print(u.urlopen(sys.argv[1], context=ssl._create_unverified_context()).read())';
+  return onHost(host, ['runuser', '-u', user, '--', python, '-c', get, url]);
 }
 
 /** Its name sorts after `override.conf`, since the last drop-in wins. */

@@ -47,6 +47,7 @@ export interface NodeFacts {
   /** The names and addresses of its host. */
   aliases: string[];
   user: string;
+  python: string | undefined;
   files: HostFile[];
   env: EnvEntry[];
   /** The words that run patronictl with its configuration. */

@@ -8,7 +8,7 @@ import type { EnvEntry } from '../env-file.js';
 import { isLocal, parseEndpoints, type Endpoint } from '../layout/addresses.js';
 import { environmentOf, type Notes } from './facts.js';
 import { ask, noteChanged, pathFor, readFiles, Unread } from './host-files.js';
-import type { Patroni } from './read-node.js';
+import { pythonOf, type Patroni } from './read-node.js';
 
 /** Patroni's own Python asks with Patroni's certificates, so no key leaves the host. Prints the first answer. */
 const ASK_DCS = `
@@ -57,7 +57,7 @@ export async function readDcsMembers(patroni: Patroni): Promise<Endpoint[]> {
   const [name, section] = dcsOf(patroni);
   const [path, body = '', usualPort] = QUESTIONS[name] ?? [];
   if (path === undefined) throw new Unread(`${name} is not asked for its members`);
-  if (!/python[^/]*$/.test(program.executable)) throw new Unread(`${host.name}: Patroni has no Python to ask with`);
+  if (!pythonOf(program)) throw new Unread(`${host.name}: Patroni has no Python to ask with`);
   const scheme = scalarText(section['protocol'] ?? section['scheme']) || 'http';
   const bases = listOf(section['url'] ?? section['proxy'] ?? section['hosts'] ?? section['host']).map((one) => {
     if (one.includes('://')) return one.replace(/\/$/, '');

@@ -58,6 +58,11 @@ export async function readPatroni(host: Host, program: HostProgram): Promise<Pat
   return { host, program, path, files, env, values: nodeSection(files, env, new Findings()).values };
 }
 
+/** Undefined for a Patroni that is packed into one binary. */
+export function pythonOf({ executable }: HostProgram): string | undefined {
+  return /python[^/]*$/.test(executable) ? executable : undefined;
+}
+
 /** The port that a section of its configuration listens at. */
 export function portIn({ values }: Patroni, section: 'restapi' | 'postgresql'): number | undefined {
   const usual = section === 'postgresql' ? USUAL_PORTS.postgres : undefined;
@@ -87,6 +92,7 @@ export async function readNode(patroni: Patroni, notes: Notes): Promise<NodeFact
     host: accessTo(host),
     aliases: [host.name, ...host.addresses],
     user: program.user,
+    python: pythonOf(program),
     files,
     env,
     patronictl: [ctl, ...(path === undefined ? [] : ['-c', path])],

@@ -30,7 +30,7 @@ export const noWatchdog: Rule = ({ configuration: { hasWatchdog, isStandbyCluste
       about: 'no-watchdog',
       text: `${files && lacking.length > 0 ? describeModes(files, lacking) : unread}: without one, a leader whose Patroni hangs ${takes}`,
       isGuess: hasWatchdog === undefined && lacking.length === 0,
-      ...(lacking[0] && manual.length > 0 && { cause: inLayout(lacking[0], 'watchdog') }),
+      ...(lacking[0]?.watchdog?.device && { cause: inLayout(lacking[0], 'watchdog') }),
       symptoms: [
         { harm: 'split-brain', drills: ['patroni-frozen'] },
         { harm: 'loss', drills: ['patroni-frozen'] },

@@ -92,7 +92,7 @@ const killsPostgres: Rule = fileRule((files) => {
       preconditions: [NO_OTHER_MANAGER],
       cost: isFenced
         ? 'PostgreSQL outlives a Patroni that cannot start again, and then only the watchdog fences it.'
-        : 'With `mixed`, systemd still kills a PostgreSQL that Patroni leaves running, as in a paused cluster.',
+        : 'Unless the node gets a watchdog too, it has `mixed`: systemd still kills a PostgreSQL that Patroni leaves running.',
     },
   };
 });
