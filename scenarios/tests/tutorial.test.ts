@@ -74,8 +74,10 @@ it(
     const printed = readFileSync(log, 'utf8');
     expect(exitCode, printed).toBe(0);
 
-    // The page shows parts of the output. Its figures and node names are those of one run.
-    const shown = [...page.matchAll(/^```text\n(.*?)^```$/gms)].map(([, text = '']) => general(text));
+    // The page shows parts of the output. Its figures are those of one run.
+    const shown = [...page.matchAll(/^```text\n(.*?)^```$/gms)].flatMap(([, text = '']) =>
+      text.split('…').map(general),
+    );
     expect(shown).not.toEqual([]);
     for (const text of shown) expect(general(printed)).toContain(text);
     const audits = join(empty, 'samples', 'reports', 'audit');
