@@ -16,7 +16,7 @@ export function log(line: string): void {
 /** Shows a run of this process on stderr. `suite` is its place among several. */
 export async function openRunView({ scenario, out }: Job, suite: LiveSuite | null = null): Promise<RunView> {
   const screen = openScreen(await livePlan(scenario, out, suite));
-  screen.line(`${suite ? `[${suite.number}/${suite.of}] ` : ''}${scenario.name}: ${scenario.title}`);
+  screen.line(`${suite ? `run ${suite.number} of ${suite.of}, ` : ''}${scenario.name}: ${scenario.title}`);
   return screen;
 }
 
