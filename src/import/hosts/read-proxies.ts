@@ -21,7 +21,7 @@ export interface Signs {
   foreignPorts: readonly number[];
 }
 
-export interface RunningProxy extends ProxyFacts {
+interface RunningProxy extends ProxyFacts {
   env: EnvEntry[];
   version: string | undefined;
 }
