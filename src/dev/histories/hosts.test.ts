@@ -25,3 +25,10 @@ it('a host that is cut off takes writes through its own HAProxy, and its log sho
     '69 acknowledged writes were lost. Clients still reached db2 through db2-haproxy on the same host, and wrote there for 7.07 s',
   );
 });
+
+it('the loss of the quorum hits etcd alone, and every PostgreSQL is seen read-only', () => {
+  const { verdict, faults, checks } = judged('etcd-quorum-loss');
+  expect(verdict).toBe('pass');
+  expect(faults.map(({ node }) => node).sort()).toEqual(['db1-etcd', 'db2-etcd']);
+  expect(checks.find(({ name }) => name === 'read-only')?.measured).toMatch(/^db1 after 7\.02 s .* db2 .* db3 /);
+});
