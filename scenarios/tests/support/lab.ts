@@ -4,20 +4,27 @@ import type { Lab, LabOptions } from '../../../src/lab/lab.js';
 import type { RunResult } from '../../../src/judge/run-result.js';
 import { REPORTS, startCli } from './cli.js';
 
-/** Starts a lab as a user would, runs `work` on it, and removes it. Each test file needs a name of its own. */
-export async function withLab<T>(
-  { name, unit = 'patroni' }: Pick<LabOptions, 'name'> & Partial<LabOptions>,
-  work: (lab: Lab) => Promise<T>,
-): Promise<T> {
-  const down = () => startCli(['lab', 'down', '--name', name]);
+type Wanted = Pick<LabOptions, 'name'> & Partial<LabOptions>;
+
+export async function labDown(name: string): Promise<void> {
+  await startCli(['lab', 'down', '--name', name]);
+}
+
+/** Starts a lab as a user would. Each test file needs a name of its own. */
+export async function labUp({ name, unit = 'patroni' }: Wanted): Promise<Lab> {
   // A test that was killed has left its lab.
-  await down();
+  await labDown(name);
+  const { exitCode, stdout, stderr } = await startCli(['lab', 'up', '--name', name, '--unit', unit, '--json']);
+  if (exitCode !== 0) throw new Error(`lab up ended with ${exitCode}: ${stderr}`);
+  return JSON.parse(stdout) as Lab;
+}
+
+/** Starts a lab, runs `work` on it, and removes it. */
+export async function withLab<T>(wanted: Wanted, work: (lab: Lab) => Promise<T>): Promise<T> {
   try {
-    const { exitCode, stdout, stderr } = await startCli(['lab', 'up', '--name', name, '--unit', unit, '--json']);
-    if (exitCode !== 0) throw new Error(`lab up ended with ${exitCode}: ${stderr}`);
-    return await work(JSON.parse(stdout) as Lab);
+    return await work(await labUp(wanted));
   } finally {
-    await down();
+    await labDown(wanted.name);
   }
 }
 
@@ -33,9 +40,9 @@ export function sshOptions({ hosts, sshConfig }: Lab): string[] {
 }
 
 /** Starts a drill on a lab, with no engine in reach. */
-export function startDrill(lab: Lab, args: readonly string[], consent = lab.cluster): ReturnType<typeof startCli> {
+export function startDrill(lab: Lab, args: readonly string[], consent = lab.cluster, state?: string): ReturnType<typeof startCli> {
   const options = [...sshOptions(lab), '--allow-faults', consent, '--out', join(REPORTS, lab.name)];
-  return startCli([...args, ...options], { DOCKER_HOST: 'unix:///no/engine.sock' });
+  return startCli([...args, ...options], { DOCKER_HOST: 'unix:///no/engine.sock', ...(state && { PATRONI_CHAOS_STATE: state }) });
 }
 
 /** The result of one drill. */
@@ -46,14 +53,21 @@ export async function drill(lab: Lab, name: string, ...options: string[]): Promi
   return result;
 }
 
+export function powerOptions({ power }: Lab): string[] {
+  return ['--power-off', power.off, '--power-on', power.on];
+}
+
+export function patronictl(lab: Lab, words: string): Promise<string> {
+  return onHost(lab, 'db1', `sudo -n patronictl -c "$(pgrep -ax patroni | grep -o '/etc/[^ ]*')" ${words}`);
+}
+
 const LEFT = `sudo -n sh -c 'ls -d /run/patroni-chaos 2>/dev/null; nft list tables | grep chaos; ps -eo stat,comm | grep ^T
 systemctl is-active etcd haproxy | grep -v ^active; pgrep -x patroni >/dev/null || echo no patroni; true'`;
 
 /** What keeps a lab from being whole and free of faults; nothing once it is. */
 export async function troubleOf(lab: Lab): Promise<string[]> {
   const left = await Promise.all(lab.hosts.map(({ name }) => onHost(lab, name, LEFT).catch(() => 'no login')));
-  const list = 'sudo -n patronictl -c "$(pgrep -ax patroni | grep -o \'/etc/[^ ]*\')" list -f tsv';
-  const members = await onHost(lab, 'db1', list).catch(() => '');
+  const members = await patronictl(lab, 'list -f tsv').catch(() => '');
   const isWhole = /\tLeader\trunning/.test(members) && members.match(/\tstreaming/g)?.length === 2;
   return [...left.filter(Boolean), ...(isWhole ? [] : [`not whole: ${members}`])];
 }

@@ -6,6 +6,7 @@ import { measureBringUp } from './bring-up.js';
 import { measureOverhead } from './overhead.js';
 import { calibrationTargets } from './calibration-targets.js';
 import { compareLoading, measureLoadingMemory } from './data.js';
+import { compareDrills } from './drill.js';
 
 /** The benchmarks by name. They print tables; the calibration also fails if it misses a target. */
 const BENCHES: Record<string, () => Promise<void>> = {
@@ -43,6 +44,7 @@ const BENCHES: Record<string, () => Promise<void>> = {
   },
   data: async () => print(await compareLoading(process.env['DATA'] ?? '1GB')),
   'data-memory': async () => print(await measureLoadingMemory((process.env['SOURCES'] ?? '100MB,1GB').split(','))),
+  drill: async () => print(await compareDrills((process.env['DRILLS'] ?? 'leader-stop,leader-kill').split(','))),
   overhead: async () => {
     const { seconds, steadyShare, outageShare, ...rest } = await measureOverhead();
     const { writesPerSecond, readsPerSecond, maxLoopDelayMs } = rest;

@@ -51,7 +51,7 @@ export function unitOf({ name, unit }: RunningProgram): string {
 /** Starts the programs that do not run. It does not wait for a unit: a member of a DCS is ready only with a majority. */
 export function restoring(programs: readonly RunningProgram[]): Pick<HostAction, 'undo' | 'left'> {
   const units = programs.map(unitOf).join(' ');
-  const runs = '[ "$(systemctl show -p MainPID "$unit")" != MainPID=0 ]';
+  const runs = 'systemctl show -p MainPID "$unit" | grep -q "=[1-9]"';
   return {
     undo: `systemctl reset-failed ${units} 2>/dev/null || true; systemctl start --no-block ${units}
 for unit in ${units}; do ${until(runs, '$unit does not start')}; done`,
