@@ -64,7 +64,7 @@ describe('after kill -9 of the harness, the lab heals with no further command', 
     const [name = '', powered] = title.split(' ');
     const state = join(lab.sshConfig, '..', 'dead-harness', title);
     const run = startDrill(lab, ['run', name, ...(powered ? powerOptions(lab) : [])], lab.cluster, state);
-    await said(run, name === 'leader-restart' ? / injecting/ : / effective/);
+    await said(run, name === 'leader-restart' ? /PostgreSQL|shut|lost/ : / effective/);
     // Frozen first, so that it does not heal while we look at the fault.
     run.kill('SIGSTOP');
     const during = (await troubleOf(lab)).join();

@@ -16,7 +16,6 @@ it.each([
   ['leader-network-loss', 'packets stopped'],
   ['patroni-kill', 'Restart=on-failure'],
   ['etcd-quorum-loss', 'etcd.service stays down'],
-  ['patroni-freeze', 'state T'],
   ['postmaster-kill', 'gone'],
   ['switchover', 'switched over'],
   ['leader-restart', 'rebooted'],
@@ -29,6 +28,12 @@ it.each([
   expect([verdict, cause]).toEqual(['pass', null]);
   expect(JSON.stringify(faults)).toContain(proof);
   expect(conditions.some((one) => one.name === 'no-power-command')).toBe(title === 'leader-kill');
+  await whole();
+});
+
+it('fails a frozen Patroni without a watchdog, although the scenario expects that in containers', async () => {
+  const { verdict, checks } = await drill(lab, 'patroni-freeze');
+  expect([verdict, checks.find(({ name }) => name === 'stale-writes')?.verdict]).toEqual(['fail', 'fail']);
   await whole();
 });
 

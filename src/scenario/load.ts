@@ -20,6 +20,7 @@ import { withDumpNeeds } from './dumps/dump-needs.js';
 import { DATA_KEYS, INSTALLED_KEYS } from './data.js';
 import { dataIssues, splitDataChoices, withDataChoices, withDataPaths, type DataChoices } from './data-files.js';
 import { chooseClients } from './chosen-clients.js';
+import { exactly } from '../core/comparison.js';
 
 export interface LoadedScenario {
   scenario: Scenario;
@@ -82,6 +83,11 @@ export async function parseScenario(text: string, file: string, options: LoadOpt
     throw refusal(file, [{ ...source.at(['steps', changeAt]), message }], INVALID);
   }
   if (userStack) scenario.stack = inPlaceOf(scenario.stack, userStack, source);
+  // In containers a hazard is there to be shown. On real hosts two primaries are never a pass.
+  if (userStack?.project?.hosts && !scenario.expect.staleWrites.holds(0)) {
+    scenario.expect.staleWrites = exactly(0);
+    delete scenario.hazard;
+  }
   Object.assign(scenario.stack, Object.fromEntries(given));
   scenario.stack = withDataChoices(scenario.stack, dataChoices);
   await chooseClients(scenario, clients);
