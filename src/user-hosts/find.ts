@@ -144,7 +144,7 @@ function placeOf(host: Host): Place {
 }
 
 async function haproxyOn(host: Host): Promise<HaproxyFile | null> {
-  const program = host.programs.find(({ name }) => name === 'haproxy');
+  const { haproxy: program } = Object.fromEntries(host.programs.map((one) => [one.name, one]));
   const paths = program?.argv.filter((_word, index) => program.argv[index - 1] === '-f') ?? [];
   if (!program || paths[0] === undefined) return null;
   const read = paths.map((path) => readLines(host, { path: pathFor(program, path), endings: ['.cfg'] }));

@@ -3,6 +3,7 @@ import { get } from '../../core/http.js';
 import { endpointOf, type StackNode } from '../cluster.js';
 import { folderOf, type KeyPlace } from '../dcs.js';
 import type { CreatedSnapshot } from '../change-recorder.js';
+import { timeout } from '../../core/timeouts.js';
 
 /** The name of its port in a topology. */
 export const CONSUL_HTTP_PORT = 'client';
@@ -57,7 +58,7 @@ export async function readConsul(
 
 /** The names of all keys. @throws when its ACLs hide some. */
 export async function allConsulKeys(node: StackNode): Promise<string[]> {
-  const { headers, body } = await get(endpointOf(node, CONSUL_HTTP_PORT), '/v1/kv/?keys', 5000);
+  const { headers, body } = await get(endpointOf(node, CONSUL_HTTP_PORT), '/v1/kv/?keys', timeout('answer'));
   if (headers['x-consul-results-filtered-by-acls'] === 'true') throw new Error(`${node.name} hides some keys`);
   return z.array(z.string()).parse(JSON.parse(body));
 }

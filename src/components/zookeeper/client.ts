@@ -5,6 +5,7 @@ import { endpointOf, type StackNode } from '../cluster.js';
 import { folderOf, type KeyPlace } from '../dcs.js';
 import type { CreatedSnapshot } from '../change-recorder.js';
 import { ZooSession } from './session.js';
+import { timeout } from '../../core/timeouts.js';
 
 /** The name of its port in a topology. */
 export const ZOOKEEPER_PORT = 'client';
@@ -53,7 +54,7 @@ export async function readZooKeeper(node: StackNode, root: string, timeoutMs: nu
 
 /** The paths of all nodes down to a cluster's keys, without ZooKeeper's own. @throws when it does not tell. */
 export async function allZooKeeperKeys(node: StackNode): Promise<string[]> {
-  const session = await openSession(node, 5000);
+  const session = await openSession(node, timeout('answer'));
   const below = async (path: string, depth: number): Promise<string[]> => {
     const { names } = depth === 0 ? { names: [] } : await session.children(path || '/');
     const children = names.map((name) => `${path}/${name}`).filter((child) => child !== '/zookeeper');

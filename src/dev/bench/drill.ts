@@ -4,6 +4,7 @@ import { packageRoot } from '../../core/paths.js';
 import { withTemporaryFolder } from '../../core/temporary-folder.js';
 import type { RunResult } from '../../judge/run-result.js';
 import type { Lab } from '../../lab/lab.js';
+import { usualPorts } from '../../user-compose/usual-ports.js';
 
 const MAIN = join(packageRoot(), 'dist', 'cli', 'main.js');
 
@@ -13,7 +14,7 @@ const MAIN = join(packageRoot(), 'dist', 'cli', 'main.js');
  */
 const CLIENT = `(cat >/dev/null; kill $$) <&0 &
 while :; do for host in "$@"; do
-  (timeout 1 psql -XAtqw -h "$host" -p 5000 -U postgres -c "SELECT pg_logical_emit_message(true, 'bench', '')" >/dev/null 2>&1 && date +%s%3N) &
+  (timeout 1 psql -XAtqw -h "$host" -U postgres -c "SELECT pg_logical_emit_message(true, 'bench', '')" >/dev/null 2>&1 && date +%s%3N) &
   sleep 0.05
 done; done`;
 
@@ -29,7 +30,7 @@ export async function compareDrills(scenarios: readonly string[]): Promise<strin
       const lines = [`import --ssh: ${((performance.now() - beganMs) / 1000).toFixed(1)} s`];
       for (const scenario of scenarios) {
         const addresses = lab.hosts.map(({ address }) => address);
-        const client = execa('bash', ['-c', CLIENT, 'bash', ...addresses], { env: { PGPASSFILE: lab.passwordFile }, reject: false });
+        const client = execa('bash', ['-c', CLIENT, 'bash', ...addresses], { env: { PGPASSFILE: lab.passwordFile, PGPORT: String((await usualPorts())('haproxy', 'readWrite')) }, reject: false });
         const run = await cli('run', scenario, ...hosts, '--allow-faults', lab.cluster, '--out', out, '--json').finally(() => client.stdin.end());
         const { verdict, timings } = JSON.parse(run.stdout) as RunResult;
         const times = (await client).stdout.split('\n').map(Number).toSorted((a, b) => a - b);
