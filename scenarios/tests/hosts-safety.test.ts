@@ -3,7 +3,17 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Lab } from '../../src/lab/lab.js';
 import { said, startCli } from './support/cli.js';
-import { drill, labDown, labUp, onHost, patronictl, powerOptions, sshOptions, startDrill, troubleOf } from './support/lab.js';
+import {
+  drill,
+  labDown,
+  labUp,
+  onHost,
+  patronictl,
+  powerOptions,
+  sshOptions,
+  startDrill,
+  troubleOf,
+} from './support/lab.js';
 
 let lab: Lab;
 beforeAll(async () => {
@@ -27,7 +37,10 @@ describe('a drill is refused', () => {
     const some = await startDrill({ ...lab, hosts: lab.hosts.slice(1) }, ['run', 'leader-stop']);
     expect([some.exitCode, some.stderr]).toEqual([64, expect.stringContaining('got none for db1')]);
     const sshConfig = `${lab.sshConfig}.unknown`;
-    writeFileSync(sshConfig, `UserKnownHostsFile /dev/null\nStrictHostKeyChecking ask\n${readFileSync(lab.sshConfig, 'utf8')}`);
+    writeFileSync(
+      sshConfig,
+      `UserKnownHostsFile /dev/null\nStrictHostKeyChecking ask\n${readFileSync(lab.sshConfig, 'utf8')}`,
+    );
     const unknown = await startDrill({ ...lab, sshConfig }, ['run', 'leader-stop']);
     expect([unknown.exitCode, unknown.stderr]).toEqual([3, expect.stringContaining('Host key verification failed')]);
   });
@@ -84,12 +97,15 @@ describe('after kill -9 of the harness, the lab heals with no further command', 
 
 it("a cut behind a jump host spares SSH and the user's firewall rules", async () => {
   await whole();
-  const rule = 'add table inet own; add chain inet own input { type filter hook input priority 0; }; add rule inet own input tcp dport 9 drop';
+  const rule =
+    'add table inet own; add chain inet own input { type filter hook input priority 0; }; add rule inet own input tcp dport 9 drop';
   const ruleset = () => Promise.all(lab.hosts.map(({ name }) => onHost(lab, name, 'sudo -n nft list ruleset')));
   await Promise.all(lab.hosts.map(({ name }) => onHost(lab, name, `sudo -n nft '${rule}'`)));
   const before = await ruleset();
   const sshConfig = `${lab.sshConfig}.jump`;
-  const behind = lab.hosts.slice(1).map(({ name, address }) => `Host ${name}\n  HostName ${address}\n  Port 22\n  ProxyJump db1\n`);
+  const behind = lab.hosts
+    .slice(1)
+    .map(({ name, address }) => `Host ${name}\n  HostName ${address}\n  Port 22\n  ProxyJump db1\n`);
   writeFileSync(sshConfig, `${behind.join('')}Host *\n${readFileSync(lab.sshConfig, 'utf8')}`);
   const { verdict, cause } = await drill({ ...lab, sshConfig }, 'leader-network-loss');
   expect([verdict, cause]).toEqual(['pass', null]);

@@ -6,7 +6,11 @@ it("a drill over SSH shows the two primaries of Debian's patroni@.service, and l
     const { verdict, checks, faults } = await drill(lab, 'patroni-kill');
     const verdicts = Object.fromEntries(checks.map(({ name, verdict }) => [name, verdict]));
     expect(verdict).toBe('fail');
-    expect(verdicts).toMatchObject({ 'stale-writes': 'fail', 'fault-effective': 'pass', 'nothing-left-behind': 'pass' });
+    expect(verdicts).toMatchObject({
+      'stale-writes': 'fail',
+      'fault-effective': 'pass',
+      'nothing-left-behind': 'pass',
+    });
     expect(JSON.stringify(faults)).toContain('Restart=no');
     await expect.poll(() => troubleOf(lab), { timeout: 30_000, interval: 1000 }).toEqual([]);
   }));

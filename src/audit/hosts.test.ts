@@ -31,7 +31,7 @@ async function auditOf({ hosts, directory }: Sample, cluster?: string) {
   return {
     ...{ result, plan, stack, store, imported },
     warnings: result.warnings
-      
+
       .map(({ rule, at }) => `${rule} ${short(at)}`),
     notes: (stack.changes ?? []).map(({ at, was, why }) => short(`${at} ${was}: ${why}`)).join('\n'),
     commands: result.runbook?.steps.flatMap(({ commands }) => commands) ?? [],

@@ -115,7 +115,8 @@ function claimNetwork(engine: Engine, name: string, run: string): Promise<StackN
 }
 
 async function planHosts(engine: Engine, project: string, network: StackNetwork): Promise<LabHost[]> {
-  const toPublish = bridgeObstacle(engine) === null && (await isOwnAddress(network.gateway)) ? [] : HOSTS.map(() => null);
+  const toPublish =
+    bridgeObstacle(engine) === null && (await isOwnAddress(network.gateway)) ? [] : HOSTS.map(() => null);
   const ports = await choosePorts(toPublish, engine.isLocal, seededRandom(freshSeed()));
   return HOSTS.map((name, index) => {
     const address = network.gateway.replace(/\d+$/, (last) => String(Number(last) + 10 + index));

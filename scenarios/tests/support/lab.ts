@@ -40,9 +40,17 @@ export function sshOptions({ hosts, sshConfig }: Lab): string[] {
 }
 
 /** Starts a drill on a lab, with no engine in reach. */
-export function startDrill(lab: Lab, args: readonly string[], consent = lab.cluster, state?: string): ReturnType<typeof startCli> {
+export function startDrill(
+  lab: Lab,
+  args: readonly string[],
+  consent = lab.cluster,
+  state?: string,
+): ReturnType<typeof startCli> {
   const options = [...sshOptions(lab), '--allow-faults', consent, '--out', join(REPORTS, lab.name)];
-  return startCli([...args, ...options], { DOCKER_HOST: 'unix:///no/engine.sock', ...(state && { PATRONI_CHAOS_STATE: state }) });
+  return startCli([...args, ...options], {
+    DOCKER_HOST: 'unix:///no/engine.sock',
+    ...(state && { PATRONI_CHAOS_STATE: state }),
+  });
 }
 
 /** The result of one drill. */

@@ -30,10 +30,18 @@ export async function compareDrills(scenarios: readonly string[]): Promise<strin
       const lines = [`import --ssh: ${((performance.now() - beganMs) / 1000).toFixed(1)} s`];
       for (const scenario of scenarios) {
         const addresses = lab.hosts.map(({ address }) => address);
-        const client = execa('bash', ['-c', CLIENT, 'bash', ...addresses], { env: { PGPASSFILE: lab.passwordFile, PGPORT: String((await usualPorts())('haproxy', 'readWrite')) }, reject: false });
-        const run = await cli('run', scenario, ...hosts, '--allow-faults', lab.cluster, '--out', out, '--json').finally(() => client.stdin.end());
+        const client = execa('bash', ['-c', CLIENT, 'bash', ...addresses], {
+          env: { PGPASSFILE: lab.passwordFile, PGPORT: String((await usualPorts())('haproxy', 'readWrite')) },
+          reject: false,
+        });
+        const run = await cli('run', scenario, ...hosts, '--allow-faults', lab.cluster, '--out', out, '--json').finally(
+          () => client.stdin.end(),
+        );
         const { verdict, timings } = JSON.parse(run.stdout) as RunResult;
-        const times = (await client).stdout.split('\n').map(Number).toSorted((a, b) => a - b);
+        const times = (await client).stdout
+          .split('\n')
+          .map(Number)
+          .toSorted((a, b) => a - b);
         const theirs = Math.max(...times.slice(1).map((time, index) => time - (times[index] ?? time)));
         lines.push(`${scenario} (${verdict}): drill ${timings.writeOutageMs?.toFixed(0)} ms, psql ${theirs} ms`);
       }
