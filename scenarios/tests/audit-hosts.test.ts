@@ -5,7 +5,7 @@ import { expect, it } from 'vitest';
 import type { AuditResult } from '../../src/audit/result.js';
 import type { Lab } from '../../src/lab/lab.js';
 import { REPORTS, startCli } from './support/cli.js';
-import { onHost, withLab } from './support/lab.js';
+import { drill, onHost, withLab } from './support/lab.js';
 
 const OUT = join(REPORTS, 'audit', 'hosts');
 const LATEST = join(OUT, 'audit', 'latest');
@@ -42,7 +42,12 @@ it("warns of the two primaries of Debian's patroni@.service, until the runbook h
     const stored = readdirSync(LATEST).map((name) => readFileSync(join(LATEST, name), 'utf8'));
     for (const password of passwords.split('\n')) expect(stored.join()).not.toContain(password.replaceAll(/['"]/g, ''));
 
+    const staleWrites = async () =>
+      (await drill(lab, 'patroni-kill')).checks.find(({ name }) => name === 'stale-writes');
+    expect(await staleWrites()).toMatchObject({ verdict: 'fail' });
+
     await followRunbook();
+    expect(await staleWrites()).toMatchObject({ verdict: 'pass' });
     const after = await audit(lab);
     const manual = before.runbook?.fixes.filter(({ leftOut }) => leftOut !== undefined).map(({ rule }) => rule);
     expect(manual).not.toContain('unit-no-restart');

@@ -14,6 +14,7 @@ import {
   startDrill,
   troubleOf,
 } from './support/lab.js';
+import { withReducedLoad } from './support/reduced-load.js';
 
 let lab: Lab;
 beforeAll(async () => {
@@ -76,7 +77,12 @@ describe('after kill -9 of the harness, the lab heals with no further command', 
     await whole();
     const [name = '', powered] = title.split(' ');
     const state = join(lab.sshConfig, '..', 'dead-harness', title);
-    const run = startDrill(lab, ['run', name, ...(powered ? powerOptions(lab) : [])], lab.cluster, state);
+    const run = startDrill(
+      lab,
+      ['run', withReducedLoad(name), ...(powered ? powerOptions(lab) : [])],
+      lab.cluster,
+      state,
+    );
     await said(run, name === 'leader-restart' ? /PostgreSQL|shut|lost/ : / effective/);
     // Frozen first, so that it does not heal while we look at the fault.
     run.kill('SIGSTOP');

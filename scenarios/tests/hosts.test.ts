@@ -2,6 +2,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { Campaign } from '../../src/campaign/campaign.js';
 import type { Lab } from '../../src/lab/lab.js';
 import { drill, labDown, labUp, powerOptions, startDrill, troubleOf } from './support/lab.js';
+import { withReducedLoad } from './support/reduced-load.js';
 
 let lab: Lab;
 beforeAll(async () => {
@@ -38,7 +39,13 @@ it('fails a frozen Patroni without a watchdog, although the scenario expects tha
 });
 
 it('repeats a drill in a campaign', async () => {
-  const { exitCode, stdout, stderr } = await startDrill(lab, ['campaign', 'leader-stop', '--runs', '2', '--json']);
+  const { exitCode, stdout, stderr } = await startDrill(lab, [
+    'campaign',
+    withReducedLoad('leader-stop'),
+    '--runs',
+    '2',
+    '--json',
+  ]);
   expect(exitCode, stderr).toBe(0);
   expect((JSON.parse(stdout) as Campaign).cells[0]?.rounds.map(({ verdict }) => verdict)).toEqual(['pass', 'pass']);
 });

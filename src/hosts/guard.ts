@@ -5,7 +5,7 @@ import { shellQuoted } from '../core/shell.js';
  * undo of every fault in force. When the harness stops renewing its lease, the guard runs them. /run is gone after a
  * reboot, and so are the faults.
  */
-export const GUARD_FOLDER = '/run/patroni-chaos';
+const GUARD_FOLDER = '/run/patroni-chaos';
 export const LEASE_S = 30;
 export const RENEW_EVERY_MS = 5000;
 /** What a person runs on a host to undo everything at once. */

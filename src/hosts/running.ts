@@ -1,10 +1,16 @@
 import type { StackNode } from '../components/cluster.js';
 import type { RunningProgram } from '../components/host.js';
-import type { HostProgram } from './survey.js';
+import type { HostProgram, HostSurvey } from './survey.js';
+import type { ProcessName } from '../components/process-models.js';
 
 /** What a run keeps of a program: not its environment, and not its pid, which changes. */
 export function runningOf({ name, argv, unit }: HostProgram, dataDirectory?: string): RunningProgram {
   return { name, argv, unit, dataDirectory: dataDirectory || undefined };
+}
+
+/** The programs of one kind on a host, oldest first. */
+export function programsNamed({ programs }: Pick<HostSurvey, 'programs'>, kind: ProcessName): HostProgram[] {
+  return programs.filter(({ name }) => name === kind);
 }
 
 /** The program of a node's host that has its ports, or else the one of its role: HAProxy may hide its ports. */

@@ -7,7 +7,7 @@ import { EnvironmentError } from '../core/errors.js';
  * @throws EnvironmentError `SHARED_CGROUP`
  */
 export async function requireOwnCgroup(docker: Docker, containerId: string): Promise<void> {
-  const top = await docker.getContainer(containerId).top({ ps_args: '-eww -o pid,cgroup' });
+  const top: unknown = await docker.getContainer(containerId).top({ ps_args: '-eww -o pid,cgroup' });
   const cgroups = (top as { Processes: string[][] }).Processes[0]?.at(-1) ?? '';
   if (isOwnCgroup(cgroups, containerId)) return;
   throw new EnvironmentError(`expected a v2 cgroup of its own for each host of the lab, got ${cgroups || 'none'}`, {

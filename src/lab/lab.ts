@@ -30,7 +30,7 @@ export interface LabOptions {
   unit: 'patroni' | 'patroni@';
 }
 
-export interface LabHost {
+interface LabHost {
   name: string;
   address: string;
   container: string;
@@ -39,7 +39,7 @@ export interface LabHost {
 }
 
 /** A lab that is up. */
-export interface Lab extends LabOptions, Omit<LabFiles, 'folder'> {
+export interface Lab extends LabOptions, LabFiles {
   project: string;
   /** Patroni's scope, which `--allow-faults` takes. */
   cluster: string;
@@ -74,9 +74,8 @@ export async function startLab(engine: Engine, options: LabOptions, progress: La
     for (const { id } of await containersOf(engine, project)) await requireOwnCgroup(engine.docker, id);
     await configure(engine, hosts, files, { UNIT: options.unit, SUBNET: network.subnet });
     await Promise.all(hosts.map((host) => awaitHost(engine, host, files, signal)));
-    const { folder: _folder, ...paths } = files;
     const power = { off: `docker kill ${project}-{host}-1`, on: `docker start ${project}-{host}-1` };
-    return { ...options, project, cluster: 'staging', hosts, ...paths, power };
+    return { ...options, project, cluster: 'staging', hosts, ...files, power };
   } catch (error) {
     await removeLab(engine, options.name).catch(() => undefined);
     throw error;

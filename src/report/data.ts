@@ -15,7 +15,7 @@ const WORK_NOTE =
 const size = (bytes: number | null): string => (bytes === null ? 'unknown' : formatBytes(bytes));
 
 /** The database and its load before the first fault; empty if they were not measured. */
-export function describeData({ data }: WithData): string {
+function describeData({ data }: WithData): string {
   if (!data) return '';
   const { databaseBytes, walBytesPerSecond, walToReplayBytes, maxWalSize, background } = data;
   return (

@@ -51,7 +51,7 @@ test.each<[object[], RegExp]>([
   ],
   [[{ sql: 'SELECT 1', target: 'all' }], /write \[leader, all-replicas\]/],
 ])('%j is refused once', async (steps, message) => {
-  const error = await load(steps).catch((thrown: Error) => thrown.message);
+  const error = await load(steps).catch((thrown: unknown) => (thrown as Error).message);
   expect(error).toMatch(message);
   expect(error).not.toContain('\n');
 });

@@ -142,10 +142,11 @@ function sshStep(host: Host): SetupStep {
   return {
     name: 'ssh command',
     needs: [],
-    check: async () => {
-      if (hasSshClient()) return { ok: true, what: 'OpenSSH' };
-      if (obstacle(host, SSH_PACKAGES, 'it')) return { ok: true, what: 'none; only `lab` and --ssh need it' };
-      return { ok: false, why: 'there is none', plan: 'install openssh-client' };
+    check: () => {
+      if (hasSshClient()) return Promise.resolve({ ok: true, what: 'OpenSSH' });
+      if (obstacle(host, SSH_PACKAGES, 'it'))
+        return Promise.resolve({ ok: true, what: 'none; only `lab` and --ssh need it' });
+      return Promise.resolve({ ok: false, why: 'there is none', plan: 'install openssh-client' });
     },
     make: async ({ info }) => {
       await ensureSshClient(host, info);

@@ -7,7 +7,7 @@ import { shellQuoted } from '../core/shell.js';
 import { timeout } from '../core/timeouts.js';
 import { openHosts, type Host, type SshOptions } from '../hosts/connect.js';
 import { OWNER_SCRIPT, RELEASE_BY_HAND } from '../hosts/guard.js';
-import { programOfNode, runningOf } from '../hosts/running.js';
+import { programOfNode, programsNamed, runningOf } from '../hosts/running.js';
 import { pathFor, readLines } from '../import/hosts/host-files.js';
 import { postmasterOf, type Patroni } from '../import/hosts/read-node.js';
 import { execute } from '../remote/remote.js';
@@ -144,7 +144,7 @@ function placeOf(host: Host): Place {
 }
 
 async function haproxyOn(host: Host): Promise<HaproxyFile | null> {
-  const { haproxy: program } = Object.fromEntries(host.programs.map((one) => [one.name, one]));
+  const [program] = programsNamed(host, 'haproxy');
   const paths = program?.argv.filter((_word, index) => program.argv[index - 1] === '-f') ?? [];
   if (!program || paths[0] === undefined) return null;
   const read = paths.map((path) => readLines(host, { path: pathFor(program, path), endings: ['.cfg'] }));

@@ -3,6 +3,7 @@ import { execa } from 'execa';
 import type { Lab, LabOptions } from '../../../src/lab/lab.js';
 import type { RunResult } from '../../../src/judge/run-result.js';
 import { REPORTS, startCli } from './cli.js';
+import { withReducedLoad } from './reduced-load.js';
 
 type Wanted = Pick<LabOptions, 'name'> & Partial<LabOptions>;
 
@@ -53,9 +54,9 @@ export function startDrill(
   });
 }
 
-/** The result of one drill. */
+/** The result of one drill, at a fifth of the usual load. */
 export async function drill(lab: Lab, name: string, ...options: string[]): Promise<RunResult> {
-  const { stdout, stderr } = await startDrill(lab, ['run', name, '--json', ...options]);
+  const { stdout, stderr } = await startDrill(lab, ['run', withReducedLoad(name), '--json', ...options]);
   const result = JSON.parse(stdout) as RunResult | { error: unknown };
   if ('error' in result) throw new Error(stderr);
   return result;

@@ -10,6 +10,7 @@ import { parse } from 'yaml';
 import type { Host } from '../../hosts/connect.js';
 import type { HostProgram } from '../../hosts/survey.js';
 import { SECRET, writeCluster, type Change } from './sample.js';
+import { wallNow } from '../../core/clock.js';
 
 /** How the hosts of the sample cluster differ. `ROOT` in a text is the folder that stands for a host. */
 export interface HostsVariation {
@@ -76,7 +77,7 @@ export function program(root: string, name: HostProgram['name'], argv: string[],
     ...{ name, argv, pid: 2 ** 23, user: 'postgres', directory: root, unit: `${name}@shop.service` },
     executable: join(root, 'bin', argv[0] ?? ''),
     environment: { PGPASSWORD: `${SECRET}-variable` },
-    startedAtMs: Date.now() + 60_000,
+    startedAtMs: wallNow().getTime() + 60_000,
     listens: [{ address: '*', port }],
   };
 }

@@ -18,8 +18,8 @@ export function powerOff({ off, on }: { off: string; on: string }): Promise<void
   // `on` writes to a file: with the harness dead, a pipe would end it by SIGPIPE.
   const script = `log=$(mktemp); exec 2>&1 3>"$log"; ${KEEPER}; cat "$log"; rm -f "$log"`;
   const keeper = spawn('sh', ['-c', script, 'sh', off, on], { detached: true });
-  for (const handle of [keeper, keeper.stdin as Socket, keeper.stdout as Socket, keeper.stderr as Socket])
-    handle.unref();
+  keeper.unref();
+  for (const pipe of [keeper.stdin, keeper.stdout, keeper.stderr]) (pipe as Socket).unref();
   keeper.stdin.on('error', () => undefined);
   const next = (command: string): Promise<void> => {
     let output = '';

@@ -43,7 +43,7 @@ ${stamp('before')}; kill -${sent} $hit; ${stamp('after')}`;
 }
 
 /** @throws NotPossibleError for a program that the host could not start again. */
-export function unitOf({ name, unit }: RunningProgram): string {
+function unitOf({ name, unit }: RunningProgram): string {
   if (unit === undefined) throw notOnHosts(`${name} has no systemd service of its own, by which to start it again`);
   return shellQuoted(unit);
 }

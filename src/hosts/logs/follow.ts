@@ -25,11 +25,12 @@ const AGAIN_MS = 1000;
 export async function followLog(remote: Remote, source: LogSource, following: Following): Promise<void> {
   const { sinceWallMs, hostNow, signal, onBreak } = following;
   const reader = source.kind === 'journal' ? journalReader(source.unit, sinceWallMs) : fileReader(source, hostNow);
-  while (!signal.aborted) {
+  const isOver = (): boolean => signal.aborted;
+  while (!isOver()) {
     const reason = await followOnce(remote, reader, following).catch(messageOf);
-    const state = signal.aborted ? null : await remote.state().catch(() => null);
+    const state = isOver() ? null : await remote.state().catch(() => null);
     // A host that is down logs nothing.
-    if (!signal.aborted) onBreak?.(state?.is === 'down' ? null : `cannot read ${reader.title}: ${reason}`);
+    if (!isOver()) onBreak?.(state?.is === 'down' ? null : `cannot read ${reader.title}: ${reason}`);
     await sleep(AGAIN_MS, signal).catch(() => undefined);
   }
 }

@@ -10,6 +10,7 @@ import { lineTimes } from './file.js';
 import { followLog } from './follow.js';
 import { journalReader } from './journal.js';
 import { sourcesOf } from './sources.js';
+import { wallNow } from '../../core/clock.js';
 
 let folder = '';
 let over = new AbortController();
@@ -34,11 +35,14 @@ function follow(source: LogSource) {
       stdin?.pipe(child.stdin.on('error', () => undefined));
       seen.cut = () => void child.stdin.destroy();
       signal?.addEventListener('abort', seen.cut);
-      child.on('close', (exitCode) => (seen.ended++, resolve({ exitCode, stdout: '', stderr })));
+      child.on('close', (exitCode) => {
+        seen.ended++;
+        resolve({ exitCode, stdout: '', stderr });
+      });
     });
   void followLog({ exec, state: () => Promise.resolve({ is: 'up' }) } as Remote, source, {
     sinceWallMs: 0,
-    hostNow: Date.now,
+    hostNow: () => wallNow().getTime(),
     signal: over.signal,
     onLine: ({ text }) => seen.texts.push(text),
     onBreak: (reason) => seen.breaks.push(reason),
@@ -72,7 +76,8 @@ describe('a log file', () => {
   }, 60_000);
 
   it("follows PostgreSQL's collector to its next file, and not into the lines that pg_rewind copies", async () => {
-    const stamp = (agoMs: number) => new Date(Date.now() - agoMs).toISOString().replace('T', ' ').replace('Z', ' UTC');
+    const stamp = (agoMs: number) =>
+      new Date(wallNow().getTime() - agoMs).toISOString().replace('T', ' ').replace('Z', ' UTC');
     const [first, second] = [join(folder, 'log', 'a.log'), join(folder, 'log', 'b.log')];
     mkdirSync(join(folder, 'log'));
     writeFileSync(first, '');
@@ -89,7 +94,7 @@ describe('a log file', () => {
 
   it('takes no old line for a new one of another zone, where PostgreSQL had been silent', async () => {
     const inIndia = (agoMs: number) =>
-      new Date(Date.now() + 19_800_000 - agoMs).toISOString().replace('T', ' ').replace('Z', ' IST');
+      new Date(wallNow().getTime() + 19_800_000 - agoMs).toISOString().replace('T', ' ').replace('Z', ' IST');
     const path = join(folder, 'a.log');
     writeFileSync(path, `${inIndia(0)} LOG:  checkpoint complete, and more than that\n`.repeat(9));
     writeFileSync(join(folder, 'current_logfiles'), `stderr ${path}\n`);

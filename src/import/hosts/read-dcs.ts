@@ -9,6 +9,7 @@ import { isLocal, parseEndpoints, type Endpoint } from '../layout/addresses.js';
 import { environmentOf, type Notes } from './facts.js';
 import { ask, noteChanged, pathFor, readFiles, Unread } from './host-files.js';
 import { pythonOf, type Patroni } from './read-node.js';
+import { programsNamed } from '../../hosts/running.js';
 
 /** Patroni's own Python asks with Patroni's certificates, so no key leaves the host. Prints the first answer. */
 const ASK_DCS = `
@@ -93,10 +94,14 @@ export async function readEtcd(
     .map((one) => dcsOf(one)[1])
     .flatMap((section) => ['url', 'hosts', 'host'].flatMap((key) => listOf(section[key])))
     .flatMap((one) => parseEndpoints(one, QUESTIONS['etcd']?.[2]).map(({ port }) => port));
-  const isOurs = ({ name, listens }: HostProgram): boolean =>
-    name === 'etcd' && (ports.length === 0 || listens.some(({ port }) => ports.includes(port)));
+  const isOurs = ({ listens }: HostProgram): boolean =>
+    ports.length === 0 || listens.some(({ port }) => ports.includes(port));
   const all = await Promise.all(
-    hosts.flatMap((host) => host.programs.filter(isOurs).map((program) => etcdVariables(host, program, notes))),
+    hosts.flatMap((host) =>
+      programsNamed(host, 'etcd')
+        .filter(isOurs)
+        .map((program) => etcdVariables(host, program, notes)),
+    ),
   );
   const [first] = all;
   if (!first) throw new Unread('no etcd runs on the named hosts');

@@ -57,7 +57,14 @@ it('follows a log again after its last line, once however often it is told to, b
   const events: object[] = [];
   const clock = { now: () => 0, fromWall: Number, toWall: Number };
   const record = (event: object) => void events.push(event);
-  const log = new LogObserver({ remoteOf, node: nodes[0]!, logsDir, clock, record, readLine: () => null });
+  const log = new LogObserver({
+    remoteOf,
+    node: nodes[0] as (typeof nodes)[number],
+    logsDir,
+    clock,
+    record,
+    readLine: () => null,
+  });
   await log.follow();
   for (let times = 0; times < 3; times += 1) void log.restarted();
   streams[0]?.push({ wallMs: 2000.25, text: 'INFO: promoted self to leader by acquiring session lock' });

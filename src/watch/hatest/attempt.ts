@@ -44,7 +44,9 @@ export function named(attempt: StatementAttempt, nameOf: NameOf): StatementAttem
 /** An event as a history stores it. The name of its node may have become known since it was recorded. */
 export function forHistory(event: NewEvent, nameOf: NameOf): NewEvent {
   if (event.kind !== 'write' && event.kind !== 'read') return event;
-  const { answer: _answer, freshness: _freshness, ...stored } = named(event, nameOf);
+  const stored = { ...named(event, nameOf) };
+  delete stored.answer;
+  delete stored.freshness;
   return stored;
 }
 
