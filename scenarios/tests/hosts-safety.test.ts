@@ -15,6 +15,7 @@ import {
   troubleOf,
 } from './support/lab.js';
 import { withReducedLoad } from './support/reduced-load.js';
+import { sleep } from '../../src/core/wait.js';
 
 let lab: Lab;
 beforeAll(async () => {
@@ -99,6 +100,28 @@ describe('after kill -9 of the harness, the lab heals with no further command', 
     const heal = await startCli(['heal'], { PATRONI_CHAOS_STATE: state, DOCKER_HOST: 'unix:///no/engine.sock' });
     expect([heal.exitCode, heal.stdout]).toEqual([0, expect.stringContaining('the tables of the load are gone')]);
   });
+});
+
+it('does not count a host as healed that it cannot reach, and says last what is left there', async () => {
+  await whole();
+  const run = startDrill(lab, ['run', withReducedLoad('patroni-freeze')]);
+  let lines = '';
+  run.stderr.on('data', (text: Buffer) => (lines += text.toString()));
+  await said(run, / effective/);
+  const host = /\((db\d)\) effective/.exec(lines)?.[1] ?? '';
+  // The host lifts this by itself, since we could not.
+  const lift = 'systemd-run --on-active=75 --timer-property=AccuracySec=1s nft delete table inet away';
+  const block = 'add table inet away; add chain inet away input { type filter hook input priority 0; }; add rule inet away input tcp dport 22 drop';
+  await onHost(lab, host, `sudo -n ${lift}; sudo -n systemd-run --on-active=1 --timer-property=AccuracySec=100ms nft '${block}'`);
+  run.kill('SIGSTOP');
+  await sleep(2000);
+  run.kill('SIGCONT');
+  run.kill('SIGINT');
+  const { exitCode, stderr } = await run;
+  expect(exitCode).not.toBe(0);
+  expect(stderr).not.toContain(`(${host}) healed`);
+  expect(stderr.split('\n').slice(-4).join('\n')).toMatch(new RegExp(`${host}: .*/run/patroni-chaos/release[^]*patroni-chaos heal`));
+  await whole(150_000);
 });
 
 it("a cut behind a jump host spares SSH and the user's firewall rules", async () => {

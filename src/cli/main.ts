@@ -3,7 +3,7 @@ import { CommanderError } from 'commander';
 import { ChaosError, ExitCode, messageOf } from '../core/errors.js';
 import { pathHint } from './path-hint.js';
 import { program } from './program.js';
-import { withNamedConsent } from './options/ssh-options.js';
+import { namesHosts, withNamedConsent } from './options/ssh-options.js';
 
 // A terminal that is closed, or a `tee` that dies of the same Ctrl-C, must not end a run before it has healed.
 for (const stream of [process.stdout, process.stderr]) stream.on('error', () => undefined);
@@ -48,6 +48,8 @@ function written(stream: NodeJS.WriteStream): Promise<void> {
 
 const exitCode = await main();
 process.stderr.write(pathHint(process.env));
+// Last of all, however the command has ended.
+if (namesHosts(process.argv)) process.stderr.write((await import('../user-hosts/left.js')).describeLeftOnHosts());
 await Promise.all([written(process.stdout), written(process.stderr)]);
 // Exits explicitly: a timer left by a library must not keep a pipeline waiting.
 process.exit(exitCode);

@@ -11,6 +11,7 @@ import { variableOf, type SettingName } from '../components/settings-table.js';
 import { SETTING_NAMES, settingConflicts, settingsSchema } from '../components/settings.js';
 import { listTopologies, loadTopology, topologyOf, usesSetting } from './topology.js';
 import { topologySchema } from '../components/topology-schema.js';
+import { parseRate } from '../core/size.js';
 
 const topologies = await Promise.all((await listTopologies()).map((topology) => topologyOf({ topology })));
 
@@ -145,7 +146,9 @@ describe('profiles', () => {
     for (const name of SETTING_NAMES.filter((each) => each !== 'dataDisk' && usesSetting(description, each))) {
       // A topology's own default comes first.
       const found = new RegExp(`\\$\\{${variableOf(name)}:?-([^}]*)\\}`).exec(compose)?.[1];
-      expect(`${name}: ${found ?? ''}`).toBe(`${name}: ${settings[name]}`);
+      // pg_basebackup has its own spelling of a rate.
+      const read = (text = '') => (name === 'basebackupMaxRate' ? parseRate(text) : text);
+      expect(`${name}: ${read(found)}`).toBe(`${name}: ${read(String(settings[name]))}`);
     }
   });
 

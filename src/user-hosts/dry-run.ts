@@ -94,7 +94,7 @@ export function merged(all: readonly PlannedCommands[]): PlannedCommands[] {
   const byText = new Map<string, PlannedCommands>();
   for (const one of all) {
     const key = `${one.purpose}\n${one.commands}`;
-    byText.set(key, { ...one, hosts: [...new Set([...(byText.get(key)?.hosts ?? []), ...one.hosts])] });
+    byText.set(key, { ...one, hosts: [...new Set([...(byText.get(key)?.hosts ?? []), ...one.hosts])].sort() });
   }
   return [...byText.values()];
 }

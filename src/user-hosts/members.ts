@@ -3,7 +3,7 @@ import { restOf } from '../components/patroni/client.js';
 import { listMembers } from '../components/patroni/discover.js';
 import { memberName, valueAt } from '../components/patroni/node-config.js';
 import { scalarText } from '../components/patroni/values.js';
-import { EnvironmentError, messageOf, UsageError } from '../core/errors.js';
+import { EnvironmentError, messageOf, NotPossibleError, UsageError } from '../core/errors.js';
 import type { HttpTls } from '../core/http.js';
 import type { LibpqParameters } from '../core/libpq/keywords.js';
 import type { Host } from '../hosts/connect.js';
@@ -95,6 +95,9 @@ export function membersOf(patronis: readonly Patroni[], usual: UsualPort): Promi
  * @throws UsageError `MEMBER_NOT_NAMED`; EnvironmentError `CLUSTER_PAUSED`
  */
 export async function requireAllOf(scope: string, members: readonly HostMember[]): Promise<void> {
+  if (members.some(({ values }) => 'citus' in values)) {
+    throw new NotPossibleError(`${scope} is a Citus cluster, whose groups each have a primary: it cannot be judged`);
+  }
   const listed = await Promise.any(members.map(({ node }) => listMembers(restOf(node))));
   const missing = listed.members.filter(({ name }) => !members.some(({ node }) => node.name === name));
   if (missing.length > 0) {

@@ -12,12 +12,16 @@ export function destinations(text: string, before: readonly string[] = []): stri
 
 const CONSENT = '--allow-faults';
 
+export function namesHosts(argv: readonly string[]): boolean {
+  return argv.some((word) => /^--ssh(=|$)/.test(word));
+}
+
 /**
  * With `--ssh`, `--allow-faults` is followed by names. With `--compose` it is a flag, which a scenario's name may follow.
  * So the first form becomes an option of its own before commander reads the line.
  */
 export function withNamedConsent(argv: readonly string[]): string[] {
-  if (!argv.some((word) => /^--ssh(=|$)/.test(word))) return [...argv];
+  if (!namesHosts(argv)) return [...argv];
   const hasNames = (word: string, next = '-'): boolean =>
     word.startsWith(`${CONSENT}=`) || (word === CONSENT && !next.startsWith('-'));
   return argv.map((word, index) => (hasNames(word, argv[index + 1]) ? word.replace(CONSENT, `${CONSENT}-on`) : word));

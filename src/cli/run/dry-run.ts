@@ -7,6 +7,10 @@ import { nameHosts } from '../../run/project/hosts-project.js';
 import { dryRunOf, formatDryRun, merged, type PlannedCommands } from '../../user-hosts/dry-run.js';
 import { findOnHosts } from '../../user-hosts/find.js';
 import type { CommandResult } from '../scenarios/list.js';
+import { wallNow } from '../../core/clock.js';
+import { readerOf } from '../../hosts/logs/follow.js';
+import { remotesOf } from '../../remote/remotes.js';
+import { findLogs } from '../../run/observe/logs.js';
 
 /** Prints what these scenarios would run on each host. Itself it runs only the commands that read. */
 export async function dryRunCommand(
@@ -14,10 +18,16 @@ export async function dryRunCommand(
   options: JobChoices & ComposeOptions & { json: boolean },
 ): Promise<CommandResult> {
   const reading: PlannedCommands[] = [];
-  onCommand((host, argv) =>
-    reading.push({ hosts: [host], purpose: 'read', commands: argv.map(shellQuoted).join(' ') }),
-  );
+  const note = (purpose: string) => (host: string, argv: readonly string[]): void =>
+    void reading.push({ hosts: [host], purpose, commands: argv.map(shellQuoted).join(' ') });
+  onCommand(note('read'));
   const project = await findOnHosts(nameHosts(options));
+  const { remoteOf } = remotesOf(undefined, { runId: '' });
+  await Promise.all([findLogs(remoteOf, project.nodes), ...project.nodes.map(({ ref }) => remoteOf(ref).clock())]);
+  const fromNow = { sinceWallMs: wallNow().getTime(), hostNow: (): number => wallNow().getTime() };
+  for (const { ref, logs = [] } of project.nodes) {
+    for (const source of logs) note('follow a log')(ref.id, readerOf(source, fromNow).begin());
+  }
   const userStack = stackOfProject(project);
   const jobs = await prepareJobs({ selected, names: selected }, { ...options, userStack }, () => undefined);
   const plan = dryRunOf(

@@ -21,10 +21,14 @@ export interface Following {
 const POLL_MS = 250;
 const AGAIN_MS = 1000;
 
+export function readerOf(source: LogSource, { sinceWallMs, hostNow }: Pick<Following, 'sinceWallMs' | 'hostNow'>): LogReader {
+  return source.kind === 'journal' ? journalReader(source.unit, sinceWallMs) : fileReader(source, hostNow);
+}
+
 /** Follows a log on a host until the signal, also through a reboot or a lost connection. Never rejects. */
 export async function followLog(remote: Remote, source: LogSource, following: Following): Promise<void> {
-  const { sinceWallMs, hostNow, signal, onBreak } = following;
-  const reader = source.kind === 'journal' ? journalReader(source.unit, sinceWallMs) : fileReader(source, hostNow);
+  const { signal, onBreak } = following;
+  const reader = readerOf(source, following);
   const isOver = (): boolean => signal.aborted;
   while (!isOver()) {
     const reason = await followOnce(remote, reader, following).catch(messageOf);

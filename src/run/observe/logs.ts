@@ -136,8 +136,7 @@ export class LogObserver implements Observer {
 
   private line({ wallMs, text }: LogLine, { offset, unc }: ClockOffset, source?: LogSource): void {
     if (this.file.writableEnded || this.isCopy(text, source)) return;
-    this.file.write(`${formatStamp(wallMs)} ${text}
-`);
+    this.file.write(`${formatStamp(wallMs)} ${text}\n`);
     const { clock, node, record, readLine } = this.options;
     const { name } = node;
     const at = { t: clock.fromWall(wallMs - offset), unc, src: `log:${name}` };

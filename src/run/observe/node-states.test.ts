@@ -59,7 +59,7 @@ it('follows a log again after its last line, once however often it is told to, b
   const record = (event: object) => void events.push(event);
   const log = new LogObserver({
     remoteOf,
-    node: nodes[0] as (typeof nodes)[number],
+    node: { name: 'db1', ref: { via: 'docker', id: 'db1' } } as StackNode,
     logsDir,
     clock,
     record,

@@ -1,0 +1,22 @@
+import { parseRunLabel } from '../docker/labels.js';
+import { openEntries } from '../faults/journal.js';
+import type { UndoRecord } from '../faults/undo/registry.js';
+import { LEASE_S, RELEASE_BY_HAND } from '../hosts/guard.js';
+
+/** What the drills of this process could not undo, and how to remove it. Empty if there is nothing. */
+export function describeLeftOnHosts(): string {
+  const own = openEntries().filter(({ runId, isOfHosts }) => isOfHosts && parseRunLabel(runId)?.pid === process.pid);
+  const lines = new Set(own.flatMap(({ records }) => records.flatMap(describeLeft)));
+  if (lines.size === 0) return '';
+  const end = '`patroni-chaos heal` removes all of it, once the hosts answer.';
+  return `\nNot known to be healed:\n${[...lines].map((line) => `  ${line}\n`).join('')}${end}\n`;
+}
+
+function describeLeft(record: UndoRecord): string[] {
+  const { id } = record.ref;
+  if (record.undo === 'host-script') {
+    return [`${id}: its faults. It undoes them ${LEASE_S} s after our last contact, or at once by \`${RELEASE_BY_HAND}\`.`];
+  }
+  if (record.undo === 'boot-host') return [`${id}: it has not come back from its boot. See its power and its console.`];
+  return record.undo === 'drop-tables' ? [`the database ${record.database}: it may still have the schema patroni_chaos.`] : [];
+}
