@@ -1,7 +1,7 @@
 import type { DrillHost, DrillHosts } from '../../components/host.js';
 import { notOnHosts, stamp, type HostAction } from './action.js';
 import { cutOf, firewall } from './firewall.js';
-import { killAllScript, restoring } from './programs.js';
+import { killAllScript, restoring, signalAllScript } from './programs.js';
 
 /** How a proof, and with it the report, begins where no power command was given. */
 export const STAND_IN = 'the host kept its power';
@@ -26,11 +26,12 @@ export function killHost({ host, drill }: { host: DrillHost; drill: DrillHosts }
   const programs = restoring(host.programs);
   const names = host.programs.map(({ name }) => name).join(', ');
   return {
-    inject: `${stamp('before')}
+    // Frozen first: between the cut and the kill, the leader would acknowledge writes that a dead one cannot.
+    inject: `${stamp('before')}; ${signalAllScript(host.programs, 'STOP')}; ${stamp('after')}
 ${rules.insert}
 ${killAllScript(host.programs)}
 echo "proof ${STAND_IN}: SIGKILL of ${names} and a cut of its network stood in for its death"`,
-    undo: `${rules.undo}\n${programs.undo}`,
+    undo: `${signalAllScript(host.programs, 'CONT')}\n${rules.undo}\n${programs.undo}`,
     left: `${rules.left}\n${programs.left}`,
     isWholeHost: true,
   };

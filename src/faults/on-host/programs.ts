@@ -111,6 +111,11 @@ export function crashPostgres(patroni: RunningProgram): HostAction {
   return { inject, undo: 'true', left: 'true' };
 }
 
+/** A signal to every process of these programs' units. PostgreSQL runs in that of its Patroni. */
+export function signalAllScript(programs: readonly RunningProgram[], sent: 'STOP' | 'CONT' | 'KILL'): string {
+  return `systemctl kill -s ${sent} ${programs.map(unitOf).join(' ')} 2>/dev/null || true`;
+}
+
 /** SIGKILL of all processes of these programs, PostgreSQL's too, which then stay down. */
 export function killAllScript(programs: readonly RunningProgram[]): string {
   const units = programs.map(unitOf).join(' ');
@@ -121,7 +126,7 @@ export function killAllScript(programs: readonly RunningProgram[]): string {
   return `${STATES}
 hit=$(systemctl show -p MainPID ${units} | sed -n 's/^MainPID=\\([1-9]\\)/\\1/p')
 ${postgres}
-kill -KILL $hit 2>/dev/null || true; systemctl kill -s KILL ${units} 2>/dev/null || true; ${stamp('after')}
+kill -KILL $hit 2>/dev/null || true; ${signalAllScript(programs, 'KILL')}
 systemctl stop ${units}
 ${GONE}`;
 }
