@@ -4,6 +4,7 @@ import type { Lab, LabOptions } from '../../../src/lab/lab.js';
 import type { RunResult } from '../../../src/judge/run-result.js';
 import { REPORTS, startCli } from './cli.js';
 import { withReducedLoad } from './reduced-load.js';
+import { shellQuoted } from '../../../src/core/shell.js';
 
 type Wanted = Pick<LabOptions, 'name'> & Partial<LabOptions>;
 
@@ -63,7 +64,9 @@ export async function drill(lab: Lab, name: string, ...options: string[]): Promi
 }
 
 export function powerOptions({ power }: Lab): string[] {
-  return ['--power-off', power.off, '--power-on', power.on];
+  // The drill itself has no engine in reach.
+  const engine = `DOCKER_HOST=${shellQuoted(process.env['DOCKER_HOST'] ?? '')}`;
+  return ['--power-off', `${engine} ${power.off}`, '--power-on', `${engine} ${power.on}`];
 }
 
 export function patronictl(lab: Lab, words: string): Promise<string> {

@@ -2,8 +2,9 @@ import { messageOf } from '../../core/errors.js';
 import { timeout } from '../../core/timeouts.js';
 import { powerOn } from '../on-host/power-switch.js';
 import { runOnHost } from '../on-host/run-script.js';
-import { defineUndo, type UndoKind } from './define-undo.js';
+import { defineUndo, type UndoKind, type UndoTarget } from './define-undo.js';
 import { hostScript, undoByScript, type HostScript } from './host-script.js';
+import type { Remotes } from '../../remote/remotes.js';
 
 export interface BootHost extends Pick<HostScript, 'left'> {
   undo: 'boot-host';
@@ -17,19 +18,22 @@ export const bootHost: UndoKind<BootHost> = defineUndo<BootHost>({
   order: 'starts-node',
   restoresProject: true,
   undo: async (remotes, record) => {
-    if (record.powerOn !== undefined) await powerOn(record.powerOn);
+    if (record.powerOn !== undefined) {
+      // The command may refuse a host that never went off.
+      await powerOn(record.powerOn).catch(async (error: unknown) => {
+        if (!(await answers(remotes, record))) throw error;
+      });
+    }
     // The units have to start by themselves, in the order of a boot.
     return undoByScript(remotes, { ...record, script: 'true' }, timeout('hostBoot')).catch((cause: unknown) => {
       const way = record.powerOn === undefined ? 'look at its console' : `\`${record.powerOn}\` switches it on`;
       throw new Error(`${messageOf(cause instanceof Error ? (cause.cause ?? cause) : cause)}; ${way}`, { cause });
     });
   },
-  undoOfEndedRun: async (remotes, record) => {
-    const isUp = await runOnHost(remotes, record, 'true').then(
-      () => true,
-      () => false,
-    );
-    return isUp ? 'the host runs' : bootHost.undo(remotes, record);
-  },
+  undoOfEndedRun: async (remotes, record) => ((await answers(remotes, record)) ? 'the host runs' : bootHost.undo(remotes, record)),
   leftover: (remotes, record) => hostScript.leftover(remotes, { ...record, undo: 'host-script', script: 'true' }),
 });
+
+function answers(remotes: Remotes, host: UndoTarget): Promise<boolean> {
+  return runOnHost(remotes, host, 'true').then(() => true, () => false);
+}
