@@ -84,7 +84,9 @@ describe('after kill -9 of the harness, the lab heals with no further command', 
       lab.cluster,
       state,
     );
-    await said(run, name === 'leader-restart' ? /PostgreSQL|shut|lost/ : / effective/);
+    await said(run, /phase +faults/);
+    // A reboot is proven only when it is over. The leader gives up its key in the midst of it.
+    await said(run, name === 'leader-restart' ? /leader key/ : / effective/);
     // Frozen first, so that it does not heal while we look at the fault.
     run.kill('SIGSTOP');
     const during = (await troubleOf(lab)).join();
