@@ -113,8 +113,13 @@ it('does not count a host as healed that it cannot reach, and says last what is 
   const host = /\((db\d)\) effective/.exec(lines)?.[1] ?? '';
   // The host lifts this by itself, since we could not.
   const lift = 'systemd-run --on-active=75 --timer-property=AccuracySec=1s nft delete table inet away';
-  const block = 'add table inet away; add chain inet away input { type filter hook input priority 0; }; add rule inet away input tcp dport 22 drop';
-  await onHost(lab, host, `sudo -n ${lift}; sudo -n systemd-run --on-active=1 --timer-property=AccuracySec=100ms nft '${block}'`);
+  const block =
+    'add table inet away; add chain inet away input { type filter hook input priority 0; }; add rule inet away input tcp dport 22 drop';
+  await onHost(
+    lab,
+    host,
+    `sudo -n ${lift}; sudo -n systemd-run --on-active=1 --timer-property=AccuracySec=100ms nft '${block}'`,
+  );
   run.kill('SIGSTOP');
   await sleep(2000);
   run.kill('SIGCONT');
@@ -122,7 +127,9 @@ it('does not count a host as healed that it cannot reach, and says last what is 
   const { exitCode, stderr } = await run;
   expect(exitCode).not.toBe(0);
   expect(stderr).not.toContain(`(${host}) healed`);
-  expect(stderr.split('\n').slice(-4).join('\n')).toMatch(new RegExp(`${host}: .*/run/patroni-chaos/release[^]*patroni-chaos heal`));
+  expect(stderr.split('\n').slice(-4).join('\n')).toMatch(
+    new RegExp(`${host}: .*/run/patroni-chaos/release[^]*patroni-chaos heal`),
+  );
   await whole(150_000);
 });
 

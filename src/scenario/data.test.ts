@@ -42,7 +42,9 @@ it('lets options change a part of the load, and repeats them all', async () => {
   expect(dataOptionsOf(stack).dataOptions).toBe(
     `--data 1GB --data '${sql}' --background 100 --background-clients 8 --wal-to-replay 500MB`,
   );
-  await expect(loadToRun(loaded, { walToReplay: '2' })).rejects.toThrow('expected a size with its unit, from 1MB to 500GB, got "2"');
+  await expect(loadToRun(loaded, { walToReplay: '2' })).rejects.toThrow(
+    'expected a size with its unit, from 1MB to 500GB, got "2"',
+  );
 });
 
 it("asks a worker's permission for the user's files, and not for a size", async () => {

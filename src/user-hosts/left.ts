@@ -15,8 +15,12 @@ export function describeLeftOnHosts(): string {
 function describeLeft(record: UndoRecord): string[] {
   const { id } = record.ref;
   if (record.undo === 'host-script') {
-    return [`${id}: its faults. It undoes them ${LEASE_S} s after our last contact, or at once by \`${RELEASE_BY_HAND}\`.`];
+    return [
+      `${id}: its faults. It undoes them ${LEASE_S} s after our last contact, or at once by \`${RELEASE_BY_HAND}\`.`,
+    ];
   }
   if (record.undo === 'boot-host') return [`${id}: it has not come back from its boot. See its power and its console.`];
-  return record.undo === 'drop-tables' ? [`the database ${record.database}: it may still have the schema patroni_chaos.`] : [];
+  return record.undo === 'drop-tables'
+    ? [`the database ${record.database}: it may still have the schema patroni_chaos.`]
+    : [];
 }

@@ -28,7 +28,13 @@ const UNIT = { Restart: 'on-failure', RestartUSec: '100ms', KillMode: 'process',
 
 /** The sample as three hosts. The scripts run here, in folders, with stand-ins for the programs that they ask. */
 export async function sampleHosts(variation: HostsVariation = {}): Promise<{ hosts: Host[]; directory: string }> {
-  const { change, files = {}, unit, programs = (usual: HostProgram[]): HostProgram[] => usual, hasRest = true } = variation;
+  const {
+    change,
+    files = {},
+    unit,
+    programs = (usual: HostProgram[]): HostProgram[] => usual,
+    hasRest = true,
+  } = variation;
   const directory = mkdtempSync(join(tmpdir(), 'hosts-'));
   onTestFinished(() => rmSync(directory, { recursive: true }));
   const sample = writeCluster(directory, change ? { change } : {});

@@ -18,8 +18,10 @@ export async function dryRunCommand(
   options: JobChoices & ComposeOptions & { json: boolean },
 ): Promise<CommandResult> {
   const reading: PlannedCommands[] = [];
-  const note = (purpose: string) => (host: string, argv: readonly string[]): void =>
-    void reading.push({ hosts: [host], purpose, commands: argv.map(shellQuoted).join(' ') });
+  const note =
+    (purpose: string) =>
+    (host: string, argv: readonly string[]): void =>
+      void reading.push({ hosts: [host], purpose, commands: argv.map(shellQuoted).join(' ') });
   onCommand(note('read'));
   const project = await findOnHosts(nameHosts(options));
   const { remoteOf } = remotesOf(undefined, { runId: '' });

@@ -30,10 +30,14 @@ export const bootHost: UndoKind<BootHost> = defineUndo<BootHost>({
       throw new Error(`${messageOf(cause instanceof Error ? (cause.cause ?? cause) : cause)}; ${way}`, { cause });
     });
   },
-  undoOfEndedRun: async (remotes, record) => ((await answers(remotes, record)) ? 'the host runs' : bootHost.undo(remotes, record)),
+  undoOfEndedRun: async (remotes, record) =>
+    (await answers(remotes, record)) ? 'the host runs' : bootHost.undo(remotes, record),
   leftover: (remotes, record) => hostScript.leftover(remotes, { ...record, undo: 'host-script', script: 'true' }),
 });
 
 function answers(remotes: Remotes, host: UndoTarget): Promise<boolean> {
-  return runOnHost(remotes, host, 'true').then(() => true, () => false);
+  return runOnHost(remotes, host, 'true').then(
+    () => true,
+    () => false,
+  );
 }

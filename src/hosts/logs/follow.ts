@@ -21,7 +21,10 @@ export interface Following {
 const POLL_MS = 250;
 const AGAIN_MS = 1000;
 
-export function readerOf(source: LogSource, { sinceWallMs, hostNow }: Pick<Following, 'sinceWallMs' | 'hostNow'>): LogReader {
+export function readerOf(
+  source: LogSource,
+  { sinceWallMs, hostNow }: Pick<Following, 'sinceWallMs' | 'hostNow'>,
+): LogReader {
   return source.kind === 'journal' ? journalReader(source.unit, sinceWallMs) : fileReader(source, hostNow);
 }
 
