@@ -19,7 +19,8 @@ function describeLeft(record: UndoRecord): string[] {
       `${id}: its faults. It undoes them ${LEASE_S} s after our last contact, or at once by \`${RELEASE_BY_HAND}\`.`,
     ];
   }
-  if (record.undo === 'boot-host') return [`${id}: it has not come back from its boot. Look at its console and its power.`];
+  if (record.undo === 'boot-host')
+    return [`${id}: it has not come back from its boot. Look at its console and its power.`];
   return record.undo === 'drop-tables'
     ? [`the database ${record.database}: it may still have the schema patroni_chaos.`]
     : [];
