@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { commandLine, READ_COMMAND } from './remote.js';
+import { commandLine, READ_COMMAND } from './shell.js';
 
 const run = (line: string, input = '') =>
   spawnSync('sh', ['-c', READ_COMMAND], { input: line + input, encoding: 'utf8' });
