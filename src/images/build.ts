@@ -21,6 +21,8 @@ export interface BuildRequest {
   /** The build context, as a tar archive with a Dockerfile. */
   context: Buffer;
   suite: string;
+  /** Further build arguments. */
+  variables?: Readonly<Record<string, string>>;
   /** Called when the build of a named image begins and when it ends. */
   log?: ((line: string) => void) | undefined;
   /** Called with each line that the build prints. */
@@ -75,7 +77,7 @@ async function followBuild(engine: Engine, request: BuildRequest, output: string
   const progress = await engine.docker.buildImage(Readable.from(request.context), {
     ...(request.name === undefined ? {} : { t: request.name, labels: { [IMAGE_LABEL]: request.target } }),
     target: request.target,
-    buildargs: { SUITE: request.suite, ...(await buildProxies()) },
+    buildargs: { SUITE: request.suite, ...request.variables, ...(await buildProxies()) },
     forcerm: true,
     abortSignal,
   });

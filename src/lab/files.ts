@@ -40,12 +40,13 @@ export function writeProject(
   { folder, composeFile }: LabFiles,
   variables: Readonly<Record<string, string>>,
   sshPorts: readonly (readonly [host: string, published: string])[],
+  source = labSource(),
 ): void {
   rmSync(folder, { recursive: true, force: true });
   mkdirSync(folder, { recursive: true, mode: 0o700 });
   const lines = Object.entries(variables).map(([name, value]) => `${name}=${value}\n`);
   writeFileSync(join(folder, '.env'), lines.join(''));
-  copyFileSync(join(labSource(), 'docker-compose.yml'), composeFile);
+  copyFileSync(join(source, 'docker-compose.yml'), composeFile);
   if (sshPorts.length === 0) return;
   const services = Object.fromEntries(sshPorts.map(([host, published]) => [host, { ports: [`${published}:22`] }]));
   writeFileSync(join(folder, 'docker-compose.override.yml'), JSON.stringify({ services }));

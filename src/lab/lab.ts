@@ -90,7 +90,7 @@ export async function removeLab(engine: Engine, name: string): Promise<boolean> 
   return run !== undefined;
 }
 
-function projectOf(name: string): string {
+export function projectOf(name: string): string {
   if (!/^[a-z0-9][a-z0-9-]{0,29}$/.test(name)) {
     throw new UsageError(`expected a --name of at most 30 of a-z, 0-9 and -, got ${name}`);
   }
@@ -102,7 +102,7 @@ async function runOf({ docker }: Engine, name: string): Promise<string | undefin
   return (await found(docker.getNetwork(projectOf(name)).inspect()))?.Labels?.[RUN_LABEL];
 }
 
-function claimNetwork(engine: Engine, name: string, run: string): Promise<StackNetwork> {
+export function claimNetwork(engine: Engine, name: string, run: string): Promise<StackNetwork> {
   const claim = async (): Promise<StackNetwork> => {
     if ((await runOf(engine, name)) === undefined) return createNetwork(engine.docker, projectOf(name), run);
     throw new UsageError(`the lab "${name}" is there already`, {

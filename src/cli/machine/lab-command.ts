@@ -1,19 +1,20 @@
 import { Option, type Command } from 'commander';
-import type { LabOptions } from '../../lab/lab.js';
 import type { Act } from '../scenarios/list.js';
+import type { LabUpOptions } from './lab.js';
 
 /** Adds `lab up` and `lab down`. */
 export function addLabCommand(cli: Command, act: Act): void {
-  const lab = cli.command('lab').description('three hosts with systemd and sshd, to try --ssh on');
+  const lab = cli.command('lab').description('hosts or Kubernetes in containers, to try --ssh and --kube on');
   const name = new Option('--name <name>', 'tells several labs apart').default('lab');
   const unit = new Option('--unit <unit>', "which of Debian's units runs Patroni");
   lab
     .command('up')
     .description('start the hosts, each with Patroni, PostgreSQL, etcd and HAProxy, and leave them running')
     .addOption(unit.choices(['patroni', 'patroni@']).default('patroni'))
+    .addOption(new Option('--kube', 'start Kubernetes with two clusters instead').conflicts('unit'))
     .addOption(name)
     .option('--json', 'print one JSON document on stdout', false)
-    .action(act(async (options: LabOptions & { json: boolean }) => (await import('./lab.js')).labUpCommand(options)));
+    .action(act(async (options: LabUpOptions) => (await import('./lab.js')).labUpCommand(options)));
   lab
     .command('down')
     .description('remove the hosts, their data and their keys')

@@ -1,6 +1,7 @@
 import { ExitCode } from '../../core/errors.js';
 import { shellQuoted } from '../../core/shell.js';
 import { connectEngine } from '../../docker/engine.js';
+import { startKubeLab, type KubeLab } from '../../lab/kube-lab.js';
 import { removeLab, startLab, type Lab, type LabOptions } from '../../lab/lab.js';
 import { readHost } from '../../setup/host.js';
 import { ensureSshClient } from '../../setup/ssh-client.js';
@@ -9,10 +10,16 @@ import type { CommandResult } from '../scenarios/list.js';
 
 const notify = (text: string): void => void process.stderr.write(`${text}\n`);
 
+export type LabUpOptions = LabOptions & { json: boolean; kube?: boolean };
+
 /** Starts a lab and leaves it running; prints how to reach it. */
-export async function labUpCommand({ json, ...options }: LabOptions & { json: boolean }): Promise<CommandResult> {
+export async function labUpCommand({ json, kube, ...options }: LabUpOptions): Promise<CommandResult> {
   const signal = interruptible(notify);
   const engine = await connectEngine();
+  if (kube) {
+    const lab = await startKubeLab(engine, options.name, { log: notify, signal });
+    return { exitCode: ExitCode.pass, stdout: `${json ? JSON.stringify(lab, null, 2) : describeKubeLab(lab)}\n` };
+  }
   await ensureSshClient(readHost(), notify);
   const lab = await startLab(engine, options, { log: notify, signal });
   return { exitCode: ExitCode.pass, stdout: `${json ? JSON.stringify(lab, null, 2) : describeLab(lab)}\n` };
@@ -21,6 +28,17 @@ export async function labUpCommand({ json, ...options }: LabOptions & { json: bo
 export async function labDownCommand({ name }: { name: string }): Promise<CommandResult> {
   const wasThere = await removeLab(await connectEngine(), name);
   return { exitCode: ExitCode.pass, stdout: wasThere ? `removed the lab "${name}"\n` : `there is no lab "${name}"\n` };
+}
+
+function describeKubeLab({ name, kubeconfig, passwordFile, toolsImage }: KubeLab): string {
+  return [
+    'The lab is up: Kubernetes with three nodes and two clusters',
+    `  Reach it        export KUBECONFIG=${shellQuoted(kubeconfig)} PGPASSFILE=${shellQuoted(passwordFile)}`,
+    '  Look around     kubectl --context admin get pods --all-namespaces',
+    `  Like Spilo      --kube staging/orders --allow-faults orders --tools-image ${toolsImage}`,
+    "  Like Crunchy's  --kube restricted/billing --allow-faults billing --dsn postgresql://postgres@/postgres",
+    `  Remove the lab  patroni-chaos lab down${name === 'lab' ? '' : ` --name ${name}`}`,
+  ].join('\n');
 }
 
 function describeLab({ name, cluster, unit, hosts, power, ...files }: Lab): string {

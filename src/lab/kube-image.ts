@@ -1,0 +1,70 @@
+import { existsSync, readFileSync, renameSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { execa } from 'execa';
+import { EnvironmentError } from '../core/errors.js';
+import { withLock } from '../core/machine-lock.js';
+import { composeDirectory, stateDirectory } from '../core/paths.js';
+import { findProgram, lastOutputLines } from '../core/programs.js';
+import { timeout } from '../core/timeouts.js';
+import type { Engine } from '../docker/engine.js';
+import { archiveOf } from '../images/archive.js';
+import { contentHash, contextFiles, imageName, tagOf } from '../images/build-context.js';
+import { buildImage } from '../images/build.js';
+import { ensureImages, hasImage } from '../images/images.js';
+import { DEFAULT_SUITE } from '../images/packages.js';
+import type { LabProgress } from './image.js';
+
+const VERSION = '1.34';
+const PROGRAMS = ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler', 'kubelet', 'kube-proxy', 'kubectl'];
+
+/** The folder with the Dockerfile, the compose file and the manifests of the lab. */
+export function kubeLabSource(): string {
+  return join(composeDirectory(), 'kube-lab');
+}
+
+/**
+ * The name of the nodes' image; builds it if it is missing.
+ * @throws EnvironmentError `NO_CONDA`, `IMAGE_BUILD_FAILED` or `DISK_FULL`.
+ */
+export async function ensureKubeImage(engine: Engine, progress: LabProgress): Promise<string> {
+  const folder = kubeLabSource();
+  const { names } = await ensureImages(engine, { targets: ['patroni'], ...progress });
+  const name = imageName('kube-lab', tagOf(contentHash(folder, `${names.patroni} ${VERSION}`)));
+  const build = async (): Promise<void> => {
+    if (await hasImage(engine, name)) return;
+    const bin = await fetchKubernetes(engine, progress);
+    const made = Object.fromEntries(PROGRAMS.map((program) => [`bin/${program}`, readFileSync(join(bin, program))]));
+    const context = await archiveOf({ folder, paths: contextFiles(folder), made });
+    const variables = { PATRONI: names.patroni };
+    await buildImage(engine, { target: 'kube-lab', name, context, suite: DEFAULT_SUITE, variables, ...progress });
+  };
+  await withLock('kube-lab-image', () => progress.log('another process builds the lab; waiting for it'), build);
+  return name;
+}
+
+/** Returns the folder of the programs. The user's own conda knows its mirror, and checks what it fetches. */
+async function fetchKubernetes({ architecture }: Engine, { log, signal }: LabProgress): Promise<string> {
+  const platform = /aarch64|arm64/.test(architecture) ? 'linux-aarch64' : 'linux-64';
+  const prefix = join(stateDirectory(), `kubernetes-${VERSION}-${platform}`);
+  if (existsSync(prefix)) return join(prefix, 'bin');
+  const [conda] = ['micromamba', 'mamba', 'conda'].flatMap((program) => findProgram(program) ?? []);
+  const hint = 'Install micromamba, and see that `micromamba search -c conda-forge kubernetes-server` finds it.';
+  const fail = (why: string): Error => new EnvironmentError(why, { code: 'NO_CONDA', hint });
+  if (conda === undefined) throw fail('the lab takes Kubernetes from conda-forge: it needs micromamba, mamba or conda');
+  log(`fetching Kubernetes ${VERSION} from conda-forge`);
+  const partial = `${prefix}.partial`;
+  rmSync(partial, { recursive: true, force: true });
+  const packages = ['server', 'node', 'client'].map((part) => `kubernetes-${part}=${VERSION}`);
+  const options = ['--yes', '--quiet', '--no-deps', '--override-channels', '--channel', 'conda-forge'];
+  await execa(conda, ['create', ...options, '--prefix', partial, ...packages], {
+    env: { CONDA_SUBDIR: platform, CONDA_OVERRIDE_GLIBC: '2.41' },
+    stdin: 'ignore',
+    timeout: timeout('imageBuild'),
+    cancelSignal: signal,
+  }).catch((cause: unknown) => {
+    signal.throwIfAborted();
+    throw fail(`cannot fetch Kubernetes from conda-forge: ${lastOutputLines(cause)}`);
+  });
+  renameSync(partial, prefix);
+  return join(prefix, 'bin');
+}
