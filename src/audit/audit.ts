@@ -198,6 +198,7 @@ async function unlessRefused(
 
 function subjectOf({
   ssh = [],
+  kube,
   url,
   patroni = [],
   showConfig,
@@ -207,6 +208,11 @@ function subjectOf({
   compose,
 }: AuditRequest): string {
   const files = [...patroni, showConfig, haproxy, pgbouncer, stack, compose].flatMap((path) => path ?? []);
-  const sources = [...ssh, ...(url === undefined ? [] : [new URL(url).origin]), ...files.map((path) => basename(path))];
+  const sources = [
+    ...ssh,
+    ...(kube === undefined ? [] : [kube]),
+    ...(url === undefined ? [] : [new URL(url).origin]),
+    ...files.map((path) => basename(path)),
+  ];
   return sources.length === 0 ? "Patroni's defaults" : [...new Set(sources)].join(', ');
 }

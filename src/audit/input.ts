@@ -11,11 +11,12 @@ import type { WrittenPackages } from '../topology/packages.js';
 import { chosenSettings } from '../topology/replication.js';
 import type { Running } from '../components/known-bugs/bug.js';
 import { withNearestPackages } from '../import/versions.js';
+import type { KubeOptions } from '../remote/kube/kubectl.js';
 
 export type Stack = Scenario['stack'];
 
 /** Where the configuration comes from: the sources of `import`, a stack file, or nowhere. */
-export interface InputOptions extends RestOptions, SshOptions, WrittenPackages {
+export interface InputOptions extends RestOptions, SshOptions, KubeOptions, WrittenPackages {
   cluster?: string | undefined;
   url?: string | undefined;
   patroni?: readonly string[] | undefined;

@@ -18,7 +18,7 @@ const KEPT_OPTIONS = [
   ...['patroni', 'showConfig', 'envFile', 'haproxy', 'pgbouncer', 'stack', 'compose', 'map', 'allowFaults'],
   ...['cacert', 'cert', 'key', 'insecure', 'suite', 'versions', 'patroniSource', 'clients', 'drills', 'seed'],
   ...['data', 'background', 'backgroundClients', 'backgroundScript', 'walToReplay', 'rtoMs', 'rpoMs', 'running'],
-  ...['extension', 'locale', 'ssh', 'sshConfig', 'cluster'],
+  ...['extension', 'locale', 'ssh', 'sshConfig', 'cluster', 'kube', 'context', 'kubeconfig'],
 ];
 
 /** What is stored of a request: not the logins of `url` and `dsn`. */

@@ -21,8 +21,8 @@ const OPTIONS: Groups = {
   'The test cluster:': 'stack topology profile replication tls routes clients reuse-stacks keep setup',
   'Data and background load:': 'data extension locale background background-clients background-script wal-to-replay',
   'Versions:': 'suite versions patroni-source',
-  'Your own compose project or hosts:':
-    'compose ssh ssh-config cluster map dsn allow-faults dry-run power-off power-on',
+  'Your own compose project, hosts or pods:':
+    'compose ssh ssh-config cluster kube context kubeconfig tools-image map dsn allow-faults dry-run power-off power-on',
   'Several runs at a time:': 'workers swarm queue keep-all',
   'Login to PostgreSQL:': 'user dbname password no-password sslmode',
   "TLS of Patroni's REST API:": 'cacert cert key insecure',

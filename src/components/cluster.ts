@@ -8,6 +8,7 @@ import type { RunStart } from '../history/events.js';
 import type { Topology } from './topology-schema.js';
 import type { StackTls } from './tls.js';
 import type { DrillHosts, RunningProgram } from './host.js';
+import type { DrillPods } from './pods.js';
 
 export type NodeRole = 'patroni' | DcsName | ProxyName | 'client' | ConsumerName;
 
@@ -30,6 +31,8 @@ export interface StackNode {
   ports: ReadonlyMap<string, PublishedPort>;
   /** Known on a host, and in a container of the user's that has systemd or several programs. */
   program?: RunningProgram;
+  /** Of Kubernetes' API: the path that lists the objects with Patroni's keys. */
+  objects?: string;
 }
 
 /** Where the harness reaches a port, and its number in the container. */
@@ -37,8 +40,8 @@ export interface PublishedPort extends HttpEndpoint {
   container: number;
   /** For a server that hands out tokens. */
   login?: { user: string; password: string };
-  /** Where it leads, if it is a tunnel of ssh. That ends with this process. */
-  tunnel?: { ref: Extract<NodeRef, { via: 'ssh' }>; address: string; port: number };
+  /** Where it leads, if it is a tunnel through ssh or a pod. That ends with this process. */
+  tunnel?: { ref: Extract<NodeRef, { via: 'ssh' | 'kube' }>; address: string; port: number };
 }
 
 export interface Credentials {
@@ -81,6 +84,8 @@ export interface Cluster {
   isUserProject?: true;
   /** Its nodes run on hosts that are reached by SSH. */
   drill?: DrillHosts | undefined;
+  /** Its nodes are pods. */
+  pods?: DrillPods | undefined;
   /** In a user's project: the path of each member's patroni.yml, where it is known. */
   patroniFiles?: Readonly<Record<string, string | undefined>>;
   /** PostgreSQL refuses sessions without TLS. */

@@ -2,18 +2,25 @@ import { consulModel } from './consul/model.js';
 import type { DcsModel } from './dcs.js';
 import { etcdModel } from './etcd/model.js';
 import { zookeeperModel } from './zookeeper/model.js';
+import { kubernetesModel } from './kubernetes/model.js';
+
+const SERVERS = { etcd: etcdModel, consul: consulModel, zookeeper: zookeeperModel };
 
 /** Every DCS, by the role of its nodes. Their clients are in dcs-registry.ts. */
-export const DCS_MODELS = {
-  etcd: etcdModel,
-  consul: consulModel,
-  zookeeper: zookeeperModel,
-} as const satisfies Readonly<Record<string, DcsModel>>;
+export const DCS_MODELS = { ...SERVERS, kubernetes: kubernetesModel } as const satisfies Readonly<
+  Record<string, DcsModel>
+>;
 
 /** The role of a DCS's nodes. */
 export type DcsName = keyof typeof DCS_MODELS;
 
-export const DCS_NAMES = Object.keys(DCS_MODELS) as [DcsName, ...DcsName[]];
+export type DcsServerName = keyof typeof SERVERS;
+
+/** Those that have servers of their own, which a stack can have and an option can name. */
+export const DCS_NAMES = Object.keys(SERVERS) as [DcsServerName, ...DcsServerName[]];
+
+/** The DCS of a cluster that `--kube` names. */
+export const DCS_OF_PODS = 'kubernetes' satisfies DcsName;
 
 /** The DCS of a stack. */
 export interface StackDcs {

@@ -4,9 +4,10 @@ import { findDcs, isDcs, type DcsName } from './dcs-models.js';
 import type { Dcs } from './dcs.js';
 import { etcd } from './etcd/dcs.js';
 import { zookeeper } from './zookeeper/dcs.js';
+import { kubernetes } from './kubernetes/dcs.js';
 
 /** The clients of every DCS of dcs-models.ts. */
-export const DCS: Readonly<Record<DcsName, Dcs>> = { etcd, consul, zookeeper };
+export const DCS: Readonly<Record<DcsName, Dcs>> = { etcd, consul, zookeeper, kubernetes };
 
 /** The DCS of a stack. @throws Error (a bug) when it has none. */
 export function dcsOf({ nodes }: Pick<Cluster, 'nodes'>): Dcs {

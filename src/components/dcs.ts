@@ -114,9 +114,9 @@ interface DcsTiming {
   demotion(settings: DcsSettings, members: number): DurationRange & { rule: string };
   /**
    * How long a replica may sleep on after the leader key has gone, until its next HA cycle. `rule` is one term of a
-   * sum; empty where the loss wakes it.
+   * sum; empty where the loss wakes it. `hasExpired`: the leader has not given the key up itself.
    */
-  notice(loopWaitMs: number): { maxMs: number; rule: string };
+  notice(loopWaitMs: number, hasExpired: boolean): { maxMs: number; rule: string };
   /**
    * The longest time for which it has no leader after the last one died, in ms. `timeoutMs` is the election time-out
    * that it was given; 0 where a history has none. Absent: its observer is not blind for long enough to notice.

@@ -9,6 +9,8 @@ export interface RunningProgram {
   unit?: string | undefined;
   /** Of a Patroni: that of its PostgreSQL. */
   dataDirectory?: string | undefined;
+  /** It is PID 1 of its container, and so ignores SIGKILL and SIGSTOP from inside. */
+  isInit?: boolean;
 }
 
 /** A host that is reached by SSH, as faults need to know it. */

@@ -1,5 +1,5 @@
 import { CONSUL_AGENT_PROCESS } from './consul/model.js';
-import { DCS_MODELS, DCS_NAMES, type DcsName } from './dcs-models.js';
+import { DCS_MODELS, DCS_NAMES, type DcsServerName } from './dcs-models.js';
 import { KEEPALIVED_PROCESS } from './keepalived/model.js';
 import { PATRONI_PROCESS, POSTGRESQL_PROCESSES, POSTMASTER_PROCESS } from './patroni/processes.js';
 import type { ProcessModel } from './process-model.js';
@@ -23,12 +23,12 @@ export const PROCESS_MODELS = {
 export type ProcessName = keyof typeof PROCESS_MODELS;
 export const PROCESS_NAMES = Object.keys(PROCESS_MODELS) as ProcessName[];
 
-function serversOfDcs(): Record<DcsName, ProcessModel> {
-  const servers = DCS_NAMES.map((name): [DcsName, ProcessModel] => {
+function serversOfDcs(): Record<DcsServerName, ProcessModel> {
+  const servers = DCS_NAMES.map((name): [DcsServerName, ProcessModel] => {
     const { title, pgrep, command } = DCS_MODELS[name];
     return [name, { title, pgrep, command, roles: [name], isServer: true }];
   });
-  return Object.fromEntries(servers) as Record<DcsName, ProcessModel>;
+  return Object.fromEntries(servers) as Record<DcsServerName, ProcessModel>;
 }
 
 /** The name in reports of a program whose version a history has; of an unknown one, as the history has it. */

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import type { NodeRole } from './cluster.js';
 import { CONSUMER_NAMES } from './consumer-models.js';
-import { DCS_NAMES } from './dcs-models.js';
+import { DCS_NAMES, DCS_OF_PODS } from './dcs-models.js';
 import { PROXY_NAMES } from './router-models.js';
 import { routesSchema } from './topology-routes.js';
 import { SITES } from './sites.js';
@@ -10,6 +10,7 @@ import { TLS_PARTS } from './tls.js';
 const NODE_ROLES = [
   'patroni',
   ...DCS_NAMES,
+  DCS_OF_PODS,
   ...PROXY_NAMES,
   'client',
   ...CONSUMER_NAMES,

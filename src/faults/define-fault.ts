@@ -9,6 +9,7 @@ import type { FaultHazards } from './hazards.js';
 import { targetSchema } from './target-schema.js';
 import type { Trial } from './trial.js';
 import type { HostAction, HostScene } from './on-host/action.js';
+import type { PodAction, PodScene } from './on-pod/action.js';
 
 /** The facts about a fault that the rest of the harness needs. None has a default, so the compiler asks for each. */
 export interface FaultTraits {
@@ -121,6 +122,8 @@ export interface FaultDefinition<Name extends string, Shape extends z.ZodRawShap
    * @throws NotPossibleError with the reason.
    */
   onHost?(node: StackNode, step: Step, scene: HostScene): HostAction | null;
+  /** As `onHost`, for a cluster on Kubernetes. */
+  onPod?(node: StackNode, step: Step, scene: PodScene): PodAction | null;
 }
 
 /** The keys that every fault step has. */

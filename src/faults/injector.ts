@@ -117,7 +117,7 @@ export class Injector {
     if (failures.length === 0) return;
     throw new EnvironmentError(`could not heal: ${failures.join('; ')}`, {
       code: 'HEAL_FAILED',
-      hint: `Run \`patroni-chaos heal\` to try again from the journal${this.context.cluster.drill ? '' : ', or `patroni-chaos down` to remove the stack'}.`,
+      hint: `Run \`patroni-chaos heal\` to try again from the journal${(this.context.cluster.drill ?? this.context.cluster.pods) ? '' : ', or `patroni-chaos down` to remove the stack'}.`,
     });
   }
 

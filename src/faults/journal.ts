@@ -131,7 +131,7 @@ export function openEntries(engine?: string): StoredJournal[] {
 }
 
 function isOnHost(entry: Entry): boolean {
-  return 'record' in entry && withRef(entry.record).ref.via === 'ssh';
+  return 'record' in entry && ['ssh', 'kube'].includes(withRef(entry.record).ref.via);
 }
 
 /** Returns null if another process has just removed the file: its run has nothing left to undo. */

@@ -11,7 +11,7 @@ export const RENEW_EVERY_MS = 5000;
 /** What a person runs on a host to undo everything at once. */
 export const RELEASE_BY_HAND = `sudo sh ${GUARD_FOLDER}/release`;
 
-/** The place and the lease of a guard, which only tests change. */
+/** The place and the lease of a guard, which differ in a pod and in tests. */
 export interface GuardOptions {
   folder?: string;
   leaseS?: number;
@@ -45,8 +45,8 @@ if [ "$(cat "$d/owner")" != "$me" ]; then echo "another drill has it: $(cat "$d/
 echo $(($(cut -d. -f1 /proc/uptime) + ${leaseS})) > "$d/next"; mv "$d/next" "$d/until"
 guarded() { grep -qsF "$d/guard" "/proc/$(cat "$d/pid" 2>/dev/null || echo none)/cmdline"; }
 if ! guarded; then
-  systemd-run --quiet --description='patroni-chaos guard' /bin/sh "$d/guard" 2>/dev/null ||
-    env -i PATH="$PATH" setsid sh "$d/guard" </dev/null >/dev/null 2>&1 &
+  (exec </dev/null >/dev/null 2>&1; systemd-run --quiet --description='patroni-chaos guard' /bin/sh "$d/guard" ||
+    exec env -i PATH="$PATH" setsid sh "$d/guard") &
   for round in $(seq 100); do guarded && break; sleep 0.05; done
   guarded || { echo "its guard does not start"; exit 1; }
 fi`;

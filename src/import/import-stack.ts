@@ -77,7 +77,7 @@ const PROFILE = 'production';
 export async function importStack(sources: Sources): Promise<ImportedStack> {
   if (Object.values(sources).every((source) => source === undefined)) {
     throw new UsageError(
-      "expected the URL of Patroni's REST API, or --patroni, --haproxy, --pgbouncer with a file, or --ssh",
+      "expected the URL of Patroni's REST API, or --patroni, --haproxy, --pgbouncer with a file, or --ssh or --kube",
       {
         code: 'NOTHING_TO_IMPORT',
       },

@@ -1,13 +1,15 @@
 import type { ClockOffset } from '../core/clock.js';
 import { timeout } from '../core/timeouts.js';
 import { killMarkedCommand, outputOf, type CommandOptions, type CommandResult } from '../docker/exec.js';
+import type { KubeRef } from './kube/kubectl.js';
 
 export type { CommandOptions, CommandResult } from '../docker/exec.js';
 
-/** Where a node is: a container's id, or a destination of `ssh` with its configuration file. Plain data, journalled. */
+/** Where a node is: a container's id, a destination of `ssh`, or a pod. Plain data, journalled. */
 export type NodeRef =
   | { via: 'docker'; id: string }
   | { via: 'ssh'; id: string; config?: string }
+  | KubeRef
   /** Known by name, with no way in: a member that `watch` reaches at its ports, or a whole compose project. */
   | { via: 'none'; id: string };
 
@@ -75,6 +77,6 @@ export function execute(
 }
 
 /** Kills the command with that mark, which another process may have started. `user` is the command's. */
-export async function killMarked(remote: Remote, mark: string, user?: string): Promise<void> {
+export async function killMarked(remote: Pick<Remote, 'exec'>, mark: string, user?: string): Promise<void> {
   await remote.exec(killMarkedCommand(mark), { user, timeoutMs: timeout('answer') });
 }

@@ -8,6 +8,7 @@ import { helperFailed, strict } from '../docker/helper-container.js';
 import { dockerRemote, requireDocker } from './docker.js';
 import type { ExecOptions, NodeRef, Remote, RemoteOf } from './remote.js';
 import { sshRemote } from './ssh/remote.js';
+import { kubeRemote } from './kube/remote.js';
 
 /** The ways to the nodes of one run. */
 export interface Remotes {
@@ -37,6 +38,8 @@ export function remotesOf(engine: Engine | undefined, { runId, toolsImage = '', 
         return dockerRemote(requireDocker(access, `the container ${ref.id.slice(0, 12)}`), ref.id);
       case 'ssh':
         return sshRemote(ref);
+      case 'kube':
+        return kubeRemote(ref);
       case 'none':
         throw new NotPossibleError(`there is no way to run a command on ${ref.id}`);
     }

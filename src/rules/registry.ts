@@ -36,6 +36,7 @@ import { strictTwoNodes } from './kinds/strict-two-nodes.js';
 import { UNIT_RULES } from './kinds/units.js';
 import { deadReadPort, poolerFixedNode, writesToReplicas } from './kinds/writes-to-replicas.js';
 import type { Rule, Subject, Warning } from './rule.js';
+import { POD_RULES } from './kinds/pods.js';
 
 /** In the order in which they are shown. */
 const RULES: readonly Rule[] = [
@@ -51,6 +52,7 @@ const RULES: readonly Rule[] = [
   recentFailsafe,
   noSuccessor,
   nodesOnOneHost,
+  ...POD_RULES,
   delayedCandidate,
   failoverLag,
   misreadValues,

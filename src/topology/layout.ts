@@ -47,6 +47,17 @@ export const unitSchema = z.strictObject({
   startsAtBoot: z.boolean().optional().describe('For the rules: a heal starts the node all the same.'),
 });
 
+const podSchema = z.strictObject({
+  node: z.int().min(1).describe('Pods with the same number run on the same node.'),
+  hasBudget: z.boolean().describe('A PodDisruptionBudget keeps some member running.'),
+  losesData: z.boolean().describe('Its data directory ends with the pod, as on an emptyDir.'),
+  gracePeriodMs: z.int().min(0),
+  liveness: z
+    .strictObject({ afterMs: z.int().min(0), needsPostgres: z.boolean() })
+    .optional()
+    .describe('How long its liveness probe may fail, and whether it fails while PostgreSQL does not serve.'),
+});
+
 const node = z.strictObject({
   cluster: z.int().min(1).optional().describe('Nodes with the same scope and namespace have the same number; 1.'),
   name: program.optional().describe('The earlier node whose name it has too.'),
@@ -86,6 +97,7 @@ const node = z.strictObject({
     })
     .optional(),
   unit: unitSchema.optional().describe("The twin's supervisor behaves as this systemd unit does."),
+  pod: podSchema.optional().describe('For the rules: the twin has no pods.'),
 });
 
 export const layoutSchema = z
@@ -108,6 +120,7 @@ export const layoutSchema = z
 
 export type Layout = z.infer<typeof layoutSchema>;
 export type NodeLayout = z.infer<typeof node>;
+export type PodLayout = z.infer<typeof podSchema>;
 export type Unit = z.infer<typeof unitSchema>;
 export type HbaRule = z.infer<typeof hbaRule>;
 export type Login = z.infer<typeof login>;

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { DCS_NAMES } from '../components/dcs-models.js';
+import { DCS_NAMES, DCS_OF_PODS } from '../components/dcs-models.js';
 import { PROXY_NAMES } from '../components/router-models.js';
 import { routesSchema } from '../components/topology-routes.js';
 import type { Topology } from './topology.js';
@@ -12,12 +12,13 @@ export const projectSchema = z
     name: z.string().describe('The name of the compose project.'),
     file: z.string().describe('Its compose file.'),
     hosts: z.array(z.string()).optional().describe('With `--ssh` the hosts; the name is then that of the cluster.'),
+    namespace: z.string().optional().describe('With `--kube` the namespace; the hosts are then pods.'),
     options: z.string().describe('The options of `run` that lead to it, to repeat a run.'),
     services: z
       .array(
         z.strictObject({
           name: z.string().describe("For a member its name in Patroni, else the service's."),
-          role: z.enum(['patroni', ...DCS_NAMES, ...PROXY_NAMES, 'client']),
+          role: z.enum(['patroni', ...DCS_NAMES, DCS_OF_PODS, ...PROXY_NAMES, 'client']),
           host: z.string().optional().describe('Services with the same one are programs of one host.'),
           ports: z.record(z.string(), port),
         }),
@@ -28,7 +29,7 @@ export const projectSchema = z
     database: z.string(),
   })
   .describe(
-    "The user's own compose project, or cluster on hosts, as `--compose` or `--ssh` found it: written by the harness, for `replay`.",
+    "The user's own compose project, or cluster on hosts, as `--compose`, `--ssh` or `--kube` found it: written by the harness, for `replay`.",
   );
 
 export type ProjectDescription = z.infer<typeof projectSchema>;
@@ -41,6 +42,7 @@ export function topologyOfProject({
   name,
   file,
   hosts,
+  namespace,
   services,
   routes,
   user,
@@ -48,9 +50,10 @@ export function topologyOfProject({
 }: ProjectDescription): Topology {
   const account = { user, database, passwordEnv: NO_VARIABLE };
   const variables = ['id', 'imageTag', 'suite', 'bindAddress', 'scope'] as const;
+  const place = namespace === undefined ? `on ${hosts?.join(', ')}` : `in the namespace ${namespace}`;
   return {
     name,
-    title: hosts ? `cluster ${name} on ${hosts.join(', ')}` : `compose project ${name}`,
+    title: hosts ? `cluster ${name} ${place}` : `compose project ${name}`,
     composeFile: file,
     services: services.map(({ ports, ...service }) => ({
       ...service,

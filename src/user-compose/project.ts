@@ -36,7 +36,7 @@ export interface ProjectOptions {
 /** The user's own project, with everything that a run has to know. */
 export interface FoundProject extends Pick<
   Cluster,
-  'nodes' | 'network' | 'scope' | 'namespace' | 'credentials' | 'drill' | 'patroniFiles'
+  'nodes' | 'network' | 'scope' | 'namespace' | 'credentials' | 'drill' | 'pods' | 'patroniFiles'
 > {
   needsTls: boolean;
   description: ProjectDescription;

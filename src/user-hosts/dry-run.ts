@@ -28,6 +28,12 @@ export interface DryRun {
 const RUN = 'RUN';
 const LEASE = leaseScript(RUN);
 
+export const TABLES: PlannedCommands = {
+  hosts: ['the primary'],
+  purpose: 'SQL for the tables of the load, which are dropped at the end',
+  commands: CREATE_TABLES,
+};
+
 /** The commands of these scenarios on the hosts of a cluster. `reading`: those that found it, and that follow it. */
 export function dryRunOf(scenarios: readonly Scenario[], project: FoundProject, reading: PlannedCommands[]): DryRun {
   const cluster = { ...project, topology: topologyOfProject(project.description) };
@@ -53,11 +59,7 @@ export function dryRunOf(scenarios: readonly Scenario[], project: FoundProject, 
     always: [
       ...reading,
       { hosts, purpose: renewal, commands: LEASE },
-      {
-        hosts: ['the primary'],
-        purpose: 'SQL for the tables of the load, which are dropped at the end',
-        commands: CREATE_TABLES,
-      },
+      TABLES,
       { hosts, purpose: 'free the host at the end', commands: releaseScript(RUN) },
     ],
     scenarios: planned.map(({ plan, ...scenario }) => ({
@@ -99,18 +101,18 @@ export function merged(all: readonly PlannedCommands[]): PlannedCommands[] {
   return [...byText.values()];
 }
 
-export function formatDryRun({ cluster, consent, always, scenarios }: DryRun): string {
+export function formatDryRun({ cluster, consent, always, scenarios }: DryRun, user = 'root'): string {
   const block = ({ hosts, purpose, commands }: PlannedCommands): string =>
     `# on ${hosts.join(', ')}: ${purpose}\n${commands.trim().replaceAll(/^/gm, '    ')}\n`;
   const own = scenarios.flatMap(({ name, skipped, steps }) => [
     skipped === null
-      ? `## ${name}: a step goes only to the hosts that have its role at that time\n`
+      ? `## ${name}: a step goes only to the nodes that have its role at that time\n`
       : `## ${name} is skipped, ${skipped}\n`,
     ...steps.map(block),
   ]);
   const end = `Nothing was changed. To break ${cluster}, replace --dry-run by --allow-faults ${consent.join(',')}\n`;
   return [
-    `## Every drill of ${cluster}: commands run as root, and ${RUN} is the id of the run\n`,
+    `## Every drill of ${cluster}: commands run as ${user}, and ${RUN} is the id of the run\n`,
     ...always.map(block),
     ...own,
     end,

@@ -95,12 +95,12 @@ export async function findOnHosts(named: NamedHosts): Promise<FoundProject> {
 }
 
 /** What it is if no member answers; any other error is thrown on. */
-function unlessSilent(error: unknown): string {
+export function unlessSilent(error: unknown): string {
   if (error instanceof AggregateError) return `no Patroni answers: ${messageOf(error.errors[0])}`;
   throw error;
 }
 
-function unhealthy(scope: string, lacks: string): EnvironmentError {
+export function unhealthy(scope: string, lacks: string): EnvironmentError {
   return new EnvironmentError(`expected ${scope} to have one leader and all replicas streaming, got ${lacks}`, {
     code: 'CLUSTER_UNHEALTHY',
     hint: 'A drill begins with a healthy cluster: see `patronictl list` there.',

@@ -14,6 +14,7 @@ export interface LeaseContext {
   runId: string;
   journal: Journal;
   cleanup: Cleanup;
+  signal?: AbortSignal | undefined;
   /** Ends the run: a host has undone its faults, so what follows would prove nothing. */
   crash: (error: Error) => void;
 }

@@ -8,7 +8,7 @@ export function describeLeftOnHosts(): string {
   const own = openEntries().filter(({ runId, isOfHosts }) => isOfHosts && parseRunLabel(runId)?.pid === process.pid);
   const lines = new Set(own.flatMap(({ records }) => records.flatMap(describeLeft)));
   if (lines.size === 0) return '';
-  const end = '`patroni-chaos heal` removes all of it, once the hosts answer.';
+  const end = '`patroni-chaos heal` removes all of it, once the cluster answers.';
   return `\nNot known to be healed:\n${[...lines].map((line) => `  ${line}\n`).join('')}${end}\n`;
 }
 
@@ -19,6 +19,10 @@ function describeLeft(record: UndoRecord): string[] {
       `${id}: its faults. It undoes them ${LEASE_S} s after our last contact, or at once by \`${RELEASE_BY_HAND}\`.`,
     ];
   }
+  if (record.undo === 'release-pod')
+    return [`${id}: its fault. It undoes it ${LEASE_S} s after our last contact, or at once when it is deleted.`];
+  if (record.undo === 'await-pod') return [`${id}: it has not come back. See \`kubectl describe\`.`];
+  if (record.undo === 'delete-pod') return [`${id}: the pod of the load. It ends by itself, and can be deleted.`];
   if (record.undo === 'boot-host')
     return [`${id}: it has not come back from its boot. Look at its console and its power.`];
   return record.undo === 'drop-tables'

@@ -11,12 +11,16 @@ import type { FaultStep, Scenario } from '../scenario/schema.js';
 import { isFault, singleSteps } from '../scenario/steps.js';
 
 /** A fault of a scenario on one of the nodes that its target can stand for. */
-export interface PlannedFault {
+export interface PossibleFault {
   /** Of the step, from 1. */
   number: number;
   step: FaultStep;
   node: StackNode;
   tag: string;
+  peers: StackNode[];
+}
+
+export interface PlannedFault extends PossibleFault {
   /** Null: a request to Patroni's REST API. */
   action: HostAction | null;
   /** The other users of the host or of the DCS whom it can hurt. */
@@ -27,18 +31,18 @@ export interface PlannedFault {
 const HARMLESS_STEPS = ['heal', 'wait', 'waitForLog'];
 
 /**
- * All that a scenario may do to the hosts. Roles move, so a fault is planned for every node that can have the role.
- * @throws NotPossibleError with the reason, if any of it cannot be done there.
+ * The faults of a scenario. Roles move, so there is one for every node that can have the role.
+ * @throws the error of `refusal` for a scenario that has more than faults.
  */
-export function planOnHosts(
+export function possibleFaults(
   scenario: Scenario,
-  cluster: Pick<Cluster, 'nodes' | 'drill' | 'topology'>,
-): PlannedFault[] {
-  if (scenario.clients?.length || hasData(scenario.stack))
-    throw notOnHosts('drivers and loads of your own need Docker');
+  cluster: Pick<Cluster, 'nodes' | 'topology'>,
+  refusal: (reason: string) => Error,
+): PossibleFault[] {
+  if (scenario.clients?.length || hasData(scenario.stack)) throw refusal('drivers and loads of your own need Docker');
   const steps = singleSteps(scenario.steps);
   const other = steps.find((one) => !isFault(one) && !HARMLESS_STEPS.some((name) => name in one.step));
-  if (other) throw notOnHosts(`step ${other.index + 1} is no fault, so no host could undo it by itself`);
+  if (other) throw refusal(`step ${other.index + 1} is no fault, so nothing there could undo it by itself`);
   const faults = steps.filter(isFault);
   const candidates = (target: string): StackNode[] => {
     if (targetsIn(target).length > 1) return [...new Set(targetsIn(target).flatMap(candidates))];
@@ -51,14 +55,28 @@ export function planOnHosts(
     candidates(step.target).map((node) => {
       const tag = `${String(index + 1).padStart(4, '0')}_RUN`;
       const peers = 'from' in step && step.from !== EVERYONE ? candidates(step.from) : [];
-      const action = actionOf(node, step, { cluster, tag, peers });
-      const { onHost = [], inDcs = [] } = drillOf(node, cluster)?.host.others ?? {};
-      const ofProgram = isDcs(node.role) || ('process' in step && step.process === 'consul-agent') ? inDcs : [];
-      const isProxy = action !== null && node.role !== 'patroni' && !isDcs(node.role);
-      const hurts = action?.isWholeHost ? [...onHost, ...inDcs] : [...ofProgram, ...(isProxy ? onHost : [])];
-      return { number: index + 1, step, node, tag, action, hurts };
+      return { number: index + 1, step, node, tag, peers };
     }),
   );
+}
+
+/**
+ * All that a scenario may do to the hosts.
+ * @throws NotPossibleError with the reason, if any of it cannot be done there.
+ */
+export function planOnHosts(
+  scenario: Scenario,
+  cluster: Pick<Cluster, 'nodes' | 'drill' | 'topology'>,
+): PlannedFault[] {
+  return possibleFaults(scenario, cluster, notOnHosts).map((fault) => {
+    const { node, step, tag, peers } = fault;
+    const action = actionOf(node, step, { cluster, tag, peers });
+    const { onHost = [], inDcs = [] } = drillOf(node, cluster)?.host.others ?? {};
+    const ofProgram = isDcs(node.role) || ('process' in step && step.process === 'consul-agent') ? inDcs : [];
+    const isProxy = action !== null && node.role !== 'patroni' && !isDcs(node.role);
+    const hurts = action?.isWholeHost ? [...onHost, ...inDcs] : [...ofProgram, ...(isProxy ? onHost : [])];
+    return { ...fault, action, hurts };
+  });
 }
 
 /** The others whom a plan can hurt, and whose consent was not given. */

@@ -1,16 +1,17 @@
 import type { Command } from 'commander';
 import { addSshOptions } from '../options/ssh-options.js';
+import { addKubeOptions } from '../options/kube-options.js';
 
 const OTHER_SOURCES = ['patroni', 'showConfig', 'envFile', 'haproxy', 'pgbouncer', 'stack', 'compose'];
 
-/** Adds `--ssh` as the source of a configuration, in place of files and a URL. */
+/** Adds `--ssh` and `--kube` as the source of a configuration, in place of files and a URL. */
 export function addHostSources(command: Command): Command {
   addSshOptions(command, 'read what is in force on these hosts, and change nothing there: db1,db2,db3')
     .option('--cluster <name>', 'its scope, where the hosts of --ssh have several')
     .hook('preAction', () => {
-      if (command.args.length > 0 && command.getOptionValue('ssh') !== undefined)
-        command.error('error: a URL cannot be used with --ssh');
+      const source = ['ssh', 'kube'].find((name) => command.getOptionValue(name) !== undefined);
+      if (command.args.length > 0 && source) command.error(`error: a URL cannot be used with --${source}`);
     });
   command.options.find((option) => option.name() === 'ssh')?.conflicts(OTHER_SOURCES);
-  return command;
+  return addKubeOptions(command, 'read what is in force in these pods, and change nothing there', OTHER_SOURCES);
 }

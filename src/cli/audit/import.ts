@@ -18,8 +18,9 @@ import { packagesOf } from '../../topology/packages.js';
 import { shellQuoted } from '../../core/shell.js';
 import { formatChanges } from '../../report/changes.js';
 import type { CommandResult } from '../scenarios/list.js';
+import type { KubeOptions } from '../../remote/kube/kubectl.js';
 
-export interface ImportCommandOptions extends RestOptions, SshOptions {
+export interface ImportCommandOptions extends RestOptions, SshOptions, KubeOptions {
   cluster?: string;
   patroni?: string[];
   showConfig?: string;
@@ -89,6 +90,7 @@ function commandOf(rest: HttpEndpoint | undefined, options: ImportCommandOptions
   const { patroni, showConfig, envFile, haproxy, pgbouncer } = options;
   const given = {
     ssh: options.ssh?.join(','),
+    kube: options.kube,
     cluster: options.cluster,
     patroni,
     'show-config': showConfig,

@@ -15,7 +15,17 @@ import { addResumeOption } from '../options/resume.js';
 import { addDrillOptions } from '../options/ssh-options.js';
 
 const WITH_RESUME = ['runs', 'baseline', 'maxRegression', 'saveBaseline', 'compose', 'map', 'allowFaults', 'out'];
-const OF_HOSTS = ['ssh', 'sshConfig', 'allowFaultsOn', 'powerOff', 'powerOn'];
+const OF_HOSTS = [
+  'ssh',
+  'sshConfig',
+  'allowFaultsOn',
+  'powerOff',
+  'powerOn',
+  'kube',
+  'context',
+  'kubeconfig',
+  'toolsImage',
+];
 
 /** Adds the commands that repeat a scenario, here or on several machines. */
 export function addCampaignCommands(cli: Command, act: Act): void {

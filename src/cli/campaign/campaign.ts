@@ -27,7 +27,8 @@ export async function campaignCommand(
   name: string | undefined,
   options: CampaignCommandOptions,
 ): Promise<CommandResult> {
-  if (options.dryRun && options.ssh) return (await import('../run/dry-run.js')).dryRunCommand([name ?? ''], options);
+  if (options.dryRun && (options.ssh ?? options.kube))
+    return (await import('../run/dry-run.js')).dryRunCommand([name ?? ''], options);
   const reporterFor = (checked: CheckedCampaign) => reporterOf(checked, options);
   const context = { interruption: () => interruptible(log), log, reporterFor };
   const { result, failure, directory: path } = await carryOutCampaign(name, options, context);

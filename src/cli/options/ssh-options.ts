@@ -1,5 +1,6 @@
 import { InvalidArgumentError, Option, type Command } from 'commander';
 import { NOT_ON_PROJECTS } from './options.js';
+import { addKubeOptions } from './kube-options.js';
 
 /** Parses `db1,admin@db2`. A destination must not look like an option of ssh, or mean anything to a shell. */
 export function destinations(text: string, before: readonly string[] = []): string[] {
@@ -13,11 +14,11 @@ export function destinations(text: string, before: readonly string[] = []): stri
 const CONSENT = '--allow-faults';
 
 export function namesHosts(argv: readonly string[]): boolean {
-  return argv.some((word) => /^--ssh(=|$)/.test(word));
+  return argv.some((word) => /^--(ssh|kube)(=|$)/.test(word));
 }
 
 /**
- * With `--ssh`, `--allow-faults` is followed by names. With `--compose` it is a flag, which a scenario's name may follow.
+ * With `--ssh` and `--kube`, `--allow-faults` is followed by names. With `--compose` it is a flag, which a scenario's name may follow.
  * So the first form becomes an option of its own before commander reads the line.
  */
 export function withNamedConsent(argv: readonly string[]): string[] {
@@ -27,18 +28,21 @@ export function withNamedConsent(argv: readonly string[]): string[] {
   return argv.map((word, index) => (hasNames(word, argv[index + 1]) ? word.replace(CONSENT, `${CONSENT}-on`) : word));
 }
 
-/** Adds the options of a drill on real hosts. */
+/** Adds the options of a drill on real hosts or pods. */
 export function addDrillOptions(command: Command): Command {
   const names = (text: string, before: readonly string[] = []): string[] => [...before, ...text.split(',')];
   addSshOptions(command, `break the cluster on these hosts: db1,db2,db3; needs ${CONSENT} CLUSTER`)
     .addOption(new Option(`${CONSENT}-on <names>`).argParser(names).hideHelp())
-    .option('--dry-run', 'with --ssh: print every command for every host, and change nothing')
+    .option('--dry-run', 'with --ssh or --kube: print every command, and change nothing')
     .option('--power-off <command>', 'with --ssh: a command of this machine that cuts the power of {host}')
     .option('--power-on <command>', 'with --ssh: the command that switches {host} on again');
-  command.options
-    .find((option) => option.name() === 'ssh')
-    ?.conflicts([...NOT_ON_PROJECTS, 'compose', 'keep', 'matrix']);
-  return command;
+  const others = [...NOT_ON_PROJECTS, 'compose', 'keep', 'matrix'];
+  command.options.find((option) => option.name() === 'ssh')?.conflicts(others);
+  return addKubeOptions(
+    command,
+    `break the cluster in these pods: staging/orders; needs ${CONSENT} CLUSTER`,
+    others,
+  ).option('--tools-image <image>', "with --kube: an image with nft or iptables, if Patroni's has neither");
 }
 
 /** Adds the options that name real hosts. */

@@ -1,6 +1,6 @@
 import { ExitCode } from '../../core/errors.js';
 import { shellQuoted } from '../../core/shell.js';
-import { onCommand } from '../../remote/ssh/remote.js';
+import { onCommand } from '../../remote/shell.js';
 import { prepareJobs, type JobChoices } from '../../run/jobs/prepare.js';
 import { stackOfProject, type ComposeOptions } from '../../run/project/compose-project.js';
 import { nameHosts } from '../../run/project/hosts-project.js';
@@ -11,6 +11,9 @@ import { wallNow } from '../../core/clock.js';
 import { readerOf } from '../../hosts/logs/follow.js';
 import { remotesOf } from '../../remote/remotes.js';
 import { findLogs } from '../../run/observe/logs.js';
+import { namePods } from '../../run/project/pods-project.js';
+import { findOnPods } from '../../user-pods/find.js';
+import { dryRunOnPods } from '../../user-pods/plan.js';
 
 /** Prints what these scenarios would run on each host. Itself it runs only the commands that read. */
 export async function dryRunCommand(
@@ -23,21 +26,24 @@ export async function dryRunCommand(
     (host: string, argv: readonly string[]): void =>
       void reading.push({ hosts: [host], purpose, commands: argv.map(shellQuoted).join(' ') });
   onCommand(note('read'));
-  const project = await findOnHosts(nameHosts(options));
+  const project = await (options.kube === undefined ? findOnHosts(nameHosts(options)) : findOnPods(namePods(options)));
   const { remoteOf } = remotesOf(undefined, { runId: '' });
   await Promise.all([findLogs(remoteOf, project.nodes), ...project.nodes.map(({ ref }) => remoteOf(ref).clock())]);
   const fromNow = { sinceWallMs: wallNow().getTime(), hostNow: (): number => wallNow().getTime() };
-  for (const { ref, logs = [] } of project.nodes) {
-    for (const source of logs) note('follow a log')(ref.id, readerOf(source, fromNow).begin());
+  for (const { name, ref, logs = [] } of project.nodes) {
+    for (const source of logs)
+      note('follow a log')(ref.via === 'kube' ? name : ref.id, readerOf(source, fromNow).begin());
   }
   const userStack = stackOfProject(project);
   const jobs = await prepareJobs({ selected, names: selected }, { ...options, userStack }, () => undefined);
-  const plan = dryRunOf(
-    jobs.map(({ scenario }) => scenario),
-    project,
-    merged(reading),
-  );
-  const stdout = options.json ? `${JSON.stringify(plan, null, 2)}\n` : formatDryRun(plan);
+  const scenarios = jobs.map(({ scenario }) => scenario);
+  const { pods } = project;
+  const plan = pods
+    ? dryRunOnPods(scenarios, { ...project, pods }, merged(reading))
+    : dryRunOf(scenarios, project, merged(reading));
+  const stdout = options.json
+    ? `${JSON.stringify(plan, null, 2)}\n`
+    : formatDryRun(plan, pods && "their container's user");
   return {
     exitCode: plan.scenarios.some(({ skipped }) => skipped !== null) ? ExitCode.inconclusive : ExitCode.pass,
     stdout,

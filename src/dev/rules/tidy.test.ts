@@ -11,8 +11,8 @@ import { isExempt, sourceFiles, type SourceFile } from './sources.js';
 const ORDER = [
   ['core', 'history'],
   ['docker', 'remote', 'images', 'setup'],
-  ['components', 'topology', 'stack', 'hosts', 'user-compose', 'lab'],
-  ['workload', 'clients', 'faults', 'steps', 'scenario', 'import', 'user-hosts'],
+  ['components', 'topology', 'stack', 'hosts', 'pods', 'user-compose', 'lab'],
+  ['workload', 'clients', 'faults', 'steps', 'scenario', 'import', 'user-hosts', 'user-pods'],
   ['judge', 'report', 'rules'],
   ['run', 'campaign', 'bisect', 'watch', 'audit', 'explore'],
   ['library', 'index.ts', 'vitest.ts', 'cli'],

@@ -5,6 +5,7 @@ import { drillOf, programAlone } from '../on-host/action.js';
 import { killHost } from '../on-host/power.js';
 import { keepProgramDown } from '../on-host/programs.js';
 import { injectionsOn, wholeHost } from '../whole-host.js';
+import { killInLab } from '../on-pod/action.js';
 
 export const kill = defineFault({
   name: 'kill',
@@ -35,5 +36,6 @@ export const kill = defineFault({
     if (program) return keepProgramDown(program);
     return onHost ? killHost(onHost, scene.tag) : null;
   },
+  onPod: (node, _step, scene) => killInLab(node, scene),
   prepare: (nodes, step, context) => injectionsOn(nodes, step, context.cluster, (node) => killContainer(node, context)),
 });

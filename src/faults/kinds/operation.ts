@@ -11,6 +11,7 @@ import type { FaultContext, Injection } from '../fault.js';
 import { atSite } from '../../components/sites.js';
 import { targetSchema } from '../target-schema.js';
 import { notOnHosts } from '../on-host/action.js';
+import { notOnPods } from '../on-pod/action.js';
 
 const OPERATIONS = ['switchover', 'failover', 'restart', 'reinit', 'reload', 'maintenance'] as const;
 type OperationName = (typeof OPERATIONS)[number];
@@ -82,6 +83,11 @@ export const operation = defineFault({
   onHost: (_node, { operation }, { cluster }) => {
     if (cluster.drill && operation === 'reinit') throw notOnHosts('reinit deletes data');
     if (cluster.drill && operation === 'maintenance') throw notOnHosts('no host could end the pause by itself');
+    return null;
+  },
+  onPod: (_node, { operation }) => {
+    if (operation === 'reinit') throw notOnPods('reinit deletes data');
+    if (operation === 'maintenance') throw notOnPods('no pod could end the pause by itself');
     return null;
   },
   prepare: async (nodes, step, context) => {

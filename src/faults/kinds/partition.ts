@@ -11,6 +11,7 @@ import { cutOf, cutOff } from '../on-host/firewall.js';
 import { injectionsOn, nodesBeside, nodesHit, wholeHost } from '../whole-host.js';
 import type { StackNode } from '../../components/cluster.js';
 import type { Injection } from '../fault.js';
+import { cutPod } from '../on-pod/action.js';
 
 const port = z.int().min(1).max(65535);
 
@@ -86,6 +87,7 @@ export const partition = defineFault({
     const others = isPartial ? peers.flatMap((peer) => drillOf(peer, cluster)?.host ?? []) : 'all';
     return cutOff({ ...step, ...cutOf(onHost.host, others, onHost.drill) }, tag);
   },
+  onPod: (node, step, scene) => cutPod(node, step, step.from === EVERYONE, scene),
   prepare: async (nodes, step, context) => {
     const { target, from, direction, action, ports } = step;
     // A site is cut off as a whole: its nodes still reach each other.

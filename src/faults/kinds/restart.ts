@@ -4,6 +4,7 @@ import { drillOf, programAlone } from '../on-host/action.js';
 import { reboot } from '../on-host/power.js';
 import { stopProgram } from '../on-host/programs.js';
 import { injectionsOn } from '../whole-host.js';
+import { removal } from '../on-pod/action.js';
 
 export const restart = defineFault({
   name: 'restart',
@@ -17,6 +18,7 @@ export const restart = defineFault({
     if (program) return stopProgram(program, 'restart');
     return onHost ? reboot(onHost.host) : null;
   },
+  onPod: (node, _step, scene) => removal(node, 'eviction', scene),
   prepare: (nodes, step, context) =>
     injectionsOn(nodes, step, context.cluster, (node) => restartContainer(node, step.grace, context)),
 });

@@ -9,6 +9,7 @@ import { containerOf } from '../../remote/docker.js';
 import { programAlone } from '../on-host/action.js';
 import { stopProgram } from '../on-host/programs.js';
 import { injectionsOn } from '../whole-host.js';
+import { removal } from '../on-pod/action.js';
 
 export const stop = defineFault({
   name: 'stop',
@@ -39,6 +40,7 @@ export const stop = defineFault({
     const program = programAlone(node, scene, { isPatroniAlone: true });
     return program ? stopProgram(program, 'stop') : null;
   },
+  onPod: (node, _step, scene) => removal(node, 'deletion', scene),
   prepare: (nodes, step, context) =>
     injectionsOn(nodes, step, context.cluster, (node) => stopContainer(node, step.grace, context)),
 });

@@ -52,7 +52,7 @@ export function injectionOf(node: StackNode, action: HostAction, tag: string, co
   };
 }
 
-async function proofIn(output: string, node: StackNode, context: FaultContext): Promise<Proof> {
+export async function proofIn(output: string, node: StackNode, context: FaultContext): Promise<Proof> {
   return { ...(await momentBetweenStamps(output, node, context)), text: /^proof (.*)$/m.exec(output)?.[1] ?? '' };
 }
 

@@ -4,6 +4,8 @@ import { faultOf, type FaultParameters } from '../registry.js';
 import { EVERYONE } from '../target-schema.js';
 import { notOnHosts, type HostAction, type HostScene } from './action.js';
 import { injectionOf } from './inject.js';
+import { injectionOnPod } from '../on-pod/inject.js';
+import { podActionOf } from '../on-pod/prepare.js';
 
 /**
  * What a step does to a node by scripts; null: the fault's own `prepare` does it.
@@ -23,14 +25,18 @@ export async function prepareFault(
   context: FaultContext,
 ): Promise<Injection[]> {
   const { cluster } = context;
-  const peers = cluster.drill && 'from' in step && step.from !== EVERYONE ? await context.resolve(step.from) : [];
+  const { pods, nodes } = cluster;
+  const isDrill = (cluster.drill ?? pods) !== undefined;
+  const peers = isDrill && 'from' in step && step.from !== EVERYONE ? await context.resolve(step.from) : [];
   const injections: Injection[] = [];
   const others: StackNode[] = [];
   for (const node of targets) {
     if (injections.some(({ alsoHits }) => alsoHits?.includes(node))) continue;
-    const tag = cluster.drill ? tagOf(context.newTag()) : '';
-    const action = actionOf(node, step, { cluster, tag, peers });
-    if (action) injections.push(injectionOf(node, action, tag, context));
+    const tag = isDrill ? tagOf(context.newTag()) : '';
+    const onPod = pods && podActionOf(node, step, { nodes, pods, tag, peers });
+    const action = pods ? null : actionOf(node, step, { cluster, tag, peers });
+    if (onPod) injections.push(await injectionOnPod(node, onPod, tag, context));
+    else if (action) injections.push(injectionOf(node, action, tag, context));
     else others.push(node);
   }
   return [...injections, ...(others.length > 0 ? await faultOf(step).prepare(others, step, context) : [])];

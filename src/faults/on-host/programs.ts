@@ -67,6 +67,11 @@ ${GONE}`;
   return { inject, ...restoring([program]), awaitsSupervisor: true };
 }
 
+/** A signal that ends a program that has no unit. */
+export function endScript(program: RunningProgram, sent: 'KILL' | 'TERM'): string {
+  return `${signal(pidsOf(program), program.name, sent)}\n${GONE}\necho "proof pid $hit gone"`;
+}
+
 /** SIGKILL of a program. The stop of its unit cancels a restart. */
 export function keepProgramDown(program: RunningProgram): HostAction {
   const inject = `${signal(pidsOf(program), program.name, 'KILL')}

@@ -6,6 +6,7 @@ import { DROP_OWN } from '../../workload/tables.js';
 import { defineUndo, nothingLeft } from './define-undo.js';
 import type { PublishedPort } from '../../components/cluster.js';
 import { connectionTo } from '../../remote/ssh/connection.js';
+import { tunnelTo } from '../../remote/kube/tunnel.js';
 
 export interface DropTables {
   undo: 'drop-tables';
@@ -50,7 +51,9 @@ export const dropTables = defineUndo<DropTables>({
 
 /** The tunnel of a killed run is gone, and its port may lead to anything by now. */
 async function reached({ tunnel, ...endpoint }: DropTables['hosts'][number]): Promise<Endpoint> {
-  return tunnel ? { ...endpoint, port: await connectionTo(tunnel.ref).tunnel(tunnel.address, tunnel.port) } : endpoint;
+  if (!tunnel) return endpoint;
+  const way = tunnel.ref.via === 'kube' ? tunnelTo(tunnel.ref) : connectionTo(tunnel.ref);
+  return { ...endpoint, port: await way.tunnel(tunnel.address, tunnel.port) };
 }
 
 async function dropAt(

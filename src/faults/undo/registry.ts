@@ -19,6 +19,9 @@ import { freeQuota } from './free-quota.js';
 import { restoreDisk } from './restore-disk.js';
 import { bootHost } from './boot-host.js';
 import { hostScript } from './host-script.js';
+import { awaitPod } from './await-pod.js';
+import { deletePod } from './delete-pod.js';
+import { releasePod } from './release-pod.js';
 
 /** The only list of the ways to undo an injection. */
 export const UNDO_KINDS = [
@@ -40,6 +43,9 @@ export const UNDO_KINDS = [
   restoreConfig,
   hostScript,
   bootHost,
+  awaitPod,
+  releasePod,
+  deletePod,
   nothing,
 ] as const;
 

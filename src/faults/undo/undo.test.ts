@@ -8,7 +8,7 @@ const node = { ref: { via: 'docker', id: 'a' }, node: 'patroni1' } as const;
 const command = { command: { argv: ['true'], user: 'root' }, mark: 'mark' };
 
 /** A record of each kind, and the proof of its undo on a running node that was never touched. */
-const CASES: Readonly<Record<UndoRecord['undo'], { record: UndoRecord; proof: string }>> = {
+const CASES: Readonly<Record<Exclude<UndoRecord['undo'], `${string}-pod`>, { record: UndoRecord; proof: string }>> = {
   'start-container': { record: { ...node, undo: 'start-container' }, proof: 'it was running' },
   'unpause-container': { record: { ...node, undo: 'unpause-container' }, proof: 'it was not paused' },
   'delete-rules': {

@@ -1,6 +1,6 @@
 import type { Running } from '../../components/known-bugs/bug.js';
 import type { Change } from '../../topology/changes.js';
-import type { Legend, NodeLayout, Unit } from '../../topology/layout.js';
+import type { Legend, NodeLayout, PodLayout, Unit } from '../../topology/layout.js';
 import type { EnvEntry } from '../env-file.js';
 import type { Endpoint } from '../layout/addresses.js';
 import type { Text } from '../patroni-source.js';
@@ -53,6 +53,7 @@ export interface NodeFacts {
   /** The words that run patronictl with its configuration. */
   patronictl: string[];
   unit?: UnitFacts | undefined;
+  pod?: PodLayout | undefined;
   hba?: HostLine[] | undefined;
   watchdog?: { path: string; owner: string; device: NonNullable<NodeLayout['watchdog']>['device'] } | undefined;
 }

@@ -11,8 +11,11 @@ import { addReason, orAssume, readFiles, Unread } from './host-files.js';
 import { readDcsMembers, readEtcd } from './read-dcs.js';
 import { HBA, portIn, postmasterOf, readNode, readPatroni, UNIT, type Patroni } from './read-node.js';
 import { noteDifferences, readHaproxy, readPgbouncer, type Signs } from './read-proxies.js';
+import { requireRights, TO_AUDIT } from '../../pods/rights.js';
+import { accessOf, type KubeOptions } from '../../remote/kube/kubectl.js';
+import { describePods, listBudgets, patronisOf } from './read-pods.js';
 
-interface ReadOptions extends RestOptions, SshOptions {
+interface ReadOptions extends RestOptions, SshOptions, KubeOptions {
   /** Its scope, where the hosts have several clusters. */
   cluster?: string | undefined;
 }
@@ -21,11 +24,32 @@ const OTHER_NODES = "the other nodes' files";
 const PROXY = 'an HAProxy';
 const MEMBERS = "the DCS's own list of members";
 
-/** What the hosts of `--ssh` tell; undefined without that option. @throws as openHosts and readHosts */
+/** What the hosts of `--ssh` or the pods of `--kube` tell; undefined without both. @throws as openHosts and readHosts */
 export async function readNamedHosts(options: ReadOptions): Promise<HostFacts | undefined> {
+  if (options.kube !== undefined) return readPods(options.kube, options);
   if (options.ssh !== undefined) return readHosts(await openHosts(options), options);
   if ((options.cluster ?? options.sshConfig) === undefined) return undefined;
   throw new UsageError('expected --ssh with --cluster and --ssh-config, got no hosts');
+}
+
+/** A pod is read as a host is. It has no unit, no proxy and no member of a DCS, so nothing is said of those. */
+async function readPods(kube: string, options: ReadOptions): Promise<HostFacts> {
+  const [namespace = '', name = ''] = kube.split('/');
+  const { access } = await accessOf(namespace, options);
+  await requireRights(access, TO_AUDIT);
+  const [{ scope, patronis }, budgets] = await Promise.all([patronisOf(access, name), listBudgets(access)]);
+  const facts = await readHosts(
+    patronis.map(({ host }) => host),
+    { ...options, cluster: scope },
+  );
+  const pods = describePods(patronis, budgets);
+  facts.reasons.set(UNIT, 'what restarts it in a pod is not read');
+  facts.reasons.set('way of clients', 'the twin has no Services');
+  return {
+    ...facts,
+    nodes: facts.nodes.map((node) => ({ ...node, pod: pods.get(node.host.name) })),
+    changes: facts.changes.filter(({ was }) => was !== MEMBERS),
+  };
 }
 
 /**

@@ -26,6 +26,7 @@ export function takeNode(context: NodeContext): NodeLayout {
     rest: { ...addressesOf(context, 'rest'), ...accessOf(file, context) },
     watchdog: { ...readWatchdog(file), device: machine.onHost?.watchdog?.device },
     unit: takeUnit(context),
+    pod: machine.onHost?.pod,
   };
 }
 

@@ -63,7 +63,7 @@ export function takeoverOf(input: PredictionInput): Takeover {
 function electionOf(input: PredictionInput): Bound {
   const { loopWaitMs } = input.config.patroni;
   const cycle = `loop_wait ${formatBound(loopWaitMs)}`;
-  const notice = input.dcs.model.timing.notice(loopWaitMs);
+  const notice = input.dcs.model.timing.notice(loopWaitMs, !GIVES_KEY_AWAY.includes(input.mode));
   const upTo = (ms: number, ...rules: string[]): Bound => ({
     minMs: 0,
     maxMs: notice.maxMs + ms + MEMBERS_ANSWER_MS,

@@ -174,12 +174,15 @@ export class LogObserver implements Observer {
 
 /** Whether a node's lines are in the output of its container. Under systemd that has only the messages of the boot. */
 export function usesOutput({ ref, logs = [] }: StackNode): boolean {
+  if (ref.via === 'kube') return ref.pod !== undefined;
   return ref.via === 'docker' && !logs.some(({ kind }) => kind === 'journal');
 }
 
 /** Notes where the nodes of a user's cluster log. A container without a shell has only its output. */
 export async function findLogs(remoteOf: RemoteOf, nodes: readonly StackNode[]): Promise<void> {
-  const hosts = new Map(nodes.map(({ ref }) => [ref.id, ref]));
+  const hosts = new Map(
+    nodes.filter((node) => node.ref.via !== 'kube' || usesOutput(node)).map(({ ref }) => [ref.id, ref]),
+  );
   const find = async (ref: NodeRef): Promise<void> => {
     const own = nodes.filter((node) => isSameRef(node.ref, ref));
     const found = await findLogSources(remoteOf(ref), own).catch((error: unknown) => {

@@ -35,6 +35,7 @@ export async function pollNodeStates(
       if (over.signal.aborted) return;
       changes.see(state, askedMs, clock.now());
       if (state.is !== 'up') return;
+      host.ip = state.ip ?? host.ip;
       for (const { name } of nodes.filter(({ ref }) => isSameRef(ref, host.ref))) listeners.forEach((one) => one(name));
     };
     const keepLooking = async (): Promise<void> => {

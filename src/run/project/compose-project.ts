@@ -43,10 +43,13 @@ const ANSWER_MS = 15_000;
 /** @throws UsageError `NO_COMPOSE_FILE` for options that mean nothing without `--compose`. */
 export function refuseProjectOptions(options: ComposeOptions): void {
   const { compose, ssh, map, dsn, allowFaults = false, sshConfig, powerOff, powerOn, dryRun } = options;
-  if (ssh !== undefined) return;
+  if ((ssh ?? options.kube) !== undefined) return;
   const ofHosts = { '--ssh-config': sshConfig, '--power-off': powerOff, '--power-on': powerOn, '--dry-run': dryRun };
   const [flag] = Object.entries(ofHosts).find(([, value]) => value !== undefined) ?? [];
-  if (flag !== undefined) throw new UsageError(`expected --ssh HOSTS with ${flag}`, { code: 'NO_HOSTS' });
+  if (flag !== undefined)
+    throw new UsageError(`expected --ssh HOSTS${flag === '--dry-run' ? ' or --kube' : ''} with ${flag}`, {
+      code: 'NO_HOSTS',
+    });
   if (compose !== undefined) return;
   const given = Object.entries({ '--map': map, '--dsn': dsn, '--allow-faults': allowFaults || undefined });
   const [option] = given.find(([, value]) => value !== undefined) ?? [];
@@ -111,8 +114,8 @@ export function stackOfProject({ settings, ignored: changes, description: projec
 }
 
 /** Whether the options name a cluster of the user's, whose nodes and routes are known only once it is found. */
-export function namesProject({ compose, ssh }: ComposeOptions): boolean {
-  return compose !== undefined || ssh !== undefined;
+export function namesProject({ compose, ssh, kube }: ComposeOptions): boolean {
+  return (compose ?? ssh ?? kube) !== undefined;
 }
 
 /** As its owner would, with `docker compose up -d`. Returns the way back, which is journaled first. */

@@ -9,13 +9,16 @@ import { awaitProxies, type FoundProject } from '../../user-compose/project.js';
 import { findOnHosts, type NamedHosts } from '../../user-hosts/find.js';
 import { stackOfProject, type ComposeOptions, type OpenProject } from './compose-project.js';
 import { restoreProjects } from './restore-projects.js';
+import type { KubeOptions } from '../../remote/kube/kubectl.js';
+import type { NodeRef } from '../../remote/remote.js';
 
-/** The options of `run` and `campaign` for a cluster on real hosts. */
-export interface HostsOptions extends SshOptions {
+/** The options of `run` and `campaign` for a cluster on real hosts or on Kubernetes. */
+export interface HostsOptions extends SshOptions, KubeOptions {
   /** The names after `--allow-faults`. */
   allowFaultsOn?: readonly string[] | undefined;
   powerOff?: string | undefined;
   powerOn?: string | undefined;
+  toolsImage?: string | undefined;
   dryRun?: boolean | undefined;
 }
 
@@ -31,14 +34,17 @@ export function nameHosts(options: ComposeOptions): NamedHosts {
   }
   const mappings = parseMap(map);
   if (mappings.some(({ what }) => what !== 'write' && what !== 'read')) {
-    throw new UsageError('expected only --map write= and read= with --ssh: the rest is found by its processes', {
-      code: 'MAP',
-    });
+    throw new UsageError(
+      'expected only --map write= and read= with --ssh or --kube: the rest is found by its processes',
+      {
+        code: 'MAP',
+      },
+    );
   }
   const { login, shown } = dsn === undefined ? {} : readDsn(dsn);
   // A power command may hold a password, so a report only says that there was one.
   const given = [
-    ['--ssh', ssh.join(',')],
+    ['--ssh', ssh.join(',') || undefined],
     ['--ssh-config', sshConfig],
     ...map.map((word) => ['--map', word]),
     ['--dsn', shown],
@@ -57,22 +63,10 @@ export async function openHostsProject(
   { log, signal }: { log: (line: string) => void; signal: AbortSignal },
 ): Promise<OpenProject> {
   const named = nameHosts(options);
-  const { lines } = await restoreProjects(undefined, () => true, { all: false, hosts: named.ssh });
+  const isNamed = ({ id }: NodeRef): boolean => named.ssh?.includes(id) ?? false;
+  const { lines } = await restoreProjects(undefined, () => true, { all: false, isNamed });
   lines.forEach(log);
-  const look = async (): Promise<Seen<FoundProject | ChaosError>> => {
-    try {
-      return { done: true, value: await findOnHosts(named) };
-    } catch (error) {
-      if (error instanceof ChaosError && !PASSING.includes(error.code)) return { done: true, value: error };
-      throw error;
-    }
-  };
-  const awaitWhole = async (): Promise<FoundProject> => {
-    const what = 'the cluster to be healthy again';
-    const found = await waitFor(look, { what, timeoutMs: timeout('recovered'), intervalMs: 1000, signal });
-    if (found instanceof ChaosError) throw found;
-    return found;
-  };
+  const awaitWhole = (): Promise<FoundProject> => awaitHealthy(() => findOnHosts(named), signal);
   const withProxies = (found: FoundProject): Promise<FoundProject> =>
     awaitProxies(found, async () => ({ done: true, value: await findOnHosts(named) }), signal);
   // Only what we have broken ourselves is waited for.
@@ -85,6 +79,22 @@ export async function openHostsProject(
   const unused = [first];
   const find = async (): Promise<FoundProject> => unused.pop() ?? withProxies(await awaitWhole());
   return { find, stack: stackOfProject(first), close: () => Promise.resolve() };
+}
+
+/** Looks until the cluster has recovered from a drill. @throws as `find`, and at the deadline. */
+export async function awaitHealthy(find: () => Promise<FoundProject>, signal: AbortSignal): Promise<FoundProject> {
+  const look = async (): Promise<Seen<FoundProject | ChaosError>> => {
+    try {
+      return { done: true, value: await find() };
+    } catch (error) {
+      if (error instanceof ChaosError && !PASSING.includes(error.code)) return { done: true, value: error };
+      throw error;
+    }
+  };
+  const what = 'the cluster to be healthy again';
+  const found = await waitFor(look, { what, timeoutMs: timeout('recovered'), intervalMs: 1000, signal });
+  if (found instanceof ChaosError) throw found;
+  return found;
 }
 
 function requireConsent(scope: string, consent: readonly string[]): void {

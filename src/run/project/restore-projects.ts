@@ -5,11 +5,12 @@ import { forgetJournal, openEntries } from '../../faults/journal.js';
 import { undoKindOf, undoOfEndedRun, type UndoRecord } from '../../faults/undo/registry.js';
 import { removeClients } from '../../docker/sweep.js';
 import { remotesOf } from '../../remote/remotes.js';
+import type { NodeRef } from '../../remote/remote.js';
 
-/** `all` is as for `reasonToLeave`. With `hosts`, runs that touched any other host are left alone. */
+/** `all` is as for `reasonToLeave`. With `isNamed`, runs that touched any other node are left alone. */
 interface Which {
   all: boolean;
-  hosts?: readonly string[] | undefined;
+  isNamed?: (ref: NodeRef) => boolean;
 }
 
 /** Whether a journal is that of a run on a compose project that is not ours. */
@@ -19,7 +20,7 @@ export function isOfProject(records: readonly UndoRecord[]): boolean {
 
 /** The journals of killed runs on compose projects that are not ours; without an engine, on hosts. `all`: as for `reasonToLeave`. */
 function journalsOfProjects(engine: Pick<Engine, 'place'> | undefined, options: Which) {
-  const isNamed = ({ ref }: UndoRecord): boolean => options.hosts?.includes(ref.id) ?? true;
+  const isNamed = ({ ref }: UndoRecord): boolean => options.isNamed?.(ref) ?? true;
   return openEntries(engine?.place).filter(
     ({ runId, records, isOfHosts }) =>
       (engine ? isOfProject(records) : isOfHosts && records.every(isNamed)) && reasonToLeave(runId, options) === null,

@@ -20,6 +20,8 @@ import { isSameRef } from '../../remote/remote.js';
 import { remotesOf } from '../../remote/remotes.js';
 import { leaseHosts } from '../../user-hosts/lease.js';
 import { requireFitOnHosts } from '../../user-hosts/plan.js';
+import { startClientPod } from '../../user-pods/client-pod.js';
+import { planOnPods } from '../../user-pods/plan.js';
 
 /**
  * Takes the user's own running project for a run, in the place of a stack of ours. `cleanup` removes our tables
@@ -32,7 +34,13 @@ export async function useProject(
     project,
     toolsImage,
     crash = () => undefined,
-  }: UserProject & { engine: Engine | undefined; project: FoundProject; toolsImage: string | undefined },
+    signal,
+  }: UserProject & {
+    signal?: AbortSignal | undefined;
+    engine: Engine | undefined;
+    project: FoundProject;
+    toolsImage: string | undefined;
+  },
   cleanup: Cleanup,
   removed: (left: string[]) => void,
 ): Promise<RunningStack> {
@@ -51,6 +59,7 @@ export async function useProject(
     toolsImage,
     isUserProject: true as const,
     drill: project.drill,
+    pods: project.pods,
     composeProject: description.name,
     topology: topologyOfProject(description),
   };
@@ -62,7 +71,9 @@ export async function useProject(
   let dropped = 0;
   cleanup.add('the journal', () => journal.end(dropped));
   // Before the tables are ours to drop: another drill may be using them.
-  await leaseHosts(project.drill?.hosts ?? [], { remotes, runId, journal, cleanup, crash });
+  const lease = { remotes, runId, journal, cleanup, crash, signal };
+  await leaseHosts(project.drill?.hosts ?? [], lease);
+  if (project.pods) await startClientPod(project.pods.client, lease);
   const tables: UndoRecord = {
     undo: 'drop-tables',
     ref: first.ref,
@@ -76,7 +87,7 @@ export async function useProject(
   const tablesEntry = journal.open(tables);
   journal.stackIsUp(toolsImage);
   cleanup.add(
-    project.drill ? `the schema patroni_chaos in the database ${description.database}` : 'the compose project',
+    description.hosts ? `the schema patroni_chaos in the database ${description.database}` : 'the compose project',
     async () => {
       await undo(remotes, tables);
       dropped = tablesEntry;
@@ -124,4 +135,5 @@ export async function requireFit(scenario: Scenario, found?: FoundProject): Prom
   const [issue] = checkScenario(scenario, context);
   if (issue) throw new NotPossibleError(`not possible on the project ${project.name}: ${issue.message}`);
   if (found?.drill) requireFitOnHosts(scenario, { ...found, topology: context.topology });
+  if (found?.pods) planOnPods(scenario, { ...found, pods: found.pods, topology: context.topology });
 }

@@ -8,6 +8,7 @@ import { sweepKilledRuns } from './killed-runs.js';
 import { provideImages, type ImageNeeds } from '../../setup/stack-images.js';
 import { nameProject, openProject, type ComposeOptions, type OpenProject } from '../project/compose-project.js';
 import { openHostsProject } from '../project/hosts-project.js';
+import { openPodsProject } from '../project/pods-project.js';
 
 /** What the runs of one command share. */
 export interface ReadyEngine {
@@ -30,6 +31,7 @@ export async function prepareEngine(
 ): Promise<ReadyEngine> {
   const { compose, ssh } = options;
   if (ssh !== undefined) return { project: await openHostsProject(options, { log, signal }) };
+  if (options.kube !== undefined) return { project: await openPodsProject(options, { log, signal }) };
   const engine = await connectEngine();
   const named = compose === undefined ? null : await nameProject(engine, { ...options, compose });
   const own = named && [

@@ -40,8 +40,7 @@ export async function startStack(
 ): Promise<RunningStack> {
   const { keep, project } = options;
   const toolsImage = options.images?.names.tools;
-  if (project)
-    return useProject({ engine: options.engine, project, toolsImage, crash: options.crash }, cleanup, removed);
+  if (project) return useProject({ ...options, engine: options.engine, project, toolsImage }, cleanup, removed);
   const engine = requireDocker(options.engine, 'a stack of our own');
   const images = requireDocker(options.images, 'a stack of our own');
   const runId = runLabelOf(newRunOwner(keep));

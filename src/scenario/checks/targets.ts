@@ -1,5 +1,5 @@
 import { CONSUMER_MODELS, CONSUMER_NAMES } from '../../components/consumer-models.js';
-import { DCS_MODELS, DCS_NAMES, isDcs, type DcsName } from '../../components/dcs-models.js';
+import { DCS_MODELS, DCS_NAMES, DCS_OF_PODS, isDcs, type DcsName } from '../../components/dcs-models.js';
 import { PROXY_MODELS, PROXY_NAMES } from '../../components/router-models.js';
 import { didYouMean, oneOf } from '../../core/nearest.js';
 import { faultOf, peersOf } from '../../faults/registry.js';
@@ -50,7 +50,7 @@ const NEEDS: Readonly<Record<Role, { role: Exclude<NodeRole, DcsName> | 'dcs' | 
 
 const ROLE_NAMES: Readonly<Record<NodeRole, string>> = {
   patroni: 'a Patroni node',
-  ...byName(DCS_NAMES, (name) => `a node of ${DCS_MODELS[name].title}`),
+  ...byName([...DCS_NAMES, DCS_OF_PODS], (name) => `a node of ${DCS_MODELS[name].title}`),
   ...byName(PROXY_NAMES, (name) => PROXY_MODELS[name].title),
   client: 'a client',
   ...byName(CONSUMER_NAMES, (name) => CONSUMER_MODELS[name].title),

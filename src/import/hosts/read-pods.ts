@@ -1,0 +1,91 @@
+import { valueAt } from '../../components/patroni/node-config.js';
+import { scalarText } from '../../components/patroni/values.js';
+import { UsageError } from '../../core/errors.js';
+import { candidatesAmong, isLostWithPod, listPods, openPod, type PodHost } from '../../pods/open.js';
+import { ask } from '../../remote/kube/api.js';
+import type { KubeAccess } from '../../remote/kube/kubectl.js';
+import { hasLabels, type Labels, type List, type Pod } from '../../remote/kube/pod.js';
+import type { PodLayout } from '../../topology/layout.js';
+import { portIn, postmasterOf, readPatroni, type Patroni } from './read-node.js';
+
+export interface PodPatroni extends Patroni {
+  host: PodHost;
+}
+
+/** A PodDisruptionBudget. */
+export interface Budget {
+  spec: {
+    selector?: { matchLabels?: Labels; matchExpressions?: { key: string; operator: string; values?: string[] }[] };
+  };
+  status?: { disruptionsAllowed: number };
+}
+
+/**
+ * The Patronis of the cluster of that name, and all pods of the namespace. Its scope is the name, or begins with it,
+ * as `orders-ha` does.
+ * @throws UsageError `NO_PATRONI` or `TWO_CLUSTERS`; and as openPod and readPatroni.
+ */
+export async function patronisOf(
+  access: KubeAccess,
+  name: string,
+): Promise<{ scope: string; patronis: [PodPatroni, ...PodPatroni[]]; pods: Pod[] }> {
+  const pods = await listPods(access);
+  const read = async (pod: Pod): Promise<PodPatroni[]> => {
+    const host = await openPod(access, pod);
+    return host?.programs[0] ? [{ ...(await readPatroni(host, host.programs[0])), host }] : [];
+  };
+  const all = (await Promise.all(candidatesAmong(pods, access, name).map(read))).flat();
+  const scopeOf = ({ values }: Patroni): string => scalarText(values['scope']);
+  const scopes = [...new Set(all.map(scopeOf))];
+  const fitting = scopes.includes(name) ? [name] : scopes.filter((one) => one.startsWith(`${name}-`));
+  const [first, ...others] = all.filter((one) => scopeOf(one) === fitting[0]);
+  if (first && fitting.length === 1) return { scope: scopeOf(first), patronis: [first, ...others], pods };
+  const message = `expected a running Patroni of ${name} in the namespace ${access.namespace}, got ${scopes.join(', ') || 'none'}`;
+  throw new UsageError(message, { code: first ? 'TWO_CLUSTERS' : 'NO_PATRONI' });
+}
+
+export function dataDirectoryOf(patroni: Patroni): string {
+  return postmasterOf(patroni)?.directory || scalarText(valueAt(patroni.values, ['postgresql', 'data_dir']));
+}
+
+export async function listBudgets(access: KubeAccess): Promise<Budget[]> {
+  const path = `/apis/policy/v1/namespaces/${access.namespace}/poddisruptionbudgets`;
+  return (await ask<List<Budget>>(access, { path })).items;
+}
+
+function selects({ spec: { selector } }: Budget, pod: Pod): boolean {
+  if (!selector || !hasLabels(pod, selector.matchLabels ?? {})) return false;
+  return (selector.matchExpressions ?? []).every(({ key, operator, values }) => {
+    const value = pod.metadata.labels?.[key];
+    const isMatch = value !== undefined && (values?.includes(value) ?? true);
+    return isMatch === (operator === 'In' || operator === 'Exists');
+  });
+}
+
+/** What the rules need to know of each member's pod, by its name. */
+export function describePods(patronis: readonly PodPatroni[], budgets: readonly Budget[]): Map<string, PodLayout> {
+  const pods = patronis.map(({ host }) => host.pod);
+  const nodes = [...new Set(pods.map(({ spec }) => spec.nodeName))];
+  // One that lets all of its members go is as good as none.
+  const hasBudget = budgets.some(
+    (budget) => pods.filter((pod) => selects(budget, pod)).length > (budget.status?.disruptionsAllowed ?? Infinity),
+  );
+  const layoutOf = (patroni: PodPatroni): PodLayout => {
+    const { host } = patroni;
+    const probe = host.container.livenessProbe;
+    const asked = [probe?.httpGet?.path, ...(probe?.exec?.command ?? [])].join(' ');
+    const port = host.container.ports?.find(({ name }) => name === probe?.tcpSocket?.port)?.containerPort;
+    const needsPostgres =
+      /pg_isready|psql|(^|:\d+)\/(health|readiness|primary|master|leader|replica|read-only|read-write|patroni)?(\?|\s|$)/.test(
+        asked,
+      ) || (port ?? probe?.tcpSocket?.port) === portIn(patroni, 'postgresql');
+    return {
+      node: nodes.indexOf(host.pod.spec.nodeName) + 1,
+      hasBudget,
+      losesData: isLostWithPod(host, dataDirectoryOf(patroni)),
+      gracePeriodMs: 1000 * host.pod.spec.terminationGracePeriodSeconds,
+      ...(probe && { liveness: { afterMs: 1000 * probe.periodSeconds * probe.failureThreshold, needsPostgres } }),
+    };
+  };
+  return new Map(patronis.map((patroni) => [patroni.host.name, layoutOf(patroni)]));
+}

@@ -1,0 +1,90 @@
+import { ApiRefusal, ask } from './api.js';
+import type { KubeRef } from './kubectl.js';
+
+/** What we read of Kubernetes' objects. The API has validated them, and filled in their defaults. */
+
+export type Labels = Readonly<Record<string, string>>;
+
+export interface Metadata {
+  name: string;
+  uid: string;
+  resourceVersion: string;
+  labels?: Labels;
+  annotations?: Labels;
+  deletionTimestamp?: string;
+  ownerReferences?: { kind: string }[];
+}
+
+export interface List<Item> {
+  metadata: { resourceVersion: string };
+  items: Item[];
+}
+
+export interface Container {
+  name: string;
+  image: string;
+  ports?: { name?: string; containerPort: number }[];
+  securityContext?: { runAsUser?: number };
+  volumeMounts?: { name: string; mountPath: string }[];
+  livenessProbe?: {
+    periodSeconds: number;
+    failureThreshold: number;
+    httpGet?: { path: string };
+    tcpSocket?: { port: number | string };
+    exec?: { command: string[] };
+  };
+}
+
+interface ContainerStatus {
+  name: string;
+  containerID?: string;
+  state: { running?: object; waiting?: { reason?: string; message?: string }; terminated?: { exitCode: number } };
+}
+
+export interface Pod {
+  metadata: Metadata;
+  spec: {
+    nodeName?: string;
+    containers: Container[];
+    volumes?: { name: string; emptyDir?: object; ephemeral?: object }[];
+    terminationGracePeriodSeconds: number;
+    shareProcessNamespace?: boolean;
+    securityContext?: { runAsUser?: number };
+    imagePullSecrets?: object[];
+    tolerations?: object[];
+  };
+  status: {
+    phase: string;
+    podIP?: string;
+    conditions?: { message?: string }[];
+    containerStatuses?: ContainerStatus[];
+    ephemeralContainerStatuses?: ContainerStatus[];
+  };
+}
+
+/** Undefined where there is no pod of that name. @throws as `ask` */
+export async function readPod({ access, pod }: KubeRef): Promise<Pod | undefined> {
+  try {
+    return await ask<Pod>(access, { path: `pods/${pod}` });
+  } catch (error) {
+    if (error instanceof ApiRefusal && error.status === 404) return undefined;
+    throw error;
+  }
+}
+
+export function statusOf(pod: Pod | undefined, container: string | undefined): ContainerStatus | undefined {
+  const { containerStatuses = [], ephemeralContainerStatuses = [] } = pod?.status ?? {};
+  return [...containerStatuses, ...ephemeralContainerStatuses].find(({ name }) => name === container);
+}
+
+/** Why a container does not run, in Kubernetes' words. */
+export function describeWait(pod: Pod | undefined, container: string | undefined): string {
+  const { waiting, terminated } = statusOf(pod, container)?.state ?? {};
+  if (terminated) return `exit code ${terminated.exitCode}`;
+  const unscheduled = pod?.status.conditions?.find(({ message }) => message)?.message;
+  return waiting?.message ?? waiting?.reason ?? unscheduled ?? pod?.status.phase ?? 'no such pod';
+}
+
+export function hasLabels({ metadata }: Pod, wanted: Labels): boolean {
+  return Object.entries(wanted).every(([key, value]) => metadata.labels?.[key] === value);
+}

@@ -1,0 +1,109 @@
+import type { DrillPods } from '../components/pods.js';
+import { EnvironmentError, messageOf, NotPossibleError } from '../core/errors.js';
+import { timeout } from '../core/timeouts.js';
+import { waitFor, type Seen } from '../core/wait.js';
+import { undo, type UndoRecord } from '../faults/undo/registry.js';
+import { LEASE_S } from '../hosts/guard.js';
+import type { PodHost } from '../pods/open.js';
+import { ApiRefusal, ask } from '../remote/kube/api.js';
+import { refOf } from '../remote/kube/kubectl.js';
+import { describeWait, readPod, statusOf, type Labels } from '../remote/kube/pod.js';
+import { pythonCommand } from '../remote/kube/relay.js';
+import { tunnelTo } from '../remote/kube/tunnel.js';
+import type { LeaseContext } from '../user-hosts/lease.js';
+
+/**
+ * The load connects to the Services from a pod of its own, as an application does. There is one for each cluster, so
+ * it is also the lock against a second drill.
+ */
+
+const NAME = 'patroni-chaos';
+const ALIVE = '/dev/shm/alive';
+const NOBODY = 65_534;
+
+/** Ends when the tunnel's pings stop. Before the first one, it waits twice as long. */
+const LIVE = `
+import os, signal, sys, time
+signal.signal(signal.SIGTERM, lambda *_: sys.exit())
+first = time.time() + ${LEASE_S}
+while time.time() < ${LEASE_S} + (os.path.getmtime('${ALIVE}') if os.path.exists('${ALIVE}') else first): time.sleep(1)`;
+
+/** It has the members' image, which the nodes can pull, and meets the strictest standard of Pod Security. */
+export function clientPodOf({ ref, pod, container }: PodHost, scope: string, members: Labels): DrillPods['client'] {
+  const name = `${NAME}-${scope.toLowerCase().replaceAll(/[^a-z0-9]+/g, '-')}`.slice(0, 63).replace(/-$/, '');
+  const { imagePullSecrets, tolerations, securityContext } = pod.spec;
+  const apart = { topologyKey: 'kubernetes.io/hostname', labelSelector: { matchLabels: members } };
+  const own = {
+    name: 'client',
+    image: container.image,
+    imagePullPolicy: 'IfNotPresent',
+    command: pythonCommand(LIVE),
+    resources: { requests: { cpu: '100m', memory: '64Mi' }, limits: { cpu: '1', memory: '128Mi' } },
+    securityContext: {
+      runAsNonRoot: true,
+      runAsUser: container.securityContext?.runAsUser || securityContext?.runAsUser || NOBODY,
+      readOnlyRootFilesystem: true,
+      allowPrivilegeEscalation: false,
+      capabilities: { drop: ['ALL'] },
+      seccompProfile: { type: 'RuntimeDefault' },
+    },
+  };
+  const spec = {
+    containers: [own],
+    restartPolicy: 'Never',
+    automountServiceAccountToken: false,
+    imagePullSecrets,
+    tolerations,
+    affinity: {
+      podAntiAffinity: { preferredDuringSchedulingIgnoredDuringExecution: [{ weight: 100, podAffinityTerm: apart }] },
+    },
+  };
+  const manifest = { metadata: { name, labels: { 'app.kubernetes.io/name': NAME } }, spec };
+  return { ref: refOf(ref.access, name, own.name), manifest };
+}
+
+/**
+ * Starts the client pod and its tunnel, until `cleanup` removes them.
+ * @throws EnvironmentError `PROJECT_IN_USE`, or with the reason why the pod does not run.
+ */
+export async function startClientPod({ ref, manifest }: DrillPods['client'], context: LeaseContext): Promise<void> {
+  const { remotes, runId, journal, cleanup, crash } = context;
+  const former = await readPod(ref);
+  const owner = former?.metadata.annotations?.[NAME];
+  if (owner !== undefined && statusOf(former, ref.container)?.state.terminated)
+    await undo(remotes, { undo: 'delete-pod', ref, node: ref.id, annotations: { [NAME]: owner } });
+  const annotations = { [NAME]: runId };
+  const record: UndoRecord = { undo: 'delete-pod', ref, node: ref.id, annotations };
+  const entry = journal.open(record);
+  const tunnel = tunnelTo(ref);
+  cleanup.add(`the pod ${ref.id}`, async () => {
+    await tunnel.stop();
+    await undo(remotes, record);
+    journal.close(entry);
+  });
+  const { metadata } = manifest as { metadata: object };
+  const body = { ...manifest, metadata: { ...metadata, annotations } };
+  await ask(ref.access, { method: 'POST', path: 'pods', body }).catch((cause: unknown) => {
+    if (!(cause instanceof ApiRefusal && cause.status === 409))
+      throw new NotPossibleError(`the load needs a pod of its own: ${messageOf(cause)}`, { cause });
+    throw new EnvironmentError(`another drill has this cluster: there is a pod ${ref.id}`, {
+      code: 'PROJECT_IN_USE',
+      hint: `Wait until it has ended. If its harness is dead, that pod ends by itself after ${LEASE_S} s.`,
+    });
+  });
+  const runs = async (): Promise<Seen<null>> => {
+    const pod = await readPod(ref);
+    const isRunning = statusOf(pod, ref.container)?.state.running;
+    return isRunning ? { done: true, value: null } : { done: false, saw: describeWait(pod, ref.container) };
+  };
+  await waitFor(runs, {
+    what: `the pod ${ref.id}`,
+    timeoutMs: timeout('recovered'),
+    intervalMs: 250,
+    signal: context.signal,
+  });
+  tunnel.touches = [ALIVE];
+  await tunnel.start();
+  // What the load would see from now on is no outage of the cluster.
+  tunnel.onLost = (reason) => crash(new NotPossibleError(`the load has lost its way to the pod ${ref.id}: ${reason}`));
+}

@@ -1,0 +1,99 @@
+import type { Cluster, StackNode } from '../components/cluster.js';
+import type { DrillPods } from '../components/pods.js';
+import { messageOf, NotPossibleError } from '../core/errors.js';
+import { shellQuoted } from '../core/shell.js';
+import { notOnPods, type PodAction } from '../faults/on-pod/action.js';
+import { podActionOf } from '../faults/on-pod/prepare.js';
+import { guardedIn, reachCommand, removalRequest, toolsContainer, toolsRequest } from '../faults/on-pod/requests.js';
+import { LEASE_S, RENEW_EVERY_MS } from '../hosts/guard.js';
+import { fullPath, type ApiRequest } from '../remote/kube/api.js';
+import type { Scenario } from '../scenario/schema.js';
+import { topologyOfProject } from '../topology/project.js';
+import type { FoundProject } from '../user-compose/project.js';
+import { merged, TABLES, type DryRun, type PlannedCommands } from '../user-hosts/dry-run.js';
+import { possibleFaults, type PossibleFault } from '../user-hosts/plan.js';
+
+type OnPods = Pick<Cluster, 'nodes' | 'topology'> & { pods: DrillPods };
+
+/**
+ * All that a scenario may do to the pods. Null: a request to Patroni's REST API.
+ * @throws NotPossibleError with the reason, if any of it cannot be done there.
+ */
+export function planOnPods(scenario: Scenario, cluster: OnPods): (PossibleFault & { action: PodAction | null })[] {
+  return possibleFaults(scenario, cluster, notOnPods).map((fault) => ({
+    ...fault,
+    action: podActionOf(fault.node, fault.step, { ...cluster, ...fault }),
+  }));
+}
+
+/** What `--dry-run` prints. `reading`: the commands that found the cluster, and that follow it. */
+export function dryRunOnPods(
+  scenarios: readonly Scenario[],
+  project: FoundProject & { pods: DrillPods },
+  reading: PlannedCommands[],
+): DryRun {
+  const { pods, scope } = project;
+  const cluster = { ...project, topology: topologyOfProject(project.description) };
+  const { ref, manifest } = pods.client;
+  const stepsOf = (scenario: Scenario): DryRun['scenarios'][number] => {
+    try {
+      const steps = planOnPods(scenario, cluster).flatMap(({ number, step, node, tag, action }) =>
+        commandsOf(node, action, tag, pods).map(([where, purpose, commands]) => ({
+          hosts: [where],
+          purpose: `step ${number}, ${'operation' in step ? step.operation : step.fault} of ${step.target}: ${purpose}`,
+          commands,
+        })),
+      );
+      return { name: scenario.name, skipped: null, steps: merged(steps) };
+    } catch (error) {
+      if (!(error instanceof NotPossibleError)) throw error;
+      return { name: scenario.name, skipped: messageOf(error), steps: [] };
+    }
+  };
+  const create = shown({ method: 'POST', path: 'pods', body: manifest }, pods);
+  const remove = shown(removalRequest('deletion', ref.pod ?? '', 'UID'), pods);
+  return {
+    cluster: scope,
+    consent: [scope],
+    always: [
+      ...reading,
+      { hosts: [API], purpose: 'create the pod of the load, in which the same relay runs', commands: create },
+      TABLES,
+      { hosts: [API], purpose: 'delete it at the end', commands: remove },
+    ],
+    scenarios: scenarios.map(stepsOf),
+  };
+}
+
+const API = 'the API';
+
+function shown({ method, path, body }: ApiRequest, { client }: DrillPods): string {
+  return `${method} ${fullPath(client.ref.access, path)} ${JSON.stringify(body)}`;
+}
+
+function commandsOf(
+  { name }: StackNode,
+  action: PodAction | null,
+  tag: string,
+  pods: DrillPods,
+): [where: string, purpose: string, commands: string][] {
+  if (!action) return [[name, 'no command', '# one POST to the REST API of its Patroni']];
+  if (action.by === 'lab') return [['this machine', `inject on ${name}, and heal`, `${action.off}\n${action.on}`]];
+  if (action.by === 'kill') return [[name, 'inject', action.script]];
+  if (!('scripts' in action))
+    return [[API, `${action.by} of ${name}`, shown(removalRequest(action.by, name, 'UID'), pods)]];
+  const { inject, release } = guardedIn(action.scripts, tag);
+  const arm = `take a lease of ${LEASE_S} s, which is renewed every ${RENEW_EVERY_MS / 1000} s; arm the undo; inject`;
+  if (action.by === 'freeze')
+    return [
+      [name, arm, inject],
+      [name, 'heal', release],
+    ];
+  const tools = `${toolsContainer(tag)} in ${name}`;
+  return [
+    [API, `add an ephemeral container to ${name}`, shown(toolsRequest(name, pods.toolsImage, tag), pods)],
+    [tools, arm, inject],
+    [name, 'prove the cut', reachCommand(action.cutFrom).map(shellQuoted).join(' ')],
+    [tools, 'heal', release],
+  ];
+}
