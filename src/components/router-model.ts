@@ -38,6 +38,8 @@ export interface RouterModel {
   isDirect?: true;
   /** Whether an address leads to the leader itself: the route leads there (T7) once the leader has it. */
   movesAddress?: true;
+  /** Whether it leads to the last leader until another member says that it leads, whatever the state of the last. */
+  keepsLastLeader?: true;
   /** Whether it ends the sessions on a leader whose Patroni is silent. */
   endsSessions: boolean;
   /** T6 → T7. */

@@ -21,6 +21,8 @@ import { DATA_KEYS, INSTALLED_KEYS } from './data.js';
 import { dataIssues, splitDataChoices, withDataChoices, withDataPaths, type DataChoices } from './data-files.js';
 import { chooseClients } from './chosen-clients.js';
 import { exactly } from '../core/comparison.js';
+import { isSelector, PART_OF_ROLE } from '../faults/selectors.js';
+import { isFault, singleSteps } from './steps.js';
 
 export interface LoadedScenario {
   scenario: Scenario;
@@ -88,6 +90,7 @@ export async function parseScenario(text: string, file: string, options: LoadOpt
     scenario.expect.staleWrites = exactly(0);
     delete scenario.hazard;
   }
+  if (scenario.expect.leader === 'stays' && racesAfterOutage(scenario)) scenario.expect.leader = 'any';
   Object.assign(scenario.stack, Object.fromEntries(given));
   scenario.stack = withDataChoices(scenario.stack, dataChoices);
   await chooseClients(scenario, clients);
@@ -101,6 +104,17 @@ export async function parseScenario(text: string, file: string, options: LoadOpt
   const problems = userStack?.project || hasRun ? [] : await problemsOnStack(scenario, source, checksVersions);
   if (problems.length > 0) throw refusal(file, problems, INVALID);
   return { scenario, file, source: text };
+}
+
+/**
+ * etcd lets the leader key live on after an outage. In Kubernetes it runs out meanwhile, and all members race for it,
+ * unless failsafe mode holds the replicas back.
+ */
+function racesAfterOutage({ stack, steps }: Scenario): boolean {
+  if (stack.project?.namespace === undefined || stack.settings.failsafeMode === true) return false;
+  return singleSteps(steps)
+    .filter(isFault)
+    .some(({ step: { target } }) => isSelector(target) && PART_OF_ROLE[target] === 'dcs');
 }
 
 /**

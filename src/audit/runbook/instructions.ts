@@ -10,6 +10,7 @@ import { describeEdit, lineIn } from '../places.js';
 import type { Plan } from '../plan.js';
 import type { RunbookStep } from '../result.js';
 import { backupOnHosts, instructionOnHosts, unitLines } from './host-instructions.js';
+import { BY_OPERATOR, isOnPods } from './on-pods.js';
 
 /** The words and commands by which an administrator carries out operations. Backticks mark code. */
 
@@ -284,5 +285,6 @@ export function describeEnactment({ input, standard }: Plan, edits: readonly Edi
   const means = edits
     .map((edit) => enactmentOf(input, standard.configuration, edit))
     .flatMap(({ set, by }) => [...(set ? ['`patronictl edit-config`'] : []), ...IN_FORCE[by]]);
+  if (means.length > 0 && isOnPods(input)) return BY_OPERATOR;
   return means.length === 0 ? undefined : `It takes ${[...new Set(means)].join(' and ')}.`;
 }

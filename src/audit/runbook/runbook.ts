@@ -9,6 +9,7 @@ import { editStepsOnHosts } from './host-instructions.js';
 import { backupStep, compareSteps, instructionFor, preconditionsOf } from './instructions.js';
 import { operationsFor } from './order.js';
 import type { RehearsalOutcome } from './rehearsal.js';
+import { isOnPods, runbookOnPods } from './on-pods.js';
 
 /** What the twins have shown of a change. */
 export interface Evidence {
@@ -52,10 +53,10 @@ export function writeRunbook(
     ...change.leftOut.flatMap(({ warning, why }) => fixOf(warning, why)),
   ];
   if (fixes.length === 0) return NO_REMEDIES;
-  const { remedies, patch } = remediesFor(plan.input, edits, {
-    patchPath,
-    version: plan.standard.configuration.version,
-  });
+  const { remedies: ofPods, ...onPods } = isOnPods(plan.input) ? runbookOnPods(plan.input, edits) : { remedies: null };
+  const { remedies, patch } = ofPods
+    ? { remedies: ofPods, patch: null }
+    : remediesFor(plan.input, edits, { patchPath, version: plan.standard.configuration.version });
   const setup = { ...plan, edits, backup: `before-${change.id}` };
   const stepOf = (operation: Operation): RunbookStep => ({ ...instructionFor(operation, setup), operation });
   const steps = operations.map((operation, index) => ({ ...stepOf(operation), ...seenOf(index, rehearsal?.result) }));
@@ -83,6 +84,7 @@ export function writeRunbook(
       ...unpatchSteps(remedies),
     ],
     remaining,
+    ...onPods,
   };
   if (outcome.status === 'failed') return { runbook, ...NO_REMEDIES };
   const manual = change.leftOut.filter(({ warning }) => warning.fix?.edits.some(({ of }) => of === 'hand'));

@@ -10,6 +10,7 @@ const FOLLOWS_MS = 2000;
 export const SERVICE_MODEL: RouterModel = {
   ...ADDRESS_MODEL,
   title: 'the Service',
+  keepsLastLeader: true,
   noticeMs: () => FOLLOWS_MS,
   attempt: (config) => {
     const { connectTimeoutMs = 0 } = routeOf(config);
@@ -18,5 +19,4 @@ export const SERVICE_MODEL: RouterModel = {
       rule: `2 s taken for the Service to follow + connect_timeout ${formatBound(connectTimeoutMs)} for an attempt at the old pod`,
     };
   },
-  describeEndpoint: (address) => `Service ${address}`,
 };

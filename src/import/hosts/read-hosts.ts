@@ -44,6 +44,8 @@ async function readPods(kube: string, options: ReadOptions): Promise<HostFacts> 
   );
   const pods = describePods(patronis, budgets);
   facts.reasons.set(UNIT, 'what restarts it in a pod is not read');
+  for (const subject of ["etcd's heartbeat and election", 'members of the DCS'])
+    facts.reasons.set(subject, 'a pod does not tell');
   facts.reasons.set('way of clients', 'the twin has no Services');
   return {
     ...facts,

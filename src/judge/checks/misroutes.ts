@@ -56,11 +56,12 @@ function judgedRoutes({ facts, misroutes: ofLoad, routes }: Analysis): Judged[] 
 function describeMisroutes({ misroutes: { writes, nodes }, facts }: Judged, isNamed: boolean): string[] {
   if (writes.length === 0) return [];
   const { config } = facts;
-  const { title, describeEndpoint, writePolicy } = routerModelOf(config);
+  const { title, describeEndpoint, writePolicy, keepsLastLeader } = routerModelOf(config);
   const { name, write } = routeOf(config);
   const endpoint = `${isNamed ? `On the route ${name}, ` : ''}${title}'s ${describeEndpoint(write)}`;
   const sent = `${endpoint} sent ${plural(writes.length, 'write session')} to read-only nodes (${nodes.join(', ')})`;
   if (!config) return [`${sent}.`];
+  if (keepsLastLeader) return [`${sent}. Look at its selector; a pod that cannot reach the API also keeps its label.`];
   const { text, leaderOnly } = writePolicy(config);
   return leaderOnly
     ? [`${sent}, although its check \`${text}\` accepts the leader only.`]

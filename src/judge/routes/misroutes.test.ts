@@ -27,6 +27,20 @@ describe('a read-only answer to a writer', () => {
     expect(count(readOnly(demoted(), 'a', 5000))).toBe(0);
     expect(count(readOnly(demoted(), 'a', 10_000))).toBe(5);
   });
+  it('is none from the last leader behind a Service, until it has a successor', () => {
+    const demoted = (router: string) =>
+      history()
+        .start()
+        .config({ route: { name: router, router, write: 'orders:1', read: 'orders-repl:1' } })
+        .keyPut(100, 'a')
+        .replica('a', { from: 0, to: 30_000 }, 1)
+        .keyDelete(4700)
+        .keyPut(15_000, 'b');
+    expect(count(readOnly(demoted('address'), 'a', 14_000))).toBe(5);
+    expect(count(readOnly(demoted('service'), 'a', 14_000))).toBe(0);
+    expect(count(readOnly(demoted('service'), 'a', 16_500))).toBe(0);
+    expect(count(readOnly(demoted('service'), 'a', 17_500))).toBe(5);
+  });
   it('is not counted where it is not known which node answered, or what it was', () => {
     expect(count(cluster().fails({ from: 5000, to: 5050, code: '25006', stage: 'execute' }))).toBe(0);
     expect(count(readOnly(cluster(), 'b', 5000))).toBe(0);

@@ -27,17 +27,20 @@ const SETTLED_MS = 1000;
  * - does not hold the leader key: HAProxy routes by the lock, which a node has a moment before it leaves recovery
  *   (ha.py: acquire_lock, then promote), so a holder that is still read-only belongs to the outage;
  * - has been in recovery, by its probes, for longer than the router takes to notice (at least 1 s): a
- *   leader that demoted itself restarts read-only, and until then the proxy cannot know.
+ *   leader that demoted itself restarts read-only, and until then the proxy cannot know;
+ * - has a successor for that long, if the router keeps the last leader until there is another.
  */
 export function misroutesOf(facts: Facts): Misroutes {
   const states = new Map([...facts.probesByNode].map(([node, probes]) => [node, new RecoveryState(probes)] as const));
   const noticeMs = noticeTime(facts);
+  const keepsLastLeader = facts.config && routerModelOf(facts.config).keepsLastLeader;
   const writes = facts.unacknowledged.filter((write) => {
     if (write.node === undefined || !(write.code === READ_ONLY || write.inRecovery === true)) return false;
     if (isOnUsedSession(write)) return false;
     const state = states.get(write.node)?.since(write.startMs);
     if (!state?.inRecovery || state.sinceMs > write.startMs - noticeMs) return false;
     if (ledPrimarySite(facts.sites, write.node, write.t)) return false;
+    if (keepsLastLeader && lastHolderAt(facts, write.startMs - noticeMs) === write.node) return false;
     return !mayHaveHeldTheKey(facts.leaderKeys, write.node, { fromMs: write.startMs, toMs: write.t });
   });
   const onPrimary = facts.reads.filter((read) => read.outcome === 'ok' && read.inRecovery === false);
@@ -51,6 +54,10 @@ export function misroutesOf(facts: Facts): Misroutes {
       return state !== null && !state.inRecovery && state.sinceMs < read.startMs - noticeMs - loopWaitMs;
     }),
   };
+}
+
+function lastHolderAt({ leaderKeys }: Facts, atMs: number): string | undefined {
+  return leaderKeys.findLast(({ op, t }) => op === 'put' && t <= atMs)?.holder;
 }
 
 /** How long the router may take to notice that a node has become read-only, in ms. */

@@ -33,7 +33,7 @@ export class HistoryBuilder extends LoadHistory {
   config(
     change: { patroni?: Partial<EffectiveConfig['patroni']>; haproxy?: Partial<EffectiveConfig['haproxy']> } & Pick<
       Partial<EffectiveConfig>,
-      'routes' | 'vip' | 'dcs'
+      'route' | 'routes' | 'vip' | 'dcs'
     > = {},
   ): this {
     const patroni = { ...CONFIG.patroni, ...change.patroni };
@@ -44,6 +44,7 @@ export class HistoryBuilder extends LoadHistory {
       src: 'run',
       patroni,
       haproxy: { ...CONFIG.haproxy, ...change.haproxy },
+      ...(change.route ? { route: change.route } : {}),
       ...(change.routes ? { routes: change.routes } : {}),
       ...(change.vip ? { vip: change.vip } : {}),
       ...(change.dcs ? { dcs: change.dcs } : {}),

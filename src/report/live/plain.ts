@@ -54,7 +54,7 @@ function lineOf(event: HistoryEvent): [string, string] | null {
     case 'proxy-server':
       return ['proxy', describeEvent(event)];
     case 'container':
-      return ['docker', describeEvent(event)];
+      return [event.src === 'node-state' ? 'node' : 'docker', describeEvent(event)];
     case 'log':
       return SHOWN_TAGS.has(event.tag) ? ['log', `${event.node}: ${describeEvent(event)}`] : null;
     case 'data-progress':

@@ -25,30 +25,35 @@ export const noWatchdog: Rule = ({ configuration: { hasWatchdog, isStandbyCluste
     ? 'stays a primary beside its successor: its reads are stale, and its commits hang'
     : 'can take writes beside its successor, if it has no standby';
   const takes = promises.keepsWrites ? inSync : 'goes on taking writes beside its successor';
+  // A device that is passed into a pod would reset the whole node.
+  const isOnPods = files?.nodes.some(({ pod }) => pod) === true;
+  const state = files && lacking.length > 0 ? describeModes(files, lacking) : unread;
   return [
     {
       about: 'no-watchdog',
-      text: `${files && lacking.length > 0 ? describeModes(files, lacking) : unread}: without one, a leader whose Patroni hangs ${takes}`,
+      text: `${isOnPods ? 'a pod has no watchdog' : state}: without one, a leader whose Patroni hangs ${takes}`,
       isGuess: hasWatchdog === undefined && lacking.length === 0,
       ...(lacking[0]?.watchdog?.device && { cause: inLayout(lacking[0], 'watchdog') }),
       symptoms: [
         { harm: 'split-brain', drills: ['patroni-frozen'] },
         { harm: 'loss', drills: ['patroni-frozen'] },
       ],
-      fix: {
-        edits:
-          manual.length > 0
-            ? manual
-            : [
-                ...(isForAll ? [MODE] : lacking.map(({ name }) => ({ ...MODE, node: name }))),
-                ...spared.map((node) => setUnit(node, 'KillMode', 'process')),
-              ],
-        preconditions: [
-          'Each host has a watchdog device that Patroni may write to, also after a boot (modprobe softdog, and chown).',
-          'You restart each Patroni while the cluster is paused. A reload instead can leave it without a leader.',
-        ],
-        cost: 'A host whose Patroni hangs is reset. A node without a working device can no longer lead.',
-      },
+      fix: isOnPods
+        ? undefined
+        : {
+            edits:
+              manual.length > 0
+                ? manual
+                : [
+                    ...(isForAll ? [MODE] : lacking.map(({ name }) => ({ ...MODE, node: name }))),
+                    ...spared.map((node) => setUnit(node, 'KillMode', 'process')),
+                  ],
+            preconditions: [
+              'Each host has a watchdog device that Patroni may write to, also after a boot (modprobe softdog, and chown).',
+              'You restart each Patroni while the cluster is paused. A reload instead can leave it without a leader.',
+            ],
+            cost: 'A host whose Patroni hangs is reset. A node without a working device can no longer lead.',
+          },
     },
   ];
 };
