@@ -9,12 +9,23 @@ const support = (...names: string[]) => names.map((name) => `scenarios/tests/sup
 /** What `npm test` runs on real stacks, beside its five scenarios. */
 const QUICK = tests('twin', 'killed-run', 'library', 'hosts-short');
 const QUICK_EXCLUSIVE = tests('audit-short');
-const EXCLUSIVE = tests('published-bugs', 'audit', 'audit-short', 'audit-drills', 'explore', 'tutorial', 'exclusive');
+const EXCLUSIVE = tests(
+  'published-bugs',
+  'audit',
+  'audit-short',
+  'audit-drills',
+  'explore',
+  'tutorial',
+  'kube',
+  'kube-safety',
+  'swarm',
+  'exclusive',
+);
 const WITHOUT_ENGINE = tests('suite');
 /** These files divide their scenarios among the shards, or look for what the others left. */
 const IN_EACH_SHARD = tests('catalogue', 'release-images', 'published-bugs', 'exclusive');
 /** The slowest files, which begin first. A clean checkout has no durations of earlier runs. */
-const LONGEST = tests('swarm', 'published-bugs', 'campaign-workers', 'kill-9', 'release-images', 'hatest', 'campaign');
+const LONGEST = tests('published-bugs', 'campaign-workers', 'kill-9', 'release-images', 'hatest', 'campaign');
 
 function rankIn(files: readonly string[], { moduleId }: TestSpecification): number {
   const index = files.findIndex((file) => moduleId.endsWith(file));

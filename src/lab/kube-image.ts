@@ -1,5 +1,5 @@
 import { existsSync, readFileSync, renameSync, rmSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { execa } from 'execa';
 import { EnvironmentError } from '../core/errors.js';
 import { withLock } from '../core/machine-lock.js';
@@ -31,8 +31,9 @@ export async function ensureKubeImage(engine: Engine, progress: LabProgress): Pr
   const { names } = await ensureImages(engine, { targets: ['patroni'], ...progress });
   const name = imageName('kube-lab', tagOf(contentHash(folder, `${names.patroni} ${VERSION}`)));
   const build = async (): Promise<void> => {
+    await fetchKubernetes(engine, progress);
     if (await hasImage(engine, name)) return;
-    const bin = await fetchKubernetes(engine, progress);
+    const bin = kubeProgramsFolder(engine);
     const made = Object.fromEntries(PROGRAMS.map((program) => [`bin/${program}`, readFileSync(join(bin, program))]));
     const context = await archiveOf({ folder, paths: contextFiles(folder), made });
     const variables = { PATRONI: names.patroni };
@@ -42,11 +43,19 @@ export async function ensureKubeImage(engine: Engine, progress: LabProgress): Pr
   return name;
 }
 
-/** Returns the folder of the programs. The user's own conda knows its mirror, and checks what it fetches. */
-async function fetchKubernetes({ architecture }: Engine, { log, signal }: LabProgress): Promise<string> {
-  const platform = /aarch64|arm64/.test(architecture) ? 'linux-aarch64' : 'linux-64';
-  const prefix = join(stateDirectory(), `kubernetes-${VERSION}-${platform}`);
-  if (existsSync(prefix)) return join(prefix, 'bin');
+function platformOf({ architecture }: Engine): string {
+  return /aarch64|arm64/.test(architecture) ? 'linux-aarch64' : 'linux-64';
+}
+
+/** Where Kubernetes' programs are kept, kubectl among them. */
+export function kubeProgramsFolder(engine: Engine): string {
+  return join(stateDirectory(), `kubernetes-${VERSION}-${platformOf(engine)}`, 'bin');
+}
+
+/** The user's own conda knows its mirror, and checks what it fetches. */
+async function fetchKubernetes(engine: Engine, { log, signal }: LabProgress): Promise<void> {
+  const prefix = dirname(kubeProgramsFolder(engine));
+  if (existsSync(prefix)) return;
   const [conda] = ['micromamba', 'mamba', 'conda'].flatMap((program) => findProgram(program) ?? []);
   const hint = 'Install micromamba, and see that `micromamba search -c conda-forge kubernetes-server` finds it.';
   const fail = (why: string): Error => new EnvironmentError(why, { code: 'NO_CONDA', hint });
@@ -57,7 +66,7 @@ async function fetchKubernetes({ architecture }: Engine, { log, signal }: LabPro
   const packages = ['server', 'node', 'client'].map((part) => `kubernetes-${part}=${VERSION}`);
   const options = ['--yes', '--quiet', '--no-deps', '--override-channels', '--channel', 'conda-forge'];
   await execa(conda, ['create', ...options, '--prefix', partial, ...packages], {
-    env: { CONDA_SUBDIR: platform, CONDA_OVERRIDE_GLIBC: '2.41' },
+    env: { CONDA_SUBDIR: platformOf(engine), CONDA_OVERRIDE_GLIBC: '2.41' },
     stdin: 'ignore',
     timeout: timeout('imageBuild'),
     cancelSignal: signal,
@@ -66,5 +75,4 @@ async function fetchKubernetes({ architecture }: Engine, { log, signal }: LabPro
     throw fail(`cannot fetch Kubernetes from conda-forge: ${lastOutputLines(cause)}`);
   });
   renameSync(partial, prefix);
-  return join(prefix, 'bin');
 }

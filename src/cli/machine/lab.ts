@@ -1,12 +1,14 @@
 import { ExitCode } from '../../core/errors.js';
 import { shellQuoted } from '../../core/shell.js';
-import { connectEngine } from '../../docker/engine.js';
+import { connectEngine, type Engine } from '../../docker/engine.js';
 import { startKubeLab, type KubeLab } from '../../lab/kube-lab.js';
 import { removeLab, startLab, type Lab, type LabOptions } from '../../lab/lab.js';
 import { readHost } from '../../setup/host.js';
 import { ensureSshClient } from '../../setup/ssh-client.js';
 import { interruptible } from '../interrupt.js';
 import type { CommandResult } from '../scenarios/list.js';
+import { findProgram } from '../../core/programs.js';
+import { kubeProgramsFolder } from '../../lab/kube-image.js';
 
 const notify = (text: string): void => void process.stderr.write(`${text}\n`);
 
@@ -18,7 +20,10 @@ export async function labUpCommand({ json, kube, ...options }: LabUpOptions): Pr
   const engine = await connectEngine();
   if (kube) {
     const lab = await startKubeLab(engine, options.name, { log: notify, signal });
-    return { exitCode: ExitCode.pass, stdout: `${json ? JSON.stringify(lab, null, 2) : describeKubeLab(lab)}\n` };
+    return {
+      exitCode: ExitCode.pass,
+      stdout: `${json ? JSON.stringify(lab, null, 2) : describeKubeLab(lab, engine)}\n`,
+    };
   }
   await ensureSshClient(readHost(), notify);
   const lab = await startLab(engine, options, { log: notify, signal });
@@ -30,10 +35,12 @@ export async function labDownCommand({ name }: { name: string }): Promise<Comman
   return { exitCode: ExitCode.pass, stdout: wasThere ? `removed the lab "${name}"\n` : `there is no lab "${name}"\n` };
 }
 
-function describeKubeLab({ name, kubeconfig, passwordFile, toolsImage }: KubeLab): string {
+function describeKubeLab({ name, kubeconfig, passwordFile, toolsImage }: KubeLab, engine: Engine): string {
+  const lacksKubectl = findProgram('kubectl') === null && process.platform === 'linux';
   return [
     'The lab is up: Kubernetes with three nodes and two clusters',
     `  Reach it        export KUBECONFIG=${shellQuoted(kubeconfig)} PGPASSFILE=${shellQuoted(passwordFile)}`,
+    ...(lacksKubectl ? [`  Its kubectl     export PATH="$PATH":${shellQuoted(kubeProgramsFolder(engine))}`] : []),
     '  Look around     kubectl --context admin get pods --all-namespaces',
     `  Like Spilo      --kube staging/orders --allow-faults orders --tools-image ${toolsImage}`,
     "  Like Crunchy's  --kube restricted/billing --allow-faults billing --dsn postgresql://postgres@/postgres",

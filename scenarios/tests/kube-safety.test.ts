@@ -1,0 +1,134 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import type { AuditResult } from '../../src/audit/result.js';
+import { REPORTS, said, startCli } from './support/cli.js';
+import {
+  BILLING,
+  kubectl,
+  kubeDrill,
+  kubeLabUp,
+  membersOf,
+  ORDERS,
+  startKubeDrill,
+  startOn,
+  statesOf,
+  WHOLE,
+  type TestLab,
+} from './support/kube.js';
+import { labDown } from './support/lab.js';
+
+let lab: TestLab;
+beforeAll(async () => {
+  lab = await kubeLabUp('guarded');
+}, 1_500_000);
+afterAll(() => labDown('guarded'));
+
+const PATIENTLY = { timeout: 180_000, interval: 2000 };
+const whole = (cluster: string) => expect.poll(() => statesOf(lab, cluster), PATIENTLY).toEqual(WHOLE);
+const specs = (cluster: string) => kubectl(lab, cluster, 'get pods -o jsonpath={..uid}{..spec}');
+const audit = async (cluster: string) => {
+  const args = ['audit', '--static', '--kube', cluster, '--json', '--out', join(REPORTS, lab.name)];
+  const { stdout } = await startCli(args, lab.environment);
+  return (JSON.parse(stdout) as AuditResult).warnings.map(({ rule }) => rule);
+};
+const OF_PODS = /pod|budget|emptydir|liveness|grace/;
+
+describe('nothing is changed', () => {
+  it('without consent, by a dry run, an audit or an import', async () => {
+    const before = await specs(ORDERS);
+    const wrong = await startOn(lab, ORDERS, ['run', 'leader-stop', '--allow-faults', 'billing']);
+    expect([wrong.exitCode, wrong.stderr]).toEqual([64, expect.stringContaining('--allow-faults orders')]);
+    const dry = await startOn(lab, ORDERS, ['run', 'leader-stop', 'leader-network-loss', '--dry-run']);
+    expect(dry.exitCode, dry.stderr).toBe(0);
+    expect(dry.stdout).toContain('DELETE /api/v1/namespaces/staging/pods/orders-2');
+    expect(dry.stdout).toContain('nft delete table');
+    expect((await audit(ORDERS)).filter((rule) => OF_PODS.test(rule))).toEqual(['no-disruption-budget']);
+    const imported = await startCli(['import', '--kube', ORDERS], lab.environment);
+    expect(imported.stdout).toContain('gracePeriodMs: 300000');
+    expect(await specs(ORDERS)).toBe(before);
+  });
+
+  it('where Pod Security forbids the fault', async () => {
+    const { exitCode, stdout, stderr } = await startKubeDrill(lab, BILLING, 'leader-network-loss');
+    expect([exitCode, stdout + stderr]).toEqual([2, expect.stringContaining('PodSecurity')]);
+    expect(await statesOf(lab, BILLING)).toEqual(WHOLE);
+  });
+
+  it('where rights are missing, which are all named', async () => {
+    const { exitCode, stderr } = await startKubeDrill(lab, 'default/orders', 'leader-stop');
+    expect([exitCode, stderr]).toEqual([3, expect.stringMatching(/create pods\/exec.*delete pods/s)]);
+  });
+});
+
+describe('after kill -9 of the harness, the cluster heals with no further command', () => {
+  const cluster = ORDERS;
+
+  it.each(['leader-network-loss', 'patroni-freeze', 'etcd-quorum-loss'])('%s', async (name) => {
+    await whole(cluster);
+    const leader = (await membersOf(lab, cluster)).find(({ state }) => state === WHOLE[0])?.name;
+    const run = startKubeDrill(lab, cluster, name);
+    await said(run, name === 'etcd-quorum-loss' ? / effective/ : /leader key gone/);
+    run.kill('SIGKILL');
+    expect((await run).signal).toBe('SIGKILL');
+    // The pod of the load has ended, and stays until the next command.
+    await expect.poll(() => statesOf(lab, cluster), PATIENTLY).toEqual([...WHOLE, 'undefined undefined']);
+    const phase = 'get pod patroni-chaos-orders -o jsonpath={.status.phase}';
+    await expect.poll(() => kubectl(lab, cluster, phase), PATIENTLY).toBe('Succeeded');
+    if (name !== 'etcd-quorum-loss') {
+      const old = async () => (await membersOf(lab, cluster)).find((member) => member.name === leader)?.state;
+      await expect.poll(old, PATIENTLY).toBe('replica streaming');
+    }
+    const heal = await startCli(['heal'], lab.environment);
+    expect([heal.exitCode, heal.stdout]).toEqual([0, expect.stringContaining('the tables of the load are gone')]);
+    expect(await statesOf(lab, cluster)).toEqual(WHOLE);
+  });
+});
+
+it('cuts a pod without root off from the API, once Pod Security allows it, and refuses a second drill', async () => {
+  await whole(BILLING);
+  await kubectl(lab, BILLING, 'label namespace restricted pod-security.kubernetes.io/enforce-');
+  const first = startKubeDrill(lab, BILLING, 'leader-etcd-cut-failsafe');
+  await said(first, / effective/);
+  // As from another machine.
+  const PATRONI_CHAOS_STATE = join(lab.kubeconfig, '..', 'elsewhere');
+  const second = await startKubeDrill(lab, BILLING, 'switchover', [], { PATRONI_CHAOS_STATE });
+  expect([second.exitCode, second.stdout + second.stderr]).toEqual([3, expect.stringContaining('another drill has')]);
+  const { exitCode, stdout } = await first;
+  expect(exitCode, stdout).toBe(0);
+});
+
+it('warns of every mistake of a careless StatefulSet, and neither signals its PID 1 nor deletes its data', async () => {
+  await kubectl(lab, ORDERS, 'delete statefulset orders --cascade=foreground');
+  expect((await audit(BILLING)).filter((rule) => OF_PODS.test(rule))).toEqual([]);
+  const set = JSON.parse(await kubectl(lab, BILLING, 'get statefulset billing -o json')) as Careless;
+  await kubectl(lab, BILLING, 'delete statefulset,poddisruptionbudget billing --cascade=foreground');
+  await kubectl(lab, BILLING, 'delete endpoints -l postgres-operator.crunchydata.com/patroni');
+  const { spec } = set.spec.template;
+  const [database] = spec.containers;
+  Object.assign(spec, { shareProcessNamespace: false, nodeName: 'node1', terminationGracePeriodSeconds: 5 });
+  Object.assign(database.livenessProbe, { failureThreshold: 3, initialDelaySeconds: 30 });
+  spec.volumes.push({ name: 'pgdata', emptyDir: {} });
+  const careless = { ...set, metadata: { name: 'billing' }, spec: { ...set.spec, volumeClaimTemplates: [] } };
+  const file = join(lab.kubeconfig, '..', 'careless.json');
+  writeFileSync(file, JSON.stringify(careless));
+  await kubectl(lab, BILLING, 'create -f', file);
+  await whole(BILLING);
+  expect((await audit(BILLING)).filter((rule) => OF_PODS.test(rule))).toEqual([
+    'data-on-emptydir',
+    'pods-on-one-node',
+    'short-liveness-probe',
+    'short-grace-period',
+    'no-disruption-budget',
+  ]);
+  expect(await kubeDrill(lab, BILLING, 'patroni-kill')).toMatchObject({
+    cause: expect.stringContaining('PID 1') as string,
+  });
+  expect(await kubeDrill(lab, BILLING, 'leader-stop')).toMatchObject({
+    cause: expect.stringContaining('would lose its data') as string,
+  });
+});
+
+interface Careless {
+  spec: { template: { spec: { containers: [{ livenessProbe: object }]; volumes: object[] } } };
+}
