@@ -1,53 +1,117 @@
-import { join } from 'node:path';
+import { readFileSync } from 'node:fs';
+import { delimiter, join } from 'node:path';
+import type { Writable } from 'node:stream';
 import { execa } from 'execa';
 import { packageRoot } from '../../core/paths.js';
 import { withTemporaryFolder } from '../../core/temporary-folder.js';
+import { connectEngine } from '../../docker/engine.js';
+import { ensureImages } from '../../images/images.js';
 import type { RunResult } from '../../judge/run-result.js';
+import { kubeProgramsFolder } from '../../lab/kube-image.js';
+import type { KubeLab } from '../../lab/kube-lab.js';
 import type { Lab } from '../../lab/lab.js';
 import { usualPorts } from '../../user-compose/usual-ports.js';
 
 const MAIN = join(packageRoot(), 'dist', 'cli', 'main.js');
 
 /**
- * Shares no code with the harness: every 50 ms a new psql commits through the hosts' proxies in turn, and prints the
- * time of its success. It ends with its input.
+ * Shares no code with the harness: eight sessions of libpq take turns to commit every 50 ms, and print the time of each
+ * success. Takes the password and the connection strings, and ends with its input.
  */
-const CLIENT = `(cat >/dev/null; kill $$) <&0 &
-while :; do for host in "$@"; do
-  (timeout 1 psql -XAtqw -h "$host" -U postgres -c "SELECT pg_logical_emit_message(true, 'bench', '')" >/dev/null 2>&1 && date +%s%3N) &
-  sleep 0.05
-done; done`;
+const CLIENT = `
+import os, sys, threading, time
+from patroni.psycopg import connect
+def write(turn):
+    session, places = None, sys.argv[2:]
+    while True:
+        time.sleep((turn * 0.05 - time.time()) % 0.4)
+        try:
+            session = session or connect(places[turn % len(places)], user='postgres', password=sys.argv[1], connect_timeout=2, tcp_user_timeout=2000)
+            session.cursor().execute("SELECT pg_logical_emit_message(true, 'bench', '')")
+            os.write(1, b'%d\\n' % (time.time() * 1000))
+        except Exception: session = None
+for turn in range(8): threading.Thread(target=write, args=[turn], daemon=True).start()
+sys.stdin.read()`;
 
-/** Drills a lab, and compares each outage with that of an independent client. Needs psql, and an engine on this machine. */
-export async function compareDrills(scenarios: readonly string[]): Promise<string> {
-  const cli = (...args: string[]) => execa('node', [MAIN, ...args], { reject: false });
+type Started = Promise<{ stdout: string; durationMs: number }> & { stdin: Writable };
+
+/** How a lab is drilled, and how the independent client runs beside it. */
+interface Target {
+  source: string[];
+  consent: string[];
+  env: Record<string, string>;
+  startClient: () => Started;
+}
+
+function cli(args: readonly string[], env = {}): Started {
+  return execa('node', [MAIN, ...args], { reject: false, env });
+}
+
+function passwordOf({ passwordFile }: Lab | KubeLab): string {
+  return readFileSync(passwordFile, 'utf8').trim().split(':').at(-1) ?? '';
+}
+
+async function onHosts(lab: Lab): Promise<Target> {
+  const { names } = await ensureImages(await connectEngine(), { targets: ['patroni'] });
+  const port = (await usualPorts())('haproxy', 'readWrite');
+  const places = lab.hosts.map(({ address }) => `host=${address} port=${port}`);
+  const run = ['run', '--rm', '-i', '--network', lab.project, '--entrypoint', 'python3', names.patroni];
+  return {
+    source: ['--ssh', lab.hosts.map(({ name }) => name).join(','), '--ssh-config', lab.sshConfig],
+    consent: ['--allow-faults', lab.cluster],
+    env: {},
+    startClient: () => execa('docker', [...run, '-c', CLIENT, passwordOf(lab), ...places], { reject: false }),
+  };
+}
+
+async function onPods(lab: KubeLab): Promise<Target> {
+  const PATH = [kubeProgramsFolder(await connectEngine()), process.env['PATH']].join(delimiter);
+  const env = { PATH, KUBECONFIG: lab.kubeconfig };
+  const admin = ['--context=admin', '--namespace=staging'];
+  const kubectl = (...words: string[]): Started => execa('kubectl', [...admin, ...words], { env, reject: false });
+  const placed = '--overrides={"spec": {"nodeName": "control"}}';
+  await kubectl('run', 'bench', `--image=${lab.toolsImage}`, placed, '--command', '--', 'sleep', 'infinity');
+  await kubectl('wait', '--for=condition=Ready', 'pod/bench');
+  const { stdout: address } = await kubectl('get', 'service', 'orders', '-o', 'jsonpath={.spec.clusterIP}');
+  return {
+    source: ['--kube', 'staging/orders'],
+    consent: ['--allow-faults', 'orders', '--tools-image', lab.toolsImage],
+    env,
+    startClient: () =>
+      kubectl('exec', '-i', 'bench', '--', 'python3', '-c', CLIENT, passwordOf(lab), `host=${address}`),
+  };
+}
+
+/** Drills a lab, and compares each outage with that of an independent client. Needs an engine on this machine. */
+export async function compareDrills(scenarios: readonly string[], isKube: boolean): Promise<string> {
+  const lines: string[] = [];
+  const timed = async (what: string, work: Started): Promise<string> => {
+    const { stdout, durationMs } = await work;
+    lines.push(`${what}: ${(durationMs / 1000).toFixed(1)} s`);
+    return stdout;
+  };
   try {
-    const lab = JSON.parse((await cli('lab', 'up', '--name', 'bench', '--json')).stdout) as Lab;
-    const hosts = ['--ssh', lab.hosts.map(({ name }) => name).join(','), '--ssh-config', lab.sshConfig];
-    return await withTemporaryFolder(async (out) => {
-      const beganMs = performance.now();
-      await cli('import', ...hosts, '-o', join(out, 'stack.yaml'));
-      const lines = [`import --ssh: ${((performance.now() - beganMs) / 1000).toFixed(1)} s`];
+    const up = await timed('lab up', cli(['lab', 'up', '--name', 'bench', '--json', ...(isKube ? ['--kube'] : [])]));
+    const { source, consent, env, startClient } = await (isKube
+      ? onPods(JSON.parse(up) as KubeLab)
+      : onHosts(JSON.parse(up) as Lab));
+    await withTemporaryFolder(async (out) => {
+      await timed('import', cli(['import', ...source, '-o', join(out, 'stack.yaml')], env));
       for (const scenario of scenarios) {
-        const addresses = lab.hosts.map(({ address }) => address);
-        const client = execa('bash', ['-c', CLIENT, 'bash', ...addresses], {
-          env: { PGPASSFILE: lab.passwordFile, PGPORT: String((await usualPorts())('haproxy', 'readWrite')) },
-          reject: false,
-        });
-        const run = await cli('run', scenario, ...hosts, '--allow-faults', lab.cluster, '--out', out, '--json').finally(
-          () => client.stdin.end(),
-        );
+        const client = startClient();
+        const run = await cli(['run', scenario, ...source, ...consent, '--out', out, '--json'], env);
+        client.stdin.end();
         const { verdict, timings } = JSON.parse(run.stdout) as RunResult;
         const times = (await client).stdout
           .split('\n')
           .map(Number)
           .toSorted((a, b) => a - b);
         const theirs = Math.max(...times.slice(1).map((time, index) => time - (times[index] ?? time)));
-        lines.push(`${scenario} (${verdict}): drill ${timings.writeOutageMs?.toFixed(0)} ms, psql ${theirs} ms`);
+        lines.push(`${scenario} (${verdict}): drill ${timings.writeOutageMs?.toFixed(0)} ms, libpq ${theirs} ms`);
       }
-      return lines.join('\n');
     });
+    return lines.join('\n');
   } finally {
-    await cli('lab', 'down', '--name', 'bench');
+    await cli(['lab', 'down', '--name', 'bench']);
   }
 }

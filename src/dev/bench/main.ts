@@ -8,6 +8,8 @@ import { calibrationTargets } from './calibration-targets.js';
 import { compareLoading, measureLoadingMemory } from './data.js';
 import { compareDrills } from './drill.js';
 
+const DRILLS = (process.env['DRILLS'] ?? 'leader-stop,leader-kill').split(',');
+
 /** The benchmarks by name. They print tables; the calibration also fails if it misses a target. */
 const BENCHES: Record<string, () => Promise<void>> = {
   quick: async () => {
@@ -44,7 +46,8 @@ const BENCHES: Record<string, () => Promise<void>> = {
   },
   data: async () => print(await compareLoading(process.env['DATA'] ?? '1GB')),
   'data-memory': async () => print(await measureLoadingMemory((process.env['SOURCES'] ?? '100MB,1GB').split(','))),
-  drill: async () => print(await compareDrills((process.env['DRILLS'] ?? 'leader-stop,leader-kill').split(','))),
+  drill: async () => print(await compareDrills(DRILLS, false)),
+  'drill-kube': async () => print(await compareDrills(DRILLS, true)),
   overhead: async () => {
     const { seconds, steadyShare, outageShare, ...rest } = await measureOverhead();
     const { writesPerSecond, readsPerSecond, maxLoopDelayMs } = rest;
