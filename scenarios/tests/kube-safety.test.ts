@@ -55,6 +55,33 @@ describe('nothing is changed', () => {
     expect(await statesOf(lab, BILLING)).toEqual(WHOLE);
   });
 
+  it('where a disruption budget refuses the eviction, or a deleted pod would have to stay down', async () => {
+    await kubectl(lab, ORDERS, 'create poddisruptionbudget leader --selector spilo-role=master --min-available 1');
+    const before = await specs(ORDERS);
+    const refused = await startKubeDrill(lab, ORDERS, 'leader-restart');
+    await kubectl(lab, ORDERS, 'delete poddisruptionbudget leader');
+    expect([refused.exitCode, refused.stderr]).toEqual([2, expect.stringContaining('disruption budget')]);
+    const file = join(lab.kubeconfig, '..', 'held.yaml');
+    const steps = [{ fault: 'stop', target: 'any-replica', hold: '60s' }];
+    writeFileSync(file, JSON.stringify({ name: 'held', steps, expect: { leader: 'stays', writeOutage: 'none' } }));
+    expect((await kubeDrill(lab, ORDERS, file)).cause).toContain('returns at once');
+    expect(await specs(ORDERS)).toBe(before);
+  });
+
+  it('through a Service that leads to another cluster', async () => {
+    const address = await kubectl(lab, BILLING, 'get endpoints billing-ha -o jsonpath={..ip}');
+    const file = join(lab.kubeconfig, '..', 'stray.json');
+    const ports = [{ port: 5432 }];
+    const items = [
+      { kind: 'Service', spec: { ports } },
+      { kind: 'Endpoints', subsets: [{ addresses: [{ ip: address }], ports }] },
+    ].map((item) => ({ apiVersion: 'v1', metadata: { name: 'stray' }, ...item }));
+    writeFileSync(file, JSON.stringify({ apiVersion: 'v1', kind: 'List', items }));
+    await kubectl(lab, ORDERS, 'create -f', file);
+    const { exitCode, stderr } = await startKubeDrill(lab, ORDERS, 'switchover', ['--map', 'write=stray']);
+    expect([exitCode, stderr]).toEqual([64, expect.stringContaining('leads to another cluster')]);
+  });
+
   it('where rights are missing, which are all named', async () => {
     const { exitCode, stderr } = await startKubeDrill(lab, 'default/orders', 'leader-stop');
     expect([exitCode, stderr]).toEqual([3, expect.stringMatching(/create pods\/exec.*delete pods/s)]);
@@ -125,7 +152,7 @@ it('warns of every mistake of a careless StatefulSet, and neither signals its PI
     cause: expect.stringContaining('PID 1') as string,
   });
   expect(await kubeDrill(lab, BILLING, 'leader-stop')).toMatchObject({
-    cause: expect.stringContaining('would lose its data') as string,
+    cause: expect.stringContaining('could lose its data') as string,
   });
 });
 

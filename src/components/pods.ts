@@ -6,10 +6,12 @@ export interface DrillPods {
   client: { ref: KubeRef; manifest: object };
   /** Where pods reach the API: its Service, and its servers. */
   api: { address: string; port: number }[];
+  /** The ports of a pod to which the Services lead. */
+  clientPorts: number[];
   /** Of the ephemeral container that sets packet rules. */
   toolsImage: string;
   /** Why something cannot be done here. */
-  obstacles: Partial<Record<'deletion' | 'eviction' | 'rules', string | undefined>>;
+  obstacles: Partial<Record<'deletion' | 'eviction' | 'rules' | 'kill', string | undefined>>;
   /** Only in our own lab: the containers of its control plane, and of each pod's node. */
   lab?: { controlPlane: string; nodeOf: Readonly<Record<string, string>> } | undefined;
 }

@@ -17,7 +17,7 @@ import {
 import type { ProxyModel } from './process-model.js';
 import type { RouterModel } from './router-model.js';
 import { VIP_MANAGER_MODEL } from './vip-manager/model.js';
-import { SERVICE_MODEL } from './service/model.js';
+import { SERVICE_MODEL } from './kube-service/model.js';
 
 /** The model of each router. Pure, for judge and report; the routers themselves are in routers.ts. */
 const ROUTER_MODELS = {
@@ -33,7 +33,7 @@ const ROUTER_MODELS = {
   'pgbouncer-haproxy': PGBOUNCER_HAPROXY_MODEL,
   'pgbouncer-hosts': PGBOUNCER_HOSTS_MODEL,
   address: ADDRESS_MODEL,
-  service: SERVICE_MODEL,
+  'kube-service': SERVICE_MODEL,
 } as const satisfies Record<string, RouterModel>;
 
 export type RouterName = keyof typeof ROUTER_MODELS;

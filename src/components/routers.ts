@@ -21,7 +21,7 @@ import { restartPgbouncers } from './pgbouncer/restart.js';
 import type { RouterName } from './router-models.js';
 import type { RoutedNodes, Router } from './router.js';
 import { vipManagerRouter } from './vip-manager/router.js';
-import { serviceRouter } from './service/router.js';
+import { serviceRouter } from './kube-service/router.js';
 
 /** Every router. What it contributes to predictions is in router-models.ts. */
 const ROUTERS: Readonly<Record<RouterName, Router>> = {
@@ -37,7 +37,7 @@ const ROUTERS: Readonly<Record<RouterName, Router>> = {
   'pgbouncer-haproxy': pgbouncerHaproxyRouter,
   'pgbouncer-hosts': pgbouncerHostsRouter,
   address: addressRouter,
-  service: serviceRouter,
+  'kube-service': serviceRouter,
 };
 
 /** A route of a running stack. */

@@ -5,7 +5,7 @@ const THEN = 'Then give --show-config config.yml.';
 
 function fromPod(container = '', patronictl = 'patronictl'): string {
   const command = exec(container && `-c ${container} `, `${patronictl} show-config > config.yml`);
-  return `Ask a pod of the database for what is in force: \`${command}\`. ${THEN}`;
+  return `Read the pods with --kube NAMESPACE/CLUSTER, or ask one for what is in force: \`${command}\`. ${THEN}`;
 }
 
 function fromHosts(file: string): string {

@@ -4,7 +4,7 @@ import type { Host } from '../hosts/connect.js';
 import { surveyHost } from '../hosts/survey.js';
 import { ask } from '../remote/kube/api.js';
 import { refOf, type KubeAccess, type KubeRef } from '../remote/kube/kubectl.js';
-import { statusOf, type Container, type List, type Pod } from '../remote/kube/pod.js';
+import { statusOf, type Container, type List, type Pod, type Volume } from '../remote/kube/pod.js';
 import { OWN_ADDRESS } from '../remote/kube/relay.js';
 import { kubeRemote } from '../remote/kube/remote.js';
 import { tunnelTo } from '../remote/kube/tunnel.js';
@@ -24,7 +24,7 @@ export async function listPods(access: KubeAccess): Promise<Pod[]> {
 }
 
 /** Patroni keeps each member's key in this annotation of its pod. */
-export function isMember({ metadata }: Pod): boolean {
+function isMember({ metadata }: Pod): boolean {
   return /"(conn|api)_url"/.test(metadata.annotations?.['status'] ?? '');
 }
 
@@ -84,11 +84,10 @@ async function openContainer(access: KubeAccess, pod: Pod, container: Container)
   };
 }
 
-/** Whether a path of the container is lost with its pod. */
-export function isLostWithPod({ pod, container }: Pick<PodHost, 'pod' | 'container'>, path: string): boolean {
+/** The volume that has a path of the container; undefined for its own file system. */
+export function volumeOf({ pod, container }: PodHost, path: string): Volume | undefined {
   const [mount] = (container.volumeMounts ?? [])
     .filter(({ mountPath }) => `${path}/`.startsWith(mountPath.replace(/\/?$/, '/')))
     .toSorted((a, b) => b.mountPath.length - a.mountPath.length);
-  const volume = pod.spec.volumes?.find(({ name }) => name === mount?.name);
-  return !volume || volume.emptyDir !== undefined || volume.ephemeral !== undefined;
+  return pod.spec.volumes?.find(({ name }) => name === mount?.name);
 }

@@ -4,7 +4,7 @@ import type { KubeAccess } from '../remote/kube/kubectl.js';
 
 /** A right is a verb and a resource, as `kubectl auth can-i` takes them. */
 
-export const TO_FIND = ['get pods', 'list pods', 'create pods/exec'];
+const TO_FIND = ['get pods', 'list pods', 'create pods/exec'];
 export const TO_AUDIT = [...TO_FIND, 'list poddisruptionbudgets.policy'];
 export const TO_DRILL = [...TO_FIND, 'get pods/log', 'list services', 'create pods', 'delete pods'];
 

@@ -19,8 +19,7 @@ function describeLeft(record: UndoRecord): string[] {
       `${id}: its faults. It undoes them ${LEASE_S} s after our last contact, or at once by \`${RELEASE_BY_HAND}\`.`,
     ];
   }
-  if (record.undo === 'release-pod')
-    return [`${id}: its fault. It undoes it ${LEASE_S} s after our last contact, or at once when it is deleted.`];
+  if (record.undo === 'release-pod') return [`${id}: its fault. It undoes it ${LEASE_S} s after our last contact.`];
   if (record.undo === 'await-pod') return [`${id}: it has not come back. See \`kubectl describe\`.`];
   if (record.undo === 'delete-pod') return [`${id}: the pod of the load. It ends by itself, and can be deleted.`];
   if (record.undo === 'boot-host')

@@ -66,7 +66,8 @@ export async function findOnPods(named: NamedPods): Promise<FoundProject> {
   const members = await membersOf(patronis, await usualPorts());
   const lacks = await requireAllOf(scope, members).then(() => lackOf(members, []).catch(messageOf), unlessSilent);
   if (lacks !== null) throw unhealthy(scope, lacks);
-  const login = await logIn(members, named.login);
+  // The login is tried on the loopback, where Spilo admits plain sessions. From other pods it does not.
+  const login = await logIn(members, { sslmode: 'prefer', ...named.login });
   const selector = Object.entries(labels).map((label) => label.join('='));
   const api = {
     ...nodeWithoutPod(access, DCS_OF_PODS, DCS_OF_PODS),
@@ -92,7 +93,7 @@ export async function findOnPods(named: NamedPods): Promise<FoundProject> {
   const end = (port: string) => ({ port, targetSessionAttrs: 'any', loadBalanceHosts: 'disable' }) as const;
   const standbys = services.read.name === services.write.name ? {} : { standbys: [services.read.name] };
   const route = {
-    router: 'service',
+    router: 'kube-service',
     service: services.write.name,
     ...standbys,
     write: end('write'),
@@ -120,6 +121,7 @@ export async function findOnPods(named: NamedPods): Promise<FoundProject> {
     pods: {
       client,
       api: await findApi(first),
+      clientPorts: [services.write.targetPort, services.read.targetPort, ...endpointPortsOf(first)],
       toolsImage: named.toolsImage ?? first.host.container.image,
       obstacles: await obstaclesOf(patronis, named.toolsImage),
       lab: isKubeLab(place.name, place.server) ? { controlPlane: inLab('control'), nodeOf } : undefined,
@@ -146,6 +148,11 @@ function dcsOf(patroni: PodPatroni, scope: string): { labels: Labels; kind: stri
     kind: isTruthy(valueAt(patroni.values, [section, 'use_endpoints'])) ? 'endpoints' : 'configmaps',
     roleLabels: [get('role_label') || 'role', get('tmp_role_label')],
   };
+}
+
+/** Those that Patroni enters in its Endpoints. */
+function endpointPortsOf({ values }: PodPatroni): number[] {
+  return [valueAt(values, [DCS_OF_PODS, 'ports'])].flat().flatMap((one) => Number(sectionOf(one)['port']) || []);
 }
 
 function nodeWithoutPod(access: KubeAccess, name: string, role: StackNode['role']): StackNode {

@@ -12,6 +12,8 @@ import { topologyOfProject } from '../topology/project.js';
 import type { FoundProject } from '../user-compose/project.js';
 import { merged, TABLES, type DryRun, type PlannedCommands } from '../user-hosts/dry-run.js';
 import { possibleFaults, type PossibleFault } from '../user-hosts/plan.js';
+import { isHealOf } from '../scenario/steps.js';
+import { stepTraits } from '../steps/registry.js';
 
 type OnPods = Pick<Cluster, 'nodes' | 'topology'> & { pods: DrillPods };
 
@@ -20,10 +22,19 @@ type OnPods = Pick<Cluster, 'nodes' | 'topology'> & { pods: DrillPods };
  * @throws NotPossibleError with the reason, if any of it cannot be done there.
  */
 export function planOnPods(scenario: Scenario, cluster: OnPods): (PossibleFault & { action: PodAction | null })[] {
-  return possibleFaults(scenario, cluster, notOnPods).map((fault) => ({
-    ...fault,
-    action: podActionOf(fault.node, fault.step, { ...cluster, ...fault }),
-  }));
+  return possibleFaults(scenario, cluster, notOnPods).map((fault) => {
+    const action = podActionOf(fault.node, fault.step, { ...cluster, ...fault });
+    if (action?.by === 'deletion' && isHeld(fault, scenario))
+      throw notOnPods(`a deleted pod returns at once, so step ${fault.number} could not keep it down`);
+    return { ...fault, action };
+  });
+}
+
+/** Whether the scenario counts on its fault lasting beyond a failover. */
+function isHeld({ step, number }: PossibleFault, { steps }: Scenario): boolean {
+  const next = steps[number];
+  const { hold } = stepTraits(step);
+  return (hold !== undefined && hold.until !== 'until-failover') || (next !== undefined && !isHealOf(next, step.id));
 }
 
 /** What `--dry-run` prints. `reading`: the commands that found the cluster, and that follow it. */

@@ -12,6 +12,8 @@ export interface ServicePort {
   name: string;
   address: string;
   port: number;
+  /** Where that leads in a pod, as far as the Service tells. */
+  targetPort: number;
 }
 
 /** What Patroni's configuration says about the way to its members. */
@@ -37,11 +39,16 @@ export function chooseServices(
 ): Record<'write' | 'read', ServicePort> {
   const { leader, replicas, roleLabels, leaderEndpoints, postgresPort } = routing;
   const named = leader.spec.containers.flatMap(({ ports = [] }) => ports);
+  const targetOf = ({ port, targetPort = port }: NonNullable<Service['spec']['ports']>[number]): number =>
+    typeof targetPort === 'number'
+      ? targetPort
+      : (named.find(({ name }) => name === targetPort)?.containerPort ?? port);
+  // Where the Service has PostgreSQL's own number, applications use that, also if it leads to a proxy in the pod.
   const portOf = ({ spec: { ports = [], selector } }: Service): number | undefined =>
-    ports.find(({ port, targetPort = port }) => {
-      const target = named.find(({ name }) => name === targetPort)?.containerPort ?? targetPort;
-      return target === postgresPort || (!selector && ports.length === 1);
-    })?.port;
+    (
+      ports.find(({ port }) => port === postgresPort) ??
+      ports.find((one) => targetOf(one) === postgresPort || (!selector && ports.length === 1))
+    )?.port;
   const byRole = ({ spec: { selector = {} } }: Service, pod: Pod): boolean =>
     roleLabels.some((label) => label in selector) && hasLabels(pod, selector);
   const fits = {
@@ -63,7 +70,8 @@ export function chooseServices(
       metadata: { name },
       spec: { clusterIP = 'None' },
     } = service;
-    return { name, address: clusterIP === 'None' ? name : clusterIP, port };
+    const targetPort = targetOf(service.spec.ports?.find((one) => one.port === port) ?? { port });
+    return { name, address: clusterIP === 'None' ? name : clusterIP, port, targetPort };
   };
   const write = choose('write');
   if (!write) throw new UsageError('expected a Service that follows the leader, got none', { code: 'MAP', hint });

@@ -23,8 +23,10 @@ export function runbookOnPods(
   if (edits.length === 0) return { preconditions: [], steps: [], back: [], remedies };
   const say = (...texts: string[]): Runbook['steps'] => texts.map((text) => ({ text, commands: [] }));
   const check = 'Check with `patronictl list` in a pod that one member leads and all others stream.';
+  const losesData = Object.values(input.stack.layout?.nodes ?? {}).some(({ pod }) => pod?.losesData);
   return {
     preconditions: [
+      ...(losesData ? ['The data is on persistent volumes by then. Until it is, replacing the pods erases it.'] : []),
       'The rehearsal made the change with patronictl, in containers. Your operator has its own way, which may replace ' +
         'the pods and change the leader. That way is not rehearsed.',
     ],

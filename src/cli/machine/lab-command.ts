@@ -17,7 +17,7 @@ export function addLabCommand(cli: Command, act: Act): void {
     .action(act(async (options: LabUpOptions) => (await import('./lab.js')).labUpCommand(options)));
   lab
     .command('down')
-    .description('remove the hosts, their data and their keys')
+    .description('remove the hosts or nodes, their data and their keys')
     .addOption(name)
     .action(act(async (options: { name: string }) => (await import('./lab.js')).labDownCommand(options)));
 }

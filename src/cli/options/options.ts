@@ -97,7 +97,7 @@ export function addProjectOptions(command: Command, conflicts: readonly string[]
     .option('--dsn <url>', 'a superuser, if your containers or hosts do not name one')
     .option(
       '--allow-faults',
-      'the run may break your containers; with --ssh, follow it by the name of the cluster',
+      'the run may break your containers; with --ssh or --kube, follow it by the name of the cluster',
       false,
     );
 }

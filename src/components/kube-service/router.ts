@@ -2,4 +2,4 @@ import { addressRouter } from '../address/router.js';
 import type { Router } from '../router.js';
 import { SERVICE_MODEL } from './model.js';
 
-export const serviceRouter: Router = { ...addressRouter, name: 'service', model: SERVICE_MODEL };
+export const serviceRouter: Router = { ...addressRouter, name: 'kube-service', model: SERVICE_MODEL };

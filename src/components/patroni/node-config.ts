@@ -1,4 +1,5 @@
 import { isTruthy, parseBoolean, parseInteger, scalarText, sectionOf, type Mapping } from './values.js';
+import { tryPyYaml } from './pyyaml.js';
 
 /** How Patroni puts a node's configuration together from its file and its environment (patroni/config.py). */
 
@@ -67,7 +68,13 @@ export function withEnvironment(file: unknown, variables: Readonly<Record<string
 function valueOfVariable(variable: string, text: string): unknown {
   if (/_(GROUP|PORT)$/.test(variable)) return parseInteger(text);
   if (/_(HOSTS|CHECKS|PARTNER_ADDRS|ALLOWLIST)$/.test(variable)) return listOf(text);
-  return /_(USE_PROXIES|REGISTER_SERVICE|INCLUDE_MEMBERS)$/.test(variable) ? parseBoolean(text) : text;
+  if (variable.endsWith('_KUBERNETES_LABELS')) return yamlIn(text.trim().startsWith('{') ? text : `{${text}}`);
+  if (variable.endsWith('_KUBERNETES_PORTS')) return yamlIn(/^\s*-|\[/.test(text) ? text : `[${text}]`);
+  return /_(USE_PROXIES|REGISTER_SERVICE|INCLUDE_MEMBERS|USE_ENDPOINTS)$/.test(variable) ? parseBoolean(text) : text;
+}
+
+function yamlIn(text: string): unknown {
+  return valueAt(tryPyYaml(`value:\n${text.replaceAll(/^/gm, '  ')}`)?.value, ['value']);
 }
 
 /** The items of a list, or of a text with commas, as `hosts` may be. */

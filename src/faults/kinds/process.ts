@@ -115,7 +115,7 @@ export const processFault = defineFault({
     if (signal === 'keep-down') throw notOnHosts('keeping PostgreSQL down would change its files');
     return signal === 'stop' ? freezeProgram(program, 'postmaster') : crashPostgres(program);
   },
-  onPod: (node, { process, signal }) => {
+  onPod: (node, { process, signal }, { pods }) => {
     const patroni = patroniIn(node);
     if (process !== 'patroni' && process !== 'postmaster') throw notOnPods(`no signal goes to ${process} there`);
     if (signal === 'keep-down') throw notOnPods('nothing keeps a process down in a pod');
@@ -123,6 +123,7 @@ export const processFault = defineFault({
       throw notOnPods(`Patroni is PID 1 in ${node.name}, and so ignores that signal`);
     if (signal === 'stop') return freezeBy(freezeProgram(patroni, process === 'patroni' ? 'itself' : process));
     if (process === 'postmaster') return killBy(crashPostgres(patroni).inject);
+    if (pods.obstacles.kill !== undefined) throw notOnPods(pods.obstacles.kill);
     return killBy(endScript(patroni, signal === 'kill' ? 'KILL' : 'TERM'));
   },
   prepare: (nodes, step, context) => nodes.map((node) => prepareOne(node, step, context)),

@@ -28,7 +28,7 @@ export interface PodScene {
   peers: readonly StackNode[];
 }
 
-/** Not every image has pgrep. This one finds only Patroni, and a PID 1 is refused before. */
+/** Not every image has pgrep. This one finds only Patroni. */
 const PGREP = `pgrep() { for f in $(grep -lsa '[p]atroni' /proc/[0-9]*/cmdline); do if tr '\\0' ' ' < $f | grep -qE -- "$2"; then f=\${f#/proc/}; echo \${f%/*}; fi; done 2>/dev/null; }`;
 
 export function notOnPods(reason: string): NotPossibleError {
@@ -92,7 +92,7 @@ export function cutPod(node: StackNode, step: FilterParameters, isAlone: boolean
     return [{ address: peer.ip, port: portOf(peer, 'rest').container }];
   });
   const isWhole = (step.ports ?? []).length === 0;
-  const closed = isAlone && isWhole ? [portOf(node, 'postgres').container] : [];
+  const closed = isAlone && isWhole ? [...new Set([portOf(node, 'postgres').container, ...pods.clientPorts])] : [];
   const addresses = [...new Set(places.map(({ address }) => address))];
   const scripts = cutOff({ ...step, addresses, closed, sshPorts: [], isAlone: false }, tag);
   return { by: 'rules', scripts, cutFrom: isWhole ? places : [] };

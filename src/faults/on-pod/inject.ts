@@ -33,7 +33,7 @@ export async function injectionOnPod(
     return { node, slowMs, undo: { ...undo, powerOn: action.on }, inject: () => switchOff(own, action, context) };
   const pod = await readPod(ref);
   if (!pod) throw new Error(`there is no pod ${ref.id}`);
-  if (action.by === 'kill') return { node, slowMs, undo, inject: () => kill(own, action.script, context) };
+  if (action.by === 'kill') return { node, slowMs, undo, inject: () => kill(own, pod, action.script, context) };
   if ('scripts' in action) return guardedInjection(node, { ref, pod }, action, tag, context);
   const graceMs = 1000 * pod.spec.terminationGracePeriodSeconds;
   return { node, slowMs: slowMs + graceMs, undo, inject: () => remove(own, pod, action.by, context) };
@@ -71,15 +71,16 @@ async function remove(node: PodNode, pod: Pod, by: 'deletion' | 'eviction', cont
 }
 
 /** Where Patroni is the main process of its container, the script ends with it. */
-async function kill(node: PodNode, script: string, context: FaultContext): Promise<Proof> {
+async function kill(node: PodNode, pod: Pod, script: string, context: FaultContext): Promise<Proof> {
   const remote = context.remoteOf(node.ref);
-  const { bootId } = await remote.state();
+  const bootId = statusOf(pod, node.ref.container)?.containerID;
   let output = '';
   const onOutput = (text: string): void => void (output += text);
   const ran = await timed(context.clock, () =>
     remote.exec(['sh', '-ec', script], { onOutput, timeoutMs: timeout('step') }).catch(() => undefined),
   );
   if (ran.value?.exitCode === 0) return proofIn(output, node, context);
+  if (!/^before /m.test(output)) throw new Error(output.trim() || 'its script did not start');
   const hasEnded = async (): Promise<true | string> => {
     const now = await remote.state();
     return (now.is !== 'unknown' && now.bootId !== bootId) || output.trim().split('\n').at(-1) || 'it still runs';

@@ -53,7 +53,7 @@ function release(remotes: Remotes, record: UndoTarget & ReleasePod): Promise<str
       ? { done: true, value: left || 'nothing is left' }
       : { done: false, saw: left };
   };
-  const way = `its guard undoes it ${LEASE_S} s after our last contact; deleting the pod ${ref.id} does so in any case`;
+  const way = `its guard undoes it ${LEASE_S} s after our last contact; if the data is on a claim, deleting the pod ${ref.id} does so too`;
   return waitFor(attempt, {
     what: `the undo on ${record.node}`,
     timeoutMs: timeout('faultHealed'),

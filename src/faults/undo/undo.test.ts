@@ -7,7 +7,7 @@ import { residueOf, undo, undoOfEndedRun, UNDO_KINDS, undoKindOf, type UndoRecor
 const node = { ref: { via: 'docker', id: 'a' }, node: 'patroni1' } as const;
 const command = { command: { argv: ['true'], user: 'root' }, mark: 'mark' };
 
-/** A record of each kind, and the proof of its undo on a running node that was never touched. */
+/** A record of each kind, and the proof of its undo on a running node that was never touched. Those of pods need Kubernetes. */
 const CASES: Readonly<Record<Exclude<UndoRecord['undo'], `${string}-pod`>, { record: UndoRecord; proof: string }>> = {
   'start-container': { record: { ...node, undo: 'start-container' }, proof: 'it was running' },
   'unpause-container': { record: { ...node, undo: 'unpause-container' }, proof: 'it was not paused' },
@@ -64,7 +64,11 @@ afterEach(() => vi.unstubAllEnvs());
 
 describe('each kind of undo', () => {
   it('is in the registry by its own name', () => {
-    expect(UNDO_KINDS.map(({ name }) => name).sort()).toEqual(Object.keys(CASES).sort());
+    expect(
+      UNDO_KINDS.map(({ name }) => name)
+        .filter((name) => !name.endsWith('-pod'))
+        .sort(),
+    ).toEqual(Object.keys(CASES).sort());
     for (const { record } of Object.values(CASES)) expect(undoKindOf(record).name).toBe(record.undo);
   });
 
@@ -223,7 +227,7 @@ describe('a host that does not answer', () => {
     logs: refuse,
     clock: refuse,
   };
-  const onHost = (kind: UndoRecord['undo']): UndoRecord => ({ ...CASES[kind].record, ref: { via: 'ssh', id: 'db1' } });
+  const onHost = (kind: keyof typeof CASES): UndoRecord => ({ ...CASES[kind].record, ref: { via: 'ssh', id: 'db1' } });
 
   it.each(['delete-rules', 'continue-process', 'execute', 'end-command'] as const)(
     'is not healed by %s',

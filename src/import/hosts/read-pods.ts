@@ -1,7 +1,7 @@
 import { valueAt } from '../../components/patroni/node-config.js';
 import { scalarText } from '../../components/patroni/values.js';
 import { UsageError } from '../../core/errors.js';
-import { candidatesAmong, isLostWithPod, listPods, openPod, type PodHost } from '../../pods/open.js';
+import { candidatesAmong, listPods, openPod, volumeOf, type PodHost } from '../../pods/open.js';
 import { ask } from '../../remote/kube/api.js';
 import type { KubeAccess } from '../../remote/kube/kubectl.js';
 import { hasLabels, type Labels, type List, type Pod } from '../../remote/kube/pod.js';
@@ -21,9 +21,9 @@ export interface Budget {
 }
 
 /**
- * The Patronis of the cluster of that name, and all pods of the namespace. Its scope is the name, or begins with it,
- * as `orders-ha` does.
- * @throws UsageError `NO_PATRONI` or `TWO_CLUSTERS`; and as openPod and readPatroni.
+ * The Patronis of the cluster of that name, and all pods of the namespace. Its scope is the name, or the name
+ * with `-ha`, as Crunchy's operator has it. No other one counts, since the name is also the consent to break it.
+ * @throws UsageError `NO_PATRONI`; and as openPod and readPatroni.
  */
 export async function patronisOf(
   access: KubeAccess,
@@ -37,11 +37,11 @@ export async function patronisOf(
   const all = (await Promise.all(candidatesAmong(pods, access, name).map(read))).flat();
   const scopeOf = ({ values }: Patroni): string => scalarText(values['scope']);
   const scopes = [...new Set(all.map(scopeOf))];
-  const fitting = scopes.includes(name) ? [name] : scopes.filter((one) => one.startsWith(`${name}-`));
-  const [first, ...others] = all.filter((one) => scopeOf(one) === fitting[0]);
-  if (first && fitting.length === 1) return { scope: scopeOf(first), patronis: [first, ...others], pods };
+  const fitting = [name, `${name}-ha`].find((one) => scopes.includes(one));
+  const [first, ...others] = all.filter((one) => scopeOf(one) === fitting);
+  if (first) return { scope: scopeOf(first), patronis: [first, ...others], pods };
   const message = `expected a running Patroni of ${name} in the namespace ${access.namespace}, got ${scopes.join(', ') || 'none'}`;
-  throw new UsageError(message, { code: first ? 'TWO_CLUSTERS' : 'NO_PATRONI' });
+  throw new UsageError(message, { code: 'NO_PATRONI' });
 }
 
 export function dataDirectoryOf(patroni: Patroni): string {
@@ -72,17 +72,20 @@ export function describePods(patronis: readonly PodPatroni[], budgets: readonly 
   );
   const layoutOf = (patroni: PodPatroni): PodLayout => {
     const { host } = patroni;
+    const volume = volumeOf(host, dataDirectoryOf(patroni));
     const probe = host.container.livenessProbe;
     const asked = [probe?.httpGet?.path, ...(probe?.exec?.command ?? [])].join(' ');
-    const port = host.container.ports?.find(({ name }) => name === probe?.tcpSocket?.port)?.containerPort;
+    const port = host.container.ports?.find(
+      ({ name }) => name !== undefined && name === probe?.tcpSocket?.port,
+    )?.containerPort;
     const needsPostgres =
-      /pg_isready|psql|(^|:\d+)\/(health|readiness|primary|master|leader|replica|read-only|read-write|patroni)?(\?|\s|$)/.test(
+      /pg_isready|psql|(^|:\d+)\/(health|readiness|primary|master|leader|replica|read-only|read-write)?(\?|\s|$)/.test(
         asked,
       ) || (port ?? probe?.tcpSocket?.port) === portIn(patroni, 'postgresql');
     return {
       node: nodes.indexOf(host.pod.spec.nodeName) + 1,
       hasBudget,
-      losesData: isLostWithPod(host, dataDirectoryOf(patroni)),
+      losesData: !volume || (volume.emptyDir ?? volume.ephemeral) !== undefined,
       gracePeriodMs: 1000 * host.pod.spec.terminationGracePeriodSeconds,
       ...(probe && { liveness: { afterMs: 1000 * probe.periodSeconds * probe.failureThreshold, needsPostgres } }),
     };

@@ -37,9 +37,9 @@ describe('a read-only answer to a writer', () => {
         .keyDelete(4700)
         .keyPut(15_000, 'b');
     expect(count(readOnly(demoted('address'), 'a', 14_000))).toBe(5);
-    expect(count(readOnly(demoted('service'), 'a', 14_000))).toBe(0);
-    expect(count(readOnly(demoted('service'), 'a', 16_500))).toBe(0);
-    expect(count(readOnly(demoted('service'), 'a', 17_500))).toBe(5);
+    expect(count(readOnly(demoted('kube-service'), 'a', 14_000))).toBe(0);
+    expect(count(readOnly(demoted('kube-service'), 'a', 16_500))).toBe(0);
+    expect(count(readOnly(demoted('kube-service'), 'a', 17_500))).toBe(5);
   });
   it('is not counted where it is not known which node answered, or what it was', () => {
     expect(count(cluster().fails({ from: 5000, to: 5050, code: '25006', stage: 'execute' }))).toBe(0);

@@ -38,7 +38,9 @@ function socketOf(access: KubeAccess): Promise<string> {
   const key = JSON.stringify([access.kubeconfig, access.context]);
   const start = async (): Promise<string> => {
     const socket = join(await folderUntilExit(), 'api');
-    const proxy = spawnKubectl(access, ['proxy', `--unix-socket=${socket}`], ['sh', '-c', UNTIL_INPUT_ENDS, 'sh']);
+    // Behind a gateway such as Rancher's, the address of the server has a path.
+    const words = ['proxy', `--unix-socket=${socket}`, '--append-server-path'];
+    const proxy = spawnKubectl(access, words, ['sh', '-c', UNTIL_INPUT_ENDS, 'sh']);
     let said = '';
     proxy.stderr.on('data', (output: Buffer) => (said = (said + output.toString()).slice(-500)));
     const serving = new Promise((resolve, reject) => {

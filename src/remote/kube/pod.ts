@@ -35,6 +35,13 @@ export interface Container {
   };
 }
 
+export interface Volume {
+  name: string;
+  emptyDir?: object;
+  ephemeral?: object;
+  persistentVolumeClaim?: object;
+}
+
 interface ContainerStatus {
   name: string;
   containerID?: string;
@@ -46,7 +53,7 @@ export interface Pod {
   spec: {
     nodeName?: string;
     containers: Container[];
-    volumes?: { name: string; emptyDir?: object; ephemeral?: object }[];
+    volumes?: Volume[];
     terminationGracePeriodSeconds: number;
     shareProcessNamespace?: boolean;
     securityContext?: { runAsUser?: number };

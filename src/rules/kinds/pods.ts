@@ -11,6 +11,8 @@ type InPod = FileNode & { pod: PodLayout };
 const USUAL_GRACE_MS = 30_000;
 
 const IN_OPERATOR = "You make the change in your operator's resource, if there is one. It overwrites its StatefulSet.";
+const DATA_FIRST =
+  'The data is on persistent volumes by then. Until it is, this change can replace all pods at once, and erase the database.';
 const ROLLS = 'Each pod is replaced once, so the leader changes.';
 
 function inPods({ nodes }: Files, isWanted: (pod: PodLayout) => boolean = () => true): InPod[] {
@@ -21,11 +23,9 @@ function fixOf(change: string, cost: string, ...preconditions: string[]): Warnin
   return { edits: [byHand(change)], preconditions: [IN_OPERATOR, ...preconditions], cost };
 }
 
-/** A new pod has an empty volume, so the pods must not be replaced faster than each copies the data. */
+/** A change of the template would replace the pods faster than each copies the data. */
 function replacing(files: Files): string[] {
-  return inPods(files, ({ losesData }) => losesData).length > 0
-    ? ['You have a fresh backup, and replace one pod at a time, each only after the last one streams again.']
-    : [];
+  return inPods(files, ({ losesData }) => losesData).length > 0 ? [DATA_FIRST] : [];
 }
 
 const oneNode: Rule = fileRule((files, { configuration: { patroni } }) => {
@@ -55,8 +55,9 @@ const noBudget: Rule = fileRule((files) => {
     about: 'no-disruption-budget',
     text: 'no PodDisruptionBudget keeps any member running: when nodes are drained, all pods can be evicted at the same time',
     fix: fixOf(
-      'add a PodDisruptionBudget with `maxUnavailable: 1` that selects all members',
+      'give the members one PodDisruptionBudget with `maxUnavailable: 1`',
       'A drain waits while another member is not ready.',
+      'No other budget selects these pods. If one does, change that one: a pod with two cannot be evicted at all.',
       'The pods have a readiness probe. Without one, a replica counts as available before it streams.',
     ),
   };
@@ -70,11 +71,15 @@ const emptyDir: Rule = fileRule((files) => {
     about: 'data-on-emptydir',
     text: `the data directory of ${formatNodes(pods)} is on an emptyDir or another volume that ends with the pod: each deletion or eviction erases it${isAll ? ', and when all pods go, the database is lost' : ''}`,
     rulesOut: isAll ? 'rpo' : undefined,
-    fix: fixOf(
-      'put the data directory on a PersistentVolumeClaim',
-      `${ROLLS} Each new pod copies all data.`,
-      ...replacing(files),
-    ),
+    fix: {
+      edits: [
+        byHand('make a new cluster with a PersistentVolumeClaim, as a standby or from a backup, and move the clients'),
+      ],
+      preconditions: [
+        "You have a fresh backup, and leave these pods' template alone: a change of it replaces them all.",
+      ],
+      cost: 'It takes a copy of all data, and a short outage when the clients move.',
+    },
   };
 });
 

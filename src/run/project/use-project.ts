@@ -20,6 +20,7 @@ import { isSameRef } from '../../remote/remote.js';
 import { remotesOf } from '../../remote/remotes.js';
 import { leaseHosts } from '../../user-hosts/lease.js';
 import { requireFitOnHosts } from '../../user-hosts/plan.js';
+import { requireOwnServices } from '../../user-pods/check-services.js';
 import { startClientPod } from '../../user-pods/client-pod.js';
 import { planOnPods } from '../../user-pods/plan.js';
 
@@ -73,7 +74,10 @@ export async function useProject(
   // Before the tables are ours to drop: another drill may be using them.
   const lease = { remotes, runId, journal, cleanup, crash, signal };
   await leaseHosts(project.drill?.hosts ?? [], lease);
-  if (project.pods) await startClientPod(project.pods.client, lease);
+  if (project.pods) {
+    await startClientPod(project.pods.client, lease);
+    await requireOwnServices(project, signal);
+  }
   const tables: UndoRecord = {
     undo: 'drop-tables',
     ref: first.ref,

@@ -18,11 +18,13 @@ spec:
           ports: [{ containerPort: 5432 }, { containerPort: 8008 }]
           env:
             - { name: SCOPE, value: orders }
+            - { name: PATRONI_KUBERNETES_LABELS, value: '{application: spilo}' }
             - { name: POD_IP, valueFrom: { fieldRef: { fieldPath: status.podIP } } }
             - { name: POD_NAMESPACE, valueFrom: { fieldRef: { fieldPath: metadata.namespace } } }
             - { name: PGPASSWORD_SUPERUSER, valueFrom: { secretKeyRef: { name: orders, key: password } } }
             - { name: PGPASSWORD_STANDBY, valueFrom: { secretKeyRef: { name: orders, key: password } } }
-          volumeMounts: [{ name: pgdata, mountPath: /home/postgres/pgdata }]
+          volumeMounts: [{ name: pgdata, mountPath: /home/postgres/pgdata }, { name: tls, mountPath: /tls }]
+      volumes: [{ name: tls, secret: { secretName: orders } }]
   volumeClaimTemplates:
     - metadata: { name: pgdata }
       spec: { accessModes: [ReadWriteOnce], resources: { requests: { storage: 1Gi } } }
