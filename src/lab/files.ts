@@ -1,8 +1,9 @@
 import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import { execa } from 'execa';
 import type { Endpoint } from '../core/http.js';
 import { stateDirectory } from '../core/paths.js';
+import type { NodeRef } from '../remote/remote.js';
 import { labSource } from './image.js';
 
 /** What a lab keeps in the state directory. */
@@ -78,6 +79,12 @@ export function writeSshConfig({ folder, sshConfig }: LabFiles, hosts: readonly 
     ].join('\n  '),
   );
   writeFileSync(sshConfig, `${blocks.join('\n\n')}\n`, { mode: 0o600 });
+}
+
+/** Whether a node was one of a lab that has been removed since, with its way in. */
+export function isOfRemovedLab(ref: NodeRef): boolean {
+  const file = (ref.via === 'kube' && ref.access.kubeconfig) || (ref.via === 'ssh' && ref.config) || '';
+  return dirname(dirname(file)) === labsFolder() && !existsSync(file);
 }
 
 /** Removes the files of the lab with that run label, if it is one. */

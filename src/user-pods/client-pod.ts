@@ -6,7 +6,7 @@ import { undo, type UndoRecord } from '../faults/undo/registry.js';
 import { LEASE_S } from '../hosts/guard.js';
 import type { PodHost } from '../pods/open.js';
 import { ApiRefusal, ask } from '../remote/kube/api.js';
-import { refOf } from '../remote/kube/kubectl.js';
+import { refOf, type KubeAccess, type KubeRef } from '../remote/kube/kubectl.js';
 import { describeWait, readPod, statusOf, type Labels } from '../remote/kube/pod.js';
 import { pythonCommand } from '../remote/kube/relay.js';
 import { tunnelTo } from '../remote/kube/tunnel.js';
@@ -18,6 +18,7 @@ import type { LeaseContext } from '../user-hosts/lease.js';
  */
 
 const NAME = 'patroni-chaos';
+const CONTAINER = 'client';
 const ALIVE = '/dev/shm/alive';
 const NOBODY = 65_534;
 
@@ -28,13 +29,30 @@ signal.signal(signal.SIGTERM, lambda *_: sys.exit())
 first = time.time() + ${LEASE_S}
 while time.time() < ${LEASE_S} + (os.path.getmtime('${ALIVE}') if os.path.exists('${ALIVE}') else first): time.sleep(1)`;
 
+function nameFor(scope: string): string {
+  return `${NAME}-${scope.toLowerCase().replaceAll(/[^a-z0-9]+/g, '-')}`.slice(0, 63).replace(/-$/, '');
+}
+
+function inUse(ref: KubeRef): EnvironmentError {
+  return new EnvironmentError(`another drill has this cluster: there is a pod ${ref.id}`, {
+    code: 'PROJECT_IN_USE',
+    hint: `Wait until it has ended. If its harness is dead, that pod ends by itself after ${LEASE_S} s.`,
+  });
+}
+
+/** Before the members are asked anything. @throws EnvironmentError `PROJECT_IN_USE` */
+export async function refuseOtherDrill(access: KubeAccess, scopes: readonly string[]): Promise<void> {
+  for (const ref of scopes.map((scope) => refOf(access, nameFor(scope), CONTAINER)))
+    if (statusOf(await readPod(ref), CONTAINER)?.state.running) throw inUse(ref);
+}
+
 /** It has the members' image, which the nodes can pull, and meets the strictest standard of Pod Security. */
 export function clientPodOf({ ref, pod, container }: PodHost, scope: string, members: Labels): DrillPods['client'] {
-  const name = `${NAME}-${scope.toLowerCase().replaceAll(/[^a-z0-9]+/g, '-')}`.slice(0, 63).replace(/-$/, '');
+  const name = nameFor(scope);
   const { imagePullSecrets, tolerations, securityContext } = pod.spec;
   const apart = { topologyKey: 'kubernetes.io/hostname', labelSelector: { matchLabels: members } };
   const own = {
-    name: 'client',
+    name: CONTAINER,
     image: container.image,
     imagePullPolicy: 'IfNotPresent',
     command: pythonCommand(LIVE),
@@ -86,10 +104,7 @@ export async function startClientPod({ ref, manifest }: DrillPods['client'], con
   await ask(ref.access, { method: 'POST', path: 'pods', body }).catch((cause: unknown) => {
     if (!(cause instanceof ApiRefusal && cause.status === 409))
       throw new NotPossibleError(`the load needs a pod of its own: ${messageOf(cause)}`, { cause });
-    throw new EnvironmentError(`another drill has this cluster: there is a pod ${ref.id}`, {
-      code: 'PROJECT_IN_USE',
-      hint: `Wait until it has ended. If its harness is dead, that pod ends by itself after ${LEASE_S} s.`,
-    });
+    throw inUse(ref);
   });
   const runs = async (): Promise<Seen<null>> => {
     const pod = await readPod(ref);

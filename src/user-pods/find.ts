@@ -8,7 +8,7 @@ import { messageOf, NotPossibleError } from '../core/errors.js';
 import { timeout } from '../core/timeouts.js';
 import { runningOf } from '../hosts/running.js';
 import { portIn } from '../import/hosts/read-node.js';
-import { dataDirectoryOf, patronisOf, type PodPatroni } from '../import/hosts/read-pods.js';
+import { dataDirectoryOf, patronisOf, scopesFor, type PodPatroni } from '../import/hosts/read-pods.js';
 import { isKubeLab } from '../lab/kube-lab.js';
 import { requireRights, TO_DRILL } from '../pods/rights.js';
 import { ask } from '../remote/kube/api.js';
@@ -22,7 +22,7 @@ import { settingsInForce } from '../user-compose/settings-in-force.js';
 import { usualPorts } from '../user-compose/usual-ports.js';
 import { unhealthy, unlessSilent, type NamedHosts } from '../user-hosts/find.js';
 import { logIn, membersOf, requireAllOf, settingOf } from '../user-hosts/members.js';
-import { clientPodOf } from './client-pod.js';
+import { clientPodOf, refuseOtherDrill } from './client-pod.js';
 import { obstaclesOf } from './obstacles.js';
 import { chooseServices, type Service, type ServicePort } from './services.js';
 
@@ -54,6 +54,7 @@ export async function findOnPods(named: NamedPods): Promise<FoundProject> {
   const [namespace = '', name = ''] = named.kube?.split('/') ?? [];
   const { access, ...place } = await accessOf(namespace, named);
   await requireRights(access, TO_DRILL);
+  await refuseOtherDrill(access, scopesFor(name));
   const { scope, patronis, pods } = await patronisOf(access, name);
   const [first] = patronis;
   const { labels, kind, roleLabels } = dcsOf(first, scope);

@@ -8,6 +8,8 @@ import { newRunOwner, runLabelOf } from '../../docker/labels.js';
 import { Journal, openEntries } from '../../faults/journal.js';
 import { ownState } from '../../faults/testing/own-state.js';
 import type { UndoData } from '../../faults/undo/registry.js';
+import { filesOf } from '../../lab/files.js';
+import { refOf } from '../../remote/kube/kubectl.js';
 import { healCommand } from './stacks.js';
 
 ownState();
@@ -70,5 +72,14 @@ it('ends the journal of a run on hosts without an engine', async () => {
   killedOnHost({ undo: 'nothing' });
   const stdout = 'healed db1: nothing to undo: it was over at once\n';
   expect(await healCommand({ all: false })).toEqual({ exitCode: 0, stdout });
+  expect(openEntries()).toEqual([]);
+});
+
+it('forgets a drill on a lab that has been removed', async () => {
+  await useEmptyEngine();
+  const access = { namespace: 'staging', kubeconfig: join(filesOf('patroni-chaos_lab').folder, 'kubeconfig') };
+  const run = runLabelOf({ ...newRunOwner(false), pid: 999_999_999 });
+  new Journal(run).open({ undo: 'delete-pod', annotations: {}, ref: refOf(access, 'load', 'client'), node: 'load' });
+  expect(await healCommand({ all: false })).toEqual({ exitCode: 0, stdout: 'nothing to heal\n' });
   expect(openEntries()).toEqual([]);
 });

@@ -21,8 +21,7 @@ export interface Budget {
 }
 
 /**
- * The Patronis of the cluster of that name, and all pods of the namespace. Its scope is the name, or the name
- * with `-ha`, as Crunchy's operator has it. No other one counts, since the name is also the consent to break it.
+ * The Patronis of the cluster of that name, and all pods of the namespace.
  * @throws UsageError `NO_PATRONI`; and as openPod and readPatroni.
  */
 export async function patronisOf(
@@ -37,11 +36,16 @@ export async function patronisOf(
   const all = (await Promise.all(candidatesAmong(pods, access, name).map(read))).flat();
   const scopeOf = ({ values }: Patroni): string => scalarText(values['scope']);
   const scopes = [...new Set(all.map(scopeOf))];
-  const fitting = [name, `${name}-ha`].find((one) => scopes.includes(one));
+  const fitting = scopesFor(name).find((one) => scopes.includes(one));
   const [first, ...others] = all.filter((one) => scopeOf(one) === fitting);
   if (first) return { scope: scopeOf(first), patronis: [first, ...others], pods };
   const message = `expected a running Patroni of ${name} in the namespace ${access.namespace}, got ${scopes.join(', ') || 'none'}`;
   throw new UsageError(message, { code: 'NO_PATRONI' });
+}
+
+/** Crunchy's operator adds `-ha`. No other scope counts, since the name is also the consent to break the cluster. */
+export function scopesFor(name: string): string[] {
+  return [name, `${name}-ha`];
 }
 
 export function dataDirectoryOf(patroni: Patroni): string {

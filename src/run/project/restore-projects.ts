@@ -4,6 +4,7 @@ import { reasonToLeave } from '../../docker/labels.js';
 import { forgetJournal, openEntries } from '../../faults/journal.js';
 import { undoKindOf, undoOfEndedRun, type UndoRecord } from '../../faults/undo/registry.js';
 import { removeClients } from '../../docker/sweep.js';
+import { isOfRemovedLab } from '../../lab/files.js';
 import { remotesOf } from '../../remote/remotes.js';
 import type { NodeRef } from '../../remote/remote.js';
 
@@ -52,6 +53,10 @@ export async function restoreProjects(
   const isLast = ({ records }: { records: readonly UndoRecord[] }) => Number(records.some(takesDown));
   for (const journal of journalsOfProjects(engine, options).sort((a, b) => isLast(a) - isLast(b))) {
     const { runId, records } = journal;
+    if (records.some(({ ref }) => isOfRemovedLab(ref))) {
+      forgetJournal(runId);
+      continue;
+    }
     const remotes = remotesOf(engine, journal);
     // A failure must not keep the faults in place. The sweep tries again, and reports it.
     if (engine) await removeClients(engine.docker, runId).catch(() => undefined);
