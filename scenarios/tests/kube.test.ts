@@ -83,7 +83,7 @@ it('finds that a leader without the API keeps its label, and gets writes that it
   await whole(ORDERS);
   const file = join(lab.kubeconfig, '..', 'long-api-cut.yaml');
   const steps = [{ fault: 'partition', target: 'leader', from: 'all-dcs', hold: 'until-failover' }, { wait: '10s' }];
-  const expected = { leader: 'changes', writeOutage: 'any', lostWrites: 'any' };
+  const expected = { leader: 'changes', writeOutage: 'any', lostWrites: '>= 0' };
   writeFileSync(file, stringify({ name: 'long-api-cut', steps, expect: expected }));
   const result = await kubeDrill(lab, ORDERS, file);
   expect(failed(result)).toEqual(['misroutes']);
