@@ -43,6 +43,8 @@ jobs:
           node-version: 20
           cache: npm
       - run: npm ci
+      # The lab takes Kubernetes from conda-forge.
+      - run: echo "$CONDA/condabin" >> "$GITHUB_PATH"
       - run: npm run test:all -- --shard ${{ matrix.part }}/4
       - uses: actions/upload-artifact@v4
         if: failure()

@@ -1,5 +1,5 @@
 import { CONSUL_AGENT_PROCESS } from './consul/model.js';
-import { DCS_MODELS, DCS_NAMES, type DcsServerName } from './dcs-models.js';
+import { DCS_MODELS, DCS_NAMES, isDcs, type DcsServerName } from './dcs-models.js';
 import { KEEPALIVED_PROCESS } from './keepalived/model.js';
 import { PATRONI_PROCESS, POSTGRESQL_PROCESSES, POSTMASTER_PROCESS } from './patroni/processes.js';
 import type { ProcessModel } from './process-model.js';
@@ -35,5 +35,6 @@ function serversOfDcs(): Record<DcsServerName, ProcessModel> {
 export function programTitle(program: string): string {
   // Its process is the postmaster.
   if (program === 'postgresql') return 'PostgreSQL';
+  if (isDcs(program)) return DCS_MODELS[program].title;
   return (PROCESS_MODELS as Readonly<Record<string, ProcessModel>>)[program]?.title ?? program;
 }

@@ -228,11 +228,9 @@ export function formatProfile({
   profile: string;
   projectOptions?: string | undefined;
 }): string {
-  return projectOptions === undefined
-    ? `profile ${profile}`
-    : projectOptions.startsWith('--ssh')
-      ? 'your hosts'
-      : 'your compose project';
+  if (projectOptions === undefined) return `profile ${profile}`;
+  if (projectOptions.startsWith('--kube')) return 'your pods';
+  return projectOptions.startsWith('--ssh') ? 'your hosts' : 'your compose project';
 }
 
 /** "Patroni 4.0.4 · PostgreSQL 17.2 · …", with the versions that are known. */

@@ -21,8 +21,7 @@ import { DATA_KEYS, INSTALLED_KEYS } from './data.js';
 import { dataIssues, splitDataChoices, withDataChoices, withDataPaths, type DataChoices } from './data-files.js';
 import { chooseClients } from './chosen-clients.js';
 import { exactly } from '../core/comparison.js';
-import { isSelector, PART_OF_ROLE } from '../faults/selectors.js';
-import { isFault, singleSteps } from './steps.js';
+import { adaptToPods } from './on-pods.js';
 
 export interface LoadedScenario {
   scenario: Scenario;
@@ -90,7 +89,7 @@ export async function parseScenario(text: string, file: string, options: LoadOpt
     scenario.expect.staleWrites = exactly(0);
     delete scenario.hazard;
   }
-  if (scenario.expect.leader === 'stays' && racesAfterOutage(scenario)) scenario.expect.leader = 'any';
+  adaptToPods(scenario);
   Object.assign(scenario.stack, Object.fromEntries(given));
   scenario.stack = withDataChoices(scenario.stack, dataChoices);
   await chooseClients(scenario, clients);
@@ -104,17 +103,6 @@ export async function parseScenario(text: string, file: string, options: LoadOpt
   const problems = userStack?.project || hasRun ? [] : await problemsOnStack(scenario, source, checksVersions);
   if (problems.length > 0) throw refusal(file, problems, INVALID);
   return { scenario, file, source: text };
-}
-
-/**
- * etcd lets the leader key live on after an outage. In Kubernetes it runs out meanwhile, and all members race for it,
- * unless failsafe mode holds the replicas back.
- */
-function racesAfterOutage({ stack, steps }: Scenario): boolean {
-  if (stack.project?.namespace === undefined || stack.settings.failsafeMode === true) return false;
-  return singleSteps(steps)
-    .filter(isFault)
-    .some(({ step: { target } }) => isSelector(target) && PART_OF_ROLE[target] === 'dcs');
 }
 
 /**
@@ -144,7 +132,7 @@ function inPlaceOf(
     key in data ||
     ['routes', 'firstLeader', 'fresh', 'profile'].includes(key) ||
     (key === 'topology' && topology === own.topology);
-  const decides = own.project ? 'compose project' : 'stack file';
+  const decides = own.project ? (own.project.hosts ? 'cluster' : 'compose project') : 'stack file';
   const written = Object.entries(source.get(['stack']) ?? {}).filter(([key]) => !isUsed(key));
   const unused = written.map(([key, value]: [string, unknown]) => ({
     at: `${basename(source.file)}:${source.atKey(['stack', key]).line}`,

@@ -15,22 +15,25 @@ import { usualPorts } from '../../user-compose/usual-ports.js';
 const MAIN = join(packageRoot(), 'dist', 'cli', 'main.js');
 
 /**
- * Shares no code with the harness: eight sessions of libpq take turns to commit every 50 ms, and print the time of each
- * success. Takes the password and the connection strings, and ends with its input.
+ * Shares no code with the harness: every 50 ms it commits on an idle session of libpq, or else on a new one, and prints
+ * the time of each success. Takes the password and the connection strings, and ends with its input.
  */
 const CLIENT = `
-import os, sys, threading, time
+import itertools, os, sys, threading, time
 from patroni.psycopg import connect
-def write(turn):
-    session, places = None, sys.argv[2:]
-    while True:
-        time.sleep((turn * 0.05 - time.time()) % 0.4)
-        try:
-            session = session or connect(places[turn % len(places)], user='postgres', password=sys.argv[1], connect_timeout=2, tcp_user_timeout=2000)
-            session.cursor().execute("SELECT pg_logical_emit_message(true, 'bench', '')")
-            os.write(1, b'%d\\n' % (time.time() * 1000))
-        except Exception: session = None
-for turn in range(8): threading.Thread(target=write, args=[turn], daemon=True).start()
+idle = []
+def write(place):
+    try:
+        session = idle.pop() if idle else connect(place, user='postgres', password=sys.argv[1], connect_timeout=2)
+        session.cursor().execute("SELECT pg_logical_emit_message(true, 'bench', '')")
+        os.write(1, b'%d\\n' % (time.time() * 1000))
+        if len(idle) < 2: idle.append(session)
+    except Exception: pass
+def pace():
+    for place in itertools.cycle(sys.argv[2:]):
+        threading.Thread(target=write, args=[place], daemon=True).start()
+        time.sleep(0.05)
+threading.Thread(target=pace, daemon=True).start()
 sys.stdin.read()`;
 
 type Started = Promise<{ stdout: string; durationMs: number }> & { stdin: Writable };
