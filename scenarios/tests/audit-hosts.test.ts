@@ -5,7 +5,7 @@ import { expect, it } from 'vitest';
 import type { AuditResult } from '../../src/audit/result.js';
 import type { Lab } from '../../src/lab/lab.js';
 import { REPORTS, startCli } from './support/cli.js';
-import { drill, onHost, withLab } from './support/lab.js';
+import { drill, onHost, patronictl, sshOptions, withLab } from './support/lab.js';
 
 const OUT = join(REPORTS, 'audit', 'hosts');
 const LATEST = join(OUT, 'audit', 'latest');
@@ -53,5 +53,22 @@ it("warns of the two primaries of Debian's patroni@.service, until the runbook h
     expect(manual).not.toContain('unit-no-restart');
     expect(after.warnings.filter(({ fix }) => fix).map(({ rule }) => rule)).toEqual(manual);
     expect(after.exitCode).toBe(0);
+  });
+});
+
+it('drills the twin of the hosts, and not the hosts', async () => {
+  await withLab({ name: 'twin' }, async (lab) => {
+    const { stdout, stderr } = await startCli([
+      'audit',
+      ...sshOptions(lab),
+      '--drills',
+      'switchover',
+      '--out',
+      OUT,
+      '--json',
+    ]);
+    expect((JSON.parse(stdout) as AuditResult).drills, stderr).toMatchObject([{ name: 'switchover', state: 'passed' }]);
+    // The timeline of every member.
+    expect((await patronictl(lab, 'list -f tsv')).match(/\t(running|streaming)\t1\b/g)).toHaveLength(3);
   });
 });

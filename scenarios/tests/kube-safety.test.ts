@@ -49,6 +49,14 @@ describe('nothing is changed', () => {
     expect(await specs(ORDERS)).toBe(before);
   });
 
+  it('by an audit with drills, which run on the twin', async () => {
+    const before = await membersOf(lab, BILLING);
+    const args = ['audit', '--kube', BILLING, '--drills', 'switchover', '--json', '--out', join(REPORTS, lab.name)];
+    const { stdout, stderr } = await startCli(args, lab.environment);
+    expect((JSON.parse(stdout) as AuditResult).drills, stderr).toMatchObject([{ name: 'switchover', state: 'passed' }]);
+    expect(await membersOf(lab, BILLING)).toEqual(before);
+  });
+
   it('where Pod Security forbids the fault', async () => {
     const { exitCode, stdout, stderr } = await startKubeDrill(lab, BILLING, 'leader-network-loss');
     expect([exitCode, stdout + stderr]).toEqual([2, expect.stringContaining('PodSecurity')]);

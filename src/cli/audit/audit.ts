@@ -65,6 +65,10 @@ export async function auditCommand(url: string | undefined, options: AuditComman
   const { swarm, queue, allowCommands } = options;
   const how = {
     ...request,
+    // Hosts and pods are only read: the drills run on the twin.
+    ssh: undefined,
+    sshConfig: undefined,
+    kube: undefined,
     swarm,
     queue,
     allowCommands,
