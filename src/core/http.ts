@@ -96,6 +96,11 @@ export async function* postForLines(
   const response = await new Promise<IncomingMessage>((resolve, reject) => {
     (tls ? requestTls : requestPlain)(options, resolve).on('error', reject).end(body);
   });
+  yield* linesOf(response);
+}
+
+/** The whole lines of an answer, as they come. */
+export async function* linesOf(response: IncomingMessage): AsyncGenerator<string> {
   let rest = '';
   for await (const chunk of response.setEncoding('utf8')) {
     const lines = (rest + String(chunk)).split('\n');

@@ -1,4 +1,6 @@
+import type { ChildProcessWithoutNullStreams } from 'node:child_process';
 import { accessSync, constants } from 'node:fs';
+import type { Socket } from 'node:net';
 import { delimiter, join } from 'node:path';
 import { messageOf } from './errors.js';
 
@@ -27,4 +29,10 @@ export function isExecutable(path: string): boolean {
 export function lastOutputLines(cause: unknown, lines = 5): string {
   const { stderr } = cause as { stderr?: string };
   return (stderr || messageOf(cause)).trim().split('\n').slice(-lines).join('\n');
+}
+
+/** Lets this process end while the child runs. The child's input ends then. */
+export function leaveRunning(child: ChildProcessWithoutNullStreams): void {
+  child.unref();
+  for (const pipe of [child.stdin, child.stdout, child.stderr]) (pipe as Socket).unref();
 }

@@ -9,7 +9,7 @@ import { openHosts, type Host, type SshOptions } from '../hosts/connect.js';
 import { OWNER_SCRIPT, RELEASE_BY_HAND } from '../hosts/guard.js';
 import { programOfNode, programsNamed, runningOf } from '../hosts/running.js';
 import { pathFor, readLines } from '../import/hosts/host-files.js';
-import { postmasterOf, type Patroni } from '../import/hosts/read-node.js';
+import { dataDirectoryOf, postmasterOf, type Patroni } from '../import/hosts/read-node.js';
 import { execute } from '../remote/remote.js';
 import { parseHaproxy, type HaproxyFile } from '../user-compose/haproxy-file.js';
 import { unreadyProxy } from '../user-compose/ignored.js';
@@ -117,7 +117,7 @@ async function refuseOtherDrill({ name, remote }: Host): Promise<void> {
 }
 
 function runningPatroni(patroni: Patroni): RunningProgram {
-  return runningOf(patroni.program, postmasterOf(patroni)?.directory || settingOf(patroni, 'postgresql', 'data_dir'));
+  return runningOf(patroni.program, dataDirectoryOf(patroni));
 }
 
 function withProgram(node: StackNode, hosts: readonly Host[]): StackNode {

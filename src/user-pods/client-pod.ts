@@ -1,13 +1,13 @@
 import type { DrillPods } from '../components/pods.js';
 import { EnvironmentError, messageOf, NotPossibleError } from '../core/errors.js';
 import { timeout } from '../core/timeouts.js';
-import { waitFor, type Seen } from '../core/wait.js';
+import { waitFor } from '../core/wait.js';
 import { undo, type UndoRecord } from '../faults/undo/registry.js';
 import { LEASE_S } from '../hosts/guard.js';
 import type { PodHost } from '../pods/open.js';
 import { ApiRefusal, ask } from '../remote/kube/api.js';
 import { refOf, type KubeAccess, type KubeRef } from '../remote/kube/kubectl.js';
-import { describeWait, readPod, statusOf, type Labels } from '../remote/kube/pod.js';
+import { readPod, seeRunning, statusOf, type Labels } from '../remote/kube/pod.js';
 import { pythonCommand } from '../remote/kube/relay.js';
 import { tunnelTo } from '../remote/kube/tunnel.js';
 import type { LeaseContext } from '../user-hosts/lease.js';
@@ -106,12 +106,7 @@ export async function startClientPod({ ref, manifest }: DrillPods['client'], con
       throw new NotPossibleError(`the load needs a pod of its own: ${messageOf(cause)}`, { cause });
     throw inUse(ref);
   });
-  const runs = async (): Promise<Seen<null>> => {
-    const pod = await readPod(ref);
-    const isRunning = statusOf(pod, ref.container)?.state.running;
-    return isRunning ? { done: true, value: null } : { done: false, saw: describeWait(pod, ref.container) };
-  };
-  await waitFor(runs, {
+  await waitFor(() => seeRunning(ref), {
     what: `the pod ${ref.id}`,
     timeoutMs: timeout('recovered'),
     intervalMs: 250,

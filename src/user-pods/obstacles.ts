@@ -1,7 +1,8 @@
 import type { DrillPods } from '../components/pods.js';
 import { timeout } from '../core/timeouts.js';
 import { toolsRequest } from '../faults/on-pod/requests.js';
-import { dataDirectoryOf, type PodPatroni } from '../import/hosts/read-pods.js';
+import { dataDirectoryOf } from '../import/hosts/read-node.js';
+import type { PodPatroni } from '../import/hosts/read-pods.js';
 import { volumeOf } from '../pods/open.js';
 import { describeLack, lacking } from '../pods/rights.js';
 import { ApiRefusal, ask } from '../remote/kube/api.js';

@@ -1,5 +1,5 @@
 import { spawn } from 'node:child_process';
-import type { Socket } from 'node:net';
+import { leaveRunning } from '../../core/programs.js';
 import { timeout } from '../../core/timeouts.js';
 import { within } from '../../core/wait.js';
 
@@ -18,8 +18,7 @@ export function powerOff({ off, on }: { off: string; on: string }): Promise<void
   // `on` writes to a file: with the harness dead, a pipe would end it by SIGPIPE.
   const script = `log=$(mktemp); exec 2>&1 3>"$log"; ${KEEPER}; cat "$log"; rm -f "$log"`;
   const keeper = spawn('sh', ['-c', script, 'sh', off, on], { detached: true });
-  keeper.unref();
-  for (const pipe of [keeper.stdin, keeper.stdout, keeper.stderr]) (pipe as Socket).unref();
+  leaveRunning(keeper);
   keeper.stdin.on('error', () => undefined);
   const next = (command: string): Promise<void> => {
     let output = '';

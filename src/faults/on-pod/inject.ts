@@ -4,7 +4,7 @@ import { sleep, waitFor, type Seen } from '../../core/wait.js';
 import { RENEW_EVERY_MS } from '../../hosts/guard.js';
 import { ask } from '../../remote/kube/api.js';
 import type { KubeRef } from '../../remote/kube/kubectl.js';
-import { describeWait, readPod, statusOf, type Pod } from '../../remote/kube/pod.js';
+import { readPod, seeRunning, statusOf, type Pod } from '../../remote/kube/pod.js';
 import { execute } from '../../remote/remote.js';
 import type { FaultContext, Injection, Proof } from '../fault.js';
 import { powerOff } from '../on-host/power-switch.js';
@@ -143,11 +143,8 @@ function guardedInjection(
 
 async function startTools(ref: KubeRef, tag: string, { cluster, signal }: FaultContext): Promise<void> {
   await ask(ref.access, toolsRequest(ref.pod ?? '', cluster.pods?.toolsImage ?? '', tag));
-  const runs = async (): Promise<true | string> => {
-    const pod = await readPod(ref);
-    return statusOf(pod, ref.container)?.state.running ? true : describeWait(pod, ref.container);
-  };
-  await until('the container that sets the rules', runs, timeout('clientStart'), signal);
+  const what = 'the container that sets the rules';
+  await waitFor(() => seeRunning(ref), { what, timeoutMs: timeout('clientStart'), intervalMs: 200, signal });
 }
 
 /** A network plugin may change an address before the pod's own rules see it. */

@@ -77,6 +77,10 @@ export function postmasterOf(patroni: Patroni): HostProgram | undefined {
   );
 }
 
+export function dataDirectoryOf(patroni: Patroni): string {
+  return postmasterOf(patroni)?.directory || scalarText(valueAt(patroni.values, ['postgresql', 'data_dir']));
+}
+
 /** All that the host knows of a node beside its configuration. */
 export async function readNode(patroni: Patroni, notes: Notes): Promise<NodeFacts> {
   const { host, program, path, files, env } = patroni;

@@ -1,4 +1,3 @@
-import { valueAt } from '../../components/patroni/node-config.js';
 import { scalarText } from '../../components/patroni/values.js';
 import { UsageError } from '../../core/errors.js';
 import { candidatesAmong, listPods, openPod, volumeOf, type PodHost } from '../../pods/open.js';
@@ -6,7 +5,7 @@ import { ask } from '../../remote/kube/api.js';
 import type { KubeAccess } from '../../remote/kube/kubectl.js';
 import { hasLabels, type Labels, type List, type Pod } from '../../remote/kube/pod.js';
 import type { PodLayout } from '../../topology/layout.js';
-import { portIn, postmasterOf, readPatroni, type Patroni } from './read-node.js';
+import { dataDirectoryOf, portIn, readPatroni, type Patroni } from './read-node.js';
 
 export interface PodPatroni extends Patroni {
   host: PodHost;
@@ -46,10 +45,6 @@ export async function patronisOf(
 /** Crunchy's operator adds `-ha`. No other scope counts, since the name is also the consent to break the cluster. */
 export function scopesFor(name: string): string[] {
   return [name, `${name}-ha`];
-}
-
-export function dataDirectoryOf(patroni: Patroni): string {
-  return postmasterOf(patroni)?.directory || scalarText(valueAt(patroni.values, ['postgresql', 'data_dir']));
 }
 
 export async function listBudgets(access: KubeAccess): Promise<Budget[]> {

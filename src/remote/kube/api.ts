@@ -1,10 +1,12 @@
 import { Agent, request, type IncomingMessage } from 'node:http';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
+import { linesOf } from '../../core/http.js';
+import { leaveRunning } from '../../core/programs.js';
 import { folderUntilExit } from '../../core/temporary-folder.js';
 import { timeout } from '../../core/timeouts.js';
 import { within } from '../../core/wait.js';
-import { leaveRunning, noKubectl, spawnKubectl, type KubeAccess } from './kubectl.js';
+import { noKubectl, spawnKubectl, type KubeAccess } from './kubectl.js';
 
 /**
  * Kubernetes' API, through one `kubectl proxy` on a socket that only this user can reach. So the user's own login
@@ -100,13 +102,8 @@ export async function follow(access: KubeAccess, path: string, signal: AbortSign
     clearTimeout(timer),
   );
   async function* lines(): AsyncGenerator<string> {
-    let rest = '';
     try {
-      for await (const chunk of response.setEncoding('utf8')) {
-        const whole = (rest + String(chunk)).split('\n');
-        rest = whole.pop() ?? '';
-        yield* whole;
-      }
+      yield* linesOf(response);
     } catch (error) {
       if (!signal.aborted) throw error;
     }

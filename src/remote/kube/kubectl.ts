@@ -1,5 +1,4 @@
 import { spawn, type ChildProcessWithoutNullStreams } from 'node:child_process';
-import type { Socket } from 'node:net';
 import { delimiter, resolve } from 'node:path';
 import { execa } from 'execa';
 import { z } from 'zod';
@@ -90,10 +89,4 @@ export function spawnIn(
   argv: readonly string[],
 ): ChildProcessWithoutNullStreams {
   return spawnKubectl(access, ['exec', '--stdin', `--container=${container}`, pod, '--', ...argv]);
-}
-
-/** Lets this process end while the child runs. The child's input ends then. */
-export function leaveRunning(child: ChildProcessWithoutNullStreams): void {
-  child.unref();
-  for (const pipe of [child.stdin, child.stdout, child.stderr]) (pipe as Socket).unref();
 }

@@ -1,3 +1,4 @@
+import type { Seen } from '../../core/wait.js';
 import { ApiRefusal, ask } from './api.js';
 import type { KubeRef } from './kubectl.js';
 
@@ -90,6 +91,13 @@ export function describeWait(pod: Pod | undefined, container: string | undefined
   if (terminated) return `exit code ${terminated.exitCode}`;
   const unscheduled = pod?.status.conditions?.find(({ message }) => message)?.message;
   return waiting?.message ?? waiting?.reason ?? unscheduled ?? pod?.status.phase ?? 'no such pod';
+}
+
+/** The condition that a container runs. */
+export async function seeRunning(ref: KubeRef): Promise<Seen<null>> {
+  const pod = await readPod(ref);
+  const isRunning = statusOf(pod, ref.container)?.state.running;
+  return isRunning ? { done: true, value: null } : { done: false, saw: describeWait(pod, ref.container) };
 }
 
 export function hasLabels({ metadata }: Pod, wanted: Labels): boolean {

@@ -2,10 +2,11 @@ import type { ChildProcessWithoutNullStreams } from 'node:child_process';
 import { once } from 'node:events';
 import { createServer, type AddressInfo, type Socket } from 'node:net';
 import { messageOf } from '../../core/errors.js';
+import { leaveRunning } from '../../core/programs.js';
 import { timeout } from '../../core/timeouts.js';
 import { within } from '../../core/wait.js';
 import { tellCommand } from '../shell.js';
-import { leaveRunning, spawnIn, type KubeRef } from './kubectl.js';
+import { spawnIn, type KubeRef } from './kubectl.js';
 import { frameOf, frameReader, pythonCommand, RELAY } from './relay.js';
 import { stateOf } from './remote.js';
 

@@ -1,12 +1,11 @@
 import { spawn, type ChildProcessWithoutNullStreams } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { rmSync } from 'node:fs';
-import type { Socket } from 'node:net';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import getPort from 'get-port';
 import { EnvironmentError, messageOf } from '../../core/errors.js';
-import { lastOutputLines } from '../../core/programs.js';
+import { lastOutputLines, leaveRunning } from '../../core/programs.js';
 import { folderUntilExit } from '../../core/temporary-folder.js';
 import { timeout } from '../../core/timeouts.js';
 import { within } from '../../core/wait.js';
@@ -141,8 +140,8 @@ export class SshConnection {
       const login = await within(loginOf(ssh), 'the login', timeout('engineAnswer'));
       await Promise.all([...this.tunnels].map(async ([to, local]) => this.forward(await local, to)));
       if (ssh.exitCode !== null) throw new Error('ssh has ended');
-      ssh.once('exit', () => (this.opened = undefined)).unref();
-      for (const pipe of [ssh.stdin, ssh.stdout, ssh.stderr]) (pipe as Socket).unref();
+      ssh.once('exit', () => (this.opened = undefined));
+      leaveRunning(ssh);
       return login;
     } catch (error) {
       ssh.kill();
