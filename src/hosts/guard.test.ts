@@ -3,6 +3,7 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { shellQuoted } from '../core/shell.js';
 import { armScript, leaseScript, releaseScript } from './guard.js';
 
 /** A host whose guard lives in a temporary folder, and which has no systemd. */
@@ -18,6 +19,8 @@ function host(leaseS = 60) {
   return {
     isTaken: () => existsSync(options.folder),
     take: (owner: string) => run(leaseScript(owner, options)),
+    renewAtOnce: (owner: string) =>
+      run(`for i in $(seq 100); do sh -ec ${shellQuoted(leaseScript(owner, options))} & done; wait`),
     release: (owner: string) => run(releaseScript(owner, options)),
     arm: (name: string, undo = `echo ${name} >> ${log}`) => run(armScript(name, undo, options)),
     undone: () => (existsSync(log) ? readFileSync(log, 'utf8') : ''),
@@ -34,6 +37,12 @@ describe.runIf(process.platform === 'linux')('the guard of a host', () => {
     expect(undone()).toBe('0002\n0001\n');
     expect(take('one')).toMatchObject({ status: 1, stdout: expect.stringContaining('its lease ran out') as string });
     expect(take('two').status).toBe(0);
+  });
+
+  it('takes renewals that overlap, as the periodic one and that of a fault can', () => {
+    const { take, renewAtOnce } = host();
+    take('one');
+    expect(renewAtOnce('one')).toMatchObject({ stdout: '', stderr: '' });
   });
 
   it('refuses a second drill, whose release leaves the first alone', () => {

@@ -42,7 +42,7 @@ if mkdir -m 700 "$d" 2>/dev/null; then
   printf '%s\\n' ${shellQuoted(GUARD)} > "$d/guard"
 fi
 if [ "$(cat "$d/owner")" != "$me" ]; then echo "another drill has it: $(cat "$d/owner")"; exit 1; fi
-echo $(($(cut -d. -f1 /proc/uptime) + ${leaseS})) > "$d/next"; mv "$d/next" "$d/until"
+echo $(($(cut -d. -f1 /proc/uptime) + ${leaseS})) > "$d/next.$$"; mv "$d/next.$$" "$d/until"
 guarded() { grep -qsF "$d/guard" "/proc/$(cat "$d/pid" 2>/dev/null || echo none)/cmdline"; }
 if ! guarded; then
   (exec </dev/null >/dev/null 2>&1; systemd-run --quiet --description='patroni-chaos guard' /bin/sh "$d/guard" ||
