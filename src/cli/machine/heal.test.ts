@@ -83,3 +83,13 @@ it('forgets a drill on a lab that has been removed', async () => {
   expect(await healCommand({ all: false })).toEqual({ exitCode: 0, stdout: 'nothing to heal\n' });
   expect(openEntries()).toEqual([]);
 });
+
+it('keeps the journal of a node of the lab that does not start', async () => {
+  await useEmptyEngine();
+  const ref = refOf({ namespace: 'staging', kubeconfig: '' }, 'orders-0', 'postgres');
+  const run = runLabelOf({ ...newRunOwner(false), pid: 999_999_999 });
+  new Journal(run).open({ undo: 'await-pod', powerOn: 'echo no space; false', ref, node: 'orders-0' });
+  const { exitCode, stdout } = await healCommand({ all: false });
+  expect([exitCode, stdout]).toEqual([3, expect.stringMatching(/^could not heal orders-0: .*no space/)]);
+  expect(openEntries()).toHaveLength(1);
+});

@@ -25,8 +25,7 @@ export const awaitPod = defineUndo<AwaitPod>({
     return 'it answers again';
   },
   undoOfEndedRun: async (_remotes, record) => {
-    // The lab may be gone.
-    if (record.powerOn !== undefined) await powerOn(record.powerOn).catch(() => undefined);
+    if (record.powerOn !== undefined) await powerOn(record.powerOn);
     return 'nothing is left; Kubernetes starts it by itself';
   },
   leftover: nothingLeft,
