@@ -2,8 +2,8 @@
 name: consul-agent-leave
 title: The leader's Consul agent leaves the cluster
 act: >
-  Nothing, if writes go on. To restart agents without this, set `leave_on_terminate = false` in their configuration, or
-  put the cluster in maintenance mode first.
+  If the leader has changed, look for lost writes. To restart agents without this, set `leave_on_terminate = false` in
+  their configuration, or put the cluster in maintenance mode first.
 description: >
   The agent on the leader's host is ended gracefully (SIGTERM), as by a package upgrade. A client agent leaves then, and
   Consul ends the sessions of its node at once, long before ttl, and the leader key with them. The replicas see that
@@ -11,7 +11,9 @@ description: >
   again (patroni#1661, #2070).
 reference: patroni#1661, patroni#2070
 tags: [leader, dcs, consul]
-stack: { topology: consul, profile: fast }
+# The agent is back after 5 to 6 s, which Patroni's default retry_timeout outlasts. With the profile's 3 s the leader
+# demotes, and writes are lost: docs/findings.md#consul-agent-restart.
+stack: { topology: consul, profile: fast, settings: { retryTimeout: 9 } }
 steps:
   - fault: process
     target: leader
