@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import type { AuditResult } from '../../src/audit/result.js';
 import { REPORTS, said, startCli } from './support/cli.js';
 import {
@@ -58,6 +58,19 @@ describe('nothing is changed', () => {
     expect(await membersOf(lab, BILLING)).toEqual(before);
   });
 
+  it('in another context, which has become the current one before an audit is resumed', async () => {
+    await audit(ORDERS);
+    const before = await kubectl(lab, ORDERS, 'config current-context');
+    await kubectl(lab, ORDERS, 'config set-context elsewhere --cluster none');
+    await kubectl(lab, ORDERS, 'config use-context elsewhere');
+    onTestFinished(async () => {
+      await kubectl(lab, ORDERS, 'config use-context', before);
+    });
+    const resume = ['audit', '--static', '--resume', join(REPORTS, lab.name, 'audit', 'latest'), '--json'];
+    const { stdout, stderr } = await startCli(resume, lab.environment);
+    expect(stdout, stderr).toContain('no-disruption-budget');
+  });
+
   it('where Pod Security forbids the fault', async () => {
     const { exitCode, stdout, stderr } = await startKubeDrill(lab, BILLING, 'leader-network-loss');
     expect([exitCode, stdout + stderr]).toEqual([2, expect.stringContaining('PodSecurity')]);
@@ -88,6 +101,18 @@ describe('nothing is changed', () => {
     writeFileSync(file, JSON.stringify({ apiVersion: 'v1', kind: 'List', items }));
     await kubectl(lab, ORDERS, 'create -f', file);
     const { exitCode, stderr } = await startKubeDrill(lab, ORDERS, 'switchover', ['--map', 'write=stray']);
+    expect([exitCode, stderr]).toEqual([64, expect.stringContaining('leads to another cluster')]);
+  });
+
+  it('through a Service that leads to a copy of the cluster, which has its system identifier', async () => {
+    const copy = `PATH=$(echo /usr/lib/postgresql/*/bin):$PATH; pg_basebackup -c fast -D /tmp/copy && pg_ctl -D /tmp/copy -l /tmp/copy.log -o '-p 5440' start`;
+    const asPostgres = (script: string) => kubectl(lab, ORDERS, 'exec orders-0 -- su postgres -c', script);
+    await asPostgres(copy);
+    onTestFinished(async () => {
+      await asPostgres('kill -QUIT $(head -1 /tmp/copy/postmaster.pid)');
+    });
+    await kubectl(lab, ORDERS, 'expose pod orders-0 --name copy --port 5432 --target-port 5440');
+    const { exitCode, stderr } = await startKubeDrill(lab, ORDERS, 'switchover', ['--map', 'write=copy']);
     expect([exitCode, stderr]).toEqual([64, expect.stringContaining('leads to another cluster')]);
   });
 

@@ -24,7 +24,7 @@ export async function listPods(access: KubeAccess): Promise<Pod[]> {
 }
 
 /** Patroni keeps each member's key in this annotation of its pod. */
-function isMember({ metadata }: Pod): boolean {
+export function isMember({ metadata }: Pod): boolean {
   return /"(conn|api)_url"/.test(metadata.annotations?.['status'] ?? '');
 }
 

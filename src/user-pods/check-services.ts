@@ -6,6 +6,9 @@ import { retry } from '../core/wait.js';
 import type { FoundProject } from '../user-compose/project.js';
 
 const ANSWER_MS = 3000;
+/** A standby cluster and a restored backup have the system identifier of their source, but not its time of start. */
+const WHICH_SERVER =
+  "SELECT concat_ws(' ', system_identifier, extract(epoch FROM pg_postmaster_start_time())) AS id FROM pg_control_system()";
 
 /**
  * Checks that the Services lead to this cluster, before anything is written through them.
@@ -13,24 +16,25 @@ const ANSWER_MS = 3000;
  */
 export async function requireOwnServices(project: FoundProject, signal?: AbortSignal): Promise<void> {
   const { description, credentials, needsTls, nodes, scope } = project;
-  const systemAt = async ({ host, port }: Endpoint): Promise<string | undefined> => {
+  const serverAt = async ({ host, port }: Endpoint): Promise<string | undefined> => {
     const login = { user: description.user, password: () => credentials.superuser, database: description.database };
     const limits = { connectionTimeoutMillis: ANSWER_MS, query_timeout: ANSWER_MS };
     const client = { host, port, ...login, ...limits, ssl: needsTls && { rejectUnauthorized: false } };
-    return (await queryOnce<{ id: string }>(client, 'SELECT system_identifier::text AS id FROM pg_control_system()'))[0]
-      ?.id;
+    return (await queryOnce<{ id: string }>(client, WHICH_SERVER))[0]?.id;
   };
-  const own = await Promise.any(patroniNodes(project).map((node) => systemAt(endpointOf(node, 'postgres'))));
+  const own = await Promise.all(
+    patroniNodes(project).map((node) => retry('a session', () => serverAt(endpointOf(node, 'postgres')), signal)),
+  );
   for (const node of nodes.filter(({ role }) => role === 'client')) {
     for (const port of node.ports.values()) {
-      const system = await retry('a session', () => systemAt(port), signal).catch((cause: unknown) => {
+      const server = await retry('a session', () => serverAt(port), signal).catch((cause: unknown) => {
         signal?.throwIfAborted();
         throw new EnvironmentError(`cannot log in through the Service ${node.name}: ${messageOf(cause)}`, {
           code: 'LOGIN',
           hint: 'pg_hba.conf has to admit the superuser from other pods, and a NetworkPolicy the label app.kubernetes.io/name=patroni-chaos.',
         });
       });
-      if (system !== own)
+      if (!own.includes(server))
         throw new UsageError(`expected a Service of ${scope}, got ${node.name}, which leads to another cluster`, {
           code: 'MAP',
         });

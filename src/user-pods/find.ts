@@ -10,6 +10,7 @@ import { runningOf } from '../hosts/running.js';
 import { dataDirectoryOf, portIn } from '../import/hosts/read-node.js';
 import { patronisOf, scopesFor, type PodPatroni } from '../import/hosts/read-pods.js';
 import { isKubeLab } from '../lab/kube-lab.js';
+import { isMember } from '../pods/open.js';
 import { requireRights, TO_DRILL } from '../pods/rights.js';
 import { ask } from '../remote/kube/api.js';
 import { accessOf, type KubeAccess, type KubeOptions } from '../remote/kube/kubectl.js';
@@ -51,8 +52,7 @@ except OSError: pass`;
  * @throws EnvironmentError `RIGHTS_MISSING`, `CLUSTER_UNHEALTHY`; and as patronisOf, requireAllOf, logIn and chooseServices.
  */
 export async function findOnPods(named: NamedPods): Promise<FoundProject> {
-  const [namespace = '', name = ''] = named.kube?.split('/') ?? [];
-  const { access, ...place } = await accessOf(namespace, named);
+  const { access, cluster: name, ...place } = await accessOf(named);
   await requireRights(access, TO_DRILL);
   await refuseOtherDrill(access, scopesFor(name));
   const { scope, patronis, pods } = await patronisOf(access, name);
@@ -80,6 +80,7 @@ export async function findOnPods(named: NamedPods): Promise<FoundProject> {
   const routing = {
     leader: leader.host.pod,
     replicas: patronis.filter((one) => one !== leader).map(({ host }) => host.pod),
+    strangers: pods.filter((pod) => isMember(pod) && !hasLabels(pod, labels)),
     roleLabels,
     leaderEndpoints: kind === 'endpoints' ? scope : undefined,
     postgresPort: portIn(first, 'postgresql') ?? 0,
@@ -112,7 +113,7 @@ export async function findOnPods(named: NamedPods): Promise<FoundProject> {
     ...{ scope, nodes, settings, ignored, containers: [], unready: [], needsTls: login.needsTls },
     credentials: { superuser: login.password ?? '', replication: '', rewind: '', app: login.password ?? '' },
     network: { name: scope, subnet: '', gateway: '', hasIpv6: false },
-    description: { ...description, hosts: own.map((node) => node.name), namespace },
+    description: { ...description, hosts: own.map((node) => node.name), namespace: access.namespace },
     lines: [
       ...own.map((node) => node.name),
       `keys in ${kind}`,

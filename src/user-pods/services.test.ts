@@ -15,6 +15,7 @@ const service = (name: string, spec: Service['spec'] = {}): Service => ({
 const routing = {
   leader: pod('c-0', 'master'),
   replicas: [pod('c-1', 'replica')],
+  strangers: [{ metadata: { labels: { cluster: 'd', role: 'replica' } } } as unknown as Pod],
   roleLabels: ['role', ''],
   postgresPort: 5432,
 };
@@ -59,4 +60,12 @@ it('prefers the usual port to one that goes past a proxy in the pod', () => {
 it('goes by --map, and reaches a headless Service by its name', () => {
   expect(chosen(DECOYS, undefined, 'write=c-primary', 'read=all:6432')).toEqual(['c-primary:5432', 'ip of all:6432']);
   expect(() => chosen(DECOYS, undefined, 'write=none')).toThrow('expected a Service in --map write=');
+});
+
+it('takes no Service that also selects the members of another cluster, in whatever role they are now', () => {
+  const shared = service('any-primary', { selector: { role: 'master' } });
+  expect(chosen([shared, service('c-ha')], 'c-ha')).toEqual(['ip of c-ha:5432', 'ip of c-ha:5432']);
+  expect(() => chosen([shared], undefined, 'write=any-primary')).toThrow('selects the members of another cluster');
+  const pooler = service('pooler', { selector: { application: 'pooler' } });
+  expect(chosen([pooler], undefined, 'write=pooler')[0]).toBe('ip of pooler:5432');
 });

@@ -20,6 +20,8 @@ export interface ServicePort {
 export interface Routing {
   leader: Pod;
   replicas: readonly Pod[];
+  /** The members of other clusters in the namespace. */
+  strangers: readonly Pod[];
   /** The labels that Patroni changes with a member's role. */
   roleLabels: readonly string[];
   /** The Endpoints in which Patroni enters the leader's address, if it uses Endpoints. */
@@ -37,7 +39,7 @@ export function chooseServices(
   routing: Routing,
   map: readonly Mapping[],
 ): Record<'write' | 'read', ServicePort> {
-  const { leader, replicas, roleLabels, leaderEndpoints, postgresPort } = routing;
+  const { leader, replicas, strangers, roleLabels, leaderEndpoints, postgresPort } = routing;
   const named = leader.spec.containers.flatMap(({ ports = [] }) => ports);
   const targetOf = ({ port, targetPort = port }: NonNullable<Service['spec']['ports']>[number]): number =>
     typeof targetPort === 'number'
@@ -51,6 +53,12 @@ export function chooseServices(
     )?.port;
   const byRole = ({ spec: { selector = {} } }: Service, pod: Pod): boolean =>
     roleLabels.some((label) => label in selector) && hasLabels(pod, selector);
+  // A session or two through such a Service may well end at this cluster, and later ones at the other.
+  const isShared = ({ spec: { selector = {} } }: Service): boolean => {
+    const lasting = Object.fromEntries(Object.entries(selector).filter(([label]) => !roleLabels.includes(label)));
+    return Object.keys(selector).length > 0 && strangers.some((pod) => hasLabels(pod, lasting));
+  };
+  const isUsable = (one: Service): boolean => portOf(one) !== undefined && !isShared(one);
   const fits = {
     write: (one: Service): boolean =>
       byRole(one, leader) || (!one.spec.selector && one.metadata.name === leaderEndpoints),
@@ -60,12 +68,16 @@ export function chooseServices(
   const choose = (what: 'write' | 'read'): ServicePort | undefined => {
     const given = map.find((one) => one.what === what);
     const [service] = services
-      .filter((one) => (given ? one.metadata.name === given.service : fits[what](one) && portOf(one) !== undefined))
+      .filter((one) => (given ? one.metadata.name === given.service : fits[what](one) && isUsable(one)))
       .toSorted((a, b) => Number(a.spec.clusterIP === 'None') - Number(b.spec.clusterIP === 'None'));
     const port = service && (given?.port ?? portOf(service) ?? service.spec.ports?.[0]?.port);
     if (given && port === undefined)
       throw new UsageError(`expected a Service in --map ${what}=…, got ${given.service}`, { code: 'MAP', hint });
     if (!service || port === undefined) return undefined;
+    if (isShared(service)) {
+      const got = `${service.metadata.name}, which selects the members of another cluster`;
+      throw new UsageError(`expected a Service of this cluster in --map ${what}=…, got ${got}`, { code: 'MAP', hint });
+    }
     const {
       metadata: { name },
       spec: { clusterIP = 'None' },

@@ -14,6 +14,7 @@ import { writeWhole } from '../../campaign/store.js';
 import { wallNow } from '../../core/clock.js';
 import { freshSeed } from '../../core/random.js';
 import { shownPath } from '../../core/shown-path.js';
+import { accessOf } from '../../remote/kube/kubectl.js';
 import { toLines } from '../../report/document/terminal.js';
 import { formatCount, roughly } from '../../report/format.js';
 import { refuseProjectOptions } from '../../run/project/compose-project.js';
@@ -88,7 +89,11 @@ export async function auditCommand(url: string | undefined, options: AuditComman
 
 async function requestOf(url: string | undefined, options: AuditCommandOptions): Promise<AuditRequest> {
   const { resume, rto: rtoMs, rpo: rpoMs, seed = freshSeed(), dsn } = options;
-  if (resume === undefined) return { ...options, url, rtoMs, rpoMs, seed, startedAt: wallNow().toISOString() };
+  if (resume === undefined) {
+    // The current context may be another one when the audit is resumed.
+    const context = options.kube === undefined ? undefined : (await accessOf(options)).access.context;
+    return { ...options, context, url, rtoMs, rpoMs, seed, startedAt: wallNow().toISOString() };
+  }
   const stored = await readRequest(resume);
   // Logins are not stored.
   return { ...stored, url: url ?? stored.url, dsn };

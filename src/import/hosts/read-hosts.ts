@@ -26,16 +26,15 @@ const MEMBERS = "the DCS's own list of members";
 
 /** What the hosts of `--ssh` or the pods of `--kube` tell; undefined without both. @throws as openHosts and readHosts */
 export async function readNamedHosts(options: ReadOptions): Promise<HostFacts | undefined> {
-  if (options.kube !== undefined) return readPods(options.kube, options);
+  if (options.kube !== undefined) return readPods(options);
   if (options.ssh !== undefined) return readHosts(await openHosts(options), options);
   if ((options.cluster ?? options.sshConfig) === undefined) return undefined;
   throw new UsageError('expected --ssh with --cluster and --ssh-config, got no hosts');
 }
 
 /** A pod is read as a host is. It has no unit, no proxy and no member of a DCS, so nothing is said of those. */
-async function readPods(kube: string, options: ReadOptions): Promise<HostFacts> {
-  const [namespace = '', name = ''] = kube.split('/');
-  const { access } = await accessOf(namespace, options);
+async function readPods(options: ReadOptions): Promise<HostFacts> {
+  const { access, cluster: name } = await accessOf(options);
   await requireRights(access, TO_AUDIT);
   const [{ scope, patronis }, budgets] = await Promise.all([patronisOf(access, name), listBudgets(access)]);
   const facts = await readHosts(

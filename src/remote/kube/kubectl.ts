@@ -46,11 +46,11 @@ export function noKubectl(said: string, cause?: unknown): EnvironmentError {
   return new EnvironmentError(`cannot reach Kubernetes by kubectl: ${said.trim()}`, { code: 'KUBECTL', hint, cause });
 }
 
-/** Fixes the context that these options lead to now. `name` and `server` are those of its cluster. */
+/** Fixes the context that these options lead to now. `cluster` is Patroni's; `name` and `server` are of Kubernetes. */
 export async function accessOf(
-  namespace: string,
   options: KubeOptions,
-): Promise<{ access: KubeAccess; name: string; server: string }> {
+): Promise<{ access: KubeAccess; cluster: string; name: string; server: string }> {
+  const [namespace = '', cluster = ''] = options.kube?.split('/') ?? [];
   if (findProgram('kubectl') === null) throw noKubectl('there is no kubectl on the PATH');
   const paths = (options.kubeconfig ?? process.env['KUBECONFIG'] ?? '').split(delimiter).filter(Boolean);
   const kubeconfig = paths.map((path) => resolve(path)).join(delimiter);
@@ -59,11 +59,12 @@ export async function accessOf(
     const view = [...optionsOf(given), 'config', 'view', '--minify', '--output', 'json'];
     const { stdout } = await execa('kubectl', view, { env: { KUBECONFIG: kubeconfig }, timeout: timeout('answer') });
     const config = configSchema.parse(JSON.parse(stdout));
-    const [{ name, cluster }] = config.clusters;
-    return { access: { ...given, context: given.context ?? config['current-context'] }, name, server: cluster.server };
+    const [{ name, cluster: kubernetes }] = config.clusters;
+    const access = { ...given, context: given.context ?? config['current-context'] };
+    return { access, cluster, name, server: kubernetes.server };
   } catch (error) {
     const isInPod = process.env['KUBERNETES_SERVICE_HOST'] !== undefined && given.context === undefined;
-    if (isInPod && kubeconfig === '') return { access: given, name: '', server: '' };
+    if (isInPod && kubeconfig === '') return { access: given, cluster, name: '', server: '' };
     throw noKubectl(lastOutputLines(error), error);
   }
 }

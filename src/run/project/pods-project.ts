@@ -27,8 +27,7 @@ export async function openPodsProject(
   { log, signal }: { log: (line: string) => void; signal: AbortSignal },
 ): Promise<OpenProject> {
   const named = namePods(options);
-  const [namespace = '', name = ''] = named.kube?.split('/') ?? [];
-  const { access, server } = await accessOf(namespace, named);
+  const { access, cluster: name, server } = await accessOf(named);
   const isNamed = (ref: NodeRef): boolean =>
     ref.via === 'kube' && JSON.stringify(ref.access) === JSON.stringify(access);
   const { lines } = await restoreProjects(undefined, () => true, { all: false, isNamed });
