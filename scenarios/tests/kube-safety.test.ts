@@ -66,8 +66,10 @@ describe('nothing is changed', () => {
     onTestFinished(async () => {
       await kubectl(lab, ORDERS, 'config use-context', before);
     });
-    const resume = ['audit', '--static', '--resume', join(REPORTS, lab.name, 'audit', 'latest'), '--json'];
-    const { stdout, stderr } = await startCli(resume, lab.environment);
+    const run = startCli(['audit', '--resume', join(REPORTS, lab.name, 'audit', 'latest'), '--json'], lab.environment);
+    await said(run, /^Running \d+ drills/m);
+    run.kill('SIGINT');
+    const { stdout, stderr } = await run;
     expect(stdout, stderr).toContain('no-disruption-budget');
   });
 
@@ -105,7 +107,9 @@ describe('nothing is changed', () => {
   });
 
   it('through a Service that leads to a copy of the cluster, which has its system identifier', async () => {
-    const copy = `PATH=$(echo /usr/lib/postgresql/*/bin):$PATH; pg_basebackup -c fast -D /tmp/copy && pg_ctl -D /tmp/copy -l /tmp/copy.log -o '-p 5440' start`;
+    const copy = `set -e; PATH=$(echo /usr/lib/postgresql/*/bin):$PATH
+      PGPASSWORD=$PGPASSWORD_STANDBY pg_basebackup -h 127.0.0.1 -U standby -c fast -D /tmp/copy
+      rm -f /tmp/copy/standby.signal; pg_ctl -D /tmp/copy -l /tmp/copy.log -o '-p 5440' start`;
     const asPostgres = (script: string) => kubectl(lab, ORDERS, 'exec orders-0 -- su postgres -c', script);
     await asPostgres(copy);
     onTestFinished(async () => {
