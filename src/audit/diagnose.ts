@@ -26,7 +26,11 @@ function confirmed(warnings: readonly Warning[], harms: readonly Observation[]):
         logLine === undefined ||
         (warning.logged?.test(logLine) ?? !warnings.some(({ logged }) => logged?.test(logLine))),
     );
-    const [first, ...others] = new Set((warning.symptoms ?? []).flatMap((symptom) => shownBy(symptom, possible)));
+    const shown = (warning.symptoms ?? []).flatMap((symptom) => shownBy(symptom, possible));
+    const consequences = harms.filter((one) =>
+      shown.some(({ kind, drill }) => kind === one.follows && drill === one.drill),
+    );
+    const [first, ...others] = new Set([...shown, ...consequences]);
     return first ? [{ warning, harms: [first, ...others] }] : [];
   });
 }

@@ -2,12 +2,13 @@ import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
+import { exampleRun } from '../report/testing/example.js';
 import { diagnose } from './diagnose.js';
 import { conclude } from './findings.js';
 import { readInput } from './input.js';
 import { occurred } from './measure.js';
-import { harmsOf } from './outcomes.js';
-import { planAudit } from './plan.js';
+import { drillOutcomes, harmsOf } from './outcomes.js';
+import { drillTrials, planAudit } from './plan.js';
 import { rowsOf } from './report/words.js';
 import { planChange } from './runbook/change.js';
 import { proofOf } from './runbook/proof.js';
@@ -60,4 +61,32 @@ it.for([
   const diagnoses = diagnose(plan.warnings, before);
   const known = { change: await planChange(plan, plan.warnings), diagnoses, before, whyNot: undefined, spreadMs: 0 };
   expect(diagnoses.map((one) => proofOf(one, { ...known, after: drillsWith(logLine) }).status)).toEqual([status]);
+});
+
+it.for([
+  [true, [['no-rewind', 'stuck', 'outage']]],
+  [
+    undefined,
+    [
+      ['no-rewind', 'stuck'],
+      [undefined, 'outage'],
+    ],
+  ],
+] as const)('counts an outage to the cause of a stuck node only for lack of a standby (%s)', async ([lacks, all]) => {
+  const files = writeCluster(mkdtempSync(join(tmpdir(), 'audit-')), CASES['rewind-without-hints']);
+  const flawed = await planAudit(await readInput(files), {}, 'diverged-leader-returns');
+  const { result: example } = exampleRun();
+  const result = {
+    ...example,
+    checks: [],
+    harness: { ...example.harness, phasesMs: { 'final-read': 1 } },
+    timings: { ...example.timings, writeOutages: { count: 1, longestMs: 230_000, totalMs: 230_000, downAtEnd: true } },
+    writes: { ...example.writes, lost: 0 },
+    rejoin: { ...example.rejoin, ms: null, ...(lacks && { lacksStandby: lacks }) },
+  };
+  const endings = new Map(drillTrials(flawed).map((trial) => [trial.key, { trial, result, run: 'run' }]));
+  const { findings } = conclude(flawed, drillOutcomes(flawed, endings), endings);
+  expect(
+    findings.map(({ cause, harm, others }) => [cause?.rule, harm.kind, ...others.map(({ kind }) => kind)]),
+  ).toEqual(all);
 });

@@ -18,6 +18,8 @@ export interface Measure {
   isHarm: boolean;
   /** Only the heal ended it, so in production it lasts until a person acts. */
   lastsUntilHeal?: boolean;
+  /** It is the consequence of this harm in the same drill, and so has its causes. */
+  follows?: HarmKind;
   misses?: ObjectiveName | undefined;
   /** The run cannot tell, so nothing is claimed. */
   doubt?: string | undefined;

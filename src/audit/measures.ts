@@ -1,5 +1,6 @@
 import { FROZEN_CONNECTIONS } from '../components/known-bugs/table.js';
 import { formatDuration } from '../core/units.js';
+import { NO_STANDBY } from '../judge/outage/no-standby.js';
 import { durationOf } from '../judge/outage/outage.js';
 import type { Interval, RunResult } from '../judge/run-result.js';
 import { MEASUREMENT_CHECKS } from '../judge/verdict.js';
@@ -114,6 +115,12 @@ function endsByHeal({ fromMs, toMs }: Interval, run: Run): boolean {
   return fromMs < fault.toMs - (run.drill.isSurvived ? durationOf(fault) / 2 : BEFORE_HEAL_MS) && toMs >= fault.toMs;
 }
 
+const WITHOUT_STANDBY = {
+  short: 'for good, without a standby',
+  text: `writes never came back: ${NO_STANDBY}`,
+  follows: 'stuck',
+} as const;
+
 function outage(run: Run): Measure {
   const { result, objectives } = run;
   const { writeOutage, otherWriteOutages = [], writeOutages } = result.timings;
@@ -128,6 +135,7 @@ function outage(run: Run): Measure {
   return {
     ...timed('outage', value, isOpen, 'writes were down'),
     ...(value === 0 && { short: 'none', text: 'writes went on' }),
+    ...(result.rejoin.lacksStandby && WITHOUT_STANDBY),
     isHarm,
     misses: (isHarm && objectives.rtoMs !== undefined) || neverFailsOver ? 'rto' : undefined,
     doubt: isOpen && !run.drill.isSurvived ? undefined : doubt,

@@ -29,6 +29,7 @@ import { boundedOutage } from './failover/predictions.js';
 import { whatIf } from './failover/what-if.js';
 import { sitePromotionsOf } from './failover/sites.js';
 import { dataOptionsOf } from '../scenario/data.js';
+import { lacksStandby } from './outage/no-standby.js';
 import { dataIn } from './rejoin/data.js';
 import { stepsIn } from './events/step-summaries.js';
 import { knownBugsOf } from './cluster/known-bugs.js';
@@ -222,8 +223,8 @@ function misroutesResult({ misroutes }: Analysis): RunResult['misroutes'] {
   return { writeSessionsOnReplica: misroutes.writes.length, readSessionsOnPrimary: misroutes.readsOnPrimary };
 }
 
-function rejoinResult({ rejoin }: Analysis): RunResult['rejoin'] {
-  const { node, means, ms, shutdownMs, obstacle, evidence, hadDiverged, followsArchive } = rejoin;
+function rejoinResult(analysis: Analysis): RunResult['rejoin'] {
+  const { node, means, ms, shutdownMs, obstacle, evidence, hadDiverged, followsArchive } = analysis.rejoin;
   return {
     node,
     means,
@@ -232,6 +233,7 @@ function rejoinResult({ rejoin }: Analysis): RunResult['rejoin'] {
     ...(hadDiverged && { hadDiverged }),
     ...(followsArchive && { followsArchive }),
     ...(obstacle ? { reason: obstacle.reason } : {}),
+    ...(lacksStandby(analysis) && { lacksStandby: true }),
     evidence,
   };
 }

@@ -229,6 +229,8 @@ export interface Rejoin {
   shutdownMs?: number;
   /** Why it did not come back, as a clause. Absent where it did, where nothing tells, and in older runs. */
   reason?: string;
+  /** Every member but the leader is stuck, so in strict synchronous mode writes never came back. */
+  lacksStandby?: true;
   /** Ids of the log lines that show it. */
   evidence: number[];
 }

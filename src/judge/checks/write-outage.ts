@@ -9,6 +9,7 @@ import { formatOutages, outageTotals } from '../outage/outage-totals.js';
 import type { Interval } from '../run-result.js';
 import { mayHaveStalled } from '../harness/machine.js';
 import { boundedOutage } from '../failover/predictions.js';
+import { lacksStandby, NO_STANDBY } from '../outage/no-standby.js';
 import { sessionTimesOf } from '../outage/session-times.js';
 import { describeSilentProxy } from '../outage/silent-proxy.js';
 import { outageBounds } from '../outage/write-outage.js';
@@ -44,7 +45,8 @@ export const writeOutage: CheckDefinition = {
       return inconclusive(expected, '–', 'no write was acknowledged in the whole run');
     if (outage.neverEnded && outage.main) {
       const since = formatDuration(durationOf(outage.main));
-      const reason = ['writes never came back', describeSilentProxy(analysis)].filter(Boolean).join(': ');
+      const cause = lacksStandby(analysis) ? NO_STANDBY : describeSilentProxy(analysis);
+      const reason = ['writes never came back', cause].filter(Boolean).join(': ');
       return fail(expected, `> ${since}`, reason, [outage.main.last.id]);
     }
     // A slow load does not see a short hang.

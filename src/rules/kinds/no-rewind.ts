@@ -2,10 +2,12 @@ import { setDynamic } from '../edit.js';
 import { inAnyDrill, type Fix, type Rule, type Subject } from '../rule.js';
 
 const HARM = 'an old leader that crashed may not stream again before `patronictl reinit`, a new copy of all data';
+const OF_STRICT_MODE = '. With synchronous_mode_strict, writes stop if no other standby can follow either';
 
 export const noRewind: Rule = (subject) => {
   const { configuration, promises } = subject;
   if (promises.rejoins) return [];
+  const isStrict = promises.keepsWrites && configuration.patroni.synchronousModeStrict;
   const hints = setDynamic('postgresql.parameters.wal_log_hints', 'on');
   const fix: Fix =
     configuration.rewind === 'no-hints'
@@ -26,7 +28,7 @@ export const noRewind: Rule = (subject) => {
   return [
     {
       about: 'no-rewind',
-      text: `${describeLack(subject)} ${HARM}`,
+      text: `${describeLack(subject)} ${HARM}${isStrict ? OF_STRICT_MODE : ''}`,
       isGuess: promises.rejoins === undefined,
       symptoms: [{ harm: 'stuck', drills: ['diverged-leader-returns'] }, ...inAnyDrill('stuck')],
       fix,
