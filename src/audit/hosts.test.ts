@@ -215,6 +215,16 @@ it('takes the configuration that Patroni has saved where no REST API answers', a
   expect(stack.settings.ttl).toBe(77);
 });
 
+it("finds it by data_dir where the postmaster's directory cannot be read", async () => {
+  const { stack } = await audit({
+    hasRest: false,
+    change: replace('/var/lib/postgresql/data', 'ROOT/data'),
+    files: { 'data/patroni.dynamic.json': '{"ttl": 77}' },
+    programs: (usual) => usual.map((one) => (one.name === 'postmaster' ? { ...one, directory: '' } : one)),
+  });
+  expect(stack.settings.ttl).toBe(77);
+});
+
 describe('hosts with two clusters, and HAProxy in several files', () => {
   const variation: HostsVariation = {
     change: all(replace(/^listen writes[^]*/gm, ''), drop('failsafe')),

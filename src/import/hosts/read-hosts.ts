@@ -9,7 +9,7 @@ import { discoverCluster, type RunningCluster } from '../../components/patroni/d
 import type { HostFacts, HostFile, Notes } from './facts.js';
 import { addReason, orAssume, readFiles, Unread } from './host-files.js';
 import { readDcsMembers, readEtcd } from './read-dcs.js';
-import { HBA, portIn, postmasterOf, readNode, readPatroni, UNIT, type Patroni } from './read-node.js';
+import { dataDirectoryOf, HBA, portIn, readNode, readPatroni, UNIT, type Patroni } from './read-node.js';
 import { noteDifferences, readHaproxy, readPgbouncer, type Signs } from './read-proxies.js';
 import { requireRights, TO_AUDIT } from '../../pods/rights.js';
 import { accessOf, type KubeOptions } from '../../remote/kube/kubectl.js';
@@ -161,8 +161,7 @@ async function askCluster(patronis: readonly Patroni[], { cert, key }: RestOptio
 }
 
 async function readSaved(patroni: Patroni): Promise<HostFile | undefined> {
-  const directory = postmasterOf(patroni)?.directory ?? scalarText(valueAt(patroni.values, ['postgresql', 'data_dir']));
-  return (await readFiles(patroni.host, { path: `${directory}/patroni.dynamic.json` }))[0];
+  return (await readFiles(patroni.host, { path: `${dataDirectoryOf(patroni)}/patroni.dynamic.json` }))[0];
 }
 
 function signsOf(own: readonly Patroni[], all: readonly Patroni[], cluster: RunningCluster | undefined): Signs {

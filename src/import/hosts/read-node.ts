@@ -111,8 +111,8 @@ async function readHba(patroni: Patroni, notes: Notes): Promise<HostLine[]> {
   const { host } = patroni;
   const postmaster = postmasterOf(patroni);
   if (!postmaster) throw new Unread(`${host.name}: PostgreSQL does not run`);
-  const { executable, argv, user, directory, startedAtMs } = postmaster;
-  const command = [executable, '-C', 'hba_file', ...argv.slice(1), '-D', directory];
+  const { executable, argv, user, startedAtMs } = postmaster;
+  const command = [executable, '-C', 'hba_file', ...argv.slice(1), '-D', dataDirectoryOf(patroni)];
   const path = (await ask(host, command, { user })).trim().split('\n').at(-1) ?? '';
   const lines = await readLines(host, { path }, hbaInclude);
   // Patroni reloads PostgreSQL whenever it has written the file.
