@@ -7,14 +7,11 @@ import { outcomeOf } from '../../faults/kinds/operation.js';
 import type { HistoryEvent } from '../../history/events.js';
 import type { ActionContext, LeadOutcome } from '../../steps/actions.js';
 import { layoutSchema } from '../../topology/layout.js';
-import { explainLog } from '../../topology/twin/log-causes.js';
+import { explainLog, refusalIn } from '../../topology/twin/log-causes.js';
 import { recovery } from './conditions.js';
 import type { RunState } from '../run-state.js';
 
 type Run = Pick<RunState, 'clock' | 'view' | 'signal' | 'recorder'> & Pick<ActionContext, 'readLog' | 'cluster'>;
-
-/** What PostgreSQL and pg_rewind say where no setting of the layout is to blame. */
-const REFUSAL = /pg_rewind: (error|fatal)|number of requested standby connections|has already been removed/;
 
 /** Hands the lead to a node unless it has it, and waits for a whole cluster. Says what is missing if none comes. */
 export async function tryLeader(run: Run, node: StackNode, timeoutMs: number): Promise<LeadOutcome> {
@@ -41,8 +38,7 @@ export async function tryLeader(run: Run, node: StackNode, timeoutMs: number): P
   const lines = await run.readLog(stuck, sinceMs)();
   const layout = layoutSchema.parse(cluster.topology.twin?.layout ?? {});
   const cause = explainLog(lines, { layout, node: stuck, leader: view.leader });
-  const logLine = lines.findLast((line) => REFUSAL.test(line));
-  return { outcome, problem: { kind: 'stuck', node: stuck, logLine, ...cause } };
+  return { outcome, problem: { kind: 'stuck', node: stuck, logLine: refusalIn(lines), ...cause } };
 }
 
 /** Returns why the node has not got the leader key; null if it has. A switchover takes only a synchronous standby. */

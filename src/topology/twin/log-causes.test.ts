@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { ACCOUNTS, layoutWith } from '../testing/layouts.js';
-import { explainLog, withoutRewindChecks } from './log-causes.js';
+import { explainLog, refusalIn, withoutRewindChecks } from './log-causes.js';
 
 const at = (host: string): string => `connection to server at "${host}", port 5432 failed:`;
 const STREAM = `FATAL:  could not connect to the primary server: ${at('192.0.2.2')}`;
@@ -50,4 +50,18 @@ it('takes a refused check for a rewind as no obstacle to a new replica', () => {
   const refused = 'connection to server at "192.0.2.12", port 5432 failed: FATAL:  no pg_hba.conf entry';
   const lines = [`pg_basebackup: error: ${refused}`, `psycopg2.OperationalError: ${refused}`];
   expect(withoutRewindChecks(lines, '192.0.2.12')).toEqual(lines.slice(0, 1));
+});
+
+const NO_SENDER = 'FATAL:  number of requested standby connections exceeds "max_wal_senders" (currently 10)';
+
+it.for([
+  [`${STREAM} ${NO_SENDER}`, true],
+  [`${PATRONI} ${at('192.0.2.2')} ${NO_SENDER}`, true],
+  ['pg_rewind: error: could not find common ancestor', true],
+  ['ERROR:  requested WAL segment 000000010000000000000003 has already been removed', true],
+  [`${PATRONI} connection to server at "localhost" (127.0.0.1), port 5432 failed: ${NO_SENDER}`, false],
+  [`${PATRONI} ${at('127.0.0.1')} ${NO_SENDER}`, false],
+  [`[1231] ${NO_SENDER}`, false],
+] as const)('%s keeps a node from following: %s', ([line, isRefusal]) => {
+  expect(refusalIn([line, 'INFO: no action'])).toBe(isRefusal ? line : undefined);
 });

@@ -142,6 +142,16 @@ export function explainLog(lines: readonly string[], { layout, node, leader }: S
   return undefined;
 }
 
+/**
+ * The latest line in which the leader or pg_rewind keeps a node from following, whatever the layout. The node's own WAL
+ * senders do not count: each request to its REST API may take one, so they run out on a busy machine.
+ */
+export function refusalIn(lines: readonly string[]): string | undefined {
+  const lacksSender = (line: string): boolean =>
+    line.includes('number of requested standby connections') && (REPLICATION.test(line) || AT_LEADER.test(line));
+  return lines.findLast((line) => /pg_rewind: (error|fatal)|has already been removed/.test(line) || lacksSender(line));
+}
+
 /** Patroni may ask the leader whether a new replica needs a rewind. If that session is refused, it streams all the same. */
 export function withoutRewindChecks(lines: readonly string[], leaderIp: string): string[] {
   return lines.filter((line) => !line.includes(`OperationalError: connection to server at "${leaderIp}"`));
