@@ -5,7 +5,7 @@ import type { Facts } from '../events/facts.js';
 import { hits } from '../events/injections.js';
 import { finalReadOf } from '../writes/ledger.js';
 import { countRows, RowDifference } from '../writes/row-difference.js';
-import { obstacleOf } from '../rejoin/stuck-node.js';
+import { lastingObstacleOf } from '../rejoin/stuck-node.js';
 import { waitedInVain } from '../events/waits.js';
 import { fail, inconclusive, leaderUnread, formatList, pass, type CheckDefinition } from './check.js';
 import { isStuckUnderAnyLoad } from './rejoin.js';
@@ -25,7 +25,7 @@ export const convergence: CheckDefinition = {
     if (isStuckUnderAnyLoad(analysis) && expectedOut(analysis) === null) return false;
     // With several faults, the node that stays out need not be the one of `rejoin`.
     const others = unlikeLeader(analysis).filter((node) => node !== analysis.rejoin.node);
-    if (others.some((node) => obstacleOf(facts, node, facts.firstFaultMs ?? 0)?.isLasting)) return false;
+    if (others.some((node) => lastingObstacleOf(facts, node))) return false;
     return facts.finalReads.every((read) => lostSettings(read, settingsBefore(facts)) === null);
   },
   waitsFor: ['recovered', 'caught-up'],
@@ -108,8 +108,8 @@ function unlikeLeader({ facts, ledger: { truth } }: Analysis): string[] {
 }
 
 function describeStuck(facts: Facts, node: string): string {
-  const obstacle = obstacleOf(facts, node, facts.firstFaultMs ?? 0);
-  return obstacle?.isLasting ? ` ${node} is stuck: ${obstacle.reason}.` : '';
+  const obstacle = lastingObstacleOf(facts, node);
+  return obstacle ? ` ${node} is stuck: ${obstacle.reason}.` : '';
 }
 
 function neverHealed({ injections }: Analysis, node: string): boolean {

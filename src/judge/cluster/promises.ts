@@ -97,6 +97,11 @@ export function promisesOf(configuration: Configuration): Promises {
   };
 }
 
+/** Whether no commit returns without a standby. */
+export function needsStandby(configuration: Configuration): boolean {
+  return configuration.patroni.synchronousModeStrict && promisesOf(configuration).keepsWrites;
+}
+
 /** Patroni makes a `nofailover` node the synchronous standby only where no other can be (postgresql/sync.py). */
 function successorsOf(leader: ConfiguredNode, { nodes, patroni }: Configuration): ConfiguredNode[] {
   return nodes.filter(

@@ -1,7 +1,7 @@
 import type { Analysis } from '../analysis.js';
 import { configurationOfRun } from '../cluster/configuration.js';
-import { promisesOf } from '../cluster/promises.js';
-import { obstacleOf } from '../rejoin/stuck-node.js';
+import { needsStandby } from '../cluster/promises.js';
+import { lastingObstacleOf } from '../rejoin/stuck-node.js';
 
 export const NO_STANDBY = 'no standby can follow the leader, and with synchronous_mode_strict commits wait for one';
 
@@ -10,7 +10,7 @@ export function lacksStandby(analysis: Analysis): boolean {
   const { facts, leadership, outage } = analysis;
   if (!outage.neverEnded || leadership.after === null) return false;
   const configuration = configurationOfRun(analysis);
-  if (!configuration?.patroni.synchronousModeStrict || !promisesOf(configuration).keepsWrites) return false;
+  if (!configuration || !needsStandby(configuration)) return false;
   const others = facts.patroniNodes.filter((node) => node !== leadership.after);
-  return others.length > 0 && others.every((node) => obstacleOf(facts, node, facts.firstFaultMs ?? 0)?.isLasting);
+  return others.length > 0 && others.every((node) => lastingObstacleOf(facts, node));
 }

@@ -50,6 +50,12 @@ export function obstacleOf(facts: Facts, node: string, fromMs: number): Obstacle
   };
 }
 
+/** The obstacle of a node since the first fault, if waiting does not help against it. */
+export function lastingObstacleOf(facts: Facts, node: string): Obstacle | null {
+  const obstacle = obstacleOf(facts, node, facts.firstFaultMs ?? 0);
+  return obstacle?.isLasting ? obstacle : null;
+}
+
 function describeRewind(logs: readonly LogLine[], isLogged: boolean): string {
   if (logs.some(({ tag }) => tag === 'rewind-failed')) return ', and pg_rewind failed';
   if (!isLogged || logs.some(({ tag }) => tag === 'rewind-start')) return '';

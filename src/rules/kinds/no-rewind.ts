@@ -1,3 +1,4 @@
+import { needsStandby } from '../../judge/cluster/promises.js';
 import { setDynamic } from '../edit.js';
 import { inAnyDrill, type Fix, type Rule, type Subject } from '../rule.js';
 
@@ -7,7 +8,6 @@ const OF_STRICT_MODE = '. With synchronous_mode_strict, writes stop if no other 
 export const noRewind: Rule = (subject) => {
   const { configuration, promises } = subject;
   if (promises.rejoins) return [];
-  const isStrict = promises.keepsWrites && configuration.patroni.synchronousModeStrict;
   const hints = setDynamic('postgresql.parameters.wal_log_hints', 'on');
   const fix: Fix =
     configuration.rewind === 'no-hints'
@@ -28,7 +28,7 @@ export const noRewind: Rule = (subject) => {
   return [
     {
       about: 'no-rewind',
-      text: `${describeLack(subject)} ${HARM}${isStrict ? OF_STRICT_MODE : ''}`,
+      text: `${describeLack(subject)} ${HARM}${needsStandby(configuration) ? OF_STRICT_MODE : ''}`,
       isGuess: promises.rejoins === undefined,
       symptoms: [{ harm: 'stuck', drills: ['diverged-leader-returns'] }, ...inAnyDrill('stuck')],
       fix,
