@@ -146,6 +146,20 @@ export interface WriteCounts {
   unexpected: number;
   /** Present more than once. */
   duplicated: number;
+  /** Absent where no such commit was seen, and in older runs. */
+  cancelled?: CancelledCounts;
+}
+
+/**
+ * Commits that returned as a success with a warning, since their wait for the synchronous standby was cancelled. They
+ * are of any session, and count neither as `acknowledged` nor as `lost` above.
+ */
+export interface CancelledCounts {
+  count: number;
+  /** Missing at the end. */
+  lost: number;
+  /** Not known to be present or missing at the end. */
+  unknown: number;
 }
 
 /** A copy of the ledger outside the cluster, such as that of a logical subscriber. Null: it could not be compared. */
