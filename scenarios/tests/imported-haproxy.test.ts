@@ -50,7 +50,10 @@ async function check(haproxy: string): Promise<void> {
   expect(text).not.toMatch(/192\.0|example/);
   const engine = await connectEngine();
   const { names } = await ensureImages(engine, { targets: ['haproxy'], log: () => undefined });
-  await checkHaproxy(engine, names.haproxy, text, { file: 'h.cfg', lines: haproxyLines });
+  await checkHaproxy(engine, names.haproxy, text, {
+    file: 'h.cfg',
+    places: haproxyLines.map((line) => `h.cfg:${line}`),
+  });
 }
 
 it('HAProxy accepts what is left of a file', async () => {

@@ -22,7 +22,8 @@ export interface InputOptions extends RestOptions, SshOptions, KubeOptions, Writ
   patroni?: readonly string[] | undefined;
   showConfig?: string | undefined;
   envFile?: readonly string[] | undefined;
-  haproxy?: string | undefined;
+  /** One path in the requests of older audits. */
+  haproxy?: string | readonly string[] | undefined;
   pgbouncer?: string | undefined;
   stack?: string | undefined;
   /** Only checked here, so that an audit without drills does not pass over a bad file. */
@@ -37,6 +38,7 @@ export interface Input {
   imported?: ImportedStack;
   /** The user's versions, as far as they are known. */
   running?: Running | undefined;
+  /** Only if one file is all of HAProxy's configuration; `imported.read.haproxy.files` has each. */
   haproxyPath?: string | undefined;
   stackFile?: { path: string; text: string };
 }
@@ -62,7 +64,8 @@ async function readSources(options: InputOptions): Promise<Input> {
   const rest = url === undefined ? undefined : restEndpoint(url, options);
   const hosts = await readNamedHosts(options);
   const imported = await importWithDefaults({ rest, patroni, showConfig, envFile, haproxy, pgbouncer, running, hosts });
-  const haproxyPath = imported.read.haproxy?.path;
+  const [only, second] = imported.read.haproxy?.files ?? [];
+  const haproxyPath = second || only?.folder !== undefined ? undefined : only?.path;
   return { stack: await parseImported(imported, options), imported, running: imported.running, haproxyPath };
 }
 

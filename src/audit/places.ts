@@ -3,6 +3,7 @@ import { DCS_SECTIONS, valueAt } from '../components/patroni/node-config.js';
 import { tryPyYaml } from '../components/patroni/pyyaml.js';
 import { PATRONI_IN, withNamesOf } from '../components/patroni/versions.js';
 import { shownPath } from '../core/shown-path.js';
+import { fileLineOf } from '../import/haproxy-files.js';
 import { located } from '../import/hosts/facts.js';
 import type { ImportedStack } from '../import/import-stack.js';
 import type { Section } from '../import/section.js';
@@ -40,8 +41,8 @@ export function overriding(nodes: Iterable<Section>, path: readonly string[]): S
 }
 
 function inSources(
-  { stack, haproxyPath }: Input,
-  { read: { dynamic, nodes }, haproxyLines, legend }: ImportedStack,
+  { stack }: Input,
+  { read: { dynamic, nodes, haproxy }, haproxyLines, legend }: ImportedStack,
   setting: Setting,
 ): FileLine | undefined {
   const [first] = nodes.values();
@@ -57,14 +58,12 @@ function inSources(
       );
     case 'layout': {
       const line = haproxyLines[Number(setting.path.split('haproxy:')[1]) - 1];
-      return haproxyPath === undefined || line === undefined
-        ? legend?.places[setting.path]
-        : { path: haproxyPath, line };
+      return haproxy && line !== undefined ? fileLineOf(haproxy, line) : legend?.places[setting.path];
     }
     case 'proxy': {
       const file = parseProxy(stack.haproxy ?? '');
       const line = file && haproxyLines[lineOfSetting(file, setting) - 1];
-      return haproxyPath === undefined || line === undefined ? undefined : { path: haproxyPath, line };
+      return haproxy && line ? fileLineOf(haproxy, line) : undefined;
     }
   }
 }

@@ -130,7 +130,13 @@ it('lets the load in past a list of clients, and keeps other rules', async () =>
 it("gives HAProxy's messages the user's line", async () => {
   const { haproxyLines } = await importTexts({ haproxy: `# a\n# b\n${WRITES}typo` });
   const said = '[ALERT] (1) : config : parsing [/tmp/own.cfg:6] : unknown';
-  expect(problemsIn(said, 'h.cfg', haproxyLines)).toEqual(['h.cfg:8: unknown']);
+  expect(
+    problemsIn(
+      said,
+      'h.cfg',
+      haproxyLines.map((line) => `h.cfg:${line}`),
+    ),
+  ).toEqual(['h.cfg:8: unknown']);
 });
 
 it('keeps the ports that the names in an existing stack file stand for', () => {

@@ -1,8 +1,8 @@
-import { basename } from 'node:path';
 import { scopeOf, tokensOf } from '../components/haproxy/config-file.js';
 import { boundPorts } from '../components/haproxy/listeners.js';
 import { usualBackend } from '../components/haproxy/usual-backend.js';
 import type { Change } from '../topology/changes.js';
+import { shortPlace } from './haproxy-files.js';
 import { keywordOf, RENAMED, rewriteLine, type LineContext, type Rewritten } from './haproxy-lines.js';
 import { linesLeftOut, SECTIONS_LEFT_OUT, type Reason } from './haproxy-rules.js';
 import { refusePlaceholder } from './haproxy-source.js';
@@ -34,7 +34,7 @@ export function rewriteHaproxy(context: Omit<LineContext, 'section'>): Rewritten
     text: kept.map(({ text }) => `${text}\n`).join(''),
     lineNumbers: kept.map(({ number }) => number),
     changes: all.flatMap(({ number, changes }) =>
-      changes.map((change) => ({ at: `${basename(source.path)}:${number}`, ...change })),
+      changes.map((change) => ({ at: shortPlace(source, number), ...change })),
     ),
   };
 }

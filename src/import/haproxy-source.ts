@@ -12,13 +12,15 @@ import { isSameNode } from '../components/haproxy/servers.js';
 import { withVariables } from '../components/haproxy/variables.js';
 import { UsageError } from '../core/errors.js';
 import { refuseForeignFile, renderingHint } from './foreign-files.js';
+import { exactPlace, joinedText, refuseMisfits, type HaproxyFiles, type HaproxyText } from './haproxy-files.js';
 import { rulesByPort, splitByPort } from './haproxy-ports.js';
 import { fillIn, placeholderIn, refuseStatements } from './placeholders.js';
 
-/** A haproxy.cfg of the user that leads to one cluster. */
-export interface HaproxySource extends WriteAndReadListeners {
+/** The files of the user's HAProxy, which lead to one cluster. */
+export interface HaproxySource extends WriteAndReadListeners, HaproxyFiles {
+  /** Of the first file. */
   path: string;
-  /** With the values of their variables. */
+  /** Of all files, with the values of their variables. */
   lines: string[];
   sections: ConfigSection[];
   /** It finds the leader by a script, an agent or raw bytes, which the twin cannot have. */
@@ -36,19 +38,30 @@ export interface HaproxyReading {
 
 const USUAL_PATH = '/etc/haproxy/haproxy.cfg';
 
-type Lines = Pick<HaproxySource, 'path' | 'lines'>;
+type Lines = Pick<HaproxySource, 'files' | 'lines'>;
 
 /** @throws UsageError `IMPORT_HAPROXY` where no port leads to a leader; `TWO_CLUSTERS`. */
 export function parseHaproxy(
   written: string,
   path: string,
   variables: Readonly<Record<string, string>>,
+  reading?: HaproxyReading,
+): HaproxySource {
+  return parseHaproxyFiles([{ path, text: written }], variables, reading);
+}
+
+/** As `parseHaproxy`, for several files. Variables and `defaults` hold in later files too. */
+export function parseHaproxyFiles(
+  files: readonly HaproxyText[],
+  variables: Readonly<Record<string, string>>,
   { keepsBroken = false, postgresPorts = [], isStandbyCluster = false }: HaproxyReading = {},
 ): HaproxySource {
-  refuseForeignFile(written, path, USUAL_PATH, 'IMPORT_HAPROXY');
-  refuseStatements(written, path, 'IMPORT_HAPROXY', renderingHint(written, USUAL_PATH));
+  for (const { text, path } of files) {
+    refuseForeignFile(text, path, USUAL_PATH, 'IMPORT_HAPROXY');
+    refuseStatements(text, path, 'IMPORT_HAPROXY', renderingHint(text, USUAL_PATH));
+  }
   // Web pages indent with no-break spaces. A template's {{ name }} has to be one word.
-  const plain = written
+  const plain = joinedText({ files })
     .replace(/[^\S\n\t]/g, ' ')
     .replace(/\{\{[^{}\n]*\}\}/g, (all) => fillIn(all.replaceAll(' ', ''), variables));
   const text = withVariables(
@@ -57,7 +70,8 @@ export function parseHaproxy(
       : plain,
     variables,
   );
-  const source = { path, lines: text.split('\n'), sections: sectionsOf(text).flatMap(splitByPort) };
+  const source = { files, lines: text.split('\n'), sections: sectionsOf(text).flatMap(splitByPort) };
+  refuseMisfits(source, source.lines);
   const listeners = keepsBroken
     ? intendedListeners(source.sections, postgresPorts)
     : writeAndReadListeners(source.sections);
@@ -73,19 +87,19 @@ export function parseHaproxy(
       expected: 'a frontend whose dst_port is compared with plain ports',
       hint: 'Import a copy with one frontend for each port.',
     });
-  refuseTwoClusters(source.sections, path);
-  return { ...source, ...listeners, hasUnreadCheck };
+  refuseTwoClusters(source);
+  return { path: files[0]?.path ?? '', ...source, ...listeners, hasUnreadCheck };
 }
 
 /** An error at a word of a line. */
 export function refusalAt(
-  { path, lines }: Lines,
+  source: Lines,
   line: number,
   word: string,
   { expected, hint }: { expected: string; hint: string },
 ): UsageError {
-  const column = Math.max(0, lines[line - 1]?.indexOf(word) ?? 0) + 1;
-  return new UsageError(`${path}:${line}:${column}: expected ${expected}, got ${word}`, {
+  const column = Math.max(0, source.lines[line - 1]?.indexOf(word) ?? 0) + 1;
+  return new UsageError(`${exactPlace(source, line)}:${column}: expected ${expected}, got ${word}`, {
     code: 'IMPORT_HAPROXY',
     hint,
   });
@@ -132,11 +146,12 @@ function refuseWithoutLeader(source: Lines & Pick<HaproxySource, 'sections'>): n
     const found = check.exec(lines[index] ?? '')?.[0];
     if (found !== undefined) throw refusalAt(source, index + 1, found, { expected, hint });
   }
-  throw refusalAt(source, back?.number ?? 1, 'none', { expected, hint });
+  const more = 'If HAProxy reads more files, such as a folder conf.d, give --haproxy once for each.';
+  throw refusalAt(source, back?.number ?? 1, 'none', { expected, hint: `${hint} ${more}` });
 }
 
-function refuseTwoClusters(sections: readonly ConfigSection[], path: string): void {
-  const [first, ...others] = writeListenersOf(sections);
+function refuseTwoClusters(source: Pick<HaproxySource, 'files' | 'sections'>): void {
+  const [first, ...others] = writeListenersOf(source.sections);
   const other = others.find(
     ({ servers }) => !servers.some((one) => first?.servers.some((own) => isSameNode(one, own))),
   );
@@ -144,7 +159,7 @@ function refuseTwoClusters(sections: readonly ConfigSection[], path: string): vo
   const describe = ({ front, servers }: Listener) =>
     `${front.kind} ${front.name} (${servers.map(({ name }) => name).join(', ')})`;
   const two = `${describe(first)}, ${describe(other)}`;
-  throw new UsageError(`${path}:${other.front.number}: expected one cluster, got two: ${two}`, {
+  throw new UsageError(`${exactPlace(source, other.front.number)}: expected one cluster, got two: ${two}`, {
     code: 'TWO_CLUSTERS',
     hint: 'Import each of them with a copy of the file that has only its own sections.',
   });

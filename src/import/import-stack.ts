@@ -39,7 +39,8 @@ export interface Sources {
   patroni?: string | readonly string[] | undefined;
   showConfig?: string | undefined;
   envFile?: readonly string[] | undefined;
-  haproxy?: string | undefined;
+  /** Files and folders, as after `haproxy -f`. */
+  haproxy?: string | readonly string[] | undefined;
   pgbouncer?: string | undefined;
   /** What `--ssh` has read, in place of all those. */
   hosts?: HostFacts | undefined;
@@ -54,7 +55,7 @@ export interface ImportedStack {
   origins: Findings['origins'];
   legend?: Legend;
   running?: Running;
-  /** For each line of `stack.haproxy`, the number of the user's line. */
+  /** For each line of `stack.haproxy`, the number of the user's line, counted through all files. */
   haproxyLines: number[];
   /** The sources as they were read, with their secrets. `nodes` is by the twin's names. */
   read: {

@@ -1,6 +1,7 @@
 import { UsageError } from '../core/errors.js';
 import type { Scenario } from '../scenario/schema.js';
 import { parseStack } from '../scenario/stack-file.js';
+import { exactPlace } from './haproxy-files.js';
 import { located } from './hosts/facts.js';
 import type { ImportedStack, Sources } from './import-stack.js';
 import { renderStack } from './write-stack.js';
@@ -32,7 +33,7 @@ function placeOf(lines: readonly string[], message: string, imported: ImportedSt
   const key = message.includes('safety_margin') ? 'safety_margin' : keyOf(lines.at(-1));
   const part = keyOf(lines.findLast((line) => /^\w/.test(line)));
   const finder = FINDERS[part];
-  if (finder) return finder(message, imported, sources);
+  if (finder) return finder(message, imported);
   if (`${part} ${key}`.includes('pgbouncer'))
     return `${imported.read.hosts?.pgbouncer?.path ?? sources.pgbouncer}: ${withOwnNames(key)}`;
   const variable = imported.read.env.findLast(({ name }) => name === withOwnNames(key));
@@ -45,14 +46,14 @@ function placeOf(lines: readonly string[], message: string, imported: ImportedSt
 /** For the keys of a stack that hold a whole file. */
 const FINDERS: Readonly<Record<string, typeof placeInHaproxy>> = { haproxy: placeInHaproxy };
 
-function placeInHaproxy(message: string, imported: ImportedStack, sources: Sources): string {
+function placeInHaproxy(message: string, imported: ImportedStack): string {
   const [, value = '\n', setting = ''] = /got (?:[A-Z]+ )?(.*) \((\w+)\)$/.exec(message) ?? [];
   const keyword = withOwnNames(setting);
   const own = imported.stack.haproxy?.split('\n') ?? [];
   const index = [`${keyword} ${value}`, ` ${keyword} `, value]
     .map((words) => own.findIndex((line) => line.includes(words)))
     .find((found) => found >= 0);
-  return `${imported.read.haproxy?.path ?? sources.haproxy}:${imported.haproxyLines[index ?? 0]}:1`;
+  return `${exactPlace(imported.read.haproxy ?? { files: [] }, imported.haproxyLines[index ?? 0] ?? 1)}:1`;
 }
 
 const OWN_NAMES: Readonly<Record<string, string>> = {

@@ -9,9 +9,10 @@ import type { CustomParts } from '../topology/custom-parts.js';
 import { WITH_PGBOUNCER } from '../topology/custom-pgbouncer.js';
 import { loadTopology, type Topology } from '../topology/topology.js';
 import { rewriteHaproxy } from './haproxy-file.js';
+import { readHaproxyFiles, shortPlace } from './haproxy-files.js';
 import type { LineContext } from './haproxy-lines.js';
 import { planHaproxy, type HaproxyPlan } from './haproxy-plan.js';
-import { parseHaproxy, type HaproxyReading, type HaproxySource } from './haproxy-source.js';
+import { parseHaproxy, parseHaproxyFiles, type HaproxyReading, type HaproxySource } from './haproxy-source.js';
 import type { Sources } from './import-stack.js';
 import type { Network } from './layout/network.js';
 import type { Members } from './members.js';
@@ -59,7 +60,7 @@ export async function readProxies(
     haproxy:
       haproxy === undefined
         ? undefined
-        : parseHaproxy(await readUserTextOrLatin1(haproxy, 'a haproxy.cfg'), haproxy, variables, reading),
+        : parseHaproxyFiles(await readHaproxyFiles([haproxy].flat()), variables, reading),
     pgbouncer:
       pgbouncer === undefined
         ? undefined
@@ -124,7 +125,8 @@ const PAST_POOLER: Change = {
 };
 
 /** A note where members are missing among the servers for writes. */
-function unreachable({ path, write: { back } }: HaproxySource, plan: HaproxyPlan, members: Members): Change[] {
+function unreachable(source: HaproxySource, plan: HaproxyPlan, members: Members): Change[] {
+  const { back } = source.write;
   const served = new Set(
     plan.servers
       .get(back)
@@ -133,18 +135,19 @@ function unreachable({ path, write: { back } }: HaproxySource, plan: HaproxyPlan
   ).size;
   if (served >= members.count) return [];
   const why = `kept: it has ${served} of the ${members.count} nodes, so writes fail while another one leads`;
-  return [{ at: `${basename(path)}:${back.number}`, was: `${back.kind} ${back.name}`, why }];
+  return [{ at: shortPlace(source, back.number), was: `${back.kind} ${back.name}`, why }];
 }
 
 /** A note where the port for writes is only a guess. */
-function passedByReplicas({ path, write: { front, check }, hasUnreadCheck }: HaproxySource): Change[] {
+function passedByReplicas(source: HaproxySource): Change[] {
+  const { front, check } = source.write;
   if (passedBy(check) === 'leader') return [];
   const flaw =
     passedBy(check) === 'all' ? `replicas pass its check ${check} too` : `the leader fails its check ${check}`;
-  const why = hasUnreadCheck
+  const why = source.hasUnreadCheck
     ? "assumed: the file's script, agent or tcp-check finds the leader; the twin has an HAProxy of its own, so this file is not tested"
     : `assumed: the port for writes, although ${check === NO_HTTP_CHECK ? 'it does not ask Patroni' : flaw}`;
-  return [{ at: `${basename(path)}:${front.number}`, was: `${front.kind} ${front.name}`, why }];
+  return [{ at: shortPlace(source, front.number), was: `${front.kind} ${front.name}`, why }];
 }
 
 function leadsTo(haproxy: HaproxySource | undefined, wanted: number): boolean {

@@ -49,9 +49,7 @@ export class PatchedFiles {
 
   /** Applies a change, unless it fails or the patch would have to show a line that may hold a secret. */
   edit(path: string, change: (lines: readonly string[]) => string[] | undefined): boolean {
-    const key = this.texts ? path : resolve(path);
-    if (!this.files.has(key)) this.files.set(key, fileOf(this.texts ? this.texts.get(key) : readFile(key)));
-    const file = this.files.get(key);
+    const file = this.open(path);
     const lines = file && change(file.lines);
     if (!lines) return false;
     const removed = diffLines(file.before, textOf({ ...file, lines })).filter((part) => part.removed);
@@ -66,6 +64,24 @@ export class PatchedFiles {
       return false;
     file.lines = lines;
     return true;
+  }
+
+  /** As `edit`, for files that a program reads as one text. All of them take their part of the change, or none. */
+  editJoined(paths: readonly string[], change: (lines: readonly string[]) => string[] | undefined): boolean {
+    const files = paths.flatMap((path) => this.open(path) ?? []);
+    if (files.length < paths.length) return false;
+    const before = files.map(({ lines }) => lines);
+    const joined = change(before.flatMap((lines, index) => (index === 0 ? lines : [NEXT_FILE, ...lines])));
+    const parts = joined?.join('\n').split(`\n${NEXT_FILE}\n`);
+    if (parts && paths.every((path, index) => this.edit(path, () => parts[index]?.split('\n')))) return true;
+    for (const [index, file] of files.entries()) file.lines = before[index] ?? file.lines;
+    return false;
+  }
+
+  private open(path: string): File | undefined {
+    const key = this.texts ? path : resolve(path);
+    if (!this.files.has(key)) this.files.set(key, fileOf(this.texts ? this.texts.get(key) : readFile(key)));
+    return this.files.get(key);
   }
 
   changed(): { path: string; before: string; after: string }[] {
@@ -97,6 +113,8 @@ export class PatchedFiles {
 }
 
 const MARK = '\ufeff';
+/** A comment that no file has, since `fileOf` takes none with a NUL. */
+const NEXT_FILE = '#\0';
 
 function textOf({ before, lines, newline }: File): string {
   return (before.startsWith(MARK) ? MARK : '') + lines.join(newline);

@@ -52,12 +52,7 @@ function patchedBy(input: Input, edits: readonly Edit[], version: string): { fil
 }
 
 /** Returns whether the patch and `patronictl` together make the edit. */
-function addToPatch(
-  files: PatchedFiles,
-  { imported, haproxyPath, stack }: Input,
-  edit: Edit,
-  version: string,
-): boolean {
+function addToPatch(files: PatchedFiles, { imported, stack }: Input, edit: Edit, version: string): boolean {
   if (edit.of === 'unit') return true;
   if (!imported) return edit.of === 'dynamic';
   const { nodes, env } = imported.read;
@@ -82,8 +77,14 @@ function addToPatch(
       return own.length > 0 && own.map(([, file]) => set(file, edit.path)).every(Boolean);
     }
     case 'proxy': {
-      const paths = imported.read.hosts?.proxies.map(({ path }) => path) ?? [haproxyPath ?? []].flat();
-      const made = paths.map((path) => files.edit(path, (lines) => editedProxy(lines, edit, imported)));
+      const { hosts, haproxy } = imported.read;
+      const proxies = hosts?.proxies.map((one) => [one]) ?? (haproxy ? [haproxy.files] : []);
+      const made = proxies.map((own) =>
+        files.editJoined(
+          own.map(({ path }) => path),
+          (lines) => editedProxy(lines, edit, imported),
+        ),
+      );
       return made.length > 0 && made.every(Boolean);
     }
     case 'hba': {

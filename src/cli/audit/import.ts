@@ -8,6 +8,7 @@ import type { SshOptions } from '../../hosts/connect.js';
 import { located } from '../../import/hosts/facts.js';
 import { readNamedHosts } from '../../import/hosts/read-hosts.js';
 import { checkHaproxy } from '../../import/check-haproxy.js';
+import { shortPlace } from '../../import/haproxy-files.js';
 import { importStack } from '../../import/import-stack.js';
 import { renderStack } from '../../import/write-stack.js';
 import { ensureImages } from '../../images/images.js';
@@ -25,7 +26,7 @@ export interface ImportCommandOptions extends RestOptions, SshOptions, KubeOptio
   patroni?: string[];
   showConfig?: string;
   envFile?: string[];
-  haproxy?: string;
+  haproxy?: string[];
   pgbouncer?: string;
   output?: string;
   force: boolean;
@@ -42,10 +43,14 @@ export async function importCommand(url: string | undefined, options: ImportComm
   const { haproxy, changes = [] } = imported.stack;
   const text = renderStack(imported, commandOf(rest, options));
   await parseImported(imported, options);
-  if (haproxy !== undefined)
+  const source = imported.read.haproxy;
+  if (haproxy !== undefined && source)
     await askHaproxy(
       haproxy,
-      { file: basename(imported.read.haproxy?.path ?? ''), lines: imported.haproxyLines },
+      {
+        file: source.files.map(({ path }) => basename(path)).join(', '),
+        places: imported.haproxyLines.map((line) => shortPlace(source, line)),
+      },
       packagesOf(imported.stack),
     ).catch((error: unknown) => {
       if (hosts && error instanceof Error) error.message = located(error.message, hosts);
@@ -70,7 +75,7 @@ export async function importCommand(url: string | undefined, options: ImportComm
 /** Without an engine the file is checked when its stack comes up. */
 async function askHaproxy(
   text: string,
-  origin: { file: string; lines: number[] },
+  origin: { file: string; places: string[] },
   packages: Packages | undefined,
 ): Promise<void> {
   let engine: Engine;

@@ -66,7 +66,7 @@ export function addSourceOptions(command: Command): Command {
     .option('--patroni <file>', 'a patroni.yml or a configuration directory; once for each node', collect)
     .option('--show-config <file>', 'the output of `patronictl show-config`')
     .option('--env-file <file>', 'PATRONI_* variables, and values for placeholders in the files', collect)
-    .option('--haproxy <file>', 'a haproxy.cfg')
+    .option('--haproxy <file>', 'a haproxy.cfg or a folder of *.cfg; once for each `haproxy -f`', collect)
     .option('--pgbouncer <file>', 'the pgbouncer.ini of the database hosts')
     .option('--cacert <file>', 'authority that signed the certificate of the REST API')
     .option('--cert <file>', 'certificate to show to the REST API')
