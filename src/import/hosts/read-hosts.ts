@@ -13,6 +13,7 @@ import { dataDirectoryOf, HBA, portIn, readNode, readPatroni, UNIT, type Patroni
 import { noteDifferences, readHaproxy, readPgbouncer, type Signs } from './read-proxies.js';
 import { requireRights, TO_AUDIT } from '../../pods/rights.js';
 import { accessOf, type KubeOptions } from '../../remote/kube/kubectl.js';
+import { tunnelTo } from '../../remote/kube/tunnel.js';
 import { describePods, listBudgets, patronisOf } from './read-pods.js';
 
 interface ReadOptions extends RestOptions, SshOptions, KubeOptions {
@@ -37,9 +38,10 @@ async function readPods(options: ReadOptions): Promise<HostFacts> {
   const { access, cluster: name } = await accessOf(options);
   await requireRights(access, TO_AUDIT);
   const [{ scope, patronis }, budgets] = await Promise.all([patronisOf(access, name), listBudgets(access)]);
-  const facts = await readHosts(
-    patronis.map(({ host }) => host),
-    { ...options, cluster: scope },
+  const hosts = patronis.map(({ host }) => host);
+  // Every user of this machine can connect to a tunnel, and a REST API may have no login.
+  const facts = await readHosts(hosts, { ...options, cluster: scope }).finally(() =>
+    Promise.all(hosts.map(({ ref }) => tunnelTo(ref).close())),
   );
   const pods = describePods(patronis, budgets);
   facts.reasons.set(UNIT, 'what restarts it in a pod is not read');

@@ -24,7 +24,7 @@ it('says that a pod is down only if the API says so', async () => {
   const cluster = { pod: RUNNING as object | number };
   const remote = kubeRemote(await fakeKubectl(cluster));
   const stateWith = (pod: object | number) => (Object.assign(cluster, { pod }), remote.state());
-  expect(await stateWith(RUNNING)).toEqual({ is: 'up', bootId: 'first', ip: '192.0.2.1' });
+  expect(await stateWith(RUNNING)).toEqual({ is: 'up', bootId: 'first', ip: '127.0.0.1' });
   expect(await stateWith(podWith('first', { postgres: { waiting: {} } }))).toEqual({ is: 'down' });
   expect(await stateWith(404)).toEqual({ is: 'down' });
   expect(await stateWith(403)).toEqual({ is: 'unknown' });
@@ -51,4 +51,13 @@ it.each([
   const closed = once(socket, 'close').then(() => 'closed');
   expect(await Promise.race([closed, sleep(expected === 'silent' ? 800 : 10_000).then(() => 'silent')])).toBe(expected);
   socket.destroy();
+});
+
+it('a closed tunnel ends its connections, and leaves no port', async () => {
+  const tunnel = tunnelTo(await fakeKubectl({ pod: 500 }));
+  const port = await tunnel.tunnel('127.0.0.1', 9);
+  const socket = connect(port, '127.0.0.1').on('error', () => undefined);
+  await once(socket, 'connect');
+  await Promise.all([new Promise((resolve) => socket.once('close', resolve)), tunnel.close()]);
+  await expect(once(connect(port, '127.0.0.1'), 'connect')).rejects.toMatchObject({ code: 'ECONNREFUSED' });
 });

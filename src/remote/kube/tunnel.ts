@@ -1,6 +1,6 @@
 import type { ChildProcessWithoutNullStreams } from 'node:child_process';
 import { once } from 'node:events';
-import { createServer, type AddressInfo, type Socket } from 'node:net';
+import { createServer, type AddressInfo, type Server, type Socket } from 'node:net';
 import { messageOf } from '../../core/errors.js';
 import { leaveRunning } from '../../core/programs.js';
 import { timeout } from '../../core/timeouts.js';
@@ -36,6 +36,7 @@ class PodTunnel {
   /** Called when the relay is lost. */
   onLost: ((reason: string) => void) | undefined;
   private readonly ports = new Map<string, Promise<number>>();
+  private readonly servers: Server[] = [];
   private readonly waiting = new Map<Socket, { to: string; early: Buffer[] }>();
   private readonly open = new Map<number, Socket>();
   private relay: ChildProcessWithoutNullStreams | undefined;
@@ -44,11 +45,12 @@ class PodTunnel {
 
   constructor(private readonly ref: KubeRef) {}
 
-  /** The port on 127.0.0.1 that leads to that address. It lasts as long as this process. */
+  /** The port on 127.0.0.1 that leads to that address. It lasts until `close`. */
   tunnel(address: string, port: number): Promise<number> {
     const to = `${address} ${port}`;
     const listen = async (): Promise<number> => {
       const server = createServer({ noDelay: true }, (socket) => this.accept(socket, to)).unref();
+      this.servers.push(server);
       await once(server.listen(0, '127.0.0.1'), 'listening');
       return (server.address() as AddressInfo).port;
     };
@@ -73,6 +75,15 @@ class PodTunnel {
     relay.ref();
     relay.kill();
     await once(relay, 'exit');
+  }
+
+  /** Closes the ports, ends their connections, and then the relay. */
+  async close(): Promise<void> {
+    this.ports.clear();
+    for (const server of this.servers.splice(0)) server.close();
+    for (const socket of [...this.waiting.keys(), ...this.open.values()]) socket.destroy();
+    this.waiting.clear();
+    await this.stop();
   }
 
   private forget(): void {
