@@ -10,7 +10,7 @@ import { runningOf } from '../hosts/running.js';
 import { dataDirectoryOf, portIn } from '../import/hosts/read-node.js';
 import { patronisOf, scopesFor, type PodPatroni } from '../import/hosts/read-pods.js';
 import { isKubeLab } from '../lab/kube-lab.js';
-import { isMember } from '../pods/open.js';
+import { isMember, listPods } from '../pods/open.js';
 import { requireRights, TO_DRILL } from '../pods/rights.js';
 import { ask } from '../remote/kube/api.js';
 import { accessOf, type KubeAccess, type KubeOptions } from '../remote/kube/kubectl.js';
@@ -54,7 +54,7 @@ except OSError: pass`;
 export async function findOnPods(named: NamedPods): Promise<FoundProject> {
   const { access, cluster: name, ...place } = await accessOf(named);
   await requireRights(access, TO_DRILL);
-  await refuseOtherDrill(access, scopesFor(name));
+  await refuseOtherDrill(access, scopesFor(name, await listPods(access)));
   const { scope, patronis, pods } = await patronisOf(access, name);
   const [first] = patronis;
   const { labels, kind, roleLabels } = dcsOf(first, scope);

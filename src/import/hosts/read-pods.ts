@@ -35,16 +35,21 @@ export async function patronisOf(
   const all = (await Promise.all(candidatesAmong(pods, access, name).map(read))).flat();
   const scopeOf = ({ values }: Patroni): string => scalarText(values['scope']);
   const scopes = [...new Set(all.map(scopeOf))];
-  const fitting = scopesFor(name).find((one) => scopes.includes(one));
-  const [first, ...others] = all.filter((one) => scopeOf(one) === fitting);
+  const named = all.filter((one) => scopesFor(name, [one.host.pod]).includes(scopeOf(one)));
+  const fitting = scopesFor(name, pods).find((scope) => named.some((one) => scopeOf(one) === scope));
+  const [first, ...others] = named.filter((one) => scopeOf(one) === fitting);
   if (first) return { scope: scopeOf(first), patronis: [first, ...others], pods };
   const message = `expected a running Patroni of ${name} in the namespace ${access.namespace}, got ${scopes.join(', ') || 'none'}`;
   throw new UsageError(message, { code: 'NO_PATRONI' });
 }
 
-/** Crunchy's operator adds `-ha`. No other scope counts, since the name is also the consent to break the cluster. */
-export function scopesFor(name: string): string[] {
-  return [name, `${name}-ha`];
+/**
+ * Crunchy's and Percona's operators add `-ha`, and label the pods with the name. No other scope counts, since the name
+ * is also the consent to break the cluster.
+ */
+export function scopesFor(name: string, pods: readonly Pod[]): string[] {
+  const hasSuffix = pods.some((pod) => hasLabels(pod, { 'postgres-operator.crunchydata.com/cluster': name }));
+  return hasSuffix ? [name, `${name}-ha`] : [name];
 }
 
 export async function listBudgets(access: KubeAccess): Promise<Budget[]> {
