@@ -24,7 +24,7 @@ import { usualPorts } from '../user-compose/usual-ports.js';
 import { unhealthy, unlessSilent, type NamedHosts } from '../user-hosts/find.js';
 import { logIn, membersOf, requireAllOf, settingOf } from '../user-hosts/members.js';
 import { clientPodOf, refuseOtherDrill } from './client-pod.js';
-import { obstaclesOf } from './obstacles.js';
+import { surveyPods } from './obstacles.js';
 import { chooseServices, type Service, type ServicePort } from './services.js';
 
 /** What the command line says of a cluster on Kubernetes. */
@@ -123,9 +123,8 @@ export async function findOnPods(named: NamedPods): Promise<FoundProject> {
     pods: {
       client,
       api: await findApi(first),
-      clientPorts: [services.write.targetPort, services.read.targetPort, ...endpointPortsOf(first)],
       toolsImage: named.toolsImage ?? first.host.container.image,
-      obstacles: await obstaclesOf(patronis, named.toolsImage),
+      ...(await surveyPods(patronis, leader, named.toolsImage)),
       lab: isKubeLab(place.name, place.server) ? { controlPlane: inLab('control'), nodeOf } : undefined,
     },
   };
@@ -150,11 +149,6 @@ function dcsOf(patroni: PodPatroni, scope: string): { labels: Labels; kind: stri
     kind: isTruthy(valueAt(patroni.values, [section, 'use_endpoints'])) ? 'endpoints' : 'configmaps',
     roleLabels: [get('role_label') || 'role', get('tmp_role_label')],
   };
-}
-
-/** Those that Patroni enters in its Endpoints. */
-function endpointPortsOf({ values }: PodPatroni): number[] {
-  return [valueAt(values, [DCS_OF_PODS, 'ports'])].flat().flatMap((one) => Number(sectionOf(one)['port']) || []);
 }
 
 function nodeWithoutPod(access: KubeAccess, name: string, role: StackNode['role']): StackNode {

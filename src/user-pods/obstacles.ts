@@ -1,23 +1,43 @@
-import type { DrillPods } from '../components/pods.js';
+import type { DrillPods, PodMember } from '../components/pods.js';
 import { timeout } from '../core/timeouts.js';
+import { probesOf } from '../faults/on-pod/probes.js';
+import { whyNotEvicted, whyNotReplaced } from '../faults/on-pod/replacement.js';
 import { toolsRequest } from '../faults/on-pod/requests.js';
 import { dataDirectoryOf } from '../import/hosts/read-node.js';
 import type { PodPatroni } from '../import/hosts/read-pods.js';
 import { volumeOf } from '../pods/open.js';
 import { describeLack, lacking } from '../pods/rights.js';
 import { ApiRefusal, ask } from '../remote/kube/api.js';
+import { pythonCommand } from '../remote/kube/relay.js';
+import { execute } from '../remote/remote.js';
 
 const HAS_TOOLS = 'command -v nft || command -v iptables-restore';
-const PARENT =
-  'p=$(sed -n "s/^PPid:.//p" "/proc/$0/status"); if [ "$p" = 0 ]; then echo none; else cat "/proc/$p/comm"; fi';
-/** Supervisors, and those with whose child the container ends. */
-const RESTARTS = /^(none|runsv|s6-supervise|tini|dumb-init|catatonit)$/;
 
-/** Why faults cannot be done to these pods. It is known before the first one, and changes nothing. */
-export async function obstaclesOf(
+/**
+ * Prints what follows the end of that pid: `container` if the container ends with it, or the folder of its service
+ * under runit or s6. An orphan is a child of the init too, and a command of `kubectl exec` has no parent either.
+ */
+const SUPERVISOR = `
+import os, sys
+def read(pid, name):
+    try: return open('/proc/%s/%s' % (pid, name), errors='replace').read()
+    except OSError: return ''
+own = [pid for pid in os.listdir('/proc') if pid.isdigit() and read(pid, 'cgroup') == read('self', 'cgroup')]
+stats = {pid: read(pid, 'stat').rpartition(')')[2].split() for pid in own}
+def eldest(parent): return min([(int(stat[19]), int(pid), pid) for pid, stat in stats.items() if stat[1:2] == [parent]] or [['']])[-1]
+pid = sys.argv[1]
+parent = stats[pid][1]
+name, service = read(parent, 'comm').strip(), '/proc/%s/cwd' % parent
+if name in ('runsv', 's6-supervise'):
+    if os.access(service + '/supervise/control', os.W_OK): print(os.readlink(service))
+elif pid == eldest('0') or (name in ('tini', 'dumb-init', 'catatonit') and parent == eldest('0') and pid == eldest(parent)): print('container')`;
+
+/** What can be done to these pods, and why the rest cannot. It is known before the first fault, and changes nothing. */
+export async function surveyPods(
   patronis: readonly [PodPatroni, ...PodPatroni[]],
+  leader: PodPatroni,
   toolsImage: string | undefined,
-): Promise<DrillPods['obstacles']> {
+): Promise<Pick<DrillPods, 'obstacles' | 'members'>> {
   const [{ host }] = patronis;
   const { access } = host.ref;
   const without = async (right: string): Promise<string | undefined> => {
@@ -39,27 +59,52 @@ export async function obstaclesOf(
     (await host.remote.exec(['sh', '-c', HAS_TOOLS], { timeoutMs: timeout('answer') })).exitCode === 0
       ? undefined
       : "Patroni's image has neither nft nor iptables: name one that has with --tools-image";
+  const mayNotEvict = await without('create pods/eviction');
+  const survey = async (
+    patroni: PodPatroni,
+  ): Promise<{ name: string; member: PodMember; kill: string | undefined }> => {
+    const { name, pod, remote } = patroni.host;
+    const command = pythonCommand(SUPERVISOR, String(patroni.program.pid));
+    const supervisor = (await execute(remote, command, { timeoutMs: timeout('answer') })).trim();
+    const member = {
+      isLeader: patroni === leader,
+      service: supervisor.startsWith('/') ? supervisor : undefined,
+      probes: await probesOf(pod, remote),
+      whyNotReplaced: await whyNotReplaced(access, pod),
+      whyNotEvicted: mayNotEvict ?? (await whyNotEvicted(access, pod)),
+    };
+    // A Patroni that nothing starts again would leave its PostgreSQL as a second primary for good.
+    const returns = member.service !== undefined || (supervisor === 'container' && pod.spec.restartPolicy === 'Always');
+    return { name, member, kill: returns ? undefined : `nothing is known to start Patroni again in ${name}` };
+  };
+  const surveys = await Promise.all(patronis.map(survey));
+  const onNode = patronis.find((one) => one.host.pod.spec.hostNetwork)?.host.name;
+  const rules =
+    onNode === undefined
+      ? ((await without('patch pods/ephemeralcontainers')) ?? (await refusal()) ?? (await noTools()))
+      : `${onNode} has the network of its node, so a cut would hit all of the node`;
   return {
-    deletion: patronis.map(whyNotDeleted).find(Boolean),
-    kill: (await Promise.all(patronis.map(whyNotKilled))).find(Boolean),
-    eviction: await without('create pods/eviction'),
-    rules: (await without('patch pods/ephemeralcontainers')) ?? (await refusal()) ?? (await noTools()),
+    members: Object.fromEntries(surveys.map(({ name, member }) => [name, member])),
+    obstacles: {
+      deletion: patronis.map(whyNotDeleted).find(Boolean),
+      signal: patronis.map(whyNoSignal).find(Boolean),
+      kill: surveys.map(({ kill }) => kill).find(Boolean),
+      rules,
+    },
   };
 }
 
-/** A Patroni that nothing starts again would leave its PostgreSQL as a second primary for good. */
-async function whyNotKilled({ host, program }: PodPatroni): Promise<string | undefined> {
-  const { stdout } = await host.remote.exec(['sh', '-c', PARENT, String(program.pid)], {
-    timeoutMs: timeout('answer'),
-  });
-  return RESTARTS.test(stdout.trim()) ? undefined : `nothing is known to start Patroni again in ${host.name}`;
+/** The end of a process, or a probe that then fails, can restart the container. */
+function whyNoSignal(patroni: PodPatroni): string | undefined {
+  const { host } = patroni;
+  if (host.pod.spec.hostPID) return `${host.name} sees the processes of its node, so a signal could hit another pod`;
+  const volume = volumeOf(host, dataDirectoryOf(patroni));
+  return volume ? undefined : `${host.name} could lose its data with its container: it is on no volume`;
 }
 
+/** A new pod may get another node, and with it another hostPath. */
 function whyNotDeleted(patroni: PodPatroni): string | undefined {
   const { host } = patroni;
-  // A new pod may get another node, and with it another hostPath.
-  if (!volumeOf(host, dataDirectoryOf(patroni))?.persistentVolumeClaim)
-    return `${host.name} could lose its data with its pod: it is on no PersistentVolumeClaim`;
-  const hasOwner = host.pod.metadata.ownerReferences?.some(({ kind }) => kind === 'StatefulSet');
-  return hasOwner ? undefined : `no StatefulSet would bring ${host.name} back under its name`;
+  if (volumeOf(host, dataDirectoryOf(patroni))?.persistentVolumeClaim) return undefined;
+  return `${host.name} could lose its data with its pod: it is on no PersistentVolumeClaim`;
 }

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { StackNode } from '../components/cluster.js';
-import type { DrillPods } from '../components/pods.js';
+import type { DrillPods, PodMember } from '../components/pods.js';
 import { refOf } from '../remote/kube/kubectl.js';
 import { findScenario } from '../scenario/find.js';
 import { loadScenarioFile } from '../scenario/load.js';
@@ -13,7 +13,11 @@ const access = { namespace: 'staging', kubeconfig: '' };
 const port = (container: number) => ({ host: '127.0.0.1', port: 1, container });
 
 /** A scenario of the catalogue on three pods of a user's cluster, and what it would do to the first. */
-async function plan(name: string, own: Partial<DrillPods> = {}, { isInit = false, failsafeMode = false } = {}) {
+async function plan(
+  name: string,
+  own: Partial<DrillPods> = {},
+  { isInit = false, failsafeMode = false, steps = [] as object[] } = {},
+) {
   const members = [0, 1, 2].map((number): StackNode => ({
     name: `orders-${number}`,
     role: 'patroni',
@@ -38,17 +42,22 @@ async function plan(name: string, own: Partial<DrillPods> = {}, { isInit = false
   const project = { ...described, hosts: [], namespace: 'staging' };
   const userStack = scenarioSchema.shape.stack.parse({ project, settings: { failsafeMode } });
   const { scenario } = await loadScenarioFile(await findScenario(name), { userStack });
+  if (steps.length > 0) scenario.steps = scenarioSchema.shape.steps.parse(steps);
   const client = { ref: refOf(access, 'load', 'client'), manifest: {} };
   const pods = {
     client,
     api: [{ address: '198.51.100.1', port: 443 }],
-    clientPorts: [7432],
+    members: {},
     toolsImage: 'tools',
     obstacles: {},
     ...own,
   };
   return { scenario, action: planOnPods(scenario, { nodes, pods, topology: topologyOfProject(project) })[0]?.action };
 }
+
+const withMember = (isLeader: boolean, own: Partial<PodMember>): Partial<DrillPods> => ({
+  members: { 'orders-0': { isLeader, probes: { addresses: [], ports: [] }, ...own } },
+});
 
 const LAB = { lab: { controlPlane: 'control', nodeOf: {} } };
 
@@ -59,6 +68,14 @@ it.each<[string, Partial<DrillPods>, string]>([
   ['leader-wiped', {}, 'deletes data'],
   ['patroni-kill-stays-down', {}, 'nothing keeps a process down'],
   ['patroni-kill', { obstacles: { kill: 'no supervisor' } }, 'no supervisor'],
+  ['patroni-freeze', { obstacles: { signal: 'no volume' } }, 'no volume'],
+  ['leader-stop', withMember(true, { whyNotReplaced: 'pending' }), 'pending'],
+  [
+    'leader-kill',
+    { ...withMember(true, { whyNotReplaced: 'pending' }), lab: { controlPlane: '', nodeOf: { 'orders-0': 'a' } } },
+    'pending',
+  ],
+  ['leader-restart', withMember(true, { whyNotEvicted: 'budget' }), 'budget'],
   ['leader-restart', { obstacles: { deletion: 'no claim' } }, 'no claim'],
   ['leader-network-loss', { obstacles: { rules: 'forbidden' } }, 'forbidden'],
 ])('skips %s with %j', async (name, own, reason) => {
@@ -69,10 +86,36 @@ it.each(['patroni-kill', 'patroni-freeze'])('skips %s where Patroni is PID 1', a
   await expect(plan(name, {}, { isInit: true })).rejects.toThrow('PID 1');
 });
 
-it('cuts a pod off from its peers, the API and the ports of its clients, or from the API alone', async () => {
-  const alone = JSON.stringify((await plan('leader-network-loss')).action);
-  for (const rule of ['saddr 192.0.2.1', 'daddr 192.0.2.2', 'daddr 198.51.100.1', 'dport 5432', 'dport 7432'])
-    expect(alone).toContain(rule);
+it('refuses a replacement only for a pod that the step can hit', async () => {
+  const restart = (target: string) => ({ fault: 'restart', target });
+  const evicts = async (own: Partial<DrillPods>, ...steps: object[]) =>
+    (await plan('leader-restart', own, { steps })).action?.by;
+  const guardedLeader = withMember(true, { whyNotEvicted: 'budget' });
+  expect(await evicts(guardedLeader, restart('any-replica'), restart('any-replica'))).toBe('eviction');
+  await expect(evicts(guardedLeader, restart('orders-0'))).rejects.toThrow('budget');
+  expect((await plan('leader-stop', guardedLeader)).action).toEqual({ by: 'deletion' });
+  const outdatedReplica = withMember(false, { whyNotReplaced: 'pending' });
+  expect(await evicts(outdatedReplica, restart('leader'))).toBe('eviction');
+  await expect(evicts(outdatedReplica, restart('leader'), restart('leader'))).rejects.toThrow('pending');
+});
+
+it('leaves a guard that starts a supervised Patroni again', async () => {
+  const { action } = await plan('patroni-kill', withMember(true, { service: '/run/service/patroni' }));
+  expect(action).toMatchObject({
+    by: 'supervised-kill',
+    scripts: { undo: expect.stringContaining('printf u 1<> /run/service/patroni/supervise/control') as string },
+  });
+});
+
+it("cuts a pod off from everyone but the loopback and the kubelet's probes, or from the API alone", async () => {
+  const probes = { addresses: ['203.0.113.1'], ports: [8008] };
+  const { action: alone } = await plan('leader-network-loss', withMember(true, { probes }));
+  const script = alone?.by === 'rules' ? alone.scripts.inject.replaceAll(/ +/g, ' ') : '';
+  const chain = (...rules: string[]) =>
+    `priority -10;\n ${rules.join('\n ')}\n meta l4proto 58 return\n counter drop\n}`;
+  expect(script).toContain(chain('iif lo return', 'ip saddr 203.0.113.1 tcp dport 8008 return'));
+  expect(script).toContain(chain('oif lo return', 'ip daddr 203.0.113.1 tcp sport 8008 return'));
+  expect(script).toContain('-A chaos_0001_RUN_out -j DROP');
   const { action } = await plan('leader-etcd-cut');
   expect(action).toMatchObject({ cutFrom: [{ address: '198.51.100.1' }] });
   expect(JSON.stringify(action)).not.toMatch(/192\.0\.2|dport/);

@@ -2,9 +2,10 @@ import type { Cluster, StackNode } from '../components/cluster.js';
 import type { DrillPods } from '../components/pods.js';
 import { messageOf, NotPossibleError } from '../core/errors.js';
 import { shellQuoted } from '../core/shell.js';
-import { notOnPods, type PodAction } from '../faults/on-pod/action.js';
+import { notOnPods, replaces, type PodAction } from '../faults/on-pod/action.js';
 import { podActionOf } from '../faults/on-pod/prepare.js';
 import { guardedIn, reachCommand, removalRequest, toolsContainer, toolsRequest } from '../faults/on-pod/requests.js';
+import { isSelector, targetsIn } from '../faults/selectors.js';
 import { LEASE_S, RENEW_EVERY_MS } from '../hosts/guard.js';
 import { fullPath, type ApiRequest } from '../remote/kube/api.js';
 import type { Scenario } from '../scenario/schema.js';
@@ -26,8 +27,24 @@ export function planOnPods(scenario: Scenario, cluster: OnPods): (PossibleFault 
     const action = podActionOf(fault.node, fault.step, { ...cluster, ...fault });
     if (action?.by === 'deletion' && isHeld(fault, scenario))
       throw notOnPods(`a deleted pod returns at once, so step ${fault.number} could not keep it down`);
+    const obstacle = action && replaces(action, fault.node) ? whyNotRemoved(fault, action, cluster.pods) : undefined;
+    if (obstacle !== undefined) throw notOnPods(obstacle);
     return { ...fault, action };
   });
+}
+
+/**
+ * Only the first step is known to hit a present holder of its role. A disruption budget selects by role too, so the
+ * present holder answers for later ones. Each step asks again about the pod that it does hit.
+ */
+function whyNotRemoved({ number, step, node }: PossibleFault, { by }: PodAction, pods: DrillPods): string | undefined {
+  const member = pods.members[node.name];
+  const hasRole = targetsIn(step.target).some((target) => {
+    if (!isSelector(target)) return target === node.name;
+    return (target === 'leader') === member?.isLeader;
+  });
+  const replaced = hasRole || number > 1 ? member?.whyNotReplaced : undefined;
+  return replaced ?? (hasRole && by === 'eviction' ? member?.whyNotEvicted : undefined);
 }
 
 /** Whether the scenario counts on its fault lasting beyond a failover. */
@@ -95,7 +112,7 @@ function commandsOf(
     return [[API, `${action.by} of ${name}`, shown(removalRequest(action.by, name, 'UID'), pods)]];
   const { inject, release } = guardedIn(action.scripts, tag);
   const arm = `take a lease of ${LEASE_S} s, which is renewed every ${RENEW_EVERY_MS / 1000} s; arm the undo; inject`;
-  if (action.by === 'freeze')
+  if (action.by !== 'rules')
     return [
       [name, arm, inject],
       [name, 'heal', release],

@@ -54,7 +54,7 @@ it('prefers the usual port to one that goes past a proxy in the pod', () => {
     { port: 5432, targetPort: 7432 },
   ];
   const { write } = chooseServices([service('c', { ports })], { ...routing, leaderEndpoints: 'c' }, []);
-  expect(write).toMatchObject({ port: 5432, targetPort: 7432 });
+  expect(write.port).toBe(5432);
 });
 
 it('goes by --map, and reaches a headless Service by its name', () => {

@@ -12,8 +12,6 @@ export interface ServicePort {
   name: string;
   address: string;
   port: number;
-  /** Where that leads in a pod, as far as the Service tells. */
-  targetPort: number;
 }
 
 /** What Patroni's configuration says about the way to its members. */
@@ -82,8 +80,7 @@ export function chooseServices(
       metadata: { name },
       spec: { clusterIP = 'None' },
     } = service;
-    const targetPort = targetOf(service.spec.ports?.find((one) => one.port === port) ?? { port });
-    return { name, address: clusterIP === 'None' ? name : clusterIP, port, targetPort };
+    return { name, address: clusterIP === 'None' ? name : clusterIP, port };
   };
   const write = choose('write');
   if (!write) throw new UsageError('expected a Service that follows the leader, got none', { code: 'MAP', hint });

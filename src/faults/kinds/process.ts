@@ -12,8 +12,8 @@ import { setAside } from '../set-aside.js';
 import { hitsFirstProcess, signalProcess, WHOLE_CONTAINER } from '../signal-process.js';
 import type { RunningProgram } from '../../components/host.js';
 import { drillOf, notOnHosts, type HostAction } from '../on-host/action.js';
-import { crashPostgres, endProgram, endScript, freezeProgram, keepProgramDown } from '../on-host/programs.js';
-import { freezeBy, killBy, notOnPods, patroniIn } from '../on-pod/action.js';
+import { crashPostgres, endProgram, freezeProgram, keepProgramDown } from '../on-host/programs.js';
+import { endPatroni, freezeBy, killBy, notOnPods, patroniIn } from '../on-pod/action.js';
 
 const SIGNALS = ['kill', 'stop', 'terminate', 'keep-down'] as const;
 
@@ -115,16 +115,16 @@ export const processFault = defineFault({
     if (signal === 'keep-down') throw notOnHosts('keeping PostgreSQL down would change its files');
     return signal === 'stop' ? freezeProgram(program, 'postmaster') : crashPostgres(program);
   },
-  onPod: (node, { process, signal }, { pods }) => {
+  onPod: (node, { process, signal }, scene) => {
     const patroni = patroniIn(node);
     if (process !== 'patroni' && process !== 'postmaster') throw notOnPods(`no signal goes to ${process} there`);
     if (signal === 'keep-down') throw notOnPods('nothing keeps a process down in a pod');
     if (process === 'patroni' && patroni.isInit && signal !== 'terminate')
       throw notOnPods(`Patroni is PID 1 in ${node.name}, and so ignores that signal`);
-    if (signal === 'stop') return freezeBy(freezeProgram(patroni, process === 'patroni' ? 'itself' : process));
-    if (process === 'postmaster') return killBy(crashPostgres(patroni).inject);
-    if (pods.obstacles.kill !== undefined) throw notOnPods(pods.obstacles.kill);
-    return killBy(endScript(patroni, signal === 'kill' ? 'KILL' : 'TERM'));
+    if (scene.pods.obstacles.signal !== undefined) throw notOnPods(scene.pods.obstacles.signal);
+    if (signal === 'stop') return freezeBy(freezeProgram(patroni, process === 'patroni' ? 'itself' : process), process);
+    if (process === 'postmaster') return killBy(crashPostgres(patroni).inject, process);
+    return endPatroni(node, signal === 'kill' ? 'KILL' : 'TERM', scene);
   },
   prepare: (nodes, step, context) => nodes.map((node) => prepareOne(node, step, context)),
 });

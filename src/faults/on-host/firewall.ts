@@ -11,6 +11,8 @@ export interface Cut extends Pick<FilterParameters, 'direction' | 'action' | 'po
   sshPorts: readonly number[];
   /** Ports of the host that are closed to everyone. */
   closed?: readonly number[];
+  /** The cut is from every address, except for connections from these addresses or networks to these ports. */
+  allBut?: { addresses: readonly string[]; ports: readonly number[] } | undefined;
   /** The host is alone, so its announcements of a virtual IP are stopped too. */
   isAlone: boolean;
 }
@@ -43,25 +45,27 @@ export function cutOf(
 }
 
 function rulesOf(cut: Cut, way: 'in' | 'out'): Rule[] {
-  const { addresses, sshPorts, ports = [], closed = [], action } = cut;
+  const { addresses, sshPorts, ports = [], closed = [], allBut, action } = cut;
   const byPort = (numbers: readonly number[], ends: readonly string[]): Rule[] =>
     numbers.flatMap((port) => ends.map((end) => ({ nft: `tcp ${end} ${port}`, iptables: `-p tcp --${end} ${port}` })));
   const then = (rules: readonly Rule[], nft: string, iptables: string): Rule[] =>
     rules.map((rule) => ({ ...rule, nft: `${rule.nft} ${nft}`, iptables: `${rule.iptables} -j ${iptables}` }));
   const [end, flag] = way === 'in' ? ['saddr', '-s'] : ['daddr', '-d'];
-  const toPeers = (kinds: readonly Rule[]): Rule[] =>
-    addresses.flatMap((address) =>
+  const to = (places: readonly string[], kinds: readonly Rule[]): Rule[] =>
+    places.flatMap((address) =>
       kinds.map(({ nft, iptables }) => ({
-        family: isIP(address),
-        nft: `${isIP(address) === 6 ? 'ip6' : 'ip'} ${end} ${address} ${nft}`,
+        family: address.includes(':') ? 6 : 4,
+        nft: `${address.includes(':') ? 'ip6' : 'ip'} ${end} ${address} ${nft}`,
         iptables: `${flag} ${address} ${iptables}`,
       })),
     );
+  const toPeers = (kinds: readonly Rule[]): readonly Rule[] => (allBut ? kinds : to(addresses, kinds));
   const chosen = byPort(ports, ['sport', 'dport']);
   const tcp = { nft: 'meta l4proto tcp', iptables: '-p tcp' };
   const spared = [
     way === 'in' ? { nft: 'iif lo', iptables: '-i lo' } : { nft: 'oif lo', iptables: '-o lo' },
     ...byPort(sshPorts, ['sport', 'dport']),
+    ...(allBut ? to(allBut.addresses, byPort(allBut.ports, [way === 'in' ? 'dport' : 'sport'])) : []),
     // Without neighbour discovery, SSH over IPv6 from a peer would end as well.
     { family: 6, nft: 'meta l4proto 58', iptables: '-p 58' },
     ...(action === 'reset' ? [{ nft: 'tcp flags & rst == rst', iptables: '-p tcp --tcp-flags RST RST' }] : []),
@@ -91,7 +95,9 @@ export function firewall(cut: Cut, tag: string): Pick<HostAction, 'undo' | 'left
     ({ hook, rules }) =>
       `chain ${hook} { type filter hook ${hook} priority -10;\n${rules.map((rule) => `  ${rule.nft}\n`).join('')}}`,
   );
-  const families = cut.addresses.some((address) => isIP(address) === 6) ? [4, 6] : [4];
+  const families = [...cut.addresses, ...(cut.allBut?.addresses ?? [])].some((address) => isIP(address) === 6)
+    ? [4, 6]
+    : [4];
   const programOf = (family: number): string => (family === 6 ? 'ip6tables' : 'iptables');
   const restore = families.map((family) => {
     const lines = chains.flatMap(({ hook, name, rules }) => [

@@ -92,7 +92,7 @@ function awaitBoot(
  * If no supervisor has started the program again, a heal before the leader key has expired would hide what follows: a
  * second primary. No one would have healed it that soon.
  */
-async function outlastLease(
+export async function outlastLease(
   node: StackNode,
   left: string,
   sinceMs: number | undefined,

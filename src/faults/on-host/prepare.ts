@@ -5,7 +5,7 @@ import { EVERYONE } from '../target-schema.js';
 import { notOnHosts, type HostAction, type HostScene } from './action.js';
 import { injectionOf } from './inject.js';
 import { injectionOnPod } from '../on-pod/inject.js';
-import { podActionOf } from '../on-pod/prepare.js';
+import { podActionNow } from '../on-pod/prepare.js';
 
 /**
  * What a step does to a node by scripts; null: the fault's own `prepare` does it.
@@ -33,7 +33,7 @@ export async function prepareFault(
   for (const node of targets) {
     if (injections.some(({ alsoHits }) => alsoHits?.includes(node))) continue;
     const tag = isDrill ? tagOf(context.newTag()) : '';
-    const onPod = pods && podActionOf(node, step, { nodes, pods, tag, peers });
+    const onPod = pods && (await podActionNow(node, step, { nodes, pods, tag, peers }, context));
     const action = pods ? null : actionOf(node, step, { cluster, tag, peers });
     if (onPod) injections.push(await injectionOnPod(node, onPod, tag, context));
     else if (action) injections.push(injectionOf(node, action, tag, context));

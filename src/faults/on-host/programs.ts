@@ -10,7 +10,7 @@ const COMPARED_CHARACTERS = 1000;
  * Defines `pids`, which prints the processes of a program. They are known by their command line and unit, since a host
  * may run the same program for another cluster.
  */
-function pidsOf({ argv, unit }: RunningProgram): string {
+export function pidsOf({ argv, unit }: RunningProgram): string {
   // HAProxy adds these when it reloads, and drops them when it restarts.
   const end = argv.findIndex((word) => ['-sf', '-st', '-x'].includes(word));
   const line = (end < 0 ? argv : argv.slice(0, end)).join(' ');

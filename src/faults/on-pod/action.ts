@@ -6,14 +6,18 @@ import { NotPossibleError } from '../../core/errors.js';
 import { shellQuoted } from '../../core/shell.js';
 import type { HostAction } from '../on-host/action.js';
 import { cutOff } from '../on-host/firewall.js';
+import { endScript, pidsOf } from '../on-host/programs.js';
 import type { FilterParameters } from '../packet-filter.js';
+import type { Awaited } from './answer.js';
+import { guardFolder } from './requests.js';
 
 /** A fault on Kubernetes. Plain data, so that a dry run prints what a run does. */
 export type PodAction =
   | { by: 'deletion' | 'eviction' }
-  /** In Patroni's container. A kill leaves nothing to undo: Kubernetes or a supervisor starts what has ended. */
-  | { by: 'kill'; script: string }
-  | { by: 'freeze'; scripts: HostAction }
+  /** In Patroni's container. A kill leaves nothing to undo: Kubernetes or Patroni starts what has ended. */
+  | ({ by: 'kill'; script: string } & Awaited)
+  /** With a guard, since a supervisor may leave Patroni down. */
+  | ({ by: 'freeze' | 'supervised-kill'; scripts: HostAction } & Awaited)
   /** In an ephemeral container. Afterwards no connection from the pod may reach `cutFrom`. */
   | { by: 'rules'; scripts: HostAction; cutFrom: DrillPods['api'] }
   /** Commands of this machine. */
@@ -43,20 +47,50 @@ export function patroniIn({ name, program }: StackNode): RunningProgram {
 
 export function removal(node: StackNode, by: 'deletion' | 'eviction', { pods }: PodScene): PodAction {
   patroniIn(node);
-  const obstacle = pods.obstacles.deletion ?? pods.obstacles[by];
+  const obstacle = pods.obstacles.deletion;
   if (obstacle !== undefined) throw notOnPods(obstacle);
   return { by };
 }
 
-export function killBy(script: string): PodAction {
-  return { by: 'kill', script: `${PGREP}\n${script}` };
+/** Whether a new pod may take the place of this one. Kubernetes replaces that of a node that stays dead. */
+export function replaces({ by }: PodAction, { program }: StackNode): boolean {
+  return program !== undefined && (by === 'deletion' || by === 'eviction' || by === 'lab');
 }
 
-export function freezeBy({ inject, undo, left }: HostAction): PodAction {
-  return {
-    by: 'freeze',
-    scripts: { inject: `${PGREP}\n${inject}`, undo: `${PGREP}\n${undo}`, left: `${PGREP}\n${left}` },
+export function killBy(script: string, program: Awaited['program']): PodAction {
+  return { by: 'kill', script: `${PGREP}\n${script}`, program };
+}
+
+export function freezeBy(scripts: HostAction, program: Awaited['program']): PodAction {
+  return { by: 'freeze', scripts: withPgrep(scripts), program };
+}
+
+function withPgrep({ inject, undo, left, ...traits }: HostAction): HostAction {
+  return { ...traits, inject: `${PGREP}\n${inject}`, undo: `${PGREP}\n${undo}`, left: `${PGREP}\n${left}` };
+}
+
+/**
+ * A signal that ends Patroni. A `finish` script may then stop its service for good, as Spilo's does after SIGTERM. So
+ * the undo asks runit or s6 for it, and succeeds only once another Patroni runs than the one that was hit.
+ */
+export function endPatroni(node: StackNode, sent: 'KILL' | 'TERM', { pods, tag }: PodScene): PodAction {
+  if (pods.obstacles.kill !== undefined) throw notOnPods(pods.obstacles.kill);
+  const patroni = patroniIn(node);
+  const service = pods.members[node.name]?.service;
+  if (service === undefined) return killBy(endScript(patroni, sent), 'patroni');
+  const [hit, control] = [`${guardFolder(tag)}/hit`, `${service}/supervise/control`].map(shellQuoted);
+  // With its start time, since the Patroni of a restarted container may get the same pid.
+  const running = `${pidsOf(patroni)}; running() { for p in $(pids); do cut -d' ' -f1,22 /proc/$p/stat || true; done; }`;
+  const isBack = `running | grep -qvxF "$(cat ${hit} 2>/dev/null || echo none)"`;
+  const scripts: HostAction = {
+    inject: `${running}; running > ${hit}\n${endScript(patroni, sent)}`,
+    // Opened for reading too, the pipe does not block where its supervisor has ended.
+    undo: `${running}; ${isBack} || { [ ! -p ${control} ] || printf u 1<> ${control}; sleep 1; ${isBack}; }`,
+    left: `${running}; [ -n "$(running)" ] || echo 'Patroni does not run'`,
+    // After SIGTERM, PostgreSQL has stopped too, so no second primary can follow.
+    ...(sent === 'KILL' && { awaitsSupervisor: true }),
   };
+  return { by: 'supervised-kill', scripts: withPgrep(scripts) };
 }
 
 /** The death of a pod's node, or of the etcd behind the API. */
@@ -78,7 +112,7 @@ export function killInLab(node: StackNode, { pods: { lab } }: PodScene): PodActi
   return { by: 'lab', off, on, proof: 'its node is killed; it answers no more' };
 }
 
-/** `isAlone`: from the other members, the API and all clients. The kubelet's probes still reach the REST API. */
+/** `isAlone`: from everyone, an archive too. Only the loopback and the kubelet's probes remain. */
 export function cutPod(node: StackNode, step: FilterParameters, isAlone: boolean, scene: PodScene): PodAction {
   const { pods, nodes, tag } = scene;
   patroniIn(node);
@@ -91,9 +125,10 @@ export function cutPod(node: StackNode, step: FilterParameters, isAlone: boolean
     patroniIn(peer);
     return [{ address: peer.ip, port: portOf(peer, 'rest').container }];
   });
-  const isWhole = (step.ports ?? []).length === 0;
-  const closed = isAlone && isWhole ? [...new Set([portOf(node, 'postgres').container, ...pods.clientPorts])] : [];
+  const { ports = [] } = step;
   const addresses = [...new Set(places.map(({ address }) => address))];
-  const scripts = cutOff({ ...step, addresses, closed, sshPorts: [], isAlone: false }, tag);
-  return { by: 'rules', scripts, cutFrom: isWhole ? places : [] };
+  const allBut = isAlone ? (pods.members[node.name]?.probes ?? { addresses: [], ports: [] }) : undefined;
+  const scripts = cutOff({ ...step, addresses, allBut, sshPorts: [], isAlone: false }, tag);
+  const atPorts = addresses.flatMap((address) => ports.map((port) => ({ address, port })));
+  return { by: 'rules', scripts, cutFrom: ports.length === 0 ? places : atPorts };
 }

@@ -11,13 +11,18 @@ import { powerOff } from '../on-host/power-switch.js';
 import { runOnHost } from '../on-host/run-script.js';
 import { momentBetweenStamps, timed } from '../timing.js';
 import { answers, awaitAnswer } from '../undo/await-pod.js';
-import type { PodAction } from './action.js';
+import { notOnPods, replaces, type PodAction } from './action.js';
+import { whyNotEvicted, whyNotReplaced } from './replacement.js';
 import { guardedIn, guardFolder, reachCommand, removalRequest, toolsContainer, toolsRequest } from './requests.js';
-import { proofIn } from '../on-host/inject.js';
+import { outlastLease, proofIn } from '../on-host/inject.js';
 
 type PodNode = StackNode & { ref: KubeRef };
+type Places = Parameters<typeof reachCommand>[0];
 
-/** The injection that does an action to a node on Kubernetes. `tag` is unique. */
+/**
+ * The injection that does an action to a node on Kubernetes. `tag` is unique.
+ * @throws NotPossibleError if the pod, as it is now, must not be replaced.
+ */
 export async function injectionOnPod(
   node: StackNode,
   action: PodAction,
@@ -29,14 +34,25 @@ export async function injectionOnPod(
   const own = { ...node, ref };
   const undo = { undo: 'await-pod', ref, node: node.name } as const;
   const slowMs = timeout('hostBoot');
+  const pod = ref.pod === undefined ? undefined : await readPod(ref);
+  if (pod && replaces(action, node)) await requireReplaceable(ref, pod, action);
   if (action.by === 'lab')
     return { node, slowMs, undo: { ...undo, powerOn: action.on }, inject: () => switchOff(own, action, context) };
-  const pod = await readPod(ref);
   if (!pod) throw new Error(`there is no pod ${ref.id}`);
-  if (action.by === 'kill') return { node, slowMs, undo, inject: () => kill(own, pod, action.script, context) };
+  if (action.by === 'kill') {
+    const inject = (): Promise<Proof> => kill(own, pod, action.script, context);
+    return { node, slowMs, undo: { ...undo, program: action.program }, inject };
+  }
   if ('scripts' in action) return guardedInjection(node, { ref, pod }, action, tag, context);
   const graceMs = 1000 * pod.spec.terminationGracePeriodSeconds;
   return { node, slowMs: slowMs + graceMs, undo, inject: () => remove(own, pod, action.by, context) };
+}
+
+/** Roles move, and a StatefulSet or a budget can change after the plan was made. */
+async function requireReplaceable({ access }: KubeRef, pod: Pod, { by }: PodAction): Promise<void> {
+  const obstacle =
+    (await whyNotReplaced(access, pod)) ?? (by === 'eviction' ? await whyNotEvicted(access, pod) : undefined);
+  if (obstacle !== undefined) throw notOnPods(obstacle);
 }
 
 function until(
@@ -77,7 +93,7 @@ async function kill(node: PodNode, pod: Pod, script: string, context: FaultConte
   let output = '';
   const onOutput = (text: string): void => void (output += text);
   const ran = await timed(context.clock, () =>
-    remote.exec(['sh', '-ec', script], { onOutput, timeoutMs: timeout('step') }).catch(() => undefined),
+    remote.exec(['sh', '-ec', script], { onOutput, timeoutMs: timeout('gracefulStop') }).catch(() => undefined),
   );
   if (ran.value?.exitCode === 0) return proofIn(output, node, context);
   if (!/^before /m.test(output)) throw new Error(output.trim() || 'its script did not start');
@@ -123,20 +139,38 @@ function guardedInjection(
     }
   };
   const expired = `${guardFolder(tag)}.expired`;
+  const program = 'program' in action ? action.program : undefined;
+  let proof: Proof | undefined;
+  const cut = async (places: Places): Promise<Proof> => {
+    const output = runOnHost(context, where, inject);
+    const hasEnded = Promise.allSettled([output]);
+    // The script waits for a stopped packet. Between two idle pods, only our own attempts make one.
+    while (!(await Promise.race([hasEnded, sleep(1500)]))) await reachedAmong(ref, places, context);
+    const proven = await proofIn(await output, node, context);
+    const reached = await reachedAmong(ref, places, context);
+    // A network plugin may change an address before the pod's own rules see it.
+    if (reached.length > 0) throw new Error(`it still reaches ${reached.join(', ')}`);
+    return proven;
+  };
   return {
     node,
-    slowMs: timeout('gracefulStop'),
-    undo: { undo: 'release-pod', ref, node: node.name, uid: pod.metadata.uid, container, release, expired },
+    slowMs: timeout('recovered'),
+    undo: { undo: 'release-pod', ref, node: node.name, uid: pod.metadata.uid, container, release, expired, program },
     inject: async () => {
       if (action.by === 'rules') await startTools(where.ref, tag, context);
-      const output = await runOnHost(context, where, inject);
       renewing = keepLease();
-      if (action.by === 'rules') await requireCut(ref, action.cutFrom, context);
-      return proofIn(output, node, context);
+      if (action.by === 'rules') return cut(action.cutFrom);
+      if (action.by === 'freeze') return proofIn(await runOnHost(context, where, inject), node, context);
+      return (proof = await kill({ ...node, ref }, pod, inject, context));
     },
-    beforeHeal: () => {
-      over.abort();
-      return renewing;
+    beforeHeal: async () => {
+      const { awaitsSupervisor, left } = action.scripts;
+      try {
+        if (awaitsSupervisor) await outlastLease(node, left, proof?.atMs, context);
+      } finally {
+        over.abort();
+        await renewing;
+      }
     },
   };
 }
@@ -147,12 +181,6 @@ async function startTools(ref: KubeRef, tag: string, { cluster, signal }: FaultC
   await waitFor(() => seeRunning(ref), { what, timeoutMs: timeout('clientStart'), intervalMs: 200, signal });
 }
 
-/** A network plugin may change an address before the pod's own rules see it. */
-async function requireCut(
-  ref: KubeRef,
-  places: Parameters<typeof reachCommand>[0],
-  context: FaultContext,
-): Promise<void> {
-  const reached = (await execute(context.remoteOf(ref), reachCommand(places), { timeoutMs: timeout('answer') })).trim();
-  if (reached !== '') throw new Error(`it still reaches ${reached.split(/\s+/).join(', ')}`);
+async function reachedAmong(ref: KubeRef, places: Places, { remoteOf }: FaultContext): Promise<string[]> {
+  return (await execute(remoteOf(ref), reachCommand(places), { timeoutMs: timeout('answer') })).match(/\S+/g) ?? [];
 }

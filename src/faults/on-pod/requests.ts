@@ -6,12 +6,12 @@ import type { HostAction } from '../on-host/action.js';
 
 /** What the faults on pods send. A run and a dry run both take it from here. */
 
-/** With the pod's own grace period. `uid` keeps it from hitting a successor. */
-export function removalRequest(by: 'deletion' | 'eviction', name: string, uid: string): ApiRequest {
-  const deleteOptions = { preconditions: { uid } };
+/** With the pod's own grace period. `uid` keeps it from hitting a successor. A trial is the dry run of an eviction. */
+export function removalRequest(by: 'deletion' | 'eviction' | 'trial', name: string, uid: string): ApiRequest {
+  const deleteOptions = { preconditions: { uid }, ...(by === 'trial' && { dryRun: ['All'] }) };
   if (by === 'deletion') return { method: 'DELETE', path: `pods/${name}`, body: deleteOptions };
   const body = { apiVersion: 'policy/v1', kind: 'Eviction', metadata: { name }, deleteOptions };
-  return { method: 'POST', path: `pods/${name}/eviction`, body };
+  return { method: 'POST', path: `pods/${name}/eviction${by === 'trial' ? '?dryRun=All' : ''}`, body };
 }
 
 /** Every pod can write to /dev/shm, and all its containers share it. */

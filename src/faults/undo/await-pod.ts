@@ -6,15 +6,16 @@ import type { NodeRef } from '../../remote/remote.js';
 import type { Remotes } from '../../remote/remotes.js';
 import { powerOn } from '../on-host/power-switch.js';
 import { runOnHost } from '../on-host/run-script.js';
+import { awaitProgram, awaitUnlessRetired, type Awaited } from '../on-pod/answer.js';
 import { defineUndo, nothingLeft } from './define-undo.js';
 
-export interface AwaitPod {
+export interface AwaitPod extends Awaited {
   undo: 'await-pod';
   /** In the lab: the command that starts its node, or the etcd of the API. */
   powerOn?: string | undefined;
 }
 
-/** Waits for a pod that Kubernetes brings back by itself, or for the API. */
+/** Waits for a program that is brought back without us, or for the API. */
 export const awaitPod = defineUndo<AwaitPod>({
   name: 'await-pod',
   order: 'any-time',
@@ -22,11 +23,11 @@ export const awaitPod = defineUndo<AwaitPod>({
   undo: async (remotes, record) => {
     if (record.powerOn !== undefined) await powerOn(record.powerOn);
     await awaitAnswer(remotes, record.ref);
-    return 'it answers again';
+    return awaitProgram(remotes, record);
   },
-  undoOfEndedRun: async (_remotes, record) => {
+  undoOfEndedRun: async (remotes, record) => {
     if (record.powerOn !== undefined) await powerOn(record.powerOn);
-    return 'nothing is left; Kubernetes starts it by itself';
+    return awaitUnlessRetired(remotes, record);
   },
   leftover: nothingLeft,
 });

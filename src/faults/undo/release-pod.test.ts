@@ -1,9 +1,10 @@
 import { expect, it, vi } from 'vitest';
 import { remotesOf } from '../../remote/remotes.js';
-import { fakeKubectl, podWith } from '../../remote/testing/fake-kubectl.js';
+import { fakeKubectl, fakeMember, podWith } from '../../remote/testing/fake-kubectl.js';
 import { undo, undoOfEndedRun, type UndoRecord } from './registry.js';
 
-const withTools = (tools: object, uid = 'first') => podWith(uid, { postgres: { running: {} }, tools });
+const withTools = (tools: object, uid = 'first', member?: object) =>
+  podWith(uid, { postgres: { running: {} }, tools }, member);
 
 async function heal(pod: object | number, { release = 'true', expired = '/no/such/file', by = undo } = {}) {
   const ref = await fakeKubectl({ pod });
@@ -20,9 +21,12 @@ async function heal(pod: object | number, { release = 'true', expired = '/no/suc
   return by(remotesOf(undefined, { runId: '' }), record);
 }
 
-it('is done when nothing is left, or the pod is another', async () => {
-  expect(await heal(withTools({ running: {} }))).toBe('nothing is left');
-  expect(await heal(withTools({ running: {} }, 'second'), { release: 'exit 1' })).toBe('it went with its pod');
+it('is done when nothing is left, or the pod is another, and Patroni answers', async () => {
+  const member = await fakeMember();
+  expect(await heal(withTools({ running: {} }, 'first', member))).toBe('nothing is left; Patroni answers again');
+  expect(await heal(withTools({ running: {} }, 'second', member), { release: 'exit 1' })).toBe(
+    'it went with its pod; Patroni answers again',
+  );
 });
 
 it.each([
@@ -38,5 +42,6 @@ it.each([
   [{ running: {} }, '/'],
 ])('fails a run whose fault the guard has undone before its time: %j', async (state, expired) => {
   await expect(heal(withTools(state), { expired })).rejects.toThrow('before its time');
-  expect(await heal(withTools(state), { expired, by: undoOfEndedRun })).toBe('its guard had undone it');
+  const pod = withTools(state, 'first', await fakeMember());
+  expect(await heal(pod, { expired, by: undoOfEndedRun })).toBe('its guard had undone it; Patroni answers again');
 });

@@ -5,9 +5,10 @@ import { LEASE_S } from '../../hosts/guard.js';
 import { describeWait, readPod, statusOf } from '../../remote/kube/pod.js';
 import type { Remotes } from '../../remote/remotes.js';
 import { runOnHost } from '../on-host/run-script.js';
+import { awaitProgram, awaitUnlessRetired, type Awaited } from '../on-pod/answer.js';
 import { defineUndo, nothingLeft, type UndoTarget } from './define-undo.js';
 
-export interface ReleasePod {
+export interface ReleasePod extends Awaited {
   undo: 'release-pod';
   uid: string;
   /** The one with the guard: Patroni's, or an ephemeral one. */
@@ -20,17 +21,18 @@ export interface ReleasePod {
 
 const BY_GUARD = 'its guard had undone it';
 
-/** Undoes a fault in a pod through its guard, and proves that nothing is left. */
+/** Undoes a fault in a pod through its guard, and proves that nothing is left and that the program answers. */
 export const releasePod = defineUndo<ReleasePod>({
   name: 'release-pod',
   order: 'any-time',
   restoresProject: true,
   undo: async (remotes, record) => {
     const proof = await release(remotes, record);
-    if (proof !== BY_GUARD) return proof;
+    if (proof !== BY_GUARD) return `${proof}; ${await awaitProgram(remotes, record)}`;
     throw new Error(`${record.node} was out of our reach for ${LEASE_S} s, so ${BY_GUARD} before its time`);
   },
-  undoOfEndedRun: release,
+  undoOfEndedRun: async (remotes, record) =>
+    `${await release(remotes, record)}; ${await awaitUnlessRetired(remotes, record)}`,
   leftover: nothingLeft,
 });
 

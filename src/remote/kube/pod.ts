@@ -13,7 +13,7 @@ export interface Metadata {
   labels?: Labels;
   annotations?: Labels;
   deletionTimestamp?: string;
-  ownerReferences?: { kind: string }[];
+  ownerReferences?: { kind: string; name: string }[];
 }
 
 export interface List<Item> {
@@ -27,13 +27,18 @@ export interface Container {
   ports?: { name?: string; containerPort: number }[];
   securityContext?: { runAsUser?: number };
   volumeMounts?: { name: string; mountPath: string }[];
-  livenessProbe?: {
-    periodSeconds: number;
-    failureThreshold: number;
-    httpGet?: { path: string };
-    tcpSocket?: { port: number | string };
-    exec?: { command: string[] };
-  };
+  livenessProbe?: Probe;
+  readinessProbe?: Probe;
+  startupProbe?: Probe;
+}
+
+interface Probe {
+  periodSeconds: number;
+  failureThreshold: number;
+  httpGet?: { path: string; port: number | string };
+  tcpSocket?: { port: number | string };
+  grpc?: { port: number };
+  exec?: { command: string[] };
 }
 
 export interface Volume {
@@ -54,6 +59,10 @@ export interface Pod {
   spec: {
     nodeName?: string;
     containers: Container[];
+    initContainers?: Container[];
+    restartPolicy?: string;
+    hostNetwork?: boolean;
+    hostPID?: boolean;
     volumes?: Volume[];
     terminationGracePeriodSeconds: number;
     shareProcessNamespace?: boolean;
@@ -64,6 +73,8 @@ export interface Pod {
   status: {
     phase: string;
     podIP?: string;
+    hostIP?: string;
+    hostIPs?: { ip: string }[];
     conditions?: { message?: string }[];
     containerStatuses?: ContainerStatus[];
     ephemeralContainerStatuses?: ContainerStatus[];

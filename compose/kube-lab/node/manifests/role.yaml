@@ -11,6 +11,7 @@ rules:
   - { apiGroups: [''], resources: [services], verbs: [list] }
   - { apiGroups: [''], resources: [pods/log], verbs: [get] }
   - { apiGroups: [''], resources: [pods], verbs: [create, delete] }
-  # evictions, and cuts of the network
+  # deletions and evictions of a member's pod, and cuts of the network
+  - { apiGroups: [apps], resources: [statefulsets], verbs: [get] }
   - { apiGroups: [''], resources: [pods/eviction], verbs: [create] }
   - { apiGroups: [''], resources: [pods/ephemeralcontainers], verbs: [patch] }

@@ -1,0 +1,63 @@
+import { once } from 'node:events';
+import { createServer, type AddressInfo } from 'node:net';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { remotesOf } from '../../remote/remotes.js';
+import { fakeKubectl, fakeMember, podWith } from '../../remote/testing/fake-kubectl.js';
+import { undo, undoOfEndedRun, type UndoRecord } from '../undo/registry.js';
+
+const RUNNING = { postgres: { running: {} } };
+const SET = '/apis/apps/v1/namespaces/staging/statefulsets/orders';
+
+/** A server that answers the first bytes with these, and the key of a member that has its PostgreSQL there. */
+async function postgresThatSays(answer: string) {
+  const server = createServer((socket) => socket.once('data', () => socket.end(answer)));
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  onTestFinished(() => void server.close());
+  return { conn_url: `postgres://orders-0.invalid:${(server.address() as AddressInfo).port}/postgres` };
+}
+
+/** Lets the deadline of a wait pass after its first look, without shortening that look. */
+function hurry() {
+  let nowMs = 0;
+  const clock = vi.spyOn(performance, 'now').mockImplementation(() => (nowMs += 1e6));
+  onTestFinished(() => clock.mockRestore());
+}
+
+async function heal(by: typeof undo, cluster: Parameters<typeof fakeKubectl>[0], own: object) {
+  const ref = await fakeKubectl(cluster);
+  hurry();
+  return by(remotesOf(undefined, { runId: '' }), { ref, node: 'orders-0', ...own } as UndoRecord);
+}
+
+describe.each([
+  ['a run', undo],
+  ['a journal', undoOfEndedRun],
+])('a heal from %s', (_title, by) => {
+  describe.each([
+    { undo: 'await-pod' },
+    { undo: 'release-pod', uid: 'first', container: 'postgres', release: 'true', expired: '/no/such/file' },
+  ])('by $undo', (record) => {
+    const healWith = (member?: object, program?: string) =>
+      heal(by, { pod: podWith('first', RUNNING, member) }, { ...record, program });
+
+    it('takes the answer of Patroni, and not that of its container or of a proxy', async () => {
+      expect(await healWith(await fakeMember())).toMatch(/Patroni answers again$/);
+      await expect(healWith(await fakeMember('no healthy upstream'))).rejects.toThrow('Patroni does not answer');
+      await expect(healWith()).rejects.toThrow('Patroni does not answer');
+    });
+
+    it('takes the answer of PostgreSQL after a signal to the postmaster', async () => {
+      expect(await healWith(await postgresThatSays('R'), 'postmaster')).toMatch(/PostgreSQL answers again$/);
+      const silent = { ...(await fakeMember()), ...(await postgresThatSays('')) };
+      await expect(healWith(silent, 'postmaster')).rejects.toThrow('PostgreSQL does not answer');
+    });
+  });
+});
+
+it('a journal does not wait for a pod that no StatefulSet wants any more, but for one that is missing', async () => {
+  const withSet = (set: object | number) =>
+    heal(undoOfEndedRun, { pod: 404, paths: { [SET]: set } }, { undo: 'await-pod' });
+  expect(await withSet(404)).toBe('its pod is no longer part of the cluster');
+  await expect(withSet({ metadata: {}, spec: { replicas: 3 } })).rejects.toThrow('no such pod');
+  await expect(withSet(403)).rejects.toThrow('no such pod');
+});
