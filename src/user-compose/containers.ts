@@ -63,3 +63,10 @@ export function environmentOf({ inspected }: ProjectContainer): Record<string, s
 export function hasFailed({ inspected: { State } }: ProjectContainer): boolean {
   return !State.Running && State.ExitCode !== 0;
 }
+
+/** The names and addresses by which other containers reach it. */
+export function namesOf({ service, inspected }: ProjectContainer): string[] {
+  const networks = Object.values(inspected.NetworkSettings.Networks);
+  const inNetworks = networks.flatMap(({ IPAddress, Aliases }) => [IPAddress, ...((Aliases as string[] | null) ?? [])]);
+  return [service, inspected.Config.Hostname, inspected.Name.replace(/^\//, ''), ...inNetworks];
+}

@@ -4,7 +4,7 @@ import type { KeyPlace } from '../components/dcs.js';
 import type { Engine } from '../docker/engine.js';
 import type { StackNode } from '../components/cluster.js';
 import { addressOf } from './containers.js';
-import type { Mapping } from './map-option.js';
+import { formatMapping, type Mapping } from './map-option.js';
 import type { ContainerPrograms } from './members.js';
 import { reachOf } from './reach.js';
 import type { UsualPort } from './usual-ports.js';
@@ -12,6 +12,7 @@ import type { UsualPort } from './usual-ports.js';
 /**
  * The members of the DCS that hold this cluster's keys: containers of the project that run one, or those that `--map`
  * names. None where it is elsewhere, or does not let us in.
+ * @throws Error for a mapped service that is none of them, which may change while the project starts.
  */
 export async function findDcsMembers(
   engine: Engine,
@@ -37,5 +38,14 @@ export async function findDcsMembers(
       return holdsKeys ? nodes : [];
     }),
   );
-  return found.find((nodes) => nodes.length > 0) ?? [];
+  const named = map.filter(({ what }) => DCS_NAMES.some((role) => role === what));
+  const members = found.find(([first]) => first && first.role === (named[0]?.what ?? first.role)) ?? [];
+  const isFound = ({ what, service }: Mapping): boolean =>
+    members.some(
+      ({ role, ref }) =>
+        role === what && running.some(({ container }) => container.id === ref.id && container.service === service),
+    );
+  const missing = named.find((one) => !isFound(one));
+  if (missing) throw new Error(`expected a DCS that shows this cluster's keys in ${formatMapping(missing)}, got none`);
+  return members;
 }

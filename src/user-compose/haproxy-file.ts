@@ -1,8 +1,15 @@
 import { posix } from 'node:path';
-import { sectionsOf } from '../components/haproxy/config-file.js';
-import { listenersOf, writeAndReadListeners } from '../components/haproxy/listeners.js';
+import { sectionsOf, type ConfigSection } from '../components/haproxy/config-file.js';
+import {
+  boundPorts,
+  listenersOf,
+  writeAndReadListeners,
+  type Listener,
+  type WriteAndReadListeners,
+} from '../components/haproxy/listeners.js';
 import { withVariables } from '../components/haproxy/variables.js';
 import type { Engine } from '../docker/engine.js';
+import { execute } from '../docker/exec.js';
 import { haproxySettings } from '../topology/custom-haproxy.js';
 import type { Change } from '../topology/changes.js';
 import type { SettingOverrides } from '../components/settings.js';
@@ -11,43 +18,74 @@ import { ignoredOfHaproxy } from './ignored.js';
 import type { ContainerPrograms } from './members.js';
 import { readIn } from './member-settings.js';
 
+/** The lines of all files of a running HAProxy, with the values of their variables. */
+export interface RunningHaproxy {
+  text: string;
+  /** "file:12", for each line. */
+  places: string[];
+  sections: ConfigSection[];
+}
+
 /** What is known of a project's HAProxy from its file. */
-export interface HaproxyFile {
+export interface HaproxyFile extends WriteAndReadListeners {
   settings: SettingOverrides;
-  /** Where it listens. */
-  ports: number[];
-  /** Of these, where writes and where reads go in, by the health checks. */
-  write: number;
-  read: number;
   ignored: Change[];
 }
 
-/** Reads the haproxy.cfg that the command line of a container's HAProxy names; null: it cannot be read. */
+/** Joins lines with their places. */
+export function runningHaproxy(
+  lines: readonly { text: string; at: string }[],
+  environment: Record<string, string>,
+): RunningHaproxy {
+  const text = withVariables(lines.map((line) => line.text).join('\n'), environment);
+  return { text, places: lines.map(({ at }) => at), sections: sectionsOf(text) };
+}
+
+/** The files and folders on HAProxy's command line: after each `-f`, and after `--`. */
+export function configPathsIn(argv: readonly string[]): string[] {
+  const last = argv.includes('--') ? argv.indexOf('--') : argv.length;
+  return argv.filter((_word, at) => argv[at - 1] === '-f' || at > last);
+}
+
+const LIST_FOLDER = 'for file in "$1"/*.cfg; do [ ! -f "$file" ] || echo "$file"; done; [ -d "$1" ]';
+
+/** Reads the files that the command line of a container's HAProxy names; null: one of them cannot be read. */
 export async function readHaproxy(
   { docker }: Pick<Engine, 'docker'>,
   { container, programs }: ContainerPrograms,
-): Promise<HaproxyFile | null> {
-  const { haproxy = '' } = Object.fromEntries(programs);
-  const file = / -f (\S+)/.exec(haproxy)?.[1];
-  if (file === undefined) return null;
-  const written = await readIn(docker, container, posix.resolve(container.inspected.Config.WorkingDir || '/', file));
-  return parseHaproxy(written ?? '', file, environmentOf(container));
+): Promise<RunningHaproxy | null> {
+  const lines = [];
+  for (const named of configPathsIn(programs.get('haproxy')?.trim().split(' ') ?? [])) {
+    const path = posix.resolve(container.inspected.Config.WorkingDir || '/', named);
+    const listed = await execute(docker, container.id, ['sh', '-c', LIST_FOLDER, 'sh', path]).catch(() => path);
+    for (const file of listed.split('\n').filter(Boolean).toSorted()) {
+      const written = await readIn(docker, container, file);
+      if (written === undefined) return null;
+      lines.push(...written.split('\n').map((text, index) => ({ text, at: `${file}:${index + 1}` })));
+    }
+  }
+  return lines.length === 0 ? null : runningHaproxy(lines, environmentOf(container));
 }
 
-/** What the text of a haproxy.cfg says; null: a run cannot go by it. */
-export function parseHaproxy(written: string, file: string, environment: Record<string, string>): HaproxyFile | null {
-  const text = withVariables(written, environment);
-  const listeners = writeAndReadListeners(sectionsOf(text));
-  if (!listeners) return null;
-  const problems: string[] = [];
-  const settings = haproxySettings(text, (problem) => problems.push(problem), writeAndReadListeners);
-  const ports = listenersOf(sectionsOf(text)).map(({ port }) => port);
-  if (problems.length > 0) return null;
-  return {
-    settings,
-    ports,
-    write: listeners.write.port,
-    read: listeners.read.port,
-    ignored: ignoredOfHaproxy(text, file),
+/**
+ * What an HAProxy does for the load, without the `barred` ports. `ports` are those that the load takes, where they are
+ * not the first of their kind. Null: a run cannot go by its file.
+ */
+export function haproxyFileOf(
+  { text, places, sections }: RunningHaproxy,
+  barred: readonly number[],
+  ports: { write?: number | undefined; read?: number | undefined } = {},
+): HaproxyFile | null {
+  const choose = (all: readonly ConfigSection[]): WriteAndReadListeners | null => {
+    const at = (port = 0): Listener | undefined =>
+      listenersOf(all).find(({ front }) => boundPorts(front).includes(port));
+    const usual = writeAndReadListeners(all.filter((one) => !boundPorts(one).some((port) => barred.includes(port))));
+    const [write, read] = (['write', 'read'] as const).map((use) => (ports[use] ? at(ports[use]) : usual?.[use]));
+    return write ? { write, read: read ?? write } : null;
   };
+  const listeners = choose(sections);
+  const problems: string[] = [];
+  const settings = haproxySettings(text, (problem) => problems.push(problem), choose);
+  if (!listeners || problems.length > 0) return null;
+  return { ...listeners, settings, ignored: ignoredOfHaproxy(text, (line) => places[line - 1] ?? '', listeners) };
 }

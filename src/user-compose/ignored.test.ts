@@ -29,7 +29,7 @@ listen sync
 `;
 
 it('lists the lines of a haproxy.cfg that neither the load nor the bounds consider, without secrets', () => {
-  const ignored = ignoredOfHaproxy(CFG, '/haproxy.cfg').map(({ at, was }) => `${at} ${was}`);
+  const ignored = ignoredOfHaproxy(CFG, (line) => `/haproxy.cfg:${line}`).map(({ at, was }) => `${at} ${was}`);
   expect(ignored).toEqual([
     '/haproxy.cfg:2 maxconn 100',
     '/haproxy.cfg:6 timeout queue',

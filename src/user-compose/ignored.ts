@@ -30,8 +30,11 @@ const OPTIONS: Readonly<Record<string, number>> = {
 };
 
 /** The lines of a haproxy.cfg that a run does not consider. */
-export function ignoredOfHaproxy(text: string, file: string): Change[] {
-  const listeners = writeAndReadListeners(sectionsOf(text));
+export function ignoredOfHaproxy(
+  text: string,
+  placeOf: (line: number) => string,
+  listeners = writeAndReadListeners(sectionsOf(text)),
+): Change[] {
   const used = listeners
     ? [listeners.write.front, listeners.write.back, listeners.read.front, listeners.read.back]
     : [];
@@ -39,10 +42,10 @@ export function ignoredOfHaproxy(text: string, file: string): Change[] {
   return sectionsOf(text).flatMap((section) => {
     const { kind, name, number, lines } = section;
     if (kind !== 'global' && kind !== 'defaults' && !isUsed(section))
-      return [{ at: `${file}:${number}`, was: `${kind} ${name}`.trim(), why: NO_LOAD }];
+      return [{ at: placeOf(number), was: `${kind} ${name}`.trim(), why: NO_LOAD }];
     return lines.flatMap(({ number: line, words }) => {
       const was = ignoredIn(words);
-      return was === '' ? [] : [{ at: `${file}:${line}`, was, why: NOT_IN_BOUNDS }];
+      return was === '' ? [] : [{ at: placeOf(line), was, why: NOT_IN_BOUNDS }];
     });
   });
 }
@@ -67,6 +70,11 @@ function ignoredIn(words: readonly string[]): string {
 /** An HAProxy whose file cannot be read, or has settings that ours have no form for. */
 export function unreadHaproxy(service: string): Change {
   return { at: service, was: 'HAProxy', why: NOT_READ };
+}
+
+/** A proxy that is not on the load's route. Another proxy may still lead through it. */
+export function unusedProxy(service: string, title: string): Change {
+  return { at: service, was: title, why: 'the load does not connect to it' };
 }
 
 /** A proxy that did not lead to the cluster in time. The load takes another route, or another port. */

@@ -15,10 +15,16 @@ export interface Access extends Login {
 
 const ANSWER_MS = 2000;
 
+/** A standby cluster and a restored backup have the system identifier of their source, but not its time of start. */
+export const WHICH_SERVER =
+  "SELECT concat_ws(' ', system_identifier, extract(epoch FROM pg_postmaster_start_time())) AS id FROM pg_control_system()";
+
 /** What one session through an address has seen. */
 export interface Answer {
   inRecovery: boolean;
   isSuperuser: boolean;
+  /** As WHICH_SERVER. */
+  server: string;
 }
 
 /** Logs in once, and asks whether it is a primary that answers. @throws the server's or the driver's error. */
@@ -36,7 +42,8 @@ export async function askPostgres({ host, port }: Endpoint, access: Access): Pro
       query_timeout: ANSWER_MS,
       application_name: 'patroni-chaos',
     },
-    `SELECT pg_is_in_recovery() AS "inRecovery", current_setting('is_superuser') = 'on' AS "isSuperuser"`,
+    `SELECT pg_is_in_recovery() AS "inRecovery", current_setting('is_superuser') = 'on' AS "isSuperuser",
+      (${WHICH_SERVER}) AS server`,
   );
   if (!answer) throw new Error('an answer without a row');
   return answer;

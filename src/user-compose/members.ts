@@ -50,7 +50,8 @@ export async function findMembers(
   const asked = running.filter(({ container, programs }) =>
     mapped.length > 0 ? mapped.some(({ service }) => service === container.service) : programs.has('patroni'),
   );
-  const silent: string[] = [];
+  const stopped = mapped.filter(({ service }) => !running.some(({ container }) => container.service === service));
+  const silent = stopped.map(({ service }) => `${service} (it does not run)`);
   const answers = await Promise.all(
     asked.map(async (one) => {
       const port = mapped.find(({ service }) => service === one.container.service)?.port;

@@ -16,6 +16,7 @@ import { refuseUnknownServices, type Mapping } from './map-option.js';
 import { deadMembers, findMembers, type ContainerPrograms, type Member } from './members.js';
 import { networkOf } from './network.js';
 import { programsOf, withRunningPrograms } from './programs.js';
+import { ROUTE_NOT_READY } from './proxy.js';
 import { findRoutes, type FoundRoutes } from './routes.js';
 import { settingsInForce } from './settings-in-force.js';
 import { usualPorts, type UsualPort } from './usual-ports.js';
@@ -49,6 +50,7 @@ export interface FoundProject extends Pick<
   lines: string[];
   /** As in FoundRoutes. */
   unready: string[];
+  routeNotes?: string[];
 }
 
 /**
@@ -70,7 +72,7 @@ export async function findProject(
       return await lookOnce(engine, options, { usual, mayAppear });
     } catch (error) {
       // Our own errors say that waiting does not help.
-      if (error instanceof ChaosError) return { done: true, value: error };
+      if (error instanceof ChaosError && error.code !== ROUTE_NOT_READY) return { done: true, value: error };
       throw error;
     }
   };
@@ -137,7 +139,13 @@ async function lookOnce(
   const keys = { scope: first.scope, namespace: first.settings.namespace };
   const dcs = await findDcsMembers(engine, running, { map, cluster: keys, usual });
   const known = [...members.map(({ node }) => node), ...dcs];
-  const { nodes: proxies, routes, unready, ...haproxy } = await findRoutes(engine, running, { map, access, known });
+  const {
+    nodes: proxies,
+    routes,
+    unready,
+    routeNotes,
+    ...haproxy
+  } = await findRoutes(engine, running, { map, access, known });
   const nodes = await withRunningPrograms([...known, ...proxies], engine);
   const { settings, ignored } = await settingsInForce(first.node);
   const password = access.password ?? '';
@@ -156,6 +164,7 @@ async function lookOnce(
       ...ignoredServices(running, nodes),
     ],
     unready,
+    routeNotes,
     credentials: { superuser: password, replication: '', rewind: '', app: password },
     needsTls: access.needsTls,
     network: await networkOf(engine, members),

@@ -1,59 +1,43 @@
 import { POOLER_NAMES, PROXY_MODELS, PROXY_NAMES } from '../components/router-models.js';
 import type { Engine } from '../docker/engine.js';
-import type { PublishedPort, StackNode } from '../components/cluster.js';
+import { endpointOf, type StackNode } from '../components/cluster.js';
 import type { TopologyRoute } from '../components/topology-routes.js';
 import type { Change } from '../topology/changes.js';
 import type { SettingOverrides } from '../components/settings.js';
-import { isSameRef, type NodeRef } from '../remote/remote.js';
-import { addressOf } from './containers.js';
-import { readHaproxy, type HaproxyFile } from './haproxy-file.js';
-import { unreadHaproxy } from './ignored.js';
-import { askPostgres, type Access } from './logins.js';
-import type { Mapping } from './map-option.js';
+import { EnvironmentError, messageOf } from '../core/errors.js';
+import { isSameRef } from '../remote/remote.js';
+import { addressOf, namesOf } from './containers.js';
+import { readHaproxy } from './haproxy-file.js';
+import { unreadHaproxy, unusedProxy } from './ignored.js';
+import { askPostgres } from './logins.js';
+import { formatMapping, namesRoute } from './map-option.js';
 import type { ContainerPrograms } from './members.js';
+import { proxyIn, ROUTE_NOT_READY, type Backend, type Place, type Proxy, type RouteSearch } from './proxy.js';
 import { portsOf, reachOf } from './reach.js';
-import type { Programs } from './programs.js';
 
-const USUAL_PORTS = PROXY_NAMES.flatMap((name) => PROXY_MODELS[name].usualPorts);
 /** In a project with several kinds, clients usually come in by the first. `proxy` is one that we do not know. */
 const PROGRAMS = [...PROXY_NAMES, 'proxy'] as const;
 
 /** The routes of clients through services of the project, by name, and the nodes that they lead through. */
 export interface FoundRoutes {
   nodes: StackNode[];
+  /** The load takes the first, unless `--routes` names others. */
   routes: Record<string, TopologyRoute>;
-  /** What the HAProxy among them runs with. */
+  /** What the HAProxy on the first runs with. */
   settings: SettingOverrides;
-  /** The lines of its file that a run does not go by. */
+  /** The lines of its file that a run does not go by, and the proxies that are not on the first route. */
   ignored: Change[];
   /** Services that run a proxy which does not lead to the cluster yet, or not on all of its ports. */
   unready: string[];
-}
-
-export interface RouteSearch {
-  map: readonly Mapping[];
-  access: Access;
-  /** Nodes of the cluster itself, whose ports lead to PostgreSQL and not to a proxy. */
-  known: readonly StackNode[];
-}
-
-/** A container or a host, which may have a proxy. */
-export interface Place {
-  service: string;
-  ref: NodeRef;
-  ip: string;
-  programs: Programs;
-  /** The ports to try, given the usual ones of proxies and those of its HAProxy. */
-  ports(usual: readonly number[], ofHaproxy: readonly number[]): number[];
-  reach(port: number): Promise<PublishedPort | null>;
-  readHaproxy(): Promise<HaproxyFile | null>;
+  /** Where the load connects, and to which proxies it does not. */
+  routeNotes: string[];
 }
 
 /** As `routesAmong`, for containers. */
 export function findRoutes(
   engine: Engine,
   running: readonly ContainerPrograms[],
-  search: RouteSearch,
+  search: Omit<RouteSearch, 'signs'>,
 ): Promise<FoundRoutes> {
   const places = running.map(({ container, programs }): Place => ({
     service: container.service,
@@ -64,139 +48,147 @@ export function findRoutes(
     reach: (port) => Promise.resolve(reachOf(container, port, engine)),
     readHaproxy: () => readHaproxy(engine, { container, programs }),
   }));
-  return routesAmong(places, search);
+  const names = membersIn(search).flatMap(({ name, ref }) => [
+    name,
+    ...running.flatMap(({ container }) => (container.id === ref.id ? namesOf(container) : [])),
+  ]);
+  // A proxy may reach the members by their published ports.
+  return routesAmong(places, { ...search, signs: { names, foreignPorts: [], hasAllAddresses: false } });
 }
 
 /**
  * Finds the services that lead to the primary by trying their ports, or takes those that `--map write=` and `read=`
  * name: also one for writes and another for reads. Proxies on the hosts of the members are one route: clients have the
- * list of all of them.
+ * list of all of them. So are several that `--map` names.
+ * @throws UsageError `MAP` and EnvironmentError `ROUTE_NOT_READY`, since another route would be measured instead.
  */
-export async function routesAmong(running: readonly Place[], search: RouteSearch): Promise<FoundRoutes> {
-  const found = await Promise.all(running.map((one) => proxyIn(one, search)));
-  const services = running.flatMap(({ service }, index) => (found[index] ? service : []));
-  const missing = search.map.filter(namesRoute).find(({ service }) => !services.includes(service));
-  if (missing) {
-    // Another route would be measured instead.
-    throw new Error(`expected a proxy to PostgreSQL in ${missing.service} (--map ${missing.what}=), got none`);
-  }
-  const proxies = found
-    .filter((proxy) => proxy !== null)
-    .sort((a, b) => PROGRAMS.indexOf(a.program) - PROGRAMS.indexOf(b.program));
-  const isBeside = ({ node }: Proxy) => search.known.some(({ ref }) => isSameRef(ref, node.ref));
-  const readers = proxies.filter(({ node }) => !node.ports.has('readWrite'));
-  const writers = proxies.filter((proxy) => !readers.includes(proxy));
-  const own = writers.filter((proxy) => !isBeside(proxy));
-  const beside = writers.filter(isBeside);
-  const members = search.known.filter(({ role }) => role === 'patroni').length;
-  // Those that lead to their own host only lead to the primary on one of them.
-  const list = beside.length === members ? beside : [];
-  const [first, ...others] = list;
+export async function routesAmong(places: readonly Place[], search: RouteSearch): Promise<FoundRoutes> {
+  const mapped = search.map.filter(namesRoute);
+  const absent = mapped.find(({ service }) => !places.some((place) => place.service === service));
+  if (absent) throw notReady(`expected a proxy in ${formatMapping(absent)}, got a service that does not run`);
+  const members = await backendsOf(search);
+  const found = await Promise.all(places.map((one) => proxyIn(one, search, members)));
+  const rank = ({ program, place }: Proxy): number =>
+    mapped.length > 0 ? mapped.findIndex(({ service }) => service === place.service) : PROGRAMS.indexOf(program);
+  const proxies = found.filter((proxy) => proxy !== null).sort((a, b) => rank(a) - rank(b));
+  const readers = proxies.filter(({ writesTo }) => !writesTo);
+  const writers = proxies.filter(({ writesTo }) => writesTo);
+  const own = writers.filter(({ place }) => !isBeside(place, search));
+  const beside = writers.filter((proxy) => !own.includes(proxy));
+  if (mapped.length > 0 && own.length === 0) refuseReplicasOnly(beside);
+  const list = mapped.length > 0 ? beside : thoseThatFollow(beside, members.length);
+  const ways = [...own.map((one) => [one.node.name, [one]] as const), [list[0]?.program ?? '', list] as const]
+    .filter(([, some]) => some.length > 0)
+    .map(([name, some]) => ({
+      name,
+      proxies: [...some, ...(some.some(takesReads) ? readers : proxies.filter(takesReads))],
+    }));
+  if (mapped.length > 0 && ways.length > 1) ways.unshift({ name: 'mapped', proxies: [...writers, ...readers] });
+  const used = ways[0]?.proxies ?? [];
   const taken = [...own, ...list, ...readers];
-  const through = ({ node }: Proxy, standbys: readonly Proxy[] = []) =>
-    routeThrough(node.name, [...standbys, ...(node.ports.has('readOnly') ? [] : readers)]);
-  const haproxy = taken.find((proxy) => proxy.haproxy !== null)?.haproxy;
-  const unread = taken.filter(({ isUnread }) => isUnread);
+  const haproxy = [...used, ...taken].find((proxy) => proxy.haproxy !== null)?.haproxy;
+  const unread = taken.filter((proxy) => proxy.program === 'haproxy' && proxy.haproxy === null);
+  const unused = unusedIn(places, used, taken);
   return {
     nodes: taken.map(({ node }) => node),
-    routes: {
-      ...Object.fromEntries(own.map((proxy) => [proxy.node.name, through(proxy)])),
-      ...(first ? { [first.program]: through(first, others) } : {}),
-    },
+    routes: Object.fromEntries(ways.map(({ name, proxies: some }) => [name, routeThrough(some)])),
     settings: haproxy?.settings ?? {},
-    ignored: [...(haproxy?.ignored ?? []), ...unread.map(({ node }) => unreadHaproxy(node.name))],
-    unready: running.filter((one, index) => isUnready(one, found[index] ?? null, search)).map(({ service }) => service),
+    ignored: [...unused, ...(haproxy?.ignored ?? []), ...unread.map(({ node }) => unreadHaproxy(node.name))],
+    unready: places.filter((one, index) => isUnready(one, found[index] ?? null, search)).map(({ service }) => service),
+    routeNotes: describeUse(used, unused),
   };
 }
 
-function namesRoute({ what }: Mapping): boolean {
-  return what === 'write' || what === 'read';
+function membersIn({ known }: Pick<RouteSearch, 'known'>): StackNode[] {
+  return known.filter(({ role }) => role === 'patroni');
+}
+
+function backendsOf(search: RouteSearch): Promise<Backend[]> {
+  const asked = membersIn(search).map(async (node): Promise<Backend> => {
+    try {
+      return { node, ...(await askPostgres(endpointOf(node, 'postgres'), search.access)) };
+    } catch (error) {
+      throw notReady(`cannot ask PostgreSQL of ${node.name} which server it is: ${messageOf(error)}`);
+    }
+  });
+  return Promise.all(asked);
+}
+
+function notReady(message: string, hint?: string): EnvironmentError {
+  return new EnvironmentError(message, { code: ROUTE_NOT_READY, ...(hint && { hint }) });
+}
+
+function isBeside({ ref: own }: Place, { known }: RouteSearch): boolean {
+  return known.some(({ ref }) => isSameRef(ref, own));
+}
+
+function takesReads({ node }: Proxy): boolean {
+  return node.ports.has('readOnly');
+}
+
+function endsOnOwnHost({ writesTo, node }: Proxy): boolean {
+  return writesTo !== undefined && isSameRef(writesTo.node.ref, node.ref);
+}
+
+/** Of the proxies on the hosts of members, those of the first kind that leads beyond its own host. */
+function thoseThatFollow(beside: readonly Proxy[], members: number): Proxy[] {
+  const following = beside.find(
+    (one) => members === 1 || !endsOnOwnHost(one) || (one.haproxy?.write.servers.length ?? 0) > 1,
+  );
+  return beside.filter(({ program }) => program === following?.program);
+}
+
+/** A pooler beside a replica usually leads there for good. */
+function refuseReplicasOnly(beside: readonly Proxy[]): void {
+  if (!beside.every((one) => endsOnOwnHost(one) && one.writesTo?.inRecovery)) return;
+  throw notReady(
+    `expected the primary behind --map write=, got only replicas behind ${portsFor('readWrite', beside)}`,
+    'Name a port that follows the leader, such as that of HAProxy.',
+  );
 }
 
 /** A proxy lets servers in only after some good checks, which is seconds after the cluster is whole. */
-function isUnready({ ref: own, programs }: Place, proxy: Proxy | null, search: RouteSearch): boolean {
+function isUnready(place: Place, proxy: Proxy | null, search: RouteSearch): boolean {
   if (search.map.some(namesRoute)) return false;
-  if (proxy) {
-    const { haproxy, node } = proxy;
-    const portFor = (purpose: string) => node.ports.get(purpose)?.container;
-    return haproxy !== null && (portFor('readWrite') !== haproxy.write || portFor('readOnly') !== haproxy.read);
-  }
+  if (proxy) return !proxy.isWhole;
   // A pooler beside a replica never leads to the primary.
-  const isBeside = search.known.some(({ ref }) => isSameRef(ref, own));
-  return PROXY_NAMES.some((name) => programs.has(name) && !(isBeside && POOLER_NAMES.includes(name)));
+  const mayLead = PROXY_NAMES.filter((name) => !(isBeside(place, search) && POOLER_NAMES.includes(name)));
+  return mayLead.some((name) => place.programs.has(name));
 }
 
-/** A service that leads to the primary, or one that `--map` names for reads only. */
-interface Proxy {
-  node: StackNode;
-  /** What routes there; `proxy` where that is not known. */
-  program: (typeof PROGRAMS)[number];
-  /** Null where it is none, or its file cannot be read. */
-  haproxy: HaproxyFile | null;
-  isUnread: boolean;
-}
-
-/** A port of a service, and what answers behind it. */
-interface AnsweringPort {
-  port: PublishedPort;
-  leadsTo: 'primary' | 'replica';
-}
-
-async function proxyIn(place: Place, { map, access, known }: RouteSearch): Promise<Proxy | null> {
-  const { programs, ip } = place;
-  const mapped = map.filter(namesRoute);
-  const own = mapped.filter(({ service }) => service === place.service);
-  const program = PROXY_NAMES.find((name) => programs.has(name)) ?? 'proxy';
-  const beside = known.filter(({ ref }) => isSameRef(ref, place.ref));
-  if (mapped.length > 0 ? own.length === 0 : beside.length > 0 && program === 'proxy') return null;
-  const taken = beside.flatMap(({ ports }) => [...ports.values()].map((port) => port.container));
-  const numbers = own.flatMap(({ port }) => port ?? []);
-  const haproxy = await place.readHaproxy();
-  const tried = (numbers.length > 0 ? numbers : place.ports(USUAL_PORTS, haproxy?.ports ?? [])).filter(
-    (port) => !taken.includes(port),
+/** Every proxy that runs somewhere or has answered, but for those in `used`. */
+function unusedIn(places: readonly Place[], used: readonly Proxy[], taken: readonly Proxy[]): Change[] {
+  const has = (some: readonly Proxy[], place: Place, name: string): boolean =>
+    some.some((one) => one.place === place && one.program === name);
+  return places.flatMap((place) =>
+    PROGRAMS.filter((name) => (name === 'proxy' ? has(taken, place, name) : place.programs.has(name)))
+      .filter((name) => !has(used, place, name))
+      .map((name) => unusedProxy(place.service, name === 'proxy' ? name : PROXY_MODELS[name].title)),
   );
-  const answering = (
-    await Promise.all(tried.map(async (port) => answeringPort(await place.reach(port), access)))
-  ).flat();
-  const first = (leadsTo: AnsweringPort['leadsTo']) =>
-    answering.filter((one) => one.leadsTo === leadsTo).sort((a, b) => a.port.container - b.port.container)[0];
-  // Behind a PgBouncer with several hosts, where one session ends says nothing of the next.
-  const onPort = (port?: number) => answering.find((one) => one.port.container === port);
-  const mappedTo = (purpose: Mapping['what']) => onPort(own.find(({ what }) => what === purpose)?.port);
-  const write = mappedTo('write') ?? onPort(haproxy?.write) ?? first('primary');
-  const read = mappedTo('read') ?? onPort(haproxy?.read) ?? first('replica') ?? write;
-  const readers = readersIn(map);
-  const isReader = readers.includes(place.service);
-  if (!read || !(write || isReader)) return null;
-  const ports = new Map<string, PublishedPort>();
-  if (write && !isReader) ports.set('readWrite', write.port);
-  if (readers.length === 0 || own.some(({ what }) => what === 'read')) ports.set('readOnly', read.port);
-  const name = beside.length > 0 ? `${place.service}-${program}` : place.service;
-  const isUnread = haproxy === null && programs.has('haproxy');
-  // A node of role haproxy has settings, which reports show.
-  const role = haproxy === null ? 'client' : 'haproxy';
-  return { node: { name, role, ref: place.ref, ip, ports }, program, haproxy, isUnread };
 }
 
-/** The services that `--map` names for reads only, while it names others for writes. */
-function readersIn(map: readonly Mapping[]): string[] {
-  const named = (purpose: Mapping['what']) => map.filter(({ what }) => what === purpose).map(({ service }) => service);
-  const writers = named('write');
-  return writers.length === 0 ? [] : named('read').filter((service) => !writers.includes(service));
+function portsFor(purpose: string, proxies: readonly Proxy[]): string {
+  const ports = proxies.map(({ place, node }) => [place.service, node.ports.get(purpose)?.container] as const);
+  return ports.flatMap(([service, port]) => (port ? `${service}:${port}` : [])).join(', ');
 }
 
-async function answeringPort(port: PublishedPort | null, access: Access): Promise<AnsweringPort[]> {
-  const answer = port && (await askPostgres(port, access).catch(() => null));
-  return answer ? [{ port, leadsTo: answer.inRecovery ? 'replica' : 'primary' }] : [];
+function describeUse(used: readonly Proxy[], unused: readonly Change[]): string[] {
+  const ports = `writes to ${portsFor('readWrite', used)} and reads from ${portsFor('readOnly', used)}`;
+  const others = unused.map(({ at, was }) => `${was} on ${at}`).join(', ');
+  return [
+    `the load ${used.length > 0 ? ports : 'connects straight to the members'}`,
+    ...(others === '' ? [] : [`it does not connect to ${others}; --map write=NAME:PORT chooses the route`]),
+  ];
 }
 
-/** `others` are on the route as well: the next hosts of a list, or those that take the reads. */
-function routeThrough(service: string, others: readonly Proxy[]): TopologyRoute {
+/** The first proxy takes the writes. The others are the next hosts of a list, or those that take the reads. */
+function routeThrough(proxies: readonly Proxy[]): TopologyRoute {
+  const [service = '', ...standbys] = proxies.map(({ node }) => node.name);
   const end = { targetSessionAttrs: 'any', loadBalanceHosts: 'disable' } as const;
   return {
     router: 'address',
     service,
-    ...(others.length > 0 ? { standbys: others.map(({ node }) => node.name) } : {}),
+    ...(standbys.length > 0 ? { standbys } : {}),
     write: { port: 'readWrite', ...end },
     read: { port: 'readOnly', ...end },
   };

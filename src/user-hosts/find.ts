@@ -9,13 +9,15 @@ import { openHosts, type Host, type SshOptions } from '../hosts/connect.js';
 import { OWNER_SCRIPT, RELEASE_BY_HAND } from '../hosts/guard.js';
 import { programOfNode, programsNamed, runningOf } from '../hosts/running.js';
 import { pathFor, readLines } from '../import/hosts/host-files.js';
+import { signsOf } from '../import/hosts/read-hosts.js';
 import { dataDirectoryOf, postmasterOf, type Patroni } from '../import/hosts/read-node.js';
 import { execute } from '../remote/remote.js';
-import { parseHaproxy, type HaproxyFile } from '../user-compose/haproxy-file.js';
+import { configPathsIn, runningHaproxy, type RunningHaproxy } from '../user-compose/haproxy-file.js';
 import { unreadyProxy } from '../user-compose/ignored.js';
 import { refuseUnknownServices, type Mapping } from '../user-compose/map-option.js';
 import { describeProject, lackOf, type FoundProject } from '../user-compose/project.js';
-import { routesAmong, type Place } from '../user-compose/routes.js';
+import type { Place } from '../user-compose/proxy.js';
+import { routesAmong } from '../user-compose/routes.js';
 import { settingsInForce } from '../user-compose/settings-in-force.js';
 import { usualPorts } from '../user-compose/usual-ports.js';
 import { findDcs, type HostDcs } from './dcs.js';
@@ -68,12 +70,14 @@ export async function findOnHosts(named: NamedHosts): Promise<FoundProject> {
     ...members.map((member) => ({ ...member.node, program: runningPatroni(member) })),
     ...dcs.members.map(({ node, program }) => ({ ...node, program: runningOf(program) })),
   ];
+  const signs = { ...signsOf(members, patronis, undefined), hasAllAddresses: true };
   const {
     nodes: proxies,
     routes,
     unready,
+    routeNotes,
     ...haproxy
-  } = await routesAmong(hosts.map(placeOf), { ...named, access, known });
+  } = await routesAmong(hosts.map(placeOf), { ...named, access, known, signs });
   const nodes = [...known, ...proxies.map((node) => withProgram(node, hosts))];
   const { settings, ignored } = await settingsInForce(first.node);
   const drillHosts = hosts.map((host) => drillHostOf(host, { members, patronis, dcs, named }));
@@ -85,6 +89,7 @@ export async function findOnHosts(named: NamedHosts): Promise<FoundProject> {
     settings: { ...haproxy.settings, ...settings },
     ignored: [...unready.map(unreadyProxy), ...haproxy.ignored, ...ignored],
     unready,
+    routeNotes,
     credentials: { superuser: access.password ?? '', replication: '', rewind: '', app: access.password ?? '' },
     needsTls: access.needsTls,
     network: { name: scope, subnet: '', gateway: '', hasIpv6: false },
@@ -143,13 +148,15 @@ function placeOf(host: Host): Place {
   };
 }
 
-async function haproxyOn(host: Host): Promise<HaproxyFile | null> {
+async function haproxyOn(host: Host): Promise<RunningHaproxy | null> {
   const [program] = programsNamed(host, 'haproxy');
-  const paths = program?.argv.filter((_word, index) => program.argv[index - 1] === '-f') ?? [];
+  const paths = configPathsIn(program?.argv ?? []);
   if (!program || paths[0] === undefined) return null;
   const read = paths.map((path) => readLines(host, { path: pathFor(program, path), endings: ['.cfg'] }));
-  const lines = (await Promise.all(read)).flat().map(({ text }) => text);
-  return parseHaproxy(lines.join('\n'), `${host.name}:${paths[0]}`, program.environment);
+  const lines = (await Promise.all(read))
+    .flat()
+    .map(({ text, file, number }) => ({ text, at: `${file.path}:${number}` }));
+  return runningHaproxy(lines, program.environment);
 }
 
 interface Findings {

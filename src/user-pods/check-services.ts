@@ -3,12 +3,10 @@ import { EnvironmentError, messageOf, UsageError } from '../core/errors.js';
 import type { Endpoint } from '../core/http.js';
 import { queryOnce } from '../core/postgres.js';
 import { retry } from '../core/wait.js';
+import { WHICH_SERVER } from '../user-compose/logins.js';
 import type { FoundProject } from '../user-compose/project.js';
 
 const ANSWER_MS = 3000;
-/** A standby cluster and a restored backup have the system identifier of their source, but not its time of start. */
-const WHICH_SERVER =
-  "SELECT concat_ws(' ', system_identifier, extract(epoch FROM pg_postmaster_start_time())) AS id FROM pg_control_system()";
 
 /**
  * Checks that the Services lead to this cluster, before anything is written through them.

@@ -10,6 +10,7 @@ import type { CommandResult } from '../scenarios/list.js';
 import { wallNow } from '../../core/clock.js';
 import { readerOf } from '../../hosts/logs/follow.js';
 import { remotesOf } from '../../remote/remotes.js';
+import { log } from './run-progress.js';
 import { findLogs } from '../../run/observe/logs.js';
 import { namePods } from '../../run/project/pods-project.js';
 import { findOnPods } from '../../user-pods/find.js';
@@ -27,6 +28,7 @@ export async function dryRunCommand(
       void reading.push({ hosts: [host], purpose, commands: argv.map(shellQuoted).join(' ') });
   onCommand(note('read'));
   const project = await (options.kube === undefined ? findOnHosts(nameHosts(options)) : findOnPods(namePods(options)));
+  for (const line of project.routeNotes ?? []) log(line);
   const { remoteOf } = remotesOf(undefined, { runId: '' });
   await Promise.all([findLogs(remoteOf, project.nodes), ...project.nodes.map(({ ref }) => remoteOf(ref).clock())]);
   const fromNow = { sinceWallMs: wallNow().getTime(), hostNow: (): number => wallNow().getTime() };

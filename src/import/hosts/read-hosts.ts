@@ -166,7 +166,7 @@ async function readSaved(patroni: Patroni): Promise<HostFile | undefined> {
   return (await readFiles(patroni.host, { path: `${dataDirectoryOf(patroni)}/patroni.dynamic.json` }))[0];
 }
 
-function signsOf(own: readonly Patroni[], all: readonly Patroni[], cluster: RunningCluster | undefined): Signs {
+export function signsOf(own: readonly Patroni[], all: readonly Patroni[], cluster: RunningCluster | undefined): Signs {
   const portsOf = (some: readonly Patroni[]): number[] =>
     some.flatMap((one) => [portIn(one, 'restapi') ?? [], portIn(one, 'postgresql') ?? []].flat());
   return {

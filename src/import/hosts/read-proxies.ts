@@ -4,6 +4,7 @@ import { serversOf, type Server } from '../../components/haproxy/servers.js';
 import { withVariables } from '../../components/haproxy/variables.js';
 import type { Host } from '../../hosts/connect.js';
 import type { HostProgram } from '../../hosts/survey.js';
+import { configPathsIn } from '../../user-compose/haproxy-file.js';
 import type { EnvEntry } from '../env-file.js';
 import { isLocal, parseHost } from '../layout/addresses.js';
 import { USUAL_PORTS } from '../pgbouncer-place.js';
@@ -35,8 +36,7 @@ age=$(ps -o etimes= --ppid "$1" 2> /dev/null | sort -n | head -n 1)
 /** All the files of an HAProxy, without the sections of other services. @throws Unread if no section is left. */
 export async function readHaproxy(host: Host, program: HostProgram, signs: Signs, notes: Notes): Promise<RunningProxy> {
   const { argv, pid, executable, user, unit, environment } = program;
-  const last = argv.includes('--') ? argv.indexOf('--') : argv.length;
-  const paths = argv.filter((_word, at) => argv[at - 1] === '-f' || at > last).map((path) => pathFor(program, path));
+  const paths = configPathsIn(argv).map((path) => pathFor(program, path));
   const all: HostLine[] = [];
   for (const path of paths) all.push(...(await readLines(host, { path, endings: ['.cfg'] })));
   const { text } = joined('', all);

@@ -99,6 +99,7 @@ export async function openProject(
   try {
     const found = await findProject(engine, options, { timeoutMs: isUp ? ANSWER_MS : startTimeoutMs(), signal });
     log(`compose project ${file.project}: ${found.lines.join(', ')}`);
+    for (const note of found.routeNotes ?? []) log(note);
     const find = () => findProject(engine, options, { timeoutMs: timeout('recovered'), signal });
     return { find, stack: stackOfProject(found), close };
   } catch (error) {

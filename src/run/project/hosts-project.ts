@@ -6,6 +6,7 @@ import type { SshOptions } from '../../hosts/connect.js';
 import { readDsn } from '../../user-compose/dsn.js';
 import { parseMap } from '../../user-compose/map-option.js';
 import { awaitProxies, type FoundProject } from '../../user-compose/project.js';
+import { ROUTE_NOT_READY } from '../../user-compose/proxy.js';
 import { findOnHosts, type NamedHosts } from '../../user-hosts/find.js';
 import { stackOfProject, type ComposeOptions, type OpenProject } from './compose-project.js';
 import { restoreProjects } from './restore-projects.js';
@@ -23,7 +24,7 @@ export interface HostsOptions extends SshOptions, KubeOptions {
 }
 
 /** What a cluster may be for a while after a drill. */
-const PASSING = ['CLUSTER_UNHEALTHY', 'MEMBER_NOT_NAMED', 'HOST_UNREACHABLE'];
+const PASSING = ['CLUSTER_UNHEALTHY', 'MEMBER_NOT_NAMED', 'HOST_UNREACHABLE', ROUTE_NOT_READY];
 
 /** @throws UsageError for options that contradict each other, and as parseMap and readDsn. */
 export function nameHosts(options: ComposeOptions): NamedHosts {
@@ -74,6 +75,7 @@ export async function openHostsProject(
   requireConsent(seen.scope, named.consent);
   const first = await withProxies(seen);
   log(`cluster ${first.scope}: ${first.lines.join(', ')}`);
+  for (const note of first.routeNotes ?? []) log(note);
   const others = new Set(first.drill?.hosts.flatMap((host) => [...host.others.inDcs, ...host.others.onHost]));
   if (others.size > 0) log(`its DCS or hosts also serve ${[...others].join(', ')}`);
   const unused = [first];

@@ -2,16 +2,22 @@ import { UsageError } from '../../core/errors.js';
 import { shellQuoted } from '../../core/shell.js';
 import { accessOf } from '../../remote/kube/kubectl.js';
 import type { NodeRef } from '../../remote/remote.js';
+import { formatMapping } from '../../user-compose/map-option.js';
 import type { FoundProject } from '../../user-compose/project.js';
 import { findOnPods, type NamedPods } from '../../user-pods/find.js';
 import { stackOfProject, type ComposeOptions, type OpenProject } from './compose-project.js';
 import { awaitHealthy, nameHosts } from './hosts-project.js';
 import { restoreProjects } from './restore-projects.js';
 
-/** @throws as nameHosts */
+/** @throws UsageError `MAP` for two Services of one kind; and as nameHosts. */
 export function namePods(options: ComposeOptions): NamedPods {
   const { kube, context, kubeconfig, toolsImage } = options;
   const { consent, map, login, options: shared } = nameHosts(options);
+  const second = map.find((one) => map.some(({ what, service }) => what === one.what && service !== one.service));
+  if (second) {
+    const all = map.filter(({ what }) => what === second.what).map(formatMapping);
+    throw new UsageError(`expected one Service to ${second.what} through, got ${all.join(' and ')}`, { code: 'MAP' });
+  }
   const own = Object.entries({ kube, context, kubeconfig, 'tools-image': toolsImage }).flatMap(([flag, value]) =>
     value === undefined ? [] : `--${flag} ${shellQuoted(value)}`,
   );

@@ -24,6 +24,7 @@ export function container(service: string, differs: Differs = {}): ProjectContai
   ]);
   const inspected = {
     Id: service,
+    Name: `/${service}`,
     State: { Running: exitCode === undefined, ExitCode: exitCode ?? 0 },
     Config: {
       Env: env,
