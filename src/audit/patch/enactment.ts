@@ -5,6 +5,7 @@ import type { Edit } from '../../rules/edit.js';
 import { pathsInStack } from '../edit-stack.js';
 import type { Input } from '../input.js';
 import { pathIn } from '../places.js';
+import { variableFor } from './node-files.js';
 
 /** Where an edit is made in a running cluster, and what puts it in force. */
 export interface Enactment {
@@ -13,6 +14,8 @@ export interface Enactment {
   set?: { to: string; back: string };
   /** The nodes whose own file changes. For a dynamic setting: those that override it. */
   nodes: string[];
+  /** A variable sets it, which takes a restart of Patroni beside what `by` says. */
+  isOfVariable?: boolean;
   /** `restart-patroni` is done in a paused cluster. `restart-postgresql` follows a reload of `nodes`. */
   by:
     | 'nothing'
@@ -57,10 +60,12 @@ export function enactmentOf(
       return { where: 'dynamic', set, nodes, by: AT_START.test(name) ? 'restart-postgresql' : usual };
     }
     case 'node': {
+      const nodes = edit.node === undefined ? all : [edit.node];
+      const isOfVariable = nodes.some((node) => variableFor(input, node, edit.path) !== undefined);
       // A reload keeps the null watchdog of a Patroni that once found no device (watchdog/base.py).
-      const usual = edit.path[0] === 'watchdog' ? 'restart-patroni' : 'reload-patroni';
+      const usual = edit.path[0] === 'watchdog' || isOfVariable ? 'restart-patroni' : 'reload-patroni';
       const by = AT_START.test(edit.path.join('.')) ? 'restart-postgresql' : usual;
-      return { where: 'node-file', nodes: edit.node === undefined ? all : [edit.node], by };
+      return { where: 'node-file', nodes, by, ...(isOfVariable && { isOfVariable }) };
     }
     case 'hba':
       if (isOfDynamicHba(input, edit))

@@ -1,8 +1,9 @@
-import { readFileSync, statSync } from 'node:fs';
+import { readFileSync, realpathSync, statSync } from 'node:fs';
 import { dirname, relative, resolve, sep } from 'node:path';
 import { diffLines, formatPatch, FILE_HEADERS_ONLY, structuredPatch } from 'diff';
 import { isPlainServer } from '../../components/haproxy/plain-lines.js';
 import { decodeLossless, withLatin1 } from '../../core/user-text.js';
+import { generatorOf } from './generators.js';
 
 interface File {
   before: string;
@@ -27,7 +28,7 @@ const PLAIN_SETTING = new RegExp(
 );
 /** Ordinary words and short numbers, and none that announces a secret. */
 const PLAIN_COMMENT =
-  /^(?!.*(?:pass|pw|secret|token|key|cred|login|user))(?:[\s#,.;()'`-]|\b[A-Z]?[a-z_]+\b|\b\d{1,4}[a-z]?\b)*$/;
+  /^(?!.*(?:pass|pw|secret|token|key|cred|login|user))(?:[\s#,.;()'`|-]|:(?!\S)|\b[A-Z]?[a-z_]+\b|\b\d{1,4}[a-z]?\b)*$/;
 
 /** Whether a line certainly holds no secret, so that a patch may show it. */
 function isPlain(line: string): boolean {
@@ -47,11 +48,12 @@ export class PatchedFiles {
   /** `texts`: by their paths, where the files are not on this machine. */
   constructor(private readonly texts?: ReadonlyMap<string, string>) {}
 
-  /** Applies a change, unless it fails or the patch would have to show a line that may hold a secret. */
+  /** Applies a change, unless it fails, a tool writes the file, or the patch would show a line that may hold a secret. */
   edit(path: string, change: (lines: readonly string[]) => string[] | undefined): boolean {
     const file = this.open(path);
     const lines = file && change(file.lines);
     if (!lines) return false;
+    if (!this.texts && generatorOf(file.before)) return textOf({ ...file, lines }) === file.before;
     const removed = diffLines(file.before, textOf({ ...file, lines })).filter((part) => part.removed);
     if (
       !removed.every(({ value }) =>
@@ -78,8 +80,13 @@ export class PatchedFiles {
     return false;
   }
 
+  /** The file as it was; undefined if no patch can change it. */
+  textOf(path: string): string | undefined {
+    return this.open(path)?.before;
+  }
+
   private open(path: string): File | undefined {
-    const key = this.texts ? path : resolve(path);
+    const key = this.texts ? path : realPathOf(path);
     if (!this.files.has(key)) this.files.set(key, fileOf(this.texts ? this.texts.get(key) : readFile(key)));
     return this.files.get(key);
   }
@@ -110,6 +117,11 @@ export class PatchedFiles {
     });
     return { text: parts.join(''), directory };
   }
+}
+
+/** `patch` refuses a symbolic link, so a patch names the file behind it. */
+export function realPathOf(path: string): string {
+  return statSync(path, { throwIfNoEntry: false })?.isFile() ? realpathSync(path) : resolve(path);
 }
 
 const MARK = '\ufeff';

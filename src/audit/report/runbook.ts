@@ -26,7 +26,7 @@ export function runbookSection(result: AuditResult): Section | undefined {
     isNumbered: true,
     list: all.map((step) => [
       { text: [coded(step.text), ' ', strong(noteOf(step, runbook), 'fail')] },
-      { code: step.commands },
+      { code: step.commands.flatMap((command) => command.split('\n')) },
     ]),
   });
   const ordered: Block = [

@@ -5,14 +5,17 @@ import type { HostAccess, HostFacts, NodeFacts } from '../../import/hosts/facts.
 import type { Edit } from '../../rules/edit.js';
 import type { Operation } from '../../steps/operations.js';
 import { labelOf } from '../input.js';
-import { hostChangesFor } from '../patch/remedies.js';
 import type { Instruction, Setup } from './instructions.js';
-import { editCommand, onHost, patronictlOn, printLines, type FileChange } from './on-hosts.js';
+import { onHost, patronictlOn, printLines } from './on-hosts.js';
+import { ctlPrefix, curlWords, restAccessOf } from './rest-access.js';
 
 /** The steps of a runbook for hosts that were read, with their own units, paths and users. */
 
 const OPEN_FILES = 'ls -l /proc/[0-9]*/fd 2> /dev/null; true';
-const UNCHANGED = 'Each command fails, and edits nothing, if its file has changed since the audit.';
+/** Prints the answer of a URL. Further arguments are a client certificate and its key. */
+const GET =
+  'import ssl, sys, urllib.request as u; c = ssl._create_unverified_context(); ' +
+  'sys.argv[2:] and c.load_cert_chain(*sys.argv[2:]); print(u.urlopen(sys.argv[1], context=c).read())';
 
 /** The lines of a node's drop-in. */
 export function unitLines(edits: readonly Edit[], node: string): string[] {
@@ -23,28 +26,6 @@ export function unitLines(edits: readonly Edit[], node: string): string[] {
 
 function factsOf({ input: { imported } }: Setup, node: string): NodeFacts | undefined {
   return imported?.read.onHosts.get(node);
-}
-
-function changesOf({ input, edits, standard }: Setup): FileChange[] {
-  return hostChangesFor(input, edits, standard.configuration.version);
-}
-
-export function backupOnHosts(setup: Setup, { nodes: [first] }: HostFacts): string[] {
-  return [
-    ...(first ? [`${patronictlOn(first, ['show-config'])} > dynamic.${setup.backup}`] : []),
-    ...changesOf(setup).map(({ file: { host, ownPath } }) =>
-      onHost(host, ['cp', '-p', '-n', ownPath, `${ownPath}.${setup.backup}`]),
-    ),
-  ];
-}
-
-/** Edits that no running program needs, such as those of `bootstrap.dcs`, have no operation of their own. */
-export function editStepsOnHosts(setup: Setup, isForward: boolean): Instruction[] {
-  const changes = changesOf(setup);
-  const restore = ({ file: { host, ownPath } }: FileChange): string =>
-    onHost(host, ['cp', '-p', `${ownPath}.${setup.backup}`, ownPath]);
-  const text = isForward ? `Edit the files on the hosts. ${UNCHANGED} Reload nothing yet.` : 'Put the old files back.';
-  return changes.length === 0 ? [] : [{ text, commands: changes.map(isForward ? editCommand : restore) }];
 }
 
 /** `usual` is the step for any hosts, and `words` are the arguments of its patronictl. */
@@ -72,7 +53,11 @@ export function instructionOnHosts(
       unread.length === 0 ? text : `${text} On ${unread.join(', ')} no unit is known: do the same by hand.`,
     );
   const ctl = (...all: string[][]): string[] =>
-    all.flatMap((one) => hosts.nodes.slice(0, 1).map((node) => patronictlOn(node, one)));
+    all.flatMap((one) =>
+      [...(input.imported?.read.onHosts ?? [])]
+        .slice(0, 1)
+        .map(([node, facts]) => patronictlOn(facts, one, ctlPrefix(restAccessOf(input, node), one))),
+    );
   const loopS = Math.ceil(standard.configuration.patroni.loopWaitMs / 1000);
   const status = (check: string): string[] =>
     each((facts, _unit, node) => [`${statusCommand(facts, setup, node)} | ${check}`]);
@@ -97,7 +82,7 @@ export function instructionOnHosts(
       const manual = hosts.proxies.filter(({ unit }) => !unit).map(({ host }) => ` On ${host.name}, do it by hand.`);
       return say(
         hosts.proxies.flatMap(({ host, unit }) => (unit ? onHost(host, ['systemctl', 'reload', unit]) : [])),
-        usual.text.replace('Check the file there, and reload', 'Reload') + manual.join(''),
+        usual.text.replace('On each of its hosts, check the files and reload', 'Reload') + manual.join(''),
       );
     }
     case 'reload-patroni': {
@@ -148,16 +133,15 @@ export function instructionOnHosts(
   }
 }
 
-/** Not every host has curl, but each has Patroni's Python. */
+/** Not every host has curl, but each has Patroni's Python. A certificate need not name the address that it listens at. */
 function statusCommand({ host, user, python }: NodeFacts, { input }: Setup, node: string): string {
   const rest = (key: string): string =>
     scalarText(valueAt(input.imported?.read.nodes.get(node)?.values, ['restapi', key]));
   const address = rest('listen').replace(/^(0\.0\.0\.0|\*|\[?::\]?)?:(?=\d+$)/, 'localhost:');
-  const url = `${rest('certfile') ? 'https' : 'http'}://${address}/patroni`;
-  if (python === undefined) return onHost(host, ['curl', '-sSk', url]);
-  const get =
-    'import ssl, sys, urllib.request as u; print(u.urlopen(sys.argv[1], context=ssl._create_unverified_context()).read())';
-  return onHost(host, ['runuser', '-u', user, '--', python, '-c', get, url]);
+  const access = { ...restAccessOf(input, node), authority: undefined };
+  if (python === undefined) return onHost(host, curlWords(access, address));
+  const url = `${access.scheme}://${address}/patroni`;
+  return onHost(host, ['runuser', '-u', user, '--', python, '-c', GET, url, ...access.client]);
 }
 
 /** Its name sorts after `override.conf`, since the last drop-in wins. */

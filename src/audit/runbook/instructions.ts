@@ -1,27 +1,31 @@
 import { valueAt } from '../../components/patroni/node-config.js';
 import { scalarText } from '../../components/patroni/values.js';
 import { shellQuoted } from '../../core/shell.js';
-import { shownPath } from '../../core/shown-path.js';
+import { decidedText } from '../../import/layout/addresses.js';
 import type { Edit } from '../../rules/edit.js';
 import { patronictlArguments, type Operation } from '../../steps/operations.js';
 import { labelOf, type Input } from '../input.js';
 import { enactmentOf, type Enactment } from '../patch/enactment.js';
-import { describeEdit, lineIn } from '../places.js';
+import type { FileEdits } from '../patch/file-edits.js';
 import type { Plan } from '../plan.js';
 import type { RunbookStep } from '../result.js';
-import { backupOnHosts, instructionOnHosts, unitLines } from './host-instructions.js';
+import { configPathOf, proxyPaths } from './copies.js';
+import { fileSteps, generatorNotes } from './file-steps.js';
+import { instructionOnHosts, unitLines } from './host-instructions.js';
+import { patronictlOn } from './on-hosts.js';
 import { BY_OPERATOR, isOnPods } from './on-pods.js';
+import { ctlPrefix, curlWords, restAccessOf } from './rest-access.js';
 
 /** The words and commands by which an administrator carries out operations. Backticks mark code. */
 
-const PATRONI_YML = '/etc/patroni/patroni.yml';
-const HAPROXY_CFG = '/etc/haproxy/haproxy.cfg';
-const PATRONICTL = `patronictl -c ${PATRONI_YML}`;
+const ADDRESS = ['restapi', 'connect_address'];
 
 export type Instruction = Pick<RunbookStep, 'text' | 'commands'>;
 
-export interface Setup extends Pick<Plan, 'input' | 'standard'> {
+export interface Setup extends Pick<Plan, 'input' | 'standard'>, FileEdits {
   edits: readonly Edit[];
+  /** Those that make the change. */
+  operations: readonly Operation[];
   /** The ending of the names of backups. */
   backup: string;
 }
@@ -31,22 +35,30 @@ function say(text: string, ...commands: string[]): Instruction {
 }
 
 /** What the steps take for granted, beside the preconditions of each fix. */
-export function preconditionsOf(operations: readonly Operation[], { input }: Setup): string[] {
-  const hosts = input.imported?.read.hosts;
+export function preconditionsOf(setup: Setup): string[] {
+  const { input, operations } = setup;
+  const { hosts, env = [] } = input.imported?.read ?? {};
   const where = hosts
     ? 'Run the commands on the machine of this audit: they reach each host by `ssh`.'
-    : `The commands assume root, systemd, and files at paths such as \`${PATRONI_YML}\`. Put in your own.`;
-  const variables = hosts?.nodes[0]?.env.length
+    : `The commands assume root, systemd, and files at paths such as \`${configPathOf(input)}\`. Put in your own. ` +
+      'Run those with `ssh`, `scp` or `patch` where this audit ran, and `patronictl` and `curl` on a node.';
+  const variables = (hosts?.nodes[0]?.env ?? env).some(({ name }) => name.startsWith('PATRONI_'))
     ? " patronictl needs the `PATRONI_*` variables of Patroni's process."
     : '';
-  const general = `${where}${variables} Stop at the first step that fails, and go back.`;
-  const admitted = operations.some((one) => one.do === 'restart-leader')
-    ? ['You have a host for `patronictl restart` that the `restapi.allowlist` of every node admits, if there is one.']
-    : [];
+  const general = [`${where}${variables} Stop at the first step that fails, and go back.`, ...generatorNotes(setup)];
+  const restarts = operations.some((one) => one.do === 'restart-leader');
+  const admitted = [
+    restarts &&
+      'You have a host for `patronictl restart` that the `restapi.allowlist` of every node admits, if there is one.',
+    restarts &&
+      restAccessOf(input).lacksAuthority &&
+      "No audited file names the authority of the REST API's certificates. Unless the system trusts it, put " +
+        '`env PATRONI_CTL_CACERT=FILE` before `patronictl` for a restart.',
+  ].filter((one) => one !== false);
   const knowsUnits = hosts?.nodes.every(({ unit }) => unit) ?? false;
-  if (knowsUnits || !operations.some((one) => one.do === 'restart-patroni')) return [general, ...admitted];
+  if (knowsUnits || !operations.some((one) => one.do === 'restart-patroni')) return [...general, ...admitted];
   return [
-    general,
+    ...general,
     ...admitted,
     '`systemctl show -p KillMode patroni` says `process`. Otherwise a restart of Patroni also stops PostgreSQL, ' +
       'which stays down during a pause.',
@@ -55,27 +67,41 @@ export function preconditionsOf(operations: readonly Operation[], { input }: Set
   ];
 }
 
-export function backupStep(operations: readonly Operation[], setup: Setup): Instruction {
-  const { backup, input } = setup;
-  const hosts = input.imported?.read.hosts;
-  if (hosts) return say('Keep the present configuration.', ...backupOnHosts(setup, hosts));
-  const copy = (kind: Operation['do'], path: string, where: string): string[] =>
-    operations.some((one) => one.do === kind) ? [`cp -pn ${path} ${path}.${backup}  # on each ${where}`] : [];
-  return say(
-    'Keep the present configuration.',
-    `${PATRONICTL} show-config > dynamic.${backup}`,
-    ...copy('copy-patroni', PATRONI_YML, 'node'),
-    ...copy('copy-haproxy', HAPROXY_CFG, 'host of HAProxy'),
-  );
+export function backupStep({ backup, input }: Setup): Instruction {
+  const [node] = input.imported?.read.hosts?.nodes ?? [];
+  const show = node ? patronictlOn(node, ['show-config']) : patronictlWith(input, ['show-config']);
+  return say('Keep the present dynamic configuration.', `${show} > dynamic.${backup}`);
 }
 
-export function instructionFor(operation: Operation, setup: Setup): Instruction {
+/** The steps of an operation. The last is the one that completes it. */
+export function instructionsFor(operation: Operation, setup: Setup): Instruction[] {
   const { input, standard } = setup;
   const cluster = { scope: written(input, ['scope']) || 'CLUSTER', version: standard.configuration.version };
   const words = patronictlArguments(withUsersHba(operation, setup), cluster);
-  const usual = usualInstruction(operation, setup, [PATRONICTL, ...words.map((word) => shellQuoted(word))].join(' '));
+  const usual = usualInstruction(operation, setup, patronictlWith(input, words));
   const hosts = input.imported?.read.hosts;
-  return hosts ? instructionOnHosts(operation, setup, hosts, { usual, words }) : usual;
+  const own = hosts ? instructionOnHosts(operation, setup, hosts, { usual, words }) : usual;
+  if (operation.do !== 'copy-patroni' && operation.do !== 'copy-haproxy') return [own];
+  const steps = fileSteps(operation, setup);
+  return hosts || steps.length === 0 ? [...steps, own] : steps;
+}
+
+function patronictlWith(input: Input, words: readonly string[]): string {
+  const all = [...ctlPrefix(restAccessOf(input), words), 'patronictl', '-c', configPathOf(input), ...words];
+  return all.map(shellQuoted).join(' ');
+}
+
+/** One for each node, at the address that patronictl uses too, since the certificate has to name that. */
+function statusCommands({ input, standard, edits }: Setup): string[] {
+  const [, port = 'REST_PORT'] = /:(\d+)$/.exec(written(input, ['restapi', 'listen'])) ?? [];
+  const commands = standard.configuration.nodes.map(({ name }) => {
+    const edit = edits.find((one) => one.of === 'node' && one.node === name && one.path.join() === ADDRESS.join());
+    const address = decidedText(edit?.value ?? valueAt(input.imported?.read.nodes.get(name)?.values, ADDRESS));
+    return curlWords(restAccessOf(input), address ?? `NODE:${port}`)
+      .map(shellQuoted)
+      .join(' ');
+  });
+  return [...new Set(commands)];
 }
 
 function usualInstruction(operation: Operation, setup: Setup, patronictl: string): Instruction {
@@ -87,8 +113,8 @@ function usualInstruction(operation: Operation, setup: Setup, patronictl: string
   const names = 'nodes' in operation ? describeNodes(operation.nodes, setup) : '';
   const loopS = Math.ceil(configuration.patroni.loopWaitMs / 1000);
   const device = shellQuoted(written(input, ['watchdog', 'device']) || '/dev/watchdog');
-  const [, port = 'REST_PORT'] = /:(\d+)$/.exec(written(input, ['restapi', 'listen'])) ?? [];
-  const status = `curl -s ${written(input, ['restapi', 'certfile']) ? 'https' : 'http'}://NODE:${port}/patroni`;
+  const status = statusCommands(setup);
+  const list = patronictlWith(input, ['list']);
   switch (operation.do) {
     case 'verify-members':
       return say('Check that one member leads and all others stream, unless that is what you are fixing.', patronictl);
@@ -119,15 +145,14 @@ function usualInstruction(operation: Operation, setup: Setup, patronictl: string
       );
     }
     case 'copy-patroni':
-      if (operation.as === 'after') return copyToNodes(operation.nodes, setup);
-      return say(`On ${names}, put the old file back.`, `cp -p ${PATRONI_YML}.${backup} ${PATRONI_YML}`);
+      return say(`Make sure that the file of ${names} has the ${operation.as === 'after' ? 'new' : 'old'} values.`);
     case 'reload-patroni':
       return say(`Reload Patroni on ${names}, the leader last. Then wait ${loopS + 3} s.`, 'systemctl reload patroni');
     case 'pause':
       return say(
         'Pause the cluster: no failover happens while it lasts. Go on only when every node says `"pause": true`.',
         patronictl,
-        status,
+        ...status,
       );
     case 'restart-patroni':
       return say(
@@ -136,25 +161,21 @@ function usualInstruction(operation: Operation, setup: Setup, patronictl: string
         'systemctl restart patroni',
       );
     case 'resume':
-      return say('Resume the cluster, and wait until no node says `"pause": true`.', patronictl);
+      return say('Resume the cluster, and wait until no node says `"pause": true`.', patronictl, ...status);
     case 'verify-watchdog':
       return say(
         'Check that no node says `watchdog_failed`, and that Patroni has the device open on the leader.',
-        status,
+        ...status,
         `fuser -v ${device}`,
       );
     case 'copy-haproxy':
-      if (operation.as === 'before')
-        return say('On each host of HAProxy, put the old file back.', `cp -p ${HAPROXY_CFG}.${backup} ${HAPROXY_CFG}`);
-      if (input.haproxyPath === undefined) return say("Put the edited haproxy.cfg on each of HAProxy's hosts.");
-      return say(
-        "Copy the file to each of HAProxy's hosts, if the two were the same before.",
-        ...copiesToProxy(setup).map(scp),
-      );
+      return say(`Make sure that HAProxy's files have the ${operation.as === 'after' ? 'new' : 'old'} values.`);
     case 'reload-haproxy':
       return say(
-        "Check the file there, and reload HAProxy. Open sessions stay with the old process, so renew your applications' pools.",
-        `haproxy -c -f ${HAPROXY_CFG} && systemctl reload haproxy`,
+        "On each of its hosts, check the files and reload HAProxy. Open sessions stay with the old process, so renew your applications' pools.",
+        `haproxy -c ${proxyPaths(input)
+          .map(({ path }) => `-f ${shellQuoted(path)}`)
+          .join(' ')} && systemctl reload haproxy`,
       );
     case 'edit-config':
       return say(
@@ -164,7 +185,7 @@ function usualInstruction(operation: Operation, setup: Setup, patronictl: string
     case 'restart-replicas':
       return say(
         'Wait until the list shows the pending restarts. Then restart PostgreSQL on those replicas. They have to stream again.',
-        `${PATRONICTL} list`,
+        list,
         patronictl,
       );
     case 'restart-leader':
@@ -173,7 +194,7 @@ function usualInstruction(operation: Operation, setup: Setup, patronictl: string
       return say(
         `Check for the ${operation.as === 'after' ? 'new values' : `values of \`dynamic.${backup}\``}, and that no member has a pending restart.`,
         patronictl,
-        `${PATRONICTL} list`,
+        list,
       );
     case 'verify-routes':
       return say(
@@ -203,71 +224,6 @@ function describeNodes(nodes: readonly string[], { input, standard }: Setup): st
 function written({ imported }: Input, path: readonly string[]): string {
   const [first] = imported?.read.nodes.values() ?? [];
   return scalarText(valueAt(first?.values, path));
-}
-
-/** An audited file with its place on a host. */
-interface Copy {
-  file: string;
-  host: string;
-  path: string;
-}
-
-function scp({ file, host, path }: Copy): string {
-  return `scp -- ${shellQuoted(shownPath(file))} ${shellQuoted(`${host}:${path}`)}`;
-}
-
-/**
- * A file has its node's name and addresses, so it is never copied to another node. The member's name stands for the
- * host, since the address in the file may be the very mistake.
- */
-function copiesTo(node: string, { input, standard }: Setup): Copy[] {
-  const fileOf = (name: string): string | undefined =>
-    lineIn(input.imported?.read.nodes.get(name), ['postgresql'])?.path;
-  const file = fileOf(node);
-  const isShared = standard.configuration.nodes.some(
-    ({ name }) => name !== node && (fileOf(name) === file || labelOf(input, name) === labelOf(input, node)),
-  );
-  return file === undefined || isShared ? [] : [{ file, host: labelOf(input, node), path: PATRONI_YML }];
-}
-
-function copiesToProxy({ input: { haproxyPath } }: Setup): Copy[] {
-  return haproxyPath === undefined ? [] : [{ file: haproxyPath, host: 'PROXY', path: HAPROXY_CFG }];
-}
-
-/** The check that no copy will overwrite a file that differs from the audited one. */
-export function compareSteps(operations: readonly Operation[], setup: Setup): Instruction[] {
-  if (setup.input.imported?.read.hosts) return [];
-  const commands = operations
-    .flatMap((one) => {
-      if (one.do === 'copy-patroni') return one.nodes.flatMap((node) => copiesTo(node, setup));
-      return one.do === 'copy-haproxy' ? copiesToProxy(setup) : [];
-    })
-    .map(
-      ({ file, host, path }) => `ssh -- ${shellQuoted(host)} cat ${path} | diff -- - ${shellQuoted(shownPath(file))}`,
-    );
-  const text =
-    "Check that the hosts have exactly the audited files; a member's name stands for its host. Never copy a file " +
-    'that differs, such as a template or one without its passwords: make its edits on the host instead.';
-  return commands.length === 0 ? [] : [say(text, ...commands)];
-}
-
-function copyToNodes(nodes: readonly string[], setup: Setup): Instruction {
-  const { input, edits } = setup;
-  const { configuration } = setup.standard;
-  const given = nodes.flatMap((node) => copiesTo(node, setup));
-  const others = nodes.filter((node) => copiesTo(node, setup).length === 0);
-  const theirs = edits.filter((edit) =>
-    enactmentOf(input, configuration, edit).nodes.some((node) => others.includes(node)),
-  );
-  const isRest = given.length > 0 && nodes.length === configuration.nodes.length;
-  const whose = isRest ? 'every other node' : describeNodes(others, setup);
-  const sentences = [
-    given.length > 0 && 'Copy each changed file to its host, if the two were the same before.',
-    others.length > 0 &&
-      `Edit the file of ${whose} on its host: ${theirs.map((edit) => describeEdit(input, edit)).join('; ')}.`,
-    'Reload nothing yet.',
-  ];
-  return say(sentences.filter(Boolean).join(' '), ...given.map(scp));
 }
 
 const IN_FORCE: Readonly<Record<Enactment['by'], string[]>> = {

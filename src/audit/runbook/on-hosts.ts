@@ -13,8 +13,17 @@ export function onHost({ ssh, isRoot }: HostAccess, words: readonly string[], ha
   return `${start} ${command.includes("'") ? quoted : command}`;
 }
 
-export function patronictlOn({ host, user, patronictl }: NodeFacts, words: readonly string[]): string {
-  return onHost(host, ['runuser', '-u', user, '--', ...patronictl, ...words]);
+/** Of Patroni's variables it gets only the paths of certificates, since others may be secrets. */
+export function patronictlOn(
+  { host, user, patronictl, env }: NodeFacts,
+  words: readonly string[],
+  prefix: readonly string[] = [],
+): string {
+  const paths = env.flatMap(({ name, value }) =>
+    /_(CACERT|CERT|KEY|(CA|CERT|KEY)FILE)$/.test(name) && value.startsWith('/') ? `${name}=${value}` : [],
+  );
+  const start = [...(paths.length > 0 ? ['env', ...paths] : []), ...prefix];
+  return onHost(host, ['runuser', '-u', user, '--', ...start, ...patronictl, ...words]);
 }
 
 export function printLines(lines: readonly string[]): string {
@@ -53,8 +62,15 @@ export function changesOnHosts(patched: PatchedFiles, { nodes, proxies }: HostFa
 }
 
 /** The script counts lines, so it runs only on the file as it was read. */
-export function editCommand({ file: { host, ownPath, modifiedS }, script }: FileChange): string {
+export function editCommand({ file: { host, ownPath, modifiedS }, script }: FileChange, backup: string): string {
   const isUnchanged = `${onHost(host, ['stat', '-Lc', '%Y', ownPath])} | grep -x ${modifiedS}`;
   const edit = onHost(host, ['sed', '-i', '--follow-symlinks', '-f', '-', ownPath], true);
-  return `${isUnchanged} && ${printLines(script)} | ${edit}`;
+  const keep = onHost(host, ['cp', '-p', ownPath, `${ownPath}.${backup}`]);
+  return `${isUnchanged} && ${keep} && ${printLines(script)} | ${edit}`;
+}
+
+/** Only an edit leaves a backup, so this changes nothing where none was made. */
+export function restoreOnHost({ file: { host, ownPath } }: FileChange, backup: string): string {
+  const kept = `${ownPath}.${backup}`;
+  return `${onHost(host, ['cp', '-p', kept, ownPath])} && ${onHost(host, ['rm', kept])}`;
 }

@@ -1,7 +1,9 @@
 import type { Edit } from '../../rules/edit.js';
 import type { Operation, Side } from '../../steps/operations.js';
 import { enactmentOf, type Enactment } from '../patch/enactment.js';
+import { editFiles } from '../patch/file-edits.js';
 import type { Plan } from '../plan.js';
+import { restAccessOf } from './rest-access.js';
 
 type Enacted = Enactment & { edit: Edit };
 
@@ -23,6 +25,7 @@ export function operationsFor(
   const { nodes = {}, paused = false } = input.stack.layout ?? {};
   // patronictl pauses through the REST API, which may turn it away.
   const mayRefuse =
+    restAccessOf(input).lacksAuthority ||
     Object.values(nodes).some(({ rest }) => rest?.allowlist || rest?.allowsMembers) ||
     edits.some((edit) => edit.of === 'node' && edit.path[0] === 'restapi');
   const way = mayRefuse ? { inDcs: true } : {};
@@ -37,8 +40,12 @@ export function operationsFor(
   const pairs = all
     .filter(({ edit }) => edit.of !== 'hba')
     .flatMap(({ set }) => set?.[isForward ? 'to' : 'back'] ?? []);
+  const opensWatchdog = edits.some((edit) => edit.of === 'node' && edit.path[0] === 'watchdog');
+  const isByTool = editFiles(input, edits, configuration.version).left.some(
+    ({ edit, generator }) => generator && edit.of !== 'proxy',
+  );
   // Under a ttl below twice loop_wait Patroni opens no watchdog, and then no node may lead (watchdog/base.py).
-  const timers = pairs.filter((pair) => needs('restart-patroni') && TIMER.test(pair));
+  const timers = pairs.filter((pair) => opensWatchdog && TIMER.test(pair));
   const parts = [
     when(supervised.length > 0, { do: 'edit-unit', nodes: supervised, as }),
     when(
@@ -46,10 +53,10 @@ export function operationsFor(
       { do: 'edit-config', set: [], hba: as },
     ),
     editConfig(timers),
-    nodeFiles(all, as, paused || needs('resume') ? undefined : way),
+    nodeFiles(all, as, paused || needs('resume') ? undefined : way, isByTool),
     when(needs('reload-haproxy'), { do: 'copy-haproxy', as }, { do: 'reload-haproxy' }),
     when(needs('resume'), { do: isForward ? 'resume' : 'pause', ...way }),
-    when(isForward && needs('restart-patroni') && (!paused || needs('resume')), { do: 'verify-watchdog' }),
+    when(isForward && opensWatchdog && (!paused || needs('resume')), { do: 'verify-watchdog' }),
     editConfig(pairs.filter((pair) => !timers.includes(pair))),
   ];
   return [
@@ -75,16 +82,25 @@ function nodesOf(enacted: readonly Enacted[]): string[] {
   return [...new Set(enacted.flatMap(({ nodes }) => nodes))].toSorted();
 }
 
-/** A Patroni that needs a restart gets no reload before it. `pause` is undefined where the cluster is paused anyway. */
-function nodeFiles(all: readonly Enacted[], as: Side, pause: { inDcs?: boolean } | undefined): Operation[] {
+/**
+ * A Patroni that needs a restart gets no reload before it. A tool that writes the files may reload it all the same, so
+ * the pause then begins first. `pause` is undefined where the cluster is paused anyway.
+ */
+function nodeFiles(
+  all: readonly Enacted[],
+  as: Side,
+  pause: { inDcs?: boolean } | undefined,
+  isByTool: boolean,
+): Operation[] {
   const nodes = nodesOf(all);
-  const restarted = nodesOf(all.filter(({ by }) => by === 'restart-patroni'));
+  const restarted = nodesOf(all.filter(({ by, isOfVariable }) => by === 'restart-patroni' || isOfVariable));
   const reloaded = nodes.filter((node) => !restarted.includes(node));
   const pauses = pause !== undefined && restarted.length > 0;
   return [
+    ...when(pauses && isByTool, { do: 'pause', ...pause }),
     ...when(nodes.length > 0, { do: 'copy-patroni', nodes, as }),
     ...when(reloaded.length > 0, { do: 'reload-patroni', nodes: reloaded }),
-    ...when(pauses, { do: 'pause', ...pause }),
+    ...when(pauses && !isByTool, { do: 'pause', ...pause }),
     ...when(restarted.length > 0, { do: 'restart-patroni', nodes: restarted }),
     ...when(pauses, { do: 'resume', ...pause }),
   ];

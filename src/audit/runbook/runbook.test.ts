@@ -38,7 +38,7 @@ describe('a runbook', () => {
   it('restarts a paused Patroni for a watchdog, and reloads it for no other fix', async () => {
     const { steps, commands } = await runbookOf({ change: all(NO_WATCHDOG, CASES['hba-lacks-rewind'].change) });
     expect(order(steps)).toBe('add-watchdog copy-patroni pause restart-patroni resume verify-watchdog');
-    expect(commands).toMatch(/chown postgres.*diff .*cp -p.*patch .*scp .*patronictl -c \S+ pause --wait/s);
+    expect(commands).toMatch(/chown postgres.*diff .*patch .*cmp .*cp -p.*scp .*patronictl -c \S+ pause --wait/s);
   });
 
   it('opens the allowlist before failsafe_mode, and closes it afterwards on the way back', async () => {
@@ -70,8 +70,8 @@ describe('a runbook', () => {
 
   it("never copies one node's file to another", async () => {
     const { commands, steps } = await runbookOf({ change: NO_WATCHDOG, nodes: 1 });
-    expect(commands.match(/^scp .*/gm)).toEqual([expect.stringMatching(/db1.yml '?db1:/)]);
-    expect(steps.map(({ text }) => text).join()).toContain('Edit the file of every other node');
+    expect(commands.match(/scp .*/g)).toEqual([expect.stringMatching(/db1.yml '?db1:/)]);
+    expect(steps.map(({ text }) => text).join()).toMatch(/edit by hand .*mode: required.*file was not audited/);
   });
 
   it("prints the user's pg_hba, and keeps its addresses from the twin", async () => {

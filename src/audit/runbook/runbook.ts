@@ -1,12 +1,13 @@
 import type { RunResult } from '../../judge/run-result.js';
 import type { Operation } from '../../steps/operations.js';
 import { remarkOf } from '../findings.js';
+import { editFiles } from '../patch/file-edits.js';
 import { remediesFor } from '../patch/remedies.js';
 import type { Plan } from '../plan.js';
 import type { Finding, Observation, Remedies, Runbook, RunbookFix, RunbookStep } from '../result.js';
 import type { Change } from './change.js';
-import { editStepsOnHosts } from './host-instructions.js';
-import { backupStep, compareSteps, instructionFor, preconditionsOf } from './instructions.js';
+import { compareSteps, initialSteps, patchSteps } from './file-steps.js';
+import { backupStep, instructionsFor, preconditionsOf, type Setup } from './instructions.js';
 import { operationsFor } from './order.js';
 import type { RehearsalOutcome } from './rehearsal.js';
 import { isOnPods, runbookOnPods } from './on-pods.js';
@@ -57,32 +58,15 @@ export function writeRunbook(
   const { remedies, patch } = ofPods
     ? { remedies: ofPods, patch: null }
     : remediesFor(plan.input, edits, { patchPath, version: plan.standard.configuration.version });
-  const setup = { ...plan, edits, backup: `before-${change.id}` };
-  const stepOf = (operation: Operation): RunbookStep => ({ ...instructionFor(operation, setup), operation });
-  const steps = operations.map((operation, index) => ({ ...stepOf(operation), ...seenOf(index, rehearsal?.result) }));
-  // The device comes before the patch, which may be applied to the very file that Patroni reads.
-  const patchAt = operations.findIndex((one) => one.do !== 'verify-members' && one.do !== 'add-watchdog');
+  const files = editFiles(plan.input, edits, plan.standard.configuration.version);
+  const setup = { ...plan, ...files, edits, operations, backup: `before-${change.id}` };
   const runbook = {
     ...outcome,
     run: rehearsal?.run ?? null,
     fixes,
-    preconditions: edits.length === 0 ? [] : preconditionsOf(operations, setup),
-    steps:
-      edits.length === 0
-        ? []
-        : steps.toSpliced(
-            patchAt,
-            0,
-            ...compareSteps(operations, setup),
-            backupStep(operations, setup),
-            ...editStepsOnHosts(setup, true),
-            ...patchSteps(remedies),
-          ),
-    back: [
-      ...editStepsOnHosts(setup, false),
-      ...operationsFor(plan, edits, 'before').map(stepOf),
-      ...unpatchSteps(remedies),
-    ],
+    preconditions: edits.length === 0 ? [] : preconditionsOf(setup),
+    steps: edits.length === 0 ? [] : forwardSteps(setup, remedies, rehearsal?.result),
+    back: backSteps(setup, remedies, operationsFor(plan, edits, 'before')),
     remaining,
     ...onPods,
   };
@@ -95,23 +79,23 @@ export function writeRunbook(
   return { runbook, remedies: { ...remedies, byHand }, patch };
 }
 
-function patchSteps({ patchCommand, byHand }: Remedies): RunbookStep[] {
-  return [
-    ...(patchCommand === null ? [] : [{ text: 'Patch the files that were audited.', commands: [patchCommand] }]),
-    ...(byHand.length === 0
-      ? []
-      : [{ text: `Edit by hand what no patch covers: ${byHand.join('; ')}.`, commands: [] }]),
-  ];
+function stepsOf(operation: Operation, setup: Setup, seen: Partial<RunbookStep> = {}): RunbookStep[] {
+  const steps = instructionsFor(operation, setup);
+  return steps.map((step, index) => (index === steps.length - 1 ? { ...step, operation, ...seen } : step));
 }
 
-function unpatchSteps({ patchCommand }: Remedies): RunbookStep[] {
-  if (patchCommand === null) return [];
-  return [
-    {
-      text: 'Take the patch out of the audited files, if they are copies.',
-      commands: [patchCommand.replace('patch ', 'patch -R ')],
-    },
-  ];
+function forwardSteps(setup: Setup, { patchCommand }: Remedies, result: RunResult | undefined): RunbookStep[] {
+  const steps = setup.operations.map((operation, index) => stepsOf(operation, setup, seenOf(index, result)));
+  // The device comes before the patch, which may be applied to the very file that Patroni reads.
+  const patchAt = setup.operations.findIndex((one) => one.do !== 'verify-members' && one.do !== 'add-watchdog');
+  const preparing = [...compareSteps(setup), backupStep(setup), ...patchSteps(setup, patchCommand, 'after')];
+  return [...steps.toSpliced(patchAt, 0, preparing).flat(), ...initialSteps(setup, 'after')];
+}
+
+function backSteps(setup: Setup, { patchCommand }: Remedies, operations: readonly Operation[]): RunbookStep[] {
+  const steps = operations.flatMap((operation) => stepsOf(operation, setup));
+  const [unpatch, initial] = [patchSteps(setup, patchCommand, 'before'), initialSteps(setup, 'before')];
+  return setup.input.imported?.read.hosts ? [...unpatch, ...steps, ...initial] : [...steps, ...initial, ...unpatch];
 }
 
 /** What became of an operation in the rehearsal. An outage counts for the step during which it began. */
