@@ -26,6 +26,7 @@ import { importProxies, readProxies } from './proxies.js';
 import { discoverCluster, type RunningCluster } from '../components/patroni/discover.js';
 import { Findings, Section } from './section.js';
 import { nearestPackages, runningOf } from './versions.js';
+import { overruledVersions, unusedOfEnv } from './unused-inputs.js';
 import { takeTls } from './tls.js';
 import type { Running } from '../components/known-bugs/bug.js';
 
@@ -106,7 +107,12 @@ async function importSources(sources: Sources, refusesBroken: boolean): Promise<
   const env = hosts?.env ?? envFiles.flat();
   const variables = variablesOf(env);
   const paths = { patroni: [sources.patroni ?? []].flat(), showConfig: sources.showConfig };
-  const { nodes, shown } = hosts ? patroniFilesOf(hosts, findings) : await readPatroniFiles(paths, envFiles, findings);
+  const {
+    nodes,
+    shown,
+    texts = [],
+    envOfNodes = [],
+  } = hosts ? patroniFilesOf(hosts, findings) : await readPatroniFiles(paths, envFiles, findings);
   if (refusesBroken) refuseStrangers(nodes);
   findings.refuseProblems();
   const proxiesFor = (current: Mapping | undefined): ReturnType<typeof readProxies> =>
@@ -162,7 +168,13 @@ async function importSources(sources: Sources, refusesBroken: boolean): Promise<
   findings.refuseProblems();
   const given = { rest: cluster, haproxy: proxyFiles.haproxy, running: stated };
   noteUnknown(given, { files: files.size, members: members.count }, findings);
-  const found = [...findings.changes, ...other, ...proxies.changes];
+  const versions = runningOf(cluster?.versions ?? {}, stated);
+  const allTexts = [texts, proxyFiles.haproxy?.files ?? [], proxyFiles.pgbouncer ?? []].flat();
+  const unused = [
+    ...unusedOfEnv(sources.envFile ?? [], envOfNodes, allTexts),
+    ...overruledVersions(sources.running, versions),
+  ];
+  const found = [...unused, ...findings.changes, ...other, ...proxies.changes];
   const changes = inOrder(hosts ? withHostFacts(found, hosts) : found);
   const settings = {
     ...dcs.settings,
@@ -185,7 +197,7 @@ async function importSources(sources: Sources, refusesBroken: boolean): Promise<
   return {
     stack,
     members: members.describe(),
-    running: runningOf(cluster?.versions ?? {}, stated),
+    running: versions,
     origins: findings.origins,
     legend,
     haproxyLines,

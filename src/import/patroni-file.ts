@@ -16,6 +16,9 @@ export interface PatroniFiles {
   nodes: Section[];
   /** The output of `patronictl show-config`. */
   shown: Section | undefined;
+  /** Only of files on this machine: their texts, and the variables of each node. */
+  texts?: Text[];
+  envOfNodes?: EnvEntry[][];
 }
 
 /**
@@ -37,14 +40,20 @@ export async function readPatroniFiles(
   if (second)
     throw new UsageError(`${second.path}:1:1: expected one output of patronictl show-config, got a second`, INVALID);
   const own = texts.filter(([first]) => first !== shown);
-  const nodes = pairWithEnv(own, envFiles).map(([text, entries]) => nodeSection(text, entries, findings));
+  const pairs = pairWithEnv(own, envFiles);
+  const nodes = pairs.map(([text, entries]) => nodeSection(text, entries, findings));
   findings.refuseProblems();
   for (const { name, file, line } of env) {
     const why = whyUnread(name, own.length > 0);
     if (why && !texts.flat().some(({ text }) => text.includes(name)))
       findings.changes.push({ at: `${basename(file)}:${line}`, was: name, why: `left out: ${why}` });
   }
-  return { nodes: nodes.filter(({ keys }) => keys.length > 0), shown: shown && fileSection(shown, env, findings) };
+  return {
+    nodes: nodes.filter(({ keys }) => keys.length > 0),
+    shown: shown && fileSection(shown, env, findings),
+    texts: texts.flat(),
+    envOfNodes: pairs.map(([, entries]) => entries),
+  };
 }
 
 /** As `readPatroniFiles`, for what the hosts have told. */
@@ -85,7 +94,13 @@ function pairWithEnv(texts: readonly Text[][], envFiles: readonly EnvEntry[][]):
       `expected one patroni.yml, or one for each of ${named.length} env files, got ${texts.length}`,
       INVALID,
     );
-  return named.map((own, index) => [
+  // Where the files name the same nodes, their order does not matter.
+  const byName = texts.map((own) => {
+    const name = /^name: *["']?([^\s"'#]+)/m.exec(own.map(({ text }) => text).join('\n'))?.[1];
+    return named.find((entries) => name !== undefined && variablesOf(entries)['PATRONI_NAME'] === name);
+  });
+  const matched = [...new Set(byName)].filter((entries) => entries !== undefined);
+  return (matched.length === named.length ? matched : named).map((own, index) => [
     texts[index] ?? texts[0] ?? [],
     envFiles.filter((one) => one === own || !named.includes(one)).flat(),
   ]);

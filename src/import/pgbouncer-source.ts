@@ -12,6 +12,8 @@ export interface Entry {
 
 /** A pgbouncer.ini of the user. */
 export interface PgbouncerSource {
+  /** As it is written. */
+  text: string;
   path: string;
   entries: Entry[];
 }
@@ -46,7 +48,7 @@ export function parsePgbouncer(
         ? []
         : [{ line: index + 1, column, section: sections.at(-1) ?? '', name: name.trim(), value }];
     });
-  if (sections.includes(PARAMETERS)) return { path, entries };
+  if (sections.includes(PARAMETERS)) return { text, path, entries };
   throw new UsageError(`${path}:1:1: expected a pgbouncer.ini with a section [pgbouncer], got none`, {
     code: 'IMPORT_PGBOUNCER',
   });
