@@ -31,6 +31,7 @@ import { addVersionCommands } from './versions/version-commands.js';
 import type { WatchCommandOptions } from './watch/watch-options.js';
 import { withoutPassword } from '../core/libpq/conninfo.js';
 import { DATA_OPTION, EXTENSION_OPTION, LOCALE_OPTION } from './options/data-options.js';
+import { announceIgnoredOptions } from './options/ignored-options.js';
 import { addDrillOptions } from './options/ssh-options.js';
 
 // Each command's module is loaded when called: loading all of them takes longer than most commands run.
@@ -236,7 +237,7 @@ export function program(finish: (result: CommandResult) => void): Command {
         (await import('./watch/hatest.js')).hatestCommand(port, options),
       ),
     );
-  return cli;
+  return announceIgnoredOptions(cli);
 }
 
 const HATEST_HELP = `

@@ -7,6 +7,7 @@ import {
   addSourceOptions,
   addSpreadOptions,
   CLIENTS_OPTION,
+  joinLists,
   JSON_OPTION,
   lengthOrZero,
   outOption,
@@ -32,7 +33,7 @@ export function addAuditCommand(cli: Command, act: Act): void {
     .option('--rto <length>', 'the longest that writes may be down: 45s', objective)
     .option('--rpo <length>', 'how much of the acknowledged writes may be lost: 0, 5s', objective)
     .option('--static', 'only what the files show: takes seconds, and needs no Docker', false)
-    .option('--drills <patterns>', 'only these drills: host-dies,dcs-*; !disk-stalls leaves one out')
+    .option('--drills <patterns>', 'only these drills: host-dies,dcs-*; !disk-stalls leaves one out', joinLists)
     .option('--seed <n>', 'seed for choosing targets (random by default)', seedNumber)
     .addOption(new Option('--stack <file>', 'your own stack, as `import` writes it').conflicts(SOURCES))
     .addOption(CLIENTS_OPTION)
@@ -46,6 +47,8 @@ export function addAuditCommand(cli: Command, act: Act): void {
     .addHelpText('after', EXIT_CODES);
   addProjectOptions(addSpreadOptions(addDataOptions(addSourceOptions(audit))), SOURCES);
   addHostSources(audit);
+  // Its drills run on a twin, whose route is that of the files.
+  audit.options.find((option) => option.name() === 'map')?.conflicts(['ssh', 'kube']);
   // The page links to every run.
   audit.options.find((option) => option.name() === 'keep-all')?.hideHelp();
   addResumeOption(audit, 'continue an interrupted audit', ['arguments']).action(

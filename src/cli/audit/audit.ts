@@ -12,6 +12,7 @@ import { isSpread, type SpreadOptions } from '../../campaign/queue/spread-option
 import { resumeCommand } from '../../campaign/resume.js';
 import { writeWhole } from '../../campaign/store.js';
 import { wallNow } from '../../core/clock.js';
+import { UsageError } from '../../core/errors.js';
 import { freshSeed } from '../../core/random.js';
 import { shownPath } from '../../core/shown-path.js';
 import { accessOf } from '../../remote/kube/kubectl.js';
@@ -95,6 +96,8 @@ async function requestOf(url: string | undefined, options: AuditCommandOptions):
     return { ...options, context, url, rtoMs, rpoMs, seed, startedAt: wallNow().toISOString() };
   }
   const stored = await readRequest(resume);
+  if (url !== undefined && stored.url === undefined)
+    throw new UsageError('expected --resume without a URL: this audit began without one', { code: 'RESUME' });
   // Logins are not stored.
   return { ...stored, url: url ?? stored.url, dsn };
 }

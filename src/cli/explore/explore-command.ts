@@ -3,6 +3,7 @@ import type { ExploreCommandOptions } from './explore.js';
 import type { Act } from '../scenarios/list.js';
 import {
   addSpreadOptions,
+  joinLists,
   JSON_OPTION,
   lengthOrZero,
   outOption,
@@ -37,7 +38,7 @@ export function addExploreCommand(cli: Command, act: Act): void {
     .command('explore')
     .description('search for failures with random faults, and cut each down to a short scenario')
     .option('--for <length>', 'how long to search; 30min by default', length)
-    .option('--faults <names>', 'only these faults: kill,partition; !wipe leaves one out')
+    .option('--faults <names>', 'only these faults: kill,partition; !wipe leaves one out', joinLists)
     .addOption(
       new Option('--shrink <run>', 'no search: cut this failed run down').conflicts([...OF_SEARCH, 'for', 'bail']),
     )

@@ -28,6 +28,11 @@ export function collect(value: string, before: readonly string[] = []): string[]
   return [...before, value];
 }
 
+/** Joins the values of an option that takes a list with commas. */
+export function joinLists(value: string, before?: string): string {
+  return before === undefined ? value : `${before},${value}`;
+}
+
 /** The replication mode of a stack. */
 export function replicationOption(instead: string): Option {
   return new Option('--replication <mode>', `instead of the ${instead}`).choices(REPLICATION_MODES);
@@ -50,7 +55,11 @@ export function addSelection(command: Command): Command {
     .argument('[name|file.yaml...]', 'a scenario from `list`, or a file')
     .option('--all', 'run the whole catalogue', false)
     .option('--tag <tag>', 'run all scenarios with this tag')
-    .option('--only <patterns>', 'scenarios of the catalogue whose names match: etcd-*,steady; !steady leaves one out');
+    .option(
+      '--only <patterns>',
+      'scenarios of the catalogue whose names match: etcd-*,steady; !steady leaves one out',
+      joinLists,
+    );
 }
 
 export const STACK_OPTION = new Option('--stack <file>', 'your own stack, as `import` writes it');

@@ -16,14 +16,14 @@ export const PATRONI_SOURCE_OPTION = new Option(
 );
 
 /** Parses `patroni=forky,etcd=bookworm`. @throws InvalidArgumentError, which commander turns into exit code 64. */
-export function parseVersions(text: string): NonNullable<Packages['versions']> {
+export function parseVersions(text: string, before: Packages['versions'] = {}): NonNullable<Packages['versions']> {
   const pairs = text.split(',').map((pair) => {
     const [program = '', suite = '', ...more] = pair.trim().split('=');
     const isKnown = PROGRAMS.includes(program) && SUITES.includes(suite as Suite) && more.length === 0;
     if (isKnown) return [program, suite];
     throw new InvalidArgumentError(`Expected ${oneOf(PROGRAMS)}, = and ${oneOf(SUITES)}: patroni=forky.`);
   });
-  return Object.fromEntries(pairs) as NonNullable<Packages['versions']>;
+  return { ...before, ...(Object.fromEntries(pairs) as NonNullable<Packages['versions']>) };
 }
 
 export const RUNNING_OPTION = new Option(

@@ -5,6 +5,7 @@ import type { MatrixCommandOptions } from './matrix.js';
 import {
   addSelection,
   addSpreadOptions,
+  joinLists,
   JSON_OPTION,
   outOption,
   PROFILE_OPTION,
@@ -19,7 +20,7 @@ import { refuseBesideResume } from '../options/resume.js';
 export function addVersionCommands(cli: Command, act: Act): void {
   const matrix = addSelection(cli.command('matrix'))
     .description('run scenarios on several Debian releases, and show what differs between them')
-    .option('--suites <names>', 'the releases, oldest first: bookworm,trixie,forky')
+    .option('--suites <names>', 'the releases, oldest first: bookworm,trixie,forky', joinLists)
     .addOption(outOption('where the page and the run directories are created', 'reports/matrix'))
     .option(
       '--resume',
