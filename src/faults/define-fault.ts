@@ -37,6 +37,8 @@ export interface FaultTraits {
   stopsService?: true;
   /** The node answers its peers late. A DCS may then answer nobody in time, since any member may be its leader. */
   slowsNode?: boolean;
+  /** The node stops confirming WAL to the leader, and its connection stays open. */
+  silencesReceiver?: boolean;
   /** While it is in force, no replica takes over from a leader that dies. */
   stopsFailover?: true;
   /** The role that it gives to its target, a site. */

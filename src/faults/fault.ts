@@ -34,6 +34,12 @@ export interface Proof {
   outcome?: FaultOutcome;
 }
 
+/** Whether a program is back, and how that was seen. */
+export interface Return {
+  isBack: boolean;
+  text: string;
+}
+
 /** One fault on one node. The injector drives its stages. */
 export interface Injection {
   node: StackNode;
@@ -50,6 +56,8 @@ export interface Injection {
   again?: () => Promise<Proof>;
   /** Resolves once the fault has lasted long enough to be healed. */
   beforeHeal?: () => Promise<void>;
+  /** Asked after an undo that does not itself bring the program back. It never rejects. */
+  afterHeal?: () => Promise<Return>;
   /** How much longer than others its injection and its heal may take. */
   slowMs?: number;
 }

@@ -4,7 +4,7 @@ import { within } from '../core/wait.js';
 import type { FaultStage, RecordEvent } from '../history/events.js';
 import type { StackNode } from '../components/cluster.js';
 import { isSameRef } from '../remote/remote.js';
-import type { FaultContext, Injection, Proof, RunContext, UndoRecord } from './fault.js';
+import type { FaultContext, Injection, Proof, Return, RunContext, UndoRecord } from './fault.js';
 import type { Journal } from './journal.js';
 import { faultOf, traitsOf, type FaultParameters } from './registry.js';
 import { seededRandom } from '../core/random.js';
@@ -31,7 +31,10 @@ interface Active {
   work: Promise<unknown>;
   /** The heal has begun. The fault must not be injected again. */
   isEnding: boolean;
-  stage: (stage: FaultStage['stage'], proof?: Partial<Proof> & Pick<FaultStage, 'isPassedOver'>) => void;
+  stage: (
+    stage: FaultStage['stage'],
+    proof?: Partial<Proof> & Pick<FaultStage, 'isPassedOver' | 'isStillDown'>,
+  ) => void;
 }
 
 /**
@@ -43,6 +46,8 @@ export class Injector {
   private readonly done: Injection[] = [];
   /** The nodes that each step with an id hit last, for `target: { step: <id> }`. */
   private readonly nodesOfSteps = new Map<string, StackNode[]>();
+  /** Programs that a heal still waits for. The other faults are undone meanwhile, since they may keep one away. */
+  private readonly returns: Promise<void>[] = [];
   private injections = 0;
   private tags = 0;
   private mayBegin: Promise<void> | undefined;
@@ -113,6 +118,7 @@ export class Injector {
       return own;
     });
     const results = await Promise.allSettled([...ended, ...started]);
+    await Promise.all(this.returns.splice(0));
     const failures = results.flatMap((result) => (result.status === 'rejected' ? [messageOf(result.reason)] : []));
     if (failures.length === 0) return;
     throw new EnvironmentError(`could not heal: ${failures.join('; ')}`, {
@@ -187,7 +193,7 @@ export class Injector {
     const numbered = nodesOf(injection).map((node) => ({ node, number: (this.injections += 1) }));
     const { record } = this;
     const { clock } = this.context;
-    const stage: Active['stage'] = (name, { atMs, uncertaintyMs, text, outcome, isPassedOver } = {}) => {
+    const stage: Active['stage'] = (name, { atMs, uncertaintyMs, text, outcome, isPassedOver, isStillDown } = {}) => {
       const t = atMs ?? clock.now();
       for (const { node, number } of numbered)
         record({
@@ -205,6 +211,7 @@ export class Injector {
           ...(text === undefined ? {} : { proof: text }),
           ...(outcome === undefined ? {} : { outcome }),
           ...(isPassedOver ? { isPassedOver } : {}),
+          ...(isStillDown ? { isStillDown } : {}),
           ...(dcsLeaders.includes(node) ? { leadsDcs: true as const } : {}),
         });
     };
@@ -278,7 +285,8 @@ export class Injector {
         `the heal of ${injection.node.name}`,
         timeout('faultHealed') + (injection.slowMs ?? 0),
       );
-      stage('healed', { text: proof });
+      if (injection.afterHeal) this.returns.push(this.recordReturn(active, injection.afterHeal()));
+      else stage('healed', { text: proof });
     } catch (error) {
       stage('failed', { text: `heal: ${messageOf(error)}` });
       throw error;
@@ -286,6 +294,13 @@ export class Injector {
     this.journal.close(journalEntry);
     this.done.push(injection);
     this.active.splice(this.active.indexOf(active), 1);
+  }
+
+  /** The time of a rejoin counts from the end of the fault, so the stage has that time and not that of the answer. */
+  private async recordReturn({ stage }: Active, returned: Promise<Return>): Promise<void> {
+    const atMs = this.context.clock.now();
+    const { isBack, text } = await returned;
+    stage('healed', { atMs, text, ...(!isBack && { isStillDown: true }) });
   }
 
   /** Undoes one fault. A node that a later fault has ended is not started. */

@@ -8,7 +8,7 @@ import type { ContainerLimits } from './undo/lift-limits.js';
 
 /** CPU and memory usage of a container as the engine reports it (GET /containers/(id)/stats). */
 export interface Usage {
-  cpu_stats?: { throttling_data?: { throttled_periods?: number } };
+  cpu_stats?: { throttling_data?: { periods?: number; throttled_periods?: number } };
   memory_stats?: { usage?: number; limit?: number };
 }
 

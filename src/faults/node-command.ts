@@ -1,5 +1,6 @@
 import { PassThrough } from 'node:stream';
 import { timeout } from '../core/timeouts.js';
+import { CANCELLED_WAIT } from '../history/log-tag.js';
 import { killMarked, type CommandOptions, type CommandResult, type Remote } from '../remote/remote.js';
 import { FIND_SOCKET } from './find-socket.js';
 
@@ -97,7 +98,8 @@ export function describeResult(command: NodeCommand, { exitCode, stdout, stderr 
   const failure = 'sql' in command ? 'error' : `exit code ${exitCode}`;
   const status = exitCode === 0 ? 'ok' : exitCode === null ? 'timeout' : failure;
   const said = (exitCode === 0 ? stdout.trim() || stderr : stderr.trim() || stdout).trim().replaceAll(/\s+/g, ' ');
-  return said === ''
-    ? status
-    : `${status}: ${said.length > 300 ? `${said.slice(0, 100)} … ${said.slice(-200)}` : said}`;
+  const excerpt = said.length > 300 ? `${said.slice(0, 100)} … ${said.slice(-200)}` : said;
+  // The judge counts this warning, so no output may push it out.
+  const warning = CANCELLED_WAIT.test(excerpt) ? undefined : CANCELLED_WAIT.exec(stderr)?.[0];
+  return `${status}${excerpt === '' ? '' : `: ${excerpt}`}${warning ? `; WARNING: ${warning}` : ''}`;
 }

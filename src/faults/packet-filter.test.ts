@@ -79,10 +79,22 @@ describe('the rules of a partition', () => {
     expect(burstScript(both, '172.20.0.0/16')).toBe('');
   });
 
-  it('ports: a connection there is tried once, unless nothing that leaves the node is stopped', () => {
+  it('a rate that no traffic reaches: what passes the policer is counted, and nothing floods the members', () => {
+    const wide = { ...both, kilobytesPerSecond: 4096 };
+    const [policer, counter] = effective(rulesFor(['10.0.0.2'], null, wide, 'tag'), 'OUTPUT');
+    expect(policer).toContain('-j DROP');
+    expect(counter).toMatch(/-d 10\.0\.0\.2 .*--comment tag$/);
+    expect(burstScript(wide, '172.20.0.0/16')).toContain('for (1 .. 1) {');
+  });
+
+  it('a share: enough is sent that even 1 % of it is lost', () => {
+    expect(burstScript({ ...both, percent: 1 }, '172.20.0.0/16')).toContain('for (1 .. 3000) {');
+  });
+
+  it('ports: a connection there is tried once, also where only its answer is stopped', () => {
     const script = attemptScript({ ...both, ports: [8008] }, ['10.0.0.2']);
     expect(script).toContain(': < /dev/tcp/10.0.0.2/8008');
-    expect(attemptScript({ ...both, direction: 'in', ports: [8008] }, ['10.0.0.2'])).toBe('');
+    expect(attemptScript({ ...both, direction: 'in', ports: [8008] }, ['10.0.0.2'])).toBe(script);
     expect(attemptScript(both, ['10.0.0.2'])).toContain('/dev/tcp/10.0.0.2/9');
     expect(attemptScript(both, [])).toBe('');
   });

@@ -28,6 +28,10 @@ const LEAST_BURST_KB = 96;
 const DATAGRAM_BYTES = 1400;
 /** Rounds of 50 ms. For the first 3 s only the cluster's own traffic may exceed the rate. */
 const BURST_AFTER_ROUNDS = 60;
+/** A burst beyond a higher rate would flood every member. One datagram then shows that packets reach the limit. */
+const MOST_EXCEEDED_KB = 1000;
+/** At the least loss of 1 %, all of them pass with a chance below 1e-13. */
+const LOSS_DATAGRAMS = 3000;
 
 /**
  * Stops packets between a node and its peers by rules in the node's network namespace, inserted by a helper container.
@@ -44,9 +48,8 @@ export function filterPackets(
   requireIpv4Only(context);
   const { cluster } = context;
   const tag = context.newTag();
-  const addressesOf = async () => (peers === EVERYONE ? [] : currentAddresses(peers, context));
   const currentRules = async () => {
-    const addresses = peers === EVERYONE ? [cluster.network.subnet] : await addressesOf();
+    const addresses = peers === EVERYONE ? [cluster.network.subnet] : await currentAddresses(peers, context);
     const rules = rulesFor(addresses, peers === EVERYONE ? cluster.network.gateway : null, parameters, tag);
     return [...rules, ...multicastRules(node, peers, { parameters, tag }, cluster)];
   };
@@ -55,20 +58,13 @@ export function filterPackets(
     undo: { undo: 'delete-rules', ref: node.ref, node: node.name, tag },
     inject: async () => {
       const rules = await currentRules();
-      const incite = inciteScript(parameters, cluster.network.subnet, await addressesOf());
-      const script = insertScript(rules, tag, incite);
+      const everyone = cluster.nodes.map(({ ip }) => ip).filter((ip) => ![node.ip, ''].includes(ip));
+      const addresses = peers === EVERYONE ? everyone : await currentAddresses(peers, context);
+      const script = insertScript(rules, tag, inciteScript(parameters, cluster.network.subnet, addresses));
       const output = await runScript(context, node, 'network', script);
       const silentS = printedNumber(output, 'silent');
       if (silentS > 0) throw new Error(`${NOTHING_TO_HIT} packet that the rules have stopped in ${silentS} s`);
-      const whose = /^burst$/m.test(output)
-        ? ', of a burst of our own: the traffic of the cluster stays below the rate'
-        : /^attempt$/m.test(output)
-          ? ', of connections of our own: the cluster opened none there'
-          : '';
-      return {
-        ...(await momentBetweenStamps(output, node, context)),
-        text: `${printedNumber(output, 'stopped')} packets stopped by the rules${whose}`,
-      };
+      return { ...(await momentBetweenStamps(output, node, context)), text: describeProof(output) };
     },
     // No stopped packet is required here: the rules were proven before, and a node just started may send nothing yet.
     again: async () => {
@@ -80,6 +76,17 @@ export function filterPackets(
       };
     },
   };
+}
+
+function describeProof(output: string): string {
+  if (/^passed /m.test(output))
+    return `${printedNumber(output, 'passed')} packets went through the limit: the traffic stays below the rate`;
+  const whose = /^burst$/m.test(output)
+    ? ', of a burst of our own: the traffic of the cluster was too light'
+    : /^attempt$/m.test(output)
+      ? ', of connections of our own: the cluster opened none there'
+      : '';
+  return `${printedNumber(output, 'stopped')} packets stopped by the rules${whose}`;
 }
 
 /** Any port does where all are cut off. */
@@ -155,6 +162,8 @@ export function rulesFor(
     ...addresses.flatMap((address) => {
       const insert = (what: string) => `-I ${chain} 1 ${match} ${address} ${device} ${what}`;
       const drop = insert(`${tcp}${share}${beyond(chain)}${comment} -j DROP`);
+      // A rule without a verdict counts what a policer has let pass.
+      if (kilobytesPerSecond !== undefined) return [insert(`${tcp}${comment}`), drop];
       // Only TCP can be reset; other protocols are dropped.
       return parameters.action === 'drop'
         ? [drop]
@@ -175,11 +184,8 @@ function burstOf(kilobytesPerSecond: number): number {
   return Math.max(LEAST_BURST_KB, second);
 }
 
-/**
- * Time limits for the proof. A partition stops the first packet; a policer only stops one once the allowance is used
- * up.
- */
-const PROOF_S = { partition: 5, policer: 10 };
+/** The time limit for the proof. */
+const PROOF_S = 5;
 
 /** Inserts the rules and prints the time before and after. */
 export function insertRules(rules: readonly string[]): string {
@@ -194,12 +200,14 @@ echo "after $EPOCHREALTIME"`;
 }
 
 /**
- * Sends more than a policer lets pass, so that its rules can be proven on a cluster with little traffic. Sent to the
- * broadcast address, since nothing replies to that. Empty without a rate.
+ * Sends more than a policer lets pass, or enough for a share of it to be lost, so that the rules can be proven on a
+ * cluster with little traffic. Sent to the broadcast address, since nothing replies to that. Empty for a partition.
  */
-export function burstScript({ kilobytesPerSecond }: FilterParameters, subnet: string): string {
-  if (kilobytesPerSecond === undefined) return '';
-  const datagrams = Math.ceil((3 * 1024 * burstOf(kilobytesPerSecond)) / DATAGRAM_BYTES);
+export function burstScript({ kilobytesPerSecond: rate, percent }: FilterParameters, subnet: string): string {
+  if (rate === undefined && percent === undefined) return '';
+  const beyondRate = (kilobytes: number): number =>
+    kilobytes > MOST_EXCEEDED_KB ? 1 : Math.ceil((3 * 1024 * burstOf(kilobytes)) / DATAGRAM_BYTES);
+  const datagrams = rate === undefined ? LOSS_DATAGRAMS : beyondRate(rate);
   // The kernel reports a packet stopped by a rule to its sender. Sending ends there.
   const send = [
     'socket(S, PF_INET, SOCK_DGRAM, 17); setsockopt(S, SOL_SOCKET, SO_BROADCAST, 1);',
@@ -211,11 +219,11 @@ export function burstScript({ kilobytesPerSecond }: FilterParameters, subnet: st
 
 /**
  * Tries to connect to peers that this node seldom talks to, so that rules against these can be proven: another replica,
- * or the REST API of any member, which Patroni asks only in an election and in failsafe mode. Empty where nothing that
- * leaves the node would be stopped.
+ * or the REST API of any member, which Patroni asks only in an election and in failsafe mode. Rules for
+ * incoming packets stop the answer.
  */
-export function attemptScript({ ports = [], direction }: FilterParameters, addresses: readonly string[]): string {
-  if (addresses.length === 0 || direction === 'in') return '';
+export function attemptScript({ ports = [] }: FilterParameters, addresses: readonly string[]): string {
+  if (addresses.length === 0) return '';
   const attempts = addresses.flatMap((address) =>
     (ports.length === 0 ? [DISCARD_PORT] : ports).map(
       (port) => `timeout 0.1 bash -c ': < /dev/tcp/${address}/${port}' 2> /dev/null || true`,
@@ -234,18 +242,24 @@ export function broadcastOf(subnet: string): string {
   return addressFromEnd(subnet, 0);
 }
 
-/** Inserts the rules and waits until one of them has stopped a packet. `incite` is run in each round of that wait. */
+/**
+ * Inserts the rules and waits until one of them has stopped a packet. `incite` is run in each round of that wait. For a
+ * policer that nothing has exceeded after that, it is enough that packets went through it.
+ */
 function insertScript(rules: readonly string[], tag: string, incite: string): string {
-  const proofSeconds = incite.includes('echo burst') ? PROOF_S.policer : PROOF_S.partition;
   return `
 ${insertRules(rules)}
-for round in $(seq ${proofSeconds * 20}); do
+for round in $(seq ${PROOF_S * 20}); do
   ${incite}
   stopped=$(iptables -nvxL | awk '/${tag}/ && ($3 == "DROP" || $3 == "REJECT") { sum += $1 } END { print sum + 0 }')
   if [ "$stopped" -gt 0 ]; then echo "stopped $stopped"; exit 0; fi
+  if [ "$round" -ge ${BURST_AFTER_ROUNDS} ]; then
+    passed=$(iptables -nvxL | awk '/${tag}/ && $3 !~ /^(DROP|REJECT|ACCEPT)$/ { sum += $1 } END { print sum + 0 }')
+    if [ "$passed" -gt 0 ]; then echo "passed $passed"; exit 0; fi
+  fi
   sleep 0.05
 done
-echo "silent ${proofSeconds}"`;
+echo "silent ${PROOF_S}"`;
 }
 
 /** Replaces any remaining rules and proves that all of them are in place. */

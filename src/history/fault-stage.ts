@@ -17,6 +17,8 @@ export interface FaultStage extends Base {
   stage: 'journaled' | 'injecting' | 'effective' | 'reapplied' | 'healing' | 'healed' | 'failed';
   /** For `failed`: the step is optional, and its node was in no state to take it. The run went on. */
   isPassedOver?: true;
+  /** For `healed`: the fault is over, but its program is not back. */
+  isStillDown?: true;
   /** The fault was done to the host of that node, and this one runs there too. */
   beside?: string;
   /** The node was hit with its host or as one of a list, and led the DCS at that time. */

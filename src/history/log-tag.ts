@@ -31,4 +31,9 @@ export type LogTag =
   | 'archive-error'
   | 'read-only'
   | 'config-adjusted'
+  | 'wait-cancelled'
+  | 'wal-sender'
   | 'failsafe';
+
+/** The warning of a commit that returns without its synchronous standby (PostgreSQL's syncrep.c). */
+export const CANCELLED_WAIT = /canceling wait for synchronous replication due to user request/;

@@ -59,12 +59,14 @@ export function describeEvent(event: HistoryEvent): string {
       );
     case 'log':
       return withoutTimestamp(event.line);
-    case 'fault':
-      if (event.beside !== undefined) return `${event.fault} ${event.node}, with ${event.beside}, ${event.stage}`;
+    case 'fault': {
+      const stage = event.isStillDown ? 'over, but not healed' : event.stage;
+      if (event.beside !== undefined) return `${event.fault} ${event.node}, with ${event.beside}, ${stage}`;
       return (
         `${event.fault} ${event.target === event.node ? event.node : `${event.target} (${event.node})`} ` +
-        `${event.stage}${event.proof === undefined ? '' : `: ${event.proof}`}`
+        `${stage}${event.proof === undefined ? '' : `: ${event.proof}`}`
       );
+    }
     case 'step': {
       const missed = event.missed === undefined ? '' : `; expected ${event.missed}`;
       return `${describeStep(event)} ${event.stage}${event.outcome === undefined ? '' : `: ${event.outcome}`}${missed}`;

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { timeout } from '../../core/timeouts.js';
-import { waitFor } from '../../core/wait.js';
+import { waitFor, type Seen } from '../../core/wait.js';
 import type { StackNode } from '../../components/cluster.js';
 import { defineFault } from '../define-fault.js';
 import { notPredicted } from '../failure-mode.js';
@@ -8,6 +8,8 @@ import type { FaultContext, Injection } from '../fault.js';
 import { limitContainer, noLimitYet, ownLimits, usageOf, type Usage } from '../limits.js';
 
 const PERIOD_US = 100_000;
+/** How long the proof waits for the load to reach the quota. */
+const REACHED_WITHIN_MS = 3000;
 
 export const cpu = defineFault({
   name: 'cpu',
@@ -46,7 +48,8 @@ export const cpu = defineFault({
 });
 
 /**
- * Sets the quota of the CPU scheduler. The proof is a throttled period: a quota that is never reached starves nothing.
+ * Sets the quota of the CPU scheduler. The proof is a throttled period. Under a light load it is any period, since the
+ * scheduler counts them only under a quota.
  * A quota of −1 lifts it; `--cpus 0` would not. The engine refuses a quota where `--cpus` was given.
  */
 async function limitCpu(node: StackNode, cores: number, context: FaultContext): Promise<Injection> {
@@ -60,21 +63,23 @@ async function limitCpu(node: StackNode, cores: number, context: FaultContext): 
           lift: { CpuPeriod: CpuPeriod || PERIOD_US, CpuQuota: CpuQuota || -1 },
         };
   return limitContainer(node, limits, context, async (before) => {
-    const held = await waitFor(
-      async () => {
-        const periods = throttledPeriods(await usageOf(node, context)) - throttledPeriods(before);
-        return periods > 0 ? { done: true, value: periods } : { done: false, saw: 'it was never held up' };
-      },
-      {
-        what: `${node.name} to reach ${cores} of a core`,
-        timeoutMs: timeout('faultEffective') / 2,
-        signal: context.signal,
-      },
-    );
-    return `held up by the quota in ${held} of the first periods of 100 ms`;
+    const sinceMs = context.clock.now();
+    const look = async (): Promise<Seen<string>> => {
+      const now = await usageOf(node, context);
+      const added = (key: Counter): number => periodsOf(now, key) - periodsOf(before, key);
+      const [held, counted] = [added('throttled_periods'), added('periods')];
+      if (held > 0) return { done: true, value: `held up by the quota in ${held} of the first periods of 100 ms` };
+      if (counted > 0 && context.clock.now() - sinceMs >= REACHED_WITHIN_MS)
+        return { done: true, value: `the quota was applied in ${counted} periods: the load stays below it` };
+      return { done: false, saw: 'the scheduler has not applied it' };
+    };
+    const what = `the quota of ${cores} of a core on ${node.name}`;
+    return waitFor(look, { what, timeoutMs: timeout('faultEffective') / 2, signal: context.signal });
   });
 }
 
-function throttledPeriods({ cpu_stats }: Usage): number {
-  return cpu_stats?.throttling_data?.throttled_periods ?? 0;
+type Counter = 'periods' | 'throttled_periods';
+
+function periodsOf({ cpu_stats }: Usage, counter: Counter): number {
+  return cpu_stats?.throttling_data?.[counter] ?? 0;
 }

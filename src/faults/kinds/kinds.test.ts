@@ -1,5 +1,6 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { Duration } from '../../core/duration.js';
+import { describeEvent } from '../../report/describe.js';
 import { FAULTS, faultOf, traitsOf, type FaultName, type FaultParameters } from '../registry.js';
 import { PRINTED } from '../testing/fake-engine.js';
 import { fakeRun, type FakeRun } from '../testing/fake-run.js';
@@ -186,6 +187,35 @@ describe('what all nodes of a step share', () => {
   });
 });
 
+describe('the heal of a program that a signal has ended', () => {
+  const ended = { fault: 'process', signal: 'terminate' } as const;
+
+  it('does not say healed of a Patroni that does not answer', async () => {
+    await run.injector.inject({ ...ended, target: 'patroni1', process: 'patroni' });
+    await run.injector.heal('all');
+    expect(run.last('process')).toMatchObject({ isStillDown: true, proof: 'Patroni does not answer' });
+    expect(run.stages.map(describeEvent).at(-1)).toContain('over, but not healed');
+  });
+
+  it("starts a user's container that has ended with it", async () => {
+    run.context.cluster.isUserProject = true;
+    const step = { ...ended, target: 'haproxy', process: 'haproxy' } as const;
+    await run.injector.inject(step);
+    await run.engine.docker.getContainer('haproxy').stop();
+    await run.injector.heal('all');
+    expect(run.engine.log).toContain('start haproxy');
+    expect(run.last('process')).toMatchObject({ stage: 'healed', proof: 'HAProxy runs again' });
+  });
+});
+
+describe('a limit that the load does not reach', () => {
+  it('is proven for bandwidth by the packets that went through it', async () => {
+    run.engine.print = () => 'before 1.0\nafter 1.1\nburst\npassed 12\n';
+    await run.injector.inject({ fault: 'bandwidth', target: 'patroni1', rate: '4MB/s' });
+    expect(run.last('bandwidth')?.proof).toBe('12 packets went through the limit: the traffic stays below the rate');
+  });
+});
+
 describe('a partition from some peers', () => {
   it('has rules for their addresses as they are now', async () => {
     await run.injector.inject({ ...CASES.partition.step, from: 'patroni2' });
@@ -233,7 +263,8 @@ describe('a process that is kept down', () => {
     await run.injector.inject(keepDown);
     expect(run.last('process')?.proof).toBe('haproxy is down and stays down');
     await run.injector.heal('all');
-    expect(run.engine.log.at(-1)).toBe('exec in haproxy: start-haproxy');
+    expect(run.engine.log.at(-2)).toBe('exec in haproxy: start-haproxy');
+    expect(run.last('process')?.proof).toBe('HAProxy runs again');
     const missing = { ...keepDown, process: 'keepalived' } as const;
     await expect(run.injector.inject(missing)).rejects.toMatchObject({ code: 'NO_SUPERVISOR' });
   });

@@ -65,6 +65,7 @@ export const partition = defineFault({
     takesNodeAway: from === EVERYONE && ports.length === 0,
     // A member of a DCS needs only the other members. The name of a node does not tell whether it is one.
     ...(!isSelector(from) || PART_OF_ROLE[from] === 'dcs' ? { stopsService: true as const } : {}),
+    silencesReceiver: action === 'drop' && [EVERYONE, 'leader'].includes(from) && ports.length === 0,
     canMoveLeader: true,
     healable: true,
     undoneInRunningNode: false,

@@ -27,6 +27,7 @@ export const pause = defineFault({
   traits: () => ({
     container: 'frozen',
     nodeSilent: true,
+    silencesReceiver: true,
     takesNodeAway: true,
     canMoveLeader: true,
     healable: true,

@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { valueAt } from '../../components/patroni/node-config.js';
+import { POSTGRESQL_PROCESSES } from '../../components/patroni/processes.js';
 import { PROCESS_MODELS, PROCESS_NAMES, type ProcessName } from '../../components/process-models.js';
 import { oneOf } from '../../core/nearest.js';
 import type { StackNode } from '../../components/cluster.js';
@@ -7,6 +8,7 @@ import type { FaultHazards } from '../hazards.js';
 import { defineFault, type ParameterProblem } from '../define-fault.js';
 import type { FailureMode, FailureSettings } from '../failure-mode.js';
 import type { FaultContext, Injection } from '../fault.js';
+import { returnOf } from '../comes-back.js';
 import { keepPatroniDown, keepProxyDown } from '../keep-down.js';
 import { setAside } from '../set-aside.js';
 import { hitsFirstProcess, signalProcess, WHOLE_CONTAINER } from '../signal-process.js';
@@ -69,6 +71,7 @@ export const processFault = defineFault({
     // The server still answers if Patroni, another PostgreSQL process or one backend is hit.
     nodeSilent: step.process === 'postmaster',
     ...(PROCESS_MODELS[step.process].isServer ? { stopsService: true as const } : {}),
+    silencesReceiver: step.process === 'walreceiver' && step.signal === 'stop',
     takesNodeAway: false,
     canMoveLeader: true,
     healable: true,
@@ -129,9 +132,21 @@ export const processFault = defineFault({
   prepare: (nodes, step, context) => nodes.map((node) => prepareOne(node, step, context)),
 });
 
-function prepareOne(node: StackNode, { process, signal }: Signalled, context: FaultContext): Injection {
+function prepareOne(node: StackNode, step: Signalled, context: FaultContext): Injection {
+  const injection = injectionOf(node, step, context);
+  // PostgreSQL's processes come back if their cluster wants them, which the recovery shows.
+  const isProgram = step.process !== 'postmaster' && !(step.process in POSTGRESQL_PROCESSES);
+  if (step.signal === 'stop' || !isProgram) return injection;
+  // A user's container may end with its program.
+  const mayEnd = context.cluster.isUserProject && injection.undo.undo === 'nothing';
+  const undo = mayEnd ? ({ undo: 'start-container', ref: node.ref, node: node.name } as const) : injection.undo;
+  return { ...injection, undo, afterHeal: () => returnOf(node, step.process, context) };
+}
+
+function injectionOf(node: StackNode, { process, signal }: Signalled, context: FaultContext): Injection {
   const { twin, supervisor } = context.cluster.topology;
-  if (process === 'patroni' && signal === 'kill' && supervisor && valueAt(twin?.layout, ['nodes', node.name, 'unit'])) {
+  const isEnded = process === 'patroni' && (signal === 'kill' || signal === 'terminate');
+  if (isEnded && supervisor && valueAt(twin?.layout, ['nodes', node.name, 'unit'])) {
     // The user's unit may leave it down.
     const undo = { undo: 'execute', ref: node.ref, node: node.name } as const;
     const injection = signalProcess(node, process, signal, context);
