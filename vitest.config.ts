@@ -7,10 +7,11 @@ const tests = (...names: string[]) => names.map((name) => `scenarios/tests/${nam
 const support = (...names: string[]) => names.map((name) => `scenarios/tests/support/${name}.ts`);
 
 /** What `npm test` runs on real stacks, beside its five scenarios. */
-const QUICK = tests('twin', 'killed-run', 'library', 'hosts-short');
-const QUICK_EXCLUSIVE = tests('audit-short');
+const QUICK = tests('twin', 'killed-run', 'hosts-short');
+const QUICK_EXCLUSIVE = tests('library', 'audit-short');
 const EXCLUSIVE = tests(
   'published-bugs',
+  'library',
   'audit',
   'audit-short',
   'audit-drills',

@@ -3,7 +3,6 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
 import { packageRoot } from '../../src/core/paths.js';
-import { readHistory } from '../../src/history/read.js';
 import type { RunResult } from '../../src/judge/run-result.js';
 import { readmeExamples } from '../../src/library/testing/readme.js';
 import { REPORTS } from './support/cli.js';
@@ -51,27 +50,16 @@ async function runTests(project: string, pattern: string, environment: Record<st
 }
 
 describe('patroni-chaos as a library', () => {
-  it('runs the first example of the manual on a real stack, with the report as attachment', async ({ skip }) => {
+  it('runs the first example of the manual on a real stack, with the report as attachment', async () => {
     const project = makeProject('readme');
     const { exitCode, all, results } = await runTests(project, 'leader-stop');
     const run = join(project, 'reports', 'leader-stop', 'latest', 'run.json');
     const result = JSON.parse(readFileSync(run, 'utf8')) as RunResult;
-    expect(result).toMatchObject({ scenario: 'leader-stop', seed: 42 });
-    const passed = result.verdict === 'pass';
-    // The test case has to report an inconclusive run as a failure.
-    expect(['pass', 'inconclusive'], all).toContain(result.verdict);
-    expect(exitCode, all).toBe(passed ? 0 : 1);
-    expect(results).toMatchObject([{ title: 'leader-stop', status: passed ? 'passed' : 'failed' }]);
-    if (!passed)
-      expect(results[0]?.failureMessages.join('\n')).toContain(`leader-stop: ${result.verdict}: ${result.cause ?? ''}`);
+    expect(result, all).toMatchObject({ scenario: 'leader-stop', seed: 42, verdict: 'pass' });
+    expect(exitCode, all).toBe(0);
+    expect(results).toMatchObject([{ title: 'leader-stop', status: 'passed' }]);
     const attached = readdirSync(join(project, '.vitest-attachments'));
     expect(attached).toEqual([expect.stringMatching(/^leader-stop-report.*\.html$/)]);
-    if (passed) return;
-    const wasBusy = result.checks.some(({ name, verdict }) => name === 'machine' && verdict === 'inconclusive');
-    const events = await readHistory(join(run, '..', 'history.ndjson'));
-    const wasTooSlow = events.some((event) => event.kind === 'aborted' && event.reason === 'inconclusive');
-    expect(wasBusy || wasTooSlow, all).toBe(true);
-    skip(`only a failed test case was seen: ${result.cause ?? ''}`);
   });
 
   it('fails plainly where there is no engine, and installs nothing', async () => {
