@@ -9,7 +9,7 @@ import { compareHosts, withoutOddHosts } from './hosts.js';
 import { settingLabel } from './matrix.js';
 import { allowedMs, type MaxRegression } from './regression.js';
 import { valuesOf } from './measures.js';
-import { neverCameBack } from './round.js';
+import { hasNoTimings, neverCameBack } from './round.js';
 import { quantile } from './stats/quantile.js';
 import type { Shift } from './stats/shift.js';
 import { formatChange, formatInterval, formatP } from './format-measures.js';
@@ -131,11 +131,13 @@ function compareCell(after: Cell, before: Cell, max: MaxRegression): CellCompari
   const allowed = allowedMs(max, baselineP50Ms ?? 0);
   const found = outcomeOf(changes.writeOutage, allowed);
   const neverBack = after.rounds.filter(neverCameBack).length;
+  const unknown = after.rounds.filter(hasNoTimings).length;
   // The lengths of the other rounds cannot show that all is well.
-  const outcome = found === 'none' && neverBack > 0 ? 'inconclusive' : found;
+  const outcome = found === 'none' && neverBack + unknown > 0 ? 'inconclusive' : found;
   const { summary, numbers } = describeComparison(changes.writeOutage, found, allowed, now.length, old.length);
   const apart = neverBack === 0 ? '' : `Not compared: ${formatCount(neverBack, 'round')} without writes to the end. `;
-  const where = `${after.name === '' ? '' : `${after.name}: `}${apart}`;
+  const untimed = unknown === 0 ? '' : `Not compared: ${formatCount(unknown, 'round')} without timings. `;
+  const where = `${after.name === '' ? '' : `${after.name}: `}${apart}${untimed}`;
   return {
     cell: after.name,
     baselineRounds: old.length,

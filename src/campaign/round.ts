@@ -41,8 +41,13 @@ export function leftOutBecause(result: Pick<RunResult, 'verdict' | 'cause' | 'ch
 }
 
 /** Whether writes were still down when the round ended. It has no length then, and is in no distribution. */
-export function neverCameBack({ verdict, writeOutageMs }: Pick<Round, 'verdict' | 'writeOutageMs'>): boolean {
-  return verdict === 'fail' && writeOutageMs === null;
+export function neverCameBack(round: Pick<Round, 'verdict' | 'writeOutageMs' | 'leftOut'>): boolean {
+  return round.verdict === 'fail' && round.writeOutageMs === null && !hasNoTimings(round);
+}
+
+/** Whether the judge could not compute the round's timings. Its outage may have had any length. */
+export function hasNoTimings({ leftOut }: Pick<Round, 'leftOut'>): boolean {
+  return leftOut?.startsWith('timings:') === true;
 }
 
 function reasonOf({ name, reason }: Check): string {

@@ -7,7 +7,8 @@ import type { Request } from './protocol.js';
 /** The request of an application as an event. */
 export function clientWriteOf({ begin, answer, startMs, endMs }: Request, client: string): Omit<ClientWrite, 'id'> {
   const base = { kind: 'client-write' as const, t: endMs, unc: 0, src: client, client, seq: begin.id, startMs };
-  return { ...base, ...(answer ? outcomeOf(answer) : { outcome: 'unanswered' }) };
+  const warned = answer?.type === 'ok' && answer.localOnly ? { localOnly: true } : {};
+  return { ...base, ...(answer ? outcomeOf(answer) : { outcome: 'unanswered' }), ...warned };
 }
 
 /** The request of a route's load, as the workload thread would record it. Its sessions count from `first`. */

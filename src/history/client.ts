@@ -22,6 +22,8 @@ export interface ClientWrite extends Base {
   outcome: Outcome | 'unanswered';
   code?: string;
   message?: string;
+  /** The client reported the warning that the wait for the synchronous standby was cancelled. */
+  localOnly?: boolean;
 }
 
 /** An attempt of a client's pool to open a session. A user's client need not report them. */

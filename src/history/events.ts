@@ -159,6 +159,8 @@ export interface DirectWrite extends Operation {
   timeline?: number;
   /** Lower bound, by the clock of the node, of when it executed the write. The answer may have been long delayed. */
   notBeforeMs?: number;
+  /** As that of a `Write`. */
+  localOnly?: boolean;
 }
 
 /** A change of the leader key in the DCS. `delete` covers a released and an expired key. */

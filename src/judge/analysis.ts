@@ -37,6 +37,9 @@ import { resetDuring } from './cluster/watchdog.js';
 import { clientOutcomesOf, type ClientOutcome } from './routes/clients.js';
 import { unansweredOf, type Unanswered } from './outage/unanswered.js';
 import { ownProxyOf } from './routes/own-proxy.js';
+import { cancelledCommitsOf } from './writes/cancelled-commits.js';
+import { heldShutdownsOf, type HeldShutdown } from './failover/held-shutdown.js';
+import type { CancelledCounts } from './run-result.js';
 
 /**
  * What the judge concludes from a history. Each part is computed once, when it is first asked for. A part that crashes
@@ -55,7 +58,9 @@ export interface Analysis {
   readonly phases: Phases;
   /** All failovers of the run. With several, `leadership` … `phases` are about the main one. */
   readonly failovers: readonly FailoverFacts[];
+  readonly heldShutdowns: readonly HeldShutdown[];
   readonly ledger: Ledger;
+  readonly cancelled: CancelledCounts | undefined;
   /** The copies of the ledger outside the cluster; empty where the topology has none. */
   readonly consumers: readonly ConsumerFacts[];
   readonly clients: readonly ClientOutcome[];
@@ -95,6 +100,8 @@ export function analyse(scenario: Scenario, events: readonly HistoryEvent[]): An
       return failoversOf({ facts, injections, main, predict: (of, seen) => predictOf(facts, of, seen) });
     },
     ledger: ({ leadership }) => ledgerOf(facts, leadership.after),
+    heldShutdowns: heldShutdownsOf,
+    cancelled: cancelledCommitsOf,
     consumers: consumersOf,
     clients: clientOutcomesOf,
     unanswered: unansweredOf,

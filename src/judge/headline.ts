@@ -4,7 +4,7 @@ import { neverBegan } from './events/facts.js';
 import { sawLeaderKey } from './failover/leader.js';
 import { lastLeader } from './failover/failovers.js';
 import { formatList, plural } from './checks/check.js';
-import { totalOf } from './outage/outage.js';
+import { longest, totalOf } from './outage/outage.js';
 import { formatOutages, outageTotals } from './outage/outage-totals.js';
 import { isBusyFor } from './harness/machine.js';
 import { acknowledgedBy, describePeriods } from './writes/split-brain.js';
@@ -21,6 +21,8 @@ import { describeResets } from './cluster/watchdog.js';
 import { describeClients } from './routes/clients.js';
 import { describeDamage } from './writes/power-loss.js';
 import { describeOwnProxy } from './routes/own-proxy.js';
+import { describeHeldShutdown } from './failover/held-shutdown.js';
+import { describeCancelled } from './writes/cancelled-commits.js';
 
 /** A healthy replica can be a few seconds behind while it turns to a new leader. */
 const BADLY_STALE_MS = 5000;
@@ -42,16 +44,21 @@ export function headlineOf(analysis: Analysis, verdict: Verdict, checks: readonl
   if (facts.writes.length === 0 && analysis.leadership.change) {
     return `${machine}Nothing was written. ${describeLeader(analysis)}`;
   }
-  if (facts.acks.length === 0) return `${machine}No write was acknowledged in the whole run.`;
+  if (facts.acks.length === 0)
+    return `${machine}No write was acknowledged in the whole run. ${describeCancelled(analysis.cancelled)}`.trimEnd();
+  const held = longest(analysis.heldShutdowns);
+  const hung = analysis.unanswered?.text;
   const happened = [
     describeOutage(analysis, machine !== ''),
+    held && describeHeldShutdown(held),
     describeSlowWork(analysis),
     describeClients(analysis.clients),
-    analysis.unanswered?.text,
+    !held && hung,
     describeReadOutage(analysis),
     describeOtherRoutes(analysis),
     (analysis.staleReads.worstMs ?? 0) >= BADLY_STALE_MS ? `${describeStaleReads(analysis.staleReads)}.` : '',
     describeLoss(analysis),
+    describeCancelled(analysis.cancelled),
     describeOwnProxy(facts, analysis.leadership.causedBy, analysis.ledger.lost),
     describeDamage(analysis),
     describeSites(analysis),
@@ -61,6 +68,8 @@ export function headlineOf(analysis: Analysis, verdict: Verdict, checks: readonl
     describeResets(facts),
     describeLeader(analysis),
     describeSplitBrain(analysis, checks),
+    // Beside the cause of an outage, a bug of the proxy would read as a second one.
+    held && hung,
   ];
   return machine + happened.filter(Boolean).join(' ');
 }

@@ -3,7 +3,7 @@ import type { HistoryEvent } from '../history/events.js';
 import { packagesOfRun } from '../images/packages.js';
 import type { Scenario } from '../scenario/schema.js';
 import { adviceOf } from './advice.js';
-import { analyse, predictionInput, type Analysis } from './analysis.js';
+import { analyse, type Analysis } from './analysis.js';
 import { brokenPartOf } from './cluster/broken-part.js';
 import { runCheck } from './checks/check.js';
 import { CHECKS } from './checks/index.js';
@@ -11,41 +11,26 @@ import { nothingLeftBehind } from './checks/nothing-left-behind.js';
 import { conditionsOf } from './cluster/conditions.js';
 import { neverBegan, phaseStart, type Facts } from './events/facts.js';
 import { harnessLoadOf } from './harness/harness-load.js';
-import type { FailoverFacts } from './failover/failovers.js';
-import { dominantPhase } from './failover/dominant-phase.js';
 import { headlineOf } from './headline.js';
 import { countEvidenceOf } from './events/evidence.js';
 import { summaryOf } from './events/injections.js';
-import { longestWriteMs } from './outage/longest-write.js';
-import { durationOf, totalOf } from './outage/outage.js';
-import { outageTotals } from './outage/outage-totals.js';
+import { totalOf } from './outage/outage.js';
 import { readCountsOf } from './reads/reads.js';
 import { routeOutcomesOf } from './routes/route-outcomes.js';
 import { settingsOf } from './cluster/effective-settings.js';
 import { NO_WRITES } from './writes/ledger.js';
-import type { Check, Failover, Interval, RunResult, Timings } from './run-result.js';
+import type { Check, RunResult } from './run-result.js';
 import { causeOf, mergeVerdicts } from './verdict.js';
-import { boundedOutage } from './failover/predictions.js';
-import { whatIf } from './failover/what-if.js';
 import { sitePromotionsOf } from './failover/sites.js';
 import { dataOptionsOf } from '../scenario/data.js';
 import { lacksStandby } from './outage/no-standby.js';
 import { dataIn } from './rejoin/data.js';
 import { stepsIn } from './events/step-summaries.js';
 import { knownBugsOf } from './cluster/known-bugs.js';
+import { orElse } from './or-else.js';
+import { failoverResult, intervalOf, timingsOf } from './timings.js';
 
 const UNKNOWN_LEADER = { before: null, after: null, timelineBefore: null, timelineAfter: null };
-const UNKNOWN_TIMINGS: Timings = {
-  writeOutageMs: null,
-  writeOutage: null,
-  writeOutagePredicted: null,
-  writeOutages: null,
-  readOutageMs: null,
-  readOutage: null,
-  milestones: {},
-  phases: {},
-  dominant: null,
-};
 
 /**
  * Judges a history against its scenario. Pure: the same history always gives the same result. A bug in one part makes
@@ -100,9 +85,9 @@ export function judge(scenario: Scenario, events: readonly HistoryEvent[]): RunR
     faults: orElse(() => analysis.injections.filter(({ command }) => !command).map(summaryOf), []),
     ...stepsIn(facts.steps),
     leader: orElse(() => leaderOf(analysis), UNKNOWN_LEADER),
-    timings: orElse(() => timingsOf(analysis), UNKNOWN_TIMINGS),
-    failovers: orElse(() => analysis.failovers.map((one) => failoverResult(facts, one)), []),
-    writes: orElse(() => analysis.ledger.counts, NO_WRITES),
+    timings: timingsOf(analysis),
+    failovers: orElse(() => analysis.failovers.map((one) => failoverResult(analysis, one)), []),
+    writes: orElse(() => writesOf(analysis), NO_WRITES),
     ...(facts.sites.length === 0 ? {} : { sitePromotions: orElse(() => sitePromotionsOf(analysis), []) }),
     reads: readCountsOf(facts),
     ...orElse(() => consumersIn(analysis), {}),
@@ -118,15 +103,6 @@ export function judge(scenario: Scenario, events: readonly HistoryEvent[]): RunR
     ...orElse<Pick<RunResult, 'evidence'>>(() => ({ evidence: countEvidenceOf(analysis) }), {}),
     harness: harnessOf(analysis),
   };
-}
-
-/** Returns `otherwise` if a part of the result crashes; the check that needs the part reports it. */
-function orElse<T>(make: () => T, otherwise: T): T {
-  try {
-    return make();
-  } catch {
-    return otherwise;
-  }
 }
 
 function routeIn({ config }: Facts): Pick<RunResult, 'route'> {
@@ -147,66 +123,13 @@ function consumersIn({ consumers }: Analysis): Pick<RunResult, 'consumers'> {
   return consumers.length === 0 ? {} : { consumers: consumers.map(copyOf) };
 }
 
+function writesOf({ ledger, cancelled }: Analysis): RunResult['writes'] {
+  return { ...ledger.counts, ...(cancelled && { cancelled }) };
+}
+
 function leaderOf({ leadership }: Analysis): RunResult['leader'] {
   const { before, after, timelineBefore, timelineAfter } = leadership;
   return { before, after, timelineBefore, timelineAfter };
-}
-
-/** How many of the other outages run.json lists; alternating routing causes thousands. */
-const LISTED_OUTAGES = 20;
-
-function timingsOf(analysis: Analysis): Timings {
-  const { outage, readOutage, milestones, phases, predictions, facts } = analysis;
-  const dominant = dominantPhase(analysis);
-  const listed = [...outage.others].sort((a, b) => durationOf(b) - durationOf(a)).slice(0, LISTED_OUTAGES);
-  return {
-    writeOutageMs: facts.acks.length === 0 ? null : outageLength(outage),
-    writeOutage: intervalOf(outage.main),
-    writeOutagePredicted: boundedOutage(predictions),
-    writeOutageBetween: outage.between,
-    otherWriteOutages: listed.sort((a, b) => a.fromMs - b.fromMs).flatMap((other) => intervalOf(other) ?? []),
-    otherWriteOutagesMs: totalOf(outage.others),
-    writeOutages: facts.acks.length === 0 ? null : outageTotals(outage.all),
-    readOutageMs:
-      readOutage.succeeded === 0 || readOutage.neverEnded ? null : readOutage.main ? durationOf(readOutage.main) : 0,
-    readOutage: intervalOf(readOutage.main),
-    longestWriteMs: longestWriteMs(facts),
-    milestones,
-    phases,
-    dominant,
-    whatIf:
-      dominant && predictions && boundedOutage(predictions) && facts.config
-        ? whatIf(predictionInput(analysis, facts.config, predictions.mode), dominant.phase)
-        : [],
-  };
-}
-
-/** The length in ms; null: the outage never ended. */
-function outageLength({ main, neverEnded }: FailoverFacts['outage']): number | null {
-  if (neverEnded) return null;
-  return main ? durationOf(main) : 0;
-}
-
-function failoverResult(facts: Facts, failover: FailoverFacts): Failover {
-  const { leadership, outage, milestones, predictions, phases } = failover;
-  const { before, after, timelineBefore, timelineAfter } = leadership;
-  return {
-    leaderBefore: before,
-    leaderAfter: after,
-    timelineBefore,
-    timelineAfter,
-    writeOutageMs: outageLength(outage),
-    writeOutage: intervalOf(outage.main),
-    writeOutagePredicted: boundedOutage(predictions),
-    writeOutageBetween: outage.between,
-    milestones,
-    phases,
-    dominant: dominantPhase({ facts, predictions, phases, milestones }),
-  };
-}
-
-function intervalOf(interval: Interval | null): Interval | null {
-  return interval ? { fromMs: interval.fromMs, toMs: interval.toMs } : null;
 }
 
 function splitBrainResult({ splitBrain }: Analysis): RunResult['splitBrain'] {

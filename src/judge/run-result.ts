@@ -208,6 +208,8 @@ export interface FaultSummary {
   /** When its heal began; null: it had none. Absent in older runs. */
   healingAtMs?: number | null;
   healedAtMs: number | null;
+  /** At `healedAtMs` the fault was over, but its program was not back. */
+  isStillDown?: true;
   proof: string;
 }
 

@@ -46,7 +46,14 @@ const TELLING = [
   'nothing-left-behind',
 ];
 /** Checks of the measurement itself: where one of them is inconclusive, a campaign does not use the run's times. */
-export const MEASUREMENT_CHECKS = ['fault-effective', 'baseline', 'harness-health', 'harness-load', 'observation'];
+export const MEASUREMENT_CHECKS = [
+  'fault-effective',
+  'baseline',
+  'harness-health',
+  'harness-load',
+  'observation',
+  'timings',
+];
 /** The order in which checks explain an inconclusive run: those that others follow from come first. */
 const DOUBTFUL = ['machine', ...MEASUREMENT_CHECKS];
 

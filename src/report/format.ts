@@ -1,8 +1,17 @@
 import { programTitle } from '../components/process-models.js';
 import { formatDuration, formatServiceOutage, type DurationRange } from '../core/units.js';
 import { formatOutages, totalsOf } from '../judge/outage/outage-totals.js';
-import type { CheckVerdict, MilestoneName, PhaseName, PhaseTiming, RunResult, Verdict } from '../judge/run-result.js';
+import type {
+  CancelledCounts,
+  CheckVerdict,
+  MilestoneName,
+  PhaseName,
+  PhaseTiming,
+  RunResult,
+  Verdict,
+} from '../judge/run-result.js';
 import { describeRoute } from '../judge/routes/describe-route.js';
+import { formatFates } from '../judge/writes/cancelled-commits.js';
 
 /** Formats that all reports share, so that they show the same value in the same way. */
 
@@ -112,6 +121,11 @@ export function describeDual({ dualWritableMs: ms }: RunResult['splitBrain']): s
 /** Whether the data could not be read at the end. The counts of the ledger are 0 then, and say nothing. */
 export function isLedgerOpen(result: RunResult): boolean {
   return result.writes.lost === 0 && checkVerdict(result, 'lost-writes') === 'inconclusive';
+}
+
+/** "3 commits that did not wait for the standby: 1 lost, 2 kept". */
+export function formatCancelled(counts: CancelledCounts): string {
+  return `${formatCount(counts.count, 'commit')} that did not wait for the standby: ${formatFates(counts)}`;
 }
 
 /** Whether the member that was hit leads at the end, so that it has nothing to rejoin. */

@@ -14,6 +14,7 @@ import {
   describeMachine,
   duration,
   formatWriteOutages,
+  formatCancelled,
   formatLeaders,
   MILESTONE_LABELS,
   moment,
@@ -138,6 +139,7 @@ function numbers(result: RunResult): Block {
         : `${count(writes.lost)} lost, ${count(writes.recovered)} recovered, ${count(writes.unexpected)} ` +
           `unexpected, ${count(writes.duplicated)} duplicated`,
     ],
+    ...(writes.cancelled ? [['cancelled', formatCancelled(writes.cancelled)]] : []),
     ['reads', `${count(reads.succeeded)} of ${count(reads.attempted)} answered`],
     ['split-brain', describeSplitBrain(result)],
     ['misroutes', count(result.misroutes.writeSessionsOnReplica)],

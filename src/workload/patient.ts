@@ -107,13 +107,15 @@ export class PatientWriter {
       const patient = { ...this.sessionTarget, statementTimeoutMs: PATIENCE_MS };
       this.session ??= await Session.open(patient);
       this.pendingSinceMs = startMs;
-      const row = await this.session.run(PATIENT, [this.target, seq]);
+      const { session } = this;
+      const row = await session.run(PATIENT, [this.target, seq]);
       if (row)
         this.context.record({
           ...base(),
           outcome: 'ok',
           stage: 'execute',
           ...row.answer,
+          ...(session.localOnly && { localOnly: true }),
           ...this.notBefore(row.executedMs),
         });
     } catch (error) {

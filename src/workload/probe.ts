@@ -144,7 +144,8 @@ export class NodeProbe {
     const base = () => ({ t: this.context.clock.now(), unc: 0, src: 'probe', startMs, target: this.target, seq });
     try {
       const row = await session.run(DIRECT, [this.target, seq]);
-      if (row) this.context.record({ kind: 'direct-write', ...base(), outcome: 'ok', stage: 'execute', ...row });
+      const answer = row && { ...row, ...(session.localOnly && { localOnly: true }) };
+      if (answer) this.context.record({ kind: 'direct-write', ...base(), outcome: 'ok', stage: 'execute', ...answer });
     } catch (error) {
       const failure = classify(error, 'execute');
       this.context.record({ kind: 'direct-write', ...base(), stage: 'execute', ...failure });

@@ -29,6 +29,20 @@ interface Releases {
   unestablished?: readonly (readonly [from: string, before: string])[];
 }
 
+/** What a run shows where a bug has struck (judge/cluster/bug-signs.ts). */
+export type BugSign =
+  | 'failover'
+  | 'no-write-after-failover'
+  | 'promoted-in-place'
+  | 'old-leader-took-key-back'
+  | 'demoted-with-majority'
+  | 'no-leader-in-new-etcd'
+  | 'dotted-setting-lost'
+  | 'replica-answers-without-stream'
+  | 'data-unusable'
+  | 'second-node-let-in'
+  | 'node-left-twice';
+
 export interface KnownBug {
   /** With `record`, also the name of its scenario. */
   id: string;
@@ -48,8 +62,13 @@ export interface KnownBug {
   command?: string;
   /** The checks that it can turn red. */
   fails: readonly string[];
-  /** The faults that it takes. Each has to match one of a run, written as "process patroni stop on patroni1". */
+  /**
+   * The faults that it takes. Each has to match one of a run, written with the role that its node had: "process
+   * patroni stop on leader", "kill on replica", "wipe on etcd".
+   */
   faults: readonly RegExp[];
+  /** A run without this sign has failed for another reason. */
+  sign?: BugSign;
   /** A line that proves it, when the node that logs it then demotes itself. */
   demotesAfter?: RegExp;
 }

@@ -20,7 +20,7 @@ const SEVERAL_STANDBYS: Exposure = {
   holds: ({ patroni, synchronousNodeCount: count }) =>
     patroni.synchronousMode && !patroni.quorumCommit && (count === undefined ? undefined : count > 1),
 };
-const BASE_BACKUP = /^(operation reinit|wipe)/;
+const BASE_BACKUP = /^(operation reinit|wipe) on (leader|replica)/;
 
 /** For a bug whose beginning is not known: `oldest` is the first release that is known to have it. */
 function seenSince(oldest: string, ...fixedIn: string[]): KnownBug['releases'] {
@@ -69,6 +69,7 @@ export const KNOWN_BUGS: readonly KnownBug[] = [
     command: 'explore --suite bookworm --for 60min --seed 2',
     fails: ['convergence', 'rejoin', 'stale-reads'],
     faults: [BASE_BACKUP],
+    sign: 'replica-answers-without-stream',
   },
   {
     id: 'dotted-setting-lost',
@@ -79,7 +80,8 @@ export const KNOWN_BUGS: readonly KnownBug[] = [
     upstream: [2876],
     record: { presentIn: 'trixie', absentIn: 'bookworm' },
     fails: ['convergence'],
-    faults: [/^process patroni/],
+    faults: [/^process patroni (?!stop)/],
+    sign: 'dotted-setting-lost',
     workaround: 'Run `patronictl reload` after each restart of Patroni.',
   },
   {
@@ -90,7 +92,8 @@ export const KNOWN_BUGS: readonly KnownBug[] = [
     upstream: [1804, 2724],
     record: { presentIn: 'bookworm', absentIn: 'trixie' },
     fails: ['answers', 'leader', 'lost-writes'],
-    faults: [/^duplicate/],
+    faults: [/^duplicate on leader/],
+    sign: 'second-node-let-in',
   },
   {
     id: 'etcd-leader-freeze',
@@ -102,6 +105,7 @@ export const KNOWN_BUGS: readonly KnownBug[] = [
     record: { presentIn: 'trixie', absentIn: 'forky' },
     fails: ['write-outage', 'timeline', 'leader'],
     faults: [/ on etcd/],
+    sign: 'demoted-with-majority',
     demotesAfter: /not a primary lessor/,
   },
   {
@@ -114,6 +118,7 @@ export const KNOWN_BUGS: readonly KnownBug[] = [
     record: { presentIn: 'bookworm', absentIn: 'forky' },
     fails: ['write-outage', 'timeline', 'leader'],
     faults: [/^partition on etcd/],
+    sign: 'demoted-with-majority',
   },
   {
     id: 'etcd-rebuilt-lower-term',
@@ -125,6 +130,7 @@ export const KNOWN_BUGS: readonly KnownBug[] = [
     record: { presentIn: 'trixie', absentIn: 'bookworm' },
     fails: ['write-outage', 'convergence'],
     faults: [/^wipe on etcd/],
+    sign: 'no-leader-in-new-etcd',
     workaround: 'Rebuild etcd with another `initial-cluster-token`, or restart every Patroni.',
   },
   {
@@ -135,7 +141,8 @@ export const KNOWN_BUGS: readonly KnownBug[] = [
     upstream: [1733, 2726, 2763],
     record: { presentIn: 'bookworm', absentIn: 'trixie' },
     fails: ['timeline'],
-    faults: [/^process postmaster kill/],
+    faults: [/^process postmaster kill on leader/],
+    sign: 'promoted-in-place',
   },
   {
     id: 'reinit-stopped',
@@ -145,7 +152,8 @@ export const KNOWN_BUGS: readonly KnownBug[] = [
     upstream: [3224, 3232],
     record: { presentIn: 'bookworm', absentIn: 'trixie' },
     fails: ['convergence', 'rejoin'],
-    faults: [BASE_BACKUP, /^(stop|restart|process patroni term)/],
+    faults: [BASE_BACKUP, /^(stop|restart|process patroni terminate) on replica/],
+    sign: 'data-unusable',
   },
   {
     id: 'returning-zone',
@@ -156,7 +164,8 @@ export const KNOWN_BUGS: readonly KnownBug[] = [
     upstream: [3314, 3318],
     record: { presentIn: 'bookworm', absentIn: 'trixie' },
     fails: ['timeline'],
-    faults: [/^partition on etcd/],
+    faults: [/^partition on etcd/, / on leader/],
+    sign: 'demoted-with-majority',
   },
   {
     id: 'stale-primary-leads-again',
@@ -166,7 +175,8 @@ export const KNOWN_BUGS: readonly KnownBug[] = [
     upstream: [2779, 2787],
     record: { presentIn: 'bookworm', absentIn: 'trixie' },
     fails: ['lost-writes', 'stale-writes'],
-    faults: [/^pause/, /^kill/],
+    faults: [/^pause on leader/, /^kill/],
+    sign: 'old-leader-took-key-back',
     workaround: 'The fix has a gap, so reboot a host that was frozen for longer than ttl.',
   },
   {
@@ -178,7 +188,8 @@ export const KNOWN_BUGS: readonly KnownBug[] = [
     upstream: [2738, 2741],
     record: { presentIn: 'bookworm', absentIn: 'trixie' },
     fails: ['write-outage', 'convergence'],
-    faults: [/^(kill|stop|pause|partition)/],
+    faults: [/^(kill|stop|pause|partition) on leader/],
+    sign: 'no-write-after-failover',
   },
   {
     id: 'switchover-frozen-replica',
@@ -188,7 +199,7 @@ export const KNOWN_BUGS: readonly KnownBug[] = [
     upstream: [2067],
     record: { presentIn: 'bullseye', absentIn: 'trixie' },
     fails: ['write-outage'],
-    faults: [/^(pause|partition)/, /^(operation switchover|stop)/],
+    faults: [/^(pause|partition) on replica/, /^(operation switchover|stop) on leader/],
   },
   {
     id: 'sync-patroni-restart',
@@ -199,7 +210,8 @@ export const KNOWN_BUGS: readonly KnownBug[] = [
     upstream: [2876, 2877],
     record: { presentIn: 'bookworm', absentIn: 'trixie' },
     fails: ['lost-writes', 'stale-writes'],
-    faults: [/^process patroni (?!stop)/],
+    faults: [/^process patroni (kill|keep-down) on leader/],
+    sign: 'failover',
   },
   {
     id: 'sync-standby-behind',
@@ -210,7 +222,8 @@ export const KNOWN_BUGS: readonly KnownBug[] = [
     upstream: [2524],
     record: { presentIn: 'bullseye', absentIn: 'trixie' },
     fails: ['lost-writes'],
-    faults: [/^(bandwidth|latency|packet-loss)/],
+    faults: [/^(bandwidth|latency|packet-loss) on replica/],
+    sign: 'failover',
   },
   {
     id: 'sync-standby-flaps',
@@ -221,7 +234,8 @@ export const KNOWN_BUGS: readonly KnownBug[] = [
     upstream: [3468, 3369, 3370],
     record: { presentIn: 'bookworm', absentIn: 'trixie' },
     fails: ['write-outage'],
-    faults: [/^(kill|stop)/],
+    faults: [/^(kill|stop) on replica/],
+    sign: 'node-left-twice',
   },
   {
     id: 'thawed-leader-takes-key-back',
@@ -232,6 +246,7 @@ export const KNOWN_BUGS: readonly KnownBug[] = [
     upstream: [2779, 2689, 2693],
     record: { presentIn: 'bookworm', absentIn: 'trixie' },
     fails: ['leader', 'lost-writes', 'timeline', 'routed-split-brain'],
-    faults: [/^(process patroni stop|pause)/],
+    faults: [/^(process patroni stop|pause) on leader/],
+    sign: 'old-leader-took-key-back',
   },
 ];

@@ -26,6 +26,7 @@ import { staleWrites } from './stale-writes.js';
 import { steps } from './steps.js';
 import { subscriber } from './subscriber.js';
 import { timeline } from './timeline.js';
+import { timings } from './timings.js';
 import { twoHolders } from './two-holders.js';
 import { unexpectedWrites } from './unexpected-writes.js';
 import { writeOutage } from './write-outage.js';
@@ -65,6 +66,7 @@ export const CHECKS: readonly CheckDefinition[] = [
   baseline,
   faultEffective,
   observation,
+  timings,
   harnessHealth,
   harnessLoad,
   routes,

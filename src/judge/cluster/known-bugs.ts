@@ -4,7 +4,8 @@ import { configOn } from '../../history/route.js';
 import type { Analysis } from '../analysis.js';
 import type { Injection } from '../events/injections.js';
 import type { Check } from '../run-result.js';
-import { bugsInForce } from './software.js';
+import { BUG_SIGNS, showsHarm } from './bug-signs.js';
+import { bugsInForce, setupOf } from './software.js';
 
 /** A known bug of the releases and settings of a run. */
 export interface BugOfRun {
@@ -13,7 +14,7 @@ export interface BugOfRun {
   remedy: string;
   /** The history has the evidence that it struck. */
   isShown: boolean;
-  /** The failed checks that it can turn red, if the run had the faults that it takes. That is a lead, and no proof. */
+  /** The failed checks that it can turn red, if the run had its settings, faults and sign. That is no proof. */
   mayExplain: string[];
 }
 
@@ -24,25 +25,32 @@ export function knownBugsOf(analysis: Analysis, checks: readonly Check[]): BugOf
   const { config } = analysis.facts;
   const configs = config ? [config, ...(config.routes ?? []).map((route) => configOn(config, route))] : [];
   const all = new Map(configs.flatMap((one) => bugsInForce(analysis, one)).map((found) => [found.bug, found]));
-  const faults = analysis.injections.filter(({ effective }) => effective).map(formatFault);
+  const faults = analysis.injections.filter(({ effective }) => effective);
+  const setup = setupOf(analysis);
   const failed = analysis.facts.aborted
     ? []
     : checks.filter(({ verdict }) => verdict === 'fail').map(({ name }) => name);
   return [...all].map(([bug, found]) => {
-    const hadFaults = bug.faults.every((pattern) => faults.some((fault) => pattern.test(fault)));
+    const own = bug.faults.map((pattern) => faults.filter((one) => pattern.test(formatFault(one, analysis))));
+    const hadFaults = own.every((some) => some.length > 0);
+    const isExposed = !bug.exposedBy || (setup !== null && bug.exposedBy.holds(setup) === true);
+    const fits = hadFaults && isExposed && (!bug.sign || BUG_SIGNS[bug.sign](analysis, own.flat()));
     return {
       id: bug.id,
       text: `${describeBug(found)}.`,
       remedy: describeRemedy(found),
       isShown: isShown(bug, analysis),
-      mayExplain: hadFaults ? failed.filter((name) => bug.fails.includes(name)) : [],
+      mayExplain: fits ? failed.filter((name) => bug.fails.includes(name) && showsHarm(name, analysis)) : [],
     };
   });
 }
 
-function formatFault({ fault, step, node }: Injection): string {
+function formatFault({ fault, step, node, beganMs }: Injection, { facts }: Analysis): string {
+  const leader = facts.leaderKeys.findLast(({ op, t }) => op === 'put' && t <= beganMs)?.holder;
+  const program = facts.start?.nodes.find(({ name }) => name === node)?.role;
+  const role = program === 'patroni' ? (node === leader ? 'leader' : 'replica') : program;
   const written: Record<string, unknown> = { ...step };
-  return [fault, written['operation'], written['process'], written['signal'], 'on', node].filter(Boolean).join(' ');
+  return [fault, written['operation'], written['process'], written['signal'], 'on', role].filter(Boolean).join(' ');
 }
 
 function isShown(

@@ -1,6 +1,6 @@
 import { DCS_MODELS, findDcs } from '../../components/dcs-models.js';
 import { freezingPortsOf } from '../../components/haproxy/freezing.js';
-import type { Software } from '../../components/known-bugs/bug.js';
+import type { Setup, Software } from '../../components/known-bugs/bug.js';
 import { findBugs, type FoundBug } from '../../components/known-bugs/find.js';
 import type { EffectiveConfig } from '../../history/events.js';
 import type { Scenario } from '../../scenario/schema.js';
@@ -28,14 +28,20 @@ export function usesEtcd(nodes: readonly { role: string }[]): boolean | undefine
 }
 
 /** The known bugs of the releases and settings of a run, or of those on one of its routes. */
-export function bugsInForce({ facts, scenario: { stack } }: Analysis, config = facts.config): FoundBug[] {
-  if (!config || !facts.start) return [];
+export function bugsInForce(analysis: Analysis, config = analysis.facts.config): FoundBug[] {
+  const setup = setupOf(analysis, config);
+  return setup ? findBugs(setup) : [];
+}
+
+/** The releases and settings of a run; null where it ended before they were read. */
+export function setupOf({ facts, scenario: { stack } }: Analysis, config = facts.config): Setup | null {
+  if (!config || !facts.start) return null;
   const { versions, nodes } = facts.start;
-  return findBugs({
+  return {
     ...exposureOf(stack, config),
     // A checkout has the number of the release before it, whatever was fixed since.
     releases: { patroni: stack.patroniSource ? [] : [versions.patroni], haproxy: [versions['haproxy']] },
     usesEtcd: usesEtcd(nodes),
     patroni: config.patroni,
-  });
+  };
 }

@@ -126,6 +126,7 @@ export function summaryOf(injection: Injection): FaultSummary {
     effectiveAtMs: injection.effective?.t ?? null,
     healingAtMs: injection.healing?.t ?? null,
     healedAtMs: injection.healed?.t ?? null,
+    ...(injection.healed?.isStillDown && { isStillDown: true }),
     proof: injection.effective?.proof ?? injection.failed?.proof ?? '',
   };
 }

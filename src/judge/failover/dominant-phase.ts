@@ -2,14 +2,16 @@ import { formatDuration } from '../../core/units.js';
 import { routerModelOf } from '../../components/router-models.js';
 import type { EffectiveConfig } from '../../history/events.js';
 import { roleChanges } from '../../history/site.js';
+import { describeHeldShutdown, type HeldShutdown } from './held-shutdown.js';
 import { longestPhase } from './phases.js';
 import type { FailureMode } from './predictions.js';
 import type { Analysis } from '../analysis.js';
 import { killedAfterMs } from '../events/injections.js';
+import { downWithin } from '../outage/write-outage.js';
 import type { PhaseName, PhaseTiming, Timings } from '../run-result.js';
 
 /** A failover, and the facts of its run. */
-type Explained = Pick<Analysis, 'facts' | 'predictions' | 'phases' | 'milestones'>;
+type Explained = Pick<Analysis, 'facts' | 'predictions' | 'phases' | 'milestones' | 'heldShutdowns'>;
 
 /** The phase that took most of the time from the fault to the first write, and the setting that governs it. */
 export function dominantPhase(analysis: Explained): Timings['dominant'] {
@@ -23,11 +25,12 @@ export function dominantPhase(analysis: Explained): Timings['dominant'] {
   if (T8.atMs - T0.atMs - seenMs > longest.ms) return null;
   const share =
     `${formatDuration(longest.ms)} of the ${formatDuration(T8.atMs - T0.atMs)} ` + 'from the fault to the first write';
-  const sentence = `${share} ${describeCause(analysis, longest.phase)}${describeWritesAfterFault(milestones)}`;
+  const sentence = `${share} ${describeCause(analysis, longest.phase)}${describeWritesAfterFault(analysis)}`;
   return { phase: longest.phase, sentence };
 }
 
-function describeCause({ facts, predictions, phases, milestones }: Explained, phase: PhaseName): string {
+function describeCause(analysis: Explained, phase: PhaseName): string {
+  const { facts, predictions, phases, milestones } = analysis;
   const isOfSite = roleChanges(facts.sites).some(({ t }) => t === milestones.T4?.atMs);
   if (isOfSite && (phase === 'detection' || phase === 'election'))
     return 'went by until the standby cluster was promoted, which Patroni never does by itself.';
@@ -38,6 +41,8 @@ function describeCause({ facts, predictions, phases, milestones }: Explained, ph
   switch (phase) {
     case 'detection': {
       const waited = 'waited for the leader key to go';
+      const held = shutdownBeforeKey(analysis);
+      if (held) return `${waited}. ${describeHeldShutdown(held)}`;
       if (isLonger) return `${waited}: ${rule}, and the cause of the rest is unknown.`;
       const atMostMs = measured ? measured.measuredMs + measured.uncertaintyMs : 0;
       return `${waited}${describeKill(facts, milestones)}${describeTtl(facts.config?.patroni, predictions?.mode, atMostMs)}`;
@@ -51,6 +56,20 @@ function describeCause({ facts, predictions, phases, milestones }: Explained, ph
     default:
       return withRule("went by until a client's write was acknowledged", rule);
   }
+}
+
+/** The shutdown that the leader key waited for. Patroni gives the key up sooner if only a physical sender is left. */
+function shutdownBeforeKey({
+  heldShutdowns,
+  predictions,
+  milestones: { T0, T3 },
+}: Explained): HeldShutdown | undefined {
+  const isOrderly = !predictions || predictions.mode === 'graceful' || predictions.mode === 'switchover';
+  if (!T0 || !T3 || !isOrderly) return undefined;
+  return heldShutdowns.find(
+    ({ fromMs, toMs }) =>
+      toMs <= T3.atMs + T3.uncertaintyMs && toMs - Math.max(fromMs, T0.atMs) > (T3.atMs - T0.atMs) / 2,
+  );
 }
 
 function describeKill({ faults }: Analysis['facts'], { T0, T3 }: Analysis['milestones']): string {
@@ -71,9 +90,12 @@ const WRITTEN_ON_MS = 100;
  * Explains why the phases add up to more than the outage: they count from the fault, and a leader that is shut down
  * takes writes for a while.
  */
-function describeWritesAfterFault({ T0, T1 }: Analysis['milestones']): string {
-  const ms = T0 && T1 ? T1.atMs - T0.atMs : 0;
-  if (ms < WRITTEN_ON_MS) return '';
+function describeWritesAfterFault({ facts, milestones: { T0, T1 } }: Explained): string {
+  if (!T0 || !T1 || T1.atMs - T0.atMs < WRITTEN_ON_MS) return '';
+  const ms = T1.atMs - T0.atMs;
+  const downMs = downWithin(facts, { fromMs: T0.atMs, toMs: T1.atMs });
+  if (downMs > 0)
+    return ` In the first ${formatDuration(ms)} writes were down for ${formatDuration(downMs)}, and went on for the rest.`;
   return ` Writes went on for the first ${formatDuration(ms)}, which are no outage.`;
 }
 

@@ -86,6 +86,12 @@ export function writeOutagesOf(facts: Facts): Outage<Write>[] {
   return outages.map((outage) => ({ ...outage, fromMs: servedUntil(outage.last) }));
 }
 
+/** For how long writes were down within an interval, in ms. */
+export function downWithin(facts: Facts, { fromMs, toMs }: Interval): number {
+  const overlaps = writeOutagesOf(facts).map((one) => Math.min(one.toMs, toMs) - Math.max(one.fromMs, fromMs));
+  return overlaps.reduce((sum, ms) => sum + Math.max(0, ms), 0);
+}
+
 /** When the service of writes ended. A paced load knows only its last acknowledgement. */
 export function servedUntil({ servedUntilMs, t }: Write): number {
   return servedUntilMs ?? t;

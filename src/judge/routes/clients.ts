@@ -96,7 +96,7 @@ function outcomeOf(start: ClientStart, writes: ClientWrite[], analysis: Analysis
     outlastedFault: outages.some((one) => outlastsFault(one, writes, analysis)),
     acknowledged: acks.length,
     ...failuresOf(writes, { fromMs: sinceMs, toMs: endMs }),
-    lost: ledger.truth && acks.filter(({ seq }) => !rows.has(seq)).length,
+    lost: ledger.truth && acks.filter(({ seq, localOnly }) => !localOnly && !rows.has(seq)).length,
     doubled: ledger.truth && (ledger.truth.duplicated ?? []).filter((row) => row.writer === writer).length,
     ...(broken ? { problem: broken.problem ?? '', lastLines: broken.lastLines ?? [] } : {}),
     evidence: [(broken ?? ends[0] ?? start).id, ...(cause?.evidence ?? [])],

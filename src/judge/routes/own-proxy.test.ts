@@ -46,6 +46,18 @@ describe('a leader that is cut off with a proxy on its host', () => {
     expect(checkOf(result, 'fault-effective')?.measured).toMatch(/^1 fault: partition of patroni1 with proxy1: /);
   });
 
+  it('does not count the time until the clients got to that proxy as time in which they wrote', () => {
+    const isBeforeMove = (event: HistoryEvent) => event.kind === 'write' && event.t >= AT.killed && event.t < 16_000;
+    const { headline, timings } = judge(
+      cutOff(),
+      onHosts(15_000).filter((event) => !isBeforeMove(event)),
+    );
+    expect(headline).toContain('wrote there for 8.99 s after the cut');
+    expect(timings.dominant?.sentence).toMatch(
+      /In the first 15\.0 s writes were down for 6\.00 s, and went on for the rest\.$/,
+    );
+  });
+
   it('keeps the bounds of a cut where the clients wrote through another proxy', () => {
     const result = judge(cutOff(), onHosts(0));
     expect(checkOf(result, 'write-outage')?.expected).toMatch(/^18\.5 s … /);

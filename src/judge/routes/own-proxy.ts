@@ -5,6 +5,7 @@ import type { Write } from '../../history/events.js';
 import { isProxyOf, routeOf } from '../../history/route.js';
 import type { Facts } from '../events/facts.js';
 import type { Injection } from '../events/injections.js';
+import { downWithin } from '../outage/write-outage.js';
 
 /** Clients that went on writing to a leader which was cut off, through a proxy that was cut off with it. */
 export interface OwnProxy {
@@ -34,8 +35,10 @@ export function describeOwnProxy(facts: Facts, cause: Injection | null, lost: re
   const isLost = new Set(lost);
   const last = own?.acks.findLast((ack) => isLost.has(ack));
   if (!own || !last || !cause?.effective) return '';
+  const fromMs = cause.effective.t;
+  const writtenMs = last.t - fromMs - downWithin(facts, { fromMs, toMs: last.t });
   return (
     `Clients still reached ${cause.node} through ${own.proxy} on the same host, and wrote there for ` +
-    `${formatDuration(last.t - cause.effective.t)} after the cut, when no replica could receive it.`
+    `${formatDuration(writtenMs)} after the cut, when no replica could receive it.`
   );
 }

@@ -1,5 +1,6 @@
 import type { Scenario } from '../../scenario/schema.js';
 import type { CheckVerdict } from '../run-result.js';
+import { leaderKill } from './cases.js';
 import { type HistoryBuilder } from './history.js';
 import { ANSWERS } from './red-answers.js';
 import { LEFTOVERS } from './red-leftovers.js';
@@ -48,4 +49,12 @@ export const RED_CASES: Record<string, RedCase[]> = {
   archive: ARCHIVE,
   'watchdog-resets': WATCHDOG_RESETS,
   subscriber: SUBSCRIBER,
+  timings: [
+    {
+      what: 'a route whose bounds cannot be computed',
+      history: () => leaderKill({ config: { route: { name: 'new', router: 'new', write: '5000', read: '5001' } } }),
+      verdict: 'inconclusive',
+      reason: /could not be computed: this version does not know the router new/,
+    },
+  ],
 };

@@ -1,5 +1,6 @@
 import { describeOutages, totalsOf } from '../../judge/outage/outage-totals.js';
 import type { RunResult } from '../../judge/run-result.js';
+import { formatFates } from '../../judge/writes/cancelled-commits.js';
 import {
   checkVerdict,
   count,
@@ -30,6 +31,7 @@ export function cards(result: RunResult): Markup {
     writeOutage(result),
     readOutage(result),
     lost(result),
+    ...cancelled(result),
     splitBrain(result),
     leader(result),
     rejoin(result),
@@ -82,6 +84,12 @@ function lost(result: RunResult): Card {
   const behindMs = Math.max(0, ...(result.sitePromotions ?? []).map(({ lostMs }) => lostMs ?? 0));
   const behind = behindMs === 0 ? '' : `; promoted ${unbroken(duration(behindMs))} behind`;
   return { name, value: count(missing), note: `of ${count(acknowledged)} acknowledged${behind}`, state };
+}
+
+function cancelled({ writes: { cancelled: counts } }: RunResult): Card[] {
+  if (!counts) return [];
+  const state = counts.lost + counts.unknown > 0 ? 'warn' : undefined;
+  return [{ name: 'cancelled commits', value: count(counts.count), note: formatFates(counts), state }];
 }
 
 function splitBrain(result: RunResult): Card {

@@ -1,5 +1,5 @@
 import type { RunResult } from '../../judge/run-result.js';
-import { checkVerdict, count, duration, isLedgerOpen, sawTooLittle } from '../format.js';
+import { checkVerdict, count, duration, formatCancelled, isLedgerOpen, sawTooLittle } from '../format.js';
 import { markup, NOTHING, type Markup } from './escape.js';
 import { evidenceLinks, eventTable, table, type Shown } from './parts.js';
 
@@ -29,6 +29,7 @@ export function ledger(result: RunResult, shown: Shown): Markup {
     line('recovered', writes.recovered, 'indeterminate, and there at the end', evidence?.recovered),
     harm('unexpected', writes.unexpected, 'rejected or never sent, and there', evidence?.unexpected),
     harm('duplicated', writes.duplicated, 'there more than once'),
+    ...(writes.cancelled ? [line('cancelled', writes.cancelled.count, formatCancelled(writes.cancelled))] : []),
   ];
   const unread = checkVerdict(result, 'lost-writes') === 'inconclusive';
   const stale = reads.maxStalenessMs === null ? '' : `, at most ${duration(reads.maxStalenessMs)} behind the writes`;

@@ -26,7 +26,7 @@ ${
         (fault) =>
           markup`<p>${fault.fault} ${fault.target} (${fault.node}): ${
             fault.effectiveAtMs === null ? 'never took effect' : `in force at ${duration(fault.effectiveAtMs)}`
-          }, ${fault.healedAtMs === null ? 'not healed' : `healed at ${duration(fault.healedAtMs)}`}${
+          }, ${fault.healedAtMs === null ? 'not healed' : `${fault.isStillDown ? 'over, but not healed' : 'healed'} at ${duration(fault.healedAtMs)}`}${
             fault.proof === '' ? NOTHING : markup` <span class="soft">(${fault.proof})</span>`
           }</p>`,
       )

@@ -46,12 +46,18 @@ export function indexPage(found: readonly Found[]): Document {
 }
 
 function cards(index: RunIndex): Card[] {
-  const { acknowledged, lost, lostBeyond, stale, staleBeyond, longest, durationMs } = totals(index);
+  const { acknowledged, lost, lostBeyond, stale, staleBeyond, longest, unmeasured, durationMs } = totals(index);
   const runs = index.rows.filter(({ isPlanted }) => !isPlanted);
   const tone = runs.every(({ isAsExpected }) => isAsExpected) ? undefined : 'fail';
   return [
     { name: 'passed', value: formatPassed(runs), note: 'runs', tone },
-    { name: 'longest write outage', value: longest ? duration(longest.ms) : 'none', note: longest?.scenario ?? '' },
+    {
+      name: 'longest write outage',
+      value: longest ? duration(longest.ms) : unmeasured > 0 ? 'unknown' : 'none',
+      note: [longest?.scenario, unmeasured > 0 && `not measured in ${formatCount(unmeasured, 'run')}`]
+        .filter(Boolean)
+        .join('; '),
+    },
     beyondCard('writes lost', lost, lostBeyond, `of ${count(acknowledged)} acknowledged`),
     beyondCard('stale writes', stale, staleBeyond, 'acknowledged on an older timeline'),
     { name: 'time', value: duration(durationMs), note: 'one run after another' },

@@ -40,6 +40,8 @@ export interface Totals {
   stale: number;
   staleBeyond: number;
   longest: { ms: number; scenario: string } | null;
+  /** Number of runs with a load whose write outage is unknown. */
+  unmeasured: number;
   durationMs: number;
 }
 
@@ -60,6 +62,7 @@ export function totals(index: RunIndex): Totals {
     stale: sum(({ splitBrain }) => splitBrain.staleWrites),
     staleBeyond: failing('stale-writes'),
     longest: outages.sort((a, b) => b.ms - a.ms)[0] ?? null,
+    unmeasured: results.filter(({ timings, writes }) => writes.attempted > 0 && !totalsOf(timings)).length,
     durationMs: sum(({ durationMs }) => durationMs),
   };
 }

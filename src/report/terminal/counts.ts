@@ -5,6 +5,7 @@ import {
   describeMachine,
   duration,
   formatLeaders,
+  formatCancelled,
   formatCount,
   describeRejoin,
   describeSplitBrain,
@@ -53,6 +54,9 @@ function facts(result: RunResult): [string, string][] {
   const by = Object.entries(reads.byNode).map(([node, n]) => `${node} ${count(n)}`);
   const staleness = reads.maxStalenessMs === null ? '' : `, at most ${duration(reads.maxStalenessMs)} stale`;
   return [
+    ...(result.writes.cancelled
+      ? [['cancelled', formatCancelled(result.writes.cancelled)] satisfies [string, string]]
+      : []),
     [
       'reads',
       `${count(reads.succeeded)} of ${count(reads.attempted)} ` +

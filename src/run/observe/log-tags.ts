@@ -1,5 +1,6 @@
 import { DCS_MODELS } from '../../components/dcs-models.js';
 import type { LogTag } from '../../history/events.js';
+import { CANCELLED_WAIT } from '../../history/log-tag.js';
 
 /**
  * Log lines of Patroni, PostgreSQL and pg_rewind by meaning.
@@ -40,6 +41,9 @@ const TAGS: readonly [LogTag, RegExp][] = [
   ['watchdog', /emulated watchdog: |Watchdog device is not usable|Watchdog not supported|watchdog could not be/],
   ['archive-error', /archive command failed with exit code/],
   ['config-adjusted', /Violated the rule|can't be smaller than \d+, adjusting/],
+  ['wait-cancelled', CANCELLED_WAIT],
+  ['wal-sender', /walsender process due to replication timeout|STATEMENT: +START_REPLICATION SLOT/],
+  ['wal-sender', /released logical replication slot|LOG: +shutting down|,"shutting down"/],
   ['failsafe', /failsafe/i],
 ];
 
