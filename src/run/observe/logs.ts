@@ -13,6 +13,7 @@ import { followLog } from '../../hosts/logs/follow.js';
 import { findLogSources } from '../../hosts/logs/sources.js';
 import { isSameRef, type LogLine, type NodeRef, type RemoteOf } from '../../remote/remote.js';
 import { tagOf } from './log-tags.js';
+import { maskSecrets } from './mask-secrets.js';
 import { readRecoveryLine } from '../../history/data.js';
 
 /** Minimum interval between recorded lines with the same repeating tag. An outage of the DCS logs hundreds of them. */
@@ -134,8 +135,10 @@ export class LogObserver implements Observer {
     await finished(this.file).catch(() => undefined);
   }
 
-  private line({ wallMs, text }: LogLine, { offset, unc }: ClockOffset, source?: LogSource): void {
-    if (this.file.writableEnded || this.isCopy(text, source)) return;
+  private line({ wallMs, text: raw }: LogLine, { offset, unc }: ClockOffset, source?: LogSource): void {
+    if (this.file.writableEnded || this.isCopy(raw, source)) return;
+    // Only the nodes of a user's cluster have `logs`.
+    const text = this.options.node.logs ? maskSecrets(raw) : raw;
     this.file.write(`${formatStamp(wallMs)} ${text}\n`);
     const { clock, node, record, readLine } = this.options;
     const { name } = node;

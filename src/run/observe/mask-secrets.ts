@@ -1,0 +1,29 @@
+import { tagOf } from './log-tags.js';
+
+const HIDDEN = '[hidden]';
+/** What PostgreSQL, pgaudit and auto_explain put before a statement or its values. */
+const BEFORE_SQL =
+  /(\b(?:statement|STATEMENT|QUERY|CONTEXT|AUDIT|[Pp]arameters|Query Text|process was running|(?:execute|parse|bind) [^:]{1,80}): |"(?:statement|internal_query|context)":|Failing row contains ).*/s;
+/** `password=x`, `"password": "x"`, `PASSWORD 'x'`, `--password x`; not "password authentication failed". */
+const BEFORE_SECRET =
+  /((?:pass(?:word|wd|phrase)|secret|token|_key|cipher[_-]pass)\w*["']?\s*(?:[=:]|(?=(?:E|U&)?['$]))|--[\w-]*(?:pass|secret|token)[\w-]*\s).*/is;
+const IN_URL = /(:\/\/[^\s:/@]*:)\S*@/g;
+/** A statement that has no marker: in a column of CSV, or on a line of its own. */
+const FROM_LITERAL = /(?:'(?![st]\b)|\$[A-Za-z_]*\$).*/s;
+const OF_PATRONI = /^[\d-]{10} [\d:]{8},\d{3} [A-Z]+: /;
+const CSV = /^[\d-]{10} [\d:.]+ [\w+-]+,/;
+
+/**
+ * A line of a user's server without what can hold a password: statements, values of settings with such a name, logins
+ * in URLs, and quoted text. Patroni's lines, and the messages that the judge reads, keep their quotes.
+ */
+export function maskSecrets(line: string): string {
+  // PostgreSQL indents the further lines of a statement.
+  if (line.startsWith('\t')) return `\t${HIDDEN}`;
+  const masked = line
+    .replace(BEFORE_SQL, `$1${HIDDEN}`)
+    .replace(BEFORE_SECRET, `$1${HIDDEN}`)
+    .replaceAll(IN_URL, `$1${HIDDEN}@`);
+  const keepsQuotes = OF_PATRONI.test(line) || (tagOf(masked) !== null && !CSV.test(line));
+  return keepsQuotes ? masked : masked.replace(FROM_LITERAL, HIDDEN);
+}
