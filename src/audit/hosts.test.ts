@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { readHosts } from '../import/hosts/read-hosts.js';
-import { parseTimespan } from '../import/hosts/read-unit.js';
+import { parseTimespan } from '../hosts/units.js';
 import { importWithDefaults } from '../import/import-stack.js';
 import { parseImported } from '../import/parse-imported.js';
 import { renderStack } from '../import/write-stack.js';

@@ -56,8 +56,11 @@ export interface Injection {
   again?: () => Promise<Proof>;
   /** Resolves once the fault has lasted long enough to be healed. */
   beforeHeal?: () => Promise<void>;
-  /** Asked after an undo that does not itself bring the program back. It never rejects. */
-  afterHeal?: () => Promise<Return>;
+  /**
+   * After the undo: whether the program that was hit is back.
+   * @throws where the fault must not count as healed without it, if it has not answered in that time.
+   */
+  afterHeal?: (patienceMs: number) => Promise<Return>;
   /** How much longer than others its injection and its heal may take. */
   slowMs?: number;
 }

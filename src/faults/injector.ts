@@ -4,7 +4,7 @@ import { within } from '../core/wait.js';
 import type { FaultStage, RecordEvent } from '../history/events.js';
 import type { StackNode } from '../components/cluster.js';
 import { isSameRef } from '../remote/remote.js';
-import type { FaultContext, Injection, Proof, Return, RunContext, UndoRecord } from './fault.js';
+import type { FaultContext, Injection, Proof, RunContext, UndoRecord } from './fault.js';
 import type { Journal } from './journal.js';
 import { faultOf, traitsOf, type FaultParameters } from './registry.js';
 import { seededRandom } from '../core/random.js';
@@ -31,6 +31,9 @@ interface Active {
   work: Promise<unknown>;
   /** The heal has begun. The fault must not be injected again. */
   isEnding: boolean;
+  /** When its undo was over, while the answer of its program is still awaited. */
+  undoneMs?: number;
+  hasTimedOut?: true;
   stage: (
     stage: FaultStage['stage'],
     proof?: Partial<Proof> & Pick<FaultStage, 'isPassedOver' | 'isStillDown'>,
@@ -46,8 +49,6 @@ export class Injector {
   private readonly done: Injection[] = [];
   /** The nodes that each step with an id hit last, for `target: { step: <id> }`. */
   private readonly nodesOfSteps = new Map<string, StackNode[]>();
-  /** Programs that a heal still waits for. The other faults are undone meanwhile, since they may keep one away. */
-  private readonly returns: Promise<void>[] = [];
   private injections = 0;
   private tags = 0;
   private mayBegin: Promise<void> | undefined;
@@ -95,7 +96,9 @@ export class Injector {
    * @throws after all have been tried, if some could not be undone or injected again.
    */
   async heal(what: string): Promise<void> {
-    const chosen = this.active.filter(({ stepId }) => what === 'all' || stepId === what).reverse();
+    const isChosen = ({ stepId, undoneMs }: Active): boolean =>
+      undoneMs === undefined && (what === 'all' || stepId === what);
+    const chosen = this.active.filter(isChosen).reverse();
     await Promise.allSettled(chosen.map(async ({ injection }) => injection.beforeHeal?.()));
     for (const active of chosen) active.isEnding = true;
     const [starts, others] = partitioned(chosen, ({ injection }) => startsNode(injection));
@@ -118,7 +121,10 @@ export class Injector {
       return own;
     });
     const results = await Promise.allSettled([...ended, ...started]);
-    await Promise.all(this.returns.splice(0));
+    // Only now: a Patroni answers only with its DCS, and a member of that only with a majority.
+    const undone = this.active.filter(({ undoneMs }) => undoneMs !== undefined);
+    const isLast = undone.length === this.active.length;
+    results.push(...(await Promise.allSettled(undone.map((active) => this.confirm(active, isLast)))));
     const failures = results.flatMap((result) => (result.status === 'rejected' ? [messageOf(result.reason)] : []));
     if (failures.length === 0) return;
     throw new EnvironmentError(`could not heal: ${failures.join('; ')}`, {
@@ -273,7 +279,7 @@ export class Injector {
   }
 
   private async end(active: Active): Promise<void> {
-    const { injection, journalEntry, stage } = active;
+    const { injection, stage } = active;
     stage('healing');
     try {
       // An injection that is still under way could take effect after its heal, and stay.
@@ -285,22 +291,40 @@ export class Injector {
         `the heal of ${injection.node.name}`,
         timeout('faultHealed') + (injection.slowMs ?? 0),
       );
-      if (injection.afterHeal) this.returns.push(this.recordReturn(active, injection.afterHeal()));
-      else stage('healed', { text: proof });
+      if (injection.afterHeal) active.undoneMs = this.context.clock.now();
+      else this.close(active, { text: proof });
     } catch (error) {
       stage('failed', { text: `heal: ${messageOf(error)}` });
       throw error;
     }
-    this.journal.close(journalEntry);
-    this.done.push(injection);
-    this.active.splice(this.active.indexOf(active), 1);
   }
 
-  /** The time of a rejoin counts from the end of the fault, so the stage has that time and not that of the answer. */
-  private async recordReturn({ stage }: Active, returned: Promise<Return>): Promise<void> {
-    const atMs = this.context.clock.now();
-    const { isBack, text } = await returned;
-    stage('healed', { atMs, text, ...(!isBack && { isStillDown: true }) });
+  /**
+   * Records a heal once its program answers, dated at the undo, from which the rejoin counts. While other faults are in
+   * force they may keep it from answering, so it is then left to the next heal.
+   */
+  private async confirm(active: Active, isLast: boolean): Promise<void> {
+    const { injection, undoneMs: atMs = 0, stage } = active;
+    // The clean-up heals once more after a failure or Ctrl-C.
+    const isPatient = isLast && !active.hasTimedOut && !this.context.signal.aborted;
+    try {
+      const { isBack, text = '' } = (await injection.afterHeal?.(timeout(isPatient ? 'recovered' : 'answer'))) ?? {};
+      this.close(active, { text, atMs, ...(!isBack && { isStillDown: true }) });
+    } catch (error) {
+      if (!isLast) return;
+      active.hasTimedOut = true;
+      delete active.undoneMs;
+      stage('failed', { text: `heal: ${messageOf(error)}` });
+      throw error;
+    }
+  }
+
+  private close(active: Active, proof: Parameters<Active['stage']>[1]): void {
+    if (!this.active.includes(active)) return;
+    active.stage('healed', proof);
+    this.journal.close(active.journalEntry);
+    this.done.push(active.injection);
+    this.active.splice(this.active.indexOf(active), 1);
   }
 
   /** Undoes one fault. A node that a later fault has ended is not started. */

@@ -48,6 +48,10 @@ it('takes the first process of each family, with the ports of its children', () 
   ]);
 });
 
+it.each(['keepalived', 'vip-manager'])('finds %s', (name) => {
+  expect(parseSurvey(row(1, 0, [`/usr/sbin/${name}`, '-n'])).programs).toMatchObject([{ name }]);
+});
+
 it('gives back any argument and any variable', () => {
   const text = fc.string({ minLength: 1, unit: fc.constantFrom(...Array.from('a ,=\n"é')) });
   fc.assert(

@@ -1,4 +1,5 @@
-import { PROCESS_MODELS, PROCESS_NAMES, type ProcessName } from '../components/process-models.js';
+import type { ProgramName } from '../components/host.js';
+import { PROCESS_MODELS, PROCESS_NAMES } from '../components/process-models.js';
 import { timeout } from '../core/timeouts.js';
 import { execute, type Remote } from '../remote/remote.js';
 
@@ -10,7 +11,7 @@ export interface Listener {
 
 /** A running program of a cluster: the first process of its family. */
 export interface HostProgram {
-  name: ProcessName;
+  name: ProgramName;
   pid: number;
   user: string;
   argv: string[];
@@ -43,7 +44,7 @@ b() { base64 2>/dev/null | tr -d '\\n'; }
 echo "boot $(sed -n 's/^btime //p' /proc/stat) $(getconf CLK_TCK 2>/dev/null || echo 100)"
 echo addresses $( (ip -o addr show scope global || hostname -I | tr ' ' '\\n' | sed 's/^/- - - /') 2>/dev/null | while read -r x x x a x; do echo "\${a%/*}"; done)
 grep -hs ' 0A ' /proc/net/tcp /proc/net/tcp6 | while read -r x at x x x x x x x inode x; do echo "socket $inode $at"; done
-for file in $(grep -lsaE '[p]atroni|[e]tcd|[h]aproxy|[p]gbouncer|[c]onsul|[Q]uorumPeerMain|[k]eepalived|[p]ost(gres|master)' /proc/[0-9]*/cmdline); do
+for file in $(grep -lsaE '[p]atroni|[e]tcd|[h]aproxy|[p]gbouncer|[c]onsul|[Q]uorumPeerMain|[k]eepalived|[v]ip-manager|[p]ost(gres|master)' /proc/[0-9]*/cmdline); do
   p=\${file%/cmdline}; first=; read -r first x 2>/dev/null < "$file"
   case $first in postgres:*) continue;; esac
   grep -q '^NSpid:.[0-9]*[[:space:]]' "$p/status" && continue
@@ -113,7 +114,8 @@ function decoded(base64: string): string {
   return Buffer.from(base64, 'base64').toString();
 }
 
-function programNamed(argv: readonly string[]): ProcessName | undefined {
+function programNamed(argv: readonly string[]): ProgramName | undefined {
+  if (/^(\S*\/)?vip-manager$/.test(argv[0] ?? '')) return 'vip-manager';
   if (/^(\S*\/)?(edb-)?post(gres|master)$/.test(argv[0] ?? '')) return 'postmaster';
   return PROCESS_NAMES.find((name) => PROCESS_MODELS[name].command?.test(argv.join(' ')));
 }

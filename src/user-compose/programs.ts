@@ -1,13 +1,15 @@
 import type Docker from 'dockerode';
-import { PROCESS_MODELS, PROCESS_NAMES, type ProcessName } from '../components/process-models.js';
+import { PROCESS_MODELS, PROCESS_NAMES } from '../components/process-models.js';
+import type { ProgramName } from '../components/host.js';
 import type { StackNode } from '../components/cluster.js';
 import type { Engine } from '../docker/engine.js';
+import { inspectProgram } from '../hosts/inspect.js';
 import { programOfNode, runningOf } from '../hosts/running.js';
 import { surveyHost } from '../hosts/survey.js';
 import { remotesOf } from '../remote/remotes.js';
 
 /** What runs in a container, each with its command line. */
-export type Programs = ReadonlyMap<ProcessName, string>;
+export type Programs = ReadonlyMap<ProgramName, string>;
 
 /** The programs of a running container, as the engine lists its processes; none where its host has no `ps`. */
 export async function programsOf(docker: Docker, containerId: string): Promise<Programs> {
@@ -25,15 +27,16 @@ export async function withRunningPrograms(nodes: readonly StackNode[], engine: E
   const refs = [...new Map(nodes.map(({ ref }) => [ref.id, ref])).values()];
   // An image may have no shell.
   const surveys = await Promise.all(refs.map((ref) => surveyHost(remoteOf(ref)).catch(() => undefined)));
-  return nodes.map((node) => {
+  const inspected = nodes.map(async (node) => {
     const programs = surveys[refs.findIndex(({ id }) => id === node.ref.id)]?.programs ?? [];
     const program = programOfNode(node, programs);
     const isShared = nodes.some((other) => other !== node && other.ref.id === node.ref.id);
     const postmaster = programs.find(({ name }) => name === 'postmaster' && node.role === 'patroni');
-    return program && (program.unit !== undefined || isShared)
-      ? { ...node, program: runningOf(program, postmaster?.directory) }
-      : node;
+    if (!program || (program.unit === undefined && !isShared)) return node;
+    const running = runningOf(program, postmaster?.directory);
+    return { ...node, program: await inspectProgram(remoteOf(node.ref), { program, running, node }) };
   });
+  return Promise.all(inspected);
 }
 
 export function programsIn(commandLines: readonly string[]): Programs {

@@ -9,7 +9,7 @@ import type { Host } from '../hosts/connect.js';
 import type { HostProgram } from '../hosts/survey.js';
 import { readDcsMembers } from '../import/hosts/read-dcs.js';
 import type { Patroni } from '../import/hosts/read-node.js';
-import { isLocal, parseEndpoints } from '../import/layout/addresses.js';
+import { isLocal, parseEndpoints, type Endpoint } from '../import/layout/addresses.js';
 import { settingOf, tlsOf } from './members.js';
 
 /** The DCS of a cluster on hosts. */
@@ -22,20 +22,31 @@ export interface HostDcs {
 }
 
 const READ_MS = 2000;
+const ADDRESS_KEYS = ['hosts', 'host', 'url', 'proxy', 'partner_addrs', 'self_addr'];
 
-/** Finds the members of the DCS that this Patroni uses, and its other users. Only reads. */
-export async function findDcs(hosts: readonly Host[], patroni: Patroni, cluster: KeyPlace): Promise<HostDcs> {
+/** Finds the members of the DCS that a cluster's Patronis use, and its other users. Only reads. */
+export async function findDcs(
+  hosts: readonly Host[],
+  patroni: Patroni,
+  cluster: KeyPlace,
+  patronis: readonly Patroni[] = [patroni],
+): Promise<HostDcs> {
   const section = DCS_SECTIONS.find((key) => key in patroni.values) ?? '';
   const role = DCS_NAMES.find((name) => section in DCS_MODELS[name].sections);
-  const configured = ['hosts', 'host', 'url', 'partner_addrs', 'self_addr']
-    .flatMap((key) => listOf(valueAt(patroni.values, [section, key])))
-    .flatMap((text) => parseEndpoints(text));
+  const endpointsOf = (one: Patroni): Endpoint[] =>
+    ADDRESS_KEYS.flatMap((key) => listOf(valueAt(one.values, [section, key]))).flatMap((text) => parseEndpoints(text));
+  const configured = endpointsOf(patroni);
   const listed = await readDcsMembers(patroni).catch(() => configured.filter(({ host }) => !isLocal(host)));
-  const addresses = await addressesOf(
-    listed.map(({ host }) => host),
-    patroni.host,
-    hosts,
+  const ofMembers = await addressesOf(listed, patroni.host, hosts);
+  // With `use_proxies`, a Patroni talks to none of the members. Each may have a balancer of its own.
+  const ofProxies = patronis.map((one) =>
+    addressesOf(
+      endpointsOf(one).filter(({ host }) => !isLocal(host)),
+      one.host,
+      hosts,
+    ),
   );
+  const addresses = [...new Set([...ofMembers, ...(await Promise.all(ofProxies)).flat()])];
   if (role === undefined) return { members: [], addresses, others: undefined };
   const get = (key: string): string => settingOf(patroni, section, key);
   const hasTls = [get('protocol'), get('scheme'), get('url').split(':')[0]].includes('https');
@@ -56,7 +67,7 @@ export async function findDcs(hosts: readonly Host[], patroni: Patroni, cluster:
     return [];
   };
   const candidates = hosts
-    .filter((host) => host.addresses.some((address) => addresses.includes(address)))
+    .filter((host) => host.addresses.some((address) => ofMembers.includes(address)))
     .flatMap((host) => host.programs.filter(({ name }) => name === role).map((program) => asMember(host, program)));
   const found = (await Promise.all(candidates)).flat();
   const keys = found[0] && (await DCS[role].allKeys(found[0].node).catch(() => undefined));
@@ -79,8 +90,8 @@ export function otherUsers(keys: readonly string[], cluster: KeyPlace): string[]
 }
 
 /** Names are looked up on the host: this machine may know others by them, or none. */
-async function addressesOf(names: readonly string[], from: Host, hosts: readonly Host[]): Promise<string[]> {
-  const resolved = names.map(async (name) => {
+async function addressesOf(endpoints: readonly Endpoint[], from: Host, hosts: readonly Host[]): Promise<string[]> {
+  const resolved = endpoints.map(async ({ host: name }) => {
     if (isIP(name) !== 0) return [name];
     const { stdout } = await from.remote.exec(['getent', 'ahosts', '--', name], { timeoutMs: timeout('answer') });
     const found = stdout.split('\n').flatMap((line) => line.split(' ', 1).filter((word) => isIP(word) !== 0));

@@ -1,6 +1,8 @@
 import { messageOf, NotPossibleError } from '../core/errors.js';
-import { guarded } from '../faults/on-host/inject.js';
-import { drillOf } from '../faults/on-host/action.js';
+import { askedBy, guarded } from '../faults/on-host/inject.js';
+import { drillOf, type HostScene } from '../faults/on-host/action.js';
+import { describeVirtualIps } from '../faults/on-host/side-effects.js';
+import { titlesOf } from '../faults/undo/host-script.js';
 import { LEASE_S, leaseScript, releaseScript, RENEW_EVERY_MS } from '../hosts/guard.js';
 import type { Scenario } from '../scenario/schema.js';
 import { topologyOfProject } from '../topology/project.js';
@@ -64,31 +66,38 @@ export function dryRunOf(scenarios: readonly Scenario[], project: FoundProject, 
     ],
     scenarios: planned.map(({ plan, ...scenario }) => ({
       ...scenario,
-      steps: merged(plan.flatMap((fault) => commandsOf(fault, drillOf(fault.node, cluster)?.host.name ?? ''))),
+      steps: merged(plan.flatMap((fault) => commandsOf(fault, cluster))),
     })),
   };
 }
 
-function commandsOf({ number, step, tag, action }: PlannedFault, host: string): PlannedCommands[] {
+function commandsOf(
+  { number, step, tag, action, node }: PlannedFault,
+  cluster: HostScene['cluster'],
+): PlannedCommands[] {
+  const host = drillOf(node, cluster)?.host.name ?? '';
   const name = `step ${number}, ${'operation' in step ? step.operation : step.fault} of ${step.target}`;
   const at = (purpose: string, commands: string, where = host): PlannedCommands => ({
     hosts: [where],
     purpose: `${name}: ${purpose}`,
     commands,
   });
-  if (!action) return [at('no command', '# one POST to the REST API of its Patroni')];
+  const notes = action?.notes ?? describeVirtualIps(cluster.drill);
+  const beyond = notes.length > 0 ? [at('what else it can do', notes.map((note) => `# ${note}`).join('\n'))] : [];
+  if (!action) return [...beyond, at('no command', '# one POST to the REST API of its Patroni')];
   const { boots, left } = action;
   const { inject, undo } = guarded(action, RUN, tag);
-  const proof = at('look for what is left', left);
+  const asked = titlesOf(askedBy(action, node));
+  const proof = at(`look for what is left${asked && `, then wait for an answer of ${asked}`}`, left);
   if (typeof boots === 'object') {
-    return [
-      at(`switch ${host} off`, boots.off, 'this machine'),
-      at(`switch ${host} on`, boots.on, 'this machine'),
-      proof,
-    ];
+    // The commands themselves may hold a password.
+    const power = (way: 'off' | 'on'): PlannedCommands =>
+      at(`switch ${host} ${way}`, `# your command of --power-${way}, with ${host} for {host}`, 'this machine');
+    return [...beyond, power('off'), power('on'), proof];
   }
   const fault = inject.slice(LEASE.length + 1);
-  return boots ? [at('inject', fault), proof] : [at('arm the undo, then inject', fault), at('heal', undo), proof];
+  const own = boots ? [at('inject', fault)] : [at('arm the undo, then inject', fault), at('heal', undo)];
+  return [...beyond, ...own, proof];
 }
 
 /** Hosts with the same commands are listed together. */

@@ -7,6 +7,7 @@ import { shellQuoted } from '../core/shell.js';
 import { timeout } from '../core/timeouts.js';
 import { openHosts, type Host, type SshOptions } from '../hosts/connect.js';
 import { OWNER_SCRIPT, RELEASE_BY_HAND } from '../hosts/guard.js';
+import { inspectPrograms, type FoundProgram } from '../hosts/inspect.js';
 import { programOfNode, programsNamed, runningOf } from '../hosts/running.js';
 import { pathFor, readLines } from '../import/hosts/host-files.js';
 import { signsOf } from '../import/hosts/read-hosts.js';
@@ -65,7 +66,7 @@ export async function findOnHosts(named: NamedHosts): Promise<FoundProject> {
   if (lacks !== null || !first) throw unhealthy(scope, lacks ?? 'no member');
   const access = await logIn(members, named.login);
   const keys = { scope, namespace: settingOf(first, 'namespace') || undefined };
-  const dcs = await findDcs(hosts, first, keys);
+  const dcs = await findDcs(hosts, first, keys, members);
   const known = [
     ...members.map((member) => ({ ...member.node, program: runningPatroni(member) })),
     ...dcs.members.map(({ node, program }) => ({ ...node, program: runningOf(program) })),
@@ -78,9 +79,9 @@ export async function findOnHosts(named: NamedHosts): Promise<FoundProject> {
     routeNotes,
     ...haproxy
   } = await routesAmong(hosts.map(placeOf), { ...named, access, known, signs });
-  const nodes = [...known, ...proxies.map((node) => withProgram(node, hosts))];
+  const nodes: StackNode[] = [...known, ...proxies.map((node) => withProgram(node, hosts))];
   const { settings, ignored } = await settingsInForce(first.node);
-  const drillHosts = hosts.map((host) => drillHostOf(host, { members, patronis, dcs, named }));
+  const drillHosts = hosts.map((host) => drillHostOf(host, { members, patronis, dcs, named, nodes }));
   const description = describeProject({ name: scope, file: '', options: named.options }, { nodes, routes }, access);
   return {
     ...keys,
@@ -165,18 +166,26 @@ interface Findings {
   patronis: readonly Patroni[];
   dcs: HostDcs;
   named: NamedHosts;
+  nodes: readonly StackNode[];
 }
 
-async function drillHostOf(host: Host, { members, patronis, dcs, named }: Findings): Promise<DrillHost> {
+/** Also gives each node of the host what is known of its program. */
+async function drillHostOf(host: Host, { members, patronis, dcs, named, nodes }: Findings): Promise<DrillHost> {
   const { name, ref, addresses, login, remote } = host;
   const own = members.filter((member) => member.host === host);
   const foreign = patronis.filter((one) => one.host === host && !own.some(({ program }) => program === one.program));
   const programs = host.programs
     .filter((program) => program.name !== 'postmaster' && !foreign.some((one) => one.program === program))
-    .map((program) => ({
-      program,
-      running: own.filter((member) => member.program === program).map(runningPatroni)[0] ?? runningOf(program),
-    }));
+    .map((program): FoundProgram => {
+      const member = own.find((one) => one.program === program);
+      const node = nodes.find((one) => one.ref === ref && one.program?.argv === program.argv);
+      return { program, node, running: member ? runningPatroni(member) : runningOf(program), values: member?.values };
+    });
+  const inspected = await inspectPrograms(host, programs);
+  for (const node of nodes) {
+    const program = inspected.find(({ argv }) => argv === node.program?.argv);
+    if (program) node.program = program;
+  }
   const postmasters = host.programs.filter((program) => program.name === 'postmaster');
   const unmanaged = postmasters.filter((one) => !patronis.some((patroni) => postmasterOf(patroni) === one));
   const units = programs.flatMap(({ program }) => program.unit ?? []);
@@ -195,7 +204,8 @@ async function drillHostOf(host: Host, { members, patronis, dcs, named }: Findin
     ref,
     addresses,
     sshPort: login.serverPort,
-    programs: programs.map(({ running }) => running),
+    sshAddress: login.serverAddress,
+    programs: inspected,
     ports: [
       ...programs.map(({ program }) => program),
       ...postmasters.filter((one) => !unmanaged.includes(one)),

@@ -1,12 +1,15 @@
 import { spawnSync } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
 import type { StackNode } from '../components/cluster.js';
-import type { DrillHost } from '../components/host.js';
+import type { DrillHost, RunningProgram } from '../components/host.js';
+import type { Host } from '../hosts/connect.js';
+import type { Patroni } from '../import/hosts/read-node.js';
 import { findScenario } from '../scenario/find.js';
 import { loadScenarioFile } from '../scenario/load.js';
 import { topologyOfProject } from '../topology/project.js';
-import { describeProject } from '../user-compose/project.js';
-import { otherUsers } from './dcs.js';
+import { describeProject, type FoundProject } from '../user-compose/project.js';
+import { findDcs, otherUsers } from './dcs.js';
+import { dryRunOf, formatDryRun } from './dry-run.js';
 import { planOnHosts, requireFitOnHosts } from './plan.js';
 
 /** Three hosts with Patroni, etcd and HAProxy each. */
@@ -38,10 +41,13 @@ function cluster(change: Partial<DrillHost> = {}, { consent = ['staging'], text 
     })),
   );
   const access = { user: 'postgres', password: '', database: 'postgres', needsTls: false };
-  const topology = topologyOfProject(
-    describeProject({ name: 'staging', file: '', options: '' }, { nodes, routes: {} }, access),
-  );
-  return { nodes, topology, drill: { hosts, dcsAddresses: ['192.0.2.9'], consent } };
+  const description = describeProject({ name: 'staging', file: '', options: '' }, { nodes, routes: {} }, access);
+  return {
+    nodes,
+    description,
+    topology: topologyOfProject(description),
+    drill: { hosts, dcsAddresses: ['192.0.2.9'], consent },
+  };
 }
 
 const scenario = async (name: string) => (await loadScenarioFile(await findScenario(name))).scenario;
@@ -136,4 +142,116 @@ describe('others in the same DCS', () => {
     expect(otherUsers(ours, { scope: 'staging' })).toEqual([]);
     expect(otherUsers([...ours, ...theirs], { scope: 'staging' })).toEqual(['db/staging', 'registry', 'staging2']);
   });
+});
+
+/** The programs of a host, each with these facts. */
+function programsWith(facts: Partial<Record<RunningProgram['name'], Partial<RunningProgram>>>): RunningProgram[] {
+  const names = new Set(['patroni', 'etcd', 'haproxy', ...Object.keys(facts)] as RunningProgram['name'][]);
+  return [...names].map((name) => ({
+    name,
+    argv: [name],
+    unit: `${name}.service`,
+    dataDirectory: '/d',
+    ...facts[name],
+  }));
+}
+
+const dryRun = async (name: string, on: ReturnType<typeof cluster>): Promise<string> =>
+  formatDryRun(dryRunOf([await scenario(name)], { ...on, scope: 'staging' } as unknown as FoundProject, []));
+
+describe('a watchdog', () => {
+  const programs = programsWith({ patroni: { watchdog: '/dev/watchdog' } });
+  const STARVING = DRILLS.filter((name) => !['postmaster-kill', 'leader-restart'].includes(name));
+
+  it.each([...STARVING, 'postmaster-freeze'])('makes %s a reboot, with its consent and its check', async (name) => {
+    const own = await scenario(name);
+    const shared = cluster({ programs, others: { onHost: ['orders'], inDcs: [] } });
+    expect(() => requireFitOnHosts(own, shared)).toThrow(/would also hit orders.*a watchdog may reset db1/);
+    const notAtBoot = cluster({ programs, notEnabled: ['etcd.service'] });
+    expect(() => requireFitOnHosts(own, notAtBoot)).toThrow(/watchdog may reset db1.*not start etcd.service at boot/);
+    const printed = await dryRun(name, cluster({ programs }));
+    expect(printed).toContain('# a watchdog may reset db1');
+    expect(printed).not.toContain('kept its power');
+  });
+
+  it.each(['postmaster-kill', 'switchover', 'haproxy-kill'])('does not stand in the way of %s', async (name) => {
+    const all = await plan(name, cluster({ programs, notEnabled: ['etcd.service'] }));
+    expect(all.map(({ action }) => action?.resets ?? [])).toEqual([[], [], []]);
+  });
+
+  it("in a container is never starved, since it would reset the engine's machine", async () => {
+    const { nodes, topology } = cluster({ programs });
+    const own = await scenario('patroni-freeze');
+    expect(() => planOnHosts(own, { nodes, topology })).toThrow("would reset the engine's machine");
+  });
+});
+
+describe('units that stop with a program', () => {
+  const programs = programsWith({ etcd: { dependants: ['patroni.service', 'app.service'] } });
+
+  it.each(['etcd-quorum-loss', 'leader-kill'])('are started again after %s, and need consent', async (name) => {
+    const [first] = await plan(name, cluster({ programs }));
+    expect(first?.hurts).toEqual(['app.service']);
+    expect(first?.action?.undo).toMatch(/systemctl start .*patroni.service.* app.service/);
+    expect(first?.action?.left).toContain('app.service');
+    expect(await dryRun(name, cluster({ programs }))).toMatch(/app.service may stop with it[^]*staging,app.service/);
+  });
+
+  it('are not awaited after a reboot, which starts only what is enabled', async () => {
+    expect((await plan('leader-restart', cluster({ programs })))[0]?.action?.left).not.toContain('app.service');
+  });
+});
+
+describe('a virtual IP', () => {
+  const programs = programsWith({ keepalived: { virtualIps: ['192.0.2.1'] } });
+
+  it.each([...DRILLS, 'switchover', 'haproxy-kill'])('is named in the plan of %s', async (name) => {
+    expect(await dryRun(name, cluster({ programs }))).toContain('# keepalived may move the virtual IP 192.0.2.1');
+  });
+
+  it.each(['leader-network-loss', 'leader-kill'])('is given up before %s, and cut off too', async (name) => {
+    const { inject = '', undo = '' } = (await plan(name, cluster({ programs })))[0]?.action ?? {};
+    expect(inject).toMatch(/stop --no-block keepalived.service[^]*saddr 192.0.2.1 +counter drop[^]*ip address del/);
+    expect(inject).not.toMatch(/kill .*keepalived/);
+    expect(undo).toMatch(/nft delete[^]*systemctl start .*keepalived.service/);
+    expect(spawnSync('sh', ['-n', '-c', inject]).status).toBe(0);
+  });
+
+  it.each([
+    ['is not known', { programs: programsWith({ 'vip-manager': { virtualIps: [] } }) }],
+    ['ssh reaches db1 at the virtual IP', { programs, sshAddress: '192.0.2.1' }],
+    ['no systemd service', { programs: programsWith({ keepalived: { virtualIps: ['192.0.2.1'], unit: undefined } }) }],
+  ])('forbids a cut: %s', async (reason, change) => {
+    await expect(plan('leader-network-loss', cluster(change))).rejects.toThrow(reason);
+  });
+
+  it('forbids two cuts of one host at a time, but not one after the other', async () => {
+    const own = await scenario('leader-network-loss');
+    const [held] = own.steps;
+    const twice = (first: object) => ({ ...own, steps: [{ ...held, ...first }, { ...held }] }) as typeof own;
+    expect(() => planOnHosts(twice({ hold: undefined }), cluster({ programs }))).toThrow('a host that is cut off');
+    expect(planOnHosts(twice({}), cluster({ programs }))).toHaveLength(6);
+  });
+});
+
+it('waits for a stop as long as systemd may', async () => {
+  const [first] = await plan('leader-stop', cluster({ programs: programsWith({ patroni: { stopMs: 240_000 } }) }));
+  expect(first?.action).toMatchObject({ stopMs: 240_000, inject: expect.stringContaining('timeout 245 ') as string });
+});
+
+it('prints no power command', async () => {
+  const power = { off: 'ipmitool -P hunter2 off', on: 'ipmitool -P hunter2 on' };
+  const printed = await dryRun('leader-kill', cluster({ power }));
+  expect(printed).toContain('your command of --power-off');
+  expect(printed).not.toContain('hunter2');
+});
+
+it("counts each Patroni's proxy among the addresses of the DCS", async () => {
+  const stdout = JSON.stringify({ members: [{ clientURLs: ['http://192.0.2.21:2379'] }] });
+  const host = { addresses: [], remote: { exec: () => Promise.resolve({ exitCode: 0, stdout }) } } as unknown as Host;
+  const behind = (etcd3: object) =>
+    ({ host, program: { executable: 'python3' }, values: { etcd3 } }) as unknown as Patroni;
+  const first = behind({ hosts: '192.0.2.30:2379', use_proxies: true });
+  const found = await findDcs([], first, { scope: 'staging' }, [first, behind({ proxy: 'http://192.0.2.31:2379' })]);
+  expect(found.addresses).toEqual(['192.0.2.21', '192.0.2.30', '192.0.2.31']);
 });

@@ -1,10 +1,12 @@
 import type { Cluster, StackNode } from '../components/cluster.js';
 import { isDcs } from '../components/dcs-models.js';
+import type { DrillHost } from '../components/host.js';
 import { NotPossibleError } from '../core/errors.js';
 import { drillOf, notOnHosts, type HostAction } from '../faults/on-host/action.js';
 import { actionOf } from '../faults/on-host/prepare.js';
 import { isSelector, stepOfTarget, targetsIn } from '../faults/selectors.js';
 import { EVERYONE } from '../faults/target-schema.js';
+import { isSameRef } from '../remote/remote.js';
 import { roleOf } from '../scenario/checks/targets.js';
 import { hasData } from '../scenario/data.js';
 import type { FaultStep, Scenario } from '../scenario/schema.js';
@@ -23,7 +25,7 @@ export interface PossibleFault {
 export interface PlannedFault extends PossibleFault {
   /** Null: a request to Patroni's REST API. */
   action: HostAction | null;
-  /** The other users of the host or of the DCS whom it can hurt. */
+  /** The other users of the host or of the DCS whom it can hurt, and the units of others that it can stop. */
   hurts: string[];
 }
 
@@ -68,15 +70,39 @@ export function planOnHosts(
   scenario: Scenario,
   cluster: Pick<Cluster, 'nodes' | 'drill' | 'topology'>,
 ): PlannedFault[] {
-  return possibleFaults(scenario, cluster, notOnHosts).map((fault) => {
+  const plan = possibleFaults(scenario, cluster, notOnHosts).map((fault) => {
     const { node, step, tag, peers } = fault;
     const action = actionOf(node, step, { cluster, tag, peers });
-    const { onHost = [], inDcs = [] } = drillOf(node, cluster)?.host.others ?? {};
-    const ofProgram = isDcs(node.role) || ('process' in step && step.process === 'consul-agent') ? inDcs : [];
-    const isProxy = action !== null && node.role !== 'patroni' && !isDcs(node.role);
-    const hurts = action?.isWholeHost ? [...onHost, ...inDcs] : [...ofProgram, ...(isProxy ? onHost : [])];
-    return { ...fault, action, hurts };
+    const host = drillOf(node, cluster)?.host;
+    return { ...fault, action, hurts: action && host ? hurtBy(action, host) : [] };
   });
+  refuseEarlyReturn(plan);
+  return plan;
+}
+
+function hurtBy({ isWholeHost, hits = [], alsoStops = [], resets = [] }: HostAction, host: DrillHost): string[] {
+  const { onHost, inDcs } = host.others;
+  const whole = [...(isWholeHost ? [host] : []), ...resets];
+  return [
+    ...whole.flatMap(({ others }) => [...others.onHost, ...others.inDcs]),
+    ...hits.flatMap(({ name }) => (isDcs(name) ? inDcs : name === 'patroni' ? [] : onHost)),
+    ...alsoStops.filter((name) => !host.programs.some(({ unit }) => unit === name)),
+  ];
+}
+
+/** A heal that starts keepalived on a host that another fault still cuts off would draw the virtual IP there. */
+function refuseEarlyReturn(plan: readonly PlannedFault[]): void {
+  const starting = plan.filter(
+    ({ action }) => action?.withdraws ?? (action?.alsoStops?.length && action.hits?.some((one) => one.virtualIps)),
+  );
+  for (const cut of starting.filter(({ action }) => action?.withdraws)) {
+    const mayOverlap = ({ step, number, node }: PlannedFault): boolean =>
+      step !== cut.step &&
+      isSameRef(node.ref, cut.node.ref) &&
+      (number === cut.number || (number < cut.number ? step : cut.step).hold === undefined);
+    const other = starting.find(mayOverlap);
+    if (other) throw notOnHosts(`the heal of step ${other.number} could give a virtual IP to a host that is cut off`);
+  }
 }
 
 /** The others whom a plan can hurt, and whose consent was not given. */
@@ -87,10 +113,12 @@ export function lackingConsent(plan: readonly PlannedFault[], consent: readonly 
 /** @throws NotPossibleError as `planOnHosts`, and where others would be hurt without their consent. */
 export function requireFitOnHosts(scenario: Scenario, cluster: Parameters<typeof planOnHosts>[1]): void {
   const { consent = [] } = cluster.drill ?? {};
-  const lacking = lackingConsent(planOnHosts(scenario, cluster), consent);
+  const plan = planOnHosts(scenario, cluster);
+  const lacking = lackingConsent(plan, consent);
   if (lacking.length === 0) return;
+  const notes = plan.find(({ hurts }) => hurts.some((name) => lacking.includes(name)))?.action?.notes ?? [];
   throw new NotPossibleError(
-    `it would also hit ${lacking.join(', ')}, with which the cluster shares its DCS or hosts`,
+    [`it would also hit ${lacking.join(', ')}, with which the cluster shares its DCS or hosts`, ...notes].join('; '),
     {
       code: 'NOT_ALLOWED',
       hint: `If they may be hit, name them too: --allow-faults ${[...consent, ...lacking].join(',')}`,

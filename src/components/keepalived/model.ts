@@ -14,6 +14,7 @@ export const KEEPALIVED_MODEL: RouterModel = {
 
 export const KEEPALIVED_PROCESS: ProcessModel = {
   pgrep: '-x keepalived',
+  command: /^(\S*\/)?keepalived( |$)/,
   roles: ['haproxy'],
   canBeKeptDown: true,
 };

@@ -7,7 +7,8 @@ import { EVERYONE, peersSchema } from '../target-schema.js';
 import { TRIAL_RULE } from '../trial.js';
 import { isSite } from '../../components/sites.js';
 import { drillOf, notOnHosts } from '../on-host/action.js';
-import { cutOf, cutOff } from '../on-host/firewall.js';
+import { cutOf } from '../on-host/firewall.js';
+import { cutHost } from '../on-host/power.js';
 import { injectionsOn, nodesBeside, nodesHit, wholeHost } from '../whole-host.js';
 import type { StackNode } from '../../components/cluster.js';
 import type { Injection } from '../fault.js';
@@ -86,7 +87,7 @@ export const partition = defineFault({
     const shared = [node, ...peers].find((one) => isPartial && nodesBeside(one, cluster).length > 0);
     if (shared) throw notOnHosts(`${shared.name} shares its host, so a cut from ${step.from} would part others too`);
     const others = isPartial ? peers.flatMap((peer) => drillOf(peer, cluster)?.host ?? []) : 'all';
-    return cutOff({ ...step, ...cutOf(onHost.host, others, onHost.drill) }, tag);
+    return cutHost(onHost.host, { ...step, ...cutOf(onHost.host, others, onHost.drill) }, tag);
   },
   onPod: (node, step, scene) => cutPod(node, step, step.from === EVERYONE, scene),
   prepare: async (nodes, step, context) => {

@@ -114,6 +114,7 @@ export const processFault = defineFault({
     const program = running.find((one) => one?.name === name);
     if (!cluster.drill && (!program?.unit || process === 'postmaster')) return null;
     if (!program) throw notOnHosts(`no signal goes to ${process} there`);
+    if (program.virtualIps) throw notOnHosts(`a signal to ${process} could leave its virtual IP on two hosts`);
     if (process !== 'postmaster') return signalProgram(program, signal);
     if (signal === 'keep-down') throw notOnHosts('keeping PostgreSQL down would change its files');
     return signal === 'stop' ? freezeProgram(program, 'postmaster') : crashPostgres(program);

@@ -18,6 +18,20 @@ export interface HostAction {
   boots?: 'by-itself' | NonNullable<DrillHost['power']>;
   /** A supervisor may undo it. If none does, it has to last until the cluster has reacted. */
   awaitsSupervisor?: true;
+  /** The programs that it ends, freezes or cuts off. It is healed once they answer. */
+  hits?: readonly RunningProgram[];
+  /** The same for the node's PostgreSQL. */
+  hitsPostgres?: true;
+  /** Other units that systemd may stop with theirs. `undo` starts them again. */
+  alsoStops?: readonly string[];
+  /** It stops the programs that move the host's virtual IPs. */
+  withdraws?: true;
+  /** How long `inject` may wait for a program to end. */
+  stopMs?: number;
+  /** The hosts that Patroni's watchdog may reset. */
+  resets?: readonly DrillHost[];
+  /** What it can do beyond its target, for the plan and the proof. */
+  notes?: readonly string[];
 }
 
 /** What a fault may know when it writes its scripts. */

@@ -36,9 +36,12 @@ export function cutOf(
     throw notOnHosts('the addresses of the DCS are not known, so a host cannot be cut off from it');
   }
   const named = (peers === 'all' ? drill.hosts : peers).flatMap(({ addresses }) => addresses);
-  const all = peers === 'all' ? [...named, ...drill.dcsAddresses] : named;
+  const virtual = drill.hosts.flatMap(({ programs }) => programs.flatMap(({ virtualIps = [] }) => virtualIps));
+  const all = peers === 'all' ? [...named, ...drill.dcsAddresses, ...virtual] : named;
+  // A virtual IP that the host has now will be another's during the cut.
+  const isOwn = (address: string): boolean => host.addresses.includes(address) && !virtual.includes(address);
   return {
-    addresses: [...new Set(all)].filter((address) => isIP(address) !== 0 && !host.addresses.includes(address)),
+    addresses: [...new Set(all)].filter((address) => isIP(address) !== 0 && !isOwn(address)),
     sshPorts: [...new Set(drill.hosts.map(({ sshPort }) => sshPort))],
     isAlone: peers === 'all',
   };
@@ -133,14 +136,14 @@ ${either(
   };
 }
 
-/** Cuts a host off, and proves it by a packet that was stopped. */
-export function cutOff(cut: Cut, tag: string): HostAction {
+/** Cuts a host off, runs the script `then`, and proves the cut by a packet that was stopped within `seconds`. */
+export function cutOff(cut: Cut, tag: string, seconds = 10, then = ''): HostAction {
   const { insert, ...restoring } = firewall(cut, tag);
   const inject = `${stamp('before')}
 ${insert}
-${stamp('after')}
-for round in $(seq 100); do [ "$(stopped)" = 0 ] || break; sleep 0.1; done
-[ "$(stopped)" != 0 ] || { echo "${NOTHING_TO_HIT} packet that the rules have stopped in 10 s"; exit 1; }
+${stamp('after')}${then && `\n${then}`}
+for round in $(seq ${seconds * 10}); do [ "$(stopped)" = 0 ] || break; sleep 0.1; done
+[ "$(stopped)" != 0 ] || { echo "${NOTHING_TO_HIT} packet that the rules have stopped in ${seconds} s"; exit 1; }
 echo "proof $(stopped) packets stopped by the rules"`;
   return { inject, ...restoring, isWholeHost: true };
 }

@@ -1,17 +1,22 @@
 import { patroniNodes, type Cluster, type StackNode } from '../../components/cluster.js';
+import type { AskedProgram } from '../../components/host.js';
 import { patroniConfig } from '../../components/patroni/client.js';
 import { timeout } from '../../core/timeouts.js';
 import { sleep, waitFor } from '../../core/wait.js';
+import { askedPort } from '../../hosts/answer.js';
 import { armScript, disarmScript, leaseScript, releaseScript } from '../../hosts/guard.js';
-import type { FaultContext, Injection, Proof } from '../fault.js';
+import type { FaultContext, Injection, Proof, Return } from '../fault.js';
 import { momentBetweenStamps, timed } from '../timing.js';
+import { awaitAnswers } from '../undo/host-script.js';
 import { nodesBeside } from '../whole-host.js';
 import type { HostAction } from './action.js';
 import { powerOff } from './power-switch.js';
 import { runOnHost } from './run-script.js';
+import { WAS_RESET } from './side-effects.js';
 
 /** After the leader key has expired: the election, the promotion, and some writes beside the old leader. */
 const REACTION_MS = 10_000;
+const WITHDRAWN = 'the host has given up its virtual IPs';
 
 /** The scripts of an action as they run on a host with a guard: the undo is armed first. `name` orders the undos. */
 export function guarded(action: HostAction, runId: string, name: string): Pick<HostAction, 'inject' | 'undo'> {
@@ -26,30 +31,51 @@ export function guarded(action: HostAction, runId: string, name: string): Pick<H
 export function injectionOf(node: StackNode, action: HostAction, tag: string, context: FaultContext): Injection {
   const { cluster } = context;
   const { ref } = node;
-  const { boots, left } = action;
+  const { boots, left, notes = [], resets = [] } = action;
   const scripts = cluster.drill ? guarded(action, cluster.runId, tag) : action;
   const bootId = async (): Promise<string | undefined> => (await context.remoteOf(ref).state()).bootId;
+  const injectMs = timeout('gracefulStop') + (action.stopMs ?? 0);
   let last: { proof: Proof; bootId: string | undefined } | undefined;
   const inject = async (): Promise<Proof> => {
     const before = await bootId();
-    const output = await runOnHost(context, node, scripts.inject, timeout('gracefulStop'));
-    const proof =
+    const output = await runOnHost(context, node, scripts.inject, injectMs);
+    const own =
       typeof boots === 'object' ? await switchOff(node, boots, context) : await proofIn(output, node, context);
+    const text = boots === 'by-itself' ? await awaitBoot(node, before, context) : own.text;
+    const proof = { ...own, text: [text, ...(action.withdraws ? [WITHDRAWN] : []), ...notes].join('; ') };
     last = { proof, bootId: before };
-    return boots === 'by-itself' ? { ...proof, text: await awaitBoot(node, before, context) } : proof;
+    return proof;
   };
-  const base = { node, inject, ...(action.isWholeHost && { alsoHits: nodesBeside(node, cluster) }) };
+  const target = { ref, node: node.name, left, asked: askedBy(action, node) };
+  const afterHeal = async (patienceMs: number): Promise<Return> => {
+    const answers = await awaitAnswers(context, target, patienceMs);
+    const wasReset = resets.length > 0 && last && last.bootId !== (await bootId());
+    return { isBack: true, text: wasReset ? `${WAS_RESET}; ${answers}` : answers };
+  };
+  const base = { node, inject, afterHeal, ...(action.isWholeHost && { alsoHits: nodesBeside(node, cluster) }) };
   if (boots) {
     const powerOn = typeof boots === 'object' ? boots.on : undefined;
-    return { ...base, slowMs: timeout('hostBoot'), undo: { undo: 'boot-host', ref, node: node.name, left, powerOn } };
+    return { ...base, slowMs: timeout('hostBoot'), undo: { undo: 'boot-host', ...target, powerOn } };
   }
   const late = cluster.drill && releaseScript(cluster.runId);
+  // What has stopped may be slow to start, and a host that was reset has to boot first.
+  const patienceMs = resets.length > 0 ? timeout('hostBoot') : action.alsoStops && timeout('clientStart');
   return {
     ...base,
-    undo: { undo: 'host-script', ref, node: node.name, script: scripts.undo, left, late },
+    slowMs: Math.max(injectMs, patienceMs ?? 0),
+    undo: { undo: 'host-script', ...target, script: scripts.undo, late, patienceMs },
     again: async () => (last && last.bootId === (await bootId()) ? last.proof : inject()),
     ...(action.awaitsSupervisor && { beforeHeal: () => outlastLease(node, left, last?.proof.atMs, context) }),
   };
+}
+
+/** The programs whose answer ends the heal of an action. */
+export function askedBy({ hits = [], hitsPostgres }: HostAction, node: StackNode): AskedProgram[] {
+  const postgres = hitsPostgres && node.ports.get('postgres');
+  return [
+    ...[...new Set(hits)].flatMap(({ name, ports = [] }) => (ports.length > 0 ? [{ name, ports }] : [])),
+    ...(postgres ? [{ name: 'postmaster' as const, ports: [askedPort(postgres)] }] : []),
+  ];
 }
 
 export async function proofIn(output: string, node: StackNode, context: FaultContext): Promise<Proof> {

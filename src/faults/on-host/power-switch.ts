@@ -2,6 +2,7 @@ import { spawn } from 'node:child_process';
 import { leaveRunning } from '../../core/programs.js';
 import { timeout } from '../../core/timeouts.js';
 import { within } from '../../core/wait.js';
+import { maskCommand } from './mask-command.js';
 
 /**
  * A host without power cannot undo anything. So a process of this machine switches it off, and on again when its input
@@ -20,22 +21,25 @@ export function powerOff({ off, on }: { off: string; on: string }): Promise<void
   const keeper = spawn('sh', ['-c', script, 'sh', off, on], { detached: true });
   leaveRunning(keeper);
   keeper.stdin.on('error', () => undefined);
-  const next = (command: string): Promise<void> => {
+  const next = (way: 'off' | 'on'): Promise<void> => {
+    // The command itself is never quoted: it may hold a password.
+    const name = `the command of --power-${way}`;
     let output = '';
     const ended = new Promise<void>((resolve, reject) => {
       keeper.stdout.removeAllListeners('data').on('data', (text: Buffer) => {
         const [, said = '', code] = /^(.*)patroni-chaos-ended (\d+)\n/s.exec((output += text.toString())) ?? [];
         if (code === '0') resolve();
-        else if (code !== undefined) reject(new Error(`\`${command}\` failed (exit code ${code}): ${said.trim()}`));
+        else if (code !== undefined)
+          reject(new Error(`${name} failed (exit code ${code}): ${maskCommand(said.trim(), way === 'on' ? on : off)}`));
       });
     });
-    return within(ended, `\`${command}\``, timeout('gracefulStop'));
+    return within(ended, name, timeout('gracefulStop'));
   };
   keepers.set(on, () => {
     keeper.stdin.end();
-    return next(on);
+    return next('on');
   });
-  return next(off);
+  return next('off');
 }
 
 /** Runs the user's command that switches a host on, once. @throws Error with its output when it fails. */

@@ -1,17 +1,25 @@
 import type { DrillHost, DrillHosts } from '../../components/host.js';
 import { notOnHosts, stamp, type HostAction } from './action.js';
-import { cutOf, firewall } from './firewall.js';
+import { cutOf, cutOff, firewall, type Cut } from './firewall.js';
 import { killAllScript, restoring, signalAllScript } from './programs.js';
+import { withdrawVirtualIps } from './virtual-ip.js';
 
-/** How a proof, and with it the report, begins where no power command was given. */
-export const STAND_IN = 'the host kept its power';
+/** In the proof, and with it in the report, where no power command was given. */
+export const STAND_IN = 'stood in for its death';
 
-/** A boot ends the guard, so only the units themselves can bring the host back into the cluster. */
-function afterBoot({ name, programs, notEnabled }: DrillHost): Pick<HostAction, 'undo' | 'left' | 'isWholeHost'> {
-  if (notEnabled.length > 0) {
-    throw notOnHosts(`${name} would not come back by itself, since it does not start ${notEnabled.join(', ')} at boot`);
-  }
-  return { ...restoring(programs), isWholeHost: true };
+/**
+ * A boot ends the guard, so only the units themselves can bring the host back into the cluster.
+ * @throws NotPossibleError, whose reason begins with `why`.
+ */
+export function requireStartAtBoot({ name, notEnabled }: DrillHost, why = ''): void {
+  if (notEnabled.length === 0) return;
+  const units = notEnabled.join(', ');
+  throw notOnHosts(`${why}${name} would not come back by itself, since it does not start ${units} at boot`);
+}
+
+function afterBoot(host: DrillHost): Omit<HostAction, 'inject'> {
+  requireStartAtBoot(host);
+  return { ...restoring(host.programs.map((program) => ({ ...program, dependants: [] }))), isWholeHost: true };
 }
 
 export function reboot(host: DrillHost): HostAction {
@@ -24,15 +32,44 @@ export function killHost({ host, drill }: { host: DrillHost; drill: DrillHosts }
   if (host.power) return { inject: 'true', ...afterBoot(host), boots: host.power };
   const rules = firewall({ ...cutOf(host, 'all', drill), direction: 'both', action: 'drop', closed: host.ports }, tag);
   const programs = restoring(host.programs);
-  const names = host.programs.map(({ name }) => name).join(', ');
-  return {
+  const vips = withdrawVirtualIps(host);
+  // A killed keepalived would leave its addresses on the host.
+  const killed = host.programs.filter(({ virtualIps }) => !virtualIps);
+  const names = killed.map(({ name }) => name).join(', ');
+  const power = killed.some(({ watchdog }) => watchdog) ? '' : 'the host kept its power: ';
+  const steps = [
     // Frozen first: between the cut and the kill, the leader would acknowledge writes that a dead one cannot.
-    inject: `${stamp('before')}; ${signalAllScript(host.programs, 'STOP')}; ${stamp('after')}
-${rules.insert}
-${killAllScript(host.programs)}
-echo "proof ${STAND_IN}: SIGKILL of ${names} and a cut of its network stood in for its death"`,
-    undo: `${signalAllScript(host.programs, 'CONT')}\n${rules.undo}\n${programs.undo}`,
+    `${stamp('before')}; ${signalAllScript(killed, 'STOP')}; ${stamp('after')}`,
+    vips?.begin,
+    rules.insert,
+    killAllScript(killed),
+    vips?.finish,
+    `echo "proof ${power}SIGKILL of ${names} and a cut of its network ${STAND_IN}"`,
+  ];
+  return {
+    ...programs,
+    inject: steps.filter(Boolean).join('\n'),
+    undo: `${signalAllScript(killed, 'CONT')}\n${rules.undo}\n${programs.undo}`,
     left: `${rules.left}\n${programs.left}`,
     isWholeHost: true,
+    ...(vips && { withdraws: true }),
+  };
+}
+
+/** With a light load, only the heartbeats of Patroni and PostgreSQL may be there to be stopped. */
+const FIRST_PACKET_S = 60;
+
+/** Cuts a host off. Unless only some ports are cut, it also gives up its virtual IPs. */
+export function cutHost(host: DrillHost, cut: Cut, tag: string): HostAction {
+  const rules = { ...cutOff(cut, tag, FIRST_PACKET_S), hits: host.programs };
+  const vips = cut.ports?.length ? undefined : withdrawVirtualIps(host);
+  if (!vips) return rules;
+  const { begin, finish, ...restored } = vips;
+  return {
+    ...restored,
+    ...rules,
+    inject: `${begin}\n${cutOff(cut, tag, FIRST_PACKET_S, finish).inject}`,
+    undo: `${rules.undo}\n${restored.undo}`,
+    left: `${rules.left}\n${restored.left}`,
   };
 }

@@ -4,6 +4,7 @@ import { faultOf, type FaultParameters } from '../registry.js';
 import { EVERYONE } from '../target-schema.js';
 import { notOnHosts, type HostAction, type HostScene } from './action.js';
 import { injectionOf } from './inject.js';
+import { withSideEffects } from './side-effects.js';
 import { injectionOnPod } from '../on-pod/inject.js';
 import { podActionNow } from '../on-pod/prepare.js';
 
@@ -13,7 +14,8 @@ import { podActionNow } from '../on-pod/prepare.js';
  */
 export function actionOf(node: StackNode, step: FaultParameters, scene: HostScene): HostAction | null {
   const fault = faultOf(step);
-  if (fault.onHost) return fault.onHost(node, step, scene);
+  const action = fault.onHost?.(node, step, scene);
+  if (action !== undefined) return action && withSideEffects(action, node, scene);
   if (!scene.cluster.drill) return null;
   throw notOnHosts(fault.erasesData ? `${step.fault} deletes data` : `${step.fault} needs containers of the harness`);
 }

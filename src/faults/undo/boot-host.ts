@@ -3,10 +3,10 @@ import { timeout } from '../../core/timeouts.js';
 import { powerOn } from '../on-host/power-switch.js';
 import { runOnHost } from '../on-host/run-script.js';
 import { defineUndo, type UndoKind, type UndoTarget } from './define-undo.js';
-import { hostScript, undoByScript, type HostScript } from './host-script.js';
+import { awaitAnswersLate, hostScript, undoByScript, type HostScript } from './host-script.js';
 import type { Remotes } from '../../remote/remotes.js';
 
-export interface BootHost extends Pick<HostScript, 'left'> {
+export interface BootHost extends Pick<HostScript, 'left' | 'asked'> {
   undo: 'boot-host';
   /** The user's command, which runs on this machine. Absent after a reboot. */
   powerOn?: string | undefined;
@@ -26,12 +26,14 @@ export const bootHost: UndoKind<BootHost> = defineUndo<BootHost>({
     }
     // The units have to start by themselves, in the order of a boot.
     return undoByScript(remotes, { ...record, script: 'true' }, timeout('hostBoot')).catch((cause: unknown) => {
-      const way = record.powerOn === undefined ? 'look at its console' : `\`${record.powerOn}\` switches it on`;
+      const way = record.powerOn === undefined ? 'look at its console' : 'your command of --power-on switches it on';
       throw new Error(`${messageOf(cause instanceof Error ? (cause.cause ?? cause) : cause)}; ${way}`, { cause });
     });
   },
-  undoOfEndedRun: async (remotes, record) =>
-    (await answers(remotes, record)) ? 'the host runs' : bootHost.undo(remotes, record),
+  undoOfEndedRun: async (remotes, record) => {
+    if (!(await answers(remotes, record))) await bootHost.undo(remotes, record);
+    return awaitAnswersLate(remotes, record);
+  },
   leftover: (remotes, record) => hostScript.leftover(remotes, { ...record, undo: 'host-script', script: 'true' }),
 });
 

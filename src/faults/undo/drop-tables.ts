@@ -5,8 +5,7 @@ import { waitFor } from '../../core/wait.js';
 import { DROP_OWN } from '../../workload/tables.js';
 import { defineUndo, nothingLeft } from './define-undo.js';
 import type { PublishedPort } from '../../components/cluster.js';
-import { connectionTo } from '../../remote/ssh/connection.js';
-import { tunnelTo } from '../../remote/kube/tunnel.js';
+import { reached } from '../../hosts/answer.js';
 
 export interface DropTables {
   undo: 'drop-tables';
@@ -48,13 +47,6 @@ export const dropTables = defineUndo<DropTables>({
   },
   leftover: nothingLeft,
 });
-
-/** The tunnel of a killed run is gone, and its port may lead to anything by now. */
-async function reached({ tunnel, ...endpoint }: DropTables['hosts'][number]): Promise<Endpoint> {
-  if (!tunnel) return endpoint;
-  const way = tunnel.ref.via === 'kube' ? tunnelTo(tunnel.ref) : connectionTo(tunnel.ref);
-  return { ...endpoint, port: await way.tunnel(tunnel.address, tunnel.port) };
-}
 
 async function dropAt(
   { host, port }: Endpoint,

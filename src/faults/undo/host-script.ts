@@ -1,6 +1,9 @@
+import type { AskedProgram } from '../../components/host.js';
+import { programTitle } from '../../components/process-models.js';
 import { messageOf } from '../../core/errors.js';
 import { timeout } from '../../core/timeouts.js';
-import { waitFor } from '../../core/wait.js';
+import { waitFor, type Seen } from '../../core/wait.js';
+import { isAnswering } from '../../hosts/answer.js';
 import { LEASE_S, RELEASE_BY_HAND } from '../../hosts/guard.js';
 import type { Remotes } from '../../remote/remotes.js';
 import { runOnHost } from '../on-host/run-script.js';
@@ -16,6 +19,10 @@ export interface HostScript {
    * later, a service that does not run may have been stopped on purpose.
    */
   late?: string | undefined;
+  /** The programs that have to answer before it counts as healed. */
+  asked?: readonly AskedProgram[];
+  /** How long the undo may take, if longer than an answer. */
+  patienceMs?: number | undefined;
 }
 
 /** Undoes a fault on a host by a script, and proves that nothing is left. */
@@ -23,11 +30,11 @@ export const hostScript = defineUndo<HostScript>({
   name: 'host-script',
   order: 'any-time',
   restoresProject: true,
-  undo: undoByScript,
+  undo: (remotes, record) => undoByScript(remotes, record, record.patienceMs),
   undoOfEndedRun: async (remotes, record) => {
-    if (record.late === undefined) return undoByScript(remotes, record);
-    const left = await explained(record, runOnHost(remotes, record, `${record.late}\n${record.left}`));
-    return left === '' ? 'nothing is left' : `its undo has run; now ${left.split('\n').join(', ')}`;
+    if (record.late === undefined) await undoByScript(remotes, record);
+    else await explained(record, runOnHost(remotes, record, record.late));
+    return awaitAnswersLate(remotes, record);
   },
   leftover: async (remotes, record) => {
     const left = await runOnHost(remotes, record, record.left);
@@ -51,6 +58,38 @@ export async function undoByScript(
     record,
     waitFor(attempt, { what: `the undo on ${record.node}`, timeoutMs: patienceMs, intervalMs: 500 }),
   );
+}
+
+type Healing = UndoTarget & Pick<HostScript, 'left' | 'asked'>;
+
+/**
+ * Waits until nothing is left of a fault, and the programs that it hit answer. A unit that runs shows nothing: its
+ * program may still be shutting down, or be about to fail again. Returns the proof.
+ */
+export function awaitAnswers(remotes: Remotes, record: Healing, timeoutMs: number): Promise<string> {
+  const { asked = [] } = record;
+  const look = async (): Promise<Seen<string>> => {
+    if ((await remotes.remoteOf(record.ref).state()).isGone) return { done: true, value: 'it is gone' };
+    const left = await runOnHost(remotes, record, record.left);
+    if (left !== '') return { done: false, saw: left.split('\n').join(', ') };
+    const answers = await Promise.all(asked.map(isAnswering));
+    const silent = asked.filter((_program, index) => !answers[index]);
+    if (silent.length > 0) return { done: false, saw: `no answer from ${titlesOf(silent)}` };
+    const value = asked.length > 0 ? `${titlesOf(asked)} ${asked.length > 1 ? 'answer' : 'answers'} again` : '';
+    return { done: true, value: value || 'nothing is left' };
+  };
+  return waitFor(look, { what: `${record.node} to be back`, timeoutMs, intervalMs: 500 });
+}
+
+/** As `awaitAnswers`, for a run that has ended. */
+export function awaitAnswersLate(remotes: Remotes, record: Healing): Promise<string> {
+  return awaitAnswers(remotes, record, timeout('faultHealed')).catch((cause: unknown) => {
+    throw new Error(`${messageOf(cause)}; start it there, since it may have been stopped on purpose`, { cause });
+  });
+}
+
+export function titlesOf(programs: readonly AskedProgram[]): string {
+  return programs.map(({ name }) => programTitle(name === 'postmaster' ? 'postgresql' : name)).join(', ');
 }
 
 function explained<T>({ ref }: UndoTarget, work: Promise<T>): Promise<T> {

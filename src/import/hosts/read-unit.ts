@@ -1,5 +1,6 @@
 import type { Host } from '../../hosts/connect.js';
 import type { HostProgram } from '../../hosts/survey.js';
+import { parseTimespan } from '../../hosts/units.js';
 import { unitSchema } from '../../topology/layout.js';
 import type { HostLine, Notes, UnitFacts } from './facts.js';
 import { ask, readLines, Unread } from './host-files.js';
@@ -15,22 +16,6 @@ const KEYS = {
   stopTimeoutMs: /^\s*Timeout(Stop)?Sec\s*=/,
   startsAtBoot: /^\[Install\]/,
 };
-
-const DAY_MS = 86_400_000;
-const MS: Readonly<Record<string, number>> = {
-  ...{ us: 0.001, ms: 1, s: 1000, min: 60_000, h: 3_600_000 },
-  ...{ d: DAY_MS, w: 7 * DAY_MS, month: 30.44 * DAY_MS, y: 365.25 * DAY_MS },
-};
-
-/** A time as `systemctl show` prints it: "1min 30s". Undefined for "infinity". */
-export function parseTimespan(text: string): number | undefined {
-  const parts = text.split(' ').map((part) => {
-    const [, amount, unit = 's'] = /^([\d.]+)([a-z]+)?$/.exec(part) ?? [];
-    return Number(amount) * (MS[unit] ?? Number.NaN);
-  });
-  const ms = Math.round(parts.reduce((sum, part) => sum + part));
-  return Number.isFinite(ms) ? ms : undefined;
-}
 
 /** The unit of a process as systemd has loaded it. @throws Unread */
 export async function readUnit(host: Host, { unit: name }: HostProgram, notes: Notes): Promise<UnitFacts> {

@@ -4,6 +4,7 @@ import { hasData } from '../../scenario/data.js';
 import type { DataResult } from '../rejoin/data.js';
 import { formatBytes } from '../events/lsn.js';
 import { STAND_IN } from '../../faults/on-host/power.js';
+import { WAS_RESET } from '../../faults/on-host/side-effects.js';
 import type { FaultStage } from '../../history/events.js';
 
 /** Something that makes the numbers of a run better than those of production. */
@@ -45,7 +46,8 @@ export function conditionsOf(
       !stack.project?.hosts &&
       `All nodes share one machine: the network adds no delay of its own, and a killed node keeps unflushed data${stack.disks ? ', except in a power-loss' : ''}.`,
     'no-power-command':
-      faults.some(({ proof }) => proof?.startsWith(STAND_IN)) &&
+      faults.some(({ proof }) => proof?.includes(STAND_IN)) &&
+      !faults.some(({ proof }) => proof?.startsWith(WAS_RESET)) &&
       'The host kept its power: SIGKILL of its programs and a cut of its network stood in for its death. So it kept unflushed data, and did not have to boot.',
     ...(isOurs && { ...ofData(run), ...ofPrograms(run), ...ofConnections(run) }),
     ...ofLoad(run),

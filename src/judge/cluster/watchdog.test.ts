@@ -49,3 +49,18 @@ it('suspects no second primary in a node that is silent after its reset', () => 
   expect(checkOf('observation', FROZEN_SCENARIO, silent()).verdict).toBe('inconclusive');
   expect(checkOf('observation', FROZEN_SCENARIO, withReset(silent())).verdict).toBe('pass');
 });
+
+it("takes the death of a host for its watchdog's reset only during a fault that starves it", () => {
+  const headline = (proof: string): string => {
+    const death = { kind: 'container', t: AT.killed + 15_000, unc: 500, src: 'node-state', node: 'patroni1' } as const;
+    const events = frozenLeader()
+      .add({ ...death, action: 'die' })
+      .events();
+    const withProof = events.map((event) =>
+      event.kind === 'fault' && event.stage === 'effective' ? { ...event, proof } : event,
+    );
+    return judge(FROZEN_SCENARIO, withProof).headline;
+  };
+  expect(headline('pid 7 stopped; a watchdog may reset db1')).toContain('The watchdog reset patroni1 15.0 s after');
+  expect(headline('pid 7 stopped')).not.toContain('watchdog reset patroni1');
+});

@@ -2,6 +2,7 @@ import { ChaosError, UsageError } from '../../core/errors.js';
 import { shellQuoted } from '../../core/shell.js';
 import { timeout } from '../../core/timeouts.js';
 import { waitFor, type Seen } from '../../core/wait.js';
+import { describeVirtualIps } from '../../faults/on-host/side-effects.js';
 import type { SshOptions } from '../../hosts/connect.js';
 import { readDsn } from '../../user-compose/dsn.js';
 import { parseMap } from '../../user-compose/map-option.js';
@@ -78,6 +79,7 @@ export async function openHostsProject(
   for (const note of first.routeNotes ?? []) log(note);
   const others = new Set(first.drill?.hosts.flatMap((host) => [...host.others.inDcs, ...host.others.onHost]));
   if (others.size > 0) log(`its DCS or hosts also serve ${[...others].join(', ')}`);
+  for (const note of describeVirtualIps(first.drill)) log(`in any drill, ${note}`);
   const unused = [first];
   const find = async (): Promise<FoundProject> => unused.pop() ?? withProxies(await awaitWhole());
   return { find, stack: stackOfProject(first), close: () => Promise.resolve() };

@@ -2,6 +2,7 @@ import { messageOf } from '../../core/errors.js';
 import type { Engine } from '../../docker/engine.js';
 import { reasonToLeave } from '../../docker/labels.js';
 import { forgetJournal, openEntries } from '../../faults/journal.js';
+import { runOnHost } from '../../faults/on-host/run-script.js';
 import { undoKindOf, undoOfEndedRun, type UndoRecord } from '../../faults/undo/registry.js';
 import { removeClients } from '../../docker/sweep.js';
 import { isOfRemovedLab } from '../../lab/files.js';
@@ -60,7 +61,13 @@ export async function restoreProjects(
     const remotes = remotesOf(engine, journal);
     // A failure must not keep the faults in place. The sweep tries again, and reports it.
     if (engine) await removeClients(engine.docker, runId).catch(() => undefined);
+    // A program may answer only once the faults on other hosts are gone. What fails here is tried again below.
+    for (const record of records) {
+      if (record.undo !== 'host-script' || !record.asked) continue;
+      await runOnHost(remotes, record, record.late ?? record.script).catch(() => undefined);
+    }
     let isUndone = true;
+    const unhealed = new Set<string>();
     for (const record of records) {
       if (takesDown(record) && !mayTakeDown(record.project)) {
         isUndone = false;
@@ -73,8 +80,12 @@ export async function restoreProjects(
         break;
       }
       try {
-        lines.push(`healed ${record.node}: ${await undoOfEndedRun(remotes, record)}`);
+        const proof = await undoOfEndedRun(remotes, record);
+        // The release of a host's guard does not heal a host whose program is down.
+        if (record.undo !== 'host-script' || !unhealed.has(record.ref.id))
+          lines.push(`healed ${record.node}: ${proof}`);
       } catch (error) {
+        unhealed.add(record.ref.id);
         [isUndone, isDone] = [false, false];
         lines.push(`could not heal ${record.node}: ${messageOf(error)}`);
       }
