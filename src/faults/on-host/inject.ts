@@ -16,7 +16,6 @@ import { WAS_RESET } from './side-effects.js';
 
 /** After the leader key has expired: the election, the promotion, and some writes beside the old leader. */
 const REACTION_MS = 10_000;
-const WITHDRAWN = 'the host has given up its virtual IPs';
 
 /** The scripts of an action as they run on a host with a guard: the undo is armed first. `name` orders the undos. */
 export function guarded(action: HostAction, runId: string, name: string): Pick<HostAction, 'inject' | 'undo'> {
@@ -42,7 +41,7 @@ export function injectionOf(node: StackNode, action: HostAction, tag: string, co
     const own =
       typeof boots === 'object' ? await switchOff(node, boots, context) : await proofIn(output, node, context);
     const text = boots === 'by-itself' ? await awaitBoot(node, before, context) : own.text;
-    const proof = { ...own, text: [text, ...(action.withdraws ? [WITHDRAWN] : []), ...notes].join('; ') };
+    const proof = { ...own, text: [text, ...notes].join('; ') };
     last = { proof, bootId: before };
     return proof;
   };

@@ -32,6 +32,7 @@ export function withSideEffects(action: HostAction, node: StackNode, { cluster }
     ...(resets.length > 0 ? [`${MAY_RESET} ${namesOf(resets)}`] : []),
     ...(alsoStops.length > 0 ? [`${alsoStops.join(', ')} may stop with it, until the heal`] : []),
     ...describeVirtualIps(drill),
+    ...(action.withdraws ? ['the host gives up its virtual IPs until the heal'] : []),
   ];
   return { ...action, hits, resets, notes };
 }
