@@ -61,7 +61,7 @@ describe('an HAProxy with several files', () => {
   });
 
   it('says that the ports may be in other files', async () => {
-    await expect(audit(SOUND, ['main.cfg'])).rejects.toMatchObject({ hint: expect.stringContaining('conf.d') });
+    await expect(audit(SOUND, ['main.cfg'])).rejects.toHaveProperty('hint', expect.stringContaining('conf.d'));
     await expect(audit({ 'conf.d/a.txt': '' }, ['conf.d'])).rejects.toThrow('has no file *.cfg');
   });
 

@@ -36,7 +36,10 @@ export function problemsIn(said: string, file: string, places: readonly string[]
     .filter((alert) => !SUMMARY.test(alert))
     .map((alert) => alert.replace(/^(?:parsing )?\[[^\]]*:(\d+)\]\s*:?\s*/, '/tmp/own.cfg:$1: '))
     .map((alert) =>
-      alert.replace(/\/tmp\/own\.cfg(:\d+)?/g, (_all, line = '') => places[Number(line.slice(1)) - 1] ?? file + line),
+      alert.replace(
+        /\/tmp\/own\.cfg(:\d+)?/g,
+        (_all, line: string = '') => places[Number(line.slice(1)) - 1] ?? file + line,
+      ),
     );
   return problems.length > 0 ? problems : [said.trim()];
 }

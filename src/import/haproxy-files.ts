@@ -1,7 +1,7 @@
 import { readdir, realpath, stat } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { sectionsOf, tokensOf } from '../components/haproxy/config-file.js';
-import { UsageError } from '../core/errors.js';
+import { messageOf, UsageError } from '../core/errors.js';
 import { readUserTextOrLatin1 } from '../core/user-text.js';
 
 /** One of the files that HAProxy reads as one configuration. */
@@ -38,8 +38,8 @@ export async function readHaproxyFiles(paths: readonly string[]): Promise<Haprox
 async function filesAt(path: string): Promise<Omit<HaproxyText, 'text'>[]> {
   const isFolder = async (one: string): Promise<boolean> => (await stat(one).catch(() => null))?.isDirectory() ?? false;
   if (!(await isFolder(path))) return [{ path }];
-  const names = await readdir(path).catch((error: NodeJS.ErrnoException) => {
-    throw new UsageError(`cannot read the folder ${path}: ${error.code}`, { ...INVALID, cause: error });
+  const names = await readdir(path).catch((error: unknown) => {
+    throw new UsageError(`cannot read the folder ${path}: ${messageOf(error)}`, { ...INVALID, cause: error });
   });
   const files = [];
   for (const name of names.filter((one) => /^[^.].*\.cfg$/s.test(one)).toSorted())
