@@ -6,7 +6,6 @@ import { pythonCommand } from '../../remote/kube/relay.js';
 import { execute, type NodeRef } from '../../remote/remote.js';
 import type { Remotes } from '../../remote/remotes.js';
 import { isRetired } from './replacement.js';
-import { guardFolder } from './requests.js';
 
 /** The program whose own answer proves the heal of a fault on a pod. */
 export interface Awaited {
@@ -19,8 +18,8 @@ export interface Awaited {
  * cannot answer in the program's place. A REST API that demands a certificate answers by its part of the handshake.
  */
 const ASK = `
-import glob, http.client, json, socket, ssl, struct, sys, urllib.parse
-program, member, address, guards, own = sys.argv[1:]
+import http.client, json, socket, ssl, struct, sys, urllib.parse
+program, member, address = sys.argv[1:]
 def url(key): return urllib.parse.urlsplit(json.loads(member)[key])
 def patroni(host):
     api = url('api_url')
@@ -41,29 +40,25 @@ def postmaster(host):
 def answers(host):
     try: return globals()[program](host)
     except (OSError, ValueError, KeyError, http.client.HTTPException): return False
-def isHeld(folder):
-    try: return int(open(folder + '/until').read()) > float(open('/proc/uptime').read().split()[0])
-    except (OSError, ValueError) as error: return isinstance(error, PermissionError)
-if answers(address) or answers('127.0.0.1'): print('answers')
-elif any(isHeld(folder) for folder in glob.glob(guards) if folder + '.expired' != own): print('held')`;
+if answers(address) or answers('127.0.0.1'): print('answers')`;
 
-/** An undo record. `expired` tells which guard is its own. */
-type Asked = Awaited & { ref: NodeRef; expired?: string };
+type Asked = Awaited & { ref: NodeRef };
 
 /** As `awaitProgram`, for a run that may have ended long ago. */
 export async function awaitUnlessRetired(remotes: Remotes, asked: Asked): Promise<string> {
   const isGone = asked.ref.via === 'kube' && (await isRetired(asked.ref).catch(() => false));
-  return isGone ? 'its pod is no longer part of the cluster' : awaitProgram(remotes, asked);
+  return isGone ? 'its pod is no longer part of the cluster' : awaitProgram(remotes, asked, timeout('recovered'));
 }
 
 /**
  * Waits until the program itself answers in that container, and returns the proof. A container that runs proves
- * nothing. Where the guard of another fault holds the pod, the heal of that fault asks instead.
+ * nothing.
  * @throws EnvironmentError `WAIT_TIMEOUT`
  */
 export function awaitProgram(
   { remoteOf }: Remotes,
-  { ref, program = 'patroni', expired = '' }: Asked,
+  { ref, program = 'patroni' }: Asked,
+  timeoutMs: number,
 ): Promise<string> {
   if (ref.via !== 'kube') throw new Error(`${ref.id} is not on Kubernetes`);
   const name = ref.pod === undefined ? 'the API' : { patroni: 'Patroni', postmaster: 'PostgreSQL' }[program];
@@ -75,11 +70,10 @@ export function awaitProgram(
       return { done: false, saw: describeWait(pod, ref.container) };
     if (pod.metadata.deletionTimestamp !== undefined) return { done: false, saw: 'its pod is terminating' };
     const member = pod.metadata.annotations?.['status'] ?? '{}';
-    const command = pythonCommand(ASK, program, member, pod.status.podIP ?? '', guardFolder('*'), expired);
+    const command = pythonCommand(ASK, program, member, pod.status.podIP ?? '');
     const said = (await execute(remoteOf(ref), command, { timeoutMs: timeout('answer') })).trim();
     if (said === 'answers') return answered;
-    if (said === 'held') return { done: true, value: `${name} does not answer yet: another fault is in force there` };
     return { done: false, saw: `its container runs, but ${name} does not answer` };
   };
-  return waitFor(look, { what: `${name} in ${ref.id}`, timeoutMs: timeout('recovered'), intervalMs: 500 });
+  return waitFor(look, { what: `${name} in ${ref.id}`, timeoutMs, intervalMs: 500 });
 }

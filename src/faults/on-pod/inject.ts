@@ -12,6 +12,7 @@ import { runOnHost } from '../on-host/run-script.js';
 import { momentBetweenStamps, timed } from '../timing.js';
 import { answers, awaitAnswer } from '../undo/await-pod.js';
 import { notOnPods, replaces, type PodAction } from './action.js';
+import { awaitProgram } from './answer.js';
 import { whyNotEvicted, whyNotReplaced } from './replacement.js';
 import { guardedIn, guardFolder, reachCommand, removalRequest, toolsContainer, toolsRequest } from './requests.js';
 import { outlastLease, proofIn } from '../on-host/inject.js';
@@ -29,6 +30,14 @@ export async function injectionOnPod(
   tag: string,
   context: FaultContext,
 ): Promise<Injection> {
+  const asked = { ref: node.ref, program: 'program' in action ? action.program : undefined };
+  return {
+    ...(await injectionBy(node, action, tag, context)),
+    afterHeal: async (patienceMs) => ({ isBack: true, text: await awaitProgram(context, asked, patienceMs) }),
+  };
+}
+
+async function injectionBy(node: StackNode, action: PodAction, tag: string, context: FaultContext): Promise<Injection> {
   const { ref } = node;
   if (ref.via !== 'kube') throw new Error(`${node.name} is not on Kubernetes`);
   const own = { ...node, ref };
@@ -154,7 +163,7 @@ function guardedInjection(
   };
   return {
     node,
-    slowMs: timeout('recovered'),
+    slowMs: timeout('gracefulStop'),
     undo: { undo: 'release-pod', ref, node: node.name, uid: pod.metadata.uid, container, release, expired, program },
     inject: async () => {
       if (action.by === 'rules') await startTools(where.ref, tag, context);

@@ -6,7 +6,7 @@ import type { NodeRef } from '../../remote/remote.js';
 import type { Remotes } from '../../remote/remotes.js';
 import { powerOn } from '../on-host/power-switch.js';
 import { runOnHost } from '../on-host/run-script.js';
-import { awaitProgram, awaitUnlessRetired, type Awaited } from '../on-pod/answer.js';
+import { awaitUnlessRetired, type Awaited } from '../on-pod/answer.js';
 import { defineUndo, nothingLeft } from './define-undo.js';
 
 export interface AwaitPod extends Awaited {
@@ -15,7 +15,7 @@ export interface AwaitPod extends Awaited {
   powerOn?: string | undefined;
 }
 
-/** Waits for a program that is brought back without us, or for the API. */
+/** Waits for a pod that Kubernetes brings back by itself, or for the API. A run then asks the program in `afterHeal`. */
 export const awaitPod = defineUndo<AwaitPod>({
   name: 'await-pod',
   order: 'any-time',
@@ -23,7 +23,7 @@ export const awaitPod = defineUndo<AwaitPod>({
   undo: async (remotes, record) => {
     if (record.powerOn !== undefined) await powerOn(record.powerOn);
     await awaitAnswer(remotes, record.ref);
-    return awaitProgram(remotes, record);
+    return 'it runs again';
   },
   undoOfEndedRun: async (remotes, record) => {
     if (record.powerOn !== undefined) await powerOn(record.powerOn);

@@ -21,12 +21,9 @@ async function heal(pod: object | number, { release = 'true', expired = '/no/suc
   return by(remotesOf(undefined, { runId: '' }), record);
 }
 
-it('is done when nothing is left, or the pod is another, and Patroni answers', async () => {
-  const member = await fakeMember();
-  expect(await heal(withTools({ running: {} }, 'first', member))).toBe('nothing is left; Patroni answers again');
-  expect(await heal(withTools({ running: {} }, 'second', member), { release: 'exit 1' })).toBe(
-    'it went with its pod; Patroni answers again',
-  );
+it('is done when nothing is left, or the pod is another', async () => {
+  expect(await heal(withTools({ running: {} }))).toBe('nothing is left');
+  expect(await heal(withTools({ running: {} }, 'second'), { release: 'exit 1' })).toBe('it went with its pod');
 });
 
 it.each([

@@ -5,7 +5,7 @@ import { LEASE_S } from '../../hosts/guard.js';
 import { describeWait, readPod, statusOf } from '../../remote/kube/pod.js';
 import type { Remotes } from '../../remote/remotes.js';
 import { runOnHost } from '../on-host/run-script.js';
-import { awaitProgram, awaitUnlessRetired, type Awaited } from '../on-pod/answer.js';
+import { awaitUnlessRetired, type Awaited } from '../on-pod/answer.js';
 import { defineUndo, nothingLeft, type UndoTarget } from './define-undo.js';
 
 export interface ReleasePod extends Awaited {
@@ -21,14 +21,14 @@ export interface ReleasePod extends Awaited {
 
 const BY_GUARD = 'its guard had undone it';
 
-/** Undoes a fault in a pod through its guard, and proves that nothing is left and that the program answers. */
+/** Undoes a fault in a pod through its guard, and proves that nothing is left. A run then asks the program in `afterHeal`. */
 export const releasePod = defineUndo<ReleasePod>({
   name: 'release-pod',
   order: 'any-time',
   restoresProject: true,
   undo: async (remotes, record) => {
     const proof = await release(remotes, record);
-    if (proof !== BY_GUARD) return `${proof}; ${await awaitProgram(remotes, record)}`;
+    if (proof !== BY_GUARD) return proof;
     throw new Error(`${record.node} was out of our reach for ${LEASE_S} s, so ${BY_GUARD} before its time`);
   },
   undoOfEndedRun: async (remotes, record) =>
