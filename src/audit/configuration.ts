@@ -95,6 +95,7 @@ export async function configurationOf(input: Input): Promise<Configuration> {
     software: softwareOf(input, hasOwnProxy(stack) ? config : {}, topology),
     nodes: nodes.map((name) => ({ name, label: labelOf(input, name), tags: readTags(stack.tags?.[name], version) })),
     dcsMembers: dcs?.members,
+    dcsElectionMs: dcs?.model.timing.election?.(config.dcs?.electionMs ?? 0),
     proxy:
       haproxy && hasOwnProxy(stack)
         ? {

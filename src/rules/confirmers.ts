@@ -1,4 +1,4 @@
-import { isSince } from '../components/patroni/versions.js';
+import { mayConfirm } from '../judge/cluster/promises.js';
 import { isCutFromDcs, leaderOf, tagsOf, type ClusterState, type MemberState } from './cluster-state.js';
 import { RUNNING } from './eligibility.js';
 
@@ -9,7 +9,7 @@ export function confirmersOf(winner: MemberState, cluster: ClusterState): Member
     // Only its Patroni can point it to the new leader.
     const follows = RUNNING.includes(member.state) && member.answers && !isCutFromDcs(member, cluster);
     const cascades = others.some((other) => other !== member && other.name === tagsOf(member).replicatefrom);
-    return follows && !cascades && mayConfirm(member, winner.version);
+    return follows && !cascades && mayConfirm(tagsOf(member), winner.version);
   });
 }
 
@@ -17,15 +17,7 @@ export function confirmersOf(winner: MemberState, cluster: ClusterState): Member
 export function unconfirmingReplicas(cluster: ClusterState): number {
   const leader = leaderOf(cluster);
   return cluster.members.filter(
-    (member) => member !== leader && RUNNING.includes(member.state) && !mayConfirm(member, (leader ?? member).version),
+    (member) =>
+      member !== leader && RUNNING.includes(member.state) && !mayConfirm(tagsOf(member), (leader ?? member).version),
   ).length;
-}
-
-/**
- * With no standby to name, the releases up to 4.1 set synchronous_standby_names to `*`, which a nosync replica
- * matches. Later Patroni sets a name that none has (#3435).
- */
-function mayConfirm(member: MemberState, leaderVersion: string): boolean {
-  const { nosync, nostream } = tagsOf(member);
-  return !nostream && !(nosync && isSince(leaderVersion, '4.2'));
 }

@@ -32,6 +32,12 @@ export interface ProxyPort {
   valuesOf: (option: ProxySetting['option']) => (string | undefined)[];
 }
 
+/** How a twin reports a port that leads no client to a node (stack/no-route.ts). */
+export const DEAD_END: Readonly<Record<ProxyPort['use'], RegExp>> = {
+  write: /HAProxy (?:does not lead to|has no server for) the leader/,
+  read: /HAProxy leads to no node/,
+};
+
 /** `lines`: the user's line for each line of `original`, the twin's file before any fix. */
 export interface ProxyOrigin {
   written: ParsedFile;

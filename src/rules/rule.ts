@@ -76,6 +76,10 @@ export interface Symptom {
   drills: readonly DrillName[];
   /** Only a harm that lasted until the heal, or only one that ended by itself. */
   lastsUntilHeal?: boolean;
+  /** The mistake cannot cause a longer one. */
+  upToMs?: number;
+  /** Of a `failed-check`: the check that fails. */
+  check?: string;
 }
 
 export interface Fix {
@@ -93,13 +97,18 @@ export interface Warning {
   text: string;
   /** The source does not tell. It counts only if a drill shows its harm. */
   isGuess?: boolean;
+  /** It goes beyond another rule's fix, which is worth making even where this one's cannot be made. */
+  isRefinement?: boolean;
   /** The setting to blame; by default the first that the fix changes. */
   cause?: Setting | undefined;
   symptoms?: readonly Symptom[];
-  /** How the mistake reads in a node's log. It explains no harm that has another line as its evidence. */
-  logged?: RegExp;
+  /**
+   * How the mistake reads in a harm's evidence: its text, its line of a log, and the setting that the line points to. A
+   * harm that has a line or a setting is explained only by a mistake that fits them.
+   */
+  logged?: RegExp | undefined;
   fix?: Fix | undefined;
-  /** An objective that the settings alone rule out. */
+  /** An objective that the settings alone rule out. It is missed also where the user has given it no limit. */
   rulesOut?: 'rto' | 'rpo' | 'one-primary' | undefined;
   /** No setting reaches that objective. */
   isUnreachable?: boolean;
@@ -117,9 +126,20 @@ export const FAILOVER_DRILLS: readonly DrillName[] = [
 ];
 
 /** The symptoms of a mistake that is there whatever a drill does. */
-export function inAnyDrill(...harms: HarmKind[]): Symptom[] {
+export function inAnyDrill(...harms: Exclude<HarmKind, 'failed-check'>[]): Symptom[] {
   return harms.map((harm) => ({ harm, drills: DRILL_NAMES }));
 }
+
+/** The symptom of a mistake that fails one of the judge's checks, whatever a drill does. */
+export function failing(check: 'answers' | 'convergence' | 'two-holders'): Symptom {
+  return { harm: 'failed-check', drills: DRILL_NAMES, check };
+}
+
+/** A node stays out of the cluster. */
+export const STAYS_OUT: readonly Symptom[] = [...inAnyDrill('stuck'), failing('convergence')];
+
+/** The drills in which a host fails with all its programs. */
+export const HOST_DRILLS: readonly DrillName[] = ['host-dies', 'silent-cut', 'standby-lost', 'short-cut'];
 
 /** No configuration survives the stalled disk, and only failsafe mode the loss of the DCS. */
 export const LASTING_OUTAGE: Symptom = {
@@ -127,3 +147,8 @@ export const LASTING_OUTAGE: Symptom = {
   drills: DRILL_NAMES.filter((name) => name !== 'disk-stalls' && name !== 'dcs-lost'),
   lastsUntilHeal: true,
 };
+
+/** A replica cannot stream. Only in synchronous mode does that keep it from taking over, or stop commits. */
+export function cannotStream({ configuration: { patroni } }: Subject): Symptom[] {
+  return [...inAnyDrill('no-cluster', 'no-lead'), ...STAYS_OUT, ...(patroni.synchronousMode ? [LASTING_OUTAGE] : [])];
+}

@@ -343,6 +343,13 @@ export const CASES = {
     says: '`tags.failover_priority: 1` on db3',
     rulesOut: 'rto',
   },
+  'rise-slow': {
+    change: replace('inter 1s fall 3 rise 2', 'inter 30s fall 3 rise 3'),
+    rules: ['slow-failover'],
+    at: ['haproxy.cfg', 'inter 30s'],
+    says: "90 s for HAProxy's checks",
+    rulesOut: 'rto',
+  },
   'rest-listens-on-loopback': {
     change: replace('0.0.0.0:8008', '127.0.0.1:8008', 'db2.yml'),
     rules: ['rest-listen'],
@@ -393,6 +400,20 @@ export const CASES = {
     says: 'GET /leader',
     rulesOut: 'rto',
   },
+  'strict-nostream': {
+    change: above('nosync', 'nostream: true', 'db2.yml', 'db3.yml'),
+    rules: ['no-successor', 'strict-two-nodes'],
+    at: ['db2.yml', 'nostream'],
+    says: 'every replica has nostream',
+    rulesOut: 'rto',
+    isByHand: true,
+  },
+  'strict-one-nostream': {
+    change: above('nosync', 'nostream: true', 'db3.yml'),
+    rules: ['strict-two-nodes'],
+    says: 'two nodes that can confirm commits',
+    rulesOut: 'rto',
+  },
   'sync-count-beyond-replicas': { change: above('ttl', 'synchronous_node_count: 3'), rules: ['sync-count'] },
   'timers-do-not-fit': { change: replace('loop_wait: 2', 'loop_wait: 10'), rules: ['timing'] },
   'two-nodes-on-a-host': {
@@ -417,7 +438,12 @@ export const CASES = {
     rules: ['no-watchdog'],
     says: 'uses a device if the host has one',
   },
-  'watchdog-early': { change: above('mode: required', 'safety_margin: 19'), rules: ['early-watchdog'], isByHand: true },
+  'watchdog-early': {
+    change: above('mode: required', 'safety_margin: 19'),
+    rules: ['early-watchdog'],
+    rulesOut: 'rto',
+    isByHand: true,
+  },
   'watchdog-late': {
     change: all(ASYNCHRONOUS, above('mode: required', 'safety_margin: 1')),
     objectives: {},

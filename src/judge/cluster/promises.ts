@@ -1,5 +1,6 @@
 import { acceptsLeaderOnly, passedBy } from '../../components/haproxy/health-check.js';
 import type { MemberTags } from '../../components/patroni/tags.js';
+import { isSince } from '../../components/patroni/versions.js';
 import type { EffectiveConfig } from '../../history/events.js';
 import type { Software } from '../../components/known-bugs/bug.js';
 
@@ -33,6 +34,8 @@ export interface Configuration {
   /** It follows another cluster, and takes no writes. */
   isStandbyCluster?: boolean | undefined;
   dcsMembers?: number | undefined;
+  /** The longest that the DCS takes to elect a new leader of its own. */
+  dcsElectionMs?: number | undefined;
   proxy?: ConfiguredProxy | undefined;
   /** The judge's upper bound of the write outage when the leader's host dies. */
   failoverMs?: number | undefined;
@@ -82,7 +85,7 @@ export function promisesOf(configuration: Configuration): Promises {
     keepsWrites,
     leaderWithoutSuccessor,
     failsOver: leaders.length > 0 && !leaderWithoutSuccessor,
-    writesWithoutNode: !patroni.synchronousModeStrict || !commitsWait || nodes.length > 2,
+    writesWithoutNode: !patroni.synchronousModeStrict || !commitsWait || fewestConfirmers(configuration) > 1,
     writesWithoutDcs: patroni.failsafeMode,
     dcsSurvivesMember: dcsMembers === undefined ? undefined : dcsMembers > 2,
     outlastsDcsElection: patroni.retryTimeoutMs >= ENOUGH_RETRY_TIMEOUT_S * 1000,
@@ -105,8 +108,23 @@ export function needsStandby(configuration: Configuration): boolean {
 /** Patroni makes a `nofailover` node the synchronous standby only where no other can be (postgresql/sync.py). */
 function successorsOf(leader: ConfiguredNode, { nodes, patroni }: Configuration): ConfiguredNode[] {
   return nodes.filter(
-    ({ name, tags }) => name !== leader.name && !tags.nofailover && !(patroni.synchronousMode && tags.nosync),
+    ({ name, tags }) =>
+      name !== leader.name && !tags.nofailover && !(patroni.synchronousMode && (tags.nosync || tags.nostream)),
   );
+}
+
+/**
+ * With no standby to name, the releases up to 4.1 set synchronous_standby_names to `*`, which a nosync replica
+ * matches. Later Patroni sets a name that none has (#3435).
+ */
+export function mayConfirm({ nosync, nostream }: MemberTags, leaderVersion: string): boolean {
+  return !nostream && !(nosync && isSince(leaderVersion, '4.2'));
+}
+
+/** How many replicas can confirm the commits of the leader that has the fewest. */
+export function fewestConfirmers({ nodes, version }: Configuration): number {
+  const confirmers = nodes.filter(({ tags }) => mayConfirm(tags, version));
+  return confirmers.length - Number(confirmers.some(({ tags }) => !tags.nofailover));
 }
 
 /** Of Patroni's paths, only these look at `lag` (api.py, do_GET). */

@@ -1,7 +1,7 @@
 import { formatHost, formatList, nameOf, withPlace } from '../describe.js';
 import { byHand, type Edit } from '../edit.js';
 import { covers, fileRule, inLayout, listenPortOf, type FileNode, type Files } from '../files.js';
-import { inAnyDrill, LASTING_OUTAGE, type Rule, type Symptom } from '../rule.js';
+import { cannotStream, failing, inAnyDrill, LASTING_OUTAGE, type Rule, type Subject, type Symptom } from '../rule.js';
 
 const SERVICES = {
   rest: {
@@ -21,9 +21,10 @@ const SERVICES = {
 } as const;
 type Service = keyof typeof SERVICES;
 
-function symptomsOf(service: Service): Symptom[] {
-  const ofFailsafe: Symptom[] = service === 'rest' ? [{ ...LASTING_OUTAGE, drills: ['dcs-lost'] }] : [];
-  return [...inAnyDrill('no-cluster', 'no-lead', 'stuck', 'failed-check'), LASTING_OUTAGE, ...ofFailsafe];
+function symptomsOf(service: Service, subject: Subject): Symptom[] {
+  if (service === 'postgres') return cannotStream(subject);
+  const ofFailsafe: Symptom[] = subject.promises.writesWithoutDcs ? [{ ...LASTING_OUTAGE, drills: ['dcs-lost'] }] : [];
+  return [...inAnyDrill('no-cluster', 'no-lead', 'stuck'), failing('answers'), ...ofFailsafe];
 }
 
 /** What a node announces in place of its own address; undefined where that is right, or not decided. */
@@ -51,7 +52,7 @@ function announceOwn(files: Files, node: FileNode, service: Service): Edit {
 
 export function wrongAddress(service: Service): Rule {
   const { section, harm } = SERVICES[service];
-  return fileRule((files) => {
+  return fileRule((files, subject) => {
     const wrong = files.nodes.filter((node) => describeAnnounced(files, node, service));
     if (!wrong[0]) return undefined;
     const path = `${service}.announces`;
@@ -63,7 +64,8 @@ export function wrongAddress(service: Service): Rule {
       about: `${service}-address`,
       text: `${parts.join('; ')}: ${harm}`,
       cause: inLayout(wrong[0], path),
-      symptoms: symptomsOf(service),
+      logged: new RegExp(`\\.${path}`),
+      symptoms: symptomsOf(service, subject),
       fix: {
         edits: wrong.map((node) => announceOwn(files, node, service)),
         preconditions: ['The other nodes reach the new address. With TLS, the certificate has it.'],
@@ -85,7 +87,7 @@ export function notListening(service: Service): Rule {
     const twin = { path: [service, 'listens'], value: ['all'] };
     return { of: 'node', node: node.name, path: [section, 'listen'], value: `0.0.0.0:${port}`, inLayout: twin };
   };
-  return fileRule((files) => {
+  return fileRule((files, subject) => {
     const wrong = files.nodes.filter((node) => !covers(files, node[service]?.listens ?? ['all'], node.name));
     if (!wrong[0]) return undefined;
     const path = `${service}.listens`;
@@ -94,7 +96,8 @@ export function notListening(service: Service): Rule {
       about: `${service}-listen`,
       text: `the ${title} of ${where} does not listen on the node's own address: ${harm}, and no proxy on another host gets there`,
       cause: inLayout(wrong[0], path),
-      symptoms: [...symptomsOf(service), ...inAnyDrill('no-route')],
+      logged: new RegExp(`\\.${path}`),
+      symptoms: [...symptomsOf(service, subject), ...inAnyDrill('no-route'), LASTING_OUTAGE],
       fix: { edits: wrong.map((node) => listenOnAll(files, node)), preconditions: [guard], cost },
     };
   });

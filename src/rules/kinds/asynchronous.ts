@@ -57,6 +57,7 @@ export const notStrict: Rule = fileRule((_files, { configuration: { patroni, nod
     return undefined;
   return {
     about: 'not-strict',
+    isRefinement: true,
     text: 'synchronous_mode_strict is off, so an RPO of 0 holds for one failure only: a leader without a standby commits alone, and those writes are lost with its disk',
     fix: {
       edits: [setDynamic('synchronous_mode_strict', true)],

@@ -2,13 +2,15 @@ import { plural } from '../../judge/checks/check.js';
 import { formatList, formatNodes, nameOf } from '../describe.js';
 import { byHand } from '../edit.js';
 import { fileRule, inLayout, type FileNode } from '../files.js';
-import { inAnyDrill, LASTING_OUTAGE, type Fix, type Rule, type Symptom } from '../rule.js';
+import { HOST_DRILLS, inAnyDrill, LASTING_OUTAGE, type Fix, type Rule, type Symptom } from '../rule.js';
 
 const MEMBER_LOST: Symptom = {
   harm: 'outage',
   drills: ['dcs-member-lost', 'host-dies-with-dcs-member'],
   lastsUntilHeal: true,
 };
+
+const HOST_LOST: Symptom = { ...LASTING_OUTAGE, drills: HOST_DRILLS };
 
 function changeMembers(what: string): Fix {
   return {
@@ -37,7 +39,7 @@ const smallDcs: Rule = ({ configuration: { dcsMembers = 0 }, promises, files }) 
       about: 'small-dcs',
       text: `the DCS has ${plural(dcsMembers, 'member')}, as far as the files tell: it loses its majority with any of them, and then there is no failover`,
       cause: { of: 'dcs-members' },
-      symptoms: sharesHost ? [MEMBER_LOST, LASTING_OUTAGE] : [MEMBER_LOST],
+      symptoms: sharesHost ? [MEMBER_LOST, HOST_LOST] : [MEMBER_LOST],
       fix: changeMembers('grow the DCS to 3 members'),
     },
   ];
@@ -61,7 +63,7 @@ const dcsOnOneHost: Rule = fileRule((files, { configuration: { dcsMembers = 0 } 
     about: 'dcs-on-one-host',
     text: `${countOf(host)} of the ${dcsMembers} members of the DCS run on ${nameOf(files, host[0] ?? '')}: it loses its majority with that host, and then there is no failover`,
     cause: { of: 'dcs-members' },
-    symptoms: [MEMBER_LOST, LASTING_OUTAGE],
+    symptoms: [MEMBER_LOST, HOST_LOST],
     rulesOut: files.nodes.some(({ name, mayLead }) => mayLead && host.includes(name)) ? 'rto' : undefined,
     fix: changeMembers('move the members of the DCS to separate hosts'),
   };
@@ -93,6 +95,7 @@ const wrongDcsAddress: Rule = fileRule((files) => {
     about: 'dcs-address',
     text: `the list of the DCS on ${formatNodes(nodes)} has ${formatList(nodes.flatMap(wrongOf))} with a port at which no known member serves clients: Patroni needs a working address to start`,
     cause: inLayout(nodes[0], 'dcs'),
+    logged: /nodes\.\w+\.dcs/,
     symptoms: inAnyDrill('no-cluster'),
     fix: LIST_ALL,
   };

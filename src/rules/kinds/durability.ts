@@ -2,7 +2,7 @@ import { parseBoolean } from '../../components/patroni/values.js';
 import { formatNodes } from '../describe.js';
 import { setDynamic } from '../edit.js';
 import { fileRule, parameterOf } from '../files.js';
-import { inAnyDrill, type Fix, type Rule, type Warning } from '../rule.js';
+import { STAYS_OUT, type Fix, type Rule, type Warning } from '../rule.js';
 
 function switchedOff(parameter: string, warning: Omit<Warning, 'fix'>, advice: Omit<Fix, 'edits'>): Rule {
   return fileRule((files) => {
@@ -30,7 +30,8 @@ export const noFullPageWrites: Rule = switchedOff(
   {
     about: 'no-full-page-writes',
     text: 'pg_rewind refuses to run, and on most file systems a loss of power can tear pages',
-    symptoms: inAnyDrill('stuck', 'failed-check'),
+    logged: /full_page_writes/,
+    symptoms: STAYS_OUT,
   },
   {
     preconditions: ['The disks, the replicas and the archive can take several times as much WAL.'],

@@ -2,7 +2,7 @@ import { formatList, formatNodes, nameOf } from '../describe.js';
 import { byHand } from '../edit.js';
 import { covers, fileRule, inLayout, type FileNode, type Files } from '../files.js';
 import { admit, refusalOf, type Connection } from '../hba.js';
-import { inAnyDrill, LASTING_OUTAGE, type Rule, type Subject } from '../rule.js';
+import { cannotStream, inAnyDrill, LASTING_OUTAGE, STAYS_OUT, type Rule, type Subject, type Symptom } from '../rule.js';
 
 type Role = 'superuser' | 'replication' | 'rewind';
 
@@ -34,13 +34,15 @@ function withinNodes(files: Files, role: Role): Connection[] {
   });
 }
 
-const REFUSED_REPLICATION = /pg_hba\.conf.*replication connection|(Peer|Ident) authentication failed/;
-const REFUSED_LOGIN = /pg_hba\.conf.*database "|(Peer|Ident) authentication failed/;
+const REFUSED_REPLICATION = /pg_hba\.conf.*replication connection|does not let \S+ replicate/;
+const REFUSED_REWIND = /pg_hba\.conf.*host "(?!127\.|::1|\[local).*database "|in for a rewind/;
+const REFUSED_PATRONI = /locks its own Patroni out/;
 
 function hbaRule(
   about: string,
   needed: (files: Files, subject: Subject) => Connection[],
   harm: (callers: string) => string,
+  shows: { logged?: RegExp; symptoms: (subject: Subject) => readonly Symptom[] },
 ): Rule {
   return fileRule((files, subject) => {
     const refused = needed(files, subject).filter((one) => refusalOf(files, one));
@@ -54,8 +56,8 @@ function hbaRule(
       about,
       text: `${since}pg_hba of ${formatNodes(refused.map(({ to }) => to))} does not admit ${nameOf(files, first.user)} from ${callers} ${purpose}: ${harm(callers)}`,
       cause: refusalOf(files, first),
-      logged: first.database === 'replication' ? REFUSED_REPLICATION : REFUSED_LOGIN,
-      symptoms: [...inAnyDrill('no-cluster', 'stuck', 'no-lead', 'failed-check'), LASTING_OUTAGE],
+      logged: shows.logged,
+      symptoms: shows.symptoms(subject),
       fix: {
         edits: admit(files, refused),
         preconditions: ['The account has the password that Patroni is given, and is not shut out on purpose.', ...ipv6],
@@ -73,6 +75,7 @@ const invalidLine: Rule = fileRule(({ nodes }) => {
     about: 'hba-invalid',
     text: `pg_hba of ${formatNodes(wrong)} has a line that PostgreSQL cannot read: it keeps its old rules at a reload, and does not start again`,
     cause: inLayout(wrong[0], `postgres.hba.${indexIn(wrong[0])}`),
+    logged: /could not load \S*pg_hba/,
     symptoms: inAnyDrill('no-cluster', 'stuck'),
     fix: {
       edits: [byHand('correct the line and reload, before any restart')],
@@ -88,21 +91,25 @@ export const HBA_RULES: readonly Rule[] = [
     'hba-patroni',
     (files) => withinNodes(files, 'superuser'),
     () => 'Patroni cannot log in to its own PostgreSQL',
+    { logged: REFUSED_PATRONI, symptoms: () => [...inAnyDrill('no-cluster', 'no-lead'), ...STAYS_OUT, LASTING_OUTAGE] },
   ),
   hbaRule(
     'hba-replication',
     (files) => betweenNodes(files, 'replication'),
     (callers) => `${callers} cannot stream once such a node leads`,
+    { logged: REFUSED_REPLICATION, symptoms: cannotStream },
   ),
   // Patroni needs this login also to decide on a new copy (postgresql/rewind.py, _check_timeline_and_lsn).
   hbaRule(
     'hba-rewind',
     (files, { promises }) => (promises.rejoins ? betweenNodes(files, 'rewind') : []),
     () => 'pg_rewind cannot log in, so an old leader stays on its own timeline',
+    { logged: REFUSED_REWIND, symptoms: () => STAYS_OUT },
   ),
   hbaRule(
     'hba-timeline',
     (files) => withinNodes(files, 'replication'),
     () => 'Patroni cannot read the timeline of its own replica, and does not rewind a running one that has diverged',
+    { symptoms: () => STAYS_OUT },
   ),
 ];

@@ -1,7 +1,7 @@
 import { formatList, formatNodes, withPlace } from '../describe.js';
 import { byHand } from '../edit.js';
 import { fileRule, inLayout } from '../files.js';
-import { inAnyDrill, type Rule } from '../rule.js';
+import { failing, inAnyDrill, STAYS_OUT, type Rule } from '../rule.js';
 
 export const twoClusters: Rule = fileRule((files) => {
   const sizeOf = (cluster?: number): number => files.nodes.filter((node) => node.cluster === cluster).length;
@@ -13,6 +13,7 @@ export const twoClusters: Rule = fileRule((files) => {
     about: 'two-clusters',
     text: `the scope, namespace or DCS of ${where} differs from that of ${largest?.label}: they are separate clusters, and each has its own primary`,
     cause: inLayout(strangers[0], 'cluster'),
+    logged: /nodes\.\w+\.cluster/,
     symptoms: inAnyDrill('split-brain', 'no-cluster'),
     rulesOut: 'one-primary',
     fix: {
@@ -37,7 +38,8 @@ export const duplicateName: Rule = fileRule(({ nodes }) => {
     about: 'duplicate-name',
     text: `two nodes have the name ${second.label}: the second refuses to start, or both take the leader key for their own`,
     cause: inLayout(second, 'name'),
-    symptoms: inAnyDrill('split-brain', 'no-cluster', 'stuck', 'no-lead', 'failed-check'),
+    logged: /nodes\.\w+\.name/,
+    symptoms: [...inAnyDrill('split-brain', 'no-cluster', 'no-lead'), ...STAYS_OUT, failing('two-holders')],
     rulesOut: 'one-primary',
     fix: {
       edits: [byHand('stop Patroni on one of the two, and start it with a name of its own')],

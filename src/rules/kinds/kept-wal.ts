@@ -92,6 +92,7 @@ const fewSenders: Rule = fileRule((files) => {
   return {
     about: 'few-senders',
     text: `${name} is ${stack.postgresql?.[name]} for ${nodes.length} nodes: that is too few to copy one replica while the others stream`,
+    logged: /number of requested standby connections/,
     symptoms: inAnyDrill('no-cluster', 'stuck'),
     fix: {
       edits: [setDynamic(`postgresql.parameters.${name}`, 2 * nodes.length + 2)],

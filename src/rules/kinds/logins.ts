@@ -4,7 +4,7 @@ import type { Login } from '../../topology/layout.js';
 import { formatList, formatNodes, withPlace } from '../describe.js';
 import { byHand, type Edit } from '../edit.js';
 import { covers, fileRule, inLayout, type FileNode, type Files } from '../files.js';
-import { inAnyDrill, LASTING_OUTAGE, type Rule, type Symptom } from '../rule.js';
+import { cannotStream, type Rule, type Symptom } from '../rule.js';
 
 const WITHOUT_FAILSAFE: readonly Symptom[] = [
   { harm: 'outage', drills: ['dcs-lost', 'dcs-member-lost'], lastsUntilHeal: true },
@@ -19,7 +19,7 @@ function differing(nodes: readonly FileNode[], loginOf: (node: FileNode) => Logi
   return nodes.filter((_node, index) => keys[index] !== usual);
 }
 
-export const loginsDiffer: Rule = fileRule((files) => {
+export const loginsDiffer: Rule = fileRule((files, subject) => {
   const wrong = (['superuser', 'replication', 'rewind'] as const).flatMap((role) => {
     const loginOf = ({ postgres }: FileNode): Login | undefined => postgres?.accounts?.[role];
     return differing(files.nodes.filter(loginOf), loginOf).map((node) => {
@@ -33,7 +33,7 @@ export const loginsDiffer: Rule = fileRule((files) => {
     text: `the user or password in ${formatList(wrong.map(({ text }) => text))} differs from the other files: all nodes share the roles that the first leader made, so one of the logins can fail`,
     cause: wrong[0].cause,
     logged: /password|role "\w+" does not exist|to start WAL ?sender/i,
-    symptoms: [...inAnyDrill('no-cluster', 'stuck', 'no-lead', 'failed-check'), LASTING_OUTAGE],
+    symptoms: cannotStream(subject),
     fix: {
       edits: [byHand('write the same accounts into every file, and reload Patroni')],
       preconditions: ['You have tried with psql which user and password the leader takes.'],
@@ -42,7 +42,7 @@ export const loginsDiffer: Rule = fileRule((files) => {
   };
 });
 
-export const restLoginsDiffer: Rule = fileRule((files) => {
+export const restLoginsDiffer: Rule = fileRule((files, { promises }) => {
   // Patroni calls the others with the login of `ctl`, where it has one (request.py).
   const callers = files.nodes.filter(({ rest, written }) => rest && !valueAt(written, ['ctl', 'authentication']));
   const wrong = differing(callers, ({ rest }) => rest?.login);
@@ -51,7 +51,7 @@ export const restLoginsDiffer: Rule = fileRule((files) => {
     about: 'rest-logins-differ',
     text: `restapi.authentication of ${formatNodes(wrong)} differs from the other files: the nodes refuse each other's calls, so failsafe mode and patronictl fail between them`,
     cause: { of: 'node', node: wrong[0].name, path: ['restapi', 'authentication'] },
-    symptoms: WITHOUT_FAILSAFE,
+    symptoms: promises.writesWithoutDcs ? WITHOUT_FAILSAFE : [],
     fix: {
       edits: [byHand('write the same restapi.authentication into every file, and send each Patroni a SIGHUP')],
       preconditions: ['Your scripts that call the API have that login.'],

@@ -30,6 +30,7 @@ export const noRewind: Rule = (subject) => {
       about: 'no-rewind',
       text: `${describeLack(subject)} ${HARM}${needsStandby(configuration) ? OF_STRICT_MODE : ''}`,
       isGuess: promises.rejoins === undefined,
+      logged: /wal_log_hints/,
       symptoms: [{ harm: 'stuck', drills: ['diverged-leader-returns'] }, ...inAnyDrill('stuck')],
       fix,
     },

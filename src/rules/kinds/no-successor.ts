@@ -4,7 +4,7 @@ import { formatNodes } from '../describe.js';
 import { byHand, switchTag } from '../edit.js';
 import { candidatesOf } from '../eligibility.js';
 import { applyDelayOf, type Files } from '../files.js';
-import { FAILOVER_DRILLS, inAnyDrill, type Fix, type Rule, type Warning } from '../rule.js';
+import { failing, FAILOVER_DRILLS, inAnyDrill, type Fix, type Rule, type Warning } from '../rule.js';
 
 const about = 'no-successor';
 
@@ -13,10 +13,12 @@ export const noSuccessor: Rule = ({ live, configuration, promises, files }) => {
   if (promises.failsOver) return [];
   const symptoms = [
     { harm: 'outage', drills: [...FAILOVER_DRILLS, 'switchover'], lastsUntilHeal: true } as const,
-    ...inAnyDrill('failed-check', 'no-lead', 'no-cluster'),
+    failing('answers'),
+    ...inAnyDrill('no-lead', 'no-cluster'),
   ];
   const why = explain(promises.leaderWithoutSuccessor, configuration);
-  return [{ about, ...why, symptoms, rulesOut: 'rto', fix: freeTwoNodes(configuration, files) }];
+  const logged = /waiting for leader to bootstrap/;
+  return [{ about, ...why, symptoms, logged, rulesOut: 'rto', fix: freeTwoNodes(configuration, files) }];
 };
 
 function ofRunning(cluster: ClusterState): Warning[] {
@@ -32,8 +34,15 @@ function explain(
   if (!leader) return { text: 'no node may take over: each has nofailover, or a failover_priority of 0' };
   const start = `no node can take over from ${leader.label}`;
   if (nodes.length === 1) return { text: `${start}: it has no replica` };
-  const standby = nodes.find((node) => node !== leader && patroni.synchronousMode && !node.tags.nosync);
-  if (!standby) return { text: `${start}: every replica has ${patroni.synchronousMode ? 'nosync' : 'nofailover'}` };
+  if (!patroni.synchronousMode) return { text: `${start}: every replica has nofailover` };
+  const replicas = nodes.filter((node) => node !== leader);
+  const standby = replicas.find(({ tags }) => !tags.nosync && !tags.nostream);
+  if (!standby) {
+    const tags = (['nosync', 'nostream'] as const).filter((tag) => replicas.some((node) => node.tags[tag]));
+    const node = replicas.find((one) => one.tags.nostream)?.name;
+    const text = `${start}: every replica has ${tags.join(' or ')}`;
+    return node === undefined ? { text } : { text, cause: { of: 'node', node, path: ['tags', 'nostream'] } };
+  }
   return {
     text: `${start}: its synchronous standby ${standby.label} has nofailover, and only that one may be promoted`,
     cause: { of: 'node', node: standby.name, path: ['tags', 'nofailover'] },

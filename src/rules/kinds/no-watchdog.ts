@@ -110,7 +110,9 @@ export const earlyWatchdog: Rule = fileRule(({ nodes }, { configuration: { patro
   };
   const node = nodes.find((one) => one.mayLead && timeoutOf(one) < loop + retry);
   if (!node) return undefined;
-  const isRefused = timeoutOf(node) < loop && node.watchdog?.mode === 'required';
+  const mustRefuse = (one: FileNode): boolean => timeoutOf(one) < loop && one.watchdog?.mode === 'required';
+  const isRefused = mustRefuse(node);
+  const able = nodes.filter((one) => one.mayLead && !mustRefuse(one));
   const harm = isRefused
     ? 'loop_wait: Patroni does not use it, and so does not let the node lead'
     : 'loop_wait + retry_timeout: a slow DCS can reset a healthy leader';
@@ -118,6 +120,8 @@ export const earlyWatchdog: Rule = fileRule(({ nodes }, { configuration: { patro
     about: 'early-watchdog',
     text: `ttl and safety_margin leave the watchdog of ${node.label} ${Math.max(0, timeoutOf(node))} s, less than ${harm}`,
     cause: { of: 'node', node: node.name, path: ['watchdog', 'safety_margin'] },
+    logged: /cannot activate its watchdog/,
+    rulesOut: isRefused && able.length < 2 ? 'rto' : undefined,
     symptoms: isRefused ? inAnyDrill('no-cluster', 'no-lead') : [{ harm: 'outage', drills: ['dcs-lost'] }],
     fix: {
       edits: [

@@ -1,13 +1,20 @@
 import { setDynamic } from '../edit.js';
-import { inAnyDrill, LASTING_OUTAGE, type Rule } from '../rule.js';
+import { failing, FAILOVER_DRILLS, inAnyDrill, LASTING_OUTAGE, STAYS_OUT, type Rule } from '../rule.js';
 
-export const paused: Rule = ({ live, files }) => {
+export const paused: Rule = ({ live, files, promises }) => {
   if (!live?.cluster.isPaused && !files?.layout.paused) return [];
+  // Patroni names no other synchronous standby either.
+  const ofStandby = promises.keepsWrites ? (['standby-lost'] as const) : [];
   return [
     {
       about: 'pause',
       text: 'Patroni is paused: it does not fail over',
-      symptoms: [LASTING_OUTAGE, ...inAnyDrill('failed-check', 'stuck', 'no-lead', 'no-cluster')],
+      symptoms: [
+        { ...LASTING_OUTAGE, drills: [...FAILOVER_DRILLS, 'postgresql-crashes', 'patroni-killed', ...ofStandby] },
+        ...STAYS_OUT,
+        failing('answers'),
+        ...inAnyDrill('no-lead'),
+      ],
       rulesOut: 'rto',
       fix: {
         edits: [setDynamic('pause', false)],

@@ -3,7 +3,7 @@ import { formatBound } from '../../core/units.js';
 import { formatList } from '../describe.js';
 import { byHand, setProxy } from '../edit.js';
 import { fileRule, listenPortOf } from '../files.js';
-import type { ProxyPort, ProxyServer } from '../proxy-ports.js';
+import { DEAD_END, type ProxyPort, type ProxyServer } from '../proxy-ports.js';
 import { inAnyDrill, LASTING_OUTAGE, type Rule } from '../rule.js';
 
 export const proxyMode: Rule = fileRule(({ ports }) => {
@@ -12,7 +12,8 @@ export const proxyMode: Rule = fileRule(({ ports }) => {
   return {
     about: 'proxy-mode',
     text: `HAProxy's port for ${formatList(wrong.map(({ use }) => `${use}s`))} has mode http: it lets no client of PostgreSQL through`,
-    symptoms: [...inAnyDrill('no-cluster', 'no-route', 'failed-check'), LASTING_OUTAGE],
+    logged: /speaks HTTP/,
+    symptoms: [...inAnyDrill('no-cluster', 'no-route'), ...(wrong[0].use === 'write' ? [LASTING_OUTAGE] : [])],
     rulesOut: wrong[0].use === 'write' ? 'rto' : undefined,
     fix: {
       edits: wrong.map(({ use }) => setProxy(use, 'mode', 'tcp')),
@@ -88,6 +89,7 @@ export const checkWithoutTls: Rule = fileRule(({ ports, nodes }) => {
     about: 'check-without-tls',
     text: `the REST API has TLS, and HAProxy's port for ${port.use}s checks it without: no such server comes up`,
     cause: port.servers.find(isPlain)?.setting,
+    logged: DEAD_END[port.use],
     symptoms: inAnyDrill('no-cluster', 'no-route'),
     rulesOut: port.use === 'write' ? 'rto' : undefined,
     fix: {

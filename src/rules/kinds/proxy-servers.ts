@@ -4,7 +4,7 @@ import { CLOSED_PORT } from '../../topology/layout.js';
 import { formatHost, nameOf, withPlace } from '../describe.js';
 import { byHand, type Edit } from '../edit.js';
 import { fileRule, listenPortOf, type FileNode, type Files } from '../files.js';
-import type { ProxyPort, ProxyServer } from '../proxy-ports.js';
+import { DEAD_END, type ProxyPort, type ProxyServer } from '../proxy-ports.js';
 import { inAnyDrill, LASTING_OUTAGE, type Rule } from '../rule.js';
 
 function asksRest({ servers, restPort }: ProxyPort): boolean[] {
@@ -47,11 +47,12 @@ export function wrongServers(use: ProxyPort['use']): Rule {
       ...missing.map(({ label }) => `${label} has no server`),
     ];
     const isFatal = use === 'write' && unserved.length > 0;
-    const ofWrites = isFatal ? [...inAnyDrill('misroutes', 'failed-check'), LASTING_OUTAGE] : [];
+    const ofWrites = isFatal ? [...inAnyDrill('misroutes'), LASTING_OUTAGE] : [];
     return {
       about: `${use}-servers`,
       text: `on HAProxy's port for ${use}s, ${parts.join('; ')}${isFatal ? ': writes do not follow every leader' : ''}`,
       cause: wrong[0]?.setting ?? { of: 'proxy', port: use, option: 'server' },
+      logged: DEAD_END[use],
       symptoms: [...inAnyDrill('no-route', 'no-cluster'), ...ofWrites],
       rulesOut: isFatal ? 'rto' : undefined,
       fix: {

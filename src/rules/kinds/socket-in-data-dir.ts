@@ -1,7 +1,7 @@
 import { formatNodes } from '../describe.js';
 import { fileRule, inLayout, writtenFor } from '../files.js';
 import { byHand, type Edit } from '../edit.js';
-import { inAnyDrill, type Rule } from '../rule.js';
+import { STAYS_OUT, type Rule } from '../rule.js';
 
 const DIRECTORY = '/run/postgresql';
 
@@ -26,7 +26,7 @@ export const socketInDataDir: Rule = fileRule((files, { configuration: { rewind 
     text: `the socket of ${formatNodes(nodes)} is in the data directory: pg_rewind can fail at it, after a crash or on the new leader`,
     cause: inLayout(nodes[0], 'postgres.sockets'),
     logged: /\.s\.PGSQL/,
-    symptoms: inAnyDrill('stuck', 'failed-check'),
+    symptoms: STAYS_OUT,
     fix: {
       edits: needsSocket ? [byHand(stopped)] : edits,
       preconditions: [

@@ -1,12 +1,17 @@
+import { fewestConfirmers } from '../../judge/cluster/promises.js';
 import { setDynamic } from '../edit.js';
 import { FAILOVER_DRILLS, type Rule } from '../rule.js';
 
-export const strictTwoNodes: Rule = ({ promises }) => {
+export const strictTwoNodes: Rule = ({ configuration, promises }) => {
   if (promises.writesWithoutNode) return [];
+  const text =
+    fewestConfirmers(configuration) === 0
+      ? 'synchronous_mode_strict, and a leader has no replica that can confirm its commits: no commit returns'
+      : `synchronous_mode_strict with two nodes${configuration.nodes.length > 2 ? ' that can confirm commits' : ''}: while either of them is away, no commit returns`;
   return [
     {
       about: 'strict-two-nodes',
-      text: 'synchronous_mode_strict with two nodes: while either of them is away, no commit returns',
+      text,
       symptoms: [{ harm: 'outage', drills: ['standby-lost', ...FAILOVER_DRILLS], lastsUntilHeal: true }],
       rulesOut: 'rto',
       fix: {

@@ -144,6 +144,7 @@ const noDevice: Rule = fileRule((files) => {
     about: 'watchdog-device',
     text: `the watchdog is required, but ${describeDevices(files, nodes)}: Patroni does not let such a node lead`,
     cause: inLayout(nodes[0], 'watchdog'),
+    logged: /cannot activate its watchdog/,
     symptoms: [...inAnyDrill('no-lead', 'no-cluster'), { harm: 'outage', drills: ['host-dies'], lastsUntilHeal: true }],
     rulesOut: able.length - nodes.length < 2 ? 'rto' : undefined,
     fix: {

@@ -2,6 +2,7 @@ import { NO_HTTP_CHECK, passedBy } from '../../components/haproxy/health-check.j
 import { formatList, nameOf } from '../describe.js';
 import { byHand, setCheck } from '../edit.js';
 import { fileRule } from '../files.js';
+import { DEAD_END } from '../proxy-ports.js';
 import { inAnyDrill, LASTING_OUTAGE, type Fix, type RouteState, type Rule, type Warning } from '../rule.js';
 import { checkAtRest } from './proxy-servers.js';
 
@@ -33,6 +34,7 @@ export const writesToReplicas: Rule = ({ live, configuration: { proxy, isStandby
     {
       about: 'writes-to-replicas',
       text: `the port for writes ${asksPatroni ? `checks ${check}` : 'does not ask Patroni, and checks at most for an answer'}, ${PASSING[passing]}`,
+      logged: DEAD_END.write,
       symptoms: inAnyDrill('misroutes', 'no-route', 'no-cluster'),
       rulesOut: 'rto',
       fix: {
@@ -58,6 +60,7 @@ export const deadReadPort: Rule = fileRule(({ ports }) => {
   return {
     about: 'read-check',
     text: `the port for reads checks ${port.check}, which no node passes: no read gets through`,
+    logged: DEAD_END.read,
     symptoms: inAnyDrill('no-route', 'no-cluster'),
     fix: {
       edits: [setCheck('read', port.check, passedBy(`GET ${uri}`) ? uri : '/replica', port.isSent)],
@@ -78,7 +81,9 @@ export const poolerFixedNode: Rule = fileRule((files) => {
         ? `PgBouncer takes ${nodes} in turn, replicas too: they get writes and refuse them`
         : `a central PgBouncer with this file stays with ${nodes}: its clients cannot write once another node leads`,
     cause: { of: 'layout', path: 'poolerHosts' },
-    symptoms: [...inAnyDrill('no-route', 'misroutes', 'failed-check'), LASTING_OUTAGE],
+    symptoms: [...inAnyDrill('no-route', 'misroutes'), LASTING_OUTAGE],
+    // A single host may be rewritten at a failover, by a callback or by confd.
+    rulesOut: hosts.length > 1 ? 'rto' : undefined,
     fix: FOLLOW_LEADER,
   };
 });
