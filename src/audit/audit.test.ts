@@ -2,14 +2,16 @@ import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import type { RunResult } from '../judge/run-result.js';
+import type { CheckVerdict, RunResult } from '../judge/run-result.js';
 import { exampleRun } from '../report/testing/example.js';
-import type { Objectives } from '../rules/rule.js';
+import type { DrillName, Objectives } from '../rules/rule.js';
 import type { Executor } from '../run/jobs/job.js';
 import { Audit } from './audit.js';
 import { readInput } from './input.js';
 import { planAudit } from './plan.js';
 import { AuditStore } from './store.js';
+import { checksWith, down, harmless } from './testing/runs.js';
+import { all, drop, writeCluster, type Change } from './testing/sample.js';
 
 const { result } = exampleRun();
 
@@ -19,34 +21,18 @@ interface Seen {
   lost?: number;
   other?: Partial<RunResult>;
   stale?: number;
-  checks?: RunResult['checks'];
+  checks?: Record<string, CheckVerdict>;
   stall?: { fromMs: number; toMs: number };
 }
 
-function runWith({
-  downMs = 30_000,
-  untilHeal = false,
-  lost = 0,
-  stale = 0,
-  checks = [],
-  stall,
-  other,
-}: Seen): RunResult {
+function runWith(name: DrillName, seen: Seen): RunResult {
+  const { downMs = 30_000, untilHeal = false, lost = 0, stale = 0, checks, stall, other } = seen;
+  const { faults, timings } = down(downMs, downMs + (untilHeal ? -1000 : 1000));
   return {
-    ...result,
-    checks,
-    harness: { ...result.harness, phasesMs: { ...result.harness.phasesMs, 'final-read': 1 } },
-    faults: result.faults.map((fault) => ({
-      ...fault,
-      effectiveAtMs: 0,
-      healingAtMs: downMs + (untilHeal ? -1000 : 1000),
-    })),
-    timings: {
-      ...result.timings,
-      writeOutage: { fromMs: 0, toMs: downMs },
-      otherWriteOutages: stall ? [stall] : [],
-      writeOutages: { count: 1, longestMs: downMs, totalMs: downMs, downAtEnd: false },
-    },
+    ...harmless({ name, ...(name.startsWith('short') && { kind: 'short' }) }),
+    ...checksWith(checks),
+    faults,
+    timings: { ...timings, otherWriteOutages: stall ? [stall] : [] },
     writes: { ...result.writes, lost },
     splitBrain: { ...result.splitBrain, staleWrites: stale },
     ...other,
@@ -55,16 +41,19 @@ function runWith({
 
 interface Later {
   /** On the changed twin. */
-  after?: Seen;
+  after?: Seen | ((name: string, round: number) => Seen);
   rehearsal?: Seen;
   /** What a drill shows when it runs a second time. */
   again?: Seen;
   store?: AuditStore;
+  /** Audits this variation of the sample instead. */
+  sample?: Change;
 }
 
 /** Audits Patroni's defaults, with made-up runs. `batches`: the runs that were started together. */
-async function audit(drills: string, objectives: Objectives, before: Seen, later: Later = {}) {
-  const { after = before, rehearsal = { downMs: 0 }, again = before } = later;
+async function audit(drills: string, objectives: Objectives, before: NonNullable<Later['after']>, later: Later = {}) {
+  const { after = before, rehearsal = { downMs: 0 }, again = before, sample } = later;
+  const changes = new Set<string>();
   const request = { ...objectives, seed: 1, startedAt: result.startedAt };
   const store = later.store ?? (await AuditStore.create(mkdtempSync(join(tmpdir(), 'audit-')), request));
   const batches: string[][] = [];
@@ -73,14 +62,17 @@ async function audit(drills: string, objectives: Objectives, before: Seen, later
       batches.push([]);
       for (const job of jobs) {
         const { name, change } = job.scenario;
-        const run = runWith(name === 'rehearsal' ? rehearsal : change ? after : batches.length > 1 ? again : before);
+        const seen = name === 'rehearsal' ? rehearsal : change ? after : batches.length > 1 ? again : before;
+        if (change && name !== 'rehearsal') changes.add(JSON.stringify(change.operations));
+        const run = runWith(name as DrillName, typeof seen === 'function' ? seen(name, changes.size) : seen);
         batches.at(-1)?.push(change && name !== 'rehearsal' ? `${name} changed` : name);
         writeFileSync(job.createDirectory?.(false).file('run.json') ?? '', JSON.stringify(run));
         await onEnd(job, { result: run, failure: null, directory: '' });
       }
     },
   };
-  const plan = await planAudit(await readInput({}), objectives, drills);
+  const files = sample ? writeCluster(mkdtempSync(join(tmpdir(), 'audit-')), { change: sample }) : {};
+  const plan = await planAudit(await readInput(files), objectives, drills);
   const one = new Audit(plan, request, store, (_options, _context, use) => use(executor));
   const quiet = () => undefined;
   const context = { signal: new AbortController().signal, log: quiet };
@@ -123,7 +115,59 @@ describe('a fix for an outage beyond the objective', () => {
   });
 });
 
-const check = (name: string, verdict: string) => [{ name, verdict, reason: name }] as RunResult['checks'];
+describe('a fix must not break what passed:', () => {
+  const sample = all(drop('failsafe_mode'), drop('synchronous_mode_strict'));
+  const objectives = { rtoMs: 45_000, rpoMs: 0 };
+  const sound = { downMs: 1000 };
+  const lacksFailsafe = (name: string): Seen => (name === 'dcs-lost' ? { downMs: 60_000, untilHeal: true } : sound);
+  const changed = (batches: string[][]) => batches.flat().filter((name) => name.endsWith('changed'));
+
+  it('the drills on which a setting bears run again, and the rehearsal does not wait for the first', async () => {
+    const { batches } = await audit('*', objectives, lacksFailsafe, { sample: drop('failsafe_mode'), after: sound });
+    expect(batches[0]?.at(-1)).toBe('rehearsal');
+    const names = ['silent-cut', 'dcs-lost', 'dcs-member-lost', 'short-cut', 'short-dcs-stall'];
+    expect(batches.slice(1)).toEqual([names.map((name) => `${name} changed`)]);
+  });
+
+  it('each objective is shown before and after', async () => {
+    const page = await audit('*', objectives, lacksFailsafe, { sample, after: sound });
+    expect(page.objectives.map(({ state, after }) => `${state} ${after?.state}`)).toEqual([
+      'missed met',
+      ...['met met', 'met met', 'met met'],
+    ]);
+    for (const file of ['report.md', 'runbook.md'])
+      expect(page.read(file)).toMatch(/RTO 45 s +\|.*missed.*dcs-lost +\|.*met.*\n.*RPO 0.*but for cancelled commits/);
+    expect(page.verdict).toBe('fail');
+  });
+
+  it('one that makes a drill miss an objective is taken out, and the others stay', async () => {
+    const after = (name: string, round: number) =>
+      round === 1 && name === 'standby-lost' ? { downMs: 50_000 } : sound;
+    const page = await audit('*', objectives, lacksFailsafe, { sample, after });
+    expect(page.fixes).toEqual(['no-failsafe']);
+    expect(page.remedies.editConfig).not.toContain('strict');
+    expect(page.warnings).toMatchObject([
+      { rule: 'not-strict', fix: { status: 'no-help', breaks: { drill: 'standby-lost' } } },
+    ]);
+    expect(page.read('report.md')).toContain('standby-lost got worse (writes were down for 50.0 s)');
+    expect(changed(page.batches).filter((name) => name.startsWith('dcs-lost'))).toHaveLength(2);
+  });
+
+  it('so is a proven one', async () => {
+    const after = (name: string) => (name === 'silent-cut' ? { ...sound, stale: 3 } : sound);
+    const page = await audit('*', objectives, lacksFailsafe, { sample: drop('failsafe_mode'), after });
+    expect([page.runbook, page.findings[0]?.cause?.fix?.status]).toEqual([undefined, 'no-help']);
+  });
+
+  it('an objective whose drill has no result afterwards is undecided there', async () => {
+    const after = (name: string): Seen =>
+      name === 'host-dies' ? { ...sound, checks: { 'lost-writes': 'inconclusive' } } : sound;
+    const { objectives: judged } = await audit('*', objectives, lacksFailsafe, { sample, after });
+    expect(judged[1]).toMatchObject({ name: 'rpo', state: 'met', after: { state: 'unknown' } });
+  });
+});
+
+const check = (name: string, verdict: CheckVerdict) => ({ [name]: verdict });
 
 describe('a rehearsal', () => {
   const rehearse = (rehearsal: Seen) =>
@@ -171,9 +215,14 @@ describe('a drill without a result', () => {
       'host-dies,dcs-lost',
       {},
       { other: brokenOff(verdict, 8000) },
-      { again: { downMs: 1000 } },
+      { again: { downMs: 1000 }, after: { downMs: 1000 } },
     );
-    expect(page.batches).toEqual([['host-dies', 'dcs-lost'], ['host-dies'], ['dcs-lost'], ['rehearsal']]);
+    expect(page.batches).toEqual([
+      ['host-dies', 'dcs-lost', 'rehearsal'],
+      ['host-dies'],
+      ['dcs-lost'],
+      ['dcs-lost changed'],
+    ]);
     expect(page.drills.map(({ state }) => state)).toEqual(['passed', 'passed']);
   });
 
@@ -234,7 +283,7 @@ describe('objectives', () => {
   });
 
   it('are neither met nor missed by an outage that a busy machine may explain', async () => {
-    const checks = [{ name: 'write-outage', verdict: 'inconclusive', reason: 'busy' }] as RunResult['checks'];
+    const checks = check('write-outage', 'inconclusive');
     const { verdict, findings } = await audit('host-dies', { rtoMs: 45_000 }, { downMs: 60_000, checks });
     expect([verdict, findings]).toEqual(['inconclusive', []]);
   });

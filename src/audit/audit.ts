@@ -4,11 +4,11 @@ import { isSpread } from '../campaign/queue/spread-options.js';
 import { wallNow } from '../core/clock.js';
 import { UsageError } from '../core/errors.js';
 import type { Executor, JobContext } from '../run/jobs/job.js';
+import { wasDisturbed } from './checks.js';
 import { describeCluster } from './cluster/describe.js';
 import { prepareDrill, type Runnable } from './drill-job.js';
 import { Knowledge, NO_CLUSTER } from './knowledge.js';
 import { limitsOf } from './limits.js';
-import { objectivesOf } from './objectives.js';
 import { outcomeOf } from './outcomes.js';
 import { drillTrials, planAudit, type Plan, type Trial } from './plan.js';
 import { describeRehearsal } from './report/runbook.js';
@@ -33,7 +33,7 @@ const AROUND_FAILOVER_MS = 50_000;
 /** After so many twins that form no cluster, no further one is started. */
 const MOST_UNFORMED = 2;
 
-/** One audit: the rules, the drills, the runbook on a running twin, and there the drills that had findings. */
+/** One audit: the rules, the drills, the runbook on a running twin, and there the drills that it bears on. */
 export class Audit {
   private known: Knowledge;
   private state: AuditResult['state'] = 'static';
@@ -86,7 +86,7 @@ export class Audit {
     const { known, request, state } = this;
     const { plan, drills } = known;
     const { patch, ...concluded } = await known.conclude(this.store.patchPath);
-    const judged = { state, objectives: objectivesOf(plan, drills), ...concluded, drills, error };
+    const judged = { state, ...concluded, drills, error };
     const result: AuditResult = {
       schemaVersion: 1,
       verdict: verdictOf(judged),
@@ -117,7 +117,10 @@ export class Audit {
       afterRun: () => this.write(),
       isFutile: () => known.unformed >= MOST_UNFORMED,
     };
-    await runStage('drills', await this.drillTasks(), context);
+    // Most fixes are known from the rules, so their rehearsal need not wait for the drills.
+    const foreseen = await known.change();
+    const early = isParallel && known.hasTwinFor(foreseen) ? await this.rehearsalTask(foreseen) : [];
+    await runStage('drills', [...(await this.drillTasks()), ...early], context);
     for (const { name, state } of context.isFutile() ? known.drills : []) {
       if (state === 'not-run') known.endings.set(name, { refusal: NO_CLUSTER });
     }
@@ -125,7 +128,7 @@ export class Audit {
     if (known.obstacleTo(change) === undefined) listener.onFindings?.(await this.write());
     // The runbook that is printed is one that has run, so it runs again without the fixes that did not help.
     while (known.obstacleTo(change) === undefined) {
-      await runStage('rehearsal', await this.rehearsalTask(change), context);
+      if (!known.rehearsals.has(change.id)) await runStage('rehearsal', await this.rehearsalTask(change), context);
       if (known.outcomeOf(change).status !== 'rehearsed') return;
       await runStage('fixes', await this.changedTasks(change), context);
       if (!known.rejectUnhelpful(change)) return;
@@ -144,8 +147,8 @@ export class Audit {
   }
 
   private async changedTasks(change: Change): Promise<Task[]> {
-    const { plan, drillsWithFindings } = this.known;
-    const trials = await Promise.all(drillsWithFindings.map((drill) => changedTrial(plan, change, drill)));
+    const { plan } = this.known;
+    const trials = this.known.drillsToRepeat(change).map((drill) => changedTrial(change, drill));
     return this.tasksOf(trials, (trial) => prepareChanged(plan, change, trial, this.request));
   }
 
@@ -156,7 +159,11 @@ export class Audit {
         endings.set(trial.key, { trial, result, run });
         const outcome = outcomeOf(trial.drill, { trial, result, run });
         return {
-          isOpen: outcome.state === 'inconclusive' || outcome.state === 'error',
+          // A harm stands, but the other objectives need a run that the harness could measure.
+          isOpen:
+            outcome.state === 'inconclusive' ||
+            outcome.state === 'error' ||
+            (outcome.state === 'harm' && wasDisturbed(result)),
           text: `${outcome.state}, ${describeDrill(outcome)}`,
         };
       };
@@ -175,7 +182,7 @@ export class Audit {
         text: describeRehearsal(outcome, null),
       };
     };
-    const task = { key: keyWith(change, 'rehearsal'), take };
+    const task = { key: keyWith(change, 'rehearsal'), take, isRehearsal: true };
     return unlessRefused(prepareRehearsal(plan, change, this.request), task, (refusal) =>
       rehearsals.set(change.id, { refusal }),
     );
@@ -184,7 +191,7 @@ export class Audit {
 
 async function unlessRefused(
   runnable: Promise<Runnable>,
-  task: Pick<Task, 'key' | 'take'>,
+  task: Pick<Task, 'key' | 'take' | 'isRehearsal'>,
   refused: (why: string) => void,
 ): Promise<Task[]> {
   try {

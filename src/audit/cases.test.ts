@@ -7,10 +7,12 @@ import { afterAll, assert, describe, expect, it } from 'vitest';
 import type { Objectives, Warning } from '../rules/rule.js';
 import { configurationOf, warningsOf } from './configuration.js';
 import { readInput, type Input, type InputOptions, type Stack } from './input.js';
+import { objectivesOf } from './objectives.js';
 import { combineFixes, type CombinedFixes } from './patch/combine-fixes.js';
 import { enactmentOf } from './patch/enactment.js';
 import { remediesFor } from './patch/remedies.js';
 import { describeEdit, placeOf, versionOf } from './places.js';
+import { planAudit } from './plan.js';
 import { CASES, type Case } from './testing/cases.js';
 import { PLANTS } from './testing/plants.js';
 import { all, drop, OBJECTIVES, replace, SECRET, writeCluster, type Change, type Variation } from './testing/sample.js';
@@ -82,6 +84,15 @@ describe('the rules', () => {
     expect(readFileSync(path, 'utf8').split('\n')[Number(line) - 1]).toContain(part);
   });
 
+  it.for(cases.filter(([, { rulesOut, objectives }]) => rulesOut && rulesOut !== 'rpo' && !objectives))(
+    'fail %s also without an objective, unless it only makes a failover long',
+    async ([name, one]) => {
+      const plan = await planAudit(await readInput(writeCluster(mkdtempSync(join(root, 'case-')), one)), {});
+      const missed = objectivesOf(plan, []).filter(({ state }) => state === 'missed');
+      expect(missed.map((objective) => objective.name)).toEqual(name === 'rise-slow' ? [] : [one.rulesOut]);
+    },
+  );
+
   it('assert no missing watchdog where no file is given', async () => {
     expect(rulesOf((await audited({}, {})).warnings)).toEqual(['no-failsafe', 'no-rewind']);
   });
@@ -142,6 +153,16 @@ describe('the fixes', () => {
         [[40, 10, 3], 35],
       ],
     });
+  });
+
+  it("keep retry_timeout above the DCS's election, and leave out strict mode if the RTO has no room for it", async () => {
+    const change = all(timers(30, 10, 10), drop('synchronous_mode'));
+    const { patch, leftOut } = await fixed({
+      change,
+      env: 'ETCD_HEARTBEAT_INTERVAL=1000\nETCD_ELECTION_TIMEOUT=5000\n',
+    });
+    expect([...new Set(patch.match(/(?<=^\+ +)\S.*/gm))]).toEqual(['synchronous_mode: true']);
+    expect(leftOut.map(({ warning }) => warning.about)).toEqual(['not-strict']);
   });
 
   it('have the names of Patroni 2 for it', async () => {

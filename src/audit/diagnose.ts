@@ -6,40 +6,57 @@ import type { FixStatus, Observation } from './result.js';
 export interface Diagnosis {
   warning: Warning;
   harms: [Observation, ...Observation[]];
+  /** Other mistakes that could have caused the first harm as well. They stay warnings. */
+  rivals: Warning[];
 }
 
-/** The warnings that the drills have confirmed. A harm may have several causes; a guess only explains what has none. */
+/** The warnings that the drills have confirmed. Each harm has one cause at most. */
 export function diagnose(warnings: readonly Warning[], harms: readonly Observation[]): Diagnosis[] {
-  const [certain, guesses] = [warnings.filter(({ isGuess }) => !isGuess), warnings.filter(({ isGuess }) => isGuess)];
-  const known = confirmed(certain, harms);
-  return [...known, ...confirmed(guesses, unexplained(harms, known))];
+  const causeOf = (harm: Observation): Warning | undefined => {
+    const origin = harms.find(({ kind, drill }) => kind === harm.follows && drill === harm.drill);
+    return (origin && causesOf(origin, warnings)[0]) ?? causesOf(harm, warnings)[0];
+  };
+  return warnings.flatMap((warning) => {
+    const own = harms.filter((harm) => causeOf(harm) === warning);
+    const shown = (warning.symptoms ?? []).flatMap((symptom) =>
+      symptom.drills.flatMap((name) => own.filter((harm) => harm.drill === name && isLike(harm, symptom))),
+    );
+    const [first, ...others] = new Set([...shown, ...own]);
+    if (!first) return [];
+    return [{ warning, harms: [first, ...others], rivals: causesOf(first, warnings).filter((one) => one !== warning) }];
+  });
 }
 
 export function unexplained(harms: readonly Observation[], diagnoses: readonly Diagnosis[]): Observation[] {
   return harms.filter((harm) => !diagnoses.some((one) => one.harms.includes(harm)));
 }
 
-function confirmed(warnings: readonly Warning[], harms: readonly Observation[]): Diagnosis[] {
-  return warnings.flatMap((warning) => {
-    const possible = harms.filter(
-      ({ logLine }) =>
-        logLine === undefined ||
-        (warning.logged?.test(logLine) ?? !warnings.some(({ logged }) => logged?.test(logLine))),
-    );
-    const shown = (warning.symptoms ?? []).flatMap((symptom) => shownBy(symptom, possible));
-    const consequences = harms.filter((one) =>
-      shown.some(({ kind, drill }) => kind === one.follows && drill === one.drill),
-    );
-    const [first, ...others] = new Set([...shown, ...consequences]);
-    return first ? [{ warning, harms: [first, ...others] }] : [];
-  });
+/** The mistakes that can produce a harm, the surest first. A guess only explains what nothing else does. */
+function causesOf(harm: Observation, warnings: readonly Warning[]): Warning[] {
+  const { logLine, setting, misses } = harm;
+  const possible = warnings.filter(
+    ({ symptoms = [], logged }) =>
+      symptoms.some((symptom) => isLike(harm, symptom)) &&
+      ((logLine ?? setting) === undefined || logged?.test(evidenceOf(harm))),
+  );
+  const certain = possible.filter(({ isGuess }) => !isGuess);
+  const isSure = ({ rulesOut }: Warning): number => Number(misses !== undefined && rulesOut === misses);
+  return (certain.length > 0 ? certain : possible).toSorted((a, b) => isSure(b) - isSure(a));
 }
 
-function shownBy({ harm, drills, lastsUntilHeal }: Symptom, harms: readonly Observation[]): Observation[] {
-  const fitting = harms.filter(
-    (one) => one.kind === harm && (lastsUntilHeal === undefined || lastsUntilHeal === one.lastsUntilHeal),
+/** What a rule's `logged` is held against. */
+export function evidenceOf({ text, logLine, setting }: Measure): string {
+  return [text, logLine, setting].join('\n');
+}
+
+function isLike(harm: Observation, { harm: kind, drills, lastsUntilHeal, upToMs = Infinity, check }: Symptom): boolean {
+  return (
+    harm.kind === kind &&
+    drills.includes(harm.drill) &&
+    (lastsUntilHeal === undefined || lastsUntilHeal === harm.lastsUntilHeal) &&
+    harm.value <= upToMs &&
+    check === harm.check
   );
-  return drills.flatMap((name) => fitting.filter(({ drill }) => drill === name));
 }
 
 /** What a second run says of a fix. `spreadMs`: by how much two equal runs can differ. */

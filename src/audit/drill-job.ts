@@ -1,5 +1,5 @@
 import type { Configuration, Promises } from '../judge/cluster/promises.js';
-import type { DrillName, Objectives } from '../rules/rule.js';
+import { HOST_DRILLS, type Objectives } from '../rules/rule.js';
 import type { Job } from '../run/jobs/job.js';
 import { splitDataChoices, withDataChoices, type DataChoices } from '../scenario/data-files.js';
 import { hasData } from '../scenario/data.js';
@@ -67,13 +67,11 @@ export async function prepareDrill(
   return { scenario, loopShare, ...(await resolveStack(scenario.stack)) };
 }
 
-const OF_HOST: readonly DrillName[] = ['host-dies', 'silent-cut', 'standby-lost', 'short-cut'];
-
 /** A host fails with all its programs. Where it has every node, one drill shows that, and the others hit one node. */
 function stepsOn({ layout }: Stack, { name, steps }: Drill, { configuration: { nodes } }: Standard): Drill['steps'] {
   const hosts = layout?.sharedHosts ?? [];
   const isOneHost = hosts.some((programs) => nodes.every((node) => programs.includes(node.name)));
-  if (hosts.length === 0 || !OF_HOST.includes(name) || (isOneHost && name !== 'host-dies')) return steps;
+  if (hosts.length === 0 || !HOST_DRILLS.includes(name) || (isOneHost && name !== 'host-dies')) return steps;
   return steps.map((step) => ('fault' in step ? { ...step, wholeHost: true } : step));
 }
 
@@ -99,19 +97,19 @@ function firstLeaderOf({ name, kind }: Drill, stack: Stack, { configuration, pro
   return promises.leaderWithoutSuccessor?.name ?? weakest ?? stack.firstLeader;
 }
 
-/**
- * A time is expected only where the configuration promises an end. A busy machine may excuse a missed expectation, but
- * not an outage that the settings foretell.
- */
-function expectationsOf({ kind, isSurvived }: Drill, standard: Standard, withData: boolean): ScenarioInput['expect'] {
+/** Whether the judge holds a drill's outage against its limit: only where the configuration promises an end. */
+export function isOutageChecked({ isSurvived }: Drill, standard: Standard): boolean {
+  return isSurvived && standard.promises.writesReachLeader !== false && Number.isFinite(outageLimitMs(standard));
+}
+
+/** The objectives as expectations, so that the judge's checks decide them. */
+function expectationsOf(drill: Drill, standard: Standard, withData: boolean): ScenarioInput['expect'] {
+  const { kind, isSurvived } = drill;
   if (kind === 'turns') return { leader: 'any', writeOutage: 'any', lostWrites: '>= 0', readsOnPrimary: '>= 0' };
-  const { configuration, promises, objectives } = standard;
-  const foretoldMs = kind === 'failover' ? (configuration.failoverMs ?? 0) : 0;
-  const limitMs = Math.max(outageLimitMs(standard), foretoldMs);
-  const isBounded = isSurvived && promises.writesReachLeader !== false && Number.isFinite(limitMs);
+  const { promises, objectives } = standard;
   return {
     leader: kind === 'short' ? 'stays' : 'any',
-    writeOutage: isBounded ? `<= ${Math.ceil(limitMs)}ms` : 'any',
+    writeOutage: isOutageChecked(drill, standard) ? `<= ${Math.ceil(outageLimitMs(standard))}ms` : 'any',
     lostWrites: objectives.rpoMs === 0 || promises.keepsWrites ? 0 : { sync: '>= 0', async: 'bounded' },
     readsOnPrimary: '>= 0',
     // `any` gives a node up after a minute, and a recovery with data can take longer.

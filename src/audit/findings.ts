@@ -32,14 +32,14 @@ export function conclude(
   const findings = [
     ...diagnoses.map((diagnosis) => ({
       ...explained(diagnosis, plan, proofs.get(diagnosis.warning.about)),
-      hasRivals: diagnoses.some((other) => other !== diagnosis && other.harms.includes(diagnosis.harms[0])),
+      hasRivals: diagnosis.rivals.length > 0,
     })),
     ...withoutCause(unexplained(harms, diagnoses), plan, endings),
   ];
   const unshown = warnings.filter((one) => !one.isGuess && !diagnoses.some(({ warning }) => warning === one));
   return {
     findings: findings.map((finding) => withPlace(finding, plan)).toSorted((a, b) => byGravity(worstOf(a), worstOf(b))),
-    warnings: unshown.map((warning) => remarkOf(warning, plan)),
+    warnings: unshown.map((warning) => withProof(remarkOf(warning, plan), proofs.get(warning.about))),
   };
 }
 
@@ -54,12 +54,14 @@ function withPlace(finding: Finding, { input }: Plan): Finding {
 }
 
 function explained({ warning, harms: [harm, ...others] }: Diagnosis, plan: Plan, proof: Proof | undefined): Finding {
-  const remark = remarkOf(warning, plan);
-  const { sideEffects = [], ...tried } = proof ?? {};
-  const fix = remark.fix && { ...remark.fix, ...tried, cost: [remark.fix.cost, ...sideEffects].join(' ') };
   const isUnreachable = warning.isUnreachable === true;
   const advice = isUnreachable ? 'No setting reaches this objective: choose another one.' : undefined;
-  return { harm, others, cause: { ...remark, fix }, advice, isUnreachable };
+  return { harm, others, cause: withProof(remarkOf(warning, plan), proof), advice, isUnreachable };
+}
+
+function withProof({ fix, ...remark }: Remark, proof: Proof | undefined): Remark {
+  const { sideEffects = [], ...tried } = proof ?? {};
+  return { ...remark, fix: fix && { ...fix, ...tried, cost: [fix.cost, ...sideEffects].join(' ') } };
 }
 
 /** A warning with its place in the user's files, and its fix as not tried. */

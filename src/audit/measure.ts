@@ -30,6 +30,8 @@ export interface Measure {
   logLine?: string | undefined;
   /** The path in the layout that the log line points to. */
   setting?: string | undefined;
+  /** Of a `failed-check`: its name. */
+  check?: string | undefined;
 }
 
 export interface DrillRun extends Standard {

@@ -6,7 +6,8 @@ import type { Interval, RunResult } from '../judge/run-result.js';
 import { MEASUREMENT_CHECKS } from '../judge/verdict.js';
 import { formatCount } from '../report/format.js';
 import type { HarmKind } from '../rules/rule.js';
-import { outageLimitMs, type Standard } from './drill-job.js';
+import { hasFailed, hasTakenOver, lackOfProof, needsTakeover } from './checks.js';
+import { isOutageChecked, outageLimitMs, type Standard } from './drill-job.js';
 import { HANG_S, LOAD, type Drill } from './drills.js';
 import { isBugOfTwin } from './known-bugs.js';
 import { doubtOf, occurred, type DrillRun as Run, type Measure } from './measure.js';
@@ -29,17 +30,17 @@ function measuredBy(run: Run): Measure[] {
   const { result, drill } = run;
   if (result.interrupted || !('final-read' in result.harness.phasesMs)) return [];
   const ofFaults = drill.kind === 'turns' ? [] : [loss, outage, hang, unanswered, failover, staleReads];
-  return [splitBrain, misroutes, ...ofFaults, wholeness]
-    .flatMap((measure) => measure(run) ?? [])
-    .map((measure) => weighed(measure, run));
+  const all = [splitBrain, misroutes, ...ofFaults, wholeness].flatMap((measure) => measure(run) ?? []);
+  return all.map((measure) =>
+    measure.isHarm
+      ? weighed(measure, run)
+      : { ...measure, doubt: lackOfProof(measure.kind, all, run) ?? measure.doubt },
+  );
 }
 
-/** Takes back what a measure says of an objective where the drill cannot decide that. */
+/** Takes back what a harm says of an objective where the drill cannot decide that. */
 function weighed(measure: Measure, { result, drill, configuration }: Run): Measure {
-  const { kind, isHarm, doubt } = measure;
-  // A fault that did not happen has shown nothing. After a stuck node, the other handovers are left out on purpose.
-  const hasEndedEarly = result.steps?.some(({ problem }) => problem?.kind === 'stuck');
-  if (!isHarm) return hasEndedEarly ? measure : { ...measure, doubt: doubt ?? doubtOf(result, 'fault-effective') };
+  const { kind } = measure;
   if (drill.noRemedy !== undefined && ['outage', 'hang', 'unanswered'].includes(kind))
     return { ...measure, misses: undefined };
   const isAssumed = configuration.hasWatchdog === undefined && result.projectOptions === undefined;
@@ -60,18 +61,19 @@ function splitBrain({ result }: Run): Measure {
   const { staleWrites } = result.splitBrain;
   return {
     ...counted('split-brain', staleWrites, 'writes', (count) => `the old leader took ${count} beside the new one`),
-    ...(staleWrites > 0 ? { misses: 'one-primary' } : { doubt: doubtOf(result, 'stale-writes') }),
+    ...(staleWrites > 0 && { misses: 'one-primary' }),
   };
 }
 
-function loss({ result, objectives: { rpoMs } }: Run): Measure {
-  const { lost } = result.writes;
-  const isBeyondPromise = result.checks.some(({ name, verdict }) => name === 'lost-writes' && verdict === 'fail');
-  const isHarm = isBeyondPromise || lossMs(lost) > (rpoMs ?? Number.POSITIVE_INFINITY);
+function loss({ result, promises, objectives: { rpoMs } }: Run): Measure {
+  const mayLose = !promises.keepsWrites && rpoMs !== 0;
+  const ofClients = mayLose ? 0 : (result.clients ?? []).reduce((sum, client) => sum + (client.lost ?? 0), 0);
+  const lost = result.writes.lost + ofClients;
+  const isHarm = hasFailed(result, 'loss') || ofClients > 0 || lossMs(lost) > (rpoMs ?? Number.POSITIVE_INFINITY);
   return {
     ...counted('loss', lost, 'writes', (count) => `${count} lost after the commit`),
     isHarm,
-    ...(isHarm ? { misses: 'rpo' } : { doubt: doubtOf(result, 'lost-writes') }),
+    ...(isHarm && { misses: 'rpo' }),
   };
 }
 
@@ -84,7 +86,7 @@ function misroutes({ result }: Run): Measure {
   const count = result.misroutes.writeSessionsOnReplica;
   return {
     ...counted('misroutes', count, 'sessions', (sessions) => `${sessions} for writes went to a replica`),
-    ...(count > 0 ? { misses: 'rto', lastsUntilHeal: true } : { doubt: doubtOf(result, 'misroutes') }),
+    ...(count > 0 && { misses: 'rto', lastsUntilHeal: true }),
   };
 }
 
@@ -122,35 +124,51 @@ const WITHOUT_STANDBY = {
 } as const;
 
 function outage(run: Run): Measure {
-  const { result, objectives } = run;
+  const { result, drill, objectives } = run;
   const { writeOutage, otherWriteOutages = [], writeOutages } = result.timings;
+  if (!writeOutages) return unknown('outage', 'for how long writes were down');
   const isOpen =
-    writeOutages?.downAtEnd === true || [writeOutage, ...otherWriteOutages].some((one) => one && endsByHeal(one, run));
-  const value = writeOutages?.longestMs ?? 0;
+    writeOutages.downAtEnd || [writeOutage, ...otherWriteOutages].some((one) => one && endsByHeal(one, run));
+  const value = writeOutages.longestMs;
   const isHarm = isOpen || value > outageLimitMs(run);
-  const neverFailsOver = isOpen && run.drill.name === 'host-dies' && run.configuration.nodes.length > 1;
-  // An outage well within its limit is within it on a busy machine too.
-  const doubt =
-    doubtOf(result, 'fault-effective') ?? (isHarm ? doubtOf(result, 'write-outage', ...MEASUREMENT_CHECKS) : undefined);
+  const neverFailsOver = isOpen && (drill.name === 'host-dies' || (needsTakeover(run) && !hasTakenOver(result)));
+  const isUnchecked = objectives.rtoMs !== undefined && drill.noRemedy === undefined && !isOutageChecked(drill, run);
+  const ofPass = isUnchecked ? 'The settings foretell an outage that the drill has not shown.' : undefined;
   return {
     ...timed('outage', value, isOpen, 'writes were down'),
     ...(value === 0 && { short: 'none', text: 'writes went on' }),
     ...(result.rejoin.lacksStandby && WITHOUT_STANDBY),
     isHarm,
     misses: (isHarm && objectives.rtoMs !== undefined) || neverFailsOver ? 'rto' : undefined,
-    doubt: isOpen && !run.drill.isSurvived ? undefined : doubt,
+    doubt: isHarm ? doubtOfOutage(value, isOpen, run) : ofPass,
   };
+}
+
+/** A busy machine excuses no outage that the settings foretell. */
+function doubtOfOutage(lengthMs: number, isOpen: boolean, { result, drill, configuration }: Run): string | undefined {
+  if (isOpen && !drill.isSurvived) return undefined;
+  const isForetold = drill.kind === 'failover' && lengthMs <= (configuration.failoverMs ?? 0);
+  const hasFailedIt = result.checks.some(
+    ({ name, failedOnBusyMachine }) => name === 'write-outage' && failedOnBusyMachine,
+  );
+  return doubtOf(result, ...MEASUREMENT_CHECKS, ...(isForetold && hasFailedIt ? [] : ['write-outage']));
+}
+
+/** Stands for a time that the result lacks. */
+function unknown(kind: HarmKind, what: string): Measure {
+  return { ...occurred(kind, false, 'unknown', `it is unknown ${what}`), doubt: `It is unknown ${what}.` };
 }
 
 /** The longest that the load or a driver went without an answer, where that outlasted the cluster's outage. */
 function hang(run: Run): Measure | undefined {
   const { result, drill, objectives, promises } = run;
-  const { longestWriteMs = 0, writeOutages } = result.timings;
+  const { longestWriteMs, writeOutages } = result.timings;
+  if (drill.name === 'silent-cut' && longestWriteMs === undefined) return unknown('hang', 'for how long sessions hung');
   const fault = faultTime(run);
   const ofLoad = {
     who: 'open sessions hung',
-    ms: longestWriteMs,
-    isOpen: !!fault && longestWriteMs > durationOf(fault) - 1000,
+    ms: longestWriteMs ?? 0,
+    isOpen: !!fault && (longestWriteMs ?? 0) > durationOf(fault) - 1000,
   };
   const ofClients = (result.clients ?? []).map(({ name, outageMs, outlastedFault, state }) => ({
     who: `${name} could not write`,
@@ -194,6 +212,7 @@ function failover({ result, drill, configuration }: Run): Measure | undefined {
   if (drill.kind !== 'short' && drill.name !== 'dcs-member-lost') return undefined;
   if (!drill.isSurvived) return undefined;
   const { before, after, timelineBefore, timelineAfter } = result.leader;
+  if (before === null) return unknown('failover', 'which node led');
   if (before === after && timelineBefore === timelineAfter)
     return occurred('failover', false, 'none', 'the leader stayed');
   const text = before === after ? 'the leader was demoted, and promoted again' : 'it cost a failover';
@@ -207,8 +226,9 @@ function failover({ result, drill, configuration }: Run): Measure | undefined {
 
 function staleReads(run: Run): Measure | undefined {
   const fault = faultTime(run);
-  if (run.drill.name !== 'replica-lags' || !fault) return undefined;
-  const value = run.result.reads.maxStalenessMs ?? 0;
+  if (run.drill.name !== 'replica-lags') return undefined;
+  const value = run.result.reads.maxStalenessMs;
+  if (!fault || typeof value !== 'number') return unknown('stale-reads', 'how old the rows were that readers got');
   const isOpen = value > durationOf(fault) - BEFORE_HEAL_MS;
   return { ...timed('stale-reads', value, isOpen, 'readers got ever older rows'), isHarm: isOpen };
 }

@@ -1,4 +1,4 @@
-import type { RunResult } from '../judge/run-result.js';
+import type { CancelledCounts, RunResult } from '../judge/run-result.js';
 import type { Drill } from './drills.js';
 import { measuresOf } from './measures.js';
 import type { Plan, Trial } from './plan.js';
@@ -16,7 +16,8 @@ export function outcomeOf({ name, title }: Drill, ending: Ending | undefined): D
   if ('refusal' in ending) return { ...without, state: 'skipped', reason: ending.refusal };
   const { trial, result, run } = ending;
   const measures = measuresOf(result, trial.drill, trial.standard);
-  const ran = { name, title, run, measures };
+  const { cancelled } = result.writes;
+  const ran = { name, title, run, measures, ...(cancelled && { cancelled }) };
   if (measures.length === 0) {
     const state = result.verdict === 'error' || result.verdict === 'skipped' ? result.verdict : 'inconclusive';
     return { ...ran, state, reason: result.cause ?? result.headline };
@@ -38,6 +39,13 @@ export function observationsOf(outcomes: readonly DrillOutcome[]): Observation[]
       run === null || one.doubt !== undefined ? [] : { ...one, drill: name, when, run },
     );
   });
+}
+
+/** The commits of all drills whose wait for the standby was cancelled. */
+export function cancelledIn(outcomes: readonly DrillOutcome[]): CancelledCounts {
+  const sumOf = (key: keyof CancelledCounts): number =>
+    outcomes.reduce((sum, one) => sum + (one.cancelled?.[key] ?? 0), 0);
+  return { count: sumOf('count'), lost: sumOf('lost'), unknown: sumOf('unknown') };
 }
 
 export function harmsOf(outcomes: readonly DrillOutcome[]): Observation[] {

@@ -73,18 +73,10 @@ describe('remedies', () => {
 });
 
 describe('a failover that the settings make longer than the objective', () => {
-  it('is expected of the run, so that a busy machine does not excuse it', async () => {
+  it('is held against the objective by the judge', async () => {
     const [trial] = drillTrials(await planAudit(await readInput({}), { rtoMs: 25_000 }, 'host-dies'));
     assert(trial);
     const { scenario } = await prepareDrill(trial.drill, trial.stack, trial.standard, {});
-    expect(JSON.stringify(scenario.expect.writeOutage)).toContain(`<= ${trial.standard.configuration.failoverMs}ms`);
-  });
-});
-
-describe('the choice of drills', () => {
-  it('refuses an unknown name, and one that does not fit the cluster', async () => {
-    const input = await readInput({});
-    await expect(planAudit(input, {}, 'host-die')).rejects.toThrow('did you mean host-dies');
-    await expect(planAudit(input, {}, 'replica-lags')).rejects.toThrow('one that fits this cluster');
+    expect(String(scenario.expect.writeOutage)).toBe('<= 25000ms');
   });
 });

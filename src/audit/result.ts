@@ -1,4 +1,5 @@
 import type { RunStart } from '../history/events.js';
+import type { CancelledCounts } from '../judge/run-result.js';
 import type { DrillName } from '../rules/rule.js';
 import type { Operation } from '../steps/operations.js';
 import type { ClusterPicture } from './cluster/describe.js';
@@ -31,6 +32,8 @@ export interface TriedFix {
   /** The same drill after the runbook. */
   after?: Observation | undefined;
   whyNotTried?: string | undefined;
+  /** A harm that came with the runbook, in a drill on which this fix bears. It was taken out for that. */
+  breaks?: Observation | undefined;
 }
 
 /** What a rule says of the configuration. */
@@ -69,6 +72,10 @@ export interface ObjectiveOutcome {
   reason?: string | undefined;
   /** The worst that a drill measured. */
   worst: Observation | null;
+  /** What an RPO that is met does not cover. */
+  except?: string;
+  /** The same objective on the twin after the runbook; absent unless that was rehearsed. */
+  after?: Pick<ObjectiveOutcome, 'state' | 'reason' | 'worst' | 'except'>;
 }
 
 export interface DrillOutcome {
@@ -79,6 +86,8 @@ export interface DrillOutcome {
   reason?: string | undefined;
   run: string | null;
   measures: Measure[];
+  /** They count as no loss among the measures. */
+  cancelled?: CancelledCounts;
 }
 
 /** The changes of the runbook, without their order; none where it has failed. */
@@ -128,6 +137,8 @@ export interface Runbook {
   back: RunbookStep[];
   /** The harms that the drills have shown on the changed twin. */
   remaining: Observation[];
+  /** The drills that ran again on the changed twin: those with findings, and those on which a changed setting bears. */
+  repeated?: DrillOutcome[];
 }
 
 export interface AuditResult {

@@ -10,7 +10,7 @@ import type { AuditStore } from './store.js';
 export type Stage = 'drills' | 'rehearsal' | 'fixes' | 'alone';
 
 export interface StageListener extends Pick<JobListener<Job>, 'openView'> {
-  onStage: (stage: Stage, runs: { count: number; usualMs: number }) => void;
+  onStage: (stage: Stage, runs: { count: number; rehearsals: number; usualMs: number }) => void;
   /** `text`: what the run has shown. */
   onRun: (key: string, text: string, run: { startedAt: string; durationMs: number }) => void;
 }
@@ -19,6 +19,7 @@ export interface StageListener extends Pick<JobListener<Job>, 'openView'> {
 export interface Task extends Runnable {
   /** The name of its run directory. */
   key: string;
+  isRehearsal?: boolean;
   /** Notes its result. `isOpen`: that has answered nothing. */
   take: (result: RunResult, run: string) => { isOpen: boolean; text: string };
 }
@@ -51,10 +52,12 @@ export async function runStage(stage: Stage, tasks: readonly Task[], context: St
     return !stored || take(stored, store.runOf(key)).isOpen;
   });
   if (missing.length === 0 || isFutile()) return;
-  listener.onStage(stage, { count: missing.length, usualMs });
+  const announce = (what: Stage, runs: readonly Task[]): void =>
+    listener.onStage(what, { count: runs.length, rehearsals: runs.filter((one) => one.isRehearsal).length, usualMs });
+  announce(stage, missing);
   const spoilt = await runTogether(missing, context);
   if (spoilt.length === 0 || !context.isParallel || isFutile()) return;
-  listener.onStage('alone', { count: spoilt.length, usualMs });
+  announce('alone', spoilt);
   for (const task of spoilt) await runTogether([task], context);
 }
 

@@ -1,4 +1,5 @@
 import { formatCount } from '../report/format.js';
+import { cancelledIn } from './outcomes.js';
 import type { AuditResult, DrillOutcome } from './result.js';
 
 type Judged = Pick<AuditResult, 'state' | 'objectives' | 'drills' | 'findings' | 'warnings' | 'error'>;
@@ -13,7 +14,7 @@ export function verdictOf({ state, objectives, drills, error }: Judged): AuditRe
   if (error !== undefined || deciding(drills).some((one) => one.state === 'error')) return 'error';
   if (state === 'static') return 'pass';
   const isOpen =
-    deciding(drills).some((one) => one.state === 'inconclusive' || one.state === 'not-run') ||
+    deciding(drills).some((one) => one.state !== 'passed' && one.state !== 'harm') ||
     objectives.some((one) => one.state === 'unknown');
   return isOpen || state === 'incomplete' ? 'inconclusive' : 'pass';
 }
@@ -30,10 +31,12 @@ export function headlineOf({ state, objectives, drills, findings, warnings }: Ju
   const open = drills.filter((one) => one.state !== 'passed' && one.state !== 'harm').length;
   const own = findings.filter(({ standsApart }) => !standsApart);
   const proven = own.filter(({ cause }) => cause?.fix?.status === 'proven').length;
+  const { count, lost } = cancelledIn(drills);
   return [
     missed && `${missed} missed.`,
     undecided && `${undecided} undecided.`,
     !missed && !undecided && 'All objectives met.',
+    count > 0 && `${formatCount(count, 'commit')} returned without a standby after a cancel, ${lost} of them lost.`,
     own.length === 0 ? 'No finding.' : `${formatCount(own.length, 'finding')}, ${proven} with a proven fix.`,
     warnings.length > 0 && `${formatCount(warnings.length, 'warning')} in the files.`,
     open > 0 && `${open} of ${formatCount(drills.length, 'drill')} without a result.`,

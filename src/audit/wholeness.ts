@@ -3,12 +3,10 @@ import type { NoCluster } from '../history/no-cluster.js';
 import type { RunResult } from '../judge/run-result.js';
 import type { StepSummary } from '../judge/events/step-summaries.js';
 import type { HarmKind } from '../rules/rule.js';
+import { INVARIANTS } from './checks.js';
 import { busyDuring, doubtOf, occurred, type DrillRun, type Measure } from './measure.js';
 
 /** Whether the cluster is whole after a drill: each node can lead and follow, and has the same rows. */
-
-/** Invariants that no other measure covers. */
-const INVARIANTS = ['answers', 'unexpected-writes', 'duplicated-writes', 'two-holders', 'archive', 'convergence'];
 
 function broken(kind: HarmKind, short: string, text: string): Measure {
   return { ...occurred(kind, true, short, text), lastsUntilHeal: true, misses: 'integrity' };
@@ -38,10 +36,9 @@ export function unformed({ primaries, problems }: NoCluster): Measure[] {
 
 function invariants(result: RunResult, always: readonly string[]): Measure {
   const failed = result.checks.find(({ name, verdict }) => verdict === 'fail' && always.includes(name));
-  if (!failed)
-    return { ...occurred('failed-check', false, 'passes', 'no check failed'), doubt: doubtOf(result, ...always) };
+  if (!failed) return occurred('failed-check', false, 'passes', 'no check failed');
   const text = (failed.reason ?? failed.measured).replace(/\.$/, '');
-  return { ...occurred('failed-check', true, 'fails', text), misses: 'integrity' };
+  return { ...occurred('failed-check', true, 'fails', text), misses: 'integrity', check: failed.name };
 }
 
 function oldLeader({ result, drill }: DrillRun): Measure[] {

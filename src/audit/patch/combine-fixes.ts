@@ -12,14 +12,17 @@ export interface CombinedFixes {
   /** With the fix as it was made after those before it. A fix that another one calls for is among them. */
   made: Warning[];
   leftOut: { warning: Warning; why: string }[];
-}
-
-interface State extends Pick<CombinedFixes, 'edits' | 'made'> {
   /** What the rules say with these edits. */
   warnings: Warning[];
 }
 
-type Judge = (edits: readonly Edit[]) => Promise<Warning[]>;
+type State = Pick<CombinedFixes, 'edits' | 'made' | 'warnings'>;
+
+interface Judge {
+  warningsWith: (edits: readonly Edit[]) => Promise<Warning[]>;
+  /** Why the fix of a rule may not be made, by that rule. */
+  refused: ReadonlyMap<string, string>;
+}
 
 /**
  * Makes the fixes one after the other, the most urgent first. The rules run again after each, so that a fix builds on
@@ -29,20 +32,26 @@ export async function combineFixes(
   input: Input,
   objectives: Objectives,
   warnings: readonly Warning[],
+  refused: Judge['refused'] = new Map(),
 ): Promise<CombinedFixes> {
-  const judge: Judge = (edits) => warningsOf(input, objectives, edits);
-  let state: State = { edits: [], made: [], warnings: await judge([]) };
+  const judge: Judge = { warningsWith: (edits) => warningsOf(input, objectives, edits), refused };
+  const first = await judge.warningsWith([]);
+  let state: State = { edits: [], made: [], warnings: first };
   const leftOut: CombinedFixes['leftOut'] = [];
-  for (const warning of warnings) {
-    if (!warning.fix || state.made.some(isLike(warning))) continue;
-    const next = await withFix(state, warning, judge);
-    if (typeof next === 'string') leftOut.push({ warning, why: next });
-    else state = next;
-  }
+  const make = async (all: readonly Warning[]): Promise<void> => {
+    for (const warning of all) {
+      if (!warning.fix || state.made.some(isLike(warning))) continue;
+      const next = await withFix(state, warning, judge);
+      if (typeof next === 'string') leftOut.push({ warning, why: next });
+      else state = next;
+    }
+  };
+  await make(warnings);
+  await make(state.warnings.filter((one) => one.isRefinement && !first.some(isLike(one))));
   const { edits } = state;
   const made = state.made.map((warning) => withFinalEdits(warning, edits));
   const stack = await withEdits(input.stack, edits);
-  return { edits, stack, made, leftOut: leftOut.filter(({ warning }) => !made.some(isLike(warning))) };
+  return { ...state, stack, made, leftOut: leftOut.filter(({ warning }) => !made.some(isLike(warning))) };
 }
 
 function isLike({ about }: Warning): (other: Warning) => boolean {
@@ -54,6 +63,8 @@ async function withFix(before: State, warning: Warning, judge: Judge): Promise<S
   const current = before.warnings.find(isLike(warning));
   if (!current || (current.isGuess && !warning.isGuess))
     return { ...before, made: withMade(before.made, warning, warning.fix) };
+  const refusal = judge.refused.get(warning.about);
+  if (refusal !== undefined) return refusal;
   const { fix } = current;
   if (!fix) return 'a more urgent fix leaves no room for it';
   if (fix.edits.some(({ of }) => of === 'hand')) return 'you have to make it by hand';
@@ -62,7 +73,7 @@ async function withFix(before: State, warning: Warning, judge: Judge): Promise<S
   );
   let state: State;
   try {
-    state = { edits, made: withMade(before.made, warning, fix), warnings: await judge(edits) };
+    state = { edits, made: withMade(before.made, warning, fix), warnings: await judge.warningsWith(edits) };
   } catch (error) {
     if (error instanceof UsageError) return error.message;
     throw error;
@@ -75,10 +86,12 @@ async function withFix(before: State, warning: Warning, judge: Judge): Promise<S
   }
   const isKnown = (one: Warning): boolean =>
     before.warnings.some((old) => isLike(one)(old) && !old.isGuess && (old.rulesOut || !one.rulesOut));
-  for (const caused of state.warnings.filter((one) => !one.isGuess && !isKnown(one))) {
+  for (const caused of state.warnings.filter((one) => !one.isGuess && !one.isRefinement && !isKnown(one))) {
     if (before.made.some(isLike(caused))) return `with it, ${caused.text}`;
     const next = await withFix(state, caused, judge);
     if (typeof next === 'string') return `with it, ${caused.text}`;
+    const stays = next.warnings.find((one) => isLike(caused)(one) && !one.isGuess);
+    if (stays) return `with it, ${stays.text}`;
     state = next;
   }
   return state;

@@ -1,10 +1,9 @@
-import type { Verdict } from '../../judge/run-result.js';
 import { coded, soft, strong } from '../../report/document/model.js';
 import type { Block, Card, Document, Row, Section } from '../../report/document/model.js';
 import { markup, NOTHING } from '../../report/html/escape.js';
 import { formatCluster } from '../cluster/describe.js';
 import { drawCluster } from '../cluster/draw.js';
-import type { AuditResult, DrillOutcome, Finding, Observation } from '../result.js';
+import type { AuditResult, Finding, Observation } from '../result.js';
 import { describeRehearsal, runbookSection } from './runbook.js';
 import {
   codedRows,
@@ -13,9 +12,11 @@ import {
   describeDrill,
   describeObservation,
   describeWorst,
+  DRILL_TONES,
   fixRows,
   linkToRun,
   nameOfObjective,
+  OBJECTIVE_STATES,
   rowsOf,
   verdictLabel,
 } from './words.js';
@@ -65,9 +66,9 @@ export function objectiveCards({ objectives, state }: AuditResult): Card[] {
   const shown = objectives.filter((one) => state !== 'static' || one.state === 'missed');
   return shown.map((objective) => ({
     name: nameOfObjective(objective),
-    value: objective.state === 'unknown' ? 'undecided' : objective.state,
+    value: OBJECTIVE_STATES[objective.state].label,
     note: describeWorst(objective),
-    tone: ({ met: 'pass', missed: 'fail', unknown: 'inconclusive' } as const)[objective.state],
+    tone: OBJECTIVE_STATES[objective.state].tone,
   }));
 }
 
@@ -128,7 +129,7 @@ function bars({ harm, cause }: Finding, rtoMs: number | null): Row[] {
 
 export function warningSection({ warnings, state }: AuditResult): Section {
   const list = warnings.map((one) => [coded(describeCause(one)), { rows: codedRows(fixRows(one.fix)) }]);
-  const title = state === 'static' ? 'What the files show' : 'In the files, and shown by no drill';
+  const title = state === 'static' ? 'What the files show' : 'In the files, and the cause of no finding';
   return { id: 'warnings', title, blocks: { list } };
 }
 
@@ -137,8 +138,6 @@ export function apartSection({ findings }: AuditResult): Section {
   const list = apart.map(({ harm, advice = '' }) => coded(`${describeObservation(harm)}. ${advice}`));
   return { id: 'apart', title: 'What no configuration survives (it decides nothing)', blocks: { list } };
 }
-
-const DRILL_TONES: Partial<Record<DrillOutcome['state'], Verdict>> = { passed: 'pass', harm: 'fail', error: 'fail' };
 
 function drillSection({ drills }: AuditResult): Section {
   const columns = [{ title: 'drill', whole: true }, '', { title: '', whole: true }, 'measured'];

@@ -3,6 +3,7 @@ import { blocksToMarkdown } from '../../report/document/markdown.js';
 import { coded, strong, type Block, type Section } from '../../report/document/model.js';
 import type { AuditResult, Runbook, RunbookStep } from '../result.js';
 import type { RehearsalOutcome } from '../runbook/rehearsal.js';
+import { comparisonOf } from './comparison.js';
 import { codedRows, describeAudit, describeObservation, linkToRun, sentence, termsOf } from './words.js';
 
 const STATUS = {
@@ -54,6 +55,7 @@ export function runbookSection(result: AuditResult): Section | undefined {
     strong(describeRehearsal(runbook, rtoMs), STATUS[status].tone),
     { only: ['html'], blocks: { text: [rehearsal && [rehearsal, ' · '], { text: 'runbook.md', href: 'runbook.md' }] } },
     { only: ['markdown'], blocks: rehearsal },
+    comparisonOf(result),
     status === 'failed' ? { only: ['html', 'markdown'], blocks: changes } : changes,
   ];
   return { id: 'remedies', title: `Runbook: ${STATUS[status].label}`, blocks };

@@ -1,3 +1,4 @@
+import type { Verdict } from '../../judge/run-result.js';
 import { coded, type Span } from '../../report/document/model.js';
 import { duration, formatVersions, VERDICT_LABELS } from '../../report/format.js';
 import type { Measure } from '../measures.js';
@@ -12,6 +13,7 @@ import {
   type Remark,
   type TriedFix,
 } from '../result.js';
+import { describeBreak } from '../runbook/regressions.js';
 
 /** The words that all forms of the page share. Backticks mark code. */
 
@@ -23,6 +25,18 @@ export function verdictLabel({ state, verdict }: AuditResult): {
   if (state !== 'static' || verdict !== 'pass') return { label: VERDICT_LABELS[verdict], tone: verdict };
   return { label: 'FILES ONLY', tone: 'inconclusive' };
 }
+
+export const OBJECTIVE_STATES = {
+  met: { label: 'met', tone: 'pass' },
+  missed: { label: 'missed', tone: 'fail' },
+  unknown: { label: 'undecided', tone: 'inconclusive' },
+} as const;
+
+export const DRILL_TONES: Partial<Record<DrillOutcome['state'], Verdict>> = {
+  passed: 'pass',
+  harm: 'fail',
+  error: 'fail',
+};
 
 const STATUS: Readonly<Record<FixStatus, string>> = {
   proven: 'proven',
@@ -41,7 +55,8 @@ export function describeObservation({ kind, when, text }: Observation): string {
   return `${kind === 'no-cluster' ? 'Before any fault' : when}: ${text}`;
 }
 
-function describeStatus({ status, whyNotTried }: TriedFix): string {
+function describeStatus({ status, whyNotTried, breaks }: TriedFix): string {
+  if (breaks) return `not recommended: ${describeBreak(breaks)}`;
   return whyNotTried === undefined ? STATUS[status] : `${STATUS[status]}: ${whyNotTried}`;
 }
 
@@ -115,10 +130,11 @@ export function nameOfObjective({ name, limit }: ObjectiveOutcome): string {
   return `${name.toUpperCase()} ${limit ?? 'as configured'}`;
 }
 
-export function describeWorst({ worst, state, reason }: ObjectiveOutcome): string {
+export function describeWorst({ worst, state, reason, except }: ObjectiveOutcome): string {
   if (reason !== undefined) return reason;
   if (state === 'missed' && !worst?.misses) return 'the settings rule it out';
-  return worst ? describeObservation(worst) : '';
+  const seen = worst ? describeObservation(worst) : '';
+  return except === undefined ? seen : `${seen && sentence(seen)} ${except}`.trim();
 }
 
 /** What a drill has measured: its harms, or else its outage. */

@@ -3,7 +3,7 @@ import type { Warning } from '../../rules/rule.js';
 import { scenarioSchema } from '../../scenario/schema.js';
 import type { Operation } from '../../steps/operations.js';
 import { resolveStack } from '../../topology/resolve-stack.js';
-import { prepareDrill, type Additions, type Runnable } from '../drill-job.js';
+import { prepareDrill, type Additions, type Runnable, type Standard } from '../drill-job.js';
 import { drillsFor, type Drill } from '../drills.js';
 import { combineFixes, type CombinedFixes } from '../patch/combine-fixes.js';
 import { standardOf, type Plan, type Trial } from '../plan.js';
@@ -14,17 +14,27 @@ export interface Change extends CombinedFixes {
   /** Part of the names of its runs, so that a resumed audit takes none of another change. */
   id: string;
   operations: Operation[];
+  /** What the drills on the changed twin are judged by. */
+  standard: Standard;
 }
 
-/** `warnings`: the most urgent first. */
-export async function planChange(plan: Plan, warnings: readonly Warning[]): Promise<Change> {
-  const combined = await combineFixes(plan.input, plan.standard.objectives, warnings);
+/** `warnings`: the most urgent first. `refused`: as for combineFixes. */
+export async function planChange(
+  plan: Plan,
+  warnings: readonly Warning[],
+  refused?: ReadonlyMap<string, string>,
+): Promise<Change> {
+  const {
+    input,
+    standard: { objectives },
+  } = plan;
+  const combined = await combineFixes(input, objectives, warnings, refused);
   const operations = operationsFor(plan, combined.edits, 'after');
   const id = createHash('sha256')
     .update(JSON.stringify([combined.stack, operations]))
     .digest('hex')
     .slice(0, 6);
-  return { ...combined, id, operations };
+  return { ...combined, id, operations, standard: await standardOf({ ...input, stack: combined.stack }, objectives) };
 }
 
 /** The name of the run of a drill, or of the `rehearsal`, with a change. */
@@ -33,15 +43,18 @@ export function keyWith({ id }: Change, name: string): string {
 }
 
 /** The same steps as before the change, judged by what the changed configuration promises. */
-export async function changedTrial({ input, standard: before }: Plan, change: Change, drill: Drill): Promise<Trial> {
-  const { stack } = change;
-  const standard = await standardOf({ ...input, stack }, before.objectives);
+export function changedTrial(change: Change, drill: Drill): Trial {
+  const { stack, standard } = change;
   const now = drillsFor(standard.configuration, standard.promises, standard.objectives).find(
     ({ name }) => name === drill.name,
   );
   return {
     key: keyWith(change, drill.name),
-    drill: { ...drill, isSurvived: now?.isSurvived ?? true },
+    drill: {
+      ...drill,
+      isSurvived: now?.isSurvived ?? true,
+      ...(now?.loopShare !== undefined && { loopShare: now.loopShare }),
+    },
     standard,
     stack,
   };
@@ -75,7 +88,7 @@ const NO_FAULT: Drill = {
 
 /** The runbook as a scenario. It may cost an outage, but no write and no failover. @throws as prepareDrill */
 export async function prepareRehearsal(plan: Plan, change: Change, additions: Additions): Promise<Runnable> {
-  const { scenario } = await prepareChanged(plan, change, await changedTrial(plan, change, NO_FAULT), additions);
+  const { scenario } = await prepareChanged(plan, change, changedTrial(change, NO_FAULT), additions);
   const stack = scenario.change?.before ?? scenario.stack;
   const { name, steps, expect, recoveryTimeout } = scenarioSchema.parse({
     name: 'rehearsal',

@@ -1,14 +1,14 @@
-import { byGravity, statusOf, type Diagnosis } from '../diagnose.js';
+import { byGravity, evidenceOf, statusOf, type Diagnosis } from '../diagnose.js';
 import { observationsOf } from '../outcomes.js';
 import type { DrillOutcome, Observation, TriedFix } from '../result.js';
 import type { Change } from './change.js';
+import { regressionsOf } from './regressions.js';
 
 /** What the drills say of one fix. `sideEffects`: sentences for its cost. */
-export type Proof = Pick<TriedFix, 'status' | 'after' | 'whyNotTried'> & { sideEffects?: string[] };
+export type Proof = Pick<TriedFix, 'status' | 'after' | 'whyNotTried' | 'breaks'> & { sideEffects?: string[] };
 
 export interface Comparison {
   change: Change;
-  diagnoses: readonly Diagnosis[];
   /** What was measured before the change, and the drills after it. */
   before: readonly Observation[];
   after: readonly DrillOutcome[];
@@ -18,8 +18,8 @@ export interface Comparison {
 }
 
 /** Compares the first harm of a diagnosis with the same drill on the changed twin. */
-export function proofOf({ warning, harms: [harm] }: Diagnosis, comparison: Comparison): Proof {
-  const { change, diagnoses, before, whyNot, spreadMs } = comparison;
+export function proofOf({ warning, harms: [harm], rivals }: Diagnosis, comparison: Comparison): Proof {
+  const { change, before, whyNot, spreadMs } = comparison;
   const notTried = (whyNotTried: string): Proof => ({ status: 'not-tried', whyNotTried });
   const why = change.leftOut.find((one) => one.warning.about === warning.about)?.why ?? whyNot;
   if (why !== undefined) return notTried(why);
@@ -28,17 +28,13 @@ export function proofOf({ warning, harms: [harm] }: Diagnosis, comparison: Compa
   const [after] = seen.filter(({ kind }) => kind === harm.kind).toSorted(byGravity);
   if (!after) return notTried(outcomes[0]?.reason ?? 'no run has measured it');
   // A harm that the old mistake has kept the drill from measuring is not of the change.
-  const added = seen.filter(
-    (one) => one.isHarm && before.some((old) => !old.isHarm && old.drill === one.drill && old.kind === one.kind),
-  );
+  const added = regressionsOf(before, seen);
   const isWorse = added.some((one) => byGravity(one, harm) < 0);
   const status = isWorse ? 'no-help' : statusOf(harm, after, spreadMs);
-  const unfixed = diagnoses.find(
-    (other) => other.harms.includes(harm) && !change.made.some(({ about }) => about === other.warning.about),
-  );
+  const unfixed = rivals.find((other) => !change.made.some(({ about }) => about === other.about));
   if (status === 'no-help' && !isWorse && unfixed)
-    return notTried(`another cause of this harm remains (${unfixed.warning.about})`);
-  const hasOtherCause = harm.logLine !== undefined && warning.logged?.test(after.logLine ?? '') === false;
+    return notTried(`another cause of this harm remains (${unfixed.about})`);
+  const hasOtherCause = harm.logLine !== undefined && warning.logged?.test(evidenceOf(after)) === false;
   if (status === 'no-help' && !isWorse && hasOtherCause) return notTried(`its log line is gone, but ${after.text}`);
   return { after, status, sideEffects: added.map(({ text }) => `With it, ${text}.`) };
 }

@@ -91,7 +91,7 @@ describe('a drill after the runbook', () => {
     const { plan, change } = await runbookOf(CASES['watchdog-two-off']);
     const drill = plan.drills.find(({ name }) => name === 'patroni-frozen');
     assert(drill);
-    const text = stringify((await prepareChanged(plan, change, await changedTrial(plan, change, drill), {})).scenario);
+    const text = stringify((await prepareChanged(plan, change, changedTrial(change, drill), {})).scenario);
     const { scenario } = await parseScenario(text, 'scenario.yaml', { suite: plan.input.stack.suite });
     const stacks = [scenario.change?.before, scenario.stack];
     expect(stacks.map((stack) => stack?.layout?.nodes['patroni2']?.watchdog?.mode)).toEqual(['off', 'required']);

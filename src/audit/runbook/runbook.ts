@@ -33,7 +33,8 @@ export function writeRunbook(
   const fixOf = (warning: Change['made'][number], leftOut?: string): RunbookFix[] => {
     const { rule, fix } = remarkOf(warning, plan);
     const isConfirmed = findings.some(({ cause }) => cause?.rule === rule);
-    const isCalledFor = !isConfirmed && !plan.warnings.some(({ about, isGuess }) => about === rule && !isGuess);
+    const isCalledFor =
+      !isConfirmed && leftOut === undefined && !plan.warnings.some(({ about, isGuess }) => about === rule && !isGuess);
     return fix
       ? [
           {

@@ -130,10 +130,10 @@ function listenerOf(spread: SpreadOptions, report: string): AuditListener {
       log(lines.length === 0 ? 'Nothing found in the files.\n' : `${lines.join('\n')}\n`);
     },
     onFindings: () => log(`The findings are in ${report} already.`),
-    onStage: (stage, { count, usualMs }) => {
+    onStage: (stage, { count, rehearsals, usualMs }) => {
       progress = new Progress(count, stage === 'alone' ? {} : spread);
       const what = {
-        drills: `Running ${formatCount(count, 'drill')}`,
+        drills: `Running ${formatCount(count - rehearsals, 'drill')}${rehearsals > 0 ? ' and the rehearsal of the runbook' : ''}`,
         alone: `Repeating ${formatCount(count, 'run')} without a result`,
         rehearsal: 'Rehearsing the runbook on a twin under load',
         fixes: `Running ${formatCount(count, 'drill')} again, after the runbook`,
