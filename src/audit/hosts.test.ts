@@ -1,5 +1,16 @@
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, readdirSync, readFileSync, utimesSync, writeFileSync } from 'node:fs';
+import {
+  chmodSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  readlinkSync,
+  renameSync,
+  statSync,
+  symlinkSync,
+  utimesSync,
+  writeFileSync,
+} from 'node:fs';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
@@ -128,6 +139,18 @@ describe('a unit', () => {
       1500,
     ]);
   });
+});
+
+it('edits no generated file on a host, and presents a client certificate there', async () => {
+  const tls =
+    'restapi:\n  certfile: /tls/a.crt\n  keyfile: /tls/a.key\n  cafile: /tls/ca.crt\n  verify_client: required';
+  const change = all(NO_WATCHDOG, replace('restapi:', tls), replace('/primary', '/health'));
+  const { result, commands } = await audit({ change: all(change, replace(/^/g, '# Managed by Puppet\n')) });
+  expect(commands.join('\n')).toMatch(/PATRONI_CTL_KEYFILE=.* pause --wait\n.*\n.* \/tls\/a.crt \/tls\/a.key/);
+  expect(commands.join('\n')).not.toMatch(/ (sed|cp) /);
+  expect(result.runbook?.steps.map(({ text }) => text).join()).toMatch(
+    /with Puppet: for `watchdog.*with Puppet: for `option/,
+  );
 });
 
 it('asks for no softdog where it cannot be loaded', async () => {
@@ -262,7 +285,12 @@ describe('hosts with two clusters, and HAProxy in several files', () => {
     const { directory } = sample;
     for (const host of ['db1', 'db2', 'db3'])
       for (const file of ['patroni.yml', 'conf.d/shop.cfg']) utimesSync(join(directory, host, file), 1e9, 1e9);
-    const { warnings, notes, commands } = await auditOf(sample, 'shop');
+    const [link, real] = [join(directory, 'db2/patroni.yml'), join(directory, 'db2/real.yml')];
+    renameSync(link, real);
+    symlinkSync(real, link);
+    chmodSync(real, 0o604);
+    const old = readFileSync(real, 'utf8');
+    const { warnings, notes, commands, result } = await auditOf(sample, 'shop');
     expect(warnings).toContainEqual(expect.stringMatching(/^no-shutdown-sessions db1:\/conf.d\/shop.cfg:\d$/));
     expect(notes).toContain('db1:/conf.d/blog.cfg:1 listen blog: left out');
     mkdirSync(join(directory, 'bin'));
@@ -270,11 +298,18 @@ describe('hosts with two clusters, and HAProxy in several files', () => {
       mode: 0o755,
     });
     const edits = commands.filter((one) => one.includes(' sed ')).join(' && ');
-    const paste = () => execFileSync('sh', ['-c', edits], { env: { PATH: `${directory}/bin:${process.env['PATH']}` } });
+    const paste = (script = edits) =>
+      execFileSync('sh', ['-c', script], { env: { PATH: `${directory}/bin:${process.env['PATH']}` } });
     paste();
     expect(paste).toThrow();
     expect(rules((await auditOf(sample, 'shop')).warnings)).toEqual(['no-failsafe']);
     expect(readFileSync(join(directory, 'db3/conf.d/shop.cfg'), 'utf8')).toContain('shutdown-sessions');
     expect(readFileSync(join(directory, 'db3/patroni.yml'), 'utf8')).toMatch(/^ {4}failsafe_mode: true$/m);
+    const state = () => [readlinkSync(link), statSync(real).mode & 0o777, readFileSync(real, 'utf8') === old];
+    expect(state()).toEqual([real, 0o604, false]);
+    paste(result.runbook?.back[0]?.commands.join(' && '));
+    expect(state()).toEqual([real, 0o604, true]);
+    expect(readFileSync(join(directory, 'db3/conf.d/shop.cfg'), 'utf8')).not.toContain('shutdown-sessions');
+    expect(readdirSync(directory, { recursive: true }).join()).not.toContain('.before-');
   });
 });

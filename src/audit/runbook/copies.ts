@@ -10,7 +10,7 @@ import { realPathOf, type PatchedFiles } from '../patch/patched-files.js';
  * so a file is only ever replaced by the command that has just found it equal to the audited one.
  */
 
-export const PATRONI_YML = '/etc/patroni/patroni.yml';
+const PATRONI_YML = '/etc/patroni/patroni.yml';
 const HAPROXY_CFG = '/etc/haproxy/haproxy.cfg';
 
 /** An audited file with its likely place on a host. */
@@ -47,7 +47,8 @@ export function proxyPaths({ imported }: Input): { file?: string; path: string }
   const main = files[0]?.folder === undefined ? files[0]?.path : undefined;
   const paths = files.map(({ path: file }) => {
     const folder = dirname(resolve(file));
-    const isBeside = basename(folder) === 'haproxy' || (main !== undefined && folder === dirname(resolve(main)));
+    const isBeside =
+      basename(folder) === basename(dirname(HAPROXY_CFG)) || (main !== undefined && folder === dirname(resolve(main)));
     const usual = `${dirname(HAPROXY_CFG)}/${isBeside ? '' : `${basename(folder)}/`}${basename(file)}`;
     return { file, path: likelyPath(file, file === main ? HAPROXY_CFG : usual) };
   });

@@ -10,6 +10,7 @@ import { planAudit } from '../plan.js';
 import type { RunbookStep } from '../result.js';
 import { CASES, type Case } from '../testing/cases.js';
 import { all, drop, OBJECTIVES, replace, SECRET, writeCluster, type Variation } from '../testing/sample.js';
+import { copyCommand } from './copies.js';
 
 const root = mkdtempSync(join(tmpdir(), 'file-steps-'));
 afterAll(() => rmSync(root, { recursive: true }));
@@ -45,7 +46,12 @@ function snapshot(directory: string): Files {
   const entries = readdirSync(directory, { recursive: true, encoding: 'utf8' }).flatMap((name) => {
     const [path, stat] = [join(directory, name), lstatSync(join(directory, name))];
     if (stat.isDirectory()) return [];
-    return [[name, stat.isSymbolicLink() ? readlinkSync(path) : `${stat.mode} ${readFileSync(path, 'utf8')}`] as const];
+    return [
+      [
+        name,
+        stat.isSymbolicLink() ? readlinkSync(path) : `${stat.mode.toString(8).slice(-3)} ${readFileSync(path, 'utf8')}`,
+      ] as const,
+    ];
   });
   return Object.fromEntries(entries);
 }
@@ -103,7 +109,7 @@ async function carryOut(site: Site) {
   if (patchCommand) expect(spawnSync('sh', ['-c', patchCommand.replace(own, wanted)]).status).toBe(0);
   const patched = Object.entries(site.hosts).flatMap(([path, name]) => {
     const text = readFileSync(join(wanted, name), 'utf8');
-    return text === site.files[name] ? [] : [[path, `${0o100600} ${text}`] as const];
+    return text === site.files[name] ? [] : [[path, `600 ${text}`] as const];
   });
   expect(patched.length > 0).toBe(patch !== null);
   expect(paste(steps)).toBe('');
@@ -234,6 +240,16 @@ describe('a runbook that is pasted whole', () => {
     expect(snapshot(far)).toEqual(once);
     expect([paste(back), snapshot(own), snapshot(far)]).toEqual(['', ...before]);
   });
+});
+
+it('copies nothing to the host on which the audited file was patched in place, and goes on to the next', () => {
+  const [far, path] = [mkdtempSync(join(root, 'in-place-')), join(root, 'in-place.yml')];
+  write(path, 'new\n');
+  write(`${path}.before-1`, 'old\n');
+  const command = copyCommand({ file: path, path, host: 'db1', isOfProxy: false }, 'before-1');
+  const env = { PATH: `${root}/bin:${process.env['PATH']}`, HOSTS: far };
+  expect(spawnSync('sh', ['-c', `${command} && echo next`], { env, encoding: 'utf8' }).stdout).toBe('next\n');
+  expect([readFileSync(`${path}.before-1`, 'utf8'), snapshot(far)]).toEqual(['old\n', {}]);
 });
 
 describe('an edit that no patch makes', () => {

@@ -27,7 +27,7 @@ export function generatorNotes({ left }: Setup): string[] {
     if (!generator) return [];
     const { name, note = '' } = generator;
     const files = left.flatMap((one) => (one.generator?.name === name && one.at ? one.at.replace(/:\d+$/, '') : []));
-    const text = `By the look of it, ${name} writes ${formatList(files)}. Its next run would take an edit out again, so the change belongs in its variables, and none of these files is patched or copied. ${note}`;
+    const text = `By the look of it, ${name} writes ${formatList(files)}. Its next run would take an edit out again, so the change belongs in its variables, and no such file is patched or copied. Have the edits ready, but let it run only where a step says so. ${note}`;
     return text.trim();
   });
   return [...new Set(notes)];
@@ -72,7 +72,8 @@ export function fileSteps({ do: kind, as }: Operation & { as: Side }, setup: Set
   const own = setup.left.filter(({ edit }) => (edit.of === 'proxy') === isOfProxy);
   const left = own.filter((one) => !one.isInitial || (one.generator && isSetEarly(one.edit, setup)));
   const copies = copiesFor(setup).filter((copy) => copy.isOfProxy === isOfProxy);
-  return stepsOf({ copies, left }, setup, as);
+  const steps = stepsOf({ copies, left }, setup, as);
+  return isOfProxy ? steps : steps.map(({ text, commands }) => say(`${text} Reload nothing yourself yet.`, commands));
 }
 
 /**
@@ -83,7 +84,7 @@ export function initialSteps(setup: Setup, as: Side): Instruction[] {
   const isCopied = setup.operations.some((one) => one.do === 'copy-patroni');
   const copies = copiesFor(setup).filter(({ isOfProxy }) => !isOfProxy && !isCopied);
   const left = setup.left.filter((one) => one.isInitial && !(one.generator && isSetEarly(one.edit, setup)));
-  const why = 'This is for `bootstrap.dcs`, which only a new cluster reads, so it needs no reload.';
+  const why = 'This is for `bootstrap.dcs`, which only a new cluster reads.';
   return stepsOf({ copies, left }, setup, as).map(({ text, commands }) => say(`${text} ${why}`, commands));
 }
 
@@ -106,9 +107,11 @@ function stepsOf({ copies, left }: { copies: Copy[]; left: Leftover[] }, setup: 
     steps.push(say(text, chained(copies.map((copy) => copyCommand(copy, backup)))));
   }
   for (const [name, own] of groupedByTool(left)) {
-    const settings = own.map(({ edit, generator = { name } }) =>
-      isForward ? `for ${describeEdit(input, edit)}, ${describeSetting(generator, edit)}` : describeEdit(input, edit),
-    );
+    const settings = own.map(({ edit, generator = { name } }) => {
+      const [what, how] = [describeEdit(input, edit), describeSetting(generator, edit)];
+      if (!isForward) return what;
+      return how.includes(what) ? how : `for ${what}, ${how}`;
+    });
     const list = [...new Set(settings)].join('; ');
     const run = 'Let it write only these files, never deploy anew, and check the values on each host.';
     steps.push(say(isForward ? `Make the change with ${name}: ${list}. ${run}` : `Undo with ${name}: ${list}. ${run}`));
