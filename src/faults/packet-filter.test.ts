@@ -91,7 +91,7 @@ describe('the rules of a partition', () => {
     expect(burstScript({ ...both, percent: 1 }, '172.20.0.0/16')).toContain('for (1 .. 3000) {');
   });
 
-  it('ports: a connection there is tried once, also where only its answer is stopped', () => {
+  it('ports: a connection there is tried, also where only its answer is stopped', () => {
     const script = attemptScript({ ...both, ports: [8008] }, ['10.0.0.2']);
     expect(script).toContain(': < /dev/tcp/10.0.0.2/8008');
     expect(attemptScript({ ...both, direction: 'in', ports: [8008] }, ['10.0.0.2'])).toBe(script);

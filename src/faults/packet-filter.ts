@@ -26,8 +26,8 @@ export interface FilterParameters {
 const LEAST_BURST_KB = 96;
 /** Below the payload of an Ethernet frame. */
 const DATAGRAM_BYTES = 1400;
-/** Rounds of 50 ms. For the first 3 s only the cluster's own traffic may exceed the rate. */
-const BURST_AFTER_ROUNDS = 60;
+/** For this long only the cluster's own traffic may prove the rules. */
+const OWN_TRAFFIC_S = 3;
 /** A burst beyond a higher rate would flood every member. One datagram then shows that packets reach the limit. */
 const MOST_EXCEEDED_KB = 1000;
 /** At the least loss of 1 %, all of them pass with a chance below 1e-13. */
@@ -185,7 +185,7 @@ function burstOf(kilobytesPerSecond: number): number {
 }
 
 /** The time limit for the proof. */
-const PROOF_S = 5;
+const PROOF_S = 8;
 
 /** Inserts the rules and prints the time before and after. */
 export function insertRules(rules: readonly string[]): string {
@@ -214,7 +214,7 @@ export function burstScript({ kilobytesPerSecond: rate, percent }: FilterParamet
     `$to = sockaddr_in(9, inet_aton("${broadcastOf(subnet)}"));`,
     `for (1 .. ${datagrams}) { send(S, "x" x ${DATAGRAM_BYTES}, 0, $to) or last }`,
   ].join(' ');
-  return `if [ "$round" -eq ${BURST_AFTER_ROUNDS} ]; then echo burst; perl -MSocket -e '${send}'; fi`;
+  return `echo burst; perl -MSocket -e '${send}'`;
 }
 
 /**
@@ -229,7 +229,7 @@ export function attemptScript({ ports = [] }: FilterParameters, addresses: reado
       (port) => `timeout 0.1 bash -c ': < /dev/tcp/${address}/${port}' 2> /dev/null || true`,
     ),
   );
-  return `if [ "$round" -eq ${BURST_AFTER_ROUNDS} ]; then echo attempt; ${attempts.join('; ')}; fi`;
+  return `echo attempt; ${attempts.join('; ')}`;
 }
 
 /** What proves the rules where the cluster's own traffic does not. */
@@ -243,23 +243,26 @@ export function broadcastOf(subnet: string): string {
 }
 
 /**
- * Inserts the rules and waits until one of them has stopped a packet. `incite` is run in each round of that wait. For a
- * policer that nothing has exceeded after that, it is enough that packets went through it.
+ * Inserts the rules and waits until one of them has stopped a packet. If none has in time, each round runs `incite`. For a
+ * policer that nothing exceeds even then, it is enough that packets went through it.
  */
 function insertScript(rules: readonly string[], tag: string, incite: string): string {
   return `
 ${insertRules(rules)}
-for round in $(seq ${PROOF_S * 20}); do
-  ${incite}
-  stopped=$(iptables -nvxL | awk '/${tag}/ && ($3 == "DROP" || $3 == "REJECT") { sum += $1 } END { print sum + 0 }')
+since=\${EPOCHREALTIME//[!0-9]/} incited=
+packets() { iptables -nvxL | awk "/${tag}/ && $1"' { sum += $1 } END { print sum + 0 }'; }
+while true; do
+  waited=$(( (\${EPOCHREALTIME//[!0-9]/} - since) / 1000000 ))
+  if [ "$waited" -ge ${OWN_TRAFFIC_S} ]; then incited=yes; ${incite || ':'}; fi
+  stopped=$(packets '$3 ~ /^(DROP|REJECT)$/')
   if [ "$stopped" -gt 0 ]; then echo "stopped $stopped"; exit 0; fi
-  if [ "$round" -ge ${BURST_AFTER_ROUNDS} ]; then
-    passed=$(iptables -nvxL | awk '/${tag}/ && $3 !~ /^(DROP|REJECT|ACCEPT)$/ { sum += $1 } END { print sum + 0 }')
+  if [ -n "$incited" ]; then
+    passed=$(packets '$3 !~ /^(DROP|REJECT|ACCEPT)$/')
     if [ "$passed" -gt 0 ]; then echo "passed $passed"; exit 0; fi
   fi
+  if [ "$waited" -ge ${PROOF_S} ]; then echo "silent ${PROOF_S}"; exit 0; fi
   sleep 0.05
-done
-echo "silent ${PROOF_S}"`;
+done`;
 }
 
 /** Replaces any remaining rules and proves that all of them are in place. */
