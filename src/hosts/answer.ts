@@ -47,7 +47,9 @@ async function ask({ host, port, hasTls }: AskedPort, question: string | Buffer)
   await new Promise<void>((resolve, reject) => {
     // The handshake is an answer too, also one that ends in the demand for a client certificate.
     socket.once('secureConnect', resolve).once('close', () => reject(new Error('no answer')));
-    socket.on('error', ({ message }) => void (/\balert\b/.test(message) && resolve()));
+    socket.on('error', ({ message }) => {
+      if (/\balert\b/.test(message)) resolve();
+    });
     socket.on('data', () => {
       resolve();
       socket.end();

@@ -225,12 +225,13 @@ describe('a virtual IP', () => {
     await expect(plan('leader-network-loss', cluster(change))).rejects.toThrow(reason);
   });
 
-  it('forbids two cuts of one host at a time, but not one after the other', async () => {
+  it('forbids the heal of one cut while another is in force', async () => {
     const own = await scenario('leader-network-loss');
-    const [held] = own.steps;
-    const twice = (first: object) => ({ ...own, steps: [{ ...held, ...first }, { ...held }] }) as typeof own;
-    expect(() => planOnHosts(twice({ hold: undefined }), cluster({ programs }))).toThrow('a host that is cut off');
-    expect(planOnHosts(twice({}), cluster({ programs }))).toHaveLength(6);
+    const cut = (id: string) => ({ ...own.steps[0], id });
+    const planOf = (...steps: object[]) => planOnHosts({ ...own, steps } as typeof own, cluster({ programs }));
+    expect(() => planOf(cut('a'), cut('b'), { heal: 'a' })).toThrow('step 3 could give a virtual IP to a host');
+    expect(planOf(cut('a'), { heal: 'a' }, cut('b'), { heal: 'b' })).toHaveLength(6);
+    expect(planOf(cut('a'), cut('b'), { heal: 'all' })).toHaveLength(6);
   });
 });
 

@@ -10,7 +10,7 @@ import { isSameRef } from '../remote/remote.js';
 import { roleOf } from '../scenario/checks/targets.js';
 import { hasData } from '../scenario/data.js';
 import type { FaultStep, Scenario } from '../scenario/schema.js';
-import { isFault, singleSteps } from '../scenario/steps.js';
+import { isFault, isHealOf, singleSteps } from '../scenario/steps.js';
 
 /** A fault of a scenario on one of the nodes that its target can stand for. */
 export interface PossibleFault {
@@ -76,7 +76,7 @@ export function planOnHosts(
     const host = drillOf(node, cluster)?.host;
     return { ...fault, action, hurts: action && host ? hurtBy(action, host) : [] };
   });
-  refuseEarlyReturn(plan);
+  refuseEarlyReturn(scenario, plan);
   return plan;
 }
 
@@ -91,17 +91,15 @@ function hurtBy({ isWholeHost, hits = [], alsoStops = [], resets = [] }: HostAct
 }
 
 /** A heal that starts keepalived on a host that another fault still cuts off would draw the virtual IP there. */
-function refuseEarlyReturn(plan: readonly PlannedFault[]): void {
-  const starting = plan.filter(
-    ({ action }) => action?.withdraws ?? (action?.alsoStops?.length && action.hits?.some((one) => one.virtualIps)),
-  );
-  for (const cut of starting.filter(({ action }) => action?.withdraws)) {
-    const mayOverlap = ({ step, number, node }: PlannedFault): boolean =>
-      step !== cut.step &&
-      isSameRef(node.ref, cut.node.ref) &&
-      (number === cut.number || (number < cut.number ? step : cut.step).hold === undefined);
-    const other = starting.find(mayOverlap);
-    if (other) throw notOnHosts(`the heal of step ${other.number} could give a virtual IP to a host that is cut off`);
+function refuseEarlyReturn({ steps }: Scenario, plan: readonly PlannedFault[]): void {
+  let inForce: PlannedFault[] = [];
+  for (const { step, index } of singleSteps(steps)) {
+    const healed = inForce.filter((fault) => isHealOf(step, fault.step.id));
+    inForce = [...inForce.filter((fault) => !healed.includes(fault)), ...plan.filter((fault) => fault.step === step)];
+    const isCutOff = ({ node }: PlannedFault): boolean =>
+      inForce.some((cut) => cut.action?.withdraws && isSameRef(cut.node.ref, node.ref));
+    if (healed.some((fault) => fault.action?.hits?.some(({ virtualIps }) => virtualIps) && isCutOff(fault)))
+      throw notOnHosts(`the heal in step ${index + 1} could give a virtual IP to a host that is still cut off`);
   }
 }
 
