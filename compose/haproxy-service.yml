@@ -32,3 +32,4 @@ services:
       CHAOS_HAPROXY_RETRIES: ${PATRONI_CHAOS_HAPROXY_RETRIES:-2}
       # "shutdown-sessions", or empty to omit the option.
       CHAOS_HAPROXY_ON_MARKED_DOWN: ${PATRONI_CHAOS_HAPROXY_ON_MARKED_DOWN-shutdown-sessions}
+      CHAOS_HAPROXY_WORKAROUND: ${PATRONI_CHAOS_HAPROXY_WORKAROUND:-true}

@@ -8,8 +8,8 @@ description: >
   As leader-kill, with a logical subscriber that follows the leader through HAProxy. Its slot is permanent: Patroni
   copies it to the replicas and advances it there about every loop_wait. The slot of the new leader is a little behind,
   and the subscriber tells the new leader from where to go on. So no row is missed, and none arrives twice. HAProxy
-  gives up a connection to a dead server before it can mark that server down: otherwise it can hold the subscriber in
-  such a connection without an end (docs/findings.md#hanging-subscriber).
+  gives up a connection to a dead server before it can mark that server down, so that even one without our workaround
+  seldom holds the subscriber in such a connection (docs/findings.md#hanging-subscriber).
 reference: Patroni's features/permanent_slots.feature
 tags: [leader, failover, logical]
 stack:

@@ -67,8 +67,7 @@ it('drills the twin of the hosts, and not the hosts', async () => {
       OUT,
       '--json',
     ]);
-    // The twin's HAProxy 3.0.11 leaves a session hanging in some switchovers, which is a harm.
-    expect((JSON.parse(stdout) as AuditResult).drills[0]?.state, stderr).toMatch(/^(passed|harm)$/);
+    expect((JSON.parse(stdout) as AuditResult).drills[0]?.state, stderr).toBe('passed');
     // The timeline of every member.
     expect((await patronictl(lab, 'list -f tsv')).match(/\t(running|streaming)\t1\b/g)).toHaveLength(3);
   });

@@ -65,7 +65,9 @@ it('names HAProxy for a pool that a switchover has frozen, and a connect timeout
     { name: 'plain', driver: 'psycopg', settings: { num_workers: 1 }, wait: '15s' },
     { name: 'timed', driver: 'psycopg', settings: { num_workers: 1, connect_timeout: 2 } },
   ];
-  const { exitCode, output, read } = await run('frozen-pool', clients, { settings: { haproxyRetries: 10 } });
+  const { exitCode, output, read } = await run('frozen-pool', clients, {
+    settings: { haproxyRetries: 10, haproxyWorkaround: false },
+  });
   const bug = 'haproxy-frozen-connections';
   expect(exitCode, output).toBe(1);
   expect(output).toContain('Upgrade HAProxy');

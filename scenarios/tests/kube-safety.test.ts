@@ -53,8 +53,7 @@ describe('nothing is changed', () => {
     const before = await membersOf(lab, BILLING);
     const args = ['audit', '--kube', BILLING, '--drills', 'switchover', '--json', '--out', join(REPORTS, lab.name)];
     const { stdout, stderr } = await startCli(args, lab.environment);
-    // The twin's HAProxy 3.0.11 leaves a session hanging in some switchovers, which is a harm.
-    expect((JSON.parse(stdout) as AuditResult).drills[0]?.state, stderr).toMatch(/^(passed|harm)$/);
+    expect((JSON.parse(stdout) as AuditResult).drills[0]?.state, stderr).toBe('passed');
     expect(await membersOf(lab, BILLING)).toEqual(before);
   });
 

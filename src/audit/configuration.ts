@@ -126,7 +126,7 @@ function expectedConfig(stack: Stack, { topology, settings }: ResolvedStack, ver
 
 /** Otherwise the twin has the proxy of its profile, which is not the user's to fix. */
 function hasOwnProxy({ settings }: Stack): boolean {
-  return Object.keys(settings).some((name) => name.startsWith('haproxy'));
+  return Object.keys(settings).some((name) => name.startsWith('haproxy') && name !== 'haproxyWorkaround');
 }
 
 /** The table of settings has only the options of the first server. */

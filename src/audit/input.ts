@@ -9,8 +9,9 @@ import type { Scenario } from '../scenario/schema.js';
 import { parseStack } from '../scenario/stack-file.js';
 import type { WrittenPackages } from '../topology/packages.js';
 import { chosenSettings } from '../topology/replication.js';
+import { loadTopology, usesSetting } from '../topology/topology.js';
 import type { Running } from '../components/known-bugs/bug.js';
-import { withNearestPackages } from '../import/versions.js';
+import { settingsForRelease, withNearestPackages } from '../import/versions.js';
 import type { KubeOptions } from '../remote/kube/kubectl.js';
 
 export type Stack = Scenario['stack'];
@@ -59,7 +60,7 @@ async function readSources(options: InputOptions): Promise<Input> {
   if (path !== undefined) {
     const text = await readUserText(path, 'a stack file');
     const stack = withoutMode(await parseStack(text, path));
-    return { stack: running ? withNearestPackages(stack, running) : stack, running, stackFile: { path, text } };
+    return { stack: running ? await withReleases(stack, running) : stack, running, stackFile: { path, text } };
   }
   const rest = url === undefined ? undefined : restEndpoint(url, options);
   const hosts = await readNamedHosts(options);
@@ -67,6 +68,12 @@ async function readSources(options: InputOptions): Promise<Input> {
   const [only, second] = imported.read.haproxy?.files ?? [];
   const haproxyPath = second || only?.folder !== undefined ? undefined : only?.path;
   return { stack: await parseImported(imported, options), imported, running: imported.running, haproxyPath };
+}
+
+async function withReleases(stack: Stack, running: Running): Promise<Stack> {
+  const hasProxy = usesSetting(await loadTopology(stack.topology), 'haproxyWorkaround');
+  const settings = { ...stack.settings, ...(hasProxy && settingsForRelease(running)) };
+  return withNearestPackages({ ...stack, settings }, running);
 }
 
 /** A fix may change a setting that `replication` stands for. */

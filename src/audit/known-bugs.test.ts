@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
@@ -9,6 +9,7 @@ import { configurationOf, warningsOf } from './configuration.js';
 import { readInput } from './input.js';
 import { isBugOfTwin, limitsOfReleases } from './known-bugs.js';
 import { combineFixes } from './patch/combine-fixes.js';
+import { AuditStore } from './store.js';
 import { writeCase } from './testing/cases.js';
 
 const directory = mkdtempSync(join(tmpdir(), 'known-bugs-'));
@@ -33,6 +34,33 @@ it.each([
   expect(isBugOfTwin(id, run, configuration)).toBe(!isBlamed);
   expect(limitsOfReleases(configuration, [run]).join().includes("The twin's HAProxy")).toBe(!isBlamed);
   expect(shutdownSessionsCaveats(configuration)).toHaveLength(caveats);
+});
+
+it.each([
+  [undefined, undefined],
+  ['2.6.12', undefined],
+  ['3.0.11', false],
+  ['3.0.20', false],
+  ['3.2.4', undefined],
+])('gives the twin of HAProxy %s haproxyWorkaround: %s, and no filter in its file', async (haproxy, workaround) => {
+  const stack = join(directory, 'stack.yaml');
+  writeFileSync(stack, 'topology: haproxy\n');
+  for (const source of [files, { stack }]) {
+    const input = await readInput({ ...source, running: { haproxy } });
+    expect(input.stack.settings.haproxyWorkaround).toBe(workaround);
+    expect(input.stack.haproxy ?? '').not.toContain('filter');
+    expect((await configurationOf(input)).proxy !== undefined).toBe(source === files);
+  }
+});
+
+it('resumes an audit whose twin had the bug without asking for it', async () => {
+  for (const source of [files, {}]) {
+    const { stack } = await readInput({ ...source, running: { haproxy: '3.0.11' } });
+    const store = AuditStore.open(mkdtempSync(join(directory, 'audit-')));
+    await store.storeTwin({ ...stack, settings: { ...stack.settings, haproxyWorkaround: undefined } });
+    await store.storeTwin(stack);
+    await expect(store.storeTwin({ ...stack, nodes: 5 })).rejects.toMatchObject({ code: 'AUDIT_CHANGED' });
+  }
 });
 
 it('fixes frozen connections by a filter, which the rule then accepts', async () => {

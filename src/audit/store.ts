@@ -47,7 +47,7 @@ export class AuditStore {
   async storeTwin(stack: Stack): Promise<void> {
     const [path, text] = [join(this.path, 'stack.yaml'), stringify(stack, { lineWidth: 0 })];
     if (!existsSync(path)) return writeWhole(path, text);
-    if (withSizesOfToday(readFileSync(path, 'utf8')) === withSizesOfToday(text)) return;
+    if (comparable(readFileSync(path, 'utf8')) === comparable(text)) return;
     const hint = 'Begin a new audit, without --resume.';
     throw new UsageError('the configuration has changed since this audit began', { code: 'AUDIT_CHANGED', hint });
   }
@@ -91,4 +91,11 @@ function withSizesOfToday(stack: string): string {
   return stack
     .replace(/(basebackupMaxRate: \d+[kM])$/m, '$1B/s')
     .replace(/walSegmentMegabytes: (\d+)$/m, 'walSegmentSize: $1MB');
+}
+
+/** Twins of earlier releases did not have to ask for HAProxy's bug. */
+function comparable(stack: string): string {
+  return withSizesOfToday(stack)
+    .replace(/^ {2}haproxyWorkaround: false\n/m, '')
+    .replace(/^settings: \{\}$/m, 'settings:');
 }

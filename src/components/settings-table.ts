@@ -231,6 +231,11 @@ export const SETTINGS = {
       .describe('HAProxy on-marked-down; empty: sessions stay with a server that is marked down.'),
     { unit: 'text', historyKey: 'onMarkedDown', reportLabel: 'HAProxy on-marked-down' },
   ),
+  haproxyWorkaround: haproxy(
+    'filter',
+    toggle.describe('Keeps HAProxy 2.8 to 3.1 from freezing connections, by a filter; false: it has that bug.'),
+    { unit: 'toggle', defaultValue: true, historyKey: 'hasWorkaround', reportLabel: 'HAProxy workaround' },
+  ),
   ...VIP_SETTINGS,
   subscriberSlot: {
     component: 'subscriber',

@@ -16,6 +16,8 @@ export interface ProgramsInForce {
     timeoutCheckMs: number;
     timeoutConnectMs: number;
     onMarkedDown: string;
+    /** Whether the stack kept it from freezing connections. Absent in older histories, and for a user's own proxy. */
+    hasWorkaround?: boolean;
   };
   /** What moves an address; absent where none does. */
   vip?: {

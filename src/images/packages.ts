@@ -15,6 +15,13 @@ export const POSTGRESQL_IN: Readonly<Record<Suite, string>> = {
   forky: '18',
 };
 
+export const HAPROXY_IN: Readonly<Record<Suite, string>> = {
+  bullseye: '2.2.9',
+  bookworm: '2.6.12',
+  trixie: '3.0.11',
+  forky: '3.2.26',
+};
+
 /** A program that may come from another suite than the rest of the stack: one of PROGRAMS (topology/packages.ts). */
 type Program = string;
 

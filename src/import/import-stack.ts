@@ -25,7 +25,7 @@ import { filled, takeSettings } from './patroni-settings.js';
 import { importProxies, readProxies } from './proxies.js';
 import { discoverCluster, type RunningCluster } from '../components/patroni/discover.js';
 import { Findings, Section } from './section.js';
-import { nearestPackages, runningOf } from './versions.js';
+import { nearestPackages, runningOf, settingsForRelease } from './versions.js';
 import { overruledVersions, unusedOfEnv } from './unused-inputs.js';
 import { takeTls } from './tls.js';
 import type { Running } from '../components/known-bugs/bug.js';
@@ -180,6 +180,7 @@ async function importSources(sources: Sources, refusesBroken: boolean): Promise<
     ...dcs.settings,
     ...(maxRate === '' ? {} : { basebackupMaxRate: `${maxRate}B/s` }),
     ...proxies.settings,
+    ...settingsForRelease(versions),
   };
   const stack: StackInput = {
     topology: topology.name,

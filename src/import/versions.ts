@@ -1,18 +1,11 @@
 import { isSince, PATRONI_IN } from '../components/patroni/versions.js';
-import { DEFAULT_SUITE, POSTGRESQL_IN, SUITES, type Suite } from '../images/packages.js';
+import { DEFAULT_SUITE, HAPROXY_IN, POSTGRESQL_IN, SUITES, type Suite } from '../images/packages.js';
 import type { Change } from '../topology/changes.js';
 import { branchOf, presenceIn, type Running } from '../components/known-bugs/bug.js';
 import { FROZEN_CONNECTIONS } from '../components/known-bugs/table.js';
 import type { Scenario } from '../scenario/schema.js';
 
 const HOW = 'changed: the nearest version that Debian has is';
-
-const HAPROXY_IN: Readonly<Record<Suite, string>> = {
-  bullseye: '2.2.9',
-  bookworm: '2.6.12',
-  trixie: '3.0.11',
-  forky: '3.2.26',
-};
 
 /** What a cluster has told of its versions, and for the rest what its user has stated. */
 export function runningOf(told: Running, stated: Running = {}): Running {
@@ -56,6 +49,12 @@ export function withNearestPackages(stack: Scenario['stack'], stated: Running): 
     ...(moved.length > 0 && { versions: { ...stack.versions, ...Object.fromEntries(moved) } }),
     ...(changes.length > 0 && { changes: [...(stack.changes ?? []), ...changes] }),
   };
+}
+
+/** The twin of an HAProxy that has or may have the bug of frozen connections keeps it. */
+export function settingsForRelease({ haproxy }: Running = {}): { haproxyWorkaround?: false } {
+  const isSound = haproxy === undefined || presenceIn(FROZEN_CONNECTIONS, haproxy) === 'absent';
+  return isSound ? {} : { haproxyWorkaround: false };
 }
 
 /** That branch or the next, which reads the older one's file; but one with the bug for a release that has it. */

@@ -5,11 +5,10 @@ import { KNOWN_BUGS } from '../components/known-bugs/table.js';
 /** Tag of the scenarios that reproduce a published bug. They are no part of the catalogue. */
 export const TRACK_RECORD = 'track-record';
 
-/** A published bug of Patroni that a scenario reproduces: it fails on one Debian release and passes on another. */
+/** A published bug that a scenario reproduces: it fails on one Debian release and passes on another. */
 const writtenBug = z.strictObject({
   numbers: z
     .array(z.int().positive())
-    .min(1)
     .describe("Numbers of the report and of the change that fixed it, in Patroni's repository."),
   presentIn: z.enum(SUITES).describe('A Debian release that has the bug: bookworm.'),
   absentIn: z.enum(SUITES).describe('One that has not: trixie.'),
@@ -21,7 +20,7 @@ const writtenBug = z.strictObject({
 
 const RECORDED = new Map(
   KNOWN_BUGS.flatMap(({ id, upstream, record, fails }) =>
-    record ? [[id, { numbers: upstream.map(Number), ...record, fails: [...fails] }] as const] : [],
+    record ? [[id, { numbers: upstream.filter(Number.isInteger), fails, ...record }] as const] : [],
   ),
 );
 

@@ -31,6 +31,7 @@ const SETTINGS: TableSettings = profileSchema.parse({
   haproxyTimeoutServer: '60m',
   haproxyRetries: 2,
   haproxyOnMarkedDown: 'shutdown-sessions',
+  haproxyWorkaround: true,
   dataDisk: '',
 });
 

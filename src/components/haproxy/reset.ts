@@ -12,10 +12,7 @@ import type { StackNode } from '../cluster.js';
  * Applies the settings to the proxies and drops the sessions that an earlier run left in them. If needed this is done
  * by a reload, so container and address stay.
  *
- * HAProxy 3.0.11 keeps a session for ever, in spite of `timeout connect`, if its client gave up while HAProxy was still
- * connecting to a server and that server is then marked down with on-marked-down shutdown-sessions. The client side is
- * in CLOSE_WAIT, the server side in SYN_SENT. A killed leader leaves about 350 at 100 writes/s. In the first campaigns
- * the seventh round had used up maxconn 2000, and writes never came back. A single run is not affected.
+ * Without `haproxyWorkaround`, a few failovers would use up maxconn (docs/findings.md#leaked-sessions).
  * @throws EnvironmentError `WAIT_TIMEOUT` when the proxy does not settle; Error when it refuses the settings.
  */
 export async function resetHaproxy(

@@ -56,8 +56,8 @@ export interface KnownBug {
   upstream: readonly (number | string)[];
   /** What helps without an upgrade, in sentences. */
   workaround?: string;
-  /** Debian releases on which its scenario in the track record fails, and passes. */
-  record?: { presentIn: Suite; absentIn: Suite };
+  /** Debian releases on which its scenario in the track record fails, and passes; its checks, if not `fails`. */
+  record?: { presentIn: Suite; absentIn: Suite; fails?: string[] };
   /** The command that shows a bug without a `record`. */
   command?: string;
   /** The checks that it can turn red. */

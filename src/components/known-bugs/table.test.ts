@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { HAPROXY_IN } from '../../images/packages.js';
 import { PATRONI_IN } from '../patroni/versions.js';
 import { fixAfter, presenceIn } from './bug.js';
 import { KNOWN_BUGS } from './table.js';
@@ -31,6 +32,7 @@ it.each([
 it.each(KNOWN_BUGS.flatMap((bug) => (bug.record ? { id: bug.id, bug, ...bug.record } : [])))(
   'agrees with the track record about $id',
   ({ bug, presentIn, absentIn }) => {
-    expect([presentIn, absentIn].map((suite) => presenceIn(bug, PATRONI_IN[suite]))).toEqual(['present', 'absent']);
+    const releases = bug.program === 'haproxy' ? HAPROXY_IN : PATRONI_IN;
+    expect([presentIn, absentIn].map((suite) => presenceIn(bug, releases[suite]))).toEqual(['present', 'absent']);
   },
 );

@@ -51,7 +51,7 @@ export const FROZEN_CONNECTIONS: KnownBug = {
   workaround:
     `Until then, give clients a connect timeout, or add \`filter ${UNFREEZING_FILTER}\` to each section with ` +
     'servers.',
-  command: 'run switchover --clients psycopg',
+  record: { presentIn: 'trixie', absentIn: 'forky', fails: ['clients'] },
   fails: [],
   faults: [],
 };

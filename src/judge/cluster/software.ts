@@ -39,6 +39,7 @@ export function setupOf({ facts, scenario: { stack } }: Analysis, config = facts
   const { versions, nodes } = facts.start;
   return {
     ...exposureOf(stack, config),
+    ...(config.haproxy?.hasWorkaround && { freezingPorts: [] }),
     // A checkout has the number of the release before it, whatever was fixed since.
     releases: { patroni: stack.patroniSource ? [] : [versions.patroni], haproxy: [versions['haproxy']] },
     usesEtcd: usesEtcd(nodes),

@@ -31,6 +31,16 @@ describe('a connection without a timeout', () => {
   const untimed = (change: Partial<Attempt> = {}): HistoryBuilder =>
     leaderKill().add({ kind: 'untimed-connect', unc: 0, src: 'untimed', port: 'write', ...HUNG, ...change });
 
+  it.for([
+    [undefined, [BUG]],
+    [false, [BUG]],
+    [true, []],
+  ] as const)('goes by the workaround that the run has recorded: %s', ([hasWorkaround, shown]) => {
+    const haproxy = hasWorkaround === undefined ? {} : { hasWorkaround };
+    const builder = untimed().without(({ kind }) => kind === 'config');
+    expect(shownIn(judged(builder.config({ haproxy })))).toEqual(shown);
+  });
+
   it('that outlives the shutdown of its server names the bug, and leaves the verdict', () => {
     const result = judged(untimed());
     expect(result.verdict).toBe('pass');

@@ -6,7 +6,7 @@ import { loadRoute, recordsOf } from '../../components/routers.js';
 import type { Scenario } from '../../scenario/schema.js';
 import { refuseUnknownSettings } from '../../topology/versions.js';
 import { SETTING_ROWS } from '../../components/settings-table.js';
-import { settingsOnRoute, type StackSettings } from '../../components/settings.js';
+import { settingsOnRoute, type SettingOverrides, type StackSettings } from '../../components/settings.js';
 import { usesSetting, type Topology } from '../../topology/topology.js';
 import { patroniNodes, type Cluster } from '../../components/cluster.js';
 import { patroniInForce, valuesInForce, type Ask } from './in-force.js';
@@ -20,15 +20,17 @@ import { clientOf } from '../load/targets.js';
  */
 export async function effectiveConfig(
   cluster: Cluster,
-  { stack: { routes }, load }: Pick<Scenario, 'stack' | 'load'>,
+  { stack: { routes, project }, load }: Pick<Scenario, 'stack' | 'load'>,
   settings: StackSettings,
 ): Promise<Omit<EffectiveConfig, 'kind' | 'id' | 't' | 'unc' | 'src'>> {
   const [member] = patroniNodes(cluster);
   if (!member) throw new Error('a stack without a Patroni node');
   refuseUnknownSettings(settings, cluster);
   const config = await retry(`the configuration from ${member.name}`, () => patroniConfig(member));
+  // Only our own images have the workaround.
+  const unset = project && { haproxyWorkaround: undefined };
   const inForceOn = ({ route }: Pick<ReturnType<typeof loadRoute>, 'route'>) =>
-    programsInForce(settingsOnRoute(settings, route), cluster.topology);
+    programsInForce({ ...settingsOnRoute(settings, route), ...unset }, cluster.topology);
   return {
     patroni: patroniInForce(config, cluster.versions.patroni),
     ...dcsInForce(settings, cluster.topology),
@@ -45,7 +47,7 @@ export function dcsInForce(settings: StackSettings, topology: Topology): Pick<Ef
 }
 
 /** What the programs beside Patroni run with. */
-export function programsInForce(settings: StackSettings, topology: Topology): ProgramsInForce {
+export function programsInForce(settings: SettingOverrides, topology: Topology): ProgramsInForce {
   const inForce = SETTING_ROWS.filter(([name, row]) => row.historyKey !== undefined && usesSetting(topology, name));
   const components = new Set(inForce.map(([, { component }]) => component));
   const others = [...components].filter((component) => component !== 'patroni');

@@ -1,3 +1,5 @@
+import { referencesOf } from '../../../components/known-bugs/bug.js';
+import { KNOWN_BUGS } from '../../../components/known-bugs/table.js';
 import type { Scenario } from '../../../scenario/schema.js';
 import { markdownTable } from '../readme-sections.js';
 
@@ -50,7 +52,7 @@ export function recordTable(entries: readonly Entry[], results: Results): string
   const rows = entries.map(({ name, title, bug }) => {
     const [present, absent] = [bug.presentIn, bug.absentIn].map((suite) => results[name]?.[suite]);
     return [
-      bug.numbers.map(issueLink).join(', '),
+      (bug.numbers.length > 0 ? bug.numbers.map(issueLink) : commitLinks(name)).join(', '),
       `[${title}](../../scenarios/track-record/${name}.yaml)`,
       `${bug.presentIn}: ${rateText(present)}`,
       `${bug.absentIn}: ${rateText(absent)}`,
@@ -58,12 +60,18 @@ export function recordTable(entries: readonly Entry[], results: Results): string
       present && present.reproduced > 0 ? present.commit : '–',
     ];
   });
-  return markdownTable(['Patroni', 'the bug', 'has it', 'has it not', 'command', 'last reproduced'], rows);
+  return markdownTable(['upstream', 'the bug', 'has it', 'has it not', 'command', 'last reproduced'], rows);
 }
 
 /** Patroni's repository redirects from an issue to a pull request of that number. */
 function issueLink(number: number): string {
   return `[#${number}](https://github.com/patroni/patroni/issues/${number})`;
+}
+
+function commitLinks(id: string): string[] {
+  return KNOWN_BUGS.filter((bug) => bug.id === id)
+    .flatMap(referencesOf)
+    .map(({ name, url }) => `[${name}](${url})`);
 }
 
 /** "**5 of 5**, 2 on a busy machine, Patroni 3.0.2" */
