@@ -54,8 +54,9 @@ export async function readHaproxy(
   { docker }: Pick<Engine, 'docker'>,
   { container, programs }: ContainerPrograms,
 ): Promise<RunningHaproxy | null> {
+  const { haproxy = '' } = Object.fromEntries(programs);
   const lines = [];
-  for (const named of configPathsIn(programs.get('haproxy')?.trim().split(' ') ?? [])) {
+  for (const named of configPathsIn(haproxy.trim().split(' '))) {
     const path = posix.resolve(container.inspected.Config.WorkingDir || '/', named);
     const listed = await execute(docker, container.id, ['sh', '-c', LIST_FOLDER, 'sh', path]).catch(() => path);
     for (const file of listed.split('\n').filter(Boolean).toSorted()) {

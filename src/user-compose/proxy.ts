@@ -43,6 +43,7 @@ export interface Proxy {
   program: ProxyName | 'proxy';
   /** Null where it is none, or its file cannot be read. */
   haproxy: HaproxyFile | null;
+  isUnread: boolean;
   /** False while a port of its file does not answer. */
   isWhole: boolean;
   /** The member at which its port for writes has ended. */
@@ -112,12 +113,14 @@ export async function proxyIn(place: Place, search: RouteSearch, members: readon
   if (takesReads) ports.set('readOnly', read.port);
   const program = programAt(main.number, programs, running);
   const chosen = { write: isReader ? undefined : main.number, read: read.number };
-  const haproxy = running && program === 'haproxy' ? haproxyFileOf(running, barred, chosen) : null;
+  const isPooled = POOLER_NAMES.some((name) => name === program);
+  const haproxy = running && !isPooled ? haproxyFileOf(running, barred, chosen) : null;
   // A node of role haproxy has settings, which reports show.
   const role = haproxy === null ? 'client' : 'haproxy';
   const node: StackNode = { name: beside.length > 0 ? `${service}-${program}` : service, role, ref, ip, ports };
   const isWhole = !usual || (main.number === usual.write.port && read.number === usual.read.port);
-  return { place, node, program, haproxy, isWhole, writesTo: isReader ? undefined : main.backend };
+  const isUnread = haproxy === null && !isPooled && programs.has('haproxy');
+  return { place, node, program, haproxy, isUnread, isWhole, writesTo: isReader ? undefined : main.backend };
 }
 
 /** Where HAProxy and a pooler share a host, a port that HAProxy's file lacks is the pooler's. */

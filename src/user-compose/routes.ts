@@ -87,7 +87,7 @@ export async function routesAmong(places: readonly Place[], search: RouteSearch)
   const used = ways[0]?.proxies ?? [];
   const taken = [...own, ...list, ...readers];
   const haproxy = [...used, ...taken].find((proxy) => proxy.haproxy !== null)?.haproxy;
-  const unread = taken.filter((proxy) => proxy.program === 'haproxy' && proxy.haproxy === null);
+  const unread = taken.filter(({ isUnread }) => isUnread);
   const unused = unusedIn(places, used, taken);
   return {
     nodes: taken.map(({ node }) => node),
