@@ -9,7 +9,6 @@ import { volumeOf } from '../pods/open.js';
 import { describeLack, lacking } from '../pods/rights.js';
 import { ApiRefusal, ask } from '../remote/kube/api.js';
 import { pythonCommand } from '../remote/kube/relay.js';
-import { execute } from '../remote/remote.js';
 
 const HAS_TOOLS = 'command -v nft || command -v iptables-restore';
 
@@ -65,7 +64,7 @@ export async function surveyPods(
   ): Promise<{ name: string; member: PodMember; kill: string | undefined }> => {
     const { name, pod, remote } = patroni.host;
     const command = pythonCommand(SUPERVISOR, String(patroni.program.pid));
-    const supervisor = (await execute(remote, command, { timeoutMs: timeout('answer') })).trim();
+    const supervisor = (await remote.exec(command, { timeoutMs: timeout('answer') })).stdout.trim();
     const member = {
       isLeader: patroni === leader,
       service: supervisor.startsWith('/') ? supervisor : undefined,

@@ -3,7 +3,7 @@ import { waitFor, type Seen } from '../../core/wait.js';
 import { ask } from '../../remote/kube/api.js';
 import { describeWait, readPod, statusOf } from '../../remote/kube/pod.js';
 import { pythonCommand } from '../../remote/kube/relay.js';
-import { execute, type NodeRef } from '../../remote/remote.js';
+import type { NodeRef } from '../../remote/remote.js';
 import type { Remotes } from '../../remote/remotes.js';
 import { isRetired } from './replacement.js';
 
@@ -71,8 +71,8 @@ export function awaitProgram(
     if (pod.metadata.deletionTimestamp !== undefined) return { done: false, saw: 'its pod is terminating' };
     const member = pod.metadata.annotations?.['status'] ?? '{}';
     const command = pythonCommand(ASK, program, member, pod.status.podIP ?? '');
-    const said = (await execute(remoteOf(ref), command, { timeoutMs: timeout('answer') })).trim();
-    if (said === 'answers') return answered;
+    const { stdout } = await remoteOf(ref).exec(command, { timeoutMs: timeout('answer') });
+    if (stdout.trim() === 'answers') return answered;
     return { done: false, saw: `its container runs, but ${name} does not answer` };
   };
   return waitFor(look, { what: `${name} in ${ref.id}`, timeoutMs, intervalMs: 500 });

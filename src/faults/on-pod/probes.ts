@@ -1,3 +1,4 @@
+import { isIP } from 'node:net';
 import type { Probes } from '../../components/pods.js';
 import { timeout } from '../../core/timeouts.js';
 import type { Pod } from '../../remote/kube/pod.js';
@@ -26,6 +27,6 @@ export async function probesOf({ spec, status }: Pod, remote: Remote): Promise<P
   );
   const gateways = await execute(remote, pythonCommand(GATEWAYS), { timeoutMs: timeout('answer') });
   const node = [status.hostIP ?? '', ...(status.hostIPs ?? []).map(({ ip }) => ip)];
-  const addresses = [...node, ...gateways.split('\n'), LINK_LOCAL].filter(Boolean);
-  return { addresses: [...new Set(addresses)], ports: [...new Set(ports)] };
+  const addresses = [...node, ...gateways.split('\n')].filter((address) => isIP(address) !== 0);
+  return { addresses: [...new Set([...addresses, LINK_LOCAL])], ports: [...new Set(ports)] };
 }
