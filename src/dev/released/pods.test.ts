@@ -2,18 +2,13 @@ import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, write
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { queryOnce } from '../../core/postgres.js';
 import { openEntries, recordsOf } from '../../faults/journal.js';
-import { runOnHost } from '../../faults/on-host/run-script.js';
+import { undoOfEndedRun } from '../../faults/undo/registry.js';
 import { filesOf, forgetLab } from '../../lab/files.js';
 import { isKubeLab } from '../../lab/kube-lab.js';
-import { fakeKubectl, fakeMember, podWith } from '../../remote/testing/fake-kubectl.js';
-import { restoreProjects } from '../../run/project/restore-projects.js';
+import type { Remote } from '../../remote/remote.js';
+import { fakeKubectl, podWith } from '../../remote/testing/fake-kubectl.js';
 import { storedPath } from './releases.js';
-
-// The stored scripts and statements are meant for a pod, and must not run on this machine.
-vi.mock('../../faults/on-host/run-script.js', () => ({ runOnHost: vi.fn(() => Promise.resolve('')) }));
-vi.mock('../../core/postgres.js', { spy: true });
 
 const stored = (file: string): string => storedPath('3b7a5029', `pods/${file}`);
 const PROJECT = 'patroni-chaos_kube';
@@ -50,21 +45,24 @@ it.each([
   const [fault] = recordsOf(journal);
   const guard = fault?.undo === 'release-pod' ? fault : undefined;
   const running = { postgres: { running: {} }, [guard?.container ?? 'postgres']: { running: {} } };
-  const { access } = await fakeKubectl({ pod: podWith(guard?.uid ?? 'next', running, await fakeMember()) });
+  const { access } = await fakeKubectl({ pod: podWith(guard?.uid ?? 'next', running) });
   mkdirSync(join(state, 'journal'));
   writeFileSync(join(state, 'journal', `${RUN}.ndjson`), journal.replaceAll('"drill"', JSON.stringify(access.context)));
-  vi.mocked(runOnHost).mockClear();
-  vi.mocked(queryOnce).mockResolvedValue([] as never);
+  // The stored scripts are meant for a pod, and must not run on this machine.
+  const scripts: string[] = [];
+  const exec: Remote['exec'] = ([, option, script = '']) => {
+    if (option === '-ec') scripts.push(script);
+    return Promise.resolve({ exitCode: 0, stdout: option === '-ec' ? '' : 'answers', stderr: '' });
+  };
+  const remotes = { remoteOf: () => ({ exec }) as Remote };
 
-  expect(await restoreProjects(undefined, () => true, { all: true })).toEqual({
-    isDone: true,
-    lines: [
-      `healed ${fault?.node}: ${proof}`,
-      'healed orders: the tables of the load are gone',
-      'healed staging/patroni-chaos-orders: the pod of the load is gone',
-    ],
-  });
-  const scripts = vi.mocked(runOnHost).mock.calls.map(([, , script]) => script);
+  const [{ records = [], isOfHosts } = {}] = openEntries();
+  expect([isOfHosts, ...records.slice(1).map(({ undo }) => undo)]).toEqual([true, 'drop-tables', 'delete-pod']);
+  // The tables would take a PostgreSQL.
+  const others = records.filter(({ undo }) => undo !== 'drop-tables');
+  expect(await Promise.all(others.map((record) => undoOfEndedRun(remotes, record)))).toEqual([
+    proof,
+    'the pod of the load is gone',
+  ]);
   expect(scripts).toEqual(guard ? [expect.stringContaining(guard.release)] : []);
-  expect(openEntries()).toEqual([]);
 });

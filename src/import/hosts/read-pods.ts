@@ -33,14 +33,21 @@ export async function patronisOf(
     return host?.programs[0] ? [{ ...(await readPatroni(host, host.programs[0])), host }] : [];
   };
   const all = (await Promise.all(candidatesAmong(pods, access, name).map(read))).flat();
-  const scopeOf = ({ values }: Patroni): string => scalarText(values['scope']);
-  const scopes = [...new Set(all.map(scopeOf))];
-  const named = all.filter((one) => scopesFor(name, [one.host.pod]).includes(scopeOf(one)));
-  const fitting = scopesFor(name, pods).find((scope) => named.some((one) => scopeOf(one) === scope));
-  const [first, ...others] = named.filter((one) => scopeOf(one) === fitting);
+  const [first, ...others] = membersNamed(all, name);
   if (first) return { scope: scopeOf(first), patronis: [first, ...others], pods };
+  const scopes = [...new Set(all.map(scopeOf))];
   const message = `expected a running Patroni of ${name} in the namespace ${access.namespace}, got ${scopes.join(', ') || 'none'}`;
   throw new UsageError(message, { code: 'NO_PATRONI' });
+}
+
+function scopeOf({ values }: Patroni): string {
+  return scalarText(values['scope']);
+}
+
+/** Those of the cluster that a name selects. A scope that is the name itself comes first. */
+export function membersNamed(all: readonly PodPatroni[], name: string): PodPatroni[] {
+  const exact = all.filter((one) => scopeOf(one) === name);
+  return exact.length > 0 ? exact : all.filter((one) => scopesFor(name, [one.host.pod]).includes(scopeOf(one)));
 }
 
 /**
