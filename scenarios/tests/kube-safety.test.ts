@@ -1,4 +1,4 @@
-import { writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, readlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import type { AuditResult } from '../../src/audit/result.js';
@@ -34,6 +34,26 @@ const audit = async (cluster: string) => {
 };
 const OF_PODS = /pod|budget|emptydir|liveness|grace/;
 
+/** The TCP ports on which a process listens, as lines of /proc/net/tcp. */
+function listenersOf(pid: number | undefined): string[] {
+  const open = readdirSync(`/proc/${pid}/fd`).flatMap((fd) => {
+    try {
+      return readlinkSync(`/proc/${pid}/fd/${fd}`);
+    } catch {
+      return [];
+    }
+  });
+  return readFileSync('/proc/net/tcp', 'utf8')
+    .split('\n')
+    .filter((line) => line.includes(' 0A ') && open.includes(`socket:[${line.trim().split(/ +/)[9]}]`));
+}
+
+function scenarioFile(name: string, steps: object[]): string {
+  const file = join(lab.kubeconfig, '..', `${name}.yaml`);
+  writeFileSync(file, JSON.stringify({ name, steps, expect: { leader: 'stays', writeOutage: 'any' } }));
+  return file;
+}
+
 describe('nothing is changed', () => {
   it('without consent, by a dry run, an audit or an import', async () => {
     const before = await specs(ORDERS);
@@ -49,10 +69,13 @@ describe('nothing is changed', () => {
     expect(await specs(ORDERS)).toBe(before);
   });
 
-  it('by an audit with drills, which run on the twin', async () => {
+  it('by an audit with drills, which run on the twin while no port leads to the pods', async () => {
     const before = await membersOf(lab, BILLING);
     const args = ['audit', '--kube', BILLING, '--drills', 'switchover', '--json', '--out', join(REPORTS, lab.name)];
-    const { stdout, stderr } = await startCli(args, lab.environment);
+    const run = startCli(args, lab.environment);
+    await said(run, /^Running \d+ drill/m);
+    expect(listenersOf(run.pid)).toEqual([]);
+    const { stdout, stderr } = await run;
     expect((JSON.parse(stdout) as AuditResult).drills[0]?.state, stderr).toBe('passed');
     expect(await membersOf(lab, BILLING)).toEqual(before);
   });
@@ -81,13 +104,33 @@ describe('nothing is changed', () => {
   it('where a disruption budget refuses the eviction, or a deleted pod would have to stay down', async () => {
     await kubectl(lab, ORDERS, 'create poddisruptionbudget leader --selector spilo-role=master --min-available 1');
     const before = await specs(ORDERS);
-    const refused = await startKubeDrill(lab, ORDERS, 'leader-restart');
+    const dry = await startOn(lab, ORDERS, ['run', 'leader-restart', '--dry-run']);
+    const refused = await kubeDrill(lab, ORDERS, 'leader-restart');
     await kubectl(lab, ORDERS, 'delete poddisruptionbudget leader');
-    expect([refused.exitCode, refused.stderr]).toEqual([2, expect.stringContaining('disruption budget')]);
-    const file = join(lab.kubeconfig, '..', 'held.yaml');
-    const steps = [{ fault: 'stop', target: 'any-replica', hold: '60s' }];
-    writeFileSync(file, JSON.stringify({ name: 'held', steps, expect: { leader: 'stays', writeOutage: 'none' } }));
+    expect([dry.exitCode, dry.stdout]).toEqual([2, expect.stringMatching(/is skipped.*disruption budget/)]);
+    expect(refused).toMatchObject({
+      verdict: 'skipped',
+      faults: [],
+      cause: expect.stringContaining('budget') as string,
+    });
+    const file = scenarioFile('held', [{ fault: 'stop', target: 'any-replica', hold: '60s' }]);
     expect((await kubeDrill(lab, ORDERS, file)).cause).toContain('returns at once');
+    expect(await specs(ORDERS)).toBe(before);
+  });
+
+  it('where a new pod would bring a pending update', async () => {
+    const change = (spec: object) => kubectl(lab, ORDERS, 'patch statefulset orders --patch', JSON.stringify({ spec }));
+    const before = await specs(ORDERS);
+    await change({
+      updateStrategy: { type: 'OnDelete', rollingUpdate: null },
+      template: { metadata: { annotations: { pending: 'yes' } } },
+    });
+    onTestFinished(async () => {
+      await change({ template: { metadata: { annotations: null } } });
+    });
+    const dry = await startOn(lab, ORDERS, ['run', 'leader-stop', 'leader-restart', 'leader-kill', '--dry-run']);
+    expect([dry.exitCode, dry.stdout.match(/is skipped.*pending update/g)?.length]).toEqual([2, 3]);
+    expect((await kubeDrill(lab, ORDERS, 'leader-stop')).cause).toContain('pending update');
     expect(await specs(ORDERS)).toBe(before);
   });
 
@@ -122,6 +165,31 @@ describe('nothing is changed', () => {
   it('where rights are missing, which are all named', async () => {
     const { exitCode, stderr } = await startKubeDrill(lab, 'default/orders', 'leader-stop');
     expect([exitCode, stderr]).toEqual([3, expect.stringMatching(/create pods\/exec.*delete pods/s)]);
+  });
+});
+
+describe('a Patroni that runit leaves down after SIGTERM', () => {
+  const terminated = (hold: string) =>
+    scenarioFile('terminated', [
+      { fault: 'process', target: 'any-replica', process: 'patroni', signal: 'terminate', hold },
+    ]);
+
+  it('is started by the heal', async () => {
+    await whole(ORDERS);
+    const { verdict, cause, faults } = await kubeDrill(lab, ORDERS, terminated('5s'));
+    expect([verdict, cause]).toEqual(['pass', null]);
+    expect(JSON.stringify(faults)).toContain('Patroni answers again');
+  });
+
+  it('is started by its guard after kill -9 of the harness', async () => {
+    await whole(ORDERS);
+    const run = startKubeDrill(lab, ORDERS, terminated('5m'));
+    await said(run, / effective/);
+    run.kill('SIGKILL');
+    expect(await statesOf(lab, ORDERS)).toContain('replica stopped');
+    await expect.poll(() => statesOf(lab, ORDERS), PATIENTLY).toEqual([...WHOLE, 'undefined undefined']);
+    const heal = await startCli(['heal'], lab.environment);
+    expect([heal.exitCode, heal.stdout]).toEqual([0, expect.stringContaining('Patroni answers again')]);
   });
 });
 
@@ -160,6 +228,36 @@ it('cuts a pod without root off from the API, once Pod Security allows it, and r
   expect([second.exitCode, second.stdout + second.stderr]).toEqual([3, expect.stringContaining('another drill has')]);
   const { exitCode, stdout } = await first;
   expect(exitCode, stdout).toBe(0);
+});
+
+it("cuts a pod off from a server that is no member, while the kubelet's probes go on", async () => {
+  await Promise.all([whole(ORDERS), whole(BILLING)]);
+  await kubectl(lab, BILLING, 'label --overwrite namespace restricted pod-security.kubernetes.io/enforce=privileged');
+  const replica = (await membersOf(lab, BILLING)).find(({ state }) => state === WHOLE[1]);
+  const [archive] = await membersOf(lab, ORDERS);
+  const reaches = (cluster: string, pod = '', address = '') =>
+    kubectl(
+      lab,
+      cluster,
+      `exec ${pod} -- python3 -c`,
+      `import socket; s = socket.socket(); s.settimeout(3); print(s.connect_ex(('${address}', 8008)) == 0)`,
+    );
+  const both = () =>
+    Promise.all([reaches(BILLING, replica?.name, archive?.ip), reaches(ORDERS, archive?.name, replica?.ip)]);
+  const restarts = () =>
+    kubectl(lab, BILLING, `get pod ${replica?.name} -o jsonpath={.status.containerStatuses..restartCount}`);
+  const before = await restarts();
+  expect(await both()).toEqual(['True', 'True']);
+  // Longer than its liveness probe would bear.
+  const run = startKubeDrill(
+    lab,
+    BILLING,
+    scenarioFile('alone', [{ fault: 'partition', target: replica?.name, hold: '35s' }]),
+  );
+  await said(run, / effective/);
+  expect(await both()).toEqual(['False', 'False']);
+  expect((await run).stderr).toContain('Patroni answers again');
+  expect(await restarts()).toBe(before);
 });
 
 it('warns of every mistake of a careless StatefulSet, and neither signals its PID 1 nor deletes its data', async () => {

@@ -64,8 +64,8 @@ it.each([
 it('shows that PostgreSQL ends with a Patroni that is the main process of its container', async () => {
   await whole(BILLING);
   const result = await kubeDrill(lab, BILLING, 'patroni-kill');
-  expect(result.verdict).not.toBe('pass');
-  expect(result.checks.find(({ name }) => name === 'timeline')?.verdict).not.toBe('pass');
+  expect(result.verdict, result.cause ?? '').toBe('fail');
+  expect(failed(result)).toContain('timeline');
   expect(result.checks.filter(({ name }) => /^(lost|stale)-writes$/.test(name)).map(({ verdict }) => verdict)).toEqual([
     'pass',
     'pass',
