@@ -56,7 +56,7 @@ it.each([
   };
   const remotes = { remoteOf: () => ({ exec }) as Remote };
 
-  const [{ records = [], isOfHosts } = {}] = openEntries();
+  const { records, isOfHosts } = openEntries()[0] ?? { records: [] };
   expect([isOfHosts, ...records.slice(1).map(({ undo }) => undo)]).toEqual([true, 'drop-tables', 'delete-pod']);
   // The tables would take a PostgreSQL.
   const others = records.filter(({ undo }) => undo !== 'drop-tables');
