@@ -1,5 +1,6 @@
 import { isIP } from 'node:net';
 import { posix } from 'node:path';
+import type { ProgramName } from '../components/host.js';
 import { timeout } from '../core/timeouts.js';
 import type { Remote } from '../remote/remote.js';
 import type { HostProgram } from './survey.js';
@@ -27,13 +28,17 @@ export async function findVirtualIps(remote: Remote, program: HostProgram): Prom
     const paths = path === undefined ? usual : [posix.resolve(directory || '/', path)];
     return (await remote.exec(['sh', '-c', SHOW, 'sh', ...paths], { timeoutMs: timeout('step') })).stdout;
   };
-  if (name === 'keepalived') return addressesOfKeepalived(await read(option('-f', '--use-file'), KEEPALIVED_FILES));
-  if (name !== 'vip-manager') return undefined;
-  const address =
-    option('--ip', '-ip') ??
-    environment['VIP_IP'] ??
-    /^ip: *["']?([\da-f.:]+)/im.exec(await read(option('--config', '-config') ?? environment['VIP_CONFIG']))?.[1];
-  return address !== undefined && isIP(address) !== 0 ? [address] : [];
+  const finders: Partial<Record<ProgramName, () => Promise<string[]>>> = {
+    keepalived: async () => addressesOfKeepalived(await read(option('-f', '--use-file'), KEEPALIVED_FILES)),
+    'vip-manager': async () => {
+      const address =
+        option('--ip', '-ip') ??
+        environment['VIP_IP'] ??
+        /^ip: *["']?([\da-f.:]+)/im.exec(await read(option('--config', '-config') ?? environment['VIP_CONFIG']))?.[1];
+      return address !== undefined && isIP(address) !== 0 ? [address] : [];
+    },
+  };
+  return finders[name]?.();
 }
 
 /** The first word of each line in the blocks `virtual_ipaddress` and `virtual_ipaddress_excluded`. */

@@ -95,7 +95,7 @@ function refuseEarlyReturn({ steps }: Scenario, plan: readonly PlannedFault[]): 
   let inForce: PlannedFault[] = [];
   for (const { step, index } of singleSteps(steps)) {
     const healed = inForce.filter((fault) => isHealOf(step, fault.step.id));
-    inForce = [...inForce.filter((fault) => !healed.includes(fault)), ...plan.filter((fault) => fault.step === step)];
+    inForce = [...inForce.filter((one) => !healed.includes(one)), ...plan.filter((fault) => fault.step === step)];
     const isCutOff = ({ node }: PlannedFault): boolean =>
       inForce.some((cut) => cut.action?.withdraws && isSameRef(cut.node.ref, node.ref));
     if (healed.some((fault) => fault.action?.hits?.some(({ virtualIps }) => virtualIps) && isCutOff(fault)))
