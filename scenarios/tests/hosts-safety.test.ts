@@ -1,6 +1,9 @@
 import { readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { dirname, join } from 'node:path';
+import { execa } from 'execa';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { shellQuoted } from '../../src/core/shell.js';
+import type { RunResult } from '../../src/judge/run-result.js';
 import type { Lab } from '../../src/lab/lab.js';
 import { said, startCli } from './support/cli.js';
 import {
@@ -25,6 +28,15 @@ beforeAll(async () => {
 afterAll(() => labDown('safety'));
 
 const whole = (timeout = 90_000) => expect.poll(() => troubleOf(lab), { timeout, interval: 2000 }).toEqual([]);
+
+/** The host of a run's first fault, once that is in force. */
+async function hostHitBy(run: ReturnType<typeof startDrill>): Promise<string> {
+  let lines = '';
+  run.stderr.on('data', (text: Buffer) => (lines += text.toString()));
+  await said(run, / effective/);
+  expect(lines).toContain(' effective');
+  return /\((db\d)\S*\) effective/.exec(lines)?.[1] ?? '';
+}
 
 describe('a drill is refused', () => {
   it('without the name of the cluster, and a dry run changes nothing', async () => {
@@ -104,13 +116,112 @@ describe('after kill -9 of the harness, the lab heals with no further command', 
   });
 });
 
+describe('a fault that can hit more than its target', () => {
+  const asRoot = (script: string, hosts = lab.hosts.map(({ name }) => name)) =>
+    Promise.all(hosts.map((name) => onHost(lab, name, `sudo -n sh -ec ${shellQuoted(script)}`)));
+  const afterwards = (script: string): void =>
+    onTestFinished(async () => {
+      await asRoot(script);
+    });
+  /** Until the end of the test. */
+  const addUnitFile = async (path: string, lines: string): Promise<void> => {
+    const file = `/etc/systemd/system/${path}`;
+    afterwards(`rm -f ${file}; systemctl daemon-reload`);
+    await asRoot(`mkdir -p ${dirname(file)}; echo ${shellQuoted(lines)} > ${file}; systemctl daemon-reload`);
+  };
+  const scenarioOf = (name: string, step: object): string => {
+    const file = join(lab.folder, `${name}.yaml`);
+    writeFileSync(
+      file,
+      JSON.stringify({ name, title: name, steps: [step], expect: { leader: 'any', writeOutage: 'any' } }),
+    );
+    return withReducedLoad(file);
+  };
+
+  it('needs consent for the units that stop with it, and its guard starts them again', async () => {
+    await whole();
+    await addUnitFile('patroni@.service.d/needs.conf', '[Unit]\nRequires=etcd.service\nAfter=etcd.service');
+    await addUnitFile('app.service', '[Unit]\nBindsTo=patroni@17-staging.service\n[Service]\nExecStart=sleep 9999');
+    await asRoot('systemctl start app');
+    const args = ['run', scenarioOf('etcd-stop', { fault: 'stop', target: 'dcs-follower', hold: '60s' })];
+    const refused = await startDrill(lab, args);
+    expect([refused.exitCode, refused.stdout + refused.stderr]).toEqual([
+      2,
+      expect.stringContaining('staging,app.service'),
+    ]);
+    const run = startDrill(lab, args, 'staging,app.service');
+    const host = await hostHitBy(run);
+    run.kill('SIGKILL');
+    await run;
+    const stateOfApp = async () => (await asRoot('systemctl is-active app || true', [host])).join();
+    expect(await stateOfApp()).toBe('inactive');
+    await expect.poll(stateOfApp, { timeout: 90_000, interval: 2000 }).toBe('active');
+    const heal = await startCli(['heal']);
+    expect(heal.stdout).toContain(`healed ${host}-etcd: etcd, Patroni answer again`);
+    await asRoot('systemctl stop app');
+  });
+
+  it('is planned as a reboot where Patroni can open a watchdog, and is healed after the reset', async () => {
+    await whole();
+    // A plain file resets nothing, so the test does that itself.
+    afterwards('rm -f /run/dog /dev/watchdog; systemctl enable -q haproxy');
+    await asRoot('install -o postgres /dev/null /run/dog; ln -s /run/dog /dev/watchdog; systemctl disable -q haproxy');
+    const refused = await startDrill(lab, ['run', 'patroni-freeze']);
+    expect([refused.exitCode, refused.stdout + refused.stderr]).toEqual([
+      2,
+      expect.stringMatching(/watchdog\s+may\s+reset/),
+    ]);
+    await asRoot('systemctl enable -q haproxy');
+    const run = startDrill(lab, ['run', withReducedLoad('patroni-freeze'), '--json']);
+    const host = await hostHitBy(run);
+    await execa('sh', ['-c', lab.power.off.replace('{host}', host)]);
+    // Longer than the heal of a freeze takes elsewhere.
+    await said(run, / healing/);
+    await sleep(45_000);
+    await execa('sh', ['-c', lab.power.on.replace('{host}', host)]);
+    const { stdout, stderr } = await run;
+    const { verdict, headline } = JSON.parse(stdout) as RunResult;
+    expect(stderr).toContain('the host was reset, and has booted; Patroni answers again');
+    expect([verdict, headline]).toEqual(['pass', expect.stringContaining(`The watchdog reset ${host}`)]);
+  });
+
+  it('is in force when its stop takes longer than 90 s', async () => {
+    await whole();
+    await addUnitFile('haproxy.service.d/slow.conf', '[Service]\nExecStop=sleep 110\nTimeoutStopSec=120');
+    const { stderr } = await startDrill(lab, [
+      'run',
+      scenarioOf('slow-stop', { fault: 'stop', target: 'haproxy', hold: '1s' }),
+    ]);
+    expect(stderr).toMatch(/effective.*stopped gracefully .* after 11\d\.\d s[^]*healed.*HAProxy answers again/);
+  });
+
+  it('is not healed by a unit that runs while its Patroni does not answer', async () => {
+    await whole();
+    await addUnitFile('patroni@.service.d/mute.conf', '[Service]\nExecStart=\nExecStart=sleep 9999');
+    const step = { fault: 'process', target: 'any-replica', process: 'patroni', signal: 'terminate', hold: '60s' };
+    const run = startDrill(lab, ['run', scenarioOf('terminated', step)]);
+    const host = await hostHitBy(run);
+    run.kill('SIGINT');
+    expect((await run).stderr).not.toContain(`(${host}) healed`);
+    const failed = await startCli(['heal']);
+    expect([failed.exitCode, failed.stdout]).toEqual([
+      3,
+      expect.stringMatching(/could not heal db\d: .*no answer from Patroni/),
+    ]);
+    const mend = 'rm /etc/systemd/system/patroni@.service.d/mute.conf; systemctl daemon-reload';
+    await asRoot(`${mend}; systemctl restart patroni@17-staging`, [host]);
+    const healed = await startCli(['heal']);
+    expect([healed.exitCode, healed.stdout]).toEqual([
+      0,
+      expect.stringContaining(`healed ${host}: Patroni answers again`),
+    ]);
+  });
+});
+
 it('does not count a host as healed that it cannot reach, and says last what is left there', async () => {
   await whole();
   const run = startDrill(lab, ['run', withReducedLoad('patroni-freeze')]);
-  let lines = '';
-  run.stderr.on('data', (text: Buffer) => (lines += text.toString()));
-  await said(run, / effective/);
-  const host = /\((db\d)\) effective/.exec(lines)?.[1] ?? '';
+  const host = await hostHitBy(run);
   // The host lifts this by itself, since we could not.
   const lift = 'systemd-run --on-active=75 --timer-property=AccuracySec=1s nft delete table inet away';
   const block =
