@@ -176,17 +176,20 @@ describe('a Patroni that runit leaves down after SIGTERM', () => {
 
   it('is started by the heal', async () => {
     await whole(ORDERS);
-    const { verdict, cause, faults } = await kubeDrill(lab, ORDERS, terminated('5s'));
-    expect([verdict, cause]).toEqual(['pass', null]);
-    expect(JSON.stringify(faults)).toContain('Patroni answers again');
+    const { exitCode, stdout, stderr } = await startKubeDrill(lab, ORDERS, terminated('5s'));
+    expect([exitCode, stderr], stdout).toEqual([0, expect.stringContaining('Patroni answers again')]);
   });
 
   it('is started by its guard after kill -9 of the harness', async () => {
     await whole(ORDERS);
-    const run = startKubeDrill(lab, ORDERS, terminated('5m'));
+    const run = startKubeDrill(lab, ORDERS, terminated('300s'));
     await said(run, / effective/);
     run.kill('SIGKILL');
-    expect(await statesOf(lab, ORDERS)).toContain('replica stopped');
+    const { signal, stderr } = await run;
+    expect(signal, stderr).toBe('SIGKILL');
+    const service = `exec ${/\((orders-\d)\) effective/.exec(stderr)?.[1]} -- sv status /run/service/patroni`;
+    await expect.poll(() => kubectl(lab, ORDERS, service), PATIENTLY).toMatch(/^down/);
+    await expect.poll(() => kubectl(lab, ORDERS, service), PATIENTLY).toMatch(/^run/);
     await expect.poll(() => statesOf(lab, ORDERS), PATIENTLY).toEqual([...WHOLE, 'undefined undefined']);
     const heal = await startCli(['heal'], lab.environment);
     expect([heal.exitCode, heal.stdout]).toEqual([0, expect.stringContaining('Patroni answers again')]);
