@@ -17,22 +17,25 @@ interface ComposeFile {
  */
 export function readCompose(file: string): ComposeFile {
   const { services = {}, ...rest } = parsed(file);
-  return { ...rest, services: Object.fromEntries(Object.keys(services).map((name) => [name, serviceOf(file, name)])) };
+  return {
+    ...structuredClone(rest),
+    services: Object.fromEntries(Object.keys(services).map((name) => [name, serviceOf(file, name)])),
+  };
 }
 
 /** By text. Each service of each scenario asks for the same few files. */
 const known = new Map<string, ComposeFile>();
 
-/** A file that is added to another one may have no services. */
+/** Shared by all callers, who copy what they take. A file that is added to another one may have no services. */
 function parsed(file: string): Omit<ComposeFile, 'services'> & Partial<ComposeFile> {
   const text = readFileSync(file, 'utf8');
   const value = known.get(text) ?? (parse(text, { merge: true }) as ComposeFile);
   known.set(text, value);
-  return structuredClone(value);
+  return value;
 }
 
 function serviceOf(file: string, name: string): ComposeService {
-  const { extends: base, ...own } = parsed(file).services?.[name] ?? {};
+  const { extends: base, ...own } = structuredClone(parsed(file).services?.[name] ?? {});
   if (isMap(own['build']))
     own['build'] = { ...own['build'], context: resolve(dirname(file), String(own['build']['context'])) };
   if (!isMap(base)) return own;

@@ -147,10 +147,16 @@ function volumesOf(services: Topology['services'], file: string): Record<string,
   return Object.fromEntries(found);
 }
 
+/** An audit resolves the same stack several times in a row, and writing YAML is slow. */
+let last = { json: '', text: '' };
+
 /** Writes a compose file whose name is the hash of its content; returns its path. */
 function written(content: Record<string, unknown>): string {
+  const json = JSON.stringify(content);
   // By YAML 1.1, `restart: no` would be false: this version quotes it.
-  const text = stringify(content, { lineWidth: 0, aliasDuplicateObjects: false, version: '1.1' });
+  const text =
+    last.json === json ? last.text : stringify(content, { lineWidth: 0, aliasDuplicateObjects: false, version: '1.1' });
+  last = { json, text };
   const directory = join(stateDirectory(), 'compose');
   const file = join(directory, `${createHash('sha256').update(text).digest('hex').slice(0, 16)}.yml`);
   mkdirSync(directory, { recursive: true, mode: 0o700 });
