@@ -134,7 +134,7 @@ RUN apt-get update \
 ENTRYPOINT []
 CMD ["bash"]
 
-# Clients with real drivers. src/clients starts them, and no compose file does.
+# Clients with real drivers. src/scenario/clients starts them, and no compose file does.
 FROM base AS client-libpq
 RUN apt-get update \
  && apt-get install python3-psycopg2 \

@@ -3,13 +3,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test, type TestContext } from 'vitest';
 import { InterruptedError } from './core/errors.js';
-import { withLinksInto } from './library/attachment.js';
-import type { ClusterOptions, TestCluster } from './library/cluster.js';
-import { explain } from './library/explain.js';
-import { runScenario, type RunScenarioOptions } from './library/run-scenario.js';
-import { startCluster } from './library/start-cluster.js';
-import type { RunOutcome } from './library/outcome.js';
-import type { ScenarioInput } from './scenario/schema.js';
+import { withLinksInto } from './commands/library/attachment.js';
+import type { ClusterOptions, TestCluster } from './commands/library/cluster.js';
+import { explain } from './commands/library/explain.js';
+import { runScenario, type RunScenarioOptions } from './commands/library/run-scenario.js';
+import { startCluster } from './commands/library/start-cluster.js';
+import type { RunOutcome } from './commands/library/outcome.js';
+import type { ScenarioInput } from './scenario/file/schema.js';
 
 /** What a test may have besides the options of a run; its signal is the test's own. */
 export interface ScenarioTestOptions extends Omit<RunScenarioOptions, 'signal'> {

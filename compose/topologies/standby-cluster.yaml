@@ -1,5 +1,5 @@
 # Two Patroni clusters, each with its own etcd. The second site is a standby cluster of the first. HAProxy stands
-# outside both. The harness makes the services from those of composeFile (src/topology/two-sites.ts).
+# outside both. The harness makes the services from those of composeFile (src/cluster/topology/two-sites.ts).
 name: standby-cluster
 title: 2 sites of 1 × etcd and 2 × Patroni/PostgreSQL, 1 × HAProxy
 composeFile: ../docker-compose.yml

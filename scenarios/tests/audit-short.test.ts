@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import type { AuditResult } from '../../src/audit/result.js';
-import { CASES } from '../../src/audit/testing/cases.js';
+import type { AuditResult } from '../../src/commands/audit/result.js';
+import { CASES } from '../../src/commands/audit/testing/cases.js';
 import { startAudit } from './support/audit.js';
 
 it('the sample passes the drills that decide its RPO', async () => {

@@ -1,7 +1,7 @@
 import { basename } from 'node:path';
 import { createInterface } from 'node:readline';
 import { beforeAll, describe, expect, it } from 'vitest';
-import type { RunResult } from '../../src/judge/run-result.js';
+import type { RunResult } from '../../src/verdict/judge/run-result.js';
 import { needsMachineAlone, scenarioNamed, scenariosOf } from './support/catalogue.js';
 import { CATALOGUE_REPORTS, latestDirectory, startCli } from './support/cli.js';
 import { orphans } from './support/engine.js';

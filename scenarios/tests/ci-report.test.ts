@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, it } from 'vitest';
 import { packageRoot } from '../../src/core/paths.js';
-import type { RunResult } from '../../src/judge/run-result.js';
-import { exampleRun } from '../../src/report/testing/example.js';
+import type { RunResult } from '../../src/verdict/judge/run-result.js';
+import { exampleRun } from '../../src/verdict/report/testing/example.js';
 
 const RUNS: Record<string, Pick<RunResult, 'verdict' | 'cause'>> = {
   passed: { verdict: 'pass', cause: null },

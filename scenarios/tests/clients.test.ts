@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { stringify } from 'yaml';
 import { packageRoot } from '../../src/core/paths.js';
-import { contentHash, imageName, tagOf } from '../../src/images/build-context.js';
-import type { RunResult } from '../../src/judge/run-result.js';
+import { contentHash, imageName, tagOf } from '../../src/infra/images/build-context.js';
+import type { RunResult } from '../../src/verdict/judge/run-result.js';
 import { REPORTS, startCli } from './support/cli.js';
 
 const DIRECTORY = join(REPORTS, 'clients');

@@ -1,13 +1,13 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { parseQueueUrl } from '../../src/campaign/queue/address.js';
-import { abandonedRuns } from '../../src/campaign/queue/coordinators.js';
-import { holdRound } from '../../src/campaign/queue/hold.js';
-import { RoundQueue } from '../../src/campaign/queue/round-queue.js';
+import { parseQueueUrl } from '../../src/commands/campaign/queue/address.js';
+import { abandonedRuns } from '../../src/commands/campaign/queue/coordinators.js';
+import { holdRound } from '../../src/commands/campaign/queue/hold.js';
+import { RoundQueue } from '../../src/commands/campaign/queue/round-queue.js';
 import { settingsOf } from '../../src/cli/watch/hatest-options.js';
 import { withPasswords } from '../../src/cli/watch/password.js';
 import { Cleanup } from '../../src/core/cleanup.js';
-import { checkAccess } from '../../src/watch/check-access.js';
+import { checkAccess } from '../../src/commands/watch/check-access.js';
 import { startCli } from './support/cli.js';
 import { pooledNode, type PooledNode } from './support/pooled-node.js';
 

@@ -1,10 +1,10 @@
 import { execa } from 'execa';
 import { expect, it } from 'vitest';
-import { connectEngine } from '../../src/docker/engine.js';
-import { ensureImages } from '../../src/images/images.js';
-import { buildProxies } from '../../src/images/proxies.js';
-import { ensureBaseImage } from '../../src/setup/base-image.js';
-import { readHost } from '../../src/setup/host.js';
+import { connectEngine } from '../../src/infra/docker/engine.js';
+import { ensureImages } from '../../src/infra/images/images.js';
+import { buildProxies } from '../../src/infra/images/proxies.js';
+import { ensureBaseImage } from '../../src/infra/setup/base-image.js';
+import { readHost } from '../../src/infra/setup/host.js';
 
 const GONE = 'http://127.0.0.1:9/debian';
 

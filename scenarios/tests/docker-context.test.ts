@@ -6,12 +6,12 @@ import { beforeEach, expect, it, onTestFinished } from 'vitest';
 import { packageRoot } from '../../src/core/paths.js';
 import { findProgram } from '../../src/core/programs.js';
 import { retry } from '../../src/core/wait.js';
-import { connectEngine, type Engine } from '../../src/docker/engine.js';
-import { newRunOwner, PROJECT, PROJECT_LABEL, RUN_LABEL, runLabelOf } from '../../src/docker/labels.js';
-import { listResources } from '../../src/docker/sweep.js';
-import { buildImage } from '../../src/images/build.js';
-import { baseImageName } from '../../src/setup/base-image.js';
-import { withParts } from '../../src/images/parts.js';
+import { connectEngine, type Engine } from '../../src/infra/docker/engine.js';
+import { newRunOwner, PROJECT, PROJECT_LABEL, RUN_LABEL, runLabelOf } from '../../src/infra/docker/labels.js';
+import { listResources } from '../../src/infra/docker/sweep.js';
+import { buildImage } from '../../src/infra/images/build.js';
+import { baseImageName } from '../../src/infra/setup/base-image.js';
+import { withParts } from '../../src/infra/images/parts.js';
 import { skipWithout } from './support/platform.js';
 
 const SMALL = `

@@ -2,9 +2,9 @@ import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { connectEngine } from '../../src/docker/engine.js';
-import { COMPOSE_PROJECT } from '../../src/docker/labels.js';
-import { withLabels } from '../../src/docker/sweep.js';
+import { connectEngine } from '../../src/infra/docker/engine.js';
+import { COMPOSE_PROJECT } from '../../src/infra/docker/labels.js';
+import { withLabels } from '../../src/infra/docker/sweep.js';
 import { REPORTS, startCli } from './support/cli.js';
 import { leftBy } from './support/engine.js';
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { CampaignResult } from '../../src/campaign/campaign.js';
+import type { CampaignResult } from '../../src/commands/campaign/campaign.js';
 import { REPORTS, startCli } from './support/cli.js';
 import { orphans } from './support/engine.js';
 import { TESTS_SCOPE } from './support/with-scope.js';

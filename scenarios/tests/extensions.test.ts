@@ -2,14 +2,14 @@ import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { connectEngine } from '../../src/docker/engine.js';
+import { connectEngine } from '../../src/infra/docker/engine.js';
 import { ask } from '../../src/run/data/database.js';
 import { loadData, primaryOf } from '../../src/run/data/load-data.js';
 import { targetsOf } from '../../src/run/load/targets.js';
-import { scenarioFrom } from '../../src/scenario/load.js';
-import { provideImages } from '../../src/setup/stack-images.js';
-import { bringUp, removeStack } from '../../src/stack/stack.js';
-import { imageNeeds, resolveStack } from '../../src/topology/resolve-stack.js';
+import { scenarioFrom } from '../../src/scenario/file/load.js';
+import { provideImages } from '../../src/infra/setup/stack-images.js';
+import { bringUp, removeStack } from '../../src/targets/stack/stack.js';
+import { imageNeeds, resolveStack } from '../../src/cluster/topology/resolve-stack.js';
 
 /** With Latin-1 in comments, and a collation by the name that macOS has for it. */
 const SHOP = `/* Größen */ CREATE SCHEMA partman;

@@ -1,15 +1,15 @@
 import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { RoutesSummary } from '../../src/watch/hatest/routes-summary.js';
-import type { HatestSummary } from '../../src/watch/hatest/summary.js';
-import type { RunResult } from '../../src/judge/run-result.js';
-import { RUN_LABEL } from '../../src/docker/labels.js';
-import { connectEngine } from '../../src/docker/engine.js';
+import type { RoutesSummary } from '../../src/commands/watch/hatest/routes-summary.js';
+import type { HatestSummary } from '../../src/commands/watch/hatest/summary.js';
+import type { RunResult } from '../../src/verdict/judge/run-result.js';
+import { RUN_LABEL } from '../../src/infra/docker/labels.js';
+import { connectEngine } from '../../src/infra/docker/engine.js';
 import { resetTables } from '../../src/run/load/tables.js';
-import { removeStack } from '../../src/stack/stack.js';
-import { dial } from '../../src/workload/dial.js';
-import { routeTarget } from '../../src/workload/testing/route-target.js';
+import { removeStack } from '../../src/targets/stack/stack.js';
+import { dial } from '../../src/scenario/workload/dial.js';
+import { routeTarget } from '../../src/scenario/workload/testing/route-target.js';
 import { REPORTS, startCli } from './support/cli.js';
 import { countingProxy } from './support/counting-proxy.js';
 

@@ -3,8 +3,8 @@ import { dirname, join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { shellQuoted } from '../../src/core/shell.js';
-import type { RunResult } from '../../src/judge/run-result.js';
-import type { Lab } from '../../src/lab/lab.js';
+import type { RunResult } from '../../src/verdict/judge/run-result.js';
+import type { Lab } from '../../src/targets/lab/lab.js';
 import { said, startCli } from './support/cli.js';
 import {
   drill,

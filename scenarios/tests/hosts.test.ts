@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import type { Campaign } from '../../src/campaign/campaign.js';
-import type { Lab } from '../../src/lab/lab.js';
+import type { Campaign } from '../../src/commands/campaign/campaign.js';
+import type { Lab } from '../../src/targets/lab/lab.js';
 import { drill, labDown, labUp, powerOptions, startDrill, troubleOf } from './support/lab.js';
 import { withReducedLoad } from './support/reduced-load.js';
 

@@ -1,7 +1,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { listen } from '../../src/import/testing/proxies.js';
+import { listen } from '../../src/targets/import/testing/proxies.js';
 import { REPORTS, startCli } from './support/cli.js';
 import { withReducedLoad } from './support/reduced-load.js';
 

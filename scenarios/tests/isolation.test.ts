@@ -2,12 +2,12 @@ import { once } from 'node:events';
 import { createServer, type AddressInfo } from 'node:net';
 import { networkInterfaces } from 'node:os';
 import { expect, it } from 'vitest';
-import { nodeOf } from '../../src/components/cluster.js';
-import { runHelper } from '../../src/docker/helper-container.js';
-import { insertRules, rulesFor } from '../../src/faults/packet-filter.js';
+import { nodeOf } from '../../src/cluster/components/cluster.js';
+import { runHelper } from '../../src/infra/docker/helper-container.js';
+import { insertRules, rulesFor } from '../../src/scenario/faults/packet-filter.js';
 import { startClientContainer } from '../../src/run/data/client-container.js';
-import { createNetwork } from '../../src/stack/network.js';
-import { containerIdOf, requireDocker } from '../../src/remote/docker.js';
+import { createNetwork } from '../../src/targets/stack/network.js';
+import { containerIdOf, requireDocker } from '../../src/infra/remote/docker.js';
 import { withTwin } from './support/twin.js';
 
 /** Without isolation the same attempts get through, which proves the listeners. */

@@ -2,8 +2,8 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { stringify } from 'yaml';
-import type { Campaign } from '../../src/campaign/campaign.js';
-import type { RunResult } from '../../src/judge/run-result.js';
+import type { Campaign } from '../../src/commands/campaign/campaign.js';
+import type { RunResult } from '../../src/verdict/judge/run-result.js';
 import {
   BILLING,
   kubeDrill,

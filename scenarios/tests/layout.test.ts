@@ -1,13 +1,18 @@
 import { expect, it } from 'vitest';
-import { nodeOf, patroniNodes } from '../../src/components/cluster.js';
-import { patroniStatus, rawPatroniConfig, restOf } from '../../src/components/patroni/client.js';
-import { resetRouters } from '../../src/components/routers.js';
+import { nodeOf, patroniNodes } from '../../src/cluster/components/cluster.js';
+import { patroniStatus, rawPatroniConfig, restOf } from '../../src/cluster/components/patroni/client.js';
+import { resetRouters } from '../../src/cluster/components/routers.js';
 import { post } from '../../src/core/http.js';
-import { addressOn } from '../../src/docker/address.js';
-import { lastLogLines } from '../../src/docker/container-log.js';
-import { addWatchdogDevice, dynamicHbaOf, rewriteHaproxyFile, rewritePatroniFile } from '../../src/stack/rewrite.js';
-import { hbaFor, layoutWith, NODES } from '../../src/topology/testing/layouts.js';
-import { explainLog } from '../../src/topology/twin/log-causes.js';
+import { addressOn } from '../../src/infra/docker/address.js';
+import { lastLogLines } from '../../src/infra/docker/container-log.js';
+import {
+  addWatchdogDevice,
+  dynamicHbaOf,
+  rewriteHaproxyFile,
+  rewritePatroniFile,
+} from '../../src/targets/stack/rewrite.js';
+import { hbaFor, layoutWith, NODES } from '../../src/cluster/topology/testing/layouts.js';
+import { explainLog } from '../../src/cluster/topology/twin/log-causes.js';
 import { HAPROXY, resolved, withTwin, type WrittenStack } from './support/twin.js';
 
 const SOON = { timeout: 90_000, interval: 1000 };

@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
 import { packageRoot } from '../../src/core/paths.js';
-import type { RunResult } from '../../src/judge/run-result.js';
-import { readmeExamples } from '../../src/library/testing/readme.js';
+import type { RunResult } from '../../src/verdict/judge/run-result.js';
+import { readmeExamples } from '../../src/commands/library/testing/readme.js';
 import { REPORTS } from './support/cli.js';
 
 /** A user's project with the first example of the manual as its only test. */

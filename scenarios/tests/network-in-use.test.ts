@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import { connectEngine } from '../../src/docker/engine.js';
-import { newRunOwner, PROJECT, PROJECT_LABEL, RUN_LABEL, runLabelOf } from '../../src/docker/labels.js';
-import { listResources } from '../../src/docker/sweep.js';
-import { ensureImages } from '../../src/images/images.js';
+import { connectEngine } from '../../src/infra/docker/engine.js';
+import { newRunOwner, PROJECT, PROJECT_LABEL, RUN_LABEL, runLabelOf } from '../../src/infra/docker/labels.js';
+import { listResources } from '../../src/infra/docker/sweep.js';
+import { ensureImages } from '../../src/infra/images/images.js';
 import { startCli } from './support/cli.js';
 
 it('`down` says why a network that is in use stays, and removes it once it is free', async () => {

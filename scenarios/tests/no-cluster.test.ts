@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import type { NodeLayout } from '../../src/topology/layout.js';
-import { NoClusterError } from '../../src/stack/no-cluster.js';
-import { ACCOUNTS, hbaFor, layoutWith, NODES } from '../../src/topology/testing/layouts.js';
+import type { NodeLayout } from '../../src/cluster/topology/layout.js';
+import { NoClusterError } from '../../src/targets/stack/no-cluster.js';
+import { ACCOUNTS, hbaFor, layoutWith, NODES } from '../../src/cluster/topology/testing/layouts.js';
 import { HAPROXY, withTwin, type WrittenStack } from './support/twin.js';
 
 const first = (patroni1: NodeLayout): WrittenStack => ({ layout: layoutWith({ patroni1 }) });

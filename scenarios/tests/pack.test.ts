@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { packageRoot } from '../../src/core/paths.js';
-import { contentHash } from '../../src/images/build-context.js';
+import { contentHash } from '../../src/infra/images/build-context.js';
 import { installPacked, runIn, type Packed } from './support/packed.js';
 
 const empty = mkdtempSync(join(tmpdir(), 'patroni-chaos-pack-'));

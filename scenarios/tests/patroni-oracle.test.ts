@@ -2,16 +2,16 @@ import { readFileSync } from 'node:fs';
 import { execa } from 'execa';
 import fc from 'fast-check';
 import { beforeAll, expect, it } from 'vitest';
-import { readDynamicConfig, type DynamicConfig } from '../../src/components/patroni/dynamic-config.js';
-import { bootstrapConfig, withEnvironment } from '../../src/components/patroni/node-config.js';
-import { DEFAULT_PARAMETERS } from '../../src/components/patroni/parameters.js';
-import { parsePyYaml } from '../../src/components/patroni/pyyaml.js';
-import { readTags } from '../../src/components/patroni/tags.js';
-import { timesInForce } from '../../src/components/patroni/times-in-force.js';
-import type { Mapping } from '../../src/components/patroni/values.js';
-import { connectEngine } from '../../src/docker/engine.js';
-import { ensureImages } from '../../src/images/images.js';
-import { importTexts } from '../../src/import/testing/import-texts.js';
+import { readDynamicConfig, type DynamicConfig } from '../../src/cluster/components/patroni/dynamic-config.js';
+import { bootstrapConfig, withEnvironment } from '../../src/cluster/components/patroni/node-config.js';
+import { DEFAULT_PARAMETERS } from '../../src/cluster/components/patroni/parameters.js';
+import { parsePyYaml } from '../../src/cluster/components/patroni/pyyaml.js';
+import { readTags } from '../../src/cluster/components/patroni/tags.js';
+import { timesInForce } from '../../src/cluster/components/patroni/times-in-force.js';
+import type { Mapping } from '../../src/cluster/components/patroni/values.js';
+import { connectEngine } from '../../src/infra/docker/engine.js';
+import { ensureImages } from '../../src/infra/images/images.js';
+import { importTexts } from '../../src/targets/import/testing/import-texts.js';
 import { patroniFile } from './support/patroni-files.js';
 
 interface Answer {

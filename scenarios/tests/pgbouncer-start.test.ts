@@ -1,8 +1,8 @@
 import { execa } from 'execa';
 import { expect, it } from 'vitest';
-import { connectEngine } from '../../src/docker/engine.js';
-import { imageName } from '../../src/images/build-context.js';
-import { ensureImages } from '../../src/images/images.js';
+import { connectEngine } from '../../src/infra/docker/engine.js';
+import { imageName } from '../../src/infra/images/build-context.js';
+import { ensureImages } from '../../src/infra/images/images.js';
 
 /** The secret takes longer than the first look at the hosts' addresses, as on a busy machine. */
 const SLOW_START = `

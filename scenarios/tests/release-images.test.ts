@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import { prepareJob } from '../../src/run/jobs/prepare.js';
-import { connectEngine } from '../../src/docker/engine.js';
-import { provideImages } from '../../src/setup/stack-images.js';
-import { imageNeeds } from '../../src/topology/resolve-stack.js';
+import { connectEngine } from '../../src/infra/docker/engine.js';
+import { provideImages } from '../../src/infra/setup/stack-images.js';
+import { imageNeeds } from '../../src/cluster/topology/resolve-stack.js';
 import { REPORTS } from './support/cli.js';
 import { publishedBugs } from './support/published-bugs.js';
 

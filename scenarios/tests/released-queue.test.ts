@@ -1,13 +1,13 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import type { Campaign } from '../../src/campaign/campaign.js';
-import { startQueueServer } from '../../src/campaign/queue/queue-server.js';
-import { RoundQueue } from '../../src/campaign/queue/round-queue.js';
-import { SCHEMA } from '../../src/campaign/queue/tables.js';
+import type { Campaign } from '../../src/commands/campaign/campaign.js';
+import { startQueueServer } from '../../src/commands/campaign/queue/queue-server.js';
+import { RoundQueue } from '../../src/commands/campaign/queue/round-queue.js';
+import { SCHEMA } from '../../src/commands/campaign/queue/tables.js';
 import { Cleanup } from '../../src/core/cleanup.js';
 import { connect } from '../../src/core/libpq/client.js';
 import { storedJson, storedPath } from '../../src/dev/released/releases.js';
-import { connectEngine } from '../../src/docker/engine.js';
+import { connectEngine } from '../../src/infra/docker/engine.js';
 
 it("the queue's tables of 25b2268 keep their rows, and take a job", async ({ signal, onTestFinished }) => {
   const cleanup = new Cleanup();

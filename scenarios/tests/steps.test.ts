@@ -3,11 +3,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { stringify } from 'yaml';
-import { connectEngine } from '../../src/docker/engine.js';
-import { execute } from '../../src/docker/exec.js';
-import { parseRunLabel, RUN_LABEL } from '../../src/docker/labels.js';
-import type { RunResult } from '../../src/judge/run-result.js';
-import type { ScenarioInput } from '../../src/scenario/schema.js';
+import { connectEngine } from '../../src/infra/docker/engine.js';
+import { execute } from '../../src/infra/docker/exec.js';
+import { parseRunLabel, RUN_LABEL } from '../../src/infra/docker/labels.js';
+import type { RunResult } from '../../src/verdict/judge/run-result.js';
+import type { ScenarioInput } from '../../src/scenario/file/schema.js';
 import { REPORTS, startCli } from './support/cli.js';
 import { startedUntil } from './support/interrupt.js';
 

@@ -1,7 +1,7 @@
 import { afterAll, beforeEach, describe, expect, it } from 'vitest';
-import type { CampaignResult } from '../../src/campaign/campaign.js';
-import { connectEngine, type Engine } from '../../src/docker/engine.js';
-import { listResources } from '../../src/docker/sweep.js';
+import type { CampaignResult } from '../../src/commands/campaign/campaign.js';
+import { connectEngine, type Engine } from '../../src/infra/docker/engine.js';
+import { listResources } from '../../src/infra/docker/sweep.js';
 import { REPORTS, said, startCli } from './support/cli.js';
 import { orphans } from './support/engine.js';
 import { skipWithout } from './support/platform.js';

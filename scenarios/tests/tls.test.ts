@@ -4,11 +4,11 @@ import { parseEnv } from 'node:util';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { parse } from 'yaml';
 import type { TlsFiles } from '../../src/cli/machine/up-tls.js';
-import { askPatroni, restEndpoint } from '../../src/components/patroni/rest.js';
+import { askPatroni, restEndpoint } from '../../src/cluster/components/patroni/rest.js';
 import { post, type HttpEndpoint } from '../../src/core/http.js';
 import { packageRoot } from '../../src/core/paths.js';
-import { connectEngine } from '../../src/docker/engine.js';
-import { execute } from '../../src/docker/exec.js';
+import { connectEngine } from '../../src/infra/docker/engine.js';
+import { execute } from '../../src/infra/docker/exec.js';
 import { REPORTS, startCli } from './support/cli.js';
 
 const OUT = join(REPORTS, 'tls');

@@ -3,7 +3,7 @@ import { randomInt } from 'node:crypto';
 import { dirname, join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, expect, it } from 'vitest';
-import type { AuditResult } from '../../src/audit/result.js';
+import type { AuditResult } from '../../src/commands/audit/result.js';
 import { packageRoot } from '../../src/core/paths.js';
 import { REPORTS, startCli } from './support/cli.js';
 

@@ -2,10 +2,10 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { stringify } from 'yaml';
-import { connectEngine } from '../../src/docker/engine.js';
-import { execute } from '../../src/docker/exec.js';
-import { parseRunLabel, RUN_LABEL } from '../../src/docker/labels.js';
-import type { RunResult } from '../../src/judge/run-result.js';
+import { connectEngine } from '../../src/infra/docker/engine.js';
+import { execute } from '../../src/infra/docker/exec.js';
+import { parseRunLabel, RUN_LABEL } from '../../src/infra/docker/labels.js';
+import type { RunResult } from '../../src/verdict/judge/run-result.js';
 import { REPORTS, said, startCli } from './support/cli.js';
 import { withReducedLoad } from './support/reduced-load.js';
 

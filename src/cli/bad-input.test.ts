@@ -5,9 +5,9 @@ import { createServer as createTcpServer, type AddressInfo, type Server } from '
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { TEST_CERTIFICATE, TEST_KEY } from '../components/patroni/testing/certificate.js';
+import { TEST_CERTIFICATE, TEST_KEY } from '../cluster/components/patroni/testing/certificate.js';
 import type { ChaosError } from '../core/errors.js';
-import { message } from '../workload/testing/scripted-server.js';
+import { message } from '../scenario/workload/testing/scripted-server.js';
 import { importCommand } from './audit/import.js';
 import { watchCommand } from './watch/watch.js';
 

@@ -3,11 +3,11 @@ import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { removeDeadSocket, removeStalePidFile } from '../docker/stale-files.js';
+import { removeDeadSocket, removeStalePidFile } from '../infra/docker/stale-files.js';
 import { findProgram } from './programs.js';
 import { identify, isAlive, listProcesses, stillRuns } from './process-identity.js';
-import { readRecord, writeRecord } from '../docker/daemon-record.js';
-import { stopDaemon } from '../setup/stop-daemon.js';
+import { readRecord, writeRecord } from '../infra/docker/daemon-record.js';
+import { stopDaemon } from '../infra/setup/stop-daemon.js';
 
 let root: string;
 beforeEach(() => {

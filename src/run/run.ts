@@ -2,15 +2,15 @@ import { clockFrom, newClockOrigin, wallNow, type Clock, type ClockOrigin } from
 import { asChaosError, type ChaosError } from '../core/errors.js';
 import { Cleanup } from '../core/cleanup.js';
 import { sleep } from '../core/wait.js';
-import { requireCapabilities } from '../faults/capabilities.js';
+import { requireCapabilities } from '../scenario/faults/capabilities.js';
 import { PollRate } from '../history/poll-rate.js';
 import type { HistoryEvent, RecordEvent, RunPhase } from '../history/events.js';
 import { Recorder } from '../history/recorder.js';
-import type { RunResult } from '../judge/run-result.js';
-import { isFault, singleSteps } from '../scenario/steps.js';
-import { engineAnswers } from '../docker/engine.js';
-import { requireVersions } from '../topology/versions.js';
-import { remotesOf } from '../remote/remotes.js';
+import type { RunResult } from '../verdict/judge/run-result.js';
+import { isFault, singleSteps } from '../scenario/file/steps.js';
+import { engineAnswers } from '../infra/docker/engine.js';
+import { requireVersions } from '../cluster/topology/versions.js';
+import { remotesOf } from '../infra/remote/remotes.js';
 import { abortReason } from './abort-reason.js';
 import { withoutApplyDelay } from './config/apply-delay.js';
 import { awaitCaughtUp, awaitCondition, recovery } from './steps/conditions.js';
@@ -21,7 +21,7 @@ import { readAllLedgers } from './load/final-read.js';
 import { awaitLoopPhase } from './steps/ha-cycle.js';
 import { residueInNodes } from './stack/residue-and-orphans.js';
 import { requireFit } from './project/use-project.js';
-import { hasUsersProxy } from '../scenario/users-proxy.js';
+import { hasUsersProxy } from '../scenario/file/users-proxy.js';
 import { awaitReads, awaitRoutes, safeRoutes } from './load/route-proof.js';
 import { awaitFirstWrite, awaitSteadyLoad } from './load/steady.js';
 import { runRounds } from './steps/run-steps.js';
@@ -35,8 +35,8 @@ import { observeAndLoad } from './load/observe-and-load.js';
 import { PARTS } from './parts/registry.js';
 import { allowanceForData } from './data/database.js';
 import { startActions } from './steps/start-actions.js';
-import { requireCommandsAllowed } from '../scenario/commands.js';
-import { NoClusterError } from '../stack/no-cluster.js';
+import { requireCommandsAllowed } from '../scenario/file/commands.js';
+import { NoClusterError } from '../targets/stack/no-cluster.js';
 
 export interface RunOutcome {
   result: RunResult;
@@ -63,7 +63,7 @@ export async function runScenario(options: RunOptions): Promise<RunOutcome> {
   if (options.onEvent) recorder.subscribe(options.onEvent);
   const run = new Run(options, directory, recorder, origin, signal, (error) => stop.abort(error), startedAt);
   // Loaded while the stack goes down, when this thread has nothing else to do.
-  const loadJudge = () => Promise.all([import('../judge/judge.js'), import('./output/reports.js')]);
+  const loadJudge = () => Promise.all([import('../verdict/judge/judge.js'), import('./output/reports.js')]);
   const failure = await run.carryOut(() => void loadJudge().catch(() => undefined));
   await recorder.close();
   const [{ judge }, { writeReports }] = await loadJudge();

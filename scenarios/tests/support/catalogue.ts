@@ -1,11 +1,11 @@
 import { readFileSync } from 'node:fs';
 import { basename } from 'node:path';
-import { hasData } from '../../../src/scenario/data.js';
-import { findScenario } from '../../../src/scenario/find.js';
-import { loadScenarioFile } from '../../../src/scenario/load.js';
-import { DEFAULT_TOPOLOGY, type Scenario } from '../../../src/scenario/schema.js';
-import { selectScenarios } from '../../../src/scenario/select.js';
-import { topologyOf } from '../../../src/topology/topology.js';
+import { hasData } from '../../../src/scenario/file/data.js';
+import { findScenario } from '../../../src/scenario/file/find.js';
+import { loadScenarioFile } from '../../../src/scenario/file/load.js';
+import { DEFAULT_TOPOLOGY, type Scenario } from '../../../src/scenario/file/schema.js';
+import { selectScenarios } from '../../../src/scenario/file/select.js';
+import { topologyOf } from '../../../src/cluster/topology/topology.js';
 import { PLANTED } from './planted.js';
 import type { SUITE } from './suite.js';
 

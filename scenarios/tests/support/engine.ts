@@ -1,6 +1,6 @@
-import { connectEngine } from '../../../src/docker/engine.js';
-import { MANUAL_RUN, ownerState, ownScope, parseRunLabel } from '../../../src/docker/labels.js';
-import { avoidableLeftovers, listResources, type RunResources } from '../../../src/docker/sweep.js';
+import { connectEngine } from '../../../src/infra/docker/engine.js';
+import { MANUAL_RUN, ownerState, ownScope, parseRunLabel } from '../../../src/infra/docker/labels.js';
+import { avoidableLeftovers, listResources, type RunResources } from '../../../src/infra/docker/sweep.js';
 
 /** What dead runs have left on the engine. Excludes stacks that another scope keeps, or that were made by hand. */
 export async function orphans(scope = ownScope()): Promise<RunResources[]> {

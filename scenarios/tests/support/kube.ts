@@ -1,9 +1,9 @@
 import { delimiter, join } from 'node:path';
 import { execa } from 'execa';
-import { connectEngine } from '../../../src/docker/engine.js';
-import type { RunResult } from '../../../src/judge/run-result.js';
-import { kubeProgramsFolder } from '../../../src/lab/kube-image.js';
-import type { KubeLab } from '../../../src/lab/kube-lab.js';
+import { connectEngine } from '../../../src/infra/docker/engine.js';
+import type { RunResult } from '../../../src/verdict/judge/run-result.js';
+import { kubeProgramsFolder } from '../../../src/targets/lab/kube-image.js';
+import type { KubeLab } from '../../../src/targets/lab/kube-lab.js';
 import { REPORTS, startCli } from './cli.js';
 import { labDown } from './lab.js';
 import { withReducedLoad } from './reduced-load.js';

@@ -1,8 +1,8 @@
 import { execa } from 'execa';
 import type { TestContext } from 'vitest';
-import { bridgeObstacle } from '../../../src/components/vip/bridge-access.js';
-import { connectEngine } from '../../../src/docker/engine.js';
-import type { RunResult } from '../../../src/judge/run-result.js';
+import { bridgeObstacle } from '../../../src/cluster/components/vip/bridge-access.js';
+import { connectEngine } from '../../../src/infra/docker/engine.js';
+import type { RunResult } from '../../../src/verdict/judge/run-result.js';
 
 /** For each need of a test: why this platform does not meet it, or null. */
 const OBSTACLES = {

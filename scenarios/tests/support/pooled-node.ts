@@ -5,11 +5,11 @@ import getPort from 'get-port';
 import { expect, vi } from 'vitest';
 import type { Cleanup } from '../../../src/core/cleanup.js';
 import { ReopeningSession } from '../../../src/core/postgres.js';
-import { connectEngine } from '../../../src/docker/engine.js';
-import { newRunOwner, PROJECT, PROJECT_LABEL, RUN_LABEL, runLabelOf } from '../../../src/docker/labels.js';
-import { imageName } from '../../../src/images/build-context.js';
-import { ensureImages } from '../../../src/images/images.js';
-import { stackImages } from '../../../src/setup/stack-images.js';
+import { connectEngine } from '../../../src/infra/docker/engine.js';
+import { newRunOwner, PROJECT, PROJECT_LABEL, RUN_LABEL, runLabelOf } from '../../../src/infra/docker/labels.js';
+import { imageName } from '../../../src/infra/images/build-context.js';
+import { ensureImages } from '../../../src/infra/images/images.js';
+import { stackImages } from '../../../src/infra/setup/stack-images.js';
 
 type Ports = Record<'postgres' | 'pgbouncer' | 'rest', number>;
 

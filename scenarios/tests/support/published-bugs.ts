@@ -1,6 +1,6 @@
 import type { Bug } from '../../../src/dev/tables/track-record/record.js';
-import { SUITES, type Suite } from '../../../src/images/packages.js';
-import { loadScenarios } from '../../../src/scenario/find.js';
+import { SUITES, type Suite } from '../../../src/infra/images/packages.js';
+import { loadScenarios } from '../../../src/scenario/file/find.js';
 import { ofShard } from './suite.js';
 
 /** A scenario of the track record. */

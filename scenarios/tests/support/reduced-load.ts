@@ -2,7 +2,7 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { parseDocument } from 'yaml';
 import { REPORTS } from './cli.js';
-import { fileOfScenario } from '../../../src/scenario/find.js';
+import { fileOfScenario } from '../../../src/scenario/file/find.js';
 
 const LOAD = { writesPerSecond: 20, readsPerSecond: 10 };
 

@@ -1,11 +1,11 @@
 import type Docker from 'dockerode';
-import { nodeOf, type Cluster } from '../../../src/components/cluster.js';
-import { connectEngine, type Engine } from '../../../src/docker/engine.js';
-import { execute } from '../../../src/docker/exec.js';
-import { ensureImages } from '../../../src/images/images.js';
-import { scenarioSchema, type ScenarioInput } from '../../../src/scenario/schema.js';
-import { bringUp, removeStack } from '../../../src/stack/stack.js';
-import { resolveStack, type ResolvedStack } from '../../../src/topology/resolve-stack.js';
+import { nodeOf, type Cluster } from '../../../src/cluster/components/cluster.js';
+import { connectEngine, type Engine } from '../../../src/infra/docker/engine.js';
+import { execute } from '../../../src/infra/docker/exec.js';
+import { ensureImages } from '../../../src/infra/images/images.js';
+import { scenarioSchema, type ScenarioInput } from '../../../src/scenario/file/schema.js';
+import { bringUp, removeStack } from '../../../src/targets/stack/stack.js';
+import { resolveStack, type ResolvedStack } from '../../../src/cluster/topology/resolve-stack.js';
 
 export type WrittenStack = NonNullable<ScenarioInput['stack']>;
 

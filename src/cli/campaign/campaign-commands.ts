@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import type { CampaignCommandOptions } from '../../campaign/check-campaign.js';
+import type { CampaignCommandOptions } from '../../commands/campaign/check-campaign.js';
 import type { Act } from '../scenarios/list.js';
 import {
   addChoices,

@@ -2,16 +2,16 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, writeFil
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it } from 'vitest';
-import { analyse } from '../../campaign/analyse.js';
-import { CampaignStore } from '../../campaign/store.js';
-import { campaignByHand, cellByHand, roundByHand, roundsAround } from '../../campaign/testing/example.js';
-import type { Campaign } from '../../campaign/campaign.js';
+import { analyse } from '../../commands/campaign/analyse.js';
+import { CampaignStore } from '../../commands/campaign/store.js';
+import { campaignByHand, cellByHand, roundByHand, roundsAround } from '../../commands/campaign/testing/example.js';
+import type { Campaign } from '../../commands/campaign/campaign.js';
 import { ChaosError } from '../../core/errors.js';
 import { scenariosDirectory } from '../../core/paths.js';
-import { scenarioSchema } from '../../scenario/schema.js';
-import { PROJECT } from '../../user-compose/testing/description.js';
-import { saveBaseline } from '../../campaign/save-baseline.js';
-import { checkCampaign } from '../../campaign/check-campaign.js';
+import { scenarioSchema } from '../../scenario/file/schema.js';
+import { PROJECT } from '../../targets/compose/testing/description.js';
+import { saveBaseline } from '../../commands/campaign/save-baseline.js';
+import { checkCampaign } from '../../commands/campaign/check-campaign.js';
 import { campaignCommand } from './campaign.js';
 
 let out: string;

@@ -1,8 +1,8 @@
-import { analyse } from '../../campaign/analyse.js';
-import { mergeCampaigns } from '../../campaign/merge.js';
-import { renderCampaignSummary } from '../../campaign/report/terminal.js';
+import { analyse } from '../../commands/campaign/analyse.js';
+import { mergeCampaigns } from '../../commands/campaign/merge.js';
+import { renderCampaignSummary } from '../../commands/campaign/report/terminal.js';
 import { shownPath } from '../../core/shown-path.js';
-import { formatCount } from '../../report/format.js';
+import { formatCount } from '../../verdict/report/format.js';
 import { endWith, type SummaryScreen } from '../ending.js';
 import { exitCodeOfVerdict } from '../exit-code.js';
 import type { CommandResult } from '../scenarios/list.js';

@@ -1,6 +1,6 @@
 import { ExitCode, UsageError } from '../../core/errors.js';
-import { connectEngine } from '../../docker/engine.js';
-import { startTrialSwarm } from '../../setup/trial-swarm.js';
+import { connectEngine } from '../../infra/docker/engine.js';
+import { startTrialSwarm } from '../../infra/setup/trial-swarm.js';
 import { interruptible } from '../interrupt.js';
 import type { CommandResult } from '../scenarios/list.js';
 

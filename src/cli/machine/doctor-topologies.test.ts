@@ -1,8 +1,8 @@
 import { release } from 'node:os';
 import { createServer, type AddressInfo } from 'node:net';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import type { Engine } from '../../docker/engine.js';
-import { loadTopology, type Topology } from '../../topology/topology.js';
+import type { Engine } from '../../infra/docker/engine.js';
+import { loadTopology, type Topology } from '../../cluster/topology/topology.js';
 import { diagnoseTopologies, diagnoseTopology } from './doctor-topologies.js';
 
 /** An engine with some images, on which no container starts. */

@@ -1,11 +1,11 @@
-import { bridgeObstacle } from '../../components/vip/bridge-access.js';
+import { bridgeObstacle } from '../../cluster/components/vip/bridge-access.js';
 import { messageOf } from '../../core/errors.js';
-import type { Engine } from '../../docker/engine.js';
-import { requireTrial } from '../../faults/capabilities.js';
-import type { Trial } from '../../faults/trial.js';
-import { findImages } from '../../images/images.js';
-import { isFree, unsharedPorts } from '../../topology/ports.js';
-import { listTopologies, loadTopology, type Topology } from '../../topology/topology.js';
+import type { Engine } from '../../infra/docker/engine.js';
+import { requireTrial } from '../../scenario/faults/capabilities.js';
+import type { Trial } from '../../scenario/faults/trial.js';
+import { findImages } from '../../infra/images/images.js';
+import { isFree, unsharedPorts } from '../../cluster/topology/ports.js';
+import { listTopologies, loadTopology, type Topology } from '../../cluster/topology/topology.js';
 import type { Capability } from './doctor.js';
 
 /** Whether a topology can run on this machine, and what it needs for that. */

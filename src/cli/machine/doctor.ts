@@ -1,11 +1,11 @@
 import pc from 'picocolors';
 import { ExitCode } from '../../core/errors.js';
 import { stateDirectory } from '../../core/paths.js';
-import { TRIALS, tryAll } from '../../faults/capabilities.js';
-import { connectEngine, type Engine } from '../../docker/engine.js';
-import { readHost } from '../../setup/host.js';
-import { findImages } from '../../images/images.js';
-import { diagnose, type Diagnostics } from '../../setup/diagnostics.js';
+import { TRIALS, tryAll } from '../../scenario/faults/capabilities.js';
+import { connectEngine, type Engine } from '../../infra/docker/engine.js';
+import { readHost } from '../../infra/setup/host.js';
+import { findImages } from '../../infra/images/images.js';
+import { diagnose, type Diagnostics } from '../../infra/setup/diagnostics.js';
 import { diagnoseTopologies, type TopologyDiagnosis } from './doctor-topologies.js';
 import type { CommandResult } from '../scenarios/list.js';
 import { formatResults } from './setup.js';

@@ -4,12 +4,12 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { newRunOwner, runLabelOf } from '../../docker/labels.js';
-import { Journal, openEntries } from '../../faults/journal.js';
-import { ownState } from '../../faults/testing/own-state.js';
-import type { UndoData } from '../../faults/undo/registry.js';
-import { filesOf } from '../../lab/files.js';
-import { refOf } from '../../remote/kube/kubectl.js';
+import { newRunOwner, runLabelOf } from '../../infra/docker/labels.js';
+import { Journal, openEntries } from '../../scenario/faults/journal.js';
+import { ownState } from '../../scenario/faults/testing/own-state.js';
+import type { UndoData } from '../../scenario/faults/undo/registry.js';
+import { filesOf } from '../../targets/lab/files.js';
+import { refOf } from '../../infra/remote/kube/kubectl.js';
 import { healCommand } from './stacks.js';
 
 ownState();

@@ -1,14 +1,14 @@
 import { ExitCode } from '../../core/errors.js';
 import { shellQuoted } from '../../core/shell.js';
-import { connectEngine, type Engine } from '../../docker/engine.js';
-import { startKubeLab, type KubeLab } from '../../lab/kube-lab.js';
-import { removeLab, startLab, type Lab, type LabOptions } from '../../lab/lab.js';
-import { readHost } from '../../setup/host.js';
-import { ensureSshClient } from '../../setup/ssh-client.js';
+import { connectEngine, type Engine } from '../../infra/docker/engine.js';
+import { startKubeLab, type KubeLab } from '../../targets/lab/kube-lab.js';
+import { removeLab, startLab, type Lab, type LabOptions } from '../../targets/lab/lab.js';
+import { readHost } from '../../infra/setup/host.js';
+import { ensureSshClient } from '../../infra/setup/ssh-client.js';
 import { interruptible } from '../interrupt.js';
 import type { CommandResult } from '../scenarios/list.js';
 import { findProgram } from '../../core/programs.js';
-import { kubeProgramsFolder } from '../../lab/kube-image.js';
+import { kubeProgramsFolder } from '../../targets/lab/kube-image.js';
 
 const notify = (text: string): void => void process.stderr.write(`${text}\n`);
 

@@ -3,9 +3,9 @@ import pc from 'picocolors';
 import { ExitCode } from '../../core/errors.js';
 import { stateDirectory } from '../../core/paths.js';
 import { formatDuration } from '../../core/units.js';
-import { readHost } from '../../setup/host.js';
+import { readHost } from '../../infra/setup/host.js';
 import { withLock } from '../../core/machine-lock.js';
-import { setupSteps } from '../../setup/setup.js';
+import { setupSteps } from '../../infra/setup/setup.js';
 import {
   allDone,
   firstError,
@@ -13,8 +13,8 @@ import {
   type SetupStep,
   type StepResult,
   type StepLogger,
-} from '../../setup/setup-flow.js';
-import { stopDaemon } from '../../setup/stop-daemon.js';
+} from '../../infra/setup/setup-flow.js';
+import { stopDaemon } from '../../infra/setup/stop-daemon.js';
 import type { CommandResult } from '../scenarios/list.js';
 
 export interface SetupOptions {

@@ -1,9 +1,9 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { endpointOf, patroniNodes, type Cluster } from '../../components/cluster.js';
-import { findDcs } from '../../components/dcs-models.js';
-import { formatRest } from '../../components/patroni/rest.js';
-import { TLS_USER, type TlsPart } from '../../components/tls.js';
+import { endpointOf, patroniNodes, type Cluster } from '../../cluster/components/cluster.js';
+import { findDcs } from '../../cluster/components/dcs-models.js';
+import { formatRest } from '../../cluster/components/patroni/rest.js';
+import { TLS_USER, type TlsPart } from '../../cluster/components/tls.js';
 import { stateDirectory } from '../../core/paths.js';
 import { shellQuoted } from '../../core/shell.js';
 

@@ -1,6 +1,6 @@
 import { InvalidArgumentError, Option, type Command } from 'commander';
 import { parseDuration } from '../../core/units.js';
-import { REPLICATION_MODES } from '../../topology/replication-modes.js';
+import { REPLICATION_MODES } from '../../cluster/topology/replication-modes.js';
 import { PATRONI_SOURCE_OPTION, SUITE_OPTION, VERSIONS_OPTION } from './package-options.js';
 import { addDataOptions } from './data-options.js';
 

@@ -1,8 +1,8 @@
 import { InvalidArgumentError, Option } from 'commander';
 import { oneOf } from '../../core/nearest.js';
-import { SUITES, type Packages, type Suite } from '../../images/packages.js';
-import { PROGRAMS } from '../../topology/packages.js';
-import type { Running } from '../../components/known-bugs/bug.js';
+import { SUITES, type Packages, type Suite } from '../../infra/images/packages.js';
+import { PROGRAMS } from '../../cluster/topology/packages.js';
+import type { Running } from '../../cluster/components/known-bugs/bug.js';
 
 /** The options of a stack for the packages that it is made of; scenarios have the same keys in `stack`. */
 export const SUITE_OPTION = new Option('--suite <name>', 'the Debian release of all programs').choices(SUITES);

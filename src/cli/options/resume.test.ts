@@ -2,9 +2,9 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { thisOwner } from '../../campaign/resume.js';
-import { renderJson } from '../../report/json.js';
-import { exampleRun } from '../../report/testing/example.js';
+import { thisOwner } from '../../commands/campaign/resume.js';
+import { renderJson } from '../../verdict/report/json.js';
+import { exampleRun } from '../../verdict/report/testing/example.js';
 import { program } from '../program.js';
 // The commands load these when they are called, which would count towards the time of a test.
 import '../audit/audit.js';

@@ -1,20 +1,20 @@
 import { ExitCode } from '../../core/errors.js';
 import { shellQuoted } from '../../core/shell.js';
-import { onCommand } from '../../remote/shell.js';
+import { onCommand } from '../../infra/remote/shell.js';
 import { prepareJobs, type JobChoices } from '../../run/jobs/prepare.js';
 import { stackOfProject, type ComposeOptions } from '../../run/project/compose-project.js';
 import { nameHosts } from '../../run/project/hosts-project.js';
-import { dryRunOf, formatDryRun, merged, type PlannedCommands } from '../../user-hosts/dry-run.js';
-import { findOnHosts } from '../../user-hosts/find.js';
+import { dryRunOf, formatDryRun, merged, type PlannedCommands } from '../../targets/ssh/dry-run.js';
+import { findOnHosts } from '../../targets/ssh/find.js';
 import type { CommandResult } from '../scenarios/list.js';
 import { wallNow } from '../../core/clock.js';
-import { readerOf } from '../../hosts/logs/follow.js';
-import { remotesOf } from '../../remote/remotes.js';
+import { readerOf } from '../../targets/inspect/logs/follow.js';
+import { remotesOf } from '../../infra/remote/remotes.js';
 import { log } from './run-progress.js';
 import { findLogs } from '../../run/observe/logs.js';
 import { namePods } from '../../run/project/pods-project.js';
-import { findOnPods } from '../../user-pods/find.js';
-import { dryRunOnPods } from '../../user-pods/plan.js';
+import { findOnPods } from '../../targets/kube/find.js';
+import { dryRunOnPods } from '../../targets/kube/plan.js';
 
 /** Prints what these scenarios would run on each host. Itself it runs only the commands that read. */
 export async function dryRunCommand(

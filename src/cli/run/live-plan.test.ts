@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { scenario } from '../../judge/testing/cases.js';
-import type { ScenarioInput } from '../../scenario/schema.js';
+import { scenario } from '../../verdict/judge/testing/cases.js';
+import type { ScenarioInput } from '../../scenario/file/schema.js';
 import { livePlan } from './live-plan.js';
 
 const expectedOf = async (change: Parameters<typeof scenario>[0]) =>

@@ -1,15 +1,15 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { recordedDcs } from '../../components/dcs-models.js';
-import { failureModeOf, predict } from '../../judge/failover/predictions.js';
-import type { RunResult, Verdict } from '../../judge/run-result.js';
-import type { LivePlan, LiveSuite } from '../../report/live.js';
+import { recordedDcs } from '../../cluster/components/dcs-models.js';
+import { failureModeOf, predict } from '../../verdict/judge/failover/predictions.js';
+import type { RunResult, Verdict } from '../../verdict/judge/run-result.js';
+import type { LivePlan, LiveSuite } from '../../verdict/report/live.js';
 import type { RunPhase } from '../../history/events.js';
-import type { Scenario } from '../../scenario/schema.js';
-import { isFault, singleSteps, type SingleStep } from '../../scenario/steps.js';
-import { topologyOf } from '../../topology/topology.js';
-import { membersAt } from '../../components/sites.js';
-import { stepTraits } from '../../steps/registry.js';
+import type { Scenario } from '../../scenario/file/schema.js';
+import { isFault, singleSteps, type SingleStep } from '../../scenario/file/steps.js';
+import { topologyOf } from '../../cluster/topology/topology.js';
+import { membersAt } from '../../cluster/components/sites.js';
+import { stepTraits } from '../../scenario/steps/registry.js';
 
 /** Expectations for the live view: from the scenario, the model, and the scenario's last run in the same folder. */
 export async function livePlan(scenario: Scenario, out: string, suite: LiveSuite | null): Promise<LivePlan> {

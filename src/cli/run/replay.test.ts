@@ -2,7 +2,7 @@ import { copyFileSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { findScenario } from '../../scenario/find.js';
+import { findScenario } from '../../scenario/file/find.js';
 import { rejudgeCommand, replayCommand } from './replay.js';
 
 it('keeps the seed and the start of a run that never had a stack', async () => {

@@ -2,8 +2,8 @@ import { mkdirSync, mkdtempSync, readFileSync, symlinkSync, writeFileSync } from
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it } from 'vitest';
-import { renderJson } from '../../report/json.js';
-import { exampleRun, failingRun } from '../../report/testing/example.js';
+import { renderJson } from '../../verdict/report/json.js';
+import { exampleRun, failingRun } from '../../verdict/report/testing/example.js';
 import { commonFolder, reportCommand } from './report.js';
 
 let root = '';

@@ -1,7 +1,7 @@
 import { join, resolve, sep } from 'node:path';
 import { shownPath } from '../../core/shown-path.js';
-import { runIndex } from '../../report/run-index/run-index.js';
-import { headlineOf } from '../../report/run-index/totals.js';
+import { runIndex } from '../../verdict/report/run-index/run-index.js';
+import { headlineOf } from '../../verdict/report/run-index/totals.js';
 import { findRuns, isRun } from '../../run/output/find-runs.js';
 import { writeIndex } from '../../run/output/reports.js';
 import { exitCodeOfVerdict } from '../exit-code.js';

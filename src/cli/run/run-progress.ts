@@ -1,9 +1,9 @@
-import type { SpreadOptions } from '../../campaign/queue/spread-options.js';
+import type { SpreadOptions } from '../../commands/campaign/queue/spread-options.js';
 import { shownPath } from '../../core/shown-path.js';
-import type { Verdict } from '../../judge/run-result.js';
-import { formatChanges } from '../../report/changes.js';
-import { formatWriteOutages } from '../../report/format.js';
-import type { LiveSuite } from '../../report/live.js';
+import type { Verdict } from '../../verdict/judge/run-result.js';
+import { formatChanges } from '../../verdict/report/changes.js';
+import { formatWriteOutages } from '../../verdict/report/format.js';
+import type { LiveSuite } from '../../verdict/report/live.js';
 import type { Job, JobListener, RunView } from '../../run/jobs/job.js';
 import { livePlan, suitePlace } from './live-plan.js';
 import { Progress } from '../progress.js';

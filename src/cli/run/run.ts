@@ -1,15 +1,15 @@
 import { join } from 'node:path';
-import { withExecutor, type ExecutorOptions } from '../../campaign/executor.js';
+import { withExecutor, type ExecutorOptions } from '../../commands/campaign/executor.js';
 import { asChaosError, UsageError } from '../../core/errors.js';
 import { shownPath } from '../../core/shown-path.js';
-import { clip } from '../../report/terminal/text.js';
-import { formatWriteOutages } from '../../report/format.js';
+import { clip } from '../../verdict/report/terminal/text.js';
+import { formatWriteOutages } from '../../verdict/report/format.js';
 import type { JobOutcome } from '../../run/jobs/job.js';
 import { writeOverview } from '../../run/jobs/overview.js';
 import { prepareJobs, type JobChoices } from '../../run/jobs/prepare.js';
 import { describeRepeats } from '../../run/jobs/repeats.js';
 import type { RunOutcome } from '../../run/run.js';
-import { selectScenarios, type Selection } from '../../scenario/select.js';
+import { selectScenarios, type Selection } from '../../scenario/file/select.js';
 import { namesProject, refuseProjectOptions } from '../../run/project/compose-project.js';
 import { endWith } from '../ending.js';
 import { interruptible } from '../interrupt.js';
@@ -96,7 +96,7 @@ async function summaryOf(
 ): Promise<string> {
   const { result, events, directory, failure } = outcome;
   // Loaded here, so that the stack begins to come up sooner.
-  const { renderSummary, renderBriefSummary } = await import('../../report/summary.js');
+  const { renderSummary, renderBriefSummary } = await import('../../verdict/report/summary.js');
   const render = verbose ? renderSummary : renderBriefSummary;
   const summary = render(result, events, await summaryOptions(result, directory, file, routes));
   const kept = keep ? '\nThe stack is left running; `patroni-chaos down` removes it.\n' : '';

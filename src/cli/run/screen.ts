@@ -1,6 +1,13 @@
 import { createLogUpdate } from 'log-update';
 import type { HistoryEvent } from '../../history/events.js';
-import { advance, initialLiveState, plainReporter, reduceLive, renderLive, type LivePlan } from '../../report/live.js';
+import {
+  advance,
+  initialLiveState,
+  plainReporter,
+  reduceLive,
+  renderLive,
+  type LivePlan,
+} from '../../verdict/report/live.js';
 import type { RunView } from '../../run/jobs/job.js';
 
 const REDRAW_EVERY_MS = 200;

@@ -1,5 +1,5 @@
-import type { Scenario } from '../../scenario/schema.js';
-import { listTopologies, loadTopology, topologyOf } from '../../topology/topology.js';
+import type { Scenario } from '../../scenario/file/schema.js';
+import { listTopologies, loadTopology, topologyOf } from '../../cluster/topology/topology.js';
 
 /** A topology that `stack.topology`, `up --topology` and `doctor --topology` know. */
 export interface ListedTopology {

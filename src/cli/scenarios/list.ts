@@ -1,7 +1,7 @@
 import { ExitCode } from '../../core/errors.js';
 import { scenariosDirectory } from '../../core/paths.js';
-import { alignedLines } from '../../report/terminal/text.js';
-import { loadScenarios } from '../../scenario/find.js';
+import { alignedLines } from '../../verdict/report/terminal/text.js';
+import { loadScenarios } from '../../scenario/file/find.js';
 import { listedTopologies, topologyLines } from './list-topologies.js';
 
 /** Output and exit code of a command; main.ts prints it. */

@@ -1,15 +1,15 @@
-import { PATRONI_IN } from '../../components/patroni/versions.js';
+import { PATRONI_IN } from '../../cluster/components/patroni/versions.js';
 import { ExitCode, UsageError } from '../../core/errors.js';
 import { scenariosDirectory } from '../../core/paths.js';
 import { readUserText } from '../../core/user-text.js';
 import { YamlSource } from '../../core/yaml/source.js';
-import { settingsWithoutEffect } from '../../scenario/checks/no-effect.js';
-import { dumpNeedsOf, withDumpNeeds } from '../../scenario/dumps/dump-needs.js';
-import { findScenario } from '../../scenario/find.js';
-import { parseScenario } from '../../scenario/load.js';
-import { scenarioSchema } from '../../scenario/schema.js';
-import { parseStack } from '../../scenario/stack-file.js';
-import { topologyOf } from '../../topology/topology.js';
+import { settingsWithoutEffect } from '../../scenario/file/checks/no-effect.js';
+import { dumpNeedsOf, withDumpNeeds } from '../../scenario/file/dumps/dump-needs.js';
+import { findScenario } from '../../scenario/file/find.js';
+import { parseScenario } from '../../scenario/file/load.js';
+import { scenarioSchema } from '../../scenario/file/schema.js';
+import { parseStack } from '../../scenario/file/stack-file.js';
+import { topologyOf } from '../../cluster/topology/topology.js';
 import type { CommandResult } from './list.js';
 
 interface ValidateOptions {

@@ -1,7 +1,7 @@
-import { bisectScenario, type BisectRequest } from '../../bisect/bisect-scenario.js';
+import { bisectScenario, type BisectRequest } from '../../commands/bisect/bisect-scenario.js';
 import { ExitCode, UsageError } from '../../core/errors.js';
 import { shownPath } from '../../core/shown-path.js';
-import { findScenario } from '../../scenario/find.js';
+import { findScenario } from '../../scenario/file/find.js';
 import { interruptible } from '../interrupt.js';
 import type { CommandResult } from '../scenarios/list.js';
 import { log, openRunView } from '../run/run-progress.js';

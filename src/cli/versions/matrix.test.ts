@@ -2,8 +2,8 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { renderJson } from '../../report/json.js';
-import { exampleRun } from '../../report/testing/example.js';
+import { renderJson } from '../../verdict/report/json.js';
+import { exampleRun } from '../../verdict/report/testing/example.js';
 import { matrixCommand } from './matrix.js';
 
 it('joins the folders of releases that ran on several machines, and needs no engine for it', async () => {

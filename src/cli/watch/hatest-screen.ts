@@ -1,7 +1,7 @@
 import pc from 'picocolors';
-import type { Line } from '../../watch/hatest/progress.js';
-import type { Row } from '../../watch/hatest/routes-progress.js';
-import { cell, clip, columns, wrap } from '../../report/terminal/text.js';
+import type { Line } from '../../commands/watch/hatest/progress.js';
+import type { Row } from '../../commands/watch/hatest/routes-progress.js';
+import { cell, clip, columns, wrap } from '../../verdict/report/terminal/text.js';
 import { pinBelowLines, terminalWidth, useColor } from '../run/screen.js';
 
 /** Width of the time before the columns of a row: `12:03:27.412  `. */

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { StackNode } from '../../components/cluster.js';
+import type { StackNode } from '../../cluster/components/cluster.js';
 import { loginAt, namedRoutes } from './watch-options.js';
 
 const OPTIONS = {

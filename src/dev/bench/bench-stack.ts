@@ -3,18 +3,18 @@ import type { PollRate } from '../../history/poll-rate.js';
 import type { RecordEvent } from '../../history/events.js';
 import { createTables } from '../../run/load/tables.js';
 import { targetsOf, workloadOf } from '../../run/load/targets.js';
-import { DEFAULT_TOPOLOGY, scenarioSchema } from '../../scenario/schema.js';
+import { DEFAULT_TOPOLOGY, scenarioSchema } from '../../scenario/file/schema.js';
 import type { ClockOffset } from '../../core/clock.js';
-import { measureEngineClock } from '../../docker/engine-clock.js';
-import { connectEngine, type Engine } from '../../docker/engine.js';
-import { ensureImages } from '../../images/images.js';
-import { loadProfile } from '../../topology/profile.js';
-import type { ReadyTimes } from '../../stack/ready.js';
-import type { StackSettings } from '../../components/settings.js';
-import { bringUp, removeStack } from '../../stack/stack.js';
-import { loadTopology } from '../../topology/topology.js';
-import type { Cluster } from '../../components/cluster.js';
-import { startWorkload, type Workload } from '../../workload/workload.js';
+import { measureEngineClock } from '../../infra/docker/engine-clock.js';
+import { connectEngine, type Engine } from '../../infra/docker/engine.js';
+import { ensureImages } from '../../infra/images/images.js';
+import { loadProfile } from '../../cluster/topology/profile.js';
+import type { ReadyTimes } from '../../targets/stack/ready.js';
+import type { StackSettings } from '../../cluster/components/settings.js';
+import { bringUp, removeStack } from '../../targets/stack/stack.js';
+import { loadTopology } from '../../cluster/topology/topology.js';
+import type { Cluster } from '../../cluster/components/cluster.js';
+import { startWorkload, type Workload } from '../../scenario/workload/workload.js';
 
 /** A stack of the fast profile for a benchmark; taken down after the work, even if that failed. */
 export interface BenchStack {

@@ -1,17 +1,17 @@
 import type { NewEvent } from '../../history/events.js';
 import { raiseOwnPriority } from '../../core/priority.js';
-import { indexFacts } from '../../judge/events/facts.js';
-import { durationOf, longest } from '../../judge/outage/outage.js';
+import { indexFacts } from '../../verdict/judge/events/facts.js';
+import { durationOf, longest } from '../../verdict/judge/outage/outage.js';
 import { middleOf, type DurationRange } from '../../core/units.js';
-import { outageBounds, writeOutagesOf } from '../../judge/outage/write-outage.js';
+import { outageBounds, writeOutagesOf } from '../../verdict/judge/outage/write-outage.js';
 import { sleep } from '../../core/wait.js';
 import type { AcceptedConnections } from '../../core/accepted-connections.js';
-import { loadRoute } from '../../components/routers.js';
-import type { Interval } from '../../judge/run-result.js';
-import { patroniMembers } from '../../components/patroni/client.js';
-import { nodeOf, patroniNodes } from '../../components/cluster.js';
-import { runHelper } from '../../docker/helper-container.js';
-import { containerIdOf, requireDocker } from '../../remote/docker.js';
+import { loadRoute } from '../../cluster/components/routers.js';
+import type { Interval } from '../../verdict/judge/run-result.js';
+import { patroniMembers } from '../../cluster/components/patroni/client.js';
+import { nodeOf, patroniNodes } from '../../cluster/components/cluster.js';
+import { runHelper } from '../../infra/docker/helper-container.js';
+import { containerIdOf, requireDocker } from '../../infra/remote/docker.js';
 import { DEFAULT_LOAD, withStack, type BenchStack } from './bench-stack.js';
 
 /** Rules in the proxy's network namespace, by table. They match nothing while the xt_recent list is empty. */

@@ -1,12 +1,12 @@
-import { nodeOf } from '../../components/cluster.js';
+import { nodeOf } from '../../cluster/components/cluster.js';
 import { parseSize } from '../../core/size.js';
 import { formatDuration } from '../../core/units.js';
-import { execute } from '../../docker/exec.js';
-import { formatBytes } from '../../judge/events/lsn.js';
+import { execute } from '../../infra/docker/exec.js';
+import { formatBytes } from '../../verdict/judge/events/lsn.js';
 import { loadData, primaryOf, scaleOf, type LoadContext } from '../../run/data/load-data.js';
 import { targetsOf } from '../../run/load/targets.js';
-import { loadProfile } from '../../topology/profile.js';
-import { containerIdOf } from '../../remote/docker.js';
+import { loadProfile } from '../../cluster/topology/profile.js';
+import { containerIdOf } from '../../infra/remote/docker.js';
 import { withStack, type BenchStack } from './bench-stack.js';
 
 export async function loadContextOf({ engine: { docker }, cluster }: BenchStack): Promise<LoadContext> {

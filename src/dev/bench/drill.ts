@@ -4,13 +4,13 @@ import type { Writable } from 'node:stream';
 import { execa } from 'execa';
 import { packageRoot } from '../../core/paths.js';
 import { withTemporaryFolder } from '../../core/temporary-folder.js';
-import { connectEngine } from '../../docker/engine.js';
-import { ensureImages } from '../../images/images.js';
-import type { RunResult } from '../../judge/run-result.js';
-import { kubeProgramsFolder } from '../../lab/kube-image.js';
-import type { KubeLab } from '../../lab/kube-lab.js';
-import type { Lab } from '../../lab/lab.js';
-import { usualPorts } from '../../user-compose/usual-ports.js';
+import { connectEngine } from '../../infra/docker/engine.js';
+import { ensureImages } from '../../infra/images/images.js';
+import type { RunResult } from '../../verdict/judge/run-result.js';
+import { kubeProgramsFolder } from '../../targets/lab/kube-image.js';
+import type { KubeLab } from '../../targets/lab/kube-lab.js';
+import type { Lab } from '../../targets/lab/lab.js';
+import { usualPorts } from '../../targets/compose/usual-ports.js';
 
 const MAIN = join(packageRoot(), 'dist', 'cli', 'main.js');
 

@@ -1,6 +1,6 @@
 import Table from 'cli-table3';
 import { describeSpeed, measureSpeed } from '../../core/machine-speed.js';
-import { DEFAULT_TOPOLOGY } from '../../scenario/schema.js';
+import { DEFAULT_TOPOLOGY } from '../../scenario/file/schema.js';
 import { calibrate } from './calibration.js';
 import { measureBringUp } from './bring-up.js';
 import { measureOverhead } from './overhead.js';

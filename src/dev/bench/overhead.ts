@@ -4,10 +4,10 @@ import { sleep } from '../../core/wait.js';
 import { PollRate } from '../../history/poll-rate.js';
 import { Recorder } from '../../history/recorder.js';
 import { startObservers } from '../../run/observe/observers.js';
-import { patroniMembers } from '../../components/patroni/client.js';
-import { nodeOf, patroniNodes } from '../../components/cluster.js';
-import { containerIdOf } from '../../remote/docker.js';
-import { remotesOf } from '../../remote/remotes.js';
+import { patroniMembers } from '../../cluster/components/patroni/client.js';
+import { nodeOf, patroniNodes } from '../../cluster/components/cluster.js';
+import { containerIdOf } from '../../infra/remote/docker.js';
+import { remotesOf } from '../../infra/remote/remotes.js';
 import { withStack, type BenchStack } from './bench-stack.js';
 
 const SETTLE_MS = 3000;

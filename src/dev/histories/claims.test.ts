@@ -3,9 +3,9 @@ import { gunzipSync } from 'node:zlib';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { HistoryEvent } from '../../history/events.js';
-import { judge } from '../../judge/judge.js';
-import type { RunResult } from '../../judge/run-result.js';
-import { scenarioSchema, type ScenarioInput } from '../../scenario/schema.js';
+import { judge } from '../../verdict/judge/judge.js';
+import type { RunResult } from '../../verdict/judge/run-result.js';
+import { scenarioSchema, type ScenarioInput } from '../../scenario/file/schema.js';
 
 /** Each file of this folder holds the scenario and the history of a real run. */
 interface Stored {

@@ -2,8 +2,8 @@ import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import { expect, it } from 'vitest';
 import type { HistoryEvent } from '../../history/events.js';
-import { judge } from '../../judge/judge.js';
-import { scenarioSchema } from '../../scenario/schema.js';
+import { judge } from '../../verdict/judge/judge.js';
+import { scenarioSchema } from '../../scenario/file/schema.js';
 
 /** Judges a real run on the lab, whose hosts each carry Patroni, etcd and HAProxy. */
 function judged(name: string) {

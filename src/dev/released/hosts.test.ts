@@ -3,12 +3,12 @@ import { cpSync, existsSync, mkdirSync, renameSync, writeFileSync } from 'node:f
 import { join } from 'node:path';
 import { describe, expect, it, vi } from 'vitest';
 import { stateDirectory } from '../../core/paths.js';
-import { openEntries } from '../../faults/journal.js';
-import { ownState } from '../../faults/testing/own-state.js';
-import { undoOfEndedRun } from '../../faults/undo/registry.js';
-import { filesOf, forgetLab, isOfRemovedLab } from '../../lab/files.js';
-import type { Remote } from '../../remote/remote.js';
-import type { Remotes } from '../../remote/remotes.js';
+import { openEntries } from '../../scenario/faults/journal.js';
+import { ownState } from '../../scenario/faults/testing/own-state.js';
+import { undoOfEndedRun } from '../../scenario/faults/undo/registry.js';
+import { filesOf, forgetLab, isOfRemovedLab } from '../../targets/lab/files.js';
+import type { Remote } from '../../infra/remote/remote.js';
+import type { Remotes } from '../../infra/remote/remotes.js';
 import { storedPath } from './releases.js';
 
 ownState();

@@ -2,9 +2,9 @@ import { describe, expect, it } from 'vitest';
 import { program } from '../../cli/program.js';
 import { ExitCode } from '../../core/errors.js';
 import * as library from '../../index.js';
-import { findScenario } from '../../scenario/find.js';
-import { loadProfile } from '../../topology/profile.js';
-import { loadTopology } from '../../topology/topology.js';
+import { findScenario } from '../../scenario/file/find.js';
+import { loadProfile } from '../../cluster/topology/profile.js';
+import { loadTopology } from '../../cluster/topology/topology.js';
 import * as forVitest from '../../vitest.js';
 import { RELEASES, storedJson } from './releases.js';
 

@@ -2,12 +2,12 @@ import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, write
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { openEntries, recordsOf } from '../../faults/journal.js';
-import { undoOfEndedRun } from '../../faults/undo/registry.js';
-import { filesOf, forgetLab } from '../../lab/files.js';
-import { isKubeLab } from '../../lab/kube-lab.js';
-import type { Remote } from '../../remote/remote.js';
-import { fakeKubectl, podWith } from '../../remote/testing/fake-kubectl.js';
+import { openEntries, recordsOf } from '../../scenario/faults/journal.js';
+import { undoOfEndedRun } from '../../scenario/faults/undo/registry.js';
+import { filesOf, forgetLab } from '../../targets/lab/files.js';
+import { isKubeLab } from '../../targets/lab/kube-lab.js';
+import type { Remote } from '../../infra/remote/remote.js';
+import { fakeKubectl, podWith } from '../../infra/remote/testing/fake-kubectl.js';
 import { storedPath } from './releases.js';
 
 const stored = (file: string): string => storedPath('3b7a5029', `pods/${file}`);

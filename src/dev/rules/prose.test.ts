@@ -100,7 +100,7 @@ describe('the comments of the sources', () => {
 
 describe('these rules', () => {
   it('see a file or a link that leads nowhere', () => {
-    const known = ['src/judge/outage/outage.ts', 'docs/findings.md'];
+    const known = ['src/verdict/judge/outage/outage.ts', 'docs/findings.md'];
     const text =
       'judge/outage/outage.ts, `outage.ts` and findings.md; also profiles/*.yaml, judge/inage.ts and ../inage.ts.';
     expect(missingFiles('src/README.md', text, known)).toEqual([

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { CONSUMER_NAMES } from '../../components/consumer-models.js';
-import { DCS_NAMES } from '../../components/dcs-models.js';
-import { PROXY_NAMES, ROUTER_NAMES } from '../../components/router-models.js';
+import { CONSUMER_NAMES } from '../../cluster/components/consumer-models.js';
+import { DCS_NAMES } from '../../cluster/components/dcs-models.js';
+import { PROXY_NAMES, ROUTER_NAMES } from '../../cluster/components/router-models.js';
 import { importsOf } from './imports.js';
 import { isExempt, sourceFiles, type SourceFile } from './sources.js';
 import { walk, type Node } from './syntax.js';
@@ -10,7 +10,7 @@ import { walk, type Node } from './syntax.js';
 
 /** Where the name of a router or a DCS may be asked for: its own folder. */
 const inFolderOf = (path: string, names: readonly string[]) =>
-  names.some((name) => path.startsWith(`components/${name}/`));
+  names.some((name) => path.startsWith(`cluster/components/${name}/`));
 
 /** "run/run.ts: role === 'haproxy'" for each place that asks which router there is instead of asking the route. */
 function asksForRouters(files: readonly SourceFile[], names: readonly string[]): string[] {
@@ -24,12 +24,12 @@ function asksForRouters(files: readonly SourceFile[], names: readonly string[]):
 
 /** Where a DCS or a consumer may be named, besides its folder: the lists of all of them, and of all settings. */
 const LISTS = [
-  'components/consumer-models.ts',
-  'components/consumers.ts',
-  'components/dcs-models.ts',
-  'components/dcs-registry.ts',
-  'components/process-models.ts',
-  'components/settings-table.ts',
+  'cluster/components/consumer-models.ts',
+  'cluster/components/consumers.ts',
+  'cluster/components/dcs-models.ts',
+  'cluster/components/dcs-registry.ts',
+  'cluster/components/process-models.ts',
+  'cluster/components/settings-table.ts',
 ];
 
 /**
@@ -62,7 +62,7 @@ const FORMER_PORTS = 'history/route.ts';
 /** A name that says that the number is a length of time. */
 const IN_MS = /ms$/i;
 /** A component's own model, which may list the ports where it usually listens. */
-const MODEL = /^components\/[\w-]+\/model\.ts$/;
+const MODEL = /^cluster\/components\/[\w-]+\/model\.ts$/;
 
 /**
  * "run/load/targets.ts: 5432" for each port outside topologies: as text, or as a number that is neither a length of time by
@@ -119,7 +119,7 @@ describe('these rules', () => {
     const asking = ["if (role === 'haproxy') return;", "if ('haproxy' !== router) return;", "    case 'haproxy':"];
     expect(asksForRouters([file('run/a.ts', ...asking)], ['haproxy', 'libpq'])).toHaveLength(asking.length);
     const allowed = [
-      file('components/haproxy/a.ts', ...asking),
+      file('cluster/components/haproxy/a.ts', ...asking),
       file('run/a.test.ts', ...asking),
       file('run/b.ts', "const names = ['haproxy'];", "if (role === 'patroni') return;"),
     ];
@@ -133,15 +133,15 @@ describe('these rules', () => {
       "switch (role) { case 'etcd': }",
       "const needs = { role: 'consul', count: 1 };",
       "const isDcs = ['etcd', 'consul'].includes(role);",
-      "import { readEtcd } from '../components/etcd/client.js';",
+      "import { readEtcd } from '../cluster/components/etcd/client.js';",
     ];
     const found = asksForComponents([file('run/a.ts', ...asking)], ['etcd', 'consul']);
     expect(found).toHaveLength(asking.length);
     expect(found).toContain("run/a.ts: role === 'etcd'");
-    expect(found).toContain('run/a.ts imports components/etcd/client');
+    expect(found).toContain('run/a.ts imports cluster/components/etcd/client');
     const allowed = [
-      file('components/etcd/client.ts', ...asking),
-      file('components/dcs-models.ts', ...asking),
+      file('cluster/components/etcd/client.ts', ...asking),
+      file('cluster/components/dcs-models.ts', ...asking),
       file('run/a.test.ts', ...asking),
       file('run/b.ts', "record({ src: 'etcd-watch' });", "if (target === 'etcd-leader') skip();"),
     ];
@@ -161,7 +161,7 @@ describe('these rules', () => {
     const allowed = [
       file('history/route.ts', ...ports),
       file('run/a.test.ts', ...ports),
-      file('components/haproxy/model.ts', 'const process = { usualPorts: [5000, 5001] };'),
+      file('cluster/components/haproxy/model.ts', 'const process = { usualPorts: [5000, 5001] };'),
       file(
         'run/b.ts',
         'const WAIT_MS = 5000;',

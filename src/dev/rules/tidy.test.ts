@@ -3,27 +3,32 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { packageRoot } from '../../core/paths.js';
-import { FAULTS } from '../../faults/registry.js';
+import { FAULTS } from '../../scenario/faults/registry.js';
 import { importsOf } from './imports.js';
 import { isExempt, sourceFiles, type SourceFile } from './sources.js';
 
-/** The folders of src/, a layer a line. Each imports only those before it, types included, so there is no cycle. */
-const ORDER = [
-  ['core', 'history'],
-  ['docker', 'remote', 'images', 'setup'],
-  ['components', 'topology', 'stack', 'hosts', 'pods', 'user-compose', 'lab'],
-  ['workload', 'clients', 'faults', 'steps', 'scenario', 'import', 'user-hosts', 'user-pods'],
-  ['judge', 'report', 'rules'],
-  ['run', 'campaign', 'bisect', 'watch', 'audit', 'explore'],
-  ['library', 'index.ts', 'vitest.ts', 'cli'],
-  ['dev'],
-].flat();
+/** The folders of src/ with their parts. Each imports only those before it, types included, so there is no cycle. */
+const ORDER = Object.entries({
+  core: [],
+  history: [],
+  infra: ['docker', 'remote', 'images', 'setup'],
+  cluster: ['components', 'topology'],
+  scenario: ['workload', 'clients', 'faults', 'steps', 'file'],
+  targets: ['stack', 'inspect', 'compose', 'import', 'lab', 'ssh', 'kube'],
+  verdict: ['judge', 'report', 'rules'],
+  run: [],
+  commands: ['campaign', 'bisect', 'watch', 'audit', 'explore', 'library'],
+  'index.ts': [],
+  'vitest.ts': [],
+  cli: [],
+  dev: [],
+}).flatMap(([folder, parts]) => (parts.length === 0 ? folder : parts.map((part) => `${folder}/${part}`)));
 
 /** Folders that only compute: they must be able to run where there is neither a database nor an engine. */
-const PURE = ['judge', 'report', 'rules'];
+const PURE = ['verdict/judge', 'verdict/report', 'verdict/rules'];
 const DRIVERS = ['pg', 'dockerode', 'testcontainers', 'etcd3'];
 
-const MAY_PRINT = ['cli', 'report', 'dev'];
+const MAY_PRINT = ['cli', 'verdict/report', 'dev'];
 /** Written in pieces, so that this file does not contain what it looks for. */
 const REGISTRIES = [
   'docker' + '.io/',
@@ -34,7 +39,7 @@ const REGISTRIES = [
   'pypi' + '.org',
 ];
 
-const folderOf = (path: string) => path.split('/')[0] ?? '';
+const folderOf = (path: string) => ORDER.find((folder) => `${path}/`.startsWith(`${folder}/`)) ?? '';
 /** "judge/judge.ts imports run/steps" for each arrow that runs the wrong way. */
 function wrongArrows(files: readonly SourceFile[]): string[] {
   return files
@@ -68,7 +73,7 @@ function driversReached(files: readonly SourceFile[]): string[] {
 }
 
 /** Where a fault's name may be asked for: its own file. */
-const FAULT_KINDS = 'faults/kinds/';
+const FAULT_KINDS = 'scenario/faults/kinds/';
 
 /**
  * "judge/rejoin/rejoin.ts: fault === 'kill'" for each place that asks which fault it has instead of asking the fault: a
@@ -137,29 +142,33 @@ describe('these rules', () => {
 
   it('see an arrow that runs the wrong way, in every form of import', () => {
     const bad = [
-      file('judge/a.ts', "import { x } from '../run/steps.js';", "import type { Y } from '../cli/main.js';"),
+      file(
+        'verdict/judge/a.ts',
+        "import { x } from '../../run/steps.js';",
+        "import type { Y } from '../../cli/main.js';",
+      ),
       file('core/b.ts', "export * from '../history/events.js';"),
-      file('topology/c.ts', "const d = await import('../stack/engine.js');"),
-      file('stack/e.ts', "import { F } from '../history/events.js';", "import { G } from './g.js';"),
+      file('cluster/topology/c.ts', "const d = await import('../../targets/stack/engine.js');"),
+      file('targets/stack/e.ts', "import { F } from '../../history/events.js';", "import { G } from './g.js';"),
       file('attic/h.ts', ''),
     ];
     expect(wrongArrows(bad)).toEqual([
-      'judge/a.ts imports run/steps',
-      'judge/a.ts imports a type of cli/main',
+      'verdict/judge/a.ts imports run/steps',
+      'verdict/judge/a.ts imports a type of cli/main',
       'core/b.ts imports history/events',
-      'topology/c.ts imports stack/engine',
+      'cluster/topology/c.ts imports targets/stack/engine',
       'attic/h.ts is in a folder that has no place in the order',
     ]);
   });
 
   it('see a driver behind another file, and not behind a type', () => {
     const files = [
-      file('judge/a.ts', "import { b } from '../stack/b.js';"),
-      file('judge/c.ts', "import type { b } from '../stack/b.js';"),
-      file('stack/b.ts', "import './d.js';"),
-      file('stack/d.ts', "import pg from 'pg';"),
+      file('verdict/judge/a.ts', "import { b } from '../../targets/stack/b.js';"),
+      file('verdict/judge/c.ts', "import type { b } from '../../targets/stack/b.js';"),
+      file('targets/stack/b.ts', "import './d.js';"),
+      file('targets/stack/d.ts', "import pg from 'pg';"),
     ];
-    expect(driversReached(files)).toEqual(['judge/a.ts needs pg']);
+    expect(driversReached(files)).toEqual(['verdict/judge/a.ts needs pg']);
   });
 
   it('see which code asks for the name of a fault, outside its file and tests', () => {
@@ -172,13 +181,13 @@ describe('these rules', () => {
       "const over: readonly FaultStep['fault'][] = [];",
       "function f(step: FaultStep & { fault: 'kill' }) {}",
     ];
-    const found = asksForFaults([file('judge/a.ts', ...asking)], ['kill', 'stop']);
+    const found = asksForFaults([file('verdict/judge/a.ts', ...asking)], ['kill', 'stop']);
     expect(found).toHaveLength(asking.length);
-    expect(found[0]).toBe("judge/a.ts: fault === 'kill'");
+    expect(found[0]).toBe("verdict/judge/a.ts: fault === 'kill'");
     const allowed = [
-      file('faults/kinds/kill.ts', ...asking),
-      file('judge/a.test.ts', ...asking),
-      file('judge/b.ts', "if (signal === 'kill') return;", 'if (step.fault === earlier.fault) return;'),
+      file('scenario/faults/kinds/kill.ts', ...asking),
+      file('verdict/judge/a.test.ts', ...asking),
+      file('verdict/judge/b.ts', "if (signal === 'kill') return;", 'if (step.fault === earlier.fault) return;'),
     ];
     expect(asksForFaults(allowed, ['kill', 'stop'])).toEqual([]);
   });

@@ -1,5 +1,5 @@
-import { commandOf, PROGRAM_TITLES, referencesOf, type KnownBug } from '../../components/known-bugs/bug.js';
-import { KNOWN_BUGS } from '../../components/known-bugs/table.js';
+import { commandOf, PROGRAM_TITLES, referencesOf, type KnownBug } from '../../cluster/components/known-bugs/bug.js';
+import { KNOWN_BUGS } from '../../cluster/components/known-bugs/table.js';
 import { markdownTable } from './readme-sections.js';
 
 export function knownBugsTable(): string {

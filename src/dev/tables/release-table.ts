@@ -1,10 +1,10 @@
 import { join } from 'node:path';
-import { SUITES } from '../../images/packages.js';
-import type { RunResult } from '../../judge/run-result.js';
-import { totalsOf } from '../../judge/outage/outage-totals.js';
-import { formatOutage } from '../../report/format.js';
+import { SUITES } from '../../infra/images/packages.js';
+import type { RunResult } from '../../verdict/judge/run-result.js';
+import { totalsOf } from '../../verdict/judge/outage/outage-totals.js';
+import { formatOutage } from '../../verdict/report/format.js';
 import { tellingRuns } from '../../run/output/find-runs.js';
-import { fileOfScenario, loadScenarios } from '../../scenario/find.js';
+import { fileOfScenario, loadScenarios } from '../../scenario/file/find.js';
 import { markdownTable, tableRows } from './readme-sections.js';
 import { readSection, resultsPage, writeSections } from './write-page.js';
 import { scenarioLink } from './scenario-link.js';

@@ -1,9 +1,9 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { RouteDistribution } from '../../campaign/route-analysis.js';
-import type { CampaignResult } from '../../campaign/campaign.js';
-import { formatBounds } from '../../campaign/format-measures.js';
-import { duration } from '../../report/format.js';
+import type { RouteDistribution } from '../../commands/campaign/route-analysis.js';
+import type { CampaignResult } from '../../commands/campaign/campaign.js';
+import { formatBounds } from '../../commands/campaign/format-measures.js';
+import { duration } from '../../verdict/report/format.js';
 import { markdownTable } from './readme-sections.js';
 import { resultsPage, writeSections } from './write-page.js';
 import { PUBLISHED, ROUTE_NOTES } from './published-routes.js';

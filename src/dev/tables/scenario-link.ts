@@ -1,6 +1,6 @@
 import { relative } from 'node:path';
 import { packageRoot } from '../../core/paths.js';
-import { fileOfScenario } from '../../scenario/find.js';
+import { fileOfScenario } from '../../scenario/file/find.js';
 
 /** A Markdown link from a page of docs/results/ to a scenario's file. */
 export function scenarioLink(text: string, name: string): string {

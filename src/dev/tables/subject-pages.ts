@@ -1,8 +1,8 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { packageRoot } from '../../core/paths.js';
-import { TRACK_RECORD } from '../../scenario/bug.js';
-import { scenarioFiles } from '../../scenario/find.js';
+import { TRACK_RECORD } from '../../scenario/file/bug.js';
+import { scenarioFiles } from '../../scenario/file/find.js';
 import { markdownTable, tableRows } from './readme-sections.js';
 import { readSection, resultsPage, writeSections } from './write-page.js';
 

@@ -1,11 +1,11 @@
-import type { Cluster } from '../../components/cluster.js';
+import type { Cluster } from '../../cluster/components/cluster.js';
 import { EnvironmentError, messageOf, UsageError } from '../../core/errors.js';
-import type { Scenario } from '../../scenario/schema.js';
-import type { BoundOperation } from '../../steps/actions.js';
-import { resolveStack } from '../../topology/resolve-stack.js';
+import type { Scenario } from '../../scenario/file/schema.js';
+import type { BoundOperation } from '../../scenario/steps/actions.js';
+import { resolveStack } from '../../cluster/topology/resolve-stack.js';
 import type { RunOptions, RunState } from '../run-state.js';
 import type { StackRequest } from '../stack/stack-pool.js';
-import { requireDocker } from '../../remote/docker.js';
+import { requireDocker } from '../../infra/remote/docker.js';
 import { carryOut } from './operations.js';
 
 /** How the error of a change before the load begins. */

@@ -1,25 +1,25 @@
-import { nodeOf, patroniNodes, type StackNode } from '../../components/cluster.js';
-import { haproxyWorker } from '../../components/haproxy/client.js';
-import { isLeader, restOf } from '../../components/patroni/client.js';
-import { settleRouters } from '../../components/routers.js';
+import { nodeOf, patroniNodes, type StackNode } from '../../cluster/components/cluster.js';
+import { haproxyWorker } from '../../cluster/components/haproxy/client.js';
+import { isLeader, restOf } from '../../cluster/components/patroni/client.js';
+import { settleRouters } from '../../cluster/components/routers.js';
 import { post } from '../../core/http.js';
 import { timeout } from '../../core/timeouts.js';
 import { retry, sleep } from '../../core/wait.js';
-import { execute } from '../../docker/exec.js';
+import { execute } from '../../infra/docker/exec.js';
 import {
   addWatchdogDevice,
   dynamicHbaOf,
   rewriteHaproxyFile,
   rewritePatroniFile,
   rewriteUnit,
-} from '../../stack/rewrite.js';
-import { allOf } from '../../steps/define-step.js';
-import { patronictlArguments, type Operation } from '../../steps/operations.js';
-import { isProxy } from '../../topology/custom-haproxy.js';
+} from '../../targets/stack/rewrite.js';
+import { allOf } from '../../scenario/steps/define-step.js';
+import { patronictlArguments, type Operation } from '../../scenario/steps/operations.js';
+import { isProxy } from '../../cluster/topology/custom-haproxy.js';
 import { withoutApplyDelay } from '../config/apply-delay.js';
 import { awaitWhole } from '../steps/conditions.js';
 import { targetsOf } from '../load/targets.js';
-import { containerIdOf } from '../../remote/docker.js';
+import { containerIdOf } from '../../infra/remote/docker.js';
 import {
   loopWaitMs,
   membersOf,

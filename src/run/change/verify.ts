@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import type Docker from 'dockerode';
-import { patroniNodes, type Cluster, type StackNode } from '../../components/cluster.js';
+import { patroniNodes, type Cluster, type StackNode } from '../../cluster/components/cluster.js';
 import {
   isLeader,
   isStreaming,
@@ -8,19 +8,19 @@ import {
   patroniStatus,
   rawPatroniConfig,
   type PatroniStatus,
-} from '../../components/patroni/client.js';
-import { differences } from '../../components/patroni/dynamic-settings.js';
-import { valueAt } from '../../components/patroni/node-config.js';
-import { tryPyYaml } from '../../components/patroni/pyyaml.js';
+} from '../../cluster/components/patroni/client.js';
+import { differences } from '../../cluster/components/patroni/dynamic-settings.js';
+import { valueAt } from '../../cluster/components/patroni/node-config.js';
+import { tryPyYaml } from '../../cluster/components/patroni/pyyaml.js';
 import { timeout } from '../../core/timeouts.js';
 import { waitFor, type Seen } from '../../core/wait.js';
-import { runCommand } from '../../docker/exec.js';
-import type { Side } from '../../steps/operations.js';
-import { WATCHDOG_DEVICE } from '../../topology/add-ons/watchdog.js';
-import type { ResolvedStack } from '../../topology/resolve-stack.js';
+import { runCommand } from '../../infra/docker/exec.js';
+import type { Side } from '../../scenario/steps/operations.js';
+import { WATCHDOG_DEVICE } from '../../cluster/topology/add-ons/watchdog.js';
+import type { ResolvedStack } from '../../cluster/topology/resolve-stack.js';
 import { confirmPassThrough } from '../config/pass-through-settings.js';
 import { targetsOf } from '../load/targets.js';
-import { containerIdOf } from '../../remote/docker.js';
+import { containerIdOf } from '../../infra/remote/docker.js';
 
 /** A running stack that is being changed. */
 export interface Changing {

@@ -1,8 +1,8 @@
-import { valueAt } from '../../components/patroni/node-config.js';
-import { readTags } from '../../components/patroni/tags.js';
-import type { StackSettings } from '../../components/settings.js';
+import { valueAt } from '../../cluster/components/patroni/node-config.js';
+import { readTags } from '../../cluster/components/patroni/tags.js';
+import type { StackSettings } from '../../cluster/components/settings.js';
 import { sleep } from '../../core/wait.js';
-import { Session, type SessionTarget } from '../../workload/session.js';
+import { Session, type SessionTarget } from '../../scenario/workload/session.js';
 import type { Targets } from '../load/targets.js';
 
 const DELAY = 'recovery_min_apply_delay';

@@ -1,8 +1,8 @@
-import type { ConfigPatch } from '../../components/patroni/change-config.js';
-import { RECOVERY_PARAMETER } from '../../components/patroni/parameters.js';
-import { tryPyYaml } from '../../components/patroni/pyyaml.js';
-import { parseBoolean, scalarText, sectionOf, type Mapping } from '../../components/patroni/values.js';
-import type { Session } from '../../workload/session.js';
+import type { ConfigPatch } from '../../cluster/components/patroni/change-config.js';
+import { RECOVERY_PARAMETER } from '../../cluster/components/patroni/parameters.js';
+import { tryPyYaml } from '../../cluster/components/patroni/pyyaml.js';
+import { parseBoolean, scalarText, sectionOf, type Mapping } from '../../cluster/components/patroni/values.js';
+import type { Session } from '../../scenario/workload/session.js';
 import { askParameters, parameterProblem } from './pass-through-settings.js';
 
 /** What one PostgreSQL has made of a changed setting. A setting that is in force there has no entry. */

@@ -1,14 +1,14 @@
 import { retry } from '../../core/wait.js';
 import type { ProgramsInForce } from '../../history/effective-config.js';
 import type { EffectiveConfig } from '../../history/events.js';
-import { patroniConfig } from '../../components/patroni/client.js';
-import { loadRoute, recordsOf } from '../../components/routers.js';
-import type { Scenario } from '../../scenario/schema.js';
-import { refuseUnknownSettings } from '../../topology/versions.js';
-import { SETTING_ROWS } from '../../components/settings-table.js';
-import { settingsOnRoute, type SettingOverrides, type StackSettings } from '../../components/settings.js';
-import { usesSetting, type Topology } from '../../topology/topology.js';
-import { patroniNodes, type Cluster } from '../../components/cluster.js';
+import { patroniConfig } from '../../cluster/components/patroni/client.js';
+import { loadRoute, recordsOf } from '../../cluster/components/routers.js';
+import type { Scenario } from '../../scenario/file/schema.js';
+import { refuseUnknownSettings } from '../../cluster/topology/versions.js';
+import { SETTING_ROWS } from '../../cluster/components/settings-table.js';
+import { settingsOnRoute, type SettingOverrides, type StackSettings } from '../../cluster/components/settings.js';
+import { usesSetting, type Topology } from '../../cluster/topology/topology.js';
+import { patroniNodes, type Cluster } from '../../cluster/components/cluster.js';
 import { patroniInForce, valuesInForce, type Ask } from './in-force.js';
 import { clientOf } from '../load/targets.js';
 

@@ -1,8 +1,8 @@
-import type { PatroniConfig } from '../../components/patroni/client.js';
-import { withTimesInForce } from '../../components/patroni/times-in-force.js';
-import { isSince } from '../../components/patroni/versions.js';
+import type { PatroniConfig } from '../../cluster/components/patroni/client.js';
+import { withTimesInForce } from '../../cluster/components/patroni/times-in-force.js';
+import { isSince } from '../../cluster/components/patroni/versions.js';
 import type { EffectiveConfig } from '../../history/events.js';
-import { SETTING_ROWS, valueInForce } from '../../components/settings-table.js';
+import { SETTING_ROWS, valueInForce } from '../../cluster/components/settings-table.js';
 
 /** A value as it is set; undefined where it is not. */
 export type Ask = (name: (typeof SETTING_ROWS)[number][0], own: string) => unknown;

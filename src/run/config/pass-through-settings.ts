@@ -1,11 +1,11 @@
 import { UsageError } from '../../core/errors.js';
 import { retry } from '../../core/wait.js';
-import { patroniStatus, rawPatroniConfig } from '../../components/patroni/client.js';
-import { RECOVERY_PARAMETER } from '../../components/patroni/parameters.js';
-import { isMapping, listPassThrough } from '../../topology/pass-through-settings.js';
-import type { PassThroughSettings } from '../../components/settings.js';
-import { patroniNodes, type Cluster, type StackNode } from '../../components/cluster.js';
-import { Session, type SessionTarget } from '../../workload/session.js';
+import { patroniStatus, rawPatroniConfig } from '../../cluster/components/patroni/client.js';
+import { RECOVERY_PARAMETER } from '../../cluster/components/patroni/parameters.js';
+import { isMapping, listPassThrough } from '../../cluster/topology/pass-through-settings.js';
+import type { PassThroughSettings } from '../../cluster/components/settings.js';
+import { patroniNodes, type Cluster, type StackNode } from '../../cluster/components/cluster.js';
+import { Session, type SessionTarget } from '../../scenario/workload/session.js';
 import { isSameValue, type ServerParameter } from './postgres-value.js';
 
 const PARAMETERS = `SELECT wanted.name AS name, s.setting, s.unit, s.vartype, s.pending_restart AS pending,

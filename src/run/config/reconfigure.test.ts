@@ -1,9 +1,9 @@
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { expect, it, onTestFinished } from 'vitest';
-import { dynamicConfig } from '../../components/patroni/dynamic-settings.js';
-import { loadProfile } from '../../topology/profile.js';
-import type { Cluster, StackNode } from '../../components/cluster.js';
+import { dynamicConfig } from '../../cluster/components/patroni/dynamic-settings.js';
+import { loadProfile } from '../../cluster/topology/profile.js';
+import type { Cluster, StackNode } from '../../cluster/components/cluster.js';
 import { reconfigure } from './reconfigure.js';
 
 const fast = await loadProfile('fast');

@@ -8,13 +8,13 @@ import {
   patroniMembers,
   restOf,
   synchronousStandbys,
-} from '../../components/patroni/client.js';
-import { differences, dynamicConfig } from '../../components/patroni/dynamic-settings.js';
-import { withNamesOf } from '../../components/patroni/versions.js';
-import type { StackSettings } from '../../components/settings.js';
-import { patroniNodes, type Cluster, type StackNode } from '../../components/cluster.js';
-import { readDynamicConfig } from '../../components/patroni/dynamic-config.js';
-import { sectionOf } from '../../components/patroni/values.js';
+} from '../../cluster/components/patroni/client.js';
+import { differences, dynamicConfig } from '../../cluster/components/patroni/dynamic-settings.js';
+import { withNamesOf } from '../../cluster/components/patroni/versions.js';
+import type { StackSettings } from '../../cluster/components/settings.js';
+import { patroniNodes, type Cluster, type StackNode } from '../../cluster/components/cluster.js';
+import { readDynamicConfig } from '../../cluster/components/patroni/dynamic-config.js';
+import { sectionOf } from '../../cluster/components/patroni/values.js';
 
 /**
  * Applies settings to a running cluster, as far as Patroni can change them at runtime. Returns when every member has

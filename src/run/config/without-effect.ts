@@ -1,13 +1,13 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { ConfigPatch } from '../../components/patroni/change-config.js';
-import { readDynamicConfig } from '../../components/patroni/dynamic-config.js';
-import { acceptedParameters, RECOVERY_PARAMETER } from '../../components/patroni/parameters.js';
-import { withTimesInForce } from '../../components/patroni/times-in-force.js';
-import { isTruthy, scalarText, sectionOf, type Mapping } from '../../components/patroni/values.js';
-import { isSince, withNamesOf } from '../../components/patroni/versions.js';
-import { SETTING_ROWS } from '../../components/settings-table.js';
-import { settingsWithoutEffect } from '../../scenario/checks/no-effect.js';
-import { withoutNulls } from '../../steps/config-patch.js';
+import type { ConfigPatch } from '../../cluster/components/patroni/change-config.js';
+import { readDynamicConfig } from '../../cluster/components/patroni/dynamic-config.js';
+import { acceptedParameters, RECOVERY_PARAMETER } from '../../cluster/components/patroni/parameters.js';
+import { withTimesInForce } from '../../cluster/components/patroni/times-in-force.js';
+import { isTruthy, scalarText, sectionOf, type Mapping } from '../../cluster/components/patroni/values.js';
+import { isSince, withNamesOf } from '../../cluster/components/patroni/versions.js';
+import { SETTING_ROWS } from '../../cluster/components/settings-table.js';
+import { settingsWithoutEffect } from '../../scenario/file/checks/no-effect.js';
+import { withoutNulls } from '../../scenario/steps/config-patch.js';
 
 /** Why a change of the dynamic configuration has no effect, as far as Patroni's own rules tell (patroni/config.py). */
 

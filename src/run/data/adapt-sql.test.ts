@@ -3,7 +3,7 @@ import { buffer, text } from 'node:stream/consumers';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { SqlAdapter } from './adapt-sql.js';
-import { SqlPieces } from '../../scenario/dumps/sql-pieces.js';
+import { SqlPieces } from '../../scenario/file/dumps/sql-pieces.js';
 
 const DUMP = '-- PostgreSQL database dump\n';
 

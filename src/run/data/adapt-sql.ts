@@ -1,5 +1,5 @@
 import { UsageError } from '../../core/errors.js';
-import { SqlPieces, withAsciiComments, type Piece } from '../../scenario/dumps/sql-pieces.js';
+import { SqlPieces, withAsciiComments, type Piece } from '../../scenario/file/dumps/sql-pieces.js';
 import { optionalRefresh, withoutForeignData } from './foreign-data.js';
 
 const NAME = String.raw`(?:(?:"[^"\n]*")+|[\w$\x80-\xff]+)`;

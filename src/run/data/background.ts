@@ -1,16 +1,16 @@
 import { createWriteStream, type WriteStream } from 'node:fs';
 import { PassThrough, Readable } from 'node:stream';
-import type { Cluster } from '../../components/cluster.js';
+import type { Cluster } from '../../cluster/components/cluster.js';
 import { asChaosError, UsageError } from '../../core/errors.js';
 import { shownPath } from '../../core/shown-path.js';
 import { parseSize } from '../../core/size.js';
 import { timeout } from '../../core/timeouts.js';
 import { readUserTextOrLatin1 } from '../../core/user-text.js';
 import { sleep, waitFor, type Seen } from '../../core/wait.js';
-import { parseScript } from '../../scenario/data.js';
-import type { Background } from '../../topology/add-ons/data.js';
+import { parseScript } from '../../scenario/file/data.js';
+import type { Background } from '../../cluster/topology/add-ons/data.js';
 import { stamp, type RunState } from '../run-state.js';
-import { requireDocker } from '../../remote/docker.js';
+import { requireDocker } from '../../infra/remote/docker.js';
 import { startClientContainer, type ClientContainer } from './client-container.js';
 import { scaleOf } from './load-data.js';
 

@@ -1,9 +1,9 @@
 import type Docker from 'dockerode';
-import { nodeOf, portOf, type Cluster } from '../../components/cluster.js';
-import { runCommand, type CommandOptions, type CommandResult } from '../../docker/exec.js';
-import { PROJECT, PROJECT_LABEL, ROLE_LABEL, RUN_LABEL } from '../../docker/labels.js';
-import { isolatedNamespace } from '../../docker/isolation.js';
-import { containerIdOf } from '../../remote/docker.js';
+import { nodeOf, portOf, type Cluster } from '../../cluster/components/cluster.js';
+import { runCommand, type CommandOptions, type CommandResult } from '../../infra/docker/exec.js';
+import { PROJECT, PROJECT_LABEL, ROLE_LABEL, RUN_LABEL } from '../../infra/docker/labels.js';
+import { isolatedNamespace } from '../../infra/docker/isolation.js';
+import { containerIdOf } from '../../infra/remote/docker.js';
 
 /** Runs PostgreSQL's client programs. A user's SQL can call a shell, so it runs neither on the host nor in a node. */
 export interface ClientContainer {

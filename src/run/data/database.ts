@@ -2,7 +2,7 @@ import { GB } from '../../core/size.js';
 import { timeout } from '../../core/timeouts.js';
 import type { Database } from '../../history/data.js';
 import type { HistoryEvent } from '../../history/events.js';
-import { Session, type SessionTarget } from '../../workload/session.js';
+import { Session, type SessionTarget } from '../../scenario/workload/session.js';
 
 export interface DatabaseState extends Pick<Database, 'bytes' | 'redoLsn' | 'maxWalSize'> {
   isPrimary: boolean;

@@ -1,12 +1,12 @@
 import type Docker from 'dockerode';
-import { patroniNodes, type Cluster } from '../../components/cluster.js';
+import { patroniNodes, type Cluster } from '../../cluster/components/cluster.js';
 import { EnvironmentError } from '../../core/errors.js';
 import { GB } from '../../core/size.js';
 import { timeout } from '../../core/timeouts.js';
-import { execute } from '../../docker/exec.js';
-import { grouped } from '../../judge/events/grouped.js';
-import { formatBytes } from '../../judge/events/lsn.js';
-import { containerIdOf } from '../../remote/docker.js';
+import { execute } from '../../infra/docker/exec.js';
+import { grouped } from '../../verdict/judge/events/grouped.js';
+import { formatBytes } from '../../verdict/judge/events/lsn.js';
+import { containerIdOf } from '../../infra/remote/docker.js';
 
 /** The file system below a node's data. */
 export interface NodeDisk {

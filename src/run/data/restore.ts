@@ -1,11 +1,11 @@
 import { Readable } from 'node:stream';
 import { EnvironmentError, UsageError } from '../../core/errors.js';
-import type { CommandOptions, CommandResult } from '../../docker/exec.js';
-import { POSTGRESQL_IN, SUITES, suiteOf, type Packages } from '../../images/packages.js';
-import { describeNewerDump, describeSuite } from '../../scenario/dumps/dump-needs.js';
-import { scanDump, type DumpScan } from '../../scenario/dumps/scan-dump.js';
+import type { CommandOptions, CommandResult } from '../../infra/docker/exec.js';
+import { POSTGRESQL_IN, SUITES, suiteOf, type Packages } from '../../infra/images/packages.js';
+import { describeNewerDump, describeSuite } from '../../scenario/file/dumps/dump-needs.js';
+import { scanDump, type DumpScan } from '../../scenario/file/dumps/scan-dump.js';
 import type { SqlAdapter } from './adapt-sql.js';
-import type { DumpFile } from '../../scenario/dumps/dump-file.js';
+import type { DumpFile } from '../../scenario/file/dumps/dump-file.js';
 
 /** Runs a client program against the leader. */
 export type RunClient = (command: readonly string[], options?: CommandOptions) => Promise<CommandResult>;

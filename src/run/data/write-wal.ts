@@ -1,6 +1,6 @@
 import { NotPossibleError } from '../../core/errors.js';
-import { formatBytes, lsnBytes } from '../../judge/events/lsn.js';
-import type { SessionTarget } from '../../workload/session.js';
+import { formatBytes, lsnBytes } from '../../verdict/judge/events/lsn.js';
+import type { SessionTarget } from '../../scenario/workload/session.js';
 import { ask, stateOf } from './database.js';
 
 /** Not in the ledger's schema, which a subscriber copies. */

@@ -1,5 +1,5 @@
 import type { HistoryEvent } from '../../history/events.js';
-import type { Scenario } from '../../scenario/schema.js';
+import type { Scenario } from '../../scenario/file/schema.js';
 import type { RunDirectory } from '../output/directory.js';
 import type { RunOptions } from '../run-state.js';
 import type { RunOutcome } from '../run.js';

@@ -1,5 +1,5 @@
 import { raiseOwnPriority } from '../../core/priority.js';
-import type { ImageNeeds } from '../../setup/stack-images.js';
+import type { ImageNeeds } from '../../infra/setup/stack-images.js';
 import type { ComposeOptions } from '../project/compose-project.js';
 import { prepareEngine, type ReadyEngine } from '../stack/prepare-engine.js';
 import { runScenario, type RunOutcome } from '../run.js';
@@ -7,7 +7,7 @@ import { isFit, StackPool } from '../stack/stack-pool.js';
 import type { Executor, Job, JobContext, JobListener, JobOutcome } from './job.js';
 import { inSharingOrder } from './order.js';
 import { isExcusedByMachine } from './repeats.js';
-import { hasData } from '../../scenario/data.js';
+import { hasData } from '../../scenario/file/data.js';
 
 export interface LocalOptions {
   /** Jobs share a stack while it is fit. Otherwise each run has its own. */

@@ -1,13 +1,13 @@
 import { UsageError } from '../../core/errors.js';
 import { freshSeed } from '../../core/random.js';
-import { packagesOfRun } from '../../images/packages.js';
-import { findScenario } from '../../scenario/find.js';
-import { loadStackFile } from '../../scenario/stack-file.js';
-import { choicesIn, loadToRun, type Choices } from '../../scenario/to-run.js';
-import { resolveStack } from '../../topology/resolve-stack.js';
+import { packagesOfRun } from '../../infra/images/packages.js';
+import { findScenario } from '../../scenario/file/find.js';
+import { loadStackFile } from '../../scenario/file/stack-file.js';
+import { choicesIn, loadToRun, type Choices } from '../../scenario/file/to-run.js';
+import { resolveStack } from '../../cluster/topology/resolve-stack.js';
 import { reproduceCommand } from '../output/reproduce.js';
 import type { Job } from './job.js';
-import { dataOptionsOf } from '../../scenario/data.js';
+import { dataOptionsOf } from '../../scenario/file/data.js';
 
 export interface JobChoices extends Choices {
   out: string;

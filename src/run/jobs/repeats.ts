@@ -1,5 +1,5 @@
 import { BaselineError } from '../../core/errors.js';
-import { formatCount } from '../../report/format.js';
+import { formatCount } from '../../verdict/report/format.js';
 import type { JobOutcome } from './job.js';
 
 /** Whether the judge calls a run inconclusive because of the machine. No other run may be repeated. */

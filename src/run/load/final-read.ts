@@ -3,9 +3,9 @@ import { messageOf } from '../../core/errors.js';
 import { retry } from '../../core/wait.js';
 import type { Clock } from '../../core/clock.js';
 import type { NewEvent, RecordEvent } from '../../history/events.js';
-import type { PassThroughSettings } from '../../components/settings.js';
-import { Session, type SessionTarget } from '../../workload/session.js';
-import { SELECT_COUNTS, SELECT_DUPLICATES, SELECT_RUNS, SELECT_STATUS } from '../../workload/tables.js';
+import type { PassThroughSettings } from '../../cluster/components/settings.js';
+import { Session, type SessionTarget } from '../../scenario/workload/session.js';
+import { SELECT_COUNTS, SELECT_DUPLICATES, SELECT_RUNS, SELECT_STATUS } from '../../scenario/workload/tables.js';
 import { parametersInForce } from '../config/pass-through-settings.js';
 import type { Targets } from './targets.js';
 

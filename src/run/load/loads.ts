@@ -1,9 +1,9 @@
-import { ClientContainer } from '../../clients/container.js';
-import { routeEventOf } from '../../clients/events.js';
-import type { Cluster } from '../../components/cluster.js';
-import { containerClientRoutes } from '../../components/routers.js';
-import { startWorkload, type Workload } from '../../workload/workload.js';
-import type { WorkloadConfig } from '../../workload/protocol.js';
+import { ClientContainer } from '../../scenario/clients/container.js';
+import { routeEventOf } from '../../scenario/clients/events.js';
+import type { Cluster } from '../../cluster/components/cluster.js';
+import { containerClientRoutes } from '../../cluster/components/routers.js';
+import { startWorkload, type Workload } from '../../scenario/workload/workload.js';
+import type { WorkloadConfig } from '../../scenario/workload/protocol.js';
 import type { RunState } from '../run-state.js';
 import { clientError, startClient } from './start-client.js';
 

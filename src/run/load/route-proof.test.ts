@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { loadTopology } from '../../topology/topology.js';
+import { loadTopology } from '../../cluster/topology/topology.js';
 import { readAgain, safeRoutes, writtenOn } from './route-proof.js';
 
 it('names the routes without a write since then, also those that never took one', () => {

@@ -1,7 +1,7 @@
 import type { TimeoutName } from '../../core/timeouts.js';
 import type { Seen } from '../../core/wait.js';
-import type { Scenario } from '../../scenario/schema.js';
-import type { Topology } from '../../topology/topology.js';
+import type { Scenario } from '../../scenario/file/schema.js';
+import type { Topology } from '../../cluster/topology/topology.js';
 import { awaitCondition, type ConditionContext } from '../steps/conditions.js';
 import type { ClusterView } from '../observe/view.js';
 

@@ -1,11 +1,11 @@
-import { accessOf } from '../../clients/access.js';
-import type { ClientContainer } from '../../clients/container.js';
-import { CLIENT_LOAD, DRIVERS, imageTargetOf } from '../../clients/drivers.js';
-import { libpqLoadOf } from '../../clients/libpq-load.js';
-import { PROTOCOL_VERSION } from '../../clients/protocol.js';
-import type { Client } from '../../clients/schema.js';
-import type { Cluster } from '../../components/cluster.js';
-import type { ClusterRoute } from '../../components/routers.js';
+import { accessOf } from '../../scenario/clients/access.js';
+import type { ClientContainer } from '../../scenario/clients/container.js';
+import { CLIENT_LOAD, DRIVERS, imageTargetOf } from '../../scenario/clients/drivers.js';
+import { libpqLoadOf } from '../../scenario/clients/libpq-load.js';
+import { PROTOCOL_VERSION } from '../../scenario/clients/protocol.js';
+import type { Client } from '../../scenario/clients/schema.js';
+import type { Cluster } from '../../cluster/components/cluster.js';
+import type { ClusterRoute } from '../../cluster/components/routers.js';
 import { EnvironmentError } from '../../core/errors.js';
 import {
   CLIENT_ROLE,
@@ -15,14 +15,14 @@ import {
   ROLE_LABEL,
   RUN_LABEL,
   runLabelOf,
-} from '../../docker/labels.js';
-import { imageName } from '../../images/build-context.js';
-import { ensureImages } from '../../images/images.js';
-import { oneLine } from '../../report/terminal/text.js';
+} from '../../infra/docker/labels.js';
+import { imageName } from '../../infra/images/build-context.js';
+import { ensureImages } from '../../infra/images/images.js';
+import { oneLine } from '../../verdict/report/terminal/text.js';
 import type { RunState } from '../run-state.js';
 import { write } from '../output/write-file.js';
-import { isolatedNamespace } from '../../docker/isolation.js';
-import { requireDocker } from '../../remote/docker.js';
+import { isolatedNamespace } from '../../infra/docker/isolation.js';
+import { requireDocker } from '../../infra/remote/docker.js';
 
 interface ClientPlan {
   client: Pick<Client, 'name' | 'driver' | 'image' | 'command' | 'settings'>;

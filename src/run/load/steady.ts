@@ -4,7 +4,7 @@ import { formatDuration } from '../../core/units.js';
 import { sleep, waitFor } from '../../core/wait.js';
 import type { HistoryEvent } from '../../history/events.js';
 import { isOfLoad } from '../../history/route.js';
-import { isRefusedByReplica } from '../../judge/routes/misroutes.js';
+import { isRefusedByReplica } from '../../verdict/judge/routes/misroutes.js';
 import type { ClusterView } from '../observe/view.js';
 
 /** Share of the paced load that has to be answered. The judge requires a little less (checks/baseline.ts). */

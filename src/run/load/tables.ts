@@ -1,7 +1,7 @@
 import { retry } from '../../core/wait.js';
-import { dial, type RouteTarget } from '../../workload/dial.js';
-import type { Session } from '../../workload/session.js';
-import { CREATE_TABLES, DROP_TABLES } from '../../workload/tables.js';
+import { dial, type RouteTarget } from '../../scenario/workload/dial.js';
+import type { Session } from '../../scenario/workload/session.js';
+import { CREATE_TABLES, DROP_TABLES } from '../../scenario/workload/tables.js';
 import type { Targets } from './targets.js';
 
 /** Creates the tables of the workload through the read-write port, as the application's user. */

@@ -1,12 +1,12 @@
-import { consumersOf } from '../../components/consumers.js';
+import { consumersOf } from '../../cluster/components/consumers.js';
 import type { Seen } from '../../core/wait.js';
-import { endpointsOf, loadEndpoints, workloadRoutes } from '../../components/routers.js';
-import { endpointOf, patroniNodes, type Cluster } from '../../components/cluster.js';
-import type { Scenario } from '../../scenario/schema.js';
-import type { WorkloadConfig } from '../../workload/protocol.js';
-import type { RouteTarget } from '../../workload/dial.js';
-import type { SessionTarget } from '../../workload/session.js';
-import { loadTls, observerTls } from '../../components/tls.js';
+import { endpointsOf, loadEndpoints, workloadRoutes } from '../../cluster/components/routers.js';
+import { endpointOf, patroniNodes, type Cluster } from '../../cluster/components/cluster.js';
+import type { Scenario } from '../../scenario/file/schema.js';
+import type { WorkloadConfig } from '../../scenario/workload/protocol.js';
+import type { RouteTarget } from '../../scenario/workload/dial.js';
+import type { SessionTarget } from '../../scenario/workload/session.js';
+import { loadTls, observerTls } from '../../cluster/components/tls.js';
 
 /** The name of PostgreSQL's port in a topology. */
 const POSTGRES_PORT = 'postgres';

@@ -2,8 +2,8 @@ import type Docker from 'dockerode';
 import { PassThrough } from 'node:stream';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { clockFrom, newClockOrigin } from '../../core/clock.js';
-import type { Cluster } from '../../components/cluster.js';
-import { fakeRemotes } from '../../faults/testing/fake-engine.js';
+import type { Cluster } from '../../cluster/components/cluster.js';
+import { fakeRemotes } from '../../scenario/faults/testing/fake-engine.js';
 import { observeContainers } from './containers.js';
 
 const addresses: Record<string, string> = { a: '10.0.0.2', b: '10.0.0.3' };

@@ -4,13 +4,13 @@ import { z } from 'zod';
 import type { Clock } from '../../core/clock.js';
 import { EnvironmentError, messageOf } from '../../core/errors.js';
 import type { RecordEvent } from '../../history/events.js';
-import { addressOn } from '../../docker/address.js';
-import { COMPOSE_PROJECT } from '../../docker/labels.js';
-import type { Cluster, StackNode } from '../../components/cluster.js';
-import type { Observer } from '../../components/observer.js';
-import { isSameRef } from '../../remote/remote.js';
-import { containerOf } from '../../remote/docker.js';
-import type { Remotes } from '../../remote/remotes.js';
+import { addressOn } from '../../infra/docker/address.js';
+import { COMPOSE_PROJECT } from '../../infra/docker/labels.js';
+import type { Cluster, StackNode } from '../../cluster/components/cluster.js';
+import type { Observer } from '../../cluster/components/observer.js';
+import { isSameRef } from '../../infra/remote/remote.js';
+import { containerOf } from '../../infra/remote/docker.js';
+import type { Remotes } from '../../infra/remote/remotes.js';
 
 const ACTIONS = ['start', 'die', 'kill', 'stop', 'pause', 'unpause', 'oom', 'restart', 'destroy'];
 

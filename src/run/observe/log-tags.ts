@@ -1,4 +1,4 @@
-import { DCS_MODELS } from '../../components/dcs-models.js';
+import { DCS_MODELS } from '../../cluster/components/dcs-models.js';
 import type { LogTag } from '../../history/events.js';
 import { CANCELLED_WAIT } from '../../history/log-tag.js';
 

@@ -3,8 +3,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { expect, it, vi } from 'vitest';
-import type { StackNode } from '../../components/cluster.js';
-import type { NodeState, Remote } from '../../remote/remote.js';
+import type { StackNode } from '../../cluster/components/cluster.js';
+import type { NodeState, Remote } from '../../infra/remote/remote.js';
 import { LogObserver } from './logs.js';
 import { pollNodeStates } from './node-states.js';
 

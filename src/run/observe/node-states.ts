@@ -1,8 +1,8 @@
-import type { Cluster, StackNode } from '../../components/cluster.js';
+import type { Cluster, StackNode } from '../../cluster/components/cluster.js';
 import type { Clock } from '../../core/clock.js';
 import { sleep } from '../../core/wait.js';
 import type { RecordEvent } from '../../history/events.js';
-import { isSameRef, type NodeState, type RemoteOf } from '../../remote/remote.js';
+import { isSameRef, type NodeState, type RemoteOf } from '../../infra/remote/remote.js';
 import type { ContainerObserver } from './containers.js';
 
 const EVERY_MS = 1000;

@@ -1,6 +1,6 @@
 import { createReadStream } from 'node:fs';
 import { buffer } from 'node:stream/consumers';
-import { wallMsOf } from '../../docker/container-log.js';
+import { wallMsOf } from '../../infra/docker/container-log.js';
 
 /**
  * Reads the growing file of a LogObserver, from a time by the node's clock. Each call of the result gives the whole

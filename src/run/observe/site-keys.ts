@@ -1,4 +1,4 @@
-import { readDynamicConfig } from '../../components/patroni/dynamic-config.js';
+import { readDynamicConfig } from '../../cluster/components/patroni/dynamic-config.js';
 import type { NewEvent, RecordEvent } from '../../history/events.js';
 import type { SiteState } from '../../history/site.js';
 

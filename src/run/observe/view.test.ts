@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { history } from '../../judge/testing/history.js';
+import { history } from '../../verdict/judge/testing/history.js';
 import { failedOver } from '../steps/conditions.js';
 import { ClusterView } from './view.js';
 

@@ -1,8 +1,8 @@
 import type { HistoryEvent } from '../../history/events.js';
-import { awaitsOldLeader } from '../../judge/bounds/strict-mode.js';
-import { isRefusedByReplica } from '../../judge/routes/misroutes.js';
+import { awaitsOldLeader } from '../../verdict/judge/bounds/strict-mode.js';
+import { isRefusedByReplica } from '../../verdict/judge/routes/misroutes.js';
 import { isOfLoad } from '../../history/route.js';
-import { membersAt } from '../../components/sites.js';
+import { membersAt } from '../../cluster/components/sites.js';
 
 /** The current state that the runner needs to drive a scenario, derived from the events. */
 export class ClusterView {

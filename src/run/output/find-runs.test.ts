@@ -2,9 +2,9 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import type { RunResult } from '../../judge/run-result.js';
-import { exampleRun } from '../../report/testing/example.js';
-import { loadScenarios } from '../../scenario/find.js';
+import type { RunResult } from '../../verdict/judge/run-result.js';
+import { exampleRun } from '../../verdict/report/testing/example.js';
+import { loadScenarios } from '../../scenario/file/find.js';
 import { conclusiveRuns, tellingRuns } from './find-runs.js';
 
 let out: string;

@@ -2,11 +2,11 @@ import { existsSync } from 'node:fs';
 import { readdir, readFile } from 'node:fs/promises';
 import { join, relative, resolve, sep } from 'node:path';
 import { messageOf, UsageError } from '../../core/errors.js';
-import type { RunResult } from '../../judge/run-result.js';
-import { parseResult } from '../../report/run-index/parse.js';
-import type { Found, FoundRun } from '../../report/run-index/run-index.js';
-import type { LoadedScenario } from '../../scenario/load.js';
-import { profileName } from '../../topology/profile.js';
+import type { RunResult } from '../../verdict/judge/run-result.js';
+import { parseResult } from '../../verdict/report/run-index/parse.js';
+import type { Found, FoundRun } from '../../verdict/report/run-index/run-index.js';
+import type { LoadedScenario } from '../../scenario/file/load.js';
+import { profileName } from '../../cluster/topology/profile.js';
 import { directoryName } from './directory.js';
 
 /** Depth of `DIR/<scenario>/<run>/`. Campaigns and other folders that are not single runs lie deeper. */

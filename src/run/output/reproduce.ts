@@ -1,7 +1,7 @@
-import { formatPackages, type PackagesOfRun } from '../../images/packages.js';
+import { formatPackages, type PackagesOfRun } from '../../infra/images/packages.js';
 import { shellQuoted } from '../../core/shell.js';
-import type { RunResult } from '../../judge/run-result.js';
-import { scenarioArgument } from '../../scenario/argument.js';
+import type { RunResult } from '../../verdict/judge/run-result.js';
+import { scenarioArgument } from '../../scenario/file/argument.js';
 
 /** The fields of a run that a command to repeat it needs. */
 type Repeatable = Pick<RunResult, 'scenario' | 'profile' | 'seed'> & Choices;

@@ -1,9 +1,9 @@
 import { getPriority } from 'node:os';
-import type { Engine } from '../../docker/engine.js';
+import type { Engine } from '../../infra/docker/engine.js';
 import type { RunStart } from '../../history/events.js';
-import type { Scenario } from '../../scenario/schema.js';
+import type { Scenario } from '../../scenario/file/schema.js';
 import type { RunningStack } from '../stack/start-stack.js';
-import { hostOf } from '../../components/shared-hosts.js';
+import { hostOf } from '../../cluster/components/shared-hosts.js';
 
 /** The event that says what runs where, without its time. */
 export function runStartOf(

@@ -1,7 +1,7 @@
 import { writeFile } from 'node:fs/promises';
 import { stringify } from 'yaml';
 import { EnvironmentError, messageOf } from '../../core/errors.js';
-import type { Scenario } from '../../scenario/schema.js';
+import type { Scenario } from '../../scenario/file/schema.js';
 import type { RunDirectory } from './directory.js';
 
 /** Writes the scenario as it was run, with all defaults filled in. */

@@ -1,15 +1,15 @@
 import { writeFile } from 'node:fs/promises';
-import { isLeader, patroniStatus } from '../../components/patroni/client.js';
-import { patroniNodes, type Cluster, type StackNode } from '../../components/cluster.js';
+import { isLeader, patroniStatus } from '../../cluster/components/patroni/client.js';
+import { patroniNodes, type Cluster, type StackNode } from '../../cluster/components/cluster.js';
 import { messageOf } from '../../core/errors.js';
 import { timeout } from '../../core/timeouts.js';
 import { formatDuration } from '../../core/units.js';
-import { execute, runCommand } from '../../docker/exec.js';
+import { execute, runCommand } from '../../infra/docker/exec.js';
 import type { ArchiveRestore } from '../../history/archive-restore.js';
-import { ARCHIVE_SCRIPTS, PGBACKREST } from '../../topology/add-ons/archive.js';
-import { CREATE_TABLES, SELECT_RUNS } from '../../workload/tables.js';
+import { ARCHIVE_SCRIPTS, PGBACKREST } from '../../cluster/topology/add-ons/archive.js';
+import { CREATE_TABLES, SELECT_RUNS } from '../../scenario/workload/tables.js';
 import { stamp, type RunState } from '../run-state.js';
-import { containerIdOf, requireDocker } from '../../remote/docker.js';
+import { containerIdOf, requireDocker } from '../../infra/remote/docker.js';
 import type { ReadyStack, RunPart } from './part.js';
 
 type Restored = Pick<ArchiveRestore, 'outcome' | 'timeline' | 'present' | 'message'>;

@@ -1,19 +1,19 @@
-import { ClientContainer } from '../../clients/container.js';
-import { clientWriteOf } from '../../clients/events.js';
-import { clientOutages } from '../../clients/outages.js';
-import { clientsOf, type Client } from '../../clients/schema.js';
-import type { Cluster } from '../../components/cluster.js';
-import { loadRoute } from '../../components/routers.js';
+import { ClientContainer } from '../../scenario/clients/container.js';
+import { clientWriteOf } from '../../scenario/clients/events.js';
+import { clientOutages } from '../../scenario/clients/outages.js';
+import { clientsOf, type Client } from '../../scenario/clients/schema.js';
+import type { Cluster } from '../../cluster/components/cluster.js';
+import { loadRoute } from '../../cluster/components/routers.js';
 import { EnvironmentError, UsageError } from '../../core/errors.js';
 import { timeout } from '../../core/timeouts.js';
 import { formatDuration } from '../../core/units.js';
 import { sleep } from '../../core/wait.js';
 import { FIRST_CLIENT_WRITER, type ClientEnd, type ClientWrite } from '../../history/client.js';
-import { hasImage } from '../../images/images.js';
-import { clientRouteIssues } from '../../scenario/checks/clients.js';
+import { hasImage } from '../../infra/images/images.js';
+import { clientRouteIssues } from '../../scenario/file/checks/clients.js';
 import { stamp, type RunState } from '../run-state.js';
 import { clientError, startClient } from '../load/start-client.js';
-import { requireDocker } from '../../remote/docker.js';
+import { requireDocker } from '../../infra/remote/docker.js';
 import type { RunPart } from './part.js';
 
 /** Successful writes in a row that show that a client works, and at which pace. */

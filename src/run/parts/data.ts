@@ -1,14 +1,14 @@
 import { NotPossibleError } from '../../core/errors.js';
 import { readRecoveryLine } from '../../history/data.js';
-import { dataIssues } from '../../scenario/data-files.js';
-import { hasData } from '../../scenario/data.js';
-import { dumpNeedsOf } from '../../scenario/dumps/dump-needs.js';
+import { dataIssues } from '../../scenario/file/data-files.js';
+import { hasData } from '../../scenario/file/data.js';
+import { dumpNeedsOf } from '../../scenario/file/dumps/dump-needs.js';
 import { BackgroundLoad } from '../data/background.js';
 import { stateOf } from '../data/database.js';
 import { loadData } from '../data/load-data.js';
 import { stamp, type RunState } from '../run-state.js';
 import type { Targets } from '../load/targets.js';
-import { requireDocker } from '../../remote/docker.js';
+import { requireDocker } from '../../infra/remote/docker.js';
 import type { RunPart } from './part.js';
 
 /** Loads the data, runs the background load, and measures the database. A user's project brings its own data. */

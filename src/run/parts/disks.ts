@@ -1,7 +1,7 @@
 import { timeout } from '../../core/timeouts.js';
-import { DISK_PROGRAM, keeperOf } from '../../docker/disk-keeper.js';
-import { execute } from '../../docker/exec.js';
-import { requireDocker } from '../../remote/docker.js';
+import { DISK_PROGRAM, keeperOf } from '../../infra/docker/disk-keeper.js';
+import { execute } from '../../infra/docker/exec.js';
+import { requireDocker } from '../../infra/remote/docker.js';
 import type { RunPart } from './part.js';
 
 /** Flushes the set-up to the disks. In production it is old, so a power loss must not take the tables themselves. */

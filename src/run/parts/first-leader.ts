@@ -1,11 +1,11 @@
-import { nodeOf, type Cluster } from '../../components/cluster.js';
-import { isLeader, patroniStatus, restOf } from '../../components/patroni/client.js';
-import { settleRouters } from '../../components/routers.js';
+import { nodeOf, type Cluster } from '../../cluster/components/cluster.js';
+import { isLeader, patroniStatus, restOf } from '../../cluster/components/patroni/client.js';
+import { settleRouters } from '../../cluster/components/routers.js';
 import { NotPossibleError } from '../../core/errors.js';
 import { post } from '../../core/http.js';
 import { timeout } from '../../core/timeouts.js';
 import { retry, waitFor, type Seen } from '../../core/wait.js';
-import { outcomeOf } from '../../faults/kinds/operation.js';
+import { outcomeOf } from '../../scenario/faults/kinds/operation.js';
 import { withoutApplyDelay } from '../config/apply-delay.js';
 import { awaitWhole } from '../steps/conditions.js';
 import type { RunPart } from './part.js';

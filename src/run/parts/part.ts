@@ -1,8 +1,8 @@
-import type { Injector } from '../../faults/injector.js';
+import type { Injector } from '../../scenario/faults/injector.js';
 import type { RunState } from '../run-state.js';
 import type { RunningStack } from '../stack/start-stack.js';
 import type { Targets } from '../load/targets.js';
-import type { Remotes } from '../../remote/remotes.js';
+import type { Remotes } from '../../infra/remote/remotes.js';
 
 /** A whole cluster that has the ledger's tables. */
 export interface ReadyStack extends RunningStack {

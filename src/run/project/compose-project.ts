@@ -1,18 +1,18 @@
 import { UsageError } from '../../core/errors.js';
 import { shellQuoted } from '../../core/shell.js';
 import { timeout } from '../../core/timeouts.js';
-import type { Engine } from '../../docker/engine.js';
-import { newRunOwner, runLabelOf } from '../../docker/labels.js';
-import { Journal } from '../../faults/journal.js';
-import { projectResources } from '../../faults/undo/restore-project.js';
-import { undo, type UndoRecord } from '../../faults/undo/registry.js';
-import { readComposeFile, startProject, type ComposeFile } from '../../user-compose/compose-file.js';
-import { containersOf, runningProject } from '../../user-compose/containers.js';
-import { parseMap } from '../../user-compose/map-option.js';
-import { findProject, startTimeoutMs, type FoundProject, type ProjectOptions } from '../../user-compose/project.js';
-import { scenarioSchema, type Scenario } from '../../scenario/schema.js';
-import { readDsn } from '../../user-compose/dsn.js';
-import { remotesOf } from '../../remote/remotes.js';
+import type { Engine } from '../../infra/docker/engine.js';
+import { newRunOwner, runLabelOf } from '../../infra/docker/labels.js';
+import { Journal } from '../../scenario/faults/journal.js';
+import { projectResources } from '../../scenario/faults/undo/restore-project.js';
+import { undo, type UndoRecord } from '../../scenario/faults/undo/registry.js';
+import { readComposeFile, startProject, type ComposeFile } from '../../targets/compose/compose-file.js';
+import { containersOf, runningProject } from '../../targets/compose/containers.js';
+import { parseMap } from '../../targets/compose/map-option.js';
+import { findProject, startTimeoutMs, type FoundProject, type ProjectOptions } from '../../targets/compose/project.js';
+import { scenarioSchema, type Scenario } from '../../scenario/file/schema.js';
+import { readDsn } from '../../targets/compose/dsn.js';
+import { remotesOf } from '../../infra/remote/remotes.js';
 import type { HostsOptions } from './hosts-project.js';
 
 /** The options of `run` and `campaign` for the user's own compose project. */

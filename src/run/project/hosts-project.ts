@@ -2,17 +2,17 @@ import { ChaosError, UsageError } from '../../core/errors.js';
 import { shellQuoted } from '../../core/shell.js';
 import { timeout } from '../../core/timeouts.js';
 import { waitFor, type Seen } from '../../core/wait.js';
-import { describeVirtualIps } from '../../faults/on-host/side-effects.js';
-import type { SshOptions } from '../../hosts/connect.js';
-import { readDsn } from '../../user-compose/dsn.js';
-import { parseMap } from '../../user-compose/map-option.js';
-import { awaitProxies, type FoundProject } from '../../user-compose/project.js';
-import { ROUTE_NOT_READY } from '../../user-compose/proxy.js';
-import { findOnHosts, type NamedHosts } from '../../user-hosts/find.js';
+import { describeVirtualIps } from '../../scenario/faults/on-host/side-effects.js';
+import type { SshOptions } from '../../targets/inspect/connect.js';
+import { readDsn } from '../../targets/compose/dsn.js';
+import { parseMap } from '../../targets/compose/map-option.js';
+import { awaitProxies, type FoundProject } from '../../targets/compose/project.js';
+import { ROUTE_NOT_READY } from '../../targets/compose/proxy.js';
+import { findOnHosts, type NamedHosts } from '../../targets/ssh/find.js';
 import { stackOfProject, type ComposeOptions, type OpenProject } from './compose-project.js';
 import { restoreProjects } from './restore-projects.js';
-import type { KubeOptions } from '../../remote/kube/kubectl.js';
-import type { NodeRef } from '../../remote/remote.js';
+import type { KubeOptions } from '../../infra/remote/kube/kubectl.js';
+import type { NodeRef } from '../../infra/remote/remote.js';
 
 /** The options of `run` and `campaign` for a cluster on real hosts or on Kubernetes. */
 export interface HostsOptions extends SshOptions, KubeOptions {

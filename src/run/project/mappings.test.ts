@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
-import { findDcsMembers } from '../../user-compose/dcs-members.js';
-import { parseMap } from '../../user-compose/map-option.js';
-import { findMembers } from '../../user-compose/members.js';
-import { container, ENGINE } from '../../user-compose/testing/project.js';
-import { usualPorts } from '../../user-compose/usual-ports.js';
+import { findDcsMembers } from '../../targets/compose/dcs-members.js';
+import { parseMap } from '../../targets/compose/map-option.js';
+import { findMembers } from '../../targets/compose/members.js';
+import { container, ENGINE } from '../../targets/compose/testing/project.js';
+import { usualPorts } from '../../targets/compose/usual-ports.js';
 import { namePods } from './pods-project.js';
 
 const usual = await usualPorts();

@@ -1,10 +1,10 @@
 import { UsageError } from '../../core/errors.js';
 import { shellQuoted } from '../../core/shell.js';
-import { accessOf } from '../../remote/kube/kubectl.js';
-import type { NodeRef } from '../../remote/remote.js';
-import { formatMapping } from '../../user-compose/map-option.js';
-import type { FoundProject } from '../../user-compose/project.js';
-import { findOnPods, type NamedPods } from '../../user-pods/find.js';
+import { accessOf } from '../../infra/remote/kube/kubectl.js';
+import type { NodeRef } from '../../infra/remote/remote.js';
+import { formatMapping } from '../../targets/compose/map-option.js';
+import type { FoundProject } from '../../targets/compose/project.js';
+import { findOnPods, type NamedPods } from '../../targets/kube/find.js';
 import { stackOfProject, type ComposeOptions, type OpenProject } from './compose-project.js';
 import { awaitHealthy, nameHosts } from './hosts-project.js';
 import { restoreProjects } from './restore-projects.js';

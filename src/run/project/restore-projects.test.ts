@@ -2,12 +2,12 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, vi } from 'vitest';
 import { stateDirectory } from '../../core/paths.js';
-import type { Engine } from '../../docker/engine.js';
-import { newRunOwner, runLabelOf } from '../../docker/labels.js';
-import { Journal, openEntries } from '../../faults/journal.js';
-import { FakeEngine } from '../../faults/testing/fake-engine.js';
-import { ownState } from '../../faults/testing/own-state.js';
-import type { UndoRecord } from '../../faults/undo/registry.js';
+import type { Engine } from '../../infra/docker/engine.js';
+import { newRunOwner, runLabelOf } from '../../infra/docker/labels.js';
+import { Journal, openEntries } from '../../scenario/faults/journal.js';
+import { FakeEngine } from '../../scenario/faults/testing/fake-engine.js';
+import { ownState } from '../../scenario/faults/testing/own-state.js';
+import type { UndoRecord } from '../../scenario/faults/undo/registry.js';
 import { restoreProjects, runsToHeal } from './restore-projects.js';
 
 ownState();

@@ -1,13 +1,13 @@
 import { messageOf } from '../../core/errors.js';
-import type { Engine } from '../../docker/engine.js';
-import { reasonToLeave } from '../../docker/labels.js';
-import { forgetJournal, openEntries } from '../../faults/journal.js';
-import { runOnHost } from '../../faults/on-host/run-script.js';
-import { undoKindOf, undoOfEndedRun, type UndoRecord } from '../../faults/undo/registry.js';
-import { removeClients } from '../../docker/sweep.js';
-import { isOfRemovedLab } from '../../lab/files.js';
-import { remotesOf } from '../../remote/remotes.js';
-import type { NodeRef } from '../../remote/remote.js';
+import type { Engine } from '../../infra/docker/engine.js';
+import { reasonToLeave } from '../../infra/docker/labels.js';
+import { forgetJournal, openEntries } from '../../scenario/faults/journal.js';
+import { runOnHost } from '../../scenario/faults/on-host/run-script.js';
+import { undoKindOf, undoOfEndedRun, type UndoRecord } from '../../scenario/faults/undo/registry.js';
+import { removeClients } from '../../infra/docker/sweep.js';
+import { isOfRemovedLab } from '../../targets/lab/files.js';
+import { remotesOf } from '../../infra/remote/remotes.js';
+import type { NodeRef } from '../../infra/remote/remote.js';
 
 /** `all` is as for `reasonToLeave`. With `isNamed`, runs that touched any other node are left alone. */
 interface Which {

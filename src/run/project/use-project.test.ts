@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import { loadScenarioFile } from '../../scenario/load.js';
-import { PROJECT } from '../../user-compose/testing/description.js';
+import { loadScenarioFile } from '../../scenario/file/load.js';
+import { PROJECT } from '../../targets/compose/testing/description.js';
 import { requireFit } from './use-project.js';
-import { fileOfScenario } from '../../scenario/find.js';
+import { fileOfScenario } from '../../scenario/file/find.js';
 
 async function fit(name: string): Promise<void> {
   const { scenario } = await loadScenarioFile(fileOfScenario(name) ?? name);

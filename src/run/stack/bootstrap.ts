@@ -2,9 +2,9 @@ import type { Clock } from '../../core/clock.js';
 import { firstSuccess, retry } from '../../core/wait.js';
 import { timeout } from '../../core/timeouts.js';
 import type { RecordEvent } from '../../history/events.js';
-import { dcsNodes, dcsOf } from '../../components/dcs-registry.js';
-import type { Cluster } from '../../components/cluster.js';
-import { Session, type SessionTarget } from '../../workload/session.js';
+import { dcsNodes, dcsOf } from '../../cluster/components/dcs-registry.js';
+import type { Cluster } from '../../cluster/components/cluster.js';
+import { Session, type SessionTarget } from '../../scenario/workload/session.js';
 
 const IDENTITY = 'SELECT system_identifier::text AS system, pg_is_in_recovery() AS replica FROM pg_control_system()';
 const SLOTS = 'SELECT slot_name AS name, active FROM pg_replication_slots ORDER BY 1';

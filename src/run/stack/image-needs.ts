@@ -1,8 +1,8 @@
-import { imageTargetOf } from '../../clients/drivers.js';
-import { clientsOf } from '../../clients/schema.js';
-import type { Scenario } from '../../scenario/schema.js';
-import type { ImageNeeds } from '../../setup/stack-images.js';
-import { imageNeeds, type ResolvedStack } from '../../topology/resolve-stack.js';
+import { imageTargetOf } from '../../scenario/clients/drivers.js';
+import { clientsOf } from '../../scenario/clients/schema.js';
+import type { Scenario } from '../../scenario/file/schema.js';
+import type { ImageNeeds } from '../../infra/setup/stack-images.js';
+import { imageNeeds, type ResolvedStack } from '../../cluster/topology/resolve-stack.js';
 
 /** What these runs need images for: their stacks, their clients, and the clients of their routes. */
 export function runImageNeeds(runs: readonly (ResolvedStack & { scenario: Scenario })[]): ImageNeeds[] {

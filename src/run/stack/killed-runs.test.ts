@@ -1,10 +1,10 @@
 import { execFile } from 'node:child_process';
 import type Docker from 'dockerode';
 import { describe, expect, it } from 'vitest';
-import { Journal, openEntries } from '../../faults/journal.js';
-import { ownState } from '../../faults/testing/own-state.js';
-import { newRunOwner, RUN_LABEL, runLabelOf } from '../../docker/labels.js';
-import { composeProjectOf } from '../../stack/stack.js';
+import { Journal, openEntries } from '../../scenario/faults/journal.js';
+import { ownState } from '../../scenario/faults/testing/own-state.js';
+import { newRunOwner, RUN_LABEL, runLabelOf } from '../../infra/docker/labels.js';
+import { composeProjectOf } from '../../targets/stack/stack.js';
 import { removeLateResources, runsKilledInBringUp, sweepKilledRuns } from './killed-runs.js';
 
 const QUIET_MS = 600;

@@ -1,13 +1,13 @@
 import type Docker from 'dockerode';
 import { timeout } from '../../core/timeouts.js';
 import { waitFor } from '../../core/wait.js';
-import { forgetJournal, openEntries } from '../../faults/journal.js';
+import { forgetJournal, openEntries } from '../../scenario/faults/journal.js';
 import { listProcesses } from '../../core/process-identity.js';
-import { ownerState, parseRunLabel } from '../../docker/labels.js';
-import type { Engine } from '../../docker/engine.js';
-import { composeProjectOf } from '../../stack/stack.js';
+import { ownerState, parseRunLabel } from '../../infra/docker/labels.js';
+import type { Engine } from '../../infra/docker/engine.js';
+import { composeProjectOf } from '../../targets/stack/stack.js';
 import { runsToHeal } from '../project/restore-projects.js';
-import { listResources, removeRuns, sweepDeadRuns, type RunResources } from '../../docker/sweep.js';
+import { listResources, removeRuns, sweepDeadRuns, type RunResources } from '../../infra/docker/sweep.js';
 
 /**
  * Once nothing has appeared for this long, a run that was killed during bring-up counts as settled. On a saturated

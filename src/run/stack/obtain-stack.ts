@@ -1,6 +1,6 @@
 import { withoutApplyDelay } from '../config/apply-delay.js';
 import { changeBeforeLoad, requestOf } from '../change/change.js';
-import { requireDocker } from '../../remote/docker.js';
+import { requireDocker } from '../../infra/remote/docker.js';
 import type { StackRequest } from './stack-pool.js';
 import { awaitCaughtUp, awaitWhole } from '../steps/conditions.js';
 import { startStack, type RunningStack } from './start-stack.js';

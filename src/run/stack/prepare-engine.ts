@@ -1,11 +1,11 @@
-import type { Engine } from '../../docker/engine.js';
-import { connectEngine } from '../../docker/engine.js';
-import { sweepServices } from '../../docker/services.js';
-import type { StackImages } from '../../images/images.js';
-import { withOverride } from '../../user-compose/compose-file.js';
+import type { Engine } from '../../infra/docker/engine.js';
+import { connectEngine } from '../../infra/docker/engine.js';
+import { sweepServices } from '../../infra/docker/services.js';
+import type { StackImages } from '../../infra/images/images.js';
+import { withOverride } from '../../targets/compose/compose-file.js';
 import { restoreProjects } from '../project/restore-projects.js';
 import { sweepKilledRuns } from './killed-runs.js';
-import { provideImages, type ImageNeeds } from '../../setup/stack-images.js';
+import { provideImages, type ImageNeeds } from '../../infra/setup/stack-images.js';
 import { nameProject, openProject, type ComposeOptions, type OpenProject } from '../project/compose-project.js';
 import { openHostsProject } from '../project/hosts-project.js';
 import { openPodsProject } from '../project/pods-project.js';

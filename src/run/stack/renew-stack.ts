@@ -1,13 +1,13 @@
-import { resetRouters, settleRouters } from '../../components/routers.js';
+import { resetRouters, settleRouters } from '../../cluster/components/routers.js';
 import { EnvironmentError } from '../../core/errors.js';
-import type { Engine } from '../../docker/engine.js';
-import type { Cluster } from '../../components/cluster.js';
-import type { StackSettings } from '../../components/settings.js';
+import type { Engine } from '../../infra/docker/engine.js';
+import type { Cluster } from '../../cluster/components/cluster.js';
+import type { StackSettings } from '../../cluster/components/settings.js';
 import { awaitCaughtUp, awaitWhole, type ConditionContext } from '../steps/conditions.js';
 import { reconfigure } from '../config/reconfigure.js';
 import { emptyConsumers, resetTables } from '../load/tables.js';
 import type { Targets } from '../load/targets.js';
-import { eachSite } from '../../components/sites.js';
+import { eachSite } from '../../cluster/components/sites.js';
 
 /**
  * Makes a used stack like a new one: proxies reset, all replicas streaming, an empty ledger on every member.

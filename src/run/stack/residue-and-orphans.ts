@@ -1,8 +1,8 @@
-import type { UndoRecord } from '../../faults/fault.js';
-import { residueOf } from '../../faults/undo/registry.js';
-import type { Engine } from '../../docker/engine.js';
-import { avoidableLeftovers, listResources } from '../../docker/sweep.js';
-import type { Remotes } from '../../remote/remotes.js';
+import type { UndoRecord } from '../../scenario/faults/fault.js';
+import { residueOf } from '../../scenario/faults/undo/registry.js';
+import type { Engine } from '../../infra/docker/engine.js';
+import { avoidableLeftovers, listResources } from '../../infra/docker/sweep.js';
+import type { Remotes } from '../../infra/remote/remotes.js';
 
 /** Describes what faults left in their nodes, such as rules and stopped processes. Should be empty. */
 export async function residueInNodes(remotes: Remotes, records: readonly UndoRecord[]): Promise<string[]> {

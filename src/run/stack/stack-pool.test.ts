@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { EnvironmentError } from '../../core/errors.js';
 import type { HistoryEvent } from '../../history/events.js';
-import { history } from '../../judge/testing/history.js';
-import { loadProfile } from '../../topology/profile.js';
-import { resolveSettings } from '../../components/settings.js';
-import { loadTopology, topologyOf } from '../../topology/topology.js';
+import { history } from '../../verdict/judge/testing/history.js';
+import { loadProfile } from '../../cluster/topology/profile.js';
+import { resolveSettings } from '../../cluster/components/settings.js';
+import { loadTopology, topologyOf } from '../../cluster/topology/topology.js';
 import { isFit, stackKey } from './stack-pool.js';
 
 const topology = await loadTopology('haproxy');

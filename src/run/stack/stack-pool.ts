@@ -1,7 +1,7 @@
 import { Cleanup } from '../../core/cleanup.js';
-import { fixedSettings } from '../../components/patroni/dynamic-settings.js';
-import type { StackSettings } from '../../components/settings.js';
-import type { Topology } from '../../topology/topology.js';
+import { fixedSettings } from '../../cluster/components/patroni/dynamic-settings.js';
+import type { StackSettings } from '../../cluster/components/settings.js';
+import type { Topology } from '../../cluster/topology/topology.js';
 import { startStack, type RunningStack, type StartOptions } from './start-stack.js';
 import type { RunOutcome } from '../run.js';
 import { roleChanges } from '../../history/site.js';

@@ -1,12 +1,12 @@
 import type { Cleanup } from '../../core/cleanup.js';
 import { timeout } from '../../core/timeouts.js';
 import { within } from '../../core/wait.js';
-import { newRunOwner, runLabelOf } from '../../docker/labels.js';
-import { Journal } from '../../faults/journal.js';
-import { bringUp, removeStack, type StackOptions } from '../../stack/stack.js';
-import type { FoundProject } from '../../user-compose/project.js';
-import type { Cluster } from '../../components/cluster.js';
-import { requireDocker } from '../../remote/docker.js';
+import { newRunOwner, runLabelOf } from '../../infra/docker/labels.js';
+import { Journal } from '../../scenario/faults/journal.js';
+import { bringUp, removeStack, type StackOptions } from '../../targets/stack/stack.js';
+import type { FoundProject } from '../../targets/compose/project.js';
+import type { Cluster } from '../../cluster/components/cluster.js';
+import { requireDocker } from '../../infra/remote/docker.js';
 import { orphansOnEngine } from './residue-and-orphans.js';
 import { useProject } from '../project/use-project.js';
 

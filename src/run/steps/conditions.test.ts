@@ -4,9 +4,16 @@ import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { clockFrom, newClockOrigin } from '../../core/clock.js';
 import type { Seen } from '../../core/wait.js';
 import type { NewEvent } from '../../history/events.js';
-import type { Cluster, NodeRole, StackNode } from '../../components/cluster.js';
-import type { SessionTarget } from '../../workload/session.js';
-import { BOUND, dataRow, message, PARSED, READY, scriptedServer } from '../../workload/testing/scripted-server.js';
+import type { Cluster, NodeRole, StackNode } from '../../cluster/components/cluster.js';
+import type { SessionTarget } from '../../scenario/workload/session.js';
+import {
+  BOUND,
+  dataRow,
+  message,
+  PARSED,
+  READY,
+  scriptedServer,
+} from '../../scenario/workload/testing/scripted-server.js';
 import { awaitCaughtUp, awaitCondition, recovery, type ConditionContext } from './conditions.js';
 import type { Targets } from '../load/targets.js';
 import type { RunningLoad } from '../load/write-proof.js';

@@ -2,7 +2,7 @@ import type { Clock } from '../../core/clock.js';
 import { timeout, type TimeoutName } from '../../core/timeouts.js';
 import { waitFor, WaitTimeout, type Seen } from '../../core/wait.js';
 import type { RecordEvent } from '../../history/events.js';
-import { routerPrograms } from '../../components/routers.js';
+import { routerPrograms } from '../../cluster/components/routers.js';
 import {
   followsArchive,
   isLeader,
@@ -10,13 +10,13 @@ import {
   missingSynchronous,
   patroniStatus,
   type PatroniStatus,
-} from '../../components/patroni/client.js';
-import { patroniNodes, type Cluster } from '../../components/cluster.js';
-import { Session, type SessionTarget } from '../../workload/session.js';
+} from '../../cluster/components/patroni/client.js';
+import { patroniNodes, type Cluster } from '../../cluster/components/cluster.js';
+import { Session, type SessionTarget } from '../../scenario/workload/session.js';
 import type { Targets } from '../load/targets.js';
 import type { ClusterView } from '../observe/view.js';
 import { WriteProof, type RunningLoad, type WholeCluster } from '../load/write-proof.js';
-import { eachSite } from '../../components/sites.js';
+import { eachSite } from '../../cluster/components/sites.js';
 
 export interface ConditionContext {
   clock: Clock;

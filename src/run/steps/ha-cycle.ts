@@ -2,10 +2,10 @@ import type { Clock } from '../../core/clock.js';
 import { EnvironmentError } from '../../core/errors.js';
 import { timeout } from '../../core/timeouts.js';
 import { firstSuccess, sleep, within } from '../../core/wait.js';
-import { nodeOf, type Cluster, type StackNode } from '../../components/cluster.js';
-import type { LogSource } from '../../components/log-source.js';
-import { followLog } from '../../hosts/logs/follow.js';
-import type { LogLine, RemoteOf } from '../../remote/remote.js';
+import { nodeOf, type Cluster, type StackNode } from '../../cluster/components/cluster.js';
+import type { LogSource } from '../../cluster/components/log-source.js';
+import { followLog } from '../../targets/inspect/logs/follow.js';
+import type { LogLine, RemoteOf } from '../../infra/remote/remote.js';
 import { usesOutput } from '../observe/logs.js';
 
 /**

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { NewEvent } from '../../history/events.js';
-import { scenario } from '../../judge/testing/cases.js';
+import { scenario } from '../../verdict/judge/testing/cases.js';
 import { awaitCondition } from './conditions.js';
 import { runRounds, type StepContext } from './run-steps.js';
 

@@ -1,11 +1,11 @@
 import { sleep } from '../../core/wait.js';
-import type { Injector } from '../../faults/injector.js';
-import type { Scenario, Step } from '../../scenario/schema.js';
-import { singleSteps, waitsForFailover, type SingleStep } from '../../scenario/steps.js';
-import type { Action, Actions } from '../../steps/actions.js';
-import type { StepRunner } from '../../steps/define-step.js';
-import type { Hold } from '../../steps/fields.js';
-import { kindOf } from '../../steps/registry.js';
+import type { Injector } from '../../scenario/faults/injector.js';
+import type { Scenario, Step } from '../../scenario/file/schema.js';
+import { singleSteps, waitsForFailover, type SingleStep } from '../../scenario/file/steps.js';
+import type { Action, Actions } from '../../scenario/steps/actions.js';
+import type { StepRunner } from '../../scenario/steps/define-step.js';
+import type { Hold } from '../../scenario/steps/fields.js';
+import { kindOf } from '../../scenario/steps/registry.js';
 import { awaitCondition, failedOver, type ConditionContext } from './conditions.js';
 import type { ClusterView } from '../observe/view.js';
 

@@ -1,8 +1,8 @@
 import { join } from 'node:path';
-import { nodeOf } from '../../components/cluster.js';
+import { nodeOf } from '../../cluster/components/cluster.js';
 import { seededRandom } from '../../core/random.js';
-import { Actions, type ActionContext } from '../../steps/actions.js';
-import { startSurge } from '../../workload/surge.js';
+import { Actions, type ActionContext } from '../../scenario/steps/actions.js';
+import { startSurge } from '../../scenario/workload/surge.js';
 import { withoutApplyDelay } from '../config/apply-delay.js';
 import { awaitConfig } from '../config/await-config.js';
 import { operationsOf } from '../change/change.js';

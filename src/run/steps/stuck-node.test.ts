@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { HEALED_MS, replicaStop, stuckReplica } from '../../judge/testing/stuck-replica.js';
-import type { Scenario } from '../../scenario/schema.js';
+import { HEALED_MS, replicaStop, stuckReplica } from '../../verdict/judge/testing/stuck-replica.js';
+import type { Scenario } from '../../scenario/file/schema.js';
 import { followStuckNode } from './stuck-node.js';
 
 function stuckAfter(ms: number, scenario: Scenario): string | null {

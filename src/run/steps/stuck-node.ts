@@ -1,11 +1,11 @@
 import type { Clock } from '../../core/clock.js';
 import type { HistoryEvent } from '../../history/events.js';
-import { indexFacts } from '../../judge/events/facts.js';
-import { causesOf } from '../../judge/failover/command-causes.js';
-import { leadershipOf } from '../../judge/failover/leader.js';
-import { rejoinOf } from '../../judge/rejoin/rejoin.js';
-import { staysOut } from '../../judge/rejoin/stuck-node.js';
-import type { Scenario } from '../../scenario/schema.js';
+import { indexFacts } from '../../verdict/judge/events/facts.js';
+import { causesOf } from '../../verdict/judge/failover/command-causes.js';
+import { leadershipOf } from '../../verdict/judge/failover/leader.js';
+import { rejoinOf } from '../../verdict/judge/rejoin/rejoin.js';
+import { staysOut } from '../../verdict/judge/rejoin/stuck-node.js';
+import type { Scenario } from '../../scenario/file/schema.js';
 
 /** Each look reads the whole history. */
 const EVERY_MS = 1000;

@@ -1,13 +1,13 @@
-import type { StackNode } from '../../components/cluster.js';
-import { restOf } from '../../components/patroni/client.js';
+import type { StackNode } from '../../cluster/components/cluster.js';
+import { restOf } from '../../cluster/components/patroni/client.js';
 import { post } from '../../core/http.js';
 import { timeout } from '../../core/timeouts.js';
 import { waitFor, WaitTimeout, type Seen } from '../../core/wait.js';
-import { outcomeOf } from '../../faults/kinds/operation.js';
+import { outcomeOf } from '../../scenario/faults/kinds/operation.js';
 import type { HistoryEvent } from '../../history/events.js';
-import type { ActionContext, LeadOutcome } from '../../steps/actions.js';
-import { layoutSchema } from '../../topology/layout.js';
-import { explainLog, refusalIn } from '../../topology/twin/log-causes.js';
+import type { ActionContext, LeadOutcome } from '../../scenario/steps/actions.js';
+import { layoutSchema } from '../../cluster/topology/layout.js';
+import { explainLog, refusalIn } from '../../cluster/topology/twin/log-causes.js';
 import { recovery } from './conditions.js';
 import type { RunState } from '../run-state.js';
 

@@ -1,5 +1,5 @@
 import type { DurationRange } from '../../../core/units.js';
-import type { MilestoneName, RunResult, Timings } from '../../../judge/run-result.js';
+import type { MilestoneName, RunResult, Timings } from '../../../verdict/judge/run-result.js';
 import { median } from '../../../core/median.js';
 
 /** What the comparison needs of run.json. */

@@ -2,13 +2,13 @@ import { randomUUID } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
-import { isDcs } from '../../../components/dcs-models.js';
-import { formatRest } from '../../../components/patroni/rest.js';
+import { isDcs } from '../../../cluster/components/dcs-models.js';
+import { formatRest } from '../../../cluster/components/patroni/rest.js';
 import { packageRoot } from '../../../core/paths.js';
 import { waitFor } from '../../../core/wait.js';
 import { targetsOf } from '../../../run/load/targets.js';
-import { endpointOf, patroniNodes, type Cluster } from '../../../components/cluster.js';
-import { dial } from '../../../workload/dial.js';
+import { endpointOf, patroniNodes, type Cluster } from '../../../cluster/components/cluster.js';
+import { dial } from '../../../scenario/workload/dial.js';
 import type { Measured } from './compare.js';
 
 /** Where a `watch` learns which member has the leader key. */

@@ -1,6 +1,6 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { REPLICATION_MODES } from '../../../topology/replication-modes.js';
+import { REPLICATION_MODES } from '../../../cluster/topology/replication-modes.js';
 import { resultsPage, writeSections } from '../write-page.js';
 import { measureCells } from './measure.js';
 import { chosenCells, MODE_SCENARIOS, modesTable, withoutPass, type Cell, type ModeRun } from './table.js';

@@ -1,12 +1,12 @@
 import { freshSeed } from '../../../core/random.js';
-import { connectEngine } from '../../../docker/engine.js';
-import { ensureImages } from '../../../images/images.js';
+import { connectEngine } from '../../../infra/docker/engine.js';
+import { ensureImages } from '../../../infra/images/images.js';
 import { sweepKilledRuns } from '../../../run/stack/killed-runs.js';
 import { runScenario } from '../../../run/run.js';
 import { isFit, StackPool } from '../../../run/stack/stack-pool.js';
-import { findScenario } from '../../../scenario/find.js';
-import { loadToRun } from '../../../scenario/to-run.js';
-import { resolveStack } from '../../../topology/resolve-stack.js';
+import { findScenario } from '../../../scenario/file/find.js';
+import { loadToRun } from '../../../scenario/file/to-run.js';
+import { resolveStack } from '../../../cluster/topology/resolve-stack.js';
 import type { Cell } from './table.js';
 
 export interface MeasureOptions {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { findScenario } from '../../../scenario/find.js';
-import { loadScenarioFile } from '../../../scenario/load.js';
-import { REPLICATION_MODES } from '../../../topology/replication-modes.js';
+import { findScenario } from '../../../scenario/file/find.js';
+import { loadScenarioFile } from '../../../scenario/file/load.js';
+import { REPLICATION_MODES } from '../../../cluster/topology/replication-modes.js';
 import { chosenCells, MODE_SCENARIOS, modesTable, withoutPass, type ModeRun } from './table.js';
 
 function run(replication: string, lost: number, totalMs: number, verdict: ModeRun['verdict'] = 'pass'): ModeRun {

@@ -1,7 +1,7 @@
 import { formatDuration } from '../../../core/units.js';
-import type { RunResult } from '../../../judge/run-result.js';
-import { formatOutage } from '../../../report/format.js';
-import { REPLICATION_MODES, type ReplicationMode } from '../../../topology/replication-modes.js';
+import type { RunResult } from '../../../verdict/judge/run-result.js';
+import { formatOutage } from '../../../verdict/report/format.js';
+import { REPLICATION_MODES, type ReplicationMode } from '../../../cluster/topology/replication-modes.js';
 import { median } from '../../../core/median.js';
 import { markdownTable } from '../readme-sections.js';
 import { scenarioLink } from '../scenario-link.js';

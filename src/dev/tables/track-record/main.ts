@@ -2,13 +2,13 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { execa } from 'execa';
-import type { CampaignResult } from '../../../campaign/campaign.js';
+import type { CampaignResult } from '../../../commands/campaign/campaign.js';
 import { wallNow } from '../../../core/clock.js';
 import { ExitCode, messageOf } from '../../../core/errors.js';
 import { packageRoot, scenariosDirectory } from '../../../core/paths.js';
-import { outcomeOf } from '../../../judge/cluster/bug-outcome.js';
-import type { RunResult } from '../../../judge/run-result.js';
-import { loadScenarios } from '../../../scenario/find.js';
+import { outcomeOf } from '../../../verdict/judge/cluster/bug-outcome.js';
+import type { RunResult } from '../../../verdict/judge/run-result.js';
+import { loadScenarios } from '../../../scenario/file/find.js';
 import { resultsPage, writeSections } from '../write-page.js';
 import { addRuns, headline, recordTable, type Bug, type Measured, type Results } from './record.js';
 

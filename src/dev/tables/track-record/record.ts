@@ -1,6 +1,6 @@
-import { referencesOf } from '../../../components/known-bugs/bug.js';
-import { KNOWN_BUGS } from '../../../components/known-bugs/table.js';
-import type { Scenario } from '../../../scenario/schema.js';
+import { referencesOf } from '../../../cluster/components/known-bugs/bug.js';
+import { KNOWN_BUGS } from '../../../cluster/components/known-bugs/table.js';
+import type { Scenario } from '../../../scenario/file/schema.js';
 import { markdownTable } from '../readme-sections.js';
 
 export type Bug = NonNullable<Scenario['bug']>;

@@ -1,0 +1,124 @@
+import type { NodeRef } from '../../infra/remote/remote.js';
+import type { ConsumerName } from './consumer-models.js';
+import type { LogSource } from './log-source.js';
+import type { DcsName } from './dcs-models.js';
+import type { ProxyName } from './router-models.js';
+import type { HttpEndpoint } from '../../core/http.js';
+import type { RunStart } from '../../history/events.js';
+import type { Topology } from './topology-schema.js';
+import type { StackTls } from './tls.js';
+import type { DrillHosts, RunningProgram } from './host.js';
+import type { DrillPods } from './pods.js';
+
+export type NodeRole = 'patroni' | DcsName | ProxyName | 'client' | ConsumerName;
+
+/** One program of the cluster. In a stack of ours it has a container to itself, which is found by labels. */
+export interface StackNode {
+  name: string;
+  role: NodeRole;
+  /** In a stack of two sites (sites.ts). */
+  site?: string;
+  /** In a user's cluster: where it logs, beside the output of a container. Found when the observers start. */
+  logs?: readonly LogSource[];
+  /** Its container or host, which other nodes may share. An upgrade replaces a container. */
+  ref: NodeRef;
+  /**
+   * Its address on the stack's network. A container may get another one with each start (observe/containers.ts follows
+   * it). That of a node that is down stays here until another node gets it.
+   */
+  ip: string;
+  /** Its published ports by the names that the topology gives them: postgres, rest, client … */
+  ports: ReadonlyMap<string, PublishedPort>;
+  /** Known on a host, and in a container of the user's that has systemd or several programs. */
+  program?: RunningProgram;
+  /** Of Kubernetes' API: the path that lists the objects with Patroni's keys. */
+  objects?: string;
+}
+
+/** Where the harness reaches a port, and its number in the container. */
+export interface PublishedPort extends HttpEndpoint {
+  container: number;
+  /** For a server that hands out tokens. */
+  login?: { user: string; password: string };
+  /** Where it leads, if it is a tunnel through ssh or a pod. That ends with this process. */
+  tunnel?: { ref: Extract<NodeRef, { via: 'ssh' | 'kube' }>; address: string; port: number };
+}
+
+export interface Credentials {
+  superuser: string;
+  replication: string;
+  rewind: string;
+  /** Password of the role `app`, which owns the workload's schema. */
+  app: string;
+}
+
+/** The network that the nodes share; its IPv4 side. */
+export interface StackNetwork {
+  /** The engine's id, after which it names the bridge. Known for a stack of ours. */
+  id?: string;
+  name: string;
+  subnet: string;
+  gateway: string;
+  /**
+   * True when the network also has IPv6, although the compose file disables it. Packet filter rules for IPv4 would not
+   * be enough.
+   */
+  hasIpv6: boolean;
+  /** Names of further networks that the members share, in a project that is not ours. */
+  others?: readonly string[];
+}
+
+/** A running system under test, as faults, workload and observers see it. */
+export interface Cluster {
+  /** Unique for each run; the label value of all its resources. */
+  runId: string;
+  composeProject: string;
+  /** Patroni's scope. */
+  scope: string;
+  /** Where its keys are in the DCS; Patroni's default, /service, if absent. */
+  namespace?: string | undefined;
+  network: StackNetwork;
+  nodes: readonly StackNode[];
+  credentials: Credentials;
+  /** The containers are the user's own, and not made for faults. */
+  isUserProject?: true;
+  /** Its nodes run on hosts that are reached by SSH. */
+  drill?: DrillHosts | undefined;
+  /** Its nodes are pods. */
+  pods?: DrillPods | undefined;
+  /** In a user's project: the path of each member's patroni.yml, where it is known. */
+  patroniFiles?: Readonly<Record<string, string | undefined>>;
+  /** PostgreSQL refuses sessions without TLS. */
+  needsTls?: boolean | undefined;
+  /** Of a stack of ours with TLS. */
+  tls?: StackTls;
+  topology: Topology;
+  versions: RunStart['versions'];
+  /** The image with iptables and other tools, for helper containers; absent without an engine. */
+  toolsImage?: string | undefined;
+}
+
+/** The node of that name. @throws Error (a bug) when the stack has none. */
+export function nodeOf(cluster: Cluster, name: string): StackNode {
+  const node = cluster.nodes.find((candidate) => candidate.name === name);
+  if (!node) throw new Error(`the stack has no node ${name}`);
+  return node;
+}
+
+/** Where the harness reaches a port of a node. @throws Error (a bug) when the topology gives the node no such port. */
+export function endpointOf(node: Pick<StackNode, 'name' | 'ports'>, port: string): HttpEndpoint {
+  const { host, port: published, tls, authorization } = portOf(node, port);
+  return { host, port: published, ...(tls ? { tls } : {}), ...(authorization ? { authorization } : {}) };
+}
+
+/** The port of that name. @throws Error (a bug) when the topology gives the node no such port. */
+export function portOf(node: Pick<StackNode, 'name' | 'ports'>, name: string): PublishedPort {
+  const port = node.ports.get(name);
+  if (!port) throw new Error(`${node.name} has no port named ${name}`);
+  return port;
+}
+
+/** All nodes that run PostgreSQL under Patroni. */
+export function patroniNodes({ nodes }: Pick<Cluster, 'nodes'>): StackNode[] {
+  return nodes.filter((node) => node.role === 'patroni');
+}

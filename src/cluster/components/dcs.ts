@@ -1,0 +1,140 @@
+import type { Clock } from '../../core/clock.js';
+import type { DurationRange } from '../../core/units.js';
+import type { RecordEvent } from '../../history/events.js';
+import type { Cluster, StackNode } from './cluster.js';
+import type { Observer } from './observer.js';
+
+/** What is needed to watch a cluster's keys: the members of its DCS, and its scope. */
+export type WatchedKeys = Pick<Cluster, 'nodes'> & KeyPlace;
+
+/** Where a cluster has its keys in a DCS. */
+export type KeyPlace = Pick<Cluster, 'scope' | 'namespace'>;
+
+/**
+ * A distributed configuration store that Patroni can use, as the rest of the code knows it. Each has a folder beside
+ * this file, a model in dcs-models.ts and its clients in dcs-registry.ts.
+ */
+export interface Dcs {
+  model: DcsModel;
+  /**
+   * Watches the cluster's keys, and records each change as `leader-key` or `dcs-key`. Returns once it watches. Records
+   * a gap, under the model's `observer`, while it cannot tell what the keys are.
+   * @throws when no member answers in time.
+   */
+  observe(cluster: WatchedKeys, clock: Clock, record: RecordEvent): Promise<Observer>;
+  /**
+   * The keys of Patroni's cluster, read from one member. A member without a majority does not answer, rather than
+   * answer with stale data.
+   * @throws when no answer comes in time.
+   */
+  read(node: StackNode, cluster: KeyPlace, timeoutMs: number): Promise<DcsKey[]>;
+  /** The names of all keys, of whichever user. @throws when it does not tell, or has too many. */
+  allKeys(node: StackNode): Promise<string[]>;
+  /** Sets a key of the cluster; null deletes it. Only the DCS of a site needs it. */
+  write?: (node: StackNode, cluster: KeyPlace, key: string, value: string | null) => Promise<void>;
+  /** Whether this member considers itself the leader of the DCS; false when it does not answer. */
+  leads(node: StackNode): Promise<boolean>;
+  /** @throws when no answer comes in time. */
+  version(node: StackNode): Promise<string>;
+}
+
+/** A key of Patroni's cluster, without the prefix of the cluster: `leader`, `members/patroni1` … */
+export interface DcsKey {
+  key: string;
+  value: string;
+}
+
+/** What is known of a DCS without a connection to it. The judge reads it, so it imports no driver. */
+export interface DcsModel {
+  /** The role of its nodes, and its name among the versions. */
+  name: string;
+  /** Its name in prose. */
+  title: string;
+  /** The name of its observer in histories. */
+  observer: string;
+  /** Arguments of pgrep for its server. */
+  pgrep: string;
+  /** The command line of its server, also in images that are not ours. */
+  command: RegExp;
+  /** Whether a wiped member can come back with another cluster token, from a file `cluster-token` on its volume. */
+  hasClusterToken: boolean;
+  /** Whether Debian has its package in every suite, so that `--versions` can choose one. */
+  isInEverySuite: boolean;
+  /**
+   * The sections of a patroni.yml that `import` replaces with this DCS, and the topology for each. `why`: what differs
+   * from the user's set-up then. `namesAgent`: its address is that of an agent, which tells nothing about the members.
+   */
+  sections: Readonly<Record<string, { topology: string; why?: string; namesAgent?: boolean }>>;
+  /** Lines of Patroni's log, besides those of every DCS, that say that it is not reached. */
+  errors: RegExp;
+  timing: DcsTiming;
+  /** Absent: our clients and stacks have neither TLS nor a login for it. */
+  tls?: DcsTls;
+  /** Absent: it has no limit of its size. */
+  quota?: DcsQuota;
+}
+
+/** How a DCS is taken to the limit of its size, and back. Both throw unless a write proves it. */
+export interface DcsQuota {
+  /** The variable of a member for the limit, in bytes. */
+  variable: string;
+  fill: (node: StackNode, megabytes: number) => Promise<void>;
+  free: (members: readonly StackNode[]) => Promise<void>;
+}
+
+/** How a DCS gets TLS and logins. */
+export interface DcsTls {
+  /** Debian packages that its members need for them. */
+  packages: readonly string[];
+  /** The account that may do everything. In a stack it has the password of Patroni's. */
+  administrator: string;
+  /** Patroni's own variables for its login. */
+  loginVariables: { user: string; password: string };
+  /** The variables that change in a member. */
+  member(environment: Readonly<Record<string, string>>, password: string): Record<string, string>;
+  /** What changes in patroni.yml. */
+  patroni(password: string): Record<string, unknown>;
+}
+
+/** Patroni's settings that its client of the DCS takes its times from. */
+interface DcsSettings {
+  ttlMs: number;
+  loopWaitMs: number;
+  retryTimeoutMs: number;
+}
+
+/** How long things take, from the last renewal of the leader key on, as the programs are written. */
+interface DcsTiming {
+  /**
+   * Until the key of a leader that renews it no more is gone. `soonest` and `latest` are the ends in words that follow
+   * "ttl": `` and ` + 0.5 s (…)`.
+   */
+  expiry(settings: DcsSettings): DurationRange & { soonest: string; latest: string };
+  /** Until a leader whose requests are not answered any more gives up and demotes itself; `rule` names the ends. */
+  demotion(settings: DcsSettings, members: number): DurationRange & { rule: string };
+  /**
+   * How long a replica may sleep on after the leader key has gone, until its next HA cycle. `rule` is one term of a
+   * sum; empty where the loss wakes it. `hasExpired`: the leader has not given the key up itself.
+   */
+  notice(loopWaitMs: number, hasExpired: boolean): { maxMs: number; rule: string };
+  /**
+   * The longest time for which it has no leader after the last one died, in ms. `timeoutMs` is the election time-out
+   * that it was given; 0 where a history has none. Absent: its observer is not blind for long enough to notice.
+   */
+  election?(timeoutMs: number): number;
+  /**
+   * How long after the loss of its leader the new one lets every lease begin anew, in ms at most. `timeoutMs` is the
+   * election time-out; without one, the program's own. Absent: not known.
+   */
+  leaseRenewalMs?(timeoutMs?: number): number;
+}
+
+/** The folder of a cluster's keys, `service/demo`, without a `/` at either end. */
+export function folderOf({ scope, namespace = 'service' }: KeyPlace): string {
+  return [...namespace.split('/'), scope].filter(Boolean).join('/');
+}
+
+/** How many of so many members have to be up for the DCS to answer. */
+export function majorityOf(members: number): number {
+  return Math.floor(members / 2) + 1;
+}

@@ -1,0 +1,108 @@
+import { Etcd3, type IOptions } from 'etcd3';
+import { z } from 'zod';
+import { folderOf, type KeyPlace } from '../dcs.js';
+import type { DcsSnapshot } from '../dcs-keys.js';
+import { endpointOf, portOf, type StackNode } from '../cluster.js';
+import { get } from '../../../core/http.js';
+import { ETCD_CLIENT_PORT, pairSchema, postV3, prefixRange } from './gateway.js';
+import { GatewayWatcher } from './gateway-watcher.js';
+import type { WatchClient } from './watch.js';
+import { timeout } from '../../../core/timeouts.js';
+
+/** The prefix of a cluster's keys in etcd. */
+export function keyPrefix(cluster: KeyPlace): string {
+  return `/${folderOf(cluster)}/`;
+}
+
+/**
+ * Back-off of a lost watch: 1 s each time. The client's own back-off grows to 30 s, for which a process goes on even
+ * after `close()`.
+ */
+const AGAIN_SOON = { duration: 1000, next: () => AGAIN_SOON };
+
+type HostPolicy = ReturnType<NonNullable<NonNullable<IOptions['faultHandling']>['host']>>;
+
+/**
+ * Replaces the client's circuit breaker. After three failed attempts it would keep the watch of a restarted member away
+ * for 5 s.
+ */
+const NO_BREAKER: Omit<HostPolicy, '_altReturn'> = {
+  onSuccess: () => ({ dispose: () => undefined }),
+  onFailure: () => ({ dispose: () => undefined }),
+  execute: async (attempt, signal = new AbortController().signal) => attempt({ signal }),
+};
+
+/** A client for a watch of one member; it connects to no other member. */
+export function etcdClient(node: StackNode): WatchClient {
+  const { host, port, tls, login } = portOf(node, ETCD_CLIENT_PORT);
+  if (tls || login) return { watch: (prefix, from) => new GatewayWatcher(node, prefix, from), close: () => undefined };
+  const client = new Etcd3({
+    hosts: `${host}:${port}`,
+    dialTimeout: 2000,
+    faultHandling: { host: () => NO_BREAKER as HostPolicy, watchBackoff: AGAIN_SOON },
+  });
+  return {
+    watch: (prefix, from) => client.watch().prefix(prefix).startRevision(String(from)).watcher(),
+    close: () => client.close(),
+  };
+}
+
+const rangeSchema = z.object({
+  header: z.object({ cluster_id: z.string(), revision: z.coerce.number() }),
+  kvs: z.array(pairSchema).default([]),
+});
+
+/**
+ * Reads the keys with a prefix from one member; returns them without the prefix. The read is linearizable: a member
+ * that is cut off from the majority does not answer, rather than answer with stale data.
+ * @throws when no answer comes in time.
+ */
+export async function readEtcd(node: StackNode, prefix: string, timeoutMs: number): Promise<DcsSnapshot> {
+  const range = JSON.stringify({ ...prefixRange(prefix), serializable: false });
+  const { status, body } = await postV3(node, '/kv/range', range, timeoutMs);
+  if (status !== 200) throw new Error(`${node.name} answers ${status}: ${body.slice(0, 200)}`);
+  const { header, kvs } = rangeSchema.parse(JSON.parse(body));
+  return {
+    clusterId: header.cluster_id,
+    revision: header.revision,
+    keys: kvs.map(({ key, value, mod_revision: revision }) => ({ key: key.slice(prefix.length), value, revision })),
+  };
+}
+
+const MOST_KEYS = 10_000;
+
+/** The names of all keys. @throws when the account may not read them all, or there are too many. */
+export async function allEtcdKeys(node: StackNode): Promise<string[]> {
+  const range = JSON.stringify({ key: btoa('\0'), range_end: btoa('\0'), keys_only: true, limit: MOST_KEYS });
+  const { status, body } = await postV3(node, '/kv/range', range, timeout('answer'));
+  if (status !== 200) throw new Error(`${node.name} answers ${status}: ${body.slice(0, 200)}`);
+  const { kvs } = rangeSchema.parse(JSON.parse(body));
+  if (kvs.length >= MOST_KEYS) throw new Error(`${node.name} has over ${MOST_KEYS} keys`);
+  return kvs.map(({ key }) => key);
+}
+
+/** Sets a key; null deletes it. */
+export async function writeEtcd(node: StackNode, key: string, value: string | null): Promise<void> {
+  const request = { key: btoa(key), ...(value === null ? {} : { value: Buffer.from(value).toString('base64') }) };
+  const path = value === null ? '/kv/deleterange' : '/kv/put';
+  const { status, body } = await postV3(node, path, JSON.stringify(request), timeout('answer'));
+  if (status !== 200) throw new Error(`${node.name} answers ${status}: ${body.slice(0, 200)}`);
+}
+
+export async function etcdVersion(node: StackNode): Promise<string> {
+  const { body } = await get(endpointOf(node, ETCD_CLIENT_PORT), '/version', 2000);
+  return z.object({ etcdserver: z.string() }).parse(JSON.parse(body)).etcdserver;
+}
+
+const statusSchema = z.object({ header: z.object({ member_id: z.string() }), leader: z.string().optional() });
+
+/** Whether this member considers itself the leader; false when it does not answer. */
+export async function isEtcdLeader(node: StackNode): Promise<boolean> {
+  try {
+    const { body } = await postV3(node, '/maintenance/status', '{}', 1000);
+    const status = statusSchema.parse(JSON.parse(body));
+    return status.leader === status.header.member_id;
+  } catch {
+    return false;
+  }
+}

@@ -1,0 +1,68 @@
+import { formatBound } from '../../../core/units.js';
+import type { DcsModel } from '../dcs.js';
+import { etcdTls } from './tls.js';
+import { fillQuota, freeQuota } from './quota.js';
+
+/** etcd looks for expired leases every 500 ms (server/lease/lessor.go, runLoop). */
+const EXPIRY_SCAN_MS = 500;
+
+/** `--election-timeout`, if it is not set. */
+const DEFAULT_ELECTION_MS = 1000;
+
+/** Until a request and the one for the list of members have failed. With one or two members each is tried again. */
+function soonestFailureMs(retryTimeoutMs: number, members: number): number {
+  if (members < 3) return (5 / 6) * retryTimeoutMs;
+  return retryTimeoutMs / members + (2 * members - 1) * Math.max(1000, retryTimeoutMs / (2 * members));
+}
+
+/** etcd with Patroni's `etcd3` client. Sources: Patroni 4.0.7, and those named here. */
+export const etcdModel: DcsModel = {
+  name: 'etcd',
+  title: 'etcd',
+  observer: 'etcd-watch',
+  pgrep: '-x etcd',
+  command: /^(\S*\/)?etcd( |$)/,
+  hasClusterToken: true,
+  isInEverySuite: true,
+  sections: {
+    etcd3: { topology: 'haproxy' },
+    etcd: { topology: 'haproxy', why: "changed: etcd by Patroni's client etcd3" },
+  },
+  errors: /Failed to get list of machines|Request to server .* failed|not a primary lessor/,
+  tls: etcdTls,
+  quota: { variable: 'ETCD_QUOTA_BACKEND_BYTES', fill: fillQuota, free: freeQuota },
+  timing: {
+    expiry: ({ ttlMs }) => ({
+      minMs: ttlMs,
+      maxMs: ttlMs + EXPIRY_SCAN_MS,
+      soonest: '',
+      latest: ` + 0.5 s (etcd's scan for expired leases)`,
+    }),
+    /**
+     * - Soonest: the next renewal fails, after the request and one for the list of etcd's members. The open connection
+     *   gets the share of one member of retry_timeout, and a new one half of that, but at least 1 s (dcs/etcd.py,
+     *   api_execute, _prepare_common_parameters).
+     * - Latest, for a fault in the middle of a cycle: the write of /status waits for one member and touch_member for
+     *   2 × retry_timeout, both without consequence. Patroni divides retry_timeout among the members (dcs/etcd.py,
+     *   _calculate_timeouts). Then the next cycle waits for retry_timeout until the watch's cache is back, and demotes
+     *   (dcs/etcd3.py; docs/findings.md#late-demotion).
+     */
+    demotion: ({ loopWaitMs, retryTimeoutMs }, members) => {
+      const minMs = loopWaitMs + soonestFailureMs(retryTimeoutMs, members);
+      const maxMs = Math.max(loopWaitMs, retryTimeoutMs / members) + 3 * retryTimeoutMs;
+      const rule =
+        `${formatBound(minMs)} (loop_wait + the attempts of one renewal) … ${formatBound(maxMs)} ` +
+        `(3 × retry_timeout, in the middle of a cycle)`;
+      return { minMs, maxMs, rule };
+    },
+    /**
+     * A watch on all keys of the cluster wakes Patroni, whether the leader key was deleted or has expired
+     * (dcs/etcd3.py, _process_event; since 2.0). See docs/findings.md#election-delay.
+     */
+    notice: () => ({ maxMs: 0, rule: '' }),
+    /** A member waits for 1 to 2 election time-outs, at random. */
+    election: (timeoutMs) => 2 * timeoutMs,
+    /** The new leader refreshes all leases, and adds one election time-out (server/lease/lessor.go, Promote). */
+    leaseRenewalMs: (timeoutMs = DEFAULT_ELECTION_MS) => 3 * timeoutMs,
+  },
+};

@@ -1,0 +1,22 @@
+import { formatBound } from '../../../core/units.js';
+import { routeOf } from '../../../history/route.js';
+import { ADDRESS_MODEL } from '../address/model.js';
+import type { RouterModel } from '../router-model.js';
+
+/** kube-proxy writes its rules at most once a second (minSyncPeriod). Another second is for the EndpointSlice. */
+const FOLLOWS_MS = 2000;
+
+/** The Services of Kubernetes. Which pods kube-proxy has behind them is not seen. */
+export const SERVICE_MODEL: RouterModel = {
+  ...ADDRESS_MODEL,
+  title: 'the Service',
+  keepsLastLeader: true,
+  noticeMs: () => FOLLOWS_MS,
+  attempt: (config) => {
+    const { connectTimeoutMs = 0 } = routeOf(config);
+    return {
+      maxMs: FOLLOWS_MS + connectTimeoutMs,
+      rule: `2 s taken for the Service to follow + connect_timeout ${formatBound(connectTimeoutMs)} for an attempt at the old pod`,
+    };
+  },
+};

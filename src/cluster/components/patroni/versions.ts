@@ -1,0 +1,44 @@
+import type { Suite } from '../../../infra/images/packages.js';
+
+/** The Patroni of each Debian release. */
+export const PATRONI_IN: Readonly<Record<Suite, string>> = {
+  bullseye: '2.0.2',
+  bookworm: '3.0.2',
+  trixie: '4.0.7',
+  forky: '4.1.5',
+};
+
+/** Whether a version is `since` or later; both as "4.0" or "4.0.7". */
+export function isSince(version: string, since: string): boolean {
+  return version.localeCompare(since, 'en', { numeric: true }) >= 0;
+}
+
+/**
+ * Whether Patroni looks once a second whether PostgreSQL has stopped (#2067). Before, it waited for the end of the
+ * process, and noticed it at once.
+ */
+export function pollsShutdown(version: string): boolean {
+  return isSince(version, '2.1.2');
+}
+
+/** Dynamic settings that had another name before Patroni 3.0. */
+const OLD_NAMES: Readonly<Record<string, string>> = {
+  primary_start_timeout: 'master_start_timeout',
+  primary_stop_timeout: 'master_stop_timeout',
+};
+
+/** A dynamic configuration with the names that this version reads. */
+export function withNamesOf(version: string, config: Record<string, unknown>): Record<string, unknown> {
+  if (isSince(version, '3.0')) return config;
+  return Object.fromEntries(Object.entries(config).map(([name, value]) => [OLD_NAMES[name] ?? name, value] as const));
+}
+
+/** A dynamic configuration with the names since 3.0. */
+export function withNewNames(config: Record<string, unknown>): Record<string, unknown> {
+  const newNames = new Map(Object.entries(OLD_NAMES).map(([name, old]) => [old, name]));
+  const renamed = Object.entries(config).flatMap(([old, value]) => {
+    const name = newNames.get(old) ?? old;
+    return name !== old && name in config ? [] : [[name, value] as const];
+  });
+  return Object.fromEntries(renamed);
+}

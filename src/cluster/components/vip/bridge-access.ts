@@ -1,0 +1,47 @@
+import { networkInterfaces, release } from 'node:os';
+import { NotPossibleError } from '../../../core/errors.js';
+import type { Engine } from '../../../infra/docker/engine.js';
+import type { StackNetwork } from '../cluster.js';
+
+/** The addresses of this machine, but those of other networks' bridges: two engines hand out the same subnets. */
+export function ownAddresses(networkId?: string, interfaces = networkInterfaces()): string[] {
+  const isOfOther = (name: string) => /^br-[0-9a-f]{12}$/.test(name) && networkId?.startsWith(name.slice(3)) === false;
+  return Object.entries(interfaces).flatMap(([name, addresses = []]) =>
+    isOfOther(name) ? [] : addresses.map(({ address }) => address),
+  );
+}
+
+/** Why this machine will not be on the bridges of that engine, as far as is known without a stack; null: it will. */
+export function bridgeObstacle({ url, isLocal, isRootless, kernel }: Engine): string | null {
+  if (!isLocal) return `the engine at ${url} is on another machine`;
+  if (isRootless) return `the engine at ${url} is rootless`;
+  return kernel === release() ? null : `the engine at ${url} is in a virtual machine`;
+}
+
+/** Whether this process is on the bridge itself: its gateway is an address of this machine. */
+export function canReachBridge(
+  { gateway }: Pick<StackNetwork, 'gateway'>,
+  own: readonly string[] = ownAddresses(),
+): boolean {
+  return own.includes(gateway);
+}
+
+/**
+ * A moving address is not published: this process has to be on the bridge of the stack itself, as a client on the same
+ * network is, and then notices the move as one does, by ARP. That is so where the gateway of the bridge is an address
+ * of this machine.
+ * @throws NotPossibleError `NO_WAY_TO_BRIDGE`
+ */
+export function requireBridgeAccess(network: StackNetwork, own: readonly string[] = ownAddresses(network.id)): void {
+  if (canReachBridge(network, own)) return;
+  throw new NotPossibleError(
+    `a route with a moving address needs the bridge of the stack on this machine, ` +
+      `but its gateway ${network.gateway} is none of its addresses`,
+    {
+      code: 'NO_WAY_TO_BRIDGE',
+      hint:
+        'Run on the Linux host of the Docker engine, not beside Docker Desktop, a remote or a rootless engine, ' +
+        'nor in a container without the network of the host; or name other routes in `stack.routes`.',
+    },
+  );
+}

@@ -1,0 +1,168 @@
+import { createHash } from 'node:crypto';
+import { mkdirSync, renameSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { stringify } from 'yaml';
+import { z } from 'zod';
+import { isDcs } from '../components/dcs-models.js';
+import { UsageError } from '../../core/errors.js';
+import { stateDirectory } from '../../core/paths.js';
+import type { StackPlan } from './add-ons/add-on.js';
+import { addOnsOf, addOnsShape } from './add-ons/registry.js';
+import { readCompose } from './compose-services.js';
+import { isProxy, withCustomHaproxy } from './custom-haproxy.js';
+import { withPgbouncer, withPgbouncerInFront } from './custom-pgbouncer.js';
+import { layoutSchema, type Layout } from './layout.js';
+import { copyAs, resized, type StackServices } from './resize.js';
+import type { Topology } from './topology.js';
+import { hasSites } from '../components/sites.js';
+import { withTwoSites } from './two-sites.js';
+import type { Change } from './changes.js';
+import { isolated } from './twin/isolated.js';
+import { NETWORK } from './twin/variables.js';
+import { withLayout, type TwinKeys } from './twin/with-layout.js';
+
+export const MOST_NODES = 9;
+const countOf = (what: string) => {
+  const error = `expected a number of ${what} from 1 to ${MOST_NODES}`;
+  return z.int({ error }).min(1, { error }).max(MOST_NODES, { error });
+};
+
+const PARAMETERS = { error: 'expected a map of parameters and values' };
+
+/** The keys of a scenario's `stack` that change what its topology consists of. */
+export const customPartsShape = {
+  nodes: countOf('PostgreSQL nodes').optional().describe("PostgreSQL nodes, instead of the topology's: 2."),
+  dcsNodes: countOf('members').optional().describe("Members of the DCS, instead of the topology's: 5."),
+  haproxy: z
+    .string({ error: 'expected the text of a haproxy.cfg' })
+    .optional()
+    .describe(
+      'The text of a haproxy.cfg of your own, with the addresses of this stack: `patroni-chaos import` writes it.',
+    ),
+  pgbouncer: z
+    .record(z.string().regex(/^[a-z_]+$/), z.union([z.string(), z.number(), z.boolean()]), PARAMETERS)
+    .optional()
+    .describe('A PgBouncer beside each PostgreSQL, behind HAProxy, with these parameters: { default_pool_size: 50 }.'),
+  pgbouncerPlace: z
+    .enum(['beside', 'before-haproxy'])
+    .optional()
+    .describe('Where PgBouncer runs: beside each PostgreSQL (the default), or once, in front of HAProxy.'),
+  layout: layoutSchema.optional(),
+  isolated: z
+    .boolean()
+    .optional()
+    .describe(
+      'No container can connect to outside the stack. The default for an import and for data; always with a layout.',
+    ),
+  ...addOnsShape,
+};
+
+export interface CustomParts extends TwinKeys {
+  nodes?: number | undefined;
+  dcsNodes?: number | undefined;
+  haproxy?: string | undefined;
+  pgbouncer?: Record<string, string | number | boolean> | undefined;
+  pgbouncerPlace?: 'beside' | 'before-haproxy' | undefined;
+  layout?: Layout | undefined;
+  isolated?: boolean | undefined;
+  changes?: readonly Change[] | undefined;
+}
+
+/** Whether a stack is cut off from the outside: files and data from production may name its servers. */
+export function isIsolated(stack: CustomParts): boolean {
+  // The other changes are keys of a scenario that a stack file has replaced.
+  const isImported = stack.changes?.some(({ was }) => !was.startsWith('stack.'));
+  return stack.layout !== undefined || (stack.isolated ?? [isImported, stack.data, stack.background].some(Boolean));
+}
+
+/** Whether a stack differs from its topology in its nodes or proxies. */
+export function changesServices({ nodes, dcsNodes, haproxy, pgbouncer, pgbouncerPlace }: CustomParts): boolean {
+  return [nodes, dcsNodes, haproxy, pgbouncer, pgbouncerPlace].some((part) => part !== undefined);
+}
+
+/**
+ * The topology with the user's own parts, and a compose file for it in the state directory. The name of that file comes
+ * from its content.
+ * @param pooled The topology that has a PgBouncer in that place.
+ * @throws UsageError `TOPOLOGY_FIXED` for a topology whose parts cannot be changed.
+ */
+export function withCustomParts(topology: Topology, own: CustomParts, pooled: Topology): Topology {
+  const { nodes, dcsNodes, haproxy, pgbouncer = {} } = own;
+  const place = own.pgbouncerPlace ?? (own.pgbouncer && 'beside');
+  if (changesServices(own)) refuseFixed(topology, own);
+  const { services, networks = {} } = readCompose(topology.composeFile);
+  const dcs = topology.services.find(({ role }) => isDcs(role))?.role;
+  let stack: StackServices = { services: topology.services, compose: services };
+  let { routes } = topology;
+  if (hasSites(stack.services)) stack = withTwoSites(stack, { patroni: nodes, etcd: dcsNodes });
+  else {
+    if (nodes !== undefined) stack = resized(stack, 'patroni', nodes);
+    if (dcsNodes !== undefined && dcs !== undefined) stack = resized(stack, dcs, dcsNodes);
+  }
+  if (place === 'beside') ({ routes, ...stack } = withPgbouncer(stack, routes, pgbouncer, pooled));
+  if (haproxy !== undefined) stack = withCustomHaproxy(stack, haproxy);
+  if (place === 'before-haproxy') ({ routes, ...stack } = withPgbouncerInFront(stack, routes, pgbouncer, pooled));
+  const { dataDiskFile, ...rest } = topology;
+  const volumes = (file: string) => volumesOf(stack.services, file);
+  let plan = addOnsOf(own).reduce<StackPlan>((before, { addOn, value }) => addOn.apply(before, value), {
+    topology: { ...rest, routes, services: stack.services },
+    compose: stack.compose,
+    volumes: volumes(topology.composeFile),
+  });
+  if (own.layout) plan = withLayout(plan, own.layout, own);
+  else if (isIsolated(own)) plan = isolated(plan);
+  // Bring-up creates it, since the rules in the containers need its addresses.
+  if (isIsolated(own)) networks['cluster'] = { external: true, name: NETWORK.name };
+  return {
+    ...plan.topology,
+    composeFile: written({ services: plan.compose, networks, volumes: plan.volumes }),
+    ...(dataDiskFile === undefined ? {} : { dataDiskFile: written({ volumes: volumes(dataDiskFile) }) }),
+  };
+}
+
+/** Clients of their own and PgBouncers know the nodes by name. */
+function refuseFixed({ name, services, routes }: Topology, { haproxy, dcsNodes = 1 }: CustomParts): void {
+  const code = 'TOPOLOGY_FIXED';
+  // Its members find each other by a list, and one member has none.
+  if (dcsNodes > 1 && services.filter(({ role }) => isDcs(role)).length === 1) {
+    throw new UsageError(`expected a topology with several members of its DCS for dcsNodes, got ${name}`, { code });
+  }
+  if (Object.values(routes).some(({ client }) => client !== undefined)) {
+    throw new UsageError(`expected a topology whose parts can be changed, got ${name}`, { code });
+  }
+  if (haproxy !== undefined && !services.some(isProxy)) {
+    throw new UsageError(`expected a topology with HAProxy for a haproxy.cfg, got ${name}`, { code });
+  }
+}
+
+/** The volumes of these services as a compose file has them, with copies of the first one for those that are new. */
+function volumesOf(services: Topology['services'], file: string): Record<string, unknown> {
+  const { volumes } = readCompose(file);
+  const like = (name: string) =>
+    name in volumes ? name : Object.keys(volumes).find((known) => known === name.replace(/\d+$/, '1'));
+  const found = services.flatMap(({ name }) => {
+    const first = like(name);
+    return first === undefined ? [] : [[name, copyAs(volumes[first], first, name)] as const];
+  });
+  return Object.fromEntries(found);
+}
+
+/** An audit resolves the same stack several times in a row, and writing YAML is slow. */
+let last = { json: '', text: '' };
+
+/** Writes a compose file whose name is the hash of its content; returns its path. */
+function written(content: Record<string, unknown>): string {
+  const json = JSON.stringify(content);
+  // By YAML 1.1, `restart: no` would be false: this version quotes it.
+  const text =
+    last.json === json ? last.text : stringify(content, { lineWidth: 0, aliasDuplicateObjects: false, version: '1.1' });
+  last = { json, text };
+  const directory = join(stateDirectory(), 'compose');
+  const file = join(directory, `${createHash('sha256').update(text).digest('hex').slice(0, 16)}.yml`);
+  mkdirSync(directory, { recursive: true, mode: 0o700 });
+  // Another process may be reading it.
+  const draft = `${file}.${process.pid}`;
+  writeFileSync(draft, text);
+  renameSync(draft, file);
+  return file;
+}

@@ -1,0 +1,135 @@
+import { z } from 'zod';
+import { GB, MB, sizeSchema } from '../../core/size.js';
+
+/**
+ * Who listens where, who announces what, and who may log in from where. The twin is built from it, and the rules read
+ * it. It holds stand-ins only: equal stays equal, different stays different, and no address or secret is the user's.
+ * An absent key means that the files do not decide it; the twin then has what works.
+ */
+
+/** `dcs<n>` is the n-th member of the DCS, whichever program that is. */
+const program = z.string().regex(/^(patroni|dcs)[1-9]$/, 'expected a node or a member of the DCS: patroni1, dcs1');
+
+/** The address of a program's host, that of the caller itself, or one at which no host of the cluster is. */
+const host = z
+  .string()
+  .regex(/^((patroni|dcs)[1-9]|loopback|nobody\d+)$/, 'expected patroni1, dcs1, loopback or nobody1');
+
+/** The port that stands for `closed`, also in HAProxy's servers. */
+export const CLOSED_PORT = 9;
+
+/** A port is named by what listens there. */
+const address = z.strictObject({ host, port: z.enum(['postgres', 'rest', 'pooler', 'dcs', 'closed']) });
+
+/** The hosts that a network or a list covers. `proxy` is HAProxy's, where the files tell it. */
+const hosts = z.array(z.union([host, z.enum(['all', 'proxy'])]));
+
+/** The first file's accounts have the stack's own names: postgres, replicator, rewinder. Others are user<n>. */
+const user = z.string().regex(/^[a-z]+\d*$/, 'expected a stand-in for a user: replicator, user1');
+const login = z.strictObject({ user, password: z.int().min(1).nullable().describe('Equal numbers, equal passwords.') });
+
+const hbaRule = z.strictObject({
+  type: z.enum(['local', 'host', 'hostssl', 'hostnossl']),
+  databases: z.array(z.enum(['all', 'replication', 'postgres', 'template1', 'other'])),
+  users: z.array(user).describe('Stand-ins, or all.'),
+  from: hosts.optional(),
+  method: z
+    .enum(['trust', 'reject', 'password', 'peer', 'invalid'])
+    .describe('password: any method that checks a secret. invalid: a line with which PostgreSQL does not start.'),
+});
+
+/** The systemd unit that runs Patroni. */
+export const unitSchema = z.strictObject({
+  restart: z.enum(['no', 'always', 'on-success', 'on-failure', 'on-abnormal', 'on-abort', 'on-watchdog']),
+  restartDelayMs: z.int().min(0).default(100),
+  killMode: z.enum(['control-group', 'mixed', 'process', 'none']),
+  stopTimeoutMs: z.int().min(1).optional().describe('Without it, there is no limit.'),
+  startsAtBoot: z.boolean().optional().describe('For the rules: a heal starts the node all the same.'),
+});
+
+const podSchema = z.strictObject({
+  node: z.int().min(1).describe('Pods with the same number run on the same node.'),
+  hasBudget: z.boolean().describe('A PodDisruptionBudget keeps some member running.'),
+  losesData: z.boolean().describe('Its data directory ends with the pod, as on an emptyDir.'),
+  gracePeriodMs: z.int().min(0),
+  liveness: z
+    .strictObject({ afterMs: z.int().min(0), needsPostgres: z.boolean() })
+    .optional()
+    .describe('How long its liveness probe may fail, and whether it fails while PostgreSQL does not serve.'),
+});
+
+const node = z.strictObject({
+  cluster: z.int().min(1).optional().describe('Nodes with the same scope and namespace have the same number; 1.'),
+  name: program.optional().describe('The earlier node whose name it has too.'),
+  dcs: z.array(address).optional().describe('The members of the DCS that it lists.'),
+  rest: z
+    .strictObject({
+      listens: hosts.optional(),
+      announces: address.optional(),
+      allowlist: hosts.optional(),
+      allowsMembers: z.boolean().optional(),
+      login: login.optional(),
+    })
+    .optional(),
+  postgres: z
+    .strictObject({
+      listens: hosts.optional(),
+      announces: address.optional(),
+      accounts: z.strictObject({ superuser: login, replication: login, rewind: login.optional() }).optional(),
+      hba: z.array(hbaRule).optional().describe('All of pg_hba.conf, in its order.'),
+      hbaFrom: z
+        .enum(['file', 'dynamic', 'bootstrap', 'host'])
+        .optional()
+        .describe("bootstrap: appended to initdb's, once. host: a pg_hba.conf that Patroni does not write."),
+      sockets: z.enum(['own-directory', 'data-directory', 'none']).optional(),
+      usesSocket: z.boolean().optional(),
+      usesSocketToReplicate: z.boolean().optional(),
+    })
+    .optional(),
+  watchdog: z
+    .strictObject({
+      mode: z.enum(['off', 'automatic', 'required']),
+      safetyMargin: z.int().min(-1),
+      device: z
+        .enum(['usable', 'denied', 'missing', 'no-driver'])
+        .optional()
+        .describe("denied: Patroni's user cannot open it. no-driver: it is missing, and so is softdog."),
+    })
+    .optional(),
+  unit: unitSchema.optional().describe("The twin's supervisor behaves as this systemd unit does."),
+  pod: podSchema.optional().describe('For the rules: the twin has no pods.'),
+});
+
+export const layoutSchema = z
+  .strictObject({
+    nodes: z.record(program, node).default({}),
+    sharedHosts: z.array(z.array(program).min(2)).optional().describe('Programs on one host: [[patroni1, dcs1]].'),
+    initdb: z
+      .strictObject({
+        checksums: z.boolean().optional(),
+        walSegmentSize: sizeSchema(MB, GB).optional(),
+        walSegmentMegabytes: z.int().min(1).max(1024).optional().meta({ deprecated: true }),
+      })
+      .optional()
+      .describe("Without checksums, initdb's own default holds."),
+    paused: z.boolean().optional(),
+    isStandbyCluster: z.boolean().optional().describe('For the rules: the twin is a primary cluster all the same.'),
+    poolerHosts: z.array(host).optional().describe('The nodes that a central PgBouncer names, in place of a proxy.'),
+  })
+  .describe('Hosts, addresses and logins of your cluster, as stand-ins: `patroni-chaos import` writes it.');
+
+export type Layout = z.infer<typeof layoutSchema>;
+export type NodeLayout = z.infer<typeof node>;
+export type PodLayout = z.infer<typeof podSchema>;
+export type Unit = z.infer<typeof unitSchema>;
+export type HbaRule = z.infer<typeof hbaRule>;
+export type Login = z.infer<typeof login>;
+export type Address = z.infer<typeof address>;
+
+/** What the stand-ins of a layout are in the user's files. It stays out of the stack file. */
+export interface Legend {
+  /** The user's address or account for a stand-in: patroni1 is 192.0.2.11, replicator is repl. */
+  names: Readonly<Record<string, string>>;
+  /** By the path in the layout: `nodes.patroni1.rest.announces`, `nodes.patroni1.postgres.hba.3`, `paused`. */
+  places: Readonly<Record<string, { path: string; line: number }>>;
+}

@@ -1,0 +1,74 @@
+import { z } from 'zod';
+import { DCS_MODELS, DCS_NAMES } from '../components/dcs-models.js';
+import { DEFAULT_SUITE, suiteOf, SUITES, type Packages, type Suite } from '../../infra/images/packages.js';
+import { passThroughOf, type WrittenPassThrough } from './pass-through-settings.js';
+import type { OtherSettings } from '../components/settings.js';
+import { PATRONI_IN } from '../components/patroni/versions.js';
+
+/** The programs that may come from another suite than the rest of the stack. */
+export const PROGRAMS: readonly string[] = [
+  'patroni',
+  'postgresql',
+  'haproxy',
+  ...DCS_NAMES.filter((name) => DCS_MODELS[name].isInEverySuite),
+];
+
+const suite = z.enum(SUITES);
+const program = suite.optional();
+
+/** The keys of a scenario's `stack` that say which packages it is made of. */
+export const packagesShape = {
+  suite: suite
+    .default(DEFAULT_SUITE)
+    .describe('The Debian release that the programs come from; it decides all versions.'),
+  versions: z
+    .strictObject(Object.fromEntries(PROGRAMS.map((name) => [name, program])))
+    .optional()
+    .describe('Programs that come from another release than `suite`: { patroni: forky }.'),
+  patroniSource: z
+    .string()
+    .optional()
+    .describe('A git checkout of Patroni in the place of its package: ../patroni, or ../patroni@v4.1.0.'),
+  patroniUpgrade: program.describe('The Debian release whose Patroni the fault `patroni-upgrade` installs.'),
+  postgresqlUpgrade: program.describe(
+    'The Debian release whose PostgreSQL the faults `major-upgrade` and `blue-green-upgrade` install.',
+  ),
+  minorUpgrade: z
+    .boolean()
+    .optional()
+    .describe("A newer image of each node, with PostgreSQL's security updates, for the fault `minor-upgrade`."),
+};
+
+/** What a scenario or a command line writes about packages. */
+export interface WrittenPackages extends Omit<Packages, 'suite'> {
+  suite?: Suite | undefined;
+}
+
+/** The packages of a stack; undefined for those that set-up provides. */
+export function packagesOf({ suite = DEFAULT_SUITE, versions = {}, ...written }: WrittenPackages) {
+  const { patroniSource, patroniUpgrade, postgresqlUpgrade, minorUpgrade } = written;
+  const others = Object.entries(versions).filter(([, from]) => from !== suite);
+  const added = {
+    ...(patroniSource === undefined ? {} : { patroniSource }),
+    ...(patroniUpgrade === undefined ? {} : { patroniUpgrade }),
+    ...(postgresqlUpgrade === undefined ? {} : { postgresqlUpgrade }),
+    ...(minorUpgrade ? { minorUpgrade } : {}),
+  };
+  if (suite === DEFAULT_SUITE && others.length === 0 && Object.keys(added).length === 0) return undefined;
+  const packages: Packages = { suite, versions: Object.fromEntries(others), ...added };
+  return packages;
+}
+
+/** Later than any version that a setting needs. */
+const LATEST = '999';
+
+/** The Patroni of these packages. A checkout counts as the latest. */
+export function patroniVersionOf(packages: Packages = { suite: DEFAULT_SUITE }): string {
+  return packages.patroniSource === undefined ? PATRONI_IN[suiteOf(packages, 'patroni')] : LATEST;
+}
+
+/** The settings of a stack that are not in the settings table. */
+export function otherSettings(stack: WrittenPassThrough & WrittenPackages): OtherSettings {
+  const [passThrough, packages] = [passThroughOf(stack), packagesOf(stack)];
+  return { ...(passThrough ? { passThrough } : {}), ...(packages ? { packages } : {}) };
+}

@@ -1,0 +1,41 @@
+import { addressFromEnd } from '../../../core/ipv4.js';
+import type { Topology } from '../../components/topology-schema.js';
+
+/** A twin's compose file has variables for its addresses, since the engine chooses the subnet at bring-up. */
+
+const nameOf = (what: string): string => `PATRONI_CHAOS_NET_${what.toUpperCase().replaceAll('-', '_')}`;
+
+/** How a compose file refers to a variable. */
+export const reference = (variable: string): string => `\${${variable}}`;
+
+export const NETWORK = {
+  name: reference(nameOf('name')),
+  subnet: reference(nameOf('subnet')),
+  gateway: reference(nameOf('gateway')),
+};
+
+/** Places from the end of the subnet. Moving addresses come after them, and the engine gives out the first ones. */
+const FIRST_PLACE = 32;
+const NOBODIES = 64;
+
+/** The address of a service, or of nobody<n>. */
+export function addressOf(host: string): string {
+  return reference(nameOf(host.replace(/(?<=^nobody)\d+$/, (number) => String(Number(number) % NOBODIES))));
+}
+
+/** The values of these variables on a network. */
+export function networkVariables({ services }: Topology, network: typeof NETWORK): Record<string, string> {
+  const nobodies = Array.from({ length: NOBODIES }, (_each, index) => `nobody${index}`);
+  const addresses = [...services.map(({ name }) => name), ...nobodies].map(
+    (host, index) => [nameOf(host), addressFromEnd(network.subnet, FIRST_PLACE + index)] as const,
+  );
+  const own = (['name', 'subnet', 'gateway'] as const).map((key) => [nameOf(key), network[key]] as const);
+  return Object.fromEntries([...own, ...addresses]);
+}
+
+/** A text of a compose file as its container gets it. */
+export function interpolate(text: string, variables: Readonly<Record<string, string>>): string {
+  return text.replace(/\$\$|\$\{(\w+)\}/g, (all, name?: string) =>
+    name === undefined ? '$' : (variables[name] ?? all),
+  );
+}

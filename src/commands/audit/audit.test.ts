@@ -1,0 +1,290 @@
+import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import type { CheckVerdict, RunResult } from '../../verdict/judge/run-result.js';
+import { exampleRun } from '../../verdict/report/testing/example.js';
+import type { DrillName, Objectives } from '../../verdict/rules/rule.js';
+import type { Executor } from '../../run/jobs/job.js';
+import { Audit } from './audit.js';
+import { readInput } from './input.js';
+import { planAudit } from './plan.js';
+import { AuditStore } from './store.js';
+import { checksWith, down, harmless } from './testing/runs.js';
+import { all, drop, writeCluster, type Change } from './testing/sample.js';
+
+const { result } = exampleRun();
+
+interface Seen {
+  downMs?: number;
+  untilHeal?: boolean;
+  lost?: number;
+  other?: Partial<RunResult>;
+  stale?: number;
+  checks?: Record<string, CheckVerdict>;
+  stall?: { fromMs: number; toMs: number };
+}
+
+function runWith(name: DrillName, seen: Seen): RunResult {
+  const { downMs = 30_000, untilHeal = false, lost = 0, stale = 0, checks, stall, other } = seen;
+  const { faults, timings } = down(downMs, downMs + (untilHeal ? -1000 : 1000));
+  return {
+    ...harmless({ name, ...(name.startsWith('short') && { kind: 'short' }) }),
+    ...checksWith(checks),
+    faults,
+    timings: { ...timings, otherWriteOutages: stall ? [stall] : [] },
+    writes: { ...result.writes, lost },
+    splitBrain: { ...result.splitBrain, staleWrites: stale },
+    ...other,
+  };
+}
+
+interface Later {
+  /** On the changed twin. */
+  after?: Seen | ((name: string, round: number) => Seen);
+  rehearsal?: Seen;
+  /** What a drill shows when it runs a second time. */
+  again?: Seen;
+  store?: AuditStore;
+  /** Audits this variation of the sample instead. */
+  sample?: Change;
+}
+
+/** Audits Patroni's defaults, with made-up runs. `batches`: the runs that were started together. */
+async function audit(drills: string, objectives: Objectives, before: NonNullable<Later['after']>, later: Later = {}) {
+  const { after = before, rehearsal = { downMs: 0 }, again = before, sample } = later;
+  const changes = new Set<string>();
+  const request = { ...objectives, seed: 1, startedAt: result.startedAt };
+  const store = later.store ?? (await AuditStore.create(mkdtempSync(join(tmpdir(), 'audit-')), request));
+  const batches: string[][] = [];
+  const executor: Executor = {
+    runAll: async (jobs, { onEnd }) => {
+      batches.push([]);
+      for (const job of jobs) {
+        const { name, change } = job.scenario;
+        const seen = name === 'rehearsal' ? rehearsal : change ? after : batches.length > 1 ? again : before;
+        if (change && name !== 'rehearsal') changes.add(JSON.stringify(change.operations));
+        const run = runWith(name as DrillName, typeof seen === 'function' ? seen(name, changes.size) : seen);
+        batches.at(-1)?.push(change && name !== 'rehearsal' ? `${name} changed` : name);
+        writeFileSync(job.createDirectory?.(false).file('run.json') ?? '', JSON.stringify(run));
+        await onEnd(job, { result: run, failure: null, directory: '' });
+      }
+    },
+  };
+  const files = sample ? writeCluster(mkdtempSync(join(tmpdir(), 'audit-')), { change: sample }) : {};
+  const plan = await planAudit(await readInput(files), objectives, drills);
+  const one = new Audit(plan, request, store, (_options, _context, use) => use(executor));
+  const quiet = () => undefined;
+  const context = { signal: new AbortController().signal, log: quiet };
+  await one.run({ isStatic: false, workers: 2 }, () => context, { onPlan: quiet, onStage: quiet, onRun: quiet });
+  const page = await one.write();
+  const read = (file: string) => readFileSync(join(store.path, file), 'utf8');
+  return { ...page, batches, store, read, fixes: page.runbook?.fixes.map(({ rule }) => rule) ?? [] };
+}
+
+describe('a fix for an outage beyond the objective', () => {
+  // With loop_wait 10 s.
+  it.for([
+    { afterMs: 24_000, status: 'proven', isKept: true },
+    { afterMs: 31_000, status: 'helps', isKept: true },
+    { afterMs: 36_000, status: 'within-spread', isKept: false },
+    { afterMs: 46_000, status: 'no-help', isKept: false },
+  ])('is $status from 45 s to $afterMs ms', async ({ afterMs, status, isKept }) => {
+    const page = await audit('host-dies', { rtoMs: 30_000 }, { downMs: 45_000 }, { after: { downMs: afterMs } });
+    expect(page.findings).toMatchObject([{ cause: { rule: 'slow-failover', fix: { status } } }]);
+    expect(page.fixes.includes('slow-failover')).toBe(isKept);
+    const round = ['rehearsal', 'host-dies changed'];
+    expect(page.batches.flat()).toEqual(['host-dies', ...round, ...(isKept ? [] : round)]);
+    expect(page.runbook?.remaining).toHaveLength(status === 'proven' ? 0 : 1);
+    expect(page.verdict).toBe('fail');
+  });
+
+  it('is not claimed within the spread, even where it meets the objective', async () => {
+    const { findings } = await audit('host-dies', { rtoMs: 30_000 }, { downMs: 33_000 }, { after: { downMs: 29_000 } });
+    expect(findings[0]?.cause?.fix?.status).toBe('within-spread');
+  });
+
+  it('is not recommended where it does graver harm', async () => {
+    const after = { downMs: 5000, lost: 3 };
+    const page = await audit('postgresql-crashes', { rtoMs: 45_000, rpoMs: 0 }, { downMs: 60_000 }, { after });
+    expect(page.findings[0]?.cause?.fix).toMatchObject({
+      status: 'no-help',
+      cost: expect.stringContaining('3 writes') as string,
+    });
+    expect(page.fixes).not.toContain('slow-crash-recovery');
+  });
+});
+
+describe('a fix must not break what passed:', () => {
+  const sample = all(drop('failsafe_mode'), drop('synchronous_mode_strict'));
+  const objectives = { rtoMs: 45_000, rpoMs: 0 };
+  const sound = { downMs: 1000 };
+  const lacksFailsafe = (name: string): Seen => (name === 'dcs-lost' ? { downMs: 60_000, untilHeal: true } : sound);
+  const changed = (batches: string[][]) => batches.flat().filter((name) => name.endsWith('changed'));
+
+  it('the drills on which a setting bears run again, and the rehearsal does not wait for the first', async () => {
+    const { batches } = await audit('*', objectives, lacksFailsafe, { sample: drop('failsafe_mode'), after: sound });
+    expect(batches[0]?.at(-1)).toBe('rehearsal');
+    const names = ['silent-cut', 'dcs-lost', 'dcs-member-lost', 'short-cut', 'short-dcs-stall'];
+    expect(batches.slice(1)).toEqual([names.map((name) => `${name} changed`)]);
+  });
+
+  it('each objective is shown before and after', async () => {
+    const page = await audit('*', objectives, lacksFailsafe, { sample, after: sound });
+    expect(page.objectives.map(({ state, after }) => `${state} ${after?.state}`)).toEqual([
+      'missed met',
+      ...['met met', 'met met', 'met met'],
+    ]);
+    for (const file of ['report.md', 'runbook.md'])
+      expect(page.read(file)).toMatch(/RTO 45 s +\|.*missed.*dcs-lost +\|.*met.*\n.*RPO 0.*but for cancelled commits/);
+    expect(page.verdict).toBe('fail');
+  });
+
+  it('one that makes a drill miss an objective is taken out, and the others stay', async () => {
+    const after = (name: string, round: number) =>
+      round === 1 && name === 'standby-lost' ? { downMs: 50_000 } : sound;
+    const page = await audit('*', objectives, lacksFailsafe, { sample, after });
+    expect(page.fixes).toEqual(['no-failsafe']);
+    expect(page.remedies.editConfig).not.toContain('strict');
+    expect(page.warnings).toMatchObject([
+      { rule: 'not-strict', fix: { status: 'no-help', breaks: { drill: 'standby-lost' } } },
+    ]);
+    expect(page.read('report.md')).toContain('standby-lost got worse (writes were down for 50.0 s)');
+    expect(changed(page.batches).filter((name) => name.startsWith('dcs-lost'))).toHaveLength(2);
+  });
+
+  it('so is a proven one', async () => {
+    const after = (name: string) => (name === 'silent-cut' ? { ...sound, stale: 3 } : sound);
+    const page = await audit('*', objectives, lacksFailsafe, { sample: drop('failsafe_mode'), after });
+    expect([page.runbook, page.findings[0]?.cause?.fix?.status]).toEqual([undefined, 'no-help']);
+  });
+
+  it('an objective whose drill has no result afterwards is undecided there', async () => {
+    const after = (name: string): Seen =>
+      name === 'host-dies' ? { ...sound, checks: { 'lost-writes': 'inconclusive' } } : sound;
+    const { objectives: judged } = await audit('*', objectives, lacksFailsafe, { sample, after });
+    expect(judged[1]).toMatchObject({ name: 'rpo', state: 'met', after: { state: 'unknown' } });
+  });
+});
+
+const check = (name: string, verdict: CheckVerdict) => ({ [name]: verdict });
+
+describe('a rehearsal', () => {
+  const rehearse = (rehearsal: Seen) =>
+    audit('dcs-lost', { rtoMs: 45_000 }, { untilHeal: true }, { rehearsal, after: { downMs: 0 } });
+
+  it('tells what the change cost, and which fixes no drill has asked for', async () => {
+    const { read, runbook } = await rehearse({ downMs: 50_000 });
+    for (const file of ['report.html', 'report.md', 'runbook.md'])
+      expect(read(file)).toMatch(/cost 50.0 s of write outage.*beyond your RTO/);
+    expect(runbook?.fixes.filter(({ isConfirmed }) => isConfirmed)).toMatchObject([{ rule: 'no-failsafe' }]);
+    expect(read('runbook.md')).toContain('no drill has shown a need');
+  });
+
+  it.for(['steps', 'leader', 'lost-writes'])('that fails in %s is not recommended anywhere', async (name) => {
+    const { read, remedies, batches, findings } = await rehearse({ checks: check(name, 'fail') });
+    for (const file of ['report.html', 'report.md', 'runbook.md', 'junit.xml'])
+      expect(read(file)).toContain('Do not follow the runbook');
+    expect(remedies.editConfig).toBeNull();
+    expect(findings[0]?.cause?.fix?.status).toBe('not-tried');
+    expect(batches.flat()).toEqual(['dcs-lost', 'rehearsal']);
+  });
+
+  it('whose step fails on a saturated machine runs again, and is not recommended meanwhile', async () => {
+    const step = { name: 'change', label: 'pause', effect: 'change' as const, beganAtMs: 0, endedAtMs: 9000 };
+    const machine = { measuredMs: 9000, saturatedMs: 9000, spells: [{ fromMs: 0, toMs: 9000 }] };
+    const steps = [{ ...step, outcome: 'late', undone: null, missed: 'success' }];
+    const { batches, runbook } = await rehearse({ other: { steps, harness: { ...result.harness, machine } } });
+    expect([...batches.flat(), runbook?.status]).toEqual(['dcs-lost', 'rehearsal', 'rehearsal', 'failed']);
+  });
+
+  it('without a result proves nothing', async () => {
+    expect((await rehearse({ checks: check('lost-writes', 'inconclusive') })).runbook?.status).toBe('not-tried');
+  });
+});
+
+describe('a drill without a result', () => {
+  const brokenOff = (verdict: RunResult['verdict'], saturatedMs: number): Partial<RunResult> => ({
+    verdict,
+    versions: { patroni: '', postgresql: '' },
+    harness: { ...result.harness, phasesMs: {}, machine: { measuredMs: 9000, saturatedMs, spells: [] } },
+  });
+
+  it.for(['inconclusive', 'error'] as const)('runs again alone: %s on a busy machine', async (verdict) => {
+    const page = await audit(
+      'host-dies,dcs-lost',
+      {},
+      { other: brokenOff(verdict, 8000) },
+      { again: { downMs: 1000 }, after: { downMs: 1000 } },
+    );
+    expect(page.batches).toEqual([
+      ['host-dies', 'dcs-lost', 'rehearsal'],
+      ['host-dies'],
+      ['dcs-lost'],
+      ['dcs-lost changed'],
+    ]);
+    expect(page.drills.map(({ state }) => state)).toEqual(['passed', 'passed']);
+  });
+
+  it('stays an error on an idle machine', async () => {
+    const { batches, verdict } = await audit('host-dies', {}, { other: brokenOff('error', 0) });
+    expect([batches.flat(), verdict]).toEqual([['host-dies', 'rehearsal'], 'error']);
+  });
+
+  it('hides no versions, and is the only one to run when the audit is resumed', async () => {
+    const { store } = await audit('dcs-lost', {}, { downMs: 0 });
+    const open = await audit('host-dies,dcs-lost', {}, { other: brokenOff('inconclusive', 0) }, { store });
+    expect(open.versions).toEqual(result.versions);
+    expect((await audit('host-dies,dcs-lost', {}, {}, { store })).batches).toEqual([['host-dies']]);
+  });
+
+  it('is not followed by more than one other where the twin forms no cluster', async () => {
+    const noCluster = {
+      primaries: [],
+      problems: [{ node: 'patroni2', text: 'it cannot log in', logLine: 'no entry' }],
+    };
+    const { batches, runbook, state, drills } = await audit(
+      '*',
+      {},
+      { other: { ...brokenOff('error', 0), noCluster } },
+    );
+    expect([batches.flat().length, state, drills.at(-1)?.state]).toEqual([2, 'complete', 'skipped']);
+    expect(runbook).toMatchObject({ status: 'not-tried', reason: 'the twin forms no cluster' });
+  });
+});
+
+describe('the stalled disk', () => {
+  it('stands apart, fails nothing, and does not run again', async () => {
+    const { read, batches } = await audit('disk-stalls', { rtoMs: 45_000 }, { untilHeal: true });
+    expect(read('report.html')).toContain('What no configuration survives');
+    expect(read('report.html')).not.toContain('id="finding-1"');
+    expect(read('junit.xml')).toContain('failures="0"');
+    expect(batches.flat()).toEqual(['disk-stalls', 'rehearsal']);
+  });
+});
+
+describe('objectives', () => {
+  it('are not missed by a stall around the heal, long after writes came back', async () => {
+    const stall = { fromMs: 27_500, toMs: 32_000 };
+    expect((await audit('silent-cut', { rtoMs: 45_000 }, { downMs: 30_000, stall })).findings).toEqual([]);
+  });
+
+  it('stay undecided by a split-brain that rests on an unknown watchdog, and the page says so', async () => {
+    const { verdict, findings, read } = await audit('patroni-frozen', {}, { stale: 40 });
+    expect([verdict, findings[0]?.cause?.rule]).toEqual(['inconclusive', 'no-watchdog']);
+    expect(read('report.md')).toContain('**Assumed:**');
+  });
+
+  it.for([
+    ['host-dies', 10_000, { downMs: 35_000 }],
+    ['disk-stalls', 45_000, { untilHeal: true }],
+  ] as const)('that no setting reaches are called so: %s', async ([name, rtoMs, seen]) => {
+    expect((await audit(name, { rtoMs }, seen)).findings).toMatchObject([{ isUnreachable: true }]);
+  });
+
+  it('are neither met nor missed by an outage that a busy machine may explain', async () => {
+    const checks = check('write-outage', 'inconclusive');
+    const { verdict, findings } = await audit('host-dies', { rtoMs: 45_000 }, { downMs: 60_000, checks });
+    expect([verdict, findings]).toEqual(['inconclusive', []]);
+  });
+});

@@ -1,0 +1,225 @@
+import { basename } from 'node:path';
+import { withExecutor, type ExecutorOptions } from '../campaign/executor.js';
+import { isSpread } from '../campaign/queue/spread-options.js';
+import { wallNow } from '../../core/clock.js';
+import { UsageError } from '../../core/errors.js';
+import type { Executor, JobContext } from '../../run/jobs/job.js';
+import { wasDisturbed } from './checks.js';
+import { describeCluster } from './cluster/describe.js';
+import { prepareDrill, type Runnable } from './drill-job.js';
+import { Knowledge, NO_CLUSTER } from './knowledge.js';
+import { limitsOf } from './limits.js';
+import { outcomeOf } from './outcomes.js';
+import { drillTrials, planAudit, type Plan, type Trial } from './plan.js';
+import { describeRehearsal } from './report/runbook.js';
+import { describeDrill } from './report/words.js';
+import type { AuditRequest } from './request.js';
+import type { AuditResult } from './result.js';
+import { changedTrial, keyWith, prepareChanged, prepareRehearsal, type Change } from './runbook/change.js';
+import { judgeRehearsal } from './runbook/rehearsal.js';
+import { jobOf, runStage, type StageContext, type StageListener, type Task } from './stage.js';
+import type { AuditStore } from './store.js';
+import { headlineOf, verdictOf } from './verdict.js';
+
+export interface AuditListener extends StageListener {
+  /** What the files alone show. */
+  onPlan: (result: AuditResult) => void;
+  /** The drills are over, and the runbook is about to be rehearsed. */
+  onFindings?: (result: AuditResult) => void;
+}
+
+/** Beside its failover, a drill brings a twin up, waits for a point of the HA loop, and for the rejoin. */
+const AROUND_FAILOVER_MS = 50_000;
+/** After so many twins that form no cluster, no further one is started. */
+const MOST_UNFORMED = 2;
+
+/** One audit: the rules, the drills, the runbook on a running twin, and there the drills that it bears on. */
+export class Audit {
+  private known: Knowledge;
+  private state: AuditResult['state'] = 'static';
+
+  constructor(
+    plan: Plan,
+    private readonly request: AuditRequest,
+    private readonly store: AuditStore,
+    private readonly open = withExecutor,
+  ) {
+    this.known = new Knowledge(plan);
+  }
+
+  /** Runs what is missing. @throws as withExecutor; `write` then has what was measured. */
+  async run(
+    { isStatic, ...options }: ExecutorOptions & { isStatic: boolean },
+    openContext: () => JobContext,
+    listener: AuditListener,
+  ): Promise<void> {
+    const {
+      store,
+      request: { seed, drills },
+    } = this;
+    const begin = async (): Promise<void> => {
+      await store.storeTwin(this.known.plan.input.stack);
+      if (isStatic) return;
+      listener.onPlan(await this.write());
+      this.state = 'incomplete';
+      await this.write();
+    };
+    // Only the containers tell how a compose project is set up.
+    if (options.compose === undefined) await begin();
+    if (options.compose === undefined && isStatic) return;
+    const jobs = (await this.drillTasks()).map((task) => jobOf(task, { store, seed }));
+    await this.open(options, { ...openContext(), jobs }, async (executor) => {
+      if (executor.userStack) {
+        this.known = new Knowledge(
+          await planAudit({ stack: executor.userStack }, this.known.plan.standard.objectives, drills),
+        );
+        await begin();
+      }
+      if (isStatic) return;
+      await this.runStages(executor, listener, isSpread(options));
+      this.state = 'complete';
+    });
+  }
+
+  /** Stores the page as far as it is known. */
+  async write(error?: string): Promise<AuditResult> {
+    const { known, request, state } = this;
+    const { plan, drills } = known;
+    const { patch, ...concluded } = await known.conclude(this.store.patchPath);
+    const judged = { state, ...concluded, drills, error };
+    const result: AuditResult = {
+      schemaVersion: 1,
+      verdict: verdictOf(judged),
+      headline: headlineOf(judged),
+      subject: subjectOf(request),
+      startedAt: request.startedAt,
+      durationMs: wallNow().getTime() - Date.parse(request.startedAt),
+      seed: request.seed,
+      versions: known.versions,
+      rtoMs: request.rtoMs ?? null,
+      ...judged,
+      cluster: describeCluster(plan.input),
+      limits: limitsOf(plan, drills, known.endings),
+    };
+    await this.store.write(result, patch);
+    return result;
+  }
+
+  private async runStages(executor: Executor, listener: AuditListener, isParallel: boolean): Promise<void> {
+    const { known, store } = this;
+    const context: StageContext = {
+      executor,
+      store,
+      listener,
+      isParallel,
+      seed: this.request.seed,
+      usualMs: (known.plan.standard.configuration.failoverMs ?? 0) + AROUND_FAILOVER_MS,
+      afterRun: () => this.write(),
+      isFutile: () => known.unformed >= MOST_UNFORMED,
+    };
+    // Most fixes are known from the rules, so their rehearsal need not wait for the drills.
+    const foreseen = await known.change();
+    const early = isParallel && known.hasTwinFor(foreseen) ? await this.rehearsalTask(foreseen) : [];
+    await runStage('drills', [...(await this.drillTasks()), ...early], context);
+    for (const { name, state } of context.isFutile() ? known.drills : []) {
+      if (state === 'not-run') known.endings.set(name, { refusal: NO_CLUSTER });
+    }
+    let change = await known.change();
+    if (known.obstacleTo(change) === undefined) listener.onFindings?.(await this.write());
+    // The runbook that is printed is one that has run, so it runs again without the fixes that did not help.
+    while (known.obstacleTo(change) === undefined) {
+      if (!known.rehearsals.has(change.id)) await runStage('rehearsal', await this.rehearsalTask(change), context);
+      if (known.outcomeOf(change).status !== 'rehearsed') return;
+      await runStage('fixes', await this.changedTasks(change), context);
+      if (!known.rejectUnhelpful(change)) return;
+      change = await known.change();
+    }
+  }
+
+  /** @throws UsageError if no drill can be made: then the options are to blame. */
+  private async drillTasks(): Promise<Task[]> {
+    const trials = drillTrials(this.known.plan);
+    const prepare = ({ drill, stack, standard }: Trial): Promise<Runnable> =>
+      prepareDrill(drill, stack, standard, this.request);
+    const tasks = await this.tasksOf(trials, prepare);
+    if (tasks.length === 0) await Promise.all(trials.map(prepare));
+    return tasks;
+  }
+
+  private async changedTasks(change: Change): Promise<Task[]> {
+    const { plan } = this.known;
+    const trials = this.known.drillsToRepeat(change).map((drill) => changedTrial(change, drill));
+    return this.tasksOf(trials, (trial) => prepareChanged(plan, change, trial, this.request));
+  }
+
+  private async tasksOf(trials: readonly Trial[], prepare: (trial: Trial) => Promise<Runnable>): Promise<Task[]> {
+    const { endings } = this.known;
+    const tasks = trials.map((trial) => {
+      const take: Task['take'] = (result, run) => {
+        endings.set(trial.key, { trial, result, run });
+        const outcome = outcomeOf(trial.drill, { trial, result, run });
+        return {
+          // A harm stands, but the other objectives need a run that the harness could measure.
+          isOpen:
+            outcome.state === 'inconclusive' ||
+            outcome.state === 'error' ||
+            (outcome.state === 'harm' && wasDisturbed(result)),
+          text: `${outcome.state}, ${describeDrill(outcome)}`,
+        };
+      };
+      return unlessRefused(prepare(trial), { key: trial.key, take }, (refusal) => endings.set(trial.key, { refusal }));
+    });
+    return (await Promise.all(tasks)).flat();
+  }
+
+  private rehearsalTask(change: Change): Promise<Task[]> {
+    const { plan, rehearsals } = this.known;
+    const take: Task['take'] = (result, run) => {
+      rehearsals.set(change.id, { result, run });
+      const outcome = judgeRehearsal(result);
+      return {
+        isOpen: outcome.status === 'not-tried' || outcome.isInDoubt === true,
+        text: describeRehearsal(outcome, null),
+      };
+    };
+    const task = { key: keyWith(change, 'rehearsal'), take, isRehearsal: true };
+    return unlessRefused(prepareRehearsal(plan, change, this.request), task, (refusal) =>
+      rehearsals.set(change.id, { refusal }),
+    );
+  }
+}
+
+async function unlessRefused(
+  runnable: Promise<Runnable>,
+  task: Pick<Task, 'key' | 'take' | 'isRehearsal'>,
+  refused: (why: string) => void,
+): Promise<Task[]> {
+  try {
+    return [{ ...(await runnable), ...task }];
+  } catch (error) {
+    if (!(error instanceof UsageError)) throw error;
+    refused(error.message);
+    return [];
+  }
+}
+
+function subjectOf({
+  ssh = [],
+  kube,
+  url,
+  patroni = [],
+  showConfig,
+  haproxy,
+  pgbouncer,
+  stack,
+  compose,
+}: AuditRequest): string {
+  const files = [...patroni, showConfig, haproxy, pgbouncer, stack, compose].flatMap((path) => path ?? []);
+  const sources = [
+    ...ssh,
+    ...(kube === undefined ? [] : [kube]),
+    ...(url === undefined ? [] : [new URL(url).origin]),
+    ...files.map((path) => basename(path)),
+  ];
+  return sources.length === 0 ? "Patroni's defaults" : [...new Set(sources)].join(', ');
+}

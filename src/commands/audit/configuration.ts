@@ -1,0 +1,135 @@
+import { findDcs, recordedDcs } from '../../cluster/components/dcs-models.js';
+import { readDynamicConfig } from '../../cluster/components/patroni/dynamic-config.js';
+import { dynamicConfig } from '../../cluster/components/patroni/dynamic-settings.js';
+import { withValue } from '../../cluster/components/patroni/node-config.js';
+import { readTags } from '../../cluster/components/patroni/tags.js';
+import { haproxyTimeMs } from '../../cluster/components/settings-table.js';
+import { membersAt } from '../../cluster/components/sites.js';
+import type { EffectiveConfig } from '../../history/events.js';
+import { writtenIn } from '../../verdict/judge/cluster/configuration.js';
+import { predict } from '../../verdict/judge/failover/predictions.js';
+import type { Configuration } from '../../verdict/judge/cluster/promises.js';
+import { asStored } from '../../verdict/rules/cluster-state.js';
+import type { Edit } from '../../verdict/rules/edit.js';
+import type { Files } from '../../verdict/rules/files.js';
+import { portsOf } from '../../verdict/rules/proxy-ports.js';
+import { applyRules } from '../../verdict/rules/registry.js';
+import type { Objectives, Warning } from '../../verdict/rules/rule.js';
+import { dcsInForce, programsInForce } from '../../run/config/effective.js';
+import { patroniInForce } from '../../run/config/in-force.js';
+import { resolveStack, type ResolvedStack } from '../../cluster/topology/resolve-stack.js';
+import { loadTopology } from '../../cluster/topology/topology.js';
+import { LOAD } from './drills.js';
+import { parseProxy, withEdits } from './edit-stack.js';
+import { labelOf, type Input, type Stack } from './input.js';
+import { placeOf, versionOf } from './places.js';
+import { softwareOf } from './known-bugs.js';
+
+/** What the rules say of the user's configuration, or of that with some edits. @throws as withEdits */
+export async function warningsOf(
+  input: Input,
+  objectives: Objectives,
+  edits: readonly Edit[] = [],
+): Promise<Warning[]> {
+  const stack = edits.length === 0 ? input.stack : await withEdits(input.stack, edits);
+  const dynamic = edits.reduce(
+    (before, edit) => (edit.of === 'dynamic' ? withValue(before, edit.path, edit.value) : before),
+    input.imported?.read.dynamic.values ?? {},
+  );
+  const configuration = await configurationOf({ ...input, stack });
+  const files = stack.project ? undefined : await filesOf(input, stack, configuration);
+  const warnings = applyRules({ configuration, objectives, files, stored: input.imported && asStored(dynamic) });
+  return warnings.map((warning) =>
+    restsOnDefaults(input, warning) ? { ...warning, isGuess: true, rulesOut: undefined } : warning,
+  );
+}
+
+/** It blames the dynamic configuration of a cluster whose files lack that. Without any file, the defaults are audited. */
+function restsOnDefaults(input: Input, { cause, fix }: Warning): boolean {
+  const { dynamic, nodes, haproxy } = input.imported?.read ?? {};
+  const blamed = cause ?? fix?.edits[0];
+  if (dynamic?.keys.length !== 0 || (!nodes?.size && !haproxy)) return false;
+  return blamed?.of === 'dynamic' && placeOf(input, blamed) === null;
+}
+
+/** `stack` is that of the input, or that with edits. Places are always those of the input. */
+async function filesOf(input: Input, stack: Stack, configuration: Configuration): Promise<Files> {
+  const { services } = await loadTopology(stack.topology);
+  const restPort = services.find(({ role }) => role === 'patroni')?.ports['rest']?.container;
+  const { read, legend, haproxyLines: lines = [] } = input.imported ?? {};
+  const layout = stack.layout ?? { nodes: {} };
+  const [proxy, original] = [stack, input.stack].map(({ haproxy }) => parseProxy(haproxy ?? ''));
+  const origin = read?.haproxy && original && { written: read.haproxy, original, lines };
+  return {
+    stack,
+    layout,
+    nodes: configuration.nodes.map(({ name, label, tags }) => ({
+      ...layout.nodes[name],
+      name,
+      label,
+      namesake: layout.nodes[name]?.name,
+      mayLead: !tags.nofailover,
+      written: read?.nodes.get(name)?.values,
+    })),
+    ports: proxy ? portsOf(proxy, origin, String(restPort)) : [],
+    dynamic: read?.dynamic.values ?? {},
+    names: legend?.names ?? {},
+    placeOf: (setting) => placeOf(input, setting),
+  };
+}
+
+/** What the rules and the promises go by. Of a compose project, only the settings of the table are known. */
+export async function configurationOf(input: Input): Promise<Configuration> {
+  const { stack } = input;
+  const resolved = await resolveStack(stack);
+  const { topology, settings } = resolved;
+  const version = versionOf(input);
+  const config = expectedConfig(stack, resolved, version);
+  const dcs = findDcs(topology.services);
+  const nodes = membersAt(topology.services);
+  const { haproxy } = config;
+  const prediction = { config, dcs: dcs ?? recordedDcs(), writePacingMs: 1000 / LOAD.writesPerSecond };
+  return {
+    patroni: config.patroni,
+    version,
+    software: softwareOf(input, hasOwnProxy(stack) ? config : {}, topology),
+    nodes: nodes.map((name) => ({ name, label: labelOf(input, name), tags: readTags(stack.tags?.[name], version) })),
+    dcsMembers: dcs?.members,
+    dcsElectionMs: dcs?.model.timing.election?.(config.dcs?.electionMs ?? 0),
+    proxy:
+      haproxy && hasOwnProxy(stack)
+        ? {
+            ...haproxy,
+            ...(keepsSessions(stack) && { onMarkedDown: '' }),
+            timeoutServerMs: haproxyTimeMs(settings.haproxyTimeoutServer),
+          }
+        : undefined,
+    failoverMs: predict({ ...prediction, mode: 'gone' }).outage.maxMs,
+    knowsUnits: nodes.some((name) => stack.layout?.nodes[name]?.unit),
+    isStandbyCluster: stack.layout?.isStandbyCluster,
+    ...writtenIn(stack, nodes, config.patroni.ttlMs),
+  };
+}
+
+/** The configuration that a run of the stack will find in force. */
+function expectedConfig(stack: Stack, { topology, settings }: ResolvedStack, version: string): EffectiveConfig {
+  const [name = ''] = stack.routes ?? Object.keys(topology.routes);
+  const hosts = membersAt(topology.services).length;
+  return {
+    ...{ kind: 'config', id: 0, t: 0, unc: 0, src: 'audit' },
+    patroni: patroniInForce(readDynamicConfig({ ...stack.patroni, ...dynamicConfig(settings) }), version),
+    route: { name, router: topology.routes[name]?.router ?? name, write: '', read: '', hosts },
+    ...dcsInForce(settings, topology),
+    ...programsInForce(settings, topology),
+  };
+}
+
+/** Otherwise the twin has the proxy of its profile, which is not the user's to fix. */
+function hasOwnProxy({ settings }: Stack): boolean {
+  return Object.keys(settings).some((name) => name.startsWith('haproxy') && name !== 'haproxyWorkaround');
+}
+
+/** The table of settings has only the options of the first server. */
+function keepsSessions({ haproxy = '' }: Stack): boolean {
+  return parseProxy(haproxy)?.write.servers.some(({ options }) => !options.includes('shutdown-sessions')) ?? false;
+}

@@ -1,0 +1,88 @@
+import { HARMS, type Symptom, type Warning } from '../../verdict/rules/rule.js';
+import type { Measure } from './measures.js';
+import type { FixStatus, Observation } from './result.js';
+
+/** A rule's warning with the harms that it explains. Its fix is tried against the first. */
+export interface Diagnosis {
+  warning: Warning;
+  harms: [Observation, ...Observation[]];
+  /** Other mistakes that could have caused the first harm as well. They stay warnings. */
+  rivals: Warning[];
+}
+
+/** The warnings that the drills have confirmed. Each harm has one cause at most. */
+export function diagnose(warnings: readonly Warning[], harms: readonly Observation[]): Diagnosis[] {
+  const causeOf = (harm: Observation): Warning | undefined => {
+    const origin = harms.find(({ kind, drill }) => kind === harm.follows && drill === harm.drill);
+    return (origin && causesOf(origin, warnings)[0]) ?? causesOf(harm, warnings)[0];
+  };
+  return warnings.flatMap((warning) => {
+    const own = harms.filter((harm) => causeOf(harm) === warning);
+    const shown = (warning.symptoms ?? []).flatMap((symptom) =>
+      symptom.drills.flatMap((name) => own.filter((harm) => harm.drill === name && isLike(harm, symptom))),
+    );
+    const [first, ...others] = new Set([...shown, ...own]);
+    if (!first) return [];
+    return [{ warning, harms: [first, ...others], rivals: causesOf(first, warnings).filter((one) => one !== warning) }];
+  });
+}
+
+export function unexplained(harms: readonly Observation[], diagnoses: readonly Diagnosis[]): Observation[] {
+  return harms.filter((harm) => !diagnoses.some((one) => one.harms.includes(harm)));
+}
+
+/** The mistakes that can produce a harm, the surest first. A guess only explains what nothing else does. */
+function causesOf(harm: Observation, warnings: readonly Warning[]): Warning[] {
+  const { logLine, setting, misses } = harm;
+  const possible = warnings.filter(
+    ({ symptoms = [], logged }) =>
+      symptoms.some((symptom) => isLike(harm, symptom)) &&
+      ((logLine ?? setting) === undefined || logged?.test(evidenceOf(harm))),
+  );
+  const certain = possible.filter(({ isGuess }) => !isGuess);
+  const isSure = ({ rulesOut }: Warning): number => Number(misses !== undefined && rulesOut === misses);
+  return (certain.length > 0 ? certain : possible).toSorted((a, b) => isSure(b) - isSure(a));
+}
+
+/** What a rule's `logged` is held against. */
+export function evidenceOf({ text, logLine, setting }: Measure): string {
+  return [text, logLine, setting].join('\n');
+}
+
+function isLike(harm: Observation, { harm: kind, drills, lastsUntilHeal, upToMs = Infinity, check }: Symptom): boolean {
+  return (
+    harm.kind === kind &&
+    drills.includes(harm.drill) &&
+    (lastsUntilHeal === undefined || lastsUntilHeal === harm.lastsUntilHeal) &&
+    harm.value <= upToMs &&
+    check === harm.check
+  );
+}
+
+/** What a second run says of a fix. `spreadMs`: by how much two equal runs can differ. */
+export function statusOf(before: Measure, after: Measure, spreadMs: number): FixStatus {
+  if (after.lastsUntilHeal) return 'no-help';
+  if (before.unit !== 'ms' || before.lastsUntilHeal) {
+    if (!after.isHarm) return 'proven';
+    // A count depends on chance too much to call a smaller one better.
+    return before.unit === 'ms' ? 'helps' : 'no-help';
+  }
+  if (before.value - after.value > spreadMs) return after.isHarm ? 'helps' : 'proven';
+  return after.value < before.value ? 'within-spread' : 'no-help';
+}
+
+/** Sorts the worst first: what misses an objective, by its kind, and then what has no end, or a later one. */
+export function byGravity(a: Measure, b: Measure): number {
+  const rank = ({ misses, kind, lastsUntilHeal, value }: Measure): number[] => [
+    Number(misses === undefined),
+    HARMS.indexOf(kind),
+    Number(!lastsUntilHeal),
+    lastsUntilHeal ? 0 : -value,
+  ];
+  const other = rank(b);
+  return (
+    rank(a)
+      .map((part, index) => part - (other[index] ?? 0))
+      .find((difference) => difference !== 0) ?? 0
+  );
+}

@@ -1,0 +1,105 @@
+import { formatList } from '../../verdict/judge/checks/check.js';
+import { grouped } from '../../verdict/judge/events/grouped.js';
+import type { Fix, Warning } from '../../verdict/rules/rule.js';
+import { byGravity, diagnose, unexplained, type Diagnosis } from './diagnose.js';
+import { harmsOf, type Endings } from './outcomes.js';
+import { describeEdit, placeOf } from './places.js';
+import type { Plan } from './plan.js';
+import type { AuditResult, DrillOutcome, Finding, Observation, Remark, TriedFix } from './result.js';
+import { describeEnactment } from './runbook/instructions.js';
+import type { Proof } from './runbook/proof.js';
+
+/** The fixes as the runbook makes them, and what the drills say of each, by its rule. */
+interface Fixes {
+  made: readonly Warning[];
+  proofs: ReadonlyMap<string, Proof>;
+}
+
+const NO_RULE = 'No rule knows its cause: see the run.';
+const OF_DRIVER =
+  'Give the driver timeouts and keepalives. The run compares its defaults with the recommended settings.';
+
+/** Puts together what the rules say, what the drills measured, and what the fixes did. */
+export function conclude(
+  plan: Plan,
+  drills: readonly DrillOutcome[],
+  endings: Endings,
+  { made, proofs }: Fixes = { made: [], proofs: new Map() },
+): Pick<AuditResult, 'findings' | 'warnings'> {
+  const harms = harmsOf(drills);
+  const warnings = plan.warnings.map((warning) => made.find(({ about }) => about === warning.about) ?? warning);
+  const diagnoses = diagnose(warnings, harms);
+  const findings = [
+    ...diagnoses.map((diagnosis) => ({
+      ...explained(diagnosis, plan, proofs.get(diagnosis.warning.about)),
+      hasRivals: diagnosis.rivals.length > 0,
+    })),
+    ...withoutCause(unexplained(harms, diagnoses), plan, endings),
+  ];
+  const unshown = warnings.filter((one) => !one.isGuess && !diagnoses.some(({ warning }) => warning === one));
+  return {
+    findings: findings.map((finding) => withPlace(finding, plan)).toSorted((a, b) => byGravity(worstOf(a), worstOf(b))),
+    warnings: unshown.map((warning) => withProof(remarkOf(warning, plan), proofs.get(warning.about))),
+  };
+}
+
+function worstOf({ harm, others }: Finding): Observation {
+  return [harm, ...others].toSorted(byGravity)[0] ?? harm;
+}
+
+function withPlace(finding: Finding, { input }: Plan): Finding {
+  const path = [finding.harm, ...finding.others].find(({ setting }) => setting !== undefined)?.setting;
+  const at = path === undefined ? null : placeOf(input, { of: 'layout', path });
+  return at === null ? finding : { ...finding, at };
+}
+
+function explained({ warning, harms: [harm, ...others] }: Diagnosis, plan: Plan, proof: Proof | undefined): Finding {
+  const isUnreachable = warning.isUnreachable === true;
+  const advice = isUnreachable ? 'No setting reaches this objective: choose another one.' : undefined;
+  return { harm, others, cause: withProof(remarkOf(warning, plan), proof), advice, isUnreachable };
+}
+
+function withProof({ fix, ...remark }: Remark, proof: Proof | undefined): Remark {
+  const { sideEffects = [], ...tried } = proof ?? {};
+  return { ...remark, fix: fix && { ...fix, ...tried, cost: [fix.cost, ...sideEffects].join(' ') } };
+}
+
+/** A warning with its place in the user's files, and its fix as not tried. */
+export function remarkOf({ about, text, cause, fix }: Warning, plan: Plan): Remark {
+  const { input } = plan;
+  const blamed = cause ?? fix?.edits[0];
+  const untried = ({ edits, preconditions, cost }: Fix): TriedFix => {
+    const changes = perSetting(edits.map((edit) => describeEdit(input, edit)));
+    return { changes, how: describeEnactment(plan, edits), preconditions, cost, status: 'not-tried' };
+  };
+  return { rule: about, text, at: blamed ? placeOf(input, blamed) : null, fix: fix && untried(fix) };
+}
+
+/** "X on db1" and "X on db2" become "X on db1 and db2". */
+function perSetting(changes: readonly string[]): string[] {
+  const parts = changes.map((change) => change.split(/(?<=`) on (?=\S+$)/));
+  return [...grouped(parts, ([what = '']) => what)].map(([what, same]) => {
+    const nodes = same.flatMap(([, node]) => node ?? []);
+    return nodes.length === 0 ? what : `${what} on ${formatList(nodes)}`;
+  });
+}
+
+/** Why no configuration avoids a harm; undefined where one may. */
+export function standsApart({ drill, kind }: Observation, { drills }: Plan): string | undefined {
+  return ['outage', 'hang', 'unanswered'].includes(kind)
+    ? drills.find(({ name }) => name === drill)?.noRemedy
+    : undefined;
+}
+
+/** One finding for each kind of harm and setting, and one for each drill that has no remedy. */
+function withoutCause(harms: readonly Observation[], plan: Plan, endings: Endings): Finding[] {
+  const hasClients = [...endings.values()].some((one) => 'result' in one && one.result.clients?.length);
+  const groupOf = (harm: Observation): string => standsApart(harm, plan) ?? `${harm.kind} ${harm.setting}`;
+  return [...new Set(harms.map(groupOf))].flatMap((group): Finding[] => {
+    const [harm, ...others] = harms.filter((one) => groupOf(one) === group).toSorted(byGravity);
+    if (!harm) return [];
+    const noRemedy = standsApart(harm, plan);
+    if (noRemedy !== undefined) return [{ harm, others, advice: noRemedy, isUnreachable: true, standsApart: true }];
+    return [{ harm, others, advice: harm.kind === 'hang' && hasClients ? OF_DRIVER : NO_RULE, isUnreachable: false }];
+  });
+}

@@ -1,0 +1,87 @@
+import { restEndpoint, type RestOptions } from '../../cluster/components/patroni/rest.js';
+import { readUserText } from '../../core/user-text.js';
+import type { SshOptions } from '../../targets/inspect/connect.js';
+import { readNamedHosts } from '../../targets/import/hosts/read-hosts.js';
+import { importWithDefaults, type ImportedStack } from '../../targets/import/import-stack.js';
+import { parseImported } from '../../targets/import/parse-imported.js';
+import { readClients } from '../../scenario/file/chosen-clients.js';
+import type { Scenario } from '../../scenario/file/schema.js';
+import { parseStack } from '../../scenario/file/stack-file.js';
+import type { WrittenPackages } from '../../cluster/topology/packages.js';
+import { chosenSettings } from '../../cluster/topology/replication.js';
+import { loadTopology, usesSetting } from '../../cluster/topology/topology.js';
+import type { Running } from '../../cluster/components/known-bugs/bug.js';
+import { settingsForRelease, withNearestPackages } from '../../targets/import/versions.js';
+import type { KubeOptions } from '../../infra/remote/kube/kubectl.js';
+
+export type Stack = Scenario['stack'];
+
+/** Where the configuration comes from: the sources of `import`, a stack file, or nowhere. */
+export interface InputOptions extends RestOptions, SshOptions, KubeOptions, WrittenPackages {
+  cluster?: string | undefined;
+  url?: string | undefined;
+  patroni?: readonly string[] | undefined;
+  showConfig?: string | undefined;
+  envFile?: readonly string[] | undefined;
+  /** One path in the requests of older audits. */
+  haproxy?: string | readonly string[] | undefined;
+  pgbouncer?: string | undefined;
+  stack?: string | undefined;
+  /** Only checked here, so that an audit without drills does not pass over a bad file. */
+  clients?: string | undefined;
+  running?: Running | undefined;
+}
+
+/** The cluster under audit, with the texts in which its settings stand. */
+export interface Input {
+  stack: Stack;
+  /** It holds the user's secrets: nothing of `read` may be written. */
+  imported?: ImportedStack;
+  /** The user's versions, as far as they are known. */
+  running?: Running | undefined;
+  /** Only if one file is all of HAProxy's configuration; `imported.read.haproxy.files` has each. */
+  haproxyPath?: string | undefined;
+  stackFile?: { path: string; text: string };
+}
+
+/** @throws as importStack and loadStackFile */
+export async function readInput(options: InputOptions): Promise<Input> {
+  if (options.clients !== undefined) await readClients(options.clients);
+  const input = await readSources(options);
+  const { suite, versions, patroniSource } = options;
+  const chosen = Object.entries({ suite, versions, patroniSource }).filter(([, value]) => value !== undefined);
+  // The versions that were found for one release say nothing of another.
+  const found = suite === undefined ? input.stack : { ...input.stack, versions: undefined };
+  return { ...input, stack: { ...found, ...Object.fromEntries(chosen) } };
+}
+
+async function readSources(options: InputOptions): Promise<Input> {
+  const { url, patroni, showConfig, envFile, haproxy, pgbouncer, running, stack: path } = options;
+  if (path !== undefined) {
+    const text = await readUserText(path, 'a stack file');
+    const stack = withoutMode(await parseStack(text, path));
+    return { stack: running ? await withReleases(stack, running) : stack, running, stackFile: { path, text } };
+  }
+  const rest = url === undefined ? undefined : restEndpoint(url, options);
+  const hosts = await readNamedHosts(options);
+  const imported = await importWithDefaults({ rest, patroni, showConfig, envFile, haproxy, pgbouncer, running, hosts });
+  const [only, second] = imported.read.haproxy?.files ?? [];
+  const haproxyPath = second || only?.folder !== undefined ? undefined : only?.path;
+  return { stack: await parseImported(imported, options), imported, running: imported.running, haproxyPath };
+}
+
+async function withReleases(stack: Stack, running: Running): Promise<Stack> {
+  const hasProxy = usesSetting(await loadTopology(stack.topology), 'haproxyWorkaround');
+  const settings = { ...stack.settings, ...(hasProxy && settingsForRelease(running)) };
+  return withNearestPackages({ ...stack, settings }, running);
+}
+
+/** A fix may change a setting that `replication` stands for. */
+function withoutMode({ replication, ...stack }: Stack): Stack {
+  return { ...stack, settings: chosenSettings({ replication, settings: stack.settings }) };
+}
+
+/** The user's name for a node of the twin. */
+export function labelOf({ imported }: Input, node: string): string {
+  return imported?.members.find((line) => line.endsWith(` is ${node}`))?.replace(/( \(.*\))? is \w+$/, '') ?? node;
+}

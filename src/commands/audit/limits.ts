@@ -1,0 +1,49 @@
+import { formatBound } from '../../core/units.js';
+import { groupedChanges } from '../../verdict/report/changes.js';
+import { limitsOfReleases } from './known-bugs.js';
+import type { Endings } from './outcomes.js';
+import type { Plan } from './plan.js';
+import type { DrillOutcome } from './result.js';
+
+/** Conditions of a run that move none of an audit's results. */
+const IMMATERIAL = ['quick-bootstrap', 'reused-stack', 'cheap-logins', 'raised-priority', 'quick-copies'];
+
+const ONE_FAILURE =
+  'The RPO holds for one failure at a time. Without `synchronous_mode_strict`, a leader that has no standby commits alone.';
+
+const ONLY_MEMBERS =
+  'Before Patroni 4.0, `allowlist_include_members` without an `allowlist` defeats `failsafe_mode`. ' +
+  'Name your release with --running.';
+
+/** What the twin cannot show, and what the audit has not looked at. */
+export function limitsOf(
+  { input, standard, leftOut }: Plan,
+  drills: readonly DrillOutcome[],
+  endings: Endings,
+): string[] {
+  const runs = [...endings.values()].flatMap((one) => ('result' in one ? one.result : []));
+  const conditions = runs.flatMap((run) => run.conditions ?? []).filter(({ name }) => !IMMATERIAL.includes(name));
+  const method =
+    `Each drill ran once, and the fixes were tried together. A gain within loop_wait, ${formatBound(standard.promises.spreadMs)}, ` +
+    'is not claimed.';
+  const { objectives, configuration, promises } = standard;
+  const mayCommitAlone =
+    objectives.rpoMs !== undefined && promises.keepsWrites && !configuration.patroni.synchronousModeStrict;
+  const admitsOnlyMembers = Object.values(input.stack.layout?.nodes ?? {}).some(
+    ({ rest }) => rest?.allowsMembers && !rest.allowlist,
+  );
+  // The drawing of the cluster lists the assumptions.
+  const changes = (input.stack.changes ?? []).filter(({ why }) => !input.stack.layout || !why.startsWith('assumed'));
+  return [
+    ...(configuration.patroni.failsafeMode && admitsOnlyMembers && !input.running?.patroni ? [ONLY_MEMBERS] : []),
+    ...(mayCommitAlone ? [ONE_FAILURE] : []),
+    ...drills.flatMap(({ name, state, reason }) => (state === 'skipped' ? `No drill ${name}: ${reason}` : [])),
+    ...(leftOut.length > 0 ? [`Left out by --drills: ${leftOut.map(({ name }) => name).join(', ')}.`] : []),
+    ...limitsOfReleases(configuration, runs),
+    ...(runs.length > 0 ? [method] : []),
+    ...new Map(conditions.map(({ name, text }) => [name, text])).values(),
+    ...groupedChanges(changes).map(
+      ({ why, lines }) => `${lines.map(({ at, was }) => `${was} (${at})`).join(', ')}: ${why}`,
+    ),
+  ];
+}

@@ -1,0 +1,128 @@
+import { UsageError } from '../../../core/errors.js';
+import type { Edit } from '../../../verdict/rules/edit.js';
+import type { Fix, Objectives, Warning } from '../../../verdict/rules/rule.js';
+import { warningsOf } from '../configuration.js';
+import { withEdits } from '../edit-stack.js';
+import type { Input, Stack } from '../input.js';
+
+export interface CombinedFixes {
+  /** Each setting once. */
+  edits: Edit[];
+  stack: Stack;
+  /** With the fix as it was made after those before it. A fix that another one calls for is among them. */
+  made: Warning[];
+  leftOut: { warning: Warning; why: string }[];
+  /** What the rules say with these edits. */
+  warnings: Warning[];
+}
+
+type State = Pick<CombinedFixes, 'edits' | 'made' | 'warnings'>;
+
+interface Judge {
+  warningsWith: (edits: readonly Edit[]) => Promise<Warning[]>;
+  /** Why the fix of a rule may not be made, by that rule. */
+  refused: ReadonlyMap<string, string>;
+}
+
+/**
+ * Makes the fixes one after the other, the most urgent first. The rules run again after each, so that a fix builds on
+ * those before it. A fix is left out if it causes a warning that cannot be fixed too.
+ */
+export async function combineFixes(
+  input: Input,
+  objectives: Objectives,
+  warnings: readonly Warning[],
+  refused: Judge['refused'] = new Map(),
+): Promise<CombinedFixes> {
+  const judge: Judge = { warningsWith: (edits) => warningsOf(input, objectives, edits), refused };
+  const first = await judge.warningsWith([]);
+  let state: State = { edits: [], made: [], warnings: first };
+  const leftOut: CombinedFixes['leftOut'] = [];
+  const make = async (all: readonly Warning[]): Promise<void> => {
+    for (const warning of all) {
+      if (!warning.fix || state.made.some(isLike(warning))) continue;
+      const next = await withFix(state, warning, judge);
+      if (typeof next === 'string') leftOut.push({ warning, why: next });
+      else state = next;
+    }
+  };
+  await make(warnings);
+  await make(state.warnings.filter((one) => one.isRefinement && !first.some(isLike(one))));
+  const { edits } = state;
+  const made = state.made.map((warning) => withFinalEdits(warning, edits));
+  const stack = await withEdits(input.stack, edits);
+  return { ...state, stack, made, leftOut: leftOut.filter(({ warning }) => !made.some(isLike(warning))) };
+}
+
+function isLike({ about }: Warning): (other: Warning) => boolean {
+  return (other) => other.about === about;
+}
+
+/** The state with a warning's fix and those that it calls for, or why there is none. */
+async function withFix(before: State, warning: Warning, judge: Judge): Promise<State | string> {
+  const current = before.warnings.find(isLike(warning));
+  if (!current || (current.isGuess && !warning.isGuess))
+    return { ...before, made: withMade(before.made, warning, warning.fix) };
+  const refusal = judge.refused.get(warning.about);
+  if (refusal !== undefined) return refusal;
+  const { fix } = current;
+  if (!fix) return 'a more urgent fix leaves no room for it';
+  if (fix.edits.some(({ of }) => of === 'hand')) return 'you have to make it by hand';
+  const edits = [...new Map([...before.edits, ...fix.edits].map((edit) => [keyOf(edit), edit])).values()].toSorted(
+    (a, b) => rankOf(a) - rankOf(b),
+  );
+  let state: State;
+  try {
+    state = { edits, made: withMade(before.made, warning, fix), warnings: await judge.warningsWith(edits) };
+  } catch (error) {
+    if (error instanceof UsageError) return error.message;
+    throw error;
+  }
+  // One mistake can hide another of the same rule.
+  const left = state.warnings.find((one) => isLike(warning)(one) && !one.isGuess);
+  if (left?.fix?.edits.some((edit) => !edits.some((made) => keyOf(made) === keyOf(edit)))) {
+    const next = await withFix(state, left, judge);
+    if (typeof next !== 'string') state = next;
+  }
+  const isKnown = (one: Warning): boolean =>
+    before.warnings.some((old) => isLike(one)(old) && !old.isGuess && (old.rulesOut || !one.rulesOut));
+  for (const caused of state.warnings.filter((one) => !one.isGuess && !one.isRefinement && !isKnown(one))) {
+    if (before.made.some(isLike(caused))) return `with it, ${caused.text}`;
+    const next = await withFix(state, caused, judge);
+    if (typeof next === 'string') return `with it, ${caused.text}`;
+    const stays = next.warnings.find((one) => isLike(caused)(one) && !one.isGuess);
+    if (stays) return `with it, ${stays.text}`;
+    state = next;
+  }
+  return state;
+}
+
+function keyOf({ value: _value, ...setting }: Edit): string {
+  return JSON.stringify({ ...setting, inLayout: undefined, inTwin: undefined, form: undefined });
+}
+
+/** A new server is a copy of one in the user's file, so it has to be there before the options of all change. */
+function rankOf(edit: Edit): number {
+  return edit.of === 'proxy' && edit.option === 'server' ? 0 : 1;
+}
+
+function withMade(made: readonly Warning[], warning: Warning, fix: Fix | undefined): Warning[] {
+  const earlier = made.find(isLike(warning));
+  if (!earlier?.fix || !fix) return [...made, { ...warning, fix }];
+  const both: Fix = {
+    edits: [...earlier.fix.edits, ...fix.edits],
+    preconditions: [
+      ...earlier.fix.preconditions,
+      ...fix.preconditions.filter((one) => !earlier.fix?.preconditions.includes(one)),
+    ],
+    cost: [...new Set([earlier.fix.cost, fix.cost])].join(' '),
+  };
+  return made.with(made.indexOf(earlier), { ...earlier, fix: both });
+}
+
+/** A later fix may have changed a value again, and an earlier one may have made this one needless. */
+function withFinalEdits(warning: Warning, all: readonly Edit[]): Warning {
+  const { fix } = warning;
+  const edits = all.filter((edit) => fix?.edits.some((own) => keyOf(own) === keyOf(edit)));
+  return { ...warning, fix: fix && edits.length > 0 ? { ...fix, edits } : undefined };
+}

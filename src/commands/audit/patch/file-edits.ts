@@ -1,0 +1,172 @@
+import { isDeepStrictEqual } from 'node:util';
+import { sectionsOf } from '../../../cluster/components/haproxy/config-file.js';
+import { isInForce, withSetting } from '../../../cluster/components/haproxy/edit-file.js';
+import { valueAt } from '../../../cluster/components/patroni/node-config.js';
+import { UsageError } from '../../../core/errors.js';
+import { shownPath } from '../../../core/shown-path.js';
+import { variablesOf } from '../../../targets/import/env-file.js';
+import { parseHaproxy } from '../../../targets/import/haproxy-source.js';
+import { located } from '../../../targets/import/hosts/facts.js';
+import type { ImportedStack } from '../../../targets/import/import-stack.js';
+import { parse } from '../../../targets/import/patroni-source.js';
+import { formatList } from '../../../verdict/rules/describe.js';
+import type { Edit } from '../../../verdict/rules/edit.js';
+import type { Input } from '../input.js';
+import { describeEdit, lineIn, overriding, pathIn, placeOf } from '../places.js';
+import { withYamlValue } from './edit-yaml.js';
+import { isOfDynamicHba } from './enactment.js';
+import { describeSetting, generatorOf, type Generator } from './generators.js';
+import { variableFor } from './node-files.js';
+import { PatchedFiles } from './patched-files.js';
+
+/** An edit that no patch makes at one place. */
+export interface Leftover {
+  edit: Edit;
+  /** "db1.yml:12" */
+  at?: string | null;
+  why?: string;
+  generator?: Generator;
+  /** It is in `bootstrap.dcs`, which a running cluster ignores. */
+  isInitial?: boolean;
+}
+
+/** What a change does to the user's files. */
+export interface FileEdits {
+  files: PatchedFiles;
+  left: Leftover[];
+}
+
+/** A value in the configuration of one node. */
+interface Target {
+  edit: Edit;
+  node: string;
+  path: readonly string[];
+  value: Edit['value'];
+}
+
+const NOT_PLAIN = 'the line may hold a secret, or is not written plainly';
+
+export function editFiles(input: Input, edits: readonly Edit[], version: string): FileEdits {
+  const { imported } = input;
+  const hosts = imported?.read.hosts;
+  const texts = hosts && [...hosts.nodes.flatMap((node) => node.files), ...hosts.proxies];
+  const files = new PatchedFiles(texts && new Map(texts.map(({ path, text }) => [path, text])));
+  const targets = edits.flatMap((edit) => targetsOf(input, edit, version));
+  const done = new Map<string, boolean>();
+  const left = edits.flatMap((edit): Leftover[] => {
+    if (edit.of === 'unit' || (!imported && edit.of === 'dynamic')) return [];
+    if (!imported || edit.of === 'hand') return [{ edit, at: placeOf(input, edit) }];
+    if (edit.of === 'proxy') return editProxies(files, { ...input, imported }, edit);
+    const own = targets.filter((target) => target.edit === edit);
+    return own.flatMap((target) => {
+      const leftover = editNode(target, { files, input, targets, done });
+      return leftover ? { edit, isInitial: target.path[0] === 'bootstrap', ...leftover } : [];
+    });
+  });
+  return { files, left };
+}
+
+/** One sentence part for each edit and reason, with all of its places. */
+export function describeLeftovers(input: Input, left: readonly Leftover[]): string[] {
+  const texts = left.map(({ edit, why, generator }) => {
+    const reason = generator ? `${generator.name} writes the file: ${describeSetting(generator, edit)}` : why;
+    const places = left.flatMap((one) =>
+      one.edit === edit && one.why === why && one.generator?.name === generator?.name ? (one.at ?? []) : [],
+    );
+    const at = places.length > 0 ? `, at ${formatList(places)}` : '';
+    return `${describeEdit(input, edit)}${at}${reason ? ` (${reason})` : ''}`;
+  });
+  return [...new Set(texts)];
+}
+
+function targetsOf(input: Input, edit: Edit, version: string): Target[] {
+  const sections = [...(input.imported?.read.nodes ?? [])];
+  const at = (nodes: readonly string[], path: readonly string[]): Target[] =>
+    nodes.map((node) => ({ edit, node, path, value: edit.of === 'hba' ? [edit.value] : edit.value }));
+  const having = (path: readonly string[]): string[] =>
+    sections.flatMap(([node, { values }]) => (valueAt(values, path) === undefined ? [] : node));
+  const [dcs, hba] = [
+    ['bootstrap', 'dcs'],
+    ['postgresql', 'pg_hba'],
+  ];
+  if (edit.of === 'dynamic') {
+    const overruling = sections.flatMap(([node, one]) => (overriding([one], edit.path).length > 0 ? node : []));
+    return [...at(having(dcs), [...dcs, ...pathIn(version, edit.path)]), ...at(overruling, edit.path)];
+  }
+  if (edit.of === 'hba')
+    return isOfDynamicHba(input, edit) ? at(having([...dcs, ...hba]), [...dcs, ...hba]) : at(edit.nodes, hba);
+  if (edit.of !== 'node') return [];
+  const all = Array.from({ length: input.stack.nodes ?? 3 }, (_none, index) => `patroni${index + 1}`);
+  return at(edit.node === undefined ? all : [edit.node], edit.path);
+}
+
+/** Returns why the patch does not make the edit. `done` has the edits that were tried, since nodes may share a file. */
+function editNode(
+  { node, path, value }: Target,
+  { files, input, targets, done }: { files: PatchedFiles; input: Input; targets: Target[]; done: Map<string, boolean> },
+): Omit<Leftover, 'edit'> | undefined {
+  const { nodes = new Map<string, never>(), env = [], hosts } = input.imported?.read ?? {};
+  const place = lineIn(nodes.get(node), path);
+  if (!place) return { why: 'wherever the file was not audited' };
+  const at = hosts ? located(`${place.path}:${place.line}`, hosts) : `${shownPath(place.path)}:${place.line}`;
+  const variable = variableFor(input, node, path);
+  if (variable) return { at, why: `it is set by \`${variable}\`, which Patroni reads only when it starts` };
+  const generator = generatorOf(files.textOf(place.path) ?? '');
+  if (generator) return { at, generator };
+  const sharing = [...nodes].filter(([, section]) => lineIn(section, path)?.path === place.path);
+  const wants = (name: string): boolean =>
+    targets.some((one) => one.node === name && isDeepStrictEqual([one.path, one.value], [path, value]));
+  if (!sharing.every(([name]) => wants(name))) return { at, why: 'other nodes share the file, and must not get this' };
+  const key = JSON.stringify([place.path, path, value]);
+  const read = (text: string): ReturnType<typeof parse> => parse({ path: place.path, label: '', text }, env);
+  done.set(key, done.get(key) ?? files.edit(place.path, (lines) => withYamlValue(lines, path, value, read)));
+  return done.get(key) ? undefined : { at, why: NOT_PLAIN };
+}
+
+function editProxies(
+  files: PatchedFiles,
+  input: Input & { imported: ImportedStack },
+  edit: Edit & { of: 'proxy' },
+): Leftover[] {
+  const { hosts, haproxy } = input.imported.read;
+  const at = placeOf(input, edit);
+  if (!haproxy) return [{ edit, at }];
+  const proxies = hosts?.proxies.map((one) => ({
+    paths: [one.path],
+    texts: [...new Set(one.lines.map(({ file }) => file.text))],
+    where: at?.startsWith(`${one.host.name}:`) ? at : one.host.name,
+  })) ?? [{ paths: haproxy.files.map(({ path }) => path), texts: haproxy.files.map(({ text }) => text), where: at }];
+  return proxies.flatMap(({ paths, texts, where }): Leftover[] => {
+    const { front, back } = haproxy[edit.port];
+    const hasPort = (text: string): boolean =>
+      sectionsOf(text).some(({ kind, name }) => [front, back].some((one) => one.kind === kind && one.name === name));
+    const [generator] = (texts.length > 1 ? texts.filter(hasPort) : texts).flatMap((text) => generatorOf(text) ?? []);
+    if (generator) return [{ edit, at: where, generator }];
+    const isMade = files.editJoined(paths, (lines) => editedProxy(lines, edit, input.imported));
+    return isMade ? [] : [{ edit, at: where, why: NOT_PLAIN }];
+  });
+}
+
+function editedProxy(
+  lines: readonly string[],
+  edit: Edit & { of: 'proxy' },
+  { read: { env, haproxy }, stack }: ImportedStack,
+): string[] | undefined {
+  const reading = {
+    keepsBroken: true,
+    postgresPorts: haproxy?.write.servers.flatMap(({ port }) => port ?? []) ?? [],
+    isStandbyCluster: stack.layout?.isStandbyCluster ?? false,
+  };
+  const read = (from: readonly string[]): ReturnType<typeof parseHaproxy> =>
+    parseHaproxy(from.join('\n'), '', variablesOf(env), reading);
+  try {
+    const file = read(lines);
+    // After an earlier edit, another section may look like this port.
+    if (file[edit.port].back.name !== haproxy?.[edit.port].back.name) return undefined;
+    const edited = withSetting(lines, file, edit);
+    return isInForce(read(edited), edit) ? edited : undefined;
+  } catch (error) {
+    if (error instanceof UsageError) return undefined;
+    throw error;
+  }
+}

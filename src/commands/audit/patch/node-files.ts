@@ -1,0 +1,30 @@
+import { pathOfVariable } from '../../../cluster/components/patroni/node-config.js';
+import { sectionOf } from '../../../cluster/components/patroni/values.js';
+import type { EnvEntry } from '../../../targets/import/env-file.js';
+import type { Input } from '../input.js';
+import { lineIn } from '../places.js';
+
+/** Where a node's configuration stands: in its YAML files, or in variables. */
+
+function envOf({ imported }: Input, node: string): readonly EnvEntry[] {
+  return imported?.read.onHosts.get(node)?.env ?? imported?.read.env ?? [];
+}
+
+/** The YAML files from which a node has a setting. An env file is never one of them. */
+export function filesOf(input: Input, node: string): string[] {
+  const section = input.imported?.read.nodes.get(node);
+  const below = (value: unknown, path: string[]): string[][] => [
+    path,
+    ...Object.entries(sectionOf(value)).flatMap(([key, one]) => below(one, [...path, key])),
+  ];
+  const paths = new Set(below(section?.values, []).flatMap((path) => lineIn(section, path)?.path ?? []));
+  return [...paths].filter((path) => !envOf(input, node).some(({ file }) => file === path)).toSorted();
+}
+
+/** The variable that gives a node this setting, over any file. */
+export function variableFor(input: Input, node: string, path: readonly string[]): string | undefined {
+  const place = lineIn(input.imported?.read.nodes.get(node), path);
+  const names = envOf(input, node).flatMap(({ file, name }) => (file === place?.path ? name : []));
+  const own = names.find((name) => pathOfVariable(name)?.join('.') === path.join('.'));
+  return own ?? (names.length === 0 ? undefined : 'PATRONI_CONFIGURATION');
+}

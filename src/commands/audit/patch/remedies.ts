@@ -1,0 +1,28 @@
+import { shellQuoted } from '../../../core/shell.js';
+import { shownPath } from '../../../core/shown-path.js';
+import type { Edit } from '../../../verdict/rules/edit.js';
+import type { Input } from '../input.js';
+import { pathIn } from '../places.js';
+import type { Remedies } from '../result.js';
+import { describeLeftovers, editFiles } from './file-edits.js';
+
+/** The patch for the user's files, which is to be stored at `patchPath`, and what else makes these edits. */
+export function remediesFor(
+  input: Input,
+  edits: readonly Edit[],
+  { patchPath, version }: { patchPath: string; version: string },
+): { remedies: Remedies; patch: string | null } {
+  const { files, left } = editFiles(input, edits, version);
+  const patch = input.imported?.read.hosts ? null : files.toPatch();
+  const settings = edits.flatMap((edit) =>
+    edit.of === 'dynamic' ? `-s ${pathIn(version, edit.path).join('.')}=${edit.value}` : [],
+  );
+  const remedies = {
+    patchCommand:
+      patch &&
+      `patch --binary -p1 -d ${shellQuoted(shownPath(patch.directory))} < ${shellQuoted(shownPath(patchPath))}`,
+    editConfig: settings.length === 0 ? null : `patronictl edit-config ${settings.join(' ')}`,
+    byHand: describeLeftovers(input, left),
+  };
+  return { remedies, patch: patch?.text ?? null };
+}

@@ -1,0 +1,97 @@
+import { lineOfSetting } from '../../cluster/components/haproxy/edit-file.js';
+import { DCS_SECTIONS, valueAt } from '../../cluster/components/patroni/node-config.js';
+import { tryPyYaml } from '../../cluster/components/patroni/pyyaml.js';
+import { PATRONI_IN, withNamesOf } from '../../cluster/components/patroni/versions.js';
+import { shownPath } from '../../core/shown-path.js';
+import { fileLineOf } from '../../targets/import/haproxy-files.js';
+import { located } from '../../targets/import/hosts/facts.js';
+import type { ImportedStack } from '../../targets/import/import-stack.js';
+import type { Section } from '../../targets/import/section.js';
+import { formatEdit } from '../../verdict/rules/describe.js';
+import { UNIT_PATHS, type Edit, type Setting } from '../../verdict/rules/edit.js';
+import { parseProxy, pathsInStack } from './edit-stack.js';
+import { labelOf, type Input } from './input.js';
+
+export interface FileLine {
+  path: string;
+  line: number;
+}
+
+/** Where the user has a setting, or the nearest line that could have it: "patroni.yml:12". */
+export function placeOf(input: Input, setting: Setting | Edit): string | null {
+  if (setting.of === 'hand') return null;
+  if (setting.of === 'unit')
+    return placeOf(input, { of: 'layout', path: `nodes.${setting.node}.${UNIT_PATHS[setting.key]}` });
+  if (setting.of === 'hba') return placeOf(input, { of: 'layout', path: `nodes.${setting.nodes[0]}.postgres.hba` });
+  const found = input.imported ? inSources(input, input.imported, setting) : inStackFile(input, setting);
+  const hosts = input.imported?.read.hosts;
+  if (found && hosts) return located(`${found.path}:${found.line}`, hosts);
+  return found ? `${shownPath(found.path)}:${found.line}` : null;
+}
+
+/** Undefined for what a running cluster has answered. */
+export function lineIn(section: Section | undefined, path: readonly string[]): FileLine | undefined {
+  const [, file, line] = /^(.*):(\d+):\d+$/.exec(section?.place(...path).exact ?? '') ?? [];
+  return file === undefined ? undefined : { path: file, line: Number(line) };
+}
+
+/** The files whose own value overrules a key of the dynamic configuration. */
+export function overriding(nodes: Iterable<Section>, path: readonly string[]): Section[] {
+  return [...nodes].filter(({ values }) => path[0] === 'postgresql' && valueAt(values, path) !== undefined);
+}
+
+function inSources(
+  { stack }: Input,
+  { read: { dynamic, nodes, haproxy }, haproxyLines, legend }: ImportedStack,
+  setting: Setting,
+): FileLine | undefined {
+  const [first] = nodes.values();
+  switch (setting.of) {
+    case 'dynamic':
+      return lineIn(overriding(nodes.values(), setting.path)[0] ?? dynamic, setting.path);
+    case 'node':
+      return lineIn(setting.node === undefined ? first : nodes.get(setting.node), setting.path);
+    case 'dcs-members':
+      return (
+        legend?.places['dcsNodes'] ??
+        lineIn(first, [DCS_SECTIONS.find((name) => first?.keys.includes(name)) ?? '', 'hosts'])
+      );
+    case 'layout': {
+      const line = haproxyLines[Number(setting.path.split('haproxy:')[1]) - 1];
+      return haproxy && line !== undefined ? fileLineOf(haproxy, line) : legend?.places[setting.path];
+    }
+    case 'proxy': {
+      const file = parseProxy(stack.haproxy ?? '');
+      const line = file && haproxyLines[lineOfSetting(file, setting) - 1];
+      return haproxy && line ? fileLineOf(haproxy, line) : undefined;
+    }
+  }
+}
+
+function inStackFile({ stackFile, stack }: Input, setting: Setting): FileLine | undefined {
+  const yaml = stackFile && tryPyYaml(stackFile.text);
+  if (!yaml) return undefined;
+  const { path } = stackFile;
+  const proxy = parseProxy(stack.haproxy ?? '');
+  if (setting.of === 'proxy' && proxy) return { path, line: yaml.at(['haproxy']).line + lineOfSetting(proxy, setting) };
+  if (setting.of === 'layout' && setting.path.startsWith('haproxy:'))
+    return { path, line: yaml.at(['haproxy']).line + Number(setting.path.split(':')[1]) };
+  const paths = pathsInStack(setting);
+  return { path, line: yaml.at(paths.find((one) => valueAt(yaml.value, one) !== undefined) ?? paths[0] ?? []).line };
+}
+
+/** "`failsafe_mode: true`", with where it goes unless that is the dynamic configuration. */
+export function describeEdit(input: Input, edit: Edit): string {
+  const named = edit.of === 'dynamic' ? { ...edit, path: pathIn(versionOf(input), edit.path) } : edit;
+  return formatEdit(named, (node) => labelOf(input, node));
+}
+
+/** The user's version of Patroni, or else the twin's. */
+export function versionOf({ stack, running }: Input): string {
+  return running?.patroni ?? PATRONI_IN[stack.versions?.['patroni'] ?? stack.suite];
+}
+
+/** A path of the dynamic configuration, with the name that this version of Patroni reads. */
+export function pathIn(version: string, [key = '', ...below]: readonly string[]): string[] {
+  return [...Object.keys(withNamesOf(version, { [key]: null })), ...below];
+}

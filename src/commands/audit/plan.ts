@@ -1,0 +1,57 @@
+import { didYouMean } from '../../core/nearest.js';
+import { UsageError } from '../../core/errors.js';
+import { promisesOf } from '../../verdict/judge/cluster/promises.js';
+import { DRILL_NAMES, type Objectives, type Warning } from '../../verdict/rules/rule.js';
+import { matching } from '../../scenario/file/select.js';
+import { configurationOf, warningsOf } from './configuration.js';
+import type { Standard } from './drill-job.js';
+import { drillsFor, type Drill } from './drills.js';
+import type { Input, Stack } from './input.js';
+
+/** All that is known before the first drill. */
+export interface Plan {
+  input: Input;
+  standard: Standard;
+  warnings: Warning[];
+  drills: Drill[];
+  /** Those that fit the cluster, and that the user did not choose. */
+  leftOut: Drill[];
+}
+
+/** A drill on the twin as it is, or after the runbook. */
+export interface Trial {
+  /** The name of its run directory. */
+  key: string;
+  drill: Drill;
+  standard: Standard;
+  stack: Stack;
+}
+
+/** `only`: patterns of drills. @throws UsageError if they leave none. */
+export async function planAudit(input: Input, objectives: Objectives, only?: string): Promise<Plan> {
+  const standard = await standardOf(input, objectives);
+  const { configuration, promises } = standard;
+  const fitting = drillsFor(configuration, promises, objectives);
+  const chosen = matching(DRILL_NAMES, only, noDrill);
+  const drills = fitting.filter(({ name }) => chosen.includes(name));
+  if (drills.length === 0) {
+    const hint = `These do: ${fitting.map(({ name }) => name).join(', ')}.`;
+    throw new UsageError(`expected --drills with one that fits this cluster, got ${only}`, { hint });
+  }
+  const leftOut = fitting.filter((drill) => !drills.includes(drill));
+  return { input, standard, warnings: await warningsOf(input, objectives), drills, leftOut };
+}
+
+function noDrill(pattern: string, names: readonly string[]): UsageError {
+  const message = `expected --drills with names of drills, got ${pattern}${didYouMean(pattern, names)}`;
+  return new UsageError(message, { hint: `There are: ${names.join(', ')}.` });
+}
+
+export async function standardOf(input: Input, objectives: Objectives): Promise<Standard> {
+  const configuration = await configurationOf(input);
+  return { configuration, promises: promisesOf(configuration), objectives };
+}
+
+export function drillTrials({ input: { stack }, standard, drills }: Plan): Trial[] {
+  return drills.map((drill) => ({ key: drill.name, drill, standard, stack }));
+}

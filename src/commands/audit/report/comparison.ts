@@ -1,0 +1,32 @@
+import type { Block } from '../../../verdict/report/document/model.js';
+import type { AuditResult, ObjectiveOutcome } from '../result.js';
+import { describeDrill, DRILL_TONES, linkToRun, nameOfObjective, OBJECTIVE_STATES } from './words.js';
+
+/** Each objective before and after a runbook that was rehearsed, and the drills that ran again for it. */
+export function comparisonOf({ objectives, runbook }: AuditResult): Block {
+  const cells = objectives.flatMap((one) =>
+    one.after ? [[nameOfObjective(one), cellOf(one), cellOf(one.after)]] : [],
+  );
+  const drills = (runbook?.repeated ?? []).map((drill) => [
+    linkToRun(drill.name, drill.run),
+    { text: drill.state, tone: DRILL_TONES[drill.state] ?? 'inconclusive' },
+    describeDrill(drill),
+  ]);
+  return [
+    { columns: [{ title: 'objective', whole: true }, 'now', 'after the runbook'], cells },
+    {
+      title: `The drills that ran again (${drills.length})`,
+      foldedIn: ['html', 'markdown', 'terminal'],
+      blocks: { columns: [{ title: 'drill', whole: true }, { title: '', whole: true }, 'measured'], cells: drills },
+    },
+  ];
+}
+
+function cellOf({ state, worst, reason, except }: NonNullable<ObjectiveOutcome['after']>): Block {
+  const { label, tone } = OBJECTIVE_STATES[state];
+  const measured = worst && `${worst.short} in ${worst.drill}`;
+  const note = reason ?? (state === 'missed' && !worst?.misses ? 'the settings rule it out' : measured);
+  return {
+    text: [{ text: label, tone }, except === undefined ? '' : ' but for cancelled commits', note ? `: ${note}` : ''],
+  };
+}

@@ -1,0 +1,154 @@
+import type { Verdict } from '../../../verdict/judge/run-result.js';
+import { coded, type Span } from '../../../verdict/report/document/model.js';
+import { duration, formatVersions, VERDICT_LABELS } from '../../../verdict/report/format.js';
+import type { Measure } from '../measures.js';
+import {
+  isRecommended,
+  type AuditResult,
+  type DrillOutcome,
+  type Finding,
+  type FixStatus,
+  type ObjectiveOutcome,
+  type Observation,
+  type Remark,
+  type TriedFix,
+} from '../result.js';
+import { describeBreak } from '../runbook/regressions.js';
+
+/** The words that all forms of the page share. Backticks mark code. */
+
+/** The files alone never make a pass. `tone`: the verdict whose colour it has. */
+export function verdictLabel({ state, verdict }: AuditResult): {
+  label: string;
+  tone: AuditResult['verdict'];
+} {
+  if (state !== 'static' || verdict !== 'pass') return { label: VERDICT_LABELS[verdict], tone: verdict };
+  return { label: 'FILES ONLY', tone: 'inconclusive' };
+}
+
+export const OBJECTIVE_STATES = {
+  met: { label: 'met', tone: 'pass' },
+  missed: { label: 'missed', tone: 'fail' },
+  unknown: { label: 'undecided', tone: 'inconclusive' },
+} as const;
+
+export const DRILL_TONES: Partial<Record<DrillOutcome['state'], Verdict>> = {
+  passed: 'pass',
+  harm: 'fail',
+  error: 'fail',
+};
+
+const STATUS: Readonly<Record<FixStatus, string>> = {
+  proven: 'proven',
+  helps: 'helps, but is not enough',
+  'within-spread': 'not recommended: the gain could be chance',
+  'no-help': 'not recommended: it did not help',
+  'not-tried': 'not tried',
+};
+
+export function sentence(text: string): string {
+  const first = /^[a-z]+(?=[ ,:])/.test(text) ? text.charAt(0).toUpperCase() : text.charAt(0);
+  return `${first}${text.slice(1)}${/[.?!]$/.test(text) ? '' : '.'}`;
+}
+
+export function describeObservation({ kind, when, text }: Observation): string {
+  return `${kind === 'no-cluster' ? 'Before any fault' : when}: ${text}`;
+}
+
+function describeStatus({ status, whyNotTried, breaks }: TriedFix): string {
+  if (breaks) return `not recommended: ${describeBreak(breaks)}`;
+  return whyNotTried === undefined ? STATUS[status] : `${STATUS[status]}: ${whyNotTried}`;
+}
+
+export function describeCause({ at, text }: Remark): string {
+  return at === null ? sentence(text) : `\`${at}\` ${sentence(text)}`;
+}
+
+type Row = [label: string, text: string];
+
+function present(rows: [string, string | false | undefined][]): Row[] {
+  return rows.flatMap(([label, text]): Row[] => (text ? [[label, text]] : []));
+}
+
+/** A change is never shown without these. */
+export function termsOf({ preconditions, cost }: Pick<TriedFix, 'preconditions' | 'cost'>): Row[] {
+  return present([
+    ['Needs', preconditions?.join(' ')],
+    ['Cost', cost],
+  ]);
+}
+
+export function fixRows(fix: TriedFix | undefined): Row[] {
+  if (!fix) return [];
+  const isOffered = isRecommended(fix) || fix.status === 'not-tried';
+  const text = `${fix.changes.join('; ')} – ${describeStatus(fix).replace(/\.$/, '')}. ${fix.how ?? ''}`;
+  return [[isOffered ? 'Fix' : 'Tried', text.trimEnd()], ...termsOf(fix)];
+}
+
+/** The rows below the title of a finding. */
+export function rowsOf({ harm, cause, others, advice, at, hasRivals }: Finding): Row[] {
+  const also = new Set(others.map(({ drill, kind, short }) => `${drill} (${KIND[kind]} ${short})`));
+  const logLine = [harm, ...others].find((one) => one.logLine !== undefined)?.logLine;
+  return present([
+    ['Assumed', harm.assumption],
+    ['Log', logLine && `\`${logLine.replaceAll('`', "'")}\``],
+    ['See', at !== undefined && at !== cause?.at && `\`${at}\``],
+    ['Cause', cause && `${describeCause(cause)}${hasRivals ? ' It is one of several possible causes.' : ''}`],
+    ...fixRows(cause?.fix),
+    ['Advice', advice],
+    ['Also in', [...also].join(', ')],
+  ]);
+}
+
+export function codedRows(rows: readonly Row[]): [string, Span][] {
+  return rows.map(([label, text]) => [label, coded(text)]);
+}
+
+export function linkToRun(text: string, run: string | null): Span {
+  return run === null ? { text } : { text, href: `${run}/report.html`, markdownHref: `${run}/report.md` };
+}
+
+const KIND: Readonly<Record<Measure['kind'], string>> = {
+  'split-brain': 'stale:',
+  loss: 'lost:',
+  misroutes: 'misrouted:',
+  outage: 'down',
+  hang: 'hung',
+  'no-cluster': 'the twin',
+  unanswered: 'never answered:',
+  'no-route': 'route',
+  'no-lead': 'lead',
+  stuck: 'a node',
+  'failed-check': 'a check',
+  failover: 'leader',
+  'stale-reads': 'stale reads',
+};
+
+export function nameOfObjective({ name, limit }: ObjectiveOutcome): string {
+  if (name === 'integrity') return 'A whole cluster';
+  if (name === 'one-primary') return 'One primary';
+  return `${name.toUpperCase()} ${limit ?? 'as configured'}`;
+}
+
+export function describeWorst({ worst, state, reason, except }: ObjectiveOutcome): string {
+  if (reason !== undefined) return reason;
+  if (state === 'missed' && !worst?.misses) return 'the settings rule it out';
+  const seen = worst ? describeObservation(worst) : '';
+  return except === undefined ? seen : `${seen && sentence(seen)} ${except}`.trim();
+}
+
+/** What a drill has measured: its harms, or else its outage. */
+export function describeDrill({ state, reason, measures }: DrillOutcome): string {
+  const harms = measures.filter(({ isHarm, doubt }) => isHarm && doubt === undefined);
+  if (state === 'harm') return harms.map(({ text }) => text).join('; ');
+  if (state === 'passed')
+    return (
+      (measures.find(({ kind }) => kind === 'outage') ?? measures.find(({ kind }) => kind === 'stuck'))?.text ?? ''
+    );
+  return reason ?? '';
+}
+
+export function describeAudit({ subject, versions, seed, state, durationMs }: AuditResult): string {
+  const ofRuns = state === 'static' ? [] : [`seed ${seed}`, `took ${duration(durationMs)}`];
+  return [subject, versions && formatVersions(versions), ...ofRuns].filter(Boolean).join(' · ');
+}

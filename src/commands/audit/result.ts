@@ -1,0 +1,176 @@
+import type { RunStart } from '../../history/events.js';
+import type { CancelledCounts } from '../../verdict/judge/run-result.js';
+import type { DrillName } from '../../verdict/rules/rule.js';
+import type { Operation } from '../../scenario/steps/operations.js';
+import type { ClusterPicture } from './cluster/describe.js';
+import type { Measure, ObjectiveName } from './measures.js';
+
+/** The result of an audit: the contract of audit.json. Paths of runs are relative to its directory. */
+
+export interface Observation extends Measure {
+  drill: DrillName;
+  /** The title of the drill. */
+  when: string;
+  run: string;
+}
+
+/**
+ * `proven`: the harm is gone. `helps`: it is smaller, and remains. Only these two are recommended. `within-spread`: the
+ * difference could be chance.
+ */
+export type FixStatus = 'proven' | 'helps' | 'within-spread' | 'no-help' | 'not-tried';
+
+export interface TriedFix {
+  /** One for each setting. */
+  changes: string[];
+  /** What puts it in force. */
+  how?: string | undefined;
+  /** What has to be true before the change is made. */
+  preconditions?: readonly string[] | undefined;
+  cost: string;
+  status: FixStatus;
+  /** The same drill after the runbook. */
+  after?: Observation | undefined;
+  whyNotTried?: string | undefined;
+  /** A harm that came with the runbook, in a drill on which this fix bears. It was taken out for that. */
+  breaks?: Observation | undefined;
+}
+
+/** What a rule says of the configuration. */
+export interface Remark {
+  rule: string;
+  text: string;
+  /** "patroni.yml:12"; null where no file has a place for it. */
+  at: string | null;
+  fix?: TriedFix | undefined;
+}
+
+export interface Finding {
+  harm: Observation;
+  /** Further harms with the same cause. */
+  others: Observation[];
+  /** The line of the user's files that the twin's log points to. */
+  at?: string;
+  /** Absent where no rule knows one. */
+  cause?: Remark;
+  /** Other mistakes could explain the harm too, and the run does not tell which one did it. */
+  hasRivals?: boolean;
+  /** What is left to do where no fix is recommended. */
+  advice?: string | undefined;
+  /** No setting meets the objective that it misses. */
+  isUnreachable: boolean;
+  /** No configuration survives its drill, so it decides nothing. */
+  standsApart?: true;
+}
+
+export interface ObjectiveOutcome {
+  name: ObjectiveName;
+  /** "45 s"; null: the user set none, and what the configuration promises holds. */
+  limit: string | null;
+  state: 'met' | 'missed' | 'unknown';
+  /** Why it is undecided, or missed without a measure. */
+  reason?: string | undefined;
+  /** The worst that a drill measured. */
+  worst: Observation | null;
+  /** What an RPO that is met does not cover. */
+  except?: string;
+  /** The same objective on the twin after the runbook; absent unless that was rehearsed. */
+  after?: Pick<ObjectiveOutcome, 'state' | 'reason' | 'worst' | 'except'>;
+}
+
+export interface DrillOutcome {
+  name: DrillName;
+  title: string;
+  state: 'passed' | 'harm' | 'inconclusive' | 'skipped' | 'error' | 'not-run';
+  /** Why it has no result. */
+  reason?: string | undefined;
+  run: string | null;
+  measures: Measure[];
+  /** They count as no loss among the measures. */
+  cancelled?: CancelledCounts;
+}
+
+/** The changes of the runbook, without their order; none where it has failed. */
+export interface Remedies {
+  /** The command that applies audit.patch; null without a patch. */
+  patchCommand: string | null;
+  /** For the dynamic settings of a cluster that runs. */
+  editConfig: string | null;
+  /** What neither of them changes. */
+  byHand: string[];
+}
+
+export interface RunbookStep {
+  text: string;
+  commands: string[];
+  /** What a twin does for it. A step on the user's own files has none. */
+  operation?: Operation;
+  state?: 'done' | 'failed' | 'not-tried';
+  /** The write outages of the rehearsal that began during it. */
+  outageMs?: number;
+}
+
+export interface RunbookFix extends Pick<TriedFix, 'changes' | 'preconditions' | 'cost'> {
+  rule: string;
+  /** What its rule says. */
+  why: string;
+  /** A drill has shown the harm that it is for. */
+  isConfirmed: boolean;
+  /** Another fix needs it. */
+  isCalledFor: boolean;
+  /** Why the steps do not make it. */
+  leftOut?: string | undefined;
+}
+
+/** All fixes as one ordered change to a running cluster. */
+export interface Runbook {
+  /** `failed`: it is not recommended. */
+  status: 'rehearsed' | 'failed' | 'not-tried';
+  reason?: string;
+  run: string | null;
+  /** The write outages that the steps themselves caused on the twin. */
+  cost?: { longestMs: number; totalMs: number };
+  fixes: RunbookFix[];
+  preconditions: string[];
+  steps: RunbookStep[];
+  /** The way back, which an audit does not rehearse. */
+  back: RunbookStep[];
+  /** The harms that the drills have shown on the changed twin. */
+  remaining: Observation[];
+  /** The drills that ran again on the changed twin: those with findings, and those on which a changed setting bears. */
+  repeated?: DrillOutcome[];
+}
+
+export interface AuditResult {
+  schemaVersion: 1;
+  state: 'static' | 'incomplete' | 'complete';
+  /** `fail`: an objective is missed. */
+  verdict: 'pass' | 'fail' | 'inconclusive' | 'error';
+  headline: string;
+  /** What was audited. */
+  subject: string;
+  startedAt: string;
+  durationMs: number;
+  seed: number;
+  versions: RunStart['versions'] | null;
+  /** Why the audit ended early. */
+  error?: string | undefined;
+  rtoMs: number | null;
+  objectives: ObjectiveOutcome[];
+  /** The cluster as the audit understood it; absent where the sources name no hosts. */
+  cluster?: ClusterPicture | undefined;
+  /** Worst first. */
+  findings: Finding[];
+  /** What the rules say, and no drill has shown. */
+  warnings: Remark[];
+  drills: DrillOutcome[];
+  remedies: Remedies;
+  /** Absent where there is nothing to change. */
+  runbook?: Runbook;
+  /** What the twin cannot show. */
+  limits: string[];
+}
+
+export function isRecommended(fix: TriedFix | undefined): boolean {
+  return fix?.status === 'proven' || fix?.status === 'helps';
+}

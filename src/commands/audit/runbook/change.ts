@@ -1,0 +1,101 @@
+import { createHash } from 'node:crypto';
+import type { Warning } from '../../../verdict/rules/rule.js';
+import { scenarioSchema } from '../../../scenario/file/schema.js';
+import type { Operation } from '../../../scenario/steps/operations.js';
+import { resolveStack } from '../../../cluster/topology/resolve-stack.js';
+import { prepareDrill, type Additions, type Runnable, type Standard } from '../drill-job.js';
+import { drillsFor, type Drill } from '../drills.js';
+import { combineFixes, type CombinedFixes } from '../patch/combine-fixes.js';
+import { standardOf, type Plan, type Trial } from '../plan.js';
+import { operationsFor } from './order.js';
+
+/** All fixes together, as a change to a running cluster. */
+export interface Change extends CombinedFixes {
+  /** Part of the names of its runs, so that a resumed audit takes none of another change. */
+  id: string;
+  operations: Operation[];
+  /** What the drills on the changed twin are judged by. */
+  standard: Standard;
+}
+
+/** `warnings`: the most urgent first. `refused`: as for combineFixes. */
+export async function planChange(
+  plan: Plan,
+  warnings: readonly Warning[],
+  refused?: ReadonlyMap<string, string>,
+): Promise<Change> {
+  const {
+    input,
+    standard: { objectives },
+  } = plan;
+  const combined = await combineFixes(input, objectives, warnings, refused);
+  const operations = operationsFor(plan, combined.edits, 'after');
+  const id = createHash('sha256')
+    .update(JSON.stringify([combined.stack, operations]))
+    .digest('hex')
+    .slice(0, 6);
+  return { ...combined, id, operations, standard: await standardOf({ ...input, stack: combined.stack }, objectives) };
+}
+
+/** The name of the run of a drill, or of the `rehearsal`, with a change. */
+export function keyWith({ id }: Change, name: string): string {
+  return `${name}--change-${id}`;
+}
+
+/** The same steps as before the change, judged by what the changed configuration promises. */
+export function changedTrial(change: Change, drill: Drill): Trial {
+  const { stack, standard } = change;
+  const now = drillsFor(standard.configuration, standard.promises, standard.objectives).find(
+    ({ name }) => name === drill.name,
+  );
+  return {
+    key: keyWith(change, drill.name),
+    drill: {
+      ...drill,
+      isSurvived: now?.isSurvived ?? true,
+      ...(now?.loopShare !== undefined && { loopShare: now.loopShare }),
+    },
+    standard,
+    stack,
+  };
+}
+
+/** A drill on a twin that starts without the fixes, and gets them by the runbook. @throws as prepareDrill */
+export async function prepareChanged(
+  plan: Plan,
+  { operations }: Change,
+  { drill, stack, standard }: Trial,
+  additions: Additions,
+): Promise<Runnable> {
+  const before = (await prepareDrill(drill, plan.input.stack, plan.standard, additions)).scenario.stack;
+  const { scenario, loopShare } = await prepareDrill(drill, stack, standard, additions);
+  // The fault has to hit the node at which it did harm.
+  const after = { ...scenario.stack, firstLeader: before.firstLeader };
+  return {
+    scenario: { ...scenario, stack: after, change: { before, after, operations } },
+    loopShare,
+    ...(await resolveStack(after)),
+  };
+}
+
+const NO_FAULT: Drill = {
+  name: 'switchover',
+  title: 'The runbook is carried out under load',
+  steps: [],
+  kind: 'other',
+  isSurvived: false,
+};
+
+/** The runbook as a scenario. It may cost an outage, but no write and no failover. @throws as prepareDrill */
+export async function prepareRehearsal(plan: Plan, change: Change, additions: Additions): Promise<Runnable> {
+  const { scenario } = await prepareChanged(plan, change, changedTrial(change, NO_FAULT), additions);
+  const stack = scenario.change?.before ?? scenario.stack;
+  const { name, steps, expect, recoveryTimeout } = scenarioSchema.parse({
+    name: 'rehearsal',
+    title: scenario.title,
+    steps: [{ change: 'now' }],
+    recoveryTimeout: '30s',
+    expect: { leader: 'stays', writeOutage: 'any', misroutes: '>= 0', readsOnPrimary: '>= 0' },
+  });
+  return { scenario: { ...scenario, name, stack, steps, expect, recoveryTimeout }, ...(await resolveStack(stack)) };
+}

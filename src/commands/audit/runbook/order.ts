@@ -1,0 +1,107 @@
+import type { Edit } from '../../../verdict/rules/edit.js';
+import type { Operation, Side } from '../../../scenario/steps/operations.js';
+import { enactmentOf, type Enactment } from '../patch/enactment.js';
+import { editFiles } from '../patch/file-edits.js';
+import type { Plan } from '../plan.js';
+import { restAccessOf } from './rest-access.js';
+
+type Enacted = Enactment & { edit: Edit };
+
+const TIMER = /^(ttl|loop_wait|retry_timeout)=/;
+
+/**
+ * The operations that make these edits in a running cluster (`after`), or take them back (`before`). The nodes' files
+ * come before the dynamic configuration, which relies on them: failsafe_mode on the allowlist, pg_rewind on pg_hba.
+ */
+export function operationsFor(
+  { input, standard: { configuration } }: Plan,
+  edits: readonly Edit[],
+  as: Side,
+): Operation[] {
+  if (edits.length === 0) return [];
+  const all = edits.map((edit) => ({ edit, ...enactmentOf(input, configuration, edit) }));
+  const needs = (what: Enactment['by']): boolean => all.some(({ by }) => by === what);
+  const isForward = as === 'after';
+  const { nodes = {}, paused = false } = input.stack.layout ?? {};
+  // patronictl pauses through the REST API, which may turn it away.
+  const mayRefuse =
+    restAccessOf(input).lacksAuthority ||
+    Object.values(nodes).some(({ rest }) => rest?.allowlist || rest?.allowsMembers) ||
+    edits.some((edit) => edit.of === 'node' && edit.path[0] === 'restapi');
+  const way = mayRefuse ? { inDcs: true } : {};
+  const ofUnits = edits.filter((edit) => edit.of === 'unit');
+  const supervised = [...new Set(ofUnits.filter(({ key }) => key !== 'device').map(({ node }) => node))].toSorted();
+  const guarded = [
+    ...new Set([
+      ...nodesOf(all.filter(({ edit }) => edit.of === 'node' && edit.path.join('.') === 'watchdog.mode')),
+      ...ofUnits.filter(({ key }) => key === 'device').map(({ node }) => node),
+    ]),
+  ];
+  const pairs = all
+    .filter(({ edit }) => edit.of !== 'hba')
+    .flatMap(({ set }) => set?.[isForward ? 'to' : 'back'] ?? []);
+  const opensWatchdog = edits.some((edit) => edit.of === 'node' && edit.path[0] === 'watchdog');
+  const isByTool = editFiles(input, edits, configuration.version).left.some(
+    ({ edit, generator }) => generator && edit.of !== 'proxy',
+  );
+  // Under a ttl below twice loop_wait Patroni opens no watchdog, and then no node may lead (watchdog/base.py).
+  const timers = pairs.filter((pair) => opensWatchdog && TIMER.test(pair));
+  const parts = [
+    when(supervised.length > 0, { do: 'edit-unit', nodes: supervised, as }),
+    when(
+      all.some(({ edit, set }) => edit.of === 'hba' && set),
+      { do: 'edit-config', set: [], hba: as },
+    ),
+    editConfig(timers),
+    nodeFiles(all, as, paused || needs('resume') ? undefined : way, isByTool),
+    when(needs('reload-haproxy'), { do: 'copy-haproxy', as }, { do: 'reload-haproxy' }),
+    when(needs('resume'), { do: isForward ? 'resume' : 'pause', ...way }),
+    when(isForward && opensWatchdog && (!paused || needs('resume')), { do: 'verify-watchdog' }),
+    editConfig(pairs.filter((pair) => !timers.includes(pair))),
+  ];
+  return [
+    ...when(isForward, { do: 'verify-members' }),
+    ...when(isForward && guarded.length > 0, { do: 'add-watchdog', nodes: guarded }),
+    ...(isForward ? parts : parts.toReversed()).flat(),
+    ...when(needs('restart-postgresql') && configuration.nodes.length > 1, { do: 'restart-replicas' }),
+    ...when(needs('restart-postgresql'), { do: 'restart-leader' }),
+    { do: 'verify-settings', as },
+    { do: 'verify-routes' },
+  ];
+}
+
+function when(isNeeded: boolean, ...operations: Operation[]): Operation[] {
+  return isNeeded ? operations : [];
+}
+
+function editConfig(set: string[]): Operation[] {
+  return when(set.length > 0, { do: 'edit-config', set });
+}
+
+function nodesOf(enacted: readonly Enacted[]): string[] {
+  return [...new Set(enacted.flatMap(({ nodes }) => nodes))].toSorted();
+}
+
+/**
+ * A Patroni that needs a restart gets no reload before it. A tool that writes the files may reload it all the same, so
+ * the pause then begins first. `pause` is undefined where the cluster is paused anyway.
+ */
+function nodeFiles(
+  all: readonly Enacted[],
+  as: Side,
+  pause: { inDcs?: boolean } | undefined,
+  isByTool: boolean,
+): Operation[] {
+  const nodes = nodesOf(all);
+  const restarted = nodesOf(all.filter(({ by, isOfVariable }) => by === 'restart-patroni' || isOfVariable));
+  const reloaded = nodes.filter((node) => !restarted.includes(node));
+  const pauses = pause !== undefined && restarted.length > 0;
+  return [
+    ...when(pauses && isByTool, { do: 'pause', ...pause }),
+    ...when(nodes.length > 0, { do: 'copy-patroni', nodes, as }),
+    ...when(reloaded.length > 0, { do: 'reload-patroni', nodes: reloaded }),
+    ...when(pauses && !isByTool, { do: 'pause', ...pause }),
+    ...when(restarted.length > 0, { do: 'restart-patroni', nodes: restarted }),
+    ...when(pauses, { do: 'resume', ...pause }),
+  ];
+}

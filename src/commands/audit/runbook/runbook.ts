@@ -1,0 +1,113 @@
+import type { RunResult } from '../../../verdict/judge/run-result.js';
+import type { Operation } from '../../../scenario/steps/operations.js';
+import { remarkOf } from '../findings.js';
+import { editFiles } from '../patch/file-edits.js';
+import { remediesFor } from '../patch/remedies.js';
+import type { Plan } from '../plan.js';
+import type { Finding, Observation, Remedies, Runbook, RunbookFix, RunbookStep } from '../result.js';
+import type { Change } from './change.js';
+import { compareSteps, initialSteps, patchSteps } from './file-steps.js';
+import { backupStep, instructionsFor, preconditionsOf, type Setup } from './instructions.js';
+import { operationsFor } from './order.js';
+import type { RehearsalOutcome } from './rehearsal.js';
+import { isOnPods, runbookOnPods } from './on-pods.js';
+
+/** What the twins have shown of a change. */
+export interface Evidence {
+  outcome: RehearsalOutcome;
+  rehearsal?: { result: RunResult; run: string } | undefined;
+  findings: readonly Finding[];
+  remaining: Observation[];
+}
+
+const NO_REMEDIES = { remedies: { patchCommand: null, editConfig: null, byHand: [] }, patch: null };
+
+/** The runbook of a change, with its patch. One that has failed gets no patch. */
+export function writeRunbook(
+  plan: Plan,
+  change: Change,
+  { outcome, rehearsal, findings, remaining }: Evidence,
+  patchPath: string,
+): { runbook?: Runbook; remedies: Remedies; patch: string | null } {
+  const { edits, operations } = change;
+  const fixOf = (warning: Change['made'][number], leftOut?: string): RunbookFix[] => {
+    const { rule, fix } = remarkOf(warning, plan);
+    const isConfirmed = findings.some(({ cause }) => cause?.rule === rule);
+    const isCalledFor =
+      !isConfirmed && leftOut === undefined && !plan.warnings.some(({ about, isGuess }) => about === rule && !isGuess);
+    return fix
+      ? [
+          {
+            rule,
+            why: warning.text,
+            changes: fix.changes,
+            preconditions: fix.preconditions,
+            cost: fix.cost,
+            isConfirmed,
+            isCalledFor,
+            leftOut,
+          },
+        ]
+      : [];
+  };
+  const fixes = [
+    ...change.made.flatMap((one) => fixOf(one)),
+    ...change.leftOut.flatMap(({ warning, why }) => fixOf(warning, why)),
+  ];
+  if (fixes.length === 0) return NO_REMEDIES;
+  const { remedies: ofPods, ...onPods } = isOnPods(plan.input) ? runbookOnPods(plan.input, edits) : { remedies: null };
+  const { remedies, patch } = ofPods
+    ? { remedies: ofPods, patch: null }
+    : remediesFor(plan.input, edits, { patchPath, version: plan.standard.configuration.version });
+  const files = editFiles(plan.input, edits, plan.standard.configuration.version);
+  const setup = { ...plan, ...files, edits, operations, backup: `before-${change.id}` };
+  const runbook = {
+    ...outcome,
+    run: rehearsal?.run ?? null,
+    fixes,
+    preconditions: edits.length === 0 ? [] : preconditionsOf(setup),
+    steps: edits.length === 0 ? [] : forwardSteps(setup, remedies, rehearsal?.result),
+    back: backSteps(setup, remedies, operationsFor(plan, edits, 'before')),
+    remaining,
+    ...onPods,
+  };
+  if (outcome.status === 'failed') return { runbook, ...NO_REMEDIES };
+  const manual = change.leftOut.filter(({ warning }) => warning.fix?.edits.some(({ of }) => of === 'hand'));
+  const byHand = [
+    ...remedies.byHand,
+    ...manual.flatMap(({ warning }) => fixOf(warning)).flatMap(({ changes }) => changes),
+  ];
+  return { runbook, remedies: { ...remedies, byHand }, patch };
+}
+
+function stepsOf(operation: Operation, setup: Setup, seen: Partial<RunbookStep> = {}): RunbookStep[] {
+  const steps = instructionsFor(operation, setup);
+  return steps.map((step, index) => (index === steps.length - 1 ? { ...step, operation, ...seen } : step));
+}
+
+function forwardSteps(setup: Setup, { patchCommand }: Remedies, result: RunResult | undefined): RunbookStep[] {
+  const steps = setup.operations.map((operation, index) => stepsOf(operation, setup, seenOf(index, result)));
+  // The device comes before the patch, which may be applied to the very file that Patroni reads.
+  const patchAt = setup.operations.findIndex((one) => one.do !== 'verify-members' && one.do !== 'add-watchdog');
+  const preparing = [...compareSteps(setup), backupStep(setup), ...patchSteps(setup, patchCommand, 'after')];
+  return [...steps.toSpliced(patchAt, 0, preparing).flat(), ...initialSteps(setup, 'after')];
+}
+
+function backSteps(setup: Setup, { patchCommand }: Remedies, operations: readonly Operation[]): RunbookStep[] {
+  const steps = operations.flatMap((operation) => stepsOf(operation, setup));
+  const [unpatch, initial] = [patchSteps(setup, patchCommand, 'before'), initialSteps(setup, 'before')];
+  return setup.input.imported?.read.hosts ? [...unpatch, ...steps, ...initial] : [...steps, ...initial, ...unpatch];
+}
+
+/** What became of an operation in the rehearsal. An outage counts for the step during which it began. */
+function seenOf(index: number, result: RunResult | undefined): Pick<RunbookStep, 'state' | 'outageMs'> {
+  const step = result?.steps?.[index];
+  if (!result || !step || step.endedAtMs === null) return { state: 'not-tried' };
+  const { beganAtMs, endedAtMs, missed } = step;
+  const { writeOutage, otherWriteOutages = [] } = result.timings;
+  const outageMs = [writeOutage ?? [], otherWriteOutages]
+    .flat()
+    .filter(({ fromMs }) => fromMs >= beganAtMs && fromMs < endedAtMs)
+    .reduce((sum, { fromMs, toMs }) => sum + toMs - fromMs, 0);
+  return { state: missed === null ? 'done' : 'failed', outageMs };
+}

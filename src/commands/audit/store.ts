@@ -1,0 +1,101 @@
+import { existsSync, readFileSync, realpathSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { stringify } from 'yaml';
+import { storeRequest } from '../campaign/resume.js';
+import { writeWhole } from '../campaign/store.js';
+import { encodeLossless } from '../../core/user-text.js';
+import { UsageError } from '../../core/errors.js';
+import type { RunResult } from '../../verdict/judge/run-result.js';
+import { toHtml } from '../../verdict/report/document/html.js';
+import { toMarkdown } from '../../verdict/report/document/markdown.js';
+import { parseResult } from '../../verdict/report/run-index/parse.js';
+import { createCommandDirectory, replaceRunDirectory, type RunDirectory } from '../../run/output/directory.js';
+import type { Stack } from './input.js';
+import { renderJUnit } from './report/junit.js';
+import { auditPage } from './report/page.js';
+import { renderRunbook } from './report/runbook.js';
+import { keptOf, type AuditRequest } from './request.js';
+import type { AuditResult } from './result.js';
+
+/** The directory of an audit: its page, its patch and its runs. */
+export class AuditStore {
+  readonly patchPath: string;
+
+  private constructor(readonly path: string) {
+    this.patchPath = join(path, 'audit.patch');
+  }
+
+  /** Makes `OUT/audit/<UTC time>-<seed>/`. @throws EnvironmentError RUN_DIRECTORY */
+  static async create(out: string, request: AuditRequest): Promise<AuditStore> {
+    const path = createCommandDirectory(join(out, 'audit'), request);
+    await storeRequest(path, keptOf(request));
+    return new AuditStore(path);
+  }
+
+  /** `latest` may move on while this audit lasts. */
+  static open(path: string): AuditStore {
+    return new AuditStore(realpathSync(path));
+  }
+
+  /** Whether its runs are of a twin with our addresses and logins, while this one has the user's. */
+  lacksLayoutOf({ layout }: Stack): boolean {
+    const path = join(this.path, 'stack.yaml');
+    return layout !== undefined && existsSync(path) && !/^layout:/m.test(readFileSync(path, 'utf8'));
+  }
+
+  /** @throws UsageError `AUDIT_CHANGED` if the runs that are there are of another twin. */
+  async storeTwin(stack: Stack): Promise<void> {
+    const [path, text] = [join(this.path, 'stack.yaml'), stringify(stack, { lineWidth: 0 })];
+    if (!existsSync(path)) return writeWhole(path, text);
+    if (comparable(readFileSync(path, 'utf8')) === comparable(text)) return;
+    const hint = 'Begin a new audit, without --resume.';
+    throw new UsageError('the configuration has changed since this audit began', { code: 'AUDIT_CHANGED', hint });
+  }
+
+  /** Relative to the audit's directory. */
+  runOf(key: string): string {
+    return `runs/${key}`;
+  }
+
+  createRun(key: string): RunDirectory {
+    return replaceRunDirectory(join(this.path, this.runOf(key)));
+  }
+
+  /** The result of a run that has come to its end. */
+  finishedRun(key: string): RunResult | undefined {
+    const file = join(this.path, this.runOf(key), 'run.json');
+    const parsed = existsSync(file) ? parseResult(readFileSync(file, 'utf8')) : undefined;
+    if (!parsed || 'why' in parsed) return undefined;
+    return parsed.result.interrupted ? undefined : parsed.result;
+  }
+
+  async write(result: AuditResult, patch: string | null): Promise<void> {
+    const page = auditPage(result);
+    const files = {
+      'audit.json': `${JSON.stringify(result, null, 2)}\n`,
+      'report.html': toHtml(page),
+      'report.md': toMarkdown(page),
+      'junit.xml': renderJUnit(result),
+      'runbook.md': renderRunbook(result),
+      'audit.patch': patch === null ? null : encodeLossless(patch),
+    };
+    for (const [name, text] of Object.entries(files)) {
+      if (text === null) rmSync(join(this.path, name), { force: true });
+      else await writeWhole(join(this.path, name), text);
+    }
+  }
+}
+
+/** An earlier `import` spelt two sizes otherwise. */
+function withSizesOfToday(stack: string): string {
+  return stack
+    .replace(/(basebackupMaxRate: \d+[kM])$/m, '$1B/s')
+    .replace(/walSegmentMegabytes: (\d+)$/m, 'walSegmentSize: $1MB');
+}
+
+/** Twins of earlier releases did not have to ask for HAProxy's bug. */
+function comparable(stack: string): string {
+  return withSizesOfToday(stack)
+    .replace(/^ {2}haproxyWorkaround: false\n/m, '')
+    .replace(/^settings: \{\}$/m, 'settings:');
+}

@@ -1,0 +1,47 @@
+import { formatCount } from '../../verdict/report/format.js';
+import { cancelledIn } from './outcomes.js';
+import type { AuditResult, DrillOutcome } from './result.js';
+
+type Judged = Pick<AuditResult, 'state' | 'objectives' | 'drills' | 'findings' | 'warnings' | 'error'>;
+
+/** No configuration survives a stalled disk, so the lack of that result changes no answer. */
+function deciding(drills: readonly DrillOutcome[]): DrillOutcome[] {
+  return drills.filter(({ name }) => name !== 'disk-stalls');
+}
+
+export function verdictOf({ state, objectives, drills, error }: Judged): AuditResult['verdict'] {
+  if (objectives.some((one) => one.state === 'missed')) return 'fail';
+  if (error !== undefined || deciding(drills).some((one) => one.state === 'error')) return 'error';
+  if (state === 'static') return 'pass';
+  const isOpen =
+    deciding(drills).some((one) => one.state !== 'passed' && one.state !== 'harm') ||
+    objectives.some((one) => one.state === 'unknown');
+  return isOpen || state === 'incomplete' ? 'inconclusive' : 'pass';
+}
+
+export function headlineOf({ state, objectives, drills, findings, warnings }: Judged): string {
+  const [missed, undecided] = (['missed', 'unknown'] as const).map((wanted) => {
+    const { length } = objectives.filter((one) => one.state === wanted);
+    return length > 0 && `${length} of ${formatCount(objectives.length, 'objective')}`;
+  });
+  if (state === 'static') {
+    const found = warnings.length === 0 ? 'Nothing found' : formatCount(warnings.length, 'warning');
+    return `${missed ? `The files rule out ${missed}. ` : ''}${found} in the files; no drill has run.`;
+  }
+  const open = drills.filter((one) => one.state !== 'passed' && one.state !== 'harm').length;
+  const own = findings.filter(({ standsApart }) => !standsApart);
+  const proven = own.filter(({ cause }) => cause?.fix?.status === 'proven').length;
+  const { count, lost } = cancelledIn(drills);
+  return [
+    missed && `${missed} missed.`,
+    undecided && `${undecided} undecided.`,
+    !missed && !undecided && 'All objectives met.',
+    count > 0 && `${formatCount(count, 'commit')} returned without a standby after a cancel, ${lost} of them lost.`,
+    own.length === 0 ? 'No finding.' : `${formatCount(own.length, 'finding')}, ${proven} with a proven fix.`,
+    warnings.length > 0 && `${formatCount(warnings.length, 'warning')} in the files.`,
+    open > 0 && `${open} of ${formatCount(drills.length, 'drill')} without a result.`,
+    state === 'incomplete' && 'The audit has not ended.',
+  ]
+    .filter(Boolean)
+    .join(' ');
+}

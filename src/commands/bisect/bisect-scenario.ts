@@ -1,0 +1,49 @@
+import { join } from 'node:path';
+import { writeWhole } from '../campaign/store.js';
+import { withTemporaryFolder } from '../../core/temporary-folder.js';
+import { hasFailed } from '../../verdict/judge/cluster/bug-outcome.js';
+import type { Job, JobContext, JobListener, JobOutcome } from '../../run/jobs/job.js';
+import { withLocalExecutor } from '../../run/jobs/local.js';
+import { prepareJob, type JobChoices } from '../../run/jobs/prepare.js';
+import { describeRepeats } from '../../run/jobs/repeats.js';
+import { runImageNeeds } from '../../run/stack/image-needs.js';
+import { bisect, type Bisection, type RunCommit } from './bisect.js';
+import { formatBisection } from './format.js';
+import { GitSearch } from './git-search.js';
+
+export interface BisectRequest extends Pick<JobChoices, 'out' | 'profile' | 'replication' | 'suite'> {
+  good: string;
+  bad: string;
+  /** A git checkout of Patroni. */
+  patroniSource: string;
+  /** Runs of each end. */
+  rounds: number;
+}
+
+/** Bisects with runs of a scenario, and writes the result as `text` to `file`. @throws as bisect and prepareJob */
+export function bisectScenario(
+  name: string,
+  { good, bad, patroniSource, rounds, ...chosen }: BisectRequest,
+  { signal, log, openView }: JobContext & Pick<JobListener<Job>, 'openView'>,
+): Promise<{ bisection: Bisection; text: string; file: string }> {
+  const out = join(chosen.out, 'bisect');
+  const runs: Pick<JobOutcome, 'repeatedAfter'>[] = [];
+  const run: RunCommit = async (commit) => {
+    // From the checkout, not the clone: reports name the source, and the clone is removed at the end.
+    const job = await prepareJob(name, { ...chosen, out, patroniSource: `${patroniSource}@${commit}` });
+    const context = { needs: runImageNeeds([job]), signal, log };
+    const { result, repeatedAfter } = await withLocalExecutor({}, context, (executor) => executor.run(job, openView));
+    signal.throwIfAborted();
+    runs.push({ repeatedAfter });
+    const failed = hasFailed(result, job.scenario.bug);
+    return failed === null ? null : failed ? 'failed' : 'passed';
+  };
+  return withTemporaryFolder(async (folder) => {
+    const search = await GitSearch.open(patroniSource, { good, bad }, join(folder, 'patroni'));
+    const bisection = await bisect({ search, run, rounds, log });
+    const text = [formatBisection(bisection), ...describeRepeats(runs).map((line) => `${line}\n`)].join('\n');
+    const file = join(out, `${bisection.found[0]?.commit.slice(0, 8) ?? 'none'}.txt`);
+    await writeWhole(file, text);
+    return { bisection, text, file };
+  });
+}

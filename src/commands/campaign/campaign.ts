@@ -1,0 +1,266 @@
+import { z } from 'zod';
+import { SUITES } from '../../infra/images/packages.js';
+import { packagesShape } from '../../cluster/topology/packages.js';
+import { REPLICATION_MODES } from '../../cluster/topology/replication-modes.js';
+import { PHASES, type PhaseName } from '../../verdict/judge/run-result.js';
+import type { HostComparison } from './hosts.js';
+import type { RouteDistribution } from './route-analysis.js';
+import type { ConfidenceInterval } from './stats/quantile.js';
+import type { Shift } from './stats/shift.js';
+
+/**
+ * The contract of campaign.json. Measurements are in the schemas, since a resumed campaign and a later comparison read
+ * them back; derived results are in the interfaces below. Times in ms.
+ */
+
+const phaseSchema = z.object({
+  measuredMs: z.number(),
+  predictedMinMs: z.number().nullable(),
+  predictedMaxMs: z.number().nullable(),
+});
+
+const clientSchema = z.object({
+  name: z.string(),
+  state: z.string(),
+  outageMs: z.number(),
+  excessMs: z.number(),
+  lost: z.int().nullable(),
+  doubled: z.int().nullable(),
+});
+
+const routeSchema = z.object({
+  /** Null: writes never came back. */
+  writeOutageMs: z.number().nullable(),
+  readOutageMs: z.number().nullable(),
+  routingMs: z.number().nullable(),
+  openMs: z.number().nullable(),
+  addedMs: z.number().nullable(),
+  newSessions: z.int().nullable(),
+  misroutes: z.int(),
+  staleReads: z.int(),
+  stillHung: z.int(),
+});
+
+const versionsSchema = z.object({ patroni: z.string(), postgresql: z.string() }).catchall(z.string());
+
+/** What a worker measured of its host before its first round of a campaign. */
+export const hostFactsSchema = z.object({
+  host: z.string(),
+  /** As `uname -r` has it. */
+  kernel: z.string(),
+  /** The version of Docker. */
+  engine: z.string(),
+  /** Docker's storage driver. */
+  storage: z.string(),
+  cores: z.int(),
+  memoryBytes: z.int(),
+  /** Share of the cores' time that other guests of its hypervisor got; absent where the kernel does not say. */
+  stealShare: z.number().optional(),
+  /** By the quick benchmark. Absent in older campaigns. */
+  speed: z.object({ forkMs: z.number(), scramMs: z.number() }).optional(),
+  /** The write outages of its baseline rounds, which are in no distribution. */
+  baselineMs: z.array(z.number()),
+  /** How long these rounds took; absent in older campaigns. */
+  baselineDurationMs: z.number().optional(),
+});
+
+export const roundSchema = z.object({
+  /** From 1, within the cell. */
+  round: z.int(),
+  seed: z.int(),
+  /** Shift of the first fault as a share of the effective loop_wait; `loopOffsetMs` is the resulting time. */
+  loopShare: z.number(),
+  loopOffsetMs: z.number(),
+  /** Time from the leader's last HA cycle, by its own log, to the fault; null where the log has no such line. */
+  sinceLoopMs: z.number().nullable(),
+  /** Number of the stack within the campaign, from 1. */
+  stack: z.int(),
+  /** Directory of the round's run.json and reports, relative to the campaign's. */
+  directory: z.string(),
+  /** The host that ran it, where workers did. */
+  host: z.string().optional(),
+  /** The same in all rounds of a host, so that it stays when campaigns are resumed or merged. */
+  hostFacts: hostFactsSchema.optional(),
+  /** Where workers ran the rounds: their hosts may have other builds of a program. */
+  versions: versionsSchema.optional(),
+  startedAt: z.string(),
+  durationMs: z.number(),
+  verdict: z.enum(['pass', 'fail', 'inconclusive', 'skipped', 'error']),
+  /** Why the round did not pass. */
+  cause: z.string().nullable(),
+  /** Why its first run was inconclusive; absent unless it was repeated. */
+  repeatedAfter: z.string().optional(),
+  /** Why the round's times do not count; null if they do. */
+  leftOut: z.string().nullable(),
+  leader: z.object({ before: z.string().nullable(), after: z.string().nullable() }),
+  writeOutageMs: z.number().nullable(),
+  /** All of them, as in run.json; `writeOutageMs` is the main one. Absent in older campaigns. */
+  writeOutages: z
+    .object({ count: z.int(), longestMs: z.number(), totalMs: z.number(), downAtEnd: z.boolean() })
+    .nullable()
+    .optional(),
+  writeOutagePredicted: z.object({ minMs: z.number(), maxMs: z.number() }).nullable(),
+  phases: z.partialRecord(z.enum(PHASES), phaseSchema),
+  lostWrites: z.int(),
+  staleWrites: z.int(),
+  /** What flatters its numbers, as in run.json. Absent in older campaigns. */
+  conditions: z.array(z.object({ name: z.string(), text: z.string() })).optional(),
+  data: z
+    .object({
+      databaseBytes: z.number(),
+      walBytesPerSecond: z.number().nullable(),
+      walToReplayBytes: z.number().nullable(),
+      work: z.array(z.object({ kind: z.string(), ms: z.number().nullable(), bytes: z.number().nullable() })),
+    })
+    .optional(),
+  /** With several routes in one run: each of them, by name. */
+  routes: z.record(z.string(), routeSchema).optional(),
+  clients: z.array(clientSchema).optional(),
+});
+
+/** Open to any name: a baseline of an earlier version lacks settings that were added later. */
+const storedSettingsSchema = z.record(z.string(), z.union([z.string(), z.number(), z.boolean()]));
+
+const cellSchema = z.object({
+  /** `ttl=20 loop_wait=2`; empty without a matrix. */
+  name: z.string(),
+  /** The values of the matrix in this cell. */
+  chosen: storedSettingsSchema,
+  /** All settings of the cell's stack. */
+  settings: storedSettingsSchema,
+  rounds: z.array(roundSchema),
+});
+
+/** The request and the results of a campaign. */
+export const campaignSchema = z.object({
+  kind: z.literal('campaign'),
+  schemaVersion: z.literal(1),
+  scenario: z.string(),
+  title: z.string(),
+  profile: z.string(),
+  /** The mode that the scenario or the command line chose; absent where none did. */
+  replication: z.enum(REPLICATION_MODES).optional(),
+  /** Where the programs come from, as in run.json. */
+  suite: z.enum(SUITES).optional(),
+  suites: packagesShape.versions,
+  patroniSource: z.string().optional(),
+  /** The data and the background load, as options of a command. */
+  dataOptions: z.string().optional(),
+  /** The user's stack file, or the options for their compose project, if one of them decided the stack. */
+  stackFile: z.string().optional(),
+  projectOptions: z.string().optional(),
+  /** The name of the compose project, if it is the user's. */
+  topology: z.string(),
+  /** The scenario's load and steps: campaigns are comparable only if these are equal. */
+  load: z.record(z.string(), z.unknown()),
+  steps: z.array(z.unknown()),
+  seed: z.int(),
+  /** Requested rounds per cell. */
+  runs: z.int(),
+  /** The values of each setting of the matrix, as text. The first value is the reference for the others. */
+  matrix: z.record(z.string(), z.array(z.string())),
+  /** The routes of every round, that of the load first; absent for the one of the topology. */
+  routes: z.array(z.string()).optional(),
+  /** What `--clients` said. */
+  clientsOption: z.string().optional(),
+  state: z.enum(['running', 'complete', 'interrupted']),
+  /** The process that runs the campaign, in the format of the run label. */
+  owner: z.string(),
+  startedAt: z.string(),
+  /** Those of most rounds. */
+  versions: versionsSchema.nullable(),
+  /** The machine that ran it, or collected the rounds of others. */
+  host: z.string().optional(),
+  /** Its cores. */
+  cores: z.int(),
+  cells: z.array(cellSchema),
+});
+
+export type HostFacts = z.infer<typeof hostFactsSchema>;
+export type Round = z.infer<typeof roundSchema>;
+export type RoundRoute = z.infer<typeof routeSchema>;
+export type Cell = z.infer<typeof cellSchema>;
+export type Campaign = z.infer<typeof campaignSchema>;
+
+/** The measures of every round: the whole write outage and its phases. */
+export const MEASURES = ['writeOutage', ...PHASES] as const;
+export type Measure = 'writeOutage' | PhaseName;
+
+export interface Distribution {
+  measure: Measure;
+  /** Rounds that count and have this measure. */
+  n: number;
+  minMs: number;
+  p50Ms: number;
+  /** 95 %, from order statistics; an end is null for too few rounds. */
+  p50Interval: ConfidenceInterval;
+  p95Ms: number;
+  p95Interval: ConfidenceInterval;
+  maxMs: number;
+  predicted: { minMs: number | null; maxMs: number | null } | null;
+  /** Rounds outside the predicted range. */
+  outside: number;
+}
+
+export interface Counts {
+  asked: number;
+  done: number;
+  pass: number;
+  fail: number;
+  inconclusive: number;
+  error: number;
+  /** Rounds whose times are in the distributions. */
+  counted: number;
+  /** Failed rounds in which writes never came back. */
+  neverBack: number;
+}
+
+/** The effect of another value of a setting, averaged over the other settings of the matrix. */
+export interface Effect {
+  setting: string;
+  from: string;
+  to: string;
+  changes: Partial<Record<Measure, Shift>>;
+  sentence: string;
+}
+
+export type ComparisonOutcome = 'regression' | 'none' | 'inconclusive';
+
+export interface CellComparison {
+  cell: string;
+  baselineRounds: number;
+  rounds: number;
+  baselineP50Ms: number | null;
+  p50Ms: number | null;
+  /** The allowed increase of the write outage. */
+  allowedMs: number;
+  changes: Partial<Record<Measure, Shift>>;
+  outcome: ComparisonOutcome;
+  /** `sentence` has the numbers, `summary` does not. */
+  sentence: string;
+  summary: string;
+}
+
+export interface Comparison {
+  /** Path of the baseline's file. */
+  baseline: string;
+  baselineStartedAt: string;
+  maxRegression: string;
+  outcome: ComparisonOutcome;
+  /** Other differences that may explain the result: versions, the machine. */
+  warnings: string[];
+  cells: CellComparison[];
+}
+
+/** A campaign with its derived results. */
+export interface CampaignResult extends Campaign {
+  verdict: 'pass' | 'fail' | 'inconclusive' | 'error';
+  headline: string;
+  counts: Counts;
+  /** In the order of `cells`. */
+  analysis: { cell: string; counts: Counts; distributions: Distribution[]; routes?: RouteDistribution[] }[];
+  effects: Effect[];
+  /** Where several hosts ran the rounds. */
+  hosts: HostComparison[];
+  comparison: Comparison | null;
+}

@@ -1,0 +1,59 @@
+import type { JobContext } from '../../run/jobs/job.js';
+import { withLocalExecutor } from '../../run/jobs/local.js';
+import { runImageNeeds } from '../../run/stack/image-needs.js';
+import { compareWithBaseline } from './baseline.js';
+import { checkCampaign, type CampaignCommandOptions, type CheckedCampaign } from './check-campaign.js';
+import { spreadCampaign } from './queue/spread-campaign.js';
+import { isSpread } from './queue/spread-options.js';
+import { withWorkers } from './queue/spread.js';
+import {
+  recordCampaign,
+  runCampaign,
+  type CampaignOptions,
+  type CampaignOutcome,
+  type CampaignReporter,
+} from './run-campaign.js';
+import { saveBaseline } from './save-baseline.js';
+
+interface CampaignUser extends Pick<JobContext, 'log'> {
+  /** Called once the campaign is checked. Returns the signal that stops it. */
+  interruption: () => AbortSignal;
+  reporterFor: (checked: CheckedCampaign) => CampaignReporter;
+}
+
+/**
+ * Checks a campaign, has its missing rounds run where the options say, and stores it.
+ * @throws as checkCampaign; EnvironmentError if no round could start.
+ */
+export async function carryOutCampaign(
+  name: string | undefined,
+  options: CampaignCommandOptions,
+  { interruption, log, reporterFor }: CampaignUser,
+): Promise<CampaignOutcome & { directory: string }> {
+  const checked = await checkCampaign(name, options);
+  const signal = interruption();
+  const carryOut = async (known: CheckedCampaign, run: (options: CampaignOptions) => Promise<CampaignOutcome>) => {
+    const { campaign, baseline, saveTo } = known;
+    // The directory is created last, so that a refused campaign leaves none.
+    const store = await known.openStore();
+    const argument = await store.scenarioArgument(campaign);
+    const compare = () => baseline && compareWithBaseline(campaign, baseline.campaign, baseline.file, baseline.max);
+    const outcome = await run({ ...known, store, argument, compare, signal, reporter: reporterFor(known) });
+    if (saveTo !== null) log(await saveBaseline(saveTo, outcome.result));
+    return { ...outcome, directory: store.path };
+  };
+  if (checked.isComplete) return carryOut(checked, (all) => recordCampaign(all, () => Promise.resolve()));
+  const { cells, topology } = checked;
+  const context = {
+    needs: runImageNeeds(cells.map(({ scenario, settings }) => ({ scenario, topology, settings }))),
+    signal,
+    log,
+  };
+  if (isSpread(options))
+    return withWorkers(options, context, (collect) => carryOut(checked, (all) => spreadCampaign(all, collect)));
+  return withLocalExecutor({ ...options, reuseStacks: true }, context, async (executor) => {
+    const { userStack } = executor;
+    const known = userStack ? await checkCampaign(name, { ...options, userStack }) : checked;
+    return carryOut(known, (all) => runCampaign(all, executor));
+  });
+}

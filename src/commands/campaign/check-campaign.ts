@@ -1,0 +1,150 @@
+import { join } from 'node:path';
+import { UsageError } from '../../core/errors.js';
+import { freshSeed } from '../../core/random.js';
+import { assertComparable, differencesFrom } from './baseline.js';
+import { matrixFromText, parseMatrix, type PlannedCell } from './matrix.js';
+import { newCampaign, takeUp } from './new-campaign.js';
+import { planCampaign } from './plan.js';
+import { DEFAULT_MAX_REGRESSION, parseMaxRegression, type MaxRegression } from './regression.js';
+import { resumeCommand } from './resume.js';
+import { missingRounds } from './run-campaign.js';
+import { CampaignStore, readCampaign, readCampaignDirectory } from './store.js';
+import type { Campaign } from './campaign.js';
+import { writeScenario } from '../../run/output/write-file.js';
+import { findScenario } from '../../scenario/file/find.js';
+import { loadScenarioFile } from '../../scenario/file/load.js';
+import { choicesIn, loadToRun, type Choices } from '../../scenario/file/to-run.js';
+import type { Topology } from '../../cluster/topology/topology.js';
+import { writableBaseline } from './save-baseline.js';
+import { namesProject, refuseProjectOptions, type ComposeOptions } from '../../run/project/compose-project.js';
+import { refuseFilesElsewhere, refuseSourceElsewhere, type SpreadOptions } from './queue/spread-options.js';
+
+export interface CampaignCommandOptions extends Choices, ComposeOptions, SpreadOptions {
+  runs?: number | undefined;
+  out: string;
+  seed?: number | undefined;
+  matrix?: string[] | undefined;
+  /** File of a stored campaign to compare with. */
+  baseline?: string | undefined;
+  /** File for the new baseline; true: the default path. */
+  saveBaseline?: string | true | undefined;
+  maxRegression?: string | undefined;
+  /** Directory of an interrupted campaign. */
+  resume?: string | undefined;
+  json: boolean;
+}
+
+/** A campaign that can begin. */
+export interface CheckedCampaign {
+  campaign: Campaign;
+  cells: PlannedCell[];
+  topology: Topology;
+  /** The campaign to compare with. */
+  baseline: { file: string; campaign: Campaign; max: MaxRegression } | null;
+  /** The file for the new baseline. */
+  saveTo: string | null;
+  /** All rounds have been run. */
+  isComplete: boolean;
+  /** Creates the directory, or opens that of a campaign that goes on. */
+  openStore: () => Promise<CampaignStore>;
+}
+
+const DEFAULT_RUNS = 10;
+
+/**
+ * Reads and checks everything that a campaign needs. Starts and creates nothing. With `--compose` it is called twice:
+ * what depends on the project is checked once the project is known, as `userStack`.
+ * @throws UsageError for anything invalid or contradictory.
+ */
+export async function checkCampaign(
+  name: string | undefined,
+  options: CampaignCommandOptions,
+): Promise<CheckedCampaign> {
+  refuseProjectOptions(options);
+  if (options.runs === 0) throw new UsageError('expected --runs of at least 1, got 0', { code: 'RUNS' });
+  const maxRegression =
+    options.maxRegression === undefined ? DEFAULT_MAX_REGRESSION : parseMaxRegression(options.maxRegression);
+  if (options.maxRegression !== undefined && options.baseline === undefined) {
+    throw new UsageError('expected --baseline FILE with --max-regression: there is nothing to compare with', {
+      code: 'BASELINE_MISSING',
+    });
+  }
+  const isKnown = !namesProject(options) || options.userStack !== undefined;
+  const own = isKnown ? options : { ...options, routes: undefined };
+  const found = options.resume === undefined ? await begin(name, own) : await resume(options, options.resume);
+  const { campaign } = found;
+  const baseline = isKnown ? await readBaseline(campaign, options.baseline, maxRegression) : null;
+  const saveTo = isKnown ? await writableBaseline(options.saveBaseline, campaign) : null;
+  const isComplete = campaign.cells.every(({ rounds }) => missingRounds(rounds, campaign.runs).length === 0);
+  if (!isComplete) {
+    requireProject(campaign, options);
+    refuseSourceElsewhere(options, campaign.patroniSource);
+    for (const { scenario } of found.cells) refuseFilesElsewhere(options, scenario.stack);
+  }
+  return { ...found, baseline, saveTo, isComplete };
+}
+
+/** A campaign on a compose project goes on there, with a new permission. @throws UsageError `RESUME` */
+function requireProject(campaign: Campaign, options: CampaignCommandOptions): void {
+  const { resume: directory } = options;
+  const isOnProject = campaign.projectOptions !== undefined;
+  if (directory === undefined || isOnProject === namesProject(options)) return;
+  const message = isOnProject
+    ? `expected ${campaign.projectOptions?.split(' ')[0]} with --resume: the campaign runs on your own cluster`
+    : 'expected --resume without --compose or --ssh: the campaign runs on stacks of our own';
+  throw new UsageError(message, {
+    code: 'RESUME',
+    hint: resumeCommand('campaign', directory, campaign.projectOptions),
+  });
+}
+
+async function readBaseline(campaign: Campaign, file: string | undefined, max: MaxRegression) {
+  if (file === undefined) return null;
+  const stored = await readCampaign(file);
+  assertComparable(campaign, stored, file);
+  return { file, campaign: stored, max };
+}
+
+type PreparedParts = Pick<CheckedCampaign, 'campaign' | 'cells' | 'topology' | 'openStore'>;
+
+async function begin(name: string | undefined, options: CampaignCommandOptions): Promise<PreparedParts> {
+  if (name === undefined) {
+    throw new UsageError('expected the name of a scenario, a file, or --resume DIR, got nothing', {
+      code: 'NOTHING_TO_RUN',
+      hint: 'Run `patroni-chaos list` to see all scenarios. Put the name before --matrix.',
+    });
+  }
+  const scenario = await loadToRun(await findScenario(name), choicesIn(options));
+  const dimensions = parseMatrix(options.matrix ?? []);
+  const { cells, topology } = await planCampaign(scenario, dimensions);
+  const seed = options.seed ?? freshSeed();
+  const campaign = newCampaign(scenario, cells, { runs: options.runs ?? DEFAULT_RUNS, seed, dimensions });
+  const openStore = async () => {
+    const store = CampaignStore.create(options.out, scenario.name, seed, new Date(campaign.startedAt));
+    await writeScenario(store, scenario);
+    return store;
+  };
+  return { campaign, cells, topology, openStore };
+}
+
+/** Reads the campaign from its directory. Only --runs may be changed. */
+async function resume(options: CampaignCommandOptions, directory: string): Promise<PreparedParts> {
+  const campaign = takeUp(await readCampaignDirectory(directory), options.runs, directory);
+  const { scenario } = await loadScenarioFile(join(directory, 'scenario.yaml'));
+  const { userStack } = options;
+  if (userStack) Object.assign(scenario.stack, { settings: userStack.settings, project: userStack.project });
+  const dimensions = matrixFromText(campaign.matrix);
+  const { cells, topology } = await planCampaign(scenario, dimensions);
+  if (userStack) requireUnchanged(campaign, newCampaign(scenario, cells, { ...campaign, dimensions }));
+  return { campaign, cells, topology, openStore: () => Promise.resolve(new CampaignStore(directory)) };
+}
+
+/** @throws UsageError `RESUME` for a compose project that differs from the one that the campaign began on. */
+function requireUnchanged(begun: Campaign, now: Campaign): void {
+  const differs = differencesFrom(now, begun);
+  if (differs.length === 0) return;
+  throw new UsageError(`the cluster is not as it was when the campaign began:\n${differs.join('\n')}`, {
+    code: 'RESUME',
+    hint: 'Begin a new campaign, or undo the change.',
+  });
+}

@@ -1,0 +1,88 @@
+import { copyFile, cp } from 'node:fs/promises';
+import { join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
+import { wallNow } from '../../core/clock.js';
+import { UsageError } from '../../core/errors.js';
+import { difference, differencesFrom } from './baseline.js';
+import { CampaignStore, readCampaignDirectory } from './store.js';
+import type { Campaign, Cell, Round } from './campaign.js';
+
+/** A campaign of one machine, as its directory has it. */
+interface Part {
+  directory: string;
+  campaign: Campaign;
+}
+
+/** A round, and where its directory is. */
+interface Found {
+  round: Round;
+  path: string;
+}
+
+/**
+ * Joins campaigns that ran apart into a new directory under `out`: the same scenario and settings, and other seeds. A
+ * seed that several have counts once. The campaigns themselves stay as they are.
+ * @throws UsageError `MERGE` for campaigns that measured something else, and as readCampaignDirectory.
+ */
+export async function mergeCampaigns(
+  directories: readonly string[],
+  out: string,
+): Promise<{ campaign: Campaign; store: CampaignStore; doubled: number }> {
+  const parts = await Promise.all(
+    directories.map(async (directory) => ({ directory, campaign: await readCampaignDirectory(directory) })),
+  );
+  const [first, ...others] = parts;
+  if (!first || others.length === 0) {
+    throw new UsageError('expected the directories of at least two campaigns', { code: 'MERGE' });
+  }
+  for (const other of others) requireSame(first, other);
+  const startedAt = parts.map(({ campaign }) => campaign.startedAt).sort()[0] ?? first.campaign.startedAt;
+  const cells = first.campaign.cells.map((cell) => ({ cell, found: roundsOf(cell, parts) }));
+  const runs = Math.max(...cells.map(({ found }) => found.length));
+  if (runs === 0) throw new UsageError('expected campaigns with rounds, got none of them', { code: 'MERGE' });
+  const lastSeed = Math.max(...cells.flatMap(({ found }) => found.map(({ round }) => round.seed)));
+  // So that further rounds, with --resume, have seeds of their own in each cell.
+  const seed = lastSeed + 1 - Math.min(...cells.map(({ found }) => found.length));
+  const store = CampaignStore.create(out, first.campaign.scenario, seed, wallNow());
+  await copyFile(join(first.directory, 'scenario.yaml'), store.file('scenario.yaml'));
+  const merged: Cell[] = [];
+  for (const [index, { cell, found }] of cells.entries()) {
+    const rounds: Round[] = [];
+    for (const [position, { round, path }] of found.entries()) {
+      const target = store.roundDirectory(index + 1, cell.name, position + 1);
+      await cp(path, target.path, { recursive: true, force: true });
+      rounds.push({ ...round, round: position + 1, directory: store.inside(target.path) });
+    }
+    merged.push({ ...cell, rounds });
+  }
+  const all = parts.flatMap(({ campaign }) => campaign.cells.flatMap(({ rounds }) => rounds));
+  const doubled = all.length - merged.flatMap(({ rounds }) => rounds).length;
+  return { campaign: { ...first.campaign, startedAt, seed, runs, state: 'complete', cells: merged }, store, doubled };
+}
+
+/** The rounds of a cell in all parts, in the order of their seeds. */
+function roundsOf({ name }: Cell, parts: readonly Part[]): Found[] {
+  const bySeed = new Map<number, Found>();
+  for (const { campaign, directory } of parts) {
+    for (const round of campaign.cells.find((cell) => cell.name === name)?.rounds ?? []) {
+      const host = round.host ?? campaign.host;
+      const found = { round: { ...round, ...(host ? { host } : {}) }, path: join(directory, round.directory) };
+      // One that ended with an error of the harness measured nothing.
+      if ((bySeed.get(round.seed)?.round.verdict ?? 'error') === 'error') bySeed.set(round.seed, found);
+    }
+  }
+  return [...bySeed.values()].sort((a, b) => a.round.seed - b.round.seed);
+}
+
+function requireSame(first: Part, other: Part): void {
+  const differs = differencesFrom(first.campaign, other.campaign);
+  if (!isDeepStrictEqual(first.campaign.matrix, other.campaign.matrix)) differs.push('the settings of the matrix');
+  const [here, there] = [first, other].map(({ campaign }) => campaign.versions);
+  if (here && there) differs.push(...difference('versions', here, there));
+  if (differs.length === 0) return;
+  const lines = differs.map((line) => `  ${line}`).join('\n');
+  throw new UsageError(`${other.directory} is another campaign than ${first.directory}:\n${lines}`, {
+    code: 'MERGE',
+    hint: 'Only campaigns of the same scenario with the same settings and versions can be merged.',
+  });
+}

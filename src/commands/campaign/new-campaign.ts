@@ -1,0 +1,76 @@
+import { availableParallelism, hostname } from 'node:os';
+import { wallNow } from '../../core/clock.js';
+import type { Scenario } from '../../scenario/file/schema.js';
+import { packagesOfRun } from '../../infra/images/packages.js';
+import { listPassThrough } from '../../cluster/topology/pass-through-settings.js';
+import type { StackSettings } from '../../cluster/components/settings.js';
+import { matrixAsText, type Dimension, type PlannedCell } from './matrix.js';
+import type { Campaign } from './campaign.js';
+import { dataOptionsOf } from '../../scenario/file/data.js';
+import { refuseIfOwned, thisOwner } from './resume.js';
+
+/** A campaign before its first round. */
+export function newCampaign(
+  scenario: Scenario,
+  cells: readonly PlannedCell[],
+  { runs, seed, dimensions }: { runs: number; seed: number; dimensions: readonly Dimension[] },
+): Campaign {
+  const { file, project } = scenario.stack;
+  return {
+    kind: 'campaign',
+    schemaVersion: 1,
+    scenario: scenario.name,
+    title: scenario.title,
+    profile: scenario.stack.profile,
+    ...(scenario.stack.replication === undefined ? {} : { replication: scenario.stack.replication }),
+    ...packagesOfRun(scenario.stack),
+    ...dataOptionsOf(scenario.stack),
+    ...(file === undefined ? {} : { stackFile: file }),
+    ...(project ? { projectOptions: project.options } : {}),
+    topology: project?.name ?? scenario.stack.topology,
+    load: scenario.load,
+    steps: scenario.steps,
+    seed,
+    runs,
+    matrix: matrixAsText(dimensions),
+    ...(scenario.stack.routes ? { routes: scenario.stack.routes } : {}),
+    ...(scenario.clientsOption === undefined ? {} : { clientsOption: scenario.clientsOption }),
+    state: 'running',
+    owner: thisOwner(),
+    startedAt: wallNow().toISOString(),
+    versions: null,
+    host: hostname(),
+    cores: availableParallelism(),
+    cells: cells.map(({ name, chosen, settings }) => ({
+      name,
+      chosen,
+      settings: storedSettings(settings),
+      rounds: [],
+    })),
+  };
+}
+
+/**
+ * Resumes a stored campaign; `runs` may raise its number of rounds. Rounds that ended with an error of the harness are
+ * run again.
+ * @throws UsageError `CAMPAIGN_RUNNING` while another process runs it.
+ */
+export function takeUp(stored: Campaign, runs: number | undefined, directory: string): Campaign {
+  if (stored.state === 'running') refuseIfOwned('campaign', directory, stored.owner);
+  // Workers may go on with other versions: those of the rounds so far have to be known then.
+  const versions = stored.versions ?? undefined;
+  const cells = stored.cells.map((cell) => ({
+    ...cell,
+    rounds: cell.rounds.filter(({ verdict }) => verdict !== 'error').map((round) => ({ versions, ...round })),
+  }));
+  return { ...stored, cells, runs: Math.max(stored.runs, runs ?? 0), state: 'running', owner: thisOwner() };
+}
+
+/** All settings by name; pass-through settings are stored as text. The packages are those of the whole campaign. */
+function storedSettings({
+  passThrough,
+  packages: _packages,
+  ...table
+}: StackSettings): Campaign['cells'][number]['settings'] {
+  return passThrough ? { ...table, ...listPassThrough(passThrough) } : table;
+}

@@ -1,0 +1,64 @@
+import { existsSync } from 'node:fs';
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { stringify } from 'yaml';
+import type { RunResult } from '../../../verdict/judge/run-result.js';
+import { formatCount } from '../../../verdict/report/format.js';
+import { createRunDirectory, directoryName } from '../../../run/output/directory.js';
+import type { Executor, Job, JobListener } from '../../../run/jobs/job.js';
+import type { LocalOptions } from '../../../run/jobs/local.js';
+import { inSharingOrder } from '../../../run/jobs/order.js';
+import type { Round } from '../campaign.js';
+import { newCampaign } from '../new-campaign.js';
+import type { Spread } from './collect.js';
+import { unpackRun } from './run-files.js';
+import type { SpreadOptions } from './spread-options.js';
+import { withWorkers, type SpreadContext } from './spread.js';
+
+/** Calls `use` with an executor whose jobs workers run. Their run directories come here. @throws as withWorkers */
+export function withQueueExecutor<T>(
+  { reuseStacks = false, ...options }: SpreadOptions & Pick<LocalOptions, 'reuseStacks'>,
+  context: SpreadContext,
+  use: (executor: Executor) => Promise<T>,
+): Promise<T> {
+  let [runs, spentMs] = [0, 0];
+  return withWorkers(options, context, async (collect) => {
+    const result = await use({
+      runAll: async (jobs, { onEnd }) => {
+        const spread = (reuseStacks ? inSharingOrder(jobs) : jobs).map((job) => queued(job, reuseStacks, onEnd));
+        await collect(spread);
+        runs += jobs.length;
+        spentMs += spread.reduce((sum, { campaign }) => sum + (campaign.cells[0]?.rounds[0]?.durationMs ?? 0), 0);
+      },
+    });
+    if (runs > 0)
+      context.log(`${formatCount(runs, 'run')} in ${formatCount(Math.ceil(spentMs / 60_000), 'machine minute')}`);
+    return result;
+  });
+}
+
+/** The tables of the queue hold a job as a campaign of one round. */
+function queued<J extends Job>(job: J, reuseStacks: boolean, onEnd: JobListener<J>['onEnd']): Spread {
+  const { settings, seed, loopShare, reproduce, out } = job;
+  const { name, stack } = job.scenario;
+  const scenario = { ...job.scenario, stack: { ...stack, fresh: stack.fresh || !reuseStacks } };
+  const cell = { name: '', chosen: {}, settings, scenario };
+  const campaign = newCampaign(scenario, [cell], { runs: 1, seed, dimensions: [] });
+  const take: Spread['take'] = async ({ round, files }) => {
+    const directory = job.createDirectory?.(false) ?? createRunDirectory(out, name, seed, freeSecond(out, name, round));
+    await unpackRun(files, directory.path);
+    directory.markLatest();
+    campaign.cells[0]?.rounds.push(round);
+    const result = JSON.parse(await readFile(directory.file('run.json'), 'utf8')) as RunResult;
+    await onEnd(job, { result, failure: null, directory: directory.path, repeatedAfter: round.repeatedAfter });
+  };
+  const stored = { campaign, scenario: stringify(scenario), argument: name, job: { loopShare, reproduce } };
+  return { ...stored, take, isResumable: false };
+}
+
+/** When a run began, or the next second whose directory is not taken: the same scenario may have begun elsewhere. */
+function freeSecond(out: string, scenario: string, { startedAt, seed }: Round): Date {
+  let at = new Date(startedAt);
+  while (existsSync(join(out, scenario, directoryName(at, seed)))) at = new Date(at.getTime() + 1000);
+  return at;
+}

@@ -1,0 +1,91 @@
+import { randomUUID } from 'node:crypto';
+import { Cleanup } from '../../../core/cleanup.js';
+import { connectEngine } from '../../../infra/docker/engine.js';
+import { parseQueueUrl, type QueueAddress } from './address.js';
+import { buildId } from './build-id.js';
+import { collectRounds, type Spread } from './collect.js';
+import { abandonedRuns, removeAbandoned } from './coordinators.js';
+import { holdRound } from './hold.js';
+import { startWorkers } from './local-workers.js';
+import { startQueueServer } from './queue-server.js';
+import { RoundQueue } from './round-queue.js';
+import { formatCount } from '../../../verdict/report/format.js';
+import { provideImages, type ImageNeeds } from '../../../infra/setup/stack-images.js';
+import { sweep } from '../../../run/stack/prepare-engine.js';
+import type { SpreadOptions } from './spread-options.js';
+import { startInSwarm } from './spread-swarm.js';
+
+export interface SpreadContext {
+  /** The images of all rounds. */
+  needs: readonly ImageNeeds[];
+  signal: AbortSignal;
+  log: (line: string) => void;
+}
+
+/** Has the missing rounds of campaigns run, and takes their results. @throws as collectRounds */
+export type Collect = (spread: readonly Spread[]) => Promise<void>;
+
+/**
+ * Calls `use` with workers that wait for rounds, and ends those that it started afterwards.
+ * @throws EnvironmentError without a queue, an engine or a Swarm, and the errors of `use`.
+ */
+export async function withWorkers<T>(
+  { workers = 0, swarm = false, queue: url, keepAll = false, allowCommands }: SpreadOptions,
+  { needs, signal, log }: SpreadContext,
+  use: (collect: Collect) => Promise<T>,
+): Promise<T> {
+  const given = url === undefined ? null : parseQueueUrl(url);
+  const cleanup = new Cleanup();
+  const flags = allowCommands ? ['--allow-commands'] : [];
+  const coordinator = randomUUID();
+  const connect = async () => {
+    const engine = await connectEngine();
+    await sweep(engine, log);
+    cleanup.add('the stacks of killed workers', () => sweep(engine, log));
+    return engine;
+  };
+  const startLocal = async () => {
+    if (given && workers === 0) return { address: given, checkWorkers: () => undefined };
+    const engine = await connect();
+    // Before the first run: a build by one worker would disturb the run of another.
+    await provideImages(engine, needs, { log, signal });
+    const address = given ?? (await startQueueServer(engine, cleanup, signal));
+    const local = startWorkers({ count: workers, flags }, address, cleanup, log);
+    // At a queue that was given, others may go on.
+    return { address, checkWorkers: given ? () => undefined : local.check };
+  };
+  try {
+    // First, so that no worker begins with the rounds of a killed command.
+    const opened = given && (await openShared(given, coordinator, cleanup, { signal, log }));
+    const { address, checkWorkers } = swarm
+      ? await startInSwarm(await connect(), { needs, given, flags, cleanup, signal, log })
+      : await startLocal();
+    const queue = opened ?? (await openQueue(address, cleanup));
+    // On this machine nothing has to be sent far.
+    const isWhole = keepAll || (given === null && !swarm);
+    const options = { queue, coordinator, keepAll: isWhole, signal, notify: log, checkWorkers };
+    return await use((spread) => collectRounds(spread, options));
+  } finally {
+    for (const left of await cleanup.close()) log(`not released: ${left}`);
+  }
+}
+
+async function openQueue(address: QueueAddress, cleanup: Cleanup): Promise<RoundQueue> {
+  const queue = await RoundQueue.open(address, buildId());
+  cleanup.add('the session at the queue', () => queue.close());
+  return queue;
+}
+
+/** Opens a queue that other commands use too. They see that this one lives, and it removes what killed ones left. */
+async function openShared(
+  address: QueueAddress,
+  coordinator: string,
+  cleanup: Cleanup,
+  { signal, log }: Pick<SpreadContext, 'signal' | 'log'>,
+): Promise<RoundQueue> {
+  const queue = await openQueue(address, cleanup);
+  cleanup.add('the lock of this command', holdRound(address, coordinator));
+  const removed = await removeAbandoned(queue, () => abandonedRuns(address), { signal });
+  if (removed > 0) log(`removed from the queue what a killed command had left: ${formatCount(removed, 'run')}`);
+  return queue;
+}

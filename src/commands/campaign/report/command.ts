@@ -1,0 +1,20 @@
+import { shellQuoted } from '../../../core/shell.js';
+import { formatChoices } from '../../../run/output/reproduce.js';
+import { DEFAULT_MAX_REGRESSION } from '../regression.js';
+import type { CampaignResult } from '../campaign.js';
+
+/**
+ * The command that repeats a campaign, with its comparison. `scenario` is the scenario's argument on the command line.
+ */
+export function commandOf(result: CampaignResult, scenario = result.scenario): string {
+  const { runs, seed, matrix, routes, comparison } = result;
+  const dimensions = Object.entries(matrix).map(([name, values]) => shellQuoted(`${name}=${values.join(',')}`));
+  const more = dimensions.length > 0 ? ` --matrix ${dimensions.join(' ')}` : '';
+  const on = routes ? ` --routes ${routes.join(',')}` : '';
+  const { baseline, maxRegression } = comparison ?? {};
+  const isChosen = maxRegression !== undefined && maxRegression !== DEFAULT_MAX_REGRESSION.text;
+  const most = isChosen ? ` --max-regression ${shellQuoted(maxRegression)}` : '';
+  const against = baseline === undefined ? '' : ` --baseline ${shellQuoted(baseline)}${most}`;
+  const base = `patroni-chaos campaign ${scenario}${formatChoices(result)} --runs ${runs} --seed ${seed}`;
+  return `${base}${on}${more}${against}`;
+}

@@ -1,0 +1,162 @@
+import asciichart from 'asciichart';
+import { sorted } from '../stats/quantile.js';
+import {
+  duration,
+  formatCount,
+  range,
+  VERDICT_LABELS,
+  formatProfile,
+  formatVersions,
+} from '../../../verdict/report/format.js';
+import { soft, strong, type Block } from '../../../verdict/report/document/model.js';
+import { joinGroups, toLines, type Screen } from '../../../verdict/report/document/terminal.js';
+import {
+  cell,
+  clip,
+  colorsFor,
+  columns,
+  LABEL_WIDTH,
+  labelled,
+  paragraph,
+} from '../../../verdict/report/terminal/text.js';
+import type { Colors } from '../../../verdict/report/terminal/text.js';
+import { valuesOf } from '../measures.js';
+import type { CampaignResult, Cell, Distribution } from '../campaign.js';
+import { asCounted, machineTimeOf } from '../hosts.js';
+import { formatBounds, MEASURE_LABELS } from '../format-measures.js';
+import type { RouteDistribution } from '../route-analysis.js';
+import { CAMPAIGN_ROUTE_COLUMNS, campaignRouteRows } from './routes.js';
+import { clientTable } from './clients.js';
+import { describeCampaignData } from './data.js';
+
+/** The final summary on a terminal: verdict first, then the distributions, then the next command. */
+export function renderCampaignSummary(all: CampaignResult, options: Screen & { directory: string }): string {
+  const result = asCounted(all);
+  const width = Math.max(40, options.width);
+  const c = colorsFor(options.color);
+  const lines = (block: Block): string[] => toLines(block, { width, color: options.color });
+  const sentences = [...(result.comparison?.cells ?? []), ...result.effects, ...result.hosts];
+  return joinGroups([
+    lines(head(result)),
+    lines({ list: sentences.map(({ sentence }) => sentence) }),
+    ...result.cells.map((one, index) => [
+      ...lines(distributionTable(one, result.analysis[index]?.distributions ?? [])),
+      ...chartLines(valuesOf(one, 'writeOutage'), width, c),
+    ]),
+    ...result.analysis.map(({ cell: name, routes = [] }) => routeLines(name, routes, width, c)),
+    lines(clientTable(result)),
+    lines(describeCampaignData(result)),
+    roundLines(result, width, c),
+    copied('report', `${options.directory.replace(/\/+$/, '')}/report.html`, width, c),
+  ]);
+}
+
+function head(result: CampaignResult): Block {
+  const { verdict, scenario, headline, versions, seed, comparison, state } = result;
+  const programs = versions ? formatVersions(versions) : 'versions unknown';
+  const cost = formatCount(Math.ceil(machineTimeOf(result.cells) / 60_000), 'machine minute');
+  return [
+    strong(`${VERDICT_LABELS[verdict]} ${scenario} ${headline}`, verdict),
+    state === 'interrupted' && { text: 'Interrupted: this is what there is.', tone: 'inconclusive' },
+    comparison?.warnings.map((text) => ({ text: `Note: ${text}.`, tone: 'inconclusive' })),
+    soft(`seed ${seed} · ${formatProfile(result)} · ${programs} · ${cost}`),
+  ];
+}
+
+function distributionTable({ name }: Cell, distributions: readonly Distribution[]): Block {
+  const cells = distributions.map((d) => {
+    const numbers = [duration(d.p50Ms), formatBounds(d.p50Interval), duration(d.p95Ms), duration(d.maxMs)];
+    return [MEASURE_LABELS[d.measure], ...numbers, range(d.predicted?.minMs, d.predicted?.maxMs)];
+  });
+  return cells.length > 0 && [strong(name), { columns: ['', 'p50', '95 % CI', 'p95', 'max', 'predicted'], cells }];
+}
+
+/** Columns of the table of routes, from a wide terminal to a narrow one. The page has all of them. */
+const LAYOUTS = [
+  [0, 1, 2, 3, 4, 5, 6],
+  [0, 1, 2, 3, 4, 5],
+  [0, 1, 2, 3, 4],
+  [0, 1, 2, 4],
+];
+const NARROWEST = [0, 2];
+const WIDEST_BAR = 24;
+
+/** The routes of a cell, the shortest median outage first, each with a bar of its median. */
+function routeLines(name: string, routes: readonly RouteDistribution[], width: number, c: Colors): string[] {
+  if (routes.length === 0) return [];
+  const rows = [CAMPAIGN_ROUTE_COLUMNS, ...campaignRouteRows(routes)];
+  const widths = (rows[0] ?? []).map((_, index) => Math.max(...rows.map((cells) => columns(cells[index] ?? ''))));
+  const widthOf = (layout: readonly number[]) => layout.reduce((sum, index) => sum + 2 + (widths[index] ?? 0), 0);
+  const shown = LAYOUTS.find((layout) => widthOf(layout) <= width) ?? NARROWEST;
+  const barWidth = Math.max(0, Math.min(WIDEST_BAR, width - widthOf(shown) - 2));
+  const longestMs = Math.max(1, ...routes.map(({ p50Ms }) => p50Ms ?? 0));
+  const lines = rows.map((cells, row) => {
+    const text = shown.map((index) => cell(cells[index] ?? '', widths[index] ?? 0)).join('  ');
+    const bar = row === 0 ? '' : '▇'.repeat(Math.round(((routes[row - 1]?.p50Ms ?? 0) / longestMs) * barWidth));
+    const line = clip(`  ${text}  ${bar}`.trimEnd(), width);
+    return row === 0 ? c.dim(line) : line;
+  });
+  return name === '' ? lines : [c.bold(clip(name, width)), ...lines];
+}
+
+const CHART_HEIGHT = 6;
+const LABEL = 8;
+/** Fewer rounds are easier to read in the list than in a chart. */
+const LEAST_CHARTED = 5;
+
+/** The write outages in ascending order; the slope shows their spread. */
+function chartLines(values: readonly number[], width: number, c: Colors): string[] {
+  const room = Math.min(width - LABEL - 2, 60);
+  if (values.length < LEAST_CHARTED || Math.max(...values) === 0) return [];
+  const ascending = sorted(values).map((ms) => ms / 1000);
+  const series = Array.from(
+    { length: room },
+    (_, column) => ascending[Math.floor((column / room) * ascending.length)] ?? 0,
+  );
+  const [low = 0, high = 0] = [series[0], series.at(-1)];
+  const spread = Math.max(high - low, 0.05);
+  const plot = asciichart.plot(series, {
+    min: low,
+    max: low + spread,
+    height: CHART_HEIGHT,
+    offset: 2,
+    format: (value) => value.toFixed(spread < 2 ? 2 : 1).padStart(LABEL - 1),
+  });
+  const ends = `shortest${' '.repeat(Math.max(1, room - 'shortest'.length - 'longest'.length))}longest`;
+  return [
+    '',
+    c.dim(clip(`  write outage of ${values.length} rounds in order of length, s`, width)),
+    ...plot.split('\n').map((text) => c.cyan(text.trimEnd())),
+    c.dim(`${' '.repeat(LABEL)}${ends}`),
+  ];
+}
+
+/** One mark per round, and a line for each round that did not pass. */
+function roundLines({ cells }: CampaignResult, width: number, c: Colors): string[] {
+  const mark = {
+    pass: c.green('✓'),
+    fail: c.red('✗'),
+    error: c.red('!'),
+    inconclusive: c.yellow('?'),
+    skipped: c.yellow('-'),
+  };
+  return cells.flatMap(({ name, rounds }) => {
+    if (rounds.length === 0) return [];
+    const marks = rounds.map(({ verdict }) => mark[verdict]).join('');
+    const listed = rounds.filter(({ verdict, leftOut }) => verdict !== 'pass' || leftOut !== null);
+    return [
+      `  ${c.dim(cell('rounds', LABEL_WIDTH))}${marks}${name === '' ? '' : `  ${c.dim(name)}`}`,
+      ...listed.flatMap((round) => {
+        const left = round.leftOut === null ? '' : ', not in the distributions';
+        const why = round.cause ?? round.leftOut ?? '';
+        return paragraph(`round ${round.round}: ${round.verdict}${left}. ${why}`, width, 2 + LABEL_WIDTH);
+      }),
+    ];
+  });
+}
+
+/** Text to be copied moves to its own line rather than being broken beside its label. */
+function copied(label: string, text: string, width: number, c: Colors): string[] {
+  if (columns(text) <= width - 2 - LABEL_WIDTH) return labelled(label, text, width, c.dim);
+  return [`  ${c.dim(label)}`, ...paragraph(text, width, columns(text) <= width - 2 ? 2 : 0)];
+}

@@ -1,0 +1,70 @@
+import { readFile } from 'node:fs/promises';
+import { join, resolve } from 'node:path';
+import { z } from 'zod';
+import { messageOf, UsageError } from '../../core/errors.js';
+import { shellQuoted } from '../../core/shell.js';
+import { newRunOwner, ownerState, parseRunLabel, runLabelOf } from '../../infra/docker/labels.js';
+import { writeWhole } from './store.js';
+
+/** The commands that have `--resume DIR`, with what each calls its work. */
+const WORK = { campaign: 'campaign', matrix: 'matrix', audit: 'audit', explore: 'search' };
+export type Resumable = keyof typeof WORK;
+
+const FILE = 'request.json';
+
+/** The label of this process. A directory that names it as its owner is locked for as long as the process lives. */
+export function thisOwner(): string {
+  return runLabelOf(newRunOwner(false));
+}
+
+/** @throws UsageError `CAMPAIGN_RUNNING`, `AUDIT_RUNNING` … while another process owns the directory. */
+export function refuseIfOwned(command: Resumable, directory: string, label = ''): void {
+  const owner = parseRunLabel(label);
+  if (!owner || owner.pid === process.pid || ownerState(owner) !== 'alive') return;
+  throw new UsageError(`the ${WORK[command]} in ${directory} is still running, as process ${owner.pid}`, {
+    code: `${command.toUpperCase()}_RUNNING`,
+  });
+}
+
+/** Stores what a command was asked to do, and locks its directory. A campaign has both in campaign.json. */
+export async function storeRequest(directory: string, request: object): Promise<void> {
+  const stored = { schemaVersion: 1, directory: process.cwd(), owner: thisOwner(), request };
+  await writeWhole(join(directory, FILE), `${JSON.stringify(stored, null, 2)}\n`);
+}
+
+/**
+ * Returns the stored request of a directory, and locks that.
+ * @throws as refuseIfOwned; UsageError `AUDIT_UNREADABLE` …, also where relative paths would mean other files.
+ */
+export async function resumeRequest<T extends object>(
+  command: Resumable,
+  directory: string,
+  request: z.ZodType<T>,
+): Promise<T> {
+  const [work, code] = [WORK[command], `${command.toUpperCase()}_UNREADABLE`];
+  const schema = z.object({
+    schemaVersion: z.literal(1),
+    directory: z.string(),
+    owner: z.string().optional(),
+    request,
+  });
+  const stored = await readFile(join(directory, FILE), 'utf8')
+    .then((text) => schema.parse(JSON.parse(text)))
+    .catch((error: unknown) => {
+      const why = error instanceof z.ZodError ? `its ${FILE} is that of another command` : messageOf(error);
+      const message = `expected the directory of ${work === 'audit' ? 'an' : 'a'} ${work}, got ${directory}: ${why}`;
+      throw new UsageError(message, { code, cause: error });
+    });
+  if (stored.directory !== process.cwd()) {
+    const hint = `There: ${resumeCommand(command, resolve(directory))}`;
+    throw new UsageError(`expected to resume in ${stored.directory}, where this ${work} began`, { code, hint });
+  }
+  refuseIfOwned(command, directory, stored.owner);
+  await storeRequest(directory, stored.request);
+  return stored.request;
+}
+
+/** The command line that runs what is missing. `options` are those that have to be given again. */
+export function resumeCommand(command: Resumable, directory: string, options = ''): string {
+  return `patroni-chaos ${command} --resume ${shellQuoted(directory)} ${options}`.trimEnd();
+}

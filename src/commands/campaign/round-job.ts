@@ -1,0 +1,66 @@
+import { readFile } from 'node:fs/promises';
+import type { Job } from '../../run/jobs/job.js';
+import type { LocalOutcome } from '../../run/jobs/local.js';
+import { formatChoices } from '../../run/output/reproduce.js';
+import type { Topology } from '../../cluster/topology/topology.js';
+import type { PlannedCell } from './matrix.js';
+import { loopOffsetOf, planRound, roundOf, sinceLastCycle, type RoundPlan } from './round.js';
+import type { CampaignStore } from './store.js';
+import type { Campaign, Round } from './campaign.js';
+
+/** What all rounds of a campaign share. */
+export interface RoundContext {
+  campaign: Campaign;
+  /** The cells of `campaign`, in the same order. */
+  cells: readonly PlannedCell[];
+  topology: Topology;
+  store: CampaignStore;
+  /** The scenario as it is given on the command line. */
+  argument: string;
+}
+
+export interface RoundJob extends Job {
+  plan: RoundPlan;
+  cell: { index: number; name: string };
+}
+
+/** The job of a round (from 1) in the cell with that index. */
+export function roundJob(context: RoundContext, index: number, round: number): RoundJob {
+  const { campaign, cells, topology, store, argument } = context;
+  const cell = cells[index];
+  if (!cell) throw new Error(`the campaign has no cell ${index}`);
+  const { name, scenario, settings } = cell;
+  const plan = planRound(campaign.seed, round);
+  const matrix = name === '' ? '' : ` --matrix ${name}`;
+  return {
+    plan,
+    cell: { index, name },
+    scenario,
+    topology,
+    settings,
+    seed: plan.seed,
+    loopShare: plan.loopShare,
+    reproduce: `patroni-chaos campaign ${argument}${formatChoices(campaign)} --runs 1 --seed ${plan.seed}${matrix}`,
+    out: store.path,
+    createDirectory: (isRepeat) => store.roundDirectory(index + 1, name, round, isRepeat ? 'inconclusive' : undefined),
+  };
+}
+
+/** What a campaign keeps of the outcome of a job. */
+export async function roundFrom({ plan }: RoundJob, outcome: LocalOutcome, store: CampaignStore): Promise<Round> {
+  const { result, events, stack, directory, repeatedAfter } = outcome;
+  const round = roundOf(plan, result, {
+    stack: Math.max(1, stack),
+    directory: store.inside(directory),
+    loopOffsetMs: loopOffsetOf(events),
+    sinceLoopMs: await sinceLoop(outcome),
+  });
+  return repeatedAfter === undefined ? round : { ...round, repeatedAfter };
+}
+
+async function sinceLoop({ result, directory }: LocalOutcome): Promise<number | null> {
+  const { T0 } = result.timings.milestones;
+  if (!T0 || result.leader.before === null) return null;
+  const log = await readFile(`${directory}/logs/${result.leader.before}.log`, 'utf8').catch(() => '');
+  return sinceLastCycle(log, Date.parse(result.startedAt) + T0.atMs);
+}

@@ -1,0 +1,135 @@
+import { seededRandom } from '../../core/random.js';
+import type { HistoryEvent } from '../../history/events.js';
+import type { Condition } from '../../verdict/judge/cluster/conditions.js';
+import { totalsOf } from '../../verdict/judge/outage/outage-totals.js';
+import type { RouteOutcome } from '../../verdict/judge/routes/route-types.js';
+import type { Check, RunResult } from '../../verdict/judge/run-result.js';
+import { MEASUREMENT_CHECKS } from '../../verdict/judge/verdict.js';
+import { HA_CYCLE } from '../../run/steps/ha-cycle.js';
+import { wallMsOf } from '../../infra/docker/container-log.js';
+import type { Campaign, Round, RoundRoute } from './campaign.js';
+import type { ClientOutcome } from '../../verdict/judge/routes/clients.js';
+
+/** What is known of a round before it runs. */
+export type RoundPlan = Pick<Round, 'round' | 'seed' | 'loopShare'>;
+
+/**
+ * Seeds are consecutive, and a round's seed alone decides it: `--runs 1 --seed <seed of round 7>` repeats round 7. The
+ * same round of another cell has the same seed, so cells differ only in their settings.
+ */
+export function planRound(campaignSeed: number, round: number): RoundPlan {
+  const seed = campaignSeed + round - 1;
+  // A random stream separate from the one that chooses targets: the phase must not depend on the chosen node.
+  return { round, seed, loopShare: seededRandom(seed ^ 0x5f3759df)() };
+}
+
+/** Why a round is left out whose outage has no end. Its other routes may have come back. */
+export const NO_END = 'the write outage did not end, or cannot be told';
+
+/**
+ * Why the times of a run do not enter a distribution; null if they do. A failed run's times do: a long outage is a
+ * measurement too.
+ */
+export function leftOutBecause(result: Pick<RunResult, 'verdict' | 'cause' | 'checks' | 'timings'>): string | null {
+  const doubtful = result.checks.find(
+    ({ name, verdict }) => MEASUREMENT_CHECKS.includes(name) && verdict === 'inconclusive',
+  );
+  if (doubtful) return reasonOf(doubtful);
+  if (result.verdict !== 'pass' && result.verdict !== 'fail') return result.cause ?? result.verdict;
+  if (result.timings.writeOutageMs === null) return NO_END;
+  return null;
+}
+
+/** Whether writes were still down when the round ended. It has no length then, and is in no distribution. */
+export function neverCameBack(round: Pick<Round, 'verdict' | 'writeOutageMs' | 'leftOut'>): boolean {
+  return round.verdict === 'fail' && round.writeOutageMs === null && !hasNoTimings(round);
+}
+
+/** Whether the judge could not compute the round's timings. Its outage may have had any length. */
+export function hasNoTimings({ leftOut }: Pick<Round, 'leftOut'>): boolean {
+  return leftOut?.startsWith('timings:') === true;
+}
+
+function reasonOf({ name, reason }: Check): string {
+  return reason === undefined ? name : `${name}: ${reason}`;
+}
+
+/** The part of a run's result that the campaign keeps. */
+export function roundOf(
+  plan: RoundPlan,
+  result: RunResult,
+  rest: Pick<Round, 'stack' | 'directory' | 'loopOffsetMs' | 'sinceLoopMs'>,
+): Round {
+  const { timings, leader } = result;
+  const phases = Object.entries(timings.phases).map(([name, { measuredMs, predictedMinMs, predictedMaxMs }]) => [
+    name,
+    { measuredMs, predictedMinMs, predictedMaxMs },
+  ]);
+  return {
+    ...plan,
+    ...rest,
+    startedAt: result.startedAt,
+    durationMs: result.durationMs,
+    verdict: result.verdict,
+    cause: result.cause,
+    leftOut: leftOutBecause(result),
+    leader: { before: leader.before, after: leader.after },
+    writeOutageMs: timings.writeOutageMs,
+    writeOutages: totalsOf(timings),
+    writeOutagePredicted: timings.writeOutagePredicted,
+    phases: Object.fromEntries(phases) as Round['phases'],
+    lostWrites: result.writes.lost,
+    staleWrites: result.splitBrain.staleWrites,
+    conditions: result.conditions,
+    ...(result.data && { data: result.data }),
+    ...(result.clients ? { clients: result.clients.map(clientOf) } : {}),
+    ...(result.routes
+      ? { routes: Object.fromEntries(result.routes.map((route) => [route.name, routeOf(route)])) }
+      : {}),
+  };
+}
+
+/** The conditions that flatter the numbers of any round, each once. */
+export function conditionsOfRounds({ cells }: Pick<Campaign, 'cells'>): Condition[] {
+  const all = cells.flatMap(({ rounds }) => rounds).flatMap(({ conditions = [] }) => conditions);
+  return [...new Map(all.map((condition) => [condition.text, condition])).values()];
+}
+
+function clientOf({ name, state, outageMs, excessMs, lost, doubled }: ClientOutcome) {
+  return { name, state, outageMs, excessMs, lost, doubled };
+}
+
+function routeOf(route: RouteOutcome): RoundRoute {
+  const { writeOutageMs, readOutageMs = null, routing, steady, newLeader, misroutes, reads, stillHung } = route;
+  return {
+    writeOutageMs,
+    readOutageMs,
+    routingMs: routing?.measuredMs ?? null,
+    openMs: steady?.openMs ?? null,
+    addedMs: steady?.addedMs ?? null,
+    newSessions: newLeader?.sessions ?? null,
+    misroutes,
+    staleReads: reads?.stale ?? 0,
+    stillHung: stillHung?.sessions ?? 0,
+  };
+}
+
+/** The delay between the end of a leader's HA cycle and the start of the faults, in ms. */
+export function loopOffsetOf(events: readonly HistoryEvent[]): number {
+  const faults = events.find((event) => event.kind === 'phase' && event.phase === 'faults');
+  return faults?.kind === 'phase' ? (faults.loopOffsetMs ?? 0) : 0;
+}
+
+/**
+ * The time (ms) between the leader's last HA cycle and the fault, read from the log with the engine's timestamps. It is
+ * the actual value of the random phase. Null where the log has no such line.
+ */
+export function sinceLastCycle(log: string, faultAtEpochMs: number): number | null {
+  let last: number | null = null;
+  for (const line of log.split('\n')) {
+    if (!HA_CYCLE.test(line)) continue;
+    const at = wallMsOf(line);
+    if (at <= faultAtEpochMs) last = at;
+  }
+  return last === null ? null : faultAtEpochMs - last;
+}

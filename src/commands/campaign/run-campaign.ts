@@ -1,0 +1,78 @@
+import { asChaosError, BaselineError, type ChaosError } from '../../core/errors.js';
+import type { RunView } from '../../run/jobs/job.js';
+import type { LocalExecutor, LocalOutcome } from '../../run/jobs/local.js';
+import { analyse } from './analyse.js';
+import { roundFrom, roundJob, type RoundContext, type RoundJob } from './round-job.js';
+import type { Campaign, CampaignResult, Comparison, Round } from './campaign.js';
+
+/** `campaign` has the request and the results so far; rounds are added as they finish. */
+export interface CampaignOptions extends RoundContext {
+  signal: AbortSignal;
+  /** Called after the last round. */
+  compare: (campaign: Campaign) => Comparison | null;
+  reporter: CampaignReporter;
+}
+
+/** Reports progress to the user. */
+export interface CampaignReporter {
+  openView: (job: RoundJob) => RunView;
+  roundEnds: (cell: string, round: Round) => void;
+}
+
+export interface CampaignOutcome {
+  result: CampaignResult;
+  /** Why the campaign ended early; null if it is complete. */
+  failure: ChaosError | null;
+}
+
+/** After this many harness errors in a row, or one without a stack, the campaign stops: the next round would fail too. */
+const MOST_ERRORS = 3;
+
+/** Runs the missing rounds of a campaign in this process. Even after an error it writes the results so far. */
+export function runCampaign(options: CampaignOptions, executor: LocalExecutor): Promise<CampaignOutcome> {
+  const { campaign, store, signal, reporter } = options;
+  const jobs = campaign.cells.flatMap(({ name, rounds }, cell) =>
+    missingRounds(rounds, campaign.runs).map((round) => ({ ...roundJob(options, cell, round), stackGroup: name })),
+  );
+  const stacksBefore = Math.max(0, ...campaign.cells.flatMap(({ rounds }) => rounds.map(({ stack }) => stack)));
+  let errors = 0;
+  const onEnd = async (job: RoundJob, outcome: LocalOutcome) => {
+    const { failure, result, events, directory, stack } = outcome;
+    if (signal.aborted) store.putAside(directory);
+    signal.throwIfAborted();
+    const round = await roundFrom(job, { ...outcome, stack: stacksBefore + stack }, store);
+    const hadStack = events.some(({ kind }) => kind === 'run-start');
+    if (hadStack) campaign.versions ??= result.versions;
+    campaign.cells[job.cell.index]?.rounds.push(round);
+    await store.write(analyse(campaign));
+    reporter.roundEnds(job.cell.name, round);
+    // A busy machine makes rounds inconclusive, and may be idle again for the next one.
+    errors = failure && !(failure instanceof BaselineError) ? errors + 1 : 0;
+    if (failure && errors >= (hadStack ? MOST_ERRORS : 1)) throw failure;
+  };
+  return recordCampaign(options, () => executor.runAll(jobs, { openView: reporter.openView, onEnd }));
+}
+
+/** Keeps the record of a campaign from before its next round until it is complete, or until `makeRounds` fails. */
+export async function recordCampaign(
+  { campaign, store, signal, compare }: Pick<CampaignOptions, 'campaign' | 'store' | 'signal' | 'compare'>,
+  makeRounds: () => Promise<void>,
+): Promise<CampaignOutcome> {
+  let failure: ChaosError | null = null;
+  await store.write(analyse(campaign));
+  try {
+    await makeRounds();
+  } catch (error) {
+    failure = asChaosError(signal.aborted ? signal.reason : error);
+  }
+  campaign.state = failure ? 'interrupted' : 'complete';
+  const result = analyse(campaign, failure ? null : compare(campaign));
+  await store.write(result);
+  return { result, failure };
+}
+
+/** Numbers of the rounds that have not been run yet. */
+export function missingRounds(done: readonly Pick<Round, 'round'>[], runs: number): number[] {
+  const made = new Set(done.map(({ round }) => round));
+  return Array.from({ length: runs }, (_, index) => index + 1).filter((round) => !made.has(round));
+}

@@ -1,0 +1,109 @@
+import { existsSync, renameSync } from 'node:fs';
+import { rename, writeFile } from 'node:fs/promises';
+import { join, relative } from 'node:path';
+import { messageOf, UsageError } from '../../core/errors.js';
+import { readUserText } from '../../core/user-text.js';
+import { createCommandDirectory, makeRunDirectory, type RunDirectory } from '../../run/output/directory.js';
+import { orRefuse } from '../../run/output/write-file.js';
+import { scenarioArgument } from '../../scenario/file/argument.js';
+import { toHtml } from '../../verdict/report/document/html.js';
+import { toMarkdown } from '../../verdict/report/document/markdown.js';
+import { campaignPage } from './report/page.js';
+import { campaignSchema, type Campaign, type CampaignResult } from './campaign.js';
+
+const RECORD = 'campaign.json';
+const MAX_MIB = 64;
+
+/** A campaign's directory, `DIR/<scenario>/campaigns/<UTC time>-<seed>/`, with its rounds in `rounds/`. */
+export class CampaignStore {
+  /** `argument`: the scenario on the command line, where that is another machine's; by default from scenario.yaml. */
+  constructor(
+    readonly path: string,
+    private readonly argument?: string,
+  ) {}
+
+  /** @throws EnvironmentError CAMPAIGN_DIRECTORY if it cannot be created. */
+  static create(out: string, scenario: string, seed: number, startedAt: Date): CampaignStore {
+    const name = { startedAt: startedAt.toISOString(), seed };
+    return new CampaignStore(createCommandDirectory(join(out, scenario, 'campaigns'), name, 'CAMPAIGN_DIRECTORY'));
+  }
+
+  file(name: string): string {
+    return join(this.path, name);
+  }
+
+  /** Creates the directory of a round. An existing one is of a round that did not count, and is renamed. */
+  roundDirectory(cellNumber: number, cellName: string, round: number, why?: string): RunDirectory {
+    const parent = cellName === '' ? 'rounds' : join('rounds', `${cellNumber}-${cellName.replace(/[^\w=.]+/g, '-')}`);
+    const path = this.file(join(parent, String(round).padStart(2, '0')));
+    if (existsSync(path)) this.putAside(path, why);
+    return makeRunDirectory(path);
+  }
+
+  /** Renames the directory of a round, with `why` at its end: it is kept as evidence, but does not count. */
+  putAside(path: string, why = 'interrupted'): void {
+    let aside = `${path}-${why}`;
+    for (let count = 2; existsSync(aside); count++) aside = `${path}-${why}-${count}`;
+    renameSync(path, aside);
+  }
+
+  /** The scenario's argument on the command line. */
+  async scenarioArgument({ scenario }: Pick<Campaign, 'scenario'>): Promise<string> {
+    return this.argument ?? scenarioArgument(this.file('scenario.yaml'), scenario);
+  }
+
+  /** A path relative to the campaign's directory, as its reports link to it. */
+  inside(path: string): string {
+    return relative(this.path, path);
+  }
+
+  /**
+   * Writes campaign.json and both reports. A round counts once it is in campaign.json, which is replaced atomically.
+   */
+  async write(result: CampaignResult): Promise<void> {
+    const scenario = await this.scenarioArgument(result);
+    await writeWhole(this.file(RECORD), `${JSON.stringify(result, null, 2)}\n`);
+    await writeWhole(this.file('report.html'), toHtml(campaignPage(result, scenario)));
+    await writeWhole(this.file('report.md'), toMarkdown(campaignPage(result, scenario)));
+  }
+}
+
+/** Writes a file atomically. @throws EnvironmentError REPORT_WRITE */
+export async function writeWhole(path: string, text: string | Buffer): Promise<void> {
+  const fresh = `${path}.${process.pid}`;
+  await orRefuse(path, () => writeFile(fresh, text).then(() => rename(fresh, path)));
+}
+
+/**
+ * Reads a stored campaign: a campaign.json or a baseline.
+ * @throws UsageError `CAMPAIGN_UNREADABLE` if the file cannot be read, `CAMPAIGN_INVALID` if it holds no campaign.
+ */
+export async function readCampaign(path: string): Promise<Campaign> {
+  let text: string;
+  try {
+    text = await readUserText(path, 'a stored campaign', MAX_MIB);
+  } catch (error) {
+    throw new UsageError(messageOf(error), { code: 'CAMPAIGN_UNREADABLE', cause: error, hint: READ_HINT });
+  }
+  const parsed = campaignSchema.safeParse(parseJson(text));
+  if (parsed.success) return parsed.data;
+  const [issue] = parsed.error.issues;
+  const where = issue && issue.path.length > 0 ? ` at ${issue.path.join('.')}: ${issue.message}` : '';
+  const message = `expected a campaign of this version in ${path}, got something else${where}`;
+  throw new UsageError(message, { code: 'CAMPAIGN_INVALID', hint: READ_HINT });
+}
+
+const READ_HINT = 'Use a file of `campaign --save-baseline FILE`, or the campaign.json of a campaign’s directory.';
+
+function parseJson(text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch {
+    return null;
+  }
+}
+
+/** @throws UsageError as `readCampaign`. */
+export function readCampaignDirectory(directory: string): Promise<Campaign> {
+  return readCampaign(join(directory, RECORD));
+}

@@ -1,0 +1,65 @@
+import { mkdir } from 'node:fs/promises';
+import { join } from 'node:path';
+import { asChaosError, type ChaosError } from '../../core/errors.js';
+import type { Suite } from '../../infra/images/packages.js';
+import { toHtml } from '../../verdict/report/document/html.js';
+import { toMarkdown } from '../../verdict/report/document/markdown.js';
+import { matrixPage } from '../../verdict/report/suite-matrix/page.js';
+import { suiteMatrix, type SuiteMatrix, type SuiteRuns } from '../../verdict/report/suite-matrix/matrix.js';
+import { conclusiveRuns, foundRun } from '../../run/output/find-runs.js';
+import type { Job, JobContext, JobListener, JobOutcome } from '../../run/jobs/job.js';
+import { writeIndex } from '../../run/output/reports.js';
+import { withExecutor, type ExecutorOptions } from './executor.js';
+import { writeWhole } from './store.js';
+
+export interface MatrixOptions extends ExecutorOptions {
+  /** Has a folder for each release. */
+  out: string;
+  /** Keep the runs in `out` that passed or failed, and run only the rest. */
+  resume: boolean;
+}
+
+/** Runs the jobs of each Debian release, and writes the pages that compare them. It ends at the first error. */
+export async function runMatrix(
+  releases: readonly { suite: Suite; jobs: readonly Job[] }[],
+  options: MatrixOptions,
+  { signal, log, progressOf }: JobContext & { progressOf: (jobs: readonly Job[]) => JobListener<Job> },
+): Promise<{ matrix: SuiteMatrix; outcomes: JobOutcome[]; failure: ChaosError | null }> {
+  const { out, resume } = options;
+  const columns: SuiteRuns[] = [];
+  const outcomes: JobOutcome[] = [];
+  let failure: ChaosError | null = null;
+  for (const { suite, jobs } of releases) {
+    const folder = join(out, suite);
+    const kept = resume ? await conclusiveRuns(folder, jobs, out) : [];
+    const done = kept.map(({ result, path }): JobOutcome => ({ result, failure: null, directory: join(out, path) }));
+    const left = jobs.filter(({ scenario }) => !kept.some(({ result }) => result.scenario === scenario.name));
+    if (left.length > 0 && !signal.aborted && !failure) {
+      log(`${suite}:${resume ? ` ${left.length} of ${jobs.length} are left to run` : ''}`);
+      const progress = progressOf(left);
+      const onEnd: JobListener<Job>['onEnd'] = (job, { events: _events, ...outcome }) => {
+        done.push(outcome);
+        return progress.onEnd(job, outcome);
+      };
+      failure = await withExecutor(options, { jobs: left, signal, log }, (executor) =>
+        executor.runAll(left, { ...progress, onEnd }),
+      ).then(() => null, asChaosError);
+    }
+    if (done.length === 0) continue;
+    const order = jobs.map(({ scenario }) => scenario.name);
+    done.sort((a, b) => order.indexOf(a.result.scenario) - order.indexOf(b.result.scenario));
+    const runsFrom = (base: string) => done.map(({ result, directory }) => foundRun(result, directory, base));
+    outcomes.push(...done);
+    columns.push({ suite, runs: runsFrom(out) });
+    // After each release, so that an interrupted matrix shows what there is.
+    await writeIndex(folder, runsFrom(folder));
+    await writeMatrix(out, suiteMatrix(columns));
+  }
+  return { matrix: suiteMatrix(columns), outcomes, failure: signal.aborted ? asChaosError(signal.reason) : failure };
+}
+
+async function writeMatrix(folder: string, matrix: SuiteMatrix): Promise<void> {
+  await mkdir(folder, { recursive: true });
+  await writeWhole(join(folder, 'index.html'), toHtml(matrixPage(matrix)));
+  await writeWhole(join(folder, 'index.md'), toMarkdown(matrixPage(matrix)));
+}

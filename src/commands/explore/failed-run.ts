@@ -1,0 +1,40 @@
+import { existsSync } from 'node:fs';
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { UsageError } from '../../core/errors.js';
+import type { RunResult } from '../../verdict/judge/run-result.js';
+import { tellingCheck } from '../../verdict/judge/verdict.js';
+import { parseResult } from '../../verdict/report/run-index/parse.js';
+import { loadScenarioFile } from '../../scenario/file/load.js';
+import { asWritten, withoutDefaults, type Written } from './written.js';
+
+export interface FailedRun {
+  directory: string;
+  result: RunResult;
+  /** The most telling of those that failed. */
+  check: string;
+  scenario: Written;
+}
+
+/** @throws UsageError `RUN_DIRECTORY_INVALID` for anything but a failed run on a stack of ours */
+export async function readFailedRun(directory: string): Promise<FailedRun> {
+  const refusal = (got: string, hint: string): UsageError =>
+    new UsageError(`expected the directory of a failed run, got ${directory}: ${got}`, {
+      code: 'RUN_DIRECTORY_INVALID',
+      hint,
+    });
+  const usual = 'Use the directory that `patroni-chaos run` prints at the end, e.g. reports/leader-kill/latest.';
+  const missing = ['run.json', 'scenario.yaml'].find((name) => !existsSync(join(directory, name)));
+  if (missing !== undefined) throw refusal(`it has no ${missing}`, usual);
+  const parsed = parseResult(await readFile(join(directory, 'run.json'), 'utf8'));
+  if ('why' in parsed) throw refusal(parsed.why, usual);
+  const { result } = parsed;
+  const check = result.verdict === 'fail' ? tellingCheck('fail', result.checks)?.name : undefined;
+  if (check === undefined) throw refusal(`its verdict is ${result.verdict}`, usual);
+  const { scenario } = await loadScenarioFile(join(directory, 'scenario.yaml'), { hasRun: true });
+  if (scenario.stack.project || (scenario.steps.length === 0 && result.faults.length > 0)) {
+    const hint = 'Make a twin with `patroni-chaos import`, run a scenario with --stack, and shrink that run.';
+    throw refusal('it was made on a cluster of yours, which shrinking would break dozens of times', hint);
+  }
+  return { directory, result, check, scenario: withoutDefaults(asWritten(scenario)) };
+}

@@ -1,0 +1,66 @@
+/// <reference lib="esnext.disposable" preserve="true" />
+import type { ScenarioInput } from '../../scenario/file/schema.js';
+import type { RunOutcome } from './outcome.js';
+import type { RunScenarioOptions } from './run-scenario.js';
+
+/** A step, as written in a scenario. */
+export type StepInput = NonNullable<ScenarioInput['steps']>[number];
+/** A step that injects a fault. */
+export type FaultInput = Extract<StepInput, { fault: string }>;
+
+/** The keys of a scenario without its steps, and the options of a run. */
+export interface ClusterOptions
+  extends
+    Omit<RunScenarioOptions, 'clients'>,
+    Partial<Omit<ScenarioInput, 'stack' | 'steps' | 'rounds' | 'expect' | 'clients' | 'clientsOption'>> {
+  /** A scenario's `stack`, or the path of a stack file such as the twin that `patroni-chaos import` writes. */
+  stack?: string | ScenarioInput['stack'];
+  /** In the place of the stack's `data`: a size such as `1GB`, SQL files or a pg_dump archive. */
+  data?: string | readonly string[] | undefined;
+  /** Real drivers in the same run: a scenario's `clients`, or what `--clients` takes. */
+  clients?: string | Exclude<ScenarioInput['clients'], string>;
+  /** By default any leader and any outage pass, and only the loss that the replication mode allows. */
+  expect?: Partial<ScenarioInput['expect']> | undefined;
+}
+
+/** URLs in libpq's form, with the password of the application's user, who owns the database. */
+export interface ConnectionStrings {
+  /** Leads to the leader, also after a failover. Without a proxy it lists the hosts, which `pg` cannot read. */
+  readonly connectionString: string;
+  readonly readOnlyConnectionString: string;
+}
+
+/**
+ * A running cluster that is observed and under the harness's load. Steps run in the order of the calls. One that a
+ * scenario could not have is refused with a UsageError `STEP_INVALID`, and the cluster stays usable.
+ */
+export interface TestCluster extends ConnectionStrings, AsyncDisposable {
+  /** The further routes of `stack.routes`, by name. */
+  readonly routes: Readonly<Record<string, ConnectionStrings>>;
+  /** The superuser's URL for each Patroni node, by name. It bypasses all proxies. */
+  readonly nodes: Readonly<Record<string, string>>;
+  /** The run directory. It has the reports once the cluster is down. */
+  readonly directory: string;
+  /** The node that has the leader key now; null: none. */
+  readonly leader: () => string | null;
+  /** Resolves with the nodes that the fault hit, when it has taken effect and its `hold` is over. */
+  readonly inject: (fault: FaultInput) => Promise<string[]>;
+  /**
+   * Resolves with the new leader, when another node than at the last fault leads and takes writes.
+   * @throws EnvironmentError `WAIT_TIMEOUT`
+   */
+  readonly waitForFailover: () => Promise<string>;
+  /** Undoes the fault with this id, or all that are in force. */
+  readonly heal: (id?: string) => Promise<void>;
+  /** Resolves when one node takes writes and all others stream from it. @throws EnvironmentError `WAIT_TIMEOUT` */
+  readonly waitForRecovery: () => Promise<void>;
+  /** Runs any step of a scenario. @throws ChaosError `STEP_MISSED` if its outcome is not the expected one. */
+  readonly step: (step: StepInput) => Promise<void>;
+  /**
+   * Heals, waits for the recovery, removes the cluster and judges the run. A violated expectation is a verdict.
+   * @throws UsageError `SCENARIO_INVALID` in place of a pass, if `expect` does not fit the steps that were taken.
+   */
+  readonly finish: () => Promise<RunOutcome>;
+  /** Removes the cluster without waiting for its recovery, as `await using` does. Does nothing after `finish`. */
+  readonly stop: () => Promise<void>;
+}

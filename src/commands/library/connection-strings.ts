@@ -1,0 +1,44 @@
+import { writeFileSync } from 'node:fs';
+import { isIPv6 } from 'node:net';
+import { resolve } from 'node:path';
+import type { Targets } from '../../run/load/targets.js';
+import type { RouteTarget } from '../../scenario/workload/dial.js';
+import type { ConnectionStrings, TestCluster } from './cluster.js';
+
+/** The addresses and logins of the harness's own load, as URLs. A stack's authority is written to `directory`. */
+export function connectionStringsOf(
+  targets: Targets,
+  directory: string,
+): ConnectionStrings & Pick<TestCluster, 'routes' | 'nodes'> {
+  const authority = targets.readWrite.tls?.ca;
+  const file = resolve(directory, 'ca.crt');
+  if (typeof authority === 'string') writeFileSync(file, authority);
+  const ssl = authority ? `sslmode=verify-full&sslrootcert=${encodeURIComponent(file)}` : 'sslmode=require';
+  const nodes = Object.entries(targets.direct).map(
+    ([name, node]) =>
+      [name, urlOf({ ...node, hosts: [node], targetSessionAttrs: 'any', isBalanced: false }, ssl)] as const,
+  );
+  return {
+    ...ofRoute(targets, ssl),
+    routes: Object.fromEntries(targets.routes.map((route) => [route.name, ofRoute(route, ssl)])),
+    nodes: Object.fromEntries(nodes),
+  };
+}
+
+function ofRoute({ readWrite, readOnly }: Pick<Targets, 'readWrite' | 'readOnly'>, ssl: string): ConnectionStrings {
+  return { connectionString: urlOf(readWrite, ssl), readOnlyConnectionString: urlOf(readOnly, ssl) };
+}
+
+function urlOf(
+  { user, password = '', hosts, database, targetSessionAttrs, isBalanced, tls }: RouteTarget,
+  ssl: string,
+): string {
+  const login = `${encodeURIComponent(user)}:${encodeURIComponent(password)}`;
+  const addresses = hosts.map(({ host, port }) => `${isIPv6(host) ? `[${host}]` : host}:${port}`).join(',');
+  const query = [
+    ...(targetSessionAttrs === 'any' ? [] : [`target_session_attrs=${targetSessionAttrs}`]),
+    ...(isBalanced ? ['load_balance_hosts=random'] : []),
+    ...(tls ? [ssl] : []),
+  ].join('&');
+  return `postgresql://${login}@${addresses}/${encodeURIComponent(database)}${query && `?${query}`}`;
+}

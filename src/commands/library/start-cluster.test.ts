@@ -1,0 +1,50 @@
+import { Client } from 'pg';
+import { expect, it } from 'vitest';
+import type { Targets } from '../../run/load/targets.js';
+import type { ClusterOptions } from './cluster.js';
+import { connectionStringsOf } from './connection-strings.js';
+import { startCluster } from './start-cluster.js';
+
+it.for([
+  [{ stak: {} }, /stak/],
+  [{ steps: [] }, /no steps or rounds/],
+  [{ stack: 'missing.yaml' }, /missing\.yaml/],
+  [{ stack: { topology: 'haprox' } }, /got haprox/],
+  [{ data: 'missing.sql' }, /missing\.sql, which is not there/],
+  [{ clients: 'cobol' }, /cobol/],
+  [{ clients: ['cobol'] }, /cobol/],
+  [{ profile: 'quick' }, /quick/],
+  [{ expect: { leader: 'moves' } }, /got "moves"/],
+  [{ seed: 1, expect: { leader: 'changes' } }, /interrupted by its caller/],
+] as const)('checks %j before it starts anything', async ([options, message]) => {
+  await expect(startCluster({ ...(options as ClusterOptions), signal: AbortSignal.abort() })).rejects.toThrow(message);
+});
+
+it('writes URLs for proxies, lists of hosts and nodes', () => {
+  const node = { host: '127.0.0.1', port: 5000, user: 'app', password: 'p@/:%', database: 'shop' };
+  const proxy = { ...node, hosts: [node], targetSessionAttrs: 'any' };
+  const list = { ...proxy, password: 'p', hosts: [node, { host: '::1', port: 5001 }] };
+  const routes = [
+    {
+      name: 'libpq',
+      readWrite: { ...list, targetSessionAttrs: 'read-write' },
+      readOnly: { ...list, isBalanced: true },
+    },
+  ];
+  const urls = connectionStringsOf(
+    {
+      readWrite: proxy,
+      readOnly: proxy,
+      routes,
+      direct: { a: node },
+    } as unknown as Targets,
+    '.',
+  );
+  const { host, port, user, password, database } = new Client(urls.connectionString);
+  expect({ host, port, user, password, database }).toEqual(node);
+  expect(urls.nodes).toEqual({ a: urls.connectionString });
+  expect(urls.routes['libpq']).toEqual({
+    connectionString: 'postgresql://app:p@127.0.0.1:5000,[::1]:5001/shop?target_session_attrs=read-write',
+    readOnlyConnectionString: 'postgresql://app:p@127.0.0.1:5000,[::1]:5001/shop?load_balance_hosts=random',
+  });
+});

@@ -1,0 +1,112 @@
+import { ChaosError, EnvironmentError, ExitCode, InterruptedError, UsageError } from '../../core/errors.js';
+import { formatDuration } from '../../core/units.js';
+import type { HistoryEvent } from '../../history/events.js';
+import type { RunState } from '../../run/run-state.js';
+import type { Targets } from '../../run/load/targets.js';
+import { checkScenario, type StackContext } from '../../scenario/file/check.js';
+import { loadProfile } from '../../cluster/topology/profile.js';
+import { topologyOf } from '../../cluster/topology/topology.js';
+import { clusterScenario } from './cluster-scenario.js';
+import type { ClusterOptions, TestCluster } from './cluster.js';
+import { connectionStringsOf } from './connection-strings.js';
+import type { RunOutcome } from './outcome.js';
+import { prepareAndRun } from './prepare-and-run.js';
+import { StepQueue } from './step-queue.js';
+
+/** A run that waits for its steps. */
+interface WaitingRun {
+  run: RunState;
+  targets: Targets;
+  context: StackContext;
+  queue: StepQueue;
+  running: Promise<RunOutcome>;
+}
+
+/**
+ * Starts a real cluster for your own code, and resolves when it takes writes. End it with `finish` or `stop`, or
+ * declare it with `await using`.
+ * @throws ChaosError as `runScenario` does, and when the cluster does not come up. Nothing is left running then.
+ */
+export async function startCluster(options: ClusterOptions = {}): Promise<TestCluster> {
+  const scenario = await clusterScenario(options);
+  const profile = await loadProfile(scenario.stack.profile);
+  const context = { topology: await topologyOf(scenario.stack), profile };
+  return new Promise((resolve, reject) => {
+    const running = prepareAndRun(
+      () => scenario,
+      options,
+      (run, targets) => {
+        const queue = new StepQueue(run, context);
+        resolve(clusterOf({ run, targets, context, queue, running }));
+        return queue;
+      },
+    );
+    running.then(throwEnded).catch(reject);
+  });
+}
+
+function clusterOf(waiting: WaitingRun): TestCluster {
+  const { run, targets, queue, running } = waiting;
+  const completed = (step: Promise<HistoryEvent[]>) =>
+    Promise.race([step, running.then(throwEnded)]).then(requireReached);
+  const step: TestCluster['step'] = async (input) => {
+    await completed(queue.add(input));
+  };
+  let finishing: Promise<RunOutcome> | undefined;
+  const stop = async () => {
+    // `return cluster.finish()` leaves the scope of `await using` before the run is over.
+    if (!finishing) run.crash(new InterruptedError('its caller'));
+    await running;
+  };
+  return {
+    ...connectionStringsOf(targets, run.directory.path),
+    directory: run.directory.path,
+    leader: () => run.view.leader,
+    step,
+    inject: async (fault) => {
+      const events = await completed(queue.add(fault));
+      return events.flatMap((event) => (event.kind === 'fault' && event.stage === 'effective' ? [event.node] : []));
+    },
+    waitForFailover: async () => {
+      await step({ wait: 'until-failover' });
+      return run.view.lastLeader ?? '';
+    },
+    heal: async (id = 'all') => {
+      await completed(id === 'all' ? queue.healAll() : queue.add({ heal: id }));
+    },
+    waitForRecovery: () => step({ wait: 'until-recovered' }),
+    finish: () => (finishing ??= finish(waiting)),
+    stop,
+    [Symbol.asyncDispose]: stop,
+  };
+}
+
+async function finish({ run, context, queue, running }: WaitingRun): Promise<RunOutcome> {
+  queue.close();
+  const outcome = await running;
+  // An expectation that does not fit may never have been judged.
+  const issues = outcome.result.verdict === 'pass' ? checkScenario(run.options.scenario, context) : [];
+  if (issues.length === 0) return outcome;
+  const lines = issues.map(({ path, message }) => `${path.join('.')}: ${message}`);
+  throw new UsageError(lines.join('\n'), { code: 'SCENARIO_INVALID' });
+}
+
+function throwEnded({ failure }: RunOutcome): never {
+  throw failure ?? new UsageError('the cluster is gone: finish() was called before', { code: 'CLUSTER_FINISHED' });
+}
+
+/** A scenario leaves a missed outcome to the judge. The caller's next line relies on it, so here it also throws. */
+function requireReached(events: HistoryEvent[]): HistoryEvent[] {
+  const stages = events.filter((event) => event.kind === 'step');
+  // An earlier step in the background may have ended meanwhile.
+  const own = new Set(stages.filter(({ stage }) => stage === 'began').map(({ action }) => action));
+  const wrong = stages.find((stage) => own.has(stage.action) && stage.missed !== undefined);
+  if (wrong) {
+    const message = `${wrong.label}: expected ${wrong.missed}, got ${wrong.outcome}`;
+    throw new ChaosError(message, { code: 'STEP_MISSED', exitCode: ExitCode.violated });
+  }
+  const missed = events.filter((event) => event.kind === 'waited').find(({ reached }) => !reached);
+  if (!missed) return events;
+  const message = `waited ${formatDuration(missed.t - missed.fromMs)} for "${missed.what}", last saw: ${missed.saw}`;
+  throw new EnvironmentError(message, { code: 'WAIT_TIMEOUT' });
+}

@@ -1,0 +1,92 @@
+import { EventEmitter, on } from 'node:events';
+import { Duration } from '../../core/duration.js';
+import { requireCapabilities } from '../../scenario/faults/capabilities.js';
+import type { HistoryEvent } from '../../history/events.js';
+import type { RunState } from '../../run/run-state.js';
+import { writeScenario } from '../../run/output/write-file.js';
+import type { StackContext } from '../../scenario/file/check.js';
+import type { Step } from '../../scenario/file/schema.js';
+import { isFault, singleSteps } from '../../scenario/file/steps.js';
+import type { StepInput } from './cluster.js';
+import { issuesOfNext, nextStep } from './next-step.js';
+
+interface Request {
+  /** Called when it is the request's turn. Null: there is nothing to do. */
+  prepare: () => Promise<Step | null> | Step | null;
+  resolve: (events: HistoryEvent[]) => void;
+  reject: (error: unknown) => void;
+}
+
+const waitOf = (seconds: number): Step => ({ wait: new Duration(seconds * 1000, `${seconds}s`) });
+
+/** Hands the caller's steps to a run, and stores each in the run's scenario before it begins. */
+export class StepQueue implements AsyncIterable<Step> {
+  private readonly emitter = new EventEmitter();
+  private readonly requests: AsyncIterable<[Request | null]>;
+
+  constructor(
+    private readonly run: RunState,
+    private readonly context: StackContext,
+  ) {
+    this.requests = on(this.emitter, 'request', { signal: run.signal }) as AsyncIterable<[Request | null]>;
+  }
+
+  /** Resolves with what was recorded during the step. Stays pending if the run ends before the step does. */
+  add(input: StepInput): Promise<HistoryEvent[]> {
+    const { options } = this.run;
+    return this.request(async () => {
+      const step = nextStep(input, options.scenario, this.context);
+      const { engine, images } = options;
+      if (engine && images) await requireCapabilities({ engine, images }, singleSteps([step]).filter(isFault));
+      return step;
+    });
+  }
+
+  /** Unlike the step `heal: all`, it is no mistake when nothing is in force. */
+  healAll(): Promise<HistoryEvent[]> {
+    const { scenario } = this.run.options;
+    const step = { heal: 'all' };
+    return this.request(() => (issuesOfNext(step, scenario, this.context).length === 0 ? step : null));
+  }
+
+  /** Lets the run go on to its end, after the steps that are queued and a heal. */
+  close(): void {
+    this.healAll().catch(this.run.crash);
+    this.emitter.emit('request', null);
+  }
+
+  async *[Symbol.asyncIterator](): AsyncGenerator<Step> {
+    const { clock, recorder } = this.run;
+    let idleSinceMs: number | undefined;
+    for await (const [request] of this.requests) {
+      if (!request) return;
+      const idleMs = idleSinceMs === undefined ? 0 : clock.now() - idleSinceMs;
+      const step = await Promise.resolve().then(request.prepare).catch(request.reject);
+      const from = recorder.events.length;
+      if (step) {
+        yield* await this.store(step, Math.round(idleMs / 1000));
+        idleSinceMs = clock.now();
+      }
+      request.resolve(recorder.events.slice(from));
+    }
+  }
+
+  /**
+   * Returns the steps to run. The caller's time since the last step is stored as a wait, so that a run of the stored
+   * scenario holds its faults as long. In this run the wait is already over, and only takes its number.
+   */
+  private async store(step: Step, idleSeconds: number): Promise<Step[]> {
+    const { options, directory, signal } = this.run;
+    signal.throwIfAborted();
+    if (idleSeconds > 0) options.scenario.steps.push(waitOf(idleSeconds));
+    options.scenario.steps.push(step);
+    await writeScenario(directory, options.scenario);
+    return idleSeconds > 0 ? [waitOf(0), step] : [step];
+  }
+
+  private request(prepare: Request['prepare']): Promise<HistoryEvent[]> {
+    return new Promise((resolve, reject) => {
+      this.emitter.emit('request', { prepare, resolve, reject } satisfies Request);
+    });
+  }
+}

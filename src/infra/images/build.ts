@@ -1,0 +1,88 @@
+import { Readable } from 'node:stream';
+import pRetry from 'p-retry';
+import { EnvironmentError } from '../../core/errors.js';
+import { timeout } from '../../core/timeouts.js';
+import { formatDuration } from '../../core/units.js';
+import { IMAGE_LABEL } from './build-context.js';
+import type { Engine } from '../docker/engine.js';
+import { diskFullError, describeError } from '../docker/engine-errors.js';
+import { followProgress } from './progress.js';
+import { buildProxies } from './proxies.js';
+
+const SHOWN_LINES = 15;
+const NETWORK_TROUBLE =
+  /failed to fetch|could not resolve|temporary failure|connection (?:timed out|failed|reset)|hash sum mismatch/i;
+
+export interface BuildRequest {
+  /** The stage of the Dockerfile. */
+  target: string;
+  /** The name, with tag, to give the image. Without one, the stage is built only for the engine's cache. */
+  name: string | undefined;
+  /** The build context, as a tar archive with a Dockerfile. */
+  context: Buffer;
+  suite: string;
+  /** Further build arguments. */
+  variables?: Readonly<Record<string, string>>;
+  /** Called when the build of a named image begins and when it ends. */
+  log?: ((line: string) => void) | undefined;
+  /** Called with each line that the build prints. */
+  debug?: ((line: string) => void) | undefined;
+  signal?: AbortSignal | undefined;
+}
+
+/**
+ * Builds one image with the API of the classic builder, which every engine from 20.10 to 28 has. Retries once when a
+ * mirror failed.
+ * @throws EnvironmentError `IMAGE_BUILD_FAILED` with the last lines of the output, or `DISK_FULL`.
+ */
+export async function buildImage(engine: Engine, request: BuildRequest): Promise<void> {
+  const { name, target, suite } = request;
+  const log = name === undefined ? undefined : request.log;
+  const building = `building ${name ?? `stage ${target}`}`;
+  const startedAt = performance.now();
+  log?.(`${building} from Debian ${suite}`);
+  const output: string[] = [];
+  const attempt = () => buildOnce(engine, request, output);
+  const again = ({ error }: { error: Error }) =>
+    NETWORK_TROUBLE.test([...output.slice(-SHOWN_LINES), error.message].join('\n'));
+  try {
+    await pRetry(attempt, { retries: 1, minTimeout: 2000, shouldRetry: again });
+    log?.(`built ${name} in ${formatDuration(performance.now() - startedAt)}`);
+  } catch (cause) {
+    if (request.signal?.aborted) throw cause;
+    const full = diskFullError(building, cause) ?? diskFullError(building, output.slice(-SHOWN_LINES).join('\n'));
+    if (full) throw full;
+    const tail = output.slice(-SHOWN_LINES).map((line) => `  ${line}`);
+    throw new EnvironmentError([`${building} failed: ${describeError(cause)}`, ...tail].join('\n'), {
+      code: 'IMAGE_BUILD_FAILED',
+      hint:
+        '"npm run setup" provides the base image. The build installs Debian packages: containers must reach the ' +
+        'mirror configured in the base image, through a proxy if there is one.',
+      cause,
+    });
+  }
+}
+
+async function buildOnce(engine: Engine, request: BuildRequest, output: string[]): Promise<void> {
+  const deadline = AbortSignal.timeout(timeout('imageBuild'));
+  const abortSignal = request.signal ? AbortSignal.any([request.signal, deadline]) : deadline;
+  try {
+    await followBuild(engine, request, output, abortSignal);
+  } catch (error) {
+    throw deadline.aborted ? new Error(`it did not end within ${timeout('imageBuild') / 1000} s`) : error;
+  }
+}
+
+async function followBuild(engine: Engine, request: BuildRequest, output: string[], abortSignal: AbortSignal) {
+  const progress = await engine.docker.buildImage(Readable.from(request.context), {
+    ...(request.name === undefined ? {} : { t: request.name, labels: { [IMAGE_LABEL]: request.target } }),
+    target: request.target,
+    buildargs: { SUITE: request.suite, ...request.variables, ...(await buildProxies()) },
+    forcerm: true,
+    abortSignal,
+  });
+  await followProgress(progress, (line) => {
+    output.push(line);
+    request.debug?.(`${request.target}: ${line}`);
+  });
+}

@@ -1,0 +1,95 @@
+import type Docker from 'dockerode';
+import type { ClockOffset } from '../../core/clock.js';
+import { EnvironmentError, NotPossibleError } from '../../core/errors.js';
+import { timeout } from '../../core/timeouts.js';
+import { measureEngineClock } from '../docker/engine-clock.js';
+import type { Engine } from '../docker/engine.js';
+import { helperFailed, strict } from '../docker/helper-container.js';
+import { dockerRemote, requireDocker } from './docker.js';
+import type { ExecOptions, NodeRef, Remote, RemoteOf } from './remote.js';
+import { sshRemote } from './ssh/remote.js';
+import { kubeRemote } from './kube/remote.js';
+
+/** The ways to the nodes of one run. */
+export interface Remotes {
+  remoteOf: RemoteOf;
+  /** For what only Docker can do: see `containerOf`. Absent in a run without an engine. */
+  docker?: Docker | undefined;
+}
+
+/** What helper containers need to know of a run. A `Cluster` has it. */
+interface RunOnEngine {
+  runId: string;
+  toolsImage?: string | undefined;
+  network?: { name: string };
+}
+
+/** The remotes of one run. Each clock is measured once, so that all times of a run go by the same offset. */
+export function remotesOf(engine: Engine | undefined, { runId, toolsImage = '', network }: RunOnEngine): Remotes {
+  const access = engine && {
+    docker: engine.docker,
+    clock: once(() => measureEngineClock(engine)),
+    tools: { image: toolsImage, runId },
+    network: network?.name,
+  };
+  const open = (ref: NodeRef): Remote => {
+    switch (ref.via) {
+      case 'docker':
+        return dockerRemote(requireDocker(access, `the container ${ref.id.slice(0, 12)}`), ref.id);
+      case 'ssh':
+        return sshRemote(ref);
+      case 'kube':
+        return kubeRemote(ref);
+      case 'none':
+        throw new NotPossibleError(`there is no way to run a command on ${ref.id}`);
+    }
+  };
+  const known = new Map<string, Remote>();
+  const remoteOf = (ref: NodeRef): Remote => {
+    const key = JSON.stringify(ref);
+    const remote = known.get(key) ?? withOneClock(open(ref));
+    known.set(key, remote);
+    return remote;
+  };
+  return { remoteOf, docker: engine?.docker };
+}
+
+function withOneClock(remote: Remote): Remote {
+  return {
+    exec: (argv, options) => remote.exec(argv, options),
+    state: () => remote.state(),
+    logs: (sinceWallMs, signal) => remote.logs(sinceWallMs, signal),
+    clock: once(() => remote.clock()),
+  };
+}
+
+/** A failure is not remembered. */
+function once(measure: () => Promise<ClockOffset>): () => Promise<ClockOffset> {
+  let measured: Promise<ClockOffset> | undefined;
+  return () =>
+    (measured ??= measure().catch((error: unknown) => {
+      measured = undefined;
+      throw error;
+    }));
+}
+
+/**
+ * Runs a bash script that needs tools for a node's network or processes; returns both outputs.
+ * @throws EnvironmentError `HELPER_FAILED` with its output when it fails, and as `exec`.
+ */
+export async function runScript(
+  { remoteOf }: Remotes,
+  { ref }: { ref: NodeRef },
+  tools: NonNullable<ExecOptions['tools']>,
+  script: string,
+): Promise<string> {
+  const { exitCode, stdout, stderr } = await remoteOf(ref).exec(strict(script), {
+    tools,
+    timeoutMs: timeout('helperContainer'),
+  });
+  const output = stdout + stderr;
+  if (exitCode === 0) return output;
+  if (ref.via === 'docker') throw helperFailed(exitCode, output);
+  const how = exitCode === null ? 'did not end in time' : `failed (exit code ${exitCode})`;
+  throw new EnvironmentError(`a script on ${ref.id} ${how}: ${output.trim()}`, { code: 'HELPER_FAILED' });
+}

@@ -1,0 +1,166 @@
+import { spawn, type ChildProcessWithoutNullStreams } from 'node:child_process';
+import { createHash } from 'node:crypto';
+import { rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { execa } from 'execa';
+import getPort from 'get-port';
+import { EnvironmentError, messageOf } from '../../../core/errors.js';
+import { lastOutputLines, leaveRunning } from '../../../core/programs.js';
+import { folderUntilExit } from '../../../core/temporary-folder.js';
+import { timeout } from '../../../core/timeouts.js';
+import { within } from '../../../core/wait.js';
+
+/** A host as the user's `ssh` knows it: a destination, and perhaps a configuration file of its own. */
+export interface SshTarget {
+  id: string;
+  config?: string | undefined;
+}
+
+/** What a host says of itself when we log in. */
+export interface Login {
+  isRoot: boolean;
+  /** Changes with each boot. The kernel's id alone does not where the host is a container. */
+  bootId: string;
+  /** The two ends of the connection, as sshd sees them. */
+  clientAddress: string;
+  serverAddress: string;
+  serverPort: number;
+}
+
+/** No option here concerns host keys. In batch mode ssh refuses a host for which it would have to ask. */
+const OPTIONS = [
+  'BatchMode=yes',
+  'ControlPersist=no',
+  'ClearAllForwardings=yes',
+  'RemoteCommand=none',
+  'ServerAliveInterval=2',
+  'ServerAliveCountMax=4',
+  'ConnectTimeout=10',
+];
+const READY = 'patroni-chaos-ready';
+/** `cat` ends with our end of its input, and the connection with it, also after a kill -9 of this process. */
+const HOLD = `sh -c 'echo; echo ${READY} $(id -u) $(cat /proc/sys/kernel/random/boot_id)-$(cut -d" " -f22 /proc/1/stat 2>/dev/null) $SSH_CONNECTION; exec cat'`;
+const LOGIN = new RegExp(`^${READY} (\\d+) (\\S+) ?(\\S*) ?\\S* ?(\\S*) ?(\\d*)\\n`, 'm');
+
+const connections = new Map<string, SshConnection>();
+let folder: Promise<string> | undefined;
+
+/** The one connection of this process to a host. */
+export function connectionTo(target: SshTarget): SshConnection {
+  const key = JSON.stringify([target.id, target.config]);
+  const connection = connections.get(key) ?? new SshConnection(target, key);
+  connections.set(key, connection);
+  return connection;
+}
+
+/** A master connection of the user's own `ssh`, which carries all commands and tunnels. It is made again when lost. */
+export class SshConnection {
+  private opened: Promise<Login> | undefined;
+  private socket = '';
+  /** Local ports by `address:port` on the host. They keep their numbers when the connection is made again. */
+  private readonly tunnels = new Map<string, Promise<number>>();
+
+  constructor(
+    private readonly target: SshTarget,
+    private readonly key: string,
+  ) {}
+
+  /** Logs in unless logged in. @throws EnvironmentError `HOST_UNREACHABLE` with the message of ssh. */
+  login(): Promise<Login> {
+    this.opened ??= this.open().catch((cause: unknown) => {
+      this.opened = undefined;
+      throw this.unreachable(messageOf(cause), cause);
+    });
+    return this.opened;
+  }
+
+  /** Starts a command of the login shell. Detached, since faults are healed after Ctrl-C. */
+  spawn(command: string): ChildProcessWithoutNullStreams {
+    return spawn('ssh', [...this.shared(), '-T', '--', 'host', command], { detached: true });
+  }
+
+  /** The port on 127.0.0.1 that leads to an address as the host reaches it. */
+  async tunnel(address: string, port: number): Promise<number> {
+    await this.login();
+    const to = `${address.includes(':') ? `[${address}]` : address}:${port}`;
+    const local = this.tunnels.get(to) ?? getPort({ host: '127.0.0.1' }).then((free) => this.forward(free, to));
+    this.tunnels.set(to, local);
+    return local;
+  }
+
+  /** The name that ssh connects to; undefined behind a jump host or a proxy command. */
+  async directHostname(): Promise<string | undefined> {
+    const { stdout } = await execa('ssh', ['-G', ...this.destination()], { timeout: timeout('answer') });
+    return /^proxy(jump|command) /m.test(stdout) ? undefined : /^hostname (.+)$/m.exec(stdout)?.[1];
+  }
+
+  unreachable(said: string, cause?: unknown): EnvironmentError {
+    const command = ['ssh', ...this.destination().filter((word) => word !== '--')].join(' ');
+    return new EnvironmentError(`cannot reach ${this.target.id} by ssh: ${said.trim()}`, {
+      code: 'HOST_UNREACHABLE',
+      hint: `\`${command}\` must log in without a question: by a key or an agent, and with a known host key.`,
+      cause,
+    });
+  }
+
+  withoutRoot(said: string): EnvironmentError {
+    return new EnvironmentError(`cannot run a command as root on ${this.target.id}: ${said.trim()}`, {
+      code: 'NO_SUDO',
+      hint: 'Log in as root, or as a user for whom `sudo -n sh -c true` works without a password or a terminal.',
+    });
+  }
+
+  private destination(): string[] {
+    const { id, config } = this.target;
+    return [...(config === undefined ? [] : ['-F', config]), '--', id];
+  }
+
+  /** Without the master, ssh would log in by itself, to a host named `host`. The proxy command makes that fail. */
+  private shared(): string[] {
+    return ['-F', '/dev/null', '-S', this.socket, '-o', 'ProxyCommand=false', '-o', 'BatchMode=yes'];
+  }
+
+  private async forward(local: number, to: string): Promise<number> {
+    const request = [...this.shared(), '-O', 'forward', '-L', `127.0.0.1:${local}:${to}`, 'host'];
+    await execa('ssh', request, { timeout: timeout('answer') }).catch((error: unknown) => {
+      throw this.unreachable(`no tunnel to ${to}: ${lastOutputLines(error)}`, error);
+    });
+    return local;
+  }
+
+  private async open(): Promise<Login> {
+    const name = createHash('sha256').update(this.key).digest('hex').slice(0, 8);
+    this.socket = join(await (folder ??= folderUntilExit()), name);
+    rmSync(this.socket, { force: true });
+    const options = OPTIONS.flatMap((option) => ['-o', option]);
+    const ssh = spawn('ssh', ['-T', '-M', '-S', this.socket, ...options, ...this.destination(), HOLD], {
+      detached: true,
+    });
+    try {
+      const login = await within(loginOf(ssh), 'the login', timeout('engineAnswer'));
+      await Promise.all([...this.tunnels].map(async ([to, local]) => this.forward(await local, to)));
+      if (ssh.exitCode !== null) throw new Error('ssh has ended');
+      ssh.once('exit', () => (this.opened = undefined));
+      leaveRunning(ssh);
+      return login;
+    } catch (error) {
+      ssh.kill();
+      throw error;
+    }
+  }
+}
+
+function loginOf(ssh: ChildProcessWithoutNullStreams): Promise<Login> {
+  let [stdout, stderr] = ['', ''];
+  ssh.stdin.on('error', () => undefined);
+  ssh.stderr.on('data', (text: Buffer) => (stderr = (stderr + text.toString()).slice(-2000)));
+  return new Promise((resolve, reject) => {
+    ssh.stdout.on('data', (text: Buffer) => {
+      const found = LOGIN.exec((stdout += text.toString()));
+      if (!found) return;
+      const [, uid, bootId = '', clientAddress = '', serverAddress = '', port] = found;
+      resolve({ isRoot: uid === '0', bootId, clientAddress, serverAddress, serverPort: Number(port) || 22 });
+    });
+    ssh.once('error', reject).once('close', () => reject(new Error(stderr || 'ssh has ended')));
+  });
+}

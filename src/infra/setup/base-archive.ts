@@ -1,0 +1,106 @@
+import { statfsSync } from 'node:fs';
+import { chmod, readFile } from 'node:fs/promises';
+import { freemem } from 'node:os';
+import { join } from 'node:path';
+import { execa } from 'execa';
+import { readMounts, type Mount } from '../../core/mounts.js';
+import { findProgram } from '../../core/programs.js';
+import { withTemporaryFolder } from '../../core/temporary-folder.js';
+import { timeout } from '../../core/timeouts.js';
+import type { Suite } from '../images/packages.js';
+import { aptProxy } from '../images/proxies.js';
+import type { Host } from './host.js';
+import { installPackages } from './packages.js';
+import { unpackPackage } from './throwaway-apt.js';
+
+const DEBIAN_ARCHIVE = 'http://archive.debian.org/debian';
+const SHARED_MEMORY = '/dev/shm';
+/** The files, apt's downloads and the archive together take about half of this. */
+const NEEDED_BYTES = 1024 ** 3;
+
+interface ArchiveOptions {
+  suite: Suite;
+  info: (line: string) => void;
+  signal?: AbortSignal | undefined;
+}
+
+/**
+ * Makes the files of a base image with mmdebstrap, as a tar archive. Needs no registry.
+ * @throws EnvironmentError `INSTALL_*` as `installPackages`; ExecaError when mmdebstrap fails.
+ */
+export async function makeBaseArchive(host: Host, { suite, info, signal }: ArchiveOptions): Promise<Buffer> {
+  if (findProgram('mmdebstrap') === null) {
+    const wanted = { packages: ['mmdebstrap', 'debian-archive-keyring'], what: 'mmdebstrap' };
+    await installPackages(host, wanted, info);
+  }
+  info(`mmdebstrap ${suite}, from ${host.mirror === undefined ? 'its default mirror' : "this machine's mirror"}`);
+  return runMmdebstrap('mmdebstrap', host, suite, signal).catch((error: unknown) => {
+    if (suite !== 'bullseye' || signal?.aborted) throw error;
+    info(`that failed; Debian 11 is leaving the mirrors, so trying ${DEBIAN_ARCHIVE}`);
+    return runMmdebstrap('mmdebstrap', { ...host, mirror: DEBIAN_ARCHIVE }, suite, signal);
+  });
+}
+
+/**
+ * As `makeBaseArchive`, but installs nothing, so it can run while apt is busy. A missing mmdebstrap is only unpacked.
+ * @throws ExecaError, also when the machine lacks what mmdebstrap depends on.
+ */
+export async function makeBaseArchiveWithoutInstalling(host: Host, suite: Suite, signal: AbortSignal): Promise<Buffer> {
+  if (findProgram('mmdebstrap') !== null) return runMmdebstrap('mmdebstrap', host, suite, signal);
+  return withTemporaryFolder(async (folder) => {
+    const unpacked = await unpackPackage('mmdebstrap', { cwd: folder, cancelSignal: signal });
+    return runMmdebstrap(join(unpacked, 'usr/bin/mmdebstrap'), host, suite, signal);
+  });
+}
+
+function runMmdebstrap(program: string, host: Host, suite: Suite, signal: AbortSignal | undefined): Promise<Buffer> {
+  // On a disk, dpkg waits for every file to be written, which takes a third of the time.
+  const inMemory = host.isRoot && process.env['TMPDIR'] === undefined && canHoldRoot(readMounts(), freeBytes());
+  const make = async (folder: string) => {
+    const archive = join(folder, 'base.tar');
+    const proxy = await aptProxy();
+    // apt downloads as another user.
+    if (inMemory) await chmod(folder, 0o755);
+    // mmdebstrap stops only if its children get the signal too. timeout(1) passes it on to all of them.
+    const limited = ['--verbose', `${timeout('imageBuild') / 1000}s`, program];
+    await execa('timeout', [...limited, ...argumentsFor(suite, archive, host.mirror)], {
+      env: { ...(proxy !== '' && { http_proxy: proxy }), ...(inMemory && { TMPDIR: folder }) },
+      stdin: 'ignore',
+      ...(signal && { cancelSignal: signal }),
+    });
+    return readFile(archive);
+  };
+  return withTemporaryFolder(make, inMemory ? SHARED_MEMORY : undefined);
+}
+
+function argumentsFor(suite: Suite, archive: string, mirror: string | undefined): string[] {
+  return [
+    '--variant=minbase',
+    // These packages need no /dev, /proc or /sys. So an interrupted run cannot leave them mounted.
+    '--skip=chroot/mount',
+    // As compose/debian/apt.conf: the lists of a testing release expire, also on a mirror that is a snapshot.
+    '--aptopt=Acquire::Check-Valid-Until "false"',
+    // With an https mirror, apt in the image needs the CA certificates.
+    ...(mirror?.startsWith('https:') ? ['--include=ca-certificates'] : []),
+    suite,
+    archive,
+    ...(mirror === undefined ? [] : [mirror]),
+  ];
+}
+
+/** Whether Debian can be installed in /dev/shm: its scripts run programs there, and write to its /dev/null. */
+export function canHoldRoot(mounts: readonly Mount[], free: number): boolean {
+  const mount = mounts.findLast(({ path }) => path === SHARED_MEMORY);
+  const isRestricted = mount?.options.some((option) => ['ro', 'noexec', 'nodev'].includes(option));
+  return mount?.type === 'tmpfs' && !isRestricted && free >= NEEDED_BYTES;
+}
+
+/** The size of a tmpfs is only a limit; the memory has to be there too. */
+function freeBytes(): number {
+  try {
+    const { bavail, bsize } = statfsSync(SHARED_MEMORY);
+    return Math.min(bavail * bsize, freemem(), process.availableMemory());
+  } catch {
+    return 0;
+  }
+}

@@ -1,0 +1,54 @@
+import { withLock } from '../../core/machine-lock.js';
+import type { Engine } from '../docker/engine.js';
+import { ensureImages, hasImage, wantedTargets, type ImageOptions, type StackImages } from '../images/images.js';
+import { ensurePackages } from '../images/mixed.js';
+import { suitesOf, type Packages } from '../images/packages.js';
+import { baseImageName, ensureBaseImage } from './base-image.js';
+import { readHost } from './host.js';
+
+type Progress = Pick<ImageOptions, 'log' | 'signal'>;
+
+/** What a stack needs images for. `packages` is absent for those that set-up provides. */
+export interface ImageNeeds {
+  composeFiles: readonly string[];
+  packages?: Packages | undefined;
+  /** Images that no compose file names. They are always of the default suite. */
+  besides?: readonly string[];
+}
+
+/**
+ * The images of a stack, with the base images of their suites; makes what is missing.
+ * @throws as ensureBaseImage and ensurePackages
+ */
+export async function stackImages(
+  engine: Engine,
+  { composeFiles, packages }: ImageNeeds,
+  progress: Progress = {},
+): Promise<StackImages> {
+  if (!packages) return ensureImages(engine, { composeFiles, ...progress });
+  for (const suite of suitesOf(packages)) {
+    if (await hasImage(engine, baseImageName(suite))) continue;
+    const info = (line: string) => progress.log?.(`${suite}: ${line}`);
+    const make = () => ensureBaseImage(engine, readHost(), { suite, info, signal: progress.signal });
+    await withLock('setup', () => info('another set-up is at work; waiting for it'), make);
+  }
+  return ensurePackages(engine, packages, { composeFiles, ...progress });
+}
+
+/**
+ * The images of several stacks, made before the first of them comes up. Returns those that set-up provides: every run
+ * needs `tools` of them.
+ * @throws as stackImages
+ */
+export async function provideImages(
+  engine: Engine,
+  stacks: readonly ImageNeeds[],
+  progress: Progress,
+): Promise<StackImages> {
+  const own = stacks.filter(({ packages }) => !packages).flatMap(({ composeFiles }) => composeFiles);
+  const usual = own.length === 0 ? ['tools'] : wantedTargets({ composeFiles: own });
+  const targets = [...new Set([...usual, ...stacks.flatMap(({ besides = [] }) => besides)])];
+  const images = await ensureImages(engine, { targets, ...progress });
+  for (const stack of stacks) if (stack.packages) await stackImages(engine, stack, progress);
+  return images;
+}

@@ -1,0 +1,59 @@
+import { connect, type Socket } from 'node:net';
+import { connect as connectTls } from 'node:tls';
+import type { PublishedPort } from '../../cluster/components/cluster.js';
+import type { AskedPort, AskedProgram, ProgramName } from '../../cluster/components/host.js';
+import { tunnelTo } from '../../infra/remote/kube/tunnel.js';
+import { connectionTo } from '../../infra/remote/ssh/connection.js';
+
+const ANSWER_MS = 3000;
+/** It needs no login, and a server answers it in every state, also during recovery. */
+const SSL_REQUEST = Buffer.from('0000000804d2162f', 'hex');
+const QUESTIONS: Partial<Record<ProgramName, string>> = {
+  patroni: 'GET /liveness HTTP/1.0\r\n\r\n',
+  etcd: 'GET /version HTTP/1.0\r\n\r\n',
+  consul: 'GET /v1/status/peers HTTP/1.0\r\n\r\n',
+  zookeeper: 'srvr',
+};
+
+/** A port without its logins and keys, so that a journal may have it. */
+export function askedPort({ host, port, tunnel, tls }: PublishedPort): AskedPort {
+  return { host, port, tunnel, ...(tls && { hasTls: true }) };
+}
+
+/**
+ * Whether a program itself answers on one of its ports, whatever it says. An accepted connection shows nothing: the
+ * kernel accepts for a frozen program, and ssh for a dead one.
+ */
+export function isAnswering({ name, ports }: AskedProgram): Promise<boolean> {
+  const asked = ports.map(async (port) => ask(await reached(port), QUESTIONS[name] ?? SSL_REQUEST));
+  return Promise.any(asked).then(
+    () => true,
+    () => false,
+  );
+}
+
+/** The tunnel of a killed run is gone, and its port may lead to anything by now. */
+export async function reached(place: AskedPort): Promise<AskedPort> {
+  const { tunnel } = place;
+  if (!tunnel) return place;
+  const way = tunnel.ref.via === 'kube' ? tunnelTo(tunnel.ref) : connectionTo(tunnel.ref);
+  return { ...place, port: await way.tunnel(tunnel.address, tunnel.port) };
+}
+
+async function ask({ host, port, hasTls }: AskedPort, question: string | Buffer): Promise<void> {
+  const socket: Socket = hasTls ? connectTls({ host, port, rejectUnauthorized: false }) : connect({ host, port });
+  const deadline = setTimeout(() => socket.destroy(), ANSWER_MS);
+  socket.once('close', () => clearTimeout(deadline));
+  await new Promise<void>((resolve, reject) => {
+    // The handshake is an answer too, also one that ends in the demand for a client certificate.
+    socket.once('secureConnect', resolve).once('close', () => reject(new Error('no answer')));
+    socket.on('error', ({ message }) => {
+      if (/\balert\b/.test(message)) resolve();
+    });
+    socket.on('data', () => {
+      resolve();
+      socket.end();
+    });
+    socket.write(question);
+  });
+}

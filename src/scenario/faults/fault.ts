@@ -1,0 +1,66 @@
+import type { Clock } from '../../core/clock.js';
+import type { FaultOutcome } from '../../history/events.js';
+import type { Cluster, StackNode } from '../../cluster/components/cluster.js';
+import type { Remotes } from '../../infra/remote/remotes.js';
+import type { UndoRecord } from './undo/registry.js';
+import type { Dcs } from '../../cluster/components/dcs.js';
+
+export type { UndoRecord } from './undo/registry.js';
+
+/** The part of a run that the injector gets. */
+export interface RunContext extends Remotes {
+  cluster: Cluster;
+  clock: Clock;
+  signal: AbortSignal;
+}
+
+/** What a fault may use: the run, and the additions of the injector. */
+export interface FaultContext extends RunContext {
+  /** Returns the nodes that a target stands for now. */
+  resolve: (target: string) => Promise<StackNode[]>;
+  /** Returns the client of the DCS. A fault cannot import it: the judge reads faults, and loads no driver. */
+  dcs?: () => Dcs;
+  /** Returns a name for rules and containers that is unique within the run. */
+  newTag: () => string;
+}
+
+/** A time in ms since the run began, and the proof that the fault was in force then. */
+export interface Proof {
+  atMs: number;
+  uncertaintyMs: number;
+  /** Text for the report: "exit code 137", "6 packets dropped". */
+  text: string;
+  /** Patroni's answer, if it was asked. */
+  outcome?: FaultOutcome;
+}
+
+/** Whether a program is back, and how that was seen. */
+export interface Return {
+  isBack: boolean;
+  text: string;
+}
+
+/** One fault on one node. The injector drives its stages. */
+export interface Injection {
+  node: StackNode;
+  /** The other programs of the node's host, where the fault is one of the host. */
+  alsoHits?: readonly StackNode[];
+  undo: UndoRecord;
+  /** Injects the fault and proves that it took effect. @throws when it did not. */
+  inject(): Promise<Proof>;
+  /**
+   * Injects the fault again after the container was started, whatever is left of the first injection. Only for faults
+   * that can die with the container: with its network namespace or processes, or with its files in an upgrade.
+   * @throws when it is not in force.
+   */
+  again?: () => Promise<Proof>;
+  /** Resolves once the fault has lasted long enough to be healed. */
+  beforeHeal?: () => Promise<void>;
+  /**
+   * After the undo: whether the program that was hit is back.
+   * @throws where the fault must not count as healed without it, if it has not answered in that time.
+   */
+  afterHeal?: (patienceMs: number) => Promise<Return>;
+  /** How much longer than others its injection and its heal may take. */
+  slowMs?: number;
+}

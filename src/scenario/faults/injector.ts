@@ -1,0 +1,371 @@
+import { EnvironmentError, messageOf, NotPossibleError } from '../../core/errors.js';
+import { timeout } from '../../core/timeouts.js';
+import { within } from '../../core/wait.js';
+import type { FaultStage, RecordEvent } from '../../history/events.js';
+import type { StackNode } from '../../cluster/components/cluster.js';
+import { isSameRef } from '../../infra/remote/remote.js';
+import type { FaultContext, Injection, Proof, RunContext, UndoRecord } from './fault.js';
+import type { Journal } from './journal.js';
+import { faultOf, traitsOf, type FaultParameters } from './registry.js';
+import { seededRandom } from '../../core/random.js';
+import { awakeAmong, excuseOf } from './optional.js';
+import { dcsLeadersAmong, resolveTarget, type ResolveContext } from './resolve.js';
+import { isDrawn, stepOfTarget, targetsIn } from './selectors.js';
+import { undo, undoKindOf } from './undo/registry.js';
+import { dcsOf } from '../../cluster/components/dcs-registry.js';
+import { prepareFault } from './on-host/prepare.js';
+
+/** A fault with the keys of its step that decide where it goes. */
+type InjectedStep = FaultParameters & {
+  id?: string | undefined;
+  seed?: number | undefined;
+  optional?: boolean | undefined;
+};
+
+interface Active {
+  /** Id of the step in the scenario, for `heal: <id>`. */
+  stepId: string | null;
+  injection: Injection;
+  journalEntry: number;
+  /** The injection itself. It goes on after it has missed its deadline. */
+  work: Promise<unknown>;
+  /** The heal has begun. The fault must not be injected again. */
+  isEnding: boolean;
+  /** When its undo was over, while the answer of its program is still awaited. */
+  undoneMs?: number;
+  hasTimedOut?: true;
+  stage: (
+    stage: FaultStage['stage'],
+    proof?: Partial<Proof> & Pick<FaultStage, 'isPassedOver' | 'isStillDown'>,
+  ) => void;
+}
+
+/**
+ * Drives faults through their life cycle and keeps the list of those in force:
+ * journal the undo record → inject → prove it took effect → (hold) → heal → prove it is gone → close the journal entry.
+ */
+export class Injector {
+  private readonly active: Active[] = [];
+  private readonly done: Injection[] = [];
+  /** The nodes that each step with an id hit last, for `target: { step: <id> }`. */
+  private readonly nodesOfSteps = new Map<string, StackNode[]>();
+  private injections = 0;
+  private tags = 0;
+  private mayBegin: Promise<void> | undefined;
+
+  constructor(
+    private readonly context: RunContext & ResolveContext,
+    private readonly journal: Journal,
+    private readonly record: RecordEvent,
+    /** Awaited when the first fault is prepared, and nothing is changed yet. */
+    private readonly beforeFirst?: () => Promise<void>,
+  ) {}
+
+  /** The nodes that have a fault in force. */
+  get faultyNodes(): string[] {
+    return this.active.flatMap(({ injection }) => nodesOf(injection).map(({ name }) => name));
+  }
+
+  /** Records of all injections that were healed. Their nodes are searched for leftovers. */
+  get undone(): readonly UndoRecord[] {
+    return this.done.map(recordOf);
+  }
+
+  /**
+   * Injects on all nodes of the target at the same time. `number` is that of the step.
+   * @throws the first failure, once all injections are over.
+   */
+  async inject(step: InjectedStep, number?: number): Promise<void> {
+    const prepared = await this.prepare(step).catch((error: unknown) => {
+      if (!step.optional || !(error instanceof EnvironmentError) || error.code !== 'TARGET_NOT_FOUND') throw error;
+      this.remember(step.id, []);
+      return [];
+    });
+    await this.awaitFirst();
+    const hitsSeveral = ('wholeHost' in step && step.wholeHost === true) || targetsIn(step.target).length > 1;
+    const hit = prepared.filter(({ alsoHits }) => hitsSeveral || alsoHits).flatMap(nodesOf);
+    const leaders = await dcsLeadersAmong(hit, this.context.cluster);
+    const results = await Promise.allSettled(prepared.map((injection) => this.begin(step, injection, number, leaders)));
+    const failure = results.find((result) => result.status === 'rejected');
+    if (failure) throw failure.reason;
+  }
+
+  /**
+   * Undoes the faults of one step, or all, newest first on each node. Faults that stay in force and died with the
+   * container are injected again once this heal has started their node.
+   * @throws after all have been tried, if some could not be undone or injected again.
+   */
+  async heal(what: string): Promise<void> {
+    const isChosen = ({ stepId, undoneMs }: Active): boolean =>
+      undoneMs === undefined && (what === 'all' || stepId === what);
+    const chosen = this.active.filter(isChosen).reverse();
+    await Promise.allSettled(chosen.map(async ({ injection }) => injection.beforeHeal?.()));
+    for (const active of chosen) active.isEnding = true;
+    const [starts, others] = partitioned(chosen, ({ injection }) => startsNode(injection));
+    // Started one by one in the order of their addresses: the engine gives out the lowest free one, so each keeps its
+    // own.
+    let previous: Promise<unknown> = Promise.resolve();
+    const startOf = new Map<string, Promise<unknown>>();
+    const started = starts.sort(byAddress).map((active) => {
+      const own = previous.catch(() => undefined).then(() => this.end(active));
+      previous = own;
+      startOf.set(active.injection.node.ref.id, own);
+      return own.then(() => this.injectAgain(active.injection.node));
+    });
+    const lastOn = new Map<string, Promise<unknown>>();
+    const ended = others.map((active) => {
+      const { undo: record, node } = active.injection;
+      const start = undoKindOf(record).order === 'in-running-node' ? startOf.get(node.ref.id) : undefined;
+      const own = Promise.allSettled([start, lastOn.get(node.ref.id)]).then(() => this.end(active));
+      lastOn.set(node.ref.id, own);
+      return own;
+    });
+    const results = await Promise.allSettled([...ended, ...started]);
+    // Only now: a Patroni answers only with its DCS, and a member of that only with a majority.
+    const undone = this.active.filter(({ undoneMs }) => undoneMs !== undefined);
+    const isLast = undone.length === this.active.length;
+    results.push(...(await Promise.allSettled(undone.map((active) => this.confirm(active, isLast)))));
+    const failures = results.flatMap((result) => (result.status === 'rejected' ? [messageOf(result.reason)] : []));
+    if (failures.length === 0) return;
+    throw new EnvironmentError(`could not heal: ${failures.join('; ')}`, {
+      code: 'HEAL_FAILED',
+      hint: `Run \`patroni-chaos heal\` to try again from the journal${(this.context.cluster.drill ?? this.context.cluster.pods) ? '' : ', or `patroni-chaos down` to remove the stack'}.`,
+    });
+  }
+
+  /** Resolves once the first fault, or another step that changes the cluster, may begin. */
+  async awaitFirst(): Promise<void> {
+    await (this.mayBegin ??= this.beforeFirst?.());
+  }
+
+  /** The nodes of a target. Later steps can refer to them by `stepId`. */
+  async nodesOf(target: string, stepId?: string): Promise<StackNode[]> {
+    const nodes = await this.resolve(target);
+    this.remember(stepId, nodes);
+    return nodes;
+  }
+
+  /** Makes `{ step: <id> }` stand for these nodes. */
+  remember(stepId: string | undefined, nodes: StackNode[]): void {
+    if (stepId !== undefined) this.nodesOfSteps.set(stepId, nodes);
+  }
+
+  private async prepare(step: InjectedStep): Promise<Injection[]> {
+    const { seed, optional } = step;
+    const context = {
+      ...this.context,
+      ...(seed !== undefined && { random: seededRandom(seed) }),
+      ...(optional && { patienceMs: timeout('optionalTarget') }),
+    };
+    const resolve = (target: string): Promise<StackNode[]> => this.resolve(target, context);
+    const named = await resolve(step.target);
+    const targets = optional ? await awakeAmong(named, context) : named;
+    this.remember(step.id, targets);
+    return targets.length === 0 ? [] : prepareFault(targets, step, { ...this.faultContext(), resolve });
+  }
+
+  private async resolve(target: string, context = this.context): Promise<StackNode[]> {
+    const taken: StackNode[] = [];
+    // Roles that draw a node come last, so that they draw another one.
+    const targets = targetsIn(target).sort((a, b) => Number(isDrawn(a)) - Number(isDrawn(b)));
+    for (const one of targets) taken.push(...(await this.resolveOne(one, { ...context, taken })));
+    return [...new Set(taken)];
+  }
+
+  private async resolveOne(target: string, context: ResolveContext): Promise<StackNode[]> {
+    const id = stepOfTarget(target);
+    if (id === null) return resolveTarget(target, context);
+    const nodes = this.nodesOfSteps.get(id) ?? [];
+    if (nodes.length > 0) return nodes;
+    throw new EnvironmentError(`step ${id} has not been applied to any node yet`, { code: 'TARGET_NOT_FOUND' });
+  }
+
+  private faultContext(): Omit<FaultContext, 'resolve'> {
+    const { remoteOf, docker, cluster, clock, signal } = this.context;
+    return { remoteOf, docker, cluster, clock, signal, dcs: () => dcsOf(cluster), newTag: () => this.newTag() };
+  }
+
+  private newTag(): string {
+    // The trailing letter keeps a search for the first tag from matching the tenth.
+    return `patroni-chaos-${this.context.cluster.runId.slice(0, 8)}-${(this.tags += 1)}t`;
+  }
+
+  private async begin(
+    step: InjectedStep,
+    injection: Injection,
+    stepNumber: number | undefined,
+    dcsLeaders: readonly StackNode[],
+  ): Promise<void> {
+    const numbered = nodesOf(injection).map((node) => ({ node, number: (this.injections += 1) }));
+    const { record } = this;
+    const { clock } = this.context;
+    const stage: Active['stage'] = (name, { atMs, uncertaintyMs, text, outcome, isPassedOver, isStillDown } = {}) => {
+      const t = atMs ?? clock.now();
+      for (const { node, number } of numbered)
+        record({
+          kind: 'fault',
+          t,
+          unc: uncertaintyMs ?? 0,
+          src: `fault:${step.fault}`,
+          injection: number,
+          fault: step.fault,
+          target: step.target,
+          node: node.name,
+          stage: name,
+          ...(node === injection.node ? {} : { beside: injection.node.name }),
+          ...(stepNumber === undefined ? {} : { step: stepNumber }),
+          ...(text === undefined ? {} : { proof: text }),
+          ...(outcome === undefined ? {} : { outcome }),
+          ...(isPassedOver ? { isPassedOver } : {}),
+          ...(isStillDown ? { isStillDown } : {}),
+          ...(dcsLeaders.includes(node) ? { leadsDcs: true as const } : {}),
+        });
+    };
+    const journalEntry = this.journal.open(injection.undo);
+    const active: Active = {
+      stepId: step.id ?? null,
+      injection,
+      journalEntry,
+      work: Promise.resolve(),
+      isEnding: false,
+      stage,
+    };
+    this.active.push(active);
+    stage('journaled');
+    stage('injecting');
+    const isExcused = step.optional ? excuseOf(injection.node) : undefined;
+    try {
+      const asked = 'grace' in step ? step.grace.ms : 0;
+      const grace = injection.slowMs ?? (faultOf(step).waitsForStop ? Math.max(timeout('gracefulStop'), asked) : 0);
+      const work = injection.inject();
+      active.work = work;
+      const proof = await within(work, `${step.fault} on ${injection.node.name}`, timeout('faultEffective') + grace);
+      stage('effective', proof);
+      if (traitsOf(step).container === 'restarted') await this.injectAgain(injection.node);
+    } catch (error) {
+      if (!this.context.signal.aborted && (await isExcused?.(error))) {
+        stage('failed', { text: messageOf(error), isPassedOver: true });
+        // A part of it may be in force. The heal undoes that.
+        delete injection.again;
+        return;
+      }
+      stage('failed', { text: messageOf(error) });
+      const message = `${step.fault} on ${injection.node.name} did not take effect: ${messageOf(error)}`;
+      // The user's own containers may lack what the fault needs.
+      if (this.context.cluster.isUserProject) throw new NotPossibleError(message, { cause: error });
+      throw new EnvironmentError(message, { code: 'FAULT_FAILED', cause: error });
+    }
+  }
+
+  /** Injects again, oldest first, the faults that are in force on the node and died with its container. */
+  private async injectAgain(node: StackNode): Promise<void> {
+    for (const active of this.active.filter(({ injection, isEnding }) => !isEnding && isOn(node, injection))) {
+      const { injection, journalEntry } = active;
+      // An upgrade has replaced the container that the journal names.
+      if (!isSameRef(injection.undo.ref, node.ref)) this.journal.replace(journalEntry, recordOf(injection));
+      if (!injection.again) continue;
+      try {
+        const work = injection.again();
+        active.work = work;
+        const proof = await within(work, `the injection on ${node.name}`, timeout('faultEffective'));
+        active.stage('reapplied', proof);
+      } catch (error) {
+        active.stage('failed', { text: `injected again: ${messageOf(error)}` });
+        throw new Error(`a fault on ${node.name} is not active again after the node was started: ${messageOf(error)}`, {
+          cause: error,
+        });
+      }
+    }
+  }
+
+  private async end(active: Active): Promise<void> {
+    const { injection, stage } = active;
+    stage('healing');
+    try {
+      // An injection that is still under way could take effect after its heal, and stay.
+      const over = Promise.allSettled([active.work]);
+      await within(over, `the injection on ${injection.node.name}`, timeout('injectionOver')).catch(() => undefined);
+      const work = this.undo(active);
+      const proof = await within(
+        work,
+        `the heal of ${injection.node.name}`,
+        timeout('faultHealed') + (injection.slowMs ?? 0),
+      );
+      if (injection.afterHeal) active.undoneMs = this.context.clock.now();
+      else this.close(active, { text: proof });
+    } catch (error) {
+      stage('failed', { text: `heal: ${messageOf(error)}` });
+      throw error;
+    }
+  }
+
+  /**
+   * Records a heal once its program answers, dated at the undo, from which the rejoin counts. While other faults are in
+   * force they may keep it from answering, so it is then left to the next heal.
+   */
+  private async confirm(active: Active, isLast: boolean): Promise<void> {
+    const { injection, undoneMs: atMs = 0, stage } = active;
+    // The clean-up heals once more after a failure or Ctrl-C.
+    const isPatient = isLast && !active.hasTimedOut && !this.context.signal.aborted;
+    try {
+      const { isBack, text = '' } = (await injection.afterHeal?.(timeout(isPatient ? 'recovered' : 'answer'))) ?? {};
+      this.close(active, { text, atMs, ...(!isBack && { isStillDown: true }) });
+    } catch (error) {
+      if (!isLast) return;
+      active.hasTimedOut = true;
+      delete active.undoneMs;
+      stage('failed', { text: `heal: ${messageOf(error)}` });
+      throw error;
+    }
+  }
+
+  private close(active: Active, proof: Parameters<Active['stage']>[1]): void {
+    if (!this.active.includes(active)) return;
+    active.stage('healed', proof);
+    this.journal.close(active.journalEntry);
+    this.done.push(active.injection);
+    this.active.splice(this.active.indexOf(active), 1);
+  }
+
+  /** Undoes one fault. A node that a later fault has ended is not started. */
+  private async undo(active: Active): Promise<string> {
+    const { node } = active.injection;
+    const later = this.active.slice(this.active.indexOf(active) + 1);
+    const isKeptDown = later.some(
+      ({ injection, isEnding }) => !isEnding && isOn(node, injection) && startsNode(injection),
+    );
+    if (startsNode(active.injection) && isKeptDown) return 'it stays down: a later fault has ended it';
+    return undo(this.context, recordOf(active.injection));
+  }
+}
+
+/** The nodes that an injection hits, its own first. */
+function nodesOf({ node, alsoHits = [] }: Injection): StackNode[] {
+  return [node, ...alsoHits];
+}
+
+/** What to undo, in the container that the node has now: an upgrade may have replaced it. */
+function recordOf({ undo: record, node }: Injection): UndoRecord {
+  return { ...record, ref: node.ref };
+}
+
+/** Whether the heal of an injection starts the node. */
+function startsNode({ undo: record }: Injection): boolean {
+  return undoKindOf(record).order === 'starts-node';
+}
+
+/** Whether the injection was made on that node's container or host. */
+function isOn(node: StackNode, injection: Injection): boolean {
+  return isSameRef(injection.node.ref, node.ref);
+}
+
+function partitioned<T>(items: readonly T[], test: (item: T) => boolean): [T[], T[]] {
+  return [items.filter(test), items.filter((item) => !test(item))];
+}
+
+function byAddress(a: Active, b: Active): number {
+  // A node whose address was taken comes last, so that it does not take that of another one.
+  const number = ({ injection: { node } }: Active) =>
+    node.ip === '' ? Number.MAX_VALUE : node.ip.split('.').reduce((sum, part) => sum * 256 + Number(part), 0);
+  return number(a) - number(b);
+}

@@ -1,0 +1,48 @@
+import { z } from 'zod';
+import { KB, MB, parseRate, sizeProblems, sizeSchema } from '../../../core/size.js';
+import { defineFault } from '../define-fault.js';
+import { notPredicted } from '../failure-mode.js';
+import { filterPackets } from '../packet-filter.js';
+import { EVERYONE } from '../target-schema.js';
+import { TRIAL_RULE } from '../trial.js';
+import { injectionsOn } from '../whole-host.js';
+
+const TRIAL_LIMIT = '-m hashlimit --hashlimit-above 8kb/s --hashlimit-burst 256kb --hashlimit-name trial';
+
+export const bandwidth = defineFault({
+  name: 'bandwidth',
+  description: 'What goes beyond a rate between the target and other members is dropped, as by a policer.',
+  parameters: z.strictObject({
+    rate: sizeSchema(8 * KB, 900 * MB, '/s')
+      .optional()
+      .describe('In each direction, such as 200kB/s. It must be given.'),
+    kilobytesPerSecond: z.int().min(8).max(1_000_000).optional().meta({ deprecated: true, description: 'Write rate.' }),
+  }),
+  targets: 'any',
+  peers: [],
+  needs: [{ name: 'bandwidth', how: { script: `${TRIAL_RULE} ${TRIAL_LIMIT} -j DROP` } }],
+  waitsForStop: false,
+  returnsFrom: 'heal',
+  breaks: 'network',
+  variants: [{ with: { rate: '200kB/s' }, baseBackup: 'slows' }],
+  traits: () => ({
+    container: 'runs',
+    // The observer connects via the bridge's gateway, which the rules spare.
+    nodeSilent: false,
+    slowsNode: true,
+    takesNodeAway: false,
+    canMoveLeader: true,
+    healable: true,
+    undoneInRunningNode: false,
+    stackable: false,
+    exclusiveKey: null,
+    answer: null,
+    failureMode: notPredicted,
+  }),
+  problems: (step) => sizeProblems(step, 'rate', 'kilobytesPerSecond', '200kB/s'),
+  prepare: (nodes, { rate = '', kilobytesPerSecond: former = 0 }, context) => {
+    const kilobytesPerSecond = Math.round((parseRate(rate) ?? former * KB) / KB);
+    const parameters = { direction: 'both', action: 'drop', kilobytesPerSecond } as const;
+    return injectionsOn(nodes, {}, context.cluster, (node) => filterPackets(node, EVERYONE, parameters, context));
+  },
+});

@@ -1,0 +1,77 @@
+import { z } from 'zod';
+import type { StackNode } from '../../../cluster/components/cluster.js';
+import { Duration } from '../../../core/duration.js';
+import { parsed } from '../../../core/parsed.js';
+import { defineFault } from '../define-fault.js';
+import { notPredicted } from '../failure-mode.js';
+import type { FaultContext, Injection, Proof } from '../fault.js';
+import { momentBetweenStamps } from '../timing.js';
+import { execute } from '../../../infra/remote/remote.js';
+
+const SCRIPTS = '/opt/patroni/add-ons/clock';
+const UNIT_S: Readonly<Record<string, number>> = { s: 1, min: 60, h: 3600, d: 86_400 };
+const LONGEST_S = 3650 * 86_400;
+
+/** Parses "-5min", "+1.5h" or "30s" to a signed length of whole seconds; null for anything else. */
+export function jumpFrom(text: string): Duration | null {
+  const [, number, unit = ''] = /^([+-]?\d+(?:\.\d+)?)\s*(s|min|h|d)$/.exec(text.trim()) ?? [];
+  const ms = Math.round(Number(number) * (UNIT_S[unit] ?? Number.NaN) * 1000);
+  return ms !== 0 && ms % 1000 === 0 && Math.abs(ms) <= LONGEST_S * 1000 ? new Duration(ms, text) : null;
+}
+
+export const clockJump = defineFault({
+  name: 'clock-jump',
+  description: 'The wall clock of Patroni and PostgreSQL jumps. The heal sets it right and restarts Patroni.',
+  parameters: z.strictObject({
+    by: parsed(jumpFrom, 'expected whole seconds from 1s to 3650d, forward or back: +30s, -5min, +2h, -1d').describe(
+      'How far: +2h is forward, -5min is back.',
+    ),
+  }),
+  // Programs in Go, such as etcd, read the clock past the C library.
+  targets: ['patroni'],
+  peers: [],
+  needs: [
+    {
+      name: 'clock-jump (LD_PRELOAD, /dev/shm)',
+      how: { script: 'LD_PRELOAD=libm.so.6 grep -q "/libm[.-]" /proc/self/maps && touch /dev/shm/trial' },
+    },
+  ],
+  addOns: { clock: true },
+  waitsForStop: false,
+  returnsFrom: 'heal',
+  breaks: 'target',
+  variants: [{ with: { by: '+5min' } }, { with: { by: '-5min' } }],
+  traits: () => ({
+    container: 'runs',
+    nodeSilent: false,
+    takesNodeAway: false,
+    canMoveLeader: true,
+    healable: true,
+    undoneInRunningNode: true,
+    stackable: true,
+    exclusiveKey: 'clock',
+    answer: null,
+    failureMode: notPredicted,
+  }),
+  prepare: (nodes, { by }, context) => nodes.map((node) => moveClock(node, by, context)),
+});
+
+/** The proof is the node's own now(). The offset is in a file, so it outlasts a restart. */
+function moveClock(node: StackNode, by: Duration, context: FaultContext): Injection {
+  const inject = async (): Promise<Proof> => {
+    const command = [`${SCRIPTS}/set`, `${by.ms > 0 ? '+' : ''}${by.ms / 1000}`];
+    const output = await execute(context.remoteOf(node.ref), command);
+    const offset = `${by.text.replace(/[+-]/, '')} ${by.ms > 0 ? 'ahead' : 'behind'}`;
+    return {
+      ...(await momentBetweenStamps(output, node, context)),
+      text: `${/^shown (.*)/m.exec(output)?.[1]}, ${offset}`,
+    };
+  };
+  const proof = 'its clock is right, and Patroni was restarted';
+  return {
+    node,
+    undo: { undo: 'execute', ref: node.ref, node: node.name, command: [`${SCRIPTS}/reset`], proof },
+    inject,
+    again: inject,
+  };
+}

@@ -1,0 +1,188 @@
+import { z } from 'zod';
+import { messageOf } from '../../../core/errors.js';
+import { getOnce, isAnswerLost, post, type HttpResponse } from '../../../core/http.js';
+import { timeout } from '../../../core/timeouts.js';
+import { changePatroniConfig, restOf } from '../../../cluster/components/patroni/client.js';
+import type { Endpoint } from '../../../core/http.js';
+import { patroniNodes, type StackNode } from '../../../cluster/components/cluster.js';
+import type { FaultHazards } from '../hazards.js';
+import { defineFault } from '../define-fault.js';
+import type { FaultContext, Injection } from '../fault.js';
+import { atSite } from '../../../cluster/components/sites.js';
+import { targetSchema } from '../target-schema.js';
+import { notOnHosts } from '../on-host/action.js';
+import { notOnPods } from '../on-pod/action.js';
+
+const OPERATIONS = ['switchover', 'failover', 'restart', 'reinit', 'reload', 'maintenance'] as const;
+type OperationName = (typeof OPERATIONS)[number];
+
+interface Requested {
+  operation: OperationName;
+  /** What Patroni must say; absent: `accepted`. */
+  answer?: 'accepted' | 'refused' | 'any';
+}
+
+const HAZARDS: Partial<Record<OperationName, FaultHazards>> = {
+  failover: { loss: 'forced-failover' },
+  maintenance: { stale: 'maintenance-mode', stall: 'maintenance-mode' },
+};
+
+export const operation = defineFault({
+  name: 'operation',
+  description: 'What people do to a running cluster, by the REST API of Patroni.',
+  parameters: z.strictObject({
+    operation: z
+      .enum(OPERATIONS)
+      .describe(
+        'switchover and failover take the lead from the target. restart restarts its PostgreSQL, reinit gives it a ' +
+          'new base backup, and reload rereads its configuration. maintenance is `patronictl pause`, until the heal.',
+      ),
+    candidate: targetSchema.optional().describe('The node that is to lead after a switchover or failover.'),
+    answer: z
+      .enum(['accepted', 'refused', 'any'])
+      .default('accepted')
+      .describe('What Patroni must answer, for the check `answers`. A refusal is HTTP status 412 or 503.'),
+  }),
+  targets: ['patroni'],
+  peers: ['candidate'],
+  needs: [],
+  waitsForStop: true,
+  returnsFrom: 'injection',
+  breaks: 'operation',
+  variants: [
+    { with: { operation: 'switchover', answer: 'any' }, on: 'leader' },
+    { with: { operation: 'failover', answer: 'any' }, on: 'leader' },
+    { with: { operation: 'restart', answer: 'any' } },
+    { with: { operation: 'reinit', answer: 'any' }, on: 'replica', baseBackup: 'begins' },
+    { with: { operation: 'reload', answer: 'any' } },
+    { with: { operation: 'maintenance', answer: 'any' }, on: 'leader' },
+  ],
+  traits: ({ operation, answer }) => ({
+    container: 'runs',
+    // The other operations leave PostgreSQL running, or make it log its shutdown.
+    nodeSilent: operation === 'reinit' || operation === 'restart',
+    takesNodeAway: false,
+    canMoveLeader: movesLeader({ operation, answer }),
+    healable: operation === 'maintenance',
+    ...(operation === 'maintenance' ? { stopsFailover: true as const } : {}),
+    undoneInRunningNode: false,
+    stackable: true,
+    exclusiveKey: null,
+    // Patroni answers a slow switchover before it is over, and continues it.
+    answer:
+      answer === 'any'
+        ? null
+        : { expected: answer, unrecorded: 'accepted', open: answer === 'accepted' ? 'right' : 'wrong' },
+    hazards: HAZARDS[operation] ?? {},
+    failureMode: () => (movesLeader({ operation, answer }) ? 'switchover' : null),
+  }),
+  problems: ({ operation, candidate }) => {
+    if (candidate === undefined || movesLeader({ operation })) return [];
+    return [{ key: 'candidate', message: `expected a switchover or failover for a candidate, got ${operation}` }];
+  },
+  onHost: (_node, { operation }, { cluster }) => {
+    if (cluster.drill && operation === 'reinit') throw notOnHosts('reinit deletes data');
+    if (cluster.drill && operation === 'maintenance') throw notOnHosts('no host could end the pause by itself');
+    return null;
+  },
+  onPod: (_node, { operation }) => {
+    if (operation === 'reinit') throw notOnPods('reinit deletes data');
+    if (operation === 'maintenance') throw notOnPods('no pod could end the pause by itself');
+    return null;
+  },
+  prepare: async (nodes, step, context) => {
+    const wanted = step.candidate ?? (step.operation === 'failover' ? 'any-replica' : null);
+    const [candidate = null] = wanted === null ? [] : await context.resolve(wanted);
+    // Roles name the nodes of the serving site, and a standby leader hands over within its own.
+    const candidateFor = (node: StackNode): StackNode | null =>
+      step.candidate !== undefined || candidate === null || candidate.site === node.site
+        ? candidate
+        : (patroniNodes(atSite(context.cluster, node.site)).find((other) => other !== node) ?? null);
+    return nodes.map((node) => operate(node, step, candidateFor(node), context));
+  },
+});
+
+function movesLeader({ operation, answer }: Requested): boolean {
+  return answer !== 'refused' && (operation === 'switchover' || operation === 'failover');
+}
+
+/** For a sign of life of a busy Patroni, which has nothing to look up for it. */
+const ALIVE_MS = 5000;
+
+/** One call of the REST API of the target's Patroni (docs/rest_api.rst). In force from the request on. */
+export function operate(
+  node: StackNode,
+  requested: Requested,
+  candidate: StackNode | null,
+  context: FaultContext,
+): Injection {
+  const { operation } = requested;
+  const endpoint = restOf(node);
+  const base = { ref: node.ref, node: node.name };
+  const endpoints = patroniNodes(atSite(context.cluster, node.site)).map(restOf);
+  return {
+    node,
+    undo: operation === 'maintenance' ? { ...base, undo: 'end-maintenance', endpoints } : { ...base, undo: 'nothing' },
+    // An unexpected refusal is an outcome of the cluster. The check `answers` judges it.
+    inject: async () => {
+      // The kernel accepts connections for a Patroni that is stopped. Its silence would pass for an open outcome.
+      if (movesLeader(requested)) await getOnce(endpoint, '/liveness', ALIVE_MS);
+      const atMs = context.clock.now();
+      let answer: HttpResponse;
+      try {
+        answer = await call(endpoint, operation, node.name, candidate?.name ?? null);
+      } catch (error) {
+        // A leader that dies during its switchover answers nothing, and a replica may take over all the same.
+        if (!movesLeader(requested) || !isAnswerLost(error)) throw error;
+        const text = `the answer was lost: ${messageOf(error)} (the outcome is open)`;
+        return { atMs, uncertaintyMs: 5, outcome: 'open', text };
+      }
+      const said = answer.body.trim().slice(0, 200);
+      const outcome = outcomeOf(answer);
+      if (outcome === null) throw new Error(`Patroni answered ${answer.status}: ${said}`);
+      const seconds = ((context.clock.now() - atMs) / 1000).toFixed(1);
+      const body = outcome === 'accepted' && operation === 'maintenance' ? 'pause: true' : said;
+      const open = outcome === 'open' ? ' (the outcome is open: Patroni goes on with it)' : '';
+      return { atMs, uncertaintyMs: 5, outcome, text: `${answer.status} after ${seconds} s: ${body}${open}` };
+    },
+  };
+}
+
+/**
+ * The meaning of an answer to a request; null if it is not a valid answer. A switchover that is not over within 2 ×
+ * max(10, loop_wait) s is answered `503 … status unknown` and continues (patroni/api.py, poll_failover_result; #743).
+ * Any other 503, and a 412, is a refusal.
+ */
+export function outcomeOf({
+  status,
+  body,
+}: Pick<HttpResponse, 'status' | 'body'>): 'accepted' | 'refused' | 'open' | null {
+  if (status < 300) return 'accepted';
+  if (status === 503 && /status unknown/i.test(body)) return 'open';
+  return status === 412 || status === 503 ? 'refused' : null;
+}
+
+function call(
+  endpoint: Endpoint,
+  operation: OperationName,
+  name: string,
+  candidate: string | null,
+): Promise<HttpResponse> {
+  // Longer than Patroni takes to answer a slow switchover (`outcomeOf`), and 15 s less than the injector waits.
+  const answerMs = timeout('gracefulStop');
+  const ask = (path: string, body: object) => post(endpoint, path, JSON.stringify(body), answerMs);
+  switch (operation) {
+    case 'switchover':
+      return ask('/switchover', { leader: name, ...(candidate === null ? {} : { candidate }) });
+    case 'failover':
+      return ask('/failover', { candidate });
+    case 'restart':
+      return ask('/restart', {});
+    case 'reinit':
+      return ask('/reinitialize', {});
+    case 'reload':
+      return ask('/reload', {});
+    case 'maintenance':
+      return changePatroniConfig(endpoint, { pause: true }, answerMs);
+  }
+}

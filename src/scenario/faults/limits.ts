@@ -1,0 +1,56 @@
+import { NotPossibleError } from '../../core/errors.js';
+import { RUN_LABEL } from '../../infra/docker/labels.js';
+import type { StackNode } from '../../cluster/components/cluster.js';
+import { containerOf } from '../../infra/remote/docker.js';
+import type { FaultContext, Injection } from './fault.js';
+import { timed } from './timing.js';
+import type { ContainerLimits } from './undo/lift-limits.js';
+
+/** CPU and memory usage of a container as the engine reports it (GET /containers/(id)/stats). */
+export interface Usage {
+  cpu_stats?: { throttling_data?: { periods?: number; throttled_periods?: number } };
+  memory_stats?: { usage?: number; limit?: number };
+}
+
+/**
+ * Sets limits on the control group of the container. `prove` gets the usage before, and throws if there is no effect.
+ */
+export function limitContainer(
+  node: StackNode,
+  { set, lift }: { set: ContainerLimits; lift: ContainerLimits },
+  context: FaultContext,
+  prove: (before: Usage) => Promise<string>,
+): Injection {
+  const { container } = containerOf(context, node);
+  return {
+    node,
+    undo: { undo: 'lift-limits', ref: node.ref, node: node.name, update: lift },
+    inject: async () => {
+      const before = await usageOf(node, context);
+      const { atMs, uncertaintyMs } = await timed(context.clock, () => container.update(set));
+      return { atMs, uncertaintyMs, text: await prove(before) };
+    },
+  };
+}
+
+/** The limits that a container has from its owner; 0: none. `isOurs`: it is of a stack that the harness made. */
+export async function ownLimits(node: StackNode, context: Pick<FaultContext, 'docker'>) {
+  const { HostConfig, Config } = await containerOf(context, node).container.inspect();
+  const { Memory = 0, MemorySwap = 0, NanoCpus = 0, CpuPeriod = 0, CpuQuota = 0 } = HostConfig;
+  return { Memory, MemorySwap, NanoCpus, CpuPeriod, CpuQuota, isOurs: RUN_LABEL in Config.Labels };
+}
+
+/**
+ * The engine cannot set "no limit" again: it would show one that limits nothing. The containers of a user's project are
+ * left as they were found.
+ */
+export function noLimitYet({ name }: StackNode, setting: string): NotPossibleError {
+  return new NotPossibleError(`${name} has no \`${setting}\` limit, and Docker cannot remove one once it is set`, {
+    hint: `Set \`${setting}\` for its service in the compose file, for example to all that the host has.`,
+  });
+}
+
+/** Without `one-shot` the engine waits for a second sample. */
+export async function usageOf(node: StackNode, context: Pick<FaultContext, 'docker'>): Promise<Usage> {
+  return await containerOf(context, node).container.stats({ stream: false, 'one-shot': true });
+}

@@ -1,0 +1,184 @@
+import { EnvironmentError, messageOf } from '../../core/errors.js';
+import { pick, type Random } from '../../core/random.js';
+import { timeout } from '../../core/timeouts.js';
+import { sleep, waitFor, type Seen } from '../../core/wait.js';
+import { dcsNodes, dcsOf } from '../../cluster/components/dcs-registry.js';
+import { majorityOf } from '../../cluster/components/dcs.js';
+import { holdersOf, movingAddresses } from '../../cluster/components/vip/holders.js';
+import { patroniMembers, SYNCHRONOUS_ROLES, type PatroniMember } from '../../cluster/components/patroni/client.js';
+import { nodeOf, patroniNodes, type Cluster, type StackNode } from '../../cluster/components/cluster.js';
+import type { Remotes } from '../../infra/remote/remotes.js';
+import { isSelector, roleNamed, type Role } from './selectors.js';
+import { atSite, eachSite, isSite, siteOf } from '../../cluster/components/sites.js';
+
+/** The context for resolving a target. */
+export interface ResolveContext extends Remotes {
+  cluster: Cluster;
+  random: Random;
+  /** The node that led before the present leader; before a change, that one. null until one is known. */
+  oldLeader: () => string | null;
+  /** The node that took the leader key last. With two sites, roles are those of its site. */
+  lastLeader?: () => string | null;
+  /** Nodes that a role such as `any-replica` does not draw, since the same list has them already. */
+  taken?: readonly StackNode[];
+  /** How long to wait for a node with the role, in ms, instead of the usual time. */
+  patienceMs?: number;
+  signal: AbortSignal;
+}
+
+/**
+ * The nodes that a target stands for at this moment, by query of the running cluster. If no node has the role yet (no
+ * synchronous standby, no leader …), waits until one has.
+ * @throws EnvironmentError TARGET_NOT_FOUND when none has it at the deadline.
+ */
+export async function resolveTarget(target: string, context: ResolveContext): Promise<StackNode[]> {
+  if (!isSelector(target)) return [nodeOf(context.cluster, target)];
+  const look = async (): Promise<Seen<StackNode[]>> => {
+    const nodes = await select(roleNamed(target), context);
+    return nodes.length > 0 ? { done: true, value: nodes } : { done: false, saw: 'no such node' };
+  };
+  const timeoutMs = context.patienceMs ?? timeout('targetFound');
+  const options = { what: `a node that is ${target}`, timeoutMs, signal: context.signal };
+  return waitFor(look, options).catch((error: unknown) => {
+    if (context.signal.aborted) throw error;
+    throw new EnvironmentError(messageOf(error), {
+      code: 'TARGET_NOT_FOUND',
+      hint: 'The cluster was not in the state that the scenario needs; see the logs of the run.',
+      cause: error,
+    });
+  });
+}
+
+async function select(role: Role, stack: ResolveContext): Promise<StackNode[]> {
+  if (isSite(role)) return stack.cluster.nodes.filter(({ site }) => site === role);
+  const context = { ...stack, cluster: atSite(stack.cluster, siteOf(stack.cluster.nodes, stack.lastLeader?.())) };
+  const { cluster, random } = context;
+  const oldLeader = context.oldLeader();
+  const isFree = (node: StackNode): boolean => !stack.taken?.includes(node);
+  const one = (nodes: readonly StackNode[]) =>
+    [pick(random, nodes.filter(isFree))].filter((node) => node !== undefined);
+  switch (role) {
+    case 'leader':
+      return withRole(context, ['leader', 'standby_leader']);
+    case 'old-leader':
+      return oldLeader === null ? [] : [nodeOf(stack.cluster, oldLeader)];
+    case 'standby-leader': {
+      // A site that is down has none.
+      const of = (site: Cluster) => withRole({ ...stack, cluster: site }, ['standby_leader']).catch(() => []);
+      return (await Promise.all(eachSite(stack.cluster).map(of))).flat();
+    }
+    case 'standby-replicas':
+      return (await select('standby-leader', stack)).flatMap((leader) =>
+        patroniNodes(atSite(stack.cluster, leader.site)).filter((node) => node !== leader),
+      );
+    case 'any-replica':
+      return one(await withRole(context, REPLICA_ROLES));
+    case 'all-replicas':
+      return withRole(context, REPLICA_ROLES);
+    case 'sync-standby':
+      return withRole(context, SYNCHRONOUS_ROLES);
+    case 'async-standby':
+      // While no standby is synchronous, any of them may become so a moment later.
+      if ((await withRole(context, SYNCHRONOUS_ROLES)).length === 0) return [];
+      return one(await withRole(context, ['replica']));
+    case 'commit-standby': {
+      const synchronous = await withRole(context, SYNCHRONOUS_ROLES);
+      return one(synchronous.length > 0 ? synchronous : await withRole(context, REPLICA_ROLES));
+    }
+    case 'most-lagging':
+      return mostLagging(context);
+    case 'dcs-leader':
+      return (await dcsByRole(cluster)).leaders;
+    case 'dcs-follower':
+      return one((await dcsByRole(cluster)).followers);
+    case 'dcs-majority':
+      return dcsNodes(cluster).slice(0, majorityOf(dcsNodes(cluster).length));
+    case 'all-dcs':
+      return dcsNodes(cluster);
+    case 'vip-holder':
+      return (await ofMovingAddress(context)).holders;
+    case 'vip-standby':
+      return (await ofMovingAddress(context)).others;
+    default:
+      // The other selectors are names of the role of a node.
+      return cluster.nodes.filter((node) => node.role === role);
+  }
+}
+
+/** The nodes that may have the first moving address of the stack: those that have it now, and the others. */
+async function ofMovingAddress({ cluster, remoteOf }: ResolveContext) {
+  const [moving] = movingAddresses(cluster);
+  if (!moving) return { holders: [], others: [] };
+  const { holders, others } = await holdersOf(remoteOf, moving);
+  return { holders, others: holders.length === 0 ? [] : others };
+}
+
+const REPLICA_ROLES: readonly string[] = ['replica', ...SYNCHRONOUS_ROLES];
+
+/** Nodes by role, as GET /cluster reports them. */
+async function withRole(context: ResolveContext, roles: readonly string[]): Promise<StackNode[]> {
+  const members = await membersOf(context, roles);
+  return members.map(({ name }) => nodeOf(context.cluster, name));
+}
+
+/** The replica furthest behind by Patroni's figures. An unknown lag counts as the largest. */
+async function mostLagging(context: ResolveContext): Promise<StackNode[]> {
+  const replicas = await membersOf(context, REPLICA_ROLES);
+  const lagOf = ({ lag = 0 }: PatroniMember) => (typeof lag === 'number' ? lag : Number.POSITIVE_INFINITY);
+  const [last] = replicas.sort((a, b) => lagOf(b) - lagOf(a));
+  return last ? [nodeOf(context.cluster, last.name)] : [];
+}
+
+/** How long the other members get to answer after the first, in ms. */
+const OTHERS_MS = 250;
+
+/**
+ * The members with these roles, by the answer with the latest timeline: a member that was just cut off still names the
+ * leader of before. Leaves out replicas whose container is down, which Patroni lists until their keys expire.
+ */
+async function membersOf({ cluster, remoteOf }: ResolveContext, roles: readonly string[]): Promise<PatroniMember[]> {
+  const answers = patroniNodes(cluster).map((node) => patroniMembers(node, 1500));
+  const seen: PatroniMember[][] = [];
+  const all = Promise.allSettled(answers.map(async (answer) => seen.push(await answer)));
+  await Promise.any(answers).catch((error: unknown) => {
+    throw new EnvironmentError('no member reports a leader', { code: 'TARGET_NOT_FOUND', cause: error });
+  });
+  await Promise.race([all, sleep(OTHERS_MS)]);
+  const latest = (members: readonly PatroniMember[]) => Math.max(...members.map(({ timeline = 0 }) => timeline));
+  const [members = []] = seen.sort((a, b) => latest(b) - latest(a));
+  const wanted = members.filter(({ role }) => roles.includes(role));
+  const isDown = await Promise.all(
+    wanted.map(async ({ name, role }) => {
+      const node = REPLICA_ROLES.includes(role) ? cluster.nodes.find((one) => one.name === name) : undefined;
+      return node !== undefined && (await remoteOf(node.ref).state()).is === 'down';
+    }),
+  );
+  return wanted.filter((_member, index) => !isDown[index]);
+}
+
+/**
+ * Members of the DCS by role. A leader that does not answer in time would pass for a follower.
+ * @throws Error unless exactly one member reports that it is the leader.
+ */
+async function dcsByRole(cluster: Cluster): Promise<{ leaders: StackNode[]; followers: StackNode[] }> {
+  const dcs = dcsOf(cluster);
+  const nodes = dcsNodes(cluster);
+  const isLeader = await Promise.all(nodes.map((node) => dcs.leads(node)));
+  const leaders = nodes.filter((_node, index) => isLeader[index]);
+  if (leaders.length !== 1) throw new Error(`${leaders.length} members say that they lead`);
+  return { leaders, followers: nodes.filter((node) => !leaders.includes(node)) };
+}
+
+/** Those that lead the DCS now. The election that follows blinds the observer, and renews the leader's lease. */
+export async function dcsLeadersAmong(nodes: readonly StackNode[], cluster: Cluster): Promise<StackNode[]> {
+  const leads = await Promise.all(
+    nodes.map(
+      async (node) =>
+        dcsNodes(cluster).includes(node) &&
+        dcsOf(cluster)
+          .leads(node)
+          .catch(() => false),
+    ),
+  );
+  return nodes.filter((_node, index) => leads[index]);
+}

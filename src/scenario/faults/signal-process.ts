@@ -1,0 +1,104 @@
+import { timeout } from '../../core/timeouts.js';
+import { waitFor } from '../../core/wait.js';
+import { PROCESS_MODELS, type ProcessName } from '../../cluster/components/process-models.js';
+import type { StackNode } from '../../cluster/components/cluster.js';
+import { runScript } from '../../infra/remote/remotes.js';
+import type { TargetSituation } from './define-fault.js';
+import type { FaultContext, Injection, Proof } from './fault.js';
+import { NOTHING_TO_HIT } from './optional.js';
+import { momentOfStamp } from './timing.js';
+
+/** What to do about a process that no signal reaches. */
+export const WHOLE_CONTAINER = 'the faults kill, stop and pause hit the whole container';
+
+/**
+ * Whether a signal would go to the first process of a container, which the kernel spares from SIGKILL and SIGSTOP that
+ * come from inside. In our images that is each program without a supervisor. Only the injection can tell in a project
+ * that is not ours, and where one topology has the program both with a supervisor and without.
+ */
+export function hitsFirstProcess(
+  process: ProcessName,
+  signal: Signal | 'keep-down',
+  { supervisor, proxySupervisor = {} }: TargetSituation['topology'],
+): boolean {
+  const { roles, isServedByChildren } = PROCESS_MODELS[process];
+  if (!supervisor || (signal === 'stop' && isServedByChildren)) return false;
+  return !roles.includes('patroni') && !(process in proxySupervisor);
+}
+
+export type Signal = 'kill' | 'terminate' | 'stop';
+const SIGNALS: Readonly<Record<Signal, string>> = { kill: 'KILL', terminate: 'TERM', stop: 'STOP' };
+
+/**
+ * Sends SIGKILL, SIGTERM or SIGSTOP to a process of a node, from a helper in its PID namespace. Then checks the state
+ * of the process: a signal that hits nothing, or PID 1 of its own namespace, fails silently.
+ */
+export function signalProcess(node: StackNode, process: ProcessName, signal: Signal, context: FaultContext): Injection {
+  const inject = async () => {
+    const output = await runScript(context, node, 'processes', signalScript(process, signal));
+    const [, pid = '', state = ''] = /^done [\d.]+ pid (\d+) (.*)$/m.exec(output) ?? [];
+    return { ...(await momentOfStamp(output, 'done', node, context)), text: `${process} (pid ${pid}) is ${state}` };
+  };
+  if (signal !== 'stop') {
+    return { node, undo: { undo: 'nothing', ref: node.ref, node: node.name }, inject };
+  }
+  return {
+    node,
+    undo: { undo: 'continue-process', ref: node.ref, node: node.name, process },
+    inject,
+    again: onceThere(`${process} on ${node.name}`, inject, context),
+  };
+}
+
+/** Retries an injection in a container that was just started, until the process that it needs is there. */
+export function onceThere(what: string, inject: () => Promise<Proof>, context: FaultContext): () => Promise<Proof> {
+  const attempt = async () => ({ done: true as const, value: await inject() });
+  return () =>
+    waitFor(attempt, { what, timeoutMs: timeout('faultEffective') - 1000, intervalMs: 200, signal: context.signal });
+}
+
+function signalScript(process: ProcessName, signal: Signal): string {
+  const { pgrep, isServedByChildren } = PROCESS_MODELS[process];
+  const isStop = signal === 'stop';
+  // SIGTERM asks for a graceful end, which takes its time: an agent of Consul first tells the others that it leaves.
+  const rounds = signal === 'terminate' ? 1000 : 100;
+  const [expected, state] = isStop ? ['^State:.T', 'stopped (state T)'] : ['^State:.Z', 'dead'];
+  const [which, pids] = isStop && isServedByChildren ? ['-n', `$(pgrep ${pgrep})`] : ['-o', '"$pid"'];
+  return `
+pid=$(pgrep ${which} ${pgrep}) || { echo "${NOTHING_TO_HIT} process ${process}" >&2; exit 1; }
+if [ "$pid" = 1 ]; then
+  echo "${process} is the first process of its container, which ignores signals: ${WHOLE_CONTAINER}" >&2
+  exit 1
+fi
+kill -${SIGNALS[signal]} ${pids}
+at=$EPOCHREALTIME
+for round in $(seq ${rounds}); do
+  if [ ! -e /proc/$pid ]; then ${isStop ? 'break' : 'echo "done $at pid $pid gone"; exit 0'}; fi
+  if grep -q '${expected}' /proc/$pid/status; then echo "done $at pid $pid ${state}"; exit 0; fi
+  sleep 0.01
+done
+grep '^State' /proc/$pid/status >&2
+exit 1`;
+}
+
+/** Continues every stopped process of that name, if any, and proves that none is stopped any more. */
+export function continueScript(process: ProcessName): string {
+  const { pgrep } = PROCESS_MODELS[process];
+  return `
+for pid in $(pgrep ${pgrep} || true); do kill -CONT "$pid" || true; done
+sleep 0.02
+for pid in $(pgrep ${pgrep} || true); do
+  if grep -q '^State:.T' /proc/$pid/status; then echo "pid $pid is still stopped" >&2; exit 1; fi
+done`;
+}
+
+/** Prints the number of stopped processes of that name. */
+export function countStoppedScript(process: ProcessName): string {
+  const { pgrep } = PROCESS_MODELS[process];
+  return `
+count=0
+for pid in $(pgrep ${pgrep} || true); do
+  if grep -q '^State:.T' /proc/$pid/status; then count=$((count + 1)); fi
+done
+echo $count`;
+}

@@ -1,0 +1,27 @@
+import { retry } from '../../../core/wait.js';
+import { execute as run } from '../../../infra/remote/remote.js';
+import { defineUndo, nothingLeft } from './define-undo.js';
+
+export interface Execute {
+  undo: 'execute';
+  command: string[];
+  /** The proof, as text, if the command succeeds. */
+  proof: string;
+}
+
+/**
+ * Runs a command on the node, to undo changes that outlive a restart: a program that was set aside, a full disk.
+ * The command must fail if it cannot undo them. It is tried again for a while: in a container that was just started,
+ * the supervisor may not listen yet.
+ */
+export const execute = defineUndo<Execute>({
+  name: 'execute',
+  order: 'in-running-node',
+  undo: async ({ remoteOf }, { ref, command, proof }) => {
+    // A host that is down comes back with the change.
+    if (ref.via === 'docker' && (await remoteOf(ref).state()).is === 'down') return 'it is gone with its container';
+    await retry('the command that undoes it', () => run(remoteOf(ref), command));
+    return proof;
+  },
+  leftover: nothingLeft,
+});

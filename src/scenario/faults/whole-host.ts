@@ -1,0 +1,47 @@
+import { z } from 'zod';
+import type { Cluster, StackNode } from '../../cluster/components/cluster.js';
+import { hostOf } from '../../cluster/components/shared-hosts.js';
+import { isSameRef } from '../../infra/remote/remote.js';
+import type { Injection } from './fault.js';
+
+export const wholeHost = z
+  .boolean()
+  .optional()
+  .describe("Also hits the programs that share the target's host: in stack.layout, or in your own cluster.");
+
+/** The part of a step that says how far it reaches. */
+interface Reach {
+  wholeHost?: boolean | undefined;
+}
+
+/** The nodes that a step hits: its targets, and with `wholeHost` the other programs of their hosts after them. */
+export function nodesHit(targets: readonly StackNode[], step: Reach, { topology, nodes }: Cluster): StackNode[] {
+  if (!step.wholeHost) return [...targets];
+  const hosts = targets.flatMap(({ name }) => hostOf(topology.services, name) ?? []);
+  const beside = nodes.filter(({ name }) => hosts.some((host) => host === hostOf(topology.services, name)));
+  return [...new Set([...targets, ...beside])];
+}
+
+/** The other nodes in the container or on the host of this one. A twin has none: each program has a container. */
+export function nodesBeside(node: StackNode, { nodes }: Pick<Cluster, 'nodes'>): StackNode[] {
+  return nodes.filter((other) => other !== node && isSameRef(other.ref, node.ref));
+}
+
+/**
+ * The injections of a fault on the containers of a step's nodes. It is done once to each, and names the other programs
+ * there, for which the injector records it too.
+ */
+export function injectionsOn(
+  targets: readonly StackNode[],
+  step: object,
+  cluster: Cluster,
+  inContainer: (node: StackNode) => Injection,
+): Injection[] {
+  const injections: Injection[] = [];
+  for (const node of nodesHit(targets, step, cluster)) {
+    if (injections.some(({ alsoHits }) => alsoHits?.includes(node))) continue;
+    const beside = nodesBeside(node, cluster);
+    injections.push(beside.length === 0 ? inContainer(node) : { ...inContainer(node), alsoHits: beside });
+  }
+  return injections;
+}

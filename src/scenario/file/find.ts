@@ -1,0 +1,87 @@
+import { readdirSync } from 'node:fs';
+import { access } from 'node:fs/promises';
+import { basename, dirname, join, relative, resolve } from 'node:path';
+import { UsageError } from '../../core/errors.js';
+import { nearest, oneOf } from '../../core/nearest.js';
+import { scenariosDirectory } from '../../core/paths.js';
+import { TRACK_RECORD } from './bug.js';
+import { loadScenarioFile, type LoadedScenario } from './load.js';
+
+const EXTENSION = '.yaml';
+
+/** These folders are part of their scenarios' names. The others only group the catalogue by subject. */
+const NAMED_FOLDERS = ['planted', 'track-record'];
+
+/**
+ * The files of the scenarios in a folder by their names, sorted: `leader-kill`. Those outside the catalogue come last,
+ * with their folder's name: `planted/async-loss`.
+ */
+export function scenarioFiles(directory = scenariosDirectory()): Map<string, string> {
+  const files = readdirSync(directory, { recursive: true, encoding: 'utf8' }).filter((file) =>
+    file.endsWith(EXTENSION),
+  );
+  const nameOf = (file: string): string =>
+    NAMED_FOLDERS.includes(dirname(file)) ? file.slice(0, -EXTENSION.length) : basename(file, EXTENSION);
+  const depth = (name: string): number => name.split('/').length;
+  const entries = files.map((file) => [nameOf(file), join(directory, file)] as const);
+  return new Map(entries.toSorted(([a], [b]) => depth(a) - depth(b) || a.localeCompare(b)));
+}
+
+/** The names of the scenarios in a folder, as `scenarioFiles` has them. */
+export function scenarioNames(directory = scenariosDirectory()): Promise<string[]> {
+  return Promise.resolve([...scenarioFiles(directory).keys()]);
+}
+
+/** The file of the scenario with this name, given with or without its folder. */
+export function fileOfScenario(name: string, directory = scenariosDirectory()): string | undefined {
+  return [...scenarioFiles(directory).values()].find((file) =>
+    `/${relative(directory, file)}`.endsWith(`/${name}${EXTENSION}`),
+  );
+}
+
+/** Up to 0.4.0 the catalogue had no folders. Such a path still leads to its scenario, in this package or in a copy. */
+async function movedFile(path: string): Promise<string | undefined> {
+  const folder = dirname(resolve(path));
+  const isCatalogue = basename(folder) === 'scenarios' && (await exists(join(folder, 'schema.json')));
+  return isCatalogue && path.endsWith(EXTENSION) ? fileOfScenario(basename(path, EXTENSION), folder) : undefined;
+}
+
+/**
+ * The file of a scenario, by name or by path. For a scenario in a subfolder, its name works without that of the
+ * subfolder.
+ * @throws UsageError `SCENARIO_UNKNOWN` with the nearest names.
+ */
+export async function findScenario(nameOrPath: string, directory = scenariosDirectory()): Promise<string> {
+  const known = fileOfScenario(nameOrPath, directory);
+  if (known !== undefined) return known;
+  if (await exists(nameOrPath)) return nameOrPath;
+  const moved = await movedFile(nameOrPath);
+  if (moved !== undefined) return moved;
+  const names = await scenarioNames(directory);
+  const near = nearest(nameOrPath.replace(/^.*\/|\.ya?ml$/g, ''), names);
+  const looksLikeFile = /\/|\.ya?ml$/.test(nameOrPath);
+  const more = near.length > 0 ? `: did you mean ${oneOf(near)}?` : looksLikeFile ? ': there is no such file' : '';
+  throw new UsageError(`expected the name of a scenario or the path of a .yaml file, got ${nameOrPath}${more}`, {
+    code: 'SCENARIO_UNKNOWN',
+    hint: 'Run `patroni-chaos list` to see all scenarios.',
+  });
+}
+
+/** All scenarios of a folder. @throws UsageError `SCENARIO_INVALID` for the first invalid one. */
+export async function loadScenarios(directory = scenariosDirectory()): Promise<LoadedScenario[]> {
+  return Promise.all([...scenarioFiles(directory).values()].map((file) => loadScenarioFile(file)));
+}
+
+/** Whether a scenario is one that should pass with today's versions: no planted bug, and none of the track record. */
+export function isInCatalogue({ tags }: { tags: readonly string[] }): boolean {
+  return !tags.includes('planted') && !tags.includes(TRACK_RECORD);
+}
+
+async function exists(path: string): Promise<boolean> {
+  try {
+    await access(path);
+    return true;
+  } catch {
+    return false;
+  }
+}

@@ -1,0 +1,195 @@
+import { basename, dirname } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
+import { stringify } from 'yaml';
+import { didYouMean, oneOf } from '../../core/nearest.js';
+import { readUserText } from '../../core/user-text.js';
+import { readYaml } from '../../core/yaml/read.js';
+import { refusal, type Path, type Problem, type YamlSource } from '../../core/yaml/source.js';
+import { patroniNameOf } from '../../cluster/components/patroni/dynamic-settings.js';
+import { listProfiles, loadProfile, profileName } from '../../cluster/topology/profile.js';
+import type { WrittenPackages } from '../../cluster/topology/packages.js';
+import type { ReplicationMode } from '../../cluster/topology/replication-modes.js';
+import { listTopologies, topologyOf } from '../../cluster/topology/topology.js';
+import { addOnsOf } from '../../cluster/topology/add-ons/registry.js';
+import { withImpliedAddOns } from './implied-add-ons.js';
+import { checkScenario } from './check.js';
+import { versionIssues } from './checks/versions.js';
+import { stepVariant } from './step-variant.js';
+import { scenarioSchema, type Scenario, type ScenarioInput } from './schema.js';
+import { withDumpNeeds } from './dumps/dump-needs.js';
+import { DATA_KEYS, INSTALLED_KEYS } from './data.js';
+import { dataIssues, splitDataChoices, withDataChoices, withDataPaths, type DataChoices } from './data-files.js';
+import { chooseClients } from './chosen-clients.js';
+import { exactly } from '../../core/comparison.js';
+import { adaptToPods } from './on-pods.js';
+
+export interface LoadedScenario {
+  scenario: Scenario;
+  /** The name of the file in messages. */
+  file: string;
+  /** The original text. */
+  source: string;
+}
+
+interface LoadOptions extends Chosen {
+  /** Refuse what the versions of the stack cannot do. Without it, such a scenario can still be judged again. */
+  checksVersions?: boolean;
+  /** It belongs to a run that is over, and was checked before that. `watch` has one that would not pass. */
+  hasRun?: boolean;
+}
+
+/** What a command chooses in the place of the scenario, by the keys of its `stack`. */
+export interface Chosen extends DataChoices, WrittenPackages {
+  replication?: ReplicationMode | undefined;
+  /** `all`, built-in clients with commas between them, or a file with `clients:`. */
+  clients?: string | undefined;
+  /** The whole stack, from a file of its own (stack-file.ts). */
+  userStack?: Scenario['stack'] | undefined;
+}
+
+const INVALID = 'SCENARIO_INVALID';
+
+/**
+ * Reads a scenario from a file and checks it against the stack that it names.
+ * @throws UsageError `SCENARIO_INVALID` with all problems, one `file:line:column: expected …, got …` a line;
+ *   `FILE_MISSING` when there is no such file.
+ */
+export async function loadScenarioFile(path: string, options: LoadOptions = {}): Promise<LoadedScenario> {
+  return parseScenario(await readUserText(path, 'a scenario file'), path, options);
+}
+
+/**
+ * Parses and checks the text of a scenario. `file` is only its name in messages.
+ * @throws UsageError `SCENARIO_INVALID`
+ */
+export async function parseScenario(text: string, file: string, options: LoadOptions = {}): Promise<LoadedScenario> {
+  const { checksVersions = false, hasRun = false, userStack, clients, ...choices } = options;
+  const [dataChoices, chosen] = splitDataChoices(choices);
+  const { value: scenario, source } = readYaml(text, scenarioSchema, { file, code: INVALID, variantOf: stepVariant });
+  scenario.title ||= scenario.name;
+  scenario.stack = withDataPaths(scenario.stack, dirname(file));
+  if (scenario.clients && scenario.stack.clients) {
+    const message = 'expected clients either here or at the top of the scenario, got both';
+    throw refusal(file, [{ ...source.atKey(['stack', 'clients']), message }], INVALID);
+  }
+  const given = Object.entries(chosen).filter(([, value]) => value !== undefined);
+  const isOwnStack = isDeepStrictEqual({ ...scenario.stack, ...Object.fromEntries(given) }, scenario.stack);
+  if (scenario.change && (userStack || !isOwnStack)) {
+    const message = 'expected no option that chooses another stack: a change has its own two';
+    throw refusal(file, [{ ...source.atKey(['change']), message }], INVALID);
+  }
+  const changeAt = scenario.steps.findIndex((step) => 'change' in step);
+  if (changeAt >= 0 && !scenario.change) {
+    const message = 'expected a `change` at the top of the scenario for this step';
+    throw refusal(file, [{ ...source.at(['steps', changeAt]), message }], INVALID);
+  }
+  if (userStack) scenario.stack = inPlaceOf(scenario.stack, userStack, source);
+  // In containers a hazard is there to be shown. On real hosts two primaries are never a pass.
+  if (userStack?.project?.hosts && !scenario.expect.staleWrites.holds(0)) {
+    scenario.expect.staleWrites = exactly(0);
+    delete scenario.hazard;
+  }
+  adaptToPods(scenario);
+  Object.assign(scenario.stack, Object.fromEntries(given));
+  scenario.stack = withDataChoices(scenario.stack, dataChoices);
+  await chooseClients(scenario, clients);
+  scenario.stack = withImpliedAddOns(scenario);
+  if (!hasRun && !scenario.stack.project)
+    scenario.stack = await withDumpNeeds(
+      scenario.stack,
+      checksVersions || (chosen.suite ?? chosen.versions) === undefined,
+    );
+  // On a compose project of the user a scenario that does not fit is skipped, so that the others go on.
+  const problems = userStack?.project || hasRun ? [] : await problemsOnStack(scenario, source, checksVersions);
+  if (problems.length > 0) throw refusal(file, problems, INVALID);
+  return { scenario, file, source: text };
+}
+
+/**
+ * Checks a scenario given as an object, as tests and programs do. Positions in messages are those of its YAML form.
+ * @throws UsageError `SCENARIO_INVALID`
+ */
+export function scenarioFrom(input: ScenarioInput, options: LoadOptions = {}): Promise<LoadedScenario> {
+  return parseScenario(stringify(input), `scenario ${input.name}`, options);
+}
+
+/**
+ * A stack of the user's own. Of the scenario's stack remains what is about the run: its routes, and whether the stack
+ * has to be new; also its data and load, unless the stack has its own. The rest is listed with the changes.
+ */
+function inPlaceOf(
+  { topology, routes, firstLeader, fresh, ...others }: Scenario['stack'],
+  own: Scenario['stack'],
+  source: YamlSource,
+): Scenario['stack'] {
+  // A scenario may try a part that the user's cluster does not have yet.
+  const tried = own.project ? [] : (['watchdog', 'archive'] as const);
+  const missing = [...DATA_KEYS, ...INSTALLED_KEYS, ...tried].filter(
+    (key) => others[key] !== undefined && own[key] === undefined,
+  );
+  const data = Object.fromEntries(missing.map((key) => [key, others[key]]));
+  const isUsed = (key: string) =>
+    key in data ||
+    ['routes', 'firstLeader', 'fresh', 'profile'].includes(key) ||
+    (key === 'topology' && topology === own.topology);
+  const decides = own.project ? (own.project.hosts ? 'cluster' : 'compose project') : 'stack file';
+  const written = Object.entries(source.get(['stack']) ?? {}).filter(([key]) => !isUsed(key));
+  const unused = written.map(([key, value]: [string, unknown]) => ({
+    at: `${basename(source.file)}:${source.atKey(['stack', key]).line}`,
+    was: `stack.${key}: ${JSON.stringify(value)}`,
+    why: `left out: your ${decides} decides, and not the scenario`,
+  }));
+  return {
+    ...own,
+    ...data,
+    ...(routes ? { routes } : {}),
+    ...(firstLeader === undefined ? {} : { firstLeader }),
+    fresh,
+    changes: [...(own.changes ?? []), ...unused],
+  };
+}
+
+/** Where the settings of a scenario stand. */
+type Places = Pick<YamlSource, 'at' | 'atKey' | 'get'>;
+
+/** Everything that makes no sense on the stack of a scenario, with its place in the file. */
+export async function problemsOnStack(scenario: Scenario, source: Places, checksVersions: boolean): Promise<Problem[]> {
+  const { topology, profile } = scenario.stack;
+  const unknown = [
+    ...unknownName('topology', topology, await listTopologies(), source),
+    ...unknownName('profile', profileName(profile), await listProfiles(), source),
+  ];
+  if (unknown.length > 0) return unknown;
+  const context = { topology: await topologyOf(scenario.stack), profile: await loadProfile(profile) };
+  const issues = [...checkScenario(scenario, context), ...(checksVersions ? versionIssues(scenario, context) : [])];
+  issues.push(...dataIssues(scenario.stack));
+  for (const { key, addOn, value } of addOnsOf(scenario.stack)) {
+    const message = addOn.problem?.(context.topology, value);
+    if (message) issues.push({ path: ['stack', key], message });
+  }
+  return issues.map(({ path, atKey, message }) => {
+    const written = asWritten(path, source);
+    return { ...(atKey ? source.atKey(written) : source.at(written)), message };
+  });
+}
+
+/**
+ * The path at which a setting is written in the file. The schema may have moved the setting
+ * (topology/pass-through-settings.ts, inOnePlace).
+ */
+function asWritten(path: Path, source: Places): Path {
+  const [stack, section, name] = path;
+  if (stack !== 'stack' || name === undefined || source.get(path) !== undefined) return path;
+  const patroni = ['stack', 'patroni'];
+  const elsewhere =
+    section === 'settings'
+      ? [...patroni, patroniNameOf(String(name)) ?? '']
+      : [...patroni, 'postgresql', 'parameters', name];
+  return source.get(elsewhere) === undefined ? path : elsewhere;
+}
+
+function unknownName(kind: 'topology' | 'profile', name: string, known: string[], source: Places): Problem[] {
+  if (known.includes(name)) return [];
+  const message = `expected a ${kind} (${oneOf(known)}), got ${name}${didYouMean(name, known)}`;
+  return [{ ...source.at(['stack', kind]), message }];
+}

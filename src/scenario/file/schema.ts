@@ -1,0 +1,283 @@
+import { z } from 'zod';
+import { parseComparison, parseCount } from '../../core/comparison.js';
+import { duration, durationOr } from '../../core/duration.js';
+import { parsed } from '../../core/parsed.js';
+import { MB, parseSize, sizeSchema } from '../../core/size.js';
+import { operationSchema } from '../steps/operations.js';
+import { stepSchema } from '../steps/registry.js';
+import { passThroughShape, inOnePlace } from '../../cluster/topology/pass-through-settings.js';
+import { changesSchema } from '../../cluster/topology/changes.js';
+import { withHaproxySettings } from '../../cluster/topology/custom-haproxy.js';
+import { customPartsShape } from '../../cluster/topology/custom-parts.js';
+import { packagesShape } from '../../cluster/topology/packages.js';
+import { projectSchema } from '../../cluster/topology/project.js';
+import { REPLICATION_MODES } from '../../cluster/topology/replication-modes.js';
+import { settingOverridesSchema } from '../../cluster/components/settings.js';
+import { bugSchema } from './bug.js';
+import { clientsSchema } from '../clients/schema.js';
+import { expectedClientsSchema } from './expected-clients.js';
+import { boundedSchema, COUNT, countSchema, exactCount, lengthOr, parseLength } from './limits.js';
+
+/** The form of a scenario file. `scenarios/schema.json` is generated from it, for editors. */
+
+/** The topology of a scenario that names none. */
+export const DEFAULT_TOPOLOGY = 'haproxy';
+
+const MEANS = ['rewind', 'basebackup', 'restart'] as const;
+
+const rejoinSchema = z.strictObject({
+  means: z
+    .union([z.enum([...MEANS, 'any']), z.array(z.enum(MEANS)).min(1)], {
+      error: `expected ${MEANS.join(', ')}, any, or a list of them`,
+    })
+    .default('any')
+    .describe('restart: neither pg_rewind nor a base backup was needed.'),
+  within: durationOr('60s', 'From the heal until it streams again.'),
+  notBefore: duration(
+    'It must stay stuck for at least this long after the heal: for a scenario that shows that hazard.',
+  ).optional(),
+});
+
+const STALE_READS = 'expected none, any, a count (0, ">= 1") or a comparison with a length of time ("< 5s")';
+const staleReadsSchema = z.union(
+  [
+    z.enum(['none', 'any']),
+    exactCount(STALE_READS),
+    parsed((text) => parseComparison(text, parseCount) ?? parseLength(text), STALE_READS),
+  ],
+  { error: STALE_READS },
+);
+
+const TIMELINE = ['+1', 'same', 'any'] as const;
+
+/** `ifAbsent` tells the manual what holds without a key that has no default value. */
+const SAME_ROWS = 'all 0, if the stack has one';
+
+const EXPECT = 'expected a map with at least leader and writeOutage: { leader: any, writeOutage: any }';
+
+const expectSchema = z.strictObject(
+  {
+    leader: z.enum(['changes', 'stays', 'any']).describe('Whether another node leads at the end.'),
+    winner: z.string().optional().describe('The node that leads at the end: patroni3.'),
+    writeOutage: lengthOr(['predicted', 'promised', 'none', 'any']).describe(
+      'How long writes may be down: a time such as "< 30s". predicted: within the bounds that follow from the ' +
+        'settings, for a fault on the leader. none: no write fails at all. ' +
+        'promised: as long as a majority is untouched, no outage is longer than a failover, and none is without a cause.',
+    ),
+    failedWrites: countSchema
+      .optional()
+      .describe('Writes that failed from the first fault on: 0 where clients may wait, but must not see an error.'),
+    readOutage: lengthOr(['none', 'any'])
+      .prefault('any')
+      .describe('How long reads on the read-only port may be down: a time such as "< 5s". none: they are never down.'),
+    staleReads: staleReadsSchema
+      .optional()
+      .describe(
+        'A count: reads that missed a write acknowledged more than 1 s before. A time, "< 5s": how far behind the ' +
+          'worst read was.',
+      ),
+    lostWrites: z
+      .union(
+        [
+          countSchema,
+          z.strictObject({
+            sync: countSchema.prefault(0),
+            async: boundedSchema
+              .prefault('bounded')
+              .describe(
+                'bounded: what asynchronous replication may lose: maximum_lag_on_failover + the WAL of the last ttl.',
+              ),
+          }),
+        ],
+        { error: `${COUNT}; or sync: and async: with one each, and bounded below async:` },
+      )
+      .prefault(0)
+      .describe('Acknowledged writes that may be missing at the end; by replication mode, or one bound for both.'),
+    staleWrites: countSchema
+      .prefault(0)
+      .describe('Writes that were acknowledged on an older timeline after a newer one had taken writes: split-brain.'),
+    routedStaleWrites: countSchema
+      .optional()
+      .meta({ description: 'Stale writes that the load made while its route led to two primaries.', ifAbsent: '`0`' }),
+    misroutes: countSchema.prefault(0).describe('Write sessions that were routed to a read-only node.'),
+    readsOnPrimary: countSchema
+      .prefault(0)
+      .describe('Reads that reached a long-standing primary, although the route should send reads to replicas only.'),
+    twoHolders: lengthOr(['any'])
+      .prefault('< 1s')
+      .describe('The longest time for which two nodes have the same moving address of a route.'),
+    timeline: z
+      // YAML reads an unquoted +1 as the number 1.
+      .union([z.enum(TIMELINE), z.literal(1).transform(() => '+1' as const)], { error: `expected "+1", same or any` })
+      .default('any')
+      .describe('The timeline at the end, compared with that at the start. After several failovers, write any.'),
+    subscriber: z
+      .strictObject({
+        missed: countSchema.prefault(0).describe('Rows that the final leader has and the subscriber has not.'),
+        doubled: countSchema.prefault(0).describe('Rows that the subscriber has more often than the final leader.'),
+        ahead: countSchema.prefault(0).describe('Rows that the subscriber has and the cluster lost.'),
+      })
+      .optional()
+      .meta({ description: "The logical subscriber's copy of the rows at the end.", ifAbsent: SAME_ROWS }),
+    archive: z
+      .strictObject({
+        missed: countSchema.prefault(0).describe('Rows that the final leader has and the restored server has not.'),
+        ahead: countSchema.prefault(0).describe('Rows that the restored server has and the cluster lost.'),
+      })
+      .optional()
+      .meta({ description: 'The rows of a restore from the WAL archive at the end.', ifAbsent: SAME_ROWS }),
+    knownHazards: z.enum(['fail', 'pass']).optional().meta({
+      description: 'pass: a check that fails only because of a known hazard passes, and names the hazard.',
+      ifAbsent: '`fail`',
+    }),
+    watchdogResets: countSchema.optional().describe('How often the emulated watchdog resets a node.'),
+    clients: expectedClientsSchema.optional(),
+    readOnly: z
+      .enum(['everywhere', 'replicas'])
+      .optional()
+      .describe(
+        'everywhere: before the first heal every node refused writes with SQLSTATE 25006, and went on doing so. ' +
+          'replicas: every replica did, before the first fault and at the end.',
+      ),
+    bootstrap: z
+      .literal('clean')
+      .optional()
+      .describe(
+        'clean: one node made the cluster, every other one took one base backup of it and streams by its own slot, ' +
+          'and there is one initialise key, of that cluster.',
+      ),
+    rejoin: z
+      .union(
+        [rejoinSchema, z.enum(['never', 'any']), z.enum(MEANS).transform((means) => rejoinSchema.parse({ means }))],
+        {
+          error: `expected never, any, ${MEANS.join(', ')}, or a map with means, within or notBefore`,
+        },
+      )
+      .optional()
+      .describe(
+        'How and how soon the old leader comes back. Without a failover, it is about the target of the first fault on ' +
+          'the leader, or else of the first fault. A means alone is short for a map with that means. ' +
+          'never: it stays out, and the cluster has to recover without it. any: it may come back or stay out.',
+      ),
+  },
+  { error: ({ code }) => (code === 'invalid_type' ? EXPECT : undefined) },
+);
+
+const plainSchema = z.strictObject({
+  name: z
+    .string()
+    .regex(/^[a-z0-9]+(-[a-z0-9]+)*$/, 'expected lower-case words joined by hyphens: leader-kill')
+    .describe('Lower-case words joined by hyphens; also the name of the run directory.'),
+  title: z.string().default('').describe('One line, in plain words; by default the name.'),
+  act: z.string().optional().describe('What on-call does when this happens, in one or two sentences.'),
+  description: z.string().optional().describe('What a reader has to know: why this fault, what is to be learnt.'),
+  reference: z
+    .string()
+    .optional()
+    .describe('The source of what it expects: a document, or an issue such as patroni#1371.'),
+  tags: z.array(z.string()).default([]),
+  hazard: z
+    .string()
+    .optional()
+    .describe(
+      'A known gap that the scenario shows: what it means in production and which setting closes it. The report ' +
+        'says so.',
+    ),
+  bug: bugSchema.optional(),
+  stack: z
+    .strictObject({
+      topology: z.string().default(DEFAULT_TOPOLOGY).describe('A topology of compose/topologies/.'),
+      ...packagesShape,
+      profile: z.string().default('fast').describe('A profile of compose/profiles/.'),
+      replication: z
+        .enum(REPLICATION_MODES)
+        .optional()
+        .describe(
+          'Sets synchronous_mode, synchronous_mode_strict and synchronous_node_count. async: a commit waits for no ' +
+            'standby; sync: for one; strict: even while there is none; two-standbys: for two; quorum: for any one.',
+        ),
+      settings: settingOverridesSchema
+        .prefault({})
+        .describe('Settings that differ from the profile: ttl, loopWait, synchronousMode, haproxyRwCheck …'),
+      ...passThroughShape,
+      ...customPartsShape,
+      etcdQuota: sizeSchema(4 * MB, 64 * MB)
+        .optional()
+        .describe(
+          "etcd's quota-backend-bytes, small enough to be filled in seconds. The fault etcd-quota implies 8MB.",
+        ),
+      changes: changesSchema.optional(),
+      project: projectSchema.optional(),
+      file: z.string().optional().describe('The stack file that all this comes from (`--stack`).'),
+      routes: z
+        .array(z.string(), { error: 'expected a list of routes: [haproxy, libpq]' })
+        .min(1, 'expected at least one route')
+        .optional()
+        .describe('Routes of the topology. The load takes the first; each other one gets a small load beside it.'),
+      firstLeader: z.string().optional().describe('The node that leads when the load begins: patroni2.'),
+      clients: clientsSchema.optional(),
+      fresh: z.boolean().default(false).describe('A stack that no other run has used, even where runs share stacks.'),
+    })
+    .transform(({ etcdQuota, ...stack }, context) => {
+      if (etcdQuota !== undefined) stack.etcdQuotaMegabytes = Math.round((parseSize(etcdQuota) ?? 0) / MB);
+      const complain = (path: string[], message: string) => {
+        context.addIssue({ code: 'custom', path, message });
+      };
+      return withHaproxySettings(inOnePlace(stack, complain), complain);
+    })
+    .prefault({}),
+  load: z
+    .strictObject({
+      writesPerSecond: z.int().min(1).max(2000).default(100),
+      readsPerSecond: z.int().min(1).max(2000).default(50),
+      writers: z.int().min(1).max(100).default(10).describe('Sessions on the read-write port.'),
+      readers: z.int().min(1).max(100).default(5).describe('Sessions on the read-only port.'),
+      connectTimeout: durationOr('2s', 'How long a session may wait for the server to answer it.'),
+      statementTimeout: durationOr(
+        '30s',
+        'How long a session waits for the answer to a statement before it is given up and replaced.',
+      ),
+      backoff: z
+        .strictObject({
+          initial: durationOr('100ms', 'Before the first new attempt; doubled with each failure.'),
+          max: durationOr('1s', 'The longest pause between two attempts.'),
+        })
+        .prefault({})
+        .describe('How a session of the pool comes back: pauses between attempts, with a jitter of half of each.'),
+    })
+    .prefault({}),
+  clients: clientsSchema.optional(),
+  clientsOption: z.string().optional().describe('What `--clients` said, for the command that repeats the run.'),
+  steady: durationOr('2500ms', 'Undisturbed load before the first fault.'),
+  after: durationOr('1s', 'Undisturbed load after the cluster has recovered.'),
+  failoverTimeout: duration('How long `until-failover` waits; 3min by default.').optional(),
+  recoveryTimeout: duration('How long a run waits for a whole cluster; 3min by default.').optional(),
+  steps: z.array(stepSchema).default([]),
+  rounds: z
+    .int({ error: 'expected a number of rounds: 3' })
+    .min(1)
+    .max(20)
+    .default(1)
+    .describe('How often the steps are carried out; between two rounds everything is healed and the cluster recovers.'),
+  expect: expectSchema,
+});
+
+// By way of unknown, the JSON schema does not spell out a stack three times.
+const sideSchema = z.unknown().pipe(plainSchema.shape.stack);
+
+export const scenarioSchema = plainSchema.extend({
+  change: z
+    .strictObject({ before: sideSchema, after: sideSchema, operations: z.array(operationSchema).min(1) })
+    .optional()
+    .describe(
+      'A runbook, as `audit` writes it. The stack starts as `before`. The operations run at the step `change`, or ' +
+        'else before the load. `stack` is the one in force when the load begins.',
+    ),
+});
+
+/** A scenario with all defaults filled in, as the runner takes it. */
+export type Scenario = z.infer<typeof scenarioSchema>;
+/** A scenario as users write it. */
+export type ScenarioInput = z.input<typeof scenarioSchema>;
+export type Step = Scenario['steps'][number];
+export type { FaultStep } from '../steps/kinds/fault.js';

@@ -1,0 +1,41 @@
+import { pinPatroniSource } from '../../infra/images/patroni-source.js';
+import { onRoutes } from './on-routes.js';
+import { loadScenarioFile, type Chosen } from './load.js';
+import type { Scenario } from './schema.js';
+import { loadStackFile } from './stack-file.js';
+import { splitDataChoices } from './data-files.js';
+
+/** What a command line or a program may choose in the place of a scenario. */
+export interface Choices extends Chosen {
+  /** The path of a stack file. */
+  stack?: string | undefined;
+  profile?: string | undefined;
+  /** `all`, or names of routes with commas between them. */
+  routes?: string | undefined;
+}
+
+/** The choices that are among the options of a command. */
+export function choicesIn({ profile, routes, stack, userStack, ...options }: Choices): Choices {
+  const { replication, suite, versions, patroniSource, clients } = options;
+  const [data] = splitDataChoices(options);
+  return { ...data, profile, routes, stack, userStack, replication, suite, versions, patroniSource, clients };
+}
+
+/**
+ * Reads a scenario in order to run it, with these choices.
+ * @throws UsageError as loadScenarioFile, onRoutes and pinPatroniSource
+ */
+export async function loadToRun(file: string, { profile, routes, stack, ...chosen }: Choices): Promise<Scenario> {
+  const userStack = stack === undefined ? chosen.userStack : await loadStackFile(stack);
+  // A run with versions that the command chose is skipped instead, so that its other runs go on.
+  const checksVersions = chosen.suite === undefined && chosen.versions === undefined;
+  const { scenario } = await loadScenarioFile(file, { ...chosen, userStack, checksVersions });
+  if (profile !== undefined) scenario.stack.profile = profile;
+  await pinSource(scenario);
+  return routes === undefined ? scenario : onRoutes(scenario, routes);
+}
+
+/** Replaces a ref of Patroni's source by its commit, so that the run can be repeated. @throws as pinPatroniSource */
+export async function pinSource({ stack }: Scenario): Promise<void> {
+  if (stack.patroniSource !== undefined) stack.patroniSource = await pinPatroniSource(stack.patroniSource);
+}

@@ -1,0 +1,155 @@
+import { createServer, type AddressInfo, type Socket } from 'node:net';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { clockFrom, newClockOrigin } from '../../core/clock.js';
+import { waitFor } from '../../core/wait.js';
+import type { NewEvent, Write } from '../../history/events.js';
+import { MAX_NEW_PER_SECOND, ROUTE_NEW_PER_SECOND } from '../../core/connection-bounds.js';
+import type { RouteHost } from '../../core/route-endpoint.js';
+import { ABANDONED } from './classify.js';
+import { ConnectionLimit } from './connection-limit.js';
+import { writeLoad } from './load.js';
+import { routeLoads } from './route-loads.js';
+import { ProxyReachability } from './proxy-reachability.js';
+import type { WorkloadConfig } from './protocol.js';
+import { fakeServer } from './testing/fake-server.js';
+import { routeTarget } from './testing/route-target.js';
+import { BOUND, describedRow, message, PARSED, READY } from './testing/scripted-server.js';
+
+const REFUSAL = message('E', 'SERROR\0C25006\0Mcannot execute INSERT in a read-only transaction\0\0');
+const row = (...fields: string[]) =>
+  Buffer.concat([PARSED, BOUND, describedRow(...fields), message('C', 'SELECT 1\0')]);
+
+/** The part of PostgreSQL's protocol that a writer needs. The node is in recovery until it is promoted. */
+async function startNode() {
+  const node = { inRecovery: true, insertsOn: [] as number[], config: {} as WorkloadConfig };
+  let sessions = 0;
+  const open = new Set<Socket>();
+  const server = createServer((socket) => {
+    const session = (sessions += 1);
+    open.add(socket);
+    let started = false;
+    socket.on('error', () => undefined);
+    socket.on('close', () => open.delete(socket));
+    socket.on('data', (data: Buffer) => {
+      if (!started) {
+        started = true;
+        const standby = message('S', `in_hot_standby\0${node.inRecovery ? 'on' : 'off'}\0`);
+        socket.write(Buffer.concat([message('R', Buffer.alloc(4)), standby, READY]));
+        return;
+      }
+      // All messages of one execution come in one chunk. The statement name in it identifies the execution.
+      if (data.includes('read-only\0')) socket.write(Buffer.concat([row(node.inRecovery ? 'on' : 'off'), READY]));
+      else if (data.includes('identity\0')) socket.write(Buffer.concat([row('patroni2', 't'), READY]));
+      else {
+        node.insertsOn.push(session);
+        socket.write(Buffer.concat([node.inRecovery ? REFUSAL : row('patroni2', 'f', '2', '0/1'), READY]));
+      }
+    });
+  });
+  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
+  onTestFinished(() => {
+    for (const socket of open) socket.destroy();
+    server.close();
+  });
+  const target = routeTarget([{ host: '127.0.0.1', port: (server.address() as AddressInfo).port }]);
+  node.config = {
+    clock: newClockOrigin(),
+    readWrite: target,
+    readOnly: target,
+    direct: {},
+    writesPerSecond: 100,
+    readsPerSecond: 0,
+    writers: 4,
+    readers: 0,
+  };
+  return node;
+}
+
+/** What a load needs, and the writes that it records. */
+function recording(config: WorkloadConfig) {
+  const writes: Write[] = [];
+  const clock = clockFrom(config.clock);
+  const record = (event: NewEvent) => {
+    if (event.kind === 'write') writes.push({ ...event, id: writes.length });
+  };
+  return { writes, clock, record, limit: new ConnectionLimit(clock), reachability: new ProxyReachability() };
+}
+
+/** Independent of the current speed of the machine. */
+const until = (what: string, isSo: () => boolean) =>
+  waitFor(() => Promise.resolve(isSo() ? { done: true, value: null } : { done: false, saw: 'not yet' }), {
+    what,
+    timeoutMs: 10_000,
+    intervalMs: 10,
+  });
+
+describe('the writers, where nothing but a hot standby answers', () => {
+  it('ask one session again until it takes writes, and open few new ones; each refusal names its node', async () => {
+    const node = await startNode();
+    const { writes, ...context } = recording(node.config);
+    const { limit } = context;
+    const load = writeLoad(node.config, context);
+    const acknowledged = () => writes.filter(({ outcome }) => outcome === 'ok');
+    load.start();
+    await until('refusals on new sessions and on a used one', () => {
+      const count = (isNew: boolean) => writes.filter(({ nth }) => (nth === 1) === isNew).length;
+      return count(true) >= 20 && count(false) >= 20;
+    });
+    expect(writes.every(({ outcome, code }) => outcome === 'rejected' && code === '25006')).toBe(true);
+    expect(writes.every(({ node: by, inRecovery }) => by === 'patroni2' && inRecovery === true)).toBe(true);
+    expect(limit.takeCounts().newPerSecond).toBeLessThanOrEqual(MAX_NEW_PER_SECOND);
+
+    node.inRecovery = false;
+    await until('acknowledged writes', () => acknowledged().length > 10);
+    await load.drain();
+    expect(acknowledged()[0]).toMatchObject({ node: 'patroni2', timeline: 2 });
+    expect(writes.findLast(({ outcome }) => outcome === 'rejected')?.t).toBeLessThan(acknowledged()[5]?.t ?? 0);
+  });
+});
+
+describe('the writers of an extra route', () => {
+  it('have numbers of their own, name their route, and take only a part of the new sessions', async () => {
+    const node = await startNode();
+    const { writes, ...context } = recording(node.config);
+    const { limit } = context;
+    const config = {
+      ...node.config,
+      routes: [{ name: 'second', readWrite: node.config.readWrite, readOnly: node.config.readOnly }],
+    };
+    const [load] = routeLoads(config, context);
+    load?.start();
+    await until('refusals', () => writes.length >= 20);
+    node.inRecovery = false;
+    await until('acknowledged writes', () => writes.filter(({ outcome }) => outcome === 'ok').length > 3);
+    await load?.drain();
+    expect(writes.every(({ route, writer }) => route === 'second' && writer >= 1000)).toBe(true);
+    expect(limit.takeCounts().newPerSecond).toBeLessThanOrEqual(ROUTE_NEW_PER_SECOND);
+  });
+});
+
+describe('the writers with a list of hosts, the first of which is silent', () => {
+  it('see the end of the outage at the leader itself, and name the host that was asked', async () => {
+    const [silent, node] = [await fakeServer('silent'), await startNode()];
+    const [own] = node.config.readWrite.hosts;
+    const hosts = [{ ...silent, name: 'patroni1' }, { ...own, name: 'patroni2' } as RouteHost];
+    const connectTimeoutMs = 5000;
+    const readWrite = { ...node.config.readWrite, hosts, targetSessionAttrs: 'read-write', connectTimeoutMs } as const;
+    const { writes, ...context } = recording(node.config);
+    const load = writeLoad({ ...node.config, readWrite }, context);
+    const acknowledged = () => writes.filter(({ outcome }) => outcome === 'ok');
+    load.start();
+    await until('answers of the standby', () => writes.filter(({ host }) => host === 'patroni2').length >= 20);
+    node.inRecovery = false;
+    await until('acknowledged writes', () => acknowledged().length > 10);
+    const [first] = acknowledged();
+    expect(first).toMatchObject({ host: 'patroni2', node: 'patroni2' });
+    // Nothing else of ours waited for the silent host first: the time-out of 5 s is longer than the test.
+    expect((first?.t ?? 0) - (first?.startMs ?? 0)).toBeLessThan(1000);
+    // The end of the outage abandons the attempt that is under way.
+    const isRefusal = ({ outcome, code }: Write) => outcome !== 'ok' && code !== ABANDONED;
+    const asked = writes.filter((write) => write.host === 'patroni2' && isRefusal(write));
+    expect(new Set(asked.map(({ code, stage }) => `${stage} ${code}`))).toEqual(new Set(['connect READ_ONLY_SESSION']));
+    expect(context.limit.takeCounts().newPerSecond).toBeLessThanOrEqual(MAX_NEW_PER_SECOND);
+    await load.drain();
+  });
+});

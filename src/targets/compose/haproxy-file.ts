@@ -1,0 +1,92 @@
+import { posix } from 'node:path';
+import { sectionsOf, type ConfigSection } from '../../cluster/components/haproxy/config-file.js';
+import {
+  boundPorts,
+  listenersOf,
+  writeAndReadListeners,
+  type Listener,
+  type WriteAndReadListeners,
+} from '../../cluster/components/haproxy/listeners.js';
+import { withVariables } from '../../cluster/components/haproxy/variables.js';
+import type { Engine } from '../../infra/docker/engine.js';
+import { execute } from '../../infra/docker/exec.js';
+import { haproxySettings } from '../../cluster/topology/custom-haproxy.js';
+import type { Change } from '../../cluster/topology/changes.js';
+import type { SettingOverrides } from '../../cluster/components/settings.js';
+import { environmentOf } from './containers.js';
+import { ignoredOfHaproxy } from './ignored.js';
+import type { ContainerPrograms } from './members.js';
+import { readIn } from './member-settings.js';
+
+/** The lines of all files of a running HAProxy, with the values of their variables. */
+export interface RunningHaproxy {
+  text: string;
+  /** "file:12", for each line. */
+  places: string[];
+  sections: ConfigSection[];
+}
+
+/** What is known of a project's HAProxy from its file. */
+export interface HaproxyFile extends WriteAndReadListeners {
+  settings: SettingOverrides;
+  ignored: Change[];
+}
+
+/** Joins lines with their places. */
+export function runningHaproxy(
+  lines: readonly { text: string; at: string }[],
+  environment: Record<string, string>,
+): RunningHaproxy {
+  const text = withVariables(lines.map((line) => line.text).join('\n'), environment);
+  return { text, places: lines.map(({ at }) => at), sections: sectionsOf(text) };
+}
+
+/** The files and folders on HAProxy's command line: after each `-f`, and after `--`. */
+export function configPathsIn(argv: readonly string[]): string[] {
+  const last = argv.includes('--') ? argv.indexOf('--') : argv.length;
+  return argv.filter((_word, at) => argv[at - 1] === '-f' || at > last);
+}
+
+const LIST_FOLDER = 'for file in "$1"/*.cfg; do [ ! -f "$file" ] || echo "$file"; done; [ -d "$1" ]';
+
+/** Reads the files that the command line of a container's HAProxy names; null: one of them cannot be read. */
+export async function readHaproxy(
+  { docker }: Pick<Engine, 'docker'>,
+  { container, programs }: ContainerPrograms,
+): Promise<RunningHaproxy | null> {
+  const { haproxy = '' } = Object.fromEntries(programs);
+  const lines = [];
+  for (const named of configPathsIn(haproxy.trim().split(' '))) {
+    const path = posix.resolve(container.inspected.Config.WorkingDir || '/', named);
+    const listed = await execute(docker, container.id, ['sh', '-c', LIST_FOLDER, 'sh', path]).catch(() => path);
+    for (const file of listed.split('\n').filter(Boolean).toSorted()) {
+      const written = await readIn(docker, container, file);
+      if (written === undefined) return null;
+      lines.push(...written.split('\n').map((text, index) => ({ text, at: `${file}:${index + 1}` })));
+    }
+  }
+  return lines.length === 0 ? null : runningHaproxy(lines, environmentOf(container));
+}
+
+/**
+ * What an HAProxy does for the load, without the `barred` ports. `ports` are those that the load takes, where they are
+ * not the first of their kind. Null: a run cannot go by its file.
+ */
+export function haproxyFileOf(
+  { text, places, sections }: RunningHaproxy,
+  barred: readonly number[],
+  ports: { write?: number | undefined; read?: number | undefined } = {},
+): HaproxyFile | null {
+  const choose = (all: readonly ConfigSection[]): WriteAndReadListeners | null => {
+    const at = (port = 0): Listener | undefined =>
+      listenersOf(all).find(({ front }) => boundPorts(front).includes(port));
+    const usual = writeAndReadListeners(all.filter((one) => !boundPorts(one).some((port) => barred.includes(port))));
+    const [write, read] = (['write', 'read'] as const).map((use) => (ports[use] ? at(ports[use]) : usual?.[use]));
+    return write ? { write, read: read ?? write } : null;
+  };
+  const listeners = choose(sections);
+  const problems: string[] = [];
+  const settings = haproxySettings(text, (problem) => problems.push(problem), choose);
+  if (!listeners || problems.length > 0) return null;
+  return { ...listeners, settings, ignored: ignoredOfHaproxy(text, (line) => places[line - 1] ?? '', listeners) };
+}

@@ -1,0 +1,81 @@
+import { EnvironmentError, messageOf } from '../../core/errors.js';
+import type { Endpoint } from '../../core/http.js';
+import { queryOnce } from '../../core/postgres.js';
+import type { Login, MemberSettings } from './member-settings.js';
+import type { StackNode } from '../../cluster/components/cluster.js';
+import { passwordFor } from '../../core/libpq/connection.js';
+import type { LibpqParameters } from '../../core/libpq/keywords.js';
+import { tlsAttempts } from './dsn.js';
+
+/** A login with its database. */
+export interface Access extends Login {
+  database: string;
+  needsTls: boolean;
+}
+
+const ANSWER_MS = 2000;
+
+/** A standby cluster and a restored backup have the system identifier of their source, but not its time of start. */
+export const WHICH_SERVER =
+  "SELECT concat_ws(' ', system_identifier, extract(epoch FROM pg_postmaster_start_time())) AS id FROM pg_control_system()";
+
+/** What one session through an address has seen. */
+export interface Answer {
+  inRecovery: boolean;
+  isSuperuser: boolean;
+  /** As WHICH_SERVER. */
+  server: string;
+}
+
+/** Logs in once, and asks whether it is a primary that answers. @throws the server's or the driver's error. */
+export async function askPostgres({ host, port }: Endpoint, access: Access): Promise<Answer> {
+  const [answer] = await queryOnce<Answer>(
+    {
+      host,
+      port,
+      user: access.user,
+      database: access.database,
+      // pg would take PGPASSWORD for undefined.
+      password: () => access.password ?? '',
+      ssl: access.needsTls && { rejectUnauthorized: false },
+      connectionTimeoutMillis: ANSWER_MS,
+      query_timeout: ANSWER_MS,
+      application_name: 'patroni-chaos',
+    },
+    `SELECT pg_is_in_recovery() AS "inRecovery", current_setting('is_superuser') = 'on' AS "isSuperuser",
+      (${WHICH_SERVER}) AS server`,
+  );
+  if (!answer) throw new Error('an answer without a row');
+  return answer;
+}
+
+/** The first login that a member lets in as a superuser: the probes need one. @throws EnvironmentError `LOGIN` */
+export async function findAccess(
+  members: readonly { node: StackNode; settings: Pick<MemberSettings, 'superusers'> }[],
+  given: LibpqParameters = {},
+): Promise<Access> {
+  const { user, dbname: database = 'postgres' } = given;
+  const known: Login[] = members.flatMap(({ settings }) => settings.superusers);
+  const [member] = members;
+  const port = member?.node.ports.get('postgres');
+  const own = user && port ? [{ user, password: passwordFor({ user, database, parameters: given }, port) }] : [];
+  let failure: unknown;
+  const logins = own.length > 0 ? own : known;
+  for (const access of tlsAttempts(given).flatMap((needsTls) =>
+    logins.map((login) => ({ ...login, database, needsTls })),
+  )) {
+    try {
+      if (port && (await askPostgres(port, access)).isSuperuser) return access;
+      failure = new Error(`${access.user} is no superuser`);
+    } catch (error) {
+      // That a server has no TLS says less than why it refused a plain session.
+      failure ??= error;
+    }
+  }
+  const where = member?.node.name ?? '';
+  throw new EnvironmentError(`cannot log in to PostgreSQL of ${where} as a superuser: ${messageOf(failure)}`, {
+    code: 'LOGIN',
+    hint: 'Name a superuser: --dsn postgresql://postgres@/postgres, with its password in PGPASSWORD.',
+    cause: failure,
+  });
+}

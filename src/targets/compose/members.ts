@@ -1,0 +1,148 @@
+import { z } from 'zod';
+import { patroniMembers } from '../../cluster/components/patroni/client.js';
+import { isSince } from '../../cluster/components/patroni/versions.js';
+import { EnvironmentError, messageOf, UsageError } from '../../core/errors.js';
+import { getOnce } from '../../core/http.js';
+import type { Engine } from '../../infra/docker/engine.js';
+import type { PublishedPort, StackNode } from '../../cluster/components/cluster.js';
+import { addressOf, hasFailed, type ProjectContainer } from './containers.js';
+import type { Mapping } from './map-option.js';
+import { readMemberSettings, type Login, type MemberSettings } from './member-settings.js';
+import type { Programs } from './programs.js';
+import { reachOf } from './reach.js';
+import type { UsualPort } from './usual-ports.js';
+
+const ANSWER_MS = 2000;
+/** The oldest Patroni that the harness has measured. */
+const OLDEST_PATRONI = '2.0';
+
+/** A container of the project, and what runs in it. */
+export interface ContainerPrograms {
+  container: ProjectContainer;
+  programs: Programs;
+}
+
+/** A member of the cluster. */
+export interface Member {
+  container: ProjectContainer;
+  settings: MemberSettings;
+  scope: string;
+  system: string | undefined;
+  node: StackNode;
+}
+
+const statusSchema = z.object({
+  patroni: z.object({ version: z.string(), scope: z.string(), name: z.string().optional() }),
+  database_system_identifier: z.string().optional(),
+});
+
+/**
+ * Asks the containers that run Patroni, or those that `--map patroni=` names.
+ * @returns the members that answer, and why others do not.
+ * @throws UsageError `TWO_CLUSTERS`; EnvironmentError `PATRONI_TOO_OLD`, `PORT_UNREACHABLE`.
+ */
+export async function findMembers(
+  engine: Engine,
+  running: readonly ContainerPrograms[],
+  { map, usual }: { map: readonly Mapping[]; usual: UsualPort },
+): Promise<{ members: Member[]; silent: string[] }> {
+  const mapped = map.filter(({ what }) => what === 'patroni');
+  const asked = running.filter(({ container, programs }) =>
+    mapped.length > 0 ? mapped.some(({ service }) => service === container.service) : programs.has('patroni'),
+  );
+  const stopped = mapped.filter(({ service }) => !running.some(({ container }) => container.service === service));
+  const silent = stopped.map(({ service }) => `${service} (it does not run)`);
+  const answers = await Promise.all(
+    asked.map(async (one) => {
+      const port = mapped.find(({ service }) => service === one.container.service)?.port;
+      return identify(engine, one, { port, usual }).catch((error: unknown) => {
+        if (error instanceof EnvironmentError) throw error;
+        silent.push(`${one.container.service} (${messageOf(error)})`);
+        return null;
+      });
+    }),
+  );
+  const members = answers.filter((member) => member !== null);
+  refuseTwoClusters(members);
+  return { members, silent };
+}
+
+/**
+ * The services that have ended with an error, and have the image and the command of a member. Without them the cluster
+ * would look whole, only smaller. None where `--map patroni=` names the members.
+ */
+export function deadMembers(
+  containers: readonly ProjectContainer[],
+  members: readonly Pick<Member, 'container'>[],
+  map: readonly Mapping[],
+): string[] {
+  if (map.some(({ what }) => what === 'patroni')) return [];
+  const kindOf = ({ inspected: { Config } }: ProjectContainer) => JSON.stringify([Config.Image, Config.Cmd]);
+  const ofMembers = members.map(({ container }) => kindOf(container));
+  return containers
+    .filter((one) => hasFailed(one) && ofMembers.includes(kindOf(one)))
+    .map(({ service, inspected }) => `${service} (exited with code ${inspected.State.ExitCode})`);
+}
+
+async function identify(
+  engine: Engine,
+  { container, programs }: ContainerPrograms,
+  { port, usual }: { port: number | undefined; usual: UsualPort },
+): Promise<Member> {
+  const settings = await readMemberSettings(engine.docker, container, programs.get('patroni'));
+  const rest = reached(engine, container, port ?? settings.restPort ?? usual('patroni', 'rest'));
+  const { answer, endpoint } = await askStatus(rest);
+  const { version, scope, name: told } = answer.patroni;
+  if (!isSince(version, OLDEST_PATRONI)) {
+    throw new EnvironmentError(`${container.service} has Patroni ${version}; ${OLDEST_PATRONI} is the oldest known`, {
+      code: 'PATRONI_TOO_OLD',
+      hint: 'Its REST API lacks what a run has to ask. Try it with a newer Patroni.',
+    });
+  }
+  const { rest: login } = settings;
+  const ports = new Map([['rest', { ...endpoint, ...(login ? { authorization: basic(login) } : {}) }]]);
+  const ip = addressOf(container);
+  const node: StackNode = { name: told ?? '', role: 'patroni', ref: { via: 'docker', id: container.id }, ip, ports };
+  const listed = await patroniMembers(node, ANSWER_MS);
+  const own = listed.find(({ name }) => name === (told ?? settings.name ?? container.inspected.Config.Hostname));
+  if (!own) throw new Error('the cluster does not list it yet');
+  ports.set('postgres', reached(engine, container, own.port ?? usual('patroni', 'postgres')));
+  return { container, settings, scope, system: answer.database_system_identifier, node: { ...node, name: own.name } };
+}
+
+/** With TLS where plain HTTP gets no answer. Certificates of test clusters are seldom signed by a known authority. */
+async function askStatus(rest: PublishedPort) {
+  const ask = async (endpoint: PublishedPort) => {
+    const { body } = await getOnce(endpoint, '/patroni', ANSWER_MS);
+    return { answer: statusSchema.parse(JSON.parse(body)), endpoint };
+  };
+  return ask(rest).catch(() => ask({ ...rest, tls: { rejectUnauthorized: false } }));
+}
+
+/** @throws EnvironmentError `PORT_UNREACHABLE` */
+function reached(engine: Pick<Engine, 'host'>, container: ProjectContainer, port: number): PublishedPort {
+  const found = reachOf(container, port, engine);
+  if (found) return found;
+  throw new EnvironmentError(`cannot reach port ${port} of ${container.service}: it is not published`, {
+    code: 'PORT_UNREACHABLE',
+    hint:
+      'Publish it, or run on the Linux host of the Docker engine: its containers can be reached from there without ' +
+      'published ports.',
+  });
+}
+
+function basic({ user, password = '' }: Login): string {
+  return `Basic ${Buffer.from(`${user}:${password}`).toString('base64')}`;
+}
+
+function refuseTwoClusters(members: readonly Member[]): void {
+  const [first] = members;
+  const differs = ({ scope, system }: Member) =>
+    scope !== first?.scope || (system !== undefined && first.system !== undefined && system !== first.system);
+  if (!first || !members.some(differs)) return;
+  const named = members.map(({ container, scope }) => `${container.service} (${scope})`);
+  throw new UsageError(`expected one cluster in this project, got several: ${named.join(', ')}`, {
+    code: 'TWO_CLUSTERS',
+    hint: `Name the members of the one that you mean: --map patroni=${first.container.service} --map patroni=…`,
+  });
+}

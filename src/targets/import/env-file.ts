@@ -1,0 +1,57 @@
+import { UsageError } from '../../core/errors.js';
+import { readUserTextOrLatin1 } from '../../core/user-text.js';
+import { fillIn, type Variables } from './placeholders.js';
+
+/** A variable of an env file, and where it stands. */
+export interface EnvEntry {
+  name: string;
+  value: string;
+  file: string;
+  line: number;
+}
+
+const ASSIGNMENT = /[^\S\n]*(?:export\s+)?([\w.-]+)[^\S\n]*=/y;
+const VALUE = /[ \t]*(?:'([^']*)'|"((?:\\[^]|[^"\\])*)")[^\S\n]*(?:#[^\n]*)?(?:\n|$)|([^\n]*)\n?/y;
+/** A name alone tells Docker to pass on the caller's value. */
+const NOTHING = /[^\S\n]*(?:[#;][^\n]*|(?:export +)?\w+ *|set [-+]\w+)?(?:\n|$)/y;
+/** Variables that repeat each other grow exponentially. */
+const MAX_LENGTH = 65_536;
+
+/** Reads a file as Compose, systemd and the shell write them. @throws UsageError `IMPORT_ENV_FILE` */
+export async function readEnvFile(path: string): Promise<EnvEntry[]> {
+  return parseEnvFile(await readUserTextOrLatin1(path, 'an env file'), path);
+}
+
+/** Node's `parseEnv` has no line numbers, and skips a bad line without a word. */
+export function parseEnvFile(text: string, file: string): EnvEntry[] {
+  const entries: EnvEntry[] = [];
+  const known: Record<string, string> = {};
+  const cursor = { offset: 0, line: 1 };
+  const next = (pattern: RegExp): RegExpExecArray | null => {
+    pattern.lastIndex = cursor.offset;
+    const match = pattern.exec(text);
+    cursor.offset += match?.[0].length ?? 0;
+    cursor.line += match?.[0].match(/\n/g)?.length ?? 0;
+    return match;
+  };
+  while (cursor.offset < text.length) {
+    if (next(NOTHING)) continue;
+    const { line } = cursor;
+    const refusal = (message: string) => new UsageError(`${file}:${line}:1: ${message}`, { code: 'IMPORT_ENV_FILE' });
+    const name = next(ASSIGNMENT)?.[1];
+    if (name === undefined) throw refusal('expected NAME=value, got another kind of line');
+    const [, literal, quoted, plain = ''] = next(VALUE) ?? [];
+    if (/^\s*('[^']*|"[^"]*)$/.test(plain)) throw refusal(`expected a closing quote for ${name}, got none`);
+    const unescaped = quoted?.replaceAll(/\\([n"\\])/g, (_all, sign: string) => (sign === 'n' ? '\n' : sign));
+    const value = literal ?? fillIn(unescaped ?? plain.replace(/\s#.*/, '').trim(), known);
+    if (value.length > MAX_LENGTH) throw refusal(`expected at most ${MAX_LENGTH} characters in ${name}, got more`);
+    known[name] = value;
+    entries.push({ name, value, file, line });
+  }
+  return entries;
+}
+
+/** The last value of each name. */
+export function variablesOf(entries: readonly EnvEntry[]): Variables {
+  return Object.fromEntries(entries.map(({ name, value }) => [name, value]));
+}

@@ -1,0 +1,87 @@
+import { UsageError } from '../../core/errors.js';
+
+const exec = (container: string, command: string): string => `kubectl exec POD ${container}-- ${command}`;
+const THEN = 'Then give --show-config config.yml.';
+
+function fromPod(container = '', patronictl = 'patronictl'): string {
+  const command = exec(container && `-c ${container} `, `${patronictl} show-config > config.yml`);
+  return `Read the pods with --kube NAMESPACE/CLUSTER, or ask one for what is in force: \`${command}\`. ${THEN}`;
+}
+
+function fromHosts(file: string): string {
+  const command = `ansible -i INVENTORY GROUP -b -m fetch -a 'src=${file} dest=fetched'`;
+  return `Give the rendered file of each node. \`${command}\` gets them, if that is their path.`;
+}
+
+/** How to get what a template of that file becomes. */
+export function renderingHint(text: string, file: string): string {
+  return /\.(Values|Release)\b/.test(text) ? fromPod() : fromHosts(file);
+}
+
+export const PATRONI_FILE = '/etc/patroni/patroni.yml';
+
+const group = (name: string): RegExp => new RegExp(`^[ {-]*"?apiVersion"?: *["']?${name}/`, 'm');
+
+/** The first row that matches holds. Without a hint, the file is Ansible's. */
+const KINDS: readonly [sign: RegExp, kind: string, hint?: string][] = [
+  [group('acid\\.zalan\\.do'), "a Kubernetes manifest of Zalando's operator (kind postgresql)", fromPod('postgres')],
+  [
+    group('[\\w.-]*crunchydata\\.com'),
+    "a Kubernetes manifest of Crunchy's operator (kind PostgresCluster)",
+    fromPod('database'),
+  ],
+  [
+    group('pg(v2)?\\.percona\\.com'),
+    "a Kubernetes manifest of Percona's operator (kind PerconaPGCluster)",
+    fromPod('database'),
+  ],
+  [group('stackgres\\.io'), 'a Kubernetes manifest of StackGres (kind SGCluster)', fromPod('patroni')],
+  [group('postgresql\\.cnpg\\.io'), 'a Kubernetes manifest of CloudNativePG', 'That operator does not use Patroni.'],
+  [
+    /^(- |\{? *")?kind"?: *["']?(?<kind>ConfigMap|StatefulSet)/m,
+    'a Kubernetes manifest',
+    fromPod('', 'patronictl -c FILE'),
+  ],
+  [/^(- |\{? *")?kind"?: *["']?(?<kind>[A-Z]\w{1,40})/m, 'a Kubernetes manifest', fromPod('', 'patronictl -c FILE')],
+  [
+    /^(apiVersion|replicaCount|image|(full)?nameOverride|persistentVolumes?|persistence|configGeneral):/m,
+    'a file of a Helm chart',
+    fromPod('', 'patronictl -c FILE'),
+  ],
+  [/^services:/m, 'a Compose file', 'Give it as --compose FILE, or give the files that its containers run with.'],
+  [/^(- (hosts|import_playbook|name|block|ansible\.[\w.]+):)/m, 'an Ansible playbook'],
+  [/^\$ANSIBLE_VAULT|^(patroni|postgresql|pg|etcd|dcs|haproxy|ansible)_\w+:/m, 'variables of Ansible'],
+  [/^\[(databases|pgbouncer)\]/m, 'a pgbouncer.ini', 'Give it as --pgbouncer FILE.'],
+  [/^\[Service\]/m, 'a unit of systemd', 'Give the file that its ExecStart names.'],
+  [
+    /^\[[\w.-]+(:\w+)?\][^\S\n]*(#.*)?$|^[^#\n]*\bansible_(ssh_)?host\b|^all:|^ +children:|^ +hosts: *\n +[\w.-]+: *$/m,
+    'an Ansible inventory',
+  ],
+  [
+    /^patroni:/m,
+    'values of a Helm chart or variables of Ansible',
+    `${fromPod()} With Ansible: ${fromHosts(PATRONI_FILE)}`,
+  ],
+];
+
+/** What only the expected file has at the start of a line. */
+const OWN_SIGN = /^((scope|restapi|bootstrap|ttl|loop_wait):|(global|defaults)\s*$|(listen|frontend|backend) )/m;
+
+/**
+ * Recognises files of the tools that deploy Patroni. `usualPath` is where hosts have the expected file.
+ * @throws UsageError with `code`, and with the command that gets what is needed.
+ */
+export function refuseForeignFile(text: string, path: string, usualPath: string, code: string): void {
+  if (OWN_SIGN.test(text)) return;
+  for (const [sign, kind, hint = fromHosts(usualPath)] of KINDS) {
+    const found = sign.exec(text);
+    if (!found) continue;
+    const line = text.slice(0, found.index).split('\n').length;
+    const named = found.groups?.['kind'] === undefined ? kind : `${kind} (kind ${found.groups['kind']})`;
+    const isProxyInPod = usualPath !== PATRONI_FILE && hint.includes('kubectl');
+    throw new UsageError(`${path}:${line}:1: expected a ${usualPath.split('/').at(-1)}, got ${named}`, {
+      code,
+      hint: isProxyInPod ? `Get it from the proxy's pod: \`${exec('', 'cat FILE > haproxy.cfg')}\`.` : hint,
+    });
+  }
+}

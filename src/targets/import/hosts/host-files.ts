@@ -1,0 +1,113 @@
+import { posix } from 'node:path';
+import { timeout } from '../../../core/timeouts.js';
+import type { Host } from '../../inspect/connect.js';
+import type { HostProgram } from '../../inspect/survey.js';
+import type { HostAccess, HostFile, HostLine, JoinedText, Notes } from './facts.js';
+
+/** The host was reached, but could not tell this. It becomes the reason of an assumption. */
+export class Unread extends Error {}
+
+/** A line that stands for other files. A directory stands for its files with one of `endings`. */
+export interface Include {
+  path: string;
+  endings?: string[];
+  isOptional?: boolean;
+}
+
+const MOST_BYTES = 1024 ** 2;
+/** As in PostgreSQL and PgBouncer. */
+const DEEPEST_INCLUDE = 10;
+
+const SHOW_FILES = `
+show() { echo "$(stat -Lc %Y -- "$1") $(printf %s "$1" | base64 -w0) $(head -c ${MOST_BYTES + 1} -- "$1" | base64 -w0)"; }
+path=$1; shift
+if [ -d "$path" ]; then
+  for ending; do for file in "$path"/*"$ending"; do [ ! -f "$file" ] || show "$file"; done; done
+elif [ -f "$path" ] && [ -r "$path" ]; then show "$path"
+else echo "cannot read $path" >&2; exit 1; fi`;
+
+export function accessTo({ name, ref, login }: Host): HostAccess {
+  const config = ref.via === 'ssh' && ref.config !== undefined ? ['-F', ref.config] : [];
+  return { name, ssh: [...config, ref.id], isRoot: login.isRoot };
+}
+
+/** The output of a command that only reads. A program that a process has named runs as that one's user. @throws Unread */
+export async function ask(
+  host: Host,
+  argv: readonly string[],
+  options: { user?: string; environment?: Record<string, string> } = {},
+): Promise<string> {
+  const { exitCode, stdout, stderr } = await host.remote.exec(argv, { ...options, timeoutMs: timeout('step') });
+  if (exitCode === 0) return stdout;
+  const said = stderr.trim().split('\n').at(-1)?.slice(0, 200);
+  throw new Unread(`${host.name}: ${exitCode === null ? 'no answer in time' : said || `exit code ${exitCode}`}`);
+}
+
+/** Undefined where the host cannot tell; the reason is then kept for the assumption about `subject`. */
+export async function orAssume<T>(subject: string, notes: Notes, reading: Promise<T>): Promise<T | undefined> {
+  try {
+    return await reading;
+  } catch (error) {
+    if (!(error instanceof Unread)) throw error;
+    addReason(subject, error.message, notes);
+    return undefined;
+  }
+}
+
+/** In a fixed order, whichever host answers first: a resumed audit compares its twin's text. */
+export function addReason(subject: string, reason: string, { reasons }: Notes): void {
+  reasons.set(subject, [...new Set([...(reasons.get(subject)?.split('; ') ?? []), reason])].toSorted().join('; '));
+}
+
+/** A file, or those of a directory in the order of their names. @throws Unread */
+export async function readFiles(host: Host, { path, endings = [], isOptional }: Include): Promise<HostFile[]> {
+  const script = isOptional ? `[ -e "$1" ] || exit 0${SHOW_FILES}` : SHOW_FILES;
+  const rows = (await ask(host, ['sh', '-c', script, 'sh', path, ...endings])).split('\n').filter(Boolean);
+  const files = rows.map((row): HostFile => {
+    const [modified, name = '', content = ''] = row.split(' ');
+    const [ownPath, bytes] = [Buffer.from(name, 'base64').toString(), Buffer.from(content, 'base64')];
+    const label = `${host.name}:${ownPath}`;
+    if (bytes.length > MOST_BYTES) throw new Unread(`${label} is larger than 1 MiB`);
+    const text = bytes
+      .toString()
+      .replace(/^\ufeff/, '')
+      .replaceAll('\r\n', '\n');
+    return { path: label, label, ownPath, text, host: accessTo(host), modifiedS: Number(modified) };
+  });
+  return files.toSorted((a, b) => (a.path < b.path ? -1 : 1));
+}
+
+/** The lines of these files, with those of other files in the place of each include. @throws Unread */
+export async function readLines(
+  host: Host,
+  source: Include,
+  includeIn: (line: string, file: string) => Include | undefined = () => undefined,
+  depth = 0,
+): Promise<HostLine[]> {
+  if (depth > DEEPEST_INCLUDE) throw new Unread(`${host.name}:${source.path} is included too deeply`);
+  const lines: HostLine[] = [];
+  for (const file of await readFiles(host, source)) {
+    for (const [index, text] of file.text.replace(/\n$/, '').split('\n').entries()) {
+      const other = includeIn(text, file.ownPath);
+      lines.push(...(other ? await readLines(host, other, includeIn, depth + 1) : [{ file, number: index + 1, text }]));
+    }
+  }
+  return lines;
+}
+
+export function joined(name: string, lines: HostLine[]): JoinedText {
+  return { path: name, label: name, text: lines.map(({ text }) => `${text}\n`).join(''), lines };
+}
+
+/** A path of a command line, as that process finds it. */
+export function pathFor({ directory }: HostProgram, path: string): string {
+  return posix.resolve(directory || '/', path);
+}
+
+/** Notes the files that are newer than the process that has read them. Both times are whole seconds. */
+export function noteChanged(files: readonly HostFile[], program: string, startedAtMs: number, notes: Notes): void {
+  for (const { path } of new Set(files.filter(({ modifiedS }) => modifiedS > startedAtMs / 1000 + 1))) {
+    const why = `assumed: in force; it changed after ${program} started, and is possibly not in force before a reload`;
+    notes.changes.push({ at: path, was: 'the whole file', why });
+  }
+}

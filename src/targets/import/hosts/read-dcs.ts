@@ -1,0 +1,132 @@
+import { z } from 'zod';
+import { DCS_SECTIONS, listOf, valueAt } from '../../../cluster/components/patroni/node-config.js';
+import { tryPyYaml } from '../../../cluster/components/patroni/pyyaml.js';
+import { scalarText, sectionOf, type Mapping } from '../../../cluster/components/patroni/values.js';
+import type { Host } from '../../inspect/connect.js';
+import type { HostProgram } from '../../inspect/survey.js';
+import type { EnvEntry } from '../env-file.js';
+import { isLocal, parseEndpoints, type Endpoint } from '../layout/addresses.js';
+import { environmentOf, type Notes } from './facts.js';
+import { ask, noteChanged, pathFor, readFiles, Unread } from './host-files.js';
+import { pythonOf, type Patroni } from './read-node.js';
+import { programsNamed } from '../../inspect/running.js';
+
+/** Patroni's own Python asks with Patroni's certificates, so no key leaves the host. Prints the first answer. */
+const ASK_DCS = `
+import json, os, ssl, sys, urllib.request as http
+dcs = json.loads(os.environ['DCS'])
+tls = ssl.create_default_context(cafile=dcs.get('cacert'))
+tls.check_hostname = False
+if not dcs.get('cacert'): tls.verify_mode = ssl.CERT_NONE
+if dcs.get('cert'): tls.load_cert_chain(dcs['cert'], dcs.get('key'), dcs.get('key_password') or '')
+opener = http.build_opener(http.ProxyHandler({}), http.HTTPSHandler(context=tls))
+def send(url, body, headers={}):
+    return opener.open(http.Request(url, body and body.encode(), headers), timeout=1.5).read().decode()
+for url in sys.argv[3:]:
+    try:
+        headers = {}
+        if dcs.get('username') and sys.argv[2]:
+            login = json.dumps({'name': str(dcs['username']), 'password': str(dcs.get('password'))})
+            try: headers['Authorization'] = json.loads(send(url + '/v3/auth/authenticate', login))['token']
+            except OSError: pass
+        print(send(url + sys.argv[1], sys.argv[2] or None, headers))
+        sys.exit()
+    except OSError as error: problem = getattr(error, 'reason', error)
+sys.exit('the DCS does not list its members: %s' % problem)`;
+
+/** By Patroni's section. A body makes it a POST, which is how etcd's API 3 reads. */
+const QUESTIONS: Readonly<Record<string, [path: string, body: string, usualPort: number]>> = {
+  etcd3: ['/v3/cluster/member/list', '{}', 2379],
+  etcd: ['/v2/members', '', 2379],
+  consul: ['/v1/status/peers', '', 8500],
+};
+
+const urls = z.array(z.string()).default([]);
+const answerSchema = z.union([
+  z.array(z.string()),
+  z.object({ members: z.array(z.object({ clientURLs: urls, peerURLs: urls, isLearner: z.boolean().optional() })) }),
+]);
+
+function dcsOf({ values }: Patroni): [name: string, section: Mapping] {
+  const name = DCS_SECTIONS.find((key) => key in values) ?? 'the DCS';
+  return [name, sectionOf(values[name])];
+}
+
+/** The members that vote, in the order of their addresses. @throws Unread */
+export async function readDcsMembers(patroni: Patroni): Promise<Endpoint[]> {
+  const { host, program } = patroni;
+  const [name, section] = dcsOf(patroni);
+  const [path, body = '', usualPort] = QUESTIONS[name] ?? [];
+  if (path === undefined) throw new Unread(`${name} is not asked for its members`);
+  if (!pythonOf(program)) throw new Unread(`${host.name}: Patroni has no Python to ask with`);
+  const scheme = scalarText(section['protocol'] ?? section['scheme']) || 'http';
+  const bases = listOf(section['url'] ?? section['proxy'] ?? section['hosts'] ?? section['host']).map((one) => {
+    if (one.includes('://')) return one.replace(/\/$/, '');
+    return `${scheme}://${one}${/:\d+$/.test(one) ? '' : `:${scalarText(section['port'] ?? usualPort)}`}`;
+  });
+  if (bases.length === 0) throw new Unread(`${host.name}: Patroni's configuration has no address of ${name}`);
+  const command = [program.executable, '-I', '-c', ASK_DCS, path, body, ...bases.slice(0, 3)];
+  const output = await ask(host, command, { user: program.user, environment: { DCS: JSON.stringify(section) } });
+  const { data } = answerSchema.safeParse(valueAt(tryPyYaml(`answer: ${output.trim()}`)?.value, ['answer']));
+  const members = Array.isArray(data)
+    ? data.map((peer) => [peer.replace(/:\d+$/, '')])
+    : (data?.members ?? [])
+        .filter(({ isLearner }) => !isLearner)
+        .map(({ clientURLs, peerURLs }) => [...clientURLs, ...peerURLs.map((url) => url.replace(/:\d+$/, ''))]);
+  const found = members.flatMap((own) => {
+    const all = own.flatMap((url) => parseEndpoints(url));
+    // A member that only has the loopback is on the host that was asked.
+    return all.find((one) => !isLocal(one.host)) ?? { host: host.name, port: all[0]?.port };
+  });
+  if (found.length === 0) throw new Unread(`${host.name}: ${name} lists no members`);
+  return found.toSorted((a, b) => `${a.host}:${a.port}`.localeCompare(`${b.host}:${b.port}`));
+}
+
+const ETCD_DEFAULTS = { 'heartbeat-interval': '100', 'election-timeout': '1000', 'initial-cluster': '' };
+
+/** The timers and first members of the etcd that these Patronis use, as its variables. @throws Unread */
+export async function readEtcd(
+  hosts: readonly Host[],
+  patronis: readonly Patroni[],
+  notes: Notes,
+): Promise<EnvEntry[]> {
+  const ports = patronis
+    .map((one) => dcsOf(one)[1])
+    .flatMap((section) => ['url', 'hosts', 'host'].flatMap((key) => listOf(section[key])))
+    .flatMap((one) => parseEndpoints(one, QUESTIONS['etcd']?.[2]).map(({ port }) => port));
+  const isOurs = ({ listens }: HostProgram): boolean =>
+    ports.length === 0 || listens.some(({ port }) => ports.includes(port));
+  const all = await Promise.all(
+    hosts.flatMap((host) =>
+      programsNamed(host, 'etcd')
+        .filter(isOurs)
+        .map((program) => etcdVariables(host, program, notes)),
+    ),
+  );
+  const [first] = all;
+  if (!first) throw new Unread('no etcd runs on the named hosts');
+  for (const [index, { name, value, file }] of all.flatMap((own) => [...own.slice(0, 2).entries()]))
+    if (value !== first[index]?.value)
+      notes.changes.push({ at: file, was: `${name}=${value}`, why: `changed: the twin has ${first[index]?.value}` });
+  return first;
+}
+
+/** With a configuration file, etcd ignores its flags and variables. */
+async function etcdVariables(host: Host, program: HostProgram, notes: Notes): Promise<EnvEntry[]> {
+  const variable = (key: string): string => `ETCD_${key.toUpperCase().replaceAll('-', '_')}`;
+  const words = program.argv.flatMap((word) => (word.startsWith('-') ? word.split(/=(.*)/s, 2) : word));
+  const given = (key: string): string | undefined => {
+    const at = words.findLastIndex((word) => word === `--${key}` || word === `-${key}`);
+    return at < 0 ? program.environment[variable(key)] : words[at + 1];
+  };
+  const path = given('config-file');
+  const [file] = path ? await readFiles(host, { path: pathFor(program, path) }) : [];
+  if (file) noteChanged([file], 'etcd', program.startedAtMs, notes);
+  const yaml = file && tryPyYaml(file.text);
+  return Object.entries(ETCD_DEFAULTS).map(([key, usual]) => ({
+    name: variable(key),
+    value: (file ? scalarText(valueAt(yaml?.value, [key])) : given(key)) || usual,
+    file: file?.path ?? environmentOf(host.name, 'etcd'),
+    line: yaml?.at([key]).line ?? 1,
+  }));
+}

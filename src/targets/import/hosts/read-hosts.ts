@@ -1,0 +1,180 @@
+import { LEADER_ROLES } from '../../../cluster/components/patroni/client.js';
+import { memberName, valueAt } from '../../../cluster/components/patroni/node-config.js';
+import { tlsOf, type RestOptions } from '../../../cluster/components/patroni/rest.js';
+import { scalarText } from '../../../cluster/components/patroni/values.js';
+import { EnvironmentError, UsageError } from '../../../core/errors.js';
+import { openHosts, type Host, type SshOptions } from '../../inspect/connect.js';
+import type { HostProgram } from '../../inspect/survey.js';
+import { discoverCluster, type RunningCluster } from '../../../cluster/components/patroni/discover.js';
+import type { HostFacts, HostFile, Notes } from './facts.js';
+import { addReason, orAssume, readFiles, Unread } from './host-files.js';
+import { readDcsMembers, readEtcd } from './read-dcs.js';
+import { dataDirectoryOf, HBA, portIn, readNode, readPatroni, UNIT, type Patroni } from './read-node.js';
+import { noteDifferences, readHaproxy, readPgbouncer, type Signs } from './read-proxies.js';
+import { requireRights, TO_AUDIT } from '../../../infra/remote/kube/rights.js';
+import { accessOf, type KubeOptions } from '../../../infra/remote/kube/kubectl.js';
+import { tunnelTo } from '../../../infra/remote/kube/tunnel.js';
+import { describePods, listBudgets, patronisOf } from './read-pods.js';
+
+interface ReadOptions extends RestOptions, SshOptions, KubeOptions {
+  /** Its scope, where the hosts have several clusters. */
+  cluster?: string | undefined;
+}
+
+const OTHER_NODES = "the other nodes' files";
+const PROXY = 'an HAProxy';
+const MEMBERS = "the DCS's own list of members";
+
+/** What the hosts of `--ssh` or the pods of `--kube` tell; undefined without both. @throws as openHosts and readHosts */
+export async function readNamedHosts(options: ReadOptions): Promise<HostFacts | undefined> {
+  if (options.kube !== undefined) return readPods(options);
+  if (options.ssh !== undefined) return readHosts(await openHosts(options), options);
+  if ((options.cluster ?? options.sshConfig) === undefined) return undefined;
+  throw new UsageError('expected --ssh with --cluster and --ssh-config, got no hosts');
+}
+
+/** A pod is read as a host is. It has no unit, no proxy and no member of a DCS, so nothing is said of those. */
+async function readPods(options: ReadOptions): Promise<HostFacts> {
+  const { access, cluster: name } = await accessOf(options);
+  await requireRights(access, TO_AUDIT);
+  const [{ scope, patronis }, budgets] = await Promise.all([patronisOf(access, name), listBudgets(access)]);
+  const hosts = patronis.map(({ host }) => host);
+  // Every user of this machine can connect to a tunnel, and a REST API may have no login.
+  const facts = await readHosts(hosts, { ...options, cluster: scope }).finally(() =>
+    Promise.all(hosts.map(({ ref }) => tunnelTo(ref).close())),
+  );
+  const pods = describePods(patronis, budgets);
+  facts.reasons.set(UNIT, 'what restarts it in a pod is not read');
+  for (const subject of ["etcd's heartbeat and election", 'members of the DCS'])
+    facts.reasons.set(subject, 'a pod does not tell');
+  facts.reasons.set('way of clients', 'the twin has no Services');
+  return {
+    ...facts,
+    nodes: facts.nodes.map((node) => ({ ...node, pod: pods.get(node.host.name) })),
+    changes: facts.changes.filter(({ was }) => was !== MEMBERS),
+  };
+}
+
+/**
+ * Collects what is in force on the hosts of a cluster. Only reads.
+ * @throws UsageError `NO_PATRONI` or `SEVERAL_CLUSTERS`; EnvironmentError where a host is lost.
+ */
+export async function readHosts(hosts: readonly Host[], options: ReadOptions): Promise<HostFacts> {
+  const notes: Notes = { changes: [], reasons: new Map() };
+  const each = async <T>(
+    name: string,
+    subject: string,
+    read: (host: Host, program: HostProgram) => Promise<T>,
+  ): Promise<T[]> => {
+    const readings = hosts.flatMap((host) =>
+      host.programs.filter((one) => one.name === name).map((one) => orAssume(subject, notes, read(host, one))),
+    );
+    return (await Promise.all(readings)).filter((one) => one !== undefined);
+  };
+  const all = await each('patroni', OTHER_NODES, readPatroni);
+  const [first, ...others] = chooseCluster(all, options.cluster, notes);
+  const patronis = [first, ...others];
+  const [cluster, nodes, dcsMembers, etcd = []] = await Promise.all([
+    orAssume('REST API', notes, askCluster(patronis, options)),
+    Promise.all(patronis.map((one) => readNode(one, notes))),
+    orAssume(MEMBERS, notes, readDcsMembers(first)),
+    orAssume("etcd's heartbeat and election", notes, readEtcd(hosts, patronis, notes)),
+  ]);
+  const signs = signsOf(patronis, all, cluster);
+  const [proxies, poolers, saved] = await Promise.all([
+    each('haproxy', PROXY, (host, program) => readHaproxy(host, program, signs, notes)),
+    each('pgbouncer', 'PgBouncer', (host, program) => readPgbouncer(host, program, signs, notes)),
+    cluster ? undefined : orAssume('later edits of bootstrap.dcs', notes, readSaved(first)),
+  ]);
+  for (const texts of [proxies, poolers]) noteDifferences(texts, notes);
+  const names = patronis.map(({ values }) => memberName(values));
+  const unread = (cluster?.members ?? []).map(({ name }) => name).filter((name) => !names.includes(name));
+  for (const subject of unread.length > 0 ? [OTHER_NODES, UNIT, 'watchdog device'] : [])
+    addReason(subject, `no named host runs the Patroni of ${unread.join(', ')}`, notes);
+  addReason('way of clients', 'no HAProxy on the named hosts leads to this cluster', notes);
+  return {
+    ...{ nodes, cluster, saved, proxies, dcsMembers, reasons: notes.reasons },
+    leader: cluster?.members.find(({ role }) => LEADER_ROLES.includes(role))?.name,
+    pgbouncer: poolers[0],
+    env: [...etcd, ...(proxies[0]?.env ?? [])],
+    running: proxies[0]?.version === undefined ? {} : { haproxy: proxies[0].version },
+    changes: [
+      ...notes.changes.toSorted((a, b) => (a.at + a.was).localeCompare(b.at + b.was)),
+      ...ownAssumptions(notes),
+    ],
+  };
+}
+
+/** Those that an import of files does not make. */
+function ownAssumptions({ reasons }: Notes): Notes['changes'] {
+  const assumed = {
+    [UNIT]: 'it starts Patroni again at once, and leaves PostgreSQL running',
+    'REST API': 'the named hosts have all members, with the dynamic configuration that Patroni has saved',
+    [HBA]: "as Patroni's configuration has it",
+    [MEMBERS]: 'as in the configuration of etcd or Patroni',
+    [PROXY]: 'clients do not use it',
+    PgBouncer: 'clients do not use it',
+  };
+  return Object.entries(assumed)
+    .filter(([was]) => reasons.has(was))
+    .map(([was, what]) => ({ at: 'not known', was, why: `assumed: ${what}` }));
+}
+
+function chooseCluster(all: readonly Patroni[], wanted: string | undefined, notes: Notes): [Patroni, ...Patroni[]] {
+  const scopeOf = ({ values }: Patroni): string => scalarText(values['scope']);
+  const scopes = [...new Set(all.map(scopeOf))].toSorted();
+  if (wanted === undefined && scopes.length > 1) {
+    const hint = 'Choose one with --cluster NAME. If they should be one cluster, their `scope` differs by mistake.';
+    throw new UsageError(`expected one cluster on the hosts, got ${scopes.join(', ')}`, {
+      code: 'SEVERAL_CLUSTERS',
+      hint,
+    });
+  }
+  const [first, ...others] = all.filter((one) => scopeOf(one) === (wanted ?? scopes[0]));
+  if (first) return [first, ...others];
+  const got = scopes.join(', ') || (notes.reasons.get(OTHER_NODES) ?? 'none');
+  throw new UsageError(`expected a running Patroni${wanted ? ` of ${wanted}` : ''} on the hosts of --ssh, got ${got}`, {
+    code: 'NO_PATRONI',
+    hint: 'Name the hosts of the databases. A Patroni in a container is not looked for.',
+  });
+}
+
+/** SSH has proved who the host is, and no certificate names our end of a tunnel. */
+async function askCluster(patronis: readonly Patroni[], { cert, key }: RestOptions): Promise<RunningCluster> {
+  let reason = 'Patroni listens on no port';
+  let withoutVersion: RunningCluster | undefined;
+  for (const patroni of patronis) {
+    const { host, program, values } = patroni;
+    const listener = program.listens.find(({ port }) => port === portIn(patroni, 'restapi')) ?? program.listens[0];
+    if (!listener) continue;
+    const tls = valueAt(values, ['restapi', 'certfile']) ? { tls: tlsOf({ cert, key, insecure: true }) } : {};
+    try {
+      const cluster = await discoverCluster({ ...(await host.tunnel(listener)), ...tls });
+      if (cluster.versions.postgresql !== undefined) return cluster;
+      withoutVersion = cluster;
+    } catch (error) {
+      if (!(error instanceof EnvironmentError) || error.code === 'PATRONI_TOO_OLD') throw error;
+      const advice = error.code === 'REST_CERTIFICATE' ? 'it wants --cert and --key' : 'sshd may forbid tunnels';
+      reason = `no answer at port ${listener.port} of ${host.name}: ${advice}`;
+    }
+  }
+  if (withoutVersion) return withoutVersion;
+  throw new Unread(reason);
+}
+
+async function readSaved(patroni: Patroni): Promise<HostFile | undefined> {
+  return (await readFiles(patroni.host, { path: `${dataDirectoryOf(patroni)}/patroni.dynamic.json` }))[0];
+}
+
+export function signsOf(own: readonly Patroni[], all: readonly Patroni[], cluster: RunningCluster | undefined): Signs {
+  const portsOf = (some: readonly Patroni[]): number[] =>
+    some.flatMap((one) => [portIn(one, 'restapi') ?? [], portIn(one, 'postgresql') ?? []].flat());
+  return {
+    names: [
+      ...own.flatMap(({ host, values }) => [host.name, ...host.addresses, memberName(values) ?? '']),
+      ...(cluster?.members ?? []).flatMap(({ name, host }) => [name, host ?? name]),
+    ],
+    ports: portsOf(own),
+    foreignPorts: portsOf(all).filter((port) => !portsOf(own).includes(port)),
+  };
+}

@@ -1,0 +1,210 @@
+import { isIP } from 'node:net';
+import { DCS_MODELS } from '../../../cluster/components/dcs-models.js';
+import { DCS_SECTIONS, listOf } from '../../../cluster/components/patroni/node-config.js';
+import { isTruthy } from '../../../cluster/components/patroni/values.js';
+import { MOST_NODES } from '../../../cluster/topology/custom-parts.js';
+import type { Address } from '../../../cluster/topology/layout.js';
+import type { EnvEntry } from '../env-file.js';
+import { placeholderIn } from '../placeholders.js';
+import type { Findings, Place } from '../section.js';
+import { isLocal, isSameHost, LOOPBACK, parseEndpoints, type Endpoint } from './addresses.js';
+import type { Machine } from './machines.js';
+import type { Network } from './network.js';
+
+/** A member of the DCS. `beside` is the node on whose host it runs. */
+interface Member extends Endpoint {
+  beside: Machine | undefined;
+}
+
+/** What one node's file says about the members. */
+interface Listing {
+  machine: Machine;
+  /** `hosts` and Raft's addresses are meant as all members, `host` and `url` as a way in. */
+  key: string;
+  place: Place;
+  /** With those that are placeholders. */
+  length: number;
+  members: Member[];
+}
+
+export interface DcsMembers {
+  /** Undefined where the files do not tell it. */
+  size: number | undefined;
+  /** By node. */
+  listed: Map<string, Address[]>;
+  /** Pairs of a node and a member on its host. */
+  beside: [string, string][];
+}
+
+const USUAL_SIZE = 3;
+const ETCD_PEER_PORT = 2380;
+const RAFT = 'partner_addrs';
+
+/** The members of the DCS, where they run, and which of them each node lists. */
+export function takeDcsMembers(
+  network: Network,
+  env: readonly EnvEntry[],
+  findings: Findings,
+  real?: readonly Endpoint[],
+): DcsMembers {
+  const { standIns } = network;
+  const listings = listingsOf(network);
+  const longest = Math.max(0, ...listings.map(({ length }) => length));
+  const told = real?.map((one) => ({ ...one, beside: network.named(one.host)[0] }));
+  const initial = told
+    ? { length: told.length, members: told, place: listings[0]?.place }
+    : initialCluster(env, network);
+  // Members may have joined since the first start.
+  const isDeclared = initial !== undefined && (told !== undefined || initial.length >= longest);
+  const found = isDeclared ? initial.members : membersIn(listings);
+  const isWhole =
+    listings.some(({ key }) => key === 'hosts' || key === RAFT) ||
+    found.length >= USUAL_SIZE ||
+    (network.isTrial && found[0]?.host === LOOPBACK);
+  const count = isDeclared ? initial.length : Math.max(longest, found.length);
+  const size = isDeclared || isWhole ? Math.min(count, MOST_NODES) : undefined;
+  if (count > MOST_NODES) findings.assume('members of the DCS', `${MOST_NODES} of ${count}, the most that a stack has`);
+  if (!isDeclared && longest < 2 && network.machines.some((one) => dcsName(one) !== undefined))
+    findings.assume('members of the DCS', `${size ?? USUAL_SIZE}; write dcsNodes where there are others`);
+  const members = found.slice(0, MOST_NODES);
+  const place = isDeclared ? initial.place : listings[0]?.place;
+  if (place) for (const setting of ['dcsNodes', 'sharedHosts']) standIns.locate(setting, place);
+  for (const [index, { host }] of members.entries()) standIns.names[`dcs${index + 1}`] = host;
+  if (listings[0]?.key === RAFT) placeRaft(members, listings, network);
+  if (members.some(({ host, beside }) => !beside && (isIP(host) === 0 || !network.machines.every(hasIp))))
+    findings.assume('hosts of the DCS', 'its own, where a member has neither the address nor the name of a node');
+  const listed = new Map<string, Address[]>();
+  for (const listing of listings.filter(({ key }) => key !== RAFT)) {
+    const addresses = addressesOf(listing, members, network);
+    standIns.locate(`nodes.${listing.machine.node}.dcs`, listing.place);
+    if (addresses) listed.set(listing.machine.node, addresses);
+    else findings.assume('addresses of the DCS', 'they lead to all of its members');
+  }
+  const beside = members.flatMap((one, index): [string, string][] =>
+    one.beside ? [[one.beside.node, `dcs${index + 1}`]] : [],
+  );
+  return { size, listed, beside };
+}
+
+function hasIp({ addresses }: Machine): boolean {
+  return addresses.some((one) => isIP(one) !== 0);
+}
+
+function dcsName({ file }: Machine): string | undefined {
+  return DCS_SECTIONS.find((name) => file && name in file.values);
+}
+
+/** A node without a file lists what the first file lists; where that is only the member beside it, its own. */
+function listingsOf(network: Network): Listing[] {
+  const given = network.machines.flatMap((machine) => listingOf(machine, network) ?? []);
+  const [first] = given;
+  if (!first || first.key === RAFT) return given;
+  const listsOwn = given.every(({ machine, length, members }) => length === 1 && members[0]?.beside === machine);
+  const isOwn = ({ host }: Member): boolean =>
+    !network.isTrial && (host === LOOPBACK || (listsOwn && (given.length > 1 || first.key !== 'hosts')));
+  const copies = network.machines
+    .filter(({ file }) => !file)
+    .map((machine) => ({
+      ...first,
+      machine,
+      members: first.members.map((one) => (isOwn(one) ? { ...one, host: LOOPBACK, beside: machine } : one)),
+    }));
+  return [...given, ...copies];
+}
+
+/** Consul's `host` is an agent, and a proxy hides the members. The order of the keys is that of `get_etcd_client`. */
+function listingOf(machine: Machine, network: Network): Listing | undefined {
+  const name = dcsName(machine) ?? '';
+  const section = machine.file?.section(name);
+  const namesAgent = Object.values(DCS_MODELS).some(({ sections }) => sections[name]?.namesAgent);
+  if (!section || namesAgent || ['use_proxies', 'proxy'].some((key) => isTruthy(section.values[key]))) return undefined;
+  const key = [RAFT, 'url', 'hosts', 'host'].find((one) => isTruthy(section.values[one]));
+  if (key === undefined) return undefined;
+  const written = listOf(section.values[key]);
+  const placeholder = placeholderIn(written.join());
+  if (placeholder !== undefined && (written.length === 1 || placeholder.includes(','))) {
+    if (key === 'hosts') section.note(key, { why: 'not filled in: give the variable with --env-file' }, placeholder);
+    return undefined;
+  }
+  const list = [...new Set([...listOf(section.values['self_addr']), ...written])];
+  const members = list
+    .flatMap((one) => parseEndpoints(one))
+    .map(({ host, port }) =>
+      isLocal(host)
+        ? { host: LOOPBACK, port, beside: network.at(LOOPBACK)[0] ?? machine }
+        : { host, port, beside: network.named(host)[0] },
+    );
+  return { machine, key, place: section.place(key), length: list.length, members };
+}
+
+/** A member may have several peer URLs. */
+function initialCluster(env: readonly EnvEntry[], network: Network): Omit<Listing, 'machine' | 'key'> | undefined {
+  if (network.machines.some((one) => !(dcsName(one) ?? 'etcd').startsWith('etcd'))) return undefined;
+  const all = env
+    .filter(({ name, value }) => name === 'ETCD_INITIAL_CLUSTER' && value.includes('='))
+    .map(({ value, file, line }) => {
+      const urls = new Map(listOf(value).map((item) => [item.split('=')[0], item.split('=')[1]]));
+      const members = [...urls.values()]
+        .flatMap((url) => parseEndpoints(url))
+        .map(({ host }) => ({ host, port: undefined, beside: network.named(host)[0] }));
+      return { length: urls.size, members, place: { at: file, exact: `${file}:${line}:1` } };
+    });
+  return all.toSorted((a, b) => b.length - a.length)[0];
+}
+
+function sharesHost(one: Member, other: Member): boolean {
+  return one.beside || other.beside ? one.beside === other.beside : isSameHost(one.host, other.host);
+}
+
+/** All that the nodes list. A whole list that most nodes agree on is the DCS, and so is the longest among aliases. */
+function membersIn(listings: readonly Listing[]): Member[] {
+  const lists = listings.map(({ members }) => members).toSorted((a, b) => b.length - a.length);
+  const [longest = []] = lists;
+  const isWithin = (list: Member[], others: Member[]): boolean =>
+    list.every((one) => others.some((other) => sharesHost(one, other)));
+  const usual = lists.find(
+    (list) => list.length === longest.length && lists.filter((one) => isWithin(list, one)).length > lists.length / 2,
+  );
+  if (usual && usual.length >= USUAL_SIZE) return usual;
+  const all = [...new Set(lists.flat())];
+  const distinct = all.filter(
+    (one) =>
+      all.find((other) => sharesHost(one, other) && (one.port ?? other.port) === (other.port ?? one.port)) === one,
+  );
+  const forms = new Set(distinct.filter(({ beside }) => !beside).map(({ host }) => isIP(host)));
+  const hasAliases = forms.size > 1 || (forms.size > 0 && distinct.some(({ host }) => host === LOOPBACK));
+  return hasAliases && longest.length > 1 ? longest : distinct;
+}
+
+/** Each Patroni is a member of its Raft. */
+function placeRaft(members: readonly Member[], listings: readonly Listing[], network: Network): void {
+  if (network.isTrial) return;
+  for (const machine of network.machines.filter((one) => !members.some(({ beside }) => beside === one))) {
+    const self = listings.find((one) => one.machine === machine)?.members[0];
+    const free = members.find((one) => !one.beside && (!self || one.host === self.host));
+    if (free) free.beside = machine;
+  }
+}
+
+/** Undefined where the files do not decide it: a single name may stand for all members. */
+function addressesOf(listing: Listing, members: readonly Member[], network: Network): Address[] | undefined {
+  const indexes = listing.members.map((one, position) => {
+    const there = members.filter((other) => sharesHost(one, other));
+    return members.indexOf(there.find(({ port }) => port === one.port) ?? there[position] ?? there[0] ?? one);
+  });
+  const isComparable = indexes.some((index) => index >= 0) && members.every(({ host }) => isIP(host) !== 0);
+  const addresses = listing.members.flatMap(({ host, port, beside }, position): Address[] => {
+    const index = indexes[position] ?? -1;
+    const isName = isIP(host) === 0;
+    if (index < 0) {
+      if (!isComparable || isName || host === LOOPBACK) return [];
+      return [
+        beside ? { host: beside.node, port: 'closed' } : { host: network.standIns.nameOf('nobody', host), port: 'dcs' },
+      ];
+    }
+    if (isName && !beside && members.length === 1 && listing.key !== 'hosts') return [];
+    const isAlone = members.filter((one) => one.host === host).length < 2;
+    return [{ host: `dcs${index + 1}`, port: port === ETCD_PEER_PORT && isAlone ? 'closed' : 'dcs' }];
+  });
+  return addresses.length === listing.length ? addresses : undefined;
+}

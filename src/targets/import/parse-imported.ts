@@ -1,0 +1,73 @@
+import { UsageError } from '../../core/errors.js';
+import type { Scenario } from '../../scenario/file/schema.js';
+import { parseStack } from '../../scenario/file/stack-file.js';
+import { exactPlace } from './haproxy-files.js';
+import { located } from './hosts/facts.js';
+import type { ImportedStack, Sources } from './import-stack.js';
+import { renderStack } from './write-stack.js';
+
+/**
+ * Checks an imported stack as a stack file is checked. The user has not seen that text, so problems name their files.
+ * @throws UsageError `STACK_INVALID`
+ */
+export async function parseImported(imported: ImportedStack, sources: Sources): Promise<Scenario['stack']> {
+  const text = renderStack(imported, 'import');
+  try {
+    return await parseStack(text, '');
+  } catch (error) {
+    if (!(error instanceof UsageError) || error.code !== 'STACK_INVALID') throw error;
+    const problems = [...error.message.matchAll(/^:(\d+):\d+: (.*)/gm)].map(([, line, whole = '']) => {
+      // A problem with HAProxy's file quotes all of it.
+      const message = whole.replace(/, got ".*\\n"$/, '');
+      const place = placeOf(text.split('\n').slice(0, Number(line)), message, imported, sources);
+      return `${place}: ${withOwnNames(message)}`;
+    });
+    const all = [...new Set(problems)].join('\n');
+    throw new UsageError(imported.read.hosts ? located(all, imported.read.hosts) : all, { code: error.code });
+  }
+}
+
+/** `lines` are those of the stack file up to the problem. */
+function placeOf(lines: readonly string[], message: string, imported: ImportedStack, sources: Sources): string {
+  const keyOf = (line = ''): string => /[\w.]+/.exec(line)?.[0] ?? '';
+  const key = message.includes('safety_margin') ? 'safety_margin' : keyOf(lines.at(-1));
+  const part = keyOf(lines.findLast((line) => /^\w/.test(line)));
+  const finder = FINDERS[part];
+  if (finder) return finder(message, imported);
+  if (`${part} ${key}`.includes('pgbouncer'))
+    return `${imported.read.hosts?.pgbouncer?.path ?? sources.pgbouncer}: ${withOwnNames(key)}`;
+  const variable = imported.read.env.findLast(({ name }) => name === withOwnNames(key));
+  if (variable) return `${variable.file}:${variable.line}:1`;
+  const names = [withOwnNames(key), ...(withOwnNames(message).match(/\w+/g) ?? [])];
+  const origins = names.flatMap((name) => imported.origins.filter(({ setting }) => `.${setting}`.endsWith(`.${name}`)));
+  return `${origins[0]?.at ?? [sources.patroni, sources.showConfig].flat().find(Boolean) ?? 'GET /config'}: ${names[0]}`;
+}
+
+/** For the keys of a stack that hold a whole file. */
+const FINDERS: Readonly<Record<string, typeof placeInHaproxy>> = { haproxy: placeInHaproxy };
+
+function placeInHaproxy(message: string, imported: ImportedStack): string {
+  const [, value = '\n', setting = ''] = /got (?:[A-Z]+ )?(.*) \((\w+)\)$/.exec(message) ?? [];
+  const keyword = withOwnNames(setting);
+  const own = imported.stack.haproxy?.split('\n') ?? [];
+  const index = [`${keyword} ${value}`, ` ${keyword} `, value]
+    .map((words) => own.findIndex((line) => line.includes(words)))
+    .find((found) => found >= 0);
+  return `${exactPlace(imported.read.haproxy ?? { files: [] }, imported.haproxyLines[index ?? 0] ?? 1)}:1`;
+}
+
+const OWN_NAMES: Readonly<Record<string, string>> = {
+  etcdHeartbeatMs: 'ETCD_HEARTBEAT_INTERVAL',
+  etcdElectionMs: 'ETCD_ELECTION_TIMEOUT',
+  basebackupMaxRate: 'max-rate',
+  haproxyRwCheck: 'option httpchk',
+  haproxyRoCheck: 'option httpchk',
+};
+
+/** Replaces the names of the stack's settings by those in the programs' own files: loopWait is loop_wait. */
+function withOwnNames(text: string): string {
+  return text.replaceAll(/\b[a-z]+([A-Z][a-z]+)+\b/g, (name) => {
+    const words = name.replace(/^(haproxy(R[wo])?|pgbouncer)/, '').split(/(?=[A-Z])/);
+    return OWN_NAMES[name] ?? words.join(name.startsWith('haproxy') ? ' ' : '_').toLowerCase();
+  });
+}

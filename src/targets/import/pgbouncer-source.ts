@@ -1,0 +1,66 @@
+import { UsageError } from '../../core/errors.js';
+import { fillIn, refuseStatements } from './placeholders.js';
+
+export interface Entry {
+  line: number;
+  /** Where its value begins. */
+  column: number;
+  section: string;
+  name: string;
+  value: string;
+}
+
+/** A pgbouncer.ini of the user. */
+export interface PgbouncerSource {
+  /** As it is written. */
+  text: string;
+  path: string;
+  entries: Entry[];
+}
+
+/** A line that includes another file is a section by itself. */
+export const INCLUDE = '%include';
+/** So is a line that PgBouncer cannot read. */
+export const MALFORMED = '%malformed';
+/** The section of PgBouncer's own parameters; others have its databases and users. */
+export const PARAMETERS = 'pgbouncer';
+
+/** @throws UsageError `IMPORT_PGBOUNCER` for a text without the section [pgbouncer]. */
+export function parsePgbouncer(
+  text: string,
+  path: string,
+  variables: Readonly<Record<string, string>>,
+): PgbouncerSource {
+  refuseStatements(text, path, 'IMPORT_PGBOUNCER');
+  const sections: string[] = [];
+  const entries = fillIn(text, variables)
+    .split('\n')
+    .flatMap((written, index): Entry[] => {
+      const line = written.trim();
+      if (line.startsWith(INCLUDE)) return [{ line: index + 1, column: 1, section: INCLUDE, name: line, value: '' }];
+      const header = /^\[([^\]]+)\]/.exec(line)?.[1];
+      if (header !== undefined) sections.push(header.trim().toLowerCase());
+      const [, name, value = ''] = /^([^;#[%][^=]*)=\s*(.*)$/.exec(line) ?? [];
+      if (name === undefined && /^[^;#[]/.test(line))
+        return [{ line: index + 1, column: 1, section: MALFORMED, name: 'the line', value: '' }];
+      const column = written.trimEnd().length - value.length + 1;
+      return name === undefined
+        ? []
+        : [{ line: index + 1, column, section: sections.at(-1) ?? '', name: name.trim(), value }];
+    });
+  if (sections.includes(PARAMETERS)) return { text, path, entries };
+  throw new UsageError(`${path}:1:1: expected a pgbouncer.ini with a section [pgbouncer], got none`, {
+    code: 'IMPORT_PGBOUNCER',
+  });
+}
+
+/** A parameter of [pgbouncer]. */
+export function parameterOf({ entries }: PgbouncerSource, wanted: string): string | undefined {
+  return entries.findLast(({ section, name }) => section === PARAMETERS && name.toLowerCase() === wanted)?.value;
+}
+
+/** The options of a database or a user: host=10.0.0.1 pool_mode=session connect_query='SELECT 1'. */
+export function optionsOf({ value }: Pick<Entry, 'value'>): Map<string, string> {
+  const found = value.matchAll(/\b(\w+)\s*=\s*(?:'((?:[^']|'')*)'|(\{\{.*?\}\}|\S+))/g);
+  return new Map([...found].map(([, key = '', quoted, plain = '']) => [key, quoted ?? plain]));
+}

@@ -1,0 +1,38 @@
+import { loadTopology } from '../../../cluster/topology/topology.js';
+import { parseHaproxy } from '../haproxy-source.js';
+import { Network } from '../layout/network.js';
+import { Members } from '../members.js';
+import { parsePgbouncer } from '../pgbouncer-source.js';
+import { importProxies } from '../proxies.js';
+
+const topology = await loadTopology('haproxy');
+
+/** A section of five lines with two databases. */
+export function listen(name: string, port: number | string, check: string, options = 'check port 8008'): string {
+  const servers = ['db1', 'db2'].map((host) => `server ${host} ${host}.example:5432 ${options}\n`);
+  return `listen ${name}\nbind :${port}\n${check}\n${servers.join('')}`;
+}
+
+export const WRITES = listen('writes', 6000, 'option httpchk GET /primary');
+
+/** Imports texts as h.cfg and p.ini. */
+export async function importTexts(
+  { haproxy, pgbouncer, variables = {} }: { haproxy?: string; pgbouncer?: string; variables?: Record<string, string> },
+  target: Partial<Parameters<typeof importProxies>[1]> = {},
+) {
+  const { members = new Members() } = target;
+  const sources = {
+    haproxy: haproxy === undefined ? undefined : parseHaproxy(haproxy, 'h.cfg', variables),
+    pgbouncer: pgbouncer === undefined ? undefined : parsePgbouncer(pgbouncer, 'p.ini', variables),
+  };
+  const result = await importProxies(sources, {
+    members,
+    network: new Network(),
+    topology,
+    isComplete: false,
+    suite: 'trixie',
+    ...target,
+  });
+  const listed = result.changes.map(({ at, was, why }) => `${at} ${was} ${why}`).join('\n');
+  return { ...result, text: result.parts.haproxy ?? '', nodes: members.count, listed };
+}

@@ -1,0 +1,92 @@
+import { DCS_MODELS } from '../../cluster/components/dcs-models.js';
+import { checkedBy } from '../../cluster/components/haproxy/servers.js';
+import {
+  checkTlsOf,
+  UNVERIFIED,
+  VERIFIED,
+  withPlainChecks,
+  withTlsChecks,
+} from '../../cluster/components/haproxy/tls-checks.js';
+import { DCS_SECTIONS, listOf, valueAt } from '../../cluster/components/patroni/node-config.js';
+import {
+  isTruthy,
+  parseBoolean,
+  scalarText,
+  sectionOf,
+  type Mapping,
+} from '../../cluster/components/patroni/values.js';
+import { TLS_PARTS, type TlsPart } from '../../cluster/components/tls.js';
+import type { HttpEndpoint } from '../../core/http.js';
+import type { HaproxySource } from './haproxy-source.js';
+import { leftOut } from './patroni-rules.js';
+import type { Findings, Section } from './section.js';
+
+interface TlsSources {
+  nodes: readonly Section[];
+  /** The dynamic configuration as it is now. */
+  current: Mapping | undefined;
+  rest: HttpEndpoint | undefined;
+  haproxy: HaproxySource | undefined;
+}
+
+const NO_CLIENT_CERTIFICATES = { why: 'changed: clients of the twin log in with a password' };
+
+/** The twin's `tls`, and its haproxy.cfg with the health checks that go with it. */
+export function takeTls(
+  { nodes, current, rest, haproxy }: TlsSources,
+  twinHaproxy: string | undefined,
+  findings: Findings,
+): { tls?: TlsPart[]; haproxy?: string } {
+  const check = haproxy && checkTlsOf(checkedBy(haproxy.write.back, haproxy.sections), haproxy.sections);
+  const has: Record<TlsPart, boolean> = {
+    postgresql: hasSsl(nodes, current),
+    rest: nodes.map(hasRestTls).includes(true) || rest?.tls !== undefined || check !== undefined,
+    etcd: nodes.map(hasDcsTls).includes(true),
+  };
+  const tls = TLS_PARTS.filter((part) => has[part]);
+  if (tls.length === 0) return {};
+  if (has.postgresql) findings.assume('sslmode', "clients and replicas need TLS, and verify PostgreSQL's certificate");
+  if (nodes.length === 0) findings.assume('TLS of other servers', 'none; --patroni FILE tells it');
+  if (!has.rest || twinHaproxy === undefined) return { tls };
+  if (!check && (rest?.tls !== undefined || nodes.every(hasRestTls)))
+    return { tls, haproxy: withPlainChecks(twinHaproxy) };
+  if (check && nodes.length > 0 && !nodes.some(hasRestTls) && rest?.tls === undefined)
+    findings.assume('restapi.certfile', "the environment sets it, since HAProxy's checks use TLS");
+  if (!check) findings.assume("HAProxy's checks have no check-ssl", 'they use TLS, since the REST API demands it');
+  return { tls, haproxy: withTlsChecks(twinHaproxy, check?.verifies ? VERIFIED : UNVERIFIED) };
+}
+
+/** A node's own parameter wins over the dynamic one. */
+function hasSsl(nodes: readonly Section[], current: Mapping | undefined): boolean {
+  const sslIn = (config: unknown): unknown =>
+    Object.entries(sectionOf(valueAt(sectionOf(config), ['postgresql', 'parameters']))).find(
+      ([name]) => name.toLowerCase() === 'ssl',
+    )?.[1];
+  const dynamic = sslIn(current ?? nodes.map(({ values }) => valueAt(values, ['bootstrap', 'dcs'])).find(isTruthy));
+  const own = nodes.length === 0 ? [undefined] : nodes.map(({ values }) => sslIn(values));
+  return own.some((value) => parseBoolean(value ?? dynamic) === true);
+}
+
+function hasRestTls(node: Section): boolean {
+  if (!isTruthy(valueAt(node.values, ['restapi', 'certfile']))) return false;
+  const restapi = node.section('restapi');
+  if (/^(optional|required)$/i.test(scalarText(restapi.values['verify_client'])))
+    restapi.note('verify_client', NO_CLIENT_CERTIFICATES);
+  return true;
+}
+
+/** An address with a scheme wins over `protocol`, and `cacert` alone turns nothing on (dcs/etcd.py, get_etcd_client). */
+function hasDcsTls(node: Section): boolean {
+  const name = DCS_SECTIONS.find((key) => key in node.values);
+  if (name === undefined) return false;
+  const section = node.section(name);
+  const { proxy, url, hosts, protocol, scheme, use_ssl: usesSsl, cert } = section.values;
+  const written = /^(\w+):\/\//.exec(listOf(proxy ?? url ?? hosts)[0] ?? '')?.[1] ?? scalarText(protocol ?? scheme);
+  if (written.toLowerCase() !== 'https' && parseBoolean(usesSsl) !== true) return false;
+  if (!Object.values(DCS_MODELS).some(({ sections, tls }) => tls && name in sections)) {
+    node.note(name, leftOut('the twin has it only for etcd'), `TLS of ${name}`);
+    return false;
+  }
+  if (isTruthy(cert)) section.note('cert', NO_CLIENT_CERTIFICATES);
+  return true;
+}

@@ -1,0 +1,88 @@
+import { lookup } from 'node:dns/promises';
+import { once } from 'node:events';
+import { connect } from 'node:net';
+import { resolve } from 'node:path';
+import type { PublishedPort } from '../../cluster/components/cluster.js';
+import { UsageError } from '../../core/errors.js';
+import type { NodeRef, Remote } from '../../infra/remote/remote.js';
+import { connectionTo, type Login } from '../../infra/remote/ssh/connection.js';
+import { sshRemote } from '../../infra/remote/ssh/remote.js';
+import { surveyHost, type HostSurvey, type Listener } from './survey.js';
+
+/** The options `--ssh` and `--ssh-config`. */
+export interface SshOptions {
+  ssh?: readonly string[] | undefined;
+  sshConfig?: string | undefined;
+}
+
+/** A host that the user has named, and what runs on it. */
+export interface Host extends HostSurvey {
+  /** Its destination without the user. */
+  name: string;
+  ref: NodeRef;
+  remote: Remote;
+  login: Login;
+  /** Where this machine reaches a port of the host: directly if it can, else through a tunnel. */
+  reach: (listener: Listener) => Promise<PublishedPort>;
+  /** A tunnel to an address as the host reaches it, such as its own loopback. */
+  tunnel: (listener: Listener) => Promise<PublishedPort>;
+}
+
+const DIRECT_MS = 1000;
+
+/**
+ * Logs in to the named hosts and looks at what runs there. Changes nothing.
+ * @throws EnvironmentError `HOST_UNREACHABLE`, `NO_SUDO`; UsageError `SAME_HOST`
+ */
+export async function openHosts({ ssh = [], sshConfig }: SshOptions): Promise<Host[]> {
+  const config = sshConfig === undefined ? {} : { config: resolve(sshConfig) };
+  const hosts = await Promise.all(ssh.map((id) => openHost({ via: 'ssh', id, ...config })));
+  for (const host of hosts) {
+    // A cut of the cluster's network spares only SSH, also towards a harness on one of its hosts.
+    if (hosts.some(({ addresses }) => addresses.includes(host.login.clientAddress))) host.reach = host.tunnel;
+    const first = hosts.find(
+      ({ login }) => login.bootId === host.login.bootId && login.serverAddress === host.login.serverAddress,
+    );
+    if (first === undefined || first === host) continue;
+    const message = `expected each host once in --ssh, got ${first.ref.id} and ${host.ref.id}, which are the same`;
+    throw new UsageError(message, { code: 'SAME_HOST' });
+  }
+  return hosts;
+}
+
+async function openHost(ref: Extract<NodeRef, { via: 'ssh' }>): Promise<Host> {
+  const connection = connectionTo(ref);
+  const remote = sshRemote(ref);
+  const login = await connection.login();
+  const [survey, hostname] = await Promise.all([surveyHost(remote), connection.directHostname()]);
+  // Behind a jump host or NAT, the host's own address may be that of a stranger in this machine's network.
+  const resolved = hostname === undefined ? [] : await lookup(hostname, { all: true }).catch(() => []);
+  const own = login.serverAddress;
+  const isNear = resolved.some(({ address }) => address === own) && survey.addresses.includes(own);
+  const tunnel = async ({ address: given, port }: Listener): Promise<PublishedPort> => {
+    const address = given === '*' ? '127.0.0.1' : given;
+    return {
+      host: '127.0.0.1',
+      port: await connection.tunnel(address, port),
+      container: port,
+      tunnel: { ref, address, port },
+    };
+  };
+  const reach = async ({ address, port }: Listener): Promise<PublishedPort> =>
+    isNear && (address === '*' || address === own) && (await accepts(own, port))
+      ? { host: own, port, container: port }
+      : tunnel({ address, port });
+  return { ...survey, name: ref.id.replace(/^ssh:\/\//, '').replace(/^.*@/, ''), ref, remote, login, reach, tunnel };
+}
+
+async function accepts(host: string, port: number): Promise<boolean> {
+  const socket = connect({ host, port }).on('error', () => undefined);
+  try {
+    await once(socket, 'connect', { signal: AbortSignal.timeout(DIRECT_MS) });
+    return true;
+  } catch {
+    return false;
+  } finally {
+    socket.destroy();
+  }
+}

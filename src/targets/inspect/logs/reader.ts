@@ -1,0 +1,13 @@
+import type { LogLine } from '../../../infra/remote/remote.js';
+
+/** Reads one log through a command on its host, and remembers how far it has come. */
+export interface LogReader {
+  /** For messages: "the journal of patroni.service". */
+  title: string;
+  /** The command that goes on from there. It prints something once it follows, and ends when its input closes. */
+  begin(): string[];
+  /** The lines that this piece of the command's output completes. */
+  read(output: string): LogLine[];
+  /** The command looks for more whenever it gets a line. */
+  isPolled?: true;
+}

@@ -1,0 +1,57 @@
+import type { StackNode } from '../../../cluster/components/cluster.js';
+import type { LogSource } from '../../../cluster/components/log-source.js';
+import { timeout } from '../../../core/timeouts.js';
+import { execute, type Remote } from '../../../infra/remote/remote.js';
+import { surveyHost, type HostProgram } from '../survey.js';
+
+/** Lists the open files of processes. Where root lacks CAP_SYS_PTRACE, only a process's own user may. */
+const OPEN_FILES = `for pid; do
+  p=/proc/$pid; echo "process $pid"
+  as=; readlink "$p/cwd" >/dev/null || as="setpriv --reuid $(stat -c %u "$p") --regid $(stat -c %g "$p") --clear-groups"
+  $as test -s "$p/cwd/current_logfiles" && echo collector
+  $as ls -l "$p/fd"
+done 2>/dev/null; true`;
+
+/**
+ * The logs of the nodes of one host, in their order, by what their running processes write to.
+ * @throws when the host cannot be reached, or has no shell.
+ */
+export async function findLogSources(remote: Remote, nodes: readonly StackNode[]): Promise<LogSource[][]> {
+  const { programs } = await surveyHost(remote);
+  const own = nodes.map((node) => programsOf(node, programs));
+  const pids = own.flat().map(({ pid }) => String(pid));
+  const listed = await execute(remote, ['sh', '-c', OPEN_FILES, 'sh', ...pids], { timeoutMs: timeout('step') });
+  return own.map((ofNode) => sourcesOf(ofNode, listed));
+}
+
+/** The program of a node, and for a Patroni its postmaster. Ports tell them from those of another cluster. */
+function programsOf({ role, ports }: StackNode, programs: readonly HostProgram[]): HostProgram[] {
+  const numbers = [...ports.values()].map(({ container }) => container);
+  const byPort = programs.filter(({ listens }) => listens.some(({ port }) => numbers.includes(port)));
+  // A program that has dropped its privileges may hide its ports.
+  const named = programs.filter(({ name }) => name === role);
+  return byPort.some(({ name }) => name === role) || named.length !== 1 ? byPort : [...named, ...byPort];
+}
+
+/** @param listed The output of `OPEN_FILES`. */
+export function sourcesOf(
+  programs: readonly Pick<HostProgram, 'pid' | 'unit' | 'directory'>[],
+  listed: string,
+): LogSource[] {
+  const sources = programs.flatMap(({ pid, unit, directory }): LogSource[] => {
+    const own = listed.split(/^process /m).find((part) => part.startsWith(`${pid}\n`)) ?? '';
+    const paths = [...own.matchAll(/^l.w.* (\d+) -> (\/.*)$/gm)]
+      .filter(([, fd, path = '']) => (fd === '1' || fd === '2' || path.endsWith('.log')) && isOrdinary(path))
+      .map(([, , path = '']) => path);
+    return [
+      ...(unit === undefined ? [] : [{ kind: 'journal' as const, unit }]),
+      ...paths.map((path) => ({ kind: 'file' as const, path })),
+      ...(/^collector$/m.test(own) ? [{ kind: 'collector' as const, dataDirectory: directory }] : []),
+    ];
+  });
+  return [...new Map(sources.map((source) => [JSON.stringify(source), source])).values()];
+}
+
+function isOrdinary(path: string): boolean {
+  return !/^\/(dev|proc)\/| \(deleted\)$/.test(path);
+}

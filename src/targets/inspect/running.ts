@@ -1,0 +1,22 @@
+import type { StackNode } from '../../cluster/components/cluster.js';
+import type { RunningProgram } from '../../cluster/components/host.js';
+import type { HostProgram, HostSurvey } from './survey.js';
+import type { ProcessName } from '../../cluster/components/process-models.js';
+
+/** What a run keeps of a program: not its environment, and not its pid, which changes. */
+export function runningOf({ name, argv, unit }: HostProgram, dataDirectory?: string): RunningProgram {
+  return { name, argv, unit, dataDirectory: dataDirectory || undefined };
+}
+
+/** The programs of one kind on a host, oldest first. */
+export function programsNamed({ programs }: Pick<HostSurvey, 'programs'>, kind: ProcessName): HostProgram[] {
+  return programs.filter(({ name }) => name === kind);
+}
+
+/** The program of a node's host that has its ports, or else the one of its role: HAProxy may hide its ports. */
+export function programOfNode(node: StackNode, programs: readonly HostProgram[]): HostProgram | undefined {
+  const ports = [...node.ports.values()].map(({ container }) => container);
+  const hasPort = ({ name, listens }: HostProgram): boolean =>
+    name !== 'postmaster' && listens.some(({ port }) => ports.includes(port));
+  return programs.find(hasPort) ?? programs.find(({ name }) => name === node.role);
+}

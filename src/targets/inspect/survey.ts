@@ -1,0 +1,132 @@
+import type { ProgramName } from '../../cluster/components/host.js';
+import { PROCESS_MODELS, PROCESS_NAMES } from '../../cluster/components/process-models.js';
+import { timeout } from '../../core/timeouts.js';
+import { execute, type Remote } from '../../infra/remote/remote.js';
+
+/** A TCP port that a program listens on. The address of all interfaces is `*`. */
+export interface Listener {
+  address: string;
+  port: number;
+}
+
+/** A running program of a cluster: the first process of its family. */
+export interface HostProgram {
+  name: ProgramName;
+  pid: number;
+  user: string;
+  argv: string[];
+  /** May hold secrets. Empty where it cannot be read. */
+  environment: Record<string, string>;
+  /** Its working directory; that of a postmaster is its data directory. */
+  directory: string;
+  executable: string;
+  /** The systemd service that runs it. Absent under another supervisor, whose unit is not the program's own. */
+  unit?: string;
+  /** By the host's clock, in ms since the epoch, to a second. */
+  startedAtMs: number;
+  listens: Listener[];
+}
+
+export interface HostSurvey {
+  /** Without loopback and link-local ones. */
+  addresses: string[];
+  programs: HostProgram[];
+  /** Of all processes. A program that has dropped its privileges may hide which are its own. */
+  listeners: Listener[];
+}
+
+/**
+ * Text of a process is printed as base64, since it may hold any byte. Processes of containers are left out. Where root
+ * lacks CAP_SYS_PTRACE, only a process's own user may look into it.
+ */
+const SURVEY = `
+b() { base64 2>/dev/null | tr -d '\\n'; }
+echo "boot $(sed -n 's/^btime //p' /proc/stat) $(getconf CLK_TCK 2>/dev/null || echo 100)"
+echo addresses $( (ip -o addr show scope global || hostname -I | tr ' ' '\\n' | sed 's/^/- - - /') 2>/dev/null | while read -r x x x a x; do echo "\${a%/*}"; done)
+grep -hs ' 0A ' /proc/net/tcp /proc/net/tcp6 | while read -r x at x x x x x x x inode x; do echo "socket $inode $at"; done
+for file in $(grep -lsaE '[p]atroni|[e]tcd|[h]aproxy|[p]gbouncer|[c]onsul|[Q]uorumPeerMain|[k]eepalived|[v]ip-manager|[p]ost(gres|master)' /proc/[0-9]*/cmdline); do
+  p=\${file%/cmdline}; first=; read -r first x 2>/dev/null < "$file"
+  case $first in postgres:*) continue;; esac
+  grep -q '^NSpid:.[0-9]*[[:space:]]' "$p/status" && continue
+  read -r stat 2>/dev/null < "$p/stat" || continue
+  set -- \${stat##*) }
+  unit=$(grep -sE '^(0:|[0-9]+:name=systemd):' "$p/cgroup" | grep -v /user.slice/ | grep -oE '[^/]+[.]service' | tail -n 1)
+  main=$([ -z "$unit" ] || systemctl show -p MainPID -- "$unit" 2>/dev/null); main=\${main#*=}
+  case $main:$(cat "/proc/$main/comm" 2>/dev/null) in "\${p#/proc/}":*|"$2":*sh|"$2":su|"$2":sudo|"$2":runuser) ;; *) unit=;; esac
+  as=; readlink "$p/cwd" >/dev/null || as="setpriv --reuid $(stat -c %u "$p") --regid $(stat -c %g "$p") --clear-groups"
+  echo "process,\${p#/proc/},$2,\${20},$(stat -c %U "$p"),$(printf %s "$unit" | b),$(cat "$file" | b),$($as cat "$p/environ" | b),$($as readlink -n "$p/cwd" | b),$($as readlink -n "$p/exe" | b),$($as ls -l "$p/fd" | sed -n 's/.*socket:.\\([0-9]*\\).$/\\1/p' | tr '\\n' ' ')"
+done 2>/dev/null
+true`;
+
+/** What runs on a host, found by its processes. Only reads. @throws when the host cannot be reached. */
+export async function surveyHost(remote: Remote): Promise<HostSurvey> {
+  return parseSurvey(await execute(remote, ['sh', '-c', SURVEY], { timeoutMs: timeout('step') }));
+}
+
+/** Reads the output of the survey's script. */
+export function parseSurvey(output: string): HostSurvey {
+  const lines = output.split('\n');
+  const rows = (name: string): string[][] =>
+    lines.filter((line) => line.startsWith(`${name} `)).map((line) => line.split(' ').slice(1));
+  const [bootS = 0, ticksPerS = 100] = (rows('boot')[0] ?? []).map(Number);
+  const sockets = new Map(rows('socket').map(([inode, at = '']) => [inode, listenerOf(at)]));
+  const processes = lines
+    .filter((line) => line.startsWith('process,'))
+    .flatMap((line) => {
+      const [, pid, parent, ticks, user = '', ...fields] = line.split(',');
+      const [unit = '', command = '', environment = '', directory = '', executable = ''] = fields.map(decoded);
+      const argv = command.replace(/\0+$/, '').split('\0');
+      const name = programNamed(argv);
+      if (name === undefined) return [];
+      const variables = environment.split('\0').flatMap((entry) => {
+        const at = entry.indexOf('=');
+        return at > 0 ? [[entry.slice(0, at), entry.slice(at + 1)] as const] : [];
+      });
+      const program: HostProgram = {
+        name,
+        pid: Number(pid),
+        user,
+        argv,
+        environment: Object.fromEntries(variables),
+        directory,
+        executable: executable.replace(/ \(deleted\)$/, ''),
+        ...(unit === '' ? {} : { unit }),
+        startedAtMs: Math.round((bootS + Number(ticks) / ticksPerS) * 1000),
+        listens: (fields[5] ?? '').split(' ').flatMap((inode) => sockets.get(inode) ?? []),
+      };
+      return [{ program, parent: Number(parent) }];
+    });
+  const childrenOf = ({ pid, name }: HostProgram): HostProgram[] =>
+    processes.filter(({ parent, program }) => parent === pid && program.name === name).map(({ program }) => program);
+  const children = processes.flatMap(({ program }) => childrenOf(program));
+  const programs = processes
+    .map(({ program }) => program)
+    .filter((program) => !children.includes(program))
+    .map((program) => {
+      const listens = [program, ...childrenOf(program)].flatMap((one) => one.listens);
+      return { ...program, listens: [...new Map(listens.map((one) => [`${one.address} ${one.port}`, one])).values()] };
+    });
+  programs.sort((a, b) => a.startedAtMs - b.startedAtMs);
+  return { addresses: rows('addresses').flat(), programs, listeners: [...sockets.values()] };
+}
+
+function decoded(base64: string): string {
+  return Buffer.from(base64, 'base64').toString();
+}
+
+function programNamed(argv: readonly string[]): ProgramName | undefined {
+  if (/^(\S*\/)?vip-manager$/.test(argv[0] ?? '')) return 'vip-manager';
+  if (/^(\S*\/)?(edb-)?post(gres|master)$/.test(argv[0] ?? '')) return 'postmaster';
+  return PROCESS_NAMES.find((name) => PROCESS_MODELS[name].command?.test(argv.join(' ')));
+}
+
+/** `0100007F:1F48` of /proc/net/tcp. Each 32 bits of the address are in the host's order, taken as little-endian. */
+function listenerOf(text: string): Listener {
+  const [hex = '', port = ''] = text.split(':');
+  const bytes = Buffer.from(hex, 'hex').swap32();
+  const isMapped = bytes.toString('hex').startsWith('00000000000000000000ffff');
+  const v6 = (): string =>
+    new URL(`http://[${bytes.toString('hex').replace(/.{4}(?!$)/g, '$&:')}]`).hostname.slice(1, -1);
+  const address = /^0+$/.test(hex) ? '*' : bytes.length === 4 || isMapped ? bytes.subarray(-4).join('.') : v6();
+  return { address, port: Number.parseInt(port, 16) };
+}

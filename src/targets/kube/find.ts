@@ -1,0 +1,172 @@
+import type { StackNode } from '../../cluster/components/cluster.js';
+import { DCS_OF_PODS } from '../../cluster/components/dcs-models.js';
+import { DCS } from '../../cluster/components/dcs-registry.js';
+import { DCS_SECTIONS, valueAt } from '../../cluster/components/patroni/node-config.js';
+import { isTruthy, scalarText, sectionOf } from '../../cluster/components/patroni/values.js';
+import type { DrillPods } from '../../cluster/components/pods.js';
+import { messageOf, NotPossibleError } from '../../core/errors.js';
+import { timeout } from '../../core/timeouts.js';
+import { runningOf } from '../inspect/running.js';
+import { dataDirectoryOf, portIn } from '../import/hosts/read-node.js';
+import { patronisOf, scopesFor, type PodPatroni } from '../import/hosts/read-pods.js';
+import { isKubeLab } from '../lab/kube-lab.js';
+import { isMember, listPods } from '../inspect/pods/open.js';
+import { requireRights, TO_DRILL } from '../../infra/remote/kube/rights.js';
+import { ask } from '../../infra/remote/kube/api.js';
+import { accessOf, type KubeAccess, type KubeOptions } from '../../infra/remote/kube/kubectl.js';
+import { hasLabels, type Labels, type List } from '../../infra/remote/kube/pod.js';
+import { pythonCommand } from '../../infra/remote/kube/relay.js';
+import { tunnelTo } from '../../infra/remote/kube/tunnel.js';
+import { execute } from '../../infra/remote/remote.js';
+import { describeProject, lackOf, type FoundProject } from '../compose/project.js';
+import { settingsInForce } from '../compose/settings-in-force.js';
+import { usualPorts } from '../compose/usual-ports.js';
+import { unhealthy, unlessSilent, type NamedHosts } from '../ssh/find.js';
+import { logIn, membersOf, requireAllOf, settingOf } from '../ssh/members.js';
+import { clientPodOf, refuseOtherDrill } from './client-pod.js';
+import { surveyPods } from './obstacles.js';
+import { chooseServices, type Service, type ServicePort } from './services.js';
+
+/** What the command line says of a cluster on Kubernetes. */
+export interface NamedPods extends KubeOptions, Pick<NamedHosts, 'options' | 'consent' | 'map' | 'login'> {
+  toolsImage?: string | undefined;
+}
+
+/** Prints where the pod reaches the API. It asks for the servers behind the Service as Patroni does, if it may. */
+const FIND_API = `
+import json, os, socket, ssl, urllib.request as http
+host, port = os.environ['KUBERNETES_SERVICE_HOST'], os.environ['KUBERNETES_SERVICE_PORT']
+for found in socket.getaddrinfo(host, port, type=socket.SOCK_STREAM): print(found[4][0], port)
+try:
+    keys = '/var/run/secrets/kubernetes.io/serviceaccount/'
+    tls = ssl.create_default_context(cafile=keys + 'ca.crt')
+    tls.verify_flags &= ~ssl.VERIFY_X509_STRICT
+    url = 'https://%s:%s/api/v1/namespaces/default/endpoints/kubernetes' % ('[%s]' % host if ':' in host else host, port)
+    asked = http.Request(url, headers={'Authorization': 'Bearer ' + open(keys + 'token').read()})
+    for subset in json.load(http.build_opener(http.ProxyHandler({}), http.HTTPSHandler(context=tls)).open(asked, timeout=3))['subsets']:
+        for server in subset['addresses']: print(server['ip'], subset['ports'][0]['port'])
+except OSError: pass`;
+
+/**
+ * Finds a cluster by the configuration of the Patronis in its pods, and requires it to be healthy. Changes nothing.
+ * @throws EnvironmentError `RIGHTS_MISSING`, `CLUSTER_UNHEALTHY`; and as patronisOf, requireAllOf, logIn and chooseServices.
+ */
+export async function findOnPods(named: NamedPods): Promise<FoundProject> {
+  const { access, cluster: name, ...place } = await accessOf(named);
+  await requireRights(access, TO_DRILL);
+  await refuseOtherDrill(access, scopesFor(name, await listPods(access)));
+  const { scope, patronis, pods } = await patronisOf(access, name);
+  const [first] = patronis;
+  const { labels, kind, roleLabels } = dcsOf(first, scope);
+  await requireRights(access, [`list ${kind}`, `watch ${kind}`]);
+  const silent = pods
+    .filter((pod) => hasLabels(pod, labels) && !patronis.some(({ host }) => host.pod === pod))
+    .filter(({ status }) => status.phase === 'Pending' || status.phase === 'Running')
+    .map(({ metadata }) => metadata.name);
+  if (silent.length > 0) throw unhealthy(scope, `no Patroni in ${silent.join(', ')}`);
+  const members = await membersOf(patronis, await usualPorts());
+  const lacks = await requireAllOf(scope, members).then(() => lackOf(members, []).catch(messageOf), unlessSilent);
+  if (lacks !== null) throw unhealthy(scope, lacks);
+  // The login is tried on the loopback, where Spilo admits plain sessions. From other pods it does not.
+  const login = await logIn(members, { sslmode: 'prefer', ...named.login });
+  const selector = Object.entries(labels).map((label) => label.join('='));
+  const api = {
+    ...nodeWithoutPod(access, DCS_OF_PODS, DCS_OF_PODS),
+    objects: `${kind}?labelSelector=${encodeURIComponent(selector.join())}`,
+  };
+  const keys = await DCS[DCS_OF_PODS].read(api, { scope }, timeout('answer'));
+  const leader = patronis.find(({ host }) => keys.some(({ key, value }) => key === 'leader' && value === host.name));
+  if (!leader) throw unhealthy(scope, `no leader in its ${kind}`);
+  const routing = {
+    leader: leader.host.pod,
+    replicas: patronis.filter((one) => one !== leader).map(({ host }) => host.pod),
+    strangers: pods.filter((pod) => isMember(pod) && !hasLabels(pod, labels)),
+    roleLabels,
+    leaderEndpoints: kind === 'endpoints' ? scope : undefined,
+    postgresPort: portIn(first, 'postgresql') ?? 0,
+  };
+  const services = chooseServices((await ask<List<Service>>(access, { path: 'services' })).items, routing, named.map);
+  const client = clientPodOf(first.host, scope, labels);
+  const own = members.map(({ node, ...patroni }) => ({
+    ...node,
+    program: { ...runningOf(patroni.program, dataDirectoryOf(patroni)), isInit: patroni.program.pid === 1 },
+  }));
+  const nodes = [...own, api, ...(await nodesOf(services, client))];
+  const end = (port: string) => ({ port, targetSessionAttrs: 'any', loadBalanceHosts: 'disable' }) as const;
+  const standbys = services.read.name === services.write.name ? {} : { standbys: [services.read.name] };
+  const route = {
+    router: 'kube-service',
+    service: services.write.name,
+    ...standbys,
+    write: end('write'),
+    read: end('read'),
+  } as const;
+  const description = describeProject(
+    { name: scope, file: '', options: named.options },
+    { nodes, routes: { service: route } },
+    login,
+  );
+  const { settings, ignored } = await settingsInForce(own[0] ?? api);
+  const inLab = (node = ''): string => `${place.name}-${node}-1`;
+  const nodeOf = Object.fromEntries(patronis.map(({ host }) => [host.name, inLab(host.pod.spec.nodeName)]));
+  return {
+    ...{ scope, nodes, settings, ignored, containers: [], unready: [], needsTls: login.needsTls },
+    credentials: { superuser: login.password ?? '', replication: '', rewind: '', app: login.password ?? '' },
+    network: { name: scope, subnet: '', gateway: '', hasIpv6: false },
+    description: { ...description, hosts: own.map((node) => node.name), namespace: access.namespace },
+    lines: [
+      ...own.map((node) => node.name),
+      `keys in ${kind}`,
+      `writes to the Service ${services.write.name}`,
+      `reads to ${services.read.name}`,
+    ],
+    pods: {
+      client,
+      api: await findApi(first),
+      toolsImage: named.toolsImage ?? first.host.container.image,
+      ...(await surveyPods(patronis, leader, named.toolsImage)),
+      lab: isKubeLab(place.name, place.server) ? { controlPlane: inLab('control'), nodeOf } : undefined,
+    },
+  };
+}
+
+/** With Patroni's defaults (dcs/kubernetes.py). @throws NotPossibleError for another DCS. */
+function dcsOf(patroni: PodPatroni, scope: string): { labels: Labels; kind: string; roleLabels: string[] } {
+  const section = DCS_SECTIONS.find((key) => key in patroni.values);
+  if (section !== DCS_OF_PODS)
+    throw new NotPossibleError(
+      `${scope} has its keys in ${section ?? 'no known DCS'}: a drill on pods needs them in Kubernetes`,
+    );
+  const get = (key: string): string => settingOf(patroni, section, key);
+  const labels = Object.entries(sectionOf(valueAt(patroni.values, [section, 'labels'])));
+  return {
+    labels: Object.fromEntries(
+      [...labels, [get('scope_label') || 'cluster-name', scope] as const].map(([key, value]) => [
+        key,
+        scalarText(value),
+      ]),
+    ),
+    kind: isTruthy(valueAt(patroni.values, [section, 'use_endpoints'])) ? 'endpoints' : 'configmaps',
+    roleLabels: [get('role_label') || 'role', get('tmp_role_label')],
+  };
+}
+
+function nodeWithoutPod(access: KubeAccess, name: string, role: StackNode['role']): StackNode {
+  return { name, role, ref: { via: 'kube', id: `${access.namespace}/${name}`, access }, ip: '', ports: new Map() };
+}
+
+/** The Services, with ports that lead to them through the client pod. */
+async function nodesOf(services: Record<string, ServicePort>, { ref }: DrillPods['client']): Promise<StackNode[]> {
+  const nodes = new Map<string, StackNode>();
+  for (const [what, { name, address, port }] of Object.entries(services)) {
+    const node = nodes.get(name) ?? nodeWithoutPod(ref.access, name, 'client');
+    const local = { host: '127.0.0.1', port: await tunnelTo(ref).tunnel(address, port), container: port };
+    nodes.set(name, { ...node, ports: new Map([...node.ports, [what, local]]) });
+  }
+  return [...nodes.values()];
+}
+
+async function findApi({ host }: PodPatroni): Promise<DrillPods['api']> {
+  const printed = await execute(host.remote, pythonCommand(FIND_API), { timeoutMs: timeout('answer') });
+  return [...printed.matchAll(/^(\S+) (\d+)$/gm)].map(([, address = '', port]) => ({ address, port: Number(port) }));
+}

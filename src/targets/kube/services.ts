@@ -1,0 +1,88 @@
+import { UsageError } from '../../core/errors.js';
+import { hasLabels, type Labels, type Metadata, type Pod } from '../../infra/remote/kube/pod.js';
+import type { Mapping } from '../compose/map-option.js';
+
+export interface Service {
+  metadata: Pick<Metadata, 'name'>;
+  spec: { clusterIP?: string; selector?: Labels; ports?: { port: number; targetPort?: number | string }[] };
+}
+
+/** Where a client in the namespace connects. */
+export interface ServicePort {
+  name: string;
+  address: string;
+  port: number;
+}
+
+/** What Patroni's configuration says about the way to its members. */
+export interface Routing {
+  leader: Pod;
+  replicas: readonly Pod[];
+  /** The members of other clusters in the namespace. */
+  strangers: readonly Pod[];
+  /** The labels that Patroni changes with a member's role. */
+  roleLabels: readonly string[];
+  /** The Endpoints in which Patroni enters the leader's address, if it uses Endpoints. */
+  leaderEndpoints: string | undefined;
+  postgresPort: number;
+}
+
+/**
+ * The Services that follow the leader and the replicas. One that selects a pod by its name would lead to the leader
+ * too, but only by chance. Without one for the replicas, reads go where writes go.
+ * @throws UsageError `MAP`
+ */
+export function chooseServices(
+  services: readonly Service[],
+  routing: Routing,
+  map: readonly Mapping[],
+): Record<'write' | 'read', ServicePort> {
+  const { leader, replicas, strangers, roleLabels, leaderEndpoints, postgresPort } = routing;
+  const named = leader.spec.containers.flatMap(({ ports = [] }) => ports);
+  const targetOf = ({ port, targetPort = port }: NonNullable<Service['spec']['ports']>[number]): number =>
+    typeof targetPort === 'number'
+      ? targetPort
+      : (named.find(({ name }) => name === targetPort)?.containerPort ?? port);
+  // Where the Service has PostgreSQL's own number, applications use that, also if it leads to a proxy in the pod.
+  const portOf = ({ spec: { ports = [], selector } }: Service): number | undefined =>
+    (
+      ports.find(({ port }) => port === postgresPort) ??
+      ports.find((one) => targetOf(one) === postgresPort || (!selector && ports.length === 1))
+    )?.port;
+  const byRole = ({ spec: { selector = {} } }: Service, pod: Pod): boolean =>
+    roleLabels.some((label) => label in selector) && hasLabels(pod, selector);
+  // A session or two through such a Service may well end at this cluster, and later ones at the other.
+  const isShared = ({ spec: { selector = {} } }: Service): boolean => {
+    const lasting = Object.fromEntries(Object.entries(selector).filter(([label]) => !roleLabels.includes(label)));
+    return Object.keys(selector).length > 0 && strangers.some((pod) => hasLabels(pod, lasting));
+  };
+  const isUsable = (one: Service): boolean => portOf(one) !== undefined && !isShared(one);
+  const fits = {
+    write: (one: Service): boolean =>
+      byRole(one, leader) || (!one.spec.selector && one.metadata.name === leaderEndpoints),
+    read: (one: Service): boolean => replicas.some((pod) => byRole(one, pod)),
+  };
+  const hint = `Name it: --map write=SERVICE:PORT. The namespace has ${services.map(({ metadata }) => metadata.name).join(', ') || 'none'}.`;
+  const choose = (what: 'write' | 'read'): ServicePort | undefined => {
+    const given = map.find((one) => one.what === what);
+    const [service] = services
+      .filter((one) => (given ? one.metadata.name === given.service : fits[what](one) && isUsable(one)))
+      .toSorted((a, b) => Number(a.spec.clusterIP === 'None') - Number(b.spec.clusterIP === 'None'));
+    const port = service && (given?.port ?? portOf(service) ?? service.spec.ports?.[0]?.port);
+    if (given && port === undefined)
+      throw new UsageError(`expected a Service in --map ${what}=…, got ${given.service}`, { code: 'MAP', hint });
+    if (!service || port === undefined) return undefined;
+    if (isShared(service)) {
+      const got = `${service.metadata.name}, which selects the members of another cluster`;
+      throw new UsageError(`expected a Service of this cluster in --map ${what}=…, got ${got}`, { code: 'MAP', hint });
+    }
+    const {
+      metadata: { name },
+      spec: { clusterIP = 'None' },
+    } = service;
+    return { name, address: clusterIP === 'None' ? name : clusterIP, port };
+  };
+  const write = choose('write');
+  if (!write) throw new UsageError('expected a Service that follows the leader, got none', { code: 'MAP', hint });
+  return { write, read: choose('read') ?? write };
+}

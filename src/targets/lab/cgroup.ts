@@ -1,0 +1,22 @@
+import type Docker from 'dockerode';
+import { EnvironmentError } from '../../core/errors.js';
+
+/**
+ * Checks from outside that a container has a v2 cgroup of its own. An old runc leaves it in that of the engine, and
+ * systemd in the container would then manage the machine's processes.
+ * @throws EnvironmentError `SHARED_CGROUP`
+ */
+export async function requireOwnCgroup(docker: Docker, containerId: string): Promise<void> {
+  const top: unknown = await docker.getContainer(containerId).top({ ps_args: '-eww -o pid,cgroup' });
+  const cgroups = (top as { Processes: string[][] }).Processes[0]?.at(-1) ?? '';
+  if (isOwnCgroup(cgroups, containerId)) return;
+  throw new EnvironmentError(`expected a v2 cgroup of its own for each host of the lab, got ${cgroups || 'none'}`, {
+    code: 'SHARED_CGROUP',
+    hint: 'systemd was not started. The lab needs an engine with cgroup v2, or a hybrid one with runc 1.1 or later.',
+  });
+}
+
+/** @param cgroups As `ps` lists them: "4:memory:/docker/ID,0::/docker/ID". */
+export function isOwnCgroup(cgroups: string, containerId: string): boolean {
+  return /(?:^|[,;])0::([^,;]*)/.exec(cgroups)?.[1]?.includes(containerId) ?? false;
+}

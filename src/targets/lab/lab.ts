@@ -1,0 +1,184 @@
+import { randomBytes } from 'node:crypto';
+import { rmSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:net';
+import { execa } from 'execa';
+import type { StackNetwork } from '../../cluster/components/cluster.js';
+import { bridgeObstacle } from '../../cluster/components/vip/bridge-access.js';
+import { UsageError } from '../../core/errors.js';
+import type { Endpoint } from '../../core/http.js';
+import { withLock } from '../../core/machine-lock.js';
+import { freshSeed, seededRandom } from '../../core/random.js';
+import { timeout } from '../../core/timeouts.js';
+import { waitFor, type Seen } from '../../core/wait.js';
+import { found } from '../../infra/docker/engine-errors.js';
+import type { Engine } from '../../infra/docker/engine.js';
+import { execute } from '../../infra/docker/exec.js';
+import { newRunOwner, ownScope, RUN_LABEL, runLabelOf } from '../../infra/docker/labels.js';
+import { createNetwork } from '../stack/network.js';
+import { removeStack } from '../stack/stack.js';
+import { choosePorts } from '../../cluster/topology/ports.js';
+import { startProject } from '../compose/compose-file.js';
+import { containersOf } from '../compose/containers.js';
+import { startTimeoutMs } from '../compose/project.js';
+import { requireOwnCgroup } from './cgroup.js';
+import { filesOf, generateKey, writeProject, writeSshConfig, type LabFiles } from './files.js';
+import { ensureLabImage, type LabProgress } from './image.js';
+
+export interface LabOptions {
+  name: string;
+  /** Which of Debian's two units runs Patroni. */
+  unit: 'patroni' | 'patroni@';
+}
+
+interface LabHost {
+  name: string;
+  address: string;
+  container: string;
+  /** Where this machine reaches its sshd. */
+  ssh: Endpoint;
+}
+
+/** A lab that is up. */
+export interface Lab extends LabOptions, LabFiles {
+  project: string;
+  /** Patroni's scope, which `--allow-faults` takes. */
+  cluster: string;
+  hosts: LabHost[];
+  /** Commands in which `{host}` stands for the name of a host. */
+  power: { off: string; on: string };
+}
+
+const HOSTS = ['db1', 'db2', 'db3'];
+
+/**
+ * Starts three hosts, and waits until each answers over SSH and the cluster is whole. On failure it removes them.
+ * @throws UsageError `LAB_EXISTS`; EnvironmentError with the journal of a host that did not come up.
+ */
+export async function startLab(engine: Engine, options: LabOptions, progress: LabProgress): Promise<Lab> {
+  const project = projectOf(options.name);
+  const image = await ensureLabImage(engine, progress);
+  const run = runLabelOf(newRunOwner(true));
+  const network = await claimNetwork(engine, options.name, run);
+  const files = filesOf(project);
+  try {
+    const hosts = await planHosts(engine, project, network);
+    const addresses = hosts.map(({ name, address }) => [`LAB_${name.toUpperCase()}`, address] as const);
+    const published = hosts.filter(({ ssh, address }) => ssh.host !== address);
+    writeProject(
+      files,
+      { LAB_PROJECT: project, LAB_IMAGE: image, LAB_RUN: run, ...Object.fromEntries(addresses) },
+      published.map(({ name, ssh }) => [name, `${engine.bindAddress}:${ssh.port}`]),
+    );
+    const { signal } = progress;
+    await startProject({ path: files.composeFile, project, services: {} }, engine, { signal, imageTag: '' });
+    for (const { id } of await containersOf(engine, project)) await requireOwnCgroup(engine.docker, id);
+    await configure(engine, hosts, files, { UNIT: options.unit, SUBNET: network.subnet });
+    await Promise.all(hosts.map((host) => awaitHost(engine, host, files, signal)));
+    const power = { off: `docker kill ${project}-{host}-1`, on: `docker start ${project}-{host}-1` };
+    return { ...options, project, cluster: 'staging', hosts, ...files, power };
+  } catch (error) {
+    await removeLab(engine, options.name).catch(() => undefined);
+    throw error;
+  }
+}
+
+/** Removes the lab of that name in this scope, with its files; returns whether it was there. */
+export async function removeLab(engine: Engine, name: string): Promise<boolean> {
+  const run = await runOf(engine, name);
+  if (run !== undefined) await removeStack(engine, run);
+  rmSync(filesOf(projectOf(name)).folder, { recursive: true, force: true });
+  return run !== undefined;
+}
+
+export function projectOf(name: string): string {
+  if (!/^[a-z0-9][a-z0-9-]{0,29}$/.test(name)) {
+    throw new UsageError(`expected a --name of at most 30 of a-z, 0-9 and -, got ${name}`);
+  }
+  return ['patroni-chaos', ownScope(), name].filter(Boolean).join('_');
+}
+
+/** The run label of a lab. Its network has it, which is made first and removed last. */
+async function runOf({ docker }: Engine, name: string): Promise<string | undefined> {
+  return (await found(docker.getNetwork(projectOf(name)).inspect()))?.Labels?.[RUN_LABEL];
+}
+
+export function claimNetwork(engine: Engine, name: string, run: string): Promise<StackNetwork> {
+  const claim = async (): Promise<StackNetwork> => {
+    if ((await runOf(engine, name)) === undefined) return createNetwork(engine.docker, projectOf(name), run);
+    throw new UsageError(`the lab "${name}" is there already`, {
+      code: 'LAB_EXISTS',
+      hint: `Remove it with "patroni-chaos lab down --name ${name}", or start a second one with another --name.`,
+    });
+  };
+  return withLock('lab-network', () => undefined, claim);
+}
+
+async function planHosts(engine: Engine, project: string, network: StackNetwork): Promise<LabHost[]> {
+  const toPublish =
+    bridgeObstacle(engine) === null && (await isOwnAddress(network.gateway)) ? [] : HOSTS.map(() => null);
+  const ports = await choosePorts(toPublish, engine.isLocal, seededRandom(freshSeed()));
+  return HOSTS.map((name, index) => {
+    const address = network.gateway.replace(/\d+$/, (last) => String(Number(last) + 10 + index));
+    const port = ports[index];
+    const ssh = port === undefined ? { host: address, port: 22 } : { host: engine.host, port };
+    return { name, address, container: `${project}-${name}-1`, ssh };
+  });
+}
+
+/** Whether this machine has that address. Node does not list it while its bridge has no container. */
+function isOwnAddress(address: string): Promise<boolean> {
+  return new Promise((resolve) => {
+    const server = createServer().once('error', () => resolve(false));
+    server.listen(0, address, () => server.close(() => resolve(true)));
+  });
+}
+
+/** Configures the hosts, which lets them boot. Their keys come through the engine, so no first contact is trusted. */
+async function configure(
+  { docker }: Engine,
+  hosts: readonly LabHost[],
+  files: LabFiles,
+  variables: Readonly<Record<string, string>>,
+): Promise<void> {
+  const password = (): string => randomBytes(18).toString('hex');
+  const environment = {
+    ...variables,
+    ...Object.fromEntries(hosts.map(({ name, address }) => [name.toUpperCase(), address])),
+    AUTHORIZED_KEY: await generateKey(files),
+    SUPERUSER_PASSWORD: password(),
+    REPLICATION_PASSWORD: password(),
+    REST_PASSWORD: password(),
+  };
+  writeFileSync(files.passwordFile, `*:*:*:postgres:${environment.SUPERUSER_PASSWORD}\n`, { mode: 0o600 });
+  const configured = hosts.map(async ({ name, container, ssh }) => {
+    const output = await execute(docker, container, ['/opt/lab/configure'], {
+      environment,
+      timeoutMs: timeout('step'),
+    });
+    return { name, ...ssh, publicKey: output.trim().split('\n').at(-1) ?? '' };
+  });
+  writeSshConfig(files, await Promise.all(configured));
+}
+
+async function awaitHost(
+  { docker }: Engine,
+  host: LabHost,
+  { sshConfig }: LabFiles,
+  signal: AbortSignal,
+): Promise<void> {
+  const inHost = (...command: string[]): Promise<string> =>
+    execute(docker, host.container, command, { timeoutMs: timeout('answer') });
+  const isReady = async (): Promise<Seen<null>> => {
+    await inHost('/opt/lab/is-ready');
+    const login = ['-F', sshConfig, '-o', 'BatchMode=yes', host.name, 'sudo -n true'];
+    await execa('ssh', login, { stdin: 'ignore', timeout: timeout('answer') });
+    return { done: true, value: null };
+  };
+  await waitFor(isReady, {
+    what: `${host.name} of the lab`,
+    timeoutMs: startTimeoutMs(),
+    intervalMs: 1000,
+    signal,
+    onTimeout: () => inHost('journalctl', '--lines', '15', '--no-pager').catch(() => 'systemd has not started'),
+  });
+}

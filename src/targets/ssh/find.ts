@@ -1,0 +1,220 @@
+import type { StackNode } from '../../cluster/components/cluster.js';
+import { DCS_NAMES, isDcs } from '../../cluster/components/dcs-models.js';
+import type { DrillHost, RunningProgram } from '../../cluster/components/host.js';
+import { EnvironmentError, messageOf } from '../../core/errors.js';
+import type { LibpqParameters } from '../../core/libpq/keywords.js';
+import { shellQuoted } from '../../core/shell.js';
+import { timeout } from '../../core/timeouts.js';
+import { openHosts, type Host, type SshOptions } from '../inspect/connect.js';
+import { OWNER_SCRIPT, RELEASE_BY_HAND } from '../../scenario/faults/guard.js';
+import { inspectPrograms, type FoundProgram } from '../inspect/inspect.js';
+import { programOfNode, programsNamed, runningOf } from '../inspect/running.js';
+import { pathFor, readLines } from '../import/hosts/host-files.js';
+import { signsOf } from '../import/hosts/read-hosts.js';
+import { dataDirectoryOf, postmasterOf, type Patroni } from '../import/hosts/read-node.js';
+import { execute } from '../../infra/remote/remote.js';
+import { configPathsIn, runningHaproxy, type RunningHaproxy } from '../compose/haproxy-file.js';
+import { unreadyProxy } from '../compose/ignored.js';
+import { refuseUnknownServices, type Mapping } from '../compose/map-option.js';
+import { describeProject, lackOf, type FoundProject } from '../compose/project.js';
+import type { Place } from '../compose/proxy.js';
+import { routesAmong } from '../compose/routes.js';
+import { settingsInForce } from '../compose/settings-in-force.js';
+import { usualPorts } from '../compose/usual-ports.js';
+import { findDcs, type HostDcs } from './dcs.js';
+import {
+  chooseScope,
+  listenerAt,
+  logIn,
+  membersOf,
+  patronisOn,
+  requireAllOf,
+  settingOf,
+  type HostMember,
+} from './members.js';
+
+/** What the command line says of a cluster on hosts. */
+export interface NamedHosts extends SshOptions {
+  /** The options that lead here, to repeat a run. */
+  options: string;
+  consent: readonly string[];
+  map: readonly Mapping[];
+  login?: LibpqParameters | undefined;
+  /** Commands of this machine, in which `{host}` stands for a host's name. */
+  power?: { off: string; on: string } | undefined;
+}
+
+/**
+ * Finds the cluster that runs on the named hosts, and requires it to be healthy. Changes nothing.
+ * @throws EnvironmentError `CLUSTER_UNHEALTHY`, `PROJECT_IN_USE`; and as openHosts, requireAllOf and logIn.
+ */
+export async function findOnHosts(named: NamedHosts): Promise<FoundProject> {
+  const [hosts, usual] = await Promise.all([openHosts(named), usualPorts()]);
+  refuseUnknownServices(
+    named.map,
+    hosts.map(({ name }) => name),
+  );
+  await Promise.all(hosts.map(refuseOtherDrill));
+  const patronis = await patronisOn(hosts);
+  const scope = chooseScope(patronis, named.consent);
+  const members = await membersOf(
+    patronis.filter((one) => settingOf(one, 'scope') === scope),
+    usual,
+  );
+  const [first] = members;
+  const lacks = await requireAllOf(scope, members).then(() => lackOf(members, []).catch(messageOf), unlessSilent);
+  if (lacks !== null || !first) throw unhealthy(scope, lacks ?? 'no member');
+  const access = await logIn(members, named.login);
+  const keys = { scope, namespace: settingOf(first, 'namespace') || undefined };
+  const dcs = await findDcs(hosts, first, keys, members);
+  const known = [
+    ...members.map((member) => ({ ...member.node, program: runningPatroni(member) })),
+    ...dcs.members.map(({ node, program }) => ({ ...node, program: runningOf(program) })),
+  ];
+  const signs = { ...signsOf(members, patronis, undefined), hasAllAddresses: true };
+  const {
+    nodes: proxies,
+    routes,
+    unready,
+    routeNotes,
+    ...haproxy
+  } = await routesAmong(hosts.map(placeOf), { ...named, access, known, signs });
+  const nodes: StackNode[] = [...known, ...proxies.map((node) => withProgram(node, hosts))];
+  const { settings, ignored } = await settingsInForce(first.node);
+  const drillHosts = hosts.map((host) => drillHostOf(host, { members, patronis, dcs, named, nodes }));
+  const description = describeProject({ name: scope, file: '', options: named.options }, { nodes, routes }, access);
+  return {
+    ...keys,
+    nodes,
+    containers: [],
+    settings: { ...haproxy.settings, ...settings },
+    ignored: [...unready.map(unreadyProxy), ...haproxy.ignored, ...ignored],
+    unready,
+    routeNotes,
+    credentials: { superuser: access.password ?? '', replication: '', rewind: '', app: access.password ?? '' },
+    needsTls: access.needsTls,
+    network: { name: scope, subnet: '', gateway: '', hasIpv6: false },
+    description: { ...description, hosts: hosts.map(({ name }) => name) },
+    lines: nodes.map(({ name, role, program }) => `${name}: ${program?.unit ?? role}`),
+    drill: { hosts: await Promise.all(drillHosts), dcsAddresses: dcs.addresses, consent: named.consent },
+  };
+}
+
+/** What it is if no member answers; any other error is thrown on. */
+export function unlessSilent(error: unknown): string {
+  if (error instanceof AggregateError) return `no Patroni answers: ${messageOf(error.errors[0])}`;
+  throw error;
+}
+
+export function unhealthy(scope: string, lacks: string): EnvironmentError {
+  return new EnvironmentError(`expected ${scope} to have one leader and all replicas streaming, got ${lacks}`, {
+    code: 'CLUSTER_UNHEALTHY',
+    hint: 'A drill begins with a healthy cluster: see `patronictl list` there.',
+  });
+}
+
+async function refuseOtherDrill({ name, remote }: Host): Promise<void> {
+  const owner = (await execute(remote, ['sh', '-c', OWNER_SCRIPT], { timeoutMs: timeout('answer') })).trim();
+  if (owner === '') return;
+  throw new EnvironmentError(`another drill has ${name}: ${owner}`, {
+    code: 'PROJECT_IN_USE',
+    hint: `Wait until it has ended. If its harness is dead, the host frees itself; \`${RELEASE_BY_HAND}\` there does so at once.`,
+  });
+}
+
+function runningPatroni(patroni: Patroni): RunningProgram {
+  return runningOf(patroni.program, dataDirectoryOf(patroni));
+}
+
+function withProgram(node: StackNode, hosts: readonly Host[]): StackNode {
+  const program = programOfNode(node, hosts.find(({ ref }) => ref === node.ref)?.programs ?? []);
+  return program ? { ...node, program: runningOf(program) } : node;
+}
+
+/** Only ports of the host's proxies are tried: others may belong to anything. */
+function placeOf(host: Host): Place {
+  const proxies = host.programs.filter(({ name }) => name !== 'patroni' && name !== 'postmaster' && !isDcs(name));
+  return {
+    service: host.name,
+    ref: host.ref,
+    ip: host.login.serverAddress,
+    programs: new Map(host.programs.map(({ name, argv }) => [name, argv.join(' ')])),
+    ports: (_usual, ofHaproxy) =>
+      ofHaproxy.length > 0 ? [...ofHaproxy] : proxies.flatMap(({ listens }) => listens.map(({ port }) => port)),
+    reach: async (port) => {
+      const listener = listenerAt(host, port);
+      return listener ? host.reach(listener) : null;
+    },
+    readHaproxy: () => haproxyOn(host).catch(() => null),
+  };
+}
+
+async function haproxyOn(host: Host): Promise<RunningHaproxy | null> {
+  const [program] = programsNamed(host, 'haproxy');
+  const paths = configPathsIn(program?.argv ?? []);
+  if (!program || paths[0] === undefined) return null;
+  const read = paths.map((path) => readLines(host, { path: pathFor(program, path), endings: ['.cfg'] }));
+  const lines = (await Promise.all(read))
+    .flat()
+    .map(({ text, file, number }) => ({ text, at: `${file.path}:${number}` }));
+  return runningHaproxy(lines, program.environment);
+}
+
+interface Findings {
+  members: readonly HostMember[];
+  /** Of all clusters. */
+  patronis: readonly Patroni[];
+  dcs: HostDcs;
+  named: NamedHosts;
+  nodes: readonly StackNode[];
+}
+
+/** Also gives each node of the host what is known of its program. */
+async function drillHostOf(host: Host, { members, patronis, dcs, named, nodes }: Findings): Promise<DrillHost> {
+  const { name, ref, addresses, login, remote } = host;
+  const own = members.filter((member) => member.host === host);
+  const foreign = patronis.filter((one) => one.host === host && !own.some(({ program }) => program === one.program));
+  const programs = host.programs
+    .filter((program) => program.name !== 'postmaster' && !foreign.some((one) => one.program === program))
+    .map((program): FoundProgram => {
+      const member = own.find((one) => one.program === program);
+      const node = nodes.find((one) => one.ref === ref && one.program?.argv === program.argv);
+      return { program, node, running: member ? runningPatroni(member) : runningOf(program), values: member?.values };
+    });
+  const inspected = await inspectPrograms(host, programs);
+  for (const node of nodes) {
+    const program = inspected.find(({ argv }) => argv === node.program?.argv);
+    if (program) node.program = program;
+  }
+  const postmasters = host.programs.filter((program) => program.name === 'postmaster');
+  const unmanaged = postmasters.filter((one) => !patronis.some((patroni) => postmasterOf(patroni) === one));
+  const units = programs.flatMap(({ program }) => program.unit ?? []);
+  const script =
+    'for unit; do case $(systemctl is-enabled -- "$unit") in enabled|generated) ;; *) echo "$unit";; esac; done';
+  const notEnabled = await execute(remote, ['sh', '-c', script, 'sh', ...units], { timeoutMs: timeout('answer') });
+  const inDcs = programs.flatMap(({ program }) => {
+    const role = DCS_NAMES.find((one) => one === program.name);
+    if (role === undefined) return [];
+    const isKnown = dcs.members.length === 0 || dcs.members.some((member) => member.program === program);
+    return isKnown && dcs.others ? dcs.others : [role];
+  });
+  const forHost = (command: string): string => command.replaceAll('{host}', shellQuoted(name));
+  return {
+    name,
+    ref,
+    addresses,
+    sshPort: login.serverPort,
+    sshAddress: login.serverAddress,
+    programs: inspected,
+    ports: [
+      ...programs.map(({ program }) => program),
+      ...postmasters.filter((one) => !unmanaged.includes(one)),
+    ].flatMap(({ listens }) => listens.map(({ port }) => port)),
+    notEnabled: notEnabled.split('\n').filter((unit) => units.includes(unit)),
+    power: named.power && { off: forHost(named.power.off), on: forHost(named.power.on) },
+    others: {
+      onHost: [...foreign.map((one) => settingOf(one, 'scope')), ...(unmanaged.length > 0 ? ['postgresql'] : [])],
+      inDcs: [...new Set(inDcs)],
+    },
+  };
+}

@@ -1,0 +1,62 @@
+import type { DrillHost } from '../../cluster/components/host.js';
+import type { Cleanup } from '../../core/cleanup.js';
+import { EnvironmentError, messageOf, NotPossibleError } from '../../core/errors.js';
+import { timeout } from '../../core/timeouts.js';
+import { sleep } from '../../core/wait.js';
+import type { Journal } from '../../scenario/faults/journal.js';
+import { runOnHost } from '../../scenario/faults/on-host/run-script.js';
+import { undo, type UndoRecord } from '../../scenario/faults/undo/registry.js';
+import { leaseScript, releaseScript, RENEW_EVERY_MS } from '../../scenario/faults/guard.js';
+import type { Remotes } from '../../infra/remote/remotes.js';
+
+export interface LeaseContext {
+  remotes: Remotes;
+  runId: string;
+  journal: Journal;
+  cleanup: Cleanup;
+  signal?: AbortSignal | undefined;
+  /** Ends the run: a host has undone its faults, so what follows would prove nothing. */
+  crash: (error: Error) => void;
+}
+
+/**
+ * Takes the hosts for a run, and renews their leases until `cleanup` frees them. They are taken in the order of their
+ * addresses, so that of two drills that begin at once, one gets them all.
+ * @throws EnvironmentError `PROJECT_IN_USE`
+ */
+export async function leaseHosts(hosts: readonly DrillHost[], context: LeaseContext): Promise<void> {
+  const { remotes, runId, journal, cleanup, crash } = context;
+  for (const host of hosts.toSorted((a, b) => a.addresses.join().localeCompare(b.addresses.join()))) {
+    const { ref, name } = host;
+    const script = releaseScript(runId);
+    const record: UndoRecord = { undo: 'host-script', ref, node: name, script, left: 'true', late: script };
+    const entry = journal.open(record);
+    const over = new AbortController();
+    let renewing = Promise.resolve();
+    cleanup.add(`the guard of ${name}`, async () => {
+      over.abort();
+      await renewing;
+      await undo(remotes, record);
+      journal.close(entry);
+    });
+    const renew = (): Promise<string> => runOnHost(remotes, host, leaseScript(runId), timeout('answer'));
+    await renew().catch((cause: unknown) => {
+      throw new EnvironmentError(`cannot take ${name}: ${messageOf(cause)}`, { code: 'PROJECT_IN_USE', cause });
+    });
+    renewing = (async () => {
+      while (
+        await sleep(RENEW_EVERY_MS, over.signal).then(
+          () => true,
+          () => false,
+        )
+      ) {
+        // A host that is off or boots has no fault to undo, and is taken again when it answers.
+        if ((await remotes.remoteOf(ref).state()).is !== 'up') continue;
+        await renew().catch((error: unknown) => {
+          if (!/its lease ran out|another drill has it/.test(messageOf(error))) return;
+          crash(new NotPossibleError(`${name} was out of our reach for too long: ${messageOf(error)}`));
+        });
+      }
+    })();
+  }
+}

@@ -1,0 +1,258 @@
+import { spawnSync } from 'node:child_process';
+import { describe, expect, it } from 'vitest';
+import type { StackNode } from '../../cluster/components/cluster.js';
+import type { DrillHost, RunningProgram } from '../../cluster/components/host.js';
+import type { Host } from '../inspect/connect.js';
+import type { Patroni } from '../import/hosts/read-node.js';
+import { findScenario } from '../../scenario/file/find.js';
+import { loadScenarioFile } from '../../scenario/file/load.js';
+import { topologyOfProject } from '../../cluster/topology/project.js';
+import { describeProject, type FoundProject } from '../compose/project.js';
+import { findDcs, otherUsers } from './dcs.js';
+import { dryRunOf, formatDryRun } from './dry-run.js';
+import { planOnHosts, requireFitOnHosts } from './plan.js';
+
+/** Three hosts with Patroni, etcd and HAProxy each. */
+function cluster(change: Partial<DrillHost> = {}, { consent = ['staging'], text = 'patroni' } = {}) {
+  const programs = [
+    { name: 'patroni', argv: ['python3', text], unit: `${text}.service`, dataDirectory: `/${text}` },
+    { name: 'etcd', argv: ['etcd'], unit: 'etcd.service' },
+    { name: 'haproxy', argv: ['haproxy', '-sf', '7'], unit: 'haproxy.service' },
+  ] as const;
+  const hosts = [1, 2, 3].map((number): DrillHost => ({
+    name: `db${number}`,
+    ref: { via: 'ssh', id: `db${number}` },
+    addresses: [`192.0.2.${number}`, '172.17.0.1', `2001:db8::${number}`],
+    sshPort: 2222,
+    programs,
+    ports: [5432],
+    notEnabled: [],
+    others: { onHost: [], inDcs: [] },
+    ...change,
+  }));
+  const nodes = hosts.flatMap(({ name, ref, programs }) =>
+    programs.map((program): StackNode => ({
+      name: program.name === 'patroni' ? name : `${name}-${program.name}`,
+      role: program.name as StackNode['role'],
+      ref,
+      ip: '',
+      ports: new Map(),
+      program,
+    })),
+  );
+  const access = { user: 'postgres', password: '', database: 'postgres', needsTls: false };
+  const description = describeProject({ name: 'staging', file: '', options: '' }, { nodes, routes: {} }, access);
+  return {
+    nodes,
+    description,
+    topology: topologyOfProject(description),
+    drill: { hosts, dcsAddresses: ['192.0.2.9'], consent },
+  };
+}
+
+const scenario = async (name: string) => (await loadScenarioFile(await findScenario(name))).scenario;
+const plan = async (name: string, on = cluster()) => planOnHosts(await scenario(name), on);
+const DRILLS = [
+  'leader-stop',
+  'leader-kill',
+  'leader-network-loss',
+  'patroni-kill',
+  'patroni-kill-stays-down',
+  'patroni-freeze',
+  'postmaster-kill',
+  'etcd-quorum-loss',
+  'leader-restart',
+];
+
+describe('a plan for hosts', () => {
+  it.each([
+    ['leader-stop', 'db1', undefined],
+    ['leader-kill', 'db1', true],
+    ['leader-network-loss', 'db1', true],
+    ['leader-restart', 'db1', true],
+    ['etcd-quorum-loss', 'db1-etcd', undefined],
+    ['haproxy-kill', 'db1-haproxy', undefined],
+  ])('lets %s hit %s, and its whole host: %s', async (name, node, isWholeHost) => {
+    const all = await plan(name);
+    expect([all.length, all[0]?.node.name, all[0]?.action?.isWholeHost]).toEqual([3, node, isWholeHost]);
+  });
+
+  it.each([
+    ['leader-wiped', 'wipe deletes data'],
+    ['reinit', 'reinit deletes data'],
+    ['packet-loss', 'needs containers'],
+    ['leader-pause', 'could not thaw itself'],
+    ['pause-mode-leader-kill', 'end the pause'],
+    ['leader-etcd-cut', 'shares its host'],
+    ['connections-used-up', 'is no fault'],
+  ])('skips %s: %s', async (name, reason) => {
+    await expect(plan(name)).rejects.toMatchObject({ exitCode: 2, message: expect.stringContaining(reason) as string });
+  });
+
+  it('does nothing that a host could not undo by itself', async () => {
+    const power = { off: 'off', on: 'on' };
+    const notAtBoot = cluster({ notEnabled: ['patroni.service'], power });
+    await expect(plan('leader-restart', notAtBoot)).rejects.toThrow('does not start patroni.service at boot');
+    await expect(plan('leader-kill', notAtBoot)).rejects.toThrow('does not start patroni.service at boot');
+    const withoutUnit = cluster({ programs: [{ name: 'patroni', argv: ['patroni'] }] });
+    await expect(plan('patroni-kill', withoutUnit)).rejects.toThrow('no systemd service of its own');
+  });
+
+  it('cuts a host off from its peers and the DCS, but not from SSH or from its own addresses', async () => {
+    const inject = (await plan('leader-network-loss'))[0]?.action?.inject ?? '';
+    const dropped = [...inject.matchAll(/saddr (\S+) +counter drop/g)].map(([, address]) => address);
+    expect(dropped).toEqual(['192.0.2.2', '2001:db8::2', '192.0.2.3', '2001:db8::3', '192.0.2.9']);
+    expect(inject.indexOf('tcp dport 2222 return')).toBeGreaterThan(0);
+    expect(inject.indexOf('tcp dport 2222 return')).toBeLessThan(inject.indexOf('counter drop'));
+  });
+
+  it.each(DRILLS)("keeps a host's text out of the shell in %s", async (name) => {
+    const text = `a'"; echo $(echo INJ\`echo\`ECTED) \\ #`;
+    const { inject = '', undo = '', left = '' } = (await plan(name, cluster({}, { text })))[0]?.action ?? {};
+    for (const script of [inject, undo, left]) {
+      expect(spawnSync('sh', ['-n', '-c', script], { encoding: 'utf8' })).toMatchObject({ status: 0, stderr: '' });
+    }
+    // With no program on the PATH, only the shell's own echo can run.
+    const { stdout } = spawnSync('/bin/sh', ['-c', left], { encoding: 'utf8', env: { PATH: '/none' } });
+    expect(stdout).not.toContain('INJECTED');
+  });
+});
+
+describe('others in the same DCS', () => {
+  const shared = { others: { onHost: [], inDcs: ['orders'] } };
+
+  it.each(['etcd-quorum-loss', 'leader-kill', 'leader-network-loss'])('have to consent to %s', async (name) => {
+    const own = await scenario(name);
+    expect(() => requireFitOnHosts(own, cluster(shared))).toThrow('it would also hit orders');
+    expect(() => requireFitOnHosts(own, cluster(shared, { consent: ['staging', 'orders'] }))).not.toThrow();
+  });
+
+  it('are not asked about a fault of Patroni alone', async () => {
+    expect((await plan('leader-stop', cluster(shared))).flatMap(({ hurts }) => hurts)).toEqual([]);
+  });
+
+  it('are named by their scope, or by the first part of their keys', () => {
+    const ours = ['/service/staging/leader', '/service/staging/members/db1'];
+    const theirs = [
+      '/service/staging2/status',
+      '/service/staging2/members/a',
+      '/db/staging/config',
+      '/registry/pods/x',
+    ];
+    expect(otherUsers(ours, { scope: 'staging' })).toEqual([]);
+    expect(otherUsers([...ours, ...theirs], { scope: 'staging' })).toEqual(['db/staging', 'registry', 'staging2']);
+  });
+});
+
+/** The programs of a host, each with these facts. */
+function programsWith(facts: Partial<Record<RunningProgram['name'], Partial<RunningProgram>>>): RunningProgram[] {
+  const names = new Set(['patroni', 'etcd', 'haproxy', ...Object.keys(facts)] as RunningProgram['name'][]);
+  return [...names].map((name) => ({
+    name,
+    argv: [name],
+    unit: `${name}.service`,
+    dataDirectory: '/d',
+    ...facts[name],
+  }));
+}
+
+const dryRun = async (name: string, on: ReturnType<typeof cluster>): Promise<string> =>
+  formatDryRun(dryRunOf([await scenario(name)], { ...on, scope: 'staging' } as unknown as FoundProject, []));
+
+describe('a watchdog', () => {
+  const programs = programsWith({ patroni: { watchdog: '/dev/watchdog' } });
+  const STARVING = DRILLS.filter((name) => !['postmaster-kill', 'leader-restart'].includes(name));
+
+  it.each([...STARVING, 'postmaster-freeze'])('makes %s a reboot, with its consent and its check', async (name) => {
+    const own = await scenario(name);
+    const shared = cluster({ programs, others: { onHost: ['orders'], inDcs: [] } });
+    expect(() => requireFitOnHosts(own, shared)).toThrow(/would also hit orders.*a watchdog may reset db1/);
+    const notAtBoot = cluster({ programs, notEnabled: ['etcd.service'] });
+    expect(() => requireFitOnHosts(own, notAtBoot)).toThrow(/watchdog may reset db1.*not start etcd.service at boot/);
+    const printed = await dryRun(name, cluster({ programs }));
+    expect(printed).toContain('# a watchdog may reset db1');
+    expect(printed).not.toContain('kept its power');
+  });
+
+  it.each(['postmaster-kill', 'switchover', 'haproxy-kill'])('does not stand in the way of %s', async (name) => {
+    const all = await plan(name, cluster({ programs, notEnabled: ['etcd.service'] }));
+    expect(all.map(({ action }) => action?.resets ?? [])).toEqual([[], [], []]);
+  });
+
+  it("in a container is never starved, since it would reset the engine's machine", async () => {
+    const { nodes, topology } = cluster({ programs });
+    const own = await scenario('patroni-freeze');
+    expect(() => planOnHosts(own, { nodes, topology })).toThrow("would reset the engine's machine");
+  });
+});
+
+describe('units that stop with a program', () => {
+  const programs = programsWith({ etcd: { dependants: ['patroni.service', 'app.service'] } });
+
+  it.each(['etcd-quorum-loss', 'leader-kill'])('are started again after %s, and need consent', async (name) => {
+    const [first] = await plan(name, cluster({ programs }));
+    expect(first?.hurts).toEqual(['app.service']);
+    expect(first?.action?.undo).toMatch(/systemctl start .*patroni.service.* app.service/);
+    expect(first?.action?.left).toContain('app.service');
+    expect(await dryRun(name, cluster({ programs }))).toMatch(/app.service may stop with it[^]*staging,app.service/);
+  });
+
+  it('are not awaited after a reboot, which starts only what is enabled', async () => {
+    expect((await plan('leader-restart', cluster({ programs })))[0]?.action?.left).not.toContain('app.service');
+  });
+});
+
+describe('a virtual IP', () => {
+  const programs = programsWith({ keepalived: { virtualIps: ['192.0.2.1'] } });
+
+  it.each([...DRILLS, 'switchover', 'haproxy-kill'])('is named in the plan of %s', async (name) => {
+    expect(await dryRun(name, cluster({ programs }))).toContain('# keepalived may move the virtual IP 192.0.2.1');
+  });
+
+  it.each(['leader-network-loss', 'leader-kill'])('is given up before %s, and cut off too', async (name) => {
+    const { inject = '', undo = '' } = (await plan(name, cluster({ programs })))[0]?.action ?? {};
+    expect(inject).toMatch(/stop --no-block keepalived.service[^]*saddr 192.0.2.1 +counter drop[^]*ip address del/);
+    expect(inject).not.toMatch(/kill .*keepalived/);
+    expect(undo).toMatch(/nft delete[^]*systemctl start .*keepalived.service/);
+    expect(spawnSync('sh', ['-n', '-c', inject]).status).toBe(0);
+  });
+
+  it.each([
+    ['is not known', { programs: programsWith({ 'vip-manager': { virtualIps: [] } }) }],
+    ['ssh reaches db1 at the virtual IP', { programs, sshAddress: '192.0.2.1' }],
+    ['no systemd service', { programs: programsWith({ keepalived: { virtualIps: ['192.0.2.1'], unit: undefined } }) }],
+  ])('forbids a cut: %s', async (reason, change) => {
+    await expect(plan('leader-network-loss', cluster(change))).rejects.toThrow(reason);
+  });
+
+  it('forbids the heal of one cut while another is in force', async () => {
+    const own = await scenario('leader-network-loss');
+    const cut = (id: string) => ({ ...own.steps[0], id });
+    const planOf = (...steps: object[]) => planOnHosts({ ...own, steps } as typeof own, cluster({ programs }));
+    expect(() => planOf(cut('a'), cut('b'), { heal: 'a' })).toThrow('step 3 could give a virtual IP to a host');
+    expect(planOf(cut('a'), { heal: 'a' }, cut('b'), { heal: 'b' })).toHaveLength(6);
+    expect(planOf(cut('a'), cut('b'), { heal: 'all' })).toHaveLength(6);
+  });
+});
+
+it('waits for a stop as long as systemd may', async () => {
+  const [first] = await plan('leader-stop', cluster({ programs: programsWith({ patroni: { stopMs: 240_000 } }) }));
+  expect(first?.action).toMatchObject({ stopMs: 240_000, inject: expect.stringContaining('timeout 245 ') as string });
+});
+
+it('prints no power command', async () => {
+  const power = { off: 'ipmitool -P hunter2 off', on: 'ipmitool -P hunter2 on' };
+  const printed = await dryRun('leader-kill', cluster({ power }));
+  expect(printed).toContain('your command of --power-off');
+  expect(printed).not.toContain('hunter2');
+});
+
+it("counts each Patroni's proxy among the addresses of the DCS", async () => {
+  const stdout = JSON.stringify({ members: [{ clientURLs: ['http://192.0.2.21:2379'] }] });
+  const host = { addresses: [], remote: { exec: () => Promise.resolve({ exitCode: 0, stdout }) } } as unknown as Host;
+  const behind = (etcd3: object) =>
+    ({ host, program: { executable: 'python3' }, values: { etcd3 } }) as unknown as Patroni;
+  const first = behind({ hosts: '192.0.2.30:2379', use_proxies: true });
+  const found = await findDcs([], first, { scope: 'staging' }, [first, behind({ proxy: 'http://192.0.2.31:2379' })]);
+  expect(found.addresses).toEqual(['192.0.2.21', '192.0.2.30', '192.0.2.31']);
+});

@@ -1,0 +1,87 @@
+import { dirname, relative } from 'node:path';
+import { DockerComposeEnvironment, getContainerRuntimeClient, type WaitStrategy } from 'testcontainers';
+import { EnvironmentError, messageOf } from '../../core/errors.js';
+import { timeout } from '../../core/timeouts.js';
+import { within } from '../../core/wait.js';
+import type { Engine } from '../../infra/docker/engine.js';
+
+/**
+ * Testcontainers waits for nothing. The stack's own checks (ready.ts) look at the whole cluster, not at one container.
+ */
+const startedIsEnough: WaitStrategy = {
+  waitUntilReady: () => Promise.resolve(),
+  withStartupTimeout: () => startedIsEnough,
+  isStartupTimeoutSet: () => false,
+  getStartupTimeout: () => timeout('composeUp'),
+};
+
+/** Stacks that come up at the same time must not restore each other's variables. */
+let connecting: Promise<void> | undefined;
+
+/**
+ * Runs `docker compose up` on a topology's compose files; the folder of the first one is the project's.
+ * Testcontainers' reaper is not used: a site without a registry cannot pull its image.
+ * Our labels and the sweep replace it.
+ * @throws EnvironmentError `PORT_TAKEN` when a published port is in use; `COMPOSE_UP` for everything else.
+ */
+export async function composeUp(
+  engine: Engine,
+  files: readonly string[],
+  project: string,
+  environment: Record<string, string>,
+): Promise<void> {
+  process.env['TESTCONTAINERS_RYUK_DISABLED'] = 'true';
+  const directory = dirname(files[0] ?? '');
+  const names = files.map((file) => relative(directory, file));
+  const compose = new DockerComposeEnvironment(directory, names)
+    .withProjectName(project)
+    // Also among the arguments, by which the compose of a killed run is found.
+    .withClientOptions({ composeOptions: ['--project-name', project] })
+    .withEnvironment({ ...environment, ...engine.environment })
+    .withAutoCleanup(false)
+    .withDefaultWaitStrategy(startedIsEnough);
+  try {
+    connecting ??= connectTestcontainers(engine).finally(() => (connecting = undefined));
+    await connecting;
+    await within(compose.up(), 'docker compose up', timeout('composeUp'));
+  } catch (error) {
+    throw composeError(error);
+  }
+}
+
+/**
+ * Testcontainers knows no contexts. It reads the engine's address from the process's environment, once. The variables
+ * are restored: a worker that inherited them would take a tunnel for a local engine.
+ */
+async function connectTestcontainers({ environment }: Engine): Promise<void> {
+  const before = Object.keys(environment).map((name) => [name, process.env[name]] as const);
+  Object.assign(process.env, environment);
+  try {
+    await within(getContainerRuntimeClient(), 'the Docker engine', timeout('engineAnswer'));
+  } finally {
+    for (const [name, value] of before) {
+      if (value === undefined) Reflect.deleteProperty(process.env, name);
+      else process.env[name] = value;
+    }
+  }
+}
+
+function composeError(error: unknown): EnvironmentError {
+  const message = messageOf(error);
+  if (/port is already allocated|address already in use/.test(message)) {
+    const port = /:(\d+)(?: failed|:)/.exec(message)?.[1] ?? '';
+    return new EnvironmentError(`a port of the stack is in use${port ? `: ${port}` : ''}`, {
+      code: 'PORT_TAKEN',
+      cause: error,
+      hint: 'Stop the process that uses it, or let the harness choose free ports (`patroni-chaos run`, `up`).',
+    });
+  }
+  const full = /no space left on device/i.test(message);
+  return new EnvironmentError(`docker compose up failed: ${message.split('\n').slice(-5).join('\n')}`, {
+    code: full ? 'DISK_FULL' : 'COMPOSE_UP',
+    cause: error,
+    hint: full
+      ? 'Free disk space where the engine keeps its data, e.g. with `docker system prune`.'
+      : '`patroni-chaos doctor` shows what the engine can do.',
+  });
+}

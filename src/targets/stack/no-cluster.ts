@@ -1,0 +1,123 @@
+import type Docker from 'dockerode';
+import type { Cluster, StackNode } from '../../cluster/components/cluster.js';
+import { isLeader, isStreaming, type PatroniStatus } from '../../cluster/components/patroni/client.js';
+import { EnvironmentError } from '../../core/errors.js';
+import { sleep } from '../../core/wait.js';
+import { lastLogLines } from '../../infra/docker/container-log.js';
+import type { ClusterProblem, NoCluster } from '../../history/no-cluster.js';
+import { layoutSchema, type Layout } from '../../cluster/topology/layout.js';
+import { explainLog, withoutRewindChecks } from '../../cluster/topology/twin/log-causes.js';
+import { containerIdOf } from '../../infra/remote/docker.js';
+import { LOOK_EVERY_MS, proxyChecks } from './no-route.js';
+
+/** The configuration of a twin forms no cluster that clients can use. */
+export class NoClusterError extends EnvironmentError {
+  constructor(readonly noCluster: NoCluster) {
+    const summary = noCluster.problems.map(({ text }) => text).join('; ');
+    const details = noCluster.problems.flatMap(({ node, logLine, setting }) => [
+      ...(logLine === undefined ? [] : [`  ${node}: ${logLine}`]),
+      ...(setting === undefined ? [] : [`  setting: ${setting}`]),
+    ]);
+    super([`this configuration forms no working cluster: ${summary}`, ...new Set(details)].join('\n'), {
+      code: 'NO_CLUSTER',
+      hint: '`patroni-chaos audit` names the line in your own files.',
+    });
+  }
+}
+
+export interface Member {
+  node: StackNode;
+  /** Its last answer; null when it does not answer. */
+  status: PatroniStatus | null;
+}
+
+/** Patroni logs a failed login with a long traceback. */
+const LOG_LINES = 300;
+
+/**
+ * Resolves when a twin that is coming up shows that it never will. Slowness is no such evidence.
+ * @throws the reason of the signal, which ends the watch.
+ */
+export async function awaitNoCluster(
+  docker: Docker,
+  cluster: Omit<Cluster, 'versions'>,
+  seen: () => readonly Member[],
+  signal: AbortSignal,
+): Promise<NoClusterError> {
+  const { layout: written, founders = [] } = cluster.topology.twin ?? {};
+  const layout = layoutSchema.parse(written);
+  const routes = proxyChecks(docker, cluster);
+  for (;;) {
+    await sleep(LOOK_EVERY_MS, signal);
+    const members = seen();
+    const statuses = members.map(({ status }) => status);
+    const primaries = members.flatMap(({ node, status }) => (status && isLeader(status) ? [node.name] : []));
+    const unready = members.filter(
+      ({ node, status }) => !status || !(isLeader(status) || isStreaming(node.name, status, ...statuses)),
+    );
+    const inLogs = unready.map(async ({ node: { name, ref } }) => {
+      const leader = founders.find((one) => clusterOf(layout, one) === clusterOf(layout, name));
+      const lines = await lastLogLines(docker, containerIdOf({ ref }), LOG_LINES);
+      return leader === undefined
+        ? withoutFounder(layout, name, lines)
+        : explainLog(
+            leader === name
+              ? lines
+              : withoutRewindChecks(lines, cluster.nodes.find((one) => one.name === leader)?.ip ?? ''),
+            {
+              layout,
+              node: name,
+              leader,
+            },
+          );
+    });
+    // A founder is a primary before it takes the leader key, and fails HAProxy's check until then.
+    const hasKey = statuses.some((status) => status && isLeader(status) && !status.cluster_unlocked);
+    const only = hasKey && primaries.length === 1 ? primaries[0] : undefined;
+    const looks = await Promise.allSettled([...inLogs, ...routes.map((check) => check(only, unready.length === 0))]);
+    const problems = [
+      ...furtherPrimaries(layout, primaries),
+      ...namesakes(layout, members),
+      ...looks.flatMap((look) => (look.status === 'fulfilled' && look.value ? [look.value] : [])),
+    ];
+    // Two primaries are the graver result, so a founder that can still lead is waited for.
+    const isSettled = founders.every((name) => primaries.includes(name) || problems.some(({ node }) => node === name));
+    if (problems.length > 0 && (founders.length < 2 || isSettled)) return new NoClusterError({ primaries, problems });
+  }
+}
+
+function clusterOf({ nodes }: Layout, node: string): number {
+  return nodes[node]?.cluster ?? 1;
+}
+
+/** Those of the smaller clusters. */
+function furtherPrimaries(layout: Layout, primaries: readonly string[]): ClusterProblem[] {
+  const size = (node: string): number =>
+    Object.keys(layout.nodes).filter((other) => clusterOf(layout, other) === clusterOf(layout, node)).length;
+  const [first = '', ...others] = primaries.toSorted((a, b) => size(b) - size(a));
+  return others
+    .filter((node) => clusterOf(layout, node) !== clusterOf(layout, first))
+    .map((node) => ({
+      node,
+      text: `${node} has formed a cluster of its own, and is a primary beside ${first}`,
+      setting: `nodes.${node}.cluster`,
+    }));
+}
+
+/** Patroni refuses a name that is in use, but not if both nodes start at once. */
+function namesakes({ nodes }: Layout, members: readonly Member[]): ClusterProblem[] {
+  const running = members.flatMap(({ node, status }) => (status ? [node.name] : []));
+  return running.flatMap((node) => {
+    const name = nodes[node]?.name ?? node;
+    if (name === node || !running.includes(name)) return [];
+    return [{ node, text: `${node} and ${name} run under one name`, setting: `nodes.${node}.name` }];
+  });
+}
+
+function withoutFounder({ nodes }: Layout, node: string, lines: readonly string[]): ClusterProblem | undefined {
+  const logLine = lines.findLast((line) => line.includes('waiting for leader to bootstrap'));
+  if (logLine === undefined) return undefined;
+  const isSplit = Object.values(nodes).some(({ cluster = 1 }) => cluster !== 1);
+  const text = `no node of the cluster of ${node} may lead`;
+  return { node, text, logLine, ...(isSplit && { setting: `nodes.${node}.cluster` }) };
+}

@@ -1,0 +1,152 @@
+import type Docker from 'dockerode';
+import { endpointOf, type Cluster, type StackNode } from '../../cluster/components/cluster.js';
+import { describeServers, isInService, isUndecided } from '../../cluster/components/haproxy/checked.js';
+import { haproxyServers, type ServerRow } from '../../cluster/components/haproxy/client.js';
+import { after, scopeOf, sectionsOf, type ConfigSection } from '../../cluster/components/haproxy/config-file.js';
+import { listenersOfStack, type Listener } from '../../cluster/components/haproxy/listeners.js';
+import { serversOf } from '../../cluster/components/haproxy/servers.js';
+import { haproxyTimeMs } from '../../cluster/components/settings-table.js';
+import { observerTls } from '../../cluster/components/tls.js';
+import { messageOf } from '../../core/errors.js';
+import { queryOnce } from '../../core/postgres.js';
+import { lastLogLines } from '../../infra/docker/container-log.js';
+import type { ClusterProblem } from '../../history/no-cluster.js';
+import { layoutSchema } from '../../cluster/topology/layout.js';
+import { containerIdOf } from '../../infra/remote/docker.js';
+import { variableOf } from './twin-environment.js';
+
+type Twin = Omit<Cluster, 'versions'>;
+
+/** One look at a proxy. It gets the leader, if any, and whether all other members stream. */
+type ProxyCheck = (leader: string | undefined, isWhole: boolean) => Promise<ClusterProblem | undefined>;
+
+interface Port {
+  proxy: StackNode;
+  name: 'readWrite' | 'readOnly';
+  listener: Listener;
+  sections: ConfigSection[];
+}
+
+export const LOOK_EVERY_MS = 1000;
+/** Beyond two checks of each server. */
+const MARGIN_MS = 4000;
+/** HAProxy tries a closed port four times, a second apart. */
+const ANSWER_MS = 5000;
+
+/** The looks that show a user's HAProxy which does not start, or which leads no client to a sound cluster. */
+export function proxyChecks(docker: Docker, cluster: Twin): ProxyCheck[] {
+  return cluster.nodes.flatMap((proxy) => {
+    if (!proxy.ports.has('stats')) return [];
+    const sections = sectionsOf(variableOf(cluster, cluster.topology, proxy.name, 'CHAOS_OWN_HAPROXY_CFG'));
+    const { write, read } = listenersOfStack(sections) ?? {};
+    if (!write || !read) return [];
+    const ports: Port[] = [{ proxy, sections, name: 'readWrite', listener: write }];
+    if (read.port !== write.port) ports.push({ proxy, sections, name: 'readOnly', listener: read });
+    return [() => refusedFile(docker, proxy), ...ports.map((port) => deadEnd(docker, cluster, port))];
+  });
+}
+
+async function refusedFile(docker: Docker, { name, ref }: StackNode): Promise<ClusterProblem | undefined> {
+  const lines = await lastLogLines(docker, containerIdOf({ ref }), 50);
+  if (!lines.some((line) => /errors?\S* found in configuration/i.test(line))) return undefined;
+  const logLine = lines.find((line) => line.includes('[ALERT]')) ?? '';
+  const [, number] = /haproxy\.cfg\S*?:(\d+)/.exec(logLine) ?? [];
+  const text = 'HAProxy does not start with its file';
+  return { node: name, text, logLine, ...(number !== undefined && { setting: `haproxy:${number}` }) };
+}
+
+/** A port that turns every client away, although HAProxy has had clear answers to two checks of each server. */
+function deadEnd(docker: Docker, cluster: Twin, port: Port): ProxyCheck {
+  const { proxy, listener, sections } = port;
+  const intervals = serversOf(listener.checked, sections).flatMap(({ options }) =>
+    ['inter', 'downinter'].map((key) => intervalMs(after(options, key))),
+  );
+  // Looks are counted, not timed: a stalled machine has made no checks either.
+  const needed = (2 * Math.max(0, ...intervals) + MARGIN_MS) / LOOK_EVERY_MS;
+  let inARow = 0;
+  let hasWorked = false;
+  return async (leader, isWhole) => {
+    const before = inARow;
+    inARow = 0;
+    if (leader === undefined || hasWorked || (port.name === 'readOnly' && !isWhole)) return undefined;
+    const rows = (await haproxyServers(proxy)).filter(({ backend }) => backend === listener.back.name);
+    const ofNodes = rows.filter((row) => !isAtNobody(cluster, listener, row));
+    if (ofNodes.some((row) => isUndecided(row) || row.check.includes('TOUT'))) return undefined;
+    const answer = await answerAt(cluster, port, rows.filter(isInService).length);
+    hasWorked = answer === 'served';
+    if (hasWorked || (answer === 'unclear' && ofNodes.some(isInService))) return undefined;
+    inARow = before + 1;
+    // With the leader in service, no further check is awaited, and a look may take seconds.
+    const isRouted = rows.some((row) => row.server === leader && isInService(row));
+    if (!isWhole || inARow < (isRouted ? MARGIN_MS / LOOK_EVERY_MS : needed)) return undefined;
+    const lines = rows.some(isInService) ? [] : await lastLogLines(docker, containerIdOf(proxy), 2000);
+    const logLine = lines.findLast((line) => line.includes(`'${listener.back.name}' has no server available`));
+    return { node: proxy.name, ...explain(cluster, port, leader, rows), ...(logLine !== undefined && { logLine }) };
+  };
+}
+
+/** Whether a server or its check has an address of no container. Only there a time-out is a clear answer. */
+function isAtNobody({ nodes }: Twin, { servers }: Listener, row: ServerRow): boolean {
+  const { host, options = [] } = servers.find(({ name }) => name === row.server) ?? {};
+  return [host, after(options, 'addr') ?? host].some((address) => !nodes.some(({ ip }) => ip === address));
+}
+
+/** Several sessions for each server, since HAProxy may spread them over replicas too. */
+async function answerAt(
+  cluster: Twin,
+  { proxy, name }: Port,
+  servers: number,
+): Promise<'served' | 'refused' | 'unclear'> {
+  const { user, database = user } = cluster.topology.accounts.app;
+  const { host, port } = endpointOf(proxy, name);
+  const login = { host, port, user, database, password: cluster.credentials.app, ssl: observerTls(cluster) };
+  const limits = { connectionTimeoutMillis: ANSWER_MS, query_timeout: ANSWER_MS };
+  const ask = (): Promise<string> =>
+    queryOnce<{ replica: boolean }>({ ...login, ...limits }, 'SELECT pg_is_in_recovery() AS replica').then(
+      ([row]) => (name === 'readWrite' && row?.replica ? 'refused' : 'served'),
+      // An error with a severity is a server's or a pooler's, and may pass.
+      (error: unknown) => ('severity' in Object(error) || /timeout/i.test(messageOf(error)) ? 'unclear' : 'refused'),
+    );
+  const answers = await Promise.all(Array.from({ length: 1 + 2 * servers }, ask));
+  return (['served', 'unclear'] as const).find((answer) => answers.includes(answer)) ?? 'refused';
+}
+
+function explain(
+  cluster: Twin,
+  { name, listener: { port, back, front, servers }, sections }: Port,
+  leader: string,
+  rows: readonly ServerRow[],
+): Pick<ClusterProblem, 'text' | 'setting'> {
+  const modes = [back, front].map((section) =>
+    scopeOf(section, sections)
+      .flatMap(({ lines }) => lines)
+      .findLast(({ words }) => words[0] === 'mode'),
+  );
+  const http = modes.find((line) => line?.words[1] === 'http');
+  if (http) return { text: `port ${port} of HAProxy speaks HTTP, not PostgreSQL`, setting: `haproxy:${http.number}` };
+  if (name === 'readOnly')
+    return {
+      text: `port ${port} of HAProxy leads to no node (${describeServers(rows)})`,
+      setting: `haproxy:${back.number}`,
+    };
+  const own = servers.find(({ host }) => cluster.nodes.some((node) => node.name === leader && node.ip === host));
+  if (!own) {
+    const stray = servers.find(({ host }) => !cluster.nodes.some(({ ip }) => ip === host));
+    const text = `port ${port} of HAProxy has no server for the leader ${leader}`;
+    return { text, setting: `haproxy:${stray?.line ?? back.number}` };
+  }
+  const node = layoutSchema.parse(cluster.topology.twin?.layout).nodes[leader];
+  const hidden = (['rest', 'postgres'] as const).find((key) =>
+    node?.[key]?.listens?.every((host) => host === 'loopback'),
+  );
+  return {
+    text: `port ${port} of HAProxy does not lead to the leader ${leader} (${describeServers(rows)})`,
+    setting: hidden ? `nodes.${leader}.${hidden}.listens` : `haproxy:${own.line}`,
+  };
+}
+
+/** HAProxy's default stands in for a time that cannot be read. */
+function intervalMs(written = ''): number {
+  const [, amount = '2000', unit = 'ms'] = /^([1-9]\d*)(ms|s|m)?$/.exec(written) ?? [];
+  return haproxyTimeMs(amount + unit);
+}

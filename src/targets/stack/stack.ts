@@ -1,0 +1,181 @@
+import { randomBytes } from 'node:crypto';
+import pRetry from 'p-retry';
+import { EnvironmentError, UsageError } from '../../core/errors.js';
+import { seededRandom } from '../../core/random.js';
+import { composeUp } from './compose.js';
+import { discover } from './discover.js';
+import type { Engine } from '../../infra/docker/engine.js';
+import type { StackImages } from '../../infra/images/images.js';
+import { stackImages } from '../../infra/setup/stack-images.js';
+import { passThroughConfig } from '../../cluster/topology/pass-through-settings.js';
+import { newRunOwner, runLabelOf } from '../../infra/docker/labels.js';
+import { choosePorts, unsharedPorts } from '../../cluster/topology/ports.js';
+import { awaitReady, type ReadyTimes } from './ready.js';
+import { settingsToEnvironment, type StackSettings } from '../../cluster/components/settings.js';
+import { listResources, removeRuns } from '../../infra/docker/sweep.js';
+import type { Topology } from '../../cluster/topology/topology.js';
+import { patroniNodes, type Cluster, type Credentials } from '../../cluster/components/cluster.js';
+import { newTlsSecrets, tlsVariables, withTls } from './tls.js';
+import { provideDisks } from './disks.js';
+import { createNetwork } from './network.js';
+import { pauseCluster } from './pause.js';
+import { adoptRestLogin, twinVariables } from './twin-environment.js';
+import { layoutSchema } from '../../cluster/topology/layout.js';
+
+export interface StackOptions {
+  engine: Engine;
+  /** Those that set-up provides, for the helpers of faults. */
+  images: StackImages;
+  topology: Topology;
+  settings: StackSettings;
+  /** Left running after this process ends; only `down` removes it. */
+  keep: boolean;
+  /** Seed for the choice of ports. */
+  seed: number;
+  /**
+   * Publishes a port that only one service has under its own number, where that is free. Convenient for people;
+   * concurrent runs need other ports.
+   */
+  ownPortNumbers?: boolean;
+  signal: AbortSignal;
+  /** The label of everything that belongs to the stack, for a caller that removes it; a new one by default. */
+  runId?: string;
+}
+
+export interface Stack {
+  cluster: Cluster;
+  times: ReadyTimes;
+}
+
+const PORT_ATTEMPTS = 3;
+
+/**
+ * Brings up a topology and waits until it accepts a client's writes and every replica streams. On failure it
+ * removes everything.
+ * @throws EnvironmentError with the last log lines of a node that did not come up.
+ */
+export async function bringUp(options: StackOptions): Promise<Stack> {
+  const { engine, topology, runId = runLabelOf(newRunOwner(options.keep)) } = options;
+  const composeProject = composeProjectOf(runId);
+  const credentials = newCredentials();
+  const secrets = topology.tls && newTlsSecrets(engine);
+  const random = seededRandom(options.seed ^ process.pid ^ Number.parseInt(runId.slice(0, 8), 16));
+  try {
+    // Most callers have built them; some have a topology only by now.
+    const needs = { composeFiles: composeFiles(options), packages: options.settings.packages };
+    const { tag } = await stackImages(engine, needs, { signal: options.signal });
+    const startedAt = performance.now();
+    const start = async (attempt: number) => {
+      const preferred = options.ownPortNumbers && attempt === 1 ? unsharedPorts(topology) : [];
+      const ports = await portVariables(topology, preferred, engine.isLocal, random);
+      const network = topology.isIsolated && (await createNetwork(engine.docker, `${composeProject}_cluster`, runId));
+      const environment = {
+        ...(network && twinVariables({ topology, network, credentials, scope: SCOPE })),
+        ...runVariables(options, tag, runId, credentials),
+        ...(secrets && tlsVariables(secrets)),
+        ...(await provideDisks(options, tag, runId)),
+        ...ports,
+      };
+      try {
+        await composeUp(engine, composeFiles(options), composeProject, environment);
+      } catch (error) {
+        await removeStack(engine, runId);
+        throw error;
+      }
+    };
+    const portTaken = (error: unknown) => error instanceof EnvironmentError && error.code === 'PORT_TAKEN';
+    // Between our check and the start, another process may take a port; then retry with other ports.
+    await pRetry(start, {
+      retries: PORT_ATTEMPTS - 1,
+      minTimeout: 0,
+      shouldRetry: ({ error }) => portTaken(error),
+      signal: options.signal,
+    });
+    const composeMs = performance.now() - startedAt;
+    const found = await discover(engine, topology, runId);
+    const plain = {
+      ...found,
+      runId,
+      composeProject,
+      topology,
+      credentials,
+      scope: SCOPE,
+      toolsImage: options.images.names.tools,
+    };
+    const versionless = secrets ? await withTls(engine, plain, secrets, options.signal) : plain;
+    if (topology.twin) for (const node of patroniNodes(versionless)) adoptRestLogin(versionless, topology, node);
+    const { versions, times } = await awaitReady(engine, versionless, { startedAt, composeMs, signal: options.signal });
+    if (topology.twin && layoutSchema.parse(topology.twin.layout).paused)
+      await pauseCluster(versionless, options.signal);
+    return { cluster: { ...versionless, versions }, times };
+  } catch (error) {
+    await removeStack(engine, runId).catch(() => undefined);
+    throw error;
+  }
+}
+
+function composeFiles({ topology, settings }: StackOptions): string[] {
+  if (settings.dataDisk === '') return [topology.composeFile];
+  if (topology.dataDiskFile !== undefined) return [topology.composeFile, topology.dataDiskFile];
+  throw new UsageError(`topology ${topology.name} has no disk for each node, got dataDisk: ${settings.dataDisk}`);
+}
+
+/** The name of a run's compose project, from its run label, which begins with the run's id. */
+export function composeProjectOf(runId: string): string {
+  return `patroni-chaos-${runId.slice(0, 8)}`;
+}
+
+/** Removes all resources of one run from the engine; resources that are already gone are no error. */
+export async function removeStack(engine: Engine, runId: string): Promise<void> {
+  await removeRuns(engine.docker, await listResources(engine.docker, runId));
+}
+
+const SCOPE = 'chaos';
+
+function newCredentials(): Credentials {
+  const password = () => randomBytes(18).toString('base64url');
+  return { superuser: password(), replication: password(), rewind: password(), app: password() };
+}
+
+function runVariables(
+  options: StackOptions,
+  imageTag: string,
+  runId: string,
+  credentials: Credentials,
+): Record<string, string> {
+  const { topology, engine, settings } = options;
+  const { run, accounts } = topology;
+  return {
+    ...settingsToEnvironment(settings),
+    [run.id]: runId,
+    [run.imageTag]: imageTag,
+    [run.bindAddress]: engine.bindAddress,
+    [run.scope]: SCOPE,
+    ...(run.etcdToken ? { [run.etcdToken]: runId } : {}),
+    ...freeVariables(options),
+    [accounts.superuser.passwordEnv]: credentials.superuser,
+    [accounts.replication.passwordEnv]: credentials.replication,
+    [accounts.rewind.passwordEnv]: credentials.rewind,
+    [accounts.app.passwordEnv]: credentials.app,
+  };
+}
+
+function freeVariables({ topology: { run }, settings: { passThrough } }: StackOptions): Record<string, string> {
+  if (!passThrough) return {};
+  return {
+    ...(run.dynamicConfig ? { [run.dynamicConfig]: JSON.stringify(passThroughConfig(passThrough)) } : {}),
+    ...(run.tags ? { [run.tags]: JSON.stringify(passThrough.tags) } : {}),
+  };
+}
+
+async function portVariables(
+  topology: Topology,
+  preferred: readonly number[],
+  local: boolean,
+  random: () => number,
+): Promise<Record<string, string>> {
+  const published = topology.services.flatMap((service) => Object.values(service.ports));
+  const wanted = published.map(({ container }) => (preferred.includes(container) ? container : null));
+  const ports = await choosePorts(wanted, local, random);
+  return Object.fromEntries(published.map(({ env }, index) => [env, String(ports[index])]));
+}

@@ -1,0 +1,191 @@
+import { recordedDcs } from '../../cluster/components/dcs-models.js';
+import { consumersOf, type ConsumerFacts } from './writes/consumers.js';
+import type { EffectiveConfig, HistoryEvent } from '../../history/events.js';
+import { traitsOf } from '../../scenario/faults/registry.js';
+import type { Scenario } from '../../scenario/file/schema.js';
+import { sinceFailsafe } from './bounds/after-failsafe.js';
+import { indexFacts, type Facts } from './events/facts.js';
+import { failoversOf, rejoinRuleOf, withRejoin, withRejoinPhase, type FailoverFacts } from './failover/failovers.js';
+import { harnessHealthOf, type HarnessHealth } from './harness/harness.js';
+import { hits, hitsDcsLeader, killedAfterMs, type Injection } from './events/injections.js';
+import { causesOf } from './failover/command-causes.js';
+import { leadershipOf, type Leadership } from './failover/leader.js';
+import { ledgerOf, type Ledger } from './writes/ledger.js';
+import { machineHealthOf, type MachineHealth } from './harness/machine.js';
+import { milestonesOf, type Milestones } from './failover/milestones.js';
+import { misroutesOf, type Misroutes } from './routes/misroutes.js';
+import { blindnessOf, type Blindness } from './events/observation.js';
+import { phasesOf, type Phases } from './failover/phases.js';
+import {
+  failureModeOf,
+  predict,
+  type FailureMode,
+  type PredictionInput,
+  type Predictions,
+} from './failover/predictions.js';
+import { readOutageOf, type ReadOutage } from './reads/read-outage.js';
+import { rejoinOf, type RejoinFacts } from './rejoin/rejoin.js';
+import { routesOf, type RouteFacts } from './routes/route-outcomes.js';
+import { lastBefore } from './events/sorted.js';
+import { splitBrainOf, type SplitBrain } from './writes/split-brain.js';
+import { staleReadsOf, type StaleReads } from './reads/stale-reads.js';
+import { writeOutageOf, type WriteOutage } from './outage/write-outage.js';
+import { membersAt, siteOf } from '../../cluster/components/sites.js';
+import { crossesSites } from './failover/sites.js';
+import { leaderWorkIn } from './bounds/recovery-work.js';
+import { resetDuring } from './cluster/watchdog.js';
+import { clientOutcomesOf, type ClientOutcome } from './routes/clients.js';
+import { unansweredOf, type Unanswered } from './outage/unanswered.js';
+import { ownProxyOf } from './routes/own-proxy.js';
+import { cancelledCommitsOf } from './writes/cancelled-commits.js';
+import { heldShutdownsOf, type HeldShutdown } from './failover/held-shutdown.js';
+import type { CancelledCounts } from './run-result.js';
+
+/**
+ * What the judge concludes from a history. Each part is computed once, when it is first asked for. A part that crashes
+ * throws into the check that asked, so the other checks stand.
+ */
+export interface Analysis {
+  readonly scenario: Scenario;
+  readonly facts: Facts;
+  readonly injections: readonly Injection[];
+  readonly leadership: Leadership;
+  readonly outage: WriteOutage;
+  readonly readOutage: ReadOutage;
+  readonly staleReads: StaleReads;
+  readonly milestones: Milestones;
+  readonly predictions: Predictions | null;
+  readonly phases: Phases;
+  /** All failovers of the run. With several, `leadership` … `phases` are about the main one. */
+  readonly failovers: readonly FailoverFacts[];
+  readonly heldShutdowns: readonly HeldShutdown[];
+  readonly ledger: Ledger;
+  readonly cancelled: CancelledCounts | undefined;
+  /** The copies of the ledger outside the cluster; empty where the topology has none. */
+  readonly consumers: readonly ConsumerFacts[];
+  readonly clients: readonly ClientOutcome[];
+  readonly unanswered: Unanswered | null;
+  readonly splitBrain: SplitBrain;
+  readonly misroutes: Misroutes;
+  /** With several routes: each of them. Empty otherwise. */
+  readonly routes: readonly RouteFacts[];
+  readonly rejoin: RejoinFacts;
+  readonly blindness: readonly Blindness[];
+  readonly harness: HarnessHealth;
+  readonly machine: MachineHealth;
+}
+
+export function analyse(scenario: Scenario, events: readonly HistoryEvent[]): Analysis {
+  const facts = indexFacts(events, scenario.load);
+  const predictOf = (of: Facts, leadership: Leadership, milestones: Milestones) =>
+    predictionsOf({ facts: of, injections: analysis.injections, milestones }, leadership);
+  const analysis: Analysis = lazily<Analysis>({
+    scenario: () => scenario,
+    facts: () => facts,
+    injections: () => causesOf(facts, scenario),
+    leadership: ({ injections }) => leadershipOf(facts, injections),
+    outage: ({ leadership }) => writeOutageOf(facts, leadership),
+    readOutage: () => readOutageOf(facts),
+    staleReads: ({ ledger }) => staleReadsOf(facts, ledger.lost),
+    rejoin: ({ injections, leadership }) => rejoinOf(facts, injections, leadership, scenario.rounds),
+    milestones: ({ leadership, outage, rejoin }) =>
+      withRejoin(milestonesOf(facts, leadership, outage.ofFailover), rejoin),
+    predictions: ({ leadership, milestones }) => predictOf(facts, leadership, milestones),
+    phases: ({ leadership, milestones, predictions, rejoin }) =>
+      withRejoinPhase(phasesOf(milestones, predictions), rejoin, () =>
+        rejoinRuleOf(facts, leadership, rejoin, predictions),
+      ),
+    failovers: ({ injections, leadership, outage, milestones, predictions, phases }) => {
+      const main = { leadership, outage, milestones, predictions, phases };
+      return failoversOf({ facts, injections, main, predict: (of, seen) => predictOf(facts, of, seen) });
+    },
+    ledger: ({ leadership }) => ledgerOf(facts, leadership.after),
+    heldShutdowns: heldShutdownsOf,
+    cancelled: cancelledCommitsOf,
+    consumers: consumersOf,
+    clients: clientOutcomesOf,
+    unanswered: unansweredOf,
+    splitBrain: () => splitBrainOf(facts),
+    misroutes: () => misroutesOf(facts),
+    routes: (all) => {
+      const ofLoad = () => {
+        const { outage, milestones, misroutes, phases } = all;
+        return { outage, milestones, misroutes, routing: phases.routing };
+      };
+      return routesOf(facts, all.leadership, ofLoad, (of) => predictOf(of, all.leadership, all.milestones));
+    },
+    blindness: ({ injections, rejoin }) => blindnessOf(facts, injections, rejoin, scenario.rounds),
+    harness: ({ outage }) => harnessHealthOf(facts, outage),
+    machine: () => machineHealthOf(facts, scenario.stack.background?.rate === 'max'),
+  });
+  return analysis;
+}
+
+/** An object whose parts are made once, when they are first asked for; each may ask for others. */
+function lazily<T extends object>(parts: { [K in keyof T]: (all: T) => T[K] }): T {
+  const all = {} as T;
+  for (const name of Object.keys(parts) as (keyof T)[]) {
+    let made: { value: T[typeof name] } | null = null;
+    const get = () => (made ??= { value: parts[name](all) }).value;
+    Object.defineProperty(all, name, { enumerable: true, get });
+  }
+  return all;
+}
+
+/** Null unless the leader was the target, a rule exists for the fault, and what the rule is about happened. */
+function predictionsOf(seen: PredictedFrom, { causedBy, before, after, change, lost }: Leadership): Predictions | null {
+  const { config } = seen.facts;
+  if (!config || !causedBy || !hits(causedBy, before)) return null;
+  // The leader changed, and its key was not seen.
+  if (!change && after !== null && after !== before) return null;
+  // People promote a standby cluster: no setting bounds that.
+  if (crossesSites(seen.facts, before, change?.holder)) return null;
+  if (seen.injections.some((one) => keepsFromFailover(one, lost?.t ?? causedBy.beganMs))) return null;
+  const mode = causedBy.seenMode ?? (causedBy.step && failureModeOf(causedBy.step, config.patroni));
+  // A PostgreSQL that is restarted in place keeps its leader; all other rules are about a failover.
+  if (mode === null || (mode === 'crash-in-place') === (change !== null)) return null;
+  return predict(predictionInput(seen, config, mode));
+}
+
+/** Whether Patroni was told, at that time, not to fail over. */
+function keepsFromFailover({ step, beganMs, healed }: Injection, ms: number): boolean {
+  return step !== null && traitsOf(step).stopsFailover === true && beganMs < ms && (healed?.t ?? Infinity) > ms;
+}
+
+type PredictedFrom = Pick<Analysis, 'facts' | 'milestones' | 'injections'>;
+
+/** What the bounds of a run follow from. */
+export function predictionInput(
+  { facts, injections, milestones: { T0, T1, T3, T8, T9 } }: PredictedFrom,
+  config: EffectiveConfig,
+  mode: FailureMode,
+): PredictionInput {
+  const { start, writePacingMs } = facts;
+  const nodes = start?.nodes ?? [];
+  const cause = injections.find(({ effective }) => effective?.id === T0?.event);
+  const site = siteOf(nodes, cause?.node);
+  // From the request on: the leader stops answering before the fault is known to be in force.
+  const upBeforeMs = cause?.beganMs ?? T0?.atMs ?? 0;
+  const reset = cause && resetDuring(facts, cause);
+  const endedMs = T0 && reset ? reset.t - T0.atMs : cause && killedAfterMs(cause);
+  const ofDcs = injections.findLast((one) => hitsDcsLeader(one) && one.beganMs < (T3?.atMs ?? Infinity));
+  return {
+    config,
+    mode,
+    dcs: recordedDcs(start?.nodes),
+    writePacingMs,
+    patroniVersion: start?.versions.patroni,
+    members: membersAt(nodes, site).filter((node) => wasUp(facts, node, upBeforeMs)).length,
+    work: leaderWorkIn(facts, { fromMs: upBeforeMs, toMs: T8?.atMs ?? Infinity }),
+    oldLeaderBackMs: T1 && T9 && T9.atMs - T1.atMs,
+    sinceFailsafeMs: config.patroni.failsafeMode && T3 ? sinceFailsafe(facts, T3.atMs) : undefined,
+    resetMs: T0 && T3 && endedMs !== undefined && T0.atMs + endedMs < T3.atMs ? endedMs : undefined,
+    wroteThroughOwnProxy: ownProxyOf(facts, cause) !== null,
+    dcsLeaderLostMs: T0 && ofDcs?.effective ? ofDcs.effective.t - T0.atMs : undefined,
+  };
+}
+
+/** Whether the last probe before that time found the node up; true where there was none. */
+function wasUp({ probesByNode }: Facts, node: string, ms: number): boolean {
+  return (lastBefore(probesByNode.get(node) ?? [], ({ t }) => t >= ms)?.outcome ?? 'ok') === 'ok';
+}

@@ -1,0 +1,43 @@
+import { formatDuration } from '../../../core/units.js';
+import { isRefusedByReplica } from '../routes/misroutes.js';
+import { lowerBound } from '../events/sorted.js';
+import { inconclusive, pass, type CheckDefinition } from './check.js';
+
+const LEAST_MS = 2000;
+const LEAST_SHARE = 0.9;
+
+function expectation(refused: number): string {
+  const carried = refused > 0 ? 'acknowledged or refused by a replica' : 'acknowledged';
+  return `≥ 90 % of the paced writes ${carried} for ≥ 2 s before the first fault, a known leader`;
+}
+
+/**
+ * Whether the load before the first fault was enough for a result; modelled on etcd's robustness tests (MinimalQPS).
+ * Writes that a replica refused count too: the machine carried them, and the route is judged by `misroutes`.
+ */
+export const baseline: CheckDefinition = {
+  name: 'baseline',
+  machineCanExplain: true,
+  judge: ({ facts, leadership }) => {
+    const { fromMs } = facts.load;
+    const firstStart = facts.writes.find((write) => write.startMs >= fromMs)?.startMs;
+    if (firstStart === undefined) return inconclusive(expectation(0), 'no write', 'there was no load at all');
+    const toMs = facts.firstFaultMs ?? facts.load.toMs;
+    const lengthMs = toMs - firstStart;
+    const acks = lowerBound(facts.acks, (ack) => ack.t >= toMs) - lowerBound(facts.acks, (ack) => ack.t >= firstStart);
+    const refused = facts.unacknowledged.filter(
+      (write) => write.t >= firstStart && write.t < toMs && isRefusedByReplica(write, leadership.before),
+    ).length;
+    const share = (acks + refused) / Math.max(1, lengthMs / facts.writePacingMs);
+    const included = refused > 0 ? ` (including ${refused} refused by a replica)` : '';
+    const measured = `${(Math.min(share, 1) * 100).toFixed(0)} % for ${formatDuration(lengthMs)}${included}`;
+    const expected = expectation(refused);
+    if (lengthMs < LEAST_MS)
+      return inconclusive(expected, measured, 'the load before the first fault was too short to mean anything');
+    if (share < LEAST_SHARE)
+      return inconclusive(expected, measured, 'the load before the first fault was too thin to mean anything');
+    if (leadership.before === null)
+      return inconclusive(expected, measured, 'it is not known which node led before the first fault');
+    return pass(expected, `${measured}, ${leadership.before} led`);
+  },
+};

@@ -1,0 +1,92 @@
+import { Comparison, exactly } from '../../../core/comparison.js';
+import { formatDuration } from '../../../core/units.js';
+import type { Analysis } from '../analysis.js';
+import { describeClient, type ClientOutcome } from '../routes/clients.js';
+import { fail, inconclusive, leaderUnread, pass, type CheckDefinition } from './check.js';
+import { expectedOf as expectedLoss } from './lost-writes.js';
+
+const EXPECTED = 'each client as expected';
+
+interface Violation {
+  client: ClientOutcome;
+  /** The rest of a sentence that begins with the client's name. */
+  text: string;
+  /** A busy machine cannot explain it. */
+  isProof: boolean;
+}
+
+/** Whether each client kept running, recovered, and stayed within `expect.clients`. */
+export const clients: CheckDefinition = {
+  name: 'clients',
+  machineCanExplain: (analysis) => !violationsOf(analysis).some(({ isProof, client }) => isProof || client.cause?.bug),
+  during: (analysis) => violationsOf(analysis).flatMap(({ client }) => client.outages),
+  endless: (analysis) =>
+    violationsOf(analysis)
+      .flatMap(({ client }) => client.outages)
+      .find(({ isOpen }) => isOpen) ?? null,
+  judge: (analysis) => {
+    const all = analysis.clients;
+    if (all.length === 0) return null;
+    const violations = violationsOf(analysis);
+    const bad = [...new Set(violations.map(({ client }) => client))];
+    const measured = `${all.length - bad.length} of ${all.length}`;
+    const evidence = bad.flatMap((client) => client.evidence);
+    const reason = violations.map(describeViolation).join('; ');
+    if (bad.length > 0) return fail(EXPECTED, measured, reason, evidence);
+    const unknown = all.find(({ state }) => state === 'unknown');
+    if (unknown) return inconclusive(EXPECTED, '–', `the client ${unknown.name} ${describeClient(unknown)}`);
+    return analysis.ledger.truth ? pass(EXPECTED, measured) : inconclusive(EXPECTED, '–', leaderUnread(analysis));
+  },
+};
+
+function describeViolation({ client: { name, cause }, text, isProof }: Violation): string {
+  return `the client ${name} ${text}${cause && !isProof ? `: ${cause.text}` : ''}`;
+}
+
+function violationsOf(analysis: Analysis): Violation[] {
+  return analysis.clients.flatMap((client) => violationOf(client, analysis) ?? []);
+}
+
+/** The gravest one. */
+function violationOf(client: ClientOutcome, analysis: Analysis): Violation | null {
+  const { state, lastLines = [], lost, acknowledged } = client;
+  const found = (text: string, isProof: boolean) => ({ client, text, isProof });
+  if (state === 'unknown') return null;
+  if (state === 'broken') return found(`${describeClient(client)}; its last line: ${lastLines.at(-1) ?? 'none'}`, true);
+  if (lost === acknowledged) return found(`reported ${acknowledged} writes, but the final leader has none`, true);
+  const written = analysis.scenario.expect.clients;
+  const expected = { ...written?.['all'], ...written?.[client.name] };
+  const harm =
+    miss('lost', lost, expected.lost ?? usualLoss(analysis)) ??
+    miss('doubled', client.doubled, expected.doubled ?? exactly(0));
+  if (harm) return found(harm, true);
+  const { recovers = true } = expected;
+  if (recovers === true && state !== 'recovered') return found(describeClient(client), false);
+  if (recovers === false && state === 'recovered') return found('recovered, which the scenario does not expect', false);
+  // An outage without an end keeps no upper limit.
+  const isLimited = [expected.outage, expected.excess].some((one) => one instanceof Comparison && !one.holds(Infinity));
+  if (state !== 'recovered' && isLimited) return found(describeClient(client), false);
+  const text =
+    miss('outage', client.outageMs, expected.outage, formatDuration) ??
+    miss('excess', client.excessMs, expected.excess, formatDuration) ??
+    miss('longestHang', client.longestHangMs, expected.longestHang, formatDuration) ??
+    miss('errors', client.errors, expected.errors) ??
+    miss('inDoubt', client.inDoubt, expected.inDoubt);
+  return text ? found(text, false) : null;
+}
+
+/** Where the load may lose nothing, neither may a client. */
+function usualLoss(analysis: Analysis): Comparison | 'any' {
+  const ofLoad = expectedLoss(analysis);
+  return ofLoad instanceof Comparison && ofLoad.holds(0) ? ofLoad : 'any';
+}
+
+function miss(
+  key: string,
+  measured: number | null,
+  limit: Comparison | 'any' | undefined,
+  format: (value: number) => string = String,
+): string | null {
+  if (measured === null || !(limit instanceof Comparison) || limit.holds(measured)) return null;
+  return `has ${key}: ${format(measured)}, but the scenario expects ${limit.toString()}`;
+}

@@ -1,0 +1,195 @@
+import { hazardOfLoss } from '../cluster/known-hazards.js';
+import { Comparison } from '../../../core/comparison.js';
+import { formatDuration } from '../../../core/units.js';
+import type { EffectiveConfig, Write } from '../../../history/events.js';
+import type { Analysis } from '../analysis.js';
+import { grouped } from '../events/grouped.js';
+import { formatBytes, lsnBytes } from '../events/lsn.js';
+import { distinctNodes } from '../events/nodes.js';
+import {
+  fail,
+  firstIds,
+  inconclusive,
+  judgeCount,
+  leaderUnread,
+  formatList,
+  pass,
+  plural,
+  type CheckDefinition,
+  type Finding,
+} from './check.js';
+import { sitePromotionsOf } from '../failover/sites.js';
+import { describeUnsynced } from '../writes/power-loss.js';
+
+/** Acknowledged writes that the final leader does not have. */
+export const lostWrites: CheckDefinition = {
+  name: 'lost-writes',
+  machineCanExplain: false,
+  hazard: (analysis) => {
+    const expectation = expectedOf(analysis);
+    const wantsLoss = expectation instanceof Comparison && !expectation.holds(0);
+    return wantsLoss || beyondReplication(analysis, new Set(analysis.ledger.lost)) !== null
+      ? undefined
+      : hazardOfLoss(analysis);
+  },
+  needs: { acknowledgedWrites: true },
+  judge: (analysis) => {
+    const { ledger } = analysis;
+    const expectation = expectedOf(analysis);
+    if (expectation === null)
+      return inconclusive('by replication mode', '–', 'the replication mode in force is unknown');
+    const expected = expectation === 'bounded' ? 'within the bound of asynchronous replication' : String(expectation);
+    if (!ledger.truth) return inconclusive(expected, '–', leaderUnread(analysis));
+    if (expectation === 'bounded') return judgeBounded(analysis, expected);
+    return judgeCount(
+      expectation,
+      { count: ledger.lost.length, noun: 'lost write' },
+      () => describeLoss(analysis),
+      firstIds(ledger.lost),
+    );
+  },
+};
+
+/** Whether a promoted standby cluster lacked all that was lost. No commit waits for one, and no setting bounds its lag. */
+function isLostWithSite(analysis: Analysis): boolean {
+  const lost = sitePromotionsOf(analysis).reduce((sum, { lostWrites: count }) => sum + (count ?? 0), 0);
+  return lost > 0 && lost === analysis.ledger.lost.length;
+}
+
+export function expectedOf(analysis: Analysis): Comparison | 'bounded' | null {
+  const { scenario, facts } = analysis;
+  const expectation = scenario.expect.lostWrites;
+  if (expectation instanceof Comparison) return expectation;
+  if (!facts.config) return null;
+  return facts.config.patroni.synchronousMode && !isLostWithSite(analysis) ? expectation.sync : expectation.async;
+}
+
+/** "37 acknowledged writes are missing: patroni1 acknowledged them between …" */
+function describeLoss(analysis: Analysis): string {
+  const { ledger, leadership, facts } = analysis;
+  const { lost } = ledger;
+  const [first, last] = [lost[0], lost.at(-1)];
+  if (!first || !last) return 'no acknowledged write is missing';
+  if (isLostWithSite(analysis)) return `${missing(lost.length)}: the standby cluster was behind at its promotion.`;
+  const unsynced = describeUnsynced(analysis, ['fsync', 'synchronous_commit']);
+  if (unsynced !== '') return `${missing(lost.length)}.${unsynced}`;
+  const nodes = formatList(distinctNodes(lost, ({ node }) => node).sort());
+  const replication = facts.config?.patroni.synchronousMode
+    ? 'in spite of synchronous_mode'
+    : 'asynchronous replication';
+  const mode = facts.config ? ` (${replication})` : '';
+  const when = `at ${formatDuration(first.t)} … ${formatDuration(last.t)}`;
+  const them = lost.length === 1 ? 'it' : 'them';
+  const promoted = leadership.change
+    ? `, and ${leadership.after ?? 'the new leader'} was promoted without ${them}`
+    : '';
+  return (
+    `${missing(lost.length)}: ` +
+    `${nodes === '' ? 'the leader' : nodes} acknowledged ${them} ${when}${mode}${promoted}.`
+  );
+}
+
+/** "37 acknowledged writes are missing". */
+function missing(count: number): string {
+  return `${plural(count, 'acknowledged write is', 'acknowledged writes are')} missing`;
+}
+
+/**
+ * Judges the loss of each leader against what asynchronous replication allows: maximum_lag_on_failover plus the WAL of
+ * the last ttl, since a leader publishes its position only once a cycle (docs/replication_modes.rst).
+ */
+function judgeBounded(analysis: Analysis, expected: string): Finding {
+  const { ledger, facts } = analysis;
+  if (ledger.lost.length === 0) return pass(expected, '0');
+  const { config } = facts;
+  const evidence = firstIds(ledger.lost);
+  const measured = plural(ledger.lost.length, 'write');
+  const isLost = new Set(ledger.lost);
+  const impossible = beyondReplication(analysis, isLost);
+  if (impossible !== null) return fail(expected, measured, impossible, evidence);
+  if (isLostWithSite(analysis)) return pass('what the standby cluster had not received', measured, evidence);
+  const losses = ofEachLeader(ledger.lost).map((lost) => config && lossOf(facts.allWrites.acks, lost, isLost, config));
+  const known = losses.filter((loss) => loss !== null);
+  // The loss that goes furthest beyond its bound, or comes closest to it.
+  const [worst] = known.sort((a, b) => b.lostBytes - b.boundBytes - (a.lostBytes - a.boundBytes));
+  if (!worst || known.length < losses.length) {
+    return inconclusive(
+      expected,
+      measured,
+      'without the WAL positions of the writes the bound cannot be told',
+      evidence,
+    );
+  }
+  const { lostBytes, boundBytes } = worst;
+  const expectation = `≤ ${formatBytes(boundBytes)} of WAL (maximum_lag_on_failover + the WAL of the last ttl)`;
+  const found = `${measured}, ${formatBytes(lostBytes)} of WAL${losses.length > 1 ? ' with one leader' : ''}`;
+  return lostBytes <= boundBytes
+    ? pass(expectation, found, evidence)
+    : fail(expectation, found, describeLoss(analysis), evidence);
+}
+
+/**
+ * Describes a loss that asynchronous replication does not explain; null: there is none. Either the final leader was
+ * never promoted, so it was not promoted without the writes. Or a later write of the same timeline survived: it began
+ * after the lost one was acknowledged, and a replica receives WAL in order.
+ */
+function beyondReplication({ ledger, facts, leadership }: Analysis, isLost: ReadonlySet<Write>): string | null {
+  const { timelineBefore, timelineAfter, change } = leadership;
+  if (timelineBefore !== null && timelineBefore === timelineAfter) {
+    const why = change ? `since the cluster went back to timeline ${timelineAfter}` : 'although no node was promoted';
+    return `${missing(ledger.lost.length)} ${why}.`;
+  }
+  /** By leader: when its last write that survived began. */
+  const survivedMs = new Map<string, number>();
+  for (const ack of facts.allWrites.acks) {
+    if (ack.timeline === undefined || isLost.has(ack)) continue;
+    const leader = leaderOf(ack);
+    survivedMs.set(leader, Math.max(ack.startMs, survivedMs.get(leader) ?? 0));
+  }
+  const holes = ledger.lost.filter((write) => (survivedMs.get(leaderOf(write)) ?? 0) > write.t);
+  if (holes.length === 0) return null;
+  return (
+    `${missing(holes.length)} before others of the same timeline that are there: asynchronous replication loses ` +
+    'the end, not the middle.'
+  );
+}
+
+/**
+ * A leader is a node on a timeline: a node that has not heard of the timeline of a short-lived leader promotes to the
+ * same number.
+ */
+function leaderOf({ timeline, node }: Write): string {
+  return `${timeline ?? '?'} ${node ?? '?'}`;
+}
+
+/** The lost writes by the leader that acknowledged them: each failover may lose up to the bound. */
+function ofEachLeader(lost: readonly Write[]): Write[][] {
+  return [...grouped(lost, leaderOf).values()];
+}
+
+/**
+ * The WAL that a leader lost, from the last acknowledged write that survived to the last one that was lost, and what
+ * it may lose; null: a position is not known. The last ttl ends with the last lost write, not with the fault: a leader
+ * that is cut off takes writes until its lease is over.
+ */
+function lossOf(
+  acks: readonly Write[],
+  lost: readonly Write[],
+  isLost: ReadonlySet<Write>,
+  { patroni: { ttlMs, maximumLagOnFailoverBytes } }: EffectiveConfig,
+): { lostBytes: number; boundBytes: number } | null {
+  const [first, last] = [lost[0], lost.at(-1)];
+  if (!first || !last) return null;
+  const survivor = acks.findLast((ack) => ack.t < first.t && !isLost.has(ack));
+  const oldest = acks.find((ack) => ack.t >= last.t - ttlMs && leaderOf(ack) === leaderOf(last));
+  const lostBytes = walBetween(survivor?.lsn ?? first.lsn, last.lsn);
+  const writtenBytes = walBetween(oldest?.lsn, last.lsn);
+  if (lostBytes === null || writtenBytes === null) return null;
+  return { lostBytes, boundBytes: maximumLagOnFailoverBytes + writtenBytes };
+}
+
+/** The WAL in bytes between two positions; null: one is not known. */
+function walBetween(fromLsn: string | undefined, toLsn: string | undefined): number | null {
+  const [from, to] = [lsnBytes(fromLsn), lsnBytes(toLsn)];
+  return from === null || to === null ? null : Math.max(0, to - from);
+}

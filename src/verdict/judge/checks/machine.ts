@@ -1,0 +1,38 @@
+import { formatDuration } from '../../../core/units.js';
+import { couldNotKeepUp, type MachineHealth } from '../harness/machine.js';
+import { firstIds, inconclusive, formatList, pass, type CheckDefinition } from './check.js';
+
+const EXPECTED = 'CPU and disk to spare, or no failed check that a busy machine may explain';
+
+/** Whether the machine could keep up, as far as that may explain failures of the checks before this one. */
+export const machine: CheckDefinition = {
+  name: 'machine',
+  machineCanExplain: false,
+  judge: ({ machine: health }, others) => {
+    // Nothing was measured: an older history, or a kernel that reports nothing. Then no failure is excused either.
+    if (!health.measured) return null;
+    const measured = describePressure(health);
+    const doubtful = others.filter(({ explainedByMachine }) => explainedByMachine).map(({ name }) => name);
+    const evidence = firstIds(health.spells.flatMap(({ events }) => events.map((id) => ({ id }))));
+    if (doubtful.length === 0) return pass(EXPECTED, measured, evidence);
+    const reason = `${couldNotKeepUp(health)}, which may explain ${formatList(doubtful)}`;
+    return inconclusive(EXPECTED, measured, reason, evidence);
+  },
+};
+
+/** "CPU saturated for 12.0 s of 61.0 s; in the worst second tasks waited for 96 % of it, and 0 % was idle". */
+function describePressure({ worst, saturatedMs, measuredMs, askedForMs, hasBusyDisk }: MachineHealth): string {
+  const percent = (share: number) => `${(share * 100).toFixed(0)} %`;
+  const { cpuStalledShare, ioStalledShare = 0, idleShare, stealShare = 0 } = worst;
+  const parts = [
+    ...(cpuStalledShare === undefined ? [] : [`tasks waited for ${percent(cpuStalledShare)} of it`]),
+    ...(idleShare === undefined ? [] : [`${percent(idleShare)} was idle`]),
+    ...(stealShare < 0.01 ? [] : [`the host took ${percent(stealShare)}`]),
+    ...(hasBusyDisk ? [`tasks waited for a disk for ${percent(ioStalledShare)}`] : []),
+  ];
+  const worstSecond = parts.length === 0 ? '' : `; in the worst second ${parts.join(', ')}`;
+  const what = hasBusyDisk ? 'CPU or disk' : 'CPU';
+  const saturated = saturatedMs === 0 ? 'never saturated in' : `saturated for ${formatDuration(saturatedMs)} of`;
+  const asked = askedForMs > 0 ? `, apart from ${formatDuration(askedForMs)} of the scenario's own work` : '';
+  return `${what} ${saturated} ${formatDuration(measuredMs)}${asked}${worstSecond}`;
+}

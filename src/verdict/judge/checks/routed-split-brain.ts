@@ -1,0 +1,25 @@
+import { hazardOfStaleWrites } from '../cluster/known-hazards.js';
+import { exactly } from '../../../core/comparison.js';
+import { acknowledgedBy, describePeriods } from '../writes/split-brain.js';
+import { firstIds, judgeCount, formatList, type CheckDefinition } from './check.js';
+
+/** Two nodes that took writes through the read-write port in the same period: the split-brain reached clients. */
+export const routedSplitBrain: CheckDefinition = {
+  name: 'routed-split-brain',
+  machineCanExplain: false,
+  hazard: (analysis) =>
+    (analysis.scenario.expect.routedStaleWrites?.holds(0) ?? true) ? hazardOfStaleWrites(analysis) : undefined,
+  needs: { acknowledgedWrites: true, sight: ['answers'] },
+  judge: ({ splitBrain, scenario }) => {
+    const { stale, witness, periods, nodes } = splitBrain.routed;
+    const reason = () =>
+      `The read-write port sent writes to ${formatList(nodes)} as well as to ` +
+      `${(witness && acknowledgedBy(witness)) ?? 'the new leader'}${describePeriods(periods)}, and both acknowledged.`;
+    return judgeCount(
+      scenario.expect.routedStaleWrites ?? exactly(0),
+      { count: stale.length, noun: 'stale write' },
+      reason,
+      [...(witness ? [witness.id] : []), ...firstIds(stale)],
+    );
+  },
+};

@@ -1,0 +1,31 @@
+import { exactly, parseComparison, parseCount } from '../../../core/comparison.js';
+import { formatDuration } from '../../../core/units.js';
+import { describeStaleReads } from '../reads/stale-reads.js';
+import { firstIds, inconclusive, judgeCount, pass, plural, type CheckDefinition } from './check.js';
+import { judgeDuration } from './durations.js';
+
+/** How many reads were stale, or how far behind the worst was. Not judged where the scenario does not ask. */
+export const staleReads: CheckDefinition = {
+  name: 'stale-reads',
+  machineCanExplain: true,
+  during: ({ staleReads: { reads } }) => reads.map(({ startMs, t }) => ({ fromMs: startMs, toMs: t })),
+  needs: { acknowledgedWrites: true },
+  judge: (analysis) => {
+    const { staleReads: expectation } = analysis.scenario.expect;
+    if (expectation === undefined) return null;
+    const expected = expectation.toString();
+    const { reads, worstMs } = analysis.staleReads;
+    if (worstMs === null) return inconclusive(expected, '–', 'no read saw a row in the whole run');
+    const text = `${plural(reads.length, 'stale read')}, up to ${formatDuration(worstMs)} behind`;
+    const evidence = firstIds(reads);
+    if (expectation === 'any') return pass(expected, text, evidence);
+    const seen = describeStaleReads(analysis.staleReads);
+    const limit = expectation === 'none' ? exactly(0) : expectation;
+    if (parseComparison(limit.toString(), parseCount)) {
+      const counted = { count: reads.length, noun: 'stale read' };
+      return { ...judgeCount(limit, counted, () => seen, evidence), expected, measured: text };
+    }
+    const between = { minMs: worstMs, maxMs: worstMs };
+    return judgeDuration(limit, { lengthMs: worstMs, between, text, evidence }, seen);
+  },
+};

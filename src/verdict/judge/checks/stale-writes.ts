@@ -1,0 +1,99 @@
+import { formatDuration } from '../../../core/units.js';
+import { demotedWithinMs, hazardOfStaleWrites } from '../cluster/known-hazards.js';
+import type { Analysis } from '../analysis.js';
+import { isOpenEnded } from '../events/injections.js';
+import { unprobedNodes } from '../events/observation.js';
+import { failureModeOf, type FailureMode } from '../failover/predictions.js';
+import { acknowledgedBy, describePeriods } from '../writes/split-brain.js';
+import {
+  blindReason,
+  firstIds,
+  inconclusive,
+  judgeCount,
+  formatList,
+  pass,
+  plural,
+  type CheckDefinition,
+} from './check.js';
+import { resetsOf } from '../cluster/watchdog.js';
+
+/**
+ * Writes that a node acknowledged after a newer timeline had taken writes: split-brain, proven by two acknowledgements.
+ */
+export const staleWrites: CheckDefinition = {
+  name: 'stale-writes',
+  machineCanExplain: false,
+  hazard: (analysis) => (analysis.scenario.expect.staleWrites.holds(0) ? hazardOfStaleWrites(analysis) : undefined),
+  needs: { acknowledgedWrites: true, sight: ['probe', 'answers'] },
+  judge: (analysis) => {
+    const { facts, splitBrain, scenario } = analysis;
+    const expected = scenario.expect.staleWrites.toString();
+    const { stale, witness } = splitBrain.all;
+    if (stale.length === 0 && facts.directWrites.length === 0) {
+      return inconclusive(expected, '0', 'no node was written to directly, and a route may hide a second primary');
+    }
+    const unprobed = unprobedNodes(facts);
+    if (stale.length === 0 && unprobed.length > 0) {
+      return inconclusive(expected, '0', `${formatList(unprobed)} could not be asked directly`);
+    }
+    const blind = analysis.blindness.find(({ kind }) => kind === 'probe' || kind === 'answers');
+    if (stale.length === 0 && blind) return inconclusive(expected, '0', blindReason(blind), blind.events);
+    const [reset] = resetsOf(facts);
+    // A scenario that shows the hazard may run on a stack that has the remedy.
+    if (stale.length === 0 && reset && scenario.hazard && !scenario.expect.staleWrites.holds(0)) {
+      return pass(`${expected} without a watchdog`, `0: it reset ${reset.node}`, [reset.id]);
+    }
+    const evidence = [...(witness ? [witness.id] : []), ...firstIds(stale, 5), ...firstIds(stale.slice(-1))];
+    return judgeCount(
+      scenario.expect.staleWrites,
+      { count: stale.length, noun: 'stale write' },
+      () => describeStaleWrites(analysis),
+      [...new Set(evidence)],
+    );
+  },
+};
+
+/** "patroni1 acknowledged 412 writes on timeline 1 for 18.2 s after patroni2 had taken writes on timeline 2: …" */
+function describeStaleWrites(analysis: Analysis): string {
+  const { splitBrain } = analysis;
+  const { stale, witness, periods, nodes } = splitBrain.all;
+  if (!witness) return 'no stale write';
+  const timelines = formatList([...new Set(stale.map((ack) => String(ack.timeline)))]);
+  const rightful = periods.length > 1 ? null : acknowledgedBy(witness);
+  return (
+    `${formatList(nodes) || 'A node'} acknowledged ${plural(stale.length, 'write')} on timeline ${timelines}` +
+    `${describePeriods(periods)} after ${rightful ?? 'another node'} had taken writes on timeline ` +
+    `${witness.timeline}: it was not fenced${whyNotFenced(analysis)}.`
+  );
+}
+
+function whyNotFenced({ splitBrain, leadership, facts, injections }: Analysis): string {
+  const { config } = facts;
+  if (resetsOf(facts).some(({ node }) => splitBrain.all.nodes.includes(node)))
+    return ' (the watchdog reset it too late)';
+  const [first, last] = [splitBrain.all.stale[0], splitBrain.all.stale.at(-1)];
+  if (!config || !first || !last) return '';
+  const healedMs = Math.max(...injections.map((one) => (isOpenEnded(one) ? Infinity : (one.healed?.t ?? Infinity))));
+  if (injections.length > 0 && last.t > healedMs + demotedWithinMs(config.patroni))
+    return `, and went on for ${formatDuration(last.t - healedMs)} after the last fault was over`;
+  if (config.patroni.synchronousMode && first.t > (leadership.causedBy?.healing?.t ?? Infinity))
+    return ' once its fault was over, in spite of synchronous_mode';
+  const { step, node, healed } = leadership.causedBy ?? {};
+  // The fault explains only the writes of its own node, and those that began while it was in force.
+  if (splitBrain.all.nodes.some((stale) => stale !== node) || first.t > (healed?.t ?? Infinity)) return '';
+  return WHY[(step && failureModeOf(step, config.patroni)) ?? 'unknown'];
+}
+
+const WHY: Record<FailureMode | 'unknown', string> = {
+  frozen: ' (Patroni was frozen and could not demote it; no watchdog reset the node)',
+  orphaned: ' (Patroni was dead and could not demote it; no watchdog reset the node)',
+  gone: '',
+  isolated: ' (cut off, it has to demote itself before the leader key expires)',
+  'cut-from-dcs': ' (without the DCS it has to demote itself before the leader key expires)',
+  graceful: '',
+  switchover: '',
+  'crash-in-place': '',
+  'crash-failover': '',
+  'crash-unstartable': '',
+  unknown: '',
+};

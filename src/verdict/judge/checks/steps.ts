@@ -1,0 +1,30 @@
+import { describeStep } from '../../../history/step-stage.js';
+import { actionSteps, singleSteps } from '../../../scenario/file/steps.js';
+import { fail, firstIds, inconclusive, pass, plural, type CheckDefinition } from './check.js';
+
+const EXPECTED = 'every step ends as the scenario says';
+
+/** Whether commands, changes of the configuration, surges and waits for a log line had their expected outcome. */
+export const steps: CheckDefinition = {
+  name: 'steps',
+  machineCanExplain: false,
+  judge: ({ scenario, facts }) => {
+    const actions = actionSteps(scenario.steps);
+    if (actions.length === 0) return null;
+    const singles = singleSteps(scenario.steps);
+    const missed = facts.steps.filter((stage) => stage.missed !== undefined);
+    const [first] = missed;
+    if (first) {
+      const number = (singles[first.step]?.index ?? 0) + 1;
+      const reason = `step ${number}, ${describeStep(first)}: expected ${first.missed}, got ${first.outcome}`;
+      return fail(EXPECTED, plural(missed.length, 'other outcome'), reason, firstIds(missed));
+    }
+    const ended = facts.steps.filter(({ stage }) => stage === 'ended');
+    const open = actions.find(({ index }) => {
+      const own = facts.steps.filter(({ step }) => singles[step]?.index === index);
+      return own.length === 0 || own.some(({ action }) => !ended.some((end) => end.action === action));
+    });
+    if (open) return inconclusive(EXPECTED, 'not all ended', `step ${open.index + 1} has no outcome`);
+    return pass(EXPECTED, plural(actions.length, 'step'), firstIds(ended));
+  },
+};

@@ -1,0 +1,206 @@
+import { formatDuration } from '../../core/units.js';
+import type { Analysis } from './analysis.js';
+import { neverBegan } from './events/facts.js';
+import { sawLeaderKey } from './failover/leader.js';
+import { lastLeader } from './failover/failovers.js';
+import { formatList, plural } from './checks/check.js';
+import { longest, totalOf } from './outage/outage.js';
+import { formatOutages, outageTotals } from './outage/outage-totals.js';
+import { isBusyFor } from './harness/machine.js';
+import { acknowledgedBy, describePeriods } from './writes/split-brain.js';
+import type { Check, Verdict } from './run-result.js';
+import { hadNoReaders } from './reads/reads.js';
+import { describeStaleReads } from './reads/stale-reads.js';
+import { describeObstacle } from './rejoin/stuck-node.js';
+import { describeUnprotectedCommits } from './writes/unprotected-commits.js';
+import { describeRoute } from './routes/describe-route.js';
+import { describeSites } from './failover/sites.js';
+import { describeSlowWork } from './rejoin/data.js';
+import { describeArchive } from './writes/archive.js';
+import { describeResets } from './cluster/watchdog.js';
+import { describeClients } from './routes/clients.js';
+import { describeDamage } from './writes/power-loss.js';
+import { describeOwnProxy } from './routes/own-proxy.js';
+import { describeHeldShutdown } from './failover/held-shutdown.js';
+import { describeCancelled } from './writes/cancelled-commits.js';
+
+/** A healthy replica can be a few seconds behind while it turns to a new leader. */
+const BADLY_STALE_MS = 5000;
+
+/**
+ * What happened, in a few short sentences: all that clients suffered, then leader, rejoin and split-brain. If the
+ * machine may explain an inconclusive run, that comes first.
+ */
+export function headlineOf(analysis: Analysis, verdict: Verdict, checks: readonly Check[]): string {
+  const { facts } = analysis;
+  if (facts.aborted?.reason === 'inconclusive')
+    return facts.firstFaultMs === null
+      ? 'This machine does not carry the load of the scenario: no fault was injected.'
+      : 'This machine could not keep up: the run was broken off during its faults.';
+  if (neverBegan(facts))
+    return facts.aborted?.noCluster ? 'This configuration formed no cluster.' : 'The run never began.';
+  const machine = machineSentence(verdict, checks);
+  // A session that only reads can still tell which node took over.
+  if (facts.writes.length === 0 && analysis.leadership.change) {
+    return `${machine}Nothing was written. ${describeLeader(analysis)}`;
+  }
+  if (facts.acks.length === 0)
+    return `${machine}No write was acknowledged in the whole run. ${describeCancelled(analysis.cancelled)}`.trimEnd();
+  const held = longest(analysis.heldShutdowns);
+  const hung = analysis.unanswered?.text;
+  const happened = [
+    describeOutage(analysis, machine !== ''),
+    held && describeHeldShutdown(held),
+    describeSlowWork(analysis),
+    describeClients(analysis.clients),
+    !held && hung,
+    describeReadOutage(analysis),
+    describeOtherRoutes(analysis),
+    (analysis.staleReads.worstMs ?? 0) >= BADLY_STALE_MS ? `${describeStaleReads(analysis.staleReads)}.` : '',
+    describeLoss(analysis),
+    describeCancelled(analysis.cancelled),
+    describeOwnProxy(facts, analysis.leadership.causedBy, analysis.ledger.lost),
+    describeDamage(analysis),
+    describeSites(analysis),
+    describeUnprotectedCommits(facts),
+    ...analysis.consumers.map(describeConsumer),
+    describeArchive(analysis),
+    describeResets(facts),
+    describeLeader(analysis),
+    describeSplitBrain(analysis, checks),
+    // Beside the cause of an outage, a bug of the proxy would read as a second one.
+    held && hung,
+  ];
+  return machine + happened.filter(Boolean).join(' ');
+}
+
+/** Empty where the machine kept up, where the run passed, and where the failure is proof under any load. */
+function machineSentence(verdict: Verdict, checks: readonly Check[]): string {
+  const explained = checks.some(({ explainedByMachine }) => explainedByMachine);
+  const blamed = verdict === 'inconclusive' && explained;
+  return blamed ? 'The machine could not keep up, so this run says nothing certain of the cluster. ' : '';
+}
+
+/** Without a failed write, a shorter pause is hardly an outage. */
+const SHORT_PAUSE_MS = 1000;
+
+/** `isMachineNamed`: the sentence before it tells of the machine. */
+function describeOutage({ outage, machine }: Analysis, isMachineNamed: boolean): string {
+  const { all, failures } = outage;
+  if (all.length === 0)
+    return failures.count === 0
+      ? 'Writes were never down.'
+      : `Writes were never down, yet ${plural(failures.count, 'write')} failed.`;
+  const totals = outageTotals(all);
+  if (failures.count === 0 && totals.longestMs < SHORT_PAUSE_MS) {
+    const longest = formatDuration(totals.longestMs);
+    return `No write failed. The longest pause between two acknowledged writes was ${longest}.`;
+  }
+  const whileBusy = all.filter((one) => isBusyFor(machine, one));
+  const mostlyBusy = !isMachineNamed && 2 * totalOf(whileBusy) >= totalOf(all);
+  return `Writes were down for ${formatOutages(totals)}${mostlyBusy ? ', on a busy machine' : ''}.`;
+}
+
+function describeReadOutage({ facts, readOutage }: Analysis): string {
+  if (hadNoReaders(facts) || facts.reads.length === 0) return '';
+  if (readOutage.succeeded === 0) return 'No read succeeded.';
+  const failures = facts.reads.filter(({ outcome }) => outcome !== 'ok');
+  const felt = readOutage.all.filter(
+    ({ fromMs, toMs }) =>
+      failures.some(({ t }) => t >= fromMs && t <= toMs) || (toMs - fromMs >= SHORT_PAUSE_MS && !readOutage.mayBeOurs),
+  );
+  return felt.length === 0 ? '' : `Reads were down for ${formatOutages(outageTotals(felt))}.`;
+}
+
+/** A known hazard excuses a route from the checks, but its clients were down all the same. */
+function describeOtherRoutes({ routes }: Analysis): string {
+  const down = routes.filter(({ isOfLoad, outage }) => !isOfLoad && outage.neverEnded).map(({ record }) => record.name);
+  return down.length === 0 ? '' : `Writes never came back on ${formatList(down)}.`;
+}
+
+function describeConsumer({ difference, unfinished, stuck }: Analysis['consumers'][number]): string {
+  const missed = difference?.missed.count ?? 0;
+  if (missed === 0 || unfinished) return '';
+  return `The subscriber ${stuck === null ? '' : 'is stuck and '}misses ${plural(missed, 'row')}.`;
+}
+
+function describeLoss({ clients, facts, ledger, leadership, splitBrain }: Analysis): string {
+  if (!ledger.truth) {
+    const why = leadership.after === null ? 'no node was seen to lead' : `${leadership.after} could not be read`;
+    return `Whether writes were lost is unknown: ${why} at the end.`;
+  }
+  const lost = clients.reduce((sum, client) => sum + (client.lost ?? 0), ledger.counts.lost);
+  // Direct writes of the probes are not in the ledger; stale ones are lost with the old leader's timeline.
+  if (lost === 0 && splitBrain.all.stale.length > 0)
+    return `No write acknowledged ${describeRoute(facts.config)} was lost.`;
+  if (lost === 0) return 'No acknowledged write was lost.';
+  const ofClients = lost - ledger.counts.lost;
+  return `${plural(lost, 'acknowledged write was', 'acknowledged writes were')} lost${ofClients === 0 ? '' : `, ${ofClients} of them by clients`}.`;
+}
+
+function describeLeader(analysis: Analysis): string {
+  const { leadership, rejoin, injections, failovers, facts } = analysis;
+  const { before, after, change, taken } = leadership;
+  if (after === null) {
+    if (!sawLeaderKey(analysis)) return 'Which node leads at the end is unknown.';
+    const last = lastLeader(failovers, before);
+    return facts.aborted ? `The run ended before a node took over from ${last}.` : `No node took over from ${last}.`;
+  }
+  const back = facts.aborted && rejoin.ms === null ? '' : describeRejoin(rejoin);
+  if (before === null) return `${after} leads at the end${back === '' ? '.' : `; ${back}`}`;
+  if (failovers.length > 1) return `${describeSuccession(failovers, after)}${back === '' ? '.' : `; ${back}`}`;
+  if (after !== before) return `${after} took over${back === '' ? '.' : `; ${back}`}`;
+  if (change) return `${change.holder ?? 'Another node'} led for a while, and ${after} leads again.`;
+  if (taken) return `${after} lost the leader key and took it again.`;
+  if (!sawLeaderKey(analysis)) return `Whether ${after} led all the time is unknown${back === '' ? '.' : `; ${back}`}`;
+  const stayed = injections.length === 0 ? `${after} led all the time` : `${after} stayed the leader`;
+  return back === '' ? `${stayed}.` : `${stayed}; ${back}`;
+}
+
+/** With more failovers than this, the headline gives only their number. */
+const MOST_NAMED = 4;
+
+function describeSuccession(failovers: Analysis['failovers'], after: string): string {
+  if (failovers.length > MOST_NAMED) return `There were ${failovers.length} failovers, and ${after} leads`;
+  const leaders = failovers.map(({ leadership }) => leadership.after ?? 'no node');
+  return `${leaders[0] ?? after} took over, then ${leaders.slice(1).join(', then ')}`;
+}
+
+const MEANS = {
+  rewind: 'by pg_rewind',
+  basebackup: 'by a base backup',
+  restart: 'by itself',
+  unknown: 'by unknown means',
+} as const;
+
+function describeRejoin(rejoin: Analysis['rejoin']): string {
+  const { node, means, ms, shutdownMs = 0, healedMs, leads, obstacle } = rejoin;
+  if (node === null || leads) return '';
+  if (ms !== null && means === 'none') return `${node} kept its stream and caught up in ${formatDuration(ms)}.`;
+  if (ms !== null && means !== 'none') {
+    const shutdown = shutdownMs > ms / 2 ? `, ${formatDuration(shutdownMs)} of it for the shutdown of PostgreSQL` : '';
+    const how = rejoin.hadDiverged
+      ? 'had diverged, and came back by pg_rewind or a base backup'
+      : `came back ${MEANS[means]}`;
+    const archive = rejoin.followsArchive ? ' It follows by the archive.' : '';
+    return `${node} ${how} in ${formatDuration(ms)}${shutdown}.${archive}`;
+  }
+  if (means === 'unknown') return `whether ${node} came back is unknown.`;
+  return healedMs === null ? '' : `${node} did not come back${describeObstacle(obstacle)}.`;
+}
+
+function describeSplitBrain({ splitBrain, facts }: Analysis, checks: readonly Check[]): string {
+  const { stale, periods, nodes, witness } = splitBrain.all;
+  if (witness) {
+    const length = describePeriods(periods);
+    const rightful = periods.length > 1 ? 'another leader' : (acknowledgedBy(witness) ?? 'the new leader');
+    const beside = length === '' ? 'after' : 'beside';
+    return (
+      `Split-brain: ${formatList(nodes) || 'a node'} acknowledged ${plural(stale.length, 'stale write')}` +
+      `${length} ${beside} ${rightful}.`
+    );
+  }
+  if (facts.directWrites.length === 0) return '';
+  const isShown = checks.some(({ name, verdict }) => name === 'stale-writes' && verdict !== 'inconclusive');
+  return isShown ? 'No two nodes took writes.' : 'Whether two nodes took writes is unknown.';
+}

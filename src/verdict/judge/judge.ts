@@ -1,0 +1,209 @@
+import { copyOf } from './writes/consumers.js';
+import type { HistoryEvent } from '../../history/events.js';
+import { packagesOfRun } from '../../infra/images/packages.js';
+import type { Scenario } from '../../scenario/file/schema.js';
+import { adviceOf } from './advice.js';
+import { analyse, type Analysis } from './analysis.js';
+import { brokenPartOf } from './cluster/broken-part.js';
+import { runCheck } from './checks/check.js';
+import { CHECKS } from './checks/index.js';
+import { nothingLeftBehind } from './checks/nothing-left-behind.js';
+import { conditionsOf } from './cluster/conditions.js';
+import { neverBegan, phaseStart, type Facts } from './events/facts.js';
+import { harnessLoadOf } from './harness/harness-load.js';
+import { headlineOf } from './headline.js';
+import { countEvidenceOf } from './events/evidence.js';
+import { summaryOf } from './events/injections.js';
+import { totalOf } from './outage/outage.js';
+import { readCountsOf } from './reads/reads.js';
+import { routeOutcomesOf } from './routes/route-outcomes.js';
+import { settingsOf } from './cluster/effective-settings.js';
+import { NO_WRITES } from './writes/ledger.js';
+import type { Check, RunResult } from './run-result.js';
+import { causeOf, mergeVerdicts } from './verdict.js';
+import { sitePromotionsOf } from './failover/sites.js';
+import { dataOptionsOf } from '../../scenario/file/data.js';
+import { lacksStandby } from './outage/no-standby.js';
+import { dataIn } from './rejoin/data.js';
+import { stepsIn } from './events/step-summaries.js';
+import { knownBugsOf } from './cluster/known-bugs.js';
+import { orElse } from './or-else.js';
+import { failoverResult, intervalOf, timingsOf } from './timings.js';
+
+const UNKNOWN_LEADER = { before: null, after: null, timelineBefore: null, timelineAfter: null };
+
+/**
+ * Judges a history against its scenario. Pure: the same history always gives the same result. A bug in one part makes
+ * the checks that need it inconclusive; the other checks stand.
+ */
+export function judge(scenario: Scenario, events: readonly HistoryEvent[]): RunResult {
+  const analysis = analyse(scenario, events);
+  const { facts } = analysis;
+  const checks: Check[] = [];
+  for (const definition of CHECKS) {
+    const check = runCheck(definition, analysis, checks);
+    // Only its leftovers can be held against a run that never began.
+    const isShown = !neverBegan(facts) || (definition === nothingLeftBehind && check?.verdict === 'fail');
+    if (check && isShown) checks.push(check);
+  }
+  const verdict = mergeVerdicts(checks, facts.aborted);
+  const measured = orElse(() => dataIn(analysis), {});
+  return {
+    schemaVersion: 1,
+    scenario: scenario.name,
+    title: scenario.title,
+    act: orElse(() => adviceOf(analysis, verdict, checks), null),
+    tags: scenario.tags,
+    broke: brokenPartOf(scenario),
+    reference: scenario.reference ?? null,
+    hazard: scenario.hazard?.trim() ?? null,
+    seed: facts.start?.seed ?? 0,
+    profile: facts.start?.profile ?? scenario.stack.profile,
+    ...(scenario.stack.replication === undefined ? {} : { replication: scenario.stack.replication }),
+    ...packagesOfRun(scenario.stack),
+    verdict,
+    headline: orElse(() => headlineOf(analysis, verdict, checks), 'The run could not be summed up.'),
+    cause: causeOf(verdict, checks, facts.aborted),
+    interrupted: facts.aborted?.reason === 'interrupted',
+    ...(facts.aborted?.noCluster && { noCluster: facts.aborted.noCluster }),
+    startedAt: facts.start?.startedAt ?? '',
+    durationMs: facts.endMs,
+    versions: facts.start?.versions ?? { patroni: '', postgresql: '', etcd: '', haproxy: '' },
+    ...(facts.start?.host ? { host: facts.start.host } : {}),
+    ...routeIn(facts),
+    ...orElse(() => routesIn(analysis), {}),
+    ...orElse(() => clientsIn(analysis), {}),
+    ...orElse(() => (analysis.unanswered ? { unanswered: analysis.unanswered } : {}), {}),
+    knownBugs: orElse(() => knownBugsOf(analysis, checks), []),
+    ...(scenario.stack.file === undefined ? {} : { stackFile: scenario.stack.file }),
+    ...(scenario.stack.project === undefined ? {} : { projectOptions: scenario.stack.project.options }),
+    ...(scenario.stack.changes === undefined ? {} : { changes: scenario.stack.changes }),
+    settings: settingsOf(facts.config),
+    conditions: conditionsOf(scenario, { ...facts, ...measured }),
+    ...measured,
+    ...dataOptionsOf(scenario.stack),
+    faults: orElse(() => analysis.injections.filter(({ command }) => !command).map(summaryOf), []),
+    ...stepsIn(facts.steps),
+    leader: orElse(() => leaderOf(analysis), UNKNOWN_LEADER),
+    timings: timingsOf(analysis),
+    failovers: orElse(() => analysis.failovers.map((one) => failoverResult(analysis, one)), []),
+    writes: orElse(() => writesOf(analysis), NO_WRITES),
+    ...(facts.sites.length === 0 ? {} : { sitePromotions: orElse(() => sitePromotionsOf(analysis), []) }),
+    reads: readCountsOf(facts),
+    ...orElse(() => consumersIn(analysis), {}),
+    splitBrain: orElse(() => splitBrainResult(analysis), {
+      staleWrites: 0,
+      routedStaleWrites: 0,
+      dualWritableMs: 0,
+      nodes: [],
+    }),
+    misroutes: orElse(() => misroutesResult(analysis), { writeSessionsOnReplica: 0, readSessionsOnPrimary: 0 }),
+    rejoin: orElse(() => rejoinResult(analysis), { node: null, means: 'none', ms: null, evidence: [] }),
+    checks,
+    ...orElse<Pick<RunResult, 'evidence'>>(() => ({ evidence: countEvidenceOf(analysis) }), {}),
+    harness: harnessOf(analysis),
+  };
+}
+
+function routeIn({ config }: Facts): Pick<RunResult, 'route'> {
+  if (!config?.route) return {};
+  const { name, router, write, read } = config.route;
+  return { route: { name, router, write, read } };
+}
+
+function routesIn({ routes }: Analysis): Pick<RunResult, 'routes'> {
+  return routes.length === 0 ? {} : { routes: routeOutcomesOf(routes) };
+}
+
+function clientsIn({ clients, scenario: { clientsOption } }: Analysis): Pick<RunResult, 'clients' | 'clientsOption'> {
+  return { ...(clients.length === 0 ? {} : { clients: [...clients] }), ...(clientsOption ? { clientsOption } : {}) };
+}
+
+function consumersIn({ consumers }: Analysis): Pick<RunResult, 'consumers'> {
+  return consumers.length === 0 ? {} : { consumers: consumers.map(copyOf) };
+}
+
+function writesOf({ ledger, cancelled }: Analysis): RunResult['writes'] {
+  return { ...ledger.counts, ...(cancelled && { cancelled }) };
+}
+
+function leaderOf({ leadership }: Analysis): RunResult['leader'] {
+  const { before, after, timelineBefore, timelineAfter } = leadership;
+  return { before, after, timelineBefore, timelineAfter };
+}
+
+function splitBrainResult({ splitBrain }: Analysis): RunResult['splitBrain'] {
+  const { stale, periods, nodes } = splitBrain.all;
+  return {
+    staleWrites: stale.length,
+    routedStaleWrites: splitBrain.routedStale.length,
+    dualWritableMs: totalOf(periods),
+    nodes,
+  };
+}
+
+function misroutesResult({ misroutes }: Analysis): RunResult['misroutes'] {
+  return { writeSessionsOnReplica: misroutes.writes.length, readSessionsOnPrimary: misroutes.readsOnPrimary };
+}
+
+function rejoinResult(analysis: Analysis): RunResult['rejoin'] {
+  const { node, means, ms, shutdownMs, obstacle, evidence, hadDiverged, followsArchive } = analysis.rejoin;
+  return {
+    node,
+    means,
+    ms,
+    ...(shutdownMs === undefined ? {} : { shutdownMs }),
+    ...(hadDiverged && { hadDiverged }),
+    ...(followsArchive && { followsArchive }),
+    ...(obstacle ? { reason: obstacle.reason } : {}),
+    ...(lacksStandby(analysis) && { lacksStandby: true }),
+    evidence,
+  };
+}
+
+function harnessOf({ facts, scenario, machine }: Analysis): RunResult['harness'] {
+  const phasesMs: RunResult['harness']['phasesMs'] = {};
+  facts.phases.forEach((phase, index) => {
+    phasesMs[phase.phase] = (phasesMs[phase.phase] ?? 0) + (facts.phases[index + 1]?.t ?? facts.endMs) - phase.t;
+  });
+  return {
+    maxLoopDelayMs: facts.loopDelays.reduce((max, delay) => Math.max(max, delay.maxMs), 0),
+    gaps: facts.gaps.length,
+    overheadMs: overheadOf(facts, phasesMs, scenario),
+    skippedAttempts: [...facts.skippedWrites, ...facts.skippedReads].reduce((sum, skip) => sum + skip.count, 0),
+    phasesMs,
+    ...connectionsOf({ facts, scenario }),
+    ...(facts.start?.aheadMs === undefined ? {} : { aheadMs: facts.start.aheadMs }),
+    ...machineOf(machine),
+  };
+}
+
+/** The harness's own connections, and its sessions at a server. */
+function connectionsOf(analysis: Pick<Analysis, 'facts' | 'scenario'>): Pick<RunResult['harness'], 'connections'> {
+  const load = harnessLoadOf(analysis);
+  if (!load) return {};
+  const { held, newPerSecond, serverSessions } = load;
+  return { connections: { held, newPerSecond, serverSessions } };
+}
+
+function machineOf({ measured, spells, saturatedMs, measuredMs, worst }: Analysis['machine']) {
+  if (!measured) return {};
+  const intervals = spells.flatMap((spell) => intervalOf(spell) ?? []);
+  return { machine: { measuredMs, saturatedMs, spells: intervals, ...worst } };
+}
+
+/** The default of a scenario's `after` (scenario/file/schema.ts). */
+const USUAL_AFTER_MS = 1000;
+
+/**
+ * The cost that every run has, in ms: all time but the faults, the recovery from them and what the scenario watches (in
+ * a bootstrap scenario, also the bring-up).
+ */
+function overheadOf(facts: Facts, phasesMs: RunResult['harness']['phasesMs'], { after, expect }: Scenario): number {
+  const recover = phaseStart(facts.phases, 'recover');
+  const recovered = facts.waits.findLast(({ what }) => what === 'recovered')?.t;
+  const recoveryMs = recover === undefined || recovered === undefined ? 0 : Math.max(0, recovered - recover);
+  const watchedMs = recovered === undefined ? 0 : after.ms - USUAL_AFTER_MS;
+  const makingMs = expect.bootstrap === undefined ? 0 : (phasesMs['bring-up'] ?? 0);
+  return facts.endMs - makingMs - (phasesMs['faults'] ?? 0) - recoveryMs - Math.max(0, watchedMs);
+}

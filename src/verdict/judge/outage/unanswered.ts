@@ -1,0 +1,133 @@
+import type { FoundBug } from '../../../cluster/components/known-bugs/find.js';
+import { FROZEN_CONNECTIONS } from '../../../cluster/components/known-bugs/table.js';
+import { routerModelOf } from '../../../cluster/components/router-models.js';
+import { formatDuration } from '../../../core/units.js';
+import type { ConnectAttempt, EffectiveConfig, ProxyServer, UntimedConnect } from '../../../history/events.js';
+import { configOn, isProxyOf, routeOf } from '../../../history/route.js';
+import type { Analysis } from '../analysis.js';
+import { formatList, plural } from '../checks/check.js';
+import type { Facts } from '../events/facts.js';
+import { grouped } from '../events/grouped.js';
+import { bugsInForce } from '../cluster/software.js';
+
+/** What became of the connections without a timeout that were begun during outages. */
+export interface Unanswered {
+  tried: number;
+  /** Those that were neither answered nor closed, although later ones on their route had long got through. */
+  hung: number;
+  /** `bug`: the known bug that explains them. */
+  places: { route: string; where: string; hung: number; bug?: string }[];
+  /** The sentence of the headline; empty if none hung. */
+  text: string;
+  /** The known bug, if it explains all. */
+  bug?: string;
+  evidence: number[];
+}
+
+/** After the recovery, TCP and the proxy may take this long for their next attempt. */
+const RETRY_MS = 5000;
+/** HAProxy ends the sessions of a server at once when it marks that down. */
+const SHUTDOWN_MS = 1000;
+/** How far the time of a line in HAProxy's log may be off. */
+const LOG_ERROR_MS = 100;
+/** With more places than this, the sentence gives their number. */
+const MOST_NAMED = 3;
+
+type Attempt = Pick<ConnectAttempt, 'startMs' | 't'> & Pick<UntimedConnect, 'port' | 'route'>;
+
+interface Freeze {
+  found: FoundBug;
+  markedDown: ProxyServer;
+}
+
+/** Undefined for a route that had no load, whose settings are not recorded. */
+function configOf({ config }: Facts, route: string | undefined): EffectiveConfig | undefined {
+  if (!config || route === undefined || route === routeOf(config).name) return config ?? undefined;
+  const extra = config.routes?.find(({ name }) => name === route);
+  return extra && configOn(config, extra);
+}
+
+/** The evidence that HAProxy froze an attempt: it outlived the shutdown of a server that was up when it began. */
+export function freezeOf({ startMs, t, port, route }: Attempt, analysis: Analysis): Freeze | undefined {
+  const { facts } = analysis;
+  const config = configOf(facts, route);
+  const found = config && bugsInForce(analysis, config).find(({ bug }) => bug === FROZEN_CONNECTIONS);
+  if (!found) return undefined;
+  // Reads may go to the servers for writes: in a file with one port, or as a fallback.
+  const changes = facts.proxyServers.filter(
+    (one) => (port === 'read' || one.backend === 'postgres_rw') && isProxyOf(one.proxy, routeOf(config)),
+  );
+  const wasUp = ({ proxy, backend, server }: ProxyServer): boolean =>
+    [startMs - LOG_ERROR_MS, startMs + LOG_ERROR_MS].some(
+      (ms) =>
+        changes.findLast((one) => one.t < ms && one.proxy === proxy && one.backend === backend && one.server === server)
+          ?.up,
+    );
+  const markedDown = changes.find(
+    (one) => !one.up && one.t >= startMs - LOG_ERROR_MS && one.t <= t - SHUTDOWN_MS && wasUp(one),
+  );
+  // A fault on the proxy itself silences connections too, but not for long after its heal.
+  const isProxyHit = analysis.injections.some(
+    ({ node, beganMs, healing }) =>
+      node === markedDown?.proxy && beganMs <= markedDown.t && (healing?.t ?? Infinity) > t - RETRY_MS,
+  );
+  return markedDown && !isProxyHit ? { found, markedDown } : undefined;
+}
+
+interface Hang {
+  id: number;
+  route: string;
+  where: string;
+  afterMs: number;
+  freeze: Freeze | undefined;
+}
+
+function hangOf(attempt: UntimedConnect, analysis: Analysis): Hang | undefined {
+  const { id, startMs, t, port, route } = attempt;
+  const { facts } = analysis;
+  const config = configOf(facts, route);
+  const load = facts.extraRoutes.find(({ record }) => record.name === route) ?? facts;
+  const freeze = freezeOf(attempt, analysis);
+  const sinceMs = freeze?.markedDown.t ?? startMs;
+  const back = (port === 'write' ? load.acks : load.reads).find((one) => one.outcome === 'ok' && one.startMs > sinceMs);
+  if (!config || !back || t - back.t < (freeze ? 0 : RETRY_MS)) return undefined;
+  const [record, router] = [routeOf(config), routerModelOf(config)];
+  const where = `${route === undefined ? router.title : `route ${route}`} (${router.describeEndpoint(record[port])})`;
+  return { id, route: record.name, where, afterMs: t - back.t, freeze };
+}
+
+/** Null where none was tried: in a run without an outage, through a list of hosts, and in older histories. */
+export function unansweredOf(analysis: Analysis): Unanswered | null {
+  const { untimed } = analysis.facts;
+  if (untimed.length === 0) return null;
+  const hangs = untimed.flatMap((one) => (one.outcome === 'unanswered' ? (hangOf(one, analysis) ?? []) : []));
+  const bugOf = (some: readonly Hang[]): Pick<Unanswered, 'bug'> =>
+    some.length > 0 && some.every(({ freeze }) => freeze) ? { bug: FROZEN_CONNECTIONS.id } : {};
+  const places = [...grouped(hangs, ({ where }) => where)].map(([where, some]) => ({
+    route: some[0]?.route ?? '',
+    where,
+    hung: some.length,
+    ...bugOf(some),
+  }));
+  return {
+    tried: untimed.length,
+    hung: hangs.length,
+    places,
+    text: hangs.length === 0 ? '' : describeHangs(hangs, places),
+    ...bugOf(hangs),
+    evidence: [...new Set(hangs.flatMap(({ id, freeze }) => (freeze ? [freeze.markedDown.id, id] : id)))],
+  };
+}
+
+function describeHangs(hangs: readonly Hang[], places: Unanswered['places']): string {
+  const where = places.length > MOST_NAMED ? `${places.length} ports` : formatList(places.map((place) => place.where));
+  const after = formatDuration(Math.min(...hangs.map(({ afterMs }) => afterMs)));
+  const frozen = hangs.flatMap(({ freeze }) => freeze ?? []);
+  const share = frozen.length < hangs.length ? `${frozen.length} of them ` : '';
+  const why = frozen[0] ? `${share}by ${describeFreeze(frozen[0])}` : 'for an unknown reason';
+  return `${plural(hangs.length, 'connection')} without a timeout still hung at ${where} ${after} after the recovery, ${why}.`;
+}
+
+export function describeFreeze({ found: { release, presence } }: Freeze): string {
+  return `${presence === 'present' ? '' : 'what looks like '}a known bug of HAProxy ${release}`;
+}

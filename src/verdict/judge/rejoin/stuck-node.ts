@@ -1,0 +1,102 @@
+import type { LogLine, LogTag } from '../../../history/events.js';
+import type { Facts } from '../events/facts.js';
+import { wouldLogRepair } from './rejoin-means.js';
+import type { Recovery } from './rejoin.js';
+
+/** What keeps a node from following its leader. */
+export interface Obstacle {
+  /** A clause: "the leader has removed the WAL that it needs". */
+  reason: string;
+  evidence: number[];
+  /** The node ran into it again and again, and Patroni did nothing about it: waiting does not help. */
+  isLasting: boolean;
+}
+
+const REASONS: Partial<Record<LogTag, string>> = {
+  'wal-removed': 'the leader has removed the WAL that it needs',
+  'timeline-forked': "its WAL has diverged from the leader's",
+  'wal-ahead': "it has written WAL of its own on the leader's timeline",
+  'data-unusable': 'its data directory is incomplete or belongs to another cluster',
+  'data-damaged': 'its data is damaged',
+  'slot-missing': 'its replication slot does not exist on the leader',
+};
+const REPAIRS: readonly LogTag[] = ['rewind-start', 'basebackup-start'];
+const REPAIRED: readonly LogTag[] = ['rewind-done', 'basebackup-done'];
+
+/** Two attempts of a standby, 5 s apart (wal_retrieve_retry_interval). */
+const RETRIES_MS = 10_000;
+/** How long a node that logs no obstacle is given; the default of `rejoin.within`. */
+const WATCHED_MS = 60_000;
+
+/** The time in which Patroni and PostgreSQL each try twice. */
+function twoAttemptsMs({ config }: Facts): number {
+  return 2 * (config?.patroni.loopWaitMs ?? 0) + RETRIES_MS;
+}
+
+/** Why a node that is known not to follow does not, by what was seen of it since `fromMs`; null: nothing tells. */
+export function obstacleOf(facts: Facts, node: string, fromMs: number): Obstacle | null {
+  const own = facts.logs.filter((log) => log.node === node && log.t >= fromMs);
+  const logs = own.slice(own.findLastIndex(({ tag }) => REPAIRED.includes(tag)) + 1);
+  const last = logs.findLast(({ tag }) => tag in REASONS);
+  // An obstacle is logged with every attempt. One that no longer is has gone.
+  if (!last || last.t < facts.load.toMs - twoAttemptsMs(facts)) return unloggedObstacle(facts, node, logs);
+  const isLogged = wouldLogRepair(facts, node, { fromMs, toMs: facts.load.toMs });
+  const repairMs = logs.findLast(({ tag }) => REPAIRS.includes(tag))?.t ?? 0;
+  const first = logs.find(({ tag, t }) => tag === last.tag && t > repairMs) ?? last;
+  return {
+    reason: `${REASONS[last.tag] ?? ''}${last.tag === 'timeline-forked' ? describeRewind(own, isLogged) : ''}`,
+    evidence: [...new Set([first.id, last.id])],
+    isLasting: last.t - first.t >= twoAttemptsMs(facts),
+  };
+}
+
+/** The obstacle of a node since the first fault, if waiting does not help against it. */
+export function lastingObstacleOf(facts: Facts, node: string): Obstacle | null {
+  const obstacle = obstacleOf(facts, node, facts.firstFaultMs ?? 0);
+  return obstacle?.isLasting ? obstacle : null;
+}
+
+function describeRewind(logs: readonly LogLine[], isLogged: boolean): string {
+  if (logs.some(({ tag }) => tag === 'rewind-failed')) return ', and pg_rewind failed';
+  if (!isLogged || logs.some(({ tag }) => tag === 'rewind-start')) return '';
+  return ', and Patroni did not run pg_rewind (see use_pg_rewind)';
+}
+
+/** For `watch`, which reads no logs, and for a PostgreSQL that logs to files. */
+function unloggedObstacle({ members, acks }: Facts, node: string, logs: readonly LogLine[]): Obstacle | null {
+  const found = (reason: string, id: number): Obstacle => ({ reason, evidence: [id], isLasting: false });
+  const failed = logs.findLast(({ tag }) => tag === 'rewind-failed');
+  if (failed) return found('pg_rewind failed', failed.id);
+  const last = members.findLast((member) => member.node === node);
+  if (!last) return null;
+  const { id, reachable, state = 'running', timeline = Infinity } = last;
+  if (!reachable) return found('its Patroni does not answer', id);
+  if (state !== 'running') return found(`Patroni reports it as "${state}"`, id);
+  if (last.followsArchive) return null;
+  if (last.replicationState === 'in archive recovery') return found('it reads the archive and does not stream', id);
+  const current = acks.at(-1)?.timeline ?? 0;
+  return timeline < current ? found(`it stayed on timeline ${timeline}, and the leader is on ${current}`, id) : null;
+}
+
+/** Whether the node was watched for long enough to say that it does not come back by itself. */
+export function staysOut(facts: Facts, { node, healedMs, streaming, leads, obstacle }: Recovery): boolean {
+  if (node === null || healedMs === null || streaming || leads) return false;
+  const { toMs } = facts.load;
+  // Patroni logs a repair in every cycle while it is in progress.
+  const isInRepair = facts.logs.some(
+    (log) => log.node === node && REPAIRS.includes(log.tag) && log.t > toMs - twoAttemptsMs(facts),
+  );
+  return obstacle?.isLasting === true || (!isInRepair && toMs - readyMs(facts, node, healedMs) >= WATCHED_MS);
+}
+
+/** A shutdown from before the heal can take a minute (docs/findings.md#slow-rejoin). The node's time begins after it. */
+function readyMs({ members }: Facts, node: string, healedMs: number): number {
+  const own = members.filter((member) => member.node === node && member.reachable);
+  if (own.findLast(({ t }) => t <= healedMs)?.state !== 'stopping') return healedMs;
+  return own.find(({ t, state }) => t > healedMs && state !== 'stopping')?.t ?? Infinity;
+}
+
+/** ": the leader has removed the WAL that it needs"; empty without an obstacle. */
+export function describeObstacle(obstacle: Obstacle | null): string {
+  return obstacle ? `: ${obstacle.reason}` : '';
+}

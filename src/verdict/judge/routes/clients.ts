@@ -1,0 +1,159 @@
+import { clientOutages, type ClientOutage } from '../../../scenario/clients/outages.js';
+import { NumberRanges } from '../../../core/number-ranges.js';
+import { formatDuration } from '../../../core/units.js';
+import { traitsOf } from '../../../scenario/faults/registry.js';
+import type { ClientStart, ClientWrite } from '../../../history/client.js';
+import type { Analysis } from '../analysis.js';
+import { plural } from '../checks/check.js';
+import { grouped } from '../events/grouped.js';
+import { totalOf } from '../outage/outage.js';
+import type { Interval } from '../run-result.js';
+import { causeOfLag, suspectOfLag, type ClientCause } from './client-cause.js';
+
+/** What one client with a real driver went through, from the first fault on. */
+export interface ClientOutcome extends Pick<ClientStart, 'route' | 'settings'> {
+  name: string;
+  /** The driver and its version, as the client named them. */
+  driver: string | null;
+  /** `unknown`: it had not written before the fault, or the run was broken off. */
+  state: 'recovered' | 'not-recovered' | 'broken' | 'unknown';
+  outages: ClientOutage[];
+  /** All of them together; a lower bound unless it has recovered. */
+  outageMs: number;
+  /** The parts of its outages in which the harness's own load could write. */
+  excess: Interval[];
+  excessMs: number;
+  /** For a client that has not recovered, or was more than 10 s behind the cluster. */
+  cause?: ClientCause;
+  /** A known bug that held it up for any time, or may have. */
+  suspectedBug?: string;
+  /** It was still down when a fault was healed that the cluster had got over. A lasting fault may cost it more. */
+  outlastedFault: boolean;
+  acknowledged: number;
+  errors: number;
+  /** The most frequent error. */
+  usualError: string | null;
+  longestHangMs: number;
+  /** Writes of which the client cannot know whether they were committed. */
+  inDoubt: number;
+  /** Null where the final leader could not be read. */
+  lost: number | null;
+  doubled: number | null;
+  /** How it broke, as the rest of a sentence. */
+  problem?: string;
+  lastLines?: string[];
+  evidence: number[];
+}
+
+/** A younger request was only cut off by the end of the run. */
+const HUNG_MS = 1000;
+/** A client that is down for less than this beyond the cluster may simply be reconnecting. */
+const RECONNECT_MS = 2000;
+/** Longer than any recommended timeout. */
+const STUCK_MS = 10_000;
+const WORST_FIRST: readonly ClientOutcome['state'][] = ['broken', 'not-recovered', 'recovered', 'unknown'];
+
+/** The clients of a run, the worst first. */
+export function clientOutcomesOf(analysis: Analysis): ClientOutcome[] {
+  const { starts, writes } = analysis.facts.clients;
+  const byClient = grouped(writes, ({ client }) => client);
+  return starts
+    .map((start) => outcomeOf(start, byClient.get(start.client) ?? [], analysis))
+    .sort((a, b) => WORST_FIRST.indexOf(a.state) - WORST_FIRST.indexOf(b.state) || b.outageMs - a.outageMs);
+}
+
+function outcomeOf(start: ClientStart, writes: ClientWrite[], analysis: Analysis): ClientOutcome {
+  const { facts, outage, ledger } = analysis;
+  const { client: name, route, settings, writer } = start;
+  const ends = facts.clients.ends.filter(({ client }) => client === name);
+  const broken = ends.find(({ problem }) => problem !== undefined);
+  const sinceMs = facts.firstFaultMs ?? facts.load.fromMs;
+  const endMs = ends[0]?.t ?? facts.load.toMs;
+  const acks = writes.filter(({ outcome }) => outcome === 'ok');
+  const outages = clientOutages(writes, sinceMs, endMs);
+  const excess = outages.flatMap((one) => without(one, outage.all));
+  const isKnown = ends.length > 0 && acks.some(({ t }) => t <= sinceMs);
+  const rows = new NumberRanges(ledger.truth?.present?.[writer]);
+  const state = broken ? 'broken' : !isKnown ? 'unknown' : outages.at(-1)?.isOpen ? 'not-recovered' : 'recovered';
+  const isBehind =
+    state === 'recovered' ? totalOf(excess) > STUCK_MS : state === 'not-recovered' && totalOf(excess) > RECONNECT_MS;
+  const connects = facts.clients.connects.filter(({ client }) => client === name);
+  const lag = { route, excess, writes, connects };
+  const cause = isBehind ? causeOfLag(lag, analysis) : undefined;
+  const suspectedBug = suspectOfLag(lag, analysis);
+  return {
+    name,
+    route,
+    settings,
+    driver: ends[0]?.driver ?? null,
+    state,
+    outages,
+    outageMs: totalOf(outages),
+    excess,
+    excessMs: totalOf(excess),
+    ...(cause && { cause }),
+    ...(suspectedBug && { suspectedBug }),
+    outlastedFault: outages.some((one) => outlastsFault(one, writes, analysis)),
+    acknowledged: acks.length,
+    ...failuresOf(writes, { fromMs: sinceMs, toMs: endMs }),
+    lost: ledger.truth && acks.filter(({ seq, localOnly }) => !localOnly && !rows.has(seq)).length,
+    doubled: ledger.truth && (ledger.truth.duplicated ?? []).filter((row) => row.writer === writer).length,
+    ...(broken ? { problem: broken.problem ?? '', lastLines: broken.lastLines ?? [] } : {}),
+    evidence: [(broken ?? ends[0] ?? start).id, ...(cause?.evidence ?? [])],
+  };
+}
+
+/** Whether a heal found the client still down, or hanging, although the cluster took writes. */
+function outlastsFault({ fromMs, toMs }: Interval, writes: ClientWrite[], { injections, outage }: Analysis): boolean {
+  return injections.some(({ step, healing }) => {
+    if (!step || !traitsOf(step).healable || !healing || healing.t <= fromMs || healing.t > toMs) return false;
+    const isClusterBack = outage.all.some((one) => one.toMs > fromMs && one.toMs <= healing.t);
+    const isStuck = writes.some(({ startMs, t }) => startMs <= healing.t - STUCK_MS && t >= healing.t);
+    return (isClusterBack && isStuck) || totalOf(without({ fromMs, toMs: healing.t }, outage.all)) >= RECONNECT_MS;
+  });
+}
+
+type Failures = Pick<ClientOutcome, 'errors' | 'usualError' | 'longestHangMs' | 'inDoubt'>;
+
+function failuresOf(all: readonly ClientWrite[], { fromMs, toMs }: Interval): Failures {
+  const writes = all.filter(({ t, startMs }) => t >= fromMs && (t <= toMs || toMs - startMs >= HUNG_MS));
+  const errors = writes.filter(({ outcome }) => outcome === 'rejected' || outcome === 'indeterminate');
+  const kinds = grouped(errors, ({ code, message = '' }) => `${code} ${message.replace(/\d+/g, '')}`);
+  const [usual] = [...kinds.values()].sort((a, b) => b.length - a.length)[0] ?? [];
+  return {
+    errors: errors.length,
+    usualError: usual ? usual.message?.split('\n')[0] || (usual.code ?? null) : null,
+    longestHangMs: writes.reduce((most, { t, startMs }) => Math.max(most, Math.min(t, toMs) - startMs), 0),
+    inDoubt: writes.filter(({ outcome }) => outcome === 'indeterminate' || outcome === 'unanswered').length,
+  };
+}
+
+/** The parts of an interval outside of `others`, which are in order of time. */
+function without({ fromMs, toMs }: Interval, others: readonly Interval[]): Interval[] {
+  const within = others.filter((other) => other.toMs > fromMs && other.fromMs < toMs);
+  return [fromMs, ...within.map((other) => other.toMs)]
+    .map((startMs, index) => ({ fromMs: startMs, toMs: within[index]?.fromMs ?? toMs }))
+    .filter((part) => part.toMs > part.fromMs);
+}
+
+/** What became of a client, as the rest of a sentence that begins with its name. */
+export function describeClient(client: ClientOutcome): string {
+  const { state, outageMs, excessMs, outlastedFault, problem = '' } = client;
+  if (state === 'broken') return problem;
+  if (state === 'unknown') return 'was not observed from before the fault to the end';
+  if (state === 'not-recovered') return `had not recovered after ${formatDuration(outageMs)}`;
+  if (outageMs === 0) return 'was never down';
+  const heal = outlastedFault ? ', and came back only after the heal' : '';
+  return `was down for ${formatDuration(outageMs)}, ${formatDuration(excessMs)} longer than the cluster${heal}`;
+}
+
+/** The sentences of the headline about clients. */
+export function describeClients(clients: readonly ClientOutcome[]): string {
+  const [worst] = clients;
+  if (!worst || worst.state === 'unknown') return '';
+  const subject = clients.length === 1 ? `The client ${worst.name}` : `The worst client, ${worst.name},`;
+  const isWell = worst.state === 'recovered' && worst.outageMs === 0;
+  const doubled = clients.reduce((sum, client) => sum + (client.doubled ?? 0), 0);
+  const twice = doubled === 0 ? '' : ` Clients doubled ${plural(doubled, 'write')}.`;
+  return (isWell ? 'No client was down.' : `${subject} ${describeClient(worst)}.`) + twice;
+}

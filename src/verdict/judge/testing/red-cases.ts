@@ -1,0 +1,60 @@
+import type { Scenario } from '../../../scenario/file/schema.js';
+import type { CheckVerdict } from '../run-result.js';
+import { leaderKill } from './cases.js';
+import { type HistoryBuilder } from './history.js';
+import { ANSWERS } from './red-answers.js';
+import { LEFTOVERS } from './red-leftovers.js';
+import { ROUTES } from './red-routes.js';
+import { TWO_HOLDERS } from './red-two-holders.js';
+import { SUBSCRIBER } from './red-subscriber.js';
+import { WRITE_OUTAGE } from './red-write-outage.js';
+import { READS } from './red-reads.js';
+import { STALE_READS } from './red-stale-reads.js';
+import { WRITES } from './red-writes.js';
+import { CLUSTER } from './red-cluster.js';
+import { MEASUREMENT } from './red-measurement.js';
+import { MACHINE } from './red-machine.js';
+import { ARCHIVE } from './red-archive.js';
+import { WATCHDOG_RESETS } from './red-watchdog.js';
+import { STEPS } from './red-steps.js';
+import { CLIENTS } from './red-clients.js';
+
+/** A history and what a check has to find in it. */
+export interface RedCase {
+  what: string;
+  scenario?: Scenario;
+  history: () => HistoryBuilder;
+  verdict: CheckVerdict;
+  reason?: RegExp;
+}
+
+/**
+ * By check: histories that it must fail, and histories that it must find inconclusive. The passing cases are whole
+ * runs, in judge.test.ts.
+ */
+export const RED_CASES: Record<string, RedCase[]> = {
+  ...WRITE_OUTAGE,
+  ...READS,
+  ...WRITES,
+  ...CLUSTER,
+  ...MEASUREMENT,
+  ...MACHINE,
+  answers: ANSWERS,
+  steps: STEPS,
+  'nothing-left-behind': LEFTOVERS,
+  'stale-reads': STALE_READS,
+  routes: ROUTES,
+  clients: CLIENTS,
+  'two-holders': TWO_HOLDERS,
+  archive: ARCHIVE,
+  'watchdog-resets': WATCHDOG_RESETS,
+  subscriber: SUBSCRIBER,
+  timings: [
+    {
+      what: 'a route whose bounds cannot be computed',
+      history: () => leaderKill({ config: { route: { name: 'new', router: 'new', write: '5000', read: '5001' } } }),
+      verdict: 'inconclusive',
+      reason: /could not be computed: this version does not know the router new/,
+    },
+  ],
+};

@@ -1,0 +1,45 @@
+import { expect, it } from 'vitest';
+import { hasNoTimings, leftOutBecause, neverCameBack } from '../../commands/campaign/round.js';
+import { runIndex } from '../report/run-index/run-index.js';
+import { totals } from '../report/run-index/totals.js';
+import { analyse, type Analysis } from './analysis.js';
+import { runCheck } from './checks/check.js';
+import { timings } from './checks/timings.js';
+import { judge } from './judge.js';
+import { AT, leaderKill, scenario } from './testing/cases.js';
+import { timingsOf } from './timings.js';
+
+/** The analysis of a killed leader, in which one part crashes. */
+function crashing(part: keyof Analysis): Analysis {
+  return new Proxy(analyse(scenario(), leaderKill().events()), {
+    get: (analysis, name: keyof Analysis) => {
+      if (name === part) throw new Error('a bug');
+      return analysis[name];
+    },
+  });
+}
+
+it('keeps the timings where only their explanation crashes', () => {
+  const analysis = crashing('heldShutdowns');
+  expect(timingsOf(analysis)).toMatchObject({ writeOutageMs: 21_110, writeOutages: { count: 1 }, dominant: null });
+  expect(timingsOf(analysis).milestones.T8?.atMs).toBe(AT.firstAck);
+  expect(runCheck(timings, analysis)).toBeNull();
+});
+
+it.each(['outage', 'readOutage', 'milestones', 'phases'] as const)('is inconclusive where %s crashes', (part) => {
+  expect(runCheck(timings, crashing(part))).toMatchObject({ verdict: 'inconclusive', measured: 'unknown' });
+});
+
+it('counts an unknown outage neither as none nor as endless', () => {
+  const analysis = crashing('outage');
+  const checks = [runCheck(timings, analysis)].filter((check) => check !== null);
+  const result = { ...judge(scenario(), leaderKill().events()), verdict: 'fail' as const, checks };
+  result.timings = timingsOf(analysis);
+  const round = {
+    verdict: result.verdict,
+    writeOutageMs: result.timings.writeOutageMs,
+    leftOut: leftOutBecause(result),
+  };
+  expect([hasNoTimings(round), neverCameBack(round)]).toEqual([true, false]);
+  expect(totals(runIndex([{ path: 'run', hasReport: false, result }]))).toMatchObject({ longest: null, unmeasured: 1 });
+});

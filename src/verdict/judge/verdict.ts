@@ -1,0 +1,75 @@
+import { endedNodeIn, firstLine } from '../../core/errors.js';
+import type { Aborted } from '../../history/events.js';
+import { sentence } from './checks/check.js';
+import type { Check, Verdict } from './run-result.js';
+
+/**
+ * The verdict of a run: fail if any check fails, else inconclusive if any is (Jepsen's merge-valid, with unknown
+ * between). An aborted run judges nothing: what the run did not do would look like what the cluster did not do.
+ */
+export function mergeVerdicts(checks: readonly Check[], aborted: Aborted | null): Verdict {
+  if (aborted) return aborted.reason === 'interrupted' ? 'inconclusive' : aborted.reason;
+  if (checks.some((check) => check.verdict === 'fail')) return 'fail';
+  return checks.length === 0 || checks.some((check) => check.verdict === 'inconclusive') ? 'inconclusive' : 'pass';
+}
+
+/**
+ * The order in which failed checks explain a failed run: the worst come first, and those that other failures follow
+ * from. Each check is here or in DOUBTFUL.
+ */
+const TELLING = [
+  'stale-writes',
+  'routed-split-brain',
+  'lost-writes',
+  'subscriber',
+  'archive',
+  'two-holders',
+  'misroutes',
+  'unexpected-writes',
+  'duplicated-writes',
+  'steps',
+  'answers',
+  'watchdog-resets',
+  'leader',
+  'write-outage',
+  'routes',
+  'clients',
+  'failed-writes',
+  'read-only',
+  'timeline',
+  'bootstrap',
+  'rejoin',
+  'convergence',
+  'read-outage',
+  'stale-reads',
+  'read-routing',
+  'nothing-left-behind',
+];
+/** Checks of the measurement itself: where one of them is inconclusive, a campaign does not use the run's times. */
+export const MEASUREMENT_CHECKS = [
+  'fault-effective',
+  'baseline',
+  'harness-health',
+  'harness-load',
+  'observation',
+  'timings',
+];
+/** The order in which checks explain an inconclusive run: those that others follow from come first. */
+const DOUBTFUL = ['machine', ...MEASUREMENT_CHECKS];
+
+/** The check that best explains that verdict. */
+export function tellingCheck(verdict: 'fail' | 'inconclusive', checks: readonly Check[]): Check | undefined {
+  const order = verdict === 'fail' ? TELLING : DOUBTFUL;
+  const rank = (check: Check): number => (order.includes(check.name) ? order.indexOf(check.name) : order.length);
+  return checks.filter((check) => check.verdict === verdict).sort((a, b) => rank(a) - rank(b))[0];
+}
+
+/** Why the verdict is no pass, in short; null for a pass. Log lines that an error brings along are left out. */
+export function causeOf(verdict: Verdict, checks: readonly Check[], aborted: Aborted | null): string | null {
+  if (aborted) return sentence(endedNodeIn(aborted.message) ?? firstLine(aborted.message));
+  if (verdict !== 'fail' && verdict !== 'inconclusive') return null;
+  const worst = tellingCheck(verdict, checks);
+  if (!worst) return verdict === 'inconclusive' ? 'There was nothing to judge.' : null;
+  if (verdict === 'fail' && worst.reason?.endsWith('.')) return worst.reason;
+  return sentence(worst.reason ?? `${worst.name}: expected ${worst.expected}, measured ${worst.measured}`);
+}

@@ -1,0 +1,40 @@
+import type { Change } from '../../cluster/topology/changes.js';
+import { formatCount } from './format.js';
+
+type Changes = readonly Change[];
+
+/** The differences that can change a result, by what became of them, in the order of the first of each kind. */
+export function groupedChanges(all: Changes): { why: string; lines: Changes }[] {
+  const changes = all.filter(({ routine }) => !routine);
+  const reasons = [...new Set(changes.map(({ why }) => why))];
+  return reasons.map((why) => ({ why, lines: changes.filter((change) => change.why === why) }));
+}
+
+/** One line for all other differences; empty without any. */
+export function formatRoutineChanges(changes: Changes): string {
+  const count = changes.filter(({ routine }) => routine).length;
+  return count === 0 ? '' : `${count} routine, such as addresses, accounts, paths and logging: see the stack file`;
+}
+
+/**
+ * "23 differences from your configuration"; empty: there is none. A compose project that is not ours keeps all of its
+ * configuration: there a run only does not consider some of it.
+ */
+export function countChanges(changes: Changes = [], isUntouched = false): string {
+  if (changes.length === 0) return '';
+  if (isUntouched) return `${formatCount(changes.length, 'line')} of your configuration not considered`;
+  return `${formatCount(changes.length, 'difference')} from your configuration`;
+}
+
+/** All of them for a terminal, grouped by reason. */
+export function formatChanges(changes: Changes = [], isUntouched = false): string {
+  if (changes.length === 0) return '';
+  const width = Math.max(...changes.map(({ at, routine }) => (routine ? 0 : at.length)));
+  const groups = groupedChanges(changes).flatMap(({ why, lines }) => [
+    `  ${why}`,
+    ...lines.map(({ at, was }) => `    ${at.padEnd(width)}  ${was}`),
+  ]);
+  const routine = formatRoutineChanges(changes);
+  if (routine !== '') groups.push(`  ${routine}`);
+  return `${[`${countChanges(changes, isUntouched)}:`, ...groups].join('\n')}\n`;
+}

@@ -1,0 +1,81 @@
+import type { HistoryEvent } from '../../history/events.js';
+import type { RunResult } from '../judge/run-result.js';
+import { conditionsSection } from './conditions.js';
+import { panels } from './document/html.js';
+import { failoverPhases } from './html/failover-phases.js';
+import { cards } from './html/cards.js';
+import { checks } from './html/checks.js';
+import { markup, NOTHING } from './html/escape.js';
+import { files } from './html/files.js';
+import { findings } from './html/findings.js';
+import { head } from './html/head.js';
+import { ledger, splitBrain } from './html/ledger.js';
+import { operations } from './html/operations.js';
+import { panel, type Shown } from './html/parts.js';
+import { routesSection } from './routes-section.js';
+import { settings } from './html/settings-section.js';
+import { story } from './html/story.js';
+import { shell } from './html/shell.js';
+import { evidenceTable, milestonesTable } from './html/tables.js';
+import { shownFailovers } from './shape/failovers.js';
+import { milestonesSeen } from './shape/milestones-and-phases.js';
+import { timeline } from './svg/timeline.js';
+import { hasOnlyCause, VERDICT_LABELS } from './format.js';
+import { dataSection } from './data.js';
+import { clientsSection } from './clients-section.js';
+import { stepsSection } from './steps.js';
+import { otherBugsSection } from './known-bugs.js';
+
+export interface HtmlOptions {
+  /** The command that reproduces the run. */
+  reproduce: string;
+  /** Files next to the page that it may link to: `run.json`, `logs/patroni1.log`. None by default. */
+  beside?: readonly string[];
+}
+
+/** Renders the run as one page, without network or scripts. Its size does not grow with the length of the run. */
+export function renderHtml(result: RunResult, events: readonly HistoryEvent[], options: HtmlOptions): string {
+  const { reproduce, beside = [] } = options;
+  const shown = evidenceOf(result, events);
+  const sections = [
+    clientsSection(result),
+    panel('anatomy', 'Where the time went', failoverPhases(result)),
+    dataSection(result),
+    routesSection(result),
+    panel('timeline', 'Timeline', timeline(result, events)),
+    stepsSection(result),
+    panel('operations', 'Every operation', operations(result, events)),
+    conditionsSection(result),
+    panel('checks', 'Checks', checks(result, shown)),
+    markup`<div class="pair">${[
+      panel('ledger', 'Ledger', ledger(result, shown)),
+      panel('split-brain', 'Split-brain and misroutes', splitBrain(result, shown)),
+    ]}</div>`,
+    panel('milestones', 'Milestones', milestonesTable(result, shown)),
+    panel('story', 'What happened', story(result, events, { beside, shown })),
+    panel('settings', 'Effective settings', settings(result)),
+    otherBugsSection(result),
+    files(beside),
+    shown.size > 0 ? panel('evidence', 'Evidence', evidenceTable(shown)) : NOTHING,
+  ];
+  const body = hasOnlyCause(result) ? files(beside) : [cards(result), findings(result), panels(sections)];
+  return shell(`${VERDICT_LABELS[result.verdict]} ${result.scenario}`, markup`${head(result, reproduce)}${body}`);
+}
+
+/** Maximum number of events shown per check: each takes 0.9 kB with its line of the history. run.json has all. */
+const EVIDENCE_PER_CHECK = 10;
+/** Maximum number of events shown per count, for the same reason. */
+const EVIDENCE_PER_COUNT = 100;
+
+/** The events of the history on which checks, milestones, counts and rejoin are based. */
+function evidenceOf(result: RunResult, events: readonly HistoryEvent[]): Shown {
+  const wanted = new Set([
+    ...result.checks.flatMap((check) => check.evidence.slice(0, EVIDENCE_PER_CHECK)),
+    ...shownFailovers(result).flatMap(({ timings }) => milestonesSeen(timings).map(({ event }) => event)),
+    ...result.rejoin.evidence.slice(0, EVIDENCE_PER_CHECK),
+    ...Object.values<number[]>({ ...result.evidence }).flatMap((ids) => ids.slice(0, EVIDENCE_PER_COUNT)),
+  ]);
+  const found = new Map<number, HistoryEvent>();
+  for (const event of events) if (wanted.has(event.id)) found.set(event.id, event);
+  return found;
+}

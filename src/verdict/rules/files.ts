@@ -1,0 +1,73 @@
+import { valueAt } from '../../cluster/components/patroni/node-config.js';
+import { parseInteger, scalarText, type Mapping } from '../../cluster/components/patroni/values.js';
+import type { Scenario } from '../../scenario/file/schema.js';
+import type { Layout, NodeLayout } from '../../cluster/topology/layout.js';
+import type { Setting } from './edit.js';
+import type { ProxyPort } from './proxy-ports.js';
+import type { Rule, Subject, Warning } from './rule.js';
+
+/** A node's layout, with what the user calls it. */
+export interface FileNode extends Omit<NodeLayout, 'name'> {
+  name: string;
+  label: string;
+  /** The earlier node whose name it has too. */
+  namesake: string | undefined;
+  mayLead: boolean;
+  /** Its own file, with its secrets; undefined where that is not given. */
+  written: Mapping | undefined;
+}
+
+/** What only the files of a cluster tell. */
+export interface Files {
+  stack: Scenario['stack'];
+  layout: Layout;
+  nodes: readonly FileNode[];
+  ports: readonly ProxyPort[];
+  /** The dynamic configuration as the user has it, before any fix; empty where no source has it. */
+  dynamic: Mapping;
+  /** The user's address or account for a stand-in. */
+  names: Readonly<Record<string, string>>;
+  /** "db1.yml:12" */
+  placeOf: (setting: Setting) => string | null;
+}
+
+/** A rule that needs the files, and has one warning at most. */
+export function fileRule(check: (files: Files, subject: Subject) => Warning | undefined): Rule {
+  return (subject) => {
+    const warning = subject.files && check(subject.files, subject);
+    return warning ? [warning] : [];
+  };
+}
+
+/** The setting at a path of a node's layout: `rest.announces`. */
+export function inLayout({ name }: { name: string }, path: string): Setting {
+  return { of: 'layout', path: `nodes.${name}.${path}` };
+}
+
+/** Whether a list of hosts has that of a program. */
+export function covers({ layout }: Files, hosts: readonly string[], program: string): boolean {
+  const beside = layout.sharedHosts?.find((programs) => programs.includes(program)) ?? [program];
+  return hosts.some((host) => host === 'all' || beside.includes(host));
+}
+
+/** A parameter of PostgreSQL as it is in force on a node. */
+export function parameterOf({ stack }: Files, { name }: FileNode, parameter: string): unknown {
+  return stack.local?.[name]?.parameters?.[parameter] ?? stack.postgresql?.[parameter];
+}
+
+/** A key of the user's section `postgresql`, also one that the twin does not take. */
+export function writtenFor({ dynamic }: Files, { written }: FileNode, ...path: string[]): unknown {
+  return valueAt(written, ['postgresql', ...path]) ?? valueAt(dynamic, ['postgresql', ...path]);
+}
+
+/** The user's port of a node's REST API or PostgreSQL. */
+export function listenPortOf({ written }: FileNode, section: 'restapi' | 'postgresql'): string | undefined {
+  return /:(\d+)$/.exec(scalarText(valueAt(written, [section, 'listen'])))?.[1];
+}
+
+/** A node's recovery_min_apply_delay as it is written; undefined: none of a second or more. */
+export function applyDelayOf({ stack }: Files, node: string): string | undefined {
+  const section = stack.local?.[node]?.recovery_conf ?? valueAt(stack.patroni, ['postgresql', 'recovery_conf']);
+  const delay = scalarText(valueAt(section, ['recovery_min_apply_delay'])).replace(/^\d+$/, '$&ms');
+  return (parseInteger(delay, 's') ?? 0) > 0 ? delay : undefined;
+}

@@ -1,0 +1,40 @@
+import { parseBoolean } from '../../../cluster/components/patroni/values.js';
+import { formatNodes } from '../describe.js';
+import { setDynamic } from '../edit.js';
+import { fileRule, parameterOf } from '../files.js';
+import { STAYS_OUT, type Fix, type Rule, type Warning } from '../rule.js';
+
+function switchedOff(parameter: string, warning: Omit<Warning, 'fix'>, advice: Omit<Fix, 'edits'>): Rule {
+  return fileRule((files) => {
+    const nodes = files.nodes.filter((node) => parseBoolean(parameterOf(files, node, parameter)) === false);
+    if (nodes.length === 0) return undefined;
+    return {
+      ...warning,
+      text: `${parameter} is off on ${formatNodes(nodes)}: ${warning.text}`,
+      fix: { edits: [setDynamic(`postgresql.parameters.${parameter}`, 'on')], ...advice },
+    };
+  });
+}
+
+export const noFsync: Rule = switchedOff(
+  'fsync',
+  { about: 'no-fsync', text: 'a loss of power can lose acknowledged writes, and corrupt the database' },
+  {
+    preconditions: ['The disks can flush as often as you commit: `pg_test_fsync` tells.'],
+    cost: 'Commits wait for the disk. Earlier writes are safe only after you run `sync` on each host.',
+  },
+);
+
+export const noFullPageWrites: Rule = switchedOff(
+  'full_page_writes',
+  {
+    about: 'no-full-page-writes',
+    text: 'pg_rewind refuses to run, and on most file systems a loss of power can tear pages',
+    logged: /full_page_writes/,
+    symptoms: STAYS_OUT,
+  },
+  {
+    preconditions: ['The disks, the replicas and the archive can take several times as much WAL.'],
+    cost: 'PostgreSQL logs each page whole, once after each checkpoint. That protects from the next checkpoint on.',
+  },
+);

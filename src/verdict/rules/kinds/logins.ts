@@ -1,0 +1,104 @@
+import { valueAt } from '../../../cluster/components/patroni/node-config.js';
+import { isSince } from '../../../cluster/components/patroni/versions.js';
+import type { Login } from '../../../cluster/topology/layout.js';
+import { formatList, formatNodes, withPlace } from '../describe.js';
+import { byHand, type Edit } from '../edit.js';
+import { covers, fileRule, inLayout, type FileNode, type Files } from '../files.js';
+import { cannotStream, type Rule, type Symptom } from '../rule.js';
+
+const WITHOUT_FAILSAFE: readonly Symptom[] = [
+  { harm: 'outage', drills: ['dcs-lost', 'dcs-member-lost'], lastsUntilHeal: true },
+  { harm: 'failover', drills: ['dcs-lost', 'short-dcs-stall'] },
+];
+
+/** The nodes whose login is not the most common one. */
+function differing(nodes: readonly FileNode[], loginOf: (node: FileNode) => Login | undefined): FileNode[] {
+  const keys = nodes.map((node) => JSON.stringify(loginOf(node) ?? null));
+  const countOf = (key: string): number => keys.filter((one) => one === key).length;
+  const [usual] = keys.toSorted((a, b) => countOf(b) - countOf(a));
+  return nodes.filter((_node, index) => keys[index] !== usual);
+}
+
+export const loginsDiffer: Rule = fileRule((files, subject) => {
+  const wrong = (['superuser', 'replication', 'rewind'] as const).flatMap((role) => {
+    const loginOf = ({ postgres }: FileNode): Login | undefined => postgres?.accounts?.[role];
+    return differing(files.nodes.filter(loginOf), loginOf).map((node) => {
+      const cause = inLayout(node, `postgres.accounts.${role}`);
+      return { cause, text: withPlace(files, `the ${role} account of ${node.label}`, cause) };
+    });
+  });
+  if (!wrong[0]) return undefined;
+  return {
+    about: 'logins-differ',
+    text: `the user or password in ${formatList(wrong.map(({ text }) => text))} differs from the other files: all nodes share the roles that the first leader made, so one of the logins can fail`,
+    cause: wrong[0].cause,
+    logged: /password|role "\w+" does not exist|to start WAL ?sender/i,
+    symptoms: cannotStream(subject),
+    fix: {
+      edits: [byHand('write the same accounts into every file, and reload Patroni')],
+      preconditions: ['You have tried with psql which user and password the leader takes.'],
+      cost: 'Patroni does not change the role. With the wrong password in all files, all replicas lose the leader.',
+    },
+  };
+});
+
+export const restLoginsDiffer: Rule = fileRule((files, { promises }) => {
+  // Patroni calls the others with the login of `ctl`, where it has one (request.py).
+  const callers = files.nodes.filter(({ rest, written }) => rest && !valueAt(written, ['ctl', 'authentication']));
+  const wrong = differing(callers, ({ rest }) => rest?.login);
+  if (!wrong[0]) return undefined;
+  return {
+    about: 'rest-logins-differ',
+    text: `restapi.authentication of ${formatNodes(wrong)} differs from the other files: the nodes refuse each other's calls, so failsafe mode and patronictl fail between them`,
+    cause: { of: 'node', node: wrong[0].name, path: ['restapi', 'authentication'] },
+    symptoms: promises.writesWithoutDcs ? WITHOUT_FAILSAFE : [],
+    fix: {
+      edits: [byHand('write the same restapi.authentication into every file, and send each Patroni a SIGHUP')],
+      preconditions: ['Your scripts that call the API have that login.'],
+      cost: 'The other login stops working.',
+    },
+  };
+});
+
+/**
+ * POST /failsafe ignores allowlist_include_members since 4.0 (#3113). Before, that option alone refused the call,
+ * since the members come from the DCS (api.py, check_access).
+ */
+export const failsafeRefused: Rule = fileRule((files, { configuration: { patroni, version } }) => {
+  const refusedBy = ({ name, rest }: FileNode): FileNode[] => {
+    const list = rest?.allowlist ?? (rest?.allowsMembers && !isSince(version, '4.0') ? [] : ['all']);
+    return files.nodes.filter((one) => one.name !== name && one.mayLead && !covers(files, list, one.name));
+  };
+  const refusing = files.nodes.filter((node) => refusedBy(node).length > 0);
+  const [first] = refusing;
+  if (!patroni.failsafeMode || !first) return undefined;
+  const leaders = files.nodes.filter((node) => refusing.flatMap(refusedBy).includes(node));
+  const members = first.rest?.allowsMembers ? '; allowlist_include_members does not count for that call' : '';
+  return {
+    about: 'failsafe-refused',
+    text: `restapi.allowlist of ${formatNodes(refusing)} refuses the failsafe call of ${formatNodes(leaders)}: without its DCS, such a leader stops taking writes${members}`,
+    cause: inLayout(first, first.rest?.allowlist ? 'rest.allowlist' : 'rest.allowsMembers'),
+    symptoms: WITHOUT_FAILSAFE,
+    fix: {
+      // With the node itself, or patronictl on a node would be admitted by all but its own.
+      edits: refusing.map((node) => {
+        const own = covers(files, node.rest?.allowlist ?? [], node.name) ? [] : [node];
+        return allow(
+          files,
+          node,
+          files.nodes.filter((one) => [...refusedBy(node), ...own].includes(one)),
+        );
+      }),
+      preconditions: ['The nodes call each other from these addresses, and not through NAT.'],
+      cost: 'These hosts may make every call of the API, also a restart or a failover.',
+    },
+  };
+});
+
+function allow({ names }: Files, { name, label, rest }: FileNode, callers: readonly FileNode[]): Edit {
+  const value = callers.flatMap((one) => names[one.name] ?? []);
+  if (value.length < callers.length)
+    return byHand(`add ${formatNodes(callers)} to \`restapi.allowlist\` of ${label}, and send its Patroni a SIGHUP`);
+  const twin = { path: ['rest', 'allowlist'], value: [...callers.map((one) => one.name), ...(rest?.allowlist ?? [])] };
+  return { of: 'node', node: name, path: ['restapi', 'allowlist'], value, inLayout: twin };
+}

@@ -1,0 +1,123 @@
+import { formatBound } from '../../../core/units.js';
+import type { PodLayout } from '../../../cluster/topology/layout.js';
+import { formatNodes } from '../describe.js';
+import { byHand } from '../edit.js';
+import { fileRule, type FileNode, type Files } from '../files.js';
+import type { Rule, Warning } from '../rule.js';
+
+type InPod = FileNode & { pod: PodLayout };
+
+/** Kubernetes' default, and the time that Patroni's own unit gives it. */
+const USUAL_GRACE_MS = 30_000;
+
+const IN_OPERATOR = "You make the change in your operator's resource, if there is one. It overwrites its StatefulSet.";
+const DATA_FIRST =
+  'The data is on persistent volumes by then. Until it is, this change can replace all pods at once, and erase the database.';
+const ROLLS = 'Each pod is replaced once, so the leader changes.';
+
+function inPods({ nodes }: Files, isWanted: (pod: PodLayout) => boolean = () => true): InPod[] {
+  return nodes.filter((node): node is InPod => node.pod !== undefined && isWanted(node.pod));
+}
+
+function fixOf(change: string, cost: string, ...preconditions: string[]): Warning['fix'] {
+  return { edits: [byHand(change)], preconditions: [IN_OPERATOR, ...preconditions], cost };
+}
+
+/** A change of the template would replace the pods faster than each copies the data. */
+function replacing(files: Files): string[] {
+  return inPods(files, ({ losesData }) => losesData).length > 0 ? [DATA_FIRST] : [];
+}
+
+const oneNode: Rule = fileRule((files, { configuration: { patroni } }) => {
+  const pods = inPods(files);
+  const [together = []] = pods
+    .map(({ pod }) => pods.filter((other) => other.pod.node === pod.node))
+    .toSorted((a, b) => b.length - a.length);
+  if (together.length < 2) return undefined;
+  const hasSurvivor = files.nodes.some((node) => node.mayLead && !together.some(({ name }) => name === node.name));
+  const standby = patroni.synchronousMode ? ', and they may be the leader and its synchronous standby' : '';
+  return {
+    about: 'pods-on-one-node',
+    text: `${formatNodes(together)} run on the same node: they fail together${hasSurvivor ? standby : ', and no other pod may lead'}`,
+    rulesOut: hasSurvivor ? undefined : 'rto',
+    fix: fixOf(
+      'give the pods a required `podAntiAffinity` with `topologyKey: kubernetes.io/hostname`',
+      `${ROLLS} A pod for which no node is free stays pending.`,
+      'There is a node for each pod, and their volumes can move there. A pod with a local volume needs a new one, and a copy of the data.',
+      ...replacing(files),
+    ),
+  };
+});
+
+const noBudget: Rule = fileRule((files) => {
+  if (inPods(files, ({ hasBudget }) => !hasBudget).length < 2) return undefined;
+  return {
+    about: 'no-disruption-budget',
+    text: 'no PodDisruptionBudget keeps any member running: when nodes are drained, all pods can be evicted at the same time',
+    fix: fixOf(
+      'give the members one PodDisruptionBudget with `maxUnavailable: 1`',
+      'A drain waits while another member is not ready.',
+      'No other budget selects these pods. If one does, change that one: a pod with two cannot be evicted at all.',
+      'The pods have a readiness probe. Without one, a replica counts as available before it streams.',
+    ),
+  };
+});
+
+const emptyDir: Rule = fileRule((files) => {
+  const pods = inPods(files, ({ losesData }) => losesData);
+  if (pods.length === 0) return undefined;
+  const isAll = pods.length === files.nodes.length;
+  return {
+    about: 'data-on-emptydir',
+    text: `the data directory of ${formatNodes(pods)} is on an emptyDir or another volume that ends with the pod: each deletion or eviction erases it${isAll ? ', and when all pods go, the database is lost' : ''}`,
+    rulesOut: isAll ? 'rpo' : undefined,
+    fix: {
+      edits: [
+        byHand('make a new cluster with a PersistentVolumeClaim, as a standby or from a backup, and move the clients'),
+      ],
+      preconditions: [
+        "You have a fresh backup, and leave these pods' template alone: a change of it replaces them all.",
+      ],
+      cost: 'It takes a copy of all data, and a short outage when the clients move.',
+    },
+  };
+});
+
+/** A leader survives a stall of ttl − loop_wait. A probe that kills it sooner turns the stall into a crash. */
+const liveness: Rule = fileRule((files, { configuration: { patroni } }) => {
+  const neededMs = patroni.ttlMs - patroni.loopWaitMs;
+  const ofPostgres = inPods(files, (pod) => pod.liveness?.needsPostgres === true);
+  const short = inPods(files, (pod) => (pod.liveness?.afterMs ?? Infinity) < neededMs);
+  const pods = ofPostgres.length > 0 ? ofPostgres : short;
+  if (!pods[0]) return undefined;
+  const after = `the liveness probe of ${formatNodes(pods)} kills the container after ${formatBound(pods[0].pod.liveness?.afterMs ?? 0)}`;
+  return {
+    about: 'short-liveness-probe',
+    text:
+      pods === ofPostgres
+        ? `${after} in which PostgreSQL does not serve: a crash recovery, rewind or base backup that takes longer is cut short, and begins again`
+        : `${after}, less than ttl − loop_wait, ${formatBound(neededMs)}: a stall that the leader would survive becomes a restart of PostgreSQL`,
+    fix: fixOf(
+      `let the probe ask Patroni's \`/liveness\`, with a \`periodSeconds\` × \`failureThreshold\` of ${patroni.ttlMs / 1000}`,
+      `${ROLLS} A Patroni that hangs is killed later, and its PostgreSQL can take writes until then.`,
+      ...replacing(files),
+    ),
+  };
+});
+
+const gracePeriod: Rule = fileRule((files) => {
+  const pods = inPods(files, ({ gracePeriodMs }) => gracePeriodMs < USUAL_GRACE_MS);
+  if (!pods[0]) return undefined;
+  return {
+    about: 'short-grace-period',
+    text: `${formatNodes(pods)} get ${formatBound(pods[0].pod.gracePeriodMs)} to stop: if the last checkpoint takes longer, Patroni is killed before it gives up the leader key, and the failover waits for ttl`,
+    fix: fixOf(
+      'set `terminationGracePeriodSeconds: 90`',
+      `${ROLLS} A deletion or a drain can take up to 90 s for each pod.`,
+      'A checkpoint of your leader takes less than 90 s. Switch over before its pod is replaced: it still has the short period.',
+      ...replacing(files),
+    ),
+  };
+});
+
+export const POD_RULES: readonly Rule[] = [emptyDir, oneNode, liveness, gracePeriod, noBudget];

@@ -1,0 +1,101 @@
+import { valueAt } from '../../../cluster/components/patroni/node-config.js';
+import { formatBound } from '../../../core/units.js';
+import { formatList } from '../describe.js';
+import { byHand, setProxy } from '../edit.js';
+import { fileRule, listenPortOf } from '../files.js';
+import { DEAD_END, type ProxyPort, type ProxyServer } from '../proxy-ports.js';
+import { inAnyDrill, LASTING_OUTAGE, type Rule } from '../rule.js';
+
+export const proxyMode: Rule = fileRule(({ ports }) => {
+  const wrong = ports.filter(({ valuesOf }) => valuesOf('mode').includes('http'));
+  if (!wrong[0]) return undefined;
+  return {
+    about: 'proxy-mode',
+    text: `HAProxy's port for ${formatList(wrong.map(({ use }) => `${use}s`))} has mode http: it lets no client of PostgreSQL through`,
+    logged: /speaks HTTP/,
+    symptoms: [...inAnyDrill('no-cluster', 'no-route'), ...(wrong[0].use === 'write' ? [LASTING_OUTAGE] : [])],
+    rulesOut: wrong[0].use === 'write' ? 'rto' : undefined,
+    fix: {
+      edits: wrong.map(({ use }) => setProxy(use, 'mode', 'tcp')),
+      preconditions: ['The section serves only PostgreSQL.'],
+      cost: 'Its rules for HTTP stop working. The health check stays one over HTTP.',
+    },
+  };
+});
+
+const IDLE = { leastMs: 60_000, value: '30m', harm: 'sessions end after that much silence, also during a query' };
+const ANSWER = { leastMs: 100, value: '3s', harm: 'a healthy node that answers a little later counts as dead' };
+const TIMEOUTS = [
+  { option: 'timeout client', ...IDLE },
+  { option: 'timeout server', ...IDLE },
+  { option: 'timeout tunnel', ...IDLE },
+  { option: 'timeout connect', ...ANSWER },
+  { option: 'timeout check', ...ANSWER },
+] as const;
+
+/** Infinity for none, and for minutes or more. HAProxy takes a bare number for milliseconds. */
+function shortTimeMs({ valuesOf }: ProxyPort, option: (typeof TIMEOUTS)[number]['option']): number {
+  if (/client|server/.test(option) && valuesOf('timeout tunnel')[0] !== undefined) return Infinity;
+  const [, amount, unit] = /^(\d+)(m?s)?$/.exec(valuesOf(option)[0] ?? '') ?? [];
+  return Number(amount) * (unit === 's' ? 1000 : 1) || Infinity;
+}
+
+export const shortProxyTimeouts: Rule = fileRule(({ ports }) => {
+  const short = ports
+    .flatMap((port) => TIMEOUTS.map((one) => ({ ...one, use: port.use, ms: shortTimeMs(port, one.option) })))
+    .filter(({ ms, leastMs }) => ms < leastMs);
+  if (short.length === 0) return undefined;
+  return {
+    about: 'short-proxy-timeouts',
+    text: `HAProxy has ${formatList(short.map(({ option, ms }) => `${option} ${formatBound(ms)}`))}: ${formatList(short.map(({ harm }) => harm))}`,
+    fix: {
+      edits: short.map(({ use, option, value }) => setProxy(use, option, value)),
+      preconditions: ['The servers have `on-marked-down shutdown-sessions`, and no client counts on these timeouts.'],
+      cost: 'HAProxy waits that much longer for a client or a node that has vanished.',
+    },
+  };
+});
+
+/** Room for superusers, and for sessions that do not come through this port. */
+const SPARE_CONNECTIONS = 10;
+
+export const proxyMaxconn: Rule = fileRule(({ ports, stack, nodes, dynamic }) => {
+  const most = Number(stack.postgresql?.['max_connections']);
+  const direct = nodes.map((node) => listenPortOf(node, 'postgresql'));
+  const limitOf = ({ valuesOf, maxconn }: ProxyPort): number =>
+    Math.min(maxconn, Math.max(...valuesOf('maxconn').map((value) => Number(value ?? 0))));
+  const wrong = ports.filter(
+    (port) => limitOf(port) > most && port.servers.some(({ written }) => direct.includes(String(written?.port))),
+  );
+  if (!wrong[0] || Object.keys(dynamic).length === 0) return undefined;
+  return {
+    about: 'proxy-maxconn',
+    text: `HAProxy lets ${limitOf(wrong[0])} sessions through to a node, and max_connections is ${most}: when all clients connect again after a failover, PostgreSQL can refuse some`,
+    fix: {
+      edits: wrong.map(({ use }) => setProxy(use, 'maxconn', String(most - SPARE_CONNECTIONS))),
+      preconditions: [`Your pools together need no more than ${most - SPARE_CONNECTIONS} sessions on one node.`],
+      cost: "Further sessions wait in HAProxy's queue until `timeout queue`.",
+    },
+  };
+});
+
+export const checkWithoutTls: Rule = fileRule(({ ports, nodes }) => {
+  const hasTls = nodes.some(({ written }) => valueAt(written, ['restapi', 'certfile']));
+  const isPlain = ({ options }: ProxyServer): boolean =>
+    options.find((one) => /check-ssl$/.test(one)) === 'no-check-ssl';
+  const port = ports.find(({ servers }) => servers.some(isPlain));
+  if (!hasTls || !port) return undefined;
+  return {
+    about: 'check-without-tls',
+    text: `the REST API has TLS, and HAProxy's port for ${port.use}s checks it without: no such server comes up`,
+    cause: port.servers.find(isPlain)?.setting,
+    logged: DEAD_END[port.use],
+    symptoms: inAnyDrill('no-cluster', 'no-route'),
+    rulesOut: port.use === 'write' ? 'rto' : undefined,
+    fix: {
+      edits: [byHand('give the servers `check-ssl` and `ca-file`, and reload HAProxy')],
+      preconditions: ["HAProxy has the API's CA, and a certificate of its own where `verify_client` is required."],
+      cost: 'Each check takes a TLS handshake.',
+    },
+  };
+});

@@ -1,0 +1,112 @@
+import { NO_HTTP_CHECK } from '../../../cluster/components/haproxy/health-check.js';
+import { isPlainServer } from '../../../cluster/components/haproxy/plain-lines.js';
+import { CLOSED_PORT } from '../../../cluster/topology/layout.js';
+import { formatHost, nameOf, withPlace } from '../describe.js';
+import { byHand, type Edit } from '../edit.js';
+import { fileRule, listenPortOf, type FileNode, type Files } from '../files.js';
+import { DEAD_END, type ProxyPort, type ProxyServer } from '../proxy-ports.js';
+import { inAnyDrill, LASTING_OUTAGE, type Rule } from '../rule.js';
+
+function asksRest({ servers, restPort }: ProxyPort): boolean[] {
+  return servers.map(({ check }) => check?.port === restPort);
+}
+
+/** What keeps a server from leading to its node exactly when that node has the role. */
+function describeDefect(files: Files, port: ProxyPort, server: ProxyServer): string | undefined {
+  const { host, check } = server;
+  const name = nameOf(files, host);
+  if (host.startsWith('nobody')) return `${name} is no node`;
+  if (port.servers.find((one) => one.host === host && one.port === server.port) !== server)
+    return `${name} has a second server`;
+  if (server.port === CLOSED_PORT || String(server.port) === port.restPort)
+    return `the server of ${name} has a port that is not PostgreSQL's`;
+  if (server.isDisabled) return `the server of ${name} is disabled`;
+  if (port.check === NO_HTTP_CHECK) return undefined;
+  if (!check) return `the server of ${name} has no check, and is always up`;
+  if (check.host !== host) return `the check of ${name} asks ${nameOf(files, check.host)}`;
+  return check.port === port.restPort ? undefined : `the check of ${name} asks a port that is not Patroni's`;
+}
+
+export function wrongServers(use: ProxyPort['use']): Rule {
+  return fileRule((files, { configuration }) => {
+    const port = files.ports.find((one) => one.use === use);
+    if (!port) return undefined;
+    // A node that may not lead is often kept from all clients on purpose.
+    const needed = files.nodes.filter(
+      ({ mayLead }, index) => mayLead && (use === 'write' || !configuration.nodes[index]?.tags.noloadbalance),
+    );
+    const sound = port.servers.filter((server) => !describeDefect(files, port, server));
+    const wrong = port.servers.filter(
+      (server) => !sound.includes(server) && (!server.isDisabled || needed.some(({ name }) => name === server.host)),
+    );
+    const unserved = needed.filter(({ name }) => !sound.some(({ host }) => host === name));
+    const missing = unserved.filter(({ name }) => !wrong.some(({ host }) => host === name));
+    if (wrong.length + missing.length === 0) return undefined;
+    const parts = [
+      ...wrong.map((server) => withPlace(files, describeDefect(files, port, server) ?? '', server.setting)),
+      ...missing.map(({ label }) => `${label} has no server`),
+    ];
+    const isFatal = use === 'write' && unserved.length > 0;
+    const ofWrites = isFatal ? [...inAnyDrill('misroutes'), LASTING_OUTAGE] : [];
+    return {
+      about: `${use}-servers`,
+      text: `on HAProxy's port for ${use}s, ${parts.join('; ')}${isFatal ? ': writes do not follow every leader' : ''}`,
+      cause: wrong[0]?.setting ?? { of: 'proxy', port: use, option: 'server' },
+      logged: DEAD_END[use],
+      symptoms: [...inAnyDrill('no-route', 'no-cluster'), ...ofWrites],
+      rulesOut: isFatal ? 'rto' : undefined,
+      fix: {
+        edits: repair(files, port, { sound, wrong, unserved }) ?? [
+          byHand(
+            `give each node one enabled server on the port for ${use}s, with a check at its own REST API, and reload HAProxy`,
+          ),
+        ],
+        preconditions: [
+          "HAProxy reaches each node's PostgreSQL and REST API, and pg_hba admits it.",
+          'No node is left out on purpose, and no line that is replaced is for a node whose file you did not give.',
+        ],
+        cost: `Each of these nodes gets ${use}s whenever it passes the check.`,
+      },
+    };
+  });
+}
+
+/** The edits that send the checks of all servers to Patroni; none if they go there. */
+export function checkAtRest(files: Files, port: ProxyPort): Edit[] {
+  if (asksRest(port).every(Boolean)) return [];
+  const [value, other] = new Set(files.nodes.flatMap((node) => listenPortOf(node, 'restapi') ?? []));
+  if (value === undefined || other !== undefined)
+    return [byHand("give each server `check port` with the port of its node's REST API")];
+  return [{ of: 'proxy', port: port.use, option: 'port', value, inTwin: port.restPort }];
+}
+
+/** Gives each unserved node a copy of a sound server, in place of a wrong one. Undefined: the files do not decide it. */
+function repair(
+  files: Files,
+  port: ProxyPort,
+  { sound, wrong, unserved }: { sound: ProxyServer[]; wrong: ProxyServer[]; unserved: FileNode[] },
+): Edit[] | undefined {
+  if (port.check !== NO_HTTP_CHECK && !asksRest(port).includes(true)) return checkAtRest(files, port);
+  const model = sound.find(
+    ({ written, host }) => written && written.host === files.names[host] && !/backup|addr/.test(written.own.join()),
+  );
+  const given = files.nodes.filter(({ written }) => written);
+  const ports = new Set(given.map((node) => [listenPortOf(node, 'restapi'), listenPortOf(node, 'postgresql')].join()));
+  if (!model?.written || ports.size > 1 || wrong.length > unserved.length) return undefined;
+  const spare = wrong.filter(({ host }) => !unserved.some(({ name }) => name === host));
+  const edits: Edit[] = [];
+  let end = port.servers.length;
+  for (const { name, label } of unserved) {
+    const old = wrong.find(({ host }) => host === name) ?? spare.shift();
+    const host = files.names[name];
+    if (host === undefined || (!old && port.servers.some(({ written }) => written?.name === label))) return undefined;
+    const value = [old?.written?.name ?? label, `${formatHost(host)}:${model.written.port}`, ...model.written.own].join(
+      ' ',
+    );
+    if (!isPlainServer(`server ${value}`)) return undefined;
+    const inTwin = [name, `${name}:${model.port}`, ...model.own].join(' ');
+    const index = old ? port.servers.indexOf(old) : end++;
+    edits.push({ of: 'proxy', port: port.use, option: 'server', index, value, inTwin });
+  }
+  return edits;
+}

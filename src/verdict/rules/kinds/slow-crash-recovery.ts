@@ -1,0 +1,26 @@
+import { formatBound } from '../../../core/units.js';
+import { setDynamic } from '../edit.js';
+import type { Rule } from '../rule.js';
+
+export const slowCrashRecovery: Rule = ({ configuration: { patroni }, promises, objectives: { rtoMs = Infinity } }) => {
+  if (patroni.primaryStartTimeoutMs === 0) return [];
+  const loss = promises.keepsWrites ? '' : ' That can lose acknowledged writes, which waiting does not.';
+  return [
+    {
+      about: 'slow-crash-recovery',
+      text:
+        `Patroni waits up to ${formatBound(patroni.primaryStartTimeoutMs)} (primary_start_timeout) for the crash ` +
+        'recovery of the leader, which grows with the WAL since its last checkpoint',
+      isGuess: patroni.primaryStartTimeoutMs <= rtoMs,
+      symptoms: [{ harm: 'outage', drills: ['postgresql-crashes'] }],
+      fix: {
+        edits: [setDynamic('primary_start_timeout', 0)],
+        preconditions: [
+          'A replica that may lead streams without lag.',
+          'Before Patroni 3.0, you write master_start_timeout.',
+        ],
+        cost: `Every crash of PostgreSQL becomes a failover.${loss}`,
+      },
+    },
+  ];
+};

@@ -1,0 +1,94 @@
+import { isSince } from '../../../cluster/components/patroni/versions.js';
+import { formatBound } from '../../../core/units.js';
+import { ENOUGH_RETRY_TIMEOUT_S, type Configuration } from '../../judge/cluster/promises.js';
+import { setDynamic, setProxy, type Edit } from '../edit.js';
+import { FAILOVER_DRILLS, type Fix, type Rule, type Subject } from '../rule.js';
+import { LEAST_LOOP_S, RETRIES_IN_TTL, setTimers, timersOf, withMargin } from '../timers.js';
+import { FAILSAFE_PRECONDITION } from './no-failsafe.js';
+
+/** Patroni runs no shorter ttl, and replicas wait 2 s for the dead leader's answer (docs/findings.md#election-delay). */
+const LEAST_TTL_S = 20;
+const ELECTION_S = 2;
+const LEAST_FAILOVER_MS = (LEAST_TTL_S + ELECTION_S) * 1000;
+
+/** The pause of HAProxy's checks after a fix. */
+const QUICK_CHECK_MS = 1000;
+
+/** Until HAProxy takes in a new leader whose check has just failed, with its pauses cut to `mostMs`. */
+function risingMs({ proxy }: Configuration, mostMs = Infinity): number {
+  if (!proxy) return 0;
+  return Math.min(proxy.downinterMs, mostMs) + Math.max(0, proxy.rwRise - 1) * Math.min(proxy.fastinterMs, mostMs);
+}
+
+export const slowFailover: Rule = (subject) => {
+  const { configuration, promises } = subject;
+  const { rtoMs } = subject.objectives;
+  const { failoverMs, patroni, proxy } = configuration;
+  if (rtoMs === undefined || failoverMs === undefined) return [];
+  const isUnreachable = rtoMs < LEAST_FAILOVER_MS;
+  const pooler = subject.files?.stack.routes?.[0]?.includes('pgbouncer') ? " and PgBouncer's timers" : '';
+  const floor = isUnreachable ? `; no setting keeps it below ${formatBound(LEAST_FAILOVER_MS)}` : '';
+  const rising = risingMs(configuration);
+  const isOfProxy = proxy !== undefined && rising > patroni.ttlMs / 2;
+  const checks = isOfProxy ? ` and ${formatBound(rising)} for HAProxy's checks (rise ${proxy.rwRise})` : '';
+  // A frozen leader's election can take two more loops.
+  const upToMs = failoverMs + 2 * promises.spreadMs;
+  return [
+    {
+      about: 'slow-failover',
+      text: `with ttl ${formatBound(patroni.ttlMs)}${checks}${pooler}, the death of the leader can cost ${Math.ceil(failoverMs / 1000)} s of writes${floor}`,
+      // A pooler with a fixed node follows no failover at all, which has its own rule.
+      isGuess: failoverMs <= rtoMs || subject.files?.layout.poolerHosts !== undefined,
+      cause: isOfProxy ? { of: 'proxy', port: 'write', option: 'downinter' } : { of: 'dynamic', path: ['ttl'] },
+      symptoms: [
+        { harm: 'outage', drills: FAILOVER_DRILLS, lastsUntilHeal: false, upToMs },
+        // A leader that hands over does not wait for its key to expire.
+        { harm: 'outage', drills: ['switchover'], lastsUntilHeal: false, upToMs: upToMs - patroni.ttlMs },
+      ],
+      // The leader dies just after it has renewed its key, and its successor just misses a check.
+      rulesOut: patroni.ttlMs + ELECTION_S * 1000 + rising > rtoMs ? 'rto' : undefined,
+      isUnreachable,
+      fix: quicker(subject, failoverMs - rtoMs),
+    },
+  ];
+};
+
+/**
+ * Shortens the failover by more than one HA loop, or the gain could not be told from chance. Patroni's timers stay where
+ * HAProxy's checks give enough, and retry_timeout never falls below an election in the DCS.
+ */
+function quicker(subject: Subject, excessMs: number): Fix | undefined {
+  const { configuration } = subject;
+  const { patroni, proxy, version, dcsElectionMs = 0 } = configuration;
+  const old = timersOf(patroni);
+  // The shortest ttl needs a retry_timeout that only failsafe mode makes safe.
+  const hasFailsafe = isSince(version, '3.0');
+  const leastRetry = Math.max(hasFailsafe ? 0 : ENOUGH_RETRY_TIMEOUT_S, Math.ceil(dcsElectionMs / 1000));
+  const least = Math.max(LEAST_TTL_S, LEAST_LOOP_S + RETRIES_IN_TTL * leastRetry);
+  const wantedS = Math.max(Math.ceil(excessMs / 1000), 2 * old.loop_wait);
+  const isProxyEnough = risingMs(configuration) - risingMs(configuration, QUICK_CHECK_MS) >= wantedS * 1000;
+  const ttl = isProxyEnough ? old.ttl : Math.max(least, old.ttl - wantedS);
+  const newRetry =
+    ttl < old.ttl ? Math.min(old.retry_timeout, Math.floor((ttl - LEAST_LOOP_S) / RETRIES_IN_TTL)) : old.retry_timeout;
+  const ofPatroni = ttl < old.ttl ? setTimers(subject, withMargin({ ...old, ttl, retry_timeout: newRetry })) : [];
+  const needsFailsafe = ttl < old.ttl && newRetry < ENOUGH_RETRY_TIMEOUT_S && hasFailsafe && !patroni.failsafeMode;
+  const ofProxy: Edit[] = [
+    ...(proxy && proxy.downinterMs > QUICK_CHECK_MS ? [setProxy('write', 'downinter', '1s')] : []),
+    ...(proxy && proxy.fastinterMs > QUICK_CHECK_MS ? [setProxy('write', 'fastinter', '1s')] : []),
+  ];
+  const costs = [
+    ofPatroni.length > 0 && `A leader that cannot reach the DCS for ${newRetry} s may give way.`,
+    ofProxy.length > 0 && 'HAProxy asks Patroni more often, and drops a slow node sooner.',
+  ];
+  const edits = [...ofPatroni, ...(needsFailsafe ? [setDynamic('failsafe_mode', true)] : []), ...ofProxy];
+  return edits.length === 0
+    ? undefined
+    : {
+        edits,
+        preconditions: [
+          `Patroni's logs show no request to the DCS that took ${newRetry} s, and its REST API answers within a second.`,
+          ...(needsFailsafe ? [FAILSAFE_PRECONDITION] : []),
+        ],
+        cost: costs.filter(Boolean).join(' '),
+      };
+}

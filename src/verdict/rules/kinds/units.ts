@@ -1,0 +1,158 @@
+import { formatBound } from '../../../core/units.js';
+import type { Unit } from '../../../cluster/topology/layout.js';
+import { downtimeMs, sparesPostgres, usesWatchdog } from '../../../cluster/topology/twin/unit.js';
+import { formatList, formatNodes } from '../describe.js';
+import { byHand, setUnit, type Edit } from '../edit.js';
+import { fileRule, inLayout, type FileNode, type Files } from '../files.js';
+import { inAnyDrill, type Rule } from '../rule.js';
+
+type Supervised = FileNode & { unit: Unit };
+
+/** From its start until Patroni renews the leader key, with room for a busy host. */
+const START_MS = 5000;
+/** That of Patroni's own unit (extras/startup-scripts/patroni.service). */
+const USUAL_STOP_MS = 30_000;
+
+const NO_OTHER_MANAGER = 'No configuration management would remove the drop-in. Otherwise make the change there.';
+
+function withUnit({ nodes }: Files, isWanted: (node: Supervised) => boolean): Supervised[] {
+  return nodes.filter((node): node is Supervised => node.unit !== undefined).filter(isWanted);
+}
+
+/** "patroni.service on db1 and db2" */
+function formatUnits({ names }: Files, nodes: readonly FileNode[]): string {
+  return `${formatList(nodes.map(({ name }) => names[`${name}.unit`] ?? "Patroni's unit"))} on ${formatNodes(nodes)}`;
+}
+
+/** The key can expire ttl − loop_wait after the kill. A watchdog is in time only with a margin above loop_wait. */
+const noRestart: Rule = fileRule((files, { configuration: { patroni, isStandbyCluster }, promises }) => {
+  const { ttlMs, loopWaitMs } = patroni;
+  const isFenced = ({ watchdog }: FileNode, marginMs: number): boolean =>
+    !!watchdog &&
+    usesWatchdog(watchdog) === true &&
+    (watchdog.safetyMargin === -1 ? ttlMs / 2 : watchdog.safetyMargin * 1000) > marginMs;
+  const isLate = (ms: number): boolean => ms + START_MS > ttlMs - loopWaitMs && ms > 1000;
+  const nodes = withUnit(
+    files,
+    (node) => node.mayLead && sparesPostgres(node.unit) && isLate(downtimeMs(node.unit)) && !isFenced(node, loopWaitMs),
+  );
+  const [first] = nodes;
+  if (!first || isStandbyCluster || files.nodes.filter(({ mayLead }) => mayLead).length < 2) return undefined;
+  const staysDown = ({ unit }: Supervised): boolean => !Number.isFinite(downtimeMs(unit));
+  const settings = nodes.map((node) =>
+    staysDown(node) ? `Restart=${node.unit.restart}` : `RestartSec=${formatBound(node.unit.restartDelayMs)}`,
+  );
+  const isUnfenced = nodes.some((node) => !isFenced(node, -1));
+  const harm = promises.keepsWrites ? 'and the old one serves stale reads' : 'and writes to the old one are lost';
+  return {
+    about: 'unit-no-restart',
+    text: `${formatUnits(files, nodes)} has ${formatList(settings)} and leaves PostgreSQL running: when the leader's Patroni crashes or is killed, a replica is promoted beside it. ${isUnfenced ? 'Without a watchdog there are' : 'Until the watchdog fires there can be'} two primaries, ${harm}`,
+    cause: inLayout(first, staysDown(first) ? 'unit.restart' : 'unit.restartDelayMs'),
+    symptoms: (['split-brain', 'loss'] as const).map((kind) => ({ harm: kind, drills: ['patroni-killed'] })),
+    rulesOut: isUnfenced && !promises.keepsWrites && nodes.some(staysDown) ? 'one-primary' : undefined,
+    fix: {
+      edits: nodes.flatMap((node) => [
+        ...(staysDown(node) ? [setUnit(node, 'Restart', 'on-failure')] : []),
+        ...(isLate(node.unit.restartDelayMs) ? [setUnit(node, 'RestartSec', 1)] : []),
+      ]),
+      preconditions: ['Nothing relies on a crashed Patroni staying down, such as an alert.', NO_OTHER_MANAGER],
+      cost: 'A crash of Patroni shows only in the journal. Against one that hangs, or cannot start again, only a watchdog helps.',
+    },
+  };
+});
+
+const notEnabled: Rule = fileRule((files) => {
+  const nodes = withUnit(files, ({ unit }) => unit.startsAtBoot === false);
+  if (!nodes[0]) return undefined;
+  return {
+    about: 'unit-not-enabled',
+    text: `${formatUnits(files, nodes)} is not enabled: after a reboot the node stays out of the cluster until a person starts Patroni`,
+    cause: inLayout(nodes[0], 'unit.startsAtBoot'),
+    fix: {
+      edits: nodes.map((node) => setUnit(node, 'enabled', true)),
+      preconditions: ['You do not keep it off on purpose, to look at a host before it rejoins.'],
+      cost: 'A former leader rejoins by itself, and a rewind then discards the writes that only it has.',
+    },
+  };
+});
+
+/** `mixed` gets no warning: it signals Patroni alone, and kills only a PostgreSQL that Patroni has left behind. */
+const killsPostgres: Rule = fileRule((files) => {
+  const nodes = withUnit(files, ({ unit }) => unit.killMode === 'control-group');
+  if (!nodes[0]) return undefined;
+  // Without a watchdog, nothing else would end a PostgreSQL that has lost its Patroni.
+  const isFenced = nodes.every(({ watchdog }) => watchdog && usesWatchdog(watchdog));
+  return {
+    about: 'unit-kill-mode',
+    text: `${formatUnits(files, nodes)} has KillMode=control-group: systemd signals all of PostgreSQL's processes whenever Patroni stops or crashes, also in a paused cluster, so the WAL senders can end before the last WAL is sent`,
+    cause: inLayout(nodes[0], 'unit.killMode'),
+    symptoms: isFenced ? [{ harm: 'outage', drills: ['patroni-killed'] }] : [],
+    fix: {
+      edits: nodes.map((node) => setUnit(node, 'KillMode', isFenced ? 'process' : 'mixed')),
+      preconditions: [NO_OTHER_MANAGER],
+      cost: isFenced
+        ? 'PostgreSQL outlives a Patroni that cannot start again, and then only the watchdog fences it.'
+        : 'Unless the node gets a watchdog too, it has `mixed`: systemd still kills a PostgreSQL that Patroni leaves running.',
+    },
+  };
+});
+
+const shortStop: Rule = fileRule((files) => {
+  const nodes = withUnit(files, ({ unit }) => (unit.stopTimeoutMs ?? USUAL_STOP_MS) < USUAL_STOP_MS);
+  if (!nodes[0]) return undefined;
+  const limits = formatList(nodes.map(({ unit }) => formatBound(unit.stopTimeoutMs ?? 0)));
+  return {
+    about: 'unit-stop-timeout',
+    text: `${formatUnits(files, nodes)} gives Patroni ${limits} to stop: if the last checkpoint takes longer, Patroni is killed before it gives up the leader key, and the failover waits for ttl`,
+    cause: inLayout(nodes[0], 'unit.stopTimeoutMs'),
+    fix: {
+      edits: nodes.map((node) => setUnit(node, 'TimeoutStopSec', 90)),
+      preconditions: ['A checkpoint of your leader takes less than 90 s.', NO_OTHER_MANAGER],
+      cost: 'A stop or a reboot can take up to 90 s.',
+    },
+  };
+});
+
+/** Nodes on which no command can make a watchdog device. */
+export function withoutDriver(nodes: readonly FileNode[]): Edit[] {
+  const lacking = nodes.filter(({ watchdog }) => watchdog?.device === 'no-driver');
+  if (lacking.length === 0) return [];
+  const where = formatNodes(lacking);
+  return [byHand(`give ${where} a watchdog device (softdog cannot be loaded there), and run this audit again`)];
+}
+
+/** "on db1 the device is missing" */
+export function describeDevices({ names }: Files, nodes: readonly FileNode[]): string {
+  const denied = nodes.filter(({ watchdog }) => watchdog?.device === 'denied');
+  const missing = nodes.filter((node) => !denied.includes(node));
+  const owner = names[`${denied[0]?.name}.watchdog`];
+  return formatList([
+    ...(missing.length > 0 ? [`there is no device on ${formatNodes(missing)}`] : []),
+    ...(denied.length > 0
+      ? [`Patroni's user cannot open the device on ${formatNodes(denied)}${owner ? ` (${owner})` : ''}`]
+      : []),
+  ]);
+}
+
+/** In the other modes Patroni leads without it, which `no-watchdog` reports. */
+const noDevice: Rule = fileRule((files) => {
+  const able = files.nodes.filter(({ mayLead }) => mayLead);
+  const nodes = able.filter(({ watchdog }) => watchdog?.mode === 'required' && !usesWatchdog(watchdog));
+  if (!nodes[0]) return undefined;
+  const manual = withoutDriver(nodes);
+  return {
+    about: 'watchdog-device',
+    text: `the watchdog is required, but ${describeDevices(files, nodes)}: Patroni does not let such a node lead`,
+    cause: inLayout(nodes[0], 'watchdog'),
+    logged: /cannot activate its watchdog/,
+    symptoms: [...inAnyDrill('no-lead', 'no-cluster'), { harm: 'outage', drills: ['host-dies'], lastsUntilHeal: true }],
+    rulesOut: able.length - nodes.length < 2 ? 'rto' : undefined,
+    fix: {
+      edits: manual.length > 0 ? manual : nodes.map((node) => setUnit(node, 'device', 'usable')),
+      preconditions: ["No other program uses the device, such as systemd's RuntimeWatchdogSec.", NO_OTHER_MANAGER],
+      cost: 'Once the node leads, its host is reset if Patroni hangs.',
+    },
+  };
+});
+
+export const UNIT_RULES: readonly Rule[] = [noRestart, noDevice, killsPostgres, shortStop, notEnabled];

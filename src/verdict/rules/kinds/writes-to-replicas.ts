@@ -1,0 +1,102 @@
+import { NO_HTTP_CHECK, passedBy } from '../../../cluster/components/haproxy/health-check.js';
+import { formatList, nameOf } from '../describe.js';
+import { byHand, setCheck } from '../edit.js';
+import { fileRule } from '../files.js';
+import { DEAD_END } from '../proxy-ports.js';
+import { inAnyDrill, LASTING_OUTAGE, type Fix, type RouteState, type Rule, type Warning } from '../rule.js';
+import { checkAtRest } from './proxy-servers.js';
+
+const PASSING = {
+  all: 'which replicas pass too: they get writes and refuse them',
+  replicas: 'which only replicas pass: they get all writes and refuse them',
+  none: 'which no node passes: no write gets through',
+};
+
+const FOLLOW_LEADER: Fix = {
+  edits: [
+    byHand(
+      'give PgBouncer one host: for a central one a proxy that checks /primary, and behind such a proxy its own node',
+    ),
+  ],
+  preconditions: ['You know whether PgBouncer stands before or behind the proxy, and pg_hba admits its new way.'],
+  cost: 'PgBouncer opens its connections anew, and all of them go to the leader.',
+};
+
+export const writesToReplicas: Rule = ({ live, configuration: { proxy, isStandbyCluster }, files }) => {
+  if (live) return live.routes.flatMap(ofRoute);
+  if (!proxy) return [];
+  const port = files?.ports[0];
+  const check = port?.check ?? proxy.rwCheck;
+  const passing = passedBy(check) ?? 'none';
+  if (passing === 'leader') return [];
+  const asksPatroni = check !== NO_HTTP_CHECK;
+  return [
+    {
+      about: 'writes-to-replicas',
+      text: `the port for writes ${asksPatroni ? `checks ${check}` : 'does not ask Patroni, and checks at most for an answer'}, ${PASSING[passing]}`,
+      logged: DEAD_END.write,
+      symptoms: inAnyDrill('misroutes', 'no-route', 'no-cluster'),
+      rulesOut: 'rto',
+      fix: {
+        edits: [
+          // In a standby cluster, every node answers 503 to /primary.
+          setCheck('write', check, isStandbyCluster ? '/leader' : '/primary', port?.isSent),
+          ...(port && !asksPatroni ? checkAtRest(files, port) : []),
+        ],
+        preconditions: [
+          'This port is meant for writes, and the leader can carry the reads that come through it.',
+          'HAProxy reaches the REST API of every node, with `check-ssl` if that has TLS.',
+        ],
+        cost: 'Reads that came through this port all go to the leader.',
+      },
+    },
+  ];
+};
+
+export const deadReadPort: Rule = fileRule(({ ports }) => {
+  const port = ports.find(({ use, check }) => use === 'read' && passedBy(check) === undefined);
+  if (!port) return undefined;
+  const [, uri = ''] = port.check.split(' ');
+  return {
+    about: 'read-check',
+    text: `the port for reads checks ${port.check}, which no node passes: no read gets through`,
+    logged: DEAD_END.read,
+    symptoms: inAnyDrill('no-route', 'no-cluster'),
+    fix: {
+      edits: [setCheck('read', port.check, passedBy(`GET ${uri}`) ? uri : '/replica', port.isSent)],
+      preconditions: ['This port is meant for reads from replicas.'],
+      cost: 'Its readers may not see the latest writes.',
+    },
+  };
+});
+
+export const poolerFixedNode: Rule = fileRule((files) => {
+  const hosts = files.layout.poolerHosts ?? files.stack.settings.pgbouncerHost?.split(',') ?? [];
+  if (!files.layout.poolerHosts && hosts.length < 2) return undefined;
+  const nodes = formatList(hosts.map((host) => nameOf(files, host)));
+  return {
+    about: 'pooler-fixed-node',
+    text:
+      hosts.length > 1
+        ? `PgBouncer takes ${nodes} in turn, replicas too: they get writes and refuse them`
+        : `a central PgBouncer with this file stays with ${nodes}: its clients cannot write once another node leads`,
+    cause: { of: 'layout', path: 'poolerHosts' },
+    symptoms: [...inAnyDrill('no-route', 'misroutes'), LASTING_OUTAGE],
+    // A single host may be rewritten at a failover, by a callback or by confd.
+    rulesOut: hosts.length > 1 ? 'rto' : undefined,
+    fix: FOLLOW_LEADER,
+  };
+});
+
+function ofRoute({ name, onReplica, onPrimary, pgbouncerHosts }: RouteState): Warning[] {
+  const route = name === null ? 'the route' : `route ${name}`;
+  if (pgbouncerHosts?.includes(',')) {
+    const text = `${route}: PgBouncer has several hosts (host=${pgbouncerHosts}) and takes them in turn, replicas too`;
+    return [{ about: route, text, fix: FOLLOW_LEADER }];
+  }
+  if (onReplica === 0 || onPrimary === 0) return [];
+  const text =
+    `${route} led ${onReplica} of ${onReplica + onPrimary} sessions for writes to a replica: does the proxy's check ` +
+    'ask for /primary, and does PgBouncer have one host only?';
+  return [{ about: route, text }];
+}
