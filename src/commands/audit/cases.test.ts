@@ -165,6 +165,19 @@ describe('the fixes', () => {
     expect(leftOut.map(({ warning }) => warning.about)).toEqual(['not-strict']);
   });
 
+  it('count the election of an etcd on the same hosts to a failover, and make that no longer', async () => {
+    const change = all(timers(30, 10, 10), drop('synchronous_mode'), CASES['etcd-beside-postgres'].change);
+    const { before, leftOut } = await fixed({
+      change,
+      env: 'ETCD_HEARTBEAT_INTERVAL=1000\nETCD_ELECTION_TIMEOUT=5000\n',
+    });
+    expect(before.warnings.find(({ about }) => about === 'slow-failover')).toMatchObject({
+      text: expect.stringContaining('can cost 53 s of writes, 15 s of them if its host also has the leader') as string,
+      fix: { edits: [{ of: 'hand', value: expect.stringContaining('election timeout') as string }] },
+    });
+    expect(leftOut.map(({ warning }) => warning.about)).toEqual(['slow-failover', 'not-strict']);
+  });
+
   it('have the names of Patroni 2 for it', async () => {
     const change = drop('primary_start_timeout|failsafe_mode');
     const { patch, before, edits } = await fixed({ change }, { suite: 'bullseye' });

@@ -89,6 +89,12 @@ export async function configurationOf(input: Input): Promise<Configuration> {
   const nodes = membersAt(topology.services);
   const { haproxy } = config;
   const prediction = { config, dcs: dcs ?? recordedDcs(), writePacingMs: 1000 / LOAD.writesPerSecond };
+  const boundOf = (dcsLeaderLostMs: number | undefined): number =>
+    predict({ ...prediction, mode: 'gone', dcsLeaderLostMs }).outage.maxMs;
+  const hasDcsBeside = stack.layout?.sharedHosts?.some(
+    (programs) => programs.some((one) => one.startsWith('dcs')) && programs.some((one) => nodes.includes(one)),
+  );
+  const failoverMs = boundOf(hasDcsBeside ? 0 : undefined);
   return {
     patroni: config.patroni,
     version,
@@ -104,7 +110,8 @@ export async function configurationOf(input: Input): Promise<Configuration> {
             timeoutServerMs: haproxyTimeMs(settings.haproxyTimeoutServer),
           }
         : undefined,
-    failoverMs: predict({ ...prediction, mode: 'gone' }).outage.maxMs,
+    failoverMs,
+    dcsLeaderMs: Number.isFinite(failoverMs) ? failoverMs - boundOf(undefined) : 0,
     knowsUnits: nodes.some((name) => stack.layout?.nodes[name]?.unit),
     isStandbyCluster: stack.layout?.isStandbyCluster,
     ...writtenIn(stack, nodes, config.patroni.ttlMs),

@@ -110,6 +110,8 @@ export interface Warning {
   fix?: Fix | undefined;
   /** An objective that the settings alone rule out. It is missed also where the user has given it no limit. */
   rulesOut?: 'rto' | 'rpo' | 'one-primary' | undefined;
+  /** The longest outage that it foretells. */
+  outageMs?: number;
   /** No setting reaches that objective. */
   isUnreachable?: boolean;
 }

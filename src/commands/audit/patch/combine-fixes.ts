@@ -84,8 +84,11 @@ async function withFix(before: State, warning: Warning, judge: Judge): Promise<S
     const next = await withFix(state, left, judge);
     if (typeof next !== 'string') state = next;
   }
+  // A refinement is not worth a longer outage than one that is too long already.
+  const isAsBad = (old: Warning, one: Warning): boolean =>
+    Boolean(old.rulesOut ?? !one.rulesOut) && !(warning.isRefinement && (one.outageMs ?? 0) > (old.outageMs ?? 0));
   const isKnown = (one: Warning): boolean =>
-    before.warnings.some((old) => isLike(one)(old) && !old.isGuess && (old.rulesOut || !one.rulesOut));
+    before.warnings.some((old) => isLike(one)(old) && !old.isGuess && isAsBad(old, one));
   for (const caused of state.warnings.filter((one) => !one.isGuess && !one.isRefinement && !isKnown(one))) {
     if (before.made.some(isLike(caused))) return `with it, ${caused.text}`;
     const next = await withFix(state, caused, judge);

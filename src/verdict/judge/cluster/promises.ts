@@ -39,6 +39,8 @@ export interface Configuration {
   proxy?: ConfiguredProxy | undefined;
   /** The judge's upper bound of the write outage when the leader's host dies. */
   failoverMs?: number | undefined;
+  /** The part of it for the case that this host also has the leader of the DCS. */
+  dcsLeaderMs?: number | undefined;
 }
 
 /** What users can count on with a configuration, through any single failure. Undefined: it cannot be told. */

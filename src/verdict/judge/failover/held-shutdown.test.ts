@@ -46,6 +46,11 @@ describe('a shutdown that waits for a WAL sender', () => {
     expect(judged([REQUEST, CHECKPOINTER, released, END]).headline).toContain('the logical slot "cdc"');
   });
 
+  it('is no cause on a leader that is itself away, whose key expires meanwhile', () => {
+    const lines = [REQUEST, CHECKPOINTER, ...timeout('SLOT "patroni3" 0/3000000 TIMELINE 1'), END];
+    expect(judged(lines, 'patroni1').headline).not.toContain('shutdown');
+  });
+
   it('names a frozen node whose heal ends the wait', () => {
     expect(judged([REQUEST, CHECKPOINTER, END], 'patroni3').headline).toContain('waited 19.0 s for patroni3');
   });

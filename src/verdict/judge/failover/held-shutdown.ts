@@ -28,10 +28,19 @@ const TOGETHER_MS = 1000;
  */
 export function heldShutdownsOf(seen: Seen): HeldShutdown[] {
   return shutdownsOf(seen.facts).flatMap((shutdown) => {
+    if (isCutOff(shutdown, seen)) return [];
     const waits = [loggedWait(shutdown, seen.facts), waitForSilenced(shutdown, seen)];
     const isLong = (wait: HeldShutdown): boolean => durationOf(wait) >= Math.max(LEAST_MS, durationOf(shutdown) / 2);
     return waits.find((wait) => wait !== null && isLong(wait)) ?? [];
   });
+}
+
+/** A node that is cut off waits for all its consumers, and nobody waits for it: its key expires meanwhile. */
+function isCutOff({ node, fromMs }: Shutdown, { injections }: Seen): boolean {
+  return injections.some(
+    (one) =>
+      one.node === node && silencesConsumer(one) && one.beganMs <= fromMs && (one.healing?.t ?? Infinity) > fromMs,
+  );
 }
 
 function shutdownsOf({ logs, containers, firstFaultMs, load }: Facts): Shutdown[] {

@@ -1,7 +1,7 @@
 import { isSince } from '../../../cluster/components/patroni/versions.js';
 import { formatBound } from '../../../core/units.js';
 import { ENOUGH_RETRY_TIMEOUT_S, type Configuration } from '../../judge/cluster/promises.js';
-import { setDynamic, setProxy, type Edit } from '../edit.js';
+import { byHand, setDynamic, setProxy, type Edit } from '../edit.js';
 import { FAILOVER_DRILLS, type Fix, type Rule, type Subject } from '../rule.js';
 import { LEAST_LOOP_S, RETRIES_IN_TTL, setTimers, timersOf, withMargin } from '../timers.js';
 import { FAILSAFE_PRECONDITION } from './no-failsafe.js';
@@ -11,6 +11,8 @@ const LEAST_TTL_S = 20;
 const ELECTION_S = 2;
 const LEAST_FAILOVER_MS = (LEAST_TTL_S + ELECTION_S) * 1000;
 
+/** etcd elects after one or two of its timeouts, and adds one more to each lease. No drill forces its leader's death. */
+const LEAST_OF_DCS = 2 / 3;
 /** The pause of HAProxy's checks after a fix. */
 const QUICK_CHECK_MS = 1000;
 
@@ -23,7 +25,7 @@ function risingMs({ proxy }: Configuration, mostMs = Infinity): number {
 export const slowFailover: Rule = (subject) => {
   const { configuration, promises } = subject;
   const { rtoMs } = subject.objectives;
-  const { failoverMs, patroni, proxy } = configuration;
+  const { failoverMs, dcsLeaderMs = 0, patroni, proxy } = configuration;
   if (rtoMs === undefined || failoverMs === undefined) return [];
   const isUnreachable = rtoMs < LEAST_FAILOVER_MS;
   const pooler = subject.files?.stack.routes?.[0]?.includes('pgbouncer') ? " and PgBouncer's timers" : '';
@@ -31,26 +33,39 @@ export const slowFailover: Rule = (subject) => {
   const rising = risingMs(configuration);
   const isOfProxy = proxy !== undefined && rising > patroni.ttlMs / 2;
   const checks = isOfProxy ? ` and ${formatBound(rising)} for HAProxy's checks (rise ${proxy.rwRise})` : '';
-  // A frozen leader's election can take two more loops.
-  const upToMs = failoverMs + 2 * promises.spreadMs;
+  const ofDcs =
+    dcsLeaderMs > 0 ? `, ${formatBound(dcsLeaderMs)} of them if its host also has the leader of the DCS` : '';
+  // Timers that are too long anyway also count for a failover that a busy machine has made a little longer.
+  const upToMs = failoverMs + (failoverMs > rtoMs ? promises.spreadMs : 0);
   return [
     {
       about: 'slow-failover',
-      text: `with ttl ${formatBound(patroni.ttlMs)}${checks}${pooler}, the death of the leader can cost ${Math.ceil(failoverMs / 1000)} s of writes${floor}`,
+      text: `with ttl ${formatBound(patroni.ttlMs)}${checks}${pooler}, the death of the leader can cost ${Math.ceil(failoverMs / 1000)} s of writes${ofDcs}${floor}`,
       // A pooler with a fixed node follows no failover at all, which has its own rule.
       isGuess: failoverMs <= rtoMs || subject.files?.layout.poolerHosts !== undefined,
       cause: isOfProxy ? { of: 'proxy', port: 'write', option: 'downinter' } : { of: 'dynamic', path: ['ttl'] },
       symptoms: [
         { harm: 'outage', drills: FAILOVER_DRILLS, lastsUntilHeal: false, upToMs },
+        // A frozen leader's election can take two more loops.
+        { harm: 'outage', drills: ['patroni-frozen'], lastsUntilHeal: false, upToMs: upToMs + 2 * promises.spreadMs },
         // A leader that hands over does not wait for its key to expire.
         { harm: 'outage', drills: ['switchover'], lastsUntilHeal: false, upToMs: upToMs - patroni.ttlMs },
       ],
       // The leader dies just after it has renewed its key, and its successor just misses a check.
-      rulesOut: patroni.ttlMs + ELECTION_S * 1000 + rising > rtoMs ? 'rto' : undefined,
+      rulesOut: patroni.ttlMs + ELECTION_S * 1000 + rising + LEAST_OF_DCS * dcsLeaderMs > rtoMs ? 'rto' : undefined,
+      outageMs: failoverMs,
       isUnreachable,
       fix: quicker(subject, failoverMs - rtoMs),
     },
   ];
+};
+
+const QUICKER_ELECTION: Fix = {
+  edits: [
+    byHand("lower etcd's election timeout to 1 s and its heartbeat to 100 ms, one member at a time; then audit again"),
+  ],
+  preconditions: ['The members of etcd answer each other, and flush to their disks, within a few milliseconds.'],
+  cost: 'A slow disk or network makes etcd elect more often. Until then, a shorter ttl leaves no time for an election.',
 };
 
 /**
@@ -68,6 +83,7 @@ function quicker(subject: Subject, excessMs: number): Fix | undefined {
   const wantedS = Math.max(Math.ceil(excessMs / 1000), 2 * old.loop_wait);
   const isProxyEnough = risingMs(configuration) - risingMs(configuration, QUICK_CHECK_MS) >= wantedS * 1000;
   const ttl = isProxyEnough ? old.ttl : Math.max(least, old.ttl - wantedS);
+  if (ttl >= old.ttl && !isProxyEnough && hasFailsafe && least > LEAST_TTL_S) return QUICKER_ELECTION;
   const newRetry =
     ttl < old.ttl ? Math.min(old.retry_timeout, Math.floor((ttl - LEAST_LOOP_S) / RETRIES_IN_TTL)) : old.retry_timeout;
   const ofPatroni = ttl < old.ttl ? setTimers(subject, withMargin({ ...old, ttl, retry_timeout: newRetry })) : [];
