@@ -6,8 +6,8 @@ import { FakeClient, snapshot } from './testing/etcd.js';
 
 /** A process that watches an etcd that does not answer, gives up and closes. Only the watch could keep it alive. */
 const GIVES_UP = `
-  import { etcdClient } from './src/components/etcd/client.ts';
-  import { EtcdWatch } from './src/components/etcd/watch.ts';
+  import { etcdClient } from './src/cluster/components/etcd/client.ts';
+  import { EtcdWatch } from './src/cluster/components/etcd/watch.ts';
   const ports = new Map([['client', { host: '127.0.0.1', port: 1, container: 2379 }]]);
   const client = etcdClient({ name: 'etcd1', ports });
   const ignore = () => undefined;
