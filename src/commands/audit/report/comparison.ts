@@ -1,19 +1,27 @@
-import type { Block } from '../../../verdict/report/document/model.js';
+import type { Block, Row, Span } from '../../../verdict/report/document/model.js';
 import type { AuditResult, ObjectiveOutcome } from '../result.js';
 import { describeDrill, DRILL_TONES, linkToRun, nameOfObjective, OBJECTIVE_STATES } from './words.js';
 
 /** Each objective before and after a runbook that was rehearsed, and the drills that ran again for it. */
 export function comparisonOf({ objectives, runbook }: AuditResult): Block {
-  const cells = objectives.flatMap((one) =>
-    one.after ? [[nameOfObjective(one), cellOf(one), cellOf(one.after)]] : [],
-  );
+  const compared = objectives.flatMap(({ after, ...now }) => (after ? { name: nameOfObjective(now), now, after } : []));
+  const cells = compared.map(({ name, now, after }) => [name, describeState(now), describeState(after)]);
+  const rows = compared.map(({ name, now, after }): Row => [
+    name,
+    { text: ['now ', describeState({ ...now, reason: undefined }), '; after it ', describeState(after)] },
+  ]);
   const drills = (runbook?.repeated ?? []).map((drill) => [
     linkToRun(drill.name, drill.run),
     { text: drill.state, tone: DRILL_TONES[drill.state] ?? 'inconclusive' },
     describeDrill(drill),
   ]);
   return [
-    { columns: [{ title: 'objective', whole: true }, 'now', 'after the runbook'], cells },
+    {
+      only: ['html', 'markdown'],
+      blocks: { columns: [{ title: 'objective', whole: true }, 'now', 'after the runbook'], cells },
+    },
+    // A terminal cuts a wide table off.
+    { only: ['terminal'], blocks: { rows } },
     {
       title: `The drills that ran again (${drills.length})`,
       foldedIn: ['html', 'markdown', 'terminal'],
@@ -22,7 +30,7 @@ export function comparisonOf({ objectives, runbook }: AuditResult): Block {
   ];
 }
 
-function cellOf({ state, worst, reason, except }: NonNullable<ObjectiveOutcome['after']>): Block {
+function describeState({ state, worst, reason, except }: NonNullable<ObjectiveOutcome['after']>): Span {
   const { label, tone } = OBJECTIVE_STATES[state];
   const measured = worst && `${worst.short} in ${worst.drill}`;
   const note = reason ?? (state === 'missed' && !worst?.misses ? 'the settings rule it out' : measured);
