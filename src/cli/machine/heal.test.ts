@@ -88,8 +88,8 @@ it('keeps the journal of a node of the lab that does not start', async () => {
   await useEmptyEngine();
   const ref = refOf({ namespace: 'staging', kubeconfig: '' }, 'orders-0', 'postgres');
   const run = runLabelOf({ ...newRunOwner(false), pid: 999_999_999 });
-  new Journal(run).open({ undo: 'await-pod', powerOn: 'echo no space; false', ref, node: 'orders-0' });
+  new Journal(run).open({ undo: 'await-pod', powerOn: 'echo disk full; false', ref, node: 'orders-0' });
   const { exitCode, stdout } = await healCommand({ all: false });
-  expect([exitCode, stdout]).toEqual([3, expect.stringMatching(/^could not heal orders-0: .*no space/)]);
+  expect([exitCode, stdout]).toEqual([3, expect.stringMatching(/^could not heal orders-0: .*disk full/)]);
   expect(openEntries()).toHaveLength(1);
 });

@@ -1,4 +1,4 @@
-import { USUAL_PORTS } from '../../targets/import/pgbouncer-place.js';
+import { USUAL_PORTS } from '../../cluster/components/usual-ports.js';
 import type { Configuration, Promises } from '../../verdict/judge/cluster/promises.js';
 import { LAG_LIMIT_MB } from '../../verdict/rules/kinds/no-lag-limit.js';
 import type { DrillName, Objectives } from '../../verdict/rules/rule.js';

@@ -1,3 +1,4 @@
+import { USUAL_PORTS } from '../../cluster/components/usual-ports.js';
 import { boundPorts } from '../../cluster/components/haproxy/listeners.js';
 import { listOf } from '../../cluster/components/patroni/node-config.js';
 import type { Reason } from './haproxy-rules.js';
@@ -18,7 +19,6 @@ export interface PgbouncerPlace {
   fixedNodes?: string[];
 }
 
-export const USUAL_PORTS = { postgres: 5432, pgbouncer: 6432, haproxy: 5000 } as const;
 const LOCAL = /^(127\.|localhost$|::1$|0\.0\.0\.0$|[/@])/;
 const OWN_HOST = '127.0.0.1';
 const CONTAINERS: Reason = { why: 'changed: the addresses of the containers', routine: true };

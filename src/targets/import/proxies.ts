@@ -1,4 +1,5 @@
 import { basename } from 'node:path';
+import { USUAL_PORTS } from '../../cluster/components/usual-ports.js';
 import { NO_HTTP_CHECK, passedBy } from '../../cluster/components/haproxy/health-check.js';
 import type { Server } from '../../cluster/components/haproxy/servers.js';
 import type { SettingOverrides } from '../../cluster/components/settings.js';
@@ -17,7 +18,7 @@ import type { Sources } from './import-stack.js';
 import type { Network } from './layout/network.js';
 import type { Members } from './members.js';
 import { readPgbouncerFile } from './pgbouncer-file.js';
-import { listenPortOf, placeOf, USUAL_PORTS, type PgbouncerPlace } from './pgbouncer-place.js';
+import { listenPortOf, placeOf, type PgbouncerPlace } from './pgbouncer-place.js';
 import { parsePgbouncer, type PgbouncerSource } from './pgbouncer-source.js';
 
 interface ProxySources {

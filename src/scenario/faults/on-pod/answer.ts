@@ -1,3 +1,4 @@
+import { USUAL_PORTS } from '../../../cluster/components/usual-ports.js';
 import { timeout } from '../../../core/timeouts.js';
 import { waitFor, type Seen } from '../../../core/wait.js';
 import { ask } from '../../../infra/remote/kube/api.js';
@@ -34,7 +35,7 @@ def patroni(host):
         return 'patroni' in json.loads(asked.getresponse().read().decode())
     except (ssl.SSLError, ConnectionError): return isTls
 def postmaster(host):
-    peer, hello = socket.create_connection((host, url('conn_url').port or 5432), 2), b'user\\0postgres\\0\\0'
+    peer, hello = socket.create_connection((host, url('conn_url').port or ${USUAL_PORTS.postgres}), 2), b'user\\0postgres\\0\\0'
     peer.sendall(struct.pack('!II', len(hello) + 8, 3 << 16) + hello)
     return peer.recv(1) in (b'R', b'E')
 def answers(host):

@@ -1,4 +1,5 @@
 import { posix } from 'node:path';
+import { USUAL_PORTS } from '../../../cluster/components/usual-ports.js';
 import { valueAt } from '../../../cluster/components/patroni/node-config.js';
 import { scalarText, type Mapping } from '../../../cluster/components/patroni/values.js';
 import type { Host } from '../../inspect/connect.js';
@@ -6,7 +7,6 @@ import type { HostProgram } from '../../inspect/survey.js';
 import type { EnvEntry } from '../env-file.js';
 import { parseEndpoints } from '../layout/addresses.js';
 import { nodeSection } from '../patroni-file.js';
-import { USUAL_PORTS } from '../pgbouncer-place.js';
 import { Findings } from '../section.js';
 import { environmentOf, type HostFile, type HostLine, type NodeFacts, type Notes } from './facts.js';
 import {

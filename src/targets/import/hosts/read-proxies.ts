@@ -1,3 +1,4 @@
+import { USUAL_PORTS } from '../../../cluster/components/usual-ports.js';
 import { sectionsOf } from '../../../cluster/components/haproxy/config-file.js';
 import { writeAndReadListeners } from '../../../cluster/components/haproxy/listeners.js';
 import { serversOf, type Server } from '../../../cluster/components/haproxy/servers.js';
@@ -7,7 +8,6 @@ import type { HostProgram } from '../../inspect/survey.js';
 import { configPathsIn } from '../../compose/haproxy-file.js';
 import type { EnvEntry } from '../env-file.js';
 import { isLocal, parseHost } from '../layout/addresses.js';
-import { USUAL_PORTS } from '../pgbouncer-place.js';
 import { optionsOf, parsePgbouncer } from '../pgbouncer-source.js';
 import { environmentOf, type HostLine, type JoinedText, type Notes, type ProxyFacts } from './facts.js';
 import { accessTo, ask, joined, noteChanged, pathFor, readLines, Unread } from './host-files.js';

@@ -1,10 +1,10 @@
 import { isIP } from 'node:net';
+import { USUAL_PORTS } from '../../../cluster/components/usual-ports.js';
 import type { Server } from '../../../cluster/components/haproxy/servers.js';
 import { DCS_SECTIONS, listOf, memberName, valueAt } from '../../../cluster/components/patroni/node-config.js';
 import { sectionOf } from '../../../cluster/components/patroni/values.js';
 import type { NodeFacts } from '../hosts/facts.js';
 import type { KnownMember } from '../members.js';
-import { USUAL_PORTS } from '../pgbouncer-place.js';
 import type { Section } from '../section.js';
 import { decidedText, isLocal, LOOPBACK, parseEndpoints, parseHost, type Endpoint } from './addresses.js';
 
