@@ -236,7 +236,7 @@ it('cuts a pod without root off from the API, once Pod Security allows it, and r
 it("cuts a pod off from a server that is no member, while the kubelet's probes go on", async () => {
   await Promise.all([whole(ORDERS), whole(BILLING)]);
   await kubectl(lab, BILLING, 'label --overwrite namespace restricted pod-security.kubernetes.io/enforce=privileged');
-  const replica = (await membersOf(lab, BILLING)).find(({ state }) => state === WHOLE[1]);
+  const members = await membersOf(lab, BILLING);
   const [archive] = await membersOf(lab, ORDERS);
   const reaches = (cluster: string, pod = '', address = '') =>
     kubectl(
@@ -245,20 +245,28 @@ it("cuts a pod off from a server that is no member, while the kubelet's probes g
       `exec ${pod} -- python3 -c`,
       `import socket; s = socket.socket(); s.settimeout(3); print(s.connect_ex(('${address}', 8008)) == 0)`,
     );
-  const both = () =>
+  const both = (replica = members[0]) =>
     Promise.all([reaches(BILLING, replica?.name, archive?.ip), reaches(ORDERS, archive?.name, replica?.ip)]);
   const restarts = () =>
-    kubectl(lab, BILLING, `get pod ${replica?.name} -o jsonpath={.status.containerStatuses..restartCount}`);
+    kubectl(
+      lab,
+      BILLING,
+      `get pods ${members.map(({ name }) => name).join(' ')} -o jsonpath={..containerStatuses..restartCount}`,
+    );
   const before = await restarts();
   expect(await both()).toEqual(['True', 'True']);
   // Longer than its liveness probe would bear.
   const run = startKubeDrill(
     lab,
     BILLING,
-    scenarioFile('alone', [{ fault: 'partition', target: replica?.name, hold: '35s' }]),
+    scenarioFile('alone', [{ fault: 'partition', target: 'any-replica', hold: '35s' }]),
   );
+  let progress = '';
+  run.stderr.on('data', (text: Buffer) => (progress += text.toString()));
   await said(run, / effective/);
-  expect(await both()).toEqual(['False', 'False']);
+  const cut = members.find(({ name }) => new RegExp(`${name}.* effective`).test(progress));
+  expect(cut, progress).toBeDefined();
+  expect(await both(cut)).toEqual(['False', 'False']);
   expect((await run).stderr).toContain('Patroni answers again');
   expect(await restarts()).toBe(before);
 });

@@ -152,3 +152,16 @@ it.each<[string, NonNullable<ScenarioInput['stack']>]>([
   expect(result.timings.milestones.T0?.source).toBe('step:exec');
   expect(result.verdict, result.headline).toBe('pass');
 });
+
+it('a limit of bandwidth takes effect although the load is too light to reach it', async () => {
+  const steps: ScenarioInput['steps'] = [
+    { fault: 'bandwidth', target: 'leader', rate: '4MB/s', hold: '3s' },
+    { heal: 'all' },
+  ];
+  const file = scenarioFile('wide-bandwidth', { steps });
+  const { stdout, stderr, exitCode } = await startCli(['run', file, '--out', REPORTS, '--json']);
+  expect(exitCode, stderr).toBe(0);
+  expect((JSON.parse(stdout) as RunResult).faults).toMatchObject([
+    { proof: expect.stringContaining('the traffic stays below the rate') as string },
+  ]);
+});
