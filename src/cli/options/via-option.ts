@@ -1,0 +1,14 @@
+import { InvalidArgumentError, Option } from 'commander';
+import { parseVia } from '../../cluster/components/via.js';
+
+/** Its value is the texts as they were given: that for writes, then that for reads. */
+export function viaOption(): Option {
+  return new Option(
+    '--via <host:port>',
+    "your applications' way in for writes; give it again for reads (for files: a port or a listener's name)",
+  ).argParser((text: string, before: readonly string[] = []) => {
+    if (!parseVia(text)) throw new InvalidArgumentError("Expected HOST:PORT, a port, or a listener's name.");
+    if (before.length === 2) throw new InvalidArgumentError('Expected it at most twice: for writes, then for reads.');
+    return [...before, text];
+  });
+}
