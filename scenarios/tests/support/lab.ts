@@ -13,10 +13,11 @@ export async function labDown(name: string): Promise<void> {
 }
 
 /** Starts a lab as a user would. Each test file needs a name of its own. */
-export async function labUp({ name, unit = 'patroni' }: Wanted): Promise<Lab> {
+export async function labUp({ name, shape = 'debian', unit = 'patroni' }: Wanted): Promise<Lab> {
   // A test that was killed has left its lab.
   await labDown(name);
-  const { exitCode, stdout, stderr } = await startCli(['lab', 'up', '--name', name, '--unit', unit, '--json']);
+  const options = ['--name', name, '--shape', shape, '--unit', unit, '--json'];
+  const { exitCode, stdout, stderr } = await startCli(['lab', 'up', ...options]);
   if (exitCode !== 0) throw new Error(`lab up ended with ${exitCode}: ${stderr}`);
   return JSON.parse(stdout) as Lab;
 }

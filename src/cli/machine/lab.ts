@@ -1,8 +1,9 @@
-import { ExitCode } from '../../core/errors.js';
+import { ExitCode, UsageError } from '../../core/errors.js';
 import { shellQuoted } from '../../core/shell.js';
 import { connectEngine, type Engine } from '../../infra/docker/engine.js';
 import { startKubeLab, type KubeLab } from '../../targets/lab/kube-lab.js';
 import { removeLab, startLab, type Lab, type LabOptions } from '../../targets/lab/lab.js';
+import { DEFAULT_SHAPE, SHAPES } from '../../targets/lab/shapes.js';
 import { readHost } from '../../infra/setup/host.js';
 import { ensureSshClient } from '../../infra/setup/ssh-client.js';
 import { interruptible } from '../interrupt.js';
@@ -16,6 +17,9 @@ export type LabUpOptions = LabOptions & { json: boolean; kube?: boolean };
 
 /** Starts a lab and leaves it running; prints how to reach it. */
 export async function labUpCommand({ json, kube, ...options }: LabUpOptions): Promise<CommandResult> {
+  if (options.shape !== DEFAULT_SHAPE && options.unit !== 'patroni') {
+    throw new UsageError(`--unit is for the shape ${DEFAULT_SHAPE}, got --shape ${options.shape}`);
+  }
   const signal = interruptible(notify);
   const engine = await connectEngine();
   if (kube) {
@@ -48,7 +52,7 @@ function describeKubeLab({ name, kubeconfig, passwordFile, toolsImage }: KubeLab
   ].join('\n');
 }
 
-function describeLab({ name, cluster, unit, hosts, power, ...files }: Lab): string {
+function describeLab({ name, cluster, shape, unit, hosts, power, ...files }: Lab): string {
   const config = shellQuoted(files.sshConfig);
   const rows = [
     ['Hosts', hosts.map((host) => `${host.name} ${host.address}`).join(', ')],
@@ -61,5 +65,5 @@ function describeLab({ name, cluster, unit, hosts, power, ...files }: Lab): stri
     ['Remove the lab', `patroni-chaos lab down${name === 'lab' ? '' : ` --name ${name}`}`],
   ];
   const lines = rows.map(([label = '', text]) => `  ${label.padEnd(15)} ${text}`);
-  return [`The lab is up: cluster ${cluster}, run by ${unit}.service`, ...lines].join('\n');
+  return [`The lab is up: cluster ${cluster}, run by ${SHAPES[shape].runBy(unit)}`, ...lines].join('\n');
 }

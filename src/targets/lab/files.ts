@@ -4,7 +4,6 @@ import { execa } from 'execa';
 import type { Endpoint } from '../../core/http.js';
 import { stateDirectory } from '../../core/paths.js';
 import type { NodeRef } from '../../infra/remote/remote.js';
-import { labSource } from './image.js';
 
 /** What a lab keeps in the state directory. */
 export interface LabFiles {
@@ -41,7 +40,7 @@ export function writeProject(
   { folder, composeFile }: LabFiles,
   variables: Readonly<Record<string, string>>,
   sshPorts: readonly (readonly [host: string, published: string])[],
-  source = labSource(),
+  source: string,
 ): void {
   rmSync(folder, { recursive: true, force: true });
   mkdirSync(folder, { recursive: true, mode: 0o700 });

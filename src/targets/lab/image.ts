@@ -7,28 +7,32 @@ import { contentHash, contextFiles, imageName, tagOf } from '../../infra/images/
 import { buildImage } from '../../infra/images/build.js';
 import { hasImage } from '../../infra/images/images.js';
 import { DEFAULT_SUITE } from '../../infra/images/packages.js';
+import { DEFAULT_SHAPE } from './shapes.js';
 
 export interface LabProgress {
   log: (line: string) => void;
   signal: AbortSignal;
 }
 
-/** The folder with the Dockerfile and the compose file of the lab. */
-export function labSource(): string {
-  return join(composeDirectory(), 'lab');
+/** The folder with the Dockerfile and the compose file of a shape. */
+export function labSource(shape: string): string {
+  return join(composeDirectory(), 'lab', shape);
 }
 
 /**
  * The name of the hosts' image; builds it if it is missing.
  * @throws EnvironmentError `IMAGE_BUILD_FAILED` or `DISK_FULL`.
  */
-export async function ensureLabImage(engine: Engine, { log, signal }: LabProgress): Promise<string> {
-  const folder = labSource();
-  const name = imageName('lab', tagOf(contentHash(folder)));
+export async function ensureLabImage(engine: Engine, shape: string, progress: LabProgress): Promise<string> {
+  const { log, signal } = progress;
+  const folder = labSource(shape);
+  const base = shape === DEFAULT_SHAPE ? undefined : await ensureLabImage(engine, DEFAULT_SHAPE, progress);
+  const name = imageName(base ? `lab-${shape}` : 'lab', tagOf(contentHash(folder, base)));
+  const variables: Record<string, string> = base ? { LAB: base } : {};
   const build = async (): Promise<void> => {
     if (await hasImage(engine, name)) return;
     const context = await archiveOf({ folder, paths: contextFiles(folder) });
-    await buildImage(engine, { target: 'lab', name, context, suite: DEFAULT_SUITE, log, signal });
+    await buildImage(engine, { target: 'lab', name, context, suite: DEFAULT_SUITE, variables, log, signal });
   };
   await withLock('lab-image', () => log('another process builds the image of the lab; waiting for it'), build);
   return name;

@@ -22,10 +22,12 @@ import { containersOf } from '../compose/containers.js';
 import { startTimeoutMs } from '../compose/project.js';
 import { requireOwnCgroup } from './cgroup.js';
 import { filesOf, generateKey, writeProject, writeSshConfig, type LabFiles } from './files.js';
-import { ensureLabImage, type LabProgress } from './image.js';
+import { ensureLabImage, labSource, type LabProgress } from './image.js';
+import { SHAPES, type ShapeName } from './shapes.js';
 
 export interface LabOptions {
   name: string;
+  shape: ShapeName;
   /** Which of Debian's two units runs Patroni. */
   unit: 'patroni' | 'patroni@';
 }
@@ -48,26 +50,25 @@ export interface Lab extends LabOptions, LabFiles {
   power: { off: string; on: string };
 }
 
-const HOSTS = ['db1', 'db2', 'db3'];
-
 /**
- * Starts three hosts, and waits until each answers over SSH and the cluster is whole. On failure it removes them.
+ * Starts the hosts, and waits until each answers over SSH and the cluster is whole. On failure it removes them.
  * @throws UsageError `LAB_EXISTS`; EnvironmentError with the journal of a host that did not come up.
  */
 export async function startLab(engine: Engine, options: LabOptions, progress: LabProgress): Promise<Lab> {
   const project = projectOf(options.name);
-  const image = await ensureLabImage(engine, progress);
+  const image = await ensureLabImage(engine, options.shape, progress);
   const run = runLabelOf(newRunOwner(true));
   const network = await claimNetwork(engine, options.name, run);
   const files = filesOf(project);
   try {
-    const hosts = await planHosts(engine, project, network);
+    const hosts = await planHosts(engine, project, network, SHAPES[options.shape].hosts);
     const addresses = hosts.map(({ name, address }) => [`LAB_${name.toUpperCase()}`, address] as const);
     const published = hosts.filter(({ ssh, address }) => ssh.host !== address);
     writeProject(
       files,
       { LAB_PROJECT: project, LAB_IMAGE: image, LAB_RUN: run, ...Object.fromEntries(addresses) },
       published.map(({ name, ssh }) => [name, `${engine.bindAddress}:${ssh.port}`]),
+      labSource(options.shape),
     );
     const { signal } = progress;
     await startProject({ path: files.composeFile, project, services: {} }, engine, { signal, imageTag: '' });
@@ -113,11 +114,16 @@ export function claimNetwork(engine: Engine, name: string, run: string): Promise
   return withLock('lab-network', () => undefined, claim);
 }
 
-async function planHosts(engine: Engine, project: string, network: StackNetwork): Promise<LabHost[]> {
+async function planHosts(
+  engine: Engine,
+  project: string,
+  network: StackNetwork,
+  names: readonly string[],
+): Promise<LabHost[]> {
   const toPublish =
-    bridgeObstacle(engine) === null && (await isOwnAddress(network.gateway)) ? [] : HOSTS.map(() => null);
+    bridgeObstacle(engine) === null && (await isOwnAddress(network.gateway)) ? [] : names.map(() => null);
   const ports = await choosePorts(toPublish, engine.isLocal, seededRandom(freshSeed()));
-  return HOSTS.map((name, index) => {
+  return names.map((name, index) => {
     const address = network.gateway.replace(/\d+$/, (last) => String(Number(last) + 10 + index));
     const port = ports[index];
     const ssh = port === undefined ? { host: address, port: 22 } : { host: engine.host, port };

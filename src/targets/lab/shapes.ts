@@ -1,0 +1,18 @@
+/** A way to build a cluster on hosts. Its Dockerfile and compose file are in the folder of its name in compose/lab/. */
+export interface Shape {
+  /** What runs Patroni there; it completes "run by". */
+  runBy: (unit: string) => string;
+  /** The services of its compose file. */
+  hosts: readonly string[];
+}
+
+const HOSTS = ['db1', 'db2', 'db3'];
+
+export const SHAPES = {
+  debian: { runBy: (unit) => `${unit}.service`, hosts: HOSTS },
+} as const satisfies Record<string, Shape>;
+
+export type ShapeName = keyof typeof SHAPES;
+
+/** The images of the other shapes are built on this one's. */
+export const DEFAULT_SHAPE: string = 'debian';
