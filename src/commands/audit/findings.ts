@@ -1,6 +1,6 @@
 import { formatList } from '../../verdict/judge/checks/check.js';
 import { grouped } from '../../verdict/judge/events/grouped.js';
-import type { Fix, Warning } from '../../verdict/rules/rule.js';
+import { bySeverity, type Fix, type Warning } from '../../verdict/rules/rule.js';
 import { byGravity, diagnose, unexplained, type Diagnosis } from './diagnose.js';
 import { harmsOf, type Endings } from './outcomes.js';
 import { describeEdit, placeOf } from './places.js';
@@ -39,7 +39,9 @@ export function conclude(
   const unshown = warnings.filter((one) => !one.isGuess && !diagnoses.some(({ warning }) => warning === one));
   return {
     findings: findings.map((finding) => withPlace(finding, plan)).toSorted((a, b) => byGravity(worstOf(a), worstOf(b))),
-    warnings: unshown.map((warning) => withProof(remarkOf(warning, plan), proofs.get(warning.about))),
+    warnings: unshown
+      .toSorted(bySeverity)
+      .map((warning) => withProof(remarkOf(warning, plan), proofs.get(warning.about))),
   };
 }
 
@@ -65,14 +67,14 @@ function withProof({ fix, ...remark }: Remark, proof: Proof | undefined): Remark
 }
 
 /** A warning with its place in the user's files, and its fix as not tried. */
-export function remarkOf({ about, text, cause, fix }: Warning, plan: Plan): Remark {
+export function remarkOf({ about, severity, text, cause, fix }: Warning, plan: Plan): Remark {
   const { input } = plan;
   const blamed = cause ?? fix?.edits[0];
   const untried = ({ edits, preconditions, cost }: Fix): TriedFix => {
     const changes = perSetting(edits.map((edit) => describeEdit(input, edit)));
     return { changes, how: describeEnactment(plan, edits), preconditions, cost, status: 'not-tried' };
   };
-  return { rule: about, text, at: blamed ? placeOf(input, blamed) : null, fix: fix && untried(fix) };
+  return { rule: about, severity, text, at: blamed ? placeOf(input, blamed) : null, fix: fix && untried(fix) };
 }
 
 /** "X on db1" and "X on db2" become "X on db1 and db2". */

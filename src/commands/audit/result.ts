@@ -1,6 +1,6 @@
 import type { RunStart } from '../../history/events.js';
 import type { CancelledCounts } from '../../verdict/judge/run-result.js';
-import type { DrillName } from '../../verdict/rules/rule.js';
+import type { DrillName, Severity } from '../../verdict/rules/rule.js';
 import type { Operation } from '../../scenario/steps/operations.js';
 import type { ClusterPicture } from './cluster/describe.js';
 import type { Measure, ObjectiveName } from './measures.js';
@@ -38,7 +38,11 @@ export interface TriedFix {
 
 /** What a rule says of the configuration. */
 export interface Remark {
+  /** The warning's name. */
   rule: string;
+  severity: Severity;
+  /** The reason with which the user has accepted it. */
+  accepted?: string | undefined;
   text: string;
   /** "patroni.yml:12"; null where no file has a place for it. */
   at: string | null;
@@ -161,7 +165,7 @@ export interface AuditResult {
   cluster?: ClusterPicture | undefined;
   /** Worst first. */
   findings: Finding[];
-  /** What the rules say, and no drill has shown. */
+  /** What the rules say, and no drill has shown. The gravest first, and the accepted ones last. */
   warnings: Remark[];
   drills: DrillOutcome[];
   remedies: Remedies;

@@ -4,8 +4,8 @@ import { setDynamic } from './edit.js';
 
 it('prints advice only with its precondition and cost', () => {
   const fix = { edits: [setDynamic('pause', false)], preconditions: ['The work is over.'], cost: 'It acts.' } as const;
-  expect(formatWarning({ about: 'pause', text: 'paused' })).toBe('paused');
-  expect(formatWarning({ about: 'pause', text: 'paused', fix })).toBe(
+  expect(formatWarning({ about: 'pause', severity: 'no-failover', text: 'paused' })).toBe('paused');
+  expect(formatWarning({ about: 'pause', severity: 'no-failover', text: 'paused', fix })).toBe(
     'paused. Fix: `patronictl resume`. Check first: The work is over. Cost: It acts.',
   );
 });

@@ -90,9 +90,27 @@ export interface Fix {
   cost: string;
 }
 
+/** Gravest first. */
+export const SEVERITIES = ['data-loss', 'no-failover', 'outage', 'advice'] as const;
+export type Severity = (typeof SEVERITIES)[number];
+
+export const SEVERITY_TITLES: Readonly<Record<Severity, string>> = {
+  'data-loss': 'loses data or makes two primaries',
+  'no-failover': 'no failover',
+  outage: 'a longer outage',
+  advice: 'advice',
+};
+
+/** Sorts the gravest first. */
+export function bySeverity(a: { severity: Severity }, b: { severity: Severity }): number {
+  return SEVERITIES.indexOf(a.severity) - SEVERITIES.indexOf(b.severity);
+}
+
 export interface Warning {
   /** What it is about: the same at every look, while the numbers in its text change. */
   about: string;
+  /** The worst that follows for this cluster from what is known of it. */
+  severity: Severity;
   /** What is wrong. It gives no advice: that is a `fix`, which has its precondition and cost. */
   text: string;
   /** The source does not tell. It counts only if a drill shows its harm. */

@@ -62,6 +62,7 @@ export function wrongAddress(service: Service): Rule {
     });
     return {
       about: `${service}-address`,
+      severity: service === 'postgres' ? 'no-failover' : 'outage',
       text: `${parts.join('; ')}: ${harm}`,
       cause: inLayout(wrong[0], path),
       logged: new RegExp(`\\.${path}`),
@@ -94,6 +95,7 @@ export function notListening(service: Service): Rule {
     const where = formatList(wrong.map((node) => withPlace(files, node.label, inLayout(node, path))));
     return {
       about: `${service}-listen`,
+      severity: 'no-failover',
       text: `the ${title} of ${where} does not listen on the node's own address: ${harm}, and no proxy on another host gets there`,
       cause: inLayout(wrong[0], path),
       logged: new RegExp(`\\.${path}`),

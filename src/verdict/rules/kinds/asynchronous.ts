@@ -23,6 +23,7 @@ export const asynchronous: Rule = (subject) => {
   return [
     {
       about: 'asynchronous',
+      severity: 'data-loss',
       text: isManual
         ? `commits wait for a standby by ${STANDBY_NAMES}, but synchronous_mode is off: Patroni may promote another, which lacks them`
         : describeLoss(subject),
@@ -57,6 +58,7 @@ export const notStrict: Rule = fileRule((_files, { configuration: { patroni, nod
     return undefined;
   return {
     about: 'not-strict',
+    severity: 'data-loss',
     isRefinement: true,
     text: 'synchronous_mode_strict is off, so an RPO of 0 holds for one failure only: a leader without a standby commits alone, and those writes are lost with its disk',
     fix: {
@@ -73,6 +75,7 @@ export const syncCount: Rule = fileRule(({ stack }, { configuration: { patroni, 
   if (!patroni.synchronousMode || most === 0 || wanted <= most) return undefined;
   return {
     about: 'sync-count',
+    severity: 'advice',
     text: `synchronous_node_count is ${wanted}, with at most ${plural(most, 'standby')}: Patroni makes do with those, so commits have fewer copies than it says, and wait for each standby`,
     fix: {
       edits: [setDynamic('synchronous_node_count', most)],

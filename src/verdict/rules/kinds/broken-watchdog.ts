@@ -5,5 +5,6 @@ export const brokenWatchdog: Rule = ({ live }) =>
     .filter(({ watchdogFailed }) => watchdogFailed)
     .map(({ name }) => ({
       about: `watchdog ${name}`,
+      severity: 'no-failover',
       text: `the watchdog of ${name} does not work: Patroni will not let it lead`,
     }));

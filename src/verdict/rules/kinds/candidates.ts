@@ -28,6 +28,7 @@ export const delayedCandidate: Rule = fileRule((files, { configuration: { patron
     delayed.length === candidates.length ? 'every node that may lead' : `${formatNodes(delayed)} may lead, but`;
   return {
     about: 'delayed-candidate',
+    severity: 'outage',
     text: `${who} replays WAL ${formatList(delayed.map(({ name }) => applyDelayOf(files, name) ?? ''))} late: Patroni does not count that as lag, and a promotion has to replay it all first`,
     cause: valueAt(delayed[0].written, path) ? { of: 'node', node: delayed[0].name, path } : { of: 'dynamic', path },
     symptoms: inAnyDrill('stuck', 'no-lead', 'stale-reads'),
@@ -48,6 +49,7 @@ export const failoverLag: Rule = fileRule((_files, { configuration: { patroni },
     : 'Patroni promotes a replica that lacks so much of the acknowledged writes';
   return {
     about: 'failover-lag',
+    severity: isTiny ? 'no-failover' : 'data-loss',
     text: `maximum_lag_on_failover is ${formatBytes(bytes)}: ${harm}`,
     symptoms: isTiny
       ? [{ harm: 'outage', drills: FAILOVER_DRILLS, lastsUntilHeal: true }, ...inAnyDrill('no-lead')]

@@ -8,7 +8,7 @@ const CLOCK_OFF_MS = 500;
 export const clockOffset: Rule = ({ live }) =>
   (live?.cluster.members ?? []).flatMap(({ name, clock }) =>
     clock && Math.abs(clock.offset) - clock.unc > CLOCK_OFF_MS
-      ? [{ about: `clock ${name}`, text: `the clock of ${name} is ${describeClock(clock)} ours` }]
+      ? [{ about: `clock ${name}`, severity: 'advice', text: `the clock of ${name} is ${describeClock(clock)} ours` }]
       : [],
   );
 

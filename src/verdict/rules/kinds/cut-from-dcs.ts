@@ -7,5 +7,6 @@ export const cutFromDcs: Rule = ({ live }) =>
     .filter((member) => isCutFromDcs(member, live.cluster))
     .map(({ name, dcsUnseenMs }) => ({
       about: `dcs ${name}`,
+      severity: 'no-failover',
       text: `${name} has not read the DCS for ${formatDuration(dcsUnseenMs ?? 0)}: it can neither take nor renew the leader key`,
     })) ?? [];

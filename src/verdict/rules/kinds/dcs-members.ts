@@ -37,6 +37,7 @@ const smallDcs: Rule = ({ configuration: { dcsMembers = 0 }, promises, files }) 
   return [
     {
       about: 'small-dcs',
+      severity: 'no-failover',
       text: `the DCS has ${plural(dcsMembers, 'member')}, as far as the files tell: it loses its majority with any of them, and then there is no failover`,
       cause: { of: 'dcs-members' },
       symptoms: sharesHost ? [MEMBER_LOST, HOST_LOST] : [MEMBER_LOST],
@@ -49,6 +50,7 @@ const evenDcs: Rule = fileRule((_files, { configuration: { dcsMembers = 0 } }) =
   if (dcsMembers < 4 || dcsMembers % 2 === 1) return undefined;
   return {
     about: 'even-dcs',
+    severity: 'advice',
     text: `the DCS has ${dcsMembers} members: it survives no more failures than ${dcsMembers - 1} would, and no half of it has a majority`,
     cause: { of: 'dcs-members' },
     fix: changeMembers('give the DCS an odd size'),
@@ -61,6 +63,7 @@ const dcsOnOneHost: Rule = fileRule((files, { configuration: { dcsMembers = 0 } 
   if (!host) return undefined;
   return {
     about: 'dcs-on-one-host',
+    severity: 'no-failover',
     text: `${countOf(host)} of the ${dcsMembers} members of the DCS run on ${nameOf(files, host[0] ?? '')}: it loses its majority with that host, and then there is no failover`,
     cause: { of: 'dcs-members' },
     symptoms: [MEMBER_LOST, HOST_LOST],
@@ -79,6 +82,7 @@ const oneDcsAddress: Rule = fileRule((files, { promises }) => {
   const alone = files.stack.dcsNodes === undefined ? 'either the DCS has only this member, or ' : '';
   return {
     about: 'one-dcs-address',
+    severity: 'outage',
     text: `${address} is the only address of the DCS on ${formatNodes(nodes)}: unless it is a load balancer, ${alone}Patroni cannot start while this member is away`,
     cause: inLayout(nodes[0], 'dcs'),
     symptoms: [MEMBER_LOST],
@@ -93,6 +97,7 @@ const wrongDcsAddress: Rule = fileRule((files) => {
   if (!nodes[0]) return undefined;
   return {
     about: 'dcs-address',
+    severity: 'outage',
     text: `the list of the DCS on ${formatNodes(nodes)} has ${formatList(nodes.flatMap(wrongOf))} with a port at which no known member serves clients: Patroni needs a working address to start`,
     cause: inLayout(nodes[0], 'dcs'),
     logged: /nodes\.\w+\.dcs/,

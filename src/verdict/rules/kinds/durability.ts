@@ -18,7 +18,11 @@ function switchedOff(parameter: string, warning: Omit<Warning, 'fix'>, advice: O
 
 export const noFsync: Rule = switchedOff(
   'fsync',
-  { about: 'no-fsync', text: 'a loss of power can lose acknowledged writes, and corrupt the database' },
+  {
+    about: 'no-fsync',
+    severity: 'data-loss',
+    text: 'a loss of power can lose acknowledged writes, and corrupt the database',
+  },
   {
     preconditions: ['The disks can flush as often as you commit: `pg_test_fsync` tells.'],
     cost: 'Commits wait for the disk. Earlier writes are safe only after you run `sync` on each host.',
@@ -29,6 +33,7 @@ export const noFullPageWrites: Rule = switchedOff(
   'full_page_writes',
   {
     about: 'no-full-page-writes',
+    severity: 'data-loss',
     text: 'pg_rewind refuses to run, and on most file systems a loss of power can tear pages',
     logged: /full_page_writes/,
     symptoms: STAYS_OUT,

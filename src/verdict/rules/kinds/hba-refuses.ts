@@ -2,7 +2,16 @@ import { formatList, formatNodes, nameOf } from '../describe.js';
 import { byHand } from '../edit.js';
 import { covers, fileRule, inLayout, type FileNode, type Files } from '../files.js';
 import { admit, refusalOf, type Connection } from '../hba.js';
-import { cannotStream, inAnyDrill, LASTING_OUTAGE, STAYS_OUT, type Rule, type Subject, type Symptom } from '../rule.js';
+import {
+  cannotStream,
+  inAnyDrill,
+  LASTING_OUTAGE,
+  STAYS_OUT,
+  type Rule,
+  type Severity,
+  type Subject,
+  type Symptom,
+} from '../rule.js';
 
 type Role = 'superuser' | 'replication' | 'rewind';
 
@@ -42,7 +51,7 @@ function hbaRule(
   about: string,
   needed: (files: Files, subject: Subject) => Connection[],
   harm: (callers: string) => string,
-  shows: { logged?: RegExp; symptoms: (subject: Subject) => readonly Symptom[] },
+  shows: { severity: Severity; logged?: RegExp; symptoms: (subject: Subject) => readonly Symptom[] },
 ): Rule {
   return fileRule((files, subject) => {
     const refused = needed(files, subject).filter((one) => refusalOf(files, one));
@@ -54,6 +63,7 @@ function hbaRule(
     const ipv6 = first.from === 'loopback' ? ['Where localhost is ::1 too, you add the same line for ::1/128.'] : [];
     return {
       about,
+      severity: shows.severity,
       text: `${since}pg_hba of ${formatNodes(refused.map(({ to }) => to))} does not admit ${nameOf(files, first.user)} from ${callers} ${purpose}: ${harm(callers)}`,
       cause: refusalOf(files, first),
       logged: shows.logged,
@@ -73,6 +83,7 @@ const invalidLine: Rule = fileRule(({ nodes }) => {
   if (!wrong[0]) return undefined;
   return {
     about: 'hba-invalid',
+    severity: 'outage',
     text: `pg_hba of ${formatNodes(wrong)} has a line that PostgreSQL cannot read: it keeps its old rules at a reload, and does not start again`,
     cause: inLayout(wrong[0], `postgres.hba.${indexIn(wrong[0])}`),
     logged: /could not load \S*pg_hba/,
@@ -91,25 +102,29 @@ export const HBA_RULES: readonly Rule[] = [
     'hba-patroni',
     (files) => withinNodes(files, 'superuser'),
     () => 'Patroni cannot log in to its own PostgreSQL',
-    { logged: REFUSED_PATRONI, symptoms: () => [...inAnyDrill('no-cluster', 'no-lead'), ...STAYS_OUT, LASTING_OUTAGE] },
+    {
+      severity: 'no-failover',
+      logged: REFUSED_PATRONI,
+      symptoms: () => [...inAnyDrill('no-cluster', 'no-lead'), ...STAYS_OUT, LASTING_OUTAGE],
+    },
   ),
   hbaRule(
     'hba-replication',
     (files) => betweenNodes(files, 'replication'),
     (callers) => `${callers} cannot stream once such a node leads`,
-    { logged: REFUSED_REPLICATION, symptoms: cannotStream },
+    { severity: 'no-failover', logged: REFUSED_REPLICATION, symptoms: cannotStream },
   ),
   // Patroni needs this login also to decide on a new copy (postgresql/rewind.py, _check_timeline_and_lsn).
   hbaRule(
     'hba-rewind',
     (files, { promises }) => (promises.rejoins ? betweenNodes(files, 'rewind') : []),
     () => 'pg_rewind cannot log in, so an old leader stays on its own timeline',
-    { logged: REFUSED_REWIND, symptoms: () => STAYS_OUT },
+    { severity: 'outage', logged: REFUSED_REWIND, symptoms: () => STAYS_OUT },
   ),
   hbaRule(
     'hba-timeline',
     (files) => withinNodes(files, 'replication'),
     () => 'Patroni cannot read the timeline of its own replica, and does not rewind a running one that has diverged',
-    { symptoms: () => STAYS_OUT },
+    { severity: 'outage', symptoms: () => STAYS_OUT },
   ),
 ];

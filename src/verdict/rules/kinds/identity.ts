@@ -11,6 +11,7 @@ export const twoClusters: Rule = fileRule((files) => {
   const where = formatList(strangers.map((node) => withPlace(files, node.label, inLayout(node, 'cluster'))));
   return {
     about: 'two-clusters',
+    severity: 'data-loss',
     text: `the scope, namespace or DCS of ${where} differs from that of ${largest?.label}: they are separate clusters, and each has its own primary`,
     cause: inLayout(strangers[0], 'cluster'),
     logged: /nodes\.\w+\.cluster/,
@@ -36,6 +37,7 @@ export const duplicateName: Rule = fileRule(({ nodes }) => {
   if (!second) return undefined;
   return {
     about: 'duplicate-name',
+    severity: 'data-loss',
     text: `two nodes have the name ${second.label}: the second refuses to start, or both take the leader key for their own`,
     cause: inLayout(second, 'name'),
     logged: /nodes\.\w+\.name/,

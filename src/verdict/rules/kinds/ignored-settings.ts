@@ -112,6 +112,7 @@ export const ignoredSettings: Rule = fileRule((files) => {
   if (!cause) return undefined;
   return {
     about: 'ignored-settings',
+    severity: 'advice',
     text: `Patroni does not run all that is written: ${[...found].map(([text, setting]) => withPlace(files, text, setting)).join('; ')}`,
     cause,
     fix: {
@@ -133,6 +134,7 @@ export const bootstrapDiffers: Rule = fileRule(({ nodes }) => {
     if (!path) continue;
     return {
       about: 'bootstrap-differs',
+      severity: 'advice',
       text: `bootstrap.dcs of ${label} has another ${path.join('.')} than that of ${first?.label}: only the file of the node that made the cluster counts`,
       cause: { of: 'node', node: name, path: ['bootstrap', 'dcs', ...path] },
       fix: {

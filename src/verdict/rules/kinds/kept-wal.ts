@@ -31,6 +31,7 @@ const unboundedSlots: Rule = fileRule((files) => {
   if (!usesSlots(files) || !whollyKnown(files).some((node) => isUnbounded(files, node))) return undefined;
   return {
     about: 'unbounded-slots',
+    severity: 'advice',
     text: "max_slot_wal_keep_size sets no limit: the slot of a replica that is stuck can fill the leader's disk in time",
     cause: parameter('max_slot_wal_keep_size'),
     fix: {
@@ -52,6 +53,7 @@ const noKeptWal: Rule = fileRule((files) => {
     : setDynamic('postgresql.use_slots', true);
   return {
     about: 'no-kept-wal',
+    severity: 'advice',
     text: `use_slots is off, and there is no restore_command: a replica that misses more than ${keptMb} MB of WAL may need a new copy of all data`,
     cause: { of: 'dynamic', path: ['postgresql', 'use_slots'] },
     fix: {
@@ -73,6 +75,7 @@ const noArchiveCommand: Rule = fileRule((files) => {
   if (nodes.length === 0) return undefined;
   return {
     about: 'no-archive-command',
+    severity: 'outage',
     text: `archive_mode is on without an archive_command in the files of ${formatNodes(nodes)}: such a leader keeps all WAL until its disk is full`,
     cause: parameter('archive_mode'),
     fix: {
@@ -91,6 +94,7 @@ const fewSenders: Rule = fileRule((files) => {
   if (name === undefined) return undefined;
   return {
     about: 'few-senders',
+    severity: 'outage',
     text: `${name} is ${stack.postgresql?.[name]} for ${nodes.length} nodes: that is too few to copy one replica while the others stream`,
     logged: /number of requested standby connections/,
     symptoms: inAnyDrill('no-cluster', 'stuck'),

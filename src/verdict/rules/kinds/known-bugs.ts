@@ -17,6 +17,7 @@ export const knownBugs: Rule = ({ configuration, files }) =>
     .filter(isFixable)
     .map((found) => ({
       about: `known-bug-${found.bug.id}`,
+      severity: 'outage',
       text: describeBug(found),
       fix: upgrade(found),
       ...(found.bug === FROZEN_CONNECTIONS && ofFrozenConnections(found, configuration, Boolean(files?.ports.length))),

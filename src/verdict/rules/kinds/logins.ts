@@ -30,6 +30,7 @@ export const loginsDiffer: Rule = fileRule((files, subject) => {
   if (!wrong[0]) return undefined;
   return {
     about: 'logins-differ',
+    severity: 'no-failover',
     text: `the user or password in ${formatList(wrong.map(({ text }) => text))} differs from the other files: all nodes share the roles that the first leader made, so one of the logins can fail`,
     cause: wrong[0].cause,
     logged: /password|role "\w+" does not exist|to start WAL ?sender/i,
@@ -49,6 +50,7 @@ export const restLoginsDiffer: Rule = fileRule((files, { promises }) => {
   if (!wrong[0]) return undefined;
   return {
     about: 'rest-logins-differ',
+    severity: promises.writesWithoutDcs ? 'outage' : 'advice',
     text: `restapi.authentication of ${formatNodes(wrong)} differs from the other files: the nodes refuse each other's calls, so failsafe mode and patronictl fail between them`,
     cause: { of: 'node', node: wrong[0].name, path: ['restapi', 'authentication'] },
     symptoms: promises.writesWithoutDcs ? WITHOUT_FAILSAFE : [],
@@ -76,6 +78,7 @@ export const failsafeRefused: Rule = fileRule((files, { configuration: { patroni
   const members = first.rest?.allowsMembers ? '; allowlist_include_members does not count for that call' : '';
   return {
     about: 'failsafe-refused',
+    severity: 'outage',
     text: `restapi.allowlist of ${formatNodes(refusing)} refuses the failsafe call of ${formatNodes(leaders)}: without its DCS, such a leader stops taking writes${members}`,
     cause: inLayout(first, first.rest?.allowlist ? 'rest.allowlist' : 'rest.allowsMembers'),
     symptoms: WITHOUT_FAILSAFE,

@@ -1,3 +1,4 @@
 import type { Rule } from '../rule.js';
 
-export const misreadValues: Rule = ({ stored }) => (stored?.misread ?? []).map((text) => ({ about: text, text }));
+export const misreadValues: Rule = ({ stored }) =>
+  (stored?.misread ?? []).map((text) => ({ about: text, severity: 'advice', text }));

@@ -16,6 +16,7 @@ export const noFailsafe: Rule = ({ configuration: { version }, promises }) => {
   return [
     {
       about: 'no-failsafe',
+      severity: 'outage',
       text: `${isKnown ? 'failsafe_mode is off' : `Patroni ${version} has no failsafe_mode`}: without its DCS, a healthy leader stops taking writes`,
       symptoms: [{ harm: 'outage', drills: ['dcs-lost', 'dcs-member-lost'], lastsUntilHeal: true }],
       fix: isKnown ? fix : undefined,

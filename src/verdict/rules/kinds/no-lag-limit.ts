@@ -21,6 +21,7 @@ export const noLagLimit: Rule = ({ configuration, promises, files }) => {
   return [
     {
       about: 'no-lag-limit',
+      severity: 'advice',
       text: `the port for reads checks ${proxy.roCheck}, without a limit of lag: a replica that falls behind keeps its readers`,
       symptoms: [{ harm: 'stale-reads', drills: ['replica-lags'] }],
       fix: {

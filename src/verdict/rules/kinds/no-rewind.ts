@@ -28,6 +28,7 @@ export const noRewind: Rule = (subject) => {
   return [
     {
       about: 'no-rewind',
+      severity: 'outage',
       text: `${describeLack(subject)} ${HARM}${needsStandby(configuration) ? OF_STRICT_MODE : ''}`,
       isGuess: promises.rejoins === undefined,
       logged: /wal_log_hints/,

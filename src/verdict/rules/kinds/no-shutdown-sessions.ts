@@ -15,6 +15,7 @@ export const noShutdownSessions: Rule = ({ configuration, promises: { sessionHan
   return [
     {
       about: 'no-shutdown-sessions',
+      severity: 'outage',
       text: `HAProxy has no on-marked-down shutdown-sessions${which}: open sessions stay with a silent leader ${until}`,
       cause: isPartly ? lacking[0]?.setting : undefined,
       symptoms: [

@@ -7,6 +7,7 @@ import { applyDelayOf, type Files } from '../files.js';
 import { failing, FAILOVER_DRILLS, inAnyDrill, type Fix, type Rule, type Warning } from '../rule.js';
 
 const about = 'no-successor';
+const severity = 'no-failover';
 
 export const noSuccessor: Rule = ({ live, configuration, promises, files }) => {
   if (live) return ofRunning(live.cluster);
@@ -18,13 +19,13 @@ export const noSuccessor: Rule = ({ live, configuration, promises, files }) => {
   ];
   const why = explain(promises.leaderWithoutSuccessor, configuration);
   const logged = /waiting for leader to bootstrap/;
-  return [{ about, ...why, symptoms, logged, rulesOut: 'rto', fix: freeTwoNodes(configuration, files) }];
+  return [{ about, severity, ...why, symptoms, logged, rulesOut: 'rto', fix: freeTwoNodes(configuration, files) }];
 };
 
 function ofRunning(cluster: ClusterState): Warning[] {
   if (!leaderOf(cluster) || candidatesOf(cluster).some(({ obstacle }) => obstacle === null)) return [];
   const what = cluster.isStandbyCluster ? 'no member would lead' : 'writes would be down';
-  return [{ about, text: `no replica is eligible: if the leader died, ${what} until a person acts` }];
+  return [{ about, severity, text: `no replica is eligible: if the leader died, ${what} until a person acts` }];
 }
 
 function explain(

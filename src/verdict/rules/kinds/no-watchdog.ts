@@ -31,6 +31,7 @@ export const noWatchdog: Rule = ({ configuration: { hasWatchdog, isStandbyCluste
   return [
     {
       about: 'no-watchdog',
+      severity: hasWatchdog === false ? 'data-loss' : 'advice',
       text: `${isOnPods ? 'a pod has no watchdog' : state}: without one, a leader whose Patroni hangs ${takes}`,
       isGuess: hasWatchdog === undefined && lacking.length === 0,
       ...(lacking[0]?.watchdog?.device && { cause: inLayout(lacking[0], 'watchdog') }),
@@ -83,6 +84,7 @@ export const lateWatchdog: Rule = ({ configuration: { patroni, watchdogMarginMs 
   return [
     {
       about: 'late-watchdog',
+      severity: 'data-loss',
       text: `the watchdog's safety_margin of ${margin} s is not above loop_wait, ${patroni.loopWaitMs / 1000} s: when Patroni is killed, the host can be reset only after another node has taken over`,
       cause: { of: 'node', path: ['watchdog', 'safety_margin'] },
       symptoms: [{ harm: 'split-brain', drills: margin === 0 ? ['patroni-frozen'] : [] }],
@@ -118,6 +120,7 @@ export const earlyWatchdog: Rule = fileRule(({ nodes }, { configuration: { patro
     : 'loop_wait + retry_timeout: a slow DCS can reset a healthy leader';
   return {
     about: 'early-watchdog',
+    severity: isRefused ? 'no-failover' : 'outage',
     text: `ttl and safety_margin leave the watchdog of ${node.label} ${Math.max(0, timeoutOf(node))} s, less than ${harm}`,
     cause: { of: 'node', node: node.name, path: ['watchdog', 'safety_margin'] },
     logged: /cannot activate its watchdog/,

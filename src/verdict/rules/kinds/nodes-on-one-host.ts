@@ -11,6 +11,7 @@ export const nodesOnOneHost: Rule = fileRule(({ layout, nodes }, { configuration
   const standby = patroni.synchronousMode ? ', and they may be the leader and its synchronous standby' : '';
   return {
     about: 'nodes-on-one-host',
+    severity: hasSurvivor && !patroni.synchronousMode ? 'advice' : 'no-failover',
     text: `${formatNodes(together)} have the same host: they fail together${hasSurvivor ? standby : ', and no other node may lead'}`,
     cause: inLayout(together[1], 'postgres.announces'),
     symptoms: [{ ...LASTING_OUTAGE, drills: HOST_DRILLS }],

@@ -8,6 +8,7 @@ export const paused: Rule = ({ live, files, promises }) => {
   return [
     {
       about: 'pause',
+      severity: 'no-failover',
       text: 'Patroni is paused: it does not fail over',
       symptoms: [
         { ...LASTING_OUTAGE, drills: [...FAILOVER_DRILLS, 'postgresql-crashes', 'patroni-killed', ...ofStandby] },

@@ -38,6 +38,7 @@ const oneNode: Rule = fileRule((files, { configuration: { patroni } }) => {
   const standby = patroni.synchronousMode ? ', and they may be the leader and its synchronous standby' : '';
   return {
     about: 'pods-on-one-node',
+    severity: hasSurvivor && !patroni.synchronousMode ? 'advice' : 'no-failover',
     text: `${formatNodes(together)} run on the same node: they fail together${hasSurvivor ? standby : ', and no other pod may lead'}`,
     rulesOut: hasSurvivor ? undefined : 'rto',
     fix: fixOf(
@@ -53,6 +54,7 @@ const noBudget: Rule = fileRule((files) => {
   if (inPods(files, ({ hasBudget }) => !hasBudget).length < 2) return undefined;
   return {
     about: 'no-disruption-budget',
+    severity: 'outage',
     text: 'no PodDisruptionBudget keeps any member running: when nodes are drained, all pods can be evicted at the same time',
     fix: fixOf(
       'give the members one PodDisruptionBudget with `maxUnavailable: 1`',
@@ -69,6 +71,7 @@ const emptyDir: Rule = fileRule((files) => {
   const isAll = pods.length === files.nodes.length;
   return {
     about: 'data-on-emptydir',
+    severity: isAll ? 'data-loss' : 'outage',
     text: `the data directory of ${formatNodes(pods)} is on an emptyDir or another volume that ends with the pod: each deletion or eviction erases it${isAll ? ', and when all pods go, the database is lost' : ''}`,
     rulesOut: isAll ? 'rpo' : undefined,
     fix: {
@@ -93,6 +96,7 @@ const liveness: Rule = fileRule((files, { configuration: { patroni } }) => {
   const after = `the liveness probe of ${formatNodes(pods)} kills the container after ${formatBound(pods[0].pod.liveness?.afterMs ?? 0)}`;
   return {
     about: 'short-liveness-probe',
+    severity: 'outage',
     text:
       pods === ofPostgres
         ? `${after} in which PostgreSQL does not serve: a crash recovery, rewind or base backup that takes longer is cut short, and begins again`
@@ -110,6 +114,7 @@ const gracePeriod: Rule = fileRule((files) => {
   if (!pods[0]) return undefined;
   return {
     about: 'short-grace-period',
+    severity: 'outage',
     text: `${formatNodes(pods)} get ${formatBound(pods[0].pod.gracePeriodMs)} to stop: if the last checkpoint takes longer, Patroni is killed before it gives up the leader key, and the failover waits for ttl`,
     fix: fixOf(
       'set `terminationGracePeriodSeconds: 90`',

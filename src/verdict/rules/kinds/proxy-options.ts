@@ -11,6 +11,7 @@ export const proxyMode: Rule = fileRule(({ ports }) => {
   if (!wrong[0]) return undefined;
   return {
     about: 'proxy-mode',
+    severity: wrong[0].use === 'write' ? 'no-failover' : 'outage',
     text: `HAProxy's port for ${formatList(wrong.map(({ use }) => `${use}s`))} has mode http: it lets no client of PostgreSQL through`,
     logged: /speaks HTTP/,
     symptoms: [...inAnyDrill('no-cluster', 'no-route'), ...(wrong[0].use === 'write' ? [LASTING_OUTAGE] : [])],
@@ -47,6 +48,7 @@ export const shortProxyTimeouts: Rule = fileRule(({ ports }) => {
   if (short.length === 0) return undefined;
   return {
     about: 'short-proxy-timeouts',
+    severity: 'advice',
     text: `HAProxy has ${formatList(short.map(({ option, ms }) => `${option} ${formatBound(ms)}`))}: ${formatList(short.map(({ harm }) => harm))}`,
     fix: {
       edits: short.map(({ use, option, value }) => setProxy(use, option, value)),
@@ -70,6 +72,7 @@ export const proxyMaxconn: Rule = fileRule(({ ports, stack, nodes, dynamic }) =>
   if (!wrong[0] || Object.keys(dynamic).length === 0) return undefined;
   return {
     about: 'proxy-maxconn',
+    severity: 'advice',
     text: `HAProxy lets ${limitOf(wrong[0])} sessions through to a node, and max_connections is ${most}: when all clients connect again after a failover, PostgreSQL can refuse some`,
     fix: {
       edits: wrong.map(({ use }) => setProxy(use, 'maxconn', String(most - SPARE_CONNECTIONS))),
@@ -87,6 +90,7 @@ export const checkWithoutTls: Rule = fileRule(({ ports, nodes }) => {
   if (!hasTls || !port) return undefined;
   return {
     about: 'check-without-tls',
+    severity: port.use === 'write' ? 'no-failover' : 'outage',
     text: `the REST API has TLS, and HAProxy's port for ${port.use}s checks it without: no such server comes up`,
     cause: port.servers.find(isPlain)?.setting,
     logged: DEAD_END[port.use],

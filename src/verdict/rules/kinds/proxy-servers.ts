@@ -50,6 +50,7 @@ export function wrongServers(use: ProxyPort['use']): Rule {
     const ofWrites = isFatal ? [...inAnyDrill('misroutes'), LASTING_OUTAGE] : [];
     return {
       about: `${use}-servers`,
+      severity: isFatal ? 'no-failover' : 'outage',
       text: `on HAProxy's port for ${use}s, ${parts.join('; ')}${isFatal ? ': writes do not follow every leader' : ''}`,
       cause: wrong[0]?.setting ?? { of: 'proxy', port: use, option: 'server' },
       logged: DEAD_END[use],

@@ -6,5 +6,5 @@ export const recentFailsafe: Rule = ({ live, configuration: { patroni } }) => {
   const text =
     'failsafe mode is in force, or was until a moment ago: a switchover would cost up to ttl ' +
     `${patroni.ttlMs / 1000} s of writes, until the DCS has been back for that long`;
-  return [{ about: 'failsafe', text }];
+  return [{ about: 'failsafe', severity: 'outage', text }];
 };

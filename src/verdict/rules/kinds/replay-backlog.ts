@@ -20,6 +20,7 @@ export const replayBacklog: Rule = ({ live }) =>
     .filter((member) => isBehindInReplay(member) && !tagsOf(member).nofailover)
     .map(({ name, backlogBytes, isReplayPaused }) => ({
       about: `replay ${name}`,
+      severity: 'outage',
       text:
         `${name} has ${formatBytes(backlogBytes)} of WAL to replay before it could take writes, which Patroni does not count as lag` +
         (isReplayPaused ? ': replay is paused' : ''),

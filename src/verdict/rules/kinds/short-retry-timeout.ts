@@ -11,6 +11,7 @@ export const shortRetryTimeout: Rule = (subject) => {
   return [
     {
       about: 'short-retry-timeout',
+      severity: 'outage',
       text: `retry_timeout is ${old.retry_timeout} s: an election in the DCS, or a few lost packets, can demote the leader`,
       isGuess: patroni.failsafeMode,
       cause: { of: 'dynamic', path: ['retry_timeout'] },

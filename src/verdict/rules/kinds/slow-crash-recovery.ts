@@ -8,6 +8,7 @@ export const slowCrashRecovery: Rule = ({ configuration: { patroni }, promises, 
   return [
     {
       about: 'slow-crash-recovery',
+      severity: 'outage',
       text:
         `Patroni waits up to ${formatBound(patroni.primaryStartTimeoutMs)} (primary_start_timeout) for the crash ` +
         'recovery of the leader, which grows with the WAL since its last checkpoint',

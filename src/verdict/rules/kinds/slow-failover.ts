@@ -40,6 +40,7 @@ export const slowFailover: Rule = (subject) => {
   return [
     {
       about: 'slow-failover',
+      severity: 'outage',
       text: `with ttl ${formatBound(patroni.ttlMs)}${checks}${pooler}, the death of the leader can cost ${Math.ceil(failoverMs / 1000)} s of writes${ofDcs}${floor}`,
       // A pooler with a fixed node follows no failover at all, which has its own rule.
       isGuess: failoverMs <= rtoMs || subject.files?.layout.poolerHosts !== undefined,

@@ -16,7 +16,15 @@ export const storedTimers: Rule = (subject) => {
     preconditions: ['Every node reaches the DCS, and you set the timers in one command.'],
     cost: `A failover waits up to ${now.ttl} s for the key of a dead leader.`,
   };
-  const warn = (text: string): Warning[] => [{ about: 'timing', text, cause: { of: 'dynamic', path: ['ttl'] }, fix }];
+  const warn = (text: string): Warning[] => [
+    {
+      about: 'timing',
+      severity: list(stored.storedTimes) === list(patroni) ? 'outage' : 'advice',
+      text,
+      cause: { of: 'dynamic', path: ['ttl'] },
+      fix,
+    },
+  ];
   const { ttlMs, loopWaitMs, retryTimeoutMs } = stored.storedTimes;
   const instead = list(stored.storedTimes) === list(patroni) ? null : `Patroni runs with ${list(patroni)} instead`;
   if (loopWaitMs + 2 * retryTimeoutMs <= ttlMs)

@@ -14,5 +14,5 @@ export const strictNosync: Rule = ({ live }) => {
   const text =
     `synchronous_mode_strict: after a failover only ${names} (nosync) could confirm commits. Releases up to 4.1 let ` +
     'it; a later Patroni takes no writes until the old leader is back';
-  return [{ about: 'strict', text }];
+  return [{ about: 'strict', severity: 'advice', text }];
 };

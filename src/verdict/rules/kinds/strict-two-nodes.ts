@@ -11,6 +11,7 @@ export const strictTwoNodes: Rule = ({ configuration, promises }) => {
   return [
     {
       about: 'strict-two-nodes',
+      severity: 'no-failover',
       text,
       symptoms: [{ harm: 'outage', drills: ['standby-lost', ...FAILOVER_DRILLS], lastsUntilHeal: true }],
       rulesOut: 'rto',

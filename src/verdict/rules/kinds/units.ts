@@ -46,6 +46,7 @@ const noRestart: Rule = fileRule((files, { configuration: { patroni, isStandbyCl
   const harm = promises.keepsWrites ? 'and the old one serves stale reads' : 'and writes to the old one are lost';
   return {
     about: 'unit-no-restart',
+    severity: 'data-loss',
     text: `${formatUnits(files, nodes)} has ${formatList(settings)} and leaves PostgreSQL running: when the leader's Patroni crashes or is killed, a replica is promoted beside it. ${isUnfenced ? 'Without a watchdog there are' : 'Until the watchdog fires there can be'} two primaries, ${harm}`,
     cause: inLayout(first, staysDown(first) ? 'unit.restart' : 'unit.restartDelayMs'),
     symptoms: (['split-brain', 'loss'] as const).map((kind) => ({ harm: kind, drills: ['patroni-killed'] })),
@@ -66,6 +67,7 @@ const notEnabled: Rule = fileRule((files) => {
   if (!nodes[0]) return undefined;
   return {
     about: 'unit-not-enabled',
+    severity: 'advice',
     text: `${formatUnits(files, nodes)} is not enabled: after a reboot the node stays out of the cluster until a person starts Patroni`,
     cause: inLayout(nodes[0], 'unit.startsAtBoot'),
     fix: {
@@ -77,13 +79,14 @@ const notEnabled: Rule = fileRule((files) => {
 });
 
 /** `mixed` gets no warning: it signals Patroni alone, and kills only a PostgreSQL that Patroni has left behind. */
-const killsPostgres: Rule = fileRule((files) => {
+const killsPostgres: Rule = fileRule((files, { promises }) => {
   const nodes = withUnit(files, ({ unit }) => unit.killMode === 'control-group');
   if (!nodes[0]) return undefined;
   // Without a watchdog, nothing else would end a PostgreSQL that has lost its Patroni.
   const isFenced = nodes.every(({ watchdog }) => watchdog && usesWatchdog(watchdog));
   return {
     about: 'unit-kill-mode',
+    severity: promises.keepsWrites ? 'outage' : 'data-loss',
     text: `${formatUnits(files, nodes)} has KillMode=control-group: systemd signals all of PostgreSQL's processes whenever Patroni stops or crashes, also in a paused cluster, so the WAL senders can end before the last WAL is sent`,
     cause: inLayout(nodes[0], 'unit.killMode'),
     symptoms: isFenced ? [{ harm: 'outage', drills: ['patroni-killed'] }] : [],
@@ -103,6 +106,7 @@ const shortStop: Rule = fileRule((files) => {
   const limits = formatList(nodes.map(({ unit }) => formatBound(unit.stopTimeoutMs ?? 0)));
   return {
     about: 'unit-stop-timeout',
+    severity: 'outage',
     text: `${formatUnits(files, nodes)} gives Patroni ${limits} to stop: if the last checkpoint takes longer, Patroni is killed before it gives up the leader key, and the failover waits for ttl`,
     cause: inLayout(nodes[0], 'unit.stopTimeoutMs'),
     fix: {
@@ -142,6 +146,7 @@ const noDevice: Rule = fileRule((files) => {
   const manual = withoutDriver(nodes);
   return {
     about: 'watchdog-device',
+    severity: 'no-failover',
     text: `the watchdog is required, but ${describeDevices(files, nodes)}: Patroni does not let such a node lead`,
     cause: inLayout(nodes[0], 'watchdog'),
     logged: /cannot activate its watchdog/,

@@ -33,6 +33,7 @@ export const writesToReplicas: Rule = ({ live, configuration: { proxy, isStandby
   return [
     {
       about: 'writes-to-replicas',
+      severity: 'no-failover',
       text: `the port for writes ${asksPatroni ? `checks ${check}` : 'does not ask Patroni, and checks at most for an answer'}, ${PASSING[passing]}`,
       logged: DEAD_END.write,
       symptoms: inAnyDrill('misroutes', 'no-route', 'no-cluster'),
@@ -59,6 +60,7 @@ export const deadReadPort: Rule = fileRule(({ ports }) => {
   const [, uri = ''] = port.check.split(' ');
   return {
     about: 'read-check',
+    severity: 'outage',
     text: `the port for reads checks ${port.check}, which no node passes: no read gets through`,
     logged: DEAD_END.read,
     symptoms: inAnyDrill('no-route', 'no-cluster'),
@@ -76,6 +78,7 @@ export const poolerFixedNode: Rule = fileRule((files) => {
   const nodes = formatList(hosts.map((host) => nameOf(files, host)));
   return {
     about: 'pooler-fixed-node',
+    severity: 'no-failover',
     text:
       hosts.length > 1
         ? `PgBouncer takes ${nodes} in turn, replicas too: they get writes and refuse them`
@@ -92,11 +95,11 @@ function ofRoute({ name, onReplica, onPrimary, pgbouncerHosts }: RouteState): Wa
   const route = name === null ? 'the route' : `route ${name}`;
   if (pgbouncerHosts?.includes(',')) {
     const text = `${route}: PgBouncer has several hosts (host=${pgbouncerHosts}) and takes them in turn, replicas too`;
-    return [{ about: route, text, fix: FOLLOW_LEADER }];
+    return [{ about: route, severity: 'no-failover', text, fix: FOLLOW_LEADER }];
   }
   if (onReplica === 0 || onPrimary === 0) return [];
   const text =
     `${route} led ${onReplica} of ${onReplica + onPrimary} sessions for writes to a replica: does the proxy's check ` +
     'ask for /primary, and does PgBouncer have one host only?';
-  return [{ about: route, text }];
+  return [{ about: route, severity: 'no-failover', text }];
 }
