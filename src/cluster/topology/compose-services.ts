@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { parse } from 'yaml';
+import { Cache } from '../../core/cache.js';
 
 /** A service of a compose file, as written there: variables are not replaced. */
 export type ComposeService = Record<string, unknown>;
@@ -24,14 +25,12 @@ export function readCompose(file: string): ComposeFile {
 }
 
 /** By text. Each service of each scenario asks for the same few files. */
-const known = new Map<string, ComposeFile>();
+const known = new Cache<ComposeFile>(64);
 
 /** Shared by all callers, who copy what they take. A file that is added to another one may have no services. */
 function parsed(file: string): Omit<ComposeFile, 'services'> & Partial<ComposeFile> {
   const text = readFileSync(file, 'utf8');
-  const value = known.get(text) ?? (parse(text, { merge: true }) as ComposeFile);
-  known.set(text, value);
-  return value;
+  return known.get(text, () => parse(text, { merge: true }) as ComposeFile);
 }
 
 function serviceOf(file: string, name: string): ComposeService {

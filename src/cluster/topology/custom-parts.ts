@@ -1,9 +1,10 @@
 import { createHash } from 'node:crypto';
-import { mkdirSync, renameSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { stringify } from 'yaml';
 import { z } from 'zod';
 import { isDcs } from '../components/dcs-models.js';
+import { Cache } from '../../core/cache.js';
 import { UsageError } from '../../core/errors.js';
 import { stateDirectory } from '../../core/paths.js';
 import type { StackPlan } from './add-ons/add-on.js';
@@ -80,6 +81,17 @@ export function changesServices({ nodes, dcsNodes, haproxy, pgbouncer, pgbouncer
   return [nodes, dcsNodes, haproxy, pgbouncer, pgbouncerPlace].some((part) => part !== undefined);
 }
 
+/** A topology with the texts of its compose files. */
+interface Unwritten {
+  topology: Omit<Topology, 'composeFile' | 'dataDiskFile'>;
+  compose: string;
+  dataDisk: string | undefined;
+}
+
+/** An audit resolves the same stack many times, most fixes leave its services alone, and writing YAML is slow. */
+const topologies = new Cache<Unwritten>(16);
+const texts = new Cache<string>(64);
+
 /**
  * The topology with the user's own parts, and a compose file for it in the state directory. The name of that file comes
  * from its content.
@@ -87,6 +99,16 @@ export function changesServices({ nodes, dcsNodes, haproxy, pgbouncer, pgbouncer
  * @throws UsageError `TOPOLOGY_FIXED` for a topology whose parts cannot be changed.
  */
 export function withCustomParts(topology: Topology, own: CustomParts, pooled: Topology): Topology {
+  const key = JSON.stringify([topology, own, pooled]);
+  const { compose, dataDisk, ...made } = topologies.get(key, () => structuredClone(changed(topology, own, pooled)));
+  return {
+    ...structuredClone(made.topology),
+    composeFile: written(compose),
+    ...(dataDisk === undefined ? {} : { dataDiskFile: written(dataDisk) }),
+  };
+}
+
+function changed(topology: Topology, own: CustomParts, pooled: Topology): Unwritten {
   const { nodes, dcsNodes, haproxy, pgbouncer = {} } = own;
   const place = own.pgbouncerPlace ?? (own.pgbouncer && 'beside');
   if (changesServices(own)) refuseFixed(topology, own);
@@ -114,9 +136,9 @@ export function withCustomParts(topology: Topology, own: CustomParts, pooled: To
   // Bring-up creates it, since the rules in the containers need its addresses.
   if (isIsolated(own)) networks['cluster'] = { external: true, name: NETWORK.name };
   return {
-    ...plan.topology,
-    composeFile: written({ services: plan.compose, networks, volumes: plan.volumes }),
-    ...(dataDiskFile === undefined ? {} : { dataDiskFile: written({ volumes: volumes(dataDiskFile) }) }),
+    topology: plan.topology,
+    compose: composeText({ services: plan.compose, networks, volumes: plan.volumes }),
+    dataDisk: dataDiskFile === undefined ? undefined : composeText({ volumes: volumes(dataDiskFile) }),
   };
 }
 
@@ -147,18 +169,17 @@ function volumesOf(services: Topology['services'], file: string): Record<string,
   return Object.fromEntries(found);
 }
 
-/** An audit resolves the same stack several times in a row, and writing YAML is slow. */
-let last = { json: '', text: '' };
+function composeText(content: Record<string, unknown>): string {
+  // By YAML 1.1, `restart: no` would be false: this version quotes it.
+  const options = { lineWidth: 0, aliasDuplicateObjects: false, version: '1.1' } as const;
+  return texts.get(JSON.stringify(content), () => stringify(content, options));
+}
 
 /** Writes a compose file whose name is the hash of its content; returns its path. */
-function written(content: Record<string, unknown>): string {
-  const json = JSON.stringify(content);
-  // By YAML 1.1, `restart: no` would be false: this version quotes it.
-  const text =
-    last.json === json ? last.text : stringify(content, { lineWidth: 0, aliasDuplicateObjects: false, version: '1.1' });
-  last = { json, text };
+function written(text: string): string {
   const directory = join(stateDirectory(), 'compose');
   const file = join(directory, `${createHash('sha256').update(text).digest('hex').slice(0, 16)}.yml`);
+  if (existsSync(file) && readFileSync(file, 'utf8') === text) return file;
   mkdirSync(directory, { recursive: true, mode: 0o700 });
   // Another process may be reading it.
   const draft = `${file}.${process.pid}`;

@@ -1,23 +1,22 @@
-import { readdir, readFile } from 'node:fs/promises';
+import { readdirSync, readFileSync } from 'node:fs';
 import { basename, join, relative } from 'node:path';
 import type { z } from 'zod';
+import { Cache } from '../../core/cache.js';
 import { UsageError } from '../../core/errors.js';
 import { didYouMean, oneOf } from '../../core/nearest.js';
 import { packageRoot } from '../../core/paths.js';
-import { checkYaml } from '../../core/yaml/read.js';
-import { YamlSource } from '../../core/yaml/source.js';
+import { readYaml } from '../../core/yaml/read.js';
+import type { YamlSource } from '../../core/yaml/source.js';
 
 const EXTENSION = '.yaml';
-/** By path and text. Each scenario asks for the same few files. */
-const sources = new Map<string, YamlSource>();
+/** Each scenario and each fix asks for the same few files, which are part of the package and do not change. */
+const folders = new Cache<string[]>(8);
+const files = new Cache<{ value: unknown; source: YamlSource }>(64);
 
 /** The names of the YAML files of a folder, sorted. */
-export async function namesIn(directory: string): Promise<string[]> {
-  const files = await readdir(directory);
-  return files
-    .filter((file) => file.endsWith(EXTENSION))
-    .map((file) => basename(file, EXTENSION))
-    .toSorted();
+export function namesIn(directory: string): Promise<string[]> {
+  const names = folders.get(directory, () => readdirSync(directory)).filter((file) => file.endsWith(EXTENSION));
+  return Promise.resolve(names.map((file) => basename(file, EXTENSION)).toSorted());
 }
 
 /**
@@ -37,9 +36,11 @@ export async function readDescription<S extends z.ZodType>(
     throw new UsageError(message, { code: `${kind.toUpperCase()}_UNKNOWN` });
   }
   const path = join(directory, name + EXTENSION);
-  const text = await readFile(path, 'utf8');
-  const key = `${path}\n${text}`;
-  const source = sources.get(key) ?? new YamlSource(relative(packageRoot(), path), text);
-  sources.set(key, source);
-  return { ...checkYaml(source, schema, { code: `${kind.toUpperCase()}_INVALID` }), path };
+  const { value, source } = files.get(path, () =>
+    readYaml(readFileSync(path, 'utf8'), schema, {
+      file: relative(packageRoot(), path),
+      code: `${kind.toUpperCase()}_INVALID`,
+    }),
+  );
+  return { value: structuredClone(value) as z.output<S>, source, path };
 }

@@ -1,4 +1,3 @@
-import { stringify } from 'yaml';
 import { sectionsOf } from '../../cluster/components/haproxy/config-file.js';
 import { isInForce, tableNameOf, withSetting, type ParsedFile } from '../../cluster/components/haproxy/edit-file.js';
 import { settingsIn } from '../../cluster/components/haproxy/file-settings.js';
@@ -8,12 +7,12 @@ import { valueAt, withValue } from '../../cluster/components/patroni/node-config
 import type { Mapping } from '../../cluster/components/patroni/values.js';
 import { UsageError } from '../../core/errors.js';
 import { UNIT_PATHS, type Edit, type Setting } from '../../verdict/rules/edit.js';
-import { parseStack } from '../../scenario/file/stack-file.js';
+import { stackFrom } from '../../scenario/file/stack-file.js';
 import type { Stack } from './input.js';
 
 /** The twin with a fix. @throws UsageError if that is no valid stack. */
 export async function withEdits(stack: Stack, edits: readonly Edit[]): Promise<Stack> {
-  return parseStack(stringify(edits.reduce(withEdit, stack)), 'the twin with its fix');
+  return stackFrom(edits.reduce(withEdit, stack), 'the twin with its fix');
 }
 
 /** The paths at which a stack file may have a setting. A parsed stack has it at the first. */

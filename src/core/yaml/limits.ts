@@ -1,4 +1,4 @@
-import { CST, Lexer, Parser } from 'yaml';
+import { CST, Lexer, Parser, type LineCounter } from 'yaml';
 
 /** The parser recurses into collections, and so do the schemas. */
 const MAX_DEPTH = 64;
@@ -20,23 +20,31 @@ const MAX_TOKENS = 10 * MAX_VALUES;
 const TOO_DEEP = `expected at most ${MAX_DEPTH} levels of nesting, got more`;
 const TOO_MANY = `expected at most ${MAX_VALUES} keys and values, got more`;
 
-/** Where a YAML text passes a limit; null if it does not. Reads no further than that place. */
-export function excessOfText(text: string): { offset: number; message: string } | null {
-  const parser = new Parser();
-  let values = 0;
-  let tokens = 0;
-  for (const token of new Lexer().lex(text)) {
-    const { offset } = parser;
-    Array.from(parser.next(token));
-    if (STARTS_VALUE.has(CST.tokenType(token))) values++;
-    if (values > MAX_VALUES || ++tokens > MAX_TOKENS) return { offset, message: TOO_MANY };
-    if (parser.stack.length > MAX_DEPTH && parser.stack.filter(CST.isCollection).length > MAX_DEPTH)
-      return { offset, message: TOO_DEEP };
-  }
-  return null;
+/** Where a YAML text passes a limit. */
+export interface Excess {
+  offset: number;
+  message: string;
 }
 
-/** The same for the parsed value, which aliases can make larger than its text, or endless. */
+/** The syntax of a YAML text, or none if it passes a limit. Reads no further than that place. */
+export function tokensOf(text: string, lines: LineCounter): { tokens: CST.Token[]; excess: Excess | null } {
+  lines.addNewLine(0);
+  const parser = new Parser(lines.addNewLine);
+  const tokens: CST.Token[] = [];
+  let values = 0;
+  let lexemes = 0;
+  for (const lexeme of new Lexer().lex(text)) {
+    const { offset } = parser;
+    for (const token of parser.next(lexeme)) tokens.push(token);
+    if (STARTS_VALUE.has(CST.tokenType(lexeme))) values++;
+    if (values > MAX_VALUES || ++lexemes > MAX_TOKENS) return { tokens: [], excess: { offset, message: TOO_MANY } };
+    if (parser.stack.length > MAX_DEPTH && parser.stack.filter(CST.isCollection).length > MAX_DEPTH)
+      return { tokens: [], excess: { offset, message: TOO_DEEP } };
+  }
+  return { tokens: [...tokens, ...parser.end()], excess: null };
+}
+
+/** Where the parsed value passes a limit. Aliases can make it larger than its text, or endless. */
 export function excessOfValue(root: unknown): { path: string[]; message: string } | null {
   let values = 0;
   const search = (value: unknown, path: string[]): ReturnType<typeof excessOfValue> => {

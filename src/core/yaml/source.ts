@@ -1,16 +1,7 @@
-import {
-  isAlias,
-  isMap,
-  isScalar,
-  isSeq,
-  LineCounter,
-  parseDocument,
-  type Document,
-  type Pair,
-  type YAMLError,
-} from 'yaml';
+import { isAlias, isMap, isScalar, isSeq, type LineCounter, type Document, type Pair, type YAMLError } from 'yaml';
 import { firstLine, messageOf, UsageError } from '../errors.js';
-import { excessOfText, excessOfValue } from './limits.js';
+import { excessOfValue } from './limits.js';
+import { parseText } from './parse.js';
 
 export type Path = readonly (string | number)[];
 
@@ -31,7 +22,7 @@ export class YamlSource {
   readonly value: unknown;
   /** Why the text is not valid YAML; empty when it is. */
   readonly syntaxProblems: readonly Problem[];
-  private readonly lines = new LineCounter();
+  private readonly lines: LineCounter;
   private readonly document: Document.Parsed;
 
   /** `file` is only the name of the text in messages. */
@@ -39,8 +30,9 @@ export class YamlSource {
     readonly file: string,
     readonly text: string,
   ) {
-    const excess = excessOfText(text);
-    this.document = parseDocument(excess ? '' : text, { lineCounter: this.lines, prettyErrors: false });
+    const { document, lines, excess } = parseText(text);
+    this.document = document;
+    this.lines = lines;
     const problems = [...this.document.errors, ...this.document.warnings].map((error) => this.syntaxProblem(error));
     if (excess) problems.push({ ...endOf(text.slice(0, excess.offset)), message: excess.message });
     try {

@@ -150,7 +150,7 @@ function inPlaceOf(
 }
 
 /** Where the settings of a scenario stand. */
-type Places = Pick<YamlSource, 'at' | 'atKey' | 'get'>;
+export type Places = Pick<YamlSource, 'at' | 'atKey' | 'get'>;
 
 /** Everything that makes no sense on the stack of a scenario, with its place in the file. */
 export async function problemsOnStack(scenario: Scenario, source: Places, checksVersions: boolean): Promise<Problem[]> {

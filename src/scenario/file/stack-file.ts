@@ -1,14 +1,17 @@
 import { dirname } from 'node:path';
+import { stringify } from 'yaml';
 import { readUserText } from '../../core/user-text.js';
 import { readYaml } from '../../core/yaml/read.js';
-import { refusal, type Path } from '../../core/yaml/source.js';
-import { problemsOnStack } from './load.js';
+import { refusal, type Path, type Problem } from '../../core/yaml/source.js';
+import { problemsOnStack, type Places } from './load.js';
 import { scenarioSchema, type Scenario } from './schema.js';
 import { withDataPaths } from './data-files.js';
 
 const INVALID = 'STACK_INVALID';
 /** A scenario that asks nothing of its stack. */
 const ANY = { name: 'any', title: 'any', expect: { leader: 'any', writeOutage: 'any' } };
+const START = { line: 1, column: 1 };
+const NOWHERE: Places = { at: () => START, atKey: () => START, get: () => undefined };
 
 /**
  * Reads a stack file: what `stack:` of a scenario has, in a file of its own. `patroni-chaos import` writes one.
@@ -28,7 +31,27 @@ export async function parseStack(text: string, file: string): Promise<Scenario['
     atKey: ([, ...rest]: Path) => source.atKey(rest),
     get: ([, ...rest]: Path) => source.get(rest),
   };
-  const problems = await problemsOnStack({ ...scenarioSchema.parse(ANY), stack }, inFile, true);
+  const problems = await problemsOf(stack, inFile);
   if (problems.length > 0) throw refusal(file, problems, INVALID);
   return stack;
+}
+
+/** As `parseStack`, for a stack given as an object. Only a bad one is written as YAML, for the positions. */
+export async function stackFrom(written: object, file: string): Promise<Scenario['stack']> {
+  const { data } = scenarioSchema.shape.stack.safeParse(withoutUndefined(written));
+  const stack = data && withDataPaths(data, dirname(file));
+  if (stack && (await problemsOf(stack, NOWHERE)).length === 0) return stack;
+  return parseStack(stringify(written), file);
+}
+
+function problemsOf(stack: Scenario['stack'], places: Places): Promise<Problem[]> {
+  return problemsOnStack({ ...scenarioSchema.parse(ANY), stack }, places, true);
+}
+
+/** A copy without the keys that YAML would leave out. JSON would lose an infinite number. */
+function withoutUndefined(value: unknown): unknown {
+  if (Array.isArray(value)) return value.map(withoutUndefined);
+  if (typeof value !== 'object' || value === null) return value;
+  const entries = Object.entries(value).filter(([, child]) => child !== undefined);
+  return Object.fromEntries(entries.map(([key, child]) => [key, withoutUndefined(child)]));
 }

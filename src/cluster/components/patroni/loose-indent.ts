@@ -1,38 +1,44 @@
-import { CST, isCollection, isScalar, Lexer, parseDocument, visit, type Document } from 'yaml';
-import { excessOfText } from '../../../core/yaml/limits.js';
+import { CST, isCollection, isScalar, Lexer, visit, type YAMLError } from 'yaml';
+import { parseText, type ParsedText } from '../../../core/yaml/parse.js';
 
 /** Each costs a parse of the whole text. */
 const MAX_REPAIRS = 16;
 const MAX_INDENT = 80;
 
+interface Parsed extends ParsedText {
+  text: string;
+  /** Those of the document that PyYAML has too. */
+  errors: YAMLError[];
+}
+
 /**
  * Parses a text whose further lines in quotes or brackets may have any indentation, as PyYAML allows and YAML does not.
  * The returned text has them indented. If that does not mend it, the errors are those of the written text.
  */
-export function parseLoosely(written: string): { text: string; document: Document } {
+export function parseLoosely(written: string): Parsed {
   const first = parse(written);
   let now = first;
-  for (let repairs = 0; repairs < MAX_REPAIRS && now.document.errors.length > 0; repairs++) {
-    const text = indented(now.text, now.document);
-    if (text === now.text || excessOfText(text)) break;
+  for (let repairs = 0; repairs < MAX_REPAIRS && now.errors.length > 0; repairs++) {
+    const text = indented(now);
+    if (text === now.text) break;
     now = parse(text);
   }
-  return now.document.errors.length === 0 ? now : first;
+  return now.errors.length === 0 && !now.excess ? now : first;
 }
 
-function parse(text: string): { text: string; document: Document } {
-  const document = parseDocument(text, { schema: 'failsafe', uniqueKeys: false, prettyErrors: false });
+function parse(text: string): Parsed {
+  const parsed = parseText(text, { schema: 'failsafe', uniqueKeys: false });
   // PyYAML needs no space between a closing quote and a comment.
-  document.errors = document.errors.filter(({ message }) => !message.startsWith('Comments must be separated'));
-  return { text, document };
+  const errors = parsed.document.errors.filter(({ message }) => !message.startsWith('Comments must be separated'));
+  return { ...parsed, text, errors };
 }
 
 /** Indents the last value in quotes or brackets that begins before the first error. */
-function indented(text: string, document: Document): string {
+function indented({ text, document, errors }: Parsed): string {
   let start = text.length;
   visit(document, (_key, node) => {
     if (!((isCollection(node) && node.flow) || (isScalar(node) && node.type?.startsWith('QUOTE')))) return undefined;
-    if (node.range && node.range[0] < (document.errors[0]?.pos[0] ?? 0)) start = node.range[0];
+    if (node.range && node.range[0] < (errors[0]?.pos[0] ?? 0)) start = node.range[0];
     return visit.SKIP;
   });
   const value = firstValue(text.slice(start));

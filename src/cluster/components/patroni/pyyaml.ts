@@ -1,6 +1,6 @@
 import { isAlias, isMap, isNode, isScalar, isSeq, LineCounter, type Scalar, type YAMLMap } from 'yaml';
 import { firstLine, UsageError } from '../../../core/errors.js';
-import { excessOfText, excessOfValue } from '../../../core/yaml/limits.js';
+import { excessOfValue } from '../../../core/yaml/limits.js';
 import { refusal, type Position } from '../../../core/yaml/source.js';
 import { parseLoosely } from './loose-indent.js';
 
@@ -24,8 +24,7 @@ interface Located {
  * @throws UsageError `IMPORT_PATRONI` with `file:line:column`.
  */
 export function parsePyYaml(file: string, written: string): PyYaml {
-  const excess = excessOfText(written);
-  const { text, document } = excess ? { text: written, document: undefined } : parseLoosely(written);
+  const { text, document, errors, excess } = parseLoosely(written);
   const lines = new LineCounter();
   for (const { index } of text.matchAll(/^/gm)) lines.addNewLine(index);
   const position = (offset: number): Position => ({
@@ -36,12 +35,12 @@ export function parsePyYaml(file: string, written: string): PyYaml {
     throw refusal(file, [{ ...position(offset), message }], 'IMPORT_PATRONI');
   };
   if (excess) refuse(excess.offset, excess.message);
-  const error = document?.errors[0];
+  const error = errors[0];
   if (error?.code === 'MULTIPLE_DOCS') refuse(error.pos[0], 'expected one YAML document, got another one');
   // What follows a colon in the parser's message is the user's text, which may be a password.
   if (error) refuse(error.pos[0], `expected valid YAML, got: ${firstLine(error.message).replace(/(?<=\w): .*/, '')}`);
   const builder = new Builder(refuse);
-  const root = builder.build(document?.contents);
+  const root = builder.build(document.contents);
   const expanded = excessOfValue(root.value);
   if (expanded) refuse(offsetAt(root, expanded.path), expanded.message);
   return {

@@ -8,9 +8,12 @@ export const PATRONI_IN: Readonly<Record<Suite, string>> = {
   forky: '4.1.5',
 };
 
+/** `localeCompare` with options would make one at each call. */
+const BY_NUMBERS = new Intl.Collator('en', { numeric: true });
+
 /** Whether a version is `since` or later; both as "4.0" or "4.0.7". */
 export function isSince(version: string, since: string): boolean {
-  return version.localeCompare(since, 'en', { numeric: true }) >= 0;
+  return BY_NUMBERS.compare(version, since) >= 0;
 }
 
 /**
