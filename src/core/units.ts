@@ -47,3 +47,19 @@ export function formatEstimate(between: DurationRange): string {
 export function formatServiceOutage(between: DurationRange): string {
   return `the service itself ${formatEstimate(between)}`;
 }
+
+/** An estimated duration, rounded: "45 s", "7 min". */
+export function roughly(ms: number): string {
+  return ms < 90_000 ? `${Math.max(5, Math.round(ms / 5000) * 5)} s` : `${Math.round(ms / 60_000)} min`;
+}
+
+/** "312 B", "48 kB", "1.2 MB"; powers of 1024, as PostgreSQL has them. */
+export function formatBytes(bytes: number): string {
+  if (bytes < 1024) return `${bytes} B`;
+  if (bytes < 1024 ** 2) return `${(bytes / 1024).toFixed(0)} kB`;
+  return bytes < 1024 ** 3 ? `${(bytes / 1024 ** 2).toFixed(1)} MB` : `${(bytes / 1024 ** 3).toFixed(1)} GB`;
+}
+
+export function plural(count: number, one: string, many = `${one}s`): string {
+  return `${count} ${count === 1 ? one : many}`;
+}

@@ -8,7 +8,7 @@ import { membersAt } from '../../cluster/components/sites.js';
 import type { EffectiveConfig } from '../../history/events.js';
 import { writtenIn } from '../../verdict/judge/cluster/configuration.js';
 import { predict } from '../../verdict/judge/failover/predictions.js';
-import type { Configuration } from '../../verdict/judge/cluster/promises.js';
+import type { Configuration } from '../../verdict/rules/promises.js';
 import { asStored } from '../../verdict/rules/cluster-state.js';
 import type { Edit } from '../../verdict/rules/edit.js';
 import type { Files } from '../../verdict/rules/files.js';

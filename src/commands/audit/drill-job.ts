@@ -1,4 +1,4 @@
-import type { Configuration, Promises } from '../../verdict/judge/cluster/promises.js';
+import type { Configuration, Promises } from '../../verdict/rules/promises.js';
 import { HOST_DRILLS, type Objectives } from '../../verdict/rules/rule.js';
 import type { Job } from '../../run/jobs/job.js';
 import { splitDataChoices, withDataChoices, type DataChoices } from '../../scenario/file/data-files.js';

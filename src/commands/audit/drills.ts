@@ -1,5 +1,5 @@
 import { USUAL_PORTS } from '../../cluster/components/usual-ports.js';
-import type { Configuration, Promises } from '../../verdict/judge/cluster/promises.js';
+import type { Configuration, Promises } from '../../verdict/rules/promises.js';
 import { LAG_LIMIT_MB } from '../../verdict/rules/kinds/no-lag-limit.js';
 import type { DrillName, Objectives } from '../../verdict/rules/rule.js';
 import type { ScenarioInput } from '../../scenario/file/schema.js';

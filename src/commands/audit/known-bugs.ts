@@ -1,6 +1,6 @@
 import { PROGRAM_TITLES, type Program, type Software } from '../../cluster/components/known-bugs/bug.js';
 import { findBugs, releasesOf } from '../../cluster/components/known-bugs/find.js';
-import type { Configuration } from '../../verdict/judge/cluster/promises.js';
+import type { Configuration } from '../../verdict/rules/promises.js';
 import type { RunResult } from '../../verdict/judge/run-result.js';
 import { notesOnBugs } from '../../verdict/rules/kinds/known-bugs.js';
 import type { ProgramsInForce } from '../../history/effective-config.js';

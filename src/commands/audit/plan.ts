@@ -1,6 +1,6 @@
 import { didYouMean } from '../../core/nearest.js';
 import { UsageError } from '../../core/errors.js';
-import { promisesOf } from '../../verdict/judge/cluster/promises.js';
+import { promisesOf } from '../../verdict/rules/promises.js';
 import { DRILL_NAMES, type Objectives, type Warning } from '../../verdict/rules/rule.js';
 import { matching } from '../../scenario/file/select.js';
 import { configurationOf, warningsOf } from './configuration.js';

@@ -1,7 +1,7 @@
 import { configurationOf } from '../audit/configuration.js';
 import { hasSites } from '../../cluster/components/sites.js';
 import { UsageError } from '../../core/errors.js';
-import { ENOUGH_RETRY_TIMEOUT_S, type Configuration } from '../../verdict/judge/cluster/promises.js';
+import { ENOUGH_RETRY_TIMEOUT_S, type Configuration } from '../../verdict/rules/promises.js';
 import type { StackContext } from '../../scenario/file/check.js';
 import { scenarioFrom, type Chosen } from '../../scenario/file/load.js';
 import type { Scenario, ScenarioInput } from '../../scenario/file/schema.js';

@@ -1,5 +1,5 @@
 import { failoverLimitMs } from '../../verdict/judge/outage/promised-outage.js';
-import { promisesOf, type Configuration } from '../../verdict/judge/cluster/promises.js';
+import { promisesOf, type Configuration } from '../../verdict/rules/promises.js';
 import type { Written } from './written.js';
 
 /** A replica that was cut off without a word waits this long for its sender (wal_receiver_timeout). */

@@ -1,4 +1,4 @@
-import type { Configuration } from '../../verdict/judge/cluster/promises.js';
+import type { Configuration } from '../../verdict/rules/promises.js';
 import { leaderOf, tagsOf, type ClusterState } from '../../verdict/rules/cluster-state.js';
 import { describeClock } from '../../verdict/rules/kinds/clock-offset.js';
 import { applyRules } from '../../verdict/rules/registry.js';

@@ -15,7 +15,7 @@ const ORDER = Object.entries({
   cluster: ['components', 'topology'],
   scenario: ['workload', 'clients', 'faults', 'steps', 'file'],
   targets: ['stack', 'inspect', 'compose', 'import', 'lab', 'ssh', 'kube'],
-  verdict: ['judge', 'report', 'rules'],
+  verdict: ['rules', 'judge', 'report'],
   run: [],
   commands: ['campaign', 'bisect', 'watch', 'audit', 'explore', 'library'],
   'index.ts': [],

@@ -13,6 +13,8 @@ import type {
 import { describeRoute } from '../judge/routes/describe-route.js';
 import { formatFates } from '../judge/writes/cancelled-commits.js';
 
+export { roughly } from '../../core/units.js';
+
 /** Formats that all reports share, so that they show the same value in the same way. */
 
 export const VERDICT_LABELS: Readonly<Record<Verdict, string>> = {
@@ -67,11 +69,6 @@ export function duration(ms: number | null | undefined): string {
 export function tenths(ms: number | null | undefined): string {
   if (ms === null || ms === undefined) return '–';
   return `${ms < 0 ? '−' : ''}${Math.abs(ms).toFixed(1)} ms`;
-}
-
-/** An estimated duration, rounded: "45 s", "7 min". */
-export function roughly(ms: number): string {
-  return ms < 90_000 ? `${Math.max(5, Math.round(ms / 5000) * 5)} s` : `${Math.round(ms / 60_000)} min`;
 }
 
 /** A time since the start of the run: "27.400 s"; a dash if the event never happened. */

@@ -1,4 +1,4 @@
-import { mayConfirm } from '../judge/cluster/promises.js';
+import { mayConfirm } from './promises.js';
 import { isCutFromDcs, leaderOf, tagsOf, type ClusterState, type MemberState } from './cluster-state.js';
 import { RUNNING } from './eligibility.js';
 

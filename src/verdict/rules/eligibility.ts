@@ -1,6 +1,6 @@
 import { LEADER_ROLES, SYNCHRONOUS_ROLES } from '../../cluster/components/patroni/client.js';
 import { parseBoolean } from '../../cluster/components/patroni/values.js';
-import { formatBytes } from '../judge/events/lsn.js';
+import { formatBytes } from '../../core/units.js';
 import { isCutFromDcs, leaderOf, tagsOf, type ClusterState, type MemberState } from './cluster-state.js';
 
 /** A replica, and why Patroni would not promote it; null: it may. */

@@ -1,4 +1,4 @@
-import { promisesOf } from '../judge/cluster/promises.js';
+import { promisesOf } from './promises.js';
 import { notListening, wrongAddress } from './kinds/addresses.js';
 import { asynchronous, notStrict, syncCount } from './kinds/asynchronous.js';
 import { brokenWatchdog } from './kinds/broken-watchdog.js';

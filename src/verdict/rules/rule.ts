@@ -1,4 +1,4 @@
-import type { Configuration, Promises } from '../judge/cluster/promises.js';
+import type { Configuration, Promises } from './promises.js';
 import type { ClusterState } from './cluster-state.js';
 import type { Edit, Setting } from './edit.js';
 import type { Files } from './files.js';

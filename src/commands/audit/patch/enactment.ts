@@ -1,6 +1,6 @@
 import { listOf, valueAt } from '../../../cluster/components/patroni/node-config.js';
 import { tryPyYaml } from '../../../cluster/components/patroni/pyyaml.js';
-import type { Configuration } from '../../../verdict/judge/cluster/promises.js';
+import type { Configuration } from '../../../verdict/rules/promises.js';
 import type { Edit } from '../../../verdict/rules/edit.js';
 import { pathsInStack } from '../edit-stack.js';
 import type { Input } from '../input.js';

@@ -1,10 +1,13 @@
 import type { HazardName } from '../../../scenario/faults/hazards.js';
 import { messageOf } from '../../../core/errors.js';
+import { plural } from '../../../core/units.js';
 import type { Comparison } from '../../../core/comparison.js';
 import type { Analysis } from '../analysis.js';
 import type { Blindness, ObserverKind } from '../events/observation.js';
 import type { Check, Interval } from '../run-result.js';
 import { explainFailure } from './explain-failure.js';
+
+export { plural };
 
 export type Finding = Omit<Check, 'name'>;
 
@@ -156,10 +159,6 @@ export const OPERATOR_LABELS: Readonly<Record<Comparison['operator'], string>> =
 export function describeShortfall({ operator, value }: Comparison, { count, noun }: Counted): string | null {
   if (count > 0 && (count > value || operator === '<')) return null;
   return `the scenario expects ${OPERATOR_LABELS[operator]} ${plural(value, noun)}, but the run had ${count === 0 ? 'none' : count}`;
-}
-
-export function plural(count: number, one: string, many = `${one}s`): string {
-  return `${count} ${count === 1 ? one : many}`;
 }
 
 /** "patroni1", "patroni1 and patroni2", "a, b and c". */

@@ -5,7 +5,7 @@ import type { LogTag } from '../../../history/events.js';
 import type { Analysis } from '../analysis.js';
 import { configurationOfRun } from './configuration.js';
 import type { Injection } from '../events/injections.js';
-import { promisesOf, type Configuration } from './promises.js';
+import { promisesOf, type Configuration } from '../../rules/promises.js';
 import { acknowledgedBy, type TimelineAck } from '../writes/split-brain.js';
 import { obstacleOf } from '../rejoin/stuck-node.js';
 

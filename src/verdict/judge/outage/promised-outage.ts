@@ -6,7 +6,7 @@ import type { Analysis } from '../analysis.js';
 import { configurationOfRun } from '../cluster/configuration.js';
 import { isOpenEnded, type Injection } from '../events/injections.js';
 import { durationOf, type Outage } from './outage.js';
-import { promisesOf, type Configuration } from '../cluster/promises.js';
+import { promisesOf, type Configuration } from '../../rules/promises.js';
 import type { Interval } from '../run-result.js';
 import { isProxyOf, routeOf } from '../../../history/route.js';
 

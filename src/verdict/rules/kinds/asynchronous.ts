@@ -1,4 +1,4 @@
-import { plural } from '../../judge/checks/check.js';
+import { plural } from '../../../core/units.js';
 import { setDynamic } from '../edit.js';
 import { fileRule, parameterOf } from '../files.js';
 import { FAILOVER_DRILLS, type Rule, type Subject } from '../rule.js';

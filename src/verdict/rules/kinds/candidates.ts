@@ -1,5 +1,5 @@
 import { valueAt } from '../../../cluster/components/patroni/node-config.js';
-import { formatBytes } from '../../judge/events/lsn.js';
+import { formatBytes } from '../../../core/units.js';
 import { formatList, formatNodes } from '../describe.js';
 import { byHand, setDynamic, switchTag } from '../edit.js';
 import { applyDelayOf, fileRule } from '../files.js';

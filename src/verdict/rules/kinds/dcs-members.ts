@@ -1,4 +1,4 @@
-import { plural } from '../../judge/checks/check.js';
+import { plural } from '../../../core/units.js';
 import { formatList, formatNodes, nameOf } from '../describe.js';
 import { byHand } from '../edit.js';
 import { fileRule, inLayout, type FileNode } from '../files.js';

@@ -8,7 +8,7 @@ import {
   type FoundBug,
 } from '../../../cluster/components/known-bugs/find.js';
 import { FROZEN_CONNECTIONS } from '../../../cluster/components/known-bugs/table.js';
-import type { Configuration } from '../../judge/cluster/promises.js';
+import type { Configuration } from '../promises.js';
 import { byHand, setProxy } from '../edit.js';
 import { DRILL_NAMES, type Fix, type Rule, type Warning } from '../rule.js';
 

@@ -1,4 +1,4 @@
-import { LAG_PATH } from '../../judge/cluster/promises.js';
+import { LAG_PATH } from '../promises.js';
 import { setCheck, setProxy } from '../edit.js';
 import { passedBy } from '../../../cluster/components/haproxy/health-check.js';
 import type { Rule } from '../rule.js';

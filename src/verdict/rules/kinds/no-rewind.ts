@@ -1,4 +1,4 @@
-import { needsStandby } from '../../judge/cluster/promises.js';
+import { needsStandby } from '../promises.js';
 import { setDynamic } from '../edit.js';
 import { inAnyDrill, type Fix, type Rule, type Subject } from '../rule.js';
 

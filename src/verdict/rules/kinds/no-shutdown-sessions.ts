@@ -1,4 +1,4 @@
-import { roughly } from '../../report/format.js';
+import { roughly } from '../../../core/units.js';
 import { formatList, nameOf } from '../describe.js';
 import { setProxy } from '../edit.js';
 import type { Rule } from '../rule.js';

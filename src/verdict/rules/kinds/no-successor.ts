@@ -1,4 +1,4 @@
-import type { Configuration, ConfiguredNode } from '../../judge/cluster/promises.js';
+import type { Configuration, ConfiguredNode } from '../promises.js';
 import { leaderOf, type ClusterState } from '../cluster-state.js';
 import { formatNodes } from '../describe.js';
 import { byHand, switchTag } from '../edit.js';

@@ -1,4 +1,4 @@
-import { formatBytes } from '../../judge/events/lsn.js';
+import { formatBytes } from '../../../core/units.js';
 import { isBehindInReplay, tagsOf } from '../cluster-state.js';
 import { byHand } from '../edit.js';
 import type { Fix, Rule } from '../rule.js';

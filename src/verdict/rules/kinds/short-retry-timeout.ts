@@ -1,4 +1,4 @@
-import { ENOUGH_RETRY_TIMEOUT_S as ENOUGH_S } from '../../judge/cluster/promises.js';
+import { ENOUGH_RETRY_TIMEOUT_S as ENOUGH_S } from '../promises.js';
 import type { Rule } from '../rule.js';
 import { setTimers, timersOf, withMargin } from '../timers.js';
 

@@ -1,6 +1,6 @@
 import { isSince } from '../../../cluster/components/patroni/versions.js';
 import { formatBound } from '../../../core/units.js';
-import { ENOUGH_RETRY_TIMEOUT_S, type Configuration } from '../../judge/cluster/promises.js';
+import { ENOUGH_RETRY_TIMEOUT_S, type Configuration } from '../promises.js';
 import { byHand, setDynamic, setProxy, type Edit } from '../edit.js';
 import { FAILOVER_DRILLS, type Fix, type Rule, type Subject } from '../rule.js';
 import { LEAST_LOOP_S, RETRIES_IN_TTL, setTimers, timersOf, withMargin } from '../timers.js';

@@ -1,4 +1,4 @@
-import { fewestConfirmers } from '../../judge/cluster/promises.js';
+import { fewestConfirmers } from '../promises.js';
 import { setDynamic } from '../edit.js';
 import { FAILOVER_DRILLS, type Rule } from '../rule.js';
 

@@ -1,8 +1,8 @@
-import { acceptsLeaderOnly, passedBy } from '../../../cluster/components/haproxy/health-check.js';
-import type { MemberTags } from '../../../cluster/components/patroni/tags.js';
-import { isSince } from '../../../cluster/components/patroni/versions.js';
-import type { EffectiveConfig } from '../../../history/events.js';
-import type { Software } from '../../../cluster/components/known-bugs/bug.js';
+import { acceptsLeaderOnly, passedBy } from '../../cluster/components/haproxy/health-check.js';
+import type { MemberTags } from '../../cluster/components/patroni/tags.js';
+import { isSince } from '../../cluster/components/patroni/versions.js';
+import type { EffectiveConfig } from '../../history/events.js';
+import type { Software } from '../../cluster/components/known-bugs/bug.js';
 
 export interface ConfiguredNode {
   name: string;
