@@ -52,13 +52,14 @@ function describeKubeLab({ name, kubeconfig, passwordFile, toolsImage }: KubeLab
   ].join('\n');
 }
 
-function describeLab({ name, cluster, shape, unit, hosts, power, ...files }: Lab): string {
+function describeLab({ name, cluster, shape, unit, hosts, power, via, ...files }: Lab): string {
   const config = shellQuoted(files.sshConfig);
   const rows = [
     ['Hosts', hosts.map((host) => `${host.name} ${host.address}`).join(', ')],
     ['Log in', `ssh -F ${config} db1`],
     ['Password', `PGPASSFILE=${shellQuoted(files.passwordFile)}`],
     ['Over SSH', `--ssh ${hosts.map((host) => host.name).join(',')} --ssh-config ${config}`],
+    ...(via === undefined ? [] : [['Application', `--via ${via}`]]),
     ['Consent', `--allow-faults ${cluster}`],
     ['Power', `--power-off ${shellQuoted(power.off)} --power-on ${shellQuoted(power.on)}`],
     ['Or by Docker', `--compose ${shellQuoted(files.composeFile)} --allow-faults`],

@@ -10,7 +10,7 @@ export interface LabFiles {
   folder: string;
   composeFile: string;
   sshConfig: string;
-  /** For libpq, with the password of `postgres`. */
+  /** For libpq, with the passwords of `postgres` and `app`. */
   passwordFile: string;
 }
 

@@ -1,4 +1,4 @@
-import { randomBytes } from 'node:crypto';
+import { generateKeyPairSync, randomBytes } from 'node:crypto';
 import { rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { execa } from 'execa';
@@ -6,6 +6,7 @@ import type { StackNetwork } from '../../cluster/components/cluster.js';
 import { bridgeObstacle } from '../../cluster/components/vip/bridge-access.js';
 import { UsageError } from '../../core/errors.js';
 import type { Endpoint } from '../../core/http.js';
+import { addressFromEnd } from '../../core/ipv4.js';
 import { withLock } from '../../core/machine-lock.js';
 import { freshSeed, seededRandom } from '../../core/random.js';
 import { timeout } from '../../core/timeouts.js';
@@ -23,7 +24,7 @@ import { startTimeoutMs } from '../compose/project.js';
 import { requireOwnCgroup } from './cgroup.js';
 import { filesOf, generateKey, writeProject, writeSshConfig, type LabFiles } from './files.js';
 import { ensureLabImage, labSource, type LabProgress } from './image.js';
-import { SHAPES, type ShapeName } from './shapes.js';
+import { SHAPES, type Shape, type ShapeName } from './shapes.js';
 
 export interface LabOptions {
   name: string;
@@ -48,6 +49,8 @@ export interface Lab extends LabOptions, LabFiles {
   hosts: LabHost[];
   /** Commands in which `{host}` stands for the name of a host. */
   power: { off: string; on: string };
+  /** In a shape with a virtual IP: the value of `--via`. Its password is in `passwordFile`. */
+  via?: string;
 }
 
 /**
@@ -73,10 +76,13 @@ export async function startLab(engine: Engine, options: LabOptions, progress: La
     const { signal } = progress;
     await startProject({ path: files.composeFile, project, services: {} }, engine, { signal, imageTag: '' });
     for (const { id } of await containersOf(engine, project)) await requireOwnCgroup(engine.docker, id);
-    await configure(engine, hosts, files, { UNIT: options.unit, SUBNET: network.subnet });
+    const { hasVirtualIp }: Shape = SHAPES[options.shape];
+    const vip = addressFromEnd(network.subnet, 10);
+    await configure(engine, hosts, files, { UNIT: options.unit, SUBNET: network.subnet, VIP: vip });
     await Promise.all(hosts.map((host) => awaitHost(engine, host, files, signal)));
     const power = { off: `docker kill ${project}-{host}-1`, on: `docker start ${project}-{host}-1` };
-    return { ...options, project, cluster: 'staging', hosts, ...files, power };
+    const via = hasVirtualIp && { via: `postgresql://app@${vip}:5000/shop` };
+    return { ...options, project, cluster: 'staging', hosts, ...files, power, ...via };
   } catch (error) {
     await removeLab(engine, options.name).catch(() => undefined);
     throw error;
@@ -147,6 +153,7 @@ async function configure(
   variables: Readonly<Record<string, string>>,
 ): Promise<void> {
   const password = (): string => randomBytes(18).toString('hex');
+  const { privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
   const environment = {
     ...variables,
     ...Object.fromEntries(hosts.map(({ name, address }) => [name.toUpperCase(), address])),
@@ -154,8 +161,11 @@ async function configure(
     SUPERUSER_PASSWORD: password(),
     REPLICATION_PASSWORD: password(),
     REST_PASSWORD: password(),
+    APP_PASSWORD: password(),
+    AUTHORITY_KEY: privateKey.export({ type: 'pkcs8', format: 'pem' }).toString(),
   };
-  writeFileSync(files.passwordFile, `*:*:*:postgres:${environment.SUPERUSER_PASSWORD}\n`, { mode: 0o600 });
+  const logins = `*:*:*:app:${environment.APP_PASSWORD}\n*:*:*:postgres:${environment.SUPERUSER_PASSWORD}\n`;
+  writeFileSync(files.passwordFile, logins, { mode: 0o600 });
   const configured = hosts.map(async ({ name, container, ssh }) => {
     const output = await execute(docker, container, ['/opt/lab/configure'], {
       environment,

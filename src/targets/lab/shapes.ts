@@ -4,12 +4,19 @@ export interface Shape {
   runBy: (unit: string) => string;
   /** The services of its compose file. */
   hosts: readonly string[];
+  /** Applications come in by a virtual IP, as the role `app`. */
+  hasVirtualIp?: true;
 }
 
 const HOSTS = ['db1', 'db2', 'db3'];
 
 export const SHAPES = {
   debian: { runBy: (unit) => `${unit}.service`, hosts: HOSTS },
+  production: {
+    runBy: (unit) => `${unit}.service, behind PgBouncer and a virtual IP`,
+    hosts: HOSTS,
+    hasVirtualIp: true,
+  },
 } as const satisfies Record<string, Shape>;
 
 export type ShapeName = keyof typeof SHAPES;

@@ -1,0 +1,27 @@
+# Three hosts and a virtual IP. `patroni-chaos lab up` copies this file, and writes the variables into a .env beside the copy.
+name: ${LAB_PROJECT}
+
+x-host: &host
+  image: ${LAB_IMAGE}
+  labels:
+    patroni-chaos.project: patroni-chaos
+    patroni-chaos.run: ${LAB_RUN}
+  # systemd mounts its own cgroup tree, which takes SYS_ADMIN, and which Docker's AppArmor profile forbids.
+  cgroup: private
+  cap_add: [SYS_ADMIN, NET_ADMIN]
+  security_opt: ['apparmor=unconfined']
+  tmpfs: ['/run:exec,mode=755', /run/lock]
+  # HAProxy binds the virtual IP also where it is not. The setting belongs to the network namespace of the container.
+  sysctls: { net.ipv4.ip_nonlocal_bind: 1 }
+  tty: true
+  # `systemctl reboot` ends the container, and this starts it again.
+  restart: unless-stopped
+  extra_hosts: ['db1:${LAB_DB1}', 'db2:${LAB_DB2}', 'db3:${LAB_DB3}']
+
+services:
+  db1: { <<: *host, hostname: db1, networks: { lab: { ipv4_address: '${LAB_DB1}' } } }
+  db2: { <<: *host, hostname: db2, networks: { lab: { ipv4_address: '${LAB_DB2}' } } }
+  db3: { <<: *host, hostname: db3, networks: { lab: { ipv4_address: '${LAB_DB3}' } } }
+
+networks:
+  lab: { external: true, name: '${LAB_PROJECT}' }
