@@ -49,7 +49,7 @@ function written(stream: NodeJS.WriteStream): Promise<void> {
 const exitCode = await main();
 process.stderr.write(pathHint(process.env));
 // Last of all, however the command has ended.
-if (namesHosts(process.argv)) process.stderr.write((await import('../targets/ssh/left.js')).describeLeftOnHosts());
+if (namesHosts(process.argv)) process.stderr.write((await import('../targets/left.js')).describeLeftOnHosts());
 await Promise.all([written(process.stdout), written(process.stderr)]);
 // Exits explicitly: a timer left by a library must not keep a pipeline waiting.
 process.exit(exitCode);

@@ -19,8 +19,7 @@ import { explainByMachine } from './stack/busy-machine.js';
 import { createRunDirectory, type RunDirectory } from './output/directory.js';
 import { readAllLedgers } from './load/final-read.js';
 import { awaitLoopPhase } from './steps/ha-cycle.js';
-import { residueInNodes } from './stack/residue-and-orphans.js';
-import { requireFit } from './project/use-project.js';
+import { requireFit } from '../targets/shared/use-project.js';
 import { hasUsersProxy } from '../scenario/file/users-proxy.js';
 import { awaitReads, awaitRoutes, safeRoutes } from './load/route-proof.js';
 import { awaitFirstWrite, awaitSteadyLoad } from './load/steady.js';
@@ -144,7 +143,7 @@ class Run implements RunState {
     const stack = await obtainStack(this);
     const { cluster } = stack;
     const targets = targetsOf(cluster, scenario.stack.routes);
-    const ready = { ...stack, targets, remotes: remotesOf(engine, cluster) };
+    const ready = { ...stack, targets, remotes: remotesOf(engine, cluster, this.options.project?.target.remoteOf) };
     for (const part of parts) await part.stackReady?.(ready);
     const { injector, workload, loop } = await observeAndLoad(this, ready);
     const loaded = { ...ready, injector };
@@ -197,7 +196,7 @@ class Run implements RunState {
     this.enter('final-read');
     await readAllLedgers(targets, this.clock, this.record, settings.passThrough?.postgresql);
     for (const part of parts) await part.afterFinalRead?.(loaded);
-    const items = await residueInNodes(ready.remotes, injector.undone);
+    const items = await injector.leftovers();
     this.record({ kind: 'leftovers', ...stamp(this, 'runner'), items });
   }
 

@@ -18,7 +18,6 @@ import { shownPath } from '../../core/shown-path.js';
 import { accessOf } from '../../infra/remote/kube/kubectl.js';
 import { toLines } from '../../verdict/report/document/terminal.js';
 import { formatCount, roughly } from '../../verdict/report/format.js';
-import { refuseProjectOptions } from '../../run/project/compose-project.js';
 import { writeOverview } from '../../run/jobs/overview.js';
 import { withDataChoices } from '../../scenario/file/data-files.js';
 import { withDumpNeeds } from '../../scenario/file/dumps/dump-needs.js';
@@ -30,6 +29,7 @@ import type { CommandResult } from '../scenarios/list.js';
 import { Progress } from '../progress.js';
 import { log, openRunView } from '../run/run-progress.js';
 import { terminalWidth, useColor } from '../run/screen.js';
+import { nameTarget } from '../../targets/name-target.js';
 
 export interface AuditCommandOptions extends Omit<AuditRequest, 'seed' | 'startedAt'>, SpreadOptions {
   /** In ms. */
@@ -49,7 +49,7 @@ const TWINS_AT_ONCE = Math.min(6, availableParallelism() + 1);
 /** @throws UsageError for bad input; all later errors end with the page as far as it is known. */
 export async function auditCommand(url: string | undefined, options: AuditCommandOptions): Promise<CommandResult> {
   const request = await requestOf(url, options);
-  refuseProjectOptions(request);
+  nameTarget(request);
   const { rtoMs, rpoMs } = request;
   const plan = await planAudit(
     await readInput(request),

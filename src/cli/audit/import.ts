@@ -6,7 +6,6 @@ import type { HttpEndpoint } from '../../core/http.js';
 import { connectEngine, type Engine } from '../../infra/docker/engine.js';
 import type { SshOptions } from '../../targets/inspect/connect.js';
 import { located } from '../../targets/import/hosts/facts.js';
-import { readNamedHosts } from '../../targets/import/hosts/read-hosts.js';
 import { checkHaproxy } from '../../targets/import/check-haproxy.js';
 import { shortPlace } from '../../targets/import/haproxy-files.js';
 import { importStack } from '../../targets/import/import-stack.js';
@@ -20,6 +19,7 @@ import { shellQuoted } from '../../core/shell.js';
 import { formatChanges } from '../../verdict/report/changes.js';
 import type { CommandResult } from '../scenarios/list.js';
 import type { KubeOptions } from '../../infra/remote/kube/kubectl.js';
+import { readTarget } from '../../targets/name-target.js';
 
 export interface ImportCommandOptions extends RestOptions, SshOptions, KubeOptions {
   cluster?: string;
@@ -38,7 +38,7 @@ const notify = (text: string) => void process.stderr.write(`${text}\n`);
 export async function importCommand(url: string | undefined, options: ImportCommandOptions): Promise<CommandResult> {
   const { patroni, showConfig, envFile, haproxy: proxy, pgbouncer } = options;
   const rest = url === undefined ? undefined : restEndpoint(url, options);
-  const hosts = await readNamedHosts(options);
+  const hosts = await readTarget(options);
   const imported = await importStack({ rest, patroni, showConfig, envFile, haproxy: proxy, pgbouncer, hosts });
   const { haproxy, changes = [] } = imported.stack;
   const text = renderStack(imported, commandOf(rest, options));

@@ -18,6 +18,7 @@ import { Progress } from '../progress.js';
 import { log, notifyOfChanges } from '../run/run-progress.js';
 import { openScreen } from '../run/screen.js';
 import type { CommandResult } from '../scenarios/list.js';
+import { nameTarget } from '../../targets/name-target.js';
 
 /**
  * Repeats a scenario and reports the distribution. All checks come before the first stack.
@@ -27,8 +28,8 @@ export async function campaignCommand(
   name: string | undefined,
   options: CampaignCommandOptions,
 ): Promise<CommandResult> {
-  if (options.dryRun && (options.ssh ?? options.kube))
-    return (await import('../run/dry-run.js')).dryRunCommand([name ?? ''], options);
+  const target = nameTarget(options);
+  if (options.dryRun && target) return (await import('../run/dry-run.js')).dryRunCommand([name ?? ''], target, options);
   const reporterFor = (checked: CheckedCampaign) => reporterOf(checked, options);
   const context = { interruption: () => interruptible(log), log, reporterFor };
   const { result, failure, directory: path } = await carryOutCampaign(name, options, context);

@@ -79,7 +79,8 @@ it('forgets a drill on a lab that has been removed', async () => {
   await useEmptyEngine();
   const access = { namespace: 'staging', kubeconfig: join(filesOf('patroni-chaos_lab').folder, 'kubeconfig') };
   const run = runLabelOf({ ...newRunOwner(false), pid: 999_999_999 });
-  new Journal(run).open({ undo: 'delete-pod', annotations: {}, ref: refOf(access, 'load', 'client'), node: 'load' });
+  const record = { undo: 'delete-pod', annotations: {}, ref: refOf(access, 'load', 'client'), node: 'load' };
+  new Journal(run).open(record);
   expect(await healCommand({ all: false })).toEqual({ exitCode: 0, stdout: 'nothing to heal\n' });
   expect(openEntries()).toEqual([]);
 });
@@ -88,7 +89,8 @@ it('keeps the journal of a node of the lab that does not start', async () => {
   await useEmptyEngine();
   const ref = refOf({ namespace: 'staging', kubeconfig: '' }, 'orders-0', 'postgres');
   const run = runLabelOf({ ...newRunOwner(false), pid: 999_999_999 });
-  new Journal(run).open({ undo: 'await-pod', powerOn: 'echo disk full; false', ref, node: 'orders-0' });
+  const record = { undo: 'await-pod', powerOn: 'echo disk full; false', ref, node: 'orders-0' };
+  new Journal(run).open(record);
   const { exitCode, stdout } = await healCommand({ all: false });
   expect([exitCode, stdout]).toEqual([3, expect.stringMatching(/^could not heal orders-0: .*disk full/)]);
   expect(openEntries()).toHaveLength(1);

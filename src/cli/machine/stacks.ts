@@ -5,9 +5,8 @@ import { EnvironmentError, NotPossibleError, ExitCode, messageOf, UsageError } f
 import { stateDirectory } from '../../core/paths.js';
 import { freshSeed } from '../../core/random.js';
 import { formatDuration } from '../../core/units.js';
-import type { UndoRecord } from '../../scenario/faults/fault.js';
 import { forgetJournal, Journal, openEntries } from '../../scenario/faults/journal.js';
-import { isOfProject, restoreProjects, runsToHeal } from '../../run/project/restore-projects.js';
+import { isOfProject, restoreProjects, runsToHeal } from '../../targets/restore-projects.js';
 import { removeLateResources, runsKilledInBringUp } from '../../run/stack/killed-runs.js';
 import { undoOfEndedRun } from '../../scenario/faults/undo/registry.js';
 import { connectEngine, type Engine } from '../../infra/docker/engine.js';
@@ -39,6 +38,7 @@ import { dumpNeedsOf, withDumpNeeds } from '../../scenario/file/dumps/dump-needs
 import { makeLeader } from '../../run/parts/first-leader.js';
 import { remotesOf, type Remotes } from '../../infra/remote/remotes.js';
 import { describeTls, tlsFolderOf, writeTlsFiles, type TlsFiles } from './up-tls.js';
+import type { StoredUndo } from '../../scenario/faults/undo/define-undo.js';
 
 const notify = (text: string) => void process.stderr.write(`${text}\n`);
 
@@ -318,7 +318,7 @@ async function healOnEngine(
 /** Undoes all records; returns whether every undo succeeded. */
 async function undoAll(
   remotes: Remotes,
-  records: readonly UndoRecord[],
+  records: readonly StoredUndo[],
   addLine: (line: string) => void,
 ): Promise<boolean> {
   let undone = 0;

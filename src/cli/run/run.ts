@@ -10,7 +10,6 @@ import { prepareJobs, type JobChoices } from '../../run/jobs/prepare.js';
 import { describeRepeats } from '../../run/jobs/repeats.js';
 import type { RunOutcome } from '../../run/run.js';
 import { selectScenarios, type Selection } from '../../scenario/file/select.js';
-import { namesProject, refuseProjectOptions } from '../../run/project/compose-project.js';
 import { endWith } from '../ending.js';
 import { interruptible } from '../interrupt.js';
 import { exitCodeOf } from '../exit-code.js';
@@ -18,6 +17,7 @@ import type { CommandResult } from '../scenarios/list.js';
 import { log, notifyOfChanges, progressOf } from './run-progress.js';
 import { terminalWidth } from './screen.js';
 import { summaryOptions } from './summary-options.js';
+import { nameTarget } from '../../targets/name-target.js';
 
 export interface RunCommandOptions extends JobChoices, ExecutorOptions, Partial<Omit<Selection, 'names'>> {
   /** Has no effect. */
@@ -38,12 +38,12 @@ interface Done extends JobOutcome {
  * @throws UsageError for a bad scenario, EnvironmentError if no run could start.
  */
 export async function runCommand(names: readonly string[], options: RunCommandOptions): Promise<CommandResult> {
-  refuseProjectOptions(options);
+  const target = nameTarget(options);
   if (options.keep && options.reuseStacks)
     throw new UsageError('expected --keep without --reuse-stacks: which stack would be kept?');
   if (options.bringUpAhead) log('--bring-up-ahead has no effect: a stack comes up when its run begins');
   const selected = await selectScenarios({ all: false, ...options, names });
-  if (options.dryRun) return (await import('./dry-run.js')).dryRunCommand(selected, options);
+  if (options.dryRun && target) return (await import('./dry-run.js')).dryRunCommand(selected, target, options);
   const done: Done[] = [];
   const failure = await runSelected({ selected, names }, options, done).catch((error: unknown) => {
     if (done.length === 0) throw error;
@@ -66,7 +66,7 @@ async function runSelected(
   done: Done[],
 ): Promise<void> {
   // The routes of a compose project are known later.
-  const choices = namesProject(options) ? { ...options, routes: undefined } : options;
+  const choices = nameTarget(options) ? { ...options, routes: undefined } : options;
   const checked = await prepareJobs(selection, choices, log);
   const overview = { junit: options.junit, indexIn: checked.length > 1 ? options.out : undefined };
   // Written now and after every run: an unwritable file is noticed at once, and no result is lost.

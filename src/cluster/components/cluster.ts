@@ -7,8 +7,7 @@ import type { HttpEndpoint } from '../../core/http.js';
 import type { RunStart } from '../../history/events.js';
 import type { Topology } from './topology-schema.js';
 import type { StackTls } from './tls.js';
-import type { DrillHosts, RunningProgram } from './host.js';
-import type { DrillPods } from './pods.js';
+import type { RunningProgram } from './host.js';
 
 export type NodeRole = 'patroni' | DcsName | ProxyName | 'client' | ConsumerName;
 
@@ -82,10 +81,6 @@ export interface Cluster {
   credentials: Credentials;
   /** The containers are the user's own, and not made for faults. */
   isUserProject?: true;
-  /** Its nodes run on hosts that are reached by SSH. */
-  drill?: DrillHosts | undefined;
-  /** Its nodes are pods. */
-  pods?: DrillPods | undefined;
   /** In a user's project: the path of each member's patroni.yml, where it is known. */
   patroniFiles?: Readonly<Record<string, string | undefined>>;
   /** PostgreSQL refuses sessions without TLS. */

@@ -1,5 +1,4 @@
 import type { Endpoint } from '../../core/http.js';
-import type { NodeRef } from '../../infra/remote/remote.js';
 import type { PublishedPort } from './cluster.js';
 import type { ProcessName } from './process-models.js';
 
@@ -38,33 +37,4 @@ export interface RunningProgram {
   virtualIps?: readonly string[] | undefined;
   /** Where it answers. Without any, only its unit can tell that it runs. */
   ports?: readonly AskedPort[];
-}
-
-/** A host that is reached by SSH, as faults need to know it. */
-export interface DrillHost {
-  name: string;
-  ref: NodeRef;
-  addresses: readonly string[];
-  sshPort: number;
-  /** Its end of our connection. */
-  sshAddress?: string;
-  /** The programs of this cluster, also those that are no node, such as PgBouncer. */
-  programs: readonly RunningProgram[];
-  /** The TCP ports of those programs. */
-  ports: readonly number[];
-  /** Their units that a boot would not start. */
-  notEnabled: readonly string[];
-  /** The user's commands for this host, which run on this machine. */
-  power?: { off: string; on: string } | undefined;
-  /** Who else depends on it: other clusters that run on it, or that use its member of the DCS. */
-  others: { onHost: readonly string[]; inDcs: readonly string[] };
-}
-
-/** The hosts of a cluster that is reached by SSH. */
-export interface DrillHosts {
-  hosts: readonly DrillHost[];
-  /** The addresses of the DCS's members and of proxies before them, on these hosts or elsewhere. */
-  dcsAddresses: readonly string[];
-  /** The names that the user has given with `--allow-faults`. */
-  consent: readonly string[];
 }

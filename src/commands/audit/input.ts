@@ -1,7 +1,6 @@
 import { restEndpoint, type RestOptions } from '../../cluster/components/patroni/rest.js';
 import { readUserText } from '../../core/user-text.js';
 import type { SshOptions } from '../../targets/inspect/connect.js';
-import { readNamedHosts } from '../../targets/import/hosts/read-hosts.js';
 import { importWithDefaults, type ImportedStack } from '../../targets/import/import-stack.js';
 import { parseImported } from '../../targets/import/parse-imported.js';
 import { readClients } from '../../scenario/file/chosen-clients.js';
@@ -13,6 +12,7 @@ import { loadTopology, usesSetting } from '../../cluster/topology/topology.js';
 import type { Running } from '../../cluster/components/known-bugs/bug.js';
 import { settingsForRelease, withNearestPackages } from '../../targets/import/versions.js';
 import type { KubeOptions } from '../../infra/remote/kube/kubectl.js';
+import { readTarget } from '../../targets/name-target.js';
 
 export type Stack = Scenario['stack'];
 
@@ -63,7 +63,7 @@ async function readSources(options: InputOptions): Promise<Input> {
     return { stack: running ? await withReleases(stack, running) : stack, running, stackFile: { path, text } };
   }
   const rest = url === undefined ? undefined : restEndpoint(url, options);
-  const hosts = await readNamedHosts(options);
+  const hosts = await readTarget(options);
   const imported = await importWithDefaults({ rest, patroni, showConfig, envFile, haproxy, pgbouncer, running, hosts });
   const [only, second] = imported.read.haproxy?.files ?? [];
   const haproxyPath = second || only?.folder !== undefined ? undefined : only?.path;

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { packageRoot } from '../../core/paths.js';
 import { readHosts } from '../../targets/import/hosts/read-hosts.js';
-import { describePods, type Budget, type PodPatroni } from '../../targets/import/hosts/read-pods.js';
+import { describePods, type Budget, type PodPatroni } from '../../targets/kube/read-pods.js';
 import { importWithDefaults } from '../../targets/import/import-stack.js';
 import { parseImported } from '../../targets/import/parse-imported.js';
 import { Audit } from './audit.js';

@@ -1,12 +1,12 @@
 import { z } from 'zod';
 import { resumeRequest } from '../campaign/resume.js';
 import type { Objectives } from '../../verdict/rules/rule.js';
-import type { ComposeOptions } from '../../run/project/compose-project.js';
 import type { Additions } from './drill-job.js';
 import type { InputOptions } from './input.js';
+import type { TargetOptions } from '../../targets/shared/target.js';
 
 /** What an audit is of, and what it is judged by. */
-export interface AuditRequest extends InputOptions, Additions, ComposeOptions, Objectives {
+export interface AuditRequest extends InputOptions, Additions, TargetOptions, Objectives {
   /** Patterns of their names. */
   drills?: string | undefined;
   seed: number;

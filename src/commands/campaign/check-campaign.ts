@@ -16,10 +16,11 @@ import { loadScenarioFile } from '../../scenario/file/load.js';
 import { choicesIn, loadToRun, type Choices } from '../../scenario/file/to-run.js';
 import type { Topology } from '../../cluster/topology/topology.js';
 import { writableBaseline } from './save-baseline.js';
-import { namesProject, refuseProjectOptions, type ComposeOptions } from '../../run/project/compose-project.js';
 import { refuseFilesElsewhere, refuseSourceElsewhere, type SpreadOptions } from './queue/spread-options.js';
+import type { TargetOptions } from '../../targets/shared/target.js';
+import { nameTarget } from '../../targets/name-target.js';
 
-export interface CampaignCommandOptions extends Choices, ComposeOptions, SpreadOptions {
+export interface CampaignCommandOptions extends Choices, TargetOptions, SpreadOptions {
   runs?: number | undefined;
   out: string;
   seed?: number | undefined;
@@ -60,7 +61,7 @@ export async function checkCampaign(
   name: string | undefined,
   options: CampaignCommandOptions,
 ): Promise<CheckedCampaign> {
-  refuseProjectOptions(options);
+  nameTarget(options);
   if (options.runs === 0) throw new UsageError('expected --runs of at least 1, got 0', { code: 'RUNS' });
   const maxRegression =
     options.maxRegression === undefined ? DEFAULT_MAX_REGRESSION : parseMaxRegression(options.maxRegression);
@@ -69,7 +70,7 @@ export async function checkCampaign(
       code: 'BASELINE_MISSING',
     });
   }
-  const isKnown = !namesProject(options) || options.userStack !== undefined;
+  const isKnown = !nameTarget(options) || options.userStack !== undefined;
   const own = isKnown ? options : { ...options, routes: undefined };
   const found = options.resume === undefined ? await begin(name, own) : await resume(options, options.resume);
   const { campaign } = found;
@@ -88,7 +89,7 @@ export async function checkCampaign(
 function requireProject(campaign: Campaign, options: CampaignCommandOptions): void {
   const { resume: directory } = options;
   const isOnProject = campaign.projectOptions !== undefined;
-  if (directory === undefined || isOnProject === namesProject(options)) return;
+  if (directory === undefined || isOnProject === (nameTarget(options) !== undefined)) return;
   const message = isOnProject
     ? `expected ${campaign.projectOptions?.split(' ')[0]} with --resume: the campaign runs on your own cluster`
     : 'expected --resume without --compose or --ssh: the campaign runs on stacks of our own';

@@ -1,10 +1,10 @@
-import type { ComposeOptions } from '../../run/project/compose-project.js';
 import type { Executor, Job, JobContext } from '../../run/jobs/job.js';
 import { withLocalExecutor, type LocalOptions } from '../../run/jobs/local.js';
 import { runImageNeeds } from '../../run/stack/image-needs.js';
 import { isSpread, refuseFilesElsewhere, refuseSourceElsewhere, type SpreadOptions } from './queue/spread-options.js';
+import type { TargetOptions } from '../../targets/shared/target.js';
 
-export type ExecutorOptions = LocalOptions & ComposeOptions & SpreadOptions;
+export type ExecutorOptions = LocalOptions & TargetOptions & SpreadOptions;
 
 /**
  * Calls `use` with the executor that the options ask for, local or on the queue, made ready for jobs like `jobs`.

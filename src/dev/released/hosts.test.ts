@@ -10,6 +10,7 @@ import { filesOf, forgetLab, isOfRemovedLab } from '../../targets/lab/files.js';
 import type { Remote } from '../../infra/remote/remote.js';
 import type { Remotes } from '../../infra/remote/remotes.js';
 import { storedPath } from './releases.js';
+import { UNDO_OF_TARGETS } from '../../targets/registry.js';
 
 ownState();
 
@@ -57,7 +58,8 @@ describe('what 3b7a5029 stored of hosts', () => {
     const [{ records, isOfHosts } = { records: [] }] = openEntries();
     const onHosts = records.filter(({ undo }) => undo === 'host-script');
     expect([isOfHosts, records.length, onHosts.length]).toEqual([true, 5, 4]);
-    const healAll = (remotes: Remotes) => Promise.all(onHosts.map((record) => undoOfEndedRun(remotes, record)));
+    const healAll = (remotes: Remotes) =>
+      Promise.all(onHosts.map((record) => undoOfEndedRun(remotes, record, UNDO_OF_TARGETS)));
     await expect(healAll(hosts(true))).rejects.toThrow(left);
     const whole = hosts(false);
     expect(new Set(await healAll(whole))).toEqual(new Set(['nothing is left']));

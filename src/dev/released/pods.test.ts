@@ -9,6 +9,9 @@ import { isKubeLab } from '../../targets/lab/kube-lab.js';
 import type { Remote } from '../../infra/remote/remote.js';
 import { fakeKubectl, podWith } from '../../infra/remote/testing/fake-kubectl.js';
 import { storedPath } from './releases.js';
+import { isUndoOf } from '../../scenario/faults/undo/define-undo.js';
+import { releasePod } from '../../targets/kube/release-pod.js';
+import { UNDO_OF_TARGETS } from '../../targets/registry.js';
 
 const stored = (file: string): string => storedPath('3b7a5029', `pods/${file}`);
 const PROJECT = 'patroni-chaos_kube';
@@ -43,7 +46,7 @@ it.each([
   const state = unpackLab();
   const journal = readFileSync(stored(`${name}.ndjson`), 'utf8').replaceAll('/STATE/', `${state}/`);
   const [fault] = recordsOf(journal);
-  const guard = fault?.undo === 'release-pod' ? fault : undefined;
+  const guard = fault && isUndoOf(releasePod, fault) ? fault : undefined;
   const running = { postgres: { running: {} }, [guard?.container ?? 'postgres']: { running: {} } };
   const { access } = await fakeKubectl({ pod: podWith(guard?.uid ?? 'next', running) });
   mkdirSync(join(state, 'journal'));
@@ -60,7 +63,7 @@ it.each([
   expect([isOfHosts, ...records.slice(1).map(({ undo }) => undo)]).toEqual([true, 'drop-tables', 'delete-pod']);
   // The tables would take a PostgreSQL.
   const others = records.filter(({ undo }) => undo !== 'drop-tables');
-  expect(await Promise.all(others.map((record) => undoOfEndedRun(remotes, record)))).toEqual([
+  expect(await Promise.all(others.map((record) => undoOfEndedRun(remotes, record, UNDO_OF_TARGETS)))).toEqual([
     proof,
     'the pod of the load is gone',
   ]);

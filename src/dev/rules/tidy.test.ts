@@ -14,7 +14,10 @@ const ORDER = Object.entries({
   infra: ['docker', 'remote', 'images', 'setup'],
   cluster: ['components', 'topology'],
   scenario: ['workload', 'clients', 'faults', 'steps', 'file'],
-  targets: ['stack', 'inspect', 'compose', 'import', 'lab', 'ssh', 'kube'],
+  targets: [
+    ...['stack', 'inspect', 'import', 'scripts', 'shared', 'compose', 'lab', 'ssh', 'kube'],
+    ...['registry.ts', 'name-target.ts', 'restore-projects.ts', 'left.ts'],
+  ],
   verdict: ['rules', 'judge', 'report'],
   run: [],
   commands: ['campaign', 'bisect', 'watch', 'audit', 'explore', 'library'],

@@ -49,9 +49,9 @@ export interface Remote {
   state(): Promise<NodeState>;
   /**
    * Follows the lines that are stamped later than `sinceWallMs`. Resolves once it follows. The lines end with the node
-   * or the signal, and throw when the connection breaks.
+   * or the signal, and throw when the connection breaks. Absent where the node has no single output, as on a host.
    */
-  logs(sinceWallMs: number, signal: AbortSignal): Promise<AsyncIterable<LogLine>>;
+  logs?: ((sinceWallMs: number, signal: AbortSignal) => Promise<AsyncIterable<LogLine>>) | undefined;
   /** How far the node's clock is ahead of ours. */
   clock(): Promise<ClockOffset>;
 }
@@ -62,6 +62,11 @@ export type RemoteOf = (ref: NodeRef) => Remote;
 /** Whether both are the same container or host, which may carry several nodes. */
 export function isSameRef(a: NodeRef, b: NodeRef): boolean {
   return a.via === b.via && a.id === b.id;
+}
+
+/** Whether only this machine's engine can tell what has become of it. */
+export function isOnEngine({ via }: NodeRef): boolean {
+  return via === 'docker' || via === 'none';
 }
 
 /**

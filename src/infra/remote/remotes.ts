@@ -7,8 +7,6 @@ import type { Engine } from '../docker/engine.js';
 import { helperFailed, strict } from '../docker/helper-container.js';
 import { dockerRemote, requireDocker } from './docker.js';
 import type { ExecOptions, NodeRef, Remote, RemoteOf } from './remote.js';
-import { sshRemote } from './ssh/remote.js';
-import { kubeRemote } from './kube/remote.js';
 
 /** The ways to the nodes of one run. */
 export interface Remotes {
@@ -16,6 +14,9 @@ export interface Remotes {
   /** For what only Docker can do: see `containerOf`. Absent in a run without an engine. */
   docker?: Docker | undefined;
 }
+
+/** How a target reaches its nodes; undefined for a node that is not its own. */
+export type OpenRemote = (ref: NodeRef) => Remote | undefined;
 
 /** What helper containers need to know of a run. A `Cluster` has it. */
 interface RunOnEngine {
@@ -25,7 +26,11 @@ interface RunOnEngine {
 }
 
 /** The remotes of one run. Each clock is measured once, so that all times of a run go by the same offset. */
-export function remotesOf(engine: Engine | undefined, { runId, toolsImage = '', network }: RunOnEngine): Remotes {
+export function remotesOf(
+  engine: Engine | undefined,
+  { runId, toolsImage = '', network }: RunOnEngine,
+  ofTarget?: OpenRemote,
+): Remotes {
   const access = engine && {
     docker: engine.docker,
     clock: once(() => measureEngineClock(engine)),
@@ -33,16 +38,11 @@ export function remotesOf(engine: Engine | undefined, { runId, toolsImage = '', 
     network: network?.name,
   };
   const open = (ref: NodeRef): Remote => {
-    switch (ref.via) {
-      case 'docker':
-        return dockerRemote(requireDocker(access, `the container ${ref.id.slice(0, 12)}`), ref.id);
-      case 'ssh':
-        return sshRemote(ref);
-      case 'kube':
-        return kubeRemote(ref);
-      case 'none':
-        throw new NotPossibleError(`there is no way to run a command on ${ref.id}`);
-    }
+    if (ref.via === 'docker')
+      return dockerRemote(requireDocker(access, `the container ${ref.id.slice(0, 12)}`), ref.id);
+    const remote = ofTarget?.(ref);
+    if (!remote) throw new NotPossibleError(`there is no way to run a command on ${ref.id}`);
+    return remote;
   };
   const known = new Map<string, Remote>();
   const remoteOf = (ref: NodeRef): Remote => {
@@ -58,7 +58,7 @@ function withOneClock(remote: Remote): Remote {
   return {
     exec: (argv, options) => remote.exec(argv, options),
     state: () => remote.state(),
-    logs: (sinceWallMs, signal) => remote.logs(sinceWallMs, signal),
+    logs: remote.logs,
     clock: once(() => remote.clock()),
   };
 }

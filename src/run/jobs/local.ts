@@ -1,6 +1,5 @@
 import { raiseOwnPriority } from '../../core/priority.js';
 import type { ImageNeeds } from '../../infra/setup/stack-images.js';
-import type { ComposeOptions } from '../project/compose-project.js';
 import { prepareEngine, type ReadyEngine } from '../stack/prepare-engine.js';
 import { runScenario, type RunOutcome } from '../run.js';
 import { isFit, StackPool } from '../stack/stack-pool.js';
@@ -8,6 +7,8 @@ import type { Executor, Job, JobContext, JobListener, JobOutcome } from './job.j
 import { inSharingOrder } from './order.js';
 import { isExcusedByMachine } from './repeats.js';
 import { hasData } from '../../scenario/file/data.js';
+import type { TargetOptions } from '../../targets/shared/target.js';
+import { nameTarget } from '../../targets/name-target.js';
 
 export interface LocalOptions {
   /** Jobs share a stack while it is fit. Otherwise each run has its own. */
@@ -69,7 +70,7 @@ export class LocalExecutor implements Executor {
   /** Takes down the shared stack, and what was started of the user's project. */
   async close(): Promise<void> {
     await this.stacks.close();
-    await this.context.project?.close();
+    await this.context.project?.close?.();
   }
 
   private get sharesStacks(): boolean {
@@ -116,12 +117,15 @@ function wasOnlySlow({ result }: RunOutcome): boolean {
 
 /** Calls `use` with an executor whose engine has the images for `needs`. @throws as prepareEngine */
 export async function withLocalExecutor<T>(
-  options: LocalOptions & ComposeOptions,
+  options: LocalOptions & TargetOptions,
   { needs, ...context }: JobContext & { needs: readonly ImageNeeds[] },
   use: (executor: LocalExecutor) => Promise<T>,
 ): Promise<T> {
   raiseOwnPriority();
-  const executor = new LocalExecutor({ ...context, ...(await prepareEngine(options, needs, context)) }, options);
+  const executor = new LocalExecutor(
+    { ...context, ...(await prepareEngine(nameTarget(options), needs, context)) },
+    options,
+  );
   try {
     return await use(executor);
   } finally {

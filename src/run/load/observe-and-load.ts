@@ -13,6 +13,7 @@ import { hasUsersProxy } from '../../scenario/file/users-proxy.js';
 import { awaitBaseline } from './steady.js';
 import { workloadOf } from './targets.js';
 import { stamp, type RunState } from '../run-state.js';
+import { CONTAINERS } from '../../targets/stack/effects.js';
 
 /** Records the configuration in force, and starts the observers, the load and the injector. */
 export async function observeAndLoad(run: RunState, stack: ReadyStack) {
@@ -53,7 +54,13 @@ export async function observeAndLoad(run: RunState, stack: ReadyStack) {
   const running = await startLoads(load, run, cluster);
   workload = running;
   run.cleanup.add('the workload', () => running.kill());
-  const context = { ...remotes, cluster, clock: run.clock, signal: run.signal };
+  const context = {
+    ...remotes,
+    cluster,
+    target: run.options.project?.target ?? CONTAINERS,
+    clock: run.clock,
+    signal: run.signal,
+  };
   const resolve = {
     random: seededRandom(seed),
     oldLeader: () => run.view.oldLeader,

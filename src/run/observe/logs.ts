@@ -10,11 +10,11 @@ import type { StackNode } from '../../cluster/components/cluster.js';
 import type { Observer } from '../../cluster/components/observer.js';
 import type { LogSource } from '../../cluster/components/log-source.js';
 import { followLog } from '../../targets/inspect/logs/follow.js';
-import { findLogSources } from '../../targets/inspect/logs/sources.js';
-import { isSameRef, type LogLine, type NodeRef, type RemoteOf } from '../../infra/remote/remote.js';
+import { type LogLine, type RemoteOf } from '../../infra/remote/remote.js';
 import { tagOf } from './log-tags.js';
 import { maskSecrets } from './mask-secrets.js';
 import { readRecoveryLine } from '../../history/data.js';
+import { outputLogOf } from '../../targets/inspect/logs/sources.js';
 
 /** Minimum interval between recorded lines with the same repeating tag. An outage of the DCS logs hundreds of them. */
 const SAME_TAG_EVERY_MS = 1000;
@@ -74,12 +74,13 @@ export class LogObserver implements Observer {
     const remote = remoteOf(node.ref);
     const nodeClock = await remote.clock();
     this.ofSources ??= Promise.all((node.logs ?? []).map((source) => this.followSource(source, nodeClock)));
-    if (!usesOutput(node)) {
+    const output = outputLogOf(node, remote);
+    if (!output) {
       if (!node.logs?.length && node.role === 'patroni') this.blindSince('it logs to neither the journal nor a file');
       return;
     }
     // A shared stack may have served earlier runs. Their lines are skipped.
-    const lines = await remote.logs(this.lastWallMs ?? clock.toWall(0) + nodeClock.offset, this.over.signal);
+    const lines = await output(this.lastWallMs ?? clock.toWall(0) + nodeClock.offset, this.over.signal);
     this.lost = null;
     const read = async (): Promise<void> => {
       for await (const line of lines) {
@@ -173,28 +174,6 @@ export class LogObserver implements Observer {
     const base = { kind: 'gap' as const, t: clock.now(), unc: 0, src: 'logs', observer: 'logs' };
     record({ ...base, node: node.name, fromMs, reason });
   }
-}
-
-/** Whether a node's lines are in the output of its container. Under systemd that has only the messages of the boot. */
-export function usesOutput({ ref, logs = [] }: StackNode): boolean {
-  if (ref.via === 'kube') return ref.pod !== undefined;
-  return ref.via === 'docker' && !logs.some(({ kind }) => kind === 'journal');
-}
-
-/** Notes where the nodes of a user's cluster log. A container without a shell has only its output. */
-export async function findLogs(remoteOf: RemoteOf, nodes: readonly StackNode[]): Promise<void> {
-  const hosts = new Map(
-    nodes.filter((node) => node.ref.via !== 'kube' || usesOutput(node)).map(({ ref }) => [ref.id, ref]),
-  );
-  const find = async (ref: NodeRef): Promise<void> => {
-    const own = nodes.filter((node) => isSameRef(node.ref, ref));
-    const found = await findLogSources(remoteOf(ref), own).catch((error: unknown) => {
-      if (ref.via !== 'docker') throw error;
-      return [];
-    });
-    for (const [index, node] of own.entries()) node.logs = found[index] ?? [];
-  };
-  await Promise.all([...hosts.values()].map(find));
 }
 
 const REPEATING = new Set<string>([

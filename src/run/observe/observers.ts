@@ -13,13 +13,14 @@ import { loadRoute, programOf, routerPrograms } from '../../cluster/components/r
 import { recordHolders } from '../../cluster/components/vip/holders.js';
 import { readMove } from '../../cluster/components/vip/log-lines.js';
 import { pollNodeStates } from './node-states.js';
-import { findLogs, LogObserver } from './logs.js';
+import { LogObserver } from './logs.js';
 import type { Observer } from '../../cluster/components/observer.js';
 import { observeLeader } from '../../cluster/components/patroni/leader.js';
 import { observePatroni } from '../../cluster/components/patroni/observer.js';
 import { patroniNodes, type Cluster } from '../../cluster/components/cluster.js';
 import { atSite, hasSites, SITES } from '../../cluster/components/sites.js';
 import { SiteKeys } from './site-keys.js';
+import { findLogs } from '../../targets/inspect/logs/sources.js';
 
 export interface ObserverHooks {
   engineLost: (error: EnvironmentError) => void;
@@ -63,7 +64,7 @@ export async function startObservers(
     for (const log of logs) cleanup.add('a log', () => log.stop());
     await Promise.all(logs.map((log) => log.follow()));
     await recordHolders(remotes.remoteOf, cluster, { clock, record });
-    const containers = cluster.nodes.every(({ ref }) => ref.via === 'docker')
+    const containers = remotes.docker
       ? await observeContainers(remotes, cluster, clock, record, engineLost)
       : await pollNodeStates(remotes.remoteOf, cluster, { clock, record });
     cleanup.add('engine events', () => containers.stop());

@@ -6,7 +6,7 @@ import { listProcesses } from '../../core/process-identity.js';
 import { ownerState, parseRunLabel } from '../../infra/docker/labels.js';
 import type { Engine } from '../../infra/docker/engine.js';
 import { composeProjectOf } from '../../targets/stack/stack.js';
-import { runsToHeal } from '../project/restore-projects.js';
+import { runsToHeal } from '../../targets/restore-projects.js';
 import { listResources, removeRuns, sweepDeadRuns, type RunResources } from '../../infra/docker/sweep.js';
 
 /**

@@ -2,45 +2,47 @@ import type { Engine } from '../../infra/docker/engine.js';
 import { connectEngine } from '../../infra/docker/engine.js';
 import { sweepServices } from '../../infra/docker/services.js';
 import type { StackImages } from '../../infra/images/images.js';
-import { withOverride } from '../../targets/compose/compose-file.js';
-import { restoreProjects } from '../project/restore-projects.js';
+import { restoreProjects } from '../../targets/restore-projects.js';
 import { sweepKilledRuns } from './killed-runs.js';
 import { provideImages, type ImageNeeds } from '../../infra/setup/stack-images.js';
-import { nameProject, openProject, type ComposeOptions, type OpenProject } from '../project/compose-project.js';
-import { openHostsProject } from '../project/hosts-project.js';
-import { openPodsProject } from '../project/pods-project.js';
+import type { OpenProject, NamedTarget, OpenContext } from '../../targets/shared/target.js';
 
 /** What the runs of one command share. */
 export interface ReadyEngine {
   /** Absent for runs on hosts, as are the images. */
   engine?: Engine | undefined;
   images?: StackImages | undefined;
-  /** The user's own compose project; to be closed. */
+  /** The user's own cluster; to be closed. */
   project: OpenProject | null;
 }
 
 /**
  * Makes the engine ready for runs: with the images for `needs`, without what killed runs left, and with the user's own
- * compose project, if the options name one.
- * @throws as connectEngine, nameProject, provideImages and openProject
+ * cluster, if there is a `target`.
+ * @throws as connectEngine, provideImages and the target's `open`
  */
 export async function prepareEngine(
-  options: ComposeOptions,
+  target: NamedTarget | undefined,
   needs: readonly ImageNeeds[],
   { log, signal }: { log: (line: string) => void; signal: AbortSignal },
 ): Promise<ReadyEngine> {
-  const { compose, ssh } = options;
-  if (ssh !== undefined) return { project: await openHostsProject(options, { log, signal }) };
-  if (options.kube !== undefined) return { project: await openPodsProject(options, { log, signal }) };
-  const engine = await connectEngine();
-  const named = compose === undefined ? null : await nameProject(engine, { ...options, compose });
-  const own = named && [
-    { composeFiles: withOverride(named.file.path), besides: needs.flatMap(({ besides = [] }) => besides) },
-  ];
-  const images = await provideImages(engine, own ?? needs, { log, signal });
-  await sweep(engine, log, named?.file.project);
-  const project = named && (await openProject(engine, named, { log, signal, imageTag: images.tag }));
-  return { engine, images, project };
+  const provide = async (engine: Engine, file?: { paths: string[]; project: string }): Promise<StackImages> => {
+    const own = file && [{ composeFiles: file.paths, besides: needs.flatMap(({ besides = [] }) => besides) }];
+    const images = await provideImages(engine, own ?? needs, { log, signal });
+    await sweep(engine, log, file?.project);
+    return images;
+  };
+  if (!target) {
+    const engine = await connectEngine();
+    return { engine, images: await provide(engine), project: null };
+  }
+  const restore: OpenContext['restore'] = async (isNamed) => {
+    const { lines } = await restoreProjects(undefined, () => true, { all: false, isNamed });
+    lines.forEach(log);
+    return lines.length > 0;
+  };
+  const project = await target.open({ log, signal, restore, prepareEngine: provide });
+  return { engine: project.engine, images: project.images, project };
 }
 
 /**

@@ -4,11 +4,11 @@ import { within } from '../../core/wait.js';
 import { newRunOwner, runLabelOf } from '../../infra/docker/labels.js';
 import { Journal } from '../../scenario/faults/journal.js';
 import { bringUp, removeStack, type StackOptions } from '../../targets/stack/stack.js';
-import type { FoundProject } from '../../targets/compose/project.js';
 import type { Cluster } from '../../cluster/components/cluster.js';
 import { requireDocker } from '../../infra/remote/docker.js';
-import { orphansOnEngine } from './residue-and-orphans.js';
-import { useProject } from '../project/use-project.js';
+import { orphansOnEngine } from '../../targets/stack/orphans.js';
+import { useProject } from '../../targets/shared/use-project.js';
+import type { FoundProject } from '../../targets/shared/target.js';
 
 /** Where a run has its stack, if not on one that it brings up. */
 export interface UserProject {

@@ -5,8 +5,8 @@ import { firstSuccess, sleep, within } from '../../core/wait.js';
 import { nodeOf, type Cluster, type StackNode } from '../../cluster/components/cluster.js';
 import type { LogSource } from '../../cluster/components/log-source.js';
 import { followLog } from '../../targets/inspect/logs/follow.js';
-import type { LogLine, RemoteOf } from '../../infra/remote/remote.js';
-import { usesOutput } from '../observe/logs.js';
+import type { LogLine, RemoteOf, Remote } from '../../infra/remote/remote.js';
+import { outputLogOf } from '../../targets/inspect/logs/sources.js';
 
 /**
  * Patroni's log line at the end of each HA cycle of a leader (process_healthy_cluster). Patroni 2.0 does not give
@@ -67,8 +67,8 @@ async function endOfHaCycle(leader: StackNode, context: HaCycleContext): Promise
       const following = followLog(remote, source, { sinceWallMs: hostNow(), hostNow, signal: until, onLine });
       void following.then(() => reject(until.reason as Error));
     });
-  const cycle = async () => {
-    const lines = await remote.logs(hostNow(), until);
+  const cycle = async (follow: NonNullable<Remote['logs']>) => {
+    const lines = await follow(hostNow(), until);
     for await (const { wallMs, text } of lines) {
       if (HA_CYCLE.test(text)) return clock.fromWall(wallMs - offset);
     }
@@ -76,7 +76,8 @@ async function endOfHaCycle(leader: StackNode, context: HaCycleContext): Promise
     throw new Error(`the log of ${leader.name} ended`);
   };
   try {
-    const seen = [...(leader.logs ?? []).map(inSource), ...(usesOutput(leader) ? [cycle()] : [])];
+    const output = outputLogOf(leader, remote);
+    const seen = [...(leader.logs ?? []).map(inSource), ...(output ? [cycle(output)] : [])];
     return await within(firstSuccess(seen), `an HA cycle of ${leader.name}`, 2 * loopWaitMs + timeout('answer'));
   } finally {
     over.abort();

@@ -8,8 +8,7 @@ import type { FaultContext, Injection } from './fault.js';
 import type { FaultHazards } from './hazards.js';
 import { targetSchema } from './target-schema.js';
 import type { Trial } from './trial.js';
-import type { HostAction, HostScene } from './on-host/action.js';
-import type { PodAction, PodScene } from './on-pod/action.js';
+import type { Effect } from './effect.js';
 
 /** The facts about a fault that the rest of the harness needs. None has a default, so the compiler asks for each. */
 export interface FaultTraits {
@@ -83,7 +82,7 @@ export interface Variant<Parameters> {
   baseBackup?: 'begins' | 'slows';
 }
 
-/** A fault as its file in kinds/ defines it. */
+/** A fault as its file in kinds/ defines it. It has either an `effect` or `prepare`. */
 export interface FaultDefinition<Name extends string, Shape extends z.ZodRawShape, Step extends object> {
   /** The value of `fault:` in a scenario. */
   name: Name;
@@ -116,16 +115,12 @@ export interface FaultDefinition<Name extends string, Shape extends z.ZodRawShap
   traits(step: Step): FaultTraits;
   /** Checks that the schema cannot express, such as parameters that contradict each other. */
   problems?(step: Step, situation: TargetSituation): ParameterProblem[];
-  /** Returns the injections of a step, one for each node. Does not touch the nodes yet. */
-  prepare(nodes: readonly StackNode[], step: Step, context: FaultContext): Injection[] | Promise<Injection[]>;
-  /**
-   * The scripts that do it to a host, or to one of several programs in a container; null: `prepare` does it. Without
-   * this, hosts that are reached by SSH are spared the fault.
-   * @throws NotPossibleError with the reason.
-   */
-  onHost?(node: StackNode, step: Step, scene: HostScene): HostAction | null;
-  /** As `onHost`, for a cluster on Kubernetes. */
-  onPod?(node: StackNode, step: Step, scene: PodScene): PodAction | null;
+  /** What it does to each node. The run's target turns that into an action, so the fault is possible on all targets. */
+  effect?(step: Step): Effect;
+  /** For what no effect describes: the injections of a step, one for each node. Does not touch the nodes yet. */
+  prepare?(nodes: readonly StackNode[], step: Step, context: FaultContext): Injection[] | Promise<Injection[]>;
+  /** Says that `prepare` needs no container. Returns why a target without an engine still refuses the step, or null. */
+  withoutEngine?(step: Step): string | null;
 }
 
 /** The keys that every fault step has. */

@@ -4,6 +4,8 @@ import type { Cluster, StackNode } from '../../cluster/components/cluster.js';
 import type { Remotes } from '../../infra/remote/remotes.js';
 import type { UndoRecord } from './undo/registry.js';
 import type { Dcs } from '../../cluster/components/dcs.js';
+import type { EffectTarget } from './effect.js';
+import type { StoredUndo } from './undo/define-undo.js';
 
 export type { UndoRecord } from './undo/registry.js';
 
@@ -16,6 +18,7 @@ export interface RunContext extends Remotes {
 
 /** What a fault may use: the run, and the additions of the injector. */
 export interface FaultContext extends RunContext {
+  target: EffectTarget;
   /** Returns the nodes that a target stands for now. */
   resolve: (target: string) => Promise<StackNode[]>;
   /** Returns the client of the DCS. A fault cannot import it: the judge reads faults, and loads no driver. */
@@ -41,11 +44,11 @@ export interface Return {
 }
 
 /** One fault on one node. The injector drives its stages. */
-export interface Injection {
+export interface Injection<Undo extends StoredUndo = UndoRecord> {
   node: StackNode;
   /** The other programs of the node's host, where the fault is one of the host. */
   alsoHits?: readonly StackNode[];
-  undo: UndoRecord;
+  undo: Undo;
   /** Injects the fault and proves that it took effect. @throws when it did not. */
   inject(): Promise<Proof>;
   /**

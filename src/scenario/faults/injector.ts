@@ -4,16 +4,20 @@ import { within } from '../../core/wait.js';
 import type { FaultStage, RecordEvent } from '../../history/events.js';
 import type { StackNode } from '../../cluster/components/cluster.js';
 import { isSameRef } from '../../infra/remote/remote.js';
-import type { FaultContext, Injection, Proof, RunContext, UndoRecord } from './fault.js';
+import type { FaultContext, Injection as InjectionOf, Proof, RunContext } from './fault.js';
 import type { Journal } from './journal.js';
 import { faultOf, traitsOf, type FaultParameters } from './registry.js';
 import { seededRandom } from '../../core/random.js';
 import { awakeAmong, excuseOf } from './optional.js';
 import { dcsLeadersAmong, resolveTarget, type ResolveContext } from './resolve.js';
 import { isDrawn, stepOfTarget, targetsIn } from './selectors.js';
-import { undo, undoKindOf } from './undo/registry.js';
+import { undoKindOf } from './undo/registry.js';
 import { dcsOf } from '../../cluster/components/dcs-registry.js';
-import { prepareFault } from './on-host/prepare.js';
+import { prepareFault } from './prepare.js';
+import type { StoredUndo, AnyUndoKind } from './undo/define-undo.js';
+import type { EffectTarget } from './effect.js';
+
+type Injection = InjectionOf<StoredUndo>;
 
 /** A fault with the keys of its step that decide where it goes. */
 type InjectedStep = FaultParameters & {
@@ -51,10 +55,11 @@ export class Injector {
   private readonly nodesOfSteps = new Map<string, StackNode[]>();
   private injections = 0;
   private tags = 0;
+  private actions = 0;
   private mayBegin: Promise<void> | undefined;
 
   constructor(
-    private readonly context: RunContext & ResolveContext,
+    private readonly context: RunContext & ResolveContext & { target: EffectTarget },
     private readonly journal: Journal,
     private readonly record: RecordEvent,
     /** Awaited when the first fault is prepared, and nothing is changed yet. */
@@ -66,9 +71,15 @@ export class Injector {
     return this.active.flatMap(({ injection }) => nodesOf(injection).map(({ name }) => name));
   }
 
-  /** Records of all injections that were healed. Their nodes are searched for leftovers. */
-  get undone(): readonly UndoRecord[] {
+  /** Records of all injections that were healed. */
+  get undone(): readonly StoredUndo[] {
     return this.done.map(recordOf);
+  }
+
+  /** Describes what healed faults have left in their nodes, such as rules and stopped processes. Should be empty. */
+  async leftovers(): Promise<string[]> {
+    const found = this.undone.map((record) => this.kindOf({ undo: record }).leftover(this.context, record));
+    return (await Promise.all(found)).filter((item) => item !== null);
   }
 
   /**
@@ -101,7 +112,7 @@ export class Injector {
     const chosen = this.active.filter(isChosen).reverse();
     await Promise.allSettled(chosen.map(async ({ injection }) => injection.beforeHeal?.()));
     for (const active of chosen) active.isEnding = true;
-    const [starts, others] = partitioned(chosen, ({ injection }) => startsNode(injection));
+    const [starts, others] = partitioned(chosen, ({ injection }) => this.startsNode(injection));
     // Started one by one in the order of their addresses: the engine gives out the lowest free one, so each keeps its
     // own.
     let previous: Promise<unknown> = Promise.resolve();
@@ -114,8 +125,8 @@ export class Injector {
     });
     const lastOn = new Map<string, Promise<unknown>>();
     const ended = others.map((active) => {
-      const { undo: record, node } = active.injection;
-      const start = undoKindOf(record).order === 'in-running-node' ? startOf.get(node.ref.id) : undefined;
+      const { node } = active.injection;
+      const start = this.kindOf(active.injection).order === 'in-running-node' ? startOf.get(node.ref.id) : undefined;
       const own = Promise.allSettled([start, lastOn.get(node.ref.id)]).then(() => this.end(active));
       lastOn.set(node.ref.id, own);
       return own;
@@ -129,7 +140,7 @@ export class Injector {
     if (failures.length === 0) return;
     throw new EnvironmentError(`could not heal: ${failures.join('; ')}`, {
       code: 'HEAL_FAILED',
-      hint: `Run \`patroni-chaos heal\` to try again from the journal${(this.context.cluster.drill ?? this.context.cluster.pods) ? '' : ', or `patroni-chaos down` to remove the stack'}.`,
+      hint: `Run \`patroni-chaos heal\` to try again from the journal${this.context.docker ? ', or `patroni-chaos down` to remove the stack' : ''}.`,
     });
   }
 
@@ -161,7 +172,9 @@ export class Injector {
     const named = await resolve(step.target);
     const targets = optional ? await awakeAmong(named, context) : named;
     this.remember(step.id, targets);
-    return targets.length === 0 ? [] : prepareFault(targets, step, { ...this.faultContext(), resolve });
+    // It sorts by time, and fits the name of a chain.
+    const tag = (): string => `${String((this.actions += 1)).padStart(4, '0')}_${context.cluster.runId.slice(0, 8)}`;
+    return targets.length === 0 ? [] : prepareFault(targets, step, { ...this.faultContext(), resolve }, tag);
   }
 
   private async resolve(target: string, context = this.context): Promise<StackNode[]> {
@@ -181,8 +194,8 @@ export class Injector {
   }
 
   private faultContext(): Omit<FaultContext, 'resolve'> {
-    const { remoteOf, docker, cluster, clock, signal } = this.context;
-    return { remoteOf, docker, cluster, clock, signal, dcs: () => dcsOf(cluster), newTag: () => this.newTag() };
+    const { remoteOf, docker, cluster, target, clock, signal } = this.context;
+    return { remoteOf, docker, cluster, target, clock, signal, dcs: () => dcsOf(cluster), newTag: () => this.newTag() };
   }
 
   private newTag(): string {
@@ -332,10 +345,19 @@ export class Injector {
     const { node } = active.injection;
     const later = this.active.slice(this.active.indexOf(active) + 1);
     const isKeptDown = later.some(
-      ({ injection, isEnding }) => !isEnding && isOn(node, injection) && startsNode(injection),
+      ({ injection, isEnding }) => !isEnding && isOn(node, injection) && this.startsNode(injection),
     );
-    if (startsNode(active.injection) && isKeptDown) return 'it stays down: a later fault has ended it';
-    return undo(this.context, recordOf(active.injection));
+    if (this.startsNode(active.injection) && isKeptDown) return 'it stays down: a later fault has ended it';
+    return this.kindOf(active.injection).undo(this.context, recordOf(active.injection));
+  }
+
+  private kindOf({ undo: record }: Pick<Injection, 'undo'>): AnyUndoKind {
+    return undoKindOf(record, this.context.target.undoKinds);
+  }
+
+  /** Whether the heal of an injection starts the node. */
+  private startsNode(injection: Injection): boolean {
+    return this.kindOf(injection).order === 'starts-node';
   }
 }
 
@@ -345,13 +367,8 @@ function nodesOf({ node, alsoHits = [] }: Injection): StackNode[] {
 }
 
 /** What to undo, in the container that the node has now: an upgrade may have replaced it. */
-function recordOf({ undo: record, node }: Injection): UndoRecord {
+function recordOf({ undo: record, node }: Injection): StoredUndo {
   return { ...record, ref: node.ref };
-}
-
-/** Whether the heal of an injection starts the node. */
-function startsNode({ undo: record }: Injection): boolean {
-  return undoKindOf(record).order === 'starts-node';
 }
 
 /** Whether the injection was made on that node's container or host. */

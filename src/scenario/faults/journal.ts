@@ -11,12 +11,12 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { stateDirectory } from '../../core/paths.js';
-import type { NodeRef } from '../../infra/remote/remote.js';
-import type { UndoRecord } from './fault.js';
+import { type NodeRef, isOnEngine } from '../../infra/remote/remote.js';
+import type { StoredUndo } from './undo/define-undo.js';
 
 interface Opened {
   open: number;
-  record: UndoRecord;
+  record: StoredUndo;
 }
 interface Closed {
   close: number;
@@ -58,7 +58,7 @@ export class Journal {
   }
 
   /** Records an injection that is about to be made. On disk when this returns. Returns its number. */
-  open(record: UndoRecord): number {
+  open(record: StoredUndo): number {
     const number = this.next++;
     this.unclosed.add(number);
     this.append({ open: number, record });
@@ -66,7 +66,7 @@ export class Journal {
   }
 
   /** Replaces the record of an open injection, since an upgrade has given its node another container. */
-  replace(number: number, record: UndoRecord): void {
+  replace(number: number, record: StoredUndo): void {
     this.append({ open: number, record });
   }
 
@@ -101,7 +101,7 @@ export class Journal {
 export interface StoredJournal {
   runId: string;
   /** Those that are open, newest first. */
-  records: UndoRecord[];
+  records: StoredUndo[];
   isUp: boolean;
   /** Its run had no engine. No engine can tell whether its faults are gone, so only their undo ends it. */
   isOfHosts?: true;
@@ -131,7 +131,7 @@ export function openEntries(engine?: string): StoredJournal[] {
 }
 
 function isOnHost(entry: Entry): boolean {
-  return 'record' in entry && ['ssh', 'kube'].includes(withRef(entry.record).ref.via);
+  return 'record' in entry && !isOnEngine(withRef(entry.record).ref);
 }
 
 /** Returns null if another process has just removed the file: its run has nothing left to undo. */
@@ -161,8 +161,8 @@ export function closeMarked(mark: string): void {
 }
 
 /** The open records in the text of a journal. A truncated last line was not yet acted upon. */
-export function recordsOf(text: string): UndoRecord[] {
-  const open = new Map<number, UndoRecord>();
+export function recordsOf(text: string): StoredUndo[] {
+  const open = new Map<number, StoredUndo>();
   for (const entry of entriesOf(text)) {
     if ('open' in entry) open.set(entry.open, withRef(entry.record));
     else if ('close' in entry) open.delete(entry.close);

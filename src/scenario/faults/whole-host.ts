@@ -27,10 +27,13 @@ export function nodesBeside(node: StackNode, { nodes }: Pick<Cluster, 'nodes'>):
   return nodes.filter((other) => other !== node && isSameRef(other.ref, node.ref));
 }
 
-/**
- * The injections of a fault on the containers of a step's nodes. It is done once to each, and names the other programs
- * there, for which the injector records it too.
- */
+/** An injection on a whole container names the other programs there, for which the injector records it too. */
+export function withNodesBeside(injection: Injection, cluster: Cluster): Injection {
+  const beside = nodesBeside(injection.node, cluster);
+  return beside.length === 0 ? injection : { ...injection, alsoHits: beside };
+}
+
+/** The injections of a fault on the containers of a step's nodes. It is done once to each. */
 export function injectionsOn(
   targets: readonly StackNode[],
   step: object,
@@ -40,8 +43,7 @@ export function injectionsOn(
   const injections: Injection[] = [];
   for (const node of nodesHit(targets, step, cluster)) {
     if (injections.some(({ alsoHits }) => alsoHits?.includes(node))) continue;
-    const beside = nodesBeside(node, cluster);
-    injections.push(beside.length === 0 ? inContainer(node) : { ...inContainer(node), alsoHits: beside });
+    injections.push(withNodesBeside(inContainer(node), cluster));
   }
   return injections;
 }

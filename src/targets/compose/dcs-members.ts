@@ -4,7 +4,7 @@ import type { KeyPlace } from '../../cluster/components/dcs.js';
 import type { Engine } from '../../infra/docker/engine.js';
 import type { StackNode } from '../../cluster/components/cluster.js';
 import { addressOf } from './containers.js';
-import { formatMapping, type Mapping } from './map-option.js';
+import { formatMapping, type Mapping } from '../shared/map-option.js';
 import type { ContainerPrograms } from './members.js';
 import { reachOf } from './reach.js';
 import type { UsualPort } from './usual-ports.js';

@@ -17,6 +17,7 @@ import { environmentOf } from './containers.js';
 import { ignoredOfHaproxy } from './ignored.js';
 import type { ContainerPrograms } from './members.js';
 import { readIn } from './member-settings.js';
+import { configPathsIn } from '../inspect/running.js';
 
 /** The lines of all files of a running HAProxy, with the values of their variables. */
 export interface RunningHaproxy {
@@ -39,12 +40,6 @@ export function runningHaproxy(
 ): RunningHaproxy {
   const text = withVariables(lines.map((line) => line.text).join('\n'), environment);
   return { text, places: lines.map(({ at }) => at), sections: sectionsOf(text) };
-}
-
-/** The files and folders on HAProxy's command line: after each `-f`, and after `--`. */
-export function configPathsIn(argv: readonly string[]): string[] {
-  const last = argv.includes('--') ? argv.indexOf('--') : argv.length;
-  return argv.filter((_word, at) => argv[at - 1] === '-f' || at > last);
 }
 
 const LIST_FOLDER = 'for file in "$1"/*.cfg; do [ ! -f "$file" ] || echo "$file"; done; [ -d "$1" ]';

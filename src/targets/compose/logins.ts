@@ -5,7 +5,7 @@ import type { Login, MemberSettings } from './member-settings.js';
 import type { StackNode } from '../../cluster/components/cluster.js';
 import { passwordFor } from '../../core/libpq/connection.js';
 import type { LibpqParameters } from '../../core/libpq/keywords.js';
-import { tlsAttempts } from './dsn.js';
+import { tlsAttempts } from '../shared/dsn.js';
 
 /** A login with its database. */
 export interface Access extends Login {

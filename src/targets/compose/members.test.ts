@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { parseMap } from './map-option.js';
+import { parseMap } from '../shared/map-option.js';
 import { deadMembers, findMembers, type ContainerPrograms } from './members.js';
 import { container, ENGINE, patroni } from './testing/project.js';
 import { usualPorts } from './usual-ports.js';

@@ -6,7 +6,7 @@ import { getOnce } from '../../core/http.js';
 import type { Engine } from '../../infra/docker/engine.js';
 import type { PublishedPort, StackNode } from '../../cluster/components/cluster.js';
 import { addressOf, hasFailed, type ProjectContainer } from './containers.js';
-import type { Mapping } from './map-option.js';
+import type { Mapping } from '../shared/map-option.js';
 import { readMemberSettings, type Login, type MemberSettings } from './member-settings.js';
 import type { Programs } from './programs.js';
 import { reachOf } from './reach.js';

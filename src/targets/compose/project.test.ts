@@ -1,7 +1,8 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
 import type { Engine } from '../../infra/docker/engine.js';
-import { awaitProxies, findProject } from './project.js';
+import { findProject } from './project.js';
 import { container } from './testing/project.js';
+import { awaitProxies } from '../shared/open.js';
 
 /** An engine with a project of one container, which runs nginx. */
 const listed = { Id: 'web', Labels: { 'com.docker.compose.service': 'web' } };

@@ -1,56 +1,31 @@
 import type { Engine } from '../../infra/docker/engine.js';
 import { ChaosError, UsageError } from '../../core/errors.js';
 import { timeout } from '../../core/timeouts.js';
-import { waitFor, WaitTimeout, type Seen } from '../../core/wait.js';
+import { waitFor, type Seen } from '../../core/wait.js';
 import { isLeader, isStreaming, patroniStatus } from '../../cluster/components/patroni/client.js';
-import type { Cluster, StackNode } from '../../cluster/components/cluster.js';
-import type { Change } from '../../cluster/topology/changes.js';
+import type { StackNode } from '../../cluster/components/cluster.js';
 import type { ProjectDescription } from '../../cluster/topology/project.js';
-import type { SettingOverrides } from '../../cluster/components/settings.js';
 import type { ComposeFile } from './compose-file.js';
 import { containersOf, type ProjectContainer } from './containers.js';
 import { findDcsMembers } from './dcs-members.js';
 import { findAccess, type Access } from './logins.js';
 import { failedServices, ignoredOfMembers, ignoredServices, unreadyProxy } from './ignored.js';
-import { refuseUnknownServices, type Mapping } from './map-option.js';
+import { refuseUnknownServices } from '../shared/map-option.js';
 import { deadMembers, findMembers, type ContainerPrograms, type Member } from './members.js';
 import { networkOf } from './network.js';
 import { programsOf, withRunningPrograms } from './programs.js';
-import { ROUTE_NOT_READY } from './proxy.js';
 import { findRoutes, type FoundRoutes } from './routes.js';
 import { settingsInForce } from './settings-in-force.js';
 import { usualPorts, type UsualPort } from './usual-ports.js';
-import type { LibpqParameters } from '../../core/libpq/keywords.js';
 import { isSameRef } from '../../infra/remote/remote.js';
+import { ROUTE_NOT_READY, awaitProxies } from '../shared/open.js';
+import type { GivenAccess, FoundProject } from '../shared/target.js';
+import { IN_PROJECT } from './effects.js';
 
-export interface ProjectOptions {
+export interface ProjectOptions extends Omit<GivenAccess, 'consent'> {
   file: ComposeFile;
-  /** The options of the command line that lead here. */
-  options: string;
   /** The name that it runs under. */
   name: string;
-  map: readonly Mapping[];
-  /** The user that the load logs in as; from the containers' own configuration where absent. */
-  login?: LibpqParameters | undefined;
-}
-
-/** The user's own project, with everything that a run has to know. */
-export interface FoundProject extends Pick<
-  Cluster,
-  'nodes' | 'network' | 'scope' | 'namespace' | 'credentials' | 'drill' | 'pods' | 'patroniFiles'
-> {
-  needsTls: boolean;
-  description: ProjectDescription;
-  containers: readonly ProjectContainer[];
-  /** The settings that it runs with, as far as our table of settings knows them. */
-  settings: SettingOverrides;
-  /** What of its configuration a run does not go by. */
-  ignored: Change[];
-  /** "patroni1 (db-a): patroni", for each node. */
-  lines: string[];
-  /** As in FoundRoutes. */
-  unready: string[];
-  routeNotes?: string[];
 }
 
 /**
@@ -85,31 +60,6 @@ export async function findProject(
   });
   if (found instanceof ChaosError) throw found;
   return awaitProxies(found, () => lookOnce(engine, options, { usual, mayAppear: true }), signal);
-}
-
-/**
- * Looks again until every proxy leads to the cluster, since the load would go past one that does not. A proxy may serve
- * something else, so after the time-out this returns what was found last, which lists it.
- */
-export async function awaitProxies<Found extends Pick<FoundProject, 'unready'>>(
-  first: Found,
-  look: () => Promise<Seen<Found>>,
-  signal: AbortSignal,
-): Promise<Found> {
-  let latest = first;
-  const ready = async (): Promise<Seen<Found>> => {
-    const seen = await look();
-    if (!seen.done) return seen;
-    latest = seen.value;
-    return latest.unready.length === 0 ? seen : { done: false, saw: `no route through ${latest.unready.join(', ')}` };
-  };
-  if (first.unready.length === 0) return first;
-  try {
-    return await waitFor(ready, { what: 'the proxies', timeoutMs: timeout('proxiesReady'), intervalMs: 500, signal });
-  } catch (error) {
-    if (error instanceof WaitTimeout) return latest;
-    throw error;
-  }
 }
 
 /** The share of the time in which some container has to run Patroni. */
@@ -154,6 +104,7 @@ async function lookOnce(
     patroniFiles: Object.fromEntries(members.map((one) => [one.node.name, one.settings.file?.path])),
     nodes,
     containers,
+    target: IN_PROJECT,
     settings: { ...haproxy.settings, ...settings },
     ignored: [
       ...failedServices(containers),

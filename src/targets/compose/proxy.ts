@@ -5,15 +5,13 @@ import { EnvironmentError, messageOf, UsageError } from '../../core/errors.js';
 import { isSameRef, type NodeRef } from '../../infra/remote/remote.js';
 import { haproxyFileOf, type HaproxyFile, type RunningHaproxy } from './haproxy-file.js';
 import { askPostgres, type Access } from './logins.js';
-import { formatMapping, namesRoute, type Mapping } from './map-option.js';
+import { formatMapping, namesRoute, type Mapping } from '../shared/map-option.js';
 import type { Programs } from './programs.js';
 import { portsOfOthers, type ClusterSigns } from './shared-haproxy.js';
+import { ROUTE_NOT_READY } from '../shared/open.js';
 
 const USUAL_PORTS = PROXY_NAMES.flatMap((name) => PROXY_MODELS[name].usualPorts);
 const LOOPBACK = ['127.0.0.1', '::1', 'localhost'];
-
-/** The code of an error that may pass: a proxy lets servers in only after some good checks. */
-export const ROUTE_NOT_READY = 'ROUTE_NOT_READY';
 
 export interface RouteSearch {
   map: readonly Mapping[];

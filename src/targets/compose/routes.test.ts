@@ -4,7 +4,7 @@ import type { Cluster, StackNode } from '../../cluster/components/cluster.js';
 import { dataRow, message, READY, scriptedServer } from '../../scenario/workload/testing/scripted-server.js';
 import type { ProjectContainer } from './containers.js';
 import { runningHaproxy } from './haproxy-file.js';
-import { parseMap } from './map-option.js';
+import { parseMap } from '../shared/map-option.js';
 import type { ContainerPrograms } from './members.js';
 import type { Place } from './proxy.js';
 import { findRoutes, routesAmong } from './routes.js';

@@ -10,10 +10,11 @@ import { addressOf, namesOf } from './containers.js';
 import { readHaproxy } from './haproxy-file.js';
 import { unreadHaproxy, unusedProxy } from './ignored.js';
 import { askPostgres } from './logins.js';
-import { formatMapping, namesRoute } from './map-option.js';
+import { formatMapping, namesRoute } from '../shared/map-option.js';
 import type { ContainerPrograms } from './members.js';
-import { proxyIn, ROUTE_NOT_READY, type Backend, type Place, type Proxy, type RouteSearch } from './proxy.js';
+import { proxyIn, type Backend, type Place, type Proxy, type RouteSearch } from './proxy.js';
 import { portsOf, reachOf } from './reach.js';
+import { ROUTE_NOT_READY } from '../shared/open.js';
 
 /** In a project with several kinds, clients usually come in by the first. `proxy` is one that we do not know. */
 const PROGRAMS = [...PROXY_NAMES, 'proxy'] as const;

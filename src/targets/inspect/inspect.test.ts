@@ -7,7 +7,7 @@ import { dirname, join } from 'node:path';
 import fc from 'fast-check';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import type { Remote } from '../../infra/remote/remote.js';
-import { isAnswering } from '../../scenario/faults/answer.js';
+import { isAnswering } from './answer.js';
 import type { HostProgram } from './survey.js';
 import { withStopFacts } from './units.js';
 import { addressesOfKeepalived, findVirtualIps } from './virtual-ips.js';

@@ -3,7 +3,7 @@ import { isDcs } from '../../cluster/components/dcs-models.js';
 import type { AskedPort, RunningProgram } from '../../cluster/components/host.js';
 import type { Mapping } from '../../cluster/components/patroni/values.js';
 import type { Remote } from '../../infra/remote/remote.js';
-import { askedPort, isAnswering } from '../../scenario/faults/answer.js';
+import { askedPort, isAnswering } from './answer.js';
 import type { Host } from './connect.js';
 import type { HostProgram } from './survey.js';
 import { withStopFacts } from './units.js';

@@ -20,3 +20,9 @@ export function programOfNode(node: StackNode, programs: readonly HostProgram[])
     name !== 'postmaster' && listens.some(({ port }) => ports.includes(port));
   return programs.find(hasPort) ?? programs.find(({ name }) => name === node.role);
 }
+
+/** The files and folders on HAProxy's command line: after each `-f`, and after `--`. */
+export function configPathsIn(argv: readonly string[]): string[] {
+  const last = argv.includes('--') ? argv.indexOf('--') : argv.length;
+  return argv.filter((_word, at) => argv[at - 1] === '-f' || at > last);
+}

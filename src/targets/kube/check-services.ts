@@ -4,7 +4,7 @@ import type { Endpoint } from '../../core/http.js';
 import { queryOnce } from '../../core/postgres.js';
 import { retry } from '../../core/wait.js';
 import { WHICH_SERVER } from '../compose/logins.js';
-import type { FoundProject } from '../compose/project.js';
+import type { FoundProject } from '../shared/target.js';
 
 const ANSWER_MS = 3000;
 

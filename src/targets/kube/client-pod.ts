@@ -1,16 +1,14 @@
-import type { DrillPods } from '../../cluster/components/pods.js';
+import type { DrillPods } from './pods.js';
 import { EnvironmentError, messageOf, NotPossibleError } from '../../core/errors.js';
 import { timeout } from '../../core/timeouts.js';
 import { waitFor } from '../../core/wait.js';
-import { undo, type UndoRecord } from '../../scenario/faults/undo/registry.js';
-import { LEASE_S } from '../../scenario/faults/guard.js';
-import type { PodHost } from '../inspect/pods/open.js';
+import { LEASE_S } from '../scripts/guard.js';
+import type { PodHost } from './open-pod.js';
 import { ApiRefusal, ask } from '../../infra/remote/kube/api.js';
 import { refOf, type KubeAccess, type KubeRef } from '../../infra/remote/kube/kubectl.js';
 import { readPod, seeRunning, statusOf, type Labels } from '../../infra/remote/kube/pod.js';
 import { pythonCommand } from '../../infra/remote/kube/relay.js';
 import { tunnelTo } from '../../infra/remote/kube/tunnel.js';
-import type { LeaseContext } from '../ssh/lease.js';
 
 /**
  * The load connects to the Services from a pod of its own, as an application does. There is one for each cluster, so
@@ -28,6 +26,9 @@ import os, signal, sys, time
 signal.signal(signal.SIGTERM, lambda *_: sys.exit())
 first = time.time() + ${LEASE_S}
 while time.time() < ${LEASE_S} + (os.path.getmtime('${ALIVE}') if os.path.exists('${ALIVE}') else first): time.sleep(1)`;
+import type { LeaseContext } from '../shared/target.js';
+import { deletePod, type DeletePod } from './delete-pod.js';
+import type { UndoTarget } from '../../scenario/faults/undo/define-undo.js';
 
 function nameFor(scope: string): string {
   return `${NAME}-${scope.toLowerCase().replaceAll(/[^a-z0-9]+/g, '-')}`.slice(0, 63).replace(/-$/, '');
@@ -89,14 +90,14 @@ export async function startClientPod({ ref, manifest }: DrillPods['client'], con
   const former = await readPod(ref);
   const owner = former?.metadata.annotations?.[NAME];
   if (owner !== undefined && statusOf(former, ref.container)?.state.terminated)
-    await undo(remotes, { undo: 'delete-pod', ref, node: ref.id, annotations: { [NAME]: owner } });
+    await deletePod.undo(remotes, { undo: 'delete-pod', ref, node: ref.id, annotations: { [NAME]: owner } });
   const annotations = { [NAME]: runId };
-  const record: UndoRecord = { undo: 'delete-pod', ref, node: ref.id, annotations };
+  const record: UndoTarget & DeletePod = { undo: 'delete-pod', ref, node: ref.id, annotations };
   const entry = journal.open(record);
   const tunnel = tunnelTo(ref);
   cleanup.add(`the pod ${ref.id}`, async () => {
     await tunnel.stop();
-    await undo(remotes, record);
+    await deletePod.undo(remotes, record);
     journal.close(entry);
   });
   const { metadata } = manifest as { metadata: object };

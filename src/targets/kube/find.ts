@@ -3,14 +3,14 @@ import { DCS_OF_PODS } from '../../cluster/components/dcs-models.js';
 import { DCS } from '../../cluster/components/dcs-registry.js';
 import { DCS_SECTIONS, valueAt } from '../../cluster/components/patroni/node-config.js';
 import { isTruthy, scalarText, sectionOf } from '../../cluster/components/patroni/values.js';
-import type { DrillPods } from '../../cluster/components/pods.js';
+import type { DrillPods } from './pods.js';
 import { messageOf, NotPossibleError } from '../../core/errors.js';
 import { timeout } from '../../core/timeouts.js';
 import { runningOf } from '../inspect/running.js';
 import { dataDirectoryOf, portIn } from '../import/hosts/read-node.js';
-import { patronisOf, scopesFor, type PodPatroni } from '../import/hosts/read-pods.js';
+import { patronisOf, scopesFor, type PodPatroni } from './read-pods.js';
 import { isKubeLab } from '../lab/kube-lab.js';
-import { isMember, listPods } from '../inspect/pods/open.js';
+import { isMember, listPods } from './open-pod.js';
 import { requireRights, TO_DRILL } from '../../infra/remote/kube/rights.js';
 import { ask } from '../../infra/remote/kube/api.js';
 import { accessOf, type KubeAccess, type KubeOptions } from '../../infra/remote/kube/kubectl.js';
@@ -18,17 +18,17 @@ import { hasLabels, type Labels, type List } from '../../infra/remote/kube/pod.j
 import { pythonCommand } from '../../infra/remote/kube/relay.js';
 import { tunnelTo } from '../../infra/remote/kube/tunnel.js';
 import { execute } from '../../infra/remote/remote.js';
-import { describeProject, lackOf, type FoundProject } from '../compose/project.js';
+import { describeProject, lackOf } from '../compose/project.js';
 import { settingsInForce } from '../compose/settings-in-force.js';
 import { usualPorts } from '../compose/usual-ports.js';
-import { unhealthy, unlessSilent, type NamedHosts } from '../ssh/find.js';
+import { unhealthy, unlessSilent } from '../ssh/find.js';
 import { logIn, membersOf, requireAllOf, settingOf } from '../ssh/members.js';
 import { clientPodOf, refuseOtherDrill } from './client-pod.js';
 import { surveyPods } from './obstacles.js';
 import { chooseServices, type Service, type ServicePort } from './services.js';
 
 /** What the command line says of a cluster on Kubernetes. */
-export interface NamedPods extends KubeOptions, Pick<NamedHosts, 'options' | 'consent' | 'map' | 'login'> {
+export interface NamedPods extends KubeOptions, GivenAccess {
   toolsImage?: string | undefined;
 }
 
@@ -46,6 +46,8 @@ try:
     for subset in json.load(http.build_opener(http.ProxyHandler({}), http.HTTPSHandler(context=tls)).open(asked, timeout=3))['subsets']:
         for server in subset['addresses']: print(server['ip'], subset['ports'][0]['port'])
 except OSError: pass`;
+import type { FoundProject, GivenAccess } from '../shared/target.js';
+import { onPods } from './effects.js';
 
 /**
  * Finds a cluster by the configuration of the Patronis in its pods, and requires it to be healthy. Changes nothing.
@@ -109,8 +111,15 @@ export async function findOnPods(named: NamedPods): Promise<FoundProject> {
   const { settings, ignored } = await settingsInForce(own[0] ?? api);
   const inLab = (node = ''): string => `${place.name}-${node}-1`;
   const nodeOf = Object.fromEntries(patronis.map(({ host }) => [host.name, inLab(host.pod.spec.nodeName)]));
+  const found = {
+    client,
+    api: await findApi(first),
+    toolsImage: named.toolsImage ?? first.host.container.image,
+    ...(await surveyPods(patronis, leader, named.toolsImage)),
+    lab: isKubeLab(place.name, place.server) ? { controlPlane: inLab('control'), nodeOf } : undefined,
+  };
   return {
-    ...{ scope, nodes, settings, ignored, containers: [], unready: [], needsTls: login.needsTls },
+    ...{ scope, nodes, settings, ignored, unready: [], needsTls: login.needsTls },
     credentials: { superuser: login.password ?? '', replication: '', rewind: '', app: login.password ?? '' },
     network: { name: scope, subnet: '', gateway: '', hasIpv6: false },
     description: { ...description, hosts: own.map((node) => node.name), namespace: access.namespace },
@@ -120,13 +129,7 @@ export async function findOnPods(named: NamedPods): Promise<FoundProject> {
       `writes to the Service ${services.write.name}`,
       `reads to ${services.read.name}`,
     ],
-    pods: {
-      client,
-      api: await findApi(first),
-      toolsImage: named.toolsImage ?? first.host.container.image,
-      ...(await surveyPods(patronis, leader, named.toolsImage)),
-      lab: isKubeLab(place.name, place.server) ? { controlPlane: inLab('control'), nodeOf } : undefined,
-    },
+    target: onPods(found, named.consent),
   };
 }
 

@@ -1,11 +1,11 @@
-import type { DrillPods, PodMember } from '../../cluster/components/pods.js';
+import type { DrillPods, PodMember } from './pods.js';
 import { timeout } from '../../core/timeouts.js';
-import { probesOf } from '../../scenario/faults/on-pod/probes.js';
-import { whyNotEvicted, whyNotReplaced } from '../../scenario/faults/on-pod/replacement.js';
-import { toolsRequest } from '../../scenario/faults/on-pod/requests.js';
+import { probesOf } from './probes.js';
+import { whyNotEvicted, whyNotReplaced } from './replacement.js';
+import { toolsRequest } from './requests.js';
 import { dataDirectoryOf } from '../import/hosts/read-node.js';
-import type { PodPatroni } from '../import/hosts/read-pods.js';
-import { volumeOf } from '../inspect/pods/open.js';
+import type { PodPatroni } from './read-pods.js';
+import { volumeOf } from './open-pod.js';
 import { describeLack, lacking } from '../../infra/remote/kube/rights.js';
 import { ApiRefusal, ask } from '../../infra/remote/kube/api.js';
 import { pythonCommand } from '../../infra/remote/kube/relay.js';

@@ -1,13 +1,13 @@
 import { expect, it } from 'vitest';
 import type { StackNode } from '../../cluster/components/cluster.js';
-import type { DrillPods, PodMember } from '../../cluster/components/pods.js';
+import type { DrillPods, PodMember } from './pods.js';
 import { refOf } from '../../infra/remote/kube/kubectl.js';
 import { findScenario } from '../../scenario/file/find.js';
 import { loadScenarioFile } from '../../scenario/file/load.js';
 import { scenarioSchema } from '../../scenario/file/schema.js';
-import { topologyOfProject } from '../../cluster/topology/project.js';
 import { describeProject } from '../compose/project.js';
-import { planOnPods } from './plan.js';
+import { planOf } from '../shared/plan.js';
+import { onPods } from './effects.js';
 
 const access = { namespace: 'staging', kubeconfig: '' };
 const port = (container: number) => ({ host: '127.0.0.1', port: 1, container });
@@ -52,7 +52,7 @@ async function plan(
     obstacles: {},
     ...own,
   };
-  return { scenario, action: planOnPods(scenario, { nodes, pods, topology: topologyOfProject(project) })[0]?.action };
+  return { scenario, action: planOf(scenario, { nodes, description: project, target: onPods(pods, []) })[0]?.action };
 }
 
 const withMember = (isLeader: boolean, own: Partial<PodMember>): Partial<DrillPods> => ({
@@ -72,7 +72,10 @@ it.each<[string, Partial<DrillPods>, string]>([
   ['leader-stop', withMember(true, { whyNotReplaced: 'pending' }), 'pending'],
   [
     'leader-kill',
-    { ...withMember(true, { whyNotReplaced: 'pending' }), lab: { controlPlane: '', nodeOf: { 'orders-0': 'a' } } },
+    {
+      ...withMember(true, { whyNotReplaced: 'pending' }),
+      lab: { controlPlane: '', nodeOf: { 'orders-0': 'a', 'orders-1': 'b', 'orders-2': 'c' } },
+    },
     'pending',
   ],
   ['leader-restart', withMember(true, { whyNotEvicted: 'budget' }), 'budget'],
@@ -93,7 +96,7 @@ it('refuses a replacement only for a pod that the step can hit', async () => {
   const guardedLeader = withMember(true, { whyNotEvicted: 'budget' });
   expect(await evicts(guardedLeader, restart('any-replica'), restart('any-replica'))).toBe('eviction');
   await expect(evicts(guardedLeader, restart('orders-0'))).rejects.toThrow('budget');
-  expect((await plan('leader-stop', guardedLeader)).action).toEqual({ by: 'deletion' });
+  expect((await plan('leader-stop', guardedLeader)).action?.by).toBe('deletion');
   const outdatedReplica = withMember(false, { whyNotReplaced: 'pending' });
   expect(await evicts(outdatedReplica, restart('leader'))).toBe('eviction');
   await expect(evicts(outdatedReplica, restart('leader'), restart('leader'))).rejects.toThrow('pending');

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { Pod } from '../../infra/remote/kube/pod.js';
-import { parseMap } from '../compose/map-option.js';
+import { parseMap } from '../shared/map-option.js';
 import { chooseServices, type Service } from './services.js';
 
 const pod = (name: string, role: string) =>

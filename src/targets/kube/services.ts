@@ -1,6 +1,6 @@
 import { UsageError } from '../../core/errors.js';
 import { hasLabels, type Labels, type Metadata, type Pod } from '../../infra/remote/kube/pod.js';
-import type { Mapping } from '../compose/map-option.js';
+import type { Mapping } from '../shared/map-option.js';
 
 export interface Service {
   metadata: Pick<Metadata, 'name'>;

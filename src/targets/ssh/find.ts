@@ -1,22 +1,21 @@
 import type { StackNode } from '../../cluster/components/cluster.js';
 import { DCS_NAMES, isDcs } from '../../cluster/components/dcs-models.js';
-import type { DrillHost, RunningProgram } from '../../cluster/components/host.js';
+import type { RunningProgram } from '../../cluster/components/host.js';
 import { EnvironmentError, messageOf } from '../../core/errors.js';
-import type { LibpqParameters } from '../../core/libpq/keywords.js';
 import { shellQuoted } from '../../core/shell.js';
 import { timeout } from '../../core/timeouts.js';
 import { openHosts, type Host, type SshOptions } from '../inspect/connect.js';
-import { OWNER_SCRIPT, RELEASE_BY_HAND } from '../../scenario/faults/guard.js';
+import { OWNER_SCRIPT, RELEASE_BY_HAND } from '../scripts/guard.js';
 import { inspectPrograms, type FoundProgram } from '../inspect/inspect.js';
-import { programOfNode, programsNamed, runningOf } from '../inspect/running.js';
+import { programOfNode, programsNamed, runningOf, configPathsIn } from '../inspect/running.js';
 import { pathFor, readLines } from '../import/hosts/host-files.js';
 import { signsOf } from '../import/hosts/read-hosts.js';
 import { dataDirectoryOf, postmasterOf, type Patroni } from '../import/hosts/read-node.js';
 import { execute } from '../../infra/remote/remote.js';
-import { configPathsIn, runningHaproxy, type RunningHaproxy } from '../compose/haproxy-file.js';
+import { runningHaproxy, type RunningHaproxy } from '../compose/haproxy-file.js';
 import { unreadyProxy } from '../compose/ignored.js';
-import { refuseUnknownServices, type Mapping } from '../compose/map-option.js';
-import { describeProject, lackOf, type FoundProject } from '../compose/project.js';
+import { refuseUnknownServices } from '../shared/map-option.js';
+import { describeProject, lackOf } from '../compose/project.js';
 import type { Place } from '../compose/proxy.js';
 import { routesAmong } from '../compose/routes.js';
 import { settingsInForce } from '../compose/settings-in-force.js';
@@ -32,14 +31,12 @@ import {
   settingOf,
   type HostMember,
 } from './members.js';
+import type { DrillHost } from './hosts.js';
+import type { FoundProject, GivenAccess } from '../shared/target.js';
+import { onHosts } from './effects.js';
 
 /** What the command line says of a cluster on hosts. */
-export interface NamedHosts extends SshOptions {
-  /** The options that lead here, to repeat a run. */
-  options: string;
-  consent: readonly string[];
-  map: readonly Mapping[];
-  login?: LibpqParameters | undefined;
+export interface NamedHosts extends SshOptions, GivenAccess {
   /** Commands of this machine, in which `{host}` stands for a host's name. */
   power?: { off: string; on: string } | undefined;
 }
@@ -81,12 +78,14 @@ export async function findOnHosts(named: NamedHosts): Promise<FoundProject> {
   } = await routesAmong(hosts.map(placeOf), { ...named, access, known, signs });
   const nodes: StackNode[] = [...known, ...proxies.map((node) => withProgram(node, hosts))];
   const { settings, ignored } = await settingsInForce(first.node);
-  const drillHosts = hosts.map((host) => drillHostOf(host, { members, patronis, dcs, named, nodes }));
+  const drillHosts = await Promise.all(
+    hosts.map((host) => drillHostOf(host, { members, patronis, dcs, named, nodes })),
+  );
+  const sharers = new Set(drillHosts.flatMap(({ others }) => [...others.inDcs, ...others.onHost]));
   const description = describeProject({ name: scope, file: '', options: named.options }, { nodes, routes }, access);
   return {
     ...keys,
     nodes,
-    containers: [],
     settings: { ...haproxy.settings, ...settings },
     ignored: [...unready.map(unreadyProxy), ...haproxy.ignored, ...ignored],
     unready,
@@ -96,7 +95,8 @@ export async function findOnHosts(named: NamedHosts): Promise<FoundProject> {
     network: { name: scope, subnet: '', gateway: '', hasIpv6: false },
     description: { ...description, hosts: hosts.map(({ name }) => name) },
     lines: nodes.map(({ name, role, program }) => `${name}: ${program?.unit ?? role}`),
-    drill: { hosts: await Promise.all(drillHosts), dcsAddresses: dcs.addresses, consent: named.consent },
+    remarks: sharers.size > 0 ? [`its DCS or hosts also serve ${[...sharers].join(', ')}`] : [],
+    target: onHosts({ hosts: drillHosts, dcsAddresses: dcs.addresses }, named.consent),
   };
 }
 

@@ -1,23 +1,12 @@
-import type { DrillHost } from '../../cluster/components/host.js';
-import type { Cleanup } from '../../core/cleanup.js';
 import { EnvironmentError, messageOf, NotPossibleError } from '../../core/errors.js';
 import { timeout } from '../../core/timeouts.js';
 import { sleep } from '../../core/wait.js';
-import type { Journal } from '../../scenario/faults/journal.js';
-import { runOnHost } from '../../scenario/faults/on-host/run-script.js';
-import { undo, type UndoRecord } from '../../scenario/faults/undo/registry.js';
-import { leaseScript, releaseScript, RENEW_EVERY_MS } from '../../scenario/faults/guard.js';
-import type { Remotes } from '../../infra/remote/remotes.js';
-
-export interface LeaseContext {
-  remotes: Remotes;
-  runId: string;
-  journal: Journal;
-  cleanup: Cleanup;
-  signal?: AbortSignal | undefined;
-  /** Ends the run: a host has undone its faults, so what follows would prove nothing. */
-  crash: (error: Error) => void;
-}
+import { runOnHost } from '../scripts/run-script.js';
+import { leaseScript, releaseScript, RENEW_EVERY_MS } from '../scripts/guard.js';
+import type { DrillHost } from './hosts.js';
+import type { LeaseContext } from '../shared/target.js';
+import type { UndoTarget } from '../../scenario/faults/undo/define-undo.js';
+import { type HostScript, hostScript } from '../scripts/host-script.js';
 
 /**
  * Takes the hosts for a run, and renews their leases until `cleanup` frees them. They are taken in the order of their
@@ -29,14 +18,21 @@ export async function leaseHosts(hosts: readonly DrillHost[], context: LeaseCont
   for (const host of hosts.toSorted((a, b) => a.addresses.join().localeCompare(b.addresses.join()))) {
     const { ref, name } = host;
     const script = releaseScript(runId);
-    const record: UndoRecord = { undo: 'host-script', ref, node: name, script, left: 'true', late: script };
+    const record: UndoTarget & HostScript = {
+      undo: 'host-script',
+      ref,
+      node: name,
+      script,
+      left: 'true',
+      late: script,
+    };
     const entry = journal.open(record);
     const over = new AbortController();
     let renewing = Promise.resolve();
     cleanup.add(`the guard of ${name}`, async () => {
       over.abort();
       await renewing;
-      await undo(remotes, record);
+      await hostScript.undo(remotes, record);
       journal.close(entry);
     });
     const renew = (): Promise<string> => runOnHost(remotes, host, leaseScript(runId), timeout('answer'));

@@ -1,16 +1,19 @@
 import { spawnSync } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
 import type { StackNode } from '../../cluster/components/cluster.js';
-import type { DrillHost, RunningProgram } from '../../cluster/components/host.js';
+import type { RunningProgram } from '../../cluster/components/host.js';
 import type { Host } from '../inspect/connect.js';
 import type { Patroni } from '../import/hosts/read-node.js';
 import { findScenario } from '../../scenario/file/find.js';
 import { loadScenarioFile } from '../../scenario/file/load.js';
-import { topologyOfProject } from '../../cluster/topology/project.js';
-import { describeProject, type FoundProject } from '../compose/project.js';
+import { describeProject } from '../compose/project.js';
 import { findDcs, otherUsers } from './dcs.js';
-import { dryRunOf, formatDryRun } from './dry-run.js';
-import { planOnHosts, requireFitOnHosts } from './plan.js';
+import { dryRunOf, formatDryRun } from '../shared/dry-run.js';
+import type { DrillHost } from './hosts.js';
+import type { FoundProject } from '../shared/target.js';
+import { onHosts } from './effects.js';
+import { planOf, requireConsentedPlan } from '../shared/plan.js';
+import { IN_PROJECT } from '../compose/effects.js';
 
 /** Three hosts with Patroni, etcd and HAProxy each. */
 function cluster(change: Partial<DrillHost> = {}, { consent = ['staging'], text = 'patroni' } = {}) {
@@ -45,13 +48,12 @@ function cluster(change: Partial<DrillHost> = {}, { consent = ['staging'], text 
   return {
     nodes,
     description,
-    topology: topologyOfProject(description),
-    drill: { hosts, dcsAddresses: ['192.0.2.9'], consent },
+    target: onHosts({ hosts, dcsAddresses: ['192.0.2.9'] }, consent),
   };
 }
 
 const scenario = async (name: string) => (await loadScenarioFile(await findScenario(name))).scenario;
-const plan = async (name: string, on = cluster()) => planOnHosts(await scenario(name), on);
+const plan = async (name: string, on = cluster()) => planOf(await scenario(name), on);
 const DRILLS = [
   'leader-stop',
   'leader-kill',
@@ -123,12 +125,12 @@ describe('others in the same DCS', () => {
 
   it.each(['etcd-quorum-loss', 'leader-kill', 'leader-network-loss'])('have to consent to %s', async (name) => {
     const own = await scenario(name);
-    expect(() => requireFitOnHosts(own, cluster(shared))).toThrow('it would also hit orders');
-    expect(() => requireFitOnHosts(own, cluster(shared, { consent: ['staging', 'orders'] }))).not.toThrow();
+    expect(() => requireConsentedPlan(own, cluster(shared))).toThrow('it would also hit orders');
+    expect(() => requireConsentedPlan(own, cluster(shared, { consent: ['staging', 'orders'] }))).not.toThrow();
   });
 
   it('are not asked about a fault of Patroni alone', async () => {
-    expect((await plan('leader-stop', cluster(shared))).flatMap(({ hurts }) => hurts)).toEqual([]);
+    expect((await plan('leader-stop', cluster(shared))).flatMap(({ action }) => action?.hurts)).toEqual([]);
   });
 
   it('are named by their scope, or by the first part of their keys', () => {
@@ -166,9 +168,11 @@ describe('a watchdog', () => {
   it.each([...STARVING, 'postmaster-freeze'])('makes %s a reboot, with its consent and its check', async (name) => {
     const own = await scenario(name);
     const shared = cluster({ programs, others: { onHost: ['orders'], inDcs: [] } });
-    expect(() => requireFitOnHosts(own, shared)).toThrow(/would also hit orders.*a watchdog may reset db1/);
+    expect(() => requireConsentedPlan(own, shared)).toThrow(/would also hit orders.*a watchdog may reset db1/);
     const notAtBoot = cluster({ programs, notEnabled: ['etcd.service'] });
-    expect(() => requireFitOnHosts(own, notAtBoot)).toThrow(/watchdog may reset db1.*not start etcd.service at boot/);
+    expect(() => requireConsentedPlan(own, notAtBoot)).toThrow(
+      /watchdog may reset db1.*not start etcd.service at boot/,
+    );
     const printed = await dryRun(name, cluster({ programs }));
     expect(printed).toContain('# a watchdog may reset db1');
     expect(printed).not.toContain('kept its power');
@@ -180,9 +184,9 @@ describe('a watchdog', () => {
   });
 
   it("in a container is never starved, since it would reset the engine's machine", async () => {
-    const { nodes, topology } = cluster({ programs });
+    const { nodes, description } = cluster({ programs });
     const own = await scenario('patroni-freeze');
-    expect(() => planOnHosts(own, { nodes, topology })).toThrow("would reset the engine's machine");
+    expect(() => planOf(own, { nodes, description, target: IN_PROJECT })).toThrow("would reset the engine's machine");
   });
 });
 
@@ -191,7 +195,7 @@ describe('units that stop with a program', () => {
 
   it.each(['etcd-quorum-loss', 'leader-kill'])('are started again after %s, and need consent', async (name) => {
     const [first] = await plan(name, cluster({ programs }));
-    expect(first?.hurts).toEqual(['app.service']);
+    expect(first?.action?.hurts).toEqual(['app.service']);
     expect(first?.action?.undo).toMatch(/systemctl start .*patroni.service.* app.service/);
     expect(first?.action?.left).toContain('app.service');
     expect(await dryRun(name, cluster({ programs }))).toMatch(/app.service may stop with it[^]*staging,app.service/);
@@ -228,10 +232,10 @@ describe('a virtual IP', () => {
   it('forbids the heal of one cut while another is in force', async () => {
     const own = await scenario('leader-network-loss');
     const cut = (id: string) => ({ ...own.steps[0], id });
-    const planOf = (...steps: object[]) => planOnHosts({ ...own, steps } as typeof own, cluster({ programs }));
-    expect(() => planOf(cut('a'), cut('b'), { heal: 'a' })).toThrow('step 3 could give a virtual IP to a host');
-    expect(planOf(cut('a'), { heal: 'a' }, cut('b'), { heal: 'b' })).toHaveLength(6);
-    expect(planOf(cut('a'), cut('b'), { heal: 'all' })).toHaveLength(6);
+    const planWith = (...steps: object[]) => planOf({ ...own, steps } as typeof own, cluster({ programs }));
+    expect(() => planWith(cut('a'), cut('b'), { heal: 'a' })).toThrow('step 3 could give a virtual IP to a host');
+    expect(planWith(cut('a'), { heal: 'a' }, cut('b'), { heal: 'b' })).toHaveLength(6);
+    expect(planWith(cut('a'), cut('b'), { heal: 'all' })).toHaveLength(6);
   });
 });
 

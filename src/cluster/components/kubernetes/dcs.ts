@@ -2,7 +2,7 @@ import type { Clock } from '../../../core/clock.js';
 import { retry, sleep } from '../../../core/wait.js';
 import type { RecordEvent } from '../../../history/events.js';
 import { ask, follow } from '../../../infra/remote/kube/api.js';
-import type { KubeAccess } from '../../../infra/remote/kube/kubectl.js';
+import { type KubeAccess, kubeRefOf } from '../../../infra/remote/kube/kubectl.js';
 import type { List, Metadata } from '../../../infra/remote/kube/pod.js';
 import type { StackNode } from '../cluster.js';
 import type { Dcs, WatchedKeys } from '../dcs.js';
@@ -30,8 +30,7 @@ export const kubernetes: Dcs = {
 };
 
 function accessTo({ ref }: StackNode): KubeAccess {
-  if (ref.via !== 'kube') throw new Error('an API of Kubernetes without a way to it');
-  return ref.access;
+  return kubeRefOf(ref).access;
 }
 
 /** Without a resourceVersion, the API answers only with what its etcd has confirmed. */

@@ -5,6 +5,7 @@ import { z } from 'zod';
 import { EnvironmentError } from '../../../core/errors.js';
 import { findProgram, lastOutputLines } from '../../../core/programs.js';
 import { timeout } from '../../../core/timeouts.js';
+import type { NodeRef } from '../remote.js';
 
 /** A namespace, as the user's kubectl reaches it. Plain data: a later `heal` must not go by another current context. */
 export interface KubeAccess {
@@ -39,6 +40,12 @@ const configSchema = z.object({
 
 export function refOf(access: KubeAccess, pod: string, container: string): KubeRef {
   return { via: 'kube', id: `${access.namespace}/${pod}`, access, pod, container };
+}
+
+/** @throws Error (a bug) for a node that is not on Kubernetes. */
+export function kubeRefOf(ref: NodeRef): KubeRef {
+  if (ref.via !== 'kube') throw new Error(`${ref.id} is not on Kubernetes`);
+  return ref;
 }
 
 export function noKubectl(said: string, cause?: unknown): EnvironmentError {

@@ -16,7 +16,6 @@ const AS_USER = '[ "$(id -u)" != 0 ] || set -- runuser -u "$0" -- "$@"; exec "$@
 const WITHOUT_POD: Remote = {
   exec: () => Promise.reject(new NotPossibleError('no command runs on the API or a Service')),
   state: () => Promise.resolve({ is: 'up' }),
-  logs: () => Promise.reject(new NotPossibleError('the API and a Service have no log')),
   clock: () => Promise.resolve({ offset: 0, unc: 0 }),
 };
 

@@ -20,6 +20,5 @@ export function sshRemote(target: SshTarget): Remote {
         ({ bootId }) => ({ is: 'up', bootId }),
         () => ({ is: 'unknown' }),
       ),
-    logs: () => Promise.reject(new Error(`${target.id} has no single log: each of its programs has its own`)),
   };
 }

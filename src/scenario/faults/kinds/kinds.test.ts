@@ -1,10 +1,11 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { Duration } from '../../../core/duration.js';
 import { describeEvent } from '../../../verdict/report/describe.js';
-import { FAULTS, faultOf, traitsOf, type FaultName, type FaultParameters } from '../registry.js';
+import { FAULTS, traitsOf, type FaultName, type FaultParameters } from '../registry.js';
 import { PRINTED } from '../testing/fake-engine.js';
 import { fakeRun, type FakeRun } from '../testing/fake-run.js';
 import { ownState } from '../testing/own-state.js';
+import { prepareFault } from '../prepare.js';
 
 ownState();
 
@@ -125,11 +126,8 @@ describe('each fault', () => {
     async ({ step, undo, again }) => {
       const nodes = run.context.cluster.nodes.filter(({ role }) => role === 'patroni');
       let tags = 0;
-      const injections = await faultOf(step).prepare(nodes, step, {
-        ...run.context,
-        resolve: () => Promise.resolve(nodes),
-        newTag: () => `tag-${(tags += 1)}t`,
-      });
+      const [resolve, newTag] = [() => Promise.resolve(nodes), () => `tag-${(tags += 1)}t`];
+      const injections = await prepareFault(nodes, step, { ...run.context, resolve, newTag }, newTag);
       expect(injections.map(({ node }) => node)).toEqual(nodes);
       expect(injections.map((injection) => injection.undo.undo)).toEqual(nodes.map(() => undo));
       for (const injection of injections) {

@@ -10,8 +10,6 @@ import { defineFault } from '../define-fault.js';
 import type { FaultContext, Injection } from '../fault.js';
 import { atSite } from '../../../cluster/components/sites.js';
 import { targetSchema } from '../target-schema.js';
-import { notOnHosts } from '../on-host/action.js';
-import { notOnPods } from '../on-pod/action.js';
 
 const OPERATIONS = ['switchover', 'failover', 'restart', 'reinit', 'reload', 'maintenance'] as const;
 type OperationName = (typeof OPERATIONS)[number];
@@ -25,6 +23,12 @@ interface Requested {
 const HAZARDS: Partial<Record<OperationName, FaultHazards>> = {
   failover: { loss: 'forced-failover' },
   maintenance: { stale: 'maintenance-mode', stall: 'maintenance-mode' },
+};
+
+/** Why an operation is not done to hosts and pods. */
+const OBSTACLES: Partial<Record<OperationName, string>> = {
+  reinit: 'reinit deletes data',
+  maintenance: 'nothing there could end the pause by itself',
 };
 
 export const operation = defineFault({
@@ -80,16 +84,7 @@ export const operation = defineFault({
     if (candidate === undefined || movesLeader({ operation })) return [];
     return [{ key: 'candidate', message: `expected a switchover or failover for a candidate, got ${operation}` }];
   },
-  onHost: (_node, { operation }, { cluster }) => {
-    if (cluster.drill && operation === 'reinit') throw notOnHosts('reinit deletes data');
-    if (cluster.drill && operation === 'maintenance') throw notOnHosts('no host could end the pause by itself');
-    return null;
-  },
-  onPod: (_node, { operation }) => {
-    if (operation === 'reinit') throw notOnPods('reinit deletes data');
-    if (operation === 'maintenance') throw notOnPods('no pod could end the pause by itself');
-    return null;
-  },
+  withoutEngine: ({ operation }) => OBSTACLES[operation] ?? null,
   prepare: async (nodes, step, context) => {
     const wanted = step.candidate ?? (step.operation === 'failover' ? 'any-replica' : null);
     const [candidate = null] = wanted === null ? [] : await context.resolve(wanted);

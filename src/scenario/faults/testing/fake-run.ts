@@ -1,12 +1,13 @@
 import type { FaultStage } from '../../../history/events.js';
 import type { Cluster, NodeRole, StackNetwork, StackNode } from '../../../cluster/components/cluster.js';
-import type { RunContext } from '../fault.js';
 import { Injector } from '../injector.js';
 import { Journal } from '../journal.js';
-import type { ResolveContext } from '../resolve.js';
 import { FakeEngine } from './fake-engine.js';
+import { CONTAINERS } from '../../../targets/stack/effects.js';
 
 const NODES = ['patroni1', 'patroni2', 'etcd1', 'haproxy'];
+
+type Context = ConstructorParameters<typeof Injector>[0];
 
 /** A run on the fake engine: its injector, and the stages that it recorded. */
 export interface FakeRun {
@@ -14,7 +15,7 @@ export interface FakeRun {
   injector: Injector;
   stages: FaultStage[];
   network: StackNetwork;
-  context: RunContext & ResolveContext;
+  context: Context;
   /** One text a stage: "kill patroni1 effective". */
   seen: () => string[];
   /** The last stage of that fault. */
@@ -39,7 +40,7 @@ export function fakeRun(names: readonly string[] = NODES): FakeRun {
   };
 }
 
-function contextOf(engine: FakeEngine, network: StackNetwork, names: readonly string[]): RunContext & ResolveContext {
+function contextOf(engine: FakeEngine, network: StackNetwork, names: readonly string[]): Context {
   const supervisor = { killAndKeepDown: ['keep-down'], pid: ['pid'], start: ['start-again'] };
   const cluster = {
     runId: 'run',
@@ -52,6 +53,7 @@ function contextOf(engine: FakeEngine, network: StackNetwork, names: readonly st
   return {
     ...engine.remotes,
     cluster,
+    target: CONTAINERS,
     clock: { now: () => 0, fromWall: (wallMs: number) => wallMs, toWall: (ms: number) => ms },
     signal: new AbortController().signal,
     random: () => 0,

@@ -7,6 +7,20 @@ export interface UndoTarget {
   node: string;
 }
 
+/** The record of any kind of undo, also of one that a target defines. */
+export interface StoredUndo extends UndoTarget {
+  undo: string;
+}
+
+export type AnyUndoKind = UndoKind<{ undo: string }>;
+
+export function isUndoOf<Data extends { undo: string }>(
+  kind: UndoKind<Data>,
+  record: StoredUndo,
+): record is UndoTarget & Data {
+  return record.undo === kind.name;
+}
+
 /** A way to undo an injection, as its file defines it. `Data` is what its record holds on disk. */
 export interface UndoKind<Data extends { undo: string }> {
   name: Data['undo'];
@@ -32,9 +46,11 @@ export interface UndoKind<Data extends { undo: string }> {
    * null: nothing.
    */
   finishInjection?(remotes: Remotes, record: UndoTarget & Data): Promise<string | null>;
+  /** Tells a person what stays where the undo has not succeeded, and what to do about it. */
+  describeLeft?(record: UndoTarget & Data): string;
 }
 
-/** Defines a way to undo. It takes effect once registry.ts in this folder lists it. */
+/** Defines a way to undo. It takes effect once registry.ts in this folder, or its target, lists it. */
 export function defineUndo<Data extends { undo: string }>(kind: UndoKind<Data>): UndoKind<Data> {
   return kind;
 }

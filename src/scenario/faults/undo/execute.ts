@@ -17,9 +17,9 @@ export interface Execute {
 export const execute = defineUndo<Execute>({
   name: 'execute',
   order: 'in-running-node',
-  undo: async ({ remoteOf }, { ref, command, proof }) => {
+  undo: async ({ remoteOf, docker }, { ref, command, proof }) => {
     // A host that is down comes back with the change.
-    if (ref.via === 'docker' && (await remoteOf(ref).state()).is === 'down') return 'it is gone with its container';
+    if (docker && (await remoteOf(ref).state()).is === 'down') return 'it is gone with its container';
     await retry('the command that undoes it', () => run(remoteOf(ref), command));
     return proof;
   },

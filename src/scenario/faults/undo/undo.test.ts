@@ -2,13 +2,21 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { FakeEngine } from '../testing/fake-engine.js';
-import { residueOf, undo, undoOfEndedRun, UNDO_KINDS, undoKindOf, type UndoRecord } from './registry.js';
+import { undoOfEndedRun, UNDO_KINDS, undoKindOf } from './registry.js';
+import { UNDO_OF_TARGETS } from '../../../targets/registry.js';
+import type { StoredUndo } from './define-undo.js';
+import type { Remotes } from '../../../infra/remote/remotes.js';
+
+type UndoRecord = StoredUndo & Record<string, unknown>;
+const undo = (remotes: Remotes, record: StoredUndo) => undoKindOf(record, UNDO_OF_TARGETS).undo(remotes, record);
+const residueOf = (remotes: Remotes, record: StoredUndo) =>
+  undoKindOf(record, UNDO_OF_TARGETS).leftover(remotes, record);
 
 const node = { ref: { via: 'docker', id: 'a' }, node: 'patroni1' } as const;
 const command = { command: { argv: ['true'], user: 'root' }, mark: 'mark' };
 
 /** A record of each kind, and the proof of its undo on a running node that was never touched. Those of pods need Kubernetes. */
-const CASES: Readonly<Record<Exclude<UndoRecord['undo'], `${string}-pod`>, { record: UndoRecord; proof: string }>> = {
+const CASES = {
   'start-container': { record: { ...node, undo: 'start-container' }, proof: 'it was running' },
   'unpause-container': { record: { ...node, undo: 'unpause-container' }, proof: 'it was not paused' },
   'delete-rules': {
@@ -52,7 +60,7 @@ const CASES: Readonly<Record<Exclude<UndoRecord['undo'], `${string}-pod`>, { rec
   'host-script': { record: { ...node, undo: 'host-script', script: 'true', left: 'true' }, proof: 'nothing is left' },
   'boot-host': { record: { ...node, undo: 'boot-host', left: 'true' }, proof: 'nothing is left' },
   nothing: { record: { ...node, undo: 'nothing' }, proof: 'nothing to undo: it was over at once' },
-};
+} satisfies Record<string, { record: UndoRecord; proof: string }>;
 const NEEDS_NETWORK = ['free-quota', 'restore-disk', 'end-maintenance', 'drop-tables', 'restore-config'];
 const withoutNetwork = Object.values(CASES).filter(({ record }) => !NEEDS_NETWORK.includes(record.undo));
 
@@ -65,11 +73,11 @@ afterEach(() => vi.unstubAllEnvs());
 describe('each kind of undo', () => {
   it('is in the registry by its own name', () => {
     expect(
-      UNDO_KINDS.map(({ name }) => name)
+      [...new Set([...UNDO_KINDS, ...UNDO_OF_TARGETS].map(({ name }) => name))]
         .filter((name) => !name.endsWith('-pod'))
         .sort(),
     ).toEqual(Object.keys(CASES).sort());
-    for (const { record } of Object.values(CASES)) expect(undoKindOf(record).name).toBe(record.undo);
+    for (const { record } of Object.values(CASES)) expect(undoKindOf(record, UNDO_OF_TARGETS).name).toBe(record.undo);
   });
 
   it.each(withoutNetwork)('$record.undo is harmless where nothing was done, and twice', async ({ record, proof }) => {
@@ -88,7 +96,7 @@ describe('each kind of undo', () => {
   });
 
   it('of a version that is not ours is refused by its name', () => {
-    const record = { ...node, undo: 'reverse-time' } as unknown as UndoRecord;
+    const record = { ...node, undo: 'reverse-time' };
     expect(() => undoKindOf(record)).toThrow('this version cannot undo reverse-time');
   });
 });

@@ -3,7 +3,7 @@ import { memberName, valueAt } from '../../../cluster/components/patroni/node-co
 import { tlsOf, type RestOptions } from '../../../cluster/components/patroni/rest.js';
 import { scalarText } from '../../../cluster/components/patroni/values.js';
 import { EnvironmentError, UsageError } from '../../../core/errors.js';
-import { openHosts, type Host, type SshOptions } from '../../inspect/connect.js';
+import { type Host, type SshOptions } from '../../inspect/connect.js';
 import type { HostProgram } from '../../inspect/survey.js';
 import { discoverCluster, type RunningCluster } from '../../../cluster/components/patroni/discover.js';
 import type { HostFacts, HostFile, Notes } from './facts.js';
@@ -11,49 +11,16 @@ import { addReason, orAssume, readFiles, Unread } from './host-files.js';
 import { readDcsMembers, readEtcd } from './read-dcs.js';
 import { dataDirectoryOf, HBA, portIn, readNode, readPatroni, UNIT, type Patroni } from './read-node.js';
 import { noteDifferences, readHaproxy, readPgbouncer, type Signs } from './read-proxies.js';
-import { requireRights, TO_AUDIT } from '../../../infra/remote/kube/rights.js';
-import { accessOf, type KubeOptions } from '../../../infra/remote/kube/kubectl.js';
-import { tunnelTo } from '../../../infra/remote/kube/tunnel.js';
-import { describePods, listBudgets, patronisOf } from './read-pods.js';
+import { type KubeOptions } from '../../../infra/remote/kube/kubectl.js';
 
-interface ReadOptions extends RestOptions, SshOptions, KubeOptions {
+export interface ReadOptions extends RestOptions, SshOptions, KubeOptions {
   /** Its scope, where the hosts have several clusters. */
   cluster?: string | undefined;
 }
 
 const OTHER_NODES = "the other nodes' files";
 const PROXY = 'an HAProxy';
-const MEMBERS = "the DCS's own list of members";
-
-/** What the hosts of `--ssh` or the pods of `--kube` tell; undefined without both. @throws as openHosts and readHosts */
-export async function readNamedHosts(options: ReadOptions): Promise<HostFacts | undefined> {
-  if (options.kube !== undefined) return readPods(options);
-  if (options.ssh !== undefined) return readHosts(await openHosts(options), options);
-  if ((options.cluster ?? options.sshConfig) === undefined) return undefined;
-  throw new UsageError('expected --ssh with --cluster and --ssh-config, got no hosts');
-}
-
-/** A pod is read as a host is. It has no unit, no proxy and no member of a DCS, so nothing is said of those. */
-async function readPods(options: ReadOptions): Promise<HostFacts> {
-  const { access, cluster: name } = await accessOf(options);
-  await requireRights(access, TO_AUDIT);
-  const [{ scope, patronis }, budgets] = await Promise.all([patronisOf(access, name), listBudgets(access)]);
-  const hosts = patronis.map(({ host }) => host);
-  // Every user of this machine can connect to a tunnel, and a REST API may have no login.
-  const facts = await readHosts(hosts, { ...options, cluster: scope }).finally(() =>
-    Promise.all(hosts.map(({ ref }) => tunnelTo(ref).close())),
-  );
-  const pods = describePods(patronis, budgets);
-  facts.reasons.set(UNIT, 'what restarts it in a pod is not read');
-  for (const subject of ["etcd's heartbeat and election", 'members of the DCS'])
-    facts.reasons.set(subject, 'a pod does not tell');
-  facts.reasons.set('way of clients', 'the twin has no Services');
-  return {
-    ...facts,
-    nodes: facts.nodes.map((node) => ({ ...node, pod: pods.get(node.host.name) })),
-    changes: facts.changes.filter(({ was }) => was !== MEMBERS),
-  };
-}
+export const MEMBERS = "the DCS's own list of members";
 
 /**
  * Collects what is in force on the hosts of a cluster. Only reads.

@@ -5,12 +5,12 @@ import { serversOf, type Server } from '../../../cluster/components/haproxy/serv
 import { withVariables } from '../../../cluster/components/haproxy/variables.js';
 import type { Host } from '../../inspect/connect.js';
 import type { HostProgram } from '../../inspect/survey.js';
-import { configPathsIn } from '../../compose/haproxy-file.js';
 import type { EnvEntry } from '../env-file.js';
 import { isLocal, parseHost } from '../layout/addresses.js';
 import { optionsOf, parsePgbouncer } from '../pgbouncer-source.js';
 import { environmentOf, type HostLine, type JoinedText, type Notes, type ProxyFacts } from './facts.js';
 import { accessTo, ask, joined, noteChanged, pathFor, readLines, Unread } from './host-files.js';
+import { configPathsIn } from '../../inspect/running.js';
 
 /** What tells this cluster's servers from others in the same proxy. */
 export interface Signs {

@@ -1,7 +1,7 @@
 import type { StackNode } from '../../../cluster/components/cluster.js';
 import type { LogSource } from '../../../cluster/components/log-source.js';
 import { timeout } from '../../../core/timeouts.js';
-import { execute, type Remote } from '../../../infra/remote/remote.js';
+import { execute, type Remote, type RemoteOf, type NodeRef, isSameRef } from '../../../infra/remote/remote.js';
 import { surveyHost, type HostProgram } from '../survey.js';
 
 /** Lists the open files of processes. Where root lacks CAP_SYS_PTRACE, only a process's own user may. */
@@ -11,6 +11,26 @@ const OPEN_FILES = `for pid; do
   $as test -s "$p/cwd/current_logfiles" && echo collector
   $as ls -l "$p/fd"
 done 2>/dev/null; true`;
+
+/** Follows a node's container, if its lines are there. Under systemd that has only the messages of the boot. */
+export function outputLogOf({ logs = [] }: StackNode, remote: Remote): Remote['logs'] {
+  return logs.some(({ kind }) => kind === 'journal') ? undefined : remote.logs;
+}
+
+/** Notes where the nodes of a user's cluster log. A container without a shell has only its output. */
+export async function findLogs(remoteOf: RemoteOf, nodes: readonly StackNode[]): Promise<void> {
+  // The API and the Services of Kubernetes are no processes.
+  const refs = nodes.map(({ ref }) => ref).filter((ref) => ref.via !== 'kube' || ref.pod !== undefined);
+  const find = async (ref: NodeRef): Promise<void> => {
+    const own = nodes.filter((node) => isSameRef(node.ref, ref));
+    const found = await findLogSources(remoteOf(ref), own).catch((error: unknown) => {
+      if (ref.via !== 'docker') throw error;
+      return [];
+    });
+    for (const [index, node] of own.entries()) node.logs = found[index] ?? [];
+  };
+  await Promise.all([...new Map(refs.map((ref) => [ref.id, ref])).values()].map(find));
+}
 
 /**
  * The logs of the nodes of one host, in their order, by what their running processes write to.

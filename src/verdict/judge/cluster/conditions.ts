@@ -3,9 +3,8 @@ import type { Scenario } from '../../../scenario/file/schema.js';
 import { hasData } from '../../../scenario/file/data.js';
 import type { DataResult } from '../rejoin/data.js';
 import { formatBytes } from '../events/lsn.js';
-import { STAND_IN } from '../../../scenario/faults/on-host/power.js';
-import { WAS_RESET } from '../../../scenario/faults/on-host/side-effects.js';
 import type { FaultStage } from '../../../history/events.js';
+import { STAND_IN, WAS_RESET } from '../../../scenario/faults/proofs.js';
 
 /** Something that makes the numbers of a run better than those of production. */
 export interface Condition {

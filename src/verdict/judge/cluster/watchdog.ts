@@ -1,10 +1,10 @@
 import { formatDuration } from '../../../core/units.js';
-import { MAY_RESET } from '../../../scenario/faults/on-host/side-effects.js';
 import type { LogLine } from '../../../history/events.js';
 import type { Facts } from '../events/facts.js';
 import type { Injection } from '../events/injections.js';
 import { streamsAgain } from '../rejoin/streaming.js';
 import type { Interval } from '../run-result.js';
+import { MAY_RESET } from '../../../scenario/faults/proofs.js';
 
 /** A reset, or the end of its boot. */
 type Moment = Pick<LogLine, 'id' | 't' | 'unc' | 'node'> & { kind: string };

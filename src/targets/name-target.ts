@@ -1,0 +1,72 @@
+import { UsageError } from '../core/errors.js';
+import type { NamedTarget, Target, TargetOptions } from './shared/target.js';
+import { readDsn } from './shared/dsn.js';
+import { parseMap } from './shared/map-option.js';
+import type { ReadOptions } from './import/hosts/read-hosts.js';
+import type { HostFacts } from './import/hosts/facts.js';
+import { TARGETS } from './registry.js';
+import { formatFlags } from '../core/shell.js';
+
+/**
+ * The user's cluster that the options name; undefined where runs get stacks of our own. Asks nothing of it yet.
+ * @throws UsageError for options that mean nothing without such a cluster, and for bad ones.
+ */
+export function nameTarget(options: TargetOptions): NamedTarget | undefined {
+  refuseIdleOptions(options);
+  const rows = rowsFor(options);
+  if (rows.length === 0) return undefined;
+  const { login, shown } = options.dsn === undefined ? {} : readDsn(options.dsn);
+  const { allowFaultsOn: consent = [], map = [] } = options;
+  const given = { options: wordsOf({ ...options, dsn: shown }), consent, map: parseMap(map), login };
+  for (const row of rows) row.name(options, given);
+  const chosen = async (): Promise<NamedTarget> => (await chooseRow(options)).name(options, given);
+  return {
+    find: async (signal) => (await chosen()).find(signal),
+    open: async (context) => (await chosen()).open(context),
+  };
+}
+
+/** What is in force on the hosts or pods that the options name; undefined if they name none. Only reads. */
+export async function readTarget(options: ReadOptions): Promise<HostFacts | undefined> {
+  if (rowsFor(options).length > 0) return (await chooseRow(options)).read?.(options);
+  if ((options.cluster ?? options.sshConfig) === undefined) return undefined;
+  throw new UsageError('expected --ssh with --cluster and --ssh-config, got no hosts');
+}
+
+function rowsFor(options: TargetOptions): Target[] {
+  return TARGETS.filter(({ option }) => options[option] !== undefined);
+}
+
+async function chooseRow(options: TargetOptions): Promise<Target> {
+  for (const row of rowsFor(options)) if ((await row.recognises?.(options)) ?? true) return row;
+  throw new Error('no target takes these options');
+}
+
+function wordsOf(options: TargetOptions): string {
+  const { kube, context, kubeconfig, toolsImage, ssh, sshConfig, compose, map, dsn, allowFaultsOn } = options;
+  const place = { kube, context, kubeconfig, toolsImage, ssh: ssh?.join(), sshConfig, compose };
+  const allowFaults = compose === undefined ? allowFaultsOn?.join() : options.allowFaults;
+  const allowCommands = compose !== undefined && options.allowCommands;
+  // A power command may hold a password, so a report only says that there was one.
+  const power = options.powerOff === undefined ? '' : ' --power-off "$POWER_OFF" --power-on "$POWER_ON"';
+  return formatFlags({ ...place, map, dsn, allowFaults, allowCommands }) + power;
+}
+
+/** @throws UsageError `NO_COMPOSE_FILE` for options that mean nothing without `--compose`. */
+function refuseIdleOptions(options: TargetOptions): void {
+  const { compose, ssh, map, dsn, allowFaults = false, sshConfig, powerOff, powerOn, dryRun } = options;
+  if ((ssh ?? options.kube) !== undefined) return;
+  const ofHosts = { '--ssh-config': sshConfig, '--power-off': powerOff, '--power-on': powerOn, '--dry-run': dryRun };
+  const [flag] = Object.entries(ofHosts).find(([, value]) => value !== undefined) ?? [];
+  if (flag !== undefined)
+    throw new UsageError(`expected --ssh HOSTS${flag === '--dry-run' ? ' or --kube' : ''} with ${flag}`, {
+      code: 'NO_HOSTS',
+    });
+  if (compose !== undefined) return;
+  const given = Object.entries({ '--map': map, '--dsn': dsn, '--allow-faults': allowFaults || undefined });
+  const [option] = given.find(([, value]) => value !== undefined) ?? [];
+  if (option === undefined) return;
+  throw new UsageError(`expected --compose FILE with ${option}: stacks of our own do not need it`, {
+    code: 'NO_COMPOSE_FILE',
+  });
+}

@@ -1,0 +1,181 @@
+import type { RunningProgram } from '../../cluster/components/host.js';
+import { shellQuoted } from '../../core/shell.js';
+import { NOTHING_TO_HIT } from '../../scenario/faults/optional.js';
+import { notOnHosts, stamp, type HostAction } from './action.js';
+
+/** pgrep compares only the beginning of a long command line. */
+const COMPARED_CHARACTERS = 1000;
+
+/**
+ * Defines `pids`, which prints the processes of a program. They are known by their command line and unit, since a host
+ * may run the same program for another cluster.
+ */
+export function pidsOf({ argv, unit }: RunningProgram): string {
+  // HAProxy adds these when it reloads, and drops them when it restarts.
+  const end = argv.findIndex((word) => ['-sf', '-st', '-x'].includes(word));
+  const line = (end < 0 ? argv : argv.slice(0, end)).join(' ');
+  const compared = line.slice(0, COMPARED_CHARACTERS).replaceAll(/[\\^$.*+?()[\]{}|]/g, '\\$&');
+  const pattern = shellQuoted(`^${compared}${line.length > COMPARED_CHARACTERS ? '' : '( |$)'}`);
+  const isOwn = unit === undefined ? 'true' : `grep -qsF ${shellQuoted(`/${unit}`)} /proc/$p/cgroup`;
+  return `pids() { for p in $(pgrep -f ${pattern}); do if ${isOwn}; then echo $p; fi; done; }`;
+}
+
+/** As `pidsOf`, for the postmaster. A pid file can outlive its process. */
+function postmasterOf({ dataDirectory }: RunningProgram): string {
+  if (dataDirectory === undefined) throw notOnHosts("Patroni's configuration names no data_dir");
+  const file = shellQuoted(`${dataDirectory}/postmaster.pid`);
+  return `pids() { for p in $(head -n 1 ${file} 2>/dev/null); do if grep -qsE 'post(gres|master)' /proc/$p/comm; then echo $p; fi; done; }`;
+}
+
+function until(condition: string, otherwise: string, seconds = 10): string {
+  return `n=0; until ${condition}; do n=$((n + 1)); [ $n -lt ${seconds * 20} ] || { echo "${otherwise}"; exit 1; }; sleep 0.05; done`;
+}
+
+const STATES =
+  'states() { for p in "$@"; do sed -n "s/^State:.\\(.\\).*/\\1/p" /proc/$p/status 2>/dev/null || true; done; }';
+const IS_GONE = '! states $hit | grep -qv Z';
+/** A killed process first finishes its writes to the disk. */
+const GONE = until(IS_GONE, 'pid $hit is still there', 60);
+/** systemd's default, for ExecStop and again for SIGTERM. */
+const USUAL_STOP_MS = 180_000;
+/** A crash does not stop the units that require a program, so the stop that keeps it down must not either. */
+const KEEP_DOWN = 'systemctl stop --job-mode=ignore-dependencies';
+
+function signal(pids: string, name: string, sent: 'KILL' | 'TERM' | 'STOP'): string {
+  return `${pids}; ${STATES}
+hit=$(echo $(pids)); [ -n "$hit" ] || { echo "${NOTHING_TO_HIT} process ${name}"; exit 1; }
+${stamp('before')}; kill -${sent} $hit; ${stamp('after')}`;
+}
+
+/** @throws NotPossibleError for a program that the host could not start again. */
+export function unitOf({ name, unit }: RunningProgram): string {
+  if (unit === undefined) throw notOnHosts(`${name} has no systemd service of its own, by which to start it again`);
+  return shellQuoted(unit);
+}
+
+/**
+ * Starts the programs that do not run, and the units that have stopped with them. It does not wait for a unit: a member
+ * of a DCS is ready only with a majority.
+ */
+export function restoring(
+  programs: readonly RunningProgram[],
+): Required<Pick<HostAction, 'undo' | 'left' | 'hits' | 'alsoStops'>> {
+  const units = programs.map(unitOf).join(' ');
+  const alsoStops = [...new Set(programs.flatMap(({ dependants = [] }) => dependants))].filter((name) =>
+    programs.every(({ unit }) => unit !== name),
+  );
+  const others = alsoStops.map(shellQuoted).join(' ');
+  const runs = 'systemctl show -p MainPID "$unit" | grep -q "=[1-9]"';
+  // Without that mode, a target would also start what was stopped on purpose.
+  const startOthers = others && `; systemctl start --no-block --job-mode=ignore-requirements -- ${others}`;
+  const othersLeft =
+    others && `\nfor unit in ${others}; do systemctl is-active -q -- "$unit" || echo "$unit does not run"; done`;
+  return {
+    undo: `systemctl reset-failed -- ${`${units} ${others}`.trim()} 2>/dev/null || true; systemctl start --no-block ${units}${startOthers}
+for unit in ${units}; do ${until(runs, '$unit does not start')}; done`,
+    left: `for unit in ${units}; do ${runs} || echo "$unit does not run"; done${othersLeft}`,
+    hits: programs,
+    alsoStops,
+  };
+}
+
+/** A signal that ends a program. What follows is up to its unit. */
+export function endProgram(program: RunningProgram, sent: 'KILL' | 'TERM'): HostAction {
+  const unit = unitOf(program);
+  const restored = restoring([program]);
+  const gone = `echo "proof pid $hit gone; "${unit}" has $restart"`;
+  const restart = `restart=$(systemctl show -p Restart ${unit})`;
+  const signalled = signal(pidsOf(program), program.name, sent);
+  if (sent === 'KILL')
+    return { inject: `${signalled}\n${restart}\n${GONE}\n${gone}`, ...restored, awaitsSupervisor: true };
+  const { stopMs = USUAL_STOP_MS } = program;
+  // A start does nothing while the old process still shuts down, and the program would then stay down.
+  const ending = shellQuoted(`/run/patroni-chaos.ending.${program.unit ?? ''}`);
+  return {
+    ...restored,
+    inject: `${pidsOf(program)}; pids > ${ending}; ${restart}
+${signalled}
+end=$(($(date +%s) + ${Math.ceil(stopMs / 1000)})); until ${IS_GONE} || [ "$(date +%s)" -ge $end ]; do sleep 0.05; done
+if ${IS_GONE}; then ${gone}; else echo "proof pid $hit got SIGTERM, and has not ended within ${Math.ceil(stopMs / 1000)} s"; fi`,
+    undo: `${pidsOf(program)}
+if pids | grep -qsxFf ${ending} 2>/dev/null; then systemctl restart --no-block ${unit}; fi; rm -f ${ending}
+${restored.undo}`,
+    stopMs,
+    awaitsSupervisor: true,
+  };
+}
+
+/** A signal that ends a program that has no unit. */
+export function endScript(program: RunningProgram, sent: 'KILL' | 'TERM'): string {
+  return `${signal(pidsOf(program), program.name, sent)}\n${GONE}\necho "proof pid $hit gone"`;
+}
+
+/** SIGKILL of a program. The stop of its unit cancels a restart. */
+export function keepProgramDown(program: RunningProgram): HostAction {
+  const inject = `${signal(pidsOf(program), program.name, 'KILL')}
+${KEEP_DOWN} ${unitOf(program)}
+${GONE}
+[ -z "$(pids)" ] || { echo "it runs again"; exit 1; }
+echo "proof pid $hit gone; "${unitOf(program)}" stays down"`;
+  return { inject, ...restoring([program]), stopMs: program.stopMs ?? USUAL_STOP_MS };
+}
+
+/** `systemctl stop` or `restart`, with the stop timeout of the unit. The judge reads the proof (`killedAfterMs`). */
+export function stopProgram(program: RunningProgram, command: 'stop' | 'restart'): HostAction {
+  const unit = unitOf(program);
+  const { stopMs = USUAL_STOP_MS } = program;
+  // 124: only our wait has ended. The stop goes on, and is the fault all the same.
+  const inject = `${pidsOf(program)}; ${STATES}
+hit=$(echo $(pids)); [ -n "$hit" ] || { echo "${NOTHING_TO_HIT} process ${program.name}"; exit 1; }
+began=$(date +%s%N); ${stamp('before')}; ${stamp('after')}
+code=0; timeout ${Math.ceil(stopMs / 1000) + 5} systemctl stop ${unit} || code=$?
+tenths=$((($(date +%s%N) - began) / 100000000)); took="after $((tenths / 10)).$((tenths % 10)) s"
+case $code in 0) ${GONE};; 124) ;; *) exit $code;; esac
+if [ $code = 124 ]; then echo "proof systemctl stop "${unit}" still hangs $took"
+elif [ "$(systemctl show -p Result ${unit})" = Result=timeout ]
+then echo "proof killed after $(systemctl show -p TimeoutStopUSec ${unit} | cut -d= -f2): it did not stop in time, and ended $took"
+else echo "proof stopped gracefully by systemctl stop "${unit}" $took"; fi`;
+  const restored = restoring([program]);
+  return { inject: command === 'stop' ? inject : `${inject}\n${restored.undo}`, ...restored, stopMs };
+}
+
+/** SIGSTOP of a program, or of the postmaster of a Patroni. */
+export function freezeProgram(program: RunningProgram, which: 'itself' | 'postmaster' = 'itself'): HostAction {
+  const pids = which === 'itself' ? pidsOf(program) : postmasterOf(program);
+  const name = which === 'itself' ? program.name : which;
+  return {
+    inject: `${signal(pids, name, 'STOP')}
+${until('! states $hit | grep -qv T', 'pid $hit is not stopped', 60)}
+echo "proof pid $hit stopped (state T)"`,
+    undo: `${pids}; for p in $(pids); do kill -CONT $p || true; done`,
+    left: `${pids}; ${STATES}; if states $(pids) | grep -q T; then echo "${name} is stopped"; fi`,
+    hits: [program],
+    ...(which === 'postmaster' && { hitsPostgres: true }),
+  };
+}
+
+/** SIGKILL of the postmaster, which Patroni starts again. */
+export function crashPostgres(patroni: RunningProgram): HostAction {
+  const inject = `${signal(postmasterOf(patroni), 'postmaster', 'KILL')}\n${GONE}\necho "proof pid $hit gone"`;
+  return { inject, undo: 'true', left: 'true', hitsPostgres: true };
+}
+
+/** A signal to every process of these programs' units. PostgreSQL runs in that of its Patroni. */
+export function signalAllScript(programs: readonly RunningProgram[], sent: 'STOP' | 'CONT' | 'KILL'): string {
+  return `systemctl kill -s ${sent} ${programs.map(unitOf).join(' ')} 2>/dev/null || true`;
+}
+
+/** SIGKILL of all processes of these programs, PostgreSQL's too, which then stay down. */
+export function killAllScript(programs: readonly RunningProgram[]): string {
+  const units = programs.map(unitOf).join(' ');
+  const patroni = programs.find(({ name }) => name === 'patroni');
+  const postgres = patroni
+    ? `${postmasterOf(patroni)}; for p in $(pids); do hit="$hit $p $(pgrep -P $p || true)"; done`
+    : '';
+  return `${STATES}
+hit=$(systemctl show -p MainPID ${units} | sed -n 's/^MainPID=\\([1-9]\\)/\\1/p')
+${postgres}
+kill -KILL $hit 2>/dev/null || true; ${signalAllScript(programs, 'KILL')}
+${KEEP_DOWN} ${units}
+${GONE}`;
+}

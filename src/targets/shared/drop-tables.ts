@@ -1,0 +1,59 @@
+import type { Endpoint } from '../../core/http.js';
+import { queryOnce } from '../../core/postgres.js';
+import { timeout } from '../../core/timeouts.js';
+import { waitFor } from '../../core/wait.js';
+import { DROP_OWN } from '../../scenario/workload/tables.js';
+import { defineUndo, nothingLeft } from '../../scenario/faults/undo/define-undo.js';
+import type { PublishedPort } from '../../cluster/components/cluster.js';
+import { reached } from '../inspect/answer.js';
+
+export interface DropTables {
+  undo: 'drop-tables';
+  /** Where the members are reached; one of them is the primary. */
+  hosts: readonly (Endpoint & { tunnel?: PublishedPort['tunnel'] })[];
+  user: string;
+  /** The journal is readable by its owner only. */
+  password: string;
+  database: string;
+  needsTls: boolean;
+}
+
+/** The schema stays where it holds something that is not ours. */
+const DROP = `${DROP_OWN}
+DO $$ BEGIN DROP SCHEMA IF EXISTS patroni_chaos; EXCEPTION WHEN dependent_objects_still_exist THEN NULL; END $$`;
+
+/** Removes the tables of the workload from a cluster that is not ours, once one of its members takes writes. */
+export const dropTables = defineUndo<DropTables>({
+  name: 'drop-tables',
+  order: 'in-running-node',
+  restoresProject: true,
+  undo: async ({ remoteOf }, { ref, hosts, ...login }) => {
+    const { is, isGone } = await remoteOf(ref).state();
+    if (isGone) return 'the cluster is gone';
+    if (is === 'down' && ref.via === 'docker') {
+      throw new Error(
+        'our tables are still there, and its containers are stopped: start them, then `patroni-chaos heal`',
+      );
+    }
+    const look = async () => {
+      await Promise.any(hosts.map(async (host) => dropAt(await reached(host), login)));
+      return { done: true as const, value: 'the tables of the load are gone' };
+    };
+    return waitFor(look, {
+      what: 'a primary, to drop our tables',
+      timeoutMs: timeout(is === 'unknown' ? 'answer' : 'recovered'),
+      intervalMs: 500,
+    });
+  },
+  describeLeft: ({ database }) => `the database ${database}: it may still have the schema patroni_chaos.`,
+  leftover: nothingLeft,
+});
+
+async function dropAt(
+  { host, port }: Endpoint,
+  { user, password, database, needsTls }: Omit<DropTables, 'undo' | 'hosts'>,
+): Promise<void> {
+  const limits = { connectionTimeoutMillis: timeout('answer'), query_timeout: timeout('answer') };
+  const ssl = needsTls && { rejectUnauthorized: false };
+  await queryOnce({ host, port, user, password: () => password, database, ssl, ...limits }, DROP);
+}

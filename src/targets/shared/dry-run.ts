@@ -1,0 +1,110 @@
+import { messageOf, NotPossibleError } from '../../core/errors.js';
+import type { Scenario } from '../../scenario/file/schema.js';
+import { CREATE_TABLES } from '../../scenario/workload/tables.js';
+import { lackingConsent, type PlannedFault, planOf, RUN } from './plan.js';
+import type { FoundProject, NamedTarget, FoundTarget } from './target.js';
+import type { PlannedCommands } from '../../scenario/faults/effect.js';
+import { shellQuoted } from '../../core/shell.js';
+import { onCommand } from '../../infra/remote/shell.js';
+import { remotesOf } from '../../infra/remote/remotes.js';
+import { findLogs } from '../inspect/logs/sources.js';
+import { wallNow } from '../../core/clock.js';
+import { readerOf } from '../inspect/logs/follow.js';
+
+/** What `--dry-run` prints. */
+export interface DryRun {
+  cluster: string;
+  /** The value of `--allow-faults` that the scenarios need. */
+  consent: string[];
+  always: PlannedCommands[];
+  scenarios: { name: string; skipped: string | null; steps: PlannedCommands[] }[];
+}
+
+const TABLES: PlannedCommands = {
+  hosts: ['the primary'],
+  purpose: 'SQL for the tables of the load, which are dropped at the end',
+  commands: CREATE_TABLES,
+};
+
+/** Finds a cluster as a run does, and returns it with the commands that have read it, and that would follow its logs. */
+export async function findForDryRun(
+  named: NamedTarget,
+  signal: AbortSignal,
+): Promise<{ project: FoundProject; reading: PlannedCommands[] }> {
+  const reading: PlannedCommands[] = [];
+  const note = (purpose: string, host: string, argv: readonly string[]): void =>
+    void reading.push({ hosts: [host], purpose, commands: argv.map(shellQuoted).join(' ') });
+  onCommand((host, argv) => note('read', host, argv));
+  const project = await named.find(signal);
+  const { nodes, target } = project;
+  const { remoteOf } = remotesOf(undefined, { runId: '' }, target.remoteOf);
+  await Promise.all([findLogs(remoteOf, nodes), ...nodes.map(({ ref }) => remoteOf(ref).clock())]);
+  const fromNow = { sinceWallMs: wallNow().getTime(), hostNow: (): number => wallNow().getTime() };
+  for (const node of nodes) {
+    for (const source of node.logs ?? [])
+      note('follow a log', target.shown?.placeOf(node) ?? node.name, readerOf(source, fromNow).begin());
+  }
+  return { project, reading: merged(reading) };
+}
+
+/** The commands of these scenarios, from the plan that a run checks and the actions that it prepares. */
+export function dryRunOf(scenarios: readonly Scenario[], project: FoundProject, reading: PlannedCommands[]): DryRun {
+  const { scope, target } = project;
+  const planned = scenarios.map((scenario) => {
+    try {
+      return { name: scenario.name, skipped: null, plan: planOf(scenario, project) };
+    } catch (error) {
+      if (!(error instanceof NotPossibleError)) throw error;
+      return { name: scenario.name, skipped: messageOf(error), plan: [] };
+    }
+  });
+  const all = planned.flatMap(({ plan }) => plan);
+  return {
+    cluster: scope,
+    consent: [scope, ...lackingConsent(all, [scope])],
+    always: [...reading, ...(target.shown ? [target.shown.take, TABLES, target.shown.free] : [TABLES])],
+    scenarios: planned.map(({ plan, ...scenario }) => ({
+      ...scenario,
+      steps: merged(plan.flatMap((fault) => commandsOf(fault, target))),
+    })),
+  };
+}
+
+function commandsOf({ number, step, action, node }: PlannedFault, target: FoundTarget): PlannedCommands[] {
+  const hosts = [target.shown?.placeOf(node) ?? node.name];
+  const notes = (action?.notes ?? target.notes ?? []).map((note) => `# ${note}`).join('\n');
+  const request = { hosts, purpose: 'no command', commands: '# one POST to the REST API of its Patroni' };
+  const name = `step ${number}, ${'operation' in step ? step.operation : step.fault} of ${step.target}`;
+  return [
+    ...(notes === '' ? [] : [{ hosts, purpose: 'what else it can do', commands: notes }]),
+    ...(action?.describe?.() ?? [request]),
+  ].map((one) => ({ ...one, purpose: `${name}: ${one.purpose}` }));
+}
+
+/** Hosts with the same commands are listed together. */
+function merged(all: readonly PlannedCommands[]): PlannedCommands[] {
+  const byText = new Map<string, PlannedCommands>();
+  for (const one of all) {
+    const key = `${one.purpose}\n${one.commands}`;
+    byText.set(key, { ...one, hosts: [...new Set([...(byText.get(key)?.hosts ?? []), ...one.hosts])].sort() });
+  }
+  return [...byText.values()];
+}
+
+export function formatDryRun({ cluster, consent, always, scenarios }: DryRun, user = 'root'): string {
+  const block = ({ hosts, purpose, commands }: PlannedCommands): string =>
+    `# on ${hosts.join(', ')}: ${purpose}\n${commands.trim().replaceAll(/^/gm, '    ')}\n`;
+  const own = scenarios.flatMap(({ name, skipped, steps }) => [
+    skipped === null
+      ? `## ${name}: a step goes only to the nodes that have its role at that time\n`
+      : `## ${name} is skipped, ${skipped}\n`,
+    ...steps.map(block),
+  ]);
+  const end = `Nothing was changed. To break ${cluster}, replace --dry-run by --allow-faults ${consent.join(',')}\n`;
+  return [
+    `## Every drill of ${cluster}: commands run as ${user}, and ${RUN} is the id of the run\n`,
+    ...always.map(block),
+    ...own,
+    end,
+  ].join('\n');
+}

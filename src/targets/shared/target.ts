@@ -1,0 +1,141 @@
+import type { Cleanup } from '../../core/cleanup.js';
+import type { Engine } from '../../infra/docker/engine.js';
+import type { Journal } from '../../scenario/faults/journal.js';
+import { type Scenario, scenarioSchema } from '../../scenario/file/schema.js';
+import type { Change } from '../../cluster/topology/changes.js';
+import type { Mapping } from './map-option.js';
+import type { Action, EffectTarget, PlannedCommands } from '../../scenario/faults/effect.js';
+import type { ReadOptions } from '../import/hosts/read-hosts.js';
+import type { HostFacts } from '../import/hosts/facts.js';
+import type { OpenRemote, Remotes } from '../../infra/remote/remotes.js';
+import type { SshOptions } from '../inspect/connect.js';
+import type { KubeOptions } from '../../infra/remote/kube/kubectl.js';
+import type { LibpqParameters } from '../../core/libpq/keywords.js';
+import type { NodeRef } from '../../infra/remote/remote.js';
+import type { StackImages } from '../../infra/images/images.js';
+import type { Cluster, StackNode } from '../../cluster/components/cluster.js';
+import type { ProjectDescription } from '../../cluster/topology/project.js';
+import type { SettingOverrides } from '../../cluster/components/settings.js';
+import type { PlannedFault } from './plan.js';
+
+/** Where a user's cluster runs. A target is one folder, and one row of `targets/registry.ts`. */
+export interface Target {
+  /** The option that names a cluster there. */
+  option: 'compose' | 'ssh' | 'kube';
+  /** Whether the cluster is one of its own, where a later row has the same option. Only reads. */
+  recognises?(options: TargetOptions): Promise<boolean>;
+  /** What is in force there, for a twin. Only reads. */
+  read?(options: ReadOptions): Promise<HostFacts>;
+  /** Asks nothing of the cluster yet. @throws UsageError for options that it cannot take. */
+  name(options: TargetOptions, given: GivenAccess): NamedTarget;
+  remoteOf?: OpenRemote;
+  undoKinds: EffectTarget['undoKinds'];
+}
+
+/** The options that name a user's cluster, and say what may be done to it. */
+export interface TargetOptions extends SshOptions, KubeOptions {
+  compose?: string | undefined;
+  map?: readonly string[] | undefined;
+  dsn?: string | undefined;
+  allowFaults?: boolean | undefined;
+  /** The names after `--allow-faults`. */
+  allowFaultsOn?: readonly string[] | undefined;
+  allowCommands?: boolean | undefined;
+  powerOff?: string | undefined;
+  powerOn?: string | undefined;
+  toolsImage?: string | undefined;
+  dryRun?: boolean | undefined;
+}
+
+/** The options that all targets share, parsed. */
+export interface GivenAccess {
+  /** The options that lead to the cluster, to repeat a run. They have no password. */
+  options: string;
+  consent: readonly string[];
+  map: readonly Mapping[];
+  /** The user that the load logs in as; from the cluster's own configuration where absent. */
+  login?: LibpqParameters | undefined;
+}
+
+export interface OpenContext {
+  log: (line: string) => void;
+  signal: AbortSignal;
+  /** Undoes what killed runs left on these nodes. Returns whether there was anything. */
+  restore: (isNamed: (ref: NodeRef) => boolean) => Promise<boolean>;
+  /** Provides the images, also those of these compose files, and sweeps the engine. */
+  prepareEngine: (engine: Engine, file: { paths: string[]; project: string }) => Promise<StackImages>;
+}
+
+/** A cluster that the command line names. */
+export interface NamedTarget {
+  /** Finds and reads it, and requires it to be healthy. Changes nothing, and needs no consent. */
+  find(signal: AbortSignal): Promise<FoundProject>;
+  /** Makes it ready for runs. @throws UsageError `NOT_ALLOWED` without its owner's consent; and as `find`. */
+  open(context: OpenContext): Promise<OpenProject>;
+}
+
+export interface OpenProject {
+  /** Waits until the cluster is whole after an earlier run, and asks again what there is. */
+  find: () => Promise<FoundProject>;
+  /** The `stack` of a scenario that runs on it. */
+  stack: Scenario['stack'];
+  /** Takes down what was started for it. */
+  close?: () => Promise<void>;
+  /** Absent where no node is a container of this machine. */
+  engine?: Engine;
+  images?: StackImages;
+}
+
+/** The user's own project, with everything that a run has to know. */
+export interface FoundProject extends Pick<
+  Cluster,
+  'nodes' | 'network' | 'scope' | 'namespace' | 'credentials' | 'patroniFiles'
+> {
+  needsTls: boolean;
+  description: ProjectDescription;
+  /** Of a compose project: all its containers, also those that are no node. */
+  containers?: readonly { id: string }[];
+  target: FoundTarget;
+  /** The settings that it runs with, as far as our table of settings knows them. */
+  settings: SettingOverrides;
+  /** What of its configuration a run does not go by. */
+  ignored: Change[];
+  /** "patroni1 (db-a): patroni", for each node. */
+  lines: string[];
+  /** As in FoundRoutes. */
+  unready: string[];
+  routeNotes?: string[];
+  /** What else a person should know before the first fault. */
+  remarks?: string[];
+}
+
+/** A target with what it has found out about one cluster. */
+export interface FoundTarget<Own extends Action = Action> extends EffectTarget<Own> {
+  remoteOf?: OpenRemote;
+  /** The names that the user has given with `--allow-faults`. */
+  consent?: readonly string[];
+  /** What any fault may set off there. */
+  notes?: readonly string[];
+  /** Takes the cluster for one run, until `cleanup` frees it. @throws EnvironmentError `PROJECT_IN_USE` */
+  take?(context: LeaseContext, project: FoundProject): Promise<void>;
+  /** @throws NotPossibleError for faults that are possible one by one, but not in this order or on these nodes. */
+  checkPlan?(plan: readonly PlannedFault<Own>[], scenario: Scenario): void;
+  /** For a dry run: what `take` sends at the start and at the end, as which user, and the name of a node's place. */
+  shown?: { take: PlannedCommands; free: PlannedCommands; user: string; placeOf: (node: StackNode) => string };
+}
+
+export interface LeaseContext {
+  remotes: Remotes;
+  runId: string;
+  journal: Journal;
+  cleanup: Cleanup;
+  signal?: AbortSignal | undefined;
+  /** Ends the run: a host has undone its faults, so what follows would prove nothing. */
+  crash: (error: Error) => void;
+}
+
+/** The `stack` of a scenario that runs on what was found. */
+export function stackOfProject({ settings, ignored: changes, description: project }: FoundProject): Scenario['stack'] {
+  // Patroni's own defaults: what differs is in force, and asked for.
+  return scenarioSchema.shape.stack.parse({ profile: 'production', settings, project, changes });
+}

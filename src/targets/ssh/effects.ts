@@ -1,0 +1,100 @@
+import type { Scenario } from '../../scenario/file/schema.js';
+import type { Action, Effect, PlannedCommands, Scene } from '../../scenario/faults/effect.js';
+import { injectionOf, guarded, askedBy } from '../scripts/inject.js';
+import { RUN, type PlannedFault } from '../shared/plan.js';
+import type { OpenRemote } from '../../infra/remote/remotes.js';
+import { sshRemote } from '../../infra/remote/ssh/remote.js';
+import { hostScript, titlesOf } from '../scripts/host-script.js';
+import { bootHost } from '../scripts/boot-host.js';
+import { type DrillHosts, hostOfNode } from './hosts.js';
+import type { FoundTarget } from '../shared/target.js';
+import { type HostAction, notOnHosts } from '../scripts/action.js';
+import { LEASE_S, RENEW_EVERY_MS, leaseScript, releaseScript } from '../scripts/guard.js';
+import { withSideEffects, describeVirtualIps } from './side-effects.js';
+import { leaseHosts } from './lease.js';
+import type { StackNode } from '../../cluster/components/cluster.js';
+import { hitsProgramAlone, onProgram } from '../scripts/effects.js';
+import { killHost, reboot, cutHost, cutOf } from './power.js';
+import { EVERYONE } from '../../scenario/faults/target-schema.js';
+import { nodesBeside } from '../../scenario/faults/whole-host.js';
+import { singleSteps, isHealOf } from '../../scenario/file/steps.js';
+import { isSameRef } from '../../infra/remote/remote.js';
+
+export const remoteOfHost: OpenRemote = (ref) => (ref.via === 'ssh' ? sshRemote(ref) : undefined);
+export const UNDO_ON_HOSTS = [hostScript, bootHost];
+
+/** The hosts of a cluster as a target. Each effect is a script, whose undo the host's guard gets first. */
+export function onHosts(drill: DrillHosts, consent: readonly string[]): FoundTarget<Action & HostAction> {
+  const hosts = drill.hosts.map(({ name }) => name);
+  const renewal = `take the host, and renew its lease of ${LEASE_S} s every ${RENEW_EVERY_MS / 1000} s and before a fault`;
+  return {
+    act: (node, effect, scene) => {
+      const host = hostOfNode(node, drill);
+      const action = withSideEffects(scriptsOf(node, effect, scene, drill), host, drill);
+      return {
+        ...action,
+        describe: () => commandsOf(action, node, host.name, scene),
+        prepare: (context) => injectionOf(node, action, context, scene.tag),
+      };
+    },
+    refuse: notOnHosts,
+    undoKinds: UNDO_ON_HOSTS,
+    remoteOf: remoteOfHost,
+    consent,
+    notes: describeVirtualIps(drill),
+    take: (context) => leaseHosts(drill.hosts, context),
+    checkPlan: refuseEarlyReturn,
+    shown: {
+      take: { hosts, purpose: renewal, commands: leaseScript(RUN) },
+      free: { hosts, purpose: 'free the host at the end', commands: releaseScript(RUN) },
+      user: 'root',
+      placeOf: (node) => hostOfNode(node, drill).name,
+    },
+  };
+}
+
+function scriptsOf(node: StackNode, effect: Effect, scene: Scene, drill: DrillHosts): HostAction {
+  const host = hostOfNode(node, drill);
+  if (hitsProgramAlone(node, effect)) return onProgram(node, effect, host.programs);
+  if (effect.kind === 'power-off') return killHost(host, drill, scene.tag);
+  if (effect.kind === 'restart') return reboot(host);
+  if (effect.kind !== 'cut') throw notOnHosts('a frozen host could not thaw itself');
+  const isPartial = effect.from !== EVERYONE;
+  const shared = [node, ...scene.peers].find((one) => isPartial && nodesBeside(one, scene).length > 0);
+  if (shared) throw notOnHosts(`${shared.name} shares its host, so a cut from ${effect.from} would part others too`);
+  const others = isPartial ? scene.peers.map((peer) => hostOfNode(peer, drill)) : 'all';
+  return cutHost(host, { ...effect, ...cutOf(host, others, drill) }, scene.tag);
+}
+
+function commandsOf(action: HostAction, node: StackNode, host: string, { runId, tag }: Scene): PlannedCommands[] {
+  const at = (purpose: string, commands: string, where = host): PlannedCommands => ({
+    hosts: [where],
+    purpose,
+    commands,
+  });
+  const { boots, left } = action;
+  const { inject, undo } = guarded(action, runId, tag);
+  const asked = titlesOf(askedBy(action, node));
+  const proof = at(`look for what is left${asked && `, then wait for an answer of ${asked}`}`, left);
+  // The commands themselves may hold a password.
+  const power = (way: 'off' | 'on'): PlannedCommands =>
+    at(`switch ${host} ${way}`, `# your command of --power-${way}, with ${host} for {host}`, 'this machine');
+  if (typeof boots === 'object') return [power('off'), power('on'), proof];
+  const fault = inject.slice(leaseScript(runId).length + 1);
+  return [...(boots ? [at('inject', fault)] : [at('arm the undo, then inject', fault), at('heal', undo)]), proof];
+}
+
+type Planned = PlannedFault<Action & HostAction>;
+
+/** A heal that starts keepalived on a host that another fault still cuts off would draw the virtual IP there. */
+function refuseEarlyReturn(plan: readonly Planned[], { steps }: Scenario): void {
+  let inForce: Planned[] = [];
+  for (const { step, index } of singleSteps(steps)) {
+    const healed = inForce.filter((fault) => isHealOf(step, fault.step.id));
+    inForce = [...inForce.filter((one) => !healed.includes(one)), ...plan.filter((fault) => fault.step === step)];
+    const isCutOff = ({ node }: Planned): boolean =>
+      inForce.some((cut) => cut.action?.withdraws && isSameRef(cut.node.ref, node.ref));
+    if (healed.some((fault) => fault.action?.hits?.some(({ virtualIps }) => virtualIps) && isCutOff(fault)))
+      throw notOnHosts(`the heal in step ${index + 1} could give a virtual IP to a host that is still cut off`);
+  }
+}

@@ -1,0 +1,36 @@
+import { notOnHosts, type HostAction } from '../scripts/action.js';
+import { restoring, unitOf } from '../scripts/programs.js';
+import type { DrillHost } from './hosts.js';
+
+/** Stops the programs of a host that move virtual IPs. `begin` goes before the host's cut, and `finish` after it. */
+interface Withdrawal extends Pick<HostAction, 'undo' | 'left' | 'alsoStops' | 'withdraws'> {
+  begin: string;
+  finish: string;
+}
+
+/**
+ * A keepalived that hears no peer takes the address, and announces it by ARP, which no rule of ours sees. So a host
+ * that is cut off gives up its virtual IPs until the heal. Undefined where it has none.
+ * @throws NotPossibleError where that cannot be done safely.
+ */
+export function withdrawVirtualIps({ name, programs, sshAddress }: DrillHost): Withdrawal | undefined {
+  const movers = programs.filter(({ virtualIps }) => virtualIps);
+  if (movers.length === 0) return undefined;
+  const unread = movers.find(({ virtualIps = [] }) => virtualIps.length === 0);
+  if (unread) throw notOnHosts(`the virtual IP of ${unread.name} on ${name} is not known, so ${name} could keep it`);
+  const addresses = movers.flatMap(({ virtualIps = [] }) => virtualIps);
+  if (addresses.includes(sshAddress ?? '')) {
+    throw notOnHosts(`ssh reaches ${name} at the virtual IP ${sshAddress}, which would move to another host`);
+  }
+  const units = movers.map(unitOf).join(' ');
+  const held = `for ip in ${addresses.join(' ')}; do ip -o address show to $ip; done`;
+  return {
+    ...restoring(movers),
+    withdraws: true,
+    begin: `systemctl stop --no-block ${units}`,
+    // vip-manager may leave its address behind.
+    finish: `systemctl stop ${units}
+${held} | while read -r x device x address x; do ip address del "$address" dev "$device"; done
+held=$(${held}); [ -z "$held" ] || { echo "it keeps a virtual IP: $held"; exit 1; }`,
+  };
+}
