@@ -3,6 +3,7 @@ import { rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { execa } from 'execa';
 import type { StackNetwork } from '../../cluster/components/cluster.js';
+import { USUAL_PORTS } from '../../cluster/components/usual-ports.js';
 import { bridgeObstacle } from '../../cluster/components/vip/bridge-access.js';
 import { UsageError } from '../../core/errors.js';
 import type { Endpoint } from '../../core/http.js';
@@ -81,7 +82,7 @@ export async function startLab(engine: Engine, options: LabOptions, progress: La
     await configure(engine, hosts, files, { UNIT: options.unit, SUBNET: network.subnet, VIP: vip });
     await Promise.all(hosts.map((host) => awaitHost(engine, host, files, signal)));
     const power = { off: `docker kill ${project}-{host}-1`, on: `docker start ${project}-{host}-1` };
-    const via = hasVirtualIp && { via: `postgresql://app@${vip}:5000/shop` };
+    const via = hasVirtualIp && { via: `postgresql://app@${vip}:${USUAL_PORTS.haproxy}/shop` };
     return { ...options, project, cluster: 'staging', hosts, ...files, power, ...via };
   } catch (error) {
     await removeLab(engine, options.name).catch(() => undefined);
