@@ -27,7 +27,11 @@ it.for([
   const plan = await planAudit(await readInput(request), request, drill);
   const store = await AuditStore.create(join(REPORTS, 'audit', name), request);
   const audit = new Audit({ ...plan, warnings: [] }, request, store);
-  await audit.run({ isStatic: false }, () => ({ signal, log: quiet }), { onPlan: quiet, onStage: quiet, onRun: quiet });
+  await audit.run({ isStatic: false, execution: {} }, () => ({ signal, log: quiet }), {
+    onPlan: quiet,
+    onStage: quiet,
+    onRun: quiet,
+  });
   const { verdict, findings, drills } = await audit.write();
   expect(findings[0]?.harm, JSON.stringify(drills)).toMatchObject(harm);
   expect(findings[0]?.cause).toBeUndefined();

@@ -1,7 +1,7 @@
-import type { SpreadOptions } from '../commands/campaign/queue/spread-options.js';
 import { wallNow } from '../core/clock.js';
 import { roughly } from '../verdict/report/format.js';
 import { oneLine } from '../verdict/report/terminal/text.js';
+import type { SpreadOptions } from '../commands/request/parts.js';
 
 /** A run that has ended, as its line of progress tells it. */
 interface EndedRun {

@@ -1,5 +1,6 @@
+import { basename } from 'node:path';
 import { UsageError } from '../core/errors.js';
-import type { NamedTarget, Target, TargetOptions } from './shared/target.js';
+import type { NamedTarget, Target, TargetOptions, ClusterFinder } from './shared/target.js';
 import { readDsn } from './shared/dsn.js';
 import { parseMap } from './shared/map-option.js';
 import type { ReadOptions } from './import/hosts/read-hosts.js';
@@ -9,18 +10,20 @@ import { formatFlags } from '../core/shell.js';
 
 /**
  * The user's cluster that the options name; undefined where runs get stacks of our own. Asks nothing of it yet.
+ * A command that `read`s gets no target that can be read instead.
  * @throws UsageError for options that mean nothing without such a cluster, and for bad ones.
  */
-export function nameTarget(options: TargetOptions): NamedTarget | undefined {
+export function nameTarget(options: TargetOptions, use: 'read' | 'break' = 'break'): NamedTarget | undefined {
   refuseIdleOptions(options);
-  const rows = rowsFor(options);
+  const rows = rowsFor(options).filter(({ read }) => use === 'break' || !read);
   if (rows.length === 0) return undefined;
   const { login, shown } = options.dsn === undefined ? {} : readDsn(options.dsn);
   const { allowFaultsOn: consent = [], map = [] } = options;
   const given = { options: wordsOf({ ...options, dsn: shown }), consent, map: parseMap(map), login };
   for (const row of rows) row.name(options, given);
-  const chosen = async (): Promise<NamedTarget> => (await chooseRow(options)).name(options, given);
+  const chosen = async (): Promise<ClusterFinder> => (await chooseRow(options)).name(options, given);
   return {
+    options: given.options,
     find: async (signal) => (await chosen()).find(signal),
     open: async (context) => (await chosen()).open(context),
   };
@@ -31,6 +34,16 @@ export async function readTarget(options: ReadOptions): Promise<HostFacts | unde
   if (rowsFor(options).length > 0) return (await chooseRow(options)).read?.(options);
   if ((options.cluster ?? options.sshConfig) === undefined) return undefined;
   throw new UsageError('expected --ssh with --cluster and --ssh-config, got no hosts');
+}
+
+/** The hosts, pods or compose file that the options name, as a report shows them. */
+export function namesOfPlace({ ssh = [], kube, compose }: TargetOptions): string[] {
+  return [...ssh, kube ?? [], compose === undefined ? [] : basename(compose)].flat();
+}
+
+/** The options with what they leave to this moment fixed, since kubectl's current context may be another one later. */
+export async function pinPlace<Options extends TargetOptions>(options: Options): Promise<Options> {
+  return { ...options, ...(await rowsFor(options).at(-1)?.pin?.(options)) };
 }
 
 function rowsFor(options: TargetOptions): Target[] {

@@ -8,14 +8,14 @@ import { warningSection } from '../../commands/audit/report/page.js';
 import { renderTerminal } from '../../commands/audit/report/terminal.js';
 import { readRequest, type AuditRequest } from '../../commands/audit/request.js';
 import { AuditStore } from '../../commands/audit/store.js';
-import { isSpread, type SpreadOptions } from '../../commands/campaign/queue/spread-options.js';
+import { isSpread } from '../../commands/campaign/queue/spread-options.js';
 import { resumeCommand } from '../../commands/campaign/resume.js';
 import { writeWhole } from '../../commands/campaign/store.js';
 import { wallNow } from '../../core/clock.js';
 import { UsageError } from '../../core/errors.js';
 import { freshSeed } from '../../core/random.js';
 import { shownPath } from '../../core/shown-path.js';
-import { accessOf } from '../../infra/remote/kube/kubectl.js';
+import { parseRequest, type Request } from '../../commands/request/request.js';
 import { toLines } from '../../verdict/report/document/terminal.js';
 import { formatCount, roughly } from '../../verdict/report/format.js';
 import { writeOverview } from '../../run/jobs/overview.js';
@@ -29,9 +29,10 @@ import type { CommandResult } from '../scenarios/list.js';
 import { Progress } from '../progress.js';
 import { log, openRunView } from '../run/run-progress.js';
 import { terminalWidth, useColor } from '../run/screen.js';
-import { nameTarget } from '../../targets/name-target.js';
+import type { SpreadOptions } from '../../commands/request/parts.js';
+import { pinPlace } from '../../targets/name-target.js';
 
-export interface AuditCommandOptions extends Omit<AuditRequest, 'seed' | 'startedAt'>, SpreadOptions {
+export interface AuditCommandOptions extends Omit<AuditRequest, 'seed' | 'startedAt'> {
   /** In ms. */
   rto?: number;
   rpo?: number;
@@ -48,39 +49,27 @@ const TWINS_AT_ONCE = Math.min(6, availableParallelism() + 1);
 
 /** @throws UsageError for bad input; all later errors end with the page as far as it is known. */
 export async function auditCommand(url: string | undefined, options: AuditCommandOptions): Promise<CommandResult> {
-  const request = await requestOf(url, options);
-  nameTarget(request);
-  const { rtoMs, rpoMs } = request;
+  const { request, kept } = await requestOf(url, options);
+  const { source, target, stack, execution } = request;
+  const { rtoMs, rpoMs } = kept;
   const plan = await planAudit(
-    await readInput(request),
+    await readInput({ ...source, ...stack }),
     { rtoMs, rpoMs },
-    request.compose ? undefined : request.drills,
+    target ? undefined : kept.drills,
   );
-  const withData = hasData(await withDumpNeeds(withDataChoices(plan.input.stack, request)));
+  const withData = hasData(await withDumpNeeds(withDataChoices(plan.input.stack, stack)));
   // An unwritable file is noticed at once.
   await writeOverview([], { junit: options.junit });
-  const { store, startedAt } = await storeFor(request, plan.input.stack, options);
-  const audit = new Audit(plan, { ...request, startedAt }, store);
+  const { store, startedAt } = await storeFor(kept, target ? undefined : plan.input.stack, options);
+  const audit = new Audit(plan, { ...kept, startedAt }, store);
   const report = shownPath(join(store.path, 'report.html'));
-  const needsMachine = withData || request.clients !== undefined || request.compose !== undefined;
-  const workers = isSpread(options) || needsMachine ? options.workers : Math.min(TWINS_AT_ONCE, plan.drills.length);
-  const { swarm, queue, allowCommands } = options;
-  const how = {
-    ...request,
-    // Hosts and pods are only read: the drills run on the twin.
-    ssh: undefined,
-    sshConfig: undefined,
-    kube: undefined,
-    swarm,
-    queue,
-    allowCommands,
-    workers: workers === 1 ? options.workers : workers,
-    reuseStacks: true,
-    keepAll: true,
-    isStatic: options.static,
-  };
+  const needsMachine = withData || stack.clients !== undefined || target !== undefined;
+  const atOnce = isSpread(execution) || needsMachine ? 1 : Math.min(TWINS_AT_ONCE, plan.drills.length);
+  const how = { ...execution, ...(atOnce > 1 && { workers: atOnce }), reuseStacks: true, keepAll: true };
   const openContext = () => ({ signal: interruptible(log), log });
-  const failure = await failureOf(audit.run(how, openContext, listenerOf(how, report)));
+  const failure = await failureOf(
+    audit.run({ target, execution: how, isStatic: options.static }, openContext, listenerOf(how, report)),
+  );
   const result = await audit.write(errorOf(failure));
   if (options.junit !== undefined) await writeWhole(options.junit, renderJUnit(result));
   const resume = resumeCommand('audit', shownPath(store.path));
@@ -88,28 +77,30 @@ export async function auditCommand(url: string | undefined, options: AuditComman
   return endWith({ exitCode: exitCodeOfVerdict(result), failure, resume, document: result, summary }, options.json);
 }
 
-async function requestOf(url: string | undefined, options: AuditCommandOptions): Promise<AuditRequest> {
-  const { resume, rto: rtoMs, rpo: rpoMs, seed = freshSeed(), dsn } = options;
+/** Returns the request, and what is stored of it. */
+async function requestOf(
+  url: string | undefined,
+  options: AuditCommandOptions,
+): Promise<{ request: Request; kept: AuditRequest }> {
+  const { resume, rto: rtoMs, rpo: rpoMs, drills, seed = freshSeed() } = options;
   if (resume === undefined) {
-    // The current context may be another one when the audit is resumed.
-    const context = options.kube === undefined ? undefined : (await accessOf(options)).access.context;
-    return { ...options, context, url, rtoMs, rpoMs, seed, startedAt: wallNow().toISOString() };
+    const request = parseRequest(await pinPlace({ ...options, url }), 'read');
+    return { request, kept: { ...request.stored, rtoMs, rpoMs, drills, seed, startedAt: wallNow().toISOString() } };
   }
-  const stored = await readRequest(resume);
-  if (url !== undefined && stored.url === undefined)
+  const kept = await readRequest(resume);
+  if (url !== undefined && kept.url === undefined)
     throw new UsageError('expected --resume without a URL: this audit began without one', { code: 'RESUME' });
-  // Logins are not stored.
-  return { ...stored, url: url ?? stored.url, dsn };
+  return { request: parseRequest({ ...options, ...kept, url: url ?? kept.url }, 'read'), kept };
 }
 
 /** Runs of a twin without a layout may have passed for that reason alone, so such an audit begins anew. */
 async function storeFor(
   request: AuditRequest,
-  stack: Stack,
+  twin: Stack | undefined,
   { resume, out }: AuditCommandOptions,
 ): Promise<{ store: AuditStore; startedAt: string }> {
   const store = resume ? AuditStore.open(resume) : await AuditStore.create(out, request);
-  if (request.compose !== undefined || !store.lacksLayoutOf(stack)) return { store, startedAt: request.startedAt };
+  if (!twin || !store.lacksLayoutOf(twin)) return { store, startedAt: request.startedAt };
   log(`The twin of ${shownPath(store.path)} lacked your addresses and logins. That audit stays, and a new one begins.`);
   const [parent, startedAt] = [dirname(store.path), wallNow().toISOString()];
   return {

@@ -13,19 +13,12 @@ import {
 import type { WorkerCommandOptions } from './worker.js';
 import { addResumeOption } from '../options/resume.js';
 import { addDrillOptions } from '../options/ssh-options.js';
+import { TARGET } from '../../commands/request/parts.js';
 
-const WITH_RESUME = ['runs', 'baseline', 'maxRegression', 'saveBaseline', 'compose', 'map', 'allowFaults', 'out'];
-const OF_HOSTS = [
-  'ssh',
-  'sshConfig',
-  'allowFaultsOn',
-  'powerOff',
-  'powerOn',
-  'kube',
-  'context',
-  'kubeconfig',
-  'toolsImage',
-];
+/** A campaign stores no target, so that is named again. */
+const WITH_RESUME = ['runs', 'baseline', 'maxRegression', 'saveBaseline', 'out', ...Object.keys(TARGET)].filter(
+  (name) => name !== 'dryRun',
+);
 
 /** Adds the commands that repeat a scenario, here or on several machines. */
 export function addCampaignCommands(cli: Command, act: Act): void {
@@ -42,7 +35,7 @@ export function addCampaignCommands(cli: Command, act: Act): void {
       .addOption(outOption("where the campaign's directory is created"))
       .option('--seed <n>', 'seed of the first round; each later round adds 1', seedNumber),
   );
-  addResumeOption(campaign, 'continue an interrupted campaign', [...WITH_RESUME, ...OF_HOSTS]);
+  addResumeOption(campaign, 'continue an interrupted campaign', WITH_RESUME);
   // On a compose project rounds take turns, with the settings that it has.
   addDrillOptions(addProjectOptions(addSpreadOptions(campaign), ['matrix']))
     .addOption(JSON_OPTION)

@@ -18,7 +18,7 @@ import { Progress } from '../progress.js';
 import { log, notifyOfChanges } from '../run/run-progress.js';
 import { openScreen } from '../run/screen.js';
 import type { CommandResult } from '../scenarios/list.js';
-import { nameTarget } from '../../targets/name-target.js';
+import { parseRequest } from '../../commands/request/request.js';
 
 /**
  * Repeats a scenario and reports the distribution. All checks come before the first stack.
@@ -28,11 +28,13 @@ export async function campaignCommand(
   name: string | undefined,
   options: CampaignCommandOptions,
 ): Promise<CommandResult> {
-  const target = nameTarget(options);
-  if (options.dryRun && target) return (await import('../run/dry-run.js')).dryRunCommand([name ?? ''], target, options);
+  const request = parseRequest(options);
+  const { target, stack } = request;
+  if (options.dryRun && target)
+    return (await import('../run/dry-run.js')).dryRunCommand([name ?? ''], target, stack, options.json);
   const reporterFor = (checked: CheckedCampaign) => reporterOf(checked, options);
   const context = { interruption: () => interruptible(log), log, reporterFor };
-  const { result, failure, directory: path } = await carryOutCampaign(name, options, context);
+  const { result, failure, directory: path } = await carryOutCampaign(name, options, request, context);
   const directory = shownPath(path);
   return endWith(
     {

@@ -1,6 +1,6 @@
 import { realpathSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
-import { isSpread, type SpreadOptions } from '../../commands/campaign/queue/spread-options.js';
+import { isSpread } from '../../commands/campaign/queue/spread-options.js';
 import { resumeCommand } from '../../commands/campaign/resume.js';
 import { wallNow } from '../../core/clock.js';
 import { freshSeed } from '../../core/random.js';
@@ -18,6 +18,8 @@ import { interruptible } from '../interrupt.js';
 import type { CommandResult } from '../scenarios/list.js';
 import { progressLine } from '../progress.js';
 import { log, openRunView } from '../run/run-progress.js';
+import { type SpreadOptions, partOf, SPREAD } from '../../commands/request/parts.js';
+import { parseRequest } from '../../commands/request/request.js';
 
 export interface ExploreCommandOptions extends GroundOptions, SpreadOptions {
   /** In ms. */
@@ -36,14 +38,13 @@ const USUAL = { forMs: 1_800_000, shrinkForMs: 1_200_000 };
 /** @throws UsageError for bad input; all later errors end with the summary as far as it is known. */
 export async function exploreCommand(options: ExploreCommandOptions): Promise<CommandResult> {
   const { store, subject } = await begin(options);
-  const { swarm, queue, keepAll, allowCommands } = options;
   const width = options.workers ?? usualWidth(subject);
   const workers = isSpread(options) || width === 1 ? options.workers : width;
   const exploration = new Exploration(subject, store);
   const { forMs, seed } = store.request;
   if ('series' in subject) log(`Searching for ${minutes(forMs)} with seed ${seed}, in ${shownPath(store.path)}`);
   const onRun = (record: RunRecord): void => log(lineOf(record, store));
-  const how = { workers, swarm, queue, keepAll, allowCommands, width, onRun, openView: openRunView };
+  const how = { ...partOf(SPREAD, options), workers, width, onRun, openView: openRunView };
   const failure = await failureOf(exploration.run(how, { signal: interruptible(log), log }));
   if (failure) store.sweep();
   const result = await exploration.write(errorOf(failure));
@@ -62,9 +63,9 @@ async function begin(options: ExploreCommandOptions): Promise<{ store: ExploreSt
     const store = await ExploreStore.open(options.resume, lengths);
     return { store, subject: await subjectOf(store.request) };
   }
-  const { stack, topology, profile, replication, suite, versions, patroniSource, faults, bail, shrink } = options;
+  const { topology, faults, bail, shrink } = options;
   const request: ExploreRequest = {
-    ...{ stack, topology, profile, replication, suite, versions, patroniSource, faults, bail, shrink },
+    ...{ ...parseRequest(options).stored, topology, faults, bail, shrink },
     ...{ ...USUAL, ...lengths, seed: options.seed ?? freshSeed(), startedAt: wallNow().toISOString() },
   };
   const subject = await subjectOf(request);

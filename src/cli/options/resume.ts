@@ -1,8 +1,9 @@
 import type { Command } from 'commander';
 import { UsageError } from '../../core/errors.js';
+import { SPREAD } from '../../commands/request/parts.js';
 
 /** They say where the runs go and how the result is printed, not what is run. */
-const ALWAYS = ['resume', 'dsn', 'workers', 'swarm', 'queue', 'keepAll', 'allowCommands', 'junit', 'json'];
+const ALWAYS = ['resume', 'dsn', 'junit', 'json', ...Object.keys(SPREAD)];
 
 /** Adds `--resume DIR`. `own` names the options of this command that may go with it, and `arguments` if those may. */
 export function addResumeOption(command: Command, description: string, own: readonly string[]): Command {

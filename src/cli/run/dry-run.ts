@@ -1,7 +1,8 @@
 import { ExitCode } from '../../core/errors.js';
+import type { StackOptions } from '../../commands/request/parts.js';
 import { log } from './run-progress.js';
 import { type NamedTarget, stackOfProject } from '../../targets/shared/target.js';
-import { type JobChoices, prepareJobs } from '../../run/jobs/prepare.js';
+import { prepareJobs } from '../../run/jobs/prepare.js';
 import type { CommandResult } from '../scenarios/list.js';
 import { findForDryRun, dryRunOf, formatDryRun } from '../../targets/shared/dry-run.js';
 
@@ -9,16 +10,17 @@ import { findForDryRun, dryRunOf, formatDryRun } from '../../targets/shared/dry-
 export async function dryRunCommand(
   selected: readonly string[],
   target: NamedTarget,
-  options: JobChoices & { json: boolean },
+  stack: StackOptions,
+  json: boolean,
 ): Promise<CommandResult> {
   const { project, reading } = await findForDryRun(target, new AbortController().signal);
   for (const line of project.routeNotes ?? []) log(line);
   const userStack = stackOfProject(project);
-  const jobs = await prepareJobs({ selected, names: selected }, { ...options, userStack }, () => undefined);
+  const jobs = await prepareJobs({ selected, names: selected }, { ...stack, userStack, out: '' }, () => undefined);
   const scenarios = jobs.map(({ scenario }) => scenario);
   const plan = dryRunOf(scenarios, project, reading);
   return {
     exitCode: plan.scenarios.some(({ skipped }) => skipped !== null) ? ExitCode.inconclusive : ExitCode.pass,
-    stdout: options.json ? `${JSON.stringify(plan, null, 2)}\n` : formatDryRun(plan, project.target.shown?.user),
+    stdout: json ? `${JSON.stringify(plan, null, 2)}\n` : formatDryRun(plan, project.target.shown?.user),
   };
 }

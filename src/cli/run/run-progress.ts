@@ -1,4 +1,3 @@
-import type { SpreadOptions } from '../../commands/campaign/queue/spread-options.js';
 import { shownPath } from '../../core/shown-path.js';
 import type { Verdict } from '../../verdict/judge/run-result.js';
 import { formatChanges } from '../../verdict/report/changes.js';
@@ -8,6 +7,7 @@ import type { Job, JobListener, RunView } from '../../run/jobs/job.js';
 import { livePlan, suitePlace } from './live-plan.js';
 import { Progress } from '../progress.js';
 import { openScreen } from './screen.js';
+import type { SpreadOptions } from '../../commands/request/parts.js';
 
 export function log(line: string): void {
   process.stderr.write(`${line}\n`);

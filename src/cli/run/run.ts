@@ -1,15 +1,16 @@
 import { join } from 'node:path';
-import { withExecutor, type ExecutorOptions } from '../../commands/campaign/executor.js';
+import { withExecutor } from '../../commands/campaign/executor.js';
 import { asChaosError, UsageError } from '../../core/errors.js';
 import { shownPath } from '../../core/shown-path.js';
 import { clip } from '../../verdict/report/terminal/text.js';
 import { formatWriteOutages } from '../../verdict/report/format.js';
 import type { JobOutcome } from '../../run/jobs/job.js';
 import { writeOverview } from '../../run/jobs/overview.js';
-import { prepareJobs, type JobChoices } from '../../run/jobs/prepare.js';
+import { prepareJobs } from '../../run/jobs/prepare.js';
 import { describeRepeats } from '../../run/jobs/repeats.js';
 import type { RunOutcome } from '../../run/run.js';
 import { selectScenarios, type Selection } from '../../scenario/file/select.js';
+import { parseRequest, type Request, type RequestOptions } from '../../commands/request/request.js';
 import { endWith } from '../ending.js';
 import { interruptible } from '../interrupt.js';
 import { exitCodeOf } from '../exit-code.js';
@@ -17,9 +18,10 @@ import type { CommandResult } from '../scenarios/list.js';
 import { log, notifyOfChanges, progressOf } from './run-progress.js';
 import { terminalWidth } from './screen.js';
 import { summaryOptions } from './summary-options.js';
-import { nameTarget } from '../../targets/name-target.js';
 
-export interface RunCommandOptions extends JobChoices, ExecutorOptions, Partial<Omit<Selection, 'names'>> {
+export interface RunCommandOptions extends RequestOptions, Partial<Omit<Selection, 'names'>> {
+  out: string;
+  seed?: number | undefined;
   /** Has no effect. */
   bringUpAhead?: boolean;
   /** JUnit file for all runs together. */
@@ -38,14 +40,16 @@ interface Done extends JobOutcome {
  * @throws UsageError for a bad scenario, EnvironmentError if no run could start.
  */
 export async function runCommand(names: readonly string[], options: RunCommandOptions): Promise<CommandResult> {
-  const target = nameTarget(options);
+  const request = parseRequest(options);
+  const { target, stack } = request;
   if (options.keep && options.reuseStacks)
     throw new UsageError('expected --keep without --reuse-stacks: which stack would be kept?');
   if (options.bringUpAhead) log('--bring-up-ahead has no effect: a stack comes up when its run begins');
   const selected = await selectScenarios({ all: false, ...options, names });
-  if (options.dryRun && target) return (await import('./dry-run.js')).dryRunCommand(selected, target, options);
+  if (options.dryRun && target)
+    return (await import('./dry-run.js')).dryRunCommand(selected, target, stack, options.json);
   const done: Done[] = [];
-  const failure = await runSelected({ selected, names }, options, done).catch((error: unknown) => {
+  const failure = await runSelected({ selected, names }, request, options, done).catch((error: unknown) => {
     if (done.length === 0) throw error;
     return asChaosError(error);
   });
@@ -62,20 +66,21 @@ export async function runCommand(names: readonly string[], options: RunCommandOp
 /** Adds the outcomes to `done` one by one. */
 async function runSelected(
   selection: Parameters<typeof prepareJobs>[0],
+  request: Request,
   options: RunCommandOptions,
   done: Done[],
 ): Promise<void> {
-  // The routes of a compose project are known later.
-  const choices = nameTarget(options) ? { ...options, routes: undefined } : options;
-  const checked = await prepareJobs(selection, choices, log);
+  const choices = { ...request.stack, out: options.out, seed: options.seed };
+  // The routes of a user's cluster are known later.
+  const checked = await prepareJobs(selection, request.target ? { ...choices, routes: undefined } : choices, log);
   const overview = { junit: options.junit, indexIn: checked.length > 1 ? options.out : undefined };
   // Written now and after every run: an unwritable file is noticed at once, and no result is lost.
   await writeOverview(done, overview);
-  await withExecutor(options, { jobs: checked, signal: interruptible(log), log }, async (executor) => {
+  await withExecutor(request, { jobs: checked, signal: interruptible(log), log }, async (executor) => {
     const { userStack } = executor;
-    const jobs = userStack ? await prepareJobs(selection, { ...options, userStack }, log) : checked;
+    const jobs = userStack ? await prepareJobs(selection, { ...choices, userStack }, log) : checked;
     notifyOfChanges(jobs);
-    const progress = progressOf(jobs, options);
+    const progress = progressOf(jobs, request.execution);
     await executor.runAll(jobs, {
       ...progress,
       onEnd: async (job, outcome) => {

@@ -20,14 +20,13 @@ import { interruptible } from '../interrupt.js';
 import type { CommandResult } from '../scenarios/list.js';
 import { log, notifyOfChanges, progressOf } from '../run/run-progress.js';
 import type { RunCommandOptions } from '../run/run.js';
+import { parseRequest } from '../../commands/request/request.js';
 
-export interface MatrixCommandOptions extends Omit<RunCommandOptions, 'suite' | 'keep'>, MatrixOptions {
+export interface MatrixCommandOptions extends Omit<RunCommandOptions, 'suite' | 'keep'>, Pick<MatrixOptions, 'resume'> {
   /** Debian releases with commas between them. */
   suites?: string | undefined;
 }
 
-/** What a matrix keeps for `--resume DIR`. */
-const KEPT_OPTIONS = ['suites', 'all', 'tag', 'only', 'seed', 'profile', 'replication'];
 const storedSchema = z.looseObject({ names: z.array(z.string()), suites: z.string() });
 
 /**
@@ -36,20 +35,29 @@ const storedSchema = z.looseObject({ names: z.array(z.string()), suites: z.strin
  * @throws UsageError for a bad release or scenario, before the first run; EnvironmentError if no run could start.
  */
 export async function matrixCommand(named: readonly string[], given: MatrixCommandOptions): Promise<CommandResult> {
-  const { out, suites: list } = given;
-  const kept = Object.fromEntries(Object.entries(given).filter(([key]) => KEPT_OPTIONS.includes(key)));
+  const { out, suites: list, all, tag, only, seed } = given;
+  const kept = { ...parseRequest(given).stored, all, tag, only, seed };
   const request =
     list === undefined ? await resumeRequest('matrix', out, storedSchema) : { ...kept, names: named, suites: list };
   const options = { ...given, ...request };
+  const { stack, execution } = parseRequest(options);
   const suites = parseSuites(request.suites);
-  const selection = { names: request.names, selected: await selectScenarios({ all: false, ...options }) };
-  const jobsOf = (suite: Suite) => prepareJobs(selection, { ...options, suite, out: join(out, suite) }, log);
+  const selection = {
+    names: request.names,
+    selected: await selectScenarios({ ...options, all: options.all ?? false }),
+  };
+  const jobsOf = (suite: Suite) =>
+    prepareJobs(selection, { ...stack, suite, seed: options.seed, out: join(out, suite) }, log);
   const releases = await Promise.all(suites.map(async (suite) => ({ suite, jobs: await jobsOf(suite) })));
   notifyOfChanges(releases.flatMap(({ jobs }) => jobs));
   await orRefuse(out, () => mkdir(out, { recursive: true }));
   await storeRequest(out, request);
-  const context = { signal: interruptible(log), log, progressOf: (jobs: readonly Job[]) => progressOf(jobs, options) };
-  const { matrix, outcomes, failure } = await runMatrix(releases, options, context);
+  const context = {
+    signal: interruptible(log),
+    log,
+    progressOf: (jobs: readonly Job[]) => progressOf(jobs, execution),
+  };
+  const { matrix, outcomes, failure } = await runMatrix(releases, { execution, out, resume: given.resume }, context);
   if (failure && outcomes.length === 0 && !context.signal.aborted) throw failure;
   describeRepeats(outcomes).forEach(log);
   const resume = resumeCommand('matrix', shownPath(out));

@@ -76,7 +76,11 @@ async function audit(drills: string, objectives: Objectives, before: NonNullable
   const one = new Audit(plan, request, store, (_options, _context, use) => use(executor));
   const quiet = () => undefined;
   const context = { signal: new AbortController().signal, log: quiet };
-  await one.run({ isStatic: false, workers: 2 }, () => context, { onPlan: quiet, onStage: quiet, onRun: quiet });
+  await one.run({ isStatic: false, execution: { workers: 2 } }, () => context, {
+    onPlan: quiet,
+    onStage: quiet,
+    onRun: quiet,
+  });
   const page = await one.write();
   const read = (file: string) => readFileSync(join(store.path, file), 'utf8');
   return { ...page, batches, store, read, fixes: page.runbook?.fixes.map(({ rule }) => rule) ?? [] };

@@ -1,5 +1,5 @@
 import { basename } from 'node:path';
-import { withExecutor, type ExecutorOptions } from '../campaign/executor.js';
+import { withExecutor, type ExecutorRequest } from '../campaign/executor.js';
 import { isSpread } from '../campaign/queue/spread-options.js';
 import { wallNow } from '../../core/clock.js';
 import { UsageError } from '../../core/errors.js';
@@ -20,6 +20,7 @@ import { judgeRehearsal } from './runbook/rehearsal.js';
 import { jobOf, runStage, type StageContext, type StageListener, type Task } from './stage.js';
 import type { AuditStore } from './store.js';
 import { headlineOf, verdictOf } from './verdict.js';
+import { namesOfPlace } from '../../targets/name-target.js';
 
 export interface AuditListener extends StageListener {
   /** What the files alone show. */
@@ -49,7 +50,7 @@ export class Audit {
 
   /** Runs what is missing. @throws as withExecutor; `write` then has what was measured. */
   async run(
-    { isStatic, ...options }: ExecutorOptions & { isStatic: boolean },
+    { isStatic, ...request }: ExecutorRequest & { isStatic: boolean },
     openContext: () => JobContext,
     listener: AuditListener,
   ): Promise<void> {
@@ -64,11 +65,11 @@ export class Audit {
       this.state = 'incomplete';
       await this.write();
     };
-    // Only the containers tell how a compose project is set up.
-    if (options.compose === undefined) await begin();
-    if (options.compose === undefined && isStatic) return;
+    // Only the user's cluster itself tells how it is set up.
+    if (!request.target) await begin();
+    if (!request.target && isStatic) return;
     const jobs = (await this.drillTasks()).map((task) => jobOf(task, { store, seed }));
-    await this.open(options, { ...openContext(), jobs }, async (executor) => {
+    await this.open(request, { ...openContext(), jobs }, async (executor) => {
       if (executor.userStack) {
         this.known = new Knowledge(
           await planAudit({ stack: executor.userStack }, this.known.plan.standard.objectives, drills),
@@ -76,7 +77,7 @@ export class Audit {
         await begin();
       }
       if (isStatic) return;
-      await this.runStages(executor, listener, isSpread(options));
+      await this.runStages(executor, listener, isSpread(request.execution));
       this.state = 'complete';
     });
   }
@@ -203,23 +204,9 @@ async function unlessRefused(
   }
 }
 
-function subjectOf({
-  ssh = [],
-  kube,
-  url,
-  patroni = [],
-  showConfig,
-  haproxy,
-  pgbouncer,
-  stack,
-  compose,
-}: AuditRequest): string {
-  const files = [...patroni, showConfig, haproxy, pgbouncer, stack, compose].flatMap((path) => path ?? []);
-  const sources = [
-    ...ssh,
-    ...(kube === undefined ? [] : [kube]),
-    ...(url === undefined ? [] : [new URL(url).origin]),
-    ...files.map((path) => basename(path)),
-  ];
+function subjectOf(request: AuditRequest): string {
+  const { url, patroni = [], showConfig, haproxy, pgbouncer, stack } = request;
+  const files = [...patroni, showConfig, haproxy, pgbouncer, stack].flatMap((path) => path ?? []);
+  const sources = [...namesOfPlace(request), url ?? [], files.map((path) => basename(path))].flat();
   return sources.length === 0 ? "Patroni's defaults" : [...new Set(sources)].join(', ');
 }

@@ -1,36 +1,21 @@
-import { restEndpoint, type RestOptions } from '../../cluster/components/patroni/rest.js';
+import { restEndpoint } from '../../cluster/components/patroni/rest.js';
 import { readUserText } from '../../core/user-text.js';
-import type { SshOptions } from '../../targets/inspect/connect.js';
 import { importWithDefaults, type ImportedStack } from '../../targets/import/import-stack.js';
 import { parseImported } from '../../targets/import/parse-imported.js';
 import { readClients } from '../../scenario/file/chosen-clients.js';
 import type { Scenario } from '../../scenario/file/schema.js';
 import { parseStack } from '../../scenario/file/stack-file.js';
-import type { WrittenPackages } from '../../cluster/topology/packages.js';
 import { chosenSettings } from '../../cluster/topology/replication.js';
 import { loadTopology, usesSetting } from '../../cluster/topology/topology.js';
 import type { Running } from '../../cluster/components/known-bugs/bug.js';
 import { settingsForRelease, withNearestPackages } from '../../targets/import/versions.js';
-import type { KubeOptions } from '../../infra/remote/kube/kubectl.js';
 import { readTarget } from '../../targets/name-target.js';
+import type { Request } from '../request/request.js';
 
 export type Stack = Scenario['stack'];
 
 /** Where the configuration comes from: the sources of `import`, a stack file, or nowhere. */
-export interface InputOptions extends RestOptions, SshOptions, KubeOptions, WrittenPackages {
-  cluster?: string | undefined;
-  url?: string | undefined;
-  patroni?: readonly string[] | undefined;
-  showConfig?: string | undefined;
-  envFile?: readonly string[] | undefined;
-  /** One path in the requests of older audits. */
-  haproxy?: string | readonly string[] | undefined;
-  pgbouncer?: string | undefined;
-  stack?: string | undefined;
-  /** Only checked here, so that an audit without drills does not pass over a bad file. */
-  clients?: string | undefined;
-  running?: Running | undefined;
-}
+export type InputOptions = Request['source'] & Request['stack'];
 
 /** The cluster under audit, with the texts in which its settings stand. */
 export interface Input {
@@ -46,6 +31,7 @@ export interface Input {
 
 /** @throws as importStack and loadStackFile */
 export async function readInput(options: InputOptions): Promise<Input> {
+  // So that an audit without drills does not pass over a bad file.
   if (options.clients !== undefined) await readClients(options.clients);
   const input = await readSources(options);
   const { suite, versions, patroniSource } = options;

@@ -14,7 +14,7 @@ import type { Stack } from './input.js';
 import { renderJUnit } from './report/junit.js';
 import { auditPage } from './report/page.js';
 import { renderRunbook } from './report/runbook.js';
-import { keptOf, type AuditRequest } from './request.js';
+import { type AuditRequest } from './request.js';
 import type { AuditResult } from './result.js';
 
 /** The directory of an audit: its page, its patch and its runs. */
@@ -28,7 +28,7 @@ export class AuditStore {
   /** Makes `OUT/audit/<UTC time>-<seed>/`. @throws EnvironmentError RUN_DIRECTORY */
   static async create(out: string, request: AuditRequest): Promise<AuditStore> {
     const path = createCommandDirectory(join(out, 'audit'), request);
-    await storeRequest(path, keptOf(request));
+    await storeRequest(path, request);
     return new AuditStore(path);
   }
 

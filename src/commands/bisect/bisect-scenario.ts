@@ -10,6 +10,7 @@ import { runImageNeeds } from '../../run/stack/image-needs.js';
 import { bisect, type Bisection, type RunCommit } from './bisect.js';
 import { formatBisection } from './format.js';
 import { GitSearch } from './git-search.js';
+import { parseRequest } from '../request/request.js';
 
 export interface BisectRequest extends Pick<JobChoices, 'out' | 'profile' | 'replication' | 'suite'> {
   good: string;
@@ -27,12 +28,15 @@ export function bisectScenario(
   { signal, log, openView }: JobContext & Pick<JobListener<Job>, 'openView'>,
 ): Promise<{ bisection: Bisection; text: string; file: string }> {
   const out = join(chosen.out, 'bisect');
+  const { stack } = parseRequest(chosen);
   const runs: Pick<JobOutcome, 'repeatedAfter'>[] = [];
   const run: RunCommit = async (commit) => {
     // From the checkout, not the clone: reports name the source, and the clone is removed at the end.
-    const job = await prepareJob(name, { ...chosen, out, patroniSource: `${patroniSource}@${commit}` });
+    const job = await prepareJob(name, { ...stack, out, patroniSource: `${patroniSource}@${commit}` });
     const context = { needs: runImageNeeds([job]), signal, log };
-    const { result, repeatedAfter } = await withLocalExecutor({}, context, (executor) => executor.run(job, openView));
+    const { result, repeatedAfter } = await withLocalExecutor({ execution: {} }, context, (executor) =>
+      executor.run(job, openView),
+    );
     signal.throwIfAborted();
     runs.push({ repeatedAfter });
     const failed = hasFailed(result, job.scenario.bug);

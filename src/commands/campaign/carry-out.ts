@@ -1,6 +1,7 @@
 import type { JobContext } from '../../run/jobs/job.js';
 import { withLocalExecutor } from '../../run/jobs/local.js';
 import { runImageNeeds } from '../../run/stack/image-needs.js';
+import type { Request } from '../request/request.js';
 import { compareWithBaseline } from './baseline.js';
 import { checkCampaign, type CampaignCommandOptions, type CheckedCampaign } from './check-campaign.js';
 import { spreadCampaign } from './queue/spread-campaign.js';
@@ -28,9 +29,11 @@ interface CampaignUser extends Pick<JobContext, 'log'> {
 export async function carryOutCampaign(
   name: string | undefined,
   options: CampaignCommandOptions,
+  request: Request,
   { interruption, log, reporterFor }: CampaignUser,
 ): Promise<CampaignOutcome & { directory: string }> {
-  const checked = await checkCampaign(name, options);
+  const checked = await checkCampaign(name, options, request);
+  const { target, execution } = request;
   const signal = interruption();
   const carryOut = async (known: CheckedCampaign, run: (options: CampaignOptions) => Promise<CampaignOutcome>) => {
     const { campaign, baseline, saveTo } = known;
@@ -49,11 +52,11 @@ export async function carryOutCampaign(
     signal,
     log,
   };
-  if (isSpread(options))
-    return withWorkers(options, context, (collect) => carryOut(checked, (all) => spreadCampaign(all, collect)));
-  return withLocalExecutor({ ...options, reuseStacks: true }, context, async (executor) => {
+  if (isSpread(execution))
+    return withWorkers(execution, context, (collect) => carryOut(checked, (all) => spreadCampaign(all, collect)));
+  return withLocalExecutor({ target, execution: { ...execution, reuseStacks: true } }, context, async (executor) => {
     const { userStack } = executor;
-    const known = userStack ? await checkCampaign(name, { ...options, userStack }) : checked;
+    const known = userStack ? await checkCampaign(name, { ...options, userStack }, request) : checked;
     return carryOut(known, (all) => runCampaign(all, executor));
   });
 }

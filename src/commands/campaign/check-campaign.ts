@@ -9,18 +9,17 @@ import { DEFAULT_MAX_REGRESSION, parseMaxRegression, type MaxRegression } from '
 import { resumeCommand } from './resume.js';
 import { missingRounds } from './run-campaign.js';
 import { CampaignStore, readCampaign, readCampaignDirectory } from './store.js';
+import { parseRequest, type Request, type RequestOptions } from '../request/request.js';
 import type { Campaign } from './campaign.js';
 import { writeScenario } from '../../run/output/write-file.js';
 import { findScenario } from '../../scenario/file/find.js';
 import { loadScenarioFile } from '../../scenario/file/load.js';
-import { choicesIn, loadToRun, type Choices } from '../../scenario/file/to-run.js';
+import { loadToRun, type Choices } from '../../scenario/file/to-run.js';
 import type { Topology } from '../../cluster/topology/topology.js';
 import { writableBaseline } from './save-baseline.js';
-import { refuseFilesElsewhere, refuseSourceElsewhere, type SpreadOptions } from './queue/spread-options.js';
-import type { TargetOptions } from '../../targets/shared/target.js';
-import { nameTarget } from '../../targets/name-target.js';
+import { refuseFilesElsewhere, refuseSourceElsewhere } from './queue/spread-options.js';
 
-export interface CampaignCommandOptions extends Choices, TargetOptions, SpreadOptions {
+export interface CampaignCommandOptions extends RequestOptions, Pick<Choices, 'userStack'> {
   runs?: number | undefined;
   out: string;
   seed?: number | undefined;
@@ -53,15 +52,16 @@ export interface CheckedCampaign {
 const DEFAULT_RUNS = 10;
 
 /**
- * Reads and checks everything that a campaign needs. Starts and creates nothing. With `--compose` it is called twice:
- * what depends on the project is checked once the project is known, as `userStack`.
+ * Reads and checks everything that a campaign needs. Starts and creates nothing. With a target it is called twice:
+ * what depends on the user's cluster is checked once that is known, as `userStack`.
  * @throws UsageError for anything invalid or contradictory.
  */
 export async function checkCampaign(
   name: string | undefined,
   options: CampaignCommandOptions,
+  { target, stack, execution }: Request = parseRequest(options),
 ): Promise<CheckedCampaign> {
-  nameTarget(options);
+  const { userStack } = options;
   if (options.runs === 0) throw new UsageError('expected --runs of at least 1, got 0', { code: 'RUNS' });
   const maxRegression =
     options.maxRegression === undefined ? DEFAULT_MAX_REGRESSION : parseMaxRegression(options.maxRegression);
@@ -70,26 +70,27 @@ export async function checkCampaign(
       code: 'BASELINE_MISSING',
     });
   }
-  const isKnown = !nameTarget(options) || options.userStack !== undefined;
-  const own = isKnown ? options : { ...options, routes: undefined };
-  const found = options.resume === undefined ? await begin(name, own) : await resume(options, options.resume);
+  const isKnown = !target || userStack !== undefined;
+  const choices = isKnown ? { ...stack, userStack } : { ...stack, routes: undefined };
+  const found = await (options.resume === undefined
+    ? begin(name, options, choices)
+    : resume(options.resume, options.runs, userStack));
   const { campaign } = found;
   const baseline = isKnown ? await readBaseline(campaign, options.baseline, maxRegression) : null;
   const saveTo = isKnown ? await writableBaseline(options.saveBaseline, campaign) : null;
   const isComplete = campaign.cells.every(({ rounds }) => missingRounds(rounds, campaign.runs).length === 0);
   if (!isComplete) {
-    requireProject(campaign, options);
-    refuseSourceElsewhere(options, campaign.patroniSource);
-    for (const { scenario } of found.cells) refuseFilesElsewhere(options, scenario.stack);
+    requireProject(campaign, options.resume, target);
+    refuseSourceElsewhere(execution, campaign.patroniSource);
+    for (const { scenario } of found.cells) refuseFilesElsewhere(execution, scenario.stack);
   }
   return { ...found, baseline, saveTo, isComplete };
 }
 
 /** A campaign on a compose project goes on there, with a new permission. @throws UsageError `RESUME` */
-function requireProject(campaign: Campaign, options: CampaignCommandOptions): void {
-  const { resume: directory } = options;
+function requireProject(campaign: Campaign, directory: string | undefined, target: Request['target']): void {
   const isOnProject = campaign.projectOptions !== undefined;
-  if (directory === undefined || isOnProject === (nameTarget(options) !== undefined)) return;
+  if (directory === undefined || isOnProject === (target !== undefined)) return;
   const message = isOnProject
     ? `expected ${campaign.projectOptions?.split(' ')[0]} with --resume: the campaign runs on your own cluster`
     : 'expected --resume without --compose or --ssh: the campaign runs on stacks of our own';
@@ -108,14 +109,18 @@ async function readBaseline(campaign: Campaign, file: string | undefined, max: M
 
 type PreparedParts = Pick<CheckedCampaign, 'campaign' | 'cells' | 'topology' | 'openStore'>;
 
-async function begin(name: string | undefined, options: CampaignCommandOptions): Promise<PreparedParts> {
+async function begin(
+  name: string | undefined,
+  options: CampaignCommandOptions,
+  choices: Choices,
+): Promise<PreparedParts> {
   if (name === undefined) {
     throw new UsageError('expected the name of a scenario, a file, or --resume DIR, got nothing', {
       code: 'NOTHING_TO_RUN',
       hint: 'Run `patroni-chaos list` to see all scenarios. Put the name before --matrix.',
     });
   }
-  const scenario = await loadToRun(await findScenario(name), choicesIn(options));
+  const scenario = await loadToRun(await findScenario(name), choices);
   const dimensions = parseMatrix(options.matrix ?? []);
   const { cells, topology } = await planCampaign(scenario, dimensions);
   const seed = options.seed ?? freshSeed();
@@ -129,10 +134,13 @@ async function begin(name: string | undefined, options: CampaignCommandOptions):
 }
 
 /** Reads the campaign from its directory. Only --runs may be changed. */
-async function resume(options: CampaignCommandOptions, directory: string): Promise<PreparedParts> {
-  const campaign = takeUp(await readCampaignDirectory(directory), options.runs, directory);
+async function resume(
+  directory: string,
+  runs: number | undefined,
+  userStack: Choices['userStack'],
+): Promise<PreparedParts> {
+  const campaign = takeUp(await readCampaignDirectory(directory), runs, directory);
   const { scenario } = await loadScenarioFile(join(directory, 'scenario.yaml'));
-  const { userStack } = options;
   if (userStack) Object.assign(scenario.stack, { settings: userStack.settings, project: userStack.project });
   const dimensions = matrixFromText(campaign.matrix);
   const { cells, topology } = await planCampaign(scenario, dimensions);

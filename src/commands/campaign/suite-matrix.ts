@@ -9,10 +9,10 @@ import { suiteMatrix, type SuiteMatrix, type SuiteRuns } from '../../verdict/rep
 import { conclusiveRuns, foundRun } from '../../run/output/find-runs.js';
 import type { Job, JobContext, JobListener, JobOutcome } from '../../run/jobs/job.js';
 import { writeIndex } from '../../run/output/reports.js';
-import { withExecutor, type ExecutorOptions } from './executor.js';
+import { withExecutor, type ExecutorRequest } from './executor.js';
 import { writeWhole } from './store.js';
 
-export interface MatrixOptions extends ExecutorOptions {
+export interface MatrixOptions extends ExecutorRequest {
   /** Has a folder for each release. */
   out: string;
   /** Keep the runs in `out` that passed or failed, and run only the rest. */

@@ -1,5 +1,5 @@
 import { basename, join } from 'node:path';
-import { withExecutor, type ExecutorOptions } from '../campaign/executor.js';
+import { withExecutor } from '../campaign/executor.js';
 import type { JobContext } from '../../run/jobs/job.js';
 import type { Cell } from './coverage.js';
 import { describeSteps } from './describe.js';
@@ -17,6 +17,7 @@ import { isConclusive, search, searched } from './search.js';
 import { shrinkFailure } from './shrink-failure.js';
 import type { ExploreRequest, ExploreStore } from './store.js';
 import { faultsIn, type Written } from './written.js';
+import type { SpreadOptions } from '../request/parts.js';
 
 /** What a command is about: a search, or one failed run. */
 export type Subject = { series: Series; sample: Written } | { failure: FailedRun };
@@ -28,7 +29,7 @@ export async function subjectOf(request: ExploreRequest): Promise<Subject> {
   return { series: new Series(ground, request.seed), sample: new Series(ground, request.seed).next().scenario };
 }
 
-export interface ExploreOptions extends ExecutorOptions, Pick<RunnerOptions, 'openView' | 'onRun'> {
+export interface ExploreOptions extends SpreadOptions, Pick<RunnerOptions, 'openView' | 'onRun'> {
   /** How many runs go at a time. */
   width: number;
 }
@@ -52,7 +53,7 @@ export class Exploration {
     const { subject, store } = this;
     const scenario = 'series' in subject ? subject.sample : subject.failure.scenario;
     const jobs = [await jobOf({ key: 'sample', scenario, seed: 0 }, store)];
-    await withExecutor({ ...options, reuseStacks: true }, { ...context, jobs }, async (executor) => {
+    await withExecutor({ execution: { ...options, reuseStacks: true } }, { ...context, jobs }, async (executor) => {
       const runner = new Runner(executor, store, {
         keepAll: options.keepAll === true,
         openView,

@@ -120,7 +120,7 @@ it('an audit of c176e661 opens, and its run gives the same finding with every fi
   );
   const quiet = () => undefined;
   const context = { signal: new AbortController().signal, log: quiet };
-  await audit.run({ isStatic: false }, () => context, { onPlan: quiet, onStage: quiet, onRun: quiet });
+  await audit.run({ isStatic: false, execution: {} }, () => context, { onPlan: quiet, onStage: quiet, onRun: quiet });
   const [before, now] = [storedJson('c176e661', 'audit/audit.json') as AuditResult, await audit.write()];
   expect(now).toMatchObject({ verdict: before.verdict, findings: [{ harm: before.findings[0]?.harm }] });
   expect(fieldsLost(before, now)).toEqual([]);

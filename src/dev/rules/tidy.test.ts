@@ -20,7 +20,7 @@ const ORDER = Object.entries({
   ],
   verdict: ['rules', 'judge', 'report'],
   run: [],
-  commands: ['campaign', 'bisect', 'watch', 'audit', 'explore', 'library'],
+  commands: ['request', 'campaign', 'bisect', 'watch', 'audit', 'explore', 'library'],
   'index.ts': [],
   'vitest.ts': [],
   cli: [],

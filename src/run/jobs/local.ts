@@ -7,8 +7,7 @@ import type { Executor, Job, JobContext, JobListener, JobOutcome } from './job.j
 import { inSharingOrder } from './order.js';
 import { isExcusedByMachine } from './repeats.js';
 import { hasData } from '../../scenario/file/data.js';
-import type { TargetOptions } from '../../targets/shared/target.js';
-import { nameTarget } from '../../targets/name-target.js';
+import type { NamedTarget } from '../../targets/shared/target.js';
 
 export interface LocalOptions {
   /** Jobs share a stack while it is fit. Otherwise each run has its own. */
@@ -117,15 +116,12 @@ function wasOnlySlow({ result }: RunOutcome): boolean {
 
 /** Calls `use` with an executor whose engine has the images for `needs`. @throws as prepareEngine */
 export async function withLocalExecutor<T>(
-  options: LocalOptions & TargetOptions,
+  { target, execution }: { target?: NamedTarget | undefined; execution: LocalOptions },
   { needs, ...context }: JobContext & { needs: readonly ImageNeeds[] },
   use: (executor: LocalExecutor) => Promise<T>,
 ): Promise<T> {
   raiseOwnPriority();
-  const executor = new LocalExecutor(
-    { ...context, ...(await prepareEngine(nameTarget(options), needs, context)) },
-    options,
-  );
+  const executor = new LocalExecutor({ ...context, ...(await prepareEngine(target, needs, context)) }, execution);
   try {
     return await use(executor);
   } finally {

@@ -3,7 +3,7 @@ import { freshSeed } from '../../core/random.js';
 import { packagesOfRun } from '../../infra/images/packages.js';
 import { findScenario } from '../../scenario/file/find.js';
 import { loadStackFile } from '../../scenario/file/stack-file.js';
-import { choicesIn, loadToRun, type Choices } from '../../scenario/file/to-run.js';
+import { loadToRun, type Choices } from '../../scenario/file/to-run.js';
 import { resolveStack } from '../../cluster/topology/resolve-stack.js';
 import { reproduceCommand } from '../output/reproduce.js';
 import type { Job } from './job.js';
@@ -22,9 +22,9 @@ export interface FileJob extends Job {
 
 /** Reads and checks a scenario, by its name or file. @throws UsageError for a bad one */
 export async function prepareJob(name: string, choices: JobChoices): Promise<FileJob> {
-  const { out, seed = freshSeed(), routes: chosenRoutes } = choices;
+  const { out, seed = freshSeed(), ...ofStack } = choices;
   const file = await findScenario(name);
-  const scenario = await loadToRun(file, choicesIn(choices));
+  const scenario = await loadToRun(file, ofStack);
   const stack = await resolveStack(scenario.stack);
   const { profile, replication, file: stackFile, project } = scenario.stack;
   const own = {
@@ -33,7 +33,7 @@ export async function prepareJob(name: string, choices: JobChoices): Promise<Fil
     projectOptions: project?.options,
     ...dataOptionsOf(scenario.stack),
   };
-  const chosen = { profile, replication, ...own, ...packagesOfRun(scenario.stack), chosenRoutes };
+  const chosen = { profile, replication, ...own, ...packagesOfRun(scenario.stack), chosenRoutes: choices.routes };
   const reproduce = await reproduceCommand({ scenario: scenario.name, seed, ...chosen }, file);
   return { scenario, ...stack, file, seed, out, reproduce };
 }

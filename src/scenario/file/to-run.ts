@@ -3,7 +3,6 @@ import { onRoutes } from './on-routes.js';
 import { loadScenarioFile, type Chosen } from './load.js';
 import type { Scenario } from './schema.js';
 import { loadStackFile } from './stack-file.js';
-import { splitDataChoices } from './data-files.js';
 
 /** What a command line or a program may choose in the place of a scenario. */
 export interface Choices extends Chosen {
@@ -12,13 +11,6 @@ export interface Choices extends Chosen {
   profile?: string | undefined;
   /** `all`, or names of routes with commas between them. */
   routes?: string | undefined;
-}
-
-/** The choices that are among the options of a command. */
-export function choicesIn({ profile, routes, stack, userStack, ...options }: Choices): Choices {
-  const { replication, suite, versions, patroniSource, clients } = options;
-  const [data] = splitDataChoices(options);
-  return { ...data, profile, routes, stack, userStack, replication, suite, versions, patroniSource, clients };
 }
 
 /**

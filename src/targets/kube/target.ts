@@ -28,6 +28,7 @@ export const kubeTarget: Target = {
       },
     };
   },
+  pin: async (options) => ({ context: (await accessOf(options)).access.context }),
   remoteOf: remoteOfPod,
   undoKinds: UNDO_ON_PODS,
 };

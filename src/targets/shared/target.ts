@@ -25,9 +25,11 @@ export interface Target {
   /** Whether the cluster is one of its own, where a later row has the same option. Only reads. */
   recognises?(options: TargetOptions): Promise<boolean>;
   /** What is in force there, for a twin. Only reads. */
-  read?(options: ReadOptions): Promise<HostFacts>;
+  read?: (options: ReadOptions) => Promise<HostFacts>;
   /** Asks nothing of the cluster yet. @throws UsageError for options that it cannot take. */
-  name(options: TargetOptions, given: GivenAccess): NamedTarget;
+  name(options: TargetOptions, given: GivenAccess): ClusterFinder;
+  /** The options that lead to the same cluster later, where these leave that open. */
+  pin?(options: TargetOptions): Promise<TargetOptions>;
   remoteOf?: OpenRemote;
   undoKinds: EffectTarget['undoKinds'];
 }
@@ -67,7 +69,9 @@ export interface OpenContext {
 }
 
 /** A cluster that the command line names. */
-export interface NamedTarget {
+export type NamedTarget = ClusterFinder & Pick<GivenAccess, 'options'>;
+
+export interface ClusterFinder {
   /** Finds and reads it, and requires it to be healthy. Changes nothing, and needs no consent. */
   find(signal: AbortSignal): Promise<FoundProject>;
   /** Makes it ready for runs. @throws UsageError `NOT_ALLOWED` without its owner's consent; and as `find`. */

@@ -3,7 +3,7 @@ import type { Warning } from '../../../verdict/rules/rule.js';
 import { scenarioSchema } from '../../../scenario/file/schema.js';
 import type { Operation } from '../../../scenario/steps/operations.js';
 import { resolveStack } from '../../../cluster/topology/resolve-stack.js';
-import { prepareDrill, type Additions, type Runnable, type Standard } from '../drill-job.js';
+import { prepareDrill, type Runnable, type Standard, type Additions } from '../drill-job.js';
 import { drillsFor, type Drill } from '../drills.js';
 import { combineFixes, type CombinedFixes } from '../patch/combine-fixes.js';
 import { standardOf, type Plan, type Trial } from '../plan.js';

@@ -12,8 +12,8 @@ import type { Round } from '../campaign.js';
 import { newCampaign } from '../new-campaign.js';
 import type { Spread } from './collect.js';
 import { unpackRun } from './run-files.js';
-import type { SpreadOptions } from './spread-options.js';
 import { withWorkers, type SpreadContext } from './spread.js';
+import type { SpreadOptions } from '../../request/parts.js';
 
 /** Calls `use` with an executor whose jobs workers run. Their run directories come here. @throws as withWorkers */
 export function withQueueExecutor<T>(

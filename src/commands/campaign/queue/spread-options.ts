@@ -1,19 +1,6 @@
 import { UsageError } from '../../../core/errors.js';
 import { dataFilesOf, type DataKeys } from '../../../scenario/file/data.js';
-
-/** What runs the rounds; without any of them this process does. */
-export interface SpreadOptions {
-  /** Workers to start on this machine. */
-  workers?: number | undefined;
-  /** Start a worker on every node of the Swarm that the engine manages. */
-  swarm?: boolean | undefined;
-  /** The URL of the PostgreSQL where workers take rounds from; without one, a server of our own. */
-  queue?: string | undefined;
-  /** Whole run directories of all rounds. */
-  keepAll?: boolean | undefined;
-  /** Passed to the workers that this command starts, and to no other. */
-  allowCommands?: boolean | undefined;
-}
+import type { SpreadOptions } from '../../request/parts.js';
 
 export function isSpread({ workers, swarm = false, queue }: SpreadOptions): boolean {
   return workers !== undefined || queue !== undefined || swarm;

@@ -12,8 +12,8 @@ import { RoundQueue } from './round-queue.js';
 import { formatCount } from '../../../verdict/report/format.js';
 import { provideImages, type ImageNeeds } from '../../../infra/setup/stack-images.js';
 import { sweep } from '../../../run/stack/prepare-engine.js';
-import type { SpreadOptions } from './spread-options.js';
 import { startInSwarm } from './spread-swarm.js';
+import type { SpreadOptions } from '../../request/parts.js';
 
 export interface SpreadContext {
   /** The images of all rounds. */

@@ -1,0 +1,81 @@
+import type { RestOptions } from '../../cluster/components/patroni/rest.js';
+import type { Running } from '../../cluster/components/known-bugs/bug.js';
+import type { LocalOptions } from '../../run/jobs/local.js';
+import type { Choices } from '../../scenario/file/to-run.js';
+import type { TargetOptions } from '../../targets/shared/target.js';
+
+/** The options that commands share, by the part of a request that they belong to. It loads nothing, so `--help` is quick. */
+
+/** Where a configuration is read, beside hosts and pods. */
+export interface SourceOptions extends RestOptions {
+  /** Its scope, where the hosts have several clusters. */
+  cluster?: string | undefined;
+  url?: string | undefined;
+  patroni?: readonly string[] | undefined;
+  showConfig?: string | undefined;
+  envFile?: readonly string[] | undefined;
+  /** One path in the requests of older audits. */
+  haproxy?: string | readonly string[] | undefined;
+  pgbouncer?: string | undefined;
+  running?: Running | undefined;
+}
+
+/** The options of a target that say where it is. A command that only reads takes them as its source. */
+export type PlaceOptions = Pick<TargetOptions, 'ssh' | 'sshConfig' | 'kube' | 'context' | 'kubeconfig'>;
+
+/** What a command chooses in the place of a scenario's `stack`. */
+export type StackOptions = Omit<Choices, 'userStack' | 'patroniUpgrade' | 'postgresqlUpgrade' | 'minorUpgrade'>;
+
+/** What runs the jobs; without any of the first three this process does. */
+export interface SpreadOptions {
+  /** Workers to start on this machine. */
+  workers?: number | undefined;
+  /** Start a worker on every node of the Swarm that the engine manages. */
+  swarm?: boolean | undefined;
+  /** The URL of the PostgreSQL where workers take rounds from; without one, a server of our own. */
+  queue?: string | undefined;
+  /** Whole run directories of all rounds. */
+  keepAll?: boolean | undefined;
+  /** Passed to the workers that this command starts, and to no other. */
+  allowCommands?: boolean | undefined;
+}
+
+export type Execution = SpreadOptions & LocalOptions;
+
+/** `stored`: `--resume` takes it from the directory. `again`: it is never stored, and may be given with `--resume`. */
+export type Part<Options> = Record<keyof Options, 'stored' | 'again'>;
+
+function all<Name extends string, Kind extends string>(kind: Kind, ...names: Name[]): Record<Name, Kind> {
+  return Object.fromEntries(names.map((name) => [name, kind])) as Record<Name, Kind>;
+}
+
+/** The compiler asks for each option here, so none can be lost on its way to a run or to a resumed one. */
+export const SOURCE: Part<SourceOptions> = {
+  ...all('stored', 'url', 'patroni', 'showConfig', 'envFile', 'haproxy', 'pgbouncer', 'cluster', 'running'),
+  ...all('stored', 'cacert', 'cert', 'key', 'insecure'),
+};
+
+export const PLACE: Part<PlaceOptions> = all('stored', 'ssh', 'sshConfig', 'kube', 'context', 'kubeconfig');
+
+export const TARGET: Part<TargetOptions> = {
+  ...PLACE,
+  ...all('stored', 'compose', 'map', 'toolsImage', 'allowFaults'),
+  // A login or a power command may hold a password, and a cluster's name is consent for one command only.
+  ...all('again', 'dsn', 'powerOff', 'powerOn', 'allowFaultsOn', 'allowCommands', 'dryRun'),
+};
+
+export const STACK: Part<StackOptions> = {
+  ...all('stored', 'stack', 'profile', 'routes', 'replication', 'clients', 'suite', 'versions', 'patroniSource'),
+  ...all('stored', 'data', 'background', 'backgroundClients', 'backgroundScript', 'walToReplay', 'extension', 'locale'),
+};
+
+export const SPREAD: Part<SpreadOptions> = all('again', 'workers', 'swarm', 'queue', 'keepAll', 'allowCommands');
+
+export const EXECUTION: Part<Execution> = { ...SPREAD, ...all('again', 'keep', 'reuseStacks', 'bail') };
+
+/** The options of one part that are given; with `only`, those of that kind. */
+export function partOf<Options>(part: Part<Options>, options: NoInfer<Options>, only?: 'stored'): Options {
+  const names = Object.keys(part) as (keyof Options)[];
+  const given = names.filter((name) => options[name] !== undefined && (only === undefined || part[name] === only));
+  return Object.fromEntries(given.map((name) => [name, options[name]])) as Options;
+}

@@ -1,0 +1,29 @@
+import { expect, it } from 'vitest';
+import { parseRequest } from './request.js';
+
+it.each([
+  { ssh: ['db1', 'db2'], sshConfig: 'config' },
+  { kube: 'staging/orders', context: 'lab' },
+])('a command that only reads gets %j as its source, whatever consent it has', (place) => {
+  const options = { ...place, allowFaults: true, allowFaultsOn: ['staging', 'orders'] };
+  expect(parseRequest(options, 'read')).toMatchObject({ source: place, target: undefined });
+  const { source, target } = parseRequest(options, 'break');
+  expect(source).toEqual({});
+  expect(target?.options).toContain('--allow-faults staging,orders');
+});
+
+it('sorts each option into its part', () => {
+  const { source, stack, execution } = parseRequest({ patroni: ['a.yml'], suite: 'forky', data: '1GB', workers: 2 });
+  expect([source, stack, execution]).toEqual([{ patroni: ['a.yml'] }, { suite: 'forky', data: '1GB' }, { workers: 2 }]);
+});
+
+it('stores no login, no power command and no name that gives consent, and repeats no password', () => {
+  const { stored, target } = parseRequest({
+    ...{ ssh: ['db1'], map: ['write=db1:6432'], url: 'https://admin:hunter2@db1:8008/', workers: 2 },
+    ...{ dsn: 'postgresql://dba:hunter2@/shop', allowFaultsOn: ['staging'] },
+    ...{ powerOff: 'off -P hunter2 {host}', powerOn: 'on -P hunter2 {host}' },
+  });
+  expect(stored).toEqual({ ssh: ['db1'], map: ['write=db1:6432'], url: 'https://db1:8008' });
+  expect(target?.options).toMatch(/^--ssh db1 --map .* --dsn .*dba.* --allow-faults staging --power-off "\$POWER_OFF"/);
+  expect(target?.options).not.toContain('hunter2');
+});

@@ -1,0 +1,32 @@
+import { nameTarget } from '../../targets/name-target.js';
+import type { NamedTarget, TargetOptions } from '../../targets/shared/target.js';
+import type { Execution, PlaceOptions, SourceOptions, StackOptions } from './parts.js';
+import { EXECUTION, partOf, PLACE, SOURCE, STACK, TARGET } from './parts.js';
+
+/** The options of a command line, or those that a directory has stored. */
+export type RequestOptions = SourceOptions & TargetOptions & StackOptions & Execution;
+
+/** What a command is asked to do. Its options are parsed into this once. */
+export interface Request {
+  /** What is only read. */
+  source: SourceOptions & PlaceOptions;
+  /** The user's cluster, which the runs break; undefined where they get stacks of our own. */
+  target: NamedTarget | undefined;
+  stack: StackOptions;
+  execution: Execution;
+  /** What `--resume` needs of it. It has no login. */
+  stored: RequestOptions;
+}
+
+/**
+ * `use` says what the command does with hosts and pods. Those that it reads never become its target.
+ * @throws UsageError as nameTarget
+ */
+export function parseRequest(options: RequestOptions, use: 'read' | 'break' = 'break'): Request {
+  const target = nameTarget(partOf(TARGET, options), use);
+  const source = { ...partOf(SOURCE, options), ...(!target && partOf(PLACE, options)) };
+  const stack = partOf(STACK, options);
+  const url = source.url !== undefined && URL.canParse(source.url) ? new URL(source.url).origin : undefined;
+  const stored = { ...source, url, ...stack, ...(target && partOf(TARGET, options, 'stored')) };
+  return { source, target, stack, execution: partOf(EXECUTION, options), stored };
+}
