@@ -17,6 +17,7 @@ export const SHAPES = {
     hosts: HOSTS,
     hasVirtualIp: true,
   },
+  containers: { runBy: () => 'Docker on each host', hosts: HOSTS },
 } as const satisfies Record<string, Shape>;
 
 export type ShapeName = keyof typeof SHAPES;
