@@ -58,6 +58,11 @@ const podSchema = z.strictObject({
     .describe('How long its liveness probe may fail, and whether it fails while PostgreSQL does not serve.'),
 });
 
+const archiveUse = z.strictObject({
+  members: z.array(program).describe('The nodes without which the command fails.'),
+  isFatal: z.boolean().optional().describe('It then exits with a code above 125, which stops PostgreSQL.'),
+});
+
 const node = z.strictObject({
   cluster: z.int().min(1).optional().describe('Nodes with the same scope and namespace have the same number; 1.'),
   name: program.optional().describe('The earlier node whose name it has too.'),
@@ -69,6 +74,7 @@ const node = z.strictObject({
       allowlist: hosts.optional(),
       allowsMembers: z.boolean().optional(),
       login: login.optional(),
+      verifyClient: z.enum(['optional', 'required']).optional().describe('For the rules: the twin asks for none.'),
     })
     .optional(),
   postgres: z
@@ -96,6 +102,10 @@ const node = z.strictObject({
         .describe("denied: Patroni's user cannot open it. no-driver: it is missing, and so is softdog."),
     })
     .optional(),
+  archive: z
+    .strictObject({ push: archiveUse.optional(), restore: archiveUse.optional() })
+    .optional()
+    .describe("For the rules: the twin's archive lies on no member."),
   unit: unitSchema.optional().describe("The twin's supervisor behaves as this systemd unit does."),
   pod: podSchema.optional().describe('For the rules: the twin has no pods.'),
 });
@@ -114,6 +124,11 @@ export const layoutSchema = z
       .describe("Without checksums, initdb's own default holds."),
     paused: z.boolean().optional(),
     isStandbyCluster: z.boolean().optional().describe('For the rules: the twin is a primary cluster all the same.'),
+    logicalSlots: z
+      .array(z.strictObject({ name: z.string(), isValid: z.boolean() }))
+      .optional()
+      .describe('The logical entries of `slots`, and whether Patroni takes each. A drill has one in their place.'),
+    hasSlotExtension: z.boolean().optional().describe('For the rules: pg_failover_slots copies logical slots.'),
     poolerHosts: z.array(host).optional().describe('The nodes that a central PgBouncer names, in place of a proxy.'),
   })
   .describe('Hosts, addresses and logins of your cluster, as stand-ins: `patroni-chaos import` writes it.');
@@ -121,6 +136,7 @@ export const layoutSchema = z
 export type Layout = z.infer<typeof layoutSchema>;
 export type NodeLayout = z.infer<typeof node>;
 export type PodLayout = z.infer<typeof podSchema>;
+export type ArchiveUse = z.infer<typeof archiveUse>;
 export type Unit = z.infer<typeof unitSchema>;
 export type HbaRule = z.infer<typeof hbaRule>;
 export type Login = z.infer<typeof login>;

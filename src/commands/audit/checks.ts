@@ -11,6 +11,7 @@ export const INVARIANTS = [
   'duplicated-writes',
   'two-holders',
   'archive',
+  'subscriber',
   'convergence',
 ];
 

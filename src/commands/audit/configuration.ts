@@ -19,6 +19,7 @@ import { dcsInForce, programsInForce } from '../../run/config/effective.js';
 import { patroniInForce } from '../../run/config/in-force.js';
 import { resolveStack, type ResolvedStack } from '../../cluster/topology/resolve-stack.js';
 import { loadTopology } from '../../cluster/topology/topology.js';
+import { consumerSlotOf } from './consumer-stack.js';
 import { LOAD } from './drills.js';
 import { parseProxy, withEdits } from './edit-stack.js';
 import { labelOf, type Input, type Stack } from './input.js';
@@ -114,6 +115,7 @@ export async function configurationOf(input: Input): Promise<Configuration> {
     dcsLeaderMs: Number.isFinite(failoverMs) ? failoverMs - boundOf(undefined) : 0,
     knowsUnits: nodes.some((name) => stack.layout?.nodes[name]?.unit),
     isStandbyCluster: stack.layout?.isStandbyCluster,
+    consumerSlot: consumerSlotOf(input),
     ...writtenIn(stack, nodes, config.patroni.ttlMs),
   };
 }

@@ -8,6 +8,7 @@ import type { ScenarioInput } from '../../scenario/file/schema.js';
 import { pinSource } from '../../scenario/file/to-run.js';
 import { resolveStack } from '../../cluster/topology/resolve-stack.js';
 import { downtimeMs, sparesPostgres, usesWatchdog } from '../../cluster/topology/twin/unit.js';
+import { withConsumer } from './consumer-stack.js';
 import { holdMs, LOAD, type Drill } from './drills.js';
 import type { Stack } from './input.js';
 
@@ -61,7 +62,9 @@ export async function prepareDrill(
   const chosen = { ...splitDataChoices(additions)[0], clients };
   const { scenario } = await scenarioFrom(input, {
     ...chosen,
-    userStack: stack.project ? stack : { ...stack, isolated: true },
+    userStack: stack.project
+      ? stack
+      : { ...(drill.consumer ? withConsumer(stack, drill.consumer) : stack), isolated: true },
   });
   await pinSource(scenario);
   return { scenario, loopShare, ...(await resolveStack(scenario.stack)) };
@@ -112,6 +115,8 @@ function expectationsOf(drill: Drill, standard: Standard, withData: boolean): Sc
     writeOutage: isOutageChecked(drill, standard) ? `<= ${Math.ceil(outageLimitMs(standard))}ms` : 'any',
     lostWrites: objectives.rpoMs === 0 || promises.keepsWrites ? 0 : { sync: '>= 0', async: 'bounded' },
     readsOnPrimary: '>= 0',
+    // A consumer can get a row that the cluster then loses, whatever keeps its slot.
+    ...(drill.consumer && { subscriber: { ahead: '>= 0' } }),
     // `any` gives a node up after a minute, and a recovery with data can take longer.
     ...(kind === 'failover' && {
       rejoin: withData && promises.rejoins !== false && isSurvived ? { within: '10min' } : 'any',

@@ -1,5 +1,5 @@
 import { USUAL_PORTS } from '../../cluster/components/usual-ports.js';
-import type { Configuration, Promises } from '../../verdict/rules/promises.js';
+import type { Configuration, ConsumerSlot, Promises } from '../../verdict/rules/promises.js';
 import { LAG_LIMIT_MB } from '../../verdict/rules/kinds/no-lag-limit.js';
 import type { DrillName, Objectives } from '../../verdict/rules/rule.js';
 import type { ScenarioInput } from '../../scenario/file/schema.js';
@@ -22,6 +22,8 @@ export interface Drill {
   loopShare?: number;
   /** Why no setting helps, where none does. */
   noRemedy?: string;
+  /** The twin gets a logical subscriber with such a slot. */
+  consumer?: ConsumerSlot;
 }
 
 const HEAL = { heal: 'all' } as const;
@@ -46,6 +48,7 @@ export function drillsFor(configuration: Configuration, promises: Promises, obje
   const all = [
     ...everyNodeLeads(configuration),
     ...(hasReplica ? failovers(configuration, promises, objectives) : [hostDies(promises)]),
+    ...(hasReplica ? consumerFollows(configuration, promises) : []),
     ...(hasReplica && configuration.knowsUnits ? [patroniKilled(configuration, promises)] : []),
     ...(hasReplica ? [switchover(promises), standbyLost(hold, promises)] : []),
     ...lastingFaults(hold, configuration, promises),
@@ -132,6 +135,14 @@ function failovers({ patroni }: Configuration, promises: Promises, objectives: O
     },
     usual,
   ];
+}
+
+/** After a fix, Patroni needs a loop on the leader and one on each replica to copy the slot, and restarts the replicas. */
+function consumerFollows({ consumerSlot, patroni }: Configuration, promises: Promises): Drill[] {
+  if (!consumerSlot) return [];
+  const steps: Steps = [{ wait: seconds(2 * patroni.loopWaitMs + 5000) }, KILL_LEADER, HEAL];
+  const title = "The leader's host dies under a logical consumer";
+  return [{ ...hostDies(promises), name: 'consumer-follows', title, steps, consumer: consumerSlot }];
 }
 
 /** The unit decides whether a failover follows. The heal starts Patroni, as an administrator would. */

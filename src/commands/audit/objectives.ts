@@ -29,7 +29,7 @@ const OBJECTIVES: readonly Objective[] = [
   {
     name: 'integrity',
     harms: ['no-cluster', 'no-lead', 'stuck', 'failed-check'],
-    needs: named('every-node-leads', 'diverged-leader-returns'),
+    needs: named('every-node-leads', 'diverged-leader-returns', 'consumer-follows'),
   },
 ];
 

@@ -36,7 +36,9 @@ export function unformed({ primaries, problems }: NoCluster): Measure[] {
 
 function invariants(result: RunResult, always: readonly string[]): Measure {
   const failed = result.checks.find(({ name, verdict }) => verdict === 'fail' && always.includes(name));
-  if (!failed) return occurred('failed-check', false, 'passes', 'no check failed');
+  const copy = result.consumers?.find(({ missed }) => missed === 0);
+  const passed = `no check failed${copy ? `, and the consumer missed none of ${copy.rows} rows` : ''}`;
+  if (!failed) return occurred('failed-check', false, 'passes', passed);
   const text = (failed.reason ?? failed.measured).replace(/\.$/, '');
   return { ...occurred('failed-check', true, 'fails', text), misses: 'integrity', check: failed.name };
 }

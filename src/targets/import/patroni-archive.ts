@@ -43,7 +43,7 @@ function useOfNode(dynamic: Mapping, own: Mapping): ImportedArchive | undefined 
   return { restoreWal, createReplicas: isTool || !method.includes('basebackup') };
 }
 
-function doesSomething(command: unknown): boolean {
+export function doesSomething(command: unknown): boolean {
   return !DOES_NOTHING.test(scalarText(command).trim());
 }
 

@@ -27,7 +27,7 @@ const LEAST = {
   synchronous_node_count: 1,
 };
 /** Patroni takes the first of these that has any slots. */
-const SLOT_KEYS = ['permanent_replication_slots', 'permanent_slots', 'slots'];
+export const SLOT_KEYS = ['permanent_replication_slots', 'permanent_slots', 'slots'];
 
 /**
  * The twin's dynamic configuration, without `postgresql`. Every setting that a profile or the stack's template has is

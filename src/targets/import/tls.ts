@@ -50,7 +50,9 @@ export function takeTls(
   if (!has.rest || twinHaproxy === undefined) return { tls };
   if (!check && (rest?.tls !== undefined || nodes.every(hasRestTls)))
     return { tls, haproxy: withPlainChecks(twinHaproxy) };
-  if (check && nodes.length > 0 && !nodes.some(hasRestTls) && rest?.tls === undefined)
+  // Where a file has the rest of the section, a rule warns of it.
+  const listens = nodes.some(({ values }) => valueAt(values, ['restapi', 'listen']) !== undefined);
+  if (check && nodes.length > 0 && !listens && !nodes.some(hasRestTls) && rest?.tls === undefined)
     findings.assume('restapi.certfile', "the environment sets it, since HAProxy's checks use TLS");
   if (!check) findings.assume("HAProxy's checks have no check-ssl", 'they use TLS, since the REST API demands it');
   return { tls, haproxy: withTlsChecks(twinHaproxy, check?.verifies ? VERIFIED : UNVERIFIED) };

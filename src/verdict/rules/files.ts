@@ -55,6 +55,10 @@ export function parameterOf({ stack }: Files, { name }: FileNode, parameter: str
   return stack.local?.[name]?.parameters?.[parameter] ?? stack.postgresql?.[parameter];
 }
 
+export function usesSlots({ stack }: Pick<Files, 'stack'>): boolean {
+  return valueAt(stack.patroni, ['postgresql', 'use_slots']) !== false;
+}
+
 /** A key of the user's section `postgresql`, also one that the twin does not take. */
 export function writtenFor({ dynamic }: Files, { written }: FileNode, ...path: string[]): unknown {
   return valueAt(written, ['postgresql', ...path]) ?? valueAt(dynamic, ['postgresql', ...path]);

@@ -4,6 +4,16 @@ import { isSince } from '../../cluster/components/patroni/versions.js';
 import type { EffectiveConfig } from '../../history/events.js';
 import type { Software } from '../../cluster/components/known-bugs/bug.js';
 
+/** The slot of a twin's subscriber, which stands for the user's least protected logical slot. */
+export interface ConsumerSlot {
+  /** What is meant to copy it to the replicas, as in the setting `subscriberSlot`. */
+  kind: 'permanent' | 'failover' | 'unprotected';
+  /** Patroni leaves it alone. */
+  isIgnored: boolean;
+  /** Patroni creates it. Otherwise the subscriber does. */
+  isCreated: boolean;
+}
+
 export interface ConfiguredNode {
   name: string;
   /** Its name in messages: the user's, where the node stands for one of theirs. */
@@ -33,6 +43,8 @@ export interface Configuration {
   knowsUnits?: boolean | undefined;
   /** It follows another cluster, and takes no writes. */
   isStandbyCluster?: boolean | undefined;
+  /** Only of a twin, which can be given a consumer. */
+  consumerSlot?: ConsumerSlot | undefined;
   dcsMembers?: number | undefined;
   /** The longest that the DCS takes to elect a new leader of its own. */
   dcsElectionMs?: number | undefined;

@@ -5,7 +5,9 @@ import {
   type ParsedFile,
   type ProxySetting,
 } from '../../cluster/components/haproxy/edit-file.js';
+import { NO_HTTP_CHECK } from '../../cluster/components/haproxy/health-check.js';
 import { serversOf, type Server } from '../../cluster/components/haproxy/servers.js';
+import { checkTlsOf } from '../../cluster/components/haproxy/tls-checks.js';
 import type { Setting } from './edit.js';
 
 interface ServerLine extends Server {
@@ -17,6 +19,8 @@ interface ServerLine extends Server {
 export interface ProxyServer extends ServerLine {
   /** Where its check goes, also through `track`; undefined: it has none. */
   check: { host: string; port: string } | undefined;
+  /** In the user's file, since the twin has certificates of its own; undefined: it is not there, or not over HTTP. */
+  checkTls: 'none' | 'anonymous' | 'certificate' | undefined;
   isDisabled: boolean;
   /** The same server in the user's file. */
   written: ServerLine | undefined;
@@ -61,6 +65,7 @@ export function portsOf(file: ParsedFile, origin: ProxyOrigin | undefined, restP
       return {
         ...server,
         check: checkOf(serversOf(checked, file.sections).find(({ name }) => name === tracked) ?? server),
+        checkTls: origin && writtenCheckTls(origin, use, server.name),
         isDisabled: isOn(server, 'disabled', 'enabled') || after(server.options, 'weight') === '0',
         written: written[index],
         setting: { of: 'layout', path: `haproxy:${(origin?.original[use].servers[index] ?? server).line}` },
@@ -83,6 +88,21 @@ function writtenServers({ written, original, lines }: ProxyOrigin, use: ProxyPor
   const servers = linesOf(written, use);
   const expected = new Set(original[use].servers.map(({ line }) => lines[line - 1]));
   return servers.map(({ line }) => line).join() === [...expected].join() ? servers : [];
+}
+
+function writtenCheckTls(
+  { written, original, lines }: ProxyOrigin,
+  use: ProxyPort['use'],
+  name: string,
+): ProxyServer['checkTls'] {
+  const { servers, checked, check } = written[use];
+  const line = lines[(original[use].servers.find((one) => one.name === name)?.line ?? 0) - 1];
+  const own = servers.find((one) => one.line === line);
+  if (!own || check === NO_HTTP_CHECK) return undefined;
+  const tracked = after(own.options, 'track')?.split('/').at(-1);
+  const server = serversOf(checked, written.sections).find((one) => one.name === tracked) ?? own;
+  if (!checkTlsOf(checked, written.sections, server)) return 'none';
+  return server.options.includes('crt') ? 'certificate' : 'anonymous';
 }
 
 function linesOf(file: ParsedFile, use: ProxyPort['use']): ServerLine[] {

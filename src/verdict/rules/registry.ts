@@ -1,5 +1,6 @@
 import { promisesOf } from './promises.js';
 import { notListening, wrongAddress } from './kinds/addresses.js';
+import { archiveOnMember } from './kinds/archive-on-member.js';
 import { asynchronous, notStrict, syncCount } from './kinds/asynchronous.js';
 import { brokenWatchdog } from './kinds/broken-watchdog.js';
 import { delayedCandidate, failoverLag } from './kinds/candidates.js';
@@ -13,6 +14,7 @@ import { bootstrapDiffers, ignoredSettings } from './kinds/ignored-settings.js';
 import { WAL_RULES } from './kinds/kept-wal.js';
 import { failsafeRefused, loginsDiffer, restLoginsDiffer } from './kinds/logins.js';
 import { knownBugs } from './kinds/known-bugs.js';
+import { lostSlots } from './kinds/lost-slots.js';
 import { misreadValues } from './kinds/misread-values.js';
 import { noFailsafe } from './kinds/no-failsafe.js';
 import { noLagLimit } from './kinds/no-lag-limit.js';
@@ -22,10 +24,12 @@ import { noSuccessor } from './kinds/no-successor.js';
 import { earlyWatchdog, lateWatchdog, noWatchdog } from './kinds/no-watchdog.js';
 import { nodesOnOneHost } from './kinds/nodes-on-one-host.js';
 import { paused } from './kinds/paused.js';
-import { checkWithoutTls, proxyMaxconn, proxyMode, shortProxyTimeouts } from './kinds/proxy-options.js';
+import { proxyMaxconn, proxyMode, shortProxyTimeouts } from './kinds/proxy-options.js';
 import { wrongServers } from './kinds/proxy-servers.js';
 import { recentFailsafe } from './kinds/recent-failsafe.js';
 import { replayBacklog } from './kinds/replay-backlog.js';
+import { REPLICATEFROM_RULES } from './kinds/replicatefrom.js';
+import { REST_CALLER_RULES } from './kinds/rest-callers.js';
 import { shortRetryTimeout } from './kinds/short-retry-timeout.js';
 import { slowCrashRecovery } from './kinds/slow-crash-recovery.js';
 import { slowFailover } from './kinds/slow-failover.js';
@@ -51,6 +55,8 @@ const RULES: readonly Rule[] = [
   ...HBA_RULES,
   recentFailsafe,
   noSuccessor,
+  ...REPLICATEFROM_RULES,
+  archiveOnMember,
   nodesOnOneHost,
   ...POD_RULES,
   delayedCandidate,
@@ -63,7 +69,7 @@ const RULES: readonly Rule[] = [
   noFullPageWrites,
   noFsync,
   proxyMode,
-  checkWithoutTls,
+  ...REST_CALLER_RULES,
   writesToReplicas,
   wrongServers('write'),
   poolerFixedNode,
@@ -93,6 +99,7 @@ const RULES: readonly Rule[] = [
   syncCount,
   ignoredSettings,
   bootstrapDiffers,
+  lostSlots,
   ...WAL_RULES,
   clockOffset,
   knownBugs,

@@ -65,6 +65,7 @@ export const DRILL_NAMES = [
   'disk-stalls',
   'diverged-leader-returns',
   'replica-lags',
+  'consumer-follows',
   'short-cut',
   'short-dcs-stall',
 ] as const;
@@ -143,6 +144,7 @@ export const FAILOVER_DRILLS: readonly DrillName[] = [
   'silent-cut',
   'patroni-frozen',
   'host-dies-with-dcs-member',
+  'consumer-follows',
 ];
 
 /** The symptoms of a mistake that is there whatever a drill does. */

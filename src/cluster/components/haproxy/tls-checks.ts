@@ -8,9 +8,12 @@ export const VERIFIED = `verify required ca-file ${AUTHORITY_FILE}`;
 export const UNVERIFIED = 'verify none';
 
 /** Whether the HTTP checks of a section use TLS, and verify the certificate (configuration manual, 5.2). */
-export function checkTlsOf(section: ConfigSection, all: readonly ConfigSection[]): { verifies: boolean } | undefined {
+export function checkTlsOf(
+  section: ConfigSection,
+  all: readonly ConfigSection[],
+  server: Server | undefined = serversOf(section, all)[0],
+): { verifies: boolean } | undefined {
   const scope = scopeOf(section, all);
-  const [server] = serversOf(section, all);
   if (!server || checkIn(scope) === undefined) return undefined;
   const connect = valuesOf(scope, 'http-check', 'connect').at(-1) ?? ['default'];
   if (!connect.includes('ssl') && !(connect.includes('default') && checksWithTls(server))) return undefined;

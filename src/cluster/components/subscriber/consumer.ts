@@ -2,7 +2,9 @@ import { queryOnce } from '../../../core/postgres.js';
 import type { Seen } from '../../../core/wait.js';
 import { patroniNodes, type StackNode } from '../cluster.js';
 import type { ConsumedCluster, Consumer } from '../consumer.js';
-import { rawPatroniConfig } from '../patroni/client.js';
+import { patroniStatus, rawPatroniConfig } from '../patroni/client.js';
+import { valueAt } from '../patroni/node-config.js';
+import { readTags } from '../patroni/tags.js';
 import { superuserLogin, IS_CONNECTED } from './client.js';
 import { subscriberModel } from './model.js';
 import { observeSubscriber } from './observer.js';
@@ -27,26 +29,40 @@ interface Subscription {
 /** A slot that is being copied is temporary until it can be relied on. */
 const SLOT = 'SELECT FROM pg_replication_slots WHERE slot_name = $1 AND NOT temporary';
 
+const SYNCS_SLOTS = `SELECT WHERE current_setting('sync_replication_slots')::boolean
+  AND current_setting('hot_standby_feedback')::boolean AND current_setting('primary_slot_name') <> ''`;
+
 const TABLES = 'TRUNCATE patroni_chaos.ledger, patroni_chaos.direct';
 
 async function subscriptionOf(node: StackNode, cluster: ConsumedCluster): Promise<Subscription | undefined> {
   return (await queryOnce<Subscription & Record<string, unknown>>(superuserLogin(node, cluster), SUBSCRIPTION))[0];
 }
 
-/** Whether Patroni keeps a slot of that name on every node (permanent slots, docs/dynamic_configuration.rst). */
-async function isPermanent(slot: string, members: readonly StackNode[]): Promise<boolean> {
-  const [member] = members;
-  if (!member) return false;
-  const { slots } = (await rawPatroniConfig(member)) as { slots?: Record<string, unknown> | null };
-  return slots?.[slot] !== undefined;
+/** Whether Patroni keeps a slot of that name on a member (permanent slots, docs/dynamic_configuration.rst). */
+async function isPermanentOn(member: StackNode, slot: string): Promise<boolean> {
+  const [config, { tags }] = await Promise.all([rawPatroniConfig(member), patroniStatus(member)]);
+  const { nofailover, nostream } = readTags(tags);
+  const usesSlots = valueAt(config, ['postgresql', 'use_slots']) !== false;
+  return usesSlots && valueAt(config, ['slots', slot]) !== undefined && !nofailover && !nostream;
 }
 
-/** Where a slot that has to survive a failover is missing; an unprotected one is on the leader only. */
-async function membersWithoutSlot({ slot, failover }: Subscription, cluster: ConsumedCluster): Promise<string[]> {
+/** Whether a member is set up to get a copy of the slot, and has none yet. */
+async function awaitsSlot(
+  member: StackNode,
+  { slot, failover }: Subscription,
+  cluster: ConsumedCluster,
+): Promise<boolean> {
+  const login = superuserLogin(member, cluster);
+  const getsCopy = failover
+    ? (await queryOnce(login, SYNCS_SLOTS)).length > 0 && !readTags((await patroniStatus(member)).tags).replicatefrom
+    : await isPermanentOn(member, slot);
+  return getsCopy && (await queryOnce(login, SLOT, [slot])).length === 0;
+}
+
+async function membersWithoutSlot(subscription: Subscription, cluster: ConsumedCluster): Promise<string[]> {
   const members = patroniNodes(cluster);
-  if (!failover && !(await isPermanent(slot, members))) return [];
-  const found = await Promise.all(members.map((member) => queryOnce(superuserLogin(member, cluster), SLOT, [slot])));
-  return members.filter((_, index) => found[index]?.length === 0).map(({ name }) => name);
+  const waits = await Promise.all(members.map((member) => awaitsSlot(member, subscription, cluster)));
+  return members.filter((_, index) => waits[index]).map(({ name }) => name);
 }
 
 async function ready(node: StackNode, cluster: ConsumedCluster): Promise<Seen<string>> {

@@ -5,6 +5,7 @@ import { tls } from './tls.js';
 import { background, data, walToReplay } from './data.js';
 import { extensions, locales } from './extensions.js';
 import { archive } from './archive.js';
+import { subscriber } from './subscriber.js';
 import { watchdog } from './watchdog.js';
 import { disks } from './disks.js';
 import { dynamicDefaults } from './dynamic-defaults.js';
@@ -12,6 +13,7 @@ import { etcdQuotaMegabytes } from './etcd-quota.js';
 
 /** By their key below `stack:`, in the order in which they are applied. */
 const ADD_ONS = {
+  subscriber,
   watchdog,
   archive,
   data,

@@ -14,7 +14,10 @@ const BEARINGS: readonly (readonly [setting: RegExp, drills: readonly DrillName[
   [/^unit /, ['patroni-killed']],
   [/^primary_start_timeout$/, ['postgresql-crashes']],
   [/^maximum_lag_on_failover$/, [...OF_LEADER, 'every-node-leads']],
-  [/^hba$|use_pg_rewind|wal_log_hints|full_page_writes|unix_socket_directories|use_slots/, OF_REJOIN],
+  [/^hba$|use_pg_rewind|wal_log_hints|full_page_writes|unix_socket_directories/, OF_REJOIN],
+  [/use_slots/, [...OF_REJOIN, 'consumer-follows']],
+  [/sync_replication_slots|hot_standby_feedback/, ['consumer-follows']],
+  [/^restapi\.verify_client$/, ['switchover']],
   [/^proxy read /, ['replica-lags', 'every-node-leads']],
   [/^proxy write (fast|down)inter$/, ['host-dies', 'switchover', 'patroni-killed', 'short-cut', 'dcs-lost']],
   [

@@ -9,6 +9,7 @@ import { hasAccount, pathOfAccount, ROLES } from './accounts.js';
 import { decidedText, isWildcard, LOOPBACK } from './addresses.js';
 import { parameterIn, sectionWith, type NodeContext } from './context.js';
 import { hostsCovered, mirrored } from './coverage.js';
+import { takeArchive, takeVerifyClient } from './dependencies.js';
 import { takeHba } from './hba.js';
 import { SECTION_OF, type ServiceName } from './machines.js';
 
@@ -19,11 +20,13 @@ type Postgres = NonNullable<NodeLayout['postgres']>;
 export function takeNode(context: NodeContext): NodeLayout {
   const { file, machine, locate } = context;
   const postgres = { ...addressesOf(context, 'postgres'), ...takeHba(context), ...socketsOf(context) };
-  if (!file) return { postgres };
+  const archive = takeArchive(context);
+  if (!file) return { postgres, archive };
   if ('watchdog' in file.values || machine.onHost) locate('watchdog', file.place('watchdog', 'mode'));
   return {
     postgres: { ...postgres, accounts: accountsOf(file, context) },
-    rest: { ...addressesOf(context, 'rest'), ...accessOf(file, context) },
+    rest: { ...addressesOf(context, 'rest'), ...accessOf(file, context), ...takeVerifyClient(context) },
+    archive,
     watchdog: { ...readWatchdog(file), device: machine.onHost?.watchdog?.device },
     unit: takeUnit(context),
     pod: machine.onHost?.pod,

@@ -9,6 +9,7 @@ import { Accounts } from './accounts.js';
 import { decidedText, type Endpoint } from './addresses.js';
 import { initdbOptions, type NodeContext } from './context.js';
 import { takeDcsMembers } from './dcs-members.js';
+import { takeLogicalSlots } from './dependencies.js';
 import type { Network } from './network.js';
 import { takeNode } from './node.js';
 
@@ -33,11 +34,13 @@ export function takeLayout(
   const bootstrap = files.map((file) => file.section('bootstrap')).find(({ keys }) => keys.length > 0);
   const shared = { dynamic, bootstrap, network, findings, accounts: new Accounts(files, standIns, findings) };
   const dcs = takeDcsMembers(network, env, findings, dcsMembers);
-  const nodes = machines.map((machine): [string, NodeLayout] => {
-    const { node, addresses } = machine;
+  const contexts = machines.map((machine): NodeContext => {
     const owner = [machine, ...machines].find(({ file }) => file) ?? machine;
-    const locate = (setting: string, place: Place): void => standIns.locate(`nodes.${node}.${setting}`, place);
-    const context = { ...shared, machine, owner, file: owner.file, locate };
+    const locate = (setting: string, place: Place): void => standIns.locate(`nodes.${machine.node}.${setting}`, place);
+    return { ...shared, machine, owner, file: owner.file, locate };
+  });
+  const nodes = contexts.map((context): [string, NodeLayout] => {
+    const { node, addresses } = context.machine;
     if (addresses[0] !== undefined) standIns.names[node] = addresses[0];
     return [node, { ...identityOf(context, files), dcs: dcs.listed.get(node), ...takeNode(context) }];
   });
@@ -52,6 +55,7 @@ export function takeLayout(
     initdb: bootstrap && initdbOf(bootstrap),
     paused: pause || undefined,
     isStandbyCluster: standby ? true : undefined,
+    ...(contexts[0] && takeLogicalSlots(contexts[0])),
     poolerHosts,
   };
   // The copy has no undefined values, and no object twice, which YAML would write as an alias.

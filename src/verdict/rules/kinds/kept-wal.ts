@@ -1,8 +1,7 @@
-import { valueAt } from '../../../cluster/components/patroni/node-config.js';
 import { isTruthy, parseInteger, scalarText } from '../../../cluster/components/patroni/values.js';
 import { formatNodes } from '../describe.js';
 import { byHand, setDynamic, type Setting } from '../edit.js';
-import { fileRule, parameterOf, writtenFor, type FileNode, type Files } from '../files.js';
+import { fileRule, parameterOf, usesSlots, writtenFor, type FileNode, type Files } from '../files.js';
 import { inAnyDrill, type Rule } from '../rule.js';
 
 /** With this much, the user has chosen wal_keep_size in place of slots. */
@@ -11,10 +10,6 @@ const DEFAULT_WAL_MB = 128;
 
 function parameter(name: string): Setting {
   return { of: 'dynamic', path: ['postgresql', 'parameters', name] };
-}
-
-function usesSlots({ stack }: Files): boolean {
-  return valueAt(stack.patroni, ['postgresql', 'use_slots']) !== false;
 }
 
 /** The nodes whose parameters are all in the sources. */

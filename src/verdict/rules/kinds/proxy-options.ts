@@ -1,9 +1,8 @@
-import { valueAt } from '../../../cluster/components/patroni/node-config.js';
 import { formatBound } from '../../../core/units.js';
 import { formatList } from '../describe.js';
-import { byHand, setProxy } from '../edit.js';
+import { setProxy } from '../edit.js';
 import { fileRule, listenPortOf } from '../files.js';
-import { DEAD_END, type ProxyPort, type ProxyServer } from '../proxy-ports.js';
+import type { ProxyPort } from '../proxy-ports.js';
 import { inAnyDrill, LASTING_OUTAGE, type Rule } from '../rule.js';
 
 export const proxyMode: Rule = fileRule(({ ports }) => {
@@ -78,28 +77,6 @@ export const proxyMaxconn: Rule = fileRule(({ ports, stack, nodes, dynamic }) =>
       edits: wrong.map(({ use }) => setProxy(use, 'maxconn', String(most - SPARE_CONNECTIONS))),
       preconditions: [`Your pools together need no more than ${most - SPARE_CONNECTIONS} sessions on one node.`],
       cost: "Further sessions wait in HAProxy's queue until `timeout queue`.",
-    },
-  };
-});
-
-export const checkWithoutTls: Rule = fileRule(({ ports, nodes }) => {
-  const hasTls = nodes.some(({ written }) => valueAt(written, ['restapi', 'certfile']));
-  const isPlain = ({ options }: ProxyServer): boolean =>
-    options.find((one) => /check-ssl$/.test(one)) === 'no-check-ssl';
-  const port = ports.find(({ servers }) => servers.some(isPlain));
-  if (!hasTls || !port) return undefined;
-  return {
-    about: 'check-without-tls',
-    severity: port.use === 'write' ? 'no-failover' : 'outage',
-    text: `the REST API has TLS, and HAProxy's port for ${port.use}s checks it without: no such server comes up`,
-    cause: port.servers.find(isPlain)?.setting,
-    logged: DEAD_END[port.use],
-    symptoms: inAnyDrill('no-cluster', 'no-route'),
-    rulesOut: port.use === 'write' ? 'rto' : undefined,
-    fix: {
-      edits: [byHand('give the servers `check-ssl` and `ca-file`, and reload HAProxy')],
-      preconditions: ["HAProxy has the API's CA, and a certificate of its own where `verify_client` is required."],
-      cost: 'Each check takes a TLS handshake.',
     },
   };
 });

@@ -1,0 +1,136 @@
+import { parseBoolean } from '../../../cluster/components/patroni/values.js';
+import { isSince } from '../../../cluster/components/patroni/versions.js';
+import { formatList, formatNodes } from '../describe.js';
+import { byHand, setDynamic, type Edit } from '../edit.js';
+import { parameterOf, usesSlots, type Files } from '../files.js';
+import { hasLogicalWal, logicalSlotsOf, type LogicalSlot } from '../logical-slots.js';
+import type { Rule, Subject } from '../rule.js';
+import { beforeTakeover, chainOf, upstreamOf, walkRule, type Member, type Situation } from '../walk.js';
+
+/** Why a replica has no copy of a slot. */
+interface Obstacle {
+  why: string;
+  edit: Edit;
+}
+
+/** A replica that is about to take over, and the cluster under the old leader. */
+interface Successor {
+  node: Member;
+  earlier: Situation;
+  files: Files;
+  subject: Subject;
+}
+
+const DEFAULT_MAX_SLOTS = 10;
+const LIST_IT = byHand('list each logical slot below `slots`, with its exact name, `database` and `plugin`');
+
+function firstOf(obstacles: readonly [applies: boolean, why: string, edit: Edit][]): Obstacle | undefined {
+  const [, why, edit] = obstacles.find(([applies]) => applies) ?? [];
+  return why === undefined || edit === undefined ? undefined : { why, edit };
+}
+
+/** Sources: dcs/__init__.py, _get_permanent_slots. Patroni turns hot_standby_feedback on by itself for these. */
+function againstPermanent({ node, earlier, files, subject }: Successor): Obstacle | undefined {
+  const needed = files.nodes.length - 1 + logicalSlotsOf(files.stack).length;
+  const most = Number(files.stack.postgresql?.['max_replication_slots'] ?? DEFAULT_MAX_SLOTS);
+  return firstOf([
+    [
+      !hasLogicalWal(files.stack),
+      'wal_level is not logical, so Patroni cannot create such a slot',
+      byHand('set `wal_level: logical` in the dynamic configuration, and restart each PostgreSQL'),
+    ],
+    [!usesSlots(files), 'with use_slots off, Patroni ignores `slots`', setDynamic('postgresql.use_slots', true)],
+    [
+      !isSince(subject.configuration.version, '2.1'),
+      'before 2.1, Patroni creates it anew after the promotion',
+      byHand('upgrade Patroni'),
+    ],
+    [
+      most < needed,
+      `max_replication_slots is ${most}, and the members and logical slots need ${needed}`,
+      setDynamic('postgresql.parameters.max_replication_slots', 2 * needed),
+    ],
+    [
+      chainOf(node, earlier).some((one) => one !== earlier.leader && one.tags.nostream),
+      'Patroni copies no logical slot to a nostream node, or to one behind it',
+      byHand('tag each nostream node, and each that replicates from one, `nofailover`'),
+    ],
+  ]);
+}
+
+/** Sources: PostgreSQL's slotsync.c, ValidateSlotSyncParams, and Patroni's release notes of 4.0 and 4.1. */
+function againstFailover(
+  { isIgnored }: LogicalSlot,
+  { node, earlier, files, subject }: Successor,
+): Obstacle | undefined {
+  const { version, software } = subject.configuration;
+  const isOff = (name: string): boolean => parseBoolean(parameterOf(files, node, name)) !== true;
+  const turnOn = (name: string): Edit => setDynamic(`postgresql.parameters.${name}`, 'on');
+  const hasPermanent = logicalSlotsOf(files.stack).some(({ kind }) => kind === 'permanent');
+  return firstOf([
+    [isOff('sync_replication_slots'), 'sync_replication_slots is off', turnOn('sync_replication_slots')],
+    [
+      !usesSlots(files),
+      'with use_slots off, a replica has no primary_slot_name, which sync_replication_slots needs',
+      setDynamic('postgresql.use_slots', true),
+    ],
+    [
+      isOff('hot_standby_feedback') && !hasPermanent,
+      'sync_replication_slots copies nothing without hot_standby_feedback',
+      turnOn('hot_standby_feedback'),
+    ],
+    [!isSince(version, '4.0'), 'before 4.0, Patroni writes no dbname into primary_conninfo', LIST_IT],
+    [
+      !isIgnored && software?.releases.patroni?.[0] !== undefined && !isSince(version, '4.1'),
+      'before 4.1, Patroni drops a failover slot that is not in `ignore_slots`',
+      byHand('list each failover slot in `ignore_slots`'),
+    ],
+    [
+      upstreamOf(node, earlier) !== earlier.leader,
+      'PostgreSQL copies slots only to a replica that streams from the leader itself',
+      LIST_IT,
+    ],
+  ]);
+}
+
+function obstacleTo(slot: LogicalSlot, successor: Successor): Obstacle | undefined {
+  if (slot.kind === 'permanent') return againstPermanent(successor);
+  if (slot.kind === 'failover') return againstFailover(slot, successor);
+  const why = slot.isIgnored
+    ? '`ignore_slots` keeps Patroni from dropping a slot, but nothing copies it'
+    : 'an entry of `slots` needs `database`, `plugin`, and a name of lower-case letters, digits and underscores';
+  return { why, edit: LIST_IT };
+}
+
+/** A standby cluster has no logical slots of Patroni's. */
+export const lostSlots: Rule = walkRule<Obstacle & { slot: LogicalSlot }>({
+  breaksIn: (situation, files, subject) => {
+    const earlier = beforeTakeover(situation, subject);
+    if (!earlier || subject.configuration.isStandbyCluster) return [];
+    return logicalSlotsOf(files.stack).flatMap((slot) => {
+      const obstacle = obstacleTo(slot, { node: situation.leader, earlier, files, subject });
+      return obstacle ? [{ ...obstacle, slot }] : [];
+    });
+  },
+  warn: (breaks) => {
+    const names = new Set(breaks.map(({ slot }) => slot.name));
+    const which = names.has('')
+      ? 'logical slots'
+      : `the logical slot${names.size > 1 ? 's' : ''} ${formatList([...names])}`;
+    return {
+      about: 'lost-logical-slot',
+      severity: 'data-loss',
+      text: `a failover to ${formatNodes(breaks.map(({ leader }) => leader)).replace(/ and (?=\S+$)/, ' or ')} loses ${which}, so the consumer misses changes: ${[...new Set(breaks.map(({ why }) => why))].join('; ')}`,
+      cause: breaks[0].slot.setting,
+      symptoms: [{ harm: 'failed-check', drills: ['consumer-follows'], check: 'subscriber' }],
+      fix: {
+        edits: [...new Map(breaks.map(({ edit }) => [JSON.stringify(edit), edit])).values()],
+        preconditions: [
+          'Each slot in `pg_replication_slots` on the leader is below `slots` or `ignore_slots`, with its own database and plugin: Patroni drops the others.',
+          'The disk of pg_wal on every node has room for what a stalled consumer holds back.',
+        ],
+        cost: 'Patroni restarts each replica once to copy a permanent slot. Replicas hold vacuum on the leader back. After a failover, a consumer can get some changes twice.',
+      },
+    };
+  },
+});

@@ -1,0 +1,138 @@
+import { valueAt } from '../../../cluster/components/patroni/node-config.js';
+import { scalarText } from '../../../cluster/components/patroni/values.js';
+import { isSince } from '../../../cluster/components/patroni/versions.js';
+import { formatList, formatNodes } from '../describe.js';
+import { byHand } from '../edit.js';
+import { usesSlots } from '../files.js';
+import { inAnyDrill, LASTING_OUTAGE, STAYS_OUT, type Rule, type Warning } from '../rule.js';
+import { before, chainOf, standbysOf, upstreamOf, walkRule, type Member, type Situation } from '../walk.js';
+
+/** Whether each replica can follow someone. The tag names a node, and stays when the roles change. */
+
+interface Tagged {
+  node: Member;
+}
+
+const CANNOT_FOLLOW = [...inAnyDrill('no-cluster', 'no-lead'), ...STAYS_OUT, LASTING_OUTAGE];
+
+/** Only the user knows which of the tags are there to spare a slow link. */
+function removeTags(tagged: readonly [Tagged, ...Tagged[]]): Pick<Warning, 'cause' | 'fix'> {
+  const nodes = formatNodes(tagged.map(({ node }) => node));
+  return {
+    cause: { of: 'node', node: tagged[0].node.name, path: ['tags', 'replicatefrom'] },
+    fix: {
+      edits: [byHand(`remove the tag \`replicatefrom\` from ${nodes}, and reload Patroni`)],
+      preconditions: [`Every node that may lead admits ${nodes} for replication, and has the bandwidth for it.`],
+      cost: 'Each replica without the tag streams from the leader.',
+    },
+  };
+}
+
+function isInCircle(replica: Member, situation: Situation): boolean {
+  const last = chainOf(replica, situation).at(-1);
+  return last !== undefined && last !== situation.leader && upstreamOf(last, situation) === replica;
+}
+
+function cascading(situation: Situation): Member[] {
+  return situation.replicas.filter((one) => (upstreamOf(one, situation) ?? situation.leader) !== situation.leader);
+}
+
+const circle = walkRule<Tagged>({
+  breaksIn: (situation) => situation.replicas.filter((one) => isInCircle(one, situation)).map((node) => ({ node })),
+  warn: (breaks) => {
+    const isAlone = breaks.some(
+      (one) => !one.dead && !one.replicas.some((node) => node.mayLead && chainOf(node, one).includes(one.leader)),
+    );
+    const leaders = formatNodes(breaks.map(({ leader }) => leader));
+    return {
+      about: 'replicatefrom-circle',
+      severity: isAlone ? 'no-failover' : 'outage',
+      text: `the tags replicatefrom of ${formatNodes(breaks.map(({ node }) => node))} form a circle: under ${leaders} as the leader they follow each other, and get no WAL${isAlone ? ', so no current replica can confirm a commit or take over' : ''}`,
+      symptoms: CANNOT_FOLLOW,
+      rulesOut: isAlone ? 'rto' : undefined,
+      ...removeTags(breaks),
+    };
+  },
+});
+
+/** In synchronous mode only a standby is promoted. */
+const noStandby = walkRule<Tagged>({
+  breaksIn: (situation, _files, { configuration: { patroni } }) => {
+    if (!patroni.synchronousMode || situation.dead || standbysOf(situation).some(({ mayLead }) => mayLead)) return [];
+    return cascading(situation)
+      .filter((one) => one.mayLead && !one.tags.nosync && !isInCircle(one, situation))
+      .map((node) => ({ node }));
+  },
+  warn: (breaks) => ({
+    about: 'replicatefrom-no-successor',
+    severity: 'no-failover',
+    text: `under ${formatNodes(breaks.map(({ leader }) => leader))} as the leader, replicatefrom keeps ${formatNodes(breaks.map(({ node }) => node))} from being a synchronous standby, and no other replica may take over`,
+    symptoms: CANNOT_FOLLOW,
+    rulesOut: 'rto',
+    ...removeTags(breaks),
+  }),
+});
+
+/** A replica leaves a dead upstream only when its member key has expired. An RPO calls for synchronous mode. */
+const oneStandby = walkRule<Tagged>({
+  breaksIn: (situation, _files, { configuration: { patroni, isStandbyCluster }, objectives }) => {
+    if (!situation.dead || isStandbyCluster || (!patroni.synchronousMode && objectives.rpoMs === undefined)) return [];
+    const earlier = before(situation);
+    const [only, second] = standbysOf(earlier);
+    if (only !== situation.dead || second) return [];
+    return standbysOf(situation).map((node) => ({ node }));
+  },
+  warn: (breaks, _files, { configuration: { patroni } }) => {
+    const [{ leader, node, dead = node }] = breaks;
+    const isStrict = patroni.synchronousModeStrict;
+    const harm = isStrict
+      ? 'no commit returns for up to ttl'
+      : 'strict mode would stop commits for up to ttl, so the audit does not turn it on';
+    return {
+      about: 'replicatefrom-one-standby',
+      severity: isStrict ? 'outage' : 'advice',
+      isRefinement: true,
+      text: `while ${leader.label} leads, replicatefrom has ${node.label} stream from ${dead.label}, where it cannot be a synchronous standby: if ${dead.label} dies, ${harm}`,
+      symptoms: isStrict ? [{ harm: 'outage', drills: ['standby-lost'] }] : [],
+      ...removeTags(breaks),
+    };
+  },
+});
+
+/** Before 4.0 the leader keeps no slot for such a node. Since 4.0.6, `_should_cascade` of sync.py recurses forever. */
+const namesItself = walkRule<Tagged>({
+  breaksIn: ({ replicas }) =>
+    replicas.filter(({ name, tags }) => tags.replicatefrom === name).map((node) => ({ node })),
+  warn: (breaks, files, { configuration: { patroni, version } }) => {
+    const recurses =
+      patroni.synchronousMode && isSince(version, '4.0.6') && breaks.some(({ node }) => !node.tags.nosync);
+    const harm =
+      (recurses && 'while such a node is a replica, the leader fails to choose a synchronous standby') ||
+      (usesSlots(files) && !isSince(version, '4.0') && 'the leader keeps no slot for such a node, so it cannot stream');
+    return {
+      about: 'replicatefrom-itself',
+      severity: harm ? 'no-failover' : 'advice',
+      text: `on ${formatNodes(breaks.map(({ node }) => node))}, replicatefrom names the node itself: ${harm || 'it follows the leader all the same'}`,
+      symptoms: harm ? CANNOT_FOLLOW : [],
+      ...removeTags(breaks),
+    };
+  },
+});
+
+const writtenTag = ({ written }: Member): string => scalarText(valueAt(written, ['tags', 'replicatefrom']));
+
+/** The import leaves out a tag that names no member. A node without a file may have any name. */
+const namesNoMember = walkRule<Tagged>({
+  breaksIn: ({ replicas }, { nodes }) =>
+    replicas
+      .filter((one) => writtenTag(one) !== '' && !one.tags.replicatefrom && nodes.every(({ written }) => written))
+      .map((node) => ({ node })),
+  warn: (breaks) => ({
+    about: 'replicatefrom-no-member',
+    severity: 'advice',
+    text: `on ${formatNodes(breaks.map(({ node }) => node))}, replicatefrom is ${formatList(breaks.map(({ node }) => writtenTag(node)))}, which is the name of no member in your files: such a node follows the leader`,
+    ...removeTags(breaks),
+  }),
+});
+
+export const REPLICATEFROM_RULES: readonly Rule[] = [circle, noStandby, namesItself, oneStandby, namesNoMember];

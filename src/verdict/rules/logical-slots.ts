@@ -1,0 +1,43 @@
+import { ignoredLogicalSlots } from '../../cluster/components/patroni/slots.js';
+import { parseBoolean, scalarText } from '../../cluster/components/patroni/values.js';
+import type { Setting } from './edit.js';
+import type { Files } from './files.js';
+import type { ConsumerSlot } from './promises.js';
+
+type Stack = Files['stack'];
+
+/** A logical slot of which the files tell. */
+export interface LogicalSlot extends Pick<ConsumerSlot, 'kind' | 'isIgnored'> {
+  /** Empty where they tell only that there are some. */
+  name: string;
+  setting: Setting;
+}
+
+export function hasLogicalWal({ postgresql }: Stack): boolean {
+  return scalarText(postgresql?.['wal_level']).toLowerCase() === 'logical';
+}
+
+/** `wal_level: logical` alone tells of no slot. `sync_replication_slots` has no other use than to copy some. */
+export function logicalSlotsOf(stack: Stack): LogicalSlot[] {
+  const { layout, patroni, postgresql, local = {} } = stack;
+  const isSynced = [postgresql, ...Object.values(local).map(({ parameters }) => parameters)].some((parameters) =>
+    parseBoolean(parameters?.['sync_replication_slots']),
+  );
+  const listed = (layout?.logicalSlots ?? []).map(({ name, isValid }, index): LogicalSlot => {
+    const setting = { of: 'layout', path: `logicalSlots.${index}` } as const;
+    return { name, kind: isValid ? 'permanent' : 'unprotected', isIgnored: false, setting };
+  });
+  if (!hasLogicalWal(stack)) return listed;
+  const ignored = ignoredLogicalSlots(patroni?.['ignore_slots'])
+    .filter((name) => !listed.some((slot) => name === '' || name === slot.name))
+    .map((name): LogicalSlot => {
+      const setting = { of: 'dynamic', path: ['ignore_slots'] } as const;
+      return { name, kind: isSynced ? 'failover' : 'unprotected', isIgnored: true, setting };
+    });
+  // The twin has no such extension, and so nothing to say of the slots that it copies.
+  const slots = [...listed, ...(layout?.hasSlotExtension ? [] : ignored)];
+  if (slots.length > 0 || !isSynced) return slots;
+  const setting = { of: 'dynamic', path: ['postgresql', 'parameters', 'sync_replication_slots'] } as const;
+  // An entry with only a name may be for any slot.
+  return [{ name: '', kind: 'failover', isIgnored: patroni?.['ignore_slots'] !== undefined, setting }];
+}
