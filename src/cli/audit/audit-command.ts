@@ -44,6 +44,7 @@ export function addAuditCommand(cli: Command, act: Act): void {
     .addOption(outOption("where the audit's directory is created"))
     .option('--junit <file>', 'also write its JUnit file there')
     .addOption(JSON_OPTION)
+    .option('--verbose', 'also print the fixes with their costs, the assumptions and the runbook', false)
     .addHelpText('after', EXIT_CODES);
   addProjectOptions(addSpreadOptions(addDataOptions(addSourceOptions(audit))), SOURCES);
   addHostSources(audit);
@@ -51,7 +52,7 @@ export function addAuditCommand(cli: Command, act: Act): void {
   audit.options.find((option) => option.name() === 'map')?.conflicts(['ssh', 'kube']);
   // The page links to every run.
   audit.options.find((option) => option.name() === 'keep-all')?.hideHelp();
-  addResumeOption(audit, 'continue an interrupted audit', ['arguments']).action(
+  addResumeOption(audit, 'continue an interrupted audit', ['arguments', 'verbose']).action(
     act(async (url: string | undefined, options: AuditCommandOptions) => {
       if (url !== undefined && (options.stack ?? options.compose) !== undefined)
         audit.error('error: a URL cannot be used with --stack or --compose');

@@ -29,7 +29,10 @@ describe('audit --static', () => {
 
   it('shows each advice with its preconditions and cost, and a runbook that is not tried', async () => {
     const { options, read } = cluster();
-    const { stdout } = await auditCommand(undefined, { ...options, rpo: 0 });
+    const short = await auditCommand(undefined, { ...options, rpo: 0 });
+    expect(short.stdout).toContain('asynchronous (');
+    expect(short.stdout).not.toMatch(/synchronous_mode: true|edit-config/);
+    const { stdout } = await auditCommand(undefined, { ...options, rpo: 0, verbose: true });
     const { warnings, runbook } = JSON.parse(read('audit.json')) as AuditResult;
     const letters = (text: string) => text.replaceAll(/<\/?code>|&#?\w+;|[^a-z]/gi, '');
     const terms = warnings.flatMap(({ fix }) => (fix ? [fix.cost, ...(fix.preconditions ?? [])] : []));

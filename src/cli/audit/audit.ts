@@ -4,7 +4,6 @@ import { Audit, type AuditListener } from '../../commands/audit/audit.js';
 import { readInput, type Stack } from '../../commands/audit/input.js';
 import { planAudit } from '../../commands/audit/plan.js';
 import { renderJUnit } from '../../commands/audit/report/junit.js';
-import { warningSection } from '../../commands/audit/report/page.js';
 import { renderTerminal } from '../../commands/audit/report/terminal.js';
 import { readRequest, type AuditRequest } from '../../commands/audit/request.js';
 import { AuditStore } from '../../commands/audit/store.js';
@@ -16,7 +15,6 @@ import { UsageError } from '../../core/errors.js';
 import { freshSeed } from '../../core/random.js';
 import { shownPath } from '../../core/shown-path.js';
 import { parseRequest, type Request } from '../../commands/request/request.js';
-import { toLines } from '../../verdict/report/document/terminal.js';
 import { formatCount, roughly } from '../../verdict/report/format.js';
 import { writeOverview } from '../../run/jobs/overview.js';
 import { withDataChoices } from '../../scenario/file/data-files.js';
@@ -28,7 +26,6 @@ import { interruptible } from '../interrupt.js';
 import type { CommandResult } from '../scenarios/list.js';
 import { Progress } from '../progress.js';
 import { log, openRunView } from '../run/run-progress.js';
-import { terminalWidth, useColor } from '../run/screen.js';
 import type { SpreadOptions } from '../../commands/request/parts.js';
 import { pinPlace } from '../../targets/name-target.js';
 
@@ -42,6 +39,7 @@ export interface AuditCommandOptions extends Omit<AuditRequest, 'seed' | 'starte
   out: string;
   junit?: string;
   json: boolean;
+  verbose?: boolean;
 }
 
 /** A twin that waits for its key to expire needs little of a core. */
@@ -68,12 +66,12 @@ export async function auditCommand(url: string | undefined, options: AuditComman
   const how = { ...execution, ...(atOnce > 1 && { workers: atOnce }), reuseStacks: true, keepAll: true };
   const openContext = () => ({ signal: interruptible(log), log });
   const failure = await failureOf(
-    audit.run({ target, execution: how, isStatic: options.static }, openContext, listenerOf(how, report)),
+    audit.run({ target, execution: how, isStatic: options.static }, openContext, listenerOf(how, report, options.verbose)),
   );
   const result = await audit.write(errorOf(failure));
   if (options.junit !== undefined) await writeWhole(options.junit, renderJUnit(result));
   const resume = resumeCommand('audit', shownPath(store.path));
-  const summary = (screen: SummaryScreen) => renderTerminal(result, { ...screen, report });
+  const summary = (screen: SummaryScreen) => renderTerminal(result, { ...screen, report, verbose: options.verbose });
   return endWith({ exitCode: exitCodeOfVerdict(result), failure, resume, document: result, summary }, options.json);
 }
 
@@ -109,17 +107,16 @@ async function storeFor(
   };
 }
 
-function listenerOf(spread: SpreadOptions, report: string): AuditListener {
+function listenerOf(spread: SpreadOptions, report: string, verbose = false): AuditListener {
   let progress: Progress;
   return {
-    openView: (job) => openRunView(job),
-    onPlan: (result) => {
-      const lines = toLines(warningSection(result), {
-        width: terminalWidth(process.stderr),
-        color: useColor(process.stderr),
-      });
-      log(lines.length === 0 ? 'Nothing found in the files.\n' : `${lines.join('\n')}\n`);
-    },
+    // The log of a run is long, and has the twin's names.
+    openView: verbose ? (job) => openRunView(job) : undefined,
+    // The summary has them at the end.
+    onPlan: ({ warnings: { length } }) =>
+      log(
+        length === 0 ? 'The files give no warning.' : `The files give ${formatCount(length, 'warning')}: see ${report}`,
+      ),
     onFindings: () => log(`The findings are in ${report} already.`),
     onStage: (stage, { count, rehearsals, usualMs }) => {
       progress = new Progress(count, stage === 'alone' ? {} : spread);

@@ -47,6 +47,7 @@ export interface Remark {
   /** "patroni.yml:12"; null where no file has a place for it. */
   at: string | null;
   fix?: TriedFix | undefined;
+  whyNoFix?: string | undefined;
 }
 
 export interface Finding {

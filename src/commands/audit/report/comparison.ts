@@ -1,14 +1,14 @@
 import type { Block, Row, Span } from '../../../verdict/report/document/model.js';
 import type { AuditResult, ObjectiveOutcome } from '../result.js';
-import { describeDrill, DRILL_TONES, linkToRun, nameOfObjective, OBJECTIVE_STATES } from './words.js';
+import { describeDrill, describeState, DRILL_TONES, linkToRun, nameOfObjective, OBJECTIVE_STATES } from './words.js';
 
 /** Each objective before and after a runbook that was rehearsed, and the drills that ran again for it. */
 export function comparisonOf({ objectives, runbook }: AuditResult): Block {
   const compared = objectives.flatMap(({ after, ...now }) => (after ? { name: nameOfObjective(now), now, after } : []));
-  const cells = compared.map(({ name, now, after }) => [name, describeState(now), describeState(after)]);
+  const cells = compared.map(({ name, now, after }) => [name, formatState(now), formatState(after)]);
   const rows = compared.map(({ name, now, after }): Row => [
     name,
-    { text: ['now ', describeState({ ...now, reason: undefined }), '; after it ', describeState(after)] },
+    { text: ['now ', formatState({ ...now, reason: undefined }), '; after it ', formatState(after)] },
   ]);
   const drills = (runbook?.repeated ?? []).map((drill) => [
     linkToRun(drill.name, drill.run),
@@ -30,11 +30,8 @@ export function comparisonOf({ objectives, runbook }: AuditResult): Block {
   ];
 }
 
-function describeState({ state, worst, reason, except }: NonNullable<ObjectiveOutcome['after']>): Span {
-  const { label, tone } = OBJECTIVE_STATES[state];
-  const measured = worst && `${worst.short} in ${worst.drill}`;
-  const note = reason ?? (state === 'missed' && !worst?.misses ? 'the settings rule it out' : measured);
-  return {
-    text: [{ text: label, tone }, except === undefined ? '' : ' but for cancelled commits', note ? `: ${note}` : ''],
-  };
+function formatState(objective: NonNullable<ObjectiveOutcome['after']>): Span {
+  const { label, tone } = OBJECTIVE_STATES[objective.state];
+  const note = describeState(objective);
+  return { text: [{ text: label, tone }, note && `${objective.except === undefined ? ':' : ''} ${note}`] };
 }

@@ -1,7 +1,7 @@
 import { testcase, totals, type Case } from '../../../verdict/report/junit.js';
 import type { AuditResult, DrillOutcome, ObjectiveOutcome } from '../result.js';
 import { describeRehearsal } from './runbook.js';
-import { describeCause, describeDrill, describeWorst, fixRows, nameOfObjective, rowsOf } from './words.js';
+import { describeCause, describeDrill, describeWorst, nameOfObjective, remedyRows, rowsOf } from './words.js';
 
 /** A case for each objective and each drill. As the exit code, only what misses an objective is a failure. */
 export function renderJUnit(result: AuditResult): string {
@@ -27,7 +27,12 @@ export function renderJUnit(result: AuditResult): string {
 }
 
 function describeWarnings({ warnings }: AuditResult): string {
-  return warnings.flatMap((one) => [describeCause(one), ...fixRows(one.fix).map((row) => row.join(': '))]).join('\n');
+  return warnings
+    .flatMap((one) => [
+      `${one.rule} (${one.severity}): ${describeCause(one)}`,
+      ...remedyRows(one).map((row) => row.join(': ')),
+    ])
+    .join('\n');
 }
 
 /** The files alone pass nothing. */

@@ -1,9 +1,11 @@
 import { coded, soft, strong } from '../../../verdict/report/document/model.js';
 import type { Block, Card, Document, Row, Section } from '../../../verdict/report/document/model.js';
 import { markup, NOTHING } from '../../../verdict/report/html/escape.js';
+import { formatCount } from '../../../verdict/report/format.js';
+import { SEVERITIES, SEVERITY_TITLES, type Severity } from '../../../verdict/rules/rule.js';
 import { formatCluster } from '../cluster/describe.js';
 import { drawCluster } from '../cluster/draw.js';
-import type { AuditResult, Finding, Observation } from '../result.js';
+import type { AuditResult, Finding, Observation, Remark } from '../result.js';
 import { describeRehearsal, runbookSection } from './runbook.js';
 import {
   codedRows,
@@ -13,16 +15,15 @@ import {
   describeObservation,
   describeWorst,
   DRILL_TONES,
-  fixRows,
   linkToRun,
   nameOfObjective,
   OBJECTIVE_STATES,
+  openDrills,
+  remedyRows,
   rowsOf,
+  sentence,
   verdictLabel,
 } from './words.js';
-
-export const LIMITS_TITLE = 'What this audit cannot show';
-export const ASSUMED_TITLE = 'Assumed, since the files do not tell';
 
 const STYLE = `
 .rows dt:has(+dd .bar){align-self:center}.bar a{color:inherit;font-weight:600}
@@ -32,13 +33,14 @@ const STYLE = `
 .track .limit{position:absolute;top:-3px;bottom:-3px;transform:translateX(-100%);padding-right:4px;
 border-right:2px dashed var(--ink);color:var(--ink);font-size:11px;line-height:22px}
 h2 .verdict{font-size:11.5px;margin:0 0 0 8px;vertical-align:2px;white-space:nowrap}
+#warnings h3{font-size:14px}
 li{margin:0 0 4px}li pre{margin:4px 0 10px}li .rows{margin:4px 0 14px}details{margin:8px 0}
 @media (max-width:720px){.cards{grid-template-columns:1fr}.bar{grid-template-columns:1fr;gap:2px}}
 `;
 
 /** report.html and report.md. */
 export function auditPage(result: AuditResult): Document {
-  const { headline, limits, error, runbook } = result;
+  const { headline, error, runbook } = result;
   const verdict = verdictLabel(result);
   const alarms = [error ?? '', runbook?.status === 'failed' ? describeRehearsal(runbook, null) : ''];
   return {
@@ -46,19 +48,38 @@ export function auditPage(result: AuditResult): Document {
     verdict,
     subject: [strong('audit'), ' ', soft(describeAudit(result))],
     headline,
-    notes: alarms.map((text) => ({ text, style: 'alarm' })),
-    blocks: [
-      { cards: objectiveCards(result) },
-      clusterSection(result),
-      findingSections(result),
-      warningSection(result),
-      runbookSection(result),
-      apartSection(result),
-      result.state !== 'static' && drillSection(result),
-      { id: 'limits', title: LIMITS_TITLE, foldedIn: ['markdown'], blocks: { list: limits.map(coded) } },
-    ],
+    notes: [alarms.map((text) => ({ text, style: 'alarm' })), pointers(result)],
+    blocks: [{ cards: objectiveCards(result) }, detailSections(result)],
     style: STYLE,
   };
+}
+
+/** All but the verdict and the objectives, the gravest first. */
+export function detailSections(result: AuditResult): Block[] {
+  return [
+    ...findingSections(result),
+    warningSection(result),
+    clusterSection(result),
+    runbookSection(result),
+    acceptedSection(result),
+    apartSection(result),
+    result.state !== 'static' && drillSection(result),
+    {
+      id: 'limits',
+      title: 'What this audit cannot show',
+      foldedIn: ['markdown'],
+      blocks: { list: result.limits.map(coded) },
+    },
+  ];
+}
+
+/** The assumptions stand below the findings, which hold only if they do. */
+function pointers({ cluster, runbook }: AuditResult): Block {
+  const count = cluster?.assumptions.length ?? 0;
+  if (count === 0) return false;
+  const next = runbook ? markup` before you follow the <a href="#remedies">runbook</a>` : NOTHING;
+  return markup`<p class="soft">Check <a href="#cluster">your cluster as the audit understood it</a>, and its
+${formatCount(count, 'assumption')}${next}.</p>`;
 }
 
 /** Without drills, only what the files rule out is worth a card. */
@@ -78,15 +99,15 @@ function clusterSection({ cluster }: AuditResult): Block {
   const blocks: Block = [
     drawCluster(cluster),
     {
-      only: ['markdown'],
+      only: ['markdown', 'terminal'],
       blocks: { title: 'Hosts and ways in', foldedIn: ['markdown'], blocks: { list: formatCluster(cluster) } },
     },
-    { title: `${ASSUMED_TITLE} (${assumptions.length})`, foldedIn: ['html'], blocks: { list: assumptions.map(coded) } },
+    { title: `Assumed, since the files do not tell (${assumptions.length})`, blocks: { list: assumptions.map(coded) } },
   ];
   return { id: 'cluster', title: 'Your cluster, as the audit understood it', blocks };
 }
 
-export function findingSections({ findings, rtoMs }: AuditResult): Section[] {
+function findingSections({ findings, rtoMs }: AuditResult): Section[] {
   const own = findings.filter(({ standsApart }) => !standsApart);
   return own.map((finding, index) => {
     const { harm, cause, isUnreachable } = finding;
@@ -127,13 +148,36 @@ function bars({ harm, cause }: Finding, rtoMs: number | null): Row[] {
   ];
 }
 
-export function warningSection({ warnings, state }: AuditResult): Section {
-  const list = warnings.map((one) => [coded(describeCause(one)), { rows: codedRows(fixRows(one.fix)) }]);
+const SEVERITY_TONES: Readonly<Record<Severity, 'fail' | 'inconclusive' | undefined>> = {
+  'data-loss': 'fail',
+  'no-failover': 'fail',
+  outage: 'inconclusive',
+  advice: undefined,
+};
+
+function warningSection({ warnings, state }: AuditResult): Section {
+  const blocks = SEVERITIES.map((severity): Section => {
+    const own = warnings.filter((one) => one.severity === severity && one.accepted === undefined);
+    const text = `${sentence(SEVERITY_TITLES[severity]).slice(0, -1)} (${own.length})`;
+    return { title: { text, tone: SEVERITY_TONES[severity] }, blocks: { list: own.map(warningItem) } };
+  });
   const title = state === 'static' ? 'What the files show' : 'In the files, and the cause of no finding';
-  return { id: 'warnings', title, blocks: { list } };
+  return { id: 'warnings', title, blocks };
 }
 
-export function apartSection({ findings }: AuditResult): Section {
+function warningItem(warning: Remark): Block {
+  return [
+    { text: [strong(warning.rule), ' ', coded(describeCause(warning))] },
+    { rows: codedRows(remedyRows(warning)) },
+  ];
+}
+
+function acceptedSection({ warnings }: AuditResult): Section {
+  const list = warnings.filter(({ accepted }) => accepted !== undefined).map(warningItem);
+  return { id: 'accepted', title: 'Accepted warnings', blocks: { list } };
+}
+
+function apartSection({ findings }: AuditResult): Section {
   const apart = findings.filter(({ standsApart }) => standsApart);
   const list = apart.map(({ harm, advice = '' }) => coded(`${describeObservation(harm)}. ${advice}`));
   return { id: 'apart', title: 'What no configuration survives (it decides nothing)', blocks: { list } };
@@ -150,5 +194,11 @@ function drillSection({ drills }: AuditResult): Section {
       describeDrill(drill),
     ];
   });
-  return { id: 'drills', title: 'All drills', foldedIn: ['markdown'], blocks: { columns, cells } };
+  return { id: 'drills', title: 'All drills', foldedIn: ['markdown', 'terminal'], blocks: { columns, cells } };
+}
+
+/** For a terminal, which is too narrow for the table of all drills. */
+export function openDrillSection(result: AuditResult): Section {
+  const list = openDrills(result).map((one) => coded(`${one.name}: ${describeDrill(one)}`));
+  return { title: 'Without a result', blocks: { list } };
 }

@@ -1,34 +1,43 @@
 import { dirname, join } from 'node:path';
-import { coded, small, strong, type Block, type Section } from '../../../verdict/report/document/model.js';
+import { small, strong, type Block } from '../../../verdict/report/document/model.js';
 import { joinGroups, toLines, type Screen } from '../../../verdict/report/document/terminal.js';
 import type { AuditResult } from '../result.js';
-import { apartSection, ASSUMED_TITLE, findingSections, LIMITS_TITLE, objectiveCards, warningSection } from './page.js';
-import { runbookSection } from './runbook.js';
-import { describeAudit, describeDrill, verdictLabel } from './words.js';
+import { compactLists, describeRest, objectiveSummary } from './compact.js';
+import { detailSections, objectiveCards, openDrillSection } from './page.js';
+import { describeRehearsal } from './runbook.js';
+import { describeAudit, verdictLabel } from './words.js';
 
-const MOST_ITEMS = 4;
-
-/** The page, with the verdict last, where it stays in sight. `report` is the path of report.html. */
-export function renderTerminal(result: AuditResult, { report, ...screen }: Screen & { report: string }): string {
-  const { drills, limits, headline, runbook } = result;
-  const { label, tone } = verdictLabel(result);
-  const open = drills.filter(({ state }) => state === 'inconclusive' || state === 'error');
-  const paths = [`report  ${report}`, ...(runbook ? [`runbook ${join(dirname(report), 'runbook.md')}`] : [])];
-  const blocks: Block[] = [
-    ...findingSections(result),
-    warningSection(result),
-    firstOf(ASSUMED_TITLE, result.cluster?.assumptions ?? []),
-    apartSection(result),
-    { title: 'Without a result', blocks: { list: open.map((one) => coded(`${one.name}: ${describeDrill(one)}`)) } },
-    firstOf(LIMITS_TITLE, limits),
-    runbookSection(result),
-    { cards: objectiveCards(result) },
-    [strong(`${label} ${headline}`, tone), small(describeAudit(result)), { code: paths }],
-  ];
-  return joinGroups(blocks.map((block) => toLines(block, screen)));
+interface TerminalOptions extends Screen {
+  /** The path of report.html. */
+  report: string;
+  /** Prints all that the page has. */
+  verbose?: boolean | undefined;
 }
 
-function firstOf(title: string, items: readonly string[]): Section {
-  const more = items.length > MOST_ITEMS ? [`${items.length - MOST_ITEMS} more in the report`] : [];
-  return { title, blocks: { list: [...items.slice(0, MOST_ITEMS), ...more].map((text) => small(coded(text))) } };
+/** Two screens of 24 lines, less the command, the empty line after it, and the next prompt. */
+const MOST_LINES = 45;
+
+/** The result, with the verdict last, where it stays in sight. */
+export function renderTerminal(result: AuditResult, { report, verbose, ...screen }: TerminalOptions): string {
+  const render = (blocks: readonly Block[]): string[][] => blocks.map((block) => toLines(block, screen));
+  const ending = verdictBlock(result, report);
+  if (verbose)
+    return joinGroups(
+      render([...detailSections(result), openDrillSection(result), { cards: objectiveCards(result) }, ending]),
+    );
+  const { runbook } = result;
+  const alarm = runbook?.status === 'failed' && strong(describeRehearsal(runbook, null), 'fail');
+  const fixed = render([small(describeRest(result)), objectiveSummary(result, screen.width), alarm, ending]);
+  const room = MOST_LINES - joinGroups(fixed).split('\n').length;
+  return joinGroups([...compactLists(result, screen, room), ...fixed]);
+}
+
+function verdictBlock(result: AuditResult, report: string): Block {
+  const { label, tone } = verdictLabel(result);
+  const runbook = result.runbook ? [`runbook ${join(dirname(report), 'runbook.md')}`] : [];
+  return [
+    strong(`${label} ${result.headline}`, tone),
+    small(describeAudit(result)),
+    { code: [`report  ${report}`, ...runbook] },
+  ];
 }

@@ -78,8 +78,12 @@ export function termsOf({ preconditions, cost }: Pick<TriedFix, 'preconditions' 
   ]);
 }
 
-export function fixRows(fix: TriedFix | undefined): Row[] {
-  if (!fix) return [];
+/** What is done about a warning: its acceptance, and its fix or why it has none. */
+export function remedyRows({ accepted, fix, whyNoFix }: Remark): Row[] {
+  return present([['Accepted', accepted], ...(fix ? fixRows(fix) : []), ['No fix', !fix && whyNoFix]]);
+}
+
+function fixRows(fix: TriedFix): Row[] {
   const isOffered = isRecommended(fix) || fix.status === 'not-tried';
   const text = `${fix.changes.join('; ')} – ${describeStatus(fix).replace(/\.$/, '')}. ${fix.how ?? ''}`;
   return [[isOffered ? 'Fix' : 'Tried', text.trimEnd()], ...termsOf(fix)];
@@ -93,8 +97,11 @@ export function rowsOf({ harm, cause, others, advice, at, hasRivals }: Finding):
     ['Assumed', harm.assumption],
     ['Log', logLine && `\`${logLine.replaceAll('`', "'")}\``],
     ['See', at !== undefined && at !== cause?.at && `\`${at}\``],
-    ['Cause', cause && `${describeCause(cause)}${hasRivals ? ' It is one of several possible causes.' : ''}`],
-    ...fixRows(cause?.fix),
+    [
+      'Cause',
+      cause && `\`${cause.rule}\`: ${describeCause(cause)}${hasRivals ? ' It is one of several possible causes.' : ''}`,
+    ],
+    ...(cause ? remedyRows(cause) : []),
     ['Advice', advice],
     ['Also in', [...also].join(', ')],
   ]);
@@ -135,6 +142,18 @@ export function describeWorst({ worst, state, reason, except }: ObjectiveOutcome
   if (state === 'missed' && !worst?.misses) return 'the settings rule it out';
   const seen = worst ? describeObservation(worst) : '';
   return except === undefined ? seen : `${seen && sentence(seen)} ${except}`.trim();
+}
+
+/** As `describeWorst`, in a few words. */
+export function describeState({ state, worst, reason, except }: NonNullable<ObjectiveOutcome['after']>): string {
+  const measured = worst && `${worst.short} in ${worst.drill}`;
+  const note = reason ?? (state === 'missed' && !worst?.misses ? 'the settings rule it out' : measured);
+  return [except !== undefined && 'but for cancelled commits', note].filter(Boolean).join(': ');
+}
+
+/** The drills that ran, and have answered nothing. */
+export function openDrills({ drills }: AuditResult): DrillOutcome[] {
+  return drills.filter(({ state }) => state === 'inconclusive' || state === 'error');
 }
 
 /** What a drill has measured: its harms, or else its outage. */
