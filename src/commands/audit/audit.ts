@@ -16,7 +16,6 @@ import { describeDrill } from './report/words.js';
 import type { AuditRequest } from './request.js';
 import type { AuditResult } from './result.js';
 import { changedTrial, keyWith, prepareChanged, prepareRehearsal, type Change } from './runbook/change.js';
-import { judgeRehearsal } from './runbook/rehearsal.js';
 import { jobOf, runStage, type StageContext, type StageListener, type Task } from './stage.js';
 import type { AuditStore } from './store.js';
 import { headlineOf, verdictOf } from './verdict.js';
@@ -177,7 +176,7 @@ export class Audit {
     const { plan, rehearsals } = this.known;
     const take: Task['take'] = (result, run) => {
       rehearsals.set(change.id, { result, run });
-      const outcome = judgeRehearsal(result);
+      const outcome = this.known.judgeRehearsal(result);
       return {
         isOpen: outcome.status === 'not-tried' || outcome.isInDoubt === true,
         text: describeRehearsal(outcome, null),

@@ -134,26 +134,33 @@ describe('the fixes', () => {
     });
   });
 
-  it('leave timers that Patroni runs as written, with room for a third retry', { timeout: 120_000 }, async () => {
-    const [ttl, short] = [fc.integer({ min: 10, max: 90 }), fc.integer({ min: 1, max: 20 })];
-    const rto = fc.integer({ min: 30, max: 60 });
-    const property = fc.asyncProperty(fc.tuple(ttl, short, short), rto, async (times, seconds) => {
-      const change = all(timers(...times), drop('failsafe_mode'));
-      const { after, patch } = await fixed({ change, objectives: { rtoMs: seconds * 1000 } });
-      const { ttlMs, loopWaitMs, retryTimeoutMs } = (await configurationOf(after.input)).patroni;
-      // An objective can lie below the bound of the shortest ttl.
-      expect(rulesOf(after.warnings).filter((rule) => rule !== 'slow-failover' || ttlMs > 20_000)).toEqual([]);
-      expect(loopWaitMs + (/ttl|loop_wait|retry/.test(patch) ? 3 : 2) * retryTimeoutMs).toBeLessThanOrEqual(ttlMs);
-    });
-    await fc.assert(property, {
-      seed: 7,
-      numRuns: 15,
-      examples: [
-        [[30, 10, 5], 30],
-        [[40, 10, 3], 35],
-      ],
-    });
-  });
+  it(
+    'leave timers that Patroni runs as written, with room for a third retry unless they only make them fit',
+    { timeout: 120_000 },
+    async () => {
+      const [ttl, short] = [fc.integer({ min: 10, max: 90 }), fc.integer({ min: 1, max: 20 })];
+      const rto = fc.integer({ min: 30, max: 60 });
+      const property = fc.asyncProperty(fc.tuple(ttl, short, short), rto, async (times, seconds) => {
+        const change = all(timers(...times), drop('failsafe_mode'));
+        const { after, made } = await fixed({ change, objectives: { rtoMs: seconds * 1000 } });
+        const { ttlMs, loopWaitMs, retryTimeoutMs } = (await configurationOf(after.input)).patroni;
+        // An objective can lie below the bound of the shortest ttl.
+        expect(rulesOf(after.warnings).filter((rule) => rule !== 'slow-failover' || ttlMs > 20_000)).toEqual([]);
+        const chosen = made.flatMap(({ about, fix }) => (about === 'timing' ? [] : (fix?.edits ?? [])));
+        expect(
+          loopWaitMs + (/ttl|loop_wait|retry/.test(JSON.stringify(chosen)) ? 3 : 2) * retryTimeoutMs,
+        ).toBeLessThanOrEqual(ttlMs);
+      });
+      await fc.assert(property, {
+        seed: 7,
+        numRuns: 15,
+        examples: [
+          [[30, 10, 5], 30],
+          [[40, 10, 3], 35],
+        ],
+      });
+    },
+  );
 
   it("keep retry_timeout above the DCS's election, and leave out strict mode if the RTO has no room for it", async () => {
     const change = all(timers(30, 10, 10), drop('synchronous_mode'));
@@ -210,7 +217,7 @@ describe('the fixes', () => {
     const { change: delayed } = CASES['apply-delay'];
     const { leftOut, edits } = await fixed({ change: all(CASES['asynchronous-all-nosync'].change, delayed) });
     expect(edits).toEqual([]);
-    expect(leftOut.at(-1)?.why).toContain('with it, no node can take over');
+    expect(leftOut.at(-1)?.why).toContain('since then no node can take over');
   });
 });
 

@@ -1,17 +1,19 @@
 import { formatList } from '../../verdict/judge/checks/check.js';
 import { grouped } from '../../verdict/judge/events/grouped.js';
+import { changing } from '../../verdict/rules/edit.js';
 import { bySeverity, type Fix, type Warning } from '../../verdict/rules/rule.js';
 import { byGravity, diagnose, unexplained, type Diagnosis } from './diagnose.js';
 import { harmsOf, type Endings } from './outcomes.js';
+import type { CombinedFixes } from './patch/combine-fixes.js';
 import { describeEdit, placeOf } from './places.js';
 import type { Plan } from './plan.js';
 import type { AuditResult, DrillOutcome, Finding, Observation, Remark, TriedFix } from './result.js';
 import { describeEnactment } from './runbook/instructions.js';
 import type { Proof } from './runbook/proof.js';
+import { quoteLog } from './users-names.js';
 
 /** The fixes as the runbook makes them, and what the drills say of each, by its rule. */
-interface Fixes {
-  made: readonly Warning[];
+interface Fixes extends Pick<CombinedFixes, 'made' | 'leftOut'> {
   proofs: ReadonlyMap<string, Proof>;
 }
 
@@ -24,10 +26,14 @@ export function conclude(
   plan: Plan,
   drills: readonly DrillOutcome[],
   endings: Endings,
-  { made, proofs }: Fixes = { made: [], proofs: new Map() },
+  { made, leftOut, proofs }: Fixes = { made: [], leftOut: [], proofs: new Map() },
 ): Pick<AuditResult, 'findings' | 'warnings'> {
   const harms = harmsOf(drills);
-  const warnings = plan.warnings.map((warning) => made.find(({ about }) => about === warning.about) ?? warning);
+  const warnings = plan.warnings.map((warning) => withFixAsMade(warning, made));
+  const proofOf = ({ about }: Warning): Proof | undefined => {
+    const why = leftOut.find(({ warning }) => warning.about === about)?.why;
+    return proofs.get(about) ?? (why === undefined ? undefined : { status: 'not-tried', whyNotTried: why });
+  };
   const diagnoses = diagnose(warnings, harms);
   const findings = [
     ...diagnoses.map((diagnosis) => ({
@@ -38,11 +44,24 @@ export function conclude(
   ];
   const unshown = warnings.filter((one) => !one.isGuess && !diagnoses.some(({ warning }) => warning === one));
   return {
-    findings: findings.map((finding) => withPlace(finding, plan)).toSorted((a, b) => byGravity(worstOf(a), worstOf(b))),
-    warnings: unshown
-      .toSorted(bySeverity)
-      .map((warning) => withProof(remarkOf(warning, plan), proofs.get(warning.about))),
+    findings: findings
+      .map((finding) => withPlace(withUsersLog(finding, plan), plan))
+      .toSorted((a, b) => byGravity(worstOf(a), worstOf(b))),
+    warnings: unshown.toSorted(bySeverity).map((warning) => withProof(remarkOf(warning, plan), proofOf(warning))),
   };
+}
+
+/** The text and its figures stay those of the user's files, whatever the fixes before this one have changed. */
+function withFixAsMade(warning: Warning, made: readonly Warning[]): Warning {
+  const own = made.find(({ about }) => about === warning.about);
+  return own ? { ...warning, fix: own.fix, whyNoFix: own.whyNoFix } : warning;
+}
+
+function withUsersLog(finding: Finding, { input, standard }: Plan): Finding {
+  const names = input.imported?.legend?.names;
+  const quoted = (one: Observation): Observation =>
+    names && one.logLine ? { ...one, logLine: quoteLog(one.logLine, standard.configuration, names) } : one;
+  return { ...finding, harm: quoted(finding.harm), others: finding.others.map(quoted) };
 }
 
 function worstOf({ harm, others }: Finding): Observation {
@@ -67,14 +86,21 @@ function withProof({ fix, ...remark }: Remark, proof: Proof | undefined): Remark
 }
 
 /** A warning with its place in the user's files, and its fix as not tried. */
-export function remarkOf({ about, severity, text, cause, fix }: Warning, plan: Plan): Remark {
+export function remarkOf({ about, severity, text, cause, fix, whyNoFix }: Warning, plan: Plan): Remark {
   const { input } = plan;
   const blamed = cause ?? fix?.edits[0];
   const untried = ({ edits, preconditions, cost }: Fix): TriedFix => {
-    const changes = perSetting(edits.map((edit) => describeEdit(input, edit)));
+    const changes = perSetting(changing(edits).map((edit) => describeEdit(input, edit)));
     return { changes, how: describeEnactment(plan, edits), preconditions, cost, status: 'not-tried' };
   };
-  return { rule: about, severity, text, at: blamed ? placeOf(input, blamed) : null, fix: fix && untried(fix) };
+  return {
+    rule: about,
+    severity,
+    text,
+    at: blamed ? placeOf(input, blamed) : null,
+    fix: fix && untried(fix),
+    whyNoFix,
+  };
 }
 
 /** "X on db1" and "X on db2" become "X on db1 and db2". */

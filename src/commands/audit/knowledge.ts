@@ -14,6 +14,7 @@ import { proofOf, type Proof } from './runbook/proof.js';
 import { describeBreak, regressionsOf, suspectsOf } from './runbook/regressions.js';
 import { judgeRehearsal, type RehearsalOutcome } from './runbook/rehearsal.js';
 import { writeRunbook } from './runbook/runbook.js';
+import { withUsersNames } from './users-names.js';
 
 export const NO_CLUSTER = 'the twin forms no cluster';
 
@@ -111,15 +112,19 @@ export class Knowledge {
     };
     if ('refusal' in rehearsal) return { status: 'not-tried', reason: rehearsal.refusal };
     const failed = this.drillsAfter(change).find(({ reason }) => reason?.toLowerCase().includes(CHANGE_FAILED));
-    return failed
-      ? { status: 'failed', reason: `on the twin for ${failed.name}: ${failed.reason}` }
-      : judgeRehearsal(rehearsal.result);
+    if (failed) return { status: 'failed', reason: `on the twin for ${failed.name}: ${failed.reason}` };
+    return this.judgeRehearsal(rehearsal.result);
+  }
+
+  judgeRehearsal(result: RunResult): RehearsalOutcome {
+    const { reason, ...outcome } = judgeRehearsal(result);
+    return { ...outcome, ...(reason && { reason: withUsersNames(reason, this.plan.standard.configuration) }) };
   }
 
   async conclude(patchPath: string): Promise<Conclusions> {
     const change = await this.change();
     const proofs = new Map([...this.proofs(change), ...this.rejected]);
-    const { findings, warnings } = conclude(this.plan, this.drills, this.endings, { made: change.made, proofs });
+    const { findings, warnings } = conclude(this.plan, this.drills, this.endings, { ...change, proofs });
     const rehearsal = this.rehearsalOf(change);
     const evidence = {
       outcome: this.outcomeOf(change),

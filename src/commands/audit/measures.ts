@@ -11,6 +11,7 @@ import { isOutageChecked, outageLimitMs, type Standard } from './drill-job.js';
 import { HANG_S, LOAD, type Drill } from './drills.js';
 import { isBugOfTwin } from './known-bugs.js';
 import { doubtOf, occurred, type DrillRun as Run, type Measure } from './measure.js';
+import { withUsersNames } from './users-names.js';
 import { unformed, wholeness } from './wholeness.js';
 
 export type { Measure, ObjectiveName } from './measure.js';
@@ -23,7 +24,12 @@ const NO_DEVICE = 'The files do not tell whether your hosts have a watchdog devi
 /** All that a run has measured; nothing if it was broken off. */
 export function measuresOf(result: RunResult, drill: Drill, standard: Standard): Measure[] {
   const measures = result.noCluster ? unformed(result.noCluster) : measuredBy({ ...standard, result, drill });
-  return measures.map((measure) => ({ ...measure, text: withUsersNames(measure.text, standard) }));
+  const named = (text: string): string => withUsersNames(text, standard.configuration);
+  return measures.map(({ text, doubt, ...rest }) => ({
+    ...rest,
+    text: named(text),
+    ...(doubt && { doubt: named(doubt) }),
+  }));
 }
 
 function measuredBy(run: Run): Measure[] {
@@ -46,10 +52,6 @@ function weighed(measure: Measure, { result, drill, configuration }: Run): Measu
   const isAssumed = configuration.hasWatchdog === undefined && result.projectOptions === undefined;
   const needsFence = drill.name.startsWith('patroni-') && (kind === 'split-brain' || kind === 'loss');
   return isAssumed && needsFence ? { ...measure, misses: undefined, assumption: NO_DEVICE } : measure;
-}
-
-function withUsersNames(text: string, { configuration: { nodes } }: Standard): string {
-  return text.replaceAll(/\bpatroni\d\b/g, (own) => nodes.find(({ name }) => name === own)?.label ?? own);
 }
 
 function counted(kind: HarmKind, value: number, unit: 'writes' | 'sessions', text: (count: string) => string): Measure {

@@ -3,6 +3,7 @@ import type { Drill } from './drills.js';
 import { measuresOf } from './measures.js';
 import type { Plan, Trial } from './plan.js';
 import type { DrillOutcome, Observation } from './result.js';
+import { withUsersNames } from './users-names.js';
 
 /** What became of a trial: a run, or the reason why there is none. */
 export type Ending = { trial: Trial; result: RunResult; run: string } | { refusal: string };
@@ -20,7 +21,7 @@ export function outcomeOf({ name, title }: Drill, ending: Ending | undefined): D
   const ran = { name, title, run, measures, ...(cancelled && { cancelled }) };
   if (measures.length === 0) {
     const state = result.verdict === 'error' || result.verdict === 'skipped' ? result.verdict : 'inconclusive';
-    return { ...ran, state, reason: result.cause ?? result.headline };
+    return { ...ran, state, reason: withUsersNames(result.cause ?? result.headline, trial.standard.configuration) };
   }
   const reason = measures.find(({ doubt }) => doubt !== undefined)?.doubt;
   if (measures.some(({ isHarm, doubt }) => isHarm && doubt === undefined)) return { ...ran, state: 'harm', reason };

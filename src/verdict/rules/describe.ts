@@ -1,5 +1,5 @@
 import { describeProxyEdit } from '../../cluster/components/haproxy/edit-file.js';
-import type { Edit, Setting } from './edit.js';
+import { changing, type Edit, type Setting } from './edit.js';
 import type { Files } from './files.js';
 import type { Warning } from './rule.js';
 
@@ -53,8 +53,10 @@ export function formatEdit(edit: Edit, labelOf: (node: string) => string = Strin
 }
 
 /** A warning with all of its advice, in one line. */
-export function formatWarning({ text, fix }: Warning): string {
-  if (!fix) return text;
-  const edits = fix.edits.map((edit) => formatEdit(edit)).join(', ');
+export function formatWarning({ text, fix, whyNoFix }: Warning): string {
+  if (!fix) return whyNoFix === undefined ? text : `${text}. ${whyNoFix}`;
+  const edits = changing(fix.edits)
+    .map((edit) => formatEdit(edit))
+    .join(', ');
   return `${text}. Fix: ${edits}. Check first: ${fix.preconditions.join(' ')} Cost: ${fix.cost}`;
 }

@@ -28,7 +28,8 @@ type UnitKey = keyof typeof UNIT_PATHS;
 
 /** A change to the configuration. `value` has the user's own hosts and accounts. */
 export type Edit =
-  | { of: 'dynamic'; path: readonly string[]; value: Value }
+  /** `isRestated`: the user has written this very value, but Patroni runs another one until the fix is made. */
+  | { of: 'dynamic'; path: readonly string[]; value: Value; isRestated?: true }
   /** `inLayout`: the same change to the node's layout, with stand-ins. A list is added to the one that is there. */
   | {
       of: 'node';
@@ -45,6 +46,11 @@ export type Edit =
   | { of: 'unit'; node: string; key: UnitKey; value: Value }
   /** What a person has to do, as an imperative. */
   | { of: 'hand'; value: string };
+
+/** The edits that change what the user has written. */
+export function changing(edits: readonly Edit[]): Edit[] {
+  return edits.filter((edit) => !('isRestated' in edit));
+}
 
 export function byHand(value: string): Edit {
   return { of: 'hand', value };

@@ -127,6 +127,8 @@ export interface Warning {
    */
   logged?: RegExp | undefined;
   fix?: Fix | undefined;
+  /** Each warning without a fix says why it has none, in sentences. */
+  whyNoFix?: string | undefined;
   /** An objective that the settings alone rule out. It is missed also where the user has given it no limit. */
   rulesOut?: 'rto' | 'rpo' | 'one-primary' | undefined;
   /** The longest outage that it foretells. */

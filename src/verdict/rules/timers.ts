@@ -1,4 +1,4 @@
-import { setDynamic, type Edit } from './edit.js';
+import type { Edit } from './edit.js';
 import type { Subject } from './rule.js';
 
 /** In seconds. */
@@ -25,8 +25,13 @@ export function withMargin({ ttl, loop_wait: loop, retry_timeout: retry }: Timer
 
 /** Sets each timer that is stored, or run, with another value. */
 export function setTimers({ stored, configuration: { patroni } }: Subject, timers: Timers): Edit[] {
-  const before = [patroni, stored?.storedTimes ?? patroni].map(timersOf);
+  const [run, written] = [timersOf(patroni), timersOf(stored?.storedTimes ?? patroni)];
   return (['ttl', 'loop_wait', 'retry_timeout'] as const)
-    .filter((key) => before.some((old) => old[key] !== timers[key]))
-    .map((key) => setDynamic(key, timers[key]));
+    .filter((key) => run[key] !== timers[key] || written[key] !== timers[key])
+    .map((key) => ({
+      of: 'dynamic',
+      path: [key],
+      value: timers[key],
+      ...(written[key] === timers[key] && { isRestated: true }),
+    }));
 }

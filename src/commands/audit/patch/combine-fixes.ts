@@ -10,7 +10,7 @@ export interface CombinedFixes {
   edits: Edit[];
   stack: Stack;
   /** With the fix as it was made after those before it. A fix that another one calls for is among them. */
-  made: Warning[];
+  made: (Warning & { causedBy?: string })[];
   leftOut: { warning: Warning; why: string }[];
   /** What the rules say with these edits. */
   warnings: Warning[];
@@ -73,7 +73,8 @@ async function withFix(before: State, warning: Warning, judge: Judge): Promise<S
   );
   let state: State;
   try {
-    state = { edits, made: withMade(before.made, warning, fix), warnings: await judge.warningsWith(edits) };
+    const warnings = await judge.warningsWith(edits);
+    state = { edits, made: withMade(before.made, warning, withLongerOutage(fix, before.warnings, warnings)), warnings };
   } catch (error) {
     if (error instanceof UsageError) return error.message;
     throw error;
@@ -90,18 +91,37 @@ async function withFix(before: State, warning: Warning, judge: Judge): Promise<S
   const isKnown = (one: Warning): boolean =>
     before.warnings.some((old) => isLike(one)(old) && !old.isGuess && isAsBad(old, one));
   for (const caused of state.warnings.filter((one) => !one.isGuess && !one.isRefinement && !isKnown(one))) {
-    if (before.made.some(isLike(caused))) return `with it, ${caused.text}`;
+    if (before.made.some(isLike(caused))) return describeCaused(caused);
     const next = await withFix(state, caused, judge);
-    if (typeof next === 'string') return `with it, ${caused.text}`;
+    if (typeof next === 'string') return describeCaused(caused);
     const stays = next.warnings.find((one) => isLike(caused)(one) && !one.isGuess);
-    if (stays) return `with it, ${stays.text}`;
-    state = next;
+    if (stays) return describeCaused(stays);
+    state = {
+      ...next,
+      made: next.made.map((one) => (isLike(caused)(one) ? { ...one, causedBy: warning.about } : one)),
+    };
   }
   return state;
 }
 
+function describeCaused({ about, text }: Warning): string {
+  return `it would cause \`${about}\`, since then ${text}`;
+}
+
+/** A failover that a fix makes longer is a cost of that fix, and no fault of the user's files. */
+function withLongerOutage(fix: Fix, before: readonly Warning[], after: readonly Warning[]): Fix {
+  const [was = 0, now = 0] = [before, after].map((all) =>
+    Math.ceil(Math.max(0, ...all.map(({ outageMs = 0 }) => outageMs)) / 1000),
+  );
+  if (now <= was || !Number.isFinite(now)) return fix;
+  return {
+    ...fix,
+    cost: `${fix.cost} By itself, it lets the death of the leader cost ${now - was} s more: ${now} s of writes.`,
+  };
+}
+
 function keyOf({ value: _value, ...setting }: Edit): string {
-  return JSON.stringify({ ...setting, inLayout: undefined, inTwin: undefined, form: undefined });
+  return JSON.stringify({ ...setting, inLayout: undefined, inTwin: undefined, form: undefined, isRestated: undefined });
 }
 
 /** A new server is a copy of one in the user's file, so it has to be there before the options of all change. */
@@ -109,7 +129,7 @@ function rankOf(edit: Edit): number {
   return edit.of === 'proxy' && edit.option === 'server' ? 0 : 1;
 }
 
-function withMade(made: readonly Warning[], warning: Warning, fix: Fix | undefined): Warning[] {
+function withMade(made: State['made'], warning: Warning, fix: Fix | undefined): State['made'] {
   const earlier = made.find(isLike(warning));
   if (!earlier?.fix || !fix) return [...made, { ...warning, fix }];
   const both: Fix = {
@@ -124,8 +144,16 @@ function withMade(made: readonly Warning[], warning: Warning, fix: Fix | undefin
 }
 
 /** A later fix may have changed a value again, and an earlier one may have made this one needless. */
-function withFinalEdits(warning: Warning, all: readonly Edit[]): Warning {
+function withFinalEdits<W extends Warning>(warning: W, all: readonly Edit[]): W {
   const { fix } = warning;
-  const edits = all.filter((edit) => fix?.edits.some((own) => keyOf(own) === keyOf(edit)));
-  return { ...warning, fix: fix && edits.length > 0 ? { ...fix, edits } : undefined };
+  const edits = all.flatMap((edit) => {
+    const own = fix?.edits.findLast((one) => keyOf(one) === keyOf(edit));
+    return own === undefined ? [] : 'isRestated' in own ? own : edit;
+  });
+  if (fix && edits.length > 0) return { ...warning, fix: { ...fix, edits } };
+  return {
+    ...warning,
+    fix: undefined,
+    whyNoFix: 'It needs none of its own: the other fixes of the runbook remove it.',
+  };
 }

@@ -79,7 +79,6 @@ function fixItems({ fixes, run }: Runbook, { findings, warnings }: AuditResult):
     const isAbove = shown.includes(fix.rule);
     const notes = [
       fix.leftOut === undefined ? [] : `NOT in the steps, and not tried: ${fix.leftOut}`,
-      fix.isCalledFor ? 'another fix needs it' : [],
       fix.isConfirmed || fix.isCalledFor || run === null ? [] : 'no drill has shown a need for it',
       isAbove ? 'needs and cost above' : [],
     ].flat();

@@ -19,7 +19,7 @@ export const noFailsafe: Rule = ({ configuration: { version }, promises }) => {
       severity: 'outage',
       text: `${isKnown ? 'failsafe_mode is off' : `Patroni ${version} has no failsafe_mode`}: without its DCS, a healthy leader stops taking writes`,
       symptoms: [{ harm: 'outage', drills: ['dcs-lost', 'dcs-member-lost'], lastsUntilHeal: true }],
-      fix: isKnown ? fix : undefined,
+      ...(isKnown ? { fix } : { whyNoFix: 'It takes Patroni 3.0 or later. Upgrade, and audit again.' }),
     },
   ];
 };

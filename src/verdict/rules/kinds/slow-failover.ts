@@ -37,6 +37,7 @@ export const slowFailover: Rule = (subject) => {
     dcsLeaderMs > 0 ? `, ${formatBound(dcsLeaderMs)} of them if its host also has the leader of the DCS` : '';
   // Timers that are too long anyway also count for a failover that a busy machine has made a little longer.
   const upToMs = failoverMs + (failoverMs > rtoMs ? promises.spreadMs : 0);
+  const fix = quicker(subject, failoverMs - rtoMs);
   return [
     {
       about: 'slow-failover',
@@ -56,7 +57,8 @@ export const slowFailover: Rule = (subject) => {
       rulesOut: patroni.ttlMs + ELECTION_S * 1000 + rising + LEAST_OF_DCS * dcsLeaderMs > rtoMs ? 'rto' : undefined,
       outageMs: failoverMs,
       isUnreachable,
-      fix: quicker(subject, failoverMs - rtoMs),
+      fix,
+      whyNoFix: fix ? undefined : 'ttl and the health checks are as short as is safe. Choose a longer RTO.',
     },
   ];
 };

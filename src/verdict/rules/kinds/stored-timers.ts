@@ -1,27 +1,65 @@
+import { ENOUGH_RETRY_TIMEOUT_S } from '../../judge/cluster/promises.js';
 import type { ClusterState } from '../cluster-state.js';
 import type { Fix, Rule, Warning } from '../rule.js';
-import { setTimers, timersOf, withMargin } from '../timers.js';
+import { changing } from '../edit.js';
+import { LEAST_LOOP_S, setTimers, timersOf, type Timers } from '../timers.js';
 
 const list = ({ ttlMs, loopWaitMs, retryTimeoutMs }: ClusterState['storedTimes']): string =>
   `ttl ${ttlMs / 1000} s, loop_wait ${loopWaitMs / 1000} s, retry_timeout ${retryTimeoutMs / 1000} s`;
+
+/**
+ * Changes as little as makes the timers fit. `run` has Patroni's minimums. ttl stays, since it is the length of a failover.
+ * Of the other two the larger one gives way, and both only where one alone would get too short.
+ */
+function fitting(written: Timers, run: Timers): Timers {
+  const { ttl } = run;
+  const [loop, retry] = [
+    Math.max(written.loop_wait, run.loop_wait),
+    Math.max(written.retry_timeout, run.retry_timeout),
+  ];
+  const timers = (loopWait: number, retryTimeout: number): Timers => ({
+    ttl,
+    loop_wait: loopWait,
+    retry_timeout: retryTimeout,
+  });
+  if (loop + 2 * retry <= ttl) return timers(loop, retry);
+  const [mostLoop, mostRetry] = [ttl - 2 * retry, Math.floor((ttl - loop) / 2)];
+  const byLoop = mostLoop >= LEAST_LOOP_S ? timers(mostLoop, retry) : undefined;
+  const byRetry = mostRetry >= ENOUGH_RETRY_TIMEOUT_S ? timers(loop, mostRetry) : undefined;
+  const third = Math.min(retry, Math.max(ENOUGH_RETRY_TIMEOUT_S, Math.floor(ttl / 3)), Math.floor((ttl - 1) / 2));
+  return (loop > retry ? (byLoop ?? byRetry) : (byRetry ?? byLoop)) ?? timers(Math.min(loop, ttl - 2 * third), third);
+}
+
+function describeCost(run: Timers, now: Timers): string {
+  const costs = [
+    now.retry_timeout < run.retry_timeout &&
+      `A leader that cannot reach the DCS may give way after ${now.retry_timeout} s, instead of ${run.retry_timeout} s.`,
+    now.loop_wait > run.loop_wait &&
+      `Patroni looks at the cluster less often than every ${run.loop_wait} s, as it does now.`,
+    now.loop_wait < run.loop_wait && `Each Patroni asks the DCS and its PostgreSQL every ${now.loop_wait} s.`,
+  ];
+  return costs.filter(Boolean).join(' ') || 'None: Patroni runs with these values already.';
+}
 
 /** Timers that Patroni does not run as they are written. */
 export const storedTimers: Rule = (subject) => {
   const { stored } = subject;
   const { patroni } = subject.configuration;
   if (!stored) return [];
-  const now = withMargin(timersOf(patroni));
+  const run = timersOf(patroni);
+  const now = fitting(timersOf(stored.storedTimes), run);
   const fix: Fix = {
     edits: setTimers(subject, now),
     preconditions: ['Every node reaches the DCS, and you set the timers in one command.'],
-    cost: `A failover waits up to ${now.ttl} s for the key of a dead leader.`,
+    cost: describeCost(run, now),
   };
+  const cause = changing(fix.edits).find((edit) => edit.of === 'dynamic');
   const warn = (text: string): Warning[] => [
     {
       about: 'timing',
       severity: list(stored.storedTimes) === list(patroni) ? 'outage' : 'advice',
       text,
-      cause: { of: 'dynamic', path: ['ttl'] },
+      cause,
       fix,
     },
   ];
