@@ -12,7 +12,17 @@ import type { Stack } from './input.js';
 
 /** The twin with a fix. @throws UsageError if that is no valid stack. */
 export async function withEdits(stack: Stack, edits: readonly Edit[]): Promise<Stack> {
-  return stackFrom(edits.reduce(withEdit, stack), 'the twin with its fix');
+  return checkedStack(edits.reduce(withEdit, stack), '');
+}
+
+/** Checks a stack that is in no file, so its problems get `prefix` in place of a line. @throws as stackFrom */
+export async function checkedStack(stack: Mapping, prefix: string): Promise<Stack> {
+  try {
+    return await stackFrom(stack, '');
+  } catch (error) {
+    if (error instanceof UsageError) error.message = error.message.replaceAll(/^:\d+:\d+: /gm, () => prefix);
+    throw error;
+  }
 }
 
 /** The paths at which a stack file may have a setting. A parsed stack has it at the first. */

@@ -11,6 +11,7 @@ import type { Running } from '../../cluster/components/known-bugs/bug.js';
 import { settingsForRelease, withNearestPackages } from '../../targets/import/versions.js';
 import { readTarget } from '../../targets/name-target.js';
 import type { Request } from '../request/request.js';
+import { checkedStack } from './edit-stack.js';
 
 export type Stack = Scenario['stack'];
 
@@ -38,7 +39,13 @@ export async function readInput(options: InputOptions): Promise<Input> {
   const chosen = Object.entries({ suite, versions, patroniSource }).filter(([, value]) => value !== undefined);
   // The versions that were found for one release say nothing of another.
   const found = suite === undefined ? input.stack : { ...input.stack, versions: undefined };
-  return { ...input, stack: { ...found, ...Object.fromEntries(chosen) } };
+  const stack = { ...found, ...Object.fromEntries(chosen) };
+  // The chosen release may lack a setting that the files have.
+  if (chosen.length > 0 && input.imported) {
+    const written = { ...input.imported.stack, versions: found.versions, ...Object.fromEntries(chosen) };
+    await parseImported({ ...input.imported, stack: written }, options);
+  } else if (chosen.length > 0) await checkedStack(stack, `${input.stackFile?.path}: `);
+  return { ...input, stack };
 }
 
 async function readSources(options: InputOptions): Promise<Input> {
@@ -69,5 +76,7 @@ function withoutMode({ replication, ...stack }: Stack): Stack {
 
 /** The user's name for a node of the twin. */
 export function labelOf({ imported }: Input, node: string): string {
-  return imported?.members.find((line) => line.endsWith(` is ${node}`))?.replace(/( \(.*\))? is \w+$/, '') ?? node;
+  if (!imported) return node;
+  const member = imported.members.find((line) => line.endsWith(` is ${node}`));
+  return member?.replace(/( \(.*\))? is \w+$/, '') ?? node.replace('patroni', 'node ');
 }

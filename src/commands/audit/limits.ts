@@ -1,5 +1,6 @@
 import { formatBound } from '../../core/units.js';
 import { groupedChanges } from '../../verdict/report/changes.js';
+import { isAssumption } from './assumptions.js';
 import { limitsOfReleases } from './known-bugs.js';
 import type { Endings } from './outcomes.js';
 import type { Plan } from './plan.js';
@@ -33,7 +34,7 @@ export function limitsOf(
     ({ rest }) => rest?.allowsMembers && !rest.allowlist,
   );
   // The drawing of the cluster lists the assumptions.
-  const changes = (input.stack.changes ?? []).filter(({ why }) => !input.stack.layout || !why.startsWith('assumed'));
+  const changes = (input.stack.changes ?? []).filter((one) => !input.stack.layout || !isAssumption(one));
   return [
     ...(configuration.patroni.failsafeMode && admitsOnlyMembers && !input.running?.patroni ? [ONLY_MEMBERS] : []),
     ...(mayCommitAlone ? [ONE_FAILURE] : []),

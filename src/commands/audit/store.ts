@@ -93,9 +93,10 @@ function withSizesOfToday(stack: string): string {
     .replace(/walSegmentMegabytes: (\d+)$/m, 'walSegmentSize: $1MB');
 }
 
-/** Twins of earlier releases did not have to ask for HAProxy's bug. */
+/** Twins of earlier releases did not have to ask for HAProxy's bug. The notes on the import change no twin. */
 function comparable(stack: string): string {
   return withSizesOfToday(stack)
+    .replace(/^changes:.*\n( .*\n)*/m, '')
     .replace(/^ {2}haproxyWorkaround: false\n/m, '')
     .replace(/^settings: \{\}$/m, 'settings:');
 }

@@ -1,4 +1,4 @@
-import type { Configuration } from '../../verdict/judge/cluster/promises.js';
+import type { Configuration } from '../../verdict/rules/promises.js';
 
 /** A run speaks of the twin. What the audit quotes of it gets the names of the user's cluster, once. */
 

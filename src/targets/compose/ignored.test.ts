@@ -33,13 +33,18 @@ it('lists the lines of a haproxy.cfg that neither the load nor the bounds consid
   expect(ignored).toEqual([
     '/haproxy.cfg:2 maxconn 100',
     '/haproxy.cfg:6 timeout queue',
-    '/haproxy.cfg:7 stats auth',
     '/haproxy.cfg:8 listen stats',
     '/haproxy.cfg:13 balance roundrobin',
     '/haproxy.cfg:15 slowstart 30s',
     '/haproxy.cfg:16 weight 100',
     '/haproxy.cfg:21 listen sync',
   ]);
+});
+
+it('does not count the lines about the process and its log', () => {
+  const text =
+    'global\ndaemon\nuser haproxy\nlog /dev/log local0\nnbthread 1\ndefaults\noption tcplog\noption dontlognull\n';
+  expect(ignoredOfHaproxy(text, String).map(({ was }) => was)).toEqual(['nbthread 1']);
 });
 
 it('lists services that are no part of the cluster, and PgBouncer, whose file is not read', () => {

@@ -23,6 +23,9 @@ const CONSIDERED = new RegExp(
   '^(bind|server|default-server|mode|retries|use_backend|default_backend|http-check|option httpchk|' +
     'timeout (check|connect|client|server))( |$)',
 );
+/** Lines about the process, its log and its statistics, which bear on no failover. */
+const OF_PROCESS =
+  /^(daemon|master-worker|user|group|uid|gid|chroot|pidfile|description|node|log(-\S+)?|stats|option (\w*log\w*|log-\S+))( |$)/;
 /** Options of a server that are considered, with the number of words that follow. */
 const OPTIONS: Readonly<Record<string, number>> = {
   ...{ check: 0, 'check-ssl': 0, verify: 1, port: 1 },
@@ -52,7 +55,8 @@ export function ignoredOfHaproxy(
 
 /** The words of a line that are not considered. */
 function ignoredIn(words: readonly string[]): string {
-  // What follows may be a password, as after `stats auth`.
+  if (OF_PROCESS.test(words.join(' '))) return '';
+  // What follows may be a password.
   if (!CONSIDERED.test(words.join(' '))) return words.slice(0, 2).join(' ');
   const [keyword = ''] = words;
   const before = { server: 3, 'default-server': 1 }[keyword];

@@ -245,7 +245,7 @@ function noteUnknown(
   if (countsFiles)
     findings.assume(
       'number of nodes',
-      `${files > 1 ? 'one for each file' : 'that of the topology'}; write nodes where there are others`,
+      `${files > 1 ? 'one for each file' : 'three'}; give --patroni once for each node`,
     );
   if (files > 0 && (files < members || (countsFiles && files === 1)))
     findings.assume(
@@ -255,9 +255,9 @@ function noteUnknown(
   if (rest === undefined && files > 1 && files < members)
     findings.assume('number of nodes', `${members}: each server of HAProxy is a node, also one without a file`);
   if (rest === undefined && running?.patroni === undefined && running?.postgresql === undefined)
-    findings.assume('versions', "those of Debian's usual release; write suite or versions");
+    findings.assume('versions', "yours behave as the twin's, which are Debian's; --running names yours");
   if (haproxy === undefined)
-    findings.assume('way of clients', `HAProxy with the checks of profile ${PROFILE}; --haproxy FILE`);
+    findings.assume('way of clients', 'an HAProxy that asks Patroni for the leader; --haproxy FILE has yours');
 }
 
 /** Each difference once: first those that can change a result, then assumptions, then routine ones. */

@@ -70,7 +70,7 @@ function etcdTimes(env: readonly EnvEntry[], findings: Findings): SettingOverrid
   if (election === undefined && heartbeat === undefined)
     findings.assume(
       "etcd's heartbeat and election",
-      "etcd's defaults, 100 ms and 1 s; write etcdHeartbeatMs and etcdElectionMs",
+      "etcd's defaults, 100 ms and 1 s; --env-file FILE reads etcd's own variables",
     );
   const etcdHeartbeatMs = parseInteger(heartbeat?.value) ?? 100;
   const etcdElectionMs = parseInteger(election?.value) ?? 1000;

@@ -24,7 +24,7 @@ export function assignNodes(files: readonly Section[], members: Members): Map<st
   for (const file of unknown) {
     const node = files.map((_file, index) => `patroni${index + 1}`).find((one) => !nodes.has(one)) ?? '';
     nodes.set(node, file);
-    const why = `assumed: of ${node} alone, since the file names no member`;
+    const why = 'assumed: of one node alone, since the file names no member';
     if (Object.values(file.section('tags').values).some(isTruthy)) file.note('tags', { why });
     if (valueAt(file.values, ['postgresql', 'recovery_conf', 'recovery_min_apply_delay']) !== undefined)
       file.section('postgresql').note('recovery_conf', { why });

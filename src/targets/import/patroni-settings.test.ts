@@ -58,7 +58,7 @@ describe('the twin', () => {
       'tags without a name',
       `${dcs('ttl: 30')}tags: { nofailover: true, nosync: "false" }`,
       { tags: { patroni1: { nofailover: true, nosync: true } } },
-      'of patroni1 alone',
+      'of one node alone',
     ],
     [
       'too few connections',

@@ -19,7 +19,7 @@ export function takeWatchdog(
   for (const { file, safetyMargin } of required)
     file.note('watchdog', { why: `changed: an emulated device with safety_margin ${safetyMargin}` });
   if (!knowsDevices && (all.length === 0 || all.some(({ mode }) => mode === 'automatic')))
-    findings.assume('watchdog device', 'none; in its default mode, automatic, Patroni uses one if the host has it');
+    findings.assume('watchdog device', 'none exists on the hosts; in the mode automatic, Patroni uses one if it does');
   return required[0] && { mode: 'required', safetyMargin: required[0].safetyMargin };
 }
 

@@ -45,7 +45,7 @@ export function takeTls(
   };
   const tls = TLS_PARTS.filter((part) => has[part]);
   if (tls.length === 0) return {};
-  if (has.postgresql) findings.assume('sslmode', "clients and replicas need TLS, and verify PostgreSQL's certificate");
+  findings.assume('certificates', 'they are valid, and accepted wherever they are checked; the twin has its own');
   if (nodes.length === 0) findings.assume('TLS of other servers', 'none; --patroni FILE tells it');
   if (!has.rest || twinHaproxy === undefined) return { tls };
   if (!check && (rest?.tls !== undefined || nodes.every(hasRestTls)))

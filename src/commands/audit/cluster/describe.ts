@@ -3,6 +3,7 @@ import { NO_HTTP_CHECK } from '../../../cluster/components/haproxy/health-check.
 import { listenersOfStack, type Listener } from '../../../cluster/components/haproxy/listeners.js';
 import { DCS_SECTIONS } from '../../../cluster/components/patroni/node-config.js';
 import { CLOSED_PORT, type Address, type NodeLayout } from '../../../cluster/topology/layout.js';
+import { assumptionsOf } from '../assumptions.js';
 import { labelOf, type Input } from '../input.js';
 
 /** `isOdd` marks what differs from a sound cluster. Whether it does harm is for the rules and drills to say. */
@@ -57,10 +58,7 @@ export function describeCluster(input: Input): ClusterPicture | undefined {
     address: input.imported?.legend?.names[id] ?? null,
     programs: programs.filter((one) => hostOf(one) === id).map((one) => programOf(one, input)),
   }));
-  const assumptions = changes
-    .filter(({ why }) => why.startsWith('assumed: '))
-    .map(({ at, was, why }) => `${was}${at === 'not known' ? '' : ` (${at})`}${why.replace('assumed', '')}`);
-  return { hosts, entries, assumptions };
+  return { hosts, entries, assumptions: assumptionsOf(changes) };
 }
 
 function programOf(program: string, input: Input): ClusterHost['programs'][number] {

@@ -21,7 +21,6 @@ import {
   openDrills,
   remedyRows,
   rowsOf,
-  sentence,
   verdictLabel,
 } from './words.js';
 
@@ -158,7 +157,7 @@ const SEVERITY_TONES: Readonly<Record<Severity, 'fail' | 'inconclusive' | undefi
 function warningSection({ warnings, state }: AuditResult): Section {
   const blocks = SEVERITIES.map((severity): Section => {
     const own = warnings.filter((one) => one.severity === severity && one.accepted === undefined);
-    const text = `${sentence(SEVERITY_TITLES[severity]).slice(0, -1)} (${own.length})`;
+    const text = `${SEVERITY_TITLES[severity].replace(/^./, (first) => first.toUpperCase())} (${own.length})`;
     return { title: { text, tone: SEVERITY_TONES[severity] }, blocks: { list: own.map(warningItem) } };
   });
   const title = state === 'static' ? 'What the files show' : 'In the files, and the cause of no finding';

@@ -46,8 +46,11 @@ const STATUS: Readonly<Record<FixStatus, string>> = {
   'not-tried': 'not tried',
 };
 
+/** The name of a setting or a program keeps its case. */
 export function sentence(text: string): string {
-  const first = /^[a-z]+(?=[ ,:])/.test(text) ? text.charAt(0).toUpperCase() : text.charAt(0);
+  const first = /^(?!ttl|fsync|etcd|systemd|keepalived)[a-z]+(?=[ ,:])/.test(text)
+    ? text.charAt(0).toUpperCase()
+    : text.charAt(0);
   return `${first}${text.slice(1)}${/[.?!]$/.test(text) ? '' : '.'}`;
 }
 

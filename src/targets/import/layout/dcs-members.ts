@@ -65,7 +65,7 @@ export function takeDcsMembers(
   const size = isDeclared || isWhole ? Math.min(count, MOST_NODES) : undefined;
   if (count > MOST_NODES) findings.assume('members of the DCS', `${MOST_NODES} of ${count}, the most that a stack has`);
   if (!isDeclared && longest < 2 && network.machines.some((one) => dcsName(one) !== undefined))
-    findings.assume('members of the DCS', `${size ?? USUAL_SIZE}; write dcsNodes where there are others`);
+    findings.assume('members of the DCS', `${size ?? USUAL_SIZE}; --env-file FILE reads ETCD_INITIAL_CLUSTER`);
   const members = found.slice(0, MOST_NODES);
   const place = isDeclared ? initial.place : listings[0]?.place;
   if (place) for (const setting of ['dcsNodes', 'sharedHosts']) standIns.locate(setting, place);

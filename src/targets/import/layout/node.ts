@@ -55,13 +55,15 @@ function addressesOf(context: NodeContext, service: ServiceName): Pick<Rest, 'li
     });
   else if (!announces)
     findings.assume('connect_address', 'each node announces its own; --env-file FILE fills in variables');
-  if (network.isForwarded(machine, service))
+  const isForwarded = network.isForwarded(machine, service);
+  if (isForwarded)
     section.note('connect_address', { why: 'assumed: it is forwarded to the address and port of listen' });
   else if (machine.addresses.length > 1 && !network.isTrial)
     findings.assume("several addresses in a node's file", 'they all lead to its host');
   const listens = machine[service].listens.map(({ host }) => {
     if (isWildcard(host) || network.isTrial) return 'all';
-    if (host === LOOPBACK) return 'loopback';
+    // A proxy on the same host, such as StackGres's Envoy, takes the connections at the announced port.
+    if (host === LOOPBACK) return isForwarded ? 'all' : 'loopback';
     return machine.addresses.includes(host) ? machine.node : (network.at(host)[0] ?? machine).node;
   });
   return { listens: listens.length > 0 ? [...new Set(listens)] : undefined, announces };

@@ -64,18 +64,32 @@ export function placeServers(
       reaches: isAt(server.host) ? network.serviceAt(machine, server.port, 'postgres') : undefined,
       checks: isAt(checked) ? network.serviceAt(machine, Number(server.checkPort), 'rest') : undefined,
       checkHost: checkHost === node ? undefined : checkHost,
-      assumption: isGuess ? `its address leads to ${node}, which announces another one` : undefined,
+      isGuess,
     };
   });
-  return placed.map((server, index) => {
+  const guess = describeGuess(
+    placed.filter(({ isGuess }) => isGuess),
+    network,
+  );
+  return placed.map(({ isGuess, ...server }, index) => {
     const earlier = placed.slice(0, index).filter(({ node }) => node === server.node).length;
-    const named = { ...server, twinName: earlier === 0 ? server.node : `${server.node}-${earlier + 1}` };
+    const twinName = earlier === 0 ? server.node : `${server.node}-${earlier + 1}`;
+    const named = { ...server, twinName, assumption: isGuess ? guess : undefined };
     if (server.reaches !== 'closed') return named;
     if (server.port === poolerPort) return { ...named, reaches: undefined };
     return mayBePooler(server, placed)
       ? { ...named, reaches: undefined, assumption: 'a pooler at its port leads to the PostgreSQL beside it' }
       : named;
   });
+}
+
+/** For servers at other addresses than their nodes announce. It names no address, since a stack file keeps it. */
+function describeGuess(servers: readonly (Server & { node: string })[], network: Network): string {
+  const nodes = servers.map(({ node }) => network.machine(node).name ?? node.replace('patroni', 'node '));
+  const [list, isOne] = [new Intl.ListFormat('en-GB').format(nodes), nodes.length === 1];
+  if (servers.every(({ host }, index) => host === nodes[index]))
+    return isOne ? `the name ${list} resolves to this node` : `the names ${list} resolve to these nodes`;
+  return isOne ? `its address is another one of ${list}` : `their addresses are other ones of ${list}, in this order`;
 }
 
 /** A pooler runs on all nodes, and seldom at the ports of further PostgreSQL instances. */

@@ -1,4 +1,4 @@
-import { ENOUGH_RETRY_TIMEOUT_S } from '../../judge/cluster/promises.js';
+import { ENOUGH_RETRY_TIMEOUT_S } from '../promises.js';
 import type { ClusterState } from '../cluster-state.js';
 import type { Fix, Rule, Warning } from '../rule.js';
 import { changing } from '../edit.js';

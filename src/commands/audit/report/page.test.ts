@@ -1,0 +1,149 @@
+import { describe, expect, it } from 'vitest';
+import { SEVERITIES } from '../../../verdict/rules/rule.js';
+import type { AuditResult, Remark } from '../result.js';
+import { CASES, type Case } from '../testing/cases.js';
+import { above, all, drop, replace, type Change } from '../testing/sample.js';
+import { auditStatically, formsOf, terminalOf } from '../testing/static-audit.js';
+
+/** Its nodes, hosts, accounts and closed port, and the keys of its stack file. */
+const OF_TWIN = /\b(patroni|nobody|dcs|user)\d|replicator|rewinder|\d:9\b|etcd[A-Z]|dcsNodes|profile|undefined|NaN/;
+
+const BY_NAME = replace(/192\.0\.2\.1(\d):5432/g, 'db$1:5432', 'haproxy.cfg');
+
+function timers(ttl: number, loop: number, retry: number): Change {
+  return replace(/ttl: 20\n.*\n.*: 9/g, `ttl: ${ttl}\n    loop_wait: ${loop}\n    retry_timeout: ${retry}`);
+}
+
+function expectUsersPage(result: AuditResult): void {
+  const lines = formsOf(result).flatMap((form) => form.replace(/<style>.*?<\/style>/gs, '').split('\n'));
+  expect(lines.filter((line) => OF_TWIN.test(line))).toEqual([]);
+  expect(result.warnings.filter(({ fix, whyNoFix }) => !fix?.changes.length && !whyNoFix)).toEqual([]);
+  expect(terminalOf(result).split('\n').length).toBeLessThanOrEqual(48);
+}
+
+describe('has no name of the twin, and a fix or a reason for each warning:', () => {
+  it.for(Object.entries<Case>(CASES))('%s', async ([, one]) => expectUsersPage(await auditStatically(one)));
+
+  it.for([
+    ['no file', {}, { patroni: [], haproxy: undefined }],
+    ['only HAProxy', { change: drop('server db3') }, { patroni: [] }],
+    [
+      'one node',
+      { nodes: 1, change: all(drop('^name'), replace('nosync: false', 'nosync: true')) },
+      { haproxy: undefined },
+    ],
+    ['files without names', { change: all(drop('^name|watchdog|mode: required'), BY_NAME) }, {}],
+    ['Patroni 2', { change: drop('failsafe_mode') }, { suite: 'bullseye' }],
+    ['an RTO that no setting reaches', { objectives: { rtoMs: 5000 } }, {}],
+    ['an RTO just below the shortest failover', { objectives: { rtoMs: 23_000 } }, {}],
+  ] as const)('%s', async ([, variation, options]) => expectUsersPage(await auditStatically(variation, options)));
+});
+
+describe('an assumption', () => {
+  const assumed = async (change: Change) => (await auditStatically({ change })).cluster?.assumptions ?? [];
+
+  it('about the names of servers is one line', async () => {
+    expect((await assumed(BY_NAME)).filter((one) => one.includes('db1'))).toEqual([
+      expect.stringMatching(/haproxy.cfg:\d+ and 2 more\): the names db1, db2 and db3 resolve to these nodes$/),
+    ]);
+  });
+
+  it('about other addresses says which node each is', async () => {
+    expect(await assumed(replace('192.0.2.', '198.51.100.', 'haproxy.cfg'))).toContainEqual(
+      expect.stringMatching(/their addresses are other ones of db1, db2 and db3, in this order$/),
+    );
+  });
+
+  it('claims no verification where the files have sslmode require', async () => {
+    const change = all(above('max_connections', "ssl: 'on'"), above('username: repl', 'sslmode: require'));
+    expect((await assumed(change)).filter((one) => /sslmode|verif|certif/.test(one))).toEqual([
+      expect.stringMatching(/^certificates: they are valid/),
+    ]);
+  });
+
+  it('stands for an archive, whose script may discard the WAL', async () => {
+    const change = above('max_connections', "archive_mode: 'on'\n        archive_command: /scripts/archive.sh %p");
+    expect(await assumed(change)).toContainEqual(expect.stringMatching(/^WAL archive: /));
+  });
+
+  it('of a proxy in front of a PostgreSQL on the loopback is not contradicted by a warning', async () => {
+    const change = all(replace('0.0.0.0:5432', '127.0.0.1:5432'), replace(/(2\.1\d):5432/g, '$1:7433'));
+    const { warnings, cluster } = await auditStatically({ change });
+    expect(warnings).toEqual([]);
+    expect(cluster?.assumptions).toContainEqual(expect.stringContaining('it is forwarded'));
+  });
+
+  it('is in sight on the page, below the warnings', async () => {
+    const [html = ''] = formsOf(await auditStatically({ change: drop('failsafe_mode') }));
+    expect(html.replaceAll(/<details>.*?<\/details>/gs, '')).toMatch(/no-failsafe.*later edits of bootstrap\.dcs/s);
+  });
+});
+
+describe('a figure', () => {
+  const change = all(timers(30, 10, 10), drop('synchronous_mode'), replace('mode: required', 'mode: off'));
+  const audit = (rtoMs: number) => auditStatically({ change, objectives: { rtoMs, rpoMs: 0 } }, { haproxy: undefined });
+
+  it('that only our own fix causes stands under that fix', async () => {
+    const { warnings, runbook } = await audit(45_000);
+    expect(warnings.map(({ rule }) => rule)).toEqual(['asynchronous', 'no-watchdog']);
+    expect(runbook?.fixes).toMatchObject([
+      { rule: 'asynchronous' },
+      { rule: 'no-watchdog' },
+      { rule: 'not-strict', cost: expect.stringContaining('15 s more: 57 s of writes') as string },
+      { rule: 'slow-failover', why: expect.stringMatching(/^the fix of `not-strict` calls for it/) as string },
+    ]);
+  });
+
+  it('of a warning is that of the files as they are', async () => {
+    const { warnings } = await audit(35_000);
+    expect(warnings.find(({ rule }) => rule === 'slow-failover')?.text).toContain('can cost 42 s');
+  });
+});
+
+it.for([
+  [[30, 10, 30], 'retry_timeout: 10'],
+  [[30, 10, 12], 'retry_timeout: 10'],
+  [[30, 20, 10], 'loop_wait: 10'],
+  [[30, 12, 10], 'loop_wait: 10'],
+  [[20, 10, 10], 'loop_wait: 2; retry_timeout: 9'],
+  [[30, 40, 40], 'loop_wait: 10; retry_timeout: 10'],
+  [[10, 2, 4], 'ttl: 20'],
+] as const)('the fix of the timers %j is %s', async ([[ttl, loop, retry], expected]) => {
+  const { warnings } = await auditStatically({ change: timers(ttl, loop, retry), objectives: {} });
+  expect(warnings.map(({ rule, fix }) => [rule, fix?.changes.join('; ').replaceAll('`', '')])).toEqual([
+    ['timing', expected],
+  ]);
+});
+
+it("blames the user's line for a setting that the chosen release lacks", async () => {
+  await expect(auditStatically({}, { suite: 'bullseye' })).rejects.toThrow(/^\S*db1\.yml:25: .*Patroni 3\.0 or later/);
+});
+
+describe('the terminal', () => {
+  const many = async (): Promise<AuditResult> => {
+    const warnings = SEVERITIES.flatMap((severity) =>
+      [1, 2, 3, 4, 5, 6, 7].map((number): Remark => ({
+        rule: `${severity}-${number}`,
+        severity,
+        at: `/a/${'long/'.repeat(20)}db1.yml:1`,
+        text: 'word '.repeat(60),
+      })),
+    );
+    return { ...(await auditStatically(CASES['rise-slow'])), warnings };
+  };
+
+  it.for([60, 80, 100])('fits two screens of %i columns, and counts what it leaves out', async (width) => {
+    const text = terminalOf(await many(), { width });
+    const lines = text.split('\n');
+    expect(lines.length).toBeLessThanOrEqual(46);
+    expect(lines.filter((line) => line.length > width)).toEqual([]);
+    const shown = text.match(/(?<=^ {2})[a-z-]+-\d(?= \(\/…\/db1\.yml:1\))/gm) ?? [];
+    expect(shown.slice(0, 8)).toEqual([...[1, 2, 3, 4, 5, 6, 7].map((one) => `data-loss-${one}`), 'no-failover-1']);
+    expect(text).toContain(`\n${28 - shown.length} more in the report`);
+    expect(text).toMatch(/RTO 45 s +missed.*\n\nFAIL /);
+  });
+
+  it('has them all with --verbose', async () => {
+    expect(terminalOf(await many(), { verbose: true }).match(/^ +- [a-z-]+-\d/gm)).toHaveLength(28);
+  });
+});
