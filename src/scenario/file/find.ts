@@ -12,11 +12,18 @@ const EXTENSION = '.yaml';
 /** These folders are part of their scenarios' names. The others only group the catalogue by subject. */
 const NAMED_FOLDERS = ['planted', 'track-record'];
 
+/** The package's own folder does not change, and is searched for each name. */
+let builtIn: Map<string, string> | undefined;
+
 /**
  * The files of the scenarios in a folder by their names, sorted: `leader-kill`. Those outside the catalogue come last,
  * with their folder's name: `planted/async-loss`.
  */
-export function scenarioFiles(directory = scenariosDirectory()): Map<string, string> {
+export function scenarioFiles(directory = scenariosDirectory()): ReadonlyMap<string, string> {
+  return directory === scenariosDirectory() ? (builtIn ??= filesIn(directory)) : filesIn(directory);
+}
+
+function filesIn(directory: string): Map<string, string> {
   const files = readdirSync(directory, { recursive: true, encoding: 'utf8' }).filter((file) =>
     file.endsWith(EXTENSION),
   );
@@ -34,9 +41,9 @@ export function scenarioNames(directory = scenariosDirectory()): Promise<string[
 
 /** The file of the scenario with this name, given with or without its folder. */
 export function fileOfScenario(name: string, directory = scenariosDirectory()): string | undefined {
-  return [...scenarioFiles(directory).values()].find((file) =>
-    `/${relative(directory, file)}`.endsWith(`/${name}${EXTENSION}`),
-  );
+  const ending = `/${name}${EXTENSION}`;
+  const files = [...scenarioFiles(directory).values()].filter((file) => `/${file}`.endsWith(ending));
+  return files.find((file) => `/${relative(directory, file)}`.endsWith(ending));
 }
 
 /** Up to 0.4.0 the catalogue had no folders. Such a path still leads to its scenario, in this package or in a copy. */
