@@ -4,7 +4,8 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import type { RunResult } from '../../verdict/judge/run-result.js';
 import { exampleRun } from '../../verdict/report/testing/example.js';
-import { loadScenarios } from '../../scenario/file/find.js';
+import { findScenario } from '../../scenario/file/find.js';
+import { loadScenarioFile } from '../../scenario/file/load.js';
 import { conclusiveRuns, tellingRuns } from './find-runs.js';
 
 let out: string;
@@ -24,7 +25,9 @@ function store(name: string, changes: Partial<RunResult>): void {
 }
 
 async function kept(choose = conclusiveRuns): Promise<string[]> {
-  const prepared = (await loadScenarios()).filter(({ scenario }) => /^(leader-kill|steady)$/.test(scenario.name));
+  const prepared = await Promise.all(
+    ['leader-kill', 'steady'].map(async (name) => loadScenarioFile(await findScenario(name))),
+  );
   return (await choose(join(out, 'bookworm'), prepared, out)).map(({ path }) => path);
 }
 

@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { createServer, type AddressInfo } from 'node:net';
-import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import type { StackNode } from '../../cluster/components/cluster.js';
 import { remotesOf } from '../../infra/remote/remotes.js';
 import { fakeKubectl, fakeMember, podWith } from '../../infra/remote/testing/fake-kubectl.js';
@@ -10,6 +10,7 @@ import type { PodAction } from './action.js';
 import { injectionOnPod } from './inject.js';
 import { remoteOfPod, UNDO_ON_PODS } from './effects.js';
 import type { StoredUndo } from '../../scenario/faults/undo/define-undo.js';
+import { hurry } from './testing/hurry.js';
 
 const RUNNING = { postgres: { running: {} } };
 const SET = '/apis/apps/v1/namespaces/staging/statefulsets/orders';
@@ -20,13 +21,6 @@ async function postgresThatSays(answer: string) {
   await once(server.listen(0, '127.0.0.1'), 'listening');
   onTestFinished(() => void server.close());
   return { conn_url: `postgres://orders-0.invalid:${(server.address() as AddressInfo).port}/postgres` };
-}
-
-/** Lets the deadline of a wait pass after its first look, without shortening that look. */
-function hurry() {
-  let nowMs = 0;
-  const clock = vi.spyOn(performance, 'now').mockImplementation(() => (nowMs += 1e6));
-  onTestFinished(() => clock.mockRestore());
 }
 
 type Cluster = Parameters<typeof fakeKubectl>[0];

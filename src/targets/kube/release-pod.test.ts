@@ -1,15 +1,16 @@
-import { expect, it, vi } from 'vitest';
+import { expect, it } from 'vitest';
 import { remotesOf } from '../../infra/remote/remotes.js';
 import { fakeKubectl, fakeMember, podWith } from '../../infra/remote/testing/fake-kubectl.js';
 import { undo, undoOfEndedRun } from '../../scenario/faults/undo/registry.js';
 import { remoteOfPod, UNDO_ON_PODS } from './effects.js';
+import { hurry } from './testing/hurry.js';
 
 const withTools = (tools: object, uid = 'first', member?: object) =>
   podWith(uid, { postgres: { running: {} }, tools }, member);
 
 async function heal(pod: object | number, { release = 'true', expired = '/no/such/file', by = undo } = {}) {
   const ref = await fakeKubectl({ pod });
-  vi.stubEnv('PATRONI_CHAOS_TIMEOUT_FACTOR', '0.1');
+  hurry();
   const record = {
     undo: 'release-pod',
     ref,

@@ -149,6 +149,9 @@ export class LoadHistory {
 
   /** The history in order of time, numbered from 1. */
   events(): HistoryEvent[] {
-    return [...this.recorded].sort((a, b) => a.t - b.t).map((event, index) => ({ ...event, id: index + 1 }));
+    // A spread with a further key takes twice as long.
+    return this.recorded
+      .toSorted((a, b) => a.t - b.t)
+      .map((event, index) => Object.assign({}, event, { id: index + 1 }));
   }
 }

@@ -47,6 +47,14 @@ const timelineAt = (t: number) => (t < AT.promoted ? 1 : 2);
  * A failover as it should be: the leader is killed at 8 s, ttl 20; patroni2 takes over, patroni1 comes back by rewind.
  */
 export function exampleHistory(): HistoryEvent[] {
+  made ??= makeHistory();
+  // Tests change what they get. The attempts of the load are flat, and too many for a deep copy.
+  return made.map((event) => ('startMs' in event ? { ...event } : structuredClone(event)));
+}
+
+let made: HistoryEvent[] | undefined;
+
+function makeHistory(): HistoryEvent[] {
   const events = [...scaffold(), ...cluster(), ...logs(), ...writes(), ...reads(), ...probes()];
   return events.sort((a, b) => a.t - b.t).map((event, index): HistoryEvent => ({ ...event, id: index + 1 }));
 }
