@@ -7,8 +7,8 @@ const tests = (...names: string[]) => names.map((name) => `scenarios/tests/${nam
 const support = (...names: string[]) => names.map((name) => `scenarios/tests/support/${name}.ts`);
 
 /** What `npm test` runs on real stacks, beside its five scenarios. */
-const QUICK = tests('twin', 'killed-run', 'hosts-short');
-const QUICK_EXCLUSIVE = tests('library', 'audit-short');
+const QUICK = tests('hosts-short');
+const QUICK_EXCLUSIVE = tests('audit-short');
 const EXCLUSIVE = tests(
   'published-bugs',
   'library',
@@ -26,7 +26,12 @@ const WITHOUT_ENGINE = tests('suite');
 /** These files divide their scenarios among the shards, or look for what the others left. */
 const IN_EACH_SHARD = tests('catalogue', 'release-images', 'published-bugs', 'exclusive');
 /** The slowest files, which begin first. A clean checkout has no durations of earlier runs. */
-const LONGEST = tests('published-bugs', 'campaign-workers', 'kill-9', 'release-images', 'hatest', 'campaign');
+const LONGEST = [
+  ...tests('published-bugs', 'campaign-workers', 'kill-9', 'release-images', 'hatest', 'campaign'),
+  ...['audit/cases', 'report/browser', 'audit/audit', 'file-steps', 'library/readme', 'zookeeper'].map(
+    (name) => `${name}.test.ts`,
+  ),
+];
 
 function rankIn(files: readonly string[], { moduleId }: TestSpecification): number {
   const index = files.findIndex((file) => moduleId.endsWith(file));

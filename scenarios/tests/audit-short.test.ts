@@ -1,28 +1,25 @@
-import { expect, it } from 'vitest';
+import { assert, expect, it } from 'vitest';
 import type { AuditResult } from '../../src/commands/audit/result.js';
-import { CASES } from '../../src/commands/audit/testing/cases.js';
+import { PLANTS } from '../../src/commands/audit/testing/plants.js';
 import { startAudit } from './support/audit.js';
 
-it('the sample passes the drills that decide its RPO', async () => {
-  const drills = 'every-node-leads,diverged-leader-returns,patroni-frozen,silent-cut';
-  const { stdout, stderr, exitCode } = await startAudit('passes', {}, ['--rpo', '0', '--drills', drills]).run;
-  const { objectives, findings, warnings } = JSON.parse(stdout) as AuditResult;
-  expect({ findings, warnings }, stderr).toEqual({ findings: [], warnings: [] });
-  expect(
-    objectives.map(({ state }) => state),
-    stderr,
-  ).toEqual(['met', 'met', 'met']);
-  expect(exitCode).toBe(0);
-});
-
-it('a node that pg_hba lacks fails the audit, and the runbook mends the running twin', async () => {
-  const { run } = startAudit('fails', CASES['hba-lacks-node'], ['--drills', 'every-node-leads']);
-  const { stdout, stderr, exitCode } = await run;
-  expect(JSON.parse(stdout), stderr).toMatchObject({
+// One drill takes an audit through all its stages: a failover that does harm, the runbook on a running twin, and the
+// same failover without the harm.
+it('asynchronous replication loses writes and fails the audit, and after the runbook none are lost', async () => {
+  const plant = PLANTS.find(({ rule }) => rule === 'asynchronous');
+  assert(plant);
+  // As in an audit with all drills, the runs go through the queue, and the rehearsal does not wait for the drill.
+  const options = ['--rto', '45s', '--rpo', '0', '--drills', plant.drill, '--workers', '2'];
+  const { stdout, stderr, exitCode } = await startAudit('short', plant, options).run;
+  expect(JSON.parse(stdout) as AuditResult, stderr).toMatchObject({
     findings: [
       {
-        harm: { kind: 'stuck', logLine: expect.stringContaining('no pg_hba.conf entry') as string },
-        cause: { at: expect.stringMatching(/db\d\.yml:\d+$/) as string, fix: { status: 'proven' } },
+        harm: { kind: 'loss', drill: 'diverged-leader-returns' },
+        cause: {
+          rule: 'asynchronous',
+          at: expect.stringMatching(/db1\.yml:\d+$/) as string,
+          fix: { status: 'proven' },
+        },
       },
     ],
     runbook: { status: 'rehearsed' },

@@ -24,7 +24,7 @@ const USUAL_S = 40;
  */
 export async function scenariosOf(suite: typeof SUITE, only?: string, tag?: string): Promise<string[]> {
   if ((only ?? tag) !== undefined) return longestFirst(await selectScenarios({ names: [], all: true, only, tag }));
-  if (suite === 'quick') return QUICK;
+  if (suite === 'quick') return longestFirst(QUICK);
   const names = await selectScenarios({ names: [], all: true });
   const all = longestFirst([...names, ...PLANTED.map(({ name }) => name)]);
   if (suite === 'all') return all;

@@ -11,12 +11,8 @@ const variables = z
 /** Which command runs: `npm test`, `test:catalogue` or `test:all`. */
 export const SUITE = variables.PATRONI_CHAOS_SUITE;
 
-/** A stack under load takes half a core, and a bring-up takes two. `npm test` leaves room for that. */
-const CORES_PER_STACK = SUITE === 'quick' ? 2 : 1;
-
-/** How many stacks run at a time. */
-export const STACKS =
-  variables.PATRONI_CHAOS_STACKS ?? Math.max(1, Math.min(6, Math.floor(availableParallelism() / CORES_PER_STACK)));
+/** How many stacks run at a time. A stack under load takes half a core, and a bring-up takes two. */
+export const STACKS = variables.PATRONI_CHAOS_STACKS ?? Math.min(SUITE === 'quick' ? 2 : 6, availableParallelism());
 
 /** The items of a shard such as `2/3`: every third, from the second on. */
 export function ofShard<T>(items: readonly T[], shard = process.env['PATRONI_CHAOS_SHARD'] ?? '1/1'): T[] {
