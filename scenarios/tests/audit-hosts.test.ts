@@ -51,7 +51,7 @@ it("warns of the two primaries of Debian's patroni@.service, until the runbook h
     const after = await audit(lab);
     const manual = before.runbook?.fixes.filter(({ leftOut }) => leftOut !== undefined).map(({ rule }) => rule);
     expect(manual).not.toContain('unit-no-restart');
-    expect(after.warnings.filter(({ fix }) => fix).map(({ rule }) => rule)).toEqual(manual);
+    expect(new Set(after.warnings.filter(({ fix }) => fix).map(({ rule }) => rule))).toEqual(new Set(manual));
     expect(after.exitCode).toBe(0);
   });
 });

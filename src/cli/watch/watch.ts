@@ -200,7 +200,7 @@ export class ForecastLines {
 
 /** The warnings about what `others` do not warn of. */
 function without(warnings: readonly Warning[], others: readonly Warning[]): Warning[] {
-  return warnings.filter(({ about }) => others.every((other) => other.about !== about));
+  return warnings.filter(({ about, of }) => others.every((other) => other.about !== about || other.of !== of));
 }
 
 /** What ends the session, and what only cuts a wait short: SIGHUP asks for the next forecast now. */

@@ -5,6 +5,7 @@ import { durationOf } from '../../verdict/judge/outage/outage.js';
 import type { Interval, RunResult } from '../../verdict/judge/run-result.js';
 import { MEASUREMENT_CHECKS } from '../../verdict/judge/verdict.js';
 import { formatCount } from '../../verdict/report/format.js';
+import { PROBLEMS } from '../../verdict/rules/registry.js';
 import type { HarmKind } from '../../verdict/rules/rule.js';
 import { hasFailed, hasTakenOver, lackOfProof, needsTakeover } from './checks.js';
 import { isOutageChecked, outageLimitMs, type Standard } from './drill-job.js';
@@ -18,8 +19,6 @@ export type { Measure, ObjectiveName } from './measure.js';
 
 /** An outage that begins later than this before a heal may be the heal's own. */
 const BEFORE_HEAL_MS = 2000;
-
-const NO_DEVICE = 'The files do not tell whether your hosts have a watchdog device. The twin has none.';
 
 /** All that a run has measured; nothing if it was broken off. */
 export function measuresOf(result: RunResult, drill: Drill, standard: Standard): Measure[] {
@@ -49,9 +48,9 @@ function weighed(measure: Measure, { result, drill, configuration }: Run): Measu
   const { kind } = measure;
   if (drill.noRemedy !== undefined && ['outage', 'hang', 'unanswered'].includes(kind))
     return { ...measure, misses: undefined };
-  const isAssumed = configuration.hasWatchdog === undefined && result.projectOptions === undefined;
-  const needsFence = drill.name.startsWith('patroni-') && (kind === 'split-brain' || kind === 'loss');
-  return isAssumed && needsFence ? { ...measure, misses: undefined, assumption: NO_DEVICE } : measure;
+  if (result.projectOptions !== undefined) return measure;
+  const assumption = PROBLEMS.map(({ assumes }) => assumes?.(configuration, drill.name, kind)).find(Boolean);
+  return assumption === undefined ? measure : { ...measure, misses: undefined, assumption };
 }
 
 function counted(kind: HarmKind, value: number, unit: 'writes' | 'sessions', text: (count: string) => string): Measure {

@@ -1,5 +1,5 @@
 import type { Tally } from '../bisect/sequential.js';
-import { HAZARDS, type HazardName } from '../../scenario/faults/hazards.js';
+import { HAZARDS } from '../../verdict/rules/registry.js';
 import { grouped } from '../../verdict/judge/events/grouped.js';
 import type { RunResult } from '../../verdict/judge/run-result.js';
 import { coverageOf, type Cell, type StateCoverage } from './coverage.js';
@@ -92,7 +92,7 @@ export function summarise(
     hazards: [...grouped(named, ({ name }) => name)]
       .map(([name, runs]) => ({
         name,
-        text: HAZARDS[name as HazardName],
+        text: HAZARDS.find((hazard) => hazard.name === name)?.text ?? '',
         runs: runs.length,
         example: runs[0]?.title ?? '',
       }))

@@ -1,6 +1,6 @@
 import type { Configuration } from '../../verdict/rules/promises.js';
 import { leaderOf, tagsOf, type ClusterState } from '../../verdict/rules/cluster-state.js';
-import { describeClock } from '../../verdict/rules/kinds/clock-offset.js';
+import { describeClock } from '../../verdict/rules/kinds/members.js';
 import { applyRules } from '../../verdict/rules/registry.js';
 import type { RouteState, Warning } from '../../verdict/rules/rule.js';
 import type { Running } from '../../cluster/components/known-bugs/bug.js';

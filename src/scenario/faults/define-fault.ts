@@ -5,7 +5,6 @@ import type { Cluster, NodeRole, StackNode } from '../../cluster/components/clus
 import type { AddOnValues } from '../../cluster/topology/add-ons/registry.js';
 import type { FailureMode, FailureSettings } from './failure-mode.js';
 import type { FaultContext, Injection } from './fault.js';
-import type { FaultHazards } from './hazards.js';
 import { targetSchema } from './target-schema.js';
 import type { Trial } from './trial.js';
 import type { Effect } from './effect.js';
@@ -44,8 +43,8 @@ export interface FaultTraits {
   siteBecomes?: 'primary' | 'standby';
   /** Patroni ends with no chance to clean up. */
   killsPatroni?: boolean;
-  /** The known hazards that it can bring about. */
-  hazards?: FaultHazards;
+  /** The known hazard that it can bring about: its name in a record of `rules/kinds/`. */
+  hazard?: string | undefined;
   /** The failure mode if it hits the leader; null: no rule predicts the outage. */
   failureMode: (settings: FailureSettings) => FailureMode | null;
 }

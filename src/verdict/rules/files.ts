@@ -4,7 +4,7 @@ import type { Scenario } from '../../scenario/file/schema.js';
 import type { Layout, NodeLayout } from '../../cluster/topology/layout.js';
 import type { Setting } from './edit.js';
 import type { ProxyPort } from './proxy-ports.js';
-import type { Rule, Subject, Warning } from './rule.js';
+import { rule, type Found, type Problem, type Subject } from './rule.js';
 
 /** A node's layout, with what the user calls it. */
 export interface FileNode extends Omit<NodeLayout, 'name'> {
@@ -32,11 +32,8 @@ export interface Files {
 }
 
 /** A rule that needs the files, and has one warning at most. */
-export function fileRule(check: (files: Files, subject: Subject) => Warning | undefined): Rule {
-  return (subject) => {
-    const warning = subject.files && check(subject.files, subject);
-    return warning ? [warning] : [];
-  };
+export function fileRule(name: string, check: (files: Files, subject: Subject) => Found | undefined): Problem {
+  return rule(name, (subject) => subject.files && check(subject.files, subject));
 }
 
 /** The setting at a path of a node's layout: `rest.announces`. */

@@ -1,11 +1,9 @@
-import { promisesOf } from './promises.js';
+import { FROZEN_CONNECTIONS, KNOWN_BUGS } from '../../cluster/components/known-bugs/table.js';
+import { promisesOf, type Promises } from './promises.js';
 import { notListening, wrongAddress } from './kinds/addresses.js';
 import { archiveOnMember } from './kinds/archive-on-member.js';
 import { asynchronous, notStrict, syncCount } from './kinds/asynchronous.js';
-import { brokenWatchdog } from './kinds/broken-watchdog.js';
 import { delayedCandidate, failoverLag } from './kinds/candidates.js';
-import { clockOffset } from './kinds/clock-offset.js';
-import { cutFromDcs } from './kinds/cut-from-dcs.js';
 import { DCS_RULES } from './kinds/dcs-members.js';
 import { noFsync, noFullPageWrites } from './kinds/durability.js';
 import { HBA_RULES } from './kinds/hba-refuses.js';
@@ -13,21 +11,21 @@ import { duplicateName, twoClusters } from './kinds/identity.js';
 import { bootstrapDiffers, ignoredSettings } from './kinds/ignored-settings.js';
 import { WAL_RULES } from './kinds/kept-wal.js';
 import { failsafeRefused, loginsDiffer, restLoginsDiffer } from './kinds/logins.js';
-import { knownBugs } from './kinds/known-bugs.js';
+import { frozenConnections } from './kinds/frozen-connections.js';
+import { knownBug } from './kinds/known-bugs.js';
 import { lostSlots } from './kinds/lost-slots.js';
+import { brokenWatchdog, clockOffset, cutFromDcs, replayBacklog } from './kinds/members.js';
 import { misreadValues } from './kinds/misread-values.js';
 import { noFailsafe } from './kinds/no-failsafe.js';
 import { noLagLimit } from './kinds/no-lag-limit.js';
 import { noRewind } from './kinds/no-rewind.js';
 import { noShutdownSessions } from './kinds/no-shutdown-sessions.js';
 import { noSuccessor } from './kinds/no-successor.js';
-import { earlyWatchdog, lateWatchdog, noWatchdog } from './kinds/no-watchdog.js';
 import { nodesOnOneHost } from './kinds/nodes-on-one-host.js';
 import { paused } from './kinds/paused.js';
 import { proxyMaxconn, proxyMode, shortProxyTimeouts } from './kinds/proxy-options.js';
 import { wrongServers } from './kinds/proxy-servers.js';
 import { recentFailsafe } from './kinds/recent-failsafe.js';
-import { replayBacklog } from './kinds/replay-backlog.js';
 import { REPLICATEFROM_RULES } from './kinds/replicatefrom.js';
 import { REST_CALLER_RULES } from './kinds/rest-callers.js';
 import { shortRetryTimeout } from './kinds/short-retry-timeout.js';
@@ -37,13 +35,16 @@ import { socketInDataDir } from './kinds/socket-in-data-dir.js';
 import { storedTimers } from './kinds/stored-timers.js';
 import { strictNosync } from './kinds/strict-nosync.js';
 import { strictTwoNodes } from './kinds/strict-two-nodes.js';
+import { UNAVOIDABLE } from './kinds/unavoidable.js';
+import { unfencedLeader } from './kinds/unfenced-leader.js';
 import { UNIT_RULES } from './kinds/units.js';
+import { earlyWatchdog, lateWatchdog } from './kinds/watchdog-margin.js';
 import { deadReadPort, poolerFixedNode, writesToReplicas } from './kinds/writes-to-replicas.js';
-import type { Rule, Subject, Warning } from './rule.js';
+import type { HarmKind, Hazard, Problem, Subject, Warning } from './rule.js';
 import { POD_RULES } from './kinds/pods.js';
 
-/** In the order in which they are shown. */
-const RULES: readonly Rule[] = [
+/** In the order in which their fixes are made, and in which warnings of one severity are shown. */
+export const PROBLEMS: readonly Problem[] = [
   twoClusters,
   duplicateName,
   paused,
@@ -74,7 +75,7 @@ const RULES: readonly Rule[] = [
   wrongServers('write'),
   poolerFixedNode,
   ...UNIT_RULES,
-  noWatchdog,
+  unfencedLeader,
   earlyWatchdog,
   lateWatchdog,
   ...DCS_RULES,
@@ -102,11 +103,22 @@ const RULES: readonly Rule[] = [
   lostSlots,
   ...WAL_RULES,
   clockOffset,
-  knownBugs,
+  ...KNOWN_BUGS.map((bug) => (bug === FROZEN_CONNECTIONS ? frozenConnections : knownBug(bug))),
+  ...UNAVOIDABLE,
 ];
 
 /** What would make a failover longer, or impossible, or lose writes or sessions. Guesses are among them. */
 export function applyRules(known: Omit<Subject, 'promises'>): Warning[] {
   const subject = { ...known, promises: promisesOf(known.configuration) };
-  return RULES.flatMap((rule) => rule(subject));
+  return PROBLEMS.flatMap(({ name, warn }) =>
+    [warn?.(subject) ?? []].flat().map((found) => ({ about: name, ...found })),
+  );
+}
+
+export const HAZARDS: readonly Hazard[] = PROBLEMS.flatMap(({ hazards = [] }) => hazards);
+
+/** The name, if that hazard explains the harm in a cluster with these promises. */
+export function hazardFor(harm: HarmKind, name?: string, promises: Partial<Promises> = {}): string | undefined {
+  const condition = HAZARDS.find((hazard) => hazard.name === name)?.explains[harm];
+  return condition === true || condition?.(promises) ? name : undefined;
 }

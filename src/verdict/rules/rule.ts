@@ -1,3 +1,4 @@
+import type { LogTag } from '../../history/events.js';
 import type { Configuration, Promises } from './promises.js';
 import type { ClusterState } from './cluster-state.js';
 import type { Edit, Setting } from './edit.js';
@@ -108,8 +109,10 @@ export function bySeverity(a: { severity: Severity }, b: { severity: Severity })
 }
 
 export interface Warning {
-  /** What it is about: the same at every look, while the numbers in its text change. */
+  /** The name of its problem. */
   about: string;
+  /** The member, route or value, where one problem can have several warnings at a time. */
+  of?: string;
   /** The worst that follows for this cluster from what is known of it. */
   severity: Severity;
   /** What is wrong. It gives no advice: that is a `fix`, which has its precondition and cost. */
@@ -137,7 +140,35 @@ export interface Warning {
   isUnreachable?: boolean;
 }
 
-export type Rule = (subject: Subject) => Warning[];
+export type Found = Omit<Warning, 'about'>;
+
+/** How a problem shows in a run. A fault names the hazard that it can bring about. */
+export interface Hazard {
+  /** Most have the name of the scenario that shows them. */
+  name: string;
+  text: string;
+  /** The harms that it explains: always, or where the configuration's promises meet a condition. */
+  explains: Partial<Record<HarmKind, true | ((promises: Partial<Promises>) => boolean)>>;
+  /** What a node logs that it keeps out. */
+  obstacle?: LogTag;
+}
+
+/** All that we know of one way in which a cluster fails. */
+export interface Problem {
+  /** Users accept a warning by it, so it never changes. */
+  name: string;
+  /** The rule: its condition, text and fix. Absent where no setting avoids the problem. */
+  warn?: (subject: Subject) => Found | Found[] | undefined;
+  /** Its evidence, for the judge. */
+  hazards?: readonly Hazard[];
+  /** What a twin has assumed, if a drill's harm may come from that and not from the user's cluster. */
+  assumes?: (configuration: Configuration, drill: DrillName, harm: HarmKind) => string | undefined;
+}
+
+/** A problem that has only a rule. */
+export function rule(name: string, warn: NonNullable<Problem['warn']>): Problem {
+  return { name, warn };
+}
 
 /** The drills in which the leader goes for good, the plainest first. */
 export const FAILOVER_DRILLS: readonly DrillName[] = [

@@ -1,6 +1,6 @@
 import type { MemberTags } from '../../cluster/components/patroni/tags.js';
 import { fileRule, type FileNode, type Files } from './files.js';
-import type { Rule, Subject, Warning } from './rule.js';
+import type { Found, Problem, Subject } from './rule.js';
 
 /** A walk through every failover: each node leads once, and under it each other node dies once. */
 
@@ -21,11 +21,11 @@ export interface Situation {
 interface Dependency<Break> {
   breaksIn: (situation: Situation, files: Files, subject: Subject) => Break[];
   /** One warning for all that breaks. */
-  warn: (breaks: [Break & Situation, ...(Break & Situation)[]], files: Files, subject: Subject) => Warning;
+  warn: (breaks: [Break & Situation, ...(Break & Situation)[]], files: Files, subject: Subject) => Found;
 }
 
-export function walkRule<Break extends object>({ breaksIn, warn }: Dependency<Break>): Rule {
-  return fileRule((files, subject) => {
+export function walkRule<Break extends object>(name: string, { breaksIn, warn }: Dependency<Break>): Problem {
+  return fileRule(name, (files, subject) => {
     const [first, ...others] = situationsOf(files, subject).flatMap((situation) =>
       breaksIn(situation, files, subject).map((one) => ({ ...situation, ...one })),
     );

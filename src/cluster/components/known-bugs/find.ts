@@ -23,15 +23,17 @@ export function releasesOf({ releases }: Software, program: Program): string[] {
   return (releases[program] ?? []).flatMap((text) => releaseIn(text) ?? []);
 }
 
-/** The bugs that these releases have or may have, unless the settings rule them out. An unknown release has none. */
+/** The bug, if these releases have or may have it, and the settings do not rule it out. An unknown release has none. */
+export function findBug(bug: KnownBug, setup: Setup): FoundBug | undefined {
+  const found = (presence: FoundBug['presence']): FoundBug | undefined => {
+    const release = releasesOf(setup, bug.program).find((one) => presenceIn(bug, one) === presence);
+    return release === undefined ? undefined : { bug, release, presence };
+  };
+  return bug.exposedBy?.holds(setup) === false ? undefined : (found('present') ?? found('unestablished'));
+}
+
 export function findBugs(setup: Setup): FoundBug[] {
-  return KNOWN_BUGS.filter(({ exposedBy }) => exposedBy?.holds(setup) !== false).flatMap((bug) => {
-    const found = (presence: FoundBug['presence']): FoundBug | undefined => {
-      const release = releasesOf(setup, bug.program).find((one) => presenceIn(bug, one) === presence);
-      return release === undefined ? undefined : { bug, release, presence };
-    };
-    return found('present') ?? found('unestablished') ?? [];
-  });
+  return KNOWN_BUGS.flatMap((bug) => findBug(bug, setup) ?? []);
 }
 
 /** Release, settings, effect and fix, without a full stop. */

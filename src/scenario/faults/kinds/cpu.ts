@@ -41,7 +41,7 @@ export const cpu = defineFault({
     // The heal sets the limits from before, which a second one would take for the owner's.
     exclusiveKey: 'cpu',
     answer: null,
-    hazards: { stale: 'cpu-starvation', stall: 'cpu-starvation' },
+    hazard: 'cpu-starvation',
     failureMode: notPredicted,
   }),
   prepare: (nodes, { cores }, context) => Promise.all(nodes.map((node) => limitCpu(node, cores, context))),

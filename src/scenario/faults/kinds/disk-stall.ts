@@ -20,7 +20,7 @@ export const diskStall = defineFault({
   needs: [{ name: 'disk-stall', how: { run: (engine) => withTrialDisk(engine, freeze) } }],
   stallsDisk: true,
   variants: [{ with: {} }],
-  traits: () => ({ ...WAITS_FOR_DISK, hazards: { stale: 'disk-stall', stall: 'disk-stall' } }),
+  traits: () => ({ ...WAITS_FOR_DISK, hazard: 'disk-stall' }),
   prepare: (nodes, _step, context) => nodes.map((node) => stallDisk(node, context)),
 });
 

@@ -5,7 +5,6 @@ import { timeout } from '../../../core/timeouts.js';
 import { changePatroniConfig, restOf } from '../../../cluster/components/patroni/client.js';
 import type { Endpoint } from '../../../core/http.js';
 import { patroniNodes, type StackNode } from '../../../cluster/components/cluster.js';
-import type { FaultHazards } from '../hazards.js';
 import { defineFault } from '../define-fault.js';
 import type { FaultContext, Injection } from '../fault.js';
 import { atSite } from '../../../cluster/components/sites.js';
@@ -20,9 +19,9 @@ interface Requested {
   answer?: 'accepted' | 'refused' | 'any';
 }
 
-const HAZARDS: Partial<Record<OperationName, FaultHazards>> = {
-  failover: { loss: 'forced-failover' },
-  maintenance: { stale: 'maintenance-mode', stall: 'maintenance-mode' },
+const HAZARDS: Partial<Record<OperationName, string>> = {
+  failover: 'forced-failover',
+  maintenance: 'maintenance-mode',
 };
 
 /** Why an operation is not done to hosts and pods. */
@@ -77,7 +76,7 @@ export const operation = defineFault({
       answer === 'any'
         ? null
         : { expected: answer, unrecorded: 'accepted', open: answer === 'accepted' ? 'right' : 'wrong' },
-    hazards: HAZARDS[operation] ?? {},
+    hazard: HAZARDS[operation],
     failureMode: () => (movesLeader({ operation, answer }) ? 'switchover' : null),
   }),
   problems: ({ operation, candidate }) => {

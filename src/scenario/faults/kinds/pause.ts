@@ -25,7 +25,7 @@ export const pause = defineFault({
     stackable: false,
     exclusiveKey: null,
     answer: null,
-    hazards: { stale: 'leader-pause' },
+    hazard: 'leader-pause',
     failureMode: () => 'gone',
   }),
   effect: (step) => ({ kind: 'freeze', ...step }),

@@ -1,7 +1,6 @@
 import { z } from 'zod';
 import { PROCESS_MODELS, PROCESS_NAMES, type ProcessName } from '../../../cluster/components/process-models.js';
 import { oneOf } from '../../../core/nearest.js';
-import type { FaultHazards } from '../hazards.js';
 import { defineFault, type ParameterProblem } from '../define-fault.js';
 import type { FailureMode, FailureSettings } from '../failure-mode.js';
 import { hitsFirstProcess, WHOLE_CONTAINER } from '../signal-process.js';
@@ -17,11 +16,11 @@ interface Signalled {
 const processesThat = (trait: 'isServedByChildren' | 'canBeKeptDown') =>
   PROCESS_NAMES.filter((name) => PROCESS_MODELS[name][trait]).join(', ');
 
-const HAZARDS: Partial<Record<`${ProcessName} ${Signalled['signal']}`, FaultHazards>> = {
-  'patroni stop': { stale: 'patroni-freeze' },
-  'patroni keep-down': { stale: 'patroni-kill-stays-down' },
-  'patroni kill': { stale: 'dns-outage-patroni-restart' },
-  'postmaster stop': { stale: 'postmaster-freeze', stall: 'postmaster-freeze' },
+const HAZARDS: Partial<Record<`${ProcessName} ${Signalled['signal']}`, string>> = {
+  'patroni stop': 'patroni-freeze',
+  'patroni keep-down': 'patroni-kill-stays-down',
+  'patroni kill': 'dns-outage-patroni-restart',
+  'postmaster stop': 'postmaster-freeze',
 };
 
 export const processFault = defineFault({
@@ -69,7 +68,7 @@ export const processFault = defineFault({
     exclusiveKey: step.process,
     answer: null,
     killsPatroni: step.process === 'patroni' && (step.signal === 'kill' || step.signal === 'keep-down'),
-    hazards: HAZARDS[`${step.process} ${step.signal}`] ?? {},
+    hazard: HAZARDS[`${step.process} ${step.signal}`],
     failureMode: (settings) => failureModeOf(step, settings),
   }),
   problems: ({ process, signal, target }, { role, topology }) => {

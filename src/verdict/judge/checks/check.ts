@@ -1,4 +1,3 @@
-import type { HazardName } from '../../../scenario/faults/hazards.js';
 import { messageOf } from '../../../core/errors.js';
 import { plural } from '../../../core/units.js';
 import type { Comparison } from '../../../core/comparison.js';
@@ -37,7 +36,7 @@ export interface CheckDefinition {
     sight?: readonly ObserverKind[];
   };
   /** The known hazard that explains its failure, for `expect.knownHazards`. */
-  hazard?: (analysis: Analysis) => HazardName | undefined;
+  hazard?: (analysis: Analysis) => string | undefined;
   /** The finding; null where the scenario does not ask for it. `others`: the results of the checks before this one. */
   judge: (analysis: Analysis, others: readonly Check[]) => Finding | null;
 }

@@ -1,9 +1,10 @@
 import { formatDuration } from '../../../core/units.js';
+import { WHY_UNFENCED } from '../../rules/kinds/unfenced-leader.js';
 import { demotedWithinMs, hazardOfStaleWrites } from '../cluster/known-hazards.js';
 import type { Analysis } from '../analysis.js';
 import { isOpenEnded } from '../events/injections.js';
 import { unprobedNodes } from '../events/observation.js';
-import { failureModeOf, type FailureMode } from '../failover/predictions.js';
+import { failureModeOf } from '../failover/predictions.js';
 import { acknowledgedBy, describePeriods } from '../writes/split-brain.js';
 import {
   blindReason,
@@ -81,19 +82,6 @@ function whyNotFenced({ splitBrain, leadership, facts, injections }: Analysis): 
   const { step, node, healed } = leadership.causedBy ?? {};
   // The fault explains only the writes of its own node, and those that began while it was in force.
   if (splitBrain.all.nodes.some((stale) => stale !== node) || first.t > (healed?.t ?? Infinity)) return '';
-  return WHY[(step && failureModeOf(step, config.patroni)) ?? 'unknown'];
+  const mode = step && failureModeOf(step, config.patroni);
+  return mode && WHY_UNFENCED[mode] ? ` (${WHY_UNFENCED[mode]})` : '';
 }
-
-const WHY: Record<FailureMode | 'unknown', string> = {
-  frozen: ' (Patroni was frozen and could not demote it; no watchdog reset the node)',
-  orphaned: ' (Patroni was dead and could not demote it; no watchdog reset the node)',
-  gone: '',
-  isolated: ' (cut off, it has to demote itself before the leader key expires)',
-  'cut-from-dcs': ' (without the DCS it has to demote itself before the leader key expires)',
-  graceful: '',
-  switchover: '',
-  'crash-in-place': '',
-  'crash-failover': '',
-  'crash-unstartable': '',
-  unknown: '',
-};

@@ -1,11 +1,11 @@
 import { isDcs } from '../../../cluster/components/dcs-models.js';
-import type { HazardName } from '../../../scenario/faults/hazards.js';
 import { traitsOf } from '../../../scenario/faults/registry.js';
 import type { LogTag } from '../../../history/events.js';
 import type { Analysis } from '../analysis.js';
 import { configurationOfRun } from './configuration.js';
 import type { Injection } from '../events/injections.js';
 import { promisesOf, type Configuration } from '../../rules/promises.js';
+import { hazardFor, HAZARDS } from '../../rules/registry.js';
 import { acknowledgedBy, type TimelineAck } from '../writes/split-brain.js';
 import { obstacleOf } from '../rejoin/stuck-node.js';
 
@@ -20,18 +20,15 @@ export function demotedWithinMs({ loopWaitMs, retryTimeoutMs }: Configuration['p
 }
 
 /** A node that could not be demoted, until Patroni has had one cycle after the heal. */
-export function hazardOfStaleWrites(analysis: Analysis): HazardName | undefined {
+export function hazardOfStaleWrites(analysis: Analysis): string | undefined {
   const configuration = configurationOfRun(analysis);
   if (!configuration) return undefined;
-  const { keepsWrites, fences, fencesKilledPatroni } = promisesOf(configuration);
+  const promises = promisesOf(configuration);
   const graceMs = demotedWithinMs(configuration.patroni);
-  const explains = (ack: TimelineAck, { step, node, beganMs, healed }: Injection): HazardName | undefined => {
+  const explains = (ack: TimelineAck, { step, node, beganMs, healed }: Injection): string | undefined => {
     if (step === null || ack.t < beganMs || ack.t > (healed?.t ?? Infinity) + graceMs) return undefined;
-    const { hazards, container, stopsFailover, killsPatroni } = traitsOf(step);
-    if (stopsFailover) return hazards?.stale;
-    // A watchdog stands still with its machine.
-    const isFenced = container === 'frozen' ? keepsWrites : killsPatroni ? fencesKilledPatroni : fences;
-    return node === acknowledgedBy(ack) && !isFenced ? hazards?.stale : undefined;
+    const { hazard, stopsFailover } = traitsOf(step);
+    return stopsFailover || node === acknowledgedBy(ack) ? hazardFor('split-brain', hazard, promises) : undefined;
   };
   const names = analysis.splitBrain.all.stale.map((ack) =>
     analysis.injections.map((injection) => explains(ack, injection)).find(Boolean),
@@ -40,11 +37,11 @@ export function hazardOfStaleWrites(analysis: Analysis): HazardName | undefined 
 }
 
 /** The writes of a leader that a forced failover replaced. */
-export function hazardOfLoss({ injections, facts, failovers, ledger }: Analysis): HazardName | undefined {
+export function hazardOfLoss({ injections, facts, failovers, ledger }: Analysis): string | undefined {
   const patroni = facts.config?.patroni;
   if (!patroni?.synchronousMode) return undefined;
   const forced = injections.flatMap(({ step, effective, beganMs }) => {
-    const name = step && traitsOf(step).hazards?.loss;
+    const name = step && hazardFor('loss', traitsOf(step).hazard);
     if (!name || !effective || effective.outcome === 'refused') return [];
     const next = failovers.find(({ leadership }) => (leadership.change?.t ?? 0) > beganMs)?.leadership;
     // A leader that does not act on the request keeps its key for ttl.
@@ -56,12 +53,12 @@ export function hazardOfLoss({ injections, facts, failovers, ledger }: Analysis)
 }
 
 /** Why these nodes stay out. */
-export function hazardOfAbsence(analysis: Analysis, nodes: readonly string[]): HazardName | undefined {
+export function hazardOfAbsence(analysis: Analysis, nodes: readonly string[]): string | undefined {
   const names = nodes.map((node) => whyOut(analysis, node));
   return names.includes(undefined) ? undefined : names[0];
 }
 
-function whyOut(analysis: Analysis, node: string): HazardName | undefined {
+function whyOut(analysis: Analysis, node: string): string | undefined {
   const { facts, injections } = analysis;
   const configuration = configurationOfRun(analysis);
   const lastMs = (...tags: LogTag[]): number =>
@@ -71,9 +68,8 @@ function whyOut(analysis: Analysis, node: string): HazardName | undefined {
     hit === node && beganMs < lastMs('data-unusable') && step !== null && traitsOf(step).killsPatroni === true;
   const evidence = obstacleOf(facts, node, 0)?.evidence ?? [];
   const obstacle = facts.logs.findLast(({ id }) => evidence.includes(id))?.tag;
-  if (obstacle === 'wal-removed') return 'wal-removed';
-  if (obstacle === 'timeline-forked' && configuration && promisesOf(configuration).rejoins === false)
-    return 'rewind-off';
+  const logged = obstacle && HAZARDS.find((hazard) => hazard.obstacle === obstacle)?.name;
+  if (hazardFor('stuck', logged, configuration ? promisesOf(configuration) : {})) return logged;
   const rewindMs = lastMs('rewind-start');
   const failedMs = lastMs('rewind-failed') > rewindMs ? lastMs('rewind-failed') : Infinity;
   const members = (facts.start?.nodes ?? []).filter(({ role }) => role === 'patroni' || isDcs(role));

@@ -1,5 +1,5 @@
 import { isDcs } from '../../../cluster/components/dcs-models.js';
-import type { HazardName } from '../../../scenario/faults/hazards.js';
+import { hazardFor } from '../../rules/registry.js';
 import { faultOf, traitsOf } from '../../../scenario/faults/registry.js';
 import type { Write } from '../../../history/events.js';
 import type { Analysis } from '../analysis.js';
@@ -25,7 +25,7 @@ export interface Breach extends Interval {
   isOfFailover?: true;
   /** The nodes that faults had hit since the cluster was last whole. */
   touched: string[];
-  hazard?: HazardName;
+  hazard?: string;
 }
 
 type Seen = Pick<Analysis, 'facts' | 'scenario' | 'injections' | 'outage'>;
@@ -95,7 +95,7 @@ function promiseOf(
   if (needed.some(({ node }) => node === promises.leaderWithoutSuccessor?.name)) return { limitMs: Infinity };
   const sick = needed.find((hit) => (hit.healed?.t ?? Infinity) > part.fromMs && !isSeenByPatroni(hit, configuration));
   if (!sick?.step) return { limitMs: failoverLimitMs(configuration), isOfFailover: true };
-  const hazard = hasLed(sick) ? (traitsOf(sick.step).hazards?.stall ?? 'sick-leader') : 'sick-standby';
+  const hazard = hasLed(sick) ? (hazardFor('outage', traitsOf(sick.step).hazard) ?? 'sick-leader') : 'sick-standby';
   return { limitMs: STALL_MS, hazard };
 }
 

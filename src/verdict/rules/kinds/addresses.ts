@@ -1,7 +1,15 @@
 import { formatHost, formatList, nameOf, withPlace } from '../describe.js';
 import { byHand, type Edit } from '../edit.js';
 import { covers, fileRule, inLayout, listenPortOf, type FileNode, type Files } from '../files.js';
-import { cannotStream, failing, inAnyDrill, LASTING_OUTAGE, type Rule, type Subject, type Symptom } from '../rule.js';
+import {
+  cannotStream,
+  failing,
+  inAnyDrill,
+  LASTING_OUTAGE,
+  type Problem,
+  type Subject,
+  type Symptom,
+} from '../rule.js';
 
 const SERVICES = {
   rest: {
@@ -50,9 +58,9 @@ function announceOwn(files: Files, node: FileNode, service: Service): Edit {
   };
 }
 
-export function wrongAddress(service: Service): Rule {
+export function wrongAddress(service: Service): Problem {
   const { section, harm } = SERVICES[service];
-  return fileRule((files, subject) => {
+  return fileRule(`${service}-address`, (files, subject) => {
     const wrong = files.nodes.filter((node) => describeAnnounced(files, node, service));
     if (!wrong[0]) return undefined;
     const path = `${service}.announces`;
@@ -61,7 +69,6 @@ export function wrongAddress(service: Service): Rule {
       return `on ${formatList(nodes.map((node) => withPlace(files, node.label, inLayout(node, path))))}, ${section}.connect_address is ${what}`;
     });
     return {
-      about: `${service}-address`,
       severity: service === 'postgres' ? 'no-failover' : 'outage',
       text: `${parts.join('; ')}: ${harm}`,
       cause: inLayout(wrong[0], path),
@@ -76,7 +83,7 @@ export function wrongAddress(service: Service): Rule {
   });
 }
 
-export function notListening(service: Service): Rule {
+export function notListening(service: Service): Problem {
   const { section, title, harm, guard, cost } = SERVICES[service];
   const listenOnAll = (files: Files, node: FileNode): Edit => {
     const port = listenPortOf(node, section);
@@ -88,13 +95,12 @@ export function notListening(service: Service): Rule {
     const twin = { path: [service, 'listens'], value: ['all'] };
     return { of: 'node', node: node.name, path: [section, 'listen'], value: `0.0.0.0:${port}`, inLayout: twin };
   };
-  return fileRule((files, subject) => {
+  return fileRule(`${service}-listen`, (files, subject) => {
     const wrong = files.nodes.filter((node) => !covers(files, node[service]?.listens ?? ['all'], node.name));
     if (!wrong[0]) return undefined;
     const path = `${service}.listens`;
     const where = formatList(wrong.map((node) => withPlace(files, node.label, inLayout(node, path))));
     return {
-      about: `${service}-listen`,
       severity: 'no-failover',
       text: `the ${title} of ${where} does not listen on the node's own address: ${harm}, and no proxy on another host gets there`,
       cause: inLayout(wrong[0], path),

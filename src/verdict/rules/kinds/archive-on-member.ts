@@ -1,7 +1,6 @@
 import { formatNodes } from '../describe.js';
 import { byHand } from '../edit.js';
 import { inLayout } from '../files.js';
-import type { Rule } from '../rule.js';
 import { beforeTakeover, walkRule, type Member } from '../walk.js';
 
 interface LostArchive {
@@ -19,7 +18,7 @@ const HARMS = {
 };
 
 /** A replica calls restore_command whenever its stream ends, so also before it is promoted. */
-export const archiveOnMember: Rule = walkRule<LostArchive>({
+export const archiveOnMember = walkRule<LostArchive>('archive-on-member', {
   breaksIn: ({ leader, replicas, dead }) => {
     if (!dead) return [];
     const needing = (use: LostArchive['use'], nodes: readonly Member[]): LostArchive[] =>
@@ -37,7 +36,6 @@ export const archiveOnMember: Rule = walkRule<LostArchive>({
     const harms = breaks.map((one) => HARMS[isFatal(one) ? 'fatal' : one.use]).toSorted();
     const guard = isFatal(worst) ? '; until then, end `restore_command` with `|| exit 1`' : '';
     return {
-      about: 'archive-on-member',
       severity: stopsSuccessor ? 'no-failover' : 'outage',
       text: `the WAL archive lies on ${formatNodes(breaks.map(({ host }) => host))}, and fails with that member: ${[...new Set(harms)].join('; ')}${stopsSuccessor ? ', and such a replica cannot take over' : ''}`,
       cause: inLayout(worst.node, `archive.${worst.use}`),

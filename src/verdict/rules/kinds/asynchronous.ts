@@ -1,37 +1,32 @@
 import { plural } from '../../../core/units.js';
 import { setDynamic } from '../edit.js';
 import { fileRule, parameterOf } from '../files.js';
-import { FAILOVER_DRILLS, type Rule, type Subject } from '../rule.js';
+import { FAILOVER_DRILLS, type Problem, type Subject } from '../rule.js';
 
 const STANDBY_NAMES = 'synchronous_standby_names';
 
 /** Patroni ignores synchronous mode in a standby cluster (global_config.py). */
-export const asynchronous: Rule = (subject) => {
-  const {
-    configuration,
-    promises,
-    objectives: { rpoMs },
-    files,
-  } = subject;
-  const { patroni, commitsWait, isStandbyCluster } = configuration;
-  if (promises.keepsWrites || isStandbyCluster) return [];
-  const isManual = commitsWait !== false && files?.nodes.some((node) => parameterOf(files, node, STANDBY_NAMES));
-  const edits = [
-    ...(patroni.synchronousMode ? [] : [setDynamic('synchronous_mode', true)]),
-    ...(commitsWait === false ? [setDynamic('postgresql.parameters.synchronous_commit', 'on')] : []),
-  ];
-  return [
-    {
-      about: 'asynchronous',
+export const asynchronous: Problem = {
+  name: 'asynchronous',
+  warn: (subject) => {
+    const { configuration, promises, objectives, files } = subject;
+    const { patroni, commitsWait, isStandbyCluster } = configuration;
+    if (promises.keepsWrites || isStandbyCluster) return undefined;
+    const isManual = commitsWait !== false && files?.nodes.some((node) => parameterOf(files, node, STANDBY_NAMES));
+    const edits = [
+      ...(patroni.synchronousMode ? [] : [setDynamic('synchronous_mode', true)]),
+      ...(commitsWait === false ? [setDynamic('postgresql.parameters.synchronous_commit', 'on')] : []),
+    ];
+    return {
       severity: 'data-loss',
       text: isManual
         ? `commits wait for a standby by ${STANDBY_NAMES}, but synchronous_mode is off: Patroni may promote another, which lacks them`
         : describeLoss(subject),
       // Without an objective, asynchronous replication is the user's choice.
-      isGuess: rpoMs === undefined && !patroni.synchronousMode && !isManual,
+      isGuess: objectives.rpoMs === undefined && !patroni.synchronousMode && !isManual,
       cause: isManual ? { of: 'dynamic', path: ['postgresql', 'parameters', STANDBY_NAMES] } : undefined,
       symptoms: [{ harm: 'loss', drills: ['diverged-leader-returns', ...FAILOVER_DRILLS] }],
-      rulesOut: rpoMs === undefined ? undefined : 'rpo',
+      rulesOut: objectives.rpoMs === undefined ? undefined : 'rpo',
       fix: {
         edits,
         preconditions: ['A replica streams without lag, and is near enough for every commit to wait for it.'],
@@ -39,8 +34,16 @@ export const asynchronous: Rule = (subject) => {
           'Each commit waits for a standby. When that one fails, commits hang until Patroni has named another. ' +
           'This covers one failure: without strict mode, a leader that has no standby commits alone.',
       },
+    };
+  },
+  hazards: [
+    // A watchdog stands still with its machine.
+    {
+      name: 'leader-pause',
+      text: 'A leader that thaws takes writes until Patroni notices. Synchronous mode closes this.',
+      explains: { 'split-brain': ({ keepsWrites }) => !keepsWrites },
     },
-  ];
+  ],
 };
 
 function describeLoss({ configuration: { patroni }, objectives: { rpoMs } }: Subject): string {
@@ -52,12 +55,12 @@ function describeLoss({ configuration: { patroni }, objectives: { rpoMs } }: Sub
 }
 
 /** With fewer than three nodes that can confirm, strict mode would stop writes at the first failure. */
-export const notStrict: Rule = fileRule((_files, { configuration: { patroni, nodes }, promises, objectives }) => {
+export const notStrict = fileRule('not-strict', (_files, { configuration, promises, objectives }) => {
+  const { patroni, nodes } = configuration;
   const confirming = nodes.filter(({ tags }) => !tags.nosync && !tags.nostream && !tags.replicatefrom);
   if (objectives.rpoMs !== 0 || !promises.keepsWrites || patroni.synchronousModeStrict || confirming.length < 3)
     return undefined;
   return {
-    about: 'not-strict',
     severity: 'data-loss',
     isRefinement: true,
     text: 'synchronous_mode_strict is off, so an RPO of 0 holds for one failure only: a leader without a standby commits alone, and those writes are lost with its disk',
@@ -69,12 +72,11 @@ export const notStrict: Rule = fileRule((_files, { configuration: { patroni, nod
   };
 });
 
-export const syncCount: Rule = fileRule(({ stack }, { configuration: { patroni, nodes } }) => {
+export const syncCount = fileRule('sync-count', ({ stack }, { configuration: { patroni, nodes } }) => {
   const wanted = stack.settings.synchronousNodeCount ?? 1;
   const most = Math.min(nodes.length - 1, nodes.filter(({ tags }) => !tags.nosync).length);
   if (!patroni.synchronousMode || most === 0 || wanted <= most) return undefined;
   return {
-    about: 'sync-count',
     severity: 'advice',
     text: `synchronous_node_count is ${wanted}, with at most ${plural(most, 'standby')}: Patroni makes do with those, so commits have fewer copies than it says, and wait for each standby`,
     fix: {

@@ -3,10 +3,10 @@ import { formatBytes } from '../../../core/units.js';
 import { formatList, formatNodes } from '../describe.js';
 import { byHand, setDynamic, switchTag } from '../edit.js';
 import { applyDelayOf, fileRule } from '../files.js';
-import { FAILOVER_DRILLS, inAnyDrill, type Fix, type Rule } from '../rule.js';
+import { FAILOVER_DRILLS, inAnyDrill, type Fix } from '../rule.js';
 
 /** Patroni's race counts the WAL that a node has received, not what it has replayed (ha.py, _is_healthiest_node). */
-export const delayedCandidate: Rule = fileRule((files, { configuration: { patroni } }) => {
+export const delayedCandidate = fileRule('delayed-candidate', (files, { configuration: { patroni } }) => {
   const candidates = files.nodes.filter(({ mayLead }) => mayLead);
   const delayed = candidates.filter(({ name }) => applyDelayOf(files, name));
   if (!delayed[0]) return undefined;
@@ -27,7 +27,6 @@ export const delayedCandidate: Rule = fileRule((files, { configuration: { patron
   const who =
     delayed.length === candidates.length ? 'every node that may lead' : `${formatNodes(delayed)} may lead, but`;
   return {
-    about: 'delayed-candidate',
     severity: 'outage',
     text: `${who} replays WAL ${formatList(delayed.map(({ name }) => applyDelayOf(files, name) ?? ''))} late: Patroni does not count that as lag, and a promotion has to replay it all first`,
     cause: valueAt(delayed[0].written, path) ? { of: 'node', node: delayed[0].name, path } : { of: 'dynamic', path },
@@ -40,7 +39,7 @@ const DEFAULT_LAG_BYTES = 1024 ** 2;
 /** A few pages of WAL, and a thousand times the default. */
 const USUAL_LAG = { leastBytes: 64 * 1024, mostBytes: 1024 ** 3 };
 
-export const failoverLag: Rule = fileRule((_files, { configuration: { patroni }, promises }) => {
+export const failoverLag = fileRule('failover-lag', (_files, { configuration: { patroni }, promises }) => {
   const bytes = patroni.maximumLagOnFailoverBytes;
   const isTiny = bytes < USUAL_LAG.leastBytes;
   if (!isTiny && (bytes < USUAL_LAG.mostBytes || promises.keepsWrites)) return undefined;
@@ -48,7 +47,6 @@ export const failoverLag: Rule = fileRule((_files, { configuration: { patroni },
     ? 'under load every replica can be further behind, and then none is promoted'
     : 'Patroni promotes a replica that lacks so much of the acknowledged writes';
   return {
-    about: 'failover-lag',
     severity: isTiny ? 'no-failover' : 'data-loss',
     text: `maximum_lag_on_failover is ${formatBytes(bytes)}: ${harm}`,
     symptoms: isTiny

@@ -2,7 +2,7 @@ import { plural } from '../../../core/units.js';
 import { formatList, formatNodes, nameOf } from '../describe.js';
 import { byHand } from '../edit.js';
 import { fileRule, inLayout, type FileNode } from '../files.js';
-import { HOST_DRILLS, inAnyDrill, LASTING_OUTAGE, type Fix, type Rule, type Symptom } from '../rule.js';
+import { HOST_DRILLS, inAnyDrill, LASTING_OUTAGE, rule, type Fix, type Symptom } from '../rule.js';
 
 const MEMBER_LOST: Symptom = {
   harm: 'outage',
@@ -31,25 +31,21 @@ const LIST_ALL: Fix = {
   cost: 'There is no failover until you resume Patroni.',
 };
 
-const smallDcs: Rule = ({ configuration: { dcsMembers = 0 }, promises, files }) => {
-  if (promises.dcsSurvivesMember !== false) return [];
+const smallDcs = rule('small-dcs', ({ configuration: { dcsMembers = 0 }, promises, files }) => {
+  if (promises.dcsSurvivesMember !== false) return undefined;
   const sharesHost = files?.layout.sharedHosts?.flat().some((program) => program.startsWith('dcs'));
-  return [
-    {
-      about: 'small-dcs',
-      severity: 'no-failover',
-      text: `the DCS has ${plural(dcsMembers, 'member')}, as far as the files tell: it loses its majority with any of them, and then there is no failover`,
-      cause: { of: 'dcs-members' },
-      symptoms: sharesHost ? [MEMBER_LOST, HOST_LOST] : [MEMBER_LOST],
-      fix: changeMembers('grow the DCS to 3 members'),
-    },
-  ];
-};
+  return {
+    severity: 'no-failover',
+    text: `the DCS has ${plural(dcsMembers, 'member')}, as far as the files tell: it loses its majority with any of them, and then there is no failover`,
+    cause: { of: 'dcs-members' },
+    symptoms: sharesHost ? [MEMBER_LOST, HOST_LOST] : [MEMBER_LOST],
+    fix: changeMembers('grow the DCS to 3 members'),
+  };
+});
 
-const evenDcs: Rule = fileRule((_files, { configuration: { dcsMembers = 0 } }) => {
+const evenDcs = fileRule('even-dcs', (_files, { configuration: { dcsMembers = 0 } }) => {
   if (dcsMembers < 4 || dcsMembers % 2 === 1) return undefined;
   return {
-    about: 'even-dcs',
     severity: 'advice',
     text: `the DCS has ${dcsMembers} members: it survives no more failures than ${dcsMembers - 1} would, and no half of it has a majority`,
     cause: { of: 'dcs-members' },
@@ -57,12 +53,11 @@ const evenDcs: Rule = fileRule((_files, { configuration: { dcsMembers = 0 } }) =
   };
 });
 
-const dcsOnOneHost: Rule = fileRule((files, { configuration: { dcsMembers = 0 } }) => {
+const dcsOnOneHost = fileRule('dcs-on-one-host', (files, { configuration: { dcsMembers = 0 } }) => {
   const countOf = (programs: readonly string[]): number => programs.filter((one) => one.startsWith('dcs')).length;
   const host = files.layout.sharedHosts?.find((programs) => countOf(programs) >= Math.max(2, dcsMembers / 2));
   if (!host) return undefined;
   return {
-    about: 'dcs-on-one-host',
     severity: 'no-failover',
     text: `${countOf(host)} of the ${dcsMembers} members of the DCS run on ${nameOf(files, host[0] ?? '')}: it loses its majority with that host, and then there is no failover`,
     cause: { of: 'dcs-members' },
@@ -73,7 +68,7 @@ const dcsOnOneHost: Rule = fileRule((files, { configuration: { dcsMembers = 0 } 
 });
 
 /** A member on the node's own host is a usual choice, and they fail together. */
-const oneDcsAddress: Rule = fileRule((files, { promises }) => {
+const oneDcsAddress = fileRule('one-dcs-address', (files, { promises }) => {
   const isBeside = ({ name, dcs }: FileNode): boolean | undefined =>
     files.layout.sharedHosts?.some((programs) => programs.includes(name) && programs.includes(dcs?.[0]?.host ?? ''));
   const nodes = files.nodes.filter((node) => node.dcs?.length === 1 && !isBeside(node));
@@ -81,7 +76,6 @@ const oneDcsAddress: Rule = fileRule((files, { promises }) => {
   const address = formatList(nodes.map(({ dcs }) => nameOf(files, dcs?.[0]?.host ?? '')));
   const alone = files.stack.dcsNodes === undefined ? 'either the DCS has only this member, or ' : '';
   return {
-    about: 'one-dcs-address',
     severity: 'outage',
     text: `${address} is the only address of the DCS on ${formatNodes(nodes)}: unless it is a load balancer, ${alone}Patroni cannot start while this member is away`,
     cause: inLayout(nodes[0], 'dcs'),
@@ -90,13 +84,12 @@ const oneDcsAddress: Rule = fileRule((files, { promises }) => {
   };
 });
 
-const wrongDcsAddress: Rule = fileRule((files) => {
+const wrongDcsAddress = fileRule('dcs-address', (files) => {
   const wrongOf = ({ dcs = [] }: FileNode): string[] =>
     dcs.filter(({ host, port }) => host.startsWith('nobody') || port !== 'dcs').map(({ host }) => nameOf(files, host));
   const nodes = files.nodes.filter((node) => wrongOf(node).length > 0);
   if (!nodes[0]) return undefined;
   return {
-    about: 'dcs-address',
     severity: 'outage',
     text: `the list of the DCS on ${formatNodes(nodes)} has ${formatList(nodes.flatMap(wrongOf))} with a port at which no known member serves clients: Patroni needs a working address to start`,
     cause: inLayout(nodes[0], 'dcs'),
@@ -106,4 +99,4 @@ const wrongDcsAddress: Rule = fileRule((files) => {
   };
 });
 
-export const DCS_RULES: readonly Rule[] = [smallDcs, dcsOnOneHost, wrongDcsAddress, oneDcsAddress, evenDcs];
+export const DCS_RULES = [smallDcs, dcsOnOneHost, wrongDcsAddress, oneDcsAddress, evenDcs];

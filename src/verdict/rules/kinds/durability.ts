@@ -2,10 +2,10 @@ import { parseBoolean } from '../../../cluster/components/patroni/values.js';
 import { formatNodes } from '../describe.js';
 import { setDynamic } from '../edit.js';
 import { fileRule, parameterOf } from '../files.js';
-import { STAYS_OUT, type Fix, type Rule, type Warning } from '../rule.js';
+import { STAYS_OUT, type Fix, type Found, type Problem } from '../rule.js';
 
-function switchedOff(parameter: string, warning: Omit<Warning, 'fix'>, advice: Omit<Fix, 'edits'>): Rule {
-  return fileRule((files) => {
+function switchedOff(parameter: string, warning: Omit<Found, 'fix'>, advice: Omit<Fix, 'edits'>): Problem {
+  return fileRule(`no-${parameter.replaceAll('_', '-')}`, (files) => {
     const nodes = files.nodes.filter((node) => parseBoolean(parameterOf(files, node, parameter)) === false);
     if (nodes.length === 0) return undefined;
     return {
@@ -16,10 +16,9 @@ function switchedOff(parameter: string, warning: Omit<Warning, 'fix'>, advice: O
   });
 }
 
-export const noFsync: Rule = switchedOff(
+export const noFsync = switchedOff(
   'fsync',
   {
-    about: 'no-fsync',
     severity: 'data-loss',
     text: 'a loss of power can lose acknowledged writes, and corrupt the database',
   },
@@ -29,10 +28,9 @@ export const noFsync: Rule = switchedOff(
   },
 );
 
-export const noFullPageWrites: Rule = switchedOff(
+export const noFullPageWrites = switchedOff(
   'full_page_writes',
   {
-    about: 'no-full-page-writes',
     severity: 'data-loss',
     text: 'pg_rewind refuses to run, and on most file systems a loss of power can tear pages',
     logged: /full_page_writes/,

@@ -7,7 +7,7 @@ import {
   inAnyDrill,
   LASTING_OUTAGE,
   STAYS_OUT,
-  type Rule,
+  type Problem,
   type Severity,
   type Subject,
   type Symptom,
@@ -48,12 +48,12 @@ const REFUSED_REWIND = /pg_hba\.conf.*host "(?!127\.|::1|\[local).*database "|in
 const REFUSED_PATRONI = /locks its own Patroni out/;
 
 function hbaRule(
-  about: string,
+  name: string,
   needed: (files: Files, subject: Subject) => Connection[],
   harm: (callers: string) => string,
   shows: { severity: Severity; logged?: RegExp; symptoms: (subject: Subject) => readonly Symptom[] },
-): Rule {
-  return fileRule((files, subject) => {
+): Problem {
+  return fileRule(name, (files, subject) => {
     const refused = needed(files, subject).filter((one) => refusalOf(files, one));
     const [first] = refused;
     if (!first) return undefined;
@@ -62,7 +62,6 @@ function hbaRule(
     const since = first.to.postgres?.hbaFrom === 'bootstrap' ? 'as bootstrap wrote it, ' : '';
     const ipv6 = first.from === 'loopback' ? ['Where localhost is ::1 too, you add the same line for ::1/128.'] : [];
     return {
-      about,
       severity: shows.severity,
       text: `${since}pg_hba of ${formatNodes(refused.map(({ to }) => to))} does not admit ${nameOf(files, first.user)} from ${callers} ${purpose}: ${harm(callers)}`,
       cause: refusalOf(files, first),
@@ -77,12 +76,11 @@ function hbaRule(
   });
 }
 
-const invalidLine: Rule = fileRule(({ nodes }) => {
+const invalidLine = fileRule('hba-invalid', ({ nodes }) => {
   const indexIn = (node: FileNode): number => node.postgres?.hba?.findIndex(({ method }) => method === 'invalid') ?? -1;
   const wrong = nodes.filter((node) => indexIn(node) >= 0);
   if (!wrong[0]) return undefined;
   return {
-    about: 'hba-invalid',
     severity: 'outage',
     text: `pg_hba of ${formatNodes(wrong)} has a line that PostgreSQL cannot read: it keeps its old rules at a reload, and does not start again`,
     cause: inLayout(wrong[0], `postgres.hba.${indexIn(wrong[0])}`),
@@ -96,7 +94,7 @@ const invalidLine: Rule = fileRule(({ nodes }) => {
   };
 });
 
-export const HBA_RULES: readonly Rule[] = [
+export const HBA_RULES = [
   invalidLine,
   hbaRule(
     'hba-patroni',

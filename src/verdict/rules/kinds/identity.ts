@@ -1,16 +1,15 @@
 import { formatList, formatNodes, withPlace } from '../describe.js';
 import { byHand } from '../edit.js';
 import { fileRule, inLayout } from '../files.js';
-import { failing, inAnyDrill, STAYS_OUT, type Rule } from '../rule.js';
+import { failing, inAnyDrill, STAYS_OUT } from '../rule.js';
 
-export const twoClusters: Rule = fileRule((files) => {
+export const twoClusters = fileRule('two-clusters', (files) => {
   const sizeOf = (cluster?: number): number => files.nodes.filter((node) => node.cluster === cluster).length;
   const [largest] = files.nodes.toSorted((a, b) => sizeOf(b.cluster) - sizeOf(a.cluster));
   const strangers = files.nodes.filter(({ cluster }) => cluster !== largest?.cluster);
   if (!strangers[0]) return undefined;
   const where = formatList(strangers.map((node) => withPlace(files, node.label, inLayout(node, 'cluster'))));
   return {
-    about: 'two-clusters',
     severity: 'data-loss',
     text: `the scope, namespace or DCS of ${where} differs from that of ${largest?.label}: they are separate clusters, and each has its own primary`,
     cause: inLayout(strangers[0], 'cluster'),
@@ -32,11 +31,10 @@ export const twoClusters: Rule = fileRule((files) => {
   };
 });
 
-export const duplicateName: Rule = fileRule(({ nodes }) => {
+export const duplicateName = fileRule('duplicate-name', ({ nodes }) => {
   const second = nodes.find(({ namesake }) => namesake !== undefined);
   if (!second) return undefined;
   return {
-    about: 'duplicate-name',
     severity: 'data-loss',
     text: `two nodes have the name ${second.label}: the second refuses to start, or both take the leader key for their own`,
     cause: inLayout(second, 'name'),

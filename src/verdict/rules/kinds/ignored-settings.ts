@@ -14,7 +14,6 @@ import { didYouMean } from '../../../core/nearest.js';
 import { withPlace } from '../describe.js';
 import { byHand, type Setting } from '../edit.js';
 import { fileRule } from '../files.js';
-import type { Rule } from '../rule.js';
 
 type Ignored = [path: string[], text: string];
 
@@ -102,7 +101,7 @@ function inDynamic(dynamic: Mapping): Ignored[] {
 }
 
 /** Source: patroni/config.py, _build_effective_configuration and _safe_copy_dynamic_configuration. */
-export const ignoredSettings: Rule = fileRule((files) => {
+export const ignoredSettings = fileRule('ignored-settings', (files) => {
   const { dynamic, nodes } = files;
   const found = new Map<string, Setting>(inDynamic(dynamic).map(([path, text]) => [text, { of: 'dynamic', path }]));
   for (const { name, written = {} } of nodes)
@@ -111,7 +110,6 @@ export const ignoredSettings: Rule = fileRule((files) => {
   const [cause] = found.values();
   if (!cause) return undefined;
   return {
-    about: 'ignored-settings',
     severity: 'advice',
     text: `Patroni does not run all that is written: ${[...found].map(([text, setting]) => withPlace(files, text, setting)).join('; ')}`,
     cause,
@@ -123,7 +121,7 @@ export const ignoredSettings: Rule = fileRule((files) => {
   };
 });
 
-export const bootstrapDiffers: Rule = fileRule(({ nodes }) => {
+export const bootstrapDiffers = fileRule('bootstrap-differs', ({ nodes }) => {
   const [first, ...others] = nodes.flatMap((node) => {
     const written = bootstrapConfig(node.written ?? {});
     return isTruthy(written) ? [{ ...node, config: readDynamicConfig(written) }] : [];
@@ -133,7 +131,6 @@ export const bootstrapDiffers: Rule = fileRule(({ nodes }) => {
     const path = paths.find((one) => valueAt(config, one) !== valueAt(first?.config, one));
     if (!path) continue;
     return {
-      about: 'bootstrap-differs',
       severity: 'advice',
       text: `bootstrap.dcs of ${label} has another ${path.join('.')} than that of ${first?.label}: only the file of the node that made the cluster counts`,
       cause: { of: 'node', node: name, path: ['bootstrap', 'dcs', ...path] },

@@ -2,7 +2,7 @@ import { isTruthy, parseInteger, scalarText } from '../../../cluster/components/
 import { formatNodes } from '../describe.js';
 import { byHand, setDynamic, type Setting } from '../edit.js';
 import { fileRule, parameterOf, usesSlots, writtenFor, type FileNode, type Files } from '../files.js';
-import { inAnyDrill, type Rule } from '../rule.js';
+import { inAnyDrill, type Problem } from '../rule.js';
 
 /** With this much, the user has chosen wal_keep_size in place of slots. */
 const ENOUGH_WAL_MB = 1024;
@@ -22,10 +22,9 @@ function isUnbounded(files: Files, node: FileNode): boolean {
   return (parseInteger(parameterOf(files, node, 'max_slot_wal_keep_size'), 'MB') ?? -1) < 0;
 }
 
-const unboundedSlots: Rule = fileRule((files) => {
+const unboundedSlots = fileRule('unbounded-slots', (files) => {
   if (!usesSlots(files) || !whollyKnown(files).some((node) => isUnbounded(files, node))) return undefined;
   return {
-    about: 'unbounded-slots',
     severity: 'advice',
     text: "max_slot_wal_keep_size sets no limit: the slot of a replica that is stuck can fill the leader's disk in time",
     cause: parameter('max_slot_wal_keep_size'),
@@ -37,39 +36,47 @@ const unboundedSlots: Rule = fileRule((files) => {
   };
 });
 
-const noKeptWal: Rule = fileRule((files) => {
-  const keptMb = parseInteger(files.stack.postgresql?.['wal_keep_size'], 'MB') ?? DEFAULT_WAL_MB;
-  const restores = files.nodes.some((node) =>
-    ['recovery_conf', 'parameters'].some((section) => writtenFor(files, node, section, 'restore_command')),
-  );
-  if (usesSlots(files) || restores || keptMb >= ENOUGH_WAL_MB) return undefined;
-  const edit = files.nodes.some((node) => isUnbounded(files, node))
-    ? byHand('turn `postgresql.use_slots` on, with a `max_slot_wal_keep_size` that the disk can spare')
-    : setDynamic('postgresql.use_slots', true);
-  return {
-    about: 'no-kept-wal',
-    severity: 'advice',
-    text: `use_slots is off, and there is no restore_command: a replica that misses more than ${keptMb} MB of WAL may need a new copy of all data`,
-    cause: { of: 'dynamic', path: ['postgresql', 'use_slots'] },
-    fix: {
-      edits: [edit],
-      preconditions: [
-        'Each slot of your own is listed under `slots` or `ignore_slots`: Patroni drops the others.',
-        'The disk of pg_wal has room for max_slot_wal_keep_size.',
-      ],
-      cost: 'The leader keeps WAL for a replica that is away. Before PostgreSQL 13, the replicas restart.',
+const noKeptWal: Problem = {
+  ...fileRule('no-kept-wal', (files) => {
+    const keptMb = parseInteger(files.stack.postgresql?.['wal_keep_size'], 'MB') ?? DEFAULT_WAL_MB;
+    const restores = files.nodes.some((node) =>
+      ['recovery_conf', 'parameters'].some((section) => writtenFor(files, node, section, 'restore_command')),
+    );
+    if (usesSlots(files) || restores || keptMb >= ENOUGH_WAL_MB) return undefined;
+    const edit = files.nodes.some((node) => isUnbounded(files, node))
+      ? byHand('turn `postgresql.use_slots` on, with a `max_slot_wal_keep_size` that the disk can spare')
+      : setDynamic('postgresql.use_slots', true);
+    return {
+      severity: 'advice',
+      text: `use_slots is off, and there is no restore_command: a replica that misses more than ${keptMb} MB of WAL may need a new copy of all data`,
+      cause: { of: 'dynamic', path: ['postgresql', 'use_slots'] },
+      fix: {
+        edits: [edit],
+        preconditions: [
+          'Each slot of your own is listed under `slots` or `ignore_slots`: Patroni drops the others.',
+          'The disk of pg_wal has room for max_slot_wal_keep_size.',
+        ],
+        cost: 'The leader keeps WAL for a replica that is away. Before PostgreSQL 13, the replicas restart.',
+      },
+    };
+  }),
+  hazards: [
+    {
+      name: 'wal-removed',
+      text: 'A replica whose WAL the leader has removed stays out until it is reinitialised.',
+      explains: { stuck: true },
+      obstacle: 'wal-removed',
     },
-  };
-});
+  ],
+};
 
-const noArchiveCommand: Rule = fileRule((files) => {
+const noArchiveCommand = fileRule('no-archive-command', (files) => {
   const nodes = whollyKnown(files).filter((node) => {
     const valueOf = (name: string): string => scalarText(writtenFor(files, node, 'parameters', `archive_${name}`));
     return /^(on|true|always)$/i.test(valueOf('mode')) && valueOf('command') + valueOf('library') === '';
   });
   if (nodes.length === 0) return undefined;
   return {
-    about: 'no-archive-command',
     severity: 'outage',
     text: `archive_mode is on without an archive_command in the files of ${formatNodes(nodes)}: such a leader keeps all WAL until its disk is full`,
     cause: parameter('archive_mode'),
@@ -81,14 +88,13 @@ const noArchiveCommand: Rule = fileRule((files) => {
   };
 });
 
-const fewSenders: Rule = fileRule((files) => {
+const fewSenders = fileRule('few-senders', (files) => {
   const { stack, nodes } = files;
   const names = ['max_wal_senders', ...(usesSlots(files) ? ['max_replication_slots'] : [])];
   // A base backup takes two.
   const name = names.find((one) => Number(stack.postgresql?.[one]) < nodes.length);
   if (name === undefined) return undefined;
   return {
-    about: 'few-senders',
     severity: 'outage',
     text: `${name} is ${stack.postgresql?.[name]} for ${nodes.length} nodes: that is too few to copy one replica while the others stream`,
     logged: /number of requested standby connections/,
@@ -101,4 +107,4 @@ const fewSenders: Rule = fileRule((files) => {
   };
 });
 
-export const WAL_RULES: readonly Rule[] = [fewSenders, noKeptWal, noArchiveCommand, unboundedSlots];
+export const WAL_RULES = [fewSenders, noKeptWal, noArchiveCommand, unboundedSlots];

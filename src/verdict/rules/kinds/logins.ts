@@ -4,7 +4,7 @@ import type { Login } from '../../../cluster/topology/layout.js';
 import { formatList, formatNodes, withPlace } from '../describe.js';
 import { byHand, type Edit } from '../edit.js';
 import { covers, fileRule, inLayout, type FileNode, type Files } from '../files.js';
-import { cannotStream, type Rule, type Symptom } from '../rule.js';
+import { cannotStream, type Symptom } from '../rule.js';
 
 const WITHOUT_FAILSAFE: readonly Symptom[] = [
   { harm: 'outage', drills: ['dcs-lost', 'dcs-member-lost'], lastsUntilHeal: true },
@@ -19,7 +19,7 @@ function differing(nodes: readonly FileNode[], loginOf: (node: FileNode) => Logi
   return nodes.filter((_node, index) => keys[index] !== usual);
 }
 
-export const loginsDiffer: Rule = fileRule((files, subject) => {
+export const loginsDiffer = fileRule('logins-differ', (files, subject) => {
   const wrong = (['superuser', 'replication', 'rewind'] as const).flatMap((role) => {
     const loginOf = ({ postgres }: FileNode): Login | undefined => postgres?.accounts?.[role];
     return differing(files.nodes.filter(loginOf), loginOf).map((node) => {
@@ -29,7 +29,6 @@ export const loginsDiffer: Rule = fileRule((files, subject) => {
   });
   if (!wrong[0]) return undefined;
   return {
-    about: 'logins-differ',
     severity: 'no-failover',
     text: `the user or password in ${formatList(wrong.map(({ text }) => text))} differs from the other files: all nodes share the roles that the first leader made, so one of the logins can fail`,
     cause: wrong[0].cause,
@@ -43,13 +42,12 @@ export const loginsDiffer: Rule = fileRule((files, subject) => {
   };
 });
 
-export const restLoginsDiffer: Rule = fileRule((files, { promises }) => {
+export const restLoginsDiffer = fileRule('rest-logins-differ', (files, { promises }) => {
   // Patroni calls the others with the login of `ctl`, where it has one (request.py).
   const callers = files.nodes.filter(({ rest, written }) => rest && !valueAt(written, ['ctl', 'authentication']));
   const wrong = differing(callers, ({ rest }) => rest?.login);
   if (!wrong[0]) return undefined;
   return {
-    about: 'rest-logins-differ',
     severity: promises.writesWithoutDcs ? 'outage' : 'advice',
     text: `restapi.authentication of ${formatNodes(wrong)} differs from the other files: the nodes refuse each other's calls, so failsafe mode and patronictl fail between them`,
     cause: { of: 'node', node: wrong[0].name, path: ['restapi', 'authentication'] },
@@ -66,7 +64,7 @@ export const restLoginsDiffer: Rule = fileRule((files, { promises }) => {
  * POST /failsafe ignores allowlist_include_members since 4.0 (#3113). Before, that option alone refused the call,
  * since the members come from the DCS (api.py, check_access).
  */
-export const failsafeRefused: Rule = fileRule((files, { configuration: { patroni, version } }) => {
+export const failsafeRefused = fileRule('failsafe-refused', (files, { configuration: { patroni, version } }) => {
   const refusedBy = ({ name, rest }: FileNode): FileNode[] => {
     const list = rest?.allowlist ?? (rest?.allowsMembers && !isSince(version, '4.0') ? [] : ['all']);
     return files.nodes.filter((one) => one.name !== name && one.mayLead && !covers(files, list, one.name));
@@ -77,7 +75,6 @@ export const failsafeRefused: Rule = fileRule((files, { configuration: { patroni
   const leaders = files.nodes.filter((node) => refusing.flatMap(refusedBy).includes(node));
   const members = first.rest?.allowsMembers ? '; allowlist_include_members does not count for that call' : '';
   return {
-    about: 'failsafe-refused',
     severity: 'outage',
     text: `restapi.allowlist of ${formatNodes(refusing)} refuses the failsafe call of ${formatNodes(leaders)}: without its DCS, such a leader stops taking writes${members}`,
     cause: inLayout(first, first.rest?.allowlist ? 'rest.allowlist' : 'rest.allowsMembers'),

@@ -4,7 +4,7 @@ import { formatList, formatNodes } from '../describe.js';
 import { byHand, setDynamic, type Edit } from '../edit.js';
 import { parameterOf, usesSlots, type Files } from '../files.js';
 import { hasLogicalWal, logicalSlotsOf, type LogicalSlot } from '../logical-slots.js';
-import type { Rule, Subject } from '../rule.js';
+import type { Subject } from '../rule.js';
 import { beforeTakeover, chainOf, upstreamOf, walkRule, type Member, type Situation } from '../walk.js';
 
 /** Why a replica has no copy of a slot. */
@@ -103,7 +103,7 @@ function obstacleTo(slot: LogicalSlot, successor: Successor): Obstacle | undefin
 }
 
 /** A standby cluster has no logical slots of Patroni's. */
-export const lostSlots: Rule = walkRule<Obstacle & { slot: LogicalSlot }>({
+export const lostSlots = walkRule<Obstacle & { slot: LogicalSlot }>('lost-logical-slot', {
   breaksIn: (situation, files, subject) => {
     const earlier = beforeTakeover(situation, subject);
     if (!earlier || subject.configuration.isStandbyCluster) return [];
@@ -118,7 +118,6 @@ export const lostSlots: Rule = walkRule<Obstacle & { slot: LogicalSlot }>({
       ? 'logical slots'
       : `the logical slot${names.size > 1 ? 's' : ''} ${formatList([...names])}`;
     return {
-      about: 'lost-logical-slot',
       severity: 'data-loss',
       text: `a failover to ${formatNodes(breaks.map(({ leader }) => leader)).replace(/ and (?=\S+$)/, ' or ')} loses ${which}, so the consumer misses changes: ${[...new Set(breaks.map(({ why }) => why))].join('; ')}`,
       cause: breaks[0].slot.setting,

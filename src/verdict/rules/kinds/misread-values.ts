@@ -1,4 +1,5 @@
-import type { Rule } from '../rule.js';
+import { rule } from '../rule.js';
 
-export const misreadValues: Rule = ({ stored }) =>
-  (stored?.misread ?? []).map((text) => ({ about: text, severity: 'advice', text }));
+export const misreadValues = rule('misread-value', ({ stored }) =>
+  (stored?.misread ?? []).map((text) => ({ of: text, severity: 'advice', text })),
+);

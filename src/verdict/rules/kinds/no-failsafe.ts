@@ -1,25 +1,22 @@
 import { isSince } from '../../../cluster/components/patroni/versions.js';
 import { setDynamic } from '../edit.js';
-import type { Fix, Rule } from '../rule.js';
+import { rule, type Fix } from '../rule.js';
 
 export const FAILSAFE_PRECONDITION =
   "Every node runs Patroni 3.0 or later, and may call the others' REST API: the same login, and its address in any restapi.allowlist.";
 
-export const noFailsafe: Rule = ({ configuration: { version }, promises }) => {
-  if (promises.writesWithoutDcs) return [];
+export const noFailsafe = rule('no-failsafe', ({ configuration: { version }, promises }) => {
+  if (promises.writesWithoutDcs) return undefined;
   const isKnown = isSince(version, '3.0');
   const fix: Fix = {
     edits: [setDynamic('failsafe_mode', true)],
     preconditions: [FAILSAFE_PRECONDITION],
     cost: 'A switchover just after an outage of the DCS takes up to ttl.',
   };
-  return [
-    {
-      about: 'no-failsafe',
-      severity: 'outage',
-      text: `${isKnown ? 'failsafe_mode is off' : `Patroni ${version} has no failsafe_mode`}: without its DCS, a healthy leader stops taking writes`,
-      symptoms: [{ harm: 'outage', drills: ['dcs-lost', 'dcs-member-lost'], lastsUntilHeal: true }],
-      ...(isKnown ? { fix } : { whyNoFix: 'It takes Patroni 3.0 or later. Upgrade, and audit again.' }),
-    },
-  ];
-};
+  return {
+    severity: 'outage',
+    text: `${isKnown ? 'failsafe_mode is off' : `Patroni ${version} has no failsafe_mode`}: without its DCS, a healthy leader stops taking writes`,
+    symptoms: [{ harm: 'outage', drills: ['dcs-lost', 'dcs-member-lost'], lastsUntilHeal: true }],
+    ...(isKnown ? { fix } : { whyNoFix: 'It takes Patroni 3.0 or later. Upgrade, and audit again.' }),
+  };
+});

@@ -1,16 +1,16 @@
 import { LAG_PATH } from '../promises.js';
 import { setCheck, setProxy } from '../edit.js';
 import { passedBy } from '../../../cluster/components/haproxy/health-check.js';
-import type { Rule } from '../rule.js';
+import { rule } from '../rule.js';
 import { checkAtRest } from './proxy-servers.js';
-import { shutdownSessionsCaveats } from './known-bugs.js';
+import { shutdownSessionsCaveats } from './frozen-connections.js';
 
 /** One segment of WAL. */
 export const LAG_LIMIT_MB = 16;
 
-export const noLagLimit: Rule = ({ configuration, promises, files }) => {
+export const noLagLimit = rule('no-lag-limit', ({ configuration, promises, files }) => {
   const { proxy } = configuration;
-  if (!proxy || promises.readLagBytes !== Number.POSITIVE_INFINITY) return [];
+  if (!proxy || promises.readLagBytes !== Number.POSITIVE_INFINITY) return undefined;
   const [method, uri = ''] = proxy.roCheck.split(' ');
   const query = uri.split(/[?&]/).filter((part, index) => index > 0 && !part.startsWith('lag='));
   // The path decides which replicas get readers: those of /sync must not move to others.
@@ -18,24 +18,21 @@ export const noLagLimit: Rule = ({ configuration, promises, files }) => {
   const path = own ?? (passedBy(proxy.roCheck) === 'all' ? '/read-only' : '/replica');
   const port = files?.ports.find(({ use }) => use === 'read');
   const keepsSessions = (port?.valuesOf('on-marked-down') ?? [proxy.onMarkedDown]).some((value) => !value);
-  return [
-    {
-      about: 'no-lag-limit',
-      severity: 'advice',
-      text: `the port for reads checks ${proxy.roCheck}, without a limit of lag: a replica that falls behind keeps its readers`,
-      symptoms: [{ harm: 'stale-reads', drills: ['replica-lags'] }],
-      fix: {
-        edits: [
-          setCheck('read', proxy.roCheck, `${path}?${[...query, `lag=${LAG_LIMIT_MB}MB`].join('&')}`, port?.isSent),
-          ...(files && port && method === 'TCP' ? checkAtRest(files, port) : []),
-          ...(keepsSessions ? [setProxy('read', 'on-marked-down', 'shutdown-sessions')] : []),
-        ],
-        preconditions: [
-          `The replicas lag by less than ${LAG_LIMIT_MB} MB at your busiest time. If not, choose a higher limit.`,
-          ...(keepsSessions ? shutdownSessionsCaveats(configuration) : []),
-        ],
-        cost: `A burst of more than ${LAG_LIMIT_MB} MB of WAL can take all replicas out at once, and end their sessions.`,
-      },
+  return {
+    severity: 'advice',
+    text: `the port for reads checks ${proxy.roCheck}, without a limit of lag: a replica that falls behind keeps its readers`,
+    symptoms: [{ harm: 'stale-reads', drills: ['replica-lags'] }],
+    fix: {
+      edits: [
+        setCheck('read', proxy.roCheck, `${path}?${[...query, `lag=${LAG_LIMIT_MB}MB`].join('&')}`, port?.isSent),
+        ...(files && port && method === 'TCP' ? checkAtRest(files, port) : []),
+        ...(keepsSessions ? [setProxy('read', 'on-marked-down', 'shutdown-sessions')] : []),
+      ],
+      preconditions: [
+        `The replicas lag by less than ${LAG_LIMIT_MB} MB at your busiest time. If not, choose a higher limit.`,
+        ...(keepsSessions ? shutdownSessionsCaveats(configuration) : []),
+      ],
+      cost: `A burst of more than ${LAG_LIMIT_MB} MB of WAL can take all replicas out at once, and end their sessions.`,
     },
-  ];
-};
+  };
+});

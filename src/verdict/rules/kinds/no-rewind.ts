@@ -1,41 +1,49 @@
 import { needsStandby } from '../promises.js';
 import { setDynamic } from '../edit.js';
-import { inAnyDrill, type Fix, type Rule, type Subject } from '../rule.js';
+import { inAnyDrill, type Fix, type Problem, type Subject } from '../rule.js';
 
 const HARM = 'an old leader that crashed may not stream again before `patronictl reinit`, a new copy of all data';
 const OF_STRICT_MODE = '. With synchronous_mode_strict, writes stop if no other standby can follow either';
 
-export const noRewind: Rule = (subject) => {
-  const { configuration, promises } = subject;
-  if (promises.rejoins) return [];
-  const hints = setDynamic('postgresql.parameters.wal_log_hints', 'on');
-  const fix: Fix =
-    configuration.rewind === 'no-hints'
-      ? {
-          edits: [hints],
-          preconditions: ['`SHOW data_checksums` says off, and you can restart every PostgreSQL.'],
-          cost: 'PostgreSQL writes more WAL, and needs a restart.',
-        }
-      : {
-          edits: [setDynamic('postgresql.use_pg_rewind', true)],
-          preconditions: [
-            'pg_hba lets the rewind user, or else the superuser, log in from each node to the database postgres of the others.',
-            'A rewind user of your own exists, and may execute the functions that pg_rewind calls.',
-            'wal_log_hints or data checksums are on, and so is full_page_writes.',
-          ],
-          cost: 'pg_rewind discards the writes that only the old leader has, so you cannot rescue them by hand.',
-        };
-  return [
-    {
-      about: 'no-rewind',
+export const noRewind: Problem = {
+  name: 'no-rewind',
+  warn: (subject) => {
+    const { configuration, promises } = subject;
+    if (promises.rejoins) return undefined;
+    const hints = setDynamic('postgresql.parameters.wal_log_hints', 'on');
+    const fix: Fix =
+      configuration.rewind === 'no-hints'
+        ? {
+            edits: [hints],
+            preconditions: ['`SHOW data_checksums` says off, and you can restart every PostgreSQL.'],
+            cost: 'PostgreSQL writes more WAL, and needs a restart.',
+          }
+        : {
+            edits: [setDynamic('postgresql.use_pg_rewind', true)],
+            preconditions: [
+              'pg_hba lets the rewind user, or else the superuser, log in from each node to the database postgres of the others.',
+              'A rewind user of your own exists, and may execute the functions that pg_rewind calls.',
+              'wal_log_hints or data checksums are on, and so is full_page_writes.',
+            ],
+            cost: 'pg_rewind discards the writes that only the old leader has, so you cannot rescue them by hand.',
+          };
+    return {
       severity: 'outage',
       text: `${describeLack(subject)} ${HARM}${needsStandby(configuration) ? OF_STRICT_MODE : ''}`,
       isGuess: promises.rejoins === undefined,
       logged: /wal_log_hints/,
       symptoms: [{ harm: 'stuck', drills: ['diverged-leader-returns'] }, ...inAnyDrill('stuck')],
       fix,
+    };
+  },
+  hazards: [
+    {
+      name: 'rewind-off',
+      text: 'A diverged node stays out. use_pg_rewind closes this.',
+      explains: { stuck: ({ rejoins }) => rejoins === false },
+      obstacle: 'timeline-forked',
     },
-  ];
+  ],
 };
 
 function describeLack({ configuration: { rewind }, live, files }: Subject): string {

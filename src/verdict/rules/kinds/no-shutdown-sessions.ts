@@ -1,32 +1,31 @@
 import { roughly } from '../../../core/units.js';
 import { formatList, nameOf } from '../describe.js';
 import { setProxy } from '../edit.js';
-import type { Rule } from '../rule.js';
-import { shutdownSessionsCaveats } from './known-bugs.js';
+import { rule } from '../rule.js';
+import { shutdownSessionsCaveats } from './frozen-connections.js';
 
-export const noShutdownSessions: Rule = ({ configuration, promises: { sessionHangMs = 0 }, files }) => {
-  if (sessionHangMs === 0) return [];
+export const noShutdownSessions = rule('no-shutdown-sessions', ({ configuration, promises, files }) => {
+  if (!promises.sessionHangMs) return undefined;
   const servers = files?.ports[0]?.servers ?? [];
   const lacking = servers.filter(({ options }) => !options.includes('shutdown-sessions'));
   const isPartly = files !== undefined && lacking.length < servers.length;
   const isEndless = files?.ports[0]?.valuesOf('timeout server').includes(undefined);
-  const until = isEndless ? 'without a timeout server to end them' : `until timeout server, ${roughly(sessionHangMs)}`;
+  const until = isEndless
+    ? 'without a timeout server to end them'
+    : `until timeout server, ${roughly(promises.sessionHangMs)}`;
   const which = isPartly ? ` for ${formatList(lacking.map(({ host }) => nameOf(files, host)))}` : '';
-  return [
-    {
-      about: 'no-shutdown-sessions',
-      severity: 'outage',
-      text: `HAProxy has no on-marked-down shutdown-sessions${which}: open sessions stay with a silent leader ${until}`,
-      cause: isPartly ? lacking[0]?.setting : undefined,
-      symptoms: [
-        { harm: 'hang', drills: ['silent-cut', 'patroni-frozen', 'host-dies'] },
-        { harm: 'outage', drills: ['silent-cut'], lastsUntilHeal: true },
-      ],
-      fix: {
-        edits: [setProxy('write', 'on-marked-down', 'shutdown-sessions')],
-        preconditions: ['Your clients connect again when a session ends.', ...shutdownSessionsCaveats(configuration)],
-        cost: 'Whenever the health check fails, also while Patroni restarts, HAProxy ends all sessions of that node.',
-      },
+  return {
+    severity: 'outage',
+    text: `HAProxy has no on-marked-down shutdown-sessions${which}: open sessions stay with a silent leader ${until}`,
+    cause: isPartly ? lacking[0]?.setting : undefined,
+    symptoms: [
+      { harm: 'hang', drills: ['silent-cut', 'patroni-frozen', 'host-dies'] },
+      { harm: 'outage', drills: ['silent-cut'], lastsUntilHeal: true },
+    ],
+    fix: {
+      edits: [setProxy('write', 'on-marked-down', 'shutdown-sessions')],
+      preconditions: ['Your clients connect again when a session ends.', ...shutdownSessionsCaveats(configuration)],
+      cost: 'Whenever the health check fails, also while Patroni restarts, HAProxy ends all sessions of that node.',
     },
-  ];
-};
+  };
+});

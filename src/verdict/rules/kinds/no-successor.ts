@@ -4,14 +4,13 @@ import { formatNodes } from '../describe.js';
 import { byHand, switchTag } from '../edit.js';
 import { candidatesOf } from '../eligibility.js';
 import { applyDelayOf, type Files } from '../files.js';
-import { failing, FAILOVER_DRILLS, inAnyDrill, type Fix, type Rule, type Warning } from '../rule.js';
+import { failing, FAILOVER_DRILLS, inAnyDrill, rule, type Fix, type Found } from '../rule.js';
 
-const about = 'no-successor';
 const severity = 'no-failover';
 
-export const noSuccessor: Rule = ({ live, configuration, promises, files }) => {
+export const noSuccessor = rule('no-successor', ({ live, configuration, promises, files }) => {
   if (live) return ofRunning(live.cluster);
-  if (promises.failsOver) return [];
+  if (promises.failsOver) return undefined;
   const symptoms = [
     { harm: 'outage', drills: [...FAILOVER_DRILLS, 'switchover'], lastsUntilHeal: true } as const,
     failing('answers'),
@@ -19,19 +18,16 @@ export const noSuccessor: Rule = ({ live, configuration, promises, files }) => {
   ];
   const why = explain(promises.leaderWithoutSuccessor, configuration);
   const logged = /waiting for leader to bootstrap/;
-  return [{ about, severity, ...why, symptoms, logged, rulesOut: 'rto', fix: freeTwoNodes(configuration, files) }];
-};
+  return { severity, ...why, symptoms, logged, rulesOut: 'rto', fix: freeTwoNodes(configuration, files) };
+});
 
-function ofRunning(cluster: ClusterState): Warning[] {
-  if (!leaderOf(cluster) || candidatesOf(cluster).some(({ obstacle }) => obstacle === null)) return [];
+function ofRunning(cluster: ClusterState): Found | undefined {
+  if (!leaderOf(cluster) || candidatesOf(cluster).some(({ obstacle }) => obstacle === null)) return undefined;
   const what = cluster.isStandbyCluster ? 'no member would lead' : 'writes would be down';
-  return [{ about, severity, text: `no replica is eligible: if the leader died, ${what} until a person acts` }];
+  return { severity, text: `no replica is eligible: if the leader died, ${what} until a person acts` };
 }
 
-function explain(
-  leader: ConfiguredNode | undefined,
-  { nodes, patroni }: Configuration,
-): Pick<Warning, 'text' | 'cause'> {
+function explain(leader: ConfiguredNode | undefined, { nodes, patroni }: Configuration): Pick<Found, 'text' | 'cause'> {
   if (!leader) return { text: 'no node may take over: each has nofailover, or a failover_priority of 0' };
   const start = `no node can take over from ${leader.label}`;
   if (nodes.length === 1) return { text: `${start}: it has no replica` };

@@ -1,16 +1,15 @@
 import { formatNodes } from '../describe.js';
 import { byHand } from '../edit.js';
 import { fileRule, inLayout } from '../files.js';
-import { HOST_DRILLS, LASTING_OUTAGE, type Rule } from '../rule.js';
+import { HOST_DRILLS, LASTING_OUTAGE } from '../rule.js';
 
-export const nodesOnOneHost: Rule = fileRule(({ layout, nodes }, { configuration: { patroni } }) => {
+export const nodesOnOneHost = fileRule('nodes-on-one-host', ({ layout, nodes }, { configuration: { patroni } }) => {
   const groups = layout.sharedHosts?.map((programs) => nodes.filter(({ name }) => programs.includes(name)));
   const together = groups?.find(({ length }) => length > 1);
   if (!together?.[1]) return undefined;
   const hasSurvivor = nodes.some((node) => node.mayLead && !together.includes(node));
   const standby = patroni.synchronousMode ? ', and they may be the leader and its synchronous standby' : '';
   return {
-    about: 'nodes-on-one-host',
     severity: hasSurvivor && !patroni.synchronousMode ? 'advice' : 'no-failover',
     text: `${formatNodes(together)} have the same host: they fail together${hasSurvivor ? standby : ', and no other node may lead'}`,
     cause: inLayout(together[1], 'postgres.announces'),

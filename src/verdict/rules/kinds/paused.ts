@@ -1,13 +1,13 @@
 import { setDynamic } from '../edit.js';
-import { failing, FAILOVER_DRILLS, inAnyDrill, LASTING_OUTAGE, STAYS_OUT, type Rule } from '../rule.js';
+import { failing, FAILOVER_DRILLS, inAnyDrill, LASTING_OUTAGE, STAYS_OUT, type Problem } from '../rule.js';
 
-export const paused: Rule = ({ live, files, promises }) => {
-  if (!live?.cluster.isPaused && !files?.layout.paused) return [];
-  // Patroni names no other synchronous standby either.
-  const ofStandby = promises.keepsWrites ? (['standby-lost'] as const) : [];
-  return [
-    {
-      about: 'pause',
+export const paused: Problem = {
+  name: 'pause',
+  warn: ({ live, files, promises }) => {
+    if (!live?.cluster.isPaused && !files?.layout.paused) return undefined;
+    // Patroni names no other synchronous standby either.
+    const ofStandby = promises.keepsWrites ? (['standby-lost'] as const) : [];
+    return {
       severity: 'no-failover',
       text: 'Patroni is paused: it does not fail over',
       symptoms: [
@@ -22,6 +22,13 @@ export const paused: Rule = ({ live, files, promises }) => {
         preconditions: ['The maintenance is over, and the only primary is the leader in `patronictl list`.'],
         cost: 'Patroni starts every PostgreSQL that is stopped, and demotes a primary that lacks the leader key.',
       },
+    };
+  },
+  hazards: [
+    {
+      name: 'maintenance-mode',
+      text: 'In maintenance mode Patroni neither restarts, promotes nor demotes a node.',
+      explains: { 'split-brain': true, outage: true },
     },
-  ];
+  ],
 };

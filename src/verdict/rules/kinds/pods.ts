@@ -3,12 +3,10 @@ import type { PodLayout } from '../../../cluster/topology/layout.js';
 import { formatNodes } from '../describe.js';
 import { byHand } from '../edit.js';
 import { fileRule, type FileNode, type Files } from '../files.js';
-import type { Rule, Warning } from '../rule.js';
+import type { Warning } from '../rule.js';
+import { USUAL_STOP_MS } from './units.js';
 
 type InPod = FileNode & { pod: PodLayout };
-
-/** Kubernetes' default, and the time that Patroni's own unit gives it. */
-const USUAL_GRACE_MS = 30_000;
 
 const IN_OPERATOR = "You make the change in your operator's resource, if there is one. It overwrites its StatefulSet.";
 const DATA_FIRST =
@@ -28,7 +26,7 @@ function replacing(files: Files): string[] {
   return inPods(files, ({ losesData }) => losesData).length > 0 ? [DATA_FIRST] : [];
 }
 
-const oneNode: Rule = fileRule((files, { configuration: { patroni } }) => {
+const oneNode = fileRule('pods-on-one-node', (files, { configuration: { patroni } }) => {
   const pods = inPods(files);
   const [together = []] = pods
     .map(({ pod }) => pods.filter((other) => other.pod.node === pod.node))
@@ -37,7 +35,6 @@ const oneNode: Rule = fileRule((files, { configuration: { patroni } }) => {
   const hasSurvivor = files.nodes.some((node) => node.mayLead && !together.some(({ name }) => name === node.name));
   const standby = patroni.synchronousMode ? ', and they may be the leader and its synchronous standby' : '';
   return {
-    about: 'pods-on-one-node',
     severity: hasSurvivor && !patroni.synchronousMode ? 'advice' : 'no-failover',
     text: `${formatNodes(together)} run on the same node: they fail together${hasSurvivor ? standby : ', and no other pod may lead'}`,
     rulesOut: hasSurvivor ? undefined : 'rto',
@@ -50,10 +47,9 @@ const oneNode: Rule = fileRule((files, { configuration: { patroni } }) => {
   };
 });
 
-const noBudget: Rule = fileRule((files) => {
+const noBudget = fileRule('no-disruption-budget', (files) => {
   if (inPods(files, ({ hasBudget }) => !hasBudget).length < 2) return undefined;
   return {
-    about: 'no-disruption-budget',
     severity: 'outage',
     text: 'no PodDisruptionBudget keeps any member running: when nodes are drained, all pods can be evicted at the same time',
     fix: fixOf(
@@ -65,12 +61,11 @@ const noBudget: Rule = fileRule((files) => {
   };
 });
 
-const emptyDir: Rule = fileRule((files) => {
+const emptyDir = fileRule('data-on-emptydir', (files) => {
   const pods = inPods(files, ({ losesData }) => losesData);
   if (pods.length === 0) return undefined;
   const isAll = pods.length === files.nodes.length;
   return {
-    about: 'data-on-emptydir',
     severity: isAll ? 'data-loss' : 'outage',
     text: `the data directory of ${formatNodes(pods)} is on an emptyDir or another volume that ends with the pod: each deletion or eviction erases it${isAll ? ', and when all pods go, the database is lost' : ''}`,
     rulesOut: isAll ? 'rpo' : undefined,
@@ -87,7 +82,7 @@ const emptyDir: Rule = fileRule((files) => {
 });
 
 /** A leader survives a stall of ttl − loop_wait. A probe that kills it sooner turns the stall into a crash. */
-const liveness: Rule = fileRule((files, { configuration: { patroni } }) => {
+const liveness = fileRule('short-liveness-probe', (files, { configuration: { patroni } }) => {
   const neededMs = patroni.ttlMs - patroni.loopWaitMs;
   const ofPostgres = inPods(files, (pod) => pod.liveness?.needsPostgres === true);
   const short = inPods(files, (pod) => (pod.liveness?.afterMs ?? Infinity) < neededMs);
@@ -95,7 +90,6 @@ const liveness: Rule = fileRule((files, { configuration: { patroni } }) => {
   if (!pods[0]) return undefined;
   const after = `the liveness probe of ${formatNodes(pods)} kills the container after ${formatBound(pods[0].pod.liveness?.afterMs ?? 0)}`;
   return {
-    about: 'short-liveness-probe',
     severity: 'outage',
     text:
       pods === ofPostgres
@@ -109,11 +103,10 @@ const liveness: Rule = fileRule((files, { configuration: { patroni } }) => {
   };
 });
 
-const gracePeriod: Rule = fileRule((files) => {
-  const pods = inPods(files, ({ gracePeriodMs }) => gracePeriodMs < USUAL_GRACE_MS);
+const gracePeriod = fileRule('short-grace-period', (files) => {
+  const pods = inPods(files, ({ gracePeriodMs }) => gracePeriodMs < USUAL_STOP_MS);
   if (!pods[0]) return undefined;
   return {
-    about: 'short-grace-period',
     severity: 'outage',
     text: `${formatNodes(pods)} get ${formatBound(pods[0].pod.gracePeriodMs)} to stop: if the last checkpoint takes longer, Patroni is killed before it gives up the leader key, and the failover waits for ttl`,
     fix: fixOf(
@@ -125,4 +118,4 @@ const gracePeriod: Rule = fileRule((files) => {
   };
 });
 
-export const POD_RULES: readonly Rule[] = [emptyDir, oneNode, liveness, gracePeriod, noBudget];
+export const POD_RULES = [emptyDir, oneNode, liveness, gracePeriod, noBudget];

@@ -3,13 +3,12 @@ import { formatList } from '../describe.js';
 import { setProxy } from '../edit.js';
 import { fileRule, listenPortOf } from '../files.js';
 import type { ProxyPort } from '../proxy-ports.js';
-import { inAnyDrill, LASTING_OUTAGE, type Rule } from '../rule.js';
+import { inAnyDrill, LASTING_OUTAGE } from '../rule.js';
 
-export const proxyMode: Rule = fileRule(({ ports }) => {
+export const proxyMode = fileRule('proxy-mode', ({ ports }) => {
   const wrong = ports.filter(({ valuesOf }) => valuesOf('mode').includes('http'));
   if (!wrong[0]) return undefined;
   return {
-    about: 'proxy-mode',
     severity: wrong[0].use === 'write' ? 'no-failover' : 'outage',
     text: `HAProxy's port for ${formatList(wrong.map(({ use }) => `${use}s`))} has mode http: it lets no client of PostgreSQL through`,
     logged: /speaks HTTP/,
@@ -40,13 +39,12 @@ function shortTimeMs({ valuesOf }: ProxyPort, option: (typeof TIMEOUTS)[number][
   return Number(amount) * (unit === 's' ? 1000 : 1) || Infinity;
 }
 
-export const shortProxyTimeouts: Rule = fileRule(({ ports }) => {
+export const shortProxyTimeouts = fileRule('short-proxy-timeouts', ({ ports }) => {
   const short = ports
     .flatMap((port) => TIMEOUTS.map((one) => ({ ...one, use: port.use, ms: shortTimeMs(port, one.option) })))
     .filter(({ ms, leastMs }) => ms < leastMs);
   if (short.length === 0) return undefined;
   return {
-    about: 'short-proxy-timeouts',
     severity: 'advice',
     text: `HAProxy has ${formatList(short.map(({ option, ms }) => `${option} ${formatBound(ms)}`))}: ${formatList(short.map(({ harm }) => harm))}`,
     fix: {
@@ -60,7 +58,7 @@ export const shortProxyTimeouts: Rule = fileRule(({ ports }) => {
 /** Room for superusers, and for sessions that do not come through this port. */
 const SPARE_CONNECTIONS = 10;
 
-export const proxyMaxconn: Rule = fileRule(({ ports, stack, nodes, dynamic }) => {
+export const proxyMaxconn = fileRule('proxy-maxconn', ({ ports, stack, nodes, dynamic }) => {
   const most = Number(stack.postgresql?.['max_connections']);
   const direct = nodes.map((node) => listenPortOf(node, 'postgresql'));
   const limitOf = ({ valuesOf, maxconn }: ProxyPort): number =>
@@ -70,7 +68,6 @@ export const proxyMaxconn: Rule = fileRule(({ ports, stack, nodes, dynamic }) =>
   );
   if (!wrong[0] || Object.keys(dynamic).length === 0) return undefined;
   return {
-    about: 'proxy-maxconn',
     severity: 'advice',
     text: `HAProxy lets ${limitOf(wrong[0])} sessions through to a node, and max_connections is ${most}: when all clients connect again after a failover, PostgreSQL can refuse some`,
     fix: {

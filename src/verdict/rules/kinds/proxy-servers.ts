@@ -5,7 +5,7 @@ import { formatHost, nameOf, withPlace } from '../describe.js';
 import { byHand, type Edit } from '../edit.js';
 import { fileRule, listenPortOf, type FileNode, type Files } from '../files.js';
 import { DEAD_END, type ProxyPort, type ProxyServer } from '../proxy-ports.js';
-import { inAnyDrill, LASTING_OUTAGE, type Rule } from '../rule.js';
+import { inAnyDrill, LASTING_OUTAGE, type Problem } from '../rule.js';
 
 function asksRest({ servers, restPort }: ProxyPort): boolean[] {
   return servers.map(({ check }) => check?.port === restPort);
@@ -27,8 +27,8 @@ function describeDefect(files: Files, port: ProxyPort, server: ProxyServer): str
   return check.port === port.restPort ? undefined : `the check of ${name} asks a port that is not Patroni's`;
 }
 
-export function wrongServers(use: ProxyPort['use']): Rule {
-  return fileRule((files, { configuration }) => {
+export function wrongServers(use: ProxyPort['use']): Problem {
+  return fileRule(`${use}-servers`, (files, { configuration }) => {
     const port = files.ports.find((one) => one.use === use);
     if (!port) return undefined;
     // A node that may not lead is often kept from all clients on purpose.
@@ -49,7 +49,6 @@ export function wrongServers(use: ProxyPort['use']): Rule {
     const isFatal = use === 'write' && unserved.length > 0;
     const ofWrites = isFatal ? [...inAnyDrill('misroutes'), LASTING_OUTAGE] : [];
     return {
-      about: `${use}-servers`,
       severity: isFatal ? 'no-failover' : 'outage',
       text: `on HAProxy's port for ${use}s, ${parts.join('; ')}${isFatal ? ': writes do not follow every leader' : ''}`,
       cause: wrong[0]?.setting ?? { of: 'proxy', port: use, option: 'server' },

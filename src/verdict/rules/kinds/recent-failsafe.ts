@@ -1,10 +1,11 @@
 import { leaderOf } from '../cluster-state.js';
-import type { Rule } from '../rule.js';
+import { rule } from '../rule.js';
 
-export const recentFailsafe: Rule = ({ live, configuration: { patroni } }) => {
-  if (!live?.cluster.members.some((member) => member !== leaderOf(live.cluster) && member.isInFailsafe)) return [];
+export const recentFailsafe = rule('recent-failsafe', ({ live, configuration: { patroni } }) => {
+  if (!live?.cluster.members.some((member) => member !== leaderOf(live.cluster) && member.isInFailsafe))
+    return undefined;
   const text =
     'failsafe mode is in force, or was until a moment ago: a switchover would cost up to ttl ' +
     `${patroni.ttlMs / 1000} s of writes, until the DCS has been back for that long`;
-  return [{ about: 'failsafe', severity: 'outage', text }];
-};
+  return { severity: 'outage', text };
+});

@@ -4,7 +4,7 @@ import { isSince } from '../../../cluster/components/patroni/versions.js';
 import { formatList, formatNodes } from '../describe.js';
 import { byHand } from '../edit.js';
 import { usesSlots } from '../files.js';
-import { inAnyDrill, LASTING_OUTAGE, STAYS_OUT, type Rule, type Warning } from '../rule.js';
+import { inAnyDrill, LASTING_OUTAGE, STAYS_OUT, type Found } from '../rule.js';
 import { before, chainOf, standbysOf, upstreamOf, walkRule, type Member, type Situation } from '../walk.js';
 
 /** Whether each replica can follow someone. The tag names a node, and stays when the roles change. */
@@ -16,7 +16,7 @@ interface Tagged {
 const CANNOT_FOLLOW = [...inAnyDrill('no-cluster', 'no-lead'), ...STAYS_OUT, LASTING_OUTAGE];
 
 /** Only the user knows which of the tags are there to spare a slow link. */
-function removeTags(tagged: readonly [Tagged, ...Tagged[]]): Pick<Warning, 'cause' | 'fix'> {
+function removeTags(tagged: readonly [Tagged, ...Tagged[]]): Pick<Found, 'cause' | 'fix'> {
   const nodes = formatNodes(tagged.map(({ node }) => node));
   return {
     cause: { of: 'node', node: tagged[0].node.name, path: ['tags', 'replicatefrom'] },
@@ -37,7 +37,7 @@ function cascading(situation: Situation): Member[] {
   return situation.replicas.filter((one) => (upstreamOf(one, situation) ?? situation.leader) !== situation.leader);
 }
 
-const circle = walkRule<Tagged>({
+const circle = walkRule<Tagged>('replicatefrom-circle', {
   breaksIn: (situation) => situation.replicas.filter((one) => isInCircle(one, situation)).map((node) => ({ node })),
   warn: (breaks) => {
     const isAlone = breaks.some(
@@ -45,7 +45,6 @@ const circle = walkRule<Tagged>({
     );
     const leaders = formatNodes(breaks.map(({ leader }) => leader));
     return {
-      about: 'replicatefrom-circle',
       severity: isAlone ? 'no-failover' : 'outage',
       text: `the tags replicatefrom of ${formatNodes(breaks.map(({ node }) => node))} form a circle: under ${leaders} as the leader they follow each other, and get no WAL${isAlone ? ', so no current replica can confirm a commit or take over' : ''}`,
       symptoms: CANNOT_FOLLOW,
@@ -56,7 +55,7 @@ const circle = walkRule<Tagged>({
 });
 
 /** In synchronous mode only a standby is promoted. */
-const noStandby = walkRule<Tagged>({
+const noStandby = walkRule<Tagged>('replicatefrom-no-successor', {
   breaksIn: (situation, _files, { configuration: { patroni } }) => {
     if (!patroni.synchronousMode || situation.dead || standbysOf(situation).some(({ mayLead }) => mayLead)) return [];
     return cascading(situation)
@@ -64,7 +63,6 @@ const noStandby = walkRule<Tagged>({
       .map((node) => ({ node }));
   },
   warn: (breaks) => ({
-    about: 'replicatefrom-no-successor',
     severity: 'no-failover',
     text: `under ${formatNodes(breaks.map(({ leader }) => leader))} as the leader, replicatefrom keeps ${formatNodes(breaks.map(({ node }) => node))} from being a synchronous standby, and no other replica may take over`,
     symptoms: CANNOT_FOLLOW,
@@ -74,7 +72,7 @@ const noStandby = walkRule<Tagged>({
 });
 
 /** A replica leaves a dead upstream only when its member key has expired. An RPO calls for synchronous mode. */
-const oneStandby = walkRule<Tagged>({
+const oneStandby = walkRule<Tagged>('replicatefrom-one-standby', {
   breaksIn: (situation, _files, { configuration: { patroni, isStandbyCluster }, objectives }) => {
     if (!situation.dead || isStandbyCluster || (!patroni.synchronousMode && objectives.rpoMs === undefined)) return [];
     const earlier = before(situation);
@@ -89,7 +87,6 @@ const oneStandby = walkRule<Tagged>({
       ? 'no commit returns for up to ttl'
       : 'strict mode would stop commits for up to ttl, so the audit does not turn it on';
     return {
-      about: 'replicatefrom-one-standby',
       severity: isStrict ? 'outage' : 'advice',
       isRefinement: true,
       text: `while ${leader.label} leads, replicatefrom has ${node.label} stream from ${dead.label}, where it cannot be a synchronous standby: if ${dead.label} dies, ${harm}`,
@@ -100,7 +97,7 @@ const oneStandby = walkRule<Tagged>({
 });
 
 /** Before 4.0 the leader keeps no slot for such a node. Since 4.0.6, `_should_cascade` of sync.py recurses forever. */
-const namesItself = walkRule<Tagged>({
+const namesItself = walkRule<Tagged>('replicatefrom-itself', {
   breaksIn: ({ replicas }) =>
     replicas.filter(({ name, tags }) => tags.replicatefrom === name).map((node) => ({ node })),
   warn: (breaks, files, { configuration: { patroni, version } }) => {
@@ -110,7 +107,6 @@ const namesItself = walkRule<Tagged>({
       (recurses && 'while such a node is a replica, the leader fails to choose a synchronous standby') ||
       (usesSlots(files) && !isSince(version, '4.0') && 'the leader keeps no slot for such a node, so it cannot stream');
     return {
-      about: 'replicatefrom-itself',
       severity: harm ? 'no-failover' : 'advice',
       text: `on ${formatNodes(breaks.map(({ node }) => node))}, replicatefrom names the node itself: ${harm || 'it follows the leader all the same'}`,
       symptoms: harm ? CANNOT_FOLLOW : [],
@@ -122,17 +118,16 @@ const namesItself = walkRule<Tagged>({
 const writtenTag = ({ written }: Member): string => scalarText(valueAt(written, ['tags', 'replicatefrom']));
 
 /** The import leaves out a tag that names no member. A node without a file may have any name. */
-const namesNoMember = walkRule<Tagged>({
+const namesNoMember = walkRule<Tagged>('replicatefrom-no-member', {
   breaksIn: ({ replicas }, { nodes }) =>
     replicas
       .filter((one) => writtenTag(one) !== '' && !one.tags.replicatefrom && nodes.every(({ written }) => written))
       .map((node) => ({ node })),
   warn: (breaks) => ({
-    about: 'replicatefrom-no-member',
     severity: 'advice',
     text: `on ${formatNodes(breaks.map(({ node }) => node))}, replicatefrom is ${formatList(breaks.map(({ node }) => writtenTag(node)))}, which is the name of no member in your files: such a node follows the leader`,
     ...removeTags(breaks),
   }),
 });
 
-export const REPLICATEFROM_RULES: readonly Rule[] = [circle, noStandby, namesItself, oneStandby, namesNoMember];
+export const REPLICATEFROM_RULES = [circle, noStandby, namesItself, oneStandby, namesNoMember];

@@ -5,7 +5,7 @@ import { formatList, formatNodes } from '../describe.js';
 import { byHand } from '../edit.js';
 import { inLayout, type FileNode } from '../files.js';
 import { DEAD_END, type ProxyPort, type ProxyServer } from '../proxy-ports.js';
-import { inAnyDrill, type Fix, type Rule, type Warning } from '../rule.js';
+import { inAnyDrill, type Fix, type Found, type Problem } from '../rule.js';
 import { walkRule, type Member } from '../walk.js';
 
 /** Whether HAProxy and the other members get into a node's REST API. Its allowlist does not apply to health checks. */
@@ -23,11 +23,11 @@ function hasTls({ written }: FileNode): boolean | undefined {
 }
 
 function checkRule(
-  about: string,
+  name: string,
   isRefused: (node: Member, check: ProxyServer['checkTls']) => boolean,
-  explain: (nodes: readonly Member[], ports: string) => Pick<Warning, 'text' | 'cause'> & { fix: Fix },
-): Rule {
-  return walkRule<RefusedCheck>({
+  explain: (nodes: readonly Member[], ports: string) => Pick<Found, 'text' | 'cause'> & { fix: Fix },
+): Problem {
+  return walkRule<RefusedCheck>(name, {
     breaksIn: ({ leader, replicas }, { ports }) =>
       ports.flatMap((port) =>
         (port.use === 'write' ? [leader] : [leader, ...replicas]).flatMap((node) =>
@@ -43,7 +43,6 @@ function checkRule(
       const ports = `HAProxy's port for ${formatList(refused.map((one) => `${one.port.use}s`))}`;
       const { text, ...rest } = explain([...new Set(refused.map(({ node }) => node))], ports);
       return {
-        about,
         severity: isOfWrites ? 'no-failover' : 'outage',
         text: `${text}: each such check fails, so ${isOfWrites ? 'no write reaches such a leader' : 'no client gets there'}`,
         cause: server.setting,
@@ -103,7 +102,7 @@ const checkWithoutCertificate = checkRule(
 );
 
 /** Since 3.1, Patroni shows only the certificate of `ctl` (request.py). `optional` demands one for each POST. */
-const memberWithoutCertificate = walkRule<{ caller: Member; callee: Member }>({
+const memberWithoutCertificate = walkRule<{ caller: Member; callee: Member }>('member-without-certificate', {
   breaksIn: ({ leader, replicas }, _files, { configuration: { patroni, version } }) => {
     const sections = isSince(version, '3.1') ? ['ctl'] : ['ctl', 'restapi'];
     const { written } = leader;
@@ -119,7 +118,6 @@ const memberWithoutCertificate = walkRule<{ caller: Member; callee: Member }>({
       ? 'such a node cannot ask the others in an election, so one that lacks writes can win, and switchovers and failsafe mode fail'
       : 'the others refuse its failsafe call, so without its DCS such a leader stops taking writes';
     return {
-      about: 'member-without-certificate',
       severity: required && !promises.keepsWrites ? 'data-loss' : 'outage',
       text: `restapi.verify_client demands a certificate, and there is no ctl.certfile on ${callers}: ${harm}`,
       cause: inLayout((required ?? calls[0]).callee, 'rest.verifyClient'),
@@ -134,9 +132,4 @@ const memberWithoutCertificate = walkRule<{ caller: Member; callee: Member }>({
   },
 });
 
-export const REST_CALLER_RULES: readonly Rule[] = [
-  checkWithoutTls,
-  checkWithTls,
-  checkWithoutCertificate,
-  memberWithoutCertificate,
-];
+export const REST_CALLER_RULES = [checkWithoutTls, checkWithTls, checkWithoutCertificate, memberWithoutCertificate];

@@ -2,7 +2,7 @@ import { isSince } from '../../../cluster/components/patroni/versions.js';
 import { formatBound } from '../../../core/units.js';
 import { ENOUGH_RETRY_TIMEOUT_S, type Configuration } from '../promises.js';
 import { byHand, setDynamic, setProxy, type Edit } from '../edit.js';
-import { FAILOVER_DRILLS, type Fix, type Rule, type Subject } from '../rule.js';
+import { FAILOVER_DRILLS, rule, type Fix, type Subject } from '../rule.js';
 import { LEAST_LOOP_S, RETRIES_IN_TTL, setTimers, timersOf, withMargin } from '../timers.js';
 import { FAILSAFE_PRECONDITION } from './no-failsafe.js';
 
@@ -22,11 +22,11 @@ function risingMs({ proxy }: Configuration, mostMs = Infinity): number {
   return Math.min(proxy.downinterMs, mostMs) + Math.max(0, proxy.rwRise - 1) * Math.min(proxy.fastinterMs, mostMs);
 }
 
-export const slowFailover: Rule = (subject) => {
+export const slowFailover = rule('slow-failover', (subject) => {
   const { configuration, promises } = subject;
   const { rtoMs } = subject.objectives;
   const { failoverMs, dcsLeaderMs = 0, patroni, proxy } = configuration;
-  if (rtoMs === undefined || failoverMs === undefined) return [];
+  if (rtoMs === undefined || failoverMs === undefined) return undefined;
   const isUnreachable = rtoMs < LEAST_FAILOVER_MS;
   const pooler = subject.files?.stack.routes?.[0]?.includes('pgbouncer') ? " and PgBouncer's timers" : '';
   const floor = isUnreachable ? `; no setting keeps it below ${formatBound(LEAST_FAILOVER_MS)}` : '';
@@ -38,30 +38,27 @@ export const slowFailover: Rule = (subject) => {
   // Timers that are too long anyway also count for a failover that a busy machine has made a little longer.
   const upToMs = failoverMs + (failoverMs > rtoMs ? promises.spreadMs : 0);
   const fix = quicker(subject, failoverMs - rtoMs);
-  return [
-    {
-      about: 'slow-failover',
-      severity: 'outage',
-      text: `with ttl ${formatBound(patroni.ttlMs)}${checks}${pooler}, the death of the leader can cost ${Math.ceil(failoverMs / 1000)} s of writes${ofDcs}${floor}`,
-      // A pooler with a fixed node follows no failover at all, which has its own rule.
-      isGuess: failoverMs <= rtoMs || subject.files?.layout.poolerHosts !== undefined,
-      cause: isOfProxy ? { of: 'proxy', port: 'write', option: 'downinter' } : { of: 'dynamic', path: ['ttl'] },
-      symptoms: [
-        { harm: 'outage', drills: FAILOVER_DRILLS, lastsUntilHeal: false, upToMs },
-        // A frozen leader's election can take two more loops.
-        { harm: 'outage', drills: ['patroni-frozen'], lastsUntilHeal: false, upToMs: upToMs + 2 * promises.spreadMs },
-        // A leader that hands over does not wait for its key to expire.
-        { harm: 'outage', drills: ['switchover'], lastsUntilHeal: false, upToMs: upToMs - patroni.ttlMs },
-      ],
-      // The leader dies just after it has renewed its key, and its successor just misses a check.
-      rulesOut: patroni.ttlMs + ELECTION_S * 1000 + rising + LEAST_OF_DCS * dcsLeaderMs > rtoMs ? 'rto' : undefined,
-      outageMs: failoverMs,
-      isUnreachable,
-      fix,
-      whyNoFix: fix ? undefined : 'ttl and the health checks are as short as is safe. Choose a longer RTO.',
-    },
-  ];
-};
+  return {
+    severity: 'outage',
+    text: `with ttl ${formatBound(patroni.ttlMs)}${checks}${pooler}, the death of the leader can cost ${Math.ceil(failoverMs / 1000)} s of writes${ofDcs}${floor}`,
+    // A pooler with a fixed node follows no failover at all, which has its own rule.
+    isGuess: failoverMs <= rtoMs || subject.files?.layout.poolerHosts !== undefined,
+    cause: isOfProxy ? { of: 'proxy', port: 'write', option: 'downinter' } : { of: 'dynamic', path: ['ttl'] },
+    symptoms: [
+      { harm: 'outage', drills: FAILOVER_DRILLS, lastsUntilHeal: false, upToMs },
+      // A frozen leader's election can take two more loops.
+      { harm: 'outage', drills: ['patroni-frozen'], lastsUntilHeal: false, upToMs: upToMs + 2 * promises.spreadMs },
+      // A leader that hands over does not wait for its key to expire.
+      { harm: 'outage', drills: ['switchover'], lastsUntilHeal: false, upToMs: upToMs - patroni.ttlMs },
+    ],
+    // The leader dies just after it has renewed its key, and its successor just misses a check.
+    rulesOut: patroni.ttlMs + ELECTION_S * 1000 + rising + LEAST_OF_DCS * dcsLeaderMs > rtoMs ? 'rto' : undefined,
+    outageMs: failoverMs,
+    isUnreachable,
+    fix,
+    whyNoFix: fix ? undefined : 'ttl and the health checks are as short as is safe. Choose a longer RTO.',
+  };
+});
 
 const QUICKER_ELECTION: Fix = {
   edits: [

@@ -1,12 +1,12 @@
 import { formatNodes } from '../describe.js';
 import { fileRule, inLayout, writtenFor } from '../files.js';
 import { byHand, type Edit } from '../edit.js';
-import { STAYS_OUT, type Rule } from '../rule.js';
+import { STAYS_OUT } from '../rule.js';
 
 const DIRECTORY = '/run/postgresql';
 
 /** Source: patroni#781, and docs/findings.md#socket-directory. */
-export const socketInDataDir: Rule = fileRule((files, { configuration: { rewind } }) => {
+export const socketInDataDir = fileRule('socket-in-data-dir', (files, { configuration: { rewind } }) => {
   const nodes = files.nodes.filter(({ postgres }) => postgres?.sockets === 'data-directory');
   if (!nodes[0] || rewind !== 'rewinds') return undefined;
   // After a reload, Patroni would look for a socket that exists only after the restart.
@@ -22,7 +22,6 @@ export const socketInDataDir: Rule = fileRule((files, { configuration: { rewind 
   }));
   const stopped = `stop one replica at a time, and start it with \`unix_socket_directories: ${DIRECTORY}\` and \`local\` lines in pg_hba for Patroni; switch over for the last`;
   return {
-    about: 'socket-in-data-dir',
     severity: 'outage',
     text: `the socket of ${formatNodes(nodes)} is in the data directory: pg_rewind can fail at it, after a crash or on the new leader`,
     cause: inLayout(nodes[0], 'postgres.sockets'),

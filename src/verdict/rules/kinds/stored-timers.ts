@@ -1,6 +1,6 @@
 import { ENOUGH_RETRY_TIMEOUT_S } from '../promises.js';
 import type { ClusterState } from '../cluster-state.js';
-import type { Fix, Rule, Warning } from '../rule.js';
+import { rule, type Fix, type Found } from '../rule.js';
 import { changing } from '../edit.js';
 import { LEAST_LOOP_S, setTimers, timersOf, type Timers } from '../timers.js';
 
@@ -42,10 +42,10 @@ function describeCost(run: Timers, now: Timers): string {
 }
 
 /** Timers that Patroni does not run as they are written. */
-export const storedTimers: Rule = (subject) => {
+export const storedTimers = rule('timing', (subject) => {
   const { stored } = subject;
   const { patroni } = subject.configuration;
-  if (!stored) return [];
+  if (!stored) return undefined;
   const run = timersOf(patroni);
   const now = fitting(timersOf(stored.storedTimes), run);
   const fix: Fix = {
@@ -54,20 +54,13 @@ export const storedTimers: Rule = (subject) => {
     cost: describeCost(run, now),
   };
   const cause = changing(fix.edits).find((edit) => edit.of === 'dynamic');
-  const warn = (text: string): Warning[] => [
-    {
-      about: 'timing',
-      severity: list(stored.storedTimes) === list(patroni) ? 'outage' : 'advice',
-      text,
-      cause,
-      fix,
-    },
-  ];
+  const isReplaced = list(stored.storedTimes) !== list(patroni);
+  const warn = (text: string): Found => ({ severity: isReplaced ? 'advice' : 'outage', text, cause, fix });
   const { ttlMs, loopWaitMs, retryTimeoutMs } = stored.storedTimes;
-  const instead = list(stored.storedTimes) === list(patroni) ? null : `Patroni runs with ${list(patroni)} instead`;
+  const instead = isReplaced ? `Patroni runs with ${list(patroni)} instead` : null;
   if (loopWaitMs + 2 * retryTimeoutMs <= ttlMs)
-    return instead === null ? [] : warn(`one of ${list(stored.storedTimes)} is below its minimum: ${instead}`);
+    return instead === null ? undefined : warn(`one of ${list(stored.storedTimes)} is below its minimum: ${instead}`);
   const sum = `loop_wait ${loopWaitMs / 1000} s + 2 × retry_timeout ${retryTimeoutMs / 1000} s`;
   const risk = instead ?? 'a slow DCS costs the leader its key';
   return warn(`${sum} is more than ttl ${ttlMs / 1000} s: ${risk}`);
-};
+});

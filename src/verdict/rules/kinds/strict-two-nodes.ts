@@ -1,27 +1,24 @@
 import { fewestConfirmers } from '../promises.js';
 import { setDynamic } from '../edit.js';
-import { FAILOVER_DRILLS, type Rule } from '../rule.js';
+import { FAILOVER_DRILLS, rule } from '../rule.js';
 
-export const strictTwoNodes: Rule = ({ configuration, promises }) => {
-  if (promises.writesWithoutNode) return [];
+export const strictTwoNodes = rule('strict-two-nodes', ({ configuration, promises }) => {
+  if (promises.writesWithoutNode) return undefined;
   const text =
     fewestConfirmers(configuration) === 0
       ? 'synchronous_mode_strict, and a leader has no replica that can confirm its commits: no commit returns'
       : `synchronous_mode_strict with two nodes${configuration.nodes.length > 2 ? ' that can confirm commits' : ''}: while either of them is away, no commit returns`;
-  return [
-    {
-      about: 'strict-two-nodes',
-      severity: 'no-failover',
-      text,
-      symptoms: [{ harm: 'outage', drills: ['standby-lost', ...FAILOVER_DRILLS], lastsUntilHeal: true }],
-      rulesOut: 'rto',
-      fix: {
-        edits: [setDynamic('synchronous_mode_strict', false)],
-        preconditions: ['Taking writes matters more to you than a second copy of each.'],
-        cost:
-          'While one node is away, new commits are on one disk only, and there is no failover. ' +
-          'A third node would let you keep strict mode.',
-      },
+  return {
+    severity: 'no-failover',
+    text,
+    symptoms: [{ harm: 'outage', drills: ['standby-lost', ...FAILOVER_DRILLS], lastsUntilHeal: true }],
+    rulesOut: 'rto',
+    fix: {
+      edits: [setDynamic('synchronous_mode_strict', false)],
+      preconditions: ['Taking writes matters more to you than a second copy of each.'],
+      cost:
+        'While one node is away, new commits are on one disk only, and there is no failover. ' +
+        'A third node would let you keep strict mode.',
     },
-  ];
-};
+  };
+});

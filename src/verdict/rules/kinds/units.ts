@@ -4,14 +4,14 @@ import { downtimeMs, sparesPostgres, usesWatchdog } from '../../../cluster/topol
 import { formatList, formatNodes } from '../describe.js';
 import { byHand, setUnit, type Edit } from '../edit.js';
 import { fileRule, inLayout, type FileNode, type Files } from '../files.js';
-import { inAnyDrill, type Rule } from '../rule.js';
+import { inAnyDrill } from '../rule.js';
 
 type Supervised = FileNode & { unit: Unit };
 
 /** From its start until Patroni renews the leader key, with room for a busy host. */
 const START_MS = 5000;
-/** That of Patroni's own unit (extras/startup-scripts/patroni.service). */
-const USUAL_STOP_MS = 30_000;
+/** That of Patroni's own unit (extras/startup-scripts/patroni.service), and Kubernetes' default. */
+export const USUAL_STOP_MS = 30_000;
 
 const NO_OTHER_MANAGER = 'No configuration management would remove the drop-in. Otherwise make the change there.';
 
@@ -25,7 +25,7 @@ function formatUnits({ names }: Files, nodes: readonly FileNode[]): string {
 }
 
 /** The key can expire ttl − loop_wait after the kill. A watchdog is in time only with a margin above loop_wait. */
-const noRestart: Rule = fileRule((files, { configuration: { patroni, isStandbyCluster }, promises }) => {
+const noRestart = fileRule('unit-no-restart', (files, { configuration: { patroni, isStandbyCluster }, promises }) => {
   const { ttlMs, loopWaitMs } = patroni;
   const isFenced = ({ watchdog }: FileNode, marginMs: number): boolean =>
     !!watchdog &&
@@ -45,7 +45,6 @@ const noRestart: Rule = fileRule((files, { configuration: { patroni, isStandbyCl
   const isUnfenced = nodes.some((node) => !isFenced(node, -1));
   const harm = promises.keepsWrites ? 'and the old one serves stale reads' : 'and writes to the old one are lost';
   return {
-    about: 'unit-no-restart',
     severity: 'data-loss',
     text: `${formatUnits(files, nodes)} has ${formatList(settings)} and leaves PostgreSQL running: when the leader's Patroni crashes or is killed, a replica is promoted beside it. ${isUnfenced ? 'Without a watchdog there are' : 'Until the watchdog fires there can be'} two primaries, ${harm}`,
     cause: inLayout(first, staysDown(first) ? 'unit.restart' : 'unit.restartDelayMs'),
@@ -62,11 +61,10 @@ const noRestart: Rule = fileRule((files, { configuration: { patroni, isStandbyCl
   };
 });
 
-const notEnabled: Rule = fileRule((files) => {
+const notEnabled = fileRule('unit-not-enabled', (files) => {
   const nodes = withUnit(files, ({ unit }) => unit.startsAtBoot === false);
   if (!nodes[0]) return undefined;
   return {
-    about: 'unit-not-enabled',
     severity: 'advice',
     text: `${formatUnits(files, nodes)} is not enabled: after a reboot the node stays out of the cluster until a person starts Patroni`,
     cause: inLayout(nodes[0], 'unit.startsAtBoot'),
@@ -79,13 +77,12 @@ const notEnabled: Rule = fileRule((files) => {
 });
 
 /** `mixed` gets no warning: it signals Patroni alone, and kills only a PostgreSQL that Patroni has left behind. */
-const killsPostgres: Rule = fileRule((files, { promises }) => {
+const killsPostgres = fileRule('unit-kill-mode', (files, { promises }) => {
   const nodes = withUnit(files, ({ unit }) => unit.killMode === 'control-group');
   if (!nodes[0]) return undefined;
   // Without a watchdog, nothing else would end a PostgreSQL that has lost its Patroni.
   const isFenced = nodes.every(({ watchdog }) => watchdog && usesWatchdog(watchdog));
   return {
-    about: 'unit-kill-mode',
     severity: promises.keepsWrites ? 'outage' : 'data-loss',
     text: `${formatUnits(files, nodes)} has KillMode=control-group: systemd signals all of PostgreSQL's processes whenever Patroni stops or crashes, also in a paused cluster, so the WAL senders can end before the last WAL is sent`,
     cause: inLayout(nodes[0], 'unit.killMode'),
@@ -100,12 +97,11 @@ const killsPostgres: Rule = fileRule((files, { promises }) => {
   };
 });
 
-const shortStop: Rule = fileRule((files) => {
+const shortStop = fileRule('unit-stop-timeout', (files) => {
   const nodes = withUnit(files, ({ unit }) => (unit.stopTimeoutMs ?? USUAL_STOP_MS) < USUAL_STOP_MS);
   if (!nodes[0]) return undefined;
   const limits = formatList(nodes.map(({ unit }) => formatBound(unit.stopTimeoutMs ?? 0)));
   return {
-    about: 'unit-stop-timeout',
     severity: 'outage',
     text: `${formatUnits(files, nodes)} gives Patroni ${limits} to stop: if the last checkpoint takes longer, Patroni is killed before it gives up the leader key, and the failover waits for ttl`,
     cause: inLayout(nodes[0], 'unit.stopTimeoutMs'),
@@ -139,13 +135,12 @@ export function describeDevices({ names }: Files, nodes: readonly FileNode[]): s
 }
 
 /** In the other modes Patroni leads without it, which `no-watchdog` reports. */
-const noDevice: Rule = fileRule((files) => {
+const noDevice = fileRule('watchdog-device', (files) => {
   const able = files.nodes.filter(({ mayLead }) => mayLead);
   const nodes = able.filter(({ watchdog }) => watchdog?.mode === 'required' && !usesWatchdog(watchdog));
   if (!nodes[0]) return undefined;
   const manual = withoutDriver(nodes);
   return {
-    about: 'watchdog-device',
     severity: 'no-failover',
     text: `the watchdog is required, but ${describeDevices(files, nodes)}: Patroni does not let such a node lead`,
     cause: inLayout(nodes[0], 'watchdog'),
@@ -160,4 +155,4 @@ const noDevice: Rule = fileRule((files) => {
   };
 });
 
-export const UNIT_RULES: readonly Rule[] = [noRestart, noDevice, killsPostgres, shortStop, notEnabled];
+export const UNIT_RULES = [noRestart, noDevice, killsPostgres, shortStop, notEnabled];

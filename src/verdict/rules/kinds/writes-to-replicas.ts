@@ -3,7 +3,7 @@ import { formatList, nameOf } from '../describe.js';
 import { byHand, setCheck } from '../edit.js';
 import { fileRule } from '../files.js';
 import { DEAD_END } from '../proxy-ports.js';
-import { inAnyDrill, LASTING_OUTAGE, type Fix, type RouteState, type Rule, type Warning } from '../rule.js';
+import { inAnyDrill, LASTING_OUTAGE, rule, type Fix, type Found, type RouteState } from '../rule.js';
 import { checkAtRest } from './proxy-servers.js';
 
 const PASSING = {
@@ -22,44 +22,41 @@ const FOLLOW_LEADER: Fix = {
   cost: 'PgBouncer opens its connections anew, and all of them go to the leader.',
 };
 
-export const writesToReplicas: Rule = ({ live, configuration: { proxy, isStandbyCluster }, files }) => {
+export const writesToReplicas = rule('writes-to-replicas', ({ live, configuration, files }) => {
+  const { proxy, isStandbyCluster } = configuration;
   if (live) return live.routes.flatMap(ofRoute);
-  if (!proxy) return [];
+  if (!proxy) return undefined;
   const port = files?.ports[0];
   const check = port?.check ?? proxy.rwCheck;
   const passing = passedBy(check) ?? 'none';
-  if (passing === 'leader') return [];
+  if (passing === 'leader') return undefined;
   const asksPatroni = check !== NO_HTTP_CHECK;
-  return [
-    {
-      about: 'writes-to-replicas',
-      severity: 'no-failover',
-      text: `the port for writes ${asksPatroni ? `checks ${check}` : 'does not ask Patroni, and checks at most for an answer'}, ${PASSING[passing]}`,
-      logged: DEAD_END.write,
-      symptoms: inAnyDrill('misroutes', 'no-route', 'no-cluster'),
-      rulesOut: 'rto',
-      fix: {
-        edits: [
-          // In a standby cluster, every node answers 503 to /primary.
-          setCheck('write', check, isStandbyCluster ? '/leader' : '/primary', port?.isSent),
-          ...(port && !asksPatroni ? checkAtRest(files, port) : []),
-        ],
-        preconditions: [
-          'This port is meant for writes, and the leader can carry the reads that come through it.',
-          'HAProxy reaches the REST API of every node, with `check-ssl` if that has TLS.',
-        ],
-        cost: 'Reads that came through this port all go to the leader.',
-      },
+  return {
+    severity: 'no-failover',
+    text: `the port for writes ${asksPatroni ? `checks ${check}` : 'does not ask Patroni, and checks at most for an answer'}, ${PASSING[passing]}`,
+    logged: DEAD_END.write,
+    symptoms: inAnyDrill('misroutes', 'no-route', 'no-cluster'),
+    rulesOut: 'rto',
+    fix: {
+      edits: [
+        // In a standby cluster, every node answers 503 to /primary.
+        setCheck('write', check, isStandbyCluster ? '/leader' : '/primary', port?.isSent),
+        ...(port && !asksPatroni ? checkAtRest(files, port) : []),
+      ],
+      preconditions: [
+        'This port is meant for writes, and the leader can carry the reads that come through it.',
+        'HAProxy reaches the REST API of every node, with `check-ssl` if that has TLS.',
+      ],
+      cost: 'Reads that came through this port all go to the leader.',
     },
-  ];
-};
+  };
+});
 
-export const deadReadPort: Rule = fileRule(({ ports }) => {
+export const deadReadPort = fileRule('read-check', ({ ports }) => {
   const port = ports.find(({ use, check }) => use === 'read' && passedBy(check) === undefined);
   if (!port) return undefined;
   const [, uri = ''] = port.check.split(' ');
   return {
-    about: 'read-check',
     severity: 'outage',
     text: `the port for reads checks ${port.check}, which no node passes: no read gets through`,
     logged: DEAD_END.read,
@@ -72,12 +69,11 @@ export const deadReadPort: Rule = fileRule(({ ports }) => {
   };
 });
 
-export const poolerFixedNode: Rule = fileRule((files) => {
+export const poolerFixedNode = fileRule('pooler-fixed-node', (files) => {
   const hosts = files.layout.poolerHosts ?? files.stack.settings.pgbouncerHost?.split(',') ?? [];
   if (!files.layout.poolerHosts && hosts.length < 2) return undefined;
   const nodes = formatList(hosts.map((host) => nameOf(files, host)));
   return {
-    about: 'pooler-fixed-node',
     severity: 'no-failover',
     text:
       hosts.length > 1
@@ -91,15 +87,15 @@ export const poolerFixedNode: Rule = fileRule((files) => {
   };
 });
 
-function ofRoute({ name, onReplica, onPrimary, pgbouncerHosts }: RouteState): Warning[] {
+function ofRoute({ name, onReplica, onPrimary, pgbouncerHosts }: RouteState): Found[] {
   const route = name === null ? 'the route' : `route ${name}`;
   if (pgbouncerHosts?.includes(',')) {
     const text = `${route}: PgBouncer has several hosts (host=${pgbouncerHosts}) and takes them in turn, replicas too`;
-    return [{ about: route, severity: 'no-failover', text, fix: FOLLOW_LEADER }];
+    return [{ of: route, severity: 'no-failover', text, fix: FOLLOW_LEADER }];
   }
   if (onReplica === 0 || onPrimary === 0) return [];
   const text =
     `${route} led ${onReplica} of ${onReplica + onPrimary} sessions for writes to a replica: does the proxy's check ` +
     'ask for /primary, and does PgBouncer have one host only?';
-  return [{ about: route, severity: 'no-failover', text }];
+  return [{ of: route, severity: 'no-failover', text }];
 }

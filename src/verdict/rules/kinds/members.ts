@@ -1,0 +1,57 @@
+import type { ClockOffset } from '../../../core/clock.js';
+import { formatBytes, formatDuration } from '../../../core/units.js';
+import { isBehindInReplay, isCutFromDcs, tagsOf, type ClusterState, type MemberState } from '../cluster-state.js';
+import { byHand } from '../edit.js';
+import { rule, type Fix, type Found, type Problem } from '../rule.js';
+
+/** A rule about each member of a running cluster. */
+function memberRule(name: string, check: (member: MemberState, cluster: ClusterState) => Found | undefined): Problem {
+  return rule(name, ({ live }) =>
+    live?.cluster.members.flatMap((member) => {
+      const found = check(member, live.cluster);
+      return found ? { ...found, of: member.name } : [];
+    }),
+  );
+}
+
+const RESUME: Fix = {
+  edits: [byHand('call pg_wal_replay_resume()')],
+  preconditions: ['Replay was not paused for a dump, or to rescue data.'],
+  cost: 'The replica leaves its present state for good.',
+};
+
+const KEEP_OUT: Fix = {
+  edits: [byHand('tag it nofailover')],
+  preconditions: ['It is delayed on purpose, and another replica may lead.'],
+  cost: 'Fewer nodes can take over.',
+};
+
+export const replayBacklog = memberRule('replay-backlog', (member) => {
+  if (!isBehindInReplay(member) || tagsOf(member).nofailover) return undefined;
+  const { name, backlogBytes, isReplayPaused } = member;
+  const text = `${name} has ${formatBytes(backlogBytes)} of WAL to replay before it could take writes, which Patroni does not count as lag${isReplayPaused ? ': replay is paused' : ''}`;
+  return { severity: 'outage', text, fix: isReplayPaused ? RESUME : KEEP_OUT };
+});
+
+export const cutFromDcs = memberRule('cut-from-dcs', (member, cluster) => {
+  const text = `${member.name} has not read the DCS for ${formatDuration(member.dcsUnseenMs ?? 0)}: it can neither take nor renew the leader key`;
+  return isCutFromDcs(member, cluster) ? { severity: 'no-failover', text } : undefined;
+});
+
+export const brokenWatchdog = memberRule('broken-watchdog', ({ name, watchdogFailed }) => {
+  const text = `the watchdog of ${name} does not work: Patroni will not let it lead`;
+  return watchdogFailed ? { severity: 'no-failover', text } : undefined;
+});
+
+/** More than this is worth a warning: it moves what logs of several hosts seem to say. */
+const CLOCK_OFF_MS = 500;
+
+export const clockOffset = memberRule('clock-offset', ({ name, clock }) => {
+  if (!clock || Math.abs(clock.offset) - clock.unc <= CLOCK_OFF_MS) return undefined;
+  return { severity: 'advice', text: `the clock of ${name} is ${describeClock(clock)} ours` };
+});
+
+/** "2.00 s ± 2 ms behind". */
+export function describeClock({ offset, unc }: ClockOffset): string {
+  return `${formatDuration(Math.abs(offset))} ± ${formatDuration(unc)} ${offset > 0 ? 'ahead of' : 'behind'}`;
+}

@@ -1,0 +1,108 @@
+import { sparesPostgres, usesWatchdog } from '../../../cluster/topology/twin/unit.js';
+import type { FailureMode } from '../../../history/failure-mode.js';
+import { formatList, withPlace } from '../describe.js';
+import { setUnit, type Edit } from '../edit.js';
+import { inLayout, type FileNode, type Files } from '../files.js';
+import type { Fix, Found, Problem, Subject } from '../rule.js';
+import { describeDevices, withoutDriver } from './units.js';
+
+/** A leader whose Patroni cannot demote it goes on as a primary beside its successor. */
+export const unfencedLeader: Problem = {
+  name: 'no-watchdog',
+  warn,
+  hazards: [
+    {
+      name: 'patroni-freeze',
+      text: 'A frozen Patroni cannot demote its PostgreSQL. A watchdog closes this.',
+      explains: { 'split-brain': ({ fences }) => !fences },
+    },
+    {
+      name: 'patroni-kill-stays-down',
+      text: 'A dead Patroni cannot demote its PostgreSQL. A watchdog closes this.',
+      explains: { 'split-brain': ({ fencesKilledPatroni }) => !fencesKilledPatroni },
+    },
+    {
+      name: 'dns-outage-patroni-restart',
+      text: 'A Patroni that starts without its DCS does not demote. A watchdog closes this.',
+      explains: { 'split-brain': ({ fencesKilledPatroni }) => !fencesKilledPatroni },
+    },
+  ],
+  assumes: ({ hasWatchdog }, drill, harm) =>
+    hasWatchdog === undefined && drill.startsWith('patroni-') && (harm === 'split-brain' || harm === 'loss')
+      ? 'The files do not tell whether your hosts have a watchdog device. The twin has none.'
+      : undefined,
+};
+
+/** Why a leader that failed in this way went on taking writes. */
+export const WHY_UNFENCED: Readonly<Partial<Record<FailureMode, string>>> = {
+  frozen: 'Patroni was frozen and could not demote it; no watchdog reset the node',
+  orphaned: 'Patroni was dead and could not demote it; no watchdog reset the node',
+  isolated: 'cut off, it has to demote itself before the leader key expires',
+  'cut-from-dcs': 'without the DCS it has to demote itself before the leader key expires',
+};
+
+const MODE: Edit & { of: 'node' } = { of: 'node', path: ['watchdog', 'mode'], value: 'required' };
+
+function warn({ configuration, promises, files }: Subject): Found | undefined {
+  const { hasWatchdog, isStandbyCluster, patroni } = configuration;
+  if (hasWatchdog || isStandbyCluster) return undefined;
+  const unfenced = files?.nodes.filter(({ mayLead, watchdog }) => mayLead && watchdog && !usesWatchdog(watchdog)) ?? [];
+  const lacking = unfenced.filter(({ watchdog }) => watchdog?.mode !== 'required');
+  // A required device that is missing has a rule of its own.
+  if (unfenced.length > 0 && lacking.length === 0) return undefined;
+  const unread =
+    hasWatchdog === false ? 'no watchdog is set up' : 'the sources do not tell whether there is a watchdog';
+  // In synchronous mode it takes a leader that has no standby at that moment.
+  const inSync = patroni.synchronousModeStrict
+    ? 'stays a primary beside its successor: its reads are stale, and its commits hang'
+    : 'can take writes beside its successor, if it has no standby';
+  const takes = promises.keepsWrites ? inSync : 'goes on taking writes beside its successor';
+  // A device that is passed into a pod would reset the whole node.
+  const isOnPods = files?.nodes.some(({ pod }) => pod) === true;
+  const state = files && lacking.length > 0 ? describeModes(files, lacking) : unread;
+  return {
+    severity: hasWatchdog === false ? 'data-loss' : 'advice',
+    text: `${isOnPods ? 'a pod has no watchdog' : state}: without one, a leader whose Patroni hangs ${takes}`,
+    isGuess: hasWatchdog === undefined && lacking.length === 0,
+    ...(lacking[0]?.watchdog?.device && { cause: inLayout(lacking[0], 'watchdog') }),
+    symptoms: [
+      { harm: 'split-brain', drills: ['patroni-frozen'] },
+      { harm: 'loss', drills: ['patroni-frozen'] },
+    ],
+    fix: isOnPods
+      ? undefined
+      : requireWatchdog(lacking, lacking.length === 0 || lacking.length === files?.nodes.length),
+  };
+}
+
+function requireWatchdog(lacking: readonly FileNode[], isForAll: boolean): Fix {
+  const manual = withoutDriver(lacking);
+  const modes = isForAll ? [MODE] : lacking.map(({ name }) => ({ ...MODE, node: name }));
+  // The restart in a paused cluster must leave PostgreSQL running.
+  const spared = lacking.filter(({ unit }) => unit && !sparesPostgres(unit));
+  return {
+    edits: manual.length > 0 ? manual : [...modes, ...spared.map((node) => setUnit(node, 'KillMode', 'process'))],
+    preconditions: [
+      'Each host has a watchdog device that Patroni may write to, also after a boot (modprobe softdog, and chown).',
+      'You restart each Patroni while the cluster is paused. A reload instead can leave it without a leader.',
+    ],
+    cost: 'A host whose Patroni hangs is reset. A node without a working device can no longer lead.',
+  };
+}
+
+function describeModes(files: Files, lacking: readonly FileNode[]): string {
+  const [off, automatic] = ['off', 'automatic'].map((mode) => {
+    const nodes = lacking.filter(({ watchdog }) => watchdog?.mode === mode && (mode === 'off' || !watchdog.device));
+    if (nodes.length === files.nodes.length) return 'every node';
+    return formatList(nodes.map((node) => withPlace(files, node.label, inLayout(node, 'watchdog'))));
+  });
+  const inspected = lacking.filter(({ watchdog }) => watchdog?.mode === 'automatic' && watchdog.device);
+  return [
+    off && `the watchdog is off on ${off}`,
+    automatic &&
+      `the watchdog of ${automatic} has Patroni's default mode, automatic, which uses a device if the host has one`,
+    inspected.length > 0 && `Patroni runs without a watchdog, since ${describeDevices(files, inspected)}`,
+  ]
+    .filter(Boolean)
+    .join('; ');
+}
