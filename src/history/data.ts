@@ -38,6 +38,7 @@ export type DataEvent = DataProgress | Database | BackgroundLoad | RecoveryLog;
 /** Lines of PostgreSQL, pg_controldata, Patroni, and `--progress` of pg_rewind and pg_basebackup. */
 const RECOVERY_LINES = {
   interrupted: /database system (?:shutdown )?was interrupted/,
+  'copy-replay': /starting backup recovery/,
   'redo-from': /(?:redo starts at|Latest checkpoint's REDO location:) +([\dA-F]+\/[\dA-F]+)/,
   'redo-to': /(?:redo done|consistent recovery state reached) at ([\dA-F]+\/[\dA-F]+)/,
   ready: /database system is ready to accept (read.only )?connections/,

@@ -41,6 +41,14 @@ export interface ProgramsInForce {
   };
 }
 
+/** A pooler that the load may go through, on a route whose parts are not seen. */
+export interface UsersPooler {
+  /** PgBouncer's server_login_retry; absent where its file was not read. */
+  loginRetryMs?: number | undefined;
+  /** It follows the leader, and so meets every failover. Otherwise each member has its own. */
+  isCentral: boolean;
+}
+
 /** The configuration in force (Patroni's GET /config and log warnings, HAProxy's settings), never that of a file. */
 export interface EffectiveConfig extends Base, ProgramsInForce {
   kind: 'config';
@@ -62,6 +70,8 @@ export interface EffectiveConfig extends Base, ProgramsInForce {
   };
   /** Absent where the DCS has no such setting, and in older histories. `sessionCheck` ends a session besides ttl. */
   dcs?: { electionMs?: number; sessionCheck?: string };
+  /** Only of a user's cluster. */
+  pooler?: UsersPooler;
   /** Absent in older histories; ask history/route.ts. */
   route?: RouteRecord;
   /** The routes beside that of the load; absent where there are none. */

@@ -1,15 +1,29 @@
 import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import type { HistoryEvent } from '../../history/events.js';
 import { judge } from '../../verdict/judge/judge.js';
-import { scenarioSchema } from '../../scenario/file/schema.js';
+import { findScenario } from '../../scenario/file/find.js';
+import { loadScenarioFile } from '../../scenario/file/load.js';
+import { scenarioSchema, type Scenario } from '../../scenario/file/schema.js';
 
 /** Judges a real run on the lab, whose hosts each carry Patroni, etcd and HAProxy. */
 function judged(name: string) {
+  const { scenario, events } = stored(name);
+  return judge(scenario, events);
+}
+
+function stored(name: string): { scenario: Scenario; events: HistoryEvent[] } {
   const file = readFileSync(new URL(`hosts-${name}.json.gz`, import.meta.url));
   const { scenario, events } = JSON.parse(gunzipSync(file).toString()) as { scenario: unknown; events: HistoryEvent[] };
-  return judge(scenarioSchema.parse(scenario), events);
+  return { scenario: scenarioSchema.parse(scenario), events };
+}
+
+/** The built-in scenario, as it runs on that lab with these settings. */
+async function builtIn(name: string, settings = {}): Promise<Scenario> {
+  const { stack, load } = stored(name).scenario;
+  const userStack = { ...stack, settings: { ...stack.settings, ...settings } };
+  return { ...(await loadScenarioFile(await findScenario(name), { userStack })).scenario, load };
 }
 
 it('a host that is cut off takes writes through its own HAProxy, and its log shows the rewind', () => {
@@ -31,4 +45,30 @@ it('the loss of the quorum hits etcd alone, and every PostgreSQL is seen read-on
   expect(verdict).toBe('pass');
   expect(faults.map(({ node }) => node).sort()).toEqual(['db1-etcd', 'db2-etcd']);
   expect(checks.find(({ name }) => name === 'read-only')?.measured).toMatch(/^db1 after 7\.02 s .* db2 .* db3 /);
+});
+
+it('the same outage fails a cluster in failsafe mode', async () => {
+  // The machine was busy, which would excuse any outage.
+  const events = stored('etcd-quorum-loss').events.filter(({ kind }) => kind !== 'machine');
+  expect(judge(await builtIn('etcd-quorum-loss'), events).verdict).toBe('pass');
+  const { verdict, cause } = judge(await builtIn('etcd-quorum-loss', { failsafeMode: true }), events);
+  expect(verdict).toBe('fail');
+  expect(cause).toMatch(/^Writes were down for .* expects less than 5/);
+});
+
+describe('where Patroni logs only warnings', () => {
+  const { scenario: asked, events: all } = stored('leader-network-loss');
+  const quiet = all.filter((event) => !('line' in event && /\bINFO: |pg_rewind/.test(event.line)));
+
+  it("PostgreSQL's own log shows the rewind", () => {
+    expect(judge(asked, quiet)).toMatchObject({ verdict: 'pass', rejoin: { means: 'rewind' } });
+  });
+
+  it('unknown means name log.level, and decide only a scenario of the user', async () => {
+    const events = quiet.filter(({ kind }) => kind !== 'recovery-log');
+    const { verdict, headline } = judge(await builtIn('leader-network-loss'), events);
+    expect(verdict).toBe('pass');
+    expect(headline).toContain('The means are unknown because Patroni logs that only at log.level INFO.');
+    expect(judge(asked, events).cause).toBe('How db2 came back is unknown: Patroni logs that only at log.level INFO.');
+  });
 });

@@ -1,49 +1,17 @@
-import { readdirSync } from 'node:fs';
 import { access } from 'node:fs/promises';
-import { basename, dirname, join, relative, resolve } from 'node:path';
+import { basename, dirname, join, resolve } from 'node:path';
 import { UsageError } from '../../core/errors.js';
 import { nearest, oneOf } from '../../core/nearest.js';
 import { scenariosDirectory } from '../../core/paths.js';
 import { TRACK_RECORD } from './bug.js';
+import { EXTENSION, fileOfScenario, scenarioFiles } from './files.js';
 import { loadScenarioFile, type LoadedScenario } from './load.js';
 
-const EXTENSION = '.yaml';
-
-/** These folders are part of their scenarios' names. The others only group the catalogue by subject. */
-const NAMED_FOLDERS = ['planted', 'track-record'];
-
-/** The package's own folder does not change, and is searched for each name. */
-let builtIn: Map<string, string> | undefined;
-
-/**
- * The files of the scenarios in a folder by their names, sorted: `leader-kill`. Those outside the catalogue come last,
- * with their folder's name: `planted/async-loss`.
- */
-export function scenarioFiles(directory = scenariosDirectory()): ReadonlyMap<string, string> {
-  return directory === scenariosDirectory() ? (builtIn ??= filesIn(directory)) : filesIn(directory);
-}
-
-function filesIn(directory: string): Map<string, string> {
-  const files = readdirSync(directory, { recursive: true, encoding: 'utf8' }).filter((file) =>
-    file.endsWith(EXTENSION),
-  );
-  const nameOf = (file: string): string =>
-    NAMED_FOLDERS.includes(dirname(file)) ? file.slice(0, -EXTENSION.length) : basename(file, EXTENSION);
-  const depth = (name: string): number => name.split('/').length;
-  const entries = files.map((file) => [nameOf(file), join(directory, file)] as const);
-  return new Map(entries.toSorted(([a], [b]) => depth(a) - depth(b) || a.localeCompare(b)));
-}
+export { fileOfScenario, scenarioFiles };
 
 /** The names of the scenarios in a folder, as `scenarioFiles` has them. */
 export function scenarioNames(directory = scenariosDirectory()): Promise<string[]> {
   return Promise.resolve([...scenarioFiles(directory).keys()]);
-}
-
-/** The file of the scenario with this name, given with or without its folder. */
-export function fileOfScenario(name: string, directory = scenariosDirectory()): string | undefined {
-  const ending = `/${name}${EXTENSION}`;
-  const files = [...scenarioFiles(directory).values()].filter((file) => `/${file}`.endsWith(ending));
-  return files.find((file) => `/${relative(directory, file)}`.endsWith(ending));
 }
 
 /** Up to 0.4.0 the catalogue had no folders. Such a path still leads to its scenario, in this package or in a copy. */

@@ -20,8 +20,8 @@ import { withDumpNeeds } from './dumps/dump-needs.js';
 import { DATA_KEYS, INSTALLED_KEYS } from './data.js';
 import { dataIssues, splitDataChoices, withDataChoices, withDataPaths, type DataChoices } from './data-files.js';
 import { chooseClients } from './chosen-clients.js';
-import { exactly } from '../../core/comparison.js';
-import { adaptToPods } from './on-pods.js';
+import { fileOfScenario } from './files.js';
+import { adaptToCluster } from './adapt.js';
 
 export interface LoadedScenario {
   scenario: Scenario;
@@ -84,12 +84,7 @@ export async function parseScenario(text: string, file: string, options: LoadOpt
     throw refusal(file, [{ ...source.at(['steps', changeAt]), message }], INVALID);
   }
   if (userStack) scenario.stack = inPlaceOf(scenario.stack, userStack, source);
-  // In containers a hazard is there to be shown. On real hosts two primaries are never a pass.
-  if (userStack?.project?.hosts && !scenario.expect.staleWrites.holds(0)) {
-    scenario.expect.staleWrites = exactly(0);
-    delete scenario.hazard;
-  }
-  adaptToPods(scenario);
+  if (userStack?.project) await adaptToCluster(scenario, userStack.project, await builtInLike(scenario));
   Object.assign(scenario.stack, Object.fromEntries(given));
   scenario.stack = withDataChoices(scenario.stack, dataChoices);
   await chooseClients(scenario, clients);
@@ -111,6 +106,14 @@ export async function parseScenario(text: string, file: string, options: LoadOpt
  */
 export function scenarioFrom(input: ScenarioInput, options: LoadOptions = {}): Promise<LoadedScenario> {
   return parseScenario(stringify(input), `scenario ${input.name}`, options);
+}
+
+/** The built-in scenario with that name, if it has the same steps and expectations: the user has not written those. */
+async function builtInLike({ name, steps, expect }: Scenario): Promise<Scenario | undefined> {
+  const file = fileOfScenario(name);
+  if (file === undefined) return undefined;
+  const { scenario } = await loadScenarioFile(file, { hasRun: true });
+  return isDeepStrictEqual([scenario.steps, scenario.expect], [steps, expect]) ? scenario : undefined;
 }
 
 /**

@@ -260,6 +260,16 @@ const plainSchema = z.strictObject({
     .default(1)
     .describe('How often the steps are carried out; between two rounds everything is healed and the cluster recovers.'),
   expect: expectSchema,
+  isBuiltIn: z
+    .literal(true)
+    .optional()
+    .describe(
+      "Its expectations were written for our stack, and it runs on the user's cluster: written by the harness.",
+    ),
+  adapted: z
+    .array(z.strictObject({ what: z.string(), why: z.string() }))
+    .optional()
+    .describe("How it was fitted to the user's cluster: written by the harness, for `replay`."),
 });
 
 // By way of unknown, the JSON schema does not spell out a stack three times.
@@ -279,5 +289,6 @@ export const scenarioSchema = plainSchema.extend({
 export type Scenario = z.infer<typeof scenarioSchema>;
 /** A scenario as users write it. */
 export type ScenarioInput = z.input<typeof scenarioSchema>;
+export type Adaptation = NonNullable<Scenario['adapted']>[number];
 export type Step = Scenario['steps'][number];
 export type { FaultStep } from '../steps/kinds/fault.js';

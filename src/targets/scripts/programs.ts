@@ -84,7 +84,7 @@ export function endProgram(program: RunningProgram, sent: 'KILL' | 'TERM'): Host
   const unit = unitOf(program);
   const restored = restoring([program]);
   const gone = `echo "proof pid $hit gone; "${unit}" has $restart"`;
-  const restart = `restart=$(systemctl show -p Restart ${unit})`;
+  const restart = `restart=$(echo $(systemctl show -p Restart,KillMode ${unit}))`;
   const signalled = signal(pidsOf(program), program.name, sent);
   if (sent === 'KILL')
     return { inject: `${signalled}\n${restart}\n${GONE}\n${gone}`, ...restored, awaitsSupervisor: true };

@@ -39,6 +39,8 @@ import { unansweredOf, type Unanswered } from './outage/unanswered.js';
 import { ownProxyOf } from './routes/own-proxy.js';
 import { cancelledCommitsOf } from './writes/cancelled-commits.js';
 import { heldShutdownsOf, type HeldShutdown } from './failover/held-shutdown.js';
+import { adaptToRun } from './cluster/adapt-to-run.js';
+import { orElse } from './or-else.js';
 import type { CancelledCounts } from './run-result.js';
 
 /**
@@ -75,8 +77,9 @@ export interface Analysis {
   readonly machine: MachineHealth;
 }
 
-export function analyse(scenario: Scenario, events: readonly HistoryEvent[]): Analysis {
-  const facts = indexFacts(events, scenario.load);
+export function analyse(written: Scenario, events: readonly HistoryEvent[]): Analysis {
+  const facts = indexFacts(events, written.load);
+  const scenario = orElse(() => adaptToRun(written, facts), written);
   const predictOf = (of: Facts, leadership: Leadership, milestones: Milestones) =>
     predictionsOf({ facts: of, injections: analysis.injections, milestones }, leadership);
   const analysis: Analysis = lazily<Analysis>({

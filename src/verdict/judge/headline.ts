@@ -11,6 +11,7 @@ import { acknowledgedBy, describePeriods } from './writes/split-brain.js';
 import type { Check, Verdict } from './run-result.js';
 import { hadNoReaders } from './reads/reads.js';
 import { describeStaleReads } from './reads/stale-reads.js';
+import { NEEDS_INFO } from './rejoin/rejoin-means.js';
 import { describeObstacle } from './rejoin/stuck-node.js';
 import { describeUnprotectedCommits } from './writes/unprotected-commits.js';
 import { describeRoute } from './routes/describe-route.js';
@@ -18,6 +19,7 @@ import { describeSites } from './failover/sites.js';
 import { describeSlowWork } from './rejoin/data.js';
 import { describeArchive } from './writes/archive.js';
 import { describeResets } from './cluster/watchdog.js';
+import { describeUnit } from './cluster/supervisor.js';
 import { describeClients } from './routes/clients.js';
 import { describeDamage } from './writes/power-loss.js';
 import { describeOwnProxy } from './routes/own-proxy.js';
@@ -66,6 +68,7 @@ export function headlineOf(analysis: Analysis, verdict: Verdict, checks: readonl
     ...analysis.consumers.map(describeConsumer),
     describeArchive(analysis),
     describeResets(facts),
+    describeUnit(analysis),
     describeLeader(analysis),
     describeSplitBrain(analysis, checks),
     // Beside the cause of an outage, a bug of the proxy would read as a second one.
@@ -183,7 +186,8 @@ function describeRejoin(rejoin: Analysis['rejoin']): string {
       ? 'had diverged, and came back by pg_rewind or a base backup'
       : `came back ${MEANS[means]}`;
     const archive = rejoin.followsArchive ? ' It follows by the archive.' : '';
-    return `${node} ${how} in ${formatDuration(ms)}${shutdown}.${archive}`;
+    const quiet = rejoin.lacksInfoLines ? ` The means are unknown because ${NEEDS_INFO}.` : '';
+    return `${node} ${how} in ${formatDuration(ms)}${shutdown}.${archive}${quiet}`;
   }
   if (means === 'unknown') return `whether ${node} came back is unknown.`;
   return healedMs === null ? '' : `${node} did not come back${describeObstacle(obstacle)}.`;

@@ -36,9 +36,9 @@ const UNKNOWN_LEADER = { before: null, after: null, timelineBefore: null, timeli
  * Judges a history against its scenario. Pure: the same history always gives the same result. A bug in one part makes
  * the checks that need it inconclusive; the other checks stand.
  */
-export function judge(scenario: Scenario, events: readonly HistoryEvent[]): RunResult {
-  const analysis = analyse(scenario, events);
-  const { facts } = analysis;
+export function judge(written: Scenario, events: readonly HistoryEvent[]): RunResult {
+  const analysis = analyse(written, events);
+  const { facts, scenario } = analysis;
   const checks: Check[] = [];
   for (const definition of CHECKS) {
     const check = runCheck(definition, analysis, checks);
@@ -78,6 +78,7 @@ export function judge(scenario: Scenario, events: readonly HistoryEvent[]): RunR
     ...(scenario.stack.file === undefined ? {} : { stackFile: scenario.stack.file }),
     ...(scenario.stack.project === undefined ? {} : { projectOptions: scenario.stack.project.options }),
     ...(scenario.stack.changes === undefined ? {} : { changes: scenario.stack.changes }),
+    ...(scenario.adapted && { adapted: scenario.adapted }),
     settings: settingsOf(facts.config),
     conditions: conditionsOf(scenario, { ...facts, ...measured }),
     ...measured,
@@ -147,13 +148,15 @@ function misroutesResult({ misroutes }: Analysis): RunResult['misroutes'] {
 }
 
 function rejoinResult(analysis: Analysis): RunResult['rejoin'] {
-  const { node, means, ms, shutdownMs, obstacle, evidence, hadDiverged, followsArchive } = analysis.rejoin;
+  const { node, means, ms, shutdownMs, obstacle, evidence, hadDiverged, lacksInfoLines, followsArchive } =
+    analysis.rejoin;
   return {
     node,
     means,
     ms,
     ...(shutdownMs === undefined ? {} : { shutdownMs }),
     ...(hadDiverged && { hadDiverged }),
+    ...(lacksInfoLines && { lacksInfoLines }),
     ...(followsArchive && { followsArchive }),
     ...(obstacle ? { reason: obstacle.reason } : {}),
     ...(lacksStandby(analysis) && { lacksStandby: true }),

@@ -9,6 +9,7 @@ import type { StepSummary } from './events/step-summaries.js';
 import type { ClientOutcome } from './routes/clients.js';
 import type { NoCluster } from '../../history/no-cluster.js';
 import type { BugOfRun } from './cluster/known-bugs.js';
+import type { Adaptation } from '../../scenario/file/schema.js';
 import type { Unanswered } from './outage/unanswered.js';
 
 /** The result of a run: the contract of run.json. Times in ms since the run began, lengths in ms. */
@@ -237,6 +238,8 @@ export interface Rejoin {
   means: 'rewind' | 'basebackup' | 'restart' | 'none' | 'unknown';
   /** For unknown means: its WAL went beyond the fork of the timelines, so a restart cannot have been enough. */
   hadDiverged?: true;
+  /** For unknown means: its logs were read, and had no line that Patroni writes at level INFO. */
+  lacksInfoLines?: true;
   /** It has the tag `nostream`, and follows by the archive. */
   followsArchive?: true;
   /** From the heal (for an operation: from its call) until it streams again, in ms; null: it did not come back. */
@@ -298,6 +301,8 @@ export interface RunResult extends PackagesOfRun {
   projectOptions?: string;
   /** What was changed or left out of the user's own configuration (`patroni-chaos import`). Absent without one. */
   changes?: { at: string; was: string; why: string }[];
+  /** How a built-in scenario was fitted to the user's own cluster. Absent where it ran as it is written. */
+  adapted?: Adaptation[];
   /** What makes the numbers better than those of production. Absent in older runs. */
   conditions?: Condition[];
   /** With data or a background load, and on a user's project. */

@@ -1,5 +1,6 @@
 import type { HistoryEvent } from '../../history/events.js';
 import type { FailoverTimings, Check, PhaseTiming, RunResult } from '../judge/run-result.js';
+import { adaptedSection } from './adapted.js';
 import { countChanges, formatRoutineChanges, groupedChanges } from './changes.js';
 import { conditionsSection } from './conditions.js';
 import { describeEvent } from './describe.js';
@@ -48,6 +49,7 @@ export function renderMarkdown(result: RunResult, events: readonly HistoryEvent[
     labelled('Known hazard:', result.hazard),
     result.interrupted && 'Interrupted: this is what there was.',
     openChecks(result),
+    adaptedSection(result),
     failovers.map(({ title, timings }) => [strong(title ?? ''), phasesOf(timings)]),
     describeOmittedFailovers(result),
     !hasOnlyCause(result) && [numbers(result), conditionsSection(result)],

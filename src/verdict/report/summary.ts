@@ -1,5 +1,6 @@
 import type { HistoryEvent } from '../../history/events.js';
 import type { RunResult } from '../judge/run-result.js';
+import { adaptedLines } from './adapted.js';
 import { conditionLines } from './conditions.js';
 import { failoverLines } from './terminal/bars.js';
 import { chartLines } from './terminal/chart.js';
@@ -34,6 +35,7 @@ export function renderSummary(result: RunResult, events: readonly HistoryEvent[]
   const sections = [
     [...headlineLines(result, width, c), ...contextLines(result, width, c)],
     checkLines(result.checks, width, c),
+    adaptedLines(result, width),
     failoverLines(result, width, c),
     dataLines(result, width),
     routeLines(result, width, c),
@@ -78,11 +80,12 @@ export function renderBriefSummary(
   const checks = take(
     result.checks.length === 0 ? [] : [c.dim(clip(passed, width)), ...checkLines(notPassed, width, c)],
   );
+  const adapted = take(adaptedLines(result, width));
   const routes = take(routeLines(result, width, c));
   const phases = take(failoverLines(result, width, c));
   const data = take(dataLines(result, width));
   const chart = chartLines(events, result, { width, isSmall: true }, c);
-  return joined([phases, data, routes, chart.length < room ? chart : [], clients, checks, headline, next]);
+  return joined([phases, data, routes, chart.length < room ? chart : [], clients, adapted, checks, headline, next]);
 }
 
 function joined(sections: readonly string[][]): string {

@@ -2,6 +2,7 @@ import type { EffectiveConfig } from '../../../history/events.js';
 import { routeOf } from '../../../history/route.js';
 import { formatBound } from '../../../core/units.js';
 import { HAPROXY_MODEL } from '../haproxy/model.js';
+import { withUsersPooler } from '../pgbouncer/model.js';
 import type { RouterModel } from '../router-model.js';
 
 /**
@@ -31,15 +32,16 @@ export const ADDRESS_MODEL: RouterModel = {
   leastRoutingMs: () => 0,
   untilGivenUp: () => ({ minMs: Number.POSITIVE_INFINITY, maxMs: Number.POSITIVE_INFINITY }),
   noticeMs: (config) => (config.haproxy ? HAPROXY_MODEL.noticeMs(config) : PROXY_NOTICES_MS),
-  attempt: (config) => {
+  attempt: (config, mode) => {
     const { maxMs, rule } = checksOf(config);
     const { hosts = 1, connectTimeoutMs = 0 } = routeOf(config);
     const silentMs = (hosts - 1) * connectTimeoutMs;
     const silent = silentMs === 0 ? '' : ` + ${hosts - 1} × connect_timeout ${formatBound(connectTimeoutMs)}`;
-    return {
+    const own = {
       maxMs: maxMs + silentMs + CLIENT_CONNECT_MS,
       rule: `${rule}${silent} + 1 s for an attempt that was under way`,
     };
+    return withUsersPooler(own, config, mode);
   },
   writePolicy: () => policy('one address for writes'),
   readPolicy: () => policy('one address for writes'),

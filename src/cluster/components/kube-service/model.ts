@@ -1,6 +1,7 @@
 import { formatBound } from '../../../core/units.js';
 import { routeOf } from '../../../history/route.js';
 import { ADDRESS_MODEL } from '../address/model.js';
+import { withUsersPooler } from '../pgbouncer/model.js';
 import type { RouterModel } from '../router-model.js';
 
 /** kube-proxy writes its rules at most once a second (minSyncPeriod). Another second is for the EndpointSlice. */
@@ -12,11 +13,12 @@ export const SERVICE_MODEL: RouterModel = {
   title: 'the Service',
   keepsLastLeader: true,
   noticeMs: () => FOLLOWS_MS,
-  attempt: (config) => {
+  attempt: (config, mode) => {
     const { connectTimeoutMs = 0 } = routeOf(config);
-    return {
+    const own = {
       maxMs: FOLLOWS_MS + connectTimeoutMs,
       rule: `2 s taken for the Service to follow + connect_timeout ${formatBound(connectTimeoutMs)} for an attempt at the old pod`,
     };
+    return withUsersPooler(own, config, mode);
   },
 };

@@ -1,4 +1,5 @@
 import type { EffectiveConfig } from '../../../history/events.js';
+import type { FailureMode } from '../../../history/failure-mode.js';
 import { formatBound } from '../../../core/units.js';
 import { HAPROXY_MODEL } from '../haproxy/model.js';
 import { KEEPALIVED_MODEL } from '../keepalived/model.js';
@@ -7,6 +8,9 @@ import type { ProxyModel } from '../process-model.js';
 import type { RouterModel, RoutingPolicy, SettingKnob } from '../router-model.js';
 
 type PgbouncerConfig = NonNullable<EffectiveConfig['pgbouncer']>;
+type Attempt = ReturnType<RouterModel['attempt']>;
+
+export const DEFAULT_LOGIN_RETRY_MS = 15_000;
 
 /** PgBouncer's janitor opens connections for waiting clients every third of a second; the rest is for the answers. */
 const RELAUNCH_MS = 1000;
@@ -21,12 +25,19 @@ function settingsIn({ pgbouncer }: EffectiveConfig): PgbouncerConfig {
  * After a failed connection PgBouncer tries no other for server_login_retry, and refuses clients meanwhile (objects.c,
  * launch_new_connection and check_fast_fail).
  */
-function retry(config: EffectiveConfig): { maxMs: number; rule: string } {
-  const { serverLoginRetryMs } = settingsIn(config);
+function retry({ serverLoginRetryMs }: Pick<PgbouncerConfig, 'serverLoginRetryMs'>): Attempt {
   return {
     maxMs: serverLoginRetryMs + RELAUNCH_MS,
     rule: `server_login_retry ${formatBound(serverLoginRetryMs)} + 1 s for PgBouncer to try again`,
   };
+}
+
+/** An attempt on a route of a user's cluster. The pooler of a new leader has had no failed connection. */
+export function withUsersPooler(attempt: Attempt, { pooler }: EffectiveConfig, mode: FailureMode): Attempt {
+  if (!pooler || (!pooler.isCentral && mode !== 'crash-in-place')) return attempt;
+  const own = retry({ serverLoginRetryMs: pooler.loginRetryMs ?? DEFAULT_LOGIN_RETRY_MS });
+  const assumed = pooler.loginRetryMs === undefined ? ' (its default: the pooler was not read)' : '';
+  return { maxMs: attempt.maxMs + own.maxMs, rule: `${attempt.rule} + ${own.rule}${assumed}` };
 }
 
 type NumericKey = {
@@ -66,7 +77,7 @@ function beforePgbouncer(model: RouterModel): RouterModel {
     attempt: (config, mode) => {
       const attempt = model.attempt(config, mode);
       if (mode !== 'crash-in-place' && !settingsIn(config).host.includes(',')) return attempt;
-      const own = retry(config);
+      const own = retry(settingsIn(config));
       return { maxMs: attempt.maxMs + own.maxMs, rule: `${attempt.rule} + ${own.rule}` };
     },
   };
@@ -94,7 +105,7 @@ export const PGBOUNCER_HAPROXY_MODEL: RouterModel = {
   routing: () => ({ minMs: 0, maxMs: 0, rule: 'none: PgBouncer finds the new leader with its next connection' }),
   attempt: (config) => {
     const routing = HAPROXY_MODEL.routing(config);
-    const own = retry(config);
+    const own = retry(settingsIn(config));
     return {
       maxMs: routing.maxMs + own.maxMs,
       rule: `HAProxy's routing (${routing.rule}) + ${own.rule}`,

@@ -1,5 +1,6 @@
 import { formatDuration } from '../../../core/units.js';
 import type { Analysis } from '../analysis.js';
+import { NEEDS_INFO } from '../rejoin/rejoin-means.js';
 import type { Recovery } from '../rejoin/rejoin.js';
 import { describeObstacle, staysOut } from '../rejoin/stuck-node.js';
 import { fail, inconclusive, pass, type CheckDefinition, type Finding } from './check.js';
@@ -92,9 +93,9 @@ function judgeOne(analysis: Analysis, recovery: Recovery, expectation: ExpectedR
       `${node} streamed again ${formatDuration(ms)} after its heal: the hazard did not show.`,
       ids,
     );
-  if (found === 'unknown' && !means.includes('any'))
-    return inconclusive(expected, measured, `how ${node} came back is unknown: Patroni's log was not seen`, ids);
-  return pass(expected, measured, ids);
+  if (found !== 'unknown' || means.includes('any')) return pass(expected, measured, ids);
+  const why = recovery.lacksInfoLines ? NEEDS_INFO : "Patroni's log was not seen";
+  return inconclusive(expected, measured, `how ${node} came back is unknown: ${why}`, ids);
 }
 
 function unseen(expected: string, node: string): Finding {

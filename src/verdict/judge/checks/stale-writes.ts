@@ -16,6 +16,7 @@ import {
   plural,
   type CheckDefinition,
 } from './check.js';
+import { describeUnit } from '../cluster/supervisor.js';
 import { resetsOf } from '../cluster/watchdog.js';
 
 /**
@@ -48,7 +49,7 @@ export const staleWrites: CheckDefinition = {
     return judgeCount(
       scenario.expect.staleWrites,
       { count: stale.length, noun: 'stale write' },
-      () => describeStaleWrites(analysis),
+      () => `${describeStaleWrites(analysis)} ${describeUnit(analysis)}`.trimEnd(),
       [...new Set(evidence)],
     );
   },

@@ -207,7 +207,9 @@ function judgePredicted(analysis: Analysis, { between, text, evidence }: Measure
     const why = analysis.leadership.change ? 'no rule predicts the outage of this fault' : 'no failover was seen';
     return inconclusive(expected, text, `${why}, so there are no bounds to hold it against`, evidence);
   }
-  const { minMs, maxMs } = predictions.outage;
+  const { maxMs } = predictions.outage;
+  // On our own stack a shorter outage shows a wrong model. A user's cluster may have ways that the model does not know.
+  const minMs = analysis.scenario.isBuiltIn ? 0 : predictions.outage.minMs;
   if (between.maxMs < minMs) {
     return fail(
       expected,

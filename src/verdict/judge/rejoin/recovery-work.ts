@@ -67,6 +67,7 @@ function replaysOf(lines: readonly RecoveryLog[], { probesByNode }: Facts): Reco
     const { mark, value = '' } = readRecoveryLine(event.line) ?? {};
     if (mark === 'rewind-done' || mark === 'backup-done') state = 'copied';
     else if (mark === 'interrupted') work.begin(state === 'copied' ? 'copy-replay' : 'crash-recovery', event);
+    else if (mark === 'copy-replay' && work.open) work.open.kind = 'copy-replay';
     else if (mark === 'redo-from') from = lsnBytes(value);
     else if (mark === 'redo-to' && work.open) work.open.bytes = upTo(value);
     else if (mark === 'ready') {

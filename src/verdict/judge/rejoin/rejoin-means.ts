@@ -1,16 +1,20 @@
 import { findFault } from '../../../scenario/faults/registry.js';
+import { readRecoveryLine } from '../../../history/data.js';
 import type { LogLine, LogTag, Probe } from '../../../history/events.js';
 import type { Facts } from '../events/facts.js';
 import { isPrimary } from '../failover/leader.js';
 import { lsnBytes } from '../events/lsn.js';
 import type { Interval, Rejoin } from '../run-result.js';
 
-type Means = Pick<Rejoin, 'means' | 'evidence' | 'hadDiverged'>;
+type Means = Pick<Rejoin, 'means' | 'evidence' | 'hadDiverged' | 'lacksInfoLines'>;
 
 const REWOUND: readonly LogTag[] = ['rewind-done', 'rewind-start'];
 const COPIED: readonly LogTag[] = ['basebackup-done', 'basebackup-start'];
 /** Patroni logs these at level INFO, as it does a repair. */
 const OF_PATRONI: readonly LogTag[] = [...REWOUND, ...COPIED, 'rewind-not-needed', 'following', 'initialized'];
+
+/** Why the means are unknown, where `lacksInfoLines` is set. */
+export const NEEDS_INFO = 'Patroni logs that only at log.level INFO';
 
 /** How a node came back that was `away` from its fault to its rejoin, and healed at `healMs`. */
 export function meansOf(facts: Facts, node: string, away: Interval, healMs: number): Means {
@@ -27,20 +31,51 @@ export function meansOf(facts: Facts, node: string, away: Interval, healMs: numb
   );
   if (copying) return { means: 'basebackup', evidence: [copying.id] };
   const beyond = beyondFork(facts, node, away);
-  return beyond ? { means: 'unknown', hadDiverged: true, evidence: [beyond.id] } : { means: 'unknown', evidence: [] };
+  const unknown: Means = {
+    means: 'unknown',
+    evidence: beyond ? [beyond.id] : [],
+    ...(beyond && { hadDiverged: true }),
+  };
+  if (wasBlind(facts, node, away)) return unknown;
+  const isQuiet = facts.logs.length + facts.recoveryLogs.length > 0 && !isHeard(facts, node);
+  return byStarts(facts, node, away, beyond !== undefined) ?? { ...unknown, ...(isQuiet && { lacksInfoLines: true }) };
+}
+
+/**
+ * The means by PostgreSQL's own log. No repair leaves a data directory that was shut down. pg_rewind marks it as
+ * interrupted in recovery, which that of a primary otherwise is only after it has run as a standby, or was copied from
+ * one.
+ */
+function byStarts(facts: Facts, node: string, away: Interval, hadDiverged: boolean): Means | null {
+  const lines = facts.recoveryLogs.filter((log) => log.node === node && isWithin(log, away));
+  const ready = lines.find(({ line }) => readRecoveryLine(line)?.mark === 'ready');
+  const interrupted = lines.findLast(({ line }) => readRecoveryLine(line)?.mark === 'interrupted');
+  if (!interrupted) return ready && !hadDiverged ? { means: 'restart', evidence: [ready.id] } : null;
+  const before = facts.probesByNode.get(node)?.findLast(({ t, outcome }) => t <= away.fromMs && outcome === 'ok');
+  const wouldSeeCopy = facts.members.some((one) => one.node === node && isWithin(one, away));
+  const needsRepair = hadDiverged || (before && isPrimary(before) && (ready?.t ?? Infinity) > interrupted.t);
+  const isRewound = needsRepair && wouldSeeCopy && interrupted.line.includes('while in recovery');
+  return isRewound ? { means: 'rewind', evidence: [interrupted.id] } : null;
 }
 
 /**
  * Whether a repair in that time would be in the history. Patroni may log to a file or the journal, or only warnings,
  * while PostgreSQL's lines arrive.
  */
-export function wouldLogRepair({ logs, gaps, start }: Facts, node: string, time: Interval): boolean {
-  const own = logs.filter((log) => log.node === node);
-  const isHeard = ranBefore(start) || own.some(({ tag, line }) => OF_PATRONI.includes(tag) || /\bINFO: /.test(line));
-  const wasBlind = gaps.some(
-    (gap) => gap.observer === 'logs' && (gap.node ?? node) === node && gap.t > time.fromMs && gap.fromMs < time.toMs,
+export function wouldLogRepair(facts: Facts, node: string, time: Interval): boolean {
+  const hasLines = facts.logs.some((log) => log.node === node && isWithin(log, time));
+  return hasLines && isHeard(facts, node) && !wasBlind(facts, node, time);
+}
+
+function isHeard({ logs, start }: Facts, node: string): boolean {
+  const isInfo = ({ tag, line }: LogLine): boolean => OF_PATRONI.includes(tag) || /\bINFO: /.test(line);
+  return ranBefore(start) || logs.some((log) => log.node === node && isInfo(log));
+}
+
+function wasBlind({ gaps }: Facts, node: string, { fromMs, toMs }: Interval): boolean {
+  return gaps.some(
+    (gap) => gap.observer === 'logs' && (gap.node ?? node) === node && gap.t > fromMs && gap.fromMs < toMs,
   );
-  return isHeard && !wasBlind && own.some((log) => isWithin(log, time));
 }
 
 /** Whether the history lacks the lines of bring-up. Only built-in stacks do, whose programs share one log. */

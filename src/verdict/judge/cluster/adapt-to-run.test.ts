@@ -1,0 +1,87 @@
+import { describe, expect, it } from 'vitest';
+import type { HistoryEvent } from '../../../history/events.js';
+import { onUsersCluster } from '../../../scenario/file/testing/users-cluster.js';
+import { renderMarkdown } from '../../report/markdown.js';
+import { judge } from '../judge.js';
+import { AT, frozenLeader, leaderKill, steady } from '../testing/cases.js';
+import type { Check, RunResult } from '../run-result.js';
+
+const checkOf = ({ checks }: RunResult, name: string): Check | undefined => checks.find((one) => one.name === name);
+
+/** The history with SIGKILL of Patroni as its fault. */
+function patroniKilled(events: readonly HistoryEvent[], proof: string): HistoryEvent[] {
+  return events.map((event) => (event.kind === 'fault' ? { ...event, fault: 'process', step: 0, proof } : event));
+}
+
+const DEATH: HistoryEvent = {
+  kind: 'container',
+  id: -1,
+  t: AT.killed + 200,
+  unc: 0,
+  src: '',
+  node: 'patroni1',
+  action: 'die',
+};
+
+describe('patroni-kill', () => {
+  const failover = (proof: string, ...more: HistoryEvent[]) => [
+    ...patroniKilled(leaderKill().events(), proof),
+    ...more,
+  ];
+
+  it('takes a failover where the container ends with Patroni', async () => {
+    const events = failover('pid 7 gone', DEATH);
+    const result = judge(await onUsersCluster('patroni-kill'), events);
+    expect([result.verdict, result.cause, result.act]).toEqual(['pass', null, null]);
+    expect(renderMarkdown(result, events)).toContain('Patroni is the main process of the container of patroni1, so');
+  });
+
+  it.each([
+    ['Restart=on-failure KillMode=mixed', 'pass', 'patroni2 took over'],
+    [
+      'Restart=no KillMode=mixed',
+      'fail',
+      'patroni.service has Restart=no, so nothing started Patroni again on patroni1',
+    ],
+    ['Restart=always KillMode=process', 'fail', 'patroni.service did not bring Patroni back on patroni1 before'],
+  ])('with %s, a failover is a %s', async (unit, verdict, said) => {
+    const result = judge(await onUsersCluster('patroni-kill'), failover(`pid 7 gone; patroni.service has ${unit}`));
+    expect(result.verdict).toBe(verdict);
+    expect(result.headline).toContain(said);
+  });
+
+  it('fails a failover where the container went on, and one that the user has ruled out', async () => {
+    const scenario = await onUsersCluster('patroni-kill');
+    expect(judge(scenario, failover('pid 7 gone')).verdict).toBe('fail');
+    expect(judge({ ...scenario, isBuiltIn: undefined }, failover('pid 7 gone', DEATH)).verdict).toBe('fail');
+  });
+
+  it('fails a node that does not come back with its container', async () => {
+    const isOfReturn = (event: HistoryEvent) =>
+      event.t > AT.healing && event.kind !== 'fault' && JSON.stringify(event).includes('"patroni1"');
+    const events = failover('pid 7 gone', DEATH).filter((event) => !isOfReturn(event));
+    expect(checkOf(judge(await onUsersCluster('patroni-kill'), events), 'convergence')?.verdict).toBe('fail');
+  });
+
+  it('fails two primaries, and names the unit as their cause', async () => {
+    const events = patroniKilled(
+      frozenLeader().events(),
+      'pid 7 gone; patroni@17-a.service has Restart=no KillMode=process',
+    );
+    const { verdict, cause } = judge(await onUsersCluster('patroni-kill'), events);
+    expect(verdict).toBe('fail');
+    expect(cause).toMatch(/^patroni1 acknowledged .* patroni@17-a.service has Restart=no, so nothing started/);
+  });
+});
+
+it("a limit on an outage grows with the user's timers and route, but not for a fault on the DCS", async () => {
+  const limitOf = async (name: string, events: HistoryEvent[]) =>
+    checkOf(judge(await onUsersCluster(name, { settings: { failsafeMode: true } }), events), 'write-outage')?.expected;
+  const slow = leaderKill({ config: { patroni: { ttlMs: 60_000 } } }).events();
+  expect(await limitOf('sync-leader-kill', slow)).toBe('< 74s');
+  expect(await limitOf('patroni-kill', patroniKilled(leaderKill().events(), ''))).toBe('< 15s');
+  const ofDcs = steady((builder) =>
+    builder.fault({ fault: 'kill', target: 'etcd-majority', node: 'etcd1' }, { effective: 5000 }),
+  );
+  expect(await limitOf('etcd-quorum-loss', ofDcs.events())).toBe('< 5s');
+});
