@@ -15,6 +15,13 @@ const BEYOND_ASCII =
   /[\xc2-\xdf][\x80-\xbf]|(?:\xe0[\xa0-\xbf]|\xed[\x80-\x9f]|[\xe1-\xec\xee\xef][\x80-\xbf])[\x80-\xbf]|(?:\xf0[\x90-\xbf]|[\xf1-\xf3][\x80-\xbf]|\xf4[\x80-\x8f])[\x80-\xbf]{2}|[\x80-\xff]/g;
 /** A byte that is not UTF-8 is kept as the lone surrogate of this code plus its value, as Python does (PEP 383). */
 const ESCAPE = 0xdc00;
+/** A line of a user's file, and where it stands. */
+export interface FileLine {
+  path: string;
+  line: number;
+  text: string;
+}
+
 const ESCAPED = /[\udc80-\udcff]/gu;
 
 /** Bytes as text from which `encodeLossless` makes the same bytes, whatever their encoding. */

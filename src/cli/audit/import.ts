@@ -28,6 +28,7 @@ export interface ImportCommandOptions extends RestOptions, SshOptions, KubeOptio
   envFile?: string[];
   haproxy?: string[];
   pgbouncer?: string;
+  via?: string[];
   output?: string;
   force: boolean;
 }
@@ -36,10 +37,10 @@ const notify = (text: string) => void process.stderr.write(`${text}\n`);
 
 /** Makes a stack file from the configuration of a cluster. Sends GETs only. */
 export async function importCommand(url: string | undefined, options: ImportCommandOptions): Promise<CommandResult> {
-  const { patroni, showConfig, envFile, haproxy: proxy, pgbouncer } = options;
+  const { patroni, showConfig, envFile, haproxy: proxy, pgbouncer, via } = options;
   const rest = url === undefined ? undefined : restEndpoint(url, options);
   const hosts = await readTarget(options);
-  const imported = await importStack({ rest, patroni, showConfig, envFile, haproxy: proxy, pgbouncer, hosts });
+  const imported = await importStack({ rest, patroni, showConfig, envFile, haproxy: proxy, pgbouncer, via, hosts });
   const { haproxy, changes = [] } = imported.stack;
   const text = renderStack(imported, commandOf(rest, options));
   await parseImported(imported, options);
@@ -102,6 +103,7 @@ function commandOf(rest: HttpEndpoint | undefined, options: ImportCommandOptions
     'env-file': envFile,
     haproxy,
     pgbouncer,
+    via: options.via,
   };
   const files = Object.entries(given).flatMap(([name, paths = []]) =>
     [paths].flat().map((path) => `--${name} ${shellQuoted(path)}`),

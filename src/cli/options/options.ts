@@ -3,6 +3,7 @@ import { parseDuration } from '../../core/units.js';
 import { REPLICATION_MODES } from '../../cluster/topology/replication-modes.js';
 import { PATRONI_SOURCE_OPTION, SUITE_OPTION, VERSIONS_OPTION } from './package-options.js';
 import { addDataOptions } from './data-options.js';
+import { viaOption } from './via-option.js';
 
 /** Parses a whole number. @throws InvalidArgumentError, which commander turns into exit code 64. */
 export function wholeNumber(text: string): number {
@@ -77,6 +78,7 @@ export function addSourceOptions(command: Command): Command {
     .option('--env-file <file>', 'PATRONI_* variables, and values for placeholders in the files', collect)
     .option('--haproxy <file>', 'a haproxy.cfg or a folder of *.cfg; once for each `haproxy -f`', collect)
     .option('--pgbouncer <file>', 'the pgbouncer.ini of the database hosts')
+    .addOption(viaOption())
     .option('--cacert <file>', 'authority that signed the certificate of the REST API')
     .option('--cert <file>', 'certificate to show to the REST API')
     .option('--key <file>', 'its key (default: in the same file)')

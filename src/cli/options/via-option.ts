@@ -6,9 +6,9 @@ export function viaOption(): Option {
   return new Option(
     '--via <host:port>',
     "your applications' way in for writes; give it again for reads (for files: a port or a listener's name)",
-  ).argParser((text: string, before: readonly string[] = []) => {
+  ).argParser((text: string, before: readonly string[] | undefined) => {
     if (!parseVia(text)) throw new InvalidArgumentError("Expected HOST:PORT, a port, or a listener's name.");
-    if (before.length === 2) throw new InvalidArgumentError('Expected it at most twice: for writes, then for reads.');
-    return [...before, text];
+    if (before?.length === 2) throw new InvalidArgumentError('Expected it at most twice: for writes, then for reads.');
+    return [...(before ?? []), text];
   });
 }

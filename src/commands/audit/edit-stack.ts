@@ -1,7 +1,7 @@
 import { sectionsOf } from '../../cluster/components/haproxy/config-file.js';
 import { isInForce, tableNameOf, withSetting, type ParsedFile } from '../../cluster/components/haproxy/edit-file.js';
 import { settingsIn } from '../../cluster/components/haproxy/file-settings.js';
-import { listenersOfStack } from '../../cluster/components/haproxy/listeners.js';
+import { listenersOfStack, otherListeners } from '../../cluster/components/haproxy/listeners.js';
 import { patroniSettingOf } from '../../cluster/components/patroni/dynamic-settings.js';
 import { valueAt, withValue } from '../../cluster/components/patroni/node-config.js';
 import type { Mapping } from '../../cluster/components/patroni/values.js';
@@ -74,7 +74,7 @@ function withEdit(stack: Mapping, edit: Edit): Mapping {
 export function parseProxy(text: string): ParsedFile | undefined {
   const sections = sectionsOf(text);
   const listeners = listenersOfStack(sections);
-  return listeners ? { sections, ...listeners } : undefined;
+  return listeners ? { sections, ...listeners, others: otherListeners(sections, listeners) } : undefined;
 }
 
 /** A node's mode in the layout wins over that of the stack. The runbook gives each such node a device. */

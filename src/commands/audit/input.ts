@@ -49,7 +49,7 @@ export async function readInput(options: InputOptions): Promise<Input> {
 }
 
 async function readSources(options: InputOptions): Promise<Input> {
-  const { url, patroni, showConfig, envFile, haproxy, pgbouncer, running, stack: path } = options;
+  const { url, running, stack: path } = options;
   if (path !== undefined) {
     const text = await readUserText(path, 'a stack file');
     const stack = withoutMode(await parseStack(text, path));
@@ -57,7 +57,7 @@ async function readSources(options: InputOptions): Promise<Input> {
   }
   const rest = url === undefined ? undefined : restEndpoint(url, options);
   const hosts = await readTarget(options);
-  const imported = await importWithDefaults({ rest, patroni, showConfig, envFile, haproxy, pgbouncer, running, hosts });
+  const imported = await importWithDefaults({ ...options, rest, hosts });
   const [only, second] = imported.read.haproxy?.files ?? [];
   const haproxyPath = second || only?.folder !== undefined ? undefined : only?.path;
   return { stack: await parseImported(imported, options), imported, running: imported.running, haproxyPath };

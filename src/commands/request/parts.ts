@@ -21,7 +21,7 @@ export interface SourceOptions extends RestOptions {
 }
 
 /** The options of a target that say where it is. A command that only reads takes them as its source. */
-export type PlaceOptions = Pick<TargetOptions, 'ssh' | 'sshConfig' | 'kube' | 'context' | 'kubeconfig'>;
+export type PlaceOptions = Pick<TargetOptions, 'ssh' | 'sshConfig' | 'kube' | 'context' | 'kubeconfig' | 'via'>;
 
 /** What a command chooses in the place of a scenario's `stack`. */
 export type StackOptions = Omit<Choices, 'userStack' | 'patroniUpgrade' | 'postgresqlUpgrade' | 'minorUpgrade'>;
@@ -55,7 +55,7 @@ export const SOURCE: Part<SourceOptions> = {
   ...all('stored', 'cacert', 'cert', 'key', 'insecure'),
 };
 
-export const PLACE: Part<PlaceOptions> = all('stored', 'ssh', 'sshConfig', 'kube', 'context', 'kubeconfig');
+export const PLACE: Part<PlaceOptions> = all('stored', 'ssh', 'sshConfig', 'kube', 'context', 'kubeconfig', 'via');
 
 export const TARGET: Part<TargetOptions> = {
   ...PLACE,

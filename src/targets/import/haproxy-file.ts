@@ -1,5 +1,5 @@
 import { scopeOf, tokensOf } from '../../cluster/components/haproxy/config-file.js';
-import { boundPorts } from '../../cluster/components/haproxy/listeners.js';
+import { boundPorts, useOf } from '../../cluster/components/haproxy/listeners.js';
 import { usualBackend } from '../../cluster/components/haproxy/usual-backend.js';
 import type { Change } from '../../cluster/topology/changes.js';
 import { shortPlace } from './haproxy-files.js';
@@ -75,11 +75,11 @@ function rewriteSection(context: LineContext): NumberedLine[] {
 }
 
 /** A note for a further port of the databases. */
-function unused({ source: { sections, write, read }, plan, section }: LineContext): Reason[] {
+function unused({ source: { sections, write, read, others }, plan, section }: LineContext): Reason[] {
   const back = boundPorts(section).length > 0 ? usualBackend(section, sections) : undefined;
   if (!back || !plan.servers.has(back) || section === write.front || section === read.front) return [];
   const ports =
-    read === write
+    read === write && !others.some((one) => useOf(one) === 'read')
       ? `reads go to the port for writes, ${write.port}, since no other asks Patroni for replicas`
       : `writes go to port ${write.port}, reads to ${read.port}`;
   return [{ why: `not used by the test load: ${ports}` }];

@@ -1,5 +1,11 @@
 import type { ConfigSection } from '../../cluster/components/haproxy/config-file.js';
-import { boundPorts, isOfCluster, STACK_NAMES, type Listener } from '../../cluster/components/haproxy/listeners.js';
+import {
+  boundPorts,
+  isOfCluster,
+  otherName,
+  STACK_NAMES,
+  type Listener,
+} from '../../cluster/components/haproxy/listeners.js';
 import { checkedBy, serversOf, type Server } from '../../cluster/components/haproxy/servers.js';
 import { usualBackend } from '../../cluster/components/haproxy/usual-backend.js';
 import { MOST_NODES } from '../../cluster/topology/custom-parts.js';
@@ -44,10 +50,13 @@ export function planHaproxy(source: HaproxySource, cluster: Cluster): HaproxyPla
 }
 
 function memberServers(
-  { sections, write, read }: HaproxySource,
+  { sections, write, read, others }: HaproxySource,
   { members, isComplete, network, poolerPort }: Cluster,
 ): HaproxyPlan['servers'] {
-  const asking = [write.back, read.back, ...sections.filter((one) => isOfCluster(one, write, sections))];
+  const asking = [
+    ...[write, read, ...others].map(({ back }) => back),
+    ...sections.filter((one) => isOfCluster(one, write, sections)),
+  ];
   const ours = new Set(asking.flatMap((one) => [one, checkedBy(one, sections)]));
   const known = [...ours].map((one) => serversOf(one, sections));
   const sure = known.flatMap((servers) =>
@@ -67,7 +76,9 @@ function memberServers(
         ? server
         : known.flat().find(({ host, port }) => host === server.host && port === server.port);
       const node = same && nodes.get(keyOf(same));
-      return node === undefined ? [] : [{ ...server, ...portOfClient(server, section, [write, read]), node }];
+      return node === undefined
+        ? []
+        : [{ ...server, ...portOfClient(server, section, [write, read, ...others]), node }];
     });
     return [section, placeServers(found, network, poolerPort)] as const;
   });
@@ -100,9 +111,8 @@ function foreignSections(all: readonly ConfigSection[], servers: HaproxyPlan['se
 }
 
 function namesOf({ sections, write, read }: HaproxySource): HaproxyPlan['names'] {
-  const reserved: string[] = Object.values(STACK_NAMES);
-  const inTheWay = sections.filter(({ kind, name }) => kind !== 'defaults' && reserved.includes(name));
-  const names = new Map(inTheWay.map((section) => [section, `${section.name}_other`]));
+  const inTheWay = sections.filter(({ kind, name }) => kind !== 'defaults' && otherName(name) !== name);
+  const names = new Map(inTheWay.map((section) => [section, otherName(section.name)]));
   for (const [{ front, back }, name] of [
     [read, STACK_NAMES.read],
     [write, STACK_NAMES.write],

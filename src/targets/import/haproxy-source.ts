@@ -5,19 +5,20 @@ import {
   TELLS_ROLE,
   writeAndReadListeners,
   writeListenersOf,
+  type AllListeners,
   type Listener,
-  type WriteAndReadListeners,
 } from '../../cluster/components/haproxy/listeners.js';
 import { isSameNode } from '../../cluster/components/haproxy/servers.js';
 import { withVariables } from '../../cluster/components/haproxy/variables.js';
 import { UsageError } from '../../core/errors.js';
 import { refuseForeignFile, renderingHint } from './foreign-files.js';
+import { chooseListeners, type PortSigns } from './haproxy-choice.js';
 import { exactPlace, joinedText, refuseMisfits, type HaproxyFiles, type HaproxyText } from './haproxy-files.js';
 import { rulesByPort, splitByPort } from './haproxy-ports.js';
 import { fillIn, placeholderIn, refuseStatements } from './placeholders.js';
 
 /** The files of the user's HAProxy, which lead to one cluster. */
-export interface HaproxySource extends WriteAndReadListeners, HaproxyFiles {
+export interface HaproxySource extends AllListeners, HaproxyFiles {
   /** Of the first file. */
   path: string;
   /** Of all files, with the values of their variables. */
@@ -28,10 +29,9 @@ export interface HaproxySource extends WriteAndReadListeners, HaproxyFiles {
 }
 
 /** What the other sources tell about the cluster. */
-export interface HaproxyReading {
+export interface HaproxyReading extends PortSigns {
   /** Whether a file in which no port leads to the leader is taken, with that mistake. */
   keepsBroken?: boolean;
-  postgresPorts?: readonly number[];
   /** The twin is a primary cluster, whose leader fails /standby-leader. */
   isStandbyCluster?: boolean;
 }
@@ -54,8 +54,9 @@ export function parseHaproxy(
 export function parseHaproxyFiles(
   files: readonly HaproxyText[],
   variables: Readonly<Record<string, string>>,
-  { keepsBroken = false, postgresPorts = [], isStandbyCluster = false }: HaproxyReading = {},
+  reading: HaproxyReading = {},
 ): HaproxySource {
+  const { keepsBroken = false, postgresPorts = [], isStandbyCluster = false, via = [] } = reading;
   for (const { text, path } of files) {
     refuseForeignFile(text, path, USUAL_PATH, 'IMPORT_HAPROXY');
     refuseStatements(text, path, 'IMPORT_HAPROXY', renderingHint(text, USUAL_PATH));
@@ -72,10 +73,11 @@ export function parseHaproxyFiles(
   );
   const source = { files, lines: text.split('\n'), sections: sectionsOf(text).flatMap(splitByPort) };
   refuseMisfits(source, source.lines);
-  const listeners = keepsBroken
+  const usual = keepsBroken
     ? intendedListeners(source.sections, postgresPorts)
     : writeAndReadListeners(source.sections);
-  if (!listeners) refuseWithoutLeader(source);
+  if (!usual) refuseWithoutLeader(source);
+  const listeners = chooseListeners(source.sections, usual, reading);
   // Writes may well take the port whose check we cannot read.
   const hasOtherCheck = source.lines.some((line) => UNREAD_CHECK.test(tokensOf(line).join(' ')));
   const findsLeader = acceptsLeaderOnly(listeners.write.check);
@@ -87,7 +89,7 @@ export function parseHaproxyFiles(
       expected: 'a frontend whose dst_port is compared with plain ports',
       hint: 'Import a copy with one frontend for each port.',
     });
-  refuseTwoClusters(source);
+  if (via.length === 0) refuseTwoClusters(source);
   return { path: files[0]?.path ?? '', ...source, ...listeners, hasUnreadCheck };
 }
 
@@ -161,6 +163,6 @@ function refuseTwoClusters(source: Pick<HaproxySource, 'files' | 'sections'>): v
   const two = `${describe(first)}, ${describe(other)}`;
   throw new UsageError(`${exactPlace(source, other.front.number)}: expected one cluster, got two: ${two}`, {
     code: 'TWO_CLUSTERS',
-    hint: 'Import each of them with a copy of the file that has only its own sections.',
+    hint: 'Choose one by its port for writes: --via PORT.',
   });
 }

@@ -22,6 +22,7 @@ import { takeDcs } from './patroni-dcs.js';
 import { patroniFilesOf, readPatroniFiles, refuseStrangers } from './patroni-file.js';
 import { assignNodes, nodeFinder } from './patroni-nodes.js';
 import { filled, takeSettings } from './patroni-settings.js';
+import type { PgbouncerPlace } from './pgbouncer-place.js';
 import { importProxies, readProxies } from './proxies.js';
 import { discoverCluster, type RunningCluster } from '../../cluster/components/patroni/discover.js';
 import { Findings, Section } from './section.js';
@@ -43,6 +44,8 @@ export interface Sources {
   /** Files and folders, as after `haproxy -f`. */
   haproxy?: string | readonly string[] | undefined;
   pgbouncer?: string | undefined;
+  /** HAProxy's port for writes, then that for reads. */
+  via?: readonly string[] | undefined;
   /** What `--ssh` has read, in place of all those. */
   hosts?: HostFacts | undefined;
   /** What the REST API tells wins. */
@@ -64,6 +67,7 @@ export interface ImportedStack {
     nodes: ReadonlyMap<string, Section>;
     env: readonly EnvEntry[];
     haproxy?: HaproxySource | undefined;
+    pooler?: Pick<PgbouncerPlace, 'upstream'> | undefined;
     hosts?: HostFacts | undefined;
     onHosts: ReadonlyMap<string, NodeFacts>;
   };
@@ -160,7 +164,7 @@ async function importSources(sources: Sources, refusesBroken: boolean): Promise<
   const tls = takeTls(tlsSources, proxies.parts.haproxy, findings);
   const knowsNodes = cluster !== undefined || proxyFiles.haproxy !== undefined || files.size > 1;
   const nodeCount = knowsNodes ? members.count : topology.services.filter(({ role }) => role === 'patroni').length;
-  const { poolerHosts, haproxyLines } = proxies;
+  const { poolerHosts, pooler, haproxyLines } = proxies;
   const { layout, legend, dcsNodes } = takeLayout(
     { network, nodeCount, dynamic, env, poolerHosts, dcsMembers: hosts?.dcsMembers },
     findings,
@@ -194,7 +198,7 @@ async function importSources(sources: Sources, refusesBroken: boolean): Promise<
     layout,
     changes,
   };
-  const read = { dynamic, nodes: files, env, haproxy: proxyFiles.haproxy, hosts, onHosts };
+  const read = { dynamic, nodes: files, env, haproxy: proxyFiles.haproxy, pooler, hosts, onHosts };
   return {
     stack,
     members: members.describe(),

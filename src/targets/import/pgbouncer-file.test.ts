@@ -57,7 +57,7 @@ it('lists what an entry of [databases] loses, without its values, and takes its 
     'p.ini:2 app: password left out: accounts and secrets',
     'p.ini:3 crm left out: the stack has its own',
     'p.ini:3 crm: pool_mode left out: the stack has one entry for all databases',
-    'p.ini:4 %include /etc/pgbouncer/more.ini left out: replace this line by the content of that file',
+    'p.ini:4 %include /etc/pgbouncer/more.ini left out: that file was not found; put a copy beside this one',
   ]);
 });
 

@@ -27,7 +27,7 @@ interface PgbouncerFile {
 
 /** What became of an entry, or of a part of it. */
 type Fate = Omit<Change, 'at'>;
-type Target = Omit<PgbouncerFile, 'changes'> & { path: string; suite: Suite };
+type Target = Omit<PgbouncerFile, 'changes'> & { suite: Suite };
 
 /** PgBouncer's defaults for what compose/pgbouncer/image/pgbouncer.ini sets otherwise. */
 const UPSTREAM_DEFAULTS = { default_pool_size: 20, max_client_conn: 100 };
@@ -77,16 +77,16 @@ const NEW_IN: Readonly<Record<string, Suite>> = {
  * @throws UsageError `IMPORT_PGBOUNCER` for a placeholder whose value the stack needs.
  */
 export function readPgbouncerFile(source: PgbouncerSource, place: PgbouncerPlace, suite: Suite): PgbouncerFile {
-  const { path, entries } = source;
+  const { entries } = source;
   const settings = place.isBeforeHaproxy ? {} : { pgbouncerHost: place.host };
-  const target: Target = { path, suite, parameters: { ...UPSTREAM_DEFAULTS }, settings };
+  const target: Target = { suite, parameters: { ...UPSTREAM_DEFAULTS }, settings };
   const staff = ['admin_users', 'stats_users', 'auth_user'].flatMap((name) =>
     parameterOf(source, name)?.split(/[\s,]+/),
   );
   const user = entries.find(({ section, name }) => section === 'users' && !staff.includes(name));
   const fatesOf = (entry: Entry): Fate[] => {
     const { section, name: was } = entry;
-    if (section === INCLUDE) return [{ was, why: 'left out: replace this line by the content of that file' }];
+    if (section === INCLUDE) return [{ was, why: 'left out: that file was not found; put a copy beside this one' }];
     if (section === MALFORMED) return [{ was, why: 'left out: PgBouncer expects name = value' }];
     if (section === 'users') return takeOptions(entry, entry === user, target);
     if (section === 'databases')
@@ -103,7 +103,7 @@ export function readPgbouncerFile(source: PgbouncerSource, place: PgbouncerPlace
   const rank = ({ section }: Entry) => ['databases', 'users'].indexOf(section);
   const fates = new Map(entries.toSorted((a, b) => rank(a) - rank(b)).map((entry) => [entry, fatesOf(entry)]));
   const changes = entries.flatMap((entry) =>
-    (fates.get(entry) ?? []).map((fate) => ({ at: `${basename(path)}:${entry.line}`, ...fate })),
+    (fates.get(entry) ?? []).map((fate) => ({ at: `${basename(entry.path)}:${entry.line}`, ...fate })),
   );
   return { parameters: target.parameters, settings, changes };
 }
@@ -134,7 +134,7 @@ function take(parameter: string, value: string, entry: Entry, target: Target): R
   if (reason) return reason;
   const placeholder = placeholderIn(value);
   if (placeholder) {
-    const at = `${target.path}:${entry.line}:${entry.column + entry.value.indexOf(placeholder)}`;
+    const at = `${entry.path}:${entry.line}:${entry.column + entry.value.indexOf(placeholder)}`;
     throw new UsageError(`${at}: expected a value for the placeholder, got ${placeholder}`, {
       code: 'IMPORT_PGBOUNCER',
       hint: 'Give variables with --env-file FILE, or import the file that PgBouncer runs with.',

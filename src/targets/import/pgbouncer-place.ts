@@ -4,6 +4,7 @@ import { listOf } from '../../cluster/components/patroni/node-config.js';
 import type { Reason } from './haproxy-rules.js';
 import type { HaproxySource } from './haproxy-source.js';
 import type { Members } from './members.js';
+import { placeholderIn } from './placeholders.js';
 import { optionsOf, parameterOf, type Entry, type PgbouncerSource } from './pgbouncer-source.js';
 
 /** Where the user's PgBouncer stands, by the entry of [databases] that stands for the database of the load. */
@@ -17,6 +18,8 @@ export interface PgbouncerPlace {
   reason: Reason;
   /** The nodes that a central one names in place of HAProxy. */
   fixedNodes?: string[];
+  /** The user's address of a balancer or a virtual IP that it connects to. */
+  upstream?: string | undefined;
 }
 
 const LOCAL = /^(127\.|localhost$|::1$|0\.0\.0\.0$|[/@])/;
@@ -27,11 +30,18 @@ export function listenPortOf(source: PgbouncerSource): number {
   return Number(parameterOf(source, 'listen_port') ?? USUAL_PORTS.pgbouncer);
 }
 
+/** Where it listens, and the ports that it connects to. */
+export function portsOfPooler(source: PgbouncerSource): { port: number; upstreamPorts: number[] } {
+  const databases = source.entries.filter(({ section }) => section === 'databases');
+  const upstreamPorts = databases.map((entry) => Number(optionsOf(entry).get('port') ?? USUAL_PORTS.postgres));
+  return { port: listenPortOf(source), upstreamPorts };
+}
+
 /** An entry that leads to HAProxy's port for writes decides, or else the first one. Those for maintenance come last. */
 export function placeOf(
   source: PgbouncerSource,
   haproxy: HaproxySource | undefined,
-  members: Pick<Members, 'find'>,
+  members: Pick<Members, 'find' | 'count'>,
 ): PgbouncerPlace {
   const listenPort = listenPortOf(source);
   const serverPorts = haproxy?.write.servers.map(({ port }) => port) ?? [];
@@ -55,10 +65,13 @@ export function placeOf(
     if (isOnNodes && nodes.length > 1) return { ...place, host: nodes.join(',') };
     // With HAProxy in front of it, or at the node's own address, it is one node's copy of the file.
     const isCentral =
-      haproxy &&
       !serverPorts.includes(listenPort) &&
       !listOf(parameterOf(source, 'listen_addr')).some((one) => hosts.includes(one));
-    if (isCentral && nodes[0]) {
+    if (isCentral && members.count > 0 && nodes.every((one) => one === null) && !placeholderIn(hosts.join())) {
+      const why = 'assumed: its address, which is no node, is a balancer or a virtual IP that follows the leader';
+      return { ...place, isBeforeHaproxy: true, upstream: `${hosts.join(',')}:${port}`, reason: { why } };
+    }
+    if (isCentral && haproxy && nodes[0]) {
       const why = 'assumed: one central PgBouncer that connects to this node, since HAProxy does not lead to its port';
       return { ...place, isBeforeHaproxy: true, fixedNodes: [nodes[0]], reason: { why } };
     }

@@ -38,6 +38,8 @@ export interface Target {
 export interface TargetOptions extends SshOptions, KubeOptions {
   compose?: string | undefined;
   map?: readonly string[] | undefined;
+  /** The applications' way in for writes, then that for reads. */
+  via?: readonly string[] | undefined;
   dsn?: string | undefined;
   allowFaults?: boolean | undefined;
   /** The names after `--allow-faults`. */

@@ -74,7 +74,7 @@ export function portsOf(file: ParsedFile, origin: ProxyOrigin | undefined, restP
     return {
       use,
       check,
-      isSent: sendsUri(file, use),
+      isSent: sendsUri(file, { port: use }),
       servers,
       restPort,
       maxconn: Math.min(...scopes.map((scope) => Number(valuesOf(scope, 'maxconn').at(-1)?.[0]) || Infinity)),

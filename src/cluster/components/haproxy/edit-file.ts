@@ -1,13 +1,19 @@
+import { UsageError } from '../../../core/errors.js';
 import { after, scopeOf, valuesOf, type ConfigLine, type ConfigSection } from './config-file.js';
-import type { WriteAndReadListeners } from './listeners.js';
+import { otherName, type AllListeners, type Listener, type WriteAndReadListeners } from './listeners.js';
 import { serversOf } from './servers.js';
 
 const SERVER_OPTIONS = ['on-marked-down', 'fastinter', 'downinter', 'maxconn', 'port'] as const;
 type Directive = 'mode' | 'filter' | `timeout ${'client' | 'server' | 'connect' | 'check' | 'tunnel'}`;
 
-/** The health check of a port, an option of all its servers, a line of its section, or a whole server. */
-export interface ProxySetting {
+/** The port for writes, or that for reads. With `side` it is a further port of that use, by the name of its backend. */
+export interface PortName {
   port: keyof WriteAndReadListeners;
+  side?: string | undefined;
+}
+
+/** The health check of a port, an option of all its servers, a line of its section, or a whole server. */
+export interface ProxySetting extends PortName {
   option: 'check' | (typeof SERVER_OPTIONS)[number] | Directive | 'server';
 }
 
@@ -20,7 +26,7 @@ export interface ProxyEdit extends ProxySetting {
   form?: { isSent: boolean; hasWrongExpect: boolean };
 }
 
-export interface ParsedFile extends WriteAndReadListeners {
+export interface ParsedFile extends AllListeners {
   sections: readonly ConfigSection[];
 }
 
@@ -37,14 +43,24 @@ export function tableNameOf({ port, option }: ProxySetting): string | undefined 
   return port === 'write' ? 'haproxyRwCheck' : 'haproxyRoCheck';
 }
 
-function sectionOf(file: ParsedFile, { port, option }: ProxySetting): ConfigSection {
-  if (option === 'timeout client') return file[port].front;
-  return /check|inter|port/.test(option) ? file[port].checked : file[port].back;
+/** Finds a port in the twin's file and in the user's alike. @throws UsageError if the file lacks it. */
+export function listenerOf(file: AllListeners, { port, side }: PortName): Listener {
+  const found = side === undefined ? file[port] : file.others.find(({ back }) => otherName(back.name) === side);
+  if (!found) throw new UsageError(`expected a section ${side} that asks Patroni, got none`);
+  return found;
+}
+
+function sectionOf(file: ParsedFile, setting: ProxySetting): ConfigSection {
+  const { front, checked, back } = listenerOf(file, setting);
+  if (setting.option === 'timeout client') return front;
+  return /check|inter|port/.test(setting.option) ? checked : back;
 }
 
 /** A frontend and its backend need the same mode. */
 function sectionsWith(file: ParsedFile, setting: ProxySetting): ConfigSection[] {
-  return [...new Set([sectionOf(file, setting), ...(setting.option === 'mode' ? [file[setting.port].front] : [])])];
+  return [
+    ...new Set([sectionOf(file, setting), ...(setting.option === 'mode' ? [listenerOf(file, setting).front] : [])]),
+  ];
 }
 
 const isOfServers = (option: string): boolean => SERVER_OPTIONS.some((one) => one === option);
@@ -64,17 +80,17 @@ function linesAround(file: ParsedFile, section: ConfigSection): ConfigLine[] {
 }
 
 /** Whether the path of a port's check stands in `http-check send`. */
-export function sendsUri(file: ParsedFile, port: ProxySetting['port']): boolean {
-  return linesAround(file, file[port].checked).some(isSend);
+export function sendsUri(file: ParsedFile, port: PortName): boolean {
+  return linesAround(file, listenerOf(file, port).checked).some(isSend);
 }
 
 /** The number of the line that has the setting, or of that where a reader would look for it. */
 export function lineOfSetting(file: ParsedFile, setting: ProxySetting): number {
-  const { option, port } = setting;
+  const { option } = setting;
   const section = sectionOf(file, setting);
   const lines = linesAround(file, section);
   if (option === 'check') {
-    const expect = file[port].check.includes(' expect ') ? lines.findLast(isExpect) : undefined;
+    const expect = listenerOf(file, setting).check.includes(' expect ') ? lines.findLast(isExpect) : undefined;
     return (expect ?? lines.findLast(isSend) ?? lines.findLast(isHttpchk) ?? section).number;
   }
   if (option === 'mode') {
@@ -91,8 +107,8 @@ export function lineOfSetting(file: ParsedFile, setting: ProxySetting): number {
 
 /** The value of each server or section; a check as "GET /primary". */
 export function valuesInForce(file: ParsedFile, setting: ProxySetting): (string | undefined)[] {
-  const { option, port } = setting;
-  if (option === 'check') return [file[port].check];
+  const { option } = setting;
+  if (option === 'check') return [listenerOf(file, setting).check];
   return sectionsWith(file, setting).flatMap((section) =>
     isOfServers(option)
       ? serversOf(section, file.sections).map((one) => (option === 'port' ? one.checkPort : after(one.options, option)))
@@ -104,7 +120,7 @@ export function valuesInForce(file: ParsedFile, setting: ProxySetting): (string 
 export function isInForce(file: ParsedFile, edit: ProxyEdit): boolean {
   if (edit.option !== 'server' && edit.option !== 'filter')
     return valuesInForce(file, edit).every((value) => value === edit.value);
-  return file[edit.port].back.lines.some(startsWith(lineFor(edit)));
+  return listenerOf(file, edit).back.lines.some(startsWith(lineFor(edit)));
 }
 
 /** The lines that the user has to write, in backticks. */
@@ -145,13 +161,14 @@ function replacementsIn(section: ConfigSection, file: ParsedFile, edit: ProxyEdi
   }
   if (isOfServers(option)) {
     const pattern = new RegExp(`(?<=\\s${option}\\s+)\\S+`);
-    const own = servers.filter((line) => hasOption(line, option));
+    // A `default-server` between the servers would overrule the new one.
+    const own = section.lines.filter((line) => line.number >= (servers[0]?.number ?? 0) && hasOption(line, option));
     return [...own.map((line): Replacement => [line, pattern, () => value]), set(undefined, text)];
   }
   if (option === 'filter') return [set(undefined, text)];
   if (option !== 'check') return [set(section.lines.findLast(startsWith(option)), text)];
   const [send, httpchk, expect] = [isSend, isHttpchk, isExpect].map((is) => section.lines.findLast(is));
-  const expectation = file[edit.port].check.includes(' expect ') ? [set(expect, EXPECT)] : [];
+  const expectation = listenerOf(file, edit).check.includes(' expect ') ? [set(expect, EXPECT)] : [];
   if (send) return [[send, /(?<=\suri\s+)\S+/, () => value.split(' ')[1] ?? ''], ...expectation];
   if (httpchk) return [[httpchk, /(?<=httpchk)(\s+[A-Z]+(?=\s))?(\s+[^\s#]+)?/, () => ` ${value}`], ...expectation];
   // HAProxy refuses two kinds of check in one section.

@@ -27,8 +27,22 @@ export interface WriteAndReadListeners {
   read: Listener;
 }
 
+/** With the further ports that ask the same Patronis. The load of a run does not use them. */
+export interface AllListeners extends WriteAndReadListeners {
+  others: Listener[];
+}
+
 /** The names under which a run finds the backends (compose/haproxy/haproxy.cfg). */
 export const STACK_NAMES = { write: 'postgres_rw', read: 'postgres_ro' } as const;
+/** The name of a section in a stack, where it is neither of those two. */
+export function otherName(name: string): string {
+  return Object.values<string>(STACK_NAMES).includes(name) ? `${name}_other` : name;
+}
+
+const READ_NAME = /replica|standby|slave|read(?!.?write)|(\b|_)ro\b/i;
+/** Only the end of a name counts, since its start is often the name of the cluster. */
+const WRITE_NAME = /(^|[^a-z])(primary|master|leader|write[sr]?|rw)([-_](direct|pool\w*|pgbouncer|\d+))?$/i;
+
 /** PostgreSQL's and PgBouncer's usual ports, and those beside them. */
 const DATABASE_PORT = /^[56]43\d$/;
 
@@ -109,22 +123,47 @@ export function writeAndReadListeners(all: readonly ConfigSection[]): WriteAndRe
   return { write, read: anyReplica ?? reads[0] ?? write };
 }
 
+/** The ways in to databases, also broken ones. `ports` are those at which PostgreSQL is known to listen. */
+export function databaseListeners(all: readonly ConfigSection[], ports: readonly number[] = []): Listener[] {
+  return allListeners(all).filter(
+    (one) =>
+      isDatabase(one, all) ||
+      one.servers.some(({ port = 0 }) => ports.includes(port) || DATABASE_PORT.test(String(port))),
+  );
+}
+
+/** The ways in, other than those two, that ask the same Patronis. One for a standby leader waits for another role. */
+export function otherListeners(all: readonly ConfigSection[], { write, read }: WriteAndReadListeners): Listener[] {
+  const checkPorts = [...write.checkPorts, ...read.checkPorts];
+  return databaseListeners(all).filter(
+    (one) =>
+      ![write.front, read.front].includes(one.front) &&
+      one.check !== NO_HTTP_CHECK &&
+      !/standby[-_]leader/.test(one.check) &&
+      one.servers.some((server) => [...write.servers, ...read.servers].some((own) => isSameNode(server, own))) &&
+      (write.check === NO_HTTP_CHECK || one.checkPorts.some((port) => checkPorts.includes(port))),
+  );
+}
+
+/** What a port is meant for. Its name tells that where its check is wrong. */
+export function useOf({ check, front, back }: Listener): keyof WriteAndReadListeners {
+  const names = [front.name, back.name];
+  const isNamed = names.some((name) => WRITE_NAME.test(name)) && !names.some((name) => READ_NAME.test(name));
+  return acceptsLeaderOnly(check) || isNamed ? 'write' : 'read';
+}
+
 /**
- * The same for a file that may be broken: by `mode http`, or by a check that is missing or that the leader fails.
- * `ports` are those at which PostgreSQL is known to listen. Null: no port leads to databases.
+ * As `writeAndReadListeners`, for a file that may be broken: by `mode http`, or by a check that is missing or that the
+ * leader fails. Null: no port leads to databases.
  */
 export function intendedListeners(
   all: readonly ConfigSection[],
   ports: readonly number[],
 ): WriteAndReadListeners | null {
   const working = writeAndReadListeners(all);
-  const found = allListeners(all).filter(
-    (one) =>
-      isDatabase(one, all) ||
-      one.servers.some(({ port = 0 }) => ports.includes(port) || DATABASE_PORT.test(String(port))),
-  );
+  const found = databaseListeners(all, ports);
   const isForReads = ({ check, back }: Listener): boolean =>
-    passedBy(check) === 'replicas' || /replica|standby|slave|read(?!.?write)|(\b|_)ro\b/i.test(back.name);
+    passedBy(check) === 'replicas' || READ_NAME.test(back.name);
   const write =
     writeListenersOf(all)[0] ??
     found.find(({ check }) => acceptsLeaderOnly(check)) ??

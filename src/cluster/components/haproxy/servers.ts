@@ -7,7 +7,7 @@ export interface Server {
   port: number | undefined;
   /** Where its health check goes, as written; undefined: to `port`. */
   checkPort: string | undefined;
-  /** The strongest first: its own, then those of each `default-server`. */
+  /** The strongest first: its own, then those of each `default-server` before it. */
   options: readonly string[];
   line: number;
 }
@@ -18,13 +18,13 @@ const MOST_SLOTS = 100;
 /** The servers of a section, with one for each slot of a `server-template`. */
 export function serversOf(section: ConfigSection, all: readonly ConfigSection[]): Server[] {
   const scope = scopeOf(section, all);
-  const inherited = valuesOf(scope, 'default-server').reverse().flat();
+  const defaults = scope.flatMap(({ lines }) => lines.filter(({ words }) => words[0] === 'default-server')).reverse();
   const connectPort = after(valuesOf(scope, 'http-check', 'connect').at(-1) ?? [], 'port');
   return section.lines.flatMap(({ number, words: [keyword, name = '', ...rest] }) => {
     if (keyword !== 'server' && keyword !== 'server-template') return [];
     const names = keyword === 'server' ? [name] : slotsOf(rest.shift() ?? '').map((slot) => `${name}${slot}`);
     const [address = '', ...own] = rest;
-    const options = [...own, ...inherited];
+    const options = [...own, ...defaults.flatMap((line) => (line.number < number ? line.words.slice(1) : []))];
     const checkPort = connectPort ?? after(options, 'port');
     return names.map((one) => ({ name: one, ...splitAddress(address), checkPort, options, line: number }));
   });

@@ -1,9 +1,9 @@
-import { sectionsOf } from '../../../cluster/components/haproxy/config-file.js';
 import { NO_HTTP_CHECK } from '../../../cluster/components/haproxy/health-check.js';
-import { listenersOfStack, type Listener } from '../../../cluster/components/haproxy/listeners.js';
+import { useOf, type Listener } from '../../../cluster/components/haproxy/listeners.js';
 import { DCS_SECTIONS } from '../../../cluster/components/patroni/node-config.js';
 import { CLOSED_PORT, type Address, type NodeLayout } from '../../../cluster/topology/layout.js';
 import { assumptionsOf } from '../assumptions.js';
+import { parseProxy } from '../edit-stack.js';
 import { labelOf, type Input } from '../input.js';
 
 /** `isOdd` marks what differs from a sound cluster. Whether it does harm is for the rules and drills to say. */
@@ -107,7 +107,7 @@ function factsOf(node: string, layout: NodeLayout, input: Input): Fact[] {
 }
 
 function entriesOf(input: Input, hostOf: (program: string) => string): ClusterEntry[] {
-  const { haproxy = '', layout, pgbouncer, pgbouncerPlace } = input.stack;
+  const { haproxy = '', layout, pgbouncer } = input.stack;
   const target = (host: string, flaws: readonly string[] = []): ClusterEntry['targets'][number] => {
     const isNode = host.startsWith('patroni');
     const notes = isNode ? flaws : ['no node'];
@@ -129,14 +129,22 @@ function entriesOf(input: Input, hostOf: (program: string) => string): ClusterEn
       ]),
     ),
   });
-  const { write, read } = listenersOfStack(sectionsOf(haproxy)) ?? {};
+  const { write, read, others = [] } = parseProxy(haproxy) ?? {};
   const fixed = layout?.poolerHosts?.map((host) => target(host));
-  const place = pgbouncerPlace === 'before-haproxy' ? 'in front of HAProxy' : 'beside each node';
   return [
-    ...(write ? [entry(write, 'writes')] : []),
-    ...(read && read !== write ? [entry(read, 'reads')] : []),
-    ...(pgbouncer ? [{ name: 'PgBouncer', detail: fixed ? 'with a fixed node' : place, targets: fixed ?? [] }] : []),
+    ...(write ? [entry(write, others.length > 0 ? 'writes of the drills' : 'writes')] : []),
+    ...(read && read !== write ? [entry(read, others.length > 0 ? 'reads of the drills' : 'reads')] : []),
+    ...others.map((one) => entry(one, `${useOf(one)}s, in no drill`)),
+    ...((pgbouncer ?? input.imported?.read.pooler)
+      ? [{ name: 'PgBouncer', detail: fixed ? 'with a fixed node' : describePooler(input), targets: fixed ?? [] }]
+      : []),
   ];
+}
+
+function describePooler({ stack, imported }: Input): string {
+  const upstream = imported?.read.pooler?.upstream;
+  if (stack.pgbouncerPlace === 'before-haproxy') return `in front of ${upstream ?? 'HAProxy'}`;
+  return `beside each node${stack.pgbouncer ? '' : ', in no drill'}`;
 }
 
 /** The picture as plain lines, for Markdown and the terminal. The caller escapes them. */

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { sectionsOf } from '../../../cluster/components/haproxy/config-file.js';
-import { isInForce, withSetting } from '../../../cluster/components/haproxy/edit-file.js';
+import { isInForce, listenerOf, withSetting } from '../../../cluster/components/haproxy/edit-file.js';
 import { valueAt } from '../../../cluster/components/patroni/node-config.js';
 import { UsageError } from '../../../core/errors.js';
 import { shownPath } from '../../../core/shown-path.js';
@@ -137,7 +137,7 @@ function editProxies(
     where: at?.startsWith(`${one.host.name}:`) ? at : one.host.name,
   })) ?? [{ paths: haproxy.files.map(({ path }) => path), texts: haproxy.files.map(({ text }) => text), where: at }];
   return proxies.flatMap(({ paths, texts, where }): Leftover[] => {
-    const { front, back } = haproxy[edit.port];
+    const { front, back } = listenerOf(haproxy, edit);
     const hasPort = (text: string): boolean =>
       sectionsOf(text).some(({ kind, name }) => [front, back].some((one) => one.kind === kind && one.name === name));
     const [generator] = (texts.length > 1 ? texts.filter(hasPort) : texts).flatMap((text) => generatorOf(text) ?? []);
@@ -154,16 +154,15 @@ function editedProxy(
 ): string[] | undefined {
   const reading = {
     keepsBroken: true,
+    // After an earlier edit, another section may look like one of these ports.
+    via: haproxy && [haproxy.write.front.name, haproxy.read.front.name],
     postgresPorts: haproxy?.write.servers.flatMap(({ port }) => port ?? []) ?? [],
     isStandbyCluster: stack.layout?.isStandbyCluster ?? false,
   };
   const read = (from: readonly string[]): ReturnType<typeof parseHaproxy> =>
     parseHaproxy(from.join('\n'), '', variablesOf(env), reading);
   try {
-    const file = read(lines);
-    // After an earlier edit, another section may look like this port.
-    if (file[edit.port].back.name !== haproxy?.[edit.port].back.name) return undefined;
-    const edited = withSetting(lines, file, edit);
+    const edited = withSetting(lines, read(lines), edit);
     return isInForce(read(edited), edit) ? edited : undefined;
   } catch (error) {
     if (error instanceof UsageError) return undefined;

@@ -7,7 +7,8 @@ import type { Host } from '../../inspect/connect.js';
 import type { HostProgram } from '../../inspect/survey.js';
 import type { EnvEntry } from '../env-file.js';
 import { isLocal, parseHost } from '../layout/addresses.js';
-import { optionsOf, parsePgbouncer } from '../pgbouncer-source.js';
+import { portsOfPooler } from '../pgbouncer-place.js';
+import { parsePgbouncer } from '../pgbouncer-source.js';
 import { environmentOf, type HostLine, type JoinedText, type Notes, type ProxyFacts } from './facts.js';
 import { accessTo, ask, joined, noteChanged, pathFor, readLines, Unread } from './host-files.js';
 import { configPathsIn } from '../../inspect/running.js';
@@ -90,8 +91,7 @@ export async function readPgbouncer(host: Host, program: HostProgram, signs: Sig
     return other === undefined ? undefined : { path: pathFor(program, other) };
   });
   const text = joined(`${host.name}:PgBouncer`, lines);
-  const databases = parsePgbouncer(text.text, text.path, {}).entries.filter(({ section }) => section === 'databases');
-  const ports = databases.map((entry) => Number(optionsOf(entry).get('port') ?? USUAL_PORTS.postgres));
+  const ports = portsOfPooler(parsePgbouncer(text.text, text.path, {})).upstreamPorts;
   if (ports.length > 0 && ports.every((port) => signs.foreignPorts.includes(port)))
     throw new Unread(`the PgBouncer on ${host.name} leads to another cluster`);
   noteChanged(

@@ -1,0 +1,117 @@
+import { assert, describe, expect, it } from 'vitest';
+import { withSources } from '../../targets/import/testing/import-texts.js';
+import { threeNodes } from '../../targets/import/testing/three-nodes.js';
+import { describeCluster, formatCluster } from './cluster/describe.js';
+import { readInput, type Input } from './input.js';
+
+const OPTIONS = 'default-server inter 2s on-marked-down shutdown-sessions';
+
+function listen(name: string, port: number, check: string, to: number, nodes = [1, 2, 3]): string {
+  const servers = nodes.map((node) => `server db${node} 192.0.2.1${node}:${to} check port 8008`);
+  return (
+    [`listen ${name}`, 'mode tcp', `bind *:${port}`, `option httpchk GET ${check}`, OPTIONS, ...servers, '']
+      .join('\n  ')
+      .trim() + '\n'
+  );
+}
+
+const ADMIN = listen('one', 5436, '/primary', 5432);
+const REPORTS = listen('two', 5438, '/replica?lag=1GB', 5432, [2, 3]);
+const WRITES = listen('three', 5433, '/primary', 6432);
+const READS = listen('four', 5434, '/read-only?lag=1MB', 6432);
+const FOUR_PORTS = ADMIN + REPORTS + WRITES + READS;
+const POOLER = '[databases]\n* = host=/run/postgresql\n[pgbouncer]\nlisten_port = 6432\n';
+
+function read(files: Record<string, string>, via?: string[]): Promise<Input> {
+  return withSources({ ...threeNodes(['h', /.*/s, '']), ...files }, ({ patroni = [], haproxy, pgbouncer }) =>
+    readInput({ patroni: [patroni].flat().filter((path) => path.endsWith('.yml')), haproxy, pgbouncer, via }),
+  );
+}
+
+function pictureOf(input: Input): { entries: string[]; assumptions: string } {
+  const picture = describeCluster(input);
+  assert(picture);
+  return { entries: formatCluster({ ...picture, hosts: [] }), assumptions: picture.assumptions.join('\n') };
+}
+
+function chosenOf({ imported }: Input): (number | undefined)[] {
+  return [imported?.read.haproxy?.write.port, imported?.read.haproxy?.read.port];
+}
+
+describe('the ports of the drills', () => {
+  it('are those that lead to the pooler, and the others are named', async () => {
+    const { entries, assumptions } = pictureOf(await read({ 'h.cfg': FOUR_PORTS, 'p.ini': POOLER }));
+    expect(entries).toEqual([
+      'HAProxy :5433, writes of the drills: checks GET /primary → db1, db2, db3',
+      'HAProxy :5434, reads of the drills: checks GET /read-only?lag=1MB → db1, db2, db3',
+      'HAProxy :5436, writes, in no drill: checks GET /primary → db1, db2, db3',
+      'HAProxy :5438, reads, in no drill: checks GET /replica?lag=1GB → db2, db3',
+      'PgBouncer: beside each node',
+    ]);
+    expect(assumptions).toContain('5433 for writes and 5434 for reads, both with PgBouncer, not 5436 or 5438');
+  });
+
+  it('are not those that are named for administrators and reports', async () => {
+    const haproxy = FOUR_PORTS.replaceAll('6432', '5432').replace('one', 'pg-default').replace('two', 'pg-offline');
+    expect(chosenOf(await read({ 'h.cfg': haproxy }))).toEqual([5433, 5434]);
+  });
+
+  it('include the one that a pooler in front connects to', async () => {
+    const pooler = POOLER.replace('/run/postgresql', 'lb port=5433');
+    const files = { 'h.cfg': FOUR_PORTS.replaceAll('6432', '5432'), 'p.ini': pooler };
+    for (const via of [[], ['6432']]) expect(chosenOf(await read(files, via))[0]).toBe(5433);
+  });
+
+  it.each([
+    [['5436'], [5436, 5434]],
+    [
+      [':5436', 'two'],
+      [5436, 5438],
+    ],
+    [
+      ['vip.example:5433', '5433'],
+      [5433, 5433],
+    ],
+  ])('are chosen by --via %j', async (via, ports) => {
+    const input = await read({ 'h.cfg': FOUR_PORTS, 'p.ini': POOLER }, via);
+    expect(chosenOf(input)).toEqual(ports);
+    expect(input.stack.pgbouncer !== undefined).toBe(ports[0] === 5433);
+  });
+
+  it('are those of one of two clusters with --via', async () => {
+    const other = listen('crm', 7000, '/primary', 5432).replaceAll('192.0.2.1', '198.51.100.1');
+    await expect(read({ 'h.cfg': other + ADMIN })).rejects.toThrow('expected one cluster');
+    const input = await read({ 'h.cfg': other + ADMIN }, ['5436']);
+    expect([...chosenOf(input), input.stack.nodes]).toEqual([5436, 5436, 3]);
+  });
+
+  it('cannot be one that HAProxy does not have', async () => {
+    await expect(read({ 'h.cfg': ADMIN + READS }, ['6432'])).rejects.toMatchObject({
+      message: expect.stringContaining('got 6432') as string,
+      hint: 'There are: 5436 (one), 5434 (four).',
+    });
+    await expect(read({}, ['5433'])).rejects.toThrow('expected the files of an HAProxy with --via');
+  });
+});
+
+describe('a PgBouncer', () => {
+  it('stands in front where it connects to an address that is no node', async () => {
+    const input = await read({ 'p.ini': POOLER.replace('/run/postgresql', '192.0.2.100') });
+    const { entries, assumptions } = pictureOf(input);
+    expect(entries).toEqual(['PgBouncer: in front of 192.0.2.100:5432']);
+    expect(assumptions).toMatch(/p\.ini:2.*follows the leader/);
+    expect(JSON.stringify(input.stack)).not.toContain('192.0.2.100');
+  });
+
+  it('is read with the files that it includes, which lie beside it', async () => {
+    const { stack } = await read({
+      'p.ini': '[databases]\n%include /etc/pgbouncer/list.txt\n[pgbouncer]\nlisten_port = 6432',
+      'list.txt': '# ours\nshop = pool_mode=transaction',
+    });
+    expect(stack.settings.pgbouncerPoolMode).toBe('transaction');
+    expect(stack.changes?.map(({ at, was }) => `${at} ${was}`)).toEqual(
+      expect.arrayContaining(['list.txt:2 shop', 'p.ini:4 listen_port']),
+    );
+    await expect(read({ 'p.ini': '[pgbouncer]\n%include p.ini' })).rejects.toThrow(/p\.ini:2:1: .* nested includes/);
+  });
+});
