@@ -12,12 +12,13 @@ import {
   lengthOrZero,
   outOption,
   seedNumber,
+  SOURCE_FILES,
 } from '../options/options.js';
 import { addHostSources } from './host-sources.js';
 import { PATRONI_SOURCE_OPTION, RUNNING_OPTION, SUITE_OPTION, VERSIONS_OPTION } from '../options/package-options.js';
 import { addResumeOption } from '../options/resume.js';
 
-const SOURCES = ['patroni', 'showConfig', 'envFile', 'haproxy', 'pgbouncer', 'via'];
+const SOURCES = [...SOURCE_FILES, 'via'];
 
 const EXIT_CODES = `
 Exit codes: 0 no objective is missed · 1 one is missed · 2 one is undecided · 3 environment or harness error

@@ -1,8 +1,9 @@
 import type { Command } from 'commander';
+import { SOURCE_FILES } from '../options/options.js';
 import { addSshOptions } from '../options/ssh-options.js';
 import { addKubeOptions } from '../options/kube-options.js';
 
-const OTHER_SOURCES = ['patroni', 'showConfig', 'envFile', 'haproxy', 'pgbouncer', 'stack', 'compose'];
+const OTHER_SOURCES = [...SOURCE_FILES, 'stack', 'compose'];
 
 /** Adds `--ssh` and `--kube` as the source of a configuration, in place of files and a URL. */
 export function addHostSources(command: Command): Command {

@@ -1,10 +1,9 @@
 import { writeFile } from 'node:fs/promises';
 import { basename } from 'node:path';
 import { EnvironmentError, ExitCode, messageOf, UsageError } from '../../core/errors.js';
-import { restEndpoint, type RestOptions } from '../../cluster/components/patroni/rest.js';
+import { restEndpoint } from '../../cluster/components/patroni/rest.js';
 import type { HttpEndpoint } from '../../core/http.js';
 import { connectEngine, type Engine } from '../../infra/docker/engine.js';
-import type { SshOptions } from '../../targets/inspect/connect.js';
 import { located } from '../../targets/import/hosts/facts.js';
 import { checkHaproxy } from '../../targets/import/check-haproxy.js';
 import { shortPlace } from '../../targets/import/haproxy-files.js';
@@ -18,17 +17,11 @@ import { packagesOf } from '../../cluster/topology/packages.js';
 import { shellQuoted } from '../../core/shell.js';
 import { formatChanges } from '../../verdict/report/changes.js';
 import type { CommandResult } from '../scenarios/list.js';
-import type { KubeOptions } from '../../infra/remote/kube/kubectl.js';
+import type { PlaceOptions, SourceOptions } from '../../commands/request/parts.js';
+import { SOURCE_FILES } from '../options/options.js';
 import { readTarget } from '../../targets/name-target.js';
 
-export interface ImportCommandOptions extends RestOptions, SshOptions, KubeOptions {
-  cluster?: string;
-  patroni?: string[];
-  showConfig?: string;
-  envFile?: string[];
-  haproxy?: string[];
-  pgbouncer?: string;
-  via?: string[];
+export interface ImportCommandOptions extends SourceOptions, PlaceOptions {
   output?: string;
   force: boolean;
 }
@@ -37,10 +30,10 @@ const notify = (text: string) => void process.stderr.write(`${text}\n`);
 
 /** Makes a stack file from the configuration of a cluster. Sends GETs only. */
 export async function importCommand(url: string | undefined, options: ImportCommandOptions): Promise<CommandResult> {
-  const { patroni, showConfig, envFile, haproxy: proxy, pgbouncer, via } = options;
   const rest = url === undefined ? undefined : restEndpoint(url, options);
   const hosts = await readTarget(options);
-  const imported = await importStack({ rest, patroni, showConfig, envFile, haproxy: proxy, pgbouncer, via, hosts });
+  const files = Object.fromEntries(SOURCE_FILES.map((name) => [name, options[name]]));
+  const imported = await importStack({ ...files, rest, hosts, via: options.via });
   const { haproxy, changes = [] } = imported.stack;
   const text = renderStack(imported, commandOf(rest, options));
   await parseImported(imported, options);
@@ -93,20 +86,9 @@ async function askHaproxy(
 }
 
 function commandOf(rest: HttpEndpoint | undefined, options: ImportCommandOptions): string {
-  const { patroni, showConfig, envFile, haproxy, pgbouncer } = options;
-  const given = {
-    ssh: options.ssh?.join(','),
-    kube: options.kube,
-    cluster: options.cluster,
-    patroni,
-    'show-config': showConfig,
-    'env-file': envFile,
-    haproxy,
-    pgbouncer,
-    via: options.via,
-  };
-  const files = Object.entries(given).flatMap(([name, paths = []]) =>
-    [paths].flat().map((path) => `--${name} ${shellQuoted(path)}`),
+  const given = { ...options, ssh: options.ssh?.join(',') };
+  const files = (['ssh', 'kube', 'cluster', ...SOURCE_FILES, 'via'] as const).flatMap((name) =>
+    [given[name] ?? []].flat().map((path) => `--${name.replace(/[A-Z]/, '-$&').toLowerCase()} ${shellQuoted(path)}`),
   );
   return ['patroni-chaos import', ...(rest === undefined ? [] : ['URL']), ...files].join(' ');
 }

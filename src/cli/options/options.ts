@@ -70,6 +70,18 @@ export const CLIENTS_OPTION = new Option(
   'real drivers in the same run: all, some of node-postgres,psycopg,pgjdbc, or a YAML file',
 );
 
+/** The options of `addSourceOptions` that name the files of a cluster. */
+export const SOURCE_FILES = [
+  'patroni',
+  'showConfig',
+  'envFile',
+  'haproxy',
+  'pgbouncer',
+  'etcd',
+  'keepalived',
+  'vipManager',
+] as const;
+
 /** Where the configuration of the user's cluster comes from. */
 export function addSourceOptions(command: Command): Command {
   return command
@@ -78,6 +90,9 @@ export function addSourceOptions(command: Command): Command {
     .option('--env-file <file>', 'PATRONI_* variables, and values for placeholders in the files', collect)
     .option('--haproxy <file>', 'a haproxy.cfg or a folder of *.cfg; once for each `haproxy -f`', collect)
     .option('--pgbouncer <file>', 'the pgbouncer.ini of the database hosts')
+    .option('--etcd <file>', "etcd's YAML file; once for each member", collect)
+    .option('--keepalived <file>', 'a keepalived.conf; once for each host', collect)
+    .option('--vip-manager <file>', "vip-manager's file; once for each node", collect)
     .addOption(viaOption())
     .option('--cacert <file>', 'authority that signed the certificate of the REST API')
     .option('--cert <file>', 'certificate to show to the REST API')

@@ -204,8 +204,10 @@ async function unlessRefused(
 }
 
 function subjectOf(request: AuditRequest): string {
-  const { url, patroni = [], showConfig, haproxy, pgbouncer, stack } = request;
-  const files = [...patroni, showConfig, haproxy, pgbouncer, stack].flatMap((path) => path ?? []);
+  const { url, patroni, showConfig, haproxy, pgbouncer, etcd, keepalived, vipManager, stack } = request;
+  const files = [patroni, showConfig, haproxy, pgbouncer, etcd, keepalived, vipManager, stack].flatMap(
+    (path) => path ?? [],
+  );
   const sources = [...namesOfPlace(request), url ?? [], files.map((path) => basename(path))].flat();
   return sources.length === 0 ? "Patroni's defaults" : [...new Set(sources)].join(', ');
 }

@@ -17,6 +17,9 @@ export interface SourceOptions extends RestOptions {
   /** One path in the requests of older audits. */
   haproxy?: string | readonly string[] | undefined;
   pgbouncer?: string | undefined;
+  etcd?: readonly string[] | undefined;
+  keepalived?: readonly string[] | undefined;
+  vipManager?: readonly string[] | undefined;
   running?: Running | undefined;
 }
 
@@ -52,7 +55,7 @@ function all<Name extends string, Kind extends string>(kind: Kind, ...names: Nam
 /** The compiler asks for each option here, so none can be lost on its way to a run or to a resumed one. */
 export const SOURCE: Part<SourceOptions> = {
   ...all('stored', 'url', 'patroni', 'showConfig', 'envFile', 'haproxy', 'pgbouncer', 'cluster', 'running'),
-  ...all('stored', 'cacert', 'cert', 'key', 'insecure'),
+  ...all('stored', 'etcd', 'keepalived', 'vipManager', 'cacert', 'cert', 'key', 'insecure'),
 };
 
 export const PLACE: Part<PlaceOptions> = all('stored', 'ssh', 'sshConfig', 'kube', 'context', 'kubeconfig', 'via');

@@ -1,10 +1,13 @@
 import { UsageError } from '../../core/errors.js';
 import { readUserTextOrLatin1 } from '../../core/user-text.js';
+import { describeOtherSource } from './foreign-files.js';
 import { fillIn, type Variables } from './placeholders.js';
 
 /** A variable of an env file, and where it stands. */
 export interface EnvEntry {
   name: string;
+  /** What a YAML file calls it. */
+  key?: string;
   value: string;
   file: string;
   line: number;
@@ -39,7 +42,8 @@ export function parseEnvFile(text: string, file: string): EnvEntry[] {
     const { line } = cursor;
     const refusal = (message: string) => new UsageError(`${file}:${line}:1: ${message}`, { code: 'IMPORT_ENV_FILE' });
     const name = next(ASSIGNMENT)?.[1];
-    if (name === undefined) throw refusal('expected NAME=value, got another kind of line');
+    if (name === undefined)
+      throw refusal(`expected NAME=value, got ${describeOtherSource(text) ?? 'another kind of line'}`);
     const [, literal, quoted, plain = ''] = next(VALUE) ?? [];
     if (/^\s*('[^']*|"[^"]*)$/.test(plain)) throw refusal(`expected a closing quote for ${name}, got none`);
     const unescaped = quoted?.replaceAll(/\\([n"\\])/g, (_all, sign: string) => (sign === 'n' ? '\n' : sign));

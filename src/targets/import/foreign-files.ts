@@ -22,6 +22,26 @@ export const PATRONI_FILE = '/etc/patroni/patroni.yml';
 
 const group = (name: string): RegExp => new RegExp(`^[ {-]*"?apiVersion"?: *["']?${name}/`, 'm');
 
+/** The files that have an option of their own. */
+const OTHER_SOURCES: readonly [sign: RegExp, kind: string, hint: string][] = [
+  [/^\[(databases|pgbouncer)\]/m, 'a pgbouncer.ini', 'Give it as --pgbouncer FILE.'],
+  [
+    /^(initial-cluster|data-dir|listen-client-urls|heartbeat-interval|election-timeout):/m,
+    "etcd's YAML file",
+    'Give it as --etcd FILE.',
+  ],
+  [/^(trigger-key|dcs-endpoints):/m, "vip-manager's file", 'Give it as --vip-manager FILE.'],
+  [/^\s*vrrp_instance\s/m, 'a keepalived.conf', 'Give it as --keepalived FILE.'],
+];
+
+/** What a text is and which option takes it, if it is such a file or a patroni.yml. */
+export function describeOtherSource(text: string): string | undefined {
+  const [, kind, hint] = OTHER_SOURCES.find(([sign]) => sign.test(text)) ?? [];
+  if (kind !== undefined) return `${kind}. ${hint}`;
+  const first = text.split('\n').find((line) => !/^\s*(#|---|$)/.test(line)) ?? '';
+  return /^[\w-]+:(\s|$)/.test(first) ? 'YAML. Give it as --patroni FILE or --etcd FILE.' : undefined;
+}
+
 /** The first row that matches holds. Without a hint, the file is Ansible's. */
 const KINDS: readonly [sign: RegExp, kind: string, hint?: string][] = [
   [group('acid\\.zalan\\.do'), "a Kubernetes manifest of Zalando's operator (kind postgresql)", fromPod('postgres')],
@@ -51,7 +71,7 @@ const KINDS: readonly [sign: RegExp, kind: string, hint?: string][] = [
   [/^services:/m, 'a Compose file', 'Give it as --compose FILE, or give the files that its containers run with.'],
   [/^(- (hosts|import_playbook|name|block|ansible\.[\w.]+):)/m, 'an Ansible playbook'],
   [/^\$ANSIBLE_VAULT|^(patroni|postgresql|pg|etcd|dcs|haproxy|ansible)_\w+:/m, 'variables of Ansible'],
-  [/^\[(databases|pgbouncer)\]/m, 'a pgbouncer.ini', 'Give it as --pgbouncer FILE.'],
+  ...OTHER_SOURCES,
   [/^\[Service\]/m, 'a unit of systemd', 'Give the file that its ExecStart names.'],
   [
     /^\[[\w.-]+(:\w+)?\][^\S\n]*(#.*)?$|^[^#\n]*\bansible_(ssh_)?host\b|^all:|^ +children:|^ +hosts: *\n +[\w.-]+: *$/m,

@@ -2,6 +2,7 @@ import { bootstrapConfig, memberName, valueAt } from '../../cluster/components/p
 import { readDynamicConfig } from '../../cluster/components/patroni/dynamic-config.js';
 import type { Mapping } from '../../cluster/components/patroni/values.js';
 import { PATRONI_IN } from '../../cluster/components/patroni/versions.js';
+import type { VirtualIp } from '../../cluster/components/vip/virtual-ip.js';
 import { UsageError } from '../../core/errors.js';
 import type { HttpEndpoint } from '../../core/http.js';
 import { POSTGRESQL_IN } from '../../infra/images/packages.js';
@@ -18,6 +19,8 @@ import { Network } from './layout/network.js';
 import { takeLayout } from './layout/take-layout.js';
 import { Members } from './members.js';
 import { readEnvFile, variablesOf, type EnvEntry } from './env-file.js';
+import { readEtcdFiles } from './etcd-file.js';
+import { takeVirtualIps } from './virtual-ips.js';
 import { takeDcs } from './patroni-dcs.js';
 import { patroniFilesOf, readPatroniFiles, refuseStrangers } from './patroni-file.js';
 import { assignNodes, nodeFinder } from './patroni-nodes.js';
@@ -44,6 +47,10 @@ export interface Sources {
   /** Files and folders, as after `haproxy -f`. */
   haproxy?: string | readonly string[] | undefined;
   pgbouncer?: string | undefined;
+  /** One for each member or host. */
+  etcd?: readonly string[] | undefined;
+  keepalived?: readonly string[] | undefined;
+  vipManager?: readonly string[] | undefined;
   /** HAProxy's port for writes, then that for reads. */
   via?: readonly string[] | undefined;
   /** What `--ssh` has read, in place of all those. */
@@ -68,6 +75,7 @@ export interface ImportedStack {
     env: readonly EnvEntry[];
     haproxy?: HaproxySource | undefined;
     pooler?: Pick<PgbouncerPlace, 'upstream'> | undefined;
+    virtualIps: readonly VirtualIp[];
     hosts?: HostFacts | undefined;
     onHosts: ReadonlyMap<string, NodeFacts>;
   };
@@ -110,6 +118,8 @@ async function importSources(sources: Sources, refusesBroken: boolean): Promise<
   const envFiles = await Promise.all((sources.envFile ?? []).map(readEnvFile));
   const env = hosts?.env ?? envFiles.flat();
   const variables = variablesOf(env);
+  const etcd = await readEtcdFiles(sources.etcd ?? [], env, findings.changes);
+  const virtualIps = await takeVirtualIps(sources, variables, findings.changes);
   const paths = { patroni: [sources.patroni ?? []].flat(), showConfig: sources.showConfig };
   const {
     nodes,
@@ -138,7 +148,7 @@ async function importSources(sources: Sources, refusesBroken: boolean): Promise<
     readMachine(`patroni${index + 1}`, files.get(`patroni${index + 1}`), running[index]),
   ).map((machine) => ({ ...machine, onHost: onHosts.get(machine.node) }));
   const network = new Network(machines, proxyFiles.haproxy?.write.servers);
-  const dcs = takeDcs(nodes, env, findings, refusesBroken);
+  const dcs = takeDcs(nodes, etcd, findings, refusesBroken);
   const topology = await loadTopology(dcs.topology);
   const { changes: other, ...packages } = nearestPackages(cluster?.versions ?? {}, stated);
   const target = { members, network, isComplete: cluster !== undefined, topology, suite: packages.suite };
@@ -166,7 +176,7 @@ async function importSources(sources: Sources, refusesBroken: boolean): Promise<
   const nodeCount = knowsNodes ? members.count : topology.services.filter(({ role }) => role === 'patroni').length;
   const { poolerHosts, pooler, haproxyLines } = proxies;
   const { layout, legend, dcsNodes } = takeLayout(
-    { network, nodeCount, dynamic, env, poolerHosts, dcsMembers: hosts?.dcsMembers },
+    { network, nodeCount, dynamic, env: etcd, poolerHosts, dcsMembers: hosts?.dcsMembers },
     findings,
   );
   findings.refuseProblems();
@@ -198,7 +208,7 @@ async function importSources(sources: Sources, refusesBroken: boolean): Promise<
     layout,
     changes,
   };
-  const read = { dynamic, nodes: files, env, haproxy: proxyFiles.haproxy, pooler, hosts, onHosts };
+  const read = { dynamic, nodes: files, env, haproxy: proxyFiles.haproxy, pooler, virtualIps, hosts, onHosts };
   return {
     stack,
     members: members.describe(),

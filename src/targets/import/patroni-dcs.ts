@@ -1,3 +1,4 @@
+import { basename } from 'node:path';
 import type { DcsModel } from '../../cluster/components/dcs.js';
 import { DCS_MODELS } from '../../cluster/components/dcs-models.js';
 import { DCS_SECTIONS, listOf } from '../../cluster/components/patroni/node-config.js';
@@ -39,6 +40,8 @@ export function takeDcs(
     node.refuse(name, `expected the same DCS on all nodes, got ${found[0]?.name} and ${name}`);
   if (found.length === 0)
     findings.assume('DCS', `3 × etcd; ${nodes.length === 0 ? '--patroni FILE names it' : 'the file names none'}`);
+  for (const { file } of env.filter(({ key }) => key !== undefined && topology !== WITH_ETCD).slice(0, 1))
+    findings.changes.push({ at: basename(file), was: 'the whole file', ...leftOut(`Patroni uses ${found[0]?.name}`) });
   const checks = found.some(({ checksAgent }) => checksAgent) ? ({ consulChecks: AGENT_CHECK } as const) : {};
   return { topology, settings: topology === WITH_ETCD ? etcdTimes(env, findings) : checks };
 }
@@ -62,27 +65,28 @@ function dcsOf(node: Section) {
   return { node, name, topology, checksAgent: checks.includes(AGENT_CHECK) };
 }
 
-/** No file of Patroni has them. etcd's defaults hold, unless an env file has etcd's own variables. */
+/** No file of Patroni has them. etcd's defaults hold, unless its own file or variables are given. */
 function etcdTimes(env: readonly EnvEntry[], findings: Findings): SettingOverrides {
   const [election, heartbeat] = ['ETCD_ELECTION_TIMEOUT', 'ETCD_HEARTBEAT_INTERVAL'].map((wanted) =>
     env.findLast(({ name, value }) => name === wanted && parseInteger(value) !== undefined),
   );
   if (election === undefined && heartbeat === undefined)
-    findings.assume(
-      "etcd's heartbeat and election",
-      "etcd's defaults, 100 ms and 1 s; --env-file FILE reads etcd's own variables",
-    );
+    findings.assume("etcd's heartbeat and election", "etcd's defaults, 100 ms and 1 s; --etcd FILE has yours");
   const etcdHeartbeatMs = parseInteger(heartbeat?.value) ?? 100;
   const etcdElectionMs = parseInteger(election?.value) ?? 1000;
   const refuse = (entry: EnvEntry | undefined, expected: string): void => {
     findings.problems.add(`${entry?.file}:${entry?.line}:1: expected ${expected}: etcd does not start with that`);
   };
-  if (etcdHeartbeatMs < 1) refuse(heartbeat, `ETCD_HEARTBEAT_INTERVAL above 0, got ${etcdHeartbeatMs}`);
-  else if (etcdElectionMs > 50_000) refuse(election, `ETCD_ELECTION_TIMEOUT of at most 50000, got ${etcdElectionMs}`);
+  const [heartbeatName, electionName] = [
+    heartbeat?.key ?? 'ETCD_HEARTBEAT_INTERVAL',
+    election?.key ?? 'ETCD_ELECTION_TIMEOUT',
+  ];
+  if (etcdHeartbeatMs < 1) refuse(heartbeat, `${heartbeatName} above 0, got ${etcdHeartbeatMs}`);
+  else if (etcdElectionMs > 50_000) refuse(election, `${electionName} of at most 50000, got ${etcdElectionMs}`);
   else if (etcdElectionMs < 5 * etcdHeartbeatMs)
     refuse(
       heartbeat ?? election,
-      `ETCD_HEARTBEAT_INTERVAL of at most a fifth of ETCD_ELECTION_TIMEOUT (${etcdElectionMs} ms), got ${etcdHeartbeatMs} ms`,
+      `${heartbeatName} of at most a fifth of ${electionName} (${etcdElectionMs} ms), got ${etcdHeartbeatMs} ms`,
     );
   return { etcdHeartbeatMs, etcdElectionMs };
 }

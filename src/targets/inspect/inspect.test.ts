@@ -10,7 +10,8 @@ import type { Remote } from '../../infra/remote/remote.js';
 import { isAnswering } from './answer.js';
 import type { HostProgram } from './survey.js';
 import { withStopFacts } from './units.js';
-import { addressesOfKeepalived, findVirtualIps } from './virtual-ips.js';
+import { parseKeepalived } from '../../cluster/components/keepalived/config-file.js';
+import { findVirtualIps } from './virtual-ips.js';
 import { findWatchdog } from './watchdog.js';
 
 /** A folder that stands for a host. Its `bin` comes first on the PATH. */
@@ -68,7 +69,7 @@ describe('virtual IPs', () => {
       'k/main.conf':
         'include conf.d/*.conf\nvrrp_instance a {\n unicast_peer {\n 192.0.2.2\n }\n virtual_ipaddress { 192.0.2.50 }\n}',
       'k/conf.d/b.conf':
-        'virtual_ipaddress\n{\n ! 192.0.2.9\n 192.0.2.51/24 brd 192.0.2.255 dev eth0\n 2001:db8::5/64\n}\n',
+        'vrrp_instance b {\nvirtual_ipaddress\n{\n ! 192.0.2.9\n 192.0.2.51/24 brd 192.0.2.255 dev eth0\n 2001:db8::5/64\n}\n}',
     });
     const found = await findVirtualIps(remote, program('keepalived', ['--use-file=k/main.conf']));
     expect(found).toEqual(['192.0.2.51', '2001:db8::5', '192.0.2.50']);
@@ -89,8 +90,11 @@ describe('virtual IPs', () => {
     const line = fc.tuple(fc.ipV4(), fc.constantFrom('', '/24', ' dev eth0', '/32 label x:1', ' # }', '\t! 10.0.0.1'));
     fc.assert(
       fc.property(fc.array(line), (lines) => {
-        const text = `virtual_ipaddress {\n${lines.map((parts) => `  ${parts.join('')}\n`).join('')}}\n192.0.2.1`;
-        expect(addressesOfKeepalived(text)).toEqual([...new Set(lines.map(([address]) => address))]);
+        const text = `vrrp_instance a {\nvirtual_ipaddress {\n${lines.map((parts) => `  ${parts.join('')}\n`).join('')}}\n192.0.2.1`;
+        const found = parseKeepalived(text.split('\n').map((one, index) => ({ path: '', line: index + 1, text: one })));
+        expect(found.map(({ address }) => [address.value, address.line])).toEqual(
+          lines.map(([address], index) => [address, index + 3]),
+        );
       }),
       { seed: 1 },
     );

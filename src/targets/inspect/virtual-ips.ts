@@ -1,15 +1,24 @@
-import { isIP } from 'node:net';
 import { posix } from 'node:path';
-import type { ProgramName } from '../../cluster/components/host.js';
+import { parseKeepalived } from '../../cluster/components/keepalived/config-file.js';
+import { parseVipManager, vipVariable } from '../../cluster/components/vip-manager/config-file.js';
+import type { VirtualIp } from '../../cluster/components/vip/virtual-ip.js';
 import { timeout } from '../../core/timeouts.js';
 import type { Remote } from '../../infra/remote/remote.js';
 import type { HostProgram } from './survey.js';
 
-/** Prints a file with those that it includes, as keepalived does: by patterns, from the file's own folder. */
+/**
+ * Prints a file with those that it includes, as keepalived does: by patterns, from the file's own folder. Each line
+ * follows its path and number.
+ */
 const SHOW = `show() (
   [ -f "$1" ] && [ $2 -lt 10 ] && cd "$(dirname -- "$1")" || exit 0
+  number=0
   while read -r first rest || [ -n "$first" ]; do
-    case $first in include|include?) for file in $rest; do show "$file" $(($2 + 1)); done;; *) printf '%s %s\\n' "$first" "$rest";; esac
+    number=$((number + 1))
+    case $first in
+      include|include?) for file in $(printf %s "$rest" | tr -d '"'); do show "$file" $(($2 + 1)); done;;
+      *) printf '%s\\t%s\\t%s %s\\n' "$PWD/\${1##*/}" $number "$first" "$rest";;
+    esac
   done < "\${1##*/}"
 )
 for file; do show "$file" 0; done`;
@@ -21,29 +30,28 @@ const KEEPALIVED_FILES = ['/etc/keepalived/keepalived.conf', '/usr/local/etc/kee
  * other programs. Only reads.
  */
 export async function findVirtualIps(remote: Remote, program: HostProgram): Promise<string[] | undefined> {
+  const found = await readVirtualIps(remote, program);
+  return found && [...new Set(found.map(({ address }) => address.value))];
+}
+
+/** As `findVirtualIps`, with what decides who has each. Paths are those on the host. */
+export async function readVirtualIps(remote: Remote, program: HostProgram): Promise<VirtualIp[] | undefined> {
   const { name, argv, environment, directory } = program;
   const words = argv.flatMap((word) => word.split(/=(.*)/s, 2));
   const option = (...flags: string[]): string | undefined => words.find((_, at) => flags.includes(words[at - 1] ?? ''));
-  const read = async (path: string | undefined, usual: readonly string[] = []): Promise<string> => {
-    const paths = path === undefined ? usual : [posix.resolve(directory || '/', path)];
-    return (await remote.exec(['sh', '-c', SHOW, 'sh', ...paths], { timeoutMs: timeout('step') })).stdout;
-  };
-  const finders: Partial<Record<ProgramName, () => Promise<string[]>>> = {
-    keepalived: async () => addressesOfKeepalived(await read(option('-f', '--use-file'), KEEPALIVED_FILES)),
-    'vip-manager': async () => {
-      const address =
-        option('--ip', '-ip') ??
-        environment['VIP_IP'] ??
-        /^ip: *["']?([\da-f.:]+)/im.exec(await read(option('--config', '-config') ?? environment['VIP_CONFIG']))?.[1];
-      return address !== undefined && isIP(address) !== 0 ? [address] : [];
-    },
-  };
-  return finders[name]?.();
-}
-
-/** The first word of each line in the blocks `virtual_ipaddress` and `virtual_ipaddress_excluded`. */
-export function addressesOfKeepalived(text: string): string[] {
-  const blocks = text.replaceAll(/[#!].*/g, '').matchAll(/\bvirtual_ipaddress(?:_excluded)?\s*\{([^}]*)/g);
-  const firstWords = [...blocks].flatMap(([, block = '']) => block.match(/^[ \t]*[^\s/]+/gm) ?? []);
-  return [...new Set(firstWords.map((word) => word.trim()).filter((word) => isIP(word) !== 0))];
+  const resolve = (path: string): string => posix.resolve(directory || '/', path);
+  const run = async (...command: string[]): Promise<string> =>
+    (await remote.exec(command, { timeoutMs: timeout('step') })).stdout;
+  if (name === 'keepalived') {
+    const own = option('-f', '--use-file');
+    const shown = await run('sh', '-c', SHOW, 'sh', ...(own === undefined ? KEEPALIVED_FILES : [resolve(own)]));
+    const rows = [...shown.matchAll(/^(.*?)\t(\d+)\t(.*)/gm)];
+    return parseKeepalived(rows.map(([, path = '', line, text = '']) => ({ path, line: Number(line), text })));
+  }
+  if (name !== 'vip-manager') return undefined;
+  const given = (key: string): string => option(`--${key}`, `-${key}`) ?? environment[vipVariable(key)] ?? '';
+  const path = given('config') && resolve(given('config'));
+  const file = { path, text: path && (await run('cat', '--', path)) };
+  const found = parseVipManager(file, (key) => ({ value: given(key), path: 'environment of vip-manager', line: 1 }));
+  return found ? [found] : [];
 }

@@ -5,6 +5,7 @@ import { CLOSED_PORT, type Address, type NodeLayout } from '../../../cluster/top
 import { assumptionsOf } from '../assumptions.js';
 import { parseProxy } from '../edit-stack.js';
 import { labelOf, type Input } from '../input.js';
+import { virtualIpEntries } from './virtual-ips.js';
 
 /** `isOdd` marks what differs from a sound cluster. Whether it does harm is for the rules and drills to say. */
 export interface Fact {
@@ -21,7 +22,7 @@ export interface ClusterHost {
 }
 
 /** A way in for clients. Each target's `host` is the id of a host. */
-interface ClusterEntry {
+export interface ClusterEntry {
   name: string;
   detail: string;
   targets: (Fact & { host: string })[];
@@ -51,7 +52,7 @@ export function describeCluster(input: Input): ClusterPicture | undefined {
     Array.from({ length }, (_one, index) => `${prefix}${index + 1}`);
   const programs = [...numbered('patroni', nodes), ...numbered('dcs', dcsNodes)];
   const hostOf = (program: string): string => layout.sharedHosts?.find((one) => one.includes(program))?.[0] ?? program;
-  const entries = entriesOf(input, hostOf);
+  const entries = [...virtualIpEntries(input, hostOf), ...entriesOf(input, hostOf)];
   const ids = new Set([...programs.map(hostOf), ...entries.flatMap(({ targets }) => targets.map(({ host }) => host))]);
   const hosts = [...ids].map((id) => ({
     id,

@@ -1,4 +1,5 @@
 import type { Running } from '../../../cluster/components/known-bugs/bug.js';
+import type { VirtualIp } from '../../../cluster/components/vip/virtual-ip.js';
 import type { Change } from '../../../cluster/topology/changes.js';
 import type { Legend, NodeLayout, PodLayout, Unit } from '../../../cluster/topology/layout.js';
 import type { EnvEntry } from '../env-file.js';
@@ -82,6 +83,7 @@ export interface HostFacts extends Notes {
   /** The twin has the first. */
   proxies: ProxyFacts[];
   pgbouncer: JoinedText | undefined;
+  virtualIps: VirtualIp[];
   /** Of etcd and HAProxy. */
   env: EnvEntry[];
   /** The voting members, as the DCS itself lists them. */
@@ -97,7 +99,7 @@ export function environmentOf(host: string, program: string): string {
 /** Replaces each line of a joined text by `host:/path:line`, and drops the line numbers of environments. */
 export function located(text: string, { proxies, pgbouncer }: Pick<HostFacts, 'proxies' | 'pgbouncer'>): string {
   return text
-    .replaceAll(/(:environment of \w+)(:\d+)+/g, '$1')
+    .replaceAll(/(:environment of [\w-]+)(:\d+)+/g, '$1')
     .replaceAll(/([^\s(]+:(?:HAProxy|PgBouncer)):(\d+)/g, (all, name: string, number: string) => {
       const line = [...proxies, pgbouncer].find((one) => one?.path === name)?.lines[Number(number) - 1];
       return line ? `${line.file.path}:${line.number}` : all;

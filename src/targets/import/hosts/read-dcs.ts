@@ -2,9 +2,11 @@ import { z } from 'zod';
 import { DCS_SECTIONS, listOf, valueAt } from '../../../cluster/components/patroni/node-config.js';
 import { tryPyYaml } from '../../../cluster/components/patroni/pyyaml.js';
 import { scalarText, sectionOf, type Mapping } from '../../../cluster/components/patroni/values.js';
+import { UsageError } from '../../../core/errors.js';
 import type { Host } from '../../inspect/connect.js';
 import type { HostProgram } from '../../inspect/survey.js';
 import type { EnvEntry } from '../env-file.js';
+import { ETCD_DEFAULTS, etcdVariable, noteOtherTimers, parseEtcdFile } from '../etcd-file.js';
 import { isLocal, parseEndpoints, type Endpoint } from '../layout/addresses.js';
 import { environmentOf, type Notes } from './facts.js';
 import { ask, noteChanged, pathFor, readFiles, Unread } from './host-files.js';
@@ -82,8 +84,6 @@ export async function readDcsMembers(patroni: Patroni): Promise<Endpoint[]> {
   return found.toSorted((a, b) => `${a.host}:${a.port}`.localeCompare(`${b.host}:${b.port}`));
 }
 
-const ETCD_DEFAULTS = { 'heartbeat-interval': '100', 'election-timeout': '1000', 'initial-cluster': '' };
-
 /** The timers and first members of the etcd that these Patronis use, as its variables. @throws Unread */
 export async function readEtcd(
   hosts: readonly Host[],
@@ -105,28 +105,31 @@ export async function readEtcd(
   );
   const [first] = all;
   if (!first) throw new Unread('no etcd runs on the named hosts');
-  for (const [index, { name, value, file }] of all.flatMap((own) => [...own.slice(0, 2).entries()]))
-    if (value !== first[index]?.value)
-      notes.changes.push({ at: file, was: `${name}=${value}`, why: `changed: the twin has ${first[index]?.value}` });
+  noteOtherTimers(all, notes.changes);
   return first;
 }
 
 /** With a configuration file, etcd ignores its flags and variables. */
 async function etcdVariables(host: Host, program: HostProgram, notes: Notes): Promise<EnvEntry[]> {
-  const variable = (key: string): string => `ETCD_${key.toUpperCase().replaceAll('-', '_')}`;
   const words = program.argv.flatMap((word) => (word.startsWith('-') ? word.split(/=(.*)/s, 2) : word));
   const given = (key: string): string | undefined => {
     const at = words.findLastIndex((word) => word === `--${key}` || word === `-${key}`);
-    return at < 0 ? program.environment[variable(key)] : words[at + 1];
+    return at < 0 ? program.environment[etcdVariable(key)] : words[at + 1];
   };
   const path = given('config-file');
   const [file] = path ? await readFiles(host, { path: pathFor(program, path) }) : [];
-  if (file) noteChanged([file], 'etcd', program.startedAtMs, notes);
-  const yaml = file && tryPyYaml(file.text);
-  return Object.entries(ETCD_DEFAULTS).map(([key, usual]) => ({
-    name: variable(key),
-    value: (file ? scalarText(valueAt(yaml?.value, [key])) : given(key)) || usual,
-    file: file?.path ?? environmentOf(host.name, 'etcd'),
-    line: yaml?.at([key]).line ?? 1,
-  }));
+  if (!file)
+    return Object.entries(ETCD_DEFAULTS).map(([key, usual]) => ({
+      name: etcdVariable(key),
+      value: given(key) || usual,
+      file: environmentOf(host.name, 'etcd'),
+      line: 1,
+    }));
+  noteChanged([file], 'etcd', program.startedAtMs, notes);
+  try {
+    return parseEtcdFile(file, notes.changes);
+  } catch (error) {
+    // This etcd runs, so the file has changed since.
+    throw error instanceof UsageError ? new Unread(error.message) : error;
+  }
 }

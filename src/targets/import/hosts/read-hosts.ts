@@ -2,6 +2,7 @@ import { LEADER_ROLES } from '../../../cluster/components/patroni/client.js';
 import { memberName, valueAt } from '../../../cluster/components/patroni/node-config.js';
 import { tlsOf, type RestOptions } from '../../../cluster/components/patroni/rest.js';
 import { scalarText } from '../../../cluster/components/patroni/values.js';
+import type { VirtualIp } from '../../../cluster/components/vip/virtual-ip.js';
 import { EnvironmentError, UsageError } from '../../../core/errors.js';
 import { type Host, type SshOptions } from '../../inspect/connect.js';
 import type { HostProgram } from '../../inspect/survey.js';
@@ -11,6 +12,7 @@ import { addReason, orAssume, readFiles, Unread } from './host-files.js';
 import { readDcsMembers, readEtcd } from './read-dcs.js';
 import { dataDirectoryOf, HBA, portIn, readNode, readPatroni, UNIT, type Patroni } from './read-node.js';
 import { noteDifferences, readHaproxy, readPgbouncer, type Signs } from './read-proxies.js';
+import { readVirtualIpsOf } from './read-virtual-ips.js';
 import { type KubeOptions } from '../../../infra/remote/kube/kubectl.js';
 
 export interface ReadOptions extends RestOptions, SshOptions, KubeOptions {
@@ -20,6 +22,7 @@ export interface ReadOptions extends RestOptions, SshOptions, KubeOptions {
 
 const OTHER_NODES = "the other nodes' files";
 const PROXY = 'an HAProxy';
+const VIRTUAL_IP = 'a virtual IP';
 export const MEMBERS = "the DCS's own list of members";
 
 /**
@@ -53,6 +56,10 @@ export async function readHosts(hosts: readonly Host[], options: ReadOptions): P
     each('pgbouncer', 'PgBouncer', (host, program) => readPgbouncer(host, program, signs, notes)),
     cluster ? undefined : orAssume('later edits of bootstrap.dcs', notes, readSaved(first)),
   ]);
+  const strangers = all.filter((one) => !patronis.includes(one));
+  const virtualIps: VirtualIp[] = [];
+  for (const name of ['keepalived', 'vip-manager'])
+    virtualIps.push(...(await each(name, VIRTUAL_IP, (host, one) => readVirtualIpsOf(host, one, strangers))).flat());
   for (const texts of [proxies, poolers]) noteDifferences(texts, notes);
   const names = patronis.map(({ values }) => memberName(values));
   const unread = (cluster?.members ?? []).map(({ name }) => name).filter((name) => !names.includes(name));
@@ -60,7 +67,7 @@ export async function readHosts(hosts: readonly Host[], options: ReadOptions): P
     addReason(subject, `no named host runs the Patroni of ${unread.join(', ')}`, notes);
   addReason('way of clients', 'no HAProxy on the named hosts leads to this cluster', notes);
   return {
-    ...{ nodes, cluster, saved, proxies, dcsMembers, reasons: notes.reasons },
+    ...{ nodes, cluster, saved, proxies, virtualIps, dcsMembers, reasons: notes.reasons },
     leader: cluster?.members.find(({ role }) => LEADER_ROLES.includes(role))?.name,
     pgbouncer: poolers[0],
     env: [...etcd, ...(proxies[0]?.env ?? [])],
@@ -81,6 +88,7 @@ function ownAssumptions({ reasons }: Notes): Notes['changes'] {
     [MEMBERS]: 'as in the configuration of etcd or Patroni',
     [PROXY]: 'clients do not use it',
     PgBouncer: 'clients do not use it',
+    [VIRTUAL_IP]: 'clients do not use it',
   };
   return Object.entries(assumed)
     .filter(([was]) => reasons.has(was))
