@@ -5,11 +5,16 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import type { Running } from '../../cluster/components/known-bugs/bug.js';
 import { describeCluster } from './cluster/describe.js';
 import { warningsOf } from './configuration.js';
+import { diagnose } from './diagnose.js';
 import { prepareDrill } from './drill-job.js';
 import { readInput } from './input.js';
+import { objectivesOf } from './objectives.js';
+import { drillOutcomes, harmsOf } from './outcomes.js';
 import { combineFixes } from './patch/combine-fixes.js';
+import { remediesFor } from './patch/remedies.js';
 import { placeOf } from './places.js';
-import { planAudit } from './plan.js';
+import { drillTrials, planAudit } from './plan.js';
+import { harmless } from './testing/runs.js';
 import { above, all, drop, OBJECTIVES, readPort, replace, writeCluster, type Change } from './testing/sample.js';
 
 async function audit(change: Change, running?: Running) {
@@ -78,6 +83,8 @@ describe('a call of the REST API', () => {
       'db3.yml:7',
     ]);
     expect((await warningsOf(input, OBJECTIVES, edits)).filter(({ isGuess }) => !isGuess)).toEqual([]);
+    const { patch } = remediesFor(input, edits, { patchPath: 'audit.patch', version: '4.0.7' });
+    expect(patch?.match(/^\+ +verify_client: optional$/gm)).toHaveLength(3);
     expect(assumed).toContain("Consul's");
   });
 
@@ -216,5 +223,22 @@ describe('a logical slot', () => {
     const [job] = await Promise.all(drills.map((drill) => prepareDrill(drill, input.stack, plan.standard, {})));
     expect(job?.scenario.stack).toMatchObject({ settings: { subscriberSlot }, patroni });
     expect(job?.topology.services.at(-1)?.role).toBe('subscriber');
+  });
+
+  it.each([
+    ['pass', 'met', []],
+    ['inconclusive', 'unknown', []],
+    ['fail', 'missed', ['lost-logical-slot']],
+  ] as const)("with the subscriber's check at %s leaves a whole cluster %s", async (verdict, state, causes) => {
+    const { plan } = await audit(all(LOGICAL, IGNORED));
+    const check = { name: 'subscriber', verdict, expected: '', measured: '', reason: 'it is behind', evidence: [] };
+    const endings = drillTrials(plan).map((trial) => {
+      const result = harmless(trial.drill);
+      const checks = trial.drill.consumer ? [...result.checks, check] : result.checks;
+      return [trial.key, { trial, run: 'run', result: { ...result, checks } }] as const;
+    });
+    const drills = drillOutcomes(plan, new Map(endings));
+    expect(objectivesOf(plan, drills).find(({ name }) => name === 'integrity')?.state).toBe(state);
+    expect(diagnose(plan.warnings, harmsOf(drills)).map(({ warning }) => warning.about)).toEqual(causes);
   });
 });

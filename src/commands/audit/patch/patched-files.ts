@@ -17,6 +17,7 @@ const PLAIN_SETTING = new RegExp(
     /[a-z_]+: *(["']?)(true|false|on|off|yes|no|auto|automatic|local|disabled?|-?\d{0,9})\1/,
     /(listen|connect_address|allowlist|unix_socket_directories):[\w\s.,:/*'"[\]-]*/,
     /maximum_lag_on_failover: *\d+/,
+    /verify_client: *["']?required["']?/,
     /mode\s+http|timeout\s+[a-z]+\s+\d+[a-z]*|http-check\s+expect\s+(!\s*)?status\s+[\d,-]+/,
     /option\s+(tcp-check|pgsql-check(\s+user\s+\w+)?)/,
     /option\s+httpchk(\s+[A-Z]+)?(\s+[A-Z]*\/[a-z-]*(\?lag=\w+)?)?(\s+HTTP\/1\.[01])?/,
