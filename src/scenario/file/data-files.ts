@@ -28,6 +28,8 @@ export function splitDataChoices<T extends DataChoices>(options: T): [DataChoice
   return [{ data, background, backgroundClients, backgroundScript, walToReplay, extension, locale }, others];
 }
 
+const addOnsSchema = z.object(addOnsShape);
+
 /** The stack with these choices, whose paths are relative to the working directory. @throws UsageError `DATA_INVALID` */
 export function withDataChoices<T extends DataKeys>(stack: T, choices: DataChoices): T {
   const { data, background: rate, backgroundClients: clients, backgroundScript: scripts, walToReplay } = choices;
@@ -39,7 +41,7 @@ export function withDataChoices<T extends DataKeys>(stack: T, choices: DataChoic
     ...(choices.extension && { extensions: [...new Set([...(stack.extensions ?? []), ...choices.extension])] }),
     ...(choices.locale && { locales: [...new Set([...(stack.locales ?? []), ...choices.locale])] }),
   };
-  const chosen = z.object(addOnsShape).safeParse(written, { reportInput: true });
+  const chosen = addOnsSchema.safeParse(written, { reportInput: true });
   if (!chosen.success) {
     const problems = chosen.error.issues.map(({ message, input }) => `${message}, got ${JSON.stringify(input)}`);
     throw new UsageError(problems.join('\n'), { code: 'DATA_INVALID' });
