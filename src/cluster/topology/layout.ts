@@ -128,7 +128,10 @@ export const layoutSchema = z
       .array(z.strictObject({ name: z.string(), isValid: z.boolean() }))
       .optional()
       .describe('The logical entries of `slots`, and whether Patroni takes each. A drill has one in their place.'),
-    hasSlotExtension: z.boolean().optional().describe('For the rules: pg_failover_slots copies logical slots.'),
+    slotLibrary: z
+      .enum(['copies', 'decodes'])
+      .optional()
+      .describe('For the rules: pg_failover_slots is preloaded, or else an output plugin such as wal2json.'),
     poolerHosts: z.array(host).optional().describe('The nodes that a central PgBouncer names, in place of a proxy.'),
   })
   .describe('Hosts, addresses and logins of your cluster, as stand-ins: `patroni-chaos import` writes it.');

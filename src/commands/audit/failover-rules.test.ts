@@ -188,6 +188,7 @@ describe('a logical slot', () => {
 
   it.each<[RegExp, Change[], Running?]>([
     [/to db1, db2 or db3 loses the logical slot cdc.*nothing copies it/, [LOGICAL, IGNORED]],
+    [/loses logical slots.*a plugin .* is preloaded/, [LOGICAL, parameter('shared_preload_libraries: wal2json')]],
     [/use_slots off, Patroni ignores/, [LOGICAL, LISTED, NO_SLOTS]],
     [/wal_level is not logical/, [LISTED]],
     [/needs `database`, `plugin`/, [LOGICAL, LISTED, replace(', plugin: pgoutput', '')]],

@@ -17,7 +17,7 @@ export function hasLogicalWal({ postgresql }: Stack): boolean {
   return scalarText(postgresql?.['wal_level']).toLowerCase() === 'logical';
 }
 
-/** `wal_level: logical` alone tells of no slot. `sync_replication_slots` has no other use than to copy some. */
+/** `wal_level: logical` alone tells of no slot. `sync_replication_slots` and an output plugin have no use without one. */
 export function logicalSlotsOf(stack: Stack): LogicalSlot[] {
   const { layout, patroni, postgresql, local = {} } = stack;
   const isSynced = [postgresql, ...Object.values(local).map(({ parameters }) => parameters)].some((parameters) =>
@@ -34,10 +34,12 @@ export function logicalSlotsOf(stack: Stack): LogicalSlot[] {
       const setting = { of: 'dynamic', path: ['ignore_slots'] } as const;
       return { name, kind: isSynced ? 'failover' : 'unprotected', isIgnored: true, setting };
     });
-  // The twin has no such extension, and so nothing to say of the slots that it copies.
-  const slots = [...listed, ...(layout?.hasSlotExtension ? [] : ignored)];
-  if (slots.length > 0 || !isSynced) return slots;
-  const setting = { of: 'dynamic', path: ['postgresql', 'parameters', 'sync_replication_slots'] } as const;
+  // The twin has no pg_failover_slots, and so nothing to say of the slots that it copies.
+  if (layout?.slotLibrary === 'copies') return listed;
+  if (listed.length + ignored.length > 0 || (!isSynced && !layout?.slotLibrary)) return [...listed, ...ignored];
+  const parameter = isSynced ? 'sync_replication_slots' : 'shared_preload_libraries';
+  const setting = { of: 'dynamic', path: ['postgresql', 'parameters', parameter] } as const;
   // An entry with only a name may be for any slot.
-  return [{ name: '', kind: 'failover', isIgnored: patroni?.['ignore_slots'] !== undefined, setting }];
+  const isIgnored = patroni?.['ignore_slots'] !== undefined;
+  return [{ name: '', kind: isSynced ? 'failover' : 'unprotected', isIgnored, setting }];
 }

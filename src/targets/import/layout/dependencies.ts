@@ -72,20 +72,27 @@ function useOf(written: Written, use: 'push' | 'restore', context: NodeContext):
   return undefined;
 }
 
-export function takeLogicalSlots(context: NodeContext): Pick<Layout, 'logicalSlots' | 'hasSlotExtension'> {
+const LIBRARIES = [
+  ['copies', /pg_failover_slots/],
+  ['decodes', /wal2json|decoderbufs/],
+] as const;
+
+export function takeLogicalSlots(context: NodeContext): Pick<Layout, 'logicalSlots' | 'slotLibrary'> {
   const { dynamic, findings, network } = context;
   const key = SLOT_KEYS.find((one) => isTruthy(dynamic.values[one])) ?? 'slots';
   const slots = logicalEntries(dynamic.values[key]);
   for (const [index, { name }] of slots.entries())
     network.standIns.locate(`logicalSlots.${index}`, dynamic.place(key, name));
-  const valueOf = (name: string): string => scalarText(parameterIn(context, name)?.value).toLowerCase();
-  const hasExtension = valueOf('shared_preload_libraries').includes('pg_failover_slots');
-  if (valueOf('wal_level') === 'logical') {
+  const valueOf = (name: string, from = context): string => scalarText(parameterIn(from, name)?.value).toLowerCase();
+  const slotLibrary = LIBRARIES.find(([, names]) => names.test(valueOf('shared_preload_libraries')))?.[0];
+  // Patroni takes it only from the dynamic configuration.
+  if (valueOf('wal_level', { ...context, file: undefined }) === 'logical') {
     const isNamed = slots.length + ignoredLogicalSlots(dynamic.values['ignore_slots']).length > 0;
     const isSynced = parseBoolean(valueOf('sync_replication_slots')) === true;
-    findings.assume('logical slots', hasExtension ? 'pg_failover_slots copies each' : assumedSlots(isSynced, isNamed));
+    if (slotLibrary === 'copies') findings.assume('logical slots', 'pg_failover_slots copies each');
+    else if (isSynced || isNamed || !slotLibrary) findings.assume('logical slots', assumedSlots(isSynced, isNamed));
   }
-  return { logicalSlots: slots.length > 0 ? slots : undefined, hasSlotExtension: hasExtension || undefined };
+  return { logicalSlots: slots.length > 0 ? slots : undefined, slotLibrary };
 }
 
 /** Installers set `wal_level: logical` just in case, so it does not tell that a slot exists. */

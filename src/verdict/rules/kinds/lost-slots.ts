@@ -96,9 +96,12 @@ function againstFailover(
 function obstacleTo(slot: LogicalSlot, successor: Successor): Obstacle | undefined {
   if (slot.kind === 'permanent') return againstPermanent(successor);
   if (slot.kind === 'failover') return againstFailover(slot, successor);
-  const why = slot.isIgnored
-    ? '`ignore_slots` keeps Patroni from dropping a slot, but nothing copies it'
-    : 'an entry of `slots` needs `database`, `plugin`, and a name of lower-case letters, digits and underscores';
+  if (slot.isIgnored)
+    return { why: '`ignore_slots` keeps Patroni from dropping a slot, but nothing copies it', edit: LIST_IT };
+  const why =
+    slot.name === ''
+      ? 'a plugin for logical decoding is preloaded, and `slots` lists no logical slot'
+      : 'an entry of `slots` needs `database`, `plugin`, and a name of lower-case letters, digits and underscores';
   return { why, edit: LIST_IT };
 }
 
