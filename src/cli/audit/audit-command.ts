@@ -7,6 +7,7 @@ import {
   addSourceOptions,
   addSpreadOptions,
   CLIENTS_OPTION,
+  collect,
   joinLists,
   JSON_OPTION,
   lengthOrZero,
@@ -35,6 +36,8 @@ export function addAuditCommand(cli: Command, act: Act): void {
     .option('--rpo <length>', 'how much of the acknowledged writes may be lost: 0, 5s', objective)
     .option('--static', 'only what the files show: takes seconds, and needs no Docker', false)
     .option('--drills <patterns>', 'only these drills: host-dies,dcs-*; !disk-stalls leaves one out', joinLists)
+    .option('--accept <name=reason>', 'list this warning as accepted, and leave out its fix; repeatable', collect)
+    .option('--accept-file <file>', 'a YAML file with a line `name: reason` for each accepted warning', collect)
     .option('--seed <n>', 'seed for choosing targets (random by default)', seedNumber)
     .addOption(new Option('--stack <file>', 'your own stack, as `import` writes it').conflicts(SOURCES))
     .addOption(CLIENTS_OPTION)

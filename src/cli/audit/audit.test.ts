@@ -96,6 +96,50 @@ describe('audit --static', () => {
   });
 });
 
+describe('audit --accept', () => {
+  const REASON = 'we can <replay> orders=yes';
+
+  it('lists the warning with its reason, drops its fix, and leaves the objective missed, also when resumed', async () => {
+    const { options, latest, read } = cluster();
+    const accept = [`asynchronous=${REASON}`, 'no-rewind=long ago'];
+    const first = await auditCommand(undefined, { ...options, rpo: 0, accept });
+    const resumed = await auditCommand(undefined, { resume: latest, out: '', static: true, json: false });
+    for (const { exitCode, stdout = '' } of [first, resumed]) {
+      expect(exitCode).toBe(1);
+      expect(stdout.replaceAll(/\s+/g, ' ')).toContain(
+        '1 of them accepted; no drill has run. Accepted, but not found: no-rewind.',
+      );
+    }
+    const result = JSON.parse(read('audit.json')) as AuditResult;
+    expect(result).toMatchObject({
+      warnings: [{ rule: 'asynchronous', severity: 'data-loss', accepted: REASON }],
+      unmatchedAcceptances: ['no-rewind'],
+    });
+    expect(result.objectives.find(({ name }) => name === 'rpo')?.state).toBe('missed');
+    expect(readdirSync(latest)).not.toContain('audit.patch');
+    for (const file of ['report.html', 'report.md', 'junit.xml']) {
+      expect(read(file)).toContain('we can &lt;replay&gt; orders=yes');
+      expect(read(file)).toContain('Accepted, but not found: no-rewind.');
+    }
+  });
+
+  it('puts the gravest warning first, and an accepted one last', async () => {
+    const { options, read } = cluster();
+    writeFileSync(
+      options.haproxy,
+      readFileSync(options.haproxy, 'utf8').replaceAll(' on-marked-down shutdown-sessions', ''),
+    );
+    const namesWith = async (accept: string[]): Promise<string[]> => {
+      await auditCommand(undefined, { ...options, rpo: 0, accept });
+      return (JSON.parse(read('audit.json')) as AuditResult).warnings.map(({ rule }) => rule);
+    };
+    expect(await namesWith([])).toEqual(['asynchronous', 'no-shutdown-sessions']);
+    expect(await namesWith(['asynchronous=ours'])).toEqual(['no-shutdown-sessions', 'asynchronous']);
+    expect(read('audit.patch')).toContain('shutdown-sessions');
+    expect(read('audit.patch')).not.toContain('synchronous_mode: true');
+  });
+});
+
 describe('audit --resume', () => {
   it('refuses a configuration that has changed', async () => {
     const { options, latest } = cluster();

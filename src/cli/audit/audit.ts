@@ -1,5 +1,6 @@
 import { availableParallelism } from 'node:os';
 import { basename, dirname, join } from 'node:path';
+import { readAcceptances, type AcceptOptions } from '../../commands/audit/acceptance.js';
 import { Audit, type AuditListener } from '../../commands/audit/audit.js';
 import { readInput, type Stack } from '../../commands/audit/input.js';
 import { planAudit } from '../../commands/audit/plan.js';
@@ -29,7 +30,7 @@ import { log, openRunView } from '../run/run-progress.js';
 import type { SpreadOptions } from '../../commands/request/parts.js';
 import { pinPlace } from '../../targets/name-target.js';
 
-export interface AuditCommandOptions extends Omit<AuditRequest, 'seed' | 'startedAt'> {
+export interface AuditCommandOptions extends Omit<AuditRequest, 'accepted' | 'seed' | 'startedAt'>, AcceptOptions {
   /** In ms. */
   rto?: number;
   rpo?: number;
@@ -66,7 +67,11 @@ export async function auditCommand(url: string | undefined, options: AuditComman
   const how = { ...execution, ...(atOnce > 1 && { workers: atOnce }), reuseStacks: true, keepAll: true };
   const openContext = () => ({ signal: interruptible(log), log });
   const failure = await failureOf(
-    audit.run({ target, execution: how, isStatic: options.static }, openContext, listenerOf(how, report, options.verbose)),
+    audit.run(
+      { target, execution: how, isStatic: options.static },
+      openContext,
+      listenerOf(how, report, options.verbose),
+    ),
   );
   const result = await audit.write(errorOf(failure));
   if (options.junit !== undefined) await writeWhole(options.junit, renderJUnit(result));
@@ -83,7 +88,8 @@ async function requestOf(
   const { resume, rto: rtoMs, rpo: rpoMs, drills, seed = freshSeed() } = options;
   if (resume === undefined) {
     const request = parseRequest(await pinPlace({ ...options, url }), 'read');
-    return { request, kept: { ...request.stored, rtoMs, rpoMs, drills, seed, startedAt: wallNow().toISOString() } };
+    const [accepted, startedAt] = [await readAcceptances(options), wallNow().toISOString()];
+    return { request, kept: { ...request.stored, rtoMs, rpoMs, drills, accepted, seed, startedAt } };
   }
   const kept = await readRequest(resume);
   if (url !== undefined && kept.url === undefined)

@@ -4,6 +4,7 @@ import { isSpread } from '../campaign/queue/spread-options.js';
 import { wallNow } from '../../core/clock.js';
 import { UsageError } from '../../core/errors.js';
 import type { Executor, JobContext } from '../../run/jobs/job.js';
+import { unmatchedIn, withAcceptances } from './acceptance.js';
 import { wasDisturbed } from './checks.js';
 import { describeCluster } from './cluster/describe.js';
 import { prepareDrill, type Runnable } from './drill-job.js';
@@ -44,7 +45,7 @@ export class Audit {
     private readonly store: AuditStore,
     private readonly open = withExecutor,
   ) {
-    this.known = new Knowledge(plan);
+    this.known = new Knowledge(withAcceptances(plan, request.accepted));
   }
 
   /** Runs what is missing. @throws as withExecutor; `write` then has what was measured. */
@@ -70,9 +71,8 @@ export class Audit {
     const jobs = (await this.drillTasks()).map((task) => jobOf(task, { store, seed }));
     await this.open(request, { ...openContext(), jobs }, async (executor) => {
       if (executor.userStack) {
-        this.known = new Knowledge(
-          await planAudit({ stack: executor.userStack }, this.known.plan.standard.objectives, drills),
-        );
+        const plan = await planAudit({ stack: executor.userStack }, this.known.plan.standard.objectives, drills);
+        this.known = new Knowledge(withAcceptances(plan, this.request.accepted));
         await begin();
       }
       if (isStatic) return;
@@ -86,7 +86,8 @@ export class Audit {
     const { known, request, state } = this;
     const { plan, drills } = known;
     const { patch, ...concluded } = await known.conclude(this.store.patchPath);
-    const judged = { state, ...concluded, drills, error };
+    const unmatchedAcceptances = unmatchedIn(concluded, request.accepted);
+    const judged = { state, ...concluded, unmatchedAcceptances, drills, error };
     const result: AuditResult = {
       schemaVersion: 1,
       verdict: verdictOf(judged),

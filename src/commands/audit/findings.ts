@@ -47,8 +47,12 @@ export function conclude(
     findings: findings
       .map((finding) => withPlace(withUsersLog(finding, plan), plan))
       .toSorted((a, b) => byGravity(worstOf(a), worstOf(b))),
-    warnings: unshown.toSorted(bySeverity).map((warning) => withProof(remarkOf(warning, plan), proofOf(warning))),
+    warnings: unshown.toSorted(byUrgency).map((warning) => withProof(remarkOf(warning, plan), proofOf(warning))),
   };
+}
+
+function byUrgency(a: Warning, b: Warning): number {
+  return Number(a.accepted !== undefined) - Number(b.accepted !== undefined) || bySeverity(a, b);
 }
 
 /** The text and its figures stay those of the user's files, whatever the fixes before this one have changed. */
@@ -86,7 +90,7 @@ function withProof({ fix, ...remark }: Remark, proof: Proof | undefined): Remark
 }
 
 /** A warning with its place in the user's files, and its fix as not tried. */
-export function remarkOf({ about, severity, text, cause, fix, whyNoFix }: Warning, plan: Plan): Remark {
+export function remarkOf({ about, severity, accepted, text, cause, fix, whyNoFix }: Warning, plan: Plan): Remark {
   const { input } = plan;
   const blamed = cause ?? fix?.edits[0];
   const untried = ({ edits, preconditions, cost }: Fix): TriedFix => {
@@ -96,6 +100,7 @@ export function remarkOf({ about, severity, text, cause, fix, whyNoFix }: Warnin
   return {
     rule: about,
     severity,
+    accepted,
     text,
     at: blamed ? placeOf(input, blamed) : null,
     fix: fix && untried(fix),

@@ -17,6 +17,7 @@ import { writeRunbook } from './runbook/runbook.js';
 import { withUsersNames } from './users-names.js';
 
 export const NO_CLUSTER = 'the twin forms no cluster';
+const ACCEPTED = 'you have accepted this warning';
 
 type Rehearsal = { result: RunResult; run: string } | { refusal: string };
 type Conclusions = Pick<AuditResult, 'objectives' | 'findings' | 'warnings'> & ReturnType<typeof writeRunbook>;
@@ -26,11 +27,14 @@ export class Knowledge {
   readonly endings = new Map<string, Ending>();
   /** By the id of their change. */
   readonly rehearsals = new Map<string, Rehearsal>();
-  /** The fixes that were taken out, by their rule. */
+  /** The fixes that were taken out, or whose warning is accepted, by their rule. */
   private readonly rejected = new Map<string, Proof>();
   private readonly changes = new Map<string, Change>();
 
-  constructor(readonly plan: Plan) {}
+  constructor(readonly plan: Plan) {
+    for (const { about, accepted } of plan.warnings)
+      if (accepted !== undefined) this.rejected.set(about, { status: 'not-tried', whyNotTried: ACCEPTED });
+  }
 
   get drills(): DrillOutcome[] {
     return drillOutcomes(this.plan, this.endings);
@@ -164,7 +168,8 @@ export class Knowledge {
 
   private async changeOf(warnings: readonly Warning[]): Promise<Change> {
     const wanted = warnings.filter(({ about }) => !this.rejected.has(about));
-    const whyNot = ({ breaks }: Proof): string => (breaks ? describeBreak(breaks) : 'it did not help');
+    const whyNot = ({ breaks, whyNotTried }: Proof): string =>
+      breaks ? describeBreak(breaks) : (whyNotTried ?? 'it did not help');
     const refused = new Map([...this.rejected].map(([rule, proof]) => [rule, whyNot(proof)]));
     const key = JSON.stringify([wanted.map(({ about }) => about), ...refused.keys()]);
     const change = this.changes.get(key) ?? (await planChange(this.plan, wanted, refused));

@@ -2,11 +2,13 @@ import { z } from 'zod';
 import { resumeRequest } from '../campaign/resume.js';
 import type { Objectives } from '../../verdict/rules/rule.js';
 import type { RequestOptions } from '../request/request.js';
+import type { Acceptances } from './acceptance.js';
 
 /** What an audit is of, and what it is judged by. It is stored as it is, so it has no login. */
 export interface AuditRequest extends RequestOptions, Objectives {
   /** Patterns of their names. */
   drills?: string | undefined;
+  accepted?: Acceptances | undefined;
   seed: number;
   startedAt: string;
 }

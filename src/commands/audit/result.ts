@@ -168,6 +168,8 @@ export interface AuditResult {
   findings: Finding[];
   /** What the rules say, and no drill has shown. The gravest first, and the accepted ones last. */
   warnings: Remark[];
+  /** The names that the user has accepted, and that match no warning and no finding. */
+  unmatchedAcceptances?: string[];
   drills: DrillOutcome[];
   remedies: Remedies;
   /** Absent where there is nothing to change. */

@@ -2,7 +2,10 @@ import { formatCount } from '../../verdict/report/format.js';
 import { cancelledIn } from './outcomes.js';
 import type { AuditResult, DrillOutcome } from './result.js';
 
-type Judged = Pick<AuditResult, 'state' | 'objectives' | 'drills' | 'findings' | 'warnings' | 'error'>;
+type Judged = Pick<
+  AuditResult,
+  'state' | 'objectives' | 'drills' | 'findings' | 'warnings' | 'unmatchedAcceptances' | 'error'
+>;
 
 /** No configuration survives a stalled disk, so the lack of that result changes no answer. */
 function deciding(drills: readonly DrillOutcome[]): DrillOutcome[] {
@@ -19,14 +22,18 @@ export function verdictOf({ state, objectives, drills, error }: Judged): AuditRe
   return isOpen || state === 'incomplete' ? 'inconclusive' : 'pass';
 }
 
-export function headlineOf({ state, objectives, drills, findings, warnings }: Judged): string {
+export function headlineOf(judged: Judged): string {
+  const { state, objectives, drills, findings, warnings, unmatchedAcceptances: unmatched = [] } = judged;
+  const accepted = warnings.filter((one) => one.accepted !== undefined).length;
+  const inFiles = `${formatCount(warnings.length, 'warning')} in the files${accepted > 0 ? `, ${accepted} of them accepted` : ''}`;
+  const needless = unmatched.length > 0 ? ` Accepted, but not found: ${unmatched.join(', ')}.` : '';
   const [missed, undecided] = (['missed', 'unknown'] as const).map((wanted) => {
     const { length } = objectives.filter((one) => one.state === wanted);
     return length > 0 && `${length} of ${formatCount(objectives.length, 'objective')}`;
   });
   if (state === 'static') {
-    const found = warnings.length === 0 ? 'Nothing found' : formatCount(warnings.length, 'warning');
-    return `${missed ? `The files rule out ${missed}. ` : ''}${found} in the files; no drill has run.`;
+    const found = warnings.length === 0 ? 'Nothing found in the files' : inFiles;
+    return `${missed ? `The files rule out ${missed}. ` : ''}${found}; no drill has run.${needless}`;
   }
   const open = drills.filter((one) => one.state !== 'passed' && one.state !== 'harm').length;
   const own = findings.filter(({ standsApart }) => !standsApart);
@@ -38,7 +45,8 @@ export function headlineOf({ state, objectives, drills, findings, warnings }: Ju
     !missed && !undecided && 'All objectives met.',
     count > 0 && `${formatCount(count, 'commit')} returned without a standby after a cancel, ${lost} of them lost.`,
     own.length === 0 ? 'No finding.' : `${formatCount(own.length, 'finding')}, ${proven} with a proven fix.`,
-    warnings.length > 0 && `${formatCount(warnings.length, 'warning')} in the files.`,
+    warnings.length > 0 && `${inFiles}.`,
+    needless.trim(),
     open > 0 && `${open} of ${formatCount(drills.length, 'drill')} without a result.`,
     state === 'incomplete' && 'The audit has not ended.',
   ]

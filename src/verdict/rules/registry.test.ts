@@ -1,4 +1,7 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { packageRoot } from '../../core/paths.js';
 import { FAULTS, traitsOf, type AnyFault, type FaultParameters } from '../../scenario/faults/registry.js';
 import { hazardFor, HAZARDS, PROBLEMS } from './registry.js';
 
@@ -8,6 +11,12 @@ it.each([
 ])('no two %s have one name', (_what, all) => {
   const names = all.map(({ name }) => name);
   expect(names).toEqual([...new Set(names)]);
+});
+
+it('the manual has the name of every rule, since users accept warnings by it', () => {
+  const manual = readFileSync(join(packageRoot(), 'docs/rules.md'), 'utf8');
+  const names = PROBLEMS.flatMap(({ name, warn }) => (warn && !name.startsWith('known-bug-') ? name : []));
+  expect(names.filter((name) => !manual.includes(`\`${name}\``))).toEqual([]);
 });
 
 describe('a hazard', () => {

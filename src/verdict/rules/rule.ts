@@ -115,6 +115,8 @@ export interface Warning {
   of?: string;
   /** The worst that follows for this cluster from what is known of it. */
   severity: Severity;
+  /** The reason with which the user has accepted it. No rule sets this. */
+  accepted?: string | undefined;
   /** What is wrong. It gives no advice: that is a `fix`, which has its precondition and cost. */
   text: string;
   /** The source does not tell. It counts only if a drill shows its harm. */

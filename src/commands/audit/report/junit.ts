@@ -37,8 +37,8 @@ function describeWarnings({ warnings }: AuditResult): string {
 
 /** The files alone pass nothing. */
 function ofFiles(result: AuditResult): Case[] {
-  const { state, warnings, headline } = result;
-  if (state !== 'static' && warnings.length === 0) return [];
+  const { state, warnings, unmatchedAcceptances = [], headline } = result;
+  if (state !== 'static' && warnings.length + unmatchedAcceptances.length === 0) return [];
   return [{ name: 'files', outcome: 'skipped', message: headline, body: describeWarnings(result) }];
 }
 

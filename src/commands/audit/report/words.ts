@@ -13,6 +13,7 @@ import {
   type Remark,
   type TriedFix,
 } from '../result.js';
+import { SEVERITY_TITLES } from '../../../verdict/rules/rule.js';
 import { describeBreak } from '../runbook/regressions.js';
 
 /** The words that all forms of the page share. Backticks mark code. */
@@ -82,8 +83,12 @@ export function termsOf({ preconditions, cost }: Pick<TriedFix, 'preconditions' 
 }
 
 /** What is done about a warning: its acceptance, and its fix or why it has none. */
-export function remedyRows({ accepted, fix, whyNoFix }: Remark): Row[] {
-  return present([['Accepted', accepted], ...(fix ? fixRows(fix) : []), ['No fix', !fix && whyNoFix]]);
+export function remedyRows({ accepted, severity, fix, whyNoFix }: Remark): Row[] {
+  return present([
+    ['Accepted', accepted && `${accepted} (severity: ${SEVERITY_TITLES[severity]})`],
+    ...(fix ? fixRows(fix) : []),
+    ['No fix', !fix && whyNoFix],
+  ]);
 }
 
 function fixRows(fix: TriedFix): Row[] {

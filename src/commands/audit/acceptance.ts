@@ -1,0 +1,73 @@
+import { z } from 'zod';
+import { UsageError } from '../../core/errors.js';
+import { didYouMean } from '../../core/nearest.js';
+import { readUserText } from '../../core/user-text.js';
+import { readYaml } from '../../core/yaml/read.js';
+import { refusal } from '../../core/yaml/source.js';
+import { PROBLEMS } from '../../verdict/rules/registry.js';
+import type { Plan } from './plan.js';
+import type { AuditResult } from './result.js';
+
+/** The reason for which the user accepts a warning, by its name. */
+export type Acceptances = Readonly<Record<string, string>>;
+
+export interface AcceptOptions {
+  /** NAME=REASON */
+  accept?: readonly string[] | undefined;
+  acceptFile?: readonly string[] | undefined;
+}
+
+type Entry = [name: string, reason: string];
+
+const code = 'ACCEPT';
+const NAMES = PROBLEMS.flatMap(({ name, warn }) => (warn ? name : []));
+
+/** Of two reasons for one name, that of `--accept` or of the later file counts. @throws UsageError */
+export async function readAcceptances({ accept = [], acceptFile = [] }: AcceptOptions): Promise<Acceptances> {
+  const entries = [...(await Promise.all(acceptFile.map(inFile))).flat(), ...accept.map(inOption)];
+  return Object.fromEntries(entries.map(([name, reason]) => [name, reason.trim().replaceAll(/[\s\p{Cc}]+/gu, ' ')]));
+}
+
+function inOption(text: string): Entry {
+  const [name = '', ...rest] = text.split('=');
+  const entry: Entry = [name.trim(), rest.join('=')];
+  const mistake = describeMistake(entry);
+  if (mistake === undefined) return entry;
+  throw new UsageError(`--accept: ${mistake}`, {
+    code,
+    hint: "For example: --accept 'no-lag-limit=reports may be old'",
+  });
+}
+
+async function inFile(file: string): Promise<Entry[]> {
+  const text = await readUserText(file, 'a file of accepted warnings');
+  // A file that has only comments left accepts nothing.
+  const { value, source } = readYaml(text, z.record(z.string(), z.string().nullable()).nullish(), { file, code });
+  const entries = Object.entries(value ?? {}).map(([name, reason]): Entry => [name, reason ?? '']);
+  const problems = entries.flatMap((entry) => {
+    const message = describeMistake(entry);
+    return message === undefined ? [] : { ...source.atKey([entry[0]]), message };
+  });
+  if (problems.length > 0) throw refusal(file, problems, code);
+  return entries;
+}
+
+function describeMistake([name, reason]: Entry): string | undefined {
+  if (!NAMES.includes(name))
+    return `expected the name of a warning, got ${name || 'none'}${didYouMean(name, NAMES) || ': docs/rules.md lists them'}`;
+  return reason.trim() === '' ? `expected a reason for accepting ${name}, got none` : undefined;
+}
+
+/** Marks the warnings, and keeps all of them: what they rule out stays missed. */
+export function withAcceptances(plan: Plan, accepted: Acceptances = {}): Plan {
+  return { ...plan, warnings: plan.warnings.map((warning) => ({ ...warning, accepted: accepted[warning.about] })) };
+}
+
+/** The accepted names that neither a warning nor the cause of a finding has. */
+export function unmatchedIn(
+  { warnings, findings }: Pick<AuditResult, 'warnings' | 'findings'>,
+  accepted: Acceptances = {},
+): string[] {
+  const remarks = [...warnings, ...findings.map(({ cause }) => cause)];
+  return Object.keys(accepted).filter((name) => !remarks.some((one) => one?.rule === name));
+}
