@@ -1,5 +1,6 @@
 import type { Endpoint } from '../../core/http.js';
 import type { PublishedPort } from './cluster.js';
+import type { LogSource } from './log-source.js';
 import type { ProcessName } from './process-models.js';
 
 /** No scenario can signal vip-manager, but a fault on its host has to know it. */
@@ -17,12 +18,52 @@ export interface AskedProgram {
   ports: readonly AskedPort[];
 }
 
+/** What starts and stops a program in the place of a systemd service, as commands of its host. */
+export interface Supervisor {
+  /** It completes "has": "the restart policy always". */
+  policy: string;
+  /** Harmless if it runs. */
+  start: string;
+  restart: string;
+  /** Succeeds if its start is so long ago that the program should run by now. */
+  hasStarted: string;
+  /** An orderly stop, which becomes a kill after `stopMs`. */
+  stop: string;
+  stopTitle: string;
+  stopMs: number;
+  /** Succeeds if the last stop has ended in that kill. */
+  wasKilled: string;
+}
+
+/** How a host acts on a program that is enclosed there, with processes, files and perhaps a network of its own. */
+export interface Controls {
+  /** Of what encloses it. `obstacle` and `refusal` complete it to a sentence. */
+  title: string;
+  /** Prints the pids of all processes in there, as the host knows them. */
+  processes: string;
+  /** Kills them all, and keeps them down unless a unit starts them. */
+  kill: string;
+  /** Absent where the program's `unit` starts and stops it. */
+  supervisor?: Supervisor | undefined;
+  /** PID 1 in there has the program's command line, and has only forked it. */
+  isForked: boolean;
+  /** The host forwards its packets, so they pass neither the input nor the output hook. */
+  isForwarded: boolean;
+  startsAtBoot: boolean;
+  logs: readonly LogSource[];
+  /** Why no drill is done on its cluster. */
+  obstacle?: string | undefined;
+  /** Why no fault may end it. */
+  refusal?: string | undefined;
+}
+
 /** How a program runs on a host, or in a container that is run like one. Has no secrets but those of `argv`. */
 export interface RunningProgram {
   name: ProgramName;
   argv: readonly string[];
   /** The systemd service that is its own. */
   unit?: string | undefined;
+  controls?: Controls | undefined;
   /** Of a Patroni: that of its PostgreSQL. */
   dataDirectory?: string | undefined;
   /** It is PID 1 of its container, and so ignores SIGKILL and SIGSTOP from inside. */

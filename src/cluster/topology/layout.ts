@@ -108,6 +108,7 @@ const node = z.strictObject({
     .describe("For the rules: the twin's archive lies on no member."),
   unit: unitSchema.optional().describe("The twin's supervisor behaves as this systemd unit does."),
   pod: podSchema.optional().describe('For the rules: the twin has no pods.'),
+  isEnclosed: z.boolean().optional().describe("For the runbook: its programs do not use their host's files."),
 });
 
 export const layoutSchema = z

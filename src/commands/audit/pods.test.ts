@@ -36,6 +36,7 @@ async function audit(
   const livenessProbe = { periodSeconds: 10, failureThreshold: 3, httpGet: { path: '/liveness' }, ...probe };
   const patronis = hosts.map(({ name }, index) => ({
     values: { postgresql: { data_dir: '/pgdata/pg', listen: '*:5432' } },
+    program: {},
     host: {
       name,
       programs: [],

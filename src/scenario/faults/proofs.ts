@@ -5,3 +5,5 @@ export const STAND_IN = 'stood in for its death';
 export const MAY_RESET = 'a watchdog may reset';
 /** In the proof of the heal. */
 export const WAS_RESET = 'the host was reset, and has booted';
+/** Of a killed Patroni that shares the fate of PostgreSQL, as the main process of what encloses both. */
+export const ENDED_WITH_IT = 'PostgreSQL has ended with it';

@@ -7,7 +7,7 @@ import { UsageError } from '../../core/errors.js';
 import type { NodeRef, Remote } from '../../infra/remote/remote.js';
 import { connectionTo, type Login } from '../../infra/remote/ssh/connection.js';
 import { sshRemote } from '../../infra/remote/ssh/remote.js';
-import { surveyHost, type HostSurvey, type Listener } from './survey.js';
+import { surveyHost, type HostProgram, type HostSurvey, type Listener } from './survey.js';
 
 /** The options `--ssh` and `--ssh-config`. */
 export interface SshOptions {
@@ -19,6 +19,8 @@ export interface SshOptions {
 export interface Host extends HostSurvey {
   /** Its destination without the user. */
   name: string;
+  /** What stands before a path, if not its name. */
+  label?: string;
   ref: NodeRef;
   remote: Remote;
   login: Login;
@@ -28,15 +30,26 @@ export interface Host extends HostSurvey {
   tunnel: (listener: Listener) => Promise<PublishedPort>;
 }
 
+type HostRef = Extract<NodeRef, { via: 'ssh' }>;
+
 const DIRECT_MS = 1000;
+
+export function refsOf({ ssh = [], sshConfig }: SshOptions): HostRef[] {
+  return ssh.map((id) => ({ via: 'ssh', id, ...(sshConfig !== undefined && { config: resolve(sshConfig) }) }));
+}
+
+/** The host with the files and the ports of that program, which differ if it is enclosed. */
+export function seenBy(host: Host, { enclosure }: HostProgram): Host {
+  if (!enclosure) return host;
+  return { ...host, label: `${host.name}/${enclosure.name}`, remote: enclosure.remote, listeners: enclosure.listeners };
+}
 
 /**
  * Logs in to the named hosts and looks at what runs there. Changes nothing.
  * @throws EnvironmentError `HOST_UNREACHABLE`, `NO_SUDO`; UsageError `SAME_HOST`
  */
-export async function openHosts({ ssh = [], sshConfig }: SshOptions): Promise<Host[]> {
-  const config = sshConfig === undefined ? {} : { config: resolve(sshConfig) };
-  const hosts = await Promise.all(ssh.map((id) => openHost({ via: 'ssh', id, ...config })));
+export async function openHosts(options: SshOptions): Promise<Host[]> {
+  const hosts = await Promise.all(refsOf(options).map(openHost));
   for (const host of hosts) {
     // A cut of the cluster's network spares only SSH, also towards a harness on one of its hosts.
     if (hosts.some(({ addresses }) => addresses.includes(host.login.clientAddress))) host.reach = host.tunnel;
@@ -50,7 +63,7 @@ export async function openHosts({ ssh = [], sshConfig }: SshOptions): Promise<Ho
   return hosts;
 }
 
-async function openHost(ref: Extract<NodeRef, { via: 'ssh' }>): Promise<Host> {
+async function openHost(ref: HostRef): Promise<Host> {
   const connection = connectionTo(ref);
   const remote = sshRemote(ref);
   const login = await connection.login();

@@ -26,7 +26,7 @@ export async function inspectProgram(remote: Remote, found: FoundProgram): Promi
   const [withUnit, watchdog, virtualIps] = await Promise.all([
     withStopFacts(remote, running),
     program.name === 'patroni' ? findWatchdog(remote, program, values) : undefined,
-    findVirtualIps(remote, program),
+    findVirtualIps(program.enclosure?.remote ?? remote, program),
   ]);
   const own = [...(node?.ports ?? [])].filter(([name]) => node?.role !== 'patroni' || name === 'rest');
   return { ...withUnit, watchdog, virtualIps, ports: own.map(([, port]) => askedPort(port)) };

@@ -4,8 +4,13 @@ import type { HostProgram, HostSurvey } from './survey.js';
 import type { ProcessName } from '../../cluster/components/process-models.js';
 
 /** What a run keeps of a program: not its environment, and not its pid, which changes. */
-export function runningOf({ name, argv, unit }: HostProgram, dataDirectory?: string): RunningProgram {
-  return { name, argv, unit, dataDirectory: dataDirectory || undefined };
+export function runningOf({ name, argv, unit, enclosure }: HostProgram, dataDirectory?: string): RunningProgram {
+  return { name, argv, unit, dataDirectory: dataDirectory || undefined, controls: enclosure?.controls };
+}
+
+/** Where the host finds a program's absolute path without entering it, which takes a shell there. */
+export function pathFromHost({ pid, enclosure }: HostProgram, path: string): string {
+  return enclosure ? `/proc/${pid}/root${path}` : path;
 }
 
 /** The programs of one kind on a host, oldest first. */

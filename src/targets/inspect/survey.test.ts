@@ -18,6 +18,20 @@ const row = (pid: number, parent: number, argv: string[], { unit = '', env = '',
     sockets,
   ].join();
 
+it("keeps the programs and ports of other namespaces apart from the host's", () => {
+  const lines = [
+    'socket 7 00000000:1388',
+    'nested 20',
+    'inner 8 00000000:1538',
+    row(20, 1, ['postgres'], { sockets: '8' }),
+  ];
+  expect(parseSurvey(lines.join('\n'))).toMatchObject({
+    programs: [],
+    nested: [{ pid: 20, listens: [{ port: 5432 }] }],
+    listeners: [{ port: 5000 }],
+  });
+});
+
 it('takes the first process of each family, with the ports of its children', () => {
   const { programs, addresses, listeners } = parseSurvey(
     [

@@ -1,4 +1,4 @@
-import type { ProgramName } from '../../cluster/components/host.js';
+import type { Controls, ProgramName } from '../../cluster/components/host.js';
 import { PROCESS_MODELS, PROCESS_NAMES } from '../../cluster/components/process-models.js';
 import { timeout } from '../../core/timeouts.js';
 import { execute, type Remote } from '../../infra/remote/remote.js';
@@ -7,6 +7,19 @@ import { execute, type Remote } from '../../infra/remote/remote.js';
 export interface Listener {
   address: string;
   port: number;
+}
+
+/** What a program runs in on its host, if it has a file system of its own. */
+export interface Enclosure {
+  /** The same for all programs in there. */
+  name: string;
+  /** Runs commands in there, as the program's user. */
+  remote: Remote;
+  /** Of all its programs, as the host reaches them. */
+  listeners: Listener[];
+  /** The host's number of a port that a configuration in there names. */
+  portOnHost: (port: number) => number;
+  controls: Controls;
 }
 
 /** A running program of a cluster: the first process of its family. */
@@ -21,40 +34,48 @@ export interface HostProgram {
   directory: string;
   executable: string;
   /** The systemd service that runs it. Absent under another supervisor, whose unit is not the program's own. */
-  unit?: string;
+  unit?: string | undefined;
   /** By the host's clock, in ms since the epoch, to a second. */
   startedAtMs: number;
   listens: Listener[];
+  enclosure?: Enclosure;
 }
 
 export interface HostSurvey {
   /** Without loopback and link-local ones. */
   addresses: string[];
   programs: HostProgram[];
+  /** Those with pids of their own, whose paths and ports are not the host's. A target may know what encloses them. */
+  nested?: HostProgram[];
   /** Of all processes. A program that has dropped its privileges may hide which are its own. */
   listeners: Listener[];
 }
 
+/** Defines `unit_of /proc/PID PARENT`, which prints the service whose main process that is, or its shell is. */
+export const UNIT_OF = `unit_of() {
+  unit=$(grep -sE '^(0:|[0-9]+:name=systemd):' "$1/cgroup" | grep -v /user.slice/ | grep -oE '[^/]+[.]service' | tail -n 1)
+  main=$([ -z "$unit" ] || systemctl show -p MainPID -- "$unit" 2>/dev/null); main=\${main#*=}
+  case $main:$(cat "/proc/$main/comm" 2>/dev/null) in "\${1#/proc/}":*|"$2":*sh|"$2":su|"$2":sudo|"$2":runuser) printf %s "$unit";; esac
+}`;
+
 /**
- * Text of a process is printed as base64, since it may hold any byte. Processes of containers are left out. Where root
- * lacks CAP_SYS_PTRACE, only a process's own user may look into it.
+ * Text of a process is printed as base64, since it may hold any byte. Where root lacks CAP_SYS_PTRACE, only a process's
+ * own user may look into it.
  */
-const SURVEY = `
+const SURVEY = `${UNIT_OF}
+sockets() { grep -hs ' 0A ' $1/net/tcp $1/net/tcp6 | while read -r x at x x x x x x x inode x; do echo "$2 $inode $at"; done; }
 b() { base64 2>/dev/null | tr -d '\\n'; }
 echo "boot $(sed -n 's/^btime //p' /proc/stat) $(getconf CLK_TCK 2>/dev/null || echo 100)"
 echo addresses $( (ip -o addr show scope global || hostname -I | tr ' ' '\\n' | sed 's/^/- - - /') 2>/dev/null | while read -r x x x a x; do echo "\${a%/*}"; done)
-grep -hs ' 0A ' /proc/net/tcp /proc/net/tcp6 | while read -r x at x x x x x x x inode x; do echo "socket $inode $at"; done
+sockets /proc socket
 for file in $(grep -lsaE '[p]atroni|[e]tcd|[h]aproxy|[p]gbouncer|[c]onsul|[Q]uorumPeerMain|[k]eepalived|[v]ip-manager|[p]ost(gres|master)' /proc/[0-9]*/cmdline); do
   p=\${file%/cmdline}; first=; read -r first x 2>/dev/null < "$file"
   case $first in postgres:*) continue;; esac
-  grep -q '^NSpid:.[0-9]*[[:space:]]' "$p/status" && continue
+  grep -q '^NSpid:.[0-9]*[[:space:]]' "$p/status" && echo "nested \${p#/proc/}" && sockets "$p" inner
   read -r stat 2>/dev/null < "$p/stat" || continue
   set -- \${stat##*) }
-  unit=$(grep -sE '^(0:|[0-9]+:name=systemd):' "$p/cgroup" | grep -v /user.slice/ | grep -oE '[^/]+[.]service' | tail -n 1)
-  main=$([ -z "$unit" ] || systemctl show -p MainPID -- "$unit" 2>/dev/null); main=\${main#*=}
-  case $main:$(cat "/proc/$main/comm" 2>/dev/null) in "\${p#/proc/}":*|"$2":*sh|"$2":su|"$2":sudo|"$2":runuser) ;; *) unit=;; esac
   as=; readlink "$p/cwd" >/dev/null || as="setpriv --reuid $(stat -c %u "$p") --regid $(stat -c %g "$p") --clear-groups"
-  echo "process,\${p#/proc/},$2,\${20},$(stat -c %U "$p"),$(printf %s "$unit" | b),$(cat "$file" | b),$($as cat "$p/environ" | b),$($as readlink -n "$p/cwd" | b),$($as readlink -n "$p/exe" | b),$($as ls -l "$p/fd" | sed -n 's/.*socket:.\\([0-9]*\\).$/\\1/p' | tr '\\n' ' ')"
+  echo "process,\${p#/proc/},$2,\${20},$(stat -c %U "$p"),$(unit_of "$p" "$2" | b),$(cat "$file" | b),$($as cat "$p/environ" | b),$($as readlink -n "$p/cwd" | b),$($as readlink -n "$p/exe" | b),$($as ls -l "$p/fd" | sed -n 's/.*socket:.\\([0-9]*\\).$/\\1/p' | tr '\\n' ' ')"
 done 2>/dev/null
 true`;
 
@@ -69,7 +90,8 @@ export function parseSurvey(output: string): HostSurvey {
   const rows = (name: string): string[][] =>
     lines.filter((line) => line.startsWith(`${name} `)).map((line) => line.split(' ').slice(1));
   const [bootS = 0, ticksPerS = 100] = (rows('boot')[0] ?? []).map(Number);
-  const sockets = new Map(rows('socket').map(([inode, at = '']) => [inode, listenerOf(at)]));
+  const socketsIn = (name: string) => rows(name).map(([inode, at = '']) => [inode, listenerOf(at)] as const);
+  const sockets = new Map([...socketsIn('socket'), ...socketsIn('inner')]);
   const processes = lines
     .filter((line) => line.startsWith('process,'))
     .flatMap((line) => {
@@ -107,7 +129,13 @@ export function parseSurvey(output: string): HostSurvey {
       return { ...program, listens: [...new Map(listens.map((one) => [`${one.address} ${one.port}`, one])).values()] };
     });
   programs.sort((a, b) => a.startedAtMs - b.startedAtMs);
-  return { addresses: rows('addresses').flat(), programs, listeners: [...sockets.values()] };
+  const nested = programs.filter(({ pid }) => rows('nested').flat().includes(String(pid)));
+  return {
+    addresses: rows('addresses').flat(),
+    programs: programs.filter((program) => !nested.includes(program)),
+    ...(nested.length > 0 && { nested }),
+    listeners: socketsIn('socket').map(([, listener]) => listener),
+  };
 }
 
 function decoded(base64: string): string {

@@ -25,6 +25,12 @@ for file; do show "$file" 0; done`;
 
 const KEEPALIVED_FILES = ['/etc/keepalived/keepalived.conf', '/usr/local/etc/keepalived/keepalived.conf'];
 
+const MOVERS = ['keepalived', 'vip-manager'] as const;
+
+export function movesVirtualIps({ name }: HostProgram): boolean {
+  return MOVERS.some((mover) => mover === name);
+}
+
 /**
  * The addresses that a keepalived or a vip-manager may put on its host; none where they cannot be read. Undefined for
  * other programs. Only reads.

@@ -3,6 +3,7 @@ import { valueAt } from '../../cluster/components/patroni/node-config.js';
 import { scalarText, type Mapping } from '../../cluster/components/patroni/values.js';
 import { timeout } from '../../core/timeouts.js';
 import { execute, type Remote } from '../../infra/remote/remote.js';
+import { pathFromHost } from './running.js';
 import type { HostProgram } from './survey.js';
 
 /**
@@ -18,12 +19,15 @@ if [ -e "$3" ] && ! runuser -u "$2" -- test ! -w "$3" 2>/dev/null; then echo "$3
  */
 export async function findWatchdog(
   remote: Remote,
-  { pid, user, directory }: HostProgram,
+  program: HostProgram,
   values: Mapping = {},
 ): Promise<string | undefined> {
+  const { pid, user, directory, enclosure } = program;
   const setting = (key: string): string => scalarText(valueAt(values, ['watchdog', key]));
   const isWanted = /^(required?|auto(matic)?|)$/i.test(setting('mode'));
   const device = isWanted ? posix.resolve(directory || '/', setting('device') || '/dev/watchdog') : '';
-  const command = ['sh', '-c', FIND_DEVICE, 'sh', String(pid), user, device];
+  // The host does not know the user of an enclosed program, so a device that was passed to it counts.
+  const asked = [enclosure ? 'root' : user, device && pathFromHost(program, device)];
+  const command = ['sh', '-c', FIND_DEVICE, 'sh', String(pid), ...asked];
   return (await execute(remote, command, { timeoutMs: timeout('step') })).trim() || undefined;
 }

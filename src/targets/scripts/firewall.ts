@@ -14,6 +14,8 @@ export interface Cut extends Pick<FilterParameters, 'direction' | 'action' | 'po
   allBut?: { addresses: readonly string[]; ports: readonly number[] } | undefined;
   /** The host is alone, so its announcements of a virtual IP are stopped too. */
   isAlone: boolean;
+  /** A program of the cluster has a network of its own, to and from which the host forwards. */
+  forwards?: boolean;
 }
 
 /** One rule in the words of nft and of iptables. `family` is absent where it holds for IPv4 and IPv6. */
@@ -25,7 +27,7 @@ interface Rule {
 
 const VRRP = 112;
 
-function rulesOf(cut: Cut, way: 'in' | 'out'): Rule[] {
+function rulesOf(cut: Cut, way: 'in' | 'out', isForward: boolean): Rule[] {
   const { addresses, sshPorts, ports = [], closed = [], allBut, action } = cut;
   const byPort = (numbers: readonly number[], ends: readonly string[]): Rule[] =>
     numbers.flatMap((port) => ends.map((end) => ({ nft: `tcp ${end} ${port}`, iptables: `-p tcp --${end} ${port}` })));
@@ -41,7 +43,17 @@ function rulesOf(cut: Cut, way: 'in' | 'out'): Rule[] {
       })),
     );
   const toPeers = (kinds: readonly Rule[]): readonly Rule[] => (allBut ? kinds : to(addresses, kinds));
-  const chosen = byPort(ports, ['sport', 'dport']);
+  // In the forward hook, a published port has already been translated.
+  const byFirstPort = (numbers: readonly number[]): Rule[] =>
+    numbers.map((port) => ({
+      nft: `meta l4proto tcp ct original proto-dst ${port}`,
+      iptables: `-p tcp -m conntrack --ctorigdstport ${port}`,
+    }));
+  const published = byFirstPort(closed).map(({ nft, iptables }) => ({
+    nft: `${nft} ct status dnat`,
+    iptables: `${iptables} --ctstate DNAT`,
+  }));
+  const chosen = isForward ? byFirstPort(ports) : byPort(ports, ['sport', 'dport']);
   const tcp = { nft: 'meta l4proto tcp', iptables: '-p tcp' };
   const spared = [
     way === 'in' ? { nft: 'iif lo', iptables: '-i lo' } : { nft: 'oif lo', iptables: '-o lo' },
@@ -54,7 +66,7 @@ function rulesOf(cut: Cut, way: 'in' | 'out'): Rule[] {
   const refused = action === 'reset' ? toPeers(ports.length > 0 ? chosen : [tcp]) : [];
   const dropped = [
     ...toPeers(ports.length > 0 ? chosen : [{ nft: '', iptables: '' }]),
-    ...byPort(closed, [way === 'in' ? 'dport' : 'sport']),
+    ...(isForward ? published : byPort(closed, [way === 'in' ? 'dport' : 'sport'])),
     ...(cut.isAlone && ports.length === 0 ? [{ nft: `meta l4proto ${VRRP}`, iptables: `-p ${VRRP}` }] : []),
   ];
   return [
@@ -71,7 +83,18 @@ function rulesOf(cut: Cut, way: 'in' | 'out'): Rule[] {
 export function firewall(cut: Cut, tag: string): Pick<HostAction, 'undo' | 'left'> & { insert: string } {
   const ways = (['in', 'out'] as const).filter((way) => cut.direction === 'both' || cut.direction === way);
   const table = `inet patroni_chaos_${tag}`;
-  const chains = ways.map((way) => ({ hook: `${way}put`, name: `chaos_${tag}_${way}`, rules: rulesOf(cut, way) }));
+  const chains = ways.map((way) => ({
+    hook: `${way}put`,
+    name: `chaos_${tag}_${way}`,
+    rules: rulesOf(cut, way, false),
+  }));
+  if (cut.forwards)
+    chains.push({ hook: 'forward', name: `chaos_${tag}_fwd`, rules: ways.flatMap((way) => rulesOf(cut, way, true)) });
+  // The host's own packets would prove nothing of an enclosed program.
+  const isProvenByForward = cut.forwards && cut.isAlone && !cut.ports?.length;
+  const counted = isProvenByForward
+    ? { nft: `chain ${table} forward`, iptables: `.*-A chaos_${tag}_fwd ` }
+    : { nft: `table ${table}`, iptables: '' };
   const nft = chains.map(
     ({ hook, rules }) =>
       `chain ${hook} { type filter hook ${hook} priority -10;\n${rules.map((rule) => `  ${rule.nft}\n`).join('')}}`,
@@ -106,8 +129,8 @@ export function firewall(cut: Cut, tag: string): Pick<HostAction, 'undo' | 'left
   return {
     insert: `command -v nft >/dev/null || command -v iptables-restore >/dev/null || { echo "it has neither nft nor iptables"; exit 1; }
 ${either(
-  `nft -f /dev/stdin <<'RULES'\ntable ${table} {\n${nft.join('\n')}\n}\nRULES\n${sum(`nft list table ${table} | sed -n 's/.*counter packets \\([0-9]*\\).*/\\1/p'`)}`,
-  `${restore.join('\n')}\n${sum(`${saved} | sed -n 's/^.\\([0-9]*\\):.*-j \\(DROP\\|REJECT\\).*/\\1/p'`)}`,
+  `nft -f /dev/stdin <<'RULES'\ntable ${table} {\n${nft.join('\n')}\n}\nRULES\n${sum(`nft list ${counted.nft} | sed -n 's/.*counter packets \\([0-9]*\\).*/\\1/p'`)}`,
+  `${restore.join('\n')}\n${sum(`${saved} | sed -n 's/^.\\([0-9]*\\):${counted.iptables}.*-j \\(DROP\\|REJECT\\).*/\\1/p'`)}`,
 )}`,
     undo: `${either(`nft delete table ${table} 2>/dev/null || true`, `{ ${remove.join('; ')}; } 2>/dev/null`)}\n[ -z "$(${left})" ]`,
     left,

@@ -4,10 +4,12 @@ import type { RunningProgram } from '../../cluster/components/host.js';
 import { EnvironmentError, messageOf } from '../../core/errors.js';
 import { shellQuoted } from '../../core/shell.js';
 import { timeout } from '../../core/timeouts.js';
-import { openHosts, type Host, type SshOptions } from '../inspect/connect.js';
+import { seenBy, type Host, type SshOptions } from '../inspect/connect.js';
+import { notOnHosts } from '../scripts/action.js';
 import { OWNER_SCRIPT, RELEASE_BY_HAND } from '../scripts/guard.js';
 import { inspectPrograms, type FoundProgram } from '../inspect/inspect.js';
 import { programOfNode, programsNamed, runningOf, configPathsIn } from '../inspect/running.js';
+import { movesVirtualIps } from '../inspect/virtual-ips.js';
 import { pathFor, readLines } from '../import/hosts/host-files.js';
 import { signsOf } from '../import/hosts/read-hosts.js';
 import { dataDirectoryOf, postmasterOf, type Patroni } from '../import/hosts/read-node.js';
@@ -45,8 +47,11 @@ export interface NamedHosts extends SshOptions, GivenAccess {
  * Finds the cluster that runs on the named hosts, and requires it to be healthy. Changes nothing.
  * @throws EnvironmentError `CLUSTER_UNHEALTHY`, `PROJECT_IN_USE`; and as openHosts, requireAllOf and logIn.
  */
-export async function findOnHosts(named: NamedHosts): Promise<FoundProject> {
-  const [hosts, usual] = await Promise.all([openHosts(named), usualPorts()]);
+export async function findOnHosts(
+  named: NamedHosts,
+  open: (options: SshOptions) => Promise<Host[]>,
+): Promise<FoundProject> {
+  const [hosts, usual] = await Promise.all([open(named), usualPorts()]);
   refuseUnknownServices(
     named.map,
     hosts.map(({ name }) => name),
@@ -58,6 +63,7 @@ export async function findOnHosts(named: NamedHosts): Promise<FoundProject> {
     patronis.filter((one) => settingOf(one, 'scope') === scope),
     usual,
   );
+  for (const { host, program } of members) refuseObstacle(host.name, runningOf(program));
   const [first] = members;
   const lacks = await requireAllOf(scope, members).then(() => lackOf(members, []).catch(messageOf), unlessSilent);
   if (lacks !== null || !first) throw unhealthy(scope, lacks ?? 'no member');
@@ -77,6 +83,7 @@ export async function findOnHosts(named: NamedHosts): Promise<FoundProject> {
     ...haproxy
   } = await routesAmong(hosts.map(placeOf), { ...named, access, known, signs });
   const nodes: StackNode[] = [...known, ...proxies.map((node) => withProgram(node, hosts))];
+  for (const { name, program } of nodes) refuseObstacle(name, program);
   const { settings, ignored } = await settingsInForce(first.node);
   const drillHosts = await Promise.all(
     hosts.map((host) => drillHostOf(host, { members, patronis, dcs, named, nodes })),
@@ -94,7 +101,7 @@ export async function findOnHosts(named: NamedHosts): Promise<FoundProject> {
     needsTls: access.needsTls,
     network: { name: scope, subnet: '', gateway: '', hasIpv6: false },
     description: { ...description, hosts: hosts.map(({ name }) => name) },
-    lines: nodes.map(({ name, role, program }) => `${name}: ${program?.unit ?? role}`),
+    lines: nodes.map(({ name, role, program }) => `${name}: ${program?.unit ?? program?.controls?.title ?? role}`),
     remarks: sharers.size > 0 ? [`its DCS or hosts also serve ${[...sharers].join(', ')}`] : [],
     target: onHosts({ hosts: drillHosts, dcsAddresses: dcs.addresses }, named.consent),
   };
@@ -122,6 +129,11 @@ async function refuseOtherDrill({ name, remote }: Host): Promise<void> {
   });
 }
 
+function refuseObstacle(place: string, program: RunningProgram | undefined): void {
+  const { title, obstacle } = program?.controls ?? {};
+  if (obstacle !== undefined) throw notOnHosts(`${title} of ${place} ${obstacle}`);
+}
+
 function runningPatroni(patroni: Patroni): RunningProgram {
   return runningOf(patroni.program, dataDirectoryOf(patroni));
 }
@@ -142,7 +154,10 @@ function placeOf(host: Host): Place {
     ports: (_usual, ofHaproxy) =>
       ofHaproxy.length > 0 ? [...ofHaproxy] : proxies.flatMap(({ listens }) => listens.map(({ port }) => port)),
     reach: async (port) => {
-      const listener = listenerAt(host, port);
+      // HAProxy's file has the numbers of its own network.
+      const [{ enclosure } = {}] = programsNamed(host, 'haproxy');
+      const enclosed = enclosure && listenerAt({ ...host, listeners: enclosure.listeners }, enclosure.portOnHost(port));
+      const listener = enclosed ?? listenerAt(host, port);
       return listener ? host.reach(listener) : null;
     },
     readHaproxy: () => haproxyOn(host).catch(() => null),
@@ -153,7 +168,9 @@ async function haproxyOn(host: Host): Promise<RunningHaproxy | null> {
   const [program] = programsNamed(host, 'haproxy');
   const paths = configPathsIn(program?.argv ?? []);
   if (!program || paths[0] === undefined) return null;
-  const read = paths.map((path) => readLines(host, { path: pathFor(program, path), endings: ['.cfg'] }));
+  const read = paths.map((path) =>
+    readLines(seenBy(host, program), { path: pathFor(program, path), endings: ['.cfg'] }),
+  );
   const lines = (await Promise.all(read))
     .flat()
     .map(({ text, file, number }) => ({ text, at: `${file.path}:${number}` }));
@@ -172,8 +189,8 @@ interface Findings {
 /** Also gives each node of the host what is known of its program. */
 async function drillHostOf(host: Host, { members, patronis, dcs, named, nodes }: Findings): Promise<DrillHost> {
   const { name, ref, addresses, login, remote } = host;
-  const own = members.filter((member) => member.host === host);
-  const foreign = patronis.filter((one) => one.host === host && !own.some(({ program }) => program === one.program));
+  const own = members.filter((member) => member.host.ref === ref);
+  const foreign = patronis.filter((one) => one.host.ref === ref && !own.some(({ program }) => program === one.program));
   const programs = host.programs
     .filter((program) => program.name !== 'postmaster' && !foreign.some((one) => one.program === program))
     .map((program): FoundProgram => {
@@ -181,14 +198,17 @@ async function drillHostOf(host: Host, { members, patronis, dcs, named, nodes }:
       const node = nodes.find((one) => one.ref === ref && one.program?.argv === program.argv);
       return { program, node, running: member ? runningPatroni(member) : runningOf(program), values: member?.values };
     });
-  const inspected = await inspectPrograms(host, programs);
+  // What is enclosed and no node may be another cluster's, so no fault signals it. A virtual IP has to be known.
+  const isOwn = ({ program, node }: FoundProgram): boolean =>
+    !program.enclosure || node !== undefined || movesVirtualIps(program);
+  const inspected = await inspectPrograms(host, programs.filter(isOwn));
   for (const node of nodes) {
     const program = inspected.find(({ argv }) => argv === node.program?.argv);
     if (program) node.program = program;
   }
   const postmasters = host.programs.filter((program) => program.name === 'postmaster');
   const unmanaged = postmasters.filter((one) => !patronis.some((patroni) => postmasterOf(patroni) === one));
-  const units = programs.flatMap(({ program }) => program.unit ?? []);
+  const units = inspected.flatMap(({ unit }) => unit ?? []);
   const script =
     'for unit; do case $(systemctl is-enabled -- "$unit") in enabled|generated) ;; *) echo "$unit";; esac; done';
   const notEnabled = await execute(remote, ['sh', '-c', script, 'sh', ...units], { timeoutMs: timeout('answer') });
@@ -207,10 +227,13 @@ async function drillHostOf(host: Host, { members, patronis, dcs, named, nodes }:
     sshAddress: login.serverAddress,
     programs: inspected,
     ports: [
-      ...programs.map(({ program }) => program),
-      ...postmasters.filter((one) => !unmanaged.includes(one)),
+      ...programs.filter(isOwn).map(({ program }) => program),
+      ...own.flatMap((member) => postmasterOf(member) ?? []),
     ].flatMap(({ listens }) => listens.map(({ port }) => port)),
-    notEnabled: notEnabled.split('\n').filter((unit) => units.includes(unit)),
+    notEnabled: [
+      ...notEnabled.split('\n').filter((unit) => units.includes(unit)),
+      ...inspected.flatMap(({ controls }) => (controls?.startsAtBoot === false ? controls.title : [])),
+    ],
     power: named.power && { off: forHost(named.power.off), on: forHost(named.power.on) },
     others: {
       onHost: [...foreign.map((one) => settingOf(one, 'scope')), ...(unmanaged.length > 0 ? ['postgresql'] : [])],

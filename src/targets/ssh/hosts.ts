@@ -14,7 +14,7 @@ export interface DrillHost {
   programs: readonly RunningProgram[];
   /** The TCP ports of those programs. */
   ports: readonly number[];
-  /** Their units that a boot would not start. */
+  /** Their units, or what encloses them, that a boot would not start. */
   notEnabled: readonly string[];
   /** The user's commands for this host, which run on this machine. */
   power?: { off: string; on: string } | undefined;

@@ -127,9 +127,15 @@ export async function logIn(members: readonly HostMember[], given: LibpqParamete
     const listener = listenerAt(host, port) ?? { address: '*', port };
     const login = (key: string): string => settingOf(member, 'postgresql', 'authentication', 'superuser', key);
     const superusers = [{ user: login('username') || 'postgres', password: login('password') || undefined }];
+    // At the same port of another address, the host may have another server than an enclosed one.
+    const isOwn = (address: string): boolean =>
+      !member.program.enclosure ||
+      host.listeners.some((one) => one.port === port && ['*', address].includes(one.address));
     const ways = [
       (): Promise<PublishedPort> => host.reach(listener),
-      ...['*', ...host.addresses].map((address) => (): Promise<PublishedPort> => host.tunnel({ address, port })),
+      ...['*', ...host.addresses]
+        .filter(isOwn)
+        .map((address) => (): Promise<PublishedPort> => host.tunnel({ address, port })),
     ];
     const failures: unknown[] = [];
     for (const way of ways) {

@@ -66,6 +66,35 @@ const DRILLS = [
   'leader-restart',
 ];
 
+describe('with an enclosed Patroni', () => {
+  const supervisor = {
+    ...{ policy: 'a policy', start: 'box start', restart: 'box restart', hasStarted: 'box old' },
+    ...{ stop: "box stop 'pg'", stopTitle: 'box stop', stopMs: 10_000, wasKilled: 'box killed' },
+  };
+  const controls = { title: 'the box', processes: 'box top', kill: 'box kill', supervisor, logs: [] };
+  const enclosed = (isForwarded: boolean) => {
+    const own = { ...controls, isForked: true, isForwarded, startsAtBoot: true };
+    const etcd = { name: 'etcd', argv: ['etcd'], unit: 'etcd.service' } as const;
+    return cluster({ programs: [{ name: 'patroni', argv: ['patroni'], controls: own }, etcd] });
+  };
+
+  it.each(DRILLS)('%s has valid scripts', async (name) => {
+    const [{ action } = {}] = await plan(name, enclosed(true));
+    const { inject, undo, left } = action ?? {};
+    expect(inject).toContain('before');
+    expect(spawnSync('sh', ['-n'], { input: [inject, undo, left].join('\n') }).status).toBe(0);
+  });
+
+  it('a cut drops what the host forwards to it, and only those packets prove it', async () => {
+    const injected = async (isForwarded: boolean) =>
+      (await plan('leader-network-loss', enclosed(isForwarded)))[0]?.action?.inject;
+    expect(await injected(true)).toMatch(
+      /hook forward[^}]*tcp dport 2222 return[^}]*saddr 192.0.2.2[^]*nft list chain \S+ \S+ forward/,
+    );
+    expect(await injected(false)).not.toMatch(/forward/i);
+  });
+});
+
 describe('a plan for hosts', () => {
   it.each([
     ['leader-stop', 'db1', undefined],

@@ -11,7 +11,7 @@ export function cutOf(
   host: DrillHost,
   peers: readonly DrillHost[] | 'all',
   drill: DrillHosts,
-): Pick<Cut, 'addresses' | 'sshPorts' | 'isAlone'> {
+): Pick<Cut, 'addresses' | 'sshPorts' | 'isAlone' | 'forwards'> {
   if (peers === 'all' && drill.dcsAddresses.length === 0) {
     throw notOnHosts('the addresses of the DCS are not known, so a host cannot be cut off from it');
   }
@@ -24,6 +24,7 @@ export function cutOf(
     addresses: [...new Set(all)].filter((address) => isIP(address) !== 0 && !isOwn(address)),
     sshPorts: [...new Set(drill.hosts.map(({ sshPort }) => sshPort))],
     isAlone: peers === 'all',
+    forwards: host.programs.some(({ controls }) => controls?.isForwarded),
   };
 }
 

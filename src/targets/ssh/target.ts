@@ -2,25 +2,30 @@ import { UsageError } from '../../core/errors.js';
 import { findOnHosts, type NamedHosts } from './find.js';
 import type { Target, FoundProject, TargetOptions, GivenAccess } from '../shared/target.js';
 import { readHosts } from '../import/hosts/read-hosts.js';
-import { openHosts } from '../inspect/connect.js';
+import { openHosts, type Host, type SshOptions } from '../inspect/connect.js';
 import type { NodeRef } from '../../infra/remote/remote.js';
 import { openRemote } from '../shared/open.js';
 import { remoteOfHost, UNDO_ON_HOSTS } from './effects.js';
 import { requireOnlyRoutes } from '../shared/map-option.js';
 
 /** Hosts that the user's own `ssh` reaches, on which systemd runs the programs. */
-export const sshTarget: Target = {
-  option: 'ssh',
-  read: async (options) => readHosts(await openHosts(options), options),
-  name: (options, given) => {
-    const named = nameHosts(options, given);
-    const find = (): Promise<FoundProject> => findOnHosts(named);
-    const isNamed = ({ id }: NodeRef): boolean => options.ssh?.includes(id) ?? false;
-    return { find, open: (context) => openRemote({ find, isNamed }, context) };
-  },
-  remoteOf: remoteOfHost,
-  undoKinds: UNDO_ON_HOSTS,
-};
+export const sshTarget = targetOnHosts(openHosts);
+
+/** A target whose hosts and programs `open` finds. */
+export function targetOnHosts(open: (options: SshOptions) => Promise<Host[]>): Target {
+  return {
+    option: 'ssh',
+    read: async (options) => readHosts(await open(options), options),
+    name: (options, given) => {
+      const named = nameHosts(options, given);
+      const find = (): Promise<FoundProject> => findOnHosts(named, open);
+      const isNamed = ({ id }: NodeRef): boolean => options.ssh?.includes(id) ?? false;
+      return { find, open: (context) => openRemote({ find, isNamed }, context) };
+    },
+    remoteOf: remoteOfHost,
+    undoKinds: UNDO_ON_HOSTS,
+  };
+}
 
 /** @throws UsageError for options that contradict each other. */
 function nameHosts({ ssh, sshConfig, powerOff: off, powerOn: on }: TargetOptions, given: GivenAccess): NamedHosts {

@@ -21,6 +21,8 @@ export interface HostFile extends Text {
   /** `path` and `label` are `db1:/etc/patroni.yml`; this is what follows the host. */
   ownPath: string;
   host: HostAccess;
+  /** `ownPath` is not one of the host. */
+  isEnclosed?: boolean;
   /** In seconds since the epoch. */
   modifiedS: number;
 }
@@ -55,6 +57,8 @@ export interface NodeFacts {
   patronictl: string[];
   unit?: UnitFacts | undefined;
   pod?: PodLayout | undefined;
+  /** Its Patroni or a proxy of its cluster has files of its own, which commands on a host would not find. */
+  isEnclosed?: true;
   hba?: HostLine[] | undefined;
   watchdog?: { path: string; owner: string; device: NonNullable<NodeLayout['watchdog']>['device'] } | undefined;
 }

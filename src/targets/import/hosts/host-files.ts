@@ -66,13 +66,21 @@ export async function readFiles(host: Host, { path, endings = [], isOptional }: 
   const files = rows.map((row): HostFile => {
     const [modified, name = '', content = ''] = row.split(' ');
     const [ownPath, bytes] = [Buffer.from(name, 'base64').toString(), Buffer.from(content, 'base64')];
-    const label = `${host.name}:${ownPath}`;
+    const label = `${host.label ?? host.name}:${ownPath}`;
     if (bytes.length > MOST_BYTES) throw new Unread(`${label} is larger than 1 MiB`);
     const text = bytes
       .toString()
       .replace(/^\ufeff/, '')
       .replaceAll('\r\n', '\n');
-    return { path: label, label, ownPath, text, host: accessTo(host), modifiedS: Number(modified) };
+    return {
+      path: label,
+      label,
+      ownPath,
+      text,
+      host: accessTo(host),
+      modifiedS: Number(modified),
+      isEnclosed: host.label !== undefined,
+    };
   });
   return files.toSorted((a, b) => (a.path < b.path ? -1 : 1));
 }

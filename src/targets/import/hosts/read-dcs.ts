@@ -11,7 +11,7 @@ import { isLocal, parseEndpoints, type Endpoint } from '../layout/addresses.js';
 import { environmentOf, type Notes } from './facts.js';
 import { ask, noteChanged, pathFor, readFiles, Unread } from './host-files.js';
 import { pythonOf, type Patroni } from './read-node.js';
-import { programsNamed } from '../../inspect/running.js';
+import { pathFromHost, programsNamed } from '../../inspect/running.js';
 
 /** Patroni's own Python asks with Patroni's certificates, so no key leaves the host. Prints the first answer. */
 const ASK_DCS = `
@@ -117,7 +117,7 @@ async function etcdVariables(host: Host, program: HostProgram, notes: Notes): Pr
     return at < 0 ? program.environment[etcdVariable(key)] : words[at + 1];
   };
   const path = given('config-file');
-  const [file] = path ? await readFiles(host, { path: pathFor(program, path) }) : [];
+  const [file] = path ? await readFiles(host, { path: pathFromHost(program, pathFor(program, path)) }) : [];
   if (!file)
     return Object.entries(ETCD_DEFAULTS).map(([key, usual]) => ({
       name: etcdVariable(key),

@@ -4,7 +4,7 @@ import { tlsOf, type RestOptions } from '../../../cluster/components/patroni/res
 import { scalarText } from '../../../cluster/components/patroni/values.js';
 import type { VirtualIp } from '../../../cluster/components/vip/virtual-ip.js';
 import { EnvironmentError, UsageError } from '../../../core/errors.js';
-import { type Host, type SshOptions } from '../../inspect/connect.js';
+import { seenBy, type Host, type SshOptions } from '../../inspect/connect.js';
 import type { HostProgram } from '../../inspect/survey.js';
 import { discoverCluster, type RunningCluster } from '../../../cluster/components/patroni/discover.js';
 import type { HostFacts, HostFile, Notes } from './facts.js';
@@ -37,7 +37,9 @@ export async function readHosts(hosts: readonly Host[], options: ReadOptions): P
     read: (host: Host, program: HostProgram) => Promise<T>,
   ): Promise<T[]> => {
     const readings = hosts.flatMap((host) =>
-      host.programs.filter((one) => one.name === name).map((one) => orAssume(subject, notes, read(host, one))),
+      host.programs
+        .filter((one) => one.name === name)
+        .map((one) => orAssume(subject, notes, read(seenBy(host, one), one))),
     );
     return (await Promise.all(readings)).filter((one) => one !== undefined);
   };
@@ -66,8 +68,12 @@ export async function readHosts(hosts: readonly Host[], options: ReadOptions): P
   for (const subject of unread.length > 0 ? [OTHER_NODES, UNIT, 'watchdog device'] : [])
     addReason(subject, `no named host runs the Patroni of ${unread.join(', ')}`, notes);
   addReason('way of clients', 'no HAProxy on the named hosts leads to this cluster', notes);
+  const isEnclosed =
+    patronis.some(({ program }) => program.enclosure) ||
+    [...proxies, ...poolers].some(({ lines }) => lines[0]?.file.isEnclosed);
   return {
-    ...{ nodes, cluster, saved, proxies, virtualIps, dcsMembers, reasons: notes.reasons },
+    nodes: isEnclosed ? nodes.map((node) => ({ ...node, isEnclosed })) : nodes,
+    ...{ cluster, saved, proxies, virtualIps, dcsMembers, reasons: notes.reasons },
     leader: cluster?.members.find(({ role }) => LEADER_ROLES.includes(role))?.name,
     pgbouncer: poolers[0],
     env: [...etcd, ...(proxies[0]?.env ?? [])],
@@ -110,7 +116,7 @@ function chooseCluster(all: readonly Patroni[], wanted: string | undefined, note
   const got = scopes.join(', ') || (notes.reasons.get(OTHER_NODES) ?? 'none');
   throw new UsageError(`expected a running Patroni${wanted ? ` of ${wanted}` : ''} on the hosts of --ssh, got ${got}`, {
     code: 'NO_PATRONI',
-    hint: 'Name the hosts of the databases. A Patroni in a container is not looked for.',
+    hint: 'Name the hosts of the databases. For pods, use --kube.',
   });
 }
 

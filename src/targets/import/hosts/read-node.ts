@@ -2,7 +2,7 @@ import { posix } from 'node:path';
 import { USUAL_PORTS } from '../../../cluster/components/usual-ports.js';
 import { valueAt } from '../../../cluster/components/patroni/node-config.js';
 import { scalarText, type Mapping } from '../../../cluster/components/patroni/values.js';
-import type { Host } from '../../inspect/connect.js';
+import { seenBy, type Host } from '../../inspect/connect.js';
 import type { HostProgram } from '../../inspect/survey.js';
 import type { EnvEntry } from '../env-file.js';
 import { parseEndpoints } from '../layout/addresses.js';
@@ -24,6 +24,7 @@ import { readUnit } from './read-unit.js';
 
 /** A running Patroni with its configuration. */
 export interface Patroni {
+  /** As the program sees it. */
   host: Host;
   program: HostProgram;
   /** What its command line names. */
@@ -39,7 +40,7 @@ export const UNIT = "Patroni's supervisor";
 /** Opening the device would arm it, so `test` only asks the kernel for the permission. */
 const LOOK_AT_DEVICE = `
 if [ ! -e "$1" ]; then modprobe -n softdog > /dev/null 2>&1 && echo missing || echo no-driver
-elif runuser -u "$2" -- test -w "$1"; then echo usable
+elif if [ "$(id -u)" = 0 ]; then runuser -u "$2" -- test -w "$1"; else test -w "$1"; fi; then echo usable
 else echo "denied $(stat -Lc '%U:%G, mode %a' -- "$1")"; fi`;
 
 /** The index of the script, or of the module after `-m`. */
@@ -48,7 +49,8 @@ function scriptAt({ argv }: HostProgram): number {
 }
 
 /** @throws Unread; UsageError for a file that Patroni would refuse too. */
-export async function readPatroni(host: Host, program: HostProgram): Promise<Patroni> {
+export async function readPatroni(machine: Host, program: HostProgram): Promise<Patroni> {
+  const host = seenBy(machine, program);
   const named = program.argv.slice(scriptAt(program) + 1).find((word) => !word.startsWith('-'));
   const path = named ? pathFor(program, named) : undefined;
   const files = path === undefined ? [] : await readFiles(host, { path, endings: ['.yml', '.yaml'] });
@@ -63,14 +65,17 @@ export function pythonOf({ executable }: HostProgram): string | undefined {
   return /python[^/]*$/.test(executable) ? executable : undefined;
 }
 
-/** The port that a section of its configuration listens at. */
-export function portIn({ values }: Patroni, section: 'restapi' | 'postgresql'): number | undefined {
+/** The port that a section of its configuration listens at, by the host's number. */
+export function portIn({ values, program }: Patroni, section: 'restapi' | 'postgresql'): number | undefined {
   const usual = section === 'postgresql' ? USUAL_PORTS.postgres : undefined;
-  return parseEndpoints(valueAt(values, [section, 'listen']), usual)[0]?.port;
+  const port = parseEndpoints(valueAt(values, [section, 'listen']), usual)[0]?.port;
+  return port && (program.enclosure?.portOnHost(port) ?? port);
 }
 
 export function postmasterOf(patroni: Patroni): HostProgram | undefined {
-  const all = patroni.host.programs.filter(({ name }) => name === 'postmaster');
+  const all = patroni.host.programs.filter(
+    ({ name, enclosure }) => name === 'postmaster' && enclosure?.name === patroni.program.enclosure?.name,
+  );
   return (
     all.find(({ directory }) => directory === valueAt(patroni.values, ['postgresql', 'data_dir'])) ??
     all.find(({ listens }) => listens.some(({ port }) => port === portIn(patroni, 'postgresql')))
@@ -137,5 +142,7 @@ async function readDevice({ host, program, values }: Patroni): Promise<NodeFacts
   const path = pathFor(program, scalarText(valueAt(values, ['watchdog', 'device'])) || '/dev/watchdog');
   const [state, ...owner] = (await ask(host, ['sh', '-c', LOOK_AT_DEVICE, 'sh', path, program.user])).trim().split(' ');
   const device = (['usable', 'denied', 'missing', 'no-driver'] as const).find((one) => one === state);
+  // Whether its host has the driver cannot be seen from in there.
+  if (program.enclosure && device === 'no-driver') return { path, device: 'missing', owner: '' };
   return { path, device, owner: owner.join(' ') };
 }

@@ -62,7 +62,9 @@ export async function readHaproxy(host: Host, program: HostProgram, signs: Signs
     notes.changes.push({ at: `${name}:${number}`, was: `${kind} ${title}`, why: 'left out: it leads to no member' });
   const blank = new Set(others.flatMap((one) => [one, ...one.lines].map(({ number }) => number)));
   const lines = all.map((line, index) => (blank.has(index + 1) ? { ...line, text: '' } : line));
-  const output = await ask(host, ['sh', '-c', LOOK_AT_HAPROXY, 'sh', String(pid), executable], { user });
+  const output = await ask(host, ['sh', '-c', LOOK_AT_HAPROXY, 'sh', String(program.enclosure ? 0 : pid), executable], {
+    user,
+  });
   const readAtMs = Math.max(program.startedAtMs, 1000 * Number(/^worker (\d+)/m.exec(output)?.[1] ?? 0));
   noteChanged(
     all.map(({ file }) => file),

@@ -18,7 +18,8 @@ const KEYS = {
 };
 
 /** The unit of a process as systemd has loaded it. @throws Unread */
-export async function readUnit(host: Host, { unit: name }: HostProgram, notes: Notes): Promise<UnitFacts> {
+export async function readUnit(host: Host, { unit: name, enclosure }: HostProgram, notes: Notes): Promise<UnitFacts> {
+  if (enclosure) throw new Unread(`${host.name}: what restarts it in ${enclosure.controls.title} is not read`);
   if (name === undefined) throw new Unread(`${host.name}: Patroni is not the main process of a systemd service`);
   const output = await ask(host, ['systemctl', 'show', '-p', PROPERTIES, '--', name]);
   const shown = (key: string): string => new RegExp(`^${key}=(.*)`, 'm').exec(output)?.[1] ?? '';

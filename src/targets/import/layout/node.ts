@@ -30,6 +30,7 @@ export function takeNode(context: NodeContext): NodeLayout {
     watchdog: { ...readWatchdog(file), device: machine.onHost?.watchdog?.device },
     unit: takeUnit(context),
     pod: machine.onHost?.pod,
+    isEnclosed: machine.onHost?.isEnclosed,
   };
 }
 

@@ -47,7 +47,7 @@ const WRITTEN_WITHIN_MS = 5000;
  * Reads a log file from its end on, through its rotations.
  * @param hostNow The time on the host, in ms since the epoch.
  */
-export function fileReader(source: Exclude<LogSource, { kind: 'journal' }>, hostNow: () => number): LogReader {
+export function fileReader(source: LogSource & { kind: 'file' | 'collector' }, hostNow: () => number): LogReader {
   const path = source.kind === 'file' ? source.path : source.dataDirectory;
   const timeOf = lineTimes();
   let position: string[] = [];

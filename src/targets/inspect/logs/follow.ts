@@ -6,6 +6,7 @@ import type { LogLine, Remote } from '../../../infra/remote/remote.js';
 import { fileReader } from './file.js';
 import { journalReader } from './journal.js';
 import type { LogReader } from './reader.js';
+import { scriptReader } from './script.js';
 
 export interface Following {
   /** Earlier lines are left out. On the host's clock, as `hostNow`. */
@@ -25,6 +26,7 @@ export function readerOf(
   source: LogSource,
   { sinceWallMs, hostNow }: Pick<Following, 'sinceWallMs' | 'hostNow'>,
 ): LogReader {
+  if (source.kind === 'script') return scriptReader(source, sinceWallMs);
   return source.kind === 'journal' ? journalReader(source.unit, sinceWallMs) : fileReader(source, hostNow);
 }
 

@@ -1,12 +1,6 @@
 import { z } from 'zod';
 import type { LogLine } from '../../../infra/remote/remote.js';
-import type { LogReader } from './reader.js';
-
-/** Runs a command until it ends or the input closes. A job in the background gets no input of its own. */
-const UNTIL_INPUT_CLOSES = `exec 3<&0
-"$@" & pid=$!
-(cat <&3; kill "$pid") >/dev/null 2>&1 &
-echo; wait "$pid"`;
+import { UNTIL_INPUT_CLOSES, type LogReader } from './reader.js';
 
 const entrySchema = z.object({
   __CURSOR: z.string(),

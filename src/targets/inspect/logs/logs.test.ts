@@ -7,7 +7,7 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { LogSource } from '../../../cluster/components/log-source.js';
 import type { Remote } from '../../../infra/remote/remote.js';
 import { lineTimes } from './file.js';
-import { followLog } from './follow.js';
+import { followLog, readerOf } from './follow.js';
 import { journalReader } from './journal.js';
 import { sourcesOf } from './sources.js';
 import { wallNow } from '../../../core/clock.js';
@@ -176,5 +176,18 @@ it('finds logs among the open files of Patroni and its postmaster', () => {
     { kind: 'file', path: '/var/log/patroni/out' },
     { kind: 'file', path: '/var/log/my patroni/patroni.log' },
     { kind: 'collector', dataDirectory: '/data' },
+  ]);
+});
+
+it('takes each line of a script once, also out of order, and none from before its start', () => {
+  const reader = readerOf({ kind: 'script', title: '', script: '' }, { sinceWallMs: 1500, hostNow: () => 0 });
+  const line = (seconds: string, text: string): string => `1970-01-01T00:00:0${seconds}Z ${text}\r\n`;
+  const first = line('1.200000001', 'old') + line('3.000000001', 'out');
+  const lines = ['\n', first.slice(0, -3), first.slice(-3), line('2.5', 'err'), first].flatMap((one) =>
+    reader.read(one),
+  );
+  expect(lines).toEqual([
+    { wallMs: 3000, text: 'out' },
+    { wallMs: 2500, text: 'err' },
   ]);
 });

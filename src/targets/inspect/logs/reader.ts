@@ -1,5 +1,11 @@
 import type { LogLine } from '../../../infra/remote/remote.js';
 
+/** Runs a command until it ends or the input closes. A job in the background gets no input of its own. */
+export const UNTIL_INPUT_CLOSES = `exec 3<&0
+"$@" & pid=$!
+(cat <&3; kill "$pid") >/dev/null 2>&1 &
+echo; wait "$pid"`;
+
 /** Reads one log through a command on its host, and remembers how far it has come. */
 export interface LogReader {
   /** For messages: "the journal of patroni.service". */

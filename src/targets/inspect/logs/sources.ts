@@ -39,9 +39,24 @@ export async function findLogs(remoteOf: RemoteOf, nodes: readonly StackNode[]):
 export async function findLogSources(remote: Remote, nodes: readonly StackNode[]): Promise<LogSource[][]> {
   const { programs } = await surveyHost(remote);
   const own = nodes.map((node) => programsOf(node, programs));
-  const pids = own.flat().map(({ pid }) => String(pid));
-  const listed = await execute(remote, ['sh', '-c', OPEN_FILES, 'sh', ...pids], { timeoutMs: timeout('step') });
-  return own.map((ofNode) => sourcesOf(ofNode, listed));
+  const listed = await listOpenFiles(remote, own.flat());
+  return own.map((ofNode, index) => [...(nodes[index]?.program?.controls?.logs ?? sourcesOf(ofNode, listed))]);
+}
+
+export function listOpenFiles(remote: Remote, programs: readonly HostProgram[]): Promise<string> {
+  const pids = programs.map(({ pid }) => String(pid));
+  return execute(remote, ['sh', '-c', OPEN_FILES, 'sh', ...pids], { timeoutMs: timeout('step') });
+}
+
+function partOf(pid: number, listed: string): string {
+  return listed.split(/^process /m).find((part) => part.startsWith(`${pid}\n`)) ?? '';
+}
+
+/** The ordinary files that a process has open for writing, by the output of `listOpenFiles`. */
+export function writtenBy(pid: number, listed: string): { path: string; isLog: boolean }[] {
+  return [...partOf(pid, listed).matchAll(/^l.w.* (\d+) -> (\/.*)$/gm)]
+    .map(([, fd, path = '']) => ({ path, isLog: fd === '1' || fd === '2' || path.endsWith('.log') }))
+    .filter(({ path }) => isOrdinary(path));
 }
 
 /** The program of a node, and for a Patroni its postmaster. Ports tell them from those of another cluster. */
@@ -53,16 +68,14 @@ function programsOf({ role, ports }: StackNode, programs: readonly HostProgram[]
   return byPort.some(({ name }) => name === role) || named.length !== 1 ? byPort : [...named, ...byPort];
 }
 
-/** @param listed The output of `OPEN_FILES`. */
+/** @param listed The output of `listOpenFiles`. */
 export function sourcesOf(
   programs: readonly Pick<HostProgram, 'pid' | 'unit' | 'directory'>[],
   listed: string,
 ): LogSource[] {
   const sources = programs.flatMap(({ pid, unit, directory }): LogSource[] => {
-    const own = listed.split(/^process /m).find((part) => part.startsWith(`${pid}\n`)) ?? '';
-    const paths = [...own.matchAll(/^l.w.* (\d+) -> (\/.*)$/gm)]
-      .filter(([, fd, path = '']) => (fd === '1' || fd === '2' || path.endsWith('.log')) && isOrdinary(path))
-      .map(([, , path = '']) => path);
+    const own = partOf(pid, listed);
+    const paths = writtenBy(pid, listed).flatMap(({ path, isLog }) => (isLog ? path : []));
     return [
       ...(unit === undefined ? [] : [{ kind: 'journal' as const, unit }]),
       ...paths.map((path) => ({ kind: 'file' as const, path })),

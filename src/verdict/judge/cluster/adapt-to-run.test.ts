@@ -36,6 +36,11 @@ describe('patroni-kill', () => {
     expect(renderMarkdown(result, events)).toContain('Patroni is the main process of the container of patroni1, so');
   });
 
+  it('takes a failover where the host has seen PostgreSQL end with Patroni', async () => {
+    const events = failover('pid 7 gone; pg has the restart policy no; PostgreSQL has ended with it');
+    expect(judge(await onUsersCluster('patroni-kill'), events).verdict).toBe('pass');
+  });
+
   it.each([
     ['Restart=on-failure KillMode=mixed', 'pass', 'patroni2 took over'],
     [

@@ -1,3 +1,4 @@
+import { ENDED_WITH_IT } from '../../../scenario/faults/proofs.js';
 import { traitsOf } from '../../../scenario/faults/registry.js';
 import type { Analysis } from '../analysis.js';
 import type { Facts } from '../events/facts.js';
@@ -14,7 +15,7 @@ function isLeftToSupervisor({ step }: Injection): boolean {
   return killsPatroni === true && container === 'runs' && !undoneInRunningNode;
 }
 
-/** The unit of a killed program and its settings, as the proof has them (on-host/programs.ts). */
+/** The unit of a killed program and its settings, as the proof has them (scripts/programs.ts). */
 function unitOf({ effective }: Injection): { name: string; settings: string } | undefined {
   const [, name, settings = ''] = /(\S+) has ((?:(?:Restart|KillMode)=[\w-]+ ?)+)/.exec(effective?.proof ?? '') ?? [];
   return name === undefined ? undefined : { name, settings };
@@ -29,9 +30,11 @@ export function whyPostgresEnds(facts: Facts, injection: Injection): string | un
     const mode = /KillMode=(control-group|mixed)/.exec(unit.settings)?.[0];
     return mode && AFTER_KILL.test(unit.settings) ? `${unit.name} has ${mode}` : undefined;
   }
-  const hasEnded = facts.containers.some(
-    (one) => one.node === node && one.action === 'die' && one.t >= beganMs && one.t <= (healing?.t ?? Infinity),
-  );
+  const hasEnded =
+    injection.effective?.proof?.includes(ENDED_WITH_IT) === true ||
+    facts.containers.some(
+      (one) => one.node === node && one.action === 'die' && one.t >= beganMs && one.t <= (healing?.t ?? Infinity),
+    );
   return hasEnded ? `Patroni is the main process of the container of ${node}` : undefined;
 }
 
