@@ -13,7 +13,7 @@ import { configPathOf, proxyPaths } from './copies.js';
 import { fileSteps, generatorNotes } from './file-steps.js';
 import { instructionOnHosts, unitLines } from './host-instructions.js';
 import { patronictlOn } from './on-hosts.js';
-import { BY_OPERATOR, isOnPods } from './on-pods.js';
+import { byHandOf } from './on-pods.js';
 import { ctlPrefix, curlWords, restAccessOf } from './rest-access.js';
 
 /** The words and commands by which an administrator carries out operations. Backticks mark code. */
@@ -241,6 +241,7 @@ export function describeEnactment({ input, standard }: Plan, edits: readonly Edi
   const means = edits
     .map((edit) => enactmentOf(input, standard.configuration, edit))
     .flatMap(({ set, by }) => [...(set ? ['`patronictl edit-config`'] : []), ...IN_FORCE[by]]);
-  if (means.length > 0 && isOnPods(input)) return BY_OPERATOR;
+  const byHand = byHandOf(input);
+  if (means.length > 0 && byHand) return byHand.remedy;
   return means.length === 0 ? undefined : `It takes ${[...new Set(means)].join(' and ')}.`;
 }

@@ -6,13 +6,36 @@ import type { Remedies, Runbook } from '../result.js';
 /**
  * An operator writes Patroni's files and its dynamic configuration anew, and a pod has no systemd. So a runbook for pods
  * says what to change, and has no command: ours would be undone, or would restart PostgreSQL in a paused cluster.
+ * The same holds for containers on hosts, whose files are not where the programs have them.
  */
 
-export function isOnPods({ stack }: Input): boolean {
-  return Object.values(stack.layout?.nodes ?? {}).some(({ pod }) => pod !== undefined);
-}
+const ON_PODS = {
+  where: 'in a pod',
+  source: 'the resource that describes the cluster',
+  remedy: 'Set it in the resource of your operator, which overwrites changes made by hand.',
+  otherWay: 'Your operator has its own way, which may replace the pods and change the leader.',
+  change: (edits: string) =>
+    `Change that resource: ${edits}. Without an operator, use \`patronictl edit-config\` and the pods' template.`,
+  back: 'Apply the copy of the resource',
+};
 
-export const BY_OPERATOR = 'Set it in the resource of your operator, which overwrites changes made by hand.';
+const ENCLOSED: typeof ON_PODS = {
+  where: 'where Patroni runs',
+  source: 'the dynamic configuration and of what creates the containers and their files',
+  remedy: 'Set it with `patronictl edit-config`, or in what creates the containers and their files.',
+  otherWay:
+    'A container that is restarted or replaced stops its PostgreSQL: take the replicas first, then switch over.',
+  change: (edits) =>
+    `Change this with \`patronictl edit-config\`, or in what creates the containers and their files: ${edits}.`,
+  back: 'Apply the copy',
+};
+
+/** The words of a runbook without commands; undefined where it has commands. */
+export function byHandOf({ stack }: Input): typeof ON_PODS | undefined {
+  const nodes = Object.values(stack.layout?.nodes ?? {});
+  if (nodes.some(({ pod }) => pod)) return ON_PODS;
+  return nodes.some(({ isEnclosed }) => isEnclosed) ? ENCLOSED : undefined;
+}
 
 export function runbookOnPods(
   input: Input,
@@ -22,21 +45,21 @@ export function runbookOnPods(
   const remedies = { patchCommand: null, editConfig: null, byHand };
   if (edits.length === 0) return { preconditions: [], steps: [], back: [], remedies };
   const say = (...texts: string[]): Runbook['steps'] => texts.map((text) => ({ text, commands: [] }));
-  const check = 'Check with `patronictl list` in a pod that one member leads and all others stream.';
+  const { where, source, otherWay, change, back } = byHandOf(input) ?? ON_PODS;
+  const check = `Check with \`patronictl list\` ${where} that one member leads and all others stream.`;
   const losesData = Object.values(input.stack.layout?.nodes ?? {}).some(({ pod }) => pod?.losesData);
   return {
     preconditions: [
       ...(losesData ? ['The data is on persistent volumes by then. Until it is, replacing the pods erases it.'] : []),
-      'The rehearsal made the change with patronictl, in containers. Your operator has its own way, which may replace ' +
-        'the pods and change the leader. That way is not rehearsed.',
+      `The rehearsal made the change with patronictl, in containers. ${otherWay} That way is not rehearsed.`,
     ],
     steps: say(
       check,
-      'Keep a copy of the resource that describes the cluster.',
-      `Change that resource: ${byHand.join('; ')}. Without an operator, use \`patronictl edit-config\` and the pods' template.`,
+      `Keep a copy of ${source}.`,
+      change(byHand.join('; ')),
       `Check with \`patronictl show-config\` that the values are in force. ${check}`,
     ),
-    back: say('Apply the copy of the resource, and set the old values where it has none.', check),
+    back: say(`${back}, and set the old values where it has none.`, check),
     remedies,
   };
 }

@@ -10,7 +10,7 @@ import { compareSteps, initialSteps, patchSteps } from './file-steps.js';
 import { backupStep, instructionsFor, preconditionsOf, type Setup } from './instructions.js';
 import { operationsFor } from './order.js';
 import type { RehearsalOutcome } from './rehearsal.js';
-import { isOnPods, runbookOnPods } from './on-pods.js';
+import { byHandOf, runbookOnPods } from './on-pods.js';
 
 /** What the twins have shown of a change. */
 export interface Evidence {
@@ -55,7 +55,7 @@ export function writeRunbook(
     ...change.leftOut.flatMap(({ warning, why }) => fixOf(warning, why)),
   ];
   if (fixes.length === 0) return NO_REMEDIES;
-  const { remedies: ofPods, ...onPods } = isOnPods(plan.input) ? runbookOnPods(plan.input, edits) : { remedies: null };
+  const { remedies: ofPods, ...onPods } = byHandOf(plan.input) ? runbookOnPods(plan.input, edits) : { remedies: null };
   const { remedies, patch } = ofPods
     ? { remedies: ofPods, patch: null }
     : remediesFor(plan.input, edits, { patchPath, version: plan.standard.configuration.version });
