@@ -15,7 +15,7 @@ const ORDER = Object.entries({
   cluster: ['components', 'topology'],
   scenario: ['workload', 'clients', 'faults', 'steps', 'file'],
   targets: [
-    ...['stack', 'inspect', 'import', 'scripts', 'shared', 'compose', 'lab', 'ssh', 'kube'],
+    ...['stack', 'inspect', 'import', 'scripts', 'shared', 'compose', 'lab', 'ssh', 'containers', 'kube'],
     ...['registry.ts', 'name-target.ts', 'restore-projects.ts', 'left.ts'],
   ],
   verdict: ['rules', 'judge', 'report'],
