@@ -5,7 +5,7 @@ type Groups = Readonly<Record<string, string>>;
 
 const COMMANDS: Groups = {
   'Run scenarios:': 'run list validate samples',
-  'Test your own cluster:': 'audit import watch hatest',
+  'Test your own cluster:': 'audit drill import watch hatest',
   'Repeat, compare and search:': 'campaign matrix bisect explore',
   'Read stored runs:': 'replay report merge',
   'Keep a test cluster, and clean up:': 'up lab down heal',

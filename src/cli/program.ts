@@ -1,7 +1,7 @@
 import { Command, Option } from 'commander';
 import { keepHeapSmall } from '../core/heap.js';
 import { packageVersion } from '../core/paths.js';
-import { addAuditCommand } from './audit/audit-command.js';
+import { addAuditCommand, addDrillCommand } from './audit/audit-command.js';
 import { addHostSources } from './audit/host-sources.js';
 import { addCampaignCommands } from './campaign/campaign-commands.js';
 import type { DoctorOptions } from './machine/doctor.js';
@@ -142,6 +142,7 @@ export function program(finish: (result: CommandResult) => void): Command {
     .action(act(async (options: UpCommandOptions) => (await import('./machine/stacks.js')).upCommand(options)));
   addLabCommand(cli, act);
   addAuditCommand(cli, act);
+  addDrillCommand(cli, act);
   addExploreCommand(cli, act);
   addHostSources(addSourceOptions(cli.command('import')))
     .description('make a stack file from the configuration of your cluster; sends GETs only')

@@ -1,5 +1,5 @@
 import { Option, type Command } from 'commander';
-import type { AuditCommandOptions } from './audit.js';
+import type { AuditCommandOptions } from './request.js';
 import { addDataOptions } from '../options/data-options.js';
 import type { Act } from '../scenarios/list.js';
 import {
@@ -18,6 +18,8 @@ import {
 import { addHostSources } from './host-sources.js';
 import { PATRONI_SOURCE_OPTION, RUNNING_OPTION, SUITE_OPTION, VERSIONS_OPTION } from '../options/package-options.js';
 import { addResumeOption } from '../options/resume.js';
+import { addDrillOptions } from '../options/ssh-options.js';
+import { TARGET } from '../../commands/request/parts.js';
 
 const SOURCES = [...SOURCE_FILES, 'via'];
 
@@ -27,29 +29,32 @@ Exit codes: 0 no objective is missed · 1 one is missed · 2 one is undecided ·
 
 const objective = lengthOrZero('Expected 0, or a length with its unit: 45s, 2min.');
 
-export function addAuditCommand(cli: Command, act: Act): void {
-  const audit = cli
-    .command('audit')
-    .description('find what will hurt your cluster, and prove each fix on its twin')
-    .argument('[url]', 'the REST API of one of its Patronis; sends GETs only')
+function addSharedOptions(command: Command): Command {
+  return command
     .option('--rto <length>', 'the longest that writes may be down: 45s', objective)
     .option('--rpo <length>', 'how much of the acknowledged writes may be lost: 0, 5s', objective)
-    .option('--static', 'only what the files show: takes seconds, and needs no Docker', false)
     .option('--drills <patterns>', 'only these drills: host-dies,dcs-*; !disk-stalls leaves one out', joinLists)
     .option('--accept <name=reason>', 'list this warning as accepted, and leave out its fix; repeatable', collect)
     .option('--accept-file <file>', 'a YAML file with a line `name: reason` for each accepted warning', collect)
     .option('--seed <n>', 'seed for choosing targets (random by default)', seedNumber)
+    .option('--junit <file>', 'also write its JUnit file there')
+    .option('--verbose', 'also print the fixes with their costs, the assumptions and the runbook', false)
+    .addOption(outOption(`where the ${command.name()}'s directory is created`))
+    .addOption(JSON_OPTION)
+    .addHelpText('after', EXIT_CODES);
+}
+
+export function addAuditCommand(cli: Command, act: Act): void {
+  const audit = addSharedOptions(cli.command('audit'))
+    .description('find what will hurt your cluster, and prove each fix on its twin')
+    .argument('[url]', 'the REST API of one of its Patronis; sends GETs only')
+    .option('--static', 'only what the files show: takes seconds, and needs no Docker', false)
     .addOption(new Option('--stack <file>', 'your own stack, as `import` writes it').conflicts(SOURCES))
     .addOption(CLIENTS_OPTION)
     .addOption(RUNNING_OPTION)
     .addOption(SUITE_OPTION)
     .addOption(VERSIONS_OPTION)
-    .addOption(PATRONI_SOURCE_OPTION)
-    .addOption(outOption("where the audit's directory is created"))
-    .option('--junit <file>', 'also write its JUnit file there')
-    .addOption(JSON_OPTION)
-    .option('--verbose', 'also print the fixes with their costs, the assumptions and the runbook', false)
-    .addHelpText('after', EXIT_CODES);
+    .addOption(PATRONI_SOURCE_OPTION);
   addProjectOptions(addSpreadOptions(addDataOptions(addSourceOptions(audit))), SOURCES);
   addHostSources(audit);
   // Its drills run on a twin, whose route is that of the files.
@@ -62,5 +67,15 @@ export function addAuditCommand(cli: Command, act: Act): void {
         audit.error('error: a URL cannot be used with --stack or --compose');
       return (await import('./audit.js')).auditCommand(url, options);
     }),
+  );
+}
+
+export function addDrillCommand(cli: Command, act: Act): void {
+  const drill = addSharedOptions(cli.command('drill')).description(
+    'break your own cluster in each way that it allows; without --allow-faults, only print the plan',
+  );
+  addDrillOptions(addProjectOptions(drill, []));
+  addResumeOption(drill, 'continue an interrupted drill', ['verbose', ...Object.keys(TARGET)]).action(
+    act(async (options: AuditCommandOptions) => (await import('./drill.js')).drillCommand(options)),
   );
 }

@@ -14,7 +14,8 @@ export function destinations(text: string, before: readonly string[] = []): stri
 const CONSENT = '--allow-faults';
 
 export function namesHosts(argv: readonly string[]): boolean {
-  return argv.some((word) => /^--(ssh|kube)(=|$)/.test(word));
+  // A resumed drill has its hosts in its directory.
+  return argv[2] === 'drill' || argv.some((word) => /^--(ssh|kube)(=|$)/.test(word));
 }
 
 /**

@@ -11,7 +11,7 @@ import { prepareDrill, type Runnable } from './drill-job.js';
 import { Knowledge, NO_CLUSTER } from './knowledge.js';
 import { limitsOf } from './limits.js';
 import { outcomeOf } from './outcomes.js';
-import { drillTrials, planAudit, type Plan, type Trial } from './plan.js';
+import { drillTrials, type Plan, type Trial } from './plan.js';
 import { describeRehearsal } from './report/runbook.js';
 import { describeDrill } from './report/words.js';
 import type { AuditRequest } from './request.js';
@@ -36,13 +36,13 @@ const MOST_UNFORMED = 2;
 
 /** One audit: the rules, the drills, the runbook on a running twin, and there the drills that it bears on. */
 export class Audit {
-  private known: Knowledge;
-  private state: AuditResult['state'] = 'static';
+  protected readonly known: Knowledge;
+  protected state: AuditResult['state'] = 'static';
 
   constructor(
     plan: Plan,
-    private readonly request: AuditRequest,
-    private readonly store: AuditStore,
+    protected readonly request: AuditRequest,
+    protected readonly store: AuditStore,
     private readonly open = withExecutor,
   ) {
     this.known = new Knowledge(withAcceptances(plan, request.accepted));
@@ -50,33 +50,19 @@ export class Audit {
 
   /** Runs what is missing. @throws as withExecutor; `write` then has what was measured. */
   async run(
-    { isStatic, ...request }: ExecutorRequest & { isStatic: boolean },
+    { isStatic, execution }: Pick<ExecutorRequest, 'execution'> & { isStatic: boolean },
     openContext: () => JobContext,
     listener: AuditListener,
   ): Promise<void> {
-    const {
-      store,
-      request: { seed, drills },
-    } = this;
-    const begin = async (): Promise<void> => {
-      await store.storeTwin(this.known.plan.input.stack);
-      if (isStatic) return;
-      listener.onPlan(await this.write());
-      this.state = 'incomplete';
-      await this.write();
-    };
-    // Only the user's cluster itself tells how it is set up.
-    if (!request.target) await begin();
-    if (!request.target && isStatic) return;
-    const jobs = (await this.drillTasks()).map((task) => jobOf(task, { store, seed }));
-    await this.open(request, { ...openContext(), jobs }, async (executor) => {
-      if (executor.userStack) {
-        const plan = await planAudit({ stack: executor.userStack }, this.known.plan.standard.objectives, drills);
-        this.known = new Knowledge(withAcceptances(plan, this.request.accepted));
-        await begin();
-      }
-      if (isStatic) return;
-      await this.runStages(executor, listener, isSpread(request.execution));
+    const { store, request } = this;
+    await store.storeTwin(this.known.plan.input.stack);
+    if (isStatic) return;
+    listener.onPlan(await this.write());
+    this.state = 'incomplete';
+    await this.write();
+    const jobs = (await this.drillTasks()).map((task) => jobOf(task, { store, seed: request.seed }));
+    await this.open({ execution }, { ...openContext(), jobs }, async (executor) => {
+      await this.runStages(executor, listener, isSpread(execution));
       this.state = 'complete';
     });
   }
@@ -102,7 +88,12 @@ export class Audit {
       cluster: describeCluster(plan.input),
       limits: limitsOf(plan, drills, known.endings),
     };
-    await this.store.write(result, patch);
+    const whole = this.completed(result);
+    await this.store.write(whole, patch);
+    return whole;
+  }
+
+  protected completed(result: AuditResult): AuditResult {
     return result;
   }
 
@@ -138,7 +129,7 @@ export class Audit {
   }
 
   /** @throws UsageError if no drill can be made: then the options are to blame. */
-  private async drillTasks(): Promise<Task[]> {
+  protected async drillTasks(): Promise<Task[]> {
     const trials = drillTrials(this.known.plan);
     const prepare = ({ drill, stack, standard }: Trial): Promise<Runnable> =>
       prepareDrill(drill, stack, standard, this.request);

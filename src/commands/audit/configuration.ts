@@ -5,6 +5,7 @@ import { withValue } from '../../cluster/components/patroni/node-config.js';
 import { readTags } from '../../cluster/components/patroni/tags.js';
 import { haproxyTimeMs } from '../../cluster/components/settings-table.js';
 import { membersAt } from '../../cluster/components/sites.js';
+import type { FailureMode } from '../../history/failure-mode.js';
 import type { EffectiveConfig } from '../../history/events.js';
 import { writtenIn } from '../../verdict/judge/cluster/configuration.js';
 import { predict } from '../../verdict/judge/failover/predictions.js';
@@ -118,6 +119,14 @@ export async function configurationOf(input: Input): Promise<Configuration> {
     consumerSlot: consumerSlotOf(input),
     ...writtenIn(stack, nodes, config.patroni.ttlMs),
   };
+}
+
+/** The judge's upper bound of the write outage when the leader fails in that way. */
+export async function outageBoundMs(input: Input, mode: FailureMode): Promise<number> {
+  const resolved = await resolveStack(input.stack);
+  const config = expectedConfig(input.stack, resolved, versionOf(input));
+  const dcs = findDcs(resolved.topology.services) ?? recordedDcs();
+  return predict({ config, dcs, writePacingMs: 1000 / LOAD.writesPerSecond, mode }).outage.maxMs;
 }
 
 /** The configuration that a run of the stack will find in force. */

@@ -40,7 +40,8 @@ export async function prepareDrill(
 ): Promise<Runnable> {
   const { name, title, loopShare } = drill;
   const { failoverMs = 0, patroni } = standard.configuration;
-  const firstLeader = firstLeaderOf(drill, stack, standard);
+  // On a user's cluster that would be one more switchover.
+  const firstLeader = stack.project ? undefined : firstLeaderOf(drill, stack, standard);
   const waitMs = Math.max(
     failoverMs + patroni.loopWaitMs + 10_000,
     holdMs(standard.configuration, standard.objectives),

@@ -99,12 +99,12 @@ export class Knowledge {
 
   /** Whether a twin can make a change, as far as that is known before any drill. */
   hasTwinFor({ operations }: Change): boolean {
-    return !this.plan.input.stack.project && operations.length > 0;
+    return !this.plan.usersStack && operations.length > 0;
   }
 
   /** Why a change cannot be rehearsed; undefined if it can. */
   obstacleTo({ operations }: Change): string | undefined {
-    if (this.plan.input.stack.project) return 'your compose project is never changed';
+    if (this.plan.usersStack) return 'a drill changes no setting; `audit` tries fixes on a twin';
     if (operations.length === 0) return 'no twin can make these changes';
     if (this.unformed > 0) return NO_CLUSTER;
     return this.drills.every(({ run }) => run === null) ? 'no twin has run' : undefined;

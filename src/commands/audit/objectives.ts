@@ -114,13 +114,22 @@ function missingDrills({ harms, needs }: Objective, plan: Plan, outcomes: readon
   return `No result of ${names.length > 4 ? `${names.slice(0, 3).join(', ')} and ${names.length - 3} more drills` : names.join(', ')}.`;
 }
 
+/** The objectives that a plan cannot show to be met, whatever its drills measure, each with the reason. */
+export function undecidedBy(plan: Plan): { name: ObjectiveName; reason: string }[] {
+  return OBJECTIVES.flatMap(({ name, needs }) => {
+    const lacking = plan.leftOut.filter(needs).map((drill) => drill.name);
+    const reason = lacking.length > 0 ? `It needs ${lacking.join(', ')}.` : beyondDrills(name, plan);
+    return reason === undefined ? [] : [{ name, reason }];
+  });
+}
+
 /** Why no drill of this cluster can show that an objective is met. */
 function beyondDrills(
   name: ObjectiveName,
   { standard: { configuration, promises, objectives } }: Plan,
 ): string | undefined {
   if (name === 'rto' && !configuration.dcsMembers)
-    return 'No drill could take the DCS away: it is outside the project.';
+    return 'No drill can take the DCS away, since not all its members are in the project or on the named hosts.';
   if (name === 'rpo' && objectives.rpoMs !== undefined && !promises.keepsWrites)
     return 'Asynchronous replication limits a loss in bytes of WAL. How many seconds that is depends on your load.';
   return undefined;

@@ -16,6 +16,8 @@ export interface Plan {
   drills: Drill[];
   /** Those that fit the cluster, and that the user did not choose. */
   leftOut: Drill[];
+  /** The user's own cluster, where the drills run on that and not on a twin. */
+  usersStack?: Stack;
 }
 
 /** A drill on the twin as it is, or after the runbook. */
@@ -31,15 +33,19 @@ export interface Trial {
 export async function planAudit(input: Input, objectives: Objectives, only?: string): Promise<Plan> {
   const standard = await standardOf(input, objectives);
   const { configuration, promises } = standard;
-  const fitting = drillsFor(configuration, promises, objectives);
+  const chosen = chooseDrills(drillsFor(configuration, promises, objectives), only);
+  return { input, standard, warnings: await warningsOf(input, objectives), ...chosen };
+}
+
+/** @throws UsageError if the patterns of `only` leave none. */
+export function chooseDrills(fitting: readonly Drill[], only: string | undefined): Pick<Plan, 'drills' | 'leftOut'> {
   const chosen = matching(DRILL_NAMES, only, noDrill);
   const drills = fitting.filter(({ name }) => chosen.includes(name));
   if (drills.length === 0) {
     const hint = `These do: ${fitting.map(({ name }) => name).join(', ')}.`;
     throw new UsageError(`expected --drills with one that fits this cluster, got ${only}`, { hint });
   }
-  const leftOut = fitting.filter((drill) => !drills.includes(drill));
-  return { input, standard, warnings: await warningsOf(input, objectives), drills, leftOut };
+  return { drills, leftOut: fitting.filter((drill) => !drills.includes(drill)) };
 }
 
 function noDrill(pattern: string, names: readonly string[]): UsageError {
@@ -52,6 +58,6 @@ export async function standardOf(input: Input, objectives: Objectives): Promise<
   return { configuration, promises: promisesOf(configuration), objectives };
 }
 
-export function drillTrials({ input: { stack }, standard, drills }: Plan): Trial[] {
+export function drillTrials({ input, usersStack: stack = input.stack, standard, drills }: Plan): Trial[] {
   return drills.map((drill) => ({ key: drill.name, drill, standard, stack }));
 }

@@ -11,11 +11,16 @@ export interface AuditRequest extends RequestOptions, Objectives {
   accepted?: Acceptances | undefined;
   seed: number;
   startedAt: string;
+  /** The member that led before the first drill on the user's own cluster. */
+  leader?: string | undefined;
 }
 
+/** `audit` breaks a twin, and `drill` the real cluster. They store the same files. */
+export type AuditCommand = 'audit' | 'drill';
+
 /** @throws as resumeRequest */
-export function readRequest(directory: string): Promise<AuditRequest> {
+export function readRequest(directory: string, command: AuditCommand = 'audit'): Promise<AuditRequest> {
   // Only a search has `forMs`.
   const schema = z.looseObject({ seed: z.number(), startedAt: z.string(), forMs: z.never().optional() });
-  return resumeRequest('audit', directory, schema);
+  return resumeRequest(command, directory, schema);
 }

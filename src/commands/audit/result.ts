@@ -146,6 +146,23 @@ export interface Runbook {
   repeated?: DrillOutcome[];
 }
 
+/** What a team files of drills on its own cluster, beside their results. */
+export interface DrillRecord {
+  /** Its scope. */
+  cluster: string;
+  /** Its hosts, its namespace, or its compose file. */
+  place: string;
+  /** Those in force, by the names that their programs use. */
+  settings: Record<string, string>;
+  /** Where the load connected, and the ways not taken. */
+  way: string[];
+  /** `after` is null until the last drill is over and the cluster is whole. */
+  leader: { before: string; after: string | null };
+  leftOut: { name: DrillName; reason: string }[];
+  /** The cluster's last drill in the same folder. `outages`: by the name of a drill, in a few words. */
+  last?: { startedAt: string; report: string; changes: string[]; outages: Record<string, string> } | undefined;
+}
+
 export interface AuditResult {
   schemaVersion: 1;
   state: 'static' | 'incomplete' | 'complete';
@@ -176,6 +193,8 @@ export interface AuditResult {
   runbook?: Runbook;
   /** What the twin cannot show. */
   limits: string[];
+  /** Only where the drills broke the user's own cluster. */
+  record?: DrillRecord;
 }
 
 export function isRecommended(fix: TriedFix | undefined): boolean {

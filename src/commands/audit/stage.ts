@@ -6,8 +6,8 @@ import type { Executor, Job, JobListener } from '../../run/jobs/job.js';
 import type { Runnable } from './drill-job.js';
 import type { AuditStore } from './store.js';
 
-/** `alone`: runs without a result are repeated with no twin beside them. */
-export type Stage = 'drills' | 'rehearsal' | 'fixes' | 'alone';
+/** `alone`: runs without a result are repeated with no twin beside them. `lead`: the first leader gets it back. */
+export type Stage = 'drills' | 'rehearsal' | 'fixes' | 'alone' | 'lead';
 
 export interface StageListener extends Pick<JobListener<Job>, 'openView'> {
   onStage: (stage: Stage, runs: { count: number; rehearsals: number; usualMs: number }) => void;

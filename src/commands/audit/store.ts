@@ -1,6 +1,6 @@
 import { existsSync, readFileSync, realpathSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { stringify } from 'yaml';
+import { parse, stringify } from 'yaml';
 import { storeRequest } from '../campaign/resume.js';
 import { writeWhole } from '../campaign/store.js';
 import { encodeLossless } from '../../core/user-text.js';
@@ -14,27 +14,30 @@ import type { Stack } from './input.js';
 import { renderJUnit } from './report/junit.js';
 import { auditPage } from './report/page.js';
 import { renderRunbook } from './report/runbook.js';
-import { type AuditRequest } from './request.js';
+import type { AuditRequest, AuditCommand } from './request.js';
 import type { AuditResult } from './result.js';
 
 /** The directory of an audit: its page, its patch and its runs. */
 export class AuditStore {
   readonly patchPath: string;
 
-  private constructor(readonly path: string) {
-    this.patchPath = join(path, 'audit.patch');
+  private constructor(
+    readonly path: string,
+    private readonly command: AuditCommand,
+  ) {
+    this.patchPath = join(path, `${command}.patch`);
   }
 
-  /** Makes `OUT/audit/<UTC time>-<seed>/`. @throws EnvironmentError RUN_DIRECTORY */
-  static async create(out: string, request: AuditRequest): Promise<AuditStore> {
-    const path = createCommandDirectory(join(out, 'audit'), request);
+  /** Makes `OUT/<command>/<UTC time>-<seed>/`. @throws EnvironmentError RUN_DIRECTORY */
+  static async create(out: string, request: AuditRequest, command: AuditCommand = 'audit'): Promise<AuditStore> {
+    const path = createCommandDirectory(join(out, command), request);
     await storeRequest(path, request);
-    return new AuditStore(path);
+    return new AuditStore(path, command);
   }
 
   /** `latest` may move on while this audit lasts. */
-  static open(path: string): AuditStore {
-    return new AuditStore(realpathSync(path));
+  static open(path: string, command: AuditCommand = 'audit'): AuditStore {
+    return new AuditStore(realpathSync(path), command);
   }
 
   /** Whether its runs are of a twin with our addresses and logins, while this one has the user's. */
@@ -47,9 +50,14 @@ export class AuditStore {
   async storeTwin(stack: Stack): Promise<void> {
     const [path, text] = [join(this.path, 'stack.yaml'), stringify(stack, { lineWidth: 0 })];
     if (!existsSync(path)) return writeWhole(path, text);
-    if (comparable(readFileSync(path, 'utf8')) === comparable(text)) return;
-    const hint = 'Begin a new audit, without --resume.';
-    throw new UsageError('the configuration has changed since this audit began', { code: 'AUDIT_CHANGED', hint });
+    // The way to a user's cluster may differ from one day to the next, but not its settings.
+    const gist = stack.project ? (one: string): string => stringify((parse(one) as Stack).settings) : comparable;
+    if (gist(readFileSync(path, 'utf8')) === gist(text)) return;
+    const hint = `Begin a new ${this.command}, without --resume.`;
+    throw new UsageError(`the configuration has changed since this ${this.command} began`, {
+      code: 'AUDIT_CHANGED',
+      hint,
+    });
   }
 
   /** Relative to the audit's directory. */
@@ -72,12 +80,12 @@ export class AuditStore {
   async write(result: AuditResult, patch: string | null): Promise<void> {
     const page = auditPage(result);
     const files = {
-      'audit.json': `${JSON.stringify(result, null, 2)}\n`,
+      [`${this.command}.json`]: `${JSON.stringify(result, null, 2)}\n`,
       'report.html': toHtml(page),
       'report.md': toMarkdown(page),
       'junit.xml': renderJUnit(result),
       'runbook.md': renderRunbook(result),
-      'audit.patch': patch === null ? null : encodeLossless(patch),
+      [`${this.command}.patch`]: patch === null ? null : encodeLossless(patch),
     };
     for (const [name, text] of Object.entries(files)) {
       if (text === null) rmSync(join(this.path, name), { force: true });

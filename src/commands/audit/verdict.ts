@@ -4,7 +4,7 @@ import type { AuditResult, DrillOutcome } from './result.js';
 
 type Judged = Pick<
   AuditResult,
-  'state' | 'objectives' | 'drills' | 'findings' | 'warnings' | 'unmatchedAcceptances' | 'error'
+  'state' | 'objectives' | 'drills' | 'findings' | 'warnings' | 'unmatchedAcceptances' | 'error' | 'record'
 >;
 
 /** No configuration survives a stalled disk, so the lack of that result changes no answer. */
@@ -23,7 +23,7 @@ export function verdictOf({ state, objectives, drills, error }: Judged): AuditRe
 }
 
 export function headlineOf(judged: Judged): string {
-  const { state, objectives, drills, findings, warnings, unmatchedAcceptances: unmatched = [] } = judged;
+  const { state, objectives, drills, findings, warnings, record, unmatchedAcceptances: unmatched = [] } = judged;
   const accepted = warnings.filter((one) => one.accepted !== undefined).length;
   const inFiles = `${formatCount(warnings.length, 'warning')} in the files${accepted > 0 ? `, ${accepted} of them accepted` : ''}`;
   const needless = unmatched.length > 0 ? ` Accepted, but not found: ${unmatched.join(', ')}.` : '';
@@ -44,11 +44,13 @@ export function headlineOf(judged: Judged): string {
     undecided && `${undecided} undecided.`,
     !missed && !undecided && 'All objectives met.',
     count > 0 && `${formatCount(count, 'commit')} returned without a standby after a cancel, ${lost} of them lost.`,
-    own.length === 0 ? 'No finding.' : `${formatCount(own.length, 'finding')}, ${proven} with a proven fix.`,
+    own.length === 0
+      ? 'No finding.'
+      : `${formatCount(own.length, 'finding')}${record ? '' : `, ${proven} with a proven fix`}.`,
     warnings.length > 0 && `${inFiles}.`,
     needless.trim(),
     open > 0 && `${open} of ${formatCount(drills.length, 'drill')} without a result.`,
-    state === 'incomplete' && 'The audit has not ended.',
+    state === 'incomplete' && `The ${record ? 'drills have' : 'audit has'} not ended.`,
   ]
     .filter(Boolean)
     .join(' ');

@@ -7,7 +7,7 @@ import { newRunOwner, ownerState, parseRunLabel, runLabelOf } from '../../infra/
 import { writeWhole } from './store.js';
 
 /** The commands that have `--resume DIR`, with what each calls its work. */
-const WORK = { campaign: 'campaign', matrix: 'matrix', audit: 'audit', explore: 'search' };
+const WORK = { campaign: 'campaign', matrix: 'matrix', audit: 'audit', drill: 'drill', explore: 'search' };
 export type Resumable = keyof typeof WORK;
 
 const FILE = 'request.json';

@@ -20,7 +20,7 @@ const ORDER = Object.entries({
   ],
   verdict: ['rules', 'judge', 'report'],
   run: [],
-  commands: ['request', 'campaign', 'bisect', 'watch', 'audit', 'explore', 'library'],
+  commands: ['request', 'campaign', 'bisect', 'watch', 'audit', 'drill', 'explore', 'library'],
   'index.ts': [],
   'vitest.ts': [],
   cli: [],

@@ -3,6 +3,7 @@ import type { Scenario } from '../../scenario/file/schema.js';
 import type { RunDirectory } from '../output/directory.js';
 import type { RunOptions } from '../run-state.js';
 import type { RunOutcome } from '../run.js';
+import type { FoundProject } from '../../targets/shared/target.js';
 
 /** A scenario, a seed and a phase of the HA loop, with the stack that it needs and the place of its reports. */
 export interface Job extends Pick<
@@ -39,6 +40,8 @@ export interface JobListener<J extends Job, Outcome = JobOutcome & Partial<RunOu
 export interface Executor {
   /** The stack of the user's compose project, if the jobs run on one. */
   readonly userStack?: Scenario['stack'] | undefined;
+  /** Waits until that cluster is whole, and reads it again. */
+  readonly findProject?: (() => Promise<FoundProject>) | undefined;
   /** @throws InterruptedError if jobs were left, EnvironmentError if one could not begin. */
   runAll<J extends Job>(jobs: readonly J[], listener: JobListener<J>): Promise<void>;
 }

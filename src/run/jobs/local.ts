@@ -28,6 +28,7 @@ export interface LocalOutcome extends JobOutcome, RunOutcome {
 /** Runs jobs in this process, one at a time. Only this class decides about sharing stacks and repeating runs. */
 export class LocalExecutor implements Executor {
   readonly userStack: Executor['userStack'];
+  readonly findProject: Executor['findProject'];
   private stackGroup: Job['stackGroup'];
 
   constructor(
@@ -40,6 +41,7 @@ export class LocalExecutor implements Executor {
     private readonly carryOut = runScenario,
   ) {
     this.userStack = context.project?.stack;
+    this.findProject = context.project?.find;
   }
 
   async runAll<J extends Job>(jobs: readonly J[], { openView, onEnd }: JobListener<J, LocalOutcome>): Promise<void> {

@@ -7,12 +7,15 @@ import type { LogSource } from '../../cluster/components/log-source.js';
 import { followLog } from '../../targets/inspect/logs/follow.js';
 import type { LogLine, RemoteOf, Remote } from '../../infra/remote/remote.js';
 import { outputLogOf } from '../../targets/inspect/logs/sources.js';
+import { patroniStatus } from '../../cluster/components/patroni/client.js';
 
 /**
  * Patroni's log line at the end of each HA cycle of a leader (process_healthy_cluster). Patroni 2.0 does not give
  * its name there.
  */
 export const HA_CYCLE = /no action\. +I am (?:\(\S+\), )?the leader with the lock/i;
+
+const STATUS_EVERY_MS = 200;
 
 export interface HaCycleContext {
   remoteOf: RemoteOf;
@@ -38,7 +41,7 @@ export async function awaitLoopPhase(
     throw new EnvironmentError('no node leads at the end of the steady time', { code: 'STACK_UNFIT' });
   const { cluster, clock, signal } = context;
   const endedMs = await endOfHaCycle(nodeOf(cluster, leader), context).catch((error: unknown) => {
-    // The Patroni of a user may log to a file. The phase is that of chance then.
+    // A user's Patroni may show its cycles in neither way. The phase is that of chance then.
     if (!cluster.isUserProject || signal.aborted) throw error;
     return clock.now();
   });
@@ -75,9 +78,18 @@ async function endOfHaCycle(leader: StackNode, context: HaCycleContext): Promise
     signal.throwIfAborted();
     throw new Error(`the log of ${leader.name} ended`);
   };
+  // It works at any log level: each cycle begins by reading the DCS.
+  const byStatus = async (): Promise<number> => {
+    const lastSeen = async (): Promise<number | undefined> => (await patroniStatus(leader)).dcs_last_seen;
+    const before = await lastSeen();
+    while ((await lastSeen()) === before) await sleep(STATUS_EVERY_MS, until);
+    // By then it has renewed its key.
+    return clock.now() + STATUS_EVERY_MS;
+  };
   try {
     const output = outputLogOf(leader, remote);
     const seen = [...(leader.logs ?? []).map(inSource), ...(output ? [cycle(output)] : [])];
+    if (context.cluster.isUserProject) seen.push(byStatus());
     return await within(firstSuccess(seen), `an HA cycle of ${leader.name}`, 2 * loopWaitMs + timeout('answer'));
   } finally {
     over.abort();

@@ -34,3 +34,21 @@ it('a failover that is waited for in a step of its own counts from the last faul
     ['failover', true],
   ]);
 });
+
+it.each([
+  ['ends with the first write after its start', 300, 300],
+  ['lasts its whole length while the last write is an earlier one', undefined, 1000],
+])('a wait while writes are down %s', async (_name, backMs, expectedMs) => {
+  const { steps } = scenario({ steps: [{ wait: '1s', whileDown: true }] });
+  // Each look at the view takes 100 ms on this clock.
+  let nowMs = 0;
+  const view = {
+    get lastWrite() {
+      nowMs += 100;
+      return { t: nowMs >= (backMs ?? Infinity) ? nowMs : 0 };
+    },
+  };
+  const context = { view, clock: { now: () => nowMs }, signal: new AbortController().signal };
+  await runRounds({ steps, rounds: 1 }, context as unknown as StepContext);
+  expect(nowMs).toBe(expectedMs);
+});

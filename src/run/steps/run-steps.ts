@@ -52,6 +52,7 @@ async function runSteps(steps: Steps, context: StepContext): Promise<void> {
       return context.actions.heal(what);
     },
     hold: (until) => hold(until, last, context),
+    awaitWrites: (mostMs) => awaitWrites(mostMs, context),
     skipRest: () => void (rest.isSkipped = true),
   };
   for await (const step of steps) {
@@ -73,6 +74,12 @@ async function runSteps(steps: Steps, context: StepContext): Promise<void> {
     const { faults, hold: held } = kind.traits(step);
     wasAwaited = waitsForFailover(step) || held?.until === 'until-recovered' || (wasAwaited && !faults);
   }
+}
+
+/** A write counts only if it was acknowledged after the wait began. */
+async function awaitWrites(mostMs: number, { view, clock, signal }: StepContext): Promise<void> {
+  const beganMs = clock.now();
+  while ((view.lastWrite?.t ?? 0) <= beganMs && clock.now() < beganMs + mostMs) await sleep(100, signal);
 }
 
 function now({ view, clock }: StepContext): { leader: string | null; atMs: number } {

@@ -45,6 +45,8 @@ export interface StepRunner {
   inject: (step: FaultStep) => Promise<void>;
   heal: (what: string) => Promise<void>;
   hold: (until: Hold) => Promise<void>;
+  /** Waits until writes of the load are acknowledged, or the time is up. */
+  awaitWrites: (mostMs: number) => Promise<void>;
   /** No further step of this round begins. */
   skipRest: () => void;
   /** Looks up the target of the current step, which is an action. */

@@ -29,8 +29,8 @@ export interface PlannedCluster<Own extends Action = Action> extends Pick<FoundP
 /** Stands for the id of the run. */
 export const RUN = 'RUN';
 
-/** These change nothing on a host. */
-const HARMLESS_STEPS = ['heal', 'wait', 'waitForLog'];
+/** These leave nothing to undo. */
+const HARMLESS_STEPS = ['heal', 'wait', 'waitForLog', 'lead'];
 
 /**
  * All that a scenario may do to a cluster. Roles move, so a fault is planned for every node that can have the role.
@@ -85,7 +85,7 @@ export function requireConsentedPlan(scenario: Scenario, cluster: PlannedCluster
     [`it would also hit ${lacking.join(', ')}, with which the cluster shares its DCS or hosts`, ...notes].join('; '),
     {
       code: 'NOT_ALLOWED',
-      hint: `If they may be hit, name them too: --allow-faults ${[...consent, ...lacking].join(',')}`,
+      hint: `If they may be hit, name them too: --allow-faults ${[...(consent.length > 0 ? consent : [cluster.description.name]), ...lacking].join(',')}`,
     },
   );
 }

@@ -60,7 +60,9 @@ function scriptsOf(node: StackNode, effect: Effect, scene: Scene, drill: DrillHo
   if (effect.kind === 'restart') return reboot(host);
   if (effect.kind !== 'cut') throw notOnHosts('a frozen host could not thaw itself');
   const isPartial = effect.from !== EVERYONE;
-  const shared = [node, ...scene.peers].find((one) => isPartial && nodesBeside(one, scene).length > 0);
+  // A cut of some ports spares the other programs of both hosts.
+  const partsOthers = isPartial && !effect.ports?.length;
+  const shared = [node, ...scene.peers].find((one) => partsOthers && nodesBeside(one, scene).length > 0);
   if (shared) throw notOnHosts(`${shared.name} shares its host, so a cut from ${effect.from} would part others too`);
   const others = isPartial ? scene.peers.map((peer) => hostOfNode(peer, drill)) : 'all';
   return cutHost(host, { ...effect, ...cutOf(host, others, drill) }, scene.tag);

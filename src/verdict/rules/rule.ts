@@ -59,6 +59,7 @@ export const DRILL_NAMES = [
   'patroni-frozen',
   'patroni-killed',
   'switchover',
+  'leader-stops',
   'standby-lost',
   'dcs-member-lost',
   'host-dies-with-dcs-member',

@@ -1,15 +1,26 @@
 import { testcase, totals, type Case } from '../../../verdict/report/junit.js';
 import type { AuditResult, DrillOutcome, ObjectiveOutcome } from '../result.js';
 import { describeRehearsal } from './runbook.js';
-import { describeCause, describeDrill, describeWorst, nameOfObjective, remedyRows, rowsOf } from './words.js';
+import {
+  describeCause,
+  describeDrill,
+  describeWorst,
+  nameOfObjective,
+  remedyRows,
+  rowsOf,
+  commandOf,
+} from './words.js';
 
 /** A case for each objective and each drill. As the exit code, only what misses an objective is a failure. */
 export function renderJUnit(result: AuditResult): string {
   const { objectives, drills, state, error, durationMs } = result;
+  const command = commandOf(result);
+  const leftOut = result.record?.leftOut ?? [];
   const cases: Case[] = [
-    ...(error === undefined ? [] : [{ name: 'audit', outcome: 'error' as const, message: error, body: '' }]),
+    ...(error === undefined ? [] : [{ name: command, outcome: 'error' as const, message: error, body: '' }]),
     ...objectives.map((objective) => ofObjective(objective, result)),
     ...(state === 'static' ? [] : drills.map((drill) => ofDrill(drill, result))),
+    ...leftOut.map(({ name, reason }): Case => ({ name, outcome: 'skipped', message: reason, body: '' })),
     ...ofFiles(result),
     ...ofRunbook(result),
   ];
@@ -18,8 +29,8 @@ export function renderJUnit(result: AuditResult): string {
   return [
     '<?xml version="1.0" encoding="UTF-8"?>',
     `<testsuites name="patroni-chaos" ${sums}>`,
-    `  <testsuite name="audit" ${sums}>`,
-    ...cases.flatMap((one) => testcase(one, { scenario: 'audit' }, seconds(durationMs / cases.length))),
+    `  <testsuite name="${command}" ${sums}>`,
+    ...cases.flatMap((one) => testcase(one, { scenario: command }, seconds(durationMs / cases.length))),
     '  </testsuite>',
     '</testsuites>',
     '',

@@ -22,7 +22,9 @@ import {
   remedyRows,
   rowsOf,
   verdictLabel,
+  commandOf,
 } from './words.js';
+import { recordSections } from './record.js';
 
 const STYLE = `
 .rows dt:has(+dd .bar){align-self:center}.bar a{color:inherit;font-weight:600}
@@ -43,9 +45,9 @@ export function auditPage(result: AuditResult): Document {
   const verdict = verdictLabel(result);
   const alarms = [error ?? '', runbook?.status === 'failed' ? describeRehearsal(runbook, null) : ''];
   return {
-    title: `${verdict.label} audit`,
+    title: `${verdict.label} ${commandOf(result)}`,
     verdict,
-    subject: [strong('audit'), ' ', soft(describeAudit(result))],
+    subject: [strong(commandOf(result)), ' ', soft(describeAudit(result))],
     headline,
     notes: [alarms.map((text) => ({ text, style: 'alarm' })), pointers(result)],
     blocks: [{ cards: objectiveCards(result) }, detailSections(result)],
@@ -57,15 +59,16 @@ export function auditPage(result: AuditResult): Document {
 export function detailSections(result: AuditResult): Block[] {
   return [
     ...findingSections(result),
+    result.state !== 'static' && recordSections(result),
     warningSection(result),
     clusterSection(result),
     runbookSection(result),
     acceptedSection(result),
     apartSection(result),
-    result.state !== 'static' && drillSection(result),
+    result.state !== 'static' && !result.record && drillSection(result),
     {
       id: 'limits',
-      title: 'What this audit cannot show',
+      title: `What this ${commandOf(result)} cannot show`,
       foldedIn: ['markdown'],
       blocks: { list: result.limits.map(coded) },
     },

@@ -6,6 +6,7 @@ import { compactLists, describeRest, objectiveSummary } from './compact.js';
 import { detailSections, objectiveCards, openDrillSection } from './page.js';
 import { describeRehearsal } from './runbook.js';
 import { describeAudit, verdictLabel } from './words.js';
+import { describeRecord } from './record.js';
 
 interface TerminalOptions extends Screen {
   /** The path of report.html. */
@@ -37,6 +38,7 @@ function verdictBlock(result: AuditResult, report: string): Block {
   const runbook = result.runbook ? [`runbook ${join(dirname(report), 'runbook.md')}`] : [];
   return [
     strong(`${label} ${result.headline}`, tone),
+    result.state !== 'static' && result.record && describeRecord(result.record),
     small(describeAudit(result)),
     { code: [`report  ${report}`, ...runbook] },
   ];

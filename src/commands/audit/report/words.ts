@@ -15,6 +15,7 @@ import {
 } from '../result.js';
 import { SEVERITY_TITLES } from '../../../verdict/rules/rule.js';
 import { describeBreak } from '../runbook/regressions.js';
+import type { AuditCommand } from '../request.js';
 
 /** The words that all forms of the page share. Backticks mark code. */
 
@@ -175,7 +176,17 @@ export function describeDrill({ state, reason, measures }: DrillOutcome): string
   return reason ?? '';
 }
 
-export function describeAudit({ subject, versions, seed, state, durationMs }: AuditResult): string {
+/** "2026-03-01 09:30 UTC" */
+export function formatDay(time: string): string {
+  return `${time.slice(0, 16).replace('T', ' ')} UTC`;
+}
+
+export function commandOf({ record }: AuditResult): AuditCommand {
+  return record ? 'drill' : 'audit';
+}
+
+export function describeAudit({ subject, versions, seed, state, durationMs, record, startedAt }: AuditResult): string {
   const ofRuns = state === 'static' ? [] : [`seed ${seed}`, `took ${duration(durationMs)}`];
-  return [subject, versions && formatVersions(versions), ...ofRuns].filter(Boolean).join(' · ');
+  const what = record ? [`${record.cluster} (${record.place})`, formatDay(startedAt)] : [subject];
+  return [...what, versions && formatVersions(versions), ...ofRuns].filter(Boolean).join(' · ');
 }

@@ -4,7 +4,11 @@ import { holdSchema } from '../fields.js';
 
 export const wait = defineStep({
   key: 'wait',
-  schema: z.strictObject({ wait: holdSchema }),
+  schema: z.strictObject({
+    wait: holdSchema,
+    whileDown: z.boolean().optional().describe('A wait for a length of time ends as soon as writes are acknowledged.'),
+  }),
   traits: (step) => ({ hold: { key: 'wait', until: step.wait } }),
-  run: (step, runner) => runner.hold(step.wait),
+  run: ({ wait: until, whileDown }, runner) =>
+    whileDown && typeof until === 'object' ? runner.awaitWrites(until.ms) : runner.hold(until),
 });

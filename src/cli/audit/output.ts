@@ -1,0 +1,63 @@
+import type { Audit, AuditListener } from '../../commands/audit/audit.js';
+import { renderJUnit } from '../../commands/audit/report/junit.js';
+import { renderTerminal } from '../../commands/audit/report/terminal.js';
+import type { CommandResult } from '../scenarios/list.js';
+import { Progress } from '../progress.js';
+import { log, openRunView } from '../run/run-progress.js';
+import { ChaosError } from '../../core/errors.js';
+import { errorOf, type SummaryScreen, endWith } from '../ending.js';
+import { writeWhole } from '../../commands/campaign/store.js';
+import { exitCodeOfVerdict } from '../exit-code.js';
+import type { SpreadOptions } from '../../commands/request/parts.js';
+import { formatCount } from '../../verdict/report/format.js';
+import { roughly } from '../../core/units.js';
+
+/** What `audit` and `drill` print. */
+export interface OutputOptions {
+  junit?: string | undefined;
+  json: boolean;
+  verbose?: boolean | undefined;
+}
+
+/** Stores the page, however the runs have ended, and prints it. */
+export async function endAudit(
+  audit: Audit,
+  failure: ChaosError | null,
+  { report, resume, junit, json, verbose }: OutputOptions & { report: string; resume: string },
+): Promise<CommandResult> {
+  const result = await audit.write(errorOf(failure));
+  if (junit !== undefined) await writeWhole(junit, renderJUnit(result));
+  const summary = (screen: SummaryScreen): string => renderTerminal(result, { ...screen, report, verbose });
+  // A cluster that a drill has left broken is a verdict on it.
+  const isVerdict = failure?.code === 'CLUSTER_BROKEN' && result.verdict === 'fail';
+  const exitCode = exitCodeOfVerdict(result);
+  const ended = endWith({ exitCode, failure, resume, document: result, summary }, json);
+  return isVerdict ? { ...ended, exitCode } : ended;
+}
+
+export function listenerOf(spread: SpreadOptions, report: string, verbose = false): AuditListener {
+  let progress: Progress;
+  return {
+    // The log of a run is long, and has the twin's names.
+    openView: verbose ? (job) => openRunView(job) : undefined,
+    // The summary has them at the end.
+    onPlan: ({ warnings: { length } }) =>
+      log(
+        length === 0 ? 'The files give no warning.' : `The files give ${formatCount(length, 'warning')}: see ${report}`,
+      ),
+    onFindings: () => log(`The findings are in ${report} already.`),
+    onStage: (stage, { count, rehearsals, usualMs }) => {
+      progress = new Progress(count, stage === 'alone' ? {} : spread);
+      const what = {
+        drills: `Running ${formatCount(count - rehearsals, 'drill')}${rehearsals > 0 ? ' and the rehearsal of the runbook' : ''}`,
+        alone: `Repeating ${formatCount(count, 'run')} without a result`,
+        rehearsal: 'Rehearsing the runbook on a twin under load',
+        fixes: `Running ${formatCount(count, 'drill')} again, after the runbook`,
+        lead: 'Handing the lead back',
+      }[stage];
+      const width = count > 1 ? `, ${progress.atOnce} at a time` : '';
+      log(progress.atOnce === null ? what : `${what}${width}: about ${roughly(progress.leftMs(usualMs))}`);
+    },
+    onRun: (name, outcome, run) => log(progress.add({ name, outcome }, run)),
+  };
+}

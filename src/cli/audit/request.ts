@@ -1,0 +1,41 @@
+import { parseRequest, type Request } from '../../commands/request/request.js';
+import type { OutputOptions } from './output.js';
+import { type AuditRequest, type AuditCommand, readRequest } from '../../commands/audit/request.js';
+import { freshSeed } from '../../core/random.js';
+import { pinPlace } from '../../targets/name-target.js';
+import { wallNow } from '../../core/clock.js';
+import { UsageError } from '../../core/errors.js';
+import { type AcceptOptions, readAcceptances } from '../../commands/audit/acceptance.js';
+
+export interface AuditCommandOptions
+  extends Omit<AuditRequest, 'accepted' | 'seed' | 'startedAt'>, AcceptOptions, OutputOptions {
+  /** In ms. */
+  rto?: number;
+  rpo?: number;
+  seed?: number;
+  static?: boolean;
+  resume?: string;
+  out: string;
+}
+
+/** The request of a command line or of the directory that it resumes, and what is stored of it. */
+export async function requestOf(
+  command: AuditCommand,
+  options: AuditCommandOptions,
+): Promise<{ request: Request; kept: AuditRequest }> {
+  const { resume, url, rto: rtoMs, rpo: rpoMs, drills, seed = freshSeed() } = options;
+  const use = command === 'audit' ? 'read' : 'break';
+  if (resume === undefined) {
+    const request = parseRequest(await pinPlace(options), use);
+    const [accepted, startedAt] = [await readAcceptances(options), wallNow().toISOString()];
+    return { request, kept: { ...request.stored, rtoMs, rpoMs, drills, accepted, seed, startedAt } };
+  }
+  const kept = await readRequest(resume, command);
+  if (url !== undefined && kept.url === undefined)
+    throw new UsageError('expected --resume without a URL: this audit began without one', { code: 'RESUME' });
+  if (command === 'drill' && kept.leader === undefined)
+    throw new UsageError(`expected the directory of a drill, got ${resume}: it is an audit's`, { code: 'RESUME' });
+  // Only what is given again has its logins. An audit of a compose project keeps its consent.
+  const given = { ...options, url: url ?? kept.url, ...(command === 'audit' && { allowFaults: kept.allowFaults }) };
+  return { request: parseRequest({ ...kept, ...given }, use), kept };
+}

@@ -1,0 +1,83 @@
+import { coded, type Block, type Section } from '../../../verdict/report/document/model.js';
+import type { HarmKind } from '../../../verdict/rules/rule.js';
+import type { AuditResult, DrillOutcome, DrillRecord } from '../result.js';
+import { DRILL_TONES, formatDay, linkToRun, sentence } from './words.js';
+import { formatCount } from '../../../verdict/report/format.js';
+
+/** What makes the page of drills on a real cluster a record. An audit has none of it. */
+export function recordSections({ record, drills }: AuditResult): Block {
+  if (!record) return false;
+  const { settings, way, leftOut } = record;
+  const values = Object.entries(settings).map(([name, value]) => `\`${name}: ${value}\``);
+  const reasons = leftOut.map(({ name, reason }) => coded(`${name}: ${reason}`));
+  const rows = [
+    ['Leader', describeLeader(record)],
+    ['Load', way.map(sentence).join(' ')],
+    ['Settings', coded(values.join(' · '))],
+  ] as const;
+  return [
+    { id: 'drills', title: 'Each drill against the objectives', blocks: table(drills, record) },
+    { id: 'left-out', title: 'Left out', blocks: { list: reasons } },
+    sinceLast(record),
+    { id: 'in-force', title: 'In force during the drills', blocks: { rows } },
+  ];
+}
+
+/** For the terminal's short form. */
+export function describeRecord(record: DrillRecord): string {
+  const { leftOut, last } = record;
+  const changes = last && (last.changes.length === 0 ? 'No change' : formatCount(last.changes.length, 'change'));
+  return [
+    describeLeader(record),
+    leftOut.length > 0 && `Left out: ${leftOut.map(({ name }) => name).join(', ')}.`,
+    last && `${changes} since the drill of ${formatDay(last.startedAt)}.`,
+  ]
+    .filter(Boolean)
+    .join(' ');
+}
+
+function describeLeader({ leader: { before, after } }: DrillRecord): string {
+  if (after === null) return `${before} led before the drills. The lead has not been handed back.`;
+  return after === before
+    ? `${before} leads again.`
+    : `${after} leads now, since ${before} did not take the lead back.`;
+}
+
+function sinceLast({ last }: DrillRecord): Section {
+  if (!last)
+    return { id: 'since', title: 'Since the last drill', blocks: 'This folder has no earlier drill of the cluster.' };
+  const { startedAt, report, changes } = last;
+  const blocks = changes.length > 0 ? { list: changes } : 'No result, version or setting has changed.';
+  return { id: 'since', title: ['Since the drill of ', linkToRun(formatDay(startedAt), report)], blocks };
+}
+
+const COLUMNS: readonly [title: string, kinds: readonly HarmKind[]][] = [
+  ['writes down', ['outage', 'hang', 'unanswered', 'misroutes', 'no-route']],
+  ['lost', ['loss']],
+  ['on a second primary', ['split-brain']],
+  ['the cluster afterwards', ['stuck', 'no-lead', 'failed-check']],
+];
+
+function table(drills: readonly DrillOutcome[], { last }: DrillRecord): Block {
+  const columns = [{ title: 'drill', whole: true }, '', ...COLUMNS.map(([title]) => title), 'down last time'];
+  const cells = drills.map((drill) => [
+    linkToRun(drill.name, drill.run),
+    { text: drill.state, tone: DRILL_TONES[drill.state] ?? 'inconclusive' },
+    ...COLUMNS.map(([, kinds]) => cellOf(drill, kinds)),
+    last ? (last.outages[drill.name] ?? '') : (false as const),
+  ]);
+  const open = drills.filter(({ reason }) => reason !== undefined);
+  return [{ columns, cells }, { list: open.map((one) => coded(`${one.name}: ${one.reason}`)) }];
+}
+
+/** The harm, or else the first measure. A drill that forces its outages has none of them. */
+function cellOf({ measures }: DrillOutcome, kinds: readonly HarmKind[]): Block {
+  const own = kinds.flatMap((kind) => measures.filter((one) => one.kind === kind));
+  const harm = own.find(({ isHarm, doubt }) => isHarm && doubt === undefined);
+  if (harm)
+    return { text: harm.kind === kinds[0] ? harm.short : harm.text, tone: harm.misses ? 'fail' : 'inconclusive' };
+  if (own.some(({ doubt }) => doubt !== undefined)) return { text: 'unknown', tone: 'inconclusive' };
+  const [first] = own;
+  if (kinds.includes('stuck')) return first?.short.startsWith('back') ? `whole, ${first.short}` : first ? 'whole' : '';
+  return first && first.kind === kinds[0] ? first.short : '';
+}

@@ -1,0 +1,254 @@
+import { once } from 'node:events';
+import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import type { StackNode } from '../../cluster/components/cluster.js';
+import type { SettingOverrides } from '../../cluster/components/settings.js';
+import { EnvironmentError, InterruptedError } from '../../core/errors.js';
+import type { Executor } from '../../run/jobs/job.js';
+import { describeProject } from '../../targets/compose/project.js';
+import { onPods } from '../../targets/kube/effects.js';
+import type { FoundProject } from '../../targets/shared/target.js';
+import { onHosts } from '../../targets/ssh/effects.js';
+import type { DrillHost } from '../../targets/ssh/hosts.js';
+import type { RunResult } from '../../verdict/judge/run-result.js';
+import type { DrillName } from '../../verdict/rules/rule.js';
+import type { AuditRequest } from '../audit/request.js';
+import { AuditStore } from '../audit/store.js';
+import { down, harmless } from '../audit/testing/runs.js';
+import { ClusterDrills } from './drill.js';
+import { shownPlanOf } from './plan-page.js';
+import { planDrills } from './plan.js';
+import { findLast } from './record.js';
+
+const NAMES = ['db1', 'db2', 'db3'];
+const REQUEST = { seed: 1, startedAt: '2026-03-01T09:30:00.000Z', rtoMs: 45_000 };
+
+interface Shape {
+  settings?: SettingOverrides;
+  host?: Partial<DrillHost>;
+  isPods?: boolean;
+  restPort?: number;
+}
+
+/** Three members, on hosts with etcd beside each, or in pods. */
+function cluster({ settings = {}, host, isPods, restPort = 1 }: Shape): FoundProject {
+  const port = (container: number) => ({ host: '127.0.0.1', port: restPort, container });
+  const ports = new Map([
+    ['rest', port(8008)],
+    ['postgres', port(5433)],
+  ]);
+  const programs = (['patroni', 'etcd'] as const).map((name) => ({
+    ...{ name, argv: [name], unit: `${name}.service`, dataDirectory: '/data' },
+  }));
+  const hosts = NAMES.map((name, index): DrillHost => ({
+    ...{ name, ref: { via: 'ssh', id: name }, addresses: [`192.0.2.${index}`], sshPort: 22, programs },
+    ...{ ports: [], notEnabled: [], others: { onHost: [], inDcs: [] }, ...host },
+  }));
+  const nodes = hosts.flatMap(({ name, ref, addresses: [ip = ''] }) => [
+    { name, role: 'patroni', ref, ip, ports, program: programs[0] },
+    ...(isPods ? [] : [{ name: `${name}-etcd`, role: 'etcd', ref, ip, ports: new Map(), program: programs[1] }]),
+  ]) as StackNode[];
+  if (isPods)
+    nodes.push({ name: 'kubernetes', role: 'kubernetes', ref: { via: 'none', id: '' }, ip: '', ports: new Map() });
+  const login = { user: 'postgres', password: '', database: 'postgres', needsTls: false };
+  const description = describeProject({ name: 'staging', file: '', options: '' }, { nodes, routes: {} }, login);
+  const pods = { client: { ref: { access: {} } }, api: [], members: {}, obstacles: {} } as never;
+  const target = isPods ? onPods(pods, []) : onHosts({ hosts, dcsAddresses: ['192.0.2.9'] }, []);
+  return { scope: 'staging', nodes, description, settings, ignored: [], target } as unknown as FoundProject;
+}
+
+function membersWith(leader: string, tags: Record<string, object> = {}) {
+  return NAMES.map((name) => ({
+    name,
+    role: name === leader ? 'leader' : 'replica',
+    state: '',
+    tags: { ...tags[name] },
+  }));
+}
+
+function plan(shape: Shape = {}, request: Partial<AuditRequest> = {}, tags = {}) {
+  const members = { members: membersWith('db2', tags), leader: 'db2' };
+  return planDrills(cluster(shape), members, undefined, { ...REQUEST, ...request });
+}
+
+const stepsOf = async (name: DrillName, ...given: Parameters<typeof plan>) =>
+  (await plan(...given)).drills.find((one) => one.name === name)?.steps;
+
+describe('the plan', () => {
+  it('can decide every objective on hosts, and puts the drills last that can lose writes', async () => {
+    const { drills, objectives, leftOut } = shownPlanOf(await plan());
+    expect(objectives.map(({ state }) => state)).toEqual(['open', 'open', 'open', 'open']);
+    expect(leftOut.map(({ name }) => name)).toEqual(['disk-stalls']);
+    const first = drills.findIndex(({ canLoseWrites }) => canLoseWrites);
+    expect(drills.slice(first).map(({ name, canLoseWrites }) => canLoseWrites && name)).toEqual([
+      ...['patroni-killed', 'host-dies', 'diverged-leader-returns', 'silent-cut', 'patroni-frozen'],
+    ]);
+    expect(drills[first - 1]).toMatchObject({ name: 'dcs-lost', outageMs: null });
+  });
+
+  it("goes by the cluster's own settings", async () => {
+    const { drills } = shownPlanOf(await plan({ settings: { failsafeMode: true, synchronousMode: true } }));
+    expect(drills.filter(({ canLoseWrites, outageMs }) => canLoseWrites || outageMs === null)).toEqual([]);
+    const outageOf = (name: string) => drills.find((one) => one.name === name)?.outageMs;
+    expect(outageOf('dcs-lost')).toBe(0);
+    expect(outageOf('standby-lost')).toBeGreaterThan(30_000);
+  });
+
+  it('hands the lead round in order, past a node that must not lead, and back to the leader', async () => {
+    const steps = await stepsOf('every-node-leads', {}, {}, { db3: { nofailover: true } });
+    expect(steps).toMatchObject([{ lead: 'db1' }, { lead: 'db2' }]);
+  });
+
+  it("cuts only PostgreSQL's own port between hosts that carry the DCS", async () => {
+    expect((await stepsOf('diverged-leader-returns'))?.[0]).toMatchObject({ fault: 'partition', ports: [5433] });
+  });
+
+  it('holds a fault beyond the objective only while writes are down', async () => {
+    expect(await stepsOf('dcs-lost')).toMatchObject([
+      { hold: '40s' },
+      { wait: '37s', whileDown: true },
+      { heal: 'all' },
+    ]);
+  });
+
+  it('lets failsafe mode end before a drill that needs an election', async () => {
+    const shape = { settings: { failsafeMode: true } };
+    const last = async (drills: string) => (await stepsOf('dcs-lost', shape, { drills }))?.at(-1);
+    expect(await last('dcs-lost,switchover')).toEqual({ wait: '30s' });
+    expect(await last('dcs-lost,standby-lost')).toEqual({ heal: 'all' });
+  });
+
+  it('names what another cluster in the DCS leaves out, with the remedy, and what is undecided then', async () => {
+    const { leftOut, objectives } = shownPlanOf(await plan({ host: { others: { onHost: [], inDcs: ['orders'] } } }));
+    expect(leftOut.find(({ name }) => name === 'dcs-lost')?.reason).toMatch(
+      /hit orders.*--allow-faults staging,orders$/,
+    );
+    expect(objectives.map(({ state }) => state)).toEqual(['undecided', 'undecided', 'undecided', 'undecided']);
+  });
+
+  it('cuts a pod off that it cannot kill, and leaves only the RTO undecided there', async () => {
+    const onKube = await plan({ isPods: true });
+    const { leftOut, objectives } = shownPlanOf(onKube);
+    expect(leftOut.map(({ name }) => name).sort()).toEqual([
+      ...['dcs-lost', 'disk-stalls', 'host-dies', 'short-dcs-stall', 'standby-lost'],
+    ]);
+    expect(onKube.drills.find(({ name }) => name === 'diverged-leader-returns')?.title).toContain('cut off');
+    expect(objectives.map(({ state }) => state)).toEqual(['undecided', 'open', 'open', 'open']);
+  });
+
+  it('refuses where no chosen drill is possible', async () => {
+    await expect(plan({ isPods: true }, { drills: 'host-dies' })).rejects.toThrow(/host-dies: .*only in the lab/);
+  });
+});
+
+describe('the drills', () => {
+  interface Day {
+    out?: string;
+    store?: AuditStore;
+    startedAt?: string;
+    leader?: string;
+    settings?: Record<string, string>;
+    /** What a run shows, beside no harm. */
+    shows?: (name: string) => Partial<RunResult>;
+    findsAfter?: (name: string | undefined) => void;
+  }
+
+  /** Made-up runs on a cluster whose REST API tells the leader. Each failover moves the lead to db3. */
+  async function day({ out = mkdtempSync(join(tmpdir(), 'drill-')), shows, findsAfter, ...given }: Day = {}) {
+    let leader = given.leader ?? 'db2';
+    const server = createServer((_request, response) => response.end(JSON.stringify({ members: membersWith(leader) })));
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    onTestFinished(() => void server.close());
+    const drills = 'switchover,leader-stops,host-dies';
+    const request = { ...REQUEST, drills, leader: 'db2', startedAt: given.startedAt ?? REQUEST.startedAt };
+    const planned = await plan({ restPort: (server.address() as AddressInfo).port }, request);
+    const store = given.store ?? (await AuditStore.create(out, request, 'drill'));
+    const ran: string[] = [];
+    const findProject = () => (findsAfter?.(ran.at(-1)), Promise.resolve(planned.found));
+    const executor: Executor = {
+      findProject,
+      runAll: async (jobs, { onEnd }) => {
+        for (const job of jobs) {
+          await findProject();
+          const { name, steps } = job.scenario;
+          const [first] = steps;
+          leader = first && 'lead' in first ? first.lead : 'db3';
+          ran.push(name === 'every-node-leads' ? `lead to ${leader}` : name);
+          const result = { ...harmless({ name: name as DrillName }), ...shows?.(name) };
+          writeFileSync(job.createDirectory?.(false).file('run.json') ?? '', JSON.stringify(result));
+          await onEnd(job, {
+            result,
+            failure: result.interrupted ? new InterruptedError('SIGINT') : null,
+            directory: '',
+          });
+        }
+      },
+    };
+    const { settings = { ttl: '30' } } = given;
+    const record = { cluster: 'staging', place: 'db1', settings, way: [], leftOut: planned.whyLeftOut };
+    const last = findLast(store.path, 'drill', { ...record, startedAt: request.startedAt });
+    const one = new ClusterDrills(planned, request, store, { ...record, leader: { before: 'db2', after: null } }, last);
+    const quiet = () => undefined;
+    const failure = await one.runOn(executor, { onStage: quiet, onRun: quiet }).catch((error: unknown) => error);
+    return { out, store, ran, failure, result: await one.write() };
+  }
+
+  it('run mildest first, hand the lead back, and leave undecided what needs a drill that is left out', async () => {
+    const { ran, result, store } = await day();
+    expect(ran).toEqual(['switchover', 'leader-stops', 'host-dies', 'lead to db2']);
+    expect(result).toMatchObject({ state: 'complete', verdict: 'inconclusive', record: { leader: { after: 'db2' } } });
+    const page = readFileSync(join(store.path, 'report.md'), 'utf8');
+    expect(page).toMatch(/2026-03-01 09:30 UTC[^]*host-dies[^]*silent-cut: It is not among[^]*ttl: 30/);
+    expect(page).not.toMatch(/proven fix|patroni\d leads/);
+  });
+
+  it('stop at the first that leaves a member out, and say what to do', async () => {
+    const rejoin = { node: 'db2', ms: null, means: 'none', reason: 'its timeline has diverged' } as never;
+    const { ran, failure, result } = await day({ shows: (name) => (name === 'leader-stops' ? { rejoin } : {}) });
+    expect(ran).toEqual(['switchover', 'leader-stops']);
+    expect(failure).toMatchObject({
+      code: 'CLUSTER_BROKEN',
+      message: expect.stringMatching(/after leader-stops.*its timeline has diverged/) as string,
+      hint: expect.stringContaining('patronictl reinit staging') as string,
+    });
+    expect(result).toMatchObject({ state: 'incomplete', verdict: 'fail', record: { leader: { after: null } } });
+  });
+
+  it('stop where the cluster does not become whole, also after the last one', async () => {
+    const findsAfter = (name: string | undefined) => {
+      if (name === 'host-dies') throw new EnvironmentError('db2 replica/starting', { code: 'WAIT_TIMEOUT' });
+    };
+    const { failure, result } = await day({ findsAfter });
+    expect(failure).toMatchObject({ message: expect.stringMatching(/after host-dies.*replica\/starting/) as string });
+    expect(result.state).toBe('incomplete');
+  });
+
+  it('go on after Ctrl-C with the one that was interrupted, and end with the first leader', async () => {
+    const first = await day({ shows: (name) => (name === 'leader-stops' ? { interrupted: true } : {}) });
+    expect(first.failure).toBeInstanceOf(InterruptedError);
+    const { ran, result } = await day({ store: first.store, leader: 'db3' });
+    expect(ran).toEqual(['leader-stops', 'host-dies', 'lead to db2']);
+    expect(result.state).toBe('complete');
+  });
+
+  it('are compared with the last ones of that cluster', async () => {
+    const { out, result: first } = await day();
+    expect(first.record?.last).toBeUndefined();
+    const slower = (name: string) => down(name === 'host-dies' ? 40_000 : 12_000);
+    const { result } = await day({
+      out,
+      startedAt: '2026-04-01T09:30:00.000Z',
+      settings: { ttl: '40' },
+      shows: slower,
+    });
+    expect(result.record?.last).toMatchObject({
+      startedAt: REQUEST.startedAt,
+      changes: ['host-dies: writes were down for 40.0 s, was 10.0 s', 'ttl: 40, was 30'],
+      outages: { switchover: '10.0 s' },
+    });
+  });
+});

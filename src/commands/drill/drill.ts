@@ -1,0 +1,123 @@
+import { join } from 'node:path';
+import { ChaosError, EnvironmentError } from '../../core/errors.js';
+import { shownPath } from '../../core/shown-path.js';
+import type { Executor } from '../../run/jobs/job.js';
+import { Audit } from '../audit/audit.js';
+import { prepareDrill } from '../audit/drill-job.js';
+import type { Drill } from '../audit/drills.js';
+import { sentence } from '../audit/report/words.js';
+import type { AuditRequest } from '../audit/request.js';
+import type { AuditResult, DrillRecord } from '../audit/result.js';
+import { runStage, type StageContext, type StageListener } from '../audit/stage.js';
+import type { AuditStore } from '../audit/store.js';
+import { headlineOf } from '../audit/verdict.js';
+import { membersOf, type DrillPlan } from './plan.js';
+import { compareWithLast, type LastDrill } from './record.js';
+import type { RunResult } from '../../verdict/judge/run-result.js';
+import type { FoundProject } from '../../targets/shared/target.js';
+
+/** A harm after which a member is out of the cluster, or its data is in doubt. */
+const BREAKING = ['stuck', 'failed-check'];
+
+/** The audit's drills on the user's own cluster, one after another. No setting is changed, so no fix is tried. */
+export class ClusterDrills extends Audit {
+  constructor(
+    private readonly plan: DrillPlan,
+    request: AuditRequest,
+    store: AuditStore,
+    private readonly record: DrillRecord,
+    private readonly last?: LastDrill,
+  ) {
+    super(plan, request, store);
+  }
+
+  /**
+   * Runs the drills that have no result, and hands the lead back. The executor waits for a whole cluster before each.
+   * @throws EnvironmentError `CLUSTER_BROKEN` with what to do; `write` then has what was measured.
+   */
+  async runOn(executor: Executor, listener: StageListener): Promise<void> {
+    const { known, store, plan } = this;
+    this.state = 'incomplete';
+    await this.write();
+    let latest: string | undefined;
+    const context: StageContext = {
+      ...{ executor, store, seed: this.request.seed, isParallel: false },
+      listener: { ...listener, onRun: (key, ...rest) => listener.onRun((latest = key), ...rest) },
+      usualMs: Math.max(...plan.planned.map(({ forecast }) => forecast.usualMs)),
+      afterRun: () => this.write(),
+      isFutile: () => this.damageBy(latest) !== undefined,
+    };
+    try {
+      await runStage('drills', await this.drillTasks(), context);
+      if (this.damageBy(latest) === undefined) await this.returnLead(context);
+    } catch (error) {
+      if (!(error instanceof EnvironmentError) || latest === undefined) throw error;
+      throw this.broken(latest, error.message, error);
+    }
+    const damage = this.damageBy(latest);
+    if (latest !== undefined && damage !== undefined) throw this.broken(latest, damage);
+    if (known.drills.every(({ state }) => state !== 'not-run')) this.state = 'complete';
+  }
+
+  protected override completed(result: AuditResult): AuditResult {
+    const { record, last, plan, known } = this;
+    const runs = [...known.endings.values()].flatMap((one) => ('result' in one ? one.result : []));
+    const conditions = new Map(runs.flatMap((run) => run.conditions ?? []).map(({ name, text }) => [name, text]));
+    const limits = [
+      'Each drill ran once, with a light load. Another moment or a heavier load can give other times.',
+      ...conditions.values(),
+    ];
+    const own = { ...result, record, limits };
+    const compared = last && compareWithLast(own, last, plan.standard.promises.spreadMs);
+    return { ...own, headline: headlineOf(own), record: { ...record, last: compared } };
+  }
+
+  /** What a drill of this process has left broken; undefined if nothing. */
+  private damageBy(name: string | undefined): string | undefined {
+    const outcome = this.known.drills.find((one) => one.name === name);
+    if (outcome?.state === 'error') return outcome.reason ?? 'it ended with an error';
+    return outcome?.measures.find(({ kind, isHarm }) => isHarm && BREAKING.includes(kind))?.text;
+  }
+
+  private broken(name: string, why: string, cause?: ChaosError): EnvironmentError {
+    const { cluster } = this.record;
+    const report = shownPath(join(this.store.path, this.store.runOf(name), 'report.html'));
+    return new EnvironmentError(`${cluster} may be broken after ${name}, so no further drill has run: ${why}`, {
+      code: 'CLUSTER_BROKEN',
+      hint:
+        '`patroni-chaos heal` undoes what is left of our faults. Then see `patronictl list`, and the logs in ' +
+        `${report}. If a replica cannot follow, \`patronictl reinit ${cluster} MEMBER\` replaces its data by a new copy.`,
+      cause,
+    });
+  }
+
+  /** By a run of its own, so that it has the lease and the checks of any other. */
+  private async returnLead(context: StageContext): Promise<void> {
+    const { plan, record } = this;
+    const leaderNow = async (): Promise<string> => (await membersOf(await projectOf(context.executor))).leader;
+    record.leader.after = await leaderNow();
+    if (record.leader.after === plan.leader) return;
+    const title = `${plan.leader} leads again`;
+    const drill: Drill = {
+      name: 'every-node-leads',
+      title,
+      steps: [{ lead: plan.leader }],
+      kind: 'turns',
+      isSurvived: false,
+    };
+    const runnable = await prepareDrill(drill, plan.usersStack, plan.standard, {});
+    // Whatever an earlier attempt did, the lead is elsewhere now.
+    const take = ({ steps = [], headline }: RunResult): { isOpen: boolean; text: string } => ({
+      isOpen: true,
+      text: steps[0]?.outcome ? `${plan.leader}: ${steps[0].outcome}` : sentence(headline),
+    });
+    await runStage('lead', [{ ...runnable, key: 'lead-returns', take }], context);
+    record.leader.after = await leaderNow();
+  }
+}
+
+/** The user's cluster, once it is whole. @throws EnvironmentError if it does not become so. */
+export function projectOf({ findProject }: Executor): Promise<FoundProject> {
+  if (!findProject) throw new Error("an executor without the user's cluster");
+  return findProject();
+}

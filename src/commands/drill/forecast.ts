@@ -1,0 +1,63 @@
+import type { Scenario } from '../../scenario/file/schema.js';
+import { isFault, singleSteps } from '../../scenario/file/steps.js';
+import { stepTraits } from '../../scenario/steps/registry.js';
+import { failureModeOf } from '../../verdict/judge/failover/predictions.js';
+import { outageBoundMs } from '../audit/configuration.js';
+import type { Standard } from '../audit/drill-job.js';
+import type { Drill } from '../audit/drills.js';
+import type { Stack } from '../audit/input.js';
+import { HITS } from './drills.js';
+
+/** What the settings say of a drill, before it runs. */
+export interface Forecast {
+  /** The longest write outage; null where only the heal ends it. */
+  outageMs: number | null;
+  canLoseWrites: boolean;
+  /** How long the drill takes, roughly. */
+  usualMs: number;
+}
+
+/** Reading the cluster, a steady load, and the final read. */
+const AROUND_MS = 12_000;
+/** Beside a cycle of the HA loop: a start, or a rewind of little data. */
+const REJOIN_MS = 5000;
+
+export async function forecastOf(
+  drill: Drill,
+  scenario: Scenario,
+  stack: Stack,
+  standard: Standard,
+): Promise<Forecast> {
+  const { configuration, promises } = standard;
+  const { patroni, failoverMs = Infinity, commitsWait = true } = configuration;
+  const steps = singleSteps(scenario.steps);
+  const ofLeader = steps.filter(isFault).findLast(({ step }) => step.target === 'leader');
+  const turns = steps.filter(({ step }) => 'lead' in step).length;
+  const mode =
+    turns > 0 ? 'switchover' : drill.kind !== 'short' && ofLeader ? failureModeOf(ofLeader.step, patroni) : null;
+  const isAbrupt = mode !== null && !['graceful', 'switchover', 'crash-in-place'].includes(mode);
+  // Commits wait until Patroni has named another standby.
+  const waitsForStandby = drill.name === 'standby-lost' && promises.keepsWrites;
+  // The unit may leave Patroni down until its key has expired.
+  const isKilled = drill.name === 'patroni-killed';
+  const predictedMs = mode === null ? 0 : await outageBoundMs({ stack }, mode);
+  const boundMs = waitsForStandby || isKilled || isAbrupt ? Math.max(predictedMs, failoverMs) : predictedMs;
+  const heldMs = steps.reduce((sum, { step }) => {
+    const until = 'whileDown' in step && drill.isSurvived ? undefined : stepTraits(step).hold?.until;
+    return sum + (typeof until === 'object' ? until.ms : 0);
+  }, 0);
+  const movesMs = isAbrupt ? patroni.ttlMs + REJOIN_MS : Math.max(turns, Number(mode !== null)) * REJOIN_MS;
+  return {
+    outageMs: (drill.isSurvived || turns > 0) && Number.isFinite(boundMs) ? boundMs : null,
+    canLoseWrites: ((isAbrupt || isKilled) && !promises.keepsWrites) || (mode === 'crash-in-place' && !commitsWait),
+    usualMs: AROUND_MS + heldMs + movesMs + patroni.loopWaitMs * Math.max(1, turns),
+  };
+}
+
+/** Those that can lose writes come last, and before them those whose outage only the heal ends. */
+export function mildestFirst(a: { drill: Drill; forecast: Forecast }, b: { drill: Drill; forecast: Forecast }): number {
+  const names = Object.keys(HITS);
+  const rank = ({ drill, forecast }: typeof a): number =>
+    (forecast.canLoseWrites ? 2 : Number(forecast.outageMs === null)) * names.length + names.indexOf(drill.name);
+  return rank(a) - rank(b);
+}

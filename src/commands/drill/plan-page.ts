@@ -1,0 +1,83 @@
+import { formatBound } from '../../core/units.js';
+import { grouped } from '../../verdict/judge/events/grouped.js';
+import { coded, strong, type Block } from '../../verdict/report/document/model.js';
+import { formatCount, roughly } from '../../verdict/report/format.js';
+import { objectivesOf, undecidedBy } from '../audit/objectives.js';
+import { nameOfObjective, sentence } from '../audit/report/words.js';
+import type { DrillRecord } from '../audit/result.js';
+import { HITS } from './drills.js';
+import type { Forecast } from './forecast.js';
+import type { DrillPlan } from './plan.js';
+
+/** What `drill` prints without `--allow-faults`: the contract of its `--json` then. */
+export interface ShownPlan extends Pick<DrillRecord, 'cluster' | 'way' | 'leftOut'> {
+  leader: string;
+  drills: (Forecast & { name: string; title: string; hits: string; notes: string[] })[];
+  /** `open`: the drills decide it. */
+  objectives: { name: string; state: 'open' | 'undecided' | 'missed'; reason?: string | undefined }[];
+  usualMs: number;
+}
+
+export function shownPlanOf(plan: DrillPlan): ShownPlan {
+  const { found, leader, planned, whyLeftOut, warnings } = plan;
+  const undecided = undecidedBy(plan);
+  const objectives = objectivesOf(plan, []).map((objective): ShownPlan['objectives'][number] => {
+    const name = nameOfObjective(objective);
+    const ruling = warnings.find(({ rulesOut }) => rulesOut === objective.name);
+    if (ruling) return { name, state: 'missed', reason: sentence(ruling.text) };
+    const reason = undecided.find((one) => one.name === objective.name)?.reason;
+    return { name, state: reason === undefined ? 'open' : 'undecided', reason };
+  });
+  return {
+    cluster: found.scope,
+    leader,
+    way: [...(found.routeNotes ?? []), ...(found.remarks ?? [])],
+    drills: planned.map(({ drill: { name, title }, forecast, notes }) => ({
+      name,
+      title,
+      hits: HITS[name] ?? '',
+      ...forecast,
+      notes,
+    })),
+    leftOut: whyLeftOut,
+    objectives,
+    usualMs: planned.reduce((sum, { forecast }) => sum + forecast.usualMs, 0),
+  };
+}
+
+const STATES = { open: 'the drills decide it', undecided: 'will be undecided', missed: 'is missed already' } as const;
+
+export function planBlocks({ cluster, leader, way, drills, leftOut, objectives, usualMs }: ShownPlan): Block[] {
+  const cells = drills.map(({ name, hits, outageMs, canLoseWrites }) => [
+    name,
+    hits,
+    outageMs === null
+      ? 'until the heal'
+      : outageMs === 0
+        ? 'none'
+        : `≤ ${formatBound(Math.ceil(outageMs / 1000) * 1000)}`,
+    canLoseWrites ? { text: 'can lose', tone: 'fail' as const } : 'kept',
+  ]);
+  const noted = drills.flatMap(({ name, notes }) => notes.map((note) => ({ name, note })));
+  const notes = [...grouped(noted, ({ note }) => note)].map(([note, same]) => {
+    const names = same.length > drills.length / 2 ? 'most drills' : same.map(({ name }) => name).join(', ');
+    return sentence(`in ${names}, ${note}`);
+  });
+  const reasons = [...grouped(leftOut, ({ reason }) => reason)].map(([reason, same]) =>
+    coded(`${same.map(({ name }) => name).join(', ')}: ${reason}`),
+  );
+  return [
+    strong(
+      `${formatCount(drills.length, 'drill')} on ${cluster}, about ${roughly(usualMs)} in all. ${leader} leads again at the end.`,
+    ),
+    { columns: [{ title: 'drill', whole: true }, 'hits', 'outage', 'writes'], cells },
+    { list: [...way.map(sentence), ...notes] },
+    { title: 'Left out', blocks: { list: reasons } },
+    {
+      title: 'Objectives',
+      blocks: {
+        list: objectives.map(({ name, state, reason = '' }) => coded(`${name}: ${STATES[state]}. ${reason}`.trim())),
+      },
+    },
+  ];
+}

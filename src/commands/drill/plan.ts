@@ -1,0 +1,148 @@
+import { patroniNodes, portOf } from '../../cluster/components/cluster.js';
+import { LEADER_ROLES, patroniMembers, type PatroniMember } from '../../cluster/components/patroni/client.js';
+import { readTags } from '../../cluster/components/patroni/tags.js';
+import { ChaosError, EnvironmentError, NotPossibleError, UsageError } from '../../core/errors.js';
+import type { Scenario } from '../../scenario/file/schema.js';
+import { planOf } from '../../targets/shared/plan.js';
+import { stackOfProject, type FoundProject } from '../../targets/shared/target.js';
+import { requireFit } from '../../targets/shared/use-project.js';
+import { promisesOf, type Configuration } from '../../verdict/rules/promises.js';
+import { configurationOf, warningsOf } from '../audit/configuration.js';
+import { prepareDrill, type Standard } from '../audit/drill-job.js';
+import type { Drill } from '../audit/drills.js';
+import type { Input, Stack } from '../audit/input.js';
+import { chooseDrills, type Plan } from '../audit/plan.js';
+import type { AuditRequest } from '../audit/request.js';
+import type { DrillRecord } from '../audit/result.js';
+import { HITS, realDrills, withFailsafeOver } from './drills.js';
+import { forecastOf, mildestFirst, type Forecast } from './forecast.js';
+import { sentence } from '../audit/report/words.js';
+
+export interface PlannedDrill {
+  drill: Drill;
+  scenario: Scenario;
+  forecast: Forecast;
+  /** What it can set off beyond what it hits. */
+  notes: string[];
+}
+
+/** All that is known of the user's cluster before the first fault. */
+export interface DrillPlan extends Plan {
+  usersStack: Stack;
+  found: FoundProject;
+  /** The member that is to lead at the end. */
+  leader: string;
+  /** In the order of `drills`. */
+  planned: PlannedDrill[];
+  /** Also those that only a twin can take, which no objective needs here. */
+  whyLeftOut: DrillRecord['leftOut'];
+}
+
+const ONLY_ON_TWIN = 'It needs a twin, so `audit` runs it.';
+
+/** The members as the DCS lists them. @throws EnvironmentError if none leads. */
+export async function membersOf(found: FoundProject): Promise<{ members: PatroniMember[]; leader: string }> {
+  const members = await Promise.any(patroniNodes(found).map((node) => patroniMembers(node)));
+  const leader = members.find(({ role }) => LEADER_ROLES.includes(role))?.name;
+  if (leader === undefined) throw new EnvironmentError(`no member of ${found.scope} leads`, { code: 'STACK_UNFIT' });
+  return { members, leader };
+}
+
+/**
+ * Plans the drills that a cluster allows, the mildest first. Asks nothing of it.
+ * @param read Its files and units, where its target can read them. They give the rules their say.
+ * @throws UsageError for bad `--drills`; NotPossibleError if it allows none.
+ */
+export async function planDrills(
+  found: FoundProject,
+  { members, leader: now }: Awaited<ReturnType<typeof membersOf>>,
+  read: Input | undefined,
+  request: AuditRequest,
+): Promise<DrillPlan> {
+  const usersStack = stackOfProject(found);
+  const objectives = { rtoMs: request.rtoMs, rpoMs: request.rpoMs };
+  const configuration = await configurationOfCluster(usersStack, members, read);
+  const standard = { configuration, promises: promisesOf(configuration), objectives };
+  const leader = request.leader ?? now;
+  const ports = [...new Set(patroniNodes(found).map((node) => portOf(node, 'postgres').container))];
+  const all = realDrills(standard, { leader, ports });
+  // A burst of WAL is a load of its own, which only containers of this machine get.
+  const fits = (name: string): boolean => name in HITS && (name !== 'replica-lags' || !found.target.refuse);
+  const ways = all.filter(([{ name }]) => fits(name));
+  const firstWays = ways.map(([first]) => first);
+  const chosen = chooseDrills(firstWays, request.drills);
+  const whyLeftOut = [
+    ...chosen.leftOut.map(({ name }) => ({ name, reason: 'It is not among --drills.' })),
+    ...all.flatMap(([{ name }]) => (fits(name) ? [] : { name, reason: ONLY_ON_TWIN })),
+  ];
+  const possible: PlannedDrill[] = [];
+  for (const each of ways.filter(([first]) => chosen.drills.includes(first))) {
+    const tried = await firstPossible(each, { found, usersStack, standard, request });
+    if ('reason' in tried) whyLeftOut.push({ name: each[0].name, reason: tried.reason });
+    else possible.push(tried);
+  }
+  if (possible.length === 0) {
+    const reasons = whyLeftOut.filter(({ name }) => chosen.drills.some((one) => one.name === name));
+    const lines = reasons.map(({ name, reason }) => `\n  ${name}: ${reason}`);
+    throw new NotPossibleError(`none of these drills is possible on ${found.scope}:${lines.join('')}`);
+  }
+  const planned = possible.toSorted(mildestFirst);
+  const inOrder = planned.map(({ drill }) => drill);
+  const input = read ?? { stack: usersStack };
+  return {
+    ...{ input, standard, usersStack, found, leader, planned, whyLeftOut },
+    warnings: await warningsOf(input, objectives),
+    drills: withFailsafeOver(inOrder, standard),
+    leftOut: firstWays.filter(({ name }) => !inOrder.some((one) => one.name === name)),
+  };
+}
+
+/** The running cluster tells its settings, members and route. Only its files tell the rest. */
+async function configurationOfCluster(
+  stack: Stack,
+  members: readonly PatroniMember[],
+  read: Input | undefined,
+): Promise<Configuration> {
+  const inForce = await configurationOf({ stack, running: read?.running });
+  const {
+    rewind,
+    commitsWait,
+    hasWatchdog,
+    watchdogMarginMs,
+    consumerSlot,
+    failoverMs = 0,
+  } = read ? await configurationOf(read) : inForce;
+  return {
+    ...{ ...inForce, rewind, commitsWait, hasWatchdog, watchdogMarginMs, consumerSlot },
+    nodes: members.map(({ name, tags }) => ({ name, label: name, tags: readTags(tags, inForce.version) })),
+    failoverMs: Math.max(inForce.failoverMs ?? 0, failoverMs),
+    // The real supervisor is there, whether it was read or not.
+    knowsUnits: true,
+  };
+}
+
+interface Situation extends Pick<DrillPlan, 'found' | 'usersStack'> {
+  standard: Standard;
+  request: AuditRequest;
+}
+
+/** The first way to do a drill that passes the checks of a run, or else why the last does not, with the remedy. */
+async function firstPossible(
+  ways: readonly Drill[],
+  { found, usersStack, standard, request }: Situation,
+): Promise<PlannedDrill | { reason: string }> {
+  const refusals: ChaosError[] = [];
+  for (const drill of ways) {
+    try {
+      const { scenario } = await prepareDrill(drill, usersStack, standard, request);
+      await requireFit(scenario, found);
+      const notes = new Set(planOf(scenario, found).flatMap(({ action }) => action?.notes ?? []));
+      return { drill, scenario, forecast: await forecastOf(drill, scenario, usersStack, standard), notes: [...notes] };
+    } catch (error) {
+      if (!(error instanceof NotPossibleError || error instanceof UsageError)) throw error;
+      refusals.push(error);
+    }
+  }
+  const { message = '', hint } = refusals.at(-1) ?? {};
+  return { reason: [sentence(message), hint].filter(Boolean).join(' ') };
+}
