@@ -63,7 +63,7 @@ export function addAuditCommand(cli: Command, act: Act): void {
   audit.options.find((option) => option.name() === 'keep-all')?.hideHelp();
   addResumeOption(audit, 'continue an interrupted audit', ['arguments', 'verbose']).action(
     act(async (url: string | undefined, options: AuditCommandOptions) => {
-      if (url !== undefined && (options.stack ?? options.compose) !== undefined)
+      if (url !== undefined && ['stack', 'compose'].some((name) => name in options))
         audit.error('error: a URL cannot be used with --stack or --compose');
       return (await import('./audit.js')).auditCommand(url, options);
     }),

@@ -14,7 +14,7 @@ import type { Packages } from '../../infra/images/packages.js';
 import { stackImages } from '../../infra/setup/stack-images.js';
 import { parseImported } from '../../targets/import/parse-imported.js';
 import { packagesOf } from '../../cluster/topology/packages.js';
-import { shellQuoted } from '../../core/shell.js';
+import { shellQuoted, formatFlags } from '../../core/shell.js';
 import { formatChanges } from '../../verdict/report/changes.js';
 import type { CommandResult } from '../scenarios/list.js';
 import type { PlaceOptions, SourceOptions } from '../../commands/request/parts.js';
@@ -86,11 +86,10 @@ async function askHaproxy(
 }
 
 function commandOf(rest: HttpEndpoint | undefined, options: ImportCommandOptions): string {
-  const given = { ...options, ssh: options.ssh?.join(',') };
-  const files = (['ssh', 'kube', 'cluster', ...SOURCE_FILES, 'via'] as const).flatMap((name) =>
-    [given[name] ?? []].flat().map((path) => `--${name.replace(/[A-Z]/, '-$&').toLowerCase()} ${shellQuoted(path)}`),
-  );
-  return ['patroni-chaos import', ...(rest === undefined ? [] : ['URL']), ...files].join(' ');
+  const { ssh, kube, cluster, via } = options;
+  const files = Object.fromEntries(SOURCE_FILES.map((name) => [name, options[name]]));
+  const flags = formatFlags({ ssh: ssh?.join(), kube, cluster, ...files, via });
+  return ['patroni-chaos import', rest && 'URL', flags].filter(Boolean).join(' ');
 }
 
 async function writeNew(path: string, text: string, force: boolean): Promise<void> {

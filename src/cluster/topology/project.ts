@@ -34,6 +34,11 @@ export const projectSchema = z
 
 export type ProjectDescription = z.infer<typeof projectSchema>;
 
+/** Whether its nodes have machines of their own, and are no containers of this one. */
+export function runsElsewhere(project: ProjectDescription | undefined): boolean {
+  return project?.hosts !== undefined;
+}
+
 /** A topology describes variables of its compose file too. Nothing of a project that is not ours is set by them. */
 const NO_VARIABLE = '';
 

@@ -100,6 +100,24 @@ function asksForFaults(files: readonly SourceFile[], names: readonly string[]): 
     .flatMap(({ path, text }) => [...text.matchAll(pattern)].map(([found]) => `${path}: ${found}`));
 }
 
+/** The targets, the ways to their nodes, and the reader of what runs have stored of them. */
+const KNOWS_TARGETS = ['targets/', 'infra/remote/', 'cluster/topology/project.ts', 'dev/'];
+
+/** "run/run.ts: ref.via ===" for each place that asks which target it has, or imports one of a user's targets. */
+function asksForTargets(files: readonly SourceFile[]): string[] {
+  const asking = [
+    /\bvia\s*[!=]==?\s*['"]/,
+    /(?:switch \(|includes\()[\w.]*\bref\.via\)/,
+    /\b(?:options|request|source|kept)\.(?:ssh|kube|compose)\b/,
+    /\bproject\??\.(?:hosts|namespace)\b/,
+    /\btargets\/(?!(?:stack|inspect|import|shared|lab)\/)[\w-]+\//,
+  ];
+  const pattern = new RegExp(asking.map(({ source }) => source).join('|'), 'g');
+  return files
+    .filter((file) => !isExempt(file) && !KNOWS_TARGETS.some((own) => file.path.startsWith(own)))
+    .flatMap(({ path, text }) => [...text.matchAll(pattern)].map(([found]) => `${path}: ${found}`));
+}
+
 const printing = (files: readonly SourceFile[]) =>
   files
     .filter(({ path, text }) => /\bconsole\s*\./.test(text) && !MAY_PRINT.includes(folderOf(path)))
@@ -112,6 +130,7 @@ describe('src/', () => {
   it('imports only from earlier folders', () => expect(wrongArrows(sources)).toEqual([]));
   it('judges and reports without a database or an engine', () => expect(driversReached(sources)).toEqual([]));
   it('prints only where a person reads', () => expect(printing(sources)).toEqual([]));
+  it('asks a target what it can do, and not which one it is', () => expect(asksForTargets(sources)).toEqual([]));
   it('asks a fault what it does, and not which one it is', () => {
     const names = FAULTS.map(({ name }) => name);
     expect(asksForFaults(sources, names)).toEqual([]);
@@ -193,6 +212,20 @@ describe('these rules', () => {
       file('verdict/judge/b.ts', "if (signal === 'kill') return;", 'if (step.fault === earlier.fault) return;'),
     ];
     expect(asksForFaults(allowed, ['kill', 'stop'])).toEqual([]);
+  });
+
+  it('see which code asks for its target, outside the targets', () => {
+    const asking = [
+      "if (node.ref.via === 'ssh') return;",
+      'switch (ref.via) {',
+      "if (['ssh', 'kube'].includes(record.ref.via)) return;",
+      'if (options.kube !== undefined) return;',
+      'const isReal = stack.project?.hosts;',
+      "import { findOnHosts } from '../targets/ssh/find.js';",
+    ];
+    expect(asksForTargets([file('run/a.ts', ...asking)])).toHaveLength(asking.length);
+    const allowed = [file('targets/ssh/a.ts', ...asking), file('run/b.ts', "import '../targets/shared/target.js';")];
+    expect(asksForTargets(allowed)).toEqual([]);
   });
 
   it('see which files print', () => {

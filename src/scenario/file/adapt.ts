@@ -2,7 +2,7 @@ import { DCS_OF_PODS, findDcs, isDcs, type StackDcs } from '../../cluster/compon
 import { PROXY_NAMES } from '../../cluster/components/router-models.js';
 import { mergeSettings, type TableSettings } from '../../cluster/components/settings.js';
 import { loadProfile } from '../../cluster/topology/profile.js';
-import type { ProjectDescription } from '../../cluster/topology/project.js';
+import { type ProjectDescription, runsElsewhere } from '../../cluster/topology/project.js';
 import { chosenSettings } from '../../cluster/topology/replication.js';
 import { Comparison } from '../../core/comparison.js';
 import { Duration } from '../../core/duration.js';
@@ -46,7 +46,7 @@ export async function adaptToCluster(
   delete scenario.adapted;
   const { staleWrites } = scenario.expect;
   // In containers a hazard is there to be shown.
-  if (project.hosts && (builtIn ? staleWrites.holds(1) : !staleWrites.holds(0))) {
+  if (runsElsewhere(project) && (builtIn ? staleWrites.holds(1) : !staleWrites.holds(0))) {
     expectInstead(scenario, 'On hosts and pods two primaries are never a pass', { staleWrites: 0 });
     delete scenario.hazard;
   }

@@ -135,7 +135,7 @@ function inPlaceOf(
     key in data ||
     ['routes', 'firstLeader', 'fresh', 'profile'].includes(key) ||
     (key === 'topology' && topology === own.topology);
-  const decides = own.project ? (own.project.hosts ? 'cluster' : 'compose project') : 'stack file';
+  const decides = own.project ? 'cluster' : 'stack file';
   const written = Object.entries(source.get(['stack']) ?? {}).filter(([key]) => !isUsed(key));
   const unused = written.map(([key, value]: [string, unknown]) => ({
     at: `${basename(source.file)}:${source.atKey(['stack', key]).line}`,

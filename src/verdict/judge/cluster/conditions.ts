@@ -5,6 +5,7 @@ import type { DataResult } from '../rejoin/data.js';
 import { formatBytes } from '../events/lsn.js';
 import type { FaultStage } from '../../../history/events.js';
 import { STAND_IN, WAS_RESET } from '../../../scenario/faults/proofs.js';
+import { runsElsewhere } from '../../../cluster/topology/project.js';
 
 /** Something that makes the numbers of a run better than those of production. */
 export interface Condition {
@@ -42,7 +43,7 @@ export function conditionsOf(
     'short-timers': isOurs && shortTimers(run),
     'one-machine':
       !isWatched &&
-      !stack.project?.hosts &&
+      !runsElsewhere(stack.project) &&
       `All nodes share one machine: the network adds no delay of its own, and a killed node keeps unflushed data${stack.disks ? ', except in a power-loss' : ''}.`,
     'no-power-command':
       faults.some(({ proof }) => proof?.includes(STAND_IN)) &&
