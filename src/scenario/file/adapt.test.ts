@@ -4,11 +4,10 @@ import { parse, stringify } from 'yaml';
 import { loadProfile } from '../../cluster/topology/profile.js';
 import { topologyOfProject, type ProjectDescription } from '../../cluster/topology/project.js';
 import { adaptToCluster } from './adapt.js';
-import { expectationIssues } from './checks/expectations.js';
+import { checkScenario } from './check.js';
 import { findScenario, loadScenarios } from './find.js';
 import { parseScenario } from './load.js';
 import { scenarioSchema, type Scenario } from './schema.js';
-import { withStepTargets } from './steps.js';
 import { onUsersCluster, usersStack, type Shape } from './testing/users-cluster.js';
 
 const FAILSAFE: Shape = { settings: { failsafeMode: true } };
@@ -78,7 +77,7 @@ it("leaves the expectations of a user's file as written, unless they are those o
   expect(written(await load({ load: { writesPerSecond: 20 } }))).toMatchObject({ writeOutage: '< 5s' });
 });
 
-it('makes no built-in scenario contradict its steps, and each can be read again', { timeout: 120_000 }, async () => {
+it('makes no built-in scenario unfit for the cluster, and each can be read again', { timeout: 120_000 }, async () => {
   const strict = { synchronousMode: true, synchronousModeStrict: true, failsafeMode: true, primaryStartTimeout: 0 };
   const stacks = [usersStack(), usersStack({ settings: strict, sharesHosts: true })];
   const copyOf = (scenario: Scenario): Scenario => scenarioSchema.parse(JSON.parse(JSON.stringify(scenario)));
@@ -89,8 +88,8 @@ it('makes no built-in scenario contradict its steps, and each can be read again'
       const scenario = { ...copyOf(original), stack };
       await adaptToCluster(scenario, project, original);
       const context = { topology: topologyOfProject(project), profile };
-      const issues = (one: Scenario) => expectationIssues(withStepTargets(one), context).map(({ path }) => path.join());
-      expect(issues(original), file).toEqual(expect.arrayContaining(issues(scenario)));
+      const issues = (one: Scenario) => checkScenario(one, context).map(({ path }) => path.join());
+      expect(issues({ ...original, stack }), file).toEqual(expect.arrayContaining(issues(scenario)));
       expect(copyOf(scenario).expect, file).toEqual(scenario.expect);
     }
   }

@@ -15,7 +15,7 @@ export function noteAdaptation(scenario: Scenario, why: string, changes: readonl
 /** Gives a scenario other expectations, and notes those that differ. */
 export function expectInstead(scenario: Scenario, why: string, wanted: Expectations): void {
   const before = asWritten(scenario.expect);
-  scenario.expect = scenarioSchema.shape.expect.parse({ ...before, ...wanted });
+  scenario.expect = scenarioSchema.shape.expect.parse(asWritten({ ...before, ...wanted }));
   const after = asWritten(scenario.expect);
   const changes = Object.keys(wanted).flatMap((key) => {
     const [was, now] = [format(before[key]), format(after[key])];
@@ -24,7 +24,8 @@ export function expectInstead(scenario: Scenario, why: string, wanted: Expectati
   noteAdaptation(scenario, why, changes);
 }
 
-function asWritten(expect: Scenario['expect']): Record<string, unknown> {
+/** Also drops the keys that are undefined: some checks ask only whether a key is there. */
+function asWritten(expect: object): Record<string, unknown> {
   return z.record(z.string(), z.unknown()).parse(JSON.parse(JSON.stringify(expect)));
 }
 
