@@ -45,7 +45,7 @@ export interface Setting<Schema extends z.ZodType = z.ZodType> {
 const patroni = rowsOf('patroni', 'at-run-time');
 const haproxy = rowsOf('haproxy', 'with-a-reload');
 
-const HAPROXY_TIME = /^(\d+)(us|ms|s|m|h)$/;
+export const HAPROXY_TIME = /^(\d+)(us|ms|s|m|h)$/;
 const HAPROXY_UNIT_MS: Readonly<Record<string, number>> = { us: 0.001, ms: 1, s: 1000, m: 60_000, h: 3_600_000 };
 
 const wholeSeconds = { error: 'expected whole seconds, without a unit: 30' };

@@ -62,6 +62,7 @@ async function filesOf(input: Input, stack: Stack, configuration: Configuration)
   const layout = stack.layout ?? { nodes: {} };
   const [proxy, original] = [stack, input.stack].map(({ haproxy }) => parseProxy(haproxy ?? ''));
   const origin = read?.haproxy && original && { written: read.haproxy, original, lines };
+  const ports = proxy ? portsOf(proxy, origin, String(restPort)) : [];
   return {
     stack,
     layout,
@@ -73,7 +74,8 @@ async function filesOf(input: Input, stack: Stack, configuration: Configuration)
       mayLead: !tags.nofailover,
       written: read?.nodes.get(name)?.values,
     })),
-    ports: proxy ? portsOf(proxy, origin, String(restPort)) : [],
+    ports: ports.filter(({ side }) => side === undefined),
+    otherPorts: ports.filter(({ side }) => side !== undefined),
     dynamic: read?.dynamic.values ?? {},
     names: legend?.names ?? {},
     placeOf: (setting) => placeOf(input, setting),

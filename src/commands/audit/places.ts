@@ -1,4 +1,4 @@
-import { lineOfSetting } from '../../cluster/components/haproxy/edit-file.js';
+import { lineOfSetting, listenerOf } from '../../cluster/components/haproxy/edit-file.js';
 import { DCS_SECTIONS, valueAt } from '../../cluster/components/patroni/node-config.js';
 import { tryPyYaml } from '../../cluster/components/patroni/pyyaml.js';
 import { PATRONI_IN, withNamesOf } from '../../cluster/components/patroni/versions.js';
@@ -83,7 +83,9 @@ function inStackFile({ stackFile, stack }: Input, setting: Setting): FileLine | 
 /** "`failsafe_mode: true`", with where it goes unless that is the dynamic configuration. */
 export function describeEdit(input: Input, edit: Edit): string {
   const named = edit.of === 'dynamic' ? { ...edit, path: pathIn(versionOf(input), edit.path) } : edit;
-  return formatEdit(named, (node) => labelOf(input, node));
+  const proxy = input.imported?.read.haproxy;
+  const port = edit.of === 'proxy' && proxy ? listenerOf(proxy, edit).port : undefined;
+  return formatEdit(named, (node) => labelOf(input, node), port);
 }
 
 /** The user's version of Patroni, or else the twin's. */

@@ -1,4 +1,8 @@
 import { assert, describe, expect, it } from 'vitest';
+import { warningsOf } from './configuration.js';
+import { combineFixes } from './patch/combine-fixes.js';
+import { editFiles } from './patch/file-edits.js';
+import { describeEdit } from './places.js';
 import { withSources } from '../../targets/import/testing/import-texts.js';
 import { threeNodes } from '../../targets/import/testing/three-nodes.js';
 import { describeCluster, formatCluster } from './cluster/describe.js';
@@ -91,6 +95,87 @@ describe('the ports of the drills', () => {
       hint: 'There are: 5436 (one), 5434 (four).',
     });
     await expect(read({}, ['5433'])).rejects.toThrow('expected the files of an HAProxy with --via');
+  });
+});
+
+describe('the rules', () => {
+  const OF_PORTS = /proxy|servers|replicas|read-check|shutdown|lag-limit|known-bug/;
+
+  /** The warnings about these ports, and the sections after all their fixes. */
+  function audit(haproxy: string, via?: string[], running = {}) {
+    return withSources({ ...threeNodes(), 'h.cfg': haproxy, 'p.ini': POOLER }, async (sources) => {
+      const input = await readInput({ ...sources, patroni: [sources.patroni ?? []].flat(), via, running });
+      const warnings = (await warningsOf(input, {})).filter(({ about }) => OF_PORTS.test(about));
+      const { edits, warnings: left } = await combineFixes(input, {}, warnings);
+      const [patched] = editFiles(input, edits, '4.0.7').files.changed();
+      return {
+        warnings,
+        said: warnings.map(({ about, text }) => `${about}: ${text.replaceAll(/\(\S*h\.cfg/g, '(h.cfg')}`),
+        fixes: edits.map((edit) => describeEdit(input, edit)),
+        left: left.map(({ about }) => about).filter((about) => OF_PORTS.test(about)),
+        patched: patched?.after ?? haproxy,
+      };
+    });
+  }
+  const keeping = (section: string): string => section.replace(' on-marked-down shutdown-sessions', '');
+
+  it.each([[[]], [['5436', '5438']]])('see no mistake in a port that leaves a node out, with --via %j', async (via) => {
+    expect((await audit(FOUR_PORTS, via)).said).toEqual([]);
+  });
+
+  it("find the mistakes of the applications' ports, and patch only those", async () => {
+    const { said, patched } = await audit(ADMIN + REPORTS + keeping(WRITES) + READS.replace('?lag=1MB', ''));
+    expect(said).toEqual([
+      expect.stringMatching(/^no-shutdown-sessions: HAProxy's port for writes \(5433\) has no/),
+      expect.stringMatching(/^no-lag-limit: the port for reads \(5434\) checks/),
+    ]);
+    expect(patched.startsWith(ADMIN + REPORTS)).toBe(true);
+  });
+
+  it.each([
+    ['no-shutdown-sessions', '5436', keeping(ADMIN)],
+    ['writes-to-replicas', '5436', ADMIN.replace('one', 'primary_direct').replace('/primary', '/health')],
+    ['write-servers', '5436', ADMIN.replace('2.13', '2.31')],
+    ['proxy-mode', '5436', ADMIN.replace('tcp', 'http')],
+    ['short-proxy-timeouts', '5436', `${ADMIN}  timeout client 5s\n`],
+    ['proxy-maxconn', '5436', ADMIN.replace('inter', 'maxconn 900 inter')],
+    ['no-lag-limit', '5438', REPORTS.replace('?lag=1GB', '')],
+    ['read-check', '5438', `${REPORTS}  http-check expect status 201\n`],
+    ['read-servers', '5438', REPORTS.replace('13:5432 check port 8008', '13:5432')],
+  ])('find and mend %s on a port that no drill uses', async (rule, port, section) => {
+    const { warnings, said, fixes, left, patched } = await audit(section + WRITES + READS);
+    expect(said).toEqual([expect.stringMatching(new RegExp(`^${rule}: .*port ${port}`))]);
+    expect(warnings.map(({ rulesOut, symptoms }) => [rulesOut, symptoms])).toEqual([[undefined, undefined]]);
+    expect([fixes, left]).toEqual([[expect.stringContaining(`on HAProxy's port ${port}`)], []]);
+    expect(patched.endsWith(WRITES + READS)).toBe(true);
+    expect(patched.match(/^ *server /gm)).toHaveLength((section + WRITES + READS).match(/^ *server /gm)?.length ?? 0);
+    expect((await audit(patched)).said).toEqual([]);
+  });
+
+  it('name all ports with the same mistake in one warning', async () => {
+    const { said, fixes } = await audit(keeping(ADMIN) + keeping(WRITES));
+    expect(said).toEqual([
+      expect.stringMatching(/\(5433\) has no .*; HAProxy's port 5436 has no .* \(h\.cfg:5\): open/),
+    ]);
+    expect(fixes).toHaveLength(2);
+  });
+
+  it('work around a known bug on every port', async () => {
+    const { patched, left } = await audit(FOUR_PORTS, [], { haproxy: '3.0.11' });
+    expect([patched.match(/filter trace/g)?.length, left]).toEqual([4, []]);
+  });
+
+  it('never add a node to a further port for writes', async () => {
+    const haproxy = listen('one', 5436, '/primary', 5432, [1, 2]) + WRITES;
+    const { said, patched } = await audit(haproxy);
+    expect([said, patched]).toEqual([[expect.stringContaining('port 5436, db3 has no server')], haproxy]);
+  });
+
+  it('know that default-server holds only for later lines', async () => {
+    const late = WRITES.replace(`  ${OPTIONS}\n`, '').replace('  server db2', `  ${OPTIONS}\n$&`);
+    const { said, patched } = await audit(late);
+    expect(said).toEqual([expect.stringContaining('for db1, since default-server holds only for later lines')]);
+    expect((await audit(patched)).said).toEqual([]);
   });
 });
 

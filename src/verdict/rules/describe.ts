@@ -1,4 +1,4 @@
-import { describeProxyEdit } from '../../cluster/components/haproxy/edit-file.js';
+import { describePort, describeProxyEdit } from '../../cluster/components/haproxy/edit-file.js';
 import { changing, type Edit, type Setting } from './edit.js';
 import type { Files } from './files.js';
 import type { Warning } from './rule.js';
@@ -29,7 +29,7 @@ export function formatHost(host: string): string {
 }
 
 /** "`failsafe_mode: true`", with where it goes unless that is the dynamic configuration. */
-export function formatEdit(edit: Edit, labelOf: (node: string) => string = String): string {
+export function formatEdit(edit: Edit, labelOf: (node: string) => string = String, port?: number): string {
   switch (edit.of) {
     case 'dynamic':
       return edit.path[0] === 'pause' ? '`patronictl resume`' : `\`${edit.path.join('.')}: ${edit.value}\``;
@@ -42,7 +42,7 @@ export function formatEdit(edit: Edit, labelOf: (node: string) => string = Strin
     case 'hba':
       return `\`${edit.value}\` at the top of pg_hba on ${formatList(edit.nodes.map(labelOf))}`;
     case 'proxy':
-      return `${describeProxyEdit(edit)} on HAProxy's port for ${edit.port}s`;
+      return `${describeProxyEdit(edit)} on HAProxy's ${describePort(edit, port)}`;
     case 'unit': {
       const what = edit.key === 'enabled' ? '`systemctl enable`' : `\`${edit.key}=${edit.value}\``;
       return `${edit.key === 'device' ? 'a `modprobe softdog` and `chown`' : what} on ${labelOf(edit.node)}`;

@@ -22,7 +22,9 @@ export interface Files {
   stack: Scenario['stack'];
   layout: Layout;
   nodes: readonly FileNode[];
+  /** Those of the drills, that for writes first. `onEveryPort` puts each of `otherPorts` in their place. */
   ports: readonly ProxyPort[];
+  otherPorts: readonly ProxyPort[];
   /** The dynamic configuration as the user has it, before any fix; empty where no source has it. */
   dynamic: Mapping;
   /** The user's address or account for a stand-in. */

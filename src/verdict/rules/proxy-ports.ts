@@ -1,11 +1,15 @@
 import { after, scopeOf, valuesOf } from '../../cluster/components/haproxy/config-file.js';
 import {
+  describePort,
+  listenerOf,
   sendsUri,
   valuesInForce,
   type ParsedFile,
+  type PortName,
   type ProxySetting,
 } from '../../cluster/components/haproxy/edit-file.js';
 import { NO_HTTP_CHECK } from '../../cluster/components/haproxy/health-check.js';
+import { otherName, useOf } from '../../cluster/components/haproxy/listeners.js';
 import { serversOf, type Server } from '../../cluster/components/haproxy/servers.js';
 import { checkTlsOf } from '../../cluster/components/haproxy/tls-checks.js';
 import type { Setting } from './edit.js';
@@ -27,9 +31,15 @@ export interface ProxyServer extends ServerLine {
   setting: Setting;
 }
 
-/** HAProxy's port for writes, or that for reads. */
+/** A port of HAProxy for writes, or one for reads. */
 export interface ProxyPort {
   use: ProxySetting['port'];
+  /** Set for one that the drills do not use. */
+  side: PortName['side'];
+  /** "port for writes (5433)", or "port 5436" for one that the drills do not use. */
+  label: string;
+  /** The words of each `default-server` that stands below a server, and so does not hold for it. */
+  lateOptions: readonly string[];
   check: string;
   /** The check's path stands in `http-check send`, which overrules `option httpchk`. */
   isSent: boolean;
@@ -54,49 +64,72 @@ export interface ProxyOrigin {
   lines: readonly number[];
 }
 
+/** The ports of the drills, that for writes first, and then the others. Ports with the same servers count once. */
 export function portsOf(file: ParsedFile, origin: ProxyOrigin | undefined, restPort: string): ProxyPort[] {
-  const uses = file.read.back === file.write.back ? (['write'] as const) : (['write', 'read'] as const);
-  return uses.map((use) => {
-    const { check, front, checked } = file[use];
-    const written = origin ? writtenServers(origin, use) : [];
+  const all: PortName[] = [
+    { port: 'write' },
+    { port: 'read' },
+    ...(origin?.written ?? file).others.map((one) => ({ port: useOf(one), side: otherName(one.back.name) })),
+  ];
+  // The twin lacks a section none of whose servers is a member.
+  const names = all.filter(({ side }) => side === undefined || file.others.some(({ back }) => back.name === side));
+  const backs = names.map((name) => listenerOf(file, name).back);
+  const distinct = names.filter((name, index) => backs.indexOf(listenerOf(file, name).back) === index);
+  return distinct.map((name) => {
+    const {
+      check,
+      front,
+      back,
+      checked,
+      servers: [first],
+    } = listenerOf(file, name);
+    const written = origin ? writtenServers(origin, name) : [];
     const scopes = [file.sections.filter(({ kind }) => kind === 'global'), scopeOf(front, file.sections)];
-    const servers = linesOf(file, use).map((server, index): ProxyServer => {
+    const servers = linesOf(file, name).map((server, index): ProxyServer => {
       const tracked = after(server.options, 'track')?.split('/').at(-1);
       return {
         ...server,
-        check: checkOf(serversOf(checked, file.sections).find(({ name }) => name === tracked) ?? server),
-        checkTls: origin && writtenCheckTls(origin, use, server.name),
+        check: checkOf(serversOf(checked, file.sections).find((one) => one.name === tracked) ?? server),
+        checkTls: origin && writtenCheckTls(origin, name, server.name),
         isDisabled: isOn(server, 'disabled', 'enabled') || after(server.options, 'weight') === '0',
         written: written[index],
-        setting: { of: 'layout', path: `haproxy:${(origin?.original[use].servers[index] ?? server).line}` },
+        setting: {
+          of: 'layout',
+          path: `haproxy:${(listenerOf(origin?.original ?? file, name).servers[index] ?? server).line}`,
+        },
       };
     });
     return {
-      use,
+      use: name.port,
+      side: name.side,
+      label: describePort(name, listenerOf(origin?.written ?? file, name).port),
+      lateOptions: back.lines.flatMap(({ number, words }) =>
+        words[0] === 'default-server' && number > (first?.line ?? 0) ? words : [],
+      ),
       check,
-      isSent: sendsUri(file, { port: use }),
+      isSent: sendsUri(file, name),
       servers,
       restPort,
       maxconn: Math.min(...scopes.map((scope) => Number(valuesOf(scope, 'maxconn').at(-1)?.[0]) || Infinity)),
-      valuesOf: (option) => valuesInForce(file, { port: use, option }),
+      valuesOf: (option) => valuesInForce(file, { ...name, option }),
     };
   });
 }
 
 /** Empty unless each server of the twin has a line of its own at the same position. */
-function writtenServers({ written, original, lines }: ProxyOrigin, use: ProxyPort['use']): ServerLine[] {
-  const servers = linesOf(written, use);
-  const expected = new Set(original[use].servers.map(({ line }) => lines[line - 1]));
+function writtenServers({ written, original, lines }: ProxyOrigin, port: PortName): ServerLine[] {
+  const servers = linesOf(written, port);
+  const expected = new Set(listenerOf(original, port).servers.map(({ line }) => lines[line - 1]));
   return servers.map(({ line }) => line).join() === [...expected].join() ? servers : [];
 }
 
 function writtenCheckTls(
   { written, original, lines }: ProxyOrigin,
-  use: ProxyPort['use'],
+  port: PortName,
   name: string,
 ): ProxyServer['checkTls'] {
-  const { servers, checked, check } = written[use];
-  const line = lines[(original[use].servers.find((one) => one.name === name)?.line ?? 0) - 1];
+  const { servers, checked, check } = listenerOf(written, port);
+  const line = lines[(listenerOf(original, port).servers.find((one) => one.name === name)?.line ?? 0) - 1];
   const own = servers.find((one) => one.line === line);
   if (!own || check === NO_HTTP_CHECK) return undefined;
   const tracked = after(own.options, 'track')?.split('/').at(-1);
@@ -105,8 +138,8 @@ function writtenCheckTls(
   return server.options.includes('crt') ? 'certificate' : 'anonymous';
 }
 
-function linesOf(file: ParsedFile, use: ProxyPort['use']): ServerLine[] {
-  const { servers, back } = file[use];
+function linesOf(file: ParsedFile, port: PortName): ServerLine[] {
+  const { servers, back } = listenerOf(file, port);
   return servers.map((one) => ({
     ...one,
     own: back.lines.find(({ number }) => number === one.line)?.words.slice(3) ?? [],

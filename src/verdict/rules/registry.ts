@@ -1,5 +1,6 @@
 import { FROZEN_CONNECTIONS, KNOWN_BUGS } from '../../cluster/components/known-bugs/table.js';
 import { promisesOf, type Promises } from './promises.js';
+import { onEveryPort } from './every-port.js';
 import { notListening, wrongAddress } from './kinds/addresses.js';
 import { archiveOnMember } from './kinds/archive-on-member.js';
 import { asynchronous, notStrict, syncCount } from './kinds/asynchronous.js';
@@ -69,10 +70,10 @@ export const PROBLEMS: readonly Problem[] = [
   asynchronous,
   noFullPageWrites,
   noFsync,
-  proxyMode,
+  onEveryPort(proxyMode),
   ...REST_CALLER_RULES,
-  writesToReplicas,
-  wrongServers('write'),
+  onEveryPort(writesToReplicas, 'write'),
+  onEveryPort(wrongServers('write')),
   poolerFixedNode,
   ...UNIT_RULES,
   unfencedLeader,
@@ -82,7 +83,7 @@ export const PROBLEMS: readonly Problem[] = [
   noFailsafe,
   failsafeRefused,
   restLoginsDiffer,
-  noShutdownSessions,
+  onEveryPort(noShutdownSessions, 'write'),
   slowFailover,
   slowCrashRecovery,
   shortRetryTimeout,
@@ -91,11 +92,11 @@ export const PROBLEMS: readonly Problem[] = [
   brokenWatchdog,
   noRewind,
   socketInDataDir,
-  deadReadPort,
-  wrongServers('read'),
-  noLagLimit,
-  shortProxyTimeouts,
-  proxyMaxconn,
+  onEveryPort(deadReadPort),
+  onEveryPort(wrongServers('read')),
+  onEveryPort(noLagLimit, 'read'),
+  onEveryPort(shortProxyTimeouts),
+  onEveryPort(proxyMaxconn),
   notStrict,
   syncCount,
   ignoredSettings,
@@ -103,7 +104,7 @@ export const PROBLEMS: readonly Problem[] = [
   lostSlots,
   ...WAL_RULES,
   clockOffset,
-  ...KNOWN_BUGS.map((bug) => (bug === FROZEN_CONNECTIONS ? frozenConnections : knownBug(bug))),
+  ...KNOWN_BUGS.map((bug) => (bug === FROZEN_CONNECTIONS ? onEveryPort(frozenConnections) : knownBug(bug))),
   ...UNAVOIDABLE,
 ];
 

@@ -43,6 +43,12 @@ export function tableNameOf({ port, option }: ProxySetting): string | undefined 
   return port === 'write' ? 'haproxyRwCheck' : 'haproxyRoCheck';
 }
 
+/** "port for writes (5433)", or "port 5436" for a further one. */
+export function describePort({ port, side }: PortName, number?: number): string {
+  if (side !== undefined) return `port ${number ?? side}`;
+  return `port for ${port}s${number === undefined ? '' : ` (${number})`}`;
+}
+
 /** Finds a port in the twin's file and in the user's alike. @throws UsageError if the file lacks it. */
 export function listenerOf(file: AllListeners, { port, side }: PortName): Listener {
   const found = side === undefined ? file[port] : file.others.find(({ back }) => otherName(back.name) === side);

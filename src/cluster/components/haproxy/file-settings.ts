@@ -38,7 +38,7 @@ export function settingsIn(
 }
 
 /** A time with its unit; HAProxy takes a number without one for milliseconds. */
-function timeOf(text: string | undefined): string | undefined {
+export function timeOf(text: string | undefined): string | undefined {
   if (text === undefined) return undefined;
   const days = /^(\d+)d$/.exec(text)?.[1];
   if (days !== undefined) return `${Number(days) * 24}h`;

@@ -18,6 +18,7 @@ const BEARINGS: readonly (readonly [setting: RegExp, drills: readonly DrillName[
   [/use_slots/, [...OF_REJOIN, 'consumer-follows']],
   [/sync_replication_slots|hot_standby_feedback/, ['consumer-follows']],
   [/^restapi\.verify_client$/, ['switchover']],
+  [/^proxy side /, []],
   [/^proxy read /, ['replica-lags', 'every-node-leads']],
   [/^proxy write (fast|down)inter$/, ['host-dies', 'switchover', 'patroni-killed', 'short-cut', 'dcs-lost']],
   [
@@ -27,7 +28,7 @@ const BEARINGS: readonly (readonly [setting: RegExp, drills: readonly DrillName[
 ];
 
 function nameOf(edit: Edit): string {
-  if (edit.of === 'proxy') return `proxy ${edit.port} ${edit.option}`;
+  if (edit.of === 'proxy') return `proxy ${edit.side === undefined ? edit.port : 'side'} ${edit.option}`;
   if (edit.of === 'unit') return `unit ${edit.key}`;
   return 'path' in edit ? edit.path.join('.') : edit.of;
 }

@@ -17,10 +17,12 @@ export const noLagLimit = rule('no-lag-limit', ({ configuration, promises, files
   const own = proxy.roCheck.includes(' expect ') ? undefined : LAG_PATH.exec(uri)?.[0];
   const path = own ?? (passedBy(proxy.roCheck) === 'all' ? '/read-only' : '/replica');
   const port = files?.ports.find(({ use }) => use === 'read');
+  // Such a port is the way to that one node, whatever it lags.
+  if (port?.side !== undefined && port.servers.length === 1) return undefined;
   const keepsSessions = (port?.valuesOf('on-marked-down') ?? [proxy.onMarkedDown]).some((value) => !value);
   return {
     severity: 'advice',
-    text: `the port for reads checks ${proxy.roCheck}, without a limit of lag: a replica that falls behind keeps its readers`,
+    text: `the ${port?.label ?? 'port for reads'} checks ${proxy.roCheck}, without a limit of lag: a replica that falls behind keeps its readers`,
     symptoms: [{ harm: 'stale-reads', drills: ['replica-lags'] }],
     fix: {
       edits: [

@@ -6,17 +6,21 @@ import { shutdownSessionsCaveats } from './frozen-connections.js';
 
 export const noShutdownSessions = rule('no-shutdown-sessions', ({ configuration, promises, files }) => {
   if (!promises.sessionHangMs) return undefined;
-  const servers = files?.ports[0]?.servers ?? [];
+  const port = files?.ports[0];
+  const servers = port?.servers ?? [];
   const lacking = servers.filter(({ options }) => !options.includes('shutdown-sessions'));
   const isPartly = files !== undefined && lacking.length < servers.length;
-  const isEndless = files?.ports[0]?.valuesOf('timeout server').includes(undefined);
+  const isEndless = port?.valuesOf('timeout server').includes(undefined);
   const until = isEndless
     ? 'without a timeout server to end them'
     : `until timeout server, ${roughly(promises.sessionHangMs)}`;
   const which = isPartly ? ` for ${formatList(lacking.map(({ host }) => nameOf(files, host)))}` : '';
+  const why = port?.lateOptions.includes('shutdown-sessions')
+    ? ', since default-server holds only for later lines'
+    : '';
   return {
     severity: 'outage',
-    text: `HAProxy has no on-marked-down shutdown-sessions${which}: open sessions stay with a silent leader ${until}`,
+    text: `HAProxy${port ? `'s ${port.label}` : ''} has no on-marked-down shutdown-sessions${which}${why}: open sessions stay with a silent leader ${until}`,
     cause: isPartly ? lacking[0]?.setting : undefined,
     symptoms: [
       { harm: 'hang', drills: ['silent-cut', 'patroni-frozen', 'host-dies'] },

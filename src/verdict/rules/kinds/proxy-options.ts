@@ -10,7 +10,7 @@ export const proxyMode = fileRule('proxy-mode', ({ ports }) => {
   if (!wrong[0]) return undefined;
   return {
     severity: wrong[0].use === 'write' ? 'no-failover' : 'outage',
-    text: `HAProxy's port for ${formatList(wrong.map(({ use }) => `${use}s`))} has mode http: it lets no client of PostgreSQL through`,
+    text: `HAProxy's ${formatList(wrong.map(({ label }) => label))} has mode http: it lets no client of PostgreSQL through`,
     logged: /speaks HTTP/,
     symptoms: [...inAnyDrill('no-cluster', 'no-route'), ...(wrong[0].use === 'write' ? [LASTING_OUTAGE] : [])],
     rulesOut: wrong[0].use === 'write' ? 'rto' : undefined,
@@ -41,12 +41,14 @@ function shortTimeMs({ valuesOf }: ProxyPort, option: (typeof TIMEOUTS)[number][
 
 export const shortProxyTimeouts = fileRule('short-proxy-timeouts', ({ ports }) => {
   const short = ports
-    .flatMap((port) => TIMEOUTS.map((one) => ({ ...one, use: port.use, ms: shortTimeMs(port, one.option) })))
+    .flatMap((port) =>
+      TIMEOUTS.map((one) => ({ ...one, use: port.use, label: port.label, ms: shortTimeMs(port, one.option) })),
+    )
     .filter(({ ms, leastMs }) => ms < leastMs);
   if (short.length === 0) return undefined;
   return {
     severity: 'advice',
-    text: `HAProxy has ${formatList(short.map(({ option, ms }) => `${option} ${formatBound(ms)}`))}: ${formatList(short.map(({ harm }) => harm))}`,
+    text: `HAProxy has ${formatList(short.map(({ option, ms }) => `${option} ${formatBound(ms)}`))} on its ${formatList(short.map(({ label }) => label))}: ${formatList(short.map(({ harm }) => harm))}`,
     fix: {
       edits: short.map(({ use, option, value }) => setProxy(use, option, value)),
       preconditions: ['The servers have `on-marked-down shutdown-sessions`, and no client counts on these timeouts.'],
@@ -69,7 +71,7 @@ export const proxyMaxconn = fileRule('proxy-maxconn', ({ ports, stack, nodes, dy
   if (!wrong[0] || Object.keys(dynamic).length === 0) return undefined;
   return {
     severity: 'advice',
-    text: `HAProxy lets ${limitOf(wrong[0])} sessions through to a node, and max_connections is ${most}: when all clients connect again after a failover, PostgreSQL can refuse some`,
+    text: `HAProxy lets ${formatList(wrong.map((port) => `${limitOf(port)} sessions through its ${port.label}`))}: a node has max_connections ${most}, so when all clients connect again after a failover, PostgreSQL can refuse some`,
     fix: {
       edits: wrong.map(({ use }) => setProxy(use, 'maxconn', String(most - SPARE_CONNECTIONS))),
       preconditions: [`Your pools together need no more than ${most - SPARE_CONNECTIONS} sessions on one node.`],

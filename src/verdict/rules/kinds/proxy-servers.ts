@@ -28,37 +28,44 @@ function describeDefect(files: Files, port: ProxyPort, server: ProxyServer): str
 }
 
 export function wrongServers(use: ProxyPort['use']): Problem {
-  return fileRule(`${use}-servers`, (files, { configuration }) => {
+  return fileRule(`${use}-servers`, (files) => {
     const port = files.ports.find((one) => one.use === use);
     if (!port) return undefined;
     // A node that may not lead is often kept from all clients on purpose.
-    const needed = files.nodes.filter(
-      ({ mayLead }, index) => mayLead && (use === 'write' || !configuration.nodes[index]?.tags.noloadbalance),
-    );
+    const needed = files.nodes.filter(({ mayLead }) => mayLead);
+    // So is any node from a port for reads, and from a further port with one server.
+    const needsAll = use === 'write' && (port.side === undefined || port.servers.length > 1);
     const sound = port.servers.filter((server) => !describeDefect(files, port, server));
     const wrong = port.servers.filter(
-      (server) => !sound.includes(server) && (!server.isDisabled || needed.some(({ name }) => name === server.host)),
+      (server) =>
+        !sound.includes(server) &&
+        (!server.isDisabled || (needsAll && needed.some(({ name }) => name === server.host))),
     );
     const unserved = needed.filter(({ name }) => !sound.some(({ host }) => host === name));
-    const missing = unserved.filter(({ name }) => !wrong.some(({ host }) => host === name));
+    const absent = unserved.filter(({ name }) => !wrong.some(({ host }) => host === name));
+    const missing = needsAll ? absent : [];
+    // Only the port of the applications' writes gets a node that no line of it is meant for.
+    const strays = wrong.filter(({ host }) => !unserved.some(({ name }) => name === host));
+    const mayAdd = (use === 'write' && port.side === undefined) || strays.length >= absent.length;
+    const mended = mayAdd ? unserved : unserved.filter((node) => !absent.includes(node));
     if (wrong.length + missing.length === 0) return undefined;
     const parts = [
       ...wrong.map((server) => withPlace(files, describeDefect(files, port, server) ?? '', server.setting)),
       ...missing.map(({ label }) => `${label} has no server`),
     ];
-    const isFatal = use === 'write' && unserved.length > 0;
+    const isFatal = needsAll && unserved.length > 0;
     const ofWrites = isFatal ? [...inAnyDrill('misroutes'), LASTING_OUTAGE] : [];
     return {
-      severity: isFatal ? 'no-failover' : 'outage',
-      text: `on HAProxy's port for ${use}s, ${parts.join('; ')}${isFatal ? ': writes do not follow every leader' : ''}`,
+      severity: isFatal && port.side === undefined ? 'no-failover' : 'outage',
+      text: `on HAProxy's ${port.label}, ${parts.join('; ')}${isFatal ? ': writes do not follow every leader' : ''}`,
       cause: wrong[0]?.setting ?? { of: 'proxy', port: use, option: 'server' },
       logged: DEAD_END[use],
       symptoms: [...inAnyDrill('no-route', 'no-cluster'), ...ofWrites],
       rulesOut: isFatal ? 'rto' : undefined,
       fix: {
-        edits: repair(files, port, { sound, wrong, unserved }) ?? [
+        edits: (mended.length > 0 || mayAdd ? repair(files, port, { sound, wrong, unserved: mended }) : undefined) ?? [
           byHand(
-            `give each node one enabled server on the port for ${use}s, with a check at its own REST API, and reload HAProxy`,
+            `give each node that belongs on the ${port.label} one enabled server, with a check at its own REST API, and reload HAProxy`,
           ),
         ],
         preconditions: [

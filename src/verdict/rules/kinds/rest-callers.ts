@@ -3,6 +3,7 @@ import { isTruthy } from '../../../cluster/components/patroni/values.js';
 import { isSince } from '../../../cluster/components/patroni/versions.js';
 import { formatList, formatNodes } from '../describe.js';
 import { byHand } from '../edit.js';
+import { onEveryPort } from '../every-port.js';
 import { inLayout, type FileNode } from '../files.js';
 import { DEAD_END, type ProxyPort, type ProxyServer } from '../proxy-ports.js';
 import { inAnyDrill, type Fix, type Found, type Problem } from '../rule.js';
@@ -40,7 +41,7 @@ function checkRule(
     warn: (refused) => {
       const { port, server } = refused.find((one) => one.port.use === 'write') ?? refused[0];
       const isOfWrites = port.use === 'write';
-      const ports = `HAProxy's port for ${formatList(refused.map((one) => `${one.port.use}s`))}`;
+      const ports = `HAProxy's ${formatList(refused.map((one) => one.port.label))}`;
       const { text, ...rest } = explain([...new Set(refused.map(({ node }) => node))], ports);
       return {
         severity: isOfWrites ? 'no-failover' : 'outage',
@@ -132,4 +133,7 @@ const memberWithoutCertificate = walkRule<{ caller: Member; callee: Member }>('m
   },
 });
 
-export const REST_CALLER_RULES = [checkWithoutTls, checkWithTls, checkWithoutCertificate, memberWithoutCertificate];
+export const REST_CALLER_RULES = [
+  ...[checkWithoutTls, checkWithTls, checkWithoutCertificate].map((one) => onEveryPort(one)),
+  memberWithoutCertificate,
+];

@@ -33,7 +33,7 @@ export const writesToReplicas = rule('writes-to-replicas', ({ live, configuratio
   const asksPatroni = check !== NO_HTTP_CHECK;
   return {
     severity: 'no-failover',
-    text: `the port for writes ${asksPatroni ? `checks ${check}` : 'does not ask Patroni, and checks at most for an answer'}, ${PASSING[passing]}`,
+    text: `the ${port?.label ?? 'port for writes'} ${asksPatroni ? `checks ${check}` : 'does not ask Patroni, and checks at most for an answer'}, ${PASSING[passing]}`,
     logged: DEAD_END.write,
     symptoms: inAnyDrill('misroutes', 'no-route', 'no-cluster'),
     rulesOut: 'rto',
@@ -58,7 +58,7 @@ export const deadReadPort = fileRule('read-check', ({ ports }) => {
   const [, uri = ''] = port.check.split(' ');
   return {
     severity: 'outage',
-    text: `the port for reads checks ${port.check}, which no node passes: no read gets through`,
+    text: `the ${port.label} checks ${port.check}, which no node passes: no read gets through`,
     logged: DEAD_END.read,
     symptoms: inAnyDrill('no-route', 'no-cluster'),
     fix: {
