@@ -47,7 +47,7 @@ it.each([
   ['leader-network-loss', ORDERS, 'packets stopped'],
   ['patroni-kill', ORDERS, 'gone'],
   ['etcd-quorum-loss', ORDERS, 'the API answers no read'],
-  ['etcd-quorum-loss-failsafe', BILLING, 'the API answers no read'],
+  ['etcd-quorum-loss', BILLING, 'the API answers no read'],
   ['leader-restart', BILLING, 'the eviction of its pod'],
   ['postmaster-kill', BILLING, 'gone'],
   ['switchover', BILLING, 'switched over'],
@@ -61,15 +61,12 @@ it.each([
   expect(JSON.stringify(faults)).toContain(proof);
 });
 
-it('shows that PostgreSQL ends with a Patroni that is the main process of its container', async () => {
+it('expects PostgreSQL to end with a Patroni that is the main process of its container', async () => {
   await whole(BILLING);
   const result = await kubeDrill(lab, BILLING, 'patroni-kill');
-  expect(result.verdict, result.cause ?? '').toBe('fail');
-  expect(failed(result)).toContain('timeline');
-  expect(result.checks.filter(({ name }) => /^(lost|stale)-writes$/.test(name)).map(({ verdict }) => verdict)).toEqual([
-    'pass',
-    'pass',
-  ]);
+  expect([result.verdict, result.cause]).toEqual(['pass', null]);
+  expect(result.leader.timelineAfter).toBeGreaterThan(result.leader.timelineBefore ?? Infinity);
+  expect(result.adapted?.map(({ why }) => why).join()).toContain('Patroni is the main process of the container');
 });
 
 it('finds the second primary of a frozen Patroni, also behind the Service', async () => {

@@ -66,8 +66,6 @@ export interface RunningProgram {
   controls?: Controls | undefined;
   /** Of a Patroni: that of its PostgreSQL. */
   dataDirectory?: string | undefined;
-  /** It is PID 1 of its container, and so ignores SIGKILL and SIGSTOP from inside. */
-  isInit?: boolean;
   /** The active units that stop with its own, directly or through others. */
   dependants?: readonly string[];
   /** The longest that systemd waits in a stop of its unit and of those. */

@@ -22,6 +22,8 @@ export interface ProcessModel {
   waitsForClients?: true;
   /** The signal `keep-down` is possible. */
   canBeKeptDown?: true;
+  /** As PID 1 it only reaps and passes signals on, and a child with the same command line does the work. */
+  forksAsInit?: true;
 }
 
 /** A program that takes clients of PostgreSQL and connects them to a server. */

@@ -1,8 +1,10 @@
+import { messageOf } from '../../core/errors.js';
 import { timeout } from '../../core/timeouts.js';
 import { waitFor } from '../../core/wait.js';
 import { PROCESS_MODELS, type ProcessName } from '../../cluster/components/process-models.js';
 import type { StackNode } from '../../cluster/components/cluster.js';
 import { runScript } from '../../infra/remote/remotes.js';
+import { SIGKILLED } from './containers.js';
 import type { TargetSituation } from './define-fault.js';
 import type { FaultContext, Injection, Proof } from './fault.js';
 import { NOTHING_TO_HIT } from './optional.js';
@@ -35,7 +37,8 @@ const SIGNALS: Readonly<Record<Signal, string>> = { kill: 'KILL', terminate: 'TE
  */
 export function signalProcess(node: StackNode, process: ProcessName, signal: Signal, context: FaultContext): Injection {
   const inject = async () => {
-    const output = await runScript(context, node, 'processes', signalScript(process, signal));
+    const script = runScript(context, node, 'processes', signalScript(process, signal));
+    const output = await script.catch((error: unknown) => endedWithContainer(error, signal));
     const [, pid = '', state = ''] = /^done [\d.]+ pid (\d+) (.*)$/m.exec(output) ?? [];
     return { ...(await momentOfStamp(output, 'done', node, context)), text: `${process} (pid ${pid}) is ${state}` };
   };
@@ -50,6 +53,16 @@ export function signalProcess(node: StackNode, process: ProcessName, signal: Sig
   };
 }
 
+/**
+ * The output of a script that the kernel killed with its PID namespace, just after its signal: the process was what
+ * kept the container running. @throws the error of any other failure.
+ */
+function endedWithContainer(error: unknown, signal: Signal): string {
+  const sent = new RegExp(`exit code ${SIGKILLED}\\): sending ([\\d.]+ pid \\d+)$`).exec(messageOf(error))?.[1];
+  if (sent === undefined || signal === 'stop') throw error;
+  return `done ${sent} gone, and its container with it`;
+}
+
 /** Retries an injection in a container that was just started, until the process that it needs is there. */
 export function onceThere(what: string, inject: () => Promise<Proof>, context: FaultContext): () => Promise<Proof> {
   const attempt = async () => ({ done: true as const, value: await inject() });
@@ -58,7 +71,7 @@ export function onceThere(what: string, inject: () => Promise<Proof>, context: F
 }
 
 function signalScript(process: ProcessName, signal: Signal): string {
-  const { pgrep, isServedByChildren } = PROCESS_MODELS[process];
+  const { pgrep, isServedByChildren, forksAsInit } = PROCESS_MODELS[process];
   const isStop = signal === 'stop';
   // SIGTERM asks for a graceful end, which takes its time: an agent of Consul first tells the others that it leaves.
   const rounds = signal === 'terminate' ? 1000 : 100;
@@ -66,10 +79,12 @@ function signalScript(process: ProcessName, signal: Signal): string {
   const [which, pids] = isStop && isServedByChildren ? ['-n', `$(pgrep ${pgrep})`] : ['-o', '"$pid"'];
   return `
 pid=$(pgrep ${which} ${pgrep}) || { echo "${NOTHING_TO_HIT} process ${process}" >&2; exit 1; }
+${forksAsInit ? `if [ "$pid" = 1 ]; then pid=$(pgrep -o -P 1 ${pgrep} || echo 1); fi` : ''}
 if [ "$pid" = 1 ]; then
   echo "${process} is the first process of its container, which ignores signals: ${WHOLE_CONTAINER}" >&2
   exit 1
 fi
+echo "sending $EPOCHREALTIME pid $pid"
 kill -${SIGNALS[signal]} ${pids}
 at=$EPOCHREALTIME
 for round in $(seq ${rounds}); do

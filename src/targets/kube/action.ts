@@ -28,8 +28,11 @@ export interface PodScene extends Scene {
   pods: DrillPods;
 }
 
-/** Not every image has pgrep. This one finds only Patroni. */
-const PGREP = `pgrep() { for f in $(grep -lsa '[p]atroni' /proc/[0-9]*/cmdline); do if tr '\\0' ' ' < $f | grep -qE -- "$2"; then f=\${f#/proc/}; echo \${f%/*}; fi; done 2>/dev/null; }`;
+/**
+ * Not every image has pgrep. This one finds only Patroni, and never PID 1. That ignores signals from inside, and has
+ * forked the daemon (patroni/__main__.py).
+ */
+const PGREP = `pgrep() { for f in $(grep -lsa '[p]atroni' /proc/[0-9]*/cmdline); do if [ $f != /proc/1/cmdline ] && tr '\\0' ' ' < $f | grep -qE -- "$2"; then f=\${f#/proc/}; echo \${f%/*}; fi; done 2>/dev/null; }`;
 
 export function notOnPods(reason: string): NotPossibleError {
   return new NotPossibleError(`not done on Kubernetes: ${reason}`);

@@ -80,8 +80,6 @@ function signalInPod(node: StackNode, { process, signal }: EffectOf<'signal'>, s
   const patroni = patroniIn(node);
   if (process !== 'patroni' && process !== 'postmaster') throw notOnPods(`no signal goes to ${process} there`);
   if (signal === 'keep-down') throw notOnPods('nothing keeps a process down in a pod');
-  if (process === 'patroni' && patroni.isInit && signal !== 'terminate')
-    throw notOnPods(`Patroni is PID 1 in ${node.name}, and so ignores that signal`);
   if (scene.pods.obstacles.signal !== undefined) throw notOnPods(scene.pods.obstacles.signal);
   if (signal === 'stop') return freezeBy(freezeProgram(patroni, process === 'patroni' ? 'itself' : process), process);
   if (process === 'postmaster') return killBy(crashPostgres(patroni).inject, process);

@@ -1,4 +1,5 @@
 import type { StackNode } from '../../cluster/components/cluster.js';
+import { ENDED_WITH_IT } from '../../scenario/faults/proofs.js';
 import { timeout } from '../../core/timeouts.js';
 import { sleep, waitFor, type Seen } from '../../core/wait.js';
 import { RENEW_EVERY_MS } from '../scripts/guard.js';
@@ -56,7 +57,11 @@ async function injectionBy(
     return { node, slowMs, undo: { ...undo, powerOn: action.on }, inject: () => switchOff(own, action, context) };
   if (!pod) throw new Error(`there is no pod ${ref.id}`);
   if (action.by === 'kill') {
-    const inject = (): Promise<Proof> => kill(own, pod, action.script, context);
+    const inject = async (): Promise<Proof> => {
+      const proof = await kill(own, pod, action.script, context);
+      // A Patroni without a supervisor is killed only where its container ends with it.
+      return action.program === 'patroni' ? { ...proof, text: `${proof.text}; ${ENDED_WITH_IT}` } : proof;
+    };
     return { node, slowMs, undo: { ...undo, program: action.program }, inject };
   }
   if ('scripts' in action) return guardedInjection(node, { ref, pod }, action, tag, context);

@@ -13,11 +13,7 @@ const access = { namespace: 'staging', kubeconfig: '' };
 const port = (container: number) => ({ host: '127.0.0.1', port: 1, container });
 
 /** A scenario of the catalogue on three pods of a user's cluster, and what it would do to the first. */
-async function plan(
-  name: string,
-  own: Partial<DrillPods> = {},
-  { isInit = false, failsafeMode = false, steps = [] as object[] } = {},
-) {
+async function plan(name: string, own: Partial<DrillPods> = {}, { failsafeMode = false, steps = [] as object[] } = {}) {
   const members = [0, 1, 2].map((number): StackNode => ({
     name: `orders-${number}`,
     role: 'patroni',
@@ -27,7 +23,7 @@ async function plan(
       ['rest', port(8008)],
       ['postgres', port(5432)],
     ]),
-    program: { name: 'patroni', argv: ['patroni'], dataDirectory: '/data', isInit },
+    program: { name: 'patroni', argv: ['patroni'], dataDirectory: '/data' },
   }));
   const api: StackNode = {
     name: 'kubernetes',
@@ -85,9 +81,12 @@ it.each<[string, Partial<DrillPods>, string]>([
   await expect(plan(name, own)).rejects.toThrow(reason);
 });
 
-it.each(['patroni-kill', 'patroni-freeze'])('skips %s where Patroni is PID 1', async (name) => {
-  await expect(plan(name, {}, { isInit: true })).rejects.toThrow('PID 1');
-});
+it.each(['patroni-kill', 'patroni-freeze'])(
+  '%s spares PID 1, and so hits the daemon that it has forked',
+  async (name) => {
+    expect(JSON.stringify((await plan(name)).action)).toContain('[ $f != /proc/1/cmdline ]');
+  },
+);
 
 it('refuses a replacement only for a pod that the step can hit', async () => {
   const restart = (target: string) => ({ fault: 'restart', target });

@@ -2,11 +2,12 @@ import type { ProcessModel } from '../process-model.js';
 
 export const PATRONI_PROCESS: ProcessModel = {
   title: 'Patroni',
-  pgrep: "-f '^[^ ]*[p]ython3? [^ ]*patroni .*[.]yml'",
+  pgrep: "-f '^[^ ]*[p]ython[0-9.]* (-[^ ]+ )*[^ ]*patroni([.]py)?( |$)'",
   // An interpreter comes first: `python3 /usr/bin/patroni x.yml`.
   command: /^(\S*python\S* (-\S+ )*)?(\S*\/)?patroni(\.py)?( |$)/,
   roles: ['patroni'],
   canBeKeptDown: true,
+  forksAsInit: true,
 };
 
 export const POSTMASTER_PROCESS: ProcessModel = {

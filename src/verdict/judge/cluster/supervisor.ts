@@ -1,3 +1,4 @@
+import type { ContainerState } from '../../../history/events.js';
 import { ENDED_WITH_IT } from '../../../scenario/faults/proofs.js';
 import { traitsOf } from '../../../scenario/faults/registry.js';
 import type { Analysis } from '../analysis.js';
@@ -24,18 +25,16 @@ function unitOf({ effective }: Injection): { name: string; settings: string } | 
 /** Why PostgreSQL ends with a killed Patroni, to be started again with it; undefined where it goes on or stays down. */
 export function whyPostgresEnds(facts: Facts, injection: Injection): string | undefined {
   if (!isLeftToSupervisor(injection) || resetDuring(facts, injection)) return undefined;
-  const { node, beganMs, healing } = injection;
+  const { node, beganMs, effective, healing } = injection;
   const unit = unitOf(injection);
-  if (unit) {
-    const mode = /KillMode=(control-group|mixed)/.exec(unit.settings)?.[0];
-    return mode && AFTER_KILL.test(unit.settings) ? `${unit.name} has ${mode}` : undefined;
-  }
-  const hasEnded =
-    injection.effective?.proof?.includes(ENDED_WITH_IT) === true ||
-    facts.containers.some(
-      (one) => one.node === node && one.action === 'die' && one.t >= beganMs && one.t <= (healing?.t ?? Infinity),
-    );
-  return hasEnded ? `Patroni is the main process of the container of ${node}` : undefined;
+  if (unit && !AFTER_KILL.test(unit.settings)) return undefined;
+  const mode = /KillMode=(control-group|mixed)/.exec(unit?.settings ?? '')?.[0];
+  const isDeath = (one: ContainerState): boolean =>
+    one.node === node && one.action === 'die' && one.t >= beganMs && one.t <= (healing?.t ?? Infinity);
+  // Of a host, the end is no consequence of the kill.
+  const hasEnded = effective?.proof?.includes(ENDED_WITH_IT) === true || (!unit && facts.containers.some(isDeath));
+  if (!hasEnded) return unit && mode && `${unit.name} has ${mode}`;
+  return `Patroni is the main process of the container of ${node}`;
 }
 
 /** Names the unit that left a killed Patroni down until its leader key was gone; empty if there is none. */

@@ -5,6 +5,7 @@ import type { Facts } from './facts.js';
 import { hits, type Injection } from './injections.js';
 import { heldTheKey } from '../failover/leader.js';
 import type { Interval } from '../run-result.js';
+import { whyPostgresEnds } from '../cluster/supervisor.js';
 import { rebootsOf } from '../cluster/watchdog.js';
 
 /** A time in which the probe of a node got no answer: from its last answer to the next. */
@@ -20,8 +21,9 @@ export interface Silence extends Interval {
  * not hold the leader key throughout. (A node that held it all the time is the leader, not a second primary.)
  */
 export function silencesOf(facts: Facts, injections: readonly Injection[]): Silence[] {
+  const silencing = injections.filter((one) => explainsSilence(one) || whyPostgresEnds(facts, one) !== undefined);
   return [...facts.probesByNode].flatMap(([node, probes]) =>
-    unexplained(node, probes, injections, [...shutdownsOf(node, facts), ...rebootsOf(node, facts)]).filter(
+    unexplained(node, probes, silencing, [...shutdownsOf(node, facts), ...rebootsOf(node, facts)]).filter(
       (silence) => !heldTheKey(facts.leaderKeys, node, silence),
     ),
   );
@@ -41,10 +43,10 @@ const NO_ANSWER: ReadonlySet<string> = new Set(['TIMEOUT', 'ETIMEDOUT', 'EHOSTUN
 function unexplained(
   node: string,
   probes: readonly Probe[],
-  injections: readonly Injection[],
+  silencing: readonly Injection[],
   shutdowns: readonly Interval[],
 ): Silence[] {
-  const explained = injections.filter((injection) => hits(injection, node) && explainsSilence(injection));
+  const explained = silencing.filter((injection) => hits(injection, node));
   const silences: Silence[] = [];
   let open: Silence | null = null;
   let lastAnswer: Probe | null = null;
