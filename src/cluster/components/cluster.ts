@@ -1,3 +1,4 @@
+import type { UsersPooler } from '../../history/effective-config.js';
 import type { NodeRef } from '../../infra/remote/remote.js';
 import type { ConsumerName } from './consumer-models.js';
 import type { LogSource } from './log-source.js';
@@ -81,6 +82,8 @@ export interface Cluster {
   credentials: Credentials;
   /** The containers are the user's own, and not made for faults. */
   isUserProject?: true;
+  /** In a user's project: a pooler that the load may go through. */
+  pooler?: UsersPooler | undefined;
   /** In a user's project: the path of each member's patroni.yml, where it is known. */
   patroniFiles?: Readonly<Record<string, string | undefined>>;
   /** PostgreSQL refuses sessions without TLS. */

@@ -33,6 +33,7 @@ export async function effectiveConfig(
     programsInForce({ ...settingsOnRoute(settings, route), ...unset }, cluster.topology);
   return {
     patroni: patroniInForce(config, cluster.versions.patroni),
+    ...(cluster.pooler && { pooler: cluster.pooler }),
     ...dcsInForce(settings, cluster.topology),
     ...inForceOn(loadRoute(cluster, routes)),
     ...recordsOf(cluster, routes, clientOf(load), inForceOn),

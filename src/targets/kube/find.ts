@@ -25,7 +25,7 @@ import { unhealthy, unlessSilent } from '../ssh/find.js';
 import { logIn, membersOf, requireAllOf, settingOf } from '../ssh/members.js';
 import { clientPodOf, refuseOtherDrill } from './client-pod.js';
 import { surveyPods } from './obstacles.js';
-import { chooseServices, type Service, type ServicePort } from './services.js';
+import { chooseServices, poolerBehind, type Service, type ServicePort } from './services.js';
 
 /** What the command line says of a cluster on Kubernetes. */
 export interface NamedPods extends KubeOptions, GivenAccess {
@@ -87,11 +87,12 @@ export async function findOnPods(named: NamedPods): Promise<FoundProject> {
     leaderEndpoints: kind === 'endpoints' ? scope : undefined,
     postgresPort: portIn(first, 'postgresql') ?? 0,
   };
-  const services = chooseServices((await ask<List<Service>>(access, { path: 'services' })).items, routing, named.map);
+  const { items: listed } = await ask<List<Service>>(access, { path: 'services' });
+  const services = chooseServices(listed, routing, named.map);
   const client = clientPodOf(first.host, scope, labels);
   const own = members.map(({ node, ...patroni }) => ({
     ...node,
-    program: { ...runningOf(patroni.program, dataDirectoryOf(patroni)), isInit: patroni.program.pid === 1 },
+    program: runningOf(patroni.program, dataDirectoryOf(patroni)),
   }));
   const nodes = [...own, api, ...(await nodesOf(services, client))];
   const end = (port: string) => ({ port, targetSessionAttrs: 'any', loadBalanceHosts: 'disable' }) as const;
@@ -129,6 +130,7 @@ export async function findOnPods(named: NamedPods): Promise<FoundProject> {
       `writes to the Service ${services.write.name}`,
       `reads to ${services.read.name}`,
     ],
+    pooler: poolerBehind(services.write, listed, routing),
     target: onPods(found, named.consent),
   };
 }

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { Pod } from '../../infra/remote/kube/pod.js';
 import { parseMap } from '../shared/map-option.js';
-import { chooseServices, type Service } from './services.js';
+import { chooseServices, poolerBehind, type Service } from './services.js';
 
 const pod = (name: string, role: string) =>
   ({
@@ -68,4 +68,14 @@ it('takes no Service that also selects the members of another cluster, in whatev
   expect(() => chosen([shared], undefined, 'write=any-primary')).toThrow('selects the members of another cluster');
   const pooler = service('pooler', { selector: { application: 'pooler' } });
   expect(chosen([pooler], undefined, 'write=pooler')[0]).toBe('ip of pooler:5432');
+});
+
+it.each<[Service['spec'], object | undefined]>([
+  [{ selector: { cluster: 'c', role: 'master' } }, undefined],
+  [{ clusterIP: 'None', ports: [] }, undefined],
+  [{ ports: [{ port: 5432, targetPort: 6432 }] }, { isCentral: false }],
+  [{ selector: { cluster: 'c', role: 'pgbouncer' } }, { isCentral: true }],
+])('behind the Service %j is the pooler %j', (spec, pooler) => {
+  const seen = { ...routing, leaderEndpoints: undefined };
+  expect(poolerBehind({ name: 'c', port: 5432 }, [service('c', spec)], seen)).toEqual(pooler);
 });

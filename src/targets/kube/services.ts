@@ -1,4 +1,5 @@
 import { UsageError } from '../../core/errors.js';
+import type { UsersPooler } from '../../history/effective-config.js';
 import { hasLabels, type Labels, type Metadata, type Pod } from '../../infra/remote/kube/pod.js';
 import type { Mapping } from '../shared/map-option.js';
 
@@ -27,6 +28,25 @@ export interface Routing {
   postgresPort: number;
 }
 
+/** The port of a pod to which that of a Service leads. */
+function targetOf({ port, targetPort = port }: NonNullable<Service['spec']['ports']>[number], pod: Pod): number {
+  if (typeof targetPort === 'number') return targetPort;
+  const named = pod.spec.containers.flatMap(({ ports = [] }) => ports);
+  return named.find(({ name }) => name === targetPort)?.containerPort ?? port;
+}
+
+/** What leads to another port than PostgreSQL's, or to other pods than its members, is taken for a pooler. */
+export function poolerBehind(
+  { name, port }: Pick<ServicePort, 'name' | 'port'>,
+  services: readonly Service[],
+  { leader, postgresPort }: Routing,
+): UsersPooler | undefined {
+  const { selector = {}, ports = [] } = services.find(({ metadata }) => metadata.name === name)?.spec ?? {};
+  if (!hasLabels(leader, selector)) return { isCentral: true };
+  const own = ports.find((one) => one.port === port);
+  return own && targetOf(own, leader) !== postgresPort ? { isCentral: false } : undefined;
+}
+
 /**
  * The Services that follow the leader and the replicas. One that selects a pod by its name would lead to the leader
  * too, but only by chance. Without one for the replicas, reads go where writes go.
@@ -38,16 +58,11 @@ export function chooseServices(
   map: readonly Mapping[],
 ): Record<'write' | 'read', ServicePort> {
   const { leader, replicas, strangers, roleLabels, leaderEndpoints, postgresPort } = routing;
-  const named = leader.spec.containers.flatMap(({ ports = [] }) => ports);
-  const targetOf = ({ port, targetPort = port }: NonNullable<Service['spec']['ports']>[number]): number =>
-    typeof targetPort === 'number'
-      ? targetPort
-      : (named.find(({ name }) => name === targetPort)?.containerPort ?? port);
   // Where the Service has PostgreSQL's own number, applications use that, also if it leads to a proxy in the pod.
   const portOf = ({ spec: { ports = [], selector } }: Service): number | undefined =>
     (
       ports.find(({ port }) => port === postgresPort) ??
-      ports.find((one) => targetOf(one) === postgresPort || (!selector && ports.length === 1))
+      ports.find((one) => targetOf(one, leader) === postgresPort || (!selector && ports.length === 1))
     )?.port;
   const byRole = ({ spec: { selector = {} } }: Service, pod: Pod): boolean =>
     roleLabels.some((label) => label in selector) && hasLabels(pod, selector);

@@ -95,7 +95,7 @@ export interface OpenProject {
 /** The user's own project, with everything that a run has to know. */
 export interface FoundProject extends Pick<
   Cluster,
-  'nodes' | 'network' | 'scope' | 'namespace' | 'credentials' | 'patroniFiles'
+  'nodes' | 'network' | 'scope' | 'namespace' | 'credentials' | 'patroniFiles' | 'pooler'
 > {
   needsTls: boolean;
   description: ProjectDescription;

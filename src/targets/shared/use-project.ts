@@ -8,6 +8,8 @@ import { faultOf } from '../../scenario/faults/registry.js';
 import { checkScenario } from '../../scenario/file/check.js';
 import type { Scenario } from '../../scenario/file/schema.js';
 import { isFault, singleSteps } from '../../scenario/file/steps.js';
+import { POOLER_NAMES } from '../../cluster/components/router-models.js';
+import { askProxies, type RunningProxies } from '../inspect/proxies.js';
 import { versionsOf } from '../stack/ready.js';
 import { endpointOf, patroniNodes, portOf, type Cluster } from '../../cluster/components/cluster.js';
 import { loadProfile } from '../../cluster/topology/profile.js';
@@ -92,7 +94,15 @@ export async function useProject(
   const statuses = await Promise.all(members.map((node) => patroniStatus(node)));
   const leader = statuses.find(isLeader);
   if (!leader) throw new EnvironmentError(`no member of ${description.name} leads`, { code: 'STACK_UNFIT' });
-  return { cluster: { ...versionless, versions: await versionsOf(versionless, leader) }, journal };
+  const [versions, proxies] = await Promise.all([versionsOf(versionless, leader), askProxies(remotes, nodes)]);
+  if (proxies.haproxyVersion !== undefined) versions['haproxy'] = proxies.haproxyVersion;
+  return { cluster: { ...versionless, versions, pooler: poolerOf(project, proxies) }, journal };
+}
+
+/** A pooler that runs beside a member may be behind any proxy. One that is a node is where clients come in. */
+function poolerOf({ pooler: known, nodes }: FoundProject, { pooler: running }: RunningProxies): Cluster['pooler'] {
+  const isCentral = nodes.some(({ role }) => POOLER_NAMES.some((name) => name === role));
+  return (known ?? running) && { isCentral, ...known, ...running };
 }
 
 /** Two runs would take each other's faults for outages, and a fault that was not healed for one of their own. */
