@@ -59,9 +59,15 @@ function counted(kind: HarmKind, value: number, unit: 'writes' | 'sessions', tex
 }
 
 function splitBrain({ result }: Run): Measure {
-  const { staleWrites } = result.splitBrain;
+  const { staleWrites, unit } = result.splitBrain;
+  const why = unit === undefined ? '' : `, since ${unit} had not started Patroni again`;
   return {
-    ...counted('split-brain', staleWrites, 'writes', (count) => `the old leader took ${count} beside the new one`),
+    ...counted(
+      'split-brain',
+      staleWrites,
+      'writes',
+      (count) => `the old leader took ${count} beside the new one${why}`,
+    ),
     ...(staleWrites > 0 && { misses: 'one-primary' }),
   };
 }
@@ -115,7 +121,13 @@ function timed(kind: HarmKind, value: number, lastsUntilHeal: boolean, what: str
 function endsByHeal({ fromMs, toMs }: Interval, run: Run): boolean {
   const fault = faultTime(run);
   if (!fault) return false;
-  return fromMs < fault.toMs - (run.drill.isSurvived ? durationOf(fault) / 2 : BEFORE_HEAL_MS) && toMs >= fault.toMs;
+  const { drill, result } = run;
+  // A leader for which failsafe mode fails gives up late, and is promoted again only with its DCS.
+  const hasGivenUp = drill.name === 'dcs-lost' && result.leader.timelineBefore !== result.leader.timelineAfter;
+  return (
+    fromMs < fault.toMs - (drill.isSurvived && !hasGivenUp ? durationOf(fault) / 2 : BEFORE_HEAL_MS) &&
+    toMs >= fault.toMs
+  );
 }
 
 const WITHOUT_STANDBY = {

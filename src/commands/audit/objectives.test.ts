@@ -81,6 +81,21 @@ describe('a pass', () => {
     expect((await judged({ 'dcs-lost': down(60_000, 59_000) }, {})).verdict).toBe('pass');
   });
 
+  it('needs failsafe mode to hold, also where the leader gives up late', async () => {
+    const { faults, timings } = down(15_000, 70_000);
+    const late = { faults, timings: { ...timings, writeOutage: { fromMs: 60_000, toMs: 75_000 } } };
+    expect((await judged({ 'dcs-lost': late })).unmet).toEqual(['rto missed']);
+    const leader = { before: 'patroni1', after: 'patroni1', timelineBefore: 1, timelineAfter: 1 };
+    expect((await judged({ 'dcs-lost': { ...late, leader } })).unmet).toEqual([]);
+  });
+
+  it('needs one primary, and names the unit that has left two', async () => {
+    const splitBrain = { ...example.splitBrain, staleWrites: 9, unit: 'patroni.service' };
+    const { unmet, harms } = await judged({ 'patroni-frozen': { splitBrain } });
+    expect(unmet).toContain('one-primary missed');
+    expect(harms.join()).toContain('beside the new one, since patroni.service had not started Patroni again');
+  });
+
   it('needs a promotion for the RPO and for one primary, also without host-dies', async () => {
     const leaderless = { ...down(60_000, 59_000), failovers: [] };
     const runs = { 'silent-cut': leaderless, 'patroni-frozen': leaderless, 'diverged-leader-returns': leaderless };

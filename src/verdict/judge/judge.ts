@@ -27,6 +27,7 @@ import { lacksStandby } from './outage/no-standby.js';
 import { dataIn } from './rejoin/data.js';
 import { stepsIn } from './events/step-summaries.js';
 import { knownBugsOf } from './cluster/known-bugs.js';
+import { idleUnitOf } from './cluster/supervisor.js';
 import { orElse } from './or-else.js';
 import { failoverResult, intervalOf, timingsOf } from './timings.js';
 
@@ -133,13 +134,16 @@ function leaderOf({ leadership }: Analysis): RunResult['leader'] {
   return { before, after, timelineBefore, timelineAfter };
 }
 
-function splitBrainResult({ splitBrain }: Analysis): RunResult['splitBrain'] {
+function splitBrainResult(analysis: Analysis): RunResult['splitBrain'] {
+  const { splitBrain } = analysis;
+  const unit = splitBrain.all.stale.length > 0 ? idleUnitOf(analysis)?.name : undefined;
   const { stale, periods, nodes } = splitBrain.all;
   return {
     staleWrites: stale.length,
     routedStaleWrites: splitBrain.routedStale.length,
     dualWritableMs: totalOf(periods),
     nodes,
+    ...(unit !== undefined && { unit }),
   };
 }
 

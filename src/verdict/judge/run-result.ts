@@ -328,8 +328,15 @@ export interface RunResult extends PackagesOfRun {
   /**
    * `staleWrites`: writes acknowledged on an older timeline after a newer one had taken writes. `routedStaleWrites`:
    * those of them that came through the read-write port. `dualWritableMs`: how long two nodes took writes, in all.
+   * `unit`: the systemd unit that had left the old leader's Patroni down.
    */
-  splitBrain: { staleWrites: number; routedStaleWrites: number; dualWritableMs: number; nodes: string[] };
+  splitBrain: {
+    staleWrites: number;
+    routedStaleWrites: number;
+    dualWritableMs: number;
+    nodes: string[];
+    unit?: string;
+  };
   misroutes: { writeSessionsOnReplica: number; readSessionsOnPrimary: number };
   rejoin: Rejoin;
   checks: Check[];

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { HistoryEvent } from '../../../history/events.js';
+import { ENDED_WITH_IT } from '../../../scenario/faults/proofs.js';
 import { onUsersCluster } from '../../../scenario/file/testing/users-cluster.js';
 import { renderMarkdown } from '../../report/markdown.js';
 import { judge } from '../judge.js';
@@ -61,6 +62,24 @@ describe('patroni-kill', () => {
     expect(judge({ ...scenario, isBuiltIn: undefined }, failover('pid 7 gone', DEATH)).verdict).toBe('fail');
   });
 
+  it('does not take the silence of that container for a blind probe', async () => {
+    const silent = Array.from({ length: 20 }, (_, index): HistoryEvent => {
+      const t = AT.killed + 1000 * (index + 1);
+      const probe = {
+        kind: 'probe',
+        id: -2 - index,
+        t,
+        unc: 0,
+        src: '',
+        startMs: t - 900,
+        target: 'patroni1',
+      } as const;
+      return { ...probe, outcome: 'rejected', stage: 'connect', code: 'TIMEOUT' };
+    });
+    const result = judge(await onUsersCluster('patroni-kill'), failover(`pid 7 gone; ${ENDED_WITH_IT}`, ...silent));
+    expect([result.verdict, result.cause]).toEqual(['pass', null]);
+  });
+
   it('fails a node that does not come back with its container', async () => {
     const isOfReturn = (event: HistoryEvent) =>
       event.t > AT.healing && event.kind !== 'fault' && JSON.stringify(event).includes('"patroni1"');
@@ -73,8 +92,8 @@ describe('patroni-kill', () => {
       frozenLeader().events(),
       'pid 7 gone; patroni@17-a.service has Restart=no KillMode=process',
     );
-    const { verdict, cause } = judge(await onUsersCluster('patroni-kill'), events);
-    expect(verdict).toBe('fail');
+    const { verdict, cause, splitBrain } = judge(await onUsersCluster('patroni-kill'), events);
+    expect([verdict, splitBrain.unit]).toEqual(['fail', 'patroni@17-a.service']);
     expect(cause).toMatch(/^patroni1 acknowledged .* patroni@17-a.service has Restart=no, so nothing started/);
   });
 });

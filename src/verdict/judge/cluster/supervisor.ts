@@ -9,6 +9,12 @@ import { resetDuring } from './watchdog.js';
 /** The values of `Restart` with which systemd starts a service again after SIGKILL (systemd.service, table 1). */
 const AFTER_KILL = /\bRestart=(always|on-failure|on-abnormal|on-abort)\b/;
 
+interface Unit {
+  name: string;
+  /** As `systemctl show` prints them: `Restart=no KillMode=process`. */
+  settings: string;
+}
+
 /** Whether it is SIGKILL of Patroni alone, after which its supervisor decides. */
 function isLeftToSupervisor({ step }: Injection): boolean {
   if (step === null) return false;
@@ -17,7 +23,7 @@ function isLeftToSupervisor({ step }: Injection): boolean {
 }
 
 /** The unit of a killed program and its settings, as the proof has them (scripts/programs.ts). */
-function unitOf({ effective }: Injection): { name: string; settings: string } | undefined {
+function unitOf({ effective }: Injection): Unit | undefined {
   const [, name, settings = ''] = /(\S+) has ((?:(?:Restart|KillMode)=[\w-]+ ?)+)/.exec(effective?.proof ?? '') ?? [];
   return name === undefined ? undefined : { name, settings };
 }
@@ -37,12 +43,19 @@ export function whyPostgresEnds(facts: Facts, injection: Injection): string | un
   return `Patroni is the main process of the container of ${node}`;
 }
 
-/** Names the unit that left a killed Patroni down until its leader key was gone; empty if there is none. */
-export function describeUnit({ facts, leadership: { before, lost, causedBy: killed } }: Analysis): string {
-  const unit = killed?.node === before && isLeftToSupervisor(killed) && unitOf(killed);
-  if (!unit || !lost || whyPostgresEnds(facts, killed)) return '';
+/** The unit that left the leader's killed Patroni down until its key was gone. */
+export function idleUnitOf({ facts, leadership: { before, lost, causedBy } }: Analysis): Unit | undefined {
+  if (!lost || causedBy?.node !== before || !isLeftToSupervisor(causedBy)) return undefined;
+  return whyPostgresEnds(facts, causedBy) === undefined ? unitOf(causedBy) : undefined;
+}
+
+/** A sentence on that unit; empty if there is none. */
+export function describeUnit(analysis: Analysis): string {
+  const unit = idleUnitOf(analysis);
+  if (!unit) return '';
+  const node = analysis.leadership.before ?? 'the leader';
   if (AFTER_KILL.test(unit.settings))
-    return `${unit.name} did not bring Patroni back on ${killed.node} before the leader key expired; see its RestartSec and its log.`;
+    return `${unit.name} did not bring Patroni back on ${node} before the leader key expired; see its RestartSec and its log.`;
   const restart = /Restart=\S+/.exec(unit.settings)?.[0] ?? '';
-  return `${unit.name} has ${restart}, so nothing started Patroni again on ${killed.node}; set Restart=on-failure.`;
+  return `${unit.name} has ${restart}, so nothing started Patroni again on ${node}; set Restart=on-failure.`;
 }
