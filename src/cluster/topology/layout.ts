@@ -53,9 +53,11 @@ const podSchema = z.strictObject({
   losesData: z.boolean().describe('Its data directory ends with the pod, as on an emptyDir.'),
   gracePeriodMs: z.int().min(0),
   liveness: z
-    .strictObject({ afterMs: z.int().min(0), needsPostgres: z.boolean() })
+    .strictObject({ afterMs: z.int().min(0), needsPostgres: z.boolean(), asksPatroni: z.boolean().optional() })
     .optional()
-    .describe('How long its liveness probe may fail, and whether it fails while PostgreSQL does not serve.'),
+    .describe(
+      'How long its liveness probe may fail, whether it fails while PostgreSQL does not serve, and whether it asks `/liveness`.',
+    ),
 });
 
 const archiveUse = z.strictObject({

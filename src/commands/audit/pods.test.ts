@@ -10,7 +10,7 @@ import { Audit } from './audit.js';
 import { planAudit } from './plan.js';
 import { AuditStore } from './store.js';
 import { sampleHosts, type HostsVariation } from './testing/hosts.js';
-import { drop } from './testing/sample.js';
+import { drop, replace } from './testing/sample.js';
 
 const budget = (selector: object, disruptionsAllowed: number): Budget => ({
   spec: { selector },
@@ -111,6 +111,21 @@ it('gives no command for pods, and no advice to replace pods without a warning o
   expect(result.remedies).toMatchObject({ editConfig: null, patchCommand: null });
   const { fix } = result.warnings.find(({ rule }) => rule === 'short-grace-period') ?? {};
   expect(fix?.preconditions?.join()).toContain('erase the database');
+});
+
+it.for([
+  ['a probe of /liveness', {}, /until the liveness probe has ended it, within 80 s$/, undefined],
+  [
+    "a probe of Patroni's port",
+    { httpGet: undefined, tcpSocket: { port: 8008 } },
+    /commits hang$/,
+    'liveness probe of',
+  ],
+] as const)('says what fences a hung leader with %s', async ([, probe, text, change]) => {
+  const { result } = await audit({ probe }, { change: replace('mode: required', 'mode: off') });
+  const warning = result.warnings.find(({ rule }) => rule === 'no-watchdog');
+  expect(warning?.text).toMatch(text);
+  expect(warning?.fix?.changes[0] ?? warning?.whyNoFix).toContain(change ?? 'would reset the whole node');
 });
 
 it('the manual has the Role with which the lab is tested', () => {

@@ -8,28 +8,9 @@ import type { PodPatroni } from './read-pods.js';
 import { volumeOf } from './open-pod.js';
 import { describeLack, lacking } from '../../infra/remote/kube/rights.js';
 import { ApiRefusal, ask } from '../../infra/remote/kube/api.js';
-import { pythonCommand } from '../../infra/remote/kube/relay.js';
+import { supervisorOf } from './supervisor.js';
 
 const HAS_TOOLS = 'command -v nft || command -v iptables-restore';
-
-/**
- * Prints what follows the end of that pid: `container` if the container ends with it, or the folder of its service
- * under runit or s6. An orphan is a child of the init too, and a command of `kubectl exec` has no parent either.
- */
-const SUPERVISOR = `
-import os, sys
-def read(pid, name):
-    try: return open('/proc/%s/%s' % (pid, name), errors='replace').read()
-    except OSError: return ''
-own = [pid for pid in os.listdir('/proc') if pid.isdigit() and read(pid, 'cgroup') == read('self', 'cgroup')]
-stats = {pid: read(pid, 'stat').rpartition(')')[2].split() for pid in own}
-def eldest(parent): return min([(int(stat[19]), int(pid), pid) for pid, stat in stats.items() if stat[1:2] == [parent]] or [['']])[-1]
-pid = sys.argv[1]
-parent = stats[pid][1]
-name, service = read(parent, 'comm').strip(), '/proc/%s/cwd' % parent
-if name in ('runsv', 's6-supervise'):
-    if os.access(service + '/supervise/control', os.W_OK): print(os.readlink(service))
-elif pid == eldest('0') or (name in ('tini', 'dumb-init', 'catatonit') and parent == eldest('0') and pid == eldest(parent)): print('container')`;
 
 /** What can be done to these pods, and why the rest cannot. It is known before the first fault, and changes nothing. */
 export async function surveyPods(
@@ -63,8 +44,7 @@ export async function surveyPods(
     patroni: PodPatroni,
   ): Promise<{ name: string; member: PodMember; kill: string | undefined }> => {
     const { name, pod, remote } = patroni.host;
-    const command = pythonCommand(SUPERVISOR, String(patroni.program.pid));
-    const supervisor = (await remote.exec(command, { timeoutMs: timeout('answer') })).stdout.trim();
+    const supervisor = await supervisorOf(patroni);
     const member = {
       isLeader: patroni === leader,
       service: supervisor.startsWith('/') ? supervisor : undefined,

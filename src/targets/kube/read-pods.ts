@@ -10,6 +10,7 @@ import { type ReadOptions, readHosts, MEMBERS } from '../import/hosts/read-hosts
 import type { HostFacts } from '../import/hosts/facts.js';
 import { requireRights, TO_AUDIT } from '../../infra/remote/kube/rights.js';
 import { tunnelTo } from '../../infra/remote/kube/tunnel.js';
+import { supervisorOf, withSupervisors } from './supervisor.js';
 
 export interface PodPatroni extends Patroni {
   host: PodHost;
@@ -34,6 +35,7 @@ export async function readPods(options: ReadOptions): Promise<HostFacts> {
     Promise.all(hosts.map(({ ref }) => tunnelTo(ref).close())),
   );
   const pods = describePods(patronis, budgets);
+  const supervisors = await Promise.all(patronis.map(async (one) => [one.host.name, await supervisorOf(one)] as const));
   facts.reasons.set(UNIT, 'what restarts it in a pod is not read');
   for (const subject of ["etcd's heartbeat and election", 'members of the DCS'])
     facts.reasons.set(subject, 'a pod does not tell');
@@ -41,7 +43,10 @@ export async function readPods(options: ReadOptions): Promise<HostFacts> {
   return {
     ...facts,
     nodes: facts.nodes.map((node) => ({ ...node, pod: pods.get(node.host.name) })),
-    changes: facts.changes.filter(({ was }) => was !== MEMBERS),
+    changes: withSupervisors(
+      facts.changes.filter(({ was }) => was !== MEMBERS),
+      new Map(supervisors),
+    ),
   };
 }
 
@@ -124,7 +129,13 @@ export function describePods(patronis: readonly PodPatroni[], budgets: readonly 
       hasBudget,
       losesData: !volume || (volume.emptyDir ?? volume.ephemeral) !== undefined,
       gracePeriodMs: 1000 * host.pod.spec.terminationGracePeriodSeconds,
-      ...(probe && { liveness: { afterMs: 1000 * probe.periodSeconds * probe.failureThreshold, needsPostgres } }),
+      ...(probe && {
+        liveness: {
+          afterMs: 1000 * probe.periodSeconds * probe.failureThreshold,
+          needsPostgres,
+          ...(asked.includes('/liveness') && { asksPatroni: true }),
+        },
+      }),
     };
   };
   return new Map(patronis.map((patroni) => [patroni.host.name, layoutOf(patroni)]));

@@ -133,7 +133,7 @@ export interface Warning {
    */
   logged?: RegExp | undefined;
   fix?: Fix | undefined;
-  /** Each warning without a fix says why it has none, in sentences. */
+  /** In sentences. */
   whyNoFix?: string | undefined;
   /** An objective that the settings alone rule out. It is missed also where the user has given it no limit. */
   rulesOut?: 'rto' | 'rpo' | 'one-primary' | undefined;
@@ -143,7 +143,9 @@ export interface Warning {
   isUnreachable?: boolean;
 }
 
-export type Found = Omit<Warning, 'about'>;
+/** What a rule says. It has a fix, or says why not. */
+export type Found = Omit<Warning, 'about'> & Remedy;
+export type Remedy = { fix: Fix } | { whyNoFix: string };
 
 /** How a problem shows in a run. A fault names the hazard that it can bring about. */
 export interface Hazard {

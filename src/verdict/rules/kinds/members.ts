@@ -35,12 +35,14 @@ export const replayBacklog = memberRule('replay-backlog', (member) => {
 
 export const cutFromDcs = memberRule('cut-from-dcs', (member, cluster) => {
   const text = `${member.name} has not read the DCS for ${formatDuration(member.dcsUnseenMs ?? 0)}: it can neither take nor renew the leader key`;
-  return isCutFromDcs(member, cluster) ? { severity: 'no-failover', text } : undefined;
+  const whyNoFix = "The cause is not visible from here: see its Patroni's log.";
+  return isCutFromDcs(member, cluster) ? { severity: 'no-failover', text, whyNoFix } : undefined;
 });
 
 export const brokenWatchdog = memberRule('broken-watchdog', ({ name, watchdogFailed }) => {
   const text = `the watchdog of ${name} does not work: Patroni will not let it lead`;
-  return watchdogFailed ? { severity: 'no-failover', text } : undefined;
+  const whyNoFix = "Only its Patroni's log tells whether the device is missing, busy or not writable.";
+  return watchdogFailed ? { severity: 'no-failover', text, whyNoFix } : undefined;
 });
 
 /** More than this is worth a warning: it moves what logs of several hosts seem to say. */
@@ -48,7 +50,8 @@ const CLOCK_OFF_MS = 500;
 
 export const clockOffset = memberRule('clock-offset', ({ name, clock }) => {
   if (!clock || Math.abs(clock.offset) - clock.unc <= CLOCK_OFF_MS) return undefined;
-  return { severity: 'advice', text: `the clock of ${name} is ${describeClock(clock)} ours` };
+  const text = `the clock of ${name} is ${describeClock(clock)} ours`;
+  return { severity: 'advice', text, whyNoFix: 'Either clock may be the wrong one.' };
 });
 
 /** "2.00 s ± 2 ms behind". */

@@ -24,7 +24,8 @@ export const noSuccessor = rule('no-successor', ({ live, configuration, promises
 function ofRunning(cluster: ClusterState): Found | undefined {
   if (!leaderOf(cluster) || candidatesOf(cluster).some(({ obstacle }) => obstacle === null)) return undefined;
   const what = cluster.isStandbyCluster ? 'no member would lead' : 'writes would be down';
-  return { severity, text: `no replica is eligible: if the leader died, ${what} until a person acts` };
+  const text = `no replica is eligible: if the leader died, ${what} until a person acts`;
+  return { severity, text, whyNoFix: 'The fix depends on what keeps each replica out.' };
 }
 
 function explain(leader: ConfiguredNode | undefined, { nodes, patroni }: Configuration): Pick<Found, 'text' | 'cause'> {

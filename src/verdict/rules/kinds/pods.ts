@@ -3,7 +3,7 @@ import type { PodLayout } from '../../../cluster/topology/layout.js';
 import { formatNodes } from '../describe.js';
 import { byHand } from '../edit.js';
 import { fileRule, type FileNode, type Files } from '../files.js';
-import type { Warning } from '../rule.js';
+import type { Fix, Remedy } from '../rule.js';
 import { USUAL_STOP_MS } from './units.js';
 
 type InPod = FileNode & { pod: PodLayout };
@@ -17,7 +17,7 @@ function inPods({ nodes }: Files, isWanted: (pod: PodLayout) => boolean = () => 
   return nodes.filter((node): node is InPod => node.pod !== undefined && isWanted(node.pod));
 }
 
-function fixOf(change: string, cost: string, ...preconditions: string[]): Warning['fix'] {
+function fixOf(change: string, cost: string, ...preconditions: string[]): Fix {
   return { edits: [byHand(change)], preconditions: [IN_OPERATOR, ...preconditions], cost };
 }
 
@@ -80,6 +80,23 @@ const emptyDir = fileRule('data-on-emptydir', (files) => {
     },
   };
 });
+
+/** What fences a leader in a pod, which has no watchdog: the time after which a probe ends it, or the fix that adds one. */
+export function fenceInPods(files: Files, ttlMs: number): { afterMs?: number; remedy: Remedy } {
+  const pods = inPods(files).filter(({ mayLead }) => mayLead);
+  if (pods.every(({ pod }) => pod.liveness?.asksPatroni)) {
+    // /liveness fails once the last loop is ttl ago, and the kubelet then waits for a Patroni that does not stop.
+    const afterMs = ttlMs + Math.max(0, ...pods.map(({ pod }) => (pod.liveness?.afterMs ?? 0) + pod.gracePeriodMs));
+    const whyNoFix = 'A watchdog in a pod would reset the whole node, and the probe that takes its place is there.';
+    return { afterMs, remedy: { whyNoFix } };
+  }
+  const fix = fixOf(
+    `give Patroni's container a liveness probe of \`/liveness\`, with a \`periodSeconds\` × \`failureThreshold\` of ${ttlMs / 1000}`,
+    `${ROLLS} The probe only shortens the time with two primaries. When it fails, PostgreSQL restarts with the container.`,
+    ...replacing(files),
+  );
+  return { remedy: { fix } };
+}
 
 /** A leader survives a stall of ttl − loop_wait. A probe that kills it sooner turns the stall into a crash. */
 const liveness = fileRule('short-liveness-probe', (files, { configuration: { patroni } }) => {

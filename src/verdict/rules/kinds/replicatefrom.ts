@@ -4,7 +4,7 @@ import { isSince } from '../../../cluster/components/patroni/versions.js';
 import { formatList, formatNodes } from '../describe.js';
 import { byHand } from '../edit.js';
 import { usesSlots } from '../files.js';
-import { inAnyDrill, LASTING_OUTAGE, STAYS_OUT, type Found } from '../rule.js';
+import { type Fix, inAnyDrill, LASTING_OUTAGE, STAYS_OUT, type Found } from '../rule.js';
 import { before, chainOf, standbysOf, upstreamOf, walkRule, type Member, type Situation } from '../walk.js';
 
 /** Whether each replica can follow someone. The tag names a node, and stays when the roles change. */
@@ -16,7 +16,7 @@ interface Tagged {
 const CANNOT_FOLLOW = [...inAnyDrill('no-cluster', 'no-lead'), ...STAYS_OUT, LASTING_OUTAGE];
 
 /** Only the user knows which of the tags are there to spare a slow link. */
-function removeTags(tagged: readonly [Tagged, ...Tagged[]]): Pick<Found, 'cause' | 'fix'> {
+function removeTags(tagged: readonly [Tagged, ...Tagged[]]): Pick<Found, 'cause'> & { fix: Fix } {
   const nodes = formatNodes(tagged.map(({ node }) => node));
   return {
     cause: { of: 'node', node: tagged[0].node.name, path: ['tags', 'replicatefrom'] },

@@ -55,8 +55,7 @@ export const slowFailover = rule('slow-failover', (subject) => {
     rulesOut: patroni.ttlMs + ELECTION_S * 1000 + rising + LEAST_OF_DCS * dcsLeaderMs > rtoMs ? 'rto' : undefined,
     outageMs: failoverMs,
     isUnreachable,
-    fix,
-    whyNoFix: fix ? undefined : 'ttl and the health checks are as short as is safe. Choose a longer RTO.',
+    ...(fix ? { fix } : { whyNoFix: 'ttl and the health checks are as short as is safe. Choose a longer RTO.' }),
   };
 });
 

@@ -34,8 +34,7 @@ function describeCost(run: Timers, now: Timers): string {
   const costs = [
     now.retry_timeout < run.retry_timeout &&
       `A leader that cannot reach the DCS may give way after ${now.retry_timeout} s, instead of ${run.retry_timeout} s.`,
-    now.loop_wait > run.loop_wait &&
-      `Patroni looks at the cluster less often than every ${run.loop_wait} s, as it does now.`,
+    now.loop_wait > run.loop_wait && `Patroni's loop, which now runs every ${run.loop_wait} s, gets slower.`,
     now.loop_wait < run.loop_wait && `Each Patroni asks the DCS and its PostgreSQL every ${now.loop_wait} s.`,
   ];
   return costs.filter(Boolean).join(' ') || 'None: Patroni runs with these values already.';

@@ -1,9 +1,11 @@
 import { sparesPostgres, usesWatchdog } from '../../../cluster/topology/twin/unit.js';
+import { formatBound } from '../../../core/units.js';
 import type { FailureMode } from '../../../history/failure-mode.js';
 import { formatList, withPlace } from '../describe.js';
 import { setUnit, type Edit } from '../edit.js';
 import { inLayout, type FileNode, type Files } from '../files.js';
 import type { Fix, Found, Problem, Subject } from '../rule.js';
+import { fenceInPods } from './pods.js';
 import { describeDevices, withoutDriver } from './units.js';
 
 /** A leader whose Patroni cannot demote it goes on as a primary beside its successor. */
@@ -57,21 +59,24 @@ function warn({ configuration, promises, files }: Subject): Found | undefined {
     ? 'stays a primary beside its successor: its reads are stale, and its commits hang'
     : 'can take writes beside its successor, if it has no standby';
   const takes = promises.keepsWrites ? inSync : 'goes on taking writes beside its successor';
-  // A device that is passed into a pod would reset the whole node.
-  const isOnPods = files?.nodes.some(({ pod }) => pod) === true;
+  const inPods = files?.nodes.some(({ pod }) => pod) ? fenceInPods(files, patroni.ttlMs) : undefined;
+  const until =
+    inPods?.afterMs === undefined
+      ? ''
+      : `, until the liveness probe has ended it, within ${formatBound(inPods.afterMs)}`;
   const state = files && lacking.length > 0 ? describeModes(files, lacking) : unread;
   return {
     severity: hasWatchdog === false ? 'data-loss' : 'advice',
-    text: `${isOnPods ? 'a pod has no watchdog' : state}: without one, a leader whose Patroni hangs ${takes}`,
+    text: `${inPods ? 'a pod has no watchdog' : state}: without one, a leader whose Patroni hangs ${takes}${until}`,
     isGuess: hasWatchdog === undefined && lacking.length === 0,
     ...(lacking[0]?.watchdog?.device && { cause: inLayout(lacking[0], 'watchdog') }),
     symptoms: [
       { harm: 'split-brain', drills: ['patroni-frozen'] },
       { harm: 'loss', drills: ['patroni-frozen'] },
     ],
-    fix: isOnPods
-      ? undefined
-      : requireWatchdog(lacking, lacking.length === 0 || lacking.length === files?.nodes.length),
+    ...(inPods?.remedy ?? {
+      fix: requireWatchdog(lacking, lacking.length === 0 || lacking.length === files?.nodes.length),
+    }),
   };
 }
 

@@ -97,5 +97,5 @@ function ofRoute({ name, onReplica, onPrimary, pgbouncerHosts }: RouteState): Fo
   const text =
     `${route} led ${onReplica} of ${onReplica + onPrimary} sessions for writes to a replica: does the proxy's check ` +
     'ask for /primary, and does PgBouncer have one host only?';
-  return [{ of: route, severity: 'no-failover', text }];
+  return [{ of: route, severity: 'no-failover', text, whyNoFix: "The fix is in the proxy's file, which audit reads." }];
 }
