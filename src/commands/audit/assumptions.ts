@@ -17,7 +17,7 @@ export function assumptionsOf(changes: readonly Change[]): string[] {
 }
 
 /** "server db1 and server db2 (haproxy.cfg:10 and 3 more)" */
-function describeSubjects(lines: readonly Change[]): string {
+export function describeSubjects(lines: readonly Change[]): string {
   const [first, ...others] = new Set(lines.map(({ at }) => at).filter((at) => at !== NO_PLACE));
   const place = first === undefined ? '' : ` (${first}${others.length > 0 ? ` and ${others.length} more` : ''})`;
   return formatList(lines.map(({ was }) => was)) + place;

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import { formatList } from '../../verdict/judge/checks/check.js';
 import { grouped } from '../../verdict/judge/events/grouped.js';
 import { changing } from '../../verdict/rules/edit.js';
@@ -29,7 +30,7 @@ export function conclude(
   { made, leftOut, proofs }: Fixes = { made: [], leftOut: [], proofs: new Map() },
 ): Pick<AuditResult, 'findings' | 'warnings'> {
   const harms = harmsOf(drills);
-  const warnings = plan.warnings.map((warning) => withFixAsMade(warning, made));
+  const warnings = plan.warnings.map((warning) => withFixAsMade(warning, made, plan));
   const proofOf = ({ about }: Warning): Proof | undefined => {
     const why = leftOut.find(({ warning }) => warning.about === about)?.why;
     return proofs.get(about) ?? (why === undefined ? undefined : { status: 'not-tried', whyNotTried: why });
@@ -55,10 +56,22 @@ function byUrgency(a: Warning, b: Warning): number {
   return Number(a.accepted !== undefined) - Number(b.accepted !== undefined) || bySeverity(a, b);
 }
 
-/** The text and its figures stay those of the user's files, whatever the fixes before this one have changed. */
-function withFixAsMade(warning: Warning, made: readonly Warning[]): Warning {
+/**
+ * The text and its figures stay those of the user's files, whatever the fixes before this one have changed. A reader may
+ * make this fix alone, so it keeps the cost that it has there, and names the changes that it calls for.
+ */
+function withFixAsMade(warning: Warning, made: Fixes['made'], plan: Plan): Warning {
   const own = made.find(({ about }) => about === warning.about);
-  return own ? { ...warning, fix: own.fix, whyNoFix: own.whyNoFix } : warning;
+  if (!own?.fix) return own ? { ...warning, fix: undefined, whyNoFix: own.whyNoFix } : warning;
+  const alone = isDeepStrictEqual(warning.fix?.edits, own.fix.edits) ? warning.fix?.cost : undefined;
+  const further = made.flatMap((one) => (one.causedBy === own.about ? (remarkOf(one, plan).fix?.changes ?? []) : []));
+  const costs = [
+    alone,
+    own.fix.cost,
+    further.length > 0 && `It calls for ${formatList(further)} too: see the runbook.`,
+  ];
+  const sentences = new Set(costs.flatMap((text) => (text ? text.split(/(?<=\.) /) : [])));
+  return { ...warning, fix: { ...own.fix, cost: [...sentences].join(' ') } };
 }
 
 function withUsersLog(finding: Finding, { input, standard }: Plan): Finding {

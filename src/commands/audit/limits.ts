@@ -1,6 +1,7 @@
 import { formatBound } from '../../core/units.js';
+import { grouped } from '../../verdict/judge/events/grouped.js';
 import { groupedChanges } from '../../verdict/report/changes.js';
-import { isAssumption } from './assumptions.js';
+import { describeSubjects, isAssumption } from './assumptions.js';
 import { limitsOfReleases } from './known-bugs.js';
 import type { Endings } from './outcomes.js';
 import type { Plan } from './plan.js';
@@ -44,7 +45,7 @@ export function limitsOf(
     ...(runs.length > 0 ? [method] : []),
     ...new Map(conditions.map(({ name, text }) => [name, text])).values(),
     ...groupedChanges(changes).map(
-      ({ why, lines }) => `${lines.map(({ at, was }) => `${was} (${at})`).join(', ')}: ${why}`,
+      ({ why, lines }) => `${[...grouped(lines, ({ was }) => was).values()].map(describeSubjects).join(', ')}: ${why}`,
     ),
   ];
 }

@@ -66,9 +66,10 @@ function decide(plan: Plan, drills: readonly DrillOutcome[]): ObjectiveOutcome[]
     const limitMs = limits[name];
     const seen = counting.filter(({ kind, value, isHarm }) => harms.includes(kind) && (value > 0 || isHarm));
     const [worst = null] = seen.toSorted(seen.some(({ misses }) => misses) ? byGravity : byLength);
-    const isRuledOut = plan.warnings.some(({ rulesOut }) => rulesOut === name);
+    const ruledOutBy = plan.warnings.flatMap(({ about, rulesOut }) => (rulesOut === name ? about : []));
     const limit = limitMs === undefined ? null : limitMs === 0 ? '0' : formatBound(limitMs);
-    if (worst?.misses !== undefined || isRuledOut) return { name, limit, state: 'missed', worst };
+    if (ruledOutBy.length > 0) return { name, limit, state: 'missed', worst, ruledOutBy };
+    if (worst?.misses !== undefined) return { name, limit, state: 'missed', worst };
     const reason =
       seen.find(({ assumption }) => assumption !== undefined)?.assumption ??
       missingDrills(objective, plan, drills) ??

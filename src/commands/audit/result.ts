@@ -75,12 +75,14 @@ export interface ObjectiveOutcome {
   state: 'met' | 'missed' | 'unknown';
   /** Why it is undecided, or missed without a measure. */
   reason?: string | undefined;
+  /** The names of the warnings by which the files alone miss it. */
+  ruledOutBy?: string[];
   /** The worst that a drill measured. */
   worst: Observation | null;
   /** What an RPO that is met does not cover. */
   except?: string;
   /** The same objective on the twin after the runbook; absent unless that was rehearsed. */
-  after?: Pick<ObjectiveOutcome, 'state' | 'reason' | 'worst' | 'except'>;
+  after?: Pick<ObjectiveOutcome, 'state' | 'reason' | 'ruledOutBy' | 'worst' | 'except'>;
 }
 
 export interface DrillOutcome {

@@ -42,8 +42,6 @@ export function takeSettings(
     section.values,
     [...files.values()].map((file) => file.section('postgresql').values),
   );
-  // A script may discard the WAL, as Timescale's does while its backups are off.
-  if (archive) findings.assume('WAL archive', 'your commands really keep the WAL; the audit never runs them');
   const watchdog = takeWatchdog([...files.values()], findings, knowsDevices);
   const twin = { ...target, archive, isSynchronous: patroni['synchronous_mode'] !== false };
   section.take('use_slots');

@@ -105,7 +105,7 @@ async function withFix(before: State, warning: Warning, judge: Judge): Promise<S
 }
 
 function describeCaused({ about, text }: Warning): string {
-  return `it would cause \`${about}\`, since then ${text}`;
+  return `it would cause \`${about}\` (${text})`;
 }
 
 /** A failover that a fix makes longer is a cost of that fix, and no fault of the user's files. */

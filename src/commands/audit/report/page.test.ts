@@ -2,8 +2,9 @@ import { describe, expect, it } from 'vitest';
 import { SEVERITIES } from '../../../verdict/rules/rule.js';
 import type { AuditResult, Remark } from '../result.js';
 import { CASES, type Case } from '../testing/cases.js';
-import { above, all, drop, replace, type Change } from '../testing/sample.js';
+import { above, all, drop, replace, type Change, type Variation } from '../testing/sample.js';
 import { auditStatically, formsOf, terminalOf } from '../testing/static-audit.js';
+import { renderRunbook } from './runbook.js';
 
 /** Its nodes, hosts, accounts and closed port, and the keys of its stack file. */
 const OF_TWIN = /\b(patroni|nobody|dcs|user)\d|replicator|rewinder|\d:9\b|etcd[A-Z]|dcsNodes|profile|undefined|NaN/;
@@ -63,7 +64,7 @@ describe('an assumption', () => {
 
   it('stands for an archive, whose script may discard the WAL', async () => {
     const change = above('max_connections', "archive_mode: 'on'\n        archive_command: /scripts/archive.sh %p");
-    expect(await assumed(change)).toContainEqual(expect.stringMatching(/^WAL archive: /));
+    expect(await assumed(change)).toContainEqual(expect.stringMatching(/^the WAL archive: it really gets the WAL/));
   });
 
   it('of a proxy in front of a PostgreSQL on the loopback is not contradicted by a warning', async () => {
@@ -90,13 +91,28 @@ describe('a figure', () => {
       { rule: 'asynchronous' },
       { rule: 'no-watchdog' },
       { rule: 'not-strict', cost: expect.stringContaining('15 s more: 57 s of writes') as string },
-      { rule: 'slow-failover', why: expect.stringMatching(/^the fix of `not-strict` calls for it/) as string },
+      { rule: 'slow-failover', why: expect.stringMatching(/^after the fix of `not-strict`: /) as string },
     ]);
   });
 
   it('of a warning is that of the files as they are', async () => {
     const { warnings } = await audit(35_000);
     expect(warnings.find(({ rule }) => rule === 'slow-failover')?.text).toContain('can cost 42 s');
+  });
+});
+
+describe('a fix that a reader may make alone', () => {
+  const costOf = async (name: string, variation: Variation) =>
+    (await auditStatically(variation)).warnings.find(({ rule }) => rule === name)?.fix?.cost;
+
+  it('has the cost that an earlier fix would take away', async () => {
+    const change = drop('synchronous_mode|primary_start_timeout');
+    expect(await costOf('slow-crash-recovery', { change })).toContain('can lose acknowledged writes');
+  });
+
+  it('names the change that it calls for', async () => {
+    const change = all(timers(30, 10, 10), drop('synchronous_mode|watchdog|mode: required'));
+    expect(await costOf('no-watchdog', { change, objectives: {} })).toContain('It calls for `loop_wait: 4` too');
   });
 });
 
@@ -113,6 +129,17 @@ it.for([
   expect(warnings.map(({ rule, fix }) => [rule, fix?.changes.join('; ').replaceAll('`', '')])).toEqual([
     ['timing', expected],
   ]);
+});
+
+it('asks for one upgrade, to a release that has the fixes of all known bugs', async () => {
+  const result = await auditStatically({}, { running: { patroni: '4.0.1' } });
+  const upgrades = result.warnings.flatMap(({ fix }) => fix?.changes ?? []);
+  expect([upgrades.length > 1, new Set(upgrades).size, result.remedies.byHand.length]).toEqual([true, 1, 1]);
+  expect(renderRunbook(result)?.match(/upgrade Patroni/g)).toHaveLength(1);
+  const [patroni = ''] = /\d[\d.]+/.exec(upgrades[0] ?? '') ?? [];
+  const after = await auditStatically({}, { running: { patroni } });
+  const names = result.warnings.map(({ rule }) => rule);
+  expect(after.warnings.filter(({ rule }) => names.includes(rule))).toEqual([]);
 });
 
 it("blames the user's line for a setting that the chosen release lacks", async () => {
@@ -140,7 +167,7 @@ describe('the terminal', () => {
     const shown = text.match(/(?<=^ {2})[a-z-]+-\d(?= \(\/…\/db1\.yml:1\))/gm) ?? [];
     expect(shown.slice(0, 8)).toEqual([...[1, 2, 3, 4, 5, 6, 7].map((one) => `data-loss-${one}`), 'no-failover-1']);
     expect(text).toContain(`\n${28 - shown.length} more in the report`);
-    expect(text).toMatch(/RTO 45 s +missed.*\n\nFAIL /);
+    expect(text).toMatch(/RTO 45 s +missed +the settings rule it out: slow-f.*\n\nFAIL /);
   });
 
   it('has them all with --verbose', async () => {

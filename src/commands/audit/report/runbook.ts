@@ -1,4 +1,5 @@
 import { formatDuration } from '../../../core/units.js';
+import { grouped } from '../../../verdict/judge/events/grouped.js';
 import { blocksToMarkdown } from '../../../verdict/report/document/markdown.js';
 import { coded, strong, type Block, type Section } from '../../../verdict/report/document/model.js';
 import type { AuditResult, Runbook, RunbookStep } from '../result.js';
@@ -75,17 +76,20 @@ export function describeRehearsal({ status, reason = '', cost }: RehearsalOutcom
 /** Each fix with its preconditions and cost, unless a finding or a warning shows them above. */
 function fixItems({ fixes, run }: Runbook, { findings, warnings }: AuditResult): Block[] {
   const shown = [...findings.map(({ cause }) => cause), ...warnings].map((one) => one?.rule);
-  return fixes.map((fix) => {
+  // One upgrade is the fix of several known bugs.
+  return [...grouped(fixes, ({ changes }) => changes.join()).values()].flatMap(([fix]): Block[] => {
+    if (!fix) return [];
     const isAbove = shown.includes(fix.rule);
     const notes = [
       fix.leftOut === undefined ? [] : `NOT in the steps, and not tried: ${fix.leftOut}`,
       fix.isConfirmed || fix.isCalledFor || run === null ? [] : 'no drill has shown a need for it',
       isAbove ? 'needs and cost above' : [],
     ].flat();
-    return [
+    const item = [
       coded(`${fix.changes.join('; ')}${notes.length > 0 ? ` (${notes.join('; ')})` : ''}`),
       !isAbove && { rows: codedRows([['Why', sentence(fix.why)], ...termsOf(fix)]) },
     ];
+    return [item];
   });
 }
 

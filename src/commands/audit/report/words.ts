@@ -146,17 +146,22 @@ export function nameOfObjective({ name, limit }: ObjectiveOutcome): string {
   return `${name.toUpperCase()} ${limit ?? 'as configured'}`;
 }
 
-export function describeWorst({ worst, state, reason, except }: ObjectiveOutcome): string {
+function describeRuledOut(names: readonly string[] = []): string {
+  return `the settings rule it out: ${[...new Set(names)].join(', ')}`;
+}
+
+export function describeWorst({ worst, state, reason, ruledOutBy, except }: ObjectiveOutcome): string {
   if (reason !== undefined) return reason;
-  if (state === 'missed' && !worst?.misses) return 'the settings rule it out';
+  if (state === 'missed' && !worst?.misses) return describeRuledOut(ruledOutBy);
   const seen = worst ? describeObservation(worst) : '';
   return except === undefined ? seen : `${seen && sentence(seen)} ${except}`.trim();
 }
 
 /** As `describeWorst`, in a few words. */
-export function describeState({ state, worst, reason, except }: NonNullable<ObjectiveOutcome['after']>): string {
+export function describeState(objective: NonNullable<ObjectiveOutcome['after']>): string {
+  const { state, worst, reason, ruledOutBy, except } = objective;
   const measured = worst && `${worst.short} in ${worst.drill}`;
-  const note = reason ?? (state === 'missed' && !worst?.misses ? 'the settings rule it out' : measured);
+  const note = reason ?? (state === 'missed' && !worst?.misses ? describeRuledOut(ruledOutBy) : measured);
   return [except !== undefined && 'but for cancelled commits', note].filter(Boolean).join(': ');
 }
 

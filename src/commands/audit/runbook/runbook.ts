@@ -77,14 +77,14 @@ export function writeRunbook(
     ...remedies.byHand,
     ...manual.flatMap(({ warning }) => fixOf(warning)).flatMap(({ changes }) => changes),
   ];
-  return { runbook, remedies: { ...remedies, byHand }, patch };
+  return { runbook, remedies: { ...remedies, byHand: [...new Set(byHand)] }, patch };
 }
 
 /** Only the text of the plan is about the user's files. Any other is about those with the fixes before this one. */
 function whyOf({ about, text, causedBy }: Change['made'][number], { warnings }: Plan): string {
   const own = warnings.find((one) => one.about === about);
   if (own && (!own.isGuess || causedBy === undefined)) return own.text;
-  return `${causedBy === undefined ? 'the other fixes call' : `the fix of \`${causedBy}\` calls`} for it, since then ${text}`;
+  return `after ${causedBy === undefined ? 'the other fixes' : `the fix of \`${causedBy}\``}: ${text}`;
 }
 
 function stepsOf(operation: Operation, setup: Setup, seen: Partial<RunbookStep> = {}): RunbookStep[] {

@@ -63,7 +63,11 @@ function useOf(written: Written, use: 'push' | 'restore', context: NodeContext):
     locate(`archive.${use}`, written.place);
     return { members, isFatal: isFatal || undefined };
   }
-  findings.assume('the WAL archive', 'it lies on no member, and every node reaches it; its commands do not tell');
+  // A script may discard the WAL, as Timescale's does while its backups are off.
+  findings.assume(
+    'the WAL archive',
+    'it really gets the WAL, lies on no member, and every node reaches it; its commands do not tell',
+  );
   if (use === 'restore' && fatalHosts.length > 0)
     findings.assume(
       'the host of restore_command',
