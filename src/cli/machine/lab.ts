@@ -62,7 +62,7 @@ function describeLab({ name, cluster, shape, unit, hosts, power, via, ...files }
     ...(via === undefined ? [] : [['Application', `--via ${via}`]]),
     ['Consent', `--allow-faults ${cluster}`],
     ['Power', `--power-off ${shellQuoted(power.off)} --power-on ${shellQuoted(power.on)}`],
-    ['Or by Docker', `--compose ${shellQuoted(files.composeFile)} --allow-faults`],
+    ...(shape === 'containers' ? [] : [['Or by Docker', `--compose ${shellQuoted(files.composeFile)} --allow-faults`]]),
     ['Remove the lab', `patroni-chaos lab down${name === 'lab' ? '' : ` --name ${name}`}`],
   ];
   const lines = rows.map(([label = '', text]) => `  ${label.padEnd(15)} ${text}`);

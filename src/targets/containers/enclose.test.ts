@@ -125,6 +125,12 @@ it.each([
   expect(await patroniIn([{ network, hostConfig: { RestartPolicy: { Name } } }])).toMatchObject({ controls });
 });
 
+it('signals the Patroni that PID 1 has forked, and never restarts a container in which PID 1 still is Patroni', async () => {
+  const { inject, undo } = endProgram(await patroniIn([{}]), 'KILL');
+  expect(inject).toMatch(/forkserver.* != 1 /);
+  expect(undo).not.toContain(' != 1 ');
+});
+
 it('goes through the unit that runs a container with its data on the host', async () => {
   const command = 'docker run --rm --name=pg spilo:17 patroni --name other';
   const patroni = await patroniIn([{ hostConfig: { AutoRemove: true } }], [[command, 'pg.service']]);
@@ -153,6 +159,7 @@ describe('a program is not ended, but may be frozen,', () => {
     expect(() => stopProgram(patroni, 'stop')).toThrow(reason);
     expect(() => endProgram(patroni, 'KILL')).toThrow(reason);
     expect(() => keepProgramDown(patroni)).toThrow(reason);
+    expect(patroni.controls?.startsAtBoot).toBe(false);
     expect(freezeProgram(patroni).inject).toContain('kill -STOP');
   });
 });

@@ -74,6 +74,7 @@ function controlsOf(
   });
   const writers = beside.filter((one) => one === program || (program.name === 'patroni' && one.name === 'postmaster'));
   const files = sourcesOf(writers, openFiles).flatMap((source) => sourceOnHost(source, container));
+  const refusal = refusalOf(program.name, { container, programs: beside.map(({ name }) => name), data }, engine);
   const isRestarted = ['always', 'unless-stopped'].includes(HostConfig.RestartPolicy.Name);
   return {
     title: `the container ${Name}`,
@@ -81,11 +82,12 @@ function controlsOf(
     supervisor: unit === undefined ? supervisorOf(container, engine) : undefined,
     isForked: program.name === 'patroni' && program.pid === State.Pid && HostConfig.PidMode === '',
     isForwarded: hasOwnNetwork(networkOwnerOf(container, engine)),
-    startsAtBoot: unit !== undefined || (isRestarted && engine.startsAtBoot),
+    // A watchdog's reset ends it too.
+    startsAtBoot: refusal === undefined && (unit !== undefined || (isRestarted && engine.startsAtBoot)),
     // The command of a unit prints the output, which the engine drops with the container.
     logs: [unit === undefined ? outputOf(container, engine) : { kind: 'journal', unit }, ...files],
     obstacle: obstacleOf(container, engine),
-    refusal: refusalOf(program.name, { container, programs: beside.map(({ name }) => name), data }, engine),
+    refusal,
   };
 }
 

@@ -16,7 +16,9 @@ export function pidsOf({ argv, unit, controls }: RunningProgram): string {
   const end = argv.findIndex((word) => ['-sf', '-st', '-x'].includes(word));
   const line = (end < 0 ? argv : argv.slice(0, end)).join(' ');
   const compared = line.slice(0, COMPARED_CHARACTERS).replaceAll(/[\\^$.*+?()[\]{}|]/g, '\\$&');
-  const pattern = shellQuoted(`^${compared}${line.length > COMPARED_CHARACTERS ? '' : '( |$)'}`);
+  // From Python 3.14 on, a forked Patroni has the command line of Python's fork server.
+  const forked = controls?.isForked ? '| -c from multiprocessing[.]forkserver ' : '';
+  const pattern = shellQuoted(`^${compared}${line.length > COMPARED_CHARACTERS ? '' : '( |$)'}${forked}`);
   if (controls) return pidsWhere(pattern, `${controls.isForked ? `[ ${INNER_PID} != 1 ] && ` : ''}${isIn(controls)}`);
   const isNested = `grep -qs '^NSpid:.[0-9]*[[:space:]]' /proc/$p/status`;
   return pidsWhere(
@@ -87,12 +89,11 @@ function lines(...scripts: (string | false | undefined)[]): string {
 }
 
 /** What encloses a program may run on without it, so only the program's own process counts. */
-function restoringEnclosed(
-  program: RunningProgram,
-  { title, supervisor }: Controls,
-): Pick<HostAction, 'undo' | 'left'> {
+function restoringEnclosed(program: RunningProgram, controls: Controls): Pick<HostAction, 'undo' | 'left'> {
+  const { title, supervisor } = controls;
   // An entrypoint may give it other options at each start. No second one of its kind runs there, or it was refused.
-  const pids = pidsOf({ ...program, argv: program.argv.slice(0, program.argv[1]?.startsWith('-') ? 1 : 2) });
+  const argv = program.argv.slice(0, program.argv[1]?.startsWith('-') ? 1 : 2);
+  const pids = pidsOf({ ...program, argv, controls: { ...controls, isForked: false } });
   const [runs, missing] = ['[ -n "$(pids)" ]', `${program.name} does not run in ${title}`];
   const revive =
     supervisor && `(${until(runs, '', 3)}) >/dev/null || if ${supervisor.hasStarted}; then ${supervisor.restart}; fi`;
