@@ -149,6 +149,16 @@ describe('audit --resume', () => {
     await expect(resumed).rejects.toThrow('has changed since this audit began');
   });
 
+  it('goes on where only the notes on the import are worded otherwise', async () => {
+    const { options, latest, read } = cluster();
+    await auditCommand(undefined, options);
+    const earlier = read('stack.yaml').replaceAll('assumed: ', 'assumed: once ');
+    expect(earlier).not.toBe(read('stack.yaml'));
+    writeFileSync(join(latest, 'stack.yaml'), earlier);
+    const resumed = await auditCommand(undefined, { resume: latest, out: '', static: true, json: false });
+    expect(resumed.exitCode).toBe(0);
+  });
+
   it('leaves an audit whose twin had no layout as it is, and begins another', async () => {
     const { options, latest, read } = cluster();
     await auditCommand(undefined, options);

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import { UsageError } from '../../../core/errors.js';
 import type { Edit } from '../../../verdict/rules/edit.js';
 import type { Fix, Objectives, Warning } from '../../../verdict/rules/rule.js';
@@ -61,8 +62,13 @@ function isLike({ about }: Warning): (other: Warning) => boolean {
 /** The state with a warning's fix and those that it calls for, or why there is none. */
 async function withFix(before: State, warning: Warning, judge: Judge): Promise<State | string> {
   const current = before.warnings.find(isLike(warning));
-  if (!current || (current.isGuess && !warning.isGuess))
-    return { ...before, made: withMade(before.made, warning, warning.fix) };
+  if (!current || (current.isGuess && !warning.isGuess)) {
+    // An earlier fix has removed it. Another value of the same setting is not this warning's fix.
+    const isMade = (own: Edit): boolean =>
+      before.edits.some((edit) => keyOf(edit) === keyOf(own) && isDeepStrictEqual(edit.value, own.value));
+    const own = warning.fix?.edits.every(isMade) ? warning.fix : undefined;
+    return { ...before, made: withMade(before.made, warning, own) };
+  }
   const refusal = judge.refused.get(warning.about);
   if (refusal !== undefined) return refusal;
   const { fix } = current;

@@ -90,7 +90,7 @@ function itemsOf(result: AuditResult): Item[] {
 
 function ofFinding({ harm, cause, at, hasRivals, isUnreachable }: Finding): Item {
   const name = cause?.rule ?? harm.drill;
-  const fix = isUnreachable ? 'no setting reaches it' : cause?.fix ? FIX[cause.fix.status] : 'no fix';
+  const fix = isUnreachable ? 'no setting reaches it' : cause?.fix ? FIX[cause.fix.status] : 'no fix of its own';
   const notes = [
     cause ? `in ${harm.drill}${hasRivals ? ', as one possible cause' : ''}` : 'no rule knows its cause',
     harm.assumption !== undefined && 'rests on an assumption',

@@ -110,6 +110,14 @@ describe('a fix that a reader may make alone', () => {
     expect(await costOf('slow-crash-recovery', { change })).toContain('can lose acknowledged writes');
   });
 
+  it('is not the value that another fix gives one of its settings', async () => {
+    const { warnings } = await auditStatically({ change: all(timers(10, 3, 6), drop('failsafe_mode')) });
+    expect(warnings.find(({ rule }) => rule === 'short-retry-timeout')).toMatchObject({
+      fix: undefined,
+      whyNoFix: expect.stringContaining('the other fixes of the runbook remove it') as string,
+    });
+  });
+
   it('names the change that it calls for', async () => {
     const change = all(timers(30, 10, 10), drop('synchronous_mode|watchdog|mode: required'));
     expect(await costOf('no-watchdog', { change, objectives: {} })).toContain('It calls for `loop_wait: 4` too');
