@@ -90,7 +90,7 @@ const wrongDcsAddress = fileRule('dcs-address', (files) => {
   const nodes = files.nodes.filter((node) => wrongOf(node).length > 0);
   if (!nodes[0]) return undefined;
   return {
-    severity: 'outage',
+    severity: nodes.some((node) => wrongOf(node).length === node.dcs?.length) ? 'no-failover' : 'outage',
     text: `the list of the DCS on ${formatNodes(nodes)} has ${formatList(nodes.flatMap(wrongOf))} with a port at which no known member serves clients: Patroni needs a working address to start`,
     cause: inLayout(nodes[0], 'dcs'),
     logged: /nodes\.\w+\.dcs/,

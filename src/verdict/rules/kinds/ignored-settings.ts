@@ -14,6 +14,7 @@ import { didYouMean } from '../../../core/nearest.js';
 import { withPlace } from '../describe.js';
 import { byHand, type Setting } from '../edit.js';
 import { fileRule } from '../files.js';
+import { severityOfIgnored } from './misread-values.js';
 
 type Ignored = [path: string[], text: string];
 
@@ -101,7 +102,7 @@ function inDynamic(dynamic: Mapping): Ignored[] {
 }
 
 /** Source: patroni/config.py, _build_effective_configuration and _safe_copy_dynamic_configuration. */
-export const ignoredSettings = fileRule('ignored-settings', (files) => {
+export const ignoredSettings = fileRule('ignored-settings', (files, subject) => {
   const { dynamic, nodes } = files;
   const found = new Map<string, Setting>(inDynamic(dynamic).map(([path, text]) => [text, { of: 'dynamic', path }]));
   for (const { name, written = {} } of nodes)
@@ -110,7 +111,7 @@ export const ignoredSettings = fileRule('ignored-settings', (files) => {
   const [cause] = found.values();
   if (!cause) return undefined;
   return {
-    severity: 'advice',
+    severity: severityOfIgnored([...found.keys()].join(' '), subject),
     text: `Patroni does not run all that is written: ${[...found].map(([text, setting]) => withPlace(files, text, setting)).join('; ')}`,
     cause,
     fix: {

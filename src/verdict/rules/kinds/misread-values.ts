@@ -1,5 +1,5 @@
 import { byHand } from '../edit.js';
-import { rule, type Fix } from '../rule.js';
+import { rule, type Fix, type Severity, type Subject } from '../rule.js';
 
 const fix: Fix = {
   edits: [byHand('write the value that you mean in a form that Patroni reads, or remove it')],
@@ -7,6 +7,15 @@ const fix: Fix = {
   cost: 'The cluster then runs with a value that it has never had.',
 };
 
-export const misreadValues = rule('misread-value', ({ stored }) =>
-  (stored?.misread ?? []).map((text) => ({ of: text, severity: 'advice', text, fix })),
+export const misreadValues = rule('misread-value', (subject) =>
+  (subject.stored?.misread ?? []).map((text) => ({ of: text, severity: severityOfIgnored(text, subject), text, fix })),
 );
+
+const OF_FAILOVER =
+  /\b(ttl|loop_wait|retry_timeout|\w+_start_timeout|failsafe_mode|use_pg_rewind|nofailover|failover_priority)\b/;
+
+/** A setting that has no effect is as grave as what it was to prevent. `text` names the settings. */
+export function severityOfIgnored(text: string, { promises }: Subject): Severity {
+  if (text.includes('synchronous_mode') && !promises.keepsWrites) return 'data-loss';
+  return OF_FAILOVER.test(text) ? 'outage' : 'advice';
+}

@@ -45,7 +45,7 @@ const noRestart = fileRule('unit-no-restart', (files, { configuration: { patroni
   const isUnfenced = nodes.some((node) => !isFenced(node, -1));
   const harm = promises.keepsWrites ? 'and the old one serves stale reads' : 'and writes to the old one are lost';
   return {
-    severity: 'data-loss',
+    severity: promises.keepsWrites ? 'outage' : 'data-loss',
     text: `${formatUnits(files, nodes)} has ${formatList(settings)} and leaves PostgreSQL running: when the leader's Patroni crashes or is killed, a replica is promoted beside it. ${isUnfenced ? 'Without a watchdog there are' : 'Until the watchdog fires there can be'} two primaries, ${harm}`,
     cause: inLayout(first, staysDown(first) ? 'unit.restart' : 'unit.restartDelayMs'),
     symptoms: (['split-brain', 'loss'] as const).map((kind) => ({ harm: kind, drills: ['patroni-killed'] })),

@@ -10,7 +10,8 @@ export const lateWatchdog = rule('late-watchdog', ({ configuration: { patroni, w
   const margin = watchdogMarginMs / 1000;
   const isTiny = margin <= LEAST_LOOP_S;
   return {
-    severity: 'data-loss',
+    // With any margin, it takes a Patroni that stays dead. Where a unit tells that, `unit-no-restart` warns.
+    severity: margin === 0 ? 'data-loss' : 'advice',
     text: `the watchdog's safety_margin of ${margin} s is not above loop_wait, ${patroni.loopWaitMs / 1000} s: when Patroni is killed, the host can be reset only after another node has taken over`,
     cause: { of: 'node', path: ['watchdog', 'safety_margin'] },
     symptoms: [{ harm: 'split-brain', drills: margin === 0 ? ['patroni-frozen'] : [] }],
