@@ -3,7 +3,7 @@ import { drill, troubleOf, withLab } from './support/lab.js';
 
 it("a drill over SSH shows the two primaries of Debian's patroni@.service, and leaves the lab whole", () =>
   withLab({ name: 'short', unit: 'patroni@' }, async (lab) => {
-    const { verdict, checks, faults } = await drill(lab, 'patroni-kill');
+    const { verdict, cause, checks, versions } = await drill(lab, 'patroni-kill');
     const verdicts = Object.fromEntries(checks.map(({ name, verdict }) => [name, verdict]));
     expect(verdict).toBe('fail');
     expect(verdicts).toMatchObject({
@@ -11,6 +11,7 @@ it("a drill over SSH shows the two primaries of Debian's patroni@.service, and l
       'fault-effective': 'pass',
       'nothing-left-behind': 'pass',
     });
-    expect(JSON.stringify(faults)).toContain('Restart=no');
+    expect(cause).toContain('patroni@17-staging.service has Restart=no');
+    expect(versions['haproxy']).toMatch(/^\d+\.\d+\.\d+$/);
     await expect.poll(() => troubleOf(lab), { timeout: 30_000, interval: 1000 }).toEqual([]);
   }));

@@ -46,7 +46,7 @@ export async function adaptToCluster(
   delete scenario.adapted;
   const { staleWrites } = scenario.expect;
   // In containers a hazard is there to be shown.
-  if (runsElsewhere(project) && (builtIn ? staleWrites.holds(1) : !staleWrites.holds(0))) {
+  if (runsElsewhere(project) && (!staleWrites.holds(0) || (builtIn && staleWrites.holds(1)))) {
     expectInstead(scenario, 'On hosts and pods two primaries are never a pass', { staleWrites: 0 });
     delete scenario.hazard;
   }
