@@ -48,13 +48,14 @@ interface Later {
   store?: AuditStore;
   /** Audits this variation of the sample instead. */
   sample?: Change;
+  accepted?: Record<string, string>;
 }
 
 /** Audits Patroni's defaults, with made-up runs. `batches`: the runs that were started together. */
 async function audit(drills: string, objectives: Objectives, before: NonNullable<Later['after']>, later: Later = {}) {
   const { after = before, rehearsal = { downMs: 0 }, again = before, sample } = later;
   const changes = new Set<string>();
-  const request = { ...objectives, seed: 1, startedAt: result.startedAt };
+  const request = { ...objectives, accepted: later.accepted, seed: 1, startedAt: result.startedAt };
   const store = later.store ?? (await AuditStore.create(mkdtempSync(join(tmpdir(), 'audit-')), request));
   const batches: string[][] = [];
   const executor: Executor = {
@@ -85,6 +86,17 @@ async function audit(drills: string, objectives: Objectives, before: NonNullable
   const read = (file: string) => readFileSync(join(store.path, file), 'utf8');
   return { ...page, batches, store, read, fixes: page.runbook?.fixes.map(({ rule }) => rule) ?? [] };
 }
+
+it('an accepted warning whose harm a drill shows still misses the objective, and its fix is not made', async () => {
+  const accepted = { 'slow-failover': 'we keep the defaults' };
+  const page = await audit('host-dies', { rtoMs: 30_000 }, { downMs: 45_000 }, { accepted });
+  expect(page).toMatchObject({ verdict: 'fail', unmatchedAcceptances: [] });
+  expect(page.findings).toMatchObject([
+    { cause: { rule: 'slow-failover', accepted: 'we keep the defaults', fix: { status: 'not-tried' } } },
+  ]);
+  expect(page.fixes).not.toContain('slow-failover');
+  for (const file of ['report.md', 'junit.xml']) expect(page.read(file)).toContain('we keep the defaults');
+});
 
 describe('a fix for an outage beyond the objective', () => {
   // With loop_wait 10 s.
