@@ -46,9 +46,10 @@ function withOnly(port: ProxyPort, subject: Subject): Subject {
 }
 
 /** No drill can show the mistake, and it rules out no objective. */
-function atSide({ severity, text, cause, fix }: Found, { side }: ProxyPort): Found {
+function atSide({ severity, text, cause, fix, whyNoFix = '' }: Found, { side }: ProxyPort): Found {
   const placed = <T extends Setting | Edit>(one: T): T => (one.of === 'proxy' ? { ...one, side } : one);
-  return { severity, text, cause: cause && placed(cause), fix: fix && { ...fix, edits: fix.edits.map(placed) } };
+  const remedy = fix ? { fix: { ...fix, edits: fix.edits.map(placed) } } : { whyNoFix };
+  return { severity, text, cause: cause && placed(cause), ...remedy };
 }
 
 /** What follows the last colon of a text is its harm, which is said once for all ports that share it. */
@@ -63,7 +64,7 @@ function joined(first: Found, others: readonly Found[], files: Files): Found {
   const [gravest = first] = [first, ...others].toSorted(bySeverity);
   const text = [...factsByHarm].map(([harm, facts]) => facts.join('; ') + harm).join('; ');
   const fixes = [first, ...others].flatMap(({ fix }) => fix ?? []);
-  return { ...first, severity: gravest.severity, text, fix: fixes[0] && fixes.reduce(bothFixes) };
+  return { ...first, severity: gravest.severity, text, ...(fixes[0] && { fix: fixes.reduce(bothFixes) }) };
 }
 
 function bothFixes(one: Fix, other: Fix): Fix {
