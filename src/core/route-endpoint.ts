@@ -8,6 +8,13 @@ type SessionAttribute = (typeof SESSION_ATTRIBUTES)[number];
 export interface RouteHost extends Endpoint {
   /** The name of the node, as it names itself; absent where it is not known. */
   name?: string;
+  /** Where it is decided for this host: whether sessions have TLS. */
+  needsTls?: boolean;
+}
+
+/** "db1:6432", "[::1]:6432" */
+export function formatEndpoint({ host, port }: Endpoint): string {
+  return `${host.includes(':') ? `[${host}]` : host}:${port}`;
 }
 
 /** A host by the name of its node, else by its address. */

@@ -2,6 +2,7 @@ import { basename } from 'node:path';
 import { UsageError } from '../core/errors.js';
 import type { NamedTarget, Target, TargetOptions, ClusterFinder } from './shared/target.js';
 import { readDsn } from './shared/dsn.js';
+import { readVia } from './shared/via.js';
 import { parseMap } from './shared/map-option.js';
 import type { ReadOptions } from './import/hosts/read-hosts.js';
 import type { HostFacts } from './import/hosts/facts.js';
@@ -14,12 +15,14 @@ import { formatFlags } from '../core/shell.js';
  * @throws UsageError for options that mean nothing without such a cluster, and for bad ones.
  */
 export function nameTarget(options: TargetOptions, use: 'read' | 'break' = 'break'): NamedTarget | undefined {
-  refuseIdleOptions(options);
+  // Where a cluster is only read, `--via` chooses among the ports of its files.
+  refuseIdleOptions(use === 'read' ? { ...options, via: undefined } : options);
   const rows = rowsFor(options).filter(({ read }) => use === 'break' || !read);
   if (rows.length === 0) return undefined;
   const { login, shown } = options.dsn === undefined ? {} : readDsn(options.dsn);
   const { allowFaultsOn: consent = [], map = [] } = options;
-  const given = { options: wordsOf({ ...options, dsn: shown }), consent, map: parseMap(map), login };
+  const way = readVia(options.via ?? [], { map: parseMap(map), login });
+  const given = { options: wordsOf({ ...options, dsn: shown }), consent, login, ...way };
   for (const row of rows) row.name(options, given);
   const chosen = async (): Promise<ClusterFinder> => (await chooseRow(options)).name(options, given);
   return {
@@ -56,18 +59,18 @@ async function chooseRow(options: TargetOptions): Promise<Target> {
 }
 
 function wordsOf(options: TargetOptions): string {
-  const { kube, context, kubeconfig, toolsImage, ssh, sshConfig, compose, map, dsn, allowFaultsOn } = options;
+  const { kube, context, kubeconfig, toolsImage, ssh, sshConfig, compose, map, via, dsn, allowFaultsOn } = options;
   const place = { kube, context, kubeconfig, toolsImage, ssh: ssh?.join(), sshConfig, compose };
   const allowFaults = compose === undefined ? allowFaultsOn?.join() : options.allowFaults;
   const allowCommands = compose !== undefined && options.allowCommands;
   // A power command may hold a password, so a report only says that there was one.
   const power = options.powerOff === undefined ? '' : ' --power-off "$POWER_OFF" --power-on "$POWER_ON"';
-  return formatFlags({ ...place, map, dsn, allowFaults, allowCommands }) + power;
+  return formatFlags({ ...place, map, via, dsn, allowFaults, allowCommands }) + power;
 }
 
 /** @throws UsageError `NO_COMPOSE_FILE` for options that mean nothing without `--compose`. */
 function refuseIdleOptions(options: TargetOptions): void {
-  const { compose, ssh, map, dsn, allowFaults = false, sshConfig, powerOff, powerOn, dryRun } = options;
+  const { compose, ssh, map, via, dsn, allowFaults = false, sshConfig, powerOff, powerOn, dryRun } = options;
   if ((ssh ?? options.kube) !== undefined) return;
   const ofHosts = { '--ssh-config': sshConfig, '--power-off': powerOff, '--power-on': powerOn, '--dry-run': dryRun };
   const [flag] = Object.entries(ofHosts).find(([, value]) => value !== undefined) ?? [];
@@ -76,7 +79,12 @@ function refuseIdleOptions(options: TargetOptions): void {
       code: 'NO_HOSTS',
     });
   if (compose !== undefined) return;
-  const given = Object.entries({ '--map': map, '--dsn': dsn, '--allow-faults': allowFaults || undefined });
+  const given = Object.entries({
+    '--map': map,
+    '--via': via,
+    '--dsn': dsn,
+    '--allow-faults': allowFaults || undefined,
+  });
   const [option] = given.find(([, value]) => value !== undefined) ?? [];
   if (option === undefined) return;
   throw new UsageError(`expected --compose FILE with ${option}: stacks of our own do not need it`, {

@@ -108,6 +108,8 @@ export const NOT_ON_PROJECTS = [
 
 /** The user's own compose project, which decides what all other options would choose. */
 export function addProjectOptions(command: Command, conflicts: readonly string[]): Command {
+  // An audit has it among its sources already.
+  if (!command.options.some(({ long }) => long === '--via')) command.addOption(viaOption());
   return command
     .addOption(
       new Option('--compose <file>', 'your own compose project, as it is').conflicts([

@@ -5,7 +5,7 @@ import { parseVia } from '../../cluster/components/via.js';
 export function viaOption(): Option {
   return new Option(
     '--via <host:port>',
-    "your applications' way in for writes; give it again for reads (for files: a port or a listener's name)",
+    "your applications' way in, or its URL with their user; again for reads (for files: a port or a listener)",
   ).argParser((text: string, before: readonly string[] | undefined) => {
     if (!parseVia(text)) throw new InvalidArgumentError("Expected HOST:PORT, a port, or a listener's name.");
     if (before?.length === 2) throw new InvalidArgumentError('Expected it at most twice: for writes, then for reads.');

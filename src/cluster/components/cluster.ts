@@ -38,6 +38,8 @@ export interface StackNode {
 /** Where the harness reaches a port, and its number in the container. */
 export interface PublishedPort extends HttpEndpoint {
   container: number;
+  /** Of a proxy in a user's cluster: whether sessions of PostgreSQL have TLS there. */
+  needsTls?: boolean;
   /** For a server that hands out tokens. */
   login?: { user: string; password: string };
   /** Where it leads, if it is a tunnel through ssh or a pod. That ends with this process. */
@@ -68,6 +70,16 @@ export interface StackNetwork {
   others?: readonly string[];
 }
 
+/** What is known of the applications' way into a user's cluster, beside its nodes. */
+export interface UsersWay {
+  /** Where the harness reaches each `address` of the routes. */
+  addresses: ReadonlyMap<string, PublishedPort>;
+  /** Each with the hosts that may have it. */
+  virtualIps: readonly { address: string; hosts: readonly Pick<StackNode, 'name' | 'ref'>[] }[];
+  /** The role that the load has on the server, unless that is the superuser. */
+  role?: string | undefined;
+}
+
 /** A running system under test, as faults, workload and observers see it. */
 export interface Cluster {
   /** Unique for each run; the label value of all its resources. */
@@ -84,6 +96,7 @@ export interface Cluster {
   isUserProject?: true;
   /** In a user's project: a pooler that the load may go through. */
   pooler?: UsersPooler | undefined;
+  way?: UsersWay | undefined;
   /** In a user's project: the path of each member's patroni.yml, where it is known. */
   patroniFiles?: Readonly<Record<string, string | undefined>>;
   /** PostgreSQL refuses sessions without TLS. */

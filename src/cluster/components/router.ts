@@ -15,6 +15,7 @@ export interface RoutedNodes {
   route: TopologyRoute;
   nodes: readonly StackNode[];
   network: StackNetwork;
+  way?: Cluster['way'];
 }
 
 /** What a program may have to know of its stack: the other nodes, and how to log in. */

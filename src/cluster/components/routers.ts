@@ -46,7 +46,7 @@ export interface ClusterRoute extends RoutedNodes {
   router: Router;
 }
 
-type Routed = Pick<Cluster, 'nodes' | 'topology' | 'network'>;
+type Routed = Pick<Cluster, 'nodes' | 'topology' | 'network' | 'way'>;
 
 /** The routes of a stack, in the order of its topology. */
 function routesOf(cluster: Routed): ClusterRoute[] {
@@ -56,6 +56,7 @@ function routesOf(cluster: Routed): ClusterRoute[] {
     router: ROUTERS[route.router],
     nodes: nodesOf(cluster, route),
     network: cluster.network,
+    way: cluster.way,
   }));
 }
 

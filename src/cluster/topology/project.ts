@@ -26,6 +26,7 @@ export const projectSchema = z
       .min(1),
     routes: routesSchema,
     user: z.string().describe('The user that the load logs in as.'),
+    superuser: z.string().optional().describe('That of the probes and the tables, where it is another user.'),
     database: z.string(),
   })
   .describe(
@@ -51,9 +52,10 @@ export function topologyOfProject({
   services,
   routes,
   user,
+  superuser = user,
   database,
 }: ProjectDescription): Topology {
-  const account = { user, database, passwordEnv: NO_VARIABLE };
+  const account = { user: superuser, database, passwordEnv: NO_VARIABLE };
   const variables = ['id', 'imageTag', 'suite', 'bindAddress', 'scope'] as const;
   const place = namespace === undefined ? `on ${hosts?.join(', ')}` : `in the namespace ${namespace}`;
   return {
@@ -67,7 +69,7 @@ export function topologyOfProject({
       ),
     })),
     routes,
-    accounts: { superuser: account, replication: account, rewind: account, app: account },
+    accounts: { superuser: account, replication: account, rewind: account, app: { ...account, user } },
     run: Object.fromEntries(variables.map((key) => [key, NO_VARIABLE])) as Topology['run'],
   };
 }

@@ -34,7 +34,7 @@ export function parseConninfo(text: string, where: string, code = 'CONNECTION_SE
       const shown = SECRET.test(text) || /\?.*@/s.test(text) ? 'an unknown one' : keyword;
       throw badSetting(`${where}: expected a parameter of libpq, got ${shown}${didYouMean(keyword, KEYWORDS)}`);
     }
-    if (!SECRET.test(`${keyword}=`) && SECRET.test(value)) {
+    if (!isSecret(keyword) && SECRET.test(value)) {
       throw badSetting(`${where}: expected a separator after ${keyword}: & in a URL, else a space`);
     }
     parameters[keyword] = checkedValue(keyword, value, where);
@@ -69,10 +69,14 @@ function pairsOfUrl(text: string): Pair[] | null {
   return [...parts, ...queried].map(([keyword = '', value = '']) => [decodeUrlPart(keyword), decodeUrlPart(value)]);
 }
 
+export function isSecret(keyword: string): boolean {
+  return SECRET.test(`${keyword}=`);
+}
+
 /** The parameters as a URL, without those that are secret. */
 export function formatConninfo({ user = '', dbname = '', ...others }: LibpqParameters): string {
   const query = Object.entries(others)
-    .filter(([keyword]) => !SECRET.test(`${keyword}=`))
+    .filter(([keyword]) => !isSecret(keyword))
     .map(([keyword, value]) => `${keyword}=${encodeURIComponent(value)}`)
     .join('&');
   return `postgresql://${encodeURIComponent(user)}@/${encodeURIComponent(dbname)}${query && `?${query}`}`;

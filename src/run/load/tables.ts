@@ -1,12 +1,22 @@
 import { retry } from '../../core/wait.js';
 import { dial, type RouteTarget } from '../../scenario/workload/dial.js';
 import type { Session } from '../../scenario/workload/session.js';
-import { CREATE_TABLES, DROP_TABLES } from '../../scenario/workload/tables.js';
+import { CREATE_TABLES, DROP_TABLES, grantsTo } from '../../scenario/workload/tables.js';
 import type { Targets } from './targets.js';
 
-/** Creates the tables of the workload through the read-write port, as the application's user. */
-export function createTables(targets: Pick<Targets, 'readWrite'>): Promise<void> {
-  return execute(CREATE_TABLES, targets);
+/**
+ * Creates the tables of the workload through the read-write port, as the application's user. An ordinary role of the
+ * user's may create nothing, so for that the superuser does it, straight on the primary.
+ */
+export function createTables({
+  readWrite,
+  direct,
+  grantee,
+}: Pick<Targets, 'readWrite' | 'direct' | 'grantee'>): Promise<void> {
+  const hosts = Object.values(direct);
+  if (grantee === undefined || !hosts[0]) return execute(CREATE_TABLES, { readWrite });
+  const onPrimary = { ...hosts[0], hosts, targetSessionAttrs: 'read-write', isBalanced: false } as const;
+  return execute(CREATE_TABLES + grantsTo(grantee), { readWrite: onPrimary });
 }
 
 /**

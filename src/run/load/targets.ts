@@ -23,6 +23,8 @@ export interface Targets {
   /** The name of each member by its address. */
   nodeNames: Record<string, string>;
   consumers: readonly ConsumerTarget[];
+  /** The role of the load, where the tables are not its own. */
+  grantee?: string | undefined;
 }
 
 /** A consumer of the cluster's data (components/consumer.ts), and where its rows are read. */
@@ -68,6 +70,7 @@ export function targetsOf(cluster: Cluster, names?: readonly string[]): Targets 
         { ...endpointOf(node, POSTGRES_PORT), ...asSuperuser, applicationName: 'patroni-chaos probe' },
       ]),
     ),
+    grantee: cluster.way?.role,
     nodeNames: Object.fromEntries(patroniNodes(cluster).map(({ name, ip }) => [ip, name])),
     consumers: consumersOf(cluster.nodes).map(({ node, consumer }) => ({
       node: node.name,

@@ -10,6 +10,7 @@ import { consumersOf } from '../../cluster/components/consumers.js';
 import { dcsNodes, dcsOf } from '../../cluster/components/dcs-registry.js';
 import type { AcceptedConnections } from '../../core/accepted-connections.js';
 import { loadRoute, programOf, routerPrograms } from '../../cluster/components/routers.js';
+import { observeHolders } from '../../cluster/components/vip/follow.js';
 import { recordHolders } from '../../cluster/components/vip/holders.js';
 import { readMove } from '../../cluster/components/vip/log-lines.js';
 import { pollNodeStates } from './node-states.js';
@@ -64,6 +65,8 @@ export async function startObservers(
     for (const log of logs) cleanup.add('a log', () => log.stop());
     await Promise.all(logs.map((log) => log.follow()));
     await recordHolders(remotes.remoteOf, cluster, { clock, record });
+    const holders = observeHolders(remotes.remoteOf, cluster.way?.virtualIps ?? [], { clock, record });
+    cleanup.add('the virtual IPs', () => holders.stop());
     const containers = remotes.docker
       ? await observeContainers(remotes, cluster, clock, record, engineLost)
       : await pollNodeStates(remotes.remoteOf, cluster, { clock, record });

@@ -26,7 +26,8 @@ export async function accessOf(docker: Docker, cluster: Cluster, routed: Cluster
     host: client === undefined ? (networks[index]?.[network]?.IPAddress ?? node.ip) : node.name,
     port: portOf(node, write.port).container,
   }));
-  const hosts = vip === undefined ? own : endpointsOf(routed).write.hosts;
+  const { hosts: reached } = endpointsOf(routed).write;
+  const hosts = vip === undefined && write.address === undefined ? own : reached;
   const { app } = cluster.topology.accounts;
   return {
     network,
@@ -36,7 +37,7 @@ export async function accessOf(docker: Docker, cluster: Cluster, routed: Cluster
       PGUSER: app.user,
       PGPASSWORD: cluster.credentials.app,
       PGDATABASE: write.database ?? app.database ?? app.user,
-      PGSSLMODE: cluster.needsTls ? 'require' : 'prefer',
+      PGSSLMODE: (reached[0]?.needsTls ?? cluster.needsTls) ? 'require' : 'prefer',
       PGTARGETSESSIONATTRS: write.targetSessionAttrs,
     },
   };

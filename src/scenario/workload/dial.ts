@@ -58,11 +58,12 @@ function naming(host: RouteHost, { progress = NO_PROGRESS, ...others }: DialOpti
 }
 
 async function openOn(
-  { host, port }: Endpoint,
+  { host, port, needsTls }: RouteHost,
   target: RouteTarget,
   { signal, progress = NO_PROGRESS, open = openSession }: DialOptions,
 ): Promise<Session> {
-  const session = await open({ ...target, host, port }, signal, progress);
+  const own = needsTls === undefined ? {} : { tls: needsTls ? { rejectUnauthorized: false } : undefined };
+  const session = await open({ ...target, host, port, ...own }, signal, progress);
   if (target.targetSessionAttrs === 'any') return session;
   try {
     if (!(await session.isReadOnly())) return session;

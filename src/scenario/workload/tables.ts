@@ -9,6 +9,12 @@ CREATE INDEX IF NOT EXISTS ledger_sent_us ON patroni_chaos.ledger (sent_us);
 CREATE TABLE IF NOT EXISTS patroni_chaos.direct (target text NOT NULL, seq bigint NOT NULL);
 `;
 
+/** Lets an ordinary role carry the load. The grants go with the tables. */
+export function grantsTo(role: string): string {
+  const name = `"${role.replaceAll('"', '""')}"`;
+  return `GRANT USAGE ON SCHEMA patroni_chaos TO ${name};\nGRANT SELECT, INSERT ON patroni_chaos.ledger TO ${name};\n`;
+}
+
 /** Removes them, and leaves the schema. */
 export const DROP_OWN = `
 DROP TABLE IF EXISTS patroni_chaos.ledger;

@@ -3,6 +3,7 @@ import { sectionsOf, type ConfigSection } from '../../cluster/components/haproxy
 import {
   boundPorts,
   listenersOf,
+  useOf,
   writeAndReadListeners,
   type Listener,
   type WriteAndReadListeners,
@@ -13,6 +14,7 @@ import { execute } from '../../infra/docker/exec.js';
 import { haproxySettings } from '../../cluster/topology/custom-haproxy.js';
 import type { Change } from '../../cluster/topology/changes.js';
 import type { SettingOverrides } from '../../cluster/components/settings.js';
+import { chooseListeners, isPooled } from '../import/haproxy-choice.js';
 import { environmentOf } from './containers.js';
 import { ignoredOfHaproxy } from './ignored.js';
 import type { ContainerPrograms } from './members.js';
@@ -29,6 +31,8 @@ export interface RunningHaproxy {
 
 /** What is known of a project's HAProxy from its file. */
 export interface HaproxyFile extends WriteAndReadListeners {
+  /** Its port for writes leads to a pooler. */
+  isPooled: boolean;
   settings: SettingOverrides;
   ignored: Change[];
 }
@@ -65,7 +69,7 @@ export async function readHaproxy(
 
 /**
  * What an HAProxy does for the load, without the `barred` ports. `ports` are those that the load takes, where they are
- * not the first of their kind. Null: a run cannot go by its file.
+ * not those that applications are likeliest to use. Null: a run cannot go by its file.
  */
 export function haproxyFileOf(
   { text, places, sections }: RunningHaproxy,
@@ -75,13 +79,25 @@ export function haproxyFileOf(
   const choose = (all: readonly ConfigSection[]): WriteAndReadListeners | null => {
     const at = (port = 0): Listener | undefined =>
       listenersOf(all).find(({ front }) => boundPorts(front).includes(port));
-    const usual = writeAndReadListeners(all.filter((one) => !boundPorts(one).some((port) => barred.includes(port))));
-    const [write, read] = (['write', 'read'] as const).map((use) => (ports[use] ? at(ports[use]) : usual?.[use]));
-    return write ? { write, read: read ?? write } : null;
+    const open = all.filter((one) => !boundPorts(one).some((port) => barred.includes(port)));
+    const first = writeAndReadListeners(open);
+    const usual = first && chooseListeners(open, first, {});
+    const write = ports.write ? at(ports.write) : usual?.write;
+    if (!write) return null;
+    // Reads take the same kind of way as writes, where there is one.
+    const isAlike = (one: Listener): boolean => isPooled(one, undefined) === isPooled(write, undefined);
+    const forReads = usual ? [usual.read, ...usual.others].filter((one) => useOf(one) === 'read') : [];
+    const read = ports.read ? at(ports.read) : (forReads.find(isAlike) ?? usual?.read);
+    return { write, read: read && (ports.read || read !== usual?.write) ? read : write };
   };
   const listeners = choose(sections);
   const problems: string[] = [];
   const settings = haproxySettings(text, (problem) => problems.push(problem), choose);
   if (!listeners || problems.length > 0) return null;
-  return { ...listeners, settings, ignored: ignoredOfHaproxy(text, (line) => places[line - 1] ?? '', listeners) };
+  return {
+    ...listeners,
+    isPooled: isPooled(listeners.write, undefined),
+    settings,
+    ignored: ignoredOfHaproxy(text, (line) => places[line - 1] ?? '', listeners),
+  };
 }

@@ -16,7 +16,7 @@ const NO_LOAD = 'not used by the test load';
 const NOT_READ = 'in force, but its file is not read';
 const NO_PART = 'not part of the cluster: left alone';
 const FAILED = 'not running: see the log of its container';
-const NOT_READY = 'not all of its ports led to the cluster: choose the route with --map write=SERVICE:PORT';
+const NOT_READY = 'not all of its ports led to the cluster: choose the route with --via HOST:PORT';
 
 /** Lines of a section that the settings come from, or that only say where something is. */
 const CONSIDERED = new RegExp(
@@ -79,6 +79,11 @@ export function unreadHaproxy(service: string): Change {
 /** A proxy that is not on the load's route. Another proxy may still lead through it. */
 export function unusedProxy(service: string, title: string): Change {
   return { at: service, was: title, why: 'the load does not connect to it' };
+}
+
+/** A port that the applications seem to use, and the load does not. */
+export function refusingPort(address: string, user: string): Change {
+  return { at: address, was: 'way in', why: `not measured, since it refuses ${user}: name a login with --via` };
 }
 
 /** A proxy that did not lead to the cluster in time. The load takes another route, or another port. */

@@ -1,8 +1,10 @@
+import type pg from 'pg';
 import { EnvironmentError, messageOf } from '../../core/errors.js';
 import type { Endpoint } from '../../core/http.js';
 import { queryOnce } from '../../core/postgres.js';
 import type { Login, MemberSettings } from './member-settings.js';
 import type { StackNode } from '../../cluster/components/cluster.js';
+import { requirePassword } from '../../core/libpq/client.js';
 import { passwordFor } from '../../core/libpq/connection.js';
 import type { LibpqParameters } from '../../core/libpq/keywords.js';
 import { tlsAttempts } from '../shared/dsn.js';
@@ -15,35 +17,33 @@ export interface Access extends Login {
 
 const ANSWER_MS = 2000;
 
-/** A standby cluster and a restored backup have the system identifier of their source, but not its time of start. */
-export const WHICH_SERVER =
-  "SELECT concat_ws(' ', system_identifier, extract(epoch FROM pg_postmaster_start_time())) AS id FROM pg_control_system()";
-
 /** What one session through an address has seen. */
 export interface Answer {
   inRecovery: boolean;
   isSuperuser: boolean;
-  /** As WHICH_SERVER. */
+  /** When it started, to a microsecond. A standby cluster and a restored backup have their source's system identifier. */
   server: string;
+  role: string;
+  database: string;
 }
 
-/** Logs in once, and asks whether it is a primary that answers. @throws the server's or the driver's error. */
-export async function askPostgres({ host, port }: Endpoint, access: Access): Promise<Answer> {
+export function configOf({ host, port }: Endpoint, { user, database, password, needsTls }: Access): pg.ClientConfig {
+  return {
+    ...{ host, port, user, database },
+    password: () => requirePassword(password),
+    ssl: needsTls && { rejectUnauthorized: false },
+    connectionTimeoutMillis: ANSWER_MS,
+    query_timeout: ANSWER_MS,
+    application_name: 'patroni-chaos',
+  };
+}
+
+/** Logs in once, and asks who answers. It needs no privilege. @throws the server's or the driver's error. */
+export async function askPostgres(endpoint: Endpoint, access: Access): Promise<Answer> {
   const [answer] = await queryOnce<Answer>(
-    {
-      host,
-      port,
-      user: access.user,
-      database: access.database,
-      // pg would take PGPASSWORD for undefined.
-      password: () => access.password ?? '',
-      ssl: access.needsTls && { rejectUnauthorized: false },
-      connectionTimeoutMillis: ANSWER_MS,
-      query_timeout: ANSWER_MS,
-      application_name: 'patroni-chaos',
-    },
+    configOf(endpoint, access),
     `SELECT pg_is_in_recovery() AS "inRecovery", current_setting('is_superuser') = 'on' AS "isSuperuser",
-      (${WHICH_SERVER}) AS server`,
+      extract(epoch FROM pg_postmaster_start_time())::text AS server, current_user AS role, current_database() AS database`,
   );
   if (!answer) throw new Error('an answer without a row');
   return answer;
@@ -75,7 +75,10 @@ export async function findAccess(
   const where = member?.node.name ?? '';
   throw new EnvironmentError(`cannot log in to PostgreSQL of ${where} as a superuser: ${messageOf(failure)}`, {
     code: 'LOGIN',
-    hint: 'Name a superuser: --dsn postgresql://postgres@/postgres, with its password in PGPASSWORD.',
+    hint:
+      'The probes need a superuser that may log in over TCP: --dsn postgresql://NAME@/postgres, with its password in ' +
+      "PGPASSWORD or the password file. Pigsty's is dbuser_dba. With Crunchy's or Percona's operator, add postgres to " +
+      'spec.users, and read the Secret CLUSTER-pguser-postgres.',
     cause: failure,
   });
 }

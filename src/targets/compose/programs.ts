@@ -5,7 +5,8 @@ import type { StackNode } from '../../cluster/components/cluster.js';
 import type { Engine } from '../../infra/docker/engine.js';
 import { inspectProgram } from '../inspect/inspect.js';
 import { programOfNode, runningOf } from '../inspect/running.js';
-import { surveyHost } from '../inspect/survey.js';
+import { findVirtualIps, MOVERS } from '../inspect/virtual-ips.js';
+import { surveyHost, VIP_MANAGER } from '../inspect/survey.js';
 import { remotesOf } from '../../infra/remote/remotes.js';
 
 /** What runs in a container, each with its command line. */
@@ -39,11 +40,26 @@ export async function withRunningPrograms(nodes: readonly StackNode[], engine: E
   return Promise.all(inspected);
 }
 
+/** The addresses that a container has, and those that its programs may give it. None without such a program. */
+export async function virtualIpsIn(
+  engine: Engine,
+  id: string,
+  programs: Programs,
+): Promise<{ addresses?: string[]; virtualIps?: string[] }> {
+  if (!MOVERS.some((name) => programs.has(name))) return {};
+  const remote = remotesOf(engine, { runId: '' }).remoteOf({ via: 'docker', id });
+  // An image may have no shell.
+  const { addresses = [], programs: all = [] } = (await surveyHost(remote).catch(() => undefined)) ?? {};
+  const found = await Promise.all(all.map((program) => findVirtualIps(remote, program)));
+  return { addresses, virtualIps: found.flatMap((some = []) => some) };
+}
+
 export function programsIn(commandLines: readonly string[]): Programs {
   const found = PROCESS_NAMES.flatMap((name) => {
     const { command } = PROCESS_MODELS[name];
     const line = command && commandLines.find((candidate) => command.test(candidate));
     return line === undefined ? [] : [[name, line] as const];
   });
-  return new Map(found);
+  const manager = commandLines.find((line) => VIP_MANAGER.test(line));
+  return new Map<ProgramName, string>([...found, ...(manager ? [['vip-manager', manager] as const] : [])]);
 }

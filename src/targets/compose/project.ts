@@ -8,6 +8,7 @@ import type { ProjectDescription } from '../../cluster/topology/project.js';
 import type { ComposeFile } from './compose-file.js';
 import { containersOf, type ProjectContainer } from './containers.js';
 import { findDcsMembers } from './dcs-members.js';
+import type { Logins } from './load-login.js';
 import { findAccess, type Access } from './logins.js';
 import { failedServices, ignoredOfMembers, ignoredServices, unreadyProxy } from './ignored.js';
 import { refuseUnknownServices } from '../shared/map-option.js';
@@ -94,11 +95,12 @@ async function lookOnce(
     routes,
     unready,
     routeNotes,
+    logins,
+    way,
     ...haproxy
-  } = await findRoutes(engine, running, { map, access, known });
+  } = await findRoutes(engine, running, { ...options, access, known });
   const nodes = await withRunningPrograms([...known, ...proxies], engine);
   const { settings, ignored } = await settingsInForce(first.node);
-  const password = access.password ?? '';
   const value = {
     ...keys,
     patroniFiles: Object.fromEntries(members.map((one) => [one.node.name, one.settings.file?.path])),
@@ -116,10 +118,15 @@ async function lookOnce(
     ],
     unready,
     routeNotes,
-    credentials: { superuser: password, replication: '', rewind: '', app: password },
-    needsTls: access.needsTls,
+    way,
+    ...credentialsOf(logins),
     network: await networkOf(engine, members),
-    description: describeProject({ ...options, file: file.path }, { nodes, routes }, access),
+    description: describeProject(
+      { ...options, file: file.path },
+      { nodes, routes },
+      logins.load,
+      logins.superuser.user,
+    ),
     lines: nodes.map((node) => lineOf(node, containers)),
   };
   return { done: true, value };
@@ -161,6 +168,7 @@ export function describeProject(
   { file, name, options }: Pick<ProjectDescription, 'file' | 'name' | 'options'>,
   { nodes, routes }: Pick<FoundRoutes, 'nodes' | 'routes'>,
   { user, database }: Access,
+  superuser = user,
 ): ProjectDescription {
   const end = (targetSessionAttrs: 'any' | 'read-write', loadBalanceHosts: 'disable' | 'random') => {
     return { port: 'postgres', targetSessionAttrs, loadBalanceHosts };
@@ -171,6 +179,7 @@ export function describeProject(
     file,
     options,
     user,
+    ...(superuser !== user && { superuser }),
     database,
     services: nodes.map(({ name: node, role, ports, ref }) => ({
       name: node,
@@ -179,6 +188,13 @@ export function describeProject(
       ports: Object.fromEntries([...ports].map(([key, { container }]) => [key, container])),
     })),
     routes: { ...routes, libpq: toMembers },
+  };
+}
+
+export function credentialsOf({ superuser, load }: Logins): Pick<FoundProject, 'credentials' | 'needsTls'> {
+  return {
+    credentials: { superuser: superuser.password ?? '', replication: '', rewind: '', app: load.password ?? '' },
+    needsTls: superuser.needsTls,
   };
 }
 

@@ -1,31 +1,43 @@
 import type { PublishedPort, StackNode } from '../../cluster/components/cluster.js';
 import { boundPorts, listenersOf } from '../../cluster/components/haproxy/listeners.js';
 import { POOLER_NAMES, PROXY_MODELS, PROXY_NAMES, type ProxyName } from '../../cluster/components/router-models.js';
-import { EnvironmentError, messageOf, UsageError } from '../../core/errors.js';
+import { EnvironmentError, UsageError } from '../../core/errors.js';
+import type { Endpoint } from '../../core/http.js';
 import { isSameRef, type NodeRef } from '../../infra/remote/remote.js';
+import { isBoundAt } from './addresses.js';
 import { haproxyFileOf, type HaproxyFile, type RunningHaproxy } from './haproxy-file.js';
-import { askPostgres, type Access } from './logins.js';
-import { formatMapping, namesRoute, type Mapping } from '../shared/map-option.js';
+import { foreignRoute, type Entry, type Failure, type LoadLogin } from './load-login.js';
+import type { Access } from './logins.js';
+import { formatMapping, type Mapping } from '../shared/map-option.js';
 import type { Programs } from './programs.js';
 import { portsOfOthers, type ClusterSigns } from './shared-haproxy.js';
 import { ROUTE_NOT_READY } from '../shared/open.js';
+import type { GivenAccess } from '../shared/target.js';
 
 const USUAL_PORTS = PROXY_NAMES.flatMap((name) => PROXY_MODELS[name].usualPorts);
 const LOOPBACK = ['127.0.0.1', '::1', 'localhost'];
 
-export interface RouteSearch {
-  map: readonly Mapping[];
+export interface RouteSearch extends Pick<GivenAccess, 'map' | 'app' | 'login'> {
+  /** A superuser that the members let in. */
   access: Access;
   /** Nodes of the cluster itself, whose ports lead to PostgreSQL and not to a proxy. */
   known: readonly StackNode[];
   signs: ClusterSigns;
+  /** The way to an address that is no place's own; from this machine if absent. `holder` has it now. */
+  reach?: (to: Endpoint, holder: Place | undefined) => Promise<PublishedPort | null>;
 }
 
-/** A container or a host, which may have a proxy. */
+/** A container or a host, which may have a proxy; or an address that is no such place's own. */
 export interface Place {
   service: string;
   ref: NodeRef;
   ip: string;
+  /** All that it has now. */
+  addresses?: readonly string[];
+  /** Those that its programs may give it. */
+  virtualIps?: readonly string[];
+  /** Of an address: the places that may have it, and the one that has it now. */
+  address?: { carriers: readonly Place[]; holder: Place | undefined };
   programs: Programs;
   /** The ports to try, given the usual ones of proxies and those of its HAProxy. */
   ports(usual: readonly number[], ofHaproxy: readonly number[]): number[];
@@ -33,7 +45,7 @@ export interface Place {
   readHaproxy(): Promise<RunningHaproxy | null>;
 }
 
-/** A service that leads to the primary, or one that `--map` names for reads only. */
+/** A place that leads to the primary, or one that is named for reads only. */
 export interface Proxy {
   place: Place;
   node: StackNode;
@@ -44,81 +56,121 @@ export interface Proxy {
   isUnread: boolean;
   /** False while a port of its file does not answer. */
   isWhole: boolean;
-  /** The member at which its port for writes has ended. */
-  writesTo: Backend | undefined;
+  /** The logins through its ports for writes and for reads. */
+  write: Entry | undefined;
+  read: Entry | undefined;
 }
 
-/** A member, and the name by which its PostgreSQL is known behind any proxy. */
-export interface Backend {
-  node: StackNode;
-  server: string;
-  inRecovery: boolean;
+/** What the ports of a place have led to. */
+export interface Search {
+  place: Place;
+  proxy: Proxy | null;
+  attempts: readonly Attempt[];
+  /** The ports for writes that would have been taken, had they let the load in. */
+  refusals: readonly (Failure & Endpoint)[];
 }
 
-/** A port that leads to a member, or why it does not. */
-type Attempt = Answering | { number: number; failure: string; isForeign?: boolean };
-interface Answering {
-  number: number;
-  port: PublishedPort;
-  backend: Backend;
-}
+type Attempt = { number: number } & (Entry | Failure);
 
 /**
- * The proxy of a place that leads to one of `members`. A port that its file gives to another cluster gets no login.
- * @throws UsageError `MAP` and EnvironmentError `ROUTE_NOT_READY` for a mapping that cannot be honoured.
+ * Tries the ports of a place. One that its file gives to another cluster gets no login.
+ * @param search Its `map` has only routes.
+ * @throws UsageError `MAP`, and EnvironmentError `LOGIN` or `ROUTE_NOT_READY`, for a mapping that cannot be honoured.
  */
-export async function proxyIn(place: Place, search: RouteSearch, members: readonly Backend[]): Promise<Proxy | null> {
+export async function searchIn(place: Place, search: RouteSearch, login: LoadLogin): Promise<Search> {
   const { programs, service, ref, ip } = place;
-  const mapped = search.map.filter(namesRoute);
-  const own = mapped.filter((one) => one.service === service);
+  const { map } = search;
+  const own = map.filter((one) => one.service === service);
   const beside = search.known.filter((node) => isSameRef(node.ref, ref));
-  const hasProxy = PROXY_NAMES.some((name) => programs.has(name));
-  if (mapped.length > 0 ? own.length === 0 : beside.length > 0 && !hasProxy) return null;
+  const mayRoute = place.address !== undefined || PROXY_NAMES.some((name) => programs.has(name));
+  if (map.length > 0 ? own.length === 0 : beside.length > 0 && !mayRoute)
+    return { place, proxy: null, attempts: [], refusals: [] };
   const [toWrite, toRead] = ['write', 'read'].map((use) => own.find(({ what }) => what === use));
-  const isReader = !toWrite && mapped.some(({ what }) => what === 'write');
-  const takesReads = toRead !== undefined || !mapped.some(({ what }) => what === 'read');
+  const isReader = !toWrite && map.some(({ what }) => what === 'write');
+  const takesReads = toRead !== undefined || !map.some(({ what }) => what === 'read');
 
   const running = await place.readHaproxy();
-  const names = [...search.signs.names, ...(beside.some(({ role }) => role === 'patroni') ? LOOPBACK : [])];
-  const { barred, foreign } = portsOfOthers(running?.sections ?? [], { ...search.signs, names });
-  const taken = beside.flatMap(({ ports }) => [...ports.values()].map((port) => port.container));
-  for (const one of own) {
-    if (foreign.includes(one.port ?? 0)) throw foreignRoute(one);
-    if (taken.includes(one.port ?? 0)) throw notAProxy(one);
-  }
-  const isOpen = (port: number): boolean => !barred.includes(port) && !taken.includes(port);
-  const ofHaproxy = listenersOf(running?.sections ?? []).map(({ port }) => port);
-  const isFixed = (isReader || toWrite?.port !== undefined) && own.every(({ port }) => port !== undefined);
-  const searched = isFixed ? [] : place.ports(USUAL_PORTS, ofHaproxy.filter(isOpen)).filter(isOpen);
-  const numbers = [...new Set([...own.flatMap(({ port }) => port ?? []), ...searched])].toSorted((a, b) => a - b);
-  const attempts = await Promise.all(numbers.map((number) => attempt(place, number, search.access, members)));
+  const { closed, numbers } = portsToTry(place, running, { ...search, known: beside }, { own, isReader });
+  const attempts = await Promise.all(numbers.map((number) => attempt(place, number, own, login)));
+  const answering = attempts.filter((one) => 'backend' in one);
+  const refused = attempts.filter((one) => 'kind' in one).filter(({ kind }) => kind === 'refused');
+  const onPort = (port?: number) => answering.find(({ number }) => number === port);
+  const first = (inRecovery: boolean) => answering.find(({ backend }) => backend.inRecovery === inRecovery);
 
-  const answering = attempts.filter((one) => 'port' in one);
-  const onPort = (port?: number): Answering | undefined => answering.find(({ number }) => number === port);
-  const first = (inRecovery: boolean): Answering | undefined =>
-    answering.find(({ backend }) => backend.inRecovery === inRecovery);
-  const usual = running && haproxyFileOf(running, barred);
+  const best = running && haproxyFileOf(running, closed);
+  const avoided = [...closed, ...refused.map(({ number }) => number)];
+  const usual = running && haproxyFileOf(running, avoided, { write: toWrite?.port });
   // Behind a PgBouncer with several hosts, where one session ends says nothing of the next.
   const write = toWrite?.port ? onPort(toWrite.port) : (onPort(usual?.write.port) ?? first(false));
   const read = toRead?.port ? onPort(toRead.port) : (onPort(usual?.read.port) ?? first(true) ?? write);
-  if (toWrite && !write) throw unanswered(toWrite, attempts);
-  if (toRead && !read) throw unanswered(toRead, attempts);
-  if (toRead && !write && !isReader) throw unanswered({ what: 'write', service }, attempts);
+  if (toWrite && !write) throw unanswered(toWrite, attempts, login);
+  if (toRead && !read) throw unanswered(toRead, attempts, login);
+  if (toRead && !write && !isReader) throw unanswered({ what: 'write', service }, attempts, login);
   const main = isReader ? read : write;
-  if (!main || !read) return null;
+  const refusals = refused
+    .filter(({ number }) => !toWrite?.port && !isReader && (best ? number === best.write.port : !main))
+    .map((one) => ({ ...one, host: service, port: one.number }));
+  if (!main || !read) return { place, proxy: null, attempts, refusals };
 
   const ports = new Map<string, PublishedPort>(isReader ? [] : [['readWrite', main.port]]);
   if (takesReads) ports.set('readOnly', read.port);
-  const program = programAt(main.number, programs, running);
+  const isDirect = beside.some((node) => node.ports.get('postgres')?.container === main.number);
+  const program = isDirect ? 'proxy' : programAt(main.number, programs, running);
   const chosen = { write: isReader ? undefined : main.number, read: read.number };
-  const isPooled = POOLER_NAMES.some((name) => name === program);
-  const haproxy = running && !isPooled ? haproxyFileOf(running, barred, chosen) : null;
+  const isOfHaproxy = !isDirect && !POOLER_NAMES.some((name) => name === program);
+  const haproxy = running && isOfHaproxy ? haproxyFileOf(running, closed, chosen) : null;
   // A node of role haproxy has settings, which reports show.
   const role = haproxy === null ? 'client' : 'haproxy';
-  const node: StackNode = { name: beside.length > 0 ? `${service}-${program}` : service, role, ref, ip, ports };
+  const node: StackNode = { name: nodeName(place, program, search), role, ref, ip, ports };
   const isWhole = !usual || (main.number === usual.write.port && read.number === usual.read.port);
-  const isUnread = haproxy === null && !isPooled && programs.has('haproxy');
-  return { place, node, program, haproxy, isUnread, isWhole, writesTo: isReader ? undefined : main.backend };
+  const isUnread = haproxy === null && isOfHaproxy && programs.has('haproxy');
+  const entries = { write: isReader ? undefined : main, read: takesReads ? read : undefined };
+  return { place, attempts, refusals, proxy: { place, node, program, haproxy, isUnread, isWhole, ...entries } };
+}
+
+export function isBeside({ ref: own }: Place, { known }: Pick<RouteSearch, 'known'>): boolean {
+  return known.some(({ ref }) => isSameRef(ref, own));
+}
+
+export function nodeName(place: Place, program: string, search: RouteSearch): string {
+  return isBeside(place, search) && !place.address ? `${place.service}-${program}` : place.service;
+}
+
+/**
+ * `closed` are the ports of its HAProxy that are not for this cluster, or not at this address.
+ * @param search Its `known` are the nodes of this place.
+ */
+function portsToTry(
+  place: Place,
+  running: RunningHaproxy | null,
+  { known, signs }: RouteSearch,
+  { own, isReader }: { own: readonly Mapping[]; isReader: boolean },
+): { closed: number[]; numbers: number[] } {
+  const sections = running?.sections ?? [];
+  const names = [...signs.names, ...(known.some(({ role }) => role === 'patroni') ? LOOPBACK : [])];
+  const { barred, foreign } = portsOfOthers(sections, { ...signs, names });
+  // A virtual IP that follows the leader needs no proxy.
+  const taken = known.flatMap(({ ports }) =>
+    [...ports].flatMap(([name, { container }]) => (place.address && name === 'postgres' ? [] : container)),
+  );
+  for (const one of own) {
+    if (foreign.includes(one.port ?? 0)) throw foreignRoute(formatMapping(one));
+    if (taken.includes(one.port ?? 0)) throw notAProxy(one);
+  }
+  const isOurs = (port: number): boolean => !barred.includes(port) && !taken.includes(port);
+  const listeners = listenersOf(sections).filter(({ port }) => isOurs(port));
+  const here = listeners.filter((one) => isBoundAt(place, one)).map(({ port }) => port);
+  const ofHaproxy = listeners.map(({ port }) => port);
+  const closed = [...barred, ...ofHaproxy.filter((port) => !here.includes(port))];
+  const isOpen = (port: number): boolean => isOurs(port) && !closed.includes(port);
+  const given = own.flatMap(({ port }) => port ?? []);
+  const isFixed = given.length === own.length && (isReader || own.some(({ what }) => what === 'write'));
+  // Of the ports for reads, only HAProxy's file tells which belongs to a port for writes.
+  const belonging =
+    isFixed && running && own.length === 1 && !isReader && own[0]?.isVia && here.includes(given[0] ?? 0);
+  const read = belonging ? haproxyFileOf(running, closed, { write: given[0] })?.read.port : undefined;
+  const searched = isFixed ? (read ?? []) : place.ports(USUAL_PORTS, ofHaproxy).filter(isOpen);
+  return { closed, numbers: [...new Set([given, searched].flat())].toSorted((a, b) => a - b) };
 }
 
 /** Where HAProxy and a pooler share a host, a port that HAProxy's file lacks is the pooler's. */
@@ -128,40 +180,27 @@ function programAt(port: number, programs: Programs, haproxy: RunningHaproxy | n
   return [...POOLER_NAMES.filter(isOf), ...PROXY_NAMES].find((name) => programs.has(name)) ?? 'proxy';
 }
 
-async function attempt(place: Place, number: number, access: Access, members: readonly Backend[]): Promise<Attempt> {
+async function attempt(place: Place, number: number, own: readonly Mapping[], login: LoadLogin): Promise<Attempt> {
   const port = await place.reach(number);
-  if (!port) return { number, failure: 'it is not open, or cannot be reached from here' };
-  try {
-    const { server } = await askPostgres(port, access);
-    const backend = members.find((one) => one.server === server);
-    return backend ? { number, port, backend } : { number, failure: 'it leads to another cluster', isForeign: true };
-  } catch (error) {
-    return { number, failure: messageOf(error) };
-  }
+  if (!port) return { number, kind: 'silent', reason: 'it is not open, or cannot be reached from here' };
+  const isKnown = !place.address || place.address.holder !== undefined;
+  const database = own.find((one) => one.port === number)?.database;
+  return { number, ...(await login.enter(port, { host: place.service, port: number, database, isKnown })) };
 }
 
-function unanswered(mapping: Mapping, attempts: readonly Attempt[]): Error {
+function unanswered(mapping: Mapping, attempts: readonly Attempt[], login: LoadLogin): Error {
   const { what, service, port } = mapping;
-  const failed = attempts.filter((one) => 'failure' in one).filter(({ number }) => number === (port ?? number));
-  if (port !== undefined && failed[0]?.isForeign) return foreignRoute(mapping);
-  const why = failed.map(({ number, failure }) => `port ${number}: ${failure}`).join('; ');
-  return new EnvironmentError(
-    `expected a proxy to PostgreSQL in ${service} (--map ${what}=), got none${why && `: ${why}`}`,
-    {
-      code: ROUTE_NOT_READY,
-      hint: 'The proxy has to let the superuser in. If it requires TLS, add --dsn "sslmode=require".',
-    },
-  );
-}
-
-function foreignRoute(mapping: Mapping): UsageError {
-  const message = `expected a route to this cluster in ${formatMapping(mapping)}, got one to another cluster`;
-  return new UsageError(message, { code: 'MAP', hint: 'Nothing was written. Name a port that leads to its members.' });
+  const failed = attempts.filter((one) => 'kind' in one).filter(({ number }) => number === (port ?? number));
+  const telling = port === undefined ? failed.find(({ kind }) => kind === 'refused') : failed[0];
+  if (telling) return login.errorOf(telling, { host: service, port: telling.number }, formatMapping(mapping));
+  const why = failed.map(({ number, reason }) => `port ${number}: ${reason}`).join('; ');
+  const message = `expected a proxy to PostgreSQL in ${service} (--map ${what}=), got none${why && `: ${why}`}`;
+  return new EnvironmentError(message, { code: ROUTE_NOT_READY });
 }
 
 function notAProxy(mapping: Mapping): UsageError {
   return new UsageError(`expected the port of a proxy in ${formatMapping(mapping)}, got one of the cluster itself`, {
     code: 'MAP',
-    hint: 'To go straight to the members, leave --map out and add --routes libpq.',
+    hint: 'To go straight to the members, leave it out and add --routes libpq.',
   });
 }

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { loadEndpoints } from '../../cluster/components/routers.js';
-import type { Cluster, StackNode } from '../../cluster/components/cluster.js';
-import { dataRow, message, READY, scriptedServer } from '../../scenario/workload/testing/scripted-server.js';
+import type { Cluster } from '../../cluster/components/cluster.js';
+import { members, portTo, SUPERUSER as ACCESS } from './testing/postgres.js';
 import type { ProjectContainer } from './containers.js';
 import { runningHaproxy } from './haproxy-file.js';
 import { parseMap } from '../shared/map-option.js';
@@ -9,39 +9,6 @@ import type { ContainerPrograms } from './members.js';
 import type { Place } from './proxy.js';
 import { findRoutes, routesAmong } from './routes.js';
 import { container, ENGINE } from './testing/project.js';
-
-const ACCESS = { user: 'postgres', password: undefined, database: 'postgres', needsTls: false };
-
-/** A column of PostgreSQL's type boolean, or of text. */
-function column(name: string, type = 16): Buffer {
-  const facts = Buffer.alloc(18);
-  facts.writeInt32BE(type, 6);
-  return Buffer.concat([Buffer.from(`${name}\0`), facts]);
-}
-
-/** A port that leads to the PostgreSQL of that name. Those whose names end in 1 are primaries. */
-async function portTo(server: string, onSession: () => void = () => undefined): Promise<number> {
-  const answer = Buffer.concat([
-    message('T', Buffer.from([0, 3]), column('inRecovery'), column('isSuperuser'), column('server', 25)),
-    dataRow(server.endsWith('1') ? 'f' : 't', 't', server),
-    message('C', 'SELECT 1\0'),
-    READY,
-  ]);
-  const { port } = await scriptedServer((received, socket) => {
-    if (received.toString('latin1', 0, 1) !== 'Q') return;
-    onSession();
-    socket.write(answer);
-  });
-  return port;
-}
-
-function members(): Promise<StackNode[]> {
-  const nodes = ['db1', 'db2', 'db3'].map(async (name): Promise<StackNode> => {
-    const ports = new Map([['postgres', { host: '127.0.0.1', port: await portTo(name), container: 5432 }]]);
-    return { name, role: 'patroni', ref: { via: 'docker', id: name }, ip: '', ports };
-  });
-  return Promise.all(nodes);
-}
 
 /** A service that leads to a primary or a replica. */
 async function proxyTo(service: string, leadsTo: 'primary' | 'replica') {
@@ -131,7 +98,11 @@ async function onHosts(hosts: Record<string, HostSetup>, map: string[] = [], log
       reach: async (container) => {
         const server = ports[container];
         if (server === undefined) return null;
-        return { host: '127.0.0.1', container, port: await portTo(server, () => logins.push(container)) };
+        return {
+          host: '127.0.0.1',
+          container,
+          port: await portTo(server, { onSession: () => logins.push(container) }),
+        };
       },
       readHaproxy: () => Promise.resolve(lines ? runningHaproxy(lines, {}) : null),
     };
@@ -193,8 +164,8 @@ describe('proxies on the hosts of members', () => {
   });
 
   it.each([
-    [['write=db1:5009'], 'got none: port 5009: it is not open'],
-    [['write=db1:5000', 'read=db1:5009'], '(--map read=), got none'],
+    [['write=db1:5009'], 'in --map write=db1:5009, got none: it is not open'],
+    [['write=db1:5000', 'read=db1:5009'], 'in --map read=db1:5009, got none'],
     [['write=db2:6432'], 'got only replicas behind db2:6432'],
     [['write=db1:5432'], 'expected the port of a proxy in --map write=db1:5432'],
     [['write=db1:5000', 'write=db1:6432'], 'expected one port of db1 for write'],
@@ -212,7 +183,7 @@ describe('an HAProxy that several clusters share', () => {
     const logins: number[] = [];
     const hosts = { lb: { cfg: orders(name) + OURS, ports } };
     expect(await onHosts(hosts, [], logins)).toMatchObject({ write: ['lb:5000'], settings: { haproxyInter: '1s' } });
-    await expect(onHosts(hosts, ['write=lb:4000'], logins)).rejects.toThrow('got one to another cluster');
+    await expect(onHosts(hosts, ['write=lb:4000'], logins)).rejects.toThrow('got one that leads to another cluster');
     expect((await onHosts({ lb: { cfg: orders(name), ports: { 4000: 'orders1' } } }, [], logins)).write).toEqual([]);
     expect(logins.toSorted()).toEqual([5000, 5001]);
   });

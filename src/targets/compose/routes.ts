@@ -1,19 +1,22 @@
-import { POOLER_NAMES, PROXY_MODELS, PROXY_NAMES } from '../../cluster/components/router-models.js';
+import { POOLER_NAMES, PROXY_NAMES } from '../../cluster/components/router-models.js';
 import type { Engine } from '../../infra/docker/engine.js';
-import { endpointOf, type StackNode } from '../../cluster/components/cluster.js';
+import type { StackNode, UsersWay } from '../../cluster/components/cluster.js';
 import type { TopologyRoute } from '../../cluster/components/topology-routes.js';
 import type { Change } from '../../cluster/topology/changes.js';
 import type { SettingOverrides } from '../../cluster/components/settings.js';
-import { EnvironmentError, messageOf } from '../../core/errors.js';
+import { EnvironmentError } from '../../core/errors.js';
 import { isSameRef } from '../../infra/remote/remote.js';
+import { findAddresses, virtualIpsOf } from './addresses.js';
 import { addressOf, namesOf } from './containers.js';
 import { readHaproxy } from './haproxy-file.js';
-import { unreadHaproxy, unusedProxy } from './ignored.js';
-import { askPostgres } from './logins.js';
-import { formatMapping, namesRoute } from '../shared/map-option.js';
+import { unreadHaproxy } from './ignored.js';
+import { aliasOf, LoadLogin, type Logins } from './load-login.js';
+import { formatMapping } from '../shared/map-option.js';
 import type { ContainerPrograms } from './members.js';
-import { proxyIn, type Backend, type Place, type Proxy, type RouteSearch } from './proxy.js';
+import { virtualIpsIn } from './programs.js';
+import { isBeside, nodeName, searchIn, type Place, type Proxy, type RouteSearch, type Search } from './proxy.js';
 import { portsOf, reachOf } from './reach.js';
+import { describeChoice, formatPort, formatPorts } from './route-notes.js';
 import { ROUTE_NOT_READY } from '../shared/open.js';
 
 /** In a project with several kinds, clients usually come in by the first. `proxy` is one that we do not know. */
@@ -32,15 +35,18 @@ export interface FoundRoutes {
   unready: string[];
   /** Where the load connects, and to which proxies it does not. */
   routeNotes: string[];
+  logins: Logins;
+  way: UsersWay;
 }
 
 /** As `routesAmong`, for containers. */
-export function findRoutes(
+export async function findRoutes(
   engine: Engine,
   running: readonly ContainerPrograms[],
   search: Omit<RouteSearch, 'signs'>,
 ): Promise<FoundRoutes> {
-  const places = running.map(({ container, programs }): Place => ({
+  const places = running.map(async ({ container, programs }): Promise<Place> => ({
+    ...(await virtualIpsIn(engine, container.id, programs)),
     service: container.service,
     ref: { via: 'docker', id: container.id },
     ip: addressOf(container),
@@ -54,81 +60,120 @@ export function findRoutes(
     ...running.flatMap(({ container }) => (container.id === ref.id ? namesOf(container) : [])),
   ]);
   // A proxy may reach the members by their published ports.
-  return routesAmong(places, { ...search, signs: { names, foreignPorts: [], hasAllAddresses: false } });
+  return routesAmong(await Promise.all(places), {
+    ...search,
+    signs: { names, foreignPorts: [], hasAllAddresses: false },
+  });
 }
 
 /**
- * Finds the services that lead to the primary by trying their ports, or takes those that `--map write=` and `read=`
- * name: also one for writes and another for reads. Proxies on the hosts of the members are one route: clients have the
- * list of all of them. So are several that `--map` names.
- * @throws UsageError `MAP` and EnvironmentError `ROUTE_NOT_READY`, since another route would be measured instead.
+ * Finds the virtual IPs and the services that lead to the primary by trying their ports, or takes those that `--via`
+ * and `--map` name: also one for writes and another for reads. Proxies on the hosts of the members are one route:
+ * clients have the list of all of them. So are several that `--map` names.
+ * @throws UsageError `MAP`, and EnvironmentError `LOGIN` or `ROUTE_NOT_READY`, since another route would be measured.
  */
-export async function routesAmong(places: readonly Place[], search: RouteSearch): Promise<FoundRoutes> {
-  const mapped = search.map.filter(namesRoute);
-  const absent = mapped.find(({ service }) => !places.some((place) => place.service === service));
+export async function routesAmong(places: readonly Place[], given: RouteSearch): Promise<FoundRoutes> {
+  const { addresses, map } = await findAddresses(places, given);
+  const [search, all] = [{ ...given, map }, [...addresses, ...places]];
+  const absent = map.find(({ service }) => !all.some((place) => place.service === service));
   if (absent) throw notReady(`expected a proxy in ${formatMapping(absent)}, got a service that does not run`);
-  const members = await backendsOf(search);
-  const found = await Promise.all(places.map((one) => proxyIn(one, search, members)));
-  const rank = ({ program, place }: Proxy): number =>
-    mapped.length > 0 ? mapped.findIndex(({ service }) => service === place.service) : PROGRAMS.indexOf(program);
-  const proxies = found.filter((proxy) => proxy !== null).sort((a, b) => rank(a) - rank(b));
-  const readers = proxies.filter(({ writesTo }) => !writesTo);
-  const writers = proxies.filter(({ writesTo }) => writesTo);
-  const own = writers.filter(({ place }) => !isBeside(place, search));
+  const login = await LoadLogin.on(membersIn(search), search.access, given);
+  const searches = await Promise.all(all.map((one) => searchIn(one, search, login)));
+  const { ways, taken } = waysOf(
+    searches.flatMap(({ proxy }) => proxy ?? []),
+    search,
+  );
+  const used = ways[0]?.proxies ?? [];
+  const logins = await login.logins(used[0]?.write, used.find(takesReads)?.read);
+  const haproxy = [...used, ...taken].find((proxy) => proxy.haproxy !== null)?.haproxy;
+  const unread = taken.filter(({ isUnread }) => isUnread).map(({ node }) => unreadHaproxy(node.name));
+  const { notes, unused } = describeChoice(used, searches, login, logins);
+  const ownFirst = taken.toSorted((a, b) => Number(isAddress(a)) - Number(isAddress(b)));
+  const nodes = uniqueNodes(ownFirst.flatMap((proxy) => nodesOf(proxy, search)));
+  return {
+    nodes,
+    routes: Object.fromEntries(ways.map(({ name, proxies }) => [name, routeThrough(proxies, search)])),
+    settings: haproxy?.settings ?? {},
+    ignored: [...unused, ...(haproxy?.ignored ?? []), ...unread],
+    unready: searches.filter((one) => isUnready(one, search)).map(({ place }) => place.service),
+    routeNotes: notes,
+    logins,
+    way: { ...addressesOf(taken, places, [...search.known, ...nodes]), role: logins.role },
+  };
+}
+
+/** The routes through these proxies, the likeliest first, and the proxies that are on any. */
+function waysOf(
+  found: readonly Proxy[],
+  search: RouteSearch,
+): { ways: { name: string; proxies: Proxy[] }[]; taken: Proxy[] } {
+  const { map } = search;
+  const rank = (proxy: Proxy): number =>
+    map.length > 0
+      ? map.findIndex(({ service }) => service === proxy.place.service)
+      : PROGRAMS.indexOf(proxy.program) + (isAddress(proxy) ? 0 : PROGRAMS.length);
+  const proxies = found.toSorted((a, b) => rank(a) - rank(b));
+  const readers = proxies.filter(({ write }) => !write);
+  const writers = proxies.filter(({ write }) => write);
+  const own = writers.filter((proxy) => isAddress(proxy) || !isBeside(proxy.place, search));
   const beside = writers.filter((proxy) => !own.includes(proxy));
-  if (mapped.length > 0 && own.length === 0) refuseReplicasOnly(beside);
-  const list = mapped.length > 0 ? beside : thoseThatFollow(beside, members.length);
+  if (map.length > 0 && own.length === 0) refuseReplicasOnly(beside);
+  const list = map.length > 0 ? beside : thoseThatFollow(beside, membersIn(search).length);
   const ways = [...own.map((one) => [one.node.name, [one]] as const), [list[0]?.program ?? '', list] as const]
     .filter(([, some]) => some.length > 0)
     .map(([name, some]) => ({
       name,
       proxies: [...some, ...(some.some(takesReads) ? readers : proxies.filter(takesReads))],
     }));
-  if (mapped.length > 0 && ways.length > 1) ways.unshift({ name: 'mapped', proxies: [...writers, ...readers] });
-  const used = ways[0]?.proxies ?? [];
-  const taken = [...own, ...list, ...readers];
-  const haproxy = [...used, ...taken].find((proxy) => proxy.haproxy !== null)?.haproxy;
-  const unread = taken.filter(({ isUnread }) => isUnread);
-  const unused = unusedIn(places, used, taken);
-  return {
-    nodes: taken.map(({ node }) => node),
-    routes: Object.fromEntries(ways.map(({ name, proxies: some }) => [name, routeThrough(some)])),
-    settings: haproxy?.settings ?? {},
-    ignored: [...unused, ...(haproxy?.ignored ?? []), ...unread.map(({ node }) => unreadHaproxy(node.name))],
-    unready: places.filter((one, index) => isUnready(one, found[index] ?? null, search)).map(({ service }) => service),
-    routeNotes: describeUse(used, unused),
-  };
+  if (map.length > 0 && ways.length > 1) ways.unshift({ name: 'mapped', proxies: [...writers, ...readers] });
+  return { ways, taken: [...own, ...list, ...readers] };
 }
 
 function membersIn({ known }: Pick<RouteSearch, 'known'>): StackNode[] {
   return known.filter(({ role }) => role === 'patroni');
 }
 
-function backendsOf(search: RouteSearch): Promise<Backend[]> {
-  const asked = membersIn(search).map(async (node): Promise<Backend> => {
-    try {
-      return { node, ...(await askPostgres(endpointOf(node, 'postgres'), search.access)) };
-    } catch (error) {
-      throw notReady(`cannot ask PostgreSQL of ${node.name} which server it is: ${messageOf(error)}`);
-    }
-  });
-  return Promise.all(asked);
-}
-
 function notReady(message: string, hint?: string): EnvironmentError {
   return new EnvironmentError(message, { code: ROUTE_NOT_READY, ...(hint && { hint }) });
 }
 
-function isBeside({ ref: own }: Place, { known }: RouteSearch): boolean {
-  return known.some(({ ref }) => isSameRef(ref, own));
+function isAddress({ place }: Proxy): boolean {
+  return place.address !== undefined;
+}
+
+/** An address is no node. Behind a virtual IP, the HAProxy of each host that may get it is one. */
+function nodesOf({ place, node, program, haproxy }: Proxy, search: RouteSearch): StackNode[] {
+  if (!place.address) return [node];
+  return place.address.carriers
+    .filter(({ programs }) => haproxy && program !== 'proxy' && programs.has(program))
+    .map((one) => ({ ...node, name: nodeName(one, program, search), ref: one.ref, ip: one.ip, ports: new Map() }));
+}
+
+function uniqueNodes(nodes: readonly StackNode[]): StackNode[] {
+  return nodes.filter((node) => nodes.find(({ name }) => name === node.name) === node);
+}
+
+/** A host goes by its first node, as in the events of its death. */
+function addressesOf(taken: readonly Proxy[], places: readonly Place[], nodes: readonly StackNode[]): UsersWay {
+  const ports = taken
+    .filter(isAddress)
+    .flatMap(({ place, node }) => [...node.ports.values()].map((port) => [formatPort(place, port), port] as const));
+  const hostOf = ({ ref, service }: Place) => ({
+    ref,
+    name: nodes.find((node) => isSameRef(node.ref, ref))?.name ?? service,
+  });
+  return {
+    addresses: new Map(ports),
+    virtualIps: virtualIpsOf(places).map(({ address, carriers }) => ({ address, hosts: carriers.map(hostOf) })),
+  };
 }
 
 function takesReads({ node }: Proxy): boolean {
   return node.ports.has('readOnly');
 }
 
-function endsOnOwnHost({ writesTo, node }: Proxy): boolean {
-  return writesTo !== undefined && isSameRef(writesTo.node.ref, node.ref);
+function endsOnOwnHost({ write, node }: Proxy): boolean {
+  return write !== undefined && isSameRef(write.backend.node.ref, node.ref);
 }
 
 /** Of the proxies on the hosts of members, those of the first kind that leads beyond its own host. */
@@ -141,56 +186,48 @@ function thoseThatFollow(beside: readonly Proxy[], members: number): Proxy[] {
 
 /** A pooler beside a replica usually leads there for good. */
 function refuseReplicasOnly(beside: readonly Proxy[]): void {
-  if (!beside.every((one) => endsOnOwnHost(one) && one.writesTo?.inRecovery)) return;
+  if (!beside.every((one) => endsOnOwnHost(one) && one.write?.backend.inRecovery)) return;
   throw notReady(
-    `expected the primary behind --map write=, got only replicas behind ${portsFor('readWrite', beside)}`,
+    `expected the primary behind the port for writes, got only replicas behind ${formatPorts('readWrite', beside)}`,
     'Name a port that follows the leader, such as that of HAProxy.',
   );
 }
 
-/** A proxy lets servers in only after some good checks, which is seconds after the cluster is whole. */
-function isUnready(place: Place, proxy: Proxy | null, search: RouteSearch): boolean {
-  if (search.map.some(namesRoute)) return false;
+/**
+ * A proxy lets servers in only after some good checks, which is seconds after the cluster is whole. A virtual IP may be
+ * on its way to another host.
+ */
+function isUnready({ place, proxy, attempts, refusals }: Search, search: RouteSearch): boolean {
+  const [first, second] = search.map;
+  // The port for reads that belongs to a single --via is searched too.
+  if (first) return first.isVia === true && !second && proxy?.isWhole === false;
   if (proxy) return !proxy.isWhole;
+  if (refusals.length > 0) return false;
+  const isSilent = attempts.some((one) => 'kind' in one && one.kind === 'silent');
+  if (place.address) return isSilent || !place.address.holder;
+  if (attempts.length === 0 && place.virtualIps?.length) return false;
   // A pooler beside a replica never leads to the primary.
   const mayLead = PROXY_NAMES.filter((name) => !(isBeside(place, search) && POOLER_NAMES.includes(name)));
   return mayLead.some((name) => place.programs.has(name));
 }
 
-/** Every proxy that runs somewhere or has answered, but for those in `used`. */
-function unusedIn(places: readonly Place[], used: readonly Proxy[], taken: readonly Proxy[]): Change[] {
-  const has = (some: readonly Proxy[], place: Place, name: string): boolean =>
-    some.some((one) => one.place === place && one.program === name);
-  return places.flatMap((place) =>
-    PROGRAMS.filter((name) => (name === 'proxy' ? has(taken, place, name) : place.programs.has(name)))
-      .filter((name) => !has(used, place, name))
-      .map((name) => unusedProxy(place.service, name === 'proxy' ? name : PROXY_MODELS[name].title)),
-  );
-}
-
-function portsFor(purpose: string, proxies: readonly Proxy[]): string {
-  const ports = proxies.map(({ place, node }) => [place.service, node.ports.get(purpose)?.container] as const);
-  return ports.flatMap(([service, port]) => (port ? `${service}:${port}` : [])).join(', ');
-}
-
-function describeUse(used: readonly Proxy[], unused: readonly Change[]): string[] {
-  const ports = `writes to ${portsFor('readWrite', used)} and reads from ${portsFor('readOnly', used)}`;
-  const others = unused.map(({ at, was }) => `${was} on ${at}`).join(', ');
-  return [
-    `the load ${used.length > 0 ? ports : 'connects straight to the members'}`,
-    ...(others === '' ? [] : [`it does not connect to ${others}; --map write=NAME:PORT chooses the route`]),
-  ];
-}
-
 /** The first proxy takes the writes. The others are the next hosts of a list, or those that take the reads. */
-function routeThrough(proxies: readonly Proxy[]): TopologyRoute {
-  const [service = '', ...standbys] = proxies.map(({ node }) => node.name);
-  const end = { targetSessionAttrs: 'any', loadBalanceHosts: 'disable' } as const;
+function routeThrough(proxies: readonly Proxy[], search: RouteSearch): TopologyRoute {
+  const [service, ...standbys] = new Set(proxies.flatMap((proxy) => nodesOf(proxy, search)).map(({ name }) => name));
+  const end = (use: 'write' | 'read', port: string): TopologyRoute['write'] => {
+    const proxy = proxies.find((one) => one[use]);
+    const entry = proxy?.[use];
+    return {
+      ...{ port, targetSessionAttrs: 'any', loadBalanceHosts: 'disable' },
+      ...(entry && proxy.place.address && { address: formatPort(proxy.place, entry.port) }),
+      ...(entry && aliasOf(entry)),
+    };
+  };
   return {
     router: 'address',
-    service,
+    ...(service === undefined ? {} : { service }),
     ...(standbys.length > 0 ? { standbys } : {}),
-    write: { port: 'readWrite', ...end },
-    read: { port: 'readOnly', ...end },
+    write: end('write', 'readWrite'),
+    read: end('read', 'readOnly'),
   };
 }

@@ -4,6 +4,7 @@ import { connect } from 'node:net';
 import { resolve } from 'node:path';
 import type { PublishedPort } from '../../cluster/components/cluster.js';
 import { UsageError } from '../../core/errors.js';
+import type { Endpoint } from '../../core/http.js';
 import type { NodeRef, Remote } from '../../infra/remote/remote.js';
 import { connectionTo, type Login } from '../../infra/remote/ssh/connection.js';
 import { sshRemote } from '../../infra/remote/ssh/remote.js';
@@ -24,8 +25,10 @@ export interface Host extends HostSurvey {
   ref: NodeRef;
   remote: Remote;
   login: Login;
-  /** Where this machine reaches a port of the host: directly if it can, else through a tunnel. */
-  reach: (listener: Listener) => Promise<PublishedPort>;
+  /** ssh connects straight to its own address, so this machine is on its network or has a route there. */
+  isNear?: boolean;
+  /** Where this machine reaches a port of the host: directly if `answers` says that it can, else through a tunnel. */
+  reach: (listener: Listener, answers?: (at: Endpoint) => Promise<boolean>) => Promise<PublishedPort>;
   /** A tunnel to an address as the host reaches it, such as its own loopback. */
   tunnel: (listener: Listener) => Promise<PublishedPort>;
 }
@@ -81,14 +84,23 @@ async function openHost(ref: HostRef): Promise<Host> {
       tunnel: { ref, address, port },
     };
   };
-  const reach = async ({ address, port }: Listener): Promise<PublishedPort> =>
-    isNear && (address === '*' || address === own) && (await accepts(own, port))
+  const reach: Host['reach'] = async ({ address, port }, answers = accepts) =>
+    isNear && (address === '*' || address === own) && (await answers({ host: own, port }))
       ? { host: own, port, container: port }
       : tunnel({ address, port });
-  return { ...survey, name: ref.id.replace(/^ssh:\/\//, '').replace(/^.*@/, ''), ref, remote, login, reach, tunnel };
+  return {
+    ...survey,
+    name: ref.id.replace(/^ssh:\/\//, '').replace(/^.*@/, ''),
+    ref,
+    remote,
+    login,
+    isNear,
+    reach,
+    tunnel,
+  };
 }
 
-async function accepts(host: string, port: number): Promise<boolean> {
+export async function accepts({ host, port }: Endpoint): Promise<boolean> {
   const socket = connect({ host, port }).on('error', () => undefined);
   try {
     await once(socket, 'connect', { signal: AbortSignal.timeout(DIRECT_MS) });

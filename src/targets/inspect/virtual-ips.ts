@@ -25,7 +25,7 @@ for file; do show "$file" 0; done`;
 
 const KEEPALIVED_FILES = ['/etc/keepalived/keepalived.conf', '/usr/local/etc/keepalived/keepalived.conf'];
 
-const MOVERS = ['keepalived', 'vip-manager'] as const;
+export const MOVERS = ['keepalived', 'vip-manager'] as const;
 
 export function movesVirtualIps({ name }: HostProgram): boolean {
   return MOVERS.some((mover) => mover === name);

@@ -21,7 +21,6 @@ import {
 import { injectionOnPod } from './inject.js';
 import { describePodAction, shownOnPods } from './commands.js';
 import { startClientPod } from './client-pod.js';
-import { requireOwnServices } from './check-services.js';
 import { checkReplacements } from './plan.js';
 import type { StackNode } from '../../cluster/components/cluster.js';
 import { EVERYONE } from '../../scenario/faults/target-schema.js';
@@ -33,8 +32,12 @@ import { probesOf } from './probes.js';
 export const remoteOfPod: OpenRemote = (ref) => (ref.via === 'kube' ? kubeRemote(ref) : undefined);
 export const UNDO_ON_PODS = [awaitPod, releasePod, deletePod];
 
-/** The pods of a cluster as a target. */
-export function onPods(pods: DrillPods, consent: readonly string[]): FoundTarget<Action & PodAction> {
+/** The pods of a cluster as a target. `checkServices` is called once the pod of the load runs. */
+export function onPods(
+  pods: DrillPods,
+  consent: readonly string[],
+  checkServices?: (signal?: AbortSignal) => Promise<void>,
+): FoundTarget<Action & PodAction> {
   return {
     act: (node, effect, given) => {
       const scene = { ...given, pods };
@@ -50,9 +53,9 @@ export function onPods(pods: DrillPods, consent: readonly string[]): FoundTarget
     undoKinds: UNDO_ON_PODS,
     remoteOf: remoteOfPod,
     consent,
-    take: async (context, project) => {
+    take: async (context) => {
       await startClientPod(pods.client, context);
-      await requireOwnServices(project, context.signal);
+      await checkServices?.(context.signal);
     },
     checkPlan: (plan, scenario) => checkReplacements(plan, scenario, pods),
     shown: shownOnPods(pods),

@@ -1,4 +1,3 @@
-import type { StackNode } from '../../cluster/components/cluster.js';
 import { DCS_OF_PODS } from '../../cluster/components/dcs-models.js';
 import { DCS } from '../../cluster/components/dcs-registry.js';
 import { DCS_SECTIONS, valueAt } from '../../cluster/components/patroni/node-config.js';
@@ -13,19 +12,21 @@ import { isKubeLab } from '../lab/kube-lab.js';
 import { isMember, listPods } from './open-pod.js';
 import { requireRights, TO_DRILL } from '../../infra/remote/kube/rights.js';
 import { ask } from '../../infra/remote/kube/api.js';
-import { accessOf, type KubeAccess, type KubeOptions } from '../../infra/remote/kube/kubectl.js';
+import { accessOf, type KubeOptions } from '../../infra/remote/kube/kubectl.js';
 import { hasLabels, type Labels, type List } from '../../infra/remote/kube/pod.js';
 import { pythonCommand } from '../../infra/remote/kube/relay.js';
 import { tunnelTo } from '../../infra/remote/kube/tunnel.js';
 import { execute } from '../../infra/remote/remote.js';
-import { describeProject, lackOf } from '../compose/project.js';
+import { LoadLogin } from '../compose/load-login.js';
+import { credentialsOf, describeProject, lackOf } from '../compose/project.js';
 import { settingsInForce } from '../compose/settings-in-force.js';
 import { usualPorts } from '../compose/usual-ports.js';
 import { unhealthy, unlessSilent } from '../ssh/find.js';
 import { logIn, membersOf, requireAllOf, settingOf } from '../ssh/members.js';
 import { clientPodOf, refuseOtherDrill } from './client-pod.js';
 import { surveyPods } from './obstacles.js';
-import { chooseServices, poolerBehind, type Service, type ServicePort } from './services.js';
+import { findRoute, nodeWithoutPod } from './route.js';
+import type { Service } from './services.js';
 
 /** What the command line says of a cluster on Kubernetes. */
 export interface NamedPods extends KubeOptions, GivenAccess {
@@ -70,7 +71,8 @@ export async function findOnPods(named: NamedPods): Promise<FoundProject> {
   const lacks = await requireAllOf(scope, members).then(() => lackOf(members, []).catch(messageOf), unlessSilent);
   if (lacks !== null) throw unhealthy(scope, lacks);
   // The login is tried on the loopback, where Spilo admits plain sessions. From other pods it does not.
-  const login = await logIn(members, { sslmode: 'prefer', ...named.login });
+  const login = { sslmode: 'prefer', ...named.login };
+  const superuser = await logIn(members, login);
   const selector = Object.entries(labels).map((label) => label.join('='));
   const api = {
     ...nodeWithoutPod(access, DCS_OF_PODS, DCS_OF_PODS),
@@ -86,28 +88,26 @@ export async function findOnPods(named: NamedPods): Promise<FoundProject> {
     roleLabels,
     leaderEndpoints: kind === 'endpoints' ? scope : undefined,
     postgresPort: portIn(first, 'postgresql') ?? 0,
+    namespace: access.namespace,
+    names: [name, scope],
   };
-  const { items: listed } = await ask<List<Service>>(access, { path: 'services' });
-  const services = chooseServices(listed, routing, named.map);
   const client = clientPodOf(first.host, scope, labels);
   const own = members.map(({ node, ...patroni }) => ({
     ...node,
     program: runningOf(patroni.program, dataDirectoryOf(patroni)),
   }));
-  const nodes = [...own, api, ...(await nodesOf(services, client))];
-  const end = (port: string) => ({ port, targetSessionAttrs: 'any', loadBalanceHosts: 'disable' }) as const;
-  const standbys = services.read.name === services.write.name ? {} : { standbys: [services.read.name] };
-  const route = {
-    router: 'kube-service',
-    service: services.write.name,
-    ...standbys,
-    write: end('write'),
-    read: end('read'),
-  } as const;
+  const { items: services } = await ask<List<Service>>(access, { path: 'services' });
+  const { route, logins, routeNotes, check, ...way } = await findRoute(services, {
+    ...{ routing, map: named.map, access, members: patronis.map(({ host }) => host) },
+    tunnel: (address, port) => tunnelTo(client.ref).tunnel(address, port),
+    login: await LoadLogin.on(own, superuser, { ...named, login }),
+  });
+  const nodes = [...own, api, ...way.nodes];
   const description = describeProject(
     { name: scope, file: '', options: named.options },
     { nodes, routes: { service: route } },
-    login,
+    logins.load,
+    logins.superuser.user,
   );
   const { settings, ignored } = await settingsInForce(own[0] ?? api);
   const inLab = (node = ''): string => `${place.name}-${node}-1`;
@@ -120,18 +120,13 @@ export async function findOnPods(named: NamedPods): Promise<FoundProject> {
     lab: isKubeLab(place.name, place.server) ? { controlPlane: inLab('control'), nodeOf } : undefined,
   };
   return {
-    ...{ scope, nodes, settings, ignored, unready: [], needsTls: login.needsTls },
-    credentials: { superuser: login.password ?? '', replication: '', rewind: '', app: login.password ?? '' },
+    ...{ scope, nodes, settings, ignored, unready: [], routeNotes, ...credentialsOf(logins) },
+    way: { addresses: new Map(), virtualIps: [], role: logins.role },
     network: { name: scope, subnet: '', gateway: '', hasIpv6: false },
     description: { ...description, hosts: own.map((node) => node.name), namespace: access.namespace },
-    lines: [
-      ...own.map((node) => node.name),
-      `keys in ${kind}`,
-      `writes to the Service ${services.write.name}`,
-      `reads to ${services.read.name}`,
-    ],
-    pooler: poolerBehind(services.write, listed, routing),
-    target: onPods(found, named.consent),
+    lines: [...own.map((node) => node.name), `keys in ${kind}`],
+    pooler: way.pooler,
+    target: onPods(found, named.consent, check),
   };
 }
 
@@ -154,21 +149,6 @@ function dcsOf(patroni: PodPatroni, scope: string): { labels: Labels; kind: stri
     kind: isTruthy(valueAt(patroni.values, [section, 'use_endpoints'])) ? 'endpoints' : 'configmaps',
     roleLabels: [get('role_label') || 'role', get('tmp_role_label')],
   };
-}
-
-function nodeWithoutPod(access: KubeAccess, name: string, role: StackNode['role']): StackNode {
-  return { name, role, ref: { via: 'kube', id: `${access.namespace}/${name}`, access }, ip: '', ports: new Map() };
-}
-
-/** The Services, with ports that lead to them through the client pod. */
-async function nodesOf(services: Record<string, ServicePort>, { ref }: DrillPods['client']): Promise<StackNode[]> {
-  const nodes = new Map<string, StackNode>();
-  for (const [what, { name, address, port }] of Object.entries(services)) {
-    const node = nodes.get(name) ?? nodeWithoutPod(ref.access, name, 'client');
-    const local = { host: '127.0.0.1', port: await tunnelTo(ref).tunnel(address, port), container: port };
-    nodes.set(name, { ...node, ports: new Map([...node.ports, [what, local]]) });
-  }
-  return [...nodes.values()];
 }
 
 async function findApi({ host }: PodPatroni): Promise<DrillPods['api']> {

@@ -18,6 +18,8 @@ const routing = {
   strangers: [{ metadata: { labels: { cluster: 'd', role: 'replica' } } } as unknown as Pod],
   roleLabels: ['role', ''],
   postgresPort: 5432,
+  namespace: 'n',
+  names: ['c'],
 };
 
 function chosen(services: Service[], leaderEndpoints?: string, ...map: string[]) {

@@ -1,10 +1,10 @@
 import { UsageError } from '../../core/errors.js';
 import type { UsersPooler } from '../../history/effective-config.js';
 import { hasLabels, type Labels, type Metadata, type Pod } from '../../infra/remote/kube/pod.js';
-import type { Mapping } from '../shared/map-option.js';
+import { mayBeAddress, type Mapping } from '../shared/map-option.js';
 
 export interface Service {
-  metadata: Pick<Metadata, 'name'>;
+  metadata: Pick<Metadata, 'name' | 'labels'>;
   spec: { clusterIP?: string; selector?: Labels; ports?: { port: number; targetPort?: number | string }[] };
 }
 
@@ -13,6 +13,10 @@ export interface ServicePort {
   name: string;
   address: string;
   port: number;
+  /** It belongs to this cluster by its labels, so it may get a superuser's password. */
+  isKnown: boolean;
+  /** The option that has named it, and the database that it names. */
+  given?: Mapping | undefined;
 }
 
 /** What Patroni's configuration says about the way to its members. */
@@ -26,6 +30,9 @@ export interface Routing {
   /** The Endpoints in which Patroni enters the leader's address, if it uses Endpoints. */
   leaderEndpoints: string | undefined;
   postgresPort: number;
+  namespace: string;
+  /** The cluster's name and its scope. */
+  names: readonly string[];
 }
 
 /** The port of a pod to which that of a Service leads. */
@@ -77,27 +84,48 @@ export function chooseServices(
       byRole(one, leader) || (!one.spec.selector && one.metadata.name === leaderEndpoints),
     read: (one: Service): boolean => replicas.some((pod) => byRole(one, pod)),
   };
-  const hint = `Name it: --map write=SERVICE:PORT. The namespace has ${services.map(({ metadata }) => metadata.name).join(', ') || 'none'}.`;
+  const hint = `Name it: --via SERVICE:PORT. The namespace has ${services.map(({ metadata }) => metadata.name).join(', ') || 'none'}.`;
   const choose = (what: 'write' | 'read'): ServicePort | undefined => {
     const given = map.find((one) => one.what === what);
+    const isNamed = (one: Service): boolean => namesOf(one, routing.namespace).includes(given?.service ?? '');
+    // A name without a dot could only be a Service of this namespace.
+    if (given?.port && mayBeAddress(given) && /[.:]/.test(given.service) && !services.some(isNamed))
+      return { name: given.service, address: given.service, port: given.port, isKnown: false, given };
+    const option = given?.isVia ? '--via' : `--map ${what}=…`;
     const [service] = services
-      .filter((one) => (given ? one.metadata.name === given.service : fits[what](one) && isUsable(one)))
+      .filter((one) => (given ? isNamed(one) : fits[what](one) && isUsable(one)))
       .toSorted((a, b) => Number(a.spec.clusterIP === 'None') - Number(b.spec.clusterIP === 'None'));
     const port = service && (given?.port ?? portOf(service) ?? service.spec.ports?.[0]?.port);
     if (given && port === undefined)
-      throw new UsageError(`expected a Service in --map ${what}=…, got ${given.service}`, { code: 'MAP', hint });
+      throw new UsageError(`expected a Service in ${option}, got ${given.service}`, { code: 'MAP', hint });
     if (!service || port === undefined) return undefined;
     if (isShared(service)) {
       const got = `${service.metadata.name}, which selects the members of another cluster`;
-      throw new UsageError(`expected a Service of this cluster in --map ${what}=…, got ${got}`, { code: 'MAP', hint });
+      throw new UsageError(`expected a Service of this cluster in ${option}, got ${got}`, { code: 'MAP', hint });
     }
     const {
       metadata: { name },
       spec: { clusterIP = 'None' },
     } = service;
-    return { name, address: clusterIP === 'None' ? name : clusterIP, port };
+    const ports = service.spec.ports?.map((one) => one.port) ?? [];
+    if (given?.isVia && clusterIP !== 'None' && !ports.includes(port))
+      throw new UsageError(`expected a port of ${name} (${ports.join(', ')}) in --via, got ${port}`, { code: 'MAP' });
+    const isKnown = fits[what](service) || isOfCluster(service, routing);
+    return { name, address: clusterIP === 'None' ? name : clusterIP, port, isKnown, given };
   };
   const write = choose('write');
   if (!write) throw new UsageError('expected a Service that follows the leader, got none', { code: 'MAP', hint });
   return { write, read: choose('read') ?? write };
+}
+
+/** Whether a Service has the name of the cluster in a label, as operators write it, or selects by it. */
+export function isOfCluster({ metadata, spec }: Service, { names }: Pick<Routing, 'names'>): boolean {
+  return [metadata.labels, spec.selector].some((labels = {}) =>
+    Object.values(labels).some((one) => names.includes(one)),
+  );
+}
+
+/** What a pod of the namespace may call a Service. */
+function namesOf({ metadata: { name }, spec }: Service, namespace: string): (string | undefined)[] {
+  return [name, spec.clusterIP, ...['', '.svc', '.svc.cluster.local'].map((end) => `${name}.${namespace}${end}`)];
 }

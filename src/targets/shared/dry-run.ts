@@ -1,6 +1,6 @@
 import { messageOf, NotPossibleError } from '../../core/errors.js';
 import type { Scenario } from '../../scenario/file/schema.js';
-import { CREATE_TABLES } from '../../scenario/workload/tables.js';
+import { CREATE_TABLES, grantsTo } from '../../scenario/workload/tables.js';
 import { lackingConsent, type PlannedFault, planOf, RUN } from './plan.js';
 import type { FoundProject, NamedTarget, FoundTarget } from './target.js';
 import type { PlannedCommands } from '../../scenario/faults/effect.js';
@@ -9,6 +9,7 @@ import { onCommand } from '../../infra/remote/shell.js';
 import { remotesOf } from '../../infra/remote/remotes.js';
 import { findLogs } from '../inspect/logs/sources.js';
 import { wallNow } from '../../core/clock.js';
+import { FOLLOW_ADDRESSES } from '../../cluster/components/vip/follow.js';
 import { readerOf } from '../inspect/logs/follow.js';
 
 /** What `--dry-run` prints. */
@@ -20,11 +21,13 @@ export interface DryRun {
   scenarios: { name: string; skipped: string | null; steps: PlannedCommands[] }[];
 }
 
-const TABLES: PlannedCommands = {
-  hosts: ['the primary'],
-  purpose: 'SQL for the tables of the load, which are dropped at the end',
-  commands: CREATE_TABLES,
-};
+function tablesOf({ description, way }: FoundProject): PlannedCommands {
+  return {
+    hosts: ['the primary'],
+    purpose: `SQL for the tables of the load in the database ${description.database}, which are dropped at the end`,
+    commands: CREATE_TABLES + (way?.role === undefined ? '' : grantsTo(way.role)),
+  };
+}
 
 /** Finds a cluster as a run does, and returns it with the commands that have read it, and that would follow its logs. */
 export async function findForDryRun(
@@ -44,6 +47,8 @@ export async function findForDryRun(
     for (const source of node.logs ?? [])
       note('follow a log', target.shown?.placeOf(node) ?? node.name, readerOf(source, fromNow).begin());
   }
+  for (const { name } of project.way?.virtualIps.flatMap(({ hosts }) => hosts) ?? [])
+    note('follow its addresses', name, FOLLOW_ADDRESSES);
   return { project, reading: merged(reading) };
 }
 
@@ -58,11 +63,12 @@ export function dryRunOf(scenarios: readonly Scenario[], project: FoundProject, 
       return { name: scenario.name, skipped: messageOf(error), plan: [] };
     }
   });
+  const tables = tablesOf(project);
   const all = planned.flatMap(({ plan }) => plan);
   return {
     cluster: scope,
     consent: [scope, ...lackingConsent(all, [scope])],
-    always: [...reading, ...(target.shown ? [target.shown.take, TABLES, target.shown.free] : [TABLES])],
+    always: [...reading, ...(target.shown ? [target.shown.take, tables, target.shown.free] : [tables])],
     scenarios: planned.map(({ plan, ...scenario }) => ({
       ...scenario,
       steps: merged(plan.flatMap((fault) => commandsOf(fault, target))),

@@ -14,5 +14,5 @@ it.each([
   { PGCHANNELBINDING: 'require' },
   { PGREQUIREAUTH: 'md5' },
 ])('refuses %j', (env) =>
-  expect(() => readDsn('postgres://me@/db', env)).toThrow('is not supported in a compose project'),
+  expect(() => readDsn('postgres://me@/db', env)).toThrow('is not supported in a run on your cluster'),
 );

@@ -28,11 +28,16 @@ const UNSUPPORTED: readonly Keyword[] = [
  */
 export function readDsn(text: string, env: Environment = process.env): { login: LibpqParameters; shown: string } {
   const given = without(parseConninfo(text, '--dsn', 'DSN'), 'host', 'hostaddr', 'port');
+  return { login: readLogin(given, '--dsn', env), shown: formatConninfo(given) };
+}
+
+/** Completes the login of an option as libpq does. @throws UsageError `CONNECTION_SETTING` */
+export function readLogin(given: LibpqParameters, option: string, env: Environment): LibpqParameters {
   const login = withDefaults({ ...given, host: '' }, env);
   const refuse = (keyword: Keyword, value = '') => {
     const { variable } = ruleOf(keyword);
     return badSetting(
-      `--dsn: ${keyword}${value} is not supported in a compose project`,
+      `${option}: ${keyword}${value} is not supported in a run on your cluster`,
       `Leave it out${variable ? `, and unset ${variable}` : ''}. sslmode=require encrypts, without certificates.`,
     );
   };
@@ -44,7 +49,7 @@ export function readDsn(text: string, env: Environment = process.env): { login: 
   if (requiresTls(login.sslmode) && securityOf(login, env).tls?.rejectUnauthorized) {
     throw refuse('sslmode', '=require with ~/.postgresql/root.crt');
   }
-  return { login, shown: formatConninfo(given) };
+  return login;
 }
 
 /** Whether to use TLS, for each attempt in turn. Without an sslmode plain sessions come first: a pooler may lack TLS. */

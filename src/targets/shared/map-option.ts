@@ -1,6 +1,8 @@
+import { isIP } from 'node:net';
 import { DCS_NAMES } from '../../cluster/components/dcs-models.js';
 import { UsageError } from '../../core/errors.js';
 import { didYouMean, oneOf } from '../../core/nearest.js';
+import { formatEndpoint } from '../../core/route-endpoint.js';
 
 /** What `--map` can say of a service: that it is a member or one of the DCS, or where clients write and read. */
 const MAPPED = ['patroni', ...DCS_NAMES, 'write', 'read'] as const;
@@ -11,6 +13,10 @@ export interface Mapping {
   service: string;
   /** In the container; the usual one if absent. */
   port?: number;
+  /** It comes from `--via`, so `service` may be any host. */
+  isVia?: true;
+  /** The database that `--via` names there. */
+  database?: string | undefined;
 }
 
 const EXAMPLE = 'Examples: --map patroni=db-a --map etcd=kv --map write=lb:<port> --map read=lb:<port>';
@@ -39,12 +45,18 @@ export function parseMap(words: readonly string[]): Mapping[] {
 }
 
 /** "--map write=lb:6000" */
-export function formatMapping({ what, service, port }: Mapping): string {
+export function formatMapping({ what, service, port, isVia }: Mapping): string {
+  if (isVia) return `--via ${formatEndpoint({ host: service, port: port ?? 0 })}`;
   return `--map ${what}=${service}${port === undefined ? '' : `:${port}`}`;
 }
 
 export function namesRoute({ what }: Mapping): boolean {
   return what === 'write' || what === 'read';
+}
+
+/** Whether it may name a way in that is no service or host. In `--map`, an unknown name is rather a typing error. */
+export function mayBeAddress(mapping: Mapping): boolean {
+  return mapping.isVia === true || (namesRoute(mapping) && isIP(mapping.service) !== 0);
 }
 
 /** @throws UsageError `MAP` for what hosts and pods show by their processes. */
@@ -56,7 +68,7 @@ export function requireOnlyRoutes(map: readonly Mapping[]): void {
 
 /** @throws UsageError `MAP` for a service that the project has not. */
 export function refuseUnknownServices(map: readonly Mapping[], services: readonly string[]): void {
-  const unknown = map.find(({ service }) => !services.includes(service));
+  const unknown = map.find((one) => !services.includes(one.service) && !mayBeAddress(one));
   if (!unknown) return;
   const { what, service } = unknown;
   const message = `expected a service of this project (${oneOf(services)}) in --map ${what}=…, got ${service}`;

@@ -3,7 +3,7 @@ import type { Engine } from '../../infra/docker/engine.js';
 import type { Journal } from '../../scenario/faults/journal.js';
 import { type Scenario, scenarioSchema } from '../../scenario/file/schema.js';
 import type { Change } from '../../cluster/topology/changes.js';
-import type { Mapping } from './map-option.js';
+import type { GivenWay } from './via.js';
 import type { Action, EffectTarget, PlannedCommands } from '../../scenario/faults/effect.js';
 import type { ReadOptions } from '../import/hosts/read-hosts.js';
 import type { HostFacts } from '../import/hosts/facts.js';
@@ -52,12 +52,11 @@ export interface TargetOptions extends SshOptions, KubeOptions {
 }
 
 /** The options that all targets share, parsed. */
-export interface GivenAccess {
+export interface GivenAccess extends GivenWay {
   /** The options that lead to the cluster, to repeat a run. They have no password. */
   options: string;
   consent: readonly string[];
-  map: readonly Mapping[];
-  /** The user that the load logs in as; from the cluster's own configuration where absent. */
+  /** The superuser; from the cluster's own configuration where absent. */
   login?: LibpqParameters | undefined;
 }
 
@@ -95,7 +94,7 @@ export interface OpenProject {
 /** The user's own project, with everything that a run has to know. */
 export interface FoundProject extends Pick<
   Cluster,
-  'nodes' | 'network' | 'scope' | 'namespace' | 'credentials' | 'patroniFiles' | 'pooler'
+  'nodes' | 'network' | 'scope' | 'namespace' | 'credentials' | 'patroniFiles' | 'pooler' | 'way'
 > {
   needsTls: boolean;
   description: ProjectDescription;
@@ -123,7 +122,7 @@ export interface FoundTarget<Own extends Action = Action> extends EffectTarget<O
   /** What any fault may set off there. */
   notes?: readonly string[];
   /** Takes the cluster for one run, until `cleanup` frees it. @throws EnvironmentError `PROJECT_IN_USE` */
-  take?(context: LeaseContext, project: FoundProject): Promise<void>;
+  take?(context: LeaseContext): Promise<void>;
   /** @throws NotPossibleError for faults that are possible one by one, but not in this order or on these nodes. */
   checkPlan?(plan: readonly PlannedFault<Own>[], scenario: Scenario): void;
   /** For a dry run: what `take` sends at the start and at the end, as which user, and the name of a node's place. */

@@ -47,7 +47,7 @@ export async function useProject(
 ): Promise<{ cluster: Cluster; journal: Journal }> {
   refuseInUse(project);
   const runId = runLabelOf(newRunOwner(false));
-  const { nodes, network, scope, namespace, credentials, needsTls, description } = project;
+  const { nodes, network, scope, namespace, credentials, needsTls, description, way } = project;
   const versionless = {
     runId,
     nodes,
@@ -57,6 +57,7 @@ export async function useProject(
     patroniFiles: project.patroniFiles ?? {},
     credentials,
     needsTls,
+    way,
     toolsImage,
     isUserProject: true as const,
     composeProject: description.name,
@@ -70,13 +71,13 @@ export async function useProject(
   let dropped = 0;
   cleanup.add('the journal', () => journal.end(dropped));
   // Before the tables are ours to drop: another drill may be using them.
-  await project.target.take?.({ remotes, runId, journal, cleanup, crash, signal }, project);
+  await project.target.take?.({ remotes, runId, journal, cleanup, crash, signal });
   const tables: UndoTarget & DropTables = {
     undo: 'drop-tables',
     ref: first.ref,
     node: description.name,
     hosts: members.map((node) => ({ ...endpointOf(node, 'postgres'), tunnel: portOf(node, 'postgres').tunnel })),
-    user: description.user,
+    user: description.superuser ?? description.user,
     password: credentials.superuser,
     database: description.database,
     needsTls,

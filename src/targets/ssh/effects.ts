@@ -11,7 +11,7 @@ import type { FoundTarget } from '../shared/target.js';
 import { type HostAction, notOnHosts } from '../scripts/action.js';
 import { LEASE_S, RENEW_EVERY_MS, leaseScript, releaseScript } from '../scripts/guard.js';
 import { withSideEffects, describeVirtualIps } from './side-effects.js';
-import { leaseHosts } from './lease.js';
+import { leaseHosts, watchGateway } from './lease.js';
 import type { StackNode } from '../../cluster/components/cluster.js';
 import { hitsProgramAlone, onProgram } from '../scripts/effects.js';
 import { killHost, reboot, cutHost, cutOf } from './power.js';
@@ -34,7 +34,15 @@ export function onHosts(drill: DrillHosts, consent: readonly string[]): FoundTar
       return {
         ...action,
         describe: () => commandsOf(action, node, host.name, scene),
-        prepare: (context) => injectionOf(node, action, context, scene.tag),
+        prepare: async (context) => {
+          const injection = injectionOf(node, action, context, scene.tag);
+          const admit =
+            action.isWholeHost || action.resets?.join() === host.name
+              ? await drill.gateway?.leave(host.name)
+              : undefined;
+          const { afterHeal } = injection;
+          return admit && afterHeal ? { ...injection, afterHeal: (ms) => afterHeal(ms).finally(admit) } : injection;
+        },
       };
     },
     refuse: notOnHosts,
@@ -42,7 +50,10 @@ export function onHosts(drill: DrillHosts, consent: readonly string[]): FoundTar
     remoteOf: remoteOfHost,
     consent,
     notes: describeVirtualIps(drill),
-    take: (context) => leaseHosts(drill.hosts, context),
+    take: async (context) => {
+      await leaseHosts(drill.hosts, context);
+      watchGateway(drill, context);
+    },
     checkPlan: refuseEarlyReturn,
     shown: {
       take: { hosts, purpose: renewal, commands: leaseScript(RUN) },

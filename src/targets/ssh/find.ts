@@ -1,38 +1,28 @@
 import type { StackNode } from '../../cluster/components/cluster.js';
-import { DCS_NAMES, isDcs } from '../../cluster/components/dcs-models.js';
+import { DCS_NAMES } from '../../cluster/components/dcs-models.js';
 import type { RunningProgram } from '../../cluster/components/host.js';
 import { EnvironmentError, messageOf } from '../../core/errors.js';
 import { shellQuoted } from '../../core/shell.js';
 import { timeout } from '../../core/timeouts.js';
-import { seenBy, type Host, type SshOptions } from '../inspect/connect.js';
+import type { Host, SshOptions } from '../inspect/connect.js';
 import { notOnHosts } from '../scripts/action.js';
 import { OWNER_SCRIPT, RELEASE_BY_HAND } from '../scripts/guard.js';
 import { inspectPrograms, type FoundProgram } from '../inspect/inspect.js';
-import { programOfNode, programsNamed, runningOf, configPathsIn } from '../inspect/running.js';
+import { programOfNode, runningOf } from '../inspect/running.js';
 import { movesVirtualIps } from '../inspect/virtual-ips.js';
-import { pathFor, readLines } from '../import/hosts/host-files.js';
 import { signsOf } from '../import/hosts/read-hosts.js';
 import { dataDirectoryOf, postmasterOf, type Patroni } from '../import/hosts/read-node.js';
 import { execute } from '../../infra/remote/remote.js';
-import { runningHaproxy, type RunningHaproxy } from '../compose/haproxy-file.js';
 import { unreadyProxy } from '../compose/ignored.js';
 import { refuseUnknownServices } from '../shared/map-option.js';
-import { describeProject, lackOf } from '../compose/project.js';
-import type { Place } from '../compose/proxy.js';
+import { credentialsOf, describeProject, lackOf } from '../compose/project.js';
 import { routesAmong } from '../compose/routes.js';
 import { settingsInForce } from '../compose/settings-in-force.js';
 import { usualPorts } from '../compose/usual-ports.js';
 import { findDcs, type HostDcs } from './dcs.js';
-import {
-  chooseScope,
-  listenerAt,
-  logIn,
-  membersOf,
-  patronisOn,
-  requireAllOf,
-  settingOf,
-  type HostMember,
-} from './members.js';
+import { chooseScope, logIn, membersOf, patronisOn, requireAllOf, settingOf, type HostMember } from './members.js';
+import { gatewayThrough } from './gateway.js';
+import { placeOf, safestFirst, wayToAddresses } from './places.js';
 import type { DrillHost } from './hosts.js';
 import type { FoundProject, GivenAccess } from '../shared/target.js';
 import { onHosts } from './effects.js';
@@ -75,13 +65,17 @@ export async function findOnHosts(
     ...dcs.members.map(({ node, program }) => ({ ...node, program: runningOf(program) })),
   ];
   const signs = { ...signsOf(members, patronis, undefined), hasAllAddresses: true };
+  const gateway = gatewayThrough(hosts);
+  const reach = wayToAddresses(await safestFirst(hosts, members), gateway);
   const {
     nodes: proxies,
     routes,
     unready,
     routeNotes,
+    logins,
+    way,
     ...haproxy
-  } = await routesAmong(hosts.map(placeOf), { ...named, access, known, signs });
+  } = await routesAmong(await Promise.all(hosts.map(placeOf)), { ...named, access, known, signs, reach });
   const nodes: StackNode[] = [...known, ...proxies.map((node) => withProgram(node, hosts))];
   for (const { name, program } of nodes) refuseObstacle(name, program);
   const { settings, ignored } = await settingsInForce(first.node);
@@ -89,7 +83,12 @@ export async function findOnHosts(
     hosts.map((host) => drillHostOf(host, { members, patronis, dcs, named, nodes })),
   );
   const sharers = new Set(drillHosts.flatMap(({ others }) => [...others.inDcs, ...others.onHost]));
-  const description = describeProject({ name: scope, file: '', options: named.options }, { nodes, routes }, access);
+  const description = describeProject(
+    { name: scope, file: '', options: named.options },
+    { nodes, routes },
+    logins.load,
+    logins.superuser.user,
+  );
   return {
     ...keys,
     nodes,
@@ -97,13 +96,13 @@ export async function findOnHosts(
     ignored: [...unready.map(unreadyProxy), ...haproxy.ignored, ...ignored],
     unready,
     routeNotes,
-    credentials: { superuser: access.password ?? '', replication: '', rewind: '', app: access.password ?? '' },
-    needsTls: access.needsTls,
+    way,
+    ...credentialsOf(logins),
     network: { name: scope, subnet: '', gateway: '', hasIpv6: false },
     description: { ...description, hosts: hosts.map(({ name }) => name) },
     lines: nodes.map(({ name, role, program }) => `${name}: ${program?.unit ?? program?.controls?.title ?? role}`),
     remarks: sharers.size > 0 ? [`its DCS or hosts also serve ${[...sharers].join(', ')}`] : [],
-    target: onHosts({ hosts: drillHosts, dcsAddresses: dcs.addresses }, named.consent),
+    target: onHosts({ hosts: drillHosts, dcsAddresses: dcs.addresses, gateway }, named.consent),
   };
 }
 
@@ -141,40 +140,6 @@ function runningPatroni(patroni: Patroni): RunningProgram {
 function withProgram(node: StackNode, hosts: readonly Host[]): StackNode {
   const program = programOfNode(node, hosts.find(({ ref }) => ref === node.ref)?.programs ?? []);
   return program ? { ...node, program: runningOf(program) } : node;
-}
-
-/** Only ports of the host's proxies are tried: others may belong to anything. */
-function placeOf(host: Host): Place {
-  const proxies = host.programs.filter(({ name }) => name !== 'patroni' && name !== 'postmaster' && !isDcs(name));
-  return {
-    service: host.name,
-    ref: host.ref,
-    ip: host.login.serverAddress,
-    programs: new Map(host.programs.map(({ name, argv }) => [name, argv.join(' ')])),
-    ports: (_usual, ofHaproxy) =>
-      ofHaproxy.length > 0 ? [...ofHaproxy] : proxies.flatMap(({ listens }) => listens.map(({ port }) => port)),
-    reach: async (port) => {
-      // HAProxy's file has the numbers of its own network.
-      const [{ enclosure } = {}] = programsNamed(host, 'haproxy');
-      const enclosed = enclosure && listenerAt({ ...host, listeners: enclosure.listeners }, enclosure.portOnHost(port));
-      const listener = enclosed ?? listenerAt(host, port);
-      return listener ? host.reach(listener) : null;
-    },
-    readHaproxy: () => haproxyOn(host).catch(() => null),
-  };
-}
-
-async function haproxyOn(host: Host): Promise<RunningHaproxy | null> {
-  const [program] = programsNamed(host, 'haproxy');
-  const paths = configPathsIn(program?.argv ?? []);
-  if (!program || paths[0] === undefined) return null;
-  const read = paths.map((path) =>
-    readLines(seenBy(host, program), { path: pathFor(program, path), endings: ['.cfg'] }),
-  );
-  const lines = (await Promise.all(read))
-    .flat()
-    .map(({ text, file, number }) => ({ text, at: `${file.path}:${number}` }));
-  return runningHaproxy(lines, program.environment);
 }
 
 interface Findings {

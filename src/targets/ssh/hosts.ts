@@ -1,6 +1,7 @@
 import { type NodeRef, isSameRef } from '../../infra/remote/remote.js';
 import type { RunningProgram } from '../../cluster/components/host.js';
 import type { StackNode } from '../../cluster/components/cluster.js';
+import type { Gateway } from './gateway.js';
 
 /** A host that is reached by SSH, as faults need to know it. */
 export interface DrillHost {
@@ -27,6 +28,8 @@ export interface DrillHosts {
   hosts: readonly DrillHost[];
   /** The addresses of the DCS's members and of proxies before them, on these hosts or elsewhere. */
   dcsAddresses: readonly string[];
+  /** Carries the load where this machine does not reach its address. */
+  gateway?: Gateway;
 }
 
 /** The host on which a node runs. @throws Error (a bug) for a node of no named host. */

@@ -1,9 +1,10 @@
 import { EnvironmentError, messageOf, NotPossibleError } from '../../core/errors.js';
 import { timeout } from '../../core/timeouts.js';
 import { sleep } from '../../core/wait.js';
+import { connectionTo } from '../../infra/remote/ssh/connection.js';
 import { runOnHost } from '../scripts/run-script.js';
 import { leaseScript, releaseScript, RENEW_EVERY_MS } from '../scripts/guard.js';
-import type { DrillHost } from './hosts.js';
+import type { DrillHost, DrillHosts } from './hosts.js';
 import type { LeaseContext } from '../shared/target.js';
 import type { UndoTarget } from '../../scenario/faults/undo/define-undo.js';
 import { type HostScript, hostScript } from '../scripts/host-script.js';
@@ -54,5 +55,16 @@ export async function leaseHosts(hosts: readonly DrillHost[], context: LeaseCont
         });
       }
     })();
+  }
+}
+
+/** Ends the run if ssh is lost while it carries the load: what the load sees then is no outage of the cluster. */
+export function watchGateway({ hosts, gateway }: DrillHosts, { cleanup, crash }: LeaseContext): void {
+  gateway?.reset();
+  for (const { name, ref } of hosts) {
+    const forget = connectionTo(ref).onLost(() => {
+      if (gateway?.isThrough(name)) crash(new NotPossibleError(`the load has lost its tunnel through ${name}`));
+    });
+    cleanup.add(`the tunnel through ${name}`, forget);
   }
 }

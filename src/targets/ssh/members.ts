@@ -4,7 +4,7 @@ import { listMembers } from '../../cluster/components/patroni/discover.js';
 import { memberName, valueAt } from '../../cluster/components/patroni/node-config.js';
 import { scalarText } from '../../cluster/components/patroni/values.js';
 import { EnvironmentError, messageOf, NotPossibleError, UsageError } from '../../core/errors.js';
-import type { HttpTls } from '../../core/http.js';
+import { getOnce, type Endpoint, type HttpTls } from '../../core/http.js';
 import type { LibpqParameters } from '../../core/libpq/keywords.js';
 import type { Host } from '../inspect/connect.js';
 import type { Listener } from '../inspect/survey.js';
@@ -12,6 +12,8 @@ import { pathFor, readFiles } from '../import/hosts/host-files.js';
 import { portIn, readPatroni, type Patroni } from '../import/hosts/read-node.js';
 import { askPostgres, findAccess, type Access } from '../compose/logins.js';
 import type { UsualPort } from '../compose/usual-ports.js';
+
+const DIRECT_MS = 2000;
 
 /** A member of the cluster on a named host. */
 export interface HostMember extends Patroni {
@@ -68,13 +70,16 @@ async function reachRest(patroni: Patroni, usual: UsualPort): Promise<PublishedP
   // An allowlist is more likely to admit the host itself than this machine.
   const isListed = ['allowlist', 'allowlist_include_members'].some((key) => valueAt(patroni.values, ['restapi', key]));
   const own = { port, address: listener.address === '*' ? host.login.serverAddress || '*' : listener.address };
-  const place = await (isListed ? host.tunnel(own) : host.reach(listener));
   const from = settingOf(patroni, 'ctl', 'certfile') === '' ? 'restapi' : 'ctl';
   const files = ['certfile', 'keyfile'].map((key) => (get('verify_client') ? settingOf(patroni, from, key) : ''));
   const login = `${get('authentication', 'username')}:${get('authentication', 'password')}`;
+  const secure = get('certfile') !== '' && { tls: await tlsOf(patroni, files[0] ?? '', files[1] ?? '') };
+  // Patroni logs a traceback for a connection that ends before its TLS handshake.
+  const answers = (at: Endpoint): Promise<boolean> =>
+    getOnce({ ...at, ...secure }, '/liveness', DIRECT_MS).then(Boolean, () => false);
   return {
-    ...place,
-    ...(get('certfile') !== '' && { tls: await tlsOf(patroni, files[0] ?? '', files[1] ?? '') }),
+    ...(await (isListed ? host.tunnel(own) : host.reach(listener, answers))),
+    ...secure,
     ...(!login.startsWith(':') && { authorization: `Basic ${Buffer.from(login).toString('base64')}` }),
   };
 }

@@ -17,6 +17,7 @@ import { summaryOf } from './events/injections.js';
 import { totalOf } from './outage/outage.js';
 import { readCountsOf } from './reads/reads.js';
 import { routeOutcomesOf } from './routes/route-outcomes.js';
+import { holdingsOf } from './routes/two-holders.js';
 import { settingsOf } from './cluster/effective-settings.js';
 import { NO_WRITES } from './writes/ledger.js';
 import type { Check, RunResult } from './run-result.js';
@@ -78,6 +79,7 @@ export function judge(written: Scenario, events: readonly HistoryEvent[]): RunRe
     knownBugs: orElse(() => knownBugsOf(analysis, checks), []),
     ...(scenario.stack.file === undefined ? {} : { stackFile: scenario.stack.file }),
     ...(scenario.stack.project === undefined ? {} : { projectOptions: scenario.stack.project.options }),
+    ...(scenario.stack.project && facts.vipMoves.length > 0 && { virtualIps: holdingsOf(facts) }),
     ...(scenario.stack.changes === undefined ? {} : { changes: scenario.stack.changes }),
     ...(scenario.adapted && { adapted: scenario.adapted }),
     settings: settingsOf(facts.config),

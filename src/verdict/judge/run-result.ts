@@ -10,6 +10,7 @@ import type { ClientOutcome } from './routes/clients.js';
 import type { NoCluster } from '../../history/no-cluster.js';
 import type { BugOfRun } from './cluster/known-bugs.js';
 import type { Adaptation } from '../../scenario/file/schema.js';
+import type { Holding } from './routes/two-holders.js';
 import type { Unanswered } from './outage/unanswered.js';
 
 /** The result of a run: the contract of run.json. Times in ms since the run began, lengths in ms. */
@@ -299,6 +300,8 @@ export interface RunResult extends PackagesOfRun {
   stackFile?: string;
   /** The options of `run` for a compose project that is not ours. Absent without one. */
   projectOptions?: string;
+  /** In a user's cluster: which host had each virtual IP when. */
+  virtualIps?: { address: string; holders: Holding[] }[];
   /** What was changed or left out of the user's own configuration (`patroni-chaos import`). Absent without one. */
   changes?: { at: string; was: string; why: string }[];
   /** How a built-in scenario was fitted to the user's own cluster. Absent where it ran as it is written. */

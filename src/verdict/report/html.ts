@@ -1,6 +1,7 @@
 import type { HistoryEvent } from '../../history/events.js';
 import type { RunResult } from '../judge/run-result.js';
 import { adaptedSection } from './adapted.js';
+import { waySection } from './way.js';
 import { conditionsSection } from './conditions.js';
 import { panels } from './document/html.js';
 import { failoverPhases } from './html/failover-phases.js';
@@ -48,6 +49,7 @@ export function renderHtml(result: RunResult, events: readonly HistoryEvent[], o
     panel('operations', 'Every operation', operations(result, events)),
     conditionsSection(result),
     adaptedSection(result),
+    waySection(result),
     panel('checks', 'Checks', checks(result, shown)),
     markup`<div class="pair">${[
       panel('ledger', 'Ledger', ledger(result, shown)),

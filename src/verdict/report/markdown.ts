@@ -2,6 +2,7 @@ import type { HistoryEvent } from '../../history/events.js';
 import type { FailoverTimings, Check, PhaseTiming, RunResult } from '../judge/run-result.js';
 import { adaptedSection } from './adapted.js';
 import { countChanges, formatRoutineChanges, groupedChanges } from './changes.js';
+import { waySection } from './way.js';
 import { conditionsSection } from './conditions.js';
 import { describeEvent } from './describe.js';
 import { describeOmittedFailovers, shownFailovers } from './shape/failovers.js';
@@ -50,6 +51,7 @@ export function renderMarkdown(result: RunResult, events: readonly HistoryEvent[
     result.interrupted && 'Interrupted: this is what there was.',
     openChecks(result),
     adaptedSection(result),
+    waySection(result),
     failovers.map(({ title, timings }) => [strong(title ?? ''), phasesOf(timings)]),
     describeOmittedFailovers(result),
     !hasOnlyCause(result) && [numbers(result), conditionsSection(result)],

@@ -12,6 +12,7 @@ import { duration, formatProfile, formatVersions, hasOnlyCause, VERDICT_LABELS }
 import { dataLines } from './data.js';
 import { clientLines } from './terminal/clients.js';
 import { stepLines } from './steps.js';
+import { wayLines } from './way.js';
 import { briefBugs } from './known-bugs.js';
 
 export interface SummaryOptions {
@@ -36,6 +37,7 @@ export function renderSummary(result: RunResult, events: readonly HistoryEvent[]
     [...headlineLines(result, width, c), ...contextLines(result, width, c)],
     checkLines(result.checks, width, c),
     adaptedLines(result, width),
+    wayLines(result, width),
     failoverLines(result, width, c),
     dataLines(result, width),
     routeLines(result, width, c),
@@ -81,11 +83,23 @@ export function renderBriefSummary(
     result.checks.length === 0 ? [] : [c.dim(clip(passed, width)), ...checkLines(notPassed, width, c)],
   );
   const adapted = take(adaptedLines(result, width));
+  const way = take(wayLines(result, width));
   const routes = take(routeLines(result, width, c));
   const phases = take(failoverLines(result, width, c));
   const data = take(dataLines(result, width));
   const chart = chartLines(events, result, { width, isSmall: true }, c);
-  return joined([phases, data, routes, chart.length < room ? chart : [], clients, adapted, checks, headline, next]);
+  return joined([
+    phases,
+    data,
+    routes,
+    chart.length < room ? chart : [],
+    clients,
+    way,
+    adapted,
+    checks,
+    headline,
+    next,
+  ]);
 }
 
 function joined(sections: readonly string[][]): string {

@@ -1,33 +1,44 @@
 import type { RouteEndpoint } from '../../../core/route-endpoint.js';
-import { endpointOf, portOf } from '../cluster.js';
+import type { PublishedPort } from '../cluster.js';
 import type { RoutedNodes, Router } from '../router.js';
 import { ADDRESS_MODEL } from './model.js';
 
-/** Writes and reads may go through different services. */
-const withPort = ({ nodes }: RoutedNodes, port: string) => nodes.filter(({ ports }) => ports.has(port));
+type Use = 'write' | 'read';
 
-const endpoint = (routed: RoutedNodes, port: string): RouteEndpoint => ({
-  hosts: withPort(routed, port).map((node) => endpointOf(node, port)),
-  targetSessionAttrs: 'any',
-  isBalanced: false,
-});
+/** Writes and reads may go through different services, or to an address that is none of theirs. */
+function portsFor({ route, nodes, way }: RoutedNodes, use: Use): { name: string; port: PublishedPort }[] {
+  const { address, port: wanted } = route[use];
+  const all =
+    address === undefined
+      ? nodes.map(({ name, ports }) => ({ name: `${name}:${ports.get(wanted)?.container}`, port: ports.get(wanted) }))
+      : [{ name: address, port: way?.addresses.get(address) }];
+  return all.flatMap(({ name, port }) => (port ? { name, port } : []));
+}
 
-const describe = (routed: RoutedNodes, port: string) =>
-  withPort(routed, port)
-    .map((node) => `${node.name}:${portOf(node, port).container}`)
+function endpoint(routed: RoutedNodes, use: Use): RouteEndpoint {
+  const { database } = routed.route[use];
+  return {
+    hosts: portsFor(routed, use).map(({ port: { host, port, needsTls } }) => ({
+      host,
+      port,
+      ...(needsTls !== undefined && { needsTls }),
+    })),
+    targetSessionAttrs: 'any',
+    isBalanced: false,
+    ...(database !== undefined && { database }),
+  };
+}
+
+const describe = (routed: RoutedNodes, use: Use) =>
+  portsFor(routed, use)
+    .map(({ name }) => name)
     .join(',');
 
 /** Ports of services that are not ours: what routes behind them is not known, and not observed. */
 export const addressRouter: Router = {
   name: 'address',
   model: ADDRESS_MODEL,
-  endpoints: (routed) => ({
-    write: endpoint(routed, routed.route.write.port),
-    read: endpoint(routed, routed.route.read.port),
-  }),
-  describe: (routed) => ({
-    write: describe(routed, routed.route.write.port),
-    read: describe(routed, routed.route.read.port),
-  }),
+  endpoints: (routed) => ({ write: endpoint(routed, 'write'), read: endpoint(routed, 'read') }),
+  describe: (routed) => ({ write: describe(routed, 'write'), read: describe(routed, 'read') }),
   program: null,
 };

@@ -59,6 +59,7 @@ export class SshConnection {
   private socket = '';
   /** Local ports by `address:port` on the host. They keep their numbers when the connection is made again. */
   private readonly tunnels = new Map<string, Promise<number>>();
+  private readonly lostListeners = new Set<() => void>();
 
   constructor(
     private readonly target: SshTarget,
@@ -86,6 +87,12 @@ export class SshConnection {
     const local = this.tunnels.get(to) ?? getPort({ host: '127.0.0.1' }).then((free) => this.forward(free, to));
     this.tunnels.set(to, local);
     return local;
+  }
+
+  /** Calls the listener whenever the connection ends, with all its tunnels. Returns what removes the listener. */
+  onLost(listener: () => void): () => void {
+    this.lostListeners.add(listener);
+    return () => void this.lostListeners.delete(listener);
   }
 
   /** The name that ssh connects to; undefined behind a jump host or a proxy command. */
@@ -140,7 +147,10 @@ export class SshConnection {
       const login = await within(loginOf(ssh), 'the login', timeout('engineAnswer'));
       await Promise.all([...this.tunnels].map(async ([to, local]) => this.forward(await local, to)));
       if (ssh.exitCode !== null) throw new Error('ssh has ended');
-      ssh.once('exit', () => (this.opened = undefined));
+      ssh.once('exit', () => {
+        this.opened = undefined;
+        for (const listener of this.lostListeners) listener();
+      });
       leaveRunning(ssh);
       return login;
     } catch (error) {

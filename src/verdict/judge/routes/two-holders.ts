@@ -27,6 +27,28 @@ export function overlapsOf(facts: Facts): Overlap[] {
   return [...addresses].filter((address) => isOfRun(address, facts)).flatMap((address) => overlapsOn(address, facts));
 }
 
+/** A stretch in which a node had an address. Null stands for the start of the load, and for the end of the run. */
+export interface Holding {
+  node: string;
+  fromMs: number | null;
+  toMs: number | null;
+}
+
+/** Who had each moving address when, in order of time. */
+export function holdingsOf(facts: Facts): { address: string; holders: Holding[] }[] {
+  const firstFaultMs = phaseStart(facts.phases, 'faults') ?? facts.endMs;
+  return [...new Set(facts.vipMoves.map(({ address }) => address))].map((address) => {
+    const holders: Holding[] = [];
+    for (const { node, held, t } of changesOf(address, facts)) {
+      const open = holders.find((one) => one.node === node && one.toMs === null);
+      if (held && !open)
+        holders.push({ node, fromMs: holders.length === 0 && t < firstFaultMs ? null : t, toMs: null });
+      else if (!held && open) open.toMs = t;
+    }
+    return { address, holders };
+  });
+}
+
 /** Whether clients of this run use the address. Other routes of the same stack may have some, too. */
 export function isOfRun(address: string, { config }: Pick<Facts, 'config'>): boolean {
   const routes = [routeOf(config), ...(config?.routes ?? [])];

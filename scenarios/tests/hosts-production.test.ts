@@ -1,0 +1,65 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, it, vi } from 'vitest';
+import type { Lab } from '../../src/targets/lab/lab.js';
+import { drill, labDown, labUp, onHost, startDrill, troubleOf } from './support/lab.js';
+
+const DRILL = { timeout: 600_000 };
+let lab: Lab;
+let via: string;
+let vip: string;
+
+beforeAll(async () => {
+  lab = await labUp({ name: 'production', shape: 'production' });
+  via = lab.via ?? '';
+  vip = new URL(via).hostname;
+  vi.stubEnv('PGPASSFILE', lab.passwordFile);
+}, 900_000);
+
+afterAll(() => labDown('production'), 120_000);
+
+const onEach = (command: string) => Promise.all(lab.hosts.map(({ name }) => onHost(lab, name, command)));
+
+it('says in a dry run that the pooler refuses the superuser, and what to do', DRILL, async () => {
+  const found = await startDrill(lab, ['run', 'switchover', '--dry-run']);
+  expect(found.stderr).toContain(`the outage at ${vip}:5000 is not measured, since it refuses postgres`);
+  const named = await startDrill(lab, ['run', 'switchover', '--dry-run', '--via', `${vip}:5000`]);
+  expect([named.exitCode, named.stderr]).toEqual([3, expect.stringContaining(`postgresql://USER@${vip}:5000/`)]);
+});
+
+it('measures a switchover at the virtual IP, with an ordinary role', DRILL, async () => {
+  const result = await drill(lab, 'switchover', '--via', via);
+  expect(result.verdict, result.headline).toBe('pass');
+  expect(result.route).toMatchObject({ write: `${vip}:5000`, read: `${vip}:5001` });
+  expect(result.virtualIps).toMatchObject([{ address: vip, holders: [{ fromMs: null, toMs: null }] }]);
+  // HAProxy lets the new leader in after four checks, a second apart.
+  expect(result.timings.writeOutageMs).toBeGreaterThan(3000);
+});
+
+it('goes on through another host where this machine has only ssh, and the holder is cut off', DRILL, async () => {
+  const held = await onEach(`ip -o address show to ${vip}`);
+  const holder = lab.hosts.find((_host, index) => held[index] !== '')?.name;
+  const sshConfig = join(lab.folder, 'proxied_config');
+  const proxy = `bash -c 'exec 3<>/dev/tcp/%h/%p; cat <&3 & exec cat >&3'`;
+  writeFileSync(sshConfig, `ProxyCommand ${proxy}\nInclude ${JSON.stringify(lab.sshConfig)}\n`);
+  const patronictl = 'sudo -n patronictl -c /etc/patroni/config.yml';
+  await onHost(
+    lab,
+    'db1',
+    `${patronictl} list | grep -q '${holder} .* Leader' || ${patronictl} switchover --force --candidate ${holder}`,
+  );
+  await expect.poll(() => troubleOf(lab), { timeout: 120_000, interval: 2000 }).toEqual([]);
+  const result = await drill({ ...lab, sshConfig }, 'leader-network-loss', '--via', 'postgresql://app@/shop');
+  expect(result.verdict, result.headline).toBe('pass');
+  const [first, second] = result.virtualIps?.[0]?.holders ?? [];
+  expect([result.route?.write, first?.node, result.leader.before]).toEqual([`${vip}:5000`, holder, holder]);
+  expect(second?.node).not.toBe(holder);
+  expect(second?.fromMs).toBeGreaterThan(result.faults[0]?.effectiveAtMs ?? Infinity);
+});
+
+it('leaves no table, no watcher and no traceback behind', DRILL, async () => {
+  const left = `sudo -n -u postgres psql -Atd shop -c '\\dn patroni_chaos'; pgrep -xf 'ip -o monitor address'
+    sudo -n journalctl -u patroni | grep SSLEOFError; sudo -n grep -rh SSLEOFError /var/log/patroni; true`;
+  await expect.poll(() => onEach(left), { timeout: 10_000 }).toEqual(['', '', '']);
+  expect(await troubleOf(lab)).toEqual([]);
+});

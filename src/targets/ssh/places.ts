@@ -1,0 +1,73 @@
+import { isDcs } from '../../cluster/components/dcs-models.js';
+import { isLeader, patroniStatus } from '../../cluster/components/patroni/client.js';
+import { ownAddresses } from '../../cluster/components/vip/bridge-access.js';
+import { runningHaproxy, type RunningHaproxy } from '../compose/haproxy-file.js';
+import type { Place, RouteSearch } from '../compose/proxy.js';
+import { pathFor, readLines } from '../import/hosts/host-files.js';
+import { accepts, seenBy, type Host } from '../inspect/connect.js';
+import { configPathsIn, programsNamed } from '../inspect/running.js';
+import { findVirtualIps } from '../inspect/virtual-ips.js';
+import type { Gateway } from './gateway.js';
+import { listenerAt, type HostMember } from './members.js';
+
+/** A host as the search for routes knows it. Only ports of its proxies are tried: others may belong to anything. */
+export async function placeOf(host: Host): Promise<Place> {
+  const proxies = host.programs.filter(({ name }) => name !== 'patroni' && name !== 'postmaster' && !isDcs(name));
+  const virtualIps = await Promise.all(proxies.map((program) => findVirtualIps(seenBy(host, program).remote, program)));
+  let haproxy: Promise<RunningHaproxy | null> | undefined;
+  return {
+    service: host.name,
+    ref: host.ref,
+    ip: host.login.serverAddress,
+    addresses: host.addresses,
+    virtualIps: virtualIps.flatMap((some = []) => some),
+    programs: new Map(host.programs.map(({ name, argv }) => [name, argv.join(' ')])),
+    ports: (_usual, ofHaproxy) =>
+      ofHaproxy.length > 0 ? [...ofHaproxy] : proxies.flatMap(({ listens }) => listens.map(({ port }) => port)),
+    reach: async (port) => {
+      // HAProxy's file has the numbers of its own network.
+      const [{ enclosure } = {}] = programsNamed(host, 'haproxy');
+      const enclosed = enclosure && listenerAt({ ...host, listeners: enclosure.listeners }, enclosure.portOnHost(port));
+      const listener = enclosed ?? listenerAt(host, port);
+      return listener ? host.reach(listener) : null;
+    },
+    readHaproxy: () => (haproxy ??= haproxyOn(host).catch(() => null)),
+  };
+}
+
+/** The hosts by how seldom a fault hits them: those without a member, those of the replicas, that of the leader. */
+export async function safestFirst(hosts: readonly Host[], members: readonly HostMember[]): Promise<Host[]> {
+  const leads = await Promise.all(members.map(async ({ node }) => isLeader(await patroniStatus(node))));
+  const risk = ({ ref }: Host): number => {
+    const index = members.findIndex(({ node }) => node.ref === ref);
+    return index < 0 ? -1 : Number(leads[index]);
+  };
+  return hosts.toSorted((a, b) => risk(a) - risk(b));
+}
+
+/**
+ * Reaches an address from this machine, as an application does, and else through the hosts in their order. Where ssh
+ * does not connect straight to the holder of a virtual IP, that may be a stranger's address in this machine's network.
+ */
+export function wayToAddresses(hosts: readonly Host[], gateway: Gateway): NonNullable<RouteSearch['reach']> {
+  const clients = hosts.map(({ login }) => login.clientAddress).filter((one) => ownAddresses().includes(one));
+  const isOnHost = hosts.some(({ addresses }) => addresses.some((one) => clients.includes(one)));
+  return async (to, holder) => {
+    const isNear = !holder || hosts.some(({ ref, isNear: isOwn }) => ref === holder.ref && isOwn);
+    if (isNear && !isOnHost && (await accepts(to))) return { ...to, container: to.port };
+    return gateway.open(to, hosts);
+  };
+}
+
+async function haproxyOn(host: Host): Promise<RunningHaproxy | null> {
+  const [program] = programsNamed(host, 'haproxy');
+  const paths = configPathsIn(program?.argv ?? []);
+  if (!program || paths[0] === undefined) return null;
+  const read = paths.map((path) =>
+    readLines(seenBy(host, program), { path: pathFor(program, path), endings: ['.cfg'] }),
+  );
+  const lines = (await Promise.all(read))
+    .flat()
+    .map(({ text, file, number }) => ({ text, at: `${file.path}:${number}` }));
+  return runningHaproxy(lines, program.environment);
+}

@@ -1,0 +1,38 @@
+import type { RunResult } from '../judge/run-result.js';
+import type { Section } from './document/model.js';
+import { moment } from './format.js';
+import { paragraph } from './terminal/text.js';
+
+const TITLE = 'The way of the load';
+
+type Way = Pick<RunResult, 'route' | 'projectOptions' | 'virtualIps'>;
+
+/** Where the load went in a user's cluster, and which host had each virtual IP when. */
+export function describeWay({ route, projectOptions, virtualIps = [] }: Way): string[] {
+  if (projectOptions === undefined || !route) return [];
+  const holders = virtualIps.map(({ address, holders: all }) => {
+    const spells = all.map(({ node, fromMs, toMs }) => {
+      const [from, to] = [
+        fromMs === null ? '' : ` from ${moment(fromMs)}`,
+        toMs === null ? '' : ` until ${moment(toMs)}`,
+      ];
+      return `on ${node}${from + to || ' throughout'}`;
+    });
+    return `The virtual IP ${address} was ${spells.join(', and ')}.`;
+  });
+  const isThroughProxy = route.write.includes(':');
+  return [
+    isThroughProxy
+      ? `Writes went to ${route.write}, and reads to ${route.read}.`
+      : 'It connected straight to the members.',
+    ...holders,
+  ];
+}
+
+export function wayLines(result: Way, width: number): string[] {
+  return describeWay(result).length === 0 ? [] : paragraph(describeWay(result).join(' '), width, 2);
+}
+
+export function waySection(result: Way): Section {
+  return { id: 'way', title: TITLE, blocks: { list: describeWay(result) } };
+}
