@@ -57,6 +57,9 @@ export async function findOnHosts(
   const [first] = members;
   const lacks = await requireAllOf(scope, members).then(() => lackOf(members, []).catch(messageOf), unlessSilent);
   if (lacks !== null || !first) throw unhealthy(scope, lacks ?? 'no member');
+  // Its ports, its logs and where its data is were taken from the processes, which were listed before.
+  const late = members.find((member) => member.program.enclosure && !postmasterOf(member));
+  if (late) throw unhealthy(scope, `no PostgreSQL beside the Patroni of ${late.node.name} a moment ago`);
   const access = await logIn(members, named.login);
   const keys = { scope, namespace: settingOf(first, 'namespace') || undefined };
   const dcs = await findDcs(hosts, first, keys, members);
