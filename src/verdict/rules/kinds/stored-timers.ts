@@ -43,10 +43,13 @@ function describeCost(run: Timers, now: Timers): string {
 /** Timers that Patroni does not run as they are written. */
 export const storedTimers = rule('timing', (subject) => {
   const { stored } = subject;
-  const { patroni } = subject.configuration;
+  const { patroni, hasWatchdog, watchdogMarginMs = 0 } = subject.configuration;
   if (!stored) return undefined;
   const run = timersOf(patroni);
-  const now = fitting(timersOf(stored.storedTimes), run);
+  const fit = fitting(timersOf(stored.storedTimes), run);
+  // A cycle of loop_wait + retry_timeout has to end before the watchdog fires.
+  const mostLoop = fit.ttl - fit.retry_timeout - (hasWatchdog ? Math.ceil(watchdogMarginMs / 1000) : 0);
+  const now = mostLoop >= LEAST_LOOP_S ? { ...fit, loop_wait: Math.min(fit.loop_wait, mostLoop) } : fit;
   const fix: Fix = {
     edits: setTimers(subject, now),
     preconditions: ['Every node reaches the DCS, and you set the timers in one command.'],
