@@ -64,18 +64,25 @@ export class PressureMeter {
     const quota = text(this.group.stat);
     return {
       atMs: this.nowMs(),
-      cpuStalledUs: stalledUs(text('proc/pressure/cpu')),
-      ioStalledUs: stalledUs(text('proc/pressure/io')),
+      ...machineCounters(text),
       ownStalledUs: stalledUs(text(this.group.pressure)),
       quotaPeriods: counter(quota, 'nr_periods'),
       throttledPeriods: counter(quota, 'nr_throttled'),
-      ...statCounters(text('proc/stat')),
     };
   }
 }
 
+/** The counters of a whole machine. `text` returns a file of it, such as `proc/stat`, or null. */
+export function machineCounters(text: (path: string) => string | null): Omit<PressureCounters, 'atMs'> {
+  return {
+    cpuStalledUs: stalledUs(text('proc/pressure/cpu')),
+    ioStalledUs: stalledUs(text('proc/pressure/io')),
+    ...statCounters(text('proc/stat')),
+  };
+}
+
 /** The pressure between two readings. */
-function pressureBetween(before: PressureCounters, after: PressureCounters): Pressure {
+export function pressureBetween(before: PressureCounters, after: PressureCounters): Pressure {
   const periodMs = after.atMs - before.atMs;
   const { jiffies: then } = before;
   const { jiffies: now } = after;

@@ -13,6 +13,8 @@ export interface LoopDelay extends Base {
 /** Pressure on the machine of the harness in the last period (observe/machine.ts). */
 export interface MachinePressure extends Base, Pressure {
   kind: 'machine';
+  /** The pressure on the engine's machine, if that may be another one; null: it could not be read. */
+  engine?: Pressure | null;
 }
 
 /** Attempts that were due and skipped because all sessions were busy. The measurement is coarser in that time. */

@@ -102,7 +102,7 @@ class Run implements RunState {
   /** Returns the error that ended the run early, or null. Errors of the clean-up never replace it. */
   async carryOut(onTearDown: () => void): Promise<ChaosError | null> {
     let failure: ChaosError | null = null;
-    const machine = observeMachine(this.clock, this.record);
+    const machine = observeMachine(this.clock, this.record, this.options);
     this.cleanup.add('the machine', () => machine.stop());
     try {
       await this.phases();

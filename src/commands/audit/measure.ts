@@ -54,8 +54,9 @@ export function busyDuring(
   { harness }: RunResult,
 ): string | undefined {
   const endMs = endedAtMs ?? beganAtMs;
-  const busyMs = (harness.machine?.spells ?? [])
+  const busyMs = (harness.machine?.doubtfulSpells ?? harness.machine?.spells ?? [])
     .map(({ fromMs, toMs }) => Math.max(0, Math.min(toMs, endMs) - Math.max(fromMs, beganAtMs)))
     .reduce((sum, ms) => sum + ms, 0);
-  return busyMs > (endMs - beganAtMs) / 2 ? 'The machine could not keep up during the wait.' : undefined;
+  const why = harness.machine?.spells.length === 0 ? "The engine's load was unknown" : 'The machine could not keep up';
+  return busyMs > (endMs - beganAtMs) / 2 ? `${why} during the wait.` : undefined;
 }

@@ -76,7 +76,8 @@ export function strict(script: string): string[] {
   return ['bash', '-c', `set -euo pipefail\n${script}`];
 }
 
-async function withContainer<T>(
+/** Runs a command in a helper container, which is removed when `work` has ended. */
+export async function withContainer<T>(
   docker: Docker,
   options: HelperOptions,
   command: readonly string[],

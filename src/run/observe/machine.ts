@@ -2,21 +2,32 @@ import type { Clock } from '../../core/clock.js';
 import { PressureMeter } from '../../core/pressure.js';
 import type { RecordEvent } from '../../history/events.js';
 import type { Observer } from '../../cluster/components/observer.js';
+import { EngineLoadMeter, sharesProc } from '../../infra/docker/engine-load.js';
+import type { RunOptions } from '../run-state.js';
 
 const EVERY_MS = 1000;
 
 /**
- * Records once a second how much of the machine is free. This is the harness's machine. With a remote engine
- * (DOCKER_HOST with tcp or ssh) it tells whether the load and the clocks can be trusted, but nothing about the machine
- * of the cluster.
+ * Records once a second how much of the harness's machine is free, and of the engine's if that is another one. The
+ * machines of a user's hosts and pods are not measured: their load is part of the cluster.
  */
-export function observeMachine(clock: Clock, record: RecordEvent): Observer {
+export function observeMachine(
+  clock: Clock,
+  record: RecordEvent,
+  { engine, images }: Pick<RunOptions, 'engine' | 'images'> = {},
+): Observer {
   const meter = new PressureMeter(() => clock.now());
+  const remote = engine && images && !sharesProc(engine) && new EngineLoadMeter(engine.docker, images.names.tools);
   const timer = setInterval(() => {
-    const pressure = meter.next();
+    const pressure = { ...meter.next(), ...(remote && { engine: remote.next() }) };
     // On a kernel without these figures nothing is recorded, and the judge reports that it was not measured.
     if (Object.keys(pressure).length > 1)
       record({ kind: 'machine', t: clock.now(), unc: pressure.periodMs, src: 'machine', ...pressure });
   }, EVERY_MS);
-  return { stop: () => clearInterval(timer) };
+  return {
+    stop: async () => {
+      clearInterval(timer);
+      if (remote) await remote.stop();
+    },
+  };
 }

@@ -31,6 +31,15 @@ describe('a wait of the bring-up that ran out', () => {
     expect(explainByMachine(WAITED, [], 3000)).toBe(WAITED);
   });
 
+  it("is inconclusive where only the engine's machine was saturated, or its load is unknown", () => {
+    const starved = { ...QUIET, engine: { periodMs: 1000, ...BUSY } };
+    expect(explainByMachine(WAITED, periods(starved, starved), 2000).message).toContain('no core was to spare');
+    const unknown = { ...QUIET, engine: null };
+    expect(explainByMachine(WAITED, periods(unknown, unknown), 2000).message).toMatch(
+      /^the machine may not have kept up, so no fault was injected: the engine's load is unknown for 2.00 s of/,
+    );
+  });
+
   it('stays an error where a node has ended by itself', () => {
     const text =
       'waited 18 s for a leader, last saw: patroni1 silent\netcd1 exited with code 1; its last log lines:\n  x';

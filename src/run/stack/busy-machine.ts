@@ -1,7 +1,7 @@
 import { BaselineError, ChaosError, endedNodeIn } from '../../core/errors.js';
 import { formatDuration } from '../../core/units.js';
 import type { HistoryEvent, MachinePressure } from '../../history/events.js';
-import { isSaturated } from '../../verdict/judge/harness/machine.js';
+import { decidingPressure, isSaturated, isUnknown } from '../../verdict/judge/harness/machine.js';
 
 /** How far back the machine is looked at: the shortest wait of a bring-up, so that older pressure explains nothing. */
 const LOOKED_BACK_MS = 10_000;
@@ -9,9 +9,9 @@ const LOOKED_BACK_MS = 10_000;
 const EXPLAINS_ABOVE = 0.5;
 
 /**
- * A wait that ran out before the first fault, or a fault that missed its deadline, on a machine that was saturated for
- * most of the last 10 s, says nothing about the cluster: a BaselineError takes its place, so that the run is
- * inconclusive. Any other error stays as it is.
+ * A wait that ran out before the first fault, or a fault that missed its deadline, on a machine that was saturated or
+ * of unknown load for most of the last 10 s, says nothing about the cluster: a BaselineError takes its place, so that
+ * the run is inconclusive. Any other error stays as it is.
  */
 export function explainByMachine(failure: ChaosError, events: readonly HistoryEvent[], nowMs: number): ChaosError {
   const hasBegun = events.some((event) => event.kind === 'phase' && event.phase === 'faults');
@@ -19,13 +19,18 @@ export function explainByMachine(failure: ChaosError, events: readonly HistoryEv
   if (!isLateStart && !isLateFault(failure)) return failure;
   const isRecent = (event: HistoryEvent): event is MachinePressure =>
     event.kind === 'machine' && event.t > nowMs - LOOKED_BACK_MS;
-  const periods = events.filter(isRecent);
+  const periods = events.filter(isRecent).map(decidingPressure);
   const measuredMs = total(periods);
   const saturatedMs = total(periods.filter(isSaturated));
-  if (measuredMs === 0 || saturatedMs < EXPLAINS_ABOVE * measuredMs) return failure;
-  const busy = `no core was to spare for ${formatDuration(saturatedMs)} of the last ${formatDuration(measuredMs)}`;
+  const unknownMs = total(periods.filter((period) => isUnknown(period) && !isSaturated(period)));
+  if (measuredMs === 0 || saturatedMs + unknownMs < EXPLAINS_ABOVE * measuredMs) return failure;
+  const [state, what, ms] =
+    saturatedMs >= unknownMs
+      ? ['this machine could not keep up', 'no core was to spare', saturatedMs]
+      : ['the machine may not have kept up', "the engine's load is unknown", unknownMs];
+  const busy = `${what} for ${formatDuration(ms)} of the last ${formatDuration(measuredMs)}`;
   const effect = hasBegun ? '' : ', so no fault was injected';
-  return new BaselineError(`this machine could not keep up${effect}: ${busy}. ${failure.message}`, {
+  return new BaselineError(`${state}${effect}: ${busy}. ${failure.message}`, {
     hint: 'Try a machine with more cores, or nothing else running on it.',
   });
 }

@@ -41,7 +41,7 @@ export function headlineOf(analysis: Analysis, verdict: Verdict, checks: readonl
       : 'This machine could not keep up: the run was broken off during its faults.';
   if (neverBegan(facts))
     return facts.aborted?.noCluster ? 'This configuration formed no cluster.' : 'The run never began.';
-  const machine = machineSentence(verdict, checks);
+  const machine = machineSentence(analysis, verdict, checks);
   // A session that only reads can still tell which node took over.
   if (facts.writes.length === 0 && analysis.leadership.change) {
     return `${machine}Nothing was written. ${describeLeader(analysis)}`;
@@ -78,10 +78,11 @@ export function headlineOf(analysis: Analysis, verdict: Verdict, checks: readonl
 }
 
 /** Empty where the machine kept up, where the run passed, and where the failure is proof under any load. */
-function machineSentence(verdict: Verdict, checks: readonly Check[]): string {
+function machineSentence({ machine }: Analysis, verdict: Verdict, checks: readonly Check[]): string {
   const explained = checks.some(({ explainedByMachine }) => explainedByMachine);
   const blamed = verdict === 'inconclusive' && explained;
-  return blamed ? 'The machine could not keep up, so this run says nothing certain of the cluster. ' : '';
+  const why = machine.spells.length > 0 ? 'The machine could not keep up' : "The engine's load is unknown";
+  return blamed ? `${why}, so this run says nothing certain of the cluster. ` : '';
 }
 
 /** Without a failed write, a shorter pause is hardly an outage. */

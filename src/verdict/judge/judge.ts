@@ -195,10 +195,19 @@ function connectionsOf(analysis: Pick<Analysis, 'facts' | 'scenario'>): Pick<Run
   return { connections: { held, newPerSecond, serverSessions } };
 }
 
-function machineOf({ measured, spells, saturatedMs, measuredMs, worst }: Analysis['machine']) {
+function machineOf({
+  measured,
+  spells,
+  doubtfulSpells,
+  saturatedMs,
+  unknownMs,
+  measuredMs,
+  worst,
+}: Analysis['machine']) {
   if (!measured) return {};
-  const intervals = spells.flatMap((spell) => intervalOf(spell) ?? []);
-  return { machine: { measuredMs, saturatedMs, spells: intervals, ...worst } };
+  const intervals = (list: typeof spells) => list.flatMap((spell) => intervalOf(spell) ?? []);
+  const unknown = unknownMs > 0 && { unknownMs, doubtfulSpells: intervals(doubtfulSpells) };
+  return { machine: { measuredMs, saturatedMs, spells: intervals(spells), ...unknown, ...worst } };
 }
 
 /** The default of a scenario's `after` (scenario/file/schema.ts). */

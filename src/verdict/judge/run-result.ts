@@ -365,6 +365,10 @@ export interface RunResult extends PackagesOfRun {
       saturatedMs: number;
       /** The spells that are long enough to explain a failure (judge/harness/machine.ts). */
       spells: Interval[];
+      /** The total of the periods in which the engine's load could not be read; absent without one. */
+      unknownMs?: number;
+      /** With `unknownMs`: the spells in which the machine was saturated or may have been. */
+      doubtfulSpells?: Interval[];
       /** The worst share of any period of about a second, 0 to 1: the highest; for `idleShare`, the lowest. */
       cpuStalledShare?: number;
       ioStalledShare?: number;

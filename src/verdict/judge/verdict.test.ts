@@ -132,6 +132,50 @@ describe('beside busy neighbours', () => {
     expect(found(leaderKill().machine(busy)).headline).toMatch(/^Writes were down for [\d.]+ s, on a busy machine\./);
     expect(found(leaderKill().machine({ from: AT.killed, to: AT.killed + 5_000 })).headline).not.toMatch(/machine/);
   });
+  describe('with the engine on another machine', () => {
+    const quiet = { idleShare: 0.8, cpuStalledShare: 0.1 };
+    const starved = { periodMs: 1000, idleShare: 0, cpuStalledShare: 0.95 };
+    const unknown = { ...quiet, engine: null };
+
+    it('goes by the busier of the two', () => {
+      const onStarved = found(tooSlow().machine(busy, { ...quiet, engine: starved }));
+      expect(onStarved.cause).toMatch(/^The machine could not keep up: no core was to spare for 35\.0 s/);
+      const engine = { periodMs: 1000, ...quiet };
+      expect(found(tooSlow().machine(busy, { ...starved, engine })).verdict).toBe('inconclusive');
+      expect(found(tooSlow().machine(busy, { engine })).verdict).toBe('fail');
+    });
+    it('does not take an unknown load for idle, nor call it busy', () => {
+      const result = found(tooSlow().machine(busy, unknown));
+      expect(result.verdict).toBe('inconclusive');
+      expect(result.headline).toMatch(/^The engine's load is unknown, so this run says nothing certain/);
+      expect(result.cause).toBe(
+        "The machine may not have kept up: the engine's load is unknown for 35.0 s of 35.0 s, which may explain write-outage.",
+      );
+      expect(result.harness.machine).toMatchObject({ unknownMs: 35_000, saturatedMs: 0, spells: [] });
+    });
+    it('joins saturated periods and those without a reading into one spell', () => {
+      const run = tooSlow();
+      for (let from: number = AT.killed; from < AT.drain; from += 4000)
+        run
+          .machine({ from, to: from + 2000 }, unknown)
+          .machine({ from: from + 2000, to: from + 4000 }, { engine: starved });
+      expect(found(run).verdict).toBe('inconclusive');
+    });
+    it('excuses nothing by one late reading', () => {
+      const engine = { periodMs: 1000, ...quiet };
+      const run = tooSlow().machine({ from: AT.killed, to: 20_000 }, { engine });
+      run.machine({ from: 20_000, to: 21_000 }, unknown).machine({ from: 21_000, to: AT.drain }, { engine });
+      expect(found(run).verdict).toBe('fail');
+    });
+    it('passes a good run, and fails lost writes and split-brain, under an unknown load', () => {
+      const good = found(leaderKill().machine(busy, unknown));
+      expect(good.verdict).toBe('pass');
+      expect(good.checks.at(-1)?.measured).toBe("the engine's load is unknown for 35.0 s of 35.0 s");
+      expect(judge(scenario(), leaderKill({ lost: 37 }).machine(busy, unknown).events()).verdict).toBe('fail');
+      const split = judge(scenario(), frozenLeader().machine(busy, unknown).events());
+      expect(split.checks.find(({ name }) => name === 'stale-writes')?.verdict).toBe('fail');
+    });
+  });
   it('keeps what was found', () => {
     const never = leaderKill()
       .without((event) => event.kind === 'write' && event.t >= AT.firstAck)

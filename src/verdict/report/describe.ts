@@ -1,3 +1,4 @@
+import type { Pressure } from '../../core/pressure.js';
 import { firstLine } from '../../core/errors.js';
 import type { HistoryEvent, MachinePressure } from '../../history/events.js';
 import { backendPort } from '../../history/route.js';
@@ -125,6 +126,13 @@ export function describeEvent(event: HistoryEvent): string {
 
 /** "machine: tasks waited for a core 96 %, tasks waited for a disk 3 %, idle 0 % of 1.00 s". */
 function describePressure(event: MachinePressure): string {
+  const own = describeShares(event);
+  const engine =
+    event.engine === undefined ? [] : [`engine: ${event.engine ? describeShares(event.engine) : 'load unknown'}`];
+  return [...(own === '' ? [] : [`machine: ${own}`]), ...engine].join('; ');
+}
+
+function describeShares(event: Pressure): string {
   const shares: [string, number | undefined][] = [
     ['tasks waited for a core', event.cpuStalledShare],
     ['tasks waited for a disk', event.ioStalledShare],
@@ -133,7 +141,7 @@ function describePressure(event: MachinePressure): string {
     ['held back by the quota', event.throttledShare],
   ];
   const known = shares.flatMap(([what, share]) => (share === undefined ? [] : `${what} ${(share * 100).toFixed(0)} %`));
-  return `machine: ${known.join(', ')} of ${duration(event.periodMs)}`;
+  return known.length === 0 ? '' : `${known.join(', ')} of ${duration(event.periodMs)}`;
 }
 
 /** HAProxy's reason, without what the line says already and without sessions and counters. */

@@ -13,13 +13,14 @@ export function explainFailure(
   analysis: Analysis,
   { waitsFor = [], during, endless }: Pick<CheckDefinition, 'waitsFor' | 'during' | 'endless'>,
 ): Check {
-  const { facts, machine } = analysis;
+  const { facts } = analysis;
   if (check.verdict === 'pass') return check;
   const found = check.reason ?? `measured ${check.measured}`;
   if (facts.aborted?.reason === 'inconclusive') {
     const why = facts.firstFaultMs === null ? 'no fault was injected' : 'the run was broken off during its faults';
     return inDoubt(check, `${why}; found: ${found}`);
   }
+  const machine = { spells: analysis.machine.doubtfulSpells };
   if (machine.spells.length === 0) return check;
   // The pressure before the first fault says nothing of it (machine.ts).
   const waits = vainWaits(facts, waitsFor).filter(({ t }) => t > (facts.firstFaultMs ?? 0));
@@ -29,7 +30,11 @@ export function explainFailure(
   const times = (during?.(analysis) ?? []).filter((time) => time !== null);
   if (times.length > 0 && !times.some((time) => wasBusyAround(machine, time))) return check;
   const failed = check.verdict === 'fail' ? { failedOnBusyMachine: true as const } : {};
-  return { ...inDoubt(check, `${couldNotKeepUp(machine)}; found: ${found}`), explainedByMachine: true, ...failed };
+  return {
+    ...inDoubt(check, `${couldNotKeepUp(analysis.machine)}; found: ${found}`),
+    explainedByMachine: true,
+    ...failed,
+  };
 }
 
 /** A check that is inconclusive already keeps its own reason. */

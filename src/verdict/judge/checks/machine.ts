@@ -1,5 +1,5 @@
 import { formatDuration } from '../../../core/units.js';
-import { couldNotKeepUp, type MachineHealth } from '../harness/machine.js';
+import { couldNotKeepUp, describeUnknown, type MachineHealth } from '../harness/machine.js';
 import { firstIds, inconclusive, formatList, pass, type CheckDefinition } from './check.js';
 
 const EXPECTED = 'CPU and disk to spare, or no failed check that a busy machine may explain';
@@ -13,7 +13,7 @@ export const machine: CheckDefinition = {
     if (!health.measured) return null;
     const measured = describePressure(health);
     const doubtful = others.filter(({ explainedByMachine }) => explainedByMachine).map(({ name }) => name);
-    const evidence = firstIds(health.spells.flatMap(({ events }) => events.map((id) => ({ id }))));
+    const evidence = firstIds(health.doubtfulSpells.flatMap(({ events }) => events.map((id) => ({ id }))));
     if (doubtful.length === 0) return pass(EXPECTED, measured, evidence);
     const reason = `${couldNotKeepUp(health)}, which may explain ${formatList(doubtful)}`;
     return inconclusive(EXPECTED, measured, reason, evidence);
@@ -21,7 +21,9 @@ export const machine: CheckDefinition = {
 };
 
 /** "CPU saturated for 12.0 s of 61.0 s; in the worst second tasks waited for 96 % of it, and 0 % was idle". */
-function describePressure({ worst, saturatedMs, measuredMs, askedForMs, hasBusyDisk }: MachineHealth): string {
+function describePressure(health: MachineHealth): string {
+  const { worst, saturatedMs, measuredMs, unknownMs, askedForMs, hasBusyDisk } = health;
+  if (unknownMs === measuredMs && saturatedMs === 0) return describeUnknown(health);
   const percent = (share: number) => `${(share * 100).toFixed(0)} %`;
   const { cpuStalledShare, ioStalledShare = 0, idleShare, stealShare = 0 } = worst;
   const parts = [
@@ -34,5 +36,7 @@ function describePressure({ worst, saturatedMs, measuredMs, askedForMs, hasBusyD
   const what = hasBusyDisk ? 'CPU or disk' : 'CPU';
   const saturated = saturatedMs === 0 ? 'never saturated in' : `saturated for ${formatDuration(saturatedMs)} of`;
   const asked = askedForMs > 0 ? `, apart from ${formatDuration(askedForMs)} of the scenario's own work` : '';
-  return `${what} ${saturated} ${formatDuration(measuredMs)}${asked}${worstSecond}`;
+  const unknown = unknownMs === 0 ? '' : `; ${describeUnknown(health)}`;
+  const knownMs = saturatedMs === 0 ? measuredMs - unknownMs : measuredMs;
+  return `${what} ${saturated} ${formatDuration(knownMs)}${asked}${worstSecond}${unknown}`;
 }

@@ -1,5 +1,5 @@
 import { formatDuration } from '../../../core/units.js';
-import { mayHaveStalled } from '../harness/machine.js';
+import { explainStall } from '../harness/machine.js';
 import { durationOf } from '../outage/outage.js';
 import { hadNoReaders } from '../reads/reads.js';
 import { fail, inconclusive, pass, WITHIN_ERROR, type CheckDefinition } from './check.js';
@@ -31,8 +31,9 @@ export const readOutage: CheckDefinition = {
     if (!main) return pass(expected, text, evidence);
     if (outage.mayBeOurs) return inconclusive(expected, text, OWN_LATENESS, evidence);
     if (lengthMs <= error) return inconclusive(expected, text, WITHIN_ERROR, evidence);
-    if (!outage.hasFailures && mayHaveStalled(facts, main)) {
-      const stalled = `no read failed, but none was answered for ${text} while tasks waited for a core or a disk`;
+    const why = outage.hasFailures ? null : explainStall(facts, main);
+    if (why !== null) {
+      const stalled = `no read failed, but none was answered for ${text} while ${why}`;
       return inconclusive(expected, text, stalled, evidence);
     }
     return fail(expected, text, reason, evidence);

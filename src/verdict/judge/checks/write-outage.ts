@@ -7,7 +7,7 @@ import type { Injection } from '../events/injections.js';
 import { isOutage, durationOf, longestUnseenMs, TIMEOUT, wasAbandoned } from '../outage/outage.js';
 import { formatOutages, outageTotals } from '../outage/outage-totals.js';
 import type { Interval } from '../run-result.js';
-import { mayHaveStalled } from '../harness/machine.js';
+import { explainStall } from '../harness/machine.js';
 import { boundedOutage } from '../failover/predictions.js';
 import { lacksStandby, NO_STANDBY } from '../outage/no-standby.js';
 import { sessionTimesOf } from '../outage/session-times.js';
@@ -181,10 +181,9 @@ function judgeNone(analysis: Analysis, { lengthMs, between, text, evidence }: Me
       'healed: the helper container may have cost that';
     return inconclusive(expected, measured, reason, ids);
   }
-  if (count === 0 && mayHaveStalled(analysis.facts, worst)) {
-    const reason =
-      `no write failed, but none was acknowledged for ${formatDuration(lengthMs)} while tasks waited for a core ` +
-      'or a disk';
+  const why = count === 0 ? explainStall(analysis.facts, worst) : null;
+  if (why !== null) {
+    const reason = `no write failed, but none was acknowledged for ${formatDuration(lengthMs)} while ${why}`;
     return inconclusive(expected, measured, reason, ids);
   }
   return fail(expected, measured, `writes were down for ${text} (${failures})`, ids);

@@ -18,6 +18,10 @@ export interface MachineHealth {
   measured: boolean;
   /** The spells that are long enough to explain a failure, from the first fault to the tear-down. */
   spells: Spell[];
+  /** The spells in which it was saturated or may have been. A starved engine also delays its readings. */
+  doubtfulSpells: Spell[];
+  /** The total of the periods in which the engine's load could not be read. */
+  unknownMs: number;
   /** The total of all saturated periods in the same time, however short the spell. */
   saturatedMs: number;
   /** The total of the periods in which the scenario's own load or recovery work may take the whole machine. */
@@ -62,7 +66,7 @@ const BREAK_MS = 1500;
 /** Whether the machine could keep up from the first fault on. Before it, the runner checks that (run/load/steady.ts). */
 export function machineHealthOf(facts: Facts, hasUnpacedLoad = false): MachineHealth {
   const fromMs = facts.firstFaultMs ?? facts.load.fromMs;
-  const periods = facts.machine.filter((period) => period.t > fromMs);
+  const periods = facts.machine.filter((period) => period.t > fromMs).map(decidingPressure);
   const isDiskBusy = diskTestOf(facts);
   // The scenario has asked for this work, so it excuses nothing. A checkpoint may be spread, and mostly sleep.
   const work = recoveryWorkOf(facts).filter(({ kind }) => kind !== 'checkpoint');
@@ -71,15 +75,30 @@ export function machineHealthOf(facts: Facts, hasUnpacedLoad = false): MachineHe
   const saturated = periods.filter((period) =>
     isAskedFor(period) ? (period.stealShare ?? 0) >= TAKEN_ABOVE : isSaturated(period) || isDiskBusy(period),
   );
+  const unknown = periods.filter((period) => isUnknown(period) && !isAskedFor(period));
   return {
     measured: periods.length > 0,
-    spells: spellsOf(saturated).filter((spell) => durationOf(spell) >= SUSTAINED_MS),
+    spells: spellsOf(saturated),
+    unknownMs: totalMs(periods.filter(isUnknown)),
+    doubtfulSpells: spellsOf([...new Set([...saturated, ...unknown])].sort((a, b) => a.t - b.t)),
     saturatedMs: totalMs(saturated),
     askedForMs: totalMs(periods.filter(isAskedFor)),
     hasBusyDisk: periods.some(isDiskBusy),
     measuredMs: totalMs(periods),
     worst: worstOf(periods),
   };
+}
+
+/** The period with the figures of the engine's machine, unless the harness's own was saturated. */
+export function decidingPressure(period: MachinePressure): MachinePressure {
+  const { id, kind, t, unc, src, periodMs, engine } = period;
+  if (engine === undefined || isSaturated(period)) return period;
+  return { ...engine, id, kind, t, unc, src, periodMs, engine };
+}
+
+/** Whether the engine's load could not be read in that period. It does not count as idle. */
+export function isUnknown({ engine }: MachinePressure): boolean {
+  return engine === null;
 }
 
 /** Whether a task that wanted to run in that period had to wait for a core. */
@@ -98,7 +117,7 @@ export function isSaturated(pressure: Pressure): boolean {
  */
 function diskTestOf({ machine, phases, load, faults }: Facts): (pressure: MachinePressure) => boolean {
   const steadyToMs = phaseStart(phases, 'faults') ?? 0;
-  const steady = worstOf(machine.filter(({ t }) => t > load.fromMs && t <= steadyToMs));
+  const steady = worstOf(machine.filter(({ t }) => t > load.fromMs && t <= steadyToMs).map(decidingPressure));
   const leastShare = Math.max(DISK_WAITING_ABOVE, ABOVE_STEADY * (steady.ioStalledShare ?? Infinity));
   const untilMs = faults.find(({ fault }) => findFault(fault)?.stallsDisk)?.t ?? Infinity;
   return ({ t, ioStalledShare = 0 }) => t < untilMs && ioStalledShare >= leastShare;
@@ -108,21 +127,25 @@ function diskTestOf({ machine, phases, load, faults }: Facts): (pressure: Machin
 const SHORT_STALL_MS = 1000;
 
 /**
- * Whether the machine can have caused a short stall: it was saturated in one of the periods around it, or tasks waited
- * for a core in half of one and, in all, for as long as the stall. In a suite on two cores a commit took 0.28 s in a
- * second in which tasks waited for 0.81 s and the cores were idle for 0.12 s.
+ * How the machine can have caused a short stall; null if it cannot. It was saturated or unknown in one of the periods
+ * around it, or tasks waited for a core in half of one and, in all, for as long as the stall. In a suite on two cores
+ * a commit took 0.28 s in a second in which tasks waited for 0.81 s and the cores were idle for 0.12 s.
  */
-export function mayHaveStalled(facts: Facts, stall: Interval): boolean {
-  if (durationOf(stall) > SHORT_STALL_MS) return false;
-  const around = facts.machine.filter(({ t, periodMs }) => t >= stall.fromMs && t - periodMs <= stall.toMs);
+export function explainStall(facts: Facts, stall: Interval): string | null {
+  if (durationOf(stall) > SHORT_STALL_MS) return null;
+  const around = facts.machine
+    .filter(({ t, periodMs }) => t >= stall.fromMs && t - periodMs <= stall.toMs)
+    .map(decidingPressure);
   const waiting = around.filter(({ cpuStalledShare = 0 }) => cpuStalledShare >= WAITING_ABOVE);
   const waitedMs = waiting.reduce((sum, { cpuStalledShare = 0, periodMs }) => sum + cpuStalledShare * periodMs, 0);
-  if (around.some(isSaturated) || around.some(diskTestOf(facts))) return true;
-  return waiting.length > 0 && waitedMs >= durationOf(stall);
+  const hasWaited = waiting.length > 0 && waitedMs >= durationOf(stall);
+  if (hasWaited || around.some(isSaturated) || around.some(diskTestOf(facts)))
+    return 'tasks waited for a core or a disk';
+  return around.some(isUnknown) ? "the engine's load was unknown" : null;
 }
 
 /** Whether the machine was saturated for at least half of that time. */
-export function isBusyFor({ spells }: MachineHealth, time: Interval): boolean {
+export function isBusyFor({ spells }: Pick<MachineHealth, 'spells'>, time: Interval): boolean {
   return 2 * spells.reduce((sum, spell) => sum + overlapMs(spell, time), 0) >= durationOf(time);
 }
 
@@ -130,27 +153,36 @@ export function isBusyFor({ spells }: MachineHealth, time: Interval): boolean {
 const AFTERMATH_MS = 5000;
 
 /** Whether a spell may have had an effect at that time. */
-export function wasBusyAround({ spells }: MachineHealth, { fromMs, toMs }: Interval): boolean {
+export function wasBusyAround({ spells }: Pick<MachineHealth, 'spells'>, { fromMs, toMs }: Interval): boolean {
   return spells.some((spell) => overlapMs(spell, { fromMs: fromMs - AFTERMATH_MS, toMs }) > 0);
 }
 
 /** "the machine could not keep up: no core was to spare for 12.0 s of 61.0 s". */
-export function couldNotKeepUp({ spells, measuredMs, hasBusyDisk }: MachineHealth): string {
+export function couldNotKeepUp(health: MachineHealth): string {
+  const { spells, measuredMs, hasBusyDisk } = health;
+  if (spells.length === 0) return `the machine may not have kept up: ${describeUnknown(health)}`;
   const total = `${formatDuration(totalOf(spells))} of ${formatDuration(measuredMs)}`;
   const what = hasBusyDisk ? 'tasks waited for a core or a disk' : 'no core was to spare';
-  return `the machine could not keep up: ${what} for ${total}`;
+  const unknown = health.unknownMs === 0 ? '' : `, and ${describeUnknown(health)}`;
+  return `the machine could not keep up: ${what} for ${total}${unknown}`;
 }
 
-function spellsOf(saturated: readonly MachinePressure[]): Spell[] {
+/** "the engine's load is unknown for 12.0 s of 61.0 s". */
+export function describeUnknown({ unknownMs, measuredMs }: MachineHealth): string {
+  return `the engine's load is unknown for ${formatDuration(unknownMs)} of ${formatDuration(measuredMs)}`;
+}
+
+/** The spells of these periods that are long enough to count. */
+function spellsOf(periods: readonly MachinePressure[]): Spell[] {
   const spells: Spell[] = [];
-  for (const { id, t, periodMs } of saturated) {
+  for (const { id, t, periodMs } of periods) {
     const last = spells.at(-1);
     if (last && t - periodMs - last.toMs <= BREAK_MS) {
       last.toMs = t;
       last.events.push(id);
     } else spells.push({ fromMs: t - periodMs, toMs: t, events: [id] });
   }
-  return spells;
+  return spells.filter((spell) => durationOf(spell) >= SUSTAINED_MS);
 }
 
 function totalMs(periods: readonly MachinePressure[]): number {

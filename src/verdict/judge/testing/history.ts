@@ -183,7 +183,10 @@ export class HistoryBuilder extends LoadHistory {
   }
 
   /** The pressure on the machine, every second; by default that of a busy neighbour on every core. */
-  machine({ from, to, every = 1000 }: Span, pressure: Omit<Partial<Pressure>, 'periodMs'> = SATURATED): this {
+  machine(
+    { from, to, every = 1000 }: Span,
+    pressure: Omit<Partial<Pressure>, 'periodMs'> & { engine?: Pressure | null } = SATURATED,
+  ): this {
     for (let t = from + every; t <= to; t += every)
       this.add({ kind: 'machine', t, unc: every, src: 'machine', periodMs: every, ...pressure });
     return this;

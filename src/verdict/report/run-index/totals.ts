@@ -115,7 +115,8 @@ function describeSaturation(results: readonly RunResult[]): string {
   const measured = results.flatMap(({ harness }) => harness.machine ?? []);
   if (measured.length === 0) return 'not measured';
   const saturated = measured.filter(({ spells }) => spells.length > 0);
-  if (saturated.length === 0) return 'yes';
+  const unknown = measured.filter(({ doubtfulSpells = [] }) => doubtfulSpells.length > 0);
+  if (saturated.length === 0) return unknown.length === 0 ? 'yes' : `unknown in ${formatCount(unknown.length, 'run')}`;
   const ms = saturated.flatMap(({ spells }) => spells).reduce((sum, { fromMs, toMs }) => sum + toMs - fromMs, 0);
   return `not in ${formatCount(saturated.length, 'run')}, for ${duration(ms)} in all`;
 }
