@@ -45,6 +45,8 @@ export async function setupCommand(options: SetupOptions = {}): Promise<CommandR
   }
   const results = await withLock('setup', onWait, () => show(steps));
   const error = firstError(results);
+  const further = results.filter(({ state }) => state === 'failed').slice(1);
+  if (further.length > 0) print(formatResults(further));
   if (error) throw error;
   return { exitCode: ExitCode.pass, stdout: '' };
 }
@@ -80,7 +82,8 @@ async function show(steps: readonly SetupStep[]): Promise<StepResult[]> {
       loggers.set(name, { info: output, debug: onTerminal ? output : () => undefined });
       const result = await flow.run(name, loggerOf);
       if (result.state === 'blocked') task.skip(line(result));
-      if (result.state === 'failed') throw new Error(line(result));
+      // The cause follows once, below the list.
+      if (result.state === 'failed') throw new Error(line({ ...result, what: 'failed' }));
       task.title = line(result);
     },
   }));

@@ -1,17 +1,15 @@
 import { Readable } from 'node:stream';
 import pRetry from 'p-retry';
-import { EnvironmentError } from '../../core/errors.js';
 import { timeout } from '../../core/timeouts.js';
 import { formatDuration } from '../../core/units.js';
 import { IMAGE_LABEL } from './build-context.js';
+import { buildFailure, NETWORK_TROUBLE } from './build-failure.js';
 import type { Engine } from '../docker/engine.js';
-import { diskFullError, describeError } from '../docker/engine-errors.js';
+import { diskFullError } from '../docker/engine-errors.js';
 import { followProgress } from './progress.js';
 import { buildProxies } from './proxies.js';
 
-const SHOWN_LINES = 15;
-const NETWORK_TROUBLE =
-  /failed to fetch|could not resolve|temporary failure|connection (?:timed out|failed|reset)|hash sum mismatch/i;
+const LAST_LINES = 15;
 
 export interface BuildRequest {
   /** The stage of the Dockerfile. */
@@ -33,33 +31,27 @@ export interface BuildRequest {
 /**
  * Builds one image with the API of the classic builder, which every engine from 20.10 to 28 has. Retries once when a
  * mirror failed.
- * @throws EnvironmentError `IMAGE_BUILD_FAILED` with the last lines of the output, or `DISK_FULL`.
+ * @throws EnvironmentError `IMAGE_BUILD_FAILED` with the cause and the path of the log, or `DISK_FULL`.
  */
 export async function buildImage(engine: Engine, request: BuildRequest): Promise<void> {
   const { name, target, suite } = request;
   const log = name === undefined ? undefined : request.log;
-  const building = `building ${name ?? `stage ${target}`}`;
+  const what = name ?? `stage ${target}`;
+  const building = `building ${what}`;
   const startedAt = performance.now();
   log?.(`${building} from Debian ${suite}`);
   const output: string[] = [];
   const attempt = () => buildOnce(engine, request, output);
   const again = ({ error }: { error: Error }) =>
-    NETWORK_TROUBLE.test([...output.slice(-SHOWN_LINES), error.message].join('\n'));
+    NETWORK_TROUBLE.test([...output.slice(-LAST_LINES), error.message].join('\n'));
   try {
     await pRetry(attempt, { retries: 1, minTimeout: 2000, shouldRetry: again });
     log?.(`built ${name} in ${formatDuration(performance.now() - startedAt)}`);
   } catch (cause) {
     if (request.signal?.aborted) throw cause;
-    const full = diskFullError(building, cause) ?? diskFullError(building, output.slice(-SHOWN_LINES).join('\n'));
+    const full = diskFullError(building, cause) ?? diskFullError(building, output.slice(-LAST_LINES).join('\n'));
     if (full) throw full;
-    const tail = output.slice(-SHOWN_LINES).map((line) => `  ${line}`);
-    throw new EnvironmentError([`${building} failed: ${describeError(cause)}`, ...tail].join('\n'), {
-      code: 'IMAGE_BUILD_FAILED',
-      hint:
-        '"npm run setup" provides the base image. The build installs Debian packages: containers must reach the ' +
-        'mirror configured in the base image, through a proxy if there is one.',
-      cause,
-    });
+    throw buildFailure(engine, what, output, cause);
   }
 }
 

@@ -1,0 +1,62 @@
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { EnvironmentError, messageOf } from '../../core/errors.js';
+import { stateDirectory } from '../../core/paths.js';
+import type { Engine } from '../docker/engine.js';
+import { describeError } from '../docker/engine-errors.js';
+
+export const NETWORK_TROUBLE =
+  /failed to fetch|could not resolve|temporary failure|connection (?:timed out|failed|reset)|hash sum mismatch/i;
+/** Lines that name a cause, the most telling kind first. apt ends with errors that only follow from an earlier one. */
+const CAUSES = [/failed to fetch/i, NETWORK_TROUBLE, /^E: (?!Sub-process)/, /\b(?:error|fatal)\b/i];
+const LONGEST_CAUSE = 300;
+
+/** The failures that have been reported, by engine. Each fault and each run that needs an image tries to build it. */
+const reported = new WeakMap<Engine, Set<string>>();
+
+/**
+ * The error of a failed build, as one line; its output goes to a file. Only the first error of the same failure has the
+ * cause and the hint. `what` is the name of the image, or of the stage.
+ */
+export function buildFailure(
+  engine: Engine,
+  what: string,
+  output: readonly string[],
+  cause: unknown,
+): EnvironmentError {
+  const said = describeError(cause);
+  const why = causeIn(output, said);
+  const log = saveLog(what, [...output, said]);
+  const earlier = reported.get(engine) ?? new Set();
+  const key = `${what} ${why}`;
+  const code = 'IMAGE_BUILD_FAILED';
+  if (earlier.has(key)) return new EnvironmentError(`building ${what} failed as before (${log})`, { code, cause });
+  reported.set(engine, earlier.add(key));
+  const hint =
+    '`patroni-chaos setup` provides the base image. The build installs Debian packages: containers must reach the ' +
+    'mirror configured in the base image, through a proxy if there is one.';
+  return new EnvironmentError(`building ${what} failed: ${why} (${log})`, { code, hint, cause });
+}
+
+/** The engine says only that a command has failed, and quotes all of it. The reason is in that command's output. */
+function causeIn(output: readonly string[], said: string): string {
+  const exitCode = /(?:non-zero code:|exit status) (\d+)/.exec(said)?.[1];
+  if (exitCode === undefined) return said.replace(/\s+/g, ' ');
+  const ofStep = output.slice(output.findLastIndex((line) => /^(?:\[\d+\/\d+\] )?Step \d+/i.test(line)) + 1);
+  const lines = ofStep.filter((line) => !/^(?: ---> |Removing intermediate container)/.test(line));
+  const telling = CAUSES.map((pattern) => lines.find((line) => pattern.test(line))).find(Boolean) ?? lines.at(-1);
+  return telling?.trim().slice(0, LONGEST_CAUSE) ?? `a command ended with exit code ${exitCode}`;
+}
+
+/** Returns where the log is, or why it is not. Each image keeps only its last one. */
+function saveLog(what: string, lines: readonly string[]): string {
+  const folder = join(stateDirectory(), 'build-logs');
+  const path = join(folder, `${what.replace(/[^\w.-]+/g, '-')}.log`);
+  try {
+    mkdirSync(folder, { recursive: true, mode: 0o700 });
+    writeFileSync(path, `${lines.join('\n')}\n`, { mode: 0o600 });
+    return `whole log: ${path}`;
+  } catch (error) {
+    return `its log could not be saved: ${messageOf(error)}`;
+  }
+}
