@@ -116,10 +116,11 @@ function engineLines(engine: Diagnostics['engine']): string[] {
   if (!engine) return ['none'];
   const free = engine.freeBytes === null ? 'free space unknown' : `${gibibytes(engine.freeBytes)} free`;
   return [
-    `Docker ${engine.serverVersion}, API ${engine.apiVersion}, ${engine.architecture}, at ${engine.url} ` +
+    `${engine.product} ${engine.serverVersion}, API ${engine.apiVersion}, ${engine.architecture}, at ${engine.url} ` +
       `(${engine.source})`,
     `cgroup v${engine.cgroupVersion}, ${engine.storageDriver} in ${engine.rootDir}, ${free}`,
     `${engine.cores} cores, ${gibibytes(engine.memoryBytes)} memory`,
+    ...(engine.sharesProc ? [] : ['it may be on another machine, so each run reads its load from a container there']),
   ];
 }
 

@@ -10,8 +10,8 @@ let server: Server | undefined;
 afterEach(() => server?.close());
 
 /** An engine that knows its version and nothing else. */
-async function engineWith(apiVersion: string): Promise<string> {
-  const version = { Version: '1.2.3', ApiVersion: apiVersion, Arch: 'amd64' };
+async function engineWith(apiVersion: string, component = 'Engine'): Promise<string> {
+  const version = { Version: '1.2.3', ApiVersion: apiVersion, Arch: 'amd64', Components: [{ Name: component }] };
   const answering = createServer((request, response) => {
     response.setHeader('content-type', 'application/json');
     response.end(JSON.stringify(request.url?.includes('version') ? version : INFO));
@@ -25,7 +25,12 @@ describe('connectEngine', () => {
   it('tells what the engine is and where its ports are', async () => {
     const engine = await connectEngine({ DOCKER_HOST: await engineWith('1.41') });
     expect(engine).toMatchObject({ serverVersion: '1.2.3', cgroupVersion: '2', isLocal: true, host: '127.0.0.1' });
-    expect(engine.name).toBe('node1');
+    expect(engine).toMatchObject({ name: 'node1', product: 'Docker' });
+  });
+
+  it('tells Podman from Docker', async () => {
+    const engine = await connectEngine({ DOCKER_HOST: await engineWith('1.41', 'Podman Engine') });
+    expect(engine.product).toBe('Podman');
   });
 
   it('refuses an engine that is too old', async () => {

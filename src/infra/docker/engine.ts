@@ -18,6 +18,8 @@ export interface Engine extends Reach {
   url: string;
   /** The setting that named it: `DOCKER_HOST`, `context <name>` or `default`. */
   source: string;
+  /** Podman offers Docker's API too. */
+  product: 'Docker' | 'Podman';
   serverVersion: string;
   apiVersion: string;
   /** As the engine writes it: `amd64`, `arm64`. */
@@ -54,13 +56,16 @@ export async function connectEngine(env: Environment = process.env): Promise<Eng
   const [version, info] = await within(asked, 'the Docker engine', timeout('engineAnswer')).catch((error: unknown) => {
     throw engineError(error, endpoint);
   });
-  if (olderThan(version.ApiVersion, MINIMUM_API)) throw tooOld(version.Version, version.ApiVersion);
+  const { Components = [] } = version as Partial<typeof version>;
+  const product = Components.some(({ Name }) => Name === 'Podman Engine') ? 'Podman' : 'Docker';
+  if (olderThan(version.ApiVersion, MINIMUM_API)) throw tooOld(`${product} ${version.Version}`, version.ApiVersion);
   return {
     ...reachOf(endpoint, env, tunnel?.host),
     docker,
     name: info.Name,
     url: endpoint.url,
     source: endpoint.source,
+    product,
     serverVersion: version.Version,
     apiVersion: version.ApiVersion,
     architecture: version.Arch,
@@ -117,8 +122,8 @@ export function olderThan(version: string, minimum: string): boolean {
   return false;
 }
 
-function tooOld(version: string, api: string): EnvironmentError {
-  return new EnvironmentError(`Docker ${version} has API ${api}; ${MINIMUM_API} is required`, {
+function tooOld(release: string, api: string): EnvironmentError {
+  return new EnvironmentError(`${release} has API ${api}; ${MINIMUM_API} is required`, {
     code: 'ENGINE_TOO_OLD',
     hint: 'Install Docker 20.10 or newer, or set DOCKER_HOST to a newer engine.',
   });

@@ -32,11 +32,21 @@ export async function composeVersion(env: Environment = process.env): Promise<st
       .map((path): [string, string[]] => [path, ['version', '--short']]),
   ];
   for (const [file, args] of commands) {
-    const { stdout, failed } = await execa(file, args, { env, extendEnv: false, reject: false, timeout: 10_000 });
-    const version = /^v?(\d[\w.+~-]*)$/.exec(failed ? '' : stdout.trim())?.[1];
-    if (version && !olderThan(version, '2')) return version;
+    const version = await version2Of(file, args, env);
+    if (version !== null) return version;
   }
   return null;
+}
+
+/** As `composeVersion`, but asks only the docker command. That of Podman may pass over a plugin that is installed. */
+export function composeVersionOfCommand(): Promise<string | null> {
+  return version2Of('docker', ['compose', 'version', '--short'], process.env);
+}
+
+async function version2Of(file: string, args: string[], env: Environment): Promise<string | null> {
+  const { stdout, failed } = await execa(file, args, { env, extendEnv: false, reject: false, timeout: 10_000 });
+  const version = /^v?(\d[\w.+~-]*)$/.exec(failed ? '' : stdout.trim())?.[1];
+  return version && !olderThan(version, '2') ? version : null;
 }
 
 /** Describes what `installCompose` would do. */

@@ -1,6 +1,7 @@
 import { statfs } from 'node:fs/promises';
 import { listResources, type RunResources } from '../docker/sweep.js';
 import type { Engine } from '../docker/engine.js';
+import { sharesProc } from '../docker/engine-load.js';
 import type { Host } from './host.js';
 import { setupSteps } from './setup.js';
 import { allDone, StepFlow, type StepResult } from './setup-flow.js';
@@ -11,7 +12,7 @@ export interface Diagnostics {
   host: { system: string; node: string; isRoot: boolean };
   steps: Omit<StepResult, 'error'>[];
   /** Null when no engine answers. */
-  engine: (Pick<Engine, EngineFact> & { freeBytes: number | null }) | null;
+  engine: (Pick<Engine, EngineFact> & { freeBytes: number | null; sharesProc: boolean }) | null;
   /** Resources with our label on the engine, by run. */
   leftovers: RunResources[];
 }
@@ -19,6 +20,7 @@ export interface Diagnostics {
 const ENGINE_FACTS = [
   'url',
   'source',
+  'product',
   'serverVersion',
   'apiVersion',
   'architecture',
@@ -41,7 +43,7 @@ export async function diagnose(host: Host, stateDir: string, engine: Engine | nu
     ready: allDone(results),
     host: { system: host.prettyName, node: process.version, isRoot: host.isRoot },
     steps: results.map(({ error: _error, ...result }) => result),
-    engine: engine && { ...factsOf(engine), freeBytes: await freeBytes(engine) },
+    engine: engine && { ...factsOf(engine), freeBytes: await freeBytes(engine), sharesProc: sharesProc(engine) },
     leftovers: engine ? await listResources(engine.docker) : [],
   };
 }

@@ -2,7 +2,7 @@ import { execa } from 'execa';
 import { EnvironmentError } from '../../core/errors.js';
 import { makeBaseArchiveWithoutInstalling } from './base-archive.js';
 import { baseImageName, ensureBaseImage } from './base-image.js';
-import { composePlan, composeVersion, installCompose } from './compose-plugin.js';
+import { composePlan, composeVersion, composeVersionOfCommand, installCompose } from './compose-plugin.js';
 import { startDaemon } from './daemon.js';
 import { EarlyArchive } from './early-archive.js';
 import { resolveEndpoint } from '../docker/endpoint.js';
@@ -11,6 +11,7 @@ import type { Host } from './host.js';
 import { ensureImages, findImages, hasImage } from '../images/images.js';
 import { DEFAULT_SUITE } from '../images/packages.js';
 import { candidateVersions, installPackages, obstacle } from './packages.js';
+import { missingBesidePodman, usesPodman } from './podman.js';
 import { findProgram } from '../../core/programs.js';
 import { ensureSshClient, hasSshClient, SSH_PACKAGES } from './ssh-client.js';
 import type { StepCheck, SetupStep } from './setup-flow.js';
@@ -26,8 +27,8 @@ export function setupSteps(host: Host, stateDir: string, signal?: AbortSignal): 
   );
   return [
     engineStep(host, stateDir, connection, early),
-    commandStep(host),
-    composeStep(host),
+    commandStep(host, connection),
+    composeStep(host, connection),
     baseImageStep(host, connection, early, signal),
     imagesStep(connection, signal),
     sshStep(host),
@@ -45,6 +46,10 @@ class Connection {
     });
     return this.engine;
   }
+
+  async usesPodman(): Promise<boolean> {
+    return usesPodman(await this.get().catch(() => null));
+  }
 }
 
 function engineStep(host: Host, stateDir: string, connection: Connection, early: EarlyArchive): SetupStep {
@@ -56,6 +61,7 @@ function engineStep(host: Host, stateDir: string, connection: Connection, early:
         return { ok: true, what: describe(await connection.get()) };
       } catch (error) {
         if (!isLocalAndUnreachable(error)) throw error;
+        if (usesPodman(null)) throw missingBesidePodman('engine', host);
         const installed = findProgram('dockerd') !== null;
         const plan = installed
           ? 'start the one that is installed'
@@ -99,11 +105,12 @@ function needsRoot(): EnvironmentError {
 }
 
 function describe(engine: Engine): string {
-  return `Docker ${engine.serverVersion} at ${engine.url}, cgroup v${engine.cgroupVersion}`;
+  const untested = engine.product === 'Podman' ? ' (untested)' : '';
+  return `${engine.product} ${engine.serverVersion} at ${engine.url}, cgroup v${engine.cgroupVersion}${untested}`;
 }
 
 /** The docker command, which testcontainers calls. Needs the engine's step, whose package may bring the command. */
-function commandStep(host: Host): SetupStep {
+function commandStep(host: Host, connection: Connection): SetupStep {
   const version = async () => {
     const { stdout, failed } = await execa('docker', ['--version'], { reject: false });
     return failed ? null : stdout;
@@ -114,6 +121,7 @@ function commandStep(host: Host): SetupStep {
     check: async () => {
       const found = await version();
       if (found !== null) return { ok: true, what: found };
+      if (await connection.usesPodman()) throw missingBesidePodman('command', host);
       return { ok: false, why: 'there is none', plan: planTo('install docker-cli', host, ['docker-cli']) };
     },
     make: async ({ info }) => {
@@ -124,13 +132,15 @@ function commandStep(host: Host): SetupStep {
   };
 }
 
-function composeStep(host: Host): SetupStep {
+function composeStep(host: Host, connection: Connection): SetupStep {
   return {
     name: 'Docker Compose',
     needs: [],
     check: async () => {
-      const version = await composeVersion();
+      const isPodman = await connection.usesPodman();
+      const version = await (isPodman ? composeVersionOfCommand() : composeVersion());
       if (version !== null) return { ok: true, what: `Compose ${version}` };
+      if (isPodman) throw missingBesidePodman('compose', host);
       return { ok: false, why: 'there is no Compose v2', plan: await composePlan(host) };
     },
     make: ({ info }) => installCompose(host, info),
