@@ -56,7 +56,15 @@ function missingFiles(path: string, text: string, known: readonly string[]): str
 }
 
 /** Names that stand for a file of the reader's, or that a run writes. */
-const FOR_EXAMPLE = ['my.yaml', 'file.yaml', 'failover.ts', 'failover.test.ts', 'index.md', 'bug-report.md'];
+const FOR_EXAMPLE = [
+  'accepted.yaml',
+  'my.yaml',
+  'file.yaml',
+  'failover.ts',
+  'failover.test.ts',
+  'index.md',
+  'bug-report.md',
+];
 const isExample = (finding: string) => FOR_EXAMPLE.some((name) => finding.endsWith(`: ${name}`));
 const withoutFences = (text: string) => text.replace(/^( *)```[\s\S]*?^\1```$/gm, '');
 
