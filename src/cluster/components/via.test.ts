@@ -11,9 +11,17 @@ it.each([
   expect(parseVia(text)).toEqual(via);
 });
 
-it.each(['', '0', 'lb:65536', 'lb:', '10.0.0.1', 'fd00::1', '[lb]:5433', '-x:5433', 'postgres://u:p@lb:5433'])(
+it.each(['', '0', 'lb:65536', 'lb:', '10.0.0.1', 'fd00::1', '[lb]:5433', '-x:5433', 'lb/5433'])(
   'refuses --via %j',
   (text) => {
     expect(parseVia(text)).toBeUndefined();
   },
 );
+
+it('takes the address and the login of a URL', () => {
+  expect(parseVia('postgres://u@lb:5433/shop')).toEqual({
+    host: 'lb',
+    port: 5433,
+    login: { user: 'u', dbname: 'shop' },
+  });
+});
