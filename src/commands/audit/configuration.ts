@@ -76,6 +76,7 @@ async function filesOf(input: Input, stack: Stack, configuration: Configuration)
     })),
     ports: ports.filter(({ side }) => side === undefined),
     otherPorts: ports.filter(({ side }) => side !== undefined),
+    virtualIps: read?.virtualIps ?? [],
     dynamic: read?.dynamic.values ?? {},
     names: legend?.names ?? {},
     placeOf: (setting) => placeOf(input, setting),

@@ -4,6 +4,8 @@ import { importWithDefaults } from '../../targets/import/import-stack.js';
 import { withSources } from '../../targets/import/testing/import-texts.js';
 import { threeNodes } from '../../targets/import/testing/three-nodes.js';
 import { describeCluster, formatCluster } from './cluster/describe.js';
+import { warningsOf } from './configuration.js';
+import { placeOf } from './places.js';
 import { readInput, type Input } from './input.js';
 import { program, sampleHosts } from './testing/hosts.js';
 
@@ -97,6 +99,7 @@ vrrp_instance db
       'keepalived 192.0.2.50: tracks alive',
       'vip-manager 192.0.2.60: follows /service/shop/leader → db1, db2',
     ]);
+    expect((await warningsOf(input, {})).map(({ about }) => about)).not.toContain('virtual-ip');
     expect(notesOf(input)).toContain('the virtual IP of keepalived assumed: it moves at once');
     expect(JSON.stringify([input.stack, input.imported?.read.virtualIps])).not.toContain('CANARY');
     expect(JSON.stringify(input.stack)).not.toContain('192.0.2');
@@ -108,6 +111,19 @@ vrrp_instance db
     [{ 'vip.yml': 'ip: 192.0.2.60\n  a: b' }, /vip\.yml:\d:\d+: expected valid YAML/],
   ])('has to be in its file: %#', async (files, message) => {
     await expect(read(files)).rejects.toThrow(message);
+  });
+
+  it.each([
+    [{ 'vip.yml': manager('db1').replace('service', 'pg') }, 'vip.yml:2', 'the leader key is /service/shop/leader'],
+    [{ 'vip.yml': manager('db1.example') }, 'vip.yml:3', "db1.example, which is no member's name"],
+    [{ 'vip1.yml': manager('db1'), 'vip2.yml': manager('db1') }, 'vip2.yml:3', 'two vip-managers'],
+    [{ keepalived1: INSTANCE, keepalived2: INSTANCE.replace('51', '52') }, 'keepalived2:5', 'two hosts take it'],
+  ])('gets a warning where it cannot follow the leader: %#', async (files, at, says) => {
+    const input = await read(files);
+    const warning = (await warningsOf(input, {})).find(({ about }) => about === 'virtual-ip');
+    assert(warning?.cause);
+    expect(warning.text).toContain(says);
+    expect(placeOf(input, warning.cause)?.split('/').at(-1)).toBe(at);
   });
 
   it('is read from the hosts', async () => {

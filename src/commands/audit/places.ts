@@ -42,12 +42,13 @@ export function overriding(nodes: Iterable<Section>, path: readonly string[]): S
 
 function inSources(
   { stack }: Input,
-  { read: { dynamic, nodes, haproxy }, haproxyLines, legend }: ImportedStack,
+  { read: { dynamic, nodes, haproxy, virtualIps }, haproxyLines, legend }: ImportedStack,
   setting: Setting,
 ): FileLine | undefined {
   const [first] = nodes.values();
   switch (setting.of) {
     case 'dynamic':
+      if (setting.isAsStored) return lineIn(dynamic, setting.path);
       return lineIn(overriding(nodes.values(), setting.path)[0] ?? dynamic, setting.path);
     case 'node':
       return lineIn(setting.node === undefined ? first : nodes.get(setting.node), setting.path);
@@ -57,6 +58,8 @@ function inSources(
         lineIn(first, [DCS_SECTIONS.find((name) => first?.keys.includes(name)) ?? '', 'hosts'])
       );
     case 'layout': {
+      const [part, index, field = ''] = setting.path.split('.');
+      if (part === 'virtualIps') return valueAt(virtualIps[Number(index)], [field]) as FileLine | undefined;
       const line = haproxyLines[Number(setting.path.split('haproxy:')[1]) - 1];
       return haproxy && line !== undefined ? fileLineOf(haproxy, line) : legend?.places[setting.path];
     }

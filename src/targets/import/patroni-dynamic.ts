@@ -5,6 +5,9 @@ import {
   type DynamicConfig,
 } from '../../cluster/components/patroni/dynamic-config.js';
 import { DYNAMIC_NAMES } from '../../cluster/components/patroni/dynamic-settings.js';
+import { SLOT_KEYS } from '../../cluster/components/patroni/ignored.js';
+import { inIgnoreSlots, SLOT_NAME } from '../../cluster/components/patroni/malformed-settings.js';
+import { misplacedInDynamic } from '../../cluster/components/patroni/misplaced-settings.js';
 import { timesInForce } from '../../cluster/components/patroni/times-in-force.js';
 import {
   isTruthy,
@@ -15,8 +18,8 @@ import {
 } from '../../cluster/components/patroni/values.js';
 import { isSince, withNewNames } from '../../cluster/components/patroni/versions.js';
 import type { Twin } from './patroni-parameters.js';
-import { IGNORED, leftOut, OFF } from './patroni-rules.js';
-import type { Reason, Section } from './section.js';
+import { IGNORED, leftOut, OFF, routine } from './patroni-rules.js';
+import { MALFORMED, type Reason, type Section } from './section.js';
 
 const TIMES = ['ttl', 'loop_wait', 'retry_timeout'] as const;
 /** The least values that a stack takes. */
@@ -26,8 +29,6 @@ const LEAST = {
   primary_start_timeout: 0,
   synchronous_node_count: 1,
 };
-/** Patroni takes the first of these that has any slots. */
-export const SLOT_KEYS = ['permanent_replication_slots', 'permanent_slots', 'slots'];
 
 /**
  * The twin's dynamic configuration, without `postgresql`. Every setting that a profile or the stack's template has is
@@ -42,9 +43,10 @@ export function takeDynamic(section: Section, twin: Pick<Twin, 'patroni' | 'node
     const [name = key] = Object.keys(withNewNames({ [key]: null }));
     if (name !== key && name in section.values) section.noteValue(key, `left out: ${name} wins`);
     else if (key === slotKey) taken['slots'] = takeSlots(section.section(key), twin.nodeOf);
-    else if (key === 'ignore_slots' && Array.isArray(section.values[key])) taken[key] = section.take(key);
+    else if (key === 'ignore_slots' && Array.isArray(section.values[key]) && !trips(section.values[key]))
+      taken[key] = section.take(key);
     else if (key === 'pause') section.take(key);
-    else if (!SCALAR_NAMES.includes(name)) section.note(key, reasonAgainst(key, config));
+    else if (!SCALAR_NAMES.includes(name)) section.note(key, reasonAgainst(key, config, section.values));
     else {
       section.take(key);
       taken[name] = config[name];
@@ -57,12 +59,20 @@ export function takeDynamic(section: Section, twin: Pick<Twin, 'patroni' | 'node
   return { ...taken, ...takeTimes(section, config, twin.patroni), ...adjustments(section, config, twin.patroni) };
 }
 
-function reasonAgainst(key: string, config: DynamicConfig): Reason {
+function trips(matchers: unknown): boolean {
+  return inIgnoreSlots(matchers).some(({ harm }) => harm === 'trips');
+}
+
+function reasonAgainst(key: string, config: DynamicConfig, written: Mapping): Reason {
+  if (key === 'ignore_slots') return trips(written[key]) ? MALFORMED : OFF;
   if (key === 'standby_cluster')
     return config.standby_cluster
       ? leftOut('the twin is a primary cluster; topology: standby-cluster adds a site that follows it')
       : OFF;
-  return config[key] === null || SLOT_KEYS.includes(key) ? OFF : IGNORED;
+  if (config[key] === null || SLOT_KEYS.includes(key)) return OFF;
+  return misplacedInDynamic(written).some(({ path }) => path[0] === key)
+    ? IGNORED
+    : routine('Patroni has no such setting');
 }
 
 function takeTimes(section: Section, config: DynamicConfig, version: string): Mapping {
@@ -103,6 +113,10 @@ function adjustments(section: Section, config: DynamicConfig, version: string): 
 function takeSlots(slots: Section, nodeOf: Twin['nodeOf']): Mapping {
   const physical = slots.keys.filter((name) => {
     const { type, database } = sectionOf(slots.values[name]);
+    if (!SLOT_NAME.test(name)) {
+      slots.note(name, leftOut('Patroni refuses its name'));
+      return false;
+    }
     if (type === 'physical' || (type === undefined && database === undefined)) return true;
     slots.note(name, leftOut('a logical slot, of a database that the twin does not have'));
     return false;

@@ -1,3 +1,4 @@
+import { SLOT_KEYS } from '../../cluster/components/patroni/ignored.js';
 import { scalarText, sectionOf, type Mapping } from '../../cluster/components/patroni/values.js';
 import { UsageError } from '../../core/errors.js';
 import type { Change } from '../../cluster/topology/changes.js';
@@ -13,6 +14,10 @@ export interface Place {
   at: string;
   exact: string;
 }
+
+export const MALFORMED: Reason = { why: 'left out: Patroni fails on it in this form' };
+/** The twin can do without these sections, and an audit warns of their form. */
+const DISPENSABLE = [...SLOT_KEYS, 'tags', 'recovery_conf'];
 
 /** What an import finds in all of its sources. */
 export class Findings {
@@ -54,11 +59,10 @@ export class Section {
   section(key: string, values = sectionOf(this.values[key])): Section {
     const written = this.values[key] ?? {};
     const isEmpty = written === '' || (Array.isArray(written) && written.length === 0);
-    if (!isMapping(written) && !isEmpty && Object.keys(values).length === 0 && this.require(key))
-      this.refuse(
-        key,
-        `expected names and values below ${key}, got ${Array.isArray(written) ? 'a list' : 'one value'}`,
-      );
+    const isMalformed = !isMapping(written) && !isEmpty && Object.keys(values).length === 0 && this.require(key);
+    const got = Array.isArray(written) ? 'a list' : 'one value';
+    if (isMalformed && DISPENSABLE.includes(key)) this.note(key, MALFORMED);
+    else if (isMalformed) this.refuse(key, `expected names and values below ${key}, got ${got}`);
     return new Section(values, this.locate, this.findings, [...this.path, key]);
   }
 

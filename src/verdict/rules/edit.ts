@@ -5,7 +5,8 @@ import type { HbaRule } from '../../cluster/topology/layout.js';
 
 /** A place in a cluster's configuration. */
 export type Setting =
-  | { of: 'dynamic'; path: readonly string[] }
+  /** `isAsStored`: its own line, also where a node's file overrules it. */
+  | { of: 'dynamic'; path: readonly string[]; isAsStored?: true }
   /** In the own file of one node, or of every node. */
   | { of: 'node'; path: readonly string[]; node?: string }
   | ({ of: 'proxy' } & ProxySetting)

@@ -38,6 +38,7 @@ import { strictNosync } from './kinds/strict-nosync.js';
 import { strictTwoNodes } from './kinds/strict-two-nodes.js';
 import { UNAVOIDABLE } from './kinds/unavoidable.js';
 import { unfencedLeader } from './kinds/unfenced-leader.js';
+import { virtualIp } from './kinds/virtual-ips.js';
 import { UNIT_RULES } from './kinds/units.js';
 import { earlyWatchdog, lateWatchdog } from './kinds/watchdog-margin.js';
 import { deadReadPort, poolerFixedNode, writesToReplicas } from './kinds/writes-to-replicas.js';
@@ -75,6 +76,7 @@ export const PROBLEMS: readonly Problem[] = [
   onEveryPort(writesToReplicas, 'write'),
   onEveryPort(wrongServers('write')),
   poolerFixedNode,
+  virtualIp,
   ...UNIT_RULES,
   unfencedLeader,
   earlyWatchdog,

@@ -3,7 +3,7 @@ import { ignoredLogicalSlots, logicalEntries } from '../../../cluster/components
 import { isTruthy, parseBoolean, scalarText } from '../../../cluster/components/patroni/values.js';
 import type { ArchiveUse, Layout, NodeLayout } from '../../../cluster/topology/layout.js';
 import { doesSomething } from '../patroni-archive.js';
-import { SLOT_KEYS } from '../patroni-dynamic.js';
+import { SLOT_KEYS } from '../../../cluster/components/patroni/ignored.js';
 import { isLocal, parseHost } from './addresses.js';
 import { readArchiveCommand } from './archive-command.js';
 import { parameterIn, sectionWith, type NodeContext } from './context.js';

@@ -1,3 +1,4 @@
+import { misreadValues as misreadIn } from '../../../cluster/components/patroni/dynamic-config.js';
 import { byHand } from '../edit.js';
 import { rule, type Fix, type Severity, type Subject } from '../rule.js';
 
@@ -8,7 +9,10 @@ const fix: Fix = {
 };
 
 export const misreadValues = rule('misread-value', (subject) =>
-  (subject.stored?.misread ?? []).map((text) => ({ of: text, severity: severityOfIgnored(text, subject), text, fix })),
+  (subject.stored?.misread ?? []).map((text) => {
+    const path = misreadIn(subject.files?.dynamic).find(({ message }) => message === text)?.path;
+    return { of: text, severity: severityOfIgnored(text, subject), text, cause: path && { of: 'dynamic', path }, fix };
+  }),
 );
 
 const OF_FAILOVER =

@@ -1,0 +1,133 @@
+import { isDeepStrictEqual } from 'node:util';
+import { didYouMean } from '../../../core/nearest.js';
+import { readDynamicConfig, SCALAR_NAMES } from './dynamic-config.js';
+import { below, SLOT_KEYS, type Ignored } from './ignored.js';
+import { listOf, valueAt } from './node-config.js';
+import { parameterNames } from './parameter-names.js';
+import { acceptedParameters, DEFAULT_PARAMETERS, RECOVERY_PARAMETER } from './parameters.js';
+import { TAG_NAMES } from './tags.js';
+import { isTruthy, parseBoolean, scalarText, sectionOf, type Mapping } from './values.js';
+import { withNewNames } from './versions.js';
+
+/** Keys where Patroni does not look. Source: config.py, _build_effective_configuration and _safe_copy_dynamic_configuration. */
+
+type Level = 'local' | 'dynamic';
+
+const PARAMETERS = ['postgresql', 'parameters'];
+const ONLY_DYNAMIC = 'counts only in the dynamic configuration';
+const DYNAMIC_SECTIONS = [...SLOT_KEYS, 'ignore_slots', 'standby_cluster'];
+/** The keys of `postgresql` that both a file and the DCS may have, and that mean nothing elsewhere. */
+const SHARED_KEYS =
+  `parameters pg_hba pg_ident recovery_conf callbacks create_replica_methods use_pg_rewind use_slots pre_promote
+  before_stop pg_ctl_timeout remove_data_directory_on_rewind_failure remove_data_directory_on_diverged_timelines`.split(
+    /\s+/,
+  );
+const LOCAL_KEYS = ['connect_address', 'proxy_address', 'listen', 'config_dir', 'data_dir', 'pgpass', 'authentication'];
+const POSTGRESQL_KEYS = [
+  ...SHARED_KEYS,
+  ...LOCAL_KEYS,
+  ...`basebackup rewind bin_dir bin_name config_base_name custom_conf create_replica_method database krbsrvname name scope
+    pg_rewind replication superuser use_unix_socket use_unix_socket_repl`.split(/\s+/),
+];
+const OF_SLOTS = /^((ignore|permanent)\w*[-_])?slots?$/;
+const BY_ROLE = /^(parameters|pg_hba|pg_ident)_(primary|replica|standby_leader)$/;
+const SET_BY_PATRONI = ['cluster_name', 'port', 'listen_addresses', 'hot_standby'];
+const PARAMETER_NAMES = new Set(parameterNames().filter((name) => !SET_BY_PATRONI.includes(name)));
+
+/** What a node's file has in the wrong place, beside `bootstrap.dcs`. */
+export function misplacedInFile(file: Mapping, dynamic: Mapping): Ignored[] {
+  const slots = readDynamicConfig(dynamic).postgresql.use_slots;
+  return [
+    ...misplaced(file, [[], ['bootstrap'], ['dcs'], ['postgresql'], PARAMETERS], 'local', dynamic),
+    ...refusedParameters(file, 'local', dynamic),
+    ...below(file, ['postgresql'], (key, value) => key === 'use_slots' && !isSame(value, slots) && ONLY_DYNAMIC),
+    ...below(file, ['bootstrap'], (key) => key === 'postgresql' && 'counts only below bootstrap.dcs'),
+  ];
+}
+
+export function misplacedInDynamic(dynamic: Mapping): Ignored[] {
+  const config = readDynamicConfig(dynamic);
+  const isStrictAlone = config.synchronous_mode_strict && !config.synchronous_mode && !config.standby_cluster;
+  return [
+    ...misplaced(dynamic, [[], ['postgresql'], PARAMETERS], 'dynamic', dynamic),
+    ...refusedParameters(dynamic, 'dynamic', dynamic),
+    ...below(dynamic, ['postgresql'], (key) => LOCAL_KEYS.includes(key) && "counts only in a node's own file"),
+    ...below(dynamic, [], (key, value) => {
+      const name = newNameOf(key);
+      if (name !== key) return name in dynamic && !isSame(value, dynamic[name]) && `is overruled by ${name}`;
+      return key === 'synchronous_mode_strict' && isStrictAlone && 'needs synchronous_mode';
+    }),
+  ];
+}
+
+function misplaced(config: Mapping, paths: string[][], level: Level, dynamic: Mapping): Ignored[] {
+  const inForce = readDynamicConfig(dynamic);
+  return paths
+    .flatMap((path) =>
+      below(config, path, (key, value) => {
+        const place = { at: path.join('.'), level };
+        return elsewhere(key, value, place, inForce) || misspelled(key, value, place, config);
+      }),
+    )
+    .map((one) => (OF_SLOTS.test(one.path.at(-1) ?? '') ? { ...one, harm: 'loses-slot' } : one));
+}
+
+interface Place {
+  at: string;
+  level: Level;
+}
+
+/** Where a key belongs, if not here. It does no harm where it says what is in force anyway. */
+function elsewhere(key: string, value: unknown, { at, level }: Place, inForce: Mapping): string | false {
+  const name = newNameOf(key);
+  const isTopOf = (wanted: Level): boolean => at === '' && level === wanted;
+  const atTop = `${ONLY_DYNAMIC}, at its top, beside ttl`;
+  if (SCALAR_NAMES.includes(name)) return !isTopOf('dynamic') && !isSame(value, inForce[name]) && atTop;
+  if (DYNAMIC_SECTIONS.includes(key))
+    return !isTopOf('dynamic') && isTruthy(value) && !isDeepStrictEqual(value, inForce[key]) && atTop;
+  if (TAG_NAMES.includes(key)) return isTruthy(value) && "counts only below tags, in a node's file";
+  if (key === 'tags' || key === 'watchdog')
+    return (
+      !isTopOf('local') && Object.values(sectionOf(value)).some(isTruthy) && "counts only at the top of a node's file"
+    );
+  if (SHARED_KEYS.includes(key))
+    return at !== 'postgresql' && `${at}.${key}` !== 'bootstrap.pg_hba' && 'counts only below postgresql';
+  if (at === PARAMETERS.join('.') || scalarText(value) === '') return false;
+  if (RECOVERY_PARAMETER.test(key)) return 'counts only below postgresql.recovery_conf';
+  const current = valueAt(inForce, [...PARAMETERS, key]) ?? DEFAULT_PARAMETERS[key];
+  return PARAMETER_NAMES.has(key) && !isSame(value, current) && 'counts only below postgresql.parameters';
+}
+
+/** Installers keep labels of their own at the top, so only a key that resembles one of Patroni's counts there. */
+function misspelled(key: string, value: unknown, { at, level }: Place, config: Mapping): string | false {
+  const isOfPostgresql = at === 'postgresql';
+  if (!isOfPostgresql && (at !== '' || level === 'local')) return false;
+  const atTop = [...SCALAR_NAMES, ...DYNAMIC_SECTIONS, 'postgresql'];
+  const isKnown = [...atTop, ...POSTGRESQL_KEYS, ...TAG_NAMES, 'tags', 'watchdog'].includes(newNameOf(key));
+  if (isKnown || BY_ROLE.test(key) || PARAMETER_NAMES.has(key) || SET_BY_PATRONI.includes(key)) return false;
+  // Each way to make a replica has a section of its name.
+  const methods = listOf(valueAt(config, ['postgresql', 'create_replica_methods']));
+  if (isOfPostgresql && (methods.includes(key) || 'command' in sectionOf(value))) return false;
+  const guess = didYouMean(key, isOfPostgresql ? [...POSTGRESQL_KEYS, 'ignore_slots'] : atTop);
+  const isUnknown = isOfPostgresql && level === 'dynamic' && scalarText(value) !== '';
+  return (guess !== '' || isUnknown) && `is no setting${guess}`;
+}
+
+function refusedParameters(config: Mapping, level: Level, dynamic: Mapping): Ignored[] {
+  const accepted = acceptedParameters(valueAt(dynamic, PARAMETERS), 'dynamic');
+  const inForce: Mapping = { ...DEFAULT_PARAMETERS, wal_keep_size: '128MB', wal_keep_segments: 8, ...accepted };
+  return below(config, PARAMETERS, (key, value) => {
+    if (!(key in inForce) || isSame(value, inForce[key]) || key in acceptedParameters({ [key]: value }, level))
+      return false;
+    return level === 'local' ? ONLY_DYNAMIC : 'has a value that Patroni refuses';
+  });
+}
+
+function newNameOf(key: string): string {
+  return Object.keys(withNewNames({ [key]: null }))[0] ?? key;
+}
+
+function isSame(one: unknown, other: unknown): boolean {
+  const plain = (value: unknown): string => scalarText(parseBoolean(value) ?? value).replace('hot_standby', 'replica');
+  return plain(one) === plain(other);
+}
