@@ -190,3 +190,10 @@ it('keeps a rule on the header Host, which is no token', async () => {
   const { text } = await withFrontend('use_backend reads if { hdr(host) ro }\ndefault_backend writes');
   expect(text).toContain('if { hdr(host) ro }');
 });
+
+it('leaves out the rules that name a group of users, since the twin has no users', async () => {
+  const stats = 'listen stats\nbind :9101\nmode http\nacl BOSS http_auth_group(staff) admin\nstats admin if BOSS\n';
+  const { text } = await importTexts({ haproxy: `userlist staff\ngroup admin users a\n${stats}${WRITES}` });
+  expect(text).toContain('listen stats');
+  expect(text).not.toContain('BOSS');
+});

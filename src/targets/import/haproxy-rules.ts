@@ -62,7 +62,7 @@ const RULES: readonly [RegExp, Reason][] = [
 
 /** A test that the load cannot meet as the user's clients do. HAProxy also looks up the host names in it. */
 const FOREIGN_TEST =
-  /(^acl \S+|\{) (src|dst|\w+_(src|dst)|\S*_ip|\S*ssl_\w+|(req\.)?(f?hdr|cook|urlp|url_param)\w*(?!\([Hh]ost\)))[ ,(]| -f | -m ip |,map\w*\(|\blua\./;
+  /(^acl \S+|\{) (src|dst|\w+_(src|dst)|\S*_ip|\S*ssl_\w+|http_auth_group|(req\.)?(f?hdr|cook|urlp|url_param)\w*(?!\([Hh]ost\)))[ ,(]| -f | -m ip |,map\w*\(|\blua\./;
 const IP_ADDRESS = /\b\d{1,3}(\.\d{1,3}){3}\b/;
 const REFUSES = action('reject deny silent-drop');
 
