@@ -15,6 +15,7 @@ const EXCLUSIVE = tests(
   'audit',
   'audit-short',
   'audit-drills',
+  'drill',
   'explore',
   'tutorial',
   'kube',
