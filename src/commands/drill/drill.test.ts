@@ -115,6 +115,10 @@ describe('the plan', () => {
     ]);
   });
 
+  it('keeps the DCS away until a leader in failsafe mode would have been seen to give up', async () => {
+    expect((await stepsOf('dcs-lost', { settings: { failsafeMode: true } }))?.[0]).toMatchObject({ hold: '48s' });
+  });
+
   it('lets failsafe mode end before a drill that needs an election', async () => {
     const shape = { settings: { failsafeMode: true } };
     const last = async (drills: string) => (await stepsOf('dcs-lost', shape, { drills }))?.at(-1);

@@ -1,3 +1,4 @@
+import { DEMOTED_WITHIN_MS } from '../../scenario/file/adapt.js';
 import type { ScenarioInput } from '../../scenario/file/schema.js';
 import type { DrillName } from '../../verdict/rules/rule.js';
 import type { Standard } from '../audit/drill-job.js';
@@ -55,7 +56,7 @@ export function realDrills(standard: Standard, members: Members): [Drill, ...Dri
       case 'standby-lost':
       case 'dcs-member-lost':
       case 'dcs-lost':
-        return [[{ ...drill, steps: drill.steps.flatMap((step) => heldWhileDown(step, standard)) }]];
+        return [[{ ...drill, steps: drill.steps.flatMap((step) => heldWhileDown(step, drill, standard)) }]];
       default:
         return [[drill]];
     }
@@ -84,14 +85,13 @@ function diverging(drill: Drill, { ports }: Members): [Drill, Drill] {
 }
 
 /** Any outage has begun after the short hold. Only one that is under way has to outlast the objective. */
-function heldWhileDown(step: Step, { configuration, objectives }: Standard): Steps {
-  const shortMs = holdMs(configuration, {});
-  const moreMs = holdMs(configuration, objectives) - shortMs;
-  if (!('fault' in step) || moreMs === 0) return [step];
-  return [
-    { ...step, hold: seconds(shortMs) },
-    { wait: seconds(moreMs), whileDown: true },
-  ];
+function heldWhileDown(step: Step, { name }: Drill, { configuration, objectives }: Standard): Steps {
+  if (!('fault' in step)) return [step];
+  // A leader for which failsafe mode does not work gives up only at the very end of the usual hold.
+  const isLate = configuration.patroni.failsafeMode && name === 'dcs-lost';
+  const shortMs = holdMs(configuration, {}) + (isLate ? DEMOTED_WITHIN_MS : 0);
+  const moreMs = holdMs(configuration, objectives) - holdMs(configuration, {});
+  return [{ ...step, hold: seconds(shortMs) }, ...(moreMs > 0 ? [{ wait: seconds(moreMs), whileDown: true }] : [])];
 }
 
 /** After failsafe mode the replicas take part in no election for ttl, which the next drill would count as an outage. */

@@ -26,7 +26,7 @@ interface Case {
 }
 
 /** A leader that has demoted itself needs this long to come up read-only, and to be seen so. */
-const DEMOTED_WITHIN_MS = 8000;
+export const DEMOTED_WITHIN_MS = 8000;
 
 /** Where the settings foretell no single course. Writes must still come back, and no two nodes may take them. */
 const ANY_COURSE = { leader: 'any', timeline: 'any', readOnly: undefined } as const;
