@@ -125,6 +125,14 @@ it.each([
   expect(await patroniIn([{ network, hostConfig: { RestartPolicy: { Name } } }])).toMatchObject({ controls });
 });
 
+it('does not count on a boot where the data would go with the container', async () => {
+  const hostConfig = { RestartPolicy: { Name: 'always' } };
+  expect((await patroniIn([{ hostConfig, mounts: [] }])).controls).toMatchObject({
+    startsAtBoot: false,
+    refusal: undefined,
+  });
+});
+
 it('signals the Patroni that PID 1 has forked, and never restarts a container in which PID 1 still is Patroni', async () => {
   const { inject, undo } = endProgram(await patroniIn([{}]), 'KILL');
   expect(inject).toMatch(/forkserver.* != 1 /);

@@ -7,8 +7,8 @@ import type { HostProgram } from '../inspect/survey.js';
 import { outputOf, processesOf, remoteIn, supervisorOf } from './commands.js';
 import { readEngine, type Container, type HostEngine } from './engine.js';
 import { hasOwnNetwork, networkOwnerOf, onHost } from './network.js';
-import { obstacleOf, refusalOf, unitOf } from './refusals.js';
-import { pathOnHost } from './storage.js';
+import { hasData, obstacleOf, refusalOf, unitOf } from './refusals.js';
+import { erasedBy, pathOnHost } from './storage.js';
 
 /** What is known of a host's containers. */
 interface Findings {
@@ -76,6 +76,8 @@ function controlsOf(
   const files = sourcesOf(writers, openFiles).flatMap((source) => sourceOnHost(source, container));
   const refusal = refusalOf(program.name, { container, programs: beside.map(({ name }) => name), data }, engine);
   const isRestarted = ['always', 'unless-stopped'].includes(HostConfig.RestartPolicy.Name);
+  // A unit that waits for nothing may still remove it at shutdown, as with `docker compose down`.
+  const keepsData = data.every((path) => !erasedBy(container, path)) && (data.length > 0 || !hasData(program.name));
   return {
     title: `the container ${Name}`,
     ...processesOf(container, engine),
@@ -83,7 +85,7 @@ function controlsOf(
     isForked: program.name === 'patroni' && program.pid === State.Pid && HostConfig.PidMode === '',
     isForwarded: hasOwnNetwork(networkOwnerOf(container, engine)),
     // A watchdog's reset ends it too.
-    startsAtBoot: refusal === undefined && (unit !== undefined || (isRestarted && engine.startsAtBoot)),
+    startsAtBoot: refusal === undefined && keepsData && (unit !== undefined || (isRestarted && engine.startsAtBoot)),
     // The command of a unit prints the output, which the engine drops with the container.
     logs: [unit === undefined ? outputOf(container, engine) : { kind: 'journal', unit }, ...files],
     obstacle: obstacleOf(container, engine),

@@ -50,7 +50,7 @@ export function refusalOf(program: ProgramName, inhabited: Inhabited, engine: Ho
   if (inMemory) return `has ${inMemory} in memory, so its end would erase that`;
   if (unit !== undefined) {
     const erased = data.find((path) => erasedBy(container, path));
-    const isUnknown = data.length === 0 && (program === 'patroni' || isDcs(program));
+    const isUnknown = data.length === 0 && hasData(program);
     return erased || isUnknown ? `may be removed by ${unit}, and with it ${erased ?? 'its data'}` : undefined;
   }
   if (container.HostConfig.AutoRemove) return 'was started with --rm, so its end would remove it';
@@ -59,6 +59,10 @@ export function refusalOf(program: ProgramName, inhabited: Inhabited, engine: Ho
     client &&
     `has a docker command that waits for its end${client.unit ? ` in ${client.unit}` : ''}, after which it may be removed`
   );
+}
+
+export function hasData(program: ProgramName): boolean {
+  return program === 'patroni' || isDcs(program);
 }
 
 function startsIt(client: Client, container: Container): boolean {

@@ -200,7 +200,9 @@ async function drillHostOf(host: Host, { members, patronis, dcs, named, nodes }:
     ].flatMap(({ listens }) => listens.map(({ port }) => port)),
     notEnabled: [
       ...notEnabled.split('\n').filter((unit) => units.includes(unit)),
-      ...inspected.flatMap(({ controls }) => (controls?.startsAtBoot === false ? controls.title : [])),
+      ...inspected.flatMap(({ controls }) =>
+        controls?.startsAtBoot === false ? `${controls.title} with its data` : [],
+      ),
     ],
     power: named.power && { off: forHost(named.power.off), on: forHost(named.power.on) },
     others: {
