@@ -48,16 +48,21 @@ export async function readVirtualIps(remote: Remote, program: HostProgram): Prom
   const resolve = (path: string): string => posix.resolve(directory || '/', path);
   const run = async (...command: string[]): Promise<string> =>
     (await remote.exec(command, { timeoutMs: timeout('step') })).stdout;
-  if (name === 'keepalived') {
+  const ofKeepalived = async (): Promise<VirtualIp[]> => {
     const own = option('-f', '--use-file');
     const shown = await run('sh', '-c', SHOW, 'sh', ...(own === undefined ? KEEPALIVED_FILES : [resolve(own)]));
     const rows = [...shown.matchAll(/^(.*?)\t(\d+)\t(.*)/gm)];
     return parseKeepalived(rows.map(([, path = '', line, text = '']) => ({ path, line: Number(line), text })));
-  }
-  if (name !== 'vip-manager') return undefined;
-  const given = (key: string): string => option(`--${key}`, `-${key}`) ?? environment[vipVariable(key)] ?? '';
-  const path = given('config') && resolve(given('config'));
-  const file = { path, text: path && (await run('cat', '--', path)) };
-  const found = parseVipManager(file, (key) => ({ value: given(key), path: 'environment of vip-manager', line: 1 }));
-  return found ? [found] : [];
+  };
+  const ofVipManager = async (): Promise<VirtualIp[]> => {
+    const given = (key: string): string => option(`--${key}`, `-${key}`) ?? environment[vipVariable(key)] ?? '';
+    const path = given('config') && resolve(given('config'));
+    const file = { path, text: path && (await run('cat', '--', path)) };
+    const found = parseVipManager(file, (key) => ({ value: given(key), path: 'environment of vip-manager', line: 1 }));
+    return found ? [found] : [];
+  };
+  return new Map([
+    ['keepalived', ofKeepalived],
+    ['vip-manager', ofVipManager],
+  ]).get(name)?.();
 }

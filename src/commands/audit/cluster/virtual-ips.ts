@@ -10,7 +10,7 @@ export function virtualIpEntries({ imported }: Input, hostOf: (program: string) 
   const { virtualIps = [], nodes = new Map<string, never>() } = imported?.read ?? {};
   const groups = grouped(virtualIps, ({ program, address }) => `${program} ${address.value}`);
   return [...groups].map(([name, all]) => {
-    const names = all.flatMap((one) => (one.program === 'vip-manager' ? (one.value?.value ?? []) : []));
+    const names = all.flatMap((one) => ('key' in one ? (one.value?.value ?? []) : []));
     const targets = [...nodes].flatMap(([node, { values }]) => {
       const text = names.find((one) => one === memberName(values));
       return text === undefined ? [] : [{ host: hostOf(node), text, isOdd: false }];
@@ -20,8 +20,8 @@ export function virtualIpEntries({ imported }: Input, hostOf: (program: string) 
 }
 
 function describeMoves(all: readonly VirtualIp[]): string {
-  const keys = all.flatMap((one) => (one.program === 'vip-manager' ? (one.key?.value ?? 'no key') : []));
+  const keys = all.flatMap((one) => ('key' in one ? (one.key?.value ?? 'no key') : []));
   if (keys.length > 0) return `follows ${formatList(keys)}`;
-  const tracks = all.flatMap((one) => (one.program === 'keepalived' ? one.tracks : []));
+  const tracks = all.flatMap((one) => ('tracks' in one ? one.tracks : []));
   return tracks.length > 0 ? `tracks ${formatList(tracks)}` : 'tracks no script';
 }

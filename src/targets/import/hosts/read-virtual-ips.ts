@@ -17,7 +17,7 @@ export async function readVirtualIpsOf(
   const onHost = (one: Written): Written => ({ ...one, path: `${host.name}:${one.path}` });
   return found.flatMap((one): VirtualIp[] => {
     const address = onHost(one.address);
-    if (one.program === 'keepalived') return [{ ...one, address, routerId: one.routerId && onHost(one.routerId) }];
+    if ('tracks' in one) return [{ ...one, address, routerId: one.routerId && onHost(one.routerId) }];
     if (strangers.some(({ values }) => one.key?.value.split('/').includes(scalarText(values['scope'])))) return [];
     return [{ ...one, address, key: one.key && onHost(one.key), value: one.value && onHost(one.value) }];
   });

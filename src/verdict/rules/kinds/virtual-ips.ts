@@ -31,8 +31,8 @@ export const virtualIp = fileRule('virtual-ip', (files) => {
 
 function mistakesOf(own: VirtualIp, index: number, { virtualIps, nodes }: Files): Mistake[] {
   const earlier = virtualIps.slice(0, index).filter(({ address }) => address.value === own.address.value);
-  if (own.program === 'keepalived') {
-    const other = earlier.find((one) => one.program === 'keepalived')?.routerId;
+  if ('tracks' in own) {
+    const other = earlier.find((one) => 'tracks' in one)?.routerId;
     if (!differ(own.routerId, other?.value)) return [];
     return [
       [
@@ -48,11 +48,7 @@ function mistakesOf(own: VirtualIp, index: number, { virtualIps, nodes }: Files)
   const isWrongKey = differ(own.key && { ...own.key, value: own.key.value.replace(/^\/?/, '/') }, key);
   const isStranger = files.length === nodes.length && names.every((name) => differ(own.value, name));
   const isTwice = earlier.some(
-    (one) =>
-      one.program === 'vip-manager' &&
-      own.value &&
-      one.value?.value === own.value.value &&
-      one.value.path !== own.value.path,
+    (one) => 'key' in one && own.value && one.value?.value === own.value.value && one.value.path !== own.value.path,
   );
   const all: (Mistake | false)[] = [
     isWrongKey && [`vip-manager follows ${own.key?.value}, but the leader key is ${key}`, index, 'key'],
