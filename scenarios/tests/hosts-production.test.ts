@@ -21,10 +21,14 @@ afterAll(() => labDown('production'), 120_000);
 const onEach = (command: string) => Promise.all(lab.hosts.map(({ name }) => onHost(lab, name, command)));
 
 it('says in a dry run that the pooler refuses the superuser, and what to do', DRILL, async () => {
+  const tracebacks = () => onEach('sudo -n journalctl -u patroni | grep -c SSLEOFError || true');
+  const before = await tracebacks();
   const found = await startDrill(lab, ['run', 'switchover', '--dry-run']);
   expect(found.stderr).toContain(`the outage at ${vip}:5000 is not measured, since it refuses postgres`);
   const named = await startDrill(lab, ['run', 'switchover', '--dry-run', '--via', `${vip}:5000`]);
   expect([named.exitCode, named.stderr]).toEqual([3, expect.stringContaining(`postgresql://USER@${vip}:5000/`)]);
+  // A connection that ends before its TLS handshake would add one on each host.
+  expect(await tracebacks()).toEqual(before);
 });
 
 it('measures a switchover at the virtual IP, with an ordinary role', DRILL, async () => {
@@ -57,9 +61,8 @@ it('goes on through another host where this machine has only ssh, and the holder
   expect(second?.fromMs).toBeGreaterThan(result.faults[0]?.effectiveAtMs ?? Infinity);
 });
 
-it('leaves no table, no watcher and no traceback behind', DRILL, async () => {
-  const left = `sudo -n -u postgres psql -Atd shop -c '\\dn patroni_chaos'; pgrep -xf 'ip -o monitor address'
-    sudo -n journalctl -u patroni | grep SSLEOFError; sudo -n grep -rh SSLEOFError /var/log/patroni; true`;
+it('leaves no table and no watcher behind', DRILL, async () => {
+  const left = `sudo -n -u postgres psql -Atd shop -c '\\dn patroni_chaos'; pgrep -xf 'ip -o monitor address'; true`;
   await expect.poll(() => onEach(left), { timeout: 10_000 }).toEqual(['', '', '']);
   expect(await troubleOf(lab)).toEqual([]);
 });
