@@ -127,8 +127,10 @@ export function undecidedBy(plan: Plan): { name: ObjectiveName; reason: string }
 /** Why no drill of this cluster can show that an objective is met. */
 function beyondDrills(
   name: ObjectiveName,
-  { standard: { configuration, promises, objectives } }: Plan,
+  { standard: { configuration, promises, objectives }, unmeasured = [] }: Plan,
 ): string | undefined {
+  if (name === 'rto' && unmeasured.length > 0)
+    return `The load has no login at ${unmeasured.join(', ')}, where applications may connect. Name their way with --via.`;
   if (name === 'rto' && !configuration.dcsMembers)
     return 'No drill can take the DCS away, since not all its members are in the project or on the named hosts.';
   if (name === 'rpo' && objectives.rpoMs !== undefined && !promises.keepsWrites)

@@ -18,6 +18,8 @@ export interface Plan {
   leftOut: Drill[];
   /** The user's own cluster, where the drills run on that and not on a twin. */
   usersStack?: Stack;
+  /** Its addresses that refuse the load's login. */
+  unmeasured?: readonly string[] | undefined;
 }
 
 /** A drill on the twin as it is, or after the runbook. */

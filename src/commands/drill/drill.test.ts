@@ -90,6 +90,14 @@ describe('the plan', () => {
     expect(drills[first - 1]).toMatchObject({ name: 'dcs-lost', outageMs: null });
   });
 
+  it('leaves the RTO undecided while the load cannot log in where applications may connect', async () => {
+    const found = { ...cluster({}), unmeasured: ['192.0.2.100:5000'] };
+    const members = { members: membersWith('db2'), leader: 'db2' };
+    const { objectives } = shownPlanOf(await planDrills(found, members, undefined, REQUEST));
+    expect(objectives.map(({ state }) => state)).toEqual(['undecided', 'open', 'open', 'open']);
+    expect(objectives[0]?.reason).toMatch(/192\.0\.2\.100:5000.*--via/);
+  });
+
   it("goes by the cluster's own settings", async () => {
     const { drills } = shownPlanOf(await plan({ settings: { failsafeMode: true, synchronousMode: true } }));
     expect(drills.filter(({ canLoseWrites, outageMs }) => canLoseWrites || outageMs === null)).toEqual([]);

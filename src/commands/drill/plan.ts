@@ -91,6 +91,7 @@ export async function planDrills(
   const input = read ?? { stack: usersStack };
   return {
     ...{ input, standard, usersStack, found, leader, planned, whyLeftOut },
+    unmeasured: found.unmeasured,
     warnings: await warningsOf(input, objectives),
     drills: withFailsafeOver(inOrder, standard),
     leftOut: firstWays.filter(({ name }) => !inOrder.some((one) => one.name === name)),

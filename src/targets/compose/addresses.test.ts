@@ -112,8 +112,8 @@ describe('a pooler that refuses the superuser', () => {
   const REMEDY = `--via postgresql://USER@${VIP}:5000/DATABASE`;
 
   it('is not waited for, and is named with the remedy', async () => {
-    const { route, unready, said, ignored } = await find(POOLER);
-    expect([route, unready]).toEqual([undefined, []]);
+    const { route, unready, unmeasured, said, ignored } = await find(POOLER);
+    expect([route, unready, unmeasured]).toEqual([undefined, [], expect.arrayContaining([`${VIP}:5000`])]);
     expect(said).toContain(`${VIP}:5000 is not measured, since it refuses postgres (no such user)`);
     expect(said).toContain(REMEDY);
     expect(ignored[0]).toMatchObject({ at: `${VIP}:5000`, was: 'way in' });

@@ -93,32 +93,27 @@ async function lookOnce(
   const {
     nodes: proxies,
     routes,
-    unready,
-    routeNotes,
     logins,
-    way,
-    ...haproxy
+    ...ofRoutes
   } = await findRoutes(engine, running, { ...options, access, known });
   const nodes = await withRunningPrograms([...known, ...proxies], engine);
   const { settings, ignored } = await settingsInForce(first.node);
   const value = {
     ...keys,
+    ...ofRoutes,
     patroniFiles: Object.fromEntries(members.map((one) => [one.node.name, one.settings.file?.path])),
     nodes,
     containers,
     target: IN_PROJECT,
-    settings: { ...haproxy.settings, ...settings },
+    settings: { ...ofRoutes.settings, ...settings },
     ignored: [
       ...failedServices(containers),
-      ...unready.map(unreadyProxy),
-      ...haproxy.ignored,
+      ...ofRoutes.unready.map(unreadyProxy),
+      ...ofRoutes.ignored,
       ...ignored,
       ...ignoredOfMembers(members),
       ...ignoredServices(running, nodes),
     ],
-    unready,
-    routeNotes,
-    way,
     ...credentialsOf(logins),
     network: await networkOf(engine, members),
     description: describeProject(

@@ -31,7 +31,7 @@ export function describeChoice(
   searches: readonly Search[],
   login: LoadLogin,
   logins: Logins,
-): { notes: string[]; unused: Change[] } {
+): { notes: string[]; unused: Change[]; refusing: string[] } {
   const all = searches.flatMap((one) => one.refusals);
   const refusals = all.filter((one) => all.find(({ port }) => port === one.port) === one);
   const unused = searches.flatMap((one) => unusedIn(one, used));
@@ -59,6 +59,7 @@ export function describeChoice(
       ),
     ],
     unused: [...refusals.map((one) => refusingPort(formatEndpoint(one), login.user)), ...unused],
+    refusing: refusals.map((one) => formatEndpoint(one)),
   };
 }
 

@@ -35,6 +35,8 @@ export interface FoundRoutes {
   unready: string[];
   /** Where the load connects, and to which proxies it does not. */
   routeNotes: string[];
+  /** The ways that applications may take and the load cannot, for want of a login, unless the user has chosen one. */
+  unmeasured: string[];
   logins: Logins;
   way: UsersWay;
 }
@@ -87,7 +89,7 @@ export async function routesAmong(places: readonly Place[], given: RouteSearch):
   const logins = await login.logins(used[0]?.write, used.find(takesReads)?.read);
   const haproxy = [...used, ...taken].find((proxy) => proxy.haproxy !== null)?.haproxy;
   const unread = taken.filter(({ isUnread }) => isUnread).map(({ node }) => unreadHaproxy(node.name));
-  const { notes, unused } = describeChoice(used, searches, login, logins);
+  const { notes, unused, refusing } = describeChoice(used, searches, login, logins);
   const ownFirst = taken.toSorted((a, b) => Number(isAddress(a)) - Number(isAddress(b)));
   const nodes = uniqueNodes(ownFirst.flatMap((proxy) => nodesOf(proxy, search)));
   return {
@@ -97,6 +99,7 @@ export async function routesAmong(places: readonly Place[], given: RouteSearch):
     ignored: [...unused, ...(haproxy?.ignored ?? []), ...unread],
     unready: searches.filter((one) => isUnready(one, search)).map(({ place }) => place.service),
     routeNotes: notes,
+    unmeasured: map.length > 0 ? [] : refusing,
     logins,
     way: { ...addressesOf(taken, places, [...search.known, ...nodes]), role: logins.role },
   };

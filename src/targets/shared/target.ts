@@ -110,6 +110,7 @@ export interface FoundProject extends Pick<
   /** As in FoundRoutes. */
   unready: string[];
   routeNotes?: string[];
+  unmeasured?: string[];
   /** What else a person should know before the first fault. */
   remarks?: string[];
 }

@@ -73,11 +73,8 @@ export async function findOnHosts(
   const {
     nodes: proxies,
     routes,
-    unready,
-    routeNotes,
     logins,
-    way,
-    ...haproxy
+    ...ofRoutes
   } = await routesAmong(await Promise.all(hosts.map(placeOf)), { ...named, access, known, signs, reach });
   const nodes: StackNode[] = [...known, ...proxies.map((node) => withProgram(node, hosts))];
   for (const { name, program } of nodes) refuseObstacle(name, program);
@@ -94,12 +91,10 @@ export async function findOnHosts(
   );
   return {
     ...keys,
+    ...ofRoutes,
     nodes,
-    settings: { ...haproxy.settings, ...settings },
-    ignored: [...unready.map(unreadyProxy), ...haproxy.ignored, ...ignored],
-    unready,
-    routeNotes,
-    way,
+    settings: { ...ofRoutes.settings, ...settings },
+    ignored: [...ofRoutes.unready.map(unreadyProxy), ...ofRoutes.ignored, ...ignored],
     ...credentialsOf(logins),
     network: { name: scope, subnet: '', gateway: '', hasIpv6: false },
     description: { ...description, hosts: hosts.map(({ name }) => name) },
