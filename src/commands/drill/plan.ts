@@ -18,7 +18,7 @@ import { HITS, realDrills, withFailsafeOver } from './drills.js';
 import { forecastOf, mildestFirst, type Forecast } from './forecast.js';
 import { sentence } from '../audit/report/words.js';
 
-export interface PlannedDrill {
+interface PlannedDrill {
   drill: Drill;
   scenario: Scenario;
   forecast: Forecast;

@@ -22,7 +22,7 @@ export function readYaml<S extends z.ZodType>(
 }
 
 /** As `readYaml`, for a text that is parsed already. */
-export function checkYaml<S extends z.ZodType>(
+function checkYaml<S extends z.ZodType>(
   source: YamlSource,
   schema: S,
   { code, variantOf }: Omit<ReadOptions, 'file'>,

@@ -10,7 +10,7 @@ export interface Listener {
 }
 
 /** What a program runs in on its host, if it has a file system of its own. */
-export interface Enclosure {
+interface Enclosure {
   /** The same for all programs in there. */
   name: string;
   /** Runs commands in there, as the program's user. */

@@ -90,7 +90,7 @@ export function scopesFor(name: string, pods: readonly Pod[]): string[] {
   return hasSuffix ? [name, `${name}-ha`] : [name];
 }
 
-export async function listBudgets(access: KubeAccess): Promise<Budget[]> {
+async function listBudgets(access: KubeAccess): Promise<Budget[]> {
   const path = `/apis/policy/v1/namespaces/${access.namespace}/poddisruptionbudgets`;
   return (await ask<List<Budget>>(access, { path })).items;
 }

@@ -40,7 +40,8 @@ async function find(via: string[], { isOpenToMembers = true } = {}) {
       routing,
       map: given.map,
       members: [{ tunnel }],
-      access: { namespace: 'shop', kubeconfig: '' }, tunnel: open,
+      access: { namespace: 'shop', kubeconfig: '' },
+      tunnel: open,
     },
     login: await LoadLogin.on(await members(), SUPERUSER, given),
   });

@@ -36,7 +36,7 @@ export async function findLogs(remoteOf: RemoteOf, nodes: readonly StackNode[]):
  * The logs of the nodes of one host, in their order, by what their running processes write to.
  * @throws when the host cannot be reached, or has no shell.
  */
-export async function findLogSources(remote: Remote, nodes: readonly StackNode[]): Promise<LogSource[][]> {
+async function findLogSources(remote: Remote, nodes: readonly StackNode[]): Promise<LogSource[][]> {
   const { programs } = await surveyHost(remote);
   const own = nodes.map((node) => programsOf(node, programs));
   const listed = await listOpenFiles(remote, own.flat());
