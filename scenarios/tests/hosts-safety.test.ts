@@ -107,7 +107,7 @@ describe('after kill -9 of the harness, the lab heals with no further command', 
     expect(during).toContain(sign);
     if (name === 'leader-stop') {
       const second = await startDrill(lab, ['run', 'switchover']);
-      expect([second.exitCode, second.stderr]).toEqual([3, expect.stringContaining('another drill has')]);
+      expect([second.exitCode, second.stderr]).toEqual([3, expect.stringContaining('another run has')]);
     }
     await whole(120_000);
     // Only the tables of the load are left.

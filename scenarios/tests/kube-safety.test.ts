@@ -228,7 +228,7 @@ it('cuts a pod without root off from the API, once Pod Security allows it, and r
   // As from another machine.
   const PATRONI_CHAOS_STATE = join(lab.kubeconfig, '..', 'elsewhere');
   const second = await startKubeDrill(lab, BILLING, 'switchover', [], { PATRONI_CHAOS_STATE });
-  expect([second.exitCode, second.stdout + second.stderr]).toEqual([3, expect.stringContaining('another drill has')]);
+  expect([second.exitCode, second.stdout + second.stderr]).toEqual([3, expect.stringContaining('another run has')]);
   const { exitCode, stdout } = await first;
   expect(exitCode, stdout).toBe(0);
 });

@@ -35,7 +35,7 @@ function nameFor(scope: string): string {
 }
 
 function inUse(ref: KubeRef): EnvironmentError {
-  return new EnvironmentError(`another drill has this cluster: there is a pod ${ref.id}`, {
+  return new EnvironmentError(`another run has this cluster: there is a pod ${ref.id}`, {
     code: 'PROJECT_IN_USE',
     hint: `Wait until it has ended. If its harness is dead, that pod ends by itself after ${LEASE_S} s.`,
   });

@@ -135,7 +135,7 @@ function dcsOf(patroni: PodPatroni, scope: string): { labels: Labels; kind: stri
   const section = DCS_SECTIONS.find((key) => key in patroni.values);
   if (section !== DCS_OF_PODS)
     throw new NotPossibleError(
-      `${scope} has its keys in ${section ?? 'no known DCS'}: a drill on pods needs them in Kubernetes`,
+      `${scope} has its keys in ${section ?? 'no known DCS'}: a run on pods needs them in Kubernetes`,
     );
   const get = (key: string): string => settingOf(patroni, section, key);
   const labels = Object.entries(sectionOf(valueAt(patroni.values, [section, 'labels'])));

@@ -49,7 +49,7 @@ describe.runIf(process.platform === 'linux')('the guard of a host', () => {
     const { take, arm, release, undone, isTaken } = host();
     take("it's one");
     arm('0001');
-    expect(take('two')).toMatchObject({ status: 1, stdout: "another drill has it: it's one\n" });
+    expect(take('two')).toMatchObject({ status: 1, stdout: "another run has it: it's one\n" });
     release('two');
     expect([isTaken(), undone(), take("it's one").status]).toEqual([true, '', 0]);
     expect(release("it's one").status).toBe(0);

@@ -30,7 +30,7 @@ while [ "$(cat "$d/pid" 2>/dev/null)" = $$ ]; do
 done`;
 
 /**
- * Takes the host for `owner`, or renews its lease, and proves that the guard runs. Fails if another drill has the host,
+ * Takes the host for `owner`, or renews its lease, and proves that the guard runs. Fails if another run has the host,
  * or if the lease had run out.
  */
 export function leaseScript(owner: string, { folder = GUARD_FOLDER, leaseS = LEASE_S }: GuardOptions = {}): string {
@@ -41,7 +41,7 @@ if mkdir -m 700 "$d" 2>/dev/null; then
   printf '%s\\n' ${shellQuoted(RELEASE)} > "$d/release"
   printf '%s\\n' ${shellQuoted(GUARD)} > "$d/guard"
 fi
-if [ "$(cat "$d/owner")" != "$me" ]; then echo "another drill has it: $(cat "$d/owner")"; exit 1; fi
+if [ "$(cat "$d/owner")" != "$me" ]; then echo "another run has it: $(cat "$d/owner")"; exit 1; fi
 echo $(($(cut -d. -f1 /proc/uptime) + ${leaseS})) > "$d/next.$$"; mv "$d/next.$$" "$d/until"
 guarded() { grep -qsF "$d/guard" "/proc/$(cat "$d/pid" 2>/dev/null || echo none)/cmdline"; }
 if ! guarded; then

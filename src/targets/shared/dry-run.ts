@@ -108,7 +108,7 @@ export function formatDryRun({ cluster, consent, always, scenarios }: DryRun, us
   ]);
   const end = `Nothing was changed. To break ${cluster}, replace --dry-run by --allow-faults ${consent.join(',')}\n`;
   return [
-    `## Every drill of ${cluster}: commands run as ${user}, and ${RUN} is the id of the run\n`,
+    `## Every run on ${cluster}: commands run as ${user}, and ${RUN} is the id of the run\n`,
     ...always.map(block),
     ...own,
     end,

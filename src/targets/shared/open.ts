@@ -34,7 +34,7 @@ export async function openRemote(cluster: RemoteCluster, context: OpenContext): 
       `expected the name of the cluster as consent to break it, got ${consent.join(',') || 'none'}`,
       {
         code: 'NOT_ALLOWED',
-        hint: `${title ? `This is ${title}` : `These hosts run ${name}`}. A drill stops it, and can lose its latest writes. See what it would do with --dry-run, then add --allow-faults ${shellQuoted(name)}.`,
+        hint: `${title ? `This is ${title}` : `These hosts run ${name}`}. A run stops it, and can lose its latest writes. See what it would do with --dry-run, then add --allow-faults ${shellQuoted(name)}.`,
       },
     );
   }
@@ -43,7 +43,7 @@ export async function openRemote(cluster: RemoteCluster, context: OpenContext): 
   for (const note of [
     ...(first.routeNotes ?? []),
     ...(first.remarks ?? []),
-    ...notes.map((one) => `in any drill, ${one}`),
+    ...notes.map((one) => `in any run, ${one}`),
   ])
     log(note);
   const unused = [first];

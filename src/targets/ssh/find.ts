@@ -113,14 +113,14 @@ export function unlessSilent(error: unknown): string {
 export function unhealthy(scope: string, lacks: string): EnvironmentError {
   return new EnvironmentError(`expected ${scope} to have one leader and all replicas streaming, got ${lacks}`, {
     code: 'CLUSTER_UNHEALTHY',
-    hint: 'A drill begins with a healthy cluster: see `patronictl list` there.',
+    hint: 'A run begins with a healthy cluster: see `patronictl list` there.',
   });
 }
 
 async function refuseOtherDrill({ name, remote }: Host): Promise<void> {
   const owner = (await execute(remote, ['sh', '-c', OWNER_SCRIPT], { timeoutMs: timeout('answer') })).trim();
   if (owner === '') return;
-  throw new EnvironmentError(`another drill has ${name}: ${owner}`, {
+  throw new EnvironmentError(`another run has ${name}: ${owner}`, {
     code: 'PROJECT_IN_USE',
     hint: `Wait until it has ended. If its harness is dead, the host frees itself; \`${RELEASE_BY_HAND}\` there does so at once.`,
   });

@@ -50,7 +50,7 @@ export async function leaseHosts(hosts: readonly DrillHost[], context: LeaseCont
         // A host that is off or boots has no fault to undo, and is taken again when it answers.
         if ((await remotes.remoteOf(ref).state()).is !== 'up') continue;
         await renew().catch((error: unknown) => {
-          if (!/its lease ran out|another drill has it/.test(messageOf(error))) return;
+          if (!/its lease ran out|another run has it/.test(messageOf(error))) return;
           crash(new NotPossibleError(`${name} was out of our reach for too long: ${messageOf(error)}`));
         });
       }

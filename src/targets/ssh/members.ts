@@ -109,7 +109,7 @@ export async function requireAllOf(scope: string, members: readonly HostMember[]
     const names = missing.map(({ name }) => name).join(', ');
     throw new UsageError(`expected every member of ${scope} to run on a host of --ssh, got none for ${names}`, {
       code: 'MEMBER_NOT_NAMED',
-      hint: 'Name its host too. If it is named, its Patroni does not run: a drill begins with a healthy cluster.',
+      hint: 'Name its host too. If it is named, its Patroni does not run: a run begins with a healthy cluster.',
     });
   }
   if (!listed.isPaused) return;

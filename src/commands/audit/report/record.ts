@@ -45,10 +45,14 @@ function describeLeader({ leader: { before, after } }: DrillRecord): string {
 
 function sinceLast({ last }: DrillRecord): Section {
   if (!last)
-    return { id: 'since', title: 'Since the last drill', blocks: 'This folder has no earlier drill of the cluster.' };
+    return {
+      id: 'since',
+      title: 'Since the last game day',
+      blocks: 'This folder has no earlier game day of the cluster.',
+    };
   const { startedAt, report, changes } = last;
   const blocks = changes.length > 0 ? { list: changes } : 'No result, version or setting has changed.';
-  return { id: 'since', title: ['Since the drill of ', linkToRun(formatDay(startedAt), report)], blocks };
+  return { id: 'since', title: ['Since the game day of ', linkToRun(formatDay(startedAt), report)], blocks };
 }
 
 const COLUMNS: readonly [title: string, kinds: readonly HarmKind[]][] = [
