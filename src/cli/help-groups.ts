@@ -4,23 +4,24 @@ import { Help, type Command, type Option } from 'commander';
 type Groups = Readonly<Record<string, string>>;
 
 const COMMANDS: Groups = {
-  'Run scenarios:': 'run list validate samples',
-  'Test your own cluster:': 'audit drill import watch hatest',
+  'Everyday commands:': 'run audit drill',
+  'Find and check scenarios:': 'list validate',
+  'Get a cluster to try, and clean up:': 'samples lab up down heal',
+  'Copy or watch your own cluster:': 'import watch hatest',
   'Repeat, compare and search:': 'campaign matrix bisect explore',
   'Read stored runs:': 'replay report merge',
-  'Keep a test cluster, and clean up:': 'up lab down heal',
   'Prepare machines:': 'setup doctor worker swarm',
 };
 
 const OPTIONS: Groups = {
-  'Your objectives:': 'rto rpo',
+  'Your objectives:': 'rto rpo accept accept-file',
   'What to run:':
     'for faults shrink shrink-for static drills all tag only shard runs rounds seed bail resume allow-commands',
   'What to compare:': 'suites good bad matrix baseline max-regression save-baseline',
   'Your cluster:': 'patroni show-config haproxy pgbouncer etcd keepalived vip-manager env-file via dcs host route',
   'The test cluster:': 'stack topology profile replication tls routes clients reuse-stacks keep setup',
   'Data and background load:': 'data extension locale background background-clients background-script wal-to-replay',
-  'Versions:': 'suite versions patroni-source',
+  'Versions:': 'running suite versions patroni-source',
   'Your own compose project, hosts or pods:':
     'compose ssh ssh-config cluster kube context kubeconfig tools-image map dsn allow-faults dry-run power-off power-on',
   'Several runs at a time:': 'workers swarm queue keep-all',

@@ -59,7 +59,7 @@ export function program(finish: (result: CommandResult) => void): Command {
 
   const run = addChoices(
     addSelection(cli.command('run'))
-      .description('run scenarios on a real stack and write reports')
+      .description('break a test cluster as a scenario says, and write a report; with consent, your own cluster')
       .option('--shard <i/n>', 'run the i-th of n parts of the selection')
       .option('--bail', 'stop after the first run that does not pass', false)
       .addOption(outOption('where run directories are created'))
@@ -145,7 +145,7 @@ export function program(finish: (result: CommandResult) => void): Command {
   addDrillCommand(cli, act);
   addExploreCommand(cli, act);
   addHostSources(addSourceOptions(cli.command('import')))
-    .description('make a stack file from the configuration of your cluster; sends GETs only')
+    .description('make a stack file from the configuration of your cluster, which it only reads')
     .argument('[url]', 'the REST API of one of its Patronis; without one, from the files alone')
     .option('-o, --output <file>', 'the stack file (default: stdout)')
     .option('--force', 'replace the stack file if it exists', false)
@@ -156,7 +156,7 @@ export function program(finish: (result: CommandResult) => void): Command {
     );
   cli
     .command('down')
-    .description('remove stacks that were left running, and what killed runs left behind')
+    .description('remove stacks and labs that were left running, and what killed runs left behind')
     .option('--all', 'also remove those of other scopes, other hosts or unknown owners on this engine', false)
     .action(act(async (options: { all: boolean }) => (await import('./machine/stacks.js')).downCommand(options)));
   cli

@@ -27,26 +27,32 @@ const EXIT_CODES = `
 Exit codes: 0 no objective is missed · 1 one is missed · 2 one is undecided · 3 environment or harness error
             64 bad usage · 130 interrupted`;
 
+/** The only options with which an audit breaks the user's own cluster. */
+const OLD_NAME: Readonly<Record<string, string>> = {
+  compose: 'the old name of `drill --compose`: it breaks your own containers, not a twin',
+  'allow-faults': 'with --compose: your consent to break those containers',
+};
+
 const objective = lengthOrZero('Expected 0, or a length with its unit: 45s, 2min.');
 
 function addSharedOptions(command: Command): Command {
   return command
     .option('--rto <length>', 'the longest that writes may be down: 45s', objective)
     .option('--rpo <length>', 'how much of the acknowledged writes may be lost: 0, 5s', objective)
-    .option('--drills <patterns>', 'only these drills: host-dies,dcs-*; !disk-stalls leaves one out', joinLists)
+    .option('--drills <patterns>', 'only these drills: host-dies,dcs-*; !switchover leaves one out', joinLists)
     .option('--accept <name=reason>', 'list this warning as accepted, and leave out its fix; repeatable', collect)
     .option('--accept-file <file>', 'a YAML file with a line `name: reason` for each accepted warning', collect)
     .option('--seed <n>', 'seed for choosing targets (random by default)', seedNumber)
     .option('--junit <file>', 'also write its JUnit file there')
     .option('--verbose', 'also print the fixes with their costs, the assumptions and the runbook', false)
-    .addOption(outOption(`where the ${command.name()}'s directory is created`))
+    .addOption(outOption('where the directory with the results is created'))
     .addOption(JSON_OPTION)
     .addHelpText('after', EXIT_CODES);
 }
 
 export function addAuditCommand(cli: Command, act: Act): void {
   const audit = addSharedOptions(cli.command('audit'))
-    .description('find what will hurt your cluster, and prove each fix on its twin')
+    .description('check your configuration: run drills on a twin of your cluster, and prove each fix there')
     .argument('[url]', 'the REST API of one of its Patronis; sends GETs only')
     .option('--static', 'only what the files show: takes seconds, and needs no Docker', false)
     .addOption(new Option('--stack <file>', 'your own stack, as `import` writes it').conflicts(SOURCES))
@@ -59,6 +65,7 @@ export function addAuditCommand(cli: Command, act: Act): void {
   addHostSources(audit);
   // Its drills run on a twin, whose route is that of the files.
   audit.options.find((option) => option.name() === 'map')?.conflicts(['ssh', 'kube']);
+  for (const option of audit.options) option.description = OLD_NAME[option.name()] ?? option.description;
   // The page links to every run.
   audit.options.find((option) => option.name() === 'keep-all')?.hideHelp();
   addResumeOption(audit, 'continue an interrupted audit', ['arguments', 'verbose']).action(
@@ -72,10 +79,10 @@ export function addAuditCommand(cli: Command, act: Act): void {
 
 export function addDrillCommand(cli: Command, act: Act): void {
   const drill = addSharedOptions(cli.command('drill')).description(
-    'break your own cluster in each way that it allows; without --allow-faults, only print the plan',
+    'run the drills on your own cluster, which breaks it; without --allow-faults, only print the plan',
   );
   addDrillOptions(addProjectOptions(drill, []));
-  addResumeOption(drill, 'continue an interrupted drill', ['verbose', ...Object.keys(TARGET)]).action(
+  addResumeOption(drill, 'run the drills that an interruption has left', ['verbose', ...Object.keys(TARGET)]).action(
     act(async (options: AuditCommandOptions) => (await import('./drill.js')).drillCommand(options)),
   );
 }

@@ -28,8 +28,8 @@ const OF_SEARCH = [
 ];
 
 const EXIT_CODES = `
-Exit codes: 0 no failure · 1 a failure · 2 most runs could not tell · 3 environment or harness error
-            64 bad usage · 130 interrupted`;
+Exit codes: 0 no failure · 1 a failure · 2 more than a tenth of the runs could not tell
+            3 environment or harness error · 64 bad usage · 130 interrupted`;
 
 const length = lengthOrZero('Expected a length with its unit: 30min, 2h.');
 
@@ -42,7 +42,7 @@ export function addExploreCommand(cli: Command, act: Act): void {
     .addOption(
       new Option('--shrink <run>', 'no search: cut this failed run down').conflicts([...OF_SEARCH, 'for', 'bail']),
     )
-    .option('--shrink-for <length>', 'the most for shrinking one failure; 20min by default, 0: none', length)
+    .option('--shrink-for <length>', 'how long to shrink each failure; 20min by default, 0 for not at all', length)
     .option('--seed <n>', 'the same seed draws the same scenarios (random by default)', seedNumber)
     .option('--bail', 'end the search at the first failure')
     .addOption(STACK_OPTION)

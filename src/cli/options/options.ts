@@ -112,7 +112,7 @@ export function addProjectOptions(command: Command, conflicts: readonly string[]
   if (!command.options.some(({ long }) => long === '--via')) command.addOption(viaOption());
   return command
     .addOption(
-      new Option('--compose <file>', 'your own compose project, as it is').conflicts([
+      new Option('--compose <file>', 'break your own compose project; needs --allow-faults').conflicts([
         ...NOT_ON_PROJECTS,
         ...conflicts,
       ]),
@@ -125,7 +125,7 @@ export function addProjectOptions(command: Command, conflicts: readonly string[]
     .option('--dsn <url>', 'a superuser, if your containers or hosts do not name one')
     .option(
       '--allow-faults',
-      'the run may break your containers; with --ssh or --kube, follow it by the name of the cluster',
+      "your consent to break your own cluster; with --ssh or --kube, put the cluster's name after it",
       false,
     );
 }
@@ -145,9 +145,10 @@ export function addSpreadOptions(command: Command, conflicts: readonly string[] 
       ]),
     )
     .addOption(
-      new Option('--queue <url>', 'have it run by `worker` on other machines: postgres://user@host/database').conflicts(
-        [...conflicts],
-      ),
+      new Option(
+        '--queue <url>',
+        'leave the runs to `worker` on other machines: postgres://user@host/database',
+      ).conflicts([...conflicts]),
     )
     .option('--allow-commands', 'run sql and exec steps on your compose project, or on the workers that this starts')
     .option(

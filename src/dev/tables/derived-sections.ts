@@ -1,17 +1,16 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Command } from 'commander';
 import { formatBounds } from '../../commands/campaign/format-measures.js';
 import { valuesOf } from '../../commands/campaign/measures.js';
 import { quantile, quantileInterval } from '../../commands/campaign/stats/quantile.js';
 import { readCampaign } from '../../commands/campaign/store.js';
-import { program } from '../../cli/program.js';
 import { composeDirectory, packageRoot } from '../../core/paths.js';
 import { duration } from '../../verdict/report/format.js';
 import { scenarioJsonSchema } from '../../scenario/file/json-schema.js';
 import { markdownTable } from './readme-sections.js';
 import { referenceTables } from './scenario-reference.js';
 import { storedRows, subjectIndex } from './subject-pages.js';
+import { optionReference } from './option-reference.js';
 import { knownBugsTable } from './known-bugs.js';
 
 const IN_README = [
@@ -30,11 +29,7 @@ export async function derivedSections(): Promise<Record<string, Record<string, s
   return {
     'README.md': { scenario: sampleScenario(), results: readmeResults() },
     'docs/results.md': { baseline, subjects: subjectIndex() },
-    'docs/commands.md': {
-      options: program(() => undefined)
-        .commands.map(describeCommand)
-        .join('\n\n'),
-    },
+    'docs/commands.md': { options: optionReference() },
     'docs/findings.md': { bugs: knownBugsTable() },
     'docs/scenarios.md': { faults, expectations },
     'docs/stacks.md': { settings },
@@ -69,14 +64,4 @@ function readmeResults(): string {
 
 function sampleScenario(): string {
   return `\`\`\`yaml\n${readFileSync(join(composeDirectory(), 'examples', 'audit', 'scenario.yaml'), 'utf8')}\`\`\``;
-}
-
-function describeCommand(command: Command): string {
-  if (command.commands.length > 0) return command.commands.map(describeCommand).join('\n\n');
-  const name = command.parent?.parent ? `${command.parent.name()} ${command.name()}` : command.name();
-  const help = command.createHelp();
-  const rows = command.options
-    .filter(({ hidden }) => !hidden)
-    .map((option) => [`\`${option.flags}\``, help.optionDescription(option).replace(' (default: false)', '')]);
-  return `### ${name}\n\n${markdownTable([`\`${name} ${command.usage()}\``, command.description()], rows)}`;
 }
