@@ -1,5 +1,4 @@
 import { chownSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { randomInt } from 'node:crypto';
 import { dirname, join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, expect, it } from 'vitest';
@@ -7,7 +6,9 @@ import type { AuditResult } from '../../src/commands/audit/result.js';
 import { packageRoot } from '../../src/core/paths.js';
 import { REPORTS, startCli } from './support/cli.js';
 
-const MINUTES = 30;
+const MINUTES = 40;
+/** The account `nobody`. ssh refuses a uid without an account. */
+const NOBODY = 65_534;
 /** What a new login would have too: the way to the engine, and to the package mirrors. */
 const INHERITED =
   /^(DOCKER_HOST|PATRONI_CHAOS_(SCOPE|TIMEOUT_FACTOR)|NODE_EXTRA_CA_CERTS|SSL_CERT_\w+|(https?|no)_proxy)$/i;
@@ -16,11 +17,11 @@ const INHERITED =
 const home = mkdtempSync('/tmp/patroni-chaos-tutorial-');
 const empty = join(home, 'tutorial');
 
-/** Under root, a uid without an account, in the group that may use the engine. Otherwise the tests' own user. */
+/** Under root, `nobody`, in the group that may use the engine. Otherwise the tests' own user. */
 function reader(): { uid?: number; gid?: number } {
   if (process.getuid?.() !== 0) return {};
   const socket = process.env['DOCKER_HOST']?.match(/^unix:\/\/(.*)/)?.[1] ?? '/var/run/docker.sock';
-  const [uid, gid] = [randomInt(200_000, 300_000), statSync(socket).gid];
+  const [uid, gid] = [NOBODY, statSync(socket).gid];
   for (const folder of [home, empty]) chownSync(folder, uid, gid);
   return { uid, gid };
 }
@@ -89,6 +90,14 @@ it(
       runbook: { status: 'rehearsed' },
     });
     expect(fixed).toMatchObject({ verdict: 'pass', findings: [], warnings: [] });
+    const record = join(empty, 'samples', 'reports', 'drill', 'latest', 'drill.json');
+    const gameDay = JSON.parse(readFileSync(record, 'utf8')) as AuditResult;
+    expect(gameDay.drills).toMatchObject([
+      { name: 'switchover', state: 'passed' },
+      { name: 'host-dies', state: 'passed' },
+    ]);
+    expect(gameDay.record?.leader.after).toBe(gameDay.record?.leader.before);
+    expect(printed).toContain('removed the lab "lab"');
   },
   (MINUTES + 5) * 60_000,
 );
