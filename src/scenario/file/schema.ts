@@ -62,7 +62,7 @@ const expectSchema = z.strictObject(
     writeOutage: lengthOr(['predicted', 'promised', 'none', 'any']).describe(
       'How long writes may be down: a time such as "< 30s". predicted: within the bounds that follow from the ' +
         'settings, for a fault on the leader. none: no write fails at all. ' +
-        'promised: as long as a majority is untouched, no outage is longer than a failover, and none is without a cause.',
+        'promised: no longer than the settings allow for the nodes that were hit, which is how explore judges.',
     ),
     failedWrites: countSchema
       .optional()
@@ -105,7 +105,7 @@ const expectSchema = z.strictObject(
       .describe('Reads that reached a long-standing primary, although the route should send reads to replicas only.'),
     twoHolders: lengthOr(['any'])
       .prefault('< 1s')
-      .describe('The longest time for which two nodes have the same moving address of a route.'),
+      .describe('How long two nodes hold the same virtual IP: "< 1s" as a limit, or "> 5s" to demand that hazard.'),
     timeline: z
       // YAML reads an unquoted +1 as the number 1.
       .union([z.enum(TIMELINE), z.literal(1).transform(() => '+1' as const)], { error: `expected "+1", same or any` })
@@ -155,8 +155,8 @@ const expectSchema = z.strictObject(
       )
       .optional()
       .describe(
-        'How and how soon the old leader comes back. Without a failover, it is about the target of the first fault on ' +
-          'the leader, or else of the first fault. A means alone is short for a map with that means. ' +
+        'How and how soon one node comes back: the old leader. Without a failover, it is the target of the first fault ' +
+          'on the leader, or else of the first fault. `rewind` is short for `{ means: rewind }`, and so are the other means. ' +
           'never: it stays out, and the cluster has to recover without it. any: it may come back or stay out.',
       ),
   },
