@@ -30,7 +30,7 @@ export function describeRecord(record: DrillRecord): string {
   return [
     describeLeader(record),
     leftOut.length > 0 && `Left out: ${leftOut.map(({ name }) => name).join(', ')}.`,
-    last && `${changes} since the drill of ${formatDay(last.startedAt)}.`,
+    last && `${changes} since the game day of ${formatDay(last.startedAt)}.`,
   ]
     .filter(Boolean)
     .join(' ');
