@@ -19,6 +19,8 @@ export const noLagLimit = rule('no-lag-limit', ({ configuration, promises, files
   const port = files?.ports.find(({ use }) => use === 'read');
   // Such a port is the way to that one node, whatever it lags.
   if (port?.side !== undefined && port.servers.length === 1) return undefined;
+  // So is one to the synchronous standby, which has received every commit.
+  if (port?.side !== undefined && / \/(sync|quorum)/.test(port.check)) return undefined;
   const keepsSessions = (port?.valuesOf('on-marked-down') ?? [proxy.onMarkedDown]).some((value) => !value);
   return {
     severity: 'advice',
