@@ -180,7 +180,7 @@ it("lets a process's variables win over its directory of files", async () => {
         one.name === 'patroni' && host === 'db2' ? { ...one, environment, argv: ['patroni', '.'] } : one,
       ),
   });
-  expect(warnings).toEqual(['no-watchdog db2:/z.yaml:2', 'postgres-listen db2:environment of Patroni']);
+  expect(warnings).toEqual(['postgres-listen db2:environment of Patroni', 'no-watchdog db2:/z.yaml:2']);
 });
 
 it("counts the DCS's own members, and takes etcd's timers from its command line", async () => {
