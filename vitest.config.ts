@@ -24,6 +24,8 @@ const EXCLUSIVE = tests(
   'exclusive',
 );
 const WITHOUT_ENGINE = tests('suite');
+/** A mock does not replace a module that an earlier file has loaded, and would stay for later ones. */
+const WITH_MOCKS = ['src/infra/setup/podman.test.ts'];
 /** These files divide their scenarios among the shards, or look for what the others left. */
 const IN_EACH_SHARD = tests('catalogue', 'release-images', 'published-bugs', 'exclusive');
 /** The slowest files, which begin first. A clean checkout has no durations of earlier runs. */
@@ -84,6 +86,7 @@ export default defineConfig({
         test: {
           name: 'unit',
           include: ['src/**/*.test.ts', ...WITHOUT_ENGINE],
+          exclude: WITH_MOCKS,
           testTimeout: 20_000,
           // Some CIs set FORCE_COLOR. No test may depend on that.
           setupFiles: support('without-colour'),
@@ -92,6 +95,7 @@ export default defineConfig({
           maxWorkers: availableParallelism(),
         },
       },
+      { test: { name: 'unit-isolated', include: WITH_MOCKS, testTimeout: 20_000, maxWorkers: availableParallelism() } },
       { test: { ...onStacks, name: 'catalogue', include: tests('catalogue'), sequence: { groupOrder: 1 } } },
       {
         test: {
