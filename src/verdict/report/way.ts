@@ -30,7 +30,8 @@ export function describeWay({ route, projectOptions, virtualIps = [] }: Way): st
 }
 
 export function wayLines(result: Way, width: number): string[] {
-  return describeWay(result).length === 0 ? [] : paragraph(describeWay(result).join(' '), width, 2);
+  const sentences = describeWay(result);
+  return sentences.length === 0 ? [] : paragraph(sentences.join(' '), width, 2);
 }
 
 export function waySection(result: Way): Section {

@@ -3,6 +3,7 @@ import { EnvironmentError, messageOf, UsageError } from '../../../core/errors.js
 import { getOnce, type Endpoint, type HttpEndpoint, type HttpTls } from '../../../core/http.js';
 import { decodeUrlPart } from '../../../core/url-part.js';
 import { isSince } from './versions.js';
+import { formatEndpoint } from '../../../core/route-endpoint.js';
 
 /** How to reach the REST API of a cluster that is not ours; the names are those of curl. */
 export interface RestOptions {
@@ -87,7 +88,7 @@ function readLimited(file: string): string {
 
 /** `https://node1:8008`, without user and password. */
 export function formatRest({ host, port, tls }: HttpEndpoint): string {
-  return `${tls ? 'https' : 'http'}://${host.includes(':') ? `[${host}]` : host}:${port}`;
+  return `${tls ? 'https' : 'http'}://${formatEndpoint({ host, port })}`;
 }
 
 /**

@@ -3,6 +3,7 @@ import { formatDuration } from '../../../core/units.js';
 import type { NodeAnswer, Freshness } from './attempt.js';
 import { adviceOn } from './error-advice.js';
 import type { ErrorCount } from './gaps.js';
+import { formatEndpoint } from '../../../core/route-endpoint.js';
 
 /** `PRIMARY - 172.18.0.5 (patroni1, timeline 2)`: the format of HAtester, which called it MASTER. */
 export function describeAnswer(answer: NodeAnswer): string {
@@ -54,5 +55,5 @@ export function toTheSecond(wallMs: number): string {
 
 /** `10.0.0.1:5432,10.0.0.2:5432`: an IPv6 address in brackets. */
 export function formatHosts(hosts: readonly Endpoint[]): string {
-  return hosts.map(({ host, port }) => `${host.includes(':') ? `[${host}]` : host}:${port}`).join(',');
+  return hosts.map(formatEndpoint).join(',');
 }

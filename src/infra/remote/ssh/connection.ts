@@ -9,6 +9,7 @@ import { lastOutputLines, leaveRunning } from '../../../core/programs.js';
 import { folderUntilExit } from '../../../core/temporary-folder.js';
 import { timeout } from '../../../core/timeouts.js';
 import { within } from '../../../core/wait.js';
+import { formatEndpoint } from '../../../core/route-endpoint.js';
 
 /** A host as the user's `ssh` knows it: a destination, and perhaps a configuration file of its own. */
 export interface SshTarget {
@@ -83,7 +84,7 @@ export class SshConnection {
   /** The port on 127.0.0.1 that leads to an address as the host reaches it. */
   async tunnel(address: string, port: number): Promise<number> {
     await this.login();
-    const to = `${address.includes(':') ? `[${address}]` : address}:${port}`;
+    const to = formatEndpoint({ host: address, port });
     const local = this.tunnels.get(to) ?? getPort({ host: '127.0.0.1' }).then((free) => this.forward(free, to));
     this.tunnels.set(to, local);
     return local;
