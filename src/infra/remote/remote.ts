@@ -61,7 +61,12 @@ export type RemoteOf = (ref: NodeRef) => Remote;
 
 /** Whether both are the same container or host, which may carry several nodes. */
 export function isSameRef(a: NodeRef, b: NodeRef): boolean {
-  return a.via === b.via && a.id === b.id;
+  return a.via === b.via && a.id === b.id && namedIn(a) === namedIn(b);
+}
+
+/** `db1` is another host in each `ssh_config`, and a pod's name is another pod in each context. */
+function namedIn(ref: NodeRef): string | undefined {
+  return ref.via === 'kube' ? JSON.stringify(ref.access) : ref.via === 'ssh' ? ref.config : undefined;
 }
 
 /** Whether only this machine's engine can tell what has become of it. */
