@@ -15,9 +15,8 @@ import type { NamedTarget, FoundProject } from '../../targets/shared/target.js';
 import { shownPlanOf, planBlocks } from '../../commands/drill/plan-page.js';
 import { shellQuoted } from '../../core/shell.js';
 import { writeOverview } from '../../run/jobs/overview.js';
-import { planAudit } from '../../commands/audit/plan.js';
-import { partOf, STACK, PLACE } from '../../commands/request/parts.js';
-import { prepareDrill } from '../../commands/audit/drill-job.js';
+import { prepareJob } from '../../run/jobs/prepare.js';
+import { partOf, PLACE } from '../../commands/request/parts.js';
 import { interruptible } from '../interrupt.js';
 import { AuditStore } from '../../commands/audit/store.js';
 import { ClusterDrills, projectOf } from '../../commands/drill/drill.js';
@@ -69,11 +68,8 @@ export async function runDrills(
   // An unwritable file is noticed at once.
   await writeOverview([], { junit: options.junit });
   // Drivers need images of their own.
-  const { drills, standard, input } = await planAudit(await readInput(partOf(STACK, kept)), {});
-  const samples = await Promise.all(
-    drills.slice(0, 1).map((drill) => prepareDrill(drill, input.stack, standard, kept)),
-  );
-  const context = { jobs: samples.map((one) => ({ ...one, seed: 0, out: '' })), signal: interruptible(log), log };
+  const sample = await prepareJob('switchover', { out: options.out, clients: kept.clients });
+  const context = { jobs: [sample], signal: interruptible(log), log };
   return withExecutor({ target, execution: { allowCommands: options.allowCommands } }, context, async (executor) => {
     const { plan, record } = await planOn(await projectOf(executor), kept);
     if (kept.cluster !== undefined && kept.cluster !== record.cluster)

@@ -239,6 +239,23 @@ describe('the drills', () => {
     expect(result.state).toBe('incomplete');
   });
 
+  it('do not call a cluster broken that was never hit', async () => {
+    const { harness } = harmless({ name: 'leader-stops' });
+    const phasesMs = { 'bring-up': 1 };
+    const refused = { verdict: 'error' as const, cause: 'no login', checks: [], harness: { ...harness, phasesMs } };
+    const { ran, failure } = await day({ shows: (name) => (name === 'leader-stops' ? refused : {}) });
+    expect(ran).toEqual(['switchover', 'leader-stops']);
+    expect(failure).toMatchObject({
+      message: 'leader-stops ended before its fault, so no further drill has run: no login',
+    });
+
+    const inUse = new EnvironmentError('another run has it', { code: 'PROJECT_IN_USE' });
+    const findsAfter = (name: string | undefined) => {
+      if (name === 'switchover') throw inUse;
+    };
+    expect((await day({ findsAfter })).failure).toBe(inUse);
+  });
+
   it('go on after Ctrl-C with the one that was interrupted, and end with the first leader', async () => {
     const first = await day({ shows: (name) => (name === 'leader-stops' ? { interrupted: true } : {}) });
     expect(first.failure).toBeInstanceOf(InterruptedError);

@@ -43,7 +43,7 @@ export class ClusterDrills extends Audit {
     const context: StageContext = {
       ...{ executor, store, seed: this.request.seed, isParallel: false },
       listener: { ...listener, onRun: (key, ...rest) => listener.onRun((latest = key), ...rest) },
-      usualMs: Math.max(...plan.planned.map(({ forecast }) => forecast.usualMs)),
+      usualMs: plan.planned.reduce((sum, { forecast }) => sum + forecast.usualMs, 0) / plan.planned.length,
       afterRun: () => this.write(),
       isFutile: () => this.damageBy(latest) !== undefined,
     };
@@ -51,11 +51,15 @@ export class ClusterDrills extends Audit {
       await runStage('drills', await this.drillTasks(), context);
       if (this.damageBy(latest) === undefined) await this.returnLead(context);
     } catch (error) {
-      if (!(error instanceof EnvironmentError) || latest === undefined) throw error;
+      if (!(error instanceof EnvironmentError) || error.code === 'PROJECT_IN_USE' || latest === undefined) throw error;
       throw this.broken(latest, error.message, error);
     }
     const damage = this.damageBy(latest);
-    if (latest !== undefined && damage !== undefined) throw this.broken(latest, damage);
+    if (latest !== undefined && damage !== undefined) {
+      if (this.hasBegun(latest)) throw this.broken(latest, damage);
+      const message = `${latest} ended before its fault, so no further drill has run: ${damage}`;
+      throw new EnvironmentError(message, { code: 'STACK_UNFIT' });
+    }
     if (known.drills.every(({ state }) => state !== 'not-run')) this.state = 'complete';
   }
 
@@ -77,6 +81,10 @@ export class ClusterDrills extends Audit {
     const outcome = this.known.drills.find((one) => one.name === name);
     if (outcome?.state === 'error') return outcome.reason ?? 'it ended with an error';
     return outcome?.measures.find(({ kind, isHarm }) => isHarm && BREAKING.includes(kind))?.text;
+  }
+
+  private hasBegun(name: string): boolean {
+    return this.store.finishedRun(name)?.harness.phasesMs['faults'] !== undefined;
   }
 
   private broken(name: string, why: string, cause?: ChaosError): EnvironmentError {

@@ -57,7 +57,7 @@ export function harmless({ kind, name }: Pick<Drill, 'name'> & Partial<Drill>): 
     ...example,
     ...down(10_000),
     ...checksWith(),
-    harness: { ...example.harness, phasesMs: { 'final-read': 1 } },
+    harness: { ...example.harness, phasesMs: { faults: 1, 'final-read': 1 } },
     leader: { before, after, timelineBefore, timelineAfter },
     failovers: stays ? [] : [{ ...failover, milestones }],
     writes: { ...example.writes, lost: 0 },
