@@ -20,27 +20,26 @@ const OUT = process.argv[2] ?? join('reports', 'matrix');
 
 const scenarios = await loadScenarios();
 const [oldHead = [], ...oldRows] = tableRows(readSection(PAGE, 'releases'));
-const titles = new Map(oldRows.map(([link = '']) => [/([\w-]+)\.yaml\)/.exec(link)?.[1] ?? '', link]));
+const names = oldRows.map(([link = '']) => /([\w-]+)\.yaml\)/.exec(link)?.[1] ?? '');
 
 const columns = SUITES.map((suite) => {
   const index = oldHead.findIndex((cell) => cell.startsWith(`\`${suite}\``));
-  const cells = index < 0 ? [] : [...titles.keys()].map((name, row) => [name, oldRows[row]?.[index] ?? '–'] as const);
+  const cells = index < 0 ? [] : names.map((name, row) => [name, oldRows[row]?.[index] ?? '–'] as const);
   return { suite, head: oldHead[index], cells: new Map(cells) };
 });
 for (const column of columns) {
   for (const { result } of await tellingRuns(join(OUT, column.suite), scenarios, OUT)) {
-    const { scenario, title, versions } = result;
-    titles.set(scenario, scenarioLink(title, scenario));
+    const { scenario, versions } = result;
     column.cells.set(scenario, cellOf(result));
     if (versions.patroni) column.head = `\`${column.suite}\`, Patroni ${versions.patroni}`;
   }
 }
 
 const measured = columns.flatMap(({ head, cells }) => (head === undefined ? [] : [{ head, cells }]));
-const rows = [...titles]
-  .filter(([scenario]) => fileOfScenario(scenario) !== undefined)
-  .toSorted(([a], [b]) => a.localeCompare(b))
-  .map(([scenario, link]) => [link, ...measured.map(({ cells }) => cells.get(scenario) ?? '–')]);
+const rows = [...new Set(measured.flatMap(({ cells }) => [...cells.keys()]))]
+  .filter((scenario) => fileOfScenario(scenario) !== undefined)
+  .toSorted((a, b) => a.localeCompare(b))
+  .map((scenario) => [scenarioLink(scenario), ...measured.map(({ cells }) => cells.get(scenario) ?? '–')]);
 const table = markdownTable(['scenario', ...measured.map(({ head }) => head)], rows);
 await writeSections(PAGE, { releases: table });
 

@@ -20,7 +20,7 @@ import { scenarioLink } from './scenario-link.js';
  */
 const out = process.argv[2] ?? 'reports/ci/catalogue';
 const DURATIONS = join(scenariosDirectory(), 'tests', 'support', 'durations.json');
-const HEAD = ['scenario', 'what happens', 'write outage', 'leader', 'then', 'what on-call does', 'source'];
+const HEAD = ['scenario', 'what happens', 'write outage', 'leader', 'then', 'what on-call does'];
 /** A scenario's duration is the median of this many runs: one in five may wait for a minute where the others do not. */
 const LAST_RUNS = 5;
 /** A replica that streams again faster than this had never stopped. */
@@ -35,30 +35,21 @@ const MEANS: Readonly<Record<string, string>> = {
   basebackup: 'back by base backup',
 };
 
-/** GitHub repositories, by the short name that a scenario's `reference` has for them. */
-const REPOSITORIES: Readonly<Record<string, string>> = {
-  autobase: 'vitabaks/autobase',
-  'cloudnative-pg': 'cloudnative-pg/cloudnative-pg',
-  patroni: 'patroni/patroni',
-  pgbouncer: 'pgbouncer/pgbouncer',
-  'vip-manager': 'cybertec-postgresql/vip-manager',
-};
-
 /** The bugs of the track record have a table of their own. */
 const found = (await loadScenarios(scenariosDirectory())).filter(({ scenario }) => !scenario.bug);
 const measured = found.map(({ scenario }) => {
-  const { name, title, tags, reference = '' } = scenario;
+  const { name, title, tags } = scenario;
   const planted = tags.includes('planted');
   const act = 'act' in scenario && typeof scenario.act === 'string' ? scenario.act.trim().replace(/\s+/g, ' ') : '';
-  return { name, title, planted, act, reference, runs: newestFirst(join(out, name), planted ? 'fail' : 'pass') };
+  return { name, title, planted, act, runs: newestFirst(join(out, name), planted ? 'fail' : 'pass') };
 });
 const before = storedRows();
-const rows = measured.map(({ name, title, planted, act, reference, runs: [result] }) => {
+const rows = measured.map(({ name, title, planted, act, runs: [result] }) => {
   const cells = result
     ? [outagesOf(result), leaderOf(result), findingsOf(result, planted)]
     : (before.get(name)?.slice(2, 5) ?? ['–', '–', 'not run']);
   const subject = subjectOf(fileOfScenario(name) ?? name);
-  return { subject, cells: [link(name), title, ...cells, act, withLinks(reference)] };
+  return { subject, cells: [scenarioLink(name), title, ...cells, act] };
 });
 const durations = measured.flatMap(({ name, runs }) => {
   const lastMs = runs.slice(0, LAST_RUNS).map(({ durationMs }) => durationMs);
@@ -74,16 +65,6 @@ for (const [page, sections] of Object.entries(await derivedSections())) await wr
 process.stdout.write(
   `docs/results: ${measured.filter(({ runs }) => runs.length > 0).length} of ${rows.length} rows anew\n`,
 );
-
-function withLinks(reference: string): string {
-  const issueLink = (text: string, name: string, issue: string): string =>
-    `[${text}](https://github.com/${REPOSITORIES[name] ?? name}/issues/${issue})`;
-  return reference.replace(/([\w/-]+)#(\d+)/g, issueLink).replace(/docs\/(findings\.md#([\w-]+))/g, '[$2](../$1)');
-}
-
-function link(name: string): string {
-  return scenarioLink(`\`${name}\``, name);
-}
 
 /** Runs with the given verdict, newest first. */
 function newestFirst(directory: string, wanted: RunResult['verdict']): RunResult[] {

@@ -56,7 +56,7 @@ export function withoutPass(cells: readonly Cell[], runs: readonly ModeRun[]): C
 export function modesTable(runs: readonly ModeRun[]): string {
   const rows = MODE_SCENARIOS.map((scenario) => {
     const own = runs.filter((run) => run.scenario === scenario);
-    const link = scenarioLink(own[0]?.title ?? scenario, scenario);
+    const link = scenarioLink(scenario, own[0]?.title);
     return [link, ...REPLICATION_MODES.map((mode) => cellOf(own, mode))];
   });
   return markdownTable(['fault', ...REPLICATION_MODES.map((mode) => `\`${mode}\``)], rows);
