@@ -88,6 +88,7 @@ export async function findOnPods(named: NamedPods): Promise<FoundProject> {
     roleLabels,
     leaderEndpoints: kind === 'endpoints' ? scope : undefined,
     postgresPort: portIn(first, 'postgresql') ?? 0,
+    restPort: portIn(first, 'restapi') ?? 0,
     namespace: access.namespace,
     names: [name, scope],
   };

@@ -8,19 +8,25 @@ import type { Service } from './services.js';
 
 const pod = (role: string) =>
   ({ metadata: { labels: { cluster: 'c', role } }, spec: { containers: [] } }) as unknown as Pod;
-const service = (name: string, selector: Record<string, string>): Service => ({
+const service = (
+  name: string,
+  selector: Record<string, string>,
+  ports: Service['spec']['ports'] = [{ port: 5432 }],
+): Service => ({
   metadata: { name },
-  spec: { clusterIP: `ip-${name}`, selector, ports: [{ port: 5432 }] },
+  spec: { clusterIP: `ip-${name}`, selector, ports },
 });
 const SERVICES = [
-  service('c', { cluster: 'c', role: 'master' }),
+  service('c', { cluster: 'c', role: 'master' }, [{ port: 5432 }, { port: 6432, name: 'pgbouncer' }]),
+  service('c-config', { cluster: 'c' }, [{ port: 8008 }]),
+  service('c-stats', { cluster: 'c' }, [{ port: 9187, name: 'pg-exporter' }]),
   service('c-repl', { cluster: 'c', role: 'replica' }),
   service('c-pooler', { cluster: 'c', application: 'pooler' }),
   service('d-pooler', { cluster: 'd', application: 'pooler' }),
 ];
 const routing = {
   ...{ leader: pod('master'), replicas: [pod('replica')], strangers: [], roleLabels: ['role'] },
-  ...{ leaderEndpoints: undefined, postgresPort: 5432, namespace: 'shop', names: ['c'] },
+  ...{ leaderEndpoints: undefined, postgresPort: 5432, restPort: 8008, namespace: 'shop', names: ['c'] },
 };
 const BEHIND: Record<string, [server: string, Behaviour?]> = {
   'ip-c-repl': ['db2'],
@@ -47,10 +53,10 @@ async function find(via: string[], { isOpenToMembers = true } = {}) {
   });
 }
 
-it('names the Services of the cluster that the load does not take', async () => {
+it('names the other ports at which applications may connect, also of the same Service', async () => {
   expect((await find([])).routeNotes).toEqual([
     'the load writes to c:5432 and reads from c-repl:5432, as postgres in the database postgres, without TLS',
-    'it does not connect to c-pooler; --via SERVICE:PORT chooses the route',
+    'it does not connect to c:6432, c-pooler:5432; --via SERVICE:PORT chooses the route',
   ]);
 });
 

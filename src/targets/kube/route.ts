@@ -6,7 +6,7 @@ import { describeLogin } from '../compose/route-notes.js';
 import type { Host } from '../inspect/connect.js';
 import type { GivenAccess } from '../shared/target.js';
 import { enterFromMembers, requireOwnService } from './check-services.js';
-import { chooseServices, isOfCluster, poolerBehind, type Routing, type Service } from './services.js';
+import { chooseServices, entrancesOf, poolerBehind, type Routing, type Service } from './services.js';
 
 /** The way of the load on Kubernetes. */
 interface ServiceRoute {
@@ -56,8 +56,7 @@ export async function findRoute(services: readonly Service[], search: Search): P
     ...{ port, targetSessionAttrs: 'any', loadBalanceHosts: 'disable' },
     ...(entry && aliasOf(entry)),
   });
-  const others = services.filter((one) => isOfCluster(one, routing) && one.spec.ports?.length);
-  const unused = others.map(({ metadata }) => metadata.name).filter((name) => !names.includes(name));
+  const unused = entrancesOf(services, routing).filter((one) => !ends.some(({ label }) => label === one));
   const untried = [...new Set(ends.filter(({ use }) => !entries[use]).map(({ label }) => label))];
   return {
     nodes: names.map((name) => ({

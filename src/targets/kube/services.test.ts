@@ -18,6 +18,7 @@ const routing = {
   strangers: [{ metadata: { labels: { cluster: 'd', role: 'replica' } } } as unknown as Pod],
   roleLabels: ['role', ''],
   postgresPort: 5432,
+  restPort: 8008,
   namespace: 'n',
   names: ['c'],
 };

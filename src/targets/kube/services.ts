@@ -5,7 +5,11 @@ import { mayBeAddress, type Mapping } from '../shared/map-option.js';
 
 export interface Service {
   metadata: Pick<Metadata, 'name' | 'labels'>;
-  spec: { clusterIP?: string; selector?: Labels; ports?: { port: number; targetPort?: number | string }[] };
+  spec: {
+    clusterIP?: string;
+    selector?: Labels;
+    ports?: { name?: string; port: number; targetPort?: number | string }[];
+  };
 }
 
 /** Where a client in the namespace connects. */
@@ -30,6 +34,7 @@ export interface Routing {
   /** The Endpoints in which Patroni enters the leader's address, if it uses Endpoints. */
   leaderEndpoints: string | undefined;
   postgresPort: number;
+  restPort: number;
   namespace: string;
   /** The cluster's name and its scope. */
   names: readonly string[];
@@ -118,8 +123,20 @@ export function chooseServices(
   return { write, read: choose('read') ?? write };
 }
 
+/** Where the cluster's applications may connect, as SERVICE:PORT. Charts also publish the REST API and sidecars. */
+export function entrancesOf(services: readonly Service[], routing: Routing): string[] {
+  return services
+    .filter((one) => isOfCluster(one, routing))
+    .flatMap(({ metadata, spec: { ports = [] } }) =>
+      ports
+        .filter((one) => targetOf(one, routing.leader) !== routing.restPort)
+        .filter(({ name = '' }) => !/exporter|metrics|backrest/.test(name))
+        .map(({ port }) => `${metadata.name}:${port}`),
+    );
+}
+
 /** Whether a Service has the name of the cluster in a label, as operators write it, or selects by it. */
-export function isOfCluster({ metadata, spec }: Service, { names }: Pick<Routing, 'names'>): boolean {
+function isOfCluster({ metadata, spec }: Service, { names }: Pick<Routing, 'names'>): boolean {
   return [metadata.labels, spec.selector].some((labels = {}) =>
     Object.values(labels).some((one) => names.includes(one)),
   );
