@@ -35,7 +35,7 @@ export interface PodScene extends Scene {
 const PGREP = `pgrep() { for f in $(grep -lsa '[p]atroni' /proc/[0-9]*/cmdline); do if [ $f != /proc/1/cmdline ] && tr '\\0' ' ' < $f | grep -qE -- "$2"; then f=\${f#/proc/}; echo \${f%/*}; fi; done 2>/dev/null; }`;
 
 export function notOnPods(reason: string): NotPossibleError {
-  return new NotPossibleError(`not done on Kubernetes: ${reason}`);
+  return new NotPossibleError(`not done on these pods: ${reason}`);
 }
 
 /** @throws NotPossibleError for the API and the Services. */

@@ -75,7 +75,7 @@ function podActionOf(node: StackNode, effect: Effect, scene: PodScene): PodActio
     case 'cut':
       return cutPod(node, effect, effect.from === EVERYONE, scene);
     case 'freeze':
-      throw notOnPods('pause needs containers of the harness');
+      throw notOnPods('Kubernetes can pause neither a pod nor its own API');
   }
 }
 
