@@ -16,6 +16,7 @@ import { onHosts } from '../../targets/ssh/effects.js';
 import type { DrillHost } from '../../targets/ssh/hosts.js';
 import type { RunResult } from '../../verdict/judge/run-result.js';
 import type { DrillName } from '../../verdict/rules/rule.js';
+import { readInput, type Input } from '../audit/input.js';
 import type { AuditRequest } from '../audit/request.js';
 import { AuditStore } from '../audit/store.js';
 import { down, harmless } from '../audit/testing/runs.js';
@@ -70,9 +71,9 @@ function membersWith(leader: string, tags: Record<string, object> = {}) {
   }));
 }
 
-function plan(shape: Shape = {}, request: Partial<AuditRequest> = {}, tags = {}) {
+function plan(shape: Shape = {}, request: Partial<AuditRequest> = {}, tags = {}, read?: Input) {
   const members = { members: membersWith('db2', tags), leader: 'db2' };
-  return planDrills(cluster(shape), members, undefined, { ...REQUEST, ...request });
+  return planDrills(cluster(shape), members, read, { ...REQUEST, ...request });
 }
 
 const stepsOf = async (name: DrillName, ...given: Parameters<typeof plan>) =>
@@ -163,6 +164,7 @@ describe('the drills', () => {
     store?: AuditStore;
     startedAt?: string;
     leader?: string;
+    read?: Input;
     settings?: Record<string, string>;
     /** What a run shows, beside no harm. */
     shows?: (name: string) => Partial<RunResult>;
@@ -177,7 +179,7 @@ describe('the drills', () => {
     onTestFinished(() => void server.close());
     const drills = 'switchover,leader-stops,host-dies';
     const request = { ...REQUEST, drills, leader: 'db2', startedAt: given.startedAt ?? REQUEST.startedAt };
-    const planned = await plan({ restPort: (server.address() as AddressInfo).port }, request);
+    const planned = await plan({ restPort: (server.address() as AddressInfo).port }, request, {}, given.read);
     const store = given.store ?? (await AuditStore.create(out, request, 'drill'));
     const ran: string[] = [];
     const findProject = () => (findsAfter?.(ran.at(-1)), Promise.resolve(planned.found));
@@ -216,6 +218,17 @@ describe('the drills', () => {
     const page = readFileSync(join(store.path, 'report.md'), 'utf8');
     expect(page).toMatch(/2026-03-01 09:30 UTC[^]*host-dies[^]*silent-cut: It is not among[^]*ttl: 30/);
     expect(page).not.toMatch(/proven fix|patroni\d leads/);
+  });
+
+  it('claim nothing of a twin, which they do not have', async () => {
+    const file = join(mkdtempSync(join(tmpdir(), 'drill-')), 'patroni.yml');
+    const postgresql = 'postgresql: { listen: "*:5432", connect_address: "192.0.2.1:5432", data_dir: /data }';
+    writeFileSync(file, `scope: staging\nname: db1\nkubernetes: {}\n${postgresql}\n`);
+    const { store } = await day({ read: await readInput({ patroni: [file] }) });
+    const page = readFileSync(join(store.path, 'report.md'), 'utf8');
+    expect(page).toContain('db1 on 192.0.2.1');
+    expect(page).toContain('`audit` tries fixes on a twin');
+    expect(page).not.toMatch(/Assumed|kubernetes member|the twin|the audit /);
   });
 
   it('stop at the first that leaves a member out, and say what to do', async () => {

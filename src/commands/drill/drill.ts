@@ -3,6 +3,7 @@ import { ChaosError, EnvironmentError } from '../../core/errors.js';
 import { shownPath } from '../../core/shown-path.js';
 import type { Executor } from '../../run/jobs/job.js';
 import { Audit } from '../audit/audit.js';
+import type { ClusterHost, ClusterPicture } from '../audit/cluster/describe.js';
 import { prepareDrill } from '../audit/drill-job.js';
 import type { Drill } from '../audit/drills.js';
 import { sentence } from '../audit/report/words.js';
@@ -71,7 +72,7 @@ export class ClusterDrills extends Audit {
       'Each drill ran once, with a light load. Another moment or a heavier load can give other times.',
       ...conditions.values(),
     ];
-    const own = { ...result, record, limits };
+    const own = { ...result, record, limits, cluster: result.cluster && withoutGuesses(result.cluster) };
     const compared = last && compareWithLast(own, last, plan.standard.promises.spreadMs);
     return { ...own, headline: headlineOf(own), record: { ...record, last: compared } };
   }
@@ -122,6 +123,12 @@ export class ClusterDrills extends Audit {
     await runStage('lead', [{ ...runnable, key: 'lead-returns', take }], context);
     record.leader.after = await leaderNow();
   }
+}
+
+/** A twin needs what the files do not tell, such as members of the DCS at no known address. A drill has the real ones. */
+function withoutGuesses({ hosts, entries }: ClusterPicture): ClusterPicture {
+  const isMadeUp = ({ address, programs }: ClusterHost): boolean => address === null && programs[0]?.kind === 'dcs';
+  return { hosts: hosts.filter((host) => !isMadeUp(host)), entries, assumptions: [] };
 }
 
 /** The user's cluster, once it is whole. @throws EnvironmentError if it does not become so. */

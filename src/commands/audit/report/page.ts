@@ -95,7 +95,8 @@ export function objectiveCards({ objectives, state }: AuditResult): Card[] {
   }));
 }
 
-function clusterSection({ cluster }: AuditResult): Block {
+function clusterSection(result: AuditResult): Block {
+  const { cluster } = result;
   if (!cluster) return false;
   const { assumptions } = cluster;
   const blocks: Block = [
@@ -106,7 +107,7 @@ function clusterSection({ cluster }: AuditResult): Block {
     },
     { title: `Assumed, since the files do not tell (${assumptions.length})`, blocks: { list: assumptions.map(coded) } },
   ];
-  return { id: 'cluster', title: 'Your cluster, as the audit understood it', blocks };
+  return { id: 'cluster', title: `Your cluster, as the ${commandOf(result)} understood it`, blocks };
 }
 
 function findingSections({ findings, rtoMs }: AuditResult): Section[] {

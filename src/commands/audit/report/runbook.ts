@@ -53,7 +53,7 @@ export function runbookSection(result: AuditResult): Section | undefined {
   ];
   const rehearsal = run === null ? '' : linkToRun('The rehearsal', run);
   const blocks: Block = [
-    strong(describeRehearsal(runbook, rtoMs), STATUS[status].tone),
+    strong(coded(describeRehearsal(runbook, rtoMs)), STATUS[status].tone),
     { only: ['html'], blocks: { text: [rehearsal && [rehearsal, ' · '], { text: 'runbook.md', href: 'runbook.md' }] } },
     { only: ['markdown'], blocks: rehearsal },
     comparisonOf(result),

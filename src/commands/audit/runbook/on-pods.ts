@@ -51,7 +51,7 @@ export function runbookOnPods(
   return {
     preconditions: [
       ...(losesData ? ['The data is on persistent volumes by then. Until it is, replacing the pods erases it.'] : []),
-      `The rehearsal made the change with patronictl, in containers. ${otherWay} That way is not rehearsed.`,
+      `${otherWay} That way is not rehearsed: a twin makes the change with patronictl, in containers.`,
     ],
     steps: say(
       check,
