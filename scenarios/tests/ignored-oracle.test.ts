@@ -35,6 +35,7 @@ const SETTINGS: Mapping = {
 };
 const PLACES = ['file', 'file.bootstrap', 'file.postgresql', 'dynamic', 'dynamic.postgresql'].concat(
   ['file', 'dynamic'].map((root) => `${root}.postgresql.parameters`),
+  ['dynamic.dcs', 'dynamic.bootstrap.dcs'],
 );
 
 /** A value, and what is left of it without the part that is in doubt. */

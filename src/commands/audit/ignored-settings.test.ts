@@ -10,6 +10,7 @@ const START = {
   dynamic: ['  dcs: { ttl: 30 }\n', '  dcs:\n    ttl: 30\n', '    '],
   file: ['scope: shop\n', 'scope: shop\n', ''],
   postgresql: ['\npostgresql:\n', '\npostgresql:\n', '  '],
+  restapi: ['restapi:\n', 'restapi:\n', '  '],
 };
 
 /** The warning about lines that all files get in one place, with the text of the line that it names. */
@@ -54,6 +55,17 @@ it.each<[keyof typeof START, lines: string, says: string, severity: string]>([
   ['file', 'tags: # here\n- nofailover: true', 'Patroni does not start', 'no-failover'],
   ['file', 'tags:\n  failover_priority: high # here', 'is no number', 'outage'],
   ['file', 'tags:\n  nofailover: false\n  failover_priority: 0 # here', 'overruled by nofailover', 'outage'],
+  ['dynamic', 'dcs:\n  synchronous_mode: true # here', 'beside ttl', 'data-loss'],
+  ['dynamic', 'bootstrap:\n  dcs:\n    postgresql: { use_slots: false } # here', 'beside ttl', 'advice'],
+  ['dynamic', 'slots:\n  a: { type: physical, database: b, plugin: c } # here', 'is made a physical slot', 'data-loss'],
+  ['dynamic', 'standby_cluster:\n  host: [a, b] # here', 'needs one text', 'no-failover'],
+  ['dynamic', 'standby_cluster:\n  host: a:5432 # here', 'has a port', 'no-failover'],
+  ['dynamic', 'postgresql:\n  parameters:\n    wal_log_hint: on # here', 'did you mean wal_log_hints', 'advice'],
+  ['file', 'tag: { nofailover: true } # here', 'did you mean tags', 'advice'],
+  ['file', 'watchdog:\n  mod: required # here', 'did you mean mode', 'advice'],
+  ['file', 'watchdog:\n  mode: on # here', 'counts as off', 'advice'],
+  ['restapi', 'allow_list: [192.0.2.11] # here', 'did you mean allowlist', 'advice'],
+  ['restapi', 'verify_client: true # here', 'counts as none', 'advice'],
 ])('warns at its line of %s %j', async (place, lines, says, severity) => {
   const warning = await warningOf(place, lines);
   expect(warning).toMatchObject({ severity, line: expect.stringMatching(/# here$/) as string });
@@ -67,6 +79,10 @@ it.each<[keyof typeof START, string]>([
   ['dynamic', 'standby_cluster: { host: "", create_replica_methods: [basebackup] }'],
   ['postgresql', 'cluster_name: shop\ncreate_replica_methods: [backup]\nbackup: { no_params: true }'],
   ['file', 'tags: { nofailover: false, failover_priority: 2, zone: a }'],
+  ['dynamic', 'standby_cluster: { host: "a,2001:db8::1", port: 5432 }'],
+  ['dynamic', 'postgresql: { parameters: { io_max_workers: 8, cron.database_name: a, TimeZone: UTC } }'],
+  ['file', 'x-tags: &tags { zone: a }\ntags: *tags\nwatchdog: { mode: off, device: /dev/watchdog }'],
+  ['restapi', 'verify_client: None\nallowlist_include_members: true'],
 ])('has no warning for %s %j', async (place, lines) => {
   expect(await warningOf(place, lines)).toBeUndefined();
 });

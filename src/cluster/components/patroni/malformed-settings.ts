@@ -29,7 +29,19 @@ export function malformedInDynamic(dynamic: Mapping): Ignored[] {
 }
 
 export function malformedInFile(file: Mapping): Ignored[] {
-  return [...inPostgresql(file), ...inTags(file)];
+  return [
+    ...inPostgresql(file),
+    ...inTags(file),
+    ...oneOfWords(file, ['watchdog', 'mode'], /^(required?|auto(matic)?|false|off|disabled?)$/i, 'off'),
+    ...oneOfWords(file, ['restapi', 'verify_client'], /^(required|optional|none|false|)$/i, 'none'),
+  ];
+}
+
+/** Sources: watchdog/base.py, parse_mode; api.py, reload_config. */
+function oneOfWords(file: Mapping, path: string[], words: RegExp, otherwise: string): Ignored[] {
+  const value = valueAt(file, path) ?? otherwise;
+  if (words.test(scalarText(value)) || isOpen(value)) return [];
+  return [ignored(path, `has a value that Patroni does not know, and counts as ${otherwise}`)];
 }
 
 /** Source: dcs/__init__.py, _merge_permanent_slots. */
@@ -49,6 +61,7 @@ function inSlots(dynamic: Mapping): Ignored[] {
     if (type === 'logical' && !isWhole) return lost(path, 'needs both database and plugin');
     if (type === undefined && !isWhole && isTruthy(database ?? plugin))
       return lost(path, 'is made a physical slot, since a logical one needs both database and plugin');
+    if (type === 'physical' && isWhole) return lost(path, 'is made a physical slot, whatever its database and plugin');
     return unknownKeys(sectionOf(entry), path, [...SLOT_FIELDS, 'cluster_type']);
   });
   return [
@@ -85,9 +98,18 @@ function inStandbyCluster(dynamic: Mapping): Ignored[] {
   return [
     ...needs('names and values', dynamic, path, 'trips'),
     ...(isIdle ? [ignored(path, 'needs host, port or restore_command, so this is a primary cluster')] : []),
+    ...inHost(section['host'], [...path, 'host']),
     ...unknownKeys(section, path, STANDBY_KEYS),
     ...needs('a list', dynamic, [...path, 'create_replica_methods']),
   ];
+}
+
+/** Patroni hands it to libpq as it is. */
+function inHost(host: unknown, path: string[]): Ignored[] {
+  if (Array.isArray(host) && host.length > 0)
+    return [ignored(path, 'needs one text, with commas between the hosts', 'trips')];
+  const hasPort = /(^|,)\s*[\w.-]+:\d+\s*(,|$)/.test(scalarText(host));
+  return hasPort ? [ignored(path, 'has a port, which belongs in standby_cluster.port', 'trips')] : [];
 }
 
 /** Patroni goes through a text letter by letter where it expects a list (postgresql/config.py, bootstrap.py). */

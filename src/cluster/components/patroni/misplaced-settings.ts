@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
+import { distance } from 'fastest-levenshtein';
 import { didYouMean } from '../../../core/nearest.js';
 import { readDynamicConfig, SCALAR_NAMES } from './dynamic-config.js';
 import { below, SLOT_KEYS, type Ignored } from './ignored.js';
@@ -15,6 +16,7 @@ type Level = 'local' | 'dynamic';
 
 const PARAMETERS = ['postgresql', 'parameters'];
 const ONLY_DYNAMIC = 'counts only in the dynamic configuration';
+const AT_TOP = `${ONLY_DYNAMIC}, at its top, beside ttl`;
 const DYNAMIC_SECTIONS = [...SLOT_KEYS, 'ignore_slots', 'standby_cluster'];
 /** The keys of `postgresql` that both a file and the DCS may have, and that mean nothing elsewhere. */
 const SHARED_KEYS =
@@ -29,6 +31,12 @@ const POSTGRESQL_KEYS = [
   ...`basebackup rewind bin_dir bin_name config_base_name custom_conf create_replica_method database krbsrvname name scope
     pg_rewind replication superuser use_unix_socket use_unix_socket_repl`.split(/\s+/),
 ];
+const FILE_SECTIONS = ['bootstrap', 'name', 'namespace', 'postgresql', 'restapi', 'tags', 'watchdog'];
+const REST_KEYS =
+  `listen connect_address auth authentication certfile keyfile keyfile_password cafile ciphers verify_client
+  allowlist allowlist_include_members`.split(/\s+/);
+/** Headings of a node's file, which get pasted into `edit-config` with their settings. */
+const PASTED = [['dcs'], ['bootstrap', 'dcs']];
 const OF_SLOTS = /^((ignore|permanent)\w*[-_])?slots?$/;
 const BY_ROLE = /^(parameters|pg_hba|pg_ident)_(primary|replica|standby_leader)$/;
 const SET_BY_PATRONI = ['cluster_name', 'port', 'listen_addresses', 'hot_standby'];
@@ -42,6 +50,9 @@ export function misplacedInFile(file: Mapping, dynamic: Mapping): Ignored[] {
     ...refusedParameters(file, 'local', dynamic),
     ...below(file, ['postgresql'], (key, value) => key === 'use_slots' && !isSame(value, slots) && ONLY_DYNAMIC),
     ...below(file, ['bootstrap'], (key) => key === 'postgresql' && 'counts only below bootstrap.dcs'),
+    ...typos(file, [], FILE_SECTIONS),
+    ...typos(file, ['restapi'], REST_KEYS),
+    ...typos(file, ['watchdog'], ['mode', 'device', 'driver', 'safety_margin']),
   ];
 }
 
@@ -49,7 +60,8 @@ export function misplacedInDynamic(dynamic: Mapping): Ignored[] {
   const config = readDynamicConfig(dynamic);
   const isStrictAlone = config.synchronous_mode_strict && !config.synchronous_mode && !config.standby_cluster;
   return [
-    ...misplaced(dynamic, [[], ['postgresql'], PARAMETERS], 'dynamic', dynamic),
+    ...misplaced(dynamic, [[], ['postgresql'], PARAMETERS, ...PASTED], 'dynamic', dynamic),
+    ...PASTED.flatMap((path) => below(dynamic, path, (key) => key === 'postgresql' && AT_TOP)),
     ...refusedParameters(dynamic, 'dynamic', dynamic),
     ...below(dynamic, ['postgresql'], (key) => LOCAL_KEYS.includes(key) && "counts only in a node's own file"),
     ...below(dynamic, [], (key, value) => {
@@ -81,10 +93,9 @@ interface Place {
 function elsewhere(key: string, value: unknown, { at, level }: Place, inForce: Mapping): string | false {
   const name = newNameOf(key);
   const isTopOf = (wanted: Level): boolean => at === '' && level === wanted;
-  const atTop = `${ONLY_DYNAMIC}, at its top, beside ttl`;
-  if (SCALAR_NAMES.includes(name)) return !isTopOf('dynamic') && !isSame(value, inForce[name]) && atTop;
+  if (SCALAR_NAMES.includes(name)) return !isTopOf('dynamic') && !isSame(value, inForce[name]) && AT_TOP;
   if (DYNAMIC_SECTIONS.includes(key))
-    return !isTopOf('dynamic') && isTruthy(value) && !isDeepStrictEqual(value, inForce[key]) && atTop;
+    return !isTopOf('dynamic') && isTruthy(value) && !isDeepStrictEqual(value, inForce[key]) && AT_TOP;
   if (TAG_NAMES.includes(key)) return isTruthy(value) && "counts only below tags, in a node's file";
   if (key === 'tags' || key === 'watchdog')
     return (
@@ -100,6 +111,7 @@ function elsewhere(key: string, value: unknown, { at, level }: Place, inForce: M
 
 /** Installers keep labels of their own at the top, so only a key that resembles one of Patroni's counts there. */
 function misspelled(key: string, value: unknown, { at, level }: Place, config: Mapping): string | false {
+  if (at === PARAMETERS.join('.')) return misspelledParameter(key.toLowerCase());
   const isOfPostgresql = at === 'postgresql';
   if (!isOfPostgresql && (at !== '' || level === 'local')) return false;
   const atTop = [...SCALAR_NAMES, ...DYNAMIC_SECTIONS, 'postgresql'];
@@ -111,6 +123,24 @@ function misspelled(key: string, value: unknown, { at, level }: Place, config: M
   const guess = didYouMean(key, isOfPostgresql ? [...POSTGRESQL_KEYS, 'ignore_slots'] : atTop);
   const isUnknown = isOfPostgresql && level === 'dynamic' && scalarText(value) !== '';
   return (guess !== '' || isUnknown) && `is no setting${guess}`;
+}
+
+/** Forks and later releases have parameters of their own, so only a slip of two letters counts. */
+function misspelledParameter(name: string): string | false {
+  if (PARAMETER_NAMES.has(name) || RECOVERY_PARAMETER.test(name) || name.includes('.')) return false;
+  const meant = [...PARAMETER_NAMES].find(
+    (known) => distance(known, name.replaceAll('-', '_')) <= Math.min(2, name.length / 5),
+  );
+  return meant !== undefined && `is no parameter: did you mean ${meant}?`;
+}
+
+/** Keys that resemble one that the section lacks. Any other may be a label, or hold a YAML anchor. */
+function typos(config: Mapping, path: string[], known: readonly string[]): Ignored[] {
+  const lacking = known.filter((key) => !(key in sectionOf(valueAt(config, path))));
+  return below(config, path, (key) => {
+    const guess = known.includes(key) ? '' : didYouMean(key, lacking);
+    return guess !== '' && `is no setting${guess}`;
+  });
 }
 
 function refusedParameters(config: Mapping, level: Level, dynamic: Mapping): Ignored[] {
