@@ -1,4 +1,5 @@
 import { assert, describe, expect, it } from 'vitest';
+import type { Edit } from '../../verdict/rules/edit.js';
 import { warningsOf } from './configuration.js';
 import { combineFixes } from './patch/combine-fixes.js';
 import { editFiles } from './patch/file-edits.js';
@@ -152,11 +153,28 @@ describe('the rules', () => {
     expect((await audit(patched)).said).toEqual([]);
   });
 
+  it("know a further port by its databases, if all its checks miss Patroni's port", async () => {
+    const { said, patched } = await audit(ADMIN + REPORTS.replaceAll('8008', '8009') + WRITES + READS);
+    expect(said).toEqual([expect.stringMatching(/^read-servers: .*port 5438.* a port that is not Patroni's/)]);
+    expect([patched.includes('8009'), (await audit(patched)).said]).toEqual([false, []]);
+  });
+
+  it('find and mend checks that are too slow for the RTO on a port that no drill uses', async () => {
+    const input = await read({ 'h.cfg': ADMIN.replace('inter 2s', 'inter 30s') + WRITES, 'p.ini': POOLER });
+    const objectives = { rtoMs: 60_000 };
+    const slow = async (edits?: Edit[]) =>
+      (await warningsOf(input, objectives, edits)).filter(
+        ({ about, isGuess }) => about === 'slow-failover' && !isGuess,
+      );
+    const [warning, ...others] = await slow();
+    expect(warning?.text).toMatch(/^the checks of HAProxy's port 5436 take 60 s/);
+    expect([warning?.rulesOut, others]).toEqual([undefined, []]);
+    expect(await slow([...(warning?.fix?.edits ?? [])])).toEqual([]);
+  });
+
   it('name all ports with the same mistake in one warning', async () => {
     const { said, fixes } = await audit(keeping(ADMIN) + keeping(WRITES));
-    expect(said).toEqual([
-      expect.stringMatching(/\(5433\) has no .*; HAProxy's port 5436 has no .* \(h\.cfg:5\): open/),
-    ]);
+    expect(said).toEqual([expect.stringMatching(/\(5433\) has no [^;]*; likewise port 5436 \(h\.cfg:5\): open/)]);
     expect(fixes).toHaveLength(2);
   });
 

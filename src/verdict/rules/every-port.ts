@@ -52,11 +52,18 @@ function atSide({ severity, text, cause, fix, whyNoFix = '' }: Found, { side }: 
   return { severity, text, cause: cause && placed(cause), ...remedy };
 }
 
-/** What follows the last colon of a text is its harm, which is said once for all ports that share it. */
+const PORT_LABELS = /port (for \w+ \(\d+\)|\d+)( and port for \w+ \(\d+\))?/;
+
+/** What follows the last colon of a text is its harm. That, and the same fact, is said once for all ports that share it. */
 function joined(first: Found, others: readonly Found[], files: Files): Found {
   const factsByHarm = new Map<string, string[]>();
+  let previous = '';
   for (const one of [first, ...others.filter(({ text }) => text !== first.text)]) {
-    const [, fact = one.text, harm = ''] = /^(.*)(: .*)$/s.exec(one.text) ?? [];
+    const [, whole = one.text, harm = ''] = /^(.*)(: .*)$/s.exec(one.text) ?? [];
+    const pattern = one.text.replace(PORT_LABELS, '');
+    const [label] = PORT_LABELS.exec(whole) ?? [];
+    const fact = label && pattern === previous ? `likewise ${label}` : whole;
+    previous = pattern;
     const edit = one.fix?.edits.find((own) => own.of === 'proxy');
     const placed = one === first || !edit || fact.endsWith(')') ? fact : withPlace(files, fact, one.cause ?? edit);
     factsByHarm.set(harm, [...(factsByHarm.get(harm) ?? []), placed]);

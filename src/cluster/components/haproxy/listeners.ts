@@ -132,16 +132,26 @@ export function databaseListeners(all: readonly ConfigSection[], ports: readonly
   );
 }
 
-/** The ways in, other than those two, that ask the same Patronis. One for a standby leader waits for another role. */
+/**
+ * The ways in, other than those two, that ask the same Patronis, or that send one of Patroni's checks for the same
+ * databases to another port. One for a standby leader waits for another role.
+ */
 export function otherListeners(all: readonly ConfigSection[], { write, read }: WriteAndReadListeners): Listener[] {
   const checkPorts = [...write.checkPorts, ...read.checkPorts];
-  return databaseListeners(all).filter(
+  const found = databaseListeners(all);
+  const asksSame = (one: Listener): boolean => one.checkPorts.some((port) => checkPorts.includes(port));
+  const databases = found.filter(asksSame).flatMap(({ servers }) => servers);
+  const isAstray = ({ check, servers }: Listener): boolean =>
+    passedBy(check) !== undefined &&
+    !check.endsWith(' /') &&
+    servers.every((one) => databases.some(({ host, port }) => host === one.host && port === one.port));
+  return found.filter(
     (one) =>
       ![write.front, read.front].includes(one.front) &&
       one.check !== NO_HTTP_CHECK &&
       !/standby[-_]leader/.test(one.check) &&
       one.servers.some((server) => [...write.servers, ...read.servers].some((own) => isSameNode(server, own))) &&
-      (write.check === NO_HTTP_CHECK || one.checkPorts.some((port) => checkPorts.includes(port))),
+      (write.check === NO_HTTP_CHECK || asksSame(one) || isAstray(one)),
   );
 }
 

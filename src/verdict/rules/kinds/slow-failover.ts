@@ -1,8 +1,11 @@
+import { after } from '../../../cluster/components/haproxy/config-file.js';
+import { timeOf } from '../../../cluster/components/haproxy/file-settings.js';
+import { HAPROXY_TIME, haproxyTimeMs } from '../../../cluster/components/settings-table.js';
 import { isSince } from '../../../cluster/components/patroni/versions.js';
 import { formatBound } from '../../../core/units.js';
 import { ENOUGH_RETRY_TIMEOUT_S, type Configuration } from '../promises.js';
 import { byHand, setDynamic, setProxy, type Edit } from '../edit.js';
-import { FAILOVER_DRILLS, rule, type Fix, type Subject } from '../rule.js';
+import { FAILOVER_DRILLS, rule, type Fix, type Found, type Subject } from '../rule.js';
 import { LEAST_LOOP_S, RETRIES_IN_TTL, setTimers, timersOf, withMargin } from '../timers.js';
 import { FAILSAFE_PRECONDITION } from './no-failsafe.js';
 
@@ -15,14 +18,19 @@ const LEAST_FAILOVER_MS = (LEAST_TTL_S + ELECTION_S) * 1000;
 const LEAST_OF_DCS = 2 / 3;
 /** The pause of HAProxy's checks after a fix. */
 const QUICK_CHECK_MS = 1000;
+const QUICKER_CHECKS = 'HAProxy asks Patroni more often, and drops a slow node sooner.';
+
+type Checks = Pick<NonNullable<Configuration['proxy']>, 'downinterMs' | 'fastinterMs' | 'rwRise'>;
 
 /** Until HAProxy takes in a new leader whose check has just failed, with its pauses cut to `mostMs`. */
-function risingMs({ proxy }: Configuration, mostMs = Infinity): number {
+function risingMs({ proxy }: { proxy?: Checks | undefined }, mostMs = Infinity): number {
   if (!proxy) return 0;
   return Math.min(proxy.downinterMs, mostMs) + Math.max(0, proxy.rwRise - 1) * Math.min(proxy.fastinterMs, mostMs);
 }
 
-export const slowFailover = rule('slow-failover', (subject) => {
+export const slowFailover = rule('slow-failover', (subject) => [ofDrills(subject) ?? [], ofOtherPorts(subject)].flat());
+
+function ofDrills(subject: Subject): Found | undefined {
   const { configuration, promises } = subject;
   const { rtoMs } = subject.objectives;
   const { failoverMs, dcsLeaderMs = 0, patroni, proxy } = configuration;
@@ -57,7 +65,36 @@ export const slowFailover = rule('slow-failover', (subject) => {
     isUnreachable,
     ...(fix ? { fix } : { whyNoFix: 'ttl and the health checks are as short as is safe. Choose a longer RTO.' }),
   };
-});
+}
+
+/** A further port for writes whose own checks make it miss the RTO. No drill uses it, so it rules out nothing. */
+function ofOtherPorts({ configuration, objectives: { rtoMs = Infinity }, files }: Subject): Found[] {
+  const electedMs = (configuration.failoverMs ?? 0) - risingMs(configuration);
+  return (files?.otherPorts ?? []).flatMap(({ use, side, label, servers }) => {
+    const options = servers[0]?.options ?? [];
+    const pauseMs = (name: string): number => {
+      const time = timeOf(after(options, name) ?? after(options, 'inter')) ?? '';
+      return haproxyTimeMs(HAPROXY_TIME.test(time) ? time : '2s');
+    };
+    const rwRise = Number(after(options, 'rise') ?? 2);
+    const rising = risingMs({
+      proxy: { downinterMs: pauseMs('downinter'), fastinterMs: pauseMs('fastinter'), rwRise },
+    });
+    const slow = (['downinter', 'fastinter'] as const).filter((name) => pauseMs(name) > QUICK_CHECK_MS);
+    const isOwnFault = rising > risingMs(configuration) && electedMs <= rtoMs && electedMs + rising > rtoMs;
+    if (use !== 'write' || !isOwnFault || slow.length === 0) return [];
+    return {
+      of: label,
+      severity: 'outage',
+      text: `the checks of HAProxy's ${label} take ${formatBound(rising)} to admit a new leader: the death of the leader can cost ${Math.ceil((electedMs + rising) / 1000)} s of writes there`,
+      fix: {
+        edits: slow.map((option) => ({ of: 'proxy', port: use, side, option, value: '1s' })),
+        preconditions: ["Patroni's REST API answers within a second."],
+        cost: QUICKER_CHECKS,
+      },
+    };
+  });
+}
 
 const QUICKER_ELECTION: Fix = {
   edits: [
@@ -93,7 +130,7 @@ function quicker(subject: Subject, excessMs: number): Fix | undefined {
   ];
   const costs = [
     ofPatroni.length > 0 && `A leader that cannot reach the DCS for ${newRetry} s may give way.`,
-    ofProxy.length > 0 && 'HAProxy asks Patroni more often, and drops a slow node sooner.',
+    ofProxy.length > 0 && QUICKER_CHECKS,
   ];
   const edits = [...ofPatroni, ...(needsFailsafe ? [setDynamic('failsafe_mode', true)] : []), ...ofProxy];
   return edits.length === 0
