@@ -103,6 +103,7 @@ describe('replicatefrom', () => {
       ['replicatefrom-one-standby outage'],
     ],
     ['the node itself', [follows(2, 'db2')], ['replicatefrom-itself no-failover']],
+    ["a member's address", [follows(3, '192.0.2.12')], ['replicatefrom-no-member advice']],
     ['a name of no member', [follows(2, 'db9')], ['replicatefrom-no-member advice']],
     [
       'the only successor behind a node that may not lead',
@@ -153,6 +154,14 @@ describe('the archive', () => {
     expect((await audit(change)).found).toEqual(expected);
   });
 
+  it('is the only source of WAL for a nostream node, and for those behind it', async () => {
+    const changes = [drop('synchronous_mode'), tag(2, 'nostream: true'), follows(3, 'db2')];
+    const textOf = async (...more: Change[]) =>
+      (await audit(all(...changes, ...more))).warnings.find(({ about }) => about === 'nostream-without-archive')?.text;
+    expect(await textOf()).toMatch(/on db2, .* no WAL reaches db2 and db3, so no current replica can take over/);
+    expect(await textOf(restore('cp /wal/%f %p'))).toBeUndefined();
+  });
+
   it('elsewhere is an assumption', async () => {
     const { found, assumed } = await audit(restore('rsync -a 192.0.2.50:/wal/db1/%f %p'));
     expect(found).toEqual([]);
@@ -189,6 +198,7 @@ describe('a logical slot', () => {
   it.each<[RegExp, Change[], Running?]>([
     [/to db1, db2 or db3 loses the logical slot cdc.*nothing copies it/, [LOGICAL, IGNORED]],
     [/loses logical slots.*a plugin .* is preloaded/, [LOGICAL, parameter('shared_preload_libraries: wal2json')]],
+    [/a plugin .* is preloaded/, [LOGICAL, parameter('shared_preload_libraries: pglogical')]],
     [/use_slots off, Patroni ignores/, [LOGICAL, LISTED, NO_SLOTS]],
     [/wal_level is not logical/, [LISTED]],
     [/needs `database`, `plugin`/, [LOGICAL, LISTED, replace(', plugin: pgoutput', '')]],
@@ -207,6 +217,14 @@ describe('a logical slot', () => {
     [/before 4.1, Patroni drops/, [LOGICAL, SYNCED, FEEDBACK], { patroni: '4.0.7' }],
   ])('is lost: %s', async (why, changes, running) => {
     expect(lostIn(await audit(all(...changes), running))).toMatch(why);
+  });
+
+  it('gets no change under a leader that waits for its own slot', async () => {
+    const { found, warnings } = await audit(
+      all(LOGICAL, SYNCED, FEEDBACK, parameter('synchronized_standby_slots: db2, db3')),
+    );
+    expect(found).toEqual(['stalled-logical-slot outage']);
+    expect(warnings[0]?.text).toContain('on db2 and db3');
   });
 
   it.each<[string, Change[], object]>([

@@ -122,5 +122,5 @@ function takeSlots(slots: Section, nodeOf: Twin['nodeOf']): Mapping {
     return false;
   });
   for (const name of physical) slots.take(name);
-  return Object.fromEntries(physical.map((name) => [nodeOf(name) ?? name, { type: 'physical' }]));
+  return Object.fromEntries(physical.map((name) => [nodeOf(name, true) ?? name, { type: 'physical' }]));
 }

@@ -1,6 +1,7 @@
 import { memberName, valueAt } from '../../cluster/components/patroni/node-config.js';
 import { isTruthy, scalarText } from '../../cluster/components/patroni/values.js';
 import type { KnownMember, Members } from './members.js';
+import type { Twin } from './patroni-parameters.js';
 import { placeholderIn } from './placeholders.js';
 import type { Section } from './section.js';
 
@@ -42,11 +43,16 @@ function memberOf({ values }: Section, unnamed: string | undefined): KnownMember
     : { name, host: host ?? name, port: port === undefined ? undefined : Number(port) };
 }
 
-/** Finds a node by the name of its member, or by the name that Patroni gives that member's slot. */
-export function nodeFinder(members: Members, names: readonly string[]): (name: string) => string | null {
+/**
+ * Finds a node by the name of its member, or with `isSlot` by the name that Patroni gives that member's slot. Patroni
+ * knows no member by its host, so that is a guess only for a node whose name no source has.
+ */
+export function nodeFinder(members: Members, names: readonly string[]): Twin['nodeOf'] {
   const slotOf = (name: string): string => name.toLowerCase().replaceAll(/[-.]/g, '_');
-  return (wanted) => {
-    const name = names.find((one) => slotOf(one) === wanted) ?? wanted;
-    return members.find({ name, host: name });
+  const find = (name: string): string | null => members.find({ name, host: name });
+  return (wanted, isSlot) => {
+    const name = names.find((one) => one === wanted || (isSlot && slotOf(one) === wanted));
+    if (name !== undefined) return find(name);
+    return names.map(find).includes(find(wanted)) ? null : find(wanted);
   };
 }

@@ -15,7 +15,7 @@ export interface Twin {
   isSynchronous: boolean;
   archive?: ImportedArchive | undefined;
   /** The node for the name of a member or of its slot; null where no source names it. */
-  nodeOf: (name: string) => string | null;
+  nodeOf: (name: string, isSlot?: boolean) => string | null;
 }
 
 /** The usual size of a WAL segment. */
@@ -81,7 +81,7 @@ function translate(name: string, value: unknown, twin: Twin): Translated {
 function withNodes(name: string, text: string, { nodeOf }: Twin): Translated {
   const [, method, list = text] = /^((?:any|first)?\s*\d+\s*)\((.*)\)$/i.exec(text.trim()) ?? [];
   const standbys = list.split(',').map((standby) => standby.trim().replaceAll('"', ''));
-  const nodes = standbys.map((standby) => (standby === '*' ? standby : nodeOf(standby)));
+  const nodes = standbys.map((standby) => (standby === '*' ? standby : nodeOf(standby, true)));
   if (nodes.includes(null))
     return {
       reason: leftOut('your cluster waits for a synchronous standby that no source names, and the twin does not'),

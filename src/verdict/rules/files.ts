@@ -65,6 +65,10 @@ export function writtenFor({ dynamic }: Files, { written }: FileNode, ...path: s
   return valueAt(written, ['postgresql', ...path]) ?? valueAt(dynamic, ['postgresql', ...path]);
 }
 
+export function hasRestoreCommand(files: Files, node: FileNode): boolean {
+  return ['recovery_conf', 'parameters'].some((section) => writtenFor(files, node, section, 'restore_command'));
+}
+
 /** The user's port of a node's REST API or PostgreSQL. */
 export function listenPortOf({ written }: FileNode, section: 'restapi' | 'postgresql'): string | undefined {
   return /:(\d+)$/.exec(scalarText(valueAt(written, [section, 'listen'])))?.[1];

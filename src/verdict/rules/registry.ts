@@ -14,7 +14,7 @@ import { WAL_RULES } from './kinds/kept-wal.js';
 import { failsafeRefused, loginsDiffer, restLoginsDiffer } from './kinds/logins.js';
 import { frozenConnections } from './kinds/frozen-connections.js';
 import { knownBug } from './kinds/known-bugs.js';
-import { lostSlots } from './kinds/lost-slots.js';
+import { lostSlots, stalledSlots } from './kinds/lost-slots.js';
 import { brokenWatchdog, clockOffset, cutFromDcs, replayBacklog } from './kinds/members.js';
 import { misreadValues } from './kinds/misread-values.js';
 import { noFailsafe } from './kinds/no-failsafe.js';
@@ -27,7 +27,7 @@ import { paused } from './kinds/paused.js';
 import { proxyMaxconn, proxyMode, shortProxyTimeouts } from './kinds/proxy-options.js';
 import { wrongServers } from './kinds/proxy-servers.js';
 import { recentFailsafe } from './kinds/recent-failsafe.js';
-import { REPLICATEFROM_RULES } from './kinds/replicatefrom.js';
+import { nostreamWithoutArchive, REPLICATEFROM_RULES } from './kinds/replicatefrom.js';
 import { REST_CALLER_RULES } from './kinds/rest-callers.js';
 import { shortRetryTimeout } from './kinds/short-retry-timeout.js';
 import { slowCrashRecovery } from './kinds/slow-crash-recovery.js';
@@ -59,6 +59,7 @@ export const PROBLEMS: readonly Problem[] = [
   recentFailsafe,
   noSuccessor,
   ...REPLICATEFROM_RULES,
+  nostreamWithoutArchive,
   archiveOnMember,
   nodesOnOneHost,
   ...POD_RULES,
@@ -104,6 +105,7 @@ export const PROBLEMS: readonly Problem[] = [
   ignoredSettings,
   bootstrapDiffers,
   lostSlots,
+  stalledSlots,
   ...WAL_RULES,
   clockOffset,
   ...KNOWN_BUGS.map((bug) => (bug === FROZEN_CONNECTIONS ? onEveryPort(frozenConnections) : knownBug(bug))),

@@ -402,14 +402,17 @@ export const CASES = {
   },
   'strict-nostream': {
     change: above('nosync', 'nostream: true', 'db2.yml', 'db3.yml'),
-    rules: ['no-successor', 'strict-two-nodes'],
+    rules: ['no-successor', 'nostream-without-archive', 'strict-two-nodes'],
     at: ['db2.yml', 'nostream'],
     says: 'every replica has nostream',
     rulesOut: 'rto',
     isByHand: true,
   },
   'strict-one-nostream': {
-    change: above('nosync', 'nostream: true', 'db3.yml'),
+    change: all(
+      above('nosync', 'nostream: true', 'db3.yml'),
+      above('use_pg_rewind', 'recovery_conf: { restore_command: cp /wal/%f %p }'),
+    ),
     rules: ['strict-two-nodes'],
     says: 'two nodes that can confirm commits',
     rulesOut: 'rto',

@@ -14,6 +14,7 @@ it.each([
   ['rsync db1::wal/%f %p', 'db1', ''],
   ['rsync rsync://db1/wal/%f %p', 'db1', ''],
   ['curl -u user:secret -o %p https://user:secret@db1:8443/%f', 'db1', ''],
+  ['curl -sf db1:8080/wal/%f -o %p', 'db1', ''],
   ['pgbackrest --stanza=db2 --repo1-host db1 archive-get %f %p', 'db1', ''],
   ['pgbackrest --repo2-s3-endpoint=db1:9000 --pg1-host=db2 archive-get %f %p', 'db1', ''],
   ['barman-wal-restore -U barman db1 db2 %f %p', 'db1', ''],

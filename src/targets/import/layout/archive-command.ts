@@ -20,6 +20,8 @@ const URL_HOST = /\b(?:ssh|scp|s?ftps?|rsync|https?|nfs|smb):\/\/(?:[^/\s]*@)?(\
 const HOST_OPTION = /^(?:--(?:repo\d*|backup|remote|archive)-(?:\w+-)?(?:host|endpoint))=(\[[^\]]+\]|[\w.-]+)/;
 /** The automounter's path to an NFS server, and a share of SMB. */
 const MOUNTED_HOST = /(?:^|=)\/(?:net)?\/([\w.-]+)\//;
+/** curl and wget also take a URL without its scheme. */
+const BARE_URL = /^(?:[^@/]+@)?([\w.-]+)(?::\d+)?\//;
 const REMOTE_PATH = /^(?:[^@/]+@)?(\[[^\]]+\]|[\w.-]+):(?!\/\/)/;
 
 /** Reads the command as text, and never runs it. A script, and a tool's own files, can name further hosts. */
@@ -66,6 +68,7 @@ function hostsOf(command: readonly string[]): string[] {
     return host === undefined ? [] : [URL_HOST.exec(host)?.[1] ?? host.replace(/.*@/, '')];
   }
   const patterns = [URL_HOST, HOST_OPTION, MOUNTED_HOST, ...(start >= 0 ? [REMOTE_PATH] : [])];
+  if (programs.includes('curl') || programs.includes('wget')) patterns.push(BARE_URL);
   return words.flatMap((word, at) => {
     const text = /^--[\w-]+$/.test(word) ? `${word}=${words[at + 1]}` : word;
     return patterns.map((pattern) => pattern.exec(text)?.[1]).find(Boolean) ?? [];

@@ -78,7 +78,7 @@ function useOf(written: Written, use: 'push' | 'restore', context: NodeContext):
 
 const LIBRARIES = [
   ['copies', /pg_failover_slots/],
-  ['decodes', /wal2json|decoderbufs/],
+  ['decodes', /wal2json|decoderbufs|pglogical/],
 ] as const;
 
 export function takeLogicalSlots(context: NodeContext): Pick<Layout, 'logicalSlots' | 'slotLibrary'> {

@@ -1,7 +1,15 @@
 import { isTruthy, parseInteger, scalarText } from '../../../cluster/components/patroni/values.js';
 import { formatNodes } from '../describe.js';
 import { byHand, setDynamic, type Setting } from '../edit.js';
-import { fileRule, parameterOf, usesSlots, writtenFor, type FileNode, type Files } from '../files.js';
+import {
+  fileRule,
+  hasRestoreCommand,
+  parameterOf,
+  usesSlots,
+  writtenFor,
+  type FileNode,
+  type Files,
+} from '../files.js';
 import { inAnyDrill, type Problem } from '../rule.js';
 
 /** With this much, the user has chosen wal_keep_size in place of slots. */
@@ -39,9 +47,7 @@ const unboundedSlots = fileRule('unbounded-slots', (files) => {
 const noKeptWal: Problem = {
   ...fileRule('no-kept-wal', (files) => {
     const keptMb = parseInteger(files.stack.postgresql?.['wal_keep_size'], 'MB') ?? DEFAULT_WAL_MB;
-    const restores = files.nodes.some((node) =>
-      ['recovery_conf', 'parameters'].some((section) => writtenFor(files, node, section, 'restore_command')),
-    );
+    const restores = files.nodes.some((node) => hasRestoreCommand(files, node));
     if (usesSlots(files) || restores || keptMb >= ENOUGH_WAL_MB) return undefined;
     const edit = files.nodes.some((node) => isUnbounded(files, node))
       ? byHand('turn `postgresql.use_slots` on, with a `max_slot_wal_keep_size` that the disk can spare')

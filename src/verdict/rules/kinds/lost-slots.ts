@@ -1,3 +1,4 @@
+import { listOf, valueAt } from '../../../cluster/components/patroni/node-config.js';
 import { parseBoolean } from '../../../cluster/components/patroni/values.js';
 import { isSince } from '../../../cluster/components/patroni/versions.js';
 import { formatList, formatNodes } from '../describe.js';
@@ -132,6 +133,34 @@ export const lostSlots = walkRule<Obstacle & { slot: LogicalSlot }>('lost-logica
           'The disk of pg_wal on every node has room for what a stalled consumer holds back.',
         ],
         cost: 'Patroni restarts each replica once to copy a permanent slot. Replicas hold vacuum on the leader back. After a failover, a consumer can get some changes twice.',
+      },
+    };
+  },
+});
+
+const WAITS_FOR = ['postgresql', 'parameters', 'synchronized_standby_slots'];
+
+/** The list stays when the roles change, and a leader has no active slot of its own name. */
+export const stalledSlots = walkRule('stalled-logical-slot', {
+  breaksIn: ({ leader, dead }, files) =>
+    !dead && listOf(parameterOf(files, leader, 'synchronized_standby_slots')).includes(leader.name) ? [{}] : [],
+  warn: (breaks) => {
+    const [{ leader }] = breaks;
+    return {
+      severity: 'outage',
+      text: `on ${formatNodes(breaks.map((one) => one.leader))}, synchronized_standby_slots names the node's own slot: while such a node leads, the consumer of a failover slot gets no change, and WAL piles up`,
+      cause: valueAt(leader.written, WAITS_FOR)
+        ? { of: 'node', node: leader.name, path: WAITS_FOR }
+        : { of: 'dynamic', path: WAITS_FOR },
+      symptoms: [{ harm: 'failed-check', drills: ['consumer-follows'], check: 'subscriber' }],
+      fix: {
+        edits: [
+          byHand(
+            "set `synchronized_standby_slots` in each node's own file to the other nodes' slots, and reload Patroni",
+          ),
+        ],
+        preconditions: ['No callback of yours sets it after a promotion.'],
+        cost: 'A consumer still waits whenever one of those nodes is away, as the old leader is after a failover.',
       },
     };
   },

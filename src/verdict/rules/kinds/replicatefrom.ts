@@ -3,7 +3,7 @@ import { scalarText } from '../../../cluster/components/patroni/values.js';
 import { isSince } from '../../../cluster/components/patroni/versions.js';
 import { formatList, formatNodes } from '../describe.js';
 import { byHand } from '../edit.js';
-import { usesSlots } from '../files.js';
+import { hasRestoreCommand, usesSlots } from '../files.js';
 import { type Fix, inAnyDrill, LASTING_OUTAGE, STAYS_OUT, type Found } from '../rule.js';
 import { before, chainOf, standbysOf, upstreamOf, walkRule, type Member, type Situation } from '../walk.js';
 
@@ -128,6 +128,37 @@ const namesNoMember = walkRule<Tagged>('replicatefrom-no-member', {
     text: `on ${formatNodes(breaks.map(({ node }) => node))}, replicatefrom is ${formatList(breaks.map(({ node }) => writtenTag(node)))}, which is the name of no member in your files: such a node follows the leader`,
     ...removeTags(breaks),
   }),
+});
+
+/** A nostream node has only the archive. A standby cluster's restore_command may stand elsewhere. */
+export const nostreamWithoutArchive = walkRule<Tagged & { source: Member }>('nostream-without-archive', {
+  breaksIn: (situation, files, { configuration }) => {
+    if (situation.dead || configuration.isStandbyCluster || Object.keys(files.dynamic).length === 0) return [];
+    const isDry = (one: Member): boolean =>
+      one !== situation.leader && one.tags.nostream && one.written !== undefined && !hasRestoreCommand(files, one);
+    return situation.replicas.flatMap((node) =>
+      chainOf(node, situation)
+        .filter(isDry)
+        .map((source) => ({ node, source })),
+    );
+  },
+  warn: (breaks) => {
+    const isAlone = breaks.some(({ leader, replicas }) =>
+      replicas.every((node) => !node.mayLead || breaks.some((one) => one.leader === leader && one.node === node)),
+    );
+    const sources = formatNodes(breaks.map(({ source }) => source));
+    return {
+      severity: isAlone ? 'no-failover' : 'outage',
+      text: `on ${sources}, the tag nostream is set without a restore_command: no WAL reaches ${formatNodes(breaks.map(({ node }) => node))}${isAlone ? ', so no current replica can take over' : ''}`,
+      cause: { of: 'node', node: breaks[0].source.name, path: ['tags', 'nostream'] },
+      symptoms: isAlone ? CANNOT_FOLLOW : [...inAnyDrill('no-cluster', 'no-lead'), ...STAYS_OUT],
+      fix: {
+        edits: [byHand(`give ${sources} a \`restore_command\` or remove the tag, and reload Patroni`)],
+        preconditions: ['No postgresql.conf has that command, and no program of yours copies WAL into pg_wal.'],
+        cost: 'A node that has missed WAL which is gone needs a new copy of all data.',
+      },
+    };
+  },
 });
 
 export const REPLICATEFROM_RULES = [circle, noStandby, namesItself, oneStandby, namesNoMember];
