@@ -54,6 +54,8 @@ services:
     stop_grace_period: 10s
     environment:
       CHAOS_BIND: ${PATRONI_CHAOS_BIND:-127.0.0.1}
+      # libpq gives up TLS if it may not look into the home, and setpriv keeps that of root.
+      HOME: /var/lib/postgresql
       CHAOS_CLUSTER_HOST: haproxy
       CHAOS_CLUSTER_PORT: '5000'
       CHAOS_SUBSCRIBER_SLOT: *slot
