@@ -227,11 +227,12 @@ function replicaLags({ nodes, patroni, proxy }: Configuration, { readLagBytes }:
   if (!proxy || readLagBytes === undefined || nodes.length < 2) return [];
   const limitMb = Number.isFinite(readLagBytes) ? Math.max(LAG_LIMIT_MB, readLagBytes / MIB) : LAG_LIMIT_MB;
   if (limitMb > MOST_LAG_MB) return [];
+  // It lasts for three times the limit, since a busy machine answers only half of the queries.
   const surge = { sessions: 1, queriesPerSecond: SURGE_MB_PER_S, wal: '1MB' };
   const noticeMs = 2 * patroni.loopWaitMs + proxy.fall * Math.max(proxy.interMs, proxy.fastinterMs);
   const steps: Steps = [
     { fault: 'replay-pause', target: 'any-replica' },
-    { id: 'wal', surge, hold: seconds((1500 * limitMb) / SURGE_MB_PER_S) },
+    { id: 'wal', surge, hold: seconds((3000 * limitMb) / SURGE_MB_PER_S) },
     { heal: 'wal' },
     { wait: seconds(noticeMs + 5000) },
     HEAL,

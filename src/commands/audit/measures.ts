@@ -243,5 +243,14 @@ function staleReads(run: Run): Measure | undefined {
   const value = run.result.reads.maxStalenessMs;
   if (!fault || typeof value !== 'number') return unknown('stale-reads', 'how old the rows were that readers got');
   const isOpen = value > durationOf(fault) - BEFORE_HEAL_MS;
-  return { ...timed('stale-reads', value, isOpen, 'readers got ever older rows'), isHarm: isOpen };
+  const doubt = isOpen ? belowLagLimit(run) : undefined;
+  return { ...timed('stale-reads', value, isOpen, 'readers got ever older rows'), isHarm: isOpen, doubt };
+}
+
+/** Each query of the drill's surge writes 1 MB of WAL. On a busy machine too few are answered to reach the limit. */
+function belowLagLimit({ result, promises: { readLagBytes = Infinity } }: Run): string | undefined {
+  const outcome = result.steps?.find(({ name }) => name === 'surge')?.outcome ?? '';
+  const writtenMb = Number(/(\d+) queries answered/.exec(outcome)?.[1]);
+  if (!Number.isFinite(readLagBytes) || !(writtenMb * 1024 ** 2 <= readLagBytes)) return undefined;
+  return `The drill wrote only ${writtenMb} MB of WAL, which is within the limit of lag.`;
 }
