@@ -85,6 +85,7 @@ function ofOtherPorts({ configuration, objectives: { rtoMs = Infinity }, files }
     if (use !== 'write' || !isOwnFault || slow.length === 0) return [];
     return {
       of: label,
+      cause: servers[0]?.setting,
       severity: 'outage',
       text: `the checks of HAProxy's ${label} take ${formatBound(rising)} to admit a new leader: the death of the leader can cost ${Math.ceil((electedMs + rising) / 1000)} s of writes there`,
       fix: {
