@@ -107,6 +107,14 @@ describe('the plan', () => {
     expect(outageOf('standby-lost')).toBeGreaterThan(30_000);
   });
 
+  it('expects an outage of a short cut, until TCP has tried again', async () => {
+    const { drills } = shownPlanOf(await plan({}, { drills: 'short-cut,short-dcs-stall' }));
+    expect(drills.map(({ name, outageMs }) => [name, outageMs])).toEqual([
+      ['short-dcs-stall', 0],
+      ['short-cut', 8000],
+    ]);
+  });
+
   it('hands the lead round in order, past a node that must not lead, and back to the leader', async () => {
     const steps = await stepsOf('every-node-leads', {}, {}, { db3: { nofailover: true } });
     expect(steps).toMatchObject([{ lead: 'db1' }, { lead: 'db2' }]);

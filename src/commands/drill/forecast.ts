@@ -40,7 +40,10 @@ export async function forecastOf(
   const waitsForStandby = drill.name === 'standby-lost' && promises.keepsWrites;
   // The unit may leave Patroni down until its key has expired.
   const isKilled = drill.name === 'patroni-killed';
-  const predictedMs = mode === null ? 0 : await outageBoundMs({ stack }, mode);
+  const cut = drill.kind === 'short' ? ofLeader?.step.hold : undefined;
+  // TCP doubles its wait after each lost packet, so a client notices the end of a cut late.
+  const cutMs = typeof cut === 'object' ? 2 * cut.ms + 2000 : 0;
+  const predictedMs = mode === null ? cutMs : await outageBoundMs({ stack }, mode);
   const boundMs = waitsForStandby || isKilled || isAbrupt ? Math.max(predictedMs, failoverMs) : predictedMs;
   const heldMs = steps.reduce((sum, { step }) => {
     const until = 'whileDown' in step && drill.isSurvived ? undefined : stepTraits(step).hold?.until;
