@@ -52,3 +52,15 @@ it.each([
   await runRounds({ steps, rounds: 1 }, context as unknown as StepContext);
   expect(nowMs).toBe(expectedMs);
 });
+
+it('holds a fault only for what is left of its time, once a slow proof has come', async () => {
+  const { steps } = scenario({ steps: [{ fault: 'partition', target: 'leader', hold: '1min' }] });
+  const clock = { now: () => 60_000 };
+  const context = {
+    injector: { inject: () => Promise.resolve(10) },
+    view: {},
+    clock,
+    signal: AbortSignal.timeout(2000),
+  };
+  await expect(runRounds({ steps, rounds: 1 }, context as unknown as StepContext)).resolves.toBeUndefined();
+});

@@ -44,8 +44,8 @@ async function runSteps(steps: Steps, context: StepContext): Promise<void> {
     inject: async (step) => {
       const before = now(context);
       [last, changedMs] = [before, before.atMs];
-      await context.injector.inject(step, numbers.get(step));
-      await hold(step.hold, before, context);
+      const heldFromMs = await context.injector.inject(step, numbers.get(step));
+      await hold(step.hold, { ...before, heldFromMs }, context);
     },
     heal: (what) => {
       changedMs = context.clock.now();
@@ -86,13 +86,18 @@ function now({ view, clock }: StepContext): { leader: string | null; atMs: numbe
   return { leader: view.leader ?? view.lastLeader, atMs: clock.now() };
 }
 
-async function hold(what: Hold, before: { leader: string | null; atMs: number }, context: StepContext): Promise<void> {
+async function hold(
+  what: Hold,
+  before: { leader: string | null; atMs: number; heldFromMs?: number | undefined },
+  context: StepContext,
+): Promise<void> {
   if (what === 'until-failover') {
     const check = () => failedOver(context.view, before.leader, before.atMs);
     await awaitCondition('failover', 'failover', check, context);
   } else if (what === 'until-recovered') {
     await context.awaitRecovered();
   } else {
-    await sleep(what.ms, context.signal);
+    const heldMs = before.heldFromMs === undefined ? 0 : context.clock.now() - before.heldFromMs;
+    await sleep(Math.max(0, what.ms - heldMs), context.signal);
   }
 }

@@ -35,6 +35,8 @@ export interface Proof {
   text: string;
   /** Patroni's answer, if it was asked. */
   outcome?: FaultOutcome;
+  /** Its proof has taken seconds, so the step's `hold` counts from `atMs`. */
+  startsHold?: true;
 }
 
 /** Whether a program is back, and how that was seen. */

@@ -84,9 +84,10 @@ export class Injector {
 
   /**
    * Injects on all nodes of the target at the same time. `number` is that of the step.
+   * @returns when its hold has begun, if that was before now.
    * @throws the first failure, once all injections are over.
    */
-  async inject(step: InjectedStep, number?: number): Promise<void> {
+  async inject(step: InjectedStep, number?: number): Promise<number | undefined> {
     const prepared = await this.prepare(step).catch((error: unknown) => {
       if (!step.optional || !(error instanceof EnvironmentError) || error.code !== 'TARGET_NOT_FOUND') throw error;
       this.remember(step.id, []);
@@ -99,6 +100,10 @@ export class Injector {
     const results = await Promise.allSettled(prepared.map((injection) => this.begin(step, injection, number, leaders)));
     const failure = results.find((result) => result.status === 'rejected');
     if (failure) throw failure.reason;
+    const begun = results.flatMap((result) =>
+      result.status === 'fulfilled' && result.value?.startsHold ? result.value.atMs : [],
+    );
+    return begun.length > 0 ? Math.max(...begun) : undefined;
   }
 
   /**
@@ -208,7 +213,7 @@ export class Injector {
     injection: Injection,
     stepNumber: number | undefined,
     dcsLeaders: readonly StackNode[],
-  ): Promise<void> {
+  ): Promise<Proof | undefined> {
     const numbered = nodesOf(injection).map((node) => ({ node, number: (this.injections += 1) }));
     const { record } = this;
     const { clock } = this.context;
@@ -255,12 +260,13 @@ export class Injector {
       const proof = await within(work, `${step.fault} on ${injection.node.name}`, timeout('faultEffective') + grace);
       stage('effective', proof);
       if (traitsOf(step).container === 'restarted') await this.injectAgain(injection.node);
+      return proof;
     } catch (error) {
       if (!this.context.signal.aborted && (await isExcused?.(error))) {
         stage('failed', { text: messageOf(error), isPassedOver: true });
         // A part of it may be in force. The heal undoes that.
         delete injection.again;
-        return;
+        return undefined;
       }
       stage('failed', { text: messageOf(error) });
       const message = `${step.fault} on ${injection.node.name} did not take effect: ${messageOf(error)}`;

@@ -171,7 +171,7 @@ function guardedInjection(
     const reached = await reachedAmong(ref, places, context);
     // A network plugin may change an address before the pod's own rules see it.
     if (reached.length > 0) throw new Error(`it still reaches ${reached.join(', ')}`);
-    return proven;
+    return { ...proven, startsHold: true };
   };
   return {
     node,
