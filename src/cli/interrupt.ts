@@ -18,7 +18,7 @@ export function interruptible(notify: (text: string) => void): AbortSignal {
         notify('interrupted again: leaving at once; the next start sweeps what is left');
         process.exit(ExitCode.interrupted);
       }
-      notify(`${name}: healing and taking the stack down; once more to leave at once`);
+      notify(`${name}: healing and cleaning up; once more to leave at once`);
       controller.abort(new InterruptedError(name));
     });
   }
