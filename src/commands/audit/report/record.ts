@@ -37,7 +37,7 @@ export function describeRecord(record: DrillRecord): string {
 }
 
 function describeLeader({ leader: { before, after } }: DrillRecord): string {
-  if (after === null) return `${before} led before the drills. The lead has not been handed back.`;
+  if (after === null) return `${before} led before the drills. Another member may lead now.`;
   return after === before
     ? `${before} leads again.`
     : `${after} leads now, since ${before} did not take the lead back.`;
