@@ -72,7 +72,7 @@ export function routerTitle(router: string): string {
   return modelOf(router)?.title ?? router;
 }
 
-function modelOf(router: string): RouterModel | undefined {
+export function modelOf(router: string): RouterModel | undefined {
   return (ROUTER_MODELS as Readonly<Record<string, RouterModel>>)[router];
 }
 

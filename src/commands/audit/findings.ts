@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
+import { modelOf } from '../../cluster/components/router-models.js';
 import { formatList } from '../../verdict/judge/checks/check.js';
 import { grouped } from '../../verdict/judge/events/grouped.js';
 import { changing } from '../../verdict/rules/edit.js';
@@ -139,13 +140,19 @@ export function standsApart({ drill, kind }: Observation, { drills }: Plan): str
 
 /** One finding for each kind of harm and setting, and one for each drill that has no remedy. */
 function withoutCause(harms: readonly Observation[], plan: Plan, endings: Endings): Finding[] {
-  const hasClients = [...endings.values()].some((one) => 'result' in one && one.result.clients?.length);
+  const results = [...endings.values()].flatMap((one) => ('result' in one ? one.result : []));
+  const hasClients = results.some(({ clients }) => clients?.length);
+  const ofRouter = results.map(({ route }) => route && modelOf(route.router)?.hangAdvice).find(Boolean);
+  const advice: Partial<Record<Observation['kind'], string | undefined>> = {
+    hang: hasClients ? OF_DRIVER : ofRouter,
+    unanswered: ofRouter,
+  };
   const groupOf = (harm: Observation): string => standsApart(harm, plan) ?? `${harm.kind} ${harm.setting}`;
   return [...new Set(harms.map(groupOf))].flatMap((group): Finding[] => {
     const [harm, ...others] = harms.filter((one) => groupOf(one) === group).toSorted(byGravity);
     if (!harm) return [];
     const noRemedy = standsApart(harm, plan);
     if (noRemedy !== undefined) return [{ harm, others, advice: noRemedy, isUnreachable: true, standsApart: true }];
-    return [{ harm, others, advice: harm.kind === 'hang' && hasClients ? OF_DRIVER : NO_RULE, isUnreachable: false }];
+    return [{ harm, others, advice: advice[harm.kind] ?? NO_RULE, isUnreachable: false }];
   });
 }

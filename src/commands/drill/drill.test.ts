@@ -239,6 +239,16 @@ describe('the drills', () => {
     expect(page).not.toMatch(/Assumed|kubernetes member|the twin|the audit /);
   });
 
+  it.for([
+    ['kube-service', 'tcp_user_timeout'],
+    ['haproxy', 'No rule knows'],
+  ] as const)('advise on sessions that hang at %s', async ([router, advice]) => {
+    const route = { name: 'way', router, write: '', read: '' };
+    const unanswered = { tried: 9, hung: 3, places: [{ route: 'way', where: '', hung: 3 }], text: '', evidence: [] };
+    const { result } = await day({ shows: (name) => (name === 'host-dies' ? { route, unanswered } : {}) });
+    expect(result.findings.find(({ harm }) => harm.kind === 'unanswered')?.advice).toContain(advice);
+  });
+
   it('stop at the first that leaves a member out, and say what to do', async () => {
     const rejoin = { node: 'db2', ms: null, means: 'none', reason: 'its timeline has diverged' } as never;
     const { ran, failure, result } = await day({ shows: (name) => (name === 'leader-stops' ? { rejoin } : {}) });
