@@ -6,6 +6,10 @@ import type { DrillHost, DrillHosts } from './hosts.js';
 import { withDependants } from '../scripts/effects.js';
 import { MAY_RESET } from '../../scenario/faults/proofs.js';
 
+const WITHDRAWS =
+  'the host gives up its virtual IPs until the heal: connections to them end, and they can move some seconds sooner ' +
+  'than after a real failure';
+
 /**
  * Completes an action by what it can do beyond its node, and by whom that can hurt.
  * @throws NotPossibleError where a watchdog could reset a host that would not come back.
@@ -27,7 +31,7 @@ export function withSideEffects(
     ...(resets.length > 0 ? [`${MAY_RESET} ${resets.join(', ')}`] : []),
     ...(action.notes ?? []),
     ...describeVirtualIps(drill),
-    ...(action.withdraws ? ['the host gives up its virtual IPs until the heal'] : []),
+    ...(action.withdraws ? [WITHDRAWS] : []),
   ];
   const { onHost, inDcs } = host.others;
   const hurts = [
