@@ -99,5 +99,6 @@ function kubeconfigOf(project: string, server: string, ca: string, tokens: Reado
 export function isKubeLab(name: string, server: string): boolean {
   if (!/^patroni-chaos_[\w-]+$/.test(name)) return false;
   const path = join(filesOf(name).folder, 'kubeconfig');
-  return existsSync(path) && readFileSync(path, 'utf8').includes(JSON.stringify(server));
+  // `kubectl config` rewrites our JSON as YAML, without quotes.
+  return existsSync(path) && readFileSync(path, 'utf8').split(/["\s]/).includes(server);
 }
