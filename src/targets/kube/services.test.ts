@@ -60,6 +60,13 @@ it('prefers the usual port to one that goes past a proxy in the pod', () => {
   expect(write.port).toBe(5432);
 });
 
+it('takes no Service that was exposed from one pod, with all its labels', () => {
+  const labels = { cluster: 'c', role: 'replica', 'statefulset.kubernetes.io/pod-name': 'c-1' };
+  const replicas = [{ ...pod('c-1', 'replica'), metadata: { labels } } as unknown as Pod];
+  const services = [service('c-ha'), service('debug', { selector: labels }), REPLICAS];
+  expect(chooseServices(services, { ...routing, replicas, leaderEndpoints: 'c-ha' }, []).read.name).toBe('c-repl');
+});
+
 it('goes by --map, and reaches a headless Service by its name', () => {
   expect(chosen(DECOYS, undefined, 'write=c-primary', 'read=all:6432')).toEqual(['c-primary:5432', 'ip of all:6432']);
   expect(() => chosen(DECOYS, undefined, 'write=none')).toThrow('expected a Service in --map write=');

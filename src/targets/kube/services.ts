@@ -40,6 +40,9 @@ export interface Routing {
   names: readonly string[];
 }
 
+/** A StatefulSet sets them, and `kubectl expose pod` copies them into a selector, with the pod's role. */
+const OF_ONE_POD = ['statefulset.kubernetes.io/pod-name', 'apps.kubernetes.io/pod-index'];
+
 /** The port of a pod to which that of a Service leads. */
 function targetOf({ port, targetPort = port }: NonNullable<Service['spec']['ports']>[number], pod: Pod): number {
   if (typeof targetPort === 'number') return targetPort;
@@ -77,7 +80,9 @@ export function chooseServices(
       ports.find((one) => targetOf(one, leader) === postgresPort || (!selector && ports.length === 1))
     )?.port;
   const byRole = ({ spec: { selector = {} } }: Service, pod: Pod): boolean =>
-    roleLabels.some((label) => label in selector) && hasLabels(pod, selector);
+    roleLabels.some((label) => label in selector) &&
+    !OF_ONE_POD.some((label) => label in selector) &&
+    hasLabels(pod, selector);
   // A session or two through such a Service may well end at this cluster, and later ones at the other.
   const isShared = ({ spec: { selector = {} } }: Service): boolean => {
     const lasting = Object.fromEntries(Object.entries(selector).filter(([label]) => !roleLabels.includes(label)));
