@@ -271,7 +271,7 @@ it("cuts a pod off from a server that is no member, while the kubelet's probes g
   expect(await restarts()).toBe(before);
 });
 
-it('warns of every mistake of a careless StatefulSet, and neither signals its PID 1 nor deletes its data', async () => {
+it('warns of every mistake of a careless StatefulSet, kills the Patroni below its PID 1, and keeps its data', async () => {
   await kubectl(lab, ORDERS, 'delete statefulset orders --cascade=foreground');
   expect((await audit(BILLING)).filter((rule) => OF_PODS.test(rule))).toEqual([]);
   const set = JSON.parse(await kubectl(lab, BILLING, 'get statefulset billing -o json')) as Careless;
@@ -295,7 +295,8 @@ it('warns of every mistake of a careless StatefulSet, and neither signals its PI
     'no-disruption-budget',
   ]);
   expect(await kubeDrill(lab, BILLING, 'patroni-kill')).toMatchObject({
-    cause: expect.stringContaining('PID 1') as string,
+    verdict: 'pass',
+    faults: [{ proof: expect.stringContaining('PostgreSQL has ended with it') as string }],
   });
   expect(await kubeDrill(lab, BILLING, 'leader-stop')).toMatchObject({
     cause: expect.stringContaining('could lose its data') as string,
