@@ -1,7 +1,6 @@
 import { basename } from 'node:path';
 import { withExecutor, type ExecutorRequest } from '../campaign/executor.js';
 import { isSpread } from '../campaign/queue/spread-options.js';
-import { wallNow } from '../../core/clock.js';
 import { UsageError } from '../../core/errors.js';
 import type { Executor, JobContext } from '../../run/jobs/job.js';
 import { unmatchedIn, withAcceptances } from './acceptance.js';
@@ -80,7 +79,7 @@ export class Audit {
       headline: headlineOf(judged),
       subject: subjectOf(request),
       startedAt: request.startedAt,
-      durationMs: wallNow().getTime() - Date.parse(request.startedAt),
+      durationMs: this.store.durationMs,
       seed: request.seed,
       versions: known.versions,
       rtoMs: request.rtoMs ?? null,

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { parse, stringify } from 'yaml';
 import { storeRequest } from '../campaign/resume.js';
 import { writeWhole } from '../campaign/store.js';
+import { wallNow } from '../../core/clock.js';
 import { encodeLossless } from '../../core/user-text.js';
 import { UsageError } from '../../core/errors.js';
 import type { RunResult } from '../../verdict/judge/run-result.js';
@@ -24,6 +25,8 @@ export class AuditStore {
   private constructor(
     readonly path: string,
     private readonly command: AuditCommand,
+    /** When it would have begun without the pauses before `--resume`. */
+    private readonly sinceMs: number,
   ) {
     this.patchPath = join(path, `${command}.patch`);
   }
@@ -32,12 +35,17 @@ export class AuditStore {
   static async create(out: string, request: AuditRequest, command: AuditCommand = 'audit'): Promise<AuditStore> {
     const path = createCommandDirectory(join(out, command), request);
     await storeRequest(path, request);
-    return new AuditStore(path, command);
+    return new AuditStore(path, command, Date.parse(request.startedAt));
   }
 
   /** `latest` may move on while this audit lasts. */
   static open(path: string, command: AuditCommand = 'audit'): AuditStore {
-    return new AuditStore(realpathSync(path), command);
+    const sinceMs = wallNow().getTime() - (storedResult(path, command)?.durationMs ?? 0);
+    return new AuditStore(realpathSync(path), command, sinceMs);
+  }
+
+  get durationMs(): number {
+    return wallNow().getTime() - this.sinceMs;
   }
 
   /** Whether its runs are of a twin with our addresses and logins, while this one has the user's. */
@@ -91,6 +99,15 @@ export class AuditStore {
       if (text === null) rmSync(join(this.path, name), { force: true });
       else await writeWhole(join(this.path, name), text);
     }
+  }
+}
+
+/** One that was killed may have none yet. */
+export function storedResult(directory: string, command: AuditCommand): AuditResult | undefined {
+  try {
+    return JSON.parse(readFileSync(join(directory, `${command}.json`), 'utf8')) as AuditResult;
+  } catch {
+    return undefined;
   }
 }
 

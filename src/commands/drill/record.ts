@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync } from 'node:fs';
+import { readdirSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { patroniNodes } from '../../cluster/components/cluster.js';
 import { patroniConfig } from '../../cluster/components/patroni/client.js';
@@ -8,6 +8,7 @@ import type { FoundProject } from '../../targets/shared/target.js';
 import { nameOfObjective, OBJECTIVE_STATES } from '../audit/report/words.js';
 import type { AuditCommand } from '../audit/request.js';
 import type { AuditResult, DrillOutcome, DrillRecord } from '../audit/result.js';
+import { storedResult } from '../audit/store.js';
 
 /** Patroni's dynamic settings with its defaults, and those of the proxy. */
 export async function settingsOf(found: FoundProject): Promise<DrillRecord['settings']> {
@@ -35,20 +36,11 @@ export function findLast(
 ): LastDrill | undefined {
   const names = readdirSync(dirname(directory)).filter((name) => /^\d/.test(name) && name !== basename(directory));
   for (const name of names.toSorted().toReversed()) {
-    const result = readResult(join(dirname(directory), name, `${command}.json`));
+    const result = storedResult(join(dirname(directory), name), command);
     const isSame = result?.record?.cluster === cluster && result.record.place === place;
     if (isSame && result.state === 'complete' && result.startedAt < startedAt) return { result, report: `../${name}` };
   }
   return undefined;
-}
-
-/** A drill that was killed has none yet. */
-function readResult(file: string): AuditResult | undefined {
-  try {
-    return JSON.parse(readFileSync(file, 'utf8')) as AuditResult;
-  } catch {
-    return undefined;
-  }
 }
 
 /** What differs from the last drill. Outages count from `spreadMs` on, since two equal failovers differ by that much. */
