@@ -42,8 +42,8 @@ export interface RouterModel {
   keepsLastLeader?: true;
   /** Whether it ends the sessions on a leader whose Patroni is silent. */
   endsSessions: boolean;
-  /** What to do about sessions that hang at it, where it has no setting for that. */
-  hangAdvice?: string;
+  /** Why sessions hang at it when a node falls silent, where it has no setting for that; as a clause. */
+  whyHangs?: string;
   /** T6 → T7. */
   routing: (config: EffectiveConfig) => Bound;
   /** How soon after the leader key was taken it may send writes there. */

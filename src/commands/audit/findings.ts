@@ -9,6 +9,7 @@ import { harmsOf, type Endings } from './outcomes.js';
 import type { CombinedFixes } from './patch/combine-fixes.js';
 import { describeEdit, placeOf } from './places.js';
 import type { Plan } from './plan.js';
+import { sentence } from './report/words.js';
 import type { AuditResult, DrillOutcome, Finding, Observation, Remark, TriedFix } from './result.js';
 import { describeEnactment } from './runbook/instructions.js';
 import type { Proof } from './runbook/proof.js';
@@ -19,7 +20,9 @@ interface Fixes extends Pick<CombinedFixes, 'made' | 'leftOut'> {
   proofs: ReadonlyMap<string, Proof>;
 }
 
-const NO_RULE = 'No rule knows its cause: see the run.';
+export const NO_RULE = 'No rule knows its cause: see the run.';
+const TIMEOUTS =
+  'Give your applications `connect_timeout`, `tcp_user_timeout` and keepalives, or what their driver has instead.';
 const OF_DRIVER =
   'Give the driver timeouts and keepalives. The run compares its defaults with the recommended settings.';
 
@@ -142,7 +145,8 @@ export function standsApart({ drill, kind }: Observation, { drills }: Plan): str
 function withoutCause(harms: readonly Observation[], plan: Plan, endings: Endings): Finding[] {
   const results = [...endings.values()].flatMap((one) => ('result' in one ? one.result : []));
   const hasClients = results.some(({ clients }) => clients?.length);
-  const ofRouter = results.map(({ route }) => route && modelOf(route.router)?.hangAdvice).find(Boolean);
+  const why = results.map(({ route }) => route && modelOf(route.router)?.whyHangs).find(Boolean);
+  const ofRouter = why && `${sentence(why)} ${TIMEOUTS}`;
   const advice: Partial<Record<Observation['kind'], string | undefined>> = {
     hang: hasClients ? OF_DRIVER : ofRouter,
     unanswered: ofRouter,

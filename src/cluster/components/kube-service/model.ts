@@ -12,9 +12,7 @@ export const SERVICE_MODEL: RouterModel = {
   ...ADDRESS_MODEL,
   title: 'the Service',
   keepsLastLeader: true,
-  hangAdvice:
-    'A Service ends no connection to a pod that has fallen silent. Give your applications `connect_timeout`, ' +
-    '`tcp_user_timeout` and keepalives, or what their driver has instead.',
+  whyHangs: 'a Service ends no connection to a pod that has fallen silent',
   noticeMs: () => FOLLOWS_MS,
   attempt: (config, mode) => {
     const { connectTimeoutMs = 0 } = routeOf(config);

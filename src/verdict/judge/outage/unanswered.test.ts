@@ -77,6 +77,17 @@ describe('a connection without a timeout', () => {
     expect(shownIn(result)).toEqual([]);
   });
 
+  it.each([
+    [HUNG.startMs, 'since a Service ends no connection to a pod that has fallen silent.'],
+    [AT.killed - 3000, 'for an unknown reason.'],
+  ])('that began at %i ms hangs at a Service %s', (startMs, why) => {
+    const route = { name: 'service', router: 'kube-service', write: 'db:5432', read: 'db:5432', hosts: 1 };
+    const events = untimed({ startMs })
+      .events()
+      .map((one) => (one.kind === 'config' ? { ...one, route } : one));
+    expect(judge(scenario(), events).unanswered?.text).toContain(why);
+  });
+
   it.each([{ outcome: 'failed' }, { outcome: 'ok' }, { startMs: AT.drain - 2000 }, { t: AT.keyGone }] as const)(
     'does not count with %j',
     (change) => expect(judged(untimed(change)).unanswered).toMatchObject({ tried: 1, hung: 0, text: '' }),

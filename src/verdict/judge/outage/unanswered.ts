@@ -80,6 +80,8 @@ interface Hang {
   where: string;
   afterMs: number;
   freeze: Freeze | undefined;
+  /** What its router does by design, if it began while a node was silent. */
+  why: string | undefined;
 }
 
 function hangOf(attempt: UntimedConnect, analysis: Analysis): Hang | undefined {
@@ -93,7 +95,9 @@ function hangOf(attempt: UntimedConnect, analysis: Analysis): Hang | undefined {
   if (!config || !back || t - back.t < (freeze ? 0 : RETRY_MS)) return undefined;
   const [record, router] = [routeOf(config), routerModelOf(config)];
   const where = `${route === undefined ? router.title : `route ${route}`} (${router.describeEndpoint(record[port])})`;
-  return { id, route: record.name, where, afterMs: t - back.t, freeze };
+  const isInFault = analysis.injections.some((one) => one.beganMs <= startMs && startMs <= (one.healed?.t ?? Infinity));
+  const why = isInFault ? router.whyHangs : undefined;
+  return { id, route: record.name, where, afterMs: t - back.t, freeze, why };
 }
 
 /** Null where none was tried: in a run without an outage, through a list of hosts, and in older histories. */
@@ -124,7 +128,8 @@ function describeHangs(hangs: readonly Hang[], places: Unanswered['places']): st
   const after = formatDuration(Math.min(...hangs.map(({ afterMs }) => afterMs)));
   const frozen = hangs.flatMap(({ freeze }) => freeze ?? []);
   const share = frozen.length < hangs.length ? `${frozen.length} of them ` : '';
-  const why = frozen[0] ? `${share}by ${describeFreeze(frozen[0])}` : 'for an unknown reason';
+  const byDesign = hangs.every((one) => one.why) ? `since ${hangs[0]?.why}` : 'for an unknown reason';
+  const why = frozen[0] ? `${share}by ${describeFreeze(frozen[0])}` : byDesign;
   return `${plural(hangs.length, 'connection')} without a timeout still hung at ${where} ${after} after the recovery, ${why}.`;
 }
 
