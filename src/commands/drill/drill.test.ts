@@ -17,11 +17,12 @@ import type { DrillHost } from '../../targets/ssh/hosts.js';
 import type { RunResult } from '../../verdict/judge/run-result.js';
 import type { DrillName } from '../../verdict/rules/rule.js';
 import { readInput, type Input } from '../audit/input.js';
+import { compactLists } from '../audit/report/compact.js';
 import type { AuditRequest } from '../audit/request.js';
 import { AuditStore } from '../audit/store.js';
 import { down, harmless } from '../audit/testing/runs.js';
 import { ClusterDrills } from './drill.js';
-import { shownPlanOf } from './plan-page.js';
+import { planBlocks, shownPlanOf } from './plan-page.js';
 import { planDrills } from './plan.js';
 import { findLast } from './record.js';
 
@@ -115,6 +116,20 @@ describe('the plan', () => {
     ]);
   });
 
+  it('does not call the loss of a standby harmless where that may have the virtual IP', async () => {
+    const keepalived = {
+      name: 'keepalived',
+      argv: ['keepalived'],
+      unit: 'keepalived.service',
+      virtualIps: ['192.0.2.100'],
+    };
+    const patroni = { name: 'patroni', argv: ['patroni'], unit: 'patroni.service', dataDirectory: '/data' };
+    const outage = async (programs: object[]) =>
+      planBlocks(shownPlanOf(await plan({ host: { programs } as never }, { drills: 'standby-lost' })))[1];
+    expect(JSON.stringify(await outage([patroni, keepalived]))).toContain('if the IP moves');
+    expect(JSON.stringify(await outage([patroni]))).toContain('"none"');
+  });
+
   it('hands the lead round in order, past a node that must not lead, and back to the leader', async () => {
     const steps = await stepsOf('every-node-leads', {}, {}, { db3: { nofailover: true } });
     expect(steps).toMatchObject([{ lead: 'db1' }, { lead: 'db2' }]);
@@ -157,7 +172,12 @@ describe('the plan', () => {
     expect(leftOut.map(({ name }) => name).sort()).toEqual([
       ...['dcs-lost', 'disk-stalls', 'host-dies', 'short-dcs-stall', 'standby-lost'],
     ]);
-    expect(onKube.drills.find(({ name }) => name === 'diverged-leader-returns')?.title).toContain('cut off');
+    expect(leftOut.find(({ name }) => name === 'host-dies')?.reason).toContain('`audit --kube` does it to a twin');
+    expect(onKube.drills.find(({ name }) => name === 'diverged-leader-returns')?.steps).toMatchObject([
+      { fault: 'partition', target: 'all-replicas', from: 'leader', hold: '2s' },
+      { fault: 'partition', target: 'leader', hold: 'until-failover' },
+      { heal: 'all' },
+    ]);
     expect(objectives.map(({ state }) => state)).toEqual(['undecided', 'open', 'open', 'open']);
   });
 
@@ -224,7 +244,7 @@ describe('the drills', () => {
     expect(ran).toEqual(['switchover', 'leader-stops', 'host-dies', 'lead to db2']);
     expect(result).toMatchObject({ state: 'complete', verdict: 'inconclusive', record: { leader: { after: 'db2' } } });
     const page = readFileSync(join(store.path, 'report.md'), 'utf8');
-    expect(page).toMatch(/2026-03-01 09:30 UTC[^]*host-dies[^]*silent-cut: It is not among[^]*ttl: 30/);
+    expect(page).toMatch(/2026-03-01 09:30 UTC[^]*host-dies[^]*silent-cut: Not among[^]*ttl: 30/);
     expect(page).not.toMatch(/proven fix|patroni\d leads/);
   });
 
@@ -240,13 +260,14 @@ describe('the drills', () => {
   });
 
   it.for([
-    ['kube-service', 'tcp_user_timeout'],
-    ['haproxy', 'No rule knows'],
-  ] as const)('advise on sessions that hang at %s', async ([router, advice]) => {
+    ['kube-service', 'tcp_user_timeout', 'the clients need timeouts'],
+    ['haproxy', 'No rule knows', 'no rule knows its cause'],
+  ] as const)('advise on sessions that hang at %s', async ([router, advice, short]) => {
     const route = { name: 'way', router, write: '', read: '' };
     const unanswered = { tried: 9, hung: 3, places: [{ route: 'way', where: '', hung: 3 }], text: '', evidence: [] };
     const { result } = await day({ shows: (name) => (name === 'host-dies' ? { route, unanswered } : {}) });
     expect(result.findings.find(({ harm }) => harm.kind === 'unanswered')?.advice).toContain(advice);
+    expect(compactLists(result, { width: 200, color: false }, 99).flat().join(' ')).toContain(short);
   });
 
   it('stop at the first that leaves a member out, and say what to do', async () => {
@@ -294,6 +315,13 @@ describe('the drills', () => {
     const { ran, result } = await day({ store: first.store, leader: 'db3' });
     expect(ran).toEqual(['leader-stops', 'host-dies', 'lead to db2']);
     expect(result.state).toBe('complete');
+  });
+
+  it('do not count the pause before a resume', async () => {
+    const first = await day({ shows: (name) => (name === 'leader-stops' ? { interrupted: true } : {}) });
+    writeFileSync(join(first.store.path, 'drill.json'), JSON.stringify({ ...first.result, durationMs: 600_000 }));
+    const { result } = await day({ store: AuditStore.open(first.store.path, 'drill') });
+    expect(Math.floor(result.durationMs / 600_000)).toBe(1);
   });
 
   it('are compared with the last ones of that cluster', async () => {

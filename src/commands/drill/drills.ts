@@ -77,7 +77,10 @@ function orderlyTurns(steps: Steps, leader: string): Steps {
 /** Only replication is cut, since the hosts may carry the DCS too. A leader that cannot be killed is cut off instead. */
 function diverging(drill: Drill, { ports }: Members): [Drill, Drill] {
   const steps = drill.steps.map((step) => ('from' in step ? { ...step, ports } : step));
-  const cut: Steps = [{ fault: 'partition', target: 'leader', hold: 'until-failover' }, HEAL];
+  // The cut stops the clients too, so the leader has to be ahead by then.
+  const cut = steps.map((step): Step =>
+    'fault' in step && step.fault === 'kill' ? { fault: 'partition', target: 'leader', hold: 'until-failover' } : step,
+  );
   return [
     { ...drill, steps },
     { ...drill, title: 'The leader is cut off ahead of its replicas, and returns', steps: cut },

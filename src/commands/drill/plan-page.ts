@@ -12,7 +12,7 @@ import type { DrillPlan } from './plan.js';
 /** What `drill` prints without `--allow-faults`: the contract of its `--json` then. */
 export interface ShownPlan extends Pick<DrillRecord, 'cluster' | 'way' | 'leftOut'> {
   leader: string;
-  drills: (Forecast & { name: string; title: string; hits: string; notes: string[] })[];
+  drills: (Forecast & { name: string; title: string; hits: string; notes: string[]; movesVirtualIp: boolean })[];
   /** `open`: the drills decide it. */
   objectives: { name: string; state: 'open' | 'undecided' | 'missed'; reason?: string | undefined }[];
   usualMs: number;
@@ -32,12 +32,13 @@ export function shownPlanOf(plan: DrillPlan): ShownPlan {
     cluster: found.scope,
     leader,
     way: [...(found.routeNotes ?? []), ...(found.remarks ?? [])],
-    drills: planned.map(({ drill: { name, title }, forecast, notes }) => ({
+    drills: planned.map(({ drill: { name, title }, forecast, notes, movesVirtualIp }) => ({
       name,
       title,
       hits: HITS[name] ?? '',
       ...forecast,
       notes,
+      movesVirtualIp,
     })),
     leftOut: whyLeftOut,
     objectives,
@@ -47,16 +48,18 @@ export function shownPlanOf(plan: DrillPlan): ShownPlan {
 
 const STATES = { open: 'the drills decide it', undecided: 'will be undecided', missed: 'is missed already' } as const;
 
+function describeOutage({ outageMs, movesVirtualIp }: ShownPlan['drills'][number]): string {
+  if (outageMs === null) return 'until the heal';
+  if (outageMs > 0) return `≤ ${formatBound(Math.ceil(outageMs / 1000) * 1000)}`;
+  return movesVirtualIp ? 'if the IP moves' : 'none';
+}
+
 export function planBlocks({ cluster, leader, way, drills, leftOut, objectives, usualMs }: ShownPlan): Block[] {
-  const cells = drills.map(({ name, hits, outageMs, canLoseWrites }) => [
-    name,
-    hits,
-    outageMs === null
-      ? 'until the heal'
-      : outageMs === 0
-        ? 'none'
-        : `≤ ${formatBound(Math.ceil(outageMs / 1000) * 1000)}`,
-    canLoseWrites ? { text: 'can lose', tone: 'fail' as const } : 'kept',
+  const cells = drills.map((drill) => [
+    drill.name,
+    drill.hits,
+    describeOutage(drill),
+    drill.canLoseWrites ? { text: 'can lose', tone: 'fail' as const } : 'kept',
   ]);
   const noted = drills.flatMap(({ name, notes }) => notes.map((note) => ({ name, note })));
   const notes = [...grouped(noted, ({ note }) => note)].map(([note, same]) => {

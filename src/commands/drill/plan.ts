@@ -24,6 +24,8 @@ interface PlannedDrill {
   forecast: Forecast;
   /** What it can set off beyond what it hits. */
   notes: string[];
+  /** It hits a host that may have a virtual IP. */
+  movesVirtualIp: boolean;
 }
 
 /** All that is known of the user's cluster before the first fault. */
@@ -38,7 +40,7 @@ export interface DrillPlan extends Plan {
   whyLeftOut: DrillRecord['leftOut'];
 }
 
-const ONLY_ON_TWIN = 'It needs a twin, so `audit` runs it.';
+const ONLY_ON_TWIN = 'Only `audit` does this, on a twin.';
 
 /** The members as the DCS lists them. @throws EnvironmentError if none leads. */
 export async function membersOf(found: FoundProject): Promise<{ members: PatroniMember[]; leader: string }> {
@@ -72,7 +74,7 @@ export async function planDrills(
   const firstWays = ways.map(([first]) => first);
   const chosen = chooseDrills(firstWays, request.drills);
   const whyLeftOut = [
-    ...chosen.leftOut.map(({ name }) => ({ name, reason: 'It is not among --drills.' })),
+    ...chosen.leftOut.map(({ name }) => ({ name, reason: 'Not among --drills.' })),
     ...all.flatMap(([{ name }]) => (fits(name) ? [] : { name, reason: ONLY_ON_TWIN })),
   ];
   const possible: PlannedDrill[] = [];
@@ -137,8 +139,12 @@ async function firstPossible(
     try {
       const { scenario } = await prepareDrill(drill, usersStack, standard, request);
       await requireFit(scenario, found);
-      const notes = new Set(planOf(scenario, found).flatMap(({ action }) => action?.notes ?? []));
-      return { drill, scenario, forecast: await forecastOf(drill, scenario, usersStack, standard), notes: [...notes] };
+      const actions = planOf(scenario, found).flatMap(({ action }) => action ?? []);
+      return {
+        ...{ drill, scenario, forecast: await forecastOf(drill, scenario, usersStack, standard) },
+        notes: [...new Set(actions.flatMap(({ notes = [] }) => notes))],
+        movesVirtualIp: actions.some((action) => 'withdraws' in action),
+      };
     } catch (error) {
       if (!(error instanceof NotPossibleError || error instanceof UsageError)) throw error;
       refusals.push(error);

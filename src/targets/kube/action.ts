@@ -34,8 +34,10 @@ export interface PodScene extends Scene {
  */
 const PGREP = `pgrep() { for f in $(grep -lsa '[p]atroni' /proc/[0-9]*/cmdline); do if [ $f != /proc/1/cmdline ] && tr '\\0' ' ' < $f | grep -qE -- "$2"; then f=\${f#/proc/}; echo \${f%/*}; fi; done 2>/dev/null; }`;
 
-export function notOnPods(reason: string): NotPossibleError {
-  return new NotPossibleError(`not done on these pods: ${reason}`);
+export const ON_A_TWIN = '`audit --kube` does it to a twin.';
+
+export function notOnPods(reason: string, hint?: string): NotPossibleError {
+  return new NotPossibleError(`not done on these pods: ${reason}`, hint === undefined ? {} : { hint });
 }
 
 /** @throws NotPossibleError for the API and the Services. */
@@ -95,7 +97,7 @@ export function endPatroni(node: StackNode, sent: 'KILL' | 'TERM', { pods, tag }
 /** The death of a pod's node, or of the etcd behind the API. */
 export function killInLab(node: StackNode, { pods: { lab } }: PodScene): PodAction {
   if (isDcs(node.role)) {
-    if (!lab) throw notOnPods('the control plane is broken only in the lab');
+    if (!lab) throw notOnPods('the control plane is broken only in the lab', ON_A_TWIN);
     const etcd = `docker exec ${shellQuoted(lab.controlPlane)} /opt/lab/store`;
     return {
       by: 'lab',
@@ -106,7 +108,8 @@ export function killInLab(node: StackNode, { pods: { lab } }: PodScene): PodActi
   }
   patroniIn(node);
   const container = lab?.nodeOf[node.name];
-  if (container === undefined) throw notOnPods('nodes are killed only in the lab, and a forced deletion is no crash');
+  if (container === undefined)
+    throw notOnPods('nodes are killed only in the lab, and a forced deletion is no crash', ON_A_TWIN);
   const [off, on] = ['kill', 'start'].map((verb) => `docker ${verb} ${shellQuoted(container)}`) as [string, string];
   return { by: 'lab', off, on, proof: 'its node is killed; it answers no more' };
 }

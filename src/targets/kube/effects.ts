@@ -9,6 +9,7 @@ import type { FoundTarget } from '../shared/target.js';
 import {
   type PodAction,
   notOnPods,
+  ON_A_TWIN,
   type PodScene,
   removal,
   killInLab,
@@ -75,7 +76,7 @@ function podActionOf(node: StackNode, effect: Effect, scene: PodScene): PodActio
     case 'cut':
       return cutPod(node, effect, effect.from === EVERYONE, scene);
     case 'freeze':
-      throw notOnPods('Kubernetes can pause neither a pod nor its own API');
+      throw notOnPods('Kubernetes can pause neither a pod nor its own API', ON_A_TWIN);
   }
 }
 
