@@ -27,7 +27,7 @@ const SERVERS: Record<number, string> = { 5001: 'db2', 5434: 'db2', 5438: 'db2' 
 
 interface Setup {
   cfg?: string;
-  /** The host that has the virtual IP; null if none has it now. Absent without one. */
+  /** The hosts that have the virtual IP; null if none has it now. Absent without one. */
   holder?: string | null;
   via?: string[];
   map?: string[];
@@ -46,7 +46,7 @@ async function find({ cfg, holder, via = [], map = [], behind = {} }: Setup) {
     const [service, ip] = [`db${n}`, `10.0.0.${n}`];
     const lines = cfg?.split('\n').map((text) => ({ text, at: 'h.cfg' }));
     return {
-      ...{ service, ip, ref: { via: 'docker', id: service }, addresses: holder === service ? [ip, VIP] : [ip] },
+      ...{ service, ip, ref: { via: 'docker', id: service }, addresses: holder?.includes(service) ? [ip, VIP] : [ip] },
       virtualIps: holder === undefined ? [] : [VIP],
       programs: new Map(cfg ? (['haproxy', 'pgbouncer'] as const).map((name) => [name, '']) : []),
       ports: (_usual, ofHaproxy) => [...ofHaproxy],
@@ -81,6 +81,11 @@ describe('a virtual IP', () => {
     ]);
     expect(said).toContain(`${VIP} is a virtual IP, now on db2`);
     expect([unready, ignored]).toEqual([[], []]);
+  });
+
+  it('is said to be on several hosts, where it is', async () => {
+    const { said } = await find({ cfg: ON_VIP, holder: 'db1 db3' });
+    expect(said).toContain(`${VIP} is a virtual IP, now on db1 and db3 at once`);
   });
 
   it('goes before the proxies on it, which are named', async () => {

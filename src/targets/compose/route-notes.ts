@@ -65,9 +65,12 @@ export function describeChoice(
 
 function describeAddress({ place: { service, address }, node }: Proxy): string[] {
   if (!address) return [];
-  const what = address.holder
-    ? `${service} is a virtual IP, now on ${address.holder.service}`
-    : `${service} is on no known host`;
+  const holders = address.carriers.filter(({ addresses }) => addresses?.includes(service)).map((one) => one.service);
+  const atOnce = holders.length > 1 ? ' at once, so these hosts may not hear each other' : '';
+  const what =
+    holders.length > 0
+      ? `${service} is a virtual IP, now on ${holders.join(' and ')}${atOnce}`
+      : `${service} is on no known host`;
   const isDirect = [...node.ports.values()].every(({ host }) => host === service);
   return [`${what}; the load connects ${isDirect ? 'from this machine' : 'through a host that no fault hits'}`];
 }
