@@ -48,7 +48,7 @@ export function injectionOf(
     const own =
       typeof boots === 'object' ? await switchOff(node, boots, context) : await proofIn(output, node, context);
     const text = boots === 'by-itself' ? await awaitBoot(node, before, context) : own.text;
-    const proof = { ...own, text: [text, ...notes].join('; ') };
+    const proof: Proof = { ...own, text: [text, ...notes].join('; '), ...(action.withdraws && { startsHold: true }) };
     last = { proof, bootId: before };
     return proof;
   };
