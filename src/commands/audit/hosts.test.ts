@@ -86,6 +86,12 @@ describe('the hosts of a sound cluster', () => {
   });
 });
 
+it('names the file on each host that a tool writes', async () => {
+  const change = all(replace(' on-marked-down shutdown-sessions', ''), (text) => `# Ansible managed\n${text}`);
+  const { result } = await audit({ change });
+  expect(JSON.stringify(result.runbook)).toMatch(/Ansible writes db1:\S+\.cfg, db2:\S+\.cfg and db3:\S+\.cfg\./);
+});
+
 describe('a unit', () => {
   it.each<[string, HostsVariation, string[]]>([
     ['Restart=no beside a watchdog', { unit: { Restart: 'no' } }, []],

@@ -134,7 +134,7 @@ function editProxies(
   const proxies = hosts?.proxies.map((one) => ({
     paths: [one.path],
     texts: [...new Set(one.lines.map(({ file }) => file.text))],
-    where: at?.startsWith(`${one.host.name}:`) ? at : one.host.name,
+    where: at?.startsWith(`${one.host.name}:`) ? at : (one.lines[0]?.file.path ?? one.host.name),
   })) ?? [{ paths: haproxy.files.map(({ path }) => path), texts: haproxy.files.map(({ text }) => text), where: at }];
   return proxies.flatMap(({ paths, texts, where }): Leftover[] => {
     const { front, back } = listenerOf(haproxy, edit);

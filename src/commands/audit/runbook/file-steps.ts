@@ -1,4 +1,5 @@
 import { encodeLossless } from '../../../core/user-text.js';
+import { grouped } from '../../../verdict/judge/events/grouped.js';
 import { formatList } from '../../../verdict/rules/describe.js';
 import type { Edit } from '../../../verdict/rules/edit.js';
 import type { Operation, Side } from '../../../scenario/steps/operations.js';
@@ -107,12 +108,13 @@ function stepsOf({ copies, left }: { copies: Copy[]; left: Leftover[] }, setup: 
     steps.push(say(text, chained(copies.map((copy) => copyCommand(copy, backup)))));
   }
   for (const [name, own] of groupedByTool(left)) {
-    const settings = own.map(({ edit, generator = { name } }) => {
-      const [what, how] = [describeEdit(input, edit), describeSetting(generator, edit)];
+    const ways = grouped(own, ({ edit, generator = { name } }) => describeSetting(generator, edit));
+    const settings = [...ways].map(([how, same]) => {
+      const what = formatList([...new Set(same.map(({ edit }) => describeEdit(input, edit)))]);
       if (!isForward) return what;
       return how.includes(what) ? how : `for ${what}, ${how}`;
     });
-    const list = [...new Set(settings)].join('; ');
+    const list = settings.join('; ');
     const run = 'Let it write only these files, never deploy anew, and check the values on each host.';
     steps.push(say(isForward ? `Make the change with ${name}: ${list}. ${run}` : `Undo with ${name}: ${list}. ${run}`));
   }

@@ -118,7 +118,7 @@ export function withoutDriver(nodes: readonly FileNode[]): Edit[] {
   const lacking = nodes.filter(({ watchdog }) => watchdog?.device === 'no-driver');
   if (lacking.length === 0) return [];
   const where = formatNodes(lacking);
-  return [byHand(`give ${where} a watchdog device (softdog cannot be loaded there), and run this audit again`)];
+  return [byHand(`give ${where} a watchdog device (softdog cannot be loaded there), then audit again`)];
 }
 
 /** "on db1 the device is missing" */
