@@ -130,6 +130,8 @@ function describeConsumer({ difference, unfinished, stuck }: Analysis['consumers
 
 function describeLoss({ clients, facts, ledger, leadership, splitBrain }: Analysis): string {
   if (!ledger.truth) {
+    if (facts.aborted && facts.finalReads.length === 0)
+      return 'The run ended before it could tell whether writes were lost.';
     const why = leadership.after === null ? 'no node was seen to lead' : `${leadership.after} could not be read`;
     return `Whether writes were lost is unknown: ${why} at the end.`;
   }

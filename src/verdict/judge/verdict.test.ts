@@ -233,6 +233,11 @@ describe('a load that the machine does not carry', () => {
     expect(result.headline).toBe('This machine does not carry the load of the scenario: no fault was injected.');
     expect(result.cause).toBe(`T${message.slice(1)}.`);
   });
+  it('does not blame the leader for rows that nobody asked it for', () => {
+    expect(result.checks.find(({ name }) => name === 'lost-writes')?.reason).toContain(
+      'ended before its rows were read',
+    );
+  });
   it('fails no check: what did not happen is not what the cluster did wrong', () => {
     expect(result.checks.filter(({ verdict }) => verdict === 'fail')).toEqual([]);
     expect(result.checks.find(({ name }) => name === 'leader')?.reason).toMatch(/^no fault was injected; found: /);

@@ -88,6 +88,8 @@ describe('live', () => {
 
   test('the reporter says nothing twice', () => {
     const report = plainReporter();
+    const steady = { id: 1, kind: 'phase', phase: 'steady', t: 0, unc: 0, src: 'runner' } as const;
+    expect([report(steady), report(steady)]).toEqual([plainLine(steady), null]);
     const down = events.find((event) => event.kind === 'proxy-server' && !event.up);
     const log = events.find((event) => event.kind === 'log' && event.tag === 'rewind-start');
     if (!down || !log) throw new Error('the example has neither');

@@ -116,7 +116,8 @@ export function inconclusive(expected: string, measured: string, reason: string,
 }
 
 /** The reason of a finding that needs the rows of the final leader. */
-export function leaderUnread({ leadership }: Analysis): string {
+export function leaderUnread({ leadership, facts }: Analysis): string {
+  if (facts.aborted && facts.finalReads.length === 0) return 'the run ended before its rows were read';
   const { after } = leadership;
   return after === null
     ? 'no node was seen to lead at the end, so no rows could be compared'

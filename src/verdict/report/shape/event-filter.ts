@@ -7,7 +7,7 @@ export function withoutTimestamp(line: string): string {
 
 /**
  * Returns a stateful filter: is this event news? HAProxy's statistics report each step of each check, HAProxy logs a
- * change twice, and Patroni repeats "in progress" every loop.
+ * change twice, Patroni repeats "in progress" every loop, and the steady phase begins anew after each stall.
  * `tag`: a log line is news if its tag differs from the node's previous line; `text`: if its text does.
  */
 export function newsFilter(sameLog: 'tag' | 'text'): (event: HistoryEvent) => boolean {
@@ -22,6 +22,8 @@ export function newsFilter(sameLog: 'tag' | 'text'): (event: HistoryEvent) => bo
     switch (event.kind) {
       case 'proxy-server':
         return isNews(`${event.proxy} ${event.backend} ${event.server}`, String(event.up));
+      case 'phase':
+        return isNews('phase', event.phase);
       case 'log':
         return isNews(`log ${event.node}`, saying(event));
       default:
