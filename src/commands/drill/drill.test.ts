@@ -265,7 +265,8 @@ describe('the drills', () => {
   ] as const)('advise on sessions that hang at %s', async ([router, advice, short]) => {
     const route = { name: 'way', router, write: '', read: '' };
     const unanswered = { tried: 9, hung: 3, places: [{ route: 'way', where: '', hung: 3 }], text: '', evidence: [] };
-    const { result } = await day({ shows: (name) => (name === 'host-dies' ? { route, unanswered } : {}) });
+    const { result, store } = await day({ shows: (name) => (name === 'host-dies' ? { route, unanswered } : {}) });
+    expect(readFileSync(join(store.path, 'report.md'), 'utf8')).toMatch(/\| 10\.0 s; 3 sessions without a timeout/);
     expect(result.findings.find(({ harm }) => harm.kind === 'unanswered')?.advice).toContain(advice);
     expect(compactLists(result, { width: 200, color: false }, 99).flat().join(' ')).toContain(short);
   });

@@ -12,6 +12,7 @@ import type { AuditResult, DrillRecord } from '../audit/result.js';
 import { runStage, type StageContext, type StageListener } from '../audit/stage.js';
 import type { AuditStore } from '../audit/store.js';
 import { headlineOf } from '../audit/verdict.js';
+import { forecastOf } from './forecast.js';
 import { membersOf, type DrillPlan } from './plan.js';
 import { compareWithLast, type LastDrill } from './record.js';
 import type { RunResult } from '../../verdict/judge/run-result.js';
@@ -120,7 +121,8 @@ export class ClusterDrills extends Audit {
       isOpen: true,
       text: steps[0]?.outcome ? `${plan.leader}: ${steps[0].outcome}` : sentence(headline),
     });
-    await runStage('lead', [{ ...runnable, key: 'lead-returns', take }], context);
+    const { usualMs } = await forecastOf(drill, runnable.scenario, plan.usersStack, plan.standard);
+    await runStage('lead', [{ ...runnable, key: 'lead-returns', take }], { ...context, usualMs });
     record.leader.after = await leaderNow();
   }
 }

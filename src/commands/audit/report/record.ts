@@ -78,10 +78,13 @@ function table(drills: readonly DrillOutcome[], { last }: DrillRecord): Block {
 function cellOf({ measures }: DrillOutcome, kinds: readonly HarmKind[]): Block {
   const own = kinds.flatMap((kind) => measures.filter((one) => one.kind === kind));
   const harm = own.find(({ isHarm, doubt }) => isHarm && doubt === undefined);
-  if (harm)
-    return { text: harm.kind === kinds[0] ? harm.short : harm.text, tone: harm.misses ? 'fail' : 'inconclusive' };
-  if (own.some(({ doubt }) => doubt !== undefined)) return { text: 'unknown', tone: 'inconclusive' };
   const [first] = own;
+  if (harm) {
+    const beside = first?.kind === 'outage' && first.doubt === undefined ? `${first.short}; ` : '';
+    const text = harm.kind === kinds[0] ? harm.short : beside + harm.text;
+    return { text, tone: harm.misses ? 'fail' : 'inconclusive' };
+  }
+  if (own.some(({ doubt }) => doubt !== undefined)) return { text: 'unknown', tone: 'inconclusive' };
   if (kinds.includes('stuck')) return first?.short.startsWith('back') ? `whole, ${first.short}` : first ? 'whole' : '';
   return first && first.kind === kinds[0] ? first.short : '';
 }

@@ -21,7 +21,7 @@ export async function auditStatically(variation: Variation, options: InputOption
   const { objectives = OBJECTIVES } = variation;
   const files = { ...writeCluster(directory, variation), ...options };
   const request = { ...files, ...objectives, seed: 1, startedAt: '2026-01-01T00:00:00Z' };
-  const store = { patchPath: 'audit.patch', write: () => Promise.resolve() } as unknown as AuditStore;
+  const store = { patchPath: 'audit.patch', durationMs: 0, write: () => Promise.resolve() } as unknown as AuditStore;
   return new Audit(await planAudit(await readInput(files), objectives), request, store).write();
 }
 
