@@ -1,4 +1,5 @@
 import { FROZEN_CONNECTIONS } from '../../cluster/components/known-bugs/table.js';
+import { modelOf } from '../../cluster/components/router-models.js';
 import { formatDuration } from '../../core/units.js';
 import { NO_STANDBY } from '../../verdict/judge/outage/no-standby.js';
 import { durationOf } from '../../verdict/judge/outage/outage.js';
@@ -76,11 +77,15 @@ function loss({ result, promises, objectives: { rpoMs } }: Run): Measure {
   const mayLose = !promises.keepsWrites && rpoMs !== 0;
   const ofClients = mayLose ? 0 : (result.clients ?? []).reduce((sum, client) => sum + (client.lost ?? 0), 0);
   const lost = result.writes.lost + ofClients;
-  const isHarm = hasFailed(result, 'loss') || ofClients > 0 || lossMs(lost) > (rpoMs ?? Number.POSITIVE_INFINITY);
+  // No setting bounds what applications lose at a second primary.
+  const isUnbounded = lost > 0 && result.splitBrain.routedStaleWrites > 0;
+  const isHarm =
+    hasFailed(result, 'loss') || ofClients > 0 || isUnbounded || lossMs(lost) > (rpoMs ?? Number.POSITIVE_INFINITY);
   return {
     ...counted('loss', lost, 'writes', (count) => `${count} lost after the commit`),
     isHarm,
     ...(isHarm && { misses: 'rpo' }),
+    ...(isUnbounded && { follows: 'split-brain' }),
   };
 }
 
@@ -89,11 +94,13 @@ function lossMs(writes: number): number {
   return (1000 * writes) / LOAD.writesPerSecond;
 }
 
-function misroutes({ result }: Run): Measure {
+function misroutes({ result, drill }: Run): Measure {
   const count = result.misroutes.writeSessionsOnReplica;
+  // The DCS of pods also keeps their Services up to date. The outage has the time that this has cost.
+  const isOfOutage = drill.name === 'dcs-lost' && result.route && modelOf(result.route.router)?.keepsLastLeader;
   return {
     ...counted('misroutes', count, 'sessions', (sessions) => `${sessions} for writes went to a replica`),
-    ...(count > 0 && { misses: 'rto', lastsUntilHeal: true }),
+    ...(count > 0 && (isOfOutage ? { follows: 'outage' } : { misses: 'rto', lastsUntilHeal: true })),
   };
 }
 

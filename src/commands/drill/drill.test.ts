@@ -191,6 +191,7 @@ describe('the drills', () => {
     out?: string;
     store?: AuditStore;
     startedAt?: string;
+    drills?: string;
     leader?: string;
     read?: Input;
     settings?: Record<string, string>;
@@ -205,7 +206,7 @@ describe('the drills', () => {
     const server = createServer((_request, response) => response.end(JSON.stringify({ members: membersWith(leader) })));
     await once(server.listen(0, '127.0.0.1'), 'listening');
     onTestFinished(() => void server.close());
-    const drills = 'switchover,leader-stops,host-dies';
+    const { drills = 'switchover,leader-stops,host-dies' } = given;
     const request = { ...REQUEST, drills, leader: 'db2', startedAt: given.startedAt ?? REQUEST.startedAt };
     const planned = await plan({ restPort: (server.address() as AddressInfo).port }, request, {}, given.read);
     const store = given.store ?? (await AuditStore.create(out, request, 'drill'));
@@ -269,6 +270,32 @@ describe('the drills', () => {
     expect(readFileSync(join(store.path, 'report.md'), 'utf8')).toMatch(/\| 10\.0 s; 3 sessions without a timeout/);
     expect(result.findings.find(({ harm }) => harm.kind === 'unanswered')?.advice).toContain(advice);
     expect(compactLists(result, { width: 200, color: false }, 99).flat().join(' ')).toContain(short);
+  });
+
+  it('count a Service that follows late after an outage of the API as part of that outage', async () => {
+    const route = { name: 'way', router: 'kube-service', write: '', read: '' };
+    const misroutes = { ...harmless({ name: 'dcs-lost' }).misroutes, writeSessionsOnReplica: 277 };
+    const shows = (name: string) => (name === 'dcs-lost' ? { ...down(111_000, 80_000), route, misroutes } : {});
+    const { result } = await day({ drills: 'dcs-lost', shows });
+    expect(result.objectives[0]).toMatchObject({ state: 'missed', worst: { kind: 'outage' } });
+    expect(result.findings).toMatchObject([{ cause: { rule: 'no-failsafe' }, others: [{ kind: 'misroutes' }] }]);
+  });
+
+  it.for([
+    [0, 'unknown'],
+    [48, 'missed'],
+  ] as const)('allow no loss at a second primary: with %i such writes, the RPO is %s', async ([count, state]) => {
+    const { writes, splitBrain } = harmless({ name: 'patroni-frozen' });
+    const seen = {
+      projectOptions: '',
+      writes: { ...writes, lost: 242 },
+      splitBrain: { ...splitBrain, staleWrites: 121, routedStaleWrites: count },
+    };
+    const { result } = await day({
+      drills: 'patroni-frozen',
+      shows: (name) => (name === 'patroni-frozen' ? seen : {}),
+    });
+    expect(result.objectives.find(({ name }) => name === 'rpo')?.state).toBe(state);
   });
 
   it('stop at the first that leaves a member out, and say what to do', async () => {

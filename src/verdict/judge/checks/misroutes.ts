@@ -61,7 +61,10 @@ function describeMisroutes({ misroutes: { writes, nodes }, facts }: Judged, isNa
   const endpoint = `${isNamed ? `On the route ${name}, ` : ''}${title}'s ${describeEndpoint(write)}`;
   const sent = `${endpoint} sent ${plural(writes.length, 'write session')} to read-only nodes (${nodes.join(', ')})`;
   if (!config) return [`${sent}.`];
-  if (keepsLastLeader) return [`${sent}. Look at its selector; a pod that cannot reach the API also keeps its label.`];
+  if (keepsLastLeader)
+    return [
+      `${sent}. Look at its selector. A pod that cannot reach the API keeps its label, and after an outage of the API a Service follows late.`,
+    ];
   const { text, leaderOnly } = writePolicy(config);
   return leaderOnly
     ? [`${sent}, although its check \`${text}\` accepts the leader only.`]
