@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { judge } from './judge.js';
-import { AT, leaderKill, scenario } from './testing/cases.js';
+import { AT, leaderKill, scenario, steady } from './testing/cases.js';
 import type { HistoryBuilder } from './testing/history.js';
 import { RED_CASES } from './testing/red-cases.js';
 
@@ -15,6 +15,14 @@ const readsDown = (from: number, to: number): string =>
 describe('the headline', () => {
   it('is silent about reads that went well', () => {
     expect(headline(leaderKill())).not.toMatch(/read/i);
+  });
+  it('does not say that a leader stayed which had to be promoted again', () => {
+    expect(headline(steady())).toContain('patroni1 led all the time');
+    const promoted = steady()
+      .without(({ kind, t }) => kind === 'final-read' || (kind === 'probe' && t > 10_000))
+      .primary('patroni1', { from: 10_100, to: 20_000 }, 2)
+      .finalReads(21_500, 2, 'patroni1', ['patroni1']);
+    expect(headline(promoted)).toContain('patroni1 was promoted again');
   });
   it('names a read outage', () => {
     expect(readsDown(12_000, 29_000)).toContain('Reads were down for 17.0 s.');

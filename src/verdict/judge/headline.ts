@@ -146,7 +146,7 @@ function describeLoss({ clients, facts, ledger, leadership, splitBrain }: Analys
 
 function describeLeader(analysis: Analysis): string {
   const { leadership, rejoin, injections, failovers, facts } = analysis;
-  const { before, after, change, taken } = leadership;
+  const { before, after, change, taken, timelineBefore, timelineAfter } = leadership;
   if (after === null) {
     if (!sawLeaderKey(analysis)) return 'Which node leads at the end is unknown.';
     const last = lastLeader(failovers, before);
@@ -159,7 +159,9 @@ function describeLeader(analysis: Analysis): string {
   if (change) return `${change.holder ?? 'Another node'} led for a while, and ${after} leads again.`;
   if (taken) return `${after} lost the leader key and took it again.`;
   if (!sawLeaderKey(analysis)) return `Whether ${after} led all the time is unknown${back === '' ? '.' : `; ${back}`}`;
-  const stayed = injections.length === 0 ? `${after} led all the time` : `${after} stayed the leader`;
+  const wasPromoted = timelineBefore !== null && (timelineAfter ?? 0) > timelineBefore;
+  const unchanged = injections.length === 0 ? 'led all the time' : 'stayed the leader';
+  const stayed = `${after} ${wasPromoted ? 'was promoted again' : unchanged}`;
   return back === '' ? `${stayed}.` : `${stayed}; ${back}`;
 }
 
