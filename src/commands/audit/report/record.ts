@@ -63,7 +63,8 @@ const COLUMNS: readonly [title: string, kinds: readonly HarmKind[]][] = [
 ];
 
 function table(drills: readonly DrillOutcome[], { last }: DrillRecord): Block {
-  const columns = [{ title: 'drill', whole: true }, '', ...COLUMNS.map(([title]) => title), 'down last time'];
+  const unbroken = ['drill', ''].map((title) => ({ title, whole: true }));
+  const columns = [...unbroken, ...COLUMNS.map(([title]) => title), 'down last time'];
   const cells = drills.map((drill) => [
     linkToRun(drill.name, drill.run),
     { text: drill.state, tone: DRILL_TONES[drill.state] ?? 'inconclusive' },
