@@ -78,9 +78,8 @@ function orderlyTurns(steps: Steps, leader: string): Steps {
 function diverging(drill: Drill, { ports }: Members): [Drill, Drill] {
   const steps = drill.steps.map((step) => ('from' in step ? { ...step, ports } : step));
   // The cut stops the clients too, so the leader has to be ahead by then.
-  const cut = steps.map((step): Step =>
-    'fault' in step && step.fault === 'kill' ? { fault: 'partition', target: 'leader', hold: 'until-failover' } : step,
-  );
+  const ahead = steps.filter((step) => 'from' in step);
+  const cut: Steps = [...ahead, { fault: 'partition', target: 'leader', hold: 'until-failover' }, HEAL];
   return [
     { ...drill, steps },
     { ...drill, title: 'The leader is cut off ahead of its replicas, and returns', steps: cut },
