@@ -94,10 +94,12 @@ function lossMs(writes: number): number {
   return (1000 * writes) / LOAD.writesPerSecond;
 }
 
-function misroutes({ result, drill }: Run): Measure {
+function misroutes(run: Run): Measure {
+  const { result, drill } = run;
   const count = result.misroutes.writeSessionsOnReplica;
   // The DCS of pods also keeps their Services up to date. The outage has the time that this has cost.
-  const isOfOutage = drill.name === 'dcs-lost' && result.route && modelOf(result.route.router)?.keepsLastLeader;
+  const followsLate = drill.name === 'dcs-lost' && result.route && modelOf(result.route.router)?.keepsLastLeader;
+  const isOfOutage = followsLate && outage(run).isHarm;
   return {
     ...counted('misroutes', count, 'sessions', (sessions) => `${sessions} for writes went to a replica`),
     ...(count > 0 && (isOfOutage ? { follows: 'outage' } : { misses: 'rto', lastsUntilHeal: true })),

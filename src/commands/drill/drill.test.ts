@@ -279,6 +279,9 @@ describe('the drills', () => {
     const { result } = await day({ drills: 'dcs-lost', shows });
     expect(result.objectives[0]).toMatchObject({ state: 'missed', worst: { kind: 'outage' } });
     expect(result.findings).toMatchObject([{ cause: { rule: 'no-failsafe' }, others: [{ kind: 'misroutes' }] }]);
+
+    const without = await day({ drills: 'dcs-lost', shows: (name) => ({ ...shows(name), ...down(0) }) });
+    expect(without.result.objectives[0]).toMatchObject({ state: 'missed', worst: { kind: 'misroutes' } });
   });
 
   it.for([
