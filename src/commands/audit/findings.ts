@@ -5,7 +5,7 @@ import { grouped } from '../../verdict/judge/events/grouped.js';
 import { changing } from '../../verdict/rules/edit.js';
 import { bySeverity, type Fix, type Warning } from '../../verdict/rules/rule.js';
 import { byGravity, diagnose, unexplained, type Diagnosis } from './diagnose.js';
-import { harmsOf, type Endings } from './outcomes.js';
+import { harmsOf, resultsOf, type Endings } from './outcomes.js';
 import type { CombinedFixes } from './patch/combine-fixes.js';
 import { describeEdit, placeOf } from './places.js';
 import type { Plan } from './plan.js';
@@ -143,7 +143,7 @@ export function standsApart({ drill, kind }: Observation, { drills }: Plan): str
 
 /** One finding for each kind of harm and setting, and one for each drill that has no remedy. */
 function withoutCause(harms: readonly Observation[], plan: Plan, endings: Endings): Finding[] {
-  const results = [...endings.values()].flatMap((one) => ('result' in one ? one.result : []));
+  const results = resultsOf(endings);
   const hasClients = results.some(({ clients }) => clients?.length);
   const why = results.map(({ route }) => route && modelOf(route.router)?.whyHangs).find(Boolean);
   const ofRouter = why && `${sentence(why)} ${TIMEOUTS}`;

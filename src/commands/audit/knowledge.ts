@@ -5,7 +5,7 @@ import { byGravity, diagnose, type Diagnosis } from './diagnose.js';
 import type { Drill } from './drills.js';
 import { conclude, standsApart } from './findings.js';
 import { compareObjectives, objectivesOf } from './objectives.js';
-import { drillOutcomes, harmsOf, observationsOf, outcomeOf, type Ending } from './outcomes.js';
+import { drillOutcomes, harmsOf, observationsOf, outcomeOf, resultsOf, type Ending } from './outcomes.js';
 import type { Plan } from './plan.js';
 import type { AuditResult, DrillOutcome, ObjectiveOutcome, Observation } from './result.js';
 import { bearsOn } from './runbook/bearing.js';
@@ -42,7 +42,7 @@ export class Knowledge {
 
   /** From a run that has got far enough to know them. */
   get versions(): AuditResult['versions'] {
-    const all = [...this.endings.values()].flatMap((one) => ('result' in one ? one.result.versions : []));
+    const all = resultsOf(this.endings).flatMap(({ versions }) => versions);
     return all.find(({ patroni }) => patroni !== '') ?? null;
   }
 

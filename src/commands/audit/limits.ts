@@ -3,7 +3,7 @@ import { grouped } from '../../verdict/judge/events/grouped.js';
 import { groupedChanges } from '../../verdict/report/changes.js';
 import { describeSubjects, isAssumption } from './assumptions.js';
 import { limitsOfReleases } from './known-bugs.js';
-import type { Endings } from './outcomes.js';
+import { resultsOf, type Endings } from './outcomes.js';
 import type { Plan } from './plan.js';
 import type { DrillOutcome } from './result.js';
 
@@ -23,7 +23,7 @@ export function limitsOf(
   drills: readonly DrillOutcome[],
   endings: Endings,
 ): string[] {
-  const runs = [...endings.values()].flatMap((one) => ('result' in one ? one.result : []));
+  const runs = resultsOf(endings);
   const conditions = runs.flatMap((run) => run.conditions ?? []).filter(({ name }) => !IMMATERIAL.includes(name));
   const method =
     `Each drill ran once, and the fixes were tried together. A gain within loop_wait, ${formatBound(standard.promises.spreadMs)}, ` +

@@ -11,6 +11,10 @@ export type Ending = { trial: Trial; result: RunResult; run: string } | { refusa
 /** By the keys of the trials. */
 export type Endings = ReadonlyMap<string, Ending>;
 
+export function resultsOf(endings: Endings): RunResult[] {
+  return [...endings.values()].flatMap((one) => ('result' in one ? one.result : []));
+}
+
 export function outcomeOf({ name, title }: Drill, ending: Ending | undefined): DrillOutcome {
   const without = { name, title, run: null, measures: [] };
   if (!ending) return { ...without, state: 'not-run' };

@@ -6,6 +6,7 @@ import { Audit } from '../audit/audit.js';
 import type { ClusterHost, ClusterPicture } from '../audit/cluster/describe.js';
 import { prepareDrill } from '../audit/drill-job.js';
 import type { Drill } from '../audit/drills.js';
+import { resultsOf } from '../audit/outcomes.js';
 import { sentence } from '../audit/report/words.js';
 import type { AuditRequest } from '../audit/request.js';
 import type { AuditResult, DrillRecord } from '../audit/result.js';
@@ -67,7 +68,7 @@ export class ClusterDrills extends Audit {
 
   protected override completed(result: AuditResult): AuditResult {
     const { record, last, plan, known } = this;
-    const runs = [...known.endings.values()].flatMap((one) => ('result' in one ? one.result : []));
+    const runs = resultsOf(known.endings);
     const conditions = new Map(runs.flatMap((run) => run.conditions ?? []).map(({ name, text }) => [name, text]));
     const limits = [
       'Each drill ran once, with a light load. Another moment or a heavier load can give other times.',

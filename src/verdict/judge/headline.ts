@@ -1,6 +1,6 @@
 import { formatDuration } from '../../core/units.js';
 import type { Analysis } from './analysis.js';
-import { neverBegan } from './events/facts.js';
+import { endedUnread, neverBegan } from './events/facts.js';
 import { sawLeaderKey } from './failover/leader.js';
 import { lastLeader } from './failover/failovers.js';
 import { formatList, plural } from './checks/check.js';
@@ -130,8 +130,7 @@ function describeConsumer({ difference, unfinished, stuck }: Analysis['consumers
 
 function describeLoss({ clients, facts, ledger, leadership, splitBrain }: Analysis): string {
   if (!ledger.truth) {
-    if (facts.aborted && facts.finalReads.length === 0)
-      return 'The run ended before it could tell whether writes were lost.';
+    if (endedUnread(facts)) return 'The run ended before it could tell whether writes were lost.';
     const why = leadership.after === null ? 'no node was seen to lead' : `${leadership.after} could not be read`;
     return `Whether writes were lost is unknown: ${why} at the end.`;
   }

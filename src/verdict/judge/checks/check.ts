@@ -2,6 +2,7 @@ import { messageOf } from '../../../core/errors.js';
 import { plural } from '../../../core/units.js';
 import type { Comparison } from '../../../core/comparison.js';
 import type { Analysis } from '../analysis.js';
+import { endedUnread } from '../events/facts.js';
 import type { Blindness, ObserverKind } from '../events/observation.js';
 import type { Check, Interval } from '../run-result.js';
 import { explainFailure } from './explain-failure.js';
@@ -117,7 +118,7 @@ export function inconclusive(expected: string, measured: string, reason: string,
 
 /** The reason of a finding that needs the rows of the final leader. */
 export function leaderUnread({ leadership, facts }: Analysis): string {
-  if (facts.aborted && facts.finalReads.length === 0) return 'the run ended before its rows were read';
+  if (endedUnread(facts)) return 'the run ended before its rows were read';
   const { after } = leadership;
   return after === null
     ? 'no node was seen to lead at the end, so no rows could be compared'

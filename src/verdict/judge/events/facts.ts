@@ -279,6 +279,11 @@ export function neverBegan({ aborted, writes, reads, firstFaultMs }: Facts): boo
   return aborted !== null && writes.length === 0 && reads.length === 0 && firstFaultMs === null;
 }
 
+/** Whether the run was broken off before any member was asked for its rows. */
+export function endedUnread({ aborted, finalReads }: Facts): boolean {
+  return aborted !== null && finalReads.length === 0;
+}
+
 /** A history that stops before the tear-down was left by a harness that was killed. */
 function brokenOff(events: readonly HistoryEvent[], phases: readonly Phase[]): Aborted | null {
   const last = events.at(-1);
