@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { differences, parameterProblem, valueInForce } from './pass-through-settings.js';
-import { isSameValue } from './postgres-value.js';
+import { isSameValue } from '../../cluster/components/patroni/postgres-value.js';
 
 describe('a value of a parameter', () => {
   const interval = { setting: '500', unit: 'ms', vartype: 'integer', shown: '500ms' };

@@ -6,7 +6,7 @@ import { isMapping, listPassThrough } from '../../cluster/topology/pass-through-
 import type { PassThroughSettings } from '../../cluster/components/settings.js';
 import { patroniNodes, type Cluster, type StackNode } from '../../cluster/components/cluster.js';
 import { Session, type SessionTarget } from '../../scenario/workload/session.js';
-import { isSameValue, type ServerParameter } from './postgres-value.js';
+import { isSameValue, type ServerParameter } from '../../cluster/components/patroni/postgres-value.js';
 
 const PARAMETERS = `SELECT wanted.name AS name, s.setting, s.unit, s.vartype, s.pending_restart AS pending,
     current_setting(wanted.name, true) AS shown

@@ -1,4 +1,4 @@
-import { parseBoolean } from '../../cluster/components/patroni/values.js';
+import { parseBoolean } from './values.js';
 
 /** A parameter as pg_settings shows it. */
 export interface ServerParameter {

@@ -1,0 +1,153 @@
+import type { Mapping } from '../components/patroni/values.js';
+
+/**
+ * What a cluster in use has beside its files, at one moment. A part that is absent was not read: it is unknown, never
+ * empty. `unread` says why, unless the caller did not ask for that part.
+ */
+export interface StateReading {
+  /** What the DCS holds, by Patroni's REST API. */
+  dcs?: DcsState | undefined;
+  members: MemberReading[];
+  unread: Unread[];
+}
+
+export interface DcsState {
+  leader: string | null;
+  /** All that the DCS lists, also those that could not be asked. */
+  members: ListedMember[];
+  isPaused: boolean;
+  scheduledSwitchover: { at: string; from?: string | undefined; to?: string | undefined } | null;
+  /** The dynamic configuration as it is stored. It can hold secrets. */
+  config: Mapping;
+}
+
+export interface ListedMember {
+  name: string;
+  role: string;
+  tags: Mapping;
+  /** The time of a scheduled restart. */
+  scheduledRestart: string | null;
+  /** Patroni's own flag. It also covers values that Patroni has not written to PostgreSQL's files yet. */
+  hasPendingRestart: boolean;
+}
+
+/** What a member's PostgreSQL tells. Each part is read by itself, since a role may be allowed only some. */
+export interface ServerParts {
+  server: Server;
+  slots: Slot[];
+  senders: Sender[];
+  /** Null: no WAL receiver runs, as on a primary. */
+  receiver: Receiver | null;
+  archiver: Archiver;
+  configuration: Configuration;
+  preparedTransactions: { gid: string; database: string }[];
+  subscriptions: { name: string; database: string; isEnabled: boolean }[];
+  jobs: Job[];
+  databases: string[];
+  /** Those with rows or a value, in all databases that could be read. A replica has none. */
+  unlogged: UnloggedRelation[];
+}
+
+export type PartName = keyof ServerParts;
+
+export interface MemberReading extends Partial<ServerParts> {
+  name: string;
+}
+
+export interface Unread {
+  part: PartName | 'dcs';
+  member?: string;
+  /** Only this database is missing from the part. */
+  database?: string;
+  reason: string;
+}
+
+export interface Server {
+  /** server_version_num */
+  version: number;
+  inRecovery: boolean;
+  /** recovery_min_apply_delay, which has an effect only in recovery. */
+  applyDelayMs: number;
+  isReplayPaused: boolean;
+  /** It may take WAL from an archive instead of a stream. */
+  hasRestoreCommand: boolean;
+}
+
+export interface Slot {
+  name: string;
+  type: 'physical' | 'logical';
+  database: string | null;
+  plugin: string | null;
+  /** A consumer is connected now. */
+  isActive: boolean;
+  isTemporary: boolean;
+  /** Since PostgreSQL 17: standbys may copy it, and this is such a copy. */
+  isFailover: boolean;
+  isSynced: boolean;
+  /** It has lost its WAL or its rows, and is of no more use. */
+  isInvalid: boolean;
+  /** The WAL that it holds back; null if it has reserved none. */
+  retainedBytes: number | null;
+}
+
+/** A row of pg_stat_replication. */
+export interface Sender {
+  /** The receiver's application_name. Patroni sets it to the member's name. */
+  name: string;
+  address: string | null;
+  /** streaming, catchup, backup … */
+  state: string;
+  slot: string | null;
+  isLogical: boolean;
+}
+
+export interface Receiver {
+  /** streaming, starting, waiting … */
+  status: string;
+  /** Since the last message of its sender; null before the first. */
+  silentMs: number | null;
+}
+
+/** pg_stat_archiver. Ages are by the server's clock, and null where it has not happened. */
+export interface Archiver {
+  /** archive_mode: off, on or always. */
+  mode: string;
+  archivedCount: number;
+  failedCount: number;
+  lastArchivedAgoMs: number | null;
+  lastFailedAgoMs: number | null;
+  lastFailedWal: string | null;
+}
+
+/** Values that may hold secrets are replaced by digests, which compare equal only within one process. */
+export interface Configuration {
+  /** What files and the command line have set, without what Patroni sets by the member's role. */
+  inForce: Record<string, string>;
+  /** The entries of postgresql.auto.conf. */
+  alterSystem: Record<string, string>;
+  /** What the files say and the server does not run. A null value: the entry was removed. */
+  pending: { name: string; value: string | null; needsRestart: boolean }[];
+  /** pg_hba.conf or pg_ident.conf, if changed since the last reload. */
+  unloadedFiles: string[];
+  /** Lines with which the server would not start, as "file:line: error". */
+  errors: string[];
+}
+
+/** Long work that ends with its session. */
+export interface Job {
+  kind: 'backup' | 'index';
+  /** The program of a backup, or the database of a concurrent index build. */
+  name: string;
+}
+
+export interface UnloggedRelation {
+  kind: 'table' | 'sequence';
+  database: string;
+  /** With its schema, quoted where SQL needs it. */
+  name: string;
+  /** The rows of a table, up to `MOST_ROWS`; the last value of a sequence. */
+  count: number;
+}
+
+/** Counting stops here, so that a large table costs no long scan. */
+export const MOST_ROWS = 100_000;
