@@ -97,7 +97,7 @@ async function planOn(found: FoundProject, kept: AuditRequest): Promise<{ plan: 
   const plan = await planDrills(found, members, await readFiles(found, kept), kept);
   const { cluster, way, leftOut } = shownPlanOf(plan);
   const place = namesOfPlace(kept).toSorted().join(', ');
-  return { plan, record: { cluster, place, settings, way, leader: { before: plan.leader, after: null }, leftOut } };
+  return { plan, record: { cluster, place, ...settings, way, leader: { before: plan.leader, after: null }, leftOut } };
 }
 
 /** The drills need no files. Without them, the rules only say less. */

@@ -156,13 +156,23 @@ export interface DrillRecord {
   place: string;
   /** Those in force, by the names that their programs use. */
   settings: Record<string, string>;
+  /** The sections of Patroni's dynamic configuration, by paths such as `postgresql.use_pg_rewind`, without secrets. */
+  nestedSettings?: Record<string, string | string[]> | undefined;
   /** Where the load connected, and the ways not taken. */
   way: string[];
   /** `after` is null until the last drill is over and the cluster is whole. */
   leader: { before: string; after: string | null };
   leftOut: { name: DrillName; reason: string }[];
   /** The cluster's last drill in the same folder. `outages`: by the name of a drill, in a few words. */
-  last?: { startedAt: string; report: string; changes: string[]; outages: Record<string, string> } | undefined;
+  last?:
+    | {
+        startedAt: string;
+        report: string;
+        changes: string[];
+        outages: Record<string, string>;
+        lacksNestedSettings?: true;
+      }
+    | undefined;
 }
 
 export interface AuditResult {

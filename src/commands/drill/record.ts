@@ -2,6 +2,7 @@ import { readdirSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { patroniNodes } from '../../cluster/components/cluster.js';
 import { patroniConfig } from '../../cluster/components/patroni/client.js';
+import { flatSettings, HIDDEN_VALUE, type FlatSettings } from '../../cluster/components/patroni/flat-settings.js';
 import { programTitle } from '../../cluster/components/process-models.js';
 import { formatDuration } from '../../core/units.js';
 import type { FoundProject } from '../../targets/shared/target.js';
@@ -10,16 +11,20 @@ import type { AuditCommand } from '../audit/request.js';
 import type { AuditResult, DrillOutcome, DrillRecord } from '../audit/result.js';
 import { storedResult } from '../audit/store.js';
 
-/** Patroni's dynamic settings with its defaults, and those of the proxy. */
-export async function settingsOf(found: FoundProject): Promise<DrillRecord['settings']> {
-  const dynamic = await Promise.any(patroniNodes(found).map((node) => patroniConfig(node)));
+/** Patroni's dynamic settings with its defaults, and those of the proxy. None has a secret. */
+export async function settingsOf(found: FoundProject): Promise<Pick<DrillRecord, 'settings' | 'nestedSettings'>> {
+  const dynamic = Object.entries(
+    flatSettings(await Promise.any(patroniNodes(found).map((node) => patroniConfig(node)))),
+  );
+  const nested = dynamic.filter(([name, value]) => name.includes('.') || Array.isArray(value));
   const ofProxy = Object.entries(found.settings).flatMap(([name, value]) => {
     const [, key] = /^haproxy([A-Z].*)/.exec(name) ?? [];
     return key === undefined ? [] : [[`HAProxy${key.replaceAll(/[A-Z]/g, (one) => ` ${one.toLowerCase()}`)}`, value]];
   });
-  const all = [...Object.entries(dynamic), ...ofProxy] as [string, unknown][];
+  const all = [...dynamic.filter((one) => !nested.includes(one)), ...ofProxy] as [string, unknown][];
   const isScalar = (value: unknown): boolean => ['string', 'number', 'boolean'].includes(typeof value) && value !== '';
-  return Object.fromEntries(all.filter(([, value]) => isScalar(value)).map(([name, value]) => [name, String(value)]));
+  const scalars = all.filter(([, value]) => isScalar(value)).map(([name, value]) => [name, String(value)] as const);
+  return { settings: Object.fromEntries(scalars), nestedSettings: Object.fromEntries(nested) };
 }
 
 export interface LastDrill {
@@ -62,6 +67,7 @@ export function compareWithLast(
     if (!is || !was || is.lastsUntilHeal || was.lastsUntilHeal || Math.abs(is.value - was.value) <= spreadMs) return [];
     return `${drill.name}: writes were down for ${formatDuration(is.value)}, was ${formatDuration(was.value)}`;
   });
+  const nestedThen = then.record?.nestedSettings;
   const changes = [
     ...differing(({ objectives, state }) =>
       state === 'complete' ? objectives.map((one) => [nameOfObjective(one), OBJECTIVE_STATES[one.state].label]) : [],
@@ -69,11 +75,33 @@ export function compareWithLast(
     ...differing(({ drills }) => drills.flatMap(({ name, state }) => (state === 'not-run' ? [] : [[name, state]]))),
     ...moved,
     ...differing(({ versions }) => Object.entries(versions ?? {}).map(([name, value]) => [programTitle(name), value])),
-    ...differing(({ record }) => Object.entries(record?.settings ?? {})),
+    // Earlier releases stored what is hidden now.
+    ...differing(({ record }) => Object.entries(record?.settings ?? {}).filter(([, value]) => value !== HIDDEN_VALUE)),
+    ...(nestedThen ? nestedChanges(nestedThen, now.record?.nestedSettings ?? {}) : []),
   ];
   const outages = then.drills.flatMap((drill) => {
     const outage = outageOf(drill);
     return outage ? [[drill.name, outage.short] as const] : [];
   });
-  return { startedAt: then.startedAt, report, changes, outages: Object.fromEntries(outages) };
+  const compared = { startedAt: then.startedAt, report, changes, outages: Object.fromEntries(outages) };
+  return nestedThen ? compared : { ...compared, lacksNestedSettings: true };
+}
+
+/** A nested setting has no default in the record, so one that appears or goes is a change too. */
+function nestedChanges(then: FlatSettings, now: FlatSettings): string[] {
+  return Object.keys({ ...now, ...then }).flatMap((name) => {
+    const [was, is] = [then[name], now[name]];
+    if (JSON.stringify(was) === JSON.stringify(is)) return [];
+    if (!Array.isArray(was) && !Array.isArray(is)) return `${name}: ${describeValue(is)}, was ${describeValue(was)}`;
+    const [before, after] = [[was ?? []].flat(), [is ?? []].flat()];
+    const lines = [
+      ...after.filter((line) => !before.includes(line)).map((line) => `${name}: added ${line}`),
+      ...before.filter((line) => !after.includes(line)).map((line) => `${name}: removed ${line}`),
+    ];
+    return lines.length > 0 ? lines : `${name}: the same entries in another order or number`;
+  });
+}
+
+function describeValue(value: string | undefined): string {
+  return value === '' ? 'empty' : (value ?? 'not set');
 }

@@ -7,8 +7,10 @@ import { formatCount } from '../../../verdict/report/format.js';
 /** What makes the page of drills on a real cluster a record. An audit has none of it. */
 export function recordSections({ record, drills }: AuditResult): Block {
   if (!record) return false;
-  const { settings, way, leftOut } = record;
-  const values = Object.entries(settings).map(([name, value]) => `\`${name}: ${value}\``);
+  const { settings, nestedSettings, way, leftOut } = record;
+  const values = Object.entries({ ...settings, ...nestedSettings }).map(
+    ([name, value]) => `\`${name}: ${[value].flat().join('; ')}\``,
+  );
   const reasons = leftOut.map(({ name, reason }) => coded(`${name}: ${reason}`));
   const rows = [
     ['Leader', describeLeader(record)],
@@ -50,8 +52,11 @@ function sinceLast({ last }: DrillRecord): Section {
       title: 'Since the last game day',
       blocks: 'This folder has no earlier game day of the cluster.',
     };
-  const { startedAt, report, changes } = last;
-  const blocks = changes.length > 0 ? { list: changes } : 'No result, version or setting has changed.';
+  const { startedAt, report, changes, lacksNestedSettings } = last;
+  const blocks = [
+    changes.length > 0 ? { list: changes } : 'No result, version or recorded setting has changed.',
+    lacksNestedSettings === true && 'That game day recorded no nested settings, such as the parameters of PostgreSQL.',
+  ];
   return { id: 'since', title: ['Since the game day of ', linkToRun(formatDay(startedAt), report)], blocks };
 }
 
