@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { EnvironmentError, messageOf } from '../../core/errors.js';
 import { folderUntilExit } from '../../core/temporary-folder.js';
+import { tied } from '../../core/tied-process.js';
 import { timeout } from '../../core/timeouts.js';
 import { within } from '../../core/wait.js';
 import { DEFAULT_SOCKET } from './endpoint.js';
@@ -56,8 +57,9 @@ export function destinationOf({ username, port, hostname }: URL): string[] {
 async function open(url: string): Promise<Tunnel> {
   const address = new URL(url);
   const login = ['-T', ...OPTIONS.flatMap((option) => ['-o', option]), ...destinationOf(address)];
+  const how = { stdin: 'ignore', timeout: timeout('engineAnswer'), detached: true } as const;
   const ask = async (args: string[], pattern: RegExp) =>
-    pattern.exec((await execa('ssh', args, { stdin: 'ignore', timeout: timeout('engineAnswer') })).stdout)?.[1];
+    pattern.exec((await tied(execa('ssh', args, how))).stdout)?.[1];
   const host = (await ask(['-G', ...login], /^hostname (.+)$/m)) ?? address.hostname;
   const named = address.pathname.length > 1 ? decodeURIComponent(address.pathname) : undefined;
   const remote = named ?? (await ask([...login, ASK_FOR_SOCKET], /^unix:\/\/(.+)$/m)) ?? DEFAULT_SOCKET;
@@ -68,8 +70,8 @@ async function open(url: string): Promise<Tunnel> {
 }
 
 async function forward(args: string[], onEnd: () => void): Promise<void> {
-  // Detached, since faults are healed after Ctrl-C. `cat` ends with our end of its input, also after a kill -9.
-  const ssh = spawn('ssh', [...args, `echo ${READY}; cat`], { detached: true });
+  // Detached, since faults are healed after Ctrl-C.
+  const ssh = tied(spawn('ssh', [...args, `echo ${READY}; cat`], { detached: true }));
   let said = '';
   ssh.stderr.on('data', (text: Buffer) => (said = text.toString()));
   const ready = new Promise<void>((resolve, reject) => {

@@ -30,9 +30,6 @@ export interface ApiRequest {
   body?: object;
 }
 
-/** kubectl ends with our end of its input, also after a kill -9 of this process. */
-const UNTIL_INPUT_ENDS = 'exec 3<&0; (read -r line <&3; kill $$) >/dev/null 2>&1 & exec "$@"';
-
 const sockets = new Map<string, Promise<string>>();
 const agent = new Agent({ keepAlive: true });
 
@@ -42,12 +39,13 @@ function socketOf(access: KubeAccess): Promise<string> {
     const socket = join(await folderUntilExit(), 'api');
     // Behind a gateway such as Rancher's, the address of the server has a path.
     const words = ['proxy', `--unix-socket=${socket}`, '--append-server-path'];
-    const proxy = spawnKubectl(access, words, ['sh', '-c', UNTIL_INPUT_ENDS, 'sh']);
+    const proxy = spawnKubectl(access, words);
     let said = '';
     proxy.stderr.on('data', (output: Buffer) => (said = (said + output.toString()).slice(-500)));
     const serving = new Promise((resolve, reject) => {
       proxy.stdout.once('data', resolve);
-      proxy.once('error', reject).once('close', () => {
+      proxy.once('error', (error) => reject(noKubectl(error.message, error)));
+      proxy.once('close', () => {
         sockets.delete(key);
         reject(noKubectl(said));
       });

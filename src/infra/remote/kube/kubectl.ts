@@ -4,6 +4,7 @@ import { execa } from 'execa';
 import { z } from 'zod';
 import { EnvironmentError } from '../../../core/errors.js';
 import { findProgram, lastOutputLines } from '../../../core/programs.js';
+import { tied } from '../../../core/tied-process.js';
 import { timeout } from '../../../core/timeouts.js';
 import type { NodeRef } from '../remote.js';
 
@@ -80,14 +81,10 @@ function optionsOf({ namespace, context }: KubeAccess): string[] {
   return [...(context === undefined ? [] : [`--context=${context}`]), `--namespace=${namespace}`];
 }
 
-/** Starts kubectl, perhaps through a wrapper. Detached, since faults are healed after Ctrl-C. */
-export function spawnKubectl(
-  access: KubeAccess,
-  words: readonly string[],
-  wrapper: readonly string[] = [],
-): ChildProcessWithoutNullStreams {
-  const [program = '', ...rest] = [...wrapper, 'kubectl', ...optionsOf(access), ...words];
-  const child = spawn(program, rest, { detached: true, env: { ...process.env, KUBECONFIG: access.kubeconfig } });
+/** Starts kubectl. Detached, since faults are healed after Ctrl-C. */
+export function spawnKubectl(access: KubeAccess, words: readonly string[]): ChildProcessWithoutNullStreams {
+  const env = { ...process.env, KUBECONFIG: access.kubeconfig };
+  const child = tied(spawn('kubectl', [...optionsOf(access), ...words], { detached: true, env }));
   child.stdin.on('error', () => undefined);
   return child;
 }

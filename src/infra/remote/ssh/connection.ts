@@ -7,6 +7,7 @@ import getPort from 'get-port';
 import { EnvironmentError, messageOf } from '../../../core/errors.js';
 import { lastOutputLines, leaveRunning } from '../../../core/programs.js';
 import { folderUntilExit } from '../../../core/temporary-folder.js';
+import { tied } from '../../../core/tied-process.js';
 import { timeout } from '../../../core/timeouts.js';
 import { within } from '../../../core/wait.js';
 import { formatEndpoint } from '../../../core/route-endpoint.js';
@@ -37,9 +38,12 @@ const OPTIONS = [
   'ServerAliveInterval=2',
   'ServerAliveCountMax=4',
   'ConnectTimeout=10',
+  'LogLevel=INFO',
 ];
+/** ssh opens a tunnel without asking sshd. It logs this, at the level INFO, when sshd refuses a connection in it. */
+const FORBIDDEN = /^channel \d+: open failed: administratively prohibited/m;
 const READY = 'patroni-chaos-ready';
-/** `cat` ends with our end of its input, and the connection with it, also after a kill -9 of this process. */
+/** Tells the login, and keeps the connection open. */
 const HOLD = `sh -c 'echo; echo ${READY} $(id -u) $(cat /proc/sys/kernel/random/boot_id)-$(cut -d" " -f22 /proc/1/stat 2>/dev/null) $SSH_CONNECTION; exec cat'`;
 const LOGIN = new RegExp(`^${READY} (\\d+) (\\S+) ?(\\S*) ?\\S* ?(\\S*) ?(\\d*)\\n`, 'm');
 
@@ -56,6 +60,8 @@ export function connectionTo(target: SshTarget): SshConnection {
 
 /** A master connection of the user's own `ssh`, which carries all commands and tunnels. It is made again when lost. */
 export class SshConnection {
+  /** Whether sshd has refused a connection through a tunnel by its own rules. */
+  forbidsTunnels = false;
   private opened: Promise<Login> | undefined;
   private socket = '';
   /** Local ports by `address:port` on the host. They keep their numbers when the connection is made again. */
@@ -78,7 +84,7 @@ export class SshConnection {
 
   /** Starts a command of the login shell. Detached, since faults are healed after Ctrl-C. */
   spawn(command: string): ChildProcessWithoutNullStreams {
-    return spawn('ssh', [...this.shared(), '-T', '--', 'host', command], { detached: true });
+    return tied(spawn('ssh', [...this.shared(), '-T', '--', 'host', command], { detached: true }));
   }
 
   /** The port on 127.0.0.1 that leads to an address as the host reaches it. */
@@ -141,9 +147,10 @@ export class SshConnection {
     this.socket = join(await (folder ??= folderUntilExit()), name);
     rmSync(this.socket, { force: true });
     const options = OPTIONS.flatMap((option) => ['-o', option]);
-    const ssh = spawn('ssh', ['-T', '-M', '-S', this.socket, ...options, ...this.destination(), HOLD], {
-      detached: true,
-    });
+    const words = ['-T', '-M', '-S', this.socket, ...options, ...this.destination(), HOLD];
+    const ssh = tied(spawn('ssh', words, { detached: true }));
+    this.forbidsTunnels = false;
+    ssh.stderr.on('data', (text: Buffer) => (this.forbidsTunnels ||= FORBIDDEN.test(text.toString())));
     try {
       const login = await within(loginOf(ssh), 'the login', timeout('engineAnswer'));
       await Promise.all([...this.tunnels].map(async ([to, local]) => this.forward(await local, to)));
