@@ -24,9 +24,12 @@ export interface StepStage extends Base {
   problem?: LeadProblem;
 }
 
-/** Why a `lead` step found no whole cluster: its node has not got the lead or the route, or a node does not follow. */
+/**
+ * Why a `lead` step found no whole cluster: its node has not got the lead or the route, or a node does not follow.
+ * `not-tried` is no defect: on the user's cluster, no switchover without risk leads to the node.
+ */
 export interface LeadProblem extends Partial<Pick<ClusterProblem, 'text' | 'setting'>> {
-  kind: 'no-lead' | 'no-route' | 'stuck';
+  kind: 'no-lead' | 'no-route' | 'stuck' | 'not-tried';
   node: string;
   logLine?: string | undefined;
 }

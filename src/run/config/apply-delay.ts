@@ -44,6 +44,21 @@ export async function withoutApplyDelay<T>(
   }
 }
 
+/** The members that have a delay in force. @throws if one does not answer. */
+export async function delayedMembers({ direct }: Pick<Targets, 'direct'>): Promise<string[]> {
+  const asked = Object.entries(direct).map(async ([name, target]) => {
+    const session = await Session.open(target);
+    try {
+      // Before PostgreSQL 12 it is no setting.
+      const text = "SELECT 1 FROM pg_settings WHERE name = $1 AND setting <> '0'";
+      return (await session.query({ name: 'is-delayed', text, values: [DELAY] })).length > 0 ? [name] : [];
+    } finally {
+      session.drop();
+    }
+  });
+  return (await Promise.all(asked)).flat();
+}
+
 async function keepLifted(targets: readonly SessionTarget[], signal: AbortSignal): Promise<void> {
   while (!signal.aborted) {
     await Promise.allSettled([sleep(AGAIN_MS, signal), ...targets.map((target) => setDelay(target, '0'))]);

@@ -6,8 +6,10 @@ import { post } from '../../core/http.js';
 import { timeout } from '../../core/timeouts.js';
 import { retry, waitFor, type Seen } from '../../core/wait.js';
 import { outcomeOf } from '../../scenario/faults/kinds/operation.js';
-import { withoutApplyDelay } from '../config/apply-delay.js';
+import { delayedMembers, withoutApplyDelay } from '../config/apply-delay.js';
 import { awaitWhole } from '../steps/conditions.js';
+import { switchOver } from '../steps/switch-over.js';
+import type { Targets } from '../load/targets.js';
 import type { RunPart } from './part.js';
 
 /** Has `stack.firstLeader` lead before the load begins. */
@@ -15,9 +17,23 @@ export const firstLeader: RunPart = ({ options: { scenario, settings }, signal }
   const name = scenario.stack.firstLeader;
   if (name === undefined) return null;
   return {
-    stackReady: ({ cluster, targets }) => withoutApplyDelay(settings, targets, () => makeLeader(cluster, name, signal)),
+    stackReady: ({ cluster, targets }) =>
+      cluster.isUserProject
+        ? switchTo(name, cluster, targets, signal)
+        : withoutApplyDelay(settings, targets, () => makeLeader(cluster, name, signal)),
   };
 };
+
+/** As makeLeader, on the user's cluster, where no handover is forced. */
+async function switchTo(name: string, cluster: Cluster, targets: Targets, signal: AbortSignal): Promise<void> {
+  const { failure } = await switchOver(nodeOf(cluster, name), {
+    ...{ cluster, signal, timeoutMs: timeout('firstLeader') },
+    readDelayed: () => delayedMembers(targets),
+    awaitWhole: () => awaitWhole(cluster, signal).then(() => true),
+  });
+  if (failure) throw new NotPossibleError(`${name} does not become the first leader: ${failure.text}`);
+  await awaitWhole(cluster, signal);
+}
 
 /**
  * Hands the lead of a whole cluster to a node, unless it has it, and waits until the cluster is whole again.

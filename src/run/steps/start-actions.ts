@@ -3,7 +3,7 @@ import { nodeOf } from '../../cluster/components/cluster.js';
 import { seededRandom } from '../../core/random.js';
 import { Actions, type ActionContext } from '../../scenario/steps/actions.js';
 import { startSurge } from '../../scenario/workload/surge.js';
-import { withoutApplyDelay } from '../config/apply-delay.js';
+import { delayedMembers, withoutApplyDelay } from '../config/apply-delay.js';
 import { awaitConfig } from '../config/await-config.js';
 import { operationsOf } from '../change/change.js';
 import { allowanceForData } from '../data/database.js';
@@ -17,6 +17,7 @@ import { tryLeader } from './try-leader.js';
 export function startActions(run: RunState, stack: LoadedStack): Actions {
   const { clock, signal, view, recorder } = run;
   const { scenario, seed } = run.options;
+  const readDelayed = (): Promise<string[]> => delayedMembers(stack.targets);
   const context: ActionContext = {
     ...stack.remotes,
     cluster: stack.cluster,
@@ -39,7 +40,7 @@ export function startActions(run: RunState, stack: LoadedStack): Actions {
     operations: () => operationsOf(run, stack.cluster),
     tryLeader: (node, timeoutMs) =>
       withoutApplyDelay(run.options.settings, stack.targets, () =>
-        tryLeader({ ...context, view, recorder }, node, timeoutMs + allowanceForData(recorder.events)),
+        tryLeader({ ...context, view, recorder, readDelayed }, node, timeoutMs + allowanceForData(recorder.events)),
       ),
   };
   const actions = new Actions(context, stack.injector, stack.journal, run.record);

@@ -10,8 +10,11 @@ import { layoutSchema } from '../../cluster/topology/layout.js';
 import { explainLog, refusalIn } from '../../cluster/topology/twin/log-causes.js';
 import { recovery } from './conditions.js';
 import type { RunState } from '../run-state.js';
+import { switchOver, type SwitchContext, type Switched } from './switch-over.js';
 
-type Run = Pick<RunState, 'clock' | 'view' | 'signal' | 'recorder'> & Pick<ActionContext, 'readLog' | 'cluster'>;
+type Run = Pick<RunState, 'clock' | 'view' | 'signal' | 'recorder'> &
+  Pick<ActionContext, 'readLog' | 'cluster'> &
+  Pick<SwitchContext, 'readDelayed'>;
 
 /** Hands the lead to a node unless it has it, and waits for a whole cluster. Says what is missing if none comes. */
 export async function tryLeader(run: Run, node: StackNode, timeoutMs: number): Promise<LeadOutcome> {
@@ -27,12 +30,27 @@ export async function tryLeader(run: Run, node: StackNode, timeoutMs: number): P
     });
   // Patroni refuses a candidate that lags.
   if (view.leader !== node.name) await whyNotWhole();
-  const refusal = view.leader === node.name || astray.length > 0 ? null : await handOver(run, node, timeoutMs);
-  if (refusal !== null) return { outcome: refusal, problem: { kind: 'no-lead', node: node.name } };
+  const awaitWhole = async (): Promise<boolean> => (await whyNotWhole()) === null || astray.length === 0;
+  const handOver = (): Promise<Switched> =>
+    cluster.isUserProject ? switchOver(node, { ...run, timeoutMs, awaitWhole }) : forceOver(run, node, timeoutMs);
+  const { via, failure }: Switched = view.leader === node.name || astray.length > 0 ? { via: [] } : await handOver();
+  const detour = via.length === 0 ? '' : ` (the lead went to ${via.join(', then to ')} first)`;
+  if (failure) {
+    const { kind, text } = failure;
+    const outcome = `${kind === 'not-tried' ? 'left out: ' : ''}${text}${detour}`;
+    return { outcome, problem: { kind, node: node.name } };
+  }
+  const wasPutOff = cluster.isUserProject === true && astray.length > 0;
   const saw = await whyNotWhole();
   const [stuck] = astray.includes(node.name) ? [node.name] : astray;
-  if (saw === null && view.leader === node.name) return { outcome: describeWhole(run.recorder.events, sinceMs) };
+  if (saw === null && view.leader === node.name)
+    return { outcome: describeWhole(run.recorder.events, sinceMs) + detour };
   const outcome = saw ?? `${view.leader ?? 'no node'} leads`;
+  if (stuck === undefined && wasPutOff && view.leader !== node.name)
+    return {
+      outcome: `left out: the cluster was not whole in time${detour}`,
+      problem: { kind: 'not-tried', node: node.name },
+    };
   if (stuck === undefined)
     return { outcome, problem: { kind: view.leader === node.name ? 'no-route' : 'no-lead', node: node.name } };
   const lines = await run.readLog(stuck, sinceMs)();
@@ -41,14 +59,14 @@ export async function tryLeader(run: Run, node: StackNode, timeoutMs: number): P
   return { outcome, problem: { kind: 'stuck', node: stuck, logLine: refusalIn(lines), ...cause } };
 }
 
-/** Returns why the node has not got the leader key; null if it has. A switchover takes only a synchronous standby. */
-async function handOver(run: Run, node: StackNode, timeoutMs: number): Promise<string | null> {
+/** On a stack of our own, every node can be tried: /failover also takes one that is no synchronous standby. */
+async function forceOver(run: Run, node: StackNode, timeoutMs: number): Promise<Switched> {
   const body = JSON.stringify({ candidate: node.name });
   const answer = await post(restOf(node), '/failover', body, timeout('gracefulStop'));
   const saw = `Patroni answered "${answer.body.trim()}"`;
-  if ((outcomeOf(answer) ?? 'refused') === 'refused') return saw;
   const leads = (): Seen<string> => (run.view.leader === node.name ? { done: true, value: '' } : { done: false, saw });
-  return whyNot(run, timeoutMs, leads);
+  const text = (outcomeOf(answer) ?? 'refused') === 'refused' ? saw : await whyNot(run, timeoutMs, leads);
+  return { via: [], ...(text !== null && { failure: { kind: 'no-lead', text } }) };
 }
 
 async function whyNot(

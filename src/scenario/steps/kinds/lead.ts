@@ -17,7 +17,8 @@ export const lead = defineStep({
     for (const node of action.nodes) {
       const act = action.begin(node);
       const { outcome, problem } = await action.tryLeader(node, timeout.ms);
-      act.end(outcome, problem && `a whole cluster under ${node.name}`, problem);
+      const isMissed = problem !== undefined && problem.kind !== 'not-tried';
+      act.end(outcome, isMissed ? `a whole cluster under ${node.name}` : undefined, problem);
       // What later steps found would be the consequence of this.
       if (problem?.kind === 'stuck') {
         runner.skipRest();

@@ -20,6 +20,8 @@ export const steps: CheckDefinition = {
       return fail(EXPECTED, plural(missed.length, 'other outcome'), reason, firstIds(missed));
     }
     const ended = facts.steps.filter(({ stage }) => stage === 'ended');
+    const untried = ended.find(({ problem }) => problem?.kind === 'not-tried');
+    if (untried) return inconclusive(EXPECTED, 'not all tried', `${describeStep(untried)} was ${untried.outcome}`);
     const open = actions.find(({ index }) => {
       const own = facts.steps.filter(({ step }) => singles[step]?.index === index);
       return own.length === 0 || own.some(({ action }) => !ended.some((end) => end.action === action));
