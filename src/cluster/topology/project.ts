@@ -14,6 +14,15 @@ export const projectSchema = z
     hosts: z.array(z.string()).optional().describe('With `--ssh` the hosts; the name is then that of the cluster.'),
     namespace: z.string().optional().describe('With `--kube` the namespace; the hosts are then pods.'),
     options: z.string().describe('The options of `run` that lead to it, to repeat a run.'),
+    identity: z
+      .strictObject({
+        systemId: z.string().describe("PostgreSQL's system identifier."),
+        places: z.array(z.string()).describe("Its members' addresses, its namespace or its compose project."),
+        wasDown: z.literal(true).optional().describe('The harness started it, and removes its new data at the end.'),
+      })
+      .optional()
+      .describe('By this `--resume` knows the cluster again.'),
+    leader: z.string().optional().describe('The member that led when the command began.'),
     services: z
       .array(
         z.strictObject({

@@ -1,5 +1,6 @@
 import { messageOf, NotPossibleError } from '../../core/errors.js';
 import type { Scenario } from '../../scenario/file/schema.js';
+import { singleSteps } from '../../scenario/file/steps.js';
 import { CREATE_TABLES, grantsTo } from '../../scenario/workload/tables.js';
 import { lackingConsent, type PlannedFault, planOf, RUN } from './plan.js';
 import type { FoundProject, NamedTarget, FoundTarget } from './target.js';
@@ -19,6 +20,20 @@ export interface DryRun {
   consent: string[];
   always: PlannedCommands[];
   scenarios: { name: string; skipped: string | null; steps: PlannedCommands[] }[];
+}
+
+const FORCED = `POST /failover: a forced handover, which can lose writes.
+# It skips Patroni's check for a synchronous standby.`;
+const SWITCHOVERS = `# POST /switchover, unless that member leads. Where it is not the synchronous standby, or
+# streams from a replica, others lead first: at most one switchover for each member.`;
+
+/** The handovers that are no faults: `stack.firstLeader` and the steps `lead`. */
+function handoversOf({ stack, steps }: Scenario): PlannedCommands[] {
+  const ofSteps = singleSteps(steps).flatMap(({ step, index }) =>
+    'lead' in step ? `step ${index + 1}, ${step.lead} leads` : [],
+  );
+  const all = [...(stack.firstLeader === undefined ? [] : [`${stack.firstLeader} leads first`]), ...ofSteps];
+  return all.map((name) => ({ hosts: ['the leader'], purpose: `${name}: no command`, commands: SWITCHOVERS }));
 }
 
 function tablesOf({ description, way }: FoundProject): PlannedCommands {
@@ -57,10 +72,10 @@ export function dryRunOf(scenarios: readonly Scenario[], project: FoundProject, 
   const { scope, target } = project;
   const planned = scenarios.map((scenario) => {
     try {
-      return { name: scenario.name, skipped: null, plan: planOf(scenario, project) };
+      return { name: scenario.name, skipped: null, plan: planOf(scenario, project), handovers: handoversOf(scenario) };
     } catch (error) {
       if (!(error instanceof NotPossibleError)) throw error;
-      return { name: scenario.name, skipped: messageOf(error), plan: [] };
+      return { name: scenario.name, skipped: messageOf(error), plan: [], handovers: [] };
     }
   });
   const tables = tablesOf(project);
@@ -69,9 +84,9 @@ export function dryRunOf(scenarios: readonly Scenario[], project: FoundProject, 
     cluster: scope,
     consent: [scope, ...lackingConsent(all, [scope])],
     always: [...reading, ...(target.shown ? [target.shown.take, tables, target.shown.free] : [tables])],
-    scenarios: planned.map(({ plan, ...scenario }) => ({
+    scenarios: planned.map(({ plan, handovers, ...scenario }) => ({
       ...scenario,
-      steps: merged(plan.flatMap((fault) => commandsOf(fault, target))),
+      steps: merged([...plan.flatMap((fault) => commandsOf(fault, target)), ...handovers]),
     })),
   };
 }
@@ -79,7 +94,11 @@ export function dryRunOf(scenarios: readonly Scenario[], project: FoundProject, 
 function commandsOf({ number, step, action, node }: PlannedFault, target: FoundTarget): PlannedCommands[] {
   const hosts = [target.shown?.placeOf(node) ?? node.name];
   const notes = (action?.notes ?? target.notes ?? []).map((note) => `# ${note}`).join('\n');
-  const request = { hosts, purpose: 'no command', commands: '# one POST to the REST API of its Patroni' };
+  const request = {
+    hosts,
+    purpose: 'no command',
+    commands: `# ${'operation' in step && step.operation === 'failover' ? FORCED : 'one POST to the REST API of its Patroni'}`,
+  };
   const name = `step ${number}, ${'operation' in step ? step.operation : step.fault} of ${step.target}`;
   return [
     ...(notes === '' ? [] : [{ hosts, purpose: 'what else it can do', commands: notes }]),

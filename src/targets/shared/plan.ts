@@ -76,16 +76,20 @@ export function lackingConsent(plan: readonly PlannedFault[], consent: readonly 
 
 /** @throws NotPossibleError as `planOf`, and where others would be hurt without their consent. */
 export function requireConsentedPlan(scenario: Scenario, cluster: PlannedCluster): void {
-  const { consent = [] } = cluster.target;
+  const { consent = [], whyAsked } = cluster.target;
   const plan = planOf(scenario, cluster);
   const lacking = lackingConsent(plan, consent);
   if (lacking.length === 0) return;
   const notes = plan.find((fault) => lackingConsent([fault], consent).length > 0)?.action?.notes ?? [];
-  throw new NotPossibleError(
-    [`it would also hit ${lacking.join(', ')}, with which the cluster shares its DCS or hosts`, ...notes].join('; '),
-    {
-      code: 'NOT_ALLOWED',
-      hint: `If they may be hit, name them too: --allow-faults ${[...(consent.length > 0 ? consent : [cluster.description.name]), ...lacking].join(',')}`,
-    },
-  );
+  const known = lacking.filter((name) => !whyAsked?.has(name));
+  const hit =
+    known.length > 0 ? [`it would also hit ${known.join(', ')}, with which the cluster shares its DCS or hosts`] : [];
+  const hint =
+    known.length > 0
+      ? 'If they may be hit, name them too'
+      : 'If it has no other users, or they may be hit, name it too';
+  throw new NotPossibleError([...hit, ...lacking.flatMap((name) => whyAsked?.get(name) ?? []), ...notes].join('; '), {
+    code: 'NOT_ALLOWED',
+    hint: `${hint}: --allow-faults ${[...(consent.length > 0 ? consent : [cluster.description.name]), ...lacking].join(',')}`,
+  });
 }

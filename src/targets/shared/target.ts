@@ -53,7 +53,7 @@ export interface TargetOptions extends SshOptions, KubeOptions {
 
 /** The options that all targets share, parsed. */
 export interface GivenAccess extends GivenWay {
-  /** The options that lead to the cluster, to repeat a run. They have no password. */
+  /** The options that lead to the cluster, which are stored with its runs. They have no password and no consent. */
   options: string;
   consent: readonly string[];
   /** The superuser; from the cluster's own configuration where absent. */
@@ -70,7 +70,10 @@ export interface OpenContext {
 }
 
 /** A cluster that the command line names. */
-export type NamedTarget = ClusterFinder & Pick<GivenAccess, 'options'>;
+export interface NamedTarget extends ClusterFinder {
+  /** The options that name it, with the consent of this command and without a password. */
+  options: string;
+}
 
 export interface ClusterFinder {
   /** Finds and reads it, and requires it to be healthy. Changes nothing, and needs no consent. */
@@ -111,6 +114,8 @@ export interface FoundProject extends Pick<
   unready: string[];
   routeNotes?: string[];
   unmeasured?: string[];
+  /** Why no member of its DCS is among the nodes, with the remedy. */
+  whyNoDcs?: string | undefined;
   /** What else a person should know before the first fault. */
   remarks?: string[];
 }
@@ -120,6 +125,8 @@ export interface FoundTarget<Own extends Action = Action> extends EffectTarget<O
   remoteOf?: OpenRemote;
   /** The names that the user has given with `--allow-faults`. */
   consent?: readonly string[];
+  /** Why a name needs consent that is no known neighbour's, such as that of a DCS whose users are unknown. */
+  whyAsked?: ReadonlyMap<string, string>;
   /** What any fault may set off there. */
   notes?: readonly string[];
   /** Takes the cluster for one run, until `cleanup` frees it. @throws EnvironmentError `PROJECT_IN_USE` */

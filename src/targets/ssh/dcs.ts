@@ -4,6 +4,7 @@ import { DCS_MODELS, DCS_NAMES } from '../../cluster/components/dcs-models.js';
 import { DCS } from '../../cluster/components/dcs-registry.js';
 import { folderOf, type KeyPlace } from '../../cluster/components/dcs.js';
 import { DCS_SECTIONS, listOf, valueAt } from '../../cluster/components/patroni/node-config.js';
+import { messageOf } from '../../core/errors.js';
 import { timeout } from '../../core/timeouts.js';
 import type { Host } from '../inspect/connect.js';
 import type { HostProgram } from '../inspect/survey.js';
@@ -17,27 +18,32 @@ export interface HostDcs {
   /** None unless all members run on named hosts and let us in: a majority of only some would be no majority. */
   members: { node: StackNode; program: HostProgram }[];
   addresses: string[];
-  /** Who else has keys in it; undefined where it does not tell. */
-  others: string[] | undefined;
+  /** Why there are no `members`, with the remedy. */
+  whyNoMembers?: string | undefined;
+  /** Who else has keys in it, or is a Patroni on the named hosts that is configured for it. */
+  others: string[];
+  /** Why its keys are not known, so that it may have more users. */
+  whyUnlisted?: string | undefined;
 }
 
 const READ_MS = 2000;
+const NOT_READ = 'its keys could not be read';
+/** The keys of Kubernetes' API server. */
+const KUBERNETES = /^(registry\/|compact_rev_key$)/;
 const ADDRESS_KEYS = ['hosts', 'host', 'url', 'proxy', 'partner_addrs', 'self_addr'];
 
-/** Finds the members of the DCS that a cluster's Patronis use, and its other users. Only reads. */
+/** Finds the members of the DCS that a cluster's Patronis use, and its other users, also among `foreign`. Only reads. */
 export async function findDcs(
   hosts: readonly Host[],
   patroni: Patroni,
   cluster: KeyPlace,
-  patronis: readonly Patroni[] = [patroni],
+  { own: patronis, foreign }: Record<'own' | 'foreign', readonly Patroni[]> = { own: [patroni], foreign: [] },
 ): Promise<HostDcs> {
-  const section = DCS_SECTIONS.find((key) => key in patroni.values) ?? '';
-  const role = DCS_NAMES.find((name) => section in DCS_MODELS[name].sections);
-  const endpointsOf = (one: Patroni): Endpoint[] =>
-    ADDRESS_KEYS.flatMap((key) => listOf(valueAt(one.values, [section, key]))).flatMap((text) => parseEndpoints(text));
+  const [section, role] = [sectionOf(patroni), roleOf(patroni)];
   const configured = endpointsOf(patroni);
   const listed = await readDcsMembers(patroni).catch(() => configured.filter(({ host }) => !isLocal(host)));
-  const ofMembers = await addressesOf(listed, patroni.host, hosts);
+  const ofEach = await Promise.all(listed.map((one) => addressesOf([one], patroni.host, hosts)));
+  const ofMembers = ofEach.flat();
   // With `use_proxies`, a Patroni talks to none of the members. Each may have a balancer of its own.
   const ofProxies = patronis.map((one) =>
     addressesOf(
@@ -47,7 +53,14 @@ export async function findDcs(
     ),
   );
   const addresses = [...new Set([...ofMembers, ...(await Promise.all(ofProxies)).flat()])];
-  if (role === undefined) return { members: [], addresses, others: undefined };
+  if (role === undefined)
+    return {
+      members: [],
+      addresses,
+      others: [],
+      whyNoMembers: 'the harness cannot break this kind of DCS',
+      whyUnlisted: NOT_READ,
+    };
   const get = (key: string): string => settingOf(patroni, section, key);
   const hasTls = [get('protocol'), get('scheme'), get('url').split(':')[0]].includes('https');
   const access: Partial<PublishedPort> = {
@@ -70,9 +83,58 @@ export async function findDcs(
     .filter((host) => host.addresses.some((address) => ofMembers.includes(address)))
     .flatMap((host) => host.programs.filter(({ name }) => name === role).map((program) => asMember(host, program)));
   const found = (await Promise.all(candidates)).flat();
-  const keys = found[0] && (await DCS[role].allKeys(found[0].node).catch(() => undefined));
+  const keys = found[0]
+    ? await DCS[role]
+        .allKeys(found[0].node)
+        .catch((error: unknown) => `its keys could not be listed (${messageOf(error).trim()})`)
+    : NOT_READ;
+  const neighbours = await usersAmong(
+    foreign.filter((one) => roleOf(one) === role),
+    addresses,
+    hosts,
+  );
+  const isNamed = (own: readonly string[] = []): boolean =>
+    hosts.some((host) => host.addresses.some((one) => own.includes(one)));
+  const unnamed = listed.filter((_one, index) => !isNamed(ofEach[index])).map(({ host }) => host);
   const isWhole = found.length === listed.length && new Set(found.map(({ node }) => node.name)).size === found.length;
-  return { members: isWhole ? found : [], addresses, others: keys && otherUsers(keys, cluster) };
+  const { title } = DCS_MODELS[role];
+  const whyNoMembers =
+    unnamed.length > 0
+      ? `${title} runs on ${[...new Set(unnamed)].join(', ')}, which --ssh does not name. Add those hosts to break it`
+      : `not every member of ${title} showed the cluster's keys on its host, so none is broken`;
+  return {
+    ...(isWhole && found.length > 0 ? { members: found } : { members: [], whyNoMembers }),
+    addresses,
+    others: [...new Set([...neighbours, ...(typeof keys === 'string' ? [] : otherUsers(keys, cluster))])],
+    whyUnlisted: typeof keys === 'string' ? keys : undefined,
+  };
+}
+
+function sectionOf({ values }: Patroni): string {
+  return DCS_SECTIONS.find((key) => key in values) ?? '';
+}
+
+function roleOf(patroni: Patroni): (typeof DCS_NAMES)[number] | undefined {
+  return DCS_NAMES.find((name) => sectionOf(patroni) in DCS_MODELS[name].sections);
+}
+
+function endpointsOf(patroni: Patroni): Endpoint[] {
+  const values = ADDRESS_KEYS.flatMap((key) => listOf(valueAt(patroni.values, [sectionOf(patroni), key])));
+  return values.flatMap((text) => parseEndpoints(text));
+}
+
+/** The scopes of those Patronis that talk to one of these addresses. Their keys may be out of our sight. */
+async function usersAmong(
+  patronis: readonly Patroni[],
+  addresses: readonly string[],
+  hosts: readonly Host[],
+): Promise<string[]> {
+  const asked = patronis.map(async (one) => {
+    const theirs = await addressesOf(endpointsOf(one), one.host, hosts);
+    const all = theirs.some(isLocal) ? [...theirs, ...one.host.addresses] : theirs;
+    return all.some((address) => addresses.includes(address)) ? [settingOf(one, 'scope')] : [];
+  });
+  return (await Promise.all(asked)).flat();
 }
 
 /** Other Patroni clusters by their scope, and other programs by the first part of their keys. */
@@ -80,7 +142,11 @@ export function otherUsers(keys: readonly string[], cluster: KeyPlace): string[]
   const paths = keys.map((key) => key.replace(/^\/+/, '')).filter((key) => !key.startsWith(`${folderOf(cluster)}/`));
   const folders = paths.flatMap((path) => /^(.+)\/(?:initialize|leader|config|members\/[^/]+)$/.exec(path)?.[1] ?? []);
   const names = paths.map((path) => {
-    const folder = folders.find((one) => path.startsWith(`${one}/`));
+    const group = folders.find((one) => path.startsWith(`${one}/`));
+    if (group === undefined && KUBERNETES.test(path)) return 'kubernetes';
+    // The groups of Citus are numbered folders below the scope, and its coordinator's is 0.
+    const parent = /^(.+)\/\d+$/.exec(group ?? '')?.[1];
+    const folder = parent !== undefined && folders.includes(`${parent}/0`) ? parent : group;
     const scope = folder?.split('/').at(-1);
     // Consent for our own cluster must not cover its namesake in another namespace.
     const name = scope ?? path.split('/')[0] ?? '';

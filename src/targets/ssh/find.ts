@@ -21,10 +21,12 @@ import { settingsInForce } from '../compose/settings-in-force.js';
 import { usualPorts } from '../compose/usual-ports.js';
 import { findDcs, type HostDcs } from './dcs.js';
 import { chooseScope, logIn, membersOf, patronisOn, requireAllOf, settingOf, type HostMember } from './members.js';
+import { blameForwarding, describeForwarding } from './forwarding.js';
 import { gatewayThrough } from './gateway.js';
 import { placeOf, safestFirst, wayToAddresses } from './places.js';
 import type { DrillHost } from './hosts.js';
 import type { FoundProject, GivenAccess } from '../shared/target.js';
+import { identify } from '../shared/identity.js';
 import { onHosts } from './effects.js';
 
 /** What the command line says of a cluster on hosts. */
@@ -35,13 +37,21 @@ export interface NamedHosts extends SshOptions, GivenAccess {
 
 /**
  * Finds the cluster that runs on the named hosts, and requires it to be healthy. Changes nothing.
- * @throws EnvironmentError `CLUSTER_UNHEALTHY`, `PROJECT_IN_USE`; and as openHosts, requireAllOf and logIn.
+ * @throws EnvironmentError `CLUSTER_UNHEALTHY`, `NO_FORWARDING`, `PROJECT_IN_USE`; and as openHosts, requireAllOf and logIn.
  */
 export async function findOnHosts(
   named: NamedHosts,
   open: (options: SshOptions) => Promise<Host[]>,
 ): Promise<FoundProject> {
-  const [hosts, usual] = await Promise.all([open(named), usualPorts()]);
+  const hosts = await open(named);
+  const found = await findAmong(hosts, named).catch(async (error: unknown) => {
+    throw await blameForwarding(error, hosts);
+  });
+  return { ...found, remarks: [...describeForwarding(hosts), ...(found.remarks ?? [])] };
+}
+
+async function findAmong(hosts: readonly Host[], named: NamedHosts): Promise<FoundProject> {
+  const usual = await usualPorts();
   refuseUnknownServices(
     named.map,
     hosts.map(({ name }) => name),
@@ -62,7 +72,8 @@ export async function findOnHosts(
   if (late) throw unhealthy(scope, `no PostgreSQL beside the Patroni of ${late.node.name} a moment ago`);
   const access = await logIn(members, named.login);
   const keys = { scope, namespace: settingOf(first, 'namespace') || undefined };
-  const dcs = await findDcs(hosts, first, keys, members);
+  const foreign = patronis.filter((one) => settingOf(one, 'scope') !== scope);
+  const dcs = await findDcs(hosts, first, keys, { own: members, foreign });
   const known = [
     ...members.map((member) => ({ ...member.node, program: runningPatroni(member) })),
     ...dcs.members.map(({ node, program }) => ({ ...node, program: runningOf(program) })),
@@ -82,12 +93,23 @@ export async function findOnHosts(
   const drillHosts = await Promise.all(
     hosts.map((host) => drillHostOf(host, { members, patronis, dcs, named, nodes })),
   );
-  const sharers = new Set(drillHosts.flatMap(({ others }) => [...others.inDcs, ...others.onHost]));
+  const others = [...new Set(drillHosts.flatMap((host) => [...host.others.inDcs, ...host.others.onHost]))];
+  const whyAsked = new Map<string, string>(
+    DCS_NAMES.filter((name) => others.includes(name)).map((name) => [
+      name,
+      `${name} may serve others too: ${dcs.whyUnlisted ?? 'one on these hosts is no member of this DCS'}`,
+    ]),
+  );
+  const sharers = others.filter((name) => !whyAsked.has(name));
   const description = describeProject(
     { name: scope, file: '', options: named.options },
     { nodes, routes },
     logins.load,
     logins.superuser.user,
+  );
+  const identity = await identify(
+    members,
+    members.map(({ node }) => node.ip),
   );
   return {
     ...keys,
@@ -97,10 +119,14 @@ export async function findOnHosts(
     ignored: [...ofRoutes.unready.map(unreadyProxy), ...ofRoutes.ignored, ...ignored],
     ...credentialsOf(logins),
     network: { name: scope, subnet: '', gateway: '', hasIpv6: false },
-    description: { ...description, hosts: hosts.map(({ name }) => name) },
+    description: { ...description, ...identity, hosts: hosts.map(({ name }) => name) },
     lines: nodes.map(({ name, role, program }) => `${name}: ${program?.unit ?? program?.controls?.title ?? role}`),
-    remarks: sharers.size > 0 ? [`its DCS or hosts also serve ${[...sharers].join(', ')}`] : [],
-    target: onHosts({ hosts: drillHosts, dcsAddresses: dcs.addresses, gateway }, named.consent),
+    remarks: [
+      ...(sharers.length > 0 ? [`its DCS or hosts also serve ${sharers.join(', ')}`] : []),
+      ...whyAsked.values(),
+    ],
+    whyNoDcs: dcs.whyNoMembers,
+    target: { ...onHosts({ hosts: drillHosts, dcsAddresses: dcs.addresses, gateway }, named.consent), whyAsked },
   };
 }
 
@@ -179,7 +205,7 @@ async function drillHostOf(host: Host, { members, patronis, dcs, named, nodes }:
     const role = DCS_NAMES.find((one) => one === program.name);
     if (role === undefined) return [];
     const isKnown = dcs.members.length === 0 || dcs.members.some((member) => member.program === program);
-    return isKnown && dcs.others ? dcs.others : [role];
+    return isKnown ? [...dcs.others, ...(dcs.whyUnlisted === undefined ? [] : [role])] : [role];
   });
   const forHost = (command: string): string => command.replaceAll('{host}', shellQuoted(name));
   return {

@@ -106,7 +106,7 @@ export async function requireAllOf(scope: string, members: readonly HostMember[]
   const listed = await Promise.any(members.map(({ node }) => listMembers(restOf(node))));
   const missing = listed.members.filter(({ name }) => !members.some(({ node }) => node.name === name));
   if (missing.length > 0) {
-    const names = missing.map(({ name }) => name).join(', ');
+    const names = missing.map(({ name, host = name }) => (host === name ? name : `${name} at ${host}`)).join(', ');
     throw new UsageError(`expected every member of ${scope} to run on a host of --ssh, got none for ${names}`, {
       code: 'MEMBER_NOT_NAMED',
       hint: 'Name its host too. If it is named, its Patroni does not run: a run begins with a healthy cluster.',

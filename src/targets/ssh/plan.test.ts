@@ -171,7 +171,9 @@ describe('others in the same DCS', () => {
       '/registry/pods/x',
     ];
     expect(otherUsers(ours, { scope: 'staging' })).toEqual([]);
-    expect(otherUsers([...ours, ...theirs], { scope: 'staging' })).toEqual(['db/staging', 'registry', 'staging2']);
+    expect(otherUsers([...ours, ...theirs], { scope: 'staging' })).toEqual(['db/staging', 'kubernetes', 'staging2']);
+    const citus = ['/service/shards/0/leader', '/service/shards/1/members/a', '/service/15/leader', 'compact_rev_key'];
+    expect(otherUsers(citus, { scope: 'staging' })).toEqual(['15', 'kubernetes', 'shards']);
   });
 });
 
@@ -286,6 +288,16 @@ it("counts each Patroni's proxy among the addresses of the DCS", async () => {
   const behind = (etcd3: object) =>
     ({ host, program: { executable: 'python3' }, values: { etcd3 } }) as unknown as Patroni;
   const first = behind({ hosts: '192.0.2.30:2379', use_proxies: true });
-  const found = await findDcs([], first, { scope: 'staging' }, [first, behind({ proxy: 'http://192.0.2.31:2379' })]);
+  const found = await findDcs(
+    [],
+    first,
+    { scope: 'staging' },
+    { own: [first, behind({ proxy: 'http://192.0.2.31:2379' })], foreign: [] },
+  );
   expect(found.addresses).toEqual(['192.0.2.21', '192.0.2.30', '192.0.2.31']);
+});
+
+it('names a forced handover as such in a dry run', async () => {
+  expect(await dryRun('failover-api', cluster())).toContain('POST /failover: a forced handover');
+  expect(await dryRun('switchover', cluster())).not.toContain('forced');
 });

@@ -71,14 +71,37 @@ export async function readEtcd(node: StackNode, prefix: string, timeoutMs: numbe
 
 const MOST_KEYS = 10_000;
 
-/** The names of all keys. @throws when the account may not read them all, or there are too many. */
+/** The names of all keys, of both APIs. @throws when the account may not read them all, or there are too many. */
 export async function allEtcdKeys(node: StackNode): Promise<string[]> {
   const range = JSON.stringify({ key: btoa('\0'), range_end: btoa('\0'), keys_only: true, limit: MOST_KEYS });
   const { status, body } = await postV3(node, '/kv/range', range, timeout('answer'));
   if (status !== 200) throw new Error(`${node.name} answers ${status}: ${body.slice(0, 200)}`);
   const { kvs } = rangeSchema.parse(JSON.parse(body));
   if (kvs.length >= MOST_KEYS) throw new Error(`${node.name} has over ${MOST_KEYS} keys`);
-  return kvs.map(({ key }) => key);
+  return [...kvs.map(({ key }) => key), ...(await keysOfApi2(node))];
+}
+
+const folderSchema = z.object({
+  key: z.string().default(''),
+  dir: z.boolean().optional(),
+  get nodes() {
+    return z.array(folderSchema).optional();
+  },
+});
+
+/** API 2 has a store of its own, which Patroni's section `etcd` uses. Where that API is off, the answer is 404. */
+async function keysOfApi2(node: StackNode): Promise<string[]> {
+  const { login } = portOf(node, ETCD_CLIENT_PORT);
+  const basic = login && {
+    authorization: `Basic ${Buffer.from(`${login.user}:${login.password}`).toString('base64')}`,
+  };
+  const endpoint = { ...endpointOf(node, ETCD_CLIENT_PORT), ...basic };
+  const { status, body } = await get(endpoint, '/v2/keys/?recursive=true', timeout('answer'));
+  if (status === 404) return [];
+  if (status !== 200) throw new Error(`${node.name} answers ${status} in API 2: ${body.slice(0, 200)}`);
+  const keysIn = ({ key, dir, nodes = [] }: z.infer<typeof folderSchema>): string[] =>
+    dir ? nodes.flatMap(keysIn) : [key];
+  return keysIn(z.object({ node: folderSchema }).parse(JSON.parse(body)).node);
 }
 
 /** Sets a key; null deletes it. */
@@ -94,12 +117,15 @@ export async function etcdVersion(node: StackNode): Promise<string> {
   return z.object({ etcdserver: z.string() }).parse(JSON.parse(body)).etcdserver;
 }
 
+const IS_LEADER = /^etcd_server_is_leader 1$/m;
 const statusSchema = z.object({ header: z.object({ member_id: z.string() }), leader: z.string().optional() });
 
 /** Whether this member considers itself the leader; false when it does not answer. */
 export async function isEtcdLeader(node: StackNode): Promise<boolean> {
   try {
-    const { body } = await postV3(node, '/maintenance/status', '{}', 1000);
+    const { status: code, body } = await postV3(node, '/maintenance/status', '{}', 1000);
+    // From 3.6.0 to 3.6.11 only root gets the status. The metrics need no login.
+    if (code !== 200) return IS_LEADER.test((await get(endpointOf(node, ETCD_CLIENT_PORT), '/metrics', 2000)).body);
     const status = statusSchema.parse(JSON.parse(body));
     return status.leader === status.header.member_id;
   } catch {

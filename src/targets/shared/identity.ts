@@ -1,0 +1,84 @@
+import { readdir } from 'node:fs/promises';
+import { basename, join } from 'node:path';
+import type { StackNode } from '../../cluster/components/cluster.js';
+import { isLeader, patroniStatus } from '../../cluster/components/patroni/client.js';
+import type { ProjectDescription } from '../../cluster/topology/project.js';
+import { UsageError } from '../../core/errors.js';
+import { retry } from '../../core/wait.js';
+import { readHistory } from '../../history/read.js';
+
+/** The options that decide where the name of a host or a namespace leads. */
+const WAY = /--(?:ssh-config|context|kubeconfig) (?:'[^']*'|\S)+/g;
+const CONSENT = / --allow-(?:faults|commands)(?: (?!--)(?:\\.|'[^']*'|\S)+)?/g;
+
+/** Asks the members which cluster they are, and which of them leads. `places` is as in a project's `identity`. */
+export async function identify(
+  members: readonly { node: StackNode }[],
+  places: string[],
+): Promise<Pick<ProjectDescription, 'identity' | 'leader'>> {
+  const asked = members.map(({ node }) => retry(`the status of ${node.name}`, () => patroniStatus(node)));
+  const statuses = await Promise.all(asked);
+  const systemId = statuses.map((status) => status.database_system_identifier).find(Boolean);
+  const leader = members[statuses.findIndex(isLeader)]?.node.name;
+  return { ...(systemId !== undefined && { identity: { systemId, places } }), ...(leader !== undefined && { leader }) };
+}
+
+/** The options that an earlier release stored with a run, less the consent that it put among them. */
+export function withoutConsent(options: string): string {
+  return options.replaceAll(CONSENT, '');
+}
+
+/** A game day or a campaign that is resumed: its directory, and the cluster that it began on. */
+interface Begun {
+  directory: string;
+  project: ProjectDescription;
+}
+
+/**
+ * Refuses to resume work on another cluster than it began on, however alike their names and settings are.
+ * @throws UsageError `RESUME`
+ */
+export async function requireSameCluster(begun: Begun, now: ProjectDescription): Promise<void> {
+  const difference = await differenceOf(begun, now);
+  if (difference === undefined) return;
+  throw new UsageError(`expected to resume on the same cluster, got another: ${difference}`, {
+    code: 'RESUME',
+    hint: `It began with ${withoutConsent(begun.project.options)}. For this cluster, begin anew without --resume.`,
+  });
+}
+
+async function differenceOf({ directory, project }: Begun, now: ProjectDescription): Promise<string | undefined> {
+  if (project.name !== now.name) return `it is ${now.name}, not ${project.name}`;
+  const is = now.identity;
+  const was = project.identity ?? (await identityInRuns(directory, now));
+  if (was && !was.wasDown && was.systemId !== is?.systemId)
+    return `its system identifier is ${is?.systemId ?? 'unknown'}, not ${was.systemId}`;
+  if (!was?.places.length || !is) return differenceOfNames(project, now);
+  // A cluster that was restored from a backup of another has the same system identifier.
+  if (is.places.some((place) => was.places.includes(place))) return undefined;
+  return `it may be a copy, since it is at ${is.places.join(', ')}, not at ${was.places.join(', ')}`;
+}
+
+/** Earlier releases stored no identity, but each history has the system identifier and the members' addresses. */
+async function identityInRuns(directory: string, now: ProjectDescription): Promise<ProjectDescription['identity']> {
+  // The data of a project that the harness starts may be new each time.
+  if (now.identity?.wasDown) return undefined;
+  const files = (await readdir(directory, { recursive: true })).filter((one) => basename(one) === 'history.ndjson');
+  for (const file of files) {
+    const events = await readHistory(join(directory, file)).catch(() => []);
+    const [systemId] = events.flatMap((event) => (event.kind === 'bootstrap' ? Object.values(event.systems) : []));
+    if (!systemId) continue;
+    // Containers and pods get other addresses.
+    const keepsAddresses = now.hosts !== undefined && now.namespace === undefined;
+    const nodes = events.flatMap((event) => (event.kind === 'run-start' && keepsAddresses ? event.nodes : []));
+    return { systemId, places: nodes.filter(({ role }) => role === 'patroni').map(({ ip }) => ip) };
+  }
+  return undefined;
+}
+
+/** Where nothing tells the place, the cluster has to be named as it was. */
+function differenceOfNames(begun: ProjectDescription, now: ProjectDescription): string | undefined {
+  const namesOf = ({ file, namespace = '', hosts = [], options }: ProjectDescription): string =>
+    [file, namespace, ...(namespace === '' ? hosts.toSorted() : []), ...(options.match(WAY) ?? [])].join();
+  return namesOf(begun) === namesOf(now) ? undefined : `only its options can tell, and they are ${now.options}`;
+}
