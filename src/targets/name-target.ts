@@ -9,6 +9,9 @@ import type { HostFacts } from './import/hosts/facts.js';
 import { TARGETS } from './registry.js';
 import { formatFlags } from '../core/shell.js';
 
+/** Consent holds for one command, so what is stored has none of these options. */
+export const NO_CONSENT = { allowFaults: undefined, allowFaultsOn: undefined, allowCommands: undefined };
+
 /**
  * The user's cluster that the options name; undefined where runs get stacks of our own. Asks nothing of it yet.
  * A command that `read`s gets no target that can be read instead.
@@ -22,11 +25,12 @@ export function nameTarget(options: TargetOptions, use: 'read' | 'break' = 'brea
   const { login, shown } = options.dsn === undefined ? {} : readDsn(options.dsn);
   const { allowFaultsOn: consent = [], map = [] } = options;
   const way = readVia(options.via ?? [], { map: parseMap(map), login });
-  const given = { options: wordsOf({ ...options, dsn: shown }), consent, login, ...way };
+  const printed = { ...options, dsn: shown };
+  const given = { options: wordsOf({ ...printed, ...NO_CONSENT }), consent, login, ...way };
   for (const row of rows) row.name(options, given);
   const chosen = async (): Promise<ClusterFinder> => (await chooseRow(options)).name(options, given);
   return {
-    options: given.options,
+    options: wordsOf(printed),
     find: async (signal) => (await chosen()).find(signal),
     open: async (context) => (await chosen()).open(context),
   };

@@ -13,12 +13,13 @@ import { endAudit, listenerOf } from './output.js';
 import { requestOf, type AuditCommandOptions } from './request.js';
 import type { NamedTarget, FoundProject } from '../../targets/shared/target.js';
 import { shownPlanOf, planBlocks } from '../../commands/drill/plan-page.js';
-import { shellQuoted } from '../../core/shell.js';
+import { formatFlags, shellQuoted } from '../../core/shell.js';
 import { writeOverview } from '../../run/jobs/overview.js';
 import { prepareJob } from '../../run/jobs/prepare.js';
 import { partOf, PLACE } from '../../commands/request/parts.js';
 import { interruptible } from '../interrupt.js';
-import { AuditStore } from '../../commands/audit/store.js';
+import { requireSameCluster } from '../../targets/shared/identity.js';
+import { AuditStore, storedStack } from '../../commands/audit/store.js';
 import { ClusterDrills, projectOf } from '../../commands/drill/drill.js';
 import { shownPath } from '../../core/shown-path.js';
 import { failureOf } from '../ending.js';
@@ -46,7 +47,7 @@ async function showPlan(target: NamedTarget, kept: AuditRequest, options: AuditC
   const { project, reading } = options.dryRun
     ? await findForDryRun(target, signal)
     : { project: await target.find(signal), reading: undefined };
-  const { plan } = await planOn(project, kept);
+  const { plan } = await planOn(project, kept, options.resume);
   const shown = shownPlanOf(plan);
   const scenarios = plan.planned.map(({ scenario }) => scenario);
   const commands = reading && dryRunOf(scenarios, project, reading);
@@ -71,9 +72,7 @@ export async function runDrills(
   const sample = await prepareJob('switchover', { out: options.out, clients: kept.clients });
   const context = { jobs: [sample], signal: interruptible(log), log };
   return withExecutor({ target, execution: { allowCommands: options.allowCommands } }, context, async (executor) => {
-    const { plan, record } = await planOn(await projectOf(executor), kept);
-    if (kept.cluster !== undefined && kept.cluster !== record.cluster)
-      throw new UsageError(`expected to resume on ${kept.cluster}, got ${record.cluster}`, { code: 'RESUME' });
+    const { plan, record } = await planOn(await projectOf(executor), kept, options.resume);
     const request = { ...kept, cluster: record.cluster, leader: plan.leader };
     const store = options.resume
       ? AuditStore.open(options.resume, command)
@@ -86,12 +85,26 @@ export async function runDrills(
     const failure = options.static
       ? null
       : await failureOf(drill.runOn(executor, listenerOf({}, report, options.verbose)));
-    const resume = resumeCommand(command, shownPath(store.path), command === 'drill' ? target.options : '');
+    const resume = resumeCommand(
+      command,
+      shownPath(store.path),
+      command === 'drill' ? target.options : formatFlags({ allowFaults: options.allowFaults }),
+    );
     return endAudit(drill, failure, { ...options, report, resume });
   });
 }
 
-async function planOn(found: FoundProject, kept: AuditRequest): Promise<{ plan: DrillPlan; record: DrillRecord }> {
+/** @throws UsageError `RESUME` if the directory that is resumed belongs to another cluster. */
+async function planOn(
+  found: FoundProject,
+  kept: AuditRequest,
+  resume?: string,
+): Promise<{ plan: DrillPlan; record: DrillRecord }> {
+  if (kept.cluster !== undefined && kept.cluster !== found.scope)
+    throw new UsageError(`expected to resume on ${kept.cluster}, got ${found.scope}`, { code: 'RESUME' });
+  const project = resume === undefined ? undefined : storedStack(resume)?.project;
+  if (resume && project) await requireSameCluster({ directory: resume, project }, found.description);
+  if (kept.leader !== undefined) found.description.leader = kept.leader;
   // First, since reading pods closes the ways to them.
   const [members, settings] = await Promise.all([membersOf(found), settingsOf(found)]);
   const plan = await planDrills(found, members, await readFiles(found, kept), kept);

@@ -33,9 +33,8 @@ export async function requestOf(
   const kept = await readRequest(resume, command);
   if (url !== undefined && kept.url === undefined)
     throw new UsageError('expected --resume without a URL: this audit began without one', { code: 'RESUME' });
-  if (command === 'drill' && kept.leader === undefined)
-    throw new UsageError(`expected the directory of a drill, got ${resume}: it is an audit's`, { code: 'RESUME' });
-  // Only what is given again has its logins. An audit of a compose project keeps its consent.
-  const given = { ...options, url: url ?? kept.url, ...(command === 'audit' && { allowFaults: kept.allowFaults }) };
-  return { request: parseRequest({ ...kept, ...given }, use), kept };
+  // Only what is given again has its logins.
+  const request = parseRequest({ ...kept, ...options, url: url ?? kept.url }, use);
+  // The same cluster may be reached another way now, and its files are read that way too.
+  return { request, kept: request.target ? { ...kept, ...request.stored } : kept };
 }

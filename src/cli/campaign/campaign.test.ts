@@ -103,7 +103,7 @@ describe('campaign', () => {
 
     await expect(resume({})).rejects.toMatchObject({
       message: expect.stringMatching(/expected --compose with --resume/) as string,
-      hint: `patroni-chaos campaign --resume ${directory} --compose shop.yml --allow-faults`,
+      hint: `patroni-chaos campaign --resume ${directory} --compose shop.yml`,
     });
     const compose = 'shop.yml';
     expect(await resume({ compose, userStack: stackOf(own) })).toMatchObject({ campaign: { topology: 'shop' } });

@@ -1,4 +1,3 @@
-import type { Campaign } from '../../commands/campaign/campaign.js';
 import { carryOutCampaign } from '../../commands/campaign/carry-out.js';
 import type { CampaignCommandOptions, CheckedCampaign } from '../../commands/campaign/check-campaign.js';
 import { formatRoundOutages } from '../../commands/campaign/format-measures.js';
@@ -40,7 +39,7 @@ export async function campaignCommand(
     {
       exitCode: exitCodeOfVerdict(result),
       failure,
-      resume: resumeCommand('campaign', directory, optionsToRepeat(result, options)),
+      resume: resumeCommand('campaign', directory, optionsToRepeat(target?.options, options)),
       document: result,
       summary: (screen) => renderCampaignSummary(result, { ...screen, directory }),
     },
@@ -49,13 +48,13 @@ export async function campaignCommand(
 }
 
 /** A campaign stores neither its baselines nor the permission to harm a compose project. */
-function optionsToRepeat({ projectOptions }: Campaign, options: CampaignCommandOptions): string {
+function optionsToRepeat(ofTarget: string | undefined, options: CampaignCommandOptions): string {
   const { baseline, maxRegression, saveBaseline } = options;
   const given = Object.entries({ baseline, 'max-regression': maxRegression, 'save-baseline': saveBaseline });
   const flags = given.map(
     ([flag, value]) => value && (value === true ? `--${flag}` : `--${flag} ${shellQuoted(value)}`),
   );
-  return [projectOptions, ...flags].filter(Boolean).join(' ');
+  return [ofTarget, ...flags].filter(Boolean).join(' ');
 }
 
 /** Reports progress on stderr: a line per round, and on a terminal the live view of the current one. */

@@ -78,6 +78,8 @@ async function runSelected(
   await writeOverview(done, overview);
   await withExecutor(request, { jobs: checked, signal: interruptible(log), log }, async (executor) => {
     const { userStack } = executor;
+    // Nothing resumes a run, and the command that repeats it has to work as it is printed.
+    if (userStack?.project && request.target) userStack.project.options = request.target.options;
     const jobs = userStack ? await prepareJobs(selection, { ...choices, userStack }, log) : checked;
     notifyOfChanges(jobs);
     const progress = progressOf(jobs, request.execution);

@@ -102,6 +102,12 @@ export class AuditStore {
   }
 }
 
+/** The twin or the user's cluster that the runs of a directory are of. It is stored before the first of them. */
+export function storedStack(directory: string): Stack | undefined {
+  const path = join(directory, 'stack.yaml');
+  return existsSync(path) ? (parse(readFileSync(path, 'utf8')) as Stack) : undefined;
+}
+
 /** One that was killed may have none yet. */
 export function storedResult(directory: string, command: AuditCommand): AuditResult | undefined {
   try {

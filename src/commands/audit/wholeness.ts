@@ -70,7 +70,7 @@ function turns({ result, drill }: DrillRun): Measure[] {
 }
 
 function problemOf(step: StepSummary, result: RunResult): Measure[] {
-  if (!step.problem) return [];
+  if (!step.problem || step.problem.kind === 'not-tried') return [];
   const { kind, node, logLine, setting, text } = step.problem;
   const known = { node, logLine, setting, doubt: logLine === undefined ? busyDuring(step, result) : undefined };
   if (kind === 'no-lead')

@@ -16,6 +16,7 @@ import { findScenario } from '../../scenario/file/find.js';
 import { loadScenarioFile } from '../../scenario/file/load.js';
 import { loadToRun, type Choices } from '../../scenario/file/to-run.js';
 import type { Topology } from '../../cluster/topology/topology.js';
+import { requireSameCluster, withoutConsent } from '../../targets/shared/identity.js';
 import { writableBaseline } from './save-baseline.js';
 import { refuseFilesElsewhere, refuseSourceElsewhere } from './queue/spread-options.js';
 
@@ -141,6 +142,9 @@ async function resume(
 ): Promise<PreparedParts> {
   const campaign = takeUp(await readCampaignDirectory(directory), runs, directory);
   const { scenario } = await loadScenarioFile(join(directory, 'scenario.yaml'));
+  const [begun, now] = [scenario.stack.project, userStack?.project];
+  if (begun && now) await requireSameCluster({ directory, project: begun }, now);
+  if (campaign.projectOptions !== undefined) campaign.projectOptions = withoutConsent(campaign.projectOptions);
   if (userStack) Object.assign(scenario.stack, { settings: userStack.settings, project: userStack.project });
   const dimensions = matrixFromText(campaign.matrix);
   const { cells, topology } = await planCampaign(scenario, dimensions);

@@ -4,6 +4,7 @@ import { z } from 'zod';
 import { messageOf, UsageError } from '../../core/errors.js';
 import { shellQuoted } from '../../core/shell.js';
 import { newRunOwner, ownerState, parseRunLabel, runLabelOf } from '../../infra/docker/labels.js';
+import { NO_CONSENT } from '../../targets/name-target.js';
 import { writeWhole } from './store.js';
 
 /** The commands that have `--resume DIR`, with what each calls its work. */
@@ -60,8 +61,11 @@ export async function resumeRequest<T extends object>(
     throw new UsageError(`expected to resume in ${stored.directory}, where this ${work} began`, { code, hint });
   }
   refuseIfOwned(command, directory, stored.owner);
-  await storeRequest(directory, stored.request);
-  return stored.request;
+  // Earlier releases stored --allow-faults.
+  const entries = Object.entries(stored.request).filter(([name]) => !(name in NO_CONSENT));
+  const kept = Object.fromEntries(entries) as T;
+  await storeRequest(directory, kept);
+  return kept;
 }
 
 /** The command line that runs what is missing. `options` are those that have to be given again. */

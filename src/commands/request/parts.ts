@@ -62,9 +62,9 @@ export const PLACE: Part<PlaceOptions> = all('stored', 'ssh', 'sshConfig', 'kube
 
 export const TARGET: Part<TargetOptions> = {
   ...PLACE,
-  ...all('stored', 'compose', 'map', 'toolsImage', 'allowFaults'),
-  // A login or a power command may hold a password, and a cluster's name is consent for one command only.
-  ...all('again', 'dsn', 'powerOff', 'powerOn', 'allowFaultsOn', 'allowCommands', 'dryRun'),
+  ...all('stored', 'compose', 'map', 'toolsImage'),
+  // A login or a power command may hold a password, and consent holds for one command only.
+  ...all('again', 'dsn', 'powerOff', 'powerOn', 'allowFaults', 'allowFaultsOn', 'allowCommands', 'dryRun'),
 };
 
 export const STACK: Part<StackOptions> = {

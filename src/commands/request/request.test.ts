@@ -20,7 +20,7 @@ it('sorts each option into its part', () => {
 it('stores no login, no power command and no name that gives consent, and repeats no password', () => {
   const { stored, target } = parseRequest({
     ...{ ssh: ['db1'], map: ['write=db1:6432'], url: 'https://admin:hunter2@db1:8008/', workers: 2 },
-    ...{ dsn: 'postgresql://dba:hunter2@/shop', allowFaultsOn: ['staging'] },
+    ...{ dsn: 'postgresql://dba:hunter2@/shop', allowFaults: true, allowFaultsOn: ['staging'], allowCommands: true },
     ...{ powerOff: 'off -P hunter2 {host}', powerOn: 'on -P hunter2 {host}' },
   });
   expect(stored).toEqual({ ssh: ['db1'], map: ['write=db1:6432'], url: 'https://db1:8008' });

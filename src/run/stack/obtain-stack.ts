@@ -29,7 +29,10 @@ export async function obtainStack(run: RunState): Promise<RunningStack & { used:
 }
 
 function startDedicatedStack(run: RunState, { topology, settings }: StackRequest): Promise<RunningStack> {
-  const { engine, images, seed, keep, project } = run.options;
+  const { engine, images, seed, keep, project, scenario } = run.options;
+  const firstLeader = scenario.stack.project?.leader;
   const options = { engine, images, topology, settings, keep, seed, project, signal: run.signal, crash: run.crash };
-  return startStack(options, run.cleanup, (items) => run.record({ kind: 'leftovers', ...stamp(run, 'engine'), items }));
+  return startStack({ ...options, firstLeader }, run.cleanup, (items) =>
+    run.record({ kind: 'leftovers', ...stamp(run, 'engine'), items }),
+  );
 }

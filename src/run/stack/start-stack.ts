@@ -14,6 +14,8 @@ import type { FoundProject } from '../../targets/shared/target.js';
 export interface UserProject {
   /** The user's own compose project. */
   project?: FoundProject | undefined;
+  /** As for `useProject`. */
+  firstLeader?: string | undefined;
   /** Ends the run with an error of work in the background. */
   crash?: ((error: Error) => void) | undefined;
 }

@@ -21,6 +21,7 @@ import { usualPorts, type UsualPort } from './usual-ports.js';
 import { isSameRef } from '../../infra/remote/remote.js';
 import { ROUTE_NOT_READY, awaitProxies } from '../shared/open.js';
 import type { GivenAccess, FoundProject } from '../shared/target.js';
+import { identify } from '../shared/identity.js';
 import { IN_PROJECT } from './effects.js';
 
 export interface ProjectOptions extends Omit<GivenAccess, 'consent'> {
@@ -116,12 +117,10 @@ async function lookOnce(
     ],
     ...credentialsOf(logins),
     network: await networkOf(engine, members),
-    description: describeProject(
-      { ...options, file: file.path },
-      { nodes, routes },
-      logins.load,
-      logins.superuser.user,
-    ),
+    description: {
+      ...describeProject({ ...options, file: file.path }, { nodes, routes }, logins.load, logins.superuser.user),
+      ...(await identify(members, [name])),
+    },
     lines: nodes.map((node) => lineOf(node, containers)),
   };
   return { done: true, value };

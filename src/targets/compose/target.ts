@@ -8,7 +8,13 @@ import { readComposeFile, startProject, type ComposeFile, withOverride } from '.
 import { containersOf, runningProject } from './containers.js';
 import { findProject, startTimeoutMs, type ProjectOptions } from './project.js';
 import { remotesOf } from '../../infra/remote/remotes.js';
-import { type Target, type OpenContext, type OpenProject, stackOfProject } from '../shared/target.js';
+import {
+  type Target,
+  type FoundProject,
+  type OpenContext,
+  type OpenProject,
+  stackOfProject,
+} from '../shared/target.js';
 import { IN_PROJECT } from './effects.js';
 import type { UndoTarget } from '../../scenario/faults/undo/define-undo.js';
 
@@ -53,10 +59,15 @@ async function openProject(engine: Engine, options: ProjectOptions, context: Ope
   const isUp = containers.some(({ inspected }) => inspected.State.Running);
   const close = isUp ? () => Promise.resolve() : await startIt(engine, file, { log, signal, imageTag: images.tag });
   try {
-    const found = await findProject(engine, options, { timeoutMs: isUp ? ANSWER_MS : startTimeoutMs(), signal });
+    const look = async (timeoutMs: number): Promise<FoundProject> => {
+      const seen = await findProject(engine, options, { timeoutMs, signal });
+      if (!isUp && seen.description.identity) seen.description.identity.wasDown = true;
+      return seen;
+    };
+    const found = await look(isUp ? ANSWER_MS : startTimeoutMs());
     log(`compose project ${file.project}: ${found.lines.join(', ')}`);
     for (const note of found.routeNotes ?? []) log(note);
-    const find = () => findProject(engine, options, { timeoutMs: timeout('recovered'), signal });
+    const find = () => look(timeout('recovered'));
     return { find, stack: stackOfProject(found), close, engine, images };
   } catch (error) {
     await close();

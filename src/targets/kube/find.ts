@@ -48,6 +48,7 @@ try:
         for server in subset['addresses']: print(server['ip'], subset['ports'][0]['port'])
 except OSError: pass`;
 import type { FoundProject, GivenAccess } from '../shared/target.js';
+import { identify } from '../shared/identity.js';
 import { onPods } from './effects.js';
 
 /**
@@ -120,11 +121,13 @@ export async function findOnPods(named: NamedPods): Promise<FoundProject> {
     ...(await surveyPods(patronis, leader, named.toolsImage)),
     lab: isKubeLab(place.name, place.server) ? { controlPlane: inLab('control'), nodeOf } : undefined,
   };
+  // The address of the API may be that of a tunnel, which has another port each day.
+  const identity = await identify(members, [`${place.name}/${access.namespace}`]);
   return {
     ...{ scope, nodes, settings, ignored, unready: [], routeNotes, ...credentialsOf(logins) },
     way: { addresses: new Map(), virtualIps: [], role: logins.role },
     network: { name: scope, subnet: '', gateway: '', hasIpv6: false },
-    description: { ...description, hosts: own.map((node) => node.name), namespace: access.namespace },
+    description: { ...description, ...identity, hosts: own.map((node) => node.name), namespace: access.namespace },
     lines: [...own.map((node) => node.name), `keys in ${kind}`],
     pooler: way.pooler,
     target: onPods(found, named.consent, check),

@@ -1,5 +1,6 @@
 import type { Endpoint } from '../../core/http.js';
 import { queryOnce } from '../../core/postgres.js';
+import { shellQuoted } from '../../core/shell.js';
 import { timeout } from '../../core/timeouts.js';
 import { waitFor } from '../../core/wait.js';
 import { DROP_OWN } from '../../scenario/workload/tables.js';
@@ -10,7 +11,9 @@ import { reached } from '../inspect/answer.js';
 export interface DropTables {
   undo: 'drop-tables';
   /** Where the members are reached; one of them is the primary. */
-  hosts: readonly (Endpoint & { tunnel?: PublishedPort['tunnel'] })[];
+  hosts: readonly (Endpoint & { tunnel?: PublishedPort['tunnel']; name?: string })[];
+  /** The member that led when the command began, and Patroni's scope. */
+  lead?: { member: string; scope: string } | undefined;
   user: string;
   /** The journal is readable by its owner only. */
   password: string;
@@ -27,7 +30,7 @@ export const dropTables = defineUndo<DropTables>({
   name: 'drop-tables',
   order: 'in-running-node',
   restoresProject: true,
-  undo: async ({ remoteOf }, { ref, hosts, ...login }) => {
+  undo: async ({ remoteOf }, { ref, hosts, lead, ...login }) => {
     const { is, isGone } = await remoteOf(ref).state();
     if (isGone) return 'the cluster is gone';
     if (is === 'down' && ref.via === 'docker') {
@@ -36,8 +39,8 @@ export const dropTables = defineUndo<DropTables>({
       );
     }
     const look = async () => {
-      await Promise.any(hosts.map(async (host) => dropAt(await reached(host), login)));
-      return { done: true as const, value: 'the tables of the load are gone' };
+      const primary = await Promise.any(hosts.map(async (host) => dropAt(await reached(host), login).then(() => host)));
+      return { done: true as const, value: `the tables of the load are gone${describeMove(lead, primary.name)}` };
     };
     return waitFor(look, {
       what: 'a primary, to drop our tables',
@@ -48,6 +51,13 @@ export const dropTables = defineUndo<DropTables>({
   describeLeft: ({ database }) => `the database ${database}: it may still have the schema patroni_chaos.`,
   leftover: nothingLeft,
 });
+
+/** A heal makes no switchover, since that is an outage which its user has not asked for. */
+function describeMove(lead: DropTables['lead'], primary: string | undefined): string {
+  if (!lead || primary === undefined || primary === lead.member) return '';
+  const command = `patronictl switchover ${shellQuoted(lead.scope)} --candidate ${shellQuoted(lead.member)}`;
+  return `\nthe lead stays with ${primary}. ${lead.member} had it before: \`${command}\` gives it back`;
+}
 
 async function dropAt(
   { host, port }: Endpoint,

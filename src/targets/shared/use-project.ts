@@ -32,6 +32,7 @@ export async function useProject(
     engine,
     project,
     toolsImage,
+    firstLeader = project.description.leader,
     crash = () => undefined,
     signal,
   }: {
@@ -41,6 +42,8 @@ export async function useProject(
     engine: Engine | undefined;
     project: FoundProject;
     toolsImage: string | undefined;
+    /** The member that led when the command began, which may be several runs ago. */
+    firstLeader?: string | undefined;
   },
   cleanup: Cleanup,
   removed: (left: string[]) => void,
@@ -76,7 +79,12 @@ export async function useProject(
     undo: 'drop-tables',
     ref: first.ref,
     node: description.name,
-    hosts: members.map((node) => ({ ...endpointOf(node, 'postgres'), tunnel: portOf(node, 'postgres').tunnel })),
+    hosts: members.map((node) => ({
+      ...endpointOf(node, 'postgres'),
+      tunnel: portOf(node, 'postgres').tunnel,
+      name: node.name,
+    })),
+    lead: firstLeader === undefined ? undefined : { member: firstLeader, scope },
     user: description.superuser ?? description.user,
     password: credentials.superuser,
     database: description.database,
