@@ -62,7 +62,13 @@ export function fileReader(source: LogSource & { kind: 'file' | 'collector' }, h
     const isNew = ({ wallMs }: LogLine): boolean =>
       wallMs >= sinceMs - WRITTEN_WITHIN_MS && wallMs <= lookedMs + WRITTEN_WITHIN_MS;
     const lines = texts.map((text) => ({ wallMs: timeOf(text, lookedMs), text }));
-    return source.kind === 'collector' ? lines.filter(isNew) : lines;
+    if (source.kind !== 'collector') return lines;
+    // A line without a stamp is as old as its neighbour. The read of a copied file may begin in the middle of a line.
+    let stamped = lines.find(({ text }) => STAMP.test(text));
+    return lines.filter((line) => {
+      if (STAMP.test(line.text)) stamped = line;
+      return isNew(line) && isNew(stamped ?? line);
+    });
   };
   return {
     title: source.kind === 'file' ? path : `the log of PostgreSQL in ${path}`,

@@ -6,7 +6,7 @@ import fc from 'fast-check';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { LogSource } from '../../../cluster/components/log-source.js';
 import type { Remote } from '../../../infra/remote/remote.js';
-import { lineTimes } from './file.js';
+import { fileReader, lineTimes } from './file.js';
 import { followLog, readerOf } from './follow.js';
 import { journalReader } from './journal.js';
 import { sourcesOf } from './sources.js';
@@ -91,6 +91,17 @@ describe('a log file', () => {
     await soon(() => expect(seen.texts.at(-1)).toContain('started streaming'));
     expect(seen.texts).toHaveLength(2);
   }, 60_000);
+
+  it('takes no half of a line that pg_rewind copies for a new line', () => {
+    const nowMs = Date.parse('2026-01-01T12:00:00Z');
+    const reader = fileReader({ kind: 'collector', dataDirectory: folder }, () => nowMs);
+    const read = (text: string): string[] => reader.read(`${text}\u001e1 1\u001e`).map((line) => line.text);
+    read(`${nowMs / 1000} 2026-01-01 12:00:00 UTC LOG:  last\n`);
+    const [old, fresh] = ['2026-01-01 11:50:00 UTC LOG:  redo starts', '2026-01-01 12:00:00 UTC LOG:  new'];
+    const copied = ['LOG:  database system was interrupted', old, 'cp: cannot stat'];
+    expect(read(`${[...copied, fresh, 'of archive_command'].join('\n')}\n`)).toEqual([fresh, 'of archive_command']);
+    expect(read('without a stamp\n')).toEqual(['without a stamp']);
+  });
 
   it('takes no old line for a new one of another zone, where PostgreSQL had been silent', async () => {
     const inIndia = (agoMs: number) =>
