@@ -81,7 +81,7 @@ function failoversIn({ leaderKeys, firstFaultMs }: Facts): Departure[] {
 }
 
 /** Codes of a probe that finds PostgreSQL down. A time-out may be that of a busy machine. */
-const NOT_SERVING = ['ECONNREFUSED', 'ECONNRESET', 'CLOSED', CANNOT_CONNECT_NOW];
+export const NOT_SERVING = ['ECONNREFUSED', 'ECONNRESET', 'CLOSED', CANNOT_CONNECT_NOW];
 
 /** In a run without a fault or a failover: the first node that refused a probe after a command had run on it. */
 function firstToStop({ probes }: Facts, commands: readonly Command[]): Departure[] {

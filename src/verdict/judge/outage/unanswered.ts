@@ -8,6 +8,7 @@ import type { Analysis } from '../analysis.js';
 import { formatList, plural } from '../checks/check.js';
 import type { Facts } from '../events/facts.js';
 import { grouped } from '../events/grouped.js';
+import { departureDuring, SHUTDOWN_MS } from './marked-down.js';
 import { bugsInForce } from '../cluster/software.js';
 
 /** What became of the connections without a timeout that were begun during outages. */
@@ -26,8 +27,6 @@ export interface Unanswered {
 
 /** After the recovery, TCP and the proxy may take this long for their next attempt. */
 const RETRY_MS = 5000;
-/** HAProxy ends the sessions of a server at once when it marks that down. */
-const SHUTDOWN_MS = 1000;
 /** How far the time of a line in HAProxy's log may be off. */
 const LOG_ERROR_MS = 100;
 /** With more places than this, the sentence gives their number. */
@@ -37,7 +36,9 @@ type Attempt = Pick<ConnectAttempt, 'startMs' | 't'> & Pick<UntimedConnect, 'por
 
 interface Freeze {
   found: FoundBug;
-  markedDown: ProxyServer;
+  markedDown: Pick<ProxyServer, 'id' | 't' | 'server'>;
+  /** HAProxy's view is not in the history: `markedDown` is when the member ceased to pass its checks. */
+  isInferred?: true;
 }
 
 /** Undefined for a route that had no load, whose settings are not recorded. */
@@ -48,7 +49,8 @@ function configOf({ config }: Facts, route: string | undefined): EffectiveConfig
 }
 
 /** The evidence that HAProxy froze an attempt: it outlived the shutdown of a server that was up when it began. */
-export function freezeOf({ startMs, t, port, route }: Attempt, analysis: Analysis): Freeze | undefined {
+export function freezeOf(attempt: Attempt, analysis: Analysis): Freeze | undefined {
+  const { startMs, t, port, route } = attempt;
   const { facts } = analysis;
   const config = configOf(facts, route);
   const found = config && bugsInForce(analysis, config).find(({ bug }) => bug === FROZEN_CONNECTIONS);
@@ -57,11 +59,12 @@ export function freezeOf({ startMs, t, port, route }: Attempt, analysis: Analysi
   const changes = facts.proxyServers.filter(
     (one) => (port === 'read' || one.backend === 'postgres_rw') && isProxyOf(one.proxy, routeOf(config)),
   );
+  // The log of a user's HAProxy has only changes, and a server that is marked down was up before.
   const wasUp = ({ proxy, backend, server }: ProxyServer): boolean =>
     [startMs - LOG_ERROR_MS, startMs + LOG_ERROR_MS].some(
       (ms) =>
         changes.findLast((one) => one.t < ms && one.proxy === proxy && one.backend === backend && one.server === server)
-          ?.up,
+          ?.up ?? true,
     );
   const markedDown = changes.find(
     (one) => !one.up && one.t >= startMs - LOG_ERROR_MS && one.t <= t - SHUTDOWN_MS && wasUp(one),
@@ -71,7 +74,9 @@ export function freezeOf({ startMs, t, port, route }: Attempt, analysis: Analysi
     ({ node, beganMs, healing }) =>
       node === markedDown?.proxy && beganMs <= markedDown.t && (healing?.t ?? Infinity) > t - RETRY_MS,
   );
-  return markedDown && !isProxyHit ? { found, markedDown } : undefined;
+  if (markedDown) return isProxyHit ? undefined : { found, markedDown };
+  const gone = routerModelOf(config).hasView ? undefined : departureDuring(attempt, config, analysis);
+  return gone && { found, markedDown: gone, isInferred: true };
 }
 
 interface Hang {
@@ -90,9 +95,9 @@ function hangOf(attempt: UntimedConnect, analysis: Analysis): Hang | undefined {
   const config = configOf(facts, route);
   const load = facts.extraRoutes.find(({ record }) => record.name === route) ?? facts;
   const freeze = freezeOf(attempt, analysis);
-  const sinceMs = freeze?.markedDown.t ?? startMs;
+  const sinceMs = freeze && !freeze.isInferred ? freeze.markedDown.t : startMs;
   const back = (port === 'write' ? load.acks : load.reads).find((one) => one.outcome === 'ok' && one.startMs > sinceMs);
-  if (!config || !back || t - back.t < (freeze ? 0 : RETRY_MS)) return undefined;
+  if (!config || !back || t - back.t < (freeze && !freeze.isInferred ? 0 : RETRY_MS)) return undefined;
   const [record, router] = [routeOf(config), routerModelOf(config)];
   const where = `${route === undefined ? router.title : `route ${route}`} (${router.describeEndpoint(record[port])})`;
   const isInFault = analysis.injections.some((one) => one.beganMs <= startMs && startMs <= (one.healed?.t ?? Infinity));
