@@ -10,6 +10,8 @@ export type LogTag =
   | 'rewind-start'
   | 'rewind-done'
   | 'rewind-failed'
+  | 'rewind-cancelled'
+  | 'rewind-error'
   | 'rewind-not-needed'
   | 'initialized'
   | 'basebackup-start'
@@ -33,7 +35,8 @@ export type LogTag =
   | 'config-adjusted'
   | 'wait-cancelled'
   | 'wal-sender'
-  | 'failsafe';
+  | 'failsafe'
+  | 'holdup';
 
 /** The warning of a commit that returns without its synchronous standby (PostgreSQL's syncrep.c). */
 export const CANCELLED_WAIT = /canceling wait for synchronous replication due to user request/;

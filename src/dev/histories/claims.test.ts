@@ -52,12 +52,14 @@ const OBSERVERS = {
 } satisfies Record<string, Observer>;
 
 /** Each clause of the prose and each verdict, but for those that say unknown. Another observer may give other times. */
-function claimsOf({ headline, timings, checks, rejoin, act, leader }: RunResult): string[] {
+function claimsOf({ headline, timings, checks, rejoin, act, leader, holdups = [] }: RunResult): string[] {
   const clauses = [headline, timings.dominant?.sentence ?? '', act ?? '']
     .flatMap((text) =>
       text
         .replace(/\b\d[\d.]*( m?s\b)?/g, 'N')
         .replace(', on a busy machine', '')
+        // The prose groups the nodes by their holdups, so these are compared as data.
+        .replace(/Meanwhile .*?\. (?=[A-Z]|patroni)/, '')
         .split(/[.;](?: |$)/),
     )
     .filter((sentence) => !/unknown|says nothing certain/.test(sentence))
@@ -65,6 +67,7 @@ function claimsOf({ headline, timings, checks, rejoin, act, leader }: RunResult)
   const isRepaired = rejoin.means === 'rewind' || rejoin.means === 'basebackup' || rejoin.hadDiverged;
   return [
     ...clauses.filter((clause) => !/had diverged$|pg_rewind or a base backup/.test(clause)),
+    ...holdups.map(({ node, kind }) => `${node} ${kind}`),
     isRepaired ? 'repaired' : '',
     rejoin.means === 'unknown' ? '' : `means ${rejoin.means}`,
     leader.after === null ? '' : `${leader.after} leads`,

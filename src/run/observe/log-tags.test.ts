@@ -20,6 +20,10 @@ describe('what a log line means', () => {
       'FATAL:  could not receive data from WAL stream: ERROR:  requested WAL segment 05 has already been removed',
       'wal-removed',
     ],
+    ['FATAL:  could not start WAL streaming: ERROR:  can no longer access replication slot "patroni2"', 'wal-removed'],
+    ['ERROR:  can no longer access replication slot "patroni2"', null],
+    ['INFO: pg_rewind exit code=-15', 'rewind-failed'],
+    ['INFO: Member patroni2 exceeds maximum replication lag', 'holdup'],
     ['PANIC:  could not locate a valid checkpoint record at 0/4036D08', 'data-damaged'],
     ['ERROR:  requested WAL segment 05 has already been removed', null],
     [

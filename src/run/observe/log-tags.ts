@@ -1,5 +1,6 @@
 import { DCS_MODELS } from '../../cluster/components/dcs-models.js';
 import type { LogTag } from '../../history/events.js';
+import { HOLDUP_LINES } from '../../history/holdup-lines.js';
 import { CANCELLED_WAIT } from '../../history/log-tag.js';
 
 /**
@@ -15,7 +16,9 @@ const TAGS: readonly [LogTag, RegExp][] = [
   ['following', /starting as a secondary|Local timeline=/],
   ['rewind-start', /running pg_rewind from/],
   ['rewind-done', /pg_rewind exit code=0/],
-  ['rewind-failed', /pg_rewind exit code=[1-9]/],
+  ['rewind-failed', /pg_rewind exit code=-?[1-9]/],
+  ['rewind-cancelled', /Terminating \[[^,]*pg_rewind/],
+  ['rewind-error', /pg_rewind: (error|fatal): /],
   ['rewind-not-needed', /rewind is not required|no rewind required/i],
   ['initialized', /initialized a new cluster/],
   ['basebackup-start', /trying to bootstrap from leader|bootstrap from leader .* in progress/],
@@ -26,6 +29,7 @@ const TAGS: readonly [LogTag, RegExp][] = [
   // The sender logs these errors too, without the receiver's prefix.
   ['timeline-forked', /could not start WAL streaming: .* is not in this server's history/],
   ['wal-removed', /could not receive data from WAL stream: .* has already been removed/],
+  ['wal-removed', /could not start WAL streaming: .*can no longer access replication slot/],
   ['wal-ahead', /could not receive data from WAL stream: .* is ahead of the WAL flush position/],
   ['slot-missing', /could not start WAL streaming: .*replication slot .* does not exist/],
   ['data-unusable', /but system ID is invalid|system ID mismatch, node/],
@@ -45,6 +49,7 @@ const TAGS: readonly [LogTag, RegExp][] = [
   ['wal-sender', /walsender process due to replication timeout|STATEMENT: +START_REPLICATION SLOT/],
   ['wal-sender', /released logical replication slot|LOG: +shutting down|,"shutting down"/],
   ['failsafe', /failsafe/i],
+  ...Object.values(HOLDUP_LINES).map((pattern): [LogTag, RegExp] => ['holdup', pattern]),
 ];
 
 /** Returns the meaning of a log line; null if it is irrelevant here. */

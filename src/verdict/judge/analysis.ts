@@ -39,6 +39,7 @@ import { unansweredOf, type Unanswered } from './outage/unanswered.js';
 import { ownProxyOf } from './routes/own-proxy.js';
 import { cancelledCommitsOf } from './writes/cancelled-commits.js';
 import { heldShutdownsOf, type HeldShutdown } from './failover/held-shutdown.js';
+import { holdupsOf, type Holdup } from './failover/holdups.js';
 import { adaptToRun } from './cluster/adapt-to-run.js';
 import { orElse } from './or-else.js';
 import type { CancelledCounts } from './run-result.js';
@@ -61,6 +62,7 @@ export interface Analysis {
   /** All failovers of the run. With several, `leadership` … `phases` are about the main one. */
   readonly failovers: readonly FailoverFacts[];
   readonly heldShutdowns: readonly HeldShutdown[];
+  readonly holdups: readonly Holdup[];
   readonly ledger: Ledger;
   readonly cancelled: CancelledCounts | undefined;
   /** The copies of the ledger outside the cluster; empty where the topology has none. */
@@ -104,6 +106,7 @@ export function analyse(written: Scenario, events: readonly HistoryEvent[]): Ana
     },
     ledger: ({ leadership }) => ledgerOf(facts, leadership.after),
     heldShutdowns: heldShutdownsOf,
+    holdups: holdupsOf,
     cancelled: cancelledCommitsOf,
     consumers: consumersOf,
     clients: clientOutcomesOf,

@@ -24,6 +24,7 @@ import { describeClients } from './routes/clients.js';
 import { describeDamage } from './writes/power-loss.js';
 import { describeOwnProxy } from './routes/own-proxy.js';
 import { describeHeldShutdown } from './failover/held-shutdown.js';
+import { describeHoldups } from './failover/holdups.js';
 import { describeCancelled } from './writes/cancelled-commits.js';
 
 /** A healthy replica can be a few seconds behind while it turns to a new leader. */
@@ -52,6 +53,7 @@ export function headlineOf(analysis: Analysis, verdict: Verdict, checks: readonl
   const hung = analysis.unanswered?.text;
   const happened = [
     describeOutage(analysis, machine !== ''),
+    analysis.holdups.length > 0 && `Meanwhile ${describeHoldups(analysis.holdups, facts)}.`,
     held && describeHeldShutdown(held),
     describeSlowWork(analysis),
     describeClients(analysis.clients),
@@ -129,6 +131,7 @@ function describeConsumer({ difference, unfinished, stuck }: Analysis['consumers
 }
 
 function describeLoss({ clients, facts, ledger, leadership, splitBrain }: Analysis): string {
+  if (ledger.isWiped) return 'Every acknowledged write was lost.';
   if (!ledger.truth) {
     if (endedUnread(facts)) return 'The run ended before it could tell whether writes were lost.';
     const why = leadership.after === null ? 'no node was seen to lead' : `${leadership.after} could not be read`;

@@ -76,6 +76,7 @@ export function judge(written: Scenario, events: readonly HistoryEvent[]): RunRe
     ...orElse(() => routesIn(analysis), {}),
     ...orElse(() => clientsIn(analysis), {}),
     ...orElse(() => (analysis.unanswered ? { unanswered: analysis.unanswered } : {}), {}),
+    ...orElse(() => (analysis.holdups.length > 0 ? { holdups: [...analysis.holdups] } : {}), {}),
     knownBugs: orElse(() => knownBugsOf(analysis, checks), []),
     ...(scenario.stack.file === undefined ? {} : { stackFile: scenario.stack.file }),
     ...(scenario.stack.project === undefined ? {} : { projectOptions: scenario.stack.project.options }),

@@ -11,6 +11,7 @@ import type { NoCluster } from '../../history/no-cluster.js';
 import type { BugOfRun } from './cluster/known-bugs.js';
 import type { Adaptation } from '../../scenario/file/schema.js';
 import type { Holding } from './routes/two-holders.js';
+import type { Holdup } from './failover/holdups.js';
 import type { Unanswered } from './outage/unanswered.js';
 
 /** The result of a run: the contract of run.json. Times in ms since the run began, lengths in ms. */
@@ -295,6 +296,8 @@ export interface RunResult extends PackagesOfRun {
   clientsOption?: string;
   /** Absent where no connection without a timeout was tried. */
   unanswered?: Unanswered;
+  /** What kept each node from leading in the worst outage. Absent after a failover that took its usual course. */
+  holdups?: Holdup[];
   knownBugs?: BugOfRun[];
   /** The stack file that the command line chose. Absent where it chose none. */
   stackFile?: string;

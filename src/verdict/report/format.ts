@@ -37,12 +37,12 @@ export const MILESTONE_LABELS: Readonly<Record<MilestoneName, string>> = {
   T6: 'new leader out of recovery',
   T7: 'route ready: it leads to the new leader',
   T8: 'first write acknowledged after the outage',
-  T9: 'old leader streams again',
+  T9: 'the node that was away streams again',
 };
 
 export const PHASE_LABELS: Readonly<Record<PhaseName, string>> = {
   detection: 'fault → leader key gone',
-  election: 'key gone → taken by another',
+  election: 'key gone → key taken',
   promotion: 'key taken → out of recovery',
   routing: 'out of recovery → route ready',
   client: 'route ready → first write',
@@ -216,6 +216,13 @@ export function asPredicted(phase: PhaseTiming, between = phaseBounds(phase)): '
 export function formatOutage(ms: number | null): string {
   if (ms === null) return 'not measured';
   return ms === 0 ? 'none' : duration(ms);
+}
+
+/** The read outage. Its length is null also where it never ended. */
+export function formatReadOutage({ readOutageMs, readOutage }: RunResult['timings']): string {
+  return readOutageMs === null && readOutage
+    ? `> ${duration(readOutage.toMs - readOutage.fromMs)}`
+    : formatOutage(readOutageMs);
 }
 
 /** The write outages in one phrase: "none", "20.7 s; 2 outages, 23.1 s in all". `detail` describes the longest one. */

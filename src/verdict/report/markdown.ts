@@ -20,7 +20,7 @@ import {
   formatLeaders,
   MILESTONE_LABELS,
   moment,
-  formatOutage,
+  formatReadOutage,
   formatProfile,
   PHASE_LABELS,
   range,
@@ -130,7 +130,7 @@ function numbers(result: RunResult): Block {
   const machine = describeMachine(result);
   const cells = [
     ['write outage', formatWriteOutages(result, describeServiceOutage(result))],
-    ['read outage', formatOutage(timings.readOutageMs)],
+    ['read outage', formatReadOutage(timings)],
     [
       'writes',
       `${count(writes.attempted)} attempted, ${count(writes.acknowledged)} acknowledged, ` +

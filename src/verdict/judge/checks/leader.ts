@@ -1,5 +1,6 @@
 import type { Analysis } from '../analysis.js';
 import { lastLeader } from '../failover/failovers.js';
+import { describeHoldups } from '../failover/holdups.js';
 import { sawLeaderKey } from '../failover/leader.js';
 import { waitedInVain } from '../events/waits.js';
 import { fail, inconclusive, pass, type CheckDefinition } from './check.js';
@@ -36,11 +37,11 @@ export const leader: CheckDefinition = {
   },
 };
 
-function describeLeader({ leadership: { before, after, change }, failovers, facts }: Analysis): string {
-  if (after === null)
-    return `No node took over from ${lastLeader(failovers, before)}${waitedInVain(facts, 'failover')}.`;
+function describeLeader({ leadership: { before, after, change }, failovers, facts, holdups }: Analysis): string {
+  const why = `${waitedInVain(facts, 'failover')}${holdups.length > 0 ? `: ${describeHoldups(holdups, facts)}` : ''}`;
+  if (after === null) return `No node took over from ${lastLeader(failovers, before)}${why}.`;
   if (after !== before) return `${after} took over from ${before ?? 'the leader'}.`;
   return change
     ? `${change.holder ?? 'Another node'} led for a while, and ${after} leads again.`
-    : `${after} still leads${waitedInVain(facts, 'failover')}.`;
+    : `${after} still leads${why}.`;
 }

@@ -39,7 +39,7 @@ export const lostWrites: CheckDefinition = {
     if (expectation === null)
       return inconclusive('by replication mode', '–', 'the replication mode in force is unknown');
     const expected = expectation === 'bounded' ? 'within the bound of asynchronous replication' : String(expectation);
-    if (!ledger.truth) return inconclusive(expected, '–', leaderUnread(analysis));
+    if (!ledger.truth && !ledger.isWiped) return inconclusive(expected, '–', leaderUnread(analysis));
     if (expectation === 'bounded') return judgeBounded(analysis, expected);
     return judgeCount(
       expectation,
@@ -70,6 +70,7 @@ function describeLoss(analysis: Analysis): string {
   const { lost } = ledger;
   const [first, last] = [lost[0], lost.at(-1)];
   if (!first || !last) return 'no acknowledged write is missing';
+  if (ledger.isWiped) return `${missing(lost.length)}: every data directory is empty.`;
   if (isLostWithSite(analysis)) return `${missing(lost.length)}: the standby cluster was behind at its promotion.`;
   const unsynced = describeUnsynced(analysis, ['fsync', 'synchronous_commit']);
   if (unsynced !== '') return `${missing(lost.length)}.${unsynced}`;
@@ -135,6 +136,7 @@ function judgeBounded(analysis: Analysis, expected: string): Finding {
  */
 function beyondReplication({ ledger, facts, leadership }: Analysis, isLost: ReadonlySet<Write>): string | null {
   const { timelineBefore, timelineAfter, change } = leadership;
+  if (ledger.isWiped) return `${missing(ledger.lost.length)}: every data directory is empty.`;
   if (timelineBefore !== null && timelineBefore === timelineAfter) {
     const why = change ? `since the cluster went back to timeline ${timelineAfter}` : 'although no node was promoted';
     return `${missing(ledger.lost.length)} ${why}.`;

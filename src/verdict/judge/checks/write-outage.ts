@@ -8,6 +8,7 @@ import { isOutage, durationOf, longestUnseenMs, TIMEOUT, wasAbandoned } from '..
 import { formatOutages, outageTotals } from '../outage/outage-totals.js';
 import type { Interval } from '../run-result.js';
 import { explainStall } from '../harness/machine.js';
+import { describeHoldups } from '../failover/holdups.js';
 import { boundedOutage } from '../failover/predictions.js';
 import { lacksStandby, NO_STANDBY } from '../outage/no-standby.js';
 import { sessionTimesOf } from '../outage/session-times.js';
@@ -45,7 +46,9 @@ export const writeOutage: CheckDefinition = {
       return inconclusive(expected, '–', 'no write was acknowledged in the whole run');
     if (outage.neverEnded && outage.main) {
       const since = formatDuration(durationOf(outage.main));
-      const cause = lacksStandby(analysis) ? NO_STANDBY : describeSilentProxy(analysis);
+      const cause = lacksStandby(analysis)
+        ? NO_STANDBY
+        : (describeSilentProxy(analysis) ?? describeHoldups(analysis.holdups, analysis.facts));
       const reason = ['writes never came back', cause].filter(Boolean).join(': ');
       return fail(expected, `> ${since}`, reason, [outage.main.last.id]);
     }
@@ -204,7 +207,13 @@ function judgePredicted(analysis: Analysis, { between, text, evidence }: Measure
   const { predictions } = analysis;
   if (!predictions) {
     const why = analysis.leadership.change ? 'no rule predicts the outage of this fault' : 'no failover was seen';
-    return inconclusive(expected, text, `${why}, so there are no bounds to hold it against`, evidence);
+    const held = describeHoldups(analysis.holdups, analysis.facts);
+    return inconclusive(
+      expected,
+      text,
+      `${why}, so there are no bounds to hold it against${held && `: ${held}`}`,
+      evidence,
+    );
   }
   const { maxMs } = predictions.outage;
   // On our own stack a shorter outage shows a wrong model. A user's cluster may have ways that the model does not know.

@@ -2,7 +2,8 @@ import { formatDuration } from '../../../core/units.js';
 import { routerModelOf } from '../../../cluster/components/router-models.js';
 import type { EffectiveConfig } from '../../../history/events.js';
 import { roleChanges } from '../../../history/site.js';
-import { describeHeldShutdown, type HeldShutdown } from './held-shutdown.js';
+import { describeHeldShutdown, shutdownsOf, type HeldShutdown } from './held-shutdown.js';
+import { describeHoldups, holdupsOfElection } from './holdups.js';
 import { longestPhase } from './phases.js';
 import type { FailureMode } from './predictions.js';
 import type { Analysis } from '../analysis.js';
@@ -45,10 +46,14 @@ function describeCause(analysis: Explained, phase: PhaseName): string {
       if (held) return `${waited}. ${describeHeldShutdown(held)}`;
       if (isLonger) return `${waited}: ${rule}, and the cause of the rest is unknown.`;
       const atMostMs = measured ? measured.measuredMs + measured.uncertaintyMs : 0;
+      if (predictions?.mode === 'graceful' || predictions?.mode === 'switchover')
+        return `${waited}, which Patroni gives up after an orderly shutdown, whatever the ttl.${describeShutdown(analysis)}`;
       return `${waited}${describeKill(facts, milestones)}${describeTtl(facts.config?.patroni, predictions?.mode, atMostMs)}`;
     }
-    case 'election':
-      return withRule('went by until a replica took the leader key', rule);
+    case 'election': {
+      const held = describeHoldups(holdupsOfElection(facts, analysis), facts);
+      return withRule(`went by until ${describeTaking(analysis)}`, held || rule);
+    }
     case 'promotion':
       return withRule('went by until PostgreSQL had left recovery', rule);
     case 'routing':
@@ -56,6 +61,32 @@ function describeCause(analysis: Explained, phase: PhaseName): string {
     default:
       return withRule("went by until a client's write was acknowledged", rule);
   }
+}
+
+/** The holder of the leader key before it went. */
+function oldLeader({ facts, milestones: { T3 } }: Explained): string | undefined {
+  return T3 && facts.leaderKeys.findLast(({ op, t }) => op === 'put' && t < T3.atMs)?.holder;
+}
+
+function describeTaking(analysis: Explained): string {
+  const taker = analysis.facts.leaderKeys.find(({ id }) => id === analysis.milestones.T4?.event)?.holder;
+  const isSame = taker !== undefined && taker === oldLeader(analysis);
+  return isSame ? `the old leader, ${taker}, took its key again` : 'a replica took the leader key';
+}
+
+/** How the wait for the key divides, by PostgreSQL's log. Empty where that lacks the beginning or the end. */
+function describeShutdown(analysis: Explained): string {
+  const { facts, milestones } = analysis;
+  const { T0, T3 } = milestones;
+  const old = oldLeader(analysis);
+  const own = shutdownsOf(facts).findLast(({ node, fromMs }) => node === old && T3 && fromMs < T3.atMs);
+  if (!T0 || !T3 || !own || own.toMs < T0.atMs) return '';
+  const isLogged = facts.logs.some(
+    ({ node, t, line }) => node === old && t === own.toMs && line.includes('is shut down'),
+  );
+  if (!isLogged || own.toMs > T3.atMs) return '';
+  const [took, later] = [own.toMs - own.fromMs, T3.atMs - own.toMs].map((ms) => formatDuration(ms));
+  return ` PostgreSQL's shutdown took ${took}, and the key went ${later} later.`;
 }
 
 /** The shutdown that the leader key waited for. Patroni gives the key up sooner if only a physical sender is left. */
@@ -111,8 +142,6 @@ function describeTtl(
   atMostMs: number,
 ): string {
   if (patroni === undefined || mode === undefined) return '.';
-  if (mode === 'graceful' || mode === 'switchover')
-    return `: the time of PostgreSQL's orderly shutdown, whatever the ttl.`;
   if (mode === 'crash-unstartable') return ': the time until Patroni gave up starting PostgreSQL, whatever the ttl.';
   if (mode.startsWith('crash'))
     return `: the time until Patroni looked at PostgreSQL, every loop_wait, whatever the ttl.`;

@@ -43,7 +43,8 @@ function isCutOff({ node, fromMs }: Shutdown, { injections }: Seen): boolean {
   );
 }
 
-function shutdownsOf({ logs, containers, firstFaultMs, load }: Facts): Shutdown[] {
+/** The orderly shutdowns since the first fault. One whose end was not seen lasts until the load ends. */
+export function shutdownsOf({ logs, containers, firstFaultMs, load }: Facts): Shutdown[] {
   const lines = logs.filter(({ tag, t }) => tag === 'shutdown' && t >= (firstFaultMs ?? Infinity));
   const isRequest = ({ line }: LogLine): boolean => /received (fast|smart) shutdown/.test(line);
   return lines.filter(isRequest).map(({ node, t: fromMs }) => {

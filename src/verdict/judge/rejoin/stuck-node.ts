@@ -20,6 +20,8 @@ const REASONS: Partial<Record<LogTag, string>> = {
   'data-damaged': 'its data is damaged',
   'slot-missing': 'its replication slot does not exist on the leader',
 };
+/** PostgreSQL 18 refuses such a slot, also one that was merely idle for too long. */
+const SLOT_LOST = 'the leader has invalidated its replication slot, and keeps no WAL for it';
 const REPAIRS: readonly LogTag[] = ['rewind-start', 'basebackup-start'];
 const REPAIRED: readonly LogTag[] = ['rewind-done', 'basebackup-done'];
 
@@ -44,7 +46,7 @@ export function obstacleOf(facts: Facts, node: string, fromMs: number): Obstacle
   const repairMs = logs.findLast(({ tag }) => REPAIRS.includes(tag))?.t ?? 0;
   const first = logs.find(({ tag, t }) => tag === last.tag && t > repairMs) ?? last;
   return {
-    reason: `${REASONS[last.tag] ?? ''}${last.tag === 'timeline-forked' ? describeRewind(own, isLogged) : ''}`,
+    reason: `${last.line.includes('can no longer access') ? SLOT_LOST : (REASONS[last.tag] ?? '')}${last.tag === 'timeline-forked' ? describeRewind(own, isLogged) : ''}`,
     evidence: [...new Set([first.id, last.id])],
     isLasting: last.t - first.t >= twoAttemptsMs(facts),
   };

@@ -2,6 +2,7 @@ import { NumberRanges, type NumberRange } from '../../../core/number-ranges.js';
 import type { FinalRead, Write } from '../../../history/events.js';
 import type { Facts } from '../events/facts.js';
 import { filtered } from '../events/filtered.js';
+import { hasLostAllData } from '../failover/holdups.js';
 import { wasAbandoned } from '../outage/outage.js';
 import type { WriteCounts } from '../run-result.js';
 import type { Present } from './row-difference.js';
@@ -11,6 +12,8 @@ export interface Ledger {
   counts: WriteCounts;
   /** The last read of the final leader; null: it could not be read. */
   truth: FinalRead | null;
+  /** No member has any data left, so all acknowledged writes are lost although none could be read. */
+  isWiped: boolean;
   lost: Write[];
   /** Indeterminate but present at the end. */
   recovered: Write[];
@@ -74,7 +77,8 @@ export function ledgerOf(facts: Facts, leader: string | null): Ledger {
   // The rows of clients are judged in clients.ts.
   const isOwn = (writer: number) => !facts.clients.starts.some((client) => client.writer === writer);
   const rows = Object.entries(truth?.present ?? {}).filter(([writer]) => isOwn(Number(writer)));
-  const fates = fatesOf(truth ? writes : [], Object.fromEntries(rows));
+  const isWiped = !truth && hasLostAllData(facts);
+  const fates = fatesOf(truth || isWiped ? writes : [], Object.fromEntries(rows));
   const failed = unacknowledged.filter((write) => !wasAbandoned(write));
   const rejected = failed.filter(({ outcome }) => outcome === 'rejected');
   const lost = filtered(acks, ({ writer, seq }) => fates.get(writer)?.lost.has(seq) === true);
@@ -91,7 +95,8 @@ export function ledgerOf(facts: Facts, leader: string | null): Ledger {
     unexpected,
     duplicated: (truth?.duplicated ?? []).filter(({ writer }) => isOwn(writer)).length,
   };
-  return { counts, truth, lost, recovered, rejectedButPresent, neverAttempted: unexpected - rejectedButPresent.length };
+  const neverAttempted = unexpected - rejectedButPresent.length;
+  return { counts, truth, isWiped, lost, recovered, rejectedButPresent, neverAttempted };
 }
 
 /** By writer, also for those that have rows and no write. */

@@ -9,6 +9,7 @@ import {
   leadsAgain,
   formatLeaders,
   formatOutage,
+  formatReadOutage,
   isLedgerOpen,
   range,
   describeMeans,
@@ -64,10 +65,11 @@ function unbroken(text: string): string {
 }
 
 function readOutage({ timings }: RunResult): Card {
-  const note = 'longest time without an answer';
+  const isEndless = timings.readOutageMs === null && timings.readOutage !== null;
+  const note = isEndless ? 'still down when the load ended' : 'longest time without an answer';
   return {
     name: 'read outage',
-    value: formatOutage(timings.readOutageMs),
+    value: formatReadOutage(timings),
     note,
     state: timings.readOutageMs === null ? 'warn' : undefined,
   };

@@ -1,0 +1,188 @@
+import { formatDuration } from '../../../core/units.js';
+import type { LogLine, LogTag } from '../../../history/events.js';
+import { HOLDUP_LINES, readHoldupLine, type HoldupLine } from '../../../history/holdup-lines.js';
+import type { Analysis } from '../analysis.js';
+import { formatList } from '../checks/check.js';
+import type { Facts } from '../events/facts.js';
+import { grouped } from '../events/grouped.js';
+import { durationOf, longest } from '../outage/outage.js';
+import type { Interval } from '../run-result.js';
+import type { FailoverFacts } from './failovers.js';
+import { holderAt, isPrimary, sawLeaderKey } from './leader.js';
+
+/** What kept one node from leading while no node served as the leader. */
+export interface Holdup {
+  node: string;
+  kind: Kind;
+  /** The member to which it gave way. */
+  other?: string;
+  /** With the kind `silent`: when its Patroni did not answer. */
+  silence?: Interval;
+  /** The id of the event that shows it. */
+  event: number;
+}
+
+/** Lines whose tag alone tells. Damage comes before all that Patroni says, and errors of the DCS after it. */
+const BY_TAG = ['data-unusable', 'data-damaged', 'dcs-error'] as const satisfies readonly LogTag[];
+type Kind = HoldupLine['kind'] | (typeof BY_TAG)[number] | 'not-synchronous' | 'silent';
+const RANKS: readonly string[] = ['data-unusable', 'data-damaged', ...Object.keys(HOLDUP_LINES), 'dcs-error'];
+
+/** Each fits one node and several. */
+const PREDICATES: Readonly<Record<Exclude<Kind, 'silent'>, string>> = {
+  'data-unusable': 'had a data directory that is incomplete or belongs to another cluster',
+  'data-damaged': 'had damaged data',
+  'empty-data': 'waited with an empty data directory for a leader to bootstrap from',
+  'no-data-access': 'could not read the data directory',
+  'pre-promote': 'failed in the pre_promote script',
+  paused: 'did nothing in pause mode',
+  nofailover: 'had the tag nofailover or failover_priority 0',
+  watchdog: 'had no usable watchdog',
+  lag: 'exceeded the allowed lag (maximum_lag_on_failover)',
+  timeline: 'had an old timeline (check_timeline)',
+  unreachable: 'did not answer the leader',
+  'primary-alive': 'still saw a primary on OTHER',
+  behind: 'had less WAL than OTHER',
+  priority: 'had a lower failover_priority than OTHER',
+  'no-quorum': 'found too few standbys for the quorum',
+  'start-failed': 'failed to start PostgreSQL',
+  'single-user': 'ran crash recovery in single-user mode',
+  restarted: 'restarted PostgreSQL after a crash',
+  starting: 'waited for PostgreSQL to start',
+  'not-synchronous': 'had no place among the synchronous standbys',
+  'not-healthiest': 'did not count as the healthiest node',
+  'dcs-error': 'got errors from the DCS',
+};
+
+/** A shorter election needs no reason: a request to a dead member alone takes 2 s. */
+const SLOW_ELECTION_MS = 5000;
+/** A cycle of Patroni may take this much longer than loop_wait. */
+const CYCLE_WORK_MS = 3000;
+
+/**
+ * Why no node led during the worst outage of writes. Empty where a failover took its usual course, which its phases
+ * explain, and where the leader served and something else kept the writes from it.
+ */
+export function holdupsOf(analysis: Analysis): Holdup[] {
+  const { facts, outage, failovers } = analysis;
+  const { worst } = outage;
+  if (!worst || !sawLeaderKey(analysis)) return [];
+  const changes = failovers.filter(({ leadership: { change } }) => change && isWithin(change, worst));
+  const last = changes.at(-1);
+  if (last && !outage.neverEnded) return holdupsOfElection(facts, last);
+  const time = { fromMs: last?.leadership.change?.t ?? worst.fromMs, toMs: worst.toMs };
+  const leader =
+    last?.leadership.after ?? facts.leaderKeys.findLast(({ op, t }) => op === 'put' && t <= time.fromMs)?.holder;
+  const away = spansOf(facts.probesByNode.get(leader ?? '') ?? [], (probe) => !isPrimary(probe), time);
+  const isLeaderless = holderAt(facts.leaderKeys, time.toMs) === null;
+  return isLeaderless || away.some((span) => isMostOf(span, time)) ? holdupsIn(facts, time) : [];
+}
+
+/** Why the leader key was free for longer than an election takes; empty if it was not. */
+export function holdupsOfElection(
+  facts: Facts,
+  { milestones: { T3, T4 }, predictions }: Pick<FailoverFacts, 'milestones' | 'predictions'>,
+): Holdup[] {
+  const usualMs = Math.max(SLOW_ELECTION_MS, predictions?.phases.election.maxMs ?? 0);
+  return T3 && T4 && T4.atMs - T3.atMs > usualMs ? holdupsIn(facts, { fromMs: T3.atMs, toMs: T4.atMs }) : [];
+}
+
+/** For each node: that its Patroni was silent for most of the time, or else what was last said of it. */
+function holdupsIn(facts: Facts, time: Interval): Holdup[] {
+  const logs = facts.logs.filter((log) => isWithin(log, time));
+  const said = logs.flatMap((log) => readHoldup(log, facts) ?? []);
+  const cycleMs = (facts.config?.patroni.loopWaitMs ?? 0) + CYCLE_WORK_MS;
+  return facts.patroniNodes.flatMap((node): Holdup[] => {
+    const own = said.filter(({ holdup }) => holdup.node === node);
+    const states = facts.members.filter((member) => member.node === node);
+    const silence = longest(spansOf(states, ({ reachable }) => !reachable, time));
+    // A Patroni that logs is running, whatever keeps its answers from us.
+    if (silence && isMostOf(silence, time) && !own.some(({ log }) => log.node === node && isWithin(log, silence)))
+      return [{ node, kind: 'silent', silence: { fromMs: silence.fromMs, toMs: silence.toMs }, event: silence.id }];
+    const lastCycle = own.filter(({ log }) => log.t > (own.at(-1)?.log.t ?? 0) - cycleMs);
+    const [telling] = lastCycle.toReversed().sort((a, b) => a.rank - b.rank);
+    return telling ? [telling.holdup] : [];
+  });
+}
+
+function readHoldup(log: LogLine, facts: Facts): { log: LogLine; holdup: Holdup; rank: number } | null {
+  const line = readHoldupLine(log.line);
+  const kind = line?.kind ?? BY_TAG.find((tag) => tag === log.tag);
+  if (kind === undefined) return null;
+  const node = line?.about ?? log.node;
+  const holdup: Holdup = {
+    node,
+    kind: kind === 'not-healthiest' && isAsynchronous(facts, log) ? 'not-synchronous' : kind,
+    ...(line?.other !== undefined && { other: line.other }),
+    event: log.id,
+  };
+  return { log, holdup, rank: RANKS.indexOf(kind) };
+}
+
+/** Patroni logs no reason for a node that the key `sync` leaves out. In quorum mode such a node may still be elected. */
+function isAsynchronous({ dcsKeys }: Facts, { node, t }: LogLine): boolean {
+  const value = dcsKeys.findLast((key) => key.key === 'sync' && key.t <= t)?.value ?? '';
+  const names = [...value.matchAll(/"(?:leader|sync_standby)": ?"([^"]*)"/g)].flatMap(([, list = '']) =>
+    list.split(','),
+  );
+  return names.length > 0 && !names.includes(node) && !/"quorum": ?[1-9]/.test(value);
+}
+
+/** Whether every member said in the end that its data directory is empty, and none has answered a query since. */
+export function hasLostAllData({ patroniNodes, logs, probesByNode, acks }: Facts): boolean {
+  const isEmpty = (node: string): boolean => {
+    const said = logs.findLast((log) => log.node === node && readHoldupLine(log.line)?.kind === 'empty-data');
+    if (!said || said.t < (acks.at(-1)?.t ?? 0)) return false;
+    return !probesByNode.get(node)?.some(({ t, outcome }) => t > said.t && outcome === 'ok');
+  };
+  return patroniNodes.length > 0 && patroniNodes.every(isEmpty);
+}
+
+/** One clause for each kind: "patroni2 and patroni3 exceeded …, and patroni1 ran …"; empty without any. */
+export function describeHoldups(holdups: readonly Holdup[], facts: Facts): string {
+  const groups = [...grouped(holdups, ({ kind, other }) => `${kind} ${other}`).values()];
+  const clauses = groups.sort((a, b) => b.length - a.length).map((same) => describeSame(same, facts));
+  return clauses.length < 2 ? (clauses[0] ?? '') : `${clauses.slice(0, -1).join(', ')}, and ${clauses.at(-1)}`;
+}
+
+function describeSame(same: readonly Holdup[], { patroniNodes, dcsKeys }: Facts): string {
+  const [{ kind, other = '' }] = same as [Holdup];
+  const isAll = same.length > 1 && same.length === patroniNodes.length;
+  const nodes = formatList(same.map(({ node }) => node));
+  if (kind === 'silent') {
+    // Each silence covers most of one time, so they overlap.
+    const silences = same.flatMap(({ silence }) => silence ?? []);
+    const ms = Math.min(...silences.map(({ toMs }) => toMs)) - Math.max(...silences.map(({ fromMs }) => fromMs));
+    return `${isAll ? 'no Patroni answered' : `Patroni did not answer on ${nodes}`} for ${formatDuration(ms)}`;
+  }
+  const isKnown = isAll && kind === 'empty-data' && dcsKeys.findLast(({ key }) => key === 'initialize')?.op === 'put';
+  const why = isKnown ? ', since the DCS still knows the cluster' : '';
+  return `${isAll ? 'every node' : nodes} ${PREDICATES[kind].replace('OTHER', () => other)}${why}`;
+}
+
+/** The parts of a time in which the latest event fits, each with the id of its first event. */
+function spansOf<T extends { id: number; t: number }>(
+  events: readonly T[],
+  fits: (event: T) => boolean,
+  { fromMs, toMs }: Interval,
+): (Interval & { id: number })[] {
+  const spans: (Interval & { id: number })[] = [];
+  let open: (typeof spans)[number] | null = null;
+  for (const event of events) {
+    if (!fits(event)) {
+      if (open) open.toMs = Math.min(toMs, event.t);
+      open = null;
+    } else if (!open) {
+      open = { id: event.id, fromMs: Math.max(fromMs, event.t), toMs };
+      spans.push(open);
+    }
+  }
+  return spans.filter((span) => durationOf(span) > 0);
+}
+
+function isMostOf(part: Interval, whole: Interval): boolean {
+  return 2 * durationOf(part) > durationOf(whole);
+}
+
+function isWithin({ t }: { t: number }, { fromMs, toMs }: Interval): boolean {
+  return t >= fromMs && t <= toMs;
+}
