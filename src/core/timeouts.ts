@@ -27,6 +27,8 @@ const TABLE = {
   failover: 180_000,
   recovered: 180_000,
   routes: 60_000,
+  // Patroni needs some HA cycles to copy a slot to a member that was rewound.
+  stateSettled: 45_000,
   drain: 10_000,
   caughtUp: 20_000,
   finalRead: 60_000,

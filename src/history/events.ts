@@ -10,6 +10,7 @@ import type { DataEvent } from './data.js';
 import type { ArchiveRestore } from './archive-restore.js';
 import type { StepStage } from './step-stage.js';
 import type { NoCluster } from './no-cluster.js';
+import type { StateCompared } from './cluster-state.js';
 
 export type { Connections, LoopDelay, MachinePressure, Skipped };
 export type { ConsumerRead, ConsumerState } from './consumer.js';
@@ -315,6 +316,7 @@ export type HistoryEvent =
   | ConsumerRead
   | ArchiveRestore
   | Leftovers
+  | StateCompared
   | Bootstrap
   | DataEvent
   | Waited

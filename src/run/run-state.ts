@@ -12,6 +12,7 @@ import type { UserProject } from './stack/start-stack.js';
 import type { StackPool } from './stack/stack-pool.js';
 import type { Targets } from './load/targets.js';
 import type { ClusterView } from './observe/view.js';
+import type { StateListener } from './state/protect.js';
 
 export interface RunOptions extends ResolvedStack, UserProject {
   scenario: Scenario;
@@ -37,6 +38,7 @@ export interface RunOptions extends ResolvedStack, UserProject {
   liveSteps?: ((run: RunState, targets: Targets) => AsyncIterable<Step>) | undefined;
   /** Aborted with the reason when the user stops the run. */
   signal: AbortSignal;
+  stateListener?: StateListener | undefined;
   /** Called with every event as it is recorded. */
   onEvent?: (event: HistoryEvent) => void;
 }

@@ -36,6 +36,7 @@ import { allowanceForData } from './data/database.js';
 import { startActions } from './steps/start-actions.js';
 import { requireCommandsAllowed } from '../scenario/file/commands.js';
 import { NoClusterError } from '../targets/stack/no-cluster.js';
+import { protectState } from './state/protect.js';
 
 export interface RunOutcome {
   result: RunResult;
@@ -131,9 +132,11 @@ class Run implements RunState {
 
   /** The flow of every run. */
   private async phases(): Promise<void> {
-    const { scenario, settings, engine, images } = this.options;
+    const { scenario, settings, engine, images, project } = this.options;
     requireVersions(this.options);
-    await requireFit(scenario, this.options.project);
+    await requireFit(scenario);
+    if (project) await protectState(this, project);
+    await requireFit(scenario, project);
     requireCommandsAllowed(scenario, this.options.allowCommands);
     if (engine && images) await requireCapabilities({ engine, images }, singleSteps(scenario.steps).filter(isFault));
     const parts = PARTS.flatMap((part) => part(this) ?? []);

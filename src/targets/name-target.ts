@@ -65,7 +65,10 @@ async function chooseRow(options: TargetOptions): Promise<Target> {
 function wordsOf(options: TargetOptions): string {
   const { kube, context, kubeconfig, toolsImage, ssh, sshConfig, compose, map, via, dsn, allowFaultsOn } = options;
   const place = { kube, context, kubeconfig, toolsImage, ssh: ssh?.join(), sshConfig, compose };
-  const allowFaults = compose === undefined ? allowFaultsOn?.join() : options.allowFaults;
+  const names = allowFaultsOn?.join();
+  // With --compose, `run` would take one plain name for that of a scenario.
+  const allowFaults =
+    compose === undefined || /[,:]/.test(names ?? '') ? names : names !== undefined || options.allowFaults;
   const allowCommands = compose !== undefined && options.allowCommands;
   // A power command may hold a password, so a report only says that there was one.
   const power = options.powerOff === undefined ? '' : ' --power-off "$POWER_OFF" --power-on "$POWER_ON"';

@@ -4,7 +4,7 @@ import type { AuditCommand, AuditRequest } from '../../commands/audit/request.js
 import { membersOf, planDrills, type DrillPlan } from '../../commands/drill/plan.js';
 import { settingsOf, findLast } from '../../commands/drill/record.js';
 import { withExecutor } from '../../commands/campaign/executor.js';
-import { ChaosError, ExitCode, UsageError } from '../../core/errors.js';
+import { ChaosError, ExitCode, NotPossibleError, UsageError } from '../../core/errors.js';
 import { dryRunOf, findForDryRun, formatDryRun } from '../../targets/shared/dry-run.js';
 import { joinGroups, toLines } from '../../verdict/report/document/terminal.js';
 import { log } from '../run/run-progress.js';
@@ -19,7 +19,7 @@ import { prepareJob } from '../../run/jobs/prepare.js';
 import { partOf, PLACE } from '../../commands/request/parts.js';
 import { interruptible } from '../interrupt.js';
 import { requireSameCluster } from '../../targets/shared/identity.js';
-import { AuditStore, storedStack } from '../../commands/audit/store.js';
+import { AuditStore, storedResult, storedStack } from '../../commands/audit/store.js';
 import { ClusterDrills, projectOf } from '../../commands/drill/drill.js';
 import { shownPath } from '../../core/shown-path.js';
 import { failureOf } from '../ending.js';
@@ -27,6 +27,8 @@ import { resumeCommand } from '../../commands/campaign/resume.js';
 import type { DrillRecord } from '../../commands/audit/result.js';
 import { namesOfPlace } from '../../targets/name-target.js';
 import { terminalWidth, useColor } from '../run/screen.js';
+import { stateOf } from '../../targets/shared/state.js';
+import { consentOption, lackingNames } from '../../targets/shared/stakes.js';
 
 /** Breaks the user's own cluster; without consent it prints the plan. @throws UsageError for bad input. */
 export async function drillCommand(given: AuditCommandOptions): Promise<CommandResult> {
@@ -50,7 +52,7 @@ async function showPlan(target: NamedTarget, kept: AuditRequest, options: AuditC
   const { plan } = await planOn(project, kept, options.resume);
   const shown = shownPlanOf(plan);
   const scenarios = plan.planned.map(({ scenario }) => scenario);
-  const commands = reading && dryRunOf(scenarios, project, reading);
+  const commands = reading && dryRunOf(scenarios, project, reading, plan.state);
   const exitCode = shown.objectives.some(({ state }) => state === 'undecided') ? ExitCode.inconclusive : ExitCode.pass;
   if (options.json) return { exitCode, stdout: `${JSON.stringify({ ...shown, commands }, null, 2)}\n` };
   const end = commands
@@ -73,13 +75,21 @@ export async function runDrills(
   const context = { jobs: [sample], signal: interruptible(log), log };
   return withExecutor({ target, execution: { allowCommands: options.allowCommands } }, context, async (executor) => {
     const { plan, record } = await planOn(await projectOf(executor), kept, options.resume);
+    if (plan.planned.length === 0) {
+      log(`\n${formatPlan(plan, process.stderr)}`);
+      throw new NotPossibleError(`no drill has run on ${record.cluster}: each can cost what cannot be brought back`, {
+        code: 'NOT_ALLOWED',
+        hint: `To accept that: ${consentOption(plan.found, lackingNames(plan.stakes, plan.found.target.consent))}`,
+      });
+    }
     const request = { ...kept, cluster: record.cluster, leader: plan.leader };
     const store = options.resume
       ? AuditStore.open(options.resume, command)
       : await AuditStore.create(options.out, request, command);
     await store.storeTwin(plan.usersStack);
     const last = findLast(store.path, command, { ...record, startedAt: kept.startedAt });
-    const drill = new ClusterDrills(plan, request, store, record, last);
+    const differences = storedResult(store.path, command)?.record?.differences;
+    const drill = new ClusterDrills(plan, request, store, { ...record, differences }, last);
     const report = shownPath(join(store.path, 'report.html'));
     if (!options.static) log(`\n${formatPlan(plan, process.stderr)}`);
     const failure = options.static
@@ -106,11 +116,14 @@ async function planOn(
   if (resume && project) await requireSameCluster({ directory: resume, project }, found.description);
   if (kept.leader !== undefined) found.description.leader = kept.leader;
   // First, since reading pods closes the ways to them.
-  const [members, settings] = await Promise.all([membersOf(found), settingsOf(found)]);
-  const plan = await planDrills(found, members, await readFiles(found, kept), kept);
-  const { cluster, way, leftOut } = shownPlanOf(plan);
+  const [members, settings, state] = await Promise.all([membersOf(found), settingsOf(found), stateOf(found)]);
+  const plan = await planDrills(found, { ...members, state }, await readFiles(found, kept), kept);
+  const { cluster, way, leftOut, state: stakes } = shownPlanOf(plan);
   const place = namesOfPlace(kept).toSorted().join(', ');
-  return { plan, record: { cluster, place, ...settings, way, leader: { before: plan.leader, after: null }, leftOut } };
+  return {
+    plan,
+    record: { cluster, place, ...settings, way, leader: { before: plan.leader, after: null }, leftOut, state: stakes },
+  };
 }
 
 /** The drills need no files. Without them, the rules only say less. */

@@ -108,6 +108,7 @@ export const NOT_ON_PROJECTS = [
 
 /** The user's own compose project, which decides what all other options would choose. */
 export function addProjectOptions(command: Command, conflicts: readonly string[]): Command {
+  const names = (text: string, before: readonly string[] = []): string[] => [...before, ...text.split(',')];
   // An audit has it among its sources already.
   if (!command.options.some(({ long }) => long === '--via')) command.addOption(viaOption());
   return command
@@ -127,7 +128,8 @@ export function addProjectOptions(command: Command, conflicts: readonly string[]
       '--allow-faults',
       "your consent to break your own cluster; with --ssh or --kube, put the cluster's name after it",
       false,
-    );
+    )
+    .addOption(new Option('--allow-faults-on <names>').argParser(names).hideHelp());
 }
 
 /** Has other processes run what a command asks for. */

@@ -3,6 +3,7 @@ import { destinations, withNamedConsent } from './ssh-options.js';
 
 it.each([
   ['run --allow-faults steady --compose c.yml', 'run --allow-faults steady --compose c.yml'],
+  ['run --allow-faults shop,slot:a --compose c.yml x', 'run --allow-faults-on shop,slot:a --compose c.yml x'],
   ['run steady --ssh a --allow-faults staging', 'run steady --ssh a --allow-faults-on staging'],
   ['run --allow-faults=a,b --ssh=a steady', 'run --allow-faults-on=a,b --ssh=a steady'],
   ['run steady --allow-faults --ssh a', 'run steady --allow-faults --ssh a'],

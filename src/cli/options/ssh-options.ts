@@ -1,4 +1,4 @@
-import { InvalidArgumentError, Option, type Command } from 'commander';
+import { InvalidArgumentError, type Command } from 'commander';
 import { NOT_ON_PROJECTS } from './options.js';
 import { addKubeOptions } from './kube-options.js';
 
@@ -20,20 +20,18 @@ export function namesHosts(argv: readonly string[]): boolean {
 
 /**
  * With `--ssh` and `--kube`, `--allow-faults` is followed by names. With `--compose` it is a flag, which a scenario's name may follow.
- * So the first form becomes an option of its own before commander reads the line.
+ * There names count as such after `=`, or by a comma or a colon. The form with names becomes an option of its own before commander reads the line.
  */
 export function withNamedConsent(argv: readonly string[]): string[] {
-  if (!namesHosts(argv)) return [...argv];
+  const isNames = namesHosts(argv) ? /^(?!-)/ : /^[^-].*[,:]/;
   const hasNames = (word: string, next = '-'): boolean =>
-    word.startsWith(`${CONSENT}=`) || (word === CONSENT && !next.startsWith('-'));
+    word.startsWith(`${CONSENT}=`) || (word === CONSENT && isNames.test(next));
   return argv.map((word, index) => (hasNames(word, argv[index + 1]) ? word.replace(CONSENT, `${CONSENT}-on`) : word));
 }
 
 /** Adds the options of a drill on real hosts or pods. */
 export function addDrillOptions(command: Command): Command {
-  const names = (text: string, before: readonly string[] = []): string[] => [...before, ...text.split(',')];
   addSshOptions(command, `break the cluster on these hosts: db1,db2,db3; needs ${CONSENT} CLUSTER`)
-    .addOption(new Option(`${CONSENT}-on <names>`).argParser(names).hideHelp())
     .option('--dry-run', 'with --ssh or --kube: print every command, and change nothing')
     .option('--power-off <command>', 'with --ssh: a command of this machine that cuts the power of {host}')
     .option('--power-on <command>', 'with --ssh: the command that switches {host} on again');

@@ -5,6 +5,8 @@ import { type NamedTarget, stackOfProject } from '../../targets/shared/target.js
 import { prepareJobs } from '../../run/jobs/prepare.js';
 import type { CommandResult } from '../scenarios/list.js';
 import { findForDryRun, dryRunOf, formatDryRun } from '../../targets/shared/dry-run.js';
+import { refuseState } from '../../cluster/state/registry.js';
+import { stateOf } from '../../targets/shared/state.js';
 
 /** Prints what these scenarios would run on each host. Itself it runs only the commands that read. */
 export async function dryRunCommand(
@@ -15,10 +17,12 @@ export async function dryRunCommand(
 ): Promise<CommandResult> {
   const { project, reading } = await findForDryRun(target, new AbortController().signal);
   for (const line of project.routeNotes ?? []) log(line);
+  const state = await stateOf(project);
+  refuseState(state, project.scope);
   const userStack = stackOfProject(project);
   const jobs = await prepareJobs({ selected, names: selected }, { ...stack, userStack, out: '' }, () => undefined);
   const scenarios = jobs.map(({ scenario }) => scenario);
-  const plan = dryRunOf(scenarios, project, reading);
+  const plan = dryRunOf(scenarios, project, reading, state);
   return {
     exitCode: plan.scenarios.some(({ skipped }) => skipped !== null) ? ExitCode.inconclusive : ExitCode.pass,
     stdout: json ? `${JSON.stringify(plan, null, 2)}\n` : formatDryRun(plan, project.target.shown?.user),

@@ -31,11 +31,13 @@ const FILES = `SELECT lower(name) AS name, setting AS value, sourcefile AS file,
 const UNLOADED = `SELECT setting AS file FROM pg_settings
   WHERE CASE WHEN name IN ('hba_file', 'ident_file') THEN (pg_stat_file(setting, true)).modification > pg_conf_load_time() END`;
 
-const HBA_ERRORS = `SELECT 'pg_hba.conf:' || line_number AS place FROM pg_hba_file_rules WHERE error IS NOT NULL`;
+/** A rule that cannot match, such as `hostssl` without TLS, is no obstacle to a start. */
+const HBA_ERRORS = `SELECT 'pg_hba.conf:' || line_number AS place FROM pg_hba_file_rules
+  WHERE error NOT LIKE '%cannot match%'`;
 
 /** Patroni writes these by the member's role. */
 const BY_ROLE =
-  /^(primary_(conninfo|slot_name)|synchronous_standby_names|synchronized_standby_slots|recovery_.*|restore_command|archive_cleanup_command|promote_trigger_file)$/;
+  /^(primary_(conninfo|slot_name)|synchronous_standby_names|recovery_.*|restore_command|archive_cleanup_command|promote_trigger_file)$/;
 /** An extension or an application may keep anything in a setting with a dot. */
 const MAY_BE_SECRET = /command|conninfo|passphrase|\./;
 const DIGEST_KEY = randomBytes(16);

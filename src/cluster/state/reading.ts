@@ -8,7 +8,16 @@ export interface StateReading {
   /** What the DCS holds, by Patroni's REST API. */
   dcs?: DcsState | undefined;
   members: MemberReading[];
+  /** Only a target can tell, which finds the DCS itself. */
+  dcsUsers?: DcsUsers | undefined;
   unread: Unread[];
+}
+
+/** Who else uses the DCS, by the names that consent to a fault on it. */
+export interface DcsUsers {
+  names: readonly string[];
+  /** There may be more, for which the name of the DCS consents. */
+  unlisted?: { dcs: string; reason: string };
 }
 
 export interface DcsState {
@@ -145,6 +154,8 @@ export interface UnloggedRelation {
   database: string;
   /** With its schema, quoted where SQL needs it. */
   name: string;
+  /** The unlogged table whose column a sequence fills. */
+  owner: string | null;
   /** The rows of a table, up to `MOST_ROWS`; the last value of a sequence. */
   count: number;
 }

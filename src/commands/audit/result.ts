@@ -4,6 +4,7 @@ import type { DrillName, Severity } from '../../verdict/rules/rule.js';
 import type { Operation } from '../../scenario/steps/operations.js';
 import type { ClusterPicture } from './cluster/describe.js';
 import type { Measure, ObjectiveName } from './measures.js';
+import type { Difference } from '../../history/cluster-state.js';
 
 /** The result of an audit: the contract of audit.json. Paths of runs are relative to its directory. */
 
@@ -160,8 +161,12 @@ export interface DrillRecord {
   nestedSettings?: Record<string, string | string[]> | undefined;
   /** Where the load connected, and the ways not taken. */
   way: string[];
-  /** `after` is null until the last drill is over and the cluster is whole. */
-  leader: { before: string; after: string | null };
+  /** `after` is null where no reading since the latest drill has found a leader. */
+  leader: { before: string; after: string | null; whyNotBack?: string | undefined };
+  /** What the plan said that these drills can do to the cluster's state. `consent`: the name that accepts it. */
+  state?: { text: string; consent?: string | undefined; lacksConsent: boolean; drills: string[] }[] | undefined;
+  /** What is different in that state after the latest run. Absent until a run has ended. */
+  differences?: Difference[] | undefined;
   leftOut: { name: DrillName; reason: string }[];
   /** The cluster's last drill in the same folder. `outages`: by the name of a drill, in a few words. */
   last?:

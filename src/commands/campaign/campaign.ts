@@ -136,6 +136,8 @@ export const campaignSchema = z.object({
   kind: z.literal('campaign'),
   schemaVersion: z.literal(1),
   scenario: z.string(),
+  /** On a user's cluster: what is different in its state after the latest round. */
+  differences: z.array(z.object({ kind: z.string(), text: z.string() })).optional(),
   title: z.string(),
   profile: z.string(),
   /** The mode that the scenario or the command line chose; absent where none did. */

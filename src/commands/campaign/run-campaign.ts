@@ -35,9 +35,12 @@ export function runCampaign(options: CampaignOptions, executor: LocalExecutor): 
     missingRounds(rounds, campaign.runs).map((round) => ({ ...roundJob(options, cell, round), stackGroup: name })),
   );
   const stacksBefore = Math.max(0, ...campaign.cells.flatMap(({ rounds }) => rounds.map(({ stack }) => stack)));
+  const earlier = campaign.differences ?? [];
   let errors = 0;
   const onEnd = async (job: RoundJob, outcome: LocalOutcome) => {
     const { failure, result, events, directory, stack } = outcome;
+    const { differences } = executor.state;
+    if (differences) campaign.differences = [...earlier, ...differences];
     if (signal.aborted) store.putAside(directory);
     signal.throwIfAborted();
     const round = await roundFrom(job, { ...outcome, stack: stacksBefore + stack }, store);

@@ -18,12 +18,16 @@ import { membersOf, type DrillPlan } from './plan.js';
 import { compareWithLast, type LastDrill } from './record.js';
 import type { RunResult } from '../../verdict/judge/run-result.js';
 import type { FoundProject } from '../../targets/shared/target.js';
+import type { Difference } from '../../history/cluster-state.js';
+import { leaderDifference } from '../../cluster/state/kinds/leader.js';
 
 /** A harm after which a member is out of the cluster, or its data is in doubt. */
 const BREAKING = ['stuck', 'failed-check'];
 
 /** The audit's drills on the user's own cluster, one after another. No setting is changed, so no fix is tried. */
 export class ClusterDrills extends Audit {
+  private stateLog: Executor['state'];
+
   constructor(
     private readonly plan: DrillPlan,
     request: AuditRequest,
@@ -40,6 +44,8 @@ export class ClusterDrills extends Audit {
    */
   async runOn(executor: Executor, listener: StageListener): Promise<void> {
     const { known, store, plan } = this;
+    this.stateLog = executor.state;
+    executor.state?.markAnnounced(plan.stakes);
     this.state = 'incomplete';
     await this.write();
     let latest: string | undefined;
@@ -67,7 +73,8 @@ export class ClusterDrills extends Audit {
   }
 
   protected override completed(result: AuditResult): AuditResult {
-    const { record, last, plan, known } = this;
+    const { last, plan, known } = this;
+    const record = this.recordNow();
     const runs = resultsOf(known.endings);
     const conditions = new Map(runs.flatMap((run) => run.conditions ?? []).map(({ name, text }) => [name, text]));
     const limits = [
@@ -77,6 +84,18 @@ export class ClusterDrills extends Audit {
     const own = { ...result, record, limits, cluster: result.cluster && withoutGuesses(result.cluster) };
     const compared = last && compareWithLast(own, last, plan.standard.promises.spreadMs);
     return { ...own, headline: headlineOf(own), record: { ...record, last: compared } };
+  }
+
+  /** The record by the latest reading. Its `differences` so far are those of the attempts before `--resume`. */
+  private recordNow(): DrillRecord {
+    const { record, stateLog } = this;
+    const leader = { ...record.leader, after: record.leader.after ?? stateLog?.leader ?? null };
+    const parts = [record.differences, stateLog?.differences].filter((part) => part !== undefined);
+    if (parts.length === 0) return { ...record, leader };
+    // The lead counts from the first attempt, and an earlier one may have left it elsewhere.
+    const ofLeader: Difference[] =
+      leader.after === leader.before ? [] : [leaderDifference(leader.before, leader.after)];
+    return { ...record, leader, differences: [...ofLeader, ...parts.flat().filter(({ kind }) => kind !== 'leader')] };
   }
 
   /** What a drill of this process has left broken; undefined if nothing. */
@@ -108,6 +127,7 @@ export class ClusterDrills extends Audit {
     const leaderNow = async (): Promise<string> => (await membersOf(await projectOf(context.executor))).leader;
     record.leader.after = await leaderNow();
     if (record.leader.after === plan.leader) return;
+    record.leader.after = null;
     const title = `${plan.leader} leads again`;
     const drill: Drill = {
       name: 'every-node-leads',
@@ -117,14 +137,17 @@ export class ClusterDrills extends Audit {
       isSurvived: false,
     };
     const runnable = await prepareDrill(drill, plan.usersStack, plan.standard, {});
+    let why = '';
     // Whatever an earlier attempt did, the lead is elsewhere now.
-    const take = ({ steps = [], headline }: RunResult): { isOpen: boolean; text: string } => ({
-      isOpen: true,
-      text: steps[0]?.outcome ? `${plan.leader}: ${steps[0].outcome}` : sentence(headline),
-    });
+    const take = ({ steps = [], headline }: RunResult): { isOpen: boolean; text: string } => {
+      why = steps[0]?.outcome ? `${plan.leader}: ${steps[0].outcome}` : sentence(headline);
+      return { isOpen: true, text: why };
+    };
     const { usualMs } = await forecastOf(drill, runnable.scenario, plan.usersStack, plan.standard);
     await runStage('lead', [{ ...runnable, key: 'lead-returns', take }], { ...context, usualMs });
     record.leader.after = await leaderNow();
+    if (record.leader.after !== plan.leader)
+      record.leader.whyNotBack = `The handover back: ${why.replace(/\.?$/, '.')}`;
   }
 }
 

@@ -8,6 +8,8 @@ import type { DrillRecord } from '../audit/result.js';
 import { HITS } from './drills.js';
 import type { Forecast } from './forecast.js';
 import type { DrillPlan } from './plan.js';
+import { isLacking } from '../../targets/shared/stakes.js';
+import { stakeBlocks } from '../audit/report/record.js';
 
 /** What `drill` prints without `--allow-faults`: the contract of its `--json` then. */
 export interface ShownPlan extends Pick<DrillRecord, 'cluster' | 'way' | 'leftOut'> {
@@ -15,6 +17,7 @@ export interface ShownPlan extends Pick<DrillRecord, 'cluster' | 'way' | 'leftOu
   drills: (Forecast & { name: string; title: string; hits: string; notes: string[]; movesVirtualIp: boolean })[];
   /** `open`: the drills decide it. */
   objectives: { name: string; state: 'open' | 'undecided' | 'missed'; reason?: string | undefined }[];
+  state: NonNullable<DrillRecord['state']>;
   usualMs: number;
 }
 
@@ -32,13 +35,20 @@ export function shownPlanOf(plan: DrillPlan): ShownPlan {
     cluster: found.scope,
     leader,
     way: [...(found.routeNotes ?? []), ...(found.remarks ?? [])],
-    drills: planned.map(({ drill: { name, title }, forecast, notes, movesVirtualIp }) => ({
+    drills: planned.map(({ drill: { name, title }, forecast, notes, movesVirtualIp, stakes }) => ({
       name,
       title,
       hits: HITS[name] ?? '',
       ...forecast,
+      canLoseWrites: forecast.canLoseWrites || stakes.some(({ losesRows }) => losesRows),
       notes,
       movesVirtualIp,
+    })),
+    state: [...grouped(plan.stakes, ({ text }) => text)].map(([text, same]) => ({
+      text,
+      consent: same[0]?.consent,
+      lacksConsent: same.some((stake) => isLacking(stake, found.target.consent)),
+      drills: same.map(({ drill }) => drill),
     })),
     leftOut: whyLeftOut,
     objectives,
@@ -54,7 +64,7 @@ function describeOutage({ outageMs, movesVirtualIp }: ShownPlan['drills'][number
   return movesVirtualIp ? 'if the IP moves' : 'none';
 }
 
-export function planBlocks({ cluster, leader, way, drills, leftOut, objectives, usualMs }: ShownPlan): Block[] {
+export function planBlocks({ cluster, leader, way, drills, state, leftOut, objectives, usualMs }: ShownPlan): Block[] {
   const cells = drills.map((drill) => [
     drill.name,
     drill.hits,
@@ -71,10 +81,13 @@ export function planBlocks({ cluster, leader, way, drills, leftOut, objectives, 
   );
   return [
     strong(
-      `${formatCount(drills.length, 'drill')} on ${cluster}, about ${roughly(usualMs)} in all. ${leader} leads again at the end.`,
+      drills.length === 0
+        ? `No drill can run on ${cluster} without more consent.`
+        : `${formatCount(drills.length, 'drill')} on ${cluster}, about ${roughly(usualMs)} in all. ${leader} leads again at the end.`,
     ),
-    { columns: [{ title: 'drill', whole: true }, 'hits', 'outage', 'writes'], cells },
+    drills.length > 0 && { columns: [{ title: 'drill', whole: true }, 'hits', 'outage', 'writes'], cells },
     { list: [...way.map(sentence), ...notes] },
+    { title: "The cluster's state", blocks: stakeBlocks(state) },
     { title: 'Left out', blocks: { list: reasons } },
     {
       title: 'Objectives',

@@ -17,6 +17,10 @@ import type { DrillRecord } from '../audit/result.js';
 import { HITS, realDrills, withFailsafeOver } from './drills.js';
 import { forecastOf, mildestFirst, type Forecast } from './forecast.js';
 import { sentence } from '../audit/report/words.js';
+import type { Stake } from '../../cluster/state/kind.js';
+import type { StateReading } from '../../cluster/state/reading.js';
+import { refuseState } from '../../cluster/state/registry.js';
+import { isLacking, whyNotConsented, stakesOf } from '../../targets/shared/stakes.js';
 
 interface PlannedDrill {
   drill: Drill;
@@ -26,6 +30,7 @@ interface PlannedDrill {
   notes: string[];
   /** It hits a host that may have a virtual IP. */
   movesVirtualIp: boolean;
+  stakes: Stake[];
 }
 
 /** All that is known of the user's cluster before the first fault. */
@@ -38,6 +43,9 @@ export interface DrillPlan extends Plan {
   planned: PlannedDrill[];
   /** Also those that only a twin can take, which no objective needs here. */
   whyLeftOut: DrillRecord['leftOut'];
+  /** What each chosen drill can touch of the cluster's state, also one that is left out for it. */
+  stakes: (Stake & { drill: string })[];
+  state?: StateReading | undefined;
 }
 
 const ONLY_ON_TWIN = 'Only `audit` does this, on a twin.';
@@ -53,14 +61,15 @@ export async function membersOf(found: FoundProject): Promise<{ members: Patroni
 /**
  * Plans the drills that a cluster allows, the mildest first. Asks nothing of it.
  * @param read Its files and units, where its target can read them. They give the rules their say.
- * @throws UsageError for bad `--drills`; NotPossibleError if it allows none.
+ * @throws UsageError for bad `--drills`; NotPossibleError if it allows none; and as `refuseState`.
  */
 export async function planDrills(
   found: FoundProject,
-  { members, leader: now }: Awaited<ReturnType<typeof membersOf>>,
+  { members, leader: now, state }: Awaited<ReturnType<typeof membersOf>> & { state?: StateReading },
   read: Input | undefined,
   request: AuditRequest,
 ): Promise<DrillPlan> {
+  if (state) refuseState(state, found.scope);
   const usersStack = stackOfProject(found);
   const objectives = { rtoMs: request.rtoMs, rpoMs: request.rpoMs };
   const configuration = await configurationOfCluster(usersStack, members, read);
@@ -78,12 +87,15 @@ export async function planDrills(
     ...all.flatMap(([{ name }]) => (fits(name) ? [] : { name, reason: ONLY_ON_TWIN })),
   ];
   const possible: PlannedDrill[] = [];
+  const stakes: DrillPlan['stakes'] = [];
   for (const each of ways.filter(([first]) => chosen.drills.includes(first))) {
-    const tried = await firstPossible(each, { found, usersStack, standard, request });
+    const tried = await firstPossible(each, { found, usersStack, standard, request, state });
+    stakes.push(...tried.stakes.map((stake) => ({ ...stake, drill: each[0].name })));
     if ('reason' in tried) whyLeftOut.push({ name: each[0].name, reason: tried.reason });
     else possible.push(tried);
   }
-  if (possible.length === 0) {
+  // A plan without drills is still worth showing where it says which consent they need.
+  if (possible.length === 0 && !stakes.some((stake) => isLacking(stake, found.target.consent))) {
     const reasons = whyLeftOut.filter(({ name }) => chosen.drills.some((one) => one.name === name));
     const lines = reasons.map(({ name, reason }) => `\n  ${name}: ${reason}`);
     throw new NotPossibleError(`none of these drills is possible on ${found.scope}:${lines.join('')}`);
@@ -92,7 +104,7 @@ export async function planDrills(
   const inOrder = planned.map(({ drill }) => drill);
   const input = read ?? { stack: usersStack };
   return {
-    ...{ input, standard, usersStack, found, leader, planned, whyLeftOut },
+    ...{ input, standard, usersStack, found, leader, planned, whyLeftOut, stakes, state },
     unmeasured: found.unmeasured,
     warnings: await warningsOf(input, objectives),
     drills: withFailsafeOver(inOrder, standard),
@@ -124,7 +136,7 @@ async function configurationOfCluster(
   };
 }
 
-interface Situation extends Pick<DrillPlan, 'found' | 'usersStack'> {
+interface Situation extends Pick<DrillPlan, 'found' | 'usersStack' | 'state'> {
   standard: Standard;
   request: AuditRequest;
 }
@@ -132,16 +144,21 @@ interface Situation extends Pick<DrillPlan, 'found' | 'usersStack'> {
 /** The first way to do a drill that passes the checks of a run, or else why the last does not, with the remedy. */
 async function firstPossible(
   ways: readonly Drill[],
-  { found, usersStack, standard, request }: Situation,
-): Promise<PlannedDrill | { reason: string }> {
+  { found, usersStack, standard, request, state }: Situation,
+): Promise<PlannedDrill | { reason: string; stakes: Stake[] }> {
+  let stakes: Stake[] = [];
   const refusals: ChaosError[] = [];
   for (const drill of ways) {
     try {
       const { scenario } = await prepareDrill(drill, usersStack, standard, request);
+      await requireFit(scenario);
+      stakes = state ? stakesOf(scenario, found, state) : [];
+      const refusal = whyNotConsented(stakes, scenario, found);
+      if (refusal) return { reason: `It can cost what cannot be brought back. ${refusal.hint}`, stakes };
       await requireFit(scenario, found);
       const actions = planOf(scenario, found).flatMap(({ action }) => action ?? []);
       return {
-        ...{ drill, scenario, forecast: await forecastOf(drill, scenario, usersStack, standard) },
+        ...{ drill, scenario, stakes, forecast: await forecastOf(drill, scenario, usersStack, standard) },
         notes: [...new Set(actions.flatMap(({ notes = [] }) => notes))],
         movesVirtualIp: actions.some((action) => 'withdraws' in action),
       };
@@ -151,5 +168,5 @@ async function firstPossible(
     }
   }
   const { message = '', hint } = refusals.at(-1) ?? {};
-  return { reason: [sentence(message), hint].filter(Boolean).join(' ') };
+  return { reason: [sentence(message), hint].filter(Boolean).join(' '), stakes };
 }

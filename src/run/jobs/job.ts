@@ -4,6 +4,7 @@ import type { RunDirectory } from '../output/directory.js';
 import type { RunOptions } from '../run-state.js';
 import type { RunOutcome } from '../run.js';
 import type { FoundProject } from '../../targets/shared/target.js';
+import type { StateLog } from '../state/log.js';
 
 /** A scenario, a seed and a phase of the HA loop, with the stack that it needs and the place of its reports. */
 export interface Job extends Pick<
@@ -42,6 +43,8 @@ export interface Executor {
   readonly userStack?: Scenario['stack'] | undefined;
   /** Waits until that cluster is whole, and reads it again. */
   readonly findProject?: (() => Promise<FoundProject>) | undefined;
+  /** What the runs so far have done to the state of that cluster. */
+  readonly state?: Pick<StateLog, 'differences' | 'leader' | 'markAnnounced'> | undefined;
   /** @throws InterruptedError if jobs were left, EnvironmentError if one could not begin. */
   runAll<J extends Job>(jobs: readonly J[], listener: JobListener<J>): Promise<void>;
 }

@@ -8,6 +8,7 @@ import { inSharingOrder } from './order.js';
 import { isExcusedByMachine } from './repeats.js';
 import { hasData } from '../../scenario/file/data.js';
 import type { NamedTarget } from '../../targets/shared/target.js';
+import { StateLog } from '../state/log.js';
 
 export interface LocalOptions {
   /** Jobs share a stack while it is fit. Otherwise each run has its own. */
@@ -29,6 +30,7 @@ export interface LocalOutcome extends JobOutcome, RunOutcome {
 export class LocalExecutor implements Executor {
   readonly userStack: Executor['userStack'];
   readonly findProject: Executor['findProject'];
+  readonly state: StateLog;
   private stackGroup: Job['stackGroup'];
 
   constructor(
@@ -42,6 +44,7 @@ export class LocalExecutor implements Executor {
   ) {
     this.userStack = context.project?.stack;
     this.findProject = context.project?.find;
+    this.state = new StateLog(context.log);
   }
 
   async runAll<J extends Job>(jobs: readonly J[], { openView, onEnd }: JobListener<J, LocalOutcome>): Promise<void> {
@@ -92,7 +95,7 @@ export class LocalExecutor implements Executor {
     if (job.stackGroup !== this.stackGroup && !keepsData) await stacks?.replace();
     this.stackGroup = job.stackGroup;
     const { keep = false, allowCommands } = this.options;
-    const where = { engine, images, project, stacks, keep, allowCommands };
+    const where = { engine, images, project, stacks, keep, allowCommands, stateListener: this.state };
     const directory = job.createDirectory?.(isRepeat);
     const view = await openView?.(job);
     try {

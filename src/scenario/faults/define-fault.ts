@@ -43,6 +43,8 @@ export interface FaultTraits {
   siteBecomes?: 'primary' | 'standby';
   /** Patroni ends with no chance to clean up. */
   killsPatroni?: boolean;
+  /** The most that it does to its target's PostgreSQL, where no effect says so. Otherwise a crash is assumed. */
+  toServer?: 'nothing' | 'reload' | 'disconnect' | 'restart' | 'replace';
   /** The known hazard that it can bring about: its name in a record of `rules/kinds/`. */
   hazard?: string | undefined;
   /** The failure mode if it hits the leader; null: no rule predicts the outage. */

@@ -8,6 +8,9 @@ import { formatMapping, type Mapping } from '../shared/map-option.js';
 import type { ContainerPrograms } from './members.js';
 import { reachOf } from './reach.js';
 import type { UsualPort } from './usual-ports.js';
+import { otherUsers } from '../shared/dcs-users.js';
+import { messageOf } from '../../core/errors.js';
+import type { DcsUsers } from '../../cluster/state/reading.js';
 
 /**
  * The members of the DCS that hold this cluster's keys: containers of the project that run one, or those that `--map`
@@ -48,4 +51,17 @@ export async function findDcsMembers(
   const missing = named.find((one) => !isFound(one));
   if (missing) throw new Error(`expected a DCS that shows this cluster's keys in ${formatMapping(missing)}, got none`);
   return members;
+}
+
+/** Who else has keys in that DCS, or why that is unknown. */
+export async function usersOfDcs([node]: readonly StackNode[], cluster: KeyPlace): Promise<DcsUsers | undefined> {
+  const role = DCS_NAMES.find((name) => name === node?.role);
+  if (!node || !role) return undefined;
+  return DCS[role].allKeys(node).then(
+    (keys) => ({ names: otherUsers(keys, cluster) }),
+    (error: unknown) => ({
+      names: [],
+      unlisted: { dcs: role, reason: `its keys could not be listed (${messageOf(error).trim()})` },
+    }),
+  );
 }

@@ -2,12 +2,12 @@ import type { Engine } from '../../infra/docker/engine.js';
 import { ChaosError, UsageError } from '../../core/errors.js';
 import { timeout } from '../../core/timeouts.js';
 import { waitFor, type Seen } from '../../core/wait.js';
-import { isLeader, isStreaming, patroniStatus } from '../../cluster/components/patroni/client.js';
+import { isLeader, isStreaming, patroniCluster, patroniStatus } from '../../cluster/components/patroni/client.js';
 import type { StackNode } from '../../cluster/components/cluster.js';
 import type { ProjectDescription } from '../../cluster/topology/project.js';
 import type { ComposeFile } from './compose-file.js';
 import { containersOf, type ProjectContainer } from './containers.js';
-import { findDcsMembers } from './dcs-members.js';
+import { findDcsMembers, usersOfDcs } from './dcs-members.js';
 import type { Logins } from './load-login.js';
 import { findAccess, type Access } from './logins.js';
 import { failedServices, ignoredOfMembers, ignoredServices, unreadyProxy } from './ignored.js';
@@ -23,8 +23,9 @@ import { ROUTE_NOT_READY, awaitProxies } from '../shared/open.js';
 import type { GivenAccess, FoundProject } from '../shared/target.js';
 import { identify } from '../shared/identity.js';
 import { IN_PROJECT } from './effects.js';
+import { refuseModeOf } from '../../cluster/state/kinds/mode.js';
 
-export interface ProjectOptions extends Omit<GivenAccess, 'consent'> {
+export interface ProjectOptions extends Omit<GivenAccess, 'consent'>, Partial<Pick<GivenAccess, 'consent'>> {
   file: ComposeFile;
   /** The name that it runs under. */
   name: string;
@@ -85,6 +86,7 @@ async function lookOnce(
   const { members, silent } = await findMembers(engine, running, { map, usual });
   if (!mayAppear && members.length + silent.length === 0) throw noPatroni(name, containers);
   const [first] = members;
+  await refuseMode(first?.scope ?? name, members);
   const lacks = await lackOf(members, [...silent, ...deadMembers(containers, members, map)]);
   if (!first || lacks !== null) return { done: false, saw: lacks ?? 'no container that runs Patroni' };
   const access = await findAccess(members, login);
@@ -105,7 +107,8 @@ async function lookOnce(
     patroniFiles: Object.fromEntries(members.map((one) => [one.node.name, one.settings.file?.path])),
     nodes,
     containers,
-    target: IN_PROJECT,
+    target: { ...IN_PROJECT, consent: options.consent ?? [] },
+    dcsUsers: await usersOfDcs(dcs, keys),
     settings: { ...ofRoutes.settings, ...settings },
     ignored: [
       ...failedServices(containers),
@@ -140,6 +143,14 @@ function noPatroni(project: string, containers: readonly ProjectContainer[]): Us
 function lineOf({ name, role, ref }: StackNode, containers: readonly ProjectContainer[]): string {
   const service = containers.find(({ id }) => id === ref.id)?.service ?? '';
   return `${name}${service === name ? '' : ` (${service})`}: ${role}`;
+}
+
+/**
+ * Before the wait for a whole cluster, which such a one would never be. @throws as `refuseModeOf`
+ */
+async function refuseMode(scope: string, members: readonly Pick<Member, 'node'>[]): Promise<void> {
+  const listed = await Promise.any(members.map(({ node }) => patroniCluster(node))).catch(() => undefined);
+  if (listed) refuseModeOf(scope, listed.pause === true, listed.members);
 }
 
 /** What the cluster lacks to be whole; null: nothing. */

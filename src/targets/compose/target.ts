@@ -40,7 +40,7 @@ export const composeTarget: Target = {
       open: async (context) => {
         const engine = await connectEngine();
         const options = await locate(engine);
-        if (!allowFaults) await requireLabels(engine, options.file);
+        if (!allowFaults && given.consent.length === 0) await requireLabels(engine, options.file);
         return openProject(engine, options, context);
       },
     };

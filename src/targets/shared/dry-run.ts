@@ -12,6 +12,8 @@ import { findLogs } from '../inspect/logs/sources.js';
 import { wallNow } from '../../core/clock.js';
 import { FOLLOW_ADDRESSES } from '../../cluster/components/vip/follow.js';
 import { readerOf } from '../inspect/logs/follow.js';
+import type { StateReading } from '../../cluster/state/reading.js';
+import { lackingNames, stakesOf } from './stakes.js';
 
 /** What `--dry-run` prints. */
 export interface DryRun {
@@ -19,7 +21,7 @@ export interface DryRun {
   /** The value of `--allow-faults` that the scenarios need. */
   consent: string[];
   always: PlannedCommands[];
-  scenarios: { name: string; skipped: string | null; steps: PlannedCommands[] }[];
+  scenarios: { name: string; skipped: string | null; steps: PlannedCommands[]; state?: string[] }[];
 }
 
 const FORCED = `POST /failover: a forced handover, which can lose writes.
@@ -68,24 +70,39 @@ export async function findForDryRun(
 }
 
 /** The commands of these scenarios, from the plan that a run checks and the actions that it prepares. */
-export function dryRunOf(scenarios: readonly Scenario[], project: FoundProject, reading: PlannedCommands[]): DryRun {
+export function dryRunOf(
+  scenarios: readonly Scenario[],
+  project: FoundProject,
+  reading: PlannedCommands[],
+  state?: StateReading,
+): DryRun {
   const { scope, target } = project;
   const planned = scenarios.map((scenario) => {
     try {
-      return { name: scenario.name, skipped: null, plan: planOf(scenario, project), handovers: handoversOf(scenario) };
+      const stakes = state ? stakesOf(scenario, project, state) : [];
+      return {
+        name: scenario.name,
+        skipped: null,
+        plan: planOf(scenario, project),
+        stakes,
+        handovers: handoversOf(scenario),
+      };
     } catch (error) {
       if (!(error instanceof NotPossibleError)) throw error;
-      return { name: scenario.name, skipped: messageOf(error), plan: [], handovers: [] };
+      return { name: scenario.name, skipped: messageOf(error), plan: [], stakes: [], handovers: [] };
     }
   });
   const tables = tablesOf(project);
   const all = planned.flatMap(({ plan }) => plan);
   return {
     cluster: scope,
-    consent: [scope, ...lackingConsent(all, [scope])],
+    consent: [
+      ...new Set([scope, ...lackingConsent(all, [scope]), ...lackingNames(planned.flatMap(({ stakes }) => stakes))]),
+    ],
     always: [...reading, ...(target.shown ? [target.shown.take, tables, target.shown.free] : [tables])],
-    scenarios: planned.map(({ plan, handovers, ...scenario }) => ({
+    scenarios: planned.map(({ plan, handovers, stakes, ...scenario }) => ({
       ...scenario,
+      ...(stakes.length > 0 && { state: stakes.map(({ text }) => text) }),
       steps: merged([...plan.flatMap((fault) => commandsOf(fault, target)), ...handovers]),
     })),
   };
@@ -119,13 +136,14 @@ function merged(all: readonly PlannedCommands[]): PlannedCommands[] {
 export function formatDryRun({ cluster, consent, always, scenarios }: DryRun, user = 'root'): string {
   const block = ({ hosts, purpose, commands }: PlannedCommands): string =>
     `# on ${hosts.join(', ')}: ${purpose}\n${commands.trim().replaceAll(/^/gm, '    ')}\n`;
-  const own = scenarios.flatMap(({ name, skipped, steps }) => [
+  const own = scenarios.flatMap(({ name, skipped, steps, state = [] }) => [
     skipped === null
       ? `## ${name}: a step goes only to the nodes that have its role at that time\n`
       : `## ${name} is skipped, ${skipped}\n`,
+    ...state.map((text) => `${text.replaceAll(/^/gm, '# ')}\n`),
     ...steps.map(block),
   ]);
-  const end = `Nothing was changed. To break ${cluster}, replace --dry-run by --allow-faults ${consent.join(',')}\n`;
+  const end = `Nothing was changed. To break ${cluster}, replace --dry-run by --allow-faults ${shellQuoted(consent.join(','))}\n`;
   return [
     `## Every run on ${cluster}: commands run as ${user}, and ${RUN} is the id of the run\n`,
     ...always.map(block),

@@ -17,6 +17,7 @@ import type { Cluster, StackNode } from '../../cluster/components/cluster.js';
 import type { ProjectDescription } from '../../cluster/topology/project.js';
 import type { SettingOverrides } from '../../cluster/components/settings.js';
 import type { PlannedFault } from './plan.js';
+import type { DcsUsers } from '../../cluster/state/reading.js';
 
 /** Where a user's cluster runs. A target is one folder, and one row of `targets/registry.ts`. */
 export interface Target {
@@ -116,6 +117,7 @@ export interface FoundProject extends Pick<
   unmeasured?: string[];
   /** Why no member of its DCS is among the nodes, with the remedy. */
   whyNoDcs?: string | undefined;
+  dcsUsers?: DcsUsers | undefined;
   /** What else a person should know before the first fault. */
   remarks?: string[];
 }

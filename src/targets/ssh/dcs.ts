@@ -2,7 +2,7 @@ import { isIP } from 'node:net';
 import type { PublishedPort, StackNode } from '../../cluster/components/cluster.js';
 import { DCS_MODELS, DCS_NAMES } from '../../cluster/components/dcs-models.js';
 import { DCS } from '../../cluster/components/dcs-registry.js';
-import { folderOf, type KeyPlace } from '../../cluster/components/dcs.js';
+import type { KeyPlace } from '../../cluster/components/dcs.js';
 import { DCS_SECTIONS, listOf, valueAt } from '../../cluster/components/patroni/node-config.js';
 import { messageOf } from '../../core/errors.js';
 import { timeout } from '../../core/timeouts.js';
@@ -12,6 +12,7 @@ import { readDcsMembers } from '../import/hosts/read-dcs.js';
 import type { Patroni } from '../import/hosts/read-node.js';
 import { isLocal, parseEndpoints, type Endpoint } from '../import/layout/addresses.js';
 import { settingOf, tlsOf } from './members.js';
+import { otherUsers } from '../shared/dcs-users.js';
 
 /** The DCS of a cluster on hosts. */
 export interface HostDcs {
@@ -28,8 +29,6 @@ export interface HostDcs {
 
 const READ_MS = 2000;
 const NOT_READ = 'its keys could not be read';
-/** The keys of Kubernetes' API server. */
-const KUBERNETES = /^(registry\/|compact_rev_key$)/;
 const ADDRESS_KEYS = ['hosts', 'host', 'url', 'proxy', 'partner_addrs', 'self_addr'];
 
 /** Finds the members of the DCS that a cluster's Patronis use, and its other users, also among `foreign`. Only reads. */
@@ -135,24 +134,6 @@ async function usersAmong(
     return all.some((address) => addresses.includes(address)) ? [settingOf(one, 'scope')] : [];
   });
   return (await Promise.all(asked)).flat();
-}
-
-/** Other Patroni clusters by their scope, and other programs by the first part of their keys. */
-export function otherUsers(keys: readonly string[], cluster: KeyPlace): string[] {
-  const paths = keys.map((key) => key.replace(/^\/+/, '')).filter((key) => !key.startsWith(`${folderOf(cluster)}/`));
-  const folders = paths.flatMap((path) => /^(.+)\/(?:initialize|leader|config|members\/[^/]+)$/.exec(path)?.[1] ?? []);
-  const names = paths.map((path) => {
-    const group = folders.find((one) => path.startsWith(`${one}/`));
-    if (group === undefined && KUBERNETES.test(path)) return 'kubernetes';
-    // The groups of Citus are numbered folders below the scope, and its coordinator's is 0.
-    const parent = /^(.+)\/\d+$/.exec(group ?? '')?.[1];
-    const folder = parent !== undefined && folders.includes(`${parent}/0`) ? parent : group;
-    const scope = folder?.split('/').at(-1);
-    // Consent for our own cluster must not cover its namesake in another namespace.
-    const name = scope ?? path.split('/')[0] ?? '';
-    return name === cluster.scope ? (folder ?? `/${name}`) : name;
-  });
-  return [...new Set(names)].sort();
 }
 
 /** Names are looked up on the host: this machine may know others by them, or none. */

@@ -125,6 +125,7 @@ async function findAmong(hosts: readonly Host[], named: NamedHosts): Promise<Fou
       ...(sharers.length > 0 ? [`its DCS or hosts also serve ${sharers.join(', ')}`] : []),
       ...whyAsked.values(),
     ],
+    dcsUsers: { names: dcs.others },
     whyNoDcs: dcs.whyNoMembers,
     target: { ...onHosts({ hosts: drillHosts, dcsAddresses: dcs.addresses, gateway }, named.consent), whyAsked },
   };

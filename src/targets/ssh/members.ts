@@ -12,6 +12,7 @@ import { pathFor, readFiles } from '../import/hosts/host-files.js';
 import { portIn, readPatroni, type Patroni } from '../import/hosts/read-node.js';
 import { askPostgres, findAccess, type Access } from '../compose/logins.js';
 import type { UsualPort } from '../compose/usual-ports.js';
+import { refuseModeOf } from '../../cluster/state/kinds/mode.js';
 
 const DIRECT_MS = 2000;
 
@@ -97,7 +98,7 @@ export function membersOf(patronis: readonly Patroni[], usual: UsualPort): Promi
 
 /**
  * A member that is not watched could take writes unseen, and a paused cluster does not fail over.
- * @throws UsageError `MEMBER_NOT_NAMED`; EnvironmentError `CLUSTER_PAUSED`
+ * @throws UsageError `MEMBER_NOT_NAMED`; and as `refuseModeOf`
  */
 export async function requireAllOf(scope: string, members: readonly HostMember[]): Promise<void> {
   if (members.some(({ values }) => 'citus' in values)) {
@@ -112,11 +113,7 @@ export async function requireAllOf(scope: string, members: readonly HostMember[]
       hint: 'Name its host too. If it is named, its Patroni does not run: a run begins with a healthy cluster.',
     });
   }
-  if (!listed.isPaused) return;
-  throw new EnvironmentError(`${scope} is paused, so it would not fail over`, {
-    code: 'CLUSTER_PAUSED',
-    hint: 'Someone may be working on it. `patronictl resume` ends the pause.',
-  });
+  refuseModeOf(scope, listed.isPaused, listed.members);
 }
 
 /**

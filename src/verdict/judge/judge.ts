@@ -49,6 +49,7 @@ export function judge(written: Scenario, events: readonly HistoryEvent[]): RunRe
     if (check && isShown) checks.push(check);
   }
   const verdict = mergeVerdicts(checks, facts.aborted);
+  const compared = events.findLast((event) => event.kind === 'state-compared');
   const measured = orElse(() => dataIn(analysis), {});
   return {
     schemaVersion: 1,
@@ -83,6 +84,7 @@ export function judge(written: Scenario, events: readonly HistoryEvent[]): RunRe
     ...(scenario.stack.project && facts.vipMoves.length > 0 && { virtualIps: holdingsOf(facts) }),
     ...(scenario.stack.changes === undefined ? {} : { changes: scenario.stack.changes }),
     ...(scenario.adapted && { adapted: scenario.adapted }),
+    ...(compared && { differences: compared.differences }),
     settings: settingsOf(facts.config),
     conditions: conditionsOf(scenario, { ...facts, ...measured }),
     ...measured,

@@ -13,6 +13,7 @@ import type { Adaptation } from '../../scenario/file/schema.js';
 import type { Holding } from './routes/two-holders.js';
 import type { Holdup } from './failover/holdups.js';
 import type { Unanswered } from './outage/unanswered.js';
+import type { Difference } from '../../history/cluster-state.js';
 
 /** The result of a run: the contract of run.json. Times in ms since the run began, lengths in ms. */
 
@@ -309,6 +310,8 @@ export interface RunResult extends PackagesOfRun {
   changes?: { at: string; was: string; why: string }[];
   /** How a built-in scenario was fitted to the user's own cluster. Absent where it ran as it is written. */
   adapted?: Adaptation[];
+  /** On a user's cluster: what is different in its state after the run. */
+  differences?: Difference[];
   /** What makes the numbers better than those of production. Absent in older runs. */
   conditions?: Condition[];
   /** With data or a background load, and on a user's project. */

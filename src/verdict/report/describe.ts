@@ -104,6 +104,8 @@ export function describeEvent(event: HistoryEvent): string {
         : `${event.node} could not be read: ${event.message ?? 'no reason given'}`;
     case 'leftovers':
       return event.items.length === 0 ? 'nothing left behind' : `left behind: ${event.items.join(', ')}`;
+    case 'state-compared':
+      return event.differences.map(({ text }) => text).join(' ') || "the cluster's state is as before";
     case 'bootstrap':
       return (
         `made by one initdb or more: ${[...new Set(Object.values(event.systems))].join(', ')}, slots ` +

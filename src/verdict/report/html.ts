@@ -27,6 +27,7 @@ import { dataSection } from './data.js';
 import { clientsSection } from './clients-section.js';
 import { stepsSection } from './steps.js';
 import { otherBugsSection } from './known-bugs.js';
+import { differencesSection } from './differences.js';
 
 export interface HtmlOptions {
   /** The command that reproduces the run. */
@@ -40,6 +41,7 @@ export function renderHtml(result: RunResult, events: readonly HistoryEvent[], o
   const { reproduce, beside = [] } = options;
   const shown = evidenceOf(result, events);
   const sections = [
+    differencesSection(result),
     clientsSection(result),
     panel('anatomy', 'Where the time went', failoverPhases(result)),
     dataSection(result),

@@ -36,6 +36,7 @@ import { dataSection } from './data.js';
 import { clientsSection } from './clients-section.js';
 import { stepsSection } from './steps.js';
 import { otherBugsSection, tellingBugs } from './known-bugs.js';
+import { differencesSection } from './differences.js';
 
 /** Renders the run as a pull request comment: verdict and checks visible, the rest folded. */
 export function renderMarkdown(result: RunResult, events: readonly HistoryEvent[]): string {
@@ -50,6 +51,7 @@ export function renderMarkdown(result: RunResult, events: readonly HistoryEvent[
     labelled('Known hazard:', result.hazard),
     result.interrupted && 'Interrupted: this is what there was.',
     openChecks(result),
+    differencesSection(result),
     adaptedSection(result),
     waySection(result),
     failovers.map(({ title, timings }) => [strong(title ?? ''), phasesOf(timings)]),

@@ -14,6 +14,7 @@ import { clientLines } from './terminal/clients.js';
 import { stepLines } from './steps.js';
 import { wayLines } from './way.js';
 import { briefBugs } from './known-bugs.js';
+import { differenceLines } from './differences.js';
 
 export interface SummaryOptions {
   /** Width of the terminal; no line is wider. */
@@ -32,10 +33,15 @@ export function renderSummary(result: RunResult, events: readonly HistoryEvent[]
   const width = Math.max(20, options.width);
   const c = colorsFor(options.color);
   if (hasOnlyCause(result))
-    return joined([headlineLines(result, width, c), nextLines(result, options, width, c).flat()]);
+    return joined([
+      headlineLines(result, width, c),
+      differenceLines(result, options),
+      nextLines(result, options, width, c).flat(),
+    ]);
   const sections = [
     [...headlineLines(result, width, c), ...contextLines(result, width, c)],
     checkLines(result.checks, width, c),
+    differenceLines(result, options),
     adaptedLines(result, width),
     wayLines(result, width),
     failoverLines(result, width, c),
@@ -78,6 +84,8 @@ export function renderBriefSummary(
   const notPassed = result.checks.filter(({ verdict }) => verdict !== 'pass');
   const passed = `  ${result.checks.length - notPassed.length} of ${result.checks.length} checks passed; --verbose shows all`;
   const headline = take(headlineLines(result, width, c), Math.floor(room / 2));
+  // Never cut: the user has to act on each.
+  const differences = take(differenceLines(result, options), Infinity);
   const clients = take(clientLines(result, width, c), room - SHORTEST_SECTION - 2);
   const checks = take(
     result.checks.length === 0 ? [] : [c.dim(clip(passed, width)), ...checkLines(notPassed, width, c)],
@@ -97,6 +105,7 @@ export function renderBriefSummary(
     way,
     adapted,
     checks,
+    differences,
     headline,
     next,
   ]);

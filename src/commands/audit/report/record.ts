@@ -3,6 +3,8 @@ import type { HarmKind } from '../../../verdict/rules/rule.js';
 import type { AuditResult, DrillOutcome, DrillRecord } from '../result.js';
 import { DRILL_TONES, formatDay, linkToRun, sentence } from './words.js';
 import { formatCount } from '../../../verdict/report/format.js';
+import { grouped } from '../../../verdict/judge/events/grouped.js';
+import { differencesSection } from '../../../verdict/report/differences.js';
 
 /** What makes the page of drills on a real cluster a record. An audit has none of it. */
 export function recordSections({ record, drills }: AuditResult): Block {
@@ -18,11 +20,23 @@ export function recordSections({ record, drills }: AuditResult): Block {
     ['Settings', coded(values.join(' · '))],
   ] as const;
   return [
+    differencesSection(record),
     { id: 'drills', title: 'Each drill against the objectives', blocks: table(drills, record) },
     { id: 'left-out', title: 'Left out', blocks: { list: reasons } },
+    { id: 'state', title: "What the plan said of the cluster's state", blocks: stakeBlocks(record.state ?? []) },
     sinceLast(record),
     { id: 'in-force', title: 'In force during the drills', blocks: { rows } },
   ];
+}
+
+/** What drills can do to the cluster's state, by the drills that can do it. */
+export function stakeBlocks(stakes: NonNullable<DrillRecord['state']>): Block {
+  const line = ({ text, consent, lacksConsent }: (typeof stakes)[number]): string =>
+    consent === undefined ? text : `${text} ${lacksConsent ? 'Needs consent' : 'Accepted'}: ${consent}`;
+  return [...grouped(stakes, ({ drills }) => drills.join(', '))].map(([drills, same]) => [
+    `In ${drills}:`,
+    { list: same.map(line) },
+  ]);
 }
 
 /** For the terminal's short form. */
@@ -38,11 +52,10 @@ export function describeRecord(record: DrillRecord): string {
     .join(' ');
 }
 
-function describeLeader({ leader: { before, after } }: DrillRecord): string {
+function describeLeader({ leader: { before, after, whyNotBack } }: DrillRecord): string {
   if (after === null) return `${before} led before the drills. Another member may lead now.`;
-  return after === before
-    ? `${before} leads again.`
-    : `${after} leads now, since ${before} did not take the lead back.`;
+  if (after === before) return `${before} leads again.`;
+  return `${after} leads now, and ${before} led before. ${whyNotBack ?? 'The lead was not handed back.'}`;
 }
 
 function sinceLast({ last }: DrillRecord): Section {

@@ -7,6 +7,7 @@ import { detailSections, objectiveCards, openDrillSection } from './page.js';
 import { describeRehearsal } from './runbook.js';
 import { describeAudit, verdictLabel } from './words.js';
 import { describeRecord } from './record.js';
+import { differencesSection } from '../../../verdict/report/differences.js';
 
 interface TerminalOptions extends Screen {
   /** The path of report.html. */
@@ -22,13 +23,26 @@ const MOST_LINES = 45;
 export function renderTerminal(result: AuditResult, { report, verbose, ...screen }: TerminalOptions): string {
   const render = (blocks: readonly Block[]): string[][] => blocks.map((block) => toLines(block, screen));
   const ending = verdictBlock(result, report);
+  const differences = differencesSection(result.record ?? {});
   if (verbose)
     return joinGroups(
-      render([...detailSections(result), openDrillSection(result), { cards: objectiveCards(result) }, ending]),
+      render([
+        ...detailSections(result),
+        openDrillSection(result),
+        { cards: objectiveCards(result) },
+        differences,
+        ending,
+      ]),
     );
   const { runbook } = result;
   const alarm = runbook?.status === 'failed' && strong(describeRehearsal(runbook, null), 'fail');
-  const fixed = render([small(describeRest(result)), objectiveSummary(result, screen.width), alarm, ending]);
+  const fixed = render([
+    small(describeRest(result)),
+    objectiveSummary(result, screen.width),
+    differences,
+    alarm,
+    ending,
+  ]);
   const room = MOST_LINES - joinGroups(fixed).split('\n').length;
   return joinGroups([...compactLists(result, screen, room), ...fixed]);
 }

@@ -28,6 +28,7 @@ import { commandOf } from './command.js';
 import { describeCampaignData } from './data.js';
 import { campaignRoutes } from './routes.js';
 import { STRIP_LEGEND, STRIP_STYLE, stripPlot } from './strip.js';
+import { differencesSection } from '../../../verdict/report/differences.js';
 
 const STYLE = `${STRIP_STYLE}li{margin:0 0 6px}
 #rounds th,#rounds td:not(:last-child){overflow-wrap:normal;white-space:nowrap}#rounds th{white-space:normal}
@@ -53,6 +54,7 @@ export function campaignPage(all: CampaignResult, scenario = all.scenario): Docu
     ],
     blocks: [
       { cards: cards(result) },
+      differencesSection(result),
       { id: 'comparison', title: 'Against the baseline', blocks: comparisonOf(result) },
       { id: 'outage', title: 'Write outage', blocks: outage ? [outage, STRIP_LEGEND] : soft('No round measured one.') },
       { id: 'clients', title: 'Clients', blocks: clientTable(result) },

@@ -28,6 +28,7 @@ import type { RouteDistribution } from '../route-analysis.js';
 import { CAMPAIGN_ROUTE_COLUMNS, campaignRouteRows } from './routes.js';
 import { clientTable } from './clients.js';
 import { describeCampaignData } from './data.js';
+import { differenceLines } from '../../../verdict/report/differences.js';
 
 /** The final summary on a terminal: verdict first, then the distributions, then the next command. */
 export function renderCampaignSummary(all: CampaignResult, options: Screen & { directory: string }): string {
@@ -47,6 +48,7 @@ export function renderCampaignSummary(all: CampaignResult, options: Screen & { d
     lines(clientTable(result)),
     lines(describeCampaignData(result)),
     roundLines(result, width, c),
+    differenceLines(result, options),
     copied('report', `${options.directory.replace(/\/+$/, '')}/report.html`, width, c),
   ]);
 }

@@ -31,6 +31,7 @@ export const clientsTerminated = defineFault({
     stackable: true,
     exclusiveKey: null,
     answer: null,
+    toServer: 'disconnect',
     failureMode: notPredicted,
   }),
   prepare: (nodes, _step, context) => nodes.map((node) => terminateClients(node, context)),

@@ -24,6 +24,16 @@ const HAZARDS: Partial<Record<OperationName, string>> = {
   maintenance: 'maintenance-mode',
 };
 
+/** A failover may leave the old leader ahead, which is then rewound. */
+const TO_SERVER = {
+  switchover: 'restart',
+  failover: 'replace',
+  restart: 'restart',
+  reinit: 'replace',
+  reload: 'reload',
+  maintenance: 'nothing',
+} as const;
+
 /** Why an operation is not done to hosts and pods. */
 const OBSTACLES: Partial<Record<OperationName, string>> = {
   reinit: 'reinit deletes data',
@@ -76,6 +86,7 @@ export const operation = defineFault({
       answer === 'any'
         ? null
         : { expected: answer, unrecorded: 'accepted', open: answer === 'accepted' ? 'right' : 'wrong' },
+    toServer: TO_SERVER[operation],
     hazard: HAZARDS[operation],
     failureMode: () => (movesLeader({ operation, answer }) ? 'switchover' : null),
   }),

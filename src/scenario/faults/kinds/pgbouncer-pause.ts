@@ -31,6 +31,7 @@ export const pgbouncerPause = defineFault({
     exclusiveKey: 'pool',
     endsWithRestart: true,
     answer: null,
+    toServer: 'nothing',
     failureMode: notPredicted,
   }),
   problems: (_step, { settings: { pgbouncerPoolMode } }) =>

@@ -32,6 +32,7 @@ export const replayPause = defineFault({
     stackable: false,
     exclusiveKey: null,
     answer: null,
+    toServer: 'nothing',
     failureMode: notPredicted,
   }),
   problems: ({ target }) => {

@@ -1,0 +1,83 @@
+import { expect, it } from 'vitest';
+import type { StackNode } from '../../cluster/components/cluster.js';
+import type { StateReading } from '../../cluster/state/reading.js';
+import { configurationOf, readingOf } from '../../cluster/state/testing/reading.js';
+import { describeProject } from '../../targets/compose/project.js';
+import type { FoundProject } from '../../targets/shared/target.js';
+import { onHosts } from '../../targets/ssh/effects.js';
+import type { DrillHost } from '../../targets/ssh/hosts.js';
+import { planBlocks, shownPlanOf, type ShownPlan } from './plan-page.js';
+import { planDrills } from './plan.js';
+
+/** The plan for three hosts, each with a member and etcd. */
+async function planFor(state: StateReading, consent: string[] = [], drills?: string): Promise<ShownPlan> {
+  const programs = (['patroni', 'etcd'] as const).map((name) => ({
+    ...{ name, argv: [name], unit: `${name}.service`, dataDirectory: '/data' },
+  }));
+  const hosts = state.members.map(({ name }, index): DrillHost => ({
+    ...{ name, ref: { via: 'ssh', id: name }, addresses: [`192.0.2.${index}`], sshPort: 22, programs },
+    ...{ ports: [], notEnabled: [], others: { onHost: [], inDcs: [] } },
+  }));
+  const ports = new Map([['postgres', { host: '127.0.0.1', port: 1, container: 5433 }]]);
+  const nodes = hosts.flatMap(({ name, ref, addresses: [ip = ''] }) => [
+    { name, role: 'patroni', ref, ip, ports, program: programs[0] },
+    { name: `${name}-etcd`, role: 'etcd', ref, ip, ports: new Map(), program: programs[1] },
+  ]) as StackNode[];
+  const login = { user: 'postgres', password: '', database: 'postgres', needsTls: false };
+  const description = describeProject({ name: 'staging', file: '', options: '' }, { nodes, routes: {} }, login);
+  const target = onHosts({ hosts, dcsAddresses: [] }, consent);
+  const found = { scope: 'staging', nodes, description, settings: {}, ignored: [], target } as unknown as FoundProject;
+  const members = (state.dcs?.members ?? []).map((member) => ({ ...member, state: '' }));
+  const request = { seed: 1, startedAt: '2026-03-01T09:30:00.000Z', drills };
+  return shownPlanOf(await planDrills(found, { members, leader: 'db1', state }, undefined, request));
+}
+
+const tables = (...names: string[]): StateReading =>
+  readingOf({
+    db1: { unlogged: names.map((name) => ({ kind: 'table', database: 'shop', name, owner: null, count: 1 })) },
+  });
+
+it('leaves out every drill that can empty an unlogged table, and says how to consent', async () => {
+  const { drills, leftOut, objectives } = await planFor(tables('cache'));
+  expect(drills.map(({ name }) => name)).toEqual(['standby-lost']);
+  expect(leftOut.find(({ name }) => name === 'switchover')?.reason).toMatch(
+    /--allow-faults staging,table:shop\.cache$/,
+  );
+  expect(objectives.filter(({ state }) => state === 'open')).toEqual([]);
+});
+
+it.each(['table:shop.cache', 'table:*'])('runs them with %s, and does not call the writes kept', async (name) => {
+  const plan = await planFor(tables('cache'), ['staging', name], 'switchover');
+  expect(plan.state).toMatchObject([{ consent: 'table:shop.cache', lacksConsent: false, drills: ['switchover'] }]);
+  expect(JSON.stringify(planBlocks(plan))).toContain('"can lose"');
+});
+
+it('takes the consent for one table for no other, and shortens a long list', async () => {
+  const reasonOf = async (state: StateReading) =>
+    (await planFor(state, ['staging', 'table:shop.a'], 'switchover')).leftOut.find(({ name }) => name === 'switchover')
+      ?.reason;
+  expect(await reasonOf(tables('a', 'ab'))).toMatch(/staging,table:shop\.a,table:shop\.ab$/);
+  expect(await reasonOf(tables('b', 'c', 'd', 'e', 'f', 'g'))).toMatch(/'staging,table:shop\.a,table:\*'$/);
+});
+
+it('derives from the steps which drills rewind, move the lead, restart a replica, and hit the DCS', async () => {
+  const pending = [{ name: 'work_mem', value: '9MB', needsRestart: true }];
+  const state = readingOf(
+    { db3: { configuration: configurationOf({ pending, alterSystem: { work_mem: '9MB' } }) } },
+    { scheduledSwitchover: { at: 'noon' } },
+  );
+  const plan = await planFor({ ...state, dcsUsers: { names: ['billing'] } });
+  const drillsOf = (name: string) => plan.state.find(({ consent }) => consent === name)?.drills ?? [];
+  const sparing = (name: string) =>
+    [...new Set([...plan.drills.map((one) => one.name), ...plan.state.flatMap(({ drills }) => drills)])]
+      .filter((drill) => !drillsOf(name).includes(drill))
+      .sort();
+  expect(drillsOf('alter-system:work_mem').toSorted()).toEqual([
+    ...['diverged-leader-returns', 'host-dies', 'patroni-frozen', 'patroni-killed', 'silent-cut'],
+  ]);
+  expect(sparing('scheduled:switchover')).toEqual(['postgresql-crashes', 'standby-lost']);
+  expect(sparing('setting:work_mem')).toEqual(['postgresql-crashes']);
+  expect(sparing('billing')).toEqual([
+    ...['every-node-leads', 'leader-stops', 'patroni-frozen', 'patroni-killed', 'postgresql-crashes', 'switchover'],
+  ]);
+});

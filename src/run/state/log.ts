@@ -1,0 +1,41 @@
+import type { Stake } from '../../cluster/state/kind.js';
+import type { StateReading } from '../../cluster/state/reading.js';
+import { differencesOf } from '../../cluster/state/registry.js';
+import type { Difference } from '../../history/cluster-state.js';
+import type { StateListener } from './protect.js';
+
+/** The state of a user's cluster over all runs of one command. */
+export class StateLog implements StateListener {
+  private readonly announced = new Set<string>();
+  private readings: { first: StateReading; last: StateReading } | undefined;
+
+  constructor(private readonly log: (line: string) => void) {}
+
+  get hasRun(): boolean {
+    return this.readings !== undefined;
+  }
+
+  /** Between the start of the first run and the end of the latest. Undefined until a run has ended. */
+  get differences(): Difference[] | undefined {
+    return this.readings && differencesOf(this.readings.first, this.readings.last);
+  }
+
+  /** After the latest run; undefined where that is not known. */
+  get leader(): string | undefined {
+    return this.readings?.last.dcs?.leader ?? undefined;
+  }
+
+  /** These are not logged again, since a plan has shown them. */
+  markAnnounced(stakes: readonly Pick<Stake, 'text'>[]): void {
+    for (const { text } of stakes) this.announced.add(text);
+  }
+
+  onStakes(stakes: readonly Stake[]): void {
+    for (const { text } of stakes) if (!this.announced.has(text)) this.log(text);
+    this.markAnnounced(stakes);
+  }
+
+  onReadings(before: StateReading, after: StateReading): void {
+    this.readings = { first: this.readings?.first ?? before, last: after };
+  }
+}

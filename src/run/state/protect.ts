@@ -1,0 +1,66 @@
+import type { Stake } from '../../cluster/state/kind.js';
+import type { StateReading } from '../../cluster/state/reading.js';
+import { differencesOf, refuseState } from '../../cluster/state/registry.js';
+import { timeout } from '../../core/timeouts.js';
+import { sleep } from '../../core/wait.js';
+import { isLacking, stakesOf, whyNotConsented } from '../../targets/shared/stakes.js';
+import { stateOf } from '../../targets/shared/state.js';
+import type { FoundProject } from '../../targets/shared/target.js';
+import { stamp, type RunState } from '../run-state.js';
+
+/** Hears of the state of a user's cluster, over all runs of a command. */
+export interface StateListener {
+  readonly hasRun: boolean;
+  /** Called before a run is allowed or refused. */
+  onStakes: (stakes: readonly Stake[]) => void;
+  /** Called at the end of a run that was allowed, however it has ended. */
+  onReadings: (before: StateReading, after: StateReading) => void;
+}
+
+const AGAIN_MS = 2000;
+
+/**
+ * Reads the state of a user's cluster anew for each run, since it may have changed during the one before. Reads it
+ * again after all else of the run has ended.
+ * @throws NotPossibleError for a run that can cost something without consent; and as `refuseState`.
+ */
+export async function protectState(run: RunState, project: FoundProject): Promise<void> {
+  const { clock, signal } = run;
+  const { scenario, stateListener } = run.options;
+  // Only what an earlier run has unsettled is waited for.
+  const waitMs = stateListener?.hasRun ? timeout('stateSettled') : 0;
+  const before = await readUntil(project, { clock, signal, waitMs }, (state) => {
+    refuseState(state, project.scope);
+    const lacking = stakesOf(scenario, project, state).filter((stake) => isLacking(stake, project.target.consent));
+    return lacking.length === 0 || lacking.some(({ mayPass }) => !mayPass);
+  });
+  const stakes = stakesOf(scenario, project, before);
+  stateListener?.onStakes(stakes);
+  const refusal = whyNotConsented(stakes, scenario, project);
+  if (refusal) throw refusal;
+  run.cleanup.add("the reading of the cluster's state", async () => {
+    // After Ctrl-C, members may still be starting.
+    const isWhole = (state: StateReading): boolean =>
+      state.unread.length <= before.unread.length &&
+      Boolean(state.dcs?.leader) &&
+      differencesOf(before, state).every(({ kind }) => kind !== 'replicas');
+    const hasBroken = run.recorder.events.some((event) => event.kind === 'phase' && event.phase === 'faults');
+    const after = await readUntil(project, { clock, waitMs: hasBroken ? timeout('caughtUp') : 0 }, isWhole);
+    run.record({ kind: 'state-compared', ...stamp(run, 'runner'), differences: differencesOf(before, after) });
+    stateListener?.onReadings(before, after);
+  });
+}
+
+/** Returns the first reading that is final, or else the last one before the deadline. */
+async function readUntil(
+  project: FoundProject,
+  { clock, signal, waitMs }: Pick<RunState, 'clock'> & { signal?: AbortSignal; waitMs: number },
+  isFinal: (state: StateReading) => boolean,
+): Promise<StateReading> {
+  const deadlineMs = clock.now() + waitMs;
+  for (;;) {
+    const state = await stateOf(project);
+    if (isFinal(state) || clock.now() >= deadlineMs) return state;
+    await sleep(AGAIN_MS, signal);
+  }
+}

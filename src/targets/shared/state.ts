@@ -1,0 +1,40 @@
+import { patroniNodes, portOf, type PublishedPort } from '../../cluster/components/cluster.js';
+import { readState, type MemberAccess } from '../../cluster/state/read.js';
+import type { StateReading } from '../../cluster/state/reading.js';
+import { Client, requirePassword } from '../../core/libpq/client.js';
+import { timeout } from '../../core/timeouts.js';
+import { within } from '../../core/wait.js';
+import { reached } from '../inspect/answer.js';
+import type { FoundProject } from './target.js';
+
+/** Reads the state of a user's cluster as its superuser, on whichever target. Only reads, and never throws. */
+export async function stateOf(found: FoundProject): Promise<StateReading> {
+  const { description, credentials, needsTls, dcsUsers } = found;
+  const members = patroniNodes(found).map(async (node): Promise<MemberAccess> => {
+    const [rest, postgres] = await Promise.all([reopened(portOf(node, 'rest')), reopened(portOf(node, 'postgres'))]);
+    const connect = async (database = description.database): Promise<Client> => {
+      if (!postgres) throw new Error('the way to it is closed');
+      const client = new Client({
+        ...{ host: postgres.host, port: postgres.port, database, user: description.superuser ?? description.user },
+        password: () => requirePassword(credentials.superuser),
+        ssl: needsTls && { rejectUnauthorized: false },
+        connectionTimeoutMillis: timeout('answer'),
+        application_name: 'patroni-chaos',
+      });
+      await client.connect();
+      return client;
+    };
+    return { name: node.name, rest, connect };
+  });
+  return { ...(await readState(await Promise.all(members))), dcsUsers };
+}
+
+/** A tunnel ends with the host or pod that a fault has hit. Its old port may lead to anything by now. */
+async function reopened(port: PublishedPort): Promise<PublishedPort | undefined> {
+  const way = await within(
+    reached({ host: port.host, port: port.port, tunnel: port.tunnel }),
+    'a tunnel',
+    timeout('answer'),
+  ).catch(() => undefined);
+  return way && { ...port, port: way.port };
+}

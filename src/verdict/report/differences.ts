@@ -1,0 +1,16 @@
+import type { Difference } from '../../history/cluster-state.js';
+import type { Block } from './document/model.js';
+import { toLines, type Screen } from './document/terminal.js';
+
+/** What is different on a user's cluster afterwards. Nothing where its state was not compared. */
+export function differencesSection({ differences }: { differences?: readonly Difference[] | undefined }): Block {
+  if (!differences) return false;
+  const blocks =
+    differences.length > 0 ? { list: differences.map(({ text }) => text) } : 'Its state is as it was before.';
+  return { id: 'differences', title: 'The cluster afterwards', blocks };
+}
+
+/** On a terminal, where no difference takes no room. */
+export function differenceLines(result: Parameters<typeof differencesSection>[0], screen: Screen): string[] {
+  return result.differences?.length ? toLines(differencesSection(result), screen) : [];
+}
