@@ -16,6 +16,7 @@ import { settingOverridesSchema } from '../../cluster/components/settings.js';
 import { bugSchema } from './bug.js';
 import { clientsSchema } from '../clients/schema.js';
 import { expectedClientsSchema } from './expected-clients.js';
+import { expectedDrillSchema } from './expected-drill.js';
 import { boundedSchema, COUNT, countSchema, exactCount, lengthOr, parseLength } from './limits.js';
 
 /** The form of a scenario file. `scenarios/schema.json` is generated from it, for editors. */
@@ -132,6 +133,7 @@ const expectSchema = z.strictObject(
     }),
     watchdogResets: countSchema.optional().describe('How often the emulated watchdog resets a node.'),
     clients: expectedClientsSchema.optional(),
+    drill: expectedDrillSchema.optional(),
     readOnly: z
       .enum(['everywhere', 'replicas'])
       .optional()

@@ -7,6 +7,8 @@ import { analyse, type Analysis } from './analysis.js';
 import { brokenPartOf } from './cluster/broken-part.js';
 import { runCheck } from './checks/check.js';
 import { CHECKS } from './checks/index.js';
+import { clusterForms } from './checks/cluster-forms.js';
+import { drillSummaryIn, standingFailures } from './drill/summary.js';
 import { nothingLeftBehind } from './checks/nothing-left-behind.js';
 import { conditionsOf } from './cluster/conditions.js';
 import { neverBegan, phaseStart, type Facts } from './events/facts.js';
@@ -32,6 +34,8 @@ import { idleUnitOf } from './cluster/supervisor.js';
 import { orElse } from './or-else.js';
 import { failoverResult, intervalOf, timingsOf } from './timings.js';
 
+/** Only these can be held against a run that never began. */
+const BEFORE_LOAD = [nothingLeftBehind, clusterForms];
 const UNKNOWN_LEADER = { before: null, after: null, timelineBefore: null, timelineAfter: null };
 
 /**
@@ -44,12 +48,13 @@ export function judge(written: Scenario, events: readonly HistoryEvent[]): RunRe
   const checks: Check[] = [];
   for (const definition of CHECKS) {
     const check = runCheck(definition, analysis, checks);
-    // Only its leftovers can be held against a run that never began.
-    const isShown = !neverBegan(facts) || (definition === nothingLeftBehind && check?.verdict === 'fail');
+    const isShown = !neverBegan(facts) || (BEFORE_LOAD.includes(definition) && check?.verdict === 'fail');
     if (check && isShown) checks.push(check);
   }
-  const verdict = mergeVerdicts(checks, facts.aborted);
   const compared = events.findLast((event) => event.kind === 'state-compared');
+  const standing = standingFailures(analysis, checks);
+  const [deciding, aborted] = standing.length > 0 ? [standing, null] : [checks, facts.aborted];
+  const verdict = mergeVerdicts(deciding, aborted);
   const measured = orElse(() => dataIn(analysis), {});
   return {
     schemaVersion: 1,
@@ -66,7 +71,7 @@ export function judge(written: Scenario, events: readonly HistoryEvent[]): RunRe
     ...packagesOfRun(scenario.stack),
     verdict,
     headline: orElse(() => headlineOf(analysis, verdict, checks), 'The run could not be summed up.'),
-    cause: causeOf(verdict, checks, facts.aborted),
+    cause: causeOf(verdict, deciding, aborted),
     interrupted: facts.aborted?.reason === 'interrupted',
     ...(facts.aborted?.noCluster && { noCluster: facts.aborted.noCluster }),
     startedAt: facts.start?.startedAt ?? '',
@@ -106,6 +111,7 @@ export function judge(written: Scenario, events: readonly HistoryEvent[]): RunRe
     }),
     misroutes: orElse(() => misroutesResult(analysis), { writeSessionsOnReplica: 0, readSessionsOnPrimary: 0 }),
     rejoin: orElse(() => rejoinResult(analysis), { node: null, means: 'none', ms: null, evidence: [] }),
+    ...orElse(() => drillSummaryIn(analysis), {}),
     checks,
     ...orElse<Pick<RunResult, 'evidence'>>(() => ({ evidence: countEvidenceOf(analysis) }), {}),
     harness: harnessOf(analysis),

@@ -12,6 +12,8 @@ import type { BugOfRun } from './cluster/known-bugs.js';
 import type { Adaptation } from '../../scenario/file/schema.js';
 import type { Holding } from './routes/two-holders.js';
 import type { Holdup } from './failover/holdups.js';
+import type { HarmKind } from '../rules/rule.js';
+import type { DrillSummary } from './drill/summary.js';
 import type { Unanswered } from './outage/unanswered.js';
 import type { Difference } from '../../history/cluster-state.js';
 
@@ -191,6 +193,8 @@ export interface Check {
   evidence: number[];
   /** For a fail or inconclusive: the cause in one sentence. */
   reason?: string;
+  /** For a check that is about several kinds of harm: those that have failed it. */
+  harms?: HarmKind[];
   /** The machine could not keep up, which may explain the failure; the verdict is therefore inconclusive. */
   explainedByMachine?: true;
   /** It would be a fail, but for the machine. */
@@ -348,6 +352,8 @@ export interface RunResult extends PackagesOfRun {
   };
   misroutes: { writeSessionsOnReplica: number; readSessionsOnPrimary: number };
   rejoin: Rejoin;
+  /** Only with `expect.drill`. */
+  drill?: DrillSummary;
   checks: Check[];
   /** The events behind the counts above. Absent in older runs. */
   evidence?: CountEvidence;

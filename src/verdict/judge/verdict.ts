@@ -18,6 +18,7 @@ export function mergeVerdicts(checks: readonly Check[], aborted: Aborted | null)
  * from. Each check is here or in DOUBTFUL.
  */
 const TELLING = [
+  'cluster-forms',
   'stale-writes',
   'routed-split-brain',
   'lost-writes',
@@ -31,17 +32,23 @@ const TELLING = [
   'answers',
   'watchdog-resets',
   'leader',
+  'takeover',
   'write-outage',
+  'writes-return',
   'routes',
   'clients',
+  'hung-sessions',
+  'never-answered',
   'failed-writes',
   'read-only',
   'timeline',
   'bootstrap',
   'rejoin',
+  'old-leader',
   'convergence',
   'read-outage',
   'stale-reads',
+  'readers-leave',
   'read-routing',
   'nothing-left-behind',
 ];

@@ -1,5 +1,6 @@
 import { Comparison, exactly } from '../../../core/comparison.js';
 import { formatDuration } from '../../../core/units.js';
+import type { HarmKind } from '../../rules/rule.js';
 import type { Analysis } from '../analysis.js';
 import { describeClient, type ClientOutcome } from '../routes/clients.js';
 import { fail, inconclusive, leaderUnread, pass, type CheckDefinition } from './check.js';
@@ -13,6 +14,8 @@ interface Violation {
   text: string;
   /** A busy machine cannot explain it. */
   isProof: boolean;
+  /** Absent where the client itself is broken. */
+  harm?: HarmKind | undefined;
 }
 
 /** Whether each client kept running, recovered, and stayed within `expect.clients`. */
@@ -32,7 +35,8 @@ export const clients: CheckDefinition = {
     const measured = `${all.length - bad.length} of ${all.length}`;
     const evidence = bad.flatMap((client) => client.evidence);
     const reason = violations.map(describeViolation).join('; ');
-    if (bad.length > 0) return fail(EXPECTED, measured, reason, evidence);
+    const harms = [...new Set(violations.flatMap(({ harm }) => harm ?? []))];
+    if (bad.length > 0) return { ...fail(EXPECTED, measured, reason, evidence), harms };
     const unknown = all.find(({ state }) => state === 'unknown');
     if (unknown) return inconclusive(EXPECTED, '–', `the client ${unknown.name} ${describeClient(unknown)}`);
     return analysis.ledger.truth ? pass(EXPECTED, measured) : inconclusive(EXPECTED, '–', leaderUnread(analysis));
@@ -50,17 +54,22 @@ function violationsOf(analysis: Analysis): Violation[] {
 /** The gravest one. */
 function violationOf(client: ClientOutcome, analysis: Analysis): Violation | null {
   const { state, lastLines = [], lost, acknowledged } = client;
-  const found = (text: string, isProof: boolean) => ({ client, text, isProof });
+  const found = (text: string, isProof: boolean, harm: HarmKind | undefined = isProof ? undefined : 'hang') => ({
+    client,
+    text,
+    isProof,
+    harm,
+  });
   if (state === 'unknown') return null;
   if (state === 'broken') return found(`${describeClient(client)}; its last line: ${lastLines.at(-1) ?? 'none'}`, true);
   if (lost === acknowledged) return found(`reported ${acknowledged} writes, but the final leader has none`, true);
   const written = analysis.scenario.expect.clients;
   const expected = { ...written?.['all'], ...written?.[client.name] };
-  const harm =
-    miss('lost', lost, expected.lost ?? usualLoss(analysis)) ??
-    miss('doubled', client.doubled, expected.doubled ?? exactly(0));
-  if (harm) return found(harm, true);
-  const { recovers = true } = expected;
+  const loss = miss('lost', lost, expected.lost ?? usualLoss(analysis));
+  if (loss) return found(loss, true, 'loss');
+  const doubled = miss('doubled', client.doubled, expected.doubled ?? exactly(0));
+  if (doubled) return found(doubled, true, 'failed-check');
+  const { recovers = analysis.scenario.expect.drill?.hungSessions === 'any' ? 'any' : true } = expected;
   if (recovers === true && state !== 'recovered') return found(describeClient(client), false);
   if (recovers === false && state === 'recovered') return found('recovered, which the scenario does not expect', false);
   // An outage without an end keeps no upper limit.

@@ -3,6 +3,13 @@ import { baseline } from './baseline.js';
 import { bootstrap } from './bootstrap.js';
 import type { CheckDefinition } from './check.js';
 import { clients } from './clients.js';
+import { clusterForms } from './cluster-forms.js';
+import { hungSessions } from './hung-sessions.js';
+import { neverAnswered } from './never-answered.js';
+import { oldLeader } from './old-leader.js';
+import { readersLeave } from './readers-leave.js';
+import { takeover } from './takeover.js';
+import { writesReturn } from './writes-return.js';
 import { convergence } from './convergence.js';
 import { duplicatedWrites } from './duplicated-writes.js';
 import { failedWrites } from './failed-writes.js';
@@ -39,19 +46,26 @@ import { watchdogResets } from './watchdog-resets.js';
  */
 export const CHECKS: readonly CheckDefinition[] = [
   writeOutage,
+  writesReturn,
+  hungSessions,
+  neverAnswered,
   failedWrites,
   clients,
   readOutage,
   staleReads,
+  readersLeave,
   lostWrites,
   staleWrites,
   routedSplitBrain,
   misroutes,
   readOnly,
   leader,
+  takeover,
   timeline,
   rejoin,
+  oldLeader,
   watchdogResets,
+  clusterForms,
   bootstrap,
   answers,
   steps,

@@ -40,6 +40,14 @@ export const lostWrites: CheckDefinition = {
       return inconclusive('by replication mode', '–', 'the replication mode in force is unknown');
     const expected = expectation === 'bounded' ? 'within the bound of asynchronous replication' : String(expectation);
     if (!ledger.truth && !ledger.isWiped) return inconclusive(expected, '–', leaderUnread(analysis));
+    // No setting bounds what applications lose at a second primary.
+    if (analysis.scenario.expect.drill && ledger.lost.length > 0 && analysis.splitBrain.routedStale.length > 0)
+      return fail(
+        'none at a second primary',
+        String(ledger.lost.length),
+        describeLoss(analysis),
+        firstIds(ledger.lost),
+      );
     if (expectation === 'bounded') return judgeBounded(analysis, expected);
     return judgeCount(
       expectation,

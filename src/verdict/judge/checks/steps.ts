@@ -1,5 +1,6 @@
 import { describeStep } from '../../../history/step-stage.js';
 import { actionSteps, singleSteps } from '../../../scenario/file/steps.js';
+import { HARMS } from '../../rules/rule.js';
 import { fail, firstIds, inconclusive, pass, plural, type CheckDefinition } from './check.js';
 
 const EXPECTED = 'every step ends as the scenario says';
@@ -7,7 +8,16 @@ const EXPECTED = 'every step ends as the scenario says';
 /** Whether commands, changes of the configuration, surges and waits for a log line had their expected outcome. */
 export const steps: CheckDefinition = {
   name: 'steps',
-  machineCanExplain: false,
+  // A deadline that has passed proves little on a machine that was busy for half of the wait, unless a log says why.
+  machineCanExplain: ({ facts: { steps: stages } }) => {
+    const missed = stages.filter((stage) => stage.missed !== undefined);
+    return missed.length > 0 && missed.every(({ problem }) => problem && problem.logLine === undefined);
+  },
+  endless: ({ facts: { steps: stages } }) => {
+    const ended = stages.find((stage) => stage.missed !== undefined);
+    const began = stages.find(({ action }) => action === ended?.action);
+    return began && ended ? { fromMs: began.t, toMs: ended.t } : null;
+  },
   judge: ({ scenario, facts }) => {
     const actions = actionSteps(scenario.steps);
     if (actions.length === 0) return null;
@@ -17,7 +27,8 @@ export const steps: CheckDefinition = {
     if (first) {
       const number = (singles[first.step]?.index ?? 0) + 1;
       const reason = `step ${number}, ${describeStep(first)}: expected ${first.missed}, got ${first.outcome}`;
-      return fail(EXPECTED, plural(missed.length, 'other outcome'), reason, firstIds(missed));
+      const harms = HARMS.filter((kind) => missed.some(({ problem }) => problem?.kind === kind));
+      return { ...fail(EXPECTED, plural(missed.length, 'other outcome'), reason, firstIds(missed)), harms };
     }
     const ended = facts.steps.filter(({ stage }) => stage === 'ended');
     const untried = ended.find(({ problem }) => problem?.kind === 'not-tried');

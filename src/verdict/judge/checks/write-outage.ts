@@ -3,6 +3,7 @@ import { formatDuration, formatServiceOutage, type DurationRange } from '../../.
 import type { Write } from '../../../history/events.js';
 import type { Analysis } from '../analysis.js';
 import { AWAITS_OLD_LEADER } from '../bounds/strict-mode.js';
+import { isOutageForetold } from '../drill/until-heal.js';
 import type { Injection } from '../events/injections.js';
 import { isOutage, durationOf, longestUnseenMs, TIMEOUT, wasAbandoned } from '../outage/outage.js';
 import { formatOutages, outageTotals } from '../outage/outage-totals.js';
@@ -29,7 +30,7 @@ import { judgeDuration, type MeasuredDuration } from './durations.js';
 /** How long no write of the load was acknowledged: T1 → T8. */
 export const writeOutage: CheckDefinition = {
   name: 'write-outage',
-  machineCanExplain: true,
+  machineCanExplain: (analysis) => !isOutageForetold(analysis),
   during: (analysis) => [breachOf(analysis)?.outage ?? analysis.outage.worst],
   endless: (analysis) => {
     if (analysis.outage.neverEnded) return analysis.outage.worst;

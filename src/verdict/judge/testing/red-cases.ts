@@ -17,6 +17,7 @@ import { MACHINE } from './red-machine.js';
 import { ARCHIVE } from './red-archive.js';
 import { WATCHDOG_RESETS } from './red-watchdog.js';
 import { STEPS } from './red-steps.js';
+import { DRILLS } from './red-drills.js';
 import { CLIENTS } from './red-clients.js';
 
 /** A history and what a check has to find in it. */
@@ -39,6 +40,7 @@ export const RED_CASES: Record<string, RedCase[]> = {
   ...CLUSTER,
   ...MEASUREMENT,
   ...MACHINE,
+  ...DRILLS,
   answers: ANSWERS,
   steps: STEPS,
   'nothing-left-behind': LEFTOVERS,

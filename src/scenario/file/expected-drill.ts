@@ -1,0 +1,28 @@
+import { z } from 'zod';
+import { duration } from '../../core/duration.js';
+import { lengthOr } from './limits.js';
+
+/** `expect.drill` of a scenario. */
+export const expectedDrillSchema = z
+  .strictObject({
+    takeover: z.boolean().describe('Another node leads before the first heal.'),
+    writesReturn: z
+      .union([z.literal(true), z.literal('any')], { error: 'expected true or any' })
+      .describe('Writes come back while the fault lasts. any: the run only tells whether they did.'),
+    oldLeaderReturns: z.boolean().describe('The old leader streams again before the run gives it up.'),
+    readersLeave: z.boolean().describe('Readers leave a replica that stays behind, before the first heal.'),
+    lagLimitBytes: z.int().nonnegative().describe('The lag at which they should. A run with less WAL proves nothing.'),
+    hungSessions: lengthOr(['with-outage', 'any']).describe(
+      "How long sessions and drivers may hang beyond the cluster's outage: a time in all, or with-outage, which " +
+        'is 10 s more than that. Unless it is any, connections without a timeout have to be answered too.',
+    ),
+    foretoldOutage: z
+      .union([z.literal('until-heal'), duration('The longest outage that the settings explain.')])
+      .describe('The outage that the settings foretell. A busy machine does not excuse one within it.'),
+    excusedBugs: z.array(z.string()).describe("Known bugs that only the twin has, and not the user's cluster."),
+  })
+  .partial()
+  .describe(
+    'What `audit` and `drill` ask beyond the other keys. With it, a cluster that does not form fails the run, and so ' +
+      'does a lost or stale write in a run that is broken off.',
+  );

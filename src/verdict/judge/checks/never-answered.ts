@@ -1,0 +1,20 @@
+import { neverAnsweredOf } from '../drill/hang.js';
+import { fail, pass, plural, type CheckDefinition } from './check.js';
+
+const EXPECTED = 'every connection without a timeout is answered or closed';
+
+/** Whether an application without timeouts would still hang after the recovery. */
+export const neverAnswered: CheckDefinition = {
+  name: 'never-answered',
+  machineCanExplain: false,
+  needs: { acknowledgedWrites: true },
+  judge: (analysis) => {
+    const expectation = analysis.scenario.expect.drill?.hungSessions;
+    if (expectation === undefined) return null;
+    const { text = '', evidence = [], tried = 0 } = analysis.unanswered ?? {};
+    const { count } = neverAnsweredOf(analysis);
+    const measured = `${count} of ${plural(tried, 'connection')} hung`;
+    if (expectation === 'any') return pass(expectation, measured, evidence);
+    return count === 0 ? pass(EXPECTED, measured) : fail(EXPECTED, measured, text, evidence);
+  },
+};

@@ -1,0 +1,26 @@
+import { formatDuration } from '../../../core/units.js';
+import { describeObstacle } from '../rejoin/stuck-node.js';
+import { fail, inconclusive, pass, type CheckDefinition } from './check.js';
+import { isStuckUnderAnyLoad } from './rejoin.js';
+
+const EXPECTED = 'the old leader follows the new one';
+
+/** Whether the old leader came back by itself. Unlike `rejoin`, it does not make the run wait for a node that is stuck. */
+export const oldLeader: CheckDefinition = {
+  name: 'old-leader',
+  machineCanExplain: (analysis) => !isStuckUnderAnyLoad(analysis),
+  endless: ({ rejoin: { healedMs }, facts }) => ({ fromMs: healedMs ?? 0, toMs: facts.load.toMs }),
+  judge: ({ scenario, rejoin, leadership }) => {
+    if (!scenario.expect.drill?.oldLeaderReturns) return null;
+    const { node, ms, means, obstacle, evidence } = rejoin;
+    if (node === null || node === leadership.after) return pass(EXPECTED, 'it was not replaced');
+    if (ms !== null) return pass(EXPECTED, `${node} after ${formatDuration(ms)}`, evidence);
+    if (means === 'unknown') return inconclusive(EXPECTED, 'unknown', `nothing shows whether ${node} came back`);
+    return fail(
+      EXPECTED,
+      'not back',
+      `The old leader ${node} did not come back${describeObstacle(obstacle)}.`,
+      evidence,
+    );
+  },
+};

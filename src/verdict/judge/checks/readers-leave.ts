@@ -1,0 +1,36 @@
+import { formatDuration } from '../../../core/units.js';
+import type { Analysis } from '../analysis.js';
+import { BEFORE_HEAL_MS, faultTimeOf } from '../drill/until-heal.js';
+import { formatBytes, lsnBytes } from '../events/lsn.js';
+import { durationOf } from '../outage/outage.js';
+import { readCountsOf } from '../reads/reads.js';
+import type { Interval } from '../run-result.js';
+import { fail, inconclusive, pass, type CheckDefinition } from './check.js';
+
+const EXPECTED = 'readers leave a replica that stays behind';
+
+/** Whether the route for reads gave up a replica that replays nothing, before its fault was healed. */
+export const readersLeave: CheckDefinition = {
+  name: 'readers-leave',
+  machineCanExplain: false,
+  judge: (analysis) => {
+    const { readersLeave: isAsked, lagLimitBytes } = analysis.scenario.expect.drill ?? {};
+    if (!isAsked) return null;
+    const [fault, { maxStalenessMs }] = [faultTimeOf(analysis), readCountsOf(analysis.facts)];
+    if (!fault || maxStalenessMs === null)
+      return inconclusive(EXPECTED, '–', 'it is unknown how old the rows were that readers got');
+    const length = formatDuration(maxStalenessMs);
+    const measured = `up to ${length} behind`;
+    if (maxStalenessMs <= durationOf(fault) - BEFORE_HEAL_MS) return pass(EXPECTED, measured);
+    // A busy machine answers too few of the queries that make the WAL.
+    const walBytes = walDuring(analysis, fault);
+    if (lagLimitBytes !== undefined && walBytes <= lagLimitBytes)
+      return inconclusive(EXPECTED, measured, `the drill wrote only ${formatBytes(walBytes)} of WAL, within the limit`);
+    return fail(EXPECTED, measured, `Readers got ever older rows for as long as the fault lasted (${length}).`, []);
+  },
+};
+
+function walDuring({ facts }: Analysis, { fromMs, toMs }: Interval): number {
+  const positions = facts.acks.flatMap(({ t, lsn }) => (t >= fromMs && t <= toMs ? (lsnBytes(lsn) ?? []) : []));
+  return (positions.at(-1) ?? 0) - (positions[0] ?? 0);
+}

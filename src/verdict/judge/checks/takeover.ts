@@ -1,0 +1,30 @@
+import type { Analysis } from '../analysis.js';
+import { faultTimeOf, outageUntilHeal } from '../drill/until-heal.js';
+import { fail, inconclusive, pass, type CheckDefinition } from './check.js';
+
+const EXPECTED = 'another node leads while the fault lasts';
+const NONE = 'No other node took over while the fault lasted';
+
+/** Whether a drill that takes the leader away has tested a failover. */
+export const takeover: CheckDefinition = {
+  name: 'takeover',
+  machineCanExplain: ({ scenario }) => scenario.expect.drill?.foretoldOutage !== 'until-heal',
+  endless: outageUntilHeal,
+  judge: (analysis) => {
+    if (!analysis.scenario.expect.drill?.takeover) return null;
+    const successor = successorOf(analysis);
+    if (successor) return pass(EXPECTED, `${successor} did`);
+    const outage = outageUntilHeal(analysis);
+    if (outage) return fail(EXPECTED, 'none did', `${NONE}, and writes were down.`, [outage.last.id]);
+    return inconclusive(EXPECTED, 'none did', `${NONE}, so the drill has not tested a failover.`);
+  },
+};
+
+/** The first other node that was seen to lead before the first heal began. */
+function successorOf(analysis: Analysis): string | null {
+  const healMs = faultTimeOf(analysis)?.toMs ?? Infinity;
+  const first = analysis.failovers.find(({ leadership: { before, after }, milestones: { T4, T5, T6, T7, T8 } }) => {
+    return after !== null && after !== before && [T4, T5, T6, T7, T8].some((one) => one && one.atMs <= healMs);
+  });
+  return first?.leadership.after ?? null;
+}

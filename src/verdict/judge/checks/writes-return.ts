@@ -1,0 +1,25 @@
+import { formatDuration } from '../../../core/units.js';
+import { outageUntilHeal } from '../drill/until-heal.js';
+import { durationOf } from '../outage/outage.js';
+import { fail, pass, type CheckDefinition } from './check.js';
+
+const EXPECTED = 'writes come back while the fault lasts';
+
+/** An outage that only the heal ends lasts, in production, until a person acts. So no limit holds for it. */
+export const writesReturn: CheckDefinition = {
+  name: 'writes-return',
+  machineCanExplain: ({ scenario }) => scenario.expect.drill?.foretoldOutage !== 'until-heal',
+  endless: outageUntilHeal,
+  needs: { acknowledgedWrites: true },
+  judge: (analysis) => {
+    const expectation = analysis.scenario.expect.drill?.writesReturn;
+    if (expectation === undefined) return null;
+    const expected = expectation === 'any' ? expectation : EXPECTED;
+    const outage = outageUntilHeal(analysis);
+    if (!outage) return pass(expected, analysis.outage.worst ? 'they did' : 'they went on');
+    const [length, evidence] = [formatDuration(durationOf(outage)), [outage.last.id]];
+    const measured = `down until the heal, ${length}`;
+    if (expectation === 'any') return pass(expected, measured, evidence);
+    return fail(expected, measured, `Writes were down for as long as the fault lasted (${length}).`, evidence);
+  },
+};

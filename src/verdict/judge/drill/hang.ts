@@ -1,0 +1,45 @@
+import type { Analysis } from '../analysis.js';
+import { longestWriteMs } from '../outage/longest-write.js';
+import { durationOf } from '../outage/outage.js';
+import { faultTimeOf } from './until-heal.js';
+
+/** Sessions that still hang this long after the cluster's outage are not about to end with it. */
+export const HANG_MS = 10_000;
+
+/** The longest that the load or a driver went without an answer. */
+export interface Hang {
+  /** The name of the driver; absent for the sessions of the load. */
+  client?: string;
+  ms: number;
+  lastsUntilHeal: boolean;
+  /** A known bug that held the driver up, or may have. */
+  suspectedBug?: string | undefined;
+}
+
+/** Undefined without a driver, if the load gives its statements up: it then does not show how long they would hang. */
+export function longestHangOf(analysis: Analysis): Hang | undefined {
+  const { scenario, facts, clients } = analysis;
+  const hangs = clients.map(({ name, outageMs, outlastedFault, state, suspectedBug }): Hang => {
+    return { client: name, ms: outageMs, lastsUntilHeal: outlastedFault || state === 'not-recovered', suspectedBug };
+  });
+  if (scenario.load.statementTimeout.ms >= PATIENT_MS) {
+    const [ms, fault] = [longestWriteMs(facts), faultTimeOf(analysis)];
+    hangs.unshift({ ms, lastsUntilHeal: fault !== null && ms > durationOf(fault) - 1000 });
+  }
+  return hangs.toSorted((a, b) => b.ms - a.ms)[0];
+}
+
+/** No drill holds its fault for as long. */
+const PATIENT_MS = 600_000;
+
+/** "open sessions hung", "jdbc could not write". */
+export function describeHang({ client }: Hang): string {
+  return client === undefined ? 'open sessions hung' : `${client} could not write`;
+}
+
+/** The connections without a timeout that never got an answer. `bug` is a known one that explains some of them. */
+export function neverAnsweredOf({ scenario, unanswered }: Analysis): { count: number; bug?: string | undefined } {
+  const { excusedBugs = [] } = scenario.expect.drill ?? {};
+  const places = (unanswered?.places ?? []).filter(({ bug }) => bug === undefined || !excusedBugs.includes(bug));
+  return { count: places.reduce((sum, { hung }) => sum + hung, 0), bug: places.find(({ bug }) => bug)?.bug };
+}
