@@ -59,7 +59,7 @@ it('imports a twin with the values that Patroni would run', async () => {
     );
     expect(readTags(stack.tags?.['patroni1']), given).toMatchObject(patroni.tags);
     expect(stack.topology, given).toBe(patroni.dcs === 'etcd3' ? 'haproxy' : patroni.dcs);
-    expect(members, given).toEqual([`${patroni.name} is patroni1`]);
+    expect(members, given).toMatchObject([{ name: patroni.name, host: patroni.name, node: 'patroni1' }]);
   }
 });
 

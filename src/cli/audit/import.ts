@@ -57,7 +57,7 @@ export async function importCommand(url: string | undefined, options: ImportComm
   await writeNew(options.output, text, options.force);
   const lines = [
     `wrote ${options.output}`,
-    ...imported.members.map((line) => `  ${line}`),
+    ...imported.members.map(({ name, host, node }) => `  ${name}${host === name ? '' : ` (${host})`} is ${node}`),
     '',
     formatChanges(changes),
     `  patroni-chaos run leader-kill --stack ${shellQuoted(options.output)}`,

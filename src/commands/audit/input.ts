@@ -77,6 +77,5 @@ function withoutMode({ replication, ...stack }: Stack): Stack {
 /** The user's name for a node of the twin. */
 export function labelOf({ imported }: Input, node: string): string {
   if (!imported) return node;
-  const member = imported.members.find((line) => line.endsWith(` is ${node}`));
-  return member?.replace(/( \(.*\))? is \w+$/, '') ?? node.replace('patroni', 'node ');
+  return imported.members.find((one) => one.node === node)?.name ?? node.replace('patroni', 'node ');
 }

@@ -163,7 +163,10 @@ describe('a patroni.yml of the user', () => {
     });
     expect(stack.postgresql).toEqual({ max_connections: 2000, wal_log_hints: 'on' });
     expect(stack.tags?.['patroni1']).toEqual({ nofailover: false, noloadbalance: false, clonefrom: true });
-    expect(members).toEqual(['pg1.example.com (10.20.0.11) is patroni1', 'pg2.example.com (10.20.0.12) is patroni2']);
+    expect(members).toMatchObject([
+      { name: 'pg1.example.com', host: '10.20.0.11', node: 'patroni1' },
+      { name: 'pg2.example.com', host: '10.20.0.12', node: 'patroni2' },
+    ]);
     expect(topology.services.map(({ name }) => name).join(' ')).toBe('etcd1 etcd2 etcd3 patroni1 patroni2 haproxy');
     expect(JSON.stringify(stack)).not.toMatch(/hunter/);
     expect(stack.changes).toContainEqual({

@@ -61,8 +61,7 @@ export interface Sources {
 
 export interface ImportedStack {
   stack: StackInput;
-  /** "node1 (10.0.0.11) is patroni1", for each member. */
-  members: string[];
+  members: ReturnType<Members['list']>;
   origins: Findings['origins'];
   legend?: Legend;
   running?: Running;
@@ -211,7 +210,7 @@ async function importSources(sources: Sources, refusesBroken: boolean): Promise<
   const read = { dynamic, nodes: files, env, haproxy: proxyFiles.haproxy, pooler, virtualIps, hosts, onHosts };
   return {
     stack,
-    members: members.describe(),
+    members: members.list(),
     running: versions,
     origins: findings.origins,
     legend,

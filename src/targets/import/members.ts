@@ -75,11 +75,9 @@ export class Members {
     return found;
   }
 
-  /** "node1 (10.0.0.11) is patroni1", for each member. */
-  describe(): string[] {
-    return this.members.map(
-      ({ name, host }, index) => `${name}${host === name ? '' : ` (${host})`} is ${nodeAt(index)}`,
-    );
+  /** Each member, with the node that stands for it. */
+  list(): (KnownMember & { node: string })[] {
+    return this.members.map((member, index) => ({ ...member, node: nodeAt(index) }));
   }
 }
 

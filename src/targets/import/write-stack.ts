@@ -14,7 +14,7 @@ export function renderStack({ stack, members, legend }: ImportedStack, command: 
     `Written by: ${command}`,
     'Run a scenario on it: patroni-chaos run leader-kill --stack THIS-FILE',
     'Its keys are those of `stack:` in a scenario. Change what you like.',
-    ...members.map((line) => line.replace(/ \(.*\)(?= is )/, '')),
+    ...members.map(({ name, node }) => `${name} is ${node}`),
   ];
   const comment = lines.map((line) => `# ${masked(line).replaceAll(/\s+/g, ' ')}\n`).join('');
   const document = new Document({
