@@ -1,43 +1,16 @@
-import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import type { CheckVerdict, RunResult } from '../../verdict/judge/run-result.js';
-import { exampleRun } from '../../verdict/report/testing/example.js';
-import type { DrillName, Objectives } from '../../verdict/rules/rule.js';
+import type { CheckVerdict } from '../../verdict/judge/run-result.js';
+import type { Objectives } from '../../verdict/rules/rule.js';
 import type { Executor } from '../../run/jobs/job.js';
 import { Audit } from './audit.js';
 import { readInput } from './input.js';
 import { planAudit } from './plan.js';
 import { AuditStore } from './store.js';
-import { checksWith, down, harmless } from './testing/runs.js';
+import { carryOut, type Shown as Seen } from './testing/runs.js';
 import { all, drop, writeCluster, type Change } from './testing/sample.js';
-
-const { result } = exampleRun();
-
-interface Seen {
-  downMs?: number;
-  untilHeal?: boolean;
-  lost?: number;
-  other?: Partial<RunResult>;
-  stale?: number;
-  checks?: Record<string, CheckVerdict>;
-  stall?: { fromMs: number; toMs: number };
-}
-
-function runWith(name: DrillName, seen: Seen): RunResult {
-  const { downMs = 30_000, untilHeal = false, lost = 0, stale = 0, checks, stall, other } = seen;
-  const { faults, timings } = down(downMs, downMs + (untilHeal ? -1000 : 1000));
-  return {
-    ...harmless({ name, ...(name.startsWith('short') && { kind: 'short' }) }),
-    ...checksWith(checks),
-    faults,
-    timings: { ...timings, otherWriteOutages: stall ? [stall] : [] },
-    writes: { ...result.writes, lost },
-    splitBrain: { ...result.splitBrain, staleWrites: stale },
-    ...other,
-  };
-}
 
 interface Later {
   /** On the changed twin. */
@@ -55,7 +28,7 @@ interface Later {
 async function audit(drills: string, objectives: Objectives, before: NonNullable<Later['after']>, later: Later = {}) {
   const { after = before, rehearsal = { downMs: 0 }, again = before, sample } = later;
   const changes = new Set<string>();
-  const request = { ...objectives, accepted: later.accepted, seed: 1, startedAt: result.startedAt };
+  const request = { ...objectives, accepted: later.accepted, seed: 1, startedAt: '2026-01-01T00:00:00.000Z' };
   const store = later.store ?? (await AuditStore.create(mkdtempSync(join(tmpdir(), 'audit-')), request));
   const batches: string[][] = [];
   const executor: Executor = {
@@ -65,10 +38,9 @@ async function audit(drills: string, objectives: Objectives, before: NonNullable
         const { name, change } = job.scenario;
         const seen = name === 'rehearsal' ? rehearsal : change ? after : batches.length > 1 ? again : before;
         if (change && name !== 'rehearsal') changes.add(JSON.stringify(change.operations));
-        const run = runWith(name as DrillName, typeof seen === 'function' ? seen(name, changes.size) : seen);
+        const shown = typeof seen === 'function' ? seen(name, changes.size) : seen;
         batches.at(-1)?.push(change && name !== 'rehearsal' ? `${name} changed` : name);
-        writeFileSync(job.createDirectory?.(false).file('run.json') ?? '', JSON.stringify(run));
-        await onEnd(job, { result: run, failure: null, directory: '' });
+        await onEnd(job, await carryOut(job, { downMs: 30_000, ...shown }));
       }
     },
   };
@@ -207,10 +179,10 @@ describe('a rehearsal', () => {
   });
 
   it('whose step fails on a saturated machine runs again, and is not recommended meanwhile', async () => {
-    const step = { name: 'change', label: 'pause', effect: 'change' as const, beganAtMs: 0, endedAtMs: 9000 };
-    const machine = { measuredMs: 9000, saturatedMs: 9000, spells: [{ fromMs: 0, toMs: 9000 }] };
+    const step = { name: 'change', label: 'pause', effect: 'change' as const, beganAtMs: 5000, endedAtMs: 14_000 };
+
     const steps = [{ ...step, outcome: 'late', undone: null, missed: 'success' }];
-    const { batches, runbook } = await rehearse({ other: { steps, harness: { ...result.harness, machine } } });
+    const { batches, runbook } = await rehearse({ other: { steps }, isBusy: true });
     expect([...batches.flat(), runbook?.status]).toEqual(['dcs-lost', 'rehearsal', 'rehearsal', 'failed']);
   });
 
@@ -220,17 +192,11 @@ describe('a rehearsal', () => {
 });
 
 describe('a drill without a result', () => {
-  const brokenOff = (verdict: RunResult['verdict'], saturatedMs: number): Partial<RunResult> => ({
-    verdict,
-    versions: { patroni: '', postgresql: '' },
-    harness: { ...result.harness, phasesMs: {}, machine: { measuredMs: 9000, saturatedMs, spells: [] } },
-  });
-
   it.for(['inconclusive', 'error'] as const)('runs again alone: %s on a busy machine', async (verdict) => {
     const page = await audit(
       'host-dies,dcs-lost',
       {},
-      { other: brokenOff(verdict, 8000) },
+      { brokenOff: verdict, isBusy: true },
       { again: { downMs: 1000 }, after: { downMs: 1000 } },
     );
     expect(page.batches).toEqual([
@@ -243,14 +209,14 @@ describe('a drill without a result', () => {
   });
 
   it('stays an error on an idle machine', async () => {
-    const { batches, verdict } = await audit('host-dies', {}, { other: brokenOff('error', 0) });
+    const { batches, verdict } = await audit('host-dies', {}, { brokenOff: 'error' });
     expect([batches.flat(), verdict]).toEqual([['host-dies', 'rehearsal'], 'error']);
   });
 
   it('hides no versions, and is the only one to run when the audit is resumed', async () => {
     const { store } = await audit('dcs-lost', {}, { downMs: 0 });
-    const open = await audit('host-dies,dcs-lost', {}, { other: brokenOff('inconclusive', 0) }, { store });
-    expect(open.versions).toEqual(result.versions);
+    const open = await audit('host-dies,dcs-lost', {}, { brokenOff: 'inconclusive', isEarly: true }, { store });
+    expect(open.versions).toMatchObject({ patroni: '4.0.4' });
     expect((await audit('host-dies,dcs-lost', {}, {}, { store })).batches).toEqual([['host-dies']]);
   });
 
@@ -259,13 +225,40 @@ describe('a drill without a result', () => {
       primaries: [],
       problems: [{ node: 'patroni2', text: 'it cannot log in', logLine: 'no entry' }],
     };
-    const { batches, runbook, state, drills } = await audit(
-      '*',
-      {},
-      { other: { ...brokenOff('error', 0), noCluster } },
-    );
+    const { batches, runbook, state, drills } = await audit('*', {}, { noCluster });
     expect([batches.flat().length, state, drills.at(-1)?.state]).toEqual([2, 'complete', 'skipped']);
     expect(runbook).toMatchObject({ status: 'not-tried', reason: 'the twin forms no cluster' });
+  });
+});
+
+describe('every run is kept, and counts:', () => {
+  const sample = all();
+  const strict = { rtoMs: 45_000, rpoMs: 0 };
+  const sound = { downMs: 1000 };
+
+  it('stale writes on a busy machine stand, although the repeat has none', async () => {
+    const first = (name: string): Seen => (name === 'patroni-frozen' ? { ...sound, stale: 121, isBusy: true } : sound);
+    const page = await audit('*', strict, first, { sample, again: sound });
+    expect(page.batches.slice(1)).toEqual([['patroni-frozen']]);
+    expect(page.objectives.map(({ state }) => state)).toEqual(['met', 'met', 'missed', 'met']);
+    expect(page.drills.find(({ name }) => name === 'patroni-frozen')).toMatchObject({
+      state: 'harm',
+      run: 'runs/patroni-frozen',
+      runs: [{ verdict: 'fail' }, { run: 'runs/patroni-frozen--2', verdict: 'pass' }],
+    });
+    for (const run of ['patroni-frozen', 'patroni-frozen--2'])
+      expect(existsSync(join(page.store.path, 'runs', run, 'run.json'))).toBe(true);
+    expect(page.read('report.md')).toContain('runs/patroni-frozen--2/report.md');
+  });
+
+  it('so do those of a run that was killed, when the audit is resumed', async () => {
+    const { store } = await audit('host-dies', strict, { stale: 7, brokenOff: 'killed' }, { sample, again: sound });
+    rmSync(join(store.path, 'runs/host-dies/run.json'));
+    rmSync(join(store.path, 'runs/host-dies--2'), { recursive: true });
+    const page = await audit('host-dies', strict, sound, { sample, store });
+    expect(page.batches).toEqual([['host-dies']]);
+    expect(page).toMatchObject({ verdict: 'fail', findings: [{ harm: { value: 7, run: 'runs/host-dies' } }] });
+    expect(page.read('runs/host-dies/report.md')).toContain('FAIL');
   });
 });
 
@@ -282,7 +275,9 @@ describe('the stalled disk', () => {
 describe('objectives', () => {
   it('are not missed by a stall around the heal, long after writes came back', async () => {
     const stall = { fromMs: 27_500, toMs: 32_000 };
-    expect((await audit('silent-cut', { rtoMs: 45_000 }, { downMs: 30_000, stall })).findings).toEqual([]);
+    expect((await audit('silent-cut', { rtoMs: 45_000 }, { downMs: 20_000, healMs: 31_000, stall })).findings).toEqual(
+      [],
+    );
   });
 
   it('stay undecided by a split-brain that rests on an unknown watchdog, and the page says so', async () => {
@@ -299,8 +294,7 @@ describe('objectives', () => {
   });
 
   it('are neither met nor missed by an outage that a busy machine may explain', async () => {
-    const checks = check('write-outage', 'inconclusive');
-    const { verdict, findings } = await audit('host-dies', { rtoMs: 45_000 }, { downMs: 60_000, checks });
+    const { verdict, findings } = await audit('host-dies', { rtoMs: 45_000 }, { downMs: 60_000, isBusy: true });
     expect([verdict, findings]).toEqual(['inconclusive', []]);
   });
 });

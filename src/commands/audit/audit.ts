@@ -4,9 +4,11 @@ import { isSpread } from '../campaign/queue/spread-options.js';
 import { UsageError } from '../../core/errors.js';
 import type { Executor, JobContext } from '../../run/jobs/job.js';
 import { unmatchedIn, withAcceptances } from './acceptance.js';
-import { wasDisturbed } from './checks.js';
+import { scenarioSchema } from '../../scenario/file/schema.js';
+import type { RunResult } from '../../verdict/judge/run-result.js';
 import { describeCluster } from './cluster/describe.js';
-import { prepareDrill, type Runnable } from './drill-job.js';
+import type { Drill } from './drills/define-drill.js';
+import { expectationsOn, prepareDrill, type Runnable } from './drill-job.js';
 import { Knowledge, NO_CLUSTER } from './knowledge.js';
 import { limitsOf } from './limits.js';
 import { outcomeOf } from './outcomes.js';
@@ -56,6 +58,7 @@ export class Audit {
     const { store, request } = this;
     await store.storeTwin(this.known.plan.input.stack);
     if (isStatic) return;
+    await this.recall();
     listener.onPlan(await this.write());
     this.state = 'incomplete';
     await this.write();
@@ -92,6 +95,16 @@ export class Audit {
     return whole;
   }
 
+  /** Notes the stored runs, also those of drills that are not planned this time. */
+  protected async recall(further: readonly Drill[] = []): Promise<void> {
+    const { plan, endings } = this.known;
+    for (const trial of drillTrials(plan, [...plan.drills, ...plan.leftOut, ...further])) {
+      const expected = expectationsOn(trial.drill, trial.stack, trial.standard, this.request);
+      const runs = await this.store.keptRuns(trial.key, scenarioSchema.shape.expect.parse(expected));
+      if (runs.length > 0) endings.set(trial.key, { trial, runs });
+    }
+  }
+
   protected completed(result: AuditResult): AuditResult {
     return result;
   }
@@ -102,7 +115,7 @@ export class Audit {
       executor,
       store,
       listener,
-      isParallel,
+      mode: isParallel ? 'parallel' : 'serial',
       seed: this.request.seed,
       usualMs: (known.plan.standard.configuration.failoverMs ?? 0) + AROUND_FAILOVER_MS,
       afterRun: () => this.write(),
@@ -128,8 +141,8 @@ export class Audit {
   }
 
   /** @throws UsageError if no drill can be made: then the options are to blame. */
-  protected async drillTasks(): Promise<Task[]> {
-    const trials = drillTrials(this.known.plan);
+  protected async drillTasks(drills?: Drill[]): Promise<Task[]> {
+    const trials = drillTrials(this.known.plan, drills);
     const prepare = ({ drill, stack, standard }: Trial): Promise<Runnable> =>
       prepareDrill(drill, stack, standard, this.request);
     const tasks = await this.tasksOf(trials, prepare);
@@ -146,28 +159,25 @@ export class Audit {
   private async tasksOf(trials: readonly Trial[], prepare: (trial: Trial) => Promise<Runnable>): Promise<Task[]> {
     const { endings } = this.known;
     const tasks = trials.map((trial) => {
-      const take: Task['take'] = (result, run) => {
-        endings.set(trial.key, { trial, result, run });
-        const outcome = outcomeOf(trial.drill, { trial, result, run });
-        return {
-          // A harm stands, but the other objectives need a run that the harness could measure.
-          isOpen:
-            outcome.state === 'inconclusive' ||
-            outcome.state === 'error' ||
-            (outcome.state === 'harm' && wasDisturbed(result)),
-          text: `${outcome.state}, ${describeDrill(outcome)}`,
-        };
+      const take: Task['take'] = (runs, { result }) => {
+        endings.set(trial.key, { trial, runs });
+        const outcome = outcomeOf(trial.drill, { trial, runs });
+        // A harm stands, but the other objectives need a run that the harness could measure.
+        const isOpen = outcome.state === 'harm' ? wasDisturbed(result) : !['passed', 'skipped'].includes(outcome.state);
+        return { isOpen, text: `${outcome.state}, ${describeDrill(outcome)}` };
       };
-      return unlessRefused(prepare(trial), { key: trial.key, take }, (refusal) => endings.set(trial.key, { refusal }));
+      return unlessRefused(prepare(trial), { key: trial.key, take }, (refusal) => {
+        if (!endings.has(trial.key)) endings.set(trial.key, { refusal });
+      });
     });
     return (await Promise.all(tasks)).flat();
   }
 
   private rehearsalTask(change: Change): Promise<Task[]> {
     const { plan, rehearsals } = this.known;
-    const take: Task['take'] = (result, run) => {
-      rehearsals.set(change.id, { result, run });
-      const outcome = this.known.judgeRehearsal(result);
+    const take: Task['take'] = (_runs, last) => {
+      rehearsals.set(change.id, last);
+      const outcome = this.known.judgeRehearsal(last.result);
       return {
         isOpen: outcome.status === 'not-tried' || outcome.isInDoubt === true,
         text: describeRehearsal(outcome, null),
@@ -178,6 +188,12 @@ export class Audit {
       rehearsals.set(change.id, { refusal }),
     );
   }
+}
+
+/** Whether the harness did not finish, could not keep up, or could not see. Another run may fare better. */
+function wasDisturbed({ noCluster, drill, checks }: RunResult): boolean {
+  const ofHarness = checks.filter(({ name }) => ['harness-health', 'harness-load', 'observation'].includes(name));
+  return !noCluster && (drill?.brokenOff !== undefined || ofHarness.some(({ verdict }) => verdict === 'inconclusive'));
 }
 
 async function unlessRefused(

@@ -21,7 +21,7 @@ import { patroniInForce } from '../../run/config/in-force.js';
 import { resolveStack, type ResolvedStack } from '../../cluster/topology/resolve-stack.js';
 import { loadTopology } from '../../cluster/topology/topology.js';
 import { consumerSlotOf } from './consumer-stack.js';
-import { LOAD } from './drills.js';
+import { LOAD } from './drills/parts.js';
 import { parseProxy, withEdits } from './edit-stack.js';
 import { labelOf, type Input, type Stack } from './input.js';
 import { placeOf, versionOf } from './places.js';

@@ -1,6 +1,6 @@
-import { HARMS, type Symptom, type Warning } from '../../verdict/rules/rule.js';
-import type { Measure } from './measures.js';
-import type { FixStatus, Observation } from './result.js';
+import { HARMS, type Situation, type Symptom, type Warning } from '../../verdict/rules/rule.js';
+import { drillNamed } from './drills/registry.js';
+import type { FixStatus, Measure, Observation } from './result.js';
 
 /** A rule's warning with the harms that it explains. Its fix is tried against the first. */
 export interface Diagnosis {
@@ -18,8 +18,11 @@ export function diagnose(warnings: readonly Warning[], harms: readonly Observati
   };
   return warnings.flatMap((warning) => {
     const own = harms.filter((harm) => causeOf(harm) === warning);
-    const shown = (warning.symptoms ?? []).flatMap((symptom) =>
-      symptom.drills.flatMap((name) => own.filter((harm) => harm.drill === name && isLike(harm, symptom))),
+    const mildestFirst = own.toSorted((a, b) => drillNamed(a.drill).harshness - drillNamed(b.drill).harshness);
+    const shown = (warning.symptoms ?? []).flatMap(
+      (symptom) =>
+        symptom.when?.flatMap((one) => mildestFirst.filter((harm) => isLike(harm, { ...symptom, when: [one] }))) ??
+        own.filter((harm) => isLike(harm, symptom)),
     );
     const [first, ...others] = new Set([...shown, ...own]);
     if (!first) return [];
@@ -49,10 +52,14 @@ export function evidenceOf({ text, logLine, setting }: Measure): string {
   return [text, logLine, setting].join('\n');
 }
 
-function isLike(harm: Observation, { harm: kind, drills, lastsUntilHeal, upToMs = Infinity, check }: Symptom): boolean {
+function isLike(harm: Observation, symptom: Symptom): boolean {
+  const { harm: kind, when, unless, lastsUntilHeal, upToMs = Infinity, check, bug = harm.bug } = symptom;
+  const isIn = (situation: Situation): boolean => drillNamed(harm.drill).situations.includes(situation);
   return (
     harm.kind === kind &&
-    drills.includes(harm.drill) &&
+    (when?.some(isIn) ?? true) &&
+    !unless?.some(isIn) &&
+    bug === harm.bug &&
     (lastsUntilHeal === undefined || lastsUntilHeal === harm.lastsUntilHeal) &&
     harm.value <= upToMs &&
     check === harm.check

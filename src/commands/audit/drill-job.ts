@@ -1,5 +1,3 @@
-import type { Configuration, Promises } from '../../verdict/rules/promises.js';
-import { HOST_DRILLS, type Objectives } from '../../verdict/rules/rule.js';
 import type { Job } from '../../run/jobs/job.js';
 import { splitDataChoices, withDataChoices, type DataChoices } from '../../scenario/file/data-files.js';
 import { hasData } from '../../scenario/file/data.js';
@@ -7,17 +5,14 @@ import { scenarioFrom } from '../../scenario/file/load.js';
 import type { ScenarioInput } from '../../scenario/file/schema.js';
 import { pinSource } from '../../scenario/file/to-run.js';
 import { resolveStack } from '../../cluster/topology/resolve-stack.js';
-import { downtimeMs, sparesPostgres, usesWatchdog } from '../../cluster/topology/twin/unit.js';
+import { usesWatchdog } from '../../cluster/topology/twin/unit.js';
 import { withConsumer } from './consumer-stack.js';
-import { holdMs, LOAD, type Drill } from './drills.js';
+import type { Drill, Standard } from './drills/define-drill.js';
+import { holdMs, LOAD, seconds } from './drills/parts.js';
+import { expectationsOf } from './expectations.js';
 import type { Stack } from './input.js';
 
-/** What a drill is judged by. */
-export interface Standard {
-  configuration: Configuration;
-  promises: Promises;
-  objectives: Objectives;
-}
+export type { Standard };
 
 /** What the command line adds to the twin. */
 export interface Additions extends DataChoices {
@@ -26,11 +21,6 @@ export interface Additions extends DataChoices {
 
 export type Runnable = Pick<Job, 'scenario' | 'topology' | 'settings' | 'loopShare'>;
 
-/** The longest outage that is no finding: the user's, or else what the settings explain. */
-export function outageLimitMs({ objectives, configuration, promises }: Standard): number {
-  return objectives.rtoMs ?? (configuration.failoverMs ?? Number.POSITIVE_INFINITY) + promises.spreadMs;
-}
-
 /** A drill as an ordinary scenario on a stack. @throws UsageError if the stack does not take it. */
 export async function prepareDrill(
   drill: Drill,
@@ -38,7 +28,7 @@ export async function prepareDrill(
   standard: Standard,
   additions: Additions,
 ): Promise<Runnable> {
-  const { name, title, loopShare } = drill;
+  const { name, title, loopShare, load = LOAD, recoveryTimeout } = drill;
   const { failoverMs = 0, patroni } = standard.configuration;
   // On a user's cluster that would be one more switchover.
   const firstLeader = stack.project ? undefined : firstLeaderOf(drill, stack, standard);
@@ -52,13 +42,11 @@ export async function prepareDrill(
     title,
     tags: ['audit'],
     stack: { ...(firstLeader !== undefined && { firstLeader }), ...(stack.routes && { routes: stack.routes }) },
-    // Most drivers wait for an answer without a limit.
-    load: name === 'silent-cut' ? { ...LOAD, statementTimeout: '10min' } : LOAD,
-    failoverTimeout: `${Math.ceil(waitMs / 1000)}s`,
-    // Its last step has waited for a whole cluster.
-    ...(drill.kind === 'turns' && { recoveryTimeout: '15s' }),
+    load,
+    failoverTimeout: seconds(waitMs),
+    ...(recoveryTimeout !== undefined && { recoveryTimeout }),
     steps: stepsOn(stack, drill, standard),
-    expect: expectationsOf(drill, standard, stack.project !== undefined || hasData(withDataChoices(stack, additions))),
+    expect: expectationsOn(drill, stack, standard, additions),
   };
   const chosen = { ...splitDataChoices(additions)[0], clients };
   const { scenario } = await scenarioFrom(input, {
@@ -71,56 +59,39 @@ export async function prepareDrill(
   return { scenario, loopShare, ...(await resolveStack(scenario.stack)) };
 }
 
+export function expectationsOn(
+  drill: Drill,
+  stack: Stack,
+  standard: Standard,
+  additions: Additions,
+): ScenarioInput['expect'] {
+  return expectationsOf(
+    drill,
+    standard,
+    stack,
+    stack.project !== undefined || hasData(withDataChoices(stack, additions)),
+  );
+}
+
 /** A host fails with all its programs. Where it has every node, one drill shows that, and the others hit one node. */
-function stepsOn({ layout }: Stack, { name, steps }: Drill, { configuration: { nodes } }: Standard): Drill['steps'] {
+function stepsOn({ layout }: Stack, drill: Drill, { configuration: { nodes } }: Standard): Drill['steps'] {
+  const { steps, situations, isBasic } = drill;
   const hosts = layout?.sharedHosts ?? [];
   const isOneHost = hosts.some((programs) => nodes.every((node) => programs.includes(node.name)));
-  if (hosts.length === 0 || !HOST_DRILLS.includes(name) || (isOneHost && name !== 'host-dies')) return steps;
+  if (hosts.length === 0 || !situations.includes('host-lost') || (isOneHost && !isBasic)) return steps;
   return steps.map((step) => ('fault' in step ? { ...step, wholeHost: true } : step));
 }
 
 /** The node whose failure does most harm. Undefined where they are all alike. */
-function firstLeaderOf({ name, kind }: Drill, stack: Stack, { configuration, promises }: Standard): string | undefined {
-  const candidates = configuration.nodes.filter(({ tags }) => !tags.nofailover).map((node) => node.name);
-  const { nodes = {}, sharedHosts = [] } = stack.layout ?? {};
+function firstLeaderOf({ situations, weakness }: Drill, stack: Stack, standard: Standard): string | undefined {
+  const candidates = standard.configuration.nodes.filter(({ tags }) => !tags.nofailover).map((node) => node.name);
   const canLead = (node: string): boolean => {
-    const watchdog = nodes[node]?.watchdog;
+    const watchdog = stack.layout?.nodes[node]?.watchdog;
     return watchdog?.mode !== 'required' || usesWatchdog(watchdog) === true;
   };
-  if (kind === 'turns') return candidates.find(canLead) ?? candidates[0];
-  const weakness = (node: string): number => {
-    const { watchdog, unit } = nodes[node] ?? {};
-    const unfenced = [true, undefined, false].indexOf(watchdog && usesWatchdog(watchdog));
-    if (name === 'patroni-frozen') return unfenced;
-    if (name !== 'patroni-killed') return sharedHosts.find((programs) => programs.includes(node))?.length ?? 1;
-    if (!unit) return 0;
-    return sparesPostgres(unit) ? (1 + unfenced) * Math.min(downtimeMs(unit), configuration.patroni.ttlMs) : 1000;
-  };
-  const differ = (kind === 'failover' || name === 'patroni-killed') && new Set(candidates.map(weakness)).size > 1;
-  const [weakest] = differ ? candidates.filter(canLead).toSorted((a, b) => weakness(b) - weakness(a)) : [];
-  return promises.leaderWithoutSuccessor?.name ?? weakest ?? stack.firstLeader;
-}
-
-/** Whether the judge holds a drill's outage against its limit: only where the configuration promises an end. */
-export function isOutageChecked({ isSurvived }: Drill, standard: Standard): boolean {
-  return isSurvived && standard.promises.writesReachLeader !== false && Number.isFinite(outageLimitMs(standard));
-}
-
-/** The objectives as expectations, so that the judge's checks decide them. */
-function expectationsOf(drill: Drill, standard: Standard, withData: boolean): ScenarioInput['expect'] {
-  const { kind, isSurvived } = drill;
-  if (kind === 'turns') return { leader: 'any', writeOutage: 'any', lostWrites: '>= 0', readsOnPrimary: '>= 0' };
-  const { promises, objectives } = standard;
-  return {
-    leader: kind === 'short' ? 'stays' : 'any',
-    writeOutage: isOutageChecked(drill, standard) ? `<= ${Math.ceil(outageLimitMs(standard))}ms` : 'any',
-    lostWrites: objectives.rpoMs === 0 || promises.keepsWrites ? 0 : { sync: '>= 0', async: 'bounded' },
-    readsOnPrimary: '>= 0',
-    // A consumer can get a row that the cluster then loses, whatever keeps its slot.
-    ...(drill.consumer && { subscriber: { ahead: '>= 0' } }),
-    // `any` gives a node up after a minute, and a recovery with data can take longer.
-    ...(kind === 'failover' && {
-      rejoin: withData && promises.rejoins !== false && isSurvived ? { within: '10min' } : 'any',
-    }),
-  };
+  if (situations.includes('each-node-leads')) return candidates.find(canLead) ?? candidates[0];
+  const weaknessOf = (node: string): number => weakness?.(node, stack, standard) ?? 0;
+  const differ = new Set(candidates.map(weaknessOf)).size > 1;
+  const [weakest] = differ ? candidates.filter(canLead).toSorted((a, b) => weaknessOf(b) - weaknessOf(a)) : [];
+  return standard.promises.leaderWithoutSuccessor?.name ?? weakest ?? stack.firstLeader;
 }

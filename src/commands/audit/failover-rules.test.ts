@@ -13,8 +13,8 @@ import { drillOutcomes, harmsOf } from './outcomes.js';
 import { combineFixes } from './patch/combine-fixes.js';
 import { remediesFor } from './patch/remedies.js';
 import { placeOf } from './places.js';
-import { drillTrials, planAudit } from './plan.js';
-import { harmless } from './testing/runs.js';
+import { planAudit } from './plan.js';
+import { endingsOf } from './testing/runs.js';
 import { above, all, drop, OBJECTIVES, readPort, replace, writeCluster, type Change } from './testing/sample.js';
 
 async function audit(change: Change, running?: Running) {
@@ -250,13 +250,8 @@ describe('a logical slot', () => {
     ['fail', 'missed', ['lost-logical-slot']],
   ] as const)("with the subscriber's check at %s leaves a whole cluster %s", async (verdict, state, causes) => {
     const { plan } = await audit(all(LOGICAL, IGNORED));
-    const check = { name: 'subscriber', verdict, expected: '', measured: '', reason: 'it is behind', evidence: [] };
-    const endings = drillTrials(plan).map((trial) => {
-      const result = harmless(trial.drill);
-      const checks = trial.drill.consumer ? [...result.checks, check] : result.checks;
-      return [trial.key, { trial, run: 'run', result: { ...result, checks } }] as const;
-    });
-    const drills = drillOutcomes(plan, new Map(endings));
+    const shows = (name: string) => (name === 'consumer-follows' ? { checks: { subscriber: verdict } } : {});
+    const drills = drillOutcomes(plan, await endingsOf(plan, shows));
     expect(objectivesOf(plan, drills).find(({ name }) => name === 'integrity')?.state).toBe(state);
     expect(diagnose(plan.warnings, harmsOf(drills)).map(({ warning }) => warning.about)).toEqual(causes);
   });

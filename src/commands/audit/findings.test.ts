@@ -2,18 +2,17 @@ import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import type { RunResult } from '../../verdict/judge/run-result.js';
 import { diagnose } from './diagnose.js';
 import { conclude } from './findings.js';
 import { readInput } from './input.js';
-import { occurred } from './measure.js';
 import { drillOutcomes, harmsOf } from './outcomes.js';
-import { drillTrials, planAudit, type Plan } from './plan.js';
+import { planAudit, type Plan } from './plan.js';
+import { occurred } from './readings.js';
 import { rowsOf } from './report/words.js';
 import { planChange } from './runbook/change.js';
 import { proofOf } from './runbook/proof.js';
 import { CASES } from './testing/cases.js';
-import { checksWith, down, harmless } from './testing/runs.js';
+import { endingsOf, type Shown } from './testing/runs.js';
 import { all, OBJECTIVES, writeCluster, type Change } from './testing/sample.js';
 
 const change = all(
@@ -24,7 +23,7 @@ const change = all(
 const plan = await planAudit(await readInput(writeCluster(mkdtempSync(join(tmpdir(), 'audit-')), { change })), {});
 
 function drillsWith(logLine?: string) {
-  const measures = [{ ...occurred('stuck', true, 'stays out', 'db1 did not follow db2'), logLine }];
+  const measures = [{ ...occurred('stuck', true, 'stays out', 'db1 did not follow db2'), isHarm: true, logLine }];
   return [{ name: 'every-node-leads' as const, title: '', state: 'harm' as const, run: 'run', measures }];
 }
 
@@ -59,38 +58,41 @@ describe('a cause can produce its harm:', async () => {
       OBJECTIVES,
     );
   const eight = await planWith(...mistakes.map((name) => CASES[name].change));
-  const concluded = (of: Plan, drill: string, run: Partial<RunResult>) => {
-    const trials = drillTrials(of).filter((trial) => trial.key === drill);
-    const endings = new Map(
-      trials.map((trial) => [drill, { trial, result: { ...harmless(trial.drill), ...run }, run: 'run' }]),
-    );
+  const concluded = async (of: Plan, drill: string, shown: Shown) => {
+    const endings = await endingsOf(of, (name) => (name === drill ? shown : undefined));
     const { findings, warnings } = conclude(of, drillOutcomes(of, endings), endings);
     return { causes: findings.map(({ cause }) => cause?.rule), warnings: warnings.length };
   };
 
-  it('of eight mistakes, only one makes a second cluster', () => {
+  it('of eight mistakes, only one makes a second cluster', async () => {
     const text = 'patroni3 has formed a cluster of its own, and is a primary beside patroni1';
     const problems = [{ node: 'patroni3', text, setting: 'nodes.patroni3.cluster' }];
-    expect(concluded(eight, 'host-dies', { noCluster: { primaries: ['patroni1', 'patroni3'], problems } })).toEqual({
+    expect(
+      await concluded(eight, 'host-dies', { noCluster: { primaries: ['patroni1', 'patroni3'], problems } }),
+    ).toEqual({
       causes: ['two-clusters'],
       warnings: eight.warnings.filter(({ isGuess }) => !isGuess).length - 1,
     });
   });
 
-  it('none of them duplicates a row', () => {
-    expect(concluded(eight, 'host-dies', checksWith({ 'duplicated-writes': 'fail' })).causes).toEqual([undefined]);
+  it('none of them duplicates a row', async () => {
+    expect((await concluded(eight, 'host-dies', { checks: { 'duplicated-writes': 'fail' } })).causes).toEqual([
+      undefined,
+    ]);
   });
 
   it('a refused rewind does not prevent a failover, but a pause does', async () => {
-    const endless = { ...down(60_000, 59_000), failovers: [] };
+    const endless = { downMs: 60_000, untilHeal: true, moves: false };
     const { change: rewind } = CASES['hba-lacks-rewind'];
-    expect(concluded(await planWith(rewind), 'host-dies', endless).causes).toEqual([undefined]);
-    expect(concluded(await planWith(rewind, CASES.paused.change), 'host-dies', endless).causes).toEqual(['pause']);
+    expect((await concluded(await planWith(rewind), 'host-dies', endless)).causes).toEqual([undefined]);
+    expect((await concluded(await planWith(rewind, CASES.paused.change), 'host-dies', endless)).causes).toEqual([
+      'pause',
+    ]);
   });
 
   it('the timers explain no outage beyond their bound', async () => {
     const sound = await planWith();
-    expect(concluded(sound, 'host-dies', down(120_000)).causes).toEqual([undefined]);
+    expect((await concluded(sound, 'host-dies', { downMs: 120_000 })).causes).toEqual([undefined]);
   });
 });
 
@@ -124,16 +126,15 @@ it.for([
   async ([lacks, expected]) => {
     const files = writeCluster(mkdtempSync(join(tmpdir(), 'audit-')), CASES['rewind-without-hints']);
     const flawed = await planAudit(await readInput(files), {}, 'diverged-leader-returns');
-    const example = harmless({ name: 'diverged-leader-returns' });
-    const result = {
-      ...example,
-      timings: {
-        ...example.timings,
-        writeOutages: { count: 1, longestMs: 230_000, totalMs: 230_000, downAtEnd: true },
-      },
-      rejoin: { ...example.rejoin, ms: null, ...(lacks && { lacksStandby: lacks }) },
+    const shown = { isDownForGood: true, downMs: 230_000, staysOut: true };
+    const rejoin = {
+      node: 'patroni1',
+      means: 'none' as const,
+      ms: null,
+      evidence: [],
+      ...(lacks && { lacksStandby: lacks }),
     };
-    const endings = new Map(drillTrials(flawed).map((trial) => [trial.key, { trial, result, run: 'run' }]));
+    const endings = await endingsOf(flawed, () => ({ ...shown, other: { rejoin } }));
     const { findings } = conclude(flawed, drillOutcomes(flawed, endings), endings);
     expect(
       findings.map(({ cause, harm, others }) => [cause?.rule, harm.kind, ...others.map(({ kind }) => kind)]),

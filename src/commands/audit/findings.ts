@@ -5,7 +5,8 @@ import { grouped } from '../../verdict/judge/events/grouped.js';
 import { changing } from '../../verdict/rules/edit.js';
 import { bySeverity, type Fix, type Warning } from '../../verdict/rules/rule.js';
 import { byGravity, diagnose, unexplained, type Diagnosis } from './diagnose.js';
-import { harmsOf, resultsOf, type Endings } from './outcomes.js';
+import { drillNamed } from './drills/registry.js';
+import { harmsOf, observationsOf, resultsOf, type Endings } from './outcomes.js';
 import type { CombinedFixes } from './patch/combine-fixes.js';
 import { describeEdit, placeOf } from './places.js';
 import type { Plan } from './plan.js';
@@ -45,7 +46,8 @@ export function conclude(
       ...explained(diagnosis, plan, proofs.get(diagnosis.warning.about)),
       hasRivals: diagnosis.rivals.length > 0,
     })),
-    ...withoutCause(unexplained(harms, diagnoses), plan, endings),
+    ...withoutCause(unexplained(harms, diagnoses), endings),
+    ...unavoidable(drills),
   ];
   const unshown = warnings.filter((one) => !one.isGuess && !diagnoses.some(({ warning }) => warning === one));
   return {
@@ -134,15 +136,17 @@ function perSetting(changes: readonly string[]): string[] {
   });
 }
 
-/** Why no configuration avoids a harm; undefined where one may. */
-export function standsApart({ drill, kind }: Observation, { drills }: Plan): string | undefined {
-  return ['outage', 'hang', 'unanswered'].includes(kind)
-    ? drills.find(({ name }) => name === drill)?.noRemedy
-    : undefined;
+/** What a drill forces that no configuration survives. */
+function unavoidable(drills: readonly DrillOutcome[]): Finding[] {
+  return drills.flatMap((drill) => {
+    const { noRemedy: advice } = drillNamed(drill.name);
+    const [harm, ...others] = observationsOf([drill]).filter(({ isForced }) => isForced);
+    return advice && harm ? { harm, others, advice, isUnreachable: true, standsApart: true as const } : [];
+  });
 }
 
-/** One finding for each kind of harm and setting, and one for each drill that has no remedy. */
-function withoutCause(harms: readonly Observation[], plan: Plan, endings: Endings): Finding[] {
+/** One finding for each kind of harm and setting. */
+function withoutCause(harms: readonly Observation[], endings: Endings): Finding[] {
   const results = resultsOf(endings);
   const hasClients = results.some(({ clients }) => clients?.length);
   const why = results.map(({ route }) => route && modelOf(route.router)?.whyHangs).find(Boolean);
@@ -151,12 +155,10 @@ function withoutCause(harms: readonly Observation[], plan: Plan, endings: Ending
     hang: hasClients ? OF_DRIVER : ofRouter,
     unanswered: ofRouter,
   };
-  const groupOf = (harm: Observation): string => standsApart(harm, plan) ?? `${harm.kind} ${harm.setting}`;
+  const groupOf = (harm: Observation): string => `${harm.kind} ${harm.setting}`;
   return [...new Set(harms.map(groupOf))].flatMap((group): Finding[] => {
     const [harm, ...others] = harms.filter((one) => groupOf(one) === group).toSorted(byGravity);
     if (!harm) return [];
-    const noRemedy = standsApart(harm, plan);
-    if (noRemedy !== undefined) return [{ harm, others, advice: noRemedy, isUnreachable: true, standsApart: true }];
     return [{ harm, others, advice: advice[harm.kind] ?? NO_RULE, isUnreachable: false }];
   });
 }

@@ -2,14 +2,14 @@ import type { RunResult } from '../../verdict/judge/run-result.js';
 import type { Warning } from '../../verdict/rules/rule.js';
 import { CHANGE_FAILED } from '../../run/change/change.js';
 import { byGravity, diagnose, type Diagnosis } from './diagnose.js';
-import type { Drill } from './drills.js';
-import { conclude, standsApart } from './findings.js';
+import type { Drill } from './drills/define-drill.js';
+import { conclude } from './findings.js';
 import { compareObjectives, objectivesOf } from './objectives.js';
 import { drillOutcomes, harmsOf, observationsOf, outcomeOf, resultsOf, type Ending } from './outcomes.js';
 import type { Plan } from './plan.js';
-import type { AuditResult, DrillOutcome, ObjectiveOutcome, Observation } from './result.js';
+import type { AuditResult, DrillOutcome, ObjectiveOutcome } from './result.js';
 import { bearsOn } from './runbook/bearing.js';
-import { keyWith, planChange, type Change } from './runbook/change.js';
+import { changedTrial, keyWith, planChange, type Change } from './runbook/change.js';
 import { proofOf, type Proof } from './runbook/proof.js';
 import { describeBreak, regressionsOf, suspectsOf } from './runbook/regressions.js';
 import { judgeRehearsal, type RehearsalOutcome } from './runbook/rehearsal.js';
@@ -50,7 +50,7 @@ export class Knowledge {
   get unformed(): number {
     const unformed = this.drills.filter(({ name }) => {
       const ending = this.endings.get(name);
-      return ending !== undefined && 'result' in ending && ending.result.noCluster !== undefined;
+      return ending !== undefined && 'runs' in ending && ending.runs.some(({ result }) => result.noCluster);
     });
     const hasFormed = this.drills.some(
       ({ name, measures }) => measures.length > 0 && !unformed.some((one) => one.name === name),
@@ -60,7 +60,7 @@ export class Knowledge {
 
   /** Those with findings, and those that passed and on which a changed setting bears. */
   drillsToRepeat({ made }: Change): Drill[] {
-    const harms = this.curable(this.drills).filter(({ kind }) => kind !== 'no-cluster');
+    const harms = harmsOf(this.drills).filter(({ kind }) => kind !== 'no-cluster');
     return this.plan.drills.filter(
       ({ name, noRemedy }) =>
         harms.some(({ drill }) => drill === name) || (noRemedy === undefined && made.some((fix) => bearsOn(fix, name))),
@@ -91,7 +91,7 @@ export class Knowledge {
     }
     // One of those may be what has broken a drill, so the others get another round.
     if (this.rejected.size > size) return true;
-    const regressions = regressionsOf(observationsOf(this.drills), this.curable(this.drillsAfter(change)));
+    const regressions = regressionsOf(observationsOf(this.drills), harmsOf(this.drillsAfter(change)));
     const diagnoses = diagnose(this.plan.warnings, harmsOf(this.drills));
     for (const [rule, proof] of suspectsOf(change, diagnoses, regressions)) this.rejected.set(rule, proof);
     return this.rejected.size > size;
@@ -134,7 +134,7 @@ export class Knowledge {
       outcome: this.outcomeOf(change),
       rehearsal: rehearsal && 'result' in rehearsal ? rehearsal : undefined,
       findings,
-      remaining: this.curable(this.drillsAfter(change)).toSorted(byGravity),
+      remaining: harmsOf(this.drillsAfter(change)).toSorted(byGravity),
     };
     const { runbook, ...written } = writeRunbook(this.plan, change, evidence, patchPath);
     if (runbook?.status !== 'rehearsed')
@@ -158,10 +158,11 @@ export class Knowledge {
   /** A drill on which no changed setting bears keeps its result. */
   private withAfter(change: Change, repeated: readonly DrillOutcome[]): ObjectiveOutcome[] {
     const drills = this.drills.map((before) => repeated.find(({ name }) => name === before.name) ?? before);
+    const { standard, warnings } = change;
     return compareObjectives(
       this.plan,
       this.drills,
-      { ...this.plan, standard: change.standard, warnings: change.warnings },
+      { ...this.plan, standard, warnings, drills: this.plan.drills.map((one) => changedTrial(change, one).drill) },
       drills,
     );
   }
@@ -180,10 +181,6 @@ export class Knowledge {
   /** One that began beside the drills says nothing where the twin forms no cluster. */
   private rehearsalOf({ id }: Change): Rehearsal | undefined {
     return this.unformed > 0 ? undefined : this.rehearsals.get(id);
-  }
-
-  private curable(drills: readonly DrillOutcome[]): Observation[] {
-    return harmsOf(drills).filter((harm) => standsApart(harm, this.plan) === undefined);
   }
 
   private drillsAfter(change: Change): DrillOutcome[] {

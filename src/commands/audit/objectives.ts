@@ -1,37 +1,13 @@
 import { formatBound } from '../../core/units.js';
-import type { DrillName, HarmKind } from '../../verdict/rules/rule.js';
 import { byGravity } from './diagnose.js';
-import type { Drill } from './drills.js';
-import type { Measure, ObjectiveName } from './measure.js';
+import type { Drill, ObjectiveName } from './drills/define-drill.js';
+import { isDeciding } from './drills/registry.js';
 import { cancelledIn, observationsOf } from './outcomes.js';
 import type { Plan } from './plan.js';
-import type { DrillOutcome, ObjectiveOutcome } from './result.js';
+import type { DrillOutcome, Measure, ObjectiveOutcome } from './result.js';
+import { HARMS_OF } from './stakes.js';
 
-interface Objective {
-  name: ObjectiveName;
-  harms: readonly HarmKind[];
-  /** It is not met without these drills, whatever `--drills` says. */
-  needs: (drill: Drill) => boolean;
-}
-
-function named(...names: DrillName[]): Objective['needs'] {
-  return ({ name }) => names.includes(name);
-}
-
-const OBJECTIVES: readonly Objective[] = [
-  {
-    name: 'rto',
-    harms: ['outage', 'hang', 'unanswered', 'misroutes', 'no-route'],
-    needs: ({ name, kind }) => kind !== 'short' && name !== 'replica-lags',
-  },
-  { name: 'rpo', harms: ['loss'], needs: named('diverged-leader-returns', 'patroni-frozen', 'patroni-killed') },
-  { name: 'one-primary', harms: ['split-brain'], needs: named('patroni-frozen', 'patroni-killed', 'silent-cut') },
-  {
-    name: 'integrity',
-    harms: ['no-cluster', 'no-lead', 'stuck', 'failed-check'],
-    needs: named('every-node-leads', 'diverged-leader-returns', 'consumer-follows'),
-  },
-];
+const OBJECTIVES = Object.keys(HARMS_OF) as ObjectiveName[];
 
 /** Without a limit, the RTO is listed only where it is missed: by an outage without an end. */
 function isListed({ name, limit, state }: Pick<ObjectiveOutcome, 'name' | 'limit' | 'state'>): boolean {
@@ -56,15 +32,14 @@ export function compareObjectives(
   });
 }
 
+/** A fold over the checks of all runs: missed if one has failed, undecided if one is missing or open, and else met. */
 function decide(plan: Plan, drills: readonly DrillOutcome[]): ObjectiveOutcome[] {
   const { rtoMs, rpoMs } = plan.standard.objectives;
   const limits: Partial<Record<ObjectiveName, number | undefined>> = { rto: rtoMs, rpo: rpoMs };
-  const apart = plan.drills.flatMap(({ name, noRemedy }) => (noRemedy === undefined ? [] : name));
-  const counting = observationsOf(drills).filter(({ drill, misses }) => misses !== undefined || !apart.includes(drill));
-  return OBJECTIVES.map((objective): ObjectiveOutcome => {
-    const { name, harms } = objective;
+  const counting = observationsOf(drills).filter(({ isForced }) => !isForced);
+  return OBJECTIVES.map((name): ObjectiveOutcome => {
     const limitMs = limits[name];
-    const seen = counting.filter(({ kind, value, isHarm }) => harms.includes(kind) && (value > 0 || isHarm));
+    const seen = counting.filter(({ kind, value, isHarm }) => HARMS_OF[name].includes(kind) && (value > 0 || isHarm));
     const [worst = null] = seen.toSorted(seen.some(({ misses }) => misses) ? byGravity : byLength);
     const ruledOutBy = plan.warnings.flatMap(({ about, rulesOut }) => (rulesOut === name ? about : []));
     const limit = limitMs === undefined ? null : limitMs === 0 ? '0' : formatBound(limitMs);
@@ -72,7 +47,8 @@ function decide(plan: Plan, drills: readonly DrillOutcome[]): ObjectiveOutcome[]
     if (worst?.misses !== undefined) return { name, limit, state: 'missed', worst };
     const reason =
       seen.find(({ assumption }) => assumption !== undefined)?.assumption ??
-      missingDrills(objective, plan, drills) ??
+      missingDrills(name, plan, drills) ??
+      (name === 'rto' ? unshownOutage(plan, drills) : undefined) ??
       beyondDrills(name, plan);
     if (reason !== undefined) return { name, limit, worst, state: 'unknown', reason };
     return { name, limit, worst, state: 'met', ...(name === 'rpo' && cancelledCommits(plan, drills)) };
@@ -98,27 +74,37 @@ function byLength(a: Measure, b: Measure): number {
 }
 
 /** Names the drills that should have measured an objective, and have not. */
-function missingDrills({ harms, needs }: Objective, plan: Plan, outcomes: readonly DrillOutcome[]): string | undefined {
-  const fitting = [...plan.drills, ...plan.leftOut].filter(({ noRemedy }) => noRemedy === undefined);
+function missingDrills(objective: ObjectiveName, plan: Plan, outcomes: readonly DrillOutcome[]): string | undefined {
+  const fitting = [...plan.drills, ...plan.leftOut];
+  const isNamed = ({ neededBy }: Drill): boolean => neededBy.includes(objective);
   // A single node has none of the drills with a replica.
-  const isNeeded = fitting.some(needs) ? needs : named('host-dies');
-  const missing = fitting.filter((drill) => {
-    const measures = outcomes.find(({ name }) => name === drill.name)?.measures;
-    // Any drill can miss any objective, so one that was planned and has no result leaves them all open.
-    if (measures?.length === 0) return true;
-    const own = measures?.filter(({ kind }) => harms.includes(kind));
-    return own?.length ? own.some(({ doubt }) => doubt !== undefined) : isNeeded(drill);
+  const needed = fitting.filter((drill) => (fitting.some(isNamed) ? isNamed(drill) : drill.isBasic));
+  // Any drill can miss any objective, so one that was planned and has no result leaves them all open.
+  const open = outcomes.filter(({ name, measures }) => {
+    const own = measures.filter(({ kind }) => HARMS_OF[objective].includes(kind));
+    return isDeciding(name) && (own.length === 0 || own.some(({ doubt }) => doubt !== undefined));
   });
+  const missing = [...open, ...needed.filter(({ name }) => !outcomes.some((one) => one.name === name))];
   if (missing.length === 0) return undefined;
   if (outcomes.every(({ run }) => run === null)) return 'No drill has run.';
   const names = missing.map(({ name }) => name);
   return `No result of ${names.length > 4 ? `${names.slice(0, 3).join(', ')} and ${names.length - 3} more drills` : names.join(', ')}.`;
 }
 
+/** A drill that has gone better than the settings allow may have missed its mark. */
+function unshownOutage({ drills, standard }: Plan, outcomes: readonly DrillOutcome[]): string | undefined {
+  const foretold = drills.filter(({ isSurvived, forces }) => !isSurvived && !forces?.includes('outage'));
+  const unshown = observationsOf(outcomes).find(
+    ({ kind, isHarm, drill }) => kind === 'outage' && !isHarm && foretold.some(({ name }) => name === drill),
+  );
+  if (!unshown || standard.objectives.rtoMs === undefined) return undefined;
+  return `The settings foretell an outage that ${unshown.drill} has not shown.`;
+}
+
 /** The objectives that a plan cannot show to be met, whatever its drills measure, each with the reason. */
 export function undecidedBy(plan: Plan): { name: ObjectiveName; reason: string }[] {
-  return OBJECTIVES.flatMap(({ name, needs }) => {
-    const lacking = plan.leftOut.filter(needs).map((drill) => drill.name);
+  return OBJECTIVES.flatMap((name) => {
+    const lacking = plan.leftOut.filter(({ neededBy }) => neededBy.includes(name)).map((drill) => drill.name);
     const reason = lacking.length > 0 ? `It needs ${lacking.join(', ')}.` : beyondDrills(name, plan);
     return reason === undefined ? [] : [{ name, reason }];
   });

@@ -1,11 +1,11 @@
 import { didYouMean } from '../../core/nearest.js';
 import { UsageError } from '../../core/errors.js';
 import { promisesOf } from '../../verdict/rules/promises.js';
-import { DRILL_NAMES, type Objectives, type Warning } from '../../verdict/rules/rule.js';
+import type { Objectives, Warning } from '../../verdict/rules/rule.js';
 import { matching } from '../../scenario/file/select.js';
 import { configurationOf, warningsOf } from './configuration.js';
-import type { Standard } from './drill-job.js';
-import { drillsFor, type Drill } from './drills.js';
+import type { Drill, Standard } from './drills/define-drill.js';
+import { DRILLS, twinDrills } from './drills/registry.js';
 import type { Input, Stack } from './input.js';
 
 /** All that is known before the first drill. */
@@ -34,14 +34,17 @@ export interface Trial {
 /** `only`: patterns of drills. @throws UsageError if they leave none. */
 export async function planAudit(input: Input, objectives: Objectives, only?: string): Promise<Plan> {
   const standard = await standardOf(input, objectives);
-  const { configuration, promises } = standard;
-  const chosen = chooseDrills(drillsFor(configuration, promises, objectives), only);
+  const chosen = chooseDrills(twinDrills(standard), only);
   return { input, standard, warnings: await warningsOf(input, objectives), ...chosen };
 }
 
 /** @throws UsageError if the patterns of `only` leave none. */
 export function chooseDrills(fitting: readonly Drill[], only: string | undefined): Pick<Plan, 'drills' | 'leftOut'> {
-  const chosen = matching(DRILL_NAMES, only, noDrill);
+  const chosen = matching(
+    DRILLS.map(({ name }) => name),
+    only,
+    noDrill,
+  );
   const drills = fitting.filter(({ name }) => chosen.includes(name));
   if (drills.length === 0) {
     const hint = `These do: ${fitting.map(({ name }) => name).join(', ')}.`;
@@ -60,6 +63,7 @@ export async function standardOf(input: Input, objectives: Objectives): Promise<
   return { configuration, promises: promisesOf(configuration), objectives };
 }
 
-export function drillTrials({ input, usersStack: stack = input.stack, standard, drills }: Plan): Trial[] {
+export function drillTrials(plan: Plan, drills = plan.drills): Trial[] {
+  const { input, usersStack: stack = input.stack, standard } = plan;
   return drills.map((drill) => ({ key: drill.name, drill, standard, stack }));
 }

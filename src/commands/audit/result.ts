@@ -1,15 +1,49 @@
 import type { RunStart } from '../../history/events.js';
-import type { CancelledCounts } from '../../verdict/judge/run-result.js';
-import type { DrillName, Severity } from '../../verdict/rules/rule.js';
+import type { CancelledCounts, Verdict } from '../../verdict/judge/run-result.js';
+import type { HarmKind, Severity } from '../../verdict/rules/rule.js';
 import type { Operation } from '../../scenario/steps/operations.js';
 import type { ClusterPicture } from './cluster/describe.js';
-import type { Measure, ObjectiveName } from './measures.js';
 import type { Difference } from '../../history/cluster-state.js';
+import type { ObjectiveName } from './drills/define-drill.js';
 
 /** The result of an audit: the contract of audit.json. Paths of runs are relative to its directory. */
 
+/** What the checks of one run say of one kind of harm. */
+export interface Measure {
+  kind: HarmKind;
+  value: number;
+  unit: 'ms' | 'writes' | 'sessions' | 'times';
+  /** In a few words: "38.2 s", "41 writes". */
+  short: string;
+  /** As a clause. */
+  text: string;
+  /** A check has failed for it. */
+  isHarm: boolean;
+  /** The drill forces it on purpose, so its run expects it. */
+  isForced?: boolean;
+  /** Only the heal ended it, so in production it lasts until a person acts. */
+  lastsUntilHeal?: boolean;
+  /** It is the consequence of this harm in the same drill, and so has its causes. */
+  follows?: HarmKind;
+  misses?: ObjectiveName | undefined;
+  /** A check that bears on it is missing or has not passed, so nothing is claimed. */
+  doubt?: string | undefined;
+  /** The harm rests on this, which the files do not decide. So its objective is neither met nor missed. */
+  assumption?: string | undefined;
+  /** The twin's name of the node that it is about. */
+  node?: string | undefined;
+  logLine?: string | undefined;
+  /** The path in the layout that the log line points to. */
+  setting?: string | undefined;
+  /** Of a `failed-check`: its name. */
+  check?: string | undefined;
+  /** The known bug by which the run explains it. */
+  bug?: string | undefined;
+  run?: string;
+}
+
 export interface Observation extends Measure {
-  drill: DrillName;
+  drill: string;
   /** The title of the drill. */
   when: string;
   run: string;
@@ -87,12 +121,15 @@ export interface ObjectiveOutcome {
 }
 
 export interface DrillOutcome {
-  name: DrillName;
+  name: string;
   title: string;
   state: 'passed' | 'harm' | 'inconclusive' | 'skipped' | 'error' | 'not-run';
   /** Why it has no result. */
   reason?: string | undefined;
+  /** The first that showed harm, or else the last. */
   run: string | null;
+  /** All of them in order of time, with what their own pages say. */
+  runs?: { run: string; verdict: Verdict; cause: string | null }[];
   measures: Measure[];
   /** They count as no loss among the measures. */
   cancelled?: CancelledCounts;
@@ -167,7 +204,7 @@ export interface DrillRecord {
   state?: { text: string; consent?: string | undefined; lacksConsent: boolean; drills: string[] }[] | undefined;
   /** What is different in that state after the latest run. Absent until a run has ended. */
   differences?: Difference[] | undefined;
-  leftOut: { name: DrillName; reason: string }[];
+  leftOut: { name: string; reason: string }[];
   /** The cluster's last drill in the same folder. `outages`: by the name of a drill, in a few words. */
   last?:
     | {

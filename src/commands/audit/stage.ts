@@ -1,10 +1,10 @@
 import { EnvironmentError } from '../../core/errors.js';
 import { shellQuoted } from '../../core/shell.js';
 import { shownPath } from '../../core/shown-path.js';
-import type { RunResult } from '../../verdict/judge/run-result.js';
 import type { Executor, Job, JobListener } from '../../run/jobs/job.js';
+import { isExcusedByMachine } from '../../run/jobs/repeats.js';
 import type { Runnable } from './drill-job.js';
-import type { AuditStore } from './store.js';
+import type { AuditStore, KeptRun } from './store.js';
 
 /** `alone`: runs without a result are repeated with no twin beside them. `lead`: the first leader gets it back. */
 export type Stage = 'drills' | 'rehearsal' | 'fixes' | 'alone' | 'lead';
@@ -20,8 +20,8 @@ export interface Task extends Runnable {
   /** The name of its run directory. */
   key: string;
   isRehearsal?: boolean;
-  /** Notes its result. `isOpen`: that has answered nothing. */
-  take: (result: RunResult, run: string) => { isOpen: boolean; text: string };
+  /** Notes all its runs, of which `last` is the latest. `isOpen`: they have left a question open. */
+  take: (runs: readonly KeptRun[], last: KeptRun) => { isOpen: boolean; text: string };
 }
 
 export interface StageContext {
@@ -30,8 +30,8 @@ export interface StageContext {
   listener: StageListener;
   seed: number;
   usualMs: number;
-  /** Whether runs have others beside them. */
-  isParallel: boolean;
+  /** `parallel`: runs have others beside them. `real`: a repeat would break the user's cluster more often than announced. */
+  mode: 'parallel' | 'serial' | 'real';
   afterRun: () => Promise<unknown>;
   /** Whether further runs would show nothing. */
   isFutile: () => boolean;
@@ -47,29 +47,39 @@ export function jobOf(task: Task, { store, seed }: Pick<StageContext, 'store' | 
 /** Runs the tasks that have no stored answer, and then once more, alone, those that load may have spoilt. */
 export async function runStage(stage: Stage, tasks: readonly Task[], context: StageContext): Promise<void> {
   const { store, listener, usualMs, isFutile } = context;
-  const missing = tasks.filter(({ key, take }) => {
-    const stored = store.finishedRun(key);
-    return !stored || take(stored, store.runOf(key)).isOpen;
-  });
+  const missing: Task[] = [];
+  for (const task of tasks) if ((await takeKept(task, store))?.isOpen ?? true) missing.push(task);
   if (missing.length === 0 || isFutile()) return;
   const announce = (what: Stage, runs: readonly Task[]): void =>
     listener.onStage(what, { count: runs.length, rehearsals: runs.filter((one) => one.isRehearsal).length, usualMs });
   announce(stage, missing);
   const spoilt = await runTogether(missing, context);
-  if (spoilt.length === 0 || !context.isParallel || isFutile()) return;
+  if (spoilt.length === 0 || context.mode === 'real' || isFutile()) return;
   announce('alone', spoilt);
   for (const task of spoilt) await runTogether([task], context);
 }
 
-/** Returns those without an answer, except for errors on a machine that had cores to spare. */
+/** Gives a task its stored runs. Undefined if it has none. */
+async function takeKept(
+  { key, scenario, take }: Task,
+  store: AuditStore,
+): Promise<ReturnType<Task['take']> | undefined> {
+  const runs = await store.keptRuns(key, scenario.expect);
+  const last = runs.at(-1);
+  return last && take(runs, last);
+}
+
+/** Returns those without an answer that the machine, or the runs beside them, may have spoilt. */
 async function runTogether(tasks: readonly Task[], context: StageContext): Promise<Task[]> {
-  const { executor, store, listener, afterRun, isFutile } = context;
+  const { executor, store, listener, afterRun, isFutile, mode } = context;
   const spoilt: Task[] = [];
   const enough = new EnvironmentError('further runs would show nothing');
   const onEnd: JobListener<Job & Task>['onEnd'] = async (task, { result, failure }) => {
+    const { isOpen = true, text = result.headline } = (await takeKept(task, store)) ?? {};
     if (result.interrupted && failure) throw failure;
-    const { isOpen, text } = task.take(result, store.runOf(task.key));
-    if (isOpen && (result.verdict !== 'error' || (result.harness.machine?.saturatedMs ?? 0) > 0)) spoilt.push(task);
+    const wasCrowded =
+      mode === 'parallel' && (result.verdict !== 'error' || (result.harness.machine?.saturatedMs ?? 0) > 0);
+    if (isOpen && (wasCrowded || isExcusedByMachine({ result, failure }))) spoilt.push(task);
     listener.onRun(task.key, text, result);
     await afterRun();
     if (isFutile()) throw enough;

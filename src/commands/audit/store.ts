@@ -9,14 +9,24 @@ import { UsageError } from '../../core/errors.js';
 import type { RunResult } from '../../verdict/judge/run-result.js';
 import { toHtml } from '../../verdict/report/document/html.js';
 import { toMarkdown } from '../../verdict/report/document/markdown.js';
-import { parseResult } from '../../verdict/report/run-index/parse.js';
-import { createCommandDirectory, replaceRunDirectory, type RunDirectory } from '../../run/output/directory.js';
+import type { Scenario } from '../../scenario/file/schema.js';
+import { createCommandDirectory, makeRunDirectory, type RunDirectory } from '../../run/output/directory.js';
 import type { Stack } from './input.js';
 import { renderJUnit } from './report/junit.js';
 import { auditPage } from './report/page.js';
 import { renderRunbook } from './report/runbook.js';
 import type { AuditRequest, AuditCommand } from './request.js';
-import type { AuditResult } from './result.js';
+import type { AuditResult, Measure } from './result.js';
+import { readRun } from './stored-runs.js';
+
+/** A run in the directory of an audit. */
+export interface KeptRun {
+  /** Its path, relative to that directory. */
+  run: string;
+  result: RunResult;
+  /** Of a run of an earlier release whose history is gone: the harms that its audit had noted. */
+  harms?: Measure[];
+}
 
 /** The directory of an audit: its page, its patch and its runs. */
 export class AuditStore {
@@ -68,21 +78,37 @@ export class AuditStore {
     });
   }
 
-  /** Relative to the audit's directory. */
-  runOf(key: string): string {
-    return `runs/${key}`;
+  /** Relative to the audit's directory. Each further run of a key has its number. */
+  runOf(key: string, number = 1): string {
+    return number === 1 ? `runs/${key}` : `runs/${key}--${number}`;
   }
 
+  /** Makes a directory beside those of the key's earlier runs, which all stay. */
   createRun(key: string): RunDirectory {
-    return replaceRunDirectory(join(this.path, this.runOf(key)));
+    return makeRunDirectory(join(this.path, this.runOf(key, this.countRuns(key) + 1)));
   }
 
-  /** The result of a run that has come to its end. */
-  finishedRun(key: string): RunResult | undefined {
-    const file = join(this.path, this.runOf(key), 'run.json');
-    const parsed = existsSync(file) ? parseResult(readFileSync(file, 'utf8')) : undefined;
-    if (!parsed || 'why' in parsed) return undefined;
-    return parsed.result.interrupted ? undefined : parsed.result;
+  /** All runs of a key, in order of time. `expect`: as for readRun. */
+  async keptRuns(key: string, expect: Scenario['expect']): Promise<KeptRun[]> {
+    const kept: KeptRun[] = [];
+    for (let number = 1; number <= this.countRuns(key); number += 1) {
+      const run = this.runOf(key, number);
+      const result = await readRun(join(this.path, run), expect);
+      if (result) kept.push({ run, result, ...(expect.drill && !result.drill && { harms: this.notedHarms(run) }) });
+    }
+    return kept;
+  }
+
+  private countRuns(key: string): number {
+    let count = 0;
+    while (existsSync(join(this.path, this.runOf(key, count + 1)))) count += 1;
+    return count;
+  }
+
+  private notedHarms(run: string): Measure[] {
+    return (storedResult(this.path, this.command)?.drills ?? []).flatMap((drill) =>
+      drill.measures.filter((one) => (one.run ?? drill.run) === run && one.isHarm && one.doubt === undefined),
+    );
   }
 
   async write(result: AuditResult, patch: string | null): Promise<void> {

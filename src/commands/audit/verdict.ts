@@ -1,24 +1,22 @@
 import { formatCount } from '../../verdict/report/format.js';
+import { isDeciding } from './drills/registry.js';
 import { cancelledIn } from './outcomes.js';
-import type { AuditResult, DrillOutcome } from './result.js';
+import type { AuditResult } from './result.js';
 
 type Judged = Pick<
   AuditResult,
   'state' | 'objectives' | 'drills' | 'findings' | 'warnings' | 'unmatchedAcceptances' | 'error' | 'record'
 >;
 
-/** No configuration survives a stalled disk, so the lack of that result changes no answer. */
-function deciding(drills: readonly DrillOutcome[]): DrillOutcome[] {
-  return drills.filter(({ name }) => name !== 'disk-stalls');
-}
-
 export function verdictOf({ state, objectives, drills, error }: Judged): AuditResult['verdict'] {
   if (objectives.some((one) => one.state === 'missed')) return 'fail';
-  if (error !== undefined || deciding(drills).some((one) => one.state === 'error')) return 'error';
+  const deciding = drills.filter(({ name }) => isDeciding(name));
+  if (error !== undefined || deciding.some((one) => one.state === 'error')) return 'error';
   if (state === 'static') return 'pass';
   const isOpen =
-    deciding(drills).some((one) => one.state !== 'passed' && one.state !== 'harm') ||
-    objectives.some((one) => one.state === 'unknown');
+    deciding.some(
+      (one) => (one.state !== 'passed' && one.state !== 'harm') || one.measures.some(({ assumption }) => assumption),
+    ) || objectives.some((one) => one.state === 'unknown');
   return isOpen || state === 'incomplete' ? 'inconclusive' : 'pass';
 }
 

@@ -14,13 +14,12 @@ import { onPods } from '../../targets/kube/effects.js';
 import type { FoundProject } from '../../targets/shared/target.js';
 import { onHosts } from '../../targets/ssh/effects.js';
 import type { DrillHost } from '../../targets/ssh/hosts.js';
-import type { RunResult } from '../../verdict/judge/run-result.js';
-import type { DrillName } from '../../verdict/rules/rule.js';
 import { readInput, type Input } from '../audit/input.js';
 import { compactLists } from '../audit/report/compact.js';
 import type { AuditRequest } from '../audit/request.js';
 import { AuditStore } from '../audit/store.js';
-import { down, harmless } from '../audit/testing/runs.js';
+import { carryOut, type Shown } from '../audit/testing/runs.js';
+import { replayCommand } from '../../cli/run/replay.js';
 import { ClusterDrills } from './drill.js';
 import { planBlocks, shownPlanOf } from './plan-page.js';
 import { planDrills } from './plan.js';
@@ -77,7 +76,7 @@ function plan(shape: Shape = {}, request: Partial<AuditRequest> = {}, tags = {},
   return planDrills(cluster(shape), members, read, { ...REQUEST, ...request });
 }
 
-const stepsOf = async (name: DrillName, ...given: Parameters<typeof plan>) =>
+const stepsOf = async (name: string, ...given: Parameters<typeof plan>) =>
   (await plan(...given)).drills.find((one) => one.name === name)?.steps;
 
 describe('the plan', () => {
@@ -196,7 +195,7 @@ describe('the drills', () => {
     read?: Input;
     settings?: Record<string, string>;
     /** What a run shows, beside no harm. */
-    shows?: (name: string) => Partial<RunResult>;
+    shows?: (name: string) => Shown;
     findsAfter?: (name: string | undefined) => void;
   }
 
@@ -220,14 +219,8 @@ describe('the drills', () => {
           const { name, steps } = job.scenario;
           const [first] = steps;
           leader = first && 'lead' in first ? first.lead : 'db3';
-          ran.push(name === 'every-node-leads' ? `lead to ${leader}` : name);
-          const result = { ...harmless({ name: name as DrillName }), ...shows?.(name) };
-          writeFileSync(job.createDirectory?.(false).file('run.json') ?? '', JSON.stringify(result));
-          await onEnd(job, {
-            result,
-            failure: result.interrupted ? new InterruptedError('SIGINT') : null,
-            directory: '',
-          });
+          ran.push(name === 'lead-returns' ? `lead to ${leader}` : name);
+          await onEnd(job, await carryOut(job, shows?.(name) ?? {}));
         }
       },
     };
@@ -265,8 +258,10 @@ describe('the drills', () => {
     ['haproxy', 'No rule knows', 'no rule knows its cause'],
   ] as const)('advise on sessions that hang at %s', async ([router, advice, short]) => {
     const route = { name: 'way', router, write: '', read: '' };
-    const unanswered = { tried: 9, hung: 3, places: [{ route: 'way', where: '', hung: 3 }], text: '', evidence: [] };
-    const { result, store } = await day({ shows: (name) => (name === 'host-dies' ? { route, unanswered } : {}) });
+    const drill = { lastsUntilHeal: false, neverAnswered: { count: 3 } };
+    const { result, store } = await day({
+      shows: (name) => (name === 'host-dies' ? { other: { route, drill }, checks: { 'never-answered': 'fail' } } : {}),
+    });
     expect(readFileSync(join(store.path, 'report.md'), 'utf8')).toMatch(/\| 10\.0 s; 3 sessions without a timeout/);
     expect(result.findings.find(({ harm }) => harm.kind === 'unanswered')?.advice).toContain(advice);
     expect(compactLists(result, { width: 200, color: false }, 99).flat().join(' ')).toContain(short);
@@ -274,13 +269,13 @@ describe('the drills', () => {
 
   it('count a Service that follows late after an outage of the API as part of that outage', async () => {
     const route = { name: 'way', router: 'kube-service', write: '', read: '' };
-    const misroutes = { ...harmless({ name: 'dcs-lost' }).misroutes, writeSessionsOnReplica: 277 };
-    const shows = (name: string) => (name === 'dcs-lost' ? { ...down(111_000, 80_000), route, misroutes } : {});
+    const shows = (name: string) =>
+      name === 'dcs-lost' ? { downMs: 111_000, healMs: 80_000, misrouted: 277, other: { route } } : {};
     const { result } = await day({ drills: 'dcs-lost', shows });
     expect(result.objectives[0]).toMatchObject({ state: 'missed', worst: { kind: 'outage' } });
     expect(result.findings).toMatchObject([{ cause: { rule: 'no-failsafe' }, others: [{ kind: 'misroutes' }] }]);
 
-    const without = await day({ drills: 'dcs-lost', shows: (name) => ({ ...shows(name), ...down(0) }) });
+    const without = await day({ drills: 'dcs-lost', shows: (name) => ({ ...shows(name), downMs: 0 }) });
     expect(without.result.objectives[0]).toMatchObject({ state: 'missed', worst: { kind: 'misroutes' } });
   });
 
@@ -288,12 +283,7 @@ describe('the drills', () => {
     [0, 'unknown'],
     [48, 'missed'],
   ] as const)('allow no loss at a second primary: with %i such writes, the RPO is %s', async ([count, state]) => {
-    const { writes, splitBrain } = harmless({ name: 'patroni-frozen' });
-    const seen = {
-      projectOptions: '',
-      writes: { ...writes, lost: 242 },
-      splitBrain: { ...splitBrain, staleWrites: 121, routedStaleWrites: count },
-    };
+    const seen = { lost: 42, stale: 121, routedStale: count };
     const { result } = await day({
       drills: 'patroni-frozen',
       shows: (name) => (name === 'patroni-frozen' ? seen : {}),
@@ -301,9 +291,37 @@ describe('the drills', () => {
     expect(result.objectives.find(({ name }) => name === 'rpo')?.state).toBe(state);
   });
 
+  it.for([
+    ['every-node-leads', { lost: 37, downMs: 80_000 }, ['rto', 'rpo']],
+    ['lead-returns', { lost: 37, stale: 50 }, ['rpo', 'one-primary']],
+    ['lead-returns', { problem: { kind: 'no-lead', node: 'db2' } }, ['integrity']],
+    ['dcs-lost', { downMs: 80_000, untilHeal: true }, ['rto']],
+  ] as const)('miss objectives in %s with %j, and that run fails', async ([drill, shown, missed]) => {
+    const drills = 'every-node-leads,dcs-lost,host-dies';
+    const { result, store } = await day({ drills, shows: (name) => (name === drill ? shown : {}) });
+    expect(result.objectives.filter(({ state }) => state === 'missed').map(({ name }) => name)).toEqual(missed);
+    expect(await replayCommand(join(store.path, 'runs', drill))).toMatchObject({ exitCode: 1 });
+  });
+
+  it('count the harm of a drill that a resume leaves out, and of the run that Ctrl-C ended', async () => {
+    const first = await day({
+      shows: (name) => (name === 'leader-stops' ? { stale: 5, brokenOff: 'interrupted' } : {}),
+    });
+    expect(first.result.verdict).toBe('fail');
+    const { ran, result } = await day({ store: first.store, drills: 'host-dies' });
+    expect(ran).toEqual(['host-dies', 'lead to db2']);
+    expect(result.objectives[2]).toMatchObject({
+      name: 'one-primary',
+      state: 'missed',
+      worst: { drill: 'leader-stops' },
+    });
+  });
+
   it('stop at the first that leaves a member out, and say what to do', async () => {
     const rejoin = { node: 'db2', ms: null, means: 'none', reason: 'its timeline has diverged' } as never;
-    const { ran, failure, result } = await day({ shows: (name) => (name === 'leader-stops' ? { rejoin } : {}) });
+    const { ran, failure, result } = await day({
+      shows: (name) => (name === 'leader-stops' ? { staysOut: true, other: { rejoin } } : {}),
+    });
     expect(ran).toEqual(['switchover', 'leader-stops']);
     expect(failure).toMatchObject({
       code: 'CLUSTER_BROKEN',
@@ -323,13 +341,11 @@ describe('the drills', () => {
   });
 
   it('do not call a cluster broken that was never hit', async () => {
-    const { harness } = harmless({ name: 'leader-stops' });
-    const phasesMs = { 'bring-up': 1 };
-    const refused = { verdict: 'error' as const, cause: 'no login', checks: [], harness: { ...harness, phasesMs } };
+    const refused = { brokenOff: 'error', isEarly: true } as const;
     const { ran, failure } = await day({ shows: (name) => (name === 'leader-stops' ? refused : {}) });
     expect(ran).toEqual(['switchover', 'leader-stops']);
     expect(failure).toMatchObject({
-      message: 'leader-stops ended before its fault, so no further drill has run: no login',
+      message: 'leader-stops ended before its fault, so no further drill has run: No login.',
     });
 
     const inUse = new EnvironmentError('another run has it', { code: 'PROJECT_IN_USE' });
@@ -340,7 +356,7 @@ describe('the drills', () => {
   });
 
   it('go on after Ctrl-C with the one that was interrupted, and end with the first leader', async () => {
-    const first = await day({ shows: (name) => (name === 'leader-stops' ? { interrupted: true } : {}) });
+    const first = await day({ shows: (name) => (name === 'leader-stops' ? { brokenOff: 'interrupted' } : {}) });
     expect(first.failure).toBeInstanceOf(InterruptedError);
     expect(readFileSync(join(first.store.path, 'report.md'), 'utf8')).toContain('Another member may lead now.');
     const { ran, result } = await day({ store: first.store, leader: 'db3' });
@@ -349,7 +365,7 @@ describe('the drills', () => {
   });
 
   it('do not count the pause before a resume', async () => {
-    const first = await day({ shows: (name) => (name === 'leader-stops' ? { interrupted: true } : {}) });
+    const first = await day({ shows: (name) => (name === 'leader-stops' ? { brokenOff: 'interrupted' } : {}) });
     writeFileSync(join(first.store.path, 'drill.json'), JSON.stringify({ ...first.result, durationMs: 600_000 }));
     const { result } = await day({ store: AuditStore.open(first.store.path, 'drill') });
     expect(Math.floor(result.durationMs / 600_000)).toBe(1);
@@ -358,7 +374,7 @@ describe('the drills', () => {
   it('are compared with the last ones of that cluster', async () => {
     const { out, result: first } = await day();
     expect(first.record?.last).toBeUndefined();
-    const slower = (name: string) => down(name === 'host-dies' ? 40_000 : 12_000);
+    const slower = (name: string) => ({ downMs: name === 'host-dies' ? 40_000 : 12_000 });
     const { result } = await day({
       out,
       startedAt: '2026-04-01T09:30:00.000Z',

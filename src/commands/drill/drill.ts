@@ -4,25 +4,23 @@ import { shownPath } from '../../core/shown-path.js';
 import type { Executor } from '../../run/jobs/job.js';
 import { Audit } from '../audit/audit.js';
 import type { ClusterHost, ClusterPicture } from '../audit/cluster/describe.js';
-import { prepareDrill } from '../audit/drill-job.js';
-import type { Drill } from '../audit/drills.js';
 import { resultsOf } from '../audit/outcomes.js';
-import { sentence } from '../audit/report/words.js';
 import type { AuditRequest } from '../audit/request.js';
 import type { AuditResult, DrillRecord } from '../audit/result.js';
-import { runStage, type StageContext, type StageListener } from '../audit/stage.js';
-import type { AuditStore } from '../audit/store.js';
+import { runStage, type StageContext, type StageListener, type Task } from '../audit/stage.js';
+import type { AuditStore, KeptRun } from '../audit/store.js';
 import { headlineOf } from '../audit/verdict.js';
 import { forecastOf } from './forecast.js';
 import { membersOf, type DrillPlan } from './plan.js';
 import { compareWithLast, type LastDrill } from './record.js';
-import type { RunResult } from '../../verdict/judge/run-result.js';
 import type { FoundProject } from '../../targets/shared/target.js';
 import type { Difference } from '../../history/cluster-state.js';
 import { leaderDifference } from '../../cluster/state/kinds/leader.js';
 
 /** A harm after which a member is out of the cluster, or its data is in doubt. */
 const BREAKING = ['stuck', 'failed-check'];
+/** Failed checks that leave the cluster whole. */
+const OF_READS = ['read-outage', 'read-routing'];
 
 /** The audit's drills on the user's own cluster, one after another. No setting is changed, so no fix is tried. */
 export class ClusterDrills extends Audit {
@@ -47,10 +45,11 @@ export class ClusterDrills extends Audit {
     this.stateLog = executor.state;
     executor.state?.markAnnounced(plan.stakes);
     this.state = 'incomplete';
+    await this.recall(plan.closing && [plan.closing]);
     await this.write();
     let latest: string | undefined;
     const context: StageContext = {
-      ...{ executor, store, seed: this.request.seed, isParallel: false },
+      ...{ executor, store, seed: this.request.seed, mode: 'real' },
       listener: { ...listener, onRun: (key, ...rest) => listener.onRun((latest = key), ...rest) },
       usualMs: plan.planned.reduce((sum, { forecast }) => sum + forecast.usualMs, 0) / plan.planned.length,
       afterRun: () => this.write(),
@@ -65,7 +64,7 @@ export class ClusterDrills extends Audit {
     }
     const damage = this.damageBy(latest);
     if (latest !== undefined && damage !== undefined) {
-      if (this.hasBegun(latest)) throw this.broken(latest, damage);
+      if (this.lastRunOf(latest)?.result.harness.phasesMs['faults'] !== undefined) throw this.broken(latest, damage);
       const message = `${latest} ended before its fault, so no further drill has run: ${damage}`;
       throw new EnvironmentError(message, { code: 'STACK_UNFIT' });
     }
@@ -101,17 +100,23 @@ export class ClusterDrills extends Audit {
   /** What a drill of this process has left broken; undefined if nothing. */
   private damageBy(name: string | undefined): string | undefined {
     const outcome = this.known.drills.find((one) => one.name === name);
-    if (outcome?.state === 'error') return outcome.reason ?? 'it ended with an error';
-    return outcome?.measures.find(({ kind, isHarm }) => isHarm && BREAKING.includes(kind))?.text;
+    const last = this.lastRunOf(name);
+    if (last?.result.drill?.brokenOff !== undefined && ['error', 'fail'].includes(last.result.verdict))
+      return last.result.drill.brokenOff;
+    return outcome?.measures.find(
+      ({ kind, isHarm, run, check = '' }) =>
+        isHarm && run === last?.run && BREAKING.includes(kind) && !OF_READS.includes(check),
+    )?.text;
   }
 
-  private hasBegun(name: string): boolean {
-    return this.store.finishedRun(name)?.harness.phasesMs['faults'] !== undefined;
+  private lastRunOf(name = ''): KeptRun | undefined {
+    const ending = this.known.endings.get(name);
+    return ending && 'runs' in ending ? ending.runs.at(-1) : undefined;
   }
 
   private broken(name: string, why: string, cause?: ChaosError): EnvironmentError {
     const { cluster } = this.record;
-    const report = shownPath(join(this.store.path, this.store.runOf(name), 'report.html'));
+    const report = shownPath(join(this.store.path, this.lastRunOf(name)?.run ?? '', 'report.html'));
     return new EnvironmentError(`${cluster} may be broken after ${name}, so no further drill has run: ${why}`, {
       code: 'CLUSTER_BROKEN',
       hint:
@@ -121,31 +126,21 @@ export class ClusterDrills extends Audit {
     });
   }
 
-  /** By a run of its own, so that it has the lease and the checks of any other. */
   private async returnLead(context: StageContext): Promise<void> {
     const { plan, record } = this;
     const leaderNow = async (): Promise<string> => (await membersOf(await projectOf(context.executor))).leader;
     record.leader.after = await leaderNow();
-    if (record.leader.after === plan.leader) return;
+    if (record.leader.after === plan.leader || !plan.closing) return;
+    const [task] = await this.drillTasks([plan.closing]);
+    if (!task) return;
     record.leader.after = null;
-    const title = `${plan.leader} leads again`;
-    const drill: Drill = {
-      name: 'every-node-leads',
-      title,
-      steps: [{ lead: plan.leader }],
-      kind: 'turns',
-      isSurvived: false,
-    };
-    const runnable = await prepareDrill(drill, plan.usersStack, plan.standard, {});
-    let why = '';
-    // Whatever an earlier attempt did, the lead is elsewhere now.
-    const take = ({ steps = [], headline }: RunResult): { isOpen: boolean; text: string } => {
-      why = steps[0]?.outcome ? `${plan.leader}: ${steps[0].outcome}` : sentence(headline);
-      return { isOpen: true, text: why };
-    };
-    const { usualMs } = await forecastOf(drill, runnable.scenario, plan.usersStack, plan.standard);
-    await runStage('lead', [{ ...runnable, key: 'lead-returns', take }], { ...context, usualMs });
+    // Whatever an earlier run did, the lead is elsewhere now.
+    const take: Task['take'] = (...runs) => ({ ...task.take(...runs), isOpen: true });
+    const { usualMs } = await forecastOf(plan.closing, task.scenario, plan.usersStack, plan.standard);
+    await runStage('lead', [{ ...task, take }], { ...context, usualMs });
     record.leader.after = await leaderNow();
+    const { steps: [step] = [], cause, headline = '' } = this.lastRunOf(task.key)?.result ?? {};
+    const why = step?.outcome ? `${plan.leader}: ${step.outcome}` : (cause ?? headline);
     if (record.leader.after !== plan.leader)
       record.leader.whyNotBack = `The handover back: ${why.replace(/\.?$/, '.')}`;
   }

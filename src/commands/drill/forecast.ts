@@ -4,9 +4,8 @@ import { stepTraits } from '../../scenario/steps/registry.js';
 import { failureModeOf } from '../../verdict/judge/failover/predictions.js';
 import { outageBoundMs } from '../audit/configuration.js';
 import type { Standard } from '../audit/drill-job.js';
-import type { Drill } from '../audit/drills.js';
+import type { Drill } from '../audit/drills/define-drill.js';
 import type { Stack } from '../audit/input.js';
-import { HITS } from './drills.js';
 
 /** What the settings say of a drill, before it runs. */
 export interface Forecast {
@@ -34,33 +33,29 @@ export async function forecastOf(
   const ofLeader = steps.filter(isFault).findLast(({ step }) => step.target === 'leader');
   const turns = steps.filter(({ step }) => 'lead' in step).length;
   const mode =
-    turns > 0 ? 'switchover' : drill.kind !== 'short' && ofLeader ? failureModeOf(ofLeader.step, patroni) : null;
+    turns > 0
+      ? 'switchover'
+      : !drill.demands.includes('leader-stays') && ofLeader
+        ? failureModeOf(ofLeader.step, patroni)
+        : null;
   const isAbrupt = mode !== null && !['graceful', 'switchover', 'crash-in-place'].includes(mode);
-  // Commits wait until Patroni has named another standby.
-  const waitsForStandby = drill.name === 'standby-lost' && promises.keepsWrites;
-  // The unit may leave Patroni down until its key has expired.
-  const isKilled = drill.name === 'patroni-killed';
-  const cut = drill.kind === 'short' ? ofLeader?.step.hold : undefined;
-  // TCP doubles its wait after each lost packet, so a client notices the end of a cut late.
-  const cutMs = typeof cut === 'object' ? 2 * cut.ms + 2000 : 0;
-  const predictedMs = mode === null ? cutMs : await outageBoundMs({ stack }, mode);
-  const boundMs = waitsForStandby || isKilled || isAbrupt ? Math.max(predictedMs, failoverMs) : predictedMs;
+  const { outageMs = 0, canLoseWrites = false } = drill.forecast ?? {};
+  const predictedMs = mode === null ? 0 : await outageBoundMs({ stack }, mode);
+  const boundMs = Math.max(outageMs, predictedMs, isAbrupt ? failoverMs : 0);
   const heldMs = steps.reduce((sum, { step }) => {
     const until = 'whileDown' in step && drill.isSurvived ? undefined : stepTraits(step).hold?.until;
     return sum + (typeof until === 'object' ? until.ms : 0);
   }, 0);
   const movesMs = isAbrupt ? patroni.ttlMs + REJOIN_MS : Math.max(turns, Number(mode !== null)) * REJOIN_MS;
   return {
-    outageMs: (drill.isSurvived || turns > 0) && Number.isFinite(boundMs) ? boundMs : null,
-    canLoseWrites: ((isAbrupt || isKilled) && !promises.keepsWrites) || (mode === 'crash-in-place' && !commitsWait),
+    outageMs: drill.isSurvived && Number.isFinite(boundMs) ? boundMs : null,
+    canLoseWrites: canLoseWrites || (isAbrupt && !promises.keepsWrites) || (mode === 'crash-in-place' && !commitsWait),
     usualMs: AROUND_MS + heldMs + movesMs + patroni.loopWaitMs * Math.max(1, turns),
   };
 }
 
 /** Those that can lose writes come last, and before them those whose outage only the heal ends. */
 export function mildestFirst(a: { drill: Drill; forecast: Forecast }, b: { drill: Drill; forecast: Forecast }): number {
-  const names = Object.keys(HITS);
-  const rank = ({ drill, forecast }: typeof a): number =>
-    (forecast.canLoseWrites ? 2 : Number(forecast.outageMs === null)) * names.length + names.indexOf(drill.name);
-  return rank(a) - rank(b);
+  const rank = ({ forecast }: typeof a): number => (forecast.canLoseWrites ? 2 : Number(forecast.outageMs === null));
+  return rank(a) - rank(b) || a.drill.harshness - b.drill.harshness;
 }

@@ -5,7 +5,6 @@ import { formatCount, roughly } from '../../verdict/report/format.js';
 import { objectivesOf, undecidedBy } from '../audit/objectives.js';
 import { nameOfObjective, sentence } from '../audit/report/words.js';
 import type { DrillRecord } from '../audit/result.js';
-import { HITS } from './drills.js';
 import type { Forecast } from './forecast.js';
 import type { DrillPlan } from './plan.js';
 import { isLacking } from '../../targets/shared/stakes.js';
@@ -35,10 +34,10 @@ export function shownPlanOf(plan: DrillPlan): ShownPlan {
     cluster: found.scope,
     leader,
     way: [...(found.routeNotes ?? []), ...(found.remarks ?? [])],
-    drills: planned.map(({ drill: { name, title }, forecast, notes, movesVirtualIp, stakes }) => ({
+    drills: planned.map(({ drill: { name, title, hits }, forecast, notes, movesVirtualIp, stakes }) => ({
       name,
       title,
-      hits: HITS[name] ?? '',
+      hits,
       ...forecast,
       canLoseWrites: forecast.canLoseWrites || stakes.some(({ losesRows }) => losesRows),
       notes,

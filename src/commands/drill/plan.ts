@@ -9,12 +9,13 @@ import { requireFit } from '../../targets/shared/use-project.js';
 import { promisesOf, type Configuration } from '../../verdict/rules/promises.js';
 import { configurationOf, warningsOf } from '../audit/configuration.js';
 import { prepareDrill, type Standard } from '../audit/drill-job.js';
-import type { Drill } from '../audit/drills.js';
+import { closingDrill } from '../audit/drills/registry.js';
+import type { Drill } from '../audit/drills/define-drill.js';
 import type { Input, Stack } from '../audit/input.js';
 import { chooseDrills, type Plan } from '../audit/plan.js';
 import type { AuditRequest } from '../audit/request.js';
 import type { DrillRecord } from '../audit/result.js';
-import { HITS, realDrills, withFailsafeOver } from './drills.js';
+import { realDrills, withFailsafeOver } from './drills.js';
 import { forecastOf, mildestFirst, type Forecast } from './forecast.js';
 import { sentence } from '../audit/report/words.js';
 import type { Stake } from '../../cluster/state/kind.js';
@@ -39,6 +40,8 @@ export interface DrillPlan extends Plan {
   found: FoundProject;
   /** The member that is to lead at the end. */
   leader: string;
+  /** Hands the lead back to that member. */
+  closing: Drill | undefined;
   /** In the order of `drills`. */
   planned: PlannedDrill[];
   /** Also those that only a twin can take, which no objective needs here. */
@@ -76,15 +79,13 @@ export async function planDrills(
   const standard = { configuration, promises: promisesOf(configuration), objectives };
   const leader = request.leader ?? now;
   const ports = [...new Set(patroniNodes(found).map((node) => portOf(node, 'postgres').container))];
-  const all = realDrills(standard, { leader, ports });
-  // A burst of WAL is a load of its own, which only containers of this machine get.
-  const fits = (name: string): boolean => name in HITS && (name !== 'replica-lags' || !found.target.refuse);
-  const ways = all.filter(([{ name }]) => fits(name));
+  const cluster = { ...standard, leader, ports, isLocal: !found.target.refuse };
+  const { ways, twinOnly } = realDrills(cluster);
   const firstWays = ways.map(([first]) => first);
   const chosen = chooseDrills(firstWays, request.drills);
   const whyLeftOut = [
     ...chosen.leftOut.map(({ name }) => ({ name, reason: 'Not among --drills.' })),
-    ...all.flatMap(([{ name }]) => (fits(name) ? [] : { name, reason: ONLY_ON_TWIN })),
+    ...twinOnly.map((name) => ({ name, reason: ONLY_ON_TWIN })),
   ];
   const possible: PlannedDrill[] = [];
   const stakes: DrillPlan['stakes'] = [];
@@ -105,6 +106,7 @@ export async function planDrills(
   const input = read ?? { stack: usersStack };
   return {
     ...{ input, standard, usersStack, found, leader, planned, whyLeftOut, stakes, state },
+    closing: closingDrill(cluster),
     unmeasured: found.unmeasured,
     warnings: await warningsOf(input, objectives),
     drills: withFailsafeOver(inOrder, standard),

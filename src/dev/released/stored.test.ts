@@ -1,4 +1,4 @@
-import { cpSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
@@ -9,6 +9,7 @@ import { planAudit } from '../../commands/audit/plan.js';
 import { readRequest } from '../../commands/audit/request.js';
 import type { AuditResult } from '../../commands/audit/result.js';
 import { AuditStore } from '../../commands/audit/store.js';
+import { carryOut } from '../../commands/audit/testing/runs.js';
 import { analyse } from '../../commands/campaign/analyse.js';
 import { differencesFrom } from '../../commands/campaign/baseline.js';
 import type { CampaignResult } from '../../commands/campaign/campaign.js';
@@ -102,26 +103,26 @@ it('a search of c176e661 gives its result again', async () => {
   expect(fieldsLost(before, now)).toEqual([]);
 });
 
-it('an audit of c176e661 opens, and its run gives the same finding with every field', async () => {
+it('an audit of c176e661 is resumed, and its run gives the same finding with every field', async () => {
   const path = unpackCommand('audit');
   const request = { ...(await readRequest(path)), patroni: [join(path, 'patroni.yml')] };
   const plan = await planAudit(await readInput(request), request, request.drills);
   expect(AuditStore.open(path).lacksLayoutOf(plan.input.stack)).toBe(true);
+  rmSync(join(path, 'stack.yaml'));
+  cpSync(join(path, 'run.json'), join(path, 'runs', 'dcs-lost', 'run.json'));
+  const ran: string[] = [];
   const executor: Executor = {
     runAll: async (jobs, { onEnd }) => {
-      for (const job of jobs) {
-        const result = storedJson('c176e661', job.scenario.change ? 'audit/fixed.json' : 'audit/run.json') as RunResult;
-        await onEnd(job, { result, failure: null, directory: '' });
-      }
+      ran.push(...jobs.map(({ scenario }) => `${scenario.name}${scenario.change ? ' changed' : ''}`));
+      for (const job of jobs) await onEnd(job, await carryOut(job, {}));
     },
   };
-  const audit = new Audit(plan, request, await AuditStore.create(path, request), (_how, _context, use) =>
-    use(executor),
-  );
+  const audit = new Audit(plan, request, AuditStore.open(path), (_how, _context, use) => use(executor));
   const quiet = () => undefined;
   const context = { signal: new AbortController().signal, log: quiet };
   await audit.run({ isStatic: false, execution: {} }, () => context, { onPlan: quiet, onStage: quiet, onRun: quiet });
   const [before, now] = [storedJson('c176e661', 'audit/audit.json') as AuditResult, await audit.write()];
+  expect(ran).toEqual(['rehearsal changed', 'dcs-lost changed']);
   expect(now).toMatchObject({ verdict: before.verdict, findings: [{ harm: before.findings[0]?.harm }] });
   expect(fieldsLost(before, now)).toEqual([]);
 });

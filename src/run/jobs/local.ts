@@ -61,6 +61,8 @@ export class LocalExecutor implements Executor {
     const first = await this.runOnce(job, openView, false);
     // A repeat would break the user's own cluster more often than asked, or leave a second stack running.
     if (project || this.options.keep || signal.aborted || !isExcusedByMachine(first)) return first;
+    // An audit repeats its drills itself, since it keeps every run and a worker hands in only one.
+    if (job.scenario.expect.drill) return first;
     const repeatedAfter = first.result.cause ?? first.result.verdict;
     log(`${job.scenario.name} is repeated once: ${repeatedAfter}`);
     return { ...(await this.runOnce(job, openView, true)), repeatedAfter };

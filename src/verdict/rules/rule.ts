@@ -51,32 +51,34 @@ export const HARMS = [
 ] as const;
 export type HarmKind = (typeof HARMS)[number];
 
-export const DRILL_NAMES = [
-  'every-node-leads',
-  'host-dies',
-  'silent-cut',
-  'postgresql-crashes',
-  'patroni-frozen',
-  'patroni-killed',
-  'switchover',
-  'leader-stops',
-  'standby-lost',
-  'dcs-member-lost',
-  'host-dies-with-dcs-member',
-  'dcs-lost',
-  'disk-stalls',
-  'diverged-leader-returns',
-  'replica-lags',
-  'consumer-follows',
-  'short-cut',
-  'short-dcs-stall',
-] as const;
-export type DrillName = (typeof DRILL_NAMES)[number];
+/** What a drill puts a cluster in. `leader-gone`: for good, so that another node has to take over. */
+export type Situation =
+  | 'leader-gone'
+  | 'leader-silent'
+  | 'host-lost'
+  | 'network-blip'
+  | 'patroni-hangs'
+  | 'patroni-dies'
+  | 'postgres-dies'
+  | 'disk-hangs'
+  | 'handover'
+  | 'each-node-leads'
+  | 'divergence'
+  | 'standby-gone'
+  | 'replica-behind'
+  | 'consumer-moves'
+  | 'dcs-gone'
+  | 'dcs-member-gone'
+  | 'dcs-stalls';
 
-/** A harm by which a mistake shows. Its fix is tried in the first of the drills that has shown it. */
+/** A harm by which a mistake shows. Its fix is tried in the first of the situations that has shown it. */
 export interface Symptom {
   harm: HarmKind;
-  drills: readonly DrillName[];
+  /** Absent: whatever a drill does. */
+  when?: readonly Situation[];
+  unless?: readonly Situation[];
+  /** Only where the run has found this known bug. */
+  bug?: string;
   /** Only a harm that lasted until the heal, or only one that ended by itself. */
   lastsUntilHeal?: boolean;
   /** The mistake cannot cause a longer one. */
@@ -167,7 +169,7 @@ export interface Problem {
   /** Its evidence, for the judge. */
   hazards?: readonly Hazard[];
   /** What a twin has assumed, if a drill's harm may come from that and not from the user's cluster. */
-  assumes?: (configuration: Configuration, drill: DrillName, harm: HarmKind) => string | undefined;
+  assumes?: (configuration: Configuration, situations: readonly Situation[], harm: HarmKind) => string | undefined;
 }
 
 /** A problem that has only a rule. */
@@ -175,36 +177,23 @@ export function rule(name: string, warn: NonNullable<Problem['warn']>): Problem 
   return { name, warn };
 }
 
-/** The drills in which the leader goes for good, the plainest first. */
-export const FAILOVER_DRILLS: readonly DrillName[] = [
-  'host-dies',
-  'diverged-leader-returns',
-  'silent-cut',
-  'patroni-frozen',
-  'host-dies-with-dcs-member',
-  'consumer-follows',
-];
-
 /** The symptoms of a mistake that is there whatever a drill does. */
 export function inAnyDrill(...harms: Exclude<HarmKind, 'failed-check'>[]): Symptom[] {
-  return harms.map((harm) => ({ harm, drills: DRILL_NAMES }));
+  return harms.map((harm) => ({ harm }));
 }
 
 /** The symptom of a mistake that fails one of the judge's checks, whatever a drill does. */
 export function failing(check: 'answers' | 'convergence' | 'two-holders'): Symptom {
-  return { harm: 'failed-check', drills: DRILL_NAMES, check };
+  return { harm: 'failed-check', check };
 }
 
 /** A node stays out of the cluster. */
 export const STAYS_OUT: readonly Symptom[] = [...inAnyDrill('stuck'), failing('convergence')];
 
-/** The drills in which a host fails with all its programs. */
-export const HOST_DRILLS: readonly DrillName[] = ['host-dies', 'silent-cut', 'standby-lost', 'short-cut'];
-
 /** No configuration survives the stalled disk, and only failsafe mode the loss of the DCS. */
 export const LASTING_OUTAGE: Symptom = {
   harm: 'outage',
-  drills: DRILL_NAMES.filter((name) => name !== 'disk-stalls' && name !== 'dcs-lost'),
+  unless: ['disk-hangs', 'dcs-gone'],
   lastsUntilHeal: true,
 };
 

@@ -1,6 +1,6 @@
 import type { Block, Row, Span } from '../../../verdict/report/document/model.js';
 import type { AuditResult, ObjectiveOutcome } from '../result.js';
-import { describeDrill, describeState, DRILL_TONES, linkToRun, nameOfObjective, OBJECTIVE_STATES } from './words.js';
+import { describeDrill, describeState, DRILL_TONES, linkToRuns, nameOfObjective, OBJECTIVE_STATES } from './words.js';
 
 /** Each objective before and after a runbook that was rehearsed, and the drills that ran again for it. */
 export function comparisonOf({ objectives, runbook }: AuditResult): Block {
@@ -11,7 +11,7 @@ export function comparisonOf({ objectives, runbook }: AuditResult): Block {
     { text: ['now ', formatState({ ...now, reason: undefined }), '; after it ', formatState(after)] },
   ]);
   const drills = (runbook?.repeated ?? []).map((drill) => [
-    linkToRun(drill.name, drill.run),
+    linkToRuns(drill),
     { text: drill.state, tone: DRILL_TONES[drill.state] ?? 'inconclusive' },
     describeDrill(drill),
   ]);

@@ -1,4 +1,5 @@
 import { testcase, totals, type Case } from '../../../verdict/report/junit.js';
+import { isDeciding } from '../drills/registry.js';
 import type { AuditResult, DrillOutcome, ObjectiveOutcome } from '../result.js';
 import { describeRehearsal } from './runbook.js';
 import {
@@ -77,6 +78,6 @@ function ofDrill(drill: DrillOutcome, { findings }: AuditResult): Case {
   const isUndecided =
     own.some(({ standsApart }) => standsApart) || measures.some(({ isHarm, assumption }) => isHarm && assumption);
   if (isUndecided) return { name, outcome: 'skipped', message, body };
-  if (state === 'error' && name !== 'disk-stalls') return { name, outcome: 'error', message, body };
+  if (state === 'error' && isDeciding(name)) return { name, outcome: 'error', message, body };
   return { name, outcome: state === 'passed' || state === 'harm' ? 'passed' : 'skipped', message, body };
 }

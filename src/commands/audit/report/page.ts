@@ -16,6 +16,7 @@ import {
   describeWorst,
   DRILL_TONES,
   linkToRun,
+  linkToRuns,
   nameOfObjective,
   OBJECTIVE_STATES,
   openDrills,
@@ -189,9 +190,9 @@ function apartSection({ findings }: AuditResult): Section {
 function drillSection({ drills }: AuditResult): Section {
   const columns = [{ title: 'drill', whole: true }, '', { title: '', whole: true }, 'measured'];
   const cells = drills.map((drill) => {
-    const { name, title, run, state } = drill;
+    const { title, state } = drill;
     return [
-      linkToRun(name, run),
+      linkToRuns(drill),
       title,
       { text: state, tone: DRILL_TONES[state] ?? 'inconclusive' },
       describeDrill(drill),

@@ -1,7 +1,7 @@
 import { coded, type Block, type Section } from '../../../verdict/report/document/model.js';
 import type { HarmKind } from '../../../verdict/rules/rule.js';
 import type { AuditResult, DrillOutcome, DrillRecord } from '../result.js';
-import { DRILL_TONES, formatDay, linkToRun, sentence } from './words.js';
+import { DRILL_TONES, formatDay, linkToRun, linkToRuns, sentence } from './words.js';
 import { formatCount } from '../../../verdict/report/format.js';
 import { grouped } from '../../../verdict/judge/events/grouped.js';
 import { differencesSection } from '../../../verdict/report/differences.js';
@@ -84,7 +84,7 @@ function table(drills: readonly DrillOutcome[], { last }: DrillRecord): Block {
   const unbroken = ['drill', ''].map((title) => ({ title, whole: true }));
   const columns = [...unbroken, ...COLUMNS.map(([title]) => title), 'down last time'];
   const cells = drills.map((drill) => [
-    linkToRun(drill.name, drill.run),
+    linkToRuns(drill),
     { text: drill.state, tone: DRILL_TONES[drill.state] ?? 'inconclusive' },
     ...COLUMNS.map(([, kinds]) => cellOf(drill, kinds)),
     last ? (last.outages[drill.name] ?? '') : (false as const),
@@ -93,7 +93,7 @@ function table(drills: readonly DrillOutcome[], { last }: DrillRecord): Block {
   return [{ columns, cells }, { list: open.map((one) => coded(`${one.name}: ${one.reason}`)) }];
 }
 
-/** The harm, or else the first measure. A drill that forces its outages has none of them. */
+/** The harm, or else the first measure. */
 function cellOf({ measures }: DrillOutcome, kinds: readonly HarmKind[]): Block {
   const own = kinds.flatMap((kind) => measures.filter((one) => one.kind === kind));
   const harm = own.find(({ isHarm, doubt }) => isHarm && doubt === undefined);
@@ -104,6 +104,6 @@ function cellOf({ measures }: DrillOutcome, kinds: readonly HarmKind[]): Block {
     return { text, tone: harm.misses ? 'fail' : 'inconclusive' };
   }
   if (own.some(({ doubt }) => doubt !== undefined)) return { text: 'unknown', tone: 'inconclusive' };
-  if (kinds.includes('stuck')) return first?.short.startsWith('back') ? `whole, ${first.short}` : first ? 'whole' : '';
+  if (kinds.includes('stuck')) return first?.node !== undefined ? `whole, ${first.short}` : first ? 'whole' : '';
   return first && first.kind === kinds[0] ? first.short : '';
 }

@@ -1,13 +1,13 @@
 import type { Verdict } from '../../../verdict/judge/run-result.js';
 import { coded, type Span } from '../../../verdict/report/document/model.js';
 import { duration, formatVersions, VERDICT_LABELS } from '../../../verdict/report/format.js';
-import type { Measure } from '../measures.js';
 import {
   isRecommended,
   type AuditResult,
   type DrillOutcome,
   type Finding,
   type FixStatus,
+  type Measure,
   type ObjectiveOutcome,
   type Observation,
   type Remark,
@@ -124,6 +124,16 @@ export function linkToRun(text: string, run: string | null): Span {
   return run === null ? { text } : { text, href: `${run}/report.html`, markdownHref: `${run}/report.md` };
 }
 
+/** The name of a drill as a link to its run. Where it ran more than once, each run has a link with its verdict. */
+export function linkToRuns({ name, run, runs = [] }: DrillOutcome): Span {
+  if (runs.length < 2) return linkToRun(name, run);
+  const links = runs.flatMap((one, index) => [
+    ' · ',
+    linkToRun(`${index + 1}: ${VERDICT_LABELS[one.verdict]}`, one.run),
+  ]);
+  return { text: [name, links] };
+}
+
 const KIND: Readonly<Record<Measure['kind'], string>> = {
   'split-brain': 'stale:',
   loss: 'lost:',
@@ -170,15 +180,15 @@ export function openDrills({ drills }: AuditResult): DrillOutcome[] {
   return drills.filter(({ state }) => state === 'inconclusive' || state === 'error');
 }
 
-/** What a drill has measured: its harms, or else its outage. */
+/** What a drill has measured: its harms, or else its handovers and its outage. What it forces is called so. */
 export function describeDrill({ state, reason, measures }: DrillOutcome): string {
-  const harms = measures.filter(({ isHarm, doubt }) => isHarm && doubt === undefined);
-  if (state === 'harm') return harms.map(({ text }) => text).join('; ');
-  if (state === 'passed')
-    return (
-      (measures.find(({ kind }) => kind === 'outage') ?? measures.find(({ kind }) => kind === 'stuck'))?.text ?? ''
-    );
-  return reason ?? '';
+  if (state !== 'harm' && state !== 'passed') return reason ?? '';
+  const isShown = ({ kind, isHarm, isForced }: Measure): boolean =>
+    state === 'harm' ? isHarm : !isForced && (kind === 'no-lead' || kind === 'outage');
+  const [shown = [], forced = []] = [measures.filter(isShown), measures.filter(({ isForced }) => isForced)].map(
+    (some) => some.map(({ text }) => text),
+  );
+  return [...shown, ...(forced.length > 0 ? [`forced: ${forced.join(', ')}`] : [])].join('; ');
 }
 
 /** "2026-03-01 09:30 UTC" */

@@ -1,29 +1,30 @@
 import type { Edit } from '../../../verdict/rules/edit.js';
-import { DRILL_NAMES, FAILOVER_DRILLS, type DrillName, type Warning } from '../../../verdict/rules/rule.js';
+import type { Situation, Warning } from '../../../verdict/rules/rule.js';
+import { drillNamed } from '../drills/registry.js';
 
-const OF_DCS: readonly DrillName[] = ['dcs-lost', 'dcs-member-lost', 'short-dcs-stall', 'short-cut'];
-const OF_LEADER: readonly DrillName[] = [...FAILOVER_DRILLS, 'patroni-killed', 'postgresql-crashes', 'switchover'];
-const OF_REJOIN: readonly DrillName[] = ['every-node-leads', 'diverged-leader-returns'];
+const OF_DCS: readonly Situation[] = ['dcs-gone', 'dcs-member-gone', 'dcs-stalls', 'network-blip'];
+const OF_LEADER: readonly Situation[] = ['leader-gone', 'patroni-dies', 'postgres-dies', 'handover'];
+const OF_REJOIN: readonly Situation[] = ['each-node-leads', 'divergence'];
 
-/** The drills whose result a setting can change. The first row that fits counts. */
-const BEARINGS: readonly (readonly [setting: RegExp, drills: readonly DrillName[]])[] = [
-  [/^(ttl|loop_wait|retry_timeout)$/, [...OF_LEADER, ...OF_DCS, 'standby-lost']],
-  [/synchronous_/, [...OF_LEADER, 'standby-lost', 'short-cut', 'dcs-lost', 'every-node-leads']],
-  [/^(failsafe_mode|restapi\.allowlist)$/, [...OF_DCS, 'silent-cut', 'host-dies-with-dcs-member']],
-  [/^(watchdog\.|unit device)/, [...OF_DCS, 'patroni-frozen', 'patroni-killed', 'silent-cut', 'every-node-leads']],
-  [/^unit /, ['patroni-killed']],
-  [/^primary_start_timeout$/, ['postgresql-crashes']],
-  [/^maximum_lag_on_failover$/, [...OF_LEADER, 'every-node-leads']],
+/** The situations in which a setting can change a drill's result. The first row that fits counts. */
+const BEARINGS: readonly (readonly [setting: RegExp, when: readonly Situation[]])[] = [
+  [/^(ttl|loop_wait|retry_timeout)$/, [...OF_LEADER, ...OF_DCS, 'standby-gone']],
+  [/synchronous_/, [...OF_LEADER, 'standby-gone', 'network-blip', 'dcs-gone', 'each-node-leads']],
+  [/^(failsafe_mode|restapi\.allowlist)$/, [...OF_DCS, 'leader-silent']],
+  [/^(watchdog\.|unit device)/, [...OF_DCS, 'patroni-hangs', 'patroni-dies', 'leader-silent', 'each-node-leads']],
+  [/^unit /, ['patroni-dies']],
+  [/^primary_start_timeout$/, ['postgres-dies']],
+  [/^maximum_lag_on_failover$/, [...OF_LEADER, 'each-node-leads']],
   [/^hba$|use_pg_rewind|wal_log_hints|full_page_writes|unix_socket_directories/, OF_REJOIN],
-  [/use_slots/, [...OF_REJOIN, 'consumer-follows']],
-  [/sync_replication_slots|hot_standby_feedback/, ['consumer-follows']],
-  [/^restapi\.verify_client$/, ['switchover']],
+  [/use_slots/, [...OF_REJOIN, 'consumer-moves']],
+  [/sync_replication_slots|hot_standby_feedback/, ['consumer-moves']],
+  [/^restapi\.verify_client$/, ['handover']],
   [/^proxy side /, []],
-  [/^proxy read /, ['replica-lags', 'every-node-leads']],
-  [/^proxy write (fast|down)inter$/, ['host-dies', 'switchover', 'patroni-killed', 'short-cut', 'dcs-lost']],
+  [/^proxy read /, ['replica-behind', 'each-node-leads']],
+  [/^proxy write (fast|down)inter$/, ['host-lost', 'handover', 'patroni-dies', 'dcs-gone']],
   [
     /^proxy write (on-marked-down|filter)$/,
-    ['silent-cut', 'patroni-frozen', 'patroni-killed', 'switchover', 'short-cut'],
+    ['leader-silent', 'patroni-hangs', 'patroni-dies', 'handover', 'network-blip'],
   ],
 ];
 
@@ -34,8 +35,10 @@ function nameOf(edit: Edit): string {
 }
 
 /** Whether a fix can change what a drill shows. A setting without a row bears on all drills. */
-export function bearsOn({ fix }: Warning, drill: DrillName): boolean {
-  return (fix?.edits ?? []).some((edit) =>
-    (BEARINGS.find(([setting]) => setting.test(nameOf(edit)))?.[1] ?? DRILL_NAMES).includes(drill),
+export function bearsOn({ fix }: Warning, drill: string): boolean {
+  const { situations } = drillNamed(drill);
+  return (fix?.edits ?? []).some(
+    (edit) =>
+      BEARINGS.find(([setting]) => setting.test(nameOf(edit)))?.[1].some((one) => situations.includes(one)) ?? true,
   );
 }

@@ -4,7 +4,8 @@ import { scenarioSchema } from '../../../scenario/file/schema.js';
 import type { Operation } from '../../../scenario/steps/operations.js';
 import { resolveStack } from '../../../cluster/topology/resolve-stack.js';
 import { prepareDrill, type Runnable, type Standard, type Additions } from '../drill-job.js';
-import { drillsFor, type Drill } from '../drills.js';
+import type { Drill } from '../drills/define-drill.js';
+import { twinDrills } from '../drills/registry.js';
 import { combineFixes, type CombinedFixes } from '../patch/combine-fixes.js';
 import { standardOf, type Plan, type Trial } from '../plan.js';
 import { operationsFor } from './order.js';
@@ -45,14 +46,13 @@ export function keyWith({ id }: Change, name: string): string {
 /** The same steps as before the change, judged by what the changed configuration promises. */
 export function changedTrial(change: Change, drill: Drill): Trial {
   const { stack, standard } = change;
-  const now = drillsFor(standard.configuration, standard.promises, standard.objectives).find(
-    ({ name }) => name === drill.name,
-  );
+  const now = twinDrills(standard).find(({ name }) => name === drill.name);
   return {
     key: keyWith(change, drill.name),
     drill: {
       ...drill,
       isSurvived: now?.isSurvived ?? true,
+      ...(now?.forecast && { forecast: now.forecast }),
       ...(now?.loopShare !== undefined && { loopShare: now.loopShare }),
     },
     standard,
@@ -79,10 +79,10 @@ export async function prepareChanged(
 }
 
 const NO_FAULT: Drill = {
-  name: 'switchover',
+  name: 'rehearsal',
   title: 'The runbook is carried out under load',
   steps: [],
-  kind: 'other',
+  ...{ hits: '', harshness: 0, situations: [], neededBy: [], demands: [] },
   isSurvived: false,
 };
 

@@ -1,4 +1,4 @@
-import type { DrillName, HarmKind } from '../../../verdict/rules/rule.js';
+import type { HarmKind } from '../../../verdict/rules/rule.js';
 import { all, drop, readPort, replace, type Change, type Variation } from './sample.js';
 
 export { OBJECTIVES, SECRET, writeCluster } from './sample.js';
@@ -8,7 +8,7 @@ export interface Plant extends Variation {
   rule: string;
   /** Where the audit has to find it, and the start of that line. */
   at: { file: string; line: string };
-  drill: DrillName;
+  drill: string;
   harm: HarmKind;
   change: Change;
 }

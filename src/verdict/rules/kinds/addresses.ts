@@ -31,7 +31,9 @@ type Service = keyof typeof SERVICES;
 
 function symptomsOf(service: Service, subject: Subject): Symptom[] {
   if (service === 'postgres') return cannotStream(subject);
-  const ofFailsafe: Symptom[] = subject.promises.writesWithoutDcs ? [{ ...LASTING_OUTAGE, drills: ['dcs-lost'] }] : [];
+  const ofFailsafe: Symptom[] = subject.promises.writesWithoutDcs
+    ? [{ harm: 'outage', when: ['dcs-gone'], lastsUntilHeal: true }]
+    : [];
   return [...inAnyDrill('no-cluster', 'no-lead', 'stuck'), failing('answers'), ...ofFailsafe];
 }
 

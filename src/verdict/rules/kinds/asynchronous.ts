@@ -1,7 +1,7 @@
 import { plural } from '../../../core/units.js';
 import { setDynamic } from '../edit.js';
 import { fileRule, parameterOf } from '../files.js';
-import { FAILOVER_DRILLS, type Problem, type Subject } from '../rule.js';
+import { type Problem, type Subject } from '../rule.js';
 
 const STANDBY_NAMES = 'synchronous_standby_names';
 
@@ -25,7 +25,7 @@ export const asynchronous: Problem = {
       // Without an objective, asynchronous replication is the user's choice.
       isGuess: objectives.rpoMs === undefined && !patroni.synchronousMode && !isManual,
       cause: isManual ? { of: 'dynamic', path: ['postgresql', 'parameters', STANDBY_NAMES] } : undefined,
-      symptoms: [{ harm: 'loss', drills: ['diverged-leader-returns', ...FAILOVER_DRILLS] }],
+      symptoms: [{ harm: 'loss', when: ['divergence', 'leader-gone'] }],
       rulesOut: objectives.rpoMs === undefined ? undefined : 'rpo',
       fix: {
         edits,

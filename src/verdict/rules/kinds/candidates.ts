@@ -3,7 +3,7 @@ import { formatBytes } from '../../../core/units.js';
 import { formatList, formatNodes } from '../describe.js';
 import { byHand, setDynamic, switchTag } from '../edit.js';
 import { applyDelayOf, fileRule } from '../files.js';
-import { FAILOVER_DRILLS, inAnyDrill, type Fix } from '../rule.js';
+import { inAnyDrill, type Fix } from '../rule.js';
 
 /** Patroni's race counts the WAL that a node has received, not what it has replayed (ha.py, _is_healthiest_node). */
 export const delayedCandidate = fileRule('delayed-candidate', (files, { configuration: { patroni } }) => {
@@ -49,9 +49,7 @@ export const failoverLag = fileRule('failover-lag', (_files, { configuration: { 
   return {
     severity: isTiny ? 'no-failover' : 'data-loss',
     text: `maximum_lag_on_failover is ${formatBytes(bytes)}: ${harm}`,
-    symptoms: isTiny
-      ? [{ harm: 'outage', drills: FAILOVER_DRILLS, lastsUntilHeal: true }, ...inAnyDrill('no-lead')]
-      : [],
+    symptoms: isTiny ? [{ harm: 'outage', when: ['leader-gone'], lastsUntilHeal: true }, ...inAnyDrill('no-lead')] : [],
     fix: {
       edits: [setDynamic('maximum_lag_on_failover', DEFAULT_LAG_BYTES)],
       preconditions: ['A replica usually lags by less than 1 MB: see `patronictl list` at your busiest time.'],

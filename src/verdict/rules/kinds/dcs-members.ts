@@ -2,15 +2,15 @@ import { plural } from '../../../core/units.js';
 import { formatList, formatNodes, nameOf } from '../describe.js';
 import { byHand } from '../edit.js';
 import { fileRule, inLayout, type FileNode } from '../files.js';
-import { HOST_DRILLS, inAnyDrill, LASTING_OUTAGE, rule, type Fix, type Symptom } from '../rule.js';
+import { inAnyDrill, LASTING_OUTAGE, rule, type Fix, type Symptom } from '../rule.js';
 
 const MEMBER_LOST: Symptom = {
   harm: 'outage',
-  drills: ['dcs-member-lost', 'host-dies-with-dcs-member'],
+  when: ['dcs-member-gone'],
   lastsUntilHeal: true,
 };
 
-const HOST_LOST: Symptom = { ...LASTING_OUTAGE, drills: HOST_DRILLS };
+const HOST_LOST: Symptom = { ...LASTING_OUTAGE, when: ['host-lost'] };
 
 function changeMembers(what: string): Fix {
   return {

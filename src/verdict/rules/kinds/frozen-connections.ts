@@ -3,7 +3,7 @@ import { describeBug, describeRemedy, findBug, releasesOf } from '../../../clust
 import { FROZEN_CONNECTIONS } from '../../../cluster/components/known-bugs/table.js';
 import { setProxy } from '../edit.js';
 import type { Configuration } from '../promises.js';
-import { DRILL_NAMES, type Fix } from '../rule.js';
+import type { Fix } from '../rule.js';
 import { knownBug } from './known-bugs.js';
 
 export const frozenConnections = knownBug(FROZEN_CONNECTIONS, (fixedIn, { configuration, files }) => {
@@ -15,7 +15,10 @@ export const frozenConnections = knownBug(FROZEN_CONNECTIONS, (fixedIn, { config
   };
   return {
     cause: { of: 'proxy', port: ports[0] ?? 'write', option: 'on-marked-down' },
-    symptoms: [{ harm: 'unanswered', drills: ['switchover', ...DRILL_NAMES.filter((name) => name !== 'switchover')] }],
+    symptoms: [
+      { harm: 'unanswered', when: ['handover'], bug: FROZEN_CONNECTIONS.id },
+      { harm: 'unanswered', bug: FROZEN_CONNECTIONS.id },
+    ],
     ...(files?.ports[0] && { fix: filter }),
   };
 });

@@ -7,8 +7,8 @@ import { covers, fileRule, inLayout, type FileNode, type Files } from '../files.
 import { cannotStream, type Symptom } from '../rule.js';
 
 const WITHOUT_FAILSAFE: readonly Symptom[] = [
-  { harm: 'outage', drills: ['dcs-lost', 'dcs-member-lost'], lastsUntilHeal: true },
-  { harm: 'failover', drills: ['dcs-lost', 'short-dcs-stall'] },
+  { harm: 'outage', when: ['dcs-gone', 'dcs-member-gone'], unless: ['leader-gone'], lastsUntilHeal: true },
+  { harm: 'failover', when: ['dcs-gone', 'dcs-stalls'] },
 ];
 
 /** The nodes whose login is not the most common one. */

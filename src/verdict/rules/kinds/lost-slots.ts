@@ -125,7 +125,7 @@ export const lostSlots = walkRule<Obstacle & { slot: LogicalSlot }>('lost-logica
       severity: 'data-loss',
       text: `a failover to ${formatNodes(breaks.map(({ leader }) => leader)).replace(/ and (?=\S+$)/, ' or ')} loses ${which}, so the consumer misses changes: ${[...new Set(breaks.map(({ why }) => why))].join('; ')}`,
       cause: breaks[0].slot.setting,
-      symptoms: [{ harm: 'failed-check', drills: ['consumer-follows'], check: 'subscriber' }],
+      symptoms: [{ harm: 'failed-check', when: ['consumer-moves'], check: 'subscriber' }],
       fix: {
         edits: [...new Map(breaks.map(({ edit }) => [JSON.stringify(edit), edit])).values()],
         preconditions: [
@@ -152,7 +152,7 @@ export const stalledSlots = walkRule('stalled-logical-slot', {
       cause: valueAt(leader.written, WAITS_FOR)
         ? { of: 'node', node: leader.name, path: WAITS_FOR }
         : { of: 'dynamic', path: WAITS_FOR },
-      symptoms: [{ harm: 'failed-check', drills: ['consumer-follows'], check: 'subscriber' }],
+      symptoms: [{ harm: 'failed-check', when: ['consumer-moves'], check: 'subscriber' }],
       fix: {
         edits: [
           byHand(

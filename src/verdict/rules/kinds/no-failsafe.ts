@@ -16,7 +16,9 @@ export const noFailsafe = rule('no-failsafe', ({ configuration: { version }, pro
   return {
     severity: 'outage',
     text: `${isKnown ? 'failsafe_mode is off' : `Patroni ${version} has no failsafe_mode`}: without its DCS, a healthy leader stops taking writes`,
-    symptoms: [{ harm: 'outage', drills: ['dcs-lost', 'dcs-member-lost'], lastsUntilHeal: true }],
+    symptoms: [
+      { harm: 'outage', when: ['dcs-gone', 'dcs-member-gone'], unless: ['leader-gone'], lastsUntilHeal: true },
+    ],
     ...(isKnown ? { fix } : { whyNoFix: 'It takes Patroni 3.0 or later. Upgrade, and audit again.' }),
   };
 });

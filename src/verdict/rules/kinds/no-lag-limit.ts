@@ -25,7 +25,7 @@ export const noLagLimit = rule('no-lag-limit', ({ configuration, promises, files
   return {
     severity: 'advice',
     text: `the ${port?.label ?? 'port for reads'} checks ${proxy.roCheck}, without a limit of lag: a replica that falls behind keeps its readers`,
-    symptoms: [{ harm: 'stale-reads', drills: ['replica-lags'] }],
+    symptoms: [{ harm: 'stale-reads', when: ['replica-behind'] }],
     fix: {
       edits: [
         setCheck('read', proxy.roCheck, `${path}?${[...query, `lag=${LAG_LIMIT_MB}MB`].join('&')}`, port?.isSent),

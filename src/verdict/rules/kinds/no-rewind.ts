@@ -32,7 +32,7 @@ export const noRewind: Problem = {
       text: `${describeLack(subject)} ${HARM}${needsStandby(configuration) ? OF_STRICT_MODE : ''}`,
       isGuess: promises.rejoins === undefined,
       logged: /wal_log_hints/,
-      symptoms: [{ harm: 'stuck', drills: ['diverged-leader-returns'] }, ...inAnyDrill('stuck')],
+      symptoms: [{ harm: 'stuck', when: ['divergence'] }, ...inAnyDrill('stuck')],
       fix,
     };
   },

@@ -23,8 +23,8 @@ export const noShutdownSessions = rule('no-shutdown-sessions', ({ configuration,
     text: `HAProxy${port ? `'s ${port.label}` : ''} has no on-marked-down shutdown-sessions${which}${why}: open sessions stay with a silent leader ${until}`,
     cause: isPartly ? lacking[0]?.setting : undefined,
     symptoms: [
-      { harm: 'hang', drills: ['silent-cut', 'patroni-frozen', 'host-dies'] },
-      { harm: 'outage', drills: ['silent-cut'], lastsUntilHeal: true },
+      { harm: 'hang', when: ['leader-silent', 'leader-gone'] },
+      { harm: 'outage', when: ['leader-silent'], lastsUntilHeal: true },
     ],
     fix: {
       edits: [setProxy('write', 'on-marked-down', 'shutdown-sessions')],

@@ -4,7 +4,7 @@ import { formatNodes } from '../describe.js';
 import { byHand, switchTag } from '../edit.js';
 import { candidatesOf } from '../eligibility.js';
 import { applyDelayOf, type Files } from '../files.js';
-import { failing, FAILOVER_DRILLS, inAnyDrill, rule, type Fix, type Found } from '../rule.js';
+import { failing, inAnyDrill, rule, type Fix, type Found } from '../rule.js';
 
 const severity = 'no-failover';
 
@@ -12,7 +12,7 @@ export const noSuccessor = rule('no-successor', ({ live, configuration, promises
   if (live) return ofRunning(live.cluster);
   if (promises.failsOver) return undefined;
   const symptoms = [
-    { harm: 'outage', drills: [...FAILOVER_DRILLS, 'switchover'], lastsUntilHeal: true } as const,
+    { harm: 'outage', when: ['leader-gone', 'handover'], lastsUntilHeal: true } as const,
     failing('answers'),
     ...inAnyDrill('no-lead', 'no-cluster'),
   ];

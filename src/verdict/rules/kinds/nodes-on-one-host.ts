@@ -1,7 +1,7 @@
 import { formatNodes } from '../describe.js';
 import { byHand } from '../edit.js';
 import { fileRule, inLayout } from '../files.js';
-import { HOST_DRILLS, LASTING_OUTAGE } from '../rule.js';
+import { LASTING_OUTAGE } from '../rule.js';
 
 export const nodesOnOneHost = fileRule('nodes-on-one-host', ({ layout, nodes }, { configuration: { patroni } }) => {
   const groups = layout.sharedHosts?.map((programs) => nodes.filter(({ name }) => programs.includes(name)));
@@ -13,7 +13,7 @@ export const nodesOnOneHost = fileRule('nodes-on-one-host', ({ layout, nodes }, 
     severity: hasSurvivor && !patroni.synchronousMode ? 'advice' : 'no-failover',
     text: `${formatNodes(together)} have the same host: they fail together${hasSurvivor ? standby : ', and no other node may lead'}`,
     cause: inLayout(together[1], 'postgres.announces'),
-    symptoms: [{ ...LASTING_OUTAGE, drills: HOST_DRILLS }],
+    symptoms: [{ ...LASTING_OUTAGE, when: ['host-lost'] }],
     rulesOut: hasSurvivor ? undefined : 'rto',
     fix: {
       edits: [byHand('add a replica on another host, and remove one of these once it streams')],

@@ -1,17 +1,17 @@
 import { setDynamic } from '../edit.js';
-import { failing, FAILOVER_DRILLS, inAnyDrill, LASTING_OUTAGE, STAYS_OUT, type Problem } from '../rule.js';
+import { failing, inAnyDrill, LASTING_OUTAGE, STAYS_OUT, type Problem } from '../rule.js';
 
 export const paused: Problem = {
   name: 'pause',
   warn: ({ live, files, promises }) => {
     if (!live?.cluster.isPaused && !files?.layout.paused) return undefined;
     // Patroni names no other synchronous standby either.
-    const ofStandby = promises.keepsWrites ? (['standby-lost'] as const) : [];
+    const ofStandby = promises.keepsWrites ? (['standby-gone'] as const) : [];
     return {
       severity: 'no-failover',
       text: 'Patroni is paused: it does not fail over',
       symptoms: [
-        { ...LASTING_OUTAGE, drills: [...FAILOVER_DRILLS, 'postgresql-crashes', 'patroni-killed', ...ofStandby] },
+        { ...LASTING_OUTAGE, when: ['leader-gone', 'postgres-dies', 'patroni-dies', ...ofStandby] },
         ...STAYS_OUT,
         failing('answers'),
         ...inAnyDrill('no-lead'),

@@ -90,7 +90,7 @@ const oneStandby = walkRule<Tagged>('replicatefrom-one-standby', {
       severity: isStrict ? 'outage' : 'advice',
       isRefinement: true,
       text: `while ${leader.label} leads, replicatefrom has ${node.label} stream from ${dead.label}, where it cannot be a synchronous standby: if ${dead.label} dies, ${harm}`,
-      symptoms: isStrict ? [{ harm: 'outage', drills: ['standby-lost'] }] : [],
+      symptoms: isStrict ? [{ harm: 'outage', when: ['standby-gone'] }] : [],
       ...removeTags(breaks),
     };
   },

@@ -13,7 +13,7 @@ export const shortRetryTimeout = rule('short-retry-timeout', (subject) => {
     text: `retry_timeout is ${old.retry_timeout} s: an election in the DCS, or a few lost packets, can demote the leader`,
     isGuess: patroni.failsafeMode,
     cause: { of: 'dynamic', path: ['retry_timeout'] },
-    symptoms: [{ harm: 'failover', drills: ['short-dcs-stall', 'short-cut', 'dcs-member-lost'] }],
+    symptoms: [{ harm: 'failover', when: ['dcs-stalls', 'network-blip', 'dcs-member-gone'] }],
     fix: {
       edits: setTimers(subject, now),
       preconditions: ['Every node reaches the DCS, and you set the timers in one command.'],

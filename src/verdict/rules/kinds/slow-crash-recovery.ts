@@ -12,7 +12,7 @@ export const slowCrashRecovery = rule('slow-crash-recovery', ({ configuration, p
       `Patroni waits up to ${formatBound(patroni.primaryStartTimeoutMs)} (primary_start_timeout) for the crash ` +
       'recovery of the leader, which grows with the WAL since its last checkpoint',
     isGuess: patroni.primaryStartTimeoutMs <= (objectives.rtoMs ?? Infinity),
-    symptoms: [{ harm: 'outage', drills: ['postgresql-crashes'] }],
+    symptoms: [{ harm: 'outage', when: ['postgres-dies'] }],
     fix: {
       edits: [setDynamic('primary_start_timeout', 0)],
       preconditions: [

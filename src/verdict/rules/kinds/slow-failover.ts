@@ -5,7 +5,7 @@ import { isSince } from '../../../cluster/components/patroni/versions.js';
 import { formatBound } from '../../../core/units.js';
 import { ENOUGH_RETRY_TIMEOUT_S, type Configuration } from '../promises.js';
 import { byHand, setDynamic, setProxy, type Edit } from '../edit.js';
-import { FAILOVER_DRILLS, rule, type Fix, type Found, type Subject } from '../rule.js';
+import { rule, type Fix, type Found, type Subject } from '../rule.js';
 import { LEAST_LOOP_S, RETRIES_IN_TTL, setTimers, timersOf, withMargin } from '../timers.js';
 import { FAILSAFE_PRECONDITION } from './no-failsafe.js';
 
@@ -53,11 +53,11 @@ function ofDrills(subject: Subject): Found | undefined {
     isGuess: failoverMs <= rtoMs || subject.files?.layout.poolerHosts !== undefined,
     cause: isOfProxy ? { of: 'proxy', port: 'write', option: 'downinter' } : { of: 'dynamic', path: ['ttl'] },
     symptoms: [
-      { harm: 'outage', drills: FAILOVER_DRILLS, lastsUntilHeal: false, upToMs },
+      { harm: 'outage', when: ['leader-gone'], lastsUntilHeal: false, upToMs },
       // A frozen leader's election can take two more loops.
-      { harm: 'outage', drills: ['patroni-frozen'], lastsUntilHeal: false, upToMs: upToMs + 2 * promises.spreadMs },
+      { harm: 'outage', when: ['patroni-hangs'], lastsUntilHeal: false, upToMs: upToMs + 2 * promises.spreadMs },
       // A leader that hands over does not wait for its key to expire.
-      { harm: 'outage', drills: ['switchover'], lastsUntilHeal: false, upToMs: upToMs - patroni.ttlMs },
+      { harm: 'outage', when: ['handover', 'each-node-leads'], lastsUntilHeal: false, upToMs: upToMs - patroni.ttlMs },
     ],
     // The leader dies just after it has renewed its key, and its successor just misses a check.
     rulesOut: patroni.ttlMs + ELECTION_S * 1000 + rising + LEAST_OF_DCS * dcsLeaderMs > rtoMs ? 'rto' : undefined,

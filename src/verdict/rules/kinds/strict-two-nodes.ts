@@ -1,6 +1,6 @@
 import { fewestConfirmers } from '../promises.js';
 import { setDynamic } from '../edit.js';
-import { FAILOVER_DRILLS, rule } from '../rule.js';
+import { rule } from '../rule.js';
 
 export const strictTwoNodes = rule('strict-two-nodes', ({ configuration, promises }) => {
   if (promises.writesWithoutNode) return undefined;
@@ -11,7 +11,7 @@ export const strictTwoNodes = rule('strict-two-nodes', ({ configuration, promise
   return {
     severity: 'no-failover',
     text,
-    symptoms: [{ harm: 'outage', drills: ['standby-lost', ...FAILOVER_DRILLS], lastsUntilHeal: true }],
+    symptoms: [{ harm: 'outage', when: ['standby-gone', 'leader-gone'], lastsUntilHeal: true }],
     rulesOut: 'rto',
     fix: {
       edits: [setDynamic('synchronous_mode_strict', false)],

@@ -29,8 +29,10 @@ export const unfencedLeader: Problem = {
       explains: { 'split-brain': ({ fencesKilledPatroni }) => !fencesKilledPatroni },
     },
   ],
-  assumes: ({ hasWatchdog }, drill, harm) =>
-    hasWatchdog === undefined && drill.startsWith('patroni-') && (harm === 'split-brain' || harm === 'loss')
+  assumes: ({ hasWatchdog }, situations, harm) =>
+    hasWatchdog === undefined &&
+    situations.some((one) => one === 'patroni-hangs' || one === 'patroni-dies') &&
+    (harm === 'split-brain' || harm === 'loss')
       ? 'The files do not tell whether your hosts have a watchdog device. The twin has none.'
       : undefined,
 };
@@ -71,8 +73,8 @@ function warn({ configuration, promises, files }: Subject): Found | undefined {
     isGuess: hasWatchdog === undefined && lacking.length === 0,
     ...(lacking[0]?.watchdog?.device && { cause: inLayout(lacking[0], 'watchdog') }),
     symptoms: [
-      { harm: 'split-brain', drills: ['patroni-frozen'] },
-      { harm: 'loss', drills: ['patroni-frozen'] },
+      { harm: 'split-brain', when: ['patroni-hangs'] },
+      { harm: 'loss', when: ['patroni-hangs'] },
     ],
     ...(inPods?.remedy ?? {
       fix: requireWatchdog(lacking, lacking.length === 0 || lacking.length === files?.nodes.length),

@@ -48,7 +48,7 @@ const noRestart = fileRule('unit-no-restart', (files, { configuration: { patroni
     severity: promises.keepsWrites ? 'outage' : 'data-loss',
     text: `${formatUnits(files, nodes)} has ${formatList(settings)} and leaves PostgreSQL running: when the leader's Patroni crashes or is killed, a replica is promoted beside it. ${isUnfenced ? 'Without a watchdog there are' : 'Until the watchdog fires there can be'} two primaries, ${harm}`,
     cause: inLayout(first, staysDown(first) ? 'unit.restart' : 'unit.restartDelayMs'),
-    symptoms: (['split-brain', 'loss'] as const).map((kind) => ({ harm: kind, drills: ['patroni-killed'] })),
+    symptoms: (['split-brain', 'loss'] as const).map((kind) => ({ harm: kind, when: ['patroni-dies'] })),
     rulesOut: isUnfenced && !promises.keepsWrites && nodes.some(staysDown) ? 'one-primary' : undefined,
     fix: {
       edits: nodes.flatMap((node) => [
@@ -86,7 +86,7 @@ const killsPostgres = fileRule('unit-kill-mode', (files, { promises }) => {
     severity: promises.keepsWrites ? 'outage' : 'data-loss',
     text: `${formatUnits(files, nodes)} has KillMode=control-group: systemd signals all of PostgreSQL's processes whenever Patroni stops or crashes, also in a paused cluster, so the WAL senders can end before the last WAL is sent`,
     cause: inLayout(nodes[0], 'unit.killMode'),
-    symptoms: isFenced ? [{ harm: 'outage', drills: ['patroni-killed'] }] : [],
+    symptoms: isFenced ? [{ harm: 'outage', when: ['patroni-dies'] }] : [],
     fix: {
       edits: nodes.map((node) => setUnit(node, 'KillMode', isFenced ? 'process' : 'mixed')),
       preconditions: [NO_OTHER_MANAGER],
@@ -145,7 +145,7 @@ const noDevice = fileRule('watchdog-device', (files) => {
     text: `the watchdog is required, but ${describeDevices(files, nodes)}: Patroni does not let such a node lead`,
     cause: inLayout(nodes[0], 'watchdog'),
     logged: /cannot activate its watchdog/,
-    symptoms: [...inAnyDrill('no-lead', 'no-cluster'), { harm: 'outage', drills: ['host-dies'], lastsUntilHeal: true }],
+    symptoms: [...inAnyDrill('no-lead', 'no-cluster'), { harm: 'outage', when: ['leader-gone'], lastsUntilHeal: true }],
     rulesOut: able.length - nodes.length < 2 ? 'rto' : undefined,
     fix: {
       edits: manual.length > 0 ? manual : nodes.map((node) => setUnit(node, 'device', 'usable')),

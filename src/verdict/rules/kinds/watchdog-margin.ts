@@ -14,7 +14,7 @@ export const lateWatchdog = rule('late-watchdog', ({ configuration: { patroni, w
     severity: margin === 0 ? 'data-loss' : 'advice',
     text: `the watchdog's safety_margin of ${margin} s is not above loop_wait, ${patroni.loopWaitMs / 1000} s: when Patroni is killed, the host can be reset only after another node has taken over`,
     cause: { of: 'node', path: ['watchdog', 'safety_margin'] },
-    symptoms: [{ harm: 'split-brain', drills: margin === 0 ? ['patroni-frozen'] : [] }],
+    symptoms: [{ harm: 'split-brain', when: margin === 0 ? ['patroni-hangs'] : [] }],
     fix: isTiny
       ? {
           edits: [byHand('raise `watchdog.safety_margin` above loop_wait, and reload Patroni')],
@@ -50,7 +50,7 @@ export const earlyWatchdog = fileRule('early-watchdog', ({ nodes }, { configurat
     cause: { of: 'node', node: node.name, path: ['watchdog', 'safety_margin'] },
     logged: /cannot activate its watchdog/,
     rulesOut: isRefused && able.length < 2 ? 'rto' : undefined,
-    symptoms: isRefused ? inAnyDrill('no-cluster', 'no-lead') : [{ harm: 'outage', drills: ['dcs-lost'] }],
+    symptoms: isRefused ? inAnyDrill('no-cluster', 'no-lead') : [{ harm: 'outage', when: ['dcs-gone'] }],
     fix: {
       edits: [
         byHand(

@@ -1,0 +1,19 @@
+import type { DrillKind } from './define-drill.js';
+import { killed, killedWhileDown } from './parts.js';
+
+export const dcsMemberLost: DrillKind = {
+  name: 'dcs-member-lost',
+  title: 'One member of the DCS is lost',
+  hits: "the DCS's leader",
+  harshness: 20,
+  situations: ['dcs-member-gone'],
+  neededBy: ['rto'],
+  demands: ['writes-return', 'leader-stays'],
+  course: (standard) => {
+    const { configuration, promises } = standard;
+    if ((configuration.dcsMembers ?? 0) < 2) return undefined;
+    const isSurvived = promises.writesWithoutDcs || promises.dcsSurvivesMember === true;
+    return { steps: killed('dcs-leader', standard), isSurvived };
+  },
+  onCluster: (twin, cluster) => [{ ...twin, steps: killedWhileDown('dcs-leader', cluster) }],
+};

@@ -1,0 +1,21 @@
+import type { DrillKind } from './define-drill.js';
+import { HEAL, holdMs, seconds } from './parts.js';
+
+export const diskStalls: DrillKind = {
+  name: 'disk-stalls',
+  title: "The leader's disk stalls",
+  hits: "the leader's disk",
+  harshness: 180,
+  situations: ['disk-hangs'],
+  neededBy: [],
+  demands: ['writes-return'],
+  noRemedy:
+    'No setting reaches this: Patroni goes on renewing its key, and feeding a watchdog. ' +
+    'Alert on commits that hang, and power the host off.',
+  course: ({ configuration }) => ({
+    steps: [{ fault: 'disk-stall', target: 'leader', hold: seconds(holdMs(configuration, {})) }, HEAL],
+    isSurvived: false,
+    forces: ['outage', 'hang', 'unanswered'],
+  }),
+  onCluster: () => 'twin-only',
+};

@@ -1,0 +1,14 @@
+import type { DrillKind } from './define-drill.js';
+import { FAILOVER, failover, HEAL, KILL_LEADER } from './parts.js';
+
+export const hostDies: DrillKind = {
+  ...FAILOVER,
+  name: 'host-dies',
+  title: "The leader's host dies",
+  hits: "the leader's host",
+  harshness: 120,
+  situations: ['leader-gone', 'host-lost'],
+  neededBy: ['rto'],
+  isBasic: true,
+  course: (standard) => failover(standard, [KILL_LEADER, HEAL]),
+};

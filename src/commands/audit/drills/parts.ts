@@ -1,0 +1,79 @@
+import { usesWatchdog } from '../../../cluster/topology/twin/unit.js';
+import { DEMOTED_WITHIN_MS } from '../../../scenario/file/adapt.js';
+import type { Configuration } from '../../../verdict/rules/promises.js';
+import type { Objectives } from '../../../verdict/rules/rule.js';
+import type { Stack } from '../input.js';
+import type { Course, DrillKind, Standard, Steps } from './define-drill.js';
+
+/** What several drills are made of. */
+
+/** Light, so that several twins fit on one machine. */
+export const LOAD = { writesPerSecond: 20, readsPerSecond: 10, writers: 4, readers: 4 };
+
+export const HEAL = { heal: 'all' } as const;
+export const KILL_LEADER = { fault: 'kill', target: 'leader', hold: 'until-failover' } as const;
+
+/** The default of primary_start_timeout. An outage that outlasts it counts as one that only a person ends. */
+const LONGEST_HOLD_MS = 300_000;
+
+export const seconds = (ms: number): string => `${Math.ceil(ms / 1000)}s`;
+
+export function hasReplica({ configuration }: Standard): boolean {
+  return configuration.nodes.length > 1;
+}
+
+export function beyondObjectiveMs({ rtoMs }: Objectives): number {
+  return rtoMs === undefined ? 0 : Math.min(rtoMs + 2000, LONGEST_HOLD_MS);
+}
+
+/** Whatever Patroni does about a fault, it has done by then. An outage begins within ttl, and outlasts the objective. */
+export function holdMs({ patroni }: Configuration, objectives: Objectives): number {
+  return patroni.ttlMs + Math.max(patroni.loopWaitMs, beyondObjectiveMs(objectives));
+}
+
+/** What the drills have in common in which the leader goes for good. */
+export const FAILOVER = {
+  demands: ['takeover', 'writes-return', 'old-leader-returns'],
+  weakness: (node, { layout }) => layout?.sharedHosts?.find((programs) => programs.includes(node))?.length ?? 1,
+} as const satisfies Partial<DrillKind>;
+
+/** The fault comes right after the leader has renewed its key, when the wait for its expiry is longest. */
+export function failover({ promises }: Standard, steps: Steps): Course {
+  return { steps, isSurvived: !promises.leaderWithoutSuccessor && promises.writesWithoutNode, loopShare: 0 };
+}
+
+/** 0 for a node with a watchdog, 2 for one without, and 1 where the files do not tell. */
+export function lackOfFencing(node: string, { layout }: Stack): number {
+  const watchdog = layout?.nodes[node]?.watchdog;
+  return [true, undefined, false].indexOf(watchdog && usesWatchdog(watchdog));
+}
+
+/** Kills the target for long enough to miss the objective. */
+export function killed(target: string, { configuration, objectives }: Standard): Steps {
+  return [{ fault: 'kill', target, hold: seconds(holdMs(configuration, objectives)) }, HEAL];
+}
+
+/**
+ * `killed` for a user's cluster: the fault lasts beyond the objective only while writes are down. `endsFailsafe`: a
+ * leader for which failsafe mode does not work gives up only at the very end of the usual hold.
+ */
+export function killedWhileDown(target: string, { configuration, objectives }: Standard, endsFailsafe = false): Steps {
+  const usualMs = holdMs(configuration, {});
+  const moreMs = holdMs(configuration, objectives) - usualMs;
+  return [
+    { fault: 'kill', target, hold: seconds(usualMs + (endsFailsafe ? DEMOTED_WITHIN_MS : 0)) },
+    ...(moreMs > 0 ? [{ wait: seconds(moreMs), whileDown: true }] : []),
+    HEAL,
+  ];
+}
+
+/** A fault of a few seconds. It begins just before the leader's next cycle, which it would miss otherwise. */
+export function brief({ configuration: { patroni } }: Standard, fault: Steps[number]): Course {
+  const loopShare = Math.max(0, 1 - 1500 / patroni.loopWaitMs);
+  return { steps: [fault, HEAL, { wait: '5s' }], isSurvived: true, loopShare };
+}
+
+/** Hands the lead to a node, and waits for a whole cluster. */
+export function leadTo(node: string, { configuration: { patroni } }: Standard): Steps[number] {
+  return { lead: node, timeout: seconds(40_000 + 5 * patroni.loopWaitMs) };
+}

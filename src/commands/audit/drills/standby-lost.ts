@@ -1,0 +1,23 @@
+import type { DrillKind } from './define-drill.js';
+import { hasReplica, killed, killedWhileDown } from './parts.js';
+
+export const standbyLost: DrillKind = {
+  name: 'standby-lost',
+  title: 'A standby is lost',
+  hits: "a standby's host",
+  harshness: 40,
+  situations: ['standby-gone', 'host-lost'],
+  neededBy: ['rto'],
+  demands: ['writes-return'],
+  course: (standard) => {
+    if (!hasReplica(standard)) return undefined;
+    const { promises, configuration } = standard;
+    return {
+      steps: killed('commit-standby', standard),
+      isSurvived: promises.writesWithoutNode,
+      // Commits wait until Patroni has named another standby.
+      forecast: { outageMs: promises.keepsWrites ? (configuration.failoverMs ?? Infinity) : 0 },
+    };
+  },
+  onCluster: (twin, cluster) => [{ ...twin, steps: killedWhileDown('commit-standby', cluster) }],
+};

@@ -1,0 +1,16 @@
+import type { DrillKind } from './define-drill.js';
+import { hasReplica } from './parts.js';
+
+const SWITCHOVER = { fault: 'operation', operation: 'switchover', target: 'leader', hold: 'until-failover' } as const;
+
+export const switchover: DrillKind = {
+  name: 'switchover',
+  title: 'A planned switchover',
+  hits: 'the leader',
+  harshness: 70,
+  situations: ['handover'],
+  neededBy: ['rto'],
+  demands: ['takeover', 'loses-nothing'],
+  course: (standard) =>
+    hasReplica(standard) ? { steps: [SWITCHOVER], isSurvived: !standard.promises.leaderWithoutSuccessor } : undefined,
+};

@@ -1,0 +1,59 @@
+import { FROZEN_CONNECTIONS } from '../../cluster/components/known-bugs/table.js';
+import type { RunResult } from '../../verdict/judge/run-result.js';
+import { PROBLEMS } from '../../verdict/rules/registry.js';
+import type { HarmKind } from '../../verdict/rules/rule.js';
+import type { Drill, ObjectiveName, Standard } from './drills/define-drill.js';
+import { isBugOfTwin } from './known-bugs.js';
+import type { Measure } from './result.js';
+
+/** The harms that each objective is about. */
+export const HARMS_OF: Readonly<Record<ObjectiveName, readonly HarmKind[]>> = {
+  rto: ['outage', 'hang', 'unanswered', 'misroutes', 'no-route'],
+  rpo: ['loss'],
+  'one-primary': ['split-brain'],
+  integrity: ['no-cluster', 'no-lead', 'stuck', 'failed-check'],
+};
+
+interface DrillRun extends Standard {
+  result: RunResult;
+  drill: Drill;
+}
+
+/** Gives each harm the objective that it misses, or the assumption that keeps it from deciding one. */
+export function withStakes(measures: readonly Measure[], run: DrillRun): Measure[] {
+  return measures.map((measure) => {
+    if (!measure.isHarm || measure.kind === 'failed-check') return measure;
+    const assumption = assumptionOf(measure, run);
+    return assumption === undefined ? { ...measure, misses: objectiveOf(measure, run) } : { ...measure, assumption };
+  });
+}
+
+/** Without a limit, the RTO asks only that writes have a way to the leader, and that a failover comes. */
+function objectiveOf(
+  { kind, follows, lastsUntilHeal }: Measure,
+  { objectives, drill, result }: DrillRun,
+): ObjectiveName | undefined {
+  const name = (Object.keys(HARMS_OF) as ObjectiveName[]).find((one) => HARMS_OF[one].includes(kind));
+  if (name !== 'rto') return name;
+  if (follows === 'outage') return undefined;
+  if (objectives.rtoMs !== undefined || kind === 'misroutes' || kind === 'no-route') return name;
+  const lacksTakeover = result.checks.some((check) => check.name === 'takeover' && check.verdict === 'fail');
+  return kind === 'outage' && (lacksTakeover || (lastsUntilHeal && drill.isBasic)) ? name : undefined;
+}
+
+/** Why a harm that the run has shown need not be one of the user's cluster, or has no known size. */
+function assumptionOf(
+  { kind, bug }: Measure,
+  { result, drill, configuration, objectives }: DrillRun,
+): string | undefined {
+  if (kind === 'unanswered' && bug === undefined && objectives.rtoMs !== undefined)
+    return 'Sessions still hung when the drill ended, so their outage has no known length.';
+  if (result.projectOptions !== undefined) return undefined;
+  if (kind === 'hang' && isBugOfTwin(bug, result, configuration))
+    return "A bug of the twin's release held the driver up. Name your releases with --running.";
+  const demoting = result.knownBugs?.find(
+    ({ id, isShown }) => isShown && id !== FROZEN_CONNECTIONS.id && isBugOfTwin(id, result, configuration),
+  );
+  if (kind === 'failover' && demoting) return `The twin's ${demoting.text}`;
+  return PROBLEMS.map(({ assumes }) => assumes?.(configuration, drill.situations, kind)).find(Boolean);
+}
