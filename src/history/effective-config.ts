@@ -49,6 +49,16 @@ export interface UsersPooler {
   isCentral: boolean;
 }
 
+/** What decides when the DCS has a leader again, and when it ends a session. */
+export interface DcsInForce {
+  /** etcd's election timeout. */
+  electionMs?: number;
+  /** A health check that ends a session besides ttl. */
+  sessionCheck?: string;
+  /** The DCS is a user's, and nothing has told its timers. Bounds then go by the program, not by our stack. */
+  isUnread?: true;
+}
+
 /** The configuration in force (Patroni's GET /config and log warnings, HAProxy's settings), never that of a file. */
 export interface EffectiveConfig extends Base, ProgramsInForce {
   kind: 'config';
@@ -68,8 +78,8 @@ export interface EffectiveConfig extends Base, ProgramsInForce {
     /** Running replicas whose tags keep them from confirming a commit in strict mode. Only `watch` records it. */
     unconfirmingReplicas?: number;
   };
-  /** Absent where the DCS has no such setting, and in older histories. `sessionCheck` ends a session besides ttl. */
-  dcs?: { electionMs?: number; sessionCheck?: string };
+  /** Absent where the DCS has no such setting, and in older histories. */
+  dcs?: DcsInForce;
   /** Only of a user's cluster. */
   pooler?: UsersPooler;
   /** Absent in older histories; ask history/route.ts. */

@@ -31,6 +31,8 @@ export interface StackNode {
   ports: ReadonlyMap<string, PublishedPort>;
   /** Known on a host, and in a container of the user's that has systemd or several programs. */
   program?: RunningProgram;
+  /** Of a user's HAProxy: the backend that the load writes through, and the member behind each of its servers. */
+  writeBackend?: { name: string; port: number; members: Readonly<Record<string, string>> };
   /** Of Kubernetes' API: the path that lists the objects with Patroni's keys. */
   objects?: string;
 }

@@ -1,5 +1,6 @@
 import type { Clock } from '../../core/clock.js';
 import type { DurationRange } from '../../core/units.js';
+import type { DcsInForce } from '../../history/effective-config.js';
 import type { RecordEvent } from '../../history/events.js';
 import type { Cluster, StackNode } from './cluster.js';
 import type { Observer } from './observer.js';
@@ -109,7 +110,7 @@ interface DcsTiming {
    * Until the key of a leader that renews it no more is gone. `soonest` and `latest` are the ends in words that follow
    * "ttl": `` and ` + 0.5 s (…)`.
    */
-  expiry(settings: DcsSettings): DurationRange & { soonest: string; latest: string };
+  expiry(settings: DcsSettings, dcs?: DcsInForce): DurationRange & { soonest: string; latest: string };
   /** Until a leader whose requests are not answered any more gives up and demotes itself; `rule` names the ends. */
   demotion(settings: DcsSettings, members: number): DurationRange & { rule: string };
   /**
@@ -117,16 +118,14 @@ interface DcsTiming {
    * sum; empty where the loss wakes it. `hasExpired`: the leader has not given the key up itself.
    */
   notice(loopWaitMs: number, hasExpired: boolean): { maxMs: number; rule: string };
-  /**
-   * The longest time for which it has no leader after the last one died, in ms. `timeoutMs` is the election time-out
-   * that it was given; 0 where a history has none. Absent: its observer is not blind for long enough to notice.
-   */
-  election?(timeoutMs: number): number;
-  /**
-   * How long after the loss of its leader the new one lets every lease begin anew, in ms at most. `timeoutMs` is the
-   * election time-out; without one, the program's own. Absent: not known.
-   */
-  leaseRenewalMs?(timeoutMs?: number): number;
+  /** The longest time for which it has no leader after the last one died, in ms. Absent: too short to notice. */
+  election?(dcs?: DcsInForce): number;
+  /** How long after the loss of its leader the new one lets every lease begin anew, in ms at most. Absent: not known. */
+  leaseRenewalMs?(dcs?: DcsInForce): number;
+  /** What the bounds take for the timers of a user's DCS, where no file that we read has them. */
+  assumed?: string;
+  /** How a user shortens its elections, as an imperative. */
+  quickerElection?: string;
 }
 
 /** The folder of a cluster's keys, `service/demo`, without a `/` at either end. */

@@ -32,8 +32,10 @@ export interface SettingKnob {
 export interface RouterModel {
   /** Its name in reports. */
   title: string;
-  /** Whether it has a view of the servers of its own, which shows when it routes to the new leader (T7). */
+  /** Whether we watch its own view of the servers, which shows when it routes to the new leader (T7). */
   hasView: boolean;
+  /** The proxy behind it that chooses the server, and so shows T7. */
+  routedBy?: (config: EffectiveConfig) => string;
   /** Whether clients connect to PostgreSQL's nodes themselves, without a program in between. */
   isDirect?: true;
   /** Whether an address leads to the leader itself: the route leads there (T7) once the leader has it. */
@@ -50,6 +52,11 @@ export interface RouterModel {
   leastRoutingMs: (config: EffectiveConfig) => number;
   /** How long it sends writes to a leader whose REST API is silent or refuses connections. */
   untilGivenUp: (config: EffectiveConfig, rest: 'silent' | 'refused') => DurationRange;
+  /**
+   * How long sessions may hang at a leader whose host is silent, until it drops that server. `isFrozen`: the host's
+   * kernel still accepts connections. Absent, or undefined: it drops none, or nothing tells when.
+   */
+  untilDropped?: (config: EffectiveConfig, isFrozen: boolean) => Bound | undefined;
   /** How long it may take to notice that a node has become a replica. */
   noticeMs: (config: EffectiveConfig) => number;
   /** One attempt of a client to connect after such a failure of the leader, and how the rule words it. */

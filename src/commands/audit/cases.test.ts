@@ -48,7 +48,10 @@ async function fixed(
   const { patch, remedies } = remediesFor(before.input, combined.edits, where);
   if (patch !== null) execFileSync('patch', ['--binary', '-p1', '-d', directory], { input: patch });
   expect(JSON.stringify([patch, before.warnings, combined])).not.toContain(SECRET);
-  return { ...combined, before, after: await audited(files, objectives), patch: patch ?? '', byHand: remedies.byHand };
+  const { input, warnings } = await audited(files, objectives);
+  // No setting gives two nodes both a second copy of each write and writes without one of them.
+  const after = { input, warnings: warnings.filter(({ about, fix }) => about !== 'not-strict' || fix) };
+  return { ...combined, before, after, patch: patch ?? '', byHand: remedies.byHand };
 }
 
 /** Without the notes, the indentation and the numbers of unknown hosts. */

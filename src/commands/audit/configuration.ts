@@ -19,7 +19,8 @@ import type { Objectives, Warning } from '../../verdict/rules/rule.js';
 import { dcsInForce, programsInForce } from '../../run/config/effective.js';
 import { patroniInForce } from '../../run/config/in-force.js';
 import { resolveStack, type ResolvedStack } from '../../cluster/topology/resolve-stack.js';
-import { loadTopology } from '../../cluster/topology/topology.js';
+import { loadTopology, usesSetting } from '../../cluster/topology/topology.js';
+import { boundsOf } from './bounds.js';
 import { consumerSlotOf } from './consumer-stack.js';
 import { LOAD } from './drills/parts.js';
 import { parseProxy, withEdits } from './edit-stack.js';
@@ -93,20 +94,13 @@ export async function configurationOf(input: Input): Promise<Configuration> {
   const dcs = findDcs(topology.services);
   const nodes = membersAt(topology.services);
   const { haproxy } = config;
-  const prediction = { config, dcs: dcs ?? recordedDcs(), writePacingMs: 1000 / LOAD.writesPerSecond };
-  const boundOf = (dcsLeaderLostMs: number | undefined): number =>
-    predict({ ...prediction, mode: 'gone', dcsLeaderLostMs }).outage.maxMs;
-  const hasDcsBeside = stack.layout?.sharedHosts?.some(
-    (programs) => programs.some((one) => one.startsWith('dcs')) && programs.some((one) => nodes.includes(one)),
-  );
-  const failoverMs = boundOf(hasDcsBeside ? 0 : undefined);
+  const written = writtenIn(stack, nodes, config.patroni.ttlMs);
   return {
     patroni: config.patroni,
     version,
     software: softwareOf(input, hasOwnProxy(stack) ? config : {}, topology),
     nodes: nodes.map((name) => ({ name, label: labelOf(input, name), tags: readTags(stack.tags?.[name], version) })),
     dcsMembers: dcs?.members,
-    dcsElectionMs: dcs?.model.timing.election?.(config.dcs?.electionMs ?? 0),
     proxy:
       haproxy && hasOwnProxy(stack)
         ? {
@@ -115,12 +109,11 @@ export async function configurationOf(input: Input): Promise<Configuration> {
             timeoutServerMs: haproxyTimeMs(settings.haproxyTimeoutServer),
           }
         : undefined,
-    failoverMs,
-    dcsLeaderMs: Number.isFinite(failoverMs) ? failoverMs - boundOf(undefined) : 0,
+    ...boundsOf(stack, resolved, config, written.commitsWait),
     knowsUnits: nodes.some((name) => stack.layout?.nodes[name]?.unit),
     isStandbyCluster: stack.layout?.isStandbyCluster,
     consumerSlot: consumerSlotOf(input),
-    ...writtenIn(stack, nodes, config.patroni.ttlMs),
+    ...written,
   };
 }
 
@@ -140,7 +133,11 @@ function expectedConfig(stack: Stack, { topology, settings }: ResolvedStack, ver
     ...{ kind: 'config', id: 0, t: 0, unc: 0, src: 'audit' },
     patroni: patroniInForce(readDynamicConfig({ ...stack.patroni, ...dynamicConfig(settings) }), version),
     route: { name, router: topology.routes[name]?.router ?? name, write: '', read: '', hosts },
-    ...dcsInForce(settings, topology),
+    ...dcsInForce(
+      settings,
+      topology,
+      stack.project || !usesSetting(topology, 'etcdElectionMs') ? stack.settings : undefined,
+    ),
     ...programsInForce(settings, topology),
   };
 }

@@ -171,6 +171,19 @@ describe('a pass', () => {
     );
   });
 
+  it('names the commits of all runs that had no standby beside the RPO', async () => {
+    const alone = (withoutStandby: number) => ({
+      other: { writes: { lost: 0, withoutStandby } as RunResult['writes'] },
+    });
+    const { objectives } = await judgedBy(await planAudit(sound, STRICT), {
+      'host-dies': alone(73),
+      'standby-lost': alone(800),
+    });
+    expect(objectives.filter(({ name }) => name === 'rpo').map(describeWorst)).toEqual([
+      expect.stringContaining('873 commits had no standby'),
+    ]);
+  });
+
   it('is neither given nor refused for a watchdog device that the files do not tell', async () => {
     const stale = { 'patroni-frozen': { stale: 40 } };
     expect((await judged(stale, {}, defaults)).unmet).toEqual(['one-primary unknown']);

@@ -1,4 +1,5 @@
-import { formatBound } from '../../core/units.js';
+import { assumedBeyondRto } from '../../verdict/rules/promises.js';
+import { formatBound, plural } from '../../core/units.js';
 import { byGravity } from './diagnose.js';
 import type { Drill, ObjectiveName } from './drills/define-drill.js';
 import { isDeciding } from './drills/registry.js';
@@ -51,8 +52,20 @@ function decide(plan: Plan, drills: readonly DrillOutcome[]): ObjectiveOutcome[]
       (name === 'rto' ? unshownOutage(plan, drills) : undefined) ??
       beyondDrills(name, plan);
     if (reason !== undefined) return { name, limit, worst, state: 'unknown', reason };
-    return { name, limit, worst, state: 'met', ...(name === 'rpo' && cancelledCommits(plan, drills)) };
+    return { name, limit, worst, state: 'met', ...(name === 'rpo' && unprotectedCommits(plan, drills)) };
   });
+}
+
+/** The commits that an RPO which is met does not cover. */
+function unprotectedCommits(
+  plan: Plan,
+  drills: readonly DrillOutcome[],
+): Pick<ObjectiveOutcome, 'except' | 'withoutStandby'> {
+  const cancelled = cancelledCommits(plan, drills);
+  const withoutStandby = drills.reduce((sum, one) => sum + (one.withoutStandby ?? 0), 0);
+  if (withoutStandby === 0) return cancelled;
+  const alone = `${plural(withoutStandby, 'commit')} had no standby, since synchronous_mode_strict is off: a second failure could have lost them.`;
+  return { withoutStandby, except: [alone, cancelled.except].filter(Boolean).join(' ') };
 }
 
 /** No setting closes this hole (Patroni's docs/replication_modes.rst), so it stands beside every RPO that is met. */
@@ -119,6 +132,7 @@ function beyondDrills(
     return `The load has no login at ${unmeasured.join(', ')}, where applications may connect. Name their way with --via.`;
   if (name === 'rto' && !configuration.dcsMembers)
     return 'No drill can take the DCS away, since not all its members are in the project or on the named hosts.';
+  if (name === 'rto') return assumedBeyondRto(configuration, objectives.rtoMs);
   if (name === 'rpo' && objectives.rpoMs !== undefined && !promises.keepsWrites)
     return 'Asynchronous replication limits a loss in bytes of WAL. How many seconds that is depends on your load.';
   return undefined;

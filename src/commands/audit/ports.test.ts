@@ -167,7 +167,7 @@ describe('the rules', () => {
         ({ about, isGuess }) => about === 'slow-failover' && !isGuess,
       );
     const [warning, ...others] = await slow();
-    expect(warning?.text).toMatch(/^the checks of HAProxy's port 5436 take 60 s/);
+    expect(warning?.text).toMatch(/^the checks of HAProxy's port 5436 take 180 s to drop/);
     expect([warning?.rulesOut, others]).toEqual([undefined, []]);
     expect(await slow([...(warning?.fix?.edits ?? [])])).toEqual([]);
   });

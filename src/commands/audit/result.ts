@@ -116,8 +116,10 @@ export interface ObjectiveOutcome {
   worst: Observation | null;
   /** What an RPO that is met does not cover. */
   except?: string;
+  /** Of an RPO that is met: the commits of all runs that were acknowledged without a synchronous standby. */
+  withoutStandby?: number;
   /** The same objective on the twin after the runbook; absent unless that was rehearsed. */
-  after?: Pick<ObjectiveOutcome, 'state' | 'reason' | 'ruledOutBy' | 'worst' | 'except'>;
+  after?: Pick<ObjectiveOutcome, 'state' | 'reason' | 'ruledOutBy' | 'worst' | 'except' | 'withoutStandby'>;
 }
 
 export interface DrillOutcome {
@@ -133,6 +135,8 @@ export interface DrillOutcome {
   measures: Measure[];
   /** They count as no loss among the measures. */
   cancelled?: CancelledCounts;
+  /** The commits of its runs that were acknowledged without a synchronous standby; absent where there were none. */
+  withoutStandby?: number;
 }
 
 /** The changes of the runbook, without their order; none where it has failed. */

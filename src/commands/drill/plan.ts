@@ -1,3 +1,4 @@
+import { DEFAULT_ELECTION_MS } from '../../cluster/components/etcd/model.js';
 import { patroniNodes, portOf } from '../../cluster/components/cluster.js';
 import { LEADER_ROLES, patroniMembers, type PatroniMember } from '../../cluster/components/patroni/client.js';
 import { readTags } from '../../cluster/components/patroni/tags.js';
@@ -73,7 +74,7 @@ export async function planDrills(
   request: AuditRequest,
 ): Promise<DrillPlan> {
   if (state) refuseState(state, found.scope);
-  const usersStack = stackOfProject(found);
+  const usersStack = stackOfProject({ ...found, settings: { ...slowDcsOf(read), ...found.settings } });
   const objectives = { rtoMs: request.rtoMs, rpoMs: request.rpoMs };
   const configuration = await configurationOfCluster(usersStack, members, read);
   const standard = { configuration, promises: promisesOf(configuration), objectives };
@@ -114,6 +115,12 @@ export async function planDrills(
   };
 }
 
+/** etcd's timers, which only its files tell. Its defaults are what the import assumes without them. */
+function slowDcsOf(read: Input | undefined): Stack['settings'] {
+  const { etcdElectionMs = 0, etcdHeartbeatMs } = read?.stack.settings ?? {};
+  return etcdElectionMs > DEFAULT_ELECTION_MS ? { etcdElectionMs, etcdHeartbeatMs } : {};
+}
+
 /** The running cluster tells its settings, members and route. Only its files tell the rest. */
 async function configurationOfCluster(
   stack: Stack,
@@ -128,11 +135,13 @@ async function configurationOfCluster(
     watchdogMarginMs,
     consumerSlot,
     failoverMs = 0,
+    standbyLostMs = 0,
   } = read ? await configurationOf(read) : inForce;
   return {
     ...{ ...inForce, rewind, commitsWait, hasWatchdog, watchdogMarginMs, consumerSlot },
     nodes: members.map(({ name, tags }) => ({ name, label: name, tags: readTags(tags, inForce.version) })),
     failoverMs: Math.max(inForce.failoverMs ?? 0, failoverMs),
+    standbyLostMs: Math.max(inForce.standbyLostMs ?? 0, standbyLostMs),
     // The real supervisor is there, whether it was read or not.
     knowsUnits: true,
   };

@@ -144,8 +144,8 @@ it.each<[RegExp, Answers]>([
     /^a standby cluster.*$/,
     { config: { ...STRICT, check_timeline: true, standby_cluster: { port: 5432 } }, replicas: [{ timeline: 2 }] },
   ],
-  [/19 – 64 s/, { config: { primary_race_backoff: 60 } }],
-  [/19 – 44 s.*\n.*does not know primary_race_backoff/, { config: { primary_race_backoff: 60 }, version: '4.0.7' }],
+  [/19 – 64 s/, { config: { primary_race_backoff: 60 }, version: '4.2.0' }],
+  [/19 – 44 s.*\n.*does not know primary_race_backoff/, { config: { primary_race_backoff: 60 }, version: '4.1.4' }],
 ])('says %s', async (sign, answers) => {
   expect(await printed(answers)).toMatch(sign);
 });

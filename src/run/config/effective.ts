@@ -20,7 +20,7 @@ import { clientOf } from '../load/targets.js';
  */
 export async function effectiveConfig(
   cluster: Cluster,
-  { stack: { routes, project }, load }: Pick<Scenario, 'stack' | 'load'>,
+  { stack: { routes, project, settings: found }, load }: Pick<Scenario, 'stack' | 'load'>,
   settings: StackSettings,
 ): Promise<Omit<EffectiveConfig, 'kind' | 'id' | 't' | 'unc' | 'src'>> {
   const [member] = patroniNodes(cluster);
@@ -34,17 +34,26 @@ export async function effectiveConfig(
   return {
     patroni: patroniInForce(config, cluster.versions.patroni),
     ...(cluster.pooler && { pooler: cluster.pooler }),
-    ...dcsInForce(settings, cluster.topology),
+    ...dcsInForce(settings, cluster.topology, project && found),
     ...inForceOn(loadRoute(cluster, routes)),
     ...recordsOf(cluster, routes, clientOf(load), inForceOn),
   };
 }
 
-/** What decides when the DCS has a leader again, and when it ends a session. */
-export function dcsInForce(settings: StackSettings, topology: Topology): Pick<EffectiveConfig, 'dcs'> {
-  if (usesSetting(topology, 'etcdElectionMs')) return { dcs: { electionMs: settings.etcdElectionMs } };
+/**
+ * What decides when the DCS has a leader again, and when it ends a session.
+ * @param users What is known of a user's cluster. The profile's timers say nothing of its DCS.
+ */
+export function dcsInForce(
+  settings: StackSettings,
+  topology: Topology,
+  users?: SettingOverrides,
+): Pick<EffectiveConfig, 'dcs'> {
+  const electionMs = usesSetting(topology, 'etcdElectionMs') ? (users ?? settings).etcdElectionMs : undefined;
+  if (electionMs !== undefined) return { dcs: { electionMs } };
   const sessionCheck = usesSetting(topology, 'consulChecks') ? settings.consulChecks : '';
-  return sessionCheck === '' ? {} : { dcs: { sessionCheck } };
+  const dcs = { ...(sessionCheck !== '' && { sessionCheck }), ...(users && { isUnread: true as const }) };
+  return Object.keys(dcs).length === 0 ? {} : { dcs };
 }
 
 /** What the programs beside Patroni run with. */

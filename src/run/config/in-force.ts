@@ -1,6 +1,6 @@
 import type { PatroniConfig } from '../../cluster/components/patroni/client.js';
 import { withTimesInForce } from '../../cluster/components/patroni/times-in-force.js';
-import { isSince } from '../../cluster/components/patroni/versions.js';
+import { isSince, SETTINGS_SINCE } from '../../cluster/components/patroni/versions.js';
 import type { EffectiveConfig } from '../../history/events.js';
 import { SETTING_ROWS, valueInForce } from '../../cluster/components/settings-table.js';
 
@@ -22,8 +22,8 @@ export function patroniInForce(given: PatroniConfig, version: string): Effective
   // Before 4.0 `quorum` is a text that does not mean true.
   const isUnknownMode = given.synchronous_mode === 'quorum' && !isSince(version, '4.0');
   const config = withTimesInForce(isUnknownMode ? { ...given, synchronous_mode: false } : given, version);
-  // The backoff came after the release of 4.1.4, and a checkout that has it may still carry that number.
-  const backsOff = config.primary_race_backoff > 0 && !config.standby_cluster && isSince(version, '4.1.4');
+  const backsOff =
+    config.primary_race_backoff > 0 && !config.standby_cluster && isSince(version, SETTINGS_SINCE.primary_race_backoff);
   const backoff = backsOff ? { raceBackoffMs: config.primary_race_backoff * 1000 } : {};
   const quorum = config.synchronous_mode === 'quorum' ? { quorumCommit: true as const } : {};
   const found = valuesInForce('patroni', (_name, own) => config[own]) as unknown as EffectiveConfig['patroni'];

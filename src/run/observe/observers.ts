@@ -9,6 +9,7 @@ import { observeContainers } from './containers.js';
 import { consumersOf } from '../../cluster/components/consumers.js';
 import { dcsNodes, dcsOf } from '../../cluster/components/dcs-registry.js';
 import type { AcceptedConnections } from '../../core/accepted-connections.js';
+import { readHaproxyLog } from '../../cluster/components/haproxy/log-lines.js';
 import { loadRoute, programOf, routerPrograms } from '../../cluster/components/routers.js';
 import { observeHolders } from '../../cluster/components/vip/follow.js';
 import { recordHolders } from '../../cluster/components/vip/holders.js';
@@ -58,8 +59,8 @@ export async function startObservers(
     cleanup.add('event loop delay', watchLoopDelay('main', RESOLUTION_MS.elsewhere, clock, record));
     if (cluster.isUserProject) await findLogs(remotes.remoteOf, cluster.nodes);
     const logs = cluster.nodes.map((node) => {
-      const program = programOf(cluster, node);
-      const readLine = (line: string) => readMove(node.name, line) ?? program?.readLog(node, line) ?? null;
+      const readLog = node.writeBackend ? readHaproxyLog : programOf(cluster, node)?.readLog;
+      const readLine = (line: string) => readMove(node.name, line) ?? readLog?.(node, line) ?? null;
       return new LogObserver({ remoteOf: remotes.remoteOf, node, logsDir, clock, record, readLine });
     });
     for (const log of logs) cleanup.add('a log', () => log.stop());

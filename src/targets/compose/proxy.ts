@@ -122,10 +122,27 @@ export async function searchIn(place: Place, search: RouteSearch, login: LoadLog
   // A node of role haproxy has settings, which reports show.
   const role = haproxy === null ? 'client' : 'haproxy';
   const node: StackNode = { name: nodeName(place, program, search), role, ref, ip, ports };
+  if (haproxy && !isReader) node.writeBackend = writeBackendOf(haproxy, search.known);
   const isWhole = !usual || (main.number === usual.write.port && read.number === usual.read.port);
   const isUnread = haproxy === null && isOfHaproxy && programs.has('haproxy');
   const entries = { write: isReader ? undefined : main, read: takesReads ? read : undefined };
   return { place, attempts, refusals, proxy: { place, node, program, haproxy, isUnread, isWhole, ...entries } };
+}
+
+/** A server is the member at its address, or else that of its host's name or of its own. Any other is left out. */
+function writeBackendOf({ write }: HaproxyFile, known: readonly StackNode[]): NonNullable<StackNode['writeBackend']> {
+  const members = known.filter(({ role }) => role === 'patroni');
+  const only = (found: readonly StackNode[]): string | undefined => (found.length === 1 ? found[0]?.name : undefined);
+  const pairs = write.servers.flatMap(({ name, host, port }) => {
+    const there = members.filter(({ ip }) => ip === host);
+    const member =
+      only(there) ??
+      only(there.filter(({ ports }) => ports.get('postgres')?.container === port)) ??
+      only(members.filter((one) => [host, host.split('.')[0]].includes(one.name))) ??
+      only(members.filter((one) => one.name === name));
+    return member === undefined ? [] : [[name, member] as const];
+  });
+  return { name: write.back.name, port: write.port, members: Object.fromEntries(pairs) };
 }
 
 export function isBeside({ ref: own }: Place, { known }: Pick<RouteSearch, 'known'>): boolean {

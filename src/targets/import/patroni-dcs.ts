@@ -42,6 +42,9 @@ export function takeDcs(
     findings.assume('DCS', `3 × etcd; ${nodes.length === 0 ? '--patroni FILE names it' : 'the file names none'}`);
   for (const { file } of env.filter(({ key }) => key !== undefined && topology !== WITH_ETCD).slice(0, 1))
     findings.changes.push({ at: basename(file), was: 'the whole file', ...leftOut(`Patroni uses ${found[0]?.name}`) });
+  const { title = '', timing } =
+    Object.values(DCS_MODELS).find(({ sections }) => (found[0]?.name ?? '') in sections) ?? {};
+  if (topology !== WITH_ETCD && timing?.assumed !== undefined) findings.assume(`${title}'s timers`, timing.assumed);
   const checks = found.some(({ checksAgent }) => checksAgent) ? ({ consulChecks: AGENT_CHECK } as const) : {};
   return { topology, settings: topology === WITH_ETCD ? etcdTimes(env, findings) : checks };
 }

@@ -186,6 +186,7 @@ export function predictionInput(
     oldLeaderBackMs: T1 && T9 && T9.atMs - T1.atMs,
     sinceFailsafeMs: config.patroni.failsafeMode && T3 ? sinceFailsafe(facts, T3.atMs) : undefined,
     resetMs: T0 && T3 && endedMs !== undefined && T0.atMs + endedMs < T3.atMs ? endedMs : undefined,
+    isFrozen: !!cause?.step && traitsOf(cause.step).container === 'frozen',
     wroteThroughOwnProxy: ownProxyOf(facts, cause) !== null,
     dcsLeaderLostMs: T0 && ofDcs?.effective ? ofDcs.effective.t - T0.atMs : undefined,
   };

@@ -23,6 +23,7 @@ import { holdingsOf } from './routes/two-holders.js';
 import { settingsOf } from './cluster/effective-settings.js';
 import { NO_WRITES } from './writes/ledger.js';
 import type { Check, RunResult } from './run-result.js';
+import { commitsWithoutStandby } from './writes/unprotected-commits.js';
 import { causeOf, mergeVerdicts } from './verdict.js';
 import { sitePromotionsOf } from './failover/sites.js';
 import { dataOptionsOf } from '../../scenario/file/data.js';
@@ -136,8 +137,9 @@ function consumersIn({ consumers }: Analysis): Pick<RunResult, 'consumers'> {
   return consumers.length === 0 ? {} : { consumers: consumers.map(copyOf) };
 }
 
-function writesOf({ ledger, cancelled }: Analysis): RunResult['writes'] {
-  return { ...ledger.counts, ...(cancelled && { cancelled }) };
+function writesOf({ ledger, cancelled, facts }: Analysis): RunResult['writes'] {
+  const withoutStandby = commitsWithoutStandby(facts);
+  return { ...ledger.counts, ...(cancelled && { cancelled }), ...(withoutStandby !== undefined && { withoutStandby }) };
 }
 
 function leaderOf({ leadership }: Analysis): RunResult['leader'] {

@@ -154,6 +154,11 @@ export interface WriteCounts {
   duplicated: number;
   /** Absent where no such commit was seen, and in older runs. */
   cancelled?: CancelledCounts;
+  /**
+   * Acknowledged without a synchronous standby, in synchronous mode that is not strict. Absent in other modes, where
+   * the DCS was not seen, and in older runs.
+   */
+  withoutStandby?: number;
 }
 
 /**

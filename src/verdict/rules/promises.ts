@@ -48,11 +48,29 @@ export interface Configuration {
   dcsMembers?: number | undefined;
   /** The longest that the DCS takes to elect a new leader of its own. */
   dcsElectionMs?: number | undefined;
+  /** How the user shortens that, as an imperative. */
+  quickerElection?: string | undefined;
+  /** How long the leader key surely lives after its last renewal. The DCS may grant more or less than ttl. */
+  leaseMs?: number | undefined;
   proxy?: ConfiguredProxy | undefined;
+  /** The longest that the proxy keeps sessions at a leader whose host is silent. */
+  leaderDropMs?: number | undefined;
   /** The judge's upper bound of the write outage when the leader's host dies. */
   failoverMs?: number | undefined;
+  /** The same bound without the wait for the proxy to drop the old leader. */
+  electedMs?: number | undefined;
   /** The part of it for the case that this host also has the leader of the DCS. */
   dcsLeaderMs?: number | undefined;
+  /**
+   * The longest that commits wait for a synchronous standby that has fallen silent, until Patroni names another or
+   * none. 0 where no commit waits for one standby.
+   */
+  standbyLostMs?: number | undefined;
+  /**
+   * Present where these bounds rest on timers of the DCS that nothing has told, and a twin's DCS is quicker. `ms` is
+   * the part of them that a twin cannot show.
+   */
+  assumed?: { text: string; ms: number; isTwin: boolean } | undefined;
 }
 
 /** What users can count on with a configuration, through any single failure. Undefined: it cannot be told. */
@@ -112,6 +130,14 @@ export function promisesOf(configuration: Configuration): Promises {
     readLagBytes: proxy && readLagOf(proxy),
     spreadMs: patroni.loopWaitMs,
   };
+}
+
+/** Why an RTO that a twin's drills have met is still open: with the timers that are assumed, it can be missed. */
+export function assumedBeyondRto(configuration: Configuration, rtoMs = Infinity): string | undefined {
+  const { assumed, failoverMs = 0, standbyLostMs = 0 } = configuration;
+  const worstMs = Math.max(failoverMs, standbyLostMs);
+  if (!assumed?.isTwin || worstMs <= rtoMs) return undefined;
+  return `An outage can last ${Math.ceil(worstMs / 1000)} s if ${assumed.text}. The twin's DCS is quicker, so no drill shows that.`;
 }
 
 /** Whether no commit returns without a standby. */

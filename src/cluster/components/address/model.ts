@@ -1,6 +1,7 @@
 import type { EffectiveConfig } from '../../../history/events.js';
 import { routeOf } from '../../../history/route.js';
 import { formatBound } from '../../../core/units.js';
+import type { Bound } from '../bound.js';
 import { HAPROXY_MODEL } from '../haproxy/model.js';
 import { withUsersPooler } from '../pgbouncer/model.js';
 import type { RouterModel } from '../router-model.js';
@@ -16,11 +17,9 @@ const CLIENT_CONNECT_MS = 1000;
 const policy = (text: string) => ({ text, leaderOnly: true, replicasOnly: false });
 
 /** How long a proxy may take to see the new leader: by its settings, where those of an HAProxy are known. */
-function checksOf(config: EffectiveConfig): { maxMs: number; rule: string } {
-  if (!config.haproxy)
-    return { maxMs: PROXY_NOTICES_MS, rule: "up to 7 s taken for a proxy's checks (two of `inter 3s`)" };
-  const { maxMs } = HAPROXY_MODEL.routing(config);
-  return { maxMs, rule: `${formatBound(maxMs)} for HAProxy's checks (downinter + (rise − 1) × fastinter + 1 s)` };
+function routing(config: EffectiveConfig): Bound {
+  if (config.haproxy) return HAPROXY_MODEL.routing(config);
+  return { minMs: 0, maxMs: PROXY_NOTICES_MS, rule: "up to 7 s taken for a proxy's checks (two of `inter 3s`)" };
 }
 
 /** One address of a cluster that is not ours: what routes behind it, and with which settings, is not known. */
@@ -28,18 +27,18 @@ export const ADDRESS_MODEL: RouterModel = {
   title: 'the route',
   hasView: false,
   endsSessions: false,
-  routing: () => ({ minMs: 0, maxMs: 0, rule: 'none: what routes behind the address is not seen' }),
+  routing,
   leastRoutingMs: () => 0,
   untilGivenUp: () => ({ minMs: Number.POSITIVE_INFINITY, maxMs: Number.POSITIVE_INFINITY }),
+  untilDropped: (config, isFrozen) => HAPROXY_MODEL.untilDropped?.(config, isFrozen),
   noticeMs: (config) => (config.haproxy ? HAPROXY_MODEL.noticeMs(config) : PROXY_NOTICES_MS),
   attempt: (config, mode) => {
-    const { maxMs, rule } = checksOf(config);
     const { hosts = 1, connectTimeoutMs = 0 } = routeOf(config);
     const silentMs = (hosts - 1) * connectTimeoutMs;
-    const silent = silentMs === 0 ? '' : ` + ${hosts - 1} × connect_timeout ${formatBound(connectTimeoutMs)}`;
+    const silent = silentMs === 0 ? '' : `${hosts - 1} × connect_timeout ${formatBound(connectTimeoutMs)} + `;
     const own = {
-      maxMs: maxMs + silentMs + CLIENT_CONNECT_MS,
-      rule: `${rule}${silent} + 1 s for an attempt that was under way`,
+      maxMs: silentMs + CLIENT_CONNECT_MS,
+      rule: `${silent}1 s for an attempt that was under way`,
     };
     return withUsersPooler(own, config, mode);
   },

@@ -34,7 +34,7 @@ const describe = (routed: RoutedNodes, use: Use) =>
     .map(({ name }) => name)
     .join(',');
 
-/** Ports of services that are not ours: what routes behind them is not known, and not observed. */
+/** Ports of services that are not ours: what routes behind them is not known, or only by its file and its log. */
 export const addressRouter: Router = {
   name: 'address',
   model: ADDRESS_MODEL,

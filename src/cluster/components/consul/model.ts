@@ -1,15 +1,26 @@
 import { formatBound } from '../../../core/units.js';
+import type { DcsInForce } from '../../../history/effective-config.js';
 import type { DcsModel } from '../dcs.js';
 import type { ProcessModel } from '../process-model.js';
 
 /** Assumed for the Raft entry that ends an expired session, and for the server's timer on a busy machine. */
 const SESSION_END_MS = 500;
 
-/** Raft's heartbeat and election time-out with the stack's raft_multiplier of 1 (compose/consul/image/start). */
+/** Raft's heartbeat and election time-out, which Consul multiplies by raft_multiplier. */
 const RAFT_TIMEOUT_MS = 1000;
+/** Consul's DefaultRaftMultiplier (agent/consul/config.go). Our stack has 1 (compose/consul/image/start). */
+const DEFAULT_RAFT_MULTIPLIER = 5;
 
 /** Patroni sleeps through the last second of a cycle, without a query that waits for the leader key (watch). */
 const UNWATCHED_MS = 1000;
+
+/**
+ * A server waits for 1 to 2 time-outs before it stands for election. The other one refuses it its vote while it has
+ * heard of the old leader within its own wait; then the first one waits as long again (hashicorp/raft).
+ */
+function electionMs(dcs?: DcsInForce): number {
+  return 4 * RAFT_TIMEOUT_MS * (dcs?.isUnread ? DEFAULT_RAFT_MULTIPLIER : 1);
+}
 
 /**
  * Consul with Patroni's `consul` client, which asks an agent on its own host. Sources: Patroni 4.0.7 and 4.1
@@ -58,13 +69,11 @@ export const consulModel: DcsModel = {
       maxMs: UNWATCHED_MS,
       rule: '1 s (Patroni does not watch Consul in the last second of a cycle)',
     }),
-    /**
-     * A server waits for 1 to 2 time-outs before it stands for election. The other one refuses it its vote while it
-     * has heard of the old leader within its own wait; then the first one waits as long again (hashicorp/raft).
-     */
-    election: () => 4 * RAFT_TIMEOUT_MS,
+    election: electionMs,
     // A new leader begins the timers of all sessions anew (consul: session_ttl.go, initializeSessionTimers).
-    leaseRenewalMs: () => 4 * RAFT_TIMEOUT_MS,
+    leaseRenewalMs: electionMs,
+    assumed: `Consul has its default raft_multiplier of ${DEFAULT_RAFT_MULTIPLIER}`,
+    quickerElection: "set performance.raft_multiplier to 1 on Consul's servers, one at a time; then shorten ttl",
   },
 };
 

@@ -7,7 +7,12 @@ import { fillQuota, freeQuota } from './quota.js';
 const EXPIRY_SCAN_MS = 500;
 
 /** `--election-timeout`, if it is not set. */
-const DEFAULT_ELECTION_MS = 1000;
+export const DEFAULT_ELECTION_MS = 1000;
+
+/** etcd grants no lease below 1.5 election timeouts, in whole seconds (server/etcdserver/server.go, minTTL). */
+function leaseMs(ttlMs: number, electionMs = DEFAULT_ELECTION_MS): number {
+  return Math.max(ttlMs, Math.ceil((1.5 * electionMs) / 1000) * 1000);
+}
 
 /** Until a request and the one for the list of members have failed. With one or two members each is tried again. */
 function soonestFailureMs(retryTimeoutMs: number, members: number): number {
@@ -32,12 +37,12 @@ export const etcdModel: DcsModel = {
   tls: etcdTls,
   quota: { variable: 'ETCD_QUOTA_BACKEND_BYTES', fill: fillQuota, free: freeQuota },
   timing: {
-    expiry: ({ ttlMs }) => ({
-      minMs: ttlMs,
-      maxMs: ttlMs + EXPIRY_SCAN_MS,
-      soonest: '',
-      latest: ` + 0.5 s (etcd's scan for expired leases)`,
-    }),
+    expiry: ({ ttlMs }, dcs) => {
+      const ms = leaseMs(ttlMs, dcs?.electionMs);
+      const raised = ms > ttlMs ? ` (etcd grants ${formatBound(ms)}: 1.5 × its election timeout)` : '';
+      const latest = `${raised} + 0.5 s (etcd's scan for expired leases)`;
+      return { minMs: ms, maxMs: ms + EXPIRY_SCAN_MS, soonest: raised, latest };
+    },
     /**
      * - Soonest: the next renewal fails, after the request and one for the list of etcd's members. The open connection
      *   gets the share of one member of retry_timeout, and a new one half of that, but at least 1 s (dcs/etcd.py,
@@ -61,8 +66,11 @@ export const etcdModel: DcsModel = {
      */
     notice: () => ({ maxMs: 0, rule: '' }),
     /** A member waits for 1 to 2 election time-outs, at random. */
-    election: (timeoutMs) => 2 * timeoutMs,
+    election: (dcs) => 2 * (dcs?.electionMs ?? DEFAULT_ELECTION_MS),
     /** The new leader refreshes all leases, and adds one election time-out (server/lease/lessor.go, Promote). */
-    leaseRenewalMs: (timeoutMs = DEFAULT_ELECTION_MS) => 3 * timeoutMs,
+    leaseRenewalMs: (dcs) => 3 * (dcs?.electionMs ?? DEFAULT_ELECTION_MS),
+    assumed: 'etcd has its default election timeout of 1 s',
+    quickerElection:
+      "lower etcd's election timeout to 1 s and its heartbeat to 100 ms, one member at a time; then audit again",
   },
 };

@@ -3,7 +3,7 @@ import { after, scopeOf, valuesOf, type ConfigLine, type ConfigSection } from '.
 import { otherName, type AllListeners, type Listener, type WriteAndReadListeners } from './listeners.js';
 import { serversOf } from './servers.js';
 
-const SERVER_OPTIONS = ['on-marked-down', 'fastinter', 'downinter', 'maxconn', 'port'] as const;
+const SERVER_OPTIONS = ['on-marked-down', 'inter', 'fastinter', 'downinter', 'fall', 'maxconn', 'port'] as const;
 type Directive = 'mode' | 'filter' | `timeout ${'client' | 'server' | 'connect' | 'check' | 'tunnel'}`;
 
 /** The port for writes, or that for reads. With `side` it is a further port of that use, by the name of its backend. */
@@ -32,6 +32,8 @@ export interface ParsedFile extends AllListeners {
 
 const TABLE_NAMES: Partial<Record<ProxySetting['option'], string>> = {
   'on-marked-down': 'haproxyOnMarkedDown',
+  inter: 'haproxyInter',
+  fall: 'haproxyFall',
   fastinter: 'haproxyFastinter',
   downinter: 'haproxyDowninter',
 };
@@ -59,7 +61,7 @@ export function listenerOf(file: AllListeners, { port, side }: PortName): Listen
 function sectionOf(file: ParsedFile, setting: ProxySetting): ConfigSection {
   const { front, checked, back } = listenerOf(file, setting);
   if (setting.option === 'timeout client') return front;
-  return /check|inter|port/.test(setting.option) ? checked : back;
+  return /check|inter|fall|port/.test(setting.option) ? checked : back;
 }
 
 /** A frontend and its backend need the same mode. */

@@ -38,16 +38,43 @@ function riseMs(config: EffectiveConfig): number {
   return Math.max(0, rwRise - 1) * fastinterMs;
 }
 
+type Checks = Pick<HaproxyConfig, 'interMs' | 'fastinterMs' | 'fall'>;
+
 /**
- * How long HAProxy routes to a leader whose Patroni is silent: until `fall` checks have failed. Each of them waits for
- * its time-out, or is refused at once. The first may begin at once or after `inter`. A pause counts from the end of the
- * check before it.
+ * Until `fall` checks have failed, each after `checkMs`. The first may begin at once or after `inter`. A pause counts
+ * from the end of the check before it.
  */
-function untilGivenUp(config: EffectiveConfig, rest: 'silent' | 'refused'): DurationRange {
-  const { interMs, fastinterMs, fall, timeoutCheckMs } = settingsIn(config);
-  const checkMs = rest === 'silent' ? timeoutCheckMs : 0;
+export function fallingMs({ interMs, fastinterMs, fall }: Checks, checkMs: number): DurationRange {
   const minMs = fall * checkMs + Math.max(0, fall - 1) * fastinterMs;
   return { minMs, maxMs: interMs + minMs };
+}
+
+/** How long HAProxy routes to a leader whose Patroni lets each check time out, or refuses it at once. */
+function untilGivenUp(config: EffectiveConfig, rest: 'silent' | 'refused'): DurationRange {
+  const settings = settingsIn(config);
+  return fallingMs(settings, rest === 'silent' ? settings.timeoutCheckMs : 0);
+}
+
+/**
+ * How long a check waits for a host that accepts no connection: `inter`, or `timeout connect` if that is shorter and
+ * `timeout check` is set (tcpcheck.c, tcpcheck_eval_connect). An unset `timeout check` is recorded as `inter`.
+ */
+export function unansweredCheckMs({
+  interMs,
+  timeoutCheckMs,
+  timeoutConnectMs,
+}: Pick<HaproxyConfig, 'interMs' | 'timeoutCheckMs' | 'timeoutConnectMs'>): number {
+  return timeoutCheckMs === interMs ? interMs : Math.min(interMs, timeoutConnectMs);
+}
+
+function untilDropped({ haproxy }: EffectiveConfig, isFrozen: boolean): Bound | undefined {
+  if (!haproxy) return undefined;
+  const { interMs, fastinterMs, fall, timeoutCheckMs } = haproxy;
+  const checkMs = isFrozen ? timeoutCheckMs : unansweredCheckMs(haproxy);
+  const rule =
+    `inter ${formatBound(interMs)} + fall ${fall} × ${formatBound(checkMs)} for a check to time out + ` +
+    `(fall − 1) × fastinter ${formatBound(fastinterMs)}`;
+  return { ...fallingMs(haproxy, checkMs), rule };
 }
 
 /**
@@ -95,6 +122,7 @@ export const HAPROXY_MODEL: RouterModel = {
   routing,
   leastRoutingMs: (config) => (acceptsLeaderOnly(settingsIn(config).rwCheck) ? riseMs(config) : 0),
   untilGivenUp,
+  untilDropped,
   noticeMs,
   attempt: () => ({ maxMs: CLIENT_CONNECT_MS, rule: '1 s for an attempt that was under way' }),
   writePolicy: (config) => policyOf(settingsIn(config).rwCheck),

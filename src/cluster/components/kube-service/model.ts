@@ -13,12 +13,13 @@ export const SERVICE_MODEL: RouterModel = {
   title: 'the Service',
   keepsLastLeader: true,
   whyHangs: 'a Service ends no connection to a pod that has fallen silent',
+  routing: () => ({ minMs: 0, maxMs: FOLLOWS_MS, rule: '2 s taken for the Service to follow' }),
   noticeMs: () => FOLLOWS_MS,
   attempt: (config, mode) => {
     const { connectTimeoutMs = 0 } = routeOf(config);
     const own = {
-      maxMs: FOLLOWS_MS + connectTimeoutMs,
-      rule: `2 s taken for the Service to follow + connect_timeout ${formatBound(connectTimeoutMs)} for an attempt at the old pod`,
+      maxMs: connectTimeoutMs,
+      rule: `connect_timeout ${formatBound(connectTimeoutMs)} for an attempt at the old pod`,
     };
     return withUsersPooler(own, config, mode);
   },

@@ -8,7 +8,7 @@ import { parameterNames } from './parameter-names.js';
 import { acceptedParameters, DEFAULT_PARAMETERS, RECOVERY_PARAMETER } from './parameters.js';
 import { TAG_NAMES } from './tags.js';
 import { isTruthy, parseBoolean, scalarText, sectionOf, type Mapping } from './values.js';
-import { withNewNames } from './versions.js';
+import { isSince, SETTINGS_SINCE, withNewNames } from './versions.js';
 
 /** Keys where Patroni does not look. Source: config.py, _build_effective_configuration and _safe_copy_dynamic_configuration. */
 
@@ -70,6 +70,16 @@ export function misplacedInDynamic(dynamic: Mapping): Ignored[] {
       return key === 'synchronous_mode_strict' && isStrictAlone && 'needs synchronous_mode';
     }),
   ];
+}
+
+/** The dynamic settings that are switched on, and that only a later Patroni reads. */
+export function unknownTo(version: string, dynamic: Mapping): Ignored[] {
+  const config = readDynamicConfig(dynamic);
+  return below(dynamic, [], (key) => {
+    const since = Object.entries(SETTINGS_SINCE).find(([name]) => name === key)?.[1];
+    const isUnknown = since !== undefined && !isSince(version, since) && isTruthy(config[key]);
+    return isUnknown && `needs Patroni ${since}, and ${version} does not read it`;
+  });
 }
 
 function misplaced(config: Mapping, paths: string[][], level: Level, dynamic: Mapping): Ignored[] {

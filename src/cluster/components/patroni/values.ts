@@ -33,6 +33,7 @@ export function pythonInteger(value: unknown): number | undefined {
 /** From large to small. */
 const UNITS = {
   s: { d: 86_400, h: 3600, min: 60, s: 1, ms: 1e-3, us: 1e-6 },
+  ms: { d: 86_400_000, h: 3_600_000, min: 60_000, s: 1000, ms: 1, us: 1e-3 },
   MB: { TB: 2 ** 20, GB: 2 ** 10, MB: 1, kB: 2 ** -10, B: 2 ** -20 },
 };
 

@@ -24,6 +24,9 @@ export function pollsShutdown(version: string): boolean {
   return isSince(version, '2.1.2');
 }
 
+/** The first release that reads a dynamic setting (docs/releases.rst). primary_race_backoff is in no release of 4.1. */
+export const SETTINGS_SINCE = { failsafe_mode: '3.0', member_slots_ttl: '4.0', primary_race_backoff: '4.2' } as const;
+
 /** Dynamic settings that had another name before Patroni 3.0. */
 const OLD_NAMES: Readonly<Record<string, string>> = {
   primary_start_timeout: 'master_start_timeout',

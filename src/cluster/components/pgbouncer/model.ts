@@ -94,23 +94,13 @@ export const LIBPQ_PGBOUNCER_MODEL = beforePgbouncer(LIBPQ_MODEL);
 
 const database = (name: string) => `database ${name}`;
 
-/**
- * PgBouncer in front of HAProxy. It has no view of the servers: a client's attempt includes the time until HAProxy
- * leads there, and the pause after PgBouncer's last failure.
- */
+/** PgBouncer in front of HAProxy. HAProxy routes; a client's attempt has the pause after PgBouncer's last failure. */
 export const PGBOUNCER_HAPROXY_MODEL: RouterModel = {
   ...HAPROXY_MODEL,
   title: 'PgBouncer before HAProxy',
   hasView: false,
-  routing: () => ({ minMs: 0, maxMs: 0, rule: 'none: PgBouncer finds the new leader with its next connection' }),
-  attempt: (config) => {
-    const routing = HAPROXY_MODEL.routing(config);
-    const own = retry(settingsIn(config));
-    return {
-      maxMs: routing.maxMs + own.maxMs,
-      rule: `HAProxy's routing (${routing.rule}) + ${own.rule}`,
-    };
-  },
+  routedBy: (config) => settingsIn(config).host,
+  attempt: (config) => retry(settingsIn(config)),
   describeEndpoint: database,
   knobs: [...HAPROXY_MODEL.knobs, RETRY],
 };

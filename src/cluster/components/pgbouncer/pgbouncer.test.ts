@@ -57,7 +57,8 @@ describe('the models', () => {
 
   it("before HAProxy: HAProxy's routing comes first, then that pause", () => {
     const { maxMs, rule } = PGBOUNCER_HAPROXY_MODEL.attempt(config(), 'gone');
-    expect(maxMs).toBe(HAPROXY_MODEL.routing(config()).maxMs + 16_000);
+    expect(PGBOUNCER_HAPROXY_MODEL.routing(config())).toEqual(HAPROXY_MODEL.routing(config()));
+    expect(maxMs).toBe(16_000);
     expect(rule).toContain('server_login_retry 15 s');
     expect(PGBOUNCER_HAPROXY_MODEL.hasView).toBe(false);
   });

@@ -1,9 +1,9 @@
 import { formatBound } from '../../../core/units.js';
 import type { DcsModel } from '../dcs.js';
 
-/** tickTime of the stack's servers (compose/zookeeper/image/start). */
+/** tickTime in the zoo_sample.cfg that ZooKeeper ships, and in our stack (compose/zookeeper/image/start). */
 const TICK_MS = 2000;
-/** ZooKeeper ends a session after 20 ticks at the latest, whatever it was asked for (maxSessionTimeout). */
+/** ZooKeeper grants no session above 20 ticks, unless maxSessionTimeout is raised (ZooKeeperServer.java). */
 const LONGEST_SESSION_MS = 20 * TICK_MS;
 /** A follower passes on its clients' pings when the leader pings it, twice a tick (Leader.java, lead). */
 const FORWARDED_MS = TICK_MS / 2;
@@ -32,6 +32,7 @@ export const zookeeperModel: DcsModel = {
   timing: {
     /** The followers miss a silent leader after syncLimit, which is 5 ticks. */
     election: () => 5 * TICK_MS + ELECTION_MS,
+    assumed: 'ZooKeeper has the tickTime of its sample file, 2 s, and its maxSessionTimeout allows the whole ttl',
     /** Under a new leader all sessions begin anew. */
     leaseRenewalMs: () => 5 * TICK_MS + ELECTION_MS,
     /**
@@ -39,12 +40,20 @@ export const zookeeperModel: DcsModel = {
      * renews the session. The leader of ZooKeeper looks for expired sessions once a tick, and rounds their ends up
      * to the next one (ExpiryQueue.java, roundToNextInterval). A new leader begins all timers anew.
      */
-    expiry: ({ ttlMs }) => ({
-      minMs: Math.min(ttlMs, LONGEST_SESSION_MS),
-      maxMs: Math.min(ttlMs, LONGEST_SESSION_MS) + FORWARDED_MS + TICK_MS,
-      soonest: ttlMs > LONGEST_SESSION_MS ? ' (ZooKeeper: 40 s at most)' : '',
-      latest: ` + 3 s (1.5 × tickTime: ZooKeeper ends sessions once a tick, and followers pass pings on twice a tick)`,
-    }),
+    expiry: ({ ttlMs }, dcs) => {
+      const minMs = Math.min(ttlMs, LONGEST_SESSION_MS);
+      // A user who has set a longer ttl may have raised the limit too.
+      const grantedMs = dcs?.isUnread ? ttlMs : minMs;
+      const cap = ttlMs > minMs ? ' (ZooKeeper: 40 s at most by default)' : '';
+      return {
+        minMs,
+        maxMs: grantedMs + FORWARDED_MS + TICK_MS,
+        soonest: cap,
+        latest:
+          (grantedMs > minMs ? ' (if maxSessionTimeout allows it)' : cap) +
+          ' + 3 s (1.5 × tickTime: ZooKeeper ends sessions once a tick, and followers pass pings on twice a tick)',
+      };
+    },
     /**
      * - Soonest: kazoo reports the loss of its connection, which begins a cycle at once (_watcher). The read of the
      *   cluster's keys is tried again until retry_timeout, and not after a pause that would last longer (KazooRetry).

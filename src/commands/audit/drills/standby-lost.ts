@@ -16,7 +16,7 @@ export const standbyLost: DrillKind = {
       steps: killed('commit-standby', standard),
       isSurvived: promises.writesWithoutNode,
       // Commits wait until Patroni has named another standby.
-      forecast: { outageMs: promises.keepsWrites ? (configuration.failoverMs ?? Infinity) : 0 },
+      forecast: { outageMs: promises.keepsWrites ? (configuration.standbyLostMs ?? Infinity) : 0 },
     };
   },
   onCluster: (twin, cluster) => [{ ...twin, steps: killedWhileDown('commit-standby', cluster) }],

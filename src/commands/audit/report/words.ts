@@ -169,10 +169,13 @@ export function describeWorst({ worst, state, reason, ruledOutBy, except }: Obje
 
 /** As `describeWorst`, in a few words. */
 export function describeState(objective: NonNullable<ObjectiveOutcome['after']>): string {
-  const { state, worst, reason, ruledOutBy, except } = objective;
+  const { state, worst, reason, ruledOutBy, except, withoutStandby } = objective;
   const measured = worst && `${worst.short} in ${worst.drill}`;
   const note = reason ?? (state === 'missed' && !worst?.misses ? describeRuledOut(ruledOutBy) : measured);
-  return [except !== undefined && 'but for cancelled commits', note].filter(Boolean).join(': ');
+  const commits = withoutStandby
+    ? `${withoutStandby} commits without a standby, and cancelled ones`
+    : 'cancelled commits';
+  return [except !== undefined && `but for ${commits}`, note].filter(Boolean).join(': ');
 }
 
 /** The drills that ran, and have answered nothing. */

@@ -25,6 +25,8 @@ export interface PredictionInput {
   resetMs?: number | undefined;
   /** When the DCS lost its leader, too, in ms after the fault; negative: before it. */
   dcsLeaderLostMs?: number | undefined;
+  /** The leader's processes stand still, while its kernel accepts connections. */
+  isFrozen?: boolean | undefined;
   /** Clients wrote to a leader that was cut off, through a proxy on its host. */
   wroteThroughOwnProxy?: boolean | undefined;
   /** What the leaders did for their data between the fault and the next write. */

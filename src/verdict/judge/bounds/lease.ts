@@ -7,13 +7,14 @@ type Lease = ReturnType<DcsModel['timing']['expiry']>;
  * Until the key of a leader that no longer renews it is gone, from its last renewal on. Where the DCS has lost its
  * leader as well, the new one lets the lease begin anew.
  */
-export function leaseOf({ config, dcs, dcsLeaderLostMs }: PredictionInput): Lease {
+export function leaseOf({ config, dcs, dcsLeaderLostMs }: Omit<PredictionInput, 'mode'>): Lease {
   const { timing, title } = dcs.model;
-  const lease = endsWithAgent(timing.expiry(config.patroni), config.dcs?.sessionCheck);
+  const lease = endsWithAgent(timing.expiry(config.patroni, config.dcs), config.dcs?.sessionCheck);
   if (dcsLeaderLostMs === undefined || !timing.leaseRenewalMs) return lease;
-  const renewedMs = dcsLeaderLostMs + timing.leaseRenewalMs(config.dcs?.electionMs);
+  const renewedMs = dcsLeaderLostMs + timing.leaseRenewalMs(config.dcs);
   if (renewedMs <= 0) return lease;
-  const renewed = ` + ${formatBound(renewedMs)} until the new leader of ${title} has renewed all leases`;
+  const assumed = config.dcs?.isUnread && timing.assumed !== undefined ? ` (assumed: ${timing.assumed})` : '';
+  const renewed = ` + ${formatBound(renewedMs)} until the new leader of ${title} has renewed all leases${assumed}`;
   return { ...lease, maxMs: lease.maxMs + renewedMs, latest: renewed + lease.latest };
 }
 

@@ -26,7 +26,9 @@ export interface Takeover {
   promotion: Bound;
   routing: Bound;
   client: Bound;
-  /** T4 → T8. Promotion and routing both begin when the key is taken, so the longer of them counts, not their sum. */
+  /** The part of `client` that an attempt takes, without a wait for a standby. */
+  attemptMs: number;
+  /** T4 → T8. */
   takenToWritten: DurationRange;
 }
 
@@ -42,7 +44,8 @@ export function takeoverOf(input: PredictionInput): Takeover {
   const client = clientOf(input);
   const takenToWritten = {
     minMs: router.leastRoutingMs(input.config),
-    maxMs: Math.max(promotion.maxMs, routing.maxMs) + client.maxMs,
+    // A router that we watch follows the key, beside the promotion. Any other may begin when that is over.
+    maxMs: (router.hasView ? Math.max(promotion.maxMs, routing.maxMs) : promotion.maxMs + routing.maxMs) + client.maxMs,
   };
   // A leader that dies keeps its key for ttl, and by then failsafe mode is over for the replicas.
   const handsOver = GIVES_KEY_AWAY.includes(input.mode);
@@ -51,7 +54,8 @@ export function takeoverOf(input: PredictionInput): Takeover {
     handsOver && input.sinceFailsafeMs !== undefined
       ? afterFailsafe(usual, input.sinceFailsafeMs, input.config.patroni)
       : usual;
-  return { election, promotion, routing, client, takenToWritten };
+  const attemptMs = input.writePacingMs + router.attempt(input.config, input.mode).maxMs;
+  return { election, promotion, routing, client, attemptMs, takenToWritten };
 }
 
 /**

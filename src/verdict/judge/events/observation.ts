@@ -89,7 +89,7 @@ function isOfOtherRoute({ observer, node }: Gap, { config }: Facts): boolean {
   return observerKind(observer) === 'proxy' && node !== undefined && !isProxyOf(node, routeOf(config));
 }
 
-/** No check reads the log of a DCS, or of a proxy that shares a host and is known by its address. */
+/** No check reads the log of a DCS, or of a proxy that shares a host and is known by its address: only T7 does. */
 function isOfUnreadLog({ observer, node }: Gap, { start, config }: Facts): boolean {
   const { role = 'patroni', host } = start?.nodes.find(({ name }) => name === node) ?? {};
   const isUnseenProxy = role !== 'patroni' && host !== undefined && !routerModelOf(config).hasView;
@@ -162,6 +162,9 @@ function mayStopService(injection: Injection): boolean {
 /** For the observer's next look, once there is a leader. */
 const LOOKS_AGAIN_MS = 1000;
 
+/** A DCS whose timers were not read may be slower than by default: installers give etcd an election timeout of 5 s. */
+const UNREAD_ELECTION_MS = 10_000;
+
 /** Whether the DCS lost its leader, and may have had none until then. */
 function isElection(
   { fromMs, t }: Gap,
@@ -169,7 +172,8 @@ function isElection(
   injections: readonly Injection[],
 ): boolean {
   const { timing } = recordedDcs(start?.nodes).model;
-  const electedWithinMs = (timing.election?.(config?.dcs?.electionMs ?? 0) ?? 0) + LOOKS_AGAIN_MS;
+  const leastMs = timing.election && config?.dcs?.isUnread ? UNREAD_ELECTION_MS : 0;
+  const electedWithinMs = Math.max(leastMs, timing.election?.(config?.dcs) ?? 0) + LOOKS_AGAIN_MS;
   return injections.some(
     (injection) =>
       mayStopService(injection) &&

@@ -23,11 +23,22 @@ export function dominantPhase(analysis: Explained): Timings['dominant'] {
   if (!longest || !T0 || !T8 || (T3 && T3.atMs > T8.atMs)) return null;
   const seenMs = Object.entries(phases).reduce((sum, [name, one]) => sum + (name === 'rejoin' ? 0 : one.measuredMs), 0);
   // A phase whose milestones were not seen may have been longer.
-  if (T8.atMs - T0.atMs - seenMs > longest.ms) return null;
+  if (T8.atMs - T0.atMs - seenMs > longest.ms) return unseenRouting(analysis);
   const share =
     `${formatDuration(longest.ms)} of the ${formatDuration(T8.atMs - T0.atMs)} ` + 'from the fault to the first write';
   const sentence = `${share} ${describeCause(analysis, longest.phase)}${describeWritesAfterFault(analysis)}`;
   return { phase: longest.phase, sentence };
+}
+
+/** Without T7, the time from the promotion to the first write cannot be divided between the route and the client. */
+function unseenRouting({ milestones: { T0, T6, T7, T8 }, predictions }: Explained): Timings['dominant'] {
+  if (!T0 || !T6 || T7 || !T8 || T8.atMs - T6.atMs <= (T8.atMs - T0.atMs) / 2) return null;
+  const share = `${formatDuration(T8.atMs - T6.atMs)} of the ${formatDuration(T8.atMs - T0.atMs)}`;
+  const rules = predictions
+    ? `routing takes ${predictions.phases.routing.rule}; the client ${predictions.phases.client.rule}`
+    : '';
+  const text = `${share} from the fault to the first write came after the promotion. When the route led to the new leader was not seen`;
+  return { phase: 'routing', sentence: withRule(text, rules) };
 }
 
 function describeCause(analysis: Explained, phase: PhaseName): string {
@@ -57,7 +68,7 @@ function describeCause(analysis: Explained, phase: PhaseName): string {
     case 'promotion':
       return withRule('went by until PostgreSQL had left recovery', rule);
     case 'routing':
-      return withRule(`went by until ${routerModelOf(facts.config).title} saw the new leader`, rule);
+      return withRule(`went by until ${routerModelOf(facts.config).title} ${describeRouting(analysis)}`, rule);
     default:
       return withRule("went by until a client's write was acknowledged", rule);
   }
@@ -87,6 +98,11 @@ function describeShutdown(analysis: Explained): string {
   if (!isLogged || own.toMs > T3.atMs) return '';
   const [took, later] = [own.toMs - own.fromMs, T3.atMs - own.toMs].map((ms) => formatDuration(ms));
   return ` PostgreSQL's shutdown took ${took}, and the key went ${later} later.`;
+}
+
+function describeRouting({ facts, milestones: { T7 } }: Explained): string {
+  const isDrop = facts.proxyServers.some(({ id, up }) => id === T7?.event && !up);
+  return isDrop ? 'dropped the old leader' : 'saw the new leader';
 }
 
 /** The shutdown that the leader key waited for. Patroni gives the key up sooner if only a physical sender is left. */

@@ -55,10 +55,12 @@ export function milestonesOf(facts: Facts, leadership: Leadership, outage: Faile
     put('T5', promotionBegins(facts, holder, takenMs));
     const promoted = outOfRecovery(facts, holder, takenMs, leadership);
     put('T6', promoted);
+    const { config } = facts;
+    const router = routerModelOf(config);
+    if (router.movesAddress) put('T7', addressCame(facts, holder, takenMs));
     // A client with a list of hosts finds the new leader as soon as it takes writes.
-    const { movesAddress, hasView } = routerModelOf(facts.config);
-    if (movesAddress) put('T7', addressCame(facts, holder, takenMs));
-    else put('T7', hasView ? proxyUp(facts, holder, takenMs) : promoted);
+    else if (!router.hasView && config && router.routing(config).maxMs === 0) put('T7', promoted);
+    else put('T7', proxyLeads(facts, leadership, first?.t ?? Infinity));
   }
   return found;
 }
@@ -131,20 +133,31 @@ function lastInRecovery(facts: Facts, node: string, beforeMs: number): number {
 /**
  * T7 where a proxy routes: when HAProxy saw the server UP. Its check asks Patroni whether the node holds the lock
  * (api.py: primary_status_code), so that can be before PostgreSQL has left recovery. A server that was UP all along (a
- * check that replicas pass too) was UP when the key was taken.
+ * check that replicas pass too) was UP when the key was taken. If no write came until HAProxy had dropped the old
+ * leader too, at `writtenMs`, T7 is that moment.
  */
-function proxyUp(facts: Facts, node: string, takenMs: number): ProxyServer | undefined {
-  const { proxyServers, config } = facts;
-  const route = routeOf(config);
-  // Of several proxies, the one that had the address.
-  const holder = arrivals(facts).findLast(({ t }) => t <= takenMs)?.node;
-  const isOwn = (proxy: string) => (holder === undefined ? isProxyOf(proxy, route) : proxy === holder);
-  const own = proxyServers.filter(
-    (change) => change.backend === 'postgres_rw' && change.server === node && isOwn(change.proxy),
-  );
-  const before = own.findLast((change) => change.t < takenMs - CLOCK_SLACK_MS);
-  if (before?.up) return { ...before, t: takenMs };
-  return own.find((change) => change.up && change.t >= takenMs - CLOCK_SLACK_MS);
+function proxyLeads(facts: Facts, { taken, before: old }: Leadership, writtenMs: number): ProxyServer | undefined {
+  if (!taken) return undefined;
+  const isOwn = routesAt(facts, taken.t);
+  const changes = facts.proxyServers.filter(({ backend, proxy }) => backend === 'postgres_rw' && isOwn(proxy));
+  const own = changes.filter(({ server }) => server === taken.holder);
+  const before = own.findLast((change) => change.t < taken.t - CLOCK_SLACK_MS);
+  const up = before?.up
+    ? { ...before, t: taken.t }
+    : own.find((change) => change.up && change.t >= taken.t - CLOCK_SLACK_MS);
+  if (!up || old === taken.holder || !Number.isFinite(writtenMs)) return up;
+  const ofOld = changes.filter(({ server, proxy }) => server === old && proxy === up.proxy);
+  if (ofOld.findLast(({ t }) => t <= up.t)?.up === false) return up;
+  return ofOld.find((change) => !change.up && change.t > up.t && change.t <= writtenMs) ?? up;
+}
+
+/** Whether a proxy chose the server for the route at that time. Of several, it is the one whose host had the address. */
+function routesAt(facts: Facts, ms: number): (proxy: string) => boolean {
+  const { config, start } = facts;
+  const only =
+    (config && routerModelOf(config).routedBy?.(config)) ?? arrivals(facts).findLast(({ t }) => t <= ms)?.node;
+  const hostOf = (node: string): string => start?.nodes.find(({ name }) => name === node)?.host ?? node;
+  return (proxy) => (only === undefined ? isProxyOf(proxy, routeOf(config)) : hostOf(proxy) === hostOf(only));
 }
 
 /** When the moving address of the route came to a node. It may follow the lock, as HAProxy's check does. */

@@ -5,6 +5,7 @@ import { traitsOf } from '../../../scenario/faults/registry.js';
 import type { FaultStep } from '../../../scenario/file/schema.js';
 import type { Bound, FailureMode, PredictionInput } from '../bounds/bound.js';
 import { keyLossOf } from '../bounds/key-loss.js';
+import { withLeaderDrop } from '../bounds/silent-nodes.js';
 import { AWAITS_OLD_LEADER, awaitsOldLeader } from '../bounds/strict-mode.js';
 import { takeoverOf, type Takeover } from '../bounds/takeover.js';
 import type { PhaseName } from '../run-result.js';
@@ -17,6 +18,8 @@ export interface Predictions {
   phases: Record<Exclude<PhaseName, 'rejoin'>, Bound>;
   /** T1 → T8. `maxMs` is Infinity where the new leader waits for the old one, and it is not known when that is back. */
   outage: DurationRange;
+  /** `outage.maxMs` without the wait for the router to drop a silent leader; present where that was considered. */
+  electedMs?: number;
   /** Whether the new leader takes no write before the old one streams from it. */
   awaitsOldLeader: boolean;
   /** The part of `outage.maxMs` that was measured, in words. */
@@ -41,12 +44,12 @@ const CRASH_RECOVERY_MS = 3000;
 export function predict(given: PredictionInput): Predictions {
   // Whatever Patroni was doing, a leader that was reset or killed is gone.
   const input: PredictionInput = given.resetMs === undefined ? given : { ...given, mode: 'gone' };
-  return withRecoveryWork(fromSettings(input), input.work);
+  const takeover = takeoverOf(input);
+  return withLeaderDrop(withRecoveryWork(fromSettings(input, takeover), input.work), input, takeover.attemptMs);
 }
 
-function fromSettings(input: PredictionInput): Predictions {
+function fromSettings(input: PredictionInput, takeover: Takeover): Predictions {
   const { detection, withoutWrites } = keyLossOf(input);
-  const takeover = takeoverOf(input);
   const { election, promotion, routing, client, takenToWritten } = takeover;
   const outage =
     input.mode === 'crash-in-place'

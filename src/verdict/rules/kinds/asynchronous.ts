@@ -54,16 +54,22 @@ function describeLoss({ configuration: { patroni }, objectives: { rpoMs } }: Sub
   return `${why}: a failover loses the writes that no replica has yet${bound}`;
 }
 
-/** With fewer than three nodes that can confirm, strict mode would stop writes at the first failure. */
 export const notStrict = fileRule('not-strict', (_files, { configuration, promises, objectives }) => {
   const { patroni, nodes } = configuration;
   const confirming = nodes.filter(({ tags }) => !tags.nosync && !tags.nostream && !tags.replicatefrom);
-  if (objectives.rpoMs !== 0 || !promises.keepsWrites || patroni.synchronousModeStrict || confirming.length < 3)
-    return undefined;
-  return {
+  if (objectives.rpoMs !== 0 || !promises.keepsWrites || patroni.synchronousModeStrict) return undefined;
+  const found = {
     severity: 'data-loss',
     isRefinement: true,
     text: 'synchronous_mode_strict is off, so an RPO of 0 holds for one failure only: a leader without a standby commits alone, and those writes are lost with its disk',
+  } as const;
+  if (confirming.length < 3) {
+    const whyNoFix =
+      'With fewer than three nodes that can confirm a commit, strict mode stops writes whenever one is away. Add a node, and then turn it on.';
+    return { ...found, whyNoFix };
+  }
+  return {
+    ...found,
     fix: {
       edits: [setDynamic('synchronous_mode_strict', true)],
       preconditions: ['Two replicas stream, and a second copy of each write matters more to you than taking writes.'],

@@ -1,7 +1,11 @@
 import { readDynamicConfig, SCALAR_NAMES } from '../../../cluster/components/patroni/dynamic-config.js';
 import type { Ignored } from '../../../cluster/components/patroni/ignored.js';
 import { malformedInDynamic, malformedInFile } from '../../../cluster/components/patroni/malformed-settings.js';
-import { misplacedInDynamic, misplacedInFile } from '../../../cluster/components/patroni/misplaced-settings.js';
+import {
+  misplacedInDynamic,
+  misplacedInFile,
+  unknownTo,
+} from '../../../cluster/components/patroni/misplaced-settings.js';
 import { bootstrapConfig, valueAt } from '../../../cluster/components/patroni/node-config.js';
 import { isTruthy } from '../../../cluster/components/patroni/values.js';
 import { withPlace } from '../describe.js';
@@ -25,7 +29,11 @@ export const ignoredSettings = fileRule('ignored-settings', (files, subject) => 
     return { text, harm, setting, severity: harm ? SEVERITY_OF[harm] : severityOfIgnored(path.join(' '), subject) };
   };
   const all = [
-    ...[...misplacedInDynamic(dynamic), ...malformedInDynamic(dynamic)].map((one) => placed(one)),
+    ...[
+      ...misplacedInDynamic(dynamic),
+      ...malformedInDynamic(dynamic),
+      ...unknownTo(subject.configuration.version, dynamic),
+    ].map((one) => placed(one)),
     ...nodes.flatMap(({ name, written = {} }) =>
       [...misplacedInFile(written, dynamic), ...malformedInFile(written)].map((one) => placed(one, name)),
     ),

@@ -1,9 +1,11 @@
 import { after } from '../../../cluster/components/haproxy/config-file.js';
 import { timeOf } from '../../../cluster/components/haproxy/file-settings.js';
+import { fallingMs, unansweredCheckMs } from '../../../cluster/components/haproxy/model.js';
 import { HAPROXY_TIME, haproxyTimeMs } from '../../../cluster/components/settings-table.js';
 import { isSince } from '../../../cluster/components/patroni/versions.js';
 import { formatBound } from '../../../core/units.js';
 import { ENOUGH_RETRY_TIMEOUT_S, type Configuration } from '../promises.js';
+import type { ProxyPort } from '../proxy-ports.js';
 import { byHand, setDynamic, setProxy, type Edit } from '../edit.js';
 import { rule, type Fix, type Found, type Subject } from '../rule.js';
 import { LEAST_LOOP_S, RETRIES_IN_TTL, setTimers, timersOf, withMargin } from '../timers.js';
@@ -18,9 +20,14 @@ const LEAST_FAILOVER_MS = (LEAST_TTL_S + ELECTION_S) * 1000;
 const LEAST_OF_DCS = 2 / 3;
 /** The pause of HAProxy's checks after a fix. */
 const QUICK_CHECK_MS = 1000;
+/** So many checks that each take a second, a second apart, end well within the shortest ttl. */
+const MOST_FALL = 5;
 const QUICKER_CHECKS = 'HAProxy asks Patroni more often, and drops a slow node sooner.';
 
-type Checks = Pick<NonNullable<Configuration['proxy']>, 'downinterMs' | 'fastinterMs' | 'rwRise'>;
+type Checks = Pick<
+  NonNullable<Configuration['proxy']>,
+  `${'inter' | 'downinter' | 'fastinter' | 'timeoutCheck' | 'timeoutConnect'}Ms` | 'rwRise' | 'fall'
+>;
 
 /** Until HAProxy takes in a new leader whose check has just failed, with its pauses cut to `mostMs`. */
 function risingMs({ proxy }: { proxy?: Checks | undefined }, mostMs = Infinity): number {
@@ -30,38 +37,89 @@ function risingMs({ proxy }: { proxy?: Checks | undefined }, mostMs = Infinity):
 
 export const slowFailover = rule('slow-failover', (subject) => [ofDrills(subject) ?? [], ofOtherPorts(subject)].flat());
 
+/** The settings to blame for the death of the leader, in words and as a place. */
+function blame({ configuration, files }: Subject): Pick<Found, 'cause'> & { settings: string } {
+  const { patroni, proxy, leaseMs = 0, leaderDropMs = 0 } = configuration;
+  const rising = risingMs(configuration);
+  const pooler = files?.stack.routes?.[0]?.includes('pgbouncer') ? " and PgBouncer's timers" : '';
+  const ttl = `ttl ${formatBound(patroni.ttlMs)}`;
+  if (proxy && leaderDropMs > Math.max(patroni.ttlMs, leaseMs) + ELECTION_S * 1000 + rising) {
+    const checks = `inter ${formatBound(proxy.interMs)}, fall ${proxy.fall}`;
+    return {
+      settings: `${formatBound(leaderDropMs)} for HAProxy's checks to drop a silent server (${checks})${pooler}`,
+      cause: { of: 'proxy', port: 'write', option: proxy.interMs > QUICK_CHECK_MS ? 'inter' : 'fall' },
+    };
+  }
+  const raised = `, which the DCS raises to ${formatBound(leaseMs)} because of its election timeout`;
+  if (leaseMs > patroni.ttlMs) return { settings: `${ttl}${raised}${pooler}` };
+  if (!proxy || rising <= patroni.ttlMs / 2) return { settings: ttl + pooler, cause: { of: 'dynamic', path: ['ttl'] } };
+  return {
+    settings: `${ttl} and ${formatBound(rising)} for HAProxy's checks (rise ${proxy.rwRise})${pooler}`,
+    cause: { of: 'proxy', port: 'write', option: 'downinter' },
+  };
+}
+
+/** The longest outage that the settings surely allow, with nothing that is assumed or only taken for a slow machine. */
+function certainMs(configuration: Configuration): number {
+  const {
+    patroni,
+    leaseMs = patroni.ttlMs,
+    dcsLeaderMs = 0,
+    leaderDropMs = 0,
+    standbyLostMs = 0,
+    assumed,
+  } = configuration;
+  const expiresMs = leaseMs + LEAST_OF_DCS * Math.max(0, dcsLeaderMs - (assumed?.ms ?? 0));
+  return Math.max(
+    // The leader dies just after it has renewed its key, and its successor just misses a check.
+    expiresMs + ELECTION_S * 1000 + risingMs(configuration),
+    configuration.proxy ? leaderDropMs : 0,
+    // The standby's key expires just after a cycle of the leader.
+    Math.min(standbyLostMs - (assumed?.ms ?? 0), leaseMs + patroni.loopWaitMs),
+  );
+}
+
 function ofDrills(subject: Subject): Found | undefined {
   const { configuration, promises } = subject;
   const { rtoMs } = subject.objectives;
-  const { failoverMs, dcsLeaderMs = 0, patroni, proxy } = configuration;
+  const { failoverMs, dcsLeaderMs = 0, standbyLostMs = 0, patroni, assumed } = configuration;
   if (rtoMs === undefined || failoverMs === undefined) return undefined;
+  const worstMs = Math.max(failoverMs, standbyLostMs);
   const isUnreachable = rtoMs < LEAST_FAILOVER_MS;
-  const pooler = subject.files?.stack.routes?.[0]?.includes('pgbouncer') ? " and PgBouncer's timers" : '';
-  const floor = isUnreachable ? `; no setting keeps it below ${formatBound(LEAST_FAILOVER_MS)}` : '';
-  const rising = risingMs(configuration);
-  const isOfProxy = proxy !== undefined && rising > patroni.ttlMs / 2;
-  const checks = isOfProxy ? ` and ${formatBound(rising)} for HAProxy's checks (rise ${proxy.rwRise})` : '';
-  const ofDcs =
-    dcsLeaderMs > 0 ? `, ${formatBound(dcsLeaderMs)} of them if its host also has the leader of the DCS` : '';
+  const { settings, cause } = blame(subject);
+  const clauses = [
+    `with ${settings}, the death of the leader can cost ${Math.ceil(failoverMs / 1000)} s of writes`,
+    dcsLeaderMs > 0 && `, ${formatBound(dcsLeaderMs)} of them if its host also has the leader of the DCS`,
+    standbyLostMs > Math.max(failoverMs, rtoMs) &&
+      `; commits can wait ${Math.ceil(standbyLostMs / 1000)} s for a silent synchronous standby, until its key has expired and loop_wait ${formatBound(patroni.loopWaitMs)} is over`,
+    assumed && `; this assumes that ${assumed.text}`,
+    isUnreachable && `; no setting keeps it below ${formatBound(LEAST_FAILOVER_MS)}`,
+  ];
   // Timers that are too long anyway also count for a failover that a busy machine has made a little longer.
-  const upToMs = failoverMs + (failoverMs > rtoMs ? promises.spreadMs : 0);
-  const fix = quicker(subject, failoverMs - rtoMs);
+  const spreadMs = worstMs > rtoMs ? promises.spreadMs : 0;
+  const upToMs = failoverMs + spreadMs;
+  const fix = quicker(subject, rtoMs);
   return {
     severity: 'outage',
-    text: `with ttl ${formatBound(patroni.ttlMs)}${checks}${pooler}, the death of the leader can cost ${Math.ceil(failoverMs / 1000)} s of writes${ofDcs}${floor}`,
+    text: clauses.filter(Boolean).join(''),
     // A pooler with a fixed node follows no failover at all, which has its own rule.
-    isGuess: failoverMs <= rtoMs || subject.files?.layout.poolerHosts !== undefined,
-    cause: isOfProxy ? { of: 'proxy', port: 'write', option: 'downinter' } : { of: 'dynamic', path: ['ttl'] },
+    isGuess: worstMs <= rtoMs || subject.files?.layout.poolerHosts !== undefined,
+    cause,
     symptoms: [
       { harm: 'outage', when: ['leader-gone'], lastsUntilHeal: false, upToMs },
       // A frozen leader's election can take two more loops.
       { harm: 'outage', when: ['patroni-hangs'], lastsUntilHeal: false, upToMs: upToMs + 2 * promises.spreadMs },
       // A leader that hands over does not wait for its key to expire.
       { harm: 'outage', when: ['handover', 'each-node-leads'], lastsUntilHeal: false, upToMs: upToMs - patroni.ttlMs },
+      {
+        harm: 'outage',
+        when: ['standby-gone'],
+        lastsUntilHeal: false,
+        upToMs: standbyLostMs && standbyLostMs + spreadMs,
+      },
     ],
-    // The leader dies just after it has renewed its key, and its successor just misses a check.
-    rulesOut: patroni.ttlMs + ELECTION_S * 1000 + rising + LEAST_OF_DCS * dcsLeaderMs > rtoMs ? 'rto' : undefined,
-    outageMs: failoverMs,
+    rulesOut: certainMs(configuration) > rtoMs ? 'rto' : undefined,
+    outageMs: worstMs,
     isUnreachable,
     ...(fix ? { fix } : { whyNoFix: 'ttl and the health checks are as short as is safe. Choose a longer RTO.' }),
   };
@@ -69,27 +127,26 @@ function ofDrills(subject: Subject): Found | undefined {
 
 /** A further port for writes whose own checks make it miss the RTO. No drill uses it, so it rules out nothing. */
 function ofOtherPorts({ configuration, objectives: { rtoMs = Infinity }, files }: Subject): Found[] {
-  const electedMs = (configuration.failoverMs ?? 0) - risingMs(configuration);
-  return (files?.otherPorts ?? []).flatMap(({ use, side, label, servers }) => {
-    const options = servers[0]?.options ?? [];
-    const pauseMs = (name: string): number => {
-      const time = timeOf(after(options, name) ?? after(options, 'inter')) ?? '';
-      return haproxyTimeMs(HAPROXY_TIME.test(time) ? time : '2s');
-    };
-    const rwRise = Number(after(options, 'rise') ?? 2);
-    const rising = risingMs({
-      proxy: { downinterMs: pauseMs('downinter'), fastinterMs: pauseMs('fastinter'), rwRise },
-    });
-    const slow = (['downinter', 'fastinter'] as const).filter((name) => pauseMs(name) > QUICK_CHECK_MS);
-    const isOwnFault = rising > risingMs(configuration) && electedMs <= rtoMs && electedMs + rising > rtoMs;
-    if (use !== 'write' || !isOwnFault || slow.length === 0) return [];
+  const electedMs = (configuration.electedMs ?? 0) - risingMs(configuration);
+  return (files?.otherPorts ?? []).flatMap((port) => {
+    const { use, side, label, servers } = port;
+    const proxy = checksOf(port);
+    const [rising, dropMs] = [risingMs({ proxy }), fallingMs(proxy, unansweredCheckMs(proxy)).maxMs];
+    const isSlowToAdmit = rising > risingMs(configuration) && electedMs <= rtoMs && electedMs + rising > rtoMs;
+    const isSlowToDrop = dropMs > Math.max(rtoMs, electedMs + rising, configuration.leaderDropMs ?? 0);
+    const slow = (['downinter', 'fastinter'] as const).filter((name) => proxy[`${name}Ms`] > QUICK_CHECK_MS);
+    const edits = [...(isSlowToDrop ? dropSooner(proxy) : []), ...slow.map((name) => setProxy(use, name, '1s'))];
+    if (use !== 'write' || !(isSlowToAdmit || isSlowToDrop) || edits.length === 0) return [];
+    const [takes, outageMs] = isSlowToDrop
+      ? [`${formatBound(dropMs)} to drop a silent server`, dropMs]
+      : [`${formatBound(rising)} to admit a new leader`, electedMs + rising];
     return {
       of: label,
       cause: servers[0]?.setting,
       severity: 'outage',
-      text: `the checks of HAProxy's ${label} take ${formatBound(rising)} to admit a new leader: the death of the leader can cost ${Math.ceil((electedMs + rising) / 1000)} s of writes there`,
+      text: `the checks of HAProxy's ${label} take ${takes}: the death of the leader can cost ${Math.ceil(outageMs / 1000)} s of writes there`,
       fix: {
-        edits: slow.map((option) => ({ of: 'proxy', port: use, side, option, value: '1s' })),
+        edits: edits.map((edit) => ({ ...edit, side })),
         preconditions: ["Patroni's REST API answers within a second."],
         cost: QUICKER_CHECKS,
       },
@@ -97,40 +154,85 @@ function ofOtherPorts({ configuration, objectives: { rtoMs = Infinity }, files }
   });
 }
 
-const QUICKER_ELECTION: Fix = {
-  edits: [
-    byHand("lower etcd's election timeout to 1 s and its heartbeat to 100 ms, one member at a time; then audit again"),
-  ],
-  preconditions: ['The members of etcd answer each other, and flush to their disks, within a few milliseconds.'],
-  cost: 'A slow disk or network makes etcd elect more often. Until then, a shorter ttl leaves no time for an election.',
-};
+/** The timers of a port's checks, with HAProxy's defaults. */
+function checksOf({ servers, valuesOf }: ProxyPort): Checks {
+  const option = (name: string): string | undefined => after(servers[0]?.options ?? [], name);
+  const msOf = (text: string | undefined, unsetMs: number): number => {
+    const time = timeOf(text) ?? '';
+    return HAPROXY_TIME.test(time) ? haproxyTimeMs(time) : unsetMs;
+  };
+  const interMs = msOf(option('inter'), 2000);
+  return {
+    interMs,
+    fastinterMs: msOf(option('fastinter'), interMs),
+    downinterMs: msOf(option('downinter'), interMs),
+    rwRise: Number(option('rise') ?? 2),
+    fall: Number(option('fall') ?? 3),
+    timeoutCheckMs: msOf(valuesOf('timeout check')[0], interMs),
+    timeoutConnectMs: msOf(valuesOf('timeout connect')[0], interMs),
+  };
+}
+
+function electSooner(how: string): Fix {
+  return {
+    edits: [byHand(how)],
+    preconditions: ['The members of the DCS answer each other, and flush to their disks, within a few milliseconds.'],
+    cost: 'A slow disk or network makes the DCS elect more often. Until then, a shorter ttl leaves no time for an election.',
+  };
+}
+
+/** Makes HAProxy drop a silent leader before any ttl is over. */
+function dropSooner(proxy: Checks): Edit[] {
+  return [
+    ...(proxy.interMs > QUICK_CHECK_MS ? [setProxy('write', 'inter', '1s')] : []),
+    ...(proxy.fall > MOST_FALL ? [setProxy('write', 'fall', String(MOST_FALL))] : []),
+  ];
+}
 
 /**
  * Shortens the failover by more than one HA loop, or the gain could not be told from chance. Patroni's timers stay where
  * HAProxy's checks give enough, and retry_timeout never falls below an election in the DCS.
  */
-function quicker(subject: Subject, excessMs: number): Fix | undefined {
+function quicker(subject: Subject, rtoMs: number): Fix | undefined {
   const { configuration } = subject;
-  const { patroni, proxy, version, dcsElectionMs = 0 } = configuration;
+  const { patroni, proxy, version, dcsElectionMs = 0, quickerElection, standbyLostMs = 0 } = configuration;
   const old = timersOf(patroni);
+  const { electedMs = 0, leaderDropMs = 0 } = configuration;
+  const isSlowToDrop = leaderDropMs + ELECTION_S * 1000 > Math.max(rtoMs, LEAST_FAILOVER_MS);
+  const ofDrop = proxy && isSlowToDrop ? dropSooner(proxy) : [];
+  const excessMs = Math.max(electedMs, standbyLostMs) - rtoMs;
   // The shortest ttl needs a retry_timeout that only failsafe mode makes safe.
   const hasFailsafe = isSince(version, '3.0');
   const leastRetry = Math.max(hasFailsafe ? 0 : ENOUGH_RETRY_TIMEOUT_S, Math.ceil(dcsElectionMs / 1000));
   const least = Math.max(LEAST_TTL_S, LEAST_LOOP_S + RETRIES_IN_TTL * leastRetry);
   const wantedS = Math.max(Math.ceil(excessMs / 1000), 2 * old.loop_wait);
-  const isProxyEnough = risingMs(configuration) - risingMs(configuration, QUICK_CHECK_MS) >= wantedS * 1000;
+  const isOfStandby = electedMs <= rtoMs && standbyLostMs > rtoMs;
+  const gainMs = risingMs(configuration) - risingMs(configuration, QUICK_CHECK_MS);
+  const isProxyEnough =
+    standbyLostMs <= rtoMs && (gainMs >= wantedS * 1000 || (ofDrop.length > 0 && gainMs >= excessMs));
   const ttl = isProxyEnough ? old.ttl : Math.max(least, old.ttl - wantedS);
-  if (ttl >= old.ttl && !isProxyEnough && hasFailsafe && least > LEAST_TTL_S) return QUICKER_ELECTION;
+  if (ttl >= old.ttl && !isProxyEnough && !isOfStandby && hasFailsafe && least > LEAST_TTL_S && quickerElection)
+    return electSooner(quickerElection);
   const newRetry =
     ttl < old.ttl ? Math.min(old.retry_timeout, Math.floor((ttl - LEAST_LOOP_S) / RETRIES_IN_TTL)) : old.retry_timeout;
-  const ofPatroni = ttl < old.ttl ? setTimers(subject, withMargin({ ...old, ttl, retry_timeout: newRetry })) : [];
+  const timers = ttl < old.ttl ? withMargin({ ...old, ttl, retry_timeout: newRetry }) : old;
+  // A silent standby costs ttl and a whole loop.
+  const loopS = Math.max(
+    LEAST_LOOP_S,
+    Math.floor((rtoMs - standbyLostMs) / 1000) + old.ttl - timers.ttl + old.loop_wait,
+  );
+  const isLoopSlow = standbyLostMs > 0 && loopS < timers.loop_wait;
+  const ofPatroni =
+    ttl < old.ttl || isLoopSlow ? setTimers(subject, { ...timers, ...(isLoopSlow && { loop_wait: loopS }) }) : [];
   const needsFailsafe = ttl < old.ttl && newRetry < ENOUGH_RETRY_TIMEOUT_S && hasFailsafe && !patroni.failsafeMode;
   const ofProxy: Edit[] = [
+    ...ofDrop,
     ...(proxy && proxy.downinterMs > QUICK_CHECK_MS ? [setProxy('write', 'downinter', '1s')] : []),
     ...(proxy && proxy.fastinterMs > QUICK_CHECK_MS ? [setProxy('write', 'fastinter', '1s')] : []),
   ];
   const costs = [
-    ofPatroni.length > 0 && `A leader that cannot reach the DCS for ${newRetry} s may give way.`,
+    ttl < old.ttl && `A leader that cannot reach the DCS for ${newRetry} s may give way.`,
+    isLoopSlow && 'Each Patroni asks the DCS more often.',
     ofProxy.length > 0 && QUICKER_CHECKS,
   ];
   const edits = [...ofPatroni, ...(needsFailsafe ? [setDynamic('failsafe_mode', true)] : []), ...ofProxy];

@@ -1,0 +1,37 @@
+import { expect, it } from 'vitest';
+import { judge } from '../judge.js';
+import { leaderKill, scenario } from '../testing/cases.js';
+
+/** The load has a write every 10 ms, and a standby from the start. */
+function counted(changes: [t: number, standby: string | null][], synchronousModeStrict = false): number | undefined {
+  const builder = leaderKill({ config: { patroni: { synchronousMode: true, synchronousModeStrict } } });
+  for (const [t, standby] of changes) {
+    const value = JSON.stringify({ leader: 'patroni1', sync_standby: standby });
+    builder.add({ kind: 'dcs-key', t, unc: 0, src: 'etcd-watch', key: 'sync', op: 'put', value });
+  }
+  return judge(scenario(), builder.events()).writes.withoutStandby;
+}
+
+it('counts the commits without a standby, also those of a short time', () => {
+  expect(
+    counted([
+      [500, 'patroni2'],
+      [35_000, null],
+      [38_500, 'patroni3'],
+    ]),
+  ).toBe(100);
+});
+
+it('counts none while Patroni changes from one standby to another', () => {
+  expect(
+    counted([
+      [500, 'patroni2'],
+      [35_000, null],
+      [37_200, 'patroni3'],
+    ]),
+  ).toBe(0);
+});
+
+it('has no number in strict mode, or without sight of the DCS', () => {
+  expect([counted([[500, null]], true), counted([])]).toEqual([undefined, undefined]);
+});
