@@ -1,7 +1,6 @@
 import type { Clock } from '../../core/clock.js';
 import type { Pace } from './hatest/loads.js';
 import { LoopLateness } from '../../history/loop-delay.js';
-import type { ProbedHost } from '../../scenario/workload/end-probe.js';
 import { ProxyReachability } from '../../scenario/workload/proxy-reachability.js';
 import { Ticker } from '../../scenario/workload/ticker.js';
 
@@ -32,12 +31,6 @@ export class WatchPace implements Pace {
     const now = this.clock.now();
     this.fastUntilMs = now + HANDOVER_MS;
     this.reachability.newLeader(now);
-  }
-
-  /** The same pace for a list whose hosts are also asked by themselves. */
-  with(hosts: readonly ProbedHost[]): Pace {
-    const { ticker, outageIntervalMs, reachability } = this;
-    return { ticker, outageIntervalMs, reachability, hosts };
   }
 
   readonly outageIntervalMs = (): number =>

@@ -25,7 +25,6 @@ import { describeForecast } from './forecast.js';
 import { observeLeader } from '../../cluster/components/patroni/leader.js';
 import { observeLeaderInDcs } from './leader-key.js';
 import { lookAt } from './look.js';
-import { probedMembers } from './member-hosts.js';
 import { IDLE_REST_MS, MemberWatch } from './member-watch.js';
 import { routesInForce } from './route-records.js';
 import { RouteAnswers } from './route-answers.js';
@@ -140,8 +139,7 @@ export class Watch {
         openerFor(settings, () => this.withHosts(settings).hosts),
         index,
       );
-      const hosts = options.isToMembers ? probedMembers(options.cluster.members, settings, this.hostOf) : [];
-      return new RouteSession({ settings, index, open, clock, attempt, fatal, pace: pace.with(hosts) });
+      return new RouteSession({ settings, index, open, clock, attempt, fatal, pace });
     });
   }
 
@@ -269,12 +267,6 @@ export class Watch {
     const patroni = { ...state.patroni, unconfirmingReplicas: unconfirmingReplicas(state) };
     return { patroni, ...routesInForce(this.options.routes.map((settings) => this.withHosts(settings))) };
   }
-
-  /** The PostgreSQL of a member, wherever it is now. */
-  private readonly hostOf = (member: StackNode) => {
-    const now = this.members.nodes.find(({ name }) => name === member.name) ?? member;
-    return this.options.settingsOf(now).hosts[0];
-  };
 
   /** The settings of a route with the hosts that it has now. */
   private withHosts(settings: HatestSettings): HatestSettings {

@@ -46,11 +46,9 @@ export async function observeAndLoad(run: RunState, stack: ReadyStack) {
   const poolsTransactions =
     poolModesIn(config).some((mode) => mode !== 'session') || scenario.stack.project !== undefined;
   const client = workloadOf(scenario.load, targets, { seed, poolsTransactions });
-  // Routes are compared by what their clients see, the wait for a silent host included.
-  const listInTurn = (scenario.stack.routes ?? []).length > 1;
   // The time at which a node says it executed a write means nothing where its clock can jump.
   const nodeClock = cluster.topology.hasNodeClocks ? {} : { nodeClocks: Object.fromEntries(clocks) };
-  const load = { ...client, listInTurn, sparesProxy: hasUsersProxy(scenario.stack), ...nodeClock, clock: run.origin };
+  const load = { ...client, sparesProxy: hasUsersProxy(scenario.stack), ...nodeClock, clock: run.origin };
   const running = await startLoads(load, run, cluster);
   workload = running;
   run.cleanup.add('the workload', () => running.kill());

@@ -34,10 +34,10 @@ const isLoad = (by: Client) => by === LOAD;
 /** What a load asks before it connects, and tells of its connections. */
 export interface NewConnections {
   begin(): Connection;
-  /** Whether one more attempt stays within the limit. `host`: the only one that can answer it. */
-  mayOpen(forWhat: 'pool' | 'probe', host?: string): boolean;
-  /** Minimum interval after an attempt that was answered, by any node or by `host`. Spreads new sessions evenly. */
-  spacingMs(host?: string): number;
+  /** Whether one more attempt stays within the limit. */
+  mayOpen(forWhat: 'pool' | 'probe'): boolean;
+  /** Minimum interval after an attempt that was answered, which spreads new sessions evenly. A list is `atEachNode`. */
+  spacingMs(atEachNode?: boolean): number;
 }
 
 /** Counts over the connections of all loads within a period. */
@@ -100,13 +100,13 @@ export class ConnectionLimit implements NewConnections {
    * As in NewConnections, even if the server answers all pending attempts now. Sessions of extra routes do not count:
    * they must not keep the load from seeing the end of its outage.
    */
-  mayOpen(forWhat: 'pool' | 'probe', host?: string): boolean {
+  mayOpen(forWhat: 'pool' | 'probe'): boolean {
     const most = forWhat === 'pool' ? POOL_NEW_PER_SECOND : MAX_NEW_PER_SECOND;
-    return this.pendingOf(LOAD, host) < most;
+    return this.pendingOf(LOAD) < most;
   }
 
-  spacingMs(host?: string): number {
-    const nodes = host === undefined ? this.countByNode().named.size : 1;
+  spacingMs(atEachNode = false): number {
+    const nodes = atEachNode ? 1 : this.countByNode().named.size;
     return WINDOW_MS / MAX_NEW_PER_SECOND / Math.max(1, nodes);
   }
 
@@ -155,9 +155,9 @@ export class ConnectionLimit implements NewConnections {
     return count;
   }
 
-  /** New sessions of the last second at a node, else at the busiest one, if it answers all attempts under way now. */
-  private pendingOf(client: Client, host?: string): number {
-    return this.busiest(client, host) + this.waitingOf(client);
+  /** New sessions of the last second at the busiest node, if it answers all attempts under way now. */
+  private pendingOf(client: Client): number {
+    return this.busiest(client) + this.waitingOf(client);
   }
 
   /** Returns the counts since the last call. */
@@ -174,10 +174,10 @@ export class ConnectionLimit implements NewConnections {
     return this.answered;
   }
 
-  /** New sessions of the last second at `host`, else at the busiest node. One without a node name counts for each. */
-  private busiest(only?: Client, host?: string): number {
+  /** New sessions of the last second at the busiest node. One without a node name counts for each. */
+  private busiest(only?: Client): number {
     const { unnamed, named } = this.countByNode(only);
-    return unnamed + (host === undefined ? Math.max(0, ...named.values()) : (named.get(host) ?? 0));
+    return unnamed + Math.max(0, ...named.values());
   }
 
   private countByNode(only?: Client): { unnamed: number; named: ReadonlyMap<string, number> } {

@@ -1,16 +1,9 @@
 import type { Clock } from '../../core/clock.js';
 import type { NewConnections } from './connection-limit.js';
-import type { Open, Operations } from './operations.js';
+import type { Operations } from './operations.js';
 import type { ProxyBudget } from './proxy-budget.js';
 import type { ProxyReachability } from './proxy-reachability.js';
 import type { Session } from './session.js';
-
-/** One host of a list, which a probe asks by itself. */
-export interface ProbedHost {
-  /** As the history names it. */
-  name: string;
-  open: Open;
-}
 
 export interface EndProbeOptions {
   clock: Clock;
@@ -19,8 +12,6 @@ export interface EndProbeOptions {
   intervalMs: () => number;
   /** Connections that the probe may hold at the same time. */
   connections: () => number;
-  /** The only host that this probe asks. Absent: it connects as the pool does. */
-  host?: ProbedHost;
   /**
    * An attempt is one pass over several hosts. A silent one costs its whole time-out before the next is tried, so an
    * attempt is not given up for a newer one.
@@ -70,7 +61,7 @@ const ASK_AGAIN_MS = 10;
 
 /**
  * Looks for the end of an outage with a few sessions of its own, so that the load need not reconnect faster than an
- * application would. It tries often while attempts are refused at once, at a slow and even rate while a server has to
+ * application would. It connects as the load does: a success on any other way would end an outage that clients still have. It tries often while attempts are refused at once, at a slow and even rate while a server has to
  * open sessions, and not at all while operations hang at the node that the route leads to: their answers will show the
  * end.
  */
@@ -119,24 +110,18 @@ export class EndProbe {
   }
 
   /** Connections that are open or being opened. */
-  get held(): number {
+  private get held(): number {
     return this.opening.size + this.executing.size + (this.readOnlySession ? 1 : 0);
   }
 
   private shouldOpen(nowMs: number): boolean {
-    const { intervalMs, limit, connections, host, budget } = this.options;
+    const { intervalMs, limit, connections, severalHosts, budget } = this.options;
     const sinceMs = nowMs - this.begunMs;
-    if (sinceMs < intervalMs() || !limit.mayOpen('probe', host?.name) || this.isBeingAnswered(nowMs)) return false;
+    if (sinceMs < intervalMs() || !limit.mayOpen('probe') || this.isBeingAnswered(nowMs)) return false;
     if (this.hangs && nowMs < this.nextIdentityMs) return false;
-    if (host && !this.needsAnotherSession) return false;
-    if (nowMs - this.answeredMs < limit.spacingMs(host?.name)) return false;
+    if (nowMs - this.answeredMs < limit.spacingMs(severalHosts)) return false;
     if (this.held >= connections() || budget?.allowsAttempt(nowMs) === false) return false;
     return !this.isSilent || sinceMs >= this.unansweredIntervalMs(nowMs);
-  }
-
-  /** Whether another session on this host could show something that the open ones cannot. */
-  private get needsAnotherSession(): boolean {
-    return this.readOnlySession === null && this.executing.size < MAX_HANGING;
   }
 
   /** An attempt that was turned away is newer evidence than the silence of earlier attempts. */
@@ -187,7 +172,6 @@ export class EndProbe {
     const opening: Opening = { startMs, controller: new AbortController(), isHeard: false };
     this.opening.add(opening);
     const session = await operations.open(this.slot, startMs, opening.controller, {
-      host: options.host,
       heard: () => {
         opening.isHeard = true;
         this.answeredMs = startMs;
@@ -206,7 +190,7 @@ export class EndProbe {
 
   private async run(startMs: number, session: Session): Promise<void> {
     const { operations, options } = this;
-    const result = await this.whileExecuting(operations.run(this.slot, startMs, session, options.host?.name));
+    const result = await this.whileExecuting(operations.run(this.slot, startMs, session));
     const isKept =
       (result.session === 'good' && options.adopt(session)) ||
       (result.session === 'read-only' && this.isLooking && this.keepReadOnlySession(session));

@@ -5,7 +5,6 @@ import { waitFor } from '../../core/wait.js';
 import type { NewEvent, Write } from '../../history/events.js';
 import { MAX_NEW_PER_SECOND, ROUTE_NEW_PER_SECOND } from '../../core/connection-bounds.js';
 import type { RouteHost } from '../../core/route-endpoint.js';
-import { ABANDONED } from './classify.js';
 import { ConnectionLimit } from './connection-limit.js';
 import { writeLoad } from './load.js';
 import { routeLoads } from './route-loads.js';
@@ -21,7 +20,18 @@ const row = (...fields: string[]) =>
 
 /** The part of PostgreSQL's protocol that a writer needs. The node is in recovery until it is promoted. */
 async function startNode() {
-  const node = { inRecovery: true, insertsOn: [] as number[], config: {} as WorkloadConfig };
+  const stop = (): void => {
+    for (const socket of open) socket.destroy();
+    server.close();
+  };
+  const node = {
+    inRecovery: true,
+    hangs: false,
+    identities: 0,
+    insertsOn: [] as number[],
+    config: {} as WorkloadConfig,
+    stop,
+  };
   let sessions = 0;
   const open = new Set<Socket>();
   const server = createServer((socket) => {
@@ -34,23 +44,22 @@ async function startNode() {
       if (!started) {
         started = true;
         const standby = message('S', `in_hot_standby\0${node.inRecovery ? 'on' : 'off'}\0`);
-        socket.write(Buffer.concat([message('R', Buffer.alloc(4)), standby, READY]));
+        const writable = message('S', 'default_transaction_read_only\0off\0');
+        socket.write(Buffer.concat([message('R', Buffer.alloc(4)), standby, writable, READY]));
         return;
       }
       // All messages of one execution come in one chunk. The statement name in it identifies the execution.
-      if (data.includes('read-only\0')) socket.write(Buffer.concat([row(node.inRecovery ? 'on' : 'off'), READY]));
-      else if (data.includes('identity\0')) socket.write(Buffer.concat([row('patroni2', 't'), READY]));
-      else {
+      if (data.includes('identity\0')) {
+        node.identities += 1;
+        socket.write(Buffer.concat([row('patroni2', 't'), READY]));
+      } else if (!node.hangs) {
         node.insertsOn.push(session);
         socket.write(Buffer.concat([node.inRecovery ? REFUSAL : row('patroni2', 'f', '2', '0/1'), READY]));
       }
     });
   });
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
-  onTestFinished(() => {
-    for (const socket of open) socket.destroy();
-    server.close();
-  });
+  onTestFinished(stop);
   const target = routeTarget([{ host: '127.0.0.1', port: (server.address() as AddressInfo).port }]);
   node.config = {
     clock: newClockOrigin(),
@@ -127,29 +136,42 @@ describe('the writers of an extra route', () => {
   });
 });
 
-describe('the writers with a list of hosts, the first of which is silent', () => {
-  it('see the end of the outage at the leader itself, and name the host that was asked', async () => {
-    const [silent, node] = [await fakeServer('silent'), await startNode()];
-    const [own] = node.config.readWrite.hosts;
-    const hosts = [{ ...silent, name: 'patroni1' }, { ...own, name: 'patroni2' } as RouteHost];
-    const connectTimeoutMs = 5000;
-    const readWrite = { ...node.config.readWrite, hosts, targetSessionAttrs: 'read-write', connectTimeoutMs } as const;
+describe('the writers with a list of hosts', () => {
+  /** Starts a load on a list whose second host is a standby. */
+  async function listAfter(first: RouteHost) {
+    const node = await startNode();
+    const hosts = [first, ...node.config.readWrite.hosts];
+    const readWrite = {
+      ...node.config.readWrite,
+      hosts,
+      targetSessionAttrs: 'read-write',
+      connectTimeoutMs: 300,
+    } as const;
     const { writes, ...context } = recording(node.config);
     const load = writeLoad({ ...node.config, readWrite }, context);
-    const acknowledged = () => writes.filter(({ outcome }) => outcome === 'ok');
     load.start();
-    await until('answers of the standby', () => writes.filter(({ host }) => host === 'patroni2').length >= 20);
+    return { node, load, writes, context, acknowledged: () => writes.filter(({ outcome }) => outcome === 'ok') };
+  }
+
+  it('get past a silent first host after its time-out, as libpq does', async () => {
+    const { node, load, writes, context, acknowledged } = await listAfter(await fakeServer('silent'));
+    await until('answers of the standby', () => writes.length >= 5);
     node.inRecovery = false;
     await until('acknowledged writes', () => acknowledged().length > 10);
     const [first] = acknowledged();
-    expect(first).toMatchObject({ host: 'patroni2', node: 'patroni2' });
-    // Nothing else of ours waited for the silent host first: the time-out of 5 s is longer than the test.
-    expect((first?.t ?? 0) - (first?.startMs ?? 0)).toBeLessThan(1000);
-    // The end of the outage abandons the attempt that is under way.
-    const isRefusal = ({ outcome, code }: Write) => outcome !== 'ok' && code !== ABANDONED;
-    const asked = writes.filter((write) => write.host === 'patroni2' && isRefusal(write));
-    expect(new Set(asked.map(({ code, stage }) => `${stage} ${code}`))).toEqual(new Set(['connect READ_ONLY_SESSION']));
+    expect((first?.askedMs ?? 0) - (first?.startMs ?? 0)).toBeGreaterThan(290);
     expect(context.limit.takeCounts().newPerSecond).toBeLessThanOrEqual(MAX_NEW_PER_SECOND);
+    await load.drain();
+  });
+
+  it('stay down while the first host lets them in and its commits hang, although the second takes writes', async () => {
+    const old = Object.assign(await startNode(), { inRecovery: false, hangs: true });
+    const { node, load, acknowledged } = await listAfter(old.config.readWrite.hosts[0] as RouteHost);
+    node.inRecovery = false;
+    await until('a probe that asks where the list leads now', () => old.identities >= 1);
+    expect([acknowledged(), node.insertsOn]).toEqual([[], []]);
+    old.stop();
+    await until('acknowledged writes', () => acknowledged().length > 0);
     await load.drain();
   });
 });

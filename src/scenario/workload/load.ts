@@ -5,8 +5,7 @@ import { READ_ONLY } from '../../core/sqlstates.js';
 import type { PollRate } from '../../history/poll-rate.js';
 import type { Read, RecordEvent, Write } from '../../history/events.js';
 import { classify } from './classify.js';
-import { probedHosts, refusalOf } from './ask-host.js';
-import { dial, READ_ONLY_SESSION, type RouteTarget } from './dial.js';
+import { dial, type RouteTarget } from './dial.js';
 import type { NewConnections } from './connection-limit.js';
 import { outagePace } from './outage-pace.js';
 import { PacedLoad, type AttemptResult, type PacedOptions } from './paced.js';
@@ -95,7 +94,7 @@ export function afterFailure(session: Session, readOnly: boolean): AttemptResult
 
 export interface WriteLoadConfig extends Pick<
   WorkloadConfig,
-  'readWrite' | 'writesPerSecond' | 'writers' | 'backoff' | 'seed' | 'listInTurn'
+  'readWrite' | 'writesPerSecond' | 'writers' | 'backoff' | 'seed'
 > {
   /** The number of its first writer in the ledger. */
   firstWriter?: number;
@@ -109,7 +108,7 @@ export interface WriteLoadConfig extends Pick<
 
 export interface ReadLoadConfig extends Pick<
   WorkloadConfig,
-  'readOnly' | 'readsPerSecond' | 'readers' | 'backoff' | 'seed' | 'listInTurn'
+  'readOnly' | 'readsPerSecond' | 'readers' | 'backoff' | 'seed'
 > {
   /** The number of its first reader. */
   firstReader?: number;
@@ -126,15 +125,11 @@ export function writeLoad(config: WriteLoadConfig, context: LoadContext): Load {
   const [target, random] = [named(config.readWrite, 'writer'), seededRandom(config.seed ?? 0)];
   const sequence = new Array<number>(config.writers).fill(0);
   const nextSeq = (slot: number) => (sequence[slot] = (sequence[slot] ?? 0) + 1);
-  const hosts = (config.listInTurn ? [] : probedHosts(target, probes)).map(({ name, open }) => ({
-    name,
-    open: timed(clock, open),
-  }));
-  const connectFailed: PacedOptions['connectFailed'] = (slot, startMs, error, host) => {
+  const connectFailed: PacedOptions['connectFailed'] = (slot, startMs, error) => {
     const writer = firstWriter + slot;
     const failure = { ...classify(error, 'connect'), stage: 'connect' as const };
     const attempt = { ...operation(clock, `writer-${writer}`, startMs), writer, seq: nextSeq(slot) };
-    record({ kind: 'write', ...attempt, ...(host === undefined ? {} : { host }), ...failure });
+    record({ kind: 'write', ...attempt, ...failure });
   };
   const options: PacedOptions = {
     name: 'writer',
@@ -148,18 +143,11 @@ export function writeLoad(config: WriteLoadConfig, context: LoadContext): Load {
     // What a proxy has accepted says nothing about a client that goes past it.
     reachability: target.hosts.length > 1 ? undefined : context.reachability,
     probes,
-    hosts,
     untimed: untimedTo(target, 'write', context),
     identify: async (session) => (await askIdentity(session)).node,
     open: timed(clock, (signal, progress) => dial(target, { signal, progress, random })),
     connectFailed,
-    execute: async (slot, startMs, session, host) => {
-      // A host that is asked by itself is no misroute if it takes no writes: it is left as in a pass over the list.
-      const refusal = host && session.statements === 0 ? await refusalOf(session, target.connectTimeoutMs) : null;
-      if (refusal) {
-        connectFailed(slot, startMs, refusal, host);
-        return { ...afterFailure(session, refusal.code === READ_ONLY_SESSION), ...nodeOf({ node: host }) };
-      }
+    execute: async (slot, startMs, session) => {
       const writer = firstWriter + slot;
       const src = `writer-${writer}`;
       const seq = nextSeq(slot);
@@ -187,7 +175,6 @@ export function writeLoad(config: WriteLoadConfig, context: LoadContext): Load {
           written.timeline = row.timeline;
           written.lsn = row.lsn;
         }
-        if (host) written.host = host;
         if (session.localOnly) written.localOnly = true;
         // The session of a probe may have been opened long before its first write.
         if (nth === 1 && session.firstByteMs !== undefined && session.firstByteMs >= startMs)
@@ -201,7 +188,7 @@ export function writeLoad(config: WriteLoadConfig, context: LoadContext): Load {
         const readOnly = failure.code === READ_ONLY;
         if (readOnly) session.answeredBy ??= await askIdentity(session);
         const done = { ...ended, writer, seq, stage: 'execute' as const, nth, ...(readOnly ? session.answeredBy : {}) };
-        record({ kind: 'write', ...done, ...(host === undefined ? {} : { host }), ...failure });
+        record({ kind: 'write', ...done, ...failure });
         return { ...afterFailure(session, readOnly), ...nodeOf(done), code: failure.code };
       }
     },
@@ -215,7 +202,7 @@ export function writeLoad(config: WriteLoadConfig, context: LoadContext): Load {
  */
 export function readLoad(config: ReadLoadConfig, context: LoadContext): PacedLoad {
   const { clock, record } = context;
-  const { firstReader = 0, probes = END_PROBES.reads, outageIntervalMs = READ_OUTAGE_INTERVAL_MS, listInTurn } = config;
+  const { firstReader = 0, probes = END_PROBES.reads, outageIntervalMs = READ_OUTAGE_INTERVAL_MS } = config;
   const [target, random] = [named(config.readOnly, 'reader'), seededRandom(config.seed ?? 0)];
   return new PacedLoad({
     name: 'reader',
@@ -229,7 +216,6 @@ export function readLoad(config: ReadLoadConfig, context: LoadContext): PacedLoa
     ...(context.ticker ? { ticker: context.ticker } : {}),
     ...poolOf(config),
     severalHosts: target.hosts.length > 1,
-    hosts: listInTurn ? [] : probedHosts(target, probes),
     probes,
     outageIntervalMs: outagePace(outageIntervalMs, context.pollRate),
     rotateEveryMs: config.rotateEveryMs,

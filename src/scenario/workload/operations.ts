@@ -23,10 +23,10 @@ export interface OperationOptions {
   clock: Clock;
   limit: NewConnections;
   open: Open;
-  /** Records a failed attempt to connect. `host`: the only one that was asked, where several could be. */
-  connectFailed: (slot: number, startMs: number, error: unknown, host?: string) => void;
-  /** Runs and records one operation on an open session; `host` as above. */
-  execute: (slot: number, startMs: number, session: Session, host?: string) => Promise<AttemptResult>;
+  /** Records a failed attempt to connect. */
+  connectFailed: (slot: number, startMs: number, error: unknown) => void;
+  /** Runs and records one operation on an open session. */
+  execute: (slot: number, startMs: number, session: Session) => Promise<AttemptResult>;
 }
 
 /** Codes of attempts that the load itself ended. They say nothing about the server or the proxy. */
@@ -34,8 +34,6 @@ const GIVEN_UP: ReadonlySet<string> = new Set([TIMEOUT, ABANDONED]);
 
 /** For an attempt to connect that is not the pool's. */
 export interface Attempt {
-  /** The only host to ask; absent: it connects as the pool does. */
-  host?: { name: string; open: Open } | undefined;
   /** The server has begun to answer. */
   heard: () => void;
   /** The proxy or the network has ended the attempt. */
@@ -90,8 +88,7 @@ export class Operations {
 
   /** Opens a session. Returns null if that failed; the failure is recorded. */
   async open(slot: number, startMs: number, controller: AbortController, attempt?: Attempt): Promise<Session | null> {
-    const { limit, connectFailed } = this.options;
-    const { open } = attempt?.host ?? this.options;
+    const { limit, open, connectFailed } = this.options;
     const connection = limit.begin();
     this.lastAttemptMs = startMs;
     const answered = () => (this.lastAnsweredAttemptMs = Math.max(this.lastAnsweredAttemptMs, startMs));
@@ -117,7 +114,7 @@ export class Operations {
         answered();
         attempt?.turnedAway();
       }
-      connectFailed(slot, startMs, error, attempt?.host?.name);
+      connectFailed(slot, startMs, error);
       return null;
     } finally {
       this.opening.delete(controller);
@@ -126,10 +123,10 @@ export class Operations {
   }
 
   /** Runs one operation. The caller keeps or discards the session afterwards. */
-  async run(slot: number, startMs: number, session: Session, host?: string): Promise<AttemptResult> {
+  async run(slot: number, startMs: number, session: Session): Promise<AttemptResult> {
     this.underWay += 1;
     try {
-      const result = await this.options.execute(slot, startMs, session, host);
+      const result = await this.options.execute(slot, startMs, session);
       if (result.node !== undefined) this.connections.get(session)?.identify(result.node);
       if (result.code === PROTOCOL_VIOLATION) this.connections.get(session)?.refusedByPooler();
       if (result.ok) this.succeeded(result.node);

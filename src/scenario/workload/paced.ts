@@ -1,8 +1,7 @@
 import { seededRandom } from '../../core/random.js';
 import type { PollRate } from '../../history/poll-rate.js';
 import type { RecordEvent } from '../../history/events.js';
-import { EndProbe, type EndProbeOptions, type ProbedHost } from './end-probe.js';
-import { HostProbes } from './host-probes.js';
+import { EndProbe, type EndProbeOptions } from './end-probe.js';
 import { Operations, type OperationOptions } from './operations.js';
 import { outagePace } from './outage-pace.js';
 import { Pool, type Backoff } from './pool.js';
@@ -25,8 +24,6 @@ export interface PacedOptions
   probes?: number;
   /** The proxy is the user's, and may have room for few sessions. */
   sparesProxy?: boolean | undefined;
-  /** The hosts of a list, at most `probes`, each to be asked by itself for the end of an outage. */
-  hosts?: readonly ProbedHost[];
   /** How often one session, in turn, is replaced by a new one. */
   rotateEveryMs?: number | undefined;
   /** The same while nothing happens (history/poll-rate.ts). */
@@ -52,7 +49,7 @@ const ROTATE_EVERY_MS = 500;
 export class PacedLoad {
   private readonly operations: Operations;
   private readonly pool: Pool;
-  private readonly probe: Pick<EndProbe, 'tick' | 'keepReadOnlySession' | 'end'>;
+  private readonly probe: EndProbe;
   private readonly intervalMs: number;
   private readonly outageIntervalMs: () => number;
   private dueAt = 0;
@@ -62,7 +59,7 @@ export class PacedLoad {
   private endBeat: () => void = () => undefined;
 
   constructor(private readonly options: PacedOptions) {
-    const { clock, limit, sessions, reachability, identify, severalHosts, hosts = [], probes = PROBES } = options;
+    const { clock, limit, sessions, reachability, identify, severalHosts, probes = PROBES } = options;
     const { pollRate, rotateEveryMs = ROTATE_EVERY_MS, idleRotateEveryMs = rotateEveryMs } = options;
     this.ticker = options.ticker ?? new Ticker(clock);
     this.intervalMs = 1000 / options.perSecond;
@@ -78,22 +75,17 @@ export class PacedLoad {
       keepReadOnlySession: (session) =>
         this.operations.isOutage(clock.now()) && this.probe.keepReadOnlySession(session),
     });
-    const isByHost = hosts.length > 0;
-    const ofProbe: EndProbeOptions = {
+    this.probe = new EndProbe(sessions, this.operations, {
       clock,
       limit,
       reachability,
       budget: options.sparesProxy && !severalHosts ? new ProxyBudget(this.operations, reachability) : undefined,
-      identify: isByHost ? undefined : identify,
-      severalHosts: severalHosts && !isByHost,
+      identify,
+      severalHosts,
       intervalMs: this.outageIntervalMs,
       connections: () => probes,
       adopt: (session) => this.pool.adopt(session),
-    };
-    this.probe = isByHost
-      ? // After the spare place of the pool.
-        new HostProbes(sessions + 1, this.operations, ofProbe, hosts)
-      : new EndProbe(sessions, this.operations, ofProbe);
+    });
   }
 
   start(): void {

@@ -10,8 +10,6 @@ export interface WorkloadConfig {
   clock: ClockOrigin;
   readWrite: RouteTarget;
   readOnly: RouteTarget;
-  /** For a list of hosts: the end of an outage, too, is what a client sees that tries the hosts in turn. */
-  listInTurn?: boolean;
   /** The proxy is the user's, so few attempts are made while it is silent (proxy-budget.ts). */
   sparesProxy?: boolean;
   /** Routes that get a small load of their own beside this one (core/connection-bounds.ts). */

@@ -24,12 +24,10 @@ export function routeLoads(config: WorkloadConfig, context: LoadContext & { limi
   return routes.flatMap(({ name, readWrite, readOnly }, index) => {
     const place = index + 1;
     const first = place * WRITERS_APART;
-    // What the routes are compared by is what their clients see, the wait for a silent host in a list included.
     const shared = {
       seed: seed + place,
       outageIntervalMs,
       rotateEveryMs,
-      listInTurn: true,
       ...(backoff ? { backoff } : {}),
     };
     const own = {

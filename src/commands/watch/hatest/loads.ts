@@ -1,11 +1,8 @@
 import type { Clock } from '../../../core/clock.js';
 import { messageOf } from '../../../core/errors.js';
-import { refusalOf } from '../../../scenario/workload/ask-host.js';
 import { READ_ONLY } from '../../../core/sqlstates.js';
 import { classify } from '../../../scenario/workload/classify.js';
 import { ConnectionLimit } from '../../../scenario/workload/connection-limit.js';
-import { READ_ONLY_SESSION } from '../../../scenario/workload/dial.js';
-import type { ProbedHost } from '../../../scenario/workload/end-probe.js';
 import { afterFailure } from '../../../scenario/workload/load.js';
 import { PacedLoad, type PacedOptions } from '../../../scenario/workload/paced.js';
 import type { ProxyReachability } from '../../../scenario/workload/proxy-reachability.js';
@@ -48,8 +45,6 @@ export interface Pace {
   outageIntervalMs: () => number;
   /** Knows when the leader has changed. */
   reachability?: ProxyReachability;
-  /** The hosts of a list that are each asked by itself for the end of an outage of writes. */
-  hosts?: readonly ProbedHost[];
 }
 
 /**
@@ -79,7 +74,8 @@ function paced(context: LoadContext, own: Pick<PacedOptions, 'connectFailed' | '
   const severalHosts = settings.hosts.length > 1;
   return new PacedLoad({
     name: 'hatest',
-    ...pace,
+    ticker: pace.ticker,
+    outageIntervalMs: pace.outageIntervalMs,
     // It tells of a proxy, and a list goes past it.
     reachability: severalHosts ? undefined : pace.reachability,
     perSecond: settings.rate,
@@ -105,23 +101,16 @@ export function writes(context: LoadContext, run: string): PacedLoad {
   const insert = insertInto(settings.table);
   let [lastSeq, lastUnsent] = [0, 0];
   // The judge knows a write by its number. One that sent no row gets a negative number, which no row has.
-  const write = (startMs: number, host: string | undefined, seq = (lastUnsent -= 1)) => ({
+  const write = (startMs: number, seq = (lastUnsent -= 1)) => ({
     kind: 'write' as const,
     src: `writer-${index}`,
     writer: index,
     seq,
     ...operation(context, startMs),
-    ...(host !== undefined && { host }),
   });
-  const connectFailed: PacedOptions['connectFailed'] = (_slot, startMs, error, host) =>
-    record({ ...write(startMs, host), stage: 'connect', ...classify(error, 'connect') });
-  const execute: PacedOptions['execute'] = async (slot, startMs, session, host) => {
-    // Asked first: on a replica each refused INSERT is lines in its log.
-    const refusal = host !== undefined ? await refusalOf(session, settings.connectTimeoutMs) : null;
-    if (refusal) {
-      connectFailed(slot, startMs, refusal, host);
-      return afterFailure(session, refusal.code === READ_ONLY_SESSION);
-    }
+  const connectFailed: PacedOptions['connectFailed'] = (_slot, startMs, error) =>
+    record({ ...write(startMs), stage: 'connect', ...classify(error, 'connect') });
+  const execute: PacedOptions['execute'] = async (_slot, startMs, session) => {
     let seq: number | undefined;
     try {
       await table.ensure(session);
@@ -129,12 +118,12 @@ export function writes(context: LoadContext, run: string): PacedLoad {
       const answer = await writeInSlot(session, insert, [run, seq, clock.toWall(startMs)]);
       const { timeline, lsn } = answer;
       const said = { ...answeredBy(answer), timeline, lsn, ...(session.localOnly && { localOnly: true }) };
-      record({ ...write(startMs, host, seq), stage: 'execute', outcome: 'ok', ...said });
+      record({ ...write(startMs, seq), stage: 'execute', outcome: 'ok', ...said });
       return { ok: true, session: 'good', node: answer.postmasterStart ?? '' };
     } catch (error) {
       // A row that was never sent cannot have been applied.
       const failure = classify(error, seq === undefined || error instanceof NoWriteSlot ? 'connect' : 'execute');
-      const ended = write(startMs, host, seq);
+      const ended = write(startMs, seq);
       if (isTableMissing(failure.code)) table.forget();
       const readOnly = failure.code === READ_ONLY;
       record({ ...ended, stage: 'execute', ...failure, ...answeredBy(readOnly ? await whoIs(session) : undefined) });

@@ -4,6 +4,7 @@ import type { Facts } from '../events/facts.js';
 import { lateAround } from '../harness/harness.js';
 import type { Leadership } from '../failover/leader.js';
 import { isOnUsedSession, lastDue, longest, outagesOf, wasAbandoned, type Outage } from './outage.js';
+import { servedAcksOf } from './served.js';
 import { sessionTimesOf, type SessionTimes } from './session-times.js';
 import { lastBefore, lowerBound } from '../events/sorted.js';
 import type { Interval } from '../run-result.js';
@@ -78,7 +79,7 @@ export function measureOutage(facts: Facts, outage: Outage<Write> | null): Measu
 /** All write outages of the load, in order of time. */
 export function writeOutagesOf(facts: Facts): Outage<Write>[] {
   const outages = outagesOf({
-    successes: facts.acks,
+    successes: servedAcksOf(facts),
     failures: facts.unacknowledged,
     pacingMs: facts.writePacingMs,
     lastDueMs: lastDue(facts.lastWriteStartMs, facts.skippedWrites, facts.load.toMs),
@@ -256,9 +257,11 @@ export function firstOnNewTimeline(
   { change, oldTimeline }: Leadership,
 ): { last: Write | undefined; first: Write } | null {
   if (!change || oldTimeline === null) return null;
-  const first = facts.ackStreaks.find((streak) => isNewer(streak.first, oldTimeline))?.first;
+  const served = servedAcksOf(facts);
+  const candidates = served === facts.acks ? facts.ackStreaks.map((streak) => streak.first) : served;
+  const first = candidates.find((ack) => isNewer(ack, oldTimeline));
   if (!first) return null;
-  return { first, last: lastBefore(facts.acks, (ack) => ack.t >= first.t) };
+  return { first, last: lastBefore(served, (ack) => ack.t >= first.t) };
 }
 
 /** The first failed write that ended in an outage; none where the attempts hung until it was over. */
