@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import { readInput, type Input } from '../../commands/audit/input.js';
+import { withPollers } from '../../targets/shared/pollers.js';
 import type { AuditCommand, AuditRequest } from '../../commands/audit/request.js';
 import { membersOf, planDrills, type DrillPlan } from '../../commands/drill/plan.js';
 import { settingsOf, findLast } from '../../commands/drill/record.js';
@@ -115,9 +116,10 @@ async function planOn(
   const project = resume === undefined ? undefined : storedStack(resume)?.project;
   if (resume && project) await requireSameCluster({ directory: resume, project }, found.description);
   if (kept.leader !== undefined) found.description.leader = kept.leader;
+  const polled = await withPollers(found);
   // First, since reading pods closes the ways to them.
   const [members, settings, state] = await Promise.all([membersOf(found), settingsOf(found), stateOf(found)]);
-  const plan = await planDrills(found, { ...members, state }, await readFiles(found, kept), kept);
+  const plan = await planDrills(polled, { ...members, state }, await readFiles(found, kept), kept);
   const { cluster, way, leftOut, state: stakes } = shownPlanOf(plan);
   const place = namesOfPlace(kept).toSorted().join(', ');
   return {

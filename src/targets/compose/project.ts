@@ -22,6 +22,8 @@ import { isSameRef } from '../../infra/remote/remote.js';
 import { ROUTE_NOT_READY, awaitProxies } from '../shared/open.js';
 import type { GivenAccess, FoundProject } from '../shared/target.js';
 import { identify } from '../shared/identity.js';
+import { pollersOf } from '../shared/pollers.js';
+import { remotesOf } from '../../infra/remote/remotes.js';
 import { IN_PROJECT } from './effects.js';
 import { refuseModeOf } from '../../cluster/state/kinds/mode.js';
 
@@ -119,6 +121,7 @@ async function lookOnce(
       ...ignoredServices(running, nodes),
     ],
     ...credentialsOf(logins),
+    ...pollersOf({ nodes, routes }, ({ ref }) => remotesOf(engine, { runId: '' }).remoteOf(ref)),
     network: await networkOf(engine, members),
     description: {
       ...describeProject({ ...options, file: file.path }, { nodes, routes }, logins.load, logins.superuser.user),

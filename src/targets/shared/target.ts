@@ -118,6 +118,10 @@ export interface FoundProject extends Pick<
   /** Why no member of its DCS is among the nodes, with the remedy. */
   whyNoDcs?: string | undefined;
   dcsUsers?: DcsUsers | undefined;
+  /** Listens for proxies that poll the members. Absent where the load goes through a proxy or a Service. */
+  findPollers?: () => Promise<string[]>;
+  /** Their addresses, after `withPollers`. */
+  pollers?: string[];
   /** What else a person should know before the first fault. */
   remarks?: string[];
 }

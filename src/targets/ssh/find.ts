@@ -13,8 +13,10 @@ import { movesVirtualIps } from '../inspect/virtual-ips.js';
 import { signsOf } from '../import/hosts/read-hosts.js';
 import { dataDirectoryOf, postmasterOf, type Patroni } from '../import/hosts/read-node.js';
 import { execute } from '../../infra/remote/remote.js';
+import { sshRemote } from '../../infra/remote/ssh/remote.js';
 import { unreadyProxy } from '../compose/ignored.js';
 import { refuseUnknownServices } from '../shared/map-option.js';
+import { pollersOf } from '../shared/pollers.js';
 import { credentialsOf, describeProject, lackOf } from '../compose/project.js';
 import { routesAmong } from '../compose/routes.js';
 import { settingsInForce } from '../compose/settings-in-force.js';
@@ -118,6 +120,7 @@ async function findAmong(hosts: readonly Host[], named: NamedHosts): Promise<Fou
     settings: { ...ofRoutes.settings, ...settings },
     ignored: [...ofRoutes.unready.map(unreadyProxy), ...ofRoutes.ignored, ...ignored],
     ...credentialsOf(logins),
+    ...pollersOf({ nodes, routes }, ({ ref }) => sshRemote(ref)),
     network: { name: scope, subnet: '', gateway: '', hasIpv6: false },
     description: { ...description, ...identity, hosts: hosts.map(({ name }) => name) },
     lines: nodes.map(({ name, role, program }) => `${name}: ${program?.unit ?? program?.controls?.title ?? role}`),
