@@ -16,6 +16,7 @@ const EXCLUSIVE = tests(
   'audit-short',
   'audit-drills',
   'drill',
+  'hosts-outage',
   'explore',
   'tutorial',
   'kube',

@@ -13,12 +13,18 @@ export interface FaultStage extends Base {
   node: string;
   /** Index among the single steps of the scenario, from 0. */
   step?: number;
-  /** `reapplied`: the heal of another fault started the container, and this fault was injected again. */
+  /** `reapplied`: another step started its container or a peer, and this fault was injected again. */
   stage: 'journaled' | 'injecting' | 'effective' | 'reapplied' | 'healing' | 'healed' | 'failed';
   /** For `failed`: the step is optional, and its node was in no state to take it. The run went on. */
   isPassedOver?: true;
   /** For `healed`: the fault is over, but its program is not back. */
   isStillDown?: true;
+  /** For `healing`: when the check began that the fault was still in force. Absent where there was none. */
+  checkedMs?: number;
+  /** For `healing`: what had ended the fault before. */
+  lapse?: string;
+  /** For `healing`: why the check has no result. */
+  unchecked?: string;
   /** The fault was done to the host of that node, and this one runs there too. */
   beside?: string;
   /** The node was hit with its host or as one of a list, and led the DCS at that time. */

@@ -8,6 +8,7 @@ import { durationOr, type Duration } from '../../core/duration.js';
 import { containerOf } from '../../infra/remote/docker.js';
 import type { FaultTraits } from './define-fault.js';
 import type { FaultContext, Injection } from './fault.js';
+import { whileNotUp } from './lapse.js';
 import { ARCHIVE_MOUNT } from '../../cluster/topology/add-ons/archive.js';
 
 /** Exit code of a process that was ended by SIGKILL. */
@@ -19,6 +20,7 @@ export function killContainer(node: StackNode, context: FaultContext): Injection
   return {
     node,
     undo: { undo: 'start-container', ref: node.ref, node: node.name },
+    lapse: whileNotUp(node, context, 'started'),
     inject: async () => {
       const beforeMs = context.clock.now();
       await container.kill({ signal: 'SIGKILL' });

@@ -5,6 +5,7 @@ import type { Remotes } from '../../infra/remote/remotes.js';
 import type { UndoRecord } from './undo/registry.js';
 import type { Dcs } from '../../cluster/components/dcs.js';
 import type { EffectTarget } from './effect.js';
+import type { Lapse } from './lapse.js';
 import type { StoredUndo } from './undo/define-undo.js';
 
 export type { UndoRecord } from './undo/registry.js';
@@ -59,6 +60,10 @@ export interface Injection<Undo extends StoredUndo = UndoRecord> {
    * @throws when it is not in force.
    */
   again?: () => Promise<Proof>;
+  /** Adapts the fault to the addresses of its peers, after another node was started. Null: they are the same. */
+  followPeers?: () => Promise<Proof | null>;
+  /** Asked just before the heal. Absent where the fault is over at once, or the cluster itself may end it. */
+  lapse?: Lapse | undefined;
   /** Resolves once the fault has lasted long enough to be healed. */
   beforeHeal?: () => Promise<void>;
   /**

@@ -1,4 +1,4 @@
-import { EnvironmentError, messageOf, NotPossibleError } from '../../core/errors.js';
+import { EnvironmentError, firstLine, messageOf, NotPossibleError } from '../../core/errors.js';
 import { timeout } from '../../core/timeouts.js';
 import { within } from '../../core/wait.js';
 import type { FaultStage, RecordEvent } from '../../history/events.js';
@@ -26,6 +26,8 @@ type InjectedStep = FaultParameters & {
   optional?: boolean | undefined;
 };
 
+type EndCheck = Pick<FaultStage, 'checkedMs' | 'lapse' | 'unchecked'>;
+
 interface Active {
   /** Id of the step in the scenario, for `heal: <id>`. */
   stepId: string | null;
@@ -35,18 +37,26 @@ interface Active {
   work: Promise<unknown>;
   /** The heal has begun. The fault must not be injected again. */
   isEnding: boolean;
+  /** It has taken effect, and no other step on its node can have ended it since. */
+  mustLast: boolean;
+  /** It consists of rules of its own, which are inserted again after a start. No other step ends it. */
+  hasOwnRules: boolean;
+  /** Its node is off until the heal, and cannot be asked about other faults. */
+  isPowerOff: boolean;
+  endCheck?: EndCheck;
   /** When its undo was over, while the answer of its program is still awaited. */
   undoneMs?: number;
   hasTimedOut?: true;
   stage: (
     stage: FaultStage['stage'],
-    proof?: Partial<Proof> & Pick<FaultStage, 'isPassedOver' | 'isStillDown'>,
+    proof?: Partial<Proof> & EndCheck & Pick<FaultStage, 'isPassedOver' | 'isStillDown'>,
   ) => void;
 }
 
 /**
  * Drives faults through their life cycle and keeps the list of those in force:
- * journal the undo record → inject → prove it took effect → (hold) → heal → prove it is gone → close the journal entry.
+ * journal the undo record → inject → prove it took effect → (hold) → prove it is still in force → heal →
+ * prove it is gone → close the journal entry.
  */
 export class Injector {
   private readonly active: Active[] = [];
@@ -116,7 +126,12 @@ export class Injector {
       undoneMs === undefined && (what === 'all' || stepId === what);
     const chosen = this.active.filter(isChosen).reverse();
     await Promise.allSettled(chosen.map(async ({ injection }) => injection.beforeHeal?.()));
-    for (const active of chosen) active.isEnding = true;
+    // All before the first undo, which may end another fault too.
+    await Promise.all(chosen.map((active) => this.checkEnd(active)));
+    for (const active of chosen) {
+      active.isEnding = true;
+      this.excuse([active.injection.node]);
+    }
     const [starts, others] = partitioned(chosen, ({ injection }) => this.startsNode(injection));
     // Started one by one in the order of their addresses: the engine gives out the lowest free one, so each keeps its
     // own.
@@ -159,6 +174,12 @@ export class Injector {
     const nodes = await this.resolve(target);
     this.remember(stepId, nodes);
     return nodes;
+  }
+
+  /** A step acts on these nodes. If it ends their faults, that is the scenario's doing, and no lapse. */
+  excuse(nodes: readonly StackNode[]): void {
+    for (const active of this.active)
+      if (!active.hasOwnRules && nodes.some((node) => isOn(node, active.injection))) active.mustLast = false;
   }
 
   /** Makes `{ step: <id> }` stand for these nodes. */
@@ -217,7 +238,8 @@ export class Injector {
     const numbered = nodesOf(injection).map((node) => ({ node, number: (this.injections += 1) }));
     const { record } = this;
     const { clock } = this.context;
-    const stage: Active['stage'] = (name, { atMs, uncertaintyMs, text, outcome, isPassedOver, isStillDown } = {}) => {
+    const stage: Active['stage'] = (name, seen = {}) => {
+      const { atMs, uncertaintyMs, text, outcome, isPassedOver, isStillDown, checkedMs, lapse, unchecked } = seen;
       const t = atMs ?? clock.now();
       for (const { node, number } of numbered)
         record({
@@ -236,6 +258,9 @@ export class Injector {
           ...(outcome === undefined ? {} : { outcome }),
           ...(isPassedOver ? { isPassedOver } : {}),
           ...(isStillDown ? { isStillDown } : {}),
+          ...(checkedMs === undefined ? {} : { checkedMs }),
+          ...(lapse === undefined ? {} : { lapse }),
+          ...(unchecked === undefined ? {} : { unchecked }),
           ...(dcsLeaders.includes(node) ? { leadsDcs: true as const } : {}),
         });
     };
@@ -246,8 +271,12 @@ export class Injector {
       journalEntry,
       work: Promise.resolve(),
       isEnding: false,
+      mustLast: false,
+      isPowerOff: traitsOf(step).container === 'ended' && this.startsNode(injection),
+      hasOwnRules: faultOf(step).breaks === 'network' && injection.again !== undefined,
       stage,
     };
+    if (traitsOf(step).container !== 'runs') this.excuse([active.injection.node]);
     this.active.push(active);
     stage('journaled');
     stage('injecting');
@@ -259,6 +288,7 @@ export class Injector {
       active.work = work;
       const proof = await within(work, `${step.fault} on ${injection.node.name}`, timeout('faultEffective') + grace);
       stage('effective', proof);
+      active.mustLast = traitsOf(step).healable;
       if (traitsOf(step).container === 'restarted') await this.injectAgain(injection.node);
       return proof;
     } catch (error) {
@@ -266,6 +296,7 @@ export class Injector {
         stage('failed', { text: messageOf(error), isPassedOver: true });
         // A part of it may be in force. The heal undoes that.
         delete injection.again;
+        delete injection.followPeers;
         return undefined;
       }
       stage('failed', { text: messageOf(error) });
@@ -276,30 +307,51 @@ export class Injector {
     }
   }
 
-  /** Injects again, oldest first, the faults that are in force on the node and died with its container. */
+  /** Finds out whether a fault is still in force. After Ctrl-C nothing delays the heal. */
+  private async checkEnd(active: Active): Promise<void> {
+    const { node, lapse } = active.injection;
+    const { clock, signal } = this.context;
+    if (!lapse || !active.mustLast || active.isEnding || signal.aborted) return;
+    if (!active.isPowerOff && this.active.some((other) => other.isPowerOff && isOn(node, other.injection))) return;
+    const checkedMs = clock.now();
+    const found = await within(lapse(), `the check on ${node.name}`, timeout('answer')).then(
+      (why): EndCheck => (why === null ? {} : { lapse: why }),
+      (error: unknown): EndCheck => ({ unchecked: firstLine(messageOf(error)) }),
+    );
+    active.endCheck = { checkedMs, ...found };
+  }
+
+  /**
+   * After the start of a node: injects again, oldest first, its faults that died with its container. Cuts on other
+   * nodes follow it to its new address.
+   */
   private async injectAgain(node: StackNode): Promise<void> {
-    for (const active of this.active.filter(({ injection, isEnding }) => !isEnding && isOn(node, injection))) {
+    for (const active of this.active.filter(({ isEnding }) => !isEnding)) {
       const { injection, journalEntry } = active;
+      const isOwn = isOn(node, injection);
       // An upgrade has replaced the container that the journal names.
-      if (!isSameRef(injection.undo.ref, node.ref)) this.journal.replace(journalEntry, recordOf(injection));
-      if (!injection.again) continue;
+      if (isOwn && !isSameRef(injection.undo.ref, node.ref)) this.journal.replace(journalEntry, recordOf(injection));
+      const renew = isOwn ? injection.again : injection.followPeers;
+      if (!renew) continue;
       try {
-        const work = injection.again();
+        // Several nodes may have started at once.
+        const work = Promise.allSettled([active.work]).then(renew);
         active.work = work;
-        const proof = await within(work, `the injection on ${node.name}`, timeout('faultEffective'));
-        active.stage('reapplied', proof);
+        const proof = await within(work, `the injection on ${injection.node.name}`, timeout('faultEffective'));
+        if (proof) active.stage('reapplied', proof);
+        if (isOwn) active.mustLast = true;
       } catch (error) {
         active.stage('failed', { text: `injected again: ${messageOf(error)}` });
-        throw new Error(`a fault on ${node.name} is not active again after the node was started: ${messageOf(error)}`, {
-          cause: error,
-        });
+        const what = `a fault on ${injection.node.name} is not active again after ${isOwn ? 'the node' : node.name} was started`;
+        throw new Error(`${what}: ${messageOf(error)}`, { cause: error });
       }
     }
   }
 
   private async end(active: Active): Promise<void> {
     const { injection, stage } = active;
-    stage('healing');
+    stage('healing', active.endCheck);
+    delete active.endCheck;
     try {
       // An injection that is still under way could take effect after its heal, and stay.
       const over = Promise.allSettled([active.work]);

@@ -22,12 +22,17 @@ export function limitContainer(
   prove: (before: Usage) => Promise<string>,
 ): Injection {
   const { container } = containerOf(context, node);
+  // As the engine shows them, which may round or ignore a part of what was set.
+  const inForce = async (): Promise<string> => JSON.stringify(await ownLimits(node, context), Object.keys(set));
+  let injected = '';
   return {
     node,
     undo: { undo: 'lift-limits', ref: node.ref, node: node.name, update: lift },
+    lapse: async () => ((await inForce()) === injected ? null : 'its limit was changed'),
     inject: async () => {
       const before = await usageOf(node, context);
       const { atMs, uncertaintyMs } = await timed(context.clock, () => container.update(set));
+      injected = await inForce();
       return { atMs, uncertaintyMs, text: await prove(before) };
     },
   };

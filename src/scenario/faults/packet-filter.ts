@@ -3,11 +3,11 @@ import { addressFromEnd } from '../../core/ipv4.js';
 import { movingAddresses } from '../../cluster/components/vip/holders.js';
 import type { Cluster, StackNode } from '../../cluster/components/cluster.js';
 import { runScript } from '../../infra/remote/remotes.js';
-import type { FaultContext, Injection } from './fault.js';
+import type { FaultContext, Injection, Proof } from './fault.js';
 import { EVERYONE } from './target-schema.js';
+import { whileRulesStand } from './lapse.js';
 import { NOTHING_TO_HIT } from './optional.js';
 import { momentBetweenStamps, printedNumber } from './timing.js';
-import { deleteRulesScript } from './undo/delete-rules.js';
 
 export interface FilterParameters {
   direction: 'both' | 'in' | 'out';
@@ -48,33 +48,54 @@ export function filterPackets(
   requireIpv4Only(context);
   const { cluster } = context;
   const tag = context.newTag();
-  const currentRules = async () => {
-    const addresses = peers === EVERYONE ? [cluster.network.subnet] : await currentAddresses(peers, context);
-    const rules = rulesFor(addresses, peers === EVERYONE ? cluster.network.gateway : null, parameters, tag);
-    return [...rules, ...multicastRules(node, peers, { parameters, tag }, cluster)];
+  /** What the rules in the node were made for. */
+  const set = { addresses: [] as string[], count: 0 };
+  const currentRules = async (): Promise<string[]> => {
+    set.addresses = peers === EVERYONE ? [cluster.network.subnet] : await currentAddresses(peers, context);
+    const rules = [
+      ...rulesFor(set.addresses, peers === EVERYONE ? cluster.network.gateway : null, parameters, tag),
+      ...multicastRules(node, peers, { parameters, tag }, cluster),
+    ];
+    set.count = rules.length;
+    return rules;
   };
+  const movedPeer = async (): Promise<string | null> => {
+    for (const { name, ref } of peers === EVERYONE ? [] : peers) {
+      const { ip } = await context.remoteOf(ref).state();
+      if (ip !== undefined && !set.addresses.includes(ip)) return `${name} came back at another address, ${ip}`;
+    }
+    return null;
+  };
+  // No stopped packet is required here: the rules were proven before, and a node just started may send nothing yet.
+  const replace = async (why: string): Promise<Proof> => {
+    const rules = await currentRules();
+    const output = await runScript(context, node, 'network', replaceScript(rules, tag));
+    return {
+      ...(await momentBetweenStamps(output, node, context)),
+      text: `${rules.length} rules inserted again after ${why}`,
+    };
+  };
+  const rulesLapse = whileRulesStand(node, context, tag, () => set.count);
+  const isDown = async (): Promise<boolean> => (await context.remoteOf(node.ref).state()).is === 'down';
   return {
     node,
     undo: { undo: 'delete-rules', ref: node.ref, node: node.name, tag },
     inject: async () => {
       const rules = await currentRules();
       const everyone = cluster.nodes.map(({ ip }) => ip).filter((ip) => ![node.ip, ''].includes(ip));
-      const addresses = peers === EVERYONE ? everyone : await currentAddresses(peers, context);
+      const addresses = peers === EVERYONE ? everyone : set.addresses;
       const script = insertScript(rules, tag, inciteScript(parameters, cluster.network.subnet, addresses));
       const output = await runScript(context, node, 'network', script);
       const silentS = printedNumber(output, 'silent');
       if (silentS > 0) throw new Error(`${NOTHING_TO_HIT} packet that the rules have stopped in ${silentS} s`);
       return { ...(await momentBetweenStamps(output, node, context)), text: describeProof(output) };
     },
-    // No stopped packet is required here: the rules were proven before, and a node just started may send nothing yet.
-    again: async () => {
-      const rules = await currentRules();
-      const output = await runScript(context, node, 'network', insertAgainScript(rules, tag));
-      return {
-        ...(await momentBetweenStamps(output, node, context)),
-        text: `${rules.length} rules inserted again after its start`,
-      };
+    again: () => replace('its start'),
+    followPeers: async () => {
+      const moved = await movedPeer();
+      return moved === null || (await isDown()) ? null : replace(moved);
     },
+    lapse: async () => ((await isDown()) ? null : ((await movedPeer()) ?? rulesLapse())),
   };
 }
 
@@ -265,10 +286,17 @@ while true; do
 done`;
 }
 
-/** Replaces any remaining rules and proves that all of them are in place. */
-function insertAgainScript(rules: readonly string[], tag: string): string {
+/** Replaces any remaining rules in one transaction, so that no packet slips through, and proves that all are in place. */
+function replaceScript(rules: readonly string[], tag: string): string {
   return `
-(${deleteRulesScript(tag)}) > /dev/null
-${insertRules(rules)}
+deletions=$(iptables-save -t filter | grep -- ${tag} | sed 's/^-A/-D/' || true)
+echo "before $EPOCHREALTIME"
+iptables-restore --noflush <<RULES
+*filter
+$deletions
+${rules.join('\n')}
+COMMIT
+RULES
+echo "after $EPOCHREALTIME"
 [ "$(iptables-save | grep -c -- ${tag})" -eq ${rules.length} ]`;
 }

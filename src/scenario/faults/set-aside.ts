@@ -1,5 +1,6 @@
 import type { StackNode } from '../../cluster/components/cluster.js';
 import { execute } from '../../infra/remote/remote.js';
+import { whileTrue } from './lapse.js';
 import type { FaultContext, Injection } from './fault.js';
 import { timed } from './timing.js';
 
@@ -25,6 +26,7 @@ export function setAside(node: StackNode, program: ProgramName, context: FaultCo
       proof: `${program} is in its place`,
     },
     inject: () => run(rename(program)),
+    lapse: whileTrue(node, context, `[ ! -e "$(cat ${noteOf(program)})" ]`, `${program} was back in its place`),
     // A container that was only started again still lacks it. One of a newer image has it.
     again: () => run(`[ ! -e ${noteOf(program)} ] || exit 0${rename(program)}`),
   };

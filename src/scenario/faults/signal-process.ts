@@ -7,6 +7,7 @@ import { runScript } from '../../infra/remote/remotes.js';
 import { SIGKILLED } from './containers.js';
 import type { TargetSituation } from './define-fault.js';
 import type { FaultContext, Injection, Proof } from './fault.js';
+import { insideNode } from './lapse.js';
 import { NOTHING_TO_HIT } from './optional.js';
 import { momentOfStamp } from './timing.js';
 
@@ -36,10 +37,13 @@ const SIGNALS: Readonly<Record<Signal, string>> = { kill: 'KILL', terminate: 'TE
  * of the process: a signal that hits nothing, or PID 1 of its own namespace, fails silently.
  */
 export function signalProcess(node: StackNode, process: ProcessName, signal: Signal, context: FaultContext): Injection {
+  const bootId = async (): Promise<string | undefined> => (await context.remoteOf(node.ref).state()).bootId;
+  let stopped = { pid: '', bootId: undefined as string | undefined };
   const inject = async () => {
     const script = runScript(context, node, 'processes', signalScript(process, signal));
     const output = await script.catch((error: unknown) => endedWithContainer(error, signal));
     const [, pid = '', state = ''] = /^done [\d.]+ pid (\d+) (.*)$/m.exec(output) ?? [];
+    if (signal === 'stop') stopped = { pid, bootId: await bootId() };
     return { ...(await momentOfStamp(output, 'done', node, context)), text: `${process} (pid ${pid}) is ${state}` };
   };
   if (signal !== 'stop') {
@@ -50,6 +54,13 @@ export function signalProcess(node: StackNode, process: ProcessName, signal: Sig
     undo: { undo: 'continue-process', ref: node.ref, node: node.name, process },
     inject,
     again: onceThere(`${process} on ${node.name}`, inject, context),
+    // A process that is gone was ended by its supervisor, a watchdog or PostgreSQL: that is their answer to the fault.
+    lapse: insideNode(node, context, async () => {
+      if (stopped.bootId !== (await bootId())) return null;
+      const script = `if grep -qs '^State:.[RSD]' /proc/${stopped.pid}/status; then echo lapsed; fi`;
+      const output = await runScript(context, node, 'processes', script);
+      return /^lapsed$/m.test(output) ? `something else had continued ${process}` : null;
+    }),
   };
 }
 

@@ -77,7 +77,7 @@ export class Actions {
 
   constructor(
     private readonly context: ActionContext,
-    private readonly injector: Pick<Injector, 'heal' | 'nodesOf' | 'awaitFirst' | 'remember'>,
+    private readonly injector: Pick<Injector, 'heal' | 'nodesOf' | 'awaitFirst' | 'remember' | 'excuse'>,
     private readonly journal: Pick<Journal, 'open' | 'close'>,
     private readonly record: RecordEvent,
   ) {}
@@ -87,6 +87,7 @@ export class Actions {
     const nodes = traits.target === undefined ? [] : await this.injector.nodesOf(traits.target, traits.id);
     if (traits.findsNode) this.injector.remember(traits.id, []);
     if (traits.effect !== 'none') await this.injector.awaitFirst();
+    if (traits.effect === 'change') this.injector.excuse(nodes);
     return {
       ...this.context,
       nodes,

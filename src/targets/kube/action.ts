@@ -19,8 +19,14 @@ export type PodAction =
   | ({ by: 'kill'; script: string } & Awaited)
   /** With a guard, since a supervisor may leave Patroni down. */
   | ({ by: 'freeze' | 'supervised-kill'; scripts: HostAction } & Awaited)
-  /** In an ephemeral container. Afterwards no connection from the pod may reach `cutFrom`. */
-  | { by: 'rules'; scripts: HostAction; image: string; cutFrom: DrillPods['api'] }
+  /** In an ephemeral container. Afterwards no connection from the pod may reach `cutFrom`. The rules know `peers` by address. */
+  | {
+      by: 'rules';
+      scripts: HostAction;
+      image: string;
+      cutFrom: DrillPods['api'];
+      peers: Pick<StackNode, 'name' | 'ref'>[];
+    }
   /** Commands of this machine. */
   | { by: 'lab'; off: string; on: string; proof: string };
 
@@ -132,5 +138,6 @@ export function cutPod(node: StackNode, step: FilterParameters, isAlone: boolean
   const allBut = isAlone ? (pods.members[node.name]?.probes ?? { addresses: [], ports: [] }) : undefined;
   const scripts = cutOff({ ...step, addresses, allBut, sshPorts: [], isAlone: false }, tag);
   const atPorts = addresses.flatMap((address) => ports.map((port) => ({ address, port })));
-  return { by: 'rules', scripts, image: pods.toolsImage, cutFrom: ports.length === 0 ? places : atPorts };
+  const named = isAlone ? [] : peers.filter(({ program }) => program).map(({ name, ref }) => ({ name, ref }));
+  return { by: 'rules', scripts, image: pods.toolsImage, cutFrom: ports.length === 0 ? places : atPorts, peers: named };
 }

@@ -11,6 +11,7 @@ import { shellQuoted } from '../../core/shell.js';
 /** The requests and scripts of a drill on pods, as a dry run prints them. */
 
 const API = 'the API';
+const CHECK = 'check that it is still in force';
 
 /** What every run sends at its start and at its end. */
 export function shownOnPods(pods: DrillPods): NonNullable<FoundTarget['shown']> {
@@ -47,11 +48,12 @@ function commandsOf(
   if (action.by === 'kill') return [[name, 'inject', action.script]];
   if (!('scripts' in action))
     return [[API, `${action.by} of ${name}`, shown(removalRequest(action.by, name, 'UID'), pods)]];
-  const { inject, release } = guardedIn(action.scripts, tag);
+  const { inject, lapse = '', release } = guardedIn(action.scripts, tag);
   const arm = `take a lease of ${LEASE_S} s, which is renewed every ${RENEW_EVERY_MS / 1000} s; arm the undo; inject`;
   if (action.by !== 'rules')
     return [
       [name, arm, inject],
+      [name, CHECK, lapse],
       [name, 'heal', release],
     ];
   const tools = `${toolsContainer(tag)} in ${name}`;
@@ -59,6 +61,7 @@ function commandsOf(
     [API, `add an ephemeral container to ${name}`, shown(toolsRequest(name, pods.toolsImage, tag), pods)],
     [tools, arm, inject],
     [name, 'prove the cut', reachCommand(action.cutFrom).map(shellQuoted).join(' ')],
+    [tools, CHECK, lapse],
     [tools, 'heal', release],
   ];
 }

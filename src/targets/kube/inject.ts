@@ -2,7 +2,7 @@ import type { StackNode } from '../../cluster/components/cluster.js';
 import { ENDED_WITH_IT } from '../../scenario/faults/proofs.js';
 import { timeout } from '../../core/timeouts.js';
 import { sleep, waitFor, type Seen } from '../../core/wait.js';
-import { RENEW_EVERY_MS } from '../scripts/guard.js';
+import { RENEW_EVERY_MS, UNDONE_BY_GUARD } from '../scripts/guard.js';
 import { ask } from '../../infra/remote/kube/api.js';
 import { type KubeRef, kubeRefOf } from '../../infra/remote/kube/kubectl.js';
 import { readPod, seeRunning, statusOf, type Pod } from '../../infra/remote/kube/pod.js';
@@ -16,13 +16,16 @@ import { notOnPods, replaces, type PodAction } from './action.js';
 import { awaitProgram } from './answer.js';
 import { whyNotEvicted, whyNotReplaced } from './replacement.js';
 import { guardedIn, guardFolder, reachCommand, removalRequest, toolsContainer, toolsRequest } from './requests.js';
-import { outlastLease, proofIn } from '../scripts/inject.js';
+import { outlastLease, proofIn, runLapse } from '../scripts/inject.js';
 import type { UndoTarget } from '../../scenario/faults/undo/define-undo.js';
 import type { ReleasePod } from './release-pod.js';
 
 type PodNode = StackNode & { ref: KubeRef };
 type PodInjection = Injection<UndoTarget & (AwaitPod | ReleasePod)>;
 type Places = Parameters<typeof reachCommand>[0];
+
+/** A node of the lab that has not answered in this time is off. */
+const LAB_SILENT_MS = 2000;
 
 /**
  * The injection that does an action to a node on Kubernetes. `tag` is unique.
@@ -53,8 +56,17 @@ async function injectionBy(
   const slowMs = timeout('hostBoot');
   const pod = ref.pod === undefined ? undefined : await readPod(ref);
   if (pod && replaces(action, node)) await requireReplaceable(ref, pod, action);
-  if (action.by === 'lab')
-    return { node, slowMs, undo: { ...undo, powerOn: action.on }, inject: () => switchOff(own, action, context) };
+  if (action.by === 'lab') {
+    const lapse = async (): Promise<string | null> =>
+      (await answers(context, ref, LAB_SILENT_MS)) ? `something else had started ${node.name}` : null;
+    return {
+      node,
+      slowMs,
+      undo: { ...undo, powerOn: action.on },
+      lapse,
+      inject: () => switchOff(own, action, context),
+    };
+  }
   if (!pod) throw new Error(`there is no pod ${ref.id}`);
   if (action.by === 'kill') {
     const inject = async (): Promise<Proof> => {
@@ -129,7 +141,8 @@ async function kill(node: PodNode, pod: Pod, script: string, context: FaultConte
 
 async function switchOff(node: PodNode, action: PodAction & { by: 'lab' }, context: FaultContext): Promise<Proof> {
   const { atMs, uncertaintyMs } = await timed(context.clock, () => powerOff(action));
-  const isSilent = async (): Promise<true | string> => !(await answers(context, node.ref, 2000)) || 'it still answers';
+  const isSilent = async (): Promise<true | string> =>
+    !(await answers(context, node.ref, LAB_SILENT_MS)) || 'it still answers';
   await until(`the end of ${node.name}`, isSilent, timeout('answer'), context.signal);
   return { atMs, uncertaintyMs, text: action.proof };
 }
@@ -141,7 +154,7 @@ function guardedInjection(
   tag: string,
   context: FaultContext,
 ): PodInjection {
-  const { inject, renew, release } = guardedIn(action.scripts, tag);
+  const { inject, renew, release, lapse = '' } = guardedIn(action.scripts, tag);
   const container = action.by === 'rules' ? toolsContainer(tag) : (ref.container ?? '');
   const where = { ref: { ...ref, container } };
   const over = new AbortController();
@@ -162,6 +175,7 @@ function guardedInjection(
   const expired = `${guardFolder(tag)}.expired`;
   const program = 'program' in action ? action.program : undefined;
   let proof: Proof | undefined;
+  let injected = '';
   const cut = async (places: Places): Promise<Proof> => {
     const output = runOnHost(context, where, inject);
     const hasEnded = Promise.allSettled([output]);
@@ -181,8 +195,25 @@ function guardedInjection(
       if (action.by === 'rules') await startTools(where.ref, action.image, tag, context.signal);
       renewing = keepLease();
       if (action.by === 'rules') return cut(action.cutFrom);
-      if (action.by === 'freeze') return proofIn(await runOnHost(context, where, inject), node, context);
+      if (action.by === 'freeze') return proofIn((injected = await runOnHost(context, where, inject)), node, context);
       return (proof = await kill({ ...node, ref }, pod, inject, context));
+    },
+    lapse: async () => {
+      const now = await readPod(ref);
+      const [before, status] = [pod, now].map((one) => one && statusOf(one, container));
+      // A restart is how Kubernetes answers a killed or frozen program.
+      if (action.by !== 'rules') {
+        const isSame = status?.state.running && status.containerID === before?.containerID;
+        return isSame ? runLapse(context, where, lapse, injected) : null;
+      }
+      if (now?.metadata.uid !== pod.metadata.uid) return 'its pod was replaced, and the rules went with it';
+      if (status?.state.terminated?.exitCode === 0) return UNDONE_BY_GUARD;
+      for (const { name, ref: peer } of action.peers) {
+        const { ip } = await context.remoteOf(peer).state();
+        if (ip !== undefined && !action.cutFrom.some(({ address }) => address === ip))
+          return `${name} came back at another address, ${ip}`;
+      }
+      return runLapse(context, where, lapse, injected);
     },
     beforeHeal: async () => {
       const { awaitsSupervisor, left } = action.scripts;

@@ -39,8 +39,8 @@ it.each([
 it.each([
   [{ terminated: { exitCode: 0 } }, '/no/such/file'],
   [{ running: {} }, '/'],
-])('fails a run whose fault the guard has undone before its time: %j', async (state, expired) => {
-  await expect(heal(withTools(state), { expired })).rejects.toThrow('before its time');
+])('is done when the guard has undone the fault: %j', async (state, expired) => {
+  expect(await heal(withTools(state), { expired })).toBe('its guard had undone it');
   const pod = withTools(state, 'first', await fakeMember());
   expect(await heal(pod, { expired, by: undoOfEndedRun })).toBe('its guard had undone it; Patroni answers again');
 });

@@ -1,7 +1,7 @@
 import { shellQuoted } from '../../core/shell.js';
 import { timeout } from '../../core/timeouts.js';
 import { waitFor, type Seen } from '../../core/wait.js';
-import { LEASE_S } from '../scripts/guard.js';
+import { LEASE_S, UNDONE_BY_GUARD } from '../scripts/guard.js';
 import { describeWait, readPod, statusOf } from '../../infra/remote/kube/pod.js';
 import type { Remotes } from '../../infra/remote/remotes.js';
 import { runOnHost } from '../scripts/run-script.js';
@@ -20,18 +20,12 @@ export interface ReleasePod extends Awaited {
   expired: string;
 }
 
-const BY_GUARD = 'its guard had undone it';
-
 /** Undoes a fault in a pod through its guard, and proves that nothing is left. A run then asks the program in `afterHeal`. */
 export const releasePod = defineUndo<ReleasePod>({
   name: 'release-pod',
   order: 'any-time',
   restoresProject: true,
-  undo: async (remotes, record) => {
-    const proof = await release(remotes, record);
-    if (proof !== BY_GUARD) return proof;
-    throw new Error(`${record.node} was out of our reach for ${LEASE_S} s, so ${BY_GUARD} before its time`);
-  },
+  undo: release,
   undoOfEndedRun: async (remotes, record) =>
     `${await release(remotes, record)}; ${await awaitUnlessRetired(remotes, record)}`,
   describeLeft: ({ ref }) => `${ref.id}: its fault. It undoes it ${LEASE_S} s after our last contact.`,
@@ -42,18 +36,18 @@ function release(remotes: Remotes, record: UndoTarget & ReleasePod): Promise<str
   const { uid, container } = record;
   const ref = kubeRefOf(record.ref);
   const isEphemeral = container !== ref.container;
-  const script = `[ ! -e ${shellQuoted(record.expired)} ] || echo '${BY_GUARD}'\n${record.release}`;
+  const script = `[ ! -e ${shellQuoted(record.expired)} ] || echo '${UNDONE_BY_GUARD}'\n${record.release}`;
   const attempt = async (): Promise<Seen<string>> => {
     const pod = await readPod(ref);
     if (pod?.metadata.uid !== uid) return { done: true, value: 'it went with its pod' };
     const { running, terminated } = statusOf(pod, container)?.state ?? {};
-    if (isEphemeral && terminated?.exitCode === 0) return { done: true, value: BY_GUARD };
+    if (isEphemeral && terminated?.exitCode === 0) return { done: true, value: UNDONE_BY_GUARD };
     if (isEphemeral && terminated)
       return { done: false, saw: `${container} ended with ${describeWait(pod, container)}` };
     // An ephemeral container that has not started has set no rule, and a process ends with its container.
     if (!running) return { done: true, value: 'nothing is left' };
     const left = await runOnHost(remotes, { ref: { ...ref, container } }, script, timeout('answer'));
-    return left === '' || left === BY_GUARD
+    return left === '' || left === UNDONE_BY_GUARD
       ? { done: true, value: left || 'nothing is left' }
       : { done: false, saw: left };
   };

@@ -1,4 +1,5 @@
-import { armScript, leaseScript, releaseScript } from '../scripts/guard.js';
+import { armScript, firedScript, leaseScript, releaseScript } from '../scripts/guard.js';
+import { lapseUnderGuard } from '../scripts/inject.js';
 import type { ApiRequest } from '../../infra/remote/kube/api.js';
 import { pythonCommand } from '../../infra/remote/kube/relay.js';
 import type { DrillPods } from './pods.js';
@@ -44,12 +45,16 @@ export function toolsRequest(pod: string, image: string, tag: string): ApiReques
 }
 
 /** Each fault has a guard of its own, in the container in which its undo has to run. */
-export function guardedIn(action: HostAction, tag: string): Record<'inject' | 'renew' | 'release', string> {
+export function guardedIn(
+  action: HostAction,
+  tag: string,
+): Record<'inject' | 'renew' | 'release', string> & Pick<HostAction, 'lapse'> {
   const guard = { folder: guardFolder(tag) };
   const renew = leaseScript(tag, guard);
   return {
     inject: [renew, armScript(tag, action.undo, guard), action.inject].join('\n'),
     renew,
+    ...lapseUnderGuard(action, firedScript(tag, guard)),
     release: `${releaseScript(tag, guard)}\n${action.left}`,
   };
 }

@@ -9,12 +9,16 @@ export interface HostAction {
   undo: string;
   /** Prints what is still left of the fault. */
   left: string;
+  /** Prints what has ended the fault before its heal. `$hit` has the pids that `inject` printed after `hit`. */
+  lapse?: string;
   /** It hits every program of the host. */
   isWholeHost?: true;
   /** The host boots again: by `inject` itself, or by the user's power commands, which replace `inject`. */
   boots?: 'by-itself' | { off: string; on: string };
   /** A supervisor may undo it. If none does, it has to last until the cluster has reacted. */
   awaitsSupervisor?: true;
+  /** It has stopped a program, which nothing may start before the heal. */
+  keepsDown?: true;
   /** The programs that it ends, freezes or cuts off. It is healed once they answer. */
   hits?: readonly RunningProgram[];
   /** The same for the node's PostgreSQL. */

@@ -1,5 +1,6 @@
 import { isIP } from 'node:net';
 import { NOTHING_TO_HIT } from '../../scenario/faults/optional.js';
+import { RULES_REMOVED } from '../../scenario/faults/lapse.js';
 import type { FilterParameters } from '../../scenario/faults/packet-filter.js';
 import { stamp, type HostAction } from './action.js';
 
@@ -80,7 +81,7 @@ function rulesOf(cut: Cut, way: 'in' | 'out', isForward: boolean): Rule[] {
  * Rules in a table of our own, or with iptables alone in chains of our own. They can only stop packets, so the user's
  * rules stay in force and untouched. `insert` defines `stopped`, which prints how many packets were hit.
  */
-export function firewall(cut: Cut, tag: string): Pick<HostAction, 'undo' | 'left'> & { insert: string } {
+export function firewall(cut: Cut, tag: string): Record<'insert' | 'undo' | 'left' | 'lapse', string> {
   const ways = (['in', 'out'] as const).filter((way) => cut.direction === 'both' || cut.direction === way);
   const table = `inet patroni_chaos_${tag}`;
   const chains = ways.map((way) => ({
@@ -103,10 +104,12 @@ export function firewall(cut: Cut, tag: string): Pick<HostAction, 'undo' | 'left
     ? [4, 6]
     : [4];
   const programOf = (family: number): string => (family === 6 ? 'ip6tables' : 'iptables');
+  const ofFamily = (rules: readonly Rule[], family: number): Rule[] =>
+    rules.filter((rule) => (rule.family ?? family) === family);
   const restore = families.map((family) => {
     const lines = chains.flatMap(({ hook, name, rules }) => [
       `:${name} -`,
-      ...rules.filter((rule) => (rule.family ?? family) === family).map((rule) => `-A ${name} ${rule.iptables}`),
+      ...ofFamily(rules, family).map((rule) => `-A ${name} ${rule.iptables}`),
       `-I ${hook.toUpperCase()} -j ${name}`,
     ]);
     return `${programOf(family)}-restore --noflush <<'RULES'\n*filter\n${lines.join('\n')}\nCOMMIT\nRULES`;
@@ -126,7 +129,15 @@ export function firewall(cut: Cut, tag: string): Pick<HostAction, 'undo' | 'left
     `if nft list table ${table} >/dev/null 2>&1; then echo "the table ${table} of nft"; fi`,
     `if ${saved} >/dev/null; then echo "the chains chaos_${tag}_* of iptables"; fi`,
   );
+  // A flush may empty the table or the chains, and leave them.
+  const atLeast = (found: string, count: number): string => `[ "$(${found})" -ge ${count} ] || echo "${RULES_REMOVED}"`;
+  const counters = chains.flatMap(({ rules }) => rules).filter((rule) => rule.nft.includes('counter'));
+  const listed = families.flatMap((family) => chains.flatMap(({ rules }) => ['jump', ...ofFamily(rules, family)]));
   return {
+    lapse: either(
+      atLeast(`nft list table ${table} 2>/dev/null | grep -c counter`, counters.length),
+      atLeast(`${saved} | grep -c -- '-A '`, listed.length),
+    ),
     insert: `command -v nft >/dev/null || command -v iptables-restore >/dev/null || { echo "it has neither nft nor iptables"; exit 1; }
 ${either(
   `nft -f /dev/stdin <<'RULES'\ntable ${table} {\n${nft.join('\n')}\n}\nRULES\n${sum(`nft list ${counted.nft} | sed -n 's/.*counter packets \\([0-9]*\\).*/\\1/p'`)}`,

@@ -57,6 +57,13 @@ export function armScript(name: string, undo: string, { folder = GUARD_FOLDER }:
   return `printf '%s\\n' ${shellQuoted(undo)} > ${shellQuoted(`${folder}/undo/${name}`)}`;
 }
 
+export const UNDONE_BY_GUARD = 'its guard had undone it';
+
+/** Prints that the guard has run this undo, if it has. */
+export function firedScript(name: string, { folder = GUARD_FOLDER }: GuardOptions = {}): string {
+  return `[ -e ${shellQuoted(`${folder}/undo/${name}`)} ] || echo '${UNDONE_BY_GUARD}'`;
+}
+
 export function disarmScript(name: string): string {
   return `rm -f ${shellQuoted(`${GUARD_FOLDER}/undo/${name}`)}`;
 }

@@ -2,9 +2,9 @@ import { patroniNodes, type Cluster, type StackNode } from '../../cluster/compon
 import type { AskedProgram } from '../../cluster/components/host.js';
 import { patroniConfig } from '../../cluster/components/patroni/client.js';
 import { timeout } from '../../core/timeouts.js';
-import { sleep, waitFor } from '../../core/wait.js';
+import { sleep, waitFor, within } from '../../core/wait.js';
 import { askedPort } from '../inspect/answer.js';
-import { armScript, disarmScript, leaseScript, releaseScript } from './guard.js';
+import { armScript, disarmScript, firedScript, leaseScript, releaseScript } from './guard.js';
 import type { FaultContext, Injection, Proof, Return } from '../../scenario/faults/fault.js';
 import { momentBetweenStamps, timed } from '../../scenario/faults/timing.js';
 import { awaitAnswers, type HostScript } from './host-script.js';
@@ -18,14 +18,37 @@ import type { BootHost } from './boot-host.js';
 
 /** After the leader key has expired: the election, the promotion, and some writes beside the old leader. */
 const REACTION_MS = 10_000;
+/** A host that was switched off, and has not answered in this time, is still off. */
+const OFF_MS = 3000;
 
 /** The scripts of an action as they run on a host with a guard: the undo is armed first. `name` orders the undos. */
-export function guarded(action: HostAction, runId: string, name: string): Pick<HostAction, 'inject' | 'undo'> {
+export function guarded(
+  action: HostAction,
+  runId: string,
+  name: string,
+): Pick<HostAction, 'inject' | 'undo' | 'lapse'> {
   const arm = action.boots ? [] : [armScript(name, action.undo)];
   return {
     inject: [leaseScript(runId), ...arm, action.inject].join('\n'),
     undo: `${action.undo}\n${disarmScript(name)}`,
+    ...lapseUnderGuard(action, firedScript(name)),
   };
+}
+
+/** The guard may also have started a killed program that its supervisor would have left down. */
+export function lapseUnderGuard({ lapse, awaitsSupervisor }: HostAction, fired: string): Pick<HostAction, 'lapse'> {
+  return lapse === undefined && !awaitsSupervisor ? {} : { lapse: `${fired}\n${lapse ?? ''}` };
+}
+
+/** Runs the script `lapse` of an action, whose `inject` has printed `injected`. Returns its first finding. */
+export async function runLapse(
+  context: FaultContext,
+  where: Pick<StackNode, 'ref'>,
+  lapse: string,
+  injected: string,
+): Promise<string | null> {
+  const hit = /^hit ([\d ]+)$/m.exec(injected)?.[1] ?? '';
+  return (await runOnHost(context, where, `hit='${hit}'\n${lapse}`, timeout('answer'))).split('\n')[0] || null;
 }
 
 /** The injection that runs an action's scripts on a node. With the `tag` of its scene, the host's guard gets the undo. */
@@ -41,7 +64,7 @@ export function injectionOf(
   const scripts = tag === undefined ? action : guarded(action, cluster.runId, tag);
   const bootId = async (): Promise<string | undefined> => (await context.remoteOf(ref).state()).bootId;
   const injectMs = timeout('gracefulStop') + (action.stopMs ?? 0);
-  let last: { proof: Proof; bootId: string | undefined } | undefined;
+  let last: { proof: Proof; bootId: string | undefined; output: string } | undefined;
   const inject = async (): Promise<Proof> => {
     const before = await bootId();
     const output = await runOnHost(context, node, scripts.inject, injectMs);
@@ -49,7 +72,7 @@ export function injectionOf(
       typeof boots === 'object' ? await switchOff(node, boots, context) : await proofIn(output, node, context);
     const text = boots === 'by-itself' ? await awaitBoot(node, before, context) : own.text;
     const proof: Proof = { ...own, text: [text, ...notes].join('; '), ...(action.withdraws && { startsHold: true }) };
-    last = { proof, bootId: before };
+    last = { proof, bootId: before, output };
     return proof;
   };
   const target = { ref, node: node.name, left, asked: askedBy(action, node) };
@@ -58,7 +81,28 @@ export function injectionOf(
     const wasReset = resets.length > 0 && last && last.bootId !== (await bootId());
     return { isBack: true, text: wasReset ? `${WAS_RESET}; ${answers}` : answers };
   };
-  const base = { node, inject, afterHeal, ...(action.isWholeHost && { alsoHits: nodesBeside(node, cluster) }) };
+  const lapse = async (): Promise<string | null> => {
+    const state = context.remoteOf(ref).state();
+    if (typeof boots === 'object') {
+      const { is } = await within(state, node.name, OFF_MS).catch(() => ({ is: 'unknown' }));
+      return is === 'up' ? `something else had switched ${node.name} on` : null;
+    }
+    const now = await state;
+    // A host that its watchdog resets is silent for a while. The reset is the cluster's own answer to the fault.
+    const mayBeReset = resets.length > 0 && (now.is !== 'up' || now.bootId !== last?.bootId);
+    if (mayBeReset || now.is === 'down' || now.is === 'frozen' || scripts.lapse === undefined) return null;
+    // So is the restart of a container whose program was killed or frozen.
+    if (now.is === 'up' && now.bootId !== last?.bootId)
+      return ref.via === 'docker' && !action.keepsDown ? null : `${node.name} had booted`;
+    return runLapse(context, node, scripts.lapse, last?.output ?? '');
+  };
+  const base = {
+    node,
+    inject,
+    lapse: boots === 'by-itself' ? undefined : lapse,
+    afterHeal,
+    ...(action.isWholeHost && { alsoHits: nodesBeside(node, cluster) }),
+  };
   if (boots) {
     const powerOn = typeof boots === 'object' ? boots.on : undefined;
     return { ...base, slowMs: timeout('hostBoot'), undo: { undo: 'boot-host', ...target, powerOn } };

@@ -64,7 +64,7 @@ const KEEP_DOWN = 'systemctl stop --job-mode=ignore-dependencies';
 function signal(pids: string, name: string, sent: 'KILL' | 'TERM' | 'STOP', command = `kill -${sent} $hit`): string {
   return `${pids}; ${STATES}
 hit=$(echo $(pids)); [ -n "$hit" ] || { echo "${NOTHING_TO_HIT} process ${name}"; exit 1; }
-${stamp('before')}; ${command}; ${stamp('after')}`;
+echo "hit $hit"; ${stamp('before')}; ${command}; ${stamp('after')}`;
 }
 
 /** @throws NotPossibleError for a program that the host could not start again. */
@@ -88,12 +88,26 @@ function lines(...scripts: (string | false | undefined)[]): string {
   return scripts.filter(Boolean).join('\n');
 }
 
+/** As `pidsOf`, also after a restart. */
+function pidsOfAnyStart(program: RunningProgram): string {
+  const { controls } = program;
+  if (!controls) return pidsOf(program);
+  // An entrypoint may give it other options at each start. No second one of its kind runs there, or it was refused.
+  const argv = program.argv.slice(0, program.argv[1]?.startsWith('-') ? 1 : 2);
+  return pidsOf({ ...program, argv, controls: { ...controls, isForked: false } });
+}
+
+/** The lapse of a fault that keeps programs down. One that was hit may still be shutting down. */
+export function startedAgain(programs: readonly RunningProgram[]): string {
+  const said = (program: RunningProgram): string =>
+    `${pidsOfAnyStart(program)}; if ${IS_GONE} && [ -n "$(pids)" ]; then echo "something else had started ${program.name}"; fi`;
+  return lines(STATES, ...programs.map(said));
+}
+
 /** What encloses a program may run on without it, so only the program's own process counts. */
 function restoringEnclosed(program: RunningProgram, controls: Controls): Pick<HostAction, 'undo' | 'left'> {
   const { title, supervisor } = controls;
-  // An entrypoint may give it other options at each start. No second one of its kind runs there, or it was refused.
-  const argv = program.argv.slice(0, program.argv[1]?.startsWith('-') ? 1 : 2);
-  const pids = pidsOf({ ...program, argv, controls: { ...controls, isForked: false } });
+  const pids = pidsOfAnyStart(program);
   const [runs, missing] = ['[ -n "$(pids)" ]', `${program.name} does not run in ${title}`];
   const revive =
     supervisor && `(${until(runs, '', 3)}) >/dev/null || if ${supervisor.hasStarted}; then ${supervisor.restart}; fi`;
@@ -190,7 +204,13 @@ export function keepProgramDown(program: RunningProgram): HostAction {
 ${GONE}
 [ -z "$(pids)" ] || { echo "it runs again"; exit 1; }
 echo "proof pid $hit gone; "${unit || shellQuoted(program.controls?.title ?? '')}" stays down"`;
-  return { inject, ...restoring([program]), stopMs: program.stopMs ?? USUAL_STOP_MS };
+  return {
+    inject,
+    ...restoring([program]),
+    lapse: startedAgain([program]),
+    keepsDown: true,
+    stopMs: program.stopMs ?? USUAL_STOP_MS,
+  };
 }
 
 /** The commands of an orderly stop. `title` is a word of the shell, and `limit` a text in double quotes. */
@@ -219,7 +239,7 @@ export function stopProgram(program: RunningProgram, command: 'stop' | 'restart'
   // 124: only our wait has ended. The stop goes on, and is the fault all the same.
   const inject = `${pidsOf(program)}; ${STATES}
 hit=$(echo $(pids)); [ -n "$hit" ] || { echo "${NOTHING_TO_HIT} process ${program.name}"; exit 1; }
-began=$(date +%s%N); ${stamp('before')}; ${stamp('after')}
+echo "hit $hit"; began=$(date +%s%N); ${stamp('before')}; ${stamp('after')}
 code=0; timeout ${Math.ceil(stopMs / 1000) + 5} ${stop} || code=$?
 tenths=$((($(date +%s%N) - began) / 100000000)); took="after $((tenths / 10)).$((tenths % 10)) s"
 case $code in 0) ${GONE};; 124) ;; *) exit $code;; esac
@@ -228,7 +248,8 @@ elif ${wasKilled}
 then echo "proof killed after ${limit}: it did not stop in time, and ended $took"
 else echo "proof stopped gracefully by "${title}" $took"; fi`;
   const restored = restoring([program]);
-  return { inject: command === 'stop' ? inject : `${inject}\n${restored.undo}`, ...restored, stopMs };
+  if (command === 'stop') return { inject, ...restored, lapse: startedAgain([program]), keepsDown: true, stopMs };
+  return { inject: `${inject}\n${restored.undo}`, ...restored, stopMs };
 }
 
 /** SIGSTOP of a program, or of the postmaster of a Patroni. */
@@ -241,6 +262,8 @@ ${until('! states $hit | grep -qv T', 'pid $hit is not stopped', 60)}
 echo "proof pid $hit stopped (state T)"`,
     undo: `${pids}; for p in $(pids); do kill -CONT $p || true; done`,
     left: `${pids}; ${STATES}; if states $(pids) | grep -q T; then echo "${name} is stopped"; fi`,
+    // One that is gone was ended by its supervisor or a watchdog, which is their answer to the fault.
+    lapse: `${STATES}; if states $hit | grep -q '[RSD]'; then echo "something else had continued ${name}"; fi`,
     hits: [program],
     ...(which === 'postmaster' && { hitsPostgres: true }),
   };

@@ -11,7 +11,9 @@ export async function runOnHost(
 ): Promise<string> {
   const { exitCode, stdout, stderr } = await remoteOf(ref).exec(['sh', '-ec', script], { timeoutMs });
   if (exitCode === 0) return stdout.trim();
-  const said = `${stdout}\n${stderr}`.split('\n').filter((line) => line !== '' && !/^(before|after|proof) /.test(line));
+  const said = `${stdout}\n${stderr}`
+    .split('\n')
+    .filter((line) => line !== '' && !/^(before|after|hit|proof) /.test(line));
   throw new Error(
     exitCode === null ? `no answer within ${timeoutMs} ms` : said.slice(-3).join('; ') || `exit code ${exitCode}`,
   );

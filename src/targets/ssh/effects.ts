@@ -86,7 +86,7 @@ function commandsOf(action: HostAction, node: StackNode, host: string, { runId, 
     commands,
   });
   const { boots, left } = action;
-  const { inject, undo } = guarded(action, runId, tag);
+  const { inject, undo, lapse } = guarded(action, runId, tag);
   const asked = titlesOf(askedBy(action, node));
   const proof = at(`look for what is left${asked && `, then wait for an answer of ${asked}`}`, left);
   // The commands themselves may hold a password.
@@ -94,7 +94,9 @@ function commandsOf(action: HostAction, node: StackNode, host: string, { runId, 
     at(`switch ${host} ${way}`, `# your command of --power-${way}, with ${host} for {host}`, 'this machine');
   if (typeof boots === 'object') return [power('off'), power('on'), proof];
   const fault = inject.slice(leaseScript(runId).length + 1);
-  return [...(boots ? [at('inject', fault)] : [at('arm the undo, then inject', fault), at('heal', undo)]), proof];
+  if (boots) return [at('inject', fault), proof];
+  const check = lapse === undefined ? [] : [at('check that it is still in force', lapse)];
+  return [at('arm the undo, then inject', fault), ...check, at('heal', undo), proof];
 }
 
 type Planned = PlannedFault<Action & HostAction>;

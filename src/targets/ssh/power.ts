@@ -1,7 +1,7 @@
 import { isIP } from 'node:net';
 import { notOnHosts, stamp, type HostAction } from '../scripts/action.js';
 import { cutOff, firewall, type Cut } from '../scripts/firewall.js';
-import { killAllScript, restoring, signalAllScript } from '../scripts/programs.js';
+import { killAllScript, restoring, signalAllScript, startedAgain } from '../scripts/programs.js';
 import { withdrawVirtualIps } from './virtual-ip.js';
 import type { DrillHost, DrillHosts } from './hosts.js';
 import { STAND_IN } from '../../scenario/faults/proofs.js';
@@ -72,6 +72,7 @@ export function killHost(host: DrillHost, drill: DrillHosts, tag: string): HostA
     inject: steps.filter(Boolean).join('\n'),
     undo: `${signalAllScript(killed, 'CONT')}\n${rules.undo}\n${programs.undo}`,
     left: `${rules.left}\n${programs.left}`,
+    lapse: `${rules.lapse}\n${startedAgain(killed)}`,
     isWholeHost: true,
     ...(vips && { withdraws: true }),
   };

@@ -1,6 +1,7 @@
 import type Dockerode from 'dockerode';
 import type { StackNode } from '../../cluster/components/cluster.js';
 import type { FaultContext, Injection } from '../../scenario/faults/fault.js';
+import { whileNotUp } from '../../scenario/faults/lapse.js';
 import { containerOf } from '../../infra/remote/docker.js';
 import { messageOf } from '../../core/errors.js';
 import { waitFor } from '../../core/wait.js';
@@ -14,6 +15,7 @@ export function pauseContainer(node: StackNode, context: FaultContext): Injectio
   return {
     node,
     undo: { undo: 'unpause-container', ref: node.ref, node: node.name },
+    lapse: whileNotUp(node, context, 'thawed'),
     inject: async () => {
       const { atMs, uncertaintyMs } = await timed(clock, () => freeze(container, node.name, signal));
       const { State } = await container.inspect();

@@ -5,6 +5,7 @@ import { timeout } from '../../core/timeouts.js';
 import type { StackNode } from '../../cluster/components/cluster.js';
 import { execute } from '../../infra/remote/remote.js';
 import type { FaultContext, Injection } from '../../scenario/faults/fault.js';
+import { insideNode } from '../../scenario/faults/lapse.js';
 import { onceThere } from '../../scenario/faults/signal-process.js';
 import { timed } from '../../scenario/faults/timing.js';
 
@@ -60,5 +61,9 @@ function keepDown(node: StackNode, name: string, supervisor: Supervisor | undefi
     undo: { ...base, undo: 'execute', command: supervisor.start, proof: `${name} is started again` },
     inject,
     again: onceThere(`${name} on ${node.name}`, inject, context),
+    lapse: insideNode(node, context, async () => {
+      const pid = (await execute(context.remoteOf(node.ref), supervisor.pid)).trim();
+      return /^\d+$/.test(pid) ? `something else had started ${name}` : null;
+    }),
   };
 }

@@ -2,6 +2,7 @@ import { containerEnd, SIGKILLED, wholeSeconds } from '../../scenario/faults/con
 import type { Duration } from '../../core/duration.js';
 import type { StackNode } from '../../cluster/components/cluster.js';
 import type { FaultContext, Injection } from '../../scenario/faults/fault.js';
+import { whileNotUp } from '../../scenario/faults/lapse.js';
 import { containerOf } from '../../infra/remote/docker.js';
 import { lastLogLines } from '../../infra/docker/container-log.js';
 
@@ -12,6 +13,7 @@ export function stopContainer(node: StackNode, grace: Duration, context: FaultCo
   return {
     node,
     undo: { undo: 'start-container', ref: node.ref, node: node.name, stopGraceS },
+    lapse: whileNotUp(node, context, 'started'),
     inject: async () => {
       const beforeMs = context.clock.now();
       await container.stop({ t: stopGraceS });

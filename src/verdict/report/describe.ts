@@ -63,9 +63,10 @@ export function describeEvent(event: HistoryEvent): string {
     case 'fault': {
       const stage = event.isStillDown ? 'over, but not healed' : event.stage;
       if (event.beside !== undefined) return `${event.fault} ${event.node}, with ${event.beside}, ${stage}`;
+      const said = event.lapse === undefined ? event.proof : `it had ended already, ${event.lapse}`;
       return (
         `${event.fault} ${event.target === event.node ? event.node : `${event.target} (${event.node})`} ` +
-        `${stage}${event.proof === undefined ? '' : `: ${event.proof}`}`
+        `${stage}${said === undefined ? '' : `: ${said}`}`
       );
     }
     case 'step': {

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import type { StackNode } from '../../../cluster/components/cluster.js';
 import { ARCHIVE_SCRIPTS, DEFAULT_ARCHIVE } from '../../../cluster/topology/add-ons/archive.js';
+import { whileTrue } from '../lapse.js';
 import { defineFault } from '../define-fault.js';
 import type { FaultContext, Injection, Proof } from '../fault.js';
 import { FILE_FAULT, fileFaultTraits } from '../file-fault.js';
@@ -39,6 +40,12 @@ function breakRepository(node: StackNode, action: string, context: FaultContext)
     node,
     undo: { undo: 'execute', ref: node.ref, node: node.name, command: [REPOSITORY, 'heal'], proof },
     inject,
+    lapse: whileTrue(
+      node,
+      context,
+      `[ "$(readlink /var/lib/archive/mount)" != /srv/archive ]`,
+      'the repository was back',
+    ),
     again: onceThere(`the repository on ${node.name}`, inject, context),
   };
 }

@@ -2,6 +2,7 @@ import { z } from 'zod';
 import type { StackNode } from '../../../cluster/components/cluster.js';
 import { Duration } from '../../../core/duration.js';
 import { parsed } from '../../../core/parsed.js';
+import { whileTrue } from '../lapse.js';
 import { defineFault } from '../define-fault.js';
 import { notPredicted } from '../failure-mode.js';
 import type { FaultContext, Injection, Proof } from '../fault.js';
@@ -58,8 +59,9 @@ export const clockJump = defineFault({
 
 /** The proof is the node's own now(). The offset is in a file, so it outlasts a restart. */
 function moveClock(node: StackNode, by: Duration, context: FaultContext): Injection {
+  const seconds = `${by.ms > 0 ? '+' : ''}${by.ms / 1000}`;
   const inject = async (): Promise<Proof> => {
-    const command = [`${SCRIPTS}/set`, `${by.ms > 0 ? '+' : ''}${by.ms / 1000}`];
+    const command = [`${SCRIPTS}/set`, seconds];
     const output = await execute(context.remoteOf(node.ref), command);
     const offset = `${by.text.replace(/[+-]/, '')} ${by.ms > 0 ? 'ahead' : 'behind'}`;
     return {
@@ -73,5 +75,6 @@ function moveClock(node: StackNode, by: Duration, context: FaultContext): Inject
     undo: { undo: 'execute', ref: node.ref, node: node.name, command: [`${SCRIPTS}/reset`], proof },
     inject,
     again: inject,
+    lapse: whileTrue(node, context, `grep -qxF -- ${seconds} /etc/faketimerc`, 'its clock was set again'),
   };
 }

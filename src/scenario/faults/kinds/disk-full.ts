@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import type { StackNode } from '../../../cluster/components/cluster.js';
 import { volumesOf } from '../containers.js';
+import { whileTrue } from '../lapse.js';
 import { defineFault } from '../define-fault.js';
 import { notPredicted } from '../failure-mode.js';
 import type { FaultContext, Injection } from '../fault.js';
@@ -57,6 +58,12 @@ function fillDisk(node: StackNode, context: FaultContext): Injection {
       command: ['sh', '-ec', `${everywhere} rm -f "$directory/${FILLER}"; done`],
       proof: 'the filler is gone',
     },
+    lapse: whileTrue(
+      node,
+      context,
+      `{ ${everywhere} ls "$directory/${FILLER}"; done; } 2>/dev/null | grep -q .`,
+      'its filler was deleted',
+    ),
     inject: async () => {
       const [directory = ''] = await volumesOf(node, context);
       const output = await execute(context.remoteOf(node.ref), ['bash', '-ec', fillScript(directory)]);

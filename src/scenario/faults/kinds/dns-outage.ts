@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import type { StackNode } from '../../../cluster/components/cluster.js';
+import { whileRulesStand } from '../lapse.js';
 import { defineFault } from '../define-fault.js';
 import { notPredicted } from '../failure-mode.js';
 import type { FaultContext, Injection } from '../fault.js';
@@ -68,6 +69,7 @@ function stopLookups(node: StackNode, action: Action, context: FaultContext): In
   return {
     node,
     undo: { undo: 'delete-rules', ref: node.ref, node: node.name, tag },
+    lapse: whileRulesStand(node, context, tag, () => 3),
     inject: () => run(outageScript(names, action, tag)),
     again: () => run(`(${deleteRulesScript(tag)}) > /dev/null\n${outageScript(names, action, tag)}`),
   };

@@ -4,6 +4,7 @@ import { waitFor } from '../../../core/wait.js';
 import { demultiplex } from '../../../infra/docker/container-log.js';
 import { PROJECT, PROJECT_LABEL, ROLE_LABEL, RUN_LABEL } from '../../../infra/docker/labels.js';
 import type { StackNode } from '../../../cluster/components/cluster.js';
+import { whileRulesStand } from '../lapse.js';
 import { defineFault } from '../define-fault.js';
 import { duration, durationOr, type Duration } from '../../../core/duration.js';
 import { notPredicted } from '../failure-mode.js';
@@ -23,6 +24,9 @@ const PORT = 15_999;
 const MARK = 15_999;
 /** The proxy's own connections use the ports after PORT up to this one, below those of the kernel (32768 and above). */
 const LAST_PORT = 31_999;
+
+/** The rules of `redirectScript` that stay. */
+const REDIRECTS = 4;
 
 /** The delay in one direction. */
 interface Delay {
@@ -91,6 +95,7 @@ function delayTcp(node: StackNode, parameters: Delay, context: FaultContext): In
     node,
     undo: { undo: 'stop-delay', ref: node.ref, node: node.name, tag },
     inject,
+    lapse: whileRulesStand(node, context, tag, () => REDIRECTS),
     again: async () => {
       await runScript(context, node, 'network', deleteRulesScript(tag));
       await removeByName(docker, tag);

@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { messageOf } from '../../../core/errors.js';
 import { getOnce, isAnswerLost, post, type HttpResponse } from '../../../core/http.js';
 import { timeout } from '../../../core/timeouts.js';
-import { changePatroniConfig, restOf } from '../../../cluster/components/patroni/client.js';
+import { changePatroniConfig, rawPatroniConfig, restOf } from '../../../cluster/components/patroni/client.js';
 import type { Endpoint } from '../../../core/http.js';
 import { patroniNodes, type StackNode } from '../../../cluster/components/cluster.js';
 import { defineFault } from '../define-fault.js';
@@ -125,8 +125,15 @@ export function operate(
   const endpoint = restOf(node);
   const base = { ref: node.ref, node: node.name };
   const endpoints = patroniNodes(atSite(context.cluster, node.site)).map(restOf);
+  let hasPaused = false;
   return {
     node,
+    // Where no member can read the configuration, none can change it.
+    lapse: async () => {
+      const members = hasPaused ? patroniNodes(atSite(context.cluster, node.site)) : [];
+      const config = await Promise.any(members.map((member) => rawPatroniConfig(member))).catch(() => undefined);
+      return config && !(config as { pause?: unknown }).pause ? 'something else had resumed the cluster' : null;
+    },
     undo: operation === 'maintenance' ? { ...base, undo: 'end-maintenance', endpoints } : { ...base, undo: 'nothing' },
     // An unexpected refusal is an outcome of the cluster. The check `answers` judges it.
     inject: async () => {
@@ -146,7 +153,8 @@ export function operate(
       const outcome = outcomeOf(answer);
       if (outcome === null) throw new Error(`Patroni answered ${answer.status}: ${said}`);
       const seconds = ((context.clock.now() - atMs) / 1000).toFixed(1);
-      const body = outcome === 'accepted' && operation === 'maintenance' ? 'pause: true' : said;
+      hasPaused = outcome === 'accepted' && operation === 'maintenance';
+      const body = hasPaused ? 'pause: true' : said;
       const open = outcome === 'open' ? ' (the outcome is open: Patroni goes on with it)' : '';
       return { atMs, uncertaintyMs: 5, outcome, text: `${answer.status} after ${seconds} s: ${body}${open}` };
     },

@@ -25,8 +25,7 @@ export const powerLoss = defineFault({
 function losePower(node: StackNode, context: FaultContext): Injection {
   const killing = killContainer(node, context);
   return {
-    node,
-    undo: killing.undo,
+    ...killing,
     inject: async () => {
       const proof = await dropUnsynced(...placeOf(node, context), () => killing.inject());
       return { ...proof, text: `${proof.text}, and a test write that was not synced is gone` };

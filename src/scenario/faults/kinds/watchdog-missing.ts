@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import type { StackNode } from '../../../cluster/components/cluster.js';
 import { DEFAULT_WATCHDOG, WATCHDOG_DEVICE } from '../../../cluster/topology/add-ons/watchdog.js';
+import { whileTrue } from '../lapse.js';
 import { defineFault } from '../define-fault.js';
 import type { FaultContext, Injection, Proof } from '../fault.js';
 import { FILE_FAULT, fileFaultTraits } from '../file-fault.js';
@@ -32,6 +33,7 @@ function removeDevice(node: StackNode, context: FaultContext): Injection {
     node,
     undo: { undo: 'execute', ref: node.ref, node: node.name, command, proof: 'the device is back' },
     inject,
+    lapse: whileTrue(node, context, `[ ! -e ${WATCHDOG_DEVICE} ]`, 'the device was back'),
     again: onceThere(`the watchdog of ${node.name}`, inject, context),
   };
 }

@@ -66,8 +66,7 @@ function wipeNode(node: StackNode, token: string | null, context: FaultContext):
   const { cluster } = context;
   const kill = killContainer(node, context);
   return {
-    node,
-    undo: kill.undo,
+    ...kill,
     inject: async () => {
       const directories = await volumesOf(node, context);
       const { docker, containerId } = containerOf(context, node);

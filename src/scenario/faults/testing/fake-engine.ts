@@ -44,6 +44,8 @@ export class FakeEngine {
   limits: Record<string, number> = {};
   /** The labels of every node. */
   labels: Record<string, string> = { [RUN_LABEL]: 'run' };
+  /** The address of a node, where it is not the usual one. */
+  readonly addresses = new Map<string, string>();
   private throttledPeriods = 0;
   private memoryLimit = 0;
 
@@ -101,7 +103,8 @@ export class FakeEngine {
       update: (limits: { Memory?: number }) =>
         done(`update ${JSON.stringify(limits)} of`, () => (this.memoryLimit = limits.Memory ?? 0)),
       stats: () => Promise.resolve(this.usage()),
-      inspect: () => Promise.resolve({ ...inspectionOf(state, this.labels), HostConfig: this.limits }),
+      inspect: () =>
+        Promise.resolve({ ...inspectionOf(state, this.labels, this.addresses.get(id)), HostConfig: this.limits }),
       modem: new Docker().modem,
       exec: ({ Cmd }: { Cmd: string[] }) => Promise.resolve(this.execution(id, Cmd.join(' '))),
     };
@@ -178,13 +181,17 @@ export function fakeRemotes(docker: Docker): Remotes {
   return { docker, remoteOf: (ref) => dockerRemote(access, containerIdOf({ ref })) };
 }
 
-function inspectionOf({ running, paused, exitCode, starts }: FakeContainer, labels: Record<string, string>) {
+function inspectionOf(
+  { running, paused, exitCode, starts }: FakeContainer,
+  labels: Record<string, string>,
+  address = '10.0.0.9',
+) {
   const at = (seconds: number) => new Date(seconds * 1000).toISOString();
   return {
     State: { Running: running, Paused: paused, ExitCode: exitCode, StartedAt: at(starts), FinishedAt: at(starts) },
     Config: { Hostname: 'host', Env: [], Labels: labels },
     Image: 'image',
-    NetworkSettings: { Networks: { net: { IPAddress: '10.0.0.9' } } },
+    NetworkSettings: { Networks: { net: { IPAddress: address } } },
     Mounts: [{ Type: 'volume', Destination: '/var/lib/data' }],
   };
 }

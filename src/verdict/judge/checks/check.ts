@@ -3,7 +3,9 @@ import { plural } from '../../../core/units.js';
 import type { Comparison } from '../../../core/comparison.js';
 import type { Analysis } from '../analysis.js';
 import { endedUnread } from '../events/facts.js';
+import { lapsedOf } from '../events/lapses.js';
 import type { Blindness, ObserverKind } from '../events/observation.js';
+import { orElse } from '../or-else.js';
 import type { Check, Interval } from '../run-result.js';
 import { explainFailure } from './explain-failure.js';
 
@@ -29,6 +31,8 @@ export interface CheckDefinition {
   during?: (analysis: Analysis) => readonly (Interval | null)[];
   /** An outage that never ended: the machine explains it only if it was busy for half of it. Null: it ended. */
   endless?: (analysis: Analysis) => Interval | null;
+  /** What it finds is no harm, so it shows nothing once a fault has ended early. Implied by `machineCanExplain`. */
+  needsFaults?: true;
   /** What a pass of the check depends on. */
   needs?: {
     /** At least one acknowledged write: an empty run shows nothing. */
@@ -49,9 +53,19 @@ export interface CheckDefinition {
 export function runCheck(definition: CheckDefinition, analysis: Analysis, others: readonly Check[] = []): Check | null {
   const check = judgeOne(definition, analysis, others);
   if (!check || check.verdict === 'pass') return check;
-  const explained = canMachineExplain(definition, analysis) ? explainFailure(check, analysis, definition) : check;
+  const isNoProof = canMachineExplain(definition, analysis);
+  // Harm that was seen stands. Harm that was expected and has not come has no evidence.
+  if ((isNoProof || definition.needsFaults || check.evidence.length === 0) && hasLapse(analysis)) {
+    const reason = `a fault ended before its heal; found: ${check.reason ?? check.measured}`;
+    return check.verdict === 'fail' ? { ...check, verdict: 'inconclusive', reason } : check;
+  }
+  const explained = isNoProof ? explainFailure(check, analysis, definition) : check;
   if (explained.verdict !== 'fail') return explained;
   return { ...explained, reason: sentence(explained.reason ?? '', analysis.facts.patroniNodes) };
+}
+
+function hasLapse(analysis: Analysis): boolean {
+  return orElse(() => lapsedOf(analysis).length > 0, false);
 }
 
 function canMachineExplain({ machineCanExplain: can }: CheckDefinition, analysis: Analysis): boolean {

@@ -1,13 +1,21 @@
 import { faultSteps, type Injection } from '../events/injections.js';
+import { lapsedOf, mustLast } from '../events/lapses.js';
 import { formatList, inconclusive, pass, plural, type CheckDefinition } from './check.js';
 
-const EXPECTED = 'every fault proven in force, and proven gone after its heal';
+const EXPECTED = 'every fault proven in force until its heal, and proven gone after it';
 
 /** A fault that never took effect tests nothing, however well the cluster looks. */
 export const faultEffective: CheckDefinition = {
   name: 'fault-effective',
-  machineCanExplain: true,
-  judge: ({ scenario, injections: causes }) => {
+  machineCanExplain: (analysis) => lapsedOf(analysis).length === 0,
+  judge: (analysis) => {
+    const { scenario, injections: causes } = analysis;
+    const [lapsed] = lapsedOf(analysis);
+    if (lapsed?.healing) {
+      const { fault, node, healing } = lapsed;
+      const reason = `the fault ${fault} of ${node} did not last until its heal: ${healing.lapse}`;
+      return inconclusive(EXPECTED, 'it ended early', reason, [...evidence(lapsed), healing.id]);
+    }
     const injections = causes.filter(({ command }) => !command);
     const steps = faultSteps(scenario);
     if (steps.length === 0 && injections.length === 0) return pass('no fault', 'no fault');
@@ -21,7 +29,7 @@ export const faultEffective: CheckDefinition = {
     }
     const made = injections.filter(({ failed, beside }) => !failed?.isPassedOver && beside === undefined);
     for (const injection of made) {
-      const reason = shortcoming(injection);
+      const reason = shortcoming(injection, mustLast(injection, analysis));
       if (reason !== null) {
         return inconclusive(
           EXPECTED,
@@ -47,9 +55,13 @@ function namesHit({ node, beganMs }: Injection, all: readonly Injection[]): stri
   return beside.length === 0 ? node : `${node} with ${formatList(beside)}`;
 }
 
-function shortcoming({ failed, effective, healed, healIsAStep }: Injection): string | null {
+function shortcoming(
+  { failed, effective, healing, healed, healIsAStep }: Injection,
+  hadToLast: boolean,
+): string | null {
   if (failed) return `it failed${failed.proof === undefined ? '' : `, ${failed.proof}`}`;
   if (!effective) return 'the fault never took effect';
+  if (hadToLast && healing?.unchecked) return `it is unknown whether it lasted until its heal, ${healing.unchecked}`;
   return healIsAStep && !healed ? 'its heal was never proven' : null;
 }
 

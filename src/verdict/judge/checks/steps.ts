@@ -18,6 +18,7 @@ export const steps: CheckDefinition = {
     const began = stages.find(({ action }) => action === ended?.action);
     return began && ended ? { fromMs: began.t, toMs: ended.t } : null;
   },
+  needsFaults: true,
   judge: ({ scenario, facts }) => {
     const actions = actionSteps(scenario.steps);
     if (actions.length === 0) return null;

@@ -201,7 +201,7 @@ function helperRan({ beganMs, effective, healing, healed }: Injection, { fromMs,
   const touches = (from: number, to: number) =>
     from - HELPER_STALL_MS / 2 <= toMs && to + HELPER_STALL_MS / 2 >= fromMs;
   if (touches(beganMs, effective?.t ?? beganMs)) return true;
-  return healing !== null && touches(healing.t, healed?.t ?? healing.t);
+  return healing !== null && touches(healing.checkedMs ?? healing.t, healed?.t ?? healing.t);
 }
 
 function judgePredicted(analysis: Analysis, { between, text, evidence }: MeasuredDuration, expected: string): Finding {

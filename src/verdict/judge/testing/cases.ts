@@ -1,3 +1,4 @@
+import type { FaultStage, NewEvent } from '../../../history/events.js';
 import { scenarioSchema, type Scenario, type ScenarioInput } from '../../../scenario/file/schema.js';
 import { NODES } from './example-stack.js';
 import { history, type HistoryBuilder } from './history.js';
@@ -39,6 +40,13 @@ export const AT = {
   finalRead: 46_000,
   end: 48_000,
 } as const;
+
+/** The history with that result of the check before its heal. */
+export function withEnd(builder: HistoryBuilder, end: Pick<FaultStage, 'lapse' | 'unchecked'>): HistoryBuilder {
+  const isHealing = (event: NewEvent): boolean => event.kind === 'fault' && event.stage === 'healing';
+  const healing = builder.events().filter(isHealing);
+  return healing.reduce((all, event) => all.add({ ...event, ...end }), builder.without(isHealing));
+}
 
 export type Spoil = (builder: HistoryBuilder) => HistoryBuilder;
 const untouched: Spoil = (builder) => builder;

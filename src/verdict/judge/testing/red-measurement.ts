@@ -1,4 +1,4 @@
-import { leaderKill, scenario, steady, STEADY_SCENARIO } from './cases.js';
+import { leaderKill, scenario, steady, STEADY_SCENARIO, withEnd } from './cases.js';
 import { nameless, unanswered } from './changes.js';
 import { history } from './history.js';
 import { ELECTIONS } from './red-elections.js';
@@ -38,6 +38,18 @@ export const MEASUREMENT: Record<string, RedCase[]> = {
       history: () => kill().without((event) => event.kind === 'fault' && event.stage === 'effective'),
       verdict: 'inconclusive',
       reason: /never took effect/,
+    },
+    {
+      what: 'it ended before its heal',
+      history: () => withEnd(kill(), { lapse: 'something else had started patroni1' }),
+      verdict: 'inconclusive',
+      reason: /did not last until its heal: something else had started patroni1/,
+    },
+    {
+      what: 'its end could not be checked',
+      history: () => withEnd(kill(), { unchecked: 'no answer' }),
+      verdict: 'inconclusive',
+      reason: /unknown whether it lasted/,
     },
     {
       what: 'its heal was not confirmed',
