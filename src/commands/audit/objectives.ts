@@ -126,8 +126,10 @@ export function undecidedBy(plan: Plan): { name: ObjectiveName; reason: string }
 /** Why no drill of this cluster can show that an objective is met. */
 function beyondDrills(
   name: ObjectiveName,
-  { standard: { configuration, promises, objectives }, unmeasured = [] }: Plan,
+  { standard: { configuration, promises, objectives }, unmeasured = [], pollers = [] }: Plan,
 ): string | undefined {
+  if (name === 'rto' && pollers.length > 0)
+    return `The load goes past the proxy at ${pollers.join(', ')}, which applications may use. Name their way with --via.`;
   if (name === 'rto' && unmeasured.length > 0)
     return `The load has no login at ${unmeasured.join(', ')}, where applications may connect. Name their way with --via.`;
   if (name === 'rto' && !configuration.dcsMembers)

@@ -20,6 +20,8 @@ export interface Plan {
   usersStack?: Stack;
   /** Its addresses that refuse the load's login. */
   unmeasured?: readonly string[] | undefined;
+  /** The addresses of proxies that poll its members, and that the load goes past. */
+  pollers?: readonly string[] | undefined;
 }
 
 /** A drill on the twin as it is, or after the runbook. */

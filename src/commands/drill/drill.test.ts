@@ -99,6 +99,13 @@ describe('the plan', () => {
     expect(objectives[0]?.reason).toMatch(/192\.0\.2\.100:5000.*--via/);
   });
 
+  it('leaves the RTO undecided while the load goes past a proxy that polls the members', async () => {
+    const found = { ...cluster({}), pollers: ['192.0.2.9'] };
+    const members = { members: membersWith('db2'), leader: 'db2' };
+    const [rto] = shownPlanOf(await planDrills(found, members, undefined, REQUEST)).objectives;
+    expect([rto?.state, rto?.reason]).toEqual(['undecided', expect.stringMatching(/192\.0\.2\.9.*--via/)]);
+  });
+
   it("goes by the cluster's own settings", async () => {
     const { drills } = shownPlanOf(await plan({ settings: { failsafeMode: true, synchronousMode: true } }));
     expect(drills.filter(({ canLoseWrites, outageMs }) => canLoseWrites || outageMs === null)).toEqual([]);

@@ -109,6 +109,7 @@ export async function planDrills(
     ...{ input, standard, usersStack, found, leader, planned, whyLeftOut, stakes, state },
     closing: closingDrill(cluster),
     unmeasured: found.unmeasured,
+    pollers: found.pollers,
     warnings: await warningsOf(input, objectives),
     drills: withFailsafeOver(inOrder, standard),
     leftOut: firstWays.filter(({ name }) => !inOrder.some((one) => one.name === name)),
