@@ -49,7 +49,7 @@ it('a cut follows its peer to another address, and a fault that something else e
   await cut();
   await cluster.inject({ fault: 'kill', target, id: 'dead' });
   await atAnotherAddress(() => cluster.heal('dead'));
-  const connect = `timeout 2 bash -c ': < /dev/tcp/${leader}/5432'; echo "ended with $?"`;
+  const connect = `timeout 2 bash -c ': < /dev/tcp/${leader}/5432' || echo "ended with $?"`;
   await cluster.step({ exec: connect, target, expect: { output: 'ended with 124' } });
   await cluster.heal();
 
@@ -75,6 +75,15 @@ it('a cut follows its peer to another address, and a fault that something else e
   await runHelper(docker, { image, runId, containerId: ofReplica.Id, processes: true, script: 'pkill -CONT postgres' });
   await cluster.heal();
 
+  // Nothing touches these.
+  await cluster.inject({ fault: 'dns-outage', target });
+  await cluster.inject({ fault: 'latency', target, delay: '10ms' });
+  await cluster.inject({ fault: 'missing-program', target, program: 'pg_rewind' });
+  await cluster.inject({ fault: 'cpu', target: 'etcd1', cores: 0.5 });
+  await cluster.inject({ fault: 'process', target, process: 'patroni', signal: 'keep-down' });
+  await cluster.inject({ fault: 'process', target, process: 'postmaster', signal: 'stop' });
+  await cluster.heal();
+
   const { result } = await cluster.finish();
   const stages = (await readHistory(join(cluster.directory, 'history.ndjson'))).filter((one) => one.kind === 'fault');
   const moved = `${target} came back at another address`;
@@ -89,6 +98,7 @@ it('a cut follows its peer to another address, and a fault that something else e
     `something else had started ${target}`,
     `something else had thawed ${target}`,
     'something else had continued postmaster',
+    ...Array.from({ length: 6 }, () => undefined),
   ]);
   expect([result.verdict, result.cause]).toEqual([
     'inconclusive',

@@ -1,6 +1,6 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
+import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest';
 import type { AuditResult } from '../../src/commands/audit/result.js';
 import { readHistory } from '../../src/history/read.js';
 import { connectEngine } from '../../src/infra/docker/engine.js';
@@ -17,7 +17,7 @@ beforeAll(async () => {
   lab = await labUp({ name: 'outage', unit: 'patroni@' });
   if (!/\tdb1\t\S+\tLeader\t/.test(await patronictl(lab, 'list -f tsv')))
     await patronictl(lab, 'switchover --candidate db1 --force');
-  await expect.poll(() => troubleOf(lab), { timeout: 90_000, interval: 2000 }).toEqual([]);
+  await vi.waitUntil(async () => (await troubleOf(lab)).length === 0, { timeout: 90_000, interval: 2000 });
 });
 afterAll(() => labDown('outage'));
 
