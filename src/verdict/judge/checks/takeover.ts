@@ -8,6 +8,7 @@ const NONE = 'No other node took over while the fault lasted';
 /** Whether a drill that takes the leader away has tested a failover. */
 export const takeover: CheckDefinition = {
   name: 'takeover',
+  needsFaults: true,
   machineCanExplain: ({ scenario }) => scenario.expect.drill?.foretoldOutage !== 'until-heal',
   endless: outageUntilHeal,
   judge: (analysis) => {

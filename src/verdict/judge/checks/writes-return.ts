@@ -8,6 +8,7 @@ const EXPECTED = 'writes come back while the fault lasts';
 /** An outage that only the heal ends lasts, in production, until a person acts. So no limit holds for it. */
 export const writesReturn: CheckDefinition = {
   name: 'writes-return',
+  needsFaults: true,
   machineCanExplain: ({ scenario }) => scenario.expect.drill?.foretoldOutage !== 'until-heal',
   endless: outageUntilHeal,
   needs: { acknowledgedWrites: true },
