@@ -7,7 +7,7 @@ const tests = (...names: string[]) => names.map((name) => `scenarios/tests/${nam
 const support = (...names: string[]) => names.map((name) => `scenarios/tests/support/${name}.ts`);
 
 /** What `npm test` runs on real stacks, beside its five scenarios. */
-const QUICK = tests('hosts-short');
+const QUICK = tests('drill-short');
 const QUICK_EXCLUSIVE = tests('audit-short');
 const EXCLUSIVE = tests(
   'published-bugs',
