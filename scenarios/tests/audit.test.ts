@@ -76,7 +76,7 @@ describe('the sound configuration', () => {
     expect(
       drills.filter(({ state }) => state === 'passed'),
       stderr,
-    ).toHaveLength(12);
+    ).toHaveLength(13);
     expect(drills).toEqual(expect.arrayContaining(before));
     expect(exitCode).toBe(0);
   });

@@ -9,8 +9,8 @@ import { startDrill, troubleOf, withLab } from './support/lab.js';
 it("a game day over SSH shows the two primaries of Debian's patroni@.service, and leaves the lab as it was", () =>
   withLab({ name: 'short', unit: 'patroni@' }, async (lab) => {
     const { stdout, stderr, exitCode } = await startDrill(lab, ['drill', '--drills', 'patroni-killed', '--json']);
-    const { drills, objectives, findings, record } = JSON.parse(stdout) as AuditResult;
-    expect(drills, stderr).toMatchObject([
+    const { drills, closing, objectives, findings, record } = JSON.parse(stdout) as AuditResult;
+    expect([...drills, closing], stderr).toMatchObject([
       { name: 'patroni-killed', state: 'harm' },
       { name: 'lead-returns', state: 'passed' },
     ]);

@@ -58,11 +58,12 @@ export function outcomeOf({ name, title }: Drill, ending: Ending | undefined): D
 
 /** The planned drills, and any other that has a run: the return of the lead, or one that a resume has left out. */
 export function drillOutcomes({ drills }: Plan, endings: Endings): DrillOutcome[] {
-  const further = [...endings.values()].flatMap((one) =>
-    'trial' in one && one.trial.key === one.trial.drill.name ? one.trial.drill : [],
-  );
-  const all = [...drills, ...further.filter(({ name }) => !drills.some((planned) => planned.name === name))];
-  return all.map((drill) => outcomeOf(drill, endings.get(drill.name)));
+  const further = [...endings].flatMap(([key, ending]) => {
+    const isFurther = 'trial' in ending && key === ending.trial.drill.name && !drills.some(({ name }) => name === key);
+    return isFurther ? outcomeOf(ending.trial.drill, ending) : [];
+  });
+  const planned = drills.map((drill) => outcomeOf(drill, endings.get(drill.name)));
+  return [...planned, ...further.filter(({ state }) => state !== 'not-run')];
 }
 
 /** All that was measured beyond doubt. */

@@ -246,6 +246,8 @@ export interface AuditResult {
   /** The names that the user has accepted, and that match no warning and no finding. */
   unmatchedAcceptances?: string[];
   drills: DrillOutcome[];
+  /** The run that handed the lead back at the end of a game day. It counts like a drill. */
+  closing?: DrillOutcome;
   remedies: Remedies;
   /** Absent where there is nothing to change. */
   runbook?: Runbook;
@@ -253,6 +255,10 @@ export interface AuditResult {
   limits: string[];
   /** Only where the drills broke the user's own cluster. */
   record?: DrillRecord;
+}
+
+export function allDrills({ drills, closing }: Pick<AuditResult, 'drills' | 'closing'>): DrillOutcome[] {
+  return closing ? [...drills, closing] : drills;
 }
 
 export function isRecommended(fix: TriedFix | undefined): boolean {

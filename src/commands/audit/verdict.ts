@@ -1,16 +1,17 @@
 import { formatCount } from '../../verdict/report/format.js';
 import { isDeciding } from './drills/registry.js';
 import { cancelledIn } from './outcomes.js';
-import type { AuditResult } from './result.js';
+import { allDrills, type AuditResult } from './result.js';
 
 type Judged = Pick<
   AuditResult,
-  'state' | 'objectives' | 'drills' | 'findings' | 'warnings' | 'unmatchedAcceptances' | 'error' | 'record'
+  'state' | 'objectives' | 'drills' | 'closing' | 'findings' | 'warnings' | 'unmatchedAcceptances' | 'error' | 'record'
 >;
 
-export function verdictOf({ state, objectives, drills, error }: Judged): AuditResult['verdict'] {
+export function verdictOf(judged: Judged): AuditResult['verdict'] {
+  const { state, objectives, error } = judged;
   if (objectives.some((one) => one.state === 'missed')) return 'fail';
-  const deciding = drills.filter(({ name }) => isDeciding(name));
+  const deciding = allDrills(judged).filter(({ name }) => isDeciding(name));
   if (error !== undefined || deciding.some((one) => one.state === 'error')) return 'error';
   if (state === 'static') return 'pass';
   const isOpen =
@@ -21,7 +22,8 @@ export function verdictOf({ state, objectives, drills, error }: Judged): AuditRe
 }
 
 export function headlineOf(judged: Judged): string {
-  const { state, objectives, drills, findings, warnings, record, unmatchedAcceptances: unmatched = [] } = judged;
+  const { state, objectives, findings, warnings, record, unmatchedAcceptances: unmatched = [] } = judged;
+  const drills = allDrills(judged);
   const accepted = warnings.filter((one) => one.accepted !== undefined).length;
   const inFiles = `${formatCount(warnings.length, 'warning')} in the files${accepted > 0 ? `, ${accepted} of them accepted` : ''}`;
   const needless = unmatched.length > 0 ? ` Accepted, but not found: ${unmatched.join(', ')}.` : '';

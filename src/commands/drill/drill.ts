@@ -80,7 +80,9 @@ export class ClusterDrills extends Audit {
       'Each drill ran once, with a light load. Another moment or a heavier load can give other times.',
       ...conditions.values(),
     ];
-    const own = { ...result, record, limits, cluster: result.cluster && withoutGuesses(result.cluster) };
+    const closing = result.drills.find(({ name }) => name === plan.closing?.name);
+    const drills = { drills: result.drills.filter((one) => one !== closing), ...(closing && { closing }) };
+    const own = { ...result, ...drills, record, limits, cluster: result.cluster && withoutGuesses(result.cluster) };
     const compared = last && compareWithLast(own, last, plan.standard.promises.spreadMs);
     return { ...own, headline: headlineOf(own), record: { ...record, last: compared } };
   }

@@ -1,6 +1,6 @@
 import { testcase, totals, type Case } from '../../../verdict/report/junit.js';
 import { isDeciding } from '../drills/registry.js';
-import type { AuditResult, DrillOutcome, ObjectiveOutcome } from '../result.js';
+import { allDrills, type AuditResult, type DrillOutcome, type ObjectiveOutcome } from '../result.js';
 import { describeRehearsal } from './runbook.js';
 import {
   describeCause,
@@ -14,13 +14,13 @@ import {
 
 /** A case for each objective and each drill. As the exit code, only what misses an objective is a failure. */
 export function renderJUnit(result: AuditResult): string {
-  const { objectives, drills, state, error, durationMs } = result;
+  const { objectives, state, error, durationMs } = result;
   const command = commandOf(result);
   const leftOut = result.record?.leftOut ?? [];
   const cases: Case[] = [
     ...(error === undefined ? [] : [{ name: command, outcome: 'error' as const, message: error, body: '' }]),
     ...objectives.map((objective) => ofObjective(objective, result)),
-    ...(state === 'static' ? [] : drills.map((drill) => ofDrill(drill, result))),
+    ...(state === 'static' ? [] : allDrills(result).map((drill) => ofDrill(drill, result))),
     ...leftOut.map(({ name, reason }): Case => ({ name, outcome: 'skipped', message: reason, body: '' })),
     ...ofFiles(result),
     ...ofRunbook(result),

@@ -1,13 +1,14 @@
 import { coded, type Block, type Section } from '../../../verdict/report/document/model.js';
 import type { HarmKind } from '../../../verdict/rules/rule.js';
-import type { AuditResult, DrillOutcome, DrillRecord } from '../result.js';
+import { allDrills, type AuditResult, type DrillOutcome, type DrillRecord } from '../result.js';
 import { DRILL_TONES, formatDay, linkToRun, linkToRuns, sentence } from './words.js';
 import { formatCount } from '../../../verdict/report/format.js';
 import { grouped } from '../../../verdict/judge/events/grouped.js';
 import { differencesSection } from '../../../verdict/report/differences.js';
 
 /** What makes the page of drills on a real cluster a record. An audit has none of it. */
-export function recordSections({ record, drills }: AuditResult): Block {
+export function recordSections(result: AuditResult): Block {
+  const { record } = result;
   if (!record) return false;
   const { settings, nestedSettings, way, leftOut } = record;
   const values = Object.entries({ ...settings, ...nestedSettings }).map(
@@ -21,7 +22,7 @@ export function recordSections({ record, drills }: AuditResult): Block {
   ] as const;
   return [
     differencesSection(record),
-    { id: 'drills', title: 'Each drill against the objectives', blocks: table(drills, record) },
+    { id: 'drills', title: 'Each drill against the objectives', blocks: table(allDrills(result), record) },
     { id: 'left-out', title: 'Left out', blocks: { list: reasons } },
     { id: 'state', title: "What the plan said of the cluster's state", blocks: stakeBlocks(record.state ?? []) },
     sinceLast(record),

@@ -2,6 +2,7 @@ import type { Verdict } from '../../../verdict/judge/run-result.js';
 import { coded, type Span } from '../../../verdict/report/document/model.js';
 import { duration, formatVersions, VERDICT_LABELS } from '../../../verdict/report/format.js';
 import {
+  allDrills,
   isRecommended,
   type AuditResult,
   type DrillOutcome,
@@ -179,8 +180,8 @@ export function describeState(objective: NonNullable<ObjectiveOutcome['after']>)
 }
 
 /** The drills that ran, and have answered nothing. */
-export function openDrills({ drills }: AuditResult): DrillOutcome[] {
-  return drills.filter(({ state }) => state === 'inconclusive' || state === 'error');
+export function openDrills(result: AuditResult): DrillOutcome[] {
+  return allDrills(result).filter(({ state }) => state === 'inconclusive' || state === 'error');
 }
 
 /** What a drill has measured: its harms, or else its handovers and its outage. What it forces is called so. */
