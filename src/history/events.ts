@@ -242,6 +242,8 @@ export interface Gap extends Base {
   /** Start of the gap; `t` is its end. */
   fromMs: number;
   reason: string;
+  /** No line of the node's log was read in the whole run. */
+  isEmptyLog?: true;
 }
 
 /** Leftovers found by our labels: rules and stopped processes after the heal, the rest after the tear-down. */

@@ -1,6 +1,6 @@
 import type Docker from 'dockerode';
 import { createInterface, type Interface } from 'node:readline';
-import { PassThrough, Readable } from 'node:stream';
+import { PassThrough, Readable, Writable } from 'node:stream';
 
 /** The last lines of a container's log, without the engine's frame headers; empty when there is no log. */
 export async function lastLogLines(docker: Docker, containerId: string, count: number): Promise<string[]> {
@@ -19,13 +19,28 @@ export function demultiplex(raw: Buffer): string {
   return text;
 }
 
+/** RFC 3339. Podman writes the time zone of its service, and its older releases write no fraction. */
+const STAMP = /^(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d)(?:\.(\d+))?(Z|[+-]\d\d:\d\d)/;
+const LONGEST_STAMP = 40;
+
 /**
  * The engine's timestamp at the start of a log line, `2026-01-01T00:00:00.123456789Z`, in ms since the epoch. Keeps the
  * microseconds.
  */
 export function wallMsOf(line: string): number {
-  const [, whole = '', fraction = '0'] = /^(\S+?)(?:\.(\d+))?Z/.exec(line) ?? [];
-  return Date.parse(`${whole}Z`) + Number(`0.${fraction}`) * 1000;
+  const [, whole = '', fraction = '0', zone = ''] = STAMP.exec(line) ?? [];
+  return Date.parse(whole + zone) + Number(`0.${fraction}`) * 1000;
+}
+
+/**
+ * When a line was logged. A stamp of whole seconds only names the second. The line was then logged between its start and
+ * the line's arrival, which counts as its time, so that it never seems to precede its cause.
+ */
+export function loggedAt(line: string, arrivalWallMs: number): { wallMs: number; uncMs?: number } {
+  const stamped = wallMsOf(line);
+  if (STAMP.exec(line)?.[2] !== undefined) return { wallMs: stamped };
+  const uncMs = Math.min(Math.max(arrivalWallMs - stamped, 0), 999);
+  return { wallMs: stamped + uncMs, uncMs };
 }
 
 /** The reverse of `wallMsOf`. */
@@ -55,10 +70,41 @@ export async function followLog(
   const options = { follow: true, stdout: true, stderr: true, timestamps: true } as const;
   const framed = asReadable(await docker.getContainer(containerId).logs({ ...options, ...from }));
   const text = new PassThrough();
-  docker.modem.demuxStream(framed, text, text);
-  const end = () => text.end();
+  const [stdout, stderr] = [new WholeLines(text), new WholeLines(text)];
+  docker.modem.demuxStream(framed, stdout, stderr);
+  const end = () => {
+    stdout.flush();
+    stderr.flush();
+    text.end();
+  };
   framed.on('error', broken).on('error', end).on('end', end).on('close', end);
   return { lines: createInterface({ input: text, crlfDelay: Infinity }), stop: () => framed.destroy() };
+}
+
+/**
+ * Takes the frames of one output, and passes on whole lines. A line comes in several frames, each with a stamp, if it is
+ * long or if Podman has read it in parts. Frames of the other output may come in between.
+ */
+class WholeLines extends Writable {
+  private rest = Buffer.alloc(0);
+
+  constructor(private readonly to: Writable) {
+    super();
+  }
+
+  override _write(frame: Buffer, _encoding: string, done: () => void): void {
+    const stamp = this.rest.length > 0 ? STAMP.exec(frame.toString('latin1', 0, LONGEST_STAMP)) : null;
+    const bytes = Buffer.concat([this.rest, frame.subarray(stamp ? stamp[0].length + 1 : 0)]);
+    const whole = bytes.lastIndexOf('\n') + 1;
+    this.rest = bytes.subarray(whole);
+    if (whole > 0 && !this.to.writableEnded) this.to.write(bytes.subarray(0, whole));
+    done();
+  }
+
+  /** Passes on a last line that has no end. */
+  flush(): void {
+    if (this.rest.length > 0) this.write('\n');
+  }
 }
 
 /** Dockerode's types of its streams are weaker than the streams are. */

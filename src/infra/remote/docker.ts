@@ -2,7 +2,7 @@ import type Docker from 'dockerode';
 import type { ClockOffset } from '../../core/clock.js';
 import { NotPossibleError } from '../../core/errors.js';
 import { addressIn } from '../docker/address.js';
-import { followLog, wallMsOf } from '../docker/container-log.js';
+import { followLog, loggedAt } from '../docker/container-log.js';
 import { found } from '../docker/engine-errors.js';
 import { runCommand } from '../docker/exec.js';
 import { runInHelper } from '../docker/helper-container.js';
@@ -34,17 +34,18 @@ export function dockerRemote({ docker, clock, tools: helper, network }: DockerAc
       const ip = addressIn(inspected, network);
       return { is: Paused ? 'frozen' : 'up', bootId: StartedAt, ...(ip === '' ? {} : { ip }) };
     },
-    logs: (sinceWallMs, signal) => logOf(docker, containerId, sinceWallMs, signal),
+    logs: (sinceWallMs, signal) => logOf({ docker, clock }, containerId, sinceWallMs, signal),
     clock,
   };
 }
 
 async function logOf(
-  docker: Docker,
+  { docker, clock }: Pick<DockerAccess, 'docker' | 'clock'>,
   id: string,
   sinceMs: number,
   signal: AbortSignal,
 ): Promise<AsyncIterable<LogLine>> {
+  const { offset } = await clock();
   let broken: Error | undefined;
   // `since` has whole seconds only.
   const log = await followLog(docker, id, { since: Math.floor(sinceMs / 1000) }, (error) => (broken = error));
@@ -55,8 +56,8 @@ async function logOf(
   async function* read(): AsyncGenerator<LogLine> {
     try {
       for await (const line of lines) {
-        const wallMs = wallMsOf(line);
-        if (wallMs > sinceMs) yield { wallMs, text: line.slice(line.indexOf(' ') + 1) };
+        const at = loggedAt(line, performance.timeOrigin + performance.now() + offset);
+        if (at.wallMs > sinceMs) yield { ...at, text: line.slice(line.indexOf(' ') + 1) };
       }
       if (broken && !signal.aborted) throw broken;
     } finally {

@@ -34,6 +34,8 @@ export interface NodeState {
 export interface LogLine {
   /** In ms since the epoch, on the node's clock. */
   wallMs: number;
+  /** How much earlier it may have been logged, where the stamps are coarse. */
+  uncMs?: number;
   text: string;
 }
 

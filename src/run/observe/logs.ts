@@ -10,7 +10,7 @@ import type { StackNode } from '../../cluster/components/cluster.js';
 import type { Observer } from '../../cluster/components/observer.js';
 import type { LogSource } from '../../cluster/components/log-source.js';
 import { followLog } from '../../targets/inspect/logs/follow.js';
-import { type LogLine, type RemoteOf } from '../../infra/remote/remote.js';
+import { type LogLine, type Remote, type RemoteOf } from '../../infra/remote/remote.js';
 import { tagOf } from './log-tags.js';
 import { maskSecrets } from './mask-secrets.js';
 import { readRecoveryLine } from '../../history/data.js';
@@ -22,6 +22,8 @@ const SAME_TAG_EVERY_MS = 1000;
 const FOLLOW_ATTEMPTS = 5;
 const FOLLOW_AGAIN_MS = 300;
 const RECENT_LINES = 1000;
+/** A log that has given no line for this long is asked for an earlier one. */
+const QUIET_MS = 1000;
 
 export interface LogOptions {
   remoteOf: RemoteOf;
@@ -57,6 +59,10 @@ export class LogObserver implements Observer {
   private readonly broken = new Map<LogSource, { fromMs: number; reason: string }>();
   /** The latest lines, and where each came from. A container may also print what it writes to a file. */
   private readonly recent = new Map<string, LogSource | undefined>();
+  private hasLines = false;
+  /** Whether the node's output has a line from before the run. It can then be read, and is only quiet. */
+  private hasEarlierLine = false;
+  private lookingBack: Promise<void> | undefined;
   private readonly lastTagged = new Map<string, number>();
 
   constructor(private readonly options: LogOptions) {
@@ -82,6 +88,7 @@ export class LogObserver implements Observer {
     // A shared stack may have served earlier runs. Their lines are skipped.
     const lines = await output(this.lastWallMs ?? clock.toWall(0) + nodeClock.offset, this.over.signal);
     this.lost = null;
+    this.lookingBack ??= this.lookBack(output).catch(() => undefined);
     const read = async (): Promise<void> => {
       for await (const line of lines) {
         this.lastWallMs = Math.max(line.wallMs, this.lastWallMs ?? 0);
@@ -89,6 +96,14 @@ export class LogObserver implements Observer {
       }
     };
     this.reading = read().catch((error: unknown) => this.blindSince(messageOf(error)));
+  }
+
+  private async lookBack(output: NonNullable<Remote['logs']>): Promise<void> {
+    await sleep(QUIET_MS, this.over.signal);
+    if (this.hasLines) return;
+    const lines = (await output(0, this.over.signal))[Symbol.asyncIterator]();
+    this.hasEarlierLine = (await lines.next()).done !== true;
+    await lines.return?.();
   }
 
   private followSource(source: LogSource, nodeClock: ClockOffset): Promise<void> {
@@ -130,20 +145,34 @@ export class LogObserver implements Observer {
   async stop(): Promise<void> {
     if (this.lost) this.gap(this.lost.fromMs, this.lost.reason);
     for (const { fromMs, reason } of this.broken.values()) this.gap(fromMs, reason);
+    if (!this.hasLines && !this.lost && this.broken.size === 0) this.reportEmpty();
     this.over.abort();
-    await Promise.all([this.reading, this.ofSources]);
+    await Promise.all([this.reading, this.ofSources, this.lookingBack]);
     this.file.end();
     await finished(this.file).catch(() => undefined);
   }
 
-  private line({ wallMs, text: raw }: LogLine, { offset, unc }: ClockOffset, source?: LogSource): void {
+  /**
+   * A DCS or a proxy is often quiet throughout a run, and Patroni is if its log level says so. So the run counts as blind
+   * only for a Patroni whose log is not known to be readable. Any other gap has no length.
+   */
+  private reportEmpty(): void {
+    const { node, clock } = this.options;
+    const isReadable = this.hasEarlierLine || Boolean(node.logs?.length);
+    const isPatroni = node.role === 'patroni';
+    if (!isPatroni && (isReadable || this.lookingBack === undefined)) return;
+    this.gap(isPatroni && !isReadable ? 0 : clock.now(), `no line of the log of ${node.name} was read`);
+  }
+
+  private line({ wallMs, uncMs = 0, text: raw }: LogLine, { offset, unc }: ClockOffset, source?: LogSource): void {
+    this.hasLines = true;
     if (this.file.writableEnded || this.isCopy(raw, source)) return;
     // Only the nodes of a user's cluster have `logs`.
     const text = this.options.node.logs ? maskSecrets(raw) : raw;
     this.file.write(`${formatStamp(wallMs)} ${text}\n`);
     const { clock, node, record, readLine } = this.options;
     const { name } = node;
-    const at = { t: clock.fromWall(wallMs - offset), unc, src: `log:${name}` };
+    const at = { t: clock.fromWall(wallMs - offset), unc: unc + uncMs, src: `log:${name}` };
     const { t } = at;
     const change = readLine(text);
     if (change) record({ ...change, ...at });
@@ -172,7 +201,7 @@ export class LogObserver implements Observer {
     if (this.stopped) return;
     const { clock, node, record } = this.options;
     const base = { kind: 'gap' as const, t: clock.now(), unc: 0, src: 'logs', observer: 'logs' };
-    record({ ...base, node: node.name, fromMs, reason });
+    record({ ...base, node: node.name, fromMs, reason, ...(!this.hasLines && { isEmptyLog: true }) });
   }
 }
 

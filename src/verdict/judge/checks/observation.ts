@@ -11,7 +11,9 @@ export const observation: CheckDefinition = {
       return inconclusive(EXPECTED, '–', 'neither the leader key nor the nodes were observed');
     }
     const [first] = blindness;
-    if (!first) return pass(EXPECTED, plural(facts.gaps.length, 'gap'));
+    const unread = new Set(facts.gaps.flatMap(({ isEmptyLog, node }) => (isEmptyLog && node) ?? []));
+    const empty = unread.size === 0 ? '' : `; no log line of ${[...unread].join(', ')}`;
+    if (!first) return pass(EXPECTED, plural(facts.gaps.length, 'gap') + empty);
     const measured = blindness
       .map(({ observer, totalMs }) => `${observer} ${(totalMs / 1000).toFixed(1)} s`)
       .join(', ');

@@ -1,0 +1,43 @@
+import { mkdtempSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { Readable } from 'node:stream';
+import { expect, it, vi } from 'vitest';
+import type { StackNode } from '../../cluster/components/cluster.js';
+import type { Remote } from '../../infra/remote/remote.js';
+import { LogObserver } from './logs.js';
+
+const [BEGIN_MS, END_MS] = [5000, 60_000];
+
+/** The events of a run on a node whose log has lines of these times. */
+async function eventsOf(role: string, times: number[]): Promise<object[]> {
+  const logs = vi.fn((sinceWallMs: number) =>
+    Promise.resolve(Readable.from(times.filter((at) => at > sinceWallMs).map((wallMs) => ({ wallMs, text: 'hello' })))),
+  );
+  const remoteOf = () => ({ logs, clock: () => Promise.resolve({ offset: 0, unc: 1 }) }) as unknown as Remote;
+  const events: object[] = [];
+  const log = new LogObserver({
+    remoteOf,
+    node: { name: 'db1', role, ref: { via: 'docker', id: 'db1' } } as StackNode,
+    logsDir: mkdtempSync(join(tmpdir(), 'logs-')),
+    clock: { now: () => END_MS, fromWall: Number, toWall: () => BEGIN_MS },
+    record: (event) => void events.push(event),
+    readLine: () => null,
+  });
+  await log.follow();
+  await new Promise((resolve) => setTimeout(resolve, 1200));
+  await log.stop();
+  return events;
+}
+
+const gapFrom = (fromMs: number) => [{ kind: 'gap', node: 'db1', fromMs, t: END_MS, isEmptyLog: true }];
+
+it.concurrent.for([
+  { role: 'patroni', log: 'empty', times: [], events: gapFrom(0) },
+  { role: 'patroni', log: 'quiet', times: [1000], events: gapFrom(END_MS) },
+  { role: 'patroni', log: 'read', times: [6000], events: [] },
+  { role: 'haproxy', log: 'empty', times: [], events: gapFrom(END_MS) },
+  { role: 'haproxy', log: 'quiet', times: [1000], events: [] },
+])('counts the gaps of $role with a log that is $log', async ({ role, times, events }) => {
+  expect(await eventsOf(role, times)).toMatchObject(events);
+});
