@@ -13,7 +13,9 @@ async function withoutMirror(script: string) {
   const engine = await connectEngine();
   await ensureBaseImage(engine, readHost(), { suite: 'bullseye' });
   const { names } = await ensureImages(engine, { suite: 'bullseye', targets: ['tools'] });
-  const proxies = Object.entries(await buildProxies()).map(([name, url]) => `--env=${name}=${url}`);
+  const { variables, needsHostNetwork } = await buildProxies(engine);
+  const proxies = Object.entries(variables).map(([name, url]) => `--env=${name}=${url}`);
+  if (needsHostNetwork) proxies.push('--network=host');
   const whole = `archive=$(grep -oE 'https?://[^ ]+' /etc/apt/sources.list)
     printf 'deb ${GONE}-security bullseye-security main\\ndeb ${GONE} bullseye main\\n' > /etc/apt/sources.list
     ${script}`;

@@ -24,6 +24,10 @@ export function readCompose(file: string): ComposeFile {
   };
 }
 
+export function serviceNames(file: string): string[] {
+  return Object.keys(parsed(file).services ?? {});
+}
+
 /** By text. Each service of each scenario asks for the same few files. */
 const known = new Cache<ComposeFile>(64);
 

@@ -25,14 +25,14 @@ export const DEFAULT_SOCKET = '/var/run/docker.sock';
  */
 export function resolveEndpoint(env: Environment = process.env): EngineEndpoint {
   const home = env['HOME'] ?? homedir();
-  const configDir = env['DOCKER_CONFIG'] ?? join(home, '.docker');
+  const configDir = configDirectory(env);
   const host = env['DOCKER_HOST'];
   if (host) {
     const tls = Boolean(env['DOCKER_TLS_VERIFY']) || host.endsWith(':2376');
     const certificates = env['DOCKER_CERT_PATH'] ?? configDir;
     return { url: host.includes('//') ? host : `tcp://${host}`, source: 'DOCKER_HOST', ...(tls && { certificates }) };
   }
-  const context = env['DOCKER_CONTEXT'] || currentContext(configDir);
+  const context = env['DOCKER_CONTEXT'] || readDockerConfig(env).currentContext;
   if (context && context !== 'default') return contextEndpoint(configDir, context);
   // Docker Desktop may leave the system-wide path alone and listen in the home directory only.
   const desktop = join(home, '.docker', 'run', 'docker.sock');
@@ -40,12 +40,22 @@ export function resolveEndpoint(env: Environment = process.env): EngineEndpoint 
   return { url: `unix://${socket}`, source: 'default' };
 }
 
-function currentContext(configDir: string): string | undefined {
+function configDirectory(env: Environment): string {
+  return env['DOCKER_CONFIG'] ?? join(env['HOME'] ?? homedir(), '.docker');
+}
+
+interface DockerConfig {
+  currentContext?: string;
+  /** By the address of an engine, or `default`. */
+  proxies?: Partial<Record<string, Environment>>;
+}
+
+/** Docker's config.json. Empty without one, or with one that only the docker command itself should report. */
+export function readDockerConfig(env: Environment): DockerConfig {
   try {
-    const config = JSON.parse(readFileSync(join(configDir, 'config.json'), 'utf8')) as { currentContext?: string };
-    return config.currentContext;
+    return { ...(JSON.parse(readFileSync(join(configDirectory(env), 'config.json'), 'utf8')) as DockerConfig) };
   } catch {
-    return undefined; // no configuration, or one that only the docker command itself should report
+    return {};
   }
 }
 

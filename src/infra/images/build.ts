@@ -66,10 +66,12 @@ async function buildOnce(engine: Engine, request: BuildRequest, output: string[]
 }
 
 async function followBuild(engine: Engine, request: BuildRequest, output: string[], abortSignal: AbortSignal) {
+  const proxies = await buildProxies(engine);
   const progress = await engine.docker.buildImage(Readable.from(request.context), {
     ...(request.name === undefined ? {} : { t: request.name, labels: { [IMAGE_LABEL]: request.target } }),
     target: request.target,
-    buildargs: { SUITE: request.suite, ...request.variables, ...(await buildProxies()) },
+    buildargs: { SUITE: request.suite, ...request.variables, ...proxies.variables },
+    ...(proxies.needsHostNetwork && { networkmode: 'host' }),
     forcerm: true,
     abortSignal,
   });

@@ -1,7 +1,6 @@
 import { Readable } from 'node:stream';
 import { describe, expect, it } from 'vitest';
 import { followProgress } from './progress.js';
-import { selectProxies } from './proxies.js';
 
 describe('followProgress', () => {
   it('joins lines that arrive in pieces, also in the middle of a letter', async () => {
@@ -35,20 +34,5 @@ describe('followProgress', () => {
   it('fails when the engine dies in the middle of a line', async () => {
     const stream = Readable.from([Buffer.from('{"stream":"a')]);
     await expect(followProgress(stream, () => undefined)).rejects.toThrow();
-  });
-});
-
-describe('selectProxies', () => {
-  it('passes what the environment says, and the proxy of apt where it says nothing', () => {
-    expect(selectProxies({ https_proxy: 'http://p:1', PATH: '/bin' }, 'http://apt:3142')).toEqual({
-      https_proxy: 'http://p:1',
-      http_proxy: 'http://apt:3142',
-    });
-    expect(selectProxies({ http_proxy: 'http://p:1' }, 'http://apt:3142')).toEqual({ http_proxy: 'http://p:1' });
-  });
-
-  it('leaves out a proxy that a container cannot reach', () => {
-    expect(selectProxies({ http_proxy: 'http://localhost:3142' }, '')).toEqual({});
-    expect(selectProxies({}, 'http://127.0.0.1:3142')).toEqual({});
   });
 });

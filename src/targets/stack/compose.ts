@@ -1,9 +1,13 @@
-import { dirname, relative } from 'node:path';
+import { writeFile } from 'node:fs/promises';
+import { dirname, join, relative } from 'node:path';
 import { DockerComposeEnvironment, getContainerRuntimeClient, type WaitStrategy } from 'testcontainers';
+import { serviceNames } from '../../cluster/topology/compose-services.js';
 import { EnvironmentError, messageOf } from '../../core/errors.js';
+import { withTemporaryFolder } from '../../core/temporary-folder.js';
 import { timeout } from '../../core/timeouts.js';
 import { within } from '../../core/wait.js';
 import type { Engine } from '../../infra/docker/engine.js';
+import { NO_PROXY } from '../../infra/docker/no-proxy.js';
 
 /**
  * Testcontainers waits for nothing. The stack's own checks (ready.ts) look at the whole cluster, not at one container.
@@ -24,7 +28,21 @@ let connecting: Promise<void> | undefined;
  * Our labels and the sweep replace it.
  * @throws EnvironmentError `PORT_TAKEN` when a published port is in use; `COMPOSE_UP` for everything else.
  */
-export async function composeUp(
+export function composeUp(
+  engine: Engine,
+  files: readonly string[],
+  project: string,
+  environment: Record<string, string>,
+): Promise<void> {
+  return withTemporaryFolder(async (folder) => {
+    const direct = join(folder, 'no-proxy.json');
+    const services = Object.fromEntries(files.flatMap(serviceNames).map((name) => [name, { environment: NO_PROXY }]));
+    await writeFile(direct, JSON.stringify({ services }));
+    await startServices(engine, [...files, direct], project, environment);
+  });
+}
+
+async function startServices(
   engine: Engine,
   files: readonly string[],
   project: string,

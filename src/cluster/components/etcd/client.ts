@@ -39,6 +39,8 @@ export function etcdClient(node: StackNode): WatchClient {
   const client = new Etcd3({
     hosts: `${host}:${port}`,
     dialTimeout: 2000,
+    // gRPC would send even a connection to loopback through `http_proxy`.
+    grpcOptions: { 'grpc.enable_http_proxy': 0 },
     faultHandling: { host: () => NO_BREAKER as HostPolicy, watchBackoff: AGAIN_SOON },
   });
   return {
