@@ -93,11 +93,15 @@ export async function withContainer<T>(
       ...(options.volumes ? { VolumesFrom: [options.containerId ?? ''] } : {}),
       ...(options.processes ? { PidMode: other } : {}),
       CapAdd: ['NET_ADMIN', 'NET_RAW', 'KILL', 'SYS_PTRACE'],
+      // SELinux would keep it from the processes and files of another container.
+      SecurityOpt: ['label=disable'],
     },
   });
   try {
     await container.start().catch((error: unknown) => {
-      throw /non running container/.test(messageOf(error)) ? new Error('it is not running', { cause: error }) : error;
+      throw /non running container|container state improper/.test(messageOf(error))
+        ? new Error('it is not running', { cause: error })
+        : error;
     });
     return await work(container);
   } finally {

@@ -7,8 +7,14 @@ interface Subnet {
   gateway: string;
 }
 
-/** Docker's resolver forwards nothing, and with `ndots` it says at once that a stopped container has no address. */
+/** The engine's resolver forwards nothing. With `ndots`, Docker's says at once that a stopped container has no address. */
 export const NO_FORWARDING = { Dns: ['127.0.0.1'], DnsSearch: ['.'], DnsOptions: ['ndots:1'] };
+
+/** Marks the rules that let lookups through. */
+const RESOLVER = 'engine-resolver';
+
+/** Unlike Docker, Podman does not give NET_RAW by default. iptables-legacy and VRRP need it. */
+export const NETWORK_CAPABILITIES = ['NET_ADMIN', 'NET_RAW'];
 
 /**
  * A shell command after which a container opens connections only within its subnet, and none to the engine's host.
@@ -16,17 +22,21 @@ export const NO_FORWARDING = { Dns: ['127.0.0.1'], DnsSearch: ['.'], DnsOptions:
  * host. `nat` has further rules for that table.
  */
 export function isolationCommand({ subnet, gateway }: Subnet, nat: readonly string[] = []): string {
-  const refuse = (chain: string, verdict: string): string[] =>
+  const refuse = (chain: string, verdict: string): string[] => [
+    `-A ${chain} -d ${gateway} -p udp --dport 53 -m comment --comment ${RESOLVER} -j RETURN`,
     // VRRP sends to a group, which no router passes on.
-    [`-d ${gateway}`, `! -d ${subnet} ! -p 112`].map(
+    ...[`-d ${gateway}`, `! -d ${subnet} ! -p 112`].map(
       (outside) => `-A ${chain} ! -o lo ${outside} -m conntrack --ctstate NEW -j ${verdict}`,
-    );
+    ),
+  ];
   // Only `filter` can refuse at once. Faults put exceptions for the gateway there, so `mangle` has the last word.
   const tables = { filter: refuse('OUTPUT', 'REJECT'), mangle: refuse('POSTROUTING', 'DROP'), nat };
   const lines = Object.entries(tables).flatMap(([name, rules]) =>
     rules.length === 0 ? [] : [`*${name}`, ...rules, 'COMMIT'],
   );
-  const rules = `rules() { echo '${lines.join('\n')}'; }`;
+  // Podman's resolver is on the gateway. With Docker, whatever listens there belongs to the host.
+  const inForce = `if grep -qxF 'nameserver ${gateway}' /etc/resolv.conf; then cat; else grep -v ${RESOLVER}; fi`;
+  const rules = `rules() { echo '${lines.join('\n')}' | ${inForce}; }`;
   return `${rules}; rules | iptables-restore --noflush || rules | iptables-legacy-restore --noflush`;
 }
 
@@ -48,7 +58,7 @@ export async function isolatedNamespace(
     Image: toolsImage,
     Entrypoint: ['sleep', 'infinity'],
     Labels: labels,
-    HostConfig: { NetworkMode: network.name, CapAdd: ['NET_ADMIN'], ...NO_FORWARDING },
+    HostConfig: { NetworkMode: network.name, CapAdd: NETWORK_CAPABILITIES, ...NO_FORWARDING },
   });
   const remove = async (): Promise<void> => {
     await found(holder.remove({ force: true, v: true }));

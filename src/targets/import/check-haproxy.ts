@@ -18,7 +18,9 @@ export async function checkHaproxy(
   const encoded = Buffer.from(`${text.replaceAll(VERIFIED, UNVERIFIED)}\n`).toString('base64');
   const script = `
     echo ${encoded} | base64 -d > /tmp/own.cfg
-    haproxy -c -f /tmp/own.cfg -f /opt/haproxy/common.cfg 2>&1 && echo accepted || true`;
+    # This container has no network, and some releases refuse a name server that they have no route to.
+    sed 's/parse-resolv-conf/nameserver none 127.0.0.1:53/' /opt/haproxy/common.cfg > /tmp/common.cfg
+    haproxy -c -f /tmp/own.cfg -f /tmp/common.cfg 2>&1 && echo accepted || true`;
   const said = await runHelper(engine.docker, { image, runId: runLabelOf(newRunOwner(false)), script });
   if (/^accepted$/m.test(said)) return;
   throw new UsageError([`HAProxy refuses ${file}:`, ...problemsIn(said, file, places)].join('\n'), {

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { composeDirectory } from '../../../core/paths.js';
-import { isolationCommand, NO_FORWARDING } from '../../../infra/docker/isolation.js';
+import { isolationCommand, NETWORK_CAPABILITIES, NO_FORWARDING } from '../../../infra/docker/isolation.js';
 import { withDebianPackages } from '../../../infra/images/extra-packages.js';
 import { sliceForTarget } from '../../../infra/images/stages.js';
 import type { StackPlan } from '../add-ons/add-on.js';
@@ -26,7 +26,7 @@ export function isolated(plan: StackPlan, natRules: (service: string) => string[
         image: withDebianPackages(String(service['image']), ['iptables']),
         user: 'root',
         entrypoint: ['sh', '-c', script, 'isolate', ...commandOf(service, dockerfile)],
-        cap_add: [...new Set([...((service['cap_add'] ?? []) as string[]), 'NET_ADMIN'])],
+        cap_add: [...new Set([...((service['cap_add'] ?? []) as string[]), ...NETWORK_CAPABILITIES])],
         dns: NO_FORWARDING.Dns,
         dns_search: NO_FORWARDING.DnsSearch,
         dns_opt: NO_FORWARDING.DnsOptions,

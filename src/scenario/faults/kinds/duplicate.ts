@@ -9,7 +9,7 @@ import { defineFault } from '../define-fault.js';
 import { notPredicted } from '../failure-mode.js';
 import type { FaultContext, Injection, Proof } from '../fault.js';
 import { timed } from '../timing.js';
-import { NO_FORWARDING } from '../../../infra/docker/isolation.js';
+import { NETWORK_CAPABILITIES, NO_FORWARDING } from '../../../infra/docker/isolation.js';
 import { containerOf } from '../../../infra/remote/docker.js';
 
 /** Patroni's log line about a name that another member has (patroni/__main__.py, ensure_unique_name; since 3.0.4). */
@@ -72,7 +72,7 @@ function startSecond(node: StackNode, context: FaultContext): Injection {
         Labels: { [PROJECT_LABEL]: PROJECT, [RUN_LABEL]: cluster.runId, [ROLE_LABEL]: 'duplicate' },
         HostConfig: {
           NetworkMode: cluster.network.name,
-          ...(isIsolated && { CapAdd: ['NET_ADMIN'], ...NO_FORWARDING }),
+          ...(isIsolated && { CapAdd: NETWORK_CAPABILITIES, ...NO_FORWARDING }),
         },
       });
       const { atMs, uncertaintyMs } = await timed(context.clock, () => second.start());

@@ -118,7 +118,7 @@ async function redirectToProxy(
     Image: requireDocker(cluster.toolsImage),
     Entrypoint: ['/opt/tools/delay', ...[PORT, delay.ms, jitter.ms, MARK, LAST_PORT].map(String)],
     Labels: { [PROJECT_LABEL]: PROJECT, [RUN_LABEL]: cluster.runId, [ROLE_LABEL]: 'helper' },
-    HostConfig: { NetworkMode: `container:${containerId}`, CapAdd: ['NET_ADMIN'] },
+    HostConfig: { NetworkMode: `container:${containerId}`, CapAdd: ['NET_ADMIN', 'NET_RAW'] },
   });
   await proxy.start();
   const said = async (word: string) => {
