@@ -1,4 +1,4 @@
-import { EnvironmentError, messageOf } from './errors.js';
+import { EnvironmentError, messageOf, NotPossibleError } from './errors.js';
 import { timeout } from './timeouts.js';
 
 /** Resolves after `ms`. Rejects with the signal's reason as soon as the signal is aborted. */
@@ -50,7 +50,7 @@ export class WaitTimeout extends EnvironmentError {
 /**
  * Polls `check` until it is done.
  * @throws EnvironmentError `WAIT_TIMEOUT` with the deadline and what was last seen. An error of `check` counts as
- *   "seen".
+ *   "seen", except for a NotPossibleError, which no wait can change.
  */
 export async function waitFor<T>(check: () => Promise<Seen<T>> | Seen<T>, options: WaitOptions): Promise<T> {
   const { what, timeoutMs, intervalMs = 100, signal } = options;
@@ -63,6 +63,7 @@ export async function waitFor<T>(check: () => Promise<Seen<T>> | Seen<T>, option
       if (seen.done) return seen.value;
       saw = seen.saw;
     } catch (error) {
+      if (error instanceof NotPossibleError) throw error;
       saw = messageOf(error);
     }
     if (performance.now() - startedAt >= timeoutMs) break;

@@ -1,6 +1,7 @@
 import { bridgeObstacle } from '../../cluster/components/vip/bridge-access.js';
 import { messageOf } from '../../core/errors.js';
 import type { Engine } from '../../infra/docker/engine.js';
+import { tryStackNetwork } from '../../infra/docker/trial-network.js';
 import { requireTrial } from '../../scenario/faults/capabilities.js';
 import type { Trial } from '../../scenario/faults/trial.js';
 import { findImages } from '../../infra/images/images.js';
@@ -28,12 +29,30 @@ const MOVING_ADDRESS: Trial = {
   name: 'moving address (NET_ADMIN, VRRP)',
   how: { script: 'iptables -A OUTPUT -p 112 -d 224.0.0.18 -j ACCEPT' },
 };
+const STACK_NETWORK: Trial = { name: 'the network of a stack', how: { run: tryStackNetwork } };
 const LOCAL_BRIDGE = "the stack's network on this machine";
+
+/** Why no stack can run on this engine; null: nothing speaks against it, or it cannot be tried before set-up. */
+export async function stackObstacle(engine: Engine | null): Promise<string | null> {
+  const images = engine && (await findImages(engine));
+  if (!engine || images?.missing.includes('tools') !== false) return null;
+  return requireTrial({ engine, images }, STACK_NETWORK).then(() => null, messageOf);
+}
+
+/** The diagnosis of a topology on an engine that has that obstacle for every stack. */
+export function withObstacle(found: TopologyDiagnosis, obstacle: string | null): TopologyDiagnosis {
+  if (obstacle === null) return found;
+  const needs = [{ name: STACK_NETWORK.name, answer: 'no' as const, obstacle }, ...found.needs];
+  return { ...found, canRun: 'no', needs, advice: [obstacle, ...found.advice] };
+}
 
 /** Diagnoses the topologies with these names; all of them without any. @throws UsageError as loadTopology */
 export async function diagnoseTopologies(engine: Engine | null, names?: readonly string[]) {
   const topologies = await Promise.all((names ?? (await listTopologies())).map(loadTopology));
-  return Promise.all(topologies.map((topology) => diagnoseTopology(topology, engine)));
+  // In turn, so that a trial which has succeeded for one is not repeated.
+  const found: TopologyDiagnosis[] = [];
+  for (const topology of topologies) found.push(await diagnoseTopology(topology, engine));
+  return found;
 }
 
 /** Whether this topology can run on this engine; null: no engine answers. */

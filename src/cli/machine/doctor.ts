@@ -1,4 +1,5 @@
 import pc from 'picocolors';
+import { loadTopology } from '../../cluster/topology/topology.js';
 import { ExitCode } from '../../core/errors.js';
 import { stateDirectory } from '../../core/paths.js';
 import { TRIALS, tryAll } from '../../scenario/faults/capabilities.js';
@@ -6,7 +7,7 @@ import { connectEngine, type Engine } from '../../infra/docker/engine.js';
 import { readHost } from '../../infra/setup/host.js';
 import { findImages } from '../../infra/images/images.js';
 import { diagnose, type Diagnostics } from '../../infra/setup/diagnostics.js';
-import { diagnoseTopologies, type TopologyDiagnosis } from './doctor-topologies.js';
+import { diagnoseTopologies, stackObstacle, withObstacle, type TopologyDiagnosis } from './doctor-topologies.js';
 import type { CommandResult } from '../scenarios/list.js';
 import { formatResults } from './setup.js';
 
@@ -30,15 +31,24 @@ export interface DoctorOptions {
 }
 
 /**
- * Reports the capabilities of this machine and its engine. Exit code 3 if set-up is incomplete, or if the topology that
- * was asked for cannot run here.
+ * Reports the capabilities of this machine and its engine. Exit code 3 if set-up is incomplete, or if no stack or not
+ * the topology that was asked for can run here.
  */
 export async function doctorCommand({ json = false, topology }: DoctorOptions = {}): Promise<CommandResult> {
   const engine = await connectEngine().catch(() => null);
-  const topologies = await diagnoseTopologies(engine, topology === undefined ? undefined : [topology]);
-  const machine = { ...(await diagnose(readHost(), stateDirectory(), engine)), ...(await capabilitiesOf(engine)) };
-  const found: Diagnosis = { ...machine, topologies };
-  const isImpossible = topology !== undefined && topologies.some(({ canRun }) => canRun === 'no');
+  // First, since it would take the containers of the trials for leftovers.
+  const machine = await diagnose(readHost(), stateDirectory(), engine);
+  // An unknown name is refused before any trial begins.
+  if (topology !== undefined) await loadTopology(topology);
+  const [each, obstacle, capabilities] = await Promise.all([
+    diagnoseTopologies(engine, topology === undefined ? undefined : [topology]),
+    stackObstacle(engine),
+    capabilitiesOf(engine),
+  ]);
+  const topologies = each.map((one) => withObstacle(one, obstacle));
+  const found: Diagnosis = { ...machine, ...capabilities, topologies };
+  const isImpossible =
+    obstacle !== null || (topology !== undefined && topologies.some(({ canRun }) => canRun === 'no'));
   const exitCode = found.ready && !isImpossible ? ExitCode.pass : ExitCode.environment;
   const text = () => (topology === undefined ? formatDiagnosis(found) : formatTopologies(found));
   return { exitCode, stdout: json ? `${JSON.stringify(found, null, 2)}\n` : `${text()}\n` };

@@ -2,7 +2,7 @@ import { ExitCode, UsageError } from '../../core/errors.js';
 import { shellQuoted } from '../../core/shell.js';
 import { connectEngine, type Engine } from '../../infra/docker/engine.js';
 import { startKubeLab, type KubeLab } from '../../targets/lab/kube-lab.js';
-import { removeLab, startLab, type Lab, type LabOptions } from '../../targets/lab/lab.js';
+import { isOnBridge, removeLab, startLab, type Lab, type LabOptions } from '../../targets/lab/lab.js';
 import { DEFAULT_SHAPE, SHAPES } from '../../targets/lab/shapes.js';
 import { readHost } from '../../infra/setup/host.js';
 import { ensureSshClient } from '../../infra/setup/ssh-client.js';
@@ -52,8 +52,9 @@ function describeKubeLab({ name, kubeconfig, passwordFile, toolsImage }: KubeLab
   ].join('\n');
 }
 
-function describeLab({ name, cluster, shape, unit, hosts, power, via, ...files }: Lab): string {
+export function describeLab({ name, cluster, shape, unit, hosts, power, via, ...files }: Lab): string {
   const config = shellQuoted(files.sshConfig);
+  const byDocker = shape !== 'containers' && hosts.every(isOnBridge);
   const rows = [
     ['Hosts', hosts.map((host) => `${host.name} ${host.address}`).join(', ')],
     ['Log in', `ssh -F ${config} db1`],
@@ -62,7 +63,7 @@ function describeLab({ name, cluster, shape, unit, hosts, power, via, ...files }
     ...(via === undefined ? [] : [['Application', `--via ${via}`]]),
     ['Consent', `--allow-faults ${cluster}`],
     ['Power', `--power-off ${shellQuoted(power.off)} --power-on ${shellQuoted(power.on)}`],
-    ...(shape === 'containers' ? [] : [['Or by Docker', `--compose ${shellQuoted(files.composeFile)} --allow-faults`]]),
+    ...(byDocker ? [['Or by Docker', `--compose ${shellQuoted(files.composeFile)} --allow-faults`]] : []),
     ['Remove the lab', `patroni-chaos lab down${name === 'lab' ? '' : ` --name ${name}`}`],
   ];
   const lines = rows.map(([label = '', text]) => `  ${label.padEnd(15)} ${text}`);

@@ -35,10 +35,12 @@ type EngineFact = (typeof ENGINE_FACTS)[number];
 
 /** Checks everything and changes nothing. `engine` is the one that answers, or null. */
 export async function diagnose(host: Host, stateDir: string, engine: Engine | null): Promise<Diagnostics> {
-  const results = await new StepFlow(setupSteps(host, stateDir), { dry: true }).runAll(() => ({
-    info: () => undefined,
-    debug: () => undefined,
-  }));
+  const results = await new StepFlow(setupSteps(host, stateDir, undefined, engine ?? undefined), { dry: true }).runAll(
+    () => ({
+      info: () => undefined,
+      debug: () => undefined,
+    }),
+  );
   return {
     ready: allDone(results),
     host: { system: host.prettyName, node: process.version, isRoot: host.isRoot },

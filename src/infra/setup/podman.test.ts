@@ -56,11 +56,11 @@ it('names the socket of an installed Podman, and installs no engine', async () =
   expect(installPackages).not.toHaveBeenCalled();
 });
 
-it('calls an engine of Podman untested, and installs neither the docker command nor Compose for it', async () => {
+it('names an engine of Podman, and installs neither the docker command nor Compose for it', async () => {
   Object.assign(machine, { programs: [], product: 'Podman', outputs: { 'docker compose version --short': '1.3.0' } });
   expect(await setUp('Docker engine')).toMatchObject({
     state: 'present',
-    what: 'Podman 5.4.2 at unix:///s, cgroup v2 (untested)',
+    what: 'Podman 5.4.2 at unix:///s, cgroup v2',
   });
   expect((await setUp('docker command')).what).toContain('Install podman-docker');
   expect((await setUp('Docker Compose')).what).toContain('podman-compose is no substitute');

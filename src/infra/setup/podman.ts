@@ -13,7 +13,7 @@ export function usesPodman(engine: Pick<Engine, 'product'> | null): boolean {
 /** The sockets are those of podman-system-service(1), and the providers of Compose those of podman-compose(1). */
 const REMEDIES = {
   engine: ({ isRoot }: { isRoot: boolean }) =>
-    `no engine answers. To try Podman, which is untested, run "systemctl ${isRoot ? '' : '--user '}enable --now ` +
+    `no engine answers. For Podman, run "systemctl ${isRoot ? '' : '--user '}enable --now ` +
     `podman.socket" and set DOCKER_HOST=unix://${isRoot ? '/run' : '$XDG_RUNTIME_DIR'}/podman/podman.sock`,
   command: () => "there is no docker command. Install podman-docker, or Docker's client alone",
   compose: () =>

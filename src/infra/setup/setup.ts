@@ -20,8 +20,8 @@ import type { StepCheck, SetupStep } from './setup-flow.js';
  * Everything that a machine needs, as steps: the engine, the docker command, Compose v2, the base image and the images
  * of the stack. A check changes nothing; what is already there is used as it is.
  */
-export function setupSteps(host: Host, stateDir: string, signal?: AbortSignal): SetupStep[] {
-  const connection = new Connection();
+export function setupSteps(host: Host, stateDir: string, signal?: AbortSignal, engine?: Engine): SetupStep[] {
+  const connection = new Connection(engine);
   const early = new EarlyArchive((released) =>
     makeBaseArchiveWithoutInstalling(host, DEFAULT_SUITE, signal ? AbortSignal.any([signal, released]) : released),
   );
@@ -38,6 +38,10 @@ export function setupSteps(host: Host, stateDir: string, signal?: AbortSignal): 
 /** One connection to the engine for all steps, made once there is an engine. */
 class Connection {
   private engine: Promise<Engine> | undefined;
+
+  constructor(connected?: Engine) {
+    this.engine = connected && Promise.resolve(connected);
+  }
 
   get(): Promise<Engine> {
     this.engine ??= connectEngine().catch((error: unknown) => {
@@ -105,8 +109,7 @@ function needsRoot(): EnvironmentError {
 }
 
 function describe(engine: Engine): string {
-  const untested = engine.product === 'Podman' ? ' (untested)' : '';
-  return `${engine.product} ${engine.serverVersion} at ${engine.url}, cgroup v${engine.cgroupVersion}${untested}`;
+  return `${engine.product} ${engine.serverVersion} at ${engine.url}, cgroup v${engine.cgroupVersion}`;
 }
 
 /** The docker command, which testcontainers calls. Needs the engine's step, whose package may bring the command. */

@@ -2,15 +2,19 @@ import { describe, expect, it } from 'vitest';
 import type { Engine } from '../../infra/docker/engine.js';
 import { requireCapabilities, trialsOf, TRIALS, tryAll } from './capabilities.js';
 
-/** An engine that only reports the flags of its kernel. No helper container can be created. */
-function engineWithFlags(flags: Record<string, boolean>): Engine {
-  const docker = {
-    info: () => Promise.resolve(flags),
-    createContainer: () => Promise.reject(new Error('no such image')),
+/** An engine that accepts every limit, and shows only that of memory in force. No script can run on it. */
+function engineWithMemoryLimits(): Engine {
+  const done = () => Promise.resolve();
+  const createContainer = ({ Entrypoint }: { Entrypoint: string[] }) => {
+    let limit = 0;
+    const update = ({ Memory = 0 }) => Promise.resolve((limit = Memory));
+    const container = { start: done, remove: done, update, stats: () => Promise.resolve({ memory_stats: { limit } }) };
+    return Entrypoint[0] === 'bash' ? Promise.reject(new Error('no such image')) : Promise.resolve(container);
   };
-  return { docker } as unknown as Engine;
+  return { docker: { createContainer }, isRootless: true } as unknown as Engine;
 }
 
+const SCRIPTS = TRIALS.filter(({ how }) => 'script' in how);
 const images = { names: { tools: 'tools' } };
 const namesOf = (...steps: Parameters<typeof trialsOf>[0][number]['step'][]) =>
   trialsOf(steps.map((step) => ({ step }))).map(({ name }) => name);
@@ -34,25 +38,46 @@ describe('trialsOf', () => {
 
 describe('requireCapabilities', () => {
   it('does not take a failure of the engine for something that the kernel lacks', async () => {
-    const tried = requireCapabilities({ engine: engineWithFlags({}), images }, [{ step: { fault: 'latency' } }]);
+    const tried = requireCapabilities({ engine: engineWithMemoryLimits(), images }, [{ step: { fault: 'latency' } }]);
     await expect(tried).rejects.toMatchObject({ code: 'TRIAL_FAILED', exitCode: 3 });
   });
 
-  it('says what the kernel lacks', async () => {
-    const engine = engineWithFlags({ CpuCfsQuota: false, MemoryLimit: true });
+  it('does not believe an engine that accepts a limit without effect', async () => {
+    const engine = engineWithMemoryLimits();
     await expect(requireCapabilities({ engine, images }, [{ step: { fault: 'cpu' } }])).rejects.toMatchObject({
       code: 'NOT_POSSIBLE_HERE',
-      message: "cpu is not possible here: the engine's kernel has no CpuCfsQuota",
+      message: expect.stringMatching(/^cpu is not possible here: the engine does not show the limit/) as string,
     });
     await requireCapabilities({ engine, images }, [{ step: { fault: 'memory' } }]);
   });
 });
 
 describe('tryAll', () => {
+  it.each([
+    { broken: 'no script', containers: 1, crossedOut: [] },
+    { broken: 'hashlimit', containers: 1 + SCRIPTS.length, crossedOut: ['bandwidth'] },
+  ])('tries scripts together, and each alone if $broken fails', async ({ broken, containers, crossedOut }) => {
+    let count = 0;
+    const done = () => Promise.resolve(Buffer.alloc(0));
+    const createContainer = ({ Entrypoint }: { Entrypoint: string[] }) => {
+      if (Entrypoint[0] !== 'bash') return Promise.reject(new Error('only scripts'));
+      count += 1;
+      const wait = () => Promise.resolve({ StatusCode: Number(Entrypoint.join().includes(broken)) });
+      return Promise.resolve({ start: done, remove: done, logs: done, wait });
+    };
+    const answers = await tryAll({
+      engine: { docker: { createContainer }, isRootless: true } as unknown as Engine,
+      images,
+    });
+    expect(SCRIPTS.map(({ name }) => name).filter((name) => answers.get(name) !== null)).toEqual(crossedOut);
+    expect(count).toBe(containers);
+  });
+
   it('answers for each trial', async () => {
-    const answers = await tryAll({ engine: engineWithFlags({ CpuCfsQuota: true, MemoryLimit: true }), images });
+    const answers = await tryAll({ engine: engineWithMemoryLimits(), images });
     expect([...answers.keys()]).toEqual(TRIALS.map(({ name }) => name));
-    expect(answers.get('cpu')).toBeNull();
+    expect(answers.get('memory')).toBeNull();
+    expect(answers.get('power-loss')).toContain('is not possible here: a rootless engine');
     expect(answers.get('latency')).toBe('latency could not be tried: no such image');
   });
 });

@@ -16,6 +16,12 @@ export const TRIALS: readonly Trial[] = faults.flatMap(({ needs }) => needs);
 /** Trials that have succeeded on an engine are not repeated: one takes seconds on an engine under load. */
 const proven = new WeakMap<Engine, Set<Trial>>();
 
+function provenOn(engine: Engine): Set<Trial> {
+  const possible = proven.get(engine) ?? new Set();
+  proven.set(engine, possible);
+  return possible;
+}
+
 /** An engine and the image for its helper containers. */
 export interface TriedEngine {
   engine: Engine;
@@ -40,17 +46,31 @@ export function trialsOf(steps: readonly { step: TriedStep }[]): Trial[] {
 
 /** Runs all trials. Maps each to its obstacle on this engine; null: none. */
 export async function tryAll(tried: TriedEngine): Promise<Map<string, string | null>> {
+  const together = tryScriptsTogether(tried, TRIALS);
   const answers = TRIALS.map(async (trial) => {
+    if ('script' in trial.how) await together;
     const obstacle = await requireTrial(tried, trial).then(() => null, messageOf);
     return [trial.name, obstacle] as const;
   });
   return new Map(await Promise.all(answers));
 }
 
+/**
+ * Runs the scripts of these trials in one container, since Podman takes a second for each. If any fails, none is proven,
+ * and each has to be tried alone.
+ */
+async function tryScriptsTogether({ engine, images }: TriedEngine, trials: readonly Trial[]): Promise<void> {
+  const scripts = trials.flatMap((trial) => ('script' in trial.how ? [{ trial, script: trial.how.script }] : []));
+  const script = scripts.map((one) => `(\n${one.script}\n)\niptables -F`).join('\n');
+  await carryOut(engine, images.names.tools, { name: 'all scripts', how: { script } }).then(
+    () => scripts.forEach(({ trial }) => provenOn(engine).add(trial)),
+    () => undefined,
+  );
+}
+
 /** Runs one trial. @throws NotPossibleError with the kernel's own message; EnvironmentError `TRIAL_FAILED`. */
 export async function requireTrial({ engine, images }: TriedEngine, trial: Trial): Promise<void> {
-  const possible = proven.get(engine) ?? new Set();
-  proven.set(engine, possible);
+  const possible = provenOn(engine);
   if (possible.has(trial)) return;
   try {
     await carryOut(engine, images.names.tools, trial);
@@ -68,12 +88,6 @@ export async function requireTrial({ engine, images }: TriedEngine, trial: Trial
 }
 
 async function carryOut(engine: Engine, image: string, { how }: Trial): Promise<void> {
-  if ('run' in how) return how.run(engine);
-  const { docker } = engine;
-  if ('script' in how) {
-    await runHelper(docker, { image, runId: runLabelOf(newRunOwner(false)), script: how.script });
-    return;
-  }
-  const info = (await docker.info()) as Partial<Record<string, boolean>>;
-  if (info[how.flag] !== true) throw new NotPossibleError(`the engine's kernel has no ${how.flag}`);
+  if ('run' in how) await how.run(engine, image);
+  else await runHelper(engine.docker, { image, runId: runLabelOf(newRunOwner(false)), script: how.script });
 }

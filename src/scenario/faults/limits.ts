@@ -1,9 +1,14 @@
+import type { Container } from 'dockerode';
 import { NotPossibleError } from '../../core/errors.js';
-import { RUN_LABEL } from '../../infra/docker/labels.js';
+import { waitFor, type Seen } from '../../core/wait.js';
+import { statusOf } from '../../infra/docker/engine-errors.js';
+import { withContainer } from '../../infra/docker/helper-container.js';
+import { newRunOwner, RUN_LABEL, runLabelOf } from '../../infra/docker/labels.js';
 import type { StackNode } from '../../cluster/components/cluster.js';
 import { containerOf } from '../../infra/remote/docker.js';
 import type { FaultContext, Injection } from './fault.js';
 import { timed } from './timing.js';
+import type { Trial } from './trial.js';
 import type { ContainerLimits } from './undo/lift-limits.js';
 
 /** CPU and memory usage of a container as the engine reports it (GET /containers/(id)/stats). */
@@ -58,4 +63,33 @@ export function noLimitYet({ name }: StackNode, setting: string): NotPossibleErr
 /** Without `one-shot` the engine waits for a second sample. */
 export async function usageOf(node: StackNode, context: Pick<FaultContext, 'docker'>): Promise<Usage> {
   return await containerOf(context, node).container.stats({ stream: false, 'one-shot': true });
+}
+
+/** Wakes often, since the scheduler counts only the periods in which a container has run. */
+const RESTLESS = ['perl', '-e', 'select(undef, undef, undef, 0.02) for 1 .. 3000'];
+const SHOWN_WITHIN_MS = 3000;
+
+/**
+ * Sets limits on a container of its own, and looks for them in its usage, as the fault does. What an engine says of its
+ * kernel is not enough: a rootless one has only the controllers that were delegated to its user.
+ */
+export function limitTrial(limits: ContainerLimits, isShown: (usage: Usage) => boolean): Trial['how'] {
+  const refused = (what: string, cause: unknown): Error =>
+    new NotPossibleError(`the engine ${what}; it may lack that cgroup controller`, { cause });
+  const setAndLook = async (container: Container): Promise<void> => {
+    await container.update(limits).catch((cause: unknown) => {
+      throw statusOf(cause) >= 400 ? refused('refuses the limit', cause) : cause;
+    });
+    const look = async (): Promise<Seen<null>> =>
+      isShown(await container.stats({ stream: false, 'one-shot': true }))
+        ? { done: true, value: null }
+        : { done: false, saw: 'no limit' };
+    await waitFor(look, { what: 'the limit', timeoutMs: SHOWN_WITHIN_MS, intervalMs: 200 }).catch((cause: unknown) => {
+      throw refused('does not show the limit in force', cause);
+    });
+  };
+  return {
+    run: ({ docker }, image) =>
+      withContainer(docker, { image, runId: runLabelOf(newRunOwner(false)) }, RESTLESS, setAndLook),
+  };
 }

@@ -1,4 +1,5 @@
 import type Docker from 'dockerode';
+import { NotPossibleError } from '../../core/errors.js';
 import { KEEPER_TARGET, keeperOf, makeDisks, skipIfRefused, volumeOptions } from '../../infra/docker/disk-keeper.js';
 import type { Engine } from '../../infra/docker/engine.js';
 import { newRunOwner, PROJECT, PROJECT_LABEL, RUN_LABEL, runLabelOf } from '../../infra/docker/labels.js';
@@ -16,6 +17,7 @@ export async function withTrialDisk(
   work: (docker: Docker, place: DiskPlace) => Promise<unknown>,
 ): Promise<void> {
   const { docker } = engine;
+  if (engine.isRootless) throw new NotPossibleError('a rootless engine cannot give a node its own disk');
   const image = imageName(KEEPER_TARGET, (await ensureImages(engine, { targets: [KEEPER_TARGET] })).tag);
   const runId = runLabelOf(newRunOwner(false));
   const node = 'trial';

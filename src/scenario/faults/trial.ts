@@ -6,22 +6,17 @@ export interface Trial<Step extends object = object> {
   name: string;
   /** Which steps of the fault need it; all by default. Missing parameters have their default. */
   isNeededBy?(step: Partial<Step>): boolean;
-  how: TrialScript | KernelFlag | TrialRun;
+  how: TrialScript | TrialRun;
 }
 
 /** Applies the fault itself, to containers that it makes and removes. */
 interface TrialRun {
-  run(engine: Engine): Promise<void>;
+  run(engine: Engine, toolsImage: string): Promise<void>;
 }
 
 /** Does what the fault does, in a helper container with its own network namespace. */
 interface TrialScript {
   script: string;
-}
-
-/** A flag of the kernel that the engine reports (GET /info). */
-interface KernelFlag {
-  flag: 'CpuCfsQuota' | 'MemoryLimit';
 }
 
 /** The start of a packet filter rule that does not match any traffic of a trial's helper. */

@@ -125,9 +125,7 @@ function reached(engine: Pick<Engine, 'host'>, container: ProjectContainer, port
   if (found) return found;
   throw new EnvironmentError(`cannot reach port ${port} of ${container.service}: it is not published`, {
     code: 'PORT_UNREACHABLE',
-    hint:
-      'Publish it, or run on the Linux host of the Docker engine: its containers can be reached from there without ' +
-      'published ports.',
+    hint: 'Publish it. Unpublished ports can be reached only from the Linux host of an engine that runs as root.',
   });
 }
 

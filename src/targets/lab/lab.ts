@@ -42,6 +42,11 @@ interface LabHost {
   ssh: Endpoint;
 }
 
+/** Whether this machine reaches all ports of the host, at its own address. Otherwise it reaches only its sshd. */
+export function isOnBridge({ ssh, address }: LabHost): boolean {
+  return ssh.host === address;
+}
+
 /** A lab that is up. */
 export interface Lab extends LabOptions, LabFiles {
   project: string;
@@ -67,7 +72,7 @@ export async function startLab(engine: Engine, options: LabOptions, progress: La
   try {
     const hosts = await planHosts(engine, project, network, SHAPES[options.shape].hosts);
     const addresses = hosts.map(({ name, address }) => [`LAB_${name.toUpperCase()}`, address] as const);
-    const published = hosts.filter(({ ssh, address }) => ssh.host !== address);
+    const published = hosts.filter((host) => !isOnBridge(host));
     writeProject(
       files,
       { LAB_PROJECT: project, LAB_IMAGE: image, LAB_RUN: run, ...Object.fromEntries(addresses) },

@@ -5,7 +5,7 @@ import type { StackNode } from '../../../cluster/components/cluster.js';
 import { defineFault } from '../define-fault.js';
 import { notPredicted } from '../failure-mode.js';
 import type { FaultContext, Injection } from '../fault.js';
-import { limitContainer, noLimitYet, ownLimits, usageOf, type Usage } from '../limits.js';
+import { limitContainer, limitTrial, noLimitYet, ownLimits, usageOf, type Usage } from '../limits.js';
 
 const PERIOD_US = 100_000;
 /** How long the proof waits for the load to reach the quota. */
@@ -23,7 +23,9 @@ export const cpu = defineFault({
   }),
   targets: 'any',
   peers: [],
-  needs: [{ name: 'cpu', how: { flag: 'CpuCfsQuota' } }],
+  needs: [
+    { name: 'cpu', how: limitTrial({ CpuPeriod: PERIOD_US, CpuQuota: 5000 }, (now) => periodsOf(now, 'periods') > 0) },
+  ],
   waitsForStop: false,
   returnsFrom: 'heal',
   breaks: 'target',

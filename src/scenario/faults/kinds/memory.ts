@@ -4,8 +4,10 @@ import { GB, MB, parseSize, sizeProblems, sizeSchema } from '../../../core/size.
 import { defineFault } from '../define-fault.js';
 import { notPredicted } from '../failure-mode.js';
 import type { FaultContext, Injection } from '../fault.js';
-import { limitContainer, noLimitYet, ownLimits, usageOf } from '../limits.js';
+import { limitContainer, limitTrial, noLimitYet, ownLimits, usageOf } from '../limits.js';
 import { requireDocker } from '../../../infra/remote/docker.js';
+
+const TRIED = 256 * MB;
 
 export const memory = defineFault({
   name: 'memory',
@@ -18,7 +20,12 @@ export const memory = defineFault({
   }),
   targets: 'any',
   peers: [],
-  needs: [{ name: 'memory', how: { flag: 'MemoryLimit' } }],
+  needs: [
+    {
+      name: 'memory',
+      how: limitTrial({ Memory: TRIED, MemorySwap: TRIED }, (now) => now.memory_stats?.limit === TRIED),
+    },
+  ],
   waitsForStop: false,
   returnsFrom: 'heal',
   stallsDisk: true,
