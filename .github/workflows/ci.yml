@@ -10,6 +10,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
+        # 20 is no longer maintained, but the package still accepts it.
         node: [20, 22, 24]
     steps:
       - uses: actions/checkout@v4
@@ -30,7 +31,7 @@ jobs:
       - uses: actions/checkout@v4
       - uses: actions/setup-node@v4
         with:
-          node-version: 20
+          node-version: 24
           cache: npm
       - run: .ci/run
       - run: .ci/report reports/ci/catalogue
