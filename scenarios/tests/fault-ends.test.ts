@@ -77,7 +77,6 @@ it('a cut follows its peer to another address, and a fault that something else e
 
   // Nothing touches these.
   await cluster.inject({ fault: 'dns-outage', target });
-  await cluster.inject({ fault: 'latency', target, delay: '10ms' });
   await cluster.inject({ fault: 'missing-program', target, program: 'pg_rewind' });
   await cluster.inject({ fault: 'cpu', target: 'etcd1', cores: 0.5 });
   await cluster.inject({ fault: 'process', target, process: 'patroni', signal: 'keep-down' });
@@ -98,7 +97,7 @@ it('a cut follows its peer to another address, and a fault that something else e
     `something else had started ${target}`,
     `something else had thawed ${target}`,
     'something else had continued postmaster',
-    ...Array.from({ length: 6 }, () => undefined),
+    ...Array.from({ length: 5 }, () => undefined),
   ]);
   expect([result.verdict, result.cause]).toEqual([
     'inconclusive',

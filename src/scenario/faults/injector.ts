@@ -198,6 +198,8 @@ export class Injector {
     const named = await resolve(step.target);
     const targets = optional ? await awakeAmong(named, context) : named;
     this.remember(step.id, targets);
+    // An operation may start what a fault has stopped, as the demotion of a site does.
+    if (faultOf(step).breaks === 'operation') this.excuse(targets);
     // It sorts by time, and fits the name of a chain.
     const tag = (): string => `${String((this.actions += 1)).padStart(4, '0')}_${context.cluster.runId.slice(0, 8)}`;
     return targets.length === 0 ? [] : prepareFault(targets, step, { ...this.faultContext(), resolve }, tag);

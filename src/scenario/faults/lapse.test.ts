@@ -91,6 +91,13 @@ it('raises no alarm for a frozen process whose container its supervisor has rest
   expect(await endsAtHeal()).toEqual(['held']);
 });
 
+it('raises no alarm for a node that the demotion of its site may have started', async () => {
+  await run.injector.inject({ fault: 'kill', target });
+  await run.injector.inject({ fault: 'demote-site', target, rebuild: false });
+  await container().start();
+  expect(await endsAtHeal()).toEqual([undefined]);
+});
+
 it('lets a command of the scenario end a fault of its node, but not remove rules', async () => {
   await run.injector.inject(CUT);
   await run.injector.inject(FREEZE);
