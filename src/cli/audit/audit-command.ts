@@ -68,7 +68,12 @@ export function addAuditCommand(cli: Command, act: Act): void {
   for (const option of audit.options) option.description = OLD_NAME[option.name()] ?? option.description;
   // The page links to every run.
   audit.options.find((option) => option.name() === 'keep-all')?.hideHelp();
-  addResumeOption(audit, 'continue an interrupted audit', ['arguments', 'verbose', 'allowFaults']).action(
+  addResumeOption(audit, 'continue an interrupted audit', [
+    'arguments',
+    'verbose',
+    'allowFaults',
+    'allowFaultsOn',
+  ]).action(
     act(async (url: string | undefined, options: AuditCommandOptions) => {
       if (url !== undefined && ['stack', 'compose'].some((name) => name in options))
         audit.error('error: a URL cannot be used with --stack or --compose');

@@ -56,9 +56,12 @@ async function showPlan(target: NamedTarget, kept: AuditRequest, options: AuditC
   const commands = reading && dryRunOf(scenarios, project, reading, plan.state);
   const exitCode = shown.objectives.some(({ state }) => state === 'undecided') ? ExitCode.inconclusive : ExitCode.pass;
   if (options.json) return { exitCode, stdout: `${JSON.stringify({ ...shown, commands }, null, 2)}\n` };
+  const lacking = lackingNames(plan.stakes, project.target.consent);
+  const more =
+    lacking.length > 0 ? `To accept what it can do to its state too: ${consentOption(project, lacking)}\n` : '';
   const end = commands
     ? formatDryRun(commands, project.target.shown?.user)
-    : `Nothing was changed. To break ${shown.cluster}, add --allow-faults ${shellQuoted(shown.cluster)}\n`;
+    : `Nothing was changed. To break ${shown.cluster}, add --allow-faults ${shellQuoted(shown.cluster)}\n${more}`;
   return { exitCode, stdout: `${formatPlan(plan, process.stdout)}\n${end}` };
 }
 

@@ -35,6 +35,8 @@ export interface StateKind {
   name: string;
   /** @throws ChaosError where no scenario can run on such a cluster. */
   refuse?(state: StateReading, cluster: string): void;
+  /** The impact with what this state adds to it. All kinds take their stakes from the result. */
+  widen?(state: StateReading, impact: Impact): Impact;
   stakes?(state: StateReading, impact: Impact): Stake[];
   /** A sentence for each difference. What either reading lacks is left to the kind `unread`. */
   compare?(before: StateReading, after: StateReading): string[];
@@ -43,7 +45,7 @@ export interface StateKind {
 /** "slot:orders". Characters that would part a list of names, or that a shell acts on, are written as in a URL. */
 export function consentName(kind: string, name: string): string {
   const escape = (char: string): string => Buffer.from(char).toString('hex').replaceAll(/../g, '%$&');
-  return `${kind}:${name.replaceAll(/[^\w.@/-]/gu, escape)}`;
+  return `${kind}:${name.replaceAll(/[^\w./-]/gu, escape)}`;
 }
 
 /** The member whose PostgreSQL is the primary. Of two, it is the one with the leader key. */

@@ -113,6 +113,18 @@ describe('consent', () => {
     expect(differencesOf(state, state).filter(({ kind }) => kind !== 'unread')).toEqual([]);
   });
 
+  it.each([
+    ['220', ['setting:max_connections', 'backup:pg_dump']],
+    ['150', ['setting:max_connections']],
+  ])('covers the replicas where a crash changes max_connections from 200 to %s', (value, needed) => {
+    const pending = [{ name: 'max_connections', value, needsRestart: true }];
+    const state = readingOf({
+      db1: { configuration: configurationOf({ pending, inForce: { max_connections: '200' } }) },
+      db2: { jobs: [{ kind: 'backup', name: 'pg_dump' }] },
+    });
+    expect(consents(state, IMPACTS.crash)).toEqual(needed);
+  });
+
   it('is asked of the other users of the DCS, also of those that cannot be listed', () => {
     const state = { ...readingOf(), dcsUsers: { names: ['billing'], unlisted: { dcs: 'etcd', reason: 'denied' } } };
     expect([consents(state, IMPACTS.forced), consents(state, { ...NOTHING, hitsDcs: true })]).toEqual([

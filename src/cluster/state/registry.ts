@@ -28,7 +28,8 @@ export function refuseState(state: StateReading, cluster: string): void {
 
 /** All that a scenario with this impact can touch, each once. */
 export function stakesIn(state: StateReading, impact: Impact): Stake[] {
-  const all = STATE_KINDS.flatMap((kind) => kind.stakes?.(state, impact) ?? []);
+  const widened = STATE_KINDS.reduce((sofar, kind) => kind.widen?.(state, sofar) ?? sofar, impact);
+  const all = STATE_KINDS.flatMap((kind) => kind.stakes?.(state, widened) ?? []);
   return [...new Map(all.map((stake) => [stake.text, stake])).values()];
 }
 

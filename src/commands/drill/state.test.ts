@@ -25,7 +25,7 @@ async function planFor(state: StateReading, consent: string[] = [], drills?: str
   ]) as StackNode[];
   const login = { user: 'postgres', password: '', database: 'postgres', needsTls: false };
   const description = describeProject({ name: 'staging', file: '', options: '' }, { nodes, routes: {} }, login);
-  const target = onHosts({ hosts, dcsAddresses: [] }, consent);
+  const target = onHosts({ hosts, dcsAddresses: ['192.0.2.9'] }, consent);
   const found = { scope: 'staging', nodes, description, settings: {}, ignored: [], target } as unknown as FoundProject;
   const members = (state.dcs?.members ?? []).map((member) => ({ ...member, state: '' }));
   const request = { seed: 1, startedAt: '2026-03-01T09:30:00.000Z', drills };

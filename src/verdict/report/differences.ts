@@ -6,8 +6,8 @@ import { toLines, type Screen } from './document/terminal.js';
 export function differencesSection({ differences }: { differences?: readonly Difference[] | undefined }): Block {
   if (!differences) return false;
   const blocks =
-    differences.length > 0 ? { list: differences.map(({ text }) => text) } : 'Its state is as it was before.';
-  return { id: 'differences', title: 'The cluster afterwards', blocks };
+    differences.length > 0 ? { list: differences.map(({ text }) => text) } : 'Nothing in the state that was read.';
+  return { id: 'differences', title: 'What is different afterwards', blocks };
 }
 
 /** On a terminal, where no difference takes no room. */

@@ -11,7 +11,7 @@ export const schedules: StateKind = {
         return movesLead ? [{ consent: consentName('scheduled', 'switchover'), text }] : [];
       }
       const text = `${title} is cancelled when that member restarts.`;
-      return restarts.includes(member) ? [{ consent: consentName('scheduled', `restart@${member}`), text }] : [];
+      return restarts.includes(member) ? [{ consent: consentName('scheduled-restart', member), text }] : [];
     }),
   compare: (before, after) => {
     if (!before.dcs || !after.dcs) return [];

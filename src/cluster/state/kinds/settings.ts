@@ -1,9 +1,30 @@
-import { compareMembers, consentName, differingKeys, type Impact, type Stake, type StateKind } from '../kind.js';
+import {
+  compareMembers,
+  consentName,
+  differingKeys,
+  primaryOf,
+  type Impact,
+  type Stake,
+  type StateKind,
+} from '../kind.js';
 import type { Configuration, StateReading } from '../reading.js';
+
+/** A standby shuts down when it replays that its primary has a higher value of one of these (hot-standby.html). */
+const OF_STANDBYS_TOO = /^max_(connections|prepared_transactions|locks_per_transaction|wal_senders|worker_processes)$/;
 
 /** What PostgreSQL's files say and its server does not run yet, and what a rewind copies over them. */
 export const settings: StateKind = {
   name: 'settings',
+  widen: (state, impact) => {
+    const { name = '', configuration } = primaryOf(state) ?? {};
+    const stopsStandbys = configuration?.pending.some(
+      (one) =>
+        OF_STANDBYS_TOO.test(one.name) && !(Number(one.value ?? Infinity) <= Number(configuration.inForce[one.name])),
+    );
+    if (!stopsStandbys || !impact.restarts.includes(name)) return impact;
+    const all = state.members.map((member) => member.name);
+    return { ...impact, restarts: all, reloads: all, disconnects: all };
+  },
   stakes: (state, impact) => [
     ...onMembers(state, (configuration, member) => ofFiles(configuration, member, impact)),
     ...flaggedOnly(state, impact),
