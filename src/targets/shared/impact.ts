@@ -78,8 +78,10 @@ function reachOf(
   const { breaks } = faultOf(step);
   const [effect, traits] = [faultOf(step).effect?.(step), traitsOf(step)];
   const { inject, resets = [], hits: programs = [] } = (fault.action ?? {}) as Partial<HostAction>;
-  // Only a signal or a script can spare the other programs of a container.
-  const isAlone = effect && hitsProgramAlone(node, effect) && (effect.kind === 'signal' || inject !== undefined);
+  // Only a request, a signal or a script can spare the other programs of a container.
+  const isAlone = effect
+    ? hitsProgramAlone(node, effect) && (effect.kind === 'signal' || inject !== undefined)
+    : traits.toServer !== undefined;
   const beside = nodesBeside(node, cluster).filter(
     ({ role }) => !isAlone || programs.some(({ name }) => name === role),
   );
