@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { seededRandom } from '../../../core/random.js';
 import type { HistoryEvent, Write } from '../../../history/events.js';
 import { indexFacts } from '../events/facts.js';
-import { writeOutagesOf } from './write-outage.js';
+import { outageBounds, writeOutagesOf } from './write-outage.js';
 
 const [DOWN_MS, END_MS, PACE_MS] = [2000, 60_000, 50];
 /** The pool has four places and a spare one. The probes follow, one for each host of the list. */
@@ -50,4 +50,18 @@ it('an outage on a list of hosts ends when libpq would get through, wherever a p
       `seed ${seed}`,
     ).toEqual([[DOWN_MS, backMs]]);
   }
+});
+
+it('knows the length of an outage in which all writes hung, and the probe only asked where the list leads', () => {
+  const hung = { outcome: 'indeterminate', nth: 1, t: 22_000 };
+  const writes = [
+    { outcome: 'ok', startMs: 1998, t: 2000 },
+    { ...hung, startMs: 2100 },
+    { ...hung, startMs: 2300 },
+    { outcome: 'ok', startMs: 22_010, firstByteMs: 22_015, t: 22_020 },
+  ];
+  const events = writes.map((one, id) => ({ kind: 'write', id, stage: 'execute', writer: SPARE, ...one }) as Write);
+  const facts = indexFacts(events, { writesPerSecond: 1000 / PACE_MS, readsPerSecond: 1 });
+  const least = writeOutagesOf(facts).map((outage) => Math.floor(outageBounds(facts, outage).minMs / 1000));
+  expect(least).toEqual([18]);
 });

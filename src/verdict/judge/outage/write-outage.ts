@@ -47,6 +47,8 @@ const SLOW_SESSIONS = 36;
 const RECENT_MS = 1000;
 /** A write sent more than this many paced intervals later is not the next one, which was abandoned or skipped. */
 const LATE_PACES = 3;
+/** As in workload/end-probe.ts. */
+const SAME_NODE_EVERY_MS = 1000;
 /** No attempt takes longer than this to be answered. */
 const LATE_ANSWER_MS = 5000;
 
@@ -196,9 +198,26 @@ function withoutAttemptMs(facts: Facts, { fromMs, first }: Outage<Write>): numbe
     if (wasTurnedAway(failure)) look(failure.t);
   }
   for (const ack of answeredAfter(facts, first)) look(askedMs(ack));
+  look(Math.min(seenMs, probesHungUntilMs(facts, fromMs, seenMs)) - SAME_NODE_EVERY_MS);
   const pauseMs = Math.max(0, seenMs - latestMs);
   // A write that hung at the server shows that the outage went on, however long before it nothing was sent.
   return hungAtServer(first, sessionTimesOf(facts)) ? Math.min(pauseMs, facts.writePacingMs) : pauseMs;
+}
+
+/**
+ * Until when two writes hung on sessions that were opened in the outage. The probe then sends no more, and only asks
+ * whether the route still leads to that node, which leaves no event (workload/end-probe.ts).
+ */
+function probesHungUntilMs({ unacknowledged }: Facts, fromMs: number, seenMs: number): number {
+  const hung = unacknowledged.filter(
+    ({ stage, nth, startMs, t }) =>
+      stage === 'execute' &&
+      nth === 1 &&
+      startMs > fromMs + HUNG_MS &&
+      startMs < seenMs &&
+      t - startMs > SAME_NODE_EVERY_MS,
+  );
+  return hung.map(({ t }) => t).sort((a, b) => b - a)[1] ?? Number.NEGATIVE_INFINITY;
 }
 
 /** Whether the proxy closed or refused the connection: until then it had no server for it. */
