@@ -22,18 +22,18 @@ beforeAll(async () => {
 afterAll(() => labDown('outage'));
 
 it('names each fault on a host that something else has ended, and no other', async () => {
-  const cut = { fault: 'partition', target: 'db3' };
-  const freeze = { fault: 'process', target: 'db3', process: 'patroni', signal: 'stop' };
-  const stop = { fault: 'stop', target: 'db3-haproxy' };
+  const cut = { fault: 'partition', target: 'any-replica' };
+  const freeze = { fault: 'process', target: 'any-replica', process: 'patroni', signal: 'stop' };
+  const stop = { fault: 'stop', target: 'dcs-follower' };
   const cases: [step: object, command?: string, lapse?: string][] = [
     [cut],
     [cut, 'nft flush ruleset', 'its packet rules were removed'],
     [freeze],
     [freeze, 'pkill -CONT -x patroni', 'something else had continued patroni'],
     [stop],
-    [stop, 'systemctl start haproxy', 'something else had started haproxy'],
+    [stop, 'systemctl start --no-block etcd', 'something else had started etcd'],
     [freeze, "sh -c 'for undo in /run/patroni-chaos/undo/*; do sh $undo; rm $undo; done'", 'its guard had undone it'],
-    [{ fault: 'kill', target: 'db3' }],
+    [{ fault: 'kill', target: 'any-replica' }],
   ];
   const steps = cases.flatMap(([step, command]) => [{ ...step, hold: command ? '4s' : '1s' }, { heal: 'all' }]);
   const file = join(REPORTS, 'host-fault-ends.yaml');
@@ -49,11 +49,13 @@ it('names each fault on a host that something else has ended, and no other', asy
   let lines = '';
   run.stderr.on('data', (text: Buffer) => {
     lines += text.toString();
-    if ((lines.match(/ effective/g) ?? []).length <= commands.length) return;
-    commands.push(onHost(lab, 'db3', `sudo -n ${cases[commands.length]?.[1] ?? 'true'}`));
+    const host = [...lines.matchAll(/\((db\d)\S*\) effective/g)][commands.length]?.[1];
+    if (host === undefined) return;
+    commands.push(onHost(lab, host, `sudo -n ${cases[commands.length]?.[1] ?? 'true'}`));
   });
   const { stdout, stderr, exitCode } = await run;
   await Promise.all(commands);
+  expect(exitCode, stderr).toBe(2);
   const history = await readHistory(join(REPORTS, lab.name, 'host-fault-ends', 'latest', 'history.ndjson'));
   const ends = history.filter((one) => one.kind === 'fault').filter((one) => one.stage === 'healing' && !one.beside);
   expect(
