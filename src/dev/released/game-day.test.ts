@@ -1,0 +1,78 @@
+import { cpSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { gunzipSync } from 'node:zlib';
+import { assert, expect, it } from 'vitest';
+import { replayCommand } from '../../cli/run/replay.js';
+import { readAcceptances } from '../../commands/audit/acceptance.js';
+import { Audit } from '../../commands/audit/audit.js';
+import { warningsOf } from '../../commands/audit/configuration.js';
+import { closingDrill } from '../../commands/audit/drills/registry.js';
+import { chooseDrills, standardOf } from '../../commands/audit/plan.js';
+import { readRequest } from '../../commands/audit/request.js';
+import type { AuditResult } from '../../commands/audit/result.js';
+import { AuditStore } from '../../commands/audit/store.js';
+import { realDrills } from '../../commands/drill/drills.js';
+import { findLast } from '../../commands/drill/record.js';
+import { loadStackFile } from '../../scenario/file/stack-file.js';
+import { storedJson, storedPath } from './releases.js';
+
+const before = storedJson('a6696469', 'drill/drill.json') as AuditResult;
+
+/** A copy of the game day, as if it had begun here. */
+function unpack() {
+  const path = join(mkdtempSync(join(tmpdir(), 'released-')), '20260101T000000Z-1');
+  cpSync(storedPath('a6696469', 'drill'), path, { recursive: true });
+  for (const run of readdirSync(join(path, 'runs'))) {
+    const history = join(path, 'runs', run, 'history.ndjson');
+    writeFileSync(history, gunzipSync(readFileSync(`${history}.gz`)));
+  }
+  const stored = storedJson('a6696469', 'drill/request.json') as object;
+  writeFileSync(join(path, 'request.json'), JSON.stringify({ ...stored, directory: process.cwd() }));
+  return path;
+}
+
+it('the runs of a game day of a6696469 give the same results again, and their own pages now agree', async () => {
+  const path = unpack();
+  const request = await readRequest(path, 'drill');
+  const input = { stack: await loadStackFile(join(path, 'stack.yaml')) };
+  const standard = await standardOf(input, request);
+  const cluster = { ...standard, leader: request.leader ?? '', ports: [5432], isLocal: false };
+  const fitting = realDrills(cluster).ways.map(([first]) => first);
+  const [{ drills, leftOut }, closing] = [chooseDrills(fitting, request.drills), closingDrill(cluster)];
+  assert(closing);
+  const warnings = await warningsOf(input, request);
+  const plan = { input, usersStack: input.stack, standard, warnings, drills: [...drills, closing], leftOut };
+  const audit = new Audit(plan, request, AuditStore.open(path, 'drill'), (_how, _context, use) =>
+    use({ runAll: () => Promise.reject(new Error('no drill is missing')) }),
+  );
+  const quiet = () => undefined;
+  const context = { signal: new AbortController().signal, log: quiet };
+  await audit.run({ isStatic: false, execution: {} }, () => context, { onPlan: quiet, onStage: quiet, onRun: quiet });
+
+  const now = await audit.write();
+  const gist = ({ name, state, measures }: AuditResult['drills'][number]) => ({
+    ...{ name, state },
+    outage: measures.find(({ kind }) => kind === 'outage')?.text,
+  });
+  expect(now.drills.map(gist)).toMatchObject([...before.drills.map(gist), { name: 'lead-returns', state: 'passed' }]);
+  expect(now).toMatchObject({
+    verdict: before.verdict,
+    objectives: before.objectives.map(({ name, state }) => ({ name, state })),
+    findings: before.findings.map(({ harm, cause }) => ({ harm, cause: { rule: cause?.rule } })),
+  });
+  expect(storedJson('a6696469', 'drill/runs/dcs-lost/run.json')).toMatchObject({ verdict: 'pass' });
+  expect(readFileSync(join(path, 'runs/dcs-lost/report.md'), 'utf8')).toContain('FAIL');
+  expect((await replayCommand(join(path, 'runs/dcs-lost'))).exitCode).toBe(1);
+});
+
+it('a later game day is compared with it', () => {
+  const { cluster = '', place = '' } = before.record ?? {};
+  const later = join(unpack(), '..', '20990101T000000Z-1');
+  expect(findLast(later, 'drill', { cluster, place, startedAt: '2099-01-01T00:00:00.000Z' })?.result).toEqual(before);
+});
+
+it('the accepted warnings of a6696469 mean the same', async () => {
+  const { request } = storedJson('a6696469', 'drill/request.json') as { request: { accepted: object } };
+  expect(await readAcceptances({ acceptFile: [storedPath('a6696469', 'accepted.yaml')] })).toEqual(request.accepted);
+});
