@@ -83,10 +83,11 @@ export function staleReads({ reads }: RunResult, isHarm: boolean): Reading {
 
 export function oldLeader({ rejoin: { node, ms, reason }, leader }: RunResult): Reading[] {
   if (node === null || node === leader.after) return [occurred('stuck', false, 'none', 'no leader was replaced')];
-  const text = `the old leader did not come back${reason === undefined ? '' : `: ${reason}`}`;
+  const who = node === leader.before ? 'the old leader' : node;
+  const text = `${who} did not come back${reason === undefined ? '' : `: ${reason}`}`;
   if (ms === null) return [{ ...broken('stuck', 'stays out', text), node }];
   const length = formatDuration(ms);
-  return [{ ...occurred('stuck', false, `back in ${length}`, `the old leader streamed again after ${length}`), node }];
+  return [{ ...occurred('stuck', false, `back in ${length}`, `${who} streamed again after ${length}`), node }];
 }
 
 /** What the steps `lead` have found of one kind. */

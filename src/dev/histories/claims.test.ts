@@ -5,6 +5,7 @@ import { describe, expect, it } from 'vitest';
 import type { HistoryEvent } from '../../history/events.js';
 import { judge } from '../../verdict/judge/judge.js';
 import type { RunResult } from '../../verdict/judge/run-result.js';
+import { formatReadOutage } from '../../verdict/report/format.js';
 import { scenarioSchema, type ScenarioInput } from '../../scenario/file/schema.js';
 
 /** Each file of this folder holds the scenario and the history of a real run. */
@@ -58,6 +59,7 @@ function claimsOf({ headline, timings, checks, rejoin, act, leader, holdups = []
       text
         .replace(/\b\d[\d.]*( m?s\b)?/g, 'N')
         .replace(', on a busy machine', '')
+        .replace(/, then (patroni\d)/g, ', $1 took over')
         // The prose groups the nodes by their holdups, so these are compared as data.
         .replace(/Meanwhile .*?\. (?=[A-Z]|patroni)/, '')
         .split(/[.;](?: |$)/),
@@ -130,4 +132,37 @@ it('a nostream node has rejoined once it replays new WAL from the archive', () =
     event.kind === 'probe' && event.target === 'patroni3' ? { ...event, lsn: '0/6000000' } : event,
   );
   expect(judge(scenarioSchema.parse(scenario), stalled).rejoin.ms).toBeNull();
+});
+
+it('empty data directories everywhere are the cause, and all writes are lost', () => {
+  const result = judged('all-data-directories-empty');
+  expect(result.headline).toContain(
+    'every node waited with an empty data directory for a leader to bootstrap from, since the DCS still knows the',
+  );
+  expect([result.verdict, result.cause]).toEqual([
+    'fail',
+    '104 acknowledged writes are missing: every data directory is empty.',
+  ]);
+  expect(formatReadOutage(result.timings)).toBe('> 34.5 s');
+});
+
+it('an orderly shutdown is timed by its log, apart from the wait for the key', () => {
+  expect(judged('package-update-restarts-patroni').timings.dominant?.sentence).toContain(
+    "PostgreSQL's shutdown took 453 ms, and the key went 777 ms later.",
+  );
+});
+
+describe('a pg_rewind', () => {
+  const FAILED = "the next one failed (could not find common ancestor of the source and target cluster's timelines)";
+  const isEnd: Observer = (event) => 'line' in event && /Terminating|exit code=-15/.test(event.line);
+
+  it("that Patroni's shutdown cancels is why its node stays out, and a known hazard", () => {
+    const { headline, checks } = judged('rewind-interrupted', undefined, { knownHazards: 'pass' });
+    expect(headline).toContain(`patroni2 is stuck: Patroni's own shutdown cancelled its pg_rewind, and ${FAILED}.`);
+    expect(checks.find(({ name }) => name === 'convergence')?.hazard).toBe('rewind-interrupted');
+  });
+
+  it('that logs no end was interrupted', () => {
+    expect(judged('rewind-interrupted', isEnd).headline).toContain(`its pg_rewind was interrupted, and ${FAILED}`);
+  });
 });

@@ -12,7 +12,7 @@ import type { Check, Verdict } from './run-result.js';
 import { hadNoReaders } from './reads/reads.js';
 import { describeStaleReads } from './reads/stale-reads.js';
 import { NEEDS_INFO } from './rejoin/rejoin-means.js';
-import { describeObstacle } from './rejoin/stuck-node.js';
+import { describeObstacle, lastingObstacleOf } from './rejoin/stuck-node.js';
 import { describeUnprotectedCommits } from './writes/unprotected-commits.js';
 import { describeRoute } from './routes/describe-route.js';
 import { describeSites } from './failover/sites.js';
@@ -72,6 +72,7 @@ export function headlineOf(analysis: Analysis, verdict: Verdict, checks: readonl
     describeResets(facts),
     describeUnit(analysis),
     describeLeader(analysis),
+    ...describeOthersStuck(analysis),
     describeSplitBrain(analysis, checks),
     // Beside the cause of an outage, a bug of the proxy would read as a second one.
     held && hung,
@@ -198,6 +199,16 @@ function describeRejoin(rejoin: Analysis['rejoin']): string {
   }
   if (means === 'unknown') return `whether ${node} came back is unknown.`;
   return healedMs === null ? '' : `${node} did not come back${describeObstacle(obstacle)}.`;
+}
+
+/** The members that stay out beside the one whose rejoin is measured. */
+function describeOthersStuck({ facts, rejoin, leadership }: Analysis): string[] {
+  return facts.patroniNodes.flatMap((node) => {
+    const last = facts.probesByNode.get(node)?.at(-1);
+    const isOut = node !== rejoin.node && node !== leadership.after && last && last.walReceiver !== 'streaming';
+    const obstacle = isOut ? lastingObstacleOf(facts, node) : null;
+    return obstacle ? [`${node} is stuck${describeObstacle(obstacle)}.`] : [];
+  });
 }
 
 function describeSplitBrain({ splitBrain, facts }: Analysis, checks: readonly Check[]): string {

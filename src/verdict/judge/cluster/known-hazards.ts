@@ -7,6 +7,7 @@ import type { Injection } from '../events/injections.js';
 import { promisesOf, type Configuration } from '../../rules/promises.js';
 import { hazardFor, HAZARDS } from '../../rules/registry.js';
 import { acknowledgedBy, type TimelineAck } from '../writes/split-brain.js';
+import { interruptedRewindIn } from '../rejoin/interrupted-rewind.js';
 import { obstacleOf } from '../rejoin/stuck-node.js';
 
 /** Each function names the known hazard that explains all that a check has found; undefined: a part is unexplained. */
@@ -60,6 +61,7 @@ export function hazardOfAbsence(analysis: Analysis, nodes: readonly string[]): s
 
 function whyOut(analysis: Analysis, node: string): string | undefined {
   const { facts, injections } = analysis;
+  if (interruptedRewindIn(facts.logs.filter((log) => log.node === node))) return 'rewind-interrupted';
   const configuration = configurationOfRun(analysis);
   const lastMs = (...tags: LogTag[]): number =>
     facts.logs.findLast((log) => log.node === node && tags.includes(log.tag))?.t ?? -Infinity;

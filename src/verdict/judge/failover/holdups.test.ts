@@ -85,6 +85,46 @@ describe('where no node takes over', () => {
   });
 });
 
+describe('where the leader stays', () => {
+  const BACK = 24_000;
+  /** Its PostgreSQL is down from the fault until BACK. */
+  const stays = (): HistoryBuilder =>
+    leaderless()
+      .without((event) => event.t > AT.killed && (event.kind === 'leader-key' || event.kind === 'write'))
+      .fails({ from: AT.killed + 5, to: BACK + 1000 })
+      .acks({ from: BACK + 1000, to: END, timeline: 2 })
+      .primary('patroni1', { from: AT.steady, to: AT.killed }, 1)
+      .probes('patroni1', { from: AT.killed, to: BACK }, { outcome: 'rejected', code: 'ECONNREFUSED' })
+      .primary('patroni1', { from: BACK, to: END }, 2);
+
+  it('its own lines tell why no replica could take over', () => {
+    const lines = ['patroni2', 'patroni3'].map((name) => `INFO: Member ${name} exceeds maximum replication lag`);
+    const recovers = 'INFO: doing crash recovery in a single user mode';
+    const { headline, checks } = judged(saying(stays(), ['patroni1'], [...lines, recovers], AT.killed + 900));
+    const why =
+      'patroni2 and patroni3 exceeded the allowed lag (maximum_lag_on_failover), and patroni1 ran crash recovery in ' +
+      'single-user mode';
+    expect(headline).toContain(`Meanwhile ${why}.`);
+    expect(checks.find(({ name }) => name === 'write-outage')?.reason).toContain(why);
+  });
+
+  it('a key that it takes again was not taken by a replica', () => {
+    const builder = stays()
+      .keyDelete(AT.killed + 1000)
+      .keyPut(BACK - 500, 'patroni1')
+      .server(BACK + 500, 'patroni1', true);
+    for (const node of ['patroni1', 'patroni2', 'patroni3']) {
+      builder.add({ kind: 'member', ...SEEN, t: AT.killed + 1000, node, reachable: false });
+      builder.add({ kind: 'member', ...SEEN, t: AT.killed + 13_000, node, reachable: true });
+    }
+    const { headline, timings } = judged(builder);
+    expect(headline).toContain('Meanwhile no Patroni answered for 12.0 s.');
+    expect(timings.dominant?.sentence).toContain(
+      'until the old leader, patroni1, took its key again: no Patroni answered for 12.0 s.',
+    );
+  });
+});
+
 it('the loser of a usual election is no cause', () => {
   const lost = ['INFO: Wal position of patroni2 is ahead of my wal position', NOT_HEALTHIEST];
   expect(kindsOf(saying(leaderKill(), ['patroni3'], lost, AT.keyGone + 100))).toEqual([]);

@@ -74,7 +74,10 @@ export function holdupsOf(analysis: Analysis): Holdup[] {
     last?.leadership.after ?? facts.leaderKeys.findLast(({ op, t }) => op === 'put' && t <= time.fromMs)?.holder;
   const away = spansOf(facts.probesByNode.get(leader ?? '') ?? [], (probe) => !isPrimary(probe), time);
   const isLeaderless = holderAt(facts.leaderKeys, time.toMs) === null;
-  return isLeaderless || away.some((span) => isMostOf(span, time)) ? holdupsIn(facts, time) : [];
+  // The route may need longer than the leader did, but an outage that never ended needs a cause that lasts.
+  const explains = (span: Interval): boolean =>
+    outage.neverEnded ? span.toMs === time.toMs && isMostOf(span, time) : 4 * durationOf(span) > durationOf(time);
+  return isLeaderless || away.some(explains) ? holdupsIn(facts, time) : [];
 }
 
 /** Why the leader key was free for longer than an election takes; empty if it was not. */

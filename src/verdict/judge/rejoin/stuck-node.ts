@@ -1,5 +1,6 @@
 import type { LogLine, LogTag } from '../../../history/events.js';
 import type { Facts } from '../events/facts.js';
+import { interruptedRewindIn } from './interrupted-rewind.js';
 import { wouldLogRepair } from './rejoin-means.js';
 import type { Recovery } from './rejoin.js';
 
@@ -37,7 +38,14 @@ function twoAttemptsMs({ config }: Facts): number {
 
 /** Why a node that is known not to follow does not, by what was seen of it since `fromMs`; null: nothing tells. */
 export function obstacleOf(facts: Facts, node: string, fromMs: number): Obstacle | null {
-  const own = facts.logs.filter((log) => log.node === node && log.t >= fromMs);
+  const all = facts.logs.filter((log) => log.node === node);
+  // Whatever else such a node logs follows from that.
+  const interrupted = interruptedRewindIn(all);
+  if (interrupted) {
+    const { reason, evidence, failedMs } = interrupted;
+    return { reason, evidence, isLasting: facts.load.toMs - (failedMs ?? Infinity) >= twoAttemptsMs(facts) };
+  }
+  const own = all.filter(({ t }) => t >= fromMs);
   const logs = own.slice(own.findLastIndex(({ tag }) => REPAIRED.includes(tag)) + 1);
   const last = logs.findLast(({ tag }) => tag in REASONS);
   // An obstacle is logged with every attempt. One that no longer is has gone.
