@@ -16,7 +16,8 @@ import { runOf, type Shown } from './testing/runs.js';
 const input = await readInput(writeCluster(mkdtempSync(join(tmpdir(), 'every-run-'))));
 const planned = await planAudit(input, { rtoMs: 45_000, rpoMs: 0 });
 const standard = { ...planned.standard, configuration: { ...planned.standard.configuration, knowsUnits: true } };
-const cluster = { ...standard, leader: 'patroni1', ports: [5432], isLocal: true };
+const turns = ['patroni2', 'patroni3', 'patroni1'];
+const cluster = { ...standard, leader: 'patroni1', turns, ports: [5432], isLocal: true };
 const real = DRILLS.flatMap((kind) => {
   const ways = waysOn(kind, cluster);
   return ways === 'twin-only' ? [] : ways.slice(0, 1);

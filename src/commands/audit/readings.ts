@@ -93,8 +93,10 @@ export function oldLeader({ rejoin: { node, ms, reason }, leader }: RunResult): 
 /** What the steps `lead` have found of one kind. */
 export function leads(kind: 'no-lead' | 'no-route' | 'stuck', { steps = [] }: RunResult, isHarm: boolean): Reading[] {
   const taken = steps.filter(({ name, outcome }) => name === 'lead' && outcome !== null);
-  if (!isHarm)
-    return [occurred(kind, false, 'none', taken.map((one) => `${one.node} leads: ${one.outcome}`).join('; '))];
+  const said = taken.map(
+    ({ node, problem, outcome }) => `${node} ${problem?.kind === 'not-tried' ? 'is' : 'leads:'} ${outcome}`,
+  );
+  if (!isHarm) return [occurred(kind, false, 'none', said.join('; '))];
   return taken.flatMap(({ problem, outcome, node: leader }): Reading[] => {
     if (problem?.kind !== kind) return [];
     const { node, logLine, setting, text = `${node} did not follow ${leader}` } = problem;

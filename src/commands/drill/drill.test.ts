@@ -141,6 +141,36 @@ describe('the plan', () => {
     expect(steps).toMatchObject([{ lead: 'db1' }, { lead: 'db2' }]);
   });
 
+  it.each([
+    [{}, { nostream: true }, /nostream/],
+    [{ synchronousMode: true }, { nosync: true }, /nosync/],
+  ])('with %j, names a member with %j and leaves out its turn', async (settings, db3, reason) => {
+    const planned = await plan({ settings }, { drills: 'every-node-leads' }, { db3 });
+    expect(planned.drills).toMatchObject([
+      { title: 'The lead goes to db1, then to db2', steps: [{ lead: 'db1' }, { lead: 'db2' }] },
+    ]);
+    expect(shownPlanOf(planned).leftOut.find(({ name }) => name === 'the turn of db3')?.reason).toMatch(reason);
+  });
+
+  it('announces the detours of synchronous mode, and a lead that cannot return', async () => {
+    const planned = await plan({ settings: { synchronousMode: true } }, {}, { db2: { nosync: true } });
+    expect([planned.round.turns, planned.closing]).toEqual([['db1', 'db3'], undefined]);
+    const text = JSON.stringify(planBlocks(shownPlanOf(planned)));
+    expect(text).toMatch(/db2 cannot get the lead back.*nosync.*up to 3 switchovers/);
+    expect(text).not.toContain('leads again');
+    expect(JSON.stringify(planBlocks(shownPlanOf(await plan())))).not.toContain('switchovers');
+  });
+
+  it('lists the drills of a DCS whose hosts are not named as left out', async () => {
+    const all = cluster({});
+    const services = all.description.services.filter(({ role }) => role === 'patroni');
+    const nodes = all.nodes.filter(({ role }) => role === 'patroni');
+    const found = { ...all, nodes, description: { ...all.description, services }, whyNoDcs: 'Name etcd1' };
+    const { whyLeftOut } = await planDrills(found, { members: membersWith('db2'), leader: 'db2' }, undefined, REQUEST);
+    const names = whyLeftOut.filter(({ reason }) => reason === 'Name etcd1.').map(({ name }) => name);
+    expect(names.toSorted()).toEqual(['dcs-lost', 'dcs-member-lost', 'short-dcs-stall']);
+  });
+
   it("cuts only PostgreSQL's own port between hosts that carry the DCS", async () => {
     expect((await stepsOf('diverged-leader-returns'))?.[0]).toMatchObject({ fault: 'partition', ports: [5433] });
   });

@@ -132,7 +132,11 @@ export class ClusterDrills extends Audit {
     const { plan, record } = this;
     const leaderNow = async (): Promise<string> => (await membersOf(await projectOf(context.executor))).leader;
     record.leader.after = await leaderNow();
-    if (record.leader.after === plan.leader || !plan.closing) return;
+    if (record.leader.after === plan.leader) return;
+    if (!plan.closing) {
+      record.leader.whyNotBack = `As the plan said, no switchover gives it back: ${plan.round.whyNoReturn}.`;
+      return;
+    }
     const [task] = await this.drillTasks([plan.closing]);
     if (!task) return;
     record.leader.after = null;

@@ -14,6 +14,14 @@ export function realDrills(cluster: RealCluster): { ways: [Drill, ...Drill[]][];
   };
 }
 
+/** The names of the drills that would also apply if the members of the DCS were within reach. */
+export function drillsOfDcs(cluster: RealCluster): string[] {
+  const namesOn = (one: RealCluster): string[] => realDrills(one).ways.map(([{ name }]) => name);
+  const without = namesOn(cluster);
+  const all = namesOn({ ...cluster, configuration: { ...cluster.configuration, dcsMembers: 3 } });
+  return all.filter((name) => !without.includes(name));
+}
+
 /** After failsafe mode the replicas take part in no election for ttl, which the next drill would count as an outage. */
 export function withFailsafeOver(drills: readonly Drill[], { configuration: { patroni } }: Standard): Drill[] {
   const hitsDcs = (drill: Drill | undefined): boolean =>

@@ -13,6 +13,10 @@ import { stakeBlocks } from '../audit/report/record.js';
 /** What `drill` prints without `--allow-faults`: the contract of its `--json` then. */
 export interface ShownPlan extends Pick<DrillRecord, 'cluster' | 'way' | 'leftOut'> {
   leader: string;
+  /** Why it cannot get the lead back, once a drill has moved that. */
+  whyNoReturn?: string | undefined;
+  /** The most switchovers that one handover takes, each with its outage. */
+  mostSwitchovers: number;
   drills: (Forecast & { name: string; title: string; hits: string; notes: string[]; movesVirtualIp: boolean })[];
   /** `open`: the drills decide it. */
   objectives: { name: string; state: 'open' | 'undecided' | 'missed'; reason?: string | undefined }[];
@@ -33,6 +37,8 @@ export function shownPlanOf(plan: DrillPlan): ShownPlan {
   return {
     cluster: found.scope,
     leader,
+    whyNoReturn: plan.round.whyNoReturn,
+    mostSwitchovers: plan.round.mostSwitchovers,
     way: [...(found.routeNotes ?? []), ...(found.remarks ?? [])],
     drills: planned.map(({ drill: { name, title, hits }, forecast, notes, movesVirtualIp, stakes }) => ({
       name,
@@ -63,7 +69,20 @@ function describeOutage({ outageMs, movesVirtualIp }: ShownPlan['drills'][number
   return movesVirtualIp ? 'if the IP moves' : 'none';
 }
 
-export function planBlocks({ cluster, leader, way, drills, state, leftOut, objectives, usualMs }: ShownPlan): Block[] {
+function describeHandovers({ leader, whyNoReturn, mostSwitchovers }: ShownPlan): string[] {
+  const detours =
+    `Giving the lead to one member can take up to ${mostSwitchovers} switchovers, each with its outage: ` +
+    'the lead goes only to a synchronous standby, or in asynchronous mode to a replica that streams from the leader.';
+  return [
+    ...(whyNoReturn === undefined ? [] : [`${leader} cannot get the lead back without risk: ${whyNoReturn}.`]),
+    ...(mostSwitchovers > 1 ? [detours] : []),
+  ];
+}
+
+export function planBlocks(plan: ShownPlan): Block[] {
+  const { cluster, leader, way, drills, state, leftOut, objectives, usualMs } = plan;
+  const end =
+    plan.whyNoReturn === undefined ? `${leader} leads again at the end.` : 'The lead stays where they leave it.';
   const cells = drills.map((drill) => [
     drill.name,
     drill.hits,
@@ -82,10 +101,10 @@ export function planBlocks({ cluster, leader, way, drills, state, leftOut, objec
     strong(
       drills.length === 0
         ? `No drill can run on ${cluster} without more consent.`
-        : `${formatCount(drills.length, 'drill')} on ${cluster}, about ${roughly(usualMs)} in all. ${leader} leads again at the end.`,
+        : `${formatCount(drills.length, 'drill')} on ${cluster}, about ${roughly(usualMs)} in all. ${end}`,
     ),
     drills.length > 0 && { columns: [{ title: 'drill', whole: true }, 'hits', 'outage', 'writes'], cells },
-    { list: [...way.map(sentence), ...notes] },
+    { list: [...way.map(sentence), ...describeHandovers(plan), ...notes] },
     { title: "The cluster's state", blocks: stakeBlocks(state) },
     { title: 'Left out', blocks: { list: reasons } },
     {

@@ -16,8 +16,9 @@ import type { Input, Stack } from '../audit/input.js';
 import { chooseDrills, type Plan } from '../audit/plan.js';
 import type { AuditRequest } from '../audit/request.js';
 import type { DrillRecord } from '../audit/result.js';
-import { realDrills, withFailsafeOver } from './drills.js';
+import { drillsOfDcs, realDrills, withFailsafeOver } from './drills.js';
 import { forecastOf, mildestFirst, type Forecast } from './forecast.js';
+import { planRound, type Round } from './round.js';
 import { sentence } from '../audit/report/words.js';
 import type { Stake } from '../../cluster/state/kind.js';
 import type { StateReading } from '../../cluster/state/reading.js';
@@ -41,7 +42,8 @@ export interface DrillPlan extends Plan {
   found: FoundProject;
   /** The member that is to lead at the end. */
   leader: string;
-  /** Hands the lead back to that member. */
+  round: Round;
+  /** Hands the lead back to that member; undefined where no switchover can. */
   closing: Drill | undefined;
   /** In the order of `drills`. */
   planned: PlannedDrill[];
@@ -80,7 +82,11 @@ export async function planDrills(
   const standard = { configuration, promises: promisesOf(configuration), objectives };
   const leader = request.leader ?? now;
   const ports = [...new Set(patroniNodes(found).map((node) => portOf(node, 'postgres').container))];
-  const cluster = { ...standard, leader, ports, isLocal: !found.target.refuse };
+  const { synchronousMode = false, synchronousNodeCount = 1 } = found.settings;
+  const delayed = state?.members.flatMap(({ name, server }) => (server?.applyDelayMs ? name : [])) ?? [];
+  const { version } = configuration;
+  const round = planRound(leader, { members, synchronousMode, synchronousNodeCount, delayed, version });
+  const cluster = { ...standard, leader, turns: round.turns, ports, isLocal: !found.target.refuse };
   const { ways, twinOnly } = realDrills(cluster);
   const firstWays = ways.map(([first]) => first);
   const chosen = chooseDrills(firstWays, request.drills);
@@ -88,6 +94,13 @@ export async function planDrills(
     ...chosen.leftOut.map(({ name }) => ({ name, reason: 'Not among --drills.' })),
     ...twinOnly.map((name) => ({ name, reason: ONLY_ON_TWIN })),
   ];
+  const { whyNoDcs } = found;
+  if (whyNoDcs !== undefined)
+    whyLeftOut.push(...drillsOfDcs(cluster).map((name) => ({ name, reason: sentence(whyNoDcs) })));
+  if (!chosen.leftOut.some(({ situations }) => situations.includes('each-node-leads')))
+    whyLeftOut.push(
+      ...round.leftOut.map(({ member, reason }) => ({ name: `the turn of ${member}`, reason: sentence(reason) })),
+    );
   const possible: PlannedDrill[] = [];
   const stakes: DrillPlan['stakes'] = [];
   for (const each of ways.filter(([first]) => chosen.drills.includes(first))) {
@@ -106,8 +119,8 @@ export async function planDrills(
   const inOrder = planned.map(({ drill }) => drill);
   const input = read ?? { stack: usersStack };
   return {
-    ...{ input, standard, usersStack, found, leader, planned, whyLeftOut, stakes, state },
-    closing: closingDrill(cluster),
+    ...{ input, standard, usersStack, found, leader, round, planned, whyLeftOut, stakes, state },
+    closing: round.whyNoReturn === undefined ? closingDrill(cluster) : undefined,
     unmeasured: found.unmeasured,
     pollers: found.pollers,
     warnings: await warningsOf(input, objectives),

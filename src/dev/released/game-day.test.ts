@@ -37,7 +37,7 @@ it('the runs of a game day of a6696469 give the same results again, and their ow
   const request = await readRequest(path, 'drill');
   const input = { stack: await loadStackFile(join(path, 'stack.yaml')) };
   const standard = await standardOf(input, request);
-  const cluster = { ...standard, leader: request.leader ?? '', ports: [5432], isLocal: false };
+  const cluster = { ...standard, leader: request.leader ?? '', turns: ['db2', 'db3', 'db1'], ports: [5432], isLocal: false };
   const fitting = realDrills(cluster).ways.map(([first]) => first);
   const [{ drills, leftOut }, closing] = [chooseDrills(fitting, request.drills), closingDrill(cluster)];
   assert(closing);

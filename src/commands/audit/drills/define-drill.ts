@@ -17,6 +17,8 @@ export interface Standard {
 export interface RealCluster extends Standard {
   /** The member that is to lead at the end of the game day. */
   leader: string;
+  /** The members that switchovers reach without risk, in the order in which they are to lead. */
+  turns: readonly string[];
   /** The ports of the members' PostgreSQL. */
   ports: number[];
   /** Whether it runs in containers of this machine. */

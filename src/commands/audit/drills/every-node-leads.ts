@@ -25,9 +25,11 @@ export const everyNodeLeads: DrillKind = {
   },
   // Forced handovers would lose the writes of real applications. The round ends where the day began.
   onCluster: (twin, cluster) => {
-    const [first = cluster.leader, ...others] = candidatesOf(cluster);
-    const round = [...others, first].toSorted((a, b) => Number(a === cluster.leader) - Number(b === cluster.leader));
-    return [{ ...twin, steps: round.map((node) => leadTo(node, cluster)), isSurvived: true, forces: [] }];
+    const { turns, configuration } = cluster;
+    if (turns.length === 0) return [];
+    const isPartial = turns.length < configuration.nodes.length;
+    const title = isPartial ? { title: `The lead goes to ${turns.join(', then to ')}` } : {};
+    return [{ ...twin, ...title, steps: turns.map((node) => leadTo(node, cluster)), isSurvived: true, forces: [] }];
   },
 };
 
