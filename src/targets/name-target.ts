@@ -9,6 +9,8 @@ import type { HostFacts } from './import/hosts/facts.js';
 import { TARGETS } from './registry.js';
 import { formatFlags } from '../core/shell.js';
 
+export { readWal } from './ssh/read-wal.js';
+
 /** Consent holds for one command, so what is stored has none of these options. */
 export const NO_CONSENT = { allowFaults: undefined, allowFaultsOn: undefined, allowCommands: undefined };
 

@@ -150,9 +150,9 @@ async function watchUntilStopped(known: Known, { intervalMs, ends, notes }: Sess
     const forecast = new ForecastLines(watch, print);
     while (!ends.isOver) {
       followWallClock(origin);
-      await forecast.next();
+      const dueInMs = await forecast.next();
       progress.forget();
-      await ends.wait(intervalMs);
+      await ends.wait(Math.min(intervalMs, dueInMs));
     }
     print('note', 'stopping: waiting for what is on its way');
     await watch.stop();
@@ -183,17 +183,20 @@ export class ForecastLines {
     private readonly print: (mood: Line['mood'], text: string) => void,
   ) {}
 
-  async next(): Promise<void> {
+  /** Returns the time after which the next look is due at the latest. */
+  async next(): Promise<number> {
     try {
-      const { text, warnings, notes = [] } = await this.watch.look();
+      const { text, warnings, notes = [], dueInMs = Infinity } = await this.watch.look();
       this.print('plain', text);
       for (const warning of without(warnings, this.warnings)) this.print('bad', `warning: ${formatWarning(warning)}`);
       for (const warning of without(this.warnings, warnings)) this.print('good', `no longer: ${warning.text}`);
       for (const note of notes) if (!this.notes.includes(note)) this.print('note', note);
       this.warnings = warnings;
       this.notes = notes;
+      return dueInMs;
     } catch (error) {
       this.print('bad', messageOf(error));
+      return Infinity;
     }
   }
 }

@@ -10,7 +10,9 @@ const ifThere = (row: string, column: string): string => `(to_jsonb(${row}) ->> 
 const SERVER = `SELECT current_setting('server_version_num')::int AS version, pg_is_in_recovery() AS "inRecovery",
   coalesce((SELECT setting::int FROM pg_settings WHERE name = 'recovery_min_apply_delay'), 0) AS "applyDelayMs",
   CASE WHEN pg_is_in_recovery() THEN pg_is_wal_replay_paused() ELSE false END AS "isReplayPaused",
-  EXISTS (SELECT FROM pg_settings WHERE name = 'restore_command' AND setting <> '') AS "hasRestoreCommand"`;
+  EXISTS (SELECT FROM pg_settings WHERE name = 'restore_command' AND setting <> '') AS "hasRestoreCommand",
+  (CASE WHEN pg_is_in_recovery() THEN greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn())
+    ELSE pg_current_wal_flush_lsn() END - '0/0')::float8 AS "walPosition"`;
 
 const SLOTS = `SELECT slot_name AS name, slot_type AS type, database, plugin, active AS "isActive",
   temporary AS "isTemporary", ${ifThere('s', 'failover')}::bool IS TRUE AS "isFailover",
@@ -18,7 +20,7 @@ const SLOTS = `SELECT slot_name AS name, slot_type AS type, database, plugin, ac
   (${ifThere('s', 'wal_status')} = 'lost' OR ${ifThere('s', 'conflicting')}::bool
     OR ${ifThere('s', 'invalidation_reason')} IS NOT NULL) IS TRUE AS "isInvalid",
   pg_wal_lsn_diff(CASE WHEN pg_is_in_recovery() THEN greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn())
-    ELSE pg_current_wal_lsn() END, restart_lsn)::float8 AS "retainedBytes"
+    ELSE pg_current_wal_lsn() END, restart_lsn)::float8 AS "retainedBytes", (restart_lsn - '0/0')::float8 AS "restartPosition"
   FROM pg_replication_slots s ORDER BY 1`;
 
 const SENDERS = `SELECT r.application_name AS name, host(r.client_addr) AS address, r.state, s.slot_name AS slot,
@@ -30,6 +32,11 @@ const RECEIVER = `SELECT status, ${agoMs('last_msg_receipt_time')} AS "silentMs"
 const ARCHIVER = `SELECT current_setting('archive_mode') AS mode, archived_count::float8 AS "archivedCount",
   failed_count::float8 AS "failedCount", ${agoMs('last_archived_time')} AS "lastArchivedAgoMs",
   ${agoMs('last_failed_time')} AS "lastFailedAgoMs", last_failed_wal AS "lastFailedWal" FROM pg_stat_archiver`;
+
+const MAY_LIST_QUEUE = `SELECT 1 FROM pg_proc
+  WHERE proname = 'pg_ls_archive_statusdir' AND has_function_privilege(oid, 'EXECUTE')`;
+const ARCHIVE_QUEUE = `SELECT count(*)::int AS files, ${agoMs('min(modification)')} AS "oldestAgoMs"
+  FROM pg_ls_archive_statusdir() WHERE name LIKE '%.ready'`;
 
 const SUBSCRIPTIONS = `SELECT subname AS name, datname AS database, subenabled AS "isEnabled"
   FROM pg_subscription JOIN pg_database d ON d.oid = subdbid ORDER BY 2, 1`;
@@ -55,7 +62,12 @@ export const SIMPLE_PARTS: {
   slots: (query) => query<Slot>(SLOTS),
   senders: async (query) => visible(await query<Sender>(SENDERS), 'state'),
   receiver: async (query) => visible(await query<Receiver>(RECEIVER), 'status')[0] ?? null,
-  archiver: async (query) => onlyRow(await query<Archiver>(ARCHIVER)),
+  archiver: async (query) => {
+    const archiver = onlyRow(await query<Archiver>(ARCHIVER));
+    // A refused statement would be an error in the user's log.
+    const [may] = archiver.mode === 'off' ? [] : await query(MAY_LIST_QUEUE);
+    return may ? { ...archiver, queue: onlyRow(await query<NonNullable<Archiver['queue']>>(ARCHIVE_QUEUE)) } : archiver;
+  },
   preparedTransactions: (query) => query('SELECT gid, database FROM pg_prepared_xacts ORDER BY 1'),
   subscriptions: (query) => query(SUBSCRIPTIONS),
   jobs: (query) => query<Job>(JOBS),

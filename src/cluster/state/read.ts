@@ -34,6 +34,8 @@ const clusterSchema = z.object({
     z.object({
       name: z.string(),
       role: z.string(),
+      state: z.string().optional(),
+      lag: z.number().optional().catch(undefined),
       tags: mapping.default({}),
       pending_restart: z.boolean().default(false),
       scheduled_restart: z.object({ schedule: z.string() }).optional(),
@@ -69,6 +71,8 @@ async function readDcs(rest: HttpEndpoint, timeoutMs: number): Promise<DcsState>
     leader: members.find(({ role }) => LEADER_ROLES.includes(role))?.name ?? null,
     members: members.map(({ name, role, tags, ...others }) => ({
       ...{ name, role, tags },
+      state: others.state,
+      lagBytes: others.lag,
       scheduledRestart: others.scheduled_restart?.schedule ?? null,
       hasPendingRestart: others.pending_restart,
     })),

@@ -33,6 +33,9 @@ export interface DcsState {
 export interface ListedMember {
   name: string;
   role: string;
+  /** running, streaming, in archive recovery, stopped … as of its last cycle. */
+  state?: string | undefined;
+  lagBytes?: number | undefined;
   tags: Mapping;
   /** The time of a scheduled restart. */
   scheduledRestart: string | null;
@@ -80,6 +83,8 @@ export interface Server {
   isReplayPaused: boolean;
   /** It may take WAL from an archive instead of a stream. */
   hasRestoreCommand: boolean;
+  /** The end of the WAL that it has flushed, received or replayed, in bytes. */
+  walPosition?: number | null;
 }
 
 export interface Slot {
@@ -97,6 +102,8 @@ export interface Slot {
   isInvalid: boolean;
   /** The WAL that it holds back; null if it has reserved none. */
   retainedBytes: number | null;
+  /** restart_lsn in bytes. */
+  restartPosition?: number | null;
 }
 
 /** A row of pg_stat_replication. */
@@ -126,6 +133,8 @@ export interface Archiver {
   lastArchivedAgoMs: number | null;
   lastFailedAgoMs: number | null;
   lastFailedWal: string | null;
+  /** The files that wait for it. Absent before PostgreSQL 12, and without pg_monitor. */
+  queue?: { files: number; oldestAgoMs: number | null } | undefined;
 }
 
 /** Values that may hold secrets are replaced by digests, which compare equal only within one process. */

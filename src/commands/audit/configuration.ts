@@ -41,7 +41,13 @@ export async function warningsOf(
   );
   const configuration = await configurationOf({ ...input, stack });
   const files = stack.project ? undefined : await filesOf(input, stack, configuration);
-  const warnings = applyRules({ configuration, objectives, files, stored: input.imported && asStored(dynamic) });
+  const warnings = applyRules({
+    configuration,
+    objectives,
+    files,
+    walTroubles: input.wal?.troubles,
+    stored: input.imported && asStored(dynamic),
+  });
   return warnings.map((warning) =>
     restsOnDefaults(input, warning) ? { ...warning, isGuess: true, rulesOut: undefined } : warning,
   );

@@ -1,4 +1,6 @@
+import { discoverCluster } from '../../cluster/components/patroni/discover.js';
 import { restEndpoint } from '../../cluster/components/patroni/rest.js';
+import type { WalReport } from '../../cluster/state/lasting-troubles.js';
 import { readUserText } from '../../core/user-text.js';
 import { importWithDefaults, type ImportedStack } from '../../targets/import/import-stack.js';
 import { parseImported } from '../../targets/import/parse-imported.js';
@@ -9,7 +11,7 @@ import { chosenSettings } from '../../cluster/topology/replication.js';
 import { loadTopology, usesSetting } from '../../cluster/topology/topology.js';
 import type { Running } from '../../cluster/components/known-bugs/bug.js';
 import { settingsForRelease, withNearestPackages } from '../../targets/import/versions.js';
-import { readTarget } from '../../targets/name-target.js';
+import { readTarget, readWal } from '../../targets/name-target.js';
 import type { Request } from '../request/request.js';
 import { checkedStack } from './edit-stack.js';
 
@@ -27,6 +29,8 @@ export interface Input {
   running?: Running | undefined;
   /** Only if one file is all of HAProxy's configuration; `imported.read.haproxy.files` has each. */
   haproxyPath?: string | undefined;
+  /** Only of a cluster that runs. */
+  wal?: WalReport | undefined;
   stackFile?: { path: string; text: string };
 }
 
@@ -56,11 +60,12 @@ async function readSources(options: InputOptions): Promise<Input> {
     return { stack: running ? await withReleases(stack, running) : stack, running, stackFile: { path, text } };
   }
   const rest = url === undefined ? undefined : restEndpoint(url, options);
-  const hosts = await readTarget(options);
+  const hosts = await readTarget({ ...options, readWal });
   const imported = await importWithDefaults({ ...options, rest, hosts });
   const [only, second] = imported.read.haproxy?.files ?? [];
   const haproxyPath = second || only?.folder !== undefined ? undefined : only?.path;
-  return { stack: await parseImported(imported, options), imported, running: imported.running, haproxyPath };
+  const wal = rest ? await readWal(await discoverCluster(rest), []) : hosts?.wal;
+  return { stack: await parseImported(imported, options), imported, running: imported.running, haproxyPath, wal };
 }
 
 async function withReleases(stack: Stack, running: Running): Promise<Stack> {

@@ -1,6 +1,7 @@
 import { formatBound } from '../../core/units.js';
 import { grouped } from '../../verdict/judge/events/grouped.js';
 import { groupedChanges } from '../../verdict/report/changes.js';
+import { formatList } from '../../verdict/rules/describe.js';
 import { describeSubjects, isAssumption } from './assumptions.js';
 import { limitsOfReleases } from './known-bugs.js';
 import { resultsOf, type Endings } from './outcomes.js';
@@ -38,6 +39,7 @@ export function limitsOf(
   const changes = (input.stack.changes ?? []).filter((one) => !input.stack.layout || !isAssumption(one));
   return [
     ...(configuration.patroni.failsafeMode && admitsOnlyMembers && !input.running?.patroni ? [ONLY_MEMBERS] : []),
+    ...limitsOfWal(input),
     ...(mayCommitAlone ? [ONE_FAILURE] : []),
     ...drills.flatMap(({ name, state, reason }) => (state === 'skipped' ? `No drill ${name}: ${reason}` : [])),
     ...(leftOut.length > 0 ? [`Left out by --drills: ${leftOut.map(({ name }) => name).join(', ')}.`] : []),
@@ -48,4 +50,14 @@ export function limitsOf(
       ({ why, lines }) => `${[...grouped(lines, ({ was }) => was).values()].map(describeSubjects).join(', ')}: ${why}`,
     ),
   ];
+}
+
+/** Of a running cluster: where nothing is known of slots and the archive. */
+function limitsOfWal({ wal, imported }: Plan['input']): string[] {
+  if (!wal && imported?.read.hosts)
+    return ['No REST API has answered, so streams, slots and the WAL archive were not checked.'];
+  return [...grouped(wal?.unread ?? [], ({ reason }) => reason)].map(([reason, same]) => {
+    const members = formatList(same.map(({ member }) => member ?? 'the cluster'));
+    return `The slots and the WAL archive of ${members} were not checked: ${reason}.`;
+  });
 }

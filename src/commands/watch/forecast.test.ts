@@ -21,6 +21,14 @@ describe('what would happen if the leader died now', () => {
     );
   });
 
+  it('names a replica without WAL apart from the eligible ones, with what Patroni would do', () => {
+    const stale = member('patroni2', { state: 'running', stream: 'lost', lagBytes: 4096 });
+    const said = 'patroni2 receives no WAL (lag 4 kB), but Patroni would promote it unless another replica is ahead';
+    expect(forecast(cluster([stale, member('patroni3')]))).toContain(`ttl; eligible: patroni3 (no lag); ${said}`);
+    expect(forecast(cluster([stale]))).toContain(`ttl; ${said}`);
+    expect(forecast(cluster([{ ...stale, lagBytes: 2 ** 21 }]))).toContain('no replica is eligible');
+  });
+
   it('is shorter with a shorter ttl and loop_wait', () => {
     const patroni = { ...PATRONI, ttlMs: 20_000, loopWaitMs: 1000, retryTimeoutMs: 3000 };
     expect(forecast(cluster(undefined, { patroni }))).toContain(

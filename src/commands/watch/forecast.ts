@@ -55,13 +55,21 @@ function describeOutage(winners: readonly MemberState[], cluster: ClusterState, 
 
 /** "eligible: patroni3 (lag 4 MB), not patroni2 (nofailover)". */
 function describeCandidates(candidates: readonly Candidate[]): string {
-  const eligible = candidates.filter(({ obstacle }) => obstacle === null);
+  const eligible = candidates.filter(({ member, obstacle }) => obstacle === null && !member.stream);
   const others = candidates.filter(({ obstacle }) => obstacle !== null);
   const names = eligible.map(({ member }) => `${member.name} (${describeLag(member)})`);
   const refused = others.map(({ member: { name }, obstacle }) => `${name} (${obstacle ?? ''})`);
   if (candidates.length === 0) return 'there is no replica';
   const no = refused.length === 0 ? '' : `${names.length === 0 ? '' : ', '}not ${refused.join(', not ')}`;
-  return `eligible: ${names.join(', ')}${no}`;
+  const stale = candidates.flatMap(({ member, obstacle }) => (obstacle === null && member.stream ? member : []));
+  const list = names.length + refused.length === 0 ? [] : [`eligible: ${names.join(', ')}${no}`];
+  return [...list, ...stale.map(describeStale)].join('; ');
+}
+
+/** Patroni's leader race compares positions, and never asks whether a replica streams (ha.py, _is_healthiest_node). */
+function describeStale(member: MemberState): string {
+  const what = member.stream === 'lost' ? 'receives no WAL' : 'does not stream at the moment';
+  return `${member.name} ${what} (${describeLag(member)}), but Patroni would promote it unless another replica is ahead`;
 }
 
 function describeLag(member: MemberState): string {

@@ -4,6 +4,7 @@ import { describeClock } from '../../verdict/rules/kinds/members.js';
 import { applyRules } from '../../verdict/rules/registry.js';
 import type { RouteState, Warning } from '../../verdict/rules/rule.js';
 import type { Running } from '../../cluster/components/known-bugs/bug.js';
+import type { WalTrouble } from '../../cluster/state/wal-troubles.js';
 import { usesEtcd } from '../../verdict/judge/cluster/software.js';
 import { notesOnBugs } from '../../verdict/rules/kinds/known-bugs.js';
 
@@ -16,9 +17,14 @@ interface Stated {
 }
 
 /** What the rules say of a running cluster; each with what to do. */
-export function warningsOf(cluster: ClusterState, routes: readonly RouteState[], stated: Stated = {}): Warning[] {
+export function warningsOf(
+  cluster: ClusterState,
+  routes: readonly RouteState[],
+  stated: Stated = {},
+  walTroubles: readonly WalTrouble[] = [],
+): Warning[] {
   const subject = { configuration: configurationOf(cluster, stated), objectives: {}, stored: cluster };
-  return applyRules({ ...subject, live: { cluster, routes } }).filter(({ isGuess }) => !isGuess);
+  return applyRules({ ...subject, walTroubles, live: { cluster, routes } }).filter(({ isGuess }) => !isGuess);
 }
 
 export function notesOf(cluster: ClusterState, stated: Stated): string[] {

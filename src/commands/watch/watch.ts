@@ -1,6 +1,7 @@
 import { findDcs, recordedDcs } from '../../cluster/components/dcs-models.js';
 import type { Observer } from '../../cluster/components/observer.js';
 import { restOf } from '../../cluster/components/patroni/client.js';
+import { LastingTroubles } from '../../cluster/state/lasting-troubles.js';
 import type { Clock } from '../../core/clock.js';
 import { messageOf, type ChaosError } from '../../core/errors.js';
 import type { HttpEndpoint } from '../../core/http.js';
@@ -29,6 +30,7 @@ import { IDLE_REST_MS, MemberWatch } from './member-watch.js';
 import { routesInForce } from './route-records.js';
 import { RouteAnswers } from './route-answers.js';
 import { clocksOf, notesOf, warningsOf, type Warning } from './warnings.js';
+import { notesOnUnread, readWal, withStreams } from './wal-watch.js';
 import { WatchPace } from './watch-pace.js';
 import { cancelWaitingCommits } from './hatest/backend-limit.js';
 import type { Running } from '../../cluster/components/known-bugs/bug.js';
@@ -67,6 +69,8 @@ export interface Forecast {
   /** Known bugs that are no warning. */
   notes?: string[];
   warnings: Warning[];
+  /** After this long, another look tells whether something that it saw is worth a warning. */
+  dueInMs?: number;
 }
 
 /** No readers beside the writers: the probes of all members show which of them answers. */
@@ -94,6 +98,7 @@ export class Watch {
   private readonly members: MemberWatch;
   private readonly sessions: readonly RouteSession[];
   private readonly answers: readonly RouteAnswers[];
+  private readonly troubles = new LastingTroubles();
   private readonly observers: Observer[] = [];
   /** Since when there has been a sign of a failure, without an acknowledged attempt after it; null: there is none. */
   private failingSinceMs: number | null = null;
@@ -166,8 +171,11 @@ export class Watch {
 
   /** Looks at everything that decides how a failover would go. @throws when no member answers. */
   async look(): Promise<Forecast> {
-    const { routes, dcs } = this.options;
-    this.state = await lookAt(this.members.nodes, this.members.probes);
+    const { routes, dcs, settingsOf, clock } = this.options;
+    const { nodes, probes } = this.members;
+    const [state, reading] = await Promise.all([lookAt(nodes, probes), readWal(nodes, settingsOf)]);
+    const troubles = this.troubles.see(reading, clock.now(), state.members[0]?.version);
+    this.state = withStreams(state, troubles);
     const find = async () => (await this.options.find(this.members.nodes.map(restOf))).members;
     await this.members.follow(this.state.members, find);
     await this.deleteRows(KEEP_ROWS_MS).catch(() => undefined);
@@ -177,8 +185,9 @@ export class Watch {
     const routeStates = await Promise.all(this.answers.map((answers) => answers.take()));
     return {
       text: describeForecast(this.state, surroundings),
-      warnings: warningsOf(this.state, routeStates, this.options),
-      notes: notesOf(this.state, this.options),
+      warnings: warningsOf(this.state, routeStates, this.options, troubles.lasting),
+      notes: [...notesOf(this.state, this.options), ...notesOnUnread(reading)],
+      dueInMs: Math.min(...troubles.doubtful.map(({ dueInMs }) => dueInMs)),
     };
   }
 

@@ -18,6 +18,8 @@ export interface MemberState {
   /** WAL that it has received and not replayed yet, in bytes. */
   backlogBytes: number;
   isReplayPaused: boolean;
+  /** Only of a replica that receives no WAL. `interrupted`: a restart may explain that. */
+  stream?: 'interrupted' | 'lost';
   /** Null: its Patroni cannot find it out. */
   timeline: number | null;
   /** For how long it has not read the DCS; null: not known. */

@@ -40,6 +40,7 @@ import { UNAVOIDABLE } from './kinds/unavoidable.js';
 import { unfencedLeader } from './kinds/unfenced-leader.js';
 import { virtualIp } from './kinds/virtual-ips.js';
 import { UNIT_RULES } from './kinds/units.js';
+import { WAL_TROUBLE_RULES } from './kinds/wal-troubles.js';
 import { earlyWatchdog, lateWatchdog } from './kinds/watchdog-margin.js';
 import { deadReadPort, poolerFixedNode, writesToReplicas } from './kinds/writes-to-replicas.js';
 import type { HarmKind, Hazard, Problem, Subject, Warning } from './rule.js';
@@ -90,6 +91,7 @@ export const PROBLEMS: readonly Problem[] = [
   slowFailover,
   slowCrashRecovery,
   shortRetryTimeout,
+  ...WAL_TROUBLE_RULES,
   replayBacklog,
   cutFromDcs,
   brokenWatchdog,

@@ -1,3 +1,4 @@
+import type { WalTrouble } from '../../cluster/state/wal-troubles.js';
 import type { LogTag } from '../../history/events.js';
 import type { Configuration, Promises } from './promises.js';
 import type { ClusterState } from './cluster-state.js';
@@ -30,6 +31,8 @@ export interface Subject {
   /** The dynamic configuration as it is written, before Patroni makes it fit. */
   stored?: Pick<ClusterState, 'storedTimes' | 'misread'> | undefined;
   files?: Files | undefined;
+  /** The lasting ones of a running cluster. */
+  walTroubles?: readonly WalTrouble[] | undefined;
   live?: { cluster: ClusterState; routes: readonly RouteState[] };
 }
 

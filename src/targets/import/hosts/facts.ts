@@ -1,5 +1,6 @@
 import type { Running } from '../../../cluster/components/known-bugs/bug.js';
 import type { VirtualIp } from '../../../cluster/components/vip/virtual-ip.js';
+import type { WalReport } from '../../../cluster/state/lasting-troubles.js';
 import type { Change } from '../../../cluster/topology/changes.js';
 import type { Legend, NodeLayout, PodLayout, Unit } from '../../../cluster/topology/layout.js';
 import type { EnvEntry } from '../env-file.js';
@@ -84,6 +85,7 @@ export interface HostFacts extends Notes {
   cluster: RunningCluster | undefined;
   saved: HostFile | undefined;
   leader: string | undefined;
+  wal?: WalReport | undefined;
   /** The twin has the first. */
   proxies: ProxyFacts[];
   pgbouncer: JoinedText | undefined;

@@ -13,11 +13,14 @@ import { readDcsMembers, readEtcd } from './read-dcs.js';
 import { dataDirectoryOf, HBA, portIn, readNode, readPatroni, UNIT, type Patroni } from './read-node.js';
 import { noteDifferences, readHaproxy, readPgbouncer, type Signs } from './read-proxies.js';
 import { readVirtualIpsOf } from './read-virtual-ips.js';
+import type { WalReport } from '../../../cluster/state/lasting-troubles.js';
 import { type KubeOptions } from '../../../infra/remote/kube/kubectl.js';
 
 export interface ReadOptions extends RestOptions, SshOptions, KubeOptions {
   /** Its scope, where the hosts have several clusters. */
   cluster?: string | undefined;
+  /** Called while the ways to the members are open. */
+  readWal?: (cluster: RunningCluster, patronis: readonly Patroni[]) => Promise<WalReport>;
 }
 
 const OTHER_NODES = "the other nodes' files";
@@ -53,10 +56,11 @@ export async function readHosts(hosts: readonly Host[], options: ReadOptions): P
     orAssume("etcd's heartbeat and election", notes, readEtcd(hosts, patronis, notes)),
   ]);
   const signs = signsOf(patronis, all, cluster);
-  const [proxies, poolers, saved] = await Promise.all([
+  const [proxies, poolers, saved, wal] = await Promise.all([
     each('haproxy', PROXY, (host, program) => readHaproxy(host, program, signs, notes)),
     each('pgbouncer', 'PgBouncer', (host, program) => readPgbouncer(host, program, signs, notes)),
     cluster ? undefined : orAssume('later edits of bootstrap.dcs', notes, readSaved(first)),
+    cluster && options.readWal?.(cluster, patronis),
   ]);
   const strangers = all.filter((one) => !patronis.includes(one));
   const virtualIps: VirtualIp[] = [];
@@ -73,7 +77,7 @@ export async function readHosts(hosts: readonly Host[], options: ReadOptions): P
     [...proxies, ...poolers].some(({ lines }) => lines[0]?.file.isEnclosed);
   return {
     nodes: isEnclosed ? nodes.map((node) => ({ ...node, isEnclosed })) : nodes,
-    ...{ cluster, saved, proxies, virtualIps, dcsMembers, reasons: notes.reasons },
+    ...{ cluster, saved, wal, proxies, virtualIps, dcsMembers, reasons: notes.reasons },
     leader: cluster?.members.find(({ role }) => LEADER_ROLES.includes(role))?.name,
     pgbouncer: poolers[0],
     env: [...etcd, ...(proxies[0]?.env ?? [])],
