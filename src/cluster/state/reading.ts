@@ -1,3 +1,4 @@
+import type { ProxySlots } from '../components/haproxy/slots.js';
 import type { Mapping } from '../components/patroni/values.js';
 
 /**
@@ -10,6 +11,8 @@ export interface StateReading {
   members: MemberReading[];
   /** Only a target can tell, which finds the DCS itself. */
   dcsUsers?: DcsUsers | undefined;
+  /** Each HAProxy that leads to the cluster, where a target can tell. */
+  proxies?: ProxySlots[] | undefined;
   unread: Unread[];
 }
 

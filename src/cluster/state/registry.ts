@@ -3,6 +3,7 @@ import { dcs } from './kinds/dcs.js';
 import { jobs } from './kinds/jobs.js';
 import { leader } from './kinds/leader.js';
 import { preparedTransactions } from './kinds/prepared-transactions.js';
+import { proxy } from './kinds/proxy.js';
 import { receivers } from './kinds/receivers.js';
 import { replicas } from './kinds/replicas.js';
 import { schedules } from './kinds/schedules.js';
@@ -18,7 +19,7 @@ import { mode } from './kinds/mode.js';
 /** The only list of the kinds of state, in the order in which plans and reports name them. */
 const STATE_KINDS: readonly StateKind[] = [
   ...[mode, leader, unlogged, slots, receivers, subscriptions, schedules, settings, jobs],
-  ...[preparedTransactions, replicas, dcs, unread],
+  ...[preparedTransactions, replicas, dcs, proxy, unread],
 ];
 
 /** @throws ChaosError with the reason and the remedy, if no scenario can run on a cluster in this state. */

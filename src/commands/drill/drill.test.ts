@@ -401,6 +401,19 @@ describe('the drills', () => {
     expect(result.state).toBe('complete');
   });
 
+  it('stop before one that could fill a proxy, hand the lead back, and go on later', async () => {
+    const refusals = [new EnvironmentError('leader-stops has not begun', { code: 'PROXY_FULL' })];
+    const findsAfter = (name: string | undefined): void => {
+      const refusal = name === 'switchover' && refusals.pop();
+      if (refusal) throw refusal;
+    };
+    const first = await day({ findsAfter });
+    expect(first.ran).toEqual(['switchover', 'lead to db2']);
+    expect(first.failure).toMatchObject({ code: 'PROXY_FULL' });
+    expect(first.result).toMatchObject({ state: 'incomplete', record: { leader: { after: 'db2' } } });
+    expect((await day({ store: first.store })).ran).toEqual(['leader-stops', 'host-dies', 'lead to db2']);
+  });
+
   it('do not count the pause before a resume', async () => {
     const first = await day({ shows: (name) => (name === 'leader-stops' ? { brokenOff: 'interrupted' } : {}) });
     writeFileSync(join(first.store.path, 'drill.json'), JSON.stringify({ ...first.result, durationMs: 600_000 }));

@@ -2,6 +2,7 @@ import { join } from 'node:path';
 import { ChaosError, EnvironmentError } from '../../core/errors.js';
 import { shownPath } from '../../core/shown-path.js';
 import type { Executor } from '../../run/jobs/job.js';
+import { isProxyFull } from '../../run/state/proxy-room.js';
 import { Audit } from '../audit/audit.js';
 import type { ClusterHost, ClusterPicture } from '../audit/cluster/describe.js';
 import { resultsOf } from '../audit/outcomes.js';
@@ -56,9 +57,10 @@ export class ClusterDrills extends Audit {
       isFutile: () => this.damageBy(latest) !== undefined,
     };
     try {
-      await runStage('drills', await this.drillTasks(), context);
+      await this.runDrills(context);
       if (this.damageBy(latest) === undefined) await this.returnLead(context);
     } catch (error) {
+      if (isProxyFull(error)) throw error;
       if (!(error instanceof EnvironmentError) || error.code === 'PROJECT_IN_USE' || latest === undefined) throw error;
       throw this.broken(latest, error.message, error);
     }
@@ -69,6 +71,21 @@ export class ClusterDrills extends Audit {
       throw new EnvironmentError(message, { code: 'STACK_UNFIT' });
     }
     if (known.drills.every(({ state }) => state !== 'not-run')) this.state = 'complete';
+  }
+
+  /** Each leaves room in the proxies for the handover back, so a stop for their sake need not leave the lead moved. */
+  private async runDrills(context: StageContext): Promise<void> {
+    const tasks = (await this.drillTasks()).map((task) => ({ ...task, leavesRoom: true }));
+    try {
+      await runStage('drills', tasks, context);
+    } catch (error) {
+      if (!isProxyFull(error)) throw error;
+      await this.returnLead(context).catch((refusal: unknown) => {
+        if (!isProxyFull(refusal)) throw refusal;
+        this.record.leader.whyNotBack = 'The handover back could fill a proxy too.';
+      });
+      throw error;
+    }
   }
 
   protected override completed(result: AuditResult): AuditResult {

@@ -13,6 +13,8 @@ export interface Job extends Pick<
 > {
   /** In this process, only jobs of the same group share a stack. */
   stackGroup?: string;
+  /** On a user's cluster: it begins only if the proxies have room for one more run after it. */
+  leavesRoom?: boolean;
   /** Creates the directory of a run, in place of a new one below `out`. */
   createDirectory?: (isRepeat: boolean) => RunDirectory;
 }

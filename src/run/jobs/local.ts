@@ -8,6 +8,8 @@ import { inSharingOrder } from './order.js';
 import { isExcusedByMachine } from './repeats.js';
 import { hasData } from '../../scenario/file/data.js';
 import type { NamedTarget } from '../../targets/shared/target.js';
+import { proxiesOf } from '../../targets/shared/state.js';
+import { ProxyRoom } from '../state/proxy-room.js';
 import { StateLog } from '../state/log.js';
 
 export interface LocalOptions {
@@ -31,6 +33,7 @@ export class LocalExecutor implements Executor {
   readonly userStack: Executor['userStack'];
   readonly findProject: Executor['findProject'];
   readonly state: StateLog;
+  private readonly proxyRoom = new ProxyRoom();
   private stackGroup: Job['stackGroup'];
 
   constructor(
@@ -91,6 +94,7 @@ export class LocalExecutor implements Executor {
     const { engine, images, signal } = this.context;
     signal.throwIfAborted();
     const project = await this.context.project?.find();
+    if (project) this.proxyRoom.require(await proxiesOf(project), job);
     const stacks = this.sharesStacks ? this.stacks : undefined;
     // A new stack would have to load it again.
     const keepsData = hasData(job.scenario.stack);

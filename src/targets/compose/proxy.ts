@@ -3,14 +3,14 @@ import { boundPorts, listenersOf } from '../../cluster/components/haproxy/listen
 import { POOLER_NAMES, PROXY_MODELS, PROXY_NAMES, type ProxyName } from '../../cluster/components/router-models.js';
 import { EnvironmentError, UsageError } from '../../core/errors.js';
 import type { Endpoint } from '../../core/http.js';
-import { isSameRef, type NodeRef } from '../../infra/remote/remote.js';
+import { isSameRef, type NodeRef, type Remote } from '../../infra/remote/remote.js';
 import { isBoundAt } from './addresses.js';
 import { haproxyFileOf, type HaproxyFile, type RunningHaproxy } from './haproxy-file.js';
 import { foreignRoute, type Entry, type Failure, type LoadLogin } from './load-login.js';
 import type { Access } from './logins.js';
 import { formatMapping, type Mapping } from '../shared/map-option.js';
 import type { Programs } from './programs.js';
-import { portsOfOthers, type ClusterSigns } from './shared-haproxy.js';
+import { portsOfOthers, type ClusterSigns, type OtherPorts } from './shared-haproxy.js';
 import { ROUTE_NOT_READY } from '../shared/open.js';
 import type { GivenAccess } from '../shared/target.js';
 
@@ -43,6 +43,8 @@ export interface Place {
   ports(usual: readonly number[], ofHaproxy: readonly number[]): number[];
   reach(port: number): Promise<PublishedPort | null>;
   readHaproxy(): Promise<RunningHaproxy | null>;
+  /** Runs a command where its HAProxy runs. Absent where none does. */
+  execAtHaproxy?: Remote['exec'] | undefined;
 }
 
 /** A place that leads to the primary, or one that is named for reads only. */
@@ -164,8 +166,7 @@ function portsToTry(
   { own, isReader }: { own: readonly Mapping[]; isReader: boolean },
 ): { closed: number[]; numbers: number[] } {
   const sections = running?.sections ?? [];
-  const names = [...signs.names, ...(known.some(({ role }) => role === 'patroni') ? LOOPBACK : [])];
-  const { barred, foreign } = portsOfOthers(sections, { ...signs, names });
+  const { barred, foreign } = otherPortsIn(place, running, { known, signs });
   // A virtual IP that follows the leader needs no proxy.
   const taken = known.flatMap(({ ports }) =>
     [...ports].flatMap(([name, { container }]) => (place.address && name === 'postgres' ? [] : container)),
@@ -188,6 +189,16 @@ function portsToTry(
   const read = belonging ? haproxyFileOf(running, closed, { write: given[0] })?.read.port : undefined;
   const searched = isFixed ? (read ?? []) : place.ports(USUAL_PORTS, ofHaproxy).filter(isOpen);
   return { closed, numbers: [...new Set([given, searched].flat())].toSorted((a, b) => a - b) };
+}
+
+/** The ports of a place's HAProxy that are not this cluster's. Beside a member, the loopback leads to that. */
+export function otherPortsIn(
+  { ref }: Place,
+  running: RunningHaproxy | null,
+  { known, signs }: Pick<RouteSearch, 'known' | 'signs'>,
+): OtherPorts {
+  const hasMember = known.some((node) => node.role === 'patroni' && isSameRef(node.ref, ref));
+  return portsOfOthers(running?.sections ?? [], { ...signs, names: [...signs.names, ...(hasMember ? LOOPBACK : [])] });
 }
 
 /** Where HAProxy and a pooler share a host, a port that HAProxy's file lacks is the pooler's. */

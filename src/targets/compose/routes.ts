@@ -5,6 +5,7 @@ import type { TopologyRoute } from '../../cluster/components/topology-routes.js'
 import type { Change } from '../../cluster/topology/changes.js';
 import type { SettingOverrides } from '../../cluster/components/settings.js';
 import { EnvironmentError } from '../../core/errors.js';
+import { runCommand } from '../../infra/docker/exec.js';
 import { isSameRef } from '../../infra/remote/remote.js';
 import { findAddresses, virtualIpsOf } from './addresses.js';
 import { addressOf, namesOf } from './containers.js';
@@ -14,7 +15,17 @@ import { aliasOf, LoadLogin, type Logins } from './load-login.js';
 import { formatMapping } from '../shared/map-option.js';
 import type { ContainerPrograms } from './members.js';
 import { virtualIpsIn } from './programs.js';
-import { isBeside, nodeName, searchIn, type Place, type Proxy, type RouteSearch, type Search } from './proxy.js';
+import {
+  isBeside,
+  nodeName,
+  otherPortsIn,
+  searchIn,
+  type Place,
+  type Proxy,
+  type RouteSearch,
+  type Search,
+} from './proxy.js';
+import { slotReader, type ReadSlots } from './proxy-slots.js';
 import { portsOf, reachOf } from './reach.js';
 import { describeChoice, formatPort, formatPorts } from './route-notes.js';
 import { ROUTE_NOT_READY } from '../shared/open.js';
@@ -37,6 +48,8 @@ export interface FoundRoutes {
   routeNotes: string[];
   /** The ways that applications may take and the load cannot, for want of a login, unless the user has chosen one. */
   unmeasured: string[];
+  /** One for each HAProxy that leads to the cluster, also past the load. */
+  slotReaders: ReadSlots[];
   logins: Logins;
   way: UsersWay;
 }
@@ -56,6 +69,9 @@ export async function findRoutes(
     ports: (usual, ofHaproxy) => portsOf(container, [...usual, ...ofHaproxy]),
     reach: (port) => Promise.resolve(reachOf(container, port, engine)),
     readHaproxy: () => readHaproxy(engine, { container, programs }),
+    execAtHaproxy: programs.has('haproxy')
+      ? (argv, options) => runCommand(engine.docker, container.id, argv, options)
+      : undefined,
   }));
   const names = membersIn(search).flatMap(({ name, ref }) => [
     name,
@@ -100,9 +116,20 @@ export async function routesAmong(places: readonly Place[], given: RouteSearch):
     unready: searches.filter((one) => isUnready(one, search)).map(({ place }) => place.service),
     routeNotes: notes,
     unmeasured: map.length > 0 ? [] : refusing,
+    slotReaders: await slotReadersOf(places, search),
     logins,
     way: { ...addressesOf(taken, places, [...search.known, ...nodes]), role: logins.role },
   };
+}
+
+async function slotReadersOf(places: readonly Place[], search: RouteSearch): Promise<ReadSlots[]> {
+  const readers = places.map(async (place) => {
+    const { service: name, execAtHaproxy: exec } = place;
+    if (!exec) return [];
+    const running = await place.readHaproxy();
+    return slotReader({ name, exec }, running, otherPortsIn(place, running, search).barred) ?? [];
+  });
+  return (await Promise.all(readers)).flat();
 }
 
 /** The routes through these proxies, the likeliest first, and the proxies that are on any. */

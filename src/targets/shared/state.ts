@@ -1,4 +1,5 @@
 import { patroniNodes, portOf, type PublishedPort } from '../../cluster/components/cluster.js';
+import type { ProxySlots } from '../../cluster/components/haproxy/slots.js';
 import { readState, type MemberAccess } from '../../cluster/state/read.js';
 import type { StateReading } from '../../cluster/state/reading.js';
 import { Client, requirePassword } from '../../core/libpq/client.js';
@@ -26,7 +27,13 @@ export async function stateOf(found: FoundProject): Promise<StateReading> {
     };
     return { name: node.name, rest, connect };
   });
-  return { ...(await readState(await Promise.all(members))), dcsUsers };
+  const [state, proxies] = await Promise.all([readState(await Promise.all(members)), proxiesOf(found)]);
+  return { ...state, dcsUsers, proxies };
+}
+
+/** The part of the state that tells how full each HAProxy is. Never throws. */
+export function proxiesOf({ slotReaders = [] }: FoundProject): Promise<ProxySlots[]> {
+  return Promise.all(slotReaders.map((read) => read()));
 }
 
 /** A tunnel ends with the host or pod that a fault has hit. Its old port may lead to anything by now. */

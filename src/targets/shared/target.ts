@@ -1,3 +1,4 @@
+import type { ProxySlots } from '../../cluster/components/haproxy/slots.js';
 import type { Cleanup } from '../../core/cleanup.js';
 import type { Engine } from '../../infra/docker/engine.js';
 import type { Journal } from '../../scenario/faults/journal.js';
@@ -122,6 +123,7 @@ export interface FoundProject extends Pick<
   findPollers?: () => Promise<string[]>;
   /** Their addresses, after `withPollers`. */
   pollers?: string[];
+  slotReaders?: readonly (() => Promise<ProxySlots>)[];
   /** What else a person should know before the first fault. */
   remarks?: string[];
 }

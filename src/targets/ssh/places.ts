@@ -14,6 +14,7 @@ import { listenerAt, type HostMember } from './members.js';
 export async function placeOf(host: Host): Promise<Place> {
   const proxies = host.programs.filter(({ name }) => name !== 'patroni' && name !== 'postmaster' && !isDcs(name));
   const virtualIps = await Promise.all(proxies.map((program) => findVirtualIps(seenBy(host, program).remote, program)));
+  const [first] = programsNamed(host, 'haproxy');
   let haproxy: Promise<RunningHaproxy | null> | undefined;
   return {
     service: host.name,
@@ -32,6 +33,7 @@ export async function placeOf(host: Host): Promise<Place> {
       return listener ? host.reach(listener) : null;
     },
     readHaproxy: () => (haproxy ??= haproxyOn(host).catch(() => null)),
+    execAtHaproxy: first && ((argv, options) => seenBy(host, first).remote.exec(argv, options)),
   };
 }
 

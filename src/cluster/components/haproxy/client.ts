@@ -44,10 +44,13 @@ export async function haproxySessions(node: StackNode): Promise<number> {
   return ports.reduce((sum, at) => sum + Number(at('scur')), 0);
 }
 
-/** The rows of the statistics page. Each is a function from column name to value; type 0 is a frontend, 2 a server. */
-async function statistics(node: StackNode, timeoutMs: number): Promise<((column: string) => string)[]> {
-  const { body } = await get(endpointOf(node, STATS_PORT), '/;csv', timeoutMs);
-  const [header = '', ...lines] = body.trim().split('\n');
+async function statistics(node: StackNode, timeoutMs: number): Promise<ReturnType<typeof parseStatistics>> {
+  return parseStatistics((await get(endpointOf(node, STATS_PORT), '/;csv', timeoutMs)).body);
+}
+
+/** The rows of the statistics. Each is a function from column name to value; type 0 is a frontend, 2 a server. */
+export function parseStatistics(csv: string): ((column: string) => string)[] {
+  const [header = '', ...lines] = csv.trim().split('\n');
   const columns = header.replace(/^# /, '').split(',');
   return lines.map((line) => {
     const fields = line.split(',');
