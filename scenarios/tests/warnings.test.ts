@@ -57,7 +57,7 @@ describe('a running cluster', () => {
     const { leader, replicas } = await roles();
     const [stale = '', healthy = ''] = replicas;
     await sql(leader, "CREATE ROLE watcher LOGIN PASSWORD 'watching' IN ROLE pg_monitor");
-    await patronictl(lab, `edit-config --force -p archive_mode=on -p archive_command=true`);
+    await patronictl(lab, `edit-config --force -p archive_mode=on -p archive_command=/bin/true`);
     const printed = watch();
     await expect.poll(printed, PATIENTLY).toMatch(/eligible: \w+ \(.*\), \w+ \(/);
     await expect.poll(() => patronictl(lab, 'list'), PATIENTLY).toMatch(/(archive_mode[^]*){3}/);
@@ -67,7 +67,7 @@ describe('a running cluster', () => {
     expect(sound.limits.join('\n')).not.toContain('were not checked');
     expect(printed()).not.toMatch(/receives no WAL|nothing reads|WAL archive|cannot see the WAL/);
 
-    await patronictl(lab, 'edit-config --force -p archive_command=false -s slots.forgotten.type=physical');
+    await patronictl(lab, 'edit-config --force -p archive_command=/bin/false -s slots.forgotten.type=physical');
     const count = "SELECT count(*) FROM pg_replication_slots WHERE slot_name = 'forgotten'";
     await expect.poll(() => onEach((host) => sql(host, count)), PATIENTLY).toEqual(['1', '1', '1']);
     await sql(leader, 'CREATE TABLE filler AS SELECT generate_series(1, 100000)', 'SELECT pg_switch_wal()');
@@ -95,7 +95,7 @@ describe('a running cluster', () => {
     expect(printed()).toMatch(new RegExp(`eligible: ${healthy} \\([^)]*\\); ${stale} receives no WAL`));
 
     await asRoot(leader, 'nft delete table inet test');
-    await patronictl(lab, 'edit-config --force -p archive_command=true -s slots=null');
+    await patronictl(lab, 'edit-config --force -p archive_command=/bin/true -s slots=null');
     for (const text of texts) await expect.poll(printed, PATIENTLY).toMatch(new RegExp(`no longer: ${text.source}`));
   });
 
@@ -124,6 +124,7 @@ describe('a running cluster', () => {
     await Promise.race([day, expect.poll(async () => (await roles()).leader, PATIENTLY).not.toBe(leader)]);
     await hold(11);
     const stopped = await day;
+    mkdirSync(OUT, { recursive: true });
     writeFileSync(join(OUT, 'stopped.txt'), stopped.stderr + stopped.stdout);
     const { record, drills, state } = JSON.parse(stopped.stdout) as AuditResult;
     expect(stopped.exitCode, stopped.stderr).toBe(3);

@@ -31,7 +31,8 @@ const LEAST_SLOT_BYTES = 1024 ** 2;
 const LEAST_MEMBER_SLOT_BYTES = 1024 ** 3;
 /** The archiver tries again every minute, so an older failure is of a file that no longer waits. */
 const FAILED_LATELY_MS = 180_000;
-const LONGEST_WAIT_MS = 30_000;
+/** A working archiver takes a file at once. One that is only slow shows progress in the next readings. */
+const LONGEST_WAIT_MS = 5000;
 
 /**
  * What one reading shows. A restart shows the same for some seconds, so only `LastingTroubles` tells what to warn of.
