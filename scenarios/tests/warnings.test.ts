@@ -117,7 +117,7 @@ describe('a running cluster', () => {
         'db3',
         `systemd-run perl -MIO::Socket -e '@s = map { IO::Socket::INET->new("127.0.0.1:5999") } 1..${count}; sleep 600'`,
       );
-    await hold(62);
+    await hold(55);
     const { leader } = await roles();
 
     const day = startDrill(lab, ['drill', '--drills', 'switchover,leader-stops', '--json']);
@@ -129,12 +129,12 @@ describe('a running cluster', () => {
     const { record, drills, state } = JSON.parse(stopped.stdout) as AuditResult;
     expect(stopped.exitCode, stopped.stderr).toBe(3);
     expect(stopped.stderr).toMatch(
-      /dead\s+connections[^]*could fill a proxy: HAProxy on db3 has 73 of 100[^]*To go on/,
+      /dead\s+connections[^]*could fill a proxy: HAProxy on db3 has 66 of 100[^]*To go on/,
     );
     expect([state, ...drills.map((one) => one.state === 'not-run')]).toEqual(['incomplete', false, true]);
     expect((await roles()).leader).toBe(leader);
     const ofProxy = record?.differences?.find(({ kind }) => kind === 'proxy')?.text ?? '';
-    expect(ofProxy).toMatch(/HAProxy on db3 has 73 of 100 slots taken \(global maxconn\), and had 62\..*Reload/);
+    expect(ofProxy).toMatch(/HAProxy on db3 has 66 of 100 slots taken \(global maxconn\), and had 55\..*Reload/);
     const sessions = `perl -MIO::Socket -e '$s = IO::Socket::UNIX->new("/run/haproxy/admin.sock"); print $s "show sess\\n"; print scalar grep /proto=tcp/, <$s>'`;
     expect(/db1 has (\d+) of/.exec(ofProxy)?.[1] ?? '0').toBe(await asRoot('db1', sessions));
   });

@@ -15,9 +15,9 @@ function lb(taken: number, mayLeak = true, ...others: SlotLimit[]): ProxySlots[]
 describe('a run beside an HAProxy', () => {
   it('stops while the handover back still has room', () => {
     const room = new ProxyRoom();
-    room.require(lb(55), { scenario, leavesRoom: true });
+    room.require(lb(50), { scenario, leavesRoom: true });
     expect(() => room.require(lb(65), { scenario, leavesRoom: true })).toThrow(
-      'host-dies has not begun, since it could fill a proxy: HAProxy on lb has 65 of 100 slots taken (global maxconn), and 38 more have to be free',
+      'host-dies has not begun, since it could fill a proxy: HAProxy on lb has 65 of 100 slots taken (global maxconn), and 48 more have to be free',
     );
     expect(() => room.require(lb(65), { scenario })).not.toThrow();
   });

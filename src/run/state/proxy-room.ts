@@ -10,8 +10,8 @@ export function isProxyFull(error: unknown): boolean {
   return error instanceof EnvironmentError && error.code === PROXY_FULL;
 }
 
-/** Beside the pool's sessions: attempts that wait in the proxy during an outage. A leaking one may keep them all. */
-const ATTEMPTS = 15;
+/** Attempts that wait in the proxy during an outage, beside the pool. HAProxy 3.0.11 has kept 16 after a switchover. */
+const ATTEMPTS = 20;
 
 /** Keeps the runs of one command from filling a user's HAProxy, which would then serve no client. */
 export class ProxyRoom {

@@ -70,7 +70,7 @@ it('reads them on the page, with its login', async () => {
 });
 
 it('says why it cannot', async () => {
-  expect((await slotsOf(PORT))?.whyUnknown).toContain('no `stats socket`');
+  expect((await slotsOf(PORT))?.whyUnknown).toContain('no stats socket');
 });
 
 it('takes no number that is none from an answer that breaks off', () => {

@@ -60,7 +60,7 @@ export function slotReader(
         reasons.push(`${address.join(':')}: ${firstLine(messageOf(error))}`);
       }
     }
-    const whyUnknown = reasons[0] ?? 'its file has no `stats socket`, and no statistics page without TLS';
+    const whyUnknown = reasons[0] ?? 'its file has no stats socket, and no statistics page without TLS';
     return { name, limits: [], mayLeak: mayLeak(listeners, sections), whyUnknown };
   };
 }

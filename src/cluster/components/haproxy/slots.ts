@@ -97,4 +97,4 @@ export function describeSlots(proxy: string, { of, name, taken, limit }: SlotLim
   return `HAProxy on ${proxy} has ${taken} of ${limit} slots taken (${setting})`;
 }
 
-export const FREE_SLOTS = `Reload HAProxy to free the slots of dead connections. From ${FROZEN_CONNECTIONS.releases.fixedIn[0]} on, or with \`filter ${UNFREEZING_FILTER}\` in each section with servers, it keeps none.`;
+export const FREE_SLOTS = `Reload HAProxy to free the slots of dead connections. From ${FROZEN_CONNECTIONS.releases.fixedIn[0]} on, or with "filter ${UNFREEZING_FILTER}" in each section with servers, it keeps none.`;
