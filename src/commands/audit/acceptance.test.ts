@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { readAcceptances } from './acceptance.js';
+import { codedRows, remedyRows } from './report/words.js';
 
 function fileWith(text: string): string[] {
   const file = join(mkdtempSync(join(tmpdir(), 'accept-')), 'accepted.yaml');
@@ -40,4 +41,9 @@ it.each([
   ['pause: a\npause: b\n', /accepted.yaml:2:1: /],
 ])('refuses the file %j', async (text, message) => {
   await expect(readAcceptances({ acceptFile: fileWith(text) })).rejects.toThrow(message);
+});
+
+it.each(['We don`t mind.', 'We don`t and won`t.'])('shows the reason %j as it is written', (accepted) => {
+  const rows = codedRows(remedyRows({ rule: 'pause', severity: 'advice', text: '', at: null, accepted }));
+  expect(rows).toEqual([['Accepted', { text: `${accepted} (severity: advice)` }]]);
 });

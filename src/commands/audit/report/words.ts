@@ -72,6 +72,8 @@ export function describeCause({ at, text }: Remark): string {
 
 type Row = [label: string, text: string];
 
+const ACCEPTED = 'Accepted';
+
 function present(rows: [string, string | false | undefined][]): Row[] {
   return rows.flatMap(([label, text]): Row[] => (text ? [[label, text]] : []));
 }
@@ -87,7 +89,7 @@ export function termsOf({ preconditions, cost }: Pick<TriedFix, 'preconditions' 
 /** What is done about a warning: its acceptance, and its fix or why it has none. */
 export function remedyRows({ accepted, severity, fix, whyNoFix }: Remark): Row[] {
   return present([
-    ['Accepted', accepted && `${accepted} (severity: ${SEVERITY_TITLES[severity]})`],
+    [ACCEPTED, accepted && `${accepted} (severity: ${SEVERITY_TITLES[severity]})`],
     ...(fix ? fixRows(fix) : []),
     ['No fix', !fix && whyNoFix],
   ]);
@@ -118,7 +120,8 @@ export function rowsOf({ harm, cause, others, advice, at, hasRivals }: Finding):
 }
 
 export function codedRows(rows: readonly Row[]): [string, Span][] {
-  return rows.map(([label, text]) => [label, coded(text)]);
+  // The reason for an acceptance is the user's own text, in which a backtick marks nothing.
+  return rows.map(([label, text]) => [label, label === ACCEPTED ? { text } : coded(text)]);
 }
 
 export function linkToRun(text: string, run: string | null): Span {

@@ -121,9 +121,11 @@ export function plainText(text: Text): string {
   return text.style === 'badge' ? `(${plainText(text.text)})` : plainText(text.text);
 }
 
-/** Our own sentences mark code with backticks. */
+/** Our own sentences mark code with backticks. One without a partner stays text. */
 export function coded(text = ''): Span {
-  return { text: text.split('`').map((part, index) => (index % 2 === 1 ? { text: part, style: 'code' } : part)) };
+  return {
+    text: text.split(/`([^`]*)`/).map((part, index) => (index % 2 === 1 ? { text: part, style: 'code' } : part)),
+  };
 }
 
 export function strong(text: Text, tone?: Verdict): Span {
