@@ -2,6 +2,11 @@ import { formatBound } from '../../../core/units.js';
 import { setDynamic } from '../edit.js';
 import { rule } from '../rule.js';
 
+/** patroni/patroni#3121: with a timeout of 0, `recover` in ha.py skips the plain start of a crashed primary. */
+const WITHOUT_SUCCESSOR =
+  'If no replica may take over just then, as when all lag too far, no failover happens: the leader recovers in ' +
+  'single-user mode before it starts, which takes longer than with a timeout above 0.';
+
 export const slowCrashRecovery = rule('slow-crash-recovery', ({ configuration, promises, objectives }) => {
   const { patroni } = configuration;
   if (patroni.primaryStartTimeoutMs === 0) return undefined;
@@ -19,7 +24,7 @@ export const slowCrashRecovery = rule('slow-crash-recovery', ({ configuration, p
         'A replica that may lead streams without lag.',
         'Before Patroni 3.0, you write master_start_timeout.',
       ],
-      cost: `Every crash of PostgreSQL becomes a failover.${loss}`,
+      cost: `A crash of PostgreSQL becomes a failover.${loss} ${WITHOUT_SUCCESSOR}`,
     },
   };
 });
