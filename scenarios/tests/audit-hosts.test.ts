@@ -1,11 +1,11 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { execa } from 'execa';
 import { expect, it } from 'vitest';
 import type { AuditResult } from '../../src/commands/audit/result.js';
 import type { Lab } from '../../src/targets/lab/lab.js';
 import { REPORTS, startCli } from './support/cli.js';
 import { drill, onHost, patronictl, sshOptions, withLab } from './support/lab.js';
+import { pasteRunbook } from './support/paste.js';
 
 const OUT = join(REPORTS, 'audit', 'hosts');
 const LATEST = join(OUT, 'audit', 'latest');
@@ -15,14 +15,6 @@ async function audit({ sshConfig }: Lab) {
   const { stdout, stderr, exitCode } = await startCli(['audit', ...hosts, '--static', '--out', OUT, '--json']);
   expect(stdout, stderr).not.toBe('');
   return { exitCode, ...(JSON.parse(stdout) as AuditResult) };
-}
-
-/** Pastes the code of runbook.md into a shell, up to the way back. */
-async function followRunbook(): Promise<void> {
-  const [forward = ''] = readFileSync(join(LATEST, 'runbook.md'), 'utf8').split(/^#+ The way back/m);
-  const input = [...forward.matchAll(/^ *```\n([^]*?)^ *```$/gm)].map(([, code]) => code).join('');
-  expect(input).toContain('daemon-reload');
-  await execa('bash', ['-e', '-o', 'pipefail'], { input: `${input}\n`, cwd: LATEST });
 }
 
 it("warns of the two primaries of Debian's patroni@.service, until the runbook has been followed", async () => {
@@ -46,7 +38,8 @@ it("warns of the two primaries of Debian's patroni@.service, until the runbook h
       (await drill(lab, 'patroni-kill')).checks.find(({ name }) => name === 'stale-writes');
     expect(await staleWrites()).toMatchObject({ verdict: 'fail' });
 
-    await followRunbook();
+    const { output, stoppedAt } = await pasteRunbook(LATEST, 'forth');
+    expect(stoppedAt, output).toBeUndefined();
     expect(await staleWrites()).toMatchObject({ verdict: 'pass' });
     const after = await audit(lab);
     const manual = before.runbook?.fixes.filter(({ leftOut }) => leftOut !== undefined).map(({ rule }) => rule);

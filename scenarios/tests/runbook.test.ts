@@ -45,13 +45,15 @@ describe('a runbook on a running twin', () => {
   it('puts a watchdog in force, and keeps the leader', async () => {
     const { status, reason, done } = await rehearse(withoutWatchdog, (steps) => steps);
     expect(status, reason).toBe('rehearsed');
-    expect(done?.join(' ')).toContain('add-watchdog copy-patroni pause restart-patroni resume verify-watchdog');
+    expect(done?.join(' ')).toContain(
+      'add-watchdog copy-patroni pause restart-patroni verify-device resume verify-watchdog',
+    );
   });
 
   it('fails with a reload in place of the restarts', async () => {
     const reloading = (steps: Operation[]): Operation[] =>
       steps
-        .filter((step) => step.do !== 'pause' && step.do !== 'resume')
+        .filter((step) => !['pause', 'verify-device', 'resume'].includes(step.do))
         .map((step) => (step.do === 'restart-patroni' ? { ...step, do: 'reload-patroni' } : step));
     const { status, reason, exitCode } = await rehearse(withoutWatchdog, reloading);
     expect(reason).toContain('watchdog_failed');

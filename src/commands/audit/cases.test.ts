@@ -9,7 +9,7 @@ import { configurationOf, warningsOf } from './configuration.js';
 import { readInput, type Input, type InputOptions, type Stack } from './input.js';
 import { objectivesOf } from './objectives.js';
 import { combineFixes, type CombinedFixes } from './patch/combine-fixes.js';
-import { enactmentOf } from './patch/enactment.js';
+import { overwritesOf } from './patch/live-values.js';
 import { remediesFor } from './patch/remedies.js';
 import { describeEdit, placeOf, versionOf } from './places.js';
 import { planAudit } from './plan.js';
@@ -195,15 +195,13 @@ describe('the fixes', () => {
     expect(edits.map((edit) => describeEdit(before.input, edit))).toEqual(['`master_start_timeout: 0`']);
   });
 
-  it('set a dynamic pg_hba as one list, which the way back restores', async () => {
+  it('set a dynamic pg_hba as one list, beside the audited one', async () => {
     const { before, edits } = await fixed(CASES['hba-dynamic']);
-    const configuration = await configurationOf(before.input);
     const old = ['host all all all md5', 'host replication all 127.0.0.1/32 md5'];
     const added = [13, 12, 11].map((host) => `host replication repl 192.0.2.${host}/32 md5`);
-    const [to, back] = [[...added, ...old], old].map((lines) => `postgresql.pg_hba=${JSON.stringify(lines)}`);
-    expect(edits.map((edit) => enactmentOf(before.input, configuration, edit, edits).set)).toEqual(
-      added.map(() => ({ to, back })),
-    );
+    expect(overwritesOf(before.input, versionOf(before.input), edits)).toEqual([
+      { key: 'postgresql.pg_hba', audited: old, wanted: [...added, ...old] },
+    ]);
   });
 
   it('bring the login and the hints that pg_rewind needs', async () => {

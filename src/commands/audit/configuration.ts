@@ -33,6 +33,7 @@ export async function warningsOf(
   input: Input,
   objectives: Objectives,
   edits: readonly Edit[] = [],
+  rewrite = (files: Files): Files => files,
 ): Promise<Warning[]> {
   const stack = edits.length === 0 ? input.stack : await withEdits(input.stack, edits);
   const dynamic = edits.reduce(
@@ -40,7 +41,7 @@ export async function warningsOf(
     input.imported?.read.dynamic.values ?? {},
   );
   const configuration = await configurationOf({ ...input, stack });
-  const files = stack.project ? undefined : await filesOf(input, stack, configuration);
+  const files = stack.project ? undefined : rewrite(await filesOf(input, stack, configuration));
   const warnings = applyRules({
     configuration,
     objectives,

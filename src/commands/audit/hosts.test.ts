@@ -13,7 +13,7 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import fc from 'fast-check';
-import { describe, expect, it } from 'vitest';
+import { assert, describe, expect, it } from 'vitest';
 import { readHosts } from '../../targets/import/hosts/read-hosts.js';
 import { parseTimespan } from '../../targets/inspect/units.js';
 import { importWithDefaults } from '../../targets/import/import-stack.js';
@@ -23,6 +23,7 @@ import { Audit } from './audit.js';
 import { planAudit } from './plan.js';
 import { AuditStore } from './store.js';
 import { program, sampleHosts, type HostsVariation } from './testing/hosts.js';
+import { fileCommandsOf } from './testing/paste.js';
 import { all, drop, replace, SECRET } from './testing/sample.js';
 
 type Sample = Awaited<ReturnType<typeof sampleHosts>>;
@@ -81,7 +82,7 @@ describe('the hosts of a sound cluster', () => {
         usual.map((one) => ({ ...one, environment: { ...one.environment, PATRONI_RESTAPI_PASSWORD: SECRET } })),
     });
     const texts = readdirSync(store.path).map((name) => readFileSync(join(store.path, name), 'utf8'));
-    expect(commands.join()).toMatch(/Restart=on-failure.*shutdown-sessions|shutdown-sessions.*Restart=on-failure/);
+    expect(commands.join()).toMatch(/Restart=on-failure.*shutdown-sessions|shutdown-sessions.*Restart=on-failure/s);
     expect([...texts, renderStack(imported, '')].join()).not.toContain(SECRET);
   });
 });
@@ -118,8 +119,8 @@ describe('a unit', () => {
   it('that leaves two primaries fails the audit, and gets a drop-in with a check', async () => {
     const { warnings, result, commands } = await audit({ unit: { Restart: 'no' }, change: NO_WATCHDOG });
     expect([result.verdict, warnings[0]]).toEqual(['fail', 'unit-no-restart db1:/patroni.service:4']);
-    expect(commands.filter((one) => one.includes(' db3 ')).join('\n')).toMatch(
-      /Restart=on-failure \| ssh db3 tee \/etc\/systemd\/system\/patroni@shop.service.d\/.*\n.*daemon-reload\n.*grep -x Restart=on-failure/,
+    expect(commands.find((one) => one.includes('note unit.db3'))).toMatch(
+      /prints Restart=no db3 .*\nadd_drop_in db3 \/etc\/systemd\/system\/patroni@shop.service.d\/.* Restart=on-failure.*\nprints Restart=on-failure db3/s,
     );
   });
 
@@ -152,8 +153,8 @@ it('edits no generated file on a host, and presents a client certificate there',
     'restapi:\n  certfile: /tls/a.crt\n  keyfile: /tls/a.key\n  cafile: /tls/ca.crt\n  verify_client: required';
   const change = all(NO_WATCHDOG, replace('restapi:', tls), replace('/primary', '/health'));
   const { result, commands } = await audit({ change: all(change, replace(/^/g, '# Managed by Puppet\n')) });
-  expect(commands.join('\n')).toMatch(/PATRONI_CTL_KEYFILE=.* pause --wait\n.*\n.* \/tls\/a.crt \/tls\/a.key/);
-  expect(commands.join('\n')).not.toMatch(/ (sed|cp) /);
+  expect(commands.join('\n')).toMatch(/\/patroni \/tls\/a.crt \/tls\/a.key[^]*PATRONI_CTL_KEYFILE=.* pause --wait/);
+  expect(commands.join('\n')).not.toMatch(/\breplace /);
   expect(result.runbook?.steps.map(({ text }) => text).join()).toMatch(
     /with Puppet: for `watchdog.*with Puppet: for `option/,
   );
@@ -296,24 +297,28 @@ describe('hosts with two clusters, and HAProxy in several files', () => {
     symlinkSync(real, link);
     chmodSync(real, 0o604);
     const old = readFileSync(real, 'utf8');
-    const { warnings, notes, commands, result } = await auditOf(sample, 'shop');
+    const { warnings, notes, result } = await auditOf(sample, 'shop');
     expect(warnings).toContainEqual(expect.stringMatching(/^no-shutdown-sessions db1:\/conf.d\/shop.cfg:\d$/));
     expect(notes).toContain('db1:/conf.d/blog.cfg:1 listen blog: left out');
     mkdirSync(join(directory, 'bin'));
     writeFileSync(join(directory, 'bin/ssh'), '#!/bin/sh\n[ "$1" != -n ] || shift; shift; exec sh -c "$*"', {
       mode: 0o755,
     });
-    const edits = commands.filter((one) => one.includes(' sed ')).join(' && ');
-    const paste = (script = edits) =>
-      execFileSync('sh', ['-c', script], { env: { PATH: `${directory}/bin:${process.env['PATH']}` } });
-    paste();
-    expect(paste).toThrow();
+    const { runbook } = result;
+    assert(runbook);
+    const paste = (way: 'forth' | 'back') =>
+      execFileSync('sh', {
+        input: fileCommandsOf(runbook, way),
+        env: { PATH: `${directory}/bin:${process.env['PATH']}` },
+      });
+    paste('forth');
+    expect(() => paste('forth')).toThrow('STOPPED');
     expect(rules((await auditOf(sample, 'shop')).warnings)).toEqual(['no-failsafe']);
     expect(readFileSync(join(directory, 'db3/conf.d/shop.cfg'), 'utf8')).toContain('shutdown-sessions');
     expect(readFileSync(join(directory, 'db3/patroni.yml'), 'utf8')).toMatch(/^ {4}failsafe_mode: true$/m);
     const state = () => [readlinkSync(link), statSync(real).mode & 0o777, readFileSync(real, 'utf8') === old];
     expect(state()).toEqual([real, 0o604, false]);
-    paste(result.runbook?.back[0]?.commands.join(' && '));
+    paste('back');
     expect(state()).toEqual([real, 0o604, true]);
     expect(readFileSync(join(directory, 'db3/conf.d/shop.cfg'), 'utf8')).not.toContain('shutdown-sessions');
     expect(readdirSync(directory, { recursive: true }).join()).not.toContain('.before-');

@@ -100,3 +100,9 @@ export function versionOf({ stack, running }: Input): string {
 export function pathIn(version: string, [key = '', ...below]: readonly string[]): string[] {
   return [...Object.keys(withNamesOf(version, { [key]: null })), ...below];
 }
+
+/** The path that a setting had before Patroni 3.0; undefined if this version reads no other. */
+export function oldNameOf(version: string, path: readonly string[]): string[] | undefined {
+  const old = pathIn(PATRONI_IN.bullseye, path);
+  return old[0] === pathIn(version, path)[0] ? undefined : old;
+}

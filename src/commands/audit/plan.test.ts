@@ -50,7 +50,9 @@ describe('remedies', () => {
 
   it('have the command for a running cluster', async () => {
     const { remedies } = remediesOf((await planted(plant('no-rewind'))).plan);
-    expect(remedies.editConfig).toBe('patronictl edit-config -s postgresql.use_pg_rewind=true');
+    expect(remedies.editConfig).toMatch(
+      /use_pg_rewind=false.* && patronictl show-config > .* && patronictl edit-config -s postgresql.use_pg_rewind=true$/,
+    );
   });
 
   it('leave a new member of the DCS to the user', async () => {

@@ -143,7 +143,7 @@ export interface DrillOutcome {
 export interface Remedies {
   /** The command that applies audit.patch; null without a patch. */
   patchCommand: string | null;
-  /** For the dynamic settings of a cluster that runs. */
+  /** For the dynamic settings of a cluster that runs. It changes nothing unless they have the audited values. */
   editConfig: string | null;
   /** What neither of them changes. */
   byHand: string[];
@@ -184,6 +184,8 @@ export interface Runbook {
   steps: RunbookStep[];
   /** The way back, which an audit does not rehearse. */
   back: RunbookStep[];
+  /** What the rules say once the steps are done. `isNew`: they did not say it before. */
+  warningsAfter?: (Pick<Remark, 'rule' | 'severity' | 'text'> & { isNew: boolean })[];
   /** The harms that the drills have shown on the changed twin. */
   remaining: Observation[];
   /** The drills that ran again on the changed twin: those with findings, and those on which a changed setting bears. */

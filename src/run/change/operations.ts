@@ -24,6 +24,7 @@ import {
   loopWaitMs,
   membersOf,
   verify,
+  verifyDevice,
   verifyMembers,
   verifyPause,
   verifyRead,
@@ -77,6 +78,8 @@ export async function carryOut(operation: Operation, twin: Changing): Promise<vo
     case 'verify-settings':
       await patronictl(operation, twin);
       return verifySettings(twin, operation.as);
+    case 'verify-device':
+      return verifyDevice(twin, nodes);
     case 'verify-watchdog':
       return verifyWatchdog(twin);
     case 'verify-routes':

@@ -93,22 +93,34 @@ export function verifyRead(twin: Changing, pairs: readonly string[]): Promise<vo
 
 const HOLDS_DEVICE = 'for file in /proc/[0-9]*/fd/*; do [ "$file" -ef "$0" ] && exit; done';
 
+/** Whether a process of Patroni's user has the device open. The stand-in for the kernel's side of it runs as root. */
+async function holdsDevice(node: StackNode, { docker }: Changing): Promise<boolean> {
+  const options = { user: 'postgres', timeoutMs: timeout('answer') };
+  const command = ['sh', '-c', HOLDS_DEVICE, WATCHDOG_DEVICE];
+  return (await runCommand(docker, containerIdOf(node), command, options)).exitCode === 0;
+}
+
+function failedWatchdogs(members: Awaited<ReturnType<typeof membersOf>>): string[] {
+  return members.flatMap(({ node, status }) => (status.watchdog_failed ? `${node.name} reports watchdog_failed` : []));
+}
+
+/** In a paused cluster: no member reports `watchdog_failed`, and the devices of these nodes are free. */
+export function verifyDevice(twin: Changing, nodes: readonly StackNode[]): Promise<void> {
+  return verify('a usable watchdog device', twin, async () => {
+    const held = nodes.map(async (node) => ((await holdsDevice(node, twin)) ? `${node.name} has its device open` : []));
+    return [...(await Promise.all(held)).flat(), ...failedWatchdogs(await membersOf(twin))];
+  });
+}
+
 /** No member reports `watchdog_failed`, and the leader's Patroni has the device open. */
 export function verifyWatchdog(twin: Changing): Promise<void> {
   return verify('a working watchdog', twin, async () => {
     const members = await membersOf(twin);
-    const failed = members.filter(({ status }) => status.watchdog_failed);
-    if (failed.length > 0) return failed.map(({ node }) => `${node.name} reports watchdog_failed`);
+    const failed = failedWatchdogs(members);
+    if (failed.length > 0) return failed;
     const leader = members.find(({ status }) => isLeader(status))?.node;
     if (!leader) return ['no leader'];
-    const options = { user: 'postgres', timeoutMs: timeout('answer') };
-    const { exitCode } = await runCommand(
-      twin.docker,
-      containerIdOf(leader),
-      ['sh', '-c', HOLDS_DEVICE, WATCHDOG_DEVICE],
-      options,
-    );
-    return exitCode === 0 ? [] : [`${leader.name} has not opened the device`];
+    return (await holdsDevice(leader, twin)) ? [] : [`${leader.name} has not opened the device`];
   });
 }
 

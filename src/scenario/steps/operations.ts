@@ -6,7 +6,7 @@ const side = z.enum(['before', 'after']).describe('One of the two stacks of the 
 const nodes = z.array(z.string()).min(1);
 
 export const operationSchema = z.discriminatedUnion('do', [
-  z.strictObject({ do: z.enum(['add-watchdog', 'reload-patroni', 'restart-patroni']), nodes }),
+  z.strictObject({ do: z.enum(['add-watchdog', 'reload-patroni', 'restart-patroni', 'verify-device']), nodes }),
   z.strictObject({ do: z.enum(['copy-patroni', 'edit-unit']), nodes, as: side }),
   z.strictObject({ do: z.enum(['copy-haproxy', 'verify-settings']), as: side }),
   z.strictObject({

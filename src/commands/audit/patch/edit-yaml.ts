@@ -46,6 +46,21 @@ export function withYamlValue(
   }
 }
 
+/** The lines without that of a key, if they have it. Undefined where the line holds more than the key. */
+export function withoutYamlKey(lines: readonly string[], path: readonly string[], parse: Parse): string[] | undefined {
+  try {
+    const { values, at } = parse(lines.join('\n'));
+    if (valueAt(values, path) === undefined) return [...lines];
+    const edited = lines.toSpliced(at(path).line - 1, 1);
+    const left = parse(edited.join('\n')).values;
+    const isOnlyKey = isDeepStrictEqual(withValue(left, path, valueAt(values, path)), values);
+    return isOnlyKey && valueAt(left, path) === undefined ? edited : undefined;
+  } catch (error) {
+    if (error instanceof UsageError) return undefined;
+    throw error;
+  }
+}
+
 function scalar(value: unknown): string {
   return stringify(value, { version: '1.1', lineWidth: 0 }).trim();
 }

@@ -1,17 +1,14 @@
-import { listOf, valueAt } from '../../../cluster/components/patroni/node-config.js';
-import { tryPyYaml } from '../../../cluster/components/patroni/pyyaml.js';
+import { valueAt } from '../../../cluster/components/patroni/node-config.js';
 import type { Configuration } from '../../../verdict/rules/promises.js';
 import type { Edit } from '../../../verdict/rules/edit.js';
-import { pathsInStack } from '../edit-stack.js';
 import type { Input } from '../input.js';
 import { pathIn } from '../places.js';
+import { isOfDynamicHba } from './live-values.js';
 import { variableFor } from './node-files.js';
 
 /** Where an edit is made in a running cluster, and what puts it in force. */
 export interface Enactment {
   where: 'dynamic' | 'node-file' | 'haproxy' | 'unit' | 'by-hand';
-  /** What follows `patronictl edit-config -s`, and the same for the way back: `ttl=20`, `ttl=null`. */
-  set?: { to: string; back: string };
   /** The nodes whose own file changes. For a dynamic setting: those that override it. */
   nodes: string[];
   /** A variable sets it, which takes a restart of Patroni beside what `by` says. */
@@ -31,13 +28,8 @@ export interface Enactment {
 const AT_START =
   /^postgresql\.(listen|parameters\.(wal_log_hints|unix_socket_directories|max_wal_senders|max_replication_slots))$/;
 
-/** `input` and `configuration` are those before the edit. `together`: all edits of the change. */
-export function enactmentOf(
-  input: Input,
-  configuration: Configuration,
-  edit: Edit,
-  together: readonly Edit[] = [edit],
-): Enactment {
+/** `input` and `configuration` are those before the edit. */
+export function enactmentOf(input: Input, configuration: Configuration, edit: Edit): Enactment {
   const all = configuration.nodes.map(({ name }) => name);
   const files = input.imported?.read.nodes;
   const fileOf = (node: string): unknown => (files?.get(node) ?? [...(files?.values() ?? [])][0])?.values;
@@ -47,17 +39,13 @@ export function enactmentOf(
       if (key === 'pause') return { where: 'dynamic', nodes: [], by: 'resume' };
       const path = pathIn(configuration.version, edit.path);
       const name = path.join('.');
-      const old = input.imported
-        ? valueAt(input.imported.read.dynamic.values, path)
-        : valueAt(input.stack, pathsInStack(edit)[0] ?? []);
       const nodes = all.filter(
         (node) =>
           key === 'postgresql' &&
           (valueAt(input.stack.local, [node, ...below]) ?? valueAt(fileOf(node), path)) !== undefined,
       );
-      const set = { to: `${name}=${asYaml(edit.value)}`, back: `${name}=${asYaml(old)}` };
       const usual = nodes.length > 0 ? 'reload-patroni' : 'nothing';
-      return { where: 'dynamic', set, nodes, by: AT_START.test(name) ? 'restart-postgresql' : usual };
+      return { where: 'dynamic', nodes, by: AT_START.test(name) ? 'restart-postgresql' : usual };
     }
     case 'node': {
       const nodes = edit.node === undefined ? all : [edit.node];
@@ -68,8 +56,7 @@ export function enactmentOf(
       return { where: 'node-file', nodes, by, ...(isOfVariable && { isOfVariable }) };
     }
     case 'hba':
-      if (isOfDynamicHba(input, edit))
-        return { where: 'dynamic', set: hbaLists(input, together), nodes: [], by: 'nothing' };
+      if (isOfDynamicHba(input, edit)) return { where: 'dynamic', nodes: [], by: 'nothing' };
       return { where: 'node-file', nodes: [...edit.nodes], by: 'reload-patroni' };
     case 'proxy':
       return { where: 'haproxy', nodes: [], by: 'reload-haproxy' };
@@ -78,22 +65,4 @@ export function enactmentOf(
     case 'hand':
       return { where: 'by-hand', nodes: [], by: 'nothing' };
   }
-}
-
-export function isOfDynamicHba({ stack }: Input, edit: Edit): boolean {
-  return edit.of === 'hba' && stack.layout?.nodes[edit.nodes[0] ?? '']?.postgres?.hbaFrom === 'dynamic';
-}
-
-/** `edit-config` replaces a list as a whole, so all its edits have the same arguments. */
-function hbaLists(input: Input, edits: readonly Edit[]): { to: string; back: string } {
-  const old = listOf(valueAt(input.imported?.read.dynamic.values, ['postgresql', 'pg_hba']));
-  const added = edits.filter((edit) => isOfDynamicHba(input, edit)).map(({ value }) => value);
-  const pair = (lines: readonly unknown[]): string => `postgresql.pg_hba=${JSON.stringify(lines)}`;
-  return { to: pair([...added.toReversed(), ...old]), back: pair(old) };
-}
-
-/** `edit-config` reads a value as YAML, in which a bare `on` is `true`. */
-function asYaml(value: unknown): string {
-  const isPlain = typeof value === 'string' && valueAt(tryPyYaml(`value: ${value}`)?.value, ['value']) === value;
-  return isPlain ? value : JSON.stringify(value ?? null);
 }

@@ -12,9 +12,9 @@ import { parse } from '../../../targets/import/patroni-source.js';
 import { formatList } from '../../../verdict/rules/describe.js';
 import type { Edit } from '../../../verdict/rules/edit.js';
 import type { Input } from '../input.js';
-import { describeEdit, lineIn, overriding, pathIn, placeOf } from '../places.js';
-import { withYamlValue } from './edit-yaml.js';
-import { isOfDynamicHba } from './enactment.js';
+import { describeEdit, lineIn, oldNameOf, overriding, pathIn, placeOf } from '../places.js';
+import { withoutYamlKey, withYamlValue } from './edit-yaml.js';
+import { isOfDynamicHba } from './live-values.js';
 import { describeSetting, generatorOf, type Generator } from './generators.js';
 import { variableFor } from './node-files.js';
 import { PatchedFiles } from './patched-files.js';
@@ -42,6 +42,8 @@ interface Target {
   node: string;
   path: readonly string[];
   value: Edit['value'];
+  /** Its former name, which goes. */
+  old?: readonly string[] | undefined;
 }
 
 const NOT_PLAIN = 'the line may hold a secret, or is not written plainly';
@@ -79,7 +81,8 @@ export function describeLeftovers(input: Input, left: readonly Leftover[]): stri
   return [...new Set(texts)];
 }
 
-function targetsOf(input: Input, edit: Edit, version: string): Target[] {
+/** The values that an edit sets in the nodes' own configurations. */
+export function targetsOf(input: Input, edit: Edit, version: string): Target[] {
   const sections = [...(input.imported?.read.nodes ?? [])];
   const at = (nodes: readonly string[], path: readonly string[]): Target[] =>
     nodes.map((node) => ({ edit, node, path, value: edit.of === 'hba' ? [edit.value] : edit.value }));
@@ -91,7 +94,9 @@ function targetsOf(input: Input, edit: Edit, version: string): Target[] {
   ];
   if (edit.of === 'dynamic') {
     const overruling = sections.flatMap(([node, one]) => (overriding([one], edit.path).length > 0 ? node : []));
-    return [...at(having(dcs), [...dcs, ...pathIn(version, edit.path)]), ...at(overruling, edit.path)];
+    const old = oldNameOf(version, edit.path);
+    const initial = at(having(dcs), [...dcs, ...pathIn(version, edit.path)]);
+    return [...initial.map((one) => ({ ...one, old: old && [...dcs, ...old] })), ...at(overruling, edit.path)];
   }
   if (edit.of === 'hba')
     return isOfDynamicHba(input, edit) ? at(having([...dcs, ...hba]), [...dcs, ...hba]) : at(edit.nodes, hba);
@@ -102,7 +107,7 @@ function targetsOf(input: Input, edit: Edit, version: string): Target[] {
 
 /** Returns why the patch does not make the edit. `done` has the edits that were tried, since nodes may share a file. */
 function editNode(
-  { node, path, value }: Target,
+  { node, path, value, old }: Target,
   { files, input, targets, done }: { files: PatchedFiles; input: Input; targets: Target[]; done: Map<string, boolean> },
 ): Omit<Leftover, 'edit'> | undefined {
   const { nodes = new Map<string, never>(), env = [], hosts } = input.imported?.read ?? {};
@@ -119,7 +124,11 @@ function editNode(
   if (!sharing.every(([name]) => wants(name))) return { at, why: 'other nodes share the file, and must not get this' };
   const key = JSON.stringify([place.path, path, value]);
   const read = (text: string): ReturnType<typeof parse> => parse({ path: place.path, label: '', text }, env);
-  done.set(key, done.get(key) ?? files.edit(place.path, (lines) => withYamlValue(lines, path, value, read)));
+  const change = (lines: readonly string[]): string[] | undefined => {
+    const edited = withYamlValue(lines, path, value, read);
+    return edited && old ? withoutYamlKey(edited, old, read) : edited;
+  };
+  done.set(key, done.get(key) ?? files.edit(place.path, change));
   return done.get(key) ? undefined : { at, why: NOT_PLAIN };
 }
 

@@ -2,9 +2,9 @@ import { shellQuoted } from '../../../core/shell.js';
 import { shownPath } from '../../../core/shown-path.js';
 import type { Edit } from '../../../verdict/rules/edit.js';
 import type { Input } from '../input.js';
-import { pathIn } from '../places.js';
 import type { Remedies } from '../result.js';
 import { describeLeftovers, editFiles } from './file-edits.js';
+import { checkedEditConfig, overwritesOf } from './live-values.js';
 
 /** The patch for the user's files, which is to be stored at `patchPath`, and what else makes these edits. */
 export function remediesFor(
@@ -14,14 +14,16 @@ export function remediesFor(
 ): { remedies: Remedies; patch: string | null } {
   const { files, left } = editFiles(input, edits, version);
   const patch = input.imported?.read.hosts ? null : files.toPatch();
-  const settings = edits.flatMap((edit) =>
-    edit.of === 'dynamic' ? `-s ${pathIn(version, edit.path).join('.')}=${edit.value}` : [],
+  const settings = overwritesOf(
+    input,
+    version,
+    edits.filter(({ of }) => of === 'dynamic'),
   );
   const remedies = {
     patchCommand:
       patch &&
       `patch --binary -p1 -d ${shellQuoted(shownPath(patch.directory))} < ${shellQuoted(shownPath(patchPath))}`,
-    editConfig: settings.length === 0 ? null : `patronictl edit-config ${settings.join(' ')}`,
+    editConfig: settings.length === 0 ? null : checkedEditConfig(settings),
     byHand: describeLeftovers(input, left),
   };
   return { remedies, patch: patch?.text ?? null };

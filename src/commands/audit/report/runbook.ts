@@ -38,7 +38,7 @@ export function runbookSection(result: AuditResult): Section | undefined {
       blocks: [numbered(steps), back.length > 0 && { only: ['terminal'], blocks: 'The way back is in runbook.md.' }],
     },
     {
-      title: 'The way back (not rehearsed; skip what you had not done)',
+      title: 'The way back (not rehearsed)',
       foldedIn: ['html', 'terminal'],
       blocks: numbered(back),
     },
@@ -49,6 +49,7 @@ export function runbookSection(result: AuditResult): Section | undefined {
       blocks: { list: remaining.map((one) => coded(describeObservation(one))) },
     },
     { title: 'What it changes', blocks: { list: fixItems(runbook, result) } },
+    steps.length > 0 && { title: 'What a second audit will say', blocks: describeSecondAudit(runbook) },
     status === 'failed' ? { title: 'The steps that failed', foldedIn: ['html'], blocks: ordered } : ordered,
   ];
   const rehearsal = run === null ? '' : linkToRun('The rehearsal', run);
@@ -71,6 +72,15 @@ export function describeRehearsal({ status, reason = '', cost }: RehearsalOutcom
   const outage = totalMs === 0 ? 'no write outage' : `${formatDuration(totalMs)} of write outage${longest}`;
   const beyond = rtoMs !== null && longestMs > rtoMs ? ' That is beyond your RTO.' : '';
   return `On a twin under load, the change itself cost ${outage}.${beyond}`;
+}
+
+function describeSecondAudit({ warningsAfter }: Runbook): Block {
+  if (warningsAfter?.length === 0) return 'It will have no warning.';
+  return {
+    list: (warningsAfter ?? []).map(({ rule, text, isNew }) =>
+      coded(`\`${rule}\`${isNew ? ' (new)' : ''}: ${sentence(text)}`),
+    ),
+  };
 }
 
 /** Each fix with its preconditions and cost, unless a finding or a warning shows them above. */

@@ -7,6 +7,7 @@ import { prepareDrill, type Runnable, type Standard, type Additions } from '../d
 import type { Drill } from '../drills/define-drill.js';
 import { twinDrills } from '../drills/registry.js';
 import { combineFixes, type CombinedFixes } from '../patch/combine-fixes.js';
+import { secondAudit, withShortfalls } from '../patch/second-audit.js';
 import { standardOf, type Plan, type Trial } from '../plan.js';
 import { operationsFor } from './order.js';
 
@@ -17,6 +18,8 @@ export interface Change extends CombinedFixes {
   operations: Operation[];
   /** What the drills on the changed twin are judged by. */
   standard: Standard;
+  /** What an audit of the changed configuration says. */
+  warningsAfter: Warning[];
 }
 
 /** `warnings`: the most urgent first. `refused`: as for combineFixes. */
@@ -35,7 +38,9 @@ export async function planChange(
     .update(JSON.stringify([combined.stack, operations]))
     .digest('hex')
     .slice(0, 6);
-  return { ...combined, id, operations, standard: await standardOf({ ...input, stack: combined.stack }, objectives) };
+  const standard = await standardOf({ ...input, stack: combined.stack }, objectives);
+  const warningsAfter = await secondAudit(input, objectives, combined.edits);
+  return { ...combined, made: withShortfalls(combined.made, warningsAfter), id, operations, standard, warningsAfter };
 }
 
 /** The name of the run of a drill, or of the `rehearsal`, with a change. */

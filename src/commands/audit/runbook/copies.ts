@@ -13,12 +13,15 @@ import { realPathOf, type PatchedFiles } from '../patch/patched-files.js';
 const PATRONI_YML = '/etc/patroni/patroni.yml';
 const HAPROXY_CFG = '/etc/haproxy/haproxy.cfg';
 
-/** An audited file with its likely place on a host. */
-export interface Copy {
-  file: string;
-  host: string;
-  path: string;
+/** The commands that change one file on a host. */
+export interface Replacement {
   isOfProxy: boolean;
+  /** Whether the file is the audited one, before anything has changed. */
+  check: string;
+  /** Checks that again, keeps a backup, and writes. It passes over a file that is written already. */
+  write: string;
+  /** It stops at a file that has changed since, and does nothing without a backup. */
+  restore: string;
 }
 
 /** A path below /etc is the host's own, also in a folder that mirrors the host. */
@@ -55,59 +58,45 @@ export function proxyPaths({ imported }: Input): { file?: string; path: string }
   return paths.length > 0 ? paths : [{ path: HAPROXY_CFG }];
 }
 
-/**
- * Each patched file, once for each node that reads it. The member's name stands for the host, since the address in the
- * file may be the very mistake.
- */
-export function copiesOf(input: Input, files: PatchedFiles): Copy[] {
+/** The member's name stands for its host, since the address in the file may be the very mistake. */
+export function hostOf(input: Input, node: string): string {
   const nodes = [...(input.imported?.read.nodes.keys() ?? [])];
-  const hostOf = (node: string): string => {
-    const label = labelOf(input, node);
-    const isUsable = /^\w[\w.-]*$/.test(label) && nodes.filter((one) => labelOf(input, one) === label).length === 1;
-    return isUsable && input.imported?.members.length ? label : node.replace('patroni', 'NODE');
-  };
+  const label = labelOf(input, node);
+  const isUsable = /^\w[\w.-]*$/.test(label) && !nodes.some((one) => one !== node && labelOf(input, one) === label);
+  return isUsable && input.imported?.members.length ? label : node.replace('patroni', 'NODE');
+}
+
+/** Each patched file, once for each node that reads it. */
+export function copiesOf(input: Input, files: PatchedFiles, backup: string): Replacement[] {
+  const nodes = [...(input.imported?.read.nodes.keys() ?? [])];
   const patched = files.changed().map(({ path }) => path);
   return [
-    ...nodes.flatMap((node) => nodePaths(input, node).map((one) => ({ ...one, host: hostOf(node), isOfProxy: false }))),
-    ...proxyPaths(input).flatMap(({ file, path }) => (file ? { file, path, host: 'PROXY', isOfProxy: true } : [])),
-  ].filter(({ file }) => patched.includes(realPathOf(file)));
+    ...nodes.flatMap((node) => nodePaths(input, node).map((one) => ({ ...one, host: hostOf(input, node) }))),
+    ...proxyPaths(input).flatMap(({ file, path }) => (file ? { file, path } : [])),
+  ]
+    .filter(({ file }) => patched.includes(realPathOf(file)))
+    .map((copy) => replacementOf(copy, backup));
 }
 
-/** As one command, which ends at the first failure even if it is pasted whole. */
-export function chained(commands: readonly string[]): string[] {
-  return commands.length === 0 ? [] : [commands.join(' &&\n')];
+/** `patch -b` has kept the audited file as `<file>.<backup>`. Without a host, the file is HAProxy's. */
+function replacementOf(
+  { file, path, host }: { file: string; path: string; host?: string },
+  backup: string,
+): Replacement {
+  const place = `${host ?? '"$proxy"'} ${shellQuoted(path)}`;
+  const read = `on ${host ?? '"$proxy"'} cat ${shellQuoted(path)}`;
+  const [audited, patched] = [localWord(`${realPathOf(file)}.${backup}`), localWord(file)];
+  return {
+    isOfProxy: host === undefined,
+    check: `${read} | diff - ${patched}`,
+    // The audit may have run on that very host, whose file `patch` has then changed already.
+    write: `{ ${read} | cmp -s - ${patched} || { ${read} | cmp - ${audited} &&\n  replace ${place} cat < ${patched}; }; }`,
+    restore: `restore ${place}`,
+  };
 }
 
-/** A path that no program takes for an option, and scp not for a host. */
+/** A path that no program takes for an option. */
 export function localWord(path: string): string {
   const shown = shownPath(path);
-  return shellQuoted(/^-|^[^/]*:/.test(shown) ? `./${shown}` : shown);
-}
-
-/** The host's shell reads the words a second time. `-n` keeps ssh from swallowing the lines that are pasted after it. */
-function ssh(host: string, ...words: string[]): string {
-  return `ssh -n -- ${host} ${words.map((word) => shellQuoted(shellQuoted(word))).join(' ')}`;
-}
-
-export function compareCommand({ file, host, path }: Copy): string {
-  return `${ssh(host, 'cat', path)} | diff - ${localWord(file)}`;
-}
-
-/** `patch -b` has kept the audited file as `<file>.<backup>`. Writing into the old file keeps its owner, mode and links. */
-export function copyCommand({ file, host, path }: Copy, backup: string): string {
-  const holds = (local: string, ...options: string[]): string =>
-    `${ssh(host, 'cat', path)} | ${['cmp', ...options].join(' ')} - ${localWord(local)}`;
-  // Whether a shell reads the path after `host:` depends on the version of scp.
-  const write =
-    shellQuoted(path) === path
-      ? `scp -- ${localWord(file)} ${host}:${path}`
-      : `ssh -- ${host} ${shellQuoted(`cat > ${shellQuoted(path)}`)} < ${localWord(file)}`;
-  const steps = [holds(`${realPathOf(file)}.${backup}`), ssh(host, 'cp', '-p', path, `${path}.${backup}`), write];
-  // The audit may have run on that very host, whose file `patch` has then changed already.
-  return resolve(file) === path ? `{ ${holds(file, '-s')} || { ${steps.join(' && ')}; }; }` : steps.join(' && ');
-}
-
-/** Only a copy leaves a backup, so this changes nothing where none was made. */
-export function restoreCommand({ host, path }: Copy, backup: string): string {
-  return `${ssh(host, 'cp', '-p', `${path}.${backup}`, path)} && ${ssh(host, 'rm', `${path}.${backup}`)}`;
+  return shellQuoted(shown.startsWith('-') ? `./${shown}` : shown);
 }

@@ -7,10 +7,9 @@ import { afterAll, assert, describe, expect, it } from 'vitest';
 import { readInput, type InputOptions } from '../input.js';
 import { Knowledge } from '../knowledge.js';
 import { planAudit } from '../plan.js';
-import type { RunbookStep } from '../result.js';
 import { CASES, type Case } from '../testing/cases.js';
+import { fileCommandsOf } from '../testing/paste.js';
 import { all, drop, OBJECTIVES, replace, SECRET, writeCluster, type Variation } from '../testing/sample.js';
-import { copyCommand } from './copies.js';
 
 const root = mkdtempSync(join(tmpdir(), 'file-steps-'));
 afterAll(() => rmSync(root, { recursive: true }));
@@ -20,11 +19,10 @@ function write(path: string, text: string, mode = 0o640): void {
   writeFileSync(path, text, { mode });
 }
 
-// Like the real one, this ssh joins its words for a shell, and reads its input unless told not to.
-const SSH = `[ "$1" != -n ] || { exec < /dev/null; shift; }; host=$2; shift 2
+// Like the real one, this ssh joins its words for a shell, and reads its input.
+const SSH = `host=$2; shift 2
 sh -c "$(printf %s "$*" | sed "s#/etc/#$HOSTS/$host/etc/#g")"; code=$?; cat > /dev/null; exit $code`;
 write(join(root, 'bin/ssh'), `#!/bin/sh\n${SSH}`, 0o755);
-write(join(root, 'bin/scp'), '#!/bin/sh\ncat "$2" > "$HOSTS/${3%%:*}${3#*:}"', 0o755);
 
 type Files = Record<string, string>;
 
@@ -89,10 +87,9 @@ async function audit({ files, hosts, options, objectives = OBJECTIVES }: Site, p
   assert(runbook);
   write(patchPath, patch ?? '');
   /** As a person who pastes all commands on files at once, and looks at no error. Returns what went wrong. */
-  const paste = (steps: readonly RunbookStep[]): string => {
-    const commands = steps.flatMap((step) => step.commands).filter((one) => /^(ssh|test|mv) /.test(one));
+  const paste = (way: 'forth' | 'back'): string => {
     const env = { PATH: `${root}/bin:${process.env['PATH']}`, HOSTS: far };
-    const input = commands.map((command) => `${command} || echo failed >&2\n`).join('');
+    const input = fileCommandsOf(runbook, way);
     return spawnSync('sh', { input, env, encoding: 'utf8', timeout: 20_000 }).stderr;
   };
   const said = [...runbook.preconditions, ...runbook.steps.flatMap(({ text, commands }) => [text, ...commands])];
@@ -102,7 +99,7 @@ async function audit({ files, hosts, options, objectives = OBJECTIVES }: Site, p
 /** Carries out the runbook and its way back. Returns the files on the hosts that were changed in between. */
 async function carryOut(site: Site) {
   const audited = await audit(site);
-  const { own, far, paste, steps, back, patch, patchCommand, said } = audited;
+  const { own, far, paste, patch, patchCommand, said } = audited;
   const before = [snapshot(own), snapshot(far)] as const;
   const wanted = `${own}-patched`;
   cpSync(own, wanted, { recursive: true });
@@ -112,10 +109,10 @@ async function carryOut(site: Site) {
     return text === site.files[name] ? [] : [[path, `600 ${text}`] as const];
   });
   expect(patched.length > 0).toBe(patch !== null);
-  expect(paste(steps)).toBe('');
-  const now = Object.entries(snapshot(far)).filter(([path]) => !/\.before-\w+$/.test(path));
+  expect(paste('forth')).toBe('');
+  const now = Object.entries(snapshot(far)).filter(([path]) => !/\.(before|after)-\w+$/.test(path));
   expect(Object.fromEntries(now)).toEqual({ ...before[1], ...Object.fromEntries(patched) });
-  expect(paste(back)).toBe('');
+  expect(paste('back')).toBe('');
   expect([snapshot(own), snapshot(far)]).toEqual(before);
   expect(said).not.toContain(SECRET);
   return { ...audited, changed: Object.fromEntries(patched) };
@@ -180,7 +177,7 @@ describe('the printed commands change exactly the patched files, and the way bac
       options: { ...options, haproxy: ['haproxy.cfg', further] },
     });
     expect(Object.keys(changed)).toEqual(['PROXY/etc/haproxy/conf.d/writes.cfg']);
-    expect(said).toContain('haproxy -c -f /etc/haproxy/haproxy.cfg -f /etc/haproxy/conf.d/writes.cfg &&');
+    expect(said).toContain('haproxy -c -f /etc/haproxy/haproxy.cfg -f /etc/haproxy/conf.d/writes.cfg ||');
   });
 
   it('for a line with a colon in its comment', async () => {
@@ -190,7 +187,7 @@ describe('the printed commands change exactly the patched files, and the way bac
 
   it('through symbolic links, which stay', async () => {
     const paths = ['own/db1.yml', `hosts/db1/${YML}`];
-    const { paste, steps, back, far, own } = await audit(sample({ change: NO_WATCHDOG }), (base) => {
+    const { paste, far, own } = await audit(sample({ change: NO_WATCHDOG }), (base) => {
       for (const path of paths.map((one) => join(base, one))) {
         renameSync(path, `${path}.real`);
         chmodSync(`${path}.real`, 0o604);
@@ -198,33 +195,54 @@ describe('the printed commands change exactly the patched files, and the way bac
       }
     });
     const before = [snapshot(own), snapshot(far)] as const;
-    expect(paste(steps)).toBe('');
+    expect(paste('forth')).toBe('');
     const real = `db1/${YML}.real`;
     expect(snapshot(far)).toMatchObject({
       [`db1/${YML}`]: join(far, real),
       [real]: before[1][real]?.replace('mode: off', 'mode: required'),
     });
-    expect([paste(back), snapshot(own), snapshot(far)]).toEqual(['', ...before]);
+    expect([paste('back'), snapshot(own), snapshot(far)]).toEqual(['', ...before]);
   });
 });
 
 describe('a runbook that is pasted whole', () => {
   it('replaces no file of a host that differs, nor of the hosts after it, and the way back none either', async () => {
-    const { paste, steps, back, far } = await audit(sample({ change: NO_WATCHDOG }));
+    const { paste, far } = await audit(sample({ change: NO_WATCHDOG }));
     write(join(far, 'db1', YML), 'password: another\n');
     const before = snapshot(far);
-    expect(paste(steps)).toContain('failed');
+    expect(paste('forth')).toContain('STOPPED');
     expect(snapshot(far)).toEqual(before);
-    paste(back);
+    paste('back');
     expect(snapshot(far)).toEqual(before);
   });
 
+  it('goes on from the host that stopped it, once that has the audited file', async () => {
+    const { paste, far, own } = await audit(sample({ change: NO_WATCHDOG }));
+    const [path, before] = [join(far, 'db2', YML), [snapshot(own), snapshot(far)]];
+    const audited = readFileSync(path, 'utf8');
+    write(path, 'password: another\n');
+    expect(paste('forth')).toContain('STOPPED');
+    write(path, audited);
+    paste('forth');
+    for (const node of NODES) expect(readFileSync(join(far, node, YML), 'utf8')).toContain('mode: required');
+    expect([paste('back'), snapshot(own), snapshot(far)]).toEqual(['', ...before]);
+  });
+
+  it('keeps on the way back a line that was added to a file after the change', async () => {
+    const { paste, far } = await audit(sample({ change: NO_WATCHDOG }));
+    const path = join(far, 'db2', YML);
+    paste('forth');
+    write(path, `${readFileSync(path, 'utf8')}# Added later.\n`);
+    expect(paste('back')).toContain('STOPPED');
+    expect(readFileSync(path, 'utf8')).toContain('Added later');
+  });
+
   it('patches and copies nothing if a file has changed since the audit', async () => {
-    const { paste, steps, far, own } = await audit(sample({ change: drop('failsafe') }));
+    const { paste, far, own } = await audit(sample({ change: drop('failsafe') }));
     for (const path of [join(own, 'db1.yml'), join(far, 'db1', YML)])
       write(path, `# New.\n${readFileSync(path, 'utf8')}`);
     const before = [snapshot(own), snapshot(far)];
-    expect(paste(steps)).toContain('failed');
+    expect(paste('forth')).toContain('STOPPED');
     expect([snapshot(own), snapshot(far)]).toEqual(before);
   });
 
@@ -232,24 +250,26 @@ describe('a runbook that is pasted whole', () => {
     ['a new line', drop('failsafe')],
     ['a check of the same length', replace('/primary', '/replica')],
   ] as const)('twice can still be taken back, with %s', async ([, change]) => {
-    const { paste, steps, back, far, own } = await audit(sample({ change }));
+    const { paste, far, own } = await audit(sample({ change }));
     const before = [snapshot(own), snapshot(far)];
-    paste(steps);
+    paste('forth');
     const once = snapshot(far);
-    paste(steps);
+    paste('forth');
     expect(snapshot(far)).toEqual(once);
-    expect([paste(back), snapshot(own), snapshot(far)]).toEqual(['', ...before]);
+    expect([paste('back'), snapshot(own), snapshot(far)]).toEqual(['', ...before]);
   });
 });
 
-it('copies nothing to the host on which the audited file was patched in place, and goes on to the next', () => {
-  const [far, path] = [mkdtempSync(join(root, 'in-place-')), join(root, 'in-place.yml')];
-  write(path, 'new\n');
-  write(`${path}.before-1`, 'old\n');
-  const command = copyCommand({ file: path, path, host: 'db1', isOfProxy: false }, 'before-1');
-  const env = { PATH: `${root}/bin:${process.env['PATH']}`, HOSTS: far };
-  expect(spawnSync('sh', ['-c', `${command} && echo next`], { env, encoding: 'utf8' }).stdout).toBe('next\n');
-  expect([readFileSync(`${path}.before-1`, 'utf8'), snapshot(far)]).toEqual(['old\n', {}]);
+it('copies nothing to the host on which the audited file was patched in place, and goes on to the next', async () => {
+  const { paste, far, own } = await audit(sample({ change: NO_WATCHDOG }), (base) => {
+    rmSync(join(base, 'hosts/db1', YML));
+    symlinkSync(join(base, 'own/db1.yml'), join(base, 'hosts/db1', YML));
+  });
+  const before = [snapshot(own), snapshot(far)];
+  expect(paste('forth')).toBe('');
+  expect(readdirSync(dirname(join(far, 'db1', YML)))).toEqual(['patroni.yml']);
+  for (const node of NODES) expect(readFileSync(join(far, node, YML), 'utf8')).toContain('mode: required');
+  expect([paste('back'), snapshot(own), snapshot(far)]).toEqual(['', ...before]);
 });
 
 describe('an edit that no patch makes', () => {
@@ -258,7 +278,7 @@ describe('an edit that no patch makes', () => {
     expect(patch).toBeNull();
     expect(said).toMatch(/db3\.env:2 \(it is set by `PATRONI_RESTAPI_CONNECT_ADDRESS`/);
     expect(steps.flatMap(({ operation }) => operation?.do ?? []).join(' ')).toContain(
-      'copy-patroni pause restart-patroni resume verify-settings',
+      'copy-patroni pause restart-patroni verify-device resume verify-settings',
     );
   });
 
@@ -284,7 +304,7 @@ describe('an edit that no patch makes', () => {
   it('is all there is for the output of show-config', async () => {
     const { said } = await carryOut({ files: { shown: 'ttl: 30\n' }, hosts: {}, options: { showConfig: 'shown' } });
     expect(said).toContain('-s failsafe_mode=true');
-    expect(said).not.toMatch(/^(scp|ssh|cp) /m);
+    expect(said).not.toMatch(/\b(replace|patch|on db\d) /);
   });
 
   it('is a setting of the tool that writes the file, which runs in the pause', async () => {
@@ -292,7 +312,7 @@ describe('an edit that no patch makes', () => {
     const change = all(NO_WATCHDOG, drop('failsafe'), replace('/primary', '/health'), header);
     const { patch, said, preconditions } = await carryOut(sample({ change }));
     expect(patch).toBeNull();
-    expect(preconditions[1]).toMatch(/Pigsty writes .*db3.yml.* belongs in its variables/);
+    expect(preconditions[2]).toMatch(/Pigsty writes .*db3.yml.* belongs in its variables/);
     expect(said).toMatch(
       /pause --wait.*`patroni_watchdog_mode: required`.*restart patroni.*`check: \/primary`.*reload haproxy.*with Pigsty: for `failsafe_mode: true`/s,
     );

@@ -6,20 +6,17 @@ import type { Operation, Side } from '../../../scenario/steps/operations.js';
 import { describeLeftovers, type Leftover } from '../patch/file-edits.js';
 import { describeSetting } from '../patch/generators.js';
 import { describeEdit } from '../places.js';
-import { chained, compareCommand, copiesOf, copyCommand, localWord, restoreCommand, type Copy } from './copies.js';
-import type { Instruction, Setup } from './instructions.js';
-import { changesOnHosts, editCommand, restoreOnHost } from './on-hosts.js';
+import { copiesOf, localWord, type Replacement } from './copies.js';
+import { writtenCopy } from './functions.js';
+import type { Setup } from './instructions.js';
+import { changesOnHosts } from './on-hosts.js';
+import { forProxies, HERE, type Instruction } from './shell.js';
 
 /** The steps that change the user's files: by a patch, by the tool that writes them, or by hand. */
 
-const UNCHANGED = 'It stops at a file that has changed since the audit, and leaves that as it is.';
-
-function say(text: string, commands: string[] = []): Instruction {
-  return { text, commands };
-}
-
-function copiesFor({ input, files }: Setup): Copy[] {
-  return input.imported?.read.hosts ? [] : copiesOf(input, files);
+function copiesFor({ input, files, backup }: Setup): Replacement[] {
+  const hosts = input.imported?.read.hosts;
+  return hosts ? changesOnHosts(files, hosts) : copiesOf(input, files, backup);
 }
 
 /** What has to be known of generated files before the first step. */
@@ -34,37 +31,25 @@ export function generatorNotes({ left }: Setup): string[] {
   return [...new Set(notes)];
 }
 
-/** The check that each guess of a host and a path is right, before anything is changed. */
-export function compareSteps(setup: Setup): Instruction[] {
-  const text =
-    "Check that the hosts have exactly the audited files. A member's name stands for its host, and the paths are " +
-    'guesses: put in your own, in later steps too. Where a file differs, such as a template or one without its ' +
-    'passwords, leave out its lines, and make the edits of the patch on that host.';
-  return chained(copiesFor(setup).map(compareCommand)).map((command) => say(text, [command]));
-}
-
 /** Patches the audited files where they are, or takes the patch back. */
-export function patchSteps({ input, files, backup }: Setup, patchCommand: string | null, as: Side): Instruction[] {
-  const hosts = input.imported?.read.hosts;
-  if (hosts) {
-    const changes = changesOnHosts(files, hosts);
-    if (changes.length === 0) return [];
-    const restores = changes.map((one) => restoreOnHost(one, backup));
-    if (as === 'before') return [say('Put the old files back.', restores)];
-    const edits = chained(changes.map((one) => editCommand(one, backup)));
-    return [say(`Back up the files on the hosts, and edit them. ${UNCHANGED} Reload nothing yet.`, edits)];
-  }
+export function patchSteps({ files, backup }: Setup, patchCommand: string | null, as: Side): Instruction[] {
   if (patchCommand === null) return [];
   const changed = files.changed();
+  const changes = 'patch';
   if (as === 'before') {
-    const moves = changed.map(({ path }) => `mv ${localWord(`${path}.${backup}`)} ${localWord(path)}`);
-    return [say('Take the patch out of the audited files.', moves)];
+    const commands = changed.map(({ path }) => `restore ${HERE} ${localWord(path)}`);
+    return [{ text: 'Take the patch out of the audited files.', commands, changes }];
   }
   // The patch counts lines. A checksum would tell more than a size, also to someone who guesses the files' passwords.
   const size = changed.reduce((sum, { before }) => sum + encodeLossless(before).length, 0);
-  const isUnchanged = `test $(cat ${changed.map(({ path }) => localWord(path)).join(' ')} | wc -c) -eq ${size}`;
+  const checks = [`test $(cat ${changed.map(({ path }) => localWord(path)).join(' ')} | wc -c) -eq ${size}`];
+  const commands = [
+    patchCommand.replace('patch ', 'patch -N -s --dry-run '),
+    patchCommand.replace('patch ', `patch -N -r - -b -z .${backup} `),
+    ...changed.map(({ path }) => `cp -p ${localWord(path)} ${localWord(`${path}.${writtenCopy(backup)}`)}`),
+  ];
   const text = `Patch the files that were audited. The old ones stay beside them as \`*.${backup}\`, with their passwords. If this patches nothing, the files have changed: audit them again.`;
-  return [say(text, chained([isUnchanged, patchCommand.replace('patch ', `patch -N -r - -b -z .${backup} `)]))];
+  return [{ text, early: checks, checks, commands, changes }];
 }
 
 /** The steps that bring the files of Patroni, or of HAProxy, to that side on their hosts. */
@@ -73,8 +58,12 @@ export function fileSteps({ do: kind, as }: Operation & { as: Side }, setup: Set
   const own = setup.left.filter(({ edit }) => (edit.of === 'proxy') === isOfProxy);
   const left = own.filter((one) => !one.isInitial || (one.generator && isSetEarly(one.edit, setup)));
   const copies = copiesFor(setup).filter((copy) => copy.isOfProxy === isOfProxy);
-  const steps = stepsOf({ copies, left }, setup, as);
-  return isOfProxy ? steps : steps.map(({ text, commands }) => say(`${text} Reload nothing yourself yet.`, commands));
+  const steps = stepsOf({ copies, left, name: kind }, setup, as);
+  if (steps.length === 0) {
+    const text = `Make sure that the files of ${isOfProxy ? 'HAProxy' : 'Patroni'} have the ${as === 'after' ? 'new' : 'old'} values.`;
+    return [{ text, commands: [], changes: kind, isByHand: true }];
+  }
+  return isOfProxy ? steps : steps.map((step) => ({ ...step, text: `${step.text} Reload nothing yourself yet.` }));
 }
 
 /**
@@ -86,7 +75,10 @@ export function initialSteps(setup: Setup, as: Side): Instruction[] {
   const copies = copiesFor(setup).filter(({ isOfProxy }) => !isOfProxy && !isCopied);
   const left = setup.left.filter((one) => one.isInitial && !(one.generator && isSetEarly(one.edit, setup)));
   const why = 'This is for `bootstrap.dcs`, which only a new cluster reads.';
-  return stepsOf({ copies, left }, setup, as).map(({ text, commands }) => say(`${text} ${why}`, commands));
+  return stepsOf({ copies, left, name: 'bootstrap' }, setup, as).map((step) => ({
+    ...step,
+    text: `${step.text} ${why}`,
+  }));
 }
 
 /** Whether a dynamic setting is in force before the files change. A tool that runs then must not set it back. */
@@ -98,14 +90,27 @@ function isSetEarly(edit: Edit, { operations }: Setup): boolean {
   });
 }
 
-function stepsOf({ copies, left }: { copies: Copy[]; left: Leftover[] }, setup: Setup, as: Side): Instruction[] {
-  const { input, backup } = setup;
+function stepsOf(
+  { copies, left, name: part }: { copies: Replacement[]; left: Leftover[]; name: string },
+  setup: Setup,
+  as: Side,
+): Instruction[] {
+  const { input } = setup;
   const isForward = as === 'after';
   const steps: Instruction[] = [];
-  const where = copies[0]?.isOfProxy ? ' Do so for each host of HAProxy, with its name for `PROXY`.' : '';
+  const say = (text: string): Instruction => ({ text, commands: [], changes: `${part}.by-hand`, isByHand: true });
+  const isGuessed = !input.imported?.read.hosts;
+  const all = (command: 'check' | 'write' | 'restore'): string[] => {
+    const commands = copies.map((copy) => copy[command]);
+    return isGuessed && copies[0]?.isOfProxy ? forProxies(commands) : commands;
+  };
   if (copies.length > 0 && isForward) {
-    const text = `Copy each patched file to its host, which keeps a backup. This stops at a host whose file is not the audited one, and leaves that as it is.${where}`;
-    steps.push(say(text, chained(copies.map((copy) => copyCommand(copy, backup)))));
+    const what = isGuessed ? 'Copy each patched file to its host' : 'Edit each file on its host';
+    const template = isGuessed
+      ? ' Where a file differs by design, such as one without its passwords, leave out its lines here and in step 2, and make the edits of the patch on that host.'
+      : '';
+    const text = `${what}, which keeps a backup. This stops at a file that is not the audited one, and leaves that as it is.${template}`;
+    steps.push({ text, early: all('check'), commands: all('write'), changes: part });
   }
   for (const [name, own] of groupedByTool(left)) {
     const ways = grouped(own, ({ edit, generator = { name } }) => describeSetting(generator, edit));
@@ -125,8 +130,8 @@ function stepsOf({ copies, left }: { copies: Copy[]; left: Leftover[] }, setup: 
   if (byHand !== '')
     steps.push(say(isForward ? `Keep a copy, and edit by hand on each host: ${byHand}.` : `Undo by hand: ${byHand}.`));
   if (copies.length > 0 && !isForward) {
-    const restores = copies.map((copy) => restoreCommand(copy, backup));
-    steps.push(say(`Put the old files back.${where}`, restores));
+    const text = 'Put the saved files back. This stops at a file that has changed since the runbook wrote it.';
+    steps.push({ text, commands: all('restore'), changes: part });
   }
   return steps;
 }

@@ -1,51 +1,50 @@
 import { valueAt } from '../../../cluster/components/patroni/node-config.js';
 import { scalarText } from '../../../cluster/components/patroni/values.js';
-import { shellQuoted } from '../../../core/shell.js';
-import { decidedText } from '../../../targets/import/layout/addresses.js';
 import type { Edit } from '../../../verdict/rules/edit.js';
-import { patronictlArguments, type Operation } from '../../../scenario/steps/operations.js';
+import { patronictlArguments, type Operation, type Side } from '../../../scenario/steps/operations.js';
 import { labelOf, type Input } from '../input.js';
 import { enactmentOf, type Enactment } from '../patch/enactment.js';
 import type { FileEdits } from '../patch/file-edits.js';
 import type { Plan } from '../plan.js';
-import type { RunbookStep } from '../result.js';
 import { configPathOf, proxyPaths } from './copies.js';
+import { asAudited, editConfigStep, TIMERS } from './dynamic-steps.js';
 import { fileSteps, generatorNotes } from './file-steps.js';
-import { instructionOnHosts, unitLines } from './host-instructions.js';
-import { patronictlOn } from './on-hosts.js';
+import { controlOf, leaderLast, patronictl, type Machine } from './machines.js';
+import { isUnchanged } from './on-hosts.js';
 import { byHandOf } from './on-pods.js';
-import { ctlPrefix, curlWords, restAccessOf } from './rest-access.js';
+import { restAccessOf } from './rest-access.js';
+import { forProxies, HERE, words, type Instruction } from './shell.js';
+import { deviceIsFree, deviceIsOpen, deviceStep, unitLines, unitShows, unitStep } from './unit-steps.js';
 
 /** The words and commands by which an administrator carries out operations. Backticks mark code. */
-
-const ADDRESS = ['restapi', 'connect_address'];
-
-export type Instruction = Pick<RunbookStep, 'text' | 'commands'>;
 
 export interface Setup extends Pick<Plan, 'input' | 'standard'>, FileEdits {
   edits: readonly Edit[];
   /** Those that make the change. */
   operations: readonly Operation[];
+  machines: readonly Machine[];
   /** The ending of the names of backups. */
   backup: string;
-}
-
-function say(text: string, ...commands: string[]): Instruction {
-  return { text, commands };
 }
 
 /** What the steps take for granted, beside the preconditions of each fix. */
 export function preconditionsOf(setup: Setup): string[] {
   const { input, operations } = setup;
   const { hosts, env = [] } = input.imported?.read ?? {};
-  const where = hosts
-    ? 'Run the commands on the machine of this audit: they reach each host by `ssh`.'
-    : `The commands assume root, systemd, and files at paths such as \`${configPathOf(input)}\`. Put in your own. ` +
-      'Run those with `ssh`, `scp` or `patch` where this audit ran, and `patronictl` and `curl` on a node.';
+  const shell = controlOf(input, []).host === HERE ? 'on a node' : 'in the directory where this audit ran';
+  const guesses = hosts
+    ? ''
+    : ` They assume root, systemd, a \`python3\` with PyYAML, and files at paths such as \`${configPathOf(input)}\`. Put in your own.`;
+  const where = `Paste the commands into a shell ${shell}: they reach each host by \`ssh\`.${guesses}`;
   const variables = (hosts?.nodes[0]?.env ?? env).some(({ name }) => name.startsWith('PATRONI_'))
     ? " patronictl needs the `PATRONI_*` variables of Patroni's process."
     : '';
-  const general = [`${where}${variables} Stop at the first step that fails, and go back.`, ...generatorNotes(setup)];
+  const general = [
+    `${where}${variables}`,
+    'A step runs only when the one before it has succeeded. If one stops, remove the cause and paste it again, or take ' +
+      'the way back. `allow N` makes step N the next.',
+    ...generatorNotes(setup),
+  ];
   const restarts = operations.some((one) => one.do === 'restart-leader');
   const admitted = [
     restarts &&
@@ -60,159 +59,218 @@ export function preconditionsOf(setup: Setup): string[] {
   return [
     ...general,
     ...admitted,
-    '`systemctl show -p KillMode patroni` says `process`. Otherwise a restart of Patroni also stops PostgreSQL, ' +
-      'which stays down during a pause.',
     'Patroni is not PID 1 of a container. If it is, do not pause: restart the replicas one by one, switch over, and ' +
       'restart the old leader. That way is not rehearsed.',
   ];
 }
 
-export function backupStep({ backup, input }: Setup): Instruction {
-  const [node] = input.imported?.read.hosts?.nodes ?? [];
-  const show = node ? patronictlOn(node, ['show-config']) : patronictlWith(input, ['show-config']);
-  return say('Keep the present dynamic configuration.', `${show} > dynamic.${backup}`);
-}
-
-/** The steps of an operation. The last is the one that completes it. */
-export function instructionsFor(operation: Operation, setup: Setup): Instruction[] {
-  const { input, standard } = setup;
-  const cluster = { scope: written(input, ['scope']) || 'CLUSTER', version: standard.configuration.version };
-  const words = patronictlArguments(withUsersHba(operation, setup), cluster);
-  const usual = usualInstruction(operation, setup, patronictlWith(input, words));
-  const hosts = input.imported?.read.hosts;
-  const own = hosts ? instructionOnHosts(operation, setup, hosts, { usual, words }) : usual;
-  if (operation.do !== 'copy-patroni' && operation.do !== 'copy-haproxy') return [own];
-  const steps = fileSteps(operation, setup);
-  return hosts || steps.length === 0 ? [...steps, own] : steps;
-}
-
-function patronictlWith(input: Input, words: readonly string[]): string {
-  const all = [...ctlPrefix(restAccessOf(input), words), 'patronictl', '-c', configPathOf(input), ...words];
-  return all.map(shellQuoted).join(' ');
-}
-
-/** One for each node, at the address that patronictl uses too, since the certificate has to name that. */
-function statusCommands({ input, standard, edits }: Setup): string[] {
-  const [, port = 'REST_PORT'] = /:(\d+)$/.exec(written(input, ['restapi', 'listen'])) ?? [];
-  const commands = standard.configuration.nodes.map(({ name }) => {
-    const edit = edits.find((one) => one.of === 'node' && one.node === name && one.path.join() === ADDRESS.join());
-    const address = decidedText(edit?.value ?? valueAt(input.imported?.read.nodes.get(name)?.values, ADDRESS));
-    return curlWords(restAccessOf(input), address ?? `NODE:${port}`)
-      .map(shellQuoted)
-      .join(' ');
-  });
-  return [...new Set(commands)];
-}
-
-function usualInstruction(operation: Operation, setup: Setup, patronictl: string): Instruction {
-  const {
-    input,
-    standard: { configuration },
-    backup,
-  } = setup;
-  const names = 'nodes' in operation ? describeNodes(operation.nodes, setup) : '';
-  const loopS = Math.ceil(configuration.patroni.loopWaitMs / 1000);
-  const device = shellQuoted(written(input, ['watchdog', 'device']) || '/dev/watchdog');
-  const status = statusCommands(setup);
-  const list = patronictlWith(input, ['list']);
+/** The steps of an operation, on the way forth or back. The last is the one that completes it. */
+export function instructionsFor(operation: Operation, setup: Setup, as: Side): Instruction[] {
+  const { input, standard, machines, operations } = setup;
+  const { version, patroni } = standard.configuration;
+  const nodes = 'nodes' in operation ? operation.nodes : [];
+  const own = machines.filter(({ node }) => nodes.includes(node));
+  const args = patronictlArguments(operation, { scope: written(input, ['scope']) || 'CLUSTER', version });
+  const [command, list] = [patronictl(input, args), patronictl(input, ['list'])];
+  // Patroni reads its file, and notices a pending restart, in its next cycle.
+  const wait = `sleep ${Math.ceil(patroni.loopWaitMs / 1000) + 3}`;
+  const noWatchdogFailed = machines.map(({ host }) => words('says', host, '-v', 'watchdog_failed'));
+  const unread = nodes.filter((node) => !machines.some((one) => one.node === node));
+  const elsewhere = (text: string): Instruction[] =>
+    unread.length === 0
+      ? []
+      : [{ text: `On ${describeNodes(unread, setup)}, ${text}.`, commands: [], changes: operation.do, isByHand: true }];
   switch (operation.do) {
     case 'verify-members':
-      return say('Check that one member leads and all others stream, unless that is what you are fixing.', patronictl);
+      return [
+        {
+          text:
+            'Check that the cluster is as audited, wherever a later step relies on that. If it is not, audit it again' +
+            `${input.imported?.read.hosts ? '' : ', with `--show-config`'}. One member should lead and all others stream, unless that is what you are fixing.`,
+          commands: [command],
+        },
+      ];
     case 'add-watchdog':
-      return say(
-        `On ${names}, give Patroni's user a watchdog device. Both commands must also run after each boot, or the node ` +
-          'cannot lead: add them to patroni.service as `ExecStartPre=+…`.',
-        `modprobe softdog  # unless the host has a hardware watchdog`,
-        `chown postgres ${device}`,
-      );
-    case 'edit-unit': {
-      const lines = [...new Set(operation.nodes.flatMap((node) => unitLines(setup.edits, node)))];
-      const enables = setup.edits.some((edit) => edit.of === 'unit' && edit.key === 'enabled');
-      const what = [lines.length > 0 && `add a drop-in with \`${lines.join('`, `')}\``, enables && 'enable it'];
-      if (operation.as === 'before')
-        return say(
-          `On ${names}, put Patroni's unit back as it was.`,
-          'systemctl edit patroni',
-          'systemctl daemon-reload',
-        );
-      return say(
-        `Change Patroni's unit on ${names}: ${what.filter(Boolean).join(', and ')}. Patroni goes on running. Check that systemd shows the new values.`,
-        ...(lines.length > 0
-          ? ['systemctl edit patroni  # put the lines below [Service]', 'systemctl daemon-reload']
-          : []),
-        ...(enables ? ['systemctl enable patroni'] : []),
-        'systemctl show -p Restart,RestartUSec,KillMode,TimeoutStopUSec,UnitFileState patroni',
-      );
-    }
+      return [
+        ...own.flatMap((one) => deviceStep(one, setup, as)),
+        ...(as === 'after' ? elsewhere("give Patroni's user a watchdog device, now and after each boot") : []),
+      ];
+    case 'edit-unit':
+      return [
+        ...own.map((one) => unitStep(one, setup, as)),
+        ...elsewhere(as === 'after' ? "make the same change to Patroni's unit" : "put Patroni's unit back as it was"),
+      ];
     case 'copy-patroni':
-      return say(`Make sure that the file of ${names} has the ${operation.as === 'after' ? 'new' : 'old'} values.`);
-    case 'reload-patroni':
-      return say(`Reload Patroni on ${names}, the leader last. Then wait ${loopS + 3} s.`, 'systemctl reload patroni');
-    case 'pause':
-      return say(
-        'Pause the cluster: no failover happens while it lasts. Go on only when every node says `"pause": true`.',
-        patronictl,
-        ...status,
-      );
-    case 'restart-patroni':
-      return say(
-        `Restart Patroni on ${names}, one at a time and the leader last. Each has to answer again before the next. ` +
-          'Never reload instead: that can leave the cluster without a leader.',
-        'systemctl restart patroni',
-      );
-    case 'resume':
-      return say('Resume the cluster, and wait until no node says `"pause": true`.', patronictl, ...status);
-    case 'verify-watchdog':
-      return say(
-        'Check that no node says `watchdog_failed`, and that Patroni has the device open on the leader.',
-        ...status,
-        `fuser -v ${device}`,
-      );
     case 'copy-haproxy':
-      return say(`Make sure that HAProxy's files have the ${operation.as === 'after' ? 'new' : 'old'} values.`);
+      return fileSteps(operation, setup);
+    case 'reload-patroni':
+      // Not every unit has an ExecReload.
+      return [
+        signalStep(operation, setup, {
+          text: `Reload Patroni on ${describeNodes(nodes, setup)}, the leader last.`,
+          each: ({ host, unit }) => [words('on', host, 'systemctl', 'kill', '-s', 'HUP', '--kill-who=main', unit)],
+          after: [wait],
+        }),
+      ];
+    case 'restart-patroni':
+      return [restartStep(operation, setup, as)];
+    case 'pause':
+    case 'resume':
+      return [pauseStep(operation.do, command, setup, as)];
+    case 'verify-device':
+      return [
+        {
+          text: 'Check that no node says `watchdog_failed`, and that no process holds its device. Otherwise the leader would demote itself at the resume.',
+          early: [asAudited(setup, TIMERS)],
+          commands: [...noWatchdogFailed, ...own.map(deviceIsFree)],
+        },
+      ];
+    case 'verify-watchdog': {
+      const guarded = operations.flatMap((one) => (one.do === 'add-watchdog' ? one.nodes : []));
+      const arms = machines
+        .filter(({ node }) => guarded.includes(node))
+        .map((one) => `  ${words(one.member)}) soon ${deviceIsOpen(one)} ;;`);
+      return [
+        {
+          text: 'Check that a member still leads, and that its Patroni has the device open.',
+          commands: ['soon all_up', ...noWatchdogFailed, ['case $(leader) in', ...arms, 'esac'].join('\n')],
+        },
+      ];
+    }
     case 'reload-haproxy':
-      return say(
-        "On each of its hosts, check the files and reload HAProxy. Open sessions stay with the old process, so renew your applications' pools.",
-        `haproxy -c ${proxyPaths(input)
-          .map(({ path }) => `-f ${shellQuoted(path)}`)
-          .join(' ')} && systemctl reload haproxy`,
-      );
+      return [reloadProxiesStep(input)];
     case 'edit-config':
-      return say(
-        `Change the dynamic configuration: a running cluster ignores \`bootstrap.dcs\`. Then wait ${2 * loopS + 3} s.`,
-        patronictl,
-      );
+      return [editConfigStep(operation, setup, as)];
     case 'restart-replicas':
-      return say(
-        'Wait until the list shows the pending restarts. Then restart PostgreSQL on those replicas. They have to stream again.',
-        list,
-        patronictl,
-      );
-    case 'restart-leader':
-      return say('Restart PostgreSQL on the leader, if it waits for it. Writes are down meanwhile.', patronictl);
+    case 'restart-leader': {
+      const isOfLeader = operation.do === 'restart-leader';
+      const isLast = isOfLeader === (as === 'after') || !operations.some((one) => one.do === 'restart-replicas');
+      // patronictl ends with 0 also where a member has refused.
+      const effect = isLast ? ['soon none_pending'] : as === 'after' ? ["soon none_pending '.*Leader'"] : [];
+      return [
+        {
+          text: isOfLeader
+            ? 'Restart PostgreSQL on the leader, if it waits for it. Writes are down meanwhile.'
+            : 'Restart PostgreSQL on the replicas that wait for it. They have to come up again.',
+          // A restart would also put in force what was pending before.
+          early: ['all_up', 'none_pending'],
+          checks: [wait, ...(as === 'after' ? ['soon all_up'] : [])],
+          commands: [command, wait, ...effect, ...(isLast && as === 'after' ? ['note restarted'] : [])],
+          changes: 'restart-postgresql',
+        },
+      ];
+    }
     case 'verify-settings':
-      return say(
-        `Check for the ${operation.as === 'after' ? 'new values' : `values of \`dynamic.${backup}\``}, and that no member has a pending restart.`,
-        patronictl,
-        list,
-      );
+      return [
+        {
+          text: `Check for the ${as === 'after' ? 'new' : 'old'} values, and that no member has a pending restart.`,
+          commands: [command],
+        },
+      ];
     case 'verify-routes':
-      return say(
-        "Check that all replicas stream, and that your applications' address leads to the leader: this prints `f`.",
-        "psql -h HOST -p PORT -U USER -d postgres -Atc 'SELECT pg_is_in_recovery()'",
-      );
+      return [
+        {
+          text: "Check that all replicas stream. Through your applications' address, `SELECT pg_is_in_recovery()` has to say `f`.",
+          commands: [list],
+        },
+      ];
   }
 }
 
-/** An operation is stored with its runs, so it names a pg_hba without holding the user's addresses. */
-function withUsersHba(operation: Operation, { input, standard, edits }: Setup): Operation {
-  if (operation.do !== 'edit-config' || !operation.hba) return operation;
-  const [lists] = edits
-    .filter(({ of }) => of === 'hba')
-    .flatMap((edit) => enactmentOf(input, standard.configuration, edit, edits).set ?? []);
-  return lists
-    ? { ...operation, set: [...operation.set, operation.hba === 'after' ? lists.to : lists.back] }
-    : operation;
+/** Has each Patroni read its files again. That puts in force all that they have, so they must be the audited ones. */
+function signalStep(
+  { do: changes, nodes }: Operation & { nodes: string[] },
+  setup: Setup,
+  { text, each, after = [] }: { text: string; each: (machine: Machine) => string[]; after?: string[] },
+): Instruction {
+  const own = withUnits(setup, nodes);
+  const manual = nodes.filter((node) => !own.some((one) => one.node === node));
+  return {
+    text: manual.length === 0 ? text : `${text} On ${describeNodes(manual, setup)} no unit is known: do it by hand.`,
+    early: own.flatMap(({ facts }) => facts?.files.map(isUnchanged) ?? []),
+    commands: [...leaderLast(own, each), ...after],
+    changes,
+    isByHand: manual.length > 0,
+  };
+}
+
+function withUnits({ machines }: Setup, nodes: readonly string[]): Machine[] {
+  return machines.filter(({ node, facts }) => nodes.includes(node) && (!facts || facts.unit));
+}
+
+/** Under another KillMode, a restart of Patroni also stops PostgreSQL, which stays down during a pause. */
+function restartStep(operation: Operation & { nodes: string[] }, setup: Setup, as: Side): Instruction {
+  const { early = [], ...step } = signalStep(operation, setup, {
+    text:
+      `Restart Patroni on ${describeNodes(operation.nodes, setup)}, one at a time and the leader last. ` +
+      'Never reload instead: that can leave the cluster without a leader.',
+    each: ({ host, unit }) => [
+      words('on', host, 'systemctl', 'restart', unit),
+      words('soon', 'says', host, '"state": "running"'),
+    ],
+  });
+  const own = withUnits(setup, operation.nodes);
+  const sparesPostgres = (one: Machine): string => unitShows(one, 'KillMode', 'process');
+  const unedited = own.filter(({ node }) => !unitLines(setup.edits, node).includes('KillMode=process'));
+  return {
+    ...step,
+    early: [...early, ...unedited.map(sparesPostgres), 'all_up'],
+    checks: [...saysPause(setup, true), ...own.map(sparesPostgres), ...(as === 'after' ? ['all_up'] : [])],
+  };
+}
+
+function saysPause({ machines }: Setup, isPaused: boolean): string[] {
+  return machines.map(({ host }) => words('soon', 'says', host, ...(isPaused ? [] : ['-v']), '"pause": true'));
+}
+
+/** The runbook ends only its own pause, or the one that the audit has seen. */
+function pauseStep(kind: 'pause' | 'resume', command: string, setup: Setup, as: Side): Instruction {
+  const wasPaused = setup.input.stack.layout?.paused === true;
+  // The way back also has to end a pause that began before a step stopped.
+  const changes = wasPaused ? 'resume' : 'pause';
+  if (kind === 'resume') {
+    const text = 'Resume the cluster.';
+    const checks = as === 'after' ? ['soon all_up'] : [];
+    const resume = [`{ not_paused 2> /dev/null || ${command}; }`, 'forget pausing', ...saysPause(setup, false)];
+    if (!wasPaused) return { text, checks, commands: resume, changes };
+    return { text, early: ['paused'], checks: ['{ noted resume || paused; }', ...checks], commands: resume, changes };
+  }
+  const text = 'Pause the cluster: no failover happens while it lasts.';
+  const commands = [`{ paused || ${command}; }`, ...saysPause(setup, true)];
+  if (wasPaused) return { text, commands, changes };
+  return {
+    text: `${text} This stops if it is paused for another reason.`,
+    early: ['not_paused'],
+    checks: ['{ noted pausing || not_paused; }'],
+    commands: ['note pausing', ...commands],
+    changes,
+  };
+}
+
+function reloadProxiesStep(input: Input): Instruction {
+  const text =
+    "On each of its hosts, check the files and reload HAProxy. Open sessions stay with the old process, so renew your applications' pools.";
+  const changes = 'reload-haproxy';
+  const options = (paths: readonly string[]): string[] => ['-c', ...paths.flatMap((path) => ['-f', path])];
+  const proxies = input.imported?.read.hosts?.proxies;
+  if (!proxies) {
+    const check = `on "$proxy" ${words('haproxy', ...options(proxyPaths(input).map(({ path }) => path)))}`;
+    return {
+      text,
+      checks: forProxies([check]),
+      commands: forProxies(['on "$proxy" systemctl reload haproxy']),
+      changes,
+    };
+  }
+  const manual = proxies.filter(({ unit }) => !unit).map(({ host }) => ` On ${host.name}, do it by hand.`);
+  return {
+    text: text + manual.join(''),
+    early: proxies.flatMap(({ lines }) => [...new Set(lines.map(({ file }) => file))].map(isUnchanged)),
+    checks: proxies.map(({ host, executable, paths }) => words('on', host.name, executable, ...options(paths))),
+    commands: proxies.flatMap(({ host, unit }) => (unit ? words('on', host.name, 'systemctl', 'reload', unit) : [])),
+    changes,
+    isByHand: manual.length > 0,
+  };
 }
 
 function describeNodes(nodes: readonly string[], { input, standard }: Setup): string {
@@ -240,7 +298,10 @@ const IN_FORCE: Readonly<Record<Enactment['by'], string[]>> = {
 export function describeEnactment({ input, standard }: Plan, edits: readonly Edit[]): string | undefined {
   const means = edits
     .map((edit) => enactmentOf(input, standard.configuration, edit))
-    .flatMap(({ set, by }) => [...(set ? ['`patronictl edit-config`'] : []), ...IN_FORCE[by]]);
+    .flatMap(({ where, by }) => [
+      ...(where === 'dynamic' && by !== 'resume' ? ['`patronictl edit-config`'] : []),
+      ...IN_FORCE[by],
+    ]);
   const byHand = byHandOf(input);
   if (means.length > 0 && byHand) return byHand.remedy;
   return means.length === 0 ? undefined : `It takes ${[...new Set(means)].join(' and ')}.`;

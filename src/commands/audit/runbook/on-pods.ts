@@ -1,6 +1,8 @@
+import { formatList } from '../../../verdict/rules/describe.js';
 import type { Edit } from '../../../verdict/rules/edit.js';
 import type { Input } from '../input.js';
-import { describeEdit } from '../places.js';
+import { overwritesOf } from '../patch/live-values.js';
+import { describeEdit, versionOf } from '../places.js';
 import type { Remedies, Runbook } from '../result.js';
 
 /**
@@ -16,7 +18,6 @@ const ON_PODS = {
   otherWay: 'Your operator has its own way, which may replace the pods and change the leader.',
   change: (edits: string) =>
     `Change that resource: ${edits}. Without an operator, use \`patronictl edit-config\` and the pods' template.`,
-  back: 'Apply the copy of the resource',
 };
 
 const ENCLOSED: typeof ON_PODS = {
@@ -27,7 +28,6 @@ const ENCLOSED: typeof ON_PODS = {
     'A container that is restarted or replaced stops its PostgreSQL: take the replicas first, then switch over.',
   change: (edits) =>
     `Change this with \`patronictl edit-config\`, or in what creates the containers and their files: ${edits}.`,
-  back: 'Apply the copy',
 };
 
 /** The words of a runbook without commands; undefined where it has commands. */
@@ -45,8 +45,12 @@ export function runbookOnPods(
   const remedies = { patchCommand: null, editConfig: null, byHand };
   if (edits.length === 0) return { preconditions: [], steps: [], back: [], remedies };
   const say = (...texts: string[]): Runbook['steps'] => texts.map((text) => ({ text, commands: [] }));
-  const { where, source, otherWay, change, back } = byHandOf(input) ?? ON_PODS;
+  const { where, source, otherWay, change } = byHandOf(input) ?? ON_PODS;
   const check = `Check with \`patronictl list\` ${where} that one member leads and all others stream.`;
+  const settings = edits.filter(({ of }) => of === 'dynamic');
+  const audited = overwritesOf(input, versionOf(input), settings).map(({ key, audited: value }) =>
+    value === undefined ? `no \`${key}\`` : `\`${key}: ${JSON.stringify(value)}\``,
+  );
   const losesData = Object.values(input.stack.layout?.nodes ?? {}).some(({ pod }) => pod?.losesData);
   return {
     preconditions: [
@@ -55,11 +59,18 @@ export function runbookOnPods(
     ],
     steps: say(
       check,
-      `Keep a copy of ${source}.`,
+      ...(audited.length === 0
+        ? []
+        : [`Stop, and audit again, unless \`patronictl show-config\` has ${formatList(audited)}.`]),
+      `Keep a copy of ${source}, as it is now. Change only the named settings in it, and add to a list without replacing it.`,
       change(byHand.join('; ')),
       `Check with \`patronictl show-config\` that the values are in force. ${check}`,
     ),
-    back: say(`${back}, and set the old values where it has none.`, check),
+    back: say(
+      'Set only those settings to their values in the copy, and remove those that it lacks. Stop at one that has changed ' +
+        'since. Do not apply the whole copy: that would undo later changes too.',
+      check,
+    ),
     remedies,
   };
 }

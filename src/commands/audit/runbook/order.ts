@@ -1,13 +1,13 @@
 import type { Edit } from '../../../verdict/rules/edit.js';
 import type { Operation, Side } from '../../../scenario/steps/operations.js';
 import { enactmentOf, type Enactment } from '../patch/enactment.js';
+import { HBA_KEY, overwritesOf, setArgument } from '../patch/live-values.js';
 import { editFiles } from '../patch/file-edits.js';
 import type { Plan } from '../plan.js';
+import { TIMERS } from './dynamic-steps.js';
 import { restAccessOf } from './rest-access.js';
 
 type Enacted = Enactment & { edit: Edit };
-
-const TIMER = /^(ttl|loop_wait|retry_timeout)=/;
 
 /**
  * The operations that make these edits in a running cluster (`after`), or take them back (`before`). The nodes' files
@@ -37,34 +37,47 @@ export function operationsFor(
       ...ofUnits.filter(({ key }) => key === 'device').map(({ node }) => node),
     ]),
   ];
-  const pairs = all
-    .filter(({ edit }) => edit.of !== 'hba')
-    .flatMap(({ set }) => set?.[isForward ? 'to' : 'back'] ?? []);
+  const overwrites = overwritesOf(input, configuration.version, edits);
+  const pairs = overwrites
+    .filter(({ key }) => key !== HBA_KEY && key !== 'pause')
+    .map(({ key, wanted, audited }) => setArgument(key, isForward ? wanted : audited));
+  // At a resume, a leader that cannot open a required watchdog demotes itself (ha.py, enforce_primary_role).
+  const required = Object.keys(nodes).filter((node) => nodes[node]?.watchdog?.mode === 'required');
+  const fenced = [...new Set([...guarded, ...required])].toSorted();
+  const resume = [
+    ...when(isForward && fenced.length > 0, { do: 'verify-device', nodes: fenced }),
+    { do: 'resume' as const, ...way },
+  ];
+  const pause: Operation = { do: 'pause', ...way };
   const opensWatchdog = edits.some((edit) => edit.of === 'node' && edit.path[0] === 'watchdog');
   const isByTool = editFiles(input, edits, configuration.version).left.some(
     ({ edit, generator }) => generator && edit.of !== 'proxy',
   );
   // Under a ttl below twice loop_wait Patroni opens no watchdog, and then no node may lead (watchdog/base.py).
-  const timers = pairs.filter((pair) => opensWatchdog && TIMER.test(pair));
+  const timers = pairs.filter((pair) => opensWatchdog && TIMERS.some((key) => pair.startsWith(`${key}=`)));
   const parts = [
     when(supervised.length > 0, { do: 'edit-unit', nodes: supervised, as }),
     when(
-      all.some(({ edit, set }) => edit.of === 'hba' && set),
+      overwrites.some(({ key }) => key === HBA_KEY),
       { do: 'edit-config', set: [], hba: as },
     ),
     editConfig(timers),
-    nodeFiles(all, as, paused || needs('resume') ? undefined : way, isByTool),
+    nodeFiles(all, as, paused || needs('resume') ? undefined : { pause, resume }, isByTool),
     when(needs('reload-haproxy'), { do: 'copy-haproxy', as }, { do: 'reload-haproxy' }),
-    when(needs('resume'), { do: isForward ? 'resume' : 'pause', ...way }),
+    when(needs('resume'), ...(isForward ? resume : [pause])),
     when(isForward && opensWatchdog && (!paused || needs('resume')), { do: 'verify-watchdog' }),
     editConfig(pairs.filter((pair) => !timers.includes(pair))),
+  ];
+  const restarts: Operation[] = [
+    ...when(configuration.nodes.length > 1, { do: 'restart-replicas' }),
+    { do: 'restart-leader' },
   ];
   return [
     ...when(isForward, { do: 'verify-members' }),
     ...when(isForward && guarded.length > 0, { do: 'add-watchdog', nodes: guarded }),
     ...(isForward ? parts : parts.toReversed()).flat(),
-    ...when(needs('restart-postgresql') && configuration.nodes.length > 1, { do: 'restart-replicas' }),
-    ...when(needs('restart-postgresql'), { do: 'restart-leader' }),
+    // A replica cannot run with a lower limit than its leader, and the fixes only raise limits.
+    ...when(needs('restart-postgresql'), ...(isForward ? restarts : restarts.toReversed())),
     { do: 'verify-settings', as },
     { do: 'verify-routes' },
   ];
@@ -84,24 +97,24 @@ function nodesOf(enacted: readonly Enacted[]): string[] {
 
 /**
  * A Patroni that needs a restart gets no reload before it. A tool that writes the files may reload it all the same, so
- * the pause then begins first. `pause` is undefined where the cluster is paused anyway.
+ * the pause then begins first. `pausing` is undefined where the cluster is paused anyway.
  */
 function nodeFiles(
   all: readonly Enacted[],
   as: Side,
-  pause: { inDcs?: boolean } | undefined,
+  pausing: { pause: Operation; resume: Operation[] } | undefined,
   isByTool: boolean,
 ): Operation[] {
   const nodes = nodesOf(all);
   const restarted = nodesOf(all.filter(({ by, isOfVariable }) => by === 'restart-patroni' || isOfVariable));
   const reloaded = nodes.filter((node) => !restarted.includes(node));
-  const pauses = pause !== undefined && restarted.length > 0;
+  const [pause, resume] = pausing && restarted.length > 0 ? [[pausing.pause], pausing.resume] : [[], []];
   return [
-    ...when(pauses && isByTool, { do: 'pause', ...pause }),
+    ...when(isByTool, ...pause),
     ...when(nodes.length > 0, { do: 'copy-patroni', nodes, as }),
     ...when(reloaded.length > 0, { do: 'reload-patroni', nodes: reloaded }),
-    ...when(pauses && !isByTool, { do: 'pause', ...pause }),
+    ...when(!isByTool, ...pause),
     ...when(restarted.length > 0, { do: 'restart-patroni', nodes: restarted }),
-    ...when(pauses, { do: 'resume', ...pause }),
+    ...resume,
   ];
 }

@@ -42,28 +42,28 @@ async function commandsWith(restapi: string[], ctl: string[] = []): Promise<stri
   const { runbook } = await new Knowledge(await planAudit(input, OBJECTIVES)).conclude('audit.patch');
   const address = `127.0.0.1:${(server.address() as AddressInfo).port}`;
   return (runbook?.steps ?? []).flatMap(({ commands }) =>
-    commands.map((one) => one.replace('192.0.2.11:8008', address)),
+    commands.flatMap((one) => one.replace('localhost:8008', address).split('\n')),
   );
 }
 
 describe('under TLS with a private authority', () => {
   const [CA, REQUIRED] = ['cafile: ~/ca.crt', 'verify_client: required'];
-  const LENT = /^env '\w+CERTFILE=.*node.crt' '\w+KEYFILE=.*node.key' patronictl -c \S+ pause --wait$/;
-  const PLAIN = /^patronictl -c \S+ pause --wait$/;
+  const LENT = /db1 env '\w+CERTFILE=.*node.crt' '\w+KEYFILE=.*node.key' patronictl -c \S+ pause --wait;/;
+  const PLAIN = /db1 patronictl -c \S+ pause --wait;/;
 
   it.for([
-    ['cafile', [CA], [], /--cacert '[^']+' https/, PLAIN],
-    ['optional certificates', [CA, 'verify_client: optional'], [], /--cacert '[^']+' https/, LENT],
-    ['required certificates', [CA, REQUIRED], [], /--cert '.*node.crt'/, LENT],
+    ['cafile', [CA], [], /https:\S+$/, PLAIN],
+    ['optional certificates', [CA, 'verify_client: optional'], [], /https:\S+$/, LENT],
+    ['required certificates', [CA, REQUIRED], [], /node.crt' '.*node.key'$/, LENT],
     ['those of ctl', [REQUIRED], ['cacert: ~/ca.crt', 'certfile: ~/ctl.crt', 'keyfile: ~/ctl.key'], /ctl.crt/, PLAIN],
-    ['no authority', [], [], / -k /, /^patronictl -c \S+ edit-config --force -s pause=true$/],
-  ] as const)('the pause can be made and seen with %s', async ([, restapi, ctl, curl, pause]) => {
+    ['no authority', [], [], /https:\S+$/, /db1 patronictl -c \S+ edit-config --force -s pause=true;/],
+  ] as const)('the pause can be made and seen with %s', async ([, restapi, ctl, request, pause]) => {
     const commands = await commandsWith([...restapi], [...ctl]);
-    const status = commands.find((one) => one.startsWith('curl') && one.includes('127.0.0.1')) ?? '';
+    const [, status = ''] = /^ +db1\) on db1 (.*127\.0\.0\.1.*) ;;$/m.exec(commands.join('\n')) ?? [];
     const { stdout } = await promisify(exec)(status, { env: { PATH: process.env['PATH'] }, timeout: 20_000 });
-    expect(stdout).toBe('{"pause": true}\n');
-    expect(status).toMatch(curl);
-    expect(commands.find((one) => one.includes('pause'))).toMatch(pause);
+    expect(stdout).toContain('{"pause": true}');
+    expect(status).toMatch(request);
+    expect(commands.find((one) => one.startsWith('{ paused ||'))).toMatch(pause);
     expect(commands.join()).not.toContain(SECRET);
   });
 });

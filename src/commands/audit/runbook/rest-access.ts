@@ -6,8 +6,6 @@ import type { Input } from '../input.js';
 /** What a command on a node needs to reach the REST API (patroni/request.py, patroni/api.py). Paths only, no secret. */
 export interface RestAccess {
   scheme: 'http' | 'https';
-  /** The file of the authority that the servers' certificates are checked against. */
-  authority: string | undefined;
   /** A client certificate and its key, where even a GET needs them. */
   client: string[];
   /** What patronictl lacks in that node's files for a request that changes something, as `NAME=value`. */
@@ -24,7 +22,7 @@ export function restAccessOf({ imported, stack }: Input, node?: string): RestAcc
   const isTls = values
     ? at('restapi.certfile') !== ''
     : [stack.tls].flat().some((part) => part === true || part === 'rest');
-  if (!isTls) return { scheme: 'http', authority: undefined, client: [], variables: [], lacksAuthority: false };
+  if (!isTls) return { scheme: 'http', client: [], variables: [], lacksAuthority: false };
   const isInsecure = parseBoolean(at('ctl.insecure')) === true;
   const known = at('ctl.cacert') || at('restapi.cafile');
   // Patroni does not read `restapi.cacert`, but installers write it.
@@ -35,7 +33,6 @@ export function restAccessOf({ imported, stack }: Input, node?: string): RestAcc
   const lends = section === 'restapi' && (verifies === 'optional' || verifies === 'required');
   return {
     scheme: 'https',
-    authority,
     client: verifies === 'required' ? pair : [],
     variables: [
       ...(authority && !known ? [`PATRONI_CTL_CACERT=${authority}`] : []),
@@ -45,15 +42,19 @@ export function restAccessOf({ imported, stack }: Input, node?: string): RestAcc
   };
 }
 
-/** The words of a curl that only reads. It sends no login, so it may go unchecked where no authority is known. */
-export function curlWords({ scheme, authority, client }: RestAccess, address: string): string[] {
-  const trust = authority === undefined ? ['-k'] : ['--cacert', authority];
-  return [
-    ...['curl', '-sS', '-w', '\\n'],
-    ...(scheme === 'https' ? trust : []),
-    ...client.flatMap((path, index) => [index === 0 ? '--cert' : '--key', path]),
-    `${scheme}://${address}/patroni`,
-  ];
+/** Prints the answer of a URL. Further arguments are a client certificate and its key. */
+const GET =
+  'import ssl, sys, urllib.request as u; c = ssl._create_unverified_context(); ' +
+  'sys.argv[2:] and c.load_cert_chain(*sys.argv[2:]); print(u.urlopen(sys.argv[1], timeout=9, context=c).read())';
+
+/**
+ * The words by which a node reads its own status. Not every host has curl. The request sends no login, and a certificate
+ * need not name the address that it listens at, so that goes unchecked.
+ */
+export function statusWords({ scheme, client }: RestAccess, address: string, python: string | undefined): string[] {
+  const url = `${scheme}://${address}/patroni`;
+  if (python !== undefined) return [python, '-c', GET, url, ...client];
+  return ['curl', '-sSk', '-m', '9', ...client.flatMap((path, index) => [index === 0 ? '--cert' : '--key', path]), url];
 }
 
 /** What goes before a patronictl with these arguments. Its other commands only ask the DCS. */

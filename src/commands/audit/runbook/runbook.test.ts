@@ -1,3 +1,4 @@
+import { spawnSync } from 'node:child_process';
 import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -8,8 +9,8 @@ import { readInput } from '../input.js';
 import { Knowledge } from '../knowledge.js';
 import { planAudit } from '../plan.js';
 import type { RunbookStep } from '../result.js';
-import { CASES } from '../testing/cases.js';
-import { all, drop, OBJECTIVES, replace, writeCluster, type Variation } from '../testing/sample.js';
+import { CASES, type Case } from '../testing/cases.js';
+import { all, drop, OBJECTIVES, replace, SECRET, writeCluster, type Variation } from '../testing/sample.js';
 import { changedTrial, prepareChanged } from './change.js';
 
 const NO_WATCHDOG = CASES['watchdog-default'].change;
@@ -37,8 +38,8 @@ function order(steps: readonly RunbookStep[]): string {
 describe('a runbook', () => {
   it('restarts a paused Patroni for a watchdog, and reloads it for no other fix', async () => {
     const { steps, commands } = await runbookOf({ change: all(NO_WATCHDOG, CASES['hba-lacks-rewind'].change) });
-    expect(order(steps)).toBe('add-watchdog copy-patroni pause restart-patroni resume verify-watchdog');
-    expect(commands).toMatch(/chown postgres.*diff .*patch .*cmp .*cp -p.*scp .*patronictl -c \S+ pause --wait/s);
+    expect(order(steps)).toBe('add-watchdog copy-patroni pause restart-patroni verify-device resume verify-watchdog');
+    expect(commands).toMatch(/diff .*chown postgres.*\npatch .*cmp .*replace db1 .*patronictl -c \S+ pause --wait/s);
   });
 
   it('opens the allowlist before failsafe_mode, and closes it afterwards on the way back', async () => {
@@ -48,7 +49,7 @@ describe('a runbook', () => {
     expect(order(steps)).toBe('copy-patroni reload-patroni edit-config');
     expect(order(back)).toBe('edit-config copy-patroni reload-patroni');
     expect(fixes.map(({ isCalledFor }) => isCalledFor)).toEqual([false, true]);
-    expect(back[0]?.commands[0]).toContain('-s failsafe_mode=null');
+    expect(back[1]?.operation).toEqual({ do: 'edit-config', set: ['failsafe_mode=null'] });
   });
 
   it('pauses in the DCS behind an allowlist', async () => {
@@ -58,7 +59,7 @@ describe('a runbook', () => {
 
   it('does not pause a paused cluster', async () => {
     const { steps } = await runbookOf({ change: all(NO_WATCHDOG, CASES.paused.change) });
-    expect(order(steps)).toBe('add-watchdog copy-patroni restart-patroni resume verify-watchdog');
+    expect(order(steps)).toBe('add-watchdog copy-patroni restart-patroni verify-device resume verify-watchdog');
   });
 
   it("restarts the replicas before the leader, under the user's scope", async () => {
@@ -70,7 +71,7 @@ describe('a runbook', () => {
 
   it("never copies one node's file to another", async () => {
     const { commands, steps } = await runbookOf({ change: NO_WATCHDOG, nodes: 1 });
-    expect(commands.match(/scp .*/g)).toEqual([expect.stringMatching(/db1.yml '?db1:/)]);
+    expect(commands.match(/replace \w.*/g)).toEqual([expect.stringMatching(/^replace db1 .*db1.yml/)]);
     expect(steps.map(({ text }) => text).join()).toMatch(/edit by hand .*mode: required.*file was not audited/);
   });
 
@@ -78,6 +79,43 @@ describe('a runbook', () => {
     const { commands, change } = await runbookOf(CASES['hba-dynamic']);
     expect(commands).toMatch(/postgresql.pg_hba=.*192.0.2.11/);
     expect(JSON.stringify(change.operations)).not.toContain('192.');
+  });
+
+  it('prints no pg_hba that holds a password, and leaves that edit to the user', async () => {
+    const ldap = replace('host all all all md5', `$&\n      - host a b all ldap ldapbindpasswd=${SECRET}`);
+    const { steps, fixes } = await runbookOf({ change: all(CASES['hba-dynamic'].change, ldap) });
+    expect([steps, fixes[0]?.leftOut]).toEqual([[], 'you have to make it by hand']);
+  });
+
+  it('checks the device before it resumes a paused cluster that has a watchdog already', async () => {
+    expect(order((await runbookOf(CASES.paused)).steps)).toBe('verify-device resume');
+  });
+
+  it('restarts the leader first on the way back, where a limit falls again', async () => {
+    const { back } = await runbookOf(CASES['rewind-without-hints']);
+    expect(order(back)).toBe('edit-config restart-leader restart-replicas');
+  });
+
+  const fixable = Object.entries<Case>(CASES).filter(([, { rules, isByHand }]) => rules.length > 0 && !isByHand);
+  it.for(fixable)('for %s runs each step in its turn, and saves each key that it sets', async ([, one]) => {
+    const { steps, back } = await runbookOf(one);
+    const [forth = [], undo = []] = [steps, back].map((way) => way.slice(1).flatMap(({ commands }) => commands));
+    expect(
+      spawnSync('sh', ['-n'], {
+        input: [steps, back]
+          .flat()
+          .flatMap(({ commands }) => commands)
+          .join('\n'),
+      }).status,
+    ).toBe(0);
+    for (const [index, command] of forth.entries()) {
+      expect(command).toMatch(new RegExp(`^step ${index + 2} &&.*allow (${index + 3}|none) \\|\\| stopped$`, 's'));
+      for (const [, key] of command.matchAll(/ -s '?(?!pause)([\w.]+)=/g)) {
+        expect(forth[0]).toMatch(new RegExp(`^live_is .*${key}=`, 'm'));
+        expect(command).toMatch(new RegExp(`live_is .*${key}=[^]*\\nlive .*${key}.* > [^]*edit-config`));
+        expect(undo.join('\n')).toMatch(new RegExp(`^put_back .*${key}=`, 'm'));
+      }
+    }
   });
 
   it('has no steps for a new member of the DCS', async () => {

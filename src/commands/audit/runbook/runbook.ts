@@ -1,13 +1,16 @@
 import type { RunResult } from '../../../verdict/judge/run-result.js';
-import type { Operation } from '../../../scenario/steps/operations.js';
+import type { Operation, Side } from '../../../scenario/steps/operations.js';
 import { remarkOf } from '../findings.js';
 import { editFiles } from '../patch/file-edits.js';
 import { remediesFor } from '../patch/remedies.js';
 import type { Plan } from '../plan.js';
 import type { Finding, Observation, Remedies, Runbook, RunbookFix, RunbookStep } from '../result.js';
 import type { Change } from './change.js';
-import { compareSteps, initialSteps, patchSteps } from './file-steps.js';
-import { backupStep, instructionsFor, preconditionsOf, type Setup } from './instructions.js';
+import { initialSteps, patchSteps } from './file-steps.js';
+import { instructionsFor, preconditionsOf, type Setup } from './instructions.js';
+import { functionsStep } from './functions.js';
+import { machinesOf, patronictl } from './machines.js';
+import { inTurn, OPEN_WAY_BACK, type Instruction } from './shell.js';
 import { operationsFor } from './order.js';
 import type { RehearsalOutcome } from './rehearsal.js';
 import { byHandOf, runbookOnPods } from './on-pods.js';
@@ -60,14 +63,26 @@ export function writeRunbook(
     ? { remedies: ofPods, patch: null }
     : remediesFor(plan.input, edits, { patchPath, version: plan.standard.configuration.version });
   const files = editFiles(plan.input, edits, plan.standard.configuration.version);
-  const setup = { ...plan, ...files, edits, operations, backup: `before-${change.id}` };
+  const machines = machinesOf(
+    plan.input,
+    plan.standard.configuration.nodes.map(({ name }) => name),
+  );
+  const setup = { ...plan, ...files, edits, operations, machines, backup: `before-${change.id}` };
+  const steps = inTurn(forwardSteps(setup, remedies, rehearsal?.result), 'after');
+  const back = inTurn(backSteps(setup, remedies, operationsFor(plan, edits, 'before')), 'before');
   const runbook = {
     ...outcome,
     run: rehearsal?.run ?? null,
     fixes,
     preconditions: edits.length === 0 ? [] : preconditionsOf(setup),
-    steps: edits.length === 0 ? [] : forwardSteps(setup, remedies, rehearsal?.result),
-    back: backSteps(setup, remedies, operationsFor(plan, edits, 'before')),
+    steps: edits.length === 0 ? [] : [functionsStep(setup, [...steps, ...back], patchPath), ...steps],
+    back: edits.length === 0 ? [] : [OPEN_WAY_BACK, ...back],
+    warningsAfter: change.warningsAfter.map(({ about, severity, text }) => ({
+      rule: about,
+      severity,
+      text,
+      isNew: !plan.warnings.some((one) => one.about === about && !one.isGuess),
+    })),
     remaining,
     ...onPods,
   };
@@ -87,23 +102,45 @@ function whyOf({ about, text, causedBy }: Change['made'][number], { warnings }: 
   return `after ${causedBy === undefined ? 'the other fixes' : `the fix of \`${causedBy}\``}: ${text}`;
 }
 
-function stepsOf(operation: Operation, setup: Setup, seen: Partial<RunbookStep> = {}): RunbookStep[] {
-  const steps = instructionsFor(operation, setup);
+function stepsOf(operation: Operation, setup: Setup, as: Side, seen: Partial<RunbookStep> = {}): Instruction[] {
+  const steps = instructionsFor(operation, setup, as);
   return steps.map((step, index) => (index === steps.length - 1 ? { ...step, operation, ...seen } : step));
 }
 
-function forwardSteps(setup: Setup, { patchCommand }: Remedies, result: RunResult | undefined): RunbookStep[] {
-  const steps = setup.operations.map((operation, index) => stepsOf(operation, setup, seenOf(index, result)));
+/** The first step also makes the checks of all others, so that a cluster that has drifted is not changed halfway. */
+function forwardSteps(setup: Setup, { patchCommand }: Remedies, result: RunResult | undefined): Instruction[] {
+  const steps = setup.operations.map((operation, index) => stepsOf(operation, setup, 'after', seenOf(index, result)));
   // The device comes before the patch, which may be applied to the very file that Patroni reads.
   const patchAt = setup.operations.findIndex((one) => one.do !== 'verify-members' && one.do !== 'add-watchdog');
-  const preparing = [...compareSteps(setup), backupStep(setup), ...patchSteps(setup, patchCommand, 'after')];
-  return [...steps.toSpliced(patchAt, 0, preparing).flat(), ...initialSteps(setup, 'after')];
+  const patching = patchSteps(setup, patchCommand, 'after');
+  const [first, ...others] = [...steps.toSpliced(patchAt, 0, patching).flat(), ...initialSteps(setup, 'after')];
+  if (!first) return [];
+  const checks = new Set(others.flatMap(({ early = [] }) => early));
+  const keep = `${patronictl(setup.input, ['show-config'])} > "$saved/show-config"`;
+  return [{ ...first, commands: [...first.commands, ...checks, keep] }, ...others];
 }
 
-function backSteps(setup: Setup, { patchCommand }: Remedies, operations: readonly Operation[]): RunbookStep[] {
-  const steps = operations.flatMap((operation) => stepsOf(operation, setup));
-  const [unpatch, initial] = [patchSteps(setup, patchCommand, 'before'), initialSteps(setup, 'before')];
-  return setup.input.imported?.read.hosts ? [...unpatch, ...steps, ...initial] : [...steps, ...initial, ...unpatch];
+function backSteps(setup: Setup, { patchCommand }: Remedies, operations: readonly Operation[]): Instruction[] {
+  const steps = operations.flatMap((operation) => stepsOf(operation, setup, 'before'));
+  const devices = setup.operations.flatMap((one) =>
+    one.do === 'add-watchdog' ? instructionsFor(one, setup, 'before') : [],
+  );
+  const nonePending: Instruction = {
+    text: 'Check that no restart has become pending since: the restarts below would put it in force.',
+    commands: ['none_pending'],
+    changes: 'restarted',
+  };
+  return [
+    ...(operations.some((one) => one.do === 'restart-leader') ? [nonePending] : []),
+    ...steps,
+    ...initialSteps(setup, 'before'),
+    ...patchSteps(setup, patchCommand, 'before'),
+    ...devices,
+    {
+      text: 'Forget the changes, so that the steps can be followed again after `allow 2`.',
+      commands: ['rm -f "$saved"/*.begun "$saved"/device.*'],
+    },
+  ];
 }
 
 /** What became of an operation in the rehearsal. An outage counts for the step during which it began. */

@@ -42,6 +42,8 @@ export interface JoinedText extends Text {
 export interface UnitFacts {
   name: string;
   settings: Unit;
+  /** What `systemctl show` has said of the properties that a fix can change. */
+  shown: Record<string, string>;
   /** By the path in a node's layout: `unit.restart`. */
   places: Legend['places'];
 }

@@ -51,5 +51,7 @@ export async function readUnit(host: Host, { unit: name, enclosure }: HostProgra
     const line = lines.findLast(({ text }) => pattern.test(text)) ?? lines.find(({ text }) => text === '[Service]');
     return line ? [[`unit.${key}`, { path: line.file.path, line: line.number }] as const] : [];
   });
-  return { name, settings, places: Object.fromEntries(places) };
+  const changeable = ['Restart', 'RestartUSec', 'KillMode', 'TimeoutStopUSec', 'UnitFileState'];
+  const values = Object.fromEntries(changeable.map((key) => [key, shown(key)]));
+  return { name, settings, shown: values, places: Object.fromEntries(places) };
 }

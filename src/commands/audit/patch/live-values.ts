@@ -1,0 +1,77 @@
+import { listOf, valueAt } from '../../../cluster/components/patroni/node-config.js';
+import { tryPyYaml } from '../../../cluster/components/patroni/pyyaml.js';
+import { shellQuoted } from '../../../core/shell.js';
+import type { Edit } from '../../../verdict/rules/edit.js';
+import { pathsInStack } from '../edit-stack.js';
+import type { Input } from '../input.js';
+import { oldNameOf, pathIn } from '../places.js';
+
+/** A key of the dynamic configuration that a change overwrites. Undefined is a key that is not set. */
+export interface Overwrite {
+  key: string;
+  audited: unknown;
+  wanted: unknown;
+}
+
+export const HBA_KEY = 'postgresql.pg_hba';
+
+/**
+ * Python that reads the output of `show-config`, and prints `KEY=JSON` for each key among its arguments. It fails on an
+ * empty input, in which every key would seem to be unset. A parameter's name may have dots.
+ */
+export const PRINT_VALUES =
+  'import functools, json, sys, yaml; c = dict(yaml.safe_load(sys.stdin)); ' +
+  '[print(k + "=" + json.dumps(functools.reduce(lambda v, n: (v or {}).get(n), k.split(".", 2), c), ' +
+  'separators=(",", ":"), ensure_ascii=False)) for k in sys.argv[1:]]';
+
+/** A line as `PRINT_VALUES` prints it. */
+export function valueLine(key: string, value: unknown): string {
+  return `${key}=${JSON.stringify(value ?? null)}`;
+}
+
+/** What follows `edit-config -s`. That reads a value as YAML, in which a bare `on` is `true`. */
+export function setArgument(key: string, value: unknown): string {
+  const isPlain = typeof value === 'string' && valueAt(tryPyYaml(`value: ${value}`)?.value, ['value']) === value;
+  return isPlain ? `${key}=${value}` : valueLine(key, value);
+}
+
+export function isOfDynamicHba({ stack }: Input, edit: Edit): boolean {
+  return edit.of === 'hba' && stack.layout?.nodes[edit.nodes[0] ?? '']?.postgres?.hbaFrom === 'dynamic';
+}
+
+/** The value that the audit has taken for the live one. */
+export function auditedValue(input: Input, path: readonly string[]): unknown {
+  return input.imported
+    ? valueAt(input.imported.read.dynamic.values, path)
+    : valueAt(input.stack, pathsInStack({ of: 'dynamic', path })[0] ?? []);
+}
+
+/** Each key once. A setting loses the name that it had before Patroni 3.0, and pg_hba is replaced as a whole. */
+export function overwritesOf(input: Input, version: string, edits: readonly Edit[]): Overwrite[] {
+  const settings = edits.flatMap((edit): Overwrite[] => {
+    if (edit.of !== 'dynamic') return [];
+    const [path, old] = [pathIn(version, edit.path), oldNameOf(version, edit.path)];
+    const audited = auditedValue(input, input.imported ? path : edit.path);
+    const oldValue = old && auditedValue(input, old);
+    return [
+      { key: path.join('.'), audited, wanted: edit.value },
+      ...(old && oldValue !== undefined ? [{ key: old.join('.'), audited: oldValue, wanted: undefined }] : []),
+    ];
+  });
+  const added = edits.filter((edit) => isOfDynamicHba(input, edit)).map(({ value }) => value);
+  const audited = auditedValue(input, HBA_KEY.split('.'));
+  const hba = { key: HBA_KEY, audited, wanted: [...added.toReversed(), ...listOf(audited)] };
+  return added.length === 0 ? settings : [...settings, hba];
+}
+
+/** One command for a node. It changes nothing unless the live values are the audited ones, and keeps them in a file. */
+export function checkedEditConfig(overwrites: readonly Overwrite[]): string {
+  const words = (all: readonly string[]): string => all.map(shellQuoted).join(' ');
+  const live = `patronictl show-config | ${words(['python3', '-c', PRINT_VALUES, ...overwrites.map(({ key }) => key)])}`;
+  const audited = `printf '%s\\n' ${words(overwrites.map(({ key, audited: value }) => valueLine(key, value)))}`;
+  return [
+    `{ test "$(${live})" = "$(${audited})" || ! echo 'The live values are not the audited ones.' >&2; }`,
+    'patronictl show-config > "dynamic.before-$(date +%s)"',
+    `patronictl edit-config ${words(overwrites.flatMap(({ key, wanted }) => ['-s', setArgument(key, wanted)]))}`,
+  ].join(' && ');
+}

@@ -1,0 +1,109 @@
+import { dirname, join } from 'node:path';
+import { shellQuoted } from '../../../core/shell.js';
+import { PRINT_VALUES } from '../patch/live-values.js';
+import type { RunbookStep } from '../result.js';
+import { localWord } from './copies.js';
+import type { Setup } from './instructions.js';
+import { controlOf, loginArms, patronictl } from './machines.js';
+import { PROXY, words } from './shell.js';
+
+/** The shell functions that the steps call. They have no comment and no tab, which an interactive shell may misread. */
+
+/** The name of a file's copy as the runbook wrote it. */
+export function writtenCopy(backup: string): string {
+  return backup.replace('before', 'after');
+}
+
+const UP = String.raw`NR > 1 && !/\t(running|streaming|in archive recovery)\t/ { down++ } /Leader\t/ { leaders++ } END { exit down || !leaders }`;
+const PENDING = String.raw`/\t\*(\t|$)/ && $0 !~ "\t" except "\t" { print; pending++ } END { exit pending || NR < 2 }`;
+
+/** Not every host has fuser. */
+const IS_FREE =
+  'for fd in /proc/[0-9]*/fd/*; do for device; do if [ "$fd" -ef "$device" ]; then echo "$fd has $device open" >&2; exit 1; fi; done; done';
+const IS_OPEN = 'for fd in /proc/[0-9]*/fd/*; do [ "$fd" -ef "$1" ] && exit; done';
+
+function definitionsOf({ input, machines, backup }: Setup): Record<string, string | string[]> {
+  const { host, python } = controlOf(input, []);
+  const [before, after] = [`"$f.${backup}"`, `"$f.${writtenCopy(backup)}"`];
+  // Writing into the old file keeps its owner, mode and links.
+  const replace = `f=$1; shift; cp -p "$f" ${after} && "$@" > ${after} && cp -p "$f" ${before} && cat ${after} > "$f"`;
+  const restore = `f=$1; test ! -e ${before} || { { cmp -s "$f" ${before} || cmp "$f" ${after}; } && cp -p ${before} "$f" && rm -f ${before} ${after}; }`;
+  return {
+    send: ['host=$1; shift; line=$(quoted "$@"); case $host in', ...loginArms(input, machines), 'esac'],
+    proxies: `echo ${PROXY}`,
+    live: `${patronictl(input, ['show-config'])} | ${words('send', host, ...python, '-c', PRINT_VALUES)} "$@"`,
+    apply: String.raw`sed 's/^/--set=/' | tr '\n' '\0' | ${words('send', host, 'xargs', '-0', ...controlOf(input, ['edit-config', '--force']).patronictl)}`,
+    members: patronictl(input, ['list', '-f', 'tsv']),
+    status_of: [
+      'case $1 in',
+      ...machines.map((one) => `${words(one.host)}) ${words('on', one.host, ...one.status)} ;;`),
+      'esac',
+    ],
+    quoted: String.raw`for word; do case $word in *\'*) word=$(printf '%s\n' "$word" | sed "s/'/'\\\\''/g") ;; esac; printf "'%s' " "$word"; done`,
+    on: 'send "$@" < /dev/null',
+    step: 'test "$(cat "$saved/due")" = "$1"',
+    allow: 'echo "$1" > "$saved/due"',
+    fail: 'echo "$*" >&2; false',
+    stopped: [
+      "if noted pausing; then echo 'The cluster may still be on pause, without failover.' >&2; fi",
+      'fail "STOPPED. The step that is due: $(cat "$saved/due")"',
+    ],
+    by_hand: 'fail "Do this step by hand, then run: allow $1"',
+    note: 'touch "$saved/$1.begun"',
+    noted: 'test -e "$saved/$1.begun"',
+    forget: 'rm -f "$saved/$1.begun"',
+    soon: 'for try in $(seq 30); do "$@" > /dev/null 2>&1 && exit; sleep 2; done; "$@" || fail "Gave up: $*"',
+    says: 'host=$1; shift; status_of "$host" | grep "$@"',
+    all_up: `members | awk ${shellQuoted(UP)} || fail 'A member is down, or none leads.'`,
+    has_replica: String.raw`members | awk '!/Leader\t/ && /\t(running|streaming)\t/ { up++ } END { exit !up }' || fail 'No replica is up.'`,
+    none_pending: `members | awk -v except="\${1:-none}" ${shellQuoted(PENDING)} || fail 'A member waits for a restart.'`,
+    leader: String.raw`members | awk -F '\t' '/Leader\t/ { print $2 }'`,
+    leader_last: String.raw`leader=$(leader); printf '%s\n' "$@" | grep -vxF -e "$leader"; printf '%s\n' "$@" | grep -xF -e "$leader"`,
+    paused: "live pause | grep -Evq '=(null|false)$'",
+    not_paused: "live pause | grep -Eq '=(null|false)$' || fail 'The cluster is paused, or does not answer.'",
+    live_is: [
+      String.raw`live $(printf '%s\n' "$@" | cut -d= -f1) > "$saved/live" && printf '%s\n' "$@" | diff - "$saved/live" ||`,
+      "fail 'The live values (>) are not the expected ones (<).'",
+    ],
+    put_back: [
+      'file=$saved/$1; shift; live $(cut -d= -f1 "$file") | cmp -s - "$file" ||',
+      '{ live_is "$@" && apply < "$file"; }',
+    ],
+    prints:
+      'expected=$1; shift; seen=$(on "$@") && test "$seen" = "$expected" || fail "Expected $expected, got $seen: $*"',
+    is_free: `host=$1; shift; on "$host" sh -c ${shellQuoted(IS_FREE)} sh "$@"`,
+    has_open: `on "$1" runuser -u "$2" -- sh -c ${shellQuoted(IS_OPEN)} sh "$3"`,
+    is_ours: String.raw`host=$1 file=$2; shift 2; on "$host" test ! -e "$file" || printf '%s\n' "$@" | send "$host" cmp - "$file"`,
+    add_drop_in: [
+      'is_ours "$@" && host=$1 file=$2 && shift 2 && on "$host" mkdir -p "${file%/*}" &&',
+      String.raw`printf '%s\n' "$@" | send "$host" tee "$file" && on "$host" systemctl daemon-reload`,
+    ],
+    remove_drop_in: 'is_ours "$@" && on "$1" rm -f "$2" && on "$1" systemctl daemon-reload',
+    replace: `host=$1; shift; send "$host" sh -c ${shellQuoted(replace)} sh "$@"`,
+    replaced: `on "$1" cmp -s "$2" "$2.${writtenCopy(backup)}"`,
+    restore: `on "$1" sh -c ${shellQuoted(restore)} sh "$2"`,
+  };
+}
+
+/** The first step. It defines the functions that the others call, and is harmless at any time. */
+export function functionsStep(setup: Setup, others: readonly RunbookStep[], patchPath: string): RunbookStep {
+  const all = Object.entries(definitionsOf(setup)).map(([name, body]) => ({
+    name,
+    code: typeof body === 'string' ? `${name}() ( ${body} )` : `${name}() (\n  ${body.join('\n  ')}\n)`,
+  }));
+  const calledBy = (code: string): typeof all => all.filter(({ name }) => new RegExp(`\\b${name}\\b`).test(code));
+  const used = new Set(calledBy(others.flatMap(({ commands }) => commands).join('\n')));
+  // A set also visits what is added meanwhile.
+  for (const { code } of used) for (const one of calledBy(code)) used.add(one);
+  const guesses = setup.input.imported?.read.hosts
+    ? ''
+    : ` A member's name stands for its host: put your own logins into \`send\`${[...used].some(({ name }) => name === 'proxies') ? `, and all hosts of HAProxy in the place of \`${PROXY}\`` : ''}.`;
+  return {
+    text: `Define the functions that the steps call. This changes nothing in the cluster.${guesses}`,
+    commands: [
+      `saved=${localWord(join(dirname(patchPath), 'saved'))}`,
+      ...all.filter((one) => used.has(one)).map(({ code }) => code),
+      'mkdir -p -m 700 "$saved" && { test -e "$saved/due" || allow 2; }',
+    ],
+  };
+}
