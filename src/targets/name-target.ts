@@ -3,6 +3,7 @@ import { UsageError } from '../core/errors.js';
 import type { NamedTarget, Target, TargetOptions, ClusterFinder } from './shared/target.js';
 import { readDsn } from './shared/dsn.js';
 import { readVia } from './shared/via.js';
+import { withPresentNames } from './shared/dcs-users.js';
 import { parseMap } from './shared/map-option.js';
 import type { ReadOptions } from './import/hosts/read-hosts.js';
 import type { HostFacts } from './import/hosts/facts.js';
@@ -25,7 +26,8 @@ export function nameTarget(options: TargetOptions, use: 'read' | 'break' = 'brea
   const rows = rowsFor(options).filter(({ read }) => use === 'break' || !read);
   if (rows.length === 0) return undefined;
   const { login, shown } = options.dsn === undefined ? {} : readDsn(options.dsn);
-  const { allowFaultsOn: consent = [], map = [] } = options;
+  const { allowFaultsOn = [], map = [] } = options;
+  const consent = withPresentNames(allowFaultsOn);
   const way = readVia(options.via ?? [], { map: parseMap(map), login });
   const printed = { ...options, dsn: shown };
   const given = { options: wordsOf({ ...printed, ...NO_CONSENT }), consent, login, ...way };

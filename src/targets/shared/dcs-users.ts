@@ -20,3 +20,8 @@ export function otherUsers(keys: readonly string[], cluster: KeyPlace): string[]
   });
   return [...new Set(names)].sort();
 }
+
+/** A consent in which Kubernetes also has its present name. Release 0.8.0 asked for the first part of its keys. */
+export function withPresentNames(consent: readonly string[]): readonly string[] {
+  return consent.includes('registry') && !consent.includes('kubernetes') ? [...consent, 'kubernetes'] : consent;
+}

@@ -7,7 +7,7 @@ import type { Patroni } from '../import/hosts/read-node.js';
 import { findScenario } from '../../scenario/file/find.js';
 import { loadScenarioFile } from '../../scenario/file/load.js';
 import { describeProject } from '../compose/project.js';
-import { otherUsers } from '../shared/dcs-users.js';
+import { otherUsers, withPresentNames } from '../shared/dcs-users.js';
 import { findDcs } from './dcs.js';
 import { dryRunOf, formatDryRun } from '../shared/dry-run.js';
 import type { DrillHost } from './hosts.js';
@@ -174,6 +174,8 @@ describe('others in the same DCS', () => {
     expect(otherUsers(ours, { scope: 'staging' })).toEqual([]);
     expect(otherUsers([...ours, ...theirs], { scope: 'staging' })).toEqual(['db/staging', 'kubernetes', 'staging2']);
     const citus = ['/service/shards/0/leader', '/service/shards/1/members/a', '/service/15/leader', 'compact_rev_key'];
+    expect(withPresentNames(['staging', 'registry', 'compact_rev_key'])).toContain('kubernetes');
+    expect(withPresentNames(['staging'])).toEqual(['staging']);
     expect(otherUsers(citus, { scope: 'staging' })).toEqual(['15', 'kubernetes', 'shards']);
   });
 });
