@@ -24,7 +24,7 @@ const real = DRILLS.flatMap((kind) => {
 });
 const PLANS: Record<string, Plan> = {
   twin: { ...planned, warnings: [] },
-  cluster: { ...planned, warnings: [], drills: [...real, ...[closingDrill(cluster) ?? []].flat()] },
+  cluster: { ...planned, warnings: [], drills: [...real, closingDrill(cluster)] },
 };
 
 /** `isProof`: it stands on a busy machine too. `needsRows`: only the final read shows it. */

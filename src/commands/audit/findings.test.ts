@@ -61,7 +61,11 @@ describe('a cause can produce its harm:', async () => {
   const concluded = async (of: Plan, drill: string, shown: Shown) => {
     const endings = await endingsOf(of, (name) => (name === drill ? shown : undefined));
     const { findings, warnings } = conclude(of, drillOutcomes(of, endings), endings);
-    return { causes: findings.map(({ cause }) => cause?.rule), warnings: warnings.length };
+    return {
+      said: findings.flatMap(rowsOf).filter(([label]) => label === 'The run'),
+      causes: findings.map(({ cause }) => cause?.rule),
+      warnings: warnings.length,
+    };
   };
 
   it('of eight mistakes, only one makes a second cluster', async () => {
@@ -70,6 +74,7 @@ describe('a cause can produce its harm:', async () => {
     expect(
       await concluded(eight, 'host-dies', { noCluster: { primaries: ['patroni1', 'patroni3'], problems } }),
     ).toEqual({
+      said: [],
       causes: ['two-clusters'],
       warnings: eight.warnings.filter(({ isGuess }) => !isGuess).length - 1,
     });
@@ -92,7 +97,12 @@ describe('a cause can produce its harm:', async () => {
 
   it('the timers explain no outage beyond their bound', async () => {
     const sound = await planWith();
-    expect((await concluded(sound, 'host-dies', { downMs: 120_000 })).causes).toEqual([undefined]);
+    expect(await concluded(sound, 'host-dies', { downMs: 120_000 })).toMatchObject({
+      causes: [undefined],
+      said: [
+        ['The run', expect.stringMatching(/^Writes were down for 2 min 00 s, but the scenario expects at most 45/)],
+      ],
+    });
   });
 });
 

@@ -1,6 +1,7 @@
 import { modelOf } from '../../cluster/components/router-models.js';
 import { PROOFS } from '../../verdict/judge/drill/summary.js';
 import type { Check, RunResult } from '../../verdict/judge/run-result.js';
+import { tellingCheck } from '../../verdict/judge/verdict.js';
 import type { HarmKind } from '../../verdict/rules/rule.js';
 import type { Drill, Standard } from './drills/define-drill.js';
 import { demands } from './expectations.js';
@@ -78,10 +79,11 @@ export function measuresOf(result: RunResult, drill: Drill, standard: Standard):
     ? read.unformed(result.noCluster).map((one) => ({ ...one, isHarm: true }))
     : measuredBy(result, drill);
   const named = (text: string): string => withUsersNames(text, standard.configuration);
-  return withStakes(measures, { ...standard, result, drill }).map(({ text, doubt, ...rest }) => ({
+  return withStakes(measures, { ...standard, result, drill }).map(({ text, doubt, reason, ...rest }) => ({
     ...rest,
     text: named(text),
     ...(doubt && { doubt: named(doubt) }),
+    ...(reason && { reason: named(reason) }),
   }));
 }
 
@@ -91,11 +93,12 @@ function measuredBy(result: RunResult, drill: Drill): Measure[] {
   const topics = TOPICS.filter(({ isOf }) => isOf?.(drill, result) ?? true);
   const ofRun = doubtOfRun(checks, [...topics, INVARIANTS], drill);
   const measureOf = (topic: Topic): Measure[] => {
-    const isHarm = checks.some((check) => hasFailed(check, topic));
+    const failures = checks.filter((check) => hasFailed(check, topic));
+    const [isHarm, reason] = [failures.length > 0, tellingCheck('fail', failures)?.reason];
     const doubt = isHarm ? undefined : (ofRun ?? doubtOf(topic, checks));
     const isForced = !isHarm && drill.forces?.includes(topic.kind);
     const readings = [topic.read(result, isHarm)].flat();
-    return readings.map((one) => ({ ...one, isHarm, doubt, ...(isForced && one.value > 0 && { isForced }) }));
+    return readings.map((one) => ({ ...one, isHarm, doubt, reason, ...(isForced && one.value > 0 && { isForced }) }));
   };
   const measures = topics.flatMap(measureOf);
   // A node that stays out has other rows than the leader.

@@ -19,6 +19,8 @@ export interface Measure {
   text: string;
   /** A check has failed for it. */
   isHarm: boolean;
+  /** What that check says on the run's own page. */
+  reason?: string | undefined;
   /** The drill forces it on purpose, so its run expects it. */
   isForced?: boolean;
   /** Only the heal ended it, so in production it lasts until a person acts. */

@@ -154,7 +154,7 @@ describe('the plan', () => {
 
   it('announces the detours of synchronous mode, and a lead that cannot return', async () => {
     const planned = await plan({ settings: { synchronousMode: true } }, {}, { db2: { nosync: true } });
-    expect([planned.round.turns, planned.closing]).toEqual([['db1', 'db3'], undefined]);
+    expect(planned.round).toMatchObject({ turns: ['db1', 'db3'], whyNoReturn: expect.any(String) as string });
     const text = JSON.stringify(planBlocks(shownPlanOf(planned)));
     expect(text).toMatch(/db2 cannot get the lead back.*nosync.*up to 3 switchovers/);
     expect(text).not.toContain('leads again');

@@ -46,7 +46,7 @@ export class ClusterDrills extends Audit {
     this.stateLog = executor.state;
     executor.state?.markAnnounced(plan.stakes);
     this.state = 'incomplete';
-    await this.recall(plan.closing && [plan.closing]);
+    await this.recall([plan.closing]);
     await this.write();
     let latest: string | undefined;
     const context: StageContext = {
@@ -97,7 +97,7 @@ export class ClusterDrills extends Audit {
       'Each drill ran once, with a light load. Another moment or a heavier load can give other times.',
       ...conditions.values(),
     ];
-    const closing = result.drills.find(({ name }) => name === plan.closing?.name);
+    const closing = result.drills.find(({ name }) => name === plan.closing.name);
     const drills = { drills: result.drills.filter((one) => one !== closing), ...(closing && { closing }) };
     const own = { ...result, ...drills, record, limits, cluster: result.cluster && withoutGuesses(result.cluster) };
     const compared = last && compareWithLast(own, last, plan.standard.promises.spreadMs);
@@ -150,7 +150,7 @@ export class ClusterDrills extends Audit {
     const leaderNow = async (): Promise<string> => (await membersOf(await projectOf(context.executor))).leader;
     record.leader.after = await leaderNow();
     if (record.leader.after === plan.leader) return;
-    if (!plan.closing) {
+    if (plan.round.whyNoReturn !== undefined) {
       record.leader.whyNotBack = `As the plan said, no switchover gives it back: ${plan.round.whyNoReturn}.`;
       return;
     }

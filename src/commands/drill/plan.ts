@@ -43,8 +43,8 @@ export interface DrillPlan extends Plan {
   /** The member that is to lead at the end. */
   leader: string;
   round: Round;
-  /** Hands the lead back to that member; undefined where no switchover can. */
-  closing: Drill | undefined;
+  /** Hands the lead back to that member, unless `round` says why no switchover can. */
+  closing: Drill;
   /** In the order of `drills`. */
   planned: PlannedDrill[];
   /** Also those that only a twin can take, which no objective needs here. */
@@ -120,7 +120,7 @@ export async function planDrills(
   const input = read ?? { stack: usersStack };
   return {
     ...{ input, standard, usersStack, found, leader, round, planned, whyLeftOut, stakes, state },
-    closing: round.whyNoReturn === undefined ? closingDrill(cluster) : undefined,
+    closing: closingDrill(cluster),
     unmeasured: found.unmeasured,
     pollers: found.pollers,
     warnings: await warningsOf(input, objectives),

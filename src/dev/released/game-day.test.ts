@@ -2,7 +2,7 @@ import { cpSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
-import { assert, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
 import { replayCommand } from '../../cli/run/replay.js';
 import { readAcceptances } from '../../commands/audit/acceptance.js';
 import { Audit } from '../../commands/audit/audit.js';
@@ -37,10 +37,15 @@ it('the runs of a game day of a6696469 give the same results again, and their ow
   const request = await readRequest(path, 'drill');
   const input = { stack: await loadStackFile(join(path, 'stack.yaml')) };
   const standard = await standardOf(input, request);
-  const cluster = { ...standard, leader: request.leader ?? '', turns: ['db2', 'db3', 'db1'], ports: [5432], isLocal: false };
+  const cluster = {
+    ...standard,
+    leader: request.leader ?? '',
+    turns: ['db2', 'db3', 'db1'],
+    ports: [5432],
+    isLocal: false,
+  };
   const fitting = realDrills(cluster).ways.map(([first]) => first);
   const [{ drills, leftOut }, closing] = [chooseDrills(fitting, request.drills), closingDrill(cluster)];
-  assert(closing);
   const warnings = await warningsOf(input, request);
   const plan = { input, usersStack: input.stack, standard, warnings, drills: [...drills, closing], leftOut };
   const audit = new Audit(plan, request, AuditStore.open(path, 'drill'), (_how, _context, use) =>

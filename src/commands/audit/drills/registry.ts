@@ -64,9 +64,11 @@ export function waysOn(kind: DrillKind, cluster: RealCluster): Drill[] | 'twin-o
 }
 
 /** The run that ends a game day. */
-export function closingDrill(cluster: RealCluster): Drill | undefined {
+export function closingDrill(cluster: RealCluster): Drill {
   const ways = waysOn(leadReturns, cluster);
-  return ways === 'twin-only' ? undefined : ways[0];
+  const [way] = ways === 'twin-only' ? [] : ways;
+  if (!way) throw new Error('the return of the lead has no course');
+  return way;
 }
 
 /** No configuration survives a drill without a remedy, so the lack of its result changes no answer. */

@@ -106,6 +106,7 @@ export function rowsOf({ harm, cause, others, advice, at, hasRivals }: Finding):
   const also = new Set(others.map(({ drill, kind, short }) => `${drill} (${KIND[kind]} ${short})`));
   const logLine = [harm, ...others].find((one) => one.logLine !== undefined)?.logLine;
   return present([
+    ['The run', !cause && harm.reason],
     ['Assumed', harm.assumption],
     ['Log', logLine && `\`${logLine.replaceAll('`', "'")}\``],
     ['See', at !== undefined && at !== cause?.at && `\`${at}\``],
