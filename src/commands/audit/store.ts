@@ -69,7 +69,7 @@ export class AuditStore {
     const [path, text] = [join(this.path, 'stack.yaml'), stringify(stack, { lineWidth: 0 })];
     if (!existsSync(path)) return writeWhole(path, text);
     // The way to a user's cluster may differ from one day to the next, but not its settings.
-    const gist = stack.project ? (one: string): string => stringify((parse(one) as Stack).settings) : comparable;
+    const gist = stack.project ? settingsIn : comparable;
     if (gist(readFileSync(path, 'utf8')) === gist(text)) return;
     const hint = `Begin a new ${this.command}, without --resume.`;
     throw new UsageError(`the configuration has changed since this ${this.command} began`, {
@@ -141,6 +141,11 @@ export function storedResult(directory: string, command: AuditCommand): AuditRes
   } catch {
     return undefined;
   }
+}
+
+/** Without the timers of etcd, which a game day knows only if it could read the files, and earlier ones never did. */
+function settingsIn(stack: string): string {
+  return stringify({ ...(parse(stack) as Stack).settings, etcdElectionMs: undefined, etcdHeartbeatMs: undefined });
 }
 
 /** An earlier `import` spelt two sizes otherwise. */

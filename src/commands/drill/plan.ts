@@ -1,4 +1,4 @@
-import { DEFAULT_ELECTION_MS } from '../../cluster/components/etcd/model.js';
+import { recordedDcs } from '../../cluster/components/dcs-models.js';
 import { patroniNodes, portOf } from '../../cluster/components/cluster.js';
 import { LEADER_ROLES, patroniMembers, type PatroniMember } from '../../cluster/components/patroni/client.js';
 import { readTags } from '../../cluster/components/patroni/tags.js';
@@ -132,7 +132,8 @@ export async function planDrills(
 /** etcd's timers, which only its files tell. Its defaults are what the import assumes without them. */
 function slowDcsOf(read: Input | undefined): Stack['settings'] {
   const { etcdElectionMs = 0, etcdHeartbeatMs } = read?.stack.settings ?? {};
-  return etcdElectionMs > DEFAULT_ELECTION_MS ? { etcdElectionMs, etcdHeartbeatMs } : {};
+  const { election = () => 0 } = recordedDcs().model.timing;
+  return election({ electionMs: etcdElectionMs }) > election(undefined) ? { etcdElectionMs, etcdHeartbeatMs } : {};
 }
 
 /** The running cluster tells its settings, members and route. Only its files tell the rest. */

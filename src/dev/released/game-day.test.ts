@@ -71,6 +71,13 @@ it('the runs of a game day of a6696469 give the same results again, and their ow
   expect((await replayCommand(join(path, 'runs/dcs-lost'))).exitCode).toBe(1);
 });
 
+it("it is resumed with the timers of etcd that today's plan reads, but not with another ttl", async () => {
+  const path = unpack();
+  const [store, stack] = [AuditStore.open(path, 'drill'), await loadStackFile(join(path, 'stack.yaml'))];
+  await store.storeTwin({ ...stack, settings: { etcdElectionMs: 5000, etcdHeartbeatMs: 1000, ...stack.settings } });
+  await expect(store.storeTwin({ ...stack, settings: { ...stack.settings, ttl: 30 } })).rejects.toThrow(/has changed/);
+});
+
 it('a later game day is compared with it', () => {
   const { cluster = '', place = '' } = before.record ?? {};
   const later = join(unpack(), '..', '20990101T000000Z-1');

@@ -8,9 +8,10 @@ import { runCommand } from './exec.js';
 import { newRunOwner, PROJECT, PROJECT_LABEL, RUN_LABEL, runLabelOf } from './labels.js';
 import { listResources, removeRuns } from './sweep.js';
 
-const PORT = '5432/tcp';
+const NUMBER = 7070;
+const PORT = `${NUMBER}/tcp`;
 const ALIAS = 'trial-node';
-const GREETER = `$s = IO::Socket::INET->new(LocalPort => 5432, Listen => 5); print $c "hello" while $c = $s->accept`;
+const GREETER = `$s = IO::Socket::INET->new(LocalPort => ${NUMBER}, Listen => 5); print $c "hello" while $c = $s->accept`;
 const GREETING_MS = 2000;
 
 /**

@@ -5,17 +5,17 @@ import { ADDRESS_MODEL } from './model.js';
 const config = (differs: object) => ({ route: { name: 'lb', router: 'address' }, ...differs }) as EffectiveConfig;
 
 it("takes Patroni's usual checks for a proxy of which nothing is known", () => {
-  expect(ADDRESS_MODEL.attempt(config({}), 'gone').maxMs).toBe(8000);
+  expect([ADDRESS_MODEL.routing(config({})).maxMs, ADDRESS_MODEL.attempt(config({}), 'gone').maxMs]).toEqual([
+    7000, 1000,
+  ]);
 });
 
 it('goes by the checks of an HAProxy whose file was read, and by the silent hosts of a list', () => {
   const haproxy = { downinterMs: 5000, fastinterMs: 1000, rwRise: 3 };
   const route = { name: 'haproxy', router: 'address', hosts: 3, connectTimeoutMs: 2000 };
-  expect(ADDRESS_MODEL.attempt(config({ haproxy }), 'gone').maxMs).toBe(5000 + 2 * 1000 + 1000 + 1000);
+  expect(ADDRESS_MODEL.routing(config({ haproxy })).maxMs).toBe(5000 + 2 * 1000 + 1000);
   expect(ADDRESS_MODEL.attempt(config({ haproxy, route }), 'gone')).toEqual({
-    maxMs: 13_000,
-    rule:
-      "8 s for HAProxy's checks (downinter + (rise − 1) × fastinter + 1 s) + 2 × connect_timeout 2 s + " +
-      '1 s for an attempt that was under way',
+    maxMs: 5000,
+    rule: '2 × connect_timeout 2 s + 1 s for an attempt that was under way',
   });
 });

@@ -7,7 +7,7 @@ import { fillQuota, freeQuota } from './quota.js';
 const EXPIRY_SCAN_MS = 500;
 
 /** `--election-timeout`, if it is not set. */
-export const DEFAULT_ELECTION_MS = 1000;
+const DEFAULT_ELECTION_MS = 1000;
 
 /** etcd grants no lease below 1.5 election timeouts, in whole seconds (server/etcdserver/server.go, minTTL). */
 function leaseMs(ttlMs: number, electionMs = DEFAULT_ELECTION_MS): number {

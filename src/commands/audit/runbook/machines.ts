@@ -32,9 +32,9 @@ export function machinesOf(input: Input, nodes: readonly string[]): Machine[] {
     const own = files?.get(node)?.values;
     const written = (...path: string[]): string =>
       scalarText(valueAt(own ?? [...(files?.values() ?? [])][0]?.values, path));
-    const listen = written('restapi', 'listen') || ':8008';
+    const listen = written('restapi', 'listen') || ':REST_PORT';
     // Another node's file tells only the port.
-    const address = listen.replace(own ? /^(0\.0\.0\.0|\*|\[?::\]?)?:(?=\d+$)/ : /^.*:/, 'localhost:');
+    const address = listen.replace(own ? /^(0\.0\.0\.0|\*|\[?::\]?)?:(?=\w+$)/ : /^.*:/, 'localhost:');
     const host = facts?.host.name ?? hostOf(input, node);
     return {
       node,
