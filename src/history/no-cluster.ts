@@ -1,8 +1,18 @@
+/** What a problem is, where neither its log line nor its setting tells a rule. */
+export type Sign =
+  | 'replication-refused'
+  | 'rewind-refused'
+  | 'patroni-locked-out'
+  | 'speaks-http'
+  | 'write-dead-end'
+  | 'read-dead-end';
+
 /** Why a node of a twin does not do its work. */
 export interface ClusterProblem {
   node: string;
   text: string;
   logLine?: string;
+  sign?: Sign;
   /** A path in the layout, `nodes.patroni1.postgres.hba`, or a line of the stack's haproxy.cfg, `haproxy:12`. */
   setting?: string;
 }

@@ -28,7 +28,7 @@ export interface StepStage extends Base {
  * Why a `lead` step found no whole cluster: its node has not got the lead or the route, or a node does not follow.
  * `not-tried` is no defect: on the user's cluster, no switchover without risk leads to the node.
  */
-export interface LeadProblem extends Partial<Pick<ClusterProblem, 'text' | 'setting'>> {
+export interface LeadProblem extends Partial<Pick<ClusterProblem, 'text' | 'setting' | 'sign'>> {
   kind: 'no-lead' | 'no-route' | 'stuck' | 'not-tried';
   node: string;
   logLine?: string | undefined;

@@ -186,6 +186,12 @@ describe('a rehearsal', () => {
     expect([...batches.flat(), runbook?.status]).toEqual(['dcs-lost', 'rehearsal', 'rehearsal', 'failed']);
   });
 
+  it('fails too where its change fails on the twin of a later drill', async () => {
+    const after = { brokenOff: 'error', isEarly: true, errorCode: 'CHANGE_FAILED' } as const;
+    const { runbook } = await audit('dcs-lost', { rtoMs: 45_000 }, { untilHeal: true }, { after });
+    expect(runbook).toMatchObject({ status: 'failed', reason: 'on the twin for dcs-lost: No login.' });
+  });
+
   it('without a result proves nothing', async () => {
     expect((await rehearse({ checks: check('lost-writes', 'inconclusive') })).runbook?.status).toBe('not-tried');
   });

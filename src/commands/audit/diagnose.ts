@@ -38,18 +38,18 @@ export function unexplained(harms: readonly Observation[], diagnoses: readonly D
 function causesOf(harm: Observation, warnings: readonly Warning[]): Warning[] {
   const { logLine, setting, misses } = harm;
   const possible = warnings.filter(
-    ({ symptoms = [], logged }) =>
-      symptoms.some((symptom) => isLike(harm, symptom)) &&
-      ((logLine ?? setting) === undefined || logged?.test(evidenceOf(harm))),
+    (warning) =>
+      warning.symptoms?.some((symptom) => isLike(harm, symptom)) &&
+      ((logLine ?? setting) === undefined || fitsEvidence(warning, harm)),
   );
   const certain = possible.filter(({ isGuess }) => !isGuess);
   const isSure = ({ rulesOut }: Warning): number => Number(misses !== undefined && rulesOut === misses);
   return (certain.length > 0 ? certain : possible).toSorted((a, b) => isSure(b) - isSure(a));
 }
 
-/** What a rule's `logged` is held against. */
-export function evidenceOf({ text, logLine, setting }: Measure): string {
-  return [text, logLine, setting].join('\n');
+/** Whether a mistake fits the log line, the setting or the sign of a harm. */
+export function fitsEvidence({ logged, sign }: Warning, harm: Measure): boolean {
+  return (sign !== undefined && sign === harm.sign) || (logged?.test([harm.logLine, harm.setting].join('\n')) ?? false);
 }
 
 function isLike(harm: Observation, symptom: Symptom): boolean {

@@ -80,6 +80,18 @@ describe('a cause can produce its harm:', async () => {
     });
   });
 
+  it('a dead end of HAProxy is known by its sign, whatever its text says', async () => {
+    const causeOf = async (sign: 'speaks-http' | 'write-dead-end') => {
+      const problems = [{ node: 'haproxy', text: 'it is broken', setting: 'haproxy:3', sign }];
+      const flawed = await planWith(CASES['haproxy-checks-wrong-port'].change, CASES['haproxy-mode-http'].change);
+      return (await concluded(flawed, 'host-dies', { noCluster: { primaries: [], problems } })).causes;
+    };
+    expect([await causeOf('speaks-http'), await causeOf('write-dead-end')]).toEqual([
+      ['proxy-mode'],
+      ['write-servers'],
+    ]);
+  });
+
   it('none of them duplicates a row', async () => {
     expect((await concluded(eight, 'host-dies', { checks: { 'duplicated-writes': 'fail' } })).causes).toEqual([
       undefined,

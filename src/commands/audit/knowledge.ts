@@ -115,7 +115,10 @@ export class Knowledge {
       refusal: this.obstacleTo(change) ?? 'the audit has not got that far',
     };
     if ('refusal' in rehearsal) return { status: 'not-tried', reason: rehearsal.refusal };
-    const failed = this.drillsAfter(change).find(({ reason }) => reason?.toLowerCase().includes(CHANGE_FAILED));
+    const failed = this.drillsAfter(change).find(({ name }) => {
+      const ending = this.endings.get(keyWith(change, name));
+      return ending && 'runs' in ending && ending.runs.at(-1)?.result.drill?.errorCode === CHANGE_FAILED;
+    });
     if (failed) return { status: 'failed', reason: `on the twin for ${failed.name}: ${failed.reason}` };
     return this.judgeRehearsal(rehearsal.result);
   }

@@ -99,13 +99,13 @@ export function leads(kind: 'no-lead' | 'no-route' | 'stuck', { steps = [] }: Ru
   if (!isHarm) return [occurred(kind, false, 'none', said.join('; '))];
   return taken.flatMap(({ problem, outcome, node: leader }): Reading[] => {
     if (problem?.kind !== kind) return [];
-    const { node, logLine, setting, text = `${node} did not follow ${leader}` } = problem;
+    const { node, logLine, setting, sign, text = `${node} did not follow ${leader}` } = problem;
     const reading = {
       'no-lead': broken(kind, 'refused', `${node} did not get the lead: ${outcome}`),
       'no-route': broken(kind, 'no way', `clients were not served while ${node} led`),
       stuck: broken(kind, 'stays out', text),
     }[kind];
-    return [{ ...reading, node, logLine, setting }];
+    return [{ ...reading, node, logLine, setting, sign }];
   });
 }
 

@@ -1,4 +1,5 @@
 import type { RunStart } from '../../history/events.js';
+import type { Sign } from '../../history/no-cluster.js';
 import type { CancelledCounts, Verdict } from '../../verdict/judge/run-result.js';
 import type { HarmKind, Severity } from '../../verdict/rules/rule.js';
 import type { Operation } from '../../scenario/steps/operations.js';
@@ -37,6 +38,7 @@ export interface Measure {
   logLine?: string | undefined;
   /** The path in the layout that the log line points to. */
   setting?: string | undefined;
+  sign?: Sign | undefined;
   /** Of a `failed-check`: its name. */
   check?: string | undefined;
   /** The known bug by which the run explains it. */

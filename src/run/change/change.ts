@@ -8,8 +8,8 @@ import type { StackRequest } from '../stack/stack-pool.js';
 import { requireDocker } from '../../infra/remote/docker.js';
 import { carryOut } from './operations.js';
 
-/** How the error of a change before the load begins. */
-export const CHANGE_FAILED = 'the change failed';
+/** The code of the error of a change before the load. */
+export const CHANGE_FAILED = 'CHANGE_FAILED';
 
 /** Whether a step makes the scenario's change. Otherwise it is made before the load. */
 function changesUnderLoad({ steps }: Scenario): boolean {
@@ -48,8 +48,8 @@ export async function changeBeforeLoad(run: RunState, cluster: Cluster): Promise
   if (!scenario.change || changesUnderLoad(scenario)) return;
   for (const operation of operationsOf(run, cluster)) {
     await operation.carryOut().catch((cause: unknown) => {
-      const message = `${CHANGE_FAILED} at ${operation.label}: ${messageOf(cause)}`;
-      throw new EnvironmentError(message, { code: 'CHANGE_FAILED', cause });
+      const message = `the change failed at ${operation.label}: ${messageOf(cause)}`;
+      throw new EnvironmentError(message, { code: CHANGE_FAILED, cause });
     });
   }
 }

@@ -116,24 +116,30 @@ function explain(
   { name, listener: { port, back, front, servers }, sections }: Port,
   leader: string,
   rows: readonly ServerRow[],
-): Pick<ClusterProblem, 'text' | 'setting'> {
+): Pick<ClusterProblem, 'text' | 'setting' | 'sign'> {
   const modes = [back, front].map((section) =>
     scopeOf(section, sections)
       .flatMap(({ lines }) => lines)
       .findLast(({ words }) => words[0] === 'mode'),
   );
   const http = modes.find((line) => line?.words[1] === 'http');
-  if (http) return { text: `port ${port} of HAProxy speaks HTTP, not PostgreSQL`, setting: `haproxy:${http.number}` };
+  if (http)
+    return {
+      text: `port ${port} of HAProxy speaks HTTP, not PostgreSQL`,
+      sign: 'speaks-http',
+      setting: `haproxy:${http.number}`,
+    };
   if (name === 'readOnly')
     return {
       text: `port ${port} of HAProxy leads to no node (${describeServers(rows)})`,
+      sign: 'read-dead-end',
       setting: `haproxy:${back.number}`,
     };
   const own = servers.find(({ host }) => cluster.nodes.some((node) => node.name === leader && node.ip === host));
   if (!own) {
     const stray = servers.find(({ host }) => !cluster.nodes.some(({ ip }) => ip === host));
     const text = `port ${port} of HAProxy has no server for the leader ${leader}`;
-    return { text, setting: `haproxy:${stray?.line ?? back.number}` };
+    return { text, sign: 'write-dead-end', setting: `haproxy:${stray?.line ?? back.number}` };
   }
   const node = layoutSchema.parse(cluster.topology.twin?.layout).nodes[leader];
   const hidden = (['rest', 'postgres'] as const).find((key) =>
@@ -141,6 +147,7 @@ function explain(
   );
   return {
     text: `port ${port} of HAProxy does not lead to the leader ${leader} (${describeServers(rows)})`,
+    sign: 'write-dead-end',
     setting: hidden ? `nodes.${leader}.${hidden}.listens` : `haproxy:${own.line}`,
   };
 }

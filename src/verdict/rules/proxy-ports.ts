@@ -1,3 +1,4 @@
+import type { Sign } from '../../history/no-cluster.js';
 import { after, scopeOf, valuesOf } from '../../cluster/components/haproxy/config-file.js';
 import {
   describePort,
@@ -52,9 +53,9 @@ export interface ProxyPort {
 }
 
 /** How a twin reports a port that leads no client to a node (stack/no-route.ts). */
-export const DEAD_END: Readonly<Record<ProxyPort['use'], RegExp>> = {
-  write: /HAProxy (?:does not lead to|has no server for) the leader/,
-  read: /HAProxy leads to no node/,
+export const DEAD_END: Readonly<Record<ProxyPort['use'], Sign>> = {
+  write: 'write-dead-end',
+  read: 'read-dead-end',
 };
 
 /** `lines`: the user's line for each line of `original`, the twin's file before any fix. */

@@ -1,5 +1,6 @@
 import type { WalTrouble } from '../../cluster/state/wal-troubles.js';
 import type { LogTag } from '../../history/events.js';
+import type { Sign } from '../../history/no-cluster.js';
 import type { Configuration, Promises } from './promises.js';
 import type { ClusterState } from './cluster-state.js';
 import type { Edit, Setting } from './edit.js';
@@ -133,10 +134,11 @@ export interface Warning {
   cause?: Setting | undefined;
   symptoms?: readonly Symptom[];
   /**
-   * How the mistake reads in a harm's evidence: its text, its line of a log, and the setting that the line points to. A
-   * harm that has a line or a setting is explained only by a mistake that fits them.
+   * How the mistake reads in a harm's line of a log, or in the setting that the line points to. A harm that has a line or
+   * a setting is explained only by a mistake that fits them, or that has its `sign`.
    */
   logged?: RegExp | undefined;
+  sign?: Sign | undefined;
   fix?: Fix | undefined;
   /** In sentences. */
   whyNoFix?: string | undefined;

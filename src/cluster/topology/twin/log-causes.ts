@@ -9,7 +9,7 @@ interface Situation {
   leader?: string | null | undefined;
 }
 
-type Explanation = Pick<ClusterProblem, 'text' | 'setting'>;
+type Explanation = Pick<ClusterProblem, 'text' | 'setting' | 'sign'>;
 
 interface Cause {
   /** A line has to match all of them. */
@@ -45,6 +45,7 @@ const CAUSES: readonly Cause[] = [
     patterns: [AS_REPLICA, NO_ENTRY],
     explain: ({ node, leader }) => ({
       text: `pg_hba of ${leader} does not let ${node} replicate`,
+      sign: 'replication-refused',
       setting: `nodes.${leader}.postgres.hba`,
     }),
   },
@@ -66,6 +67,7 @@ const CAUSES: readonly Cause[] = [
     patterns: [AT_LEADER, NO_ENTRY],
     explain: ({ node, leader }) => ({
       text: `pg_hba of ${leader} does not let ${node} in for a rewind`,
+      sign: 'rewind-refused',
       setting: `nodes.${leader}.postgres.hba`,
     }),
   },
@@ -84,6 +86,7 @@ const CAUSES: readonly Cause[] = [
     patterns: [AT_ITSELF, NO_ENTRY, AS_SUPERUSER, /database "postgres"|authentication failed for user "postgres"/],
     explain: ({ node }) => ({
       text: `pg_hba of ${node} locks its own Patroni out`,
+      sign: 'patroni-locked-out',
       setting: `nodes.${node}.postgres.hba`,
     }),
   },

@@ -1,4 +1,4 @@
-import { byGravity, evidenceOf, statusOf, type Diagnosis } from '../diagnose.js';
+import { byGravity, fitsEvidence, statusOf, type Diagnosis } from '../diagnose.js';
 import { observationsOf } from '../outcomes.js';
 import type { DrillOutcome, Observation, TriedFix } from '../result.js';
 import type { Change } from './change.js';
@@ -34,7 +34,7 @@ export function proofOf({ warning, harms: [harm], rivals }: Diagnosis, compariso
   const unfixed = rivals.find((other) => !change.made.some(({ about }) => about === other.about));
   if (status === 'no-help' && !isWorse && unfixed)
     return notTried(`another cause of this harm remains (${unfixed.about})`);
-  const hasOtherCause = harm.logLine !== undefined && warning.logged?.test(evidenceOf(after)) === false;
+  const hasOtherCause = harm.logLine !== undefined && !fitsEvidence(warning, after);
   if (status === 'no-help' && !isWorse && hasOtherCause) return notTried(`its log line is gone, but ${after.text}`);
   return { after, status, sideEffects: added.map(({ text }) => `With it, ${text}.`) };
 }

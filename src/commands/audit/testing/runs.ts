@@ -49,6 +49,7 @@ export interface Shown {
   /** The run ends before its final read. `early`: before its fault. */
   brokenOff?: 'interrupted' | 'error' | 'inconclusive' | 'killed';
   isEarly?: boolean;
+  errorCode?: string;
   noCluster?: NoCluster;
   spoil?: (builder: HistoryBuilder) => HistoryBuilder;
   /** Other verdicts of some checks, and other fields of the result. */
@@ -62,7 +63,7 @@ export const FAULT_MS = 6000;
 const PACE_MS = 100;
 const PROBE_MS = 800;
 
-export function historyOf(scenario: Scenario, shown: Shown = {}): HistoryEvent[] {
+function historyOf(scenario: Scenario, shown: Shown = {}): HistoryEvent[] {
   const { takeover, oldLeaderReturns } = scenario.expect.drill ?? {};
   const { moves = Boolean(takeover ?? oldLeaderReturns) || scenario.steps.some((step) => 'lead' in step) } = shown;
   const { lost = 0, stale = 0, routedStale = 0, misrouted = 0, stall, staysOut, isDownForGood } = shown;
@@ -175,7 +176,12 @@ function ended(
   if (isEarly) builder.without(({ t, kind }) => t > 0 || kind === 'run-start');
   if (brokenOff === 'killed') return builder.events();
   if (brokenOff) {
-    const aborted = { reason: brokenOff, code: 'MADE_UP', message: 'no login', ...(noCluster && { noCluster }) };
+    const aborted = {
+      reason: brokenOff,
+      code: shown.errorCode ?? 'MADE_UP',
+      message: 'no login',
+      ...(noCluster && { noCluster }),
+    };
     return builder
       .add({ kind: 'aborted', t: endAt, unc: 0, src: 'run', ...aborted })
       .phase('tear-down', endAt)

@@ -8,6 +8,8 @@ import { outageUntilHeal } from './until-heal.js';
 export interface DrillSummary {
   /** Why the run did not come to its end; absent if it did. Only the checks of PROOFS count then. */
   brokenOff?: string;
+  /** The code of the error that broke it off. */
+  errorCode?: string;
   /** Only a heal ended a write outage, or nothing did. */
   lastsUntilHeal: boolean;
   hang?: Hang | undefined;
@@ -29,7 +31,7 @@ export function drillSummaryIn(analysis: Analysis): { drill?: DrillSummary } {
   const brokenOff = causeOf('pass', [], facts.aborted);
   return {
     drill: {
-      ...(brokenOff !== null && { brokenOff }),
+      ...(brokenOff !== null && { brokenOff, errorCode: facts.aborted?.code ?? '' }),
       lastsUntilHeal: outageUntilHeal(analysis) !== null,
       hang: longestHangOf(analysis),
       neverAnswered: neverAnsweredOf(analysis),

@@ -1,3 +1,4 @@
+import type { Sign } from '../../../history/no-cluster.js';
 import { formatList, formatNodes, nameOf } from '../describe.js';
 import { byHand } from '../edit.js';
 import { covers, fileRule, inLayout, type FileNode, type Files } from '../files.js';
@@ -43,15 +44,14 @@ function withinNodes(files: Files, role: Role): Connection[] {
   });
 }
 
-const REFUSED_REPLICATION = /pg_hba\.conf.*replication connection|does not let \S+ replicate/;
-const REFUSED_REWIND = /pg_hba\.conf.*host "(?!127\.|::1|\[local).*database "|in for a rewind/;
-const REFUSED_PATRONI = /locks its own Patroni out/;
+const REFUSED_REPLICATION = /pg_hba\.conf.*replication connection/;
+const REFUSED_REWIND = /pg_hba\.conf.*host "(?!127\.|::1|\[local).*database "/;
 
 function hbaRule(
   name: string,
   needed: (files: Files, subject: Subject) => Connection[],
   harm: (callers: string) => string,
-  shows: { severity: Severity; logged?: RegExp; symptoms: (subject: Subject) => readonly Symptom[] },
+  shows: { severity: Severity; logged?: RegExp; sign?: Sign; symptoms: (subject: Subject) => readonly Symptom[] },
 ): Problem {
   return fileRule(name, (files, subject) => {
     const refused = needed(files, subject).filter((one) => refusalOf(files, one));
@@ -66,6 +66,7 @@ function hbaRule(
       text: `${since}pg_hba of ${formatNodes(refused.map(({ to }) => to))} does not admit ${nameOf(files, first.user)} from ${callers} ${purpose}: ${harm(callers)}`,
       cause: refusalOf(files, first),
       logged: shows.logged,
+      sign: shows.sign,
       symptoms: shows.symptoms(subject),
       fix: {
         edits: admit(files, refused),
@@ -102,7 +103,7 @@ export const HBA_RULES = [
     () => 'Patroni cannot log in to its own PostgreSQL',
     {
       severity: 'no-failover',
-      logged: REFUSED_PATRONI,
+      sign: 'patroni-locked-out',
       symptoms: () => [...inAnyDrill('no-cluster', 'no-lead'), ...STAYS_OUT, LASTING_OUTAGE],
     },
   ),
@@ -110,14 +111,14 @@ export const HBA_RULES = [
     'hba-replication',
     (files) => betweenNodes(files, 'replication'),
     (callers) => `${callers} cannot stream once such a node leads`,
-    { severity: 'no-failover', logged: REFUSED_REPLICATION, symptoms: cannotStream },
+    { severity: 'no-failover', logged: REFUSED_REPLICATION, sign: 'replication-refused', symptoms: cannotStream },
   ),
   // Patroni needs this login also to decide on a new copy (postgresql/rewind.py, _check_timeline_and_lsn).
   hbaRule(
     'hba-rewind',
     (files, { promises }) => (promises.rejoins ? betweenNodes(files, 'rewind') : []),
     () => 'pg_rewind cannot log in, so an old leader stays on its own timeline',
-    { severity: 'outage', logged: REFUSED_REWIND, symptoms: () => STAYS_OUT },
+    { severity: 'outage', logged: REFUSED_REWIND, sign: 'rewind-refused', symptoms: () => STAYS_OUT },
   ),
   hbaRule(
     'hba-timeline',

@@ -11,7 +11,7 @@ export const proxyMode = fileRule('proxy-mode', ({ ports }) => {
   return {
     severity: wrong[0].use === 'write' ? 'no-failover' : 'outage',
     text: `HAProxy's ${formatList(wrong.map(({ label }) => label))} has mode http: it lets no client of PostgreSQL through`,
-    logged: /speaks HTTP/,
+    sign: 'speaks-http',
     symptoms: [...inAnyDrill('no-cluster', 'no-route'), ...(wrong[0].use === 'write' ? [LASTING_OUTAGE] : [])],
     rulesOut: wrong[0].use === 'write' ? 'rto' : undefined,
     fix: {

@@ -59,7 +59,7 @@ export function wrongServers(use: ProxyPort['use']): Problem {
       severity: isFatal && port.side === undefined ? 'no-failover' : 'outage',
       text: `on HAProxy's ${port.label}, ${parts.join('; ')}${isFatal ? ': writes do not follow every leader' : ''}`,
       cause: wrong[0]?.setting ?? { of: 'proxy', port: use, option: 'server' },
-      logged: DEAD_END[use],
+      sign: DEAD_END[use],
       symptoms: [...inAnyDrill('no-route', 'no-cluster'), ...ofWrites],
       rulesOut: isFatal ? 'rto' : undefined,
       fix: {

@@ -47,7 +47,7 @@ function checkRule(
         severity: isOfWrites ? 'no-failover' : 'outage',
         text: `${text}: each such check fails, so ${isOfWrites ? 'no write reaches such a leader' : 'no client gets there'}`,
         cause: server.setting,
-        logged: DEAD_END[port.use],
+        sign: DEAD_END[port.use],
         symptoms: inAnyDrill('no-cluster', 'no-route'),
         rulesOut: isOfWrites ? 'rto' : undefined,
         ...rest,

@@ -144,7 +144,7 @@ const noDevice = fileRule('watchdog-device', (files) => {
     severity: 'no-failover',
     text: `the watchdog is required, but ${describeDevices(files, nodes)}: Patroni does not let such a node lead`,
     cause: inLayout(nodes[0], 'watchdog'),
-    logged: /cannot activate its watchdog/,
+    logged: /nodes\.\w+\.watchdog/,
     symptoms: [...inAnyDrill('no-lead', 'no-cluster'), { harm: 'outage', when: ['leader-gone'], lastsUntilHeal: true }],
     rulesOut: able.length - nodes.length < 2 ? 'rto' : undefined,
     fix: {

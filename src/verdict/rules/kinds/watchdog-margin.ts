@@ -48,7 +48,7 @@ export const earlyWatchdog = fileRule('early-watchdog', ({ nodes }, { configurat
     severity: isRefused ? 'no-failover' : 'outage',
     text: `ttl and safety_margin leave the watchdog of ${node.label} ${Math.max(0, timeoutOf(node))} s, less than ${harm}`,
     cause: { of: 'node', node: node.name, path: ['watchdog', 'safety_margin'] },
-    logged: /cannot activate its watchdog/,
+    logged: /nodes\.\w+\.watchdog/,
     rulesOut: isRefused && able.length < 2 ? 'rto' : undefined,
     symptoms: isRefused ? inAnyDrill('no-cluster', 'no-lead') : [{ harm: 'outage', when: ['dcs-gone'] }],
     fix: {

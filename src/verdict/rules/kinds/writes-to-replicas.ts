@@ -34,7 +34,7 @@ export const writesToReplicas = rule('writes-to-replicas', ({ live, configuratio
   return {
     severity: 'no-failover',
     text: `the ${port?.label ?? 'port for writes'} ${asksPatroni ? `checks ${check}` : 'does not ask Patroni, and checks at most for an answer'}, ${PASSING[passing]}`,
-    logged: DEAD_END.write,
+    sign: DEAD_END.write,
     symptoms: inAnyDrill('misroutes', 'no-route', 'no-cluster'),
     rulesOut: 'rto',
     fix: {
@@ -59,7 +59,7 @@ export const deadReadPort = fileRule('read-check', ({ ports }) => {
   return {
     severity: 'outage',
     text: `the ${port.label} checks ${port.check}, which no node passes: no read gets through`,
-    logged: DEAD_END.read,
+    sign: DEAD_END.read,
     symptoms: inAnyDrill('no-route', 'no-cluster'),
     fix: {
       edits: [setCheck('read', port.check, passedBy(`GET ${uri}`) ? uri : '/replica', port.isSent)],
