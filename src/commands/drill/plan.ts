@@ -132,8 +132,9 @@ export async function planDrills(
 /** etcd's timers, which only its files tell. Its defaults are what the import assumes without them. */
 function slowDcsOf(read: Input | undefined): Stack['settings'] {
   const { etcdElectionMs = 0, etcdHeartbeatMs } = read?.stack.settings ?? {};
-  const { election = () => 0 } = recordedDcs().model.timing;
-  return election({ electionMs: etcdElectionMs }) > election(undefined) ? { etcdElectionMs, etcdHeartbeatMs } : {};
+  const { timing } = recordedDcs().model;
+  const isSlower = (timing.election?.({ electionMs: etcdElectionMs }) ?? 0) > (timing.election?.(undefined) ?? 0);
+  return isSlower ? { etcdElectionMs, etcdHeartbeatMs } : {};
 }
 
 /** The running cluster tells its settings, members and route. Only its files tell the rest. */
