@@ -1,4 +1,5 @@
 import { createHmac, randomBytes } from 'node:crypto';
+import { posix } from 'node:path';
 import { isSameValue, type ServerParameter } from '../components/patroni/postgres-value.js';
 import type { Query } from './queries.js';
 import type { Configuration } from './reading.js';
@@ -54,7 +55,7 @@ export async function readConfiguration(query: Query): Promise<Configuration> {
   const { errors, ...values } = compareWithFiles(settings, files);
   return {
     ...values,
-    unloadedFiles: unloaded.map(({ file }) => baseName(file)),
+    unloadedFiles: unloaded.map(({ file }) => posix.basename(file)),
     errors: [...errors, ...wrongRules.map(({ place }) => `${place}: a rule that PostgreSQL does not take`)],
   };
 }
@@ -88,7 +89,9 @@ export function compareWithFiles(
         const value = entries.get(name)?.value ?? null;
         return { name, value: value === null ? null : shown(name, value), needsRestart: context === 'postmaster' };
       }),
-    errors: files.filter(isWrong).map(({ file, line, error }) => `${baseName(file ?? '')}:${line ?? 0}: ${error}`),
+    errors: files
+      .filter(isWrong)
+      .map(({ file, line, error }) => `${posix.basename(file ?? '')}:${line ?? 0}: ${error}`),
   };
 }
 
@@ -109,8 +112,4 @@ function isUnloaded(setting: SettingRow, entry: FileRow | undefined): boolean {
 
 function digestOf(value: string): string {
   return value === '' ? '' : `(hidden ${createHmac('sha256', DIGEST_KEY).update(value).digest('hex').slice(0, 6)})`;
-}
-
-function baseName(path: string): string {
-  return path.slice(path.lastIndexOf('/') + 1);
 }

@@ -1,4 +1,6 @@
-import { scalarText, sectionOf } from '../components/patroni/values.js';
+import { readDynamicConfig } from '../components/patroni/dynamic-config.js';
+import { SLOT_KEYS } from '../components/patroni/ignored.js';
+import { sectionOf } from '../components/patroni/values.js';
 import type { DcsState, Slot } from './reading.js';
 
 /** The name of the slot that Patroni keeps for a member (dcs/__init__.py, slot_name_from_member_name). */
@@ -17,7 +19,18 @@ export function ownerOfSlot(
   { members, config }: DcsState,
 ): 'member' | 'permanent' | 'user' {
   if (members.some((member) => slotOfMember(member.name) === name)) return 'member';
-  const permanent = ['slots', 'permanent_slots', 'permanent_replication_slots'].map((key) => sectionOf(config[key]));
-  const usesSlots = !/^(false|off|no|0)$/i.test(scalarText(sectionOf(config['postgresql'])['use_slots']));
+  const permanent = SLOT_KEYS.map((key) => sectionOf(config[key]));
+  const usesSlots = readDynamicConfig(config).postgresql.use_slots;
   return usesSlots && permanent.some((slots) => Object.hasOwn(slots, name)) ? 'permanent' : 'user';
+}
+
+/** Whether `ignore_slots` matches it (postgresql/slots.py, ignore_replication_slot). */
+export function isSpared(slot: Slot, { config }: DcsState): boolean {
+  const matchers: unknown = config['ignore_slots'];
+  const matches = (matcher: unknown): boolean =>
+    (['name', 'type', 'database', 'plugin'] as const).every((key) => {
+      const wanted = sectionOf(matcher)[key];
+      return !wanted || wanted === slot[key];
+    });
+  return Array.isArray(matchers) && matchers.some(matches);
 }

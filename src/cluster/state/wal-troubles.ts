@@ -1,9 +1,8 @@
 import { readDynamicConfig } from '../components/patroni/dynamic-config.js';
 import { readTags } from '../components/patroni/tags.js';
-import { sectionOf } from '../components/patroni/values.js';
 import { isSince } from '../components/patroni/versions.js';
 import type { DcsState, ListedMember, MemberReading, PartName, Slot, StateReading } from './reading.js';
-import { ownerOfSlot } from './slots.js';
+import { isSpared, ownerOfSlot } from './slots.js';
 
 /** The parts of a reading that `walTroublesIn` needs. pg_monitor may read them. */
 export const WAL_PARTS: readonly PartName[] = ['server', 'slots', 'receiver', 'archiver'];
@@ -90,13 +89,9 @@ function unusedSlots({ name, slots = [] }: MemberReading, leader: MemberReading,
 }
 
 /** Patroni drops a physical slot that it is not told to ignore, unless it keeps it for a member that the DCS has lost. */
-function isOfAbsentMember({ name, type }: Slot, { config, isPaused }: DcsState): boolean {
-  const { postgresql, ignore_slots: ignored } = readDynamicConfig(config);
-  const matches = (entry: unknown): boolean => {
-    const { name: itsName = name, type: itsType = type, database, plugin } = sectionOf(entry);
-    return itsName === name && itsType === type && database === undefined && plugin === undefined;
-  };
-  return type === 'physical' && postgresql.use_slots && !isPaused && !(Array.isArray(ignored) && ignored.some(matches));
+function isOfAbsentMember(slot: Slot, dcs: DcsState): boolean {
+  const { postgresql } = readDynamicConfig(dcs.config);
+  return slot.type === 'physical' && postgresql.use_slots && !dcs.isPaused && !isSpared(slot, dcs);
 }
 
 /** pg_stat_archiver counts no failure if the command hangs, is not found or is killed. Then only the queue shows it. */

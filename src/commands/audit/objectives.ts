@@ -6,9 +6,7 @@ import { isDeciding } from './drills/registry.js';
 import { cancelledIn, observationsOf } from './outcomes.js';
 import type { Plan } from './plan.js';
 import type { DrillOutcome, Measure, ObjectiveOutcome } from './result.js';
-import { HARMS_OF } from './stakes.js';
-
-const OBJECTIVES = Object.keys(HARMS_OF) as ObjectiveName[];
+import { HARMS_OF, OBJECTIVES } from './stakes.js';
 
 /** Without a limit, the RTO is listed only where it is missed: by an outage without an end. */
 function isListed({ name, limit, state }: Pick<ObjectiveOutcome, 'name' | 'limit' | 'state'>): boolean {

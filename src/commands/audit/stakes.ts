@@ -14,6 +14,8 @@ export const HARMS_OF: Readonly<Record<ObjectiveName, readonly HarmKind[]>> = {
   integrity: ['no-cluster', 'no-lead', 'stuck', 'failed-check'],
 };
 
+export const OBJECTIVES = Object.keys(HARMS_OF) as ObjectiveName[];
+
 interface DrillRun extends Standard {
   result: RunResult;
   drill: Drill;
@@ -33,7 +35,7 @@ function objectiveOf(
   { kind, follows, lastsUntilHeal }: Measure,
   { objectives, drill, result }: DrillRun,
 ): ObjectiveName | undefined {
-  const name = (Object.keys(HARMS_OF) as ObjectiveName[]).find((one) => HARMS_OF[one].includes(kind));
+  const name = OBJECTIVES.find((one) => HARMS_OF[one].includes(kind));
   if (name !== 'rto') return name;
   if (follows === 'outage') return undefined;
   if (objectives.rtoMs !== undefined || kind === 'misroutes' || kind === 'no-route') return name;

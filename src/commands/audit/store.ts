@@ -91,7 +91,8 @@ export class AuditStore {
   /** All runs of a key, in order of time. `expect`: as for readRun. */
   async keptRuns(key: string, expect: Scenario['expect']): Promise<KeptRun[]> {
     const kept: KeptRun[] = [];
-    for (let number = 1; number <= this.countRuns(key); number += 1) {
+    const count = this.countRuns(key);
+    for (let number = 1; number <= count; number += 1) {
       const run = this.runOf(key, number);
       const result = await readRun(join(this.path, run), expect);
       if (result) kept.push({ run, result, ...(expect.drill && !result.drill && { harms: this.notedHarms(run) }) });

@@ -61,9 +61,9 @@ const ASK_AGAIN_MS = 10;
 
 /**
  * Looks for the end of an outage with a few sessions of its own, so that the load need not reconnect faster than an
- * application would. It connects as the load does: a success on any other way would end an outage that clients still have. It tries often while attempts are refused at once, at a slow and even rate while a server has to
- * open sessions, and not at all while operations hang at the node that the route leads to: their answers will show the
- * end.
+ * application would. It connects as the load does: a success on any other way would end an outage that clients still
+ * have. It tries often while attempts are refused at once, at a slow and even rate while a server has to open sessions,
+ * and not at all while operations hang at the node that the route leads to: their answers will show the end.
  */
 export class EndProbe {
   private readonly opening = new Set<Opening>();

@@ -1,10 +1,11 @@
-import pg from 'pg';
+import type pg from 'pg';
 import { endpointOf } from '../../cluster/components/cluster.js';
 import type { RunningCluster } from '../../cluster/components/patroni/discover.js';
 import { memberName } from '../../cluster/components/patroni/node-config.js';
 import { awaitWalReport, type WalReport } from '../../cluster/state/lasting-troubles.js';
 import { readState, type MemberAccess, type SqlSession } from '../../cluster/state/read.js';
 import { WAL_PARTS } from '../../cluster/state/wal-troubles.js';
+import { Client } from '../../core/libpq/client.js';
 import { configOf } from '../compose/logins.js';
 import { logIn, type HostMember } from './members.js';
 import { postmasterOf, type Patroni } from '../import/hosts/read-node.js';
@@ -15,7 +16,7 @@ export function readWal(cluster: RunningCluster, patronis: readonly Patroni[]): 
     const patroni = patronis.find(({ values }) => memberName(values) === name);
     let login: Promise<pg.ClientConfig> | undefined;
     const connect = async (): Promise<SqlSession> => {
-      const client = new pg.Client(await (login ??= loginAt(name, patroni))).on('error', () => undefined);
+      const client = new Client(await (login ??= loginAt(name, patroni)));
       await client.connect();
       return client;
     };

@@ -1,8 +1,7 @@
 import { readTags } from '../../components/patroni/tags.js';
-import { sectionOf } from '../../components/patroni/values.js';
 import { compareMembers, consentName, primaryOf, type Impact, type Stake, type StateKind } from '../kind.js';
 import type { DcsState, MemberReading, Slot, StateReading } from '../reading.js';
-import { ownerOfSlot } from '../slots.js';
+import { isSpared, ownerOfSlot } from '../slots.js';
 
 /** Replication slots that are not those of members. Their consumers cannot get back what such a slot held. */
 export const slots: StateKind = {
@@ -73,15 +72,4 @@ function candidatesWithout({ name, isFailover }: Slot, owner: string, state: Sta
   return state.members
     .filter((member) => member !== primaryOf(state) && mayLead(member) && member.slots?.some(isUsable) === false)
     .map((member) => member.name);
-}
-
-/** Whether `ignore_slots` matches it (postgresql/slots.py, ignore_replication_slot). */
-function isSpared(slot: Slot, { config }: DcsState): boolean {
-  const matchers: unknown = config['ignore_slots'];
-  const matches = (matcher: unknown): boolean =>
-    (['name', 'type', 'database', 'plugin'] as const).every((key) => {
-      const wanted = sectionOf(matcher)[key];
-      return !wanted || wanted === slot[key];
-    });
-  return Array.isArray(matchers) && matchers.some(matches);
 }

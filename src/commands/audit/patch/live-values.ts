@@ -1,10 +1,10 @@
 import { listOf, valueAt } from '../../../cluster/components/patroni/node-config.js';
 import { tryPyYaml } from '../../../cluster/components/patroni/pyyaml.js';
-import { shellQuoted } from '../../../core/shell.js';
 import type { Edit } from '../../../verdict/rules/edit.js';
 import { pathsInStack } from '../edit-stack.js';
 import type { Input } from '../input.js';
 import { oldNameOf, pathIn } from '../places.js';
+import { printLines, words } from '../runbook/shell.js';
 
 /** A key of the dynamic configuration that a change overwrites. Undefined is a key that is not set. */
 export interface Overwrite {
@@ -66,12 +66,11 @@ export function overwritesOf(input: Input, version: string, edits: readonly Edit
 
 /** One command for a node. It changes nothing unless the live values are the audited ones, and keeps them in a file. */
 export function checkedEditConfig(overwrites: readonly Overwrite[]): string {
-  const words = (all: readonly string[]): string => all.map(shellQuoted).join(' ');
-  const live = `patronictl show-config | ${words(['python3', '-c', PRINT_VALUES, ...overwrites.map(({ key }) => key)])}`;
-  const audited = `printf '%s\\n' ${words(overwrites.map(({ key, audited: value }) => valueLine(key, value)))}`;
+  const live = `patronictl show-config | ${words('python3', '-c', PRINT_VALUES, ...overwrites.map(({ key }) => key))}`;
+  const audited = printLines(overwrites.map(({ key, audited: value }) => valueLine(key, value)));
   return [
     `{ test "$(${live})" = "$(${audited})" || ! echo 'The live values are not the audited ones.' >&2; }`,
     'patronictl show-config > "dynamic.before-$(date +%s)"',
-    `patronictl edit-config ${words(overwrites.flatMap(({ key, wanted }) => ['-s', setArgument(key, wanted)]))}`,
+    `patronictl edit-config ${words(...overwrites.flatMap(({ key, wanted }) => ['-s', setArgument(key, wanted)]))}`,
   ].join(' && ');
 }

@@ -1,5 +1,5 @@
 import type { WalTrouble } from '../../../cluster/state/wal-troubles.js';
-import { formatBytes } from '../../../core/units.js';
+import { formatBytes, plural } from '../../../core/units.js';
 import { rule, type Found, type Problem, type Subject } from '../rule.js';
 
 /** A rule about each lasting trouble of one kind in a running cluster. */
@@ -40,8 +40,7 @@ const unusedSlot = troubleRule('unused-slot', 'slot', ({ member, slot, isOfMembe
 
 const failingArchive = troubleRule('failing-archive', 'archive', ({ member, failedWal, waitingFiles }) => {
   const what = failedWal === null ? 'stands still' : `fails at ${failedWal}`;
-  const waiting =
-    waitingFiles === undefined ? '' : `, and ${waitingFiles} ${waitingFiles === 1 ? 'file waits' : 'files wait'}`;
+  const waiting = waitingFiles === undefined ? '' : `, and ${plural(waitingFiles, 'file waits', 'files wait')}`;
   return {
     severity: 'outage',
     text: `the WAL archive of ${member} ${what}${waiting}: no backup can be restored past that point, and the WAL grows until the disk is full`,
