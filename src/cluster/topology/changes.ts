@@ -8,6 +8,10 @@ export const changesSchema = z
       was: z.string().describe('What stood there, without secrets.'),
       why: z.string().describe('What became of it, and why.'),
       routine: z.boolean().optional().describe('It cannot change a result: reports only count it.'),
+      replaces: z
+        .enum(['way', 'dcs'])
+        .optional()
+        .describe("The twin lacks this part of the applications' way or of the DCS, so an audit cannot vouch for it."),
     }),
   )
   .describe("What differs from the user's own configuration. Reports list it.");

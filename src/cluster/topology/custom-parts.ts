@@ -13,6 +13,7 @@ import { readCompose } from './compose-services.js';
 import { isProxy, withCustomHaproxy } from './custom-haproxy.js';
 import { withPgbouncer, withPgbouncerInFront } from './custom-pgbouncer.js';
 import { layoutSchema, type Layout } from './layout.js';
+import { programsSchema, type Program } from './programs/program.js';
 import { copyAs, resized, type StackServices } from './resize.js';
 import type { Topology } from './topology.js';
 import { hasSites } from '../components/sites.js';
@@ -49,6 +50,7 @@ export const customPartsShape = {
     .optional()
     .describe('Where PgBouncer runs: beside each PostgreSQL (the default), or once, in front of HAProxy.'),
   layout: layoutSchema.optional(),
+  programs: programsSchema.optional(),
   isolated: z
     .boolean()
     .optional()
@@ -65,6 +67,7 @@ export interface CustomParts extends TwinKeys {
   pgbouncer?: Record<string, string | number | boolean> | undefined;
   pgbouncerPlace?: 'beside' | 'before-haproxy' | undefined;
   layout?: Layout | undefined;
+  programs?: readonly Program[] | undefined;
   isolated?: boolean | undefined;
   changes?: readonly Change[] | undefined;
 }

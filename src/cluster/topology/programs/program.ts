@@ -1,0 +1,27 @@
+import { z } from 'zod';
+
+/**
+ * The user's own files of the programs between the application and the DCS, and the host of each. The twin runs them,
+ * and the rules read them. Each line is kept, with stand-ins for addresses, secrets, paths and sizes.
+ */
+
+export const PROGRAM_NAMES = ['etcd', 'haproxy', 'pgbouncer', 'keepalived', 'vip-manager'] as const;
+export type ProgramName = (typeof PROGRAM_NAMES)[number];
+
+/** `proxy<n>` has neither a node nor a member of the DCS. `layout.sharedHosts` says which of the others are one. */
+const host = z.string().regex(/^(patroni|dcs|proxy)[1-9]$/, 'expected a host: patroni1, dcs1 or proxy1');
+
+export const programSchema = z.strictObject({
+  program: z.enum(PROGRAM_NAMES),
+  host,
+  file: z
+    .string()
+    .optional()
+    .describe("Its file, with addresses such as patroni1.twin and vip1.twin. HAProxy's is the stack's `haproxy`."),
+});
+
+export const programsSchema = z
+  .array(programSchema)
+  .describe('Your own programs and their hosts: `patroni-chaos import` writes it. The twin then has no other proxy.');
+
+export type Program = z.infer<typeof programSchema>;
