@@ -13,6 +13,10 @@ it('reads any release, with or without the revision of its package', () => {
   );
 });
 
+it('takes etcd and vip-manager', () => {
+  expect(parseRunning('etcd=v3.6.9,vip-manager=5.0.0-1')).toEqual({ etcd: '3.6.9', 'vip-manager': '5.0.0' });
+});
+
 it.each(['', 'haproxy=3.0', 'haproxy=trixie', 'nginx=1.2.3', 'patroni=4.0.7,patroni=4.0.8'])('refuses "%s"', (text) => {
   expect(() => parseRunning(text)).toThrow(/^Expected/);
 });

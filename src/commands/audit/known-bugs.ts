@@ -1,5 +1,5 @@
 import { PROGRAM_TITLES, type Program, type Software } from '../../cluster/components/known-bugs/bug.js';
-import { findBugs, releasesOf } from '../../cluster/components/known-bugs/find.js';
+import { findBugs, releasesOf, statedReleases } from '../../cluster/components/known-bugs/find.js';
 import type { Configuration } from '../../verdict/rules/promises.js';
 import type { RunResult } from '../../verdict/judge/run-result.js';
 import { notesOnBugs } from '../../verdict/rules/kinds/known-bugs.js';
@@ -23,7 +23,7 @@ export function softwareOf(
   const isReplaced = files.some(({ values }) => REPLACED_BY_ETCD.some((section) => section in values));
   return {
     ...exposureOf(stack, own),
-    releases: { patroni: [running?.patroni], haproxy: [running?.haproxy] },
+    releases: statedReleases(running),
     usesEtcd: !isReplaced && usesEtcd(services),
   };
 }

@@ -4,6 +4,7 @@ import { describeClock } from '../../verdict/rules/kinds/members.js';
 import { applyRules } from '../../verdict/rules/registry.js';
 import type { RouteState, Warning } from '../../verdict/rules/rule.js';
 import type { Running } from '../../cluster/components/known-bugs/bug.js';
+import { statedReleases } from '../../cluster/components/known-bugs/find.js';
 import type { WalTrouble } from '../../cluster/state/wal-troubles.js';
 import { usesEtcd } from '../../verdict/judge/cluster/software.js';
 import { notesOnBugs } from '../../verdict/rules/kinds/known-bugs.js';
@@ -38,7 +39,7 @@ function configurationOf(cluster: ClusterState, { running, dcs = [] }: Stated): 
     patroni,
     version: (leaderOf(cluster) ?? members[0])?.version ?? '',
     software: {
-      releases: { patroni: members.map(({ version }) => version || running?.patroni), haproxy: [running?.haproxy] },
+      releases: { ...statedReleases(running), patroni: members.map(({ version }) => version || running?.patroni) },
       usesEtcd: usesEtcd(dcs),
       synchronousNodeCount: cluster.synchronousNodeCount,
     },

@@ -2,7 +2,12 @@ import type { EffectiveConfig } from '../../../history/events.js';
 import type { Suite } from '../../../infra/images/packages.js';
 import { isSince } from '../patroni/versions.js';
 
-export const PROGRAM_TITLES = { patroni: 'Patroni', haproxy: 'HAProxy' } as const;
+export const PROGRAM_TITLES = {
+  patroni: 'Patroni',
+  haproxy: 'HAProxy',
+  etcd: 'etcd',
+  'vip-manager': 'vip-manager',
+} as const;
 export type Program = keyof typeof PROGRAM_TITLES;
 
 /** The versions that a cluster tells, or that its user states. That of PostgreSQL is the major one. */

@@ -7,6 +7,7 @@ import {
   type KnownBug,
   type Presence,
   type Program,
+  type Running,
   type Setup,
   type Software,
 } from './bug.js';
@@ -16,6 +17,10 @@ export interface FoundBug {
   bug: KnownBug;
   release: string;
   presence: Exclude<Presence, 'absent'>;
+}
+
+export function statedReleases(running: Running = {}): Software['releases'] {
+  return Object.fromEntries((Object.keys(PROGRAM_TITLES) as Program[]).map((name) => [name, [running[name]]]));
 }
 
 /** The known releases of a program. */

@@ -12,6 +12,7 @@ import { addReason, orAssume, readFiles, Unread } from './host-files.js';
 import { readDcsMembers, readEtcd } from './read-dcs.js';
 import { dataDirectoryOf, HBA, portIn, readNode, readPatroni, UNIT, type Patroni } from './read-node.js';
 import { noteDifferences, readHaproxy, readPgbouncer, type Signs } from './read-proxies.js';
+import { readReleases } from './read-releases.js';
 import { readVirtualIpsOf } from './read-virtual-ips.js';
 import type { WalReport } from '../../../cluster/state/lasting-troubles.js';
 import { type KubeOptions } from '../../../infra/remote/kube/kubectl.js';
@@ -81,7 +82,7 @@ export async function readHosts(hosts: readonly Host[], options: ReadOptions): P
     leader: cluster?.members.find(({ role }) => LEADER_ROLES.includes(role))?.name,
     pgbouncer: poolers[0],
     env: [...etcd, ...(proxies[0]?.env ?? [])],
-    running: proxies[0]?.version === undefined ? {} : { haproxy: proxies[0].version },
+    running: { ...(await readReleases(hosts)), ...(proxies[0]?.version && { haproxy: proxies[0].version }) },
     changes: [
       ...notes.changes.toSorted((a, b) => (a.at + a.was).localeCompare(b.at + b.was)),
       ...ownAssumptions(notes),
