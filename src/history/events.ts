@@ -9,7 +9,7 @@ import type { SiteState } from './site.js';
 import type { DataEvent } from './data.js';
 import type { ArchiveRestore } from './archive-restore.js';
 import type { StepStage } from './step-stage.js';
-import type { NoCluster } from './no-cluster.js';
+import type { ClusterProblem, NoCluster } from './no-cluster.js';
 import type { StateCompared } from './cluster-state.js';
 
 export type { Connections, LoopDelay, MachinePressure, Skipped };
@@ -59,6 +59,8 @@ export interface RunStart extends Base {
   load: { writesPerSecond: number; readsPerSecond: number; writers?: number; readers?: number };
   /** How long the stack had been coming up before the run began; absent if it was not started ahead. */
   aheadMs?: number;
+  /** The lines of the user's files that the programs of a twin go on without. */
+  ignoredLines?: ClusterProblem[];
 }
 
 export interface Phase extends Base {

@@ -1,5 +1,6 @@
 /** What a problem is, where neither its log line nor its setting tells a rule. */
 export type Sign =
+  | 'program-refuses'
   | 'replication-refused'
   | 'rewind-refused'
   | 'patroni-locked-out'
@@ -13,7 +14,7 @@ export interface ClusterProblem {
   text: string;
   logLine?: string;
   sign?: Sign;
-  /** A path in the layout, `nodes.patroni1.postgres.hba`, or a line of the stack's haproxy.cfg, `haproxy:12`. */
+  /** A path in the layout, `nodes.patroni1.postgres.hba`, a line of haproxy.cfg, `haproxy:12`, or a `placeKey`. */
   setting?: string;
 }
 
@@ -21,4 +22,6 @@ export interface ClusterProblem {
 export interface NoCluster {
   primaries: string[];
   problems: ClusterProblem[];
+  /** The lines of the user's files that their programs go on without. */
+  ignoredLines?: ClusterProblem[];
 }

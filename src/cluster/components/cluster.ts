@@ -107,6 +107,7 @@ export interface Cluster {
   tls?: StackTls;
   topology: Topology;
   versions: RunStart['versions'];
+  ignoredLines?: RunStart['ignoredLines'];
   /** The image with iptables and other tools, for helper containers; absent without an engine. */
   toolsImage?: string | undefined;
 }

@@ -72,7 +72,11 @@ export const topologySchema = z.strictObject({
   extensions: z.array(z.string()).optional().describe('The extensions that are installed for PostgreSQL.'),
   isIsolated: z.boolean().optional().describe('No container can open a connection to outside the stack.'),
   twin: z
-    .strictObject({ layout: z.unknown(), founders: z.array(z.string()) })
+    .strictObject({
+      layout: z.unknown(),
+      founders: z.array(z.string()),
+      programs: z.record(z.string(), z.array(z.unknown())).optional().describe("The user's own, by their service."),
+    })
     .optional()
     .describe('Set for a stack with a layout: the nodes that bootstrap.'),
   accounts: z.strictObject({ superuser: account, replication: account, rewind: account, app: account }),

@@ -6,6 +6,7 @@ import { changing } from '../../verdict/rules/edit.js';
 import { bySeverity, type Fix, type Warning } from '../../verdict/rules/rule.js';
 import { byGravity, diagnose, unexplained, type Diagnosis } from './diagnose.js';
 import { drillNamed } from './drills/registry.js';
+import { CORRECT_LINE, ignoredLines } from './ignored-lines.js';
 import { harmsOf, observationsOf, resultsOf, type Endings } from './outcomes.js';
 import type { CombinedFixes } from './patch/combine-fixes.js';
 import { describeEdit, placeOf } from './places.js';
@@ -47,6 +48,7 @@ export function conclude(
       hasRivals: diagnosis.rivals.length > 0,
     })),
     ...withoutCause(unexplained(harms, diagnoses), endings),
+    ...ignoredLines(plan, endings),
     ...unavoidable(drills),
   ];
   const unshown = warnings.filter((one) => !one.isGuess && !diagnoses.some(({ warning }) => warning === one));
@@ -155,10 +157,12 @@ function withoutCause(harms: readonly Observation[], endings: Endings): Finding[
     hang: hasClients ? OF_DRIVER : ofRouter,
     unanswered: ofRouter,
   };
-  const groupOf = (harm: Observation): string => `${harm.kind} ${harm.setting}`;
+  const groupOf = ({ kind, sign, logLine, setting }: Observation): string =>
+    `${kind} ${sign === 'program-refuses' ? logLine : setting}`;
   return [...new Set(harms.map(groupOf))].flatMap((group): Finding[] => {
     const [harm, ...others] = harms.filter((one) => groupOf(one) === group).toSorted(byGravity);
     if (!harm) return [];
-    return [{ harm, others, advice: advice[harm.kind] ?? NO_RULE, isUnreachable: false }];
+    const own = harm.sign === 'program-refuses' ? CORRECT_LINE : advice[harm.kind];
+    return [{ harm, others, advice: own ?? NO_RULE, isUnreachable: false }];
   });
 }

@@ -26,6 +26,7 @@ export function runStartOf(
       return { name, role, ip, ...(site && { site }), ...(host && { host }) };
     }),
     load: scenario.load,
+    ...(cluster.ignoredLines && { ignoredLines: cluster.ignoredLines }),
   };
 }
 

@@ -9,6 +9,7 @@ import { layoutSchema, type Layout } from '../../cluster/topology/layout.js';
 import { explainLog, withoutRewindChecks } from '../../cluster/topology/twin/log-causes.js';
 import { containerIdOf } from '../../infra/remote/docker.js';
 import { LOOK_EVERY_MS, proxyChecks } from './no-route.js';
+import type { Refusals } from './refusals.js';
 
 /** The configuration of a twin forms no cluster that clients can use. */
 export class NoClusterError extends EnvironmentError {
@@ -41,7 +42,7 @@ const LOG_LINES = 300;
 export async function awaitNoCluster(
   docker: Docker,
   cluster: Omit<Cluster, 'versions'>,
-  seen: () => readonly Member[],
+  { seen, refusals }: { seen: () => readonly Member[]; refusals: Refusals },
   signal: AbortSignal,
 ): Promise<NoClusterError> {
   const { layout: written, founders = [] } = cluster.topology.twin ?? {};
@@ -52,6 +53,8 @@ export async function awaitNoCluster(
     const members = seen();
     const statuses = members.map(({ status }) => status);
     const primaries = members.flatMap(({ node, status }) => (status && isLeader(status) ? [node.name] : []));
+    const refused = await refusals.look(primaries.length > 0).catch(() => []);
+    if (refused.length > 0) return noClusterOf(primaries, refused, refusals);
     const unready = members.filter(
       ({ node, status }) => !status || !(isLeader(status) || isStreaming(node.name, status, ...statuses)),
     );
@@ -82,8 +85,12 @@ export async function awaitNoCluster(
     ];
     // Two primaries are the graver result, so a founder that can still lead is waited for.
     const isSettled = founders.every((name) => primaries.includes(name) || problems.some(({ node }) => node === name));
-    if (problems.length > 0 && (founders.length < 2 || isSettled)) return new NoClusterError({ primaries, problems });
+    if (problems.length > 0 && (founders.length < 2 || isSettled)) return noClusterOf(primaries, problems, refusals);
   }
+}
+
+export function noClusterOf(primaries: string[], problems: ClusterProblem[], { ignored }: Refusals): NoClusterError {
+  return new NoClusterError({ primaries, problems, ...(ignored.length > 0 && { ignoredLines: ignored }) });
 }
 
 function clusterOf({ nodes }: Layout, node: string): number {

@@ -16,7 +16,8 @@ import { patroniNodes, type Cluster, type StackNode } from '../../cluster/compon
 import { containerIdOf } from '../../infra/remote/docker.js';
 import { wakeNowAndThen, type Wake } from './wake.js';
 import { observerTls } from '../../cluster/components/tls.js';
-import { awaitNoCluster, type Member } from './no-cluster.js';
+import { awaitNoCluster, noClusterOf, type Member } from './no-cluster.js';
+import { Refusals } from './refusals.js';
 
 /** When bring-up reached each stage, in ms since it began. */
 export interface ReadyTimes {
@@ -56,7 +57,7 @@ export async function awaitReady(
   engine: Engine,
   cluster: Unversioned,
   options: ReadyOptions,
-): Promise<{ versions: Cluster['versions']; times: ReadyTimes }> {
+): Promise<Pick<Cluster, 'versions' | 'ignoredLines'> & { times: ReadyTimes }> {
   const elapsed = () => performance.now() - options.startedAt;
   const members = patroniNodes(cluster);
   const over = new AbortController();
@@ -65,7 +66,8 @@ export async function awaitReady(
   const endpoints = loadEndpoints(cluster);
   const watch = watchMembers(members);
   const end = (reason?: unknown): void => over.abort(reason);
-  if (cluster.topology.twin) void awaitNoCluster(engine.docker, cluster, watch.seen, signal).then(end, end);
+  const refusals = new Refusals(engine.docker, cluster);
+  if (cluster.topology.twin) void awaitNoCluster(engine.docker, cluster, { ...watch, refusals }, signal).then(end, end);
   try {
     const leader = await waitFor(() => findLeader(watch.seen()), {
       what: 'a leader',
@@ -99,8 +101,11 @@ export async function awaitReady(
     }).then(elapsed);
     const [firstWriteMs, streamingMs] = await Promise.all([firstWrite, streaming, firstRead]);
     await settleRouters(cluster, signal);
+    const refused = await refusals.lastLook(signal);
+    if (refused.length > 0) throw noClusterOf([], refused, refusals);
     const versions = await versionsOf(cluster, leader);
-    return { versions, times: { composeMs: options.composeMs, leaderMs, firstWriteMs, streamingMs } };
+    const ignored = refusals.ignored.length > 0 && { ignoredLines: refusals.ignored };
+    return { versions, ...ignored, times: { composeMs: options.composeMs, leaderMs, firstWriteMs, streamingMs } };
   } finally {
     watch.end();
     end();

@@ -18,6 +18,8 @@ import { patroniNodes, type Cluster, type Credentials } from '../../cluster/comp
 import { newTlsSecrets, tlsVariables, withTls } from './tls.js';
 import { provideDisks } from './disks.js';
 import { createNetwork } from './network.js';
+import { noClusterOf } from './no-cluster.js';
+import { Refusals } from './refusals.js';
 import { pauseCluster } from './pause.js';
 import { adoptRestLogin, twinVariables } from './twin-environment.js';
 import { layoutSchema } from '../../cluster/topology/layout.js';
@@ -79,8 +81,9 @@ export async function bringUp(options: StackOptions): Promise<Stack> {
       try {
         await composeUp(engine, composeFiles(options), composeProject, environment);
       } catch (error) {
+        const refusal = await refusalAtStart(engine, topology, runId).catch(() => undefined);
         await removeStack(engine, runId);
-        throw error;
+        throw refusal ?? error;
       }
     };
     const portTaken = (error: unknown) => error instanceof EnvironmentError && error.code === 'PORT_TAKEN';
@@ -104,14 +107,22 @@ export async function bringUp(options: StackOptions): Promise<Stack> {
     };
     const versionless = secrets ? await withTls(engine, plain, secrets, options.signal) : plain;
     if (topology.twin) for (const node of patroniNodes(versionless)) adoptRestLogin(versionless, topology, node);
-    const { versions, times } = await awaitReady(engine, versionless, { startedAt, composeMs, signal: options.signal });
+    const { times, ...seen } = await awaitReady(engine, versionless, { startedAt, composeMs, signal: options.signal });
     if (topology.twin && layoutSchema.parse(topology.twin.layout).paused)
       await pauseCluster(versionless, options.signal);
-    return { cluster: { ...versionless, versions }, times };
+    return { cluster: { ...versionless, ...seen }, times };
   } catch (error) {
     await removeStack(engine, runId).catch(() => undefined);
     throw error;
   }
+}
+
+/** Testcontainers waits in vain for the ports of a container that ends at once. */
+async function refusalAtStart(engine: Engine, topology: Topology, runId: string): Promise<Error | undefined> {
+  if (!topology.twin?.programs) return undefined;
+  const refusals = new Refusals(engine.docker, { ...(await discover(engine, topology, runId)), topology });
+  const refused = await refusals.look(false);
+  return refused.length > 0 ? noClusterOf([], refused, refusals) : undefined;
 }
 
 function composeFiles({ topology, settings }: StackOptions): string[] {

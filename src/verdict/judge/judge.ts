@@ -56,6 +56,7 @@ export function judge(written: Scenario, events: readonly HistoryEvent[]): RunRe
   const standing = standingFailures(analysis, checks);
   const [deciding, aborted] = standing.length > 0 ? [standing, null] : [checks, facts.aborted];
   const verdict = mergeVerdicts(deciding, aborted);
+  const { ignoredLines } = facts.aborted?.noCluster ?? facts.start ?? {};
   const measured = orElse(() => dataIn(analysis), {});
   return {
     schemaVersion: 1,
@@ -75,6 +76,7 @@ export function judge(written: Scenario, events: readonly HistoryEvent[]): RunRe
     cause: causeOf(verdict, deciding, aborted),
     interrupted: facts.aborted?.reason === 'interrupted',
     ...(facts.aborted?.noCluster && { noCluster: facts.aborted.noCluster }),
+    ...(ignoredLines && { ignoredLines }),
     startedAt: facts.start?.startedAt ?? '',
     durationMs: facts.endMs,
     versions: facts.start?.versions ?? { patroni: '', postgresql: '', etcd: '', haproxy: '' },

@@ -291,6 +291,7 @@ export interface RunResult extends PackagesOfRun {
   interrupted: boolean;
   /** Present where the configuration of a twin formed no cluster. */
   noCluster?: NoCluster;
+  ignoredLines?: RunStart['ignoredLines'];
   startedAt: string;
   durationMs: number;
   versions: RunStart['versions'];

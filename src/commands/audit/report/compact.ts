@@ -6,6 +6,7 @@ import { clip, colorsFor, wrap } from '../../../verdict/report/terminal/text.js'
 import { formatList } from '../../../verdict/rules/describe.js';
 import { SEVERITY_TITLES } from '../../../verdict/rules/rule.js';
 import { NO_RULE } from '../findings.js';
+import { CORRECT_LINE } from '../ignored-lines.js';
 import type { AuditResult, Finding, FixStatus, ObjectiveOutcome, Remark } from '../result.js';
 import { describeDrill, describeState, nameOfObjective, OBJECTIVE_STATES, openDrills, sentence } from './words.js';
 
@@ -92,7 +93,8 @@ function itemsOf(result: AuditResult): Item[] {
 function ofFinding({ harm, cause, at, advice, hasRivals, isUnreachable }: Finding): Item {
   const name = cause?.rule ?? harm.drill;
   const fix = isUnreachable ? 'no setting reaches it' : cause?.fix ? FIX[cause.fix.status] : 'no fix of its own';
-  const instead = advice === NO_RULE ? 'no rule knows its cause' : 'the clients need timeouts';
+  const known = advice === CORRECT_LINE ? 'correct the line' : 'the clients need timeouts';
+  const instead = advice === NO_RULE ? 'no rule knows its cause' : known;
   const notes = [
     cause ? `in ${harm.drill}${hasRivals ? ', as one possible cause' : ''}` : instead,
     harm.assumption !== undefined && 'rests on an assumption',
