@@ -5,6 +5,7 @@ export type Sign =
   | 'rewind-refused'
   | 'patroni-locked-out'
   | 'speaks-http'
+  | 'no-way-in'
   | 'write-dead-end'
   | 'read-dead-end';
 

@@ -9,14 +9,18 @@ import { PATRONI_CALLBACK_MODEL } from './patroni-callback/model.js';
 import {
   HAPROXY_PGBOUNCER_MODEL,
   KEEPALIVED_PGBOUNCER_MODEL,
+  KEEPALIVED_LEADER_PGBOUNCER_MODEL,
   LIBPQ_PGBOUNCER_MODEL,
+  PGBOUNCER_ADDRESS_MODEL,
   PGBOUNCER_HAPROXY_MODEL,
   PGBOUNCER_HOSTS_MODEL,
   PGBOUNCER_PROCESS,
+  VIP_MANAGER_HAPROXY_PGBOUNCER_MODEL,
+  VIP_MANAGER_PGBOUNCER_MODEL,
 } from './pgbouncer/model.js';
 import type { ProxyModel } from './process-model.js';
 import type { RouterModel } from './router-model.js';
-import { VIP_MANAGER_MODEL } from './vip-manager/model.js';
+import { VIP_MANAGER_HAPROXY_MODEL, VIP_MANAGER_MODEL } from './vip-manager/model.js';
 import { SERVICE_MODEL } from './kube-service/model.js';
 
 /** The model of each router. Pure, for judge and report; the routers themselves are in routers.ts. */
@@ -34,6 +38,11 @@ const ROUTER_MODELS = {
   'pgbouncer-hosts': PGBOUNCER_HOSTS_MODEL,
   address: ADDRESS_MODEL,
   'kube-service': SERVICE_MODEL,
+  'keepalived-leader-pgbouncer': KEEPALIVED_LEADER_PGBOUNCER_MODEL,
+  'vip-manager-pgbouncer': VIP_MANAGER_PGBOUNCER_MODEL,
+  'vip-manager-haproxy': VIP_MANAGER_HAPROXY_MODEL,
+  'vip-manager-haproxy-pgbouncer': VIP_MANAGER_HAPROXY_PGBOUNCER_MODEL,
+  'pgbouncer-address': PGBOUNCER_ADDRESS_MODEL,
 } as const satisfies Record<string, RouterModel>;
 
 export type RouterName = keyof typeof ROUTER_MODELS;

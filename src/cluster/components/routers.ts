@@ -13,14 +13,18 @@ import { patroniCallbackRouter } from './patroni-callback/router.js';
 import {
   haproxyPgbouncerRouter,
   keepalivedPgbouncerRouter,
+  keepalivedLeaderPgbouncerRouter,
   libpqPgbouncerRouter,
+  pgbouncerAddressRouter,
   pgbouncerHaproxyRouter,
   pgbouncerHostsRouter,
+  vipManagerHaproxyPgbouncerRouter,
+  vipManagerPgbouncerRouter,
 } from './pgbouncer/router.js';
 import { restartPgbouncers } from './pgbouncer/restart.js';
 import type { RouterName } from './router-models.js';
 import type { RoutedNodes, Router } from './router.js';
-import { vipManagerRouter } from './vip-manager/router.js';
+import { vipManagerHaproxyRouter, vipManagerRouter } from './vip-manager/router.js';
 import { serviceRouter } from './kube-service/router.js';
 
 /** Every router. What it contributes to predictions is in router-models.ts. */
@@ -38,6 +42,11 @@ const ROUTERS: Readonly<Record<RouterName, Router>> = {
   'pgbouncer-hosts': pgbouncerHostsRouter,
   address: addressRouter,
   'kube-service': serviceRouter,
+  'keepalived-leader-pgbouncer': keepalivedLeaderPgbouncerRouter,
+  'vip-manager-pgbouncer': vipManagerPgbouncerRouter,
+  'vip-manager-haproxy': vipManagerHaproxyRouter,
+  'vip-manager-haproxy-pgbouncer': vipManagerHaproxyPgbouncerRouter,
+  'pgbouncer-address': pgbouncerAddressRouter,
 };
 
 /** A route of a running stack. */

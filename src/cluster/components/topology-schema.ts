@@ -76,6 +76,7 @@ export const topologySchema = z.strictObject({
       layout: z.unknown(),
       founders: z.array(z.string()),
       programs: z.record(z.string(), z.array(z.unknown())).optional().describe("The user's own, by their service."),
+      patienceMs: z.number().optional().describe('How long they may need to open the way.'),
     })
     .optional()
     .describe('Set for a stack with a layout: the nodes that bootstrap.'),

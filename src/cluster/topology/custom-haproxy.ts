@@ -82,8 +82,7 @@ export function withCustomHaproxy({ services, compose }: StackServices, text: st
       CHAOS_OWN_HAPROXY_CFG: escaped(text),
       CHAOS_HAPROXY_STATS_PORT: String(ports.stats.container),
     };
-    const published = Object.values(ports).map(({ container, env }) => `${BIND}:\${${env}}:${container}`);
-    return [name, { ...before, environment, ports: published }];
+    return [name, { ...before, environment, ports: publishedPorts(ports) }];
   });
   return {
     services: services.map((service) => proxies.find(({ name }) => name === service.name) ?? service),
@@ -103,6 +102,11 @@ function clientsOf(proxies: readonly Service[], compose: StackServices['compose'
 }
 
 const BIND = '${PATRONI_CHAOS_BIND:-127.0.0.1}';
+
+/** The ports of a service as its compose file has them. */
+export function publishedPorts(ports: Service['ports']): string[] {
+  return Object.values(ports).map(({ container, env }) => `${BIND}:\${${env}}:${container}`);
+}
 
 /** The ports of an HAProxy with that file. Its statistics get one that the file leaves free. */
 function customPorts({ ports }: Service, text: string) {

@@ -14,6 +14,7 @@ import { isProxy, withCustomHaproxy } from './custom-haproxy.js';
 import { withPgbouncer, withPgbouncerInFront } from './custom-pgbouncer.js';
 import { layoutSchema, type Layout } from './layout.js';
 import { programsSchema, type Program } from './programs/program.js';
+import { withContainers } from './programs/with-containers.js';
 import { copyAs, resized, type StackServices } from './resize.js';
 import type { Topology } from './topology.js';
 import { hasSites } from '../components/sites.js';
@@ -76,12 +77,24 @@ export interface CustomParts extends TwinKeys {
 export function isIsolated(stack: CustomParts): boolean {
   // The other changes are keys of a scenario that a stack file has replaced.
   const isImported = stack.changes?.some(({ was }) => !was.startsWith('stack.'));
-  return stack.layout !== undefined || (stack.isolated ?? [isImported, stack.data, stack.background].some(Boolean));
+  return layoutOf(stack) !== undefined || (stack.isolated ?? [isImported, stack.data, stack.background].some(Boolean));
+}
+
+/** Programs need the fixed addresses of a layout, even an empty one. */
+function layoutOf({ layout, programs }: CustomParts): Layout | undefined {
+  return layout ?? (programs && { nodes: {} });
 }
 
 /** Whether a stack differs from its topology in its nodes or proxies. */
-export function changesServices({ nodes, dcsNodes, haproxy, pgbouncer, pgbouncerPlace }: CustomParts): boolean {
-  return [nodes, dcsNodes, haproxy, pgbouncer, pgbouncerPlace].some((part) => part !== undefined);
+export function changesServices({
+  nodes,
+  dcsNodes,
+  haproxy,
+  pgbouncer,
+  pgbouncerPlace,
+  programs,
+}: CustomParts): boolean {
+  return [nodes, dcsNodes, haproxy, pgbouncer, pgbouncerPlace, programs].some((part) => part !== undefined);
 }
 
 /** A topology with the texts of its compose files. */
@@ -125,6 +138,7 @@ function changed(topology: Topology, own: CustomParts, pooled: Topology): Unwrit
     if (dcsNodes !== undefined && dcs !== undefined) stack = resized(stack, dcs, dcsNodes);
   }
   if (place === 'beside') ({ routes, ...stack } = withPgbouncer(stack, routes, pgbouncer, pooled));
+  if (own.programs) ({ routes, ...stack } = withContainers(stack, topology, own));
   if (haproxy !== undefined) stack = withCustomHaproxy(stack, haproxy);
   if (place === 'before-haproxy') ({ routes, ...stack } = withPgbouncerInFront(stack, routes, pgbouncer, pooled));
   const { dataDiskFile, ...rest } = topology;
@@ -134,7 +148,8 @@ function changed(topology: Topology, own: CustomParts, pooled: Topology): Unwrit
     compose: stack.compose,
     volumes: volumes(topology.composeFile),
   });
-  if (own.layout) plan = withLayout(plan, own.layout, own);
+  const layout = layoutOf(own);
+  if (layout) plan = withLayout(plan, layout, own);
   else if (isIsolated(own)) plan = isolated(plan);
   // Bring-up creates it, since the rules in the containers need its addresses.
   if (isIsolated(own)) networks['cluster'] = { external: true, name: NETWORK.name };

@@ -74,11 +74,16 @@ export function expectationsOn(
 }
 
 /** A host fails with all its programs. Where it has every node, one drill shows that, and the others hit one node. */
-function stepsOn({ layout }: Stack, drill: Drill, { configuration: { nodes } }: Standard): Drill['steps'] {
+function stepsOn(
+  { layout, programs: own }: Stack,
+  drill: Drill,
+  { configuration: { nodes } }: Standard,
+): Drill['steps'] {
   const { steps, situations, isBasic } = drill;
   const hosts = layout?.sharedHosts ?? [];
   const isOneHost = hosts.some((programs) => nodes.every((node) => programs.includes(node.name)));
-  if (hosts.length === 0 || !situations.includes('host-lost') || (isOneHost && !isBasic)) return steps;
+  if ((hosts.length === 0 && !own?.length) || !situations.includes('host-lost') || (isOneHost && !isBasic))
+    return steps;
   return steps.map((step) => ('fault' in step ? { ...step, wholeHost: true } : step));
 }
 

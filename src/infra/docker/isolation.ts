@@ -24,6 +24,8 @@ export const NETWORK_CAPABILITIES = ['NET_ADMIN', 'NET_RAW'];
 export function isolationCommand({ subnet, gateway }: Subnet, nat: readonly string[] = []): string {
   const refuse = (chain: string, verdict: string): string[] => [
     `-A ${chain} -d ${gateway} -p udp --dport 53 -m comment --comment ${RESOLVER} -j RETURN`,
+    // VRRP with auth_type AH.
+    `-A ${chain} -d 224.0.0.18 -p 51 -j RETURN`,
     // VRRP sends to a group, which no router passes on.
     ...[`-d ${gateway}`, `! -d ${subnet} ! -p 112`].map(
       (outside) => `-A ${chain} ! -o lo ${outside} -m conntrack --ctstate NEW -j ${verdict}`,

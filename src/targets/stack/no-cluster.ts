@@ -9,6 +9,7 @@ import { layoutSchema, type Layout } from '../../cluster/topology/layout.js';
 import { explainLog, withoutRewindChecks } from '../../cluster/topology/twin/log-causes.js';
 import { containerIdOf } from '../../infra/remote/docker.js';
 import { LOOK_EVERY_MS, proxyChecks } from './no-route.js';
+import { wayChecks } from './no-way.js';
 import type { Refusals } from './refusals.js';
 
 /** The configuration of a twin forms no cluster that clients can use. */
@@ -47,7 +48,7 @@ export async function awaitNoCluster(
 ): Promise<NoClusterError> {
   const { layout: written, founders = [] } = cluster.topology.twin ?? {};
   const layout = layoutSchema.parse(written);
-  const routes = proxyChecks(docker, cluster);
+  const routes = [...proxyChecks(docker, cluster), ...wayChecks(docker, cluster)];
   for (;;) {
     await sleep(LOOK_EVERY_MS, signal);
     const members = seen();

@@ -18,7 +18,7 @@ import { variableOf } from './twin-environment.js';
 type Twin = Omit<Cluster, 'versions'>;
 
 /** One look at a proxy. It gets the leader, if any, and whether all other members stream. */
-type ProxyCheck = (leader: string | undefined, isWhole: boolean) => Promise<ClusterProblem | undefined>;
+export type ProxyCheck = (leader: string | undefined, isWhole: boolean) => Promise<ClusterProblem | undefined>;
 
 interface Port {
   proxy: StackNode;
@@ -94,9 +94,12 @@ function isAtNobody({ nodes }: Twin, { servers }: Listener, row: ServerRow): boo
 /** Several sessions for each server, since HAProxy may spread them over replicas too. */
 async function answerAt(
   cluster: Twin,
-  { proxy, name }: Port,
+  { proxy, name, ...file }: Port,
   servers: number,
 ): Promise<'served' | 'refused' | 'unclear'> {
+  // It may listen at the virtual IP alone. `wayChecks` asks there.
+  if (Object.values(cluster.topology.routes).some(({ vip }) => vip !== undefined) && !httpModeOf(file))
+    return 'unclear';
   const { user, database = user } = cluster.topology.accounts.app;
   const { host, port } = endpointOf(proxy, name);
   const login = { host, port, user, database, password: cluster.credentials.app, ssl: observerTls(cluster) };
@@ -111,18 +114,26 @@ async function answerAt(
   return (['served', 'unclear'] as const).find((answer) => answers.includes(answer)) ?? 'refused';
 }
 
-function explain(
-  cluster: Twin,
-  { name, listener: { port, back, front, servers }, sections }: Port,
-  leader: string,
-  rows: readonly ServerRow[],
-): Pick<ClusterProblem, 'text' | 'setting' | 'sign'> {
-  const modes = [back, front].map((section) =>
+function httpModeOf({
+  listener,
+  sections,
+}: Pick<Port, 'listener' | 'sections'>): ConfigSection['lines'][number] | undefined {
+  const modes = [listener.back, listener.front].map((section) =>
     scopeOf(section, sections)
       .flatMap(({ lines }) => lines)
       .findLast(({ words }) => words[0] === 'mode'),
   );
-  const http = modes.find((line) => line?.words[1] === 'http');
+  return modes.find((line) => line?.words[1] === 'http');
+}
+
+function explain(
+  cluster: Twin,
+  { name, listener, sections }: Port,
+  leader: string,
+  rows: readonly ServerRow[],
+): Pick<ClusterProblem, 'text' | 'setting' | 'sign'> {
+  const { port, back, servers } = listener;
+  const http = httpModeOf({ listener, sections });
   if (http)
     return {
       text: `port ${port} of HAProxy speaks HTTP, not PostgreSQL`,

@@ -18,6 +18,7 @@ import { wakeNowAndThen, type Wake } from './wake.js';
 import { observerTls } from '../../cluster/components/tls.js';
 import { awaitNoCluster, noClusterOf, type Member } from './no-cluster.js';
 import { Refusals } from './refusals.js';
+import { wayPatienceMs } from './no-way.js';
 
 /** When bring-up reached each stage, in ms since it began. */
 export interface ReadyTimes {
@@ -81,7 +82,7 @@ export async function awaitReady(
     const through = (endpoint: RouteEndpoint, statement: string, what: string) =>
       waitFor(() => once(cluster, endpoint, statement), {
         what,
-        timeoutMs: timeout('firstWrite'),
+        timeoutMs: firstWriteTimeoutMs(cluster),
         intervalMs: LOOK_EVERY_MS,
         signal,
         onTimeout,
@@ -110,6 +111,12 @@ export async function awaitReady(
     watch.end();
     end();
   }
+}
+
+/** Only a whole cluster shows that the user's programs make no way, so that has to come first. */
+function firstWriteTimeoutMs(cluster: Unversioned): number {
+  const patienceMs = wayPatienceMs(cluster);
+  return timeout('firstWrite') + (patienceMs === 0 ? 0 : timeout('replicasStreaming') + patienceMs);
 }
 
 /** Before the wait for streaming replicas: Patroni restarts a replica to copy a logical slot to it. */

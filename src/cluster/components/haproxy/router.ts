@@ -17,8 +17,9 @@ function proxyOf({ nodes: [proxy] }: RoutedNodes): StackNode {
 
 const numberOf = (node: StackNode, port: string) => portOf(node, port).container;
 
+/** Of several proxies, clients have the list of all. */
 const endpoint = (routed: RoutedNodes, port: string): RouteEndpoint => ({
-  hosts: [endpointOf(proxyOf(routed), port)],
+  hosts: routed.nodes.map((node) => endpointOf(node, port)),
   // HAProxy decides by its health checks which server gets a session.
   targetSessionAttrs: 'any',
   isBalanced: false,

@@ -3,9 +3,11 @@ import type { FailureMode } from '../../../history/failure-mode.js';
 import { formatBound } from '../../../core/units.js';
 import { HAPROXY_MODEL } from '../haproxy/model.js';
 import { KEEPALIVED_MODEL } from '../keepalived/model.js';
+import { KEEPALIVED_LEADER_MODEL } from '../keepalived-leader/model.js';
 import { LIBPQ_MODEL } from '../libpq/model.js';
 import type { ProxyModel } from '../process-model.js';
 import type { RouterModel, RoutingPolicy, SettingKnob } from '../router-model.js';
+import { VIP_MANAGER_HAPROXY_MODEL, VIP_MANAGER_MODEL } from '../vip-manager/model.js';
 
 type PgbouncerConfig = NonNullable<EffectiveConfig['pgbouncer']>;
 type Attempt = ReturnType<RouterModel['attempt']>;
@@ -89,6 +91,13 @@ export const HAPROXY_PGBOUNCER_MODEL = beforePgbouncer(HAPROXY_MODEL);
 /** The same behind an address that keepalived moves. */
 export const KEEPALIVED_PGBOUNCER_MODEL = beforePgbouncer(KEEPALIVED_MODEL);
 
+/** The same behind an address that vip-manager moves. */
+export const VIP_MANAGER_HAPROXY_PGBOUNCER_MODEL = beforePgbouncer(VIP_MANAGER_HAPROXY_MODEL);
+
+/** An address that the leader's host has, where its PgBouncer answers. */
+export const KEEPALIVED_LEADER_PGBOUNCER_MODEL = beforePgbouncer(KEEPALIVED_LEADER_MODEL);
+export const VIP_MANAGER_PGBOUNCER_MODEL = beforePgbouncer(VIP_MANAGER_MODEL);
+
 /** A client with the list of the PgBouncers. */
 export const LIBPQ_PGBOUNCER_MODEL = beforePgbouncer(LIBPQ_MODEL);
 
@@ -104,6 +113,23 @@ export const PGBOUNCER_HAPROXY_MODEL: RouterModel = {
   describeEndpoint: database,
   knobs: [...HAPROXY_MODEL.knobs, RETRY],
 };
+
+/** PgBouncer in front of an address that follows the leader. */
+export const PGBOUNCER_ADDRESS_MODEL: RouterModel = {
+  ...KEEPALIVED_LEADER_MODEL,
+  title: 'PgBouncer before a virtual IP',
+  routing: (config) => moverOf(config).routing(config),
+  leastRoutingMs: () => 0,
+  untilGivenUp: (config, rest) => moverOf(config).untilGivenUp(config, rest),
+  noticeMs: (config) => moverOf(config).noticeMs(config),
+  attempt: (config) => retry(settingsIn(config)),
+  describeEndpoint: database,
+  knobs: [RETRY],
+};
+
+function moverOf({ vip }: EffectiveConfig): RouterModel {
+  return vip?.advertIntMs === undefined ? VIP_MANAGER_MODEL : KEEPALIVED_LEADER_MODEL;
+}
 
 /** The clients of a host that is silent: PgBouncer tries the hosts in turn, one connection at a time. */
 function overHosts(config: EffectiveConfig): { maxMs: number; rule: string } {

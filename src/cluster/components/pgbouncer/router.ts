@@ -1,14 +1,20 @@
 import type { RouteEndpoint } from '../../../core/route-endpoint.js';
-import { endpointOf, type StackNode } from '../cluster.js';
+import { endpointOf, patroniNodes, type StackNode } from '../cluster.js';
 import { haproxyRouter, routedByHaproxy } from '../haproxy/router.js';
 import { keepalivedRouter } from '../keepalived/router.js';
 import { libpqRouter } from '../libpq/router.js';
 import type { RoutedNodes, Router, RouterProgram, RoutingContext } from '../router.js';
+import { movingEndpoint } from '../vip/address.js';
+import { leaderRouter } from '../vip/leader-router.js';
 import { AdminConsole } from './admin.js';
 import {
   HAPROXY_PGBOUNCER_MODEL,
   KEEPALIVED_PGBOUNCER_MODEL,
+  KEEPALIVED_LEADER_PGBOUNCER_MODEL,
   LIBPQ_PGBOUNCER_MODEL,
+  PGBOUNCER_ADDRESS_MODEL,
+  VIP_MANAGER_HAPROXY_PGBOUNCER_MODEL,
+  VIP_MANAGER_PGBOUNCER_MODEL,
   PGBOUNCER_HAPROXY_MODEL,
   PGBOUNCER_HOSTS_MODEL,
 } from './model.js';
@@ -17,15 +23,13 @@ import { restartPgbouncers } from './restart.js';
 
 const ADMIN_TIMEOUT_MS = 2000;
 
-/** @throws Error (a bug) for a route whose service has no container. */
-function poolerOf({ nodes: [pooler] }: RoutedNodes): StackNode {
-  if (!pooler) throw new Error('a route through PgBouncer without a node of it');
-  return pooler;
-}
-
+/** Of several PgBouncers, clients have the address that moves among them, or else the list of all. */
 function endpoint(routed: RoutedNodes, { port, database }: RoutedNodes['route']['write']): RouteEndpoint {
   return {
-    hosts: [endpointOf(poolerOf(routed), port)],
+    hosts:
+      routed.route.vip === undefined
+        ? routed.nodes.map((node) => endpointOf(node, port))
+        : movingEndpoint(routed, port).hosts,
     // PgBouncer tells each client what the first server told it, whichever server the client gets (pgbouncer#859).
     targetSessionAttrs: 'any',
     isBalanced: false,
@@ -81,6 +85,17 @@ export const pgbouncerHostsRouter: Router = {
   }),
 };
 
+/** PgBouncer with an address that follows the leader. It cannot say which node that is. */
+export const pgbouncerAddressRouter: Router = {
+  ...pooler,
+  name: 'pgbouncer-address',
+  model: PGBOUNCER_ADDRESS_MODEL,
+  program: program((_nodes, { cluster }) => {
+    const names = patroniNodes(cluster).map(({ name }) => name);
+    return Promise.resolve({ writes: names, reads: names });
+  }),
+};
+
 /** HAProxy whose servers are the PgBouncers of the database hosts, with health checks of Patroni's REST API. */
 export const haproxyPgbouncerRouter: Router = {
   ...haproxyRouter,
@@ -94,6 +109,20 @@ export const keepalivedPgbouncerRouter: Router = {
   name: 'keepalived-pgbouncer',
   model: KEEPALIVED_PGBOUNCER_MODEL,
 };
+
+/** The same behind an address that vip-manager moves. */
+export const vipManagerHaproxyPgbouncerRouter: Router = {
+  ...keepalivedRouter,
+  name: 'vip-manager-haproxy-pgbouncer',
+  model: VIP_MANAGER_HAPROXY_PGBOUNCER_MODEL,
+};
+
+/** An address that the leader's host has, where its PgBouncer answers. */
+export const keepalivedLeaderPgbouncerRouter = leaderRouter(
+  'keepalived-leader-pgbouncer',
+  KEEPALIVED_LEADER_PGBOUNCER_MODEL,
+);
+export const vipManagerPgbouncerRouter = leaderRouter('vip-manager-pgbouncer', VIP_MANAGER_PGBOUNCER_MODEL);
 
 /** A client with the list of the PgBouncers of all database hosts. */
 export const libpqPgbouncerRouter: Router = {

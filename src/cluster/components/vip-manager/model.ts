@@ -1,6 +1,8 @@
 import type { EffectiveConfig } from '../../../history/events.js';
 import { formatBound } from '../../../core/units.js';
 import type { Bound } from '../bound.js';
+import { HAPROXY_MODEL } from '../haproxy/model.js';
+import type { RouterModel } from '../router-model.js';
 import { leaderModel, vipMs } from '../vip/leader-model.js';
 
 /** How long it waits for a change of the key, and takes to add the address (consul_leader_checker.go, 1.0.2). */
@@ -25,3 +27,14 @@ export const VIP_MANAGER_MODEL = leaderModel('vip-manager', routing, {
   untilGivenUp: () => ({ minMs: Number.POSITIVE_INFINITY, maxMs: Number.POSITIVE_INFINITY }),
   noticeMs: (config) => vipMs(config, 'vipManagerIntervalMs') + LOOK_MS,
 });
+
+/** vip-manager beside an HAProxy on each node: the address and that host's HAProxy both have to follow the leader. */
+export const VIP_MANAGER_HAPROXY_MODEL: RouterModel = {
+  ...HAPROXY_MODEL,
+  title: 'HAProxy behind vip-manager',
+  routing: (config) => {
+    const [address, proxy] = [routing(config), HAPROXY_MODEL.routing(config)];
+    return address.maxMs > proxy.maxMs ? address : proxy;
+  },
+  describeEndpoint: (address) => `address ${address}`,
+};

@@ -9,6 +9,7 @@ const vip = rowsOf('vip', 'never');
 const KEEPALIVED = 'keepalived advert_int / interval / weight';
 /** Routers whose keepalived runs beside HAProxy. */
 const OF_PROXIES = ['keepalived', 'keepalived-pgbouncer'] as const;
+const OF_KEEPALIVED = [...OF_PROXIES, 'keepalived-leader', 'keepalived-leader-pgbouncer'] as const;
 const seconds = z.int({ error: 'expected whole seconds, without a unit: 2' }).min(1);
 
 export const VIP_SETTINGS = {
@@ -18,7 +19,7 @@ export const VIP_SETTINGS = {
       'keepalived advert_int, s: the pause between two VRRP advertisements of the holder of an address.',
     ),
     {
-      routers: [...OF_PROXIES, 'keepalived-leader'],
+      routers: OF_KEEPALIVED,
       unit: 's',
       defaultValue: 2,
       historyKey: 'advertIntMs',
@@ -26,7 +27,7 @@ export const VIP_SETTINGS = {
     },
   ),
   keepalivedCheckInterval: vip('interval', seconds.describe('keepalived interval of the tracked script, s.'), {
-    routers: [...OF_PROXIES, 'keepalived-leader'],
+    routers: OF_KEEPALIVED,
     unit: 's',
     defaultValue: 2,
     historyKey: 'checkIntervalMs',
@@ -74,7 +75,7 @@ export const VIP_SETTINGS = {
       .min(1)
       .describe('vip-manager interval, ms: the pause between two looks at the leader key.'),
     {
-      routers: ['vip-manager'],
+      routers: ['vip-manager', 'vip-manager-pgbouncer', 'vip-manager-haproxy', 'vip-manager-haproxy-pgbouncer'],
       unit: 'ms',
       defaultValue: 1000,
       historyKey: 'vipManagerIntervalMs',

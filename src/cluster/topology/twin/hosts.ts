@@ -2,6 +2,7 @@ import { isDcs } from '../../components/dcs-models.js';
 import type { Topology } from '../../components/topology-schema.js';
 import { isProxy } from '../custom-haproxy.js';
 import { CLOSED_PORT, type Address, type Layout } from '../layout.js';
+import type { ProgramContainer } from '../programs/containers.js';
 import { addressOf } from './variables.js';
 
 export const LOOPBACK = '127.0.0.1';
@@ -16,13 +17,21 @@ export class TwinHosts {
   constructor(
     private readonly services: Topology['services'],
     { sharedHosts = [] }: Layout,
+    readonly containers: readonly ProgramContainer[] = [],
   ) {
-    this.shared = sharedHosts.map((programs) => programs.flatMap((program) => this.serviceOf(program)));
+    const others = containers.flatMap(({ host }) => (sharedHosts.flat().includes(host) ? [] : host));
+    const hosts = [...sharedHosts, ...[...new Set(others)].map((host) => [host])].map((programs) => [
+      ...new Set([
+        ...programs.flatMap((program) => this.serviceOf(program)),
+        ...containers.flatMap(({ name, host }) => (programs.includes(host) ? name : [])),
+      ]),
+    ]);
+    this.shared = hosts.filter((names, index) => index < sharedHosts.length || names.length > 1);
   }
 
   /** The services on the host of a program, that one first. */
   beside(program: string): string[] {
-    const own = this.serviceOf(program);
+    const own = this.containers.some(({ name }) => name === program) ? [program] : this.serviceOf(program);
     return [...new Set([...own, ...this.shared.filter((names) => own.some((name) => names.includes(name))).flat()])];
   }
 
@@ -40,7 +49,25 @@ export class TwinHosts {
   /** A program that the stack lacks is nobody. */
   addressOf(host: string): string {
     if (host === 'loopback') return LOOPBACK;
-    return addressOf(host.startsWith('nobody') ? host : (this.serviceOf(host)[0] ?? 'nobody0'));
+    return addressOf(/^(nobody|vip)\d/.test(host) ? host : (this.serviceOf(host)[0] ?? 'nobody0'));
+  }
+
+  /** The address of a host for a program: its container that listens at the port, else the one with that program too. */
+  addressFor(host: string, { port, program }: { port: number | undefined; program: string }): string {
+    const there = this.beside(host);
+    const listens = (name: string): boolean =>
+      this.services.some((one) => one.name === name && Object.values(one.ports).some((own) => own.container === port));
+    const runs = (name: string): boolean =>
+      this.containers.some((one) => one.name === name && one.programs.some((own) => own.program === program));
+    const service = there.find(listens) ?? there.find(runs);
+    return service === undefined ? this.addressOf(host) : addressOf(service);
+  }
+
+  /** Whether clients come to an HAProxy through a PgBouncer on its host, whose container does not share its loopback. */
+  hasPoolerBefore(proxy: string): boolean {
+    const near = this.containers.filter(({ name }) => this.beside(proxy).includes(name));
+    const isAlone = near.some(({ name, programs }) => name === proxy && programs.length === 1);
+    return isAlone && near.some(({ programs }) => programs.some(({ program }) => program === 'pgbouncer'));
   }
 
   /** "address:port", as a node writes it. */
@@ -63,6 +90,7 @@ export class TwinHosts {
 
   private serviceOf(program: string): string[] {
     const member = this.services.filter(({ role }) => isDcs(role)).find((_one, index) => program === `dcs${index + 1}`);
-    return this.services.filter((one) => one === member || one.name === program).map(({ name }) => name);
+    const own = this.services.filter((one) => one === member || one.name === program);
+    return (own.length > 0 ? own : this.containers.filter(({ host }) => host === program)).map(({ name }) => name);
   }
 }

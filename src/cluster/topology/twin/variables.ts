@@ -14,11 +14,17 @@ export const NETWORK = {
   gateway: reference(nameOf('gateway')),
 };
 
+export const PREFIX_LENGTH = reference(nameOf('prefix-length'));
+
+/** The place of vip1 from the end of the subnet. The other virtual IPs follow it. */
+export const VIP_PLACE = 10;
+const VIPS = 20;
+
 /** Places from the end of the subnet. Moving addresses come after them, and the engine gives out the first ones. */
 const FIRST_PLACE = 32;
 const NOBODIES = 64;
 
-/** The address of a service, or of nobody<n>. */
+/** The address of a service, of vip<n>, or of nobody<n>. */
 export function addressOf(host: string): string {
   return reference(nameOf(host.replace(/(?<=^nobody)\d+$/, (number) => String(Number(number) % NOBODIES))));
 }
@@ -30,7 +36,12 @@ export function networkVariables({ services }: Topology, network: typeof NETWORK
     (host, index) => [nameOf(host), addressFromEnd(network.subnet, FIRST_PLACE + index)] as const,
   );
   const own = (['name', 'subnet', 'gateway'] as const).map((key) => [nameOf(key), network[key]] as const);
-  return Object.fromEntries([...own, ...addresses]);
+  const vips = Array.from(
+    { length: VIPS },
+    (_each, index) => [nameOf(`vip${index + 1}`), addressFromEnd(network.subnet, VIP_PLACE + index)] as const,
+  );
+  const prefix = [nameOf('prefix-length'), network.subnet.split('/')[1] ?? ''] as const;
+  return Object.fromEntries([...own, prefix, ...vips, ...addresses]);
 }
 
 /** A text of a compose file as its container gets it. */

@@ -6,6 +6,10 @@ import { changeNodes, type NodeChange, type StackPlan } from '../add-ons/add-on.
 import type { AddOnValues } from '../add-ons/registry.js';
 import { joined, type ComposeService } from '../compose-services.js';
 import type { Layout } from '../layout.js';
+import { containersOf } from '../programs/containers.js';
+import { ADDRESS_STAND_IN } from '../programs/stand-ins.js';
+import type { WayKeys } from '../programs/way.js';
+import { patienceOf, withServices } from '../programs/with-services.js';
 import { LOOPBACK, TwinHosts } from './hosts.js';
 import { isolated } from './isolated.js';
 import { TwinLogins } from './logins.js';
@@ -16,7 +20,7 @@ import { isSince } from '../../components/patroni/versions.js';
 import { packagesOf, patroniVersionOf, type WrittenPackages } from '../packages.js';
 
 /** The keys of a stack that its twin depends on, beside the layout. */
-export interface TwinKeys extends AddOnValues, WrittenPackages {
+export interface TwinKeys extends AddOnValues, WrittenPackages, WayKeys {
   firstLeader?: string | undefined;
   tags?: Readonly<Record<string, unknown>> | undefined;
 }
@@ -33,7 +37,7 @@ export function withLayout(plan: StackPlan, layout: Layout, stack: TwinKeys): St
     });
   const nodes = services.filter(({ role }) => role === 'patroni').map(({ name }) => name);
   const founders = foundersOf(nodes, layout, stack);
-  const hosts = new TwinHosts(services, layout);
+  const hosts = new TwinHosts(services, layout, stack.programs && containersOf(stack));
   const logins = new TwinLogins(accounts, layout, founders[0]);
   const failsafeIgnoresMembers = isSince(patroniVersionOf(packagesOf(stack)), '4.0');
   const twin = { plan, layout, nodes, hosts, logins, failsafeIgnoresMembers };
@@ -56,12 +60,16 @@ export function withLayout(plan: StackPlan, layout: Layout, stack: TwinKeys): St
     const [host] = hosts.shared.find((names) => names.includes(service.name)) ?? [];
     return host === undefined ? service : { ...service, host };
   };
+  const { programs } = stack;
+  const byService = Object.fromEntries(hosts.containers.map((one) => [one.name, one.programs]));
+  const known = { layout, founders, ...(programs && { programs: byService, patienceMs: patienceOf(programs) }) };
   const translated = {
     ...plan,
-    topology: { ...plan.topology, services: services.map(withHost), twin: { layout, founders } },
+    topology: { ...plan.topology, services: services.map(withHost), twin: known },
     compose: { ...compose, ...Object.fromEntries(placed) },
   };
-  return isolated(translated, (service) => (nodes.includes(service) ? harnessRules(twin, service) : []));
+  const running = programs ? withServices(translated, programs, hosts) : translated;
+  return isolated(running, (service) => (nodes.includes(service) ? harnessRules(twin, service) : []));
 }
 
 /** The node that bootstraps each cluster. A race would decide by chance whether a mistake shows at bring-up. */
@@ -89,11 +97,17 @@ function addOnScriptsOf({ plan, layout }: Twin, node: string, { watchdog }: AddO
 /** The host of a server or of its check. By a name, HAProxy would give no two servers the same address. */
 const HAPROXY_HOST = /(?<=^[ \t]*server[ \t]+\S+[ \t]+|[ \t]addr[ \t]+)(?:(?:patroni|dcs|nobody)\d+|loopback)\b/gm;
 
+const LOOPBACK_BIND = /(?<=^[ \t]*bind[ \t]+)(?:127\.0\.0\.1|localhost)(?=:)/gm;
+
 function atFixedAddress(name: string, service: ComposeService, hosts: TwinHosts): ComposeService {
   const fixed = { ...service, networks: { cluster: { ipv4_address: addressOf(name) } } };
   const file = valueAt(service, ['environment', 'CHAOS_OWN_HAPROXY_CFG']);
   if (typeof file !== 'string') return fixed;
-  const CHAOS_OWN_HAPROXY_CFG = file.replace(HAPROXY_HOST, (host) => hosts.addressOf(host));
+  const CHAOS_OWN_HAPROXY_CFG = (hosts.hasPoolerBefore(name) ? file.replace(LOOPBACK_BIND, addressOf(name)) : file)
+    .replaceAll(ADDRESS_STAND_IN, (_all, host: string) =>
+      hosts.addressFor(host, { port: undefined, program: 'haproxy' }),
+    )
+    .replace(HAPROXY_HOST, (host) => hosts.addressOf(host));
   return joined(fixed, { environment: { CHAOS_OWN_HAPROXY_CFG } });
 }
 

@@ -1,0 +1,73 @@
+import type Docker from 'dockerode';
+import { endpointOf, patroniNodes, type Cluster } from '../../cluster/components/cluster.js';
+import { loadEndpoints } from '../../cluster/components/routers.js';
+import { observerTls } from '../../cluster/components/tls.js';
+import { movingAddresses } from '../../cluster/components/vip/holders.js';
+import { messageOf } from '../../core/errors.js';
+import type { Endpoint } from '../../core/http.js';
+import { queryOnce } from '../../core/postgres.js';
+import type { ClusterProblem } from '../../history/no-cluster.js';
+import { execute } from '../../infra/docker/exec.js';
+import { containerIdOf } from '../../infra/remote/docker.js';
+import type { ProxyCheck } from './no-route.js';
+
+type Twin = Omit<Cluster, 'versions'>;
+
+/** Beyond what the programs' own timers need: PgBouncer's default server_login_retry, and a few checks of HAProxy. */
+const MARGIN_MS = 20_000;
+/** A stalled machine has made no looks. */
+const LEAST_LOOKS = 5;
+/** The kernel gives up an address that no host answers for after 3 s. */
+const ANSWER_MS = 4000;
+/** Fails on a replica, and leaves no data behind. */
+const WRITE = 'SELECT pg_current_xact_id()';
+
+/** How long bring-up may take to show that the user's programs make no way; 0 for a stack without them. */
+export function wayPatienceMs({ topology: { twin } }: Pick<Twin, 'topology'>): number {
+  return twin?.patienceMs === undefined ? 0 : twin.patienceMs + MARGIN_MS;
+}
+
+/**
+ * The look that shows a way in by which no write ever arrives, whichever of the user's programs is at fault. The leader
+ * takes the same write directly in each look, so a slow machine is no such evidence.
+ */
+export function wayChecks(docker: Docker, cluster: Twin): ProxyCheck[] {
+  const patienceMs = wayPatienceMs(cluster);
+  if (patienceMs === 0) return [];
+  let failed: number[] = [];
+  let hasWorked = false;
+  const check: ProxyCheck = async (leader, isWhole) => {
+    const node = patroniNodes(cluster).find(({ name }) => name === leader);
+    if (!node || !isWhole || hasWorked) return void (failed = []);
+    const hosts = [endpointOf(node, 'postgres'), ...loadEndpoints(cluster).write.hosts];
+    const [direct, ...errors] = await Promise.all(hosts.map((host) => errorAt(cluster, host)));
+    hasWorked = errors.includes(undefined);
+    if (hasWorked || direct !== undefined) return undefined;
+    failed.push(performance.now());
+    if (failed.length < LEAST_LOOKS || performance.now() - (failed[0] ?? 0) < patienceMs) return undefined;
+    return explain(docker, cluster, node.name, errors[0] ?? '');
+  };
+  return [check];
+}
+
+function errorAt(cluster: Twin, { host, port }: Endpoint): Promise<string | undefined> {
+  const { user, database = user } = cluster.topology.accounts.app;
+  const login = { host, port, user, database, password: cluster.credentials.app, ssl: observerTls(cluster) };
+  const limits = { connectionTimeoutMillis: ANSWER_MS, query_timeout: ANSWER_MS };
+  return queryOnce({ ...login, ...limits }, WRITE).then(() => undefined, messageOf);
+}
+
+async function explain(docker: Docker, cluster: Twin, leader: string, error: string): Promise<ClusterProblem> {
+  const [route] = Object.values(cluster.topology.routes);
+  const [moving] = movingAddresses(cluster);
+  const sign = 'no-way-in';
+  const holding = moving?.nodes.map(async (node) => {
+    const addresses = await execute(docker, containerIdOf(node), ['ip', '-4', '-o', 'address', 'show']);
+    return addresses.includes(` ${moving.address}/`) ? [node.name] : [];
+  });
+  const names = (await Promise.all(holding ?? [])).flat();
+  if (moving && names.length === 0) return { node: leader, sign, text: 'no host takes the virtual IP' };
+  const held = moving ? `, while ${names.join(' and ')} ${names.length > 1 ? 'have' : 'has'} the virtual IP` : '';
+  const text = `no write of an application reaches the leader ${leader}${held}: ${error}`;
+  return { node: names[0] ?? route?.service ?? leader, sign, text };
+}
