@@ -28,7 +28,7 @@ it('a failover without a report is an error of the environment', () => {
 it('prints a warning when it appears and when it is gone, though its numbers change meanwhile', async () => {
   const looks = [['2 of 9'], ['3 of 9'], []].map((texts) => ({
     text: 'if a died now: …',
-    warnings: texts.map((text) => ({ about: 'route app', severity: 'no-failover' as const, text })),
+    warnings: texts.map((text) => ({ about: 'route app', title: text, severity: 'no-failover' as const, text })),
   }));
   const lines: string[] = [];
   const look = () => Promise.resolve(looks.shift() ?? { text: '', warnings: [] });

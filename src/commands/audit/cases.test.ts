@@ -71,6 +71,7 @@ describe('the rules', () => {
   it.for(cases)('judge %s', async ([, one]) => {
     const { input, warnings } = await audited(writeCluster(mkdtempSync(join(root, 'case-')), one), one.objectives);
     expect(rulesOf(warnings)).toEqual(one.rules);
+    for (const { title } of warnings) expect(title).toMatch(/^.{9,59}[^.]$/);
     if (!warnings[0]) return;
     const { text, fix, cause, rulesOut } = warnings[0];
     assert(fix?.edits[0]);

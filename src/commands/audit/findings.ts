@@ -111,7 +111,10 @@ function withProof({ fix, ...remark }: Remark, proof: Proof | undefined): Remark
 }
 
 /** A warning with its place in the user's files, and its fix as not tried. */
-export function remarkOf({ about, severity, accepted, text, cause, fix, whyNoFix }: Warning, plan: Plan): Remark {
+export function remarkOf(
+  { about, title, severity, accepted, text, cause, fix, whyNoFix }: Warning,
+  plan: Plan,
+): Remark {
   const { input } = plan;
   const blamed = cause ?? fix?.edits[0];
   const untried = ({ edits, preconditions, cost }: Fix): TriedFix => {
@@ -120,6 +123,7 @@ export function remarkOf({ about, severity, accepted, text, cause, fix, whyNoFix
   };
   return {
     rule: about,
+    title,
     severity,
     accepted,
     text,

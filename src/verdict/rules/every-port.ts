@@ -46,10 +46,10 @@ function withOnly(port: ProxyPort, subject: Subject): Subject {
 }
 
 /** No drill can show the mistake, and it rules out no objective. */
-function atSide({ severity, text, cause, fix, whyNoFix = '' }: Found, { side }: ProxyPort): Found {
+function atSide({ title, severity, text, cause, fix, whyNoFix = '' }: Found, { side }: ProxyPort): Found {
   const placed = <T extends Setting | Edit>(one: T): T => (one.of === 'proxy' ? { ...one, side } : one);
   const remedy = fix ? { fix: { ...fix, edits: fix.edits.map(placed) } } : { whyNoFix };
-  return { severity, text, cause: cause && placed(cause), ...remedy };
+  return { title, severity, text, cause: cause && placed(cause), ...remedy };
 }
 
 const PORT_LABELS = /port (for \w+ \(\d+\)|\d+)( and port for \w+ \(\d+\))?/;

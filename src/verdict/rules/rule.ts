@@ -120,6 +120,8 @@ export interface Warning {
   about: string;
   /** The member, route or value, where one problem can have several warnings at a time. */
   of?: string;
+  /** What is wrong, as a sentence of at most 60 characters without its full stop. It stands for `text` in a list. */
+  title: string;
   /** The worst that follows for this cluster from what is known of it. */
   severity: Severity;
   /** The reason with which the user has accepted it. No rule sets this. */

@@ -61,7 +61,7 @@ function announceOwn(files: Files, node: FileNode, service: Service): Edit {
 }
 
 export function wrongAddress(service: Service): Problem {
-  const { section, harm } = SERVICES[service];
+  const { section, title, harm } = SERVICES[service];
   return fileRule(`${service}-address`, (files, subject) => {
     const wrong = files.nodes.filter((node) => describeAnnounced(files, node, service));
     if (!wrong[0]) return undefined;
@@ -71,6 +71,7 @@ export function wrongAddress(service: Service): Problem {
       return `on ${formatList(nodes.map((node) => withPlace(files, node.label, inLayout(node, path))))}, ${section}.connect_address is ${what}`;
     });
     return {
+      title: `A node announces a wrong address for its ${title}`,
       severity: service === 'postgres' ? 'no-failover' : 'outage',
       text: `${parts.join('; ')}: ${harm}`,
       cause: inLayout(wrong[0], path),
@@ -103,6 +104,7 @@ export function notListening(service: Service): Problem {
     const path = `${service}.listens`;
     const where = formatList(wrong.map((node) => withPlace(files, node.label, inLayout(node, path))));
     return {
+      title: `The ${title} of a node does not listen on its address`,
       severity: 'no-failover',
       text: `the ${title} of ${where} does not listen on the node's own address: ${harm}, and no proxy on another host gets there`,
       cause: inLayout(wrong[0], path),

@@ -36,6 +36,7 @@ export const archiveOnMember = walkRule<LostArchive>('archive-on-member', {
     const harms = breaks.map((one) => HARMS[isFatal(one) ? 'fatal' : one.use]).toSorted();
     const guard = isFatal(worst) ? '; until then, end `restore_command` with `|| exit 1`' : '';
     return {
+      title: "The WAL archive fails with a member's host",
       severity: stopsSuccessor ? 'no-failover' : 'outage',
       text: `the WAL archive lies on ${formatNodes(breaks.map(({ host }) => host))}, and fails with that member: ${[...new Set(harms)].join('; ')}${stopsSuccessor ? ', and such a replica cannot take over' : ''}`,
       cause: inLayout(worst.node, `archive.${worst.use}`),

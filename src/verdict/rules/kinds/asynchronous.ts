@@ -18,6 +18,7 @@ export const asynchronous: Problem = {
       ...(commitsWait === false ? [setDynamic('postgresql.parameters.synchronous_commit', 'on')] : []),
     ];
     return {
+      title: 'A failover can lose acknowledged writes',
       severity: 'data-loss',
       text: isManual
         ? `commits wait for a standby by ${STANDBY_NAMES}, but synchronous_mode is off: Patroni may promote another, which lacks them`
@@ -59,6 +60,7 @@ export const notStrict = fileRule('not-strict', (_files, { configuration, promis
   const confirming = nodes.filter(({ tags }) => !tags.nosync && !tags.nostream && !tags.replicatefrom);
   if (objectives.rpoMs !== 0 || !promises.keepsWrites || patroni.synchronousModeStrict) return undefined;
   const found = {
+    title: 'A leader without a standby commits alone',
     severity: 'data-loss',
     isRefinement: true,
     text: 'synchronous_mode_strict is off, so an RPO of 0 holds for one failure only: a leader without a standby commits alone, and those writes are lost with its disk',
@@ -83,6 +85,7 @@ export const syncCount = fileRule('sync-count', ({ stack }, { configuration: { p
   const most = Math.min(nodes.length - 1, nodes.filter(({ tags }) => !tags.nosync).length);
   if (!patroni.synchronousMode || most === 0 || wanted <= most) return undefined;
   return {
+    title: 'Commits have fewer copies than configured',
     severity: 'advice',
     text: `synchronous_node_count is ${wanted}, with at most ${plural(most, 'standby')}: Patroni makes do with those, so commits have fewer copies than it says, and wait for each standby`,
     fix: {

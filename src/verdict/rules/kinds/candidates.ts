@@ -27,6 +27,7 @@ export const delayedCandidate = fileRule('delayed-candidate', (files, { configur
   const who =
     delayed.length === candidates.length ? 'every node that may lead' : `${formatNodes(delayed)} may lead, but`;
   return {
+    title: 'A delayed replica may become the leader',
     severity: 'outage',
     text: `${who} replays WAL ${formatList(delayed.map(({ name }) => applyDelayOf(files, name) ?? ''))} late: Patroni does not count that as lag, and a promotion has to replay it all first`,
     cause: valueAt(delayed[0].written, path) ? { of: 'node', node: delayed[0].name, path } : { of: 'dynamic', path },
@@ -47,6 +48,7 @@ export const failoverLag = fileRule('failover-lag', (_files, { configuration: { 
     ? 'under load every replica can be further behind, and then none is promoted'
     : 'Patroni promotes a replica that lacks so much of the acknowledged writes';
   return {
+    title: isTiny ? 'The allowed lag is too small for a failover' : 'The allowed lag lets a failover lose much data',
     severity: isTiny ? 'no-failover' : 'data-loss',
     text: `maximum_lag_on_failover is ${formatBytes(bytes)}: ${harm}`,
     symptoms: isTiny ? [{ harm: 'outage', when: ['leader-gone'], lastsUntilHeal: true }, ...inAnyDrill('no-lead')] : [],

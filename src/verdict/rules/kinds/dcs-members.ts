@@ -35,6 +35,7 @@ const smallDcs = rule('small-dcs', ({ configuration: { dcsMembers = 0 }, promise
   if (promises.dcsSurvivesMember !== false) return undefined;
   const sharesHost = files?.layout.sharedHosts?.flat().some((program) => program.startsWith('dcs'));
   return {
+    title: 'The DCS does not survive the loss of one member',
     severity: 'no-failover',
     text: `the DCS has ${plural(dcsMembers, 'member')}, as far as the files tell: it loses its majority with any of them, and then there is no failover`,
     cause: { of: 'dcs-members' },
@@ -46,6 +47,7 @@ const smallDcs = rule('small-dcs', ({ configuration: { dcsMembers = 0 }, promise
 const evenDcs = fileRule('even-dcs', (_files, { configuration: { dcsMembers = 0 } }) => {
   if (dcsMembers < 4 || dcsMembers % 2 === 1) return undefined;
   return {
+    title: 'The DCS has an even number of members',
     severity: 'advice',
     text: `the DCS has ${dcsMembers} members: it survives no more failures than ${dcsMembers - 1} would, and no half of it has a majority`,
     cause: { of: 'dcs-members' },
@@ -58,6 +60,7 @@ const dcsOnOneHost = fileRule('dcs-on-one-host', (files, { configuration: { dcsM
   const host = files.layout.sharedHosts?.find((programs) => countOf(programs) >= Math.max(2, dcsMembers / 2));
   if (!host) return undefined;
   return {
+    title: 'The DCS loses its majority with one host',
     severity: 'no-failover',
     text: `${countOf(host)} of the ${dcsMembers} members of the DCS run on ${nameOf(files, host[0] ?? '')}: it loses its majority with that host, and then there is no failover`,
     cause: { of: 'dcs-members' },
@@ -76,6 +79,7 @@ const oneDcsAddress = fileRule('one-dcs-address', (files, { promises }) => {
   const address = formatList(nodes.map(({ dcs }) => nameOf(files, dcs?.[0]?.host ?? '')));
   const alone = files.stack.dcsNodes === undefined ? 'either the DCS has only this member, or ' : '';
   return {
+    title: 'Patroni knows only one address of the DCS',
     severity: 'outage',
     text: `${address} is the only address of the DCS on ${formatNodes(nodes)}: unless it is a load balancer, ${alone}Patroni cannot start while this member is away`,
     cause: inLayout(nodes[0], 'dcs'),
@@ -90,6 +94,7 @@ const wrongDcsAddress = fileRule('dcs-address', (files) => {
   const nodes = files.nodes.filter((node) => wrongOf(node).length > 0);
   if (!nodes[0]) return undefined;
   return {
+    title: 'Patroni has a wrong address of the DCS',
     severity: nodes.some((node) => wrongOf(node).length === node.dcs?.length) ? 'no-failover' : 'outage',
     text: `the list of the DCS on ${formatNodes(nodes)} has ${formatList(nodes.flatMap(wrongOf))} with a port at which no known member serves clients: Patroni needs a working address to start`,
     cause: inLayout(nodes[0], 'dcs'),

@@ -19,6 +19,7 @@ function switchedOff(parameter: string, warning: Omit<Found, 'fix'>, advice: Omi
 export const noFsync = switchedOff(
   'fsync',
   {
+    title: 'A loss of power can corrupt the database',
     severity: 'data-loss',
     text: 'a loss of power can lose acknowledged writes, and corrupt the database',
   },
@@ -31,6 +32,7 @@ export const noFsync = switchedOff(
 export const noFullPageWrites = switchedOff(
   'full_page_writes',
   {
+    title: 'pg_rewind cannot run without full_page_writes',
     severity: 'data-loss',
     text: 'pg_rewind refuses to run, and on most file systems a loss of power can tear pages',
     logged: /full_page_writes/,

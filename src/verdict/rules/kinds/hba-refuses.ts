@@ -1,4 +1,3 @@
-import type { Sign } from '../../../history/no-cluster.js';
 import { formatList, formatNodes, nameOf } from '../describe.js';
 import { byHand } from '../edit.js';
 import { covers, fileRule, inLayout, type FileNode, type Files } from '../files.js';
@@ -9,7 +8,7 @@ import {
   LASTING_OUTAGE,
   STAYS_OUT,
   type Problem,
-  type Severity,
+  type Found,
   type Subject,
   type Symptom,
 } from '../rule.js';
@@ -51,7 +50,7 @@ function hbaRule(
   name: string,
   needed: (files: Files, subject: Subject) => Connection[],
   harm: (callers: string) => string,
-  shows: { severity: Severity; logged?: RegExp; sign?: Sign; symptoms: (subject: Subject) => readonly Symptom[] },
+  shows: Pick<Found, 'title' | 'severity' | 'logged' | 'sign'> & { symptoms: (subject: Subject) => readonly Symptom[] },
 ): Problem {
   return fileRule(name, (files, subject) => {
     const refused = needed(files, subject).filter((one) => refusalOf(files, one));
@@ -62,6 +61,7 @@ function hbaRule(
     const since = first.to.postgres?.hbaFrom === 'bootstrap' ? 'as bootstrap wrote it, ' : '';
     const ipv6 = first.from === 'loopback' ? ['Where localhost is ::1 too, you add the same line for ::1/128.'] : [];
     return {
+      title: shows.title,
       severity: shows.severity,
       text: `${since}pg_hba of ${formatNodes(refused.map(({ to }) => to))} does not admit ${nameOf(files, first.user)} from ${callers} ${purpose}: ${harm(callers)}`,
       cause: refusalOf(files, first),
@@ -82,6 +82,7 @@ const invalidLine = fileRule('hba-invalid', ({ nodes }) => {
   const wrong = nodes.filter((node) => indexIn(node) >= 0);
   if (!wrong[0]) return undefined;
   return {
+    title: 'PostgreSQL cannot read a line of pg_hba',
     severity: 'outage',
     text: `pg_hba of ${formatNodes(wrong)} has a line that PostgreSQL cannot read: it keeps its old rules at a reload, and does not start again`,
     cause: inLayout(wrong[0], `postgres.hba.${indexIn(wrong[0])}`),
@@ -102,6 +103,7 @@ export const HBA_RULES = [
     (files) => withinNodes(files, 'superuser'),
     () => 'Patroni cannot log in to its own PostgreSQL',
     {
+      title: 'pg_hba locks Patroni out of its own PostgreSQL',
       severity: 'no-failover',
       sign: 'patroni-locked-out',
       symptoms: () => [...inAnyDrill('no-cluster', 'no-lead'), ...STAYS_OUT, LASTING_OUTAGE],
@@ -111,19 +113,31 @@ export const HBA_RULES = [
     'hba-replication',
     (files) => betweenNodes(files, 'replication'),
     (callers) => `${callers} cannot stream once such a node leads`,
-    { severity: 'no-failover', logged: REFUSED_REPLICATION, sign: 'replication-refused', symptoms: cannotStream },
+    {
+      title: 'pg_hba refuses a replica',
+      severity: 'no-failover',
+      logged: REFUSED_REPLICATION,
+      sign: 'replication-refused',
+      symptoms: cannotStream,
+    },
   ),
   // Patroni needs this login also to decide on a new copy (postgresql/rewind.py, _check_timeline_and_lsn).
   hbaRule(
     'hba-rewind',
     (files, { promises }) => (promises.rejoins ? betweenNodes(files, 'rewind') : []),
     () => 'pg_rewind cannot log in, so an old leader stays on its own timeline',
-    { severity: 'outage', logged: REFUSED_REWIND, sign: 'rewind-refused', symptoms: () => STAYS_OUT },
+    {
+      title: 'pg_hba refuses pg_rewind',
+      severity: 'outage',
+      logged: REFUSED_REWIND,
+      sign: 'rewind-refused',
+      symptoms: () => STAYS_OUT,
+    },
   ),
   hbaRule(
     'hba-timeline',
     (files) => withinNodes(files, 'replication'),
     () => 'Patroni cannot read the timeline of its own replica, and does not rewind a running one that has diverged',
-    { severity: 'outage', symptoms: () => STAYS_OUT },
+    { title: 'pg_hba keeps Patroni from reading the timeline', severity: 'outage', symptoms: () => STAYS_OUT },
   ),
 ];

@@ -10,6 +10,7 @@ export const twoClusters = fileRule('two-clusters', (files) => {
   if (!strangers[0]) return undefined;
   const where = formatList(strangers.map((node) => withPlace(files, node.label, inLayout(node, 'cluster'))));
   return {
+    title: 'The nodes form separate clusters',
     severity: 'data-loss',
     text: `the scope, namespace or DCS of ${where} differs from that of ${largest?.label}: they are separate clusters, and each has its own primary`,
     cause: inLayout(strangers[0], 'cluster'),
@@ -35,6 +36,7 @@ export const duplicateName = fileRule('duplicate-name', ({ nodes }) => {
   const second = nodes.find(({ namesake }) => namesake !== undefined);
   if (!second) return undefined;
   return {
+    title: 'Two nodes have the same name',
     severity: 'data-loss',
     text: `two nodes have the name ${second.label}: the second refuses to start, or both take the leader key for their own`,
     cause: inLayout(second, 'name'),

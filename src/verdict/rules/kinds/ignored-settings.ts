@@ -41,6 +41,7 @@ export const ignoredSettings = fileRule('ignored-settings', (files, subject) => 
   const found = all.filter((one) => all.find(({ text }) => text === one.text) === one).toSorted(bySeverity);
   if (!found[0]) return undefined;
   return {
+    title: 'Patroni does not run all that is written',
     severity: found[0].severity,
     text: `Patroni does not run all that is written: ${found.map(({ text, setting }) => withPlace(files, text, setting)).join('; ')}`,
     cause: found[0].setting,
@@ -63,6 +64,7 @@ export const bootstrapDiffers = fileRule('bootstrap-differs', ({ nodes }) => {
     const path = paths.find((one) => valueAt(config, one) !== valueAt(first?.config, one));
     if (!path) continue;
     return {
+      title: 'bootstrap.dcs differs among the nodes',
       severity: 'advice',
       text: `bootstrap.dcs of ${label} has another ${path.join('.')} than that of ${first?.label}: only the file of the node that made the cluster counts`,
       cause: { of: 'node', node: name, path: ['bootstrap', 'dcs', ...path] },

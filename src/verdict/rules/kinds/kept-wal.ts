@@ -33,6 +33,7 @@ function isUnbounded(files: Files, node: FileNode): boolean {
 const unboundedSlots = fileRule('unbounded-slots', (files) => {
   if (!usesSlots(files) || !whollyKnown(files).some((node) => isUnbounded(files, node))) return undefined;
   return {
+    title: "A stuck replica can fill the leader's disk",
     severity: 'advice',
     text: "max_slot_wal_keep_size sets no limit: the slot of a replica that is stuck can fill the leader's disk in time",
     cause: parameter('max_slot_wal_keep_size'),
@@ -53,6 +54,7 @@ const noKeptWal: Problem = {
       ? byHand('turn `postgresql.use_slots` on, with a `max_slot_wal_keep_size` that the disk can spare')
       : setDynamic('postgresql.use_slots', true);
     return {
+      title: 'A replica that was away may need a new copy',
       severity: 'advice',
       text: `use_slots is off, and there is no restore_command: a replica that misses more than ${keptMb} MB of WAL may need a new copy of all data`,
       cause: { of: 'dynamic', path: ['postgresql', 'use_slots'] },
@@ -83,6 +85,7 @@ const noArchiveCommand = fileRule('no-archive-command', (files) => {
   });
   if (nodes.length === 0) return undefined;
   return {
+    title: 'The leader keeps all WAL until its disk is full',
     severity: 'outage',
     text: `archive_mode is on without an archive_command in the files of ${formatNodes(nodes)}: such a leader keeps all WAL until its disk is full`,
     cause: parameter('archive_mode'),
@@ -101,6 +104,7 @@ const fewSenders = fileRule('few-senders', (files) => {
   const name = names.find((one) => Number(stack.postgresql?.[one]) < nodes.length);
   if (name === undefined) return undefined;
   return {
+    title: 'There are too few WAL senders or slots',
     severity: 'outage',
     text: `${name} is ${stack.postgresql?.[name]} for ${nodes.length} nodes: that is too few to copy one replica while the others stream`,
     logged: /number of requested standby connections/,

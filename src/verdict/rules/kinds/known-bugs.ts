@@ -21,6 +21,7 @@ export function knownBug(bug: KnownBug, refine?: (fixedIn: string, subject: Subj
     const fixedIn = found?.presence === 'present' && fixAfter(bug, found.release);
     if (!found || !fixedIn) return undefined;
     return {
+      title: `${program} ${found.release} has a known bug`,
       severity: bug.fails.includes('lost-writes') ? 'data-loss' : 'outage',
       text: describeBug(found),
       fix: {

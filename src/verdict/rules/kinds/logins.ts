@@ -29,6 +29,7 @@ export const loginsDiffer = fileRule('logins-differ', (files, subject) => {
   });
   if (!wrong[0]) return undefined;
   return {
+    title: 'The logins of PostgreSQL differ among the nodes',
     severity: 'no-failover',
     text: `the user or password in ${formatList(wrong.map(({ text }) => text))} differs from the other files: all nodes share the roles that the first leader made, so one of the logins can fail`,
     cause: wrong[0].cause,
@@ -48,6 +49,7 @@ export const restLoginsDiffer = fileRule('rest-logins-differ', (files, { promise
   const wrong = differing(callers, ({ rest }) => rest?.login);
   if (!wrong[0]) return undefined;
   return {
+    title: 'The logins of the REST API differ among the nodes',
     severity: promises.writesWithoutDcs ? 'outage' : 'advice',
     text: `restapi.authentication of ${formatNodes(wrong)} differs from the other files: the nodes refuse each other's calls, so failsafe mode and patronictl fail between them`,
     cause: { of: 'node', node: wrong[0].name, path: ['restapi', 'authentication'] },
@@ -75,6 +77,7 @@ export const failsafeRefused = fileRule('failsafe-refused', (files, { configurat
   const leaders = files.nodes.filter((node) => refusing.flatMap(refusedBy).includes(node));
   const members = first.rest?.allowsMembers ? '; allowlist_include_members does not count for that call' : '';
   return {
+    title: 'The REST API refuses the calls of failsafe mode',
     severity: 'outage',
     text: `restapi.allowlist of ${formatNodes(refusing)} refuses the failsafe call of ${formatNodes(leaders)}: without its DCS, such a leader stops taking writes${members}`,
     cause: inLayout(first, first.rest?.allowlist ? 'rest.allowlist' : 'rest.allowsMembers'),

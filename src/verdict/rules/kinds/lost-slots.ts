@@ -122,6 +122,7 @@ export const lostSlots = walkRule<Obstacle & { slot: LogicalSlot }>('lost-logica
       ? 'logical slots'
       : `the logical slot${names.size > 1 ? 's' : ''} ${formatList([...names])}`;
     return {
+      title: 'A failover loses a logical slot',
       severity: 'data-loss',
       text: `a failover to ${formatNodes(breaks.map(({ leader }) => leader)).replace(/ and (?=\S+$)/, ' or ')} loses ${which}, so the consumer misses changes: ${[...new Set(breaks.map(({ why }) => why))].join('; ')}`,
       cause: breaks[0].slot.setting,
@@ -147,6 +148,7 @@ export const stalledSlots = walkRule('stalled-logical-slot', {
   warn: (breaks) => {
     const [{ leader }] = breaks;
     return {
+      title: 'A logical slot stands still under some leaders',
       severity: 'outage',
       text: `on ${formatNodes(breaks.map((one) => one.leader))}, synchronized_standby_slots names the node's own slot: while such a node leads, the consumer of a failover slot gets no change, and WAL piles up`,
       cause: valueAt(leader.written, WAITS_FOR)

@@ -30,19 +30,28 @@ export const replayBacklog = memberRule('replay-backlog', (member) => {
   if (!isBehindInReplay(member) || tagsOf(member).nofailover) return undefined;
   const { name, backlogBytes, isReplayPaused } = member;
   const text = `${name} has ${formatBytes(backlogBytes)} of WAL to replay before it could take writes, which Patroni does not count as lag${isReplayPaused ? ': replay is paused' : ''}`;
-  return { severity: 'outage', text, fix: isReplayPaused ? RESUME : KEEP_OUT };
+  return {
+    title: 'A replica has much WAL to replay',
+    severity: 'outage',
+    text,
+    fix: isReplayPaused ? RESUME : KEEP_OUT,
+  };
 });
 
 export const cutFromDcs = memberRule('cut-from-dcs', (member, cluster) => {
   const text = `${member.name} has not read the DCS for ${formatDuration(member.dcsUnseenMs ?? 0)}: it can neither take nor renew the leader key`;
   const whyNoFix = "The cause is not visible from here: see its Patroni's log.";
-  return isCutFromDcs(member, cluster) ? { severity: 'no-failover', text, whyNoFix } : undefined;
+  return isCutFromDcs(member, cluster)
+    ? { title: 'A member cannot reach the DCS', severity: 'no-failover', text, whyNoFix }
+    : undefined;
 });
 
 export const brokenWatchdog = memberRule('broken-watchdog', ({ name, watchdogFailed }) => {
   const text = `the watchdog of ${name} does not work: Patroni will not let it lead`;
   const whyNoFix = "Only its Patroni's log tells whether the device is missing, busy or not writable.";
-  return watchdogFailed ? { severity: 'no-failover', text, whyNoFix } : undefined;
+  return watchdogFailed
+    ? { title: "A member's watchdog does not work", severity: 'no-failover', text, whyNoFix }
+    : undefined;
 });
 
 /** More than this is worth a warning: it moves what logs of several hosts seem to say. */
@@ -51,7 +60,7 @@ const CLOCK_OFF_MS = 500;
 export const clockOffset = memberRule('clock-offset', ({ name, clock }) => {
   if (!clock || Math.abs(clock.offset) - clock.unc <= CLOCK_OFF_MS) return undefined;
   const text = `the clock of ${name} is ${describeClock(clock)} ours`;
-  return { severity: 'advice', text, whyNoFix: 'Either clock may be the wrong one.' };
+  return { title: "A member's clock is off", severity: 'advice', text, whyNoFix: 'Either clock may be the wrong one.' };
 });
 
 /** "2.00 s ± 2 ms behind". */

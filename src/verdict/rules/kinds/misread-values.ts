@@ -11,7 +11,14 @@ const fix: Fix = {
 export const misreadValues = rule('misread-value', (subject) =>
   (subject.stored?.misread ?? []).map((text) => {
     const path = misreadIn(subject.files?.dynamic).find(({ message }) => message === text)?.path;
-    return { of: text, severity: severityOfIgnored(text, subject), text, cause: path && { of: 'dynamic', path }, fix };
+    return {
+      of: text,
+      title: 'Patroni misreads a value',
+      severity: severityOfIgnored(text, subject),
+      text,
+      cause: path && { of: 'dynamic', path },
+      fix,
+    };
   }),
 );
 

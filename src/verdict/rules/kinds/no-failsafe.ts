@@ -14,6 +14,7 @@ export const noFailsafe = rule('no-failsafe', ({ configuration: { version }, pro
     cost: 'A switchover just after an outage of the DCS takes up to ttl.',
   };
   return {
+    title: 'Writes stop while the DCS is away',
     severity: 'outage',
     text: `${isKnown ? 'failsafe_mode is off' : `Patroni ${version} has no failsafe_mode`}: without its DCS, a healthy leader stops taking writes`,
     symptoms: [

@@ -23,6 +23,7 @@ export const noLagLimit = rule('no-lag-limit', ({ configuration, promises, files
   if (port?.side !== undefined && / \/(sync|quorum)/.test(port.check)) return undefined;
   const keepsSessions = (port?.valuesOf('on-marked-down') ?? [proxy.onMarkedDown]).some((value) => !value);
   return {
+    title: 'A replica that falls behind keeps its readers',
     severity: 'advice',
     text: `the ${port?.label ?? 'port for reads'} checks ${proxy.roCheck}, without a limit of lag: a replica that falls behind keeps its readers`,
     symptoms: [{ harm: 'stale-reads', when: ['replica-behind'] }],

@@ -28,6 +28,7 @@ export const noRewind: Problem = {
             cost: 'pg_rewind discards the writes that only the old leader has, so you cannot rescue them by hand.',
           };
     return {
+      title: 'A diverged leader cannot come back',
       severity: 'outage',
       text: `${describeLack(subject)} ${HARM}${needsStandby(configuration) ? OF_STRICT_MODE : ''}`,
       isGuess: promises.rejoins === undefined,

@@ -19,6 +19,7 @@ export const noShutdownSessions = rule('no-shutdown-sessions', ({ configuration,
     ? ', since default-server holds only for later lines'
     : '';
   return {
+    title: 'Open sessions stay with a silent leader',
     severity: 'outage',
     text: `HAProxy${port ? `'s ${port.label}` : ''} has no on-marked-down shutdown-sessions${which}${why}: open sessions stay with a silent leader ${until}`,
     cause: isPartly ? lacking[0]?.setting : undefined,

@@ -6,6 +6,7 @@ import { candidatesOf } from '../eligibility.js';
 import { applyDelayOf, type Files } from '../files.js';
 import { failing, inAnyDrill, rule, type Fix, type Found } from '../rule.js';
 
+const title = 'No replica may take over';
 const severity = 'no-failover';
 
 export const noSuccessor = rule('no-successor', ({ live, configuration, promises, files }) => {
@@ -18,14 +19,14 @@ export const noSuccessor = rule('no-successor', ({ live, configuration, promises
   ];
   const why = explain(promises.leaderWithoutSuccessor, configuration);
   const logged = /waiting for leader to bootstrap/;
-  return { severity, ...why, symptoms, logged, rulesOut: 'rto', fix: freeTwoNodes(configuration, files) };
+  return { title, severity, ...why, symptoms, logged, rulesOut: 'rto', fix: freeTwoNodes(configuration, files) };
 });
 
 function ofRunning(cluster: ClusterState): Found | undefined {
   if (!leaderOf(cluster) || candidatesOf(cluster).some(({ obstacle }) => obstacle === null)) return undefined;
   const what = cluster.isStandbyCluster ? 'no member would lead' : 'writes would be down';
   const text = `no replica is eligible: if the leader died, ${what} until a person acts`;
-  return { severity, text, whyNoFix: 'The fix depends on what keeps each replica out.' };
+  return { title, severity, text, whyNoFix: 'The fix depends on what keeps each replica out.' };
 }
 
 function explain(leader: ConfiguredNode | undefined, { nodes, patroni }: Configuration): Pick<Found, 'text' | 'cause'> {

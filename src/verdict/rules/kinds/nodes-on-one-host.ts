@@ -10,6 +10,7 @@ export const nodesOnOneHost = fileRule('nodes-on-one-host', ({ layout, nodes }, 
   const hasSurvivor = nodes.some((node) => node.mayLead && !together.includes(node));
   const standby = patroni.synchronousMode ? ', and they may be the leader and its synchronous standby' : '';
   return {
+    title: 'Several nodes fail with one host',
     severity: hasSurvivor && !patroni.synchronousMode ? 'advice' : 'no-failover',
     text: `${formatNodes(together)} have the same host: they fail together${hasSurvivor ? standby : ', and no other node may lead'}`,
     cause: inLayout(together[1], 'postgres.announces'),

@@ -8,6 +8,7 @@ export const paused: Problem = {
     // Patroni names no other synchronous standby either.
     const ofStandby = promises.keepsWrites ? (['standby-gone'] as const) : [];
     return {
+      title: 'Patroni is paused, and does not fail over',
       severity: 'no-failover',
       text: 'Patroni is paused: it does not fail over',
       symptoms: [

@@ -35,6 +35,7 @@ const oneNode = fileRule('pods-on-one-node', (files, { configuration: { patroni 
   const hasSurvivor = files.nodes.some((node) => node.mayLead && !together.some(({ name }) => name === node.name));
   const standby = patroni.synchronousMode ? ', and they may be the leader and its synchronous standby' : '';
   return {
+    title: 'Several pods fail with one node',
     severity: hasSurvivor && !patroni.synchronousMode ? 'advice' : 'no-failover',
     text: `${formatNodes(together)} run on the same node: they fail together${hasSurvivor ? standby : ', and no other pod may lead'}`,
     rulesOut: hasSurvivor ? undefined : 'rto',
@@ -50,6 +51,7 @@ const oneNode = fileRule('pods-on-one-node', (files, { configuration: { patroni 
 const noBudget = fileRule('no-disruption-budget', (files) => {
   if (inPods(files, ({ hasBudget }) => !hasBudget).length < 2) return undefined;
   return {
+    title: 'A drain can evict all pods at once',
     severity: 'outage',
     text: 'no PodDisruptionBudget keeps any member running: when nodes are drained, all pods can be evicted at the same time',
     fix: fixOf(
@@ -66,6 +68,7 @@ const emptyDir = fileRule('data-on-emptydir', (files) => {
   if (pods.length === 0) return undefined;
   const isAll = pods.length === files.nodes.length;
   return {
+    title: 'The data directory ends with its pod',
     severity: isAll ? 'data-loss' : 'outage',
     text: `the data directory of ${formatNodes(pods)} is on an emptyDir or another volume that ends with the pod: each deletion or eviction erases it${isAll ? ', and when all pods go, the database is lost' : ''}`,
     rulesOut: isAll ? 'rpo' : undefined,
@@ -107,6 +110,7 @@ const liveness = fileRule('short-liveness-probe', (files, { configuration: { pat
   if (!pods[0]) return undefined;
   const after = `the liveness probe of ${formatNodes(pods)} kills the container after ${formatBound(pods[0].pod.liveness?.afterMs ?? 0)}`;
   return {
+    title: 'The liveness probe kills a pod too soon',
     severity: 'outage',
     text:
       pods === ofPostgres
@@ -124,6 +128,7 @@ const gracePeriod = fileRule('short-grace-period', (files) => {
   const pods = inPods(files, ({ gracePeriodMs }) => gracePeriodMs < USUAL_STOP_MS);
   if (!pods[0]) return undefined;
   return {
+    title: 'Patroni gets too little time to stop',
     severity: 'outage',
     text: `${formatNodes(pods)} get ${formatBound(pods[0].pod.gracePeriodMs)} to stop: if the last checkpoint takes longer, Patroni is killed before it gives up the leader key, and the failover waits for ttl`,
     fix: fixOf(

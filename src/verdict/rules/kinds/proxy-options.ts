@@ -9,6 +9,7 @@ export const proxyMode = fileRule('proxy-mode', ({ ports }) => {
   const wrong = ports.filter(({ valuesOf }) => valuesOf('mode').includes('http'));
   if (!wrong[0]) return undefined;
   return {
+    title: "HAProxy's mode http lets no client through",
     severity: wrong[0].use === 'write' ? 'no-failover' : 'outage',
     text: `HAProxy's ${formatList(wrong.map(({ label }) => label))} has mode http: it lets no client of PostgreSQL through`,
     sign: 'speaks-http',
@@ -47,6 +48,7 @@ export const shortProxyTimeouts = fileRule('short-proxy-timeouts', ({ ports }) =
     .filter(({ ms, leastMs }) => ms < leastMs);
   if (short.length === 0) return undefined;
   return {
+    title: "HAProxy's timeouts are too short",
     severity: 'advice',
     text: `HAProxy has ${formatList(short.map(({ option, ms }) => `${option} ${formatBound(ms)}`))} on its ${formatList(short.map(({ label }) => label))}: ${formatList(short.map(({ harm }) => harm))}`,
     fix: {
@@ -70,6 +72,7 @@ export const proxyMaxconn = fileRule('proxy-maxconn', ({ ports, stack, nodes, dy
   );
   if (!wrong[0] || Object.keys(dynamic).length === 0) return undefined;
   return {
+    title: 'HAProxy admits more sessions than PostgreSQL',
     severity: 'advice',
     text: `HAProxy lets ${formatList(wrong.map((port) => `${limitOf(port)} sessions through its ${port.label}`))}: a node has max_connections ${most}, so when all clients connect again after a failover, PostgreSQL can refuse some`,
     fix: {

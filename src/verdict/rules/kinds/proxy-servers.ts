@@ -56,6 +56,7 @@ export function wrongServers(use: ProxyPort['use']): Problem {
     const isFatal = needsAll && unserved.length > 0;
     const ofWrites = isFatal ? [...inAnyDrill('misroutes'), LASTING_OUTAGE] : [];
     return {
+      title: `HAProxy's servers for ${use}s do not match the nodes`,
       severity: isFatal && port.side === undefined ? 'no-failover' : 'outage',
       text: `on HAProxy's ${port.label}, ${parts.join('; ')}${isFatal ? ': writes do not follow every leader' : ''}`,
       cause: wrong[0]?.setting ?? { of: 'proxy', port: use, option: 'server' },

@@ -7,5 +7,10 @@ export const recentFailsafe = rule('recent-failsafe', ({ live, configuration: { 
   const text =
     'failsafe mode is in force, or was until a moment ago: a switchover would cost up to ttl ' +
     `${patroni.ttlMs / 1000} s of writes, until the DCS has been back for that long`;
-  return { severity: 'outage', text, whyNoFix: 'It passes by itself.' };
+  return {
+    title: 'A switchover is slow just after failsafe mode',
+    severity: 'outage',
+    text,
+    whyNoFix: 'It passes by itself.',
+  };
 });

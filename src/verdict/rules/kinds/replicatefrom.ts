@@ -45,6 +45,7 @@ const circle = walkRule<Tagged>('replicatefrom-circle', {
     );
     const leaders = formatNodes(breaks.map(({ leader }) => leader));
     return {
+      title: 'Replicas follow each other in a circle',
       severity: isAlone ? 'no-failover' : 'outage',
       text: `the tags replicatefrom of ${formatNodes(breaks.map(({ node }) => node))} form a circle: under ${leaders} as the leader they follow each other, and get no WAL${isAlone ? ', so no current replica can confirm a commit or take over' : ''}`,
       symptoms: CANNOT_FOLLOW,
@@ -63,6 +64,7 @@ const noStandby = walkRule<Tagged>('replicatefrom-no-successor', {
       .map((node) => ({ node }));
   },
   warn: (breaks) => ({
+    title: 'replicatefrom leaves no replica that may take over',
     severity: 'no-failover',
     text: `under ${formatNodes(breaks.map(({ leader }) => leader))} as the leader, replicatefrom keeps ${formatNodes(breaks.map(({ node }) => node))} from being a synchronous standby, and no other replica may take over`,
     symptoms: CANNOT_FOLLOW,
@@ -87,6 +89,7 @@ const oneStandby = walkRule<Tagged>('replicatefrom-one-standby', {
       ? 'no commit returns for up to ttl'
       : 'strict mode would stop commits for up to ttl, so the audit does not turn it on';
     return {
+      title: 'Other replicas depend on the only standby',
       severity: isStrict ? 'outage' : 'advice',
       isRefinement: true,
       text: `while ${leader.label} leads, replicatefrom has ${node.label} stream from ${dead.label}, where it cannot be a synchronous standby: if ${dead.label} dies, ${harm}`,
@@ -107,6 +110,7 @@ const namesItself = walkRule<Tagged>('replicatefrom-itself', {
       (recurses && 'while such a node is a replica, the leader fails to choose a synchronous standby') ||
       (usesSlots(files) && !isSince(version, '4.0') && 'the leader keeps no slot for such a node, so it cannot stream');
     return {
+      title: 'replicatefrom names the node itself',
       severity: harm ? 'no-failover' : 'advice',
       text: `on ${formatNodes(breaks.map(({ node }) => node))}, replicatefrom names the node itself: ${harm || 'it follows the leader all the same'}`,
       symptoms: harm ? CANNOT_FOLLOW : [],
@@ -124,6 +128,7 @@ const namesNoMember = walkRule<Tagged>('replicatefrom-no-member', {
       .filter((one) => writtenTag(one) !== '' && !one.tags.replicatefrom && nodes.every(({ written }) => written))
       .map((node) => ({ node })),
   warn: (breaks) => ({
+    title: 'replicatefrom names no member',
     severity: 'advice',
     text: `on ${formatNodes(breaks.map(({ node }) => node))}, replicatefrom is ${formatList(breaks.map(({ node }) => writtenTag(node)))}, which is the name of no member in your files: such a node follows the leader`,
     ...removeTags(breaks),
@@ -148,6 +153,7 @@ export const nostreamWithoutArchive = walkRule<Tagged & { source: Member }>('nos
     );
     const sources = formatNodes(breaks.map(({ source }) => source));
     return {
+      title: 'A nostream node gets no WAL',
       severity: isAlone ? 'no-failover' : 'outage',
       text: `on ${sources}, the tag nostream is set without a restore_command: no WAL reaches ${formatNodes(breaks.map(({ node }) => node))}${isAlone ? ', so no current replica can take over' : ''}`,
       cause: { of: 'node', node: breaks[0].source.name, path: ['tags', 'nostream'] },

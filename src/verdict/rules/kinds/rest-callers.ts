@@ -44,6 +44,7 @@ function checkRule(
       const ports = `HAProxy's ${formatList(refused.map((one) => one.port.label))}`;
       const { text, ...rest } = explain([...new Set(refused.map(({ node }) => node))], ports);
       return {
+        title: "HAProxy's checks fail at the TLS of the REST API",
         severity: isOfWrites ? 'no-failover' : 'outage',
         text: `${text}: each such check fails, so ${isOfWrites ? 'no write reaches such a leader' : 'no client gets there'}`,
         cause: server.setting,
@@ -119,6 +120,7 @@ const memberWithoutCertificate = walkRule<{ caller: Member; callee: Member }>('m
       ? 'such a node cannot ask the others in an election, so one that lacks writes can win, and switchovers and failsafe mode fail'
       : 'the others refuse its failsafe call, so without its DCS such a leader stops taking writes';
     return {
+      title: 'The nodes have no certificate to call each other',
       severity: required && !promises.keepsWrites ? 'data-loss' : 'outage',
       text: `restapi.verify_client demands a certificate, and there is no ctl.certfile on ${callers}: ${harm}`,
       cause: inLayout((required ?? calls[0]).callee, 'rest.verifyClient'),

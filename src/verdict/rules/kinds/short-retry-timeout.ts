@@ -9,6 +9,7 @@ export const shortRetryTimeout = rule('short-retry-timeout', (subject) => {
   const now = withMargin({ ...old, retry_timeout: ENOUGH_S });
   const longer = now.ttl > old.ttl ? ` A failover takes ${now.ttl - old.ttl} s longer.` : '';
   return {
+    title: 'A short stall of the DCS can demote the leader',
     severity: 'outage',
     text: `retry_timeout is ${old.retry_timeout} s: an election in the DCS, or a few lost packets, can demote the leader`,
     isGuess: patroni.failsafeMode,

@@ -12,6 +12,7 @@ export const slowCrashRecovery = rule('slow-crash-recovery', ({ configuration, p
   if (patroni.primaryStartTimeoutMs === 0) return undefined;
   const loss = promises.keepsWrites ? '' : ' That can lose acknowledged writes, which waiting does not.';
   return {
+    title: 'A long crash recovery holds up the failover',
     severity: 'outage',
     text:
       `Patroni waits up to ${formatBound(patroni.primaryStartTimeoutMs)} (primary_start_timeout) for the crash ` +

@@ -100,6 +100,7 @@ function ofDrills(subject: Subject): Found | undefined {
   const upToMs = failoverMs + spreadMs;
   const fix = quicker(subject, rtoMs);
   return {
+    title: 'The timers make a failover slow',
     severity: 'outage',
     text: clauses.filter(Boolean).join(''),
     // A pooler with a fixed node follows no failover at all, which has its own rule.
@@ -143,6 +144,7 @@ function ofOtherPorts({ configuration, objectives: { rtoMs = Infinity }, files }
     return {
       of: label,
       cause: servers[0]?.setting,
+      title: "HAProxy's checks make a failover slow",
       severity: 'outage',
       text: `the checks of HAProxy's ${label} take ${takes}: the death of the leader can cost ${Math.ceil(outageMs / 1000)} s of writes there`,
       fix: {

@@ -22,6 +22,7 @@ export const socketInDataDir = fileRule('socket-in-data-dir', (files, { configur
   }));
   const stopped = `stop one replica at a time, and start it with \`unix_socket_directories: ${DIRECTORY}\` and \`local\` lines in pg_hba for Patroni; switch over for the last`;
   return {
+    title: 'A socket in the data directory can break pg_rewind',
     severity: 'outage',
     text: `the socket of ${formatNodes(nodes)} is in the data directory: pg_rewind can fail at it, after a crash or on the new leader`,
     cause: inLayout(nodes[0], 'postgres.sockets'),

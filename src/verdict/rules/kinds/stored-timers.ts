@@ -57,7 +57,13 @@ export const storedTimers = rule('timing', (subject) => {
   };
   const cause = changing(fix.edits).find((edit) => edit.of === 'dynamic');
   const isReplaced = list(stored.storedTimes) !== list(patroni);
-  const warn = (text: string): Found => ({ severity: isReplaced ? 'advice' : 'outage', text, cause, fix });
+  const warn = (text: string): Found => ({
+    title: 'ttl, loop_wait and retry_timeout do not fit together',
+    severity: isReplaced ? 'advice' : 'outage',
+    text,
+    cause,
+    fix,
+  });
   const { ttlMs, loopWaitMs, retryTimeoutMs } = stored.storedTimes;
   const instead = isReplaced ? `Patroni runs with ${list(patroni)} instead` : null;
   if (loopWaitMs + 2 * retryTimeoutMs <= ttlMs)

@@ -14,5 +14,10 @@ export const strictNosync = rule('strict-nosync', ({ live }) => {
   const text =
     `synchronous_mode_strict: after a failover only ${names} (nosync) could confirm commits. Releases up to 4.1 let ` +
     'it; a later Patroni takes no writes until the old leader is back';
-  return { severity: 'advice', text, whyNoFix: 'Nothing needs to change before that upgrade.' };
+  return {
+    title: 'After a failover, only nosync nodes could confirm',
+    severity: 'advice',
+    text,
+    whyNoFix: 'Nothing needs to change before that upgrade.',
+  };
 });

@@ -9,6 +9,7 @@ export const strictTwoNodes = rule('strict-two-nodes', ({ configuration, promise
       ? 'synchronous_mode_strict, and a leader has no replica that can confirm its commits: no commit returns'
       : `synchronous_mode_strict with two nodes${configuration.nodes.length > 2 ? ' that can confirm commits' : ''}: while either of them is away, no commit returns`;
   return {
+    title: 'Strict mode stops commits without a second standby',
     severity: 'no-failover',
     text,
     symptoms: [{ harm: 'outage', when: ['standby-gone', 'leader-gone'], lastsUntilHeal: true }],

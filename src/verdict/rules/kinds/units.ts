@@ -45,6 +45,7 @@ const noRestart = fileRule('unit-no-restart', (files, { configuration: { patroni
   const isUnfenced = nodes.some((node) => !isFenced(node, -1));
   const harm = promises.keepsWrites ? 'and the old one serves stale reads' : 'and writes to the old one are lost';
   return {
+    title: 'A killed Patroni leaves PostgreSQL running',
     severity: promises.keepsWrites ? 'outage' : 'data-loss',
     text: `${formatUnits(files, nodes)} has ${formatList(settings)} and leaves PostgreSQL running: when the leader's Patroni crashes or is killed, a replica is promoted beside it. ${isUnfenced ? 'Without a watchdog there are' : 'Until the watchdog fires there can be'} two primaries, ${harm}`,
     cause: inLayout(first, staysDown(first) ? 'unit.restart' : 'unit.restartDelayMs'),
@@ -65,6 +66,7 @@ const notEnabled = fileRule('unit-not-enabled', (files) => {
   const nodes = withUnit(files, ({ unit }) => unit.startsAtBoot === false);
   if (!nodes[0]) return undefined;
   return {
+    title: 'Patroni does not start at boot',
     severity: 'advice',
     text: `${formatUnits(files, nodes)} is not enabled: after a reboot the node stays out of the cluster until a person starts Patroni`,
     cause: inLayout(nodes[0], 'unit.startsAtBoot'),
@@ -83,6 +85,7 @@ const killsPostgres = fileRule('unit-kill-mode', (files, { promises }) => {
   // Without a watchdog, nothing else would end a PostgreSQL that has lost its Patroni.
   const isFenced = nodes.every(({ watchdog }) => watchdog && usesWatchdog(watchdog));
   return {
+    title: "systemd signals PostgreSQL's processes itself",
     severity: promises.keepsWrites ? 'outage' : 'data-loss',
     text: `${formatUnits(files, nodes)} has KillMode=control-group: systemd signals all of PostgreSQL's processes whenever Patroni stops or crashes, also in a paused cluster, so the WAL senders can end before the last WAL is sent`,
     cause: inLayout(nodes[0], 'unit.killMode'),
@@ -102,6 +105,7 @@ const shortStop = fileRule('unit-stop-timeout', (files) => {
   if (!nodes[0]) return undefined;
   const limits = formatList(nodes.map(({ unit }) => formatBound(unit.stopTimeoutMs ?? 0)));
   return {
+    title: 'Patroni gets too little time to stop',
     severity: 'outage',
     text: `${formatUnits(files, nodes)} gives Patroni ${limits} to stop: if the last checkpoint takes longer, Patroni is killed before it gives up the leader key, and the failover waits for ttl`,
     cause: inLayout(nodes[0], 'unit.stopTimeoutMs'),
@@ -141,6 +145,7 @@ const noDevice = fileRule('watchdog-device', (files) => {
   if (!nodes[0]) return undefined;
   const manual = withoutDriver(nodes);
   return {
+    title: 'The required watchdog cannot be used',
     severity: 'no-failover',
     text: `the watchdog is required, but ${describeDevices(files, nodes)}: Patroni does not let such a node lead`,
     cause: inLayout(nodes[0], 'watchdog'),

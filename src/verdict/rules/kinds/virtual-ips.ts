@@ -18,6 +18,7 @@ export const virtualIp = fileRule('virtual-ip', (files) => {
   if (!settings[0]) return undefined;
   const parts = settings.map((setting, index) => withPlace(files, distinct[index]?.[0] ?? '', setting));
   return {
+    title: 'The virtual IP does not reach every leader',
     severity: 'no-failover',
     text: `${parts.join('; ')}: the virtual IP does not reach every leader`,
     cause: settings[0],

@@ -17,20 +17,27 @@ function troubleRule<Kind extends WalTrouble['kind']>(
 /** Patroni's leader race compares positions, and never asks whether a replica streams (ha.py, _is_healthiest_node). */
 const replicaWithoutWal = troubleRule('replica-without-wal', 'replica', (trouble, { configuration: { patroni } }) => {
   const { member, usesArchive, isStandbyLeader, isNofailover } = trouble;
+  const title = 'A replica receives no WAL';
   const what = `${member} receives no WAL${usesArchive ? ' by streaming, at most whole files from the archive' : ''}`;
   const whyNoFix = `The log of its PostgreSQL says why. If the WAL that it needs is gone, \`patronictl reinit\` replaces its data by a new copy.`;
   if (isStandbyLeader)
-    return { severity: 'data-loss', text: `${what}: the standby cluster falls behind its source`, whyNoFix };
-  if (isNofailover) return { severity: 'outage', text: `${what}: its readers get old rows`, whyNoFix };
+    return { title, severity: 'data-loss', text: `${what}: the standby cluster falls behind its source`, whyNoFix };
+  if (isNofailover) return { title, severity: 'outage', text: `${what}: its readers get old rows`, whyNoFix };
   if (patroni.synchronousMode)
-    return { severity: 'outage', text: `${what}: it confirms no commit, and its readers get old rows`, whyNoFix };
+    return {
+      title,
+      severity: 'outage',
+      text: `${what}: it confirms no commit, and its readers get old rows`,
+      whyNoFix,
+    };
   const limit = formatBytes(patroni.maximumLagOnFailoverBytes);
   const text = `${what}: while it lags by at most ${limit} (maximum_lag_on_failover) and no other replica is ahead, Patroni would still promote it, and the writes that it lacks would be lost`;
-  return { severity: 'data-loss', text, whyNoFix };
+  return { title, severity: 'data-loss', text, whyNoFix };
 });
 
 const unusedSlot = troubleRule('unused-slot', 'slot', ({ member, slot, isOfMember }) => ({
   of: `${member} ${slot.name}`,
+  title: 'A slot without a consumer holds WAL',
   severity: 'outage',
   text: `the ${slot.type} slot ${slot.name} on ${member} holds ${formatBytes(slot.retainedBytes ?? 0)} of WAL, and nothing reads from it: the WAL grows until max_slot_wal_keep_size, or until the disk is full`,
   whyNoFix: isOfMember
@@ -42,6 +49,7 @@ const failingArchive = troubleRule('failing-archive', 'archive', ({ member, fail
   const what = failedWal === null ? 'stands still' : `fails at ${failedWal}`;
   const waiting = waitingFiles === undefined ? '' : `, and ${plural(waitingFiles, 'file waits', 'files wait')}`;
   return {
+    title: 'The WAL archive does not work',
     severity: 'outage',
     text: `the WAL archive of ${member} ${what}${waiting}: no backup can be restored past that point, and the WAL grows until the disk is full`,
     whyNoFix: 'The log of its PostgreSQL has the error of archive_command, unless that hangs or is empty.',

@@ -11,6 +11,7 @@ export const lateWatchdog = rule('late-watchdog', ({ configuration: { patroni, w
   const isTiny = margin <= LEAST_LOOP_S;
   return {
     // With any margin, it takes a Patroni that stays dead. Where a unit tells that, `unit-no-restart` warns.
+    title: 'The watchdog can reset a leader too late',
     severity: margin === 0 ? 'data-loss' : 'advice',
     text: `the watchdog's safety_margin of ${margin} s is not above loop_wait, ${patroni.loopWaitMs / 1000} s: when Patroni is killed, the host can be reset only after another node has taken over`,
     cause: { of: 'node', path: ['watchdog', 'safety_margin'] },
@@ -45,6 +46,7 @@ export const earlyWatchdog = fileRule('early-watchdog', ({ nodes }, { configurat
     ? 'loop_wait: Patroni does not use it, and so does not let the node lead'
     : 'loop_wait + retry_timeout: a slow DCS can reset a healthy leader';
   return {
+    title: 'The watchdog has too short a timeout',
     severity: isRefused ? 'no-failover' : 'outage',
     text: `ttl and safety_margin leave the watchdog of ${node.label} ${Math.max(0, timeoutOf(node))} s, less than ${harm}`,
     cause: { of: 'node', node: node.name, path: ['watchdog', 'safety_margin'] },

@@ -32,6 +32,7 @@ export const writesToReplicas = rule('writes-to-replicas', ({ live, configuratio
   if (passing === 'leader') return undefined;
   const asksPatroni = check !== NO_HTTP_CHECK;
   return {
+    title: 'The port for writes does not follow the leader',
     severity: 'no-failover',
     text: `the ${port?.label ?? 'port for writes'} ${asksPatroni ? `checks ${check}` : 'does not ask Patroni, and checks at most for an answer'}, ${PASSING[passing]}`,
     sign: DEAD_END.write,
@@ -57,6 +58,7 @@ export const deadReadPort = fileRule('read-check', ({ ports }) => {
   if (!port) return undefined;
   const [, uri = ''] = port.check.split(' ');
   return {
+    title: 'No node passes the check for reads',
     severity: 'outage',
     text: `the ${port.label} checks ${port.check}, which no node passes: no read gets through`,
     sign: DEAD_END.read,
@@ -74,6 +76,7 @@ export const poolerFixedNode = fileRule('pooler-fixed-node', (files) => {
   if (!files.layout.poolerHosts && hosts.length < 2) return undefined;
   const nodes = formatList(hosts.map((host) => nameOf(files, host)));
   return {
+    title: 'PgBouncer does not follow the leader',
     severity: 'no-failover',
     text:
       hosts.length > 1
@@ -91,11 +94,21 @@ function ofRoute({ name, onReplica, onPrimary, pgbouncerHosts }: RouteState): Fo
   const route = name === null ? 'the route' : `route ${name}`;
   if (pgbouncerHosts?.includes(',')) {
     const text = `${route}: PgBouncer has several hosts (host=${pgbouncerHosts}) and takes them in turn, replicas too`;
-    return [{ of: route, severity: 'no-failover', text, fix: FOLLOW_LEADER }];
+    return [
+      { of: route, title: 'PgBouncer does not follow the leader', severity: 'no-failover', text, fix: FOLLOW_LEADER },
+    ];
   }
   if (onReplica === 0 || onPrimary === 0) return [];
   const text =
     `${route} led ${onReplica} of ${onReplica + onPrimary} sessions for writes to a replica: does the proxy's check ` +
     'ask for /primary, and does PgBouncer have one host only?';
-  return [{ of: route, severity: 'no-failover', text, whyNoFix: "The fix is in the proxy's file, which audit reads." }];
+  return [
+    {
+      of: route,
+      title: 'Sessions for writes reach replicas',
+      severity: 'no-failover',
+      text,
+      whyNoFix: "The fix is in the proxy's file, which audit reads.",
+    },
+  ];
 }
