@@ -2,6 +2,7 @@ import { Command, Option } from 'commander';
 import { keepHeapSmall } from '../core/heap.js';
 import { packageVersion } from '../core/paths.js';
 import { addAuditCommand, addDrillCommand } from './audit/audit-command.js';
+import { addOperands, operandsOf } from './audit/operands.js';
 import { addHostSources } from './audit/host-sources.js';
 import { addCampaignCommands } from './campaign/campaign-commands.js';
 import type { DoctorOptions } from './machine/doctor.js';
@@ -144,15 +145,15 @@ export function program(finish: (result: CommandResult) => void): Command {
   addAuditCommand(cli, act);
   addDrillCommand(cli, act);
   addExploreCommand(cli, act);
-  addHostSources(addSourceOptions(cli.command('import')))
+  addHostSources(addSourceOptions(addOperands(cli.command('import'))))
     .description('make a stack file from the configuration of your cluster, which it only reads')
-    .argument('[url]', 'the REST API of one of its Patronis; without one, from the files alone')
     .option('-o, --output <file>', 'the stack file (default: stdout)')
     .option('--force', 'replace the stack file if it exists', false)
     .action(
-      act(async (url: string | undefined, options: ImportCommandOptions) =>
-        (await import('./audit/import.js')).importCommand(url, options),
-      ),
+      act(async (_operands: string[], options: ImportCommandOptions, command: Command) => {
+        const { url, paths } = operandsOf(command);
+        return (await import('./audit/import.js')).importCommand(url, { ...options, paths });
+      }),
     );
   cli
     .command('down')

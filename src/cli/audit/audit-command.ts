@@ -16,6 +16,7 @@ import {
   SOURCE_FILES,
 } from '../options/options.js';
 import { addHostSources } from './host-sources.js';
+import { addOperands, operandsOf } from './operands.js';
 import { PATRONI_SOURCE_OPTION, RUNNING_OPTION, SUITE_OPTION, VERSIONS_OPTION } from '../options/package-options.js';
 import { addResumeOption } from '../options/resume.js';
 import { addDrillOptions } from '../options/ssh-options.js';
@@ -51,9 +52,8 @@ function addSharedOptions(command: Command): Command {
 }
 
 export function addAuditCommand(cli: Command, act: Act): void {
-  const audit = addSharedOptions(cli.command('audit'))
+  const audit = addOperands(addSharedOptions(cli.command('audit')))
     .description('check your configuration: run drills on a twin of your cluster, and prove each fix there')
-    .argument('[url]', 'the REST API of one of its Patronis; sends GETs only')
     .option('--static', 'only what the files show: takes seconds, and needs no Docker', false)
     .addOption(new Option('--stack <file>', 'your own stack, as `import` writes it').conflicts(SOURCES))
     .addOption(CLIENTS_OPTION)
@@ -74,10 +74,9 @@ export function addAuditCommand(cli: Command, act: Act): void {
     'allowFaults',
     'allowFaultsOn',
   ]).action(
-    act(async (url: string | undefined, options: AuditCommandOptions) => {
-      if (url !== undefined && ['stack', 'compose'].some((name) => name in options))
-        audit.error('error: a URL cannot be used with --stack or --compose');
-      return (await import('./audit.js')).auditCommand(url, options);
+    act(async (_operands: string[], options: AuditCommandOptions) => {
+      const { url, paths } = operandsOf(audit);
+      return (await import('./audit.js')).auditCommand(url, { ...options, ...(paths && { paths }) });
     }),
   );
 }

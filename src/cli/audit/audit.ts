@@ -18,6 +18,7 @@ import { interruptible } from '../interrupt.js';
 import type { CommandResult } from '../scenarios/list.js';
 import { log } from '../run/run-progress.js';
 import { type AuditCommandOptions, requestOf } from './request.js';
+import { printFileList } from './file-list.js';
 import { listenerOf, endAudit } from './output.js';
 
 /** A twin that waits for its key to expire needs little of a core. */
@@ -30,7 +31,8 @@ export async function auditCommand(url: string | undefined, options: AuditComman
   if (request.target) return (await import('./drill.js')).runDrills(request.target, kept, options, 'audit');
   const { source, stack, execution } = request;
   const { rtoMs, rpoMs } = kept;
-  const plan = await planAudit(await readInput({ ...source, ...stack }), { rtoMs, rpoMs }, kept.drills);
+  const input = await readInput({ ...source, ...stack }, (files) => printFileList(files, options.verbose));
+  const plan = await planAudit(input, { rtoMs, rpoMs }, kept.drills);
   const withData = hasData(await withDumpNeeds(withDataChoices(plan.input.stack, stack)));
   // An unwritable file is noticed at once.
   await writeOverview([], { junit: options.junit });

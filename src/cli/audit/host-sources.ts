@@ -7,12 +7,10 @@ const OTHER_SOURCES = [...SOURCE_FILES, 'stack', 'compose'];
 
 /** Adds `--ssh` and `--kube` as the source of a configuration, in place of files and a URL. */
 export function addHostSources(command: Command): Command {
-  addSshOptions(command, 'read what is in force on these hosts, and change nothing there: db1,db2,db3')
-    .option('--cluster <name>', 'its scope, where the hosts of --ssh have several')
-    .hook('preAction', () => {
-      const source = ['ssh', 'kube'].find((name) => command.getOptionValue(name) !== undefined);
-      if (command.args.length > 0 && source) command.error(`error: a URL cannot be used with --${source}`);
-    });
+  addSshOptions(command, 'read what is in force on these hosts, and change nothing there: db1,db2,db3').option(
+    '--cluster <name>',
+    'its scope, where a folder or the hosts of --ssh have several',
+  );
   command.options.find((option) => option.name() === 'ssh')?.conflicts(OTHER_SOURCES);
   return addKubeOptions(command, 'read what is in force in these pods, and change nothing there', OTHER_SOURCES);
 }

@@ -6,6 +6,8 @@ import type { HttpEndpoint } from '../../core/http.js';
 import { connectEngine, type Engine } from '../../infra/docker/engine.js';
 import { located } from '../../targets/import/hosts/facts.js';
 import { checkHaproxy } from '../../targets/import/check-haproxy.js';
+import { findSources } from '../../targets/import/folder/find-sources.js';
+import { printFileList } from './file-list.js';
 import { shortPlace } from '../../targets/import/haproxy-files.js';
 import { importStack } from '../../targets/import/import-stack.js';
 import { renderStack } from '../../targets/import/write-stack.js';
@@ -31,9 +33,14 @@ const notify = (text: string) => void process.stderr.write(`${text}\n`);
 /** Makes a stack file from the configuration of a cluster. Sends GETs only. */
 export async function importCommand(url: string | undefined, options: ImportCommandOptions): Promise<CommandResult> {
   const rest = url === undefined ? undefined : restEndpoint(url, options);
-  const hosts = await readTarget(options);
-  const files = Object.fromEntries(SOURCE_FILES.map((name) => [name, options[name]]));
-  const imported = await importStack({ ...files, rest, hosts, via: options.via });
+  const hosts = options.paths ? undefined : await readTarget(options);
+  const { sources, files } = await findSources({ ...options, url });
+  if (options.paths) printFileList(files);
+  if (sources.stack !== undefined)
+    throw new UsageError(`expected the files of a cluster, got the stack file ${sources.stack}`, {
+      hint: 'It needs no import: give it to `run` or `audit` as --stack FILE.',
+    });
+  const imported = await importStack({ ...sources, rest, hosts, via: options.via });
   const { haproxy, changes = [] } = imported.stack;
   const text = renderStack(imported, commandOf(rest, options));
   await parseImported(imported, options);
@@ -89,7 +96,9 @@ function commandOf(rest: HttpEndpoint | undefined, options: ImportCommandOptions
   const { ssh, kube, cluster, via } = options;
   const files = Object.fromEntries(SOURCE_FILES.map((name) => [name, options[name]]));
   const flags = formatFlags({ ssh: ssh?.join(), kube, cluster, ...files, via });
-  return ['patroni-chaos import', rest && 'URL', flags].filter(Boolean).join(' ');
+  return ['patroni-chaos import', rest && 'URL', ...(options.paths ?? []).map(shellQuoted), flags]
+    .filter(Boolean)
+    .join(' ');
 }
 
 async function writeNew(path: string, text: string, force: boolean): Promise<void> {

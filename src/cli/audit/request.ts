@@ -30,6 +30,10 @@ export async function requestOf(
     const [accepted, startedAt] = [await readAcceptances(options), wallNow().toISOString()];
     return { request, kept: { ...request.stored, rtoMs, rpoMs, drills, accepted, seed, startedAt } };
   }
+  if (options.paths)
+    throw new UsageError(`expected --resume without ${options.paths[0]}: the directory already says what to run`, {
+      code: 'RESUME',
+    });
   const kept = await readRequest(resume, command);
   if (url !== undefined && kept.url === undefined)
     throw new UsageError('expected --resume without a URL: this audit began without one', { code: 'RESUME' });

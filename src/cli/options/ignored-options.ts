@@ -71,7 +71,7 @@ function describeOverruled(command: Command, option: Option, values: readonly st
 }
 
 function describeIdle(command: Command): string[] {
-  const all = { ...command.opts(), url: command.args[0] };
+  const all = { ...command.opts(), url: command.args.find((text) => text.includes('://')) };
   const rules = IDLE.filter(({ commands, when }) => commands.includes(command.name()) && when(all));
   return rules.flatMap(({ options, why }) =>
     command.options

@@ -85,7 +85,7 @@ export const SOURCE_FILES = [
 /** Where the configuration of the user's cluster comes from. */
 export function addSourceOptions(command: Command): Command {
   return command
-    .option('--patroni <file>', 'a patroni.yml or a configuration directory; once for each node', collect)
+    .option('--patroni <file>', 'a patroni.yml, once for each node, or a folder of them', collect)
     .option('--show-config <file>', 'the output of `patronictl show-config`')
     .option('--env-file <file>', 'PATRONI_* variables, and values for placeholders in the files', collect)
     .option('--haproxy <file>', 'a haproxy.cfg or a folder of *.cfg; once for each `haproxy -f`', collect)

@@ -1,4 +1,4 @@
-import { basename } from 'node:path';
+import { basename, resolve } from 'node:path';
 import { withExecutor, type ExecutorRequest } from '../campaign/executor.js';
 import { isSpread } from '../campaign/queue/spread-options.js';
 import { UsageError } from '../../core/errors.js';
@@ -81,6 +81,7 @@ export class Audit {
       verdict: verdictOf(judged),
       headline: headlineOf(judged),
       subject: subjectOf(request),
+      files: plan.input.files,
       startedAt: request.startedAt,
       durationMs: this.store.durationMs,
       seed: request.seed,
@@ -211,10 +212,18 @@ async function unlessRefused(
 }
 
 function subjectOf(request: AuditRequest): string {
-  const { url, patroni, showConfig, haproxy, pgbouncer, etcd, keepalived, vipManager, stack } = request;
-  const files = [patroni, showConfig, haproxy, pgbouncer, etcd, keepalived, vipManager, stack].flatMap(
-    (path) => path ?? [],
-  );
+  const { url, paths, patroni, showConfig, haproxy, pgbouncer, etcd, keepalived, vipManager, stack } = request;
+  const files = [
+    paths?.map((path) => resolve(path)),
+    patroni,
+    showConfig,
+    haproxy,
+    pgbouncer,
+    etcd,
+    keepalived,
+    vipManager,
+    stack,
+  ].flatMap((path) => path ?? []);
   const sources = [...namesOfPlace(request), url ?? [], files.map((path) => basename(path))].flat();
   return sources.length === 0 ? "Patroni's defaults" : [...new Set(sources)].join(', ');
 }

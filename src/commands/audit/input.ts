@@ -2,6 +2,8 @@ import { discoverCluster } from '../../cluster/components/patroni/discover.js';
 import { restEndpoint } from '../../cluster/components/patroni/rest.js';
 import type { WalReport } from '../../cluster/state/lasting-troubles.js';
 import { readUserText } from '../../core/user-text.js';
+import type { FileList } from '../../targets/import/folder/file-list.js';
+import { findSources, type FoundSources } from '../../targets/import/folder/find-sources.js';
 import { importWithDefaults, type ImportedStack } from '../../targets/import/import-stack.js';
 import { parseImported } from '../../targets/import/parse-imported.js';
 import { readClients } from '../../scenario/file/chosen-clients.js';
@@ -32,13 +34,16 @@ export interface Input {
   /** Only of a cluster that runs. */
   wal?: WalReport | undefined;
   stackFile?: { path: string; text: string };
+  files?: FileList | undefined;
 }
 
-/** @throws as importStack and loadStackFile */
-export async function readInput(options: InputOptions): Promise<Input> {
+/** `onFiles` is told what became of the files at `paths`. @throws as findSources, importStack and loadStackFile */
+export async function readInput(options: InputOptions, onFiles?: (files: FileList) => void): Promise<Input> {
   // So that an audit without drills does not pass over a bad file.
   if (options.clients !== undefined) await readClients(options.clients);
-  const input = await readSources(options);
+  const { sources, files } = await findSources(options);
+  if (options.paths) onFiles?.(files);
+  const input = { ...(await readSources(options, sources)), ...(files.taken.length > 0 && { files }) };
   const { suite, versions, patroniSource } = options;
   const chosen = Object.entries({ suite, versions, patroniSource }).filter(([, value]) => value !== undefined);
   // The versions that were found for one release say nothing of another.
@@ -52,16 +57,16 @@ export async function readInput(options: InputOptions): Promise<Input> {
   return { ...input, stack };
 }
 
-async function readSources(options: InputOptions): Promise<Input> {
-  const { url, running, stack: path } = options;
+async function readSources(options: InputOptions, sources: FoundSources['sources']): Promise<Input> {
+  const { url, running, stack: path = sources.stack } = options;
   if (path !== undefined) {
     const text = await readUserText(path, 'a stack file');
     const stack = withoutMode(await parseStack(text, path));
     return { stack: running ? await withReleases(stack, running) : stack, running, stackFile: { path, text } };
   }
   const rest = url === undefined ? undefined : restEndpoint(url, options);
-  const hosts = await readTarget({ ...options, readWal });
-  const imported = await importWithDefaults({ ...options, rest, hosts });
+  const hosts = options.paths ? undefined : await readTarget({ ...options, readWal });
+  const imported = await importWithDefaults({ ...options, ...sources, rest, hosts });
   const [only, second] = imported.read.haproxy?.files ?? [];
   const haproxyPath = second || only?.folder !== undefined ? undefined : only?.path;
   const wal = rest ? await readWal(await discoverCluster(rest), []) : hosts?.wal;

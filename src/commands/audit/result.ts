@@ -3,6 +3,7 @@ import type { Sign } from '../../history/no-cluster.js';
 import type { CancelledCounts, Verdict } from '../../verdict/judge/run-result.js';
 import type { HarmKind, Severity } from '../../verdict/rules/rule.js';
 import type { Operation } from '../../scenario/steps/operations.js';
+import type { FileList } from '../../targets/import/folder/file-list.js';
 import type { ClusterPicture } from './cluster/describe.js';
 import type { Difference } from '../../history/cluster-state.js';
 import type { ObjectiveName } from './drills/define-drill.js';
@@ -237,6 +238,8 @@ export interface AuditResult {
   headline: string;
   /** What was audited. */
   subject: string;
+  /** The files that were judged, and those that were not. Absent where no file or folder was given. */
+  files?: FileList | undefined;
   startedAt: string;
   durationMs: number;
   seed: number;

@@ -8,7 +8,9 @@ import type { TargetOptions } from '../../targets/shared/target.js';
 
 /** Where a configuration is read, beside hosts and pods. */
 export interface SourceOptions extends RestOptions {
-  /** Its scope, where the hosts have several clusters. */
+  /** Folders and files, which are known by their content. */
+  paths?: readonly string[] | undefined;
+  /** Its scope, where the hosts or the folders have several clusters. */
   cluster?: string | undefined;
   url?: string | undefined;
   patroni?: readonly string[] | undefined;
@@ -55,7 +57,7 @@ function all<Name extends string, Kind extends string>(kind: Kind, ...names: Nam
 /** The compiler asks for each option here, so none can be lost on its way to a run or to a resumed one. */
 export const SOURCE: Part<SourceOptions> = {
   ...all('stored', 'url', 'patroni', 'showConfig', 'envFile', 'haproxy', 'pgbouncer', 'cluster', 'running'),
-  ...all('stored', 'etcd', 'keepalived', 'vipManager', 'cacert', 'cert', 'key', 'insecure'),
+  ...all('stored', 'paths', 'etcd', 'keepalived', 'vipManager', 'cacert', 'cert', 'key', 'insecure'),
 };
 
 export const PLACE: Part<PlaceOptions> = all('stored', 'ssh', 'sshConfig', 'kube', 'context', 'kubeconfig', 'via');

@@ -84,6 +84,12 @@ const KINDS: readonly [sign: RegExp, kind: string, hint?: string][] = [
   ],
 ];
 
+/** The tool that a YAML file or a unit belongs to, and how to get the files that an import reads. */
+export function foreignKindOf(text: string): { kind: string; hint: string } | undefined {
+  const row = KINDS.find((one) => !OTHER_SOURCES.some((other) => other === one) && one[0].test(text));
+  return row && { kind: row[1], hint: row[2] ?? fromHosts(PATRONI_FILE) };
+}
+
 /** What only the expected file has at the start of a line. */
 const OWN_SIGN = /^((scope|restapi|bootstrap|ttl|loop_wait):|(global|defaults)\s*$|(listen|frontend|backend) )/m;
 

@@ -42,6 +42,8 @@ export interface Sources {
   rest?: HttpEndpoint | undefined;
   /** Paths. */
   patroni?: string | readonly string[] | undefined;
+  /** Further nodes, each with the paths of its files. */
+  nodeFiles?: readonly (readonly string[])[] | undefined;
   showConfig?: string | undefined;
   envFile?: readonly string[] | undefined;
   /** Files and folders, as after `haproxy -f`. */
@@ -90,7 +92,7 @@ const PROFILE = 'production';
 export async function importStack(sources: Sources): Promise<ImportedStack> {
   if (Object.values(sources).every((source) => source === undefined)) {
     throw new UsageError(
-      "expected the URL of Patroni's REST API, or --patroni, --haproxy, --pgbouncer with a file, or --ssh or --kube",
+      "expected the URL of Patroni's REST API, a folder or files of the cluster, or --ssh or --kube",
       {
         code: 'NOTHING_TO_IMPORT',
       },
@@ -119,7 +121,10 @@ async function importSources(sources: Sources, refusesBroken: boolean): Promise<
   const variables = variablesOf(env);
   const etcd = await readEtcdFiles(sources.etcd ?? [], env, findings.changes);
   const virtualIps = await takeVirtualIps(sources, variables, findings.changes);
-  const paths = { patroni: [sources.patroni ?? []].flat(), showConfig: sources.showConfig };
+  const paths = {
+    patroni: [...(sources.nodeFiles ?? []), ...[sources.patroni ?? []].flat()],
+    showConfig: sources.showConfig,
+  };
   const {
     nodes,
     shown,

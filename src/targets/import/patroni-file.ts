@@ -9,9 +9,18 @@ import {
 import { scalarText, sectionOf, type Mapping } from '../../cluster/components/patroni/values.js';
 import { withNewNames } from '../../cluster/components/patroni/versions.js';
 import { UsageError } from '../../core/errors.js';
+import { nearestTo } from '../../core/nearest-path.js';
 import { variablesOf, type EnvEntry } from './env-file.js';
 import type { HostFacts } from './hosts/facts.js';
-import { fileSection, INVALID, mergedSection, parse, readTexts, type Text } from './patroni-source.js';
+import {
+  fileSection,
+  INVALID,
+  mergedSection,
+  parse,
+  readTexts,
+  type PatroniPath,
+  type Text,
+} from './patroni-source.js';
 import { fillIn, placeholderIn } from './placeholders.js';
 import { Section, type Findings, type Place } from './section.js';
 
@@ -31,7 +40,7 @@ export interface PatroniFiles {
  * @throws UsageError `IMPORT_PATRONI`
  */
 export async function readPatroniFiles(
-  { patroni, showConfig }: { patroni: readonly string[]; showConfig: string | undefined },
+  { patroni, showConfig }: { patroni: readonly PatroniPath[]; showConfig: string | undefined },
   envFiles: readonly EnvEntry[][],
   findings: Findings,
 ): Promise<PatroniFiles> {
@@ -39,8 +48,7 @@ export async function readPatroniFiles(
   const paths = [...new Set([...patroni, ...(showConfig === undefined ? [] : [showConfig])])];
   const texts = await readTexts(paths);
   const [shown, second] = texts
-    .flat()
-    .filter(({ path }) => paths.includes(path))
+    .flatMap((own) => (own.length === 1 ? own : []))
     .filter((one) => isDynamic(parse(one, env).values, one.path) || one.path === showConfig);
   if (second)
     throw new UsageError(`${second.path}:1:1: expected one output of patronictl show-config, got a second`, INVALID);
@@ -78,8 +86,17 @@ function whyUnread(name: string, hasFile: boolean): string | undefined {
   return 'Patroni does not read this variable';
 }
 
-/** Env files apply to all nodes, unless several set PATRONI_NAME or fill in one `name:`. Each of those is one node. */
-function pairWithEnv(texts: readonly Text[][], envFiles: readonly EnvEntry[][]): [Text[], EnvEntry[]][] {
+/**
+ * Env files apply to all nodes, unless each node has one in a folder of its own, or several set PATRONI_NAME or fill in
+ * one `name:`. Each of those is one node. @throws UsageError
+ */
+export function pairWithEnv<File extends Pick<Text, 'path' | 'text'>>(
+  texts: readonly File[][],
+  envFiles: readonly EnvEntry[][],
+): [File[], EnvEntry[]][] {
+  const owners = envFiles.map(([first]) => nearestTo(first?.file ?? '', texts, (own) => own));
+  if (texts.length > 1 && texts.every((own) => owners.some(([only, second]) => only === own && !second)))
+    return texts.map((own) => [own, envFiles.filter((_file, index) => owners[index]?.includes(own)).flat()]);
   const lines = texts
     .flat()
     .flatMap(({ text }) => /^name:[^#\n]*/m.exec(text)?.[0] ?? [])

@@ -215,8 +215,19 @@ describe('a configuration directory', () => {
     expect(origins).toContainEqual({ setting: 'bootstrap.dcs.loop_wait', at: '10.yml:4' });
   });
 
-  it('gets a note where it holds the files of several nodes', async () => {
-    const { listed } = await twinOf({ 'd/a.yml': 'name: a', 'd/b.yml': 'name: b' });
+  it('is several nodes where its files have different names, and they share the other files', async () => {
+    const { stack } = await twinOf({
+      'd/a.yml': 'name: a\ntags: { nosync: true }',
+      'd/b.yml': 'name: b\ntags: { nosync: false }',
+      'd/common.yml': dcs('ttl: 44'),
+    });
+    expect(stack).toMatchObject({ nodes: 2, patroni: { ttl: 44 } });
+    expect(stack.tags).toEqual({ patroni1: { nosync: true }, patroni2: { nosync: false } });
+  });
+
+  it('gets a note where a later file replaces the name of a whole one', async () => {
+    const whole = 'name: default\nscope: s\npostgresql: { data_dir: /d }';
+    const { listed } = await twinOf({ 'd/a.yml': whole, 'd/b.yml': 'name: b' });
     expect(listed).toContain('a.yml:1 name left out: a directory is one node');
   });
 

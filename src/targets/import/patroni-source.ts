@@ -7,6 +7,7 @@ import { UsageError } from '../../core/errors.js';
 import { readUserText } from '../../core/user-text.js';
 import { variablesOf, type EnvEntry } from './env-file.js';
 import { PATRONI_FILE, refuseForeignFile, renderingHint } from './foreign-files.js';
+import { nodesIn } from './patroni-directory.js';
 import { fillIn, maskPlaceholders, refuseStatements, unmask } from './placeholders.js';
 import { Section, type Findings, type Place } from './section.js';
 
@@ -21,14 +22,17 @@ export const INVALID = { code: 'IMPORT_PATRONI' };
 
 const MAX_FILES = 100;
 
-/** For each path its file, or the files that Patroni reads of that directory, in its order. @throws UsageError */
-export async function readTexts(paths: readonly string[]): Promise<Text[][]> {
-  const groups = await Promise.all(paths.map(filesAt));
+/** A file, a folder, or the files of one node. */
+export type PatroniPath = string | readonly string[];
+
+/** The files of each node, in the order in which Patroni reads them. @throws UsageError */
+export async function readTexts(paths: readonly PatroniPath[]): Promise<Text[][]> {
+  const groups = await Promise.all(paths.map(async (path) => (typeof path === 'string' ? filesAt(path) : path)));
   const read = async (path: string): Promise<Text> => {
-    const isUnique = groups.flat().filter((other) => basename(other) === basename(path)).length === 1;
+    const isUnique = groups.flat().every((other) => other === path || basename(other) !== basename(path));
     return { path, label: isUnique ? basename(path) : path, text: await readUserText(path, 'a patroni.yml') };
   };
-  return Promise.all(groups.map((files) => Promise.all(files.map(read))));
+  return (await Promise.all(groups.map((files) => Promise.all(files.map(read))))).flatMap(nodesIn);
 }
 
 async function filesAt(path: string): Promise<string[]> {

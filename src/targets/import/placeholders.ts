@@ -33,10 +33,18 @@ export function placeholderIn(text: string): string | undefined {
   return text.match(BRACKETED)?.[0] ?? BARE.exec(text)?.[0];
 }
 
+/** Matches the indentation of a line with a statement. */
+const STATEMENT = /^[^\S\n]*(?=\{[%#]|<%[^=]|\{\{-? *(if|range|end|with)\b)/m;
+
+/** Whether a text is a template with a loop or a condition. */
+export function hasStatements(text: string): boolean {
+  return STATEMENT.test(text);
+}
+
 /** @throws UsageError with `code` at a loop or a condition of a template: which lines it gives is not known. */
 export function refuseStatements(text: string, path: string, code: string, hint?: string): void {
   for (const [index, line] of text.split('\n').entries()) {
-    const indent = /^\s*(?=\{[%#]|<%[^=]|\{\{-? *(if|range|end|with)\b)/.exec(line)?.[0];
+    const indent = STATEMENT.exec(line)?.[0];
     if (indent !== undefined)
       throw new UsageError(
         `${path}:${index + 1}:${indent.length + 1}: expected a setting, got a statement of a template: import the rendered file`,

@@ -1,0 +1,110 @@
+import { dirname } from 'node:path';
+import { UsageError } from '../../../core/errors.js';
+import { shellQuoted } from '../../../core/shell.js';
+import { identityOf, nodesIn } from '../patroni-directory.js';
+import { placeholderIn } from '../placeholders.js';
+import { AMBIGUOUS, type Found, type Leave } from './file-list.js';
+import { isNode, keysOf } from './recognise.js';
+
+/** The files of one Patroni, in the order in which it merges them. */
+export type Node = Found[];
+
+const MOST_LISTED = 8;
+
+/** The nodes that these files configure. `parts` count only in a folder whose files add up to a node. */
+export function nodesOf(files: readonly Found[], parts: readonly Found[], leave: Leave): Node[] {
+  const all = [...files, ...parts];
+  return [...new Set(all.map(({ path }) => dirname(path)))].flatMap((folder) => {
+    const own = all.filter(({ path }) => dirname(path) === folder);
+    // Patroni reads only these of a directory, and in this order.
+    const merged = own.filter(({ path }) => /\.ya?ml$/.test(path)).toSorted((a, b) => (a.path < b.path ? -1 : 1));
+    const hasParts = own.some((one) => parts.includes(one)) || merged.some((one) => !identityOf(one).hasDataDir);
+    const groups = [
+      ...(hasParts ? nodesIn(merged) : []),
+      ...own.filter((one) => !hasParts || !merged.includes(one)).map((one) => [one]),
+    ];
+    const nodes = groups.filter(
+      (group) => group.some((one) => files.includes(one)) || isNode(group.flatMap(({ text }) => keysOf(text))),
+    );
+    for (const part of own.filter((one) => nodes.length > 0 && !nodes.flat().includes(one)))
+      leave(part, 'a part of a patroni.yml, beside whole ones');
+    return nodes;
+  });
+}
+
+/**
+ * The nodes of the one cluster to read: that of `scope`, if it is given. One node that has another scope, or the name of
+ * another, belongs to the cluster if its file lies like theirs. That is a mistake, which the rules name.
+ * @throws UsageError for the files of several clusters.
+ */
+export function oneCluster(all: readonly Node[], scope: string | undefined): Node[] {
+  const nodes = scope === undefined ? [...all] : all.filter((node) => scopeOf(node) === scope);
+  if (scope !== undefined && nodes.length === 0) {
+    const scopes = [...new Set(all.map(scopeOf))].filter(Boolean).join(', ');
+    const hint = scopes === '' ? 'No file names its scope.' : `There are: ${scopes}.`;
+    throw new UsageError(`expected --cluster with the scope of a patroni.yml, got ${scope}`, { ...AMBIGUOUS, hint });
+  }
+  const byScope = groupedBy(
+    nodes.filter((node) => scopeOf(node) !== ''),
+    scopeOf,
+  );
+  const byFolder = groupedBy(nodes, folderOf);
+  const sizes = [...byScope.values()].map(({ length }) => length).toSorted((a, b) => b - a);
+  const strangers = sizes.slice(1).reduce((sum, size) => sum + size, 0);
+  const odd = Math.max(strangers, repeatsIn([...byFolder.values()]));
+  const lieAlike = byFolder.size === 1 || byFolder.size === nodes.length;
+  if (odd === 0 || (odd === 1 && nodes.length > 2 && lieAlike)) return nodes;
+  throw severalClusters(strangers > 0 ? byScope : byFolder, strangers > 0);
+}
+
+/** How often a folder has a node that an earlier one has too. Files without a name are one node's if they differ. */
+function repeatsIn(folders: readonly Node[][]): number {
+  const names = folders.flatMap((nodes) => [...new Set(nodes.flatMap((node) => nameOf(node) ?? []))]);
+  const nameless = folders.flatMap((nodes) => nodes.filter((node) => nameOf(node) === undefined).slice(0, 1));
+  const texts = new Set(nameless.map((node) => node.map(({ text }) => text).join()));
+  return names.length - new Set(names).size + Math.max(0, texts.size - 1);
+}
+
+function severalClusters(groups: ReadonlyMap<string, Node[]>, isByScope: boolean): UsageError {
+  const rows = [...groups].map(([key, nodes]) => {
+    const folders = [...new Set(nodes.map(folderOf))];
+    const isAlone = [...groups.values()].flat().every((one) => nodes.includes(one) || !folders.includes(folderOf(one)));
+    const places = isAlone ? folders : nodes.map((node) => node.at(-1)?.path);
+    return `  ${isByScope ? `${key}: ` : ''}${places.join(', ')}`;
+  });
+  const more = rows.length > MOST_LISTED ? [`  and ${rows.length - MOST_LISTED} more`] : [];
+  const [first = ''] = [...groups].toSorted(([, a], [, b]) => b.length - a.length).map(([key]) => key);
+  const hint = [
+    `Name the folder or the files of one${isByScope ? `, or add --cluster ${shellQuoted(first)}` : ''}.`,
+    'If they are meant to be one cluster, give each node with --patroni.',
+  ].join('\n  ');
+  const lines = [
+    `expected the files of one cluster, got those of ${groups.size}:`,
+    ...rows.slice(0, MOST_LISTED),
+    ...more,
+  ];
+  return new UsageError(lines.join('\n  '), { code: 'TWO_CLUSTERS', hint });
+}
+
+function literal(values: readonly (string | undefined)[]): string | undefined {
+  return values.findLast((value) => value && placeholderIn(value) === undefined);
+}
+
+function scopeOf(node: Node): string {
+  return literal(node.map((file) => identityOf(file).scope)) ?? '';
+}
+
+/** Its name, or else its address. */
+function nameOf(node: Node): string | undefined {
+  return literal([1, 0].flatMap((index) => node.map((file) => identityOf(file).own[index])));
+}
+
+function folderOf([file]: Node): string {
+  return dirname(file?.path ?? '');
+}
+
+function groupedBy(nodes: readonly Node[], keyOf: (node: Node) => string): Map<string, Node[]> {
+  const groups = new Map<string, Node[]>();
+  for (const node of nodes) groups.set(keyOf(node), [...(groups.get(keyOf(node)) ?? []), node]);
+  return groups;
+}

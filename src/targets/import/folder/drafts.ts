@@ -1,0 +1,41 @@
+import { basename, dirname, sep } from 'node:path';
+import { hasStatements } from '../placeholders.js';
+import type { Found, Leave } from './file-list.js';
+
+/** Files that a program does not run as they are, with the endings of their names. The likeliest source comes first. */
+const DRAFTS: readonly [why: string, ending: RegExp][] = [
+  ['a template', /(\.(j2|jinja2?|c?tmpl|tpl|tftpl|template|erb|in))+$|[.-]template(?=\.\w+$)/],
+  ['an example', /[._-](example|sample|dist)$|(^|[._-])(example|sample)(?=\.\w+$)/],
+  ['a backup', /(\.(bak|backup|old|orig|save|rej|swp|rpm(new|save)|(dpkg|ucf)-\w+|\d{6}[\d_-]*)|(\.\d+\.[\d@:-]+)?~)$/],
+];
+const WITH_STATEMENTS = 'a template with loops or conditions; give the file that it becomes';
+
+/** The name of the file that a template, an example or a backup stands for. */
+export function plainName(path: string): string {
+  return DRAFTS.reduceRight((name, [, ending]) => name.replace(ending, ''), basename(path).toLowerCase());
+}
+
+/** Why a file is not what a program runs; undefined if it is. `below`: its path below the folder that was named. */
+export function draftOf({ path, text, below }: Pick<Found, 'path' | 'text'> & { below: string }): string | undefined {
+  if (hasStatements(text)) return WITH_STATEMENTS;
+  const isAmongTemplates = dirname(below).split(sep).includes('templates') && /\{\{|<%=/.test(text);
+  return isAmongTemplates ? 'a template' : DRAFTS.find(([, ending]) => ending.test(basename(path).toLowerCase()))?.[0];
+}
+
+/**
+ * The files of one kind that a program runs. Without any, its likeliest drafts stand in for them: those that were named,
+ * or with `takesDrafts` all. A reader refuses a template with statements, so that is taken only if it was named.
+ */
+export function withoutDrafts<File extends Found & { draft: string | undefined }>(
+  files: readonly File[],
+  takesDrafts: boolean,
+  leave: Leave,
+): File[] {
+  const ranks = [undefined, ...DRAFTS.map(([why]) => why), WITH_STATEMENTS];
+  const mayBeTaken = ({ draft, isNamed }: File): boolean =>
+    draft === undefined || isNamed || (takesDrafts && ranks.indexOf(draft) <= 2);
+  const best = ranks.findIndex((rank) => files.some((one) => one.draft === rank && mayBeTaken(one)));
+  const taken = files.filter((one) => ranks.indexOf(one.draft) === best && mayBeTaken(one));
+  for (const file of files) if (!taken.includes(file)) leave(file, file.draft ?? '');
+  return taken;
+}

@@ -1,0 +1,52 @@
+/** What became of the files that a command was given: the contract of `files` in audit.json. */
+
+/** By the options that take them, with what a report calls each. */
+export const KIND_NAMES = {
+  patroni: 'Patroni',
+  showConfig: 'show-config',
+  envFile: 'variables',
+  haproxy: 'HAProxy',
+  pgbouncer: 'PgBouncer',
+  etcd: 'etcd',
+  keepalived: 'keepalived',
+  vipManager: 'vip-manager',
+} as const;
+
+export type FileKind = keyof typeof KIND_NAMES;
+
+export const FILE_KINDS = Object.keys(KIND_NAMES) as FileKind[];
+
+export interface TakenFile {
+  path: string;
+  kind: FileKind | 'stack';
+  /** It is judged through that file, which says the same. */
+  copyOf?: string;
+  includedBy?: string;
+}
+
+/** A file that may belong to a cluster, and that is not judged. */
+export interface LeftFile {
+  path: string;
+  /** A phrase that many files may share: "a template". */
+  why: string;
+}
+
+export interface FileList {
+  taken: TakenFile[];
+  left: LeftFile[];
+  /** The number of files that have nothing to do with a cluster. */
+  others: number;
+  kindsNotGiven: FileKind[];
+}
+
+/** A file that was known by its content. */
+export interface Found {
+  path: string;
+  text: string;
+  /** The command line names the file, and not only its folder. */
+  isNamed: boolean;
+}
+
+export type Leave = (file: { path: string }, why: string) => void;
+
+export const AMBIGUOUS = { code: 'IMPORT_FOLDER' };

@@ -1,0 +1,340 @@
+import { execFileSync } from 'node:child_process';
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import fc from 'fast-check';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import type { UsageError } from '../../../core/errors.js';
+import { importWithDefaults } from '../import-stack.js';
+import { findSources, type FileOptions } from './find-sources.js';
+import { recognise } from './recognise.js';
+
+type Tree = Record<string, string | Buffer>;
+
+const node = (n: number, scope = 'shop', name = `db${n}`): string => `scope: ${scope}
+name: ${name}
+restapi:
+  connect_address: 192.0.2.${n}:8008
+etcd3:
+  host: 192.0.2.21:2379
+postgresql:
+  connect_address: 192.0.2.${n}:5432
+  data_dir: /data
+`;
+const nodes = (folder = '', scope = 'shop'): Tree =>
+  Object.fromEntries([1, 2, 3].map((n) => [`${folder}db${n}.yml`, node(n, scope)]));
+const DEFAULTS = 'global\n  maxconn 100\ndefaults\n  mode tcp\n';
+const port = (name: string, bind: string, path: string): string =>
+  `listen ${name}\n  bind ${bind}\n  option httpchk GET ${path}\n  server db1 192.0.2.1:5432 check port 8008\n`;
+const HAPROXY = DEFAULTS + port('writes', ':5000', '/primary');
+const PGBOUNCER = '[databases]\n* = host=127.0.0.1\n[pgbouncer]\nlisten_port = 6432\n';
+const KEEPALIVED = 'vrrp_instance a {\n  virtual_ipaddress {\n    192.0.2.100\n  }\n}\n';
+const ETCD_UNIT = '[Service]\nExecStart=/usr/bin/etcd --name e1 \\\n  --initial-cluster e1=http://192.0.2.21:2380\n';
+const NODES = ['patroni db1.yml', 'patroni db2.yml', 'patroni db3.yml'];
+
+function write(tree: Tree): string {
+  const root = mkdtempSync(join(tmpdir(), 'folder-'));
+  onTestFinished(() => rmSync(root, { recursive: true }));
+  for (const [path, text] of Object.entries(tree)) {
+    mkdirSync(dirname(join(root, path)), { recursive: true });
+    writeFileSync(join(root, path), text);
+  }
+  return root;
+}
+
+/** What is found in a folder, with paths below it. */
+async function found(tree: Tree | string, options: (root: string) => FileOptions = () => ({})) {
+  const root = typeof tree === 'string' ? tree : write(tree);
+  const short = (text: string): string => text.replaceAll(`${root}/`, '');
+  const { sources, files } = await findSources({ paths: [root], ...options(root) }).catch((error: unknown) => {
+    const { message, hint = '' } = error as UsageError;
+    throw new Error(short(`${message} ${hint}`).replaceAll(/\s+/g, ' '));
+  });
+  return {
+    sources,
+    others: files.others,
+    taken: files.taken.map(({ kind, path, copyOf, includedBy }) =>
+      short(`${kind} ${path}${copyOf ? ` = ${copyOf}` : ''}${includedBy ? ` < ${includedBy}` : ''}`),
+    ),
+    left: files.left.map(({ path, why }) => short(`${path}: ${why}`)),
+  };
+}
+
+describe('a file is known by its content', () => {
+  const KINDS = [
+    ['patroni', node(1)],
+    ['patroni', JSON.stringify({ scope: 'a', restapi: {}, postgresql: {} })],
+    ['patroni', node(1).replace(/^/gm, '  ')],
+    ['showConfig', 'loop_wait: 10\npostgresql:\n  use_slots: true\nttl: 30\n'],
+    ['haproxy', HAPROXY],
+    ['haproxy', HAPROXY.replace(/^ +/gm, '')],
+    ['pgbouncer', PGBOUNCER],
+    ['etcd', 'name: e1\ninitial-cluster: e1=http://192.0.2.21:2380\n'],
+    ['etcd', 'ETCD_NAME="e1"\nETCD_LISTEN_CLIENT_URLS=http://0.0.0.0:2379\n'],
+    ['etcd', ETCD_UNIT],
+    ['etcd', '[Service]\nEnvironment="ETCD_INITIAL_CLUSTER=e1=http://e1:2380"\nExecStart=/usr/bin/etcd\n'],
+    ['keepalived', `! Configuration File\n${KEEPALIVED}`],
+    ['vipManager', 'ip: 192.0.2.100\ntrigger-key: /service/shop/leader\n'],
+    ['vipManager', 'ip: 192.0.2.100\nkey: /service/shop/leader\nnodename: db1\n'],
+    ['vipManager', 'VIP_IP=192.0.2.100\nVIP_KEY=/service/shop/leader\n'],
+    ['envFile', 'export PATRONI_NAME=db1\n'],
+  ];
+
+  it.each(KINDS)('%s: %j', (kind, text) => {
+    for (const name of ['a', 'a.txt', 'a.cfg', 'a.yml']) expect(recognise(name, text)).toEqual({ kind });
+  });
+
+  it.each([
+    ['readme.md', `# Set-up\n\n\`\`\`yaml\n${node(1)}\`\`\`\n`, 'a script or a document with settings in it'],
+    ['set-up.sh', `cat > patroni.yml <<EOF\n${node(1)}EOF\n`, 'a script or a document with settings in it'],
+    ['patroni.yml', '- hosts: patroni\n  tasks: []\n', 'an Ansible playbook'],
+    ['all.yml', 'patroni_ttl: 30\nsynchronous_mode: true\n', 'variables of Ansible'],
+    ['map.yml', `kind: ConfigMap\ndata:\n  haproxy.cfg: |\n${HAPROXY.replace(/^/gm, '    ')}`, 'a Kubernetes manifest'],
+    ['etcd.service', '[Service]\nExecStart=/usr/bin/etcd --config-file /etc/etcd.yml\n', 'a unit of systemd'],
+    ['nginx.conf', 'server {\n  listen 80;\n  log on;\n}\n', undefined],
+    ['hosts.ini', '[pgbouncer]\ndb1 ansible_host=192.0.2.1\n[databases]\ndb1\n', undefined],
+    [
+      'patronictl.yaml',
+      'scope: shop\netcd3:\n  host: a\nrestapi:\n  cafile: a\n',
+      'a script or a document with settings in it',
+    ],
+    ['patch.json', '{"synchronous_mode": true}', undefined],
+  ])('and %s is none of ours', (name, text, why) => {
+    const what = recognise(name, text);
+    expect(what && ('why' in what ? what.why : what.kind)).toBe(why);
+  });
+
+  it('whatever comments and empty lines it has', () => {
+    const noise = fc.constantFrom('', '   ', '# listen a', '# scope: b', '#[pgbouncer]', '# ETCD_NAME=a');
+    const kinds = fc.constantFrom(...KINDS.filter(([, text]) => !text?.startsWith('{')));
+    const property = fc.property(kinds, fc.array(fc.tuple(fc.nat(), noise)), ([kind, text = ''], insertions) => {
+      const lines = text.split('\n');
+      for (const [at, line] of insertions) lines.splice(at % lines.length, 0, line);
+      expect(recognise('a', lines.join('\n'))).toEqual({ kind });
+    });
+    fc.assert(property, { seed: 88, numRuns: 300 });
+  });
+
+  it('also in UTF-16, and with the ends of lines of Windows', async () => {
+    const text = Buffer.from(`\ufeff${node(1).replaceAll('\n', '\r\n')}`, 'utf16le');
+    expect((await found({ a: text })).taken).toEqual(['patroni a']);
+  });
+
+  it.each([
+    ['db3.yml', node(3).replace('  data_dir', '\tdata_dir'), /db3\.yml:9:\d+: /],
+    ['db3.yml', `[sudo] password for admin: \n${node(3)}`, /db3\.yml:1:\d+: /],
+    ['db3.yml', Buffer.from(node(3), 'utf16le'), /db3\.yml:1:2: .* in UTF-8/],
+    ['db3.yml', node(3) + '# padding\n'.repeat(120_000), /db3\.yml:1:1: .* at most 1 MiB/],
+    ['patroni3.yml', '', /patroni3\.yml:1:1: expected a patroni.yml/],
+    ['pgbouncer.ini', PGBOUNCER.replace('[pgbouncer]', '[pgbouncr]'), /pgbouncer\.ini:\d+:\d+: /],
+    ['.env', 'PATRONI_SCOPE="shop\n', /\.env:1:1: expected a closing quote/],
+  ])('and a broken %s is refused at its line (%#)', async (name, text, message) => {
+    const reading = found({ ...nodes(), [name]: text }).then(({ sources }) => importWithDefaults(sources));
+    await expect(reading).rejects.toThrow(message);
+  });
+});
+
+describe('the walk', () => {
+  it('skips what tools keep, and survives links, pipes and binaries', async () => {
+    const skipped = ['.git/a.yml', 'node_modules/x/a.yml', 'reports/1/a.yml', 'data/a.yml'];
+    const root = write({
+      ...nodes(),
+      ...Object.fromEntries(skipped.map((path) => [path, node(9)])),
+      ...{ 'reports/1/request.json': '', 'reports/1/stack.yaml': '', 'data/PG_VERSION': '17' },
+      'a/image.png': Buffer.alloc(3_000_000),
+    });
+    symlinkSync('..', join(root, 'a/loop'));
+    symlinkSync('../db1.yml', join(root, 'a/link.yml'));
+    symlinkSync('self', join(root, 'a/self'));
+    symlinkSync(write({ 'a.yml': node(9) }), join(root, 'a/far'));
+    execFileSync('mkfifo', [join(root, 'a/pipe.yml')]);
+    expect(await found(root)).toMatchObject({
+      taken: NODES,
+      left: ['a/far: a link to a folder elsewhere; name it to have it read', 'a/self: a link that leads nowhere'],
+      others: 1,
+    });
+  });
+
+  it('takes a file once, however often it is named', async () => {
+    const options = (root: string) => ({
+      paths: [root, join(root, 'db1.yml'), root],
+      patroni: [join(root, 'db3.yml')],
+    });
+    const { sources, taken } = await found(nodes(), options);
+    expect(taken).toEqual(NODES);
+    expect((await importWithDefaults(sources)).stack.nodes).toBe(3);
+  });
+
+  it('says which of the named files it has left, and refuses one that is not there', async () => {
+    const root = write({ ...nodes(), 'notes.txt': 'hello' });
+    const { left } = await found(root, () => ({ paths: [join(root, 'db1.yml'), join(root, 'notes.txt')] }));
+    expect(left).toEqual(["notes.txt: not a file of the cluster's programs"]);
+    await expect(found(root, () => ({ paths: [join(root, 'db4.yml')] }))).rejects.toThrow(
+      'db4.yml, which is not there',
+    );
+  });
+});
+
+describe('nodes', () => {
+  const directory = (n: number): Tree => ({
+    [`db${n}/10-base.yml`]: 'scope: shop\nbootstrap:\n  dcs:\n    ttl: 44\npostgresql:\n  data_dir: /data\n',
+    [`db${n}/20-host.yml`]: `name: db${n}\nrestapi:\n  connect_address: 192.0.2.${n}:8008\n`,
+    [`db${n}/30-tags.yml`]: `tags:\n  nosync: ${n === 2}\n`,
+  });
+
+  it("may each have Patroni's configuration directory", async () => {
+    const { stack } = await importWithDefaults((await found({ ...directory(1), ...directory(2) })).sources);
+    expect(stack).toMatchObject({ nodes: 2, patroni: { ttl: 44 } });
+    expect(stack.tags).toEqual({ patroni1: { nosync: false }, patroni2: { nosync: true } });
+  });
+
+  it('may each have variables in their own folder', async () => {
+    const host = (n: number): Tree => ({
+      [`db${n}/etc/patroni/patroni.yml`]: `${node(n)}tags:\n  nosync: \${FAR}\n`,
+      [`db${n}/etc/default/patroni`]: `FAR=${n === 2}\n`,
+    });
+    const { stack } = await importWithDefaults((await found({ ...host(1), ...host(2) })).sources);
+    expect(stack.tags).toEqual({ patroni1: { nosync: false }, patroni2: { nosync: true } });
+  });
+
+  it.each([
+    ['scope', node(3, 'shopp')],
+    ['name', node(3, 'shop', 'db2')],
+  ])('stay one cluster where one has a wrong %s, which the rules name', async (_what, text) => {
+    expect((await found({ ...nodes(), 'db3.yml': text })).taken).toEqual(NODES);
+  });
+});
+
+describe('several clusters', () => {
+  const two = {
+    ...nodes('prod/'),
+    ...nodes('test/', 'lab'),
+    'prod/a.cfg': HAPROXY,
+    'test/a.cfg': `${HAPROXY}  retries 1`,
+  };
+
+  it.each<[Tree, string]>([
+    [two, 'got those of 2: shop: prod lab: test Name the folder or the files of one, or add --cluster shop.'],
+    [{ ...nodes('prod/'), ...nodes('test/') }, 'got those of 2: prod test Name the folder or the files of one.'],
+    [{ ...nodes('prod/'), 'dev/db.yml': node(1, 'dev') }, 'dev: dev shop: prod'],
+    [{ 'a.yml': node(1, 'a'), 'b.yml': node(2, 'b') }, 'a: a.yml b: b.yml'],
+  ])('are refused, with what to do (%#)', async (tree, message) => {
+    await expect(found(tree)).rejects.toThrow(message);
+  });
+
+  it('are told apart by --cluster, with the files nearest to each', async () => {
+    const { taken, left } = await found(two, () => ({ cluster: 'lab' }));
+    expect(taken).toEqual([...NODES.map((one) => one.replace(' ', ' test/')), 'haproxy test/a.cfg']);
+    expect(left).toContain('prod/a.cfg: of another cluster');
+    await expect(found(two, () => ({ cluster: 'x' }))).rejects.toThrow('There are: shop, lab.');
+  });
+});
+
+describe('copies', () => {
+  const onHosts = (name: string, ...texts: string[]): Tree => ({
+    ...nodes(),
+    ...Object.fromEntries(texts.map((text, index) => [`lb${index + 1}/${name}`, text])),
+  });
+  const bound = (address: string): string => HAPROXY.replace(':5000', `${address}:5000`);
+
+  it('are read once, also where each host has its own address and comments', async () => {
+    const tree = onHosts('haproxy.cfg', bound('192.0.2.31'), `# lb2\n${bound('192.0.2.32')}`);
+    const { taken, sources } = await found({ ...tree, ...onHosts('pgbouncer.ini', PGBOUNCER, `; lb2\n${PGBOUNCER}`) });
+    expect(taken.slice(3, 5)).toEqual(['haproxy lb1/haproxy.cfg', 'haproxy lb2/haproxy.cfg = lb1/haproxy.cfg']);
+    expect(taken.filter((one) => one.startsWith('pgbouncer'))).toHaveLength(2);
+    expect((await importWithDefaults(sources)).read.haproxy?.files).toHaveLength(1);
+  });
+
+  it.each([
+    [HAPROXY.replace('/primary', '/health'), 'lb2/haproxy.cfg:7:1: expected a copy of lb1/haproxy.cfg:7'],
+    [bound('192.0.2.32'), 'lb2/haproxy.cfg:6:1: expected a copy of lb1/haproxy.cfg:6'],
+    [HAPROXY.replace('writes', 'other'), 'lb2/haproxy.cfg:5:1: expected a copy of lb1/haproxy.cfg:5'],
+  ])('that differ are refused at the line, until an option chooses (%#)', async (text, message) => {
+    const tree = onHosts('haproxy.cfg', HAPROXY, text);
+    await expect(found(tree)).rejects.toThrow(message);
+    const { taken, left } = await found(tree, (root) => ({ haproxy: [join(root, 'lb2/haproxy.cfg')] }));
+    expect([taken[3], ...left]).toEqual(['haproxy lb2/haproxy.cfg', 'lb1/haproxy.cfg: --haproxy names another']);
+  });
+
+  it('of another name are left and listed, as is the proxy of another service', async () => {
+    const web = `${DEFAULTS}listen web\n  bind :80\n  server a 192.0.2.9:80\n`;
+    const tree = { ...nodes(), 'haproxy.cfg': HAPROXY, 'first.cfg': bound('192.0.2.31'), 'web/haproxy.cfg': web };
+    expect((await found(tree)).left).toEqual([
+      'web/haproxy.cfg: an HAProxy without a port for PostgreSQL',
+      'first.cfg: it differs from haproxy.cfg; --haproxy chooses it instead',
+    ]);
+  });
+
+  it('may each have a conf.d', async () => {
+    const reads = port('reads', ':5001', '/replica');
+    const { taken } = await found({
+      ...onHosts('haproxy.cfg', HAPROXY, HAPROXY),
+      ...onHosts('conf.d/a.cfg', reads, reads),
+    });
+    expect(taken.slice(3, 5)).toEqual(['haproxy lb1/haproxy.cfg', 'haproxy lb1/conf.d/a.cfg']);
+    expect(taken.slice(5).map((one) => one.includes(' = '))).toEqual([true, true]);
+  });
+});
+
+it('takes an included file only through the one that includes it', async () => {
+  const { taken, sources } = await found({
+    ...nodes(),
+    'keepalived.conf': 'include /etc/keepalived/conf.d/*.conf\n',
+    'conf.d/a.conf': KEEPALIVED,
+    'pgbouncer.ini': `${PGBOUNCER}%include more.ini\n`,
+    'more.ini': '[pgbouncer]\npool_mode = transaction\n',
+  });
+  expect(taken.slice(3)).toEqual([
+    'pgbouncer pgbouncer.ini',
+    'pgbouncer more.ini < pgbouncer.ini',
+    'keepalived keepalived.conf',
+    'keepalived conf.d/a.conf < keepalived.conf',
+  ]);
+  expect(sources.keepalived).toHaveLength(1);
+});
+
+it("takes etcd's unit only where it is all that the member has", async () => {
+  const unit = `${ETCD_UNIT}EnvironmentFile=/etc/etcd.conf\n`;
+  const { taken, left } = await found({ ...nodes(), 'etcd.service': unit, 'etcd.conf': 'ETCD_NAME=e1\n' });
+  expect([taken[3], ...left]).toEqual([
+    'etcd etcd.conf',
+    'etcd.service: a unit of systemd, whose etcd has a file of its own',
+  ]);
+});
+
+describe('templates, examples and backups', () => {
+  const LOOP = `${node(1)}{% for tag in tags %}\n`;
+
+  it('are left beside the files that run', async () => {
+    const drafts = { 'db1.yml.bak': node(1), 'a.j2': node(1), 'b.yml': LOOP, 'haproxy.cfg.example': HAPROXY };
+    const { taken, left } = await found({ ...nodes(), ...drafts });
+    expect(taken).toEqual(NODES);
+    expect(left.map((one) => one.split(';')[0])).toEqual([
+      'a.j2: a template',
+      'b.yml: a template with loops or conditions',
+      'db1.yml.bak: a backup',
+      'haproxy.cfg.example: an example',
+    ]);
+  });
+
+  it('are read where there is nothing else, with their variables', async () => {
+    const text = `${node(1)}bootstrap:\n  dcs:\n    ttl: \${TTL}\n`;
+    const { sources } = await found({ 'patroni.yml.tmpl': text, '.env.example': 'TTL=44\n', 'web/.env': 'PORT=80\n' });
+    expect((await importWithDefaults(sources)).stack.patroni).toMatchObject({ ttl: 44 });
+  });
+
+  it.each<[Tree, RegExp]>([
+    [{ 'patroni.yml.j2': LOOP, 'haproxy.cfg': HAPROXY }, /patroni.yml.j2:10:1: .* template.* -m fetch/],
+    [{ 'values.yaml': 'replicaCount: 3\npatroni: {}\n' }, /values.yaml: a file of a Helm chart .*--kube/],
+    [{ 'keepalived.conf': KEEPALIVED }, /expected a patroni.yml .* keepalived.conf: it shows no Patroni .*--ssh/],
+  ])('and no cluster get a message that says what to do (%#)', async (tree, message) => {
+    await expect(found(tree)).rejects.toThrow(message);
+  });
+});
+
+it('refuses env files that disagree, until an option chooses', async () => {
+  const tree = { 'db1.yml': node(1, '${SCOPE}'), 'prod.env': 'SCOPE=shop\n', 'test.env': '\nSCOPE=lab\n' };
+  await expect(found(tree)).rejects.toThrow('test.env:2:1: expected one value for SCOPE, got another than in prod.env');
+  const { taken, left } = await found(tree, (root) => ({ envFile: [join(root, 'prod.env')] }));
+  expect([taken[1], ...left]).toEqual(['envFile prod.env', 'test.env: --env-file chooses prod.env']);
+});

@@ -1,0 +1,54 @@
+import { basename } from 'node:path';
+import { EnvironmentError } from '../../../core/errors.js';
+import { draftOf, plainName } from './drafts.js';
+import type { FileKind, Found, Leave } from './file-list.js';
+import { mayInclude } from './included.js';
+import { hasUsualName, recognise } from './recognise.js';
+import { headOf, walk } from './walk.js';
+
+export interface Candidate extends Found {
+  /** `part`: as in `Recognition`. `includer`: it may consist of includes. */
+  kind: FileKind | 'stack' | 'part' | 'includer';
+  realPath: string;
+  /** As `draftOf` gives it. */
+  draft: string | undefined;
+}
+
+export interface Survey {
+  /** Their texts are only the start of each file, in Latin-1. */
+  candidates: Candidate[];
+  /** The paths of all files. */
+  paths: string[];
+  /** How to get the real files, by the path of a file that stands for them. */
+  hints: Map<string, string>;
+}
+
+const OUR_NAME = /^(patroni[\w-]*\.ya?ml|haproxy\.cfg|pgbouncer\.ini|keepalived\.conf)$/;
+
+/**
+ * Looks at each file at these paths. @throws as walk; EnvironmentError `FILE_UNREADABLE` for a file that was named, or
+ * that has the name of one of ours.
+ */
+export function survey(paths: readonly string[], leave: Leave): Survey {
+  const entries = walk(paths, leave);
+  const found: Survey = { candidates: [], paths: entries.map(({ path }) => path), hints: new Map() };
+  for (const entry of entries) {
+    const { path, isNamed } = entry;
+    const [name, head] = [plainName(path), headOf(path)];
+    if ('error' in head) {
+      if (isNamed || OUR_NAME.test(basename(path)))
+        throw new EnvironmentError(`cannot read ${path}: ${head.error}`, { code: 'FILE_UNREADABLE' });
+      if (hasUsualName(name)) leave(entry, `it cannot be read (${head.error})`);
+      continue;
+    }
+    const { text } = head;
+    const what =
+      recognise(name, text) ?? (name.endsWith('.conf') && mayInclude(text) ? { kind: 'includer' as const } : {});
+    if ('kind' in what) found.candidates.push({ ...entry, text, kind: what.kind, draft: draftOf({ ...entry, text }) });
+    else if ('why' in what) {
+      leave(entry, what.why);
+      if (what.hint !== undefined) found.hints.set(path, what.hint);
+    } else if (OUR_NAME.test(name)) leave(entry, 'it has none of the settings that its name suggests');
+  }
+  return found;
+}
