@@ -32,7 +32,7 @@ x-patroni: &patroni
     CHAOS_VIP: '13'
     CHAOS_VIP_MANAGER_INTERVAL: ${PATRONI_CHAOS_VIP_MANAGER_INTERVAL:-1000}
   # For vip-manager.
-  cap_add: [NET_ADMIN]
+  cap_add: [NET_ADMIN, NET_RAW]
   # As on a database host: what clients still send to an address that has left is dropped, not passed on.
   sysctls: { net.ipv4.ip_forward: '0' }
 

@@ -9,8 +9,8 @@ x-node: &node
   init: true
   # For containers in a container.
   cgroup: private
-  cap_add: [SYS_ADMIN, NET_ADMIN, SYS_PTRACE]
-  security_opt: ['apparmor=unconfined', 'seccomp=unconfined']
+  cap_add: [SYS_ADMIN, NET_ADMIN, NET_RAW, SYS_PTRACE]
+  security_opt: ['apparmor=unconfined', 'label=disable', 'seccomp=unconfined']
   tmpfs: ['/run:exec,suid,dev']
   volumes: [/var/lib/containerd, /var/lib/kubelet, /var/lib/volumes, 'keys:/etc/kubernetes']
   environment:

@@ -25,7 +25,7 @@ x-haproxy: &haproxy
     <<: *build
     target: haproxy-keepalived
   # keepalived adds and removes the address.
-  cap_add: [NET_ADMIN]
+  cap_add: [NET_ADMIN, NET_RAW]
 
 x-haproxy-environment: &haproxy-environment
   CHAOS_HAPROXY_NODES: patroni1 patroni2

@@ -21,7 +21,7 @@ x-patroni: &patroni
     <<: *build
     target: patroni-routes
   # For addresses and VRRP.
-  cap_add: [NET_ADMIN]
+  cap_add: [NET_ADMIN, NET_RAW]
   # As on a database host: what clients still send to an address that has left is dropped, not passed on.
   sysctls: { net.ipv4.ip_forward: '0' }
   environment:
@@ -39,7 +39,7 @@ x-patroni: &patroni
 x-keepalived: &keepalived
   image: patroni-chaos/haproxy-keepalived:${PATRONI_CHAOS_TAG:-local}
   build: *build
-  cap_add: [NET_ADMIN]
+  cap_add: [NET_ADMIN, NET_RAW]
 
 x-keepalived-environment: &keepalived-environment
   <<: *vip

@@ -4,7 +4,7 @@ x-host: &host
   image: patroni-chaos/all-in-one:${PATRONI_CHAOS_TAG:-local}
   build: { context: ../.., target: all-in-one }
   command: sh /host/start
-  volumes: ['./host:/host:ro']
+  volumes: ['./host:/host:ro,z']
 
 services:
   pgnode01: { <<: *host, hostname: pgnode01 }

@@ -15,7 +15,7 @@ x-member: &member
   build: { context: ../.., target: all-in-one }
   user: postgres
   command: sh /etc/patroni/start
-  volumes: ['./patroni:/etc/patroni:ro']
+  volumes: ['./patroni:/etc/patroni:ro,z']
 
 services:
   pgetcd1:
@@ -48,6 +48,6 @@ services:
     image: patroni-chaos/all-in-one:${PATRONI_CHAOS_TAG:-local}
     build: { context: ../.., target: all-in-one }
     command: haproxy -W -db -f /etc/haproxy/haproxy.cfg
-    volumes: ['./haproxy.cfg:/etc/haproxy/haproxy.cfg:ro']
+    volumes: ['./haproxy.cfg:/etc/haproxy/haproxy.cfg:ro,z']
     ports: ['127.0.0.1:5000:5000', '127.0.0.1:5001:5001']
     depends_on: [pgpatroni1, pgpatroni2, pgpatroni3]

@@ -20,12 +20,12 @@ services:
     <<: *member
     hostname: pg1
     ports: ['127.0.0.1::5432', '127.0.0.1::8008']
-    volumes: ['./pg1.yml:/etc/patroni.yml:ro', 'pg1:/var/lib/postgresql']
+    volumes: ['./pg1.yml:/etc/patroni.yml:ro,z', 'pg1:/var/lib/postgresql']
   pg2:
     <<: *member
     hostname: pg2
     ports: ['127.0.0.1::5432', '127.0.0.1::8008']
-    volumes: ['./pg2.yml:/etc/patroni.yml:ro', 'pg2:/var/lib/postgresql']
+    volumes: ['./pg2.yml:/etc/patroni.yml:ro,z', 'pg2:/var/lib/postgresql']
 
 networks:
   pgnet:

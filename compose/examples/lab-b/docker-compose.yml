@@ -18,13 +18,13 @@ x-etcd: &etcd
 x-database: &database
   <<: *image
   command: sh /host/database
-  volumes: ['./host:/host:ro']
+  volumes: ['./host:/host:ro,z']
 
 x-proxy: &proxy
   <<: *image
   command: sh /host/proxy
-  volumes: ['./host:/host:ro']
-  cap_add: [NET_ADMIN]
+  volumes: ['./host:/host:ro,z']
+  cap_add: [NET_ADMIN, NET_RAW]
   depends_on: [pg1, pg2]
 
 services:

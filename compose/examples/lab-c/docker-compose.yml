@@ -4,7 +4,7 @@ x-member: &member
   build: { context: ../.., target: all-in-one }
   user: postgres
   command: patroni /patroni.yml
-  volumes: ['./patroni.yml:/patroni.yml:ro']
+  volumes: ['./patroni.yml:/patroni.yml:ro,z']
   depends_on: [zoo]
 
 services:
@@ -30,7 +30,7 @@ services:
     image: patroni-chaos/haproxy:${PATRONI_CHAOS_TAG:-local}
     build: { context: ../.., target: haproxy }
     command: haproxy -f /usr/local/etc/haproxy/haproxy.cfg
-    volumes: ['./haproxy.cfg:/usr/local/etc/haproxy/haproxy.cfg:ro']
+    volumes: ['./haproxy.cfg:/usr/local/etc/haproxy/haproxy.cfg:ro,z']
     ports: ['127.0.0.1:5432:5432', '127.0.0.1:7000:7000']
     # As the first process of its container it would ignore SIGTERM.
     init: true

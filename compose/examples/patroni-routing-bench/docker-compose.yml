@@ -14,7 +14,7 @@ services:
     build: { context: ../.., target: consul }
     container_name: prb-06-consul
     command: consul agent -server -config-file=/consul.json -bind='{{ GetInterfaceIP "eth0" }}' -data-dir=/tmp/consul
-    volumes: ['./config/consul.json:/consul.json:ro']
+    volumes: ['./config/consul.json:/consul.json:ro,z']
     ports: ['127.0.0.1:8500:8500']
     networks: [bench, dashboard]
 
@@ -26,7 +26,7 @@ services:
       PATRONI_NAME: patroni-node1
       PATRONI_RESTAPI_CONNECT_ADDRESS: patroni-node1:8008
       PATRONI_POSTGRESQL_CONNECT_ADDRESS: patroni-node1:5432
-    volumes: ['./config/patroni.yml:/etc/patroni/patroni.yml:ro', 'pg_logs_node1:/var/log/postgresql']
+    volumes: ['./config/patroni.yml:/etc/patroni/patroni.yml:ro,z', 'pg_logs_node1:/var/log/postgresql']
   patroni-node2:
     <<: *member
     container_name: prb-06-node2
@@ -35,7 +35,7 @@ services:
       PATRONI_NAME: patroni-node2
       PATRONI_RESTAPI_CONNECT_ADDRESS: patroni-node2:8008
       PATRONI_POSTGRESQL_CONNECT_ADDRESS: patroni-node2:5432
-    volumes: ['./config/patroni.yml:/etc/patroni/patroni.yml:ro', 'pg_logs_node2:/var/log/postgresql']
+    volumes: ['./config/patroni.yml:/etc/patroni/patroni.yml:ro,z', 'pg_logs_node2:/var/log/postgresql']
   patroni-node3:
     <<: *member
     container_name: prb-06-node3
@@ -44,14 +44,14 @@ services:
       PATRONI_NAME: patroni-node3
       PATRONI_RESTAPI_CONNECT_ADDRESS: patroni-node3:8008
       PATRONI_POSTGRESQL_CONNECT_ADDRESS: patroni-node3:5432
-    volumes: ['./config/patroni.yml:/etc/patroni/patroni.yml:ro', 'pg_logs_node3:/var/log/postgresql']
+    volumes: ['./config/patroni.yml:/etc/patroni/patroni.yml:ro,z', 'pg_logs_node3:/var/log/postgresql']
 
   haproxy:
     image: patroni-chaos/all-in-one:${PATRONI_CHAOS_TAG:-local}
     build: { context: ../.., target: all-in-one }
     container_name: prb-06-haproxy
     command: haproxy -W -db -f /usr/local/etc/haproxy/haproxy.cfg
-    volumes: ['./config/haproxy.cfg:/usr/local/etc/haproxy/haproxy.cfg:ro']
+    volumes: ['./config/haproxy.cfg:/usr/local/etc/haproxy/haproxy.cfg:ro,z']
     ports: ['127.0.0.1:5000:5000', '127.0.0.1:5001:5001', '127.0.0.1:8404:8404']
     depends_on: [patroni-node1, patroni-node2, patroni-node3]
     networks: [bench, dashboard]

@@ -11,7 +11,7 @@ x-image: &image
   user: postgres
   working_dir: /var/lib/postgresql
   entrypoint: [sh, /docker/entrypoint.sh]
-  volumes: ['./docker:/docker:ro']
+  volumes: ['./docker:/docker:ro,z']
   networks: [demo]
 
 services:

@@ -3,7 +3,7 @@ x-host: &host
   image: patroni-chaos/all-in-one:${PATRONI_CHAOS_TAG:-local}
   build: { context: ../.., target: all-in-one }
   command: sh /host/start
-  volumes: ['./host:/host:ro']
+  volumes: ['./host:/host:ro,z']
 
 services:
   node1:
@@ -19,7 +19,7 @@ services:
     image: patroni-chaos/all-in-one:${PATRONI_CHAOS_TAG:-local}
     build: { context: ../.., target: all-in-one }
     command: haproxy -W -db -f /etc/haproxy/haproxy.cfg
-    volumes: ['./haproxy.cfg:/etc/haproxy/haproxy.cfg:ro']
+    volumes: ['./haproxy.cfg:/etc/haproxy/haproxy.cfg:ro,z']
     ports: ['127.0.0.1:5000:5000', '127.0.0.1:7000:7000']
     # It ends if it does not know one of their names.
     depends_on: [node1, node2, node3]

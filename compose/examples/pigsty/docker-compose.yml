@@ -7,7 +7,7 @@ x-host: &host
 x-node: &node
   <<: *host
   command: sh /host/start
-  volumes: ['./host:/host:ro', 'cert:/pg/cert']
+  volumes: ['./host:/host:ro,z', 'cert:/pg/cert']
   depends_on:
     certs: { condition: service_completed_successfully }
 
@@ -15,7 +15,7 @@ services:
   certs:
     <<: *host
     command: sh /host/make-certs
-    volumes: ['./host:/host:ro', 'cert:/pg/cert']
+    volumes: ['./host:/host:ro,z', 'cert:/pg/cert']
   etcd:
     <<: *host
     command: >-

@@ -4,7 +4,7 @@ x-spilo: &spilo
   image: patroni-chaos/all-in-one:${PATRONI_CHAOS_TAG:-local}
   build: { context: ../.., target: all-in-one }
   entrypoint: /launch.sh
-  volumes: ['./launch.sh:/launch.sh:ro']
+  volumes: ['./launch.sh:/launch.sh:ro,z']
   environment: &environment
     SCOPE: acid-minimal
     ETCD3_HOSTS: etcd:2379
@@ -29,6 +29,6 @@ services:
     image: patroni-chaos/all-in-one:${PATRONI_CHAOS_TAG:-local}
     build: { context: ../.., target: all-in-one }
     command: haproxy -W -db -f /haproxy.cfg
-    volumes: ['./haproxy.cfg:/haproxy.cfg:ro']
+    volumes: ['./haproxy.cfg:/haproxy.cfg:ro,z']
     ports: ['127.0.0.1:5000:5000', '127.0.0.1:5001:5001']
     depends_on: [spilo-0, spilo-1]

@@ -8,8 +8,8 @@ x-host: &host
     patroni-chaos.run: ${LAB_RUN}
   # For systemd, and for containers in a container.
   cgroup: private
-  cap_add: [SYS_ADMIN, NET_ADMIN, SYS_PTRACE]
-  security_opt: ['apparmor=unconfined', 'seccomp=unconfined']
+  cap_add: [SYS_ADMIN, NET_ADMIN, NET_RAW, SYS_PTRACE]
+  security_opt: ['apparmor=unconfined', 'label=disable', 'seccomp=unconfined']
   tmpfs: ['/run:exec,mode=755', /run/lock]
   volumes: [/var/lib/docker]
   tty: true

@@ -6,10 +6,10 @@ x-host: &host
   labels:
     patroni-chaos.project: patroni-chaos
     patroni-chaos.run: ${LAB_RUN}
-  # systemd mounts its own cgroup tree, which takes SYS_ADMIN, and which Docker's AppArmor profile forbids.
+  # systemd mounts its own cgroup tree, which takes SYS_ADMIN, and which AppArmor and SELinux forbid.
   cgroup: private
-  cap_add: [SYS_ADMIN, NET_ADMIN]
-  security_opt: ['apparmor=unconfined']
+  cap_add: [SYS_ADMIN, NET_ADMIN, NET_RAW]
+  security_opt: ['apparmor=unconfined', 'label=disable']
   tmpfs: ['/run:exec,mode=755', /run/lock]
   tty: true
   # `systemctl reboot` ends the container, and this starts it again.
