@@ -4,6 +4,7 @@ import { timeout } from '../../core/timeouts.js';
 import { within } from '../../core/wait.js';
 import { demultiplex } from './container-log.js';
 import { execute, type CommandOptions, type CommandResult } from './exec.js';
+import { forceRemove } from './force-remove.js';
 import { PROJECT, PROJECT_LABEL, ROLE_LABEL, RUN_LABEL } from './labels.js';
 
 export interface HelperOptions {
@@ -105,6 +106,6 @@ export async function withContainer<T>(
     });
     return await work(container);
   } finally {
-    await container.remove({ force: true, v: true }).catch(() => undefined);
+    await forceRemove(container).catch(() => undefined);
   }
 }

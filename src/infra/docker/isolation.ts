@@ -1,6 +1,6 @@
 import type Docker from 'dockerode';
-import { found } from './engine-errors.js';
 import { execute } from './exec.js';
+import { forceRemove } from './force-remove.js';
 
 interface Subnet {
   subnet: string;
@@ -62,9 +62,7 @@ export async function isolatedNamespace(
     Labels: labels,
     HostConfig: { NetworkMode: network.name, CapAdd: NETWORK_CAPABILITIES, ...NO_FORWARDING },
   });
-  const remove = async (): Promise<void> => {
-    await found(holder.remove({ force: true, v: true }));
-  };
+  const remove = (): Promise<void> => forceRemove(holder);
   try {
     await holder.start();
     await execute(docker, holder.id, ['sh', '-c', isolationCommand(network)]);

@@ -1,7 +1,6 @@
 import type Docker from 'dockerode';
-import { timeout } from '../../core/timeouts.js';
-import { waitFor, type Seen } from '../../core/wait.js';
-import { found, statusOf } from './engine-errors.js';
+import { statusOf } from './engine-errors.js';
+import { forceRemove } from './force-remove.js';
 import {
   CLIENT_ROLE,
   ROLE_LABEL,
@@ -67,12 +66,19 @@ export async function removeResources(docker: Docker, resources: RunResources): 
       if (![NOT_FOUND, CONFLICT].includes(statusOf(error))) throw error;
     });
   if (resources.volumes.includes(keeperOf(resources.run))) await releaseDisks(docker, resources.run);
-  await Promise.all(resources.containers.map((id) => removeContainer(docker.getContainer(id))));
+  await removeContainers(docker, resources.containers);
   const [isRemoved] = await Promise.all([
     Promise.all(resources.networks.map((id) => removeNetwork(docker, id))),
     ...resources.volumes.map((name) => gone(docker.getVolume(name).remove({ force: true }))),
   ]);
   return { ...resources, networks: resources.networks.filter((_id, index) => isRemoved[index]) };
+}
+
+/** Podman refuses to remove a container whose namespace another one has joined, so those get a second turn. */
+async function removeContainers(docker: Docker, ids: readonly string[]): Promise<void> {
+  const remove = (id: string): Promise<void> => forceRemove(docker.getContainer(id));
+  const first = await Promise.allSettled(ids.map(remove));
+  await Promise.all(ids.filter((_id, index) => first[index]?.status === 'rejected').map(remove));
 }
 
 /** Removes the resources of one run after another. Returns the runs of which anything was removed. */
@@ -88,7 +94,7 @@ export async function removeRuns(docker: Docker, runs: readonly RunResources[]):
 export async function removeClients(docker: Docker, run: string): Promise<void> {
   const label = [`${PROJECT_LABEL}=${PROJECT}`, `${RUN_LABEL}=${run}`, `${ROLE_LABEL}=${CLIENT_ROLE}`];
   const clients = await docker.listContainers({ all: true, filters: { label } });
-  await Promise.all(clients.map(({ Id }) => removeContainer(docker.getContainer(Id))));
+  await Promise.all(clients.map(({ Id }) => forceRemove(docker.getContainer(Id))));
 }
 
 /** Whether a run has nothing but networks on the engine. */
@@ -102,21 +108,6 @@ export function hasOnlyNetworks({ containers, volumes }: RunResources): boolean 
  */
 export async function avoidableLeftovers(docker: Docker, runs: readonly RunResources[]): Promise<RunResources[]> {
   return [...runs.filter((run) => !hasOnlyNetworks(run)), ...(await removeRuns(docker, runs.filter(hasOnlyNetworks)))];
-}
-
-async function removeContainer(container: Docker.Container): Promise<void> {
-  try {
-    await container.remove({ force: true, v: true });
-  } catch (error) {
-    if (statusOf(error) === NOT_FOUND) return;
-    if (statusOf(error) !== CONFLICT) throw error;
-    await waitFor(() => isGone(container), { what: `the removal of ${container.id}`, timeoutMs: timeout('tearDown') });
-  }
-}
-
-async function isGone(container: Docker.Container): Promise<Seen<null>> {
-  const still = await found(container.inspect());
-  return still ? { done: false, saw: still.State.Status } : { done: true, value: null };
 }
 
 /**

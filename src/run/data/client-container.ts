@@ -1,6 +1,7 @@
 import type Docker from 'dockerode';
 import { nodeOf, portOf, type Cluster } from '../../cluster/components/cluster.js';
 import { runCommand, type CommandOptions, type CommandResult } from '../../infra/docker/exec.js';
+import { forceRemove } from '../../infra/docker/force-remove.js';
 import { PROJECT, PROJECT_LABEL, ROLE_LABEL, RUN_LABEL } from '../../infra/docker/labels.js';
 import { isolatedNamespace } from '../../infra/docker/isolation.js';
 import { containerIdOf } from '../../infra/remote/docker.js';
@@ -26,7 +27,7 @@ export async function startClientContainer(docker: Docker, cluster: Cluster, lik
     HostConfig: { NetworkMode: namespace?.mode ?? cluster.network.name, CapDrop: ['ALL'] },
   });
   const remove = async (): Promise<void> => {
-    await container.remove({ force: true, v: true });
+    await forceRemove(container);
     await namespace?.remove();
   };
   await container.start().catch(async (error: unknown) => {

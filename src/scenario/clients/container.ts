@@ -5,7 +5,7 @@ import type { Clock, ClockOrigin } from '../../core/clock.js';
 import { messageOf } from '../../core/errors.js';
 import { timeout } from '../../core/timeouts.js';
 import { within } from '../../core/wait.js';
-import { found } from '../../infra/docker/engine-errors.js';
+import { forceRemove } from '../../infra/docker/force-remove.js';
 import { CLIENT_ROLE, PROJECT, PROJECT_LABEL, ROLE_LABEL, RUN_LABEL } from '../../infra/docker/labels.js';
 import { packDependency } from '../../infra/images/installed-package.js';
 import type { Access } from './access.js';
@@ -60,7 +60,7 @@ export class ClientContainer {
     const container = await docker.createContainer(createOptionsOf(plan));
     this.run.cleanup.add('a client', async () => {
       this.isAsked = true;
-      await within(found(container.remove({ force: true, v: true })), 'the removal of a client', timeout('tearDown'));
+      await within(forceRemove(container), 'the removal of a client', timeout('tearDown'));
     });
     if (plan.npmPackage) await container.putArchive(await packDependency(plan.npmPackage), { path: '/opt/client' });
     const stream = await container.attach({ stream: true, stdout: true, stderr: true });

@@ -3,6 +3,7 @@ import { timeout } from '../../../core/timeouts.js';
 import { waitFor } from '../../../core/wait.js';
 import type { Cleanup } from '../../../core/cleanup.js';
 import type { Engine } from '../../../infra/docker/engine.js';
+import { forceRemove } from '../../../infra/docker/force-remove.js';
 import {
   newRunOwner,
   PROJECT,
@@ -46,7 +47,7 @@ export async function startQueueServer(
     Labels: { [PROJECT_LABEL]: PROJECT, [RUN_LABEL]: runLabelOf(newRunOwner(false)), [ROLE_LABEL]: 'queue' },
     HostConfig: { PortBindings: { [`${PORT}/tcp`]: [{ HostIp: bindAddress, HostPort: '' }] } },
   });
-  cleanup.add('the PostgreSQL of the queue', () => container.remove({ force: true, v: true }));
+  cleanup.add('the PostgreSQL of the queue', () => forceRemove(container));
   await container.start();
   const { NetworkSettings } = await container.inspect();
   const port = Number(NetworkSettings.Ports[`${PORT}/tcp`]?.[0]?.HostPort);

@@ -1,5 +1,6 @@
 import type Docker from 'dockerode';
 import { containerOf } from '../../../infra/remote/docker.js';
+import { forceRemove } from '../../../infra/docker/force-remove.js';
 import { defineUndo, nothingLeft } from './define-undo.js';
 
 export interface RemoveContainer {
@@ -21,5 +22,5 @@ export const removeContainer = defineUndo<RemoveContainer>({
 /** Does nothing if there is no container of that name. */
 export async function removeByName(docker: Docker, name: string): Promise<void> {
   const found = await docker.listContainers({ all: true, filters: { name: [`^/${name}$`] } });
-  await Promise.all(found.map(({ Id }) => docker.getContainer(Id).remove({ force: true, v: true })));
+  await Promise.all(found.map(({ Id }) => forceRemove(docker.getContainer(Id))));
 }
