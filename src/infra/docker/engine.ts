@@ -34,6 +34,8 @@ export interface Engine extends Reach {
   /** The version of its kernel, as `uname -r` has it. */
   kernel: string;
   isRootless: boolean;
+  /** A container that starts again gets the lowest free address, as a rule its old one. Podman gives it the next one. */
+  reusesAddresses: boolean;
   /** Where the other engines of its Swarm reach it; null unless it manages one. */
   swarmAddress: string | null;
   /** For child processes and testcontainers; not all of them know docker contexts. */
@@ -47,13 +49,16 @@ type Environment = Readonly<Record<string, string | undefined>>;
  * @throws EnvironmentError `ENGINE_UNREACHABLE`, `ENGINE_PERMISSION`, `ENGINE_TOO_OLD`, `ENGINE_ADDRESS` or
  * `ENGINE_CONTEXT`, each with a hint.
  */
-export async function connectEngine(env: Environment = process.env): Promise<Engine> {
+export async function connectEngine(
+  env: Environment = process.env,
+  timeoutMs = timeout('engineAnswer'),
+): Promise<Engine> {
   const endpoint = resolveEndpoint(env);
   const tunnel = endpoint.url.startsWith('ssh:') ? await tunnelTo(endpoint.url) : undefined;
   const direct = tunnel ? { url: tunnel.url, source: endpoint.source } : endpoint;
   const docker = new Dockerode(dockerodeOptions(direct));
   const asked = Promise.all([docker.version(), docker.info() as Promise<EngineInfo>]);
-  const [version, info] = await within(asked, 'the Docker engine', timeout('engineAnswer')).catch((error: unknown) => {
+  const [version, info] = await within(asked, 'the Docker engine', timeoutMs).catch((error: unknown) => {
     throw engineError(error, endpoint);
   });
   const { Components = [] } = version as Partial<typeof version>;
@@ -77,6 +82,7 @@ export async function connectEngine(env: Environment = process.env): Promise<Eng
     memoryBytes: info.MemTotal,
     kernel: info.KernelVersion,
     isRootless: info.SecurityOptions?.includes('name=rootless') ?? false,
+    reusesAddresses: product !== 'Podman',
     swarmAddress: info.Swarm?.ControlAvailable ? info.Swarm.NodeAddr : null,
     environment: environmentOf(direct),
   };

@@ -1,7 +1,7 @@
 import { writeFile } from 'node:fs/promises';
 import { dirname, join, relative } from 'node:path';
 import { DockerComposeEnvironment, getContainerRuntimeClient, type WaitStrategy } from 'testcontainers';
-import { serviceNames } from '../../cluster/topology/compose-services.js';
+import { serviceNames, type ComposeService } from '../../cluster/topology/compose-services.js';
 import { EnvironmentError, messageOf } from '../../core/errors.js';
 import { withTemporaryFolder } from '../../core/temporary-folder.js';
 import { timeout } from '../../core/timeouts.js';
@@ -23,22 +23,25 @@ const startedIsEnough: WaitStrategy = {
 let connecting: Promise<void> | undefined;
 
 /**
- * Runs `docker compose up` on a topology's compose files; the folder of the first one is the project's.
+ * Runs `docker compose up` on a topology's compose files; the folder of the first one is the project's. `added`
+ * has further keys for services.
  * Testcontainers' reaper is not used: a site without a registry cannot pull its image.
  * Our labels and the sweep replace it.
  * @throws EnvironmentError `PORT_TAKEN` when a published port is in use; `COMPOSE_UP` for everything else.
  */
 export function composeUp(
   engine: Engine,
-  files: readonly string[],
+  { files, added }: { files: readonly string[]; added: Readonly<Record<string, ComposeService>> },
   project: string,
   environment: Record<string, string>,
 ): Promise<void> {
   return withTemporaryFolder(async (folder) => {
-    const direct = join(folder, 'no-proxy.json');
-    const services = Object.fromEntries(files.flatMap(serviceNames).map((name) => [name, { environment: NO_PROXY }]));
-    await writeFile(direct, JSON.stringify({ services }));
-    await startServices(engine, [...files, direct], project, environment);
+    const override = join(folder, 'override.json');
+    const services = files
+      .flatMap(serviceNames)
+      .map((name) => [name, { ...added[name], environment: NO_PROXY }] as const);
+    await writeFile(override, JSON.stringify({ services: Object.fromEntries(services) }));
+    await startServices(engine, [...files, override], project, environment);
   });
 }
 

@@ -10,8 +10,13 @@ import { readNetwork } from './discover.js';
  * asked for, so a first network finds a free one. Another stack may take it in between.
  * @throws EnvironmentError `NETWORK_MISSING`
  */
-export async function createNetwork(docker: Docker, name: string, runId: string): Promise<StackNetwork> {
-  const Labels = { [PROJECT_LABEL]: PROJECT, [RUN_LABEL]: runId };
+export async function createNetwork(
+  docker: Docker,
+  name: string,
+  runId: string,
+  labels: Readonly<Record<string, string>> = {},
+): Promise<StackNetwork> {
+  const Labels = { ...labels, [PROJECT_LABEL]: PROJECT, [RUN_LABEL]: runId };
   const options = { Name: name, Driver: 'bridge', EnableIPv6: false, Labels };
   const attempt = async (): Promise<StackNetwork> => {
     const first = await docker.createNetwork(options);
@@ -25,7 +30,7 @@ export async function createNetwork(docker: Docker, name: string, runId: string)
   try {
     return await pRetry(attempt, {
       minTimeout: 0,
-      shouldRetry: ({ error }) => /overlaps|have overlapping/.test(error.message),
+      shouldRetry: ({ error }) => /overlaps|have overlapping|is already used/.test(error.message),
     });
   } catch (error) {
     throw new EnvironmentError(`the engine made no network for the stack: ${messageOf(error)}`, {

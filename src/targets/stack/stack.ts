@@ -17,6 +17,7 @@ import type { Topology } from '../../cluster/topology/topology.js';
 import { patroniNodes, type Cluster, type Credentials } from '../../cluster/components/cluster.js';
 import { newTlsSecrets, tlsVariables, withTls } from './tls.js';
 import { provideDisks } from './disks.js';
+import { composeLabels, fixedAddresses, STACK_NETWORK } from './fixed-addresses.js';
 import { createNetwork } from './network.js';
 import { noClusterOf } from './no-cluster.js';
 import { Refusals } from './refusals.js';
@@ -70,7 +71,11 @@ export async function bringUp(options: StackOptions): Promise<Stack> {
     const start = async (attempt: number) => {
       const preferred = options.ownPortNumbers && attempt === 1 ? unsharedPorts(topology) : [];
       const ports = await portVariables(topology, preferred, engine.isLocal, random);
-      const network = topology.isIsolated && (await createNetwork(engine.docker, `${composeProject}_cluster`, runId));
+      const name = `${composeProject}_${STACK_NETWORK}`;
+      const network =
+        (topology.isIsolated || !engine.reusesAddresses) &&
+        (await createNetwork(engine.docker, name, runId, composeLabels(composeProject)));
+      const addresses = network && !engine.reusesAddresses ? fixedAddresses(topology, network) : {};
       const environment = {
         ...(network && twinVariables({ topology, network, credentials, scope: SCOPE })),
         ...runVariables(options, tag, runId, credentials),
@@ -79,7 +84,7 @@ export async function bringUp(options: StackOptions): Promise<Stack> {
         ...ports,
       };
       try {
-        await composeUp(engine, composeFiles(options), composeProject, environment);
+        await composeUp(engine, { files: composeFiles(options), added: addresses }, composeProject, environment);
       } catch (error) {
         const refusal = await refusalAtStart(engine, topology, runId).catch(() => undefined);
         await removeStack(engine, runId);
