@@ -109,8 +109,9 @@ it('after kill -9 during a stall, the next start leaves no frozen mount or loop 
   expect(await loopDevicesOf(runId)).toEqual([]);
 });
 
+// Beside the stacks of other tests, doctor would leave some trials open at its deadline.
 it('doctor tries each disk fault', async () => {
-  const { stdout } = await startCli(['doctor', '--json']);
+  const { stdout } = await startCli(['doctor', '--json'], { PATRONI_CHAOS_TIMEOUT_FACTOR: '5' });
   const capabilities = { 'disk-stall': 'yes', 'disk-slow': 'yes', 'power-loss': 'yes' };
   expect(JSON.parse(stdout)).toMatchObject({ capabilities });
 });

@@ -6,6 +6,8 @@ const TABLE = {
   // An engine that is not there refuses at once; one that starts or removes many containers answers late.
   engineAnswer: 30_000,
   answer: 10_000,
+  // With the removal of its trials, `doctor` ends within half a minute.
+  doctor: 24_000,
   engineStart: 60_000,
   imageBuild: 900_000,
   composeUp: 120_000,

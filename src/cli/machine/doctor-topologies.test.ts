@@ -2,8 +2,8 @@ import { release } from 'node:os';
 import { createServer, type AddressInfo } from 'node:net';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import type { Engine } from '../../infra/docker/engine.js';
-import { loadTopology, type Topology } from '../../cluster/topology/topology.js';
-import { diagnoseTopologies, diagnoseTopology } from './doctor-topologies.js';
+import { listTopologies, loadTopology, type Topology } from '../../cluster/topology/topology.js';
+import { diagnoseTopologies, type TopologyDiagnosis } from './doctor-topologies.js';
 
 /** An engine with some images, on which no container starts. */
 function engineWith(isThere: (image: string) => boolean, isLocal = true): Engine {
@@ -12,6 +12,13 @@ function engineWith(isThere: (image: string) => boolean, isLocal = true): Engine
       isThere(name) ? Promise.resolve({}) : Promise.reject(Object.assign(new Error('none'), { statusCode: 404 })),
   });
   return { isLocal, kernel: release(), url: 'tcp://elsewhere:2375', docker: { getImage } } as unknown as Engine;
+}
+
+async function diagnoseTopology(topology: Topology, engine: Engine, hasTools = true): Promise<TopologyDiagnosis> {
+  const tried = hasTools ? { engine, images: { names: { tools: 'tools' } } } : null;
+  const [found] = await diagnoseTopologies([topology], { engine, tried });
+  if (!found) throw new Error('no diagnosis');
+  return found;
 }
 
 /** A topology whose clients use an address that moves. */
@@ -24,21 +31,23 @@ async function withMovingAddress(): Promise<Topology> {
 
 describe('doctor of topologies', () => {
   it('knows each of them, and what to do without an engine', async () => {
-    const all = await diagnoseTopologies(null);
+    const all = await diagnoseTopologies(await Promise.all((await listTopologies()).map(loadTopology)), {
+      engine: null,
+      tried: null,
+    });
     expect(all.map(({ name }) => name)).toEqual(expect.arrayContaining(['haproxy', 'minimal', 'zookeeper', 'consul']));
     for (const { canRun, missingImages, advice } of all) {
       expect([canRun, missingImages]).toEqual(['unknown', null]);
       expect(advice[0]).toContain('patroni-chaos setup');
     }
-    await expect(diagnoseTopologies(null, ['minimla'])).rejects.toThrow(/minimal/);
   });
 
   it('says which images its first run builds', async () => {
     const engine = engineWith((image) => !image.includes('zookeeper'));
-    const [zookeeper] = await diagnoseTopologies(engine, ['zookeeper']);
+    const both = await Promise.all(['zookeeper', 'minimal'].map(loadTopology));
+    const [zookeeper, minimal] = await diagnoseTopologies(both, { engine, tried: null });
     expect(zookeeper).toMatchObject({ canRun: 'yes', missingImages: ['zookeeper', 'patroni-zookeeper'] });
     expect(zookeeper?.advice.join()).toContain('builds zookeeper, patroni-zookeeper');
-    const [minimal] = await diagnoseTopologies(engine, ['minimal']);
     expect(minimal).toMatchObject({ canRun: 'yes', missingImages: [], needs: [] });
   });
 
@@ -48,16 +57,20 @@ describe('doctor of topologies', () => {
       topology,
       engineWith(() => true),
     );
-    expect(here.canRun).toBe('no');
+    expect(here.canRun).toBe('unknown');
     expect(here.advice[0]).toMatch(/^moving address \(NET_ADMIN, VRRP\) could not be tried: /);
     const remote = await diagnoseTopology(
       topology,
       engineWith(() => true, false),
     );
-    expect(remote.advice).toContain('the engine at tcp://elsewhere:2375 is on another machine');
+    expect(remote.canRun).toBe('no');
+    expect(remote.advice).toContain(
+      'its virtual IP is out of reach: the engine at tcp://elsewhere:2375 is on another machine',
+    );
     const noTools = await diagnoseTopology(
       topology,
-      engineWith((image) => !image.includes('/tools:')),
+      engineWith(() => true),
+      false,
     );
     expect(noTools.canRun).toBe('unknown');
   });

@@ -1,12 +1,11 @@
 import { bridgeObstacle } from '../../cluster/components/vip/bridge-access.js';
-import { messageOf } from '../../core/errors.js';
 import type { Engine } from '../../infra/docker/engine.js';
 import { tryStackNetwork } from '../../infra/docker/trial-network.js';
-import { requireTrial } from '../../scenario/faults/capabilities.js';
+import { tryOne, type TriedEngine } from '../../scenario/faults/capabilities.js';
 import type { Trial } from '../../scenario/faults/trial.js';
-import { findImages } from '../../infra/images/images.js';
+import { findImages, wantedTargets } from '../../infra/images/images.js';
 import { isFree, unsharedPorts } from '../../cluster/topology/ports.js';
-import { listTopologies, loadTopology, type Topology } from '../../cluster/topology/topology.js';
+import type { Topology } from '../../cluster/topology/topology.js';
 import type { Capability } from './doctor.js';
 
 /** Whether a topology can run on this machine, and what it needs for that. */
@@ -32,59 +31,68 @@ const MOVING_ADDRESS: Trial = {
 const STACK_NETWORK: Trial = { name: 'the network of a stack', how: { run: tryStackNetwork } };
 const LOCAL_BRIDGE = "the stack's network on this machine";
 
-/** Why no stack can run on this engine; null: nothing speaks against it, or it cannot be tried before set-up. */
-export async function stackObstacle(engine: Engine | null): Promise<string | null> {
-  const images = engine && (await findImages(engine));
-  if (!engine || images?.missing.includes('tools') !== false) return null;
-  return requireTrial({ engine, images }, STACK_NETWORK).then(() => null, messageOf);
+type Need = TopologyDiagnosis['needs'][number];
+
+/** What the diagnoses of all topologies share. */
+export interface Asked {
+  /** Null: no engine answers. */
+  engine: Engine | null;
+  /** Null until set-up has made the image of the tools. */
+  tried: TriedEngine | null;
+}
+
+/** Why no stack may run on this engine; null: nothing speaks against it, or it cannot be tried before set-up. */
+export async function stackObstacle(tried: TriedEngine | null): Promise<Need | null> {
+  const found = tried && (await tryOne(tried, STACK_NETWORK));
+  return found === null || found.answer === 'yes' ? null : { name: STACK_NETWORK.name, ...found };
 }
 
 /** The diagnosis of a topology on an engine that has that obstacle for every stack. */
-export function withObstacle(found: TopologyDiagnosis, obstacle: string | null): TopologyDiagnosis {
-  if (obstacle === null) return found;
-  const needs = [{ name: STACK_NETWORK.name, answer: 'no' as const, obstacle }, ...found.needs];
-  return { ...found, canRun: 'no', needs, advice: [obstacle, ...found.advice] };
+export function withObstacle(found: TopologyDiagnosis, need: Need | null): TopologyDiagnosis {
+  if (need === null) return found;
+  const canRun = found.canRun === 'no' ? 'no' : need.answer;
+  return { ...found, canRun, needs: [need, ...found.needs], advice: [need.obstacle ?? need.name, ...found.advice] };
 }
 
-/** Diagnoses the topologies with these names; all of them without any. @throws UsageError as loadTopology */
-export async function diagnoseTopologies(engine: Engine | null, names?: readonly string[]) {
-  const topologies = await Promise.all((names ?? (await listTopologies())).map(loadTopology));
-  // In turn, so that a trial which has succeeded for one is not repeated.
-  const found: TopologyDiagnosis[] = [];
-  for (const topology of topologies) found.push(await diagnoseTopology(topology, engine));
-  return found;
-}
-
-/** Whether this topology can run on this engine; null: no engine answers. */
-export async function diagnoseTopology(topology: Topology, engine: Engine | null): Promise<TopologyDiagnosis> {
-  const images = engine && (await findImages(engine, { composeFiles: [topology.composeFile] }));
-  const needs = movesAddress(topology) ? await needsOfMovingAddress(engine, images) : [];
-  const numbers = engine?.isLocal === false ? [] : unsharedPorts(topology);
-  const ports = await Promise.all(numbers.map(async (number) => ({ number, isFree: await isFree(number) })));
-  const { name, title } = topology;
-  const found = { name, title, missingImages: images && [...images.missing], needs, ports };
-  const usable = engine ? 'yes' : 'unknown';
-  const canRun = (['no', 'unknown'] as const).find((bad) => needs.some(({ answer }) => answer === bad)) ?? usable;
-  return { ...found, canRun, advice: adviceFor(found, topology, engine) };
+/** Whether these topologies can run here. Each image is looked up once, since Podman takes its time for that. */
+export async function diagnoseTopologies(
+  topologies: readonly Topology[],
+  { engine, tried }: Asked,
+): Promise<TopologyDiagnosis[]> {
+  const [images, ofMovingAddress] = await Promise.all([
+    engine && findImages(engine, { composeFiles: topologies.map(({ composeFile }) => composeFile) }),
+    topologies.some(movesAddress) ? needsOfMovingAddress({ engine, tried }) : [],
+  ]);
+  const diagnoses: TopologyDiagnosis[] = [];
+  // In turn, since topologies have the same ports, and a look at one takes it for a moment.
+  for (const topology of topologies) {
+    const { name, title, composeFile } = topology;
+    const needs = movesAddress(topology) ? ofMovingAddress : [];
+    const numbers = engine?.isLocal === false ? [] : unsharedPorts(topology);
+    const ports = await Promise.all(numbers.map(async (number) => ({ number, isFree: await isFree(number) })));
+    const missingImages =
+      images && wantedTargets({ composeFiles: [composeFile] }).filter((one) => images.missing.includes(one));
+    const found = { name, title, missingImages, needs, ports };
+    const usable = engine ? 'yes' : 'unknown';
+    const canRun = (['no', 'unknown'] as const).find((bad) => needs.some(({ answer }) => answer === bad)) ?? usable;
+    diagnoses.push({ ...found, canRun, advice: adviceFor(found, topology, engine) });
+  }
+  return diagnoses;
 }
 
 function movesAddress({ routes }: Topology): boolean {
   return Object.values(routes).some(({ vip }) => vip !== undefined);
 }
 
-type FoundImages = Awaited<ReturnType<typeof findImages>> | null;
-
-async function needsOfMovingAddress(engine: Engine | null, images: FoundImages): Promise<TopologyDiagnosis['needs']> {
+async function needsOfMovingAddress({ engine, tried }: Asked): Promise<Need[]> {
   const { name } = MOVING_ADDRESS;
-  if (!engine || !images) return [name, LOCAL_BRIDGE].map((each) => ({ name: each, answer: 'unknown' }));
+  if (!engine) return [name, LOCAL_BRIDGE].map((each) => ({ name: each, answer: 'unknown' }));
   const elsewhere = bridgeObstacle(engine);
-  const bridge =
+  const bridge: Need =
     elsewhere === null
-      ? { name: LOCAL_BRIDGE, answer: 'yes' as const }
-      : { name: LOCAL_BRIDGE, answer: 'no' as const, obstacle: elsewhere };
-  if (images.missing.includes('tools')) return [{ name, answer: 'unknown' }, bridge];
-  const obstacle = await requireTrial({ engine, images }, MOVING_ADDRESS).then(() => null, messageOf);
-  return [obstacle === null ? { name, answer: 'yes' } : { name, answer: 'no', obstacle }, bridge];
+      ? { name: LOCAL_BRIDGE, answer: 'yes' }
+      : { name: LOCAL_BRIDGE, answer: 'no', obstacle: `its virtual IP is out of reach: ${elsewhere}` };
+  return [{ name, ...(tried ? await tryOne(tried, MOVING_ADDRESS) : { answer: 'unknown' }) }, bridge];
 }
 
 function adviceFor(
@@ -96,7 +104,7 @@ function adviceFor(
   const taken = ports.filter(({ isFree: free }) => !free).map(({ number }) => number);
   return [
     ...(engine ? [] : ['no engine answers: `patroni-chaos setup` starts one']),
-    ...needs.flatMap(({ answer, obstacle }) => (answer === 'no' && obstacle !== undefined ? [obstacle] : [])),
+    ...needs.flatMap(({ obstacle }) => obstacle ?? []),
     ...(missing.length === 0
       ? []
       : [`its first run builds ${missing.join(', ')} from Debian packages, which needs the network`]),

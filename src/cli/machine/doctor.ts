@@ -1,9 +1,14 @@
+import { setMaxListeners } from 'node:events';
 import pc from 'picocolors';
-import { loadTopology } from '../../cluster/topology/topology.js';
-import { ExitCode } from '../../core/errors.js';
+import { listTopologies, loadTopology } from '../../cluster/topology/topology.js';
+import { EnvironmentError, ExitCode } from '../../core/errors.js';
 import { stateDirectory } from '../../core/paths.js';
-import { TRIALS, tryAll } from '../../scenario/faults/capabilities.js';
+import { timeout } from '../../core/timeouts.js';
+import { within } from '../../core/wait.js';
+import { TRIALS, tryAll, type TriedEngine } from '../../scenario/faults/capabilities.js';
 import { connectEngine, type Engine } from '../../infra/docker/engine.js';
+import { ownerState, parseRunLabel } from '../../infra/docker/labels.js';
+import { listResources, removeResources, type RunResources } from '../../infra/docker/sweep.js';
 import { readHost } from '../../infra/setup/host.js';
 import { findImages } from '../../infra/images/images.js';
 import { diagnose, type Diagnostics } from '../../infra/setup/diagnostics.js';
@@ -11,14 +16,17 @@ import { diagnoseTopologies, stackObstacle, withObstacle, type TopologyDiagnosis
 import type { CommandResult } from '../scenarios/list.js';
 import { formatResults } from './setup.js';
 
-/** Result of one trial; unknown without an engine or a tools image. */
+/** For what the trials have left at the deadline. The next run sweeps the rest. */
+const REMOVAL_MS = 4000;
+
+/** Result of one trial; unknown without an engine or a tools image, or if it could not be tried in time. */
 export type Capability = 'yes' | 'no' | 'unknown';
 
 /** The result of `doctor`, printed as JSON with `--json`. */
 export interface Diagnosis extends Diagnostics {
   /** By the trial's name. */
   capabilities: Record<string, Capability>;
-  /** The reason for each capability that is missing. */
+  /** The reason for each capability that is missing, or that could not be tried. */
   obstacles: Record<string, string>;
   /** Whether each topology can run here: all of them, or the one that was asked for. */
   topologies: TopologyDiagnosis[];
@@ -35,20 +43,31 @@ export interface DoctorOptions {
  * the topology that was asked for can run here.
  */
 export async function doctorCommand({ json = false, topology }: DoctorOptions = {}): Promise<CommandResult> {
-  const engine = await connectEngine().catch(() => null);
-  // First, since it would take the containers of the trials for leftovers.
-  const machine = await diagnose(readHost(), stateDirectory(), engine);
   // An unknown name is refused before any trial begins.
-  if (topology !== undefined) await loadTopology(topology);
-  const [each, obstacle, capabilities] = await Promise.all([
-    diagnoseTopologies(engine, topology === undefined ? undefined : [topology]),
-    stackObstacle(engine),
-    capabilitiesOf(engine),
-  ]);
+  const wanted = await Promise.all((topology === undefined ? await listTopologies() : [topology]).map(loadTopology));
+  const host = readHost();
+  const leftMs = (): number => Math.max(0, Math.round(timeout('doctor') - performance.now()));
+  const signal = deadlineIn(leftMs());
+  const connecting = connectEngine(process.env, leftMs());
+  const engine = await connecting.catch(() => null);
+  const images = engine && (await within(findImages(engine, { targets: ['tools'] }), 'the Docker engine', leftMs()));
+  const tried = engine && images?.missing.length === 0 ? { engine, images, signal } : null;
+  const [machine, each, obstacle, capabilities] = await within(
+    Promise.all([
+      diagnose(host, stateDirectory(), connecting),
+      diagnoseTopologies(wanted, { engine, tried }),
+      stackObstacle(tried),
+      capabilitiesOf(tried),
+    ]),
+    'the Docker engine',
+    leftMs() + REMOVAL_MS / 4,
+  );
+  if (engine && signal.aborted) await within(removeTrials(engine), 'the removal', REMOVAL_MS).catch(() => undefined);
   const topologies = each.map((one) => withObstacle(one, obstacle));
-  const found: Diagnosis = { ...machine, ...capabilities, topologies };
+  const leftovers = machine.leftovers.filter((resources) => !isOfTrial(resources));
+  const found: Diagnosis = { ...machine, leftovers, ...capabilities, topologies };
   const isImpossible =
-    obstacle !== null || (topology !== undefined && topologies.some(({ canRun }) => canRun === 'no'));
+    obstacle !== null || (topology !== undefined && topologies.some(({ canRun }) => canRun !== 'yes'));
   const exitCode = found.ready && !isImpossible ? ExitCode.pass : ExitCode.environment;
   const text = () => (topology === undefined ? formatDiagnosis(found) : formatTopologies(found));
   return { exitCode, stdout: json ? `${JSON.stringify(found, null, 2)}\n` : `${text()}\n` };
@@ -68,21 +87,38 @@ export function formatDiagnosis(found: Diagnosis): string {
     .trimEnd();
 }
 
-async function capabilitiesOf(engine: Engine | null): Promise<Pick<Diagnosis, 'capabilities' | 'obstacles'>> {
-  const images = engine && (await findImages(engine));
-  if (!engine || images?.missing.includes('tools') !== false) {
-    return { capabilities: Object.fromEntries(TRIALS.map(({ name }) => [name, 'unknown'])), obstacles: {} };
-  }
-  const answers = [...(await tryAll({ engine, images }))];
+/** The signal that ends the wait for the trials. */
+function deadlineIn(ms: number): AbortSignal {
+  const deadline = new AbortController();
+  const why = `no answer within ${timeout('doctor') / 1000} s; PATRONI_CHAOS_TIMEOUT_FACTOR makes doctor wait longer`;
+  setTimeout(() => deadline.abort(new EnvironmentError(why)), ms).unref();
+  setMaxListeners(0, deadline.signal);
+  return deadline.signal;
+}
+
+function isOfTrial({ run }: RunResources): boolean {
+  const owner = parseRunLabel(run);
+  return owner?.pid === process.pid && ownerState(owner) === 'alive';
+}
+
+async function removeTrials({ docker }: Engine): Promise<void> {
+  await Promise.all((await listResources(docker)).filter(isOfTrial).map((run) => removeResources(docker, run)));
+}
+
+async function capabilitiesOf(tried: TriedEngine | null): Promise<Pick<Diagnosis, 'capabilities' | 'obstacles'>> {
+  if (!tried) return { capabilities: Object.fromEntries(TRIALS.map(({ name }) => [name, 'unknown'])), obstacles: {} };
+  const answers = [...(await tryAll(tried))];
   return {
-    capabilities: Object.fromEntries(answers.map(([name, obstacle]) => [name, obstacle === null ? 'yes' : 'no'])),
-    obstacles: Object.fromEntries(answers.flatMap(([name, obstacle]) => (obstacle === null ? [] : [[name, obstacle]]))),
+    capabilities: Object.fromEntries(answers.map(([name, { answer }]) => [name, answer])),
+    obstacles: Object.fromEntries(
+      answers.flatMap(([name, one]) => (one.answer === 'yes' ? [] : [[name, one.obstacle]])),
+    ),
   };
 }
 
 function faultLines({ capabilities, obstacles }: Diagnosis): string[] {
-  return Object.entries(capabilities).map(([name, answer]) =>
-    answer === 'no' ? `${pc.red('✗')} ${obstacles[name] ?? name}` : `${mark(answer)} ${name}`,
+  return Object.entries(capabilities).map(
+    ([name, answer]) => `${mark(answer, obstacles[name])} ${obstacles[name] ?? name}`,
   );
 }
 
@@ -94,32 +130,40 @@ function formatTopologies({ topologies }: Diagnosis): string {
     .trimEnd();
 }
 
+const CAN_RUN = { yes: 'can run here', no: 'cannot run here', unknown: 'whether it can run here' };
+
 function topologyDetails({ canRun, missingImages, needs, ports, advice }: TopologyDiagnosis): string[] {
   const images =
     missingImages === null ? 'unknown' : missingImages.length === 0 ? 'there' : `missing: ${missingImages.join(', ')}`;
   const free = ports.map(({ number, isFree }) => `${number} ${isFree ? 'free' : 'taken'}`);
   return [
-    canRun === 'no' ? `${pc.red('✗')} cannot run here` : `${mark(canRun)} can run here`,
+    `${mark(canRun, obstacleAmong(needs, canRun))} ${CAN_RUN[canRun]}`,
     `images: ${images}`,
-    ...needs.map(({ name, answer }) => `${answer === 'no' ? pc.red('✗') : mark(answer)} ${name}`),
+    ...needs.map(({ name, answer, obstacle }) => `${mark(answer, obstacle)} ${name}`),
     ...(free.length === 0 ? [] : [`ports of \`up\`: ${free.join(', ')}`]),
     ...advice.map((text) => `→ ${text}`),
   ];
 }
 
 function topologyLine({ name, canRun, missingImages, needs }: TopologyDiagnosis): string {
-  const [obstacle] = needs.flatMap((need) => need.obstacle ?? []);
-  if (canRun === 'no') return `${pc.red('✗')} ${name}: ${obstacle ?? 'cannot run here'}`;
+  const obstacle = obstacleAmong(needs, canRun);
+  if (obstacle !== undefined) return `${mark(canRun, obstacle)} ${name}: ${obstacle}`;
   const missing = missingImages ?? [];
   return `${mark(canRun)} ${name}${missing.length === 0 ? '' : `, builds ${missing.join(', ')} at its first run`}`;
+}
+
+function obstacleAmong(needs: TopologyDiagnosis['needs'], canRun: Capability): string | undefined {
+  return needs.find(({ answer }) => answer === canRun)?.obstacle;
 }
 
 function section(title: string, lines: string[]): string[] {
   return [pc.bold(title), ...lines.map((line) => `  ${line}`), ''];
 }
 
-function mark(answer: Exclude<Capability, 'no'>): string {
-  return answer === 'unknown' ? pc.yellow('? unknown until set-up has run:') : pc.green('✓');
+/** What is unknown without a reason of its own waits for set-up. */
+function mark(answer: Capability, obstacle?: string): string {
+  if (answer === 'unknown') return pc.yellow(obstacle === undefined ? '? unknown until set-up has run:' : '?');
+  return answer === 'yes' ? pc.green('✓') : pc.red('✗');
 }
 
 function engineLines(engine: Diagnostics['engine']): string[] {

@@ -33,14 +33,13 @@ const ENGINE_FACTS = [
 ] as const;
 type EngineFact = (typeof ENGINE_FACTS)[number];
 
-/** Checks everything and changes nothing. `engine` is the one that answers, or null. */
-export async function diagnose(host: Host, stateDir: string, engine: Engine | null): Promise<Diagnostics> {
-  const results = await new StepFlow(setupSteps(host, stateDir, undefined, engine ?? undefined), { dry: true }).runAll(
-    () => ({
-      info: () => undefined,
-      debug: () => undefined,
-    }),
-  );
+/** Checks everything and changes nothing. `connecting` is the only attempt to reach the engine. */
+export async function diagnose(host: Host, stateDir: string, connecting: Promise<Engine>): Promise<Diagnostics> {
+  const engine = await connecting.catch(() => null);
+  const results = await new StepFlow(setupSteps(host, stateDir, undefined, connecting), { dry: true }).runAll(() => ({
+    info: () => undefined,
+    debug: () => undefined,
+  }));
   return {
     ready: allDone(results),
     host: { system: host.prettyName, node: process.version, isRoot: host.isRoot },

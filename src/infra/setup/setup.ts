@@ -20,7 +20,7 @@ import type { StepCheck, SetupStep } from './setup-flow.js';
  * Everything that a machine needs, as steps: the engine, the docker command, Compose v2, the base image and the images
  * of the stack. A check changes nothing; what is already there is used as it is.
  */
-export function setupSteps(host: Host, stateDir: string, signal?: AbortSignal, engine?: Engine): SetupStep[] {
+export function setupSteps(host: Host, stateDir: string, signal?: AbortSignal, engine?: Promise<Engine>): SetupStep[] {
   const connection = new Connection(engine);
   const early = new EarlyArchive((released) =>
     makeBaseArchiveWithoutInstalling(host, DEFAULT_SUITE, signal ? AbortSignal.any([signal, released]) : released),
@@ -37,11 +37,7 @@ export function setupSteps(host: Host, stateDir: string, signal?: AbortSignal, e
 
 /** One connection to the engine for all steps, made once there is an engine. */
 class Connection {
-  private engine: Promise<Engine> | undefined;
-
-  constructor(connected?: Engine) {
-    this.engine = connected && Promise.resolve(connected);
-  }
+  constructor(private engine: Promise<Engine> | undefined) {}
 
   get(): Promise<Engine> {
     this.engine ??= connectEngine().catch((error: unknown) => {

@@ -1,4 +1,5 @@
-import { describe, expect, it } from 'vitest';
+import { setMaxListeners } from 'node:events';
+import { describe, expect, it, vi } from 'vitest';
 import type { Engine } from '../../infra/docker/engine.js';
 import { requireCapabilities, trialsOf, TRIALS, tryAll } from './capabilities.js';
 
@@ -69,15 +70,36 @@ describe('tryAll', () => {
       engine: { docker: { createContainer }, isRootless: true } as unknown as Engine,
       images,
     });
-    expect(SCRIPTS.map(({ name }) => name).filter((name) => answers.get(name) !== null)).toEqual(crossedOut);
+    expect(SCRIPTS.map(({ name }) => name).filter((name) => answers.get(name)?.answer !== 'yes')).toEqual(crossedOut);
     expect(count).toBe(containers);
   });
 
   it('answers for each trial', async () => {
     const answers = await tryAll({ engine: engineWithMemoryLimits(), images });
     expect([...answers.keys()]).toEqual(TRIALS.map(({ name }) => name));
-    expect(answers.get('memory')).toBeNull();
-    expect(answers.get('power-loss')).toContain('is not possible here: a rootless engine');
-    expect(answers.get('latency')).toBe('latency could not be tried: no such image');
+    expect(answers.get('memory')).toEqual({ answer: 'yes' });
+    expect(answers.get('power-loss')).toEqual({
+      answer: 'no',
+      obstacle: 'power-loss is not possible here: a rootless engine cannot give a node its own disk',
+    });
+    expect(answers.get('latency')).toEqual({
+      answer: 'unknown',
+      obstacle: 'latency could not be tried: no such image',
+    });
+  });
+
+  it('leaves open what the engine has not answered in time, and asks no more of it', async () => {
+    const createContainer = vi.fn(() => new Promise(() => undefined));
+    const engine = { docker: { createContainer }, isRootless: true } as unknown as Engine;
+    const deadline = new AbortController();
+    setMaxListeners(0, deadline.signal);
+    const answers = tryAll({ engine, images, signal: deadline.signal });
+    const asked = createContainer.mock.calls.length;
+    deadline.abort(new Error('too slow'));
+    expect((await answers).get('partition')).toEqual({
+      answer: 'unknown',
+      obstacle: 'partition could not be tried: too slow',
+    });
+    expect(createContainer).toHaveBeenCalledTimes(asked);
   });
 });

@@ -1,3 +1,4 @@
+import { once } from 'node:events';
 import { ChaosError, EnvironmentError, messageOf, NotPossibleError } from '../../core/errors.js';
 import type { Engine } from '../../infra/docker/engine.js';
 import { newRunOwner, runLabelOf } from '../../infra/docker/labels.js';
@@ -26,7 +27,12 @@ function provenOn(engine: Engine): Set<Trial> {
 export interface TriedEngine {
   engine: Engine;
   images: { names: { tools: string } };
+  /** Ends the wait for all trials, and begins no further one. */
+  signal?: AbortSignal;
 }
+
+/** What a trial has shown. It is `unknown` if the engine was too slow, or failed for another reason. */
+export type TrialAnswer = { answer: 'yes' } | { answer: 'no' | 'unknown'; obstacle: string };
 
 /**
  * Checks before any bring-up that the engine and its kernel can do what these faults need.
@@ -44,36 +50,43 @@ export function trialsOf(steps: readonly { step: TriedStep }[]): Trial[] {
   });
 }
 
-/** Runs all trials. Maps each to its obstacle on this engine; null: none. */
-export async function tryAll(tried: TriedEngine): Promise<Map<string, string | null>> {
+/** Runs all trials, and gives the answer of each by its name. */
+export async function tryAll(tried: TriedEngine): Promise<Map<string, TrialAnswer>> {
   const together = tryScriptsTogether(tried, TRIALS);
   const answers = TRIALS.map(async (trial) => {
     if ('script' in trial.how) await together;
-    const obstacle = await requireTrial(tried, trial).then(() => null, messageOf);
-    return [trial.name, obstacle] as const;
+    return [trial.name, await tryOne(tried, trial)] as const;
   });
   return new Map(await Promise.all(answers));
+}
+
+/** Runs one trial. Never rejects. */
+export function tryOne(tried: TriedEngine, trial: Trial): Promise<TrialAnswer> {
+  return requireTrial(tried, trial).then(
+    () => ({ answer: 'yes' }),
+    (error: unknown) => ({ answer: error instanceof NotPossibleError ? 'no' : 'unknown', obstacle: messageOf(error) }),
+  );
 }
 
 /**
  * Runs the scripts of these trials in one container, since Podman takes a second for each. If any fails, none is proven,
  * and each has to be tried alone.
  */
-async function tryScriptsTogether({ engine, images }: TriedEngine, trials: readonly Trial[]): Promise<void> {
+async function tryScriptsTogether(tried: TriedEngine, trials: readonly Trial[]): Promise<void> {
   const scripts = trials.flatMap((trial) => ('script' in trial.how ? [{ trial, script: trial.how.script }] : []));
   const script = scripts.map((one) => `(\n${one.script}\n)\niptables -F`).join('\n');
-  await carryOut(engine, images.names.tools, { name: 'all scripts', how: { script } }).then(
-    () => scripts.forEach(({ trial }) => provenOn(engine).add(trial)),
+  await carryOut(tried, { name: 'all scripts', how: { script } }).then(
+    () => scripts.forEach(({ trial }) => provenOn(tried.engine).add(trial)),
     () => undefined,
   );
 }
 
 /** Runs one trial. @throws NotPossibleError with the kernel's own message; EnvironmentError `TRIAL_FAILED`. */
-export async function requireTrial({ engine, images }: TriedEngine, trial: Trial): Promise<void> {
-  const possible = provenOn(engine);
+async function requireTrial(tried: TriedEngine, trial: Trial): Promise<void> {
+  const possible = provenOn(tried.engine);
   if (possible.has(trial)) return;
   try {
-    await carryOut(engine, images.names.tools, trial);
+    await carryOut(tried, trial);
     possible.add(trial);
   } catch (error) {
     // An engine that is slow or gone says nothing of what it can do.
@@ -87,7 +100,12 @@ export async function requireTrial({ engine, images }: TriedEngine, trial: Trial
   }
 }
 
-async function carryOut(engine: Engine, image: string, { how }: Trial): Promise<void> {
-  if ('run' in how) await how.run(engine, image);
-  else await runHelper(engine.docker, { image, runId: runLabelOf(newRunOwner(false)), script: how.script });
+async function carryOut({ engine, images, signal }: TriedEngine, { how }: Trial): Promise<void> {
+  signal?.throwIfAborted();
+  const image = images.names.tools;
+  const work =
+    'run' in how
+      ? how.run(engine, image)
+      : runHelper(engine.docker, { image, runId: runLabelOf(newRunOwner(false)), script: how.script });
+  await Promise.race([work, ...(signal ? [once(signal, 'abort').then(() => signal.throwIfAborted())] : [])]);
 }

@@ -14,7 +14,10 @@ interface TrialRun {
   run(engine: Engine, toolsImage: string): Promise<void>;
 }
 
-/** Does what the fault does, in a helper container with its own network namespace. */
+/**
+ * Does what the fault does, in a helper container with its own network namespace. `doctor` runs all scripts in one
+ * container, so each needs its own names for files.
+ */
 interface TrialScript {
   script: string;
 }

@@ -10,7 +10,7 @@ import { timed } from '../timing.js';
 import { execute } from '../../../infra/remote/remote.js';
 
 const REPOSITORY = `${ARCHIVE_SCRIPTS}/repository`;
-const READ_BLOCKS = 'mkfifo /var/lib/pipe; code=0; timeout 0.1 cat /var/lib/pipe || code=$?; [ $code = 124 ]';
+const READ_BLOCKS = 'mkfifo /var/lib/stall; code=0; timeout 0.1 cat /var/lib/stall || code=$?; [ $code = 124 ]';
 
 export const archiveOutage = defineFault({
   name: 'archive-outage',
