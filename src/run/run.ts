@@ -2,6 +2,7 @@ import { clockFrom, newClockOrigin, wallNow, type Clock, type ClockOrigin } from
 import { asChaosError, type ChaosError } from '../core/errors.js';
 import { Cleanup } from '../core/cleanup.js';
 import { sleep } from '../core/wait.js';
+import { requireRoutesInReach } from '../cluster/components/vip/bridge-access.js';
 import { requireCapabilities } from '../scenario/faults/capabilities.js';
 import { PollRate } from '../history/poll-rate.js';
 import type { HistoryEvent, RecordEvent, RunPhase } from '../history/events.js';
@@ -138,6 +139,7 @@ class Run implements RunState {
     if (project) await protectState(this, project);
     await requireFit(scenario, project);
     requireCommandsAllowed(scenario, this.options.allowCommands);
+    if (engine && !project) requireRoutesInReach(engine, this.options.topology, scenario.stack.routes);
     if (engine && images) await requireCapabilities({ engine, images }, singleSteps(scenario.steps).filter(isFault));
     const parts = PARTS.flatMap((part) => part(this) ?? []);
     for (const part of parts) await part.beforeStack?.();

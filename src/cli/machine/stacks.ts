@@ -11,6 +11,7 @@ import { removeLateResources, runsKilledInBringUp } from '../../run/stack/killed
 import { undoOfEndedRun } from '../../scenario/faults/undo/registry.js';
 import { connectEngine, type Engine } from '../../infra/docker/engine.js';
 import { sweepServices } from '../../infra/docker/services.js';
+import { requireRoutesInReach } from '../../cluster/components/vip/bridge-access.js';
 import { provideImages } from '../../infra/setup/stack-images.js';
 import { socketFolder } from '../../infra/setup/trial-swarm.js';
 import { pinPatroniSource } from '../../infra/images/patroni-source.js';
@@ -76,6 +77,11 @@ export async function upCommand(options: UpCommandOptions): Promise<CommandResul
   if (problem) throw new UsageError(problem.message, { code: 'SETTINGS_REFUSED' });
   const signal = interruptible(notify);
   const engine = await connectEngine();
+  try {
+    requireRoutesInReach(engine, topology);
+  } catch (error) {
+    failWithoutBridge(error);
+  }
   const images = await provideImages(engine, imageNeeds([{ topology, settings }]), { log: notify, signal });
   await sweep(engine, notify);
   const runId = runLabelOf(newRunOwner(true));
@@ -92,11 +98,7 @@ export async function upCommand(options: UpCommandOptions): Promise<CommandResul
     seed: freshSeed(),
     signal,
   })
-    .catch((error: unknown) => {
-      if (!(error instanceof NotPossibleError && error.code === 'NO_WAY_TO_BRIDGE')) throw error;
-      // A run is skipped for this. `up` has nothing to skip, and exits with 3.
-      throw new EnvironmentError(error.message, { code: error.code, hint: error.hint ?? '', cause: error });
-    })
+    .catch(failWithoutBridge)
     .finally(() => journal.discard());
   let passwordFile: string;
   let tls: TlsFiles | undefined;
@@ -161,6 +163,12 @@ function routesFor(cluster: Cluster): NamedRoute[] {
   if (!load) return [];
   const beside = others.flatMap((name) => reachable(cluster, [first, name])?.routes ?? []);
   return [{ name: first, readWrite: load.readWrite }, ...beside];
+}
+
+/** A run is skipped without the bridge. `up` has nothing to skip, and exits with 3. */
+function failWithoutBridge(error: unknown): never {
+  if (!(error instanceof NotPossibleError && error.code === 'NO_WAY_TO_BRIDGE')) throw error;
+  throw new EnvironmentError(error.message, { code: error.code, hint: error.hint ?? '', cause: error });
 }
 
 function reachable(cluster: Cluster, routes: string[]): Targets | null {

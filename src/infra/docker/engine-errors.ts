@@ -1,14 +1,22 @@
 import { EnvironmentError, messageOf } from '../../core/errors.js';
 import type { EngineEndpoint } from './endpoint.js';
+import { isPodmanSocket, podmanSocketRemedy } from './podman-socket.js';
 import { SSH_HINT } from './ssh-tunnel.js';
 
 const REFUSED = ['EACCES', 'EPERM'];
+const ABSENT = ['ENOENT', 'ECONNREFUSED'];
 
 /**
  * Converts an error of an engine client into one that says what to do: ENGINE_PERMISSION, DISK_FULL or
  * ENGINE_UNREACHABLE.
  */
 export function engineError(cause: unknown, endpoint: EngineEndpoint): EnvironmentError {
+  if ([...REFUSED, ...ABSENT].includes(codeOf(cause)) && isPodmanSocket(endpoint)) {
+    const isRefused = REFUSED.includes(codeOf(cause));
+    // The remedy is in the message, since `doctor` shows no hints.
+    const message = `${isRefused ? 'no permission to use' : 'no engine answers at'} ${endpoint.url}. ${podmanSocketRemedy(process.getuid?.() === 0)}`;
+    return new EnvironmentError(message, { code: isRefused ? 'ENGINE_PERMISSION' : 'ENGINE_UNREACHABLE', cause });
+  }
   if (REFUSED.includes(codeOf(cause))) {
     const hint =
       'Add yourself to the docker group (usermod -aG docker <you>, then log in again), run as root, or set ' +

@@ -1,6 +1,7 @@
 import { EnvironmentError } from '../../core/errors.js';
 import { findProgram } from '../../core/programs.js';
 import type { Engine } from '../docker/engine.js';
+import { podmanSocketRemedy } from '../docker/podman-socket.js';
 
 /**
  * Whether the user has chosen Podman: it is the engine that answers, or the only one that is installed. Set-up then
@@ -10,11 +11,9 @@ export function usesPodman(engine: Pick<Engine, 'product'> | null): boolean {
   return engine?.product === 'Podman' || (findProgram('podman') !== null && findProgram('dockerd') === null);
 }
 
-/** The sockets are those of podman-system-service(1), and the providers of Compose those of podman-compose(1). */
+/** The providers of Compose are those of podman-compose(1). */
 const REMEDIES = {
-  engine: ({ isRoot }: { isRoot: boolean }) =>
-    `no engine answers. For Podman, run "systemctl ${isRoot ? '' : '--user '}enable --now ` +
-    `podman.socket" and set DOCKER_HOST=unix://${isRoot ? '/run' : '$XDG_RUNTIME_DIR'}/podman/podman.sock`,
+  engine: ({ isRoot }: { isRoot: boolean }) => `no engine answers. ${podmanSocketRemedy(isRoot)}`,
   command: () => "there is no docker command. Install podman-docker, or Docker's client alone",
   compose: () =>
     '"docker compose version" does not answer with Compose v2. Install it; podman-compose is no substitute, and ' +

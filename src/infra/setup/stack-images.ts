@@ -14,6 +14,8 @@ export interface ImageNeeds {
   packages?: Packages | undefined;
   /** Images that no compose file names. They are always of the default suite. */
   besides?: readonly string[];
+  /** Its run is skipped on a rootless engine, which therefore builds nothing for it. */
+  needsRoot?: boolean;
 }
 
 /**
@@ -42,9 +44,10 @@ export async function stackImages(
  */
 export async function provideImages(
   engine: Engine,
-  stacks: readonly ImageNeeds[],
+  needs: readonly ImageNeeds[],
   progress: Progress,
 ): Promise<StackImages> {
+  const stacks = needs.filter(({ needsRoot }) => !(needsRoot && engine.isRootless));
   const own = stacks.filter(({ packages }) => !packages).flatMap(({ composeFiles }) => composeFiles);
   const usual = own.length === 0 ? ['tools'] : wantedTargets({ composeFiles: own });
   const targets = [...new Set([...usual, ...stacks.flatMap(({ besides = [] }) => besides)])];

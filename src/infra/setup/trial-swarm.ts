@@ -1,6 +1,7 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
+import { NotPossibleError } from '../../core/errors.js';
 import { stateDirectory } from '../../core/paths.js';
 import { timeout } from '../../core/timeouts.js';
 import { waitFor } from '../../core/wait.js';
@@ -42,6 +43,7 @@ export function socketFolder(run: string): string {
  * @throws EnvironmentError if an image cannot be built or an engine does not start.
  */
 export async function startTrialSwarm(engine: Engine, count: number, progress: Progress): Promise<string> {
+  if (engine.isRootless) throw new NotPossibleError('a Swarm is not possible here: the engine is rootless');
   const stack = await ensureImages(engine, progress);
   // With the base image, nodes can build those of other topologies.
   const base = (await hasImage(engine, baseImageName())) ? [baseImageName()] : [];

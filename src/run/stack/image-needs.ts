@@ -2,6 +2,7 @@ import { imageTargetOf } from '../../scenario/clients/drivers.js';
 import { clientsOf } from '../../scenario/clients/schema.js';
 import type { Scenario } from '../../scenario/file/schema.js';
 import type { ImageNeeds } from '../../infra/setup/stack-images.js';
+import { needsBridge } from '../../cluster/components/vip/bridge-access.js';
 import { imageNeeds, type ResolvedStack } from '../../cluster/topology/resolve-stack.js';
 
 /** What these runs need images for: their stacks, their clients, and the clients of their routes. */
@@ -12,6 +13,7 @@ export function runImageNeeds(runs: readonly (ResolvedStack & { scenario: Scenar
       ...clientsOf(clients).flatMap(({ driver }) => driver ?? []),
       ...(stack.routes ?? []).flatMap((name) => run.topology.routes[name]?.client ?? []),
     ];
-    return imageNeeds([run]).map((needs) => ({ ...needs, besides: drivers.map(imageTargetOf) }));
+    const needsRoot = run.topology.disks !== undefined || needsBridge(run.topology, stack.routes);
+    return imageNeeds([run]).map((needs) => ({ ...needs, besides: drivers.map(imageTargetOf), needsRoot }));
   });
 }

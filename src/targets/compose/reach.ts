@@ -12,7 +12,7 @@ import type { ProjectContainer } from './containers.js';
 export function reachOf(
   { inspected }: ProjectContainer,
   port: number,
-  engine: Pick<Engine, 'host'>,
+  engine: Pick<Engine, 'host'> & Partial<Pick<Engine, 'isRootless'>>,
 ): PublishedPort | null {
   const key = `${port}/tcp`;
   const [published] = inspected.NetworkSettings.Ports[key] ?? [];
@@ -21,6 +21,8 @@ export function reachOf(
   const bindings = (inspected.HostConfig.PortBindings ?? {}) as Record<string, { HostPort?: string }[] | undefined>;
   const isFixed = Number(bindings[key]?.[0]?.HostPort) > 0;
   if (outside && isFixed) return outside;
+  // The same address on this machine would be a container of another engine.
+  if (engine.isRootless) return outside;
   const networks = Object.values(inspected.NetworkSettings.Networks);
   const near = networks.find(({ IPAddress, Gateway }) => IPAddress !== '' && canReachBridge({ gateway: Gateway }));
   return near ? { host: near.IPAddress, port, container: port } : outside;

@@ -38,6 +38,11 @@ describe('the brief summary', () => {
 });
 
 describe('summary', () => {
+  test('offers no command after a skipped run, since it would be skipped again', () => {
+    const { result, events } = failingRun();
+    expect(summary({ result: { ...result, verdict: 'skipped' }, events })).not.toContain(reproduce);
+  });
+
   test('says the verdict first, and last what to type next', () => {
     const lines = summary(exampleRun()).trimEnd().split('\n');
     expect(lines[0]).toMatch(/^PASS leader-kill Writes were down for 20\.7 s\./);

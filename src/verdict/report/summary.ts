@@ -155,11 +155,13 @@ function nextLines(result: RunResult, options: SummaryOptions, width: number, c:
   const { runDir, reproduce, next = null } = options;
   const directory = oneLine(runDir).replace(/\/+$/, '');
   // The user's own project stays anyway.
-  const isKept = ['pass', 'skipped'].includes(result.verdict) || result.projectOptions !== undefined;
+  const isKept = result.verdict === 'pass' || result.projectOptions !== undefined;
   const keep = isKept ? '' : ' --keep';
+  const paths = [pathLines('run', directory, width, c), pathLines('report', `${directory}/report.html`, width, c)];
+  // The same command would be skipped again.
+  if (result.verdict === 'skipped') return [...paths, [], []];
   return [
-    pathLines('run', directory, width, c),
-    pathLines('report', `${directory}/report.html`, width, c),
+    ...paths,
     commandLines(next === null ? 'next' : 'again', `${reproduce}${keep}`, width, c),
     next === null ? [] : commandLines('next', next, width, c),
   ];

@@ -2,6 +2,7 @@ import { networkInterfaces, release } from 'node:os';
 import { NotPossibleError } from '../../../core/errors.js';
 import type { Engine } from '../../../infra/docker/engine.js';
 import type { StackNetwork } from '../cluster.js';
+import type { Topology } from '../topology-schema.js';
 
 /** The addresses of this machine, but those of other networks' bridges: two engines hand out the same subnets. */
 export function ownAddresses(networkId?: string, interfaces = networkInterfaces()): string[] {
@@ -34,9 +35,30 @@ export function canReachBridge(
  */
 export function requireBridgeAccess(network: StackNetwork, own: readonly string[] = ownAddresses(network.id)): void {
   if (canReachBridge(network, own)) return;
-  throw new NotPossibleError(
-    `a route with a moving address needs the bridge of the stack on this machine, ` +
-      `but its gateway ${network.gateway} is none of its addresses`,
+  throw noWayToBridge(`its gateway ${network.gateway} is none of its addresses`);
+}
+
+/** Whether the bring-up, which takes the first route of a topology, or one of the named routes has a moving address. */
+export function needsBridge({ routes }: Pick<Topology, 'routes'>, names: readonly string[] = []): boolean {
+  return [Object.values(routes)[0], ...names.map((name) => routes[name])].some((route) => route?.vip !== undefined);
+}
+
+/**
+ * Refuses a moving address on a rootless engine, before anything is built or started. Its bridges are in a namespace of
+ * its own, even if this machine has the same subnet from another engine.
+ * @throws NotPossibleError `NO_WAY_TO_BRIDGE`
+ */
+export function requireRoutesInReach(
+  engine: Engine,
+  topology: Pick<Topology, 'routes'>,
+  names?: readonly string[],
+): void {
+  if (engine.isRootless && needsBridge(topology, names)) throw noWayToBridge(`the engine at ${engine.url} is rootless`);
+}
+
+function noWayToBridge(why: string): NotPossibleError {
+  return new NotPossibleError(
+    `a route with a moving address needs the bridge of the stack on this machine, but ${why}`,
     {
       code: 'NO_WAY_TO_BRIDGE',
       hint:

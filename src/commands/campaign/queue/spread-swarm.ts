@@ -31,10 +31,13 @@ export async function startInSwarm(engine: Engine, { needs, given, flags, cleanu
   return { address, checkWorkers: await startSwarmWorkers(engine, { images, queue, flags }, cleanup, log) };
 }
 
-function swarmAddressOf({ swarmAddress, url }: Engine): string {
+function swarmAddressOf({ swarmAddress, url, product, isRootless }: Engine): string {
   if (swarmAddress !== null) return swarmAddress;
   throw new EnvironmentError(`the engine at ${url} manages no Swarm`, {
     code: 'NO_SWARM',
-    hint: 'Run "docker swarm init" there, or set DOCKER_HOST to a manager. To try it here: patroni-chaos swarm',
+    hint:
+      product === 'Podman' || isRootless
+        ? 'A Swarm needs Docker as root. Set DOCKER_HOST to a manager, or use --workers without --swarm.'
+        : 'Run "docker swarm init" there, or set DOCKER_HOST to a manager. To try it here: patroni-chaos swarm',
   });
 }
