@@ -4,6 +4,7 @@ import { EnvironmentError, messageOf } from '../../core/errors.js';
 import { stateDirectory } from '../../core/paths.js';
 import type { Engine } from '../docker/engine.js';
 import { describeError } from '../docker/engine-errors.js';
+import { MIRROR_VARIABLE } from './mirror.js';
 
 export const NETWORK_TROUBLE =
   /failed to fetch|could not resolve|temporary failure|connection (?:timed out|failed|reset)|hash sum mismatch/i;
@@ -34,7 +35,7 @@ export function buildFailure(
   reported.set(engine, earlier.add(key));
   const hint =
     '`patroni-chaos setup` provides the base image. The build installs Debian packages: containers must reach the ' +
-    'mirror configured in the base image, through a proxy if there is one.';
+    `mirror of the base image, through a proxy if there is one. ${MIRROR_VARIABLE} names another mirror.`;
   return new EnvironmentError(`building ${what} failed: ${why} (${log})`, { code, hint, cause });
 }
 

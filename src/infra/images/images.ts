@@ -1,7 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { composeDirectory } from '../../core/paths.js';
-import { archiveOf } from './archive.js';
 import { buildImage } from './build.js';
 import { targetsIn } from './composed.js';
 import {
@@ -15,6 +14,7 @@ import {
   type ImageTarget,
 } from './build-context.js';
 import { withPackageStages } from './extra-packages.js';
+import { contextOnDebian } from './mirror.js';
 import { DEFAULT_SUITE, type Suite } from './packages.js';
 import { buildInOrder, forSuite, sliceForTarget } from './stages.js';
 import type { Engine } from '../docker/engine.js';
@@ -81,7 +81,7 @@ export async function ensureImages(engine: Engine, options: ImageOptions = {}): 
 /** The hashed files, with another Dockerfile. */
 function contextWith(composeDir: string, dockerfile: string): Promise<Buffer> {
   const paths = contextFiles(composeDir).filter((file) => file !== 'Dockerfile');
-  return archiveOf({ folder: composeDir, paths, made: { Dockerfile: dockerfile } });
+  return contextOnDebian({ folder: composeDir, paths, made: { Dockerfile: dockerfile } });
 }
 
 /** Which images of the stack the engine has, and which are missing. Builds nothing. */

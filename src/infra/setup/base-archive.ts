@@ -7,6 +7,7 @@ import { readMounts, type Mount } from '../../core/mounts.js';
 import { findProgram } from '../../core/programs.js';
 import { withTemporaryFolder } from '../../core/temporary-folder.js';
 import { timeout } from '../../core/timeouts.js';
+import { namedMirror } from '../images/mirror.js';
 import type { Suite } from '../images/packages.js';
 import { aptProxy } from '../images/proxies.js';
 import type { Host } from './host.js';
@@ -33,12 +34,16 @@ export async function makeBaseArchive(host: Host, { suite, info, signal }: Archi
     const wanted = { packages: ['mmdebstrap', 'debian-archive-keyring'], what: 'mmdebstrap' };
     await installPackages(host, wanted, info);
   }
-  info(`mmdebstrap ${suite}, from ${host.mirror === undefined ? 'its default mirror' : "this machine's mirror"}`);
-  return runMmdebstrap('mmdebstrap', host, suite, signal).catch((error: unknown) => {
-    if (suite !== 'bullseye' || signal?.aborted) throw error;
-    info(`that failed; Debian 11 is leaving the mirrors, so trying ${DEBIAN_ARCHIVE}`);
-    return runMmdebstrap('mmdebstrap', { ...host, mirror: DEBIAN_ARCHIVE }, suite, signal);
-  });
+  const named = namedMirror();
+  const own = host.mirror === undefined ? 'its default mirror' : "this machine's mirror";
+  info(`mmdebstrap ${suite}, from ${named ?? own}`);
+  return runMmdebstrap('mmdebstrap', { ...host, mirror: named ?? host.mirror }, suite, signal).catch(
+    (error: unknown) => {
+      if (suite !== 'bullseye' || signal?.aborted) throw error;
+      info(`that failed; Debian 11 is leaving the mirrors, so trying ${DEBIAN_ARCHIVE}`);
+      return runMmdebstrap('mmdebstrap', { ...host, mirror: DEBIAN_ARCHIVE }, suite, signal);
+    },
+  );
 }
 
 /**

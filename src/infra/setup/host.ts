@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs';
+import { namedMirror } from '../images/mirror.js';
 import { debianMirror, readSources } from './apt-sources.js';
 
 /** Facts about the machine that set-up runs on. */
@@ -19,12 +20,14 @@ export function readHost(env: Readonly<Record<string, string | undefined>> = pro
   const release = parseOsRelease(readOsRelease());
   const distribution = release['ID'] ?? '';
   const family = [distribution, ...(release['ID_LIKE'] ?? '').split(' ')];
+  const named = namedMirror(env);
+  const codename = release['VERSION_CODENAME'] ?? '';
   return {
     isRoot: process.getuid?.() === 0,
     distribution,
     prettyName: release['PRETTY_NAME'] ?? process.platform,
     usesApt: family.includes('debian') || family.includes('ubuntu'),
-    mirror: distribution === 'debian' ? debianMirror(readSources(), release['VERSION_CODENAME'] ?? '') : undefined,
+    mirror: distribution === 'debian' ? (named ?? debianMirror(readSources(), codename)) : undefined,
     mayInstall: env['PATRONI_CHAOS_NO_INSTALL'] !== '1',
   };
 }

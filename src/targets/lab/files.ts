@@ -3,6 +3,7 @@ import { dirname, join, resolve } from 'node:path';
 import { execa } from 'execa';
 import type { Endpoint } from '../../core/http.js';
 import { stateDirectory } from '../../core/paths.js';
+import { NO_PROXY } from '../../infra/docker/no-proxy.js';
 import type { NodeRef } from '../../infra/remote/remote.js';
 
 /** What a lab keeps in the state directory. */
@@ -34,12 +35,12 @@ export function filesOf(project: string): LabFiles {
 
 /**
  * Starts the folder afresh with a compose project that needs no variable from outside.
- * @param sshPorts By host, where its sshd is published; empty where this machine reaches the hosts' own addresses.
+ * @param sshPorts By host, where its sshd is published; null where it is not.
  */
 export function writeProject(
   { folder, composeFile }: LabFiles,
   variables: Readonly<Record<string, string>>,
-  sshPorts: readonly (readonly [host: string, published: string])[],
+  sshPorts: readonly (readonly [host: string, published: string | null])[],
   source: string,
 ): void {
   rmSync(folder, { recursive: true, force: true });
@@ -47,8 +48,11 @@ export function writeProject(
   const lines = Object.entries(variables).map(([name, value]) => `${name}=${value}\n`);
   writeFileSync(join(folder, '.env'), lines.join(''));
   copyFileSync(join(source, 'docker-compose.yml'), composeFile);
-  if (sshPorts.length === 0) return;
-  const services = Object.fromEntries(sshPorts.map(([host, published]) => [host, { ports: [`${published}:22`] }]));
+  const serviceOf = (published: string | null) => ({
+    environment: NO_PROXY,
+    ...(published !== null && { ports: [`${published}:22`] }),
+  });
+  const services = Object.fromEntries(sshPorts.map(([host, published]) => [host, serviceOf(published)]));
   writeFileSync(join(folder, 'docker-compose.override.yml'), JSON.stringify({ services }));
 }
 

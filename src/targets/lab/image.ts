@@ -2,10 +2,10 @@ import { join } from 'node:path';
 import { withLock } from '../../core/machine-lock.js';
 import { composeDirectory } from '../../core/paths.js';
 import type { Engine } from '../../infra/docker/engine.js';
-import { archiveOf } from '../../infra/images/archive.js';
 import { contentHash, contextFiles, imageName, tagOf } from '../../infra/images/build-context.js';
 import { buildImage } from '../../infra/images/build.js';
 import { hasImage } from '../../infra/images/images.js';
+import { contextOnDebian } from '../../infra/images/mirror.js';
 import { DEFAULT_SUITE } from '../../infra/images/packages.js';
 import { DEFAULT_SHAPE } from './shapes.js';
 
@@ -31,7 +31,7 @@ export async function ensureLabImage(engine: Engine, shape: string, progress: La
   const variables: Record<string, string> = base ? { LAB: base } : {};
   const build = async (): Promise<void> => {
     if (await hasImage(engine, name)) return;
-    const context = await archiveOf({ folder, paths: contextFiles(folder) });
+    const context = await contextOnDebian({ folder, paths: contextFiles(folder) });
     await buildImage(engine, { target: 'lab', name, context, suite: DEFAULT_SUITE, variables, log, signal });
   };
   await withLock('lab-image', () => log('another process builds the image of the lab; waiting for it'), build);

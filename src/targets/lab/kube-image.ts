@@ -7,10 +7,10 @@ import { composeDirectory, stateDirectory } from '../../core/paths.js';
 import { findProgram, lastOutputLines } from '../../core/programs.js';
 import { timeout } from '../../core/timeouts.js';
 import type { Engine } from '../../infra/docker/engine.js';
-import { archiveOf } from '../../infra/images/archive.js';
 import { contentHash, contextFiles, imageName, tagOf } from '../../infra/images/build-context.js';
 import { buildImage } from '../../infra/images/build.js';
 import { ensureImages, hasImage } from '../../infra/images/images.js';
+import { contextOnDebian } from '../../infra/images/mirror.js';
 import { DEFAULT_SUITE } from '../../infra/images/packages.js';
 import type { LabProgress } from './image.js';
 
@@ -35,7 +35,7 @@ export async function ensureKubeImage(engine: Engine, progress: LabProgress): Pr
     if (await hasImage(engine, name)) return;
     const bin = kubeProgramsFolder(engine);
     const made = Object.fromEntries(PROGRAMS.map((program) => [`bin/${program}`, readFileSync(join(bin, program))]));
-    const context = await archiveOf({ folder, paths: contextFiles(folder), made });
+    const context = await contextOnDebian({ folder, paths: contextFiles(folder), made });
     const variables = { PATRONI: names.patroni };
     await buildImage(engine, { target: 'kube-lab', name, context, suite: DEFAULT_SUITE, variables, ...progress });
   };

@@ -59,7 +59,12 @@ export async function startKubeLab(engine: Engine, name: string, progress: LabPr
       LAB_RUN: run,
       LAB_API: `${engine.bindAddress}:${port}`,
     };
-    writeProject(files, { ...variables, ...Object.fromEntries(addresses) }, [], kubeLabSource());
+    writeProject(
+      files,
+      { ...variables, ...Object.fromEntries(addresses) },
+      NODES.map((node) => [node, null]),
+      kubeLabSource(),
+    );
     await startProject({ path: files.composeFile, project, services: {} }, engine, { signal, imageTag: '' });
     for (const { id } of await containersOf(engine, project)) await requireOwnCgroup(docker, id);
     const secret = (): string => randomBytes(18).toString('hex');

@@ -72,11 +72,10 @@ export async function startLab(engine: Engine, options: LabOptions, progress: La
   try {
     const hosts = await planHosts(engine, project, network, SHAPES[options.shape].hosts);
     const addresses = hosts.map(({ name, address }) => [`LAB_${name.toUpperCase()}`, address] as const);
-    const published = hosts.filter((host) => !isOnBridge(host));
     writeProject(
       files,
       { LAB_PROJECT: project, LAB_IMAGE: image, LAB_RUN: run, ...Object.fromEntries(addresses) },
-      published.map(({ name, ssh }) => [name, `${engine.bindAddress}:${ssh.port}`]),
+      hosts.map((host) => [host.name, isOnBridge(host) ? null : `${engine.bindAddress}:${host.ssh.port}`]),
       labSource(options.shape),
     );
     const { signal } = progress;
