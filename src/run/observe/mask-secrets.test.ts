@@ -15,6 +15,7 @@ it.each([
   '{"timestamp":"2026-03-01","message":"role exists","statement":"call set_login(X)"}',
   '\tX',
   "  'X';",
+  "patroni.service: Ignoring invalid environment assignment 'X'.",
   "2026-03-01 10:00:00,123 DEBUG: settings {'username': 'r', 'password': 'X'}",
   `${STAMP} [7] DETAIL:  The failed archive command was: PGPASSWORD=X push --to s3://id:X@store/wal`,
   'connecting to https://operator:X@db1:8008/',
@@ -34,6 +35,9 @@ it.each([
   `${STAMP} [7] LOG:  started streaming WAL from primary at 0/3000000 on timeline 2`,
   "2026-03-01 10:00:00,123 INFO: trying to bootstrap from leader 'db1'",
   'Server writes/db1 is DOWN, reason: Layer7 wrong status, code: 503, info: "Service Unavailable"',
+  "etcd.service: Failed with result 'signal'.",
+  "patroni@17-demo.service: State 'stop-sigterm' timed out. Killing.",
+  "[ALERT]    (312) : proxy 'writes' has no server available!",
 ])('keeps %s', (line) => {
   expect(maskSecrets(line)).toBe(line);
 });

@@ -11,6 +11,11 @@ const IN_URL = /(:\/\/[^\s:/@]*:)\S*@/g;
 /** A statement that has no marker: in a column of CSV, or on a line of its own. */
 const FROM_LITERAL = /(?:'(?![st]\b)|\$[A-Za-z_]*\$).*/s;
 const OF_PATRONI = /^[\d-]{10} [\d:]{8},\d{3} [A-Z]+: /;
+/** Whole messages of systemd and HAProxy that quote only a result of a unit, or the name of a section. */
+const HARMLESS = [
+  /^[\w@.-]+\.(?:service|scope|socket): (?:Failed with result|State) '[a-z-]+'(?: timed out)?\.(?: [A-Za-z ]+\.)?$/,
+  /^(?:\[ALERT\] [\d/ ]*\(\d+\) : )?(?:proxy|backend) '[\w.:-]+' has no server available!$/,
+];
 const CSV = /^[\d-]{10} [\d:.]+ [\w+-]+,/;
 
 /**
@@ -20,6 +25,7 @@ const CSV = /^[\d-]{10} [\d:.]+ [\w+-]+,/;
 export function maskSecrets(line: string): string {
   // PostgreSQL indents the further lines of a statement.
   if (line.startsWith('\t')) return `\t${HIDDEN}`;
+  if (HARMLESS.some((message) => message.test(line))) return line;
   const masked = line
     .replace(BEFORE_SQL, `$1${HIDDEN}`)
     .replace(BEFORE_SECRET, `$1${HIDDEN}`)
