@@ -132,17 +132,30 @@ function typeOf({ type, method }: HbaLine, context: NodeContext, assume: Assume)
   return type === 'hostssl' ? 'host' : undefined;
 }
 
-function methodOf({ type, method, options }: HbaLine, context: NodeContext, assume: Assume): HbaRule['method'] {
+function methodOf({ type, method, options, users }: HbaLine, context: NodeContext, assume: Assume): HbaRule['method'] {
   if (options.some((one) => one.startsWith('clientcert='))) assume('the nodes have the certificates that it asks for');
   if (method === 'trust' || method === 'reject') return method;
   if (method === 'scram-sha-256' && parameterIn(context, 'password_encryption')?.value === 'md5')
     assume('the passwords are stored for scram-sha-256, although password_encryption is md5');
-  if (method === 'peer' && (context.accounts.users.get('postgres') ?? 'postgres') !== 'postgres')
-    assume("Patroni runs as the system user with the superuser's name, as peer demands");
+  if (method === 'peer') assumeSystemUser(users, context, assume);
   if (/^(md5|scram-sha-256|password)$/.test(method)) return 'password';
   if (type === 'local' && /^(peer|ident)$/.test(method) && options.length === 0) return 'peer';
   assume(`logins by ${method} succeed; the twin has no such check`);
   return 'trust';
+}
+
+/** `peer` admits only the system user of the same name. That matters where Patroni logs in by the socket. */
+function assumeSystemUser(users: readonly string[], context: NodeContext, assume: Assume): void {
+  const superuser = context.accounts.users.get('postgres') ?? 'postgres';
+  const systemUser = context.machine.onHost?.user;
+  const usesSocket = isTruthy(sectionWith(context, 'use_unix_socket')?.values['use_unix_socket']);
+  const coversSuperuser = users.some((token) => token === 'all' || matches(token, superuser) !== false);
+  if (!usesSocket || !coversSuperuser || superuser === 'postgres' || superuser === systemUser) return;
+  assume(
+    systemUser === undefined
+      ? "Patroni runs as the system user with the superuser's name, as peer demands"
+      : "another line admits Patroni: peer does not, since its system user lacks the superuser's name",
+  );
 }
 
 /** `postgres` stands for the database that Patroni connects to. */
