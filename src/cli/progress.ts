@@ -39,8 +39,12 @@ export class Progress {
     return Math.ceil((this.count - this.done) / (this.atOnce ?? 1)) * eachMs;
   }
 
-  /** Counts a run, and returns its line. */
-  add(run: EndedRun, { startedAt, durationMs }: { startedAt: string; durationMs: number }): string {
+  /** Counts a run, and returns its line. `foretoldMs`: the time left, where the runs differ too much for their mean. */
+  add(
+    run: EndedRun,
+    { startedAt, durationMs }: { startedAt: string; durationMs: number },
+    foretoldMs?: number,
+  ): string {
     this.done += 1;
     this.lengthsMs.push(durationMs);
     if (Date.parse(startedAt) > this.startedMs) this.fresh += 1;
@@ -48,6 +52,6 @@ export class Progress {
       this.atOnce === null && this.fresh > 0
         ? (wallNow().getTime() - this.startedMs) / this.fresh
         : this.lengthsMs.reduce((sum, ms) => sum + ms) / this.lengthsMs.length;
-    return progressLine(`${this.done}/${this.count}`, run, this.leftMs(eachMs));
+    return progressLine(`${this.done}/${this.count}`, run, foretoldMs ?? this.leftMs(eachMs));
   }
 }

@@ -58,6 +58,6 @@ export function listenerOf(spread: SpreadOptions, report: string, verbose = fals
       const width = count > 1 ? `, ${progress.atOnce} at a time` : '';
       log(progress.atOnce === null ? what : `${what}${width}: about ${roughly(progress.leftMs(usualMs))}`);
     },
-    onRun: (name, outcome, run) => log(progress.add({ name, outcome }, run)),
+    onRun: (name, outcome, run, leftMs) => log(progress.add({ name, outcome }, run, leftMs)),
   };
 }

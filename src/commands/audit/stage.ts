@@ -11,8 +11,8 @@ export type Stage = 'drills' | 'rehearsal' | 'fixes' | 'alone' | 'lead';
 
 export interface StageListener extends Pick<JobListener<Job>, 'openView'> {
   onStage: (stage: Stage, runs: { count: number; rehearsals: number; usualMs: number }) => void;
-  /** `text`: what the run has shown. */
-  onRun: (key: string, text: string, run: { startedAt: string; durationMs: number }) => void;
+  /** `text`: what the run has shown. `leftMs`: how long the remaining runs take, if each has a forecast of its own. */
+  onRun: (key: string, text: string, run: { startedAt: string; durationMs: number }, leftMs?: number) => void;
 }
 
 /** One run of an audit. */
@@ -20,6 +20,8 @@ export interface Task extends Runnable {
   /** The name of its run directory. */
   key: string;
   isRehearsal?: boolean;
+  /** Roughly how long it takes. */
+  usualMs?: number | undefined;
   /** Notes all its runs, of which `last` is the latest. `isOpen`: they have left a question open. */
   take: (runs: readonly KeptRun[], last: KeptRun) => { isOpen: boolean; text: string };
 }
@@ -73,6 +75,7 @@ async function takeKept(
 async function runTogether(tasks: readonly Task[], context: StageContext): Promise<Task[]> {
   const { executor, store, listener, afterRun, isFutile, mode } = context;
   const spoilt: Task[] = [];
+  const left = new Map(tasks.map(({ key, usualMs }) => [key, usualMs]));
   const enough = new EnvironmentError('further runs would show nothing');
   const onEnd: JobListener<Job & Task>['onEnd'] = async (task, { result, failure }) => {
     const { isOpen = true, text = result.headline } = (await takeKept(task, store)) ?? {};
@@ -80,7 +83,9 @@ async function runTogether(tasks: readonly Task[], context: StageContext): Promi
     const wasCrowded =
       mode === 'parallel' && (result.verdict !== 'error' || (result.harness.machine?.saturatedMs ?? 0) > 0);
     if (isOpen && (wasCrowded || isExcusedByMachine({ result, failure }))) spoilt.push(task);
-    listener.onRun(task.key, text, result);
+    left.delete(task.key);
+    const leftMs = [...left.values()].reduce((sum: number, ms = 0) => sum + ms, 0);
+    listener.onRun(task.key, text, result, task.usualMs === undefined ? undefined : leftMs);
     await afterRun();
     if (isFutile()) throw enough;
   };
