@@ -22,7 +22,7 @@ describe('audit --static', () => {
     expect(await auditCommand(undefined, options)).toMatchObject({ exitCode: 0 });
     const { exitCode, stdout } = await auditCommand(undefined, { ...options, rpo: 0 });
     expect(exitCode).toBe(1);
-    expect(stdout).toContain('FAIL The files rule out 1 of 3 objectives.');
+    expect(stdout).toContain('FAIL A failover can lose acknowledged writes, which rules out RPO 0.');
     expect(JSON.parse(read('audit.json')) as AuditResult).toMatchObject({ state: 'static', verdict: 'fail' });
     expect(read('junit.xml')).toContain('failures="1"');
   });
@@ -30,7 +30,7 @@ describe('audit --static', () => {
   it('shows each advice with its preconditions and cost, and a runbook that is not tried', async () => {
     const { options, read } = cluster();
     const short = await auditCommand(undefined, { ...options, rpo: 0 });
-    expect(short.stdout).toContain('asynchronous (');
+    expect(short.stdout).toMatch(/db1\.yml:\d+\s+(· )?asynchronous\n/);
     expect(short.stdout).not.toMatch(/synchronous_mode: true|edit-config/);
     const { stdout } = await auditCommand(undefined, { ...options, rpo: 0, verbose: true });
     const { warnings, runbook } = JSON.parse(read('audit.json')) as AuditResult;
@@ -107,7 +107,7 @@ describe('audit --accept', () => {
     for (const { exitCode, stdout = '' } of [first, resumed]) {
       expect(exitCode).toBe(1);
       expect(stdout.replaceAll(/\s+/g, ' ')).toContain(
-        '1 of them accepted; no drill has run. Accepted, but not found: no-rewind.',
+        'You have accepted 1 warning; no drill has run. Accepted, but not found: no-rewind.',
       );
     }
     const result = JSON.parse(read('audit.json')) as AuditResult;

@@ -13,6 +13,7 @@ import { Knowledge, NO_CLUSTER } from './knowledge.js';
 import { limitsOf } from './limits.js';
 import { outcomeOf } from './outcomes.js';
 import { drillTrials, type Plan, type Trial } from './plan.js';
+import { headlineOf } from './report/headline.js';
 import { describeRehearsal } from './report/runbook.js';
 import { describeDrill } from './report/words.js';
 import type { AuditRequest } from './request.js';
@@ -20,7 +21,7 @@ import type { AuditResult } from './result.js';
 import { changedTrial, keyWith, prepareChanged, prepareRehearsal, type Change } from './runbook/change.js';
 import { jobOf, runStage, type StageContext, type StageListener, type Task } from './stage.js';
 import type { AuditStore } from './store.js';
-import { headlineOf, verdictOf } from './verdict.js';
+import { verdictOf } from './verdict.js';
 import { namesOfPlace } from '../../targets/name-target.js';
 
 export interface AuditListener extends StageListener {
@@ -75,13 +76,19 @@ export class Audit {
     const { plan, drills } = known;
     const { patch, ...concluded } = await known.conclude(this.store.patchPath);
     const unmatchedAcceptances = unmatchedIn(concluded, request.accepted);
-    const judged = { state, ...concluded, unmatchedAcceptances, drills, error };
+    const judged = {
+      state,
+      subject: subjectOf(request),
+      files: plan.input.files,
+      ...concluded,
+      unmatchedAcceptances,
+      drills,
+      error,
+    };
     const result: AuditResult = {
       schemaVersion: 1,
       verdict: verdictOf(judged),
       headline: headlineOf(judged),
-      subject: subjectOf(request),
-      files: plan.input.files,
       startedAt: request.startedAt,
       durationMs: this.store.durationMs,
       seed: request.seed,
@@ -89,7 +96,7 @@ export class Audit {
       rtoMs: request.rtoMs ?? null,
       ...judged,
       cluster: describeCluster(plan.input),
-      limits: limitsOf(plan, drills, known.endings),
+      limits: limitsOf(plan, known.endings),
     };
     const whole = this.completed(result);
     await this.store.write(whole, patch);

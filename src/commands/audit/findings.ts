@@ -2,11 +2,12 @@ import { isDeepStrictEqual } from 'node:util';
 import { modelOf } from '../../cluster/components/router-models.js';
 import { formatList } from '../../verdict/judge/checks/check.js';
 import { grouped } from '../../verdict/judge/events/grouped.js';
-import { changing } from '../../verdict/rules/edit.js';
+import { changing, type Edit } from '../../verdict/rules/edit.js';
 import { bySeverity, type Fix, type Warning } from '../../verdict/rules/rule.js';
 import { byGravity, diagnose, unexplained, type Diagnosis } from './diagnose.js';
 import { drillNamed } from './drills/registry.js';
 import { CORRECT_LINE, ignoredLines } from './ignored-lines.js';
+import type { Input } from './input.js';
 import { harmsOf, observationsOf, resultsOf, type Endings } from './outcomes.js';
 import type { CombinedFixes } from './patch/combine-fixes.js';
 import { describeEdit, placeOf } from './places.js';
@@ -74,12 +75,15 @@ function withFixAsMade(warning: Warning, made: Fixes['made'], plan: Plan): Warni
   const alone = isDeepStrictEqual(warning.fix?.edits, own.fix.edits) ? warning.fix?.cost : undefined;
   const further = made.flatMap((one) => (one.causedBy === own.about ? (remarkOf(one, plan).fix?.changes ?? []) : []));
   const costs = [
-    alone,
-    own.fix.cost,
+    mergedCost(alone ?? '', own.fix.cost),
     further.length > 0 && `It calls for ${formatList(further)} too: see the runbook.`,
   ];
-  const sentences = new Set(costs.flatMap((text) => (text ? text.split(/(?<=\.) /) : [])));
-  return { ...warning, fix: { ...own.fix, cost: [...sentences].join(' ') } };
+  return { ...warning, fix: { ...own.fix, cost: costs.filter(Boolean).join(' ') } };
+}
+
+function mergedCost(alone: string, inRunbook: string): string {
+  if (inRunbook.includes(alone)) return inRunbook;
+  return alone.includes(inRunbook) ? alone : `${alone} With the other fixes: ${inRunbook}`;
 }
 
 function withUsersLog(finding: Finding, { input, standard }: Plan): Finding {
@@ -118,7 +122,7 @@ export function remarkOf(
   const { input } = plan;
   const blamed = cause ?? fix?.edits[0];
   const untried = ({ edits, preconditions, cost }: Fix): TriedFix => {
-    const changes = perSetting(changing(edits).map((edit) => describeEdit(input, edit)));
+    const changes = describeChanges(input, changing(edits));
     return { changes, how: describeEnactment(plan, edits), preconditions, cost, status: 'not-tried' };
   };
   return {
@@ -133,12 +137,13 @@ export function remarkOf(
   };
 }
 
-/** "X on db1" and "X on db2" become "X on db1 and db2". */
-function perSetting(changes: readonly string[]): string[] {
-  const parts = changes.map((change) => change.split(/(?<=`) on (?=\S+$)/));
-  return [...grouped(parts, ([what = '']) => what)].map(([what, same]) => {
-    const nodes = same.flatMap(([, node]) => node ?? []);
-    return nodes.length === 0 ? what : `${what} on ${formatList(nodes)}`;
+/** One change for each setting, with all nodes that get it: "X on db1 and db2". */
+function describeChanges(input: Input, edits: readonly Edit[]): string[] {
+  const nodeOf = (edit: Edit): string | undefined => ('node' in edit ? edit.node : undefined);
+  const alike = grouped(edits, (edit) => describeEdit(input, edit, nodeOf(edit) === undefined ? undefined : []));
+  return [...alike.values()].flatMap((same) => {
+    const nodes = same.flatMap((edit) => nodeOf(edit) ?? []);
+    return same[0] ? describeEdit(input, same[0], nodes.length > 0 ? nodes : undefined) : [];
   });
 }
 

@@ -13,5 +13,5 @@ it.for([
   ['sound', /^Known bugs/],
 ] as const)('the first limit of %s is %s', async ([name, limit]) => {
   const input = await readInput(writeCase(mkdtempSync(join(tmpdir(), 'audit-')), name));
-  expect(limitsOf(await planAudit(input, { rpoMs: 0 }), [], new Map())[0]).toMatch(limit);
+  expect(limitsOf(await planAudit(input, { rpoMs: 0 }), new Map())[0]).toMatch(limit);
 });

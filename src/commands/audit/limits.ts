@@ -6,7 +6,6 @@ import { describeSubjects, isAssumption } from './assumptions.js';
 import { limitsOfReleases } from './known-bugs.js';
 import { resultsOf, type Endings } from './outcomes.js';
 import type { Plan } from './plan.js';
-import type { DrillOutcome } from './result.js';
 
 /** Conditions of a run that move none of an audit's results. */
 const IMMATERIAL = ['quick-bootstrap', 'reused-stack', 'cheap-logins', 'raised-priority', 'quick-copies'];
@@ -19,11 +18,7 @@ const ONLY_MEMBERS =
   'Name your release with --running.';
 
 /** What the twin cannot show, and what the audit has not looked at. */
-export function limitsOf(
-  { input, standard, leftOut }: Plan,
-  drills: readonly DrillOutcome[],
-  endings: Endings,
-): string[] {
+export function limitsOf({ input, standard, leftOut }: Plan, endings: Endings): string[] {
   const runs = resultsOf(endings);
   const conditions = runs.flatMap((run) => run.conditions ?? []).filter(({ name }) => !IMMATERIAL.includes(name));
   const method =
@@ -41,7 +36,6 @@ export function limitsOf(
     ...(configuration.patroni.failsafeMode && admitsOnlyMembers && !input.running?.patroni ? [ONLY_MEMBERS] : []),
     ...limitsOfWal(input),
     ...(mayCommitAlone ? [ONE_FAILURE] : []),
-    ...drills.flatMap(({ name, state, reason }) => (state === 'skipped' ? `No drill ${name}: ${reason}` : [])),
     ...(leftOut.length > 0 ? [`Left out by --drills: ${leftOut.map(({ name }) => name).join(', ')}.`] : []),
     ...limitsOfReleases(configuration, runs),
     ...(runs.length > 0 ? [method] : []),

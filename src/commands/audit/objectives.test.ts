@@ -12,7 +12,8 @@ import { drillTrials, planAudit, type Plan } from './plan.js';
 import { describeDrill, describeWorst } from './report/words.js';
 import { writeCluster } from './testing/plants.js';
 import { endingsOf, FAULT_MS, type Shown } from './testing/runs.js';
-import { headlineOf, verdictOf } from './verdict.js';
+import { headlineOf } from './report/headline.js';
+import { verdictOf } from './verdict.js';
 
 const sound = await readInput(writeCluster(mkdtempSync(join(tmpdir(), 'objectives-'))));
 const defaults = await readInput({});
@@ -39,7 +40,7 @@ async function judgedBy(plan: Plan, runs: Runs) {
     plan.drills.find((one) => one.name === name)?.isSurvived ? {} : { downMs: 30_000, untilHeal: name === 'dcs-lost' };
   const drills = drillOutcomes(plan, await endingsOf(plan, (name) => runs[name] ?? foretold(name)));
   const all = objectivesOf(plan, drills);
-  const page = { state: 'complete' as const, objectives: all, drills, findings: [], warnings: [] };
+  const page = { state: 'complete' as const, subject: '', objectives: all, drills, findings: [], warnings: [] };
   return {
     ...page,
     headline: headlineOf(page),

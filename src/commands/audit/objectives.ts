@@ -39,7 +39,7 @@ function decide(plan: Plan, drills: readonly DrillOutcome[]): ObjectiveOutcome[]
   return OBJECTIVES.map((name): ObjectiveOutcome => {
     const limitMs = limits[name];
     const seen = counting.filter(({ kind, value, isHarm }) => HARMS_OF[name].includes(kind) && (value > 0 || isHarm));
-    const [worst = null] = seen.toSorted(seen.some(({ misses }) => misses) ? byGravity : byLength);
+    const [worst = null] = seen.toSorted(seen.some(({ misses }) => misses) ? byMiss : byLength);
     const ruledOutBy = plan.warnings.flatMap(({ about, rulesOut }) => (rulesOut === name ? about : []));
     const limit = limitMs === undefined ? null : limitMs === 0 ? '0' : formatBound(limitMs);
     if (ruledOutBy.length > 0) return { name, limit, state: 'missed', worst, ruledOutBy };
@@ -78,6 +78,12 @@ function cancelledCommits({ standard }: Plan, drills: readonly DrillOutcome[]): 
   return {
     except: `A commit whose wait for the standby is cancelled returns as a success, and a failover can lose it. ${seen}`,
   };
+}
+
+/** Of the harms that miss the RTO, a time says more than a count of sessions. */
+function byMiss(a: Measure, b: Measure): number {
+  const isTooLong = ({ misses, unit }: Measure): number => Number(misses !== undefined && unit === 'ms');
+  return isTooLong(b) - isTooLong(a) || byGravity(a, b);
 }
 
 function byLength(a: Measure, b: Measure): number {

@@ -51,9 +51,15 @@ export function outcomeOf({ name, title }: Drill, ending: Ending | undefined): D
   return {
     ...{ name, title, state, run: harms[0]?.run ?? last.run, runs, measures: [...earlier, ...own] },
     ...(reason && { reason: named(reason) }),
+    ...(open === undefined && readOutageOf(result)),
     ...(cancelled.count > 0 && { cancelled }),
     ...(withoutStandby > 0 && { withoutStandby }),
   };
+}
+
+function readOutageOf({ checks, timings }: RunResult): Pick<DrillOutcome, 'readOutage'> {
+  const isJudged = checks.some(({ name, verdict }) => name === 'read-outage' && verdict !== 'inconclusive');
+  return isJudged ? { readOutage: { ms: timings.readOutageMs } } : {};
 }
 
 /** The planned drills, and any other that has a run: the return of the lead, or one that a resume has left out. */

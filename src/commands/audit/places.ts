@@ -7,7 +7,7 @@ import { fileLineOf } from '../../targets/import/haproxy-files.js';
 import { located } from '../../targets/import/hosts/facts.js';
 import type { ImportedStack } from '../../targets/import/import-stack.js';
 import type { Section } from '../../targets/import/section.js';
-import { formatEdit } from '../../verdict/rules/describe.js';
+import { formatEdit, formatList } from '../../verdict/rules/describe.js';
 import { UNIT_PATHS, type Edit, type Setting } from '../../verdict/rules/edit.js';
 import { parseProxy, pathsInStack } from './edit-stack.js';
 import { labelOf, type Input } from './input.js';
@@ -83,12 +83,12 @@ function inStackFile({ stackFile, stack }: Input, setting: Setting): FileLine | 
   return { path, line: yaml.at(paths.find((one) => valueAt(yaml.value, one) !== undefined) ?? paths[0] ?? []).line };
 }
 
-/** "`failsafe_mode: true`", with where it goes unless that is the dynamic configuration. */
-export function describeEdit(input: Input, edit: Edit): string {
+/** "`failsafe_mode: true`", with where it goes unless that is the dynamic configuration. `nodes` replace its own. */
+export function describeEdit(input: Input, edit: Edit, nodes?: readonly string[]): string {
   const named = edit.of === 'dynamic' ? { ...edit, path: pathIn(versionOf(input), edit.path) } : edit;
   const proxy = input.imported?.read.haproxy;
   const port = edit.of === 'proxy' && proxy ? listenerOf(proxy, edit).port : undefined;
-  return formatEdit(named, (node) => labelOf(input, node), port);
+  return formatEdit(named, (node) => formatList((nodes ?? [node]).map((one) => labelOf(input, one))), port);
 }
 
 /** The user's version of Patroni, or else the twin's. */

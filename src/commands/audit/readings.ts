@@ -31,10 +31,12 @@ function timed(kind: HarmKind, value: number, lastsUntilHeal: boolean, what: str
   return { kind, value, unit: 'ms', short, text, lastsUntilHeal };
 }
 
-export function splitBrain({ splitBrain: { staleWrites, routedStaleWrites, unit } }: RunResult): Reading {
+export function splitBrain({ splitBrain: { staleWrites, routedStaleWrites, unit }, checks }: RunResult): Reading {
   const why = unit === undefined ? '' : `, since ${unit} had not started Patroni again`;
   const text = (count: string): string => `the old leader took ${count} beside the new one${why}`;
-  return counted('split-brain', Math.max(staleWrites, routedStaleWrites), 'writes', text);
+  const reading = counted('split-brain', Math.max(staleWrites, routedStaleWrites), 'writes', text);
+  const isJudged = checks.some(({ name, verdict }) => name === 'routed-split-brain' && verdict !== 'inconclusive');
+  return reading.value > 0 && isJudged ? { ...reading, routed: routedStaleWrites } : reading;
 }
 
 export function loss({ writes, clients = [], splitBrain: { routedStaleWrites } }: RunResult): Reading {
@@ -50,7 +52,11 @@ export function misroutes({ misroutes: { writeSessionsOnReplica: count } }: RunR
 
 export function outage({ timings: { writeOutages }, rejoin, drill }: RunResult): Reading {
   if (!writeOutages) return occurred('outage', false, 'unknown', 'it is unknown for how long writes were down');
-  const reading = timed('outage', writeOutages.longestMs, drill?.lastsUntilHeal ?? false, 'writes were down');
+  const { count, longestMs, totalMs } = writeOutages;
+  const reading: Reading = {
+    ...timed('outage', longestMs, drill?.lastsUntilHeal ?? false, 'writes were down'),
+    ...(count > 1 && { further: { count: count - 1, totalMs: totalMs - longestMs } }),
+  };
   if (reading.value === 0) return { ...reading, short: 'none', text: 'writes went on' };
   if (!rejoin.lacksStandby) return reading;
   const text = `writes never came back: ${NO_STANDBY}`;

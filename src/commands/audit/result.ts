@@ -44,6 +44,10 @@ export interface Measure {
   check?: string | undefined;
   /** The known bug by which the run explains it. */
   bug?: string | undefined;
+  /** Of an `outage`: the shorter ones of the same run. Absent where there was none. */
+  further?: { count: number; totalMs: number } | undefined;
+  /** Of a `split-brain`: how many of its writes came by the applications' way. Absent where that is not known. */
+  routed?: number | undefined;
   run?: string;
 }
 
@@ -140,6 +144,8 @@ export interface DrillOutcome {
   /** All of them in order of time, with what their own pages say. */
   runs?: { run: string; verdict: Verdict; cause: string | null }[];
   measures: Measure[];
+  /** The longest time without a read in its last run. `ms` is null if it never ended. Absent where it is not known. */
+  readOutage?: { ms: number | null };
   /** They count as no loss among the measures. */
   cancelled?: CancelledCounts;
   /** The commits of its runs that were acknowledged without a synchronous standby; absent where there were none. */
@@ -225,6 +231,8 @@ export interface DrillRecord {
         report: string;
         changes: string[];
         outages: Record<string, string>;
+        /** What its drills measured of outages, lost writes and second primaries, and their other harms. */
+        drills?: Pick<DrillOutcome, 'name' | 'measures'>[];
         lacksNestedSettings?: true;
       }
     | undefined;

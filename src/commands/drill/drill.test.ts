@@ -275,7 +275,7 @@ describe('the drills', () => {
     expect(ran).toEqual(['switchover', 'leader-stops', 'host-dies', 'lead to db2']);
     expect(result).toMatchObject({ state: 'complete', verdict: 'inconclusive', record: { leader: { after: 'db2' } } });
     const page = readFileSync(join(store.path, 'report.md'), 'utf8');
-    expect(page).toMatch(/2026-03-01 09:30 UTC[^]*host-dies[^]*silent-cut: Not among[^]*ttl: 30/);
+    expect(page).toMatch(/2026-03-01 09:30 UTC[^]*host-dies[^]*silent-cut[a-z, -]*: Not among[^]*ttl: 30/);
     expect(page).not.toMatch(/proven fix|patroni\d leads/);
   });
 

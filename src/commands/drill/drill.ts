@@ -10,7 +10,7 @@ import type { AuditRequest } from '../audit/request.js';
 import type { AuditResult, DrillRecord } from '../audit/result.js';
 import { runStage, type StageContext, type StageListener, type Task } from '../audit/stage.js';
 import type { AuditStore, KeptRun } from '../audit/store.js';
-import { headlineOf } from '../audit/verdict.js';
+import { headlineOf } from '../audit/report/headline.js';
 import { forecastOf } from './forecast.js';
 import { membersOf, type DrillPlan } from './plan.js';
 import { compareWithLast, type LastDrill } from './record.js';
@@ -75,7 +75,12 @@ export class ClusterDrills extends Audit {
 
   /** Each leaves room in the proxies for the handover back, so a stop for their sake need not leave the lead moved. */
   private async runDrills(context: StageContext): Promise<void> {
-    const tasks = (await this.drillTasks()).map((task) => ({ ...task, leavesRoom: true }));
+    const forecasts = new Map(this.plan.planned.map(({ drill, forecast }) => [drill.name, forecast.usualMs]));
+    const tasks = (await this.drillTasks()).map((task) => ({
+      ...task,
+      leavesRoom: true,
+      usualMs: forecasts.get(task.key),
+    }));
     try {
       await runStage('drills', tasks, context);
     } catch (error) {

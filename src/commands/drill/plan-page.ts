@@ -3,6 +3,7 @@ import { grouped } from '../../verdict/judge/events/grouped.js';
 import { coded, strong, type Block } from '../../verdict/report/document/model.js';
 import { formatCount, roughly } from '../../verdict/report/format.js';
 import { objectivesOf, undecidedBy } from '../audit/objectives.js';
+import { byReason } from '../audit/report/drill-table.js';
 import { nameOfObjective, sentence } from '../audit/report/words.js';
 import type { DrillRecord } from '../audit/result.js';
 import type { Forecast } from './forecast.js';
@@ -94,9 +95,6 @@ export function planBlocks(plan: ShownPlan): Block[] {
     const names = same.length > drills.length / 2 ? 'most drills' : same.map(({ name }) => name).join(', ');
     return sentence(`in ${names}, ${note}`);
   });
-  const reasons = [...grouped(leftOut, ({ reason }) => reason)].map(([reason, same]) =>
-    coded(`${same.map(({ name }) => name).join(', ')}: ${reason}`),
-  );
   return [
     strong(
       drills.length === 0
@@ -106,7 +104,7 @@ export function planBlocks(plan: ShownPlan): Block[] {
     drills.length > 0 && { columns: [{ title: 'drill', whole: true }, 'hits', 'outage', 'writes'], cells },
     { list: [...way.map(sentence), ...describeHandovers(plan), ...notes] },
     { title: "The cluster's state", blocks: stakeBlocks(state) },
-    { title: 'Left out', blocks: { list: reasons } },
+    { title: 'Left out', blocks: { list: byReason(leftOut) } },
     {
       title: 'Objectives',
       blocks: {

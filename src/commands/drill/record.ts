@@ -6,9 +6,10 @@ import { flatSettings, HIDDEN_VALUE, type FlatSettings } from '../../cluster/com
 import { programTitle } from '../../cluster/components/process-models.js';
 import { formatDuration } from '../../core/units.js';
 import type { FoundProject } from '../../targets/shared/target.js';
+import type { HarmKind } from '../../verdict/rules/rule.js';
 import { nameOfObjective, OBJECTIVE_STATES } from '../audit/report/words.js';
 import type { AuditCommand } from '../audit/request.js';
-import type { AuditResult, DrillOutcome, DrillRecord } from '../audit/result.js';
+import { allDrills, type AuditResult, type DrillOutcome, type DrillRecord } from '../audit/result.js';
 import { storedResult } from '../audit/store.js';
 
 /** Patroni's dynamic settings with its defaults, and those of the proxy. None has a secret. */
@@ -48,6 +49,8 @@ export function findLast(
   return undefined;
 }
 
+const CHARTED: readonly HarmKind[] = ['outage', 'loss', 'split-brain'];
+
 /** What differs from the last drill. Outages count from `spreadMs` on, since two equal failovers differ by that much. */
 export function compareWithLast(
   now: AuditResult,
@@ -83,7 +86,14 @@ export function compareWithLast(
     const outage = outageOf(drill);
     return outage ? [[drill.name, outage.short] as const] : [];
   });
-  const compared = { startedAt: then.startedAt, report, changes, outages: Object.fromEntries(outages) };
+  const drills = allDrills(then).map(({ name, measures }) => ({
+    name,
+    measures: measures
+      .filter(({ kind, isHarm }) => isHarm || CHARTED.includes(kind))
+      // The paths of its runs are not relative to this game day.
+      .map(({ run: _run, ...measure }) => measure),
+  }));
+  const compared = { startedAt: then.startedAt, report, changes, outages: Object.fromEntries(outages), drills };
   return nestedThen ? compared : { ...compared, lacksNestedSettings: true };
 }
 

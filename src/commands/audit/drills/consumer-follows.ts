@@ -5,6 +5,7 @@ export const consumerFollows: DrillKind = {
   ...FAILOVER,
   name: 'consumer-follows',
   title: "The leader's host dies under a logical consumer",
+  failure: 'a dead leader with a logical consumer',
   hits: "the leader's host",
   harshness: 170,
   situations: ['leader-gone', 'consumer-moves'],

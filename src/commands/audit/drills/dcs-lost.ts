@@ -4,6 +4,7 @@ import { killed, killedWhileDown } from './parts.js';
 export const dcsLost: DrillKind = {
   name: 'dcs-lost',
   title: 'The DCS is lost',
+  failure: 'the loss of the DCS',
   hits: 'all of the DCS',
   harshness: 30,
   situations: ['dcs-gone'],

@@ -4,6 +4,7 @@ import { killed, killedWhileDown } from './parts.js';
 export const dcsMemberLost: DrillKind = {
   name: 'dcs-member-lost',
   title: 'One member of the DCS is lost',
+  failure: 'a lost member of the DCS',
   hits: "the DCS's leader",
   harshness: 20,
   situations: ['dcs-member-gone'],

@@ -56,6 +56,8 @@ export interface DrillKind {
   /** Users choose it by this name, and stored results have it. */
   name: string;
   title: string;
+  /** What it does, as the subject of a headline: "a hung Patroni". */
+  failure: string;
   /** For the plan of a game day: "the leader's host". */
   hits: string;
   /** A game day begins with the lowest, and a fix is tried in the lowest that has shown its harm. */

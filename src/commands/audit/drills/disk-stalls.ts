@@ -4,6 +4,7 @@ import { HEAL, holdMs, seconds } from './parts.js';
 export const diskStalls: DrillKind = {
   name: 'disk-stalls',
   title: "The leader's disk stalls",
+  failure: 'a stalled disk',
   hits: "the leader's disk",
   harshness: 180,
   situations: ['disk-hangs'],

@@ -9,6 +9,7 @@ export const divergedLeaderReturns: DrillKind = {
   ...FAILOVER,
   name: 'diverged-leader-returns',
   title: 'The leader dies ahead of its replicas, and returns',
+  failure: 'a leader that failed ahead of its replicas',
   hits: 'replication, then the leader',
   harshness: 130,
   situations: ['leader-gone', 'divergence'],

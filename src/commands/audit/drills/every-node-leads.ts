@@ -5,6 +5,7 @@ import { HEAL, leadTo } from './parts.js';
 export const everyNodeLeads: DrillKind = {
   name: 'every-node-leads',
   title: 'Every node leads once',
+  failure: 'a handover to each node',
   hits: 'each member in turn',
   harshness: 90,
   situations: ['each-node-leads'],

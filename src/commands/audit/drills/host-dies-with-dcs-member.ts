@@ -6,6 +6,7 @@ export const hostDiesWithDcsMember: DrillKind = {
   ...FAILOVER,
   name: 'host-dies-with-dcs-member',
   title: "The leader's host dies with a member of the DCS",
+  failure: 'the death of the leader and a member of the DCS',
   hits: "the leader's host and the DCS's leader",
   harshness: 160,
   situations: ['leader-gone', 'dcs-member-gone'],

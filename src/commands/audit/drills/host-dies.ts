@@ -5,6 +5,7 @@ export const hostDies: DrillKind = {
   ...FAILOVER,
   name: 'host-dies',
   title: "The leader's host dies",
+  failure: "the death of the leader's host",
   hits: "the leader's host",
   harshness: 120,
   situations: ['leader-gone', 'host-lost'],

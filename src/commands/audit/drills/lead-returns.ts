@@ -5,6 +5,7 @@ import { leadTo } from './parts.js';
 export const leadReturns: DrillKind = {
   name: 'lead-returns',
   title: 'The first leader gets the lead back',
+  failure: 'the handover back',
   hits: 'the leader',
   harshness: 200,
   situations: ['handover'],

@@ -6,6 +6,7 @@ const STOP = { fault: 'stop', target: 'leader', hold: 'until-failover' } as cons
 export const leaderStops: DrillKind = {
   name: 'leader-stops',
   title: 'Patroni is stopped on the leader',
+  failure: 'a stopped Patroni',
   hits: "the leader's Patroni",
   harshness: 80,
   situations: ['handover'],

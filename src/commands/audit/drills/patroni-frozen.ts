@@ -7,6 +7,7 @@ export const patroniFrozen: DrillKind = {
   ...FAILOVER,
   name: 'patroni-frozen',
   title: 'Patroni hangs on the leader',
+  failure: 'a hung Patroni',
   hits: "the leader's Patroni",
   harshness: 150,
   situations: ['leader-gone', 'patroni-hangs'],

@@ -6,6 +6,7 @@ import { failover, hasReplica, HEAL, lackOfFencing, seconds } from './parts.js';
 export const patroniKilled: DrillKind = {
   name: 'patroni-killed',
   title: 'Patroni is killed on the leader',
+  failure: 'a killed Patroni',
   hits: "the leader's Patroni",
   harshness: 110,
   situations: ['patroni-dies'],

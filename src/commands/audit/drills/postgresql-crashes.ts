@@ -3,6 +3,7 @@ import type { DrillKind } from './define-drill.js';
 export const postgresqlCrashes: DrillKind = {
   name: 'postgresql-crashes',
   title: 'PostgreSQL crashes on the leader',
+  failure: 'a crash of PostgreSQL',
   hits: "the leader's PostgreSQL",
   harshness: 100,
   situations: ['postgres-dies'],

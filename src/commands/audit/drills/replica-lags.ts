@@ -10,6 +10,7 @@ const SURGE_MB_PER_S = 4;
 export const replicaLags: DrillKind = {
   name: 'replica-lags',
   title: 'A replica falls behind',
+  failure: 'a lagging replica',
   hits: "a replica's replay",
   harshness: 50,
   situations: ['replica-behind'],

@@ -6,6 +6,7 @@ const CUT_MS = 3000;
 export const shortCut: DrillKind = {
   name: 'short-cut',
   title: 'The leader loses its network for 3 s',
+  failure: 'a short cut of the network',
   hits: "the leader's network, 3 s",
   harshness: 60,
   situations: ['network-blip', 'host-lost'],

@@ -6,6 +6,7 @@ export const silentCut: DrillKind = {
   ...FAILOVER,
   name: 'silent-cut',
   title: 'The leader silently loses its network',
+  failure: "a silent cut of the leader's network",
   hits: "the leader's network",
   harshness: 140,
   situations: ['leader-gone', 'leader-silent', 'host-lost'],

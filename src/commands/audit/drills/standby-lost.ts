@@ -4,6 +4,7 @@ import { hasReplica, killed, killedWhileDown } from './parts.js';
 export const standbyLost: DrillKind = {
   name: 'standby-lost',
   title: 'A standby is lost',
+  failure: 'a lost standby',
   hits: "a standby's host",
   harshness: 40,
   situations: ['standby-gone', 'host-lost'],

@@ -6,6 +6,7 @@ const SWITCHOVER = { fault: 'operation', operation: 'switchover', target: 'leade
 export const switchover: DrillKind = {
   name: 'switchover',
   title: 'A planned switchover',
+  failure: 'a switchover',
   hits: 'the leader',
   harshness: 70,
   situations: ['handover'],

@@ -2,28 +2,129 @@ import { grouped } from '../../../verdict/judge/events/grouped.js';
 import { coded, plainText, strong, type Block, type Card } from '../../../verdict/report/document/model.js';
 import { toLines, type Screen } from '../../../verdict/report/document/terminal.js';
 import { formatCount } from '../../../verdict/report/format.js';
-import { clip, colorsFor, wrap } from '../../../verdict/report/terminal/text.js';
+import { colorsFor, columns, oneLine } from '../../../verdict/report/terminal/text.js';
 import { formatList } from '../../../verdict/rules/describe.js';
 import { SEVERITY_TITLES } from '../../../verdict/rules/rule.js';
 import { NO_RULE } from '../findings.js';
-import { CORRECT_LINE } from '../ignored-lines.js';
 import type { AuditResult, Finding, FixStatus, ObjectiveOutcome, Remark } from '../result.js';
-import { describeDrill, describeState, nameOfObjective, OBJECTIVE_STATES, openDrills, sentence } from './words.js';
+import {
+  describeDrill,
+  describeState,
+  listObjectives,
+  nameOfObjective,
+  OBJECTIVE_STATES,
+  openDrills,
+  sentence,
+  titleOf,
+} from './words.js';
 
 /** The terminal's short form. It names no change, since a change is never shown without its preconditions and cost. */
 
 interface Item {
+  group: string;
   title: string;
-  /** What a person looks it up by. */
-  name: string;
-  /** The first begins with the name. */
-  paragraphs: string[];
+  /** What a drill has measured. */
+  measured?: string;
+  /** The whole sentence behind the title, shown if there is room. */
+  detail?: string | undefined;
+  /** Its place first. None of them is wrapped. */
+  tags: string[];
 }
 
-const INDENT = 2;
-const HANGING = 4;
-/** The lists keep their whole sentences as long as they take no more lines than this. */
-const FEW_LINES = 12;
+const [INDENT, HANGING] = ['  ', '    '];
+const BETWEEN = ' · ';
+
+/** The rows that lines take on a screen, which wraps a long path by itself. */
+export function heightOf(groups: readonly (readonly string[])[], width: number): number {
+  const shown = groups.filter((lines) => lines.length > 0);
+  return shown.flat().reduce((sum, line) => sum + Math.max(1, Math.ceil(columns(line) / width)), shown.length);
+}
+
+/**
+ * Findings and warnings, the gravest first, in at most `room` rows. Nothing is cut: where room is short, the mildest
+ * items keep only their titles, and then are only counted.
+ */
+export function compactLists(result: AuditResult, screen: Screen, room: number): string[][] {
+  const items = itemsOf(result);
+  const fits = (groups: string[][]): boolean => heightOf(groups, screen.width) <= room;
+  const short = items.map((item): Item => ({ ...item, detail: undefined }));
+  for (let whole = items.length; whole >= 0; whole -= 1) {
+    const groups = groupsOf([...items.slice(0, whole), ...short.slice(whole)], screen);
+    if (fits(groups)) return groups;
+  }
+  for (let count = Math.max(1, items.length - 1); ; count -= 1) {
+    const groups = [...groupsOf(short.slice(0, count), screen), toLines(describeOmitted(items.slice(count)), screen)];
+    if (count === 1 || fits(groups)) return groups;
+  }
+}
+
+function describeOmitted(items: readonly Item[]): string {
+  return items.length === 0 ? '' : `${items.length} more in the report, and with --verbose.`;
+}
+
+function groupsOf(items: readonly Item[], screen: Screen): string[][] {
+  return [...grouped(items, ({ group }) => group)].map(([group, same]) => [
+    ...toLines(strong(group), screen),
+    ...same.flatMap((item) => linesOf(item, screen)),
+  ]);
+}
+
+function linesOf({ title, measured, detail, tags }: Item, screen: Screen): string[] {
+  const { dim } = colorsFor(screen.color);
+  const width = screen.width - HANGING.length;
+  const wrapped = (text: string | undefined): string[] => toLines(plainText(coded(text)), { ...screen, width });
+  const inOne = oneLine([title, ...tags].join(BETWEEN));
+  if (tags.length > 0 && !measured && !detail && columns(INDENT + inOne) <= screen.width) return [INDENT + inOne];
+  const [first = '', ...rest] = wrapped(title);
+  const tagLines = tags.map(oneLine).reduce<string[]>((lines, tag) => {
+    const joined = [...lines.slice(-1), tag].join(BETWEEN);
+    return columns(joined) <= width ? [...lines.slice(0, -1), joined] : [...lines, tag];
+  }, []);
+  const below = [...rest, ...wrapped(measured), ...wrapped(detail).map(dim), ...tagLines];
+  return [INDENT + first, ...below.map((line) => HANGING + line)];
+}
+
+function itemsOf(result: AuditResult): Item[] {
+  const { findings, warnings } = result;
+  const accepted = warnings.filter((one) => one.accepted !== undefined).map(({ rule }) => rule);
+  const ofWarning = (warning: Remark): Item => ({
+    group: `In the files: ${SEVERITY_TITLES[warning.severity]}`,
+    title: titleOf(warning),
+    detail: sentence(warning.text),
+    tags: [warning.at ?? [], warning.rule].flat(),
+  });
+  const line = (group: string, title: string): Item => ({ group, title, tags: [] });
+  return [
+    ...findings.filter(({ standsApart }) => !standsApart).map(ofFinding),
+    ...warnings.filter((one) => one.accepted === undefined).map(ofWarning),
+    ...[...grouped(openDrills(result), describeDrill)].map(([why, same]) =>
+      line('Without a result', `${same.map(({ name }) => name).join(', ')}: ${why}`),
+    ),
+    ...findings
+      .filter(({ standsApart }) => standsApart)
+      .map(({ harm }) => line('No configuration survives (it decides nothing)', `${harm.drill}: ${harm.text}`)),
+    ...(accepted.length > 0 ? [line('Accepted', accepted.join(', '))] : []),
+  ];
+}
+
+function ofFinding(finding: Finding): Item {
+  const { harm, cause, at, advice, hasRivals } = finding;
+  const instead = advice === NO_RULE ? 'no rule knows its cause' : 'the clients need timeouts';
+  const tags = [
+    cause?.at ?? at,
+    cause ? cause.rule : instead,
+    hasRivals === true && 'one possible cause',
+    harm.assumption !== undefined && 'rests on an assumption',
+    cause?.accepted !== undefined && 'accepted',
+    cause && describeFix(finding),
+  ];
+  return {
+    group: 'Shown by the drills',
+    title: cause ? titleOf(cause) : harm.when,
+    measured: `${harm.drill}: ${harm.text}`,
+    tags: tags.filter((tag) => typeof tag === 'string'),
+  };
+}
 
 const FIX: Readonly<Record<FixStatus, string>> = {
   proven: 'fix proven',
@@ -33,109 +134,32 @@ const FIX: Readonly<Record<FixStatus, string>> = {
   'not-tried': 'fix not tried',
 };
 
-/** Findings and warnings, the gravest first, as groups of at most `room` lines in all. What does not fit is counted. */
-export function compactLists(result: AuditResult, screen: Screen, room: number): string[][] {
-  const items = itemsOf(result);
-  const fits = (groups: string[][], most: number): boolean => groups.flat().length + groups.length - 1 <= most;
-  const whole = groupsOf(items, screen, Infinity);
-  if (fits(whole, Math.min(FEW_LINES, room))) return whole;
-  for (let count = items.length; ; count -= 1) {
-    const rest = items.slice(count).map(({ name }) => name);
-    const more = shortened(`${rest.length} more in the report: ${rest.join(', ')}`, screen.width, 2);
-    const groups = [...groupsOf(items.slice(0, count), screen, 2), ...(rest.length > 0 ? [more] : [])];
-    if (count <= 1 || fits(groups, room)) return groups;
-  }
+/** What the drills say of the fix of a finding, in a few words. */
+function describeFix({ cause, isUnreachable }: Finding): string {
+  if (isUnreachable) return 'no setting reaches the objective';
+  return cause?.fix ? FIX[cause.fix.status] : 'no fix of its own';
 }
 
-function groupsOf(items: readonly Item[], screen: Screen, mostLines: number): string[][] {
-  const { bold } = colorsFor(screen.color);
-  const linesOf = ({ name, paragraphs }: Item): string[] =>
-    paragraphs
-      .flatMap((text) => shortened(plainText(coded(text)), screen.width - HANGING, mostLines / paragraphs.length))
-      .map((line, index) =>
-        index === 0 ? ' '.repeat(INDENT) + line.replace(name, () => bold(name)) : ' '.repeat(HANGING) + line,
-      );
-  return [...grouped(items, ({ title }) => title)].map(([title, same]) => [
-    ...toLines(strong(title), screen),
-    ...same.flatMap(linesOf),
-  ]);
-}
-
-function shortened(text: string, width: number, mostLines: number): string[] {
-  const lines = wrap(text, width);
-  if (lines.length <= mostLines) return lines;
-  const [last = ''] = wrap(lines.slice(mostLines - 1).join(' '), width - 2);
-  return [...lines.slice(0, mostLines - 1), `${last} …`];
-}
-
-function itemsOf(result: AuditResult): Item[] {
-  const { findings, warnings } = result;
-  const accepted = warnings.filter((one) => one.accepted !== undefined).map(({ rule }) => rule);
-  const item = (title: string, name: string, text: string): Item => ({ title, name, paragraphs: [name + text] });
-  const ofWarning = ({ rule, severity, at, text }: Remark): Item =>
-    // The report has the place of each node.
-    item(
-      `In the files: ${SEVERITY_TITLES[severity]}`,
-      rule,
-      `${formatPlace(at)}: ${text.replaceAll(/ \([^\s()]+:\d+\)/g, '')}`,
-    );
-  return [
-    ...findings.filter(({ standsApart }) => !standsApart).map(ofFinding),
-    ...warnings.filter((one) => one.accepted === undefined).map(ofWarning),
-    ...openDrills(result).map((one) => item('Without a result', one.name, `: ${describeDrill(one)}`)),
-    ...findings
-      .filter(({ standsApart }) => standsApart)
-      .map(({ harm }) => item('No configuration survives (it decides nothing)', harm.drill, `: ${harm.text}`)),
-    ...(accepted.length > 0 ? [item('Accepted', accepted.join(', '), '')] : []),
-  ];
-}
-
-function ofFinding({ harm, cause, at, advice, hasRivals, isUnreachable }: Finding): Item {
-  const name = cause?.rule ?? harm.drill;
-  const fix = isUnreachable ? 'no setting reaches it' : cause?.fix ? FIX[cause.fix.status] : 'no fix of its own';
-  const known = advice === CORRECT_LINE ? 'correct the line' : 'the clients need timeouts';
-  const instead = advice === NO_RULE ? 'no rule knows its cause' : known;
-  const notes = [
-    cause ? `in ${harm.drill}${hasRivals ? ', as one possible cause' : ''}` : instead,
-    harm.assumption !== undefined && 'rests on an assumption',
-    cause?.accepted !== undefined && 'accepted',
-    cause && fix,
-    shortPlace(cause?.at ?? at ?? null),
-  ];
-  return {
-    title: 'Shown by the drills',
-    name,
-    paragraphs: [`${name}: ${harm.text}`, notes.filter(Boolean).join(' · ')],
-  };
-}
-
-/** A long path would leave no room for the sentence. */
-function shortPlace(at: string | null): string {
-  return at !== null && at.length > 30 ? at.replace(/\/.*\//, '/…/') : (at ?? '');
-}
-
-function formatPlace(at: string | null): string {
-  return at === null ? '' : ` (${shortPlace(at)})`;
-}
-
-/** One line for each objective. Without drills, only for those that the files rule out. */
-export function objectiveSummary({ objectives, state }: AuditResult, width: number): Block {
+/** Each objective in a few words. Without drills, only those that the files rule out. */
+export function objectiveSummary({ objectives, state }: AuditResult): Block {
   const shown = objectives.filter((one) => state !== 'static' || one.state === 'missed');
-  const cards = shown.map((objective): Card => {
+  const cards = shown.map((objective, index): Card => {
     const { label: value, tone } = OBJECTIVE_STATES[objective.state];
-    return { name: nameOfObjective(objective), value, tone, note: describeState(objective) };
+    const isRepeated = objective.reason !== undefined && objective.reason === shown[index - 1]?.reason;
+    const note = isRepeated ? 'for the same reason' : plainText(coded(describeState(objective)));
+    return { name: nameOfObjective(objective), value, tone, note };
   });
-  const longest = (key: 'name' | 'value'): number => Math.max(...cards.map((card) => card[key].length));
-  const room = width - longest('name') - longest('value') - 3 * INDENT;
-  return [{ cards: cards.map((card) => ({ ...card, note: clip(card.note, room) })) }, describeAfter(objectives)];
+  return [{ cards }, describeAfter(objectives)];
 }
 
 function describeAfter(objectives: readonly ObjectiveOutcome[]): string {
-  if (!objectives.some(({ after }) => after)) return '';
-  const open = objectives.flatMap(({ after, ...now }) =>
-    after && after.state !== 'met' ? `${nameOfObjective(now)} is ${OBJECTIVE_STATES[after.state].label}` : [],
+  const later = objectives.flatMap(({ after, ...now }) => (after ? { ...now, state: after.state } : []));
+  if (later.length === 0) return '';
+  if (later.every(({ state }) => state === 'met')) return 'After the runbook, the twin met all objectives.';
+  const parts = [...grouped(later, ({ state }) => OBJECTIVE_STATES[state].label)].map(
+    ([label, same]) => `${listObjectives(same)} ${same.length > 1 ? 'are' : 'is'} ${label}`,
   );
-  return `After the runbook, ${open.length === 0 ? 'the twin met all objectives' : formatList(open)}.`;
+  return `After the runbook, ${parts.join('; ')}.`;
 }
 
 /** Points to what the short form never has. */

@@ -155,30 +155,41 @@ it("blames the user's line for a setting that the chosen release lacks", async (
 });
 
 describe('the terminal', () => {
+  const AT = `/a b/${'long/'.repeat(20)}db1.yml:1`;
   const many = async (): Promise<AuditResult> => {
     const warnings = SEVERITIES.flatMap((severity) =>
       [1, 2, 3, 4, 5, 6, 7].map((number): Remark => ({
         rule: `${severity}-${number}`,
+        title: 'The title of a problem fits a line',
         severity,
-        at: `/a/${'long/'.repeat(20)}db1.yml:1`,
+        at: AT,
         text: 'word '.repeat(60),
       })),
     );
-    return { ...(await auditStatically(CASES['rise-slow'])), warnings };
+    const result = { ...(await auditStatically(CASES['rise-slow'])), warnings };
+    return { ...result, headline: `Fix it first (${AT}).` };
   };
 
-  it.for([60, 80, 100])('fits two screens of %i columns, and counts what it leaves out', async (width) => {
-    const text = terminalOf(await many(), { width });
-    const lines = text.split('\n');
-    expect(lines.length).toBeLessThanOrEqual(46);
-    expect(lines.filter((line) => line.length > width)).toEqual([]);
-    const shown = text.match(/(?<=^ {2})[a-z-]+-\d(?= \(\/…\/db1\.yml:1\))/gm) ?? [];
-    expect(shown.slice(0, 8)).toEqual([...[1, 2, 3, 4, 5, 6, 7].map((one) => `data-loss-${one}`), 'no-failover-1']);
-    expect(text).toContain(`\n${28 - shown.length} more in the report`);
-    expect(text).toMatch(/RTO 45 s +missed +the settings rule it out: slow-f.*\n\nFAIL /);
+  it.for([60, 80, 100])(
+    'fits two screens of %i columns, cuts nothing, and counts what it leaves out',
+    async (width) => {
+      const text = terminalOf(await many(), { width });
+      const lines = text.trimEnd().split('\n');
+      expect(lines.reduce((rows, line) => rows + (Math.ceil(line.length / width) || 1), 0)).toBeLessThanOrEqual(45);
+      expect(lines.filter((line) => (line.length > width || /…|long\//.test(line)) && !line.includes(AT))).toEqual([]);
+      const shown = text.match(/(?<=^ {4})[a-z-]+-\d$/gm) ?? [];
+      expect(shown.slice(0, 5)).toEqual([1, 2, 3, 4, 5].map((one) => `data-loss-${one}`));
+      expect(text).toContain(`\n${28 - shown.length} more in the report`);
+      expect(text).toMatch(/RTO 45 s +missed +the settings rule it out: slow-failover\n\nFAIL /);
+    },
+  );
+
+  it('has the whole sentences of a few warnings', async () => {
+    const text = terminalOf(await auditStatically({ change: drop('failsafe_mode') })).replaceAll(/\s+/g, ' ');
+    expect(text).toContain('DCS is away failsafe_mode is off: without its DCS, a healthy leader stops taking writes.');
   });
 
   it('has them all with --verbose', async () => {
-    expect(terminalOf(await many(), { verbose: true }).match(/^ +- [a-z-]+-\d/gm)).toHaveLength(28);
+    expect(terminalOf(await many(), { verbose: true }).match(/^ +- The title .*-\d$/gm)).toHaveLength(28);
   });
 });

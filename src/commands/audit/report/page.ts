@@ -1,25 +1,27 @@
 import { coded, soft, strong } from '../../../verdict/report/document/model.js';
 import type { Block, Card, Document, Row, Section } from '../../../verdict/report/document/model.js';
 import { markup, NOTHING } from '../../../verdict/report/html/escape.js';
+import { differencesSection } from '../../../verdict/report/differences.js';
 import { formatCount } from '../../../verdict/report/format.js';
 import { SEVERITIES, SEVERITY_TITLES, type Severity } from '../../../verdict/rules/rule.js';
 import { formatCluster } from '../cluster/describe.js';
 import { drawCluster } from '../cluster/draw.js';
 import type { AuditResult, Finding, Observation, Remark } from '../result.js';
+import { CHART_STYLE } from './drill-chart.js';
+import { leftOutSection, overviewSection, tableSection } from './drill-table.js';
+import { filesSection } from './files.js';
 import { describeRehearsal, runbookSection } from './runbook.js';
 import {
   codedRows,
   describeAudit,
   describeCause,
-  describeDrill,
   describeObservation,
+  describeRouted,
   describeWorst,
-  DRILL_TONES,
+  titleOf,
   linkToRun,
-  linkToRuns,
   nameOfObjective,
   OBJECTIVE_STATES,
-  openDrills,
   remedyRows,
   rowsOf,
   verdictLabel,
@@ -27,17 +29,12 @@ import {
 } from './words.js';
 import { recordSections } from './record.js';
 
-const STYLE = `
-.rows dt:has(+dd .bar){align-self:center}.bar a{color:inherit;font-weight:600}
-.bar{display:grid;grid-template-columns:minmax(0,520px) 210px;gap:12px;align-items:center}
-.track{position:relative;height:16px;background:var(--unknown);border-radius:3px}
-.track i{display:block;height:100%;border-radius:3px;background:currentColor}
-.track .limit{position:absolute;top:-3px;bottom:-3px;transform:translateX(-100%);padding-right:4px;
-border-right:2px dashed var(--ink);color:var(--ink);font-size:11px;line-height:22px}
+const STYLE = `${CHART_STYLE}h1{font-size:22px;text-wrap:pretty}#drills :is(td,th){overflow-wrap:normal}
 h2 .verdict{font-size:11.5px;margin:0 0 0 8px;vertical-align:2px;white-space:nowrap}
 #warnings h3{font-size:14px}
 li{margin:0 0 4px}li pre{margin:4px 0 10px}li .rows{margin:4px 0 14px}details{margin:8px 0}
-@media (max-width:720px){.cards{grid-template-columns:1fr}.bar{grid-template-columns:1fr;gap:2px}}
+@media (max-width:720px){.cards{grid-template-columns:1fr}h1{font-size:18px}}
+@media print{h1{font-size:18px}#drills :is(td,th){font-size:11px;padding-right:6px}#overview{break-inside:avoid}}
 `;
 
 /** report.html and report.md. */
@@ -51,22 +48,26 @@ export function auditPage(result: AuditResult): Document {
     subject: [strong(commandOf(result)), ' ', soft(describeAudit(result))],
     headline,
     notes: [alarms.map((text) => ({ text, style: 'alarm' })), pointers(result)],
-    blocks: [{ cards: objectiveCards(result) }, detailSections(result)],
+    blocks: [{ cards: objectiveCards(result) }, overviewSection(result), detailSections(result)],
     style: STYLE,
   };
 }
 
 /** All but the verdict and the objectives, the gravest first. */
 export function detailSections(result: AuditResult): Block[] {
+  const differences = result.record?.differences;
   return [
     ...findingSections(result),
+    differences?.length ? differencesSection({ differences }) : false,
+    tableSection(result),
+    leftOutSection(result),
     result.state !== 'static' && recordSections(result),
     warningSection(result),
     clusterSection(result),
+    { only: ['html', 'markdown'], blocks: filesSection(result) },
     runbookSection(result),
     acceptedSection(result),
     apartSection(result),
-    result.state !== 'static' && !result.record && drillSection(result),
     {
       id: 'limits',
       title: `What this ${commandOf(result)} cannot show`,
@@ -111,7 +112,7 @@ function clusterSection(result: AuditResult): Block {
   return { id: 'cluster', title: `Your cluster, as the ${commandOf(result)} understood it`, blocks };
 }
 
-function findingSections({ findings, rtoMs }: AuditResult): Section[] {
+function findingSections({ findings }: AuditResult): Section[] {
   const own = findings.filter(({ standsApart }) => !standsApart);
   return own.map((finding, index) => {
     const { harm, cause, isUnreachable } = finding;
@@ -120,35 +121,20 @@ function findingSections({ findings, rtoMs }: AuditResult): Section[] {
     return {
       id: `finding-${index + 1}`,
       title: [`${index + 1}. ${describeObservation(harm)}`, badge && [' ', { text: badge, style: 'badge', tone }]],
-      blocks: { rows: [...bars(finding, rtoMs), ...codedRows(rowsOf(finding))] },
+      blocks: { rows: [...measuredRows(finding), ...codedRows(rowsOf(finding))] },
     };
   });
 }
 
-/** In characters. */
-const BAR = 24;
-
-/** The harm before and after the fix, as shares of the longer one, or of the objective beyond it. */
-function bars({ harm, cause }: Finding, rtoMs: number | null): Row[] {
+/** The harm before and after the fix, each as a link to its run. */
+function measuredRows({ harm, cause }: Finding): Row[] {
+  const linked = (one: Observation): Block => ({
+    text: [linkToRun(one.short, one.run), ` in ${one.drill}`, describeRouted(one) && `, ${describeRouted(one)}`],
+  });
   const after = cause?.fix?.after;
-  // The length of what only the heal has ended is that of the drill.
-  const limit = (harm.kind === 'outage' || harm.kind === 'hang') && !harm.lastsUntilHeal ? rtoMs : null;
-  const whole = Math.max(harm.value, after?.value ?? 0, limit ?? 0) || 1;
-  const percent = (value: number): string => `${((100 * value) / whole).toFixed(1)}%`;
-  const mark = limit === null ? NOTHING : markup`<span class="limit" style="left:${percent(limit)}">RTO</span>`;
-  const bar = ({ value, isHarm, short, run }: Observation): Block => {
-    const tone = isHarm ? 'fail' : 'pass';
-    const drawn = '█'.repeat(Math.ceil((value / whole) * BAR)).padEnd(BAR, '░');
-    const text = [{ text: drawn, style: 'code' } as const, ' ', linkToRun(short, run)];
-    return [
-      markup`<div class="bar ${tone}"><div class="track"><i style="width:${percent(value)}"></i>${mark}</div>
-<a href="${run}/report.html">${short}</a></div>`,
-      { only: after ? ['markdown', 'terminal'] : ['markdown'], blocks: { text, tone } },
-    ];
-  };
   return [
-    ['Now', bar(harm)],
-    ['After', after && bar(after)],
+    ['Now', linked(harm)],
+    ['After', after && linked(after)],
   ];
 }
 
@@ -171,8 +157,8 @@ function warningSection({ warnings, state }: AuditResult): Section {
 
 function warningItem(warning: Remark): Block {
   return [
-    { text: [strong(warning.rule), ' ', coded(describeCause(warning))] },
-    { rows: codedRows(remedyRows(warning)) },
+    { text: [strong(`${titleOf(warning)}.`), ' ', { text: warning.rule, style: 'code' }] },
+    { rows: [['Found', coded(describeCause(warning))], ...codedRows(remedyRows(warning))] },
   ];
 }
 
@@ -185,24 +171,4 @@ function apartSection({ findings }: AuditResult): Section {
   const apart = findings.filter(({ standsApart }) => standsApart);
   const list = apart.map(({ harm, advice = '' }) => coded(`${describeObservation(harm)}. ${advice}`));
   return { id: 'apart', title: 'What no configuration survives (it decides nothing)', blocks: { list } };
-}
-
-function drillSection({ drills }: AuditResult): Section {
-  const columns = [{ title: 'drill', whole: true }, '', { title: '', whole: true }, 'measured'];
-  const cells = drills.map((drill) => {
-    const { title, state } = drill;
-    return [
-      linkToRuns(drill),
-      title,
-      { text: state, tone: DRILL_TONES[state] ?? 'inconclusive' },
-      describeDrill(drill),
-    ];
-  });
-  return { id: 'drills', title: 'All drills', foldedIn: ['markdown', 'terminal'], blocks: { columns, cells } };
-}
-
-/** For a terminal, which is too narrow for the table of all drills. */
-export function openDrillSection(result: AuditResult): Section {
-  const list = openDrills(result).map((one) => coded(`${one.name}: ${describeDrill(one)}`));
-  return { title: 'Without a result', blocks: { list } };
 }

@@ -2,12 +2,12 @@ import { dirname, join } from 'node:path';
 import { small, strong, type Block } from '../../../verdict/report/document/model.js';
 import { joinGroups, toLines, type Screen } from '../../../verdict/report/document/terminal.js';
 import type { AuditResult } from '../result.js';
-import { compactLists, describeRest, objectiveSummary } from './compact.js';
-import { detailSections, objectiveCards, openDrillSection } from './page.js';
+import { compactLists, describeRest, heightOf, objectiveSummary } from './compact.js';
+import { detailSections, objectiveCards } from './page.js';
 import { describeRehearsal } from './runbook.js';
 import { describeAudit, verdictLabel } from './words.js';
 import { describeRecord } from './record.js';
-import { differencesSection } from '../../../verdict/report/differences.js';
+import { differenceLines } from '../../../verdict/report/differences.js';
 
 interface TerminalOptions extends Screen {
   /** The path of report.html. */
@@ -20,31 +20,26 @@ interface TerminalOptions extends Screen {
 const MOST_LINES = 45;
 
 /** The result, with the verdict last, where it stays in sight. */
-export function renderTerminal(result: AuditResult, { report, verbose, ...screen }: TerminalOptions): string {
+export function renderTerminal(result: AuditResult, { report, verbose, ...size }: TerminalOptions): string {
+  const screen = { ...size, unbroken: pathsIn(result) };
   const render = (blocks: readonly Block[]): string[][] => blocks.map((block) => toLines(block, screen));
   const ending = verdictBlock(result, report);
-  const differences = differencesSection(result.record ?? {});
-  if (verbose)
-    return joinGroups(
-      render([
-        ...detailSections(result),
-        openDrillSection(result),
-        { cards: objectiveCards(result) },
-        differences,
-        ending,
-      ]),
-    );
-  const { runbook } = result;
+  if (verbose) return joinGroups(render([...detailSections(result), { cards: objectiveCards(result) }, ending]));
+  const { runbook, record } = result;
   const alarm = runbook?.status === 'failed' && strong(describeRehearsal(runbook, null), 'fail');
-  const fixed = render([
-    small(describeRest(result)),
-    objectiveSummary(result, screen.width),
-    differences,
-    alarm,
-    ending,
-  ]);
-  const room = MOST_LINES - joinGroups(fixed).split('\n').length;
-  return joinGroups([...compactLists(result, screen, room), ...fixed]);
+  const fixed = [
+    ...render([small(describeRest(result)), objectiveSummary(result)]),
+    differenceLines(record ?? {}, screen),
+    ...render([alarm, ending]),
+  ];
+  return joinGroups([...compactLists(result, screen, MOST_LINES - heightOf(fixed, screen.width)), ...fixed]);
+}
+
+/** A path may have spaces in it. */
+function pathsIn({ findings, warnings, files }: AuditResult): string[] {
+  const places = [...findings, ...findings.map(({ cause }) => cause), ...warnings];
+  const paths = [...(files?.taken ?? []), ...(files?.left ?? [])].map(({ path }) => path);
+  return [...places.flatMap((one) => one?.at ?? []), ...paths];
 }
 
 function verdictBlock(result: AuditResult, report: string): Block {

@@ -1,6 +1,6 @@
 import type { Verdict } from '../../../verdict/judge/run-result.js';
 import { coded, type Span } from '../../../verdict/report/document/model.js';
-import { duration, formatVersions, VERDICT_LABELS } from '../../../verdict/report/format.js';
+import { count, duration, formatVersions, VERDICT_LABELS } from '../../../verdict/report/format.js';
 import {
   allDrills,
   isRecommended,
@@ -14,6 +14,7 @@ import {
   type Remark,
   type TriedFix,
 } from '../result.js';
+import { formatList } from '../../../verdict/rules/describe.js';
 import { SEVERITY_TITLES } from '../../../verdict/rules/rule.js';
 import { describeBreak } from '../runbook/regressions.js';
 import type { AuditCommand } from '../request.js';
@@ -66,6 +67,22 @@ function describeStatus({ status, whyNotTried, breaks }: TriedFix): string {
   return whyNotTried === undefined ? STATUS[status] : `${STATUS[status]}: ${whyNotTried}`;
 }
 
+/** Results of earlier releases have no titles. */
+export function titleOf({ title, rule }: Remark): string {
+  return title ?? rule;
+}
+
+/** Whether applications would have reached a second primary; empty where that is not known. */
+export function describeRouted({ routed, value }: Measure): string {
+  if (routed === undefined) return '';
+  return `${routed === 0 ? 'none' : routed === value ? 'all' : count(routed)} by the applications' way`;
+}
+
+/** "lost: 79 writes" */
+export function describeBriefly({ kind, short }: Measure): string {
+  return `${KIND[kind]} ${short}`;
+}
+
 export function describeCause({ at, text }: Remark): string {
   return at === null ? sentence(text) : `\`${at}\` ${sentence(text)}`;
 }
@@ -103,7 +120,7 @@ function fixRows(fix: TriedFix): Row[] {
 
 /** The rows below the title of a finding. */
 export function rowsOf({ harm, cause, others, advice, at, hasRivals }: Finding): Row[] {
-  const also = new Set(others.map(({ drill, kind, short }) => `${drill} (${KIND[kind]} ${short})`));
+  const also = new Set(others.map((one) => `${one.drill} (${describeBriefly(one)})`));
   const logLine = [harm, ...others].find((one) => one.logLine !== undefined)?.logLine;
   return present([
     ['The run', !cause && harm.reason],
@@ -161,6 +178,15 @@ export function nameOfObjective({ name, limit }: ObjectiveOutcome): string {
   return `${name.toUpperCase()} ${limit ?? 'as configured'}`;
 }
 
+/** "RTO 45 s and one primary", within a sentence. */
+export function listObjectives(objectives: readonly ObjectiveOutcome[]): string {
+  const nameOf = (one: ObjectiveOutcome): string => {
+    if (one.name !== 'rto' && one.name !== 'rpo') return nameOfObjective(one).toLowerCase();
+    return one.limit === null ? `the ${one.name.toUpperCase()}` : nameOfObjective(one);
+  };
+  return formatList(objectives.map(nameOf));
+}
+
 function describeRuledOut(names: readonly string[] = []): string {
   return `the settings rule it out: ${[...new Set(names)].join(', ')}`;
 }
@@ -168,7 +194,7 @@ function describeRuledOut(names: readonly string[] = []): string {
 export function describeWorst({ worst, state, reason, ruledOutBy, except }: ObjectiveOutcome): string {
   if (reason !== undefined) return reason;
   if (state === 'missed' && !worst?.misses) return describeRuledOut(ruledOutBy);
-  const seen = worst ? describeObservation(worst) : '';
+  const seen = worst ? [describeObservation(worst), describeRouted(worst)].filter(Boolean).join(', ') : '';
   return except === undefined ? seen : `${seen && sentence(seen)} ${except}`.trim();
 }
 

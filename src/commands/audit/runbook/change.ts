@@ -87,7 +87,7 @@ const NO_FAULT: Drill = {
   name: 'rehearsal',
   title: 'The runbook is carried out under load',
   steps: [],
-  ...{ hits: '', harshness: 0, situations: [], neededBy: [], demands: [] },
+  ...{ hits: '', failure: 'the runbook', harshness: 0, situations: [], neededBy: [], demands: [] },
   isSurvived: false,
 };
 

@@ -5,6 +5,8 @@ import { partsOf, plainText, type Block, type Part, type Span } from './model.js
 export interface Screen {
   width: number;
   color: boolean;
+  /** As for `wrap`. */
+  unbroken?: readonly string[] | undefined;
 }
 
 /** The lines of a block. A paragraph has one style and no links. Code is never wrapped, so that it can be copied. */
@@ -26,7 +28,7 @@ function renderPart(part: Part, screen: Screen): string[] {
     toLines(block, { ...screen, width: Math.max(1, screen.width - columns(start)) }).map((line, index) =>
       ((index === 0 ? start : ' '.repeat(columns(start))) + line).trimEnd(),
     );
-  if ('text' in part) return wrap(plainText(part), screen.width).map((line) => paint(line, part, c));
+  if ('text' in part) return wrap(plainText(part), screen.width, screen.unbroken).map((line) => paint(line, part, c));
   if ('title' in part) {
     if (part.foldedIn?.includes('terminal')) return [];
     return [...toLines({ text: part.title }, screen).map(c.bold), ...hanging('  ', part.blocks)];

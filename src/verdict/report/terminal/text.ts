@@ -30,21 +30,30 @@ export function columns(text: string): number {
   return characters(text.replace(ANSI, '')).length;
 }
 
-/** Wraps text at spaces; a word longer than `width` is broken. */
-export function wrap(text: string, width: number): string[] {
+/**
+ * Wraps text at spaces; a word longer than `width` is broken. With `unbroken` it is not, so that a path can be opened,
+ * and each of those texts counts as one word.
+ */
+export function wrap(text: string, width: number, unbroken?: readonly string[]): string[] {
   const lines: string[] = [];
   let line = '';
-  for (let word of oneLine(text).split(/ +/)) {
+  for (let word of wordsOf(oneLine(text), unbroken ?? [])) {
     if (line !== '' && columns(line) + 1 + columns(word) > width) {
       lines.push(line);
       line = '';
     }
-    for (; columns(word) > width; word = characters(word).slice(width).join(''))
+    for (; !unbroken && columns(word) > width; word = characters(word).slice(width).join(''))
       lines.push(characters(word).slice(0, width).join(''));
     line = line === '' ? word : `${line} ${word}`;
   }
   if (line !== '' || lines.length === 0) lines.push(line);
   return lines;
+}
+
+function wordsOf(line: string, unbroken: readonly string[]): string[] {
+  // `line` has no control characters, so one can stand in for the spaces that must stay.
+  const joined = unbroken.reduce((text, one) => text.replaceAll(one, () => one.replaceAll(' ', '\0')), line);
+  return joined.split(/ +/).map((word) => word.replaceAll('\0', ' '));
 }
 
 /** Wrapped text, with every line indented. */

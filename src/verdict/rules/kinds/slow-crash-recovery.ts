@@ -10,7 +10,7 @@ const WITHOUT_SUCCESSOR =
 export const slowCrashRecovery = rule('slow-crash-recovery', ({ configuration, promises, objectives }) => {
   const { patroni } = configuration;
   if (patroni.primaryStartTimeoutMs === 0) return undefined;
-  const loss = promises.keepsWrites ? '' : ' That can lose acknowledged writes, which waiting does not.';
+  const loss = promises.keepsWrites ? '' : ' A failover can lose acknowledged writes, which waiting does not.';
   return {
     title: 'A long crash recovery holds up the failover',
     severity: 'outage',
@@ -25,7 +25,7 @@ export const slowCrashRecovery = rule('slow-crash-recovery', ({ configuration, p
         'A replica that may lead streams without lag.',
         'Before Patroni 3.0, you write master_start_timeout.',
       ],
-      cost: `A crash of PostgreSQL becomes a failover.${loss} ${WITHOUT_SUCCESSOR}`,
+      cost: `A crash of PostgreSQL becomes a failover. ${WITHOUT_SUCCESSOR}${loss}`,
     },
   };
 });

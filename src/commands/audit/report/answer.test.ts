@@ -1,0 +1,108 @@
+import { mkdtempSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { toHtml } from '../../../verdict/report/document/html.js';
+import { toMarkdown } from '../../../verdict/report/document/markdown.js';
+import { conclude } from '../findings.js';
+import { readInput } from '../input.js';
+import { objectivesOf } from '../objectives.js';
+import { drillOutcomes } from '../outcomes.js';
+import { planAudit } from '../plan.js';
+import type { AuditResult } from '../result.js';
+import { endingsOf, type Shown } from '../testing/runs.js';
+import { drop, OBJECTIVES, writeCluster } from '../testing/sample.js';
+import { auditStatically, terminalOf } from '../testing/static-audit.js';
+import { verdictOf } from '../verdict.js';
+import { headlineOf } from './headline.js';
+import { auditPage } from './page.js';
+
+const files = writeCluster(mkdtempSync(join(tmpdir(), 'audit-')), { change: drop('failsafe_mode') });
+const input = await readInput(files);
+
+/** An audit of a sample without failsafe mode, with only these drills. */
+async function audited(runs: Record<string, Shown | 'skipped'>): Promise<AuditResult> {
+  const plan = await planAudit(input, OBJECTIVES, Object.keys(runs).join());
+  const endings = await endingsOf(plan, (name) => runs[name]);
+  const drills = drillOutcomes(plan, endings);
+  const concluded = { objectives: objectivesOf(plan, drills), drills, ...conclude(plan, drills, endings) };
+  const judged = { state: 'complete' as const, subject: 'sample', ...concluded };
+  return {
+    ...judged,
+    ...{ schemaVersion: 1, verdict: verdictOf(judged), headline: headlineOf(judged), rtoMs: 45_000 },
+    ...{ startedAt: '', durationMs: 0, seed: 1, versions: null, limits: [] },
+    remedies: { patchCommand: null, editConfig: null, byHand: [] },
+  };
+}
+
+const failed = await audited({
+  'dcs-lost': { downMs: 60_000, untilHeal: true },
+  'host-dies': { misrouted: 1, stall: { fromMs: 12_000, toMs: 14_000 } },
+  'patroni-frozen': { stale: 7 },
+  switchover: 'skipped',
+  'short-cut': 'skipped',
+});
+
+describe('the headline', () => {
+  it('says what failure costs what, the gravest first, and where to begin', () => {
+    expect(failed.headline).toBe(
+      'A hung Patroni let a second primary take 7 writes, and the loss of the DCS stopped writes for as long as it ' +
+        'lasted (60.0 s; RTO 45 s). No rule knows the cause: begin with the run of patroni-frozen.',
+    );
+  });
+
+  it('names the line of the first cause', async () => {
+    const { headline } = await audited({ 'dcs-lost': { downMs: 60_000, untilHeal: true } });
+    expect(headline).toMatch(/\. Fix no-failsafe first \(\S*db1\.yml:\d+\)\.$/);
+  });
+
+  it('claims of undecided objectives only what the drills have shown', async () => {
+    expect((await audited({ 'host-dies': {} })).headline).toMatch(
+      /^In 1 drill, at worst the death .* for 10\.0 s \(RTO 45 s\), and no .* lost\. That leaves all objectives undecided/,
+    );
+    expect((await audited({ 'host-dies': 'skipped' })).headline).toMatch(/^No drill has a result/);
+  });
+
+  it('says which files gave nothing, and what was not judged', async () => {
+    const result = await auditStatically({});
+    const left = [{ path: 'etcd.j2', why: 'a template' }];
+    expect(headlineOf({ ...result, files: result.files && { ...result.files, left } })).toMatch(
+      /^Nothing found in the files: \S*db1\.yml, .*haproxy\.cfg; no drill has run\. Not judged: etcd\.j2; PgBouncer, etcd/,
+    );
+  });
+});
+
+it('the RTO shows an outage that misses it, rather than a misrouted session', () => {
+  expect(failed.objectives[0]?.worst).toMatchObject({ kind: 'outage', drill: 'dcs-lost' });
+});
+
+describe('the drills', () => {
+  it('are one chart, with each outage to scale against the RTO, and the same after the runbook', async () => {
+    const repeated = (await audited({ 'dcs-lost': { downMs: 15_000 } })).drills;
+    const runbook = { status: 'rehearsed' as const, run: null, fixes: [], preconditions: [], steps: [], back: [] };
+    const html = toHtml(auditPage({ ...failed, runbook: { ...runbook, remaining: [], repeated } }));
+    expect(html.match(/class="chart"/g)).toHaveLength(1);
+    const numberOf = (pattern: RegExp): number => Number(pattern.exec(html)?.[1]);
+    const rto = numberOf(/class="limit" x1="(\d+)"/) - numberOf(/class="bar harm" x="(\d+)"/);
+    const secondsOf = (style: string): number =>
+      Math.round((45 * numberOf(new RegExp(`class="bar ${style}"[^>]*width="(\\d+)"`))) / rto);
+    expect(['harm', 'within', 'compared'].map(secondsOf)).toEqual([60, 10, 15]);
+    expect(html).toContain('>◆ 7<');
+  });
+
+  it('have further outages, reads, and the way to a second primary in their table', () => {
+    const page = toMarkdown(auditPage(failed));
+    expect(page).toMatch(/host-dies.*\| 1 of 2\.\d+ s \| none \|/);
+    expect(page).toMatch(/patroni-frozen.*\| 7 writes, none by the applications' way \|/);
+    expect(page).toMatch(/dcs-lost.*█┃█/);
+  });
+
+  it('that are left out take one line for each reason, and without any there is no section', async () => {
+    expect(toMarkdown(auditPage(failed))).toContain('### Left out\n\n- switchover, short-cut: no\n');
+    expect(toMarkdown(auditPage(await auditStatically({})))).not.toMatch(/Left out|All drills|each failure/);
+  });
+
+  it.for([false, true])('are not cut in a terminal (verbose: %s)', (verbose) => {
+    expect(terminalOf(failed, { verbose })).not.toContain('…');
+  });
+});
