@@ -1,7 +1,7 @@
 import { Agent, request as requestPlain, type IncomingHttpHeaders, type IncomingMessage } from 'node:http';
 import { Agent as TlsAgent, request as requestTls } from 'node:https';
 import { connect, isIP, type Socket } from 'node:net';
-import { connect as connectTls, type SecureContextOptions } from 'node:tls';
+import { connect as connectTls, createSecureContext, type SecureContext, type SecureContextOptions } from 'node:tls';
 
 /** Where something listens. */
 export interface Endpoint {
@@ -18,7 +18,7 @@ export interface HttpEndpoint extends Endpoint {
 }
 
 /** Certificates of the client and of the authority; `rejectUnauthorized` false accepts any server. */
-export interface HttpTls extends Pick<SecureContextOptions, 'ca' | 'cert' | 'key'> {
+export interface HttpTls extends Pick<SecureContextOptions, 'ca' | 'cert' | 'key' | 'ecdhCurve'> {
   rejectUnauthorized: boolean;
 }
 
@@ -64,7 +64,18 @@ export function getOnce(endpoint: HttpEndpoint, path: string, timeoutMs: number)
 }
 
 function connected({ host, port, tls }: HttpEndpoint): Socket {
-  return tls ? connectTls({ host, port, ...tls, ...serverName(host) }) : connect({ host, port });
+  return tls
+    ? connectTls({ host, port, ...tls, secureContext: contextOf(tls), ...serverName(host) })
+    : connect({ host, port });
+}
+
+const contexts = new WeakMap<HttpTls, SecureContext>();
+
+/** Making one costs a fifth of a handshake. */
+function contextOf(tls: HttpTls): SecureContext {
+  const context = contexts.get(tls) ?? createSecureContext(tls);
+  contexts.set(tls, context);
+  return context;
 }
 
 /** The name for a proxy that serves several (SNI); it must not be an address. */

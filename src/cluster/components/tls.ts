@@ -38,14 +38,20 @@ export function roleOfPart(part: TlsPart): string {
   return part === 'postgresql' || part === 'rest' ? 'patroni' : part;
 }
 
+/**
+ * For the servers of our own stacks, whose certificates have this curve too. PostgreSQL takes no other before version
+ * 18, so a client that offers another first computes that key in vain, and shakes hands twice.
+ */
+export const OWN_CURVE = { ecdhCurve: 'prime256v1' } as const;
+
 /** TLS of a session that observes PostgreSQL. It accepts any certificate: an expired one must not blind the run. */
-export function observerTls({ needsTls }: Pick<Cluster, 'needsTls'>): ConnectionOptions | undefined {
-  return needsTls ? { rejectUnauthorized: false } : undefined;
+export function observerTls({ needsTls, tls }: Pick<Cluster, 'needsTls' | 'tls'>): ConnectionOptions | undefined {
+  return needsTls ? { rejectUnauthorized: false, ...(tls && OWN_CURVE) } : undefined;
 }
 
 /** TLS of the load. On a stack of ours it verifies the server as an application does, by a name that all nodes have. */
 export function loadTls(cluster: Pick<Cluster, 'needsTls' | 'tls'>): ConnectionOptions | undefined {
   return cluster.needsTls && cluster.tls
-    ? { ca: cluster.tls.authority, servername: 'localhost' }
+    ? { ca: cluster.tls.authority, servername: 'localhost', ...OWN_CURVE }
     : observerTls(cluster);
 }

@@ -7,7 +7,7 @@ import {
   type StackNode,
 } from '../../cluster/components/cluster.js';
 import { findDcs } from '../../cluster/components/dcs-models.js';
-import { AUTHORITY_FILE, TLS_USER, TLS_VARIABLES } from '../../cluster/components/tls.js';
+import { AUTHORITY_FILE, OWN_CURVE, TLS_USER, TLS_VARIABLES } from '../../cluster/components/tls.js';
 import { timeout } from '../../core/timeouts.js';
 import type { Engine } from '../../infra/docker/engine.js';
 import { execute } from '../../infra/docker/exec.js';
@@ -60,6 +60,6 @@ export async function withTls(
 
 /** Observers accept any certificate: an expired one must not blind the run. */
 function secured(node: StackNode, name: string, login: Partial<PublishedPort>): StackNode {
-  const port = { ...portOf(node, name), ...login, tls: { rejectUnauthorized: false } };
+  const port = { ...portOf(node, name), ...login, tls: { rejectUnauthorized: false, ...OWN_CURVE } };
   return { ...node, ports: new Map([...node.ports, [name, port]]) };
 }
