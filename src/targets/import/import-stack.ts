@@ -20,7 +20,9 @@ import { takeLayout } from './layout/take-layout.js';
 import { Members } from './members.js';
 import { readEnvFile, variablesOf, type EnvEntry } from './env-file.js';
 import { readEtcdFiles } from './etcd-file.js';
-import { takeVirtualIps } from './virtual-ips.js';
+import { readVipFiles, virtualIpsOf } from './vip/sources.js';
+import { takePrograms } from './vip/take-programs.js';
+import { portsOfPooler } from './pgbouncer-place.js';
 import { takeDcs } from './patroni-dcs.js';
 import { patroniFilesOf, readPatroniFiles, refuseStrangers } from './patroni-file.js';
 import { assignNodes, nodeFinder } from './patroni-nodes.js';
@@ -120,7 +122,8 @@ async function importSources(sources: Sources, refusesBroken: boolean): Promise<
   const env = hosts?.env ?? envFiles.flat();
   const variables = variablesOf(env);
   const etcd = await readEtcdFiles(sources.etcd ?? [], env, findings.changes);
-  const virtualIps = await takeVirtualIps(sources, variables, findings.changes);
+  const vipFiles = await readVipFiles(sources, variables);
+  const virtualIps = virtualIpsOf(hosts ?? vipFiles);
   const paths = {
     patroni: [...(sources.nodeFiles ?? []), ...[sources.patroni ?? []].flat()],
     showConfig: sources.showConfig,
@@ -184,10 +187,25 @@ async function importSources(sources: Sources, refusesBroken: boolean): Promise<
     findings,
   );
   findings.refuseProblems();
+  const versions = runningOf(cluster?.versions ?? {}, stated);
+  const way = takePrograms(
+    hosts ?? vipFiles,
+    {
+      ...{ network, layout, facts: hosts, patroniVersion: versions.patroni ?? twin.patroni },
+      haproxy: proxyFiles.haproxy && {
+        source: proxyFiles.haproxy,
+        text: tls.haproxy ?? proxies.parts.haproxy,
+        lineNumbers: haproxyLines,
+      },
+      pooler: proxyFiles.pgbouncer && portsOfPooler(proxyFiles.pgbouncer),
+      dynamic,
+      release: { stated: versions['vip-manager'], suite: packages.suite },
+    },
+    findings,
+  );
   const given = { rest: cluster, haproxy: proxyFiles.haproxy, running: stated };
   noteUnknown(given, { files: files.size, members: members.count }, findings);
-  const versions = runningOf(cluster?.versions ?? {}, stated);
-  const allTexts = [texts, proxyFiles.haproxy?.files ?? [], proxyFiles.pgbouncer ?? []].flat();
+  const allTexts = [texts, vipFiles.texts, proxyFiles.haproxy?.files ?? [], proxyFiles.pgbouncer ?? []].flat();
   const unused = [
     ...unusedOfEnv(sources.envFile ?? [], envOfNodes, allTexts),
     ...overruledVersions(sources.running, versions),
@@ -198,7 +216,8 @@ async function importSources(sources: Sources, refusesBroken: boolean): Promise<
     ...dcs.settings,
     ...(maxRate === '' ? {} : { basebackupMaxRate: `${maxRate}B/s` }),
     ...proxies.settings,
-    ...settingsForRelease(versions),
+    ...way.settings,
+    ...(proxyFiles.haproxy && settingsForRelease(versions)),
   };
   const stack: StackInput = {
     topology: topology.name,
@@ -209,7 +228,9 @@ async function importSources(sources: Sources, refusesBroken: boolean): Promise<
     ...filled({ settings, ...taken }),
     ...proxies.parts,
     ...tls,
+    ...(way.haproxy !== undefined && { haproxy: way.haproxy }),
     layout,
+    programs: way.programs,
     changes,
   };
   const read = { dynamic, nodes: files, env, haproxy: proxyFiles.haproxy, pooler, virtualIps, hosts, onHosts };
@@ -274,8 +295,6 @@ function noteUnknown(
     findings.assume('number of nodes', `${members}: each server of HAProxy is a node, also one without a file`);
   if (rest === undefined && running?.patroni === undefined && running?.postgresql === undefined)
     findings.assume('versions', "yours behave as the twin's, which are Debian's; --running names yours");
-  if (haproxy === undefined)
-    findings.assume('way of clients', 'an HAProxy that asks Patroni for the leader; --haproxy FILE has yours');
 }
 
 /** Each difference once: first those that can change a result, then assumptions, then routine ones. */

@@ -10,7 +10,8 @@ import type { Remote } from '../../infra/remote/remote.js';
 import { isAnswering } from './answer.js';
 import type { HostProgram } from './survey.js';
 import { withStopFacts } from './units.js';
-import { parseKeepalived } from '../../cluster/components/keepalived/config-file.js';
+import { keepalivedIps } from '../../cluster/components/keepalived/config-file.js';
+import { linesOf, statementsOf } from '../../cluster/components/keepalived/statements.js';
 import { findVirtualIps } from './virtual-ips.js';
 import { findWatchdog } from './watchdog.js';
 
@@ -91,7 +92,7 @@ describe('virtual IPs', () => {
     fc.assert(
       fc.property(fc.array(line), (lines) => {
         const text = `vrrp_instance a {\nvirtual_ipaddress {\n${lines.map((parts) => `  ${parts.join('')}\n`).join('')}}\n192.0.2.1`;
-        const found = parseKeepalived(text.split('\n').map((one, index) => ({ path: '', line: index + 1, text: one })));
+        const found = keepalivedIps(statementsOf(linesOf(text)));
         expect(found.map(({ address }) => [address.value, address.line])).toEqual(
           lines.map(([address], index) => [address, index + 3]),
         );

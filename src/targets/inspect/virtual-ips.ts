@@ -1,27 +1,44 @@
 import { posix } from 'node:path';
-import { parseKeepalived } from '../../cluster/components/keepalived/config-file.js';
-import { parseVipManager, vipVariable } from '../../cluster/components/vip-manager/config-file.js';
+import { keepalivedIps } from '../../cluster/components/keepalived/config-file.js';
+import { statementsOf } from '../../cluster/components/keepalived/statements.js';
+import {
+  entriesOf,
+  nameOfVariable,
+  settingOf,
+  vipManagerIps,
+  type Entry,
+} from '../../cluster/components/vip-manager/config-file.js';
 import type { VirtualIp } from '../../cluster/components/vip/virtual-ip.js';
 import { timeout } from '../../core/timeouts.js';
+import type { FileLine } from '../../core/user-text.js';
 import type { Remote } from '../../infra/remote/remote.js';
 import type { HostProgram } from './survey.js';
 
 /**
  * Prints a file with those that it includes, as keepalived does: by patterns, from the file's own folder. Each line
- * follows its path and number.
+ * follows its path and number. The lines of an include for one host get its `@name`.
  */
-const SHOW = `show() (
+const SHOW = `alternatives() (
+  case $1 in
+    *{*,*\\}*) rest=\${1#*\\{}; set -f
+      for one in $(printf %s "\${rest%%\\}*}" | tr , ' '); do alternatives "\${1%%\\{*}$one\${rest#*\\}}"; done;;
+    *) printf '%s\\n' "$1";;
+  esac
+)
+show() (
   [ -f "$1" ] && [ $2 -lt 10 ] && cd "$(dirname -- "$1")" || exit 0
   number=0
-  while read -r first rest || [ -n "$first" ]; do
-    number=$((number + 1))
+  while read -r first second rest || [ -n "$first" ]; do
+    number=$((number + 1)) only=$3
+    case $first in @*) only="$3$first " first=$second second=\${rest%% *} rest=\${rest#"$second"};; esac
     case $first in
-      include|include?) for file in $(printf %s "$rest" | tr -d '"'); do show "$file" $(($2 + 1)); done;;
-      *) printf '%s\\t%s\\t%s %s\\n' "$PWD/\${1##*/}" $number "$first" "$rest";;
+      include|include?)
+        for file in $(alternatives "$(printf %s "$second" | tr -d '"')"); do show "$file" $(($2 + 1)) "$only"; done;;
+      *) printf '%s\\t%s\\t%s%s %s %s\\n' "$PWD/\${1##*/}" $number "$only" "$first" "$second" "$rest";;
     esac
   done < "\${1##*/}"
 )
-for file; do show "$file" 0; done`;
+for file; do show "$file" 0 ''; done`;
 
 const KEEPALIVED_FILES = ['/etc/keepalived/keepalived.conf', '/usr/local/etc/keepalived/keepalived.conf'];
 
@@ -36,33 +53,50 @@ export function movesVirtualIps({ name }: HostProgram): boolean {
  * other programs. Only reads.
  */
 export async function findVirtualIps(remote: Remote, program: HostProgram): Promise<string[] | undefined> {
-  const found = await readVirtualIps(remote, program);
+  const readers = new Map<string, () => Promise<VirtualIp[]>>([
+    ['keepalived', async () => keepalivedIps(statementsOf(await readKeepalivedLines(remote, program)))],
+    ['vip-manager', async () => vipManagerIps(await readVipManagerEntries(remote, program))],
+  ]);
+  const found = await readers.get(program.name)?.();
   return found && [...new Set(found.map(({ address }) => address.value))];
 }
 
-/** As `findVirtualIps`, with what decides who has each. Paths are those on the host. */
-export async function readVirtualIps(remote: Remote, program: HostProgram): Promise<VirtualIp[] | undefined> {
-  const { name, argv, environment, directory } = program;
-  const words = argv.flatMap((word) => word.split(/=(.*)/s, 2));
-  const option = (...flags: string[]): string | undefined => words.find((_, at) => flags.includes(words[at - 1] ?? ''));
-  const resolve = (path: string): string => posix.resolve(directory || '/', path);
-  const run = async (...command: string[]): Promise<string> =>
-    (await remote.exec(command, { timeoutMs: timeout('step') })).stdout;
-  const ofKeepalived = async (): Promise<VirtualIp[]> => {
-    const own = option('-f', '--use-file');
-    const shown = await run('sh', '-c', SHOW, 'sh', ...(own === undefined ? KEEPALIVED_FILES : [resolve(own)]));
-    const rows = [...shown.matchAll(/^(.*?)\t(\d+)\t(.*)/gm)];
-    return parseKeepalived(rows.map(([, path = '', line, text = '']) => ({ path, line: Number(line), text })));
-  };
-  const ofVipManager = async (): Promise<VirtualIp[]> => {
-    const given = (key: string): string => option(`--${key}`, `-${key}`) ?? environment[vipVariable(key)] ?? '';
-    const path = given('config') && resolve(given('config'));
-    const file = { path, text: path && (await run('cat', '--', path)) };
-    const found = parseVipManager(file, (key) => ({ value: given(key), path: 'environment of vip-manager', line: 1 }));
-    return found ? [found] : [];
-  };
-  return new Map([
-    ['keepalived', ofKeepalived],
-    ['vip-manager', ofVipManager],
-  ]).get(name)?.();
+function wordsOf({ argv }: HostProgram): string[] {
+  return argv.flatMap((word) => word.split(/=(.*)/s, 2));
+}
+
+export function optionOf(program: HostProgram, ...flags: string[]): string | undefined {
+  return wordsOf(program).find((_word, at, words) => flags.includes(words[at - 1] ?? ''));
+}
+
+async function outputOf(remote: Remote, ...command: string[]): Promise<string> {
+  return (await remote.exec(command, { timeoutMs: timeout('step') })).stdout;
+}
+
+/** Paths are those on the host. */
+export async function readKeepalivedLines(remote: Remote, program: HostProgram): Promise<FileLine[]> {
+  const own = optionOf(program, '-f', '--use-file');
+  const paths = own === undefined ? KEEPALIVED_FILES : [posix.resolve(program.directory || '/', own)];
+  const rows = (await outputOf(remote, 'sh', '-c', SHOW, 'sh', ...paths)).matchAll(/^(.*?)\t(\d+)\t(.*)/gm);
+  return [...rows].map(([, path = '', line, text = '']) => ({ path, line: Number(line), text }));
+}
+
+/** The settings in force: a flag wins over a variable, and that over the file. */
+export async function readVipManagerEntries(remote: Remote, program: HostProgram): Promise<Entry[]> {
+  const variables = Object.entries(program.environment).filter(([name]) => name.startsWith('VIP_'));
+  const flags = wordsOf(program).flatMap((word, at, words) => {
+    const [name, next = '-'] = [/^--?([a-z].*)/.exec(word)?.[1], words[at + 1]];
+    return name === undefined ? [] : [[name, next.startsWith('-') ? 'true' : next]];
+  });
+  const given = [...variables.map(([name, value]) => [nameOfVariable(name), value]), ...flags]
+    .map(([name = '', value = '']): Entry => ({ name, value, path: 'environment of vip-manager', line: 1 }))
+    .filter(({ value }) => value !== '');
+  const config = given.findLast(({ name }) => name === 'config');
+  const path = config && posix.resolve(program.directory || '/', config.value);
+  const inFile = path === undefined ? [] : entriesOf(await outputOf(remote, 'cat', '--', path), path);
+  const all = [...inFile, ...given.filter(({ name }) => settingOf(name))];
+  return all.filter(
+    (entry, at) =>
+      !all.some((one, later) => later > at && given.includes(one) && settingOf(one.name) === settingOf(entry.name)),
+  );
 }

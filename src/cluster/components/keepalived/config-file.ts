@@ -1,62 +1,208 @@
 import { isIP } from 'node:net';
-import type { FileLine } from '../../../core/user-text.js';
 import type { KeepalivedIp, Written } from '../vip/virtual-ip.js';
+import { linesOf, statementsOf, type Statement } from './statements.js';
 
-/** A line of keywords, with the lines of its block. */
-interface Statement extends Omit<FileLine, 'text'> {
-  words: string[];
-  block: Statement[];
+/** What decides which host has an address. Sources: keepalived.conf(5), vrrp_parser.c and vrrp_track.c of 2.3.3. */
+
+/** A value in force. A default has the line of its block. */
+interface Valued<T> {
+  value: T;
+  line: number;
 }
 
-/** The lines that stand for other files: `include`, and its stricter forms such as `includem`. */
-export const KEEPALIVED_INCLUDE = /^\s*include[rmwba]?\s+"?([^\s"#!]+)/;
+const DEFINED_BY = {
+  script: /^vrrp_script$/,
+  process: /^vrrp_track_process$/,
+  file: /^(vrrp_)?track_file$/,
+  bfd: /^bfd_instance$/,
+  interface: undefined,
+};
 
-/** The addresses of all VRRP instances in the lines of a keepalived.conf and its includes. Source: keepalived.conf(5). */
-export function parseKeepalived(lines: readonly FileLine[]): KeepalivedIp[] {
-  const root = statementsOf(lines);
-  const named = (block: readonly Statement[], keyword: RegExp): Statement[] =>
-    block.filter(({ words }) => keyword.test(words[0] ?? ''));
-  const inBlocks = (block: readonly Statement[], keyword: RegExp): Statement[] =>
-    named(block, keyword).flatMap((one) => one.block);
-  const written = ({ path, line }: Statement, value = ''): Written => ({ value, path, line });
-  return named(root, /^vrrp_instance$/).flatMap(({ words: [, name], block }) => {
-    const groups = named(root, /^vrrp_sync_group$/).filter((group) =>
-      inBlocks(group.block, /^group$/).some(({ words }) => words.includes(name ?? '')),
-    );
-    const tracked = inBlocks([...block, ...groups.flatMap((one) => one.block)], /^track_(script|process|file)$/);
-    const id = named(block, /^virtual_router_id$/).at(-1);
-    const instance = {
-      routerId: id && written(id, id.words[1]),
-      tracks: tracked.flatMap(({ words }) => words[0] ?? []),
-    };
-    return inBlocks(block, /^virtual_ipaddress(_excluded)?$/)
-      .map((one) => written(one, one.words[0]?.split('/')[0]))
-      .filter(({ value }) => isIP(value) !== 0)
-      .map((address): KeepalivedIp => ({ program: 'keepalived', address, ...instance }));
-  });
+/** Something that an instance, or its sync group, tracks. */
+export interface Track {
+  kind: keyof typeof DEFINED_BY;
+  name: string;
+  line: number;
+  /** keepalived ignores a name that has no block before this line. */
+  isDefined: boolean;
+  /** With 0, a failure takes the instance out of the election. Otherwise it is added while it passes, or fails. */
+  weight: Valued<number>;
+  isReverse: boolean;
+  /** The word after `script`, `process` or `file`: in a stack, its key in the program's `checks`. */
+  check: Valued<string> | undefined;
+  intervalMs: Valued<number>;
+  timeoutMs: Valued<number>;
+  fall: Valued<number>;
+  rise: Valued<number>;
 }
 
-/** A line for one host only (`@name`) counts too, since the host is not known. */
-function statementsOf(lines: readonly FileLine[]): Statement[] {
-  const root: Statement[] = [];
-  const open = [root];
-  const parameters = new Map<string, string>();
-  for (const { text: whole, path, line } of lines) {
-    const text = whole.replace(/^\s*@\S+/, '');
-    const [, name, value = ''] = /^\s*\$(\w+)=(.*)/.exec(text) ?? [];
-    const fill = (from: string): string =>
-      from.replaceAll(/\$\{?(\w+)\}?/g, (all, one: string) => parameters.get(one) ?? all).slice(0, 1024);
-    if (name !== undefined) parameters.set(name, fill(value));
-    let current: Statement | undefined;
-    for (const word of (name === undefined && fill(text).match(/"[^"]*"|[#!].*|[{}]|[^\s"#!{}]+/g)) || []) {
-      const block = open.at(-1) ?? root;
-      if (/^[#!]/.test(word)) break;
-      if (word === '{') open.push(block.at(-1)?.block ?? []);
-      else if (word === '}') open.pop();
-      else if (current) current.words.push(word.replaceAll('"', ''));
-      else block.push((current = { words: [word.replaceAll('"', '')], block: [], path, line }));
-      if (word === '{' || word === '}') current = undefined;
-    }
+export interface VrrpInstance {
+  name: string;
+  line: number;
+  /** Without their prefixes. An excluded one is not in the adverts. */
+  addresses: (Written & { isExcluded: boolean })[];
+  state: Valued<'MASTER' | 'BACKUP'>;
+  priority: Valued<number>;
+  /** keepalived does not start without it. */
+  routerId: Written | undefined;
+  advertMs: Valued<number>;
+  version: Valued<number>;
+  /** Both are undefined where keepalived ignores them: with version 3, in strict mode, or where one is missing. */
+  authType: Written | undefined;
+  /** Its first eight characters, which are all that count. */
+  authPass: Written | undefined;
+  source: Written | undefined;
+  /** Empty with multicast. */
+  peers: Written[];
+  /** The multicast group, unless it is the usual one. */
+  group: Written | undefined;
+  /** `nopreempt` has no effect with `state MASTER`. */
+  preempts: Valued<boolean>;
+  isStrict: Valued<boolean>;
+  /** Whether its holder takes packets for the address. Strict mode drops them, unless the instance has `accept`. */
+  accepts: Valued<boolean>;
+  preemptDelayMs: Valued<number>;
+  /** As the owner of its address, or in a sync group, it ignores each script and process that has a weight. */
+  ignoresWeights: boolean;
+  /** The instances of a group move together. */
+  syncGroup: string | undefined;
+  tracks: Track[];
+}
+
+/** The statements in some blocks, without their braces. */
+class Block {
+  readonly own: Statement[];
+
+  constructor(
+    private readonly all: readonly Statement[],
+    heads: readonly (Statement | undefined)[],
+    readonly line = heads[0]?.line ?? 1,
+  ) {
+    this.own = all.filter(({ parent, keyword }) => heads.includes(parent) && !/^[{}]$/.test(keyword));
   }
-  return root;
+
+  named(keyword: string | RegExp): Statement[] {
+    return this.own.filter((one) =>
+      typeof keyword === 'string' ? one.keyword === keyword : keyword.test(one.keyword),
+    );
+  }
+
+  below(keyword: string | RegExp): Block {
+    return new Block(this.all, this.named(keyword));
+  }
+
+  text(keyword: string | RegExp): Written | undefined {
+    const found = this.named(keyword).at(-1);
+    return found && written(found, found.values[0]);
+  }
+
+  /** keepalived ignores a value that is no number in its range. */
+  number(keyword: string, fallback: number, [least, most]: readonly [number, number], factor = 1): Valued<number> {
+    const valid = this.named(keyword).findLast(({ values: [one] }) => Number(one) >= least && Number(one) <= most);
+    return { value: valid ? Number(valid.values[0]) * factor : fallback, line: valid?.line ?? this.line };
+  }
+}
+
+function written({ path, line }: Statement, value = ''): Written {
+  return { value, path, line };
+}
+
+/** The instances of a keepalived.conf, with keepalived's defaults. Addresses may be stand-ins or placeholders. */
+export function readKeepalived(file: string | readonly Statement[]): { instances: VrrpInstance[] } {
+  const all = typeof file === 'string' ? statementsOf(linesOf(file)) : file;
+  const heads = new Block(all, [undefined]).named('vrrp_instance').filter(({ values }) => values.length === 1);
+  const distinct = heads.filter((head) => heads.find(({ values }) => values[0] === head.values[0]) === head);
+  return { instances: distinct.map((head) => instanceOf(head, all)) };
+}
+
+function instanceOf(head: Statement, all: readonly Statement[]): VrrpInstance {
+  const [name = ''] = head.values;
+  const [root, own] = [new Block(all, [undefined]), new Block(all, [head])];
+  const global = root.below('global_defs');
+  const syncGroup = root.named('vrrp_sync_group').find((one) => membersOf(one, all).includes(name));
+  const master = own.named('state').find(({ values }) => values[0] === 'MASTER');
+  const version = own.number('version', global.number('vrrp_version', 2, [2, 3]).value, [2, 3]);
+  const strict = own.text('strict_mode') ?? global.text('vrrp_strict');
+  const isStrict = strict !== undefined && !/^(false|off|no)$/.test(strict.value);
+  const login = own.below('authentication');
+  const type = login.text('auth_type');
+  const hasLogin = version.value === 2 && !isStrict && login.text('auth_pass')?.value;
+  const authType = hasLogin && /^(PASS|AH)$/.test(type?.value ?? '') ? type : undefined;
+  const password = authType && login.text('auth_pass');
+  const [preempt, accept] = [own.named(/^(no)?preempt$/).at(-1), own.named(/^(no_)?accept$/).at(-1)];
+  const priority = own.number('priority', master ? 255 : 100, [1, 255]);
+  return {
+    name,
+    line: head.line,
+    addresses: own.below(/^virtual_ipaddress(_excluded)?$/).own.map((one) => ({
+      ...written(one, one.keyword.replace(/\/.*/, '')),
+      isExcluded: one.parent?.keyword !== 'virtual_ipaddress',
+    })),
+    state: { value: master ? 'MASTER' : 'BACKUP', line: (master ?? own.text('state') ?? head).line },
+    priority,
+    routerId: own.text('virtual_router_id'),
+    advertMs: own.number('advert_int', 1000, [0.01, 255], 1000),
+    version,
+    authType,
+    authPass: password && { ...password, value: password.value.slice(0, 8) },
+    source: own.text(/^(uni|m)cast_src_ip$/),
+    peers: own.below('unicast_peer').own.map((one) => written(one, one.keyword)),
+    group: own.text('mcast_dst_ip') ?? global.text('vrrp_mcast_group4'),
+    preempts: { value: master !== undefined || preempt?.keyword !== 'nopreempt', line: (preempt ?? head).line },
+    isStrict: { value: isStrict, line: (strict ?? head).line },
+    accepts: {
+      value: priority.value === 255 || (accept ? accept.keyword === 'accept' : !isStrict),
+      line: (accept ?? strict ?? head).line,
+    },
+    preemptDelayMs: own.number('preempt_delay', 0, [0, 1000], 1000),
+    ignoresWeights:
+      priority.value === 255 ||
+      (membersOf(syncGroup, all).length > 1 &&
+        !new Block(all, [syncGroup]).text(/^(sync_group_tracking_weight|global_tracking)$/)),
+    syncGroup: syncGroup?.values[0],
+    tracks: new Block(all, syncGroup ? [head, syncGroup] : [head])
+      .below(/^track_(script|process|file|bfd|interface)$/)
+      .own.map((entry) => trackOf(entry, all)),
+  };
+}
+
+function membersOf(group: Statement | undefined, all: readonly Statement[]): string[] {
+  return new Block(all, group ? [group] : []).below('group').own.flatMap(({ keyword, values }) => [keyword, ...values]);
+}
+
+function trackOf(entry: Statement, all: readonly Statement[]): Track {
+  const { keyword: name, values, line } = entry;
+  const kind = entry.parent?.keyword.replace('track_', '') as Track['kind'];
+  const head = all
+    .slice(0, all.indexOf(entry))
+    .find((one) => !one.parent && DEFINED_BY[kind]?.test(one.keyword) && one.values[0] === name);
+  const own = new Block(all, head ? [head] : [], head?.line ?? line);
+  const check = own.text(kind);
+  const hasWeight = values[0] === 'weight' && Math.abs(Number(values[1])) <= 254;
+  const intervalMs = own.number('interval', kind === 'script' ? 1000 : 0, [0.001, Infinity], 1000);
+  return {
+    kind,
+    name,
+    line,
+    isDefined:
+      (values.length === 0 || values[0] === 'weight') &&
+      (kind === 'interface' || (check ?? (kind === 'bfd' ? head : undefined)) !== undefined),
+    weight: hasWeight ? { value: Number(values[1]), line } : own.number('weight', Number(kind === 'file'), [-254, 254]),
+    isReverse: (values[2] ?? own.named('weight').at(-1)?.values[1]) === 'reverse',
+    check: check && { value: check.value, line: check.line },
+    intervalMs,
+    timeoutMs: own.number('timeout', intervalMs.value, [0.001, Infinity], 1000),
+    fall: own.number('fall', 1, [1, Infinity]),
+    rise: own.number('rise', 1, [1, Infinity]),
+  };
+}
+
+/** The IP addresses of all instances. */
+export function keepalivedIps(statements: readonly Statement[]): KeepalivedIp[] {
+  return readKeepalived(statements).instances.flatMap(({ addresses, routerId, tracks }) => {
+    const names = tracks.filter(({ kind, isDefined }) => isDefined && kind !== 'interface').map(({ name }) => name);
+    return addresses
+      .filter(({ value }) => isIP(value) !== 0)
+      .map((address): KeepalivedIp => ({ program: 'keepalived', address, routerId, tracks: names }));
+  });
 }

@@ -1,39 +1,134 @@
 import { isIP } from 'node:net';
 import { tryPyYaml } from '../patroni/pyyaml.js';
 import { scalarText, sectionOf } from '../patroni/values.js';
+import { isSince } from '../patroni/versions.js';
 import type { VipManagerIp, Written } from '../vip/virtual-ip.js';
 
-/** The settings that are read, each with its older names. Source: vipconfig/config.go. */
-const NAMES = {
-  ip: ['ip'],
-  dcsType: ['dcs-type', 'type', 'endpoint_type'],
-  key: ['trigger-key', 'key'],
-  value: ['trigger-value', 'nodename', 'host'],
-};
+/** vip-manager's settings, as each release reads them. Source: vipconfig/config.go of 1.0.2 to 5.0.0. */
 
-/** The variable that stands for a setting. */
-export function vipVariable(name: string): string {
-  return `VIP_${name.toUpperCase().replaceAll('-', '_')}`;
+/** Each setting with its older names, which 5.0 no longer reads. */
+const OLD_NAMES = {
+  ip: [],
+  netmask: ['mask'],
+  interface: ['iface'],
+  'trigger-key': ['key'],
+  'trigger-value': ['nodename', 'host'],
+  'dcs-type': ['type', 'endpoint_type'],
+  'dcs-endpoints': ['endpoint', 'endpoints'],
+  'manager-type': ['hostingtype', 'hosting_type'],
+  'etcd-user': ['etcd_user'],
+  'etcd-password': ['etcd_password'],
+  'etcd-ca-file': [],
+  'etcd-cert-file': [],
+  'etcd-key-file': [],
+  'consul-token': ['consul_token'],
+  interval: [],
+  'retry-after': ['retry_after'],
+  'retry-num': ['retry_num'],
+  verbose: [],
+} satisfies Record<string, string[]>;
+
+export type SettingName = keyof typeof OLD_NAMES;
+const NAMES = Object.entries(OLD_NAMES) as [SettingName, string[]][];
+
+/** From this release on, the older names are gone, and an error of the DCS or of Patroni removes the address. */
+export const STRICT_RELEASE = '5.0';
+
+/** In a stack, the scope of the cluster, and Patroni's leader key. */
+export const TWIN_SCOPE = 'scope.twin';
+export const TWIN_LEADER_KEY = `/service/${TWIN_SCOPE}/leader`;
+
+/** A key of its file, a variable or a flag. A list has commas between its items. */
+export interface Entry extends Written {
+  name: string;
 }
 
-/**
- * The address of a vip-manager; undefined where it has none.
- * @param overriding Its flags and variables, which win over its YAML file.
- */
-export function parseVipManager(
-  { path, text }: { path: string; text: string },
-  overriding: (name: string) => Written | undefined = () => undefined,
-): VipManagerIp | undefined {
+/** The setting that a name stands for in some release. */
+export function settingOf(name: string): SettingName | undefined {
+  return NAMES.find(([own, old]) => own === name || old.includes(name))?.[0];
+}
+
+/** The keys of a YAML file, in lower case, as vip-manager reads them. */
+export function entriesOf(text: string, path = ''): Entry[] {
   const yaml = tryPyYaml(text);
-  const values = Object.entries(sectionOf(yaml?.value));
-  const inFile = (name: string): Written | undefined => {
-    const [key = '', value] = values.findLast(([own]) => own.toLowerCase() === name) ?? [];
-    return yaml && { value: scalarText(value), path, line: yaml.at([key]).line };
+  const values = sectionOf(yaml?.value);
+  const keys = Object.keys(values).map((key) => ({ key, line: yaml?.at([key]).line ?? 1 }));
+  // It refuses a key that is there twice, so both stay.
+  return [...(yaml?.replaced ?? []).filter(({ key }) => key in values), ...keys]
+    .map(({ key, line }) => ({
+      name: key.toLowerCase(),
+      value: [values[key]].flat().map(scalarText).join(','),
+      path,
+      line,
+    }))
+    .toSorted((a, b) => a.line - b.line);
+}
+
+/** A line of YAML. */
+export function formatEntry({ name, value }: Pick<Entry, 'name' | 'value'>): string {
+  const scalar = (text: string): string => (/^([\w/][\w./:-]*\w|\w)?$/.test(text) ? text : JSON.stringify(text));
+  const isList = settingOf(name) === 'dcs-endpoints' && value !== '';
+  return `${name}: ${isList ? JSON.stringify(value.split(',')) : scalar(value)}`.trimEnd();
+}
+
+/** The name in a file for a variable such as VIP_TRIGGER_KEY. */
+export function nameOfVariable(variable: string): string {
+  const name = variable.replace(/^VIP_/, '').toLowerCase();
+  return Object.hasOwn(OLD_NAMES, name.replaceAll('_', '-')) ? name.replaceAll('_', '-') : name;
+}
+
+export interface VipManagerConfig {
+  ip: Written | undefined;
+  /** `etcd`, `etcd3`, `consul` or `patroni`; it does not start with another. */
+  dcsType: Written;
+  /** With `patroni`, a path of the REST API. Since 2.0, etcd is asked for exactly this key. */
+  key: Written | undefined;
+  /** With `patroni`, an HTTP status. Undefined: the name of its host. */
+  value: Written | undefined;
+  /** Empty: the loopback, at the usual port. With `patroni` and `consul`, it asks only the first. */
+  endpoints: Written[];
+  managerType: Written;
+  intervalMs: number;
+  /** The settings that it lacks, and does not start without. */
+  missing: SettingName[];
+  /** The older names that it has. */
+  oldNames: Written[];
+}
+
+/** Without `version`, the older names count. A default has the first line. */
+export function readVipManager(file: string | readonly Entry[], version?: string): VipManagerConfig {
+  const all = typeof file === 'string' ? entriesOf(file) : file;
+  const old = all.filter(({ name }) => (settingOf(name) ?? name) !== name);
+  const read = all.filter((one) => !old.includes(one) || version === undefined || !isSince(version, STRICT_RELEASE));
+  const setting = (name: SettingName): Written | undefined => {
+    const found = read.findLast((one) => settingOf(one.name) === name && one.value !== '');
+    return found && { value: found.value, path: found.path, line: found.line };
   };
-  const setting = (names: readonly string[]): Written | undefined =>
-    [...names.map(overriding), ...names.map(inFile)].find((one) => one?.value);
-  const address = setting(NAMES.ip);
-  if (!address || isIP(address.value) === 0) return undefined;
-  const dcsType = setting(NAMES.dcsType)?.value ?? 'etcd';
-  return { program: 'vip-manager', address, dcsType, key: setting(NAMES.key), value: setting(NAMES.value) };
+  const byDefault = (value: string): Written => ({ value, path: all[0]?.path ?? '', line: 1 });
+  const dcsType = setting('dcs-type') ?? byDefault('etcd');
+  const asksPatroni = dcsType.value === 'patroni';
+  const endpoints = setting('dcs-endpoints');
+  const needed: SettingName[] = ['ip', 'netmask', 'interface'];
+  if (!asksPatroni) needed.push('trigger-key');
+  if (setting('etcd-password')) needed.push('etcd-user');
+  if (setting('etcd-cert-file')) needed.push('etcd-key-file', 'etcd-ca-file');
+  return {
+    ip: setting('ip'),
+    dcsType,
+    key: setting('trigger-key') ?? (asksPatroni ? byDefault('/leader') : undefined),
+    value: setting('trigger-value') ?? (asksPatroni ? byDefault('200') : undefined),
+    endpoints: endpoints?.value.split(',').map((value) => ({ ...endpoints, value: value.trim() })) ?? [],
+    managerType: setting('manager-type') ?? byDefault('basic'),
+    intervalMs: Number(setting('interval')?.value) || 1000,
+    missing: needed.filter((name) => !setting(name)),
+    oldNames: old.map(({ name, path, line }) => ({ value: name, path, line })),
+  };
+}
+
+/** Its IP address, if it has one. */
+export function vipManagerIps(entries: readonly Entry[]): VipManagerIp[] {
+  const { ip, dcsType, key, value } = readVipManager(entries);
+  return ip && isIP(ip.value) !== 0
+    ? [{ program: 'vip-manager', address: ip, dcsType: dcsType.value, key, value }]
+    : [];
 }

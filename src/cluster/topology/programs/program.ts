@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { checkSchema } from '../../components/keepalived/check.js';
 
 /**
  * The user's own files of the programs between the application and the DCS, and the host of each. The twin runs them,
@@ -18,6 +19,15 @@ export const programSchema = z.strictObject({
     .string()
     .optional()
     .describe("Its file, with addresses such as patroni1.twin and vip1.twin. HAProxy's is the stack's `haproxy`."),
+  checks: z
+    .record(z.string(), checkSchema)
+    .optional()
+    .describe("What keepalived's scripts do, by the word after `script` or `process`. An unknown script has no entry."),
+  version: z
+    .string()
+    .regex(/^\d[\d.]*$/, 'expected a release: 3.0.0')
+    .optional()
+    .describe('Your release, where it decides how the file is read.'),
 });
 
 export const programsSchema = z

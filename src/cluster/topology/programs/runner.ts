@@ -1,3 +1,4 @@
+import type { TlsPart } from '../../components/tls.js';
 import type { Program } from './program.js';
 
 /** What a runner may ask about the twin. Addresses are variables of its compose file. */
@@ -12,6 +13,7 @@ export interface RunnerContext {
   addressOf(host: string, port?: number): string;
   /** The text for Compose: `$` is escaped, and each stand-in is replaced as by `addressOf`, with the port after it. */
   resolve(text: string): string;
+  hasTls(part: TlsPart): boolean;
   /** Whether a program of this host runs in the same container, and so shares its processes and its loopback. */
   isInContainer(program: Program['program'] | 'patroni'): boolean;
 }

@@ -36,7 +36,7 @@ export function patienceOf(programs: readonly Program[]): number {
 }
 
 function serviceOf(
-  { compose }: StackPlan,
+  { compose, topology }: StackPlan,
   container: ProgramContainer,
   programs: readonly Program[],
   hosts: TwinHosts,
@@ -45,9 +45,13 @@ function serviceOf(
     const runner = RUNNERS[program.program];
     return runner ? [{ program, runner }] : [];
   });
+  const hasTls: RunnerContext['hasTls'] = (part) => topology.tls?.includes(part) ?? false;
   const services = running.map(
     ({ program, runner }) =>
-      [program.program, runner.service(program, contextOf(program, { container, programs, hosts }))] as const,
+      [
+        program.program,
+        runner.service(program, { ...contextOf(program, { container, programs, hosts }), hasTls }),
+      ] as const,
   );
   const movesAddress = container.programs.some(({ program }) => MOVERS.includes(program));
   const service = joined(compose[container.name] ?? {}, {
@@ -74,7 +78,7 @@ function sysctlsOf({ programs }: ProgramContainer): Record<string, string> {
 function contextOf(
   { program }: Program,
   { container, programs, hosts }: { container: ProgramContainer; programs: readonly Program[]; hosts: TwinHosts },
-): RunnerContext {
+): Omit<RunnerContext, 'hasTls'> {
   const addressOf = (host: string, port?: number): string => hosts.addressFor(host, { port, program });
   return {
     programs,

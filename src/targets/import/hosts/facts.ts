@@ -1,10 +1,10 @@
 import type { Running } from '../../../cluster/components/known-bugs/bug.js';
-import type { VirtualIp } from '../../../cluster/components/vip/virtual-ip.js';
 import type { WalReport } from '../../../cluster/state/lasting-troubles.js';
 import type { Change } from '../../../cluster/topology/changes.js';
 import type { Legend, NodeLayout, PodLayout, Unit } from '../../../cluster/topology/layout.js';
 import type { EnvEntry } from '../env-file.js';
 import type { Endpoint } from '../layout/addresses.js';
+import type { VipSources } from '../vip/sources.js';
 import type { Text } from '../patroni-source.js';
 import type { RunningCluster } from '../../../cluster/components/patroni/discover.js';
 
@@ -81,7 +81,7 @@ export interface Notes {
   reasons: Map<string, string>;
 }
 
-export interface HostFacts extends Notes {
+export interface HostFacts extends Notes, VipSources {
   nodes: NodeFacts[];
   /** Absent where no REST API has answered; then `saved` is Patroni's copy of the dynamic configuration. */
   cluster: RunningCluster | undefined;
@@ -91,7 +91,6 @@ export interface HostFacts extends Notes {
   /** The twin has the first. */
   proxies: ProxyFacts[];
   pgbouncer: JoinedText | undefined;
-  virtualIps: VirtualIp[];
   /** Of etcd and HAProxy. */
   env: EnvEntry[];
   /** The voting members, as the DCS itself lists them. */

@@ -2,7 +2,6 @@ import { LEADER_ROLES } from '../../../cluster/components/patroni/client.js';
 import { memberName, valueAt } from '../../../cluster/components/patroni/node-config.js';
 import { tlsOf, type RestOptions } from '../../../cluster/components/patroni/rest.js';
 import { scalarText } from '../../../cluster/components/patroni/values.js';
-import type { VirtualIp } from '../../../cluster/components/vip/virtual-ip.js';
 import { EnvironmentError, UsageError } from '../../../core/errors.js';
 import { seenBy, type Host, type SshOptions } from '../../inspect/connect.js';
 import type { HostProgram } from '../../inspect/survey.js';
@@ -13,7 +12,7 @@ import { readDcsMembers, readEtcd } from './read-dcs.js';
 import { dataDirectoryOf, HBA, portIn, readNode, readPatroni, UNIT, type Patroni } from './read-node.js';
 import { noteDifferences, readHaproxy, readPgbouncer, type Signs } from './read-proxies.js';
 import { readReleases } from './read-releases.js';
-import { readVirtualIpsOf } from './read-virtual-ips.js';
+import { readKeepalivedOf, readVipManagerOf } from './read-virtual-ips.js';
 import type { WalReport } from '../../../cluster/state/lasting-troubles.js';
 import { type KubeOptions } from '../../../infra/remote/kube/kubectl.js';
 
@@ -64,9 +63,10 @@ export async function readHosts(hosts: readonly Host[], options: ReadOptions): P
     cluster && options.readWal?.(cluster, patronis),
   ]);
   const strangers = all.filter((one) => !patronis.includes(one));
-  const virtualIps: VirtualIp[] = [];
-  for (const name of ['keepalived', 'vip-manager'])
-    virtualIps.push(...(await each(name, VIRTUAL_IP, (host, one) => readVirtualIpsOf(host, one, strangers))).flat());
+  const keepalived = await each('keepalived', VIRTUAL_IP, readKeepalivedOf);
+  const vipManager = (
+    await each('vip-manager', VIRTUAL_IP, (host, one) => readVipManagerOf(host, one, strangers))
+  ).flat();
   for (const texts of [proxies, poolers]) noteDifferences(texts, notes);
   const names = patronis.map(({ values }) => memberName(values));
   const unread = (cluster?.members ?? []).map(({ name }) => name).filter((name) => !names.includes(name));
@@ -78,7 +78,7 @@ export async function readHosts(hosts: readonly Host[], options: ReadOptions): P
     [...proxies, ...poolers].some(({ lines }) => lines[0]?.file.isEnclosed);
   return {
     nodes: isEnclosed ? nodes.map((node) => ({ ...node, isEnclosed })) : nodes,
-    ...{ cluster, saved, wal, proxies, virtualIps, dcsMembers, reasons: notes.reasons },
+    ...{ cluster, saved, wal, proxies, keepalived, vipManager, dcsMembers, reasons: notes.reasons },
     leader: cluster?.members.find(({ role }) => LEADER_ROLES.includes(role))?.name,
     pgbouncer: poolers[0],
     env: [...etcd, ...(proxies[0]?.env ?? [])],
