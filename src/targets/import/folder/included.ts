@@ -1,5 +1,5 @@
 import { resolve } from 'node:path';
-import { KEEPALIVED_INCLUDE } from '../../../cluster/components/keepalived/config-file.js';
+import { KEEPALIVED_INCLUDE } from '../../../cluster/components/keepalived/statements.js';
 import type { FileLine } from '../../../core/user-text.js';
 import { readWithIncludes } from '../includes.js';
 import type { Found } from './file-list.js';
