@@ -20,7 +20,7 @@ const NOT_READY = 'not all of its ports led to the cluster: choose the route wit
 
 /** Lines of a section that the settings come from, or that only say where something is. */
 const CONSIDERED = new RegExp(
-  '^(bind|server|default-server|mode|retries|use_backend|default_backend|http-check|option httpchk|' +
+  '^(bind|server|default-server|mode|retries|use_backend|default_backend|(http|tcp)-check|option (httpchk|tcp-check)|' +
     'timeout (check|connect|client|server))( |$)',
 );
 /** Lines about the process, its log and its statistics, which bear on no failover. */
@@ -28,7 +28,7 @@ const OF_PROCESS =
   /^(daemon|master-worker|user|group|uid|gid|chroot|pidfile|description|node|log(-\S+)?|stats|option (\w*log\w*|log-\S+))( |$)/;
 /** Options of a server that are considered, with the number of words that follow. */
 const OPTIONS: Readonly<Record<string, number>> = {
-  ...{ check: 0, 'check-ssl': 0, verify: 1, port: 1 },
+  ...{ check: 0, 'check-ssl': 0, verify: 1, port: 1, healthcheck: 1 },
   ...{ inter: 1, fastinter: 1, downinter: 1, fall: 1, rise: 1, 'on-marked-down': 1 },
 };
 

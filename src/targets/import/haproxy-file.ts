@@ -1,9 +1,12 @@
-import { scopeOf, tokensOf } from '../../cluster/components/haproxy/config-file.js';
+import { scopeOf, scopeOfCheck, tokensOf, type ConfigLine } from '../../cluster/components/haproxy/config-file.js';
+import { checkIn, checkScopeOf } from '../../cluster/components/haproxy/health-check.js';
 import { boundPorts, useOf } from '../../cluster/components/haproxy/listeners.js';
+import { serversOf } from '../../cluster/components/haproxy/servers.js';
 import { usualBackend } from '../../cluster/components/haproxy/usual-backend.js';
 import type { Change } from '../../cluster/topology/changes.js';
 import { shortPlace } from './haproxy-files.js';
 import { keywordOf, RENAMED, rewriteLine, type LineContext, type Rewritten } from './haproxy-lines.js';
+import { sectionsOfWrites } from './haproxy-release.js';
 import { linesLeftOut, SECTIONS_LEFT_OUT, type Reason } from './haproxy-rules.js';
 import { refusePlaceholder } from './haproxy-source.js';
 
@@ -17,6 +20,8 @@ interface RewrittenHaproxy {
 type NumberedLine = Rewritten & { number: number };
 
 const OTHER_SERVICE: Reason = { why: 'left out: its servers are not the databases of this cluster' };
+const ONE_CHECK: Reason = { why: 'changed: the twin gives all its servers the same check', replaces: 'way' };
+const OF_CHECK = /^(option \S*(chk|-check)|(http|tcp)-check)( |$)/;
 const INDENT = '    ';
 
 /**
@@ -25,8 +30,15 @@ const INDENT = '    ';
  */
 export function rewriteHaproxy(context: Omit<LineContext, 'section'>): RewrittenHaproxy {
   const { source } = context;
+  const way = sectionsOfWrites(source).filter(({ kind }) => kind !== 'healthcheck');
   const before = source.lines.slice(0, (source.sections[0]?.number ?? 1) - 1).flatMap(outsideSections);
-  const all = [...before, ...source.sections.flatMap((section) => rewriteSection({ ...context, section }))];
+  const all = [
+    ...before,
+    ...source.sections.flatMap((section) => {
+      const lines = rewriteSection({ ...context, section });
+      return way.includes(section) ? lines : lines.map(besideWay);
+    }),
+  ];
   const kept = all.flatMap(({ number, lines }) => lines.map((text) => ({ number, text })));
   if (kept[0]?.text === '') kept.shift();
   for (const { number, text } of kept) refusePlaceholder(source, number, text);
@@ -37,6 +49,23 @@ export function rewriteHaproxy(context: Omit<LineContext, 'section'>): Rewritten
       changes.map((change) => ({ at: shortPlace(source, number), ...change })),
     ),
   };
+}
+
+/** What the twin lacks in another section does not change where writes go. */
+function besideWay(line: NumberedLine): NumberedLine {
+  return { ...line, changes: line.changes.map(({ replaces: _replaces, ...change }) => change) };
+}
+
+/** The lines of a section, with those of the `healthcheck` that it names in the place of its own check. */
+function withCheckInline({ source: { sections }, section }: LineContext): ConfigLine[] {
+  const [named] = checkScopeOf(section, sections);
+  if (named?.kind !== 'healthcheck') return section.lines;
+  return [...named.lines, ...section.lines.filter(({ words }) => !OF_CHECK.test(words.join(' ')))];
+}
+
+function hasSeveralChecks({ source: { sections }, section }: LineContext): boolean {
+  const checks = serversOf(section, sections).map(({ options }) => checkIn(scopeOfCheck(section, sections, options)));
+  return new Set(checks).size > 1;
 }
 
 function outsideSections(line: string, index: number): NumberedLine[] {
@@ -63,9 +92,14 @@ function rewriteSection(context: LineContext): NumberedLine[] {
     own === name && kind !== 'frontend'
       ? tokensOf(source.lines[number - 1] ?? '')
       : [kind, own, ...(from === undefined ? [] : ['from', from])];
-  const reasons = [...(own === name ? [] : [RENAMED]), ...unused(context)];
-  const leftOut = linesLeftOut(scopeOf(section, source.sections));
-  const body = section.lines.map((line): NumberedLine => {
+  const reasons = [
+    ...(own === name ? [] : [RENAMED]),
+    ...(hasSeveralChecks(context) ? [ONE_CHECK] : []),
+    ...unused(context),
+  ];
+  const inline = withCheckInline(context);
+  const leftOut = linesLeftOut([...scopeOf(section, source.sections).slice(0, -1), { ...section, lines: inline }]);
+  const body = inline.map((line): NumberedLine => {
     const why = leftOut.get(line.number);
     if (why) return { number: line.number, lines: [], changes: [{ was: keywordOf(line.words), ...why }] };
     const { lines, changes } = rewriteLine(line, context);

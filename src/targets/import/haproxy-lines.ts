@@ -1,10 +1,5 @@
-import {
-  scopeOf,
-  tokensOf,
-  type ConfigLine,
-  type ConfigSection,
-} from '../../cluster/components/haproxy/config-file.js';
-import { checkIn } from '../../cluster/components/haproxy/health-check.js';
+import { tokensOf, type ConfigLine, type ConfigSection } from '../../cluster/components/haproxy/config-file.js';
+import { checkOf } from '../../cluster/components/haproxy/health-check.js';
 import { backendNamed, checkedBy, splitAddress, type Server } from '../../cluster/components/haproxy/servers.js';
 import type { Change } from '../../cluster/topology/changes.js';
 import { CLOSED_PORT } from '../../cluster/topology/layout.js';
@@ -49,6 +44,7 @@ export function rewriteLine(line: ConfigLine, context: LineContext): Rewritten {
 
 function withAddresses(line: ConfigLine, context: LineContext): Rewritten {
   const tokens = tokensOf(context.source.lines[line.number - 1] ?? '');
+  if (line.words[0] === 'option') tokens[0] = 'option';
   const was = keywordOf(line.words);
   const as = (text: string, reason: Reason): Rewritten => ({
     lines: [text],
@@ -70,6 +66,13 @@ function withAddresses(line: ConfigLine, context: LineContext): Rewritten {
       const kept = tokens.slice(0, /^HTTP\/1\.[01]$/.test(tokens[4] ?? '') ? 5 : 4);
       return as(kept.join(' ').replace(/https?:\/\/[^/\s]*\/?/, '/'), SECRET);
     }
+    case 'tcp-check send':
+    case 'tcp-check send-lf': {
+      // The first carries the whole request, without its headers.
+      const [start] = /^[A-Z]+ \/[\w/?=&.%+-]* HTTP\/1\.[01]/.exec(line.words[2] ?? '') ?? [];
+      return start ? as(`tcp-check send "${start}\\r\\n\\r\\n"`, SECRET) : { lines: [], changes: [{ was, ...SECRET }] };
+    }
+    case 'tcp-check connect':
     case 'default-server':
     case 'stick-table':
     case 'http-check connect':
@@ -96,7 +99,7 @@ function checkPortOf({ source, plan, section, ports }: LineContext, own?: Placed
   const all = plan.servers.get(section) ?? [];
   const server = own ?? all.find(({ checks }) => checks === 'rest') ?? all[0];
   if (!server) return ports.rest;
-  const isHttp = checkIn(scopeOf(section, source.sections)) !== undefined;
+  const isHttp = checkOf(section, source.sections) !== undefined;
   if (server.checks === 'rest' || server.checks === 'postgres') return ports[server.checks];
   if (isHttp) return server.checks === 'closed' ? CLOSED_PORT : ports.rest;
   const asksPatroni =

@@ -3,7 +3,7 @@ import type { Change } from '../../cluster/topology/changes.js';
 import { ADDRESS, CERTIFICATE, OWN, SECRET, type Reason } from './haproxy-rules.js';
 
 const oneOf = (names: string) => new RegExp(`^(${names.replaceAll(' ', '|')})$`);
-const AGENT: Reason = { why: 'left out: the stack has no agent, so only the health check decides' };
+const AGENT: Reason = { why: 'left out: the stack has no agent, so only the health check decides', replaces: 'way' };
 
 /**
  * Options of `bind`, `server`, `http-check` and `stick-table` (configuration manual, 4.2 and 5), each with the number
@@ -21,6 +21,7 @@ const LEFT_OUT: readonly [names: RegExp, values: number, reason: Reason][] = [
   [oneOf('accept-netscaler-cip proxy-v2-options set-proxy-v2-\\S+'), 1, ADDRESS],
   [oneOf('transparent v4v6 v6only accept-proxy (check-)?(send-proxy\\S* via-socks4)'), 0, ADDRESS],
   [oneOf('cookie id process'), 1, OWN],
+  [oneOf('healthcheck'), 1, { why: 'changed: its check stands in the section of the server', routine: true }],
   [oneOf('tcp-md5sig body body-lf comment'), 1, SECRET],
   [oneOf('hdr'), 2, SECRET],
 ];

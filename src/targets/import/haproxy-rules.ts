@@ -1,17 +1,18 @@
-import type { ConfigSection } from '../../cluster/components/haproxy/config-file.js';
+import { checkOptionIn, type ConfigSection } from '../../cluster/components/haproxy/config-file.js';
+import { checkIn } from '../../cluster/components/haproxy/health-check.js';
 import type { Change } from '../../cluster/topology/changes.js';
 
 /** The sections and lines of a haproxy.cfg that have no place in a stack, and why. All others are carried over. */
 
-export type Reason = Pick<Change, 'why' | 'routine'>;
+export type Reason = Pick<Change, 'why' | 'routine' | 'replaces'>;
 
 export const CERTIFICATE: Reason = { why: 'changed: `tls` decides, with certificates of the stack', routine: true };
 export const ADDRESS: Reason = { why: 'left out: addresses of your network', routine: true };
 export const SECRET: Reason = { why: 'left out: a secret', routine: true };
 export const OWN: Reason = { why: 'left out: the container has its own', routine: true };
 const PATH: Reason = { why: 'left out: a path of your host', routine: true };
-const PROGRAM: Reason = { why: 'left out: it needs a program or a file of your host' };
-const DESTINATION: Reason = { why: 'left out: it would send clients to your network' };
+const PROGRAM: Reason = { why: 'left out: it needs a program or a file of your host', replaces: 'way' };
+const DESTINATION: Reason = { why: 'left out: it would send clients to your network', replaces: 'way' };
 const CLIENTS: Reason = { why: 'left out: it depends on addresses, credentials or files that the stack lacks' };
 
 export const SECTIONS_LEFT_OUT: Readonly<Record<string, Reason>> = {
@@ -22,6 +23,7 @@ export const SECTIONS_LEFT_OUT: Readonly<Record<string, Reason>> = {
   'log-forward': ADDRESS,
   'fcgi-app': ADDRESS,
   traces: OWN,
+  healthcheck: { why: 'changed: its check stands in the sections that name it', routine: true },
   'http-errors': PATH,
   userlist: SECRET,
   program: PROGRAM,
@@ -53,12 +55,12 @@ const RULES: readonly [RegExp, Reason][] = [
   [action('redirect expect-proxy expect-netscaler-cip set-src set-src-port'), ADDRESS],
   [begins('dispatch (option\\s)?transparent option\\shttp_proxy'), DESTINATION],
   [action('set-dst set-dst-port do-resolve attach-srv'), DESTINATION],
-  // Headers and the bytes of other checks may log in somewhere; variables often hold a password.
+  // Headers may log in somewhere; variables often hold a password.
   [begins('stats\\sauth setenv presetenv cluster-secret dynamic-cookie-key'), SECRET],
   [action('\\S+-header'), SECRET],
   [/^(http-\S+ )?set-var(-fmt|.* str\()/, SECRET],
-  [begins('tcp-check'), { why: 'left out: it may hold a secret, so the check only connects' }],
 ];
+const RAW_CHECK: Reason = { why: 'left out: it may hold a secret, so the check only connects', replaces: 'way' };
 
 /** A test that the load cannot meet as the user's clients do. HAProxy also looks up the host names in it. */
 const FOREIGN_TEST =
@@ -79,9 +81,18 @@ export function linesLeftOut(scope: readonly ConfigSection[]): Map<number, Reaso
     const depends = isForeign(text) || named.some((name) => name === 'LOCALHOST' || acls.includes(name));
     // After `accept if { src … }`, a bare `reject` would turn away the whole load.
     const refusesAll = hasLostException && named.length === 0 && REFUSES.test(text);
-    const reason = RULES.find(([rule]) => rule.test(text))?.[1] ?? (depends || refusesAll ? CLIENTS : undefined);
+    const known =
+      words[0] === 'tcp-check' ? reasonAgainstRaw(words, scope) : RULES.find(([rule]) => rule.test(text))?.[1];
+    const reason = known ?? (depends || refusesAll ? CLIENTS : undefined);
     if (reason) reasons.set(number, reason);
     hasLostException ||= depends;
   }
   return reasons;
+}
+
+/** Only the rules of a `tcp-check` that asks Patroni over HTTP are kept. The bytes of others may log in somewhere. */
+function reasonAgainstRaw([, rule]: readonly string[], scope: readonly ConfigSection[]): Reason | undefined {
+  const [kind = 'tcp-check'] = checkOptionIn(scope);
+  if (kind !== 'tcp-check' || rule === 'comment') return SECRET;
+  return checkIn(scope) === undefined ? RAW_CHECK : undefined;
 }

@@ -1,19 +1,20 @@
 import { scopeOf, sectionsOf, tokensOf, type ConfigSection } from '../../cluster/components/haproxy/config-file.js';
-import { acceptsLeaderOnly, checkIn } from '../../cluster/components/haproxy/health-check.js';
+import { acceptsLeaderOnly, checkIn, hasUnreadCheck } from '../../cluster/components/haproxy/health-check.js';
 import {
+  databaseListeners,
   intendedListeners,
-  TELLS_ROLE,
   writeAndReadListeners,
   writeListenersOf,
   type AllListeners,
   type Listener,
 } from '../../cluster/components/haproxy/listeners.js';
 import { isSameNode } from '../../cluster/components/haproxy/servers.js';
-import { withVariables } from '../../cluster/components/haproxy/variables.js';
+import { withVariables, type AssumedCondition } from '../../cluster/components/haproxy/variables.js';
 import { UsageError } from '../../core/errors.js';
 import { refuseForeignFile, renderingHint } from './foreign-files.js';
 import { chooseListeners, type PortSigns } from './haproxy-choice.js';
 import { exactPlace, joinedText, refuseMisfits, type HaproxyFiles, type HaproxyText } from './haproxy-files.js';
+import { refuseUnknownSyntax } from './haproxy-release.js';
 import { rulesByPort, splitByPort } from './haproxy-ports.js';
 import { fillIn, placeholderIn, refuseStatements } from './placeholders.js';
 
@@ -26,6 +27,7 @@ export interface HaproxySource extends AllListeners, HaproxyFiles {
   sections: ConfigSection[];
   /** It finds the leader by a script, an agent or raw bytes, which the twin cannot have. */
   hasUnreadCheck: boolean;
+  assumed: AssumedCondition[];
 }
 
 /** What the other sources tell about the cluster. */
@@ -34,6 +36,10 @@ export interface HaproxyReading extends PortSigns {
   keepsBroken?: boolean;
   /** The twin is a primary cluster, whose leader fails /standby-leader. */
   isStandbyCluster?: boolean;
+  /** The user's release of HAProxy. */
+  release?: string | undefined;
+  /** Whether a variable that is not given is surely unset. */
+  knowsVariables?: boolean;
 }
 
 const USUAL_PATH = '/etc/haproxy/haproxy.cfg';
@@ -56,7 +62,15 @@ export function parseHaproxyFiles(
   variables: Readonly<Record<string, string>>,
   reading: HaproxyReading = {},
 ): HaproxySource {
-  const { keepsBroken = false, postgresPorts = [], isStandbyCluster = false, via = [] } = reading;
+  const {
+    keepsBroken = false,
+    postgresPorts = [],
+    isStandbyCluster = false,
+    via = [],
+    release,
+    knowsVariables = false,
+  } = reading;
+  const assumed: AssumedCondition[] = [];
   for (const { text, path } of files) {
     refuseForeignFile(text, path, USUAL_PATH, 'IMPORT_HAPROXY');
     refuseStatements(text, path, 'IMPORT_HAPROXY', renderingHint(text, USUAL_PATH));
@@ -67,12 +81,14 @@ export function parseHaproxyFiles(
     .replace(/\{\{[^{}\n]*\}\}/g, (all) => fillIn(all.replaceAll(' ', ''), variables));
   const text = withVariables(
     isStandbyCluster
-      ? plain.replaceAll(/^(\s*(?:option\s+httpchk|http-check)\s.*\/)standby[-_]leader/gm, '$1leader')
+      ? plain.replaceAll(/^(\s*(?:(?:option|type)\s+httpchk|(?:http|tcp)-check)\s.*\/)standby[-_]leader/gm, '$1leader')
       : plain,
     variables,
+    { release, knowsVariables, assumed },
   );
   const source = { files, lines: text.split('\n'), sections: sectionsOf(text).flatMap(splitByPort) };
   refuseMisfits(source, source.lines);
+  refuseUnknownSyntax(source, release);
   const usual = keepsBroken
     ? intendedListeners(source.sections, postgresPorts)
     : writeAndReadListeners(source.sections);
@@ -82,7 +98,9 @@ export function parseHaproxyFiles(
   const hasOtherCheck = source.lines.some((line) => UNREAD_CHECK.test(tokensOf(line).join(' ')));
   const findsLeader = acceptsLeaderOnly(listeners.write.check);
   if (hasOtherCheck && !findsLeader && !keepsBroken) refuseWithoutLeader(source);
-  const hasUnreadCheck = !findsLeader && source.lines.some((line) => TELLS_ROLE.test(tokensOf(line).join(' ')));
+  const isUnread = [listeners.write, ...databaseListeners(source.sections, postgresPorts)].some(({ checked }) =>
+    hasUnreadCheck(checked, source.sections),
+  );
   const [rule] = rulesByPort(listeners.write.front);
   if (rule)
     throw refusalAt(source, rule.number, 'use_backend', {
@@ -90,7 +108,7 @@ export function parseHaproxyFiles(
       hint: 'Import a copy with one frontend for each port.',
     });
   if (via.length === 0) refuseTwoClusters(source);
-  return { path: files[0]?.path ?? '', ...source, ...listeners, hasUnreadCheck };
+  return { path: files[0]?.path ?? '', ...source, ...listeners, hasUnreadCheck: isUnread && !findsLeader, assumed };
 }
 
 /** An error at a word of a line. */

@@ -15,6 +15,7 @@ import { rewriteHaproxy } from './haproxy-file.js';
 import { readHaproxyFiles, shortPlace } from './haproxy-files.js';
 import type { LineContext } from './haproxy-lines.js';
 import { planHaproxy, type HaproxyPlan } from './haproxy-plan.js';
+import { assumedConditions } from './haproxy-release.js';
 import { parseHaproxyFiles, type HaproxyReading, type HaproxySource } from './haproxy-source.js';
 import type { Sources } from './import-stack.js';
 import type { Network } from './layout/network.js';
@@ -107,7 +108,7 @@ export async function importProxies(sources: ProxySources, target: Target): Prom
       ...(!pgbouncer && leadsTo(haproxy, USUAL_PORTS.pgbouncer) ? [NO_POOLER] : []),
       ...(beside && leadsTo(haproxy, beside.port) ? [PAST_POOLER] : []),
       ...(haproxy && plan ? unreachable(haproxy, plan, members) : []),
-      ...(haproxy ? passedByReplicas(haproxy) : []),
+      ...(haproxy ? [...passedByReplicas(haproxy), ...assumedConditions(haproxy)] : []),
       ...chosenPorts(sources),
       ...(proxy?.changes ?? []),
       ...(pooler?.changes ?? []),
@@ -174,7 +175,8 @@ function passedByReplicas(source: HaproxySource): Change[] {
   const why = source.hasUnreadCheck
     ? "assumed: the file's script, agent or tcp-check finds the leader; the twin has an HAProxy of its own, so this file is not tested"
     : `assumed: the port for writes, although ${check === NO_HTTP_CHECK ? 'it does not ask Patroni' : flaw}`;
-  return [{ at: shortPlace(source, front.number), was: `${front.kind} ${front.name}`, why }];
+  const change = { at: shortPlace(source, front.number), was: `${front.kind} ${front.name}`, why };
+  return [source.hasUnreadCheck ? { ...change, replaces: 'way' } : change];
 }
 
 function leadsTo(haproxy: HaproxySource | undefined, wanted: number): boolean {

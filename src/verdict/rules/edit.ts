@@ -1,4 +1,4 @@
-import type { ProxyEdit, ProxySetting } from '../../cluster/components/haproxy/edit-file.js';
+import type { ProxyEdit, ProxySetting, Sent } from '../../cluster/components/haproxy/edit-file.js';
 import { NO_HTTP_CHECK } from '../../cluster/components/haproxy/health-check.js';
 import type { Mapping } from '../../cluster/components/patroni/values.js';
 import type { HbaRule } from '../../cluster/topology/layout.js';
@@ -75,7 +75,7 @@ export function switchTag(tags: Mapping | undefined, node: string, tag: 'nofailo
 }
 
 /** Gives the check `old` another path, and has it expect 200. */
-export function setCheck(port: ProxySetting['port'], old: string, uri: string, isSent = false): Edit {
+export function setCheck(port: ProxySetting['port'], old: string, uri: string, isSent: Sent = false): Edit {
   const method = old === NO_HTTP_CHECK ? 'GET' : old.split(' ')[0];
   const form = { isSent, hasWrongExpect: old.includes(' expect ') };
   return { of: 'proxy', port, option: 'check', value: `${method} ${uri}`, form };

@@ -8,6 +8,7 @@ import {
   type ParsedFile,
   type PortName,
   type ProxySetting,
+  type Sent,
 } from '../../cluster/components/haproxy/edit-file.js';
 import { NO_HTTP_CHECK } from '../../cluster/components/haproxy/health-check.js';
 import { otherName, useOf } from '../../cluster/components/haproxy/listeners.js';
@@ -42,8 +43,7 @@ export interface ProxyPort {
   /** The words of each `default-server` that stands below a server, and so does not hold for it. */
   lateOptions: readonly string[];
   check: string;
-  /** The check's path stands in `http-check send`, which overrules `option httpchk`. */
-  isSent: boolean;
+  isSent: Sent;
   servers: ProxyServer[];
   /** Patroni's port in the twin. */
   restPort: string;

@@ -41,10 +41,20 @@ export function unquoted(token: string): string {
     .replace(/["']/g, '');
 }
 
+/** `type` in a `healthcheck` section is read as the `option` that it stands for. */
+function wordsOf(line: string, section: ConfigSection | undefined): string[] {
+  const tokens = tokensOf(line);
+  if (section?.kind === 'healthcheck' && tokens[0] === 'type') tokens[0] = 'option';
+  // The line ends of a raw request decide whether it is whole. Single quotes keep their backslashes.
+  const withLineEnds = (token: string): string =>
+    token.replace(/'[^']*'|\\./g, (part) => ({ '\\r': '\r', '\\n': '\n' })[part] ?? part);
+  return (tokens[0] === 'tcp-check' ? tokens.map(withLineEnds) : tokens).map(unquoted);
+}
+
 export function sectionsOf(text: string): ConfigSection[] {
   const sections: ConfigSection[] = [];
   for (const [index, line] of text.split(/\r?\n/).entries()) {
-    const words = tokensOf(line).map(unquoted);
+    const words = wordsOf(line, sections.at(-1));
     const [first = '', name = ''] = words;
     const from = after(words, 'from');
     if (SECTIONS.has(first))
@@ -69,6 +79,26 @@ function defaultsOf(sections: readonly ConfigSection[], section: ConfigSection):
 /** A section after the `defaults` that it inherits. */
 export function scopeOf(section: ConfigSection, all: readonly ConfigSection[]): ConfigSection[] {
   return [...defaultsOf(all, section), section];
+}
+
+/** Where the check of a server with these options stands: a `healthcheck` section overrules its proxy (manual, 12.9). */
+export function scopeOfCheck(
+  section: ConfigSection,
+  all: readonly ConfigSection[],
+  options: readonly string[],
+): ConfigSection[] {
+  const named = all.find(({ kind, name }) => kind === 'healthcheck' && name === after(options, 'healthcheck'));
+  return named ? [named] : scopeOf(section, all);
+}
+
+/** The words after `option` that choose the kind of check. The last such line holds. */
+export function checkOptionIn(scope: readonly ConfigSection[]): string[] {
+  return valuesOf(scope, 'option').findLast(([name = '']) => /(chk|-check)$/.test(name)) ?? [];
+}
+
+/** The options of the last `connect` among the rules of a check. */
+export function connectIn(scope: readonly ConfigSection[]): string[] | undefined {
+  return valuesOf(scope, checkOptionIn(scope)[0] === 'tcp-check' ? 'tcp-check' : 'http-check', 'connect').at(-1);
 }
 
 /** What follows a keyword, for each of its lines. */

@@ -1,5 +1,6 @@
 import { UsageError } from '../../../core/errors.js';
-import { after, scopeOf, valuesOf, type ConfigLine, type ConfigSection } from './config-file.js';
+import { after, checkOptionIn, scopeOf, valuesOf, type ConfigLine, type ConfigSection } from './config-file.js';
+import { checkIn, checkScopeOf } from './health-check.js';
 import { otherName, type AllListeners, type Listener, type WriteAndReadListeners } from './listeners.js';
 import { serversOf } from './servers.js';
 
@@ -17,13 +18,16 @@ export interface ProxySetting extends PortName {
   option: 'check' | (typeof SERVER_OPTIONS)[number] | Directive | 'server';
 }
 
+/** Whether the path of a check stands in `http-check send`, or `raw` in `tcp-check send`. */
+export type Sent = boolean | 'raw';
+
 export interface ProxyEdit extends ProxySetting {
   /** Of a server: the words after `server`. */
   value: string;
   /** The position of the server that is replaced. One beyond the last is added. */
   index?: number;
   /** How the user's check is written. */
-  form?: { isSent: boolean; hasWrongExpect: boolean };
+  form?: { isSent: Sent; hasWrongExpect: boolean };
 }
 
 export interface ParsedFile extends AllListeners {
@@ -38,6 +42,7 @@ const TABLE_NAMES: Partial<Record<ProxySetting['option'], string>> = {
   downinter: 'haproxyDowninter',
 };
 const EXPECT = 'http-check expect status 200';
+const RAW_EXPECT = 'tcp-check expect string "200 OK"';
 
 /** Its name in the table of settings, for those that a stack without a file can need. */
 export function tableNameOf({ port, option }: ProxySetting): string | undefined {
@@ -61,6 +66,7 @@ export function listenerOf(file: AllListeners, { port, side }: PortName): Listen
 function sectionOf(file: ParsedFile, setting: ProxySetting): ConfigSection {
   const { front, checked, back } = listenerOf(file, setting);
   if (setting.option === 'timeout client') return front;
+  if (setting.option === 'check') return checkScopeOf(checked, file.sections).at(-1) ?? checked;
   return /check|inter|fall|port/.test(setting.option) ? checked : back;
 }
 
@@ -77,6 +83,8 @@ const startsWith =
   ({ words }: ConfigLine): boolean =>
     `${words.join(' ')} `.startsWith(`${start} `);
 const isSend = ({ words }: ConfigLine): boolean => words[0] === 'http-check' && words.includes('uri');
+const isRawSend = ({ words }: ConfigLine): boolean => /^tcp-check send\S* [A-Z]+ \//.test(words.join(' '));
+const isRawExpect = startsWith('tcp-check expect');
 const isHttpchk = startsWith('option httpchk');
 const isExpect = startsWith('http-check expect');
 const isServer = ({ words: [keyword = ''] }: ConfigLine): boolean => /^server(-template)?$/.test(keyword);
@@ -84,12 +92,13 @@ const hasOption = ({ words }: ConfigLine, option: string): boolean =>
   /server/.test(words[0] ?? '') && words.includes(option);
 
 function linesAround(file: ParsedFile, section: ConfigSection): ConfigLine[] {
-  return scopeOf(section, file.sections).flatMap(({ lines }) => lines);
+  return (section.kind === 'healthcheck' ? [section] : scopeOf(section, file.sections)).flatMap(({ lines }) => lines);
 }
 
-/** Whether the path of a port's check stands in `http-check send`. */
-export function sendsUri(file: ParsedFile, port: PortName): boolean {
-  return linesAround(file, listenerOf(file, port).checked).some(isSend);
+export function sendsUri(file: ParsedFile, port: PortName): Sent {
+  const scope = checkScopeOf(listenerOf(file, port).checked, file.sections);
+  if (checkOptionIn(scope)[0] === 'tcp-check' && checkIn(scope) !== undefined) return 'raw';
+  return scope.some(({ lines }) => lines.some(isSend));
 }
 
 /** The number of the line that has the setting, or of that where a reader would look for it. */
@@ -98,8 +107,9 @@ export function lineOfSetting(file: ParsedFile, setting: ProxySetting): number {
   const section = sectionOf(file, setting);
   const lines = linesAround(file, section);
   if (option === 'check') {
-    const expect = listenerOf(file, setting).check.includes(' expect ') ? lines.findLast(isExpect) : undefined;
-    return (expect ?? lines.findLast(isSend) ?? lines.findLast(isHttpchk) ?? section).number;
+    const [expects, sends] = sendsUri(file, setting) === 'raw' ? [isRawExpect, isRawSend] : [isExpect, isSend];
+    const expect = listenerOf(file, setting).check.includes(' expect ') ? lines.findLast(expects) : undefined;
+    return (expect ?? lines.findLast(sends) ?? lines.findLast(isHttpchk) ?? section).number;
   }
   if (option === 'mode') {
     const modes = sectionsWith(file, setting).map((one) => linesAround(file, one).findLast(startsWith(option)));
@@ -134,6 +144,8 @@ export function isInForce(file: ParsedFile, edit: ProxyEdit): boolean {
 /** The lines that the user has to write, in backticks. */
 export function describeProxyEdit(edit: ProxyEdit): string {
   const { form, value } = edit;
+  if (form?.isSent === 'raw')
+    return `\`${value.split(' ')[1]}\` in \`tcp-check send\`${form.hasWrongExpect ? `, with \`${RAW_EXPECT}\`` : ''}`;
   const line = form?.isSent ? `\`uri ${value.split(' ')[1]}\` in \`http-check send\`` : `\`${lineFor(edit)}\``;
   return form?.hasWrongExpect ? `${line} with \`${EXPECT}\`` : line;
 }
@@ -158,7 +170,7 @@ type Replacement = [line: ConfigLine | undefined, pattern: RegExp, now: (found: 
 function replacementsIn(section: ConfigSection, file: ParsedFile, edit: ProxyEdit): Replacement[] {
   const { option, value, index = Infinity } = edit;
   const servers = section.lines.filter(isServer);
-  const text = lineFor(edit);
+  const text = section.kind === 'healthcheck' ? lineFor(edit).replace('option', 'type') : lineFor(edit);
   const set = (line: ConfigLine | undefined, now: string): Replacement =>
     line
       ? [line, /\S[^#]*?(?=\s*(#|$))/, () => now]
@@ -175,6 +187,7 @@ function replacementsIn(section: ConfigSection, file: ParsedFile, edit: ProxyEdi
   }
   if (option === 'filter') return [set(undefined, text)];
   if (option !== 'check') return [set(section.lines.findLast(startsWith(option)), text)];
+  if (sendsUri(file, edit) === 'raw') return rawReplacements(section, listenerOf(file, edit).check, value);
   const [send, httpchk, expect] = [isSend, isHttpchk, isExpect].map((is) => section.lines.findLast(is));
   const expectation = listenerOf(file, edit).check.includes(' expect ') ? [set(expect, EXPECT)] : [];
   if (send) return [[send, /(?<=\suri\s+)\S+/, () => value.split(' ')[1] ?? ''], ...expectation];
@@ -182,4 +195,18 @@ function replacementsIn(section: ConfigSection, file: ParsedFile, edit: ProxyEdi
   // HAProxy refuses two kinds of check in one section.
   const other = section.lines.find(({ words }) => /^option (tcp|pgsql)-check/.test(words.join(' ')));
   return [set(other, text), ...expectation];
+}
+
+/** Gives a `tcp-check` the request `wanted`, and the usual expectation if it has a wrong one or none. */
+function rawReplacements({ lines }: ConfigSection, check: string, wanted: string): Replacement[] {
+  const request: Replacement = [
+    lines.find(isRawSend),
+    /[A-Z]+\\? \/[^\s\\]*/,
+    (found) => wanted.replace(' ', found.includes('\\') ? '\\ ' : ' '),
+  ];
+  if (!check.includes(' expect ')) return [request];
+  const expect = lines.findLast(isRawExpect);
+  if (expect) return [request, [expect, /\S.*/, () => RAW_EXPECT]];
+  const last = lines.findLast(({ words }) => words[0] === 'tcp-check');
+  return [request, [last, /.*/, (line) => `${line}\n${/^\s*/.exec(line)?.[0]}${RAW_EXPECT}`]];
 }

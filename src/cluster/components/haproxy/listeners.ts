@@ -1,5 +1,5 @@
 import { scopeOf, valuesOf, type ConfigSection } from './config-file.js';
-import { acceptsLeaderOnly, checkIn, NO_HTTP_CHECK, passedBy } from './health-check.js';
+import { acceptsLeaderOnly, checkOf, hasUnreadCheck, NO_HTTP_CHECK, passedBy } from './health-check.js';
 import { backendNamed, checkedBy, isSameNode, serversOf, splitAddress, type Server } from './servers.js';
 import { usualBackend } from './usual-backend.js';
 
@@ -46,12 +46,9 @@ const WRITE_NAME = /(^|[^a-z])(primary|master|leader|write[sr]?|rw)([-_](direct|
 /** PostgreSQL's and PgBouncer's usual ports, and those beside them. */
 const DATABASE_PORT = /^[56]43\d$/;
 
-/** Checks that may tell a node's role in a way that we cannot read. */
-export const TELLS_ROLE = /option external-check|tcp-check expect|agent-check/;
-
 function backendAt(back: ConfigSection, all: readonly ConfigSection[]): Backend | undefined {
   const checked = checkedBy(back, all);
-  const check = checkIn(scopeOf(checked, all)) ?? NO_HTTP_CHECK;
+  const check = checkOf(checked, all) ?? NO_HTTP_CHECK;
   const servers = serversOf(back, all);
   const checkPorts = serversOf(checked, all).map(({ checkPort, port }) => checkPort ?? String(port));
   return servers.length === 0 ? undefined : { back, checked, check, servers, checkPorts };
@@ -181,8 +178,7 @@ export function intendedListeners(
     found[0] ??
     allListeners(all).find(({ check }) => /primary|master|leader|read-write/.test(check));
   if (!write || (write.back === working?.write.back && working.read !== working.write)) return working;
-  const isUnread = ({ back }: Listener): boolean =>
-    scopeOf(back, all).some(({ lines }) => lines.some(({ words }) => TELLS_ROLE.test(words.join(' '))));
+  const isUnread = ({ checked }: Listener): boolean => hasUnreadCheck(checked, all);
   const sharesNode = ({ servers }: Listener): boolean =>
     servers.some((one) =>
       write.servers.some((own) => isSameNode(one, own) && (one.port === own.port || ports.includes(one.port ?? 0))),

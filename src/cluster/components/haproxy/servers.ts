@@ -1,5 +1,5 @@
 import { isIP } from 'node:net';
-import { after, scopeOf, valuesOf, type ConfigSection } from './config-file.js';
+import { after, connectIn, scopeOf, scopeOfCheck, type ConfigSection } from './config-file.js';
 
 export interface Server {
   name: string;
@@ -19,13 +19,12 @@ const MOST_SLOTS = 100;
 export function serversOf(section: ConfigSection, all: readonly ConfigSection[]): Server[] {
   const scope = scopeOf(section, all);
   const defaults = scope.flatMap(({ lines }) => lines.filter(({ words }) => words[0] === 'default-server')).reverse();
-  const connectPort = after(valuesOf(scope, 'http-check', 'connect').at(-1) ?? [], 'port');
   return section.lines.flatMap(({ number, words: [keyword, name = '', ...rest] }) => {
     if (keyword !== 'server' && keyword !== 'server-template') return [];
     const names = keyword === 'server' ? [name] : slotsOf(rest.shift() ?? '').map((slot) => `${name}${slot}`);
     const [address = '', ...own] = rest;
     const options = [...own, ...defaults.flatMap((line) => (line.number < number ? line.words.slice(1) : []))];
-    const checkPort = connectPort ?? after(options, 'port');
+    const checkPort = after(connectIn(scopeOfCheck(section, all, options)) ?? [], 'port') ?? after(options, 'port');
     return names.map((one) => ({ name: one, ...splitAddress(address), checkPort, options, line: number }));
   });
 }

@@ -1,5 +1,14 @@
 import { AUTHORITY_FILE } from '../tls.js';
-import { after, scopeOf, sectionsOf, tokensOf, valuesOf, type ConfigSection } from './config-file.js';
+import {
+  after,
+  connectIn,
+  scopeOf,
+  scopeOfCheck,
+  sectionsOf,
+  tokensOf,
+  valuesOf,
+  type ConfigSection,
+} from './config-file.js';
 import { checkIn } from './health-check.js';
 import { serversOf, type Server } from './servers.js';
 
@@ -13,9 +22,9 @@ export function checkTlsOf(
   all: readonly ConfigSection[],
   server: Server | undefined = serversOf(section, all)[0],
 ): { verifies: boolean } | undefined {
-  const scope = scopeOf(section, all);
+  const scope = scopeOfCheck(section, all, server?.options ?? []);
   if (!server || checkIn(scope) === undefined) return undefined;
-  const connect = valuesOf(scope, 'http-check', 'connect').at(-1) ?? ['default'];
+  const connect = connectIn(scope) ?? ['default'];
   if (!connect.includes('ssl') && !(connect.includes('default') && checksWithTls(server))) return undefined;
   return { verifies: (after(server.options, 'verify') ?? valuesOf(all, 'ssl-server-verify').at(-1)?.[0]) !== 'none' };
 }
@@ -42,7 +51,8 @@ export function withTlsChecks(text: string, verify: string): string {
     if (section.lines.some(({ words }) => words[0] === 'server' && words.includes(PLAIN.trim()))) continue;
     for (const { line } of serversOf(section, all)) added.set(line, `check-ssl ${verify}`);
     for (const { number, words } of section.lines)
-      if (words[0] === 'http-check' && words[1] === 'connect' && !words.includes('ssl')) added.set(number, 'ssl');
+      if (/^(http|tcp)-check$/.test(words[0] ?? '') && words[1] === 'connect' && !words.includes('ssl'))
+        added.set(number, 'ssl');
   }
   const extended = (line: string, words: string | undefined): string =>
     words === undefined ? line : `    ${[...tokensOf(line), words].join(' ')}`;

@@ -1,5 +1,5 @@
 import { scopeOf, valuesOf, type ConfigSection } from './config-file.js';
-import { checkIn, passedBy } from './health-check.js';
+import { checkOf, passedBy } from './health-check.js';
 import { backendNamed, checkedBy, serversOf } from './servers.js';
 
 /** Where a `frontend` or `listen` sends its clients while the cluster is healthy. */
@@ -35,7 +35,7 @@ function countHolds(test: string, front: ConfigSection, all: readonly ConfigSect
   const back = backendNamed(name, all);
   if (!back || limit === undefined) return undefined;
   const { length } = serversOf(back, all);
-  const passing = passedBy(checkIn(scopeOf(checkedBy(back, all), all)) ?? '') ?? 'all';
+  const passing = passedBy(checkOf(checkedBy(back, all), all) ?? '') ?? 'all';
   const more = { leader: 1, replicas: Math.max(1, length - 1), all: length }[passing] - Number(limit);
   return { eq: more === 0, ge: more >= 0, gt: more > 0, le: more <= 0, lt: more < 0 }[operator];
 }

@@ -1,23 +1,58 @@
+import { decideCondition, type ConditionFacts } from './conditions.js';
 import { tokensOf, unquoted } from './config-file.js';
 
 /** $NAME, ${NAME}, ${NAME[*]} and ${NAME-default} (configuration manual, 2.3), and the shell's ${NAME:-default}. */
 const VARIABLE = /(?<!\\)\$(?:([A-Za-z_]\w*)|\{([A-Za-z_]\w*)(?:\[\*\])?(?:(:?)-([^}]*))?\})/g;
 
+/** A condition that nothing decides. Its block ends at `lastLine`. */
+export interface AssumedCondition {
+  line: number;
+  lastLine: number;
+  isMet: boolean;
+}
+
+/** What decides conditions beside the variables. `assumed` receives those that stay open. */
+interface Circumstances extends Partial<Pick<ConditionFacts, 'knowsVariables' | 'release'>> {
+  assumed?: AssumedCondition[];
+}
+
+/** An `.if`. `over`: one of its branches was taken, or it lies in a branch that is not. */
+interface Block {
+  state: 'waiting' | 'active' | 'over';
+  assumed: AssumedCondition[];
+}
+
 /**
- * A haproxy.cfg with the values of its variables, and without the blocks that these switch off. Lines keep their
+ * A haproxy.cfg with the values of its variables, and with only the branches of `.if` that are taken. Lines keep their
  * numbers. A variable without a value stays. One outside double quotes is replaced too, as `envsubst` does at a start.
  */
-export function withVariables(text: string, environment: Readonly<Record<string, string>>): string {
+export function withVariables(
+  text: string,
+  environment: Readonly<Record<string, string>>,
+  { knowsVariables = true, release, assumed = [] }: Circumstances = {},
+): string {
   const values = new Map(Object.entries(environment));
+  const facts = { variables: values, knowsVariables, release };
   const blocks: Block[] = [];
-  const lines = text.split(/\r?\n/).map((written) => {
+  const isTaken = (): boolean => blocks.every(({ state }) => state === 'active');
+  const lines = text.split(/\r?\n/).map((written, index) => {
     const line = written.replace(/'[^']*'|"(?:\\.|[^"\\])*"|[^'"]+/g, (part) => expanded(part, values));
-    const words = tokensOf(line).map(unquoted);
-    if (followBlocks(words, blocks, values) || blocks.some((block) => block === 'waiting' || block === 'over'))
-      return '';
-    const [keyword, name = '', value = ''] = words;
-    if (keyword === 'setenv' || (keyword === 'presetenv' && !values.has(name))) values.set(name, value);
-    return line;
+    const [keyword = '', ...rest] = tokensOf(line).map(unquoted);
+    if (keyword === '.if') blocks.push({ state: isTaken() ? 'waiting' : 'over', assumed: [] });
+    const block = blocks.at(-1);
+    if (block && keyword === '.endif') {
+      assumed.push(...block.assumed.map((one) => ({ ...one, lastLine: index + 1 })));
+      blocks.pop();
+    } else if (block && /^\.(if|elif|else)$/.test(keyword)) {
+      const { isMet, isAssumed } = decideCondition(keyword === '.else' ? '1' : rest.join(' '), facts);
+      if (block.state === 'waiting' && isAssumed) block.assumed.push({ line: index + 1, lastLine: index + 1, isMet });
+      block.state = block.state !== 'waiting' ? 'over' : isMet ? 'active' : 'waiting';
+    } else if (isTaken()) {
+      const [name = '', value = ''] = rest;
+      if (keyword === 'setenv' || (keyword === 'presetenv' && !values.has(name))) values.set(name, value);
+      return line;
+    }
+    return '';
   });
   return lines.join('\n');
 }
@@ -29,38 +64,4 @@ function expanded(part: string, values: ReadonlyMap<string, string>): string {
     return ((colon && value === '' ? otherwise : value) ?? otherwise ?? all).replace(/[\r\n]/g, ' ');
   });
   return part.includes('[*]') ? filled.replaceAll('"', '') : filled;
-}
-
-/** The state of an `.if`. One that asks for a version or a feature is left to HAProxy. */
-type Block = 'waiting' | 'active' | 'over' | 'left';
-
-/** Updates `blocks`; returns whether the line is a directive that is settled here (configuration manual, 2.4). */
-function followBlocks(
-  [keyword = '', ...condition]: readonly string[],
-  blocks: Block[],
-  values: ReadonlyMap<string, string>,
-): boolean {
-  if (!/^\.(if|elif|else|endif)$/.test(keyword)) return false;
-  const before = keyword === '.if' ? 'waiting' : (blocks.pop() ?? 'left');
-  if (keyword === '.endif') return before !== 'left';
-  const isMet = keyword === '.else' || evaluate(condition.join(''), values);
-  if (before === 'left' || (before === 'waiting' && isMet === undefined)) blocks.push('left');
-  else if (before === 'waiting') blocks.push(isMet ? 'active' : 'waiting');
-  else blocks.push('over');
-  return blocks.at(-1) !== 'left';
-}
-
-function evaluate(condition: string, values: ReadonlyMap<string, string>): boolean | undefined {
-  const alternatives = condition
-    .replace(VARIABLE, '')
-    .split('||')
-    .map((terms) =>
-      terms.split('&&').map((term) => {
-        if (/^\d*$/.test(term)) return Number(term) !== 0;
-        const [, not, name = '', first = '', second] = /^(!?)(\w+)\(([^,()]*),?([^()]*)\)$/.exec(term) ?? [];
-        const value = { defined: values.has(first), streq: first === second, strneq: first !== second }[name];
-        return value === undefined ? undefined : value === !not;
-      }),
-    );
-  return alternatives.flat().includes(undefined) ? undefined : alternatives.some((terms) => terms.every(Boolean));
 }

@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { sectionsOf } from '../../../cluster/components/haproxy/config-file.js';
 import { isInForce, listenerOf, withSetting } from '../../../cluster/components/haproxy/edit-file.js';
 import { valueAt } from '../../../cluster/components/patroni/node-config.js';
+import { checkOf } from '../../../cluster/components/haproxy/health-check.js';
 import { UsageError } from '../../../core/errors.js';
 import { shownPath } from '../../../core/shown-path.js';
 import { variablesOf } from '../../../targets/import/env-file.js';
@@ -159,10 +160,11 @@ function editProxies(
 function editedProxy(
   lines: readonly string[],
   edit: Edit & { of: 'proxy' },
-  { read: { env, haproxy }, stack }: ImportedStack,
+  { read: { env, haproxy }, stack, running }: ImportedStack,
 ): string[] | undefined {
   const reading = {
     keepsBroken: true,
+    release: running?.haproxy,
     // After an earlier edit, another section may look like one of these ports.
     via: haproxy && [haproxy.write.front.name, haproxy.read.front.name],
     postgresPorts: haproxy?.write.servers.flatMap(({ port }) => port ?? []) ?? [],
@@ -171,8 +173,16 @@ function editedProxy(
   const read = (from: readonly string[]): ReturnType<typeof parseHaproxy> =>
     parseHaproxy(from.join('\n'), '', variablesOf(env), reading);
   try {
-    const edited = withSetting(lines, read(lines), edit);
-    return isInForce(read(edited), edit) ? edited : undefined;
+    const before = read(lines);
+    const edited = withSetting(lines, before, edit);
+    const after = read(edited);
+    // Several ports may name one `healthcheck` section.
+    const { checked } = listenerOf(before, edit);
+    const otherChecks = ({ sections }: typeof before): string =>
+      sections
+        .flatMap((one) => (/listen|backend/.test(one.kind) && one.name !== checked.name ? checkOf(one, sections) : []))
+        .join();
+    return isInForce(after, edit) && otherChecks(before) === otherChecks(after) ? edited : undefined;
   } catch (error) {
     if (error instanceof UsageError) return undefined;
     throw error;

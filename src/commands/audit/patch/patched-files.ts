@@ -20,7 +20,9 @@ const PLAIN_SETTING = new RegExp(
     /verify_client: *["']?required["']?/,
     /mode\s+http|timeout\s+[a-z]+\s+\d+[a-z]*|http-check\s+expect\s+(!\s*)?status\s+[\d,-]+/,
     /option\s+(tcp-check|pgsql-check(\s+user\s+\w+)?)/,
-    /option\s+httpchk(\s+[A-Z]+)?(\s+[A-Z]*\/[a-z-]*(\?lag=\w+)?)?(\s+HTTP\/1\.[01])?/,
+    /(option|type)\s+httpchk(\s+[A-Z]+)?(\s+[A-Z]*\/[a-z-]*(\?lag=\w+)?)?(\s+HTTP\/1\.[01])?/,
+    /tcp-check\s+send\s+"?[A-Z]+\\? \/[a-z-]*(\?lag=\w+)?\\? HTTP\/1\.[01](\\[rn])*"?/,
+    /tcp-check\s+expect\s+(!\s*)?r?string\s+"?\^?(HTTP\/1[\\.[\]01]*\\? )?\d{3}(\\? OK)?"?/,
     /http-check\s+send(\s+meth\s+[A-Z]+|\s+uri\s+\/[a-z-]*(\?lag=\w+)?|\s+ver\s+HTTP\/1\.[01])+/,
   ]
     .map(({ source }) => `^\\s*(?:${source})\\s*$`)
