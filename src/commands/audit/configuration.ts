@@ -21,6 +21,7 @@ import { patroniInForce } from '../../run/config/in-force.js';
 import { resolveStack, type ResolvedStack } from '../../cluster/topology/resolve-stack.js';
 import { loadTopology, usesSetting } from '../../cluster/topology/topology.js';
 import { boundsOf } from './bounds.js';
+import { withRoleSettings } from './by-role.js';
 import { consumerSlotOf } from './consumer-stack.js';
 import { LOAD } from './drills/parts.js';
 import { parseProxy, withEdits } from './edit-stack.js';
@@ -50,7 +51,9 @@ export async function warningsOf(
     stored: input.imported && asStored(dynamic),
   });
   return warnings.map((warning) =>
-    restsOnDefaults(input, warning) ? { ...warning, isGuess: true, rulesOut: undefined } : warning,
+    restsOnDefaults(input, warning)
+      ? { ...warning, isGuess: true, rulesOut: undefined }
+      : withRoleSettings(input, warning),
   );
 }
 

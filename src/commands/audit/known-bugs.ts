@@ -1,5 +1,14 @@
-import { PROGRAM_TITLES, type Program, type Software } from '../../cluster/components/known-bugs/bug.js';
+import {
+  isNewerThanTables,
+  NEWEST_KNOWN,
+  PROGRAM_TITLES,
+  type Program,
+  type Running,
+  type Software,
+} from '../../cluster/components/known-bugs/bug.js';
 import { findBugs, releasesOf, statedReleases } from '../../cluster/components/known-bugs/find.js';
+import { valueAt } from '../../cluster/components/patroni/node-config.js';
+import { isTruthy } from '../../cluster/components/patroni/values.js';
 import type { Configuration } from '../../verdict/rules/promises.js';
 import type { RunResult } from '../../verdict/judge/run-result.js';
 import { notesOnBugs } from '../../verdict/rules/kinds/known-bugs.js';
@@ -25,6 +34,8 @@ export function softwareOf(
     ...exposureOf(stack, own),
     releases: statedReleases(running),
     usesEtcd: !isReplaced && usesEtcd(services),
+    usesEtcdApi2: files.some(({ values }) => 'etcd' in values),
+    logsInToEtcd: files.some(({ values }) => isTruthy(valueAt(values, ['etcd3', 'username']))),
   };
 }
 
@@ -61,4 +72,15 @@ export function limitsOfReleases(configuration: Configuration, runs: readonly Ru
       ),
   );
   return [...(unknown.length > 0 ? [hint] : []), ...notesOnBugs(configuration), ...new Set(ofTwin)];
+}
+
+/** One line for each of the user's releases that the tables of bugs and settings do not reach. */
+export function limitsOfTables(running: Running = {}): string[] {
+  const titles = { ...PROGRAM_TITLES, postgresql: 'PostgreSQL' };
+  return (Object.keys(titles) as (keyof Running)[]).flatMap((program) => {
+    const release = running[program];
+    if (release === undefined || !isNewerThanTables(program, release)) return [];
+    const tables = `our tables, which end at ${NEWEST_KNOWN[program]}`;
+    return `${titles[program]} ${release} is newer than ${tables}: its bugs and its changes of behaviour are not known.`;
+  });
 }

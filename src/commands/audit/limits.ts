@@ -3,7 +3,7 @@ import { grouped } from '../../verdict/judge/events/grouped.js';
 import { groupedChanges } from '../../verdict/report/changes.js';
 import { formatList } from '../../verdict/rules/describe.js';
 import { describeSubjects, isAssumption } from './assumptions.js';
-import { limitsOfReleases } from './known-bugs.js';
+import { limitsOfReleases, limitsOfTables } from './known-bugs.js';
 import { resultsOf, type Endings } from './outcomes.js';
 import type { Plan } from './plan.js';
 
@@ -33,6 +33,7 @@ export function limitsOf({ input, standard, leftOut }: Plan, endings: Endings): 
   // The drawing of the cluster lists the assumptions.
   const changes = (input.stack.changes ?? []).filter((one) => !input.stack.layout || !isAssumption(one));
   return [
+    ...limitsOfTables(input.running),
     ...(configuration.patroni.failsafeMode && admitsOnlyMembers && !input.running?.patroni ? [ONLY_MEMBERS] : []),
     ...limitsOfWal(input),
     ...(mayCommitAlone ? [ONE_FAILURE] : []),

@@ -16,6 +16,6 @@ function rowOf(bug: KnownBug): string[] {
     referencesOf(bug)
       .map(({ name, url }) => `[${name}](${url})`)
       .join(', '),
-    `\`${commandOf(bug)}\``,
+    commandOf(bug) === '' ? 'none' : `\`${commandOf(bug)}\``,
   ];
 }

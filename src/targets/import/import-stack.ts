@@ -1,7 +1,7 @@
 import { bootstrapConfig, memberName, valueAt } from '../../cluster/components/patroni/node-config.js';
 import { readDynamicConfig } from '../../cluster/components/patroni/dynamic-config.js';
 import type { Mapping } from '../../cluster/components/patroni/values.js';
-import { PATRONI_IN } from '../../cluster/components/patroni/versions.js';
+import { BY_ROLE_SINCE, isSince, PATRONI_IN } from '../../cluster/components/patroni/versions.js';
 import type { VirtualIp } from '../../cluster/components/vip/virtual-ip.js';
 import { UsageError } from '../../core/errors.js';
 import type { HttpEndpoint } from '../../core/http.js';
@@ -137,7 +137,12 @@ async function importSources(sources: Sources, refusesBroken: boolean): Promise<
   if (refusesBroken) refuseStrangers(nodes);
   findings.refuseProblems();
   const proxiesFor = (current: Mapping | undefined): ReturnType<typeof readProxies> =>
-    readProxies(sources, variables, { keepsBroken: !refusesBroken, ...readingFor(nodes, current) });
+    readProxies(sources, variables, {
+      keepsBroken: !refusesBroken,
+      release: stated?.haproxy,
+      knowsVariables: hosts !== undefined || envFiles.length > 0,
+      ...readingFor(nodes, current),
+    });
   const unasked = await proxiesFor(hosts?.cluster?.config ?? shown?.values);
   const cluster = rest === undefined ? hosts?.cluster : await discoverCluster(rest);
   const proxyFiles = cluster ? await proxiesFor(cluster.config) : unasked;
@@ -166,6 +171,7 @@ async function importSources(sources: Sources, refusesBroken: boolean): Promise<
   const twin = {
     postgresql: Number(POSTGRESQL_IN[packages.suite]),
     patroni: PATRONI_IN[packages.versions?.patroni ?? packages.suite],
+    readsRoles: isSince(cluster?.versions.patroni ?? stated?.patroni ?? '0', BY_ROLE_SINCE),
     nodeOf: nodeFinder(members, names),
   };
   const knowsDevices = machines.every(({ onHost }) => onHost?.watchdog?.device);

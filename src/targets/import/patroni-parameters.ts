@@ -12,6 +12,8 @@ type Parameters = PassThroughSettings['postgresql'];
 export interface Twin {
   postgresql: number;
   patroni: string;
+  /** The user's Patroni reads `parameters_primary`, which the twin's does not. */
+  readsRoles?: boolean;
   isSynchronous: boolean;
   archive?: ImportedArchive | undefined;
   /** The node for the name of a member or of its slot; null where no source names it. */

@@ -14,6 +14,8 @@ import { HOST, IGNORED, leftOut, OFF, OWN, reasonFor, routine } from './patroni-
 import type { Reason, Section } from './section.js';
 import { BY_PGBACKREST } from './patroni-archive.js';
 
+const OF_PRIMARY = 'parameters_primary';
+
 /** What the twin takes from a section `postgresql:`, but for `use_slots` and `basebackup`. */
 export function takePostgresql(section: Section, level: Level, twin: Twin): LocalSection {
   const taken: LocalSection = {};
@@ -22,6 +24,7 @@ export function takePostgresql(section: Section, level: Level, twin: Twin): Loca
   );
   if (recovery.length > 0) taken.recovery_conf = takeRecovery(section.section('parameters'), twin, recovery);
   for (const key of section.keys) {
+    if (key === OF_PRIMARY && twin.readsRoles) continue;
     if (key === 'basebackup' || (key === 'use_slots' && level === 'dynamic')) continue;
     if (key === 'parameters') taken.parameters = takeParameters(section.section(key), level, twin);
     else if (key === 'recovery_conf' && recovery.length > 0)
@@ -38,6 +41,16 @@ export function takePostgresql(section: Section, level: Level, twin: Twin): Loca
     why: `changed: with accounts outside authentication:, Patroni runs it as ${rewinds}`,
   });
   return { ...taken, use_pg_rewind: rewinds };
+}
+
+/**
+ * The parameters that a node has only while it leads, which the twin's node has in every role. The last of `sections`
+ * with that key replaces the others (Patroni's config.py, build_effective_postgresql_configuration).
+ */
+export function takeOfPrimary(sections: readonly Section[], twin: Twin): LocalSection['parameters'] {
+  const section = twin.readsRoles ? sections.findLast(({ values }) => OF_PRIMARY in values) : undefined;
+  section?.note(OF_PRIMARY, { why: "changed: the twin's Patroni has no settings by role, so replicas have them too" });
+  return section && takeParameters(section.section(OF_PRIMARY), 'local', twin);
 }
 
 /** A switch that Patroni does not parse. */

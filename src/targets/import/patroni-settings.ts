@@ -6,7 +6,7 @@ import { isTruthy, parseBoolean, type Mapping } from '../../cluster/components/p
 import type { LocalSection, PassThroughSettings } from '../../cluster/components/settings.js';
 import { takeDynamic } from './patroni-dynamic.js';
 import type { Twin } from './patroni-parameters.js';
-import { takeMaxRate, takePostgresql } from './patroni-postgresql.js';
+import { takeMaxRate, takeOfPrimary, takePostgresql } from './patroni-postgresql.js';
 import { leftOut, OWN, reasonFor, routine } from './patroni-rules.js';
 import { takeTags } from './patroni-tags.js';
 import { Section, type Findings } from './section.js';
@@ -47,12 +47,17 @@ export function takeSettings(
   section.take('use_slots');
   const { use_pg_rewind, use_slots } = readDynamicConfig(dynamic.values).postgresql;
   const { parameters, ...switches } = takePostgresql(section, 'dynamic', twin);
-  const own = mapValues(files, (file) => takePostgresql(file.section('postgresql'), 'local', twin));
+  const own = mapValues(files, (file): LocalSection => {
+    const taken = takePostgresql(file.section('postgresql'), 'local', twin);
+    const ofPrimary = takeOfPrimary([section, file.section('postgresql')], twin);
+    return ofPrimary ? { ...taken, parameters: { ...taken.parameters, ...ofPrimary } } : taken;
+  });
   const shared = splitShared(own, isTruthy(switches.recovery_conf));
   for (const file of files.values()) noteOtherKeys(file);
   const postgresql: PassThroughSettings['postgresql'] = {
     max_connections: Number(DEFAULT_PARAMETERS['max_connections']),
     ...parameters,
+    ...(files.size === 0 && takeOfPrimary([section], twin)),
     ...shared.parameters,
   };
   if (

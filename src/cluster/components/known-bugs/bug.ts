@@ -10,6 +10,15 @@ export const PROGRAM_TITLES = {
 } as const;
 export type Program = keyof typeof PROGRAM_TITLES;
 
+/** The newest release or branch of each program whose sources our tables of bugs and settings go by. */
+export const NEWEST_KNOWN: Readonly<Record<keyof Running, string>> = {
+  patroni: '4.1.5',
+  postgresql: '18',
+  haproxy: '3.4',
+  etcd: '3.7',
+  'vip-manager': '5.0',
+};
+
 /** The versions that a cluster tells, or that its user states. That of PostgreSQL is the major one. */
 export type Running = Partial<Record<Program | 'postgresql', string | undefined>>;
 
@@ -18,6 +27,9 @@ export interface Software {
   /** Members may differ, as during an upgrade. */
   releases: Partial<Record<Program, readonly (string | undefined)[]>>;
   usesEtcd?: boolean | undefined;
+  /** `usesEtcd` is about API 3. */
+  usesEtcdApi2?: boolean | undefined;
+  logsInToEtcd?: boolean | undefined;
   synchronousNodeCount?: number | undefined;
   hasDottedSettings?: boolean | undefined;
   /** HAProxy's ports with `shutdown-sessions`, and without the filter that keeps connections from freezing. */
@@ -63,7 +75,7 @@ export interface KnownBug {
   workaround?: string;
   /** Debian releases on which its scenario in the track record fails, and passes; its checks, if not `fails`. */
   record?: { presentIn: Suite; absentIn: Suite; fails?: string[] };
-  /** The command that shows a bug without a `record`. */
+  /** The command that shows a bug without a `record`. Absent where only upstream has shown it. */
   command?: string;
   /** The checks that it can turn red. */
   fails: readonly string[];
@@ -89,12 +101,19 @@ export function branchOf(release: string): string {
   return release.split('.', 2).join('.');
 }
 
-function hasChange(release: string, firsts: readonly string[]): boolean {
+export function isNewerThanTables(program: keyof Running, release: string): boolean {
+  return isSince(release, NEWEST_KNOWN[program]) && !`${release}.`.startsWith(`${NEWEST_KNOWN[program]}.`);
+}
+
+/** Whether a release has a change that came with `firsts`, one for each branch. */
+export function hasChange(release: string, firsts: readonly string[]): boolean {
   const first = firsts.find((one) => branchOf(one) === branchOf(release)) ?? firsts.at(-1);
   return first !== undefined && isSince(release, first);
 }
 
-export function presenceIn({ releases: { since, fixedIn, unestablished = [] } }: KnownBug, release: string): Presence {
+export function presenceIn({ program, releases }: KnownBug, release: string): Presence {
+  const { since, fixedIn, unestablished = [] } = releases;
+  if (fixedIn.length === 0 && isNewerThanTables(program, release)) return 'unestablished';
   if (unestablished.some(([from, before]) => isSince(release, from) && !isSince(release, before)))
     return 'unestablished';
   return hasChange(release, since) && !hasChange(release, fixedIn) ? 'present' : 'absent';

@@ -1,5 +1,6 @@
 import {
   fixAfter,
+  isNewerThanTables,
   presenceIn,
   PROGRAM_TITLES,
   referencesOf,
@@ -43,7 +44,10 @@ export function findBugs(setup: Setup): FoundBug[] {
 
 /** Release, settings, effect and fix, without a full stop. */
 export function describeBug({ bug, release, presence }: FoundBug): string {
-  const has = presence === 'present' ? 'has a known bug' : 'may have a known bug (not established for this release)';
+  const doubt = isNewerThanTables(bug.program, release)
+    ? 'it is newer than our table'
+    : 'not established for this release';
+  const has = presence === 'present' ? 'has a known bug' : `may have a known bug (${doubt})`;
   const fixed = fixAfter(bug, release);
   const source = `${referencesOf(bug).at(-1)?.name}, ${fixed ? `fixed in ${fixed}` : 'no fix is known'}`;
   const settings = bug.exposedBy ? `with ${bug.exposedBy.text}, ` : '';

@@ -1,5 +1,5 @@
 import { UNFREEZING_FILTER } from '../haproxy/freezing.js';
-import type { KnownBug } from './bug.js';
+import { hasChange, type KnownBug } from './bug.js';
 
 type Exposure = NonNullable<KnownBug['exposedBy']>;
 
@@ -8,6 +8,17 @@ const ETCD: Exposure = { text: 'etcd3', holds: ({ usesEtcd }) => usesEtcd };
 const PATIENT_ETCD: Exposure = {
   text: 'etcd3 and a retry_timeout of 21 s or more',
   holds: ({ usesEtcd, patroni }) => patroni.retryTimeoutMs >= 21_000 && usesEtcd,
+};
+const FAILSAFE_ON_ETCD: Exposure = {
+  text: 'failsafe_mode on etcd',
+  holds: ({ usesEtcd, usesEtcdApi2, patroni }) => patroni.failsafeMode && (usesEtcdApi2 || usesEtcd),
+};
+/** These releases want a login also for the list of members, and for the renewal of a lease. */
+const STRICT_ETCD = ['3.4.42', '3.5.28', '3.6.9'];
+const ETCD_LOGIN: Exposure = {
+  text: `a login at etcd ${STRICT_ETCD.join(', ')} or later`,
+  holds: ({ logsInToEtcd = false, releases: { etcd = [undefined] } }) =>
+    logsInToEtcd && etcd.some((release) => release === undefined || hasChange(release, STRICT_ETCD)),
 };
 const DOTTED: Exposure = { text: 'parameters such as myapp.tenant', holds: (setup) => setup.hasDottedSettings };
 const SYNCHRONOUS: Exposure = { text: 'synchronous_mode', holds: ({ patroni }) => patroni.synchronousMode };
@@ -109,6 +120,17 @@ export const KNOWN_BUGS: readonly KnownBug[] = [
     demotesAfter: /not a primary lessor/,
   },
   {
+    id: 'etcd-login-required',
+    program: 'patroni',
+    effect: "no node can list etcd's members or renew its lease, so none stays the leader",
+    releases: { since: ['2.0.0'], fixedIn: ['3.3.9', '4.0.8', '4.1.1'] },
+    exposedBy: ETCD_LOGIN,
+    upstream: [3573, 3580],
+    fails: [],
+    faults: [],
+    workaround: 'Until then, do not upgrade etcd to such a release.',
+  },
+  {
     id: 'etcd-member-isolated',
     program: 'patroni',
     effect: 'the leader can demote itself when one member of etcd loses the others',
@@ -132,6 +154,16 @@ export const KNOWN_BUGS: readonly KnownBug[] = [
     faults: [/^wipe on etcd/],
     sign: 'no-leader-in-new-etcd',
     workaround: 'Rebuild etcd with another `initial-cluster-token`, or restart every Patroni.',
+  },
+  {
+    id: 'failsafe-not-triggered',
+    program: 'patroni',
+    effect: 'an outage of etcd does not always start failsafe mode, and the leader then demotes itself',
+    releases: { since: ['3.0.0'], fixedIn: ['3.3.8', '4.0.7'] },
+    exposedBy: FAILSAFE_ON_ETCD,
+    upstream: [3403, 3404],
+    fails: [],
+    faults: [],
   },
   {
     id: 'postmaster-kill-timeline',

@@ -8,7 +8,7 @@ import { parameterNames } from './parameter-names.js';
 import { acceptedParameters, DEFAULT_PARAMETERS, RECOVERY_PARAMETER } from './parameters.js';
 import { TAG_NAMES } from './tags.js';
 import { isTruthy, parseBoolean, scalarText, sectionOf, type Mapping } from './values.js';
-import { isSince, SETTINGS_SINCE, withNewNames } from './versions.js';
+import { BY_ROLE_SINCE, isSince, SETTINGS_SINCE, withNewNames } from './versions.js';
 
 /** Keys where Patroni does not look. Source: config.py, _build_effective_configuration and _safe_copy_dynamic_configuration. */
 
@@ -80,6 +80,13 @@ export function unknownTo(version: string, dynamic: Mapping): Ignored[] {
     const isUnknown = since !== undefined && !isSince(version, since) && isTruthy(config[key]);
     return isUnknown && `needs Patroni ${since}, and ${version} does not read it`;
   });
+}
+
+/** The settings by role, in a node's file or the dynamic configuration, if only a later Patroni reads them. */
+export function byRoleUnknownTo(version: string, config: Mapping): Ignored[] {
+  if (isSince(version, BY_ROLE_SINCE)) return [];
+  const why = `needs Patroni ${BY_ROLE_SINCE}, and ${version} does not read it`;
+  return below(config, ['postgresql'], (key, value) => BY_ROLE.test(key) && isTruthy(value) && why);
 }
 
 function misplaced(config: Mapping, paths: string[][], level: Level, dynamic: Mapping): Ignored[] {

@@ -27,6 +27,9 @@ export function pollsShutdown(version: string): boolean {
 /** The first release that reads a dynamic setting (docs/releases.rst). primary_race_backoff is in no release of 4.1. */
 export const SETTINGS_SINCE = { failsafe_mode: '3.0', member_slots_ttl: '4.0', primary_race_backoff: '4.2' } as const;
 
+/** The first release that reads `parameters_primary`, `pg_hba_replica` and their like (#3530). */
+export const BY_ROLE_SINCE = '4.2';
+
 /** Dynamic settings that had another name before Patroni 3.0. */
 const OLD_NAMES: Readonly<Record<string, string>> = {
   primary_start_timeout: 'master_start_timeout',

@@ -1,4 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
+import type { Ignored } from '../../../cluster/components/patroni/ignored.js';
+import { misplacedInDynamic, misplacedInFile } from '../../../cluster/components/patroni/misplaced-settings.js';
 import { valueAt } from '../../../cluster/components/patroni/node-config.js';
 import { isTruthy, scalarText } from '../../../cluster/components/patroni/values.js';
 import type { HbaRule, NodeLayout } from '../../../cluster/topology/layout.js';
@@ -63,9 +65,11 @@ function sourceOf(context: NodeContext): HbaSource | undefined {
   const managed = sectionWith(context, 'pg_hba');
   const isManaged = isTruthy(managed?.values['pg_hba']);
   const section = isManaged ? managed : context.bootstrap;
-  const list = section?.values['pg_hba'];
-  if (!section || !Array.isArray(list) || list.length === 0) return undefined;
-  const place = section.place('pg_hba');
+  const written = section?.values['pg_hba'];
+  const list: unknown[] = Array.isArray(written) ? written : [];
+  // Without any list, someone else may write the file. With one that Patroni ignores, nobody means to.
+  const place = list.length > 0 ? section?.place('pg_hba') : isManaged ? undefined : placeOfIgnored(context);
+  if (!section || !place) return undefined;
   const lines = list.flatMap((item, index) =>
     scalarText(item)
       .split('\n')
@@ -76,6 +80,13 @@ function sourceOf(context: NodeContext): HbaSource | undefined {
   const options = initdbOptions(section);
   if (!options || (configDirectory ?? dataDirectory) !== dataDirectory) return undefined;
   return { from: 'bootstrap', place, lines: [...initdbLines(options).map((text) => ({ text, place })), ...lines] };
+}
+
+function placeOfIgnored({ file, dynamic }: NodeContext): Place | undefined {
+  const isHba = ({ path }: Ignored): boolean => path.at(-1) === 'pg_hba';
+  const inDynamic = misplacedInDynamic(dynamic.values).find(isHba);
+  const inFile = file && misplacedInFile(file.values, dynamic.values).find(isHba);
+  return inDynamic ? dynamic.place(...inDynamic.path) : inFile && file.place(...inFile.path);
 }
 
 function initdbLines(options: ReadonlyMap<string, string>): string[] {

@@ -2,6 +2,7 @@ import { readDynamicConfig, SCALAR_NAMES } from '../../../cluster/components/pat
 import type { Ignored } from '../../../cluster/components/patroni/ignored.js';
 import { malformedInDynamic, malformedInFile } from '../../../cluster/components/patroni/malformed-settings.js';
 import {
+  byRoleUnknownTo,
   misplacedInDynamic,
   misplacedInFile,
   unknownTo,
@@ -23,6 +24,7 @@ const SEVERITY_OF: Record<NonNullable<Ignored['harm']>, Severity> = {
 
 export const ignoredSettings = fileRule('ignored-settings', (files, subject) => {
   const { dynamic, nodes } = files;
+  const { version } = subject.configuration;
   const placed = ({ path, text, harm }: Ignored, node?: string) => {
     const setting: Setting =
       node === undefined ? { of: 'dynamic', path, isAsStored: true } : { of: 'node', node, path };
@@ -32,10 +34,13 @@ export const ignoredSettings = fileRule('ignored-settings', (files, subject) => 
     ...[
       ...misplacedInDynamic(dynamic),
       ...malformedInDynamic(dynamic),
-      ...unknownTo(subject.configuration.version, dynamic),
+      ...unknownTo(version, dynamic),
+      ...byRoleUnknownTo(version, dynamic),
     ].map((one) => placed(one)),
     ...nodes.flatMap(({ name, written = {} }) =>
-      [...misplacedInFile(written, dynamic), ...malformedInFile(written)].map((one) => placed(one, name)),
+      [...misplacedInFile(written, dynamic), ...malformedInFile(written), ...byRoleUnknownTo(version, written)].map(
+        (one) => placed(one, name),
+      ),
     ),
   ];
   const found = all.filter((one) => all.find(({ text }) => text === one.text) === one).toSorted(bySeverity);

@@ -65,10 +65,14 @@ const noRestart = fileRule('unit-no-restart', (files, { configuration: { patroni
 const notEnabled = fileRule('unit-not-enabled', (files) => {
   const nodes = withUnit(files, ({ unit }) => unit.startsAtBoot === false);
   if (!nodes[0]) return undefined;
+  const isOfAll = files.nodes.every((node) => !node.mayLead || nodes.some(({ name }) => name === node.name));
+  const harm = isOfAll
+    ? 'after one loss of power the whole cluster stays down'
+    : 'after a reboot the node stays out of the cluster';
   return {
     title: 'Patroni does not start at boot',
-    severity: 'advice',
-    text: `${formatUnits(files, nodes)} is not enabled: after a reboot the node stays out of the cluster until a person starts Patroni`,
+    severity: isOfAll ? 'outage' : 'advice',
+    text: `${formatUnits(files, nodes)} is not enabled: ${harm} until a person starts Patroni`,
     cause: inLayout(nodes[0], 'unit.startsAtBoot'),
     fix: {
       edits: nodes.map((node) => setUnit(node, 'enabled', true)),
