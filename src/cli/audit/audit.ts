@@ -5,6 +5,7 @@ import { readInput, type Stack } from '../../commands/audit/input.js';
 import { planAudit } from '../../commands/audit/plan.js';
 import { type AuditRequest } from '../../commands/audit/request.js';
 import { AuditStore } from '../../commands/audit/store.js';
+import { fittedToEngine } from '../../commands/audit/without-address.js';
 import { isSpread } from '../../commands/campaign/queue/spread-options.js';
 import { resumeCommand } from '../../commands/campaign/resume.js';
 import { wallNow } from '../../core/clock.js';
@@ -32,7 +33,8 @@ export async function auditCommand(url: string | undefined, options: AuditComman
   const { source, stack, execution } = request;
   const { rtoMs, rpoMs } = kept;
   const input = await readInput({ ...source, ...stack }, (files) => printFileList(files, options.verbose));
-  const plan = await planAudit(input, { rtoMs, rpoMs }, kept.drills);
+  const usesEngine = options.static !== true && execution.queue === undefined;
+  const plan = await planAudit(usesEngine ? await fittedToEngine(input) : input, { rtoMs, rpoMs }, kept.drills);
   const withData = hasData(await withDumpNeeds(withDataChoices(plan.input.stack, stack)));
   // An unwritable file is noticed at once.
   await writeOverview([], { junit: options.junit });

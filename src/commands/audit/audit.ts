@@ -21,6 +21,7 @@ import type { AuditResult } from './result.js';
 import { changedTrial, keyWith, prepareChanged, prepareRehearsal, type Change } from './runbook/change.js';
 import { jobOf, runStage, type StageContext, type StageListener, type Task } from './stage.js';
 import type { AuditStore } from './store.js';
+import { assumedWayOf } from './untested.js';
 import { verdictOf } from './verdict.js';
 import { namesOfPlace } from '../../targets/name-target.js';
 
@@ -84,6 +85,7 @@ export class Audit {
       unmatchedAcceptances,
       drills,
       error,
+      assumedWay: plan.usersStack ? undefined : assumedWayOf(plan.input),
     };
     const result: AuditResult = {
       schemaVersion: 1,

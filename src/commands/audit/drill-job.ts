@@ -11,6 +11,7 @@ import type { Drill, Standard } from './drills/define-drill.js';
 import { holdMs, LOAD, seconds } from './drills/parts.js';
 import { expectationsOf } from './expectations.js';
 import type { Stack } from './input.js';
+import { withoutAddress } from './without-address.js';
 
 export type { Standard };
 
@@ -24,10 +25,11 @@ export type Runnable = Pick<Job, 'scenario' | 'topology' | 'settings' | 'loopSha
 /** A drill as an ordinary scenario on a stack. @throws UsageError if the stack does not take it. */
 export async function prepareDrill(
   drill: Drill,
-  stack: Stack,
+  whole: Stack,
   standard: Standard,
   additions: Additions,
 ): Promise<Runnable> {
+  const stack = standard.whyNoAddress === undefined ? whole : withoutAddress(whole, standard.whyNoAddress);
   const { name, title, loopShare, load = LOAD, recoveryTimeout } = drill;
   const { failoverMs = 0, patroni } = standard.configuration;
   // On a user's cluster that would be one more switchover.

@@ -33,6 +33,8 @@ export interface Input {
   haproxyPath?: string | undefined;
   /** Only of a cluster that runs. */
   wal?: WalReport | undefined;
+  /** Why a twin on this engine can have no virtual IP. */
+  whyNoAddress?: string | undefined;
   stackFile?: { path: string; text: string };
   files?: FileList | undefined;
 }

@@ -2,10 +2,11 @@ import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { assert, describe, expect, it } from 'vitest';
+import type { Change } from '../../cluster/topology/changes.js';
 import type { RunResult } from '../../verdict/judge/run-result.js';
 import type { Objectives } from '../../verdict/rules/rule.js';
 import { prepareDrill } from './drill-job.js';
-import { readInput } from './input.js';
+import { readInput, type Input } from './input.js';
 import { objectivesOf } from './objectives.js';
 import { drillOutcomes, harmsOf } from './outcomes.js';
 import { drillTrials, planAudit, type Plan } from './plan.js';
@@ -261,5 +262,44 @@ describe('a drill goes beyond the objective', () => {
   it('with the writes that only the leader has', async () => {
     const { steps } = await scenarioOf('diverged-leader-returns', { rpoMs: 5000 });
     expect(steps[0]).toMatchObject({ hold: { ms: 9000 } });
+  });
+});
+
+describe('a twin that lacks a part', () => {
+  const lacking = (change: Partial<Change>): Input => ({
+    ...sound,
+    stack: { ...sound.stack, changes: [{ at: 'lb.conf:3', was: 'the script chk', why: 'left out', ...change }] },
+  });
+  const [way, dcs] = [lacking({ replaces: 'way' }), lacking({ replaces: 'dcs' })];
+  const earlier = lacking({ why: 'assumed: it moves at once; the twin has none, so no outage includes the time' });
+  const OF_WAY = ALL_UNKNOWN.slice(0, 3);
+
+  it.for<[string, Input, Runs, string[]]>([
+    ['of the way meets only what does not rest on it', way, {}, OF_WAY],
+    ['of the DCS meets nothing', dcs, {}, ALL_UNKNOWN],
+    ['by the words of an earlier release claims no more', earlier, {}, OF_WAY],
+    ['on this engine claims no more', { ...sound, whyNoAddress: 'the engine is rootless' }, {}, OF_WAY],
+    ['of the way is not blamed for misroutes', way, { switchover: { misrouted: 5 } }, OF_WAY],
+    [
+      'of the way still misses by a late promotion',
+      way,
+      { 'host-dies': { downMs: 60_000 } },
+      ['rto missed', ...OF_WAY.slice(1)],
+    ],
+    [
+      'of the way still misses by a loss',
+      way,
+      { 'host-dies': { lost: 3 } },
+      ['rto unknown', 'rpo missed', 'one-primary unknown'],
+    ],
+    ['of the DCS is not blamed for its loss', dcs, { 'dcs-lost': UNTIL_HEAL }, ALL_UNKNOWN],
+  ])('%s', async ([, input, runs, unmet]) => {
+    expect((await judged(runs, STRICT, input)).unmet).toEqual(unmet);
+  });
+
+  it('names the part, and points to drill', async () => {
+    const [rto] = objectivesOf(await planAudit(way, STRICT), []);
+    expect(rto).toMatchObject({ state: 'unknown', untested: 'way' });
+    expect(rto?.reason).toMatch(/the script chk \(lb\.conf:3\).*patroni-chaos drill/);
   });
 });

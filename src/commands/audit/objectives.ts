@@ -7,6 +7,7 @@ import { cancelledIn, observationsOf } from './outcomes.js';
 import type { Plan } from './plan.js';
 import type { DrillOutcome, Measure, ObjectiveOutcome } from './result.js';
 import { HARMS_OF, OBJECTIVES } from './stakes.js';
+import { untestedFor } from './untested.js';
 
 /** Without a limit, the RTO is listed only where it is missed: by an outage without an end. */
 function isListed({ name, limit, state }: Pick<ObjectiveOutcome, 'name' | 'limit' | 'state'>): boolean {
@@ -44,6 +45,8 @@ function decide(plan: Plan, drills: readonly DrillOutcome[]): ObjectiveOutcome[]
     const limit = limitMs === undefined ? null : limitMs === 0 ? '0' : formatBound(limitMs);
     if (ruledOutBy.length > 0) return { name, limit, state: 'missed', worst, ruledOutBy };
     if (worst?.misses !== undefined) return { name, limit, state: 'missed', worst };
+    const untested = untestedFor(name, plan.standard.untested);
+    if (untested) return { name, limit, worst, state: 'unknown', reason: untested.reason, untested: untested.part };
     const reason =
       seen.find(({ assumption }) => assumption !== undefined)?.assumption ??
       missingDrills(name, plan, drills) ??
@@ -122,7 +125,10 @@ function unshownOutage({ drills, standard }: Plan, outcomes: readonly DrillOutco
 export function undecidedBy(plan: Plan): { name: ObjectiveName; reason: string }[] {
   return OBJECTIVES.flatMap((name) => {
     const lacking = plan.leftOut.filter(({ neededBy }) => neededBy.includes(name)).map((drill) => drill.name);
-    const reason = lacking.length > 0 ? `It needs ${lacking.join(', ')}.` : beyondDrills(name, plan);
+    const reason =
+      lacking.length > 0
+        ? `It needs ${lacking.join(', ')}.`
+        : (untestedFor(name, plan.standard.untested)?.reason ?? beyondDrills(name, plan));
     return reason === undefined ? [] : [{ name, reason }];
   });
 }

@@ -7,6 +7,7 @@ import { configurationOf, warningsOf } from './configuration.js';
 import type { Drill, Standard } from './drills/define-drill.js';
 import { DRILLS, twinDrills } from './drills/registry.js';
 import type { Input, Stack } from './input.js';
+import { untestedOf } from './untested.js';
 
 /** All that is known before the first drill. */
 export interface Plan {
@@ -62,7 +63,8 @@ function noDrill(pattern: string, names: readonly string[]): UsageError {
 
 export async function standardOf(input: Input, objectives: Objectives): Promise<Standard> {
   const configuration = await configurationOf(input);
-  return { configuration, promises: promisesOf(configuration), objectives };
+  const ofTwin = { untested: untestedOf(input, objectives), whyNoAddress: input.whyNoAddress };
+  return { configuration, promises: promisesOf(configuration), objectives, ...ofTwin };
 }
 
 export function drillTrials(plan: Plan, drills = plan.drills): Trial[] {

@@ -6,7 +6,7 @@ import type { Operation } from '../../scenario/steps/operations.js';
 import type { FileList } from '../../targets/import/folder/file-list.js';
 import type { ClusterPicture } from './cluster/describe.js';
 import type { Difference } from '../../history/cluster-state.js';
-import type { ObjectiveName } from './drills/define-drill.js';
+import type { ObjectiveName, Untested } from './drills/define-drill.js';
 
 /** The result of an audit: the contract of audit.json. Paths of runs are relative to its directory. */
 
@@ -121,6 +121,8 @@ export interface ObjectiveOutcome {
   state: 'met' | 'missed' | 'unknown';
   /** Why it is undecided, or missed without a measure. */
   reason?: string | undefined;
+  /** It is undecided since it rests on this part, which the audit does not have as the user has it. */
+  untested?: Untested['part'];
   /** The names of the warnings by which the files alone miss it. */
   ruledOutBy?: string[];
   /** The worst that a drill measured. */
@@ -256,6 +258,8 @@ export interface AuditResult {
   error?: string | undefined;
   rtoMs: number | null;
   objectives: ObjectiveOutcome[];
+  /** Where no proxy or address was given, the RTO holds for libpq's list of all nodes, or behind an HAProxy of ours. */
+  assumedWay?: 'hosts' | 'haproxy' | undefined;
   /** The cluster as the audit understood it; absent where the sources name no hosts. */
   cluster?: ClusterPicture | undefined;
   /** Worst first. */

@@ -2,7 +2,7 @@ import { FROZEN_CONNECTIONS } from '../../cluster/components/known-bugs/table.js
 import type { RunResult } from '../../verdict/judge/run-result.js';
 import { PROBLEMS } from '../../verdict/rules/registry.js';
 import type { HarmKind } from '../../verdict/rules/rule.js';
-import type { Drill, ObjectiveName, Standard } from './drills/define-drill.js';
+import type { Drill, ObjectiveName, Standard, Untested } from './drills/define-drill.js';
 import { isBugOfTwin } from './known-bugs.js';
 import type { Measure } from './result.js';
 
@@ -25,7 +25,8 @@ interface DrillRun extends Standard {
 export function withStakes(measures: readonly Measure[], run: DrillRun): Measure[] {
   return measures.map((measure) => {
     if (!measure.isHarm || measure.kind === 'failed-check') return measure;
-    const assumption = assumptionOf(measure, run);
+    const assumption =
+      run.untested?.find(({ part }) => restsOn(part, measure, run))?.reason ?? assumptionOf(measure, run);
     return assumption === undefined ? { ...measure, misses: objectiveOf(measure, run) } : { ...measure, assumption };
   });
 }
@@ -41,6 +42,26 @@ function objectiveOf(
   if (objectives.rtoMs !== undefined || kind === 'misroutes' || kind === 'no-route') return name;
   const lacksTakeover = result.checks.some((check) => check.name === 'takeover' && check.verdict === 'fail');
   return kind === 'outage' && (lacksTakeover || (lastsUntilHeal && drill.isBasic)) ? name : undefined;
+}
+
+/** Whether the harm may come from what the twin has in the place of that part. */
+function restsOn(part: Untested['part'], { kind, sign, follows }: Measure, run: DrillRun): boolean {
+  const { drill } = run;
+  if (part === 'settings') return kind === 'loss';
+  if (part === 'dcs') return kind !== 'no-cluster' && drill.situations.some((one) => one.startsWith('dcs-'));
+  if (kind === 'loss') return follows === 'split-brain';
+  if (kind === 'no-cluster') return sign === 'no-way-in';
+  return HARMS_OF.rto.includes(kind) && !(kind === 'outage' && (follows === 'stuck' || missesWithAnyWay(run)));
+}
+
+/** Whether the cluster itself had no leader to write to for too long. */
+function missesWithAnyWay({ result: { checks, timings }, drill, objectives }: DrillRun): boolean {
+  const { T0, T6 } = timings.milestones;
+  if (T0 && T6 && T6.atMs - T0.atMs > (objectives.rtoMs ?? Infinity)) return true;
+  const isOfWay = drill.situations.some((one) => one === 'proxy-dies' || one === 'holder-lost');
+  return (
+    (!drill.isSurvived && !isOfWay) || checks.some(({ name, verdict }) => name === 'takeover' && verdict === 'fail')
+  );
 }
 
 /** Why a harm that the run has shown need not be one of the user's cluster, or has no known size. */

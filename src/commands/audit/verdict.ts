@@ -21,7 +21,9 @@ export function verdictOf(judged: Judged): AuditResult['verdict'] {
   if (objectives.some((one) => one.state === 'missed')) return 'fail';
   const deciding = allDrills(judged).filter(({ name }) => isDeciding(name));
   if (error !== undefined || deciding.some((one) => one.state === 'error')) return 'error';
-  if (state === 'static') return 'pass';
+  // The rules read the DCS's files whatever the twin would run, but not what it lacks of the way.
+  if (state === 'static')
+    return objectives.some(({ untested }) => untested && untested !== 'dcs') ? 'inconclusive' : 'pass';
   const isOpen =
     deciding.some(
       (one) => (one.state !== 'passed' && one.state !== 'harm') || one.measures.some(({ assumption }) => assumption),

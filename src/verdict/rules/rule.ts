@@ -73,7 +73,9 @@ export type Situation =
   | 'consumer-moves'
   | 'dcs-gone'
   | 'dcs-member-gone'
-  | 'dcs-stalls';
+  | 'dcs-stalls'
+  | 'proxy-dies'
+  | 'holder-lost';
 
 /** A harm by which a mistake shows. Its fix is tried in the first of the situations that has shown it. */
 export interface Symptom {

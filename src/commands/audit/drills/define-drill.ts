@@ -6,11 +6,22 @@ import type { Stack } from '../input.js';
 export type Steps = NonNullable<ScenarioInput['steps']>;
 export type ObjectiveName = 'rto' | 'rpo' | 'one-primary' | 'integrity';
 
+/** A part of the user's cluster that the twin lacks, or has one of ours for. `settings`: the dynamic configuration. */
+export interface Untested {
+  part: 'way' | 'dcs' | 'settings';
+  /** In sentences, with what would test it. */
+  reason: string;
+}
+
 /** What a drill is fitted to, and judged by. */
 export interface Standard {
   configuration: Configuration;
   promises: Promises;
   objectives: Objectives;
+  /** Only of a twin. */
+  untested?: readonly Untested[];
+  /** Why the twin runs without the user's virtual IP. */
+  whyNoAddress?: string | undefined;
 }
 
 /** What a user's cluster is, beside its settings. */
