@@ -58,10 +58,12 @@ export class AuditStore {
     return wallNow().getTime() - this.sinceMs;
   }
 
-  /** Whether its runs are of a twin with our addresses and logins, while this one has the user's. */
-  lacksLayoutOf({ layout }: Stack): boolean {
+  /** Whether its runs are of a twin with our addresses, logins or programs, while this one has the user's. */
+  lacksPartsOf(stack: Stack): boolean {
     const path = join(this.path, 'stack.yaml');
-    return layout !== undefined && existsSync(path) && !/^layout:/m.test(readFileSync(path, 'utf8'));
+    if (!existsSync(path)) return false;
+    const [stored, now] = [comparable(readFileSync(path, 'utf8')), comparable(stringify(stack))];
+    return [/^layout:/m, /^programs:/m].some((key) => key.test(now) && !key.test(stored));
   }
 
   /** @throws UsageError `AUDIT_CHANGED` if the runs that are there are of another twin. */
@@ -160,6 +162,7 @@ function withSizesOfToday(stack: string): string {
 function comparable(stack: string): string {
   return withSizesOfToday(stack)
     .replace(/^changes:.*\n( .*\n)*/m, '')
+    .replace(/^programs:\n {2}- program: haproxy\n {4}host: proxy1\n(?! )/m, '')
     .replace(/^ {2}haproxyWorkaround: false\n/m, '')
     .replace(/^settings: \{\}$/m, 'settings:');
 }

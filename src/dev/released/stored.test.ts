@@ -107,7 +107,7 @@ it('an audit of c176e661 is resumed, and its run gives the same finding with eve
   const path = unpackCommand('audit');
   const request = { ...(await readRequest(path)), patroni: [join(path, 'patroni.yml')] };
   const plan = await planAudit(await readInput(request), request, request.drills);
-  expect(AuditStore.open(path).lacksLayoutOf(plan.input.stack)).toBe(true);
+  expect(AuditStore.open(path).lacksPartsOf(plan.input.stack)).toBe(true);
   rmSync(join(path, 'stack.yaml'));
   cpSync(join(path, 'run.json'), join(path, 'runs', 'dcs-lost', 'run.json'));
   const ran: string[] = [];
@@ -125,6 +125,20 @@ it('an audit of c176e661 is resumed, and its run gives the same finding with eve
   expect(ran).toEqual(['rehearsal changed', 'dcs-lost changed']);
   expect(now).toMatchObject({ verdict: before.verdict, findings: [{ harm: before.findings[0]?.harm }] });
   expect(fieldsLost(before, now)).toEqual([]);
+});
+
+it('an audit of a6696469 goes on only where its twin had the same proxies', async () => {
+  const stack = await loadStackFile(storedPath('a6696469', 'stack.yaml'));
+  const store = AuditStore.open(mkdtempSync(join(tmpdir(), 'released-')));
+  await store.storeTwin(stack);
+  const proxy = { program: 'haproxy', host: 'proxy1' } as const;
+  const lacks = (programs: (typeof stack)['programs']) => store.lacksPartsOf({ ...stack, programs });
+  await store.storeTwin({ ...stack, programs: [proxy] });
+  expect([lacks([proxy]), lacks([]), lacks([proxy, { program: 'keepalived', host: 'proxy1' }])]).toEqual([
+    false,
+    true,
+    true,
+  ]);
 });
 
 it('a client of protocol 1 is understood', () => {
