@@ -104,7 +104,14 @@ export function loadEndpoints(cluster: Routed, names?: readonly string[]): Retur
 
 /** Where the clients of a route connect for writes and for reads. */
 export function endpointsOf(route: ClusterRoute): ReturnType<Router['endpoints']> {
-  return route.router.endpoints(route);
+  const ends = route.router.endpoints(route);
+  const of = (use: 'write' | 'read'): (typeof ends)['write'] => {
+    const { needsTls } = route.route[use];
+    return needsTls === undefined
+      ? ends[use]
+      : { ...ends[use], hosts: ends[use].hosts.map((one) => ({ ...one, needsTls })) };
+  };
+  return { write: of('write'), read: of('read') };
 }
 
 /** The router and the program in a node's container; null where the node does not route. */

@@ -49,6 +49,15 @@ export function observerTls({ needsTls, tls }: Pick<Cluster, 'needsTls' | 'tls'>
   return needsTls ? { rejectUnauthorized: false, ...(tls && OWN_CURVE) } : undefined;
 }
 
+/** The same at a port of a route, where a pooler may decide it. */
+export function observerTlsAt(
+  cluster: Pick<Cluster, 'needsTls' | 'topology'>,
+  port: string,
+): ConnectionOptions | undefined {
+  const ends = Object.values(cluster.topology.routes).flatMap(({ write, read }) => [write, read]);
+  return observerTls({ needsTls: ends.find((one) => one.port === port)?.needsTls ?? cluster.needsTls });
+}
+
 /** TLS of the load. On a stack of ours it verifies the server as an application does, by a name that all nodes have. */
 export function loadTls(cluster: Pick<Cluster, 'needsTls' | 'tls'>): ConnectionOptions | undefined {
   return cluster.needsTls && cluster.tls

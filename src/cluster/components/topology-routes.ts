@@ -9,6 +9,7 @@ const endpointSchema = z.strictObject({
   address: z.string().optional().describe("In a user's cluster: the HOST:PORT of a virtual IP or a balancer instead."),
   targetSessionAttrs: z.enum(SESSION_ATTRIBUTES).default('any').describe('For a list of hosts, as libpq has it.'),
   database: z.string().optional().describe('The database of a pooler that leads there, if it is not the usual one.'),
+  needsTls: z.boolean().optional().describe('Whether sessions have TLS, where a pooler decides it.'),
   loadBalanceHosts: z.enum(['disable', 'random']).default('disable').describe('For a list of hosts, as libpq has it.'),
 });
 

@@ -222,7 +222,7 @@ it('leaves out an HAProxy that only leads to another service of the same hosts',
   expect(stack.haproxy).toBeUndefined();
 });
 
-it("reads PgBouncer's includes, and names the line in which another host differs", async () => {
+it("reads PgBouncer's includes, and gives each host its own file", async () => {
   const sample = await sampleHosts({
     files: {
       'pool.ini': '[databases]\n%include ROOT/databases.ini\n[pgbouncer]\npool_mode = transaction',
@@ -234,9 +234,11 @@ it("reads PgBouncer's includes, and names the line in which another host differs
     ],
   });
   writeFileSync(join(sample.directory, 'db3/databases.ini'), '; Another one.\nshop = host=192.0.2.11');
-  const { notes, stack } = await auditOf(sample);
+  const { stack } = await auditOf(sample);
   expect(stack.settings).toMatchObject({ pgbouncerPoolMode: 'transaction' });
-  expect(notes.match(/^\S+(?= the file from here on)/gm)).toEqual(['db3:/databases.ini:2']);
+  expect(
+    stack.programs?.flatMap(({ host, file }) => file?.match(/host=\S+/)?.map((to) => `${host} ${to}`) ?? []),
+  ).toEqual(['patroni1 host=127.0.0.1', 'patroni2 host=127.0.0.1', 'patroni3 host=patroni1.twin']);
 });
 
 it('takes the configuration that Patroni has saved where no REST API answers', async () => {

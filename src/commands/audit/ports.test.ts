@@ -1,4 +1,5 @@
 import { assert, describe, expect, it } from 'vitest';
+import { wayOf } from '../../cluster/topology/programs/way.js';
 import type { Edit } from '../../verdict/rules/edit.js';
 import { warningsOf } from './configuration.js';
 import { combineFixes } from './patch/combine-fixes.js';
@@ -80,7 +81,7 @@ describe('the ports of the drills', () => {
   ])('are chosen by --via %j', async (via, ports) => {
     const input = await read({ 'h.cfg': FOUR_PORTS, 'p.ini': POOLER }, via);
     expect(chosenOf(input)).toEqual(ports);
-    expect(input.stack.pgbouncer !== undefined).toBe(ports[0] === 5433);
+    expect(wayOf(input.stack).isPooled).toBe(ports[0] === 5433);
   });
 
   it('are those of one of two clusters with --via', async () => {
@@ -201,7 +202,7 @@ describe('a PgBouncer', () => {
   it('stands in front where it connects to an address that is no node', async () => {
     const input = await read({ 'p.ini': POOLER.replace('/run/postgresql', '192.0.2.100') });
     const { entries, assumptions } = pictureOf(input);
-    expect(entries).toEqual(['PgBouncer: in front of 192.0.2.100:5432']);
+    expect(entries).toEqual(['PgBouncer: in front of a balancer']);
     expect(assumptions).toMatch(/p\.ini:2.*follows the leader/);
     expect(JSON.stringify(input.stack)).not.toContain('192.0.2.100');
   });
@@ -212,9 +213,7 @@ describe('a PgBouncer', () => {
       'list.txt': '# ours\nshop = pool_mode=transaction',
     });
     expect(stack.settings.pgbouncerPoolMode).toBe('transaction');
-    expect(stack.changes?.map(({ at, was }) => `${at} ${was}`)).toEqual(
-      expect.arrayContaining(['list.txt:2 shop', 'p.ini:4 listen_port']),
-    );
+    expect(stack.changes?.map(({ at, was }) => `${at} ${was}`)).toEqual(expect.arrayContaining(['list.txt:2 shop']));
     await expect(read({ 'p.ini': '[pgbouncer]\n%include p.ini' })).rejects.toThrow(/p\.ini:2:1: .* nested includes/);
   });
 });

@@ -9,6 +9,7 @@ import { passThroughShape, inOnePlace } from '../../cluster/topology/pass-throug
 import { changesSchema } from '../../cluster/topology/changes.js';
 import { withHaproxySettings } from '../../cluster/topology/custom-haproxy.js';
 import { customPartsShape } from '../../cluster/topology/custom-parts.js';
+import { withPgbouncerSettings } from '../../cluster/topology/programs/pgbouncer-settings.js';
 import { packagesShape } from '../../cluster/topology/packages.js';
 import { projectSchema } from '../../cluster/topology/project.js';
 import { REPLICATION_MODES } from '../../cluster/topology/replication-modes.js';
@@ -225,7 +226,7 @@ const plainSchema = z.strictObject({
       const complain = (path: string[], message: string) => {
         context.addIssue({ code: 'custom', path, message });
       };
-      return withHaproxySettings(inOnePlace(stack, complain), complain);
+      return withPgbouncerSettings(withHaproxySettings(inOnePlace(stack, complain), complain));
     })
     .prefault({}),
   load: z

@@ -65,7 +65,7 @@ function rewritten(text: string, variables: Record<string, string> = {}): string
     members: new Members(),
     isComplete: false,
     network: new Network(),
-    poolerPort: undefined,
+    poolers: [],
   });
   return rewriteHaproxy({ source, plan, ports: { clients: () => 5432, rest: 8008, postgres: 5432 } }).text;
 }

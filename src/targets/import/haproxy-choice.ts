@@ -13,14 +13,14 @@ import { isSameNode, splitAddress } from '../../cluster/components/haproxy/serve
 import { USUAL_PORTS } from '../../cluster/components/usual-ports.js';
 import { parseVia } from '../../cluster/components/via.js';
 import { UsageError } from '../../core/errors.js';
+import type { PoolerPorts } from './layout/servers.js';
 
 /** What tells the ports of the applications from those for administrators and reports. */
 export interface PortSigns {
   /** The values of `--via`: for writes, then for reads. */
   via?: readonly string[] | undefined;
   postgresPorts?: readonly number[];
-  /** Where the user's PgBouncer listens, and the ports that it connects to. */
-  pooler?: { port: number; upstreamPorts: readonly number[] } | undefined;
+  pooler?: PoolerPorts | undefined;
 }
 
 const SIDE_NAME = /(^|[^a-z])(admin|dba|default|direct|offline|reports?|reporting|etl|analytics|backup)$/i;

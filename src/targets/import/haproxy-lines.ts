@@ -1,6 +1,6 @@
 import { tokensOf, type ConfigLine, type ConfigSection } from '../../cluster/components/haproxy/config-file.js';
 import { checkOf } from '../../cluster/components/haproxy/health-check.js';
-import { backendNamed, checkedBy, splitAddress, type Server } from '../../cluster/components/haproxy/servers.js';
+import { backendNamed, checkedBy, splitAddress } from '../../cluster/components/haproxy/servers.js';
 import type { Change } from '../../cluster/topology/changes.js';
 import { CLOSED_PORT } from '../../cluster/topology/layout.js';
 import type { PlacedServer } from './layout/servers.js';
@@ -14,7 +14,7 @@ export interface LineContext {
   plan: HaproxyPlan;
   section: ConfigSection;
   /** The port of a node that stands for a server's, and that of Patroni's REST API. */
-  ports: { clients: (server: Server) => number; rest: number; postgres: number };
+  ports: { clients: (server: PlacedServer) => number; rest: number; postgres: number };
 }
 
 /** What a line becomes: none, one or several. */

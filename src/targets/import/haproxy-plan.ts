@@ -11,7 +11,7 @@ import { usualBackend } from '../../cluster/components/haproxy/usual-backend.js'
 import { MOST_NODES } from '../../cluster/topology/custom-parts.js';
 import { refusalAt, type HaproxySource } from './haproxy-source.js';
 import type { Network } from './layout/network.js';
-import { learnAddresses, nodeAt, placeServers, type PlacedServer } from './layout/servers.js';
+import { learnAddresses, nodeAt, placeServers, type PlacedServer, type PoolerPorts } from './layout/servers.js';
 import { keyOf, type Members } from './members.js';
 
 /** What the sections of a haproxy.cfg are in the stack. */
@@ -31,8 +31,7 @@ interface Cluster {
   /** Whether `members` has all of them already; otherwise the file's servers are added to it. */
   isComplete: boolean;
   network: Network;
-  /** Where the user's PgBouncer listens. */
-  poolerPort: number | undefined;
+  poolers: readonly PoolerPorts[];
 }
 
 /** @throws UsageError `IMPORT_HAPROXY` for more servers than a stack has nodes. */
@@ -51,7 +50,7 @@ export function planHaproxy(source: HaproxySource, cluster: Cluster): HaproxyPla
 
 function memberServers(
   { sections, write, read, others }: HaproxySource,
-  { members, isComplete, network, poolerPort }: Cluster,
+  { members, isComplete, network, poolers }: Cluster,
 ): HaproxyPlan['servers'] {
   const asking = [
     ...[write, read, ...others].map(({ back }) => back),
@@ -80,7 +79,7 @@ function memberServers(
         ? []
         : [{ ...server, ...portOfClient(server, section, [write, read, ...others]), node }];
     });
-    return [section, placeServers(found, network, poolerPort)] as const;
+    return [section, placeServers(found, network, poolers)] as const;
   });
   return new Map(entries.filter(([, found]) => found.length > 0));
 }

@@ -27,7 +27,7 @@ import { takeDcs } from './patroni-dcs.js';
 import { patroniFilesOf, readPatroniFiles, refuseStrangers } from './patroni-file.js';
 import { assignNodes, nodeFinder } from './patroni-nodes.js';
 import { filled, takeSettings } from './patroni-settings.js';
-import type { PgbouncerPlace } from './pgbouncer-place.js';
+import { importPoolers } from './pgbouncer-programs.js';
 import { importProxies, readProxies } from './proxies.js';
 import { discoverCluster, type RunningCluster } from '../../cluster/components/patroni/discover.js';
 import { Findings, Section } from './section.js';
@@ -77,7 +77,6 @@ export interface ImportedStack {
     nodes: ReadonlyMap<string, Section>;
     env: readonly EnvEntry[];
     haproxy?: HaproxySource | undefined;
-    pooler?: Pick<PgbouncerPlace, 'upstream'> | undefined;
     virtualIps: readonly VirtualIp[];
     hosts?: HostFacts | undefined;
     onHosts: ReadonlyMap<string, NodeFacts>;
@@ -163,8 +162,8 @@ async function importSources(sources: Sources, refusesBroken: boolean): Promise<
   const dcs = takeDcs(nodes, etcd, findings, refusesBroken);
   const topology = await loadTopology(dcs.topology);
   const { changes: other, ...packages } = nearestPackages(cluster?.versions ?? {}, stated);
-  const target = { members, network, isComplete: cluster !== undefined, topology, suite: packages.suite };
-  const proxies = await importProxies(proxyFiles, target);
+  const target = { members, network, isComplete: cluster !== undefined, topology };
+  const proxies = importProxies(proxyFiles, target);
   const names = [...nodes.map(({ values }) => values), ...(cluster?.members ?? [])].flatMap(
     (one) => memberName(one) ?? [],
   );
@@ -183,13 +182,13 @@ async function importSources(sources: Sources, refusesBroken: boolean): Promise<
   // A stack refuses a margin with which no node can lead. The layout keeps it for the audit.
   const mostMargin = Number(taken.patroni['ttl']) - Number(taken.patroni['loop_wait']);
   if (!refusesBroken && (taken.watchdog?.safetyMargin ?? 0) > mostMargin) delete taken.watchdog;
-  const tlsSources = { nodes, current: cluster?.config ?? shown?.values, rest, haproxy: proxyFiles.haproxy };
+  const tlsSources = { nodes, current: cluster?.config ?? shown?.values, rest, ...proxyFiles };
   const tls = takeTls(tlsSources, proxies.parts.haproxy, findings);
   const knowsNodes = cluster !== undefined || proxyFiles.haproxy !== undefined || files.size > 1;
   const nodeCount = knowsNodes ? members.count : topology.services.filter(({ role }) => role === 'patroni').length;
-  const { poolerHosts, pooler, haproxyLines } = proxies;
+  const { haproxyLines, plan } = proxies;
   const { layout, legend, dcsNodes } = takeLayout(
-    { network, nodeCount, dynamic, env: etcd, poolerHosts, dcsMembers: hosts?.dcsMembers },
+    { network, nodeCount, dynamic, env: etcd, dcsMembers: hosts?.dcsMembers },
     findings,
   );
   findings.refuseProblems();
@@ -203,25 +202,27 @@ async function importSources(sources: Sources, refusesBroken: boolean): Promise<
         text: tls.haproxy ?? proxies.parts.haproxy,
         lineNumbers: haproxyLines,
       },
-      pooler: proxyFiles.pgbouncer && portsOfPooler(proxyFiles.pgbouncer),
+      pooler: proxyFiles.poolers.map(portsOfPooler)[0],
       dynamic,
       release: { stated: versions['vip-manager'], suite: packages.suite },
     },
     findings,
   );
+  const around = { haproxy: proxyFiles.haproxy, plan, network, members, programs: way.programs };
+  const poolers = importPoolers(proxyFiles.poolers, { ...around, nodeCount, dynamic, suite: packages.suite });
+  if (poolers.fixedNodes) layout.poolerHosts = poolers.fixedNodes;
   const given = { rest: cluster, haproxy: proxyFiles.haproxy, running: stated };
   noteUnknown(given, { files: files.size, members: members.count }, findings);
-  const allTexts = [texts, vipFiles.texts, proxyFiles.haproxy?.files ?? [], proxyFiles.pgbouncer ?? []].flat();
+  const allTexts = [texts, vipFiles.texts, proxyFiles.haproxy?.files ?? [], proxyFiles.poolers].flat();
   const unused = [
     ...unusedOfEnv(sources.envFile ?? [], envOfNodes, allTexts),
     ...overruledVersions(sources.running, versions),
   ];
-  const found = [...unused, ...findings.changes, ...other, ...proxies.changes];
+  const found = [...unused, ...findings.changes, ...other, ...proxies.changes, ...poolers.changes];
   const changes = inOrder(hosts ? withHostFacts(found, hosts) : found);
   const settings = {
     ...dcs.settings,
     ...(maxRate === '' ? {} : { basebackupMaxRate: `${maxRate}B/s` }),
-    ...proxies.settings,
     ...way.settings,
     ...(proxyFiles.haproxy && settingsForRelease(versions)),
   };
@@ -236,10 +237,10 @@ async function importSources(sources: Sources, refusesBroken: boolean): Promise<
     ...tls,
     ...(way.haproxy !== undefined && { haproxy: way.haproxy }),
     layout,
-    programs: way.programs,
+    programs: [...way.programs, ...poolers.programs],
     changes,
   };
-  const read = { dynamic, nodes: files, env, haproxy: proxyFiles.haproxy, pooler, virtualIps, hosts, onHosts };
+  const read = { dynamic, nodes: files, env, haproxy: proxyFiles.haproxy, virtualIps, hosts, onHosts };
   return {
     stack,
     members: members.list(),

@@ -34,8 +34,6 @@ function placeOf(lines: readonly string[], message: string, imported: ImportedSt
   const part = keyOf(lines.findLast((line) => /^\w/.test(line)));
   const finder = FINDERS[part];
   if (finder) return finder(message, imported);
-  if (`${part} ${key}`.includes('pgbouncer'))
-    return `${imported.read.hosts?.pgbouncer?.path ?? sources.pgbouncer}: ${withOwnNames(key)}`;
   const variable = imported.read.env.findLast(({ name }) => name === withOwnNames(key));
   if (variable) return `${variable.file}:${variable.line}:1`;
   const names = [withOwnNames(key), ...(withOwnNames(message).match(/\w+/g) ?? [])];
@@ -67,7 +65,7 @@ const OWN_NAMES: Readonly<Record<string, string>> = {
 /** Replaces the names of the stack's settings by those in the programs' own files: loopWait is loop_wait. */
 function withOwnNames(text: string): string {
   return text.replaceAll(/\b[a-z]+([A-Z][a-z]+)+\b/g, (name) => {
-    const words = name.replace(/^(haproxy(R[wo])?|pgbouncer)/, '').split(/(?=[A-Z])/);
+    const words = name.replace(/^haproxy(R[wo])?/, '').split(/(?=[A-Z])/);
     return OWN_NAMES[name] ?? words.join(name.startsWith('haproxy') ? ' ' : '_').toLowerCase();
   });
 }

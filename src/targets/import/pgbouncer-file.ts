@@ -1,170 +1,166 @@
 import { basename } from 'node:path';
-import { settingNamed, SETTINGS, type Setting } from '../../cluster/components/settings-table.js';
-import type { SettingOverrides } from '../../cluster/components/settings.js';
-import { UsageError } from '../../core/errors.js';
-import { SUITES, type Suite } from '../../infra/images/packages.js';
-import type { Change } from '../../cluster/topology/changes.js';
-import { ADDRESS, CERTIFICATE, type Reason } from './haproxy-rules.js';
-import type { PgbouncerPlace } from './pgbouncer-place.js';
 import {
-  INCLUDE,
-  MALFORMED,
+  DATABASES,
+  LOAD_DATABASES,
   optionsOf,
   parameterOf,
   PARAMETERS,
-  type Entry,
-  type PgbouncerSource,
-} from './pgbouncer-source.js';
+  type Database,
+  type Statement,
+} from '../../cluster/components/pgbouncer/config-file.js';
+import { OWN_DIRECTORY, TWIN_PATHS } from '../../cluster/components/pgbouncer/twin-paths.js';
+import type { Change } from '../../cluster/topology/changes.js';
+import { UsageError } from '../../core/errors.js';
+import type { FileLine } from '../../core/user-text.js';
+import type { Suite } from '../../infra/images/packages.js';
+import { listenAddresses, listenPort, upstreamOf, type Fate, type Site, type Upstream } from './pgbouncer-addresses.js';
+import { entriesOfLoad } from './pgbouncer-place.js';
+import { ACCOUNTS, HIDDEN, isBefore, isTakenAsWritten, STAND_IN, translateValue } from './pgbouncer-values.js';
 import { placeholderIn } from './placeholders.js';
 
-/** What a stack takes from a pgbouncer.ini. */
-interface PgbouncerFile {
-  /** Parameters that the table of settings does not have. */
-  parameters: Record<string, string | number>;
-  settings: SettingOverrides;
+/** One host's pgbouncer.ini in stand-ins. Each line is kept, also one that PgBouncer refuses; comments are not. */
+export interface PgbouncerFile {
+  /** The twin's lines, each with the place of the user's. */
+  lines: FileLine[];
   changes: Change[];
+  /** Where the load's writes go, and the user's entry for them. */
+  write: (Upstream & { entry: Database }) | undefined;
 }
 
-/** What became of an entry, or of a part of it. */
-type Fate = Omit<Change, 'at'>;
-type Target = Omit<PgbouncerFile, 'changes'> & { suite: Suite };
-
-/** PgBouncer's defaults for what compose/pgbouncer/image/pgbouncer.ini sets otherwise. */
-const UPSTREAM_DEFAULTS = { default_pool_size: 20, max_client_conn: 100 };
-
-/** Stands for "no limit" where the bounds of a failover need one. */
-const LONG_TIMEOUT_S = 3600;
-const NAMES_OBJECT = /\b(from|call)\b|\b(?!pg_catalog)[a-z_]\w*\.\w+\(/i;
-
-const OWN: Reason = { why: 'left out: the stack has its own', routine: true };
-/** Every other parameter is taken as it is. */
-const LEFT_OUT: readonly [RegExp, Reason][] = [
-  [/^(auth_|admin_users|stats_users|password)/, { why: 'left out: accounts and secrets', routine: true }],
-  [/_tls/, CERTIFICATE],
-  [/^(listen_addr|listen_port|unix_socket_.*|peer_id|resolv_conf|pidfile|user|conffile|.*_name)$/, OWN],
-  [/^(log|syslog|stats_period|verbose)/, OWN],
-  // The image would take these for the place of its servers.
-  [/^(host|port|read_port)$/, ADDRESS],
-  [/^disable_pqexec$/, { why: 'left out: the test load uses the simple query protocol' }],
-  [
-    /^(connect_query|client_encoding|datestyle|timezone|pool_idle_timeout)$/,
-    { why: 'left out: the stack has no setting for it' },
-  ],
-];
-
-/** Options of a database or a user that have another name in [pgbouncer]. */
-const GLOBAL_NAMES = new Map([
-  ['pool_size', 'default_pool_size'],
-  ['reserve_pool', 'reserve_pool_size'],
-]);
-
-/** The first release whose PgBouncer has a parameter, where not all have it: PgBouncer does not start with another. */
-const NEW_IN: Readonly<Record<string, Suite>> = {
-  cancel_wait_timeout: 'trixie',
-  load_balance_hosts: 'trixie',
-  max_db_client_connections: 'trixie',
-  max_prepared_statements: 'trixie',
-  max_user_client_connections: 'trixie',
-  track_extra_parameters: 'trixie',
-  query_wait_notify: 'forky',
-  scram_iterations: 'forky',
-  transaction_timeout: 'forky',
-};
+interface Context extends Site, ReturnType<typeof entriesOfLoad> {
+  suite: Suite;
+  note: (was: string, fate: Fate | undefined) => void;
+}
 
 /**
- * The load has one database and one user, so the options of one of each become parameters of [pgbouncer].
- * @param suite The release that the PgBouncer of the stack comes from.
- * @throws UsageError `IMPORT_PGBOUNCER` for a placeholder whose value the stack needs.
+ * @param suite The release that the twin's PgBouncer comes from.
+ * @throws UsageError `IMPORT_PGBOUNCER` for a placeholder whose value the twin needs.
  */
-export function readPgbouncerFile(source: PgbouncerSource, place: PgbouncerPlace, suite: Suite): PgbouncerFile {
-  const { entries } = source;
-  const settings = place.isBeforeHaproxy ? {} : { pgbouncerHost: place.host };
-  const target: Target = { suite, parameters: { ...UPSTREAM_DEFAULTS }, settings };
-  const staff = ['admin_users', 'stats_users', 'auth_user'].flatMap((name) =>
-    parameterOf(source, name)?.split(/[\s,]+/),
-  );
-  const user = entries.find(({ section, name }) => section === 'users' && !staff.includes(name));
-  const fatesOf = (entry: Entry): Fate[] => {
-    const { section, name: was } = entry;
-    if (section === INCLUDE) return [{ was, why: 'left out: that file was not found; put a copy beside this one' }];
-    if (section === MALFORMED) return [{ was, why: 'left out: PgBouncer expects name = value' }];
-    if (section === 'users') return takeOptions(entry, entry === user, target);
-    if (section === 'databases')
-      return [
-        { was: describeDatabase(entry), ...(entry === place.entry ? place.reason : OWN) },
-        ...takeOptions(entry, entry === place.entry, target),
-      ];
-    if (section === 'peers') return [{ was: `peer ${was}`, ...ADDRESS }];
-    if (section !== PARAMETERS) return [{ was, why: 'left out: it stands in no section that PgBouncer has' }];
-    const reason = take(was.toLowerCase(), entry.value, entry, target);
-    return reason ? [{ was, ...reason }] : [];
-  };
-  // Wherever they stand, a user has priority over a database, and that over [pgbouncer].
-  const rank = ({ section }: Entry) => ['databases', 'users'].indexOf(section);
-  const fates = new Map(entries.toSorted((a, b) => rank(a) - rank(b)).map((entry) => [entry, fatesOf(entry)]));
-  const changes = entries.flatMap((entry) =>
-    (fates.get(entry) ?? []).map((fate) => ({ at: `${basename(entry.path)}:${entry.line}`, ...fate })),
-  );
-  return { parameters: target.parameters, settings, changes };
-}
-
-/** Its name, and a placeholder in its address: that leaves PgBouncer's place in doubt. */
-function describeDatabase(entry: Entry): string {
-  const options = optionsOf(entry);
-  const placeholder = placeholderIn(`${options.get('host')} ${options.get('port')}`);
-  return placeholder ? `${entry.name} (${placeholder} has no value)` : entry.name;
-}
-
-/** The fates have no values: some are passwords. */
-function takeOptions(entry: Entry, isOfLoad: boolean, target: Target): Fate[] {
-  const options = [...optionsOf(entry)].filter(([key]) => !['host', 'port', 'dbname'].includes(key));
-  return options.map(([key, value]) => {
-    const reason = isOfLoad
-      ? (take(GLOBAL_NAMES.get(key) ?? key, value, entry, target) ?? {
-          why: `changed: it holds for all ${entry.section} of the stack`,
-        })
-      : (reasonAgainst(key, target.suite) ?? { why: `left out: the stack has one entry for all ${entry.section}` });
-    return { was: `${entry.name}: ${key}`, ...reason };
+export function translatePgbouncer(site: Site, suite: Suite): PgbouncerFile {
+  const { source } = site;
+  const entries = entriesOfLoad(source, site);
+  const changes: Change[] = [];
+  const lines = source.statements.flatMap((statement) => {
+    const { path = source.path, line = 1 } = source.lines[statement.line - 1] ?? {};
+    const note: Context['note'] = (was, fate) => {
+      if (fate) changes.push({ at: `${source.host === undefined ? basename(path) : path}:${line}`, was, ...fate });
+    };
+    return translate(statement, { ...site, ...entries, suite, note }).map((text) => ({ path, line, text }));
   });
+  return { lines, changes, write: entries.write && { ...upstreamOf(entries.write, site), entry: entries.write } };
 }
 
-/** Puts a parameter into `target`, and returns why it is left out or changed. */
-function take(parameter: string, value: string, entry: Entry, target: Target): Reason | undefined {
-  const reason = reasonAgainst(parameter, target.suite);
-  if (reason) return reason;
-  const placeholder = placeholderIn(value);
+function translate(statement: Statement, context: Context): string[] {
+  const { kind, section, name, value } = statement;
+  if (kind === 'include') {
+    const why = 'left out: that file was not found; put a copy beside this one';
+    context.note(`%include ${value}`, { why, ...(section !== 'users' && { replaces: 'way' }) });
+    return [];
+  }
+  // Its words may be a password on a line of its own.
+  if (kind === 'malformed') return [`${/^\[?[a-z]+(_[a-z]+)+\b|^\[[a-z]+$/.exec(value)?.[0] ?? HIDDEN} ...`];
+  if (section === 'peers' && isBefore(context.suite, 'trixie')) {
+    context.note('[peers]', { why: "left out: the twin's PgBouncer is too old for it" });
+    return [];
+  }
+  if (kind === 'header') return [`[${shown(name)}]`];
+  if (section === DATABASES) return database(statement, context);
+  if (section === 'users') return [`${userName(name, context)} = ${options(statement, [], context)}`.trim()];
+  if (section === 'peers') return [`${shown(name)} = host=${OWN_DIRECTORY}`];
+  return parameter(statement, context);
+}
+
+/** A name that can be no address. */
+function shown(name: string): string {
+  return /^[\w -]*$/.test(name) ? name : HIDDEN;
+}
+
+function parameter(statement: Statement, context: Context): string[] {
+  const { section, name, value: written } = statement;
+  const { source, note } = context;
+  const isInForce = parameterOf(source.statements, name) === statement;
+  if (name === 'listen_addr') {
+    const { value, fate } = listenAddresses(context);
+    note(name, isInForce && fate ? fate : value === written ? undefined : STAND_IN);
+    return [`${name} = ${isInForce ? value : '*'}`.trim()];
+  }
+  if (name === 'listen_port' && (/^\d+$/.test(written) || placeholderIn(written))) {
+    const port = String(listenPort(context));
+    note(name, port === written ? undefined : STAND_IN);
+    return [`${name} = ${port}`];
+  }
+  const value = valueOf(statement, name, written, context);
+  if (value === undefined) return [];
+  // Such a PgBouncer needs no file of users, but the password that takes its place does.
+  const needsUsers = section === PARAMETERS && name === 'auth_type' && /^(cert|pam|ldap)$/i.test(written);
+  return [`${shown(name)} = ${value}`.trim(), ...(needsUsers ? [`auth_file = ${TWIN_PATHS.auth_file}`] : [])];
+}
+
+function valueOf(statement: Statement, name: string, written: string, context: Context): string | undefined {
+  const { section, column, line } = statement;
+  const placeholder = isTakenAsWritten(name) ? placeholderIn(written) : undefined;
   if (placeholder) {
-    const at = `${entry.path}:${entry.line}:${entry.column + entry.value.indexOf(placeholder)}`;
+    const origin = context.source.lines[line - 1];
+    const at = `${origin?.path}:${origin?.line}:${column + statement.value.indexOf(placeholder)}`;
     throw new UsageError(`${at}: expected a value for the placeholder, got ${placeholder}`, {
       code: 'IMPORT_PGBOUNCER',
       hint: 'Give variables with --env-file FILE, or import the file that PgBouncer runs with.',
     });
   }
-  const plain = value.replace(/^([\w.]+)\s+[;#].*/, '$1').replace(/^(["'])([^"']*)\1$/, '$2');
-  const typed = /^\d*\.?\d+$/.test(plain) ? Number(plain) : plain;
-  if (parameter.endsWith('_query') && NAMES_OBJECT.test(plain))
-    return { why: 'left out: the twin has none of your objects' };
-  if (parameter === 'server_connect_timeout' && typed === 0) {
-    target.settings.pgbouncerServerConnectTimeout = LONG_TIMEOUT_S;
-    return { why: `changed: ${LONG_TIMEOUT_S} s in the place of no limit` };
-  }
-  const setting = settingNamed('pgbouncer', parameter);
-  if (setting === undefined) {
-    // The image takes an empty text for "not set"; PgBouncer takes a space for the empty text.
-    target.parameters[parameter] = typed === '' ? ' ' : typed;
-    return undefined;
-  }
-  const row: Setting = SETTINGS[setting];
-  const read = row.schema.safeParse(typeof typed === 'string' ? typed.toLowerCase() : typed);
-  if (!read.success) return { why: `left out: ${read.error.issues[0]?.message}, got ${value}` };
-  Object.assign(target.settings, { [setting]: read.data });
-  return undefined;
+  const { value, fate } = translateValue(section, name, written, context.suite);
+  context.note(section === PARAMETERS ? shown(name) : `${statement.name}: ${shown(name)}`, fate);
+  return name === 'auth_dbname' && value ? databaseName(written, context) : value;
 }
 
-function reasonAgainst(parameter: string, suite: Suite): Reason | undefined {
-  const since = NEW_IN[parameter];
-  const isUnknown =
-    !/^[a-z_]+$/.test(parameter) || (since !== undefined && SUITES.indexOf(suite) < SUITES.indexOf(since));
-  const unknown = isUnknown ? { why: `left out: PgBouncer of ${suite} does not have it` } : undefined;
-  return LEFT_OUT.find(([pattern]) => pattern.test(parameter))?.[1] ?? unknown;
+/** The options of an entry, but for those that the caller writes. */
+function options(statement: Statement, except: readonly string[], context: Context): string {
+  const { options: all, rest } = optionsOf(statement.value);
+  const kept = all.flatMap(([name, written]) => {
+    const value = except.includes(name) ? undefined : valueOf(statement, name, written, context);
+    if (value === undefined) return [];
+    return `${shown(name)}=${/[ ']/.test(value) ? `'${value.replaceAll("'", "''")}'` : value}`;
+  });
+  // A word without a value is a syntax error, as the user's rest is.
+  return [...kept, ...(rest === '' ? [] : [HIDDEN])].join(' ');
+}
+
+/** Each entry leads to the twin's only database. */
+function database(statement: Statement, context: Context): string[] {
+  const { source, write, read, note } = context;
+  const entry = source.databases.find(({ name }) => name === statement.name);
+  if (!entry) return [];
+  const { hosts, port, readPort, fate } = upstreamOf(entry, context);
+  const isOfLoad = [write, read].includes(entry) && entry.line === statement.line;
+  note(entry.name, isOfLoad && fate ? fate : STAND_IN);
+  const written = entry.options.get('port') ?? '1';
+  const isPort = Number.parseInt(written, 10) > 0 || placeholderIn(written) !== undefined;
+  const rest = options(statement, ['host', 'port', 'dbname'], context);
+  const line = (name: string, to: number): string =>
+    `${name} = host=${hosts.join(',')} port=${isPort ? to : HIDDEN} dbname=${LOAD_DATABASES.write} ${rest}`.trim();
+  const own = line(databaseName(entry.name, context), port);
+  if (entry !== write || read || readPort === undefined) return [own];
+  note(`${entry.name}: reads`, { why: "changed: the twin's take a copy of it, to HAProxy's port for reads" });
+  return [own, line(LOAD_DATABASES.read, readPort)];
+}
+
+/** Equal names stay equal. `*` takes every name that has no entry, and `pgbouncer` is reserved. */
+function databaseName(name: string, { source, write, read }: Context): string {
+  if (name === '*' || name === PARAMETERS) return name;
+  if (name === write?.name) return LOAD_DATABASES.write;
+  if (name === read?.name) return LOAD_DATABASES.read;
+  return `db${source.databases.findIndex((one) => one.name === name) + 1}`;
+}
+
+/** The first user that has no task in PgBouncer stands for the application's. */
+function userName(name: string, { source: { statements }, note }: Context): string {
+  const named = (parameterName: string): string[] =>
+    parameterOf(statements, parameterName)?.value.split(/[\s,]+/) ?? [];
+  if (named('auth_user').includes(name)) return ACCOUNTS.staff;
+  const staff = [ACCOUNTS.staff, ...['admin_users', 'stats_users', 'auth_user'].flatMap(named)];
+  const users = statements
+    .filter(({ kind, section }) => kind === 'setting' && section === 'users')
+    .map((one) => one.name);
+  if (name !== users.find((one) => !staff.includes(one))) return `user${users.indexOf(name) + 1}`;
+  note(`user ${name}`, { why: "assumed: the application's, so the twin's load has its options" });
+  return ACCOUNTS.application;
 }

@@ -1,90 +1,133 @@
+import { boundPorts, type Listener } from '../../cluster/components/haproxy/listeners.js';
+import { isSocketDirectory, type Database } from '../../cluster/components/pgbouncer/config-file.js';
 import { USUAL_PORTS } from '../../cluster/components/usual-ports.js';
-import { boundPorts } from '../../cluster/components/haproxy/listeners.js';
-import { listOf } from '../../cluster/components/patroni/node-config.js';
-import type { Reason } from './haproxy-rules.js';
+import type { Program, ProgramName } from '../../cluster/topology/programs/program.js';
+import type { HaproxyPlan } from './haproxy-plan.js';
 import type { HaproxySource } from './haproxy-source.js';
+import { isLocal, isSameHost, parseHost } from './layout/addresses.js';
+import type { Network } from './layout/network.js';
+import type { PlacedServer } from './layout/servers.js';
 import type { Members } from './members.js';
-import { placeholderIn } from './placeholders.js';
-import { optionsOf, parameterOf, type Entry, type PgbouncerSource } from './pgbouncer-source.js';
+import type { PgbouncerSource } from './pgbouncer-source.js';
 
-/** Where the user's PgBouncer stands, by the entry of [databases] that stands for the database of the load. */
-export interface PgbouncerPlace {
-  entry: Entry | undefined;
-  isBeforeHaproxy: boolean;
-  /** The setting pgbouncerHost of those beside the nodes. */
-  host: string;
-  /** The user's port that it connects to. */
-  port: number;
-  reason: Reason;
-  /** The nodes that a central one names in place of HAProxy. */
-  fixedNodes?: string[];
-  /** The user's address of a balancer or a virtual IP that it connects to. */
-  upstream?: string | undefined;
+/** Which entries of a pgbouncer.ini the load takes, where they lead, and what follows for the host of PgBouncer. */
+
+export interface Surroundings {
+  haproxy: HaproxySource | undefined;
+  plan: HaproxyPlan | undefined;
+  network: Network;
+  members: Pick<Members, 'find'>;
 }
 
-const LOCAL = /^(127\.|localhost$|::1$|0\.0\.0\.0$|[/@])/;
-const OWN_HOST = '127.0.0.1';
-const CONTAINERS: Reason = { why: 'changed: the addresses of the containers', routine: true };
+/** The host of the program that has the file. */
+export const OWN = 'own';
 
-export function listenPortOf(source: PgbouncerSource): number {
-  return Number(parameterOf(source, 'listen_port') ?? USUAL_PORTS.pgbouncer);
+const FOR_MAINTENANCE = /^(postgres|template[01]|pgbouncer)$/;
+const FOR_READS = /(^|[_.-])(ro|reads?|read_?only|replicas?|standby|slave)\d*$/i;
+
+export function serversOf({ plan }: Surroundings): PlacedServer[] {
+  return [...(plan?.servers.values() ?? [])].flat();
 }
 
-/** Where it listens, and the ports that it connects to. */
-export function portsOfPooler(source: PgbouncerSource): { port: number; upstreamPorts: number[] } {
-  const databases = source.entries.filter(({ section }) => section === 'databases');
-  const upstreamPorts = databases.map((entry) => Number(optionsOf(entry).get('port') ?? USUAL_PORTS.postgres));
-  return { port: listenPortOf(source), upstreamPorts };
+/** OWN, or the stand-in for an address; undefined where no file has it. */
+export function hostAt(written: string, around: Surroundings): string | undefined {
+  const { network, members } = around;
+  const host = parseHost(written);
+  if (isSocketDirectory(written) || (host !== undefined && isLocal(host))) return OWN;
+  const known = Object.entries(network.standIns.names).find(
+    ([name, address]) => /^(vip|proxy|dcs)\d$/.test(name) && isSameHost(parseHost(address) ?? address, host ?? written),
+  )?.[0];
+  if (known?.startsWith('vip')) return known;
+  // A node whose file has placeholders is known only by its server.
+  const served = serversOf(around).find((one) => one.host === written && one.node.startsWith('patroni'))?.node;
+  return network.named(host ?? written)[0]?.node ?? members.find({ name: written, host: written }) ?? served ?? known;
 }
 
-/** An entry that leads to HAProxy's port for writes decides, or else the first one. Those for maintenance come last. */
-export function placeOf(
+/** The port of HAProxy that an entry connects to, if any. HAProxy may have the port that PostgreSQL has on the nodes. */
+export function listenerAt({ hosts, port }: Database, around: Surroundings): Listener | undefined {
+  const { write, read, others = [] } = around.haproxy ?? {};
+  const found = hosts.map((host) => hostAt(host, around) ?? '');
+  const isPooled = serversOf(around).some(({ reaches }) => reaches === 'pooler');
+  const isOnNode = (host: string): boolean => host.startsWith('patroni') || (host === OWN && isPooled);
+  const isPostgres = found.every((host) => isOnNode(host) && portAt(host, port, around) === 'postgres');
+  if (isPostgres || hosts.some(isSocketDirectory)) return undefined;
+  return [write, read, ...others].find((one) => one && boundPorts(one.front).includes(port));
+}
+
+/** What a node has at a port. Where its file does not tell, PostgreSQL has any port but that of an HAProxy. */
+export function portAt(node: string, port: number, around: Surroundings): 'postgres' | 'closed' {
+  const { network, haproxy } = around;
+  const machine = network.machines.find((one) => one.node === node && one.file) ?? network.machines[0];
+  const machines = network.isTrial ? network.machines : machine ? [machine] : [];
+  const found = machines.flatMap((one) => network.serviceAt(one, port, 'postgres') ?? []);
+  // In a container, PostgreSQL may listen at another port than it announces.
+  if (found.includes('postgres') || machine?.postgres.listens[0]?.port === port) return 'postgres';
+  const proxied = haproxy ? haproxy.sections.flatMap(boundPorts) : [USUAL_PORTS.haproxy];
+  return found.length > 0 || (port !== USUAL_PORTS.postgres && proxied.includes(port)) ? 'closed' : 'postgres';
+}
+
+/** The entry that stands for the application's, and one that leads to HAProxy's port for reads. */
+export function entriesOfLoad(
+  { databases }: PgbouncerSource,
+  around: Surroundings,
+): { write: Database | undefined; read: Database | undefined } {
+  const { haproxy } = around;
+  const signs: ((one: Database) => boolean)[] = [
+    ({ name }) => !FOR_MAINTENANCE.test(name),
+    ({ name }) => !FOR_READS.test(name),
+    (one) => (haproxy ? listenerAt(one, around) === haproxy.write : one.port === USUAL_PORTS.haproxy),
+    ({ hosts }) => hosts.every((host) => hostAt(host, around) !== undefined),
+    ({ name }) => name !== '*',
+  ];
+  const [write] = signs.reduce((left, sign) => (left.some(sign) ? left.filter(sign) : left), databases);
+  const isForReads = (one: Database): boolean =>
+    one !== write && one.name !== '*' && haproxy?.read !== haproxy?.write && listenerAt(one, around) === haproxy?.read;
+  return { write, read: databases.find(isForReads) };
+}
+
+/** Whether HAProxy's servers are this PgBouncer, or are meant to be. */
+export function isBehindHaproxy(source: PgbouncerSource, around: Surroundings): boolean {
+  const { write } = entriesOfLoad(source, around);
+  const isInFront = write && (listenerAt(write, around) !== undefined || write.hosts.some(isNamedHaproxy));
+  return !isInFront && serversOf(around).some(({ reaches }) => reaches === 'pooler');
+}
+
+export function isNamedHaproxy(host: string): boolean {
+  return /^[^/]*haproxy/i.test(host);
+}
+
+export function hostsWith(programs: readonly Program[], ...names: ProgramName[]): string[] {
+  return [...new Set(programs.filter(({ program }) => names.includes(program)).map(({ host }) => host))];
+}
+
+/** The hosts that a single file is for, with the words for that guess. No host means one of its own. */
+export function guessHosts(
   source: PgbouncerSource,
-  haproxy: HaproxySource | undefined,
-  members: Pick<Members, 'find' | 'count'>,
-): PgbouncerPlace {
-  const listenPort = listenPortOf(source);
-  const serverPorts = haproxy?.write.servers.map(({ port }) => port) ?? [];
-  const writePorts: number[] = haproxy ? boundPorts(haproxy.write.front) : [USUAL_PORTS.haproxy];
-  const by = (entry?: Entry): PgbouncerPlace => {
-    const options = optionsOf(entry ?? { value: '' });
-    const hosts = (options.get('host') ?? OWN_HOST).split(',');
-    const port = Number(options.get('port') ?? USUAL_PORTS.postgres);
-    const nodes = hosts.map((host) => members.find({ name: host, host }));
-    const isLocal = hosts.every((host) => LOCAL.test(host));
-    const isOnNodes = isLocal || !nodes.includes(null);
-    // HAProxy may listen on the port that PostgreSQL has on the nodes.
-    const isPostgres = isOnNodes && (serverPorts.includes(port) || serverPorts.includes(listenPort));
-    const place = { entry, port, host: OWN_HOST, isBeforeHaproxy: false, reason: CONTAINERS };
-    const fitsPort = entry !== undefined && writePorts.includes(port) && !isPostgres;
-    if (fitsPort || (!isOnNodes && hosts.every((host) => /haproxy/i.test(host)))) {
-      const why = `${fitsPort && haproxy ? 'changed' : 'assumed'}: one PgBouncer in front of HAProxy, the route pgbouncer-haproxy`;
-      return { ...place, isBeforeHaproxy: true, reason: { why } };
-    }
-    if (isLocal) return place;
-    if (isOnNodes && nodes.length > 1) return { ...place, host: nodes.join(',') };
-    // With HAProxy in front of it, or at the node's own address, it is one node's copy of the file.
-    const isCentral =
-      !serverPorts.includes(listenPort) &&
-      !listOf(parameterOf(source, 'listen_addr')).some((one) => hosts.includes(one));
-    if (isCentral && members.count > 0 && nodes.every((one) => one === null) && !placeholderIn(hosts.join())) {
-      const why = 'assumed: its address, which is no node, is a balancer or a virtual IP that follows the leader';
-      return { ...place, isBeforeHaproxy: true, upstream: `${hosts.join(',')}:${port}`, reason: { why } };
-    }
-    if (isCentral && haproxy && nodes[0]) {
-      const why = 'assumed: one central PgBouncer that connects to this node, since HAProxy does not lead to its port';
-      return { ...place, isBeforeHaproxy: true, fixedNodes: [nodes[0]], reason: { why } };
-    }
-    return {
-      ...place,
-      reason: { why: 'changed: PgBouncer stands behind HAProxy, and connects to the PostgreSQL beside it' },
-    };
+  around: Surroundings & { programs: readonly Program[]; nodes: readonly string[] },
+): { hosts: readonly string[]; isBeside: boolean; where: string } {
+  const { programs, nodes, haproxy } = around;
+  const { write } = entriesOfLoad(source, around);
+  const [targets = [OWN], listens = []] = [write?.hosts, source.listens.hosts].map((hosts) =>
+    hosts?.map((host) => hostAt(host, around) ?? ''),
+  );
+  const movers = hostsWith(programs, 'keepalived', 'vip-manager');
+  const [target = ''] = targets;
+  const isToOwn = targets.length === 1 && target === OWN;
+  const isOneNode = targets.length === 1 && target.startsWith('patroni');
+  const isCopy = isOneNode && (listens.includes(target) || (!haproxy && movers.includes(target)));
+  const isToPostgres = !write || (!listenerAt(write, around) && portAt(target, write.port, around) === 'postgres');
+  const isToBalancer = !haproxy && write?.port === USUAL_PORTS.haproxy;
+  if (isBehindHaproxy(source, around) || ((isToOwn || isCopy) && (isToPostgres || (!haproxy && !isToBalancer))))
+    return { hosts: nodes, isBeside: true, where: 'beside each node' };
+  if (isToOwn && haproxy)
+    return { hosts: hostsWith(programs, 'haproxy'), isBeside: false, where: 'on each host of HAProxy' };
+  const isAtAddress = listens.some((host) => host.startsWith('vip')) || (!haproxy && !target.startsWith('vip'));
+  if (isAtAddress && movers.length > 0)
+    return { hosts: movers, isBeside: false, where: 'on each host that can have the virtual IP' };
+  const named = listens.filter((host) => /^(patroni|proxy|dcs)/.test(host)).slice(0, 1);
+  return {
+    hosts: named,
+    isBeside: false,
+    where: named[0] ? 'on the host of its listen_addr' : 'on one host of its own',
   };
-  const rank = ({ name }: Entry): number => Number(/^(postgres|template1|pgbouncer)$/.test(name));
-  const places = source.entries
-    .filter(({ section }) => section === 'databases')
-    .toSorted((a, b) => rank(a) - rank(b))
-    .map(by);
-  const inFront = places.filter(({ isBeforeHaproxy }) => isBeforeHaproxy);
-  return inFront.find(({ port }) => writePorts.includes(port)) ?? inFront[0] ?? places[0] ?? by();
 }

@@ -1,84 +1,59 @@
+import {
+  PARAMETERS,
+  parsePgbouncerConfig,
+  type PgbouncerConfig,
+} from '../../cluster/components/pgbouncer/config-file.js';
 import { UsageError } from '../../core/errors.js';
+import type { FileLine } from '../../core/user-text.js';
+import type { JoinedText } from './hosts/facts.js';
 import { readWithIncludes } from './includes.js';
-import { fillIn, refuseStatements } from './placeholders.js';
+import type { PoolerPorts } from './layout/servers.js';
+import { fillIn, refuseStatements, type Variables } from './placeholders.js';
 
-export interface Entry {
-  /** Of the file that has it, which may be an included one. */
-  path: string;
-  line: number;
-  /** Where its value begins. */
-  column: number;
-  section: string;
-  name: string;
-  value: string;
-}
-
-/** A pgbouncer.ini of the user. */
-export interface PgbouncerSource {
+/** A pgbouncer.ini of the user, with the files that it includes. */
+export interface PgbouncerSource extends PgbouncerConfig {
   /** As it is written. */
   text: string;
   path: string;
-  entries: Entry[];
+  /** Where each line of `text` stands. */
+  lines: readonly FileLine[];
+  /** With `--ssh`, the name of the host that runs it. */
+  host?: string | undefined;
 }
 
-/** A line that includes a file that was not found is a section by itself. */
-export const INCLUDE = '%include';
-/** So is a line that PgBouncer cannot read. */
-export const MALFORMED = '%malformed';
-/** The section of PgBouncer's own parameters; others have its databases and users. */
-export const PARAMETERS = 'pgbouncer';
+const code = 'IMPORT_PGBOUNCER';
 
-/** Reads a pgbouncer.ini with the files that it includes. @throws UsageError */
-export async function readPgbouncerSource(
-  path: string,
-  variables: Readonly<Record<string, string>>,
-): Promise<PgbouncerSource> {
-  const format = { what: 'a pgbouncer.ini', code: 'IMPORT_PGBOUNCER', include: /^\s*%include\s+(.*\S)/ };
-  const lines = await readWithIncludes(path, format);
-  const source = parsePgbouncer(lines.map(({ text }) => text).join('\n'), path, variables);
-  const located = (entry: Entry): Entry => {
-    const origin = lines[entry.line - 1] ?? entry;
-    return { ...entry, path: origin.path, line: origin.line };
-  };
-  return { ...source, entries: source.entries.map(located) };
+/** @throws UsageError */
+export async function readPgbouncerSource(path: string, variables: Variables): Promise<PgbouncerSource> {
+  const lines = await readWithIncludes(path, { what: 'a pgbouncer.ini', code, include: /^\s*%include\s+(.*\S)/ });
+  return sourceOf(lines, path, variables);
 }
 
 /** @throws UsageError `IMPORT_PGBOUNCER` for a text without the section [pgbouncer]. */
-export function parsePgbouncer(
-  text: string,
-  path: string,
-  variables: Readonly<Record<string, string>>,
-): PgbouncerSource {
-  refuseStatements(text, path, 'IMPORT_PGBOUNCER');
-  const sections: string[] = [];
-  const entries = fillIn(text, variables)
-    .split('\n')
-    .flatMap((written, index): Omit<Entry, 'path'>[] => {
-      const line = written.trim();
-      if (line.startsWith(INCLUDE)) return [{ line: index + 1, column: 1, section: INCLUDE, name: line, value: '' }];
-      const header = /^\[([^\]]+)\]/.exec(line)?.[1];
-      if (header !== undefined) sections.push(header.trim().toLowerCase());
-      const [, name, value = ''] = /^([^;#[%][^=]*)=\s*(.*)$/.exec(line) ?? [];
-      if (name === undefined && /^[^;#[]/.test(line))
-        return [{ line: index + 1, column: 1, section: MALFORMED, name: 'the line', value: '' }];
-      const column = written.trimEnd().length - value.length + 1;
-      return name === undefined
-        ? []
-        : [{ line: index + 1, column, section: sections.at(-1) ?? '', name: name.trim(), value }];
-    });
-  if (sections.includes(PARAMETERS)) return { text, path, entries: entries.map((one) => ({ ...one, path })) };
-  throw new UsageError(`${path}:1:1: expected a pgbouncer.ini with a section [pgbouncer], got none`, {
-    code: 'IMPORT_PGBOUNCER',
-  });
+export function parsePgbouncer(whole: string, path: string, variables: Variables): PgbouncerSource {
+  refuseStatements(whole, path, code);
+  const lines = whole.split('\n').map((text, index) => ({ path, line: index + 1, text }));
+  return sourceOf(lines, path, variables);
 }
 
-/** A parameter of [pgbouncer]. */
-export function parameterOf({ entries }: PgbouncerSource, wanted: string): string | undefined {
-  return entries.findLast(({ section, name }) => section === PARAMETERS && name.toLowerCase() === wanted)?.value;
+/** The file of a PgBouncer that runs on a host. @throws as parsePgbouncer */
+export function pgbouncerOnHost({ path, lines }: JoinedText): PgbouncerSource {
+  const located = lines.map(({ file, number, text }) => ({ path: file.path, line: number, text }));
+  return { ...sourceOf(located, located[0]?.path ?? path, {}), host: lines[0]?.file.host.name };
 }
 
-/** The options of a database or a user: host=10.0.0.1 pool_mode=session connect_query='SELECT 1'. */
-export function optionsOf({ value }: Pick<Entry, 'value'>): Map<string, string> {
-  const found = value.matchAll(/\b(\w+)\s*=\s*(?:'((?:[^']|'')*)'|(\{\{.*?\}\}|\S+))/g);
-  return new Map([...found].map(([, key = '', quoted, plain = '']) => [key, quoted ?? plain]));
+export function portsOfPooler({ listens, databases }: PgbouncerConfig): PoolerPorts {
+  return { port: listens.port, upstreamPorts: databases.map(({ port }) => port) };
+}
+
+function sourceOf(lines: readonly FileLine[], path: string, variables: Variables): PgbouncerSource {
+  const text = lines.map((line) => line.text).join('\n');
+  const config = parsePgbouncerConfig(fillIn(text, variables));
+  if (!config.statements.some(({ section }) => section.trim().toLowerCase() === PARAMETERS))
+    throw new UsageError(`${path}:1:1: expected a pgbouncer.ini with a section [pgbouncer], got none`, { code });
+  const unread = lines[(config.statements.findLast(({ kind }) => kind === 'include')?.line ?? 0) - 1];
+  if (config.databases.length > 0 || !unread) return { ...config, text, path, lines };
+  // The databases are in a file that was not found. The twin says so, and takes the most common entry.
+  const added = ['[databases]', '* = host=127.0.0.1'].map((line) => ({ ...unread, text: line }));
+  return sourceOf([...lines, ...added], path, variables);
 }

@@ -1,15 +1,10 @@
-import { basename } from 'node:path';
 import { USUAL_PORTS } from '../../cluster/components/usual-ports.js';
 import { NO_HTTP_CHECK, passedBy } from '../../cluster/components/haproxy/health-check.js';
 import { useOf } from '../../cluster/components/haproxy/listeners.js';
-import type { Server } from '../../cluster/components/haproxy/servers.js';
-import type { SettingOverrides } from '../../cluster/components/settings.js';
 import { UsageError } from '../../core/errors.js';
-import type { Suite } from '../../infra/images/packages.js';
 import type { Change } from '../../cluster/topology/changes.js';
 import type { CustomParts } from '../../cluster/topology/custom-parts.js';
-import { WITH_PGBOUNCER } from '../../cluster/topology/custom-pgbouncer.js';
-import { loadTopology, type Topology } from '../../cluster/topology/topology.js';
+import type { Topology } from '../../cluster/topology/topology.js';
 import { isPooled } from './haproxy-choice.js';
 import { rewriteHaproxy } from './haproxy-file.js';
 import { readHaproxyFiles, shortPlace } from './haproxy-files.js';
@@ -19,14 +14,15 @@ import { assumedConditions } from './haproxy-release.js';
 import { parseHaproxyFiles, type HaproxyReading, type HaproxySource } from './haproxy-source.js';
 import type { Sources } from './import-stack.js';
 import type { Network } from './layout/network.js';
+import type { PlacedServer } from './layout/servers.js';
 import type { Members } from './members.js';
-import { readPgbouncerFile } from './pgbouncer-file.js';
-import { listenPortOf, placeOf, portsOfPooler, type PgbouncerPlace } from './pgbouncer-place.js';
-import { parsePgbouncer, readPgbouncerSource, type PgbouncerSource } from './pgbouncer-source.js';
+import { isBehindHaproxy } from './pgbouncer-place.js';
+import { pgbouncerOnHost, portsOfPooler, readPgbouncerSource, type PgbouncerSource } from './pgbouncer-source.js';
 
 interface ProxySources {
   haproxy: HaproxySource | undefined;
-  pgbouncer: PgbouncerSource | undefined;
+  /** One file, or that of each host. */
+  poolers: readonly PgbouncerSource[];
   via?: readonly string[] | undefined;
 }
 
@@ -36,18 +32,14 @@ interface Target {
   isComplete: boolean;
   network: Network;
   topology: Topology;
-  suite: Suite;
 }
 
 interface ImportedProxies {
-  parts: Pick<CustomParts, 'haproxy' | 'pgbouncer' | 'pgbouncerPlace'>;
-  settings: SettingOverrides;
+  parts: Pick<CustomParts, 'haproxy'>;
+  plan: HaproxyPlan | undefined;
   changes: Change[];
   /** For each line of `parts.haproxy`, the number of the user's line. */
   haproxyLines: number[];
-  poolerHosts: string[] | undefined;
-  /** Set if the user has a PgBouncer, also where the twin has none. */
-  pooler: Pick<PgbouncerPlace, 'upstream'> | undefined;
 }
 
 /** @throws UsageError for a file that is not what it should be. */
@@ -56,92 +48,61 @@ export async function readProxies(
   variables: Readonly<Record<string, string>>,
   known: HaproxyReading,
 ): Promise<ProxySources> {
-  const onHost = hosts?.pgbouncer && parsePgbouncer(hosts.pgbouncer.text, hosts.pgbouncer.path, {});
-  const pgbouncer = path === undefined ? onHost : await readPgbouncerSource(path, variables);
-  const reading = { ...known, via, pooler: pgbouncer && portsOfPooler(pgbouncer) };
+  const poolers =
+    path === undefined ? (hosts?.poolers ?? []).map(pgbouncerOnHost) : [await readPgbouncerSource(path, variables)];
+  const reading = { ...known, via, pooler: poolers.map(portsOfPooler)[0] };
   const [proxy] = hosts?.proxies ?? [];
   const files =
     paths === undefined ? proxy && [{ path: proxy.path, text: proxy.text }] : await readHaproxyFiles([paths].flat());
-  if (files) return { haproxy: parseHaproxyFiles(files, variables, reading), pgbouncer, via };
+  if (files) return { haproxy: parseHaproxyFiles(files, variables, reading), poolers, via };
   if (via?.length)
     throw new UsageError('expected the files of an HAProxy with --via, got none', {
       hint: 'In a twin, --via chooses among the ports of HAProxy. Add --haproxy FILE, or its host to --ssh.',
     });
-  return { haproxy: undefined, pgbouncer };
+  return { haproxy: undefined, poolers };
 }
 
 /**
- * What a stack takes from the user's HAProxy and PgBouncer.
+ * What a stack takes from the user's HAProxy, whose servers may be their PgBouncers.
  * @throws UsageError for a placeholder whose value the stack needs, and for too many servers.
  */
-export async function importProxies(sources: ProxySources, target: Target): Promise<ImportedProxies> {
-  const { haproxy, pgbouncer } = sources;
-  const { members, network, topology, suite } = target;
-  const plan = haproxy && planHaproxy(haproxy, { ...target, poolerPort: pgbouncer && listenPortOf(pgbouncer) });
-  // A node whose file has placeholders is known only by its server.
-  const servers = [...(plan?.servers.values() ?? [])].flat().filter(({ node }) => node.startsWith('patroni'));
-  const find: Members['find'] = (one) =>
-    members.find(one) ?? servers.find(({ host }) => host === one.host)?.node ?? null;
-  const wanted = pgbouncer && placeOf(pgbouncer, haproxy, { find, count: members.count });
-  const isPassedBy = !wanted?.isBeforeHaproxy && passesPooler(sources);
-  const place = wanted?.isBeforeHaproxy || (topology.name === POOLED_TOPOLOGY && !isPassedBy) ? wanted : undefined;
-  const beside = place?.isBeforeHaproxy ? undefined : place;
-  const pooler = pgbouncer && place && readPgbouncerFile(pgbouncer, place, suite);
+export function importProxies(sources: ProxySources, target: Target): ImportedProxies {
+  const { haproxy, poolers } = sources;
+  const { members } = target;
+  const plan = haproxy && planHaproxy(haproxy, { ...target, poolers: poolers.map(portsOfPooler) });
+  const hasPoolers = poolers.some((one) => isBehindHaproxy(one, { ...target, haproxy, plan }));
   const proxy =
     haproxy && plan && !haproxy.hasUnreadCheck
-      ? rewriteHaproxy({ source: haproxy, plan, ports: await portsOf(haproxy, beside) })
+      ? rewriteHaproxy({ source: haproxy, plan, ports: portsOf(target.topology, hasPoolers) })
       : undefined;
-  if (place?.entry) network.standIns.places['poolerHosts'] = { path: place.entry.path, line: place.entry.line };
+  const servers = (haproxy && plan?.servers.get(haproxy.write.back)) ?? [];
+  const isUnseen = ({ port, reaches }: PlacedServer): boolean =>
+    reaches === 'pooler'
+      ? !hasPoolers && port !== USUAL_PORTS.postgres
+      : reaches === undefined && port === USUAL_PORTS.pgbouncer;
   return {
-    poolerHosts: place?.fixedNodes,
-    pooler: wanted && { upstream: wanted.upstream },
-    parts: {
-      ...(pooler && { pgbouncer: pooler.parameters }),
-      ...(place?.isBeforeHaproxy && { pgbouncerPlace: 'before-haproxy' }),
-      ...(proxy && { haproxy: proxy.text }),
-    },
-    settings: pooler?.settings ?? {},
+    plan,
+    parts: { ...(proxy && { haproxy: proxy.text }) },
     changes: [
-      ...(pgbouncer && !place
-        ? [{ at: basename(pgbouncer.path), ...(isPassedBy ? POOLER_UNUSED : POOLER_LEFT_OUT) }]
-        : []),
-      ...(!pgbouncer && leadsTo(haproxy, USUAL_PORTS.pgbouncer) ? [NO_POOLER] : []),
-      ...(beside && leadsTo(haproxy, beside.port) ? [PAST_POOLER] : []),
+      ...(servers.some(isUnseen) ? [NO_POOLER] : []),
       ...(haproxy && plan ? unreachable(haproxy, plan, members) : []),
       ...(haproxy ? [...passedByReplicas(haproxy), ...assumedConditions(haproxy)] : []),
       ...chosenPorts(sources),
       ...(proxy?.changes ?? []),
-      ...(pooler?.changes ?? []),
     ],
     haproxyLines: proxy?.lineNumbers ?? [],
   };
 }
 
-/** Only the nodes of this one have an image with PgBouncer. */
-const POOLED_TOPOLOGY = 'haproxy';
-const POOLER_LEFT_OUT = { was: 'PgBouncer', why: 'left out: the stack has it only beside nodes with etcd' };
-const POOLER_UNUSED = { was: 'PgBouncer', why: 'left out: the port for writes leads past it' };
 const NO_POOLER: Change = {
   at: 'not known',
   was: "HAProxy leads to PgBouncer's usual port",
   why: 'assumed: PostgreSQL itself; --pgbouncer FILE puts a PgBouncer beside each node',
+  replaces: 'way',
 };
-const PAST_POOLER: Change = {
-  at: 'not known',
-  was: 'HAProxy leads past PgBouncer, to PostgreSQL',
-  why: 'assumed: clients go through both; import without --pgbouncer for HAProxy alone',
-};
-
-/** Whether another port leads to PgBouncer, and that for writes does not. */
-function passesPooler({ haproxy, pgbouncer }: ProxySources): boolean {
-  if (!haproxy || !pgbouncer) return false;
-  const port = listenPortOf(pgbouncer);
-  const behind = [haproxy.read, ...haproxy.others].flatMap(({ servers }) => servers);
-  return !leadsTo(haproxy, port) && behind.some((server) => server.port === port);
-}
 
 /** A note where the applications may use other ports than the load. */
-function chosenPorts({ haproxy, pgbouncer, via = [] }: ProxySources): Change[] {
+function chosenPorts({ haproxy, poolers: [pgbouncer], via = [] }: ProxySources): Change[] {
   if (!haproxy || via.length > 1) return [];
   const { write, read, others } = haproxy;
   const rivals = others.filter((one) => via.length === 0 || useOf(one) === 'read');
@@ -179,18 +140,11 @@ function passedByReplicas(source: HaproxySource): Change[] {
   return [source.hasUnreadCheck ? { ...change, replaces: 'way' } : change];
 }
 
-function leadsTo(haproxy: HaproxySource | undefined, wanted: number): boolean {
-  return haproxy?.write.servers.some(({ port }) => port === wanted) ?? false;
-}
-
-async function portsOf(haproxy: HaproxySource, beside: PgbouncerPlace | undefined): Promise<LineContext['ports']> {
-  const { services } = await loadTopology(WITH_PGBOUNCER.beside);
-  const { postgres, pgbouncer, rest } = services.find(({ role }) => role === 'patroni')?.ports ?? {};
-  if (!postgres || !pgbouncer || !rest) throw new Error('a topology whose nodes have no ports');
-  // Writes may go through PgBouncer, and reads past it.
-  const isDirect = ({ port }: Server) => !beside || (port === beside.port && !leadsTo(haproxy, port));
+function portsOf({ services }: Topology, hasPoolers: boolean): LineContext['ports'] {
+  const { postgres, rest } = services.find(({ role }) => role === 'patroni')?.ports ?? {};
+  if (!postgres || !rest) throw new Error('a topology whose nodes have no ports');
   return {
-    clients: (server) => (isDirect(server) ? postgres : pgbouncer).container,
+    clients: ({ reaches }) => (hasPoolers && reaches === 'pooler' ? USUAL_PORTS.pgbouncer : postgres.container),
     rest: rest.container,
     postgres: postgres.container,
   };

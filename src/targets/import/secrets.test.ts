@@ -64,9 +64,9 @@ describe('a stack file', () => {
     expect((await parseStack(text, 'x')).settings.synchronousMode).toBe(true);
   });
 
-  it('has no PgBouncer where the stack cannot have one, and says so', async () => {
+  it('has a PgBouncer with any DCS', async () => {
     const text = await written({ patroni: PATRONI, pgbouncer: '[pgbouncer]\npool_mode = session\n' });
     await expect(parseStack(text, 'x')).resolves.toMatchObject({ topology: 'consul' });
-    expect(text).toContain('left out: the stack has it only beside nodes with etcd');
+    expect(text).toContain('pool_mode = session');
   });
 });

@@ -15,6 +15,8 @@ import {
   sectionOf,
   type Mapping,
 } from '../../cluster/components/patroni/values.js';
+import type { PgbouncerConfig } from '../../cluster/components/pgbouncer/config-file.js';
+import { demandsServerTls } from '../../cluster/components/pgbouncer/file-settings.js';
 import { TLS_PARTS, type TlsPart } from '../../cluster/components/tls.js';
 import type { HttpEndpoint } from '../../core/http.js';
 import type { HaproxySource } from './haproxy-source.js';
@@ -27,19 +29,20 @@ interface TlsSources {
   current: Mapping | undefined;
   rest: HttpEndpoint | undefined;
   haproxy: HaproxySource | undefined;
+  poolers: readonly PgbouncerConfig[];
 }
 
 const NO_CLIENT_CERTIFICATES = { why: 'changed: clients of the twin log in with a password' };
 
 /** The twin's `tls`, and its haproxy.cfg with the health checks that go with it. */
 export function takeTls(
-  { nodes, current, rest, haproxy }: TlsSources,
+  { nodes, current, rest, haproxy, poolers }: TlsSources,
   twinHaproxy: string | undefined,
   findings: Findings,
 ): { tls?: TlsPart[]; haproxy?: string } {
   const check = haproxy && checkTlsOf(checkedBy(haproxy.write.back, haproxy.sections), haproxy.sections);
   const has: Record<TlsPart, boolean> = {
-    postgresql: hasSsl(nodes, current),
+    postgresql: hasSsl(nodes, current) || (nodes.length === 0 && poolers.some(demandsServerTls)),
     rest: nodes.map(hasRestTls).includes(true) || rest?.tls !== undefined || check !== undefined,
     etcd: nodes.map(hasDcsTls).includes(true),
   };

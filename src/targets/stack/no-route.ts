@@ -6,7 +6,7 @@ import { after, scopeOf, sectionsOf, type ConfigSection } from '../../cluster/co
 import { listenersOfStack, type Listener } from '../../cluster/components/haproxy/listeners.js';
 import { serversOf } from '../../cluster/components/haproxy/servers.js';
 import { haproxyTimeMs } from '../../cluster/components/settings-table.js';
-import { observerTls } from '../../cluster/components/tls.js';
+import { observerTlsAt } from '../../cluster/components/tls.js';
 import { messageOf } from '../../core/errors.js';
 import { queryOnce } from '../../core/postgres.js';
 import { lastLogLines } from '../../infra/docker/container-log.js';
@@ -102,7 +102,7 @@ async function answerAt(
     return 'unclear';
   const { user, database = user } = cluster.topology.accounts.app;
   const { host, port } = endpointOf(proxy, name);
-  const login = { host, port, user, database, password: cluster.credentials.app, ssl: observerTls(cluster) };
+  const login = { host, port, user, database, password: cluster.credentials.app, ssl: observerTlsAt(cluster, name) };
   const limits = { connectionTimeoutMillis: ANSWER_MS, query_timeout: ANSWER_MS };
   const ask = (): Promise<string> =>
     queryOnce<{ replica: boolean }>({ ...login, ...limits }, 'SELECT pg_is_in_recovery() AS replica').then(

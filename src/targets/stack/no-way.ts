@@ -4,8 +4,8 @@ import { loadEndpoints } from '../../cluster/components/routers.js';
 import { observerTls } from '../../cluster/components/tls.js';
 import { movingAddresses } from '../../cluster/components/vip/holders.js';
 import { messageOf } from '../../core/errors.js';
-import type { Endpoint } from '../../core/http.js';
 import { queryOnce } from '../../core/postgres.js';
+import type { RouteHost } from '../../core/route-endpoint.js';
 import type { ClusterProblem } from '../../history/no-cluster.js';
 import { execute } from '../../infra/docker/exec.js';
 import { containerIdOf } from '../../infra/remote/docker.js';
@@ -50,9 +50,9 @@ export function wayChecks(docker: Docker, cluster: Twin): ProxyCheck[] {
   return [check];
 }
 
-function errorAt(cluster: Twin, { host, port }: Endpoint): Promise<string | undefined> {
+function errorAt(cluster: Twin, { host, port, needsTls = cluster.needsTls }: RouteHost): Promise<string | undefined> {
   const { user, database = user } = cluster.topology.accounts.app;
-  const login = { host, port, user, database, password: cluster.credentials.app, ssl: observerTls(cluster) };
+  const login = { host, port, user, database, password: cluster.credentials.app, ssl: observerTls({ needsTls }) };
   const limits = { connectionTimeoutMillis: ANSWER_MS, query_timeout: ANSWER_MS };
   return queryOnce({ ...login, ...limits }, WRITE).then(() => undefined, messageOf);
 }

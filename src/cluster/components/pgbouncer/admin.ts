@@ -1,5 +1,6 @@
 import { ReopeningSession } from '../../../core/postgres.js';
 import { endpointOf, type Cluster, type StackNode } from '../cluster.js';
+import { observerTlsAt } from '../tls.js';
 
 /** The name of PgBouncer's port in a topology. */
 export const PGBOUNCER_PORT = 'pgbouncer';
@@ -38,6 +39,7 @@ export class AdminConsole {
       user: topology.accounts.superuser.user,
       password: credentials.superuser,
       database: CONSOLE,
+      ssl: observerTlsAt({ topology }, PGBOUNCER_PORT),
       connectionTimeoutMillis: timeoutMs,
       query_timeout: timeoutMs,
     });

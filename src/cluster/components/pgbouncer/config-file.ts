@@ -53,7 +53,7 @@ export function parsePgbouncerConfig(text: string): PgbouncerConfig {
   const named = (wanted: string): Database | undefined => databases.find(({ name }) => name === wanted);
   const write = named(LOAD_DATABASES.write) ?? named('*');
   const listens = {
-    hosts: address?.value.split(/[\s,]+/).filter(Boolean) ?? [],
+    hosts: listIn(address?.value),
     line: address?.line ?? header,
     port: portIn(port?.value) ?? USUAL_PORTS.pgbouncer,
     portLine: port?.line ?? header,
@@ -87,8 +87,12 @@ export function isSocketDirectory(host: string): boolean {
   return /^([/@]|$)/.test(host);
 }
 
-function isParametersHeader({ kind, name }: Statement): boolean {
+export function isParametersHeader({ kind, name }: Statement): boolean {
   return kind === 'header' && name === PARAMETERS;
+}
+
+function listIn(text = ''): string[] {
+  return text.split(',').flatMap((word) => word.trim() || []);
 }
 
 function portIn(text = ''): number | undefined {

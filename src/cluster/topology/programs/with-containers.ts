@@ -5,6 +5,7 @@ import { isProxy, publishedPorts } from '../custom-haproxy.js';
 import type { StackServices } from '../resize.js';
 import type { Topology } from '../topology.js';
 import { containersOf, type ProgramContainer } from './containers.js';
+import { withPoolerTls } from './pgbouncer-tls.js';
 import { routesOf } from './routes.js';
 import { wayOf, type WayKeys } from './way.js';
 
@@ -42,7 +43,7 @@ export function withContainers(
   return {
     services: [...all.values()].map(([service]) => service),
     compose: Object.fromEntries([...all].map(([name, [, written]]) => [name, written])),
-    routes: routesOf(way, containers),
+    routes: withPoolerTls(routesOf(way, containers), stack),
   };
 }
 

@@ -2,7 +2,7 @@ import { valueAt } from '../../components/patroni/node-config.js';
 import { sectionOf, type Mapping } from '../../components/patroni/values.js';
 import { MB, parseSize } from '../../../core/size.js';
 import type { StackPlan } from '../add-ons/add-on.js';
-import type { Address, Layout, NodeLayout } from '../layout.js';
+import type { Address, HbaRule, Layout, NodeLayout } from '../layout.js';
 import { LOOPBACK, type TwinHosts } from './hosts.js';
 import type { TwinLogins } from './logins.js';
 import { NETWORK, reference } from './variables.js';
@@ -96,6 +96,7 @@ function hbaOf({ plan: { topology }, layout, hosts, logins }: Twin, node: string
   const { superuser, app } = topology.accounts;
   const database = app.database ?? app.user;
   const tcp = topology.tls?.includes('postgresql') ? 'hostssl' : 'host';
+  const hasPooler = topology.services.some(({ ports }) => 'pgbouncer' in ports) && hosts.containers.length > 0;
   const rules = own.hba?.flatMap(({ type, databases, users, from = ['all'], method }) => {
     if (method === 'invalid') return [`${type} all all invalid`];
     if (databases.length === 0 || users.length === 0) return [];
@@ -110,8 +111,22 @@ function hbaOf({ plan: { topology }, layout, hosts, logins }: Twin, node: string
     `${tcp} all,replication all ${NETWORK.gateway}/32 ${PASSWORD}`,
     `${tcp} all ${app.user} all ${PASSWORD}`,
     `${tcp} ${database} all all ${PASSWORD}`,
+    // The rules cannot name the twin's application, which the user's PgBouncer brings by a socket or without TLS.
+    ...(hasPooler && admitsApplications(own.hba, ['local']) ? [`local ${database} ${app.user} ${PASSWORD}`] : []),
+    ...(hasPooler && admitsApplications(own.hba, ['host', 'hostnossl'])
+      ? [`host ${database} all all ${PASSWORD}`]
+      : []),
     ...(rules ?? ['local all,replication all trust', `${tcp} all,replication all all ${PASSWORD}`]),
   ];
+}
+
+/** Whether a rule of these types lets in some user beside the superuser, before one that turns all away. */
+function admitsApplications(rules: readonly HbaRule[] | undefined, types: readonly HbaRule['type'][]): boolean {
+  const admits = ({ method }: HbaRule): boolean => method === 'password' || method === 'trust';
+  const decisive = rules
+    ?.filter(({ type, databases }) => types.includes(type) && databases.some((one) => one === 'all' || one === 'other'))
+    .find((rule) => (admits(rule) ? rule.users.some((user) => user !== 'postgres') : rule.users.includes('all')));
+  return rules === undefined || (decisive !== undefined && admits(decisive));
 }
 
 function dcsSectionOf({ plan, hosts }: Twin, node: string, listed: readonly Address[]): Mapping {

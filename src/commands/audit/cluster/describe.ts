@@ -1,3 +1,5 @@
+import { POOLER_NAMES } from '../../../cluster/components/router-models.js';
+import { wayOf } from '../../../cluster/topology/programs/way.js';
 import { NO_HTTP_CHECK } from '../../../cluster/components/haproxy/health-check.js';
 import { useOf, type Listener } from '../../../cluster/components/haproxy/listeners.js';
 import { DCS_SECTIONS } from '../../../cluster/components/patroni/node-config.js';
@@ -136,16 +138,17 @@ function entriesOf(input: Input, hostOf: (program: string) => string): ClusterEn
     ...(write ? [entry(write, others.length > 0 ? 'writes of the drills' : 'writes')] : []),
     ...(read && read !== write ? [entry(read, others.length > 0 ? 'reads of the drills' : 'reads')] : []),
     ...others.map((one) => entry(one, `${useOf(one)}s, in no drill`)),
-    ...((pgbouncer ?? input.imported?.read.pooler)
+    ...((pgbouncer ?? wayOf(input.stack).poolers[0])
       ? [{ name: 'PgBouncer', detail: fixed ? 'with a fixed node' : describePooler(input), targets: fixed ?? [] }]
       : []),
   ];
 }
 
-function describePooler({ stack, imported }: Input): string {
-  const upstream = imported?.read.pooler?.upstream;
-  if (stack.pgbouncerPlace === 'before-haproxy') return `in front of ${upstream ?? 'HAProxy'}`;
-  return `beside each node${stack.pgbouncer ? '' : ', in no drill'}`;
+function describePooler({ stack }: Input): string {
+  const { upstream, isPooled, atAddress } = wayOf(stack);
+  if (upstream ?? stack.pgbouncerPlace === 'before-haproxy')
+    return `in front of ${upstream?.[0]?.startsWith('vip') ? 'the virtual IP' : stack.haproxy ? 'HAProxy' : 'a balancer'}`;
+  return `beside each node${stack.pgbouncer || isPooled || POOLER_NAMES.some((name) => name === atAddress) ? '' : ', in no drill'}`;
 }
 
 /** The picture as plain lines, for Markdown and the terminal. The caller escapes them. */

@@ -90,7 +90,7 @@ export interface HostFacts extends Notes, VipSources {
   wal?: WalReport | undefined;
   /** The twin has the first. */
   proxies: ProxyFacts[];
-  pgbouncer: JoinedText | undefined;
+  poolers: JoinedText[];
   /** Of etcd and HAProxy. */
   env: EnvEntry[];
   /** The voting members, as the DCS itself lists them. */
@@ -104,11 +104,11 @@ export function environmentOf(host: string, program: string): string {
 }
 
 /** Replaces each line of a joined text by `host:/path:line`, and drops the line numbers of environments. */
-export function located(text: string, { proxies, pgbouncer }: Pick<HostFacts, 'proxies' | 'pgbouncer'>): string {
+export function located(text: string, { proxies }: Pick<HostFacts, 'proxies'>): string {
   return text
     .replaceAll(/(:environment of [\w-]+)(:\d+)+/g, '$1')
-    .replaceAll(/([^\s(]+:(?:HAProxy|PgBouncer)):(\d+)/g, (all, name: string, number: string) => {
-      const line = [...proxies, pgbouncer].find((one) => one?.path === name)?.lines[Number(number) - 1];
+    .replaceAll(/([^\s(]+:HAProxy):(\d+)/g, (all, name: string, number: string) => {
+      const line = proxies.find((one) => one.path === name)?.lines[Number(number) - 1];
       return line ? `${line.file.path}:${line.number}` : all;
     });
 }

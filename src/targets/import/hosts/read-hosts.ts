@@ -67,7 +67,7 @@ export async function readHosts(hosts: readonly Host[], options: ReadOptions): P
   const vipManager = (
     await each('vip-manager', VIRTUAL_IP, (host, one) => readVipManagerOf(host, one, strangers))
   ).flat();
-  for (const texts of [proxies, poolers]) noteDifferences(texts, notes);
+  noteDifferences(proxies, notes);
   const names = patronis.map(({ values }) => memberName(values));
   const unread = (cluster?.members ?? []).map(({ name }) => name).filter((name) => !names.includes(name));
   for (const subject of unread.length > 0 ? [OTHER_NODES, UNIT, 'watchdog device'] : [])
@@ -80,7 +80,7 @@ export async function readHosts(hosts: readonly Host[], options: ReadOptions): P
     nodes: isEnclosed ? nodes.map((node) => ({ ...node, isEnclosed })) : nodes,
     ...{ cluster, saved, wal, proxies, keepalived, vipManager, dcsMembers, reasons: notes.reasons },
     leader: cluster?.members.find(({ role }) => LEADER_ROLES.includes(role))?.name,
-    pgbouncer: poolers[0],
+    poolers,
     env: [...etcd, ...(proxies[0]?.env ?? [])],
     running: { ...(await readReleases(hosts)), ...(proxies[0]?.version && { haproxy: proxies[0].version }) },
     changes: [

@@ -7,8 +7,7 @@ import type { Host } from '../../inspect/connect.js';
 import type { HostProgram } from '../../inspect/survey.js';
 import type { EnvEntry } from '../env-file.js';
 import { isLocal, parseHost } from '../layout/addresses.js';
-import { portsOfPooler } from '../pgbouncer-place.js';
-import { parsePgbouncer } from '../pgbouncer-source.js';
+import { pgbouncerOnHost, portsOfPooler } from '../pgbouncer-source.js';
 import { environmentOf, type HostLine, type JoinedText, type Notes, type ProxyFacts } from './facts.js';
 import { accessTo, ask, joined, noteChanged, pathFor, readLines, Unread } from './host-files.js';
 import { configPathsIn } from '../../inspect/running.js';
@@ -93,7 +92,7 @@ export async function readPgbouncer(host: Host, program: HostProgram, signs: Sig
     return other === undefined ? undefined : { path: pathFor(program, other) };
   });
   const text = joined(`${host.name}:PgBouncer`, lines);
-  const ports = portsOfPooler(parsePgbouncer(text.text, text.path, {})).upstreamPorts;
+  const ports = portsOfPooler(pgbouncerOnHost(text)).upstreamPorts;
   if (ports.length > 0 && ports.every((port) => signs.foreignPorts.includes(port)))
     throw new Unread(`the PgBouncer on ${host.name} leads to another cluster`);
   noteChanged(
@@ -111,7 +110,7 @@ export function noteDifferences([first, ...others]: readonly JoinedText[], notes
     lines
       .map((line) => ({ ...line, text: line.text.replace(/(^|\s)[#;].*/, '').replace(/(bind\s+)\S*:/, '$1') }))
       .map((line) => ({ ...line, text: line.text.trim().split(/\s+/).join(' ') }))
-      .filter(({ text }) => text !== '' && !/^(listen_addr|node|description|stats|log)\b/.test(text));
+      .filter(({ text }) => text !== '' && !/^(node|description|stats|log)\b/.test(text));
   if (!first) return;
   const model = essence(first);
   for (const own of others.map(essence)) {

@@ -28,7 +28,7 @@ export function sectionWith({ file, dynamic }: NodeContext, key: string): Sectio
 
 /** The same for a parameter of PostgreSQL. */
 export function parameterIn(
-  { file, dynamic }: NodeContext,
+  { file, dynamic }: Pick<NodeContext, 'file' | 'dynamic'>,
   name: string,
 ): { value: unknown; place: Place } | undefined {
   for (const parameters of [file, dynamic].flatMap((one) => one?.section('postgresql').section('parameters') ?? [])) {

@@ -1,8 +1,9 @@
 import { isIP } from 'node:net';
 import { after } from '../../../cluster/components/haproxy/config-file.js';
 import type { Server } from '../../../cluster/components/haproxy/servers.js';
+import { USUAL_PORTS } from '../../../cluster/components/usual-ports.js';
 import type { Address } from '../../../cluster/topology/layout.js';
-import { isLocal, parseHost } from './addresses.js';
+import { isLocal, LOOPBACK, parseHost } from './addresses.js';
 import type { Network } from './network.js';
 
 /** A server of HAProxy, and where it leads in the twin. */
@@ -36,7 +37,7 @@ export function nodeAt(server: Server, section: readonly Server[], network: Netw
 export function placeServers(
   servers: readonly (Server & { node: string })[],
   network: Network,
-  poolerPort: number | undefined,
+  poolers: readonly PoolerPorts[],
 ): PlacedServer[] {
   const sharesNetwork = servers.some(({ host }) => isIP(host) !== 0 && network.at(host).length > 0);
   const hostOf = (written: string, meant: string): string => {
@@ -75,9 +76,17 @@ export function placeServers(
     const earlier = placed.slice(0, index).filter(({ node }) => node === server.node).length;
     const twinName = earlier === 0 ? server.node : `${server.node}-${earlier + 1}`;
     const named = { ...server, twinName, assumption: isGuess ? guess : undefined };
+    if (isPooler(server, placed, poolers, network)) return { ...named, reaches: 'pooler' };
+    const isAstray =
+      server.port === USUAL_PORTS.pgbouncer &&
+      poolers.some(({ upstreamPorts }) => upstreamPorts.includes(USUAL_PORTS.postgres));
+    if (server.reaches === undefined && isAstray) return { ...named, reaches: 'closed' };
     if (server.reaches !== 'closed') return named;
-    if (server.port === poolerPort) return { ...named, reaches: undefined };
-    return mayBePooler(server, placed)
+    // The file of the PgBouncer beside that PostgreSQL has another port.
+    const isKnown = poolers.some(({ upstreamPorts }) =>
+      upstreamPorts.some((port) => network.serviceAt(network.machine(server.node), port, 'postgres') === 'postgres'),
+    );
+    return !isKnown && mayBePooler(server, placed)
       ? { ...named, reaches: undefined, assumption: 'a pooler at its port leads to the PostgreSQL beside it' }
       : named;
   });
@@ -90,6 +99,27 @@ function describeGuess(servers: readonly (Server & { node: string })[], network:
   if (servers.every(({ host }, index) => host === nodes[index]))
     return isOne ? `the name ${list} resolves to this node` : `the names ${list} resolve to these nodes`;
   return isOne ? `its address is another one of ${list}` : `their addresses are other ones of ${list}, in this order`;
+}
+
+/** Where a PgBouncer listens, and the ports that it connects to. */
+export interface PoolerPorts {
+  port: number;
+  upstreamPorts: readonly number[];
+}
+
+/** Whether a server is one of the user's PgBouncers. On a host with several nodes, each has its own port. */
+function isPooler(
+  server: Omit<PlacedServer, 'twinName'>,
+  all: readonly Server[],
+  poolers: readonly PoolerPorts[],
+  network: Network,
+): boolean {
+  const { reaches, host, node } = server;
+  const hasPooler = ({ port }: Server): boolean =>
+    poolers.some((one) => one.port === port && (port !== USUAL_PORTS.postgres || !one.upstreamPorts.includes(port)));
+  if (reaches === undefined || reaches === 'closed') return all.some((one) => one.host === host && hasPooler(one));
+  const isHidden = (): boolean => network.machine(node).postgres.listens.every((one) => one.host === LOOPBACK);
+  return reaches === 'postgres' && hasPooler(server) && !network.isTrial && isHidden();
 }
 
 /** A pooler runs on all nodes, and seldom at the ports of further PostgreSQL instances. */

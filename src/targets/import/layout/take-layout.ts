@@ -18,14 +18,13 @@ interface LayoutSources {
   nodeCount: number;
   dynamic: Section;
   env: readonly EnvEntry[];
-  poolerHosts: string[] | undefined;
   /** As the DCS itself lists them. */
   dcsMembers?: readonly Endpoint[] | undefined;
 }
 
 /** Translates the user's hosts, addresses and logins into stand-ins, with their mistakes. */
 export function takeLayout(
-  { network, nodeCount, dynamic, env, poolerHosts, dcsMembers }: LayoutSources,
+  { network, nodeCount, dynamic, env, dcsMembers }: LayoutSources,
   findings: Findings,
 ): { layout: Layout; legend: Legend; dcsNodes: number | undefined } {
   const { standIns } = network;
@@ -56,7 +55,6 @@ export function takeLayout(
     paused: pause || undefined,
     isStandbyCluster: standby ? true : undefined,
     ...(contexts[0] && takeLogicalSlots(contexts[0])),
-    poolerHosts,
   };
   // The copy has no undefined values, and no object twice, which YAML would write as an alias.
   const plain = JSON.parse(JSON.stringify(layout)) as Layout;

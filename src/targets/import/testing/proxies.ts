@@ -23,14 +23,13 @@ export async function importTexts(
   const { members = new Members() } = target;
   const sources = {
     haproxy: haproxy === undefined ? undefined : parseHaproxy(haproxy, 'h.cfg', variables),
-    pgbouncer: pgbouncer === undefined ? undefined : parsePgbouncer(pgbouncer, 'p.ini', variables),
+    poolers: pgbouncer === undefined ? [] : [parsePgbouncer(pgbouncer, 'p.ini', variables)],
   };
-  const result = await importProxies(sources, {
+  const result = importProxies(sources, {
     members,
     network: new Network(),
     topology,
     isComplete: false,
-    suite: 'trixie',
     ...target,
   });
   const listed = result.changes.map(({ at, was, why }) => `${at} ${was} ${why}`).join('\n');
