@@ -89,7 +89,7 @@ export function addSourceOptions(command: Command): Command {
     .option('--show-config <file>', 'the output of `patronictl show-config`')
     .option('--env-file <file>', 'PATRONI_* variables, and values for placeholders in the files', collect)
     .option('--haproxy <file>', 'a haproxy.cfg or a folder of *.cfg; once for each `haproxy -f`', collect)
-    .option('--pgbouncer <file>', 'the pgbouncer.ini of the database hosts')
+    .option('--pgbouncer <file>', 'your pgbouncer.ini, wherever it runs')
     .option('--etcd <file>', "etcd's YAML file; once for each member", collect)
     .option('--keepalived <file>', 'a keepalived.conf; once for each host', collect)
     .option('--vip-manager <file>', "vip-manager's file; once for each node", collect)

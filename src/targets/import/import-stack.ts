@@ -22,7 +22,7 @@ import { readEnvFile, variablesOf, type EnvEntry } from './env-file.js';
 import { readEtcdFiles } from './etcd-file.js';
 import { readVipFiles, virtualIpsOf } from './vip/sources.js';
 import { takePrograms } from './vip/take-programs.js';
-import { portsOfPooler } from './pgbouncer-place.js';
+import { portsOfPooler } from './pgbouncer-source.js';
 import { takeDcs } from './patroni-dcs.js';
 import { patroniFilesOf, readPatroniFiles, refuseStrangers } from './patroni-file.js';
 import { assignNodes, nodeFinder } from './patroni-nodes.js';
