@@ -7,9 +7,8 @@ import { dcsNodes, dcsOf } from '../../cluster/components/dcs-registry.js';
 import { isLeader, isStreaming, patroniStatus, type PatroniStatus } from '../../cluster/components/patroni/client.js';
 import { awaitPoolerUpstream } from '../../cluster/components/pgbouncer/upstream.js';
 import { loadEndpoints, routerPrograms, settleRouters } from '../../cluster/components/routers.js';
-import type { Endpoint } from '../../core/http.js';
 import { queryOnce } from '../../core/postgres.js';
-import type { RouteEndpoint } from '../../core/route-endpoint.js';
+import type { RouteEndpoint, RouteHost } from '../../core/route-endpoint.js';
 import { lastLogLines } from '../../infra/docker/container-log.js';
 import type { Engine } from '../../infra/docker/engine.js';
 import { patroniNodes, type Cluster, type StackNode } from '../../cluster/components/cluster.js';
@@ -191,11 +190,15 @@ async function once(cluster: Unversioned, { hosts }: RouteEndpoint, statement: s
   throw failure;
 }
 
-async function runOn(cluster: Unversioned, { host, port }: Endpoint, statement: string): Promise<void> {
+async function runOn(
+  cluster: Unversioned,
+  { host, port, needsTls = cluster.needsTls }: RouteHost,
+  statement: string,
+): Promise<void> {
   const { app } = cluster.topology.accounts;
   const limits = { connectionTimeoutMillis: 1000, query_timeout: 2000 };
   const login = { user: app.user, database: app.database ?? app.user, password: cluster.credentials.app };
-  await queryOnce({ host, port, ssl: observerTls(cluster), ...login, ...limits }, statement);
+  await queryOnce({ host, port, ssl: observerTls({ needsTls }), ...login, ...limits }, statement);
 }
 
 /** What runs there, by the versions that it reports. */
