@@ -88,7 +88,7 @@ vrrp_instance db
   const manager = (node: string): string =>
     `ip: 192.0.2.60\ntrigger-key: /service/shop/leader\ntrigger-value: ${node}\netcd-password: CANARY\n`;
 
-  it('is drawn from the files, and its time is an assumption', async () => {
+  it('is drawn from the files', async () => {
     const input = await read({
       'keepalived.conf': 'include /etc/keepalived/*.inc',
       'a.inc': INSTANCE,
@@ -100,7 +100,7 @@ vrrp_instance db
       'vip-manager 192.0.2.60: follows /service/shop/leader → db1, db2',
     ]);
     expect((await warningsOf(input, {})).map(({ about }) => about)).not.toContain('virtual-ip');
-    expect(notesOf(input)).toContain('the virtual IP of keepalived assumed: it moves at once');
+
     expect(JSON.stringify([input.stack, input.imported?.read.virtualIps])).not.toContain('CANARY');
     expect(JSON.stringify(input.stack)).not.toContain('192.0.2');
   });

@@ -3,6 +3,7 @@ import type { Engine } from '../../infra/docker/engine.js';
 import { runHelper } from '../../infra/docker/helper-container.js';
 import { newRunOwner, runLabelOf } from '../../infra/docker/labels.js';
 import { UNVERIFIED, VERIFIED } from '../../cluster/components/haproxy/tls-checks.js';
+import { ADDRESS_STAND_IN } from '../../cluster/topology/programs/stand-ins.js';
 
 /**
  * Has HAProxy check a file. `places` has the user's file and line for each of its own lines.
@@ -14,8 +15,10 @@ export async function checkHaproxy(
   text: string,
   { file, places }: { file: string; places: readonly string[] },
 ): Promise<void> {
-  // Only a running stack has the file of the authority.
-  const encoded = Buffer.from(`${text.replaceAll(VERIFIED, UNVERIFIED)}\n`).toString('base64');
+  // Only a running stack has the file of the authority, and addresses for the stand-ins.
+  const encoded = Buffer.from(
+    `${text.replaceAll(VERIFIED, UNVERIFIED).replaceAll(ADDRESS_STAND_IN, '127.0.0.1')}\n`,
+  ).toString('base64');
   const script = `
     echo ${encoded} | base64 -d > /tmp/own.cfg
     # This container has no network, and some releases refuse a name server that they have no route to.

@@ -68,7 +68,7 @@ function wordsOf(statement: Statement): string[] {
   const [block = '', outer] = ancestorsOf(statement)
     .slice(1)
     .map((one) => one.keyword);
-  if (/^virtual_ipaddress/.test(block)) return [withoutPrefix(keyword), ...values];
+  if (/^virtual_ipaddress/.test(block)) return withoutPrefix([keyword, ...values].join(' ')).split(' ');
   if (/^[{}]$/.test(keyword) || !/^(vrrp_)?track_(process|file)$/.test(block)) return [keyword, ...values];
   const isProcess = block.endsWith('process');
   if (outer !== undefined) return renamed(block, [keyword, ...(isProcess ? values : [])]);
@@ -81,7 +81,7 @@ function renamed(block: string, [name, ...rest]: readonly string[]): string[] {
   return name === undefined ? [] : [`${block.replace(/.*_/, '')}_${name}`, ...rest];
 }
 
-/** With the user's prefix, the holder would use the address as its source in the twin's larger subnet. */
-function withoutPrefix(address: string): string {
-  return address.replace(/\/([12]?\d|3[0-2])$/, '');
+/** With the user's prefix, the holder would use the address as its source in the twin's larger subnet. A broadcast needs one. */
+function withoutPrefix(entry: string): string {
+  return entry.replace(/^(\S*)\/([12]?\d|3[0-2])(?= |$)/, '$1').replace(/ (brd|broadcast) \S+/, '');
 }

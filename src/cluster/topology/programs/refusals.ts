@@ -31,9 +31,10 @@ const COMPLAINTS: Partial<Record<ProgramName, Complaints>> = {
   },
   keepalived: {
     title: 'keepalived',
-    error: /Line \d+\)|\b(error|cannot|unable|invalid|missing|permanent)\b|doesn't exist/i,
-    // lib/parser.c gives a line number to each error in the file, and to nothing else.
-    ignores: /Line \d+\) (?!WARNING|Truncating auth_pass)|not found, ignoring|Disabling track script/,
+    error: /Line \d+\)|\b(error|cannot|unable|invalid|missing|must be|permanent)\b|doesn't exist/i,
+    // lib/parser.c numbers each error in the file. keepalived's own sample has intervals of 0, which change nothing.
+    ignores:
+      /Line \d+\) (?!WARNING|Truncating auth_pass|vrrp_g\w+_interval '0')|not found, ignoring|ignoring tracked script|Disabling track script/,
     lineNumber: /Line (\d+)\)/,
   },
   'vip-manager': {

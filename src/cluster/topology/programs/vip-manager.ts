@@ -54,11 +54,8 @@ function linesOf({ file = '', host, version }: Program, context: RunnerContext):
   );
   const { dcsType, value } = readVipManager(entries);
   const hasTls = context.hasTls('etcd') || context.hasTls('rest');
-  // Only an etcd of ours has logins.
-  const logsIn =
-    context.hasTls('etcd') &&
-    dcsType.value.startsWith('etcd') &&
-    !context.programs.some(({ host: own, program }) => own.startsWith('dcs') && program.startsWith('etcd'));
+  // Only an etcd of ours has logins. Another one lets each client in.
+  const logsIn = context.hasTls('etcd') && dcsType.value.startsWith('etcd');
   const added: Partial<Record<SettingName, string>> = {
     ...(!value && { 'trigger-value': host }),
     ...(logsIn && { 'etcd-user': TLS_USER, 'etcd-password': PASSWORD }),

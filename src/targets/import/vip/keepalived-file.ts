@@ -22,6 +22,8 @@ const USUAL_GROUP = '224.0.0.18';
 const KEYWORD = /^[A-Z]?[a-z][a-z_-]{0,39}(?:[346][a-z_]*2?)?$/;
 const PLAIN_VALUE =
   /^([+-]?\d{1,6}([.,]\d{1,6})?(ms|s)?|\+|master|backup|pass|ah|true|false|on|off|yes|no|weight|(no)?reverse|dev|label|brd|scope|global|link|host|no_track|noprefixroute|(min|max)_ttl|initial|partial)$/i;
+/** Also misspelled: the value of such a setting may be a plain number. */
+export const SECRET_NAME = /pas|pw|secr|tok|pin/i;
 const NAMED_BLOCK = /^(vrrp_(instance|script|sync_group|track_(process|file))|track_(file|group))$/;
 
 /** Whether a text stands for an address: one, or a placeholder. */
@@ -115,6 +117,11 @@ class Translation {
     const { keyword, values, parent } = statement;
     const { hosts } = this.context;
     const [first = ''] = values;
+    if (keyword === 'enable_script_security' && !this.statements.some((one) => /^(script_)?user$/.test(one.keyword)))
+      note(this.context, statement, {
+        was: keyword,
+        why: 'assumed: the user keepalived_script exists; without it, no script runs',
+      });
     if (values.length === 0) return [];
     if (NAMED_BLOCK.test(keyword)) return values.map((one) => this.name(one));
     if (/^(script|process|file)$/.test(keyword)) return [this.check(statement)];
@@ -129,7 +136,7 @@ class Translation {
       return ['root'];
     }
     // keepalived cuts a password at eight characters.
-    if (/pass|pwd|secret|token|key/i.test(keyword) || (parent?.keyword === 'authentication' && !/type/.test(keyword)))
+    if (SECRET_NAME.test(keyword) || (parent?.keyword === 'authentication' && !/type/.test(keyword)))
       return [`secret${hosts.numberOf('secret', first.slice(0, 8))}`];
     if (/mcast_(group|dst_ip)/.test(keyword))
       return [first === USUAL_GROUP ? first : `224.0.0.${100 + hosts.numberOf('group', first)}`];

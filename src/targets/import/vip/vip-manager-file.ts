@@ -17,7 +17,7 @@ import { decidedText, isLocal, parseEndpoints } from '../layout/addresses.js';
 import { placeholderIn } from '../placeholders.js';
 import { note, withFile, type VipContext } from './context.js';
 import { asSeenBy, type Placed } from './hosts.js';
-import { isAddress } from './keepalived-file.js';
+import { isAddress, SECRET_NAME } from './keepalived-file.js';
 import type { VipManagerSource } from './sources.js';
 
 /** vip-manager's settings as a YAML file in stand-ins, also where the user has variables or flags. */
@@ -128,7 +128,7 @@ class Translation {
         return 'user';
       default:
         if (setting?.endsWith('-file')) return setting.slice('etcd-'.length);
-        if (/pass|pwd|secret|token|pin/.test(name)) return `secret${hosts.numberOf('secret', value)}`;
+        if (SECRET_NAME.test(name)) return `secret${hosts.numberOf('secret', value)}`;
         if (!setting || !placeholderIn(value)) return this.plain(value);
         note(this.context, entry, { was: name, why: 'assumed: its default; give the variable with --env-file' });
         return (

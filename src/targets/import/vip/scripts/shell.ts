@@ -78,6 +78,7 @@ export class Shell implements Asker {
   }
 
   private script(text: string, argv: readonly string[]): Result {
+    if ((this.budget.commands -= 10) < 0) throw new Unreadable();
     const interpreter = /^#!.*/.exec(text)?.[0];
     if (interpreter !== undefined && !/\b(ba|da)?sh\b/.test(interpreter)) throw new Unreadable();
     // Through `env`, the process has the shell's name.
