@@ -21,12 +21,16 @@ import { PATRONI_SOURCE_OPTION, RUNNING_OPTION, SUITE_OPTION, VERSIONS_OPTION } 
 import { addResumeOption } from '../options/resume.js';
 import { addDrillOptions } from '../options/ssh-options.js';
 import { TARGET } from '../../commands/request/parts.js';
+import { SEVERITIES } from '../../verdict/rules/rule.js';
 
 const SOURCES = [...SOURCE_FILES, 'via'];
 
+/** They may differ when a command is resumed. */
+const OUTPUT = ['verbose', 'sarif', 'failOn'];
+
 const EXIT_CODES = `
-Exit codes: 0 no objective is missed · 1 one is missed · 2 one is undecided · 3 environment or harness error
-            64 bad usage · 130 interrupted`;
+Exit codes: 0 no objective is missed · 1 one is missed, or --fail-on · 2 one is undecided
+            3 environment or harness error · 64 bad usage · 130 interrupted`;
 
 /** The only options with which an audit breaks the user's own cluster. */
 const OLD_NAME: Readonly<Record<string, string>> = {
@@ -45,6 +49,10 @@ function addSharedOptions(command: Command): Command {
     .option('--accept-file <file>', 'a YAML file with a line `name: reason` for each accepted warning', collect)
     .option('--seed <n>', 'seed for choosing targets (random by default)', seedNumber)
     .option('--junit <file>', 'also write its JUnit file there')
+    .option('--sarif <file>', 'also write the warnings as SARIF there')
+    .addOption(
+      new Option('--fail-on <severity>', 'fail on warnings at least that grave, unless accepted').choices(SEVERITIES),
+    )
     .option('--verbose', 'also print the fixes with their costs, the assumptions and the runbook', false)
     .addOption(outOption('where the directory with the results is created'))
     .addOption(JSON_OPTION)
@@ -70,7 +78,7 @@ export function addAuditCommand(cli: Command, act: Act): void {
   audit.options.find((option) => option.name() === 'keep-all')?.hideHelp();
   addResumeOption(audit, 'continue an interrupted audit', [
     'arguments',
-    'verbose',
+    ...OUTPUT,
     'allowFaults',
     'allowFaultsOn',
   ]).action(
@@ -86,7 +94,7 @@ export function addDrillCommand(cli: Command, act: Act): void {
     'run the drills on your own cluster, which breaks it; without --allow-faults, only print the plan',
   );
   addDrillOptions(addProjectOptions(drill, []));
-  addResumeOption(drill, 'run the drills that an interruption has left', ['verbose', ...Object.keys(TARGET)]).action(
+  addResumeOption(drill, 'run the drills that an interruption has left', [...OUTPUT, ...Object.keys(TARGET)]).action(
     act(async (options: AuditCommandOptions) => (await import('./drill.js')).drillCommand(options)),
   );
 }

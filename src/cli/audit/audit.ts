@@ -10,7 +10,6 @@ import { isSpread } from '../../commands/campaign/queue/spread-options.js';
 import { resumeCommand } from '../../commands/campaign/resume.js';
 import { wallNow } from '../../core/clock.js';
 import { shownPath } from '../../core/shown-path.js';
-import { writeOverview } from '../../run/jobs/overview.js';
 import { withDataChoices } from '../../scenario/file/data-files.js';
 import { withDumpNeeds } from '../../scenario/file/dumps/dump-needs.js';
 import { hasData } from '../../scenario/file/data.js';
@@ -20,7 +19,7 @@ import type { CommandResult } from '../scenarios/list.js';
 import { log } from '../run/run-progress.js';
 import { type AuditCommandOptions, requestOf } from './request.js';
 import { printFileList } from './file-list.js';
-import { listenerOf, endAudit } from './output.js';
+import { checkOutputs, listenerOf, endAudit } from './output.js';
 
 /** A twin that waits for its key to expire needs little of a core. */
 const TWINS_AT_ONCE = Math.min(6, availableParallelism() + 1);
@@ -36,8 +35,7 @@ export async function auditCommand(url: string | undefined, options: AuditComman
   const usesEngine = options.static !== true && execution.queue === undefined;
   const plan = await planAudit(usesEngine ? await fittedToEngine(input) : input, { rtoMs, rpoMs }, kept.drills);
   const withData = hasData(await withDumpNeeds(withDataChoices(plan.input.stack, stack)));
-  // An unwritable file is noticed at once.
-  await writeOverview([], { junit: options.junit });
+  await checkOutputs(options);
   const { store, startedAt } = await storeFor(kept, plan.input.stack, options);
   const audit = new Audit(plan, { ...kept, startedAt }, store);
   const report = shownPath(join(store.path, 'report.html'));

@@ -10,12 +10,11 @@ import { dryRunOf, findForDryRun, formatDryRun } from '../../targets/shared/dry-
 import { joinGroups, toLines } from '../../verdict/report/document/terminal.js';
 import { log } from '../run/run-progress.js';
 import type { CommandResult } from '../scenarios/list.js';
-import { endAudit, listenerOf } from './output.js';
+import { checkOutputs, endAudit, listenerOf } from './output.js';
 import { requestOf, type AuditCommandOptions } from './request.js';
 import type { NamedTarget, FoundProject } from '../../targets/shared/target.js';
 import { shownPlanOf, planBlocks } from '../../commands/drill/plan-page.js';
 import { formatFlags, shellQuoted } from '../../core/shell.js';
-import { writeOverview } from '../../run/jobs/overview.js';
 import { prepareJob } from '../../run/jobs/prepare.js';
 import { partOf, PLACE } from '../../commands/request/parts.js';
 import { interruptible } from '../interrupt.js';
@@ -72,8 +71,7 @@ export async function runDrills(
   options: AuditCommandOptions,
   command: AuditCommand,
 ): Promise<CommandResult> {
-  // An unwritable file is noticed at once.
-  await writeOverview([], { junit: options.junit });
+  await checkOutputs(options);
   // Drivers need images of their own.
   const sample = await prepareJob('switchover', { out: options.out, clients: kept.clients });
   const context = { jobs: [sample], signal: interruptible(log), log };

@@ -13,7 +13,7 @@ const WHOLE_SOURCES = ['stack', 'compose', 'ssh', 'kube'];
 export function addOperands(command: Command): Command {
   return command.argument(
     '[folder|file|url...]',
-    "your cluster's files, known by their content, or the REST API of one of its Patronis, which gets only GETs",
+    "your cluster's files, and the REST API of one of its Patronis; sends GETs only",
   );
 }
 

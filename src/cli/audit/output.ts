@@ -1,10 +1,18 @@
+import { mkdir } from 'node:fs/promises';
+import { dirname } from 'node:path';
+import { unacceptedIn } from '../../commands/audit/acceptance.js';
 import type { Audit, AuditListener } from '../../commands/audit/audit.js';
 import { renderJUnit } from '../../commands/audit/report/junit.js';
 import { renderTerminal } from '../../commands/audit/report/terminal.js';
+import { renderSarif } from '../../commands/audit/sarif.js';
+import { writeOverview } from '../../run/jobs/overview.js';
+import { orRefuse, write } from '../../run/output/write-file.js';
+import { wrap } from '../../verdict/report/terminal/text.js';
+import type { Severity } from '../../verdict/rules/rule.js';
 import type { CommandResult } from '../scenarios/list.js';
 import { Progress } from '../progress.js';
 import { log, openRunView } from '../run/run-progress.js';
-import { ChaosError } from '../../core/errors.js';
+import { ChaosError, ExitCode } from '../../core/errors.js';
 import { errorOf, type SummaryScreen, endWith } from '../ending.js';
 import { writeWhole } from '../../commands/campaign/store.js';
 import { exitCodeOfVerdict } from '../exit-code.js';
@@ -15,23 +23,43 @@ import { roughly } from '../../core/units.js';
 /** What `audit` and `drill` print. */
 export interface OutputOptions {
   junit?: string | undefined;
+  sarif?: string | undefined;
+  failOn?: Severity | undefined;
   json: boolean;
   verbose?: boolean | undefined;
+}
+
+/** So that an unwritable file is noticed at once, and no earlier audit's file is taken for this one's. */
+export async function checkOutputs({ junit, sarif }: OutputOptions): Promise<void> {
+  await writeOverview([], { junit });
+  if (sarif === undefined) return;
+  await orRefuse(sarif, () => mkdir(dirname(sarif), { recursive: true }));
+  await write(sarif, '');
 }
 
 /** Stores the page, however the runs have ended, and prints it. */
 export async function endAudit(
   audit: Audit,
   failure: ChaosError | null,
-  { report, resume, junit, json, verbose }: OutputOptions & { report: string; resume: string },
+  { report, resume, junit, sarif, failOn, json, verbose }: OutputOptions & { report: string; resume: string },
 ): Promise<CommandResult> {
   const result = await audit.write(errorOf(failure));
   if (junit !== undefined) await writeWhole(junit, renderJUnit(result));
+  if (sarif !== undefined) await write(sarif, renderSarif(result));
   const summary = (screen: SummaryScreen): string => renderTerminal(result, { ...screen, report, verbose });
   // A cluster that a drill has left broken is a verdict on it.
   const isVerdict = failure?.code === 'CLUSTER_BROKEN' && result.verdict === 'fail';
-  const exitCode = exitCodeOfVerdict(result);
-  const ended = endWith({ exitCode, failure, resume, document: result, summary }, json);
+  const unaccepted = failOn === undefined || failure || result.verdict === 'error' ? [] : unacceptedIn(result, failOn);
+  const exitCode = unaccepted.length > 0 ? ExitCode.violated : exitCodeOfVerdict(result);
+  const why = ({ width }: { width: number }): string => {
+    const text = `--fail-on ${failOn} fails the command. Fix or accept: ${unaccepted.join(', ')}.`;
+    return unaccepted.length === 0 ? '' : `\n${wrap(text, width).join('\n')}\n`;
+  };
+  if (json) process.stderr.write(why({ width: Infinity }));
+  const ended = endWith(
+    { exitCode, failure, resume, document: result, summary: (screen) => summary(screen) + why(screen) },
+    json,
+  );
   return isVerdict ? { ...ended, exitCode } : ended;
 }
 

@@ -34,13 +34,14 @@ async function parsed(args: string[]): Promise<object> {
 
 const audit = (options: object) => ({
   command: 'audit',
-  operands: [],
+  operands: ['patroni'],
   options: { acceptFile: ['patroni/accepted.yaml'], ...options },
 });
 
-it.each([
-  ['static', [audit({ static: true })]],
-  ['nightly', [{ command: 'setup' }, audit({ static: false })]],
-])("the job %s of the manual's workflow uses commands and options that exist", async (job, calls) => {
-  expect(await Promise.all(callsIn(job).map(parsed))).toMatchObject(calls);
+it("the manual's workflow uses commands and options that exist", async () => {
+  expect(await Promise.all(callsIn('audit').map(parsed))).toMatchObject([
+    audit({ static: true, sarif: 'audit.sarif', failOn: 'outage' }),
+    { command: 'setup' },
+    audit({ static: false }),
+  ]);
 });

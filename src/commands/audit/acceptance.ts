@@ -5,6 +5,7 @@ import { readUserText } from '../../core/user-text.js';
 import { readYaml } from '../../core/yaml/read.js';
 import { refusal } from '../../core/yaml/source.js';
 import { PROBLEMS } from '../../verdict/rules/registry.js';
+import { bySeverity, type Severity } from '../../verdict/rules/rule.js';
 import type { Plan } from './plan.js';
 import type { AuditResult } from './result.js';
 
@@ -61,6 +62,16 @@ function describeMistake([name, reason]: Entry): string | undefined {
 /** Marks the warnings, and keeps all of them: what they rule out stays missed. */
 export function withAcceptances(plan: Plan, accepted: Acceptances = {}): Plan {
   return { ...plan, warnings: plan.warnings.map((warning) => ({ ...warning, accepted: accepted[warning.about] })) };
+}
+
+/** The names of the warnings that are that grave or graver, and not accepted. One that explains a finding counts too. */
+export function unacceptedIn(
+  { warnings, findings }: Pick<AuditResult, 'warnings' | 'findings'>,
+  severity: Severity,
+): string[] {
+  const remarks = [...findings.flatMap(({ cause }) => cause ?? []), ...warnings];
+  const grave = remarks.filter((one) => one.accepted === undefined && bySeverity(one, { severity }) <= 0);
+  return [...new Set(grave.map(({ rule }) => rule))];
 }
 
 /** The accepted names that neither a warning nor the cause of a finding has. */

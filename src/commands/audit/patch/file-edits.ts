@@ -6,6 +6,7 @@ import { checkOf } from '../../../cluster/components/haproxy/health-check.js';
 import { UsageError } from '../../../core/errors.js';
 import { shownPath } from '../../../core/shown-path.js';
 import { variablesOf } from '../../../targets/import/env-file.js';
+import type { HaproxyText } from '../../../targets/import/haproxy-files.js';
 import { parseHaproxy } from '../../../targets/import/haproxy-source.js';
 import { located } from '../../../targets/import/hosts/facts.js';
 import type { ImportedStack } from '../../../targets/import/import-stack.js';
@@ -141,11 +142,12 @@ function editProxies(
   const { hosts, haproxy } = input.imported.read;
   const at = placeOf(input, edit);
   if (!haproxy) return [{ edit, at }];
-  const proxies = hosts?.proxies.map((one) => ({
-    paths: [one.path],
-    texts: [...new Set(one.lines.map(({ file }) => file.text))],
-    where: at?.startsWith(`${one.host.name}:`) ? at : (one.lines[0]?.file.path ?? one.host.name),
-  })) ?? [{ paths: haproxy.files.map(({ path }) => path), texts: haproxy.files.map(({ text }) => text), where: at }];
+  const proxies =
+    hosts?.proxies.map((one) => ({
+      paths: [one.path],
+      texts: [...new Set(one.lines.map(({ file }) => file.text))],
+      where: at?.startsWith(`${one.host.name}:`) ? at : (one.lines[0]?.file.path ?? one.host.name),
+    })) ?? withCopies(input, haproxy.files, at);
   return proxies.flatMap(({ paths, texts, where }): Leftover[] => {
     const { front, back } = listenerOf(haproxy, edit);
     const hasPort = (text: string): boolean =>
@@ -155,6 +157,20 @@ function editProxies(
     const isMade = files.editJoined(paths, (lines) => editedProxy(lines, edit, input.imported));
     return isMade ? [] : [{ edit, at: where, why: NOT_PLAIN }];
   });
+}
+
+/** HAProxy's files, and the same with each copy in the place of its original, so that copies stay equal. */
+function withCopies({ files: list }: Input, files: readonly HaproxyText[], at: string | null) {
+  const [paths, texts] = [files.map(({ path }) => path), files.map(({ text }) => text)];
+  const copies = (list?.taken ?? []).filter(({ copyOf }) => paths.some((path) => path === copyOf));
+  return [
+    { paths, texts, where: at },
+    ...copies.map(({ path, copyOf }) => ({
+      paths: paths.map((one) => (one === copyOf ? path : one)),
+      texts,
+      where: shownPath(path),
+    })),
+  ];
 }
 
 function editedProxy(

@@ -24,18 +24,19 @@ export function oneOfCopies(
   instances: readonly Instance[],
   { usualName, option }: Program,
   leave: Leave,
-): { chosen: Found[]; copies: Found[] } {
+): { chosen: Found[]; copies: { path: string; copyOf: string }[] } {
   const pathOf = ({ files }: Instance): string => files[0]?.path ?? '';
   const isUsual = (one: Instance): boolean => basename(pathOf(one)) === usualName;
   const chosen = instances.find(isUsual) ?? instances[0];
   if (!chosen) return { chosen: [], copies: [] };
-  const copies: Found[] = [];
+  const copies: { path: string; copyOf: string }[] = [];
   for (const other of instances.filter((one) => one !== chosen)) {
     const own = other.files.filter((file) => !chosen.files.includes(file));
     const longer = other.lines.length > chosen.lines.length ? other : chosen;
     const index = longer.lines.findIndex((_line, at) => chosen.lines[at]?.text !== other.lines[at]?.text);
     const isBeside = (one: Instance): boolean => isUsual(one) && dirname(pathOf(one)) === dirname(pathOf(other));
-    if (index < 0) copies.push(...own);
+    const originalOf = (file: Found): string => chosen.files[other.files.indexOf(file)]?.path ?? pathOf(chosen);
+    if (index < 0) copies.push(...own.map((file) => ({ path: file.path, copyOf: originalOf(file) })));
     else if (!isUsual(other) && instances.some(isBeside))
       for (const file of own) leave(file, `it differs from ${pathOf(chosen)}; ${option} chooses it instead`);
     else {

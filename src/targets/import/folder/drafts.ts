@@ -2,11 +2,17 @@ import { basename, dirname, sep } from 'node:path';
 import { hasStatements } from '../placeholders.js';
 import type { Found, Leave } from './file-list.js';
 
-/** Files that a program does not run as they are, with the endings of their names. The likeliest source comes first. */
+/**
+ * Files that a program does not run as they are, with the endings of their names. The likeliest source comes first.
+ * A runbook leaves `*.before-ID` and `*.after-ID`, and keepalived.conf.backup is the file of the backup host.
+ */
 const DRAFTS: readonly [why: string, ending: RegExp][] = [
   ['a template', /(\.(j2|jinja2?|c?tmpl|tpl|tftpl|template|erb|in))+$|[.-]template(?=\.\w+$)/],
   ['an example', /[._-](example|sample|dist)$|(^|[._-])(example|sample)(?=\.\w+$)/],
-  ['a backup', /(\.(bak|backup|old|orig|save|rej|swp|rpm(new|save)|(dpkg|ucf)-\w+|\d{6}[\d_-]*)|(\.\d+\.[\d@:-]+)?~)$/],
+  [
+    'a backup',
+    /(\.(bak|(?<!keepalived\.conf\.)backup|(before|after)-\w+|old|orig|save|rej|swp|rpm(new|save)|(dpkg|ucf)-\w+|\d{6}[\d_-]*)|(\.\d+\.[\d@:-]+)?~)$/,
+  ],
 ];
 const WITH_STATEMENTS = 'a template with loops or conditions; give the file that it becomes';
 

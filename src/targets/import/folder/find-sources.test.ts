@@ -306,13 +306,13 @@ describe('templates, examples and backups', () => {
   const LOOP = `${node(1)}{% for tag in tags %}\n`;
 
   it('are left beside the files that run', async () => {
-    const drafts = { 'db1.yml.bak': node(1), 'a.j2': node(1), 'b.yml': LOOP, 'haproxy.cfg.example': HAPROXY };
+    const drafts = { 'db1.yml.before-1a2b3c': node(1), 'a.j2': node(1), 'b.yml': LOOP, 'haproxy.cfg.example': HAPROXY };
     const { taken, left } = await found({ ...nodes(), ...drafts });
     expect(taken).toEqual(NODES);
     expect(left.map((one) => one.split(';')[0])).toEqual([
       'a.j2: a template',
       'b.yml: a template with loops or conditions',
-      'db1.yml.bak: a backup',
+      'db1.yml.before-1a2b3c: a backup',
       'haproxy.cfg.example: an example',
     ]);
   });

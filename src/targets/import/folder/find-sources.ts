@@ -173,7 +173,7 @@ class Choice {
   private takeOne(kind: keyof typeof OPTIONS, instances: readonly Instance[], usualName: string): void {
     const { chosen, copies } = oneOfCopies(instances, { usualName, option: OPTIONS[kind] }, this.leave);
     this.take(kind, chosen);
-    for (const { path } of copies) this.taken.push({ path, kind, copyOf: chosen[0]?.path ?? '' });
+    for (const copy of copies) this.taken.push({ ...copy, kind });
   }
 
   private take(kind: FileKind, files: readonly Found[]): void {
