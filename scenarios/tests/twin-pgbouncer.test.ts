@@ -96,7 +96,7 @@ it.each([
     BESIDE.replace('pool_mode', 'pool_mdoe'),
     TO_POOLERS,
     { at: expect.stringMatching(/pgbouncer\.ini:19$/) as string },
-    /PgBouncer on \w+ does not start: .*pool_mdoe/,
+    /PgBouncer on \w+ does not start: ERROR unknown parameter: pgbouncer\/pool_mdoe/,
   ],
   ['other-port', BESIDE.replace('6432', '6543'), TO_POOLERS, {}, /port 5000 of HAProxy does not lead to the leader/],
   ['to-read-port', IN_FRONT.replace('5000', '5001'), withReadPort, {}, /no write of an application reaches the leader/],

@@ -81,9 +81,8 @@ export function upstreamOf(entry: Database, site: Site): Upstream {
   const port = twinPort(target, entry.port, site);
   if (found[0] === OWN && found.length === 1 && own.startsWith('patroni')) {
     // The twin's PostgreSQL always listens on the loopback, for the harness.
-    const { listens } = (
-      network.machine(own).file ? network.machine(own) : (network.machines[0] ?? network.machine(own))
-    ).postgres;
+    const machine = [network.machine(own), ...network.machines].find(({ file }) => file);
+    const { listens = [] } = machine?.postgres ?? {};
     const isDeaf = port === USUAL_PORTS.postgres && listens.length > 0 && !listens.some(({ host }) => isLocal(host));
     const fate = isDeaf
       ? { why: 'changed: a closed port, since PostgreSQL does not listen on the loopback' }

@@ -139,7 +139,9 @@ function database(statement: Statement, context: Context): string[] {
     `${name} = host=${hosts.join(',')} port=${isPort ? to : HIDDEN} dbname=${LOAD_DATABASES.write} ${rest}`.trim();
   const own = line(databaseName(entry.name, context), port);
   if (entry !== write || read || readPort === undefined) return [own];
-  note(`${entry.name}: reads`, { why: "changed: the twin's take a copy of it, to HAProxy's port for reads" });
+  note(`${entry.name}: reads`, {
+    why: "changed: the twin has a copy of this entry that leads to HAProxy's port for reads",
+  });
   return [own, line(LOAD_DATABASES.read, readPort)];
 }
 

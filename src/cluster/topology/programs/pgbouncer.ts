@@ -10,6 +10,7 @@ import {
 } from '../../components/pgbouncer/config-file.js';
 import { OWN_DIRECTORY, PASSWORD_STAND_IN, TWIN_PATHS } from '../../components/pgbouncer/twin-paths.js';
 import { TLS_DIRECTORY } from '../../components/tls.js';
+import { USUAL_PORTS } from '../../components/usual-ports.js';
 import { escaped } from '../custom-haproxy.js';
 import type { Runner, RunnerContext } from './runner.js';
 import { ADDRESS_STAND_IN } from './stand-ins.js';
@@ -20,11 +21,19 @@ const FILE = '/etc/pgbouncer/twin.ini';
 const DEFAULTS = '/etc/pgbouncer/twin-defaults.ini';
 /** Makes the secret that the nodes store for the application, if they have this script (compose/patroni/post-bootstrap). */
 const SCRAM_SECRET = '/opt/pgbouncer/scram-secret';
+/** What the fault `pgbouncer-pause` runs. */
+const PAUSE = '/opt/pgbouncer/pause';
 
-/** The observer's way into the console, and a default that releases before 1.20 lack. The user's lines come after them. */
+/**
+ * The user's lines come after these: the observer's way into the console, an authority in place of the system's, which
+ * the image lacks, and the default of releases since 1.20.
+ */
 const DEFAULT_LINES = `admin_users = postgres
 auth_file = ${TWIN_PATHS.auth_file}
+client_tls_ca_file = ${TWIN_PATHS.client_tls_ca_file}
+server_tls_ca_file = ${TWIN_PATHS.server_tls_ca_file}
 server_tls_sslmode = prefer
+listen_port = ${USUAL_PORTS.pgbouncer}
 `;
 
 /** Without the add-on `tls` no client checks the certificate. */
@@ -42,19 +51,23 @@ export const pgbouncerRunner: Runner = {
   packages: () => ['openssl', 'pgbouncer'],
   onNodes: ({ file = '' }) =>
     loginOf(parsePgbouncerConfig(file)) === 'secret'
-      ? { packages: ['openssl'], files: { [SCRAM_SECRET]: escaped(scramSecretScript()) } }
+      ? { packages: ['openssl'], files: { [SCRAM_SECRET]: scriptOf('scram-secret') } }
       : undefined,
   service: ({ file = '' }, context) => {
     const config = parsePgbouncerConfig(file);
     return {
-      files: { [FILE]: resolved(file, config, context), [DEFAULTS]: DEFAULT_LINES },
+      files: {
+        [FILE]: resolved(file, config, context),
+        [DEFAULTS]: DEFAULT_LINES,
+        [PAUSE]: scriptOf('pause').replace('/opt/pgbouncer/pgbouncer.ini', DEFAULTS),
+      },
       run: escaped(runScript(config)),
     };
   },
 };
 
-function scramSecretScript(): string {
-  return readFileSync(join(composeDirectory(), 'pgbouncer', 'image', 'scram-secret'), 'utf8');
+function scriptOf(name: string): string {
+  return escaped(readFileSync(join(composeDirectory(), 'pgbouncer', 'image', name), 'utf8'));
 }
 
 /** Each line keeps its number, since PgBouncer's complaints name it. So the defaults join the line of each header. */
@@ -91,12 +104,11 @@ function runScript(config: PgbouncerConfig): string {
     secret: `printf '"app" "%s"\\n' "$(${SCRAM_SECRET} "$CHAOS_APP_PASSWORD")" >> ${TWIN_PATHS.auth_file}`,
     password: `printf '"app" "%s"\\n' "$CHAOS_APP_PASSWORD" >> ${TWIN_PATHS.auth_file}`,
   }[loginOf(config)];
-  const hasTls = config.statements.some(({ name }) => /_tls_\w+_file$/.test(name));
   // The soft limit of open files is 1,024 since Docker 29. A pid file may be from the container's last start.
   return `cd /
 ulimit -Sn 65536 2> /dev/null || ulimit -Sn "$(ulimit -Hn)"
 install -d -o postgres -g postgres -m 0700 ${OWN_DIRECTORY}
-rm -f ${TWIN_PATHS.pidfile}${hasTls ? CERTIFICATES : ''}
+rm -f ${TWIN_PATHS.pidfile}${CERTIFICATES}
 printf '"postgres" "%s"\\n' "$CHAOS_SUPERUSER_PASSWORD" > ${TWIN_PATHS.auth_file}
 ${application}
 printf 'host all all %s md5\\n' 0.0.0.0/0 ::/0 > ${TWIN_PATHS.auth_hba_file}

@@ -34,6 +34,17 @@ it.each([
     4,
     'start: ERROR invalid value "x" for parameter pool_mode in configuration',
   ],
+  [
+    logOf(
+      'pgbouncer',
+      '',
+      `${PGBOUNCER} ERROR unknown parameter: pgbouncer/pool_mdoe`,
+      `${PGBOUNCER} ERROR invalid value "hidden" for parameter pool_mdoe in configuration (/etc/p.ini:6)`,
+      EXIT,
+    ),
+    6,
+    'start: ERROR unknown parameter: pgbouncer/pool_mdoe',
+  ],
   [logOf('vip-manager', 'ip: a\ndcs-type: etdc', 'type not supported: etdc', EXIT), 2, 'not supported: etdc'],
 ])('a refusal has the words of its program and their line: %#', (log, line, words) => {
   const { text, setting } = refusalOf(log) ?? {};

@@ -10,6 +10,8 @@ interface Complaints {
   error: RegExp;
   /** A line with which it goes on without a setting. */
   ignores?: RegExp;
+  /** A line that says more than the one with the line number. */
+  reason?: RegExp;
   /** Its first group is a line of the file. */
   lineNumber?: RegExp;
 }
@@ -26,7 +28,7 @@ const COMPLAINTS: Partial<Record<ProgramName, Complaints>> = {
   pgbouncer: {
     title: 'PgBouncer',
     error: /\b(ERROR|FATAL)\b/,
-    ignores: /\bERROR (unknown (parameter|section)|invalid (value|section)|syntax error|unrecognized \w+ parameter)/,
+    reason: /\bERROR (unknown|unrecognized \w+) parameter/,
     lineNumber: /\.ini:(\d+)\)/,
   },
   keepalived: {
@@ -74,7 +76,9 @@ export function refusalOf(log: ProgramLog): ClusterProblem | undefined {
   const said = errors.length > 0 ? errors : attempt.slice(-1);
   const numbered = said.find((line) => complaints.lineNumber?.test(line));
   const line = numbered ?? said.find((one) => lineOf(one, log) !== undefined) ?? said[0] ?? '';
-  return { ...problemOf(line, log, `${complaints.title} on ${log.host} does not start`), sign: 'program-refuses' };
+  const reason = log.lines.findLast((one) => complaints.reason?.test(one)) ?? line;
+  const problem = problemOf(reason, log, `${complaints.title} on ${log.host} does not start`);
+  return { ...problem, setting: placeKey(log, lineOf(line, log) ?? 1), sign: 'program-refuses' };
 }
 
 /** One for each line of the file that the program goes on without. */

@@ -143,6 +143,7 @@ function ofConnections({ stack, start, config }: Run): Texts {
       'max_connections is 500 (default 100), which can hide running out of connections.',
     'large-pools':
       isPooled &&
+      stack.programs === undefined &&
       stack.pgbouncer?.['default_pool_size'] === undefined &&
       "PgBouncer's pools hold 800 connections (default 20), which can hide waits for one.",
     'cheap-logins':
