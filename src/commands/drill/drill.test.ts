@@ -266,8 +266,11 @@ describe('the drills', () => {
     const last = findLast(store.path, 'drill', { ...record, startedAt: request.startedAt });
     const one = new ClusterDrills(planned, request, store, { ...record, leader: { before: 'db2', after: null } }, last);
     const quiet = () => undefined;
-    const failure = await one.runOn(executor, { onStage: quiet, onRun: quiet }).catch((error: unknown) => error);
-    return { out, store, ran, failure, result: await one.write() };
+    const leftMs: (number | undefined)[] = [];
+    const failure = await one
+      .runOn(executor, { onStage: quiet, onRun: (_key, _text, _run, ms) => leftMs.push(ms) })
+      .catch((error: unknown) => error);
+    return { out, store, ran, failure, planned, leftMs, result: await one.write() };
   }
 
   it('run mildest first, hand the lead back, and leave undecided what needs a drill that is left out', async () => {
@@ -421,11 +424,17 @@ describe('the drills', () => {
     expect(Math.floor(result.durationMs / 600_000)).toBe(1);
   });
 
+  it('tell the time that is left by the forecasts of the remaining ones', async () => {
+    const { planned, leftMs } = await day();
+    const [, second = 0, third = 0] = planned.planned.map(({ forecast }) => forecast.usualMs);
+    expect(leftMs.slice(0, 3)).toEqual([second + third, third, 0]);
+  });
+
   it('are compared with the last ones of that cluster', async () => {
     const { out, result: first } = await day();
     expect(first.record?.last).toBeUndefined();
     const slower = (name: string) => ({ downMs: name === 'host-dies' ? 40_000 : 12_000 });
-    const { result } = await day({
+    const { result, store } = await day({
       out,
       startedAt: '2026-04-01T09:30:00.000Z',
       settings: { ttl: '40' },
@@ -436,5 +445,8 @@ describe('the drills', () => {
       changes: ['host-dies: writes were down for 40.0 s, was 10.0 s', 'ttl: 40, was 30'],
       outages: { switchover: '10.0 s' },
     });
+    expect(readFileSync(join(store.path, 'report.md'), 'utf8')).toMatch(
+      /last game day[^]*\| 40\.0 s \|.*\| 10\.0 s \|\n/,
+    );
   });
 });

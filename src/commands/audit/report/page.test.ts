@@ -62,6 +62,14 @@ describe('an assumption', () => {
     ]);
   });
 
+  it("about Patroni's system user is made only where it logs in by the socket", async () => {
+    const admin = replace('username: postgres', 'username: admin');
+    const bySocket = all(admin, above('data_dir', 'use_unix_socket: true'));
+    const systemUser = expect.stringContaining('system user') as string;
+    expect(await assumed(admin)).not.toContainEqual(systemUser);
+    expect(await assumed(bySocket)).toContainEqual(systemUser);
+  });
+
   it('stands for an archive, whose script may discard the WAL', async () => {
     const change = above('max_connections', "archive_mode: 'on'\n        archive_command: /scripts/archive.sh %p");
     expect(await assumed(change)).toContainEqual(expect.stringMatching(/^the WAL archive: it really gets the WAL/));
