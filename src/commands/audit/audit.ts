@@ -81,11 +81,11 @@ export class Audit {
       state,
       subject: subjectOf(request),
       files: plan.input.files,
+      assumedWay: plan.usersStack ? undefined : assumedWayOf(plan.input),
       ...concluded,
       unmatchedAcceptances,
       drills,
       error,
-      assumedWay: plan.usersStack ? undefined : assumedWayOf(plan.input),
     };
     const result: AuditResult = {
       schemaVersion: 1,

@@ -14,6 +14,7 @@ export type Judged = Pick<
   | 'record'
   | 'subject'
   | 'files'
+  | 'assumedWay'
 >;
 
 export function verdictOf(judged: Judged): AuditResult['verdict'] {

@@ -58,9 +58,26 @@ describe('the headline', () => {
 
   it('claims of undecided objectives only what the drills have shown', async () => {
     expect((await audited({ 'host-dies': {} })).headline).toMatch(
-      /^In 1 drill, at worst the death .* for 10\.0 s \(RTO 45 s\), and no .* lost\. That leaves all objectives undecided/,
+      /^In 1 drill, at worst the death .* for 10\.0 s \(RTO 45 s\), and no .* lost\. All objectives are undecided/,
     );
     expect((await audited({ 'host-dies': 'skipped' })).headline).toMatch(/^No drill has a result/);
+  });
+
+  it('says for which way the RTO holds, where no proxy was given', async () => {
+    const result = await audited({ 'host-dies': {} });
+    const objectives = result.objectives.map((one) => ({ ...one, state: 'met' as const }));
+    expect(headlineOf({ ...result, objectives, assumedWay: 'hosts' })).toMatch(
+      /^All objectives met: .* No proxy was given, so the RTO holds for clients that list all nodes\.$/,
+    );
+  });
+
+  it('points to drill where a part of the way is not tested, and the terminal names that part once', async () => {
+    const sound = await auditStatically({});
+    const untested = { untested: 'way', reason: 'Not tested: notify_master.' } as const;
+    const objectives = sound.objectives.map((one) => (one.limit === null ? one : { ...one, ...untested }));
+    const result = { ...sound, objectives };
+    expect(headlineOf(result)).toMatch(/^RTO 45 s and RPO 0 are undecided, since .*: run patroni-chaos drill/);
+    expect(terminalOf(result).match(/notify_master/g)).toHaveLength(1);
   });
 
   it('says which files gave nothing, and what was not judged', async () => {
@@ -92,7 +109,7 @@ describe('the drills', () => {
 
   it('have further outages, reads, and the way to a second primary in their table', () => {
     const page = toMarkdown(auditPage(failed));
-    expect(page).toMatch(/host-dies.*\| 1 of 2\.\d+ s \| none \|/);
+    expect(page).toMatch(/host-dies.*\| 1 \(2\.\d+ s\) \| none \|/);
     expect(page).toMatch(/patroni-frozen.*\| 7 writes, none by the applications' way \|/);
     expect(page).toMatch(/dcs-lost.*█┃█/);
   });

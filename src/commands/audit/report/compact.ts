@@ -1,5 +1,5 @@
 import { grouped } from '../../../verdict/judge/events/grouped.js';
-import { coded, plainText, strong, type Block, type Card } from '../../../verdict/report/document/model.js';
+import { coded, plainText, strong, type Block } from '../../../verdict/report/document/model.js';
 import { toLines, type Screen } from '../../../verdict/report/document/terminal.js';
 import { formatCount } from '../../../verdict/report/format.js';
 import { colorsFor, columns, oneLine } from '../../../verdict/report/terminal/text.js';
@@ -11,7 +11,7 @@ import {
   describeDrill,
   describeState,
   listObjectives,
-  nameOfObjective,
+  objectiveCards,
   OBJECTIVE_STATES,
   openDrills,
   sentence,
@@ -140,16 +140,9 @@ function describeFix({ cause, isUnreachable }: Finding): string {
   return cause?.fix ? FIX[cause.fix.status] : 'no fix of its own';
 }
 
-/** Each objective in a few words. Without drills, only those that the files rule out. */
-export function objectiveSummary({ objectives, state }: AuditResult): Block {
-  const shown = objectives.filter((one) => state !== 'static' || one.state === 'missed');
-  const cards = shown.map((objective, index): Card => {
-    const { label: value, tone } = OBJECTIVE_STATES[objective.state];
-    const isRepeated = objective.reason !== undefined && objective.reason === shown[index - 1]?.reason;
-    const note = isRepeated ? 'for the same reason' : plainText(coded(describeState(objective)));
-    return { name: nameOfObjective(objective), value, tone, note };
-  });
-  return [{ cards }, describeAfter(objectives)];
+/** Each objective in a few words. */
+export function objectiveSummary(result: AuditResult): Block {
+  return [{ cards: objectiveCards(result, describeState) }, describeAfter(result.objectives)];
 }
 
 function describeAfter(objectives: readonly ObjectiveOutcome[]): string {

@@ -112,7 +112,7 @@ function describeAmount(measure: Measure): string {
 function furtherOutages({ measures }: DrillOutcome): Block {
   const further = measureOf(measures, 'outage')?.further;
   if (!further) return false;
-  return `${further.count} of ${formatDuration(further.totalMs)}${further.count > 1 ? ' in all' : ''}`;
+  return `${further.count} (${formatDuration(further.totalMs)}${further.count > 1 ? ' in all' : ''})`;
 }
 
 function reads({ readOutage, measures }: DrillOutcome): Block {

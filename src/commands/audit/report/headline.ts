@@ -1,5 +1,6 @@
 import { formatDuration } from '../../../core/units.js';
 import { grouped } from '../../../verdict/judge/events/grouped.js';
+import { coded, plainText } from '../../../verdict/report/document/model.js';
 import { formatCount } from '../../../verdict/report/format.js';
 import { formatList } from '../../../verdict/rules/describe.js';
 import { byGravity } from '../diagnose.js';
@@ -9,7 +10,7 @@ import { cancelledIn, observationsOf } from '../outcomes.js';
 import { allDrills, type Finding, type ObjectiveOutcome, type Observation, type Remark } from '../result.js';
 import type { Judged } from '../verdict.js';
 import { describeFiles } from './files.js';
-import { listObjectives, nameOfObjective, sentence, titleOf } from './words.js';
+import { listObjectives, nameOfObjective, sentence, shownObjectives, titleOf } from './words.js';
 
 /**
  * What failure costs what, against the objectives, and what to do first. It names no change, since a change is never
@@ -20,6 +21,7 @@ export function headlineOf(judged: Judged): string {
   const { count, lost } = cancelledIn(allDrills(judged));
   const sentences = [
     ...(state === 'static' ? ofFiles(judged) : ofDrills(judged)),
+    describeWay(judged),
     count > 0 && `${formatCount(count, 'commit')} returned without a standby after a cancel, ${lost} of them lost`,
     unmatched.length > 0 && `Accepted, but not found: ${unmatched.join(', ')}`,
     state === 'incomplete' && `The ${record ? 'drills have' : 'audit has'} not ended`,
@@ -34,12 +36,18 @@ function ofFiles(judged: Judged): Sentences {
   const [ruledOut, ruling] = ruledOutIn(judged);
   const open = warnings.filter(({ accepted }) => accepted === undefined);
   const first = ruling && open.includes(ruling) ? ruling : open[0];
+  const undecided = describeUndecided(shownObjectives(judged), judged);
   if (first) {
     const among = open.length > 1 ? `of ${open.length} warnings, ` : '';
-    return [ruledOut ?? titleOf(first), sentence(`${among}${fixFirst(first)}; no drill has run`)];
+    return [
+      ruledOut ?? titleOf(first),
+      sentence(`${among}${fixFirst(first)}; no drill has run`),
+      ruledOut === undefined && undecided,
+    ];
   }
   const accepted = `You have accepted ${formatCount(warnings.length, 'warning')}`;
   if (ruledOut !== undefined) return [ruledOut, `${accepted}; no drill has run`];
+  if (undecided !== undefined) return [undecided, 'No drill has run', warnings.length > 0 && accepted];
   const { taken, left } = describeFiles(judged);
   return [
     `Nothing ${warnings.length > 0 ? 'else ' : ''}found in the files: ${taken}; no drill has run`,
@@ -67,14 +75,39 @@ function ofDrills(judged: Judged): Sentences {
   const missed = objectives.flatMap(({ worst }) => (worst?.misses ? worst : [])).toSorted(byGravity);
   if (missed.length > 0 || ruledOut !== undefined)
     return [missed.length > 0 && sentence(describeCosts(missed, judged)), ruledOut, firstStep(judged, ruling)];
-  const open = objectives.filter(({ state }) => state === 'unknown');
-  const costs = describeWorstCosts(judged);
-  const [first] = open;
-  if (!first) return [costs === undefined ? 'All objectives met' : `All objectives met: ${costs}`, firstStep(judged)];
+  const [costs, undecided] = [describeWorstCosts(judged), describeUndecided(objectives, judged)];
+  if (undecided === undefined)
+    return [costs === undefined ? 'All objectives met' : `All objectives met: ${costs}`, firstStep(judged)];
   if (costs === undefined) return ['No drill has a result, so no objective is decided'];
-  const which = open.length === objectives.length ? 'all objectives' : listObjectives(open);
   const { length } = allDrills(judged).filter(({ state }) => state === 'passed' || state === 'harm');
-  return [`In ${formatCount(length, 'drill')}, ${costs}. That leaves ${which} undecided`, first.reason];
+  return [`In ${formatCount(length, 'drill')}, ${costs}`, undecided];
+}
+
+const UNTESTED: Readonly<Record<NonNullable<ObjectiveOutcome['untested']>, string>> = {
+  way: "a part of the applications' way is not tested: run patroni-chaos drill on your cluster",
+  dcs: 'a part of the DCS is not tested: run patroni-chaos drill on your cluster',
+  settings: 'the files have no dynamic configuration: give it with --show-config',
+};
+
+/** Those of `shown` that are undecided, with one reason. Undefined if there is none. */
+function describeUndecided(shown: readonly ObjectiveOutcome[], { objectives }: Judged): string | undefined {
+  const open = shown.filter(({ state }) => state === 'unknown');
+  if (open.length === 0) return undefined;
+  const which = open.length === objectives.length ? 'all objectives' : listObjectives(open);
+  const said = `${which} ${open.length > 1 ? 'are' : 'is'} undecided`;
+  const part = open.find(({ untested }) => untested)?.untested;
+  if (part) return sentence(`${said}, since ${UNTESTED[part]}`);
+  return `${sentence(said)} ${plainText(coded(open[0]?.reason))}`.trimEnd();
+}
+
+const WAYS = { hosts: 'clients that list all nodes', haproxy: "clients of an HAProxy like the twin's" } as const;
+
+/** Where no proxy or address was given, an outage is that of the way which the load took instead. */
+function describeWay(judged: Judged): string | undefined {
+  const { assumedWay, objectives } = judged;
+  if (!assumedWay || !observationsOf(allDrills(judged)).some(({ kind }) => kind === 'outage')) return undefined;
+  const isMet = objectives.some(({ name, state }) => name === 'rto' && state === 'met');
+  return `No proxy was given, so ${isMet ? 'the RTO holds for' : 'the outages are those of'} ${WAYS[assumedWay]}`;
 }
 
 /** Where no objective is missed: the worst of each, and the longest outage also where no RTO limits it. */

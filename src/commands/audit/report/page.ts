@@ -1,5 +1,5 @@
 import { coded, soft, strong } from '../../../verdict/report/document/model.js';
-import type { Block, Card, Document, Row, Section } from '../../../verdict/report/document/model.js';
+import type { Block, Document, Row, Section } from '../../../verdict/report/document/model.js';
 import { markup, NOTHING } from '../../../verdict/report/html/escape.js';
 import { differencesSection } from '../../../verdict/report/differences.js';
 import { formatCount } from '../../../verdict/report/format.js';
@@ -20,8 +20,7 @@ import {
   describeWorst,
   titleOf,
   linkToRun,
-  nameOfObjective,
-  OBJECTIVE_STATES,
+  objectiveCards,
   remedyRows,
   rowsOf,
   verdictLabel,
@@ -34,7 +33,9 @@ h2 .verdict{font-size:11.5px;margin:0 0 0 8px;vertical-align:2px;white-space:now
 #warnings h3{font-size:14px}
 li{margin:0 0 4px}li pre{margin:4px 0 10px}li .rows{margin:4px 0 14px}details{margin:8px 0}
 @media (max-width:720px){.cards{grid-template-columns:1fr}h1{font-size:18px}}
-@media print{h1{font-size:18px}#drills :is(td,th){font-size:11px;padding-right:6px}#overview{break-inside:avoid}}
+@media print{main{padding:0 2px}h1{font-size:18px}section{font-size:13px}.cards{grid-template-columns:repeat(4,1fr)}
+#overview,[id^=finding-]{break-inside:avoid}#drills thead{display:table-header-group}#drills tr{display:table-row}
+#drills :is(td,th){display:table-cell;font-size:10.5px;padding:3px 6px 3px 0}#drills td::before{content:none}}
 `;
 
 /** report.html and report.md. */
@@ -48,7 +49,7 @@ export function auditPage(result: AuditResult): Document {
     subject: [strong(commandOf(result)), ' ', soft(describeAudit(result))],
     headline,
     notes: [alarms.map((text) => ({ text, style: 'alarm' })), pointers(result)],
-    blocks: [{ cards: objectiveCards(result) }, overviewSection(result), detailSections(result)],
+    blocks: [{ cards: objectiveCards(result, describeWorst) }, overviewSection(result), detailSections(result)],
     style: STYLE,
   };
 }
@@ -84,17 +85,6 @@ function pointers({ cluster, runbook }: AuditResult): Block {
   const next = runbook ? markup` before you follow the <a href="#remedies">runbook</a>` : NOTHING;
   return markup`<p class="soft">Check <a href="#cluster">your cluster as the audit understood it</a>, and its
 ${formatCount(count, 'assumption')}${next}.</p>`;
-}
-
-/** Without drills, only what the files rule out is worth a card. */
-export function objectiveCards({ objectives, state }: AuditResult): Card[] {
-  const shown = objectives.filter((one) => state !== 'static' || one.state === 'missed');
-  return shown.map((objective) => ({
-    name: nameOfObjective(objective),
-    value: OBJECTIVE_STATES[objective.state].label,
-    note: describeWorst(objective),
-    tone: OBJECTIVE_STATES[objective.state].tone,
-  }));
 }
 
 function clusterSection(result: AuditResult): Block {

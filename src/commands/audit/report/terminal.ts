@@ -3,9 +3,9 @@ import { small, strong, type Block } from '../../../verdict/report/document/mode
 import { joinGroups, toLines, type Screen } from '../../../verdict/report/document/terminal.js';
 import type { AuditResult } from '../result.js';
 import { compactLists, describeRest, heightOf, objectiveSummary } from './compact.js';
-import { detailSections, objectiveCards } from './page.js';
+import { detailSections } from './page.js';
 import { describeRehearsal } from './runbook.js';
-import { describeAudit, verdictLabel } from './words.js';
+import { describeAudit, describeWorst, objectiveCards, verdictLabel } from './words.js';
 import { describeRecord } from './record.js';
 import { differenceLines } from '../../../verdict/report/differences.js';
 
@@ -24,7 +24,8 @@ export function renderTerminal(result: AuditResult, { report, verbose, ...size }
   const screen = { ...size, unbroken: pathsIn(result) };
   const render = (blocks: readonly Block[]): string[][] => blocks.map((block) => toLines(block, screen));
   const ending = verdictBlock(result, report);
-  if (verbose) return joinGroups(render([...detailSections(result), { cards: objectiveCards(result) }, ending]));
+  if (verbose)
+    return joinGroups(render([...detailSections(result), { cards: objectiveCards(result, describeWorst) }, ending]));
   const { runbook, record } = result;
   const alarm = runbook?.status === 'failed' && strong(describeRehearsal(runbook, null), 'fail');
   const fixed = [

@@ -1,5 +1,5 @@
 import type { Verdict } from '../../../verdict/judge/run-result.js';
-import { coded, type Span } from '../../../verdict/report/document/model.js';
+import { coded, plainText, type Card, type Span } from '../../../verdict/report/document/model.js';
 import { count, duration, formatVersions, VERDICT_LABELS } from '../../../verdict/report/format.js';
 import {
   allDrills,
@@ -185,6 +185,23 @@ export function listObjectives(objectives: readonly ObjectiveOutcome[]): string 
     return one.limit === null ? `the ${one.name.toUpperCase()}` : nameOfObjective(one);
   };
   return formatList(objectives.map(nameOf));
+}
+
+/** Without drills, only those that the files rule out, or that the rules could not judge. */
+export function shownObjectives({ objectives, state }: Pick<AuditResult, 'objectives' | 'state'>): ObjectiveOutcome[] {
+  if (state !== 'static') return objectives;
+  return objectives.filter((one) => one.state === 'missed' || (one.untested !== undefined && one.untested !== 'dcs'));
+}
+
+/** The objectives with their notes. A reason that several share stands only with the first. */
+export function objectiveCards(result: AuditResult, describe: (objective: ObjectiveOutcome) => string): Card[] {
+  const shown = shownObjectives(result);
+  return shown.map((objective): Card => {
+    const { label: value, tone } = OBJECTIVE_STATES[objective.state];
+    const first = shown.find(({ reason }) => reason !== undefined && reason === objective.reason) ?? objective;
+    const note = first === objective ? plainText(coded(describe(objective))) : `As for ${listObjectives([first])}.`;
+    return { name: nameOfObjective(objective), value, tone, note };
+  });
 }
 
 function describeRuledOut(names: readonly string[] = []): string {

@@ -68,7 +68,7 @@ function warn({ configuration, promises, files }: Subject): Found | undefined {
       : `, until the liveness probe has ended it, within ${formatBound(inPods.afterMs)}`;
   const state = files && lacking.length > 0 ? describeModes(files, lacking) : unread;
   return {
-    title: 'No watchdog is sure to stop a hung leader',
+    title: 'A hung leader can stay a primary beside its successor',
     severity: promises.fences === false ? 'data-loss' : 'advice',
     text: `${inPods ? 'a pod has no watchdog' : state}: without one, a leader whose Patroni hangs ${takes}${until}`,
     isGuess: hasWatchdog === undefined && lacking.length === 0,
