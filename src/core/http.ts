@@ -95,15 +95,16 @@ export function post(endpoint: HttpEndpoint, path: string, body: string, timeout
   return ask('POST', endpoint, path, timeoutMs, body);
 }
 
-/** Sends one POST on a connection of its own, and yields the lines of an answer that goes on until the signal. */
-export async function* postForLines(
+/** Sends one POST, or a GET without a body, on a connection of its own. Yields the lines of an answer that goes on until the signal. */
+export async function* askForLines(
   { host, port, tls, authorization }: HttpEndpoint,
   path: string,
-  body: string,
+  body: string | undefined,
   signal: AbortSignal,
 ): AsyncGenerator<string> {
   const headers = authorization === undefined ? {} : { authorization };
-  const options = { host, port, path, method: 'POST', headers, signal, agent: false, ...tls, ...serverName(host) };
+  const method = body === undefined ? 'GET' : 'POST';
+  const options = { host, port, path, method, headers, signal, agent: false, ...tls, ...serverName(host) };
   const response = await new Promise<IncomingMessage>((resolve, reject) => {
     (tls ? requestTls : requestPlain)(options, resolve).on('error', reject).end(body);
   });

@@ -53,6 +53,8 @@ export interface UsersPooler {
 export interface DcsInForce {
   /** etcd's election timeout. */
   electionMs?: number;
+  /** Patroni uses etcd's API 2, whose keys expire by themselves. */
+  lacksLeases?: true;
   /** A health check that ends a session besides ttl. */
   sessionCheck?: string;
   /** The DCS is a user's, and nothing has told its timers. Bounds then go by the program, not by our stack. */

@@ -1,6 +1,10 @@
 /** What a problem is, where neither its log line nor its setting tells a rule. */
 export type Sign =
   | 'program-refuses'
+  | 'dcs-member-out'
+  | 'dcs-split'
+  | 'dcs-address'
+  | 'dcs-api'
   | 'replication-refused'
   | 'rewind-refused'
   | 'patroni-locked-out'

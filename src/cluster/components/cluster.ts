@@ -42,6 +42,8 @@ export interface PublishedPort extends HttpEndpoint {
   container: number;
   /** Of a proxy in a user's cluster: whether sessions of PostgreSQL have TLS there. */
   needsTls?: boolean;
+  /** Of a twin's etcd: the API in which Patroni has its keys. The harness then uses only HTTP. */
+  api?: 2 | 3;
   /** For a server that hands out tokens. */
   login?: { user: string; password: string };
   /** Where it leads, if it is a tunnel through ssh or a pod. That ends with this process. */

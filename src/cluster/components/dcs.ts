@@ -33,6 +33,8 @@ export interface Dcs {
   allKeys(node: StackNode): Promise<string[]>;
   /** Sets a key of the cluster; null deletes it. Only the DCS of a site needs it. */
   write?: (node: StackNode, cluster: KeyPlace, key: string, value: string | null) => Promise<void>;
+  /** The ID of a member's cluster, or an empty text if it does not tell. @throws while the member has no majority. */
+  clusterId?: (node: StackNode) => Promise<string>;
   /** Whether this member considers itself the leader of the DCS; false when it does not answer. */
   leads(node: StackNode): Promise<boolean>;
   /** @throws when no answer comes in time. */

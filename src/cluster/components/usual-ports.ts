@@ -5,5 +5,6 @@ export const USUAL_PORTS = {
   haproxy: 5000,
   rest: 8008,
   etcd: 2379,
+  etcdPeer: 2380,
   consul: 8500,
 } as const;

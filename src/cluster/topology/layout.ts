@@ -69,6 +69,15 @@ const node = z.strictObject({
   cluster: z.int().min(1).optional().describe('Nodes with the same scope and namespace have the same number; 1.'),
   name: program.optional().describe('The earlier node whose name it has too.'),
   dcs: z.array(address).optional().describe('The members of the DCS that it lists.'),
+  dcsClient: z
+    .strictObject({
+      api: z.literal([2, 3]).describe("etcd's API: 2 with Patroni's section etcd, 3 with etcd3."),
+      https: z.boolean().optional(),
+      hasCertificate: z.boolean().optional(),
+      viaLoopback: z.boolean().optional().describe('It lists the member on its own host as localhost.'),
+      usesProxies: z.boolean().optional().describe('It ignores the addresses that the members advertise.'),
+    })
+    .optional(),
   rest: z
     .strictObject({
       listens: hosts.optional(),

@@ -5,6 +5,7 @@ import type { CustomParts } from './custom-parts.js';
 import { otherSettings, type WrittenPackages } from './packages.js';
 import { chosenSettings, replicationProblem } from './replication.js';
 import type { ReplicationMode } from './replication-modes.js';
+import { membersOf, timersOf } from './programs/etcd/member.js';
 import type { ProjectDescription } from './project.js';
 import { resolveSettings, type SettingOverrides, type StackSettings } from '../components/settings.js';
 import { topologyOf, type Topology } from './topology.js';
@@ -34,7 +35,9 @@ export async function resolveStack(named: StackNames & WrittenPassThrough & Writ
   const topology = await topologyOf(named);
   const problem = named.replication === undefined ? null : replicationProblem(named.replication, topology);
   if (problem !== null) throw new UsageError(problem, { code: 'SETTINGS_REFUSED' });
-  return { topology, settings };
+  // The user's own etcd runs with the timers of its files, whatever a profile says.
+  const timers = timersOf(membersOf(named.programs).flatMap((one) => (one.isWhole ? [one.settings] : [])));
+  return { topology, settings: { ...settings, ...timers } };
 }
 
 /** What these stacks need images for. Those that their versions cannot run are left out: their runs are skipped. */

@@ -16,7 +16,7 @@ import { sentence } from './report/words.js';
 import type { AuditResult, DrillOutcome, Finding, Observation, Remark, TriedFix } from './result.js';
 import { describeEnactment } from './runbook/instructions.js';
 import type { Proof } from './runbook/proof.js';
-import { quoteLog } from './users-names.js';
+import { quoteLog, withUsersNames } from './users-names.js';
 
 /** The fixes as the runbook makes them, and what the drills say of each, by its rule. */
 interface Fixes extends Pick<CombinedFixes, 'made' | 'leftOut'> {
@@ -88,8 +88,16 @@ function mergedCost(alone: string, inRunbook: string): string {
 
 function withUsersLog(finding: Finding, { input, standard }: Plan): Finding {
   const names = input.imported?.legend?.names;
-  const quoted = (one: Observation): Observation =>
-    names && one.logLine ? { ...one, logLine: quoteLog(one.logLine, standard.configuration, names) } : one;
+  const quoted = (one: Observation): Observation => {
+    if (!names || !one.logLine) return one;
+    const logLine = quoteLog(one.logLine, standard.configuration, names);
+    // The text of a refusal ends with the program's words.
+    return {
+      ...one,
+      logLine,
+      text: one.text.replace(withUsersNames(one.logLine, standard.configuration), () => logLine),
+    };
+  };
   return { ...finding, harm: quoted(finding.harm), others: finding.others.map(quoted) };
 }
 

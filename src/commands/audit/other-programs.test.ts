@@ -45,13 +45,13 @@ describe("etcd's file", () => {
     });
     expect(input.stack.settings).toMatchObject({ etcdHeartbeatMs: 100, etcdElectionMs: 1000 });
     expect(notesOf(input)).toContain('e.env:1 ETCD_ELECTION_TIMEOUT left out: with its own file, etcd ignores');
-    expect(notesOf(input)).toContain('etcd.yml:2 election_timeout left out: etcd reads only election-timeout');
+    const ignored = (await warningsOf(input, {})).find(({ about }) => about === 'dcs-ignored-setting');
+    expect(ignored?.text).toContain('election_timeout (did you mean election-timeout?)');
   });
 
-  it('may have variables, and another member other timers', async () => {
+  it('may have variables, and the bounds go by the longest election of any member', async () => {
     const input = await read({ 'etcd1.conf': 'ETCD_ELECTION_TIMEOUT="3000"', 'etcd2.yml': ETCD });
-    expect(input.stack.settings.etcdElectionMs).toBe(3000);
-    expect(notesOf(input)).toContain('election-timeout=5000 changed: the twin has 3000');
+    expect(input.stack.settings.etcdElectionMs).toBe(5000);
   });
 
   it('of each member finds its host where the peers have a network of their own', async () => {

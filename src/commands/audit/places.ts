@@ -79,6 +79,10 @@ function inStackFile({ stackFile, stack }: Input, setting: Setting): FileLine | 
   if (setting.of === 'proxy' && proxy) return { path, line: yaml.at(['haproxy']).line + lineOfSetting(proxy, setting) };
   if (setting.of === 'layout' && setting.path.startsWith('haproxy:'))
     return { path, line: yaml.at(['haproxy']).line + Number(setting.path.split(':')[1]) };
+  const [part, program, host, line] = setting.of === 'layout' ? setting.path.split('.') : [];
+  const index = stack.programs?.findIndex((one) => one.program === program && one.host === host) ?? -1;
+  if (part === 'programs' && index >= 0)
+    return { path, line: yaml.at([part, String(index), 'file']).line + Number(line) };
   const paths = pathsInStack(setting);
   return { path, line: yaml.at(paths.find((one) => valueAt(yaml.value, one) !== undefined) ?? paths[0] ?? []).line };
 }

@@ -50,7 +50,8 @@ export function dcsInForce(
   users?: SettingOverrides,
 ): Pick<EffectiveConfig, 'dcs'> {
   const electionMs = usesSetting(topology, 'etcdElectionMs') ? (users ?? settings).etcdElectionMs : undefined;
-  if (electionMs !== undefined) return { dcs: { electionMs } };
+  if (electionMs !== undefined)
+    return { dcs: { electionMs, ...(topology.twin?.dcsApi === 2 && { lacksLeases: true }) } };
   const sessionCheck = usesSetting(topology, 'consulChecks') ? settings.consulChecks : '';
   const dcs = { ...(sessionCheck !== '' && { sessionCheck }), ...(users && { isUnread: true as const }) };
   return Object.keys(dcs).length === 0 ? {} : { dcs };

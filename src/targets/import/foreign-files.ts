@@ -72,7 +72,7 @@ const KINDS: readonly [sign: RegExp, kind: string, hint?: string][] = [
   [/^(- (hosts|import_playbook|name|block|ansible\.[\w.]+):)/m, 'an Ansible playbook'],
   [/^\$ANSIBLE_VAULT|^(patroni|postgresql|pg|etcd|dcs|haproxy|ansible)_\w+:/m, 'variables of Ansible'],
   ...OTHER_SOURCES,
-  [/^\[Service\]/m, 'a unit of systemd', 'Give the file that its ExecStart names.'],
+  [/^\[Service\]/m, 'a unit of systemd', "Give the file that its ExecStart names, or etcd's unit as --etcd FILE."],
   [
     /^\[[\w.-]+(:\w+)?\][^\S\n]*(#.*)?$|^[^#\n]*\bansible_(ssh_)?host\b|^all:|^ +children:|^ +hosts: *\n +[\w.-]+: *$/m,
     'an Ansible inventory',

@@ -19,7 +19,7 @@ import { Network } from './layout/network.js';
 import { takeLayout } from './layout/take-layout.js';
 import { Members } from './members.js';
 import { readEnvFile, variablesOf, type EnvEntry } from './env-file.js';
-import { readEtcdFiles } from './etcd-file.js';
+import { readEtcdSources } from './etcd/source.js';
 import { readVipFiles, virtualIpsOf } from './vip/sources.js';
 import { takePrograms } from './vip/take-programs.js';
 import { portsOfPooler } from './pgbouncer-source.js';
@@ -31,7 +31,7 @@ import { importPoolers } from './pgbouncer-programs.js';
 import { importProxies, readProxies } from './proxies.js';
 import { discoverCluster, type RunningCluster } from '../../cluster/components/patroni/discover.js';
 import { Findings, Section } from './section.js';
-import { nearestPackages, runningOf, settingsForRelease } from './versions.js';
+import { nearestPackages, runningOf, settingsForRelease, withEtcdOfTwin } from './versions.js';
 import { overruledVersions, unusedOfEnv } from './unused-inputs.js';
 import { takeTls } from './tls.js';
 import type { Running } from '../../cluster/components/known-bugs/bug.js';
@@ -120,7 +120,7 @@ async function importSources(sources: Sources, refusesBroken: boolean): Promise<
   const envFiles = await Promise.all((sources.envFile ?? []).map(readEnvFile));
   const env = hosts?.env ?? envFiles.flat();
   const variables = variablesOf(env);
-  const etcd = await readEtcdFiles(sources.etcd ?? [], env, findings.changes);
+  const etcdFiles = hosts?.etcd ?? (await readEtcdSources(sources.etcd ?? [], envFiles, findings.changes));
   const vipFiles = await readVipFiles(sources, variables);
   const virtualIps = virtualIpsOf(hosts ?? vipFiles);
   const paths = {
@@ -159,7 +159,7 @@ async function importSources(sources: Sources, refusesBroken: boolean): Promise<
     readMachine(`patroni${index + 1}`, files.get(`patroni${index + 1}`), running[index]),
   ).map((machine) => ({ ...machine, onHost: onHosts.get(machine.node) }));
   const network = new Network(machines, proxyFiles.haproxy?.write.servers);
-  const dcs = takeDcs(nodes, etcd, findings, refusesBroken);
+  const dcs = takeDcs(nodes, etcdFiles, findings, refusesBroken);
   const topology = await loadTopology(dcs.topology);
   const { changes: other, ...packages } = nearestPackages(cluster?.versions ?? {}, stated);
   const target = { members, network, isComplete: cluster !== undefined, topology };
@@ -182,15 +182,13 @@ async function importSources(sources: Sources, refusesBroken: boolean): Promise<
   // A stack refuses a margin with which no node can lead. The layout keeps it for the audit.
   const mostMargin = Number(taken.patroni['ttl']) - Number(taken.patroni['loop_wait']);
   if (!refusesBroken && (taken.watchdog?.safetyMargin ?? 0) > mostMargin) delete taken.watchdog;
-  const tlsSources = { nodes, current: cluster?.config ?? shown?.values, rest, ...proxyFiles };
+  const tlsSources = { nodes, current: cluster?.config ?? shown?.values, rest, ...proxyFiles, etcd: dcs.etcd };
   const tls = takeTls(tlsSources, proxies.parts.haproxy, findings);
   const knowsNodes = cluster !== undefined || proxyFiles.haproxy !== undefined || files.size > 1;
   const nodeCount = knowsNodes ? members.count : topology.services.filter(({ role }) => role === 'patroni').length;
   const { haproxyLines, plan } = proxies;
-  const { layout, legend, dcsNodes } = takeLayout(
-    { network, nodeCount, dynamic, env: etcd, dcsMembers: hosts?.dcsMembers },
-    findings,
-  );
+  const etcd = { sources: dcs.etcd, real: hosts?.dcsMembers, release: stated?.etcd };
+  const { layout, legend, dcsNodes, dcsPrograms } = takeLayout({ network, nodeCount, dynamic, etcd }, findings);
   findings.refuseProblems();
   const versions = runningOf(cluster?.versions ?? {}, stated);
   const way = takePrograms(
@@ -229,7 +227,7 @@ async function importSources(sources: Sources, refusesBroken: boolean): Promise<
   const stack: StackInput = {
     topology: topology.name,
     profile: PROFILE,
-    ...packages,
+    ...(dcsPrograms.length > 0 ? withEtcdOfTwin(packages) : packages),
     ...(knowsNodes ? { nodes: members.count } : {}),
     ...(dcsNodes === undefined ? {} : { dcsNodes }),
     ...filled({ settings, ...taken }),
@@ -237,7 +235,7 @@ async function importSources(sources: Sources, refusesBroken: boolean): Promise<
     ...tls,
     ...(way.haproxy !== undefined && { haproxy: way.haproxy }),
     layout,
-    programs: [...way.programs, ...poolers.programs],
+    programs: [...way.programs, ...poolers.programs, ...dcsPrograms],
     changes,
   };
   const read = { dynamic, nodes: files, env, haproxy: proxyFiles.haproxy, virtualIps, hosts, onHosts };

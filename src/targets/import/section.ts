@@ -7,7 +7,7 @@ import { PATRONI_FILE, renderingHint } from './foreign-files.js';
 import { placeholderIn } from './placeholders.js';
 
 /** What became of a setting. */
-export type Reason = Pick<Change, 'why' | 'routine'>;
+export type Reason = Pick<Change, 'why' | 'routine' | 'replaces'>;
 
 /** Where a value stands: `at` is "patroni.yml:12" or "GET /config"; `exact` has the whole path and the column. */
 export interface Place {

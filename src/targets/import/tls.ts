@@ -7,7 +7,7 @@ import {
   withPlainChecks,
   withTlsChecks,
 } from '../../cluster/components/haproxy/tls-checks.js';
-import { DCS_SECTIONS, listOf, valueAt } from '../../cluster/components/patroni/node-config.js';
+import { DCS_SECTIONS, valueAt } from '../../cluster/components/patroni/node-config.js';
 import {
   isTruthy,
   parseBoolean,
@@ -19,7 +19,10 @@ import type { PgbouncerConfig } from '../../cluster/components/pgbouncer/config-
 import { demandsServerTls } from '../../cluster/components/pgbouncer/file-settings.js';
 import { TLS_PARTS, type TlsPart } from '../../cluster/components/tls.js';
 import type { HttpEndpoint } from '../../core/http.js';
+import { flagOf, isWhole } from '../../cluster/topology/programs/etcd/file.js';
+import type { EtcdSource } from './etcd/source.js';
 import type { HaproxySource } from './haproxy-source.js';
+import { dcsSchemeOf } from './layout/dcs-client.js';
 import { leftOut } from './patroni-rules.js';
 import type { Findings, Section } from './section.js';
 
@@ -30,13 +33,14 @@ interface TlsSources {
   rest: HttpEndpoint | undefined;
   haproxy: HaproxySource | undefined;
   poolers: readonly PgbouncerConfig[];
+  etcd?: readonly EtcdSource[];
 }
 
 const NO_CLIENT_CERTIFICATES = { why: 'changed: clients of the twin log in with a password' };
 
 /** The twin's `tls`, and its haproxy.cfg with the health checks that go with it. */
 export function takeTls(
-  { nodes, current, rest, haproxy, poolers }: TlsSources,
+  { nodes, current, rest, haproxy, poolers, etcd = [] }: TlsSources,
   twinHaproxy: string | undefined,
   findings: Findings,
 ): { tls?: TlsPart[]; haproxy?: string } {
@@ -44,7 +48,12 @@ export function takeTls(
   const has: Record<TlsPart, boolean> = {
     postgresql: hasSsl(nodes, current) || (nodes.length === 0 && poolers.some(demandsServerTls)),
     rest: nodes.map(hasRestTls).includes(true) || rest?.tls !== undefined || check !== undefined,
-    etcd: nodes.map(hasDcsTls).includes(true),
+    etcd:
+      nodes.map((node) => hasDcsTls(node, etcd.some(isWhole))).includes(true) ||
+      etcd
+        .filter(isWhole)
+        .flat()
+        .some((one) => flagOf(one)?.endsWith('-file') && one.value),
   };
   const tls = TLS_PARTS.filter((part) => has[part]);
   if (tls.length === 0) return {};
@@ -80,18 +89,16 @@ function hasRestTls(node: Section): boolean {
   return true;
 }
 
-/** An address with a scheme wins over `protocol`, and `cacert` alone turns nothing on (dcs/etcd.py, get_etcd_client). */
-function hasDcsTls(node: Section): boolean {
+function hasDcsTls(node: Section, hasOwnEtcd: boolean): boolean {
   const name = DCS_SECTIONS.find((key) => key in node.values);
   if (name === undefined) return false;
   const section = node.section(name);
-  const { proxy, url, hosts, protocol, scheme, use_ssl: usesSsl, cert } = section.values;
-  const written = /^(\w+):\/\//.exec(listOf(proxy ?? url ?? hosts)[0] ?? '')?.[1] ?? scalarText(protocol ?? scheme);
-  if (written.toLowerCase() !== 'https' && parseBoolean(usesSsl) !== true) return false;
+  const { use_ssl: usesSsl, cert } = section.values;
+  if (dcsSchemeOf(section.values) !== 'https' && parseBoolean(usesSsl) !== true) return false;
   if (!Object.values(DCS_MODELS).some(({ sections, tls }) => tls && name in sections)) {
     node.note(name, leftOut('the twin has it only for etcd'), `TLS of ${name}`);
     return false;
   }
-  if (isTruthy(cert)) section.note('cert', NO_CLIENT_CERTIFICATES);
+  if (isTruthy(cert) && !hasOwnEtcd) section.note('cert', NO_CLIENT_CERTIFICATES);
   return true;
 }

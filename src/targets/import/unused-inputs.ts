@@ -5,7 +5,7 @@ import type { EnvEntry } from './env-file.js';
 
 /** What the command line gives an import, and what that does not go by. */
 
-const ALWAYS_READ = /^(PATRONI_|ETCD_(ELECTION_TIMEOUT|HEARTBEAT_INTERVAL|INITIAL_CLUSTER)$)/;
+const ALWAYS_READ = /^(PATRONI|ETCD)_/;
 
 /**
  * The env files that nothing reads, and the values that a later file overrules on every node. `ofNodes` has the
@@ -23,8 +23,9 @@ export function unusedOfEnv(
   const overruled = read.flatMap((entry) => {
     const { name, value, file, line } = entry;
     const winners = ofNodes.flatMap((own) => (own.includes(entry) && own.findLast((one) => one.name === name)) || []);
-    // The members of all lists are compared.
-    if (name === 'ETCD_INITIAL_CLUSTER' || winners.some((one) => one.file === file || one.value === value)) return [];
+    // Each of these files may be another member's.
+    if (/^ETCD_(?!ELECTION_|HEARTBEAT_)/.test(name) || winners.some((one) => one.file === file || one.value === value))
+      return [];
     const why = `left out: ${basename(winners[0]?.file ?? '')} sets it too, and the last file counts`;
     return [{ at: `${basename(file)}:${line}`, was: name, why }];
   });

@@ -37,6 +37,12 @@ export function nearestPackages(told: Running, stated?: Running) {
   return { suite, ...(Object.keys(versions).length > 0 && { versions }), changes };
 }
 
+/** The user's files of etcd are translated for the release of the default suite. */
+export function withEtcdOfTwin<Packages extends { suite: Suite; versions?: object }>(packages: Packages): Packages {
+  const isOlder = SUITES.indexOf(packages.suite) < SUITES.indexOf(DEFAULT_SUITE);
+  return isOlder ? { ...packages, versions: { ...packages.versions, etcd: DEFAULT_SUITE } } : packages;
+}
+
 /** A stack whose stated programs come from the nearest releases. The others stay as they are. */
 export function withNearestPackages(stack: Scenario['stack'], stated: Running): Scenario['stack'] {
   const from = (program: string): Suite => stack.versions?.[program] ?? stack.suite;

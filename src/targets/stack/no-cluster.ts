@@ -10,6 +10,7 @@ import { explainLog, withoutRewindChecks } from '../../cluster/topology/twin/log
 import { containerIdOf } from '../../infra/remote/docker.js';
 import { LOOK_EVERY_MS, proxyChecks } from './no-route.js';
 import { wayChecks } from './no-way.js';
+import type { DcsLooks } from './no-dcs.js';
 import type { Refusals } from './refusals.js';
 
 /** The configuration of a twin forms no cluster that clients can use. */
@@ -43,7 +44,7 @@ const LOG_LINES = 300;
 export async function awaitNoCluster(
   docker: Docker,
   cluster: Omit<Cluster, 'versions'>,
-  { seen, refusals }: { seen: () => readonly Member[]; refusals: Refusals },
+  { seen, refusals, dcs }: { seen: () => readonly Member[]; refusals: Refusals; dcs: DcsLooks },
   signal: AbortSignal,
 ): Promise<NoClusterError> {
   const { layout: written, founders = [] } = cluster.topology.twin ?? {};
@@ -59,6 +60,8 @@ export async function awaitNoCluster(
     const unready = members.filter(
       ({ node, status }) => !status || !(isLeader(status) || isStreaming(node.name, status, ...statuses)),
     );
+    const ofDcs = await dcs.look(unready.map(({ node }) => node)).catch(() => []);
+    if (ofDcs.length > 0) return noClusterOf(primaries, ofDcs, refusals);
     const inLogs = unready.map(async ({ node: { name, ref } }) => {
       const leader = founders.find((one) => clusterOf(layout, one) === clusterOf(layout, name));
       const lines = await lastLogLines(docker, containerIdOf({ ref }), LOG_LINES);

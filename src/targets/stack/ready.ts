@@ -16,6 +16,7 @@ import { containerIdOf } from '../../infra/remote/docker.js';
 import { wakeNowAndThen, type Wake } from './wake.js';
 import { observerTls } from '../../cluster/components/tls.js';
 import { awaitNoCluster, noClusterOf, type Member } from './no-cluster.js';
+import { DcsLooks } from './no-dcs.js';
 import { Refusals } from './refusals.js';
 import { wayPatienceMs } from './no-way.js';
 
@@ -67,7 +68,9 @@ export async function awaitReady(
   const watch = watchMembers(members);
   const end = (reason?: unknown): void => over.abort(reason);
   const refusals = new Refusals(engine.docker, cluster);
-  if (cluster.topology.twin) void awaitNoCluster(engine.docker, cluster, { ...watch, refusals }, signal).then(end, end);
+  const dcs = new DcsLooks(engine.docker, cluster);
+  if (cluster.topology.twin)
+    void awaitNoCluster(engine.docker, cluster, { ...watch, refusals, dcs }, signal).then(end, end);
   try {
     const leader = await waitFor(() => findLeader(watch.seen()), {
       what: 'a leader',
@@ -101,7 +104,7 @@ export async function awaitReady(
     }).then(elapsed);
     const [firstWriteMs, streamingMs] = await Promise.all([firstWrite, streaming, firstRead]);
     await settleRouters(cluster, signal);
-    const refused = await refusals.lastLook(signal);
+    const refused = [...(await dcs.awaitAll({ signal, onTimeout })), ...(await refusals.lastLook(signal))];
     if (refused.length > 0) throw noClusterOf([], refused, refusals);
     const versions = await versionsOf(cluster, leader);
     const ignored = refusals.ignored.length > 0 && { ignoredLines: refusals.ignored };

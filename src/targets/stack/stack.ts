@@ -20,6 +20,8 @@ import { provideDisks } from './disks.js';
 import { composeLabels, fixedAddresses, STACK_NETWORK } from './fixed-addresses.js';
 import { createNetwork } from './network.js';
 import { noClusterOf } from './no-cluster.js';
+import { adoptDcsPort } from './no-dcs.js';
+import { dcsNodes } from '../../cluster/components/dcs-registry.js';
 import { Refusals } from './refusals.js';
 import { pauseCluster } from './pause.js';
 import { adoptRestLogin, twinVariables } from './twin-environment.js';
@@ -112,6 +114,7 @@ export async function bringUp(options: StackOptions): Promise<Stack> {
     };
     const versionless = secrets ? await withTls(engine, plain, secrets, options.signal) : plain;
     if (topology.twin) for (const node of patroniNodes(versionless)) adoptRestLogin(versionless, topology, node);
+    for (const node of dcsNodes(versionless)) adoptDcsPort(versionless, node);
     const { times, ...seen } = await awaitReady(engine, versionless, { startedAt, composeMs, signal: options.signal });
     if (topology.twin && layoutSchema.parse(topology.twin.layout).paused)
       await pauseCluster(versionless, options.signal);

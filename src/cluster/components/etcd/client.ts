@@ -4,6 +4,7 @@ import { folderOf, type KeyPlace } from '../dcs.js';
 import type { DcsSnapshot } from '../dcs-keys.js';
 import { endpointOf, portOf, type StackNode } from '../cluster.js';
 import { get } from '../../../core/http.js';
+import { Api2Watcher, folderSchema, keysIn, readApi2 } from './api2.js';
 import { ETCD_CLIENT_PORT, pairSchema, postV3, prefixRange } from './gateway.js';
 import { GatewayWatcher } from './gateway-watcher.js';
 import type { WatchClient } from './watch.js';
@@ -34,8 +35,9 @@ const NO_BREAKER: Omit<HostPolicy, '_altReturn'> = {
 
 /** A client for a watch of one member; it connects to no other member. */
 export function etcdClient(node: StackNode): WatchClient {
-  const { host, port, tls, login } = portOf(node, ETCD_CLIENT_PORT);
-  if (tls || login) return { watch: (prefix, from) => new GatewayWatcher(node, prefix, from), close: () => undefined };
+  const { host, port, tls, login, api } = portOf(node, ETCD_CLIENT_PORT);
+  const Watcher = api === 2 ? Api2Watcher : GatewayWatcher;
+  if (tls || login || api) return { watch: (prefix, from) => new Watcher(node, prefix, from), close: () => undefined };
   const client = new Etcd3({
     hosts: `${host}:${port}`,
     dialTimeout: 2000,
@@ -60,6 +62,7 @@ const rangeSchema = z.object({
  * @throws when no answer comes in time.
  */
 export async function readEtcd(node: StackNode, prefix: string, timeoutMs: number): Promise<DcsSnapshot> {
+  if (portOf(node, ETCD_CLIENT_PORT).api === 2) return readApi2(node, prefix, timeoutMs);
   const range = JSON.stringify({ ...prefixRange(prefix), serializable: false });
   const { status, body } = await postV3(node, '/kv/range', range, timeoutMs);
   if (status !== 200) throw new Error(`${node.name} answers ${status}: ${body.slice(0, 200)}`);
@@ -69,6 +72,16 @@ export async function readEtcd(node: StackNode, prefix: string, timeoutMs: numbe
     revision: header.revision,
     keys: kvs.map(({ key, value, mod_revision: revision }) => ({ key: key.slice(prefix.length), value, revision })),
   };
+}
+
+/** `/health` makes a linearizable read, and is served where both APIs are off. */
+export async function etcdClusterId(node: StackNode): Promise<string> {
+  const { status, body } = await get(endpointOf(node, ETCD_CLIENT_PORT), '/health', 1000);
+  if (status !== 200) throw new Error(`${node.name} answers ${status}: ${body.slice(0, 200)}`);
+  return readEtcd(node, '/none/', timeout('answer')).then(
+    ({ clusterId }) => clusterId,
+    () => '',
+  );
 }
 
 const MOST_KEYS = 10_000;
@@ -83,15 +96,7 @@ export async function allEtcdKeys(node: StackNode): Promise<string[]> {
   return [...kvs.map(({ key }) => key), ...(await keysOfApi2(node))];
 }
 
-const folderSchema = z.object({
-  key: z.string().default(''),
-  dir: z.boolean().optional(),
-  get nodes() {
-    return z.array(folderSchema).optional();
-  },
-});
-
-/** API 2 has a store of its own, which Patroni's section `etcd` uses. Where that API is off, the answer is 404. */
+/** Where API 2 is off, the answer is 404. */
 async function keysOfApi2(node: StackNode): Promise<string[]> {
   const { login } = portOf(node, ETCD_CLIENT_PORT);
   const basic = login && {
@@ -101,9 +106,7 @@ async function keysOfApi2(node: StackNode): Promise<string[]> {
   const { status, body } = await get(endpoint, '/v2/keys/?recursive=true', timeout('answer'));
   if (status === 404) return [];
   if (status !== 200) throw new Error(`${node.name} answers ${status} in API 2: ${body.slice(0, 200)}`);
-  const keysIn = ({ key, dir, nodes = [] }: z.infer<typeof folderSchema>): string[] =>
-    dir ? nodes.flatMap(keysIn) : [key];
-  return keysIn(z.object({ node: folderSchema }).parse(JSON.parse(body)).node);
+  return keysIn(z.object({ node: folderSchema }).parse(JSON.parse(body)).node).map(({ key }) => key);
 }
 
 /** Sets a key; null deletes it. */

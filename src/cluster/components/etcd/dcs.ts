@@ -1,5 +1,5 @@
 import type { Dcs } from '../dcs.js';
-import { allEtcdKeys, etcdVersion, isEtcdLeader, keyPrefix, readEtcd, writeEtcd } from './client.js';
+import { allEtcdKeys, etcdClusterId, etcdVersion, isEtcdLeader, keyPrefix, readEtcd, writeEtcd } from './client.js';
 import { etcdModel } from './model.js';
 import { observeEtcd } from './observer.js';
 
@@ -9,6 +9,7 @@ export const etcd: Dcs = {
   read: async (node, cluster, timeoutMs) => (await readEtcd(node, keyPrefix(cluster), timeoutMs)).keys,
   write: (node, cluster, key, value) => writeEtcd(node, keyPrefix(cluster) + key, value),
   allKeys: allEtcdKeys,
+  clusterId: etcdClusterId,
   leads: isEtcdLeader,
   version: etcdVersion,
 };

@@ -1,6 +1,6 @@
 import { EventEmitter } from 'node:events';
 import { z } from 'zod';
-import { postForLines } from '../../../core/http.js';
+import { askForLines } from '../../../core/http.js';
 import { sleep } from '../../../core/wait.js';
 import type { StackNode } from '../cluster.js';
 import { gatewayOf, pairSchema, postV3, prefixRange } from './gateway.js';
@@ -53,7 +53,7 @@ export class GatewayWatcher extends EventEmitter {
     // For a valid token.
     await postV3(this.node, '/kv/range', JSON.stringify({ ...range, count_only: true }), LOGIN_TIMEOUT_MS);
     const request = JSON.stringify({ create_request: { ...range, start_revision: this.fromRevision } });
-    for await (const line of postForLines(...gatewayOf(this.node, '/watch'), request, this.stop.signal)) {
+    for await (const line of askForLines(...gatewayOf(this.node, '/watch'), request, this.stop.signal)) {
       const { result } = messageSchema.parse(JSON.parse(line));
       if (result.canceled) return;
       if (result.created) this.emit('connected', result);

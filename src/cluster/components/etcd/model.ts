@@ -31,14 +31,14 @@ export const etcdModel: DcsModel = {
   isInEverySuite: true,
   sections: {
     etcd3: { topology: 'haproxy' },
-    etcd: { topology: 'haproxy', why: "changed: etcd by Patroni's client etcd3" },
+    etcd: { topology: 'haproxy' },
   },
   errors: /Failed to get list of machines|Request to server .* failed|not a primary lessor/,
   tls: etcdTls,
   quota: { variable: 'ETCD_QUOTA_BACKEND_BYTES', fill: fillQuota, free: freeQuota },
   timing: {
     expiry: ({ ttlMs }, dcs) => {
-      const ms = leaseMs(ttlMs, dcs?.electionMs);
+      const ms = dcs?.lacksLeases ? ttlMs : leaseMs(ttlMs, dcs?.electionMs);
       const raised = ms > ttlMs ? ` (etcd grants ${formatBound(ms)}: 1.5 × its election timeout)` : '';
       const latest = `${raised} + 0.5 s (etcd's scan for expired leases)`;
       return { minMs: ms, maxMs: ms + EXPIRY_SCAN_MS, soonest: raised, latest };

@@ -103,7 +103,7 @@ function problemOf(line: string, log: ProgramLog, what: string): ClusterProblem 
 }
 
 /** A log line without its time and its fields for machines. A line number in it is the twin's, not the user's. */
-function wordsOf(line: string): string {
+export function wordsOf(line: string): string {
   const fields = [...line.matchAll(/"(?:msg|error|environment-variable)":"((?:\\.|[^"\\])*)"/g)];
   const text =
     fields.length > 0 ? fields.map(([, value = '']) => value.replaceAll(/\\(["\\])/g, '$1')).join(': ') : line;

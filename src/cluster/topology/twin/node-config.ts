@@ -129,7 +129,7 @@ function admitsApplications(rules: readonly HbaRule[] | undefined, types: readon
   return rules === undefined || (decisive !== undefined && admits(decisive));
 }
 
-function dcsSectionOf({ plan, hosts }: Twin, node: string, listed: readonly Address[]): Mapping {
+export function dcsSectionOf({ plan, hosts }: Twin, node: string, listed: readonly Address[]): Mapping {
   const written = valueAt(plan.compose, [node, 'environment', 'CHAOS_DCS']);
   const [, section = 'etcd3', key = 'hosts'] =
     /^\{"(\w+)": \{"(\w+)"/.exec(typeof written === 'string' ? written : '') ?? [];

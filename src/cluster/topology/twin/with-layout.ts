@@ -7,6 +7,7 @@ import type { AddOnValues } from '../add-ons/registry.js';
 import { joined, type ComposeService } from '../compose-services.js';
 import type { Layout } from '../layout.js';
 import { containersOf } from '../programs/containers.js';
+import { loopbackRules, withEtcd } from '../programs/etcd/with-etcd.js';
 import { ADDRESS_STAND_IN } from '../programs/stand-ins.js';
 import type { WayKeys } from '../programs/way.js';
 import { patienceOf, withServices } from '../programs/with-services.js';
@@ -69,7 +70,10 @@ export function withLayout(plan: StackPlan, layout: Layout, stack: TwinKeys): St
     compose: { ...compose, ...Object.fromEntries(placed) },
   };
   const running = programs ? withServices(translated, programs, hosts) : translated;
-  return isolated(running, (service) => (nodes.includes(service) ? harnessRules(twin, service) : []));
+  return isolated(withEtcd(running, twin, programs), (service) => [
+    ...(nodes.includes(service) ? harnessRules(twin, service) : []),
+    ...loopbackRules(twin, programs, service),
+  ]);
 }
 
 /** The node that bootstraps each cluster. A race would decide by chance whether a mistake shows at bring-up. */

@@ -232,8 +232,13 @@ function poolerInstance({ file, lines }: MainFile): Instance {
 /** A unit that names a file of settings is the same member as that file. */
 function withoutUnits(files: readonly Found[], leave: Leave): Found[] {
   const isUnit = ({ text }: Found): boolean => /^\[Service\]/m.test(text);
+  const hasFlags = ({ text }: Found): boolean => /^[^#\n]*\s--(?!config-file)\w/m.test(text);
   const units = files.filter(
-    (file) => isUnit(file) && /^[^#\n]*(EnvironmentFile=|config.file)/im.test(file.text) && !files.every(isUnit),
+    (file) =>
+      isUnit(file) &&
+      /^[^#\n]*(EnvironmentFile=|config.file)/im.test(file.text) &&
+      !hasFlags(file) &&
+      !files.every(isUnit),
   );
   for (const unit of units) leave(unit, 'a unit of systemd, whose etcd has a file of its own');
   return files.filter((file) => !units.includes(file));

@@ -3,6 +3,7 @@ import type { WalReport } from '../../../cluster/state/lasting-troubles.js';
 import type { Change } from '../../../cluster/topology/changes.js';
 import type { Legend, NodeLayout, PodLayout, Unit } from '../../../cluster/topology/layout.js';
 import type { EnvEntry } from '../env-file.js';
+import type { EtcdSource } from '../etcd/source.js';
 import type { Endpoint } from '../layout/addresses.js';
 import type { VipSources } from '../vip/sources.js';
 import type { Text } from '../patroni-source.js';
@@ -91,8 +92,9 @@ export interface HostFacts extends Notes, VipSources {
   /** The twin has the first. */
   proxies: ProxyFacts[];
   poolers: JoinedText[];
-  /** Of etcd and HAProxy. */
+  /** Of HAProxy. */
   env: EnvEntry[];
+  etcd: EtcdSource[];
   /** The voting members, as the DCS itself lists them. */
   dcsMembers: Endpoint[] | undefined;
   running: Running;

@@ -5,8 +5,9 @@ import { scalarText, sectionOf, type Mapping } from '../../../cluster/components
 import { UsageError } from '../../../core/errors.js';
 import type { Host } from '../../inspect/connect.js';
 import type { HostProgram } from '../../inspect/survey.js';
-import type { EnvEntry } from '../env-file.js';
-import { ETCD_DEFAULTS, etcdVariable, noteOtherTimers, parseEtcdFile } from '../etcd-file.js';
+import { settingOf } from '../../../cluster/topology/programs/etcd/file.js';
+import { flagsOf, variablesIn } from '../etcd/command-line.js';
+import { parseYamlSource, type EtcdSource } from '../etcd/source.js';
 import { isLocal, parseEndpoints, type Endpoint } from '../layout/addresses.js';
 import { environmentOf, type Notes } from './facts.js';
 import { ask, noteChanged, pathFor, readFiles, Unread } from './host-files.js';
@@ -84,12 +85,12 @@ export async function readDcsMembers(patroni: Patroni): Promise<Endpoint[]> {
   return found.toSorted((a, b) => `${a.host}:${a.port}`.localeCompare(`${b.host}:${b.port}`));
 }
 
-/** The timers and first members of the etcd that these Patronis use, as its variables. @throws Unread */
+/** What each member of the etcd that these Patronis use has been started with. @throws Unread */
 export async function readEtcd(
   hosts: readonly Host[],
   patronis: readonly Patroni[],
   notes: Notes,
-): Promise<EnvEntry[]> {
+): Promise<EtcdSource[]> {
   const ports = patronis
     .map((one) => dcsOf(one)[1])
     .flatMap((section) => ['url', 'hosts', 'host'].flatMap((key) => listOf(section[key])))
@@ -100,34 +101,30 @@ export async function readEtcd(
     hosts.flatMap((host) =>
       programsNamed(host, 'etcd')
         .filter(isOurs)
-        .map((program) => etcdVariables(host, program, notes)),
+        .map((program) => sourceOf(host, program, notes)),
     ),
   );
-  const [first] = all;
-  if (!first) throw new Unread('no etcd runs on the named hosts');
-  noteOtherTimers(all, notes.changes);
-  return first;
+  if (all.length === 0) throw new Unread('no etcd runs on the named hosts');
+  return all.filter(({ length }) => length > 0);
 }
 
 /** With a configuration file, etcd ignores its flags and variables. */
-async function etcdVariables(host: Host, program: HostProgram, notes: Notes): Promise<EnvEntry[]> {
-  const words = program.argv.flatMap((word) => (word.startsWith('-') ? word.split(/=(.*)/s, 2) : word));
-  const given = (key: string): string | undefined => {
-    const at = words.findLastIndex((word) => word === `--${key}` || word === `-${key}`);
-    return at < 0 ? program.environment[etcdVariable(key)] : words[at + 1];
-  };
-  const path = given('config-file');
+async function sourceOf(host: Host, program: HostProgram, notes: Notes): Promise<EtcdSource> {
+  const at = environmentOf(host.name, 'etcd');
+  const entries = Object.entries(program.environment).filter(([name]) => name.startsWith('ETCD_'));
+  const started = [
+    ...variablesIn(entries.map(([name, value]) => ({ name, value, file: at, line: 1 }))),
+    ...flagsOf(
+      program.argv.slice(1).map((text) => ({ text, line: 1 })),
+      at,
+    ),
+  ];
+  const path = scalarText(settingOf(started, 'config-file')?.value);
   const [file] = path ? await readFiles(host, { path: pathFromHost(program, pathFor(program, path)) }) : [];
-  if (!file)
-    return Object.entries(ETCD_DEFAULTS).map(([key, usual]) => ({
-      name: etcdVariable(key),
-      value: given(key) || usual,
-      file: environmentOf(host.name, 'etcd'),
-      line: 1,
-    }));
+  if (!file) return started;
   noteChanged([file], 'etcd', program.startedAtMs, notes);
   try {
-    return parseEtcdFile(file, notes.changes);
+    return parseYamlSource(file);
   } catch (error) {
     // This etcd runs, so the file has changed since.
     throw error instanceof UsageError ? new Unread(error.message) : error;

@@ -81,7 +81,8 @@ export async function readHosts(hosts: readonly Host[], options: ReadOptions): P
     ...{ cluster, saved, wal, proxies, keepalived, vipManager, dcsMembers, reasons: notes.reasons },
     leader: cluster?.members.find(({ role }) => LEADER_ROLES.includes(role))?.name,
     poolers,
-    env: [...etcd, ...(proxies[0]?.env ?? [])],
+    env: proxies[0]?.env ?? [],
+    etcd,
     running: { ...(await readReleases(hosts)), ...(proxies[0]?.version && { haproxy: proxies[0].version }) },
     changes: [
       ...notes.changes.toSorted((a, b) => (a.at + a.was).localeCompare(b.at + b.was)),

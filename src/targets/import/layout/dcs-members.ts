@@ -2,9 +2,9 @@ import { isIP } from 'node:net';
 import { DCS_MODELS } from '../../../cluster/components/dcs-models.js';
 import { DCS_SECTIONS, listOf } from '../../../cluster/components/patroni/node-config.js';
 import { isTruthy } from '../../../cluster/components/patroni/values.js';
+import { USUAL_PORTS } from '../../../cluster/components/usual-ports.js';
 import { MOST_NODES } from '../../../cluster/topology/custom-parts.js';
 import type { Address } from '../../../cluster/topology/layout.js';
-import type { EnvEntry } from '../env-file.js';
 import { placeholderIn } from '../placeholders.js';
 import type { Findings, Place } from '../section.js';
 import { isLocal, isSameHost, LOOPBACK, parseEndpoints, type Endpoint } from './addresses.js';
@@ -14,6 +14,14 @@ import type { Network } from './network.js';
 /** A member of the DCS. `beside` is the node on whose host it runs. */
 interface Member extends Endpoint {
   beside: Machine | undefined;
+  /** All at which it serves clients, where its file tells them. */
+  ports?: number[] | undefined;
+}
+
+/** The members as the files of the DCS have them. */
+export interface DeclaredDcs {
+  members: Omit<Member, 'beside'>[];
+  place: Place;
 }
 
 /** What one node's file says about the members. */
@@ -36,38 +44,35 @@ export interface DcsMembers {
   beside: [string, string][];
 }
 
-const USUAL_SIZE = 3;
-const ETCD_PEER_PORT = 2380;
+export const USUAL_SIZE = 3;
 const RAFT = 'partner_addrs';
 
 /** The members of the DCS, where they run, and which of them each node lists. */
 export function takeDcsMembers(
   network: Network,
-  env: readonly EnvEntry[],
+  declared: DeclaredDcs | undefined,
   findings: Findings,
   real?: readonly Endpoint[],
 ): DcsMembers {
   const { standIns } = network;
   const listings = listingsOf(network);
   const longest = Math.max(0, ...listings.map(({ length }) => length));
-  const told = real?.map((one) => ({ ...one, beside: network.named(one.host)[0] }));
-  const initial = told
-    ? { length: told.length, members: told, place: listings[0]?.place }
-    : initialCluster(env, network);
-  // Members may have joined since the first start.
-  const isDeclared = initial !== undefined && (told !== undefined || initial.length >= longest);
-  const found = isDeclared ? initial.members : membersIn(listings);
+  const told = (declared?.members ?? real)?.map((one) => ({ ...one, beside: network.named(one.host)[0] }));
+  const isDeclared = told !== undefined;
+  const found = told ?? membersIn(listings);
   const isWhole =
     listings.some(({ key }) => key === 'hosts' || key === RAFT) ||
     found.length >= USUAL_SIZE ||
     (network.isTrial && found[0]?.host === LOOPBACK);
-  const count = isDeclared ? initial.length : Math.max(longest, found.length);
+  const count = isDeclared ? found.length : Math.max(longest, found.length);
   const size = isDeclared || isWhole ? Math.min(count, MOST_NODES) : undefined;
   if (count > MOST_NODES) findings.assume('members of the DCS', `${MOST_NODES} of ${count}, the most that a stack has`);
-  if (!isDeclared && longest < 2 && network.machines.some((one) => dcsName(one) !== undefined))
-    findings.assume('members of the DCS', `${size ?? USUAL_SIZE}; --env-file FILE reads ETCD_INITIAL_CLUSTER`);
+  const [name] = network.machines.flatMap((one) => dcsName(one) ?? []);
+  const hint = name?.startsWith('etcd') ? '; --etcd FILE has them' : '';
+  if (!isDeclared && longest < 2 && name !== undefined)
+    findings.assume('members of the DCS', `${size ?? USUAL_SIZE}${hint}`);
   const members = found.slice(0, MOST_NODES);
-  const place = isDeclared ? initial.place : listings[0]?.place;
+  const place = declared?.place ?? listings[0]?.place;
   if (place) for (const setting of ['dcsNodes', 'sharedHosts']) standIns.locate(setting, place);
   for (const [index, { host }] of members.entries()) standIns.names[`dcs${index + 1}`] = host;
   if (listings[0]?.key === RAFT) placeRaft(members, listings, network);
@@ -84,6 +89,14 @@ export function takeDcsMembers(
     one.beside ? [[one.beside.node, `dcs${index + 1}`]] : [],
   );
   return { size, listed, beside };
+}
+
+/** The members as the nodes list them. One that a node lists as localhost has that node's address. */
+export function listedMembers(network: Network): Endpoint[] {
+  return membersIn(listingsOf(network)).map(({ host, port, beside }) => ({
+    host: (host === LOOPBACK ? beside?.addresses[0] : undefined) ?? host,
+    port,
+  }));
 }
 
 function hasIp({ addresses }: Machine): boolean {
@@ -135,21 +148,6 @@ function listingOf(machine: Machine, network: Network): Listing | undefined {
         : { host, port, beside: network.named(host)[0] },
     );
   return { machine, key, place: section.place(key), length: list.length, members };
-}
-
-/** A member may have several peer URLs. */
-function initialCluster(env: readonly EnvEntry[], network: Network): Omit<Listing, 'machine' | 'key'> | undefined {
-  if (network.machines.some((one) => !(dcsName(one) ?? 'etcd').startsWith('etcd'))) return undefined;
-  const all = env
-    .filter(({ name, value }) => name === 'ETCD_INITIAL_CLUSTER' && value.includes('='))
-    .map(({ value, file, line }) => {
-      const urls = new Map(listOf(value).map((item) => [item.split('=')[0], item.split('=')[1]]));
-      const members = [...urls.values()]
-        .flatMap((url) => parseEndpoints(url))
-        .map(({ host }) => ({ host, port: undefined, beside: network.named(host)[0] }));
-      return { length: urls.size, members, place: { at: file, exact: `${file}:${line}:1` } };
-    });
-  return all.toSorted((a, b) => b.length - a.length)[0];
 }
 
 function sharesHost(one: Member, other: Member): boolean {
@@ -204,7 +202,10 @@ function addressesOf(listing: Listing, members: readonly Member[], network: Netw
     }
     if (isName && !beside && members.length === 1 && listing.key !== 'hosts') return [];
     const isAlone = members.filter((one) => one.host === host).length < 2;
-    return [{ host: `dcs${index + 1}`, port: port === ETCD_PEER_PORT && isAlone ? 'closed' : 'dcs' }];
+    // A proxy on the node's own host may have any port.
+    const ports = host === LOOPBACK ? undefined : members[index]?.ports;
+    const isClosed = ports && port !== undefined ? !ports.includes(port) : port === USUAL_PORTS.etcdPeer;
+    return [{ host: `dcs${index + 1}`, port: isClosed && isAlone ? 'closed' : 'dcs' }];
   });
   return addresses.length === listing.length ? addresses : undefined;
 }

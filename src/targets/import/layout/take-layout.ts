@@ -2,12 +2,14 @@ import { readDynamicConfig } from '../../../cluster/components/patroni/dynamic-c
 import { DCS_SECTIONS } from '../../../cluster/components/patroni/node-config.js';
 import { isTruthy, parseInteger } from '../../../cluster/components/patroni/values.js';
 import type { Layout, Legend, NodeLayout } from '../../../cluster/topology/layout.js';
-import type { EnvEntry } from '../env-file.js';
+import type { Program } from '../../../cluster/topology/programs/program.js';
+import { takeEtcd, type EtcdSources } from '../etcd/take-etcd.js';
 import { leftOut, routine } from '../patroni-rules.js';
 import type { Findings, Place, Section } from '../section.js';
 import { Accounts } from './accounts.js';
-import { decidedText, type Endpoint } from './addresses.js';
+import { decidedText } from './addresses.js';
 import { initdbOptions, type NodeContext } from './context.js';
+import { takeDcsClient } from './dcs-client.js';
 import { takeDcsMembers } from './dcs-members.js';
 import { takeLogicalSlots } from './dependencies.js';
 import type { Network } from './network.js';
@@ -17,22 +19,22 @@ interface LayoutSources {
   network: Network;
   nodeCount: number;
   dynamic: Section;
-  env: readonly EnvEntry[];
-  /** As the DCS itself lists them. */
-  dcsMembers?: readonly Endpoint[] | undefined;
+  etcd: EtcdSources;
 }
 
 /** Translates the user's hosts, addresses and logins into stand-ins, with their mistakes. */
 export function takeLayout(
-  { network, nodeCount, dynamic, env, dcsMembers }: LayoutSources,
+  { network, nodeCount, dynamic, etcd }: LayoutSources,
   findings: Findings,
-): { layout: Layout; legend: Legend; dcsNodes: number | undefined } {
+): { layout: Layout; legend: Legend; dcsNodes: number | undefined; dcsPrograms: Program[] } {
   const { standIns } = network;
   const machines = Array.from({ length: nodeCount }, (_one, index) => network.machine(`patroni${index + 1}`));
   const files = machines.flatMap(({ file }) => file ?? []);
   const bootstrap = files.map((file) => file.section('bootstrap')).find(({ keys }) => keys.length > 0);
   const shared = { dynamic, bootstrap, network, findings, accounts: new Accounts(files, standIns, findings) };
-  const dcs = takeDcsMembers(network, env, findings, dcsMembers);
+  const { declared, programsFor } = takeEtcd(etcd, network, findings);
+  const dcs = takeDcsMembers(network, declared, findings, etcd.real);
+  const dcsPrograms = programsFor(dcs.size);
   const contexts = machines.map((machine): NodeContext => {
     const owner = [machine, ...machines].find(({ file }) => file) ?? machine;
     const locate = (setting: string, place: Place): void => standIns.locate(`nodes.${machine.node}.${setting}`, place);
@@ -41,7 +43,8 @@ export function takeLayout(
   const nodes = contexts.map((context): [string, NodeLayout] => {
     const { node, addresses } = context.machine;
     if (addresses[0] !== undefined) standIns.names[node] = addresses[0];
-    return [node, { ...identityOf(context, files), dcs: dcs.listed.get(node), ...takeNode(context) }];
+    const dcsClient = takeDcsClient(context, dcsPrograms.length > 0);
+    return [node, { ...identityOf(context, files), dcs: dcs.listed.get(node), dcsClient, ...takeNode(context) }];
   });
   if (network.isTrial) findings.assume('addresses of the loopback', 'a trial with all nodes on one host');
   const { pause, standby_cluster: standby } = readDynamicConfig(dynamic.values);
@@ -58,7 +61,7 @@ export function takeLayout(
   };
   // The copy has no undefined values, and no object twice, which YAML would write as an alias.
   const plain = JSON.parse(JSON.stringify(layout)) as Layout;
-  return { layout: plain, legend: { names: standIns.names, places: standIns.places }, dcsNodes: dcs.size };
+  return { layout: plain, legend: { names: standIns.names, places: standIns.places }, dcsNodes: dcs.size, dcsPrograms };
 }
 
 /** Patroni keeps its keys below /namespace/scope (dcs/__init__.py). `etcd` and `etcd3` do not see each other's keys. */

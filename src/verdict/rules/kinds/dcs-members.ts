@@ -2,7 +2,8 @@ import { plural } from '../../../core/units.js';
 import { formatList, formatNodes, nameOf } from '../describe.js';
 import { byHand } from '../edit.js';
 import { fileRule, inLayout, type FileNode } from '../files.js';
-import { inAnyDrill, LASTING_OUTAGE, rule, type Fix, type Symptom } from '../rule.js';
+import { LASTING_OUTAGE, rule, type Fix, type Symptom } from '../rule.js';
+import { DCS_WAY_RULES, LIST_ALL } from './dcs-way.js';
 
 const MEMBER_LOST: Symptom = {
   harm: 'outage',
@@ -22,14 +23,6 @@ function changeMembers(what: string): Fix {
     cost: 'Each member needs a host of its own. There is no failover until you resume Patroni.',
   };
 }
-
-const LIST_ALL: Fix = {
-  edits: [
-    byHand('list the client address of every member under `hosts`, and restart each Patroni in a paused cluster'),
-  ],
-  preconditions: ['The DCS has three members or more, and each node reaches them all.'],
-  cost: 'There is no failover until you resume Patroni.',
-};
 
 const smallDcs = rule('small-dcs', ({ configuration: { dcsMembers = 0 }, promises, files }) => {
   if (promises.dcsSurvivesMember !== false) return undefined;
@@ -88,20 +81,4 @@ const oneDcsAddress = fileRule('one-dcs-address', (files, { promises }) => {
   };
 });
 
-const wrongDcsAddress = fileRule('dcs-address', (files) => {
-  const wrongOf = ({ dcs = [] }: FileNode): string[] =>
-    dcs.filter(({ host, port }) => host.startsWith('nobody') || port !== 'dcs').map(({ host }) => nameOf(files, host));
-  const nodes = files.nodes.filter((node) => wrongOf(node).length > 0);
-  if (!nodes[0]) return undefined;
-  return {
-    title: 'Patroni has a wrong address of the DCS',
-    severity: nodes.some((node) => wrongOf(node).length === node.dcs?.length) ? 'no-failover' : 'outage',
-    text: `the list of the DCS on ${formatNodes(nodes)} has ${formatList(nodes.flatMap(wrongOf))} with a port at which no known member serves clients: Patroni needs a working address to start`,
-    cause: inLayout(nodes[0], 'dcs'),
-    logged: /nodes\.\w+\.dcs/,
-    symptoms: inAnyDrill('no-cluster'),
-    fix: LIST_ALL,
-  };
-});
-
-export const DCS_RULES = [smallDcs, dcsOnOneHost, wrongDcsAddress, oneDcsAddress, evenDcs];
+export const DCS_RULES = [smallDcs, dcsOnOneHost, ...DCS_WAY_RULES, oneDcsAddress, evenDcs];

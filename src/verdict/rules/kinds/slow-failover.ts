@@ -3,6 +3,7 @@ import { timeOf } from '../../../cluster/components/haproxy/file-settings.js';
 import { fallingMs, unansweredCheckMs } from '../../../cluster/components/haproxy/model.js';
 import { HAPROXY_TIME, haproxyTimeMs } from '../../../cluster/components/settings-table.js';
 import { isSince } from '../../../cluster/components/patroni/versions.js';
+import { membersOf, type EtcdMember } from '../../../cluster/topology/programs/etcd/member.js';
 import { formatBound } from '../../../core/units.js';
 import { ENOUGH_RETRY_TIMEOUT_S, type Configuration } from '../promises.js';
 import type { ProxyPort } from '../proxy-ports.js';
@@ -51,12 +52,19 @@ function blame({ configuration, files }: Subject): Pick<Found, 'cause'> & { sett
     };
   }
   const raised = `, which the DCS raises to ${formatBound(leaseMs)} because of its election timeout`;
-  if (leaseMs > patroni.ttlMs) return { settings: `${ttl}${raised}${pooler}` };
+  if (leaseMs > patroni.ttlMs) return { settings: `${ttl}${raised}${pooler}`, cause: electionTimeoutOf(files) };
   if (!proxy || rising <= patroni.ttlMs / 2) return { settings: ttl + pooler, cause: { of: 'dynamic', path: ['ttl'] } };
   return {
     settings: `${ttl} and ${formatBound(rising)} for HAProxy's checks (rise ${proxy.rwRise})${pooler}`,
     cause: { of: 'proxy', port: 'write', option: 'downinter' },
   };
+}
+
+/** The line of the longest one, which sets the floor of etcd's leases. */
+function electionTimeoutOf(files: Subject['files']): Found['cause'] {
+  const msOf = (member: EtcdMember): number => Number(member.text('election-timeout') ?? 0);
+  const [slowest] = membersOf(files?.stack.programs).toSorted((a, b) => msOf(b) - msOf(a));
+  return slowest?.isWhole ? { of: 'layout', path: slowest.placeOf('election-timeout') } : undefined;
 }
 
 /** The longest outage that the settings surely allow, with nothing that is assumed or only taken for a slow machine. */

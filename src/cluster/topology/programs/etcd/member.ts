@@ -1,0 +1,215 @@
+import { isSince } from '../../../components/patroni/versions.js';
+import { USUAL_PORTS } from '../../../components/usual-ports.js';
+import type { Program } from '../program.js';
+import { addressStandIn, placeKey } from '../stand-ins.js';
+import {
+  clientListenFlag,
+  ETCD,
+  flagOf,
+  formatUrls,
+  isWhole,
+  parseEtcdFile,
+  parseUrls,
+  settingOf,
+  textOf,
+  type EtcdSetting,
+  type EtcdUrl,
+} from './file.js';
+import { hasFlag, isSwitch } from './flags.js';
+
+/** What is wrong, as a clause about a member, and the line to blame. */
+export interface Fault {
+  why: string;
+  setting: string;
+}
+
+export const WILDCARD = /^(0\.0\.0\.0|\[::\])$/;
+export const LOCAL = /^(localhost|127\.0\.0\.1|\[::1\])$/;
+/** The stand-in for a host's name where etcd wants an IP address. */
+export const HOST_NAME = 'name.invalid';
+
+const CHOICES: Readonly<Record<string, RegExp>> = {
+  'initial-cluster-state': /^(new|existing)$/,
+  'auto-compaction-mode': /^(periodic|revision)$/,
+  'election-timeout': /^\d+$/,
+  'heartbeat-interval': /^\d+$/,
+  'quota-backend-bytes': /^-?\d+$/,
+  'snapshot-count': /^\d+$/,
+};
+
+/** The members that have a file, in the order of their hosts. `release` is the user's, where that is known. */
+export function membersOf(programs: readonly Program[] = [], release?: string): EtcdMember[] {
+  return programs
+    .filter(({ program, file }) => program === ETCD && file !== undefined)
+    .toSorted((a, b) => a.host.localeCompare(b.host))
+    .map((program) => new EtcdMember(program, release));
+}
+
+/** What a member of etcd makes of its file (embed/config.go). */
+export class EtcdMember {
+  readonly host: string;
+  readonly settings: EtcdSetting[];
+  readonly isWhole: boolean;
+  /** Why it ends at its first start. The twin finds what this does not know. */
+  readonly refusal: Fault | undefined;
+  private readonly texts = new Map<string, string | undefined>();
+
+  constructor(
+    readonly program: Program,
+    private readonly release?: string,
+  ) {
+    this.host = program.host;
+    this.settings = parseEtcdFile(`the file of etcd on ${program.host}`, program.file ?? '');
+    this.isWhole = isWhole(this.settings);
+    this.refusal = this.findRefusal();
+  }
+
+  text(flag: string): string | undefined {
+    if (!this.texts.has(flag)) this.texts.set(flag, textOf(this.settings, flag));
+    return this.texts.get(flag);
+  }
+
+  isOn(flag: string): boolean | undefined {
+    const text = this.text(flag);
+    return text === undefined ? undefined : /^(1|t|true)$/i.test(text);
+  }
+
+  /** The line of the first of these flags that is set, or else the first line. */
+  placeOf(...flags: string[]): string {
+    return placeKey(this.program, flags.map((flag) => settingOf(this.settings, flag)).find(Boolean)?.line ?? 1);
+  }
+
+  get name(): string {
+    return this.text('name') ?? 'default';
+  }
+
+  listens(side: 'client' | 'peer'): EtcdUrl[] {
+    const flag = side === 'peer' ? 'listen-peer-urls' : clientListenFlag(this.settings);
+    return parseUrls(
+      this.text(flag) ?? `http://localhost:${side === 'peer' ? USUAL_PORTS.etcdPeer : USUAL_PORTS.etcd}`,
+    );
+  }
+
+  /** Without the setting, a member that listens on all addresses advertises that of its default route. */
+  advertises(side: 'client' | 'peer'): EtcdUrl[] {
+    const written = this.text(side === 'peer' ? 'initial-advertise-peer-urls' : 'advertise-client-urls');
+    const [first] = this.listens(side);
+    const usual = side === 'peer' ? USUAL_PORTS.etcdPeer : USUAL_PORTS.etcd;
+    const unset = first?.host === '0.0.0.0' ? `${addressStandIn(this.host)}:${first.port}` : `localhost:${usual}`;
+    return parseUrls(written ?? `http://${unset}`);
+  }
+
+  /** The members with which it first starts. Without the setting it is alone. */
+  get peers(): EtcdUrl[] {
+    const written = this.text('initial-cluster');
+    return written === undefined
+      ? this.advertises('peer').map((url) => ({ ...url, name: this.name }))
+      : parseUrls(written);
+  }
+
+  /** Its listeners at a port of its host's address, or of its loopback. */
+  listenersAt(side: 'client' | 'peer', port: number | undefined, viaLoopback: boolean): EtcdUrl[] {
+    const isThere = (host: string): boolean => (viaLoopback ? LOCAL.test(host) : host === addressStandIn(this.host));
+    return this.listens(side).filter((one) => one.port === port && (WILDCARD.test(one.host) || isThere(one.host)));
+  }
+
+  /** An authority alone makes it demand one too (transport/listener.go). */
+  get demandsCertificate(): boolean {
+    return this.isOn('client-cert-auth') === true || this.text('trusted-ca-file') !== undefined;
+  }
+
+  /** Why it does not serve that API over HTTP. */
+  whyNotServing(api: 2 | 3): Fault | undefined {
+    const { release = '3.5' } = this;
+    const flag = api === 2 ? 'enable-v2' : 'enable-grpc-gateway';
+    const setting = this.placeOf(flag);
+    if (api === 2 && isSince(release, '3.6')) return { why: 'has no API 2, which is gone since etcd 3.6', setting };
+    const isOn = this.isOn(flag) ?? (!this.isWhole || defaultOf(flag, this.settings, release));
+    if (isOn) return undefined;
+    const what = api === 2 ? 'API 2' : 'the JSON gateway of API 3';
+    const unset = api === 2 ? 'since etcd 3.4' : 'in the YAML file of etcd 3.4';
+    return { why: `has ${what} off${this.text(flag) === undefined ? `, as is the default ${unset}` : ''}`, setting };
+  }
+
+  private findRefusal(): Fault | undefined {
+    for (const setting of this.settings) {
+      const why = this.whyRefusing(setting);
+      if (why !== undefined) return { why, setting: placeKey(this.program, setting.line) };
+    }
+    return this.isWhole ? this.refusalOfAddresses() : undefined;
+  }
+
+  private whyRefusing(setting: EtcdSetting): string | undefined {
+    const { way, name, value } = setting;
+    const flag = flagOf(setting);
+    if (way === 'argument') return 'has a word on its command line that is no flag; a switch takes its value after `=`';
+    if (way === 'flag' && !hasFlag(name, this.release)) return `knows no flag --${name}`;
+    if (flag === undefined || value === null || value === '') return undefined;
+    const holding = settingOf(this.settings, flag);
+    if (way === 'variable' && holding?.way === 'flag') return `has ${flag} both as a flag and as a variable`;
+    if (holding !== setting) return undefined;
+    const text = this.text(flag) ?? '';
+    const isBoolean = way === 'yaml' ? typeof value === 'boolean' : /^([01tf]|true|false)$/i.test(text);
+    if (isSwitch(flag) && !isBoolean) return `takes only true or false for ${flag}`;
+    if (CHOICES[flag]?.test(text) === false) return `does not take that value of ${flag}`;
+    if (!/-urls$|^initial-cluster$/.test(flag)) return undefined;
+    const urls = parseUrls(text).filter(({ scheme }) => !scheme?.startsWith('unix'));
+    if (
+      typeof value !== 'string' ||
+      urls.some(({ scheme = '', port, path }) => !/^https?$/.test(scheme) || !port || path)
+    )
+      return `takes only a text of URLs, each with its scheme and port and without a path, for ${flag}`;
+    if (!flag.startsWith('listen-')) return undefined;
+    if (urls.some(({ host }) => host === HOST_NAME)) return `takes no host name in ${flag}, only an IP address`;
+    const isOwn = (host: string): boolean =>
+      WILDCARD.test(host) || LOCAL.test(host) || host === addressStandIn(this.host);
+    return urls.every(({ host }) => isOwn(host)) ? undefined : `has an address in ${flag} that is not its host's`;
+  }
+
+  private refusalOfAddresses(): Fault | undefined {
+    const fault = (why: string, ...flags: string[]): Fault => ({ why, setting: this.placeOf(...flags) });
+    for (const [side, prefix] of [
+      ['client', ''],
+      ['peer', 'peer-'],
+    ] as const) {
+      const hasCertificate = this.text(`${prefix}cert-file`) ?? this.isOn(`${prefix}auto-tls`);
+      if (!hasCertificate && this.listens(side).some(({ scheme }) => scheme === 'https'))
+        return fault(`has no certificate for the https in listen-${side}-urls`, `listen-${side}-urls`);
+    }
+    if (this.settings[0]?.way !== 'yaml' && this.text('listen-client-urls') && !this.text('advertise-client-urls'))
+      return fault('needs advertise-client-urls beside listen-client-urls', 'listen-client-urls');
+    const own = this.peers.filter(({ name }) => name === this.name);
+    if (own.length === 0) return fault('does not find its name in initial-cluster', 'name', 'initial-cluster');
+    const keyOf = (urls: EtcdUrl[]): string =>
+      urls
+        .map((url) => formatUrls([{ ...url, name: undefined, host: url.host.replace(LOCAL, '') }]))
+        .toSorted()
+        .join();
+    if (keyOf(own) === keyOf(this.advertises('peer'))) return undefined;
+    const why = 'has another address for itself in initial-cluster than in initial-advertise-peer-urls';
+    return fault(why, 'initial-advertise-peer-urls', 'initial-cluster');
+  }
+}
+
+/** The switches whose default depends on the release. */
+export const VARYING = ['enable-v2', 'enable-grpc-gateway', 'pre-vote'] as const;
+
+export function defaultOf(flag: (typeof VARYING)[number], settings: readonly EtcdSetting[], release: string): boolean {
+  if (flag === 'enable-v2') return !isSince(release, '3.4');
+  if (flag === 'pre-vote') return isSince(release, '3.5');
+  return settings[0]?.way !== 'yaml' || isSince(release, '3.5') || !isSince(release, '3.4');
+}
+
+/** The timers of the member with the longest elections, which the bounds go by; none without a file. */
+export function timersOf(files: readonly (readonly EtcdSetting[])[]): {
+  etcdHeartbeatMs?: number;
+  etcdElectionMs?: number;
+} {
+  const all = files.map((settings) => {
+    const msOf = (flag: string): number | undefined =>
+      Number(/^\d+$/.exec(textOf(settings, flag) ?? '')?.[0]) || undefined;
+    const etcdElectionMs = msOf('election-timeout') ?? Math.max(1000, 5 * (msOf('heartbeat-interval') ?? 0));
+    return { etcdHeartbeatMs: msOf('heartbeat-interval') ?? 100, etcdElectionMs };
+  });
+  return all.toSorted((a, b) => b.etcdElectionMs - a.etcdElectionMs)[0] ?? {};
+}

@@ -1,0 +1,204 @@
+import { releasesOf } from '../../../cluster/components/known-bugs/find.js';
+import { flagOf, intendedFlag } from '../../../cluster/topology/programs/etcd/file.js';
+import { DcsWalk, type Break } from '../../../cluster/topology/programs/etcd/walk.js';
+import { placeKey } from '../../../cluster/topology/programs/stand-ins.js';
+import { formatList, formatNodes, withPlace } from '../describe.js';
+import { byHand, type Setting } from '../edit.js';
+import { fileRule, type FileNode, type Files } from '../files.js';
+import { inAnyDrill, type Fix, type Found, type Problem, type Subject } from '../rule.js';
+
+/** The rules that follow each Patroni to one DCS with a majority. */
+
+const UNFORMED = inAnyDrill('no-cluster');
+const SNAPSHOT = 'You have a snapshot of etcd, and Patroni is paused meanwhile.';
+const PAUSED = 'There is no failover until you resume Patroni.';
+
+function byHandOnly(what: string, precondition = SNAPSHOT, cost = PAUSED): Fix {
+  return { edits: [byHand(what)], preconditions: [precondition], cost };
+}
+
+export const LIST_ALL = byHandOnly(
+  'list the client address of every member under `hosts`, and restart each Patroni in a paused cluster',
+  'The DCS has three members or more, and each node reaches them all.',
+);
+
+const walks = new WeakMap<Files, DcsWalk>();
+
+function dcsRule(name: string, check: (walk: DcsWalk, files: Files) => Found | undefined): Problem {
+  return fileRule(name, (files, { configuration: { software = { releases: {} } } }: Subject) => {
+    const [release] = releasesOf(software, 'etcd');
+    const walk = walks.get(files) ?? new DcsWalk(files.layout, files.stack.programs, release);
+    walks.set(files, walk);
+    return check(walk, files);
+  });
+}
+
+const at = (path: string): Setting => ({ of: 'layout', path });
+
+/** Its address, since the nodes' names stand for Patroni. */
+function hostOf({ names, nodes }: Files, host: string): string {
+  return names[host] ?? nodes.find(({ name }) => name === host)?.label ?? host.replace('dcs', 'member ');
+}
+
+/** "a and b: each has …; c has …" */
+function describeFaults(files: Files, faults: readonly Pick<Break, 'host' | 'why'>[]): string {
+  return [...new Set(faults.map(({ why }) => why))]
+    .map((why) => {
+      const hosts = [...new Set(faults.filter((one) => one.why === why).map(({ host }) => hostOf(files, host)))];
+      return `${hosts.length > 1 ? 'each of ' : ''}${formatList(hosts)} ${why}`;
+    })
+    .join('; ');
+}
+
+/** The breaks of one kind, the nodes that meet them, and those of them that find no DCS at all. */
+function breaksOf(
+  kind: Break['kind'],
+  walk: DcsWalk,
+  files: Files,
+): { breaks: Break[]; nodes: FileNode[]; cutOff: FileNode[] } {
+  const walks = files.nodes.map((node) => {
+    const { breaks, clusters } = walk.from(node.name);
+    return { node, breaks: breaks.filter((one) => one.kind === kind), isCutOff: clusters.length === 0 };
+  });
+  const met = walks.filter(({ breaks }) => breaks.length > 0);
+  const cutOff = met.filter(({ isCutOff }) => isCutOff).map(({ node }) => node);
+  return { breaks: met.flatMap(({ breaks }) => breaks), nodes: met.map(({ node }) => node), cutOff };
+}
+
+function outcomeFor(
+  cutOff: readonly FileNode[],
+  otherwise: string,
+): Pick<Found, 'severity' | 'rulesOut'> & { so: string } {
+  if (cutOff.length === 0) return { severity: 'outage', so: otherwise };
+  return { severity: 'no-failover', rulesOut: 'rto', so: `Patroni on ${formatNodes(cutOff)} finds no DCS` };
+}
+
+const splitDcs = dcsRule('split-dcs', (walk, files) => {
+  const used = new Set(files.nodes.flatMap(({ name }) => walk.from(name).clusters));
+  const clusters = walk.members.filter(({ host }) => used.has(host)).map((one) => walk.clusterOf(one));
+  const [odd] = clusters.toSorted((a, b) => a.length - b.length)[0] ?? [];
+  if (clusters.length < 2 || !odd) return undefined;
+  const misspelled = odd.settings.find((one) => intendedFlag(one) === 'initial-cluster' && !flagOf(one));
+  const unset = misspelled ? `initial-cluster is misspelled as ${misspelled.name}` : 'initial-cluster is not set';
+  const why = odd.text('initial-cluster') === undefined ? unset : 'the members differ in initial-cluster';
+  const each = clusters.map((members) => members.map(({ host }) => hostOf(files, host)).join(' + '));
+  return {
+    title: 'The members of etcd form separate clusters',
+    severity: 'data-loss',
+    text: `${why}, so etcd forms ${clusters.length} clusters (${each.join(', ')}): each can grant the leader key, and make a primary`,
+    cause: at(misspelled ? placeKey(odd.program, misspelled.line) : odd.placeOf('initial-cluster')),
+    sign: 'dcs-split',
+    symptoms: inAnyDrill('split-brain', 'no-cluster'),
+    rulesOut: 'one-primary',
+    fix: byHandOnly(
+      'keep the etcd that has the leader key; empty the data directory of each other member, and join it with `etcdctl member add`',
+      `\`etcdctl member list\` differs between the members, and only one node is a primary. ${SNAPSHOT}`,
+    ),
+  };
+});
+
+const memberOut = dcsRule('dcs-member-out', (walk, files) => {
+  const all = walk.members.flatMap((member) => {
+    const fault = walk.whyOut(member);
+    return fault ? { ...fault, host: member.host, isRefusal: member.refusal !== undefined } : [];
+  });
+  const faults = all.some(({ isRefusal }) => isRefusal) ? all.filter(({ isRefusal }) => isRefusal) : all;
+  if (!faults[0]) return undefined;
+  const { so, ...outcome } = outcomeFor(breaksOf('member', walk, files).cutOff, 'the DCS survives one failure less');
+  return {
+    ...outcome,
+    title: faults[0].isRefusal ? 'etcd does not start with its settings' : 'A member of etcd cannot join the others',
+    text: `etcd on ${describeFaults(files, faults)}: ${so}`,
+    cause: at(faults[0].setting),
+    sign: 'dcs-member-out',
+    logged: /programs\.etcd\./,
+    symptoms: UNFORMED,
+    fix: byHandOnly("correct etcd's settings, and restart one member at a time"),
+  };
+});
+
+const dcsApi = dcsRule('dcs-api', (walk, files) => {
+  const { breaks, nodes, cutOff } = breaksOf('api', walk, files);
+  if (!breaks[0] || !nodes[0]) return undefined;
+  const isOld = nodes[0].dcsClient?.api === 2;
+  const { so, ...outcome } = outcomeFor(cutOff, 'its requests fail there');
+  const section = withPlace(files, isOld ? '`etcd`' : '`etcd3`', at(`nodes.${nodes[0].name}.dcsClient`));
+  return {
+    ...outcome,
+    title: 'etcd does not serve the API that Patroni speaks',
+    text: `Patroni's section ${section} speaks API ${isOld ? 2 : 3}, but ${describeFaults(files, breaks)}: ${so}`,
+    cause: at(isOld ? `nodes.${nodes[0].name}.dcsClient` : breaks[0].setting),
+    sign: 'dcs-api',
+    symptoms: UNFORMED,
+    fix: isOld
+      ? byHandOnly(
+          'rename the section `etcd` to `etcd3` on all nodes, and restart all Patronis together in a paused cluster',
+          'You have the output of `patronictl show-config`: the two APIs do not see the same keys.',
+          `You have to set the dynamic configuration again. ${PAUSED}`,
+        )
+      : byHandOnly('set `enable-grpc-gateway: true`, and restart one member of etcd at a time'),
+  };
+});
+
+const dcsAddress = dcsRule('dcs-address', (walk, files) => {
+  const { breaks, nodes, cutOff } = breaksOf('address', walk, files);
+  if (!breaks[0]) return undefined;
+  const { so, ...outcome } = outcomeFor(cutOff, `Patroni on ${formatNodes(nodes)} has fewer members to turn to`);
+  const isOfList = breaks[0].setting.startsWith('nodes.');
+  return {
+    ...outcome,
+    title: isOfList ? 'Patroni has a wrong address of the DCS' : 'etcd does not answer where Patroni asks it',
+    text: `in the DCS, ${describeFaults(files, breaks)}: ${so}`,
+    cause: at(breaks[0].setting),
+    sign: 'dcs-address',
+    logged: /nodes\.\w+\.dcs/,
+    symptoms: UNFORMED,
+    fix: isOfList
+      ? LIST_ALL
+      : byHandOnly("make etcd's addresses and TLS agree with Patroni's, and restart one member at a time"),
+  };
+});
+
+const forcedCluster = dcsRule('dcs-force-new-cluster', (walk, files) => {
+  const forced = walk.members.filter((one) => one.isOn('force-new-cluster') && walk.members.length > 1);
+  if (!forced[0]) return undefined;
+  return {
+    title: 'A member of etcd splits off at its next start',
+    severity: 'data-loss',
+    text: `etcd on ${formatList(forced.map(({ host }) => hostOf(files, host)))} has force-new-cluster: at its next start it drops its peers and grants the leader key by itself, so there can be two primaries`,
+    cause: at(forced[0].placeOf('force-new-cluster')),
+    symptoms: [
+      { harm: 'split-brain', when: ['dcs-member-gone', 'dcs-gone', 'host-lost'] },
+      { harm: 'failover', when: ['dcs-member-gone'] },
+    ],
+    fix: byHandOnly(
+      'remove `force-new-cluster`',
+      '`etcdctl member list` shows all members at each of them.',
+      'None: it needs no restart.',
+    ),
+  };
+});
+
+const ignoredSetting = dcsRule('dcs-ignored-setting', (walk) => {
+  const slips = walk.members.flatMap(({ program, settings }) =>
+    settings.flatMap((one) => {
+      const meant = one.way === 'flag' || flagOf(one) ? undefined : intendedFlag(one);
+      return meant
+        ? {
+            text: meant === one.name ? `${meant} at that place` : `${one.name} (did you mean ${meant}?)`,
+            setting: placeKey(program, one.line),
+          }
+        : [];
+    }),
+  );
+  if (!slips[0]) return undefined;
+  return {
+    title: 'etcd ignores a misspelled or misplaced setting',
+    severity: 'advice',
+    text: `etcd ignores ${formatList(slips.map(({ text }) => text))}, and uses its default`,
+    cause: at(slips[0].setting),
+    fix: byHandOnly('correct the setting or remove it, and restart one member of etcd at a time'),
+  };
+});
+
+export const DCS_WAY_RULES = [splitDcs, dcsApi, dcsAddress, memberOut, forcedCluster, ignoredSetting];
