@@ -1,4 +1,4 @@
-import type { ConfigSection } from '../../cluster/components/haproxy/config-file.js';
+import { valuesOf, type ConfigSection } from '../../cluster/components/haproxy/config-file.js';
 import {
   boundPorts,
   isOfCluster,
@@ -6,7 +6,7 @@ import {
   STACK_NAMES,
   type Listener,
 } from '../../cluster/components/haproxy/listeners.js';
-import { checkedBy, serversOf, type Server } from '../../cluster/components/haproxy/servers.js';
+import { checkedBy, serversOf, splitAddress, type Server } from '../../cluster/components/haproxy/servers.js';
 import { usualBackend } from '../../cluster/components/haproxy/usual-backend.js';
 import { MOST_NODES } from '../../cluster/topology/custom-parts.js';
 import { refusalAt, type HaproxySource } from './haproxy-source.js';
@@ -123,16 +123,23 @@ function namesOf({ sections, write, read }: HaproxySource): HaproxyPlan['names']
   return names;
 }
 
-/** Sections may have the same port on different addresses. In the container they would share its clients. */
+/**
+ * Sections may have the same port on different addresses. In the container they would share its clients, as only those
+ * on one address do on the user's host.
+ */
 function portsOf({ sections, write, read }: HaproxySource): HaproxyPlan['ports'] {
   const written = new Set(sections.flatMap(boundPorts));
-  const taken = new Set<number>();
-  const assign = (port: number): [number, number] => {
+  const taken = new Map<string, number>();
+  const assign = (section: ConfigSection, port: number): [number, number] => {
+    const hosts = valuesOf([section], 'bind')
+      .flatMap(([list = '']) => list.split(',').map(splitAddress))
+      .flatMap((one) => (one.port === port ? one.host.replace(/^(\*|0\.0\.0\.0)$/, '') : []));
+    const key = `${hosts.toSorted().join()}:${port}`;
     let free = port;
-    while (taken.has(free) || (free !== port && written.has(free))) free += 1;
-    taken.add(free);
-    return [port, free];
+    while ([...taken.values()].includes(free) || (free !== port && written.has(free))) free += 1;
+    if (!taken.has(key)) taken.set(key, free);
+    return [port, taken.get(key) ?? free];
   };
   const ordered = [...new Set([write.front, read.front, ...sections])];
-  return new Map(ordered.map((section) => [section, new Map([...new Set(boundPorts(section))].map(assign))]));
+  return new Map(ordered.map((one) => [one, new Map([...new Set(boundPorts(one))].map((port) => assign(one, port)))]));
 }

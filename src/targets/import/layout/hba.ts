@@ -5,7 +5,7 @@ import { valueAt } from '../../../cluster/components/patroni/node-config.js';
 import { isTruthy, scalarText } from '../../../cluster/components/patroni/values.js';
 import type { HbaRule, NodeLayout } from '../../../cluster/topology/layout.js';
 import type { Place } from '../section.js';
-import { decidedText } from './addresses.js';
+import { decidedText, LOOPBACK, parseHost, parseSubnet } from './addresses.js';
 import { initdbOptions, parameterIn, sectionWith, type NodeContext } from './context.js';
 import { hostsCovered, mirrored, type Coverage } from './coverage.js';
 import { parseHbaLine, withoutQuotes, type HbaLine } from './hba-line.js';
@@ -124,8 +124,34 @@ function translate(line: HbaLine, source: HbaSource, context: NodeContext, assum
   const from = isCopy
     ? decide([mirrored(covered, owner.node, machine.node)])
     : decide([covered], 'its names and networks admit the nodes, where the files do not tell their addresses');
-  if (from.length === 0) from.push(network.standIns.nameOf('nobody', line.address.replace(/\/(32|128)$/, '')));
+  const within = from.includes('all') ? [] : disputedWithin(line.address, context);
+  for (const address of from.length === 0 ? [line.address, ...within] : within) {
+    const standIn = network.standIns.nameOf('nobody', address.replace(/\/(32|128)$/, ''));
+    if (!from.includes(standIn)) from.push(standIn);
+  }
   return { type, databases, users, from, method };
+}
+
+/**
+ * The networks without a node that only some nodes' lists name, and that a line's address has or may have inside. So the
+ * rules can tell a node that lacks a line from one that has a wider line.
+ */
+function disputedWithin(address: string, { network }: NodeContext): string[] {
+  const lists = network.machines.flatMap(({ file, onHost }) => {
+    const written = valueAt(file?.values, ['postgresql', 'pg_hba']);
+    const texts = onHost?.hba?.map(({ text }) => text) ?? (Array.isArray(written) ? written.map(scalarText) : []);
+    const lines = texts.map((text) => parseHbaLine(text)).filter((line) => typeof line !== 'string');
+    return lines.length > 0 ? [lines] : [];
+  });
+  const disputed = lists
+    .flat()
+    .filter((line) => !lists.every((list) => list.some((one) => isDeepStrictEqual(one, line))));
+  const subnet = parseSubnet(address);
+  const isForeign = (other: string): boolean =>
+    network.machines.slice(0, 1).every((own) => Object.values(hostsCovered(other, own, network)).flat().length === 0);
+  return disputed
+    .flatMap((line) => line.address ?? [])
+    .filter((other) => isForeign(other) && (subnet?.has(other.replace(/\/.*/, '')) ?? parseHost(address) !== LOOPBACK));
 }
 
 function typeOf({ type, method }: HbaLine, context: NodeContext, assume: Assume): HbaRule['type'] | undefined {
