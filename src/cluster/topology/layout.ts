@@ -144,7 +144,10 @@ export const layoutSchema = z
       .enum(['copies', 'decodes'])
       .optional()
       .describe('For the rules: pg_failover_slots is preloaded, or else an output plugin such as wal2json.'),
-    poolerHosts: z.array(host).optional().describe('The nodes that a central PgBouncer names, in place of a proxy.'),
+    poolerHosts: z
+      .array(host)
+      .optional()
+      .describe('In a stack without `programs`: the nodes that a central PgBouncer names.'),
   })
   .describe('Hosts, addresses and logins of your cluster, as stand-ins: `patroni-chaos import` writes it.');
 

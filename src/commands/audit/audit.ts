@@ -97,7 +97,7 @@ export class Audit {
       versions: known.versions,
       rtoMs: request.rtoMs ?? null,
       ...judged,
-      cluster: describeCluster(plan.input),
+      cluster: describeCluster(plan.input, plan.warnings),
       limits: limitsOf(plan, known.endings),
     };
     const whole = this.completed(result);

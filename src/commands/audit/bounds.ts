@@ -8,6 +8,8 @@ import { leaseOf } from '../../verdict/judge/bounds/lease.js';
 import { leaderDropOf, standbyLostMs } from '../../verdict/judge/bounds/silent-nodes.js';
 import { predict } from '../../verdict/judge/failover/predictions.js';
 import type { Configuration } from '../../verdict/rules/promises.js';
+import { addressTimesOf } from '../../verdict/rules/way/timing.js';
+import { wayOf } from '../../cluster/topology/programs/way.js';
 import { LOAD } from './drills/parts.js';
 import type { Stack } from './input.js';
 
@@ -22,6 +24,7 @@ type Bounds = Pick<
   | 'dcsElectionMs'
   | 'quickerElection'
   | 'assumed'
+  | 'address'
 >;
 
 /** PostgreSQL's default wal_sender_timeout. */
@@ -42,8 +45,11 @@ export function boundsOf(stack: Stack, resolved: ResolvedStack, config: Effectiv
     (programs) => programs.some((one) => one.startsWith('dcs')) && programs.some((one) => nodes.includes(one)),
   );
   const worst = { ...alone, dcsLeaderLostMs: hasDcsBeside ? 0 : undefined };
-  const { outage, electedMs = outage.maxMs } = predict(worst);
-  const failoverMs = outage.maxMs;
+  const { outage, phases, electedMs = outage.maxMs } = predict(worst);
+  const address = addressTimesOf(wayOf(stack));
+  // The judge's bound of the routing knows neither `rise` nor `preempt_delay`.
+  const laterMs = Math.max(0, (address?.followMs ?? 0) - phases.routing.maxMs);
+  const failoverMs = Math.max(outage.maxMs + laterMs, address?.leaveMs ?? 0);
   const ofTwin = config.dcs?.isUnread ? {} : (config.dcs ?? {});
   const assumedMs = leaseOf(worst).maxMs - leaseOf({ ...worst, config: { ...config, dcs: ofTwin } }).maxMs;
   const { synchronousMode, quorumCommit } = config.patroni;
@@ -52,8 +58,9 @@ export function boundsOf(stack: Stack, resolved: ResolvedStack, config: Effectiv
   const waits = synchronousMode && commitsWait && nodes.length > 1 && !hasSpare;
   return {
     failoverMs,
-    electedMs,
-    dcsLeaderMs: Number.isFinite(failoverMs) ? failoverMs - predict(alone).outage.maxMs : 0,
+    electedMs: electedMs + laterMs,
+    address,
+    dcsLeaderMs: Number.isFinite(failoverMs) ? outage.maxMs - predict(alone).outage.maxMs : 0,
     standbyLostMs: waits ? standbyLostMs(worst, senderTimeoutMs(stack)) : 0,
     leaseMs: timing.expiry(config.patroni, config.dcs).minMs,
     leaderDropMs: leaderDropOf(alone)?.maxMs,

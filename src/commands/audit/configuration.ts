@@ -20,6 +20,7 @@ import { dcsInForce, programsInForce } from '../../run/config/effective.js';
 import { patroniInForce } from '../../run/config/in-force.js';
 import { resolveStack, type ResolvedStack } from '../../cluster/topology/resolve-stack.js';
 import { loadTopology, usesSetting } from '../../cluster/topology/topology.js';
+import { needsDcs } from '../../verdict/rules/way/vip-manager.js';
 import { boundsOf } from './bounds.js';
 import { withRoleSettings } from './by-role.js';
 import { consumerSlotOf } from './consumer-stack.js';
@@ -28,6 +29,7 @@ import { parseProxy, withEdits } from './edit-stack.js';
 import { labelOf, type Input, type Stack } from './input.js';
 import { placeOf, versionOf } from './places.js';
 import { softwareOf } from './known-bugs.js';
+import { programsOf } from './programs.js';
 
 /** What the rules say of the user's configuration, or of that with some edits. @throws as withEdits */
 export async function warningsOf(
@@ -87,7 +89,8 @@ async function filesOf(input: Input, stack: Stack, configuration: Configuration)
     })),
     ports: ports.filter(({ side }) => side === undefined),
     otherPorts: ports.filter(({ side }) => side !== undefined),
-    virtualIps: read?.virtualIps ?? [],
+    programs: programsOf({ ...input, stack }),
+    isFromHosts: read?.hosts !== undefined,
     dynamic: read?.dynamic.values ?? {},
     names: legend?.names ?? {},
     placeOf: (setting) => placeOf(input, setting),
@@ -120,6 +123,7 @@ export async function configurationOf(input: Input): Promise<Configuration> {
           }
         : undefined,
     ...boundsOf(stack, resolved, config, written.commitsWait),
+    addressNeedsDcs: programsOf(input).some(needsDcs),
     knowsUnits: nodes.some((name) => stack.layout?.nodes[name]?.unit),
     isStandbyCluster: stack.layout?.isStandbyCluster,
     consumerSlot: consumerSlotOf(input),

@@ -26,7 +26,7 @@ async function audit(files: Record<string, string>, given = ['main.cfg', 'conf.d
     writeFileSync(join(directory, name), text);
   }
   const input = await readInput({ ...writeCluster(directory), haproxy: given.map((name) => join(directory, name)) });
-  return { input, directory, warnings: await warningsOf(input, {}) };
+  return { input, directory, warnings: (await warningsOf(input, {})).filter(({ isGuess }) => !isGuess) };
 }
 
 describe('an HAProxy with several files', () => {

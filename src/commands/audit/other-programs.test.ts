@@ -4,8 +4,6 @@ import { importWithDefaults } from '../../targets/import/import-stack.js';
 import { withSources } from '../../targets/import/testing/import-texts.js';
 import { threeNodes } from '../../targets/import/testing/three-nodes.js';
 import { describeCluster, formatCluster } from './cluster/describe.js';
-import { warningsOf } from './configuration.js';
-import { placeOf } from './places.js';
 import { readInput, type Input } from './input.js';
 import { program, sampleHosts } from './testing/hosts.js';
 
@@ -97,11 +95,9 @@ vrrp_instance db
     });
     expect(pictureOf(input).filter((line) => /^(keep|vip)/.test(line))).toEqual([
       'keepalived 192.0.2.50: tracks alive',
-      'vip-manager 192.0.2.60: follows /service/shop/leader → db1, db2',
+      'vip-manager 192.0.2.60: follows the leader key → db1, db2, db3',
     ]);
-    expect((await warningsOf(input, {})).map(({ about }) => about)).not.toContain('virtual-ip');
-
-    expect(JSON.stringify([input.stack, input.imported?.read.virtualIps])).not.toContain('CANARY');
+    expect(JSON.stringify(input.stack)).not.toContain('CANARY');
     expect(JSON.stringify(input.stack)).not.toContain('192.0.2');
   });
 
@@ -111,19 +107,6 @@ vrrp_instance db
     [{ 'vip.yml': 'ip: 192.0.2.60\n  a: b' }, /vip\.yml:\d:\d+: expected valid YAML/],
   ])('has to be in its file: %#', async (files, message) => {
     await expect(read(files)).rejects.toThrow(message);
-  });
-
-  it.each([
-    [{ 'vip.yml': manager('db1').replace('service', 'pg') }, 'vip.yml:2', 'the leader key is /service/shop/leader'],
-    [{ 'vip.yml': manager('db1.example') }, 'vip.yml:3', "db1.example, which is no member's name"],
-    [{ 'vip1.yml': manager('db1'), 'vip2.yml': manager('db1') }, 'vip2.yml:3', 'two vip-managers'],
-    [{ keepalived1: INSTANCE, keepalived2: INSTANCE.replace('51', '52') }, 'keepalived2:5', 'two hosts take it'],
-  ])('gets a warning where it cannot follow the leader: %#', async (files, at, says) => {
-    const input = await read(files);
-    const warning = (await warningsOf(input, {})).find(({ about }) => about === 'virtual-ip');
-    assert(warning?.cause);
-    expect(warning.text).toContain(says);
-    expect(placeOf(input, warning.cause)?.split('/').at(-1)).toBe(at);
   });
 
   it('is read from the hosts', async () => {
@@ -136,14 +119,13 @@ vrrp_instance db
       ],
     });
     const imported = await importWithDefaults({ hosts: await readHosts(hosts, {}) });
-    expect(imported.read.virtualIps[0]?.address).toMatchObject({
+    expect(imported.legend?.places['programs.keepalived.patroni1.1']).toMatchObject({
       path: expect.stringMatching(/^db1:.*k\.conf$/) as string,
-      line: 8,
     });
     expect(pictureOf({ stack: imported.stack as Input['stack'], imported })).toEqual(
       expect.arrayContaining([
-        'keepalived 192.0.2.50: tracks alive',
-        'vip-manager 192.0.2.60: follows /service/shop/leader → db1, db2, db3',
+        'keepalived 192.0.2.50: tracks alive → db1, db2, db3',
+        'vip-manager 192.0.2.60: follows the leader key → db1, db2, db3',
       ]),
     );
   });

@@ -42,7 +42,7 @@ export function overriding(nodes: Iterable<Section>, path: readonly string[]): S
 
 function inSources(
   { stack }: Input,
-  { read: { dynamic, nodes, haproxy, virtualIps }, haproxyLines, legend }: ImportedStack,
+  { read: { dynamic, nodes, haproxy }, haproxyLines, legend }: ImportedStack,
   setting: Setting,
 ): FileLine | undefined {
   const [first] = nodes.values();
@@ -58,8 +58,6 @@ function inSources(
         lineIn(first, [DCS_SECTIONS.find((name) => first?.keys.includes(name)) ?? '', 'hosts'])
       );
     case 'layout': {
-      const [part, index, field = ''] = setting.path.split('.');
-      if (part === 'virtualIps') return valueAt(virtualIps[Number(index)], [field]) as FileLine | undefined;
       const line = haproxyLines[Number(setting.path.split('haproxy:')[1]) - 1];
       return haproxy && line !== undefined ? fileLineOf(haproxy, line) : legend?.places[setting.path];
     }

@@ -37,7 +37,7 @@ function read(files: Record<string, string>, via?: string[]): Promise<Input> {
 function pictureOf(input: Input): { entries: string[]; assumptions: string } {
   const picture = describeCluster(input);
   assert(picture);
-  return { entries: formatCluster({ ...picture, hosts: [] }), assumptions: picture.assumptions.join('\n') };
+  return { entries: formatCluster({ ...picture, hosts: [], way: [] }), assumptions: picture.assumptions.join('\n') };
 }
 
 function chosenOf({ imported }: Input): (number | undefined)[] {
@@ -101,7 +101,7 @@ describe('the ports of the drills', () => {
 });
 
 describe('the rules', () => {
-  const OF_PORTS = /proxy|servers|replicas|read-check|shutdown|lag-limit|known-bug/;
+  const OF_PORTS = /(?<!single-)proxy|servers|replicas|read-check|shutdown|lag-limit|known-bug/;
 
   /** The warnings about these ports, and the sections after all their fixes. */
   function audit(haproxy: string, via?: string[], running = {}) {

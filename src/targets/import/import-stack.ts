@@ -2,7 +2,6 @@ import { bootstrapConfig, memberName, valueAt } from '../../cluster/components/p
 import { readDynamicConfig } from '../../cluster/components/patroni/dynamic-config.js';
 import type { Mapping } from '../../cluster/components/patroni/values.js';
 import { BY_ROLE_SINCE, isSince, PATRONI_IN } from '../../cluster/components/patroni/versions.js';
-import type { VirtualIp } from '../../cluster/components/vip/virtual-ip.js';
 import { UsageError } from '../../core/errors.js';
 import type { HttpEndpoint } from '../../core/http.js';
 import { POSTGRESQL_IN } from '../../infra/images/packages.js';
@@ -77,7 +76,6 @@ export interface ImportedStack {
     nodes: ReadonlyMap<string, Section>;
     env: readonly EnvEntry[];
     haproxy?: HaproxySource | undefined;
-    virtualIps: readonly VirtualIp[];
     hosts?: HostFacts | undefined;
     onHosts: ReadonlyMap<string, NodeFacts>;
   };
@@ -122,7 +120,6 @@ async function importSources(sources: Sources, refusesBroken: boolean): Promise<
   const variables = variablesOf(env);
   const etcdFiles = hosts?.etcd ?? (await readEtcdSources(sources.etcd ?? [], envFiles, findings.changes));
   const vipFiles = await readVipFiles(sources, variables);
-  const virtualIps = virtualIpsOf(hosts ?? vipFiles);
   const paths = {
     patroni: [...(sources.nodeFiles ?? []), ...[sources.patroni ?? []].flat()],
     showConfig: sources.showConfig,
@@ -158,7 +155,7 @@ async function importSources(sources: Sources, refusesBroken: boolean): Promise<
   const machines = Array.from({ length: Math.max(members.count, files.size) }, (_one, index) =>
     readMachine(`patroni${index + 1}`, files.get(`patroni${index + 1}`), running[index]),
   ).map((machine) => ({ ...machine, onHost: onHosts.get(machine.node) }));
-  const network = new Network(machines, proxyFiles.haproxy?.write.servers);
+  const network = new Network(machines, proxyFiles.haproxy?.write.servers, virtualIpsOf(hosts ?? vipFiles));
   const dcs = takeDcs(nodes, etcdFiles, findings, refusesBroken);
   const topology = await loadTopology(dcs.topology);
   const { changes: other, ...packages } = nearestPackages(cluster?.versions ?? {}, stated);
@@ -208,7 +205,6 @@ async function importSources(sources: Sources, refusesBroken: boolean): Promise<
   );
   const around = { haproxy: proxyFiles.haproxy, plan, network, members, programs: way.programs };
   const poolers = importPoolers(proxyFiles.poolers, { ...around, nodeCount, dynamic, suite: packages.suite });
-  if (poolers.fixedNodes) layout.poolerHosts = poolers.fixedNodes;
   const given = { rest: cluster, haproxy: proxyFiles.haproxy, running: stated };
   noteUnknown(given, { files: files.size, members: members.count }, findings);
   const allTexts = [texts, vipFiles.texts, proxyFiles.haproxy?.files ?? [], proxyFiles.poolers].flat();
@@ -238,7 +234,7 @@ async function importSources(sources: Sources, refusesBroken: boolean): Promise<
     programs: [...way.programs, ...poolers.programs, ...dcsPrograms],
     changes,
   };
-  const read = { dynamic, nodes: files, env, haproxy: proxyFiles.haproxy, virtualIps, hosts, onHosts };
+  const read = { dynamic, nodes: files, env, haproxy: proxyFiles.haproxy, hosts, onHosts };
   return {
     stack,
     members: members.list(),

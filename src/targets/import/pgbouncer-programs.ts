@@ -1,22 +1,13 @@
 import { basename } from 'node:path';
 import { listOf } from '../../cluster/components/patroni/node-config.js';
-import { USUAL_PORTS } from '../../cluster/components/usual-ports.js';
 import type { Change } from '../../cluster/topology/changes.js';
 import type { Program } from '../../cluster/topology/programs/program.js';
-import { addressStandIn, hostOfStandIn, placeKey } from '../../cluster/topology/programs/stand-ins.js';
+import { addressStandIn, placeKey } from '../../cluster/topology/programs/stand-ins.js';
 import type { Suite } from '../../infra/images/packages.js';
 import { decidedText } from './layout/addresses.js';
 import { parameterIn } from './layout/context.js';
 import { translatePgbouncer } from './pgbouncer-file.js';
-import {
-  entriesOfLoad,
-  guessHosts,
-  hostAt,
-  hostsWith,
-  listenerAt,
-  serversOf,
-  type Surroundings,
-} from './pgbouncer-place.js';
+import { entriesOfLoad, guessHosts, hostAt, hostsWith, serversOf, type Surroundings } from './pgbouncer-place.js';
 import type { PgbouncerSource } from './pgbouncer-source.js';
 import type { Section } from './section.js';
 
@@ -31,8 +22,6 @@ interface Twin extends Surroundings {
 export interface ImportedPoolers {
   programs: Program[];
   changes: Change[];
-  /** The nodes that a central one names, in place of a proxy. */
-  fixedNodes: string[] | undefined;
 }
 
 interface Placed {
@@ -48,27 +37,21 @@ interface Placed {
  */
 export function importPoolers(sources: readonly PgbouncerSource[], twin: Twin): ImportedPoolers {
   const { places } = twin.network.standIns;
-  const result: ImportedPoolers = { programs: [], changes: [], fixedNodes: undefined };
+  const result: ImportedPoolers = { programs: [], changes: [] };
   const placed = place(sources, twin, result.changes);
   const spareHost = freeHost(twin, placed);
   const ports = sources.map(({ listens }) => listens.port);
   const timesOf = (port: number): number => ports.filter((one) => one === port).length;
   const [commonPort = 0] = ports.toSorted((a, b) => timesOf(b) - timesOf(a));
   for (const one of placed) {
-    const { source, host, isBeside } = one;
+    const { host } = one;
     const site = { ...twin, ...one, spareHost, commonPort, sockets: socketsOf(host, twin) };
     const { lines, changes, write } = translatePgbouncer(site, twin.suite);
     const program: Program = { program: 'pgbouncer', host, file: lines.map(({ text }) => `${text}\n`).join('') };
     for (const [index, { path, line }] of lines.entries()) places[placeKey(program, index + 1)] = { path, line };
     result.programs.push(program);
     result.changes.push(...changes);
-    const origin = source.lines[(write?.entry.line ?? 0) - 1];
-    if (!write || !origin) continue;
-    places['poolerHosts'] ??= { path: origin.path, line: origin.line };
-    const targets = write.hosts.flatMap((target) => hostOfStandIn(target) ?? []);
-    if (!isBeside && write.port === USUAL_PORTS.postgres && !listenerAt(write.entry, twin))
-      result.fixedNodes ??= targets.some((target) => target.startsWith('patroni')) ? targets : undefined;
-    if (write.hosts.includes(addressStandIn(spareHost)) && hostsWith(result.programs, 'haproxy').length === 0)
+    if (write?.hosts.includes(addressStandIn(spareHost)) && hostsWith(result.programs, 'haproxy').length === 0)
       result.programs.push({ program: 'haproxy', host: spareHost });
   }
   result.changes.push(...placed.slice(0, 1).flatMap((first) => assumptionsOf(first, twin)));

@@ -93,9 +93,7 @@ describe('virtual IPs', () => {
       fc.property(fc.array(line), (lines) => {
         const text = `vrrp_instance a {\nvirtual_ipaddress {\n${lines.map((parts) => `  ${parts.join('')}\n`).join('')}}\n192.0.2.1`;
         const found = keepalivedIps(statementsOf(linesOf(text)));
-        expect(found.map(({ address }) => [address.value, address.line])).toEqual(
-          lines.map(([address], index) => [address, index + 3]),
-        );
+        expect(found).toEqual(lines.map(([address]) => address));
       }),
       { seed: 1 },
     );

@@ -8,7 +8,6 @@ import {
   vipManagerIps,
   type Entry,
 } from '../../cluster/components/vip-manager/config-file.js';
-import type { VirtualIp } from '../../cluster/components/vip/virtual-ip.js';
 import { timeout } from '../../core/timeouts.js';
 import type { FileLine } from '../../core/user-text.js';
 import type { Remote } from '../../infra/remote/remote.js';
@@ -53,12 +52,12 @@ export function movesVirtualIps({ name }: HostProgram): boolean {
  * other programs. Only reads.
  */
 export async function findVirtualIps(remote: Remote, program: HostProgram): Promise<string[] | undefined> {
-  const readers = new Map<string, () => Promise<VirtualIp[]>>([
+  const readers = new Map<string, () => Promise<string[]>>([
     ['keepalived', async () => keepalivedIps(statementsOf(await readKeepalivedLines(remote, program)))],
     ['vip-manager', async () => vipManagerIps(await readVipManagerEntries(remote, program))],
   ]);
   const found = await readers.get(program.name)?.();
-  return found && [...new Set(found.map(({ address }) => address.value))];
+  return found && [...new Set(found)];
 }
 
 function wordsOf({ argv }: HostProgram): string[] {

@@ -74,7 +74,7 @@ function joined(first: Found, others: readonly Found[], files: Files): Found {
   return { ...first, severity: gravest.severity, text, ...(fixes[0] && { fix: fixes.reduce(bothFixes) }) };
 }
 
-function bothFixes(one: Fix, other: Fix): Fix {
+export function bothFixes(one: Fix, other: Fix): Fix {
   const known = one.edits.map((edit) => JSON.stringify(edit));
   return {
     edits: [...one.edits, ...other.edits.filter((edit) => !known.includes(JSON.stringify(edit)))],

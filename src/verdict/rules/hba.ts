@@ -6,17 +6,22 @@ import { formatNodes, nameOf } from './describe.js';
 import { byHand, type Edit, type Setting } from './edit.js';
 import { covers, inLayout, writtenFor, type FileNode, type Files } from './files.js';
 
-/** A login that Patroni or PostgreSQL needs. */
+/** A login that Patroni, PostgreSQL or an application needs. */
 export interface Connection {
   to: FileNode;
   /** A node, `loopback` or `socket`. */
   from: string;
   user: string;
-  database: 'replication' | 'postgres';
+  database: 'replication' | 'postgres' | 'other';
+  /** Set where the caller insists on TLS, or refuses it. */
+  hasTls?: boolean | undefined;
 }
 
 /** The line of pg_hba that refuses a connection, or the list where none matches. Undefined: it gets in. */
-export function refusalOf(files: Files, { to, from, user, database }: Connection): Setting | undefined {
+export function refusalOf(
+  files: Files,
+  { to, from, user, database, hasTls: insists }: Connection,
+): Setting | undefined {
   const hba = to.postgres?.hba;
   if (!hba || hba.some(({ method }) => method === 'invalid')) return undefined;
   const fits = (rule: HbaRule): boolean =>
@@ -25,7 +30,8 @@ export function refusalOf(files: Files, { to, from, user, database }: Connection
     rule.users.some((one) => one === user || one === 'all') &&
     (from === 'socket' ? rule.type === 'local' : covers(files, rule.from ?? [], from));
   // With sslmode=prefer, libpq tries again without TLS.
-  const matches = (hasTls(files, to) ? ['hostnossl', 'hostssl'] : ['hostssl']).map((skipped) =>
+  const tried = hasTls(files, to) ? ['hostnossl', 'hostssl'] : ['hostssl'];
+  const matches = (insists === undefined ? tried : [insists ? 'hostnossl' : 'hostssl']).map((skipped) =>
     hba.find((rule) => rule.type !== skipped && fits(rule)),
   );
   if (matches.some((rule) => rule && (rule.method === 'peer' ? user === 'postgres' : rule.method !== 'reject')))

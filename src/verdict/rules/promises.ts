@@ -2,6 +2,7 @@ import { acceptsLeaderOnly, passedBy } from '../../cluster/components/haproxy/he
 import type { MemberTags } from '../../cluster/components/patroni/tags.js';
 import { isSince } from '../../cluster/components/patroni/versions.js';
 import type { EffectiveConfig } from '../../history/events.js';
+import type { AddressTimes } from './way/timing.js';
 import type { Software } from '../../cluster/components/known-bugs/bug.js';
 
 /** The slot of a twin's subscriber, which stands for the user's least protected logical slot. */
@@ -53,6 +54,10 @@ export interface Configuration {
   /** How long the leader key surely lives after its last renewal. The DCS may grant more or less than ttl. */
   leaseMs?: number | undefined;
   proxy?: ConfiguredProxy | undefined;
+  /** Of a virtual IP that keepalived moves. */
+  address?: AddressTimes | undefined;
+  /** The applications' address goes away with the DCS. */
+  addressNeedsDcs?: boolean | undefined;
   /** The longest that the proxy keeps sessions at a leader whose host is silent. */
   leaderDropMs?: number | undefined;
   /** The judge's upper bound of the write outage when the leader's host dies. */
@@ -118,7 +123,7 @@ export function promisesOf(configuration: Configuration): Promises {
     leaderWithoutSuccessor,
     failsOver: leaders.length > 0 && !leaderWithoutSuccessor,
     writesWithoutNode: !patroni.synchronousModeStrict || !commitsWait || fewestConfirmers(configuration) > 1,
-    writesWithoutDcs: patroni.failsafeMode,
+    writesWithoutDcs: patroni.failsafeMode && !configuration.addressNeedsDcs,
     dcsSurvivesMember: dcsMembers === undefined ? undefined : dcsMembers > 2,
     outlastsDcsElection: patroni.retryTimeoutMs >= ENOUGH_RETRY_TIMEOUT_S * 1000,
     // The old leader's commits wait for a standby that has left it.

@@ -38,11 +38,11 @@ import { strictNosync } from './kinds/strict-nosync.js';
 import { strictTwoNodes } from './kinds/strict-two-nodes.js';
 import { UNAVOIDABLE } from './kinds/unavoidable.js';
 import { unfencedLeader } from './kinds/unfenced-leader.js';
-import { virtualIp } from './kinds/virtual-ips.js';
 import { UNIT_RULES } from './kinds/units.js';
 import { WAL_TROUBLE_RULES } from './kinds/wal-troubles.js';
+import { onTheWay, wayRule } from './kinds/way.js';
 import { earlyWatchdog, lateWatchdog } from './kinds/watchdog-margin.js';
-import { deadReadPort, poolerFixedNode, writesToReplicas } from './kinds/writes-to-replicas.js';
+import { deadReadPort, writesToReplicas } from './kinds/writes-to-replicas.js';
 import type { HarmKind, Hazard, Problem, Subject, Warning } from './rule.js';
 import { POD_RULES } from './kinds/pods.js';
 
@@ -53,10 +53,11 @@ export const PROBLEMS: readonly Problem[] = [
   paused,
   wrongAddress('postgres'),
   wrongAddress('rest'),
-  notListening('postgres'),
+  onTheWay(notListening('postgres')),
   notListening('rest'),
   loginsDiffer,
   ...HBA_RULES,
+  wayRule('hba-application'),
   recentFailsafe,
   noSuccessor,
   ...REPLICATEFROM_RULES,
@@ -75,10 +76,12 @@ export const PROBLEMS: readonly Problem[] = [
   noFsync,
   onEveryPort(proxyMode),
   ...REST_CALLER_RULES,
-  onEveryPort(writesToReplicas, 'write'),
-  onEveryPort(wrongServers('write')),
-  poolerFixedNode,
-  virtualIp,
+  onTheWay(onEveryPort(writesToReplicas, 'write')),
+  onTheWay(onEveryPort(wrongServers('write'))),
+  wayRule('pooler-fixed-node'),
+  wayRule('pooler-address'),
+  wayRule('virtual-ip'),
+  wayRule('single-proxy'),
   ...UNIT_RULES,
   unfencedLeader,
   earlyWatchdog,

@@ -71,11 +71,11 @@ export type Situation =
   | 'standby-gone'
   | 'replica-behind'
   | 'consumer-moves'
+  | 'proxy-dies'
+  | 'holder-lost'
   | 'dcs-gone'
   | 'dcs-member-gone'
-  | 'dcs-stalls'
-  | 'proxy-dies'
-  | 'holder-lost';
+  | 'dcs-stalls';
 
 /** A harm by which a mistake shows. Its fix is tried in the first of the situations that has shown it. */
 export interface Symptom {
@@ -132,6 +132,8 @@ export interface Warning {
   text: string;
   /** The source does not tell. It counts only if a drill shows its harm. */
   isGuess?: boolean;
+  /** Of a guess: what the audit lists as assumed in its place. */
+  assumption?: string;
   /** It goes beyond another rule's fix, which is worth making even where this one's cannot be made. */
   isRefinement?: boolean;
   /** The setting to blame; by default the first that the fix changes. */

@@ -1,5 +1,5 @@
 import { isIP } from 'node:net';
-import type { KeepalivedIp, Written } from '../vip/virtual-ip.js';
+import type { Written } from '../vip/virtual-ip.js';
 import { linesOf, statementsOf, type Statement } from './statements.js';
 
 /** What decides which host has an address. Sources: keepalived.conf(5), vrrp_parser.c and vrrp_track.c of 2.3.3. */
@@ -198,11 +198,7 @@ function trackOf(entry: Statement, all: readonly Statement[]): Track {
 }
 
 /** The IP addresses of all instances. */
-export function keepalivedIps(statements: readonly Statement[]): KeepalivedIp[] {
-  return readKeepalived(statements).instances.flatMap(({ addresses, routerId, tracks }) => {
-    const names = tracks.filter(({ kind, isDefined }) => isDefined && kind !== 'interface').map(({ name }) => name);
-    return addresses
-      .filter(({ value }) => isIP(value) !== 0)
-      .map((address): KeepalivedIp => ({ program: 'keepalived', address, routerId, tracks: names }));
-  });
+export function keepalivedIps(statements: readonly Statement[]): string[] {
+  const addresses = readKeepalived(statements).instances.flatMap((one) => one.addresses.map(({ value }) => value));
+  return addresses.filter((one) => isIP(one) !== 0);
 }

@@ -2,7 +2,7 @@ import { isIP } from 'node:net';
 import { tryPyYaml } from '../patroni/pyyaml.js';
 import { scalarText, sectionOf } from '../patroni/values.js';
 import { isSince } from '../patroni/versions.js';
-import type { VipManagerIp, Written } from '../vip/virtual-ip.js';
+import type { Written } from '../vip/virtual-ip.js';
 
 /** vip-manager's settings, as each release reads them. Source: vipconfig/config.go of 1.0.2 to 5.0.0. */
 
@@ -126,9 +126,7 @@ export function readVipManager(file: string | readonly Entry[], version?: string
 }
 
 /** Its IP address, if it has one. */
-export function vipManagerIps(entries: readonly Entry[]): VipManagerIp[] {
-  const { ip, dcsType, key, value } = readVipManager(entries);
-  return ip && isIP(ip.value) !== 0
-    ? [{ program: 'vip-manager', address: ip, dcsType: dcsType.value, key, value }]
-    : [];
+export function vipManagerIps(entries: readonly Entry[]): string[] {
+  const { ip } = readVipManager(entries);
+  return ip && isIP(ip.value) !== 0 ? [ip.value] : [];
 }

@@ -1,13 +1,12 @@
-import { POOLER_NAMES } from '../../../cluster/components/router-models.js';
-import { wayOf } from '../../../cluster/topology/programs/way.js';
 import { NO_HTTP_CHECK } from '../../../cluster/components/haproxy/health-check.js';
 import { useOf, type Listener } from '../../../cluster/components/haproxy/listeners.js';
 import { DCS_SECTIONS } from '../../../cluster/components/patroni/node-config.js';
 import { CLOSED_PORT, type Address, type NodeLayout } from '../../../cluster/topology/layout.js';
+import type { Warning } from '../../../verdict/rules/rule.js';
 import { assumptionsOf } from '../assumptions.js';
 import { parseProxy } from '../edit-stack.js';
 import { labelOf, type Input } from '../input.js';
-import { virtualIpEntries } from './virtual-ips.js';
+import { addressEntries, hopsOf, poolerEntries, type Entry, type Hop } from './way.js';
 
 /** `isOdd` marks what differs from a sound cluster. Whether it does harm is for the rules and drills to say. */
 export interface Fact {
@@ -34,6 +33,8 @@ export interface ClusterEntry {
 export interface ClusterPicture {
   hosts: ClusterHost[];
   entries: ClusterEntry[];
+  /** The hops of a write. Results of earlier releases have none. */
+  way?: Hop[];
   assumptions: string[];
 }
 
@@ -47,21 +48,22 @@ const AT_PORT: Record<Address['port'], string> = {
 };
 
 /** Undefined for a stack file without a layout. */
-export function describeCluster(input: Input): ClusterPicture | undefined {
+export function describeCluster(input: Input, warnings: readonly Warning[] = []): ClusterPicture | undefined {
   const { layout, dcsNodes = USUAL_DCS_SIZE, nodes = 3, changes = [] } = input.stack;
   if (!layout) return undefined;
   const numbered = (prefix: string, length: number): string[] =>
     Array.from({ length }, (_one, index) => `${prefix}${index + 1}`);
   const programs = [...numbered('patroni', nodes), ...numbered('dcs', dcsNodes)];
   const hostOf = (program: string): string => layout.sharedHosts?.find((one) => one.includes(program))?.[0] ?? program;
-  const entries = [...virtualIpEntries(input, hostOf), ...entriesOf(input, hostOf)];
+  const entries = entriesOf(input, hostOf);
   const ids = new Set([...programs.map(hostOf), ...entries.flatMap(({ targets }) => targets.map(({ host }) => host))]);
   const hosts = [...ids].map((id) => ({
     id,
     address: input.imported?.legend?.names[id] ?? null,
     programs: programs.filter((one) => hostOf(one) === id).map((one) => programOf(one, input)),
   }));
-  return { hosts, entries, assumptions: assumptionsOf(changes) };
+  const assumptions = [...warnings.flatMap(({ assumption }) => assumption ?? []), ...assumptionsOf(changes)];
+  return { hosts, entries, way: hopsOf(input, warnings), assumptions };
 }
 
 function programOf(program: string, input: Input): ClusterHost['programs'][number] {
@@ -110,7 +112,7 @@ function factsOf(node: string, layout: NodeLayout, input: Input): Fact[] {
 }
 
 function entriesOf(input: Input, hostOf: (program: string) => string): ClusterEntry[] {
-  const { haproxy = '', layout, pgbouncer } = input.stack;
+  const { haproxy = '', pgbouncer, pgbouncerPlace } = input.stack;
   const target = (host: string, flaws: readonly string[] = []): ClusterEntry['targets'][number] => {
     const isNode = host.startsWith('patroni');
     const notes = isNode ? flaws : ['no node'];
@@ -133,26 +135,21 @@ function entriesOf(input: Input, hostOf: (program: string) => string): ClusterEn
     ),
   });
   const { write, read, others = [] } = parseProxy(haproxy) ?? {};
-  const fixed = layout?.poolerHosts?.map((host) => target(host));
+  const drawn = ({ hosts, ...one }: Entry): ClusterEntry => ({ ...one, targets: hosts.map((host) => target(host)) });
+  const poolers = poolerEntries(input);
+  if (pgbouncer && poolers.length === 0)
+    poolers.push({ name: 'PgBouncer', detail: pgbouncerPlace ? 'in front of HAProxy' : 'beside each node', hosts: [] });
   return [
+    ...addressEntries(input).map(drawn),
     ...(write ? [entry(write, others.length > 0 ? 'writes of the drills' : 'writes')] : []),
     ...(read && read !== write ? [entry(read, others.length > 0 ? 'reads of the drills' : 'reads')] : []),
     ...others.map((one) => entry(one, `${useOf(one)}s, in no drill`)),
-    ...((pgbouncer ?? wayOf(input.stack).poolers[0])
-      ? [{ name: 'PgBouncer', detail: fixed ? 'with a fixed node' : describePooler(input), targets: fixed ?? [] }]
-      : []),
+    ...poolers.map(drawn),
   ];
 }
 
-function describePooler({ stack }: Input): string {
-  const { upstream, isPooled, atAddress } = wayOf(stack);
-  if (upstream ?? stack.pgbouncerPlace === 'before-haproxy')
-    return `in front of ${upstream?.[0]?.startsWith('vip') ? 'the virtual IP' : stack.haproxy ? 'HAProxy' : 'a balancer'}`;
-  return `beside each node${stack.pgbouncer || isPooled || POOLER_NAMES.some((name) => name === atAddress) ? '' : ', in no drill'}`;
-}
-
 /** The picture as plain lines, for Markdown and the terminal. The caller escapes them. */
-export function formatCluster({ hosts, entries }: ClusterPicture): string[] {
+export function formatCluster({ hosts, entries, way = [] }: ClusterPicture): string[] {
   const texts = (facts: readonly Fact[]): string => facts.map(({ text }) => text).join(', ');
   const ofHosts = hosts
     .filter(({ programs }) => programs.length > 0)
@@ -166,5 +163,6 @@ export function formatCluster({ hosts, entries }: ClusterPicture): string[] {
   const ofEntries = entries.map(
     ({ name, detail, targets }) => `${name}: ${detail}${targets.length > 0 ? ` → ${texts(targets)}` : ''}`,
   );
-  return [...ofHosts, ...ofEntries];
+  const hops = way.map(({ name, detail }) => `${name} (${detail})`);
+  return [...ofHosts, ...ofEntries, ...(hops.length > 0 ? [`The way of a write: ${hops.join(' → ')}`] : [])];
 }

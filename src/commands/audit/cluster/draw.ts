@@ -16,11 +16,11 @@ const ROW = 19;
 const PADDING = 10;
 const GAP = 12;
 const CHARACTER = 7;
-const WIDTHS = { entries: 260, links: 110, nodes: 410, dcs: 250 };
+const WIDTHS = { entries: 260, links: 110, nodes: 410, dcs: 250, hop: 215, arrow: 28 };
 
-/** The ways in, the nodes' hosts and the other hosts, in three columns. It uses the colours of the report's style. */
+/** The way of a write in a row, and below it three columns: the ways in, the nodes' hosts and the other hosts. It uses the colours of the report's style. */
 export function drawCluster(picture: ClusterPicture): Markup {
-  const { hosts, entries } = picture;
+  const { hosts, entries, way = [] } = picture;
   const others = hosts.filter(({ programs }) => programs[0]?.kind === 'dcs');
   const nodes = hosts.filter((host) => !others.includes(host));
   const entryRows = entries.map(({ name, detail, targets }) => [
@@ -43,10 +43,28 @@ export function drawCluster(picture: ClusterPicture): Markup {
       return from && to ? drawLink(from, to, target) : null;
     }),
   );
-  const width = Math.max(...boxes.map((box) => box.x + box.width)) + 2;
+  const hops = way.map(({ name, detail, isOdd }, index): Box => {
+    const rows = [
+      { text: name, isOdd: false, isName: true },
+      { text: detail, isOdd },
+    ];
+    const tall = heightOf([rows]);
+    return { rows, x: index * (WIDTHS.hop + WIDTHS.arrow), y: -tall - GAP, width: WIDTHS.hop, height: tall - GAP };
+  });
+  const top = hops[0] ? hops[0].y - ROW - GAP / 2 : 0;
+  const width = Math.max(...[...boxes, ...hops].map((box) => box.x + box.width)) + 2;
   return markup`<div style="overflow-x:auto"><svg role="img" aria-label="${formatCluster(picture).join('. ')}"
-viewBox="-1 0 ${width} ${height}" style="display:block;width:100%;max-width:${width}px;min-width:${Math.round(width * 0.75)}px">
-${links}${boxes.map(drawBox)}</svg></div>`;
+viewBox="-1 ${top} ${width} ${height - top}" style="display:block;width:100%;max-width:${width}px;min-width:${Math.round(width * 0.75)}px">
+${drawWay(hops)}${links}${boxes.map(drawBox)}</svg></div>`;
+}
+
+function drawWay(hops: readonly Box[]): Markup | null {
+  if (!hops[0]) return null;
+  const arrows = hops.slice(1).map(
+    ({ x, y, height }) => markup`<path d="M${x - WIDTHS.arrow} ${y + height / 2}h${WIDTHS.arrow - 2}m-6 -5l6 5l-6 5"
+style="fill:none;stroke-width:1.5;stroke:var(--accent)"/>`,
+  );
+  return markup`<text y="${hops[0].y - GAP / 2}" style="font-size:12.5px;fill:var(--soft)">The way of a write</text>${arrows}${hops.map(drawBox)}`;
 }
 
 function rowsOf({ address, programs }: ClusterHost): Row[] {

@@ -327,6 +327,7 @@ export const CASES = {
     rules: ['pooler-fixed-node'],
     at: ['pgbouncer.ini', 'host='],
     says: 'stays with db1',
+    rulesOut: 'rto',
     isByHand: true,
   },
   'postgres-listens-on-loopback': {

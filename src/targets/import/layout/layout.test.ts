@@ -218,11 +218,9 @@ describe('HAProxy', () => {
   });
 });
 
-it('keeps pause, and the node of a central PgBouncer', async () => {
-  const pooler: Replacement = ['p', '', '[databases]\na = host=192.0.2.12\n[pgbouncer]\nlisten_port = 6432'];
-  const { stack } = await twin(pooler, ['db', 'ttl: 30', 'pause: true']);
-  expect(stack.layout).toMatchObject({ paused: true, poolerHosts: ['patroni2'] });
-  expect((await twin(pooler, ['h', /5432/g, '6432'])).stack.layout?.poolerHosts).toBeUndefined();
+it('keeps pause', async () => {
+  const { stack } = await twin(['db', 'ttl: 30', 'pause: true']);
+  expect(stack.layout).toMatchObject({ paused: true });
 });
 
 it.each<[Replacement, RegExp]>([

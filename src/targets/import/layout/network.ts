@@ -12,15 +12,18 @@ export class Network {
   readonly machines: Machine[];
   readonly isTrial: boolean;
 
-  /** `servers` are those of HAProxy's port for writes. */
+  /** `servers` are those of HAProxy's port for writes. A virtual IP is no node's own address. */
   constructor(
     machines: readonly Machine[] = [],
     private readonly servers: readonly Server[] = [],
+    readonly virtualIps: readonly string[] = [],
   ) {
     this.isTrial = isTrial(machines, servers);
     this.machines = machines.map((one) => ({
       ...one,
-      addresses: [...(this.isTrial ? [LOOPBACK] : []), ...ownAddresses(one, machines, servers)],
+      addresses: [...(this.isTrial ? [LOOPBACK] : []), ...ownAddresses(one, machines, servers)].filter(
+        (host) => !virtualIps.includes(host),
+      ),
     }));
   }
 
@@ -58,7 +61,9 @@ export class Network {
   /** Where the address leads that a node announces. */
   announcedBy(machine: Machine, service: ServiceName): Address | undefined {
     const { announces } = machine[service];
-    if (!announces || this.isVirtual(announces)) return undefined;
+    if (!announces) return undefined;
+    // Replicas do find the leader's PostgreSQL at a virtual IP. Each node's REST API has to be reached in any role.
+    if (this.virtualIps.includes(announces.host) ? service === 'postgres' : this.isVirtual(announces)) return undefined;
     const there = this.at(announces.host).toSorted((a, b) => Number(b === machine) - Number(a === machine));
     const owner = there.find((one) => this.serviceAt(one, announces.port, service) === service) ?? there[0];
     return {

@@ -52,7 +52,7 @@ function addressesOf(context: NodeContext, service: ServiceName): Pick<Rest, 'li
   locate(`${service}.announces`, section.place(section.values['connect_address'] ? 'connect_address' : 'listen'));
   if (!announces && machine[service].announces)
     section.note('connect_address', {
-      why: "assumed: a virtual address, since all nodes have it; Patroni needs each node's own, as the twin has",
+      why: "assumed: a virtual address that follows the leader; Patroni needs each node's own, as the twin has",
     });
   else if (!announces)
     findings.assume('connect_address', 'each node announces its own; --env-file FILE fills in variables');
@@ -63,6 +63,8 @@ function addressesOf(context: NodeContext, service: ServiceName): Pick<Rest, 'li
     findings.assume("several addresses in a node's file", 'they all lead to its host');
   const listens = machine[service].listens.map(({ host }) => {
     if (isWildcard(host) || network.isTrial) return 'all';
+    if (network.virtualIps.includes(host))
+      return machine[service].listens.length > 1 ? 'all' : network.standIns.nameOf('nobody', host);
     // A proxy on the same host, such as StackGres's Envoy, takes the connections at the announced port.
     if (host === LOOPBACK) return isForwarded ? 'all' : 'loopback';
     return machine.addresses.includes(host) ? machine.node : (network.at(host)[0] ?? machine).node;

@@ -45,7 +45,10 @@ export function compareReleases(facts: ReleaseFacts): {
   const dropsIn = (release: string): boolean =>
     isSince(release, STRICT_RELEASE) || (!isSince(release, '2') && dcsType !== 'consul');
   const keeps = (release: string): string => `${dropsIn(release) ? 'gives up' : 'keeps'} the address while ${loss}`;
-  if (stated === undefined) return saying(`assumed: as ${own}, which ${keeps(own)}; --running names yours`);
+  const later = asksPatroni
+    ? ''
+    : `; ${STRICT_RELEASE} gives it up, which defeats failsafe_mode unless dcs-type is patroni`;
+  if (stated === undefined) return saying(`assumed: as ${own}, which ${keeps(own)}${later}; --running names yours`);
   if (dropsIn(stated) !== dropsIn(own))
     return saying(`changed: the twin has ${own}, which ${keeps(own)}, and yours does not`, asksPatroni || hasFailsafe);
   return stated === own ? { version, isRunnable: true, changes: [] } : saying(`changed: the twin has ${own}`);

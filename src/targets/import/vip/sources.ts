@@ -14,7 +14,6 @@ import {
   vipManagerIps,
   type Entry,
 } from '../../../cluster/components/vip-manager/config-file.js';
-import type { VirtualIp } from '../../../cluster/components/vip/virtual-ip.js';
 import { UsageError } from '../../../core/errors.js';
 import { readUserText, readUserTextOrLatin1, type FileLine } from '../../../core/user-text.js';
 import { parseEnvFile } from '../env-file.js';
@@ -77,7 +76,7 @@ export async function readVipFiles(
   return { ...found, texts };
 }
 
-export function virtualIpsOf({ keepalived, vipManager }: VipSources): VirtualIp[] {
+export function virtualIpsOf({ keepalived, vipManager }: VipSources): string[] {
   return [
     ...keepalived.flatMap(({ statements }) => keepalivedIps(statements)),
     ...vipManager.flatMap(({ entries }) => vipManagerIps(entries)),

@@ -6,6 +6,7 @@ import {
   failing,
   inAnyDrill,
   LASTING_OUTAGE,
+  type Fix,
   type Problem,
   type Subject,
   type Symptom,
@@ -41,7 +42,8 @@ function symptomsOf(service: Service, subject: Subject): Symptom[] {
 function describeAnnounced(files: Files, node: FileNode, service: Service): string | undefined {
   const { host, port } = node[service]?.announces ?? { host: node.name, port: service };
   if (host === 'loopback') return 'a loopback address';
-  if (host.startsWith('nobody')) return `${nameOf(files, host)}, which is no node`;
+  const isVirtual = Object.entries(files.names).some(([one, name]) => /^vip\d/.test(one) && name === files.names[host]);
+  if (host.startsWith('nobody')) return `${nameOf(files, host)}, which is ${isVirtual ? 'the virtual IP' : 'no node'}`;
   if (host !== node.name) return `the address of ${nameOf(files, host)}`;
   return port === service ? undefined : 'a port at which it does not listen';
 }
@@ -86,9 +88,9 @@ export function wrongAddress(service: Service): Problem {
   });
 }
 
-export function notListening(service: Service): Problem {
-  const { section, title, harm, guard, cost } = SERVICES[service];
-  const listenOnAll = (files: Files, node: FileNode): Edit => {
+export function listenOnAll(files: Files, nodes: readonly FileNode[], service: Service): Fix {
+  const { section, guard, cost } = SERVICES[service];
+  const edits = nodes.map((node): Edit => {
     const port = listenPortOf(node, section);
     // Without connect_address, Patroni announces what it listens on.
     if (port === undefined || describeAnnounced(files, node, service) || files.names[node.name]?.includes(':'))
@@ -97,7 +99,12 @@ export function notListening(service: Service): Problem {
       );
     const twin = { path: [service, 'listens'], value: ['all'] };
     return { of: 'node', node: node.name, path: [section, 'listen'], value: `0.0.0.0:${port}`, inLayout: twin };
-  };
+  });
+  return { edits, preconditions: [guard], cost };
+}
+
+export function notListening(service: Service): Problem {
+  const { title, harm } = SERVICES[service];
   return fileRule(`${service}-listen`, (files, subject) => {
     const wrong = files.nodes.filter((node) => !covers(files, node[service]?.listens ?? ['all'], node.name));
     if (!wrong[0]) return undefined;
@@ -110,7 +117,7 @@ export function notListening(service: Service): Problem {
       cause: inLayout(wrong[0], path),
       logged: new RegExp(`\\.${path}`),
       symptoms: [...symptomsOf(service, subject), ...inAnyDrill('no-route'), LASTING_OUTAGE],
-      fix: { edits: wrong.map((node) => listenOnAll(files, node)), preconditions: [guard], cost },
+      fix: listenOnAll(files, wrong, service),
     };
   });
 }

@@ -5,8 +5,8 @@ import { rule, type Fix } from '../rule.js';
 export const FAILSAFE_PRECONDITION =
   "Every node runs Patroni 3.0 or later, and may call the others' REST API: the same login, and its address in any restapi.allowlist.";
 
-export const noFailsafe = rule('no-failsafe', ({ configuration: { version }, promises }) => {
-  if (promises.writesWithoutDcs) return undefined;
+export const noFailsafe = rule('no-failsafe', ({ configuration: { version, patroni } }) => {
+  if (patroni.failsafeMode) return undefined;
   const isKnown = isSince(version, '3.0');
   const fix: Fix = {
     edits: [setDynamic('failsafe_mode', true)],

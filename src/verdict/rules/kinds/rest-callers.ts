@@ -18,7 +18,7 @@ interface RefusedCheck {
 }
 
 /** Undefined for a file without `listen`, whose node gets the whole section from its environment. */
-function hasTls({ written }: FileNode): boolean | undefined {
+export function hasRestTls({ written }: FileNode): boolean | undefined {
   if (isTruthy(valueAt(written, ['restapi', 'certfile']))) return true;
   return valueAt(written, ['restapi', 'listen']) === undefined ? undefined : false;
 }
@@ -59,7 +59,7 @@ function checkRule(
 
 const checkWithoutTls = checkRule(
   'check-without-tls',
-  (node, check) => check === 'none' && hasTls(node) === true,
+  (node, check) => check === 'none' && hasRestTls(node) === true,
   (nodes, ports) => ({
     text: `the REST API of ${formatNodes(nodes)} has TLS, and ${ports} checks it without`,
     fix: {
@@ -72,7 +72,7 @@ const checkWithoutTls = checkRule(
 
 const checkWithTls = checkRule(
   'check-with-tls',
-  (node, check) => (check === 'anonymous' || check === 'certificate') && hasTls(node) === false,
+  (node, check) => (check === 'anonymous' || check === 'certificate') && hasRestTls(node) === false,
   (nodes, ports) => ({
     text: `the REST API of ${formatNodes(nodes)} has no restapi.certfile, and ${ports} checks it with TLS`,
     fix: {

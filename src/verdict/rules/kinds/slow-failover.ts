@@ -11,6 +11,7 @@ import { byHand, setDynamic, setProxy, type Edit } from '../edit.js';
 import { rule, type Fix, type Found, type Subject } from '../rule.js';
 import { LEAST_LOOP_S, RETRIES_IN_TTL, setTimers, timersOf, withMargin } from '../timers.js';
 import { FAILSAFE_PRECONDITION } from './no-failsafe.js';
+import { missesLeaders } from './way.js';
 
 /** Patroni runs no shorter ttl, and replicas wait 2 s for the dead leader's answer (docs/findings.md#election-delay). */
 const LEAST_TTL_S = 20;
@@ -36,13 +37,34 @@ function risingMs({ proxy }: { proxy?: Checks | undefined }, mostMs = Infinity):
   return Math.min(proxy.downinterMs, mostMs) + Math.max(0, proxy.rwRise - 1) * Math.min(proxy.fastinterMs, mostMs);
 }
 
+/** The time of keepalived that adds to a failover, or outlasts it. */
+function movingMs({ address, patroni }: Configuration): number {
+  const { followMs = 0, leaveMs = 0 } = address ?? {};
+  return leaveMs > patroni.ttlMs + followMs ? leaveMs : followMs;
+}
+
+function isSlowToMove(configuration: Configuration): boolean {
+  return movingMs(configuration) > configuration.patroni.ttlMs / 2;
+}
+
+const MOVE_SOONER: Fix = {
+  edits: [
+    byHand(
+      'give keepalived on all hosts `advert_int 1`, checks with `interval 1` and few repeats, and no `preempt_delay`',
+    ),
+  ],
+  preconditions: ['Its checks answer within a second, and you can reload all hosts within a few seconds.'],
+  cost: 'A short stall of a host moves the address. While `advert_int` differs among the hosts, two of them have it.',
+};
+
 export const slowFailover = rule('slow-failover', (subject) => [ofDrills(subject) ?? [], ofOtherPorts(subject)].flat());
 
 /** The settings to blame for the death of the leader, in words and as a place. */
 function blame({ configuration, files }: Subject): Pick<Found, 'cause'> & { settings: string } {
-  const { patroni, proxy, leaseMs = 0, leaderDropMs = 0 } = configuration;
+  const { patroni, proxy, address, leaseMs = 0, leaderDropMs = 0 } = configuration;
   const rising = risingMs(configuration);
-  const pooler = files?.stack.routes?.[0]?.includes('pgbouncer') ? " and PgBouncer's timers" : '';
+  const hasPooler = files?.programs.some(({ program }) => program === 'pgbouncer');
+  const pooler = hasPooler || files?.stack.routes?.[0]?.includes('pgbouncer') ? " and PgBouncer's timers" : '';
   const ttl = `ttl ${formatBound(patroni.ttlMs)}`;
   if (proxy && leaderDropMs > Math.max(patroni.ttlMs, leaseMs) + ELECTION_S * 1000 + rising) {
     const checks = `inter ${formatBound(proxy.interMs)}, fall ${proxy.fall}`;
@@ -51,6 +73,9 @@ function blame({ configuration, files }: Subject): Pick<Found, 'cause'> & { sett
       cause: { of: 'proxy', port: 'write', option: proxy.interMs > QUICK_CHECK_MS ? 'inter' : 'fall' },
     };
   }
+  const moving = `${formatBound(movingMs(configuration))} for keepalived to move the address`;
+  if (isSlowToMove(configuration)) return { settings: `${ttl} and ${moving}${pooler}`, cause: address?.cause };
+  if (address?.followMs) return { settings: `${ttl} and ${moving}${pooler}`, cause: { of: 'dynamic', path: ['ttl'] } };
   const raised = `, which the DCS raises to ${formatBound(leaseMs)} because of its election timeout`;
   if (leaseMs > patroni.ttlMs) return { settings: `${ttl}${raised}${pooler}`, cause: electionTimeoutOf(files) };
   if (!proxy || rising <= patroni.ttlMs / 2) return { settings: ttl + pooler, cause: { of: 'dynamic', path: ['ttl'] } };
@@ -80,7 +105,8 @@ function certainMs(configuration: Configuration): number {
   const expiresMs = leaseMs + LEAST_OF_DCS * Math.max(0, dcsLeaderMs - (assumed?.ms ?? 0));
   return Math.max(
     // The leader dies just after it has renewed its key, and its successor just misses a check.
-    expiresMs + ELECTION_S * 1000 + risingMs(configuration),
+    expiresMs + ELECTION_S * 1000 + risingMs(configuration) + (configuration.address?.followMs ?? 0),
+    configuration.address?.leaveMs ?? 0,
     configuration.proxy ? leaderDropMs : 0,
     // The standby's key expires just after a cycle of the leader.
     Math.min(standbyLostMs - (assumed?.ms ?? 0), leaseMs + patroni.loopWaitMs),
@@ -106,16 +132,22 @@ function ofDrills(subject: Subject): Found | undefined {
   // Timers that are too long anyway also count for a failover that a busy machine has made a little longer.
   const spreadMs = worstMs > rtoMs ? promises.spreadMs : 0;
   const upToMs = failoverMs + spreadMs;
-  const fix = quicker(subject, rtoMs);
+  const fix = isSlowToMove(configuration) ? MOVE_SOONER : quicker(subject, rtoMs);
   return {
     title: 'The timers make a failover slow',
     severity: 'outage',
     text: clauses.filter(Boolean).join(''),
     // A pooler with a fixed node follows no failover at all, which has its own rule.
-    isGuess: worstMs <= rtoMs || subject.files?.layout.poolerHosts !== undefined,
+    isGuess: worstMs <= rtoMs || (subject.files !== undefined && missesLeaders(subject.files)),
     cause,
     symptoms: [
       { harm: 'outage', when: ['leader-gone'], lastsUntilHeal: false, upToMs },
+      {
+        harm: 'outage',
+        when: ['proxy-dies', 'holder-lost'],
+        lastsUntilHeal: false,
+        upToMs: configuration.address ? upToMs : 0,
+      },
       // A frozen leader's election can take two more loops.
       { harm: 'outage', when: ['patroni-hangs'], lastsUntilHeal: false, upToMs: upToMs + 2 * promises.spreadMs },
       // A leader that hands over does not wait for its key to expire.
@@ -130,7 +162,11 @@ function ofDrills(subject: Subject): Found | undefined {
     rulesOut: certainMs(configuration) > rtoMs ? 'rto' : undefined,
     outageMs: worstMs,
     isUnreachable,
-    ...(fix ? { fix } : { whyNoFix: 'ttl and the health checks are as short as is safe. Choose a longer RTO.' }),
+    ...(fix
+      ? { fix }
+      : {
+          whyNoFix: `${configuration.proxy ? 'ttl and the health checks are' : 'ttl is'} as short as is safe. Choose a longer RTO.`,
+        }),
   };
 }
 

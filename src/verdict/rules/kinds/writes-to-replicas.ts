@@ -1,9 +1,9 @@
 import { NO_HTTP_CHECK, passedBy } from '../../../cluster/components/haproxy/health-check.js';
-import { formatList, nameOf } from '../describe.js';
 import { byHand, setCheck } from '../edit.js';
 import { fileRule } from '../files.js';
 import { DEAD_END } from '../proxy-ports.js';
-import { inAnyDrill, LASTING_OUTAGE, rule, type Fix, type Found, type RouteState } from '../rule.js';
+import { inAnyDrill, rule, type Fix, type Found, type RouteState } from '../rule.js';
+import { ONE_HOST } from '../way/pgbouncer.js';
 import { checkAtRest } from './proxy-servers.js';
 
 const PASSING = {
@@ -13,11 +13,7 @@ const PASSING = {
 };
 
 const FOLLOW_LEADER: Fix = {
-  edits: [
-    byHand(
-      'give PgBouncer one host: for a central one a proxy that checks /primary, and behind such a proxy its own node',
-    ),
-  ],
+  edits: [byHand(ONE_HOST)],
   preconditions: ['You know whether PgBouncer stands before or behind the proxy, and pg_hba admits its new way.'],
   cost: 'PgBouncer opens its connections anew, and all of them go to the leader.',
 };
@@ -68,25 +64,6 @@ export const deadReadPort = fileRule('read-check', ({ ports }) => {
       preconditions: ['This port is meant for reads from replicas.'],
       cost: 'Its readers may not see the latest writes.',
     },
-  };
-});
-
-export const poolerFixedNode = fileRule('pooler-fixed-node', (files) => {
-  const hosts = files.layout.poolerHosts ?? files.stack.settings.pgbouncerHost?.split(',') ?? [];
-  if (!files.layout.poolerHosts && hosts.length < 2) return undefined;
-  const nodes = formatList(hosts.map((host) => nameOf(files, host)));
-  return {
-    title: 'PgBouncer does not follow the leader',
-    severity: 'no-failover',
-    text:
-      hosts.length > 1
-        ? `PgBouncer takes ${nodes} in turn, replicas too: they get writes and refuse them`
-        : `a central PgBouncer with this file stays with ${nodes}: its clients cannot write once another node leads`,
-    cause: { of: 'layout', path: 'poolerHosts' },
-    symptoms: [...inAnyDrill('no-route', 'misroutes'), LASTING_OUTAGE],
-    // A single host may be rewritten at a failover, by a callback or by confd.
-    rulesOut: hosts.length > 1 ? 'rto' : undefined,
-    fix: FOLLOW_LEADER,
   };
 });
 

@@ -1,0 +1,175 @@
+import { CLOSED_PORT } from '../../../cluster/topology/layout.js';
+import { isSameHost, wayOf, type Way } from '../../../cluster/topology/programs/way.js';
+import type { Files } from '../files.js';
+import { haproxyListeners } from './haproxy.js';
+import {
+  describeHost,
+  isDead,
+  isFlaw,
+  TITLES,
+  VIRTUAL_IP,
+  type Call,
+  type DeadEnd,
+  type Flaw,
+  type Listener,
+  type Moment,
+  type Mover,
+  type Stop,
+} from './hop.js';
+import { keepalivedMover } from './keepalived.js';
+import { pgbouncerListener } from './pgbouncer.js';
+import { postgresListener } from './postgres.js';
+import { vipManagerMover } from './vip-manager.js';
+
+/** A flaw in the moment in which a write has met it. Without a moment, no write does. */
+export interface Break {
+  flaw: Flaw;
+  moment?: Moment;
+}
+
+const USUAL_DCS_SIZE = 3;
+
+/** Follows a write from the application's address to its commit: under each leader, and then with each thing dead. */
+export function followWrites(files: Files): Break[] {
+  const walk = new Walk(files);
+  const breaks = files.nodes
+    .filter(({ mayLead }) => mayLead)
+    .flatMap((leader) => {
+      const whole = walk.breaksIn({ leader });
+      // What fails anyway says nothing about a failure.
+      if (whole.some(({ flaw }) => !flaw.mayWork && !flaw.assumption)) return whole;
+      return [...whole, ...walk.failuresUnder(leader).flatMap((moment) => walk.breaksIn(moment))];
+    });
+  return [...breaks, ...(walk.mover?.remarks ?? []).map((flaw) => ({ flaw }))];
+}
+
+class Walk {
+  readonly mover: Mover | undefined;
+  private readonly way: Way;
+  private readonly listeners: Listener[];
+
+  constructor(private readonly files: Files) {
+    this.way = wayOf({ ...files.stack, programs: files.programs });
+    const { movers, proxies, poolers } = this.way;
+    this.listeners = [
+      ...haproxyListeners(files, proxies),
+      ...files.nodes.map((node) => postgresListener(files, node)),
+      ...poolers.map((pooler) => pgbouncerListener(files, pooler, proxies.length)),
+    ];
+    const own = movers.filter(({ program }) => program === movers[0]?.program);
+    if (own[0]?.program === 'keepalived') this.mover = keepalivedMover(files, own, this.listeners);
+    else if (own[0]) this.mover = vipManagerMover(files, own);
+  }
+
+  failuresUnder(leader: Moment['leader']): Moment[] {
+    const { stack, layout, programs } = this.files;
+    const members = Array.from({ length: stack.dcsNodes ?? USUAL_DCS_SIZE }, (_one, index) => `dcs${index + 1}`);
+    const hosts = new Set([...[...this.listeners, ...programs].map(({ host }) => host), ...members]);
+    const proxies = this.listeners.filter(({ program }) => program !== 'postgres');
+    return [
+      ...proxies.map(({ host, program }) => ({ leader, dead: { host, program } })),
+      ...[...hosts]
+        .filter((host) => !isSameHost(host, leader.name, layout))
+        .map((host) => ({ leader, dead: { host } })),
+      { leader, isDcsLost: true },
+    ];
+  }
+
+  breaksIn(moment: Moment): Break[] {
+    const flaws = this.enter(moment).flatMap((stop) => (isFlaw(stop) ? stop : (this.blameEntry(stop) ?? [])));
+    return flaws.map((flaw) => ({ flaw, moment }));
+  }
+
+  /** Without a virtual IP, the applications have a list of their program's hosts, and take any that answers. */
+  private enter(moment: Moment): Stop[] {
+    const { first, atAddress } = this.way;
+    const call = (to: string): Stop[] => this.connect({ to, at: first, trail: [] }, moment);
+    const { layout } = this.files;
+    const isBeside = (one: Listener): boolean =>
+      one.program === first && this.way.movers.some(({ host }) => isSameHost(host, one.host, layout));
+    // A proxy that runs on no host of the virtual IP is another way than that.
+    const at = this.listeners.some(isBeside) ? first : 'postgres';
+    if (this.mover && first === atAddress) return this.connect({ to: VIRTUAL_IP, at, trail: [] }, moment);
+    if (first === 'postgres') return call(moment.leader.name);
+    const all = this.listeners.filter(({ program }) => program === first);
+    const running = all.filter(({ host }) => !isDead(this.files, moment, host, first));
+    return (running.length > 0 ? running : all).flatMap(({ host }) => call(host));
+  }
+
+  private connect(call: Call, moment: Moment): Stop[] {
+    const { to, from = to } = call;
+    if (to !== VIRTUAL_IP) return this.arrive(/^(loopback|socket)$/.test(to) ? from : to, call, moment);
+    if (!this.mover) return [];
+    const seen = new Map<string, Stop[]>();
+    const stopsAt = (host: string): Stop[] => {
+      if (!seen.has(host)) seen.set(host, this.arrive(host, call, moment));
+      return seen.get(host) ?? [];
+    };
+    const { holders, flaws } = this.mover.elect(moment, (host) => stopsAt(host).every(isFlaw));
+    const stops = holders.flatMap(stopsAt);
+    if (flaws.some(({ mayWork }) => !mayWork)) return [...flaws, ...stops.filter(isFlaw)];
+    const isOrphaned = this.way.movers.every(({ host }) => isDead(this.files, moment, host));
+    return isOrphaned ? this.way.movers.flatMap(({ host }) => stopsAt(host)) : [...flaws, ...stops];
+  }
+
+  private arrive(host: string, call: Call, moment: Moment): Stop[] {
+    const { files, listeners } = this;
+    const { at, trail } = call;
+    const fitting = listeners.filter(({ program, ports }) =>
+      typeof at === 'number' ? ports.includes(at) : program === at,
+    );
+    const own = fitting.filter((one) => one.host === host);
+    const there = own.length > 0 ? own : fitting.filter((one) => isSameHost(one.host, host, files.layout));
+    // HAProxy may have PostgreSQL's port, at another address of the host.
+    const listener = there.find(({ program }) => !trail.includes(program)) ?? there[0];
+    const program = listener?.program ?? fitting[0]?.program;
+    if (isDead(files, moment, host, program)) return [{ end: 'dead', host, program }];
+    // A program whose file was not given may be there.
+    const isClosed = at === CLOSED_PORT || (files.isFromHosts && /^patroni/.test(host) && program !== undefined);
+    if (!listener) return isClosed ? [{ end: 'closed', host, program }] : [];
+    if (trail.filter((one) => one === listener.program).length > 1) return [circleAt(listener)];
+    return listener.take(call, moment, (next) =>
+      this.connect({ ...next, from: listener.host, trail: [...trail, listener.program] }, moment),
+    );
+  }
+
+  /** What no hop has taken the blame for. A replica is left open: a file that would tell is not given. */
+  private blameEntry({ end, host, program }: DeadEnd): Flaw | undefined {
+    if (program === undefined || program === 'postgres' || end === 'replica') return undefined;
+    const title = TITLES[program];
+    const all = this.listeners.filter((one) => one.program === program);
+    const setting = all[0]?.setting;
+    // The twin's own HAProxy stands for a balancer that no file describes.
+    if (!setting) return undefined;
+    if (end === 'closed') {
+      const fact = `${describeHost(this.files, host)} takes the virtual IP, and runs no ${title}`;
+      return { rule: 'virtual-ip', fact, setting, remedy: `run ${title} on each host that can take the address` };
+    }
+    const effect = { title: `${title} is a single point of failure`, harm: `writes are down while it is dead` };
+    const found = { rule: 'single-proxy', setting, effect, mayWork: true } as const;
+    if (all.length > 1)
+      return {
+        ...found,
+        fact: `nothing leads the writes around a dead ${title}`,
+        remedy: `have the service manager restart ${title} at once`,
+        assumption: `${title}: its service manager restarts it at once, since nothing leads the writes around a dead one`,
+      };
+    return {
+      ...found,
+      fact: `there is only one ${title}${this.files.isFromHosts ? ` on these hosts, on ${describeHost(this.files, host)}` : ' in the files'}`,
+      remedy: `run a second ${title} on another host, behind a virtual IP or in the applications' list of hosts`,
+      assumption: this.files.isFromHosts
+        ? undefined
+        : `${title}: a single point of failure, unless a second one runs that the files do not show`,
+    };
+  }
+}
+
+function circleAt({ program, setting }: Listener): Flaw {
+  return {
+    rule: 'pooler-address',
+    fact: `connections go in a circle through ${TITLES[program]}`,
+    setting,
+    remedy: 'have the last PgBouncer on the way connect to the PostgreSQL beside it',
+  };
+}

@@ -1,0 +1,255 @@
+import { passes } from '../../../cluster/components/keepalived/check.js';
+import type { Track } from '../../../cluster/components/keepalived/config-file.js';
+import type { Program } from '../../../cluster/topology/programs/program.js';
+import { hostOfStandIn } from '../../../cluster/topology/programs/stand-ins.js';
+import { isSameHost } from '../../../cluster/topology/programs/way.js';
+import { formatList } from '../describe.js';
+import type { Files } from '../files.js';
+import {
+  describeAddress,
+  describeHost,
+  isDead,
+  leads,
+  lineOf,
+  nodeOn,
+  TITLES,
+  type Flaw,
+  type Listener,
+  type Moment,
+  type Mover,
+} from './hop.js';
+import { answerTo } from './probes.js';
+import { deafness, lastingMasters, priorityOf, routersOf, tracksOf, type Candidate, type Router } from './vrrp.js';
+
+const TWO_HOLDERS = {
+  title: 'Two hosts take the virtual IP at once',
+  harm: 'two hosts take the address, and clients go to whichever has answered ARP last',
+};
+
+/** keepalived on each of its hosts. A script that we cannot read is taken to pass exactly on the hosts that work. */
+export function keepalivedMover(files: Files, programs: readonly Program[], listeners: readonly Listener[]): Mover {
+  const routers = routersOf(programs);
+  const deaf = routers.flatMap((one) =>
+    routers.flatMap((other) => {
+      const flaw = one === other ? undefined : blameDeafness(files, one, other);
+      return flaw ? [{ one, other, flaw }] : [];
+    }),
+  );
+  const hears = (one: Router, other: Router): boolean => !deaf.some((pair) => pair.one === one && pair.other === other);
+  const elect: Mover['elect'] = (moment, works) => {
+    const alive = routers.filter(({ host }) => !isDead(files, moment, host));
+    const good = alive.filter(({ host }) => works(host));
+    const round = new Round(files, listeners, moment, good);
+    const candidates = alive.flatMap((router) => round.candidate(router) ?? []);
+    const outcomes = lastingMasters(candidates, hears);
+    const flaws = outcomes.flatMap((masters): Flaw[] => {
+      const bad = masters.filter(({ router }) => !good.includes(router));
+      const pairs = deaf.filter(({ one, other }) =>
+        [one, other].every((own) => masters.some(({ router }) => router === own)),
+      );
+      if (pairs.length > 0) return pairs.map(({ flaw }) => ({ ...flaw, mayWork: bad.length === 0 }));
+      const [master] = masters;
+      if (!master) return (good.length > 0 ? good : alive).flatMap((router) => round.blameAbsence(router));
+      return bad.length > 0 ? round.blameHolder(master) : blameUseless(files, master.router);
+    });
+    return { holders: [...new Set(outcomes.flat().map(({ router }) => router.host))], flaws };
+  };
+  const effect = {
+    title: 'keepalived ignores a part of its file',
+    harm: 'that has no effect',
+    severity: 'advice',
+  } as const;
+  const unheard = {
+    ...effect,
+    title: 'The keepalived hosts do not hear each other',
+    harm: 'only their checks keep two from taking the address',
+  };
+  const remarks = [
+    ...deaf.map(({ flaw }) => ({ ...flaw, effect: unheard })),
+    ...routers.flatMap((router) => blameIgnored(router).map((flaw) => ({ ...flaw, effect }))),
+  ];
+  return { remarks, elect };
+}
+
+function flawAt(router: Router, place: { line: number }, fact: string, remedy: string): Flaw {
+  return { rule: 'virtual-ip', fact, setting: lineOf(router, place), remedy: `${remedy}, and reload keepalived` };
+}
+
+/** The election in one moment. `good` are the routers whose hosts would lead the calls to the leader. */
+class Round {
+  constructor(
+    private readonly files: Files,
+    private readonly listeners: readonly Listener[],
+    private readonly moment: Moment,
+    private readonly good: readonly Router[],
+  ) {}
+
+  candidate(router: Router): Candidate | undefined {
+    const isIdeal = this.good.length === 0 || this.good.includes(router);
+    const priority = priorityOf(router, (track) => this.isUp(router, track, this.moment) ?? isIdeal);
+    return priority === undefined || blameStart(this.files, router) ? undefined : { router, priority };
+  }
+
+  /** Why a router takes no part. A check that fails on a host that does not work is right. */
+  blameAbsence(router: Router): Flaw[] {
+    const refusal = blameStart(this.files, router);
+    if (refusal) return [refusal];
+    if (!this.good.includes(router)) return this.blameGap();
+    return tracksOf(router)
+      .filter((track) => this.isUp(router, track, this.moment) === false)
+      .map((track) => {
+        const fact = `keepalived's check ${track.name} fails on a host that should have the address`;
+        return flawAt(router, track.check ?? track, fact, 'correct what that check asks');
+      });
+  }
+
+  /** Why a host has the address although it leads to a replica or to a dead program. */
+  blameHolder({ router, priority }: Candidate): Flaw[] {
+    const { files, moment } = this;
+    const dead = isDead(files, moment, router.host, moment.dead?.program) ? moment.dead?.program : undefined;
+    const node = nodeOn(files, router.host);
+    const atBest: Moment = { leader: dead || !node ? moment.leader : node };
+    const tracks = tracksOf(router).filter(({ kind }) => kind !== 'interface');
+    const noticing = tracks.filter(
+      (track) => this.isUp(router, track, moment) !== true && this.isUp(router, track, atBest) !== false,
+    );
+    const [best] = this.good.flatMap((one) => this.candidate(one) ?? []).toSorted((a, b) => b.priority - a.priority);
+    const failing = this.good.flatMap((one) => this.blameAbsence(one));
+    // With nowhere better to go, or with an address that follows the leader on purpose, a dead program is no fault of this file.
+    if (dead && (this.good.length === 0 || (noticing.length === 0 && this.followsLeader(router)))) return [];
+    const flaws = ((): Flaw[] => {
+      if (noticing.length === 0) return failing.length > 0 ? failing : [blameBlindness(router, dead && TITLES[dead])];
+      if (!best || (failing.length > 0 && best.priority <= priority))
+        return failing.length > 0 ? failing : this.blameGap();
+      if (best.priority > priority) {
+        const fact = 'with `nopreempt`, keepalived does not take the address from a host whose weight has fallen';
+        return [flawAt(best.router, best.router.preempts, fact, 'remove `nopreempt`, or give the check `weight 0`')];
+      }
+      const fact = `keepalived's weight is too small: a failed check leaves priority ${priority}, against ${best.priority} on a host that works`;
+      const remedy = 'make the weight larger than the difference of the priorities, or 0';
+      return [flawAt(router, noticing[0]?.weight ?? router, fact, remedy)];
+    })();
+    const isUnread = tracks.some((track) => this.isUp(router, track, moment) === undefined);
+    return flaws.map((flaw) => ({ ...flaw, isScriptable: !flaw.isRefusal, ...(isUnread && { mayWork: true }) }));
+  }
+
+  /** Only the hosts can tell that the leader has no keepalived. */
+  private blameGap(): Flaw[] {
+    const { files, moment } = this;
+    const isThere = files.programs.some(({ program, host }) => program === 'keepalived' && leads(files, moment, host));
+    if (!files.isFromHosts || isThere || moment.dead) return [];
+    const fact = `${moment.leader.label} runs no keepalived`;
+    return [{ rule: 'virtual-ip', fact, setting: undefined, remedy: 'run keepalived on each node that may lead' }];
+  }
+
+  private followsLeader(router: Router): boolean {
+    return tracksOf(router).some(
+      (track) => new Set(this.files.nodes.map((leader) => this.isUp(router, track, { leader }))).size > 1,
+    );
+  }
+
+  /** Undefined where the files do not tell. */
+  private isUp(router: Router, { kind, check: key, isReverse }: Track, moment: Moment): boolean | undefined {
+    if (kind === 'interface') return !isReverse;
+    const check = key && router.checks?.[key.value];
+    const { files, listeners } = this;
+    const answers = new Map(check?.asks.map((one) => [one, answerTo(one, router.host, moment, { files, listeners })]));
+    if (!check || [...answers.values()].includes(undefined)) return undefined;
+    return passes(check, (probe) => answers.get(probe) ?? 'none') !== isReverse;
+  }
+}
+
+/** No track changes when the host stops working. `dead` names the program that has died; without it, the node is a replica. */
+function blameBlindness(router: Router, dead: string | undefined): Flaw {
+  const [ignored] = blameIgnored(router);
+  if (ignored) return ignored;
+  const tracks = tracksOf(router).filter(({ kind }) => kind !== 'interface');
+  const remedy = `have keepalived on each host track ${dead ? `${dead}'s process` : "its own Patroni's /primary"} with \`weight 0\``;
+  const [first] = tracks;
+  if (!first)
+    return flawAt(
+      router,
+      router,
+      `keepalived tracks nothing, so ${dead ? `a dead ${dead}` : 'a replica'} keeps the address`,
+      remedy,
+    );
+  const names = formatList(tracks.map(({ name }) => name));
+  const fact = `keepalived's check ${names} does not tell ${dead ? `a dead ${dead} from a running one` : 'a replica from the leader'}`;
+  return flawAt(router, first.check ?? first, fact, remedy);
+}
+
+function blameIgnored(router: Router): Flaw[] {
+  const ignored = router.tracks.filter((track) => !tracksOf(router).includes(track));
+  return ignored.map((track) =>
+    track.isDefined
+      ? flawAt(
+          router,
+          track.weight,
+          `keepalived ignores ${track.name}, since it has a weight beside priority 255 or a sync group`,
+          'give that check `weight 0`',
+        )
+      : flawAt(
+          router,
+          track,
+          `keepalived ignores ${track.name}, which no block above defines`,
+          'define that name above the instance',
+        ),
+  );
+}
+
+function blameStart(files: Files, router: Router): Flaw | undefined {
+  const { routerId, isStrict, peers, source } = router;
+  const refusal = (place: { line: number }, fact: string, remedy: string): Flaw => ({
+    ...flawAt(router, place, fact, remedy),
+    isRefusal: true,
+  });
+  if (!(Number(routerId?.value) >= 1 && Number(routerId?.value) <= 255))
+    return refusal(
+      routerId ?? router,
+      'keepalived does not start without a `virtual_router_id` from 1 to 255',
+      'give all hosts the same one',
+    );
+  if (isStrict.value && peers.length > 0)
+    return refusal(isStrict, 'keepalived does not start with `unicast_peer` in strict mode', 'remove `vrrp_strict`');
+  const sender = hostOfStandIn(source?.value ?? '') ?? 'nobody';
+  if (!source || /^nobody/.test(sender) || isSameHost(sender, router.host, files.layout)) return undefined;
+  return refusal(
+    source,
+    "keepalived's `unicast_src_ip` is not an address of its host",
+    "set it to the host's own address",
+  );
+}
+
+/** The right host has won, and the applications do not reach it all the same. */
+function blameUseless(files: Files, router: Router): Flaw[] {
+  if (!router.hasAddress) {
+    const fact = `keepalived has another address than ${describeAddress(files)} on ${describeHost(files, router.host)}`;
+    const flaw = flawAt(router, router.addresses[0] ?? router, fact, 'give all hosts the same `virtual_ipaddress`');
+    // The applications may use that one.
+    return [{ ...flaw, mayWork: !nodeOn(files, router.host) }];
+  }
+  if (router.accepts.value) return [];
+  const fact = `with ${router.isStrict.value ? '`vrrp_strict`' : '`no_accept`'}, keepalived has the firewall drop all packets to the address`;
+  return [flawAt(router, router.accepts, fact, 'remove that line')];
+}
+
+function blameDeafness(files: Files, receiver: Router, sender: Router): Flaw | undefined {
+  const found = deafness(receiver, sender, files.layout);
+  if (!found) return undefined;
+  const { setting, router } = found;
+  const flaw =
+    setting === 'unicast_peer'
+      ? flawAt(
+          router,
+          found,
+          "keepalived's `unicast_peer` lacks another host with the address",
+          'list all other hosts there',
+        )
+      : flawAt(
+          router,
+          found,
+          `keepalived's \`${setting}\` differs among the hosts, so they ignore each other's adverts`,
+          `give all hosts the same \`${setting}\``,
+        );
+  return { ...flaw, effect: TWO_HOLDERS };
+}

@@ -1,0 +1,252 @@
+import { passedBy } from '../../../cluster/components/haproxy/health-check.js';
+import { DCS_SECTIONS, valueAt } from '../../../cluster/components/patroni/node-config.js';
+import { scalarText } from '../../../cluster/components/patroni/values.js';
+import { isSince } from '../../../cluster/components/patroni/versions.js';
+import { USUAL_PORTS } from '../../../cluster/components/usual-ports.js';
+import {
+  readVipManager,
+  STRICT_RELEASE,
+  TWIN_LEADER_KEY,
+  type VipManagerConfig,
+} from '../../../cluster/components/vip-manager/config-file.js';
+import { CLOSED_PORT } from '../../../cluster/topology/layout.js';
+import type { Program } from '../../../cluster/topology/programs/program.js';
+import { addressStandIn, hostOfStandIn } from '../../../cluster/topology/programs/stand-ins.js';
+import { isSameHost } from '../../../cluster/topology/programs/way.js';
+import { formatList, nameOf } from '../describe.js';
+import type { Files } from '../files.js';
+import {
+  describeAddress,
+  describeHost,
+  isDead,
+  leads,
+  lineOf,
+  VIRTUAL_IP,
+  type Flaw,
+  type Moment,
+  type Mover,
+} from './hop.js';
+import { answerTo } from './probes.js';
+
+/** Sources: checker/ and vipconfig/config.go of vip-manager 1.0.2 to 5.0.0. */
+
+type Manager = Program & VipManagerConfig;
+
+/** Whether it takes the address, and the line to blame if it is wrong in that. */
+type Stance = { holds: boolean; flaw?: Flaw | undefined };
+
+/** It reads etcd by API 3, and asks for exactly its key. */
+const API_3_RELEASE = '2.0';
+const PATRONI_RELEASE = '2.8';
+
+/** vip-manager on each of its nodes. What the files leave open is taken to be right. */
+export function vipManagerMover(files: Files, programs: readonly Program[]): Mover {
+  const managers = programs.map((one) => ({ ...one, ...readVipManager(one.file ?? '', one.version) }));
+  const elect: Mover['elect'] = (moment, works) => {
+    const alive = managers.filter(({ host }) => !isDead(files, moment, host));
+    const stances = alive.map((manager) => ({ host: manager.host, ...stanceOf(files, manager, moment) }));
+    const holding = stances.filter(({ holds }) => holds);
+    const holders = holding.map(({ host }) => host);
+    const own = stances.filter(({ host }) => leads(files, moment, host));
+    if (holders.length === 0 && own.length === 0 && files.isFromHosts) {
+      const fact = `${moment.leader.label} runs no vip-manager`;
+      const remedy = 'run vip-manager on each node that may lead';
+      return { holders, flaws: [{ rule: 'virtual-ip', fact, setting: undefined, remedy }] };
+    }
+    const wrong = holding.filter(({ host }) => !leads(files, moment, host) && (holders.length > 1 || !works(host)));
+    const mayWork = holders.length > 0 && holders.every(works);
+    const flaws = (holders.length === 0 ? own : wrong).flatMap(({ flaw }) => (flaw ? { mayWork, ...flaw } : []));
+    return { holders, flaws };
+  };
+  return { remarks: managers.flatMap(blameOldNames), elect };
+}
+
+/** Whether the leader loses the address while the DCS is away. For an unknown release, the import lists an assumption. */
+export function needsDcs({ program, file = '', version }: Program): boolean {
+  if (program !== 'vip-manager' || version === undefined) return false;
+  const dcsType = readVipManager(file, version).dcsType.value;
+  if (isSince(version, STRICT_RELEASE)) return dcsType !== 'patroni';
+  return dcsType.startsWith('etcd') && !isSince(version, API_3_RELEASE);
+}
+
+function flawAt(manager: Manager, place: { line: number } | undefined, fact: string, remedy: string): Flaw {
+  const setting = lineOf(manager, place ?? { line: 1 });
+  return { rule: 'virtual-ip', fact: `vip-manager ${fact}`, setting, remedy: `${remedy}, and restart vip-manager` };
+}
+
+function stanceOf(files: Files, manager: Manager, moment: Moment): Stance {
+  const { ip, dcsType, value, host } = manager;
+  const refusal = blameStart(manager);
+  if (refusal) return { holds: false, flaw: { ...refusal, isRefusal: true } };
+  if (ip?.value !== addressStandIn(VIRTUAL_IP)) {
+    const fact = `has another address than ${describeAddress(files)}`;
+    return { holds: false, flaw: flawAt(manager, ip, fact, 'give all nodes the same `ip`') };
+  }
+  if (dcsType.value === 'patroni') return askPatroni(files, manager, moment);
+  const flaw = blameDcs(files, manager) ?? blameKey(files, manager) ?? blameEndpoints(files, manager, moment);
+  if (flaw) return { holds: false, flaw };
+  const wanted = value?.value ?? host;
+  const isNode = files.nodes.some(({ name }) => name === wanted);
+  const fact = `on ${describeHost(files, host)} waits for the leader ${nameOf(files, wanted)}, which is ${isNode ? 'another node' : "no member's name"}`;
+  const remedy = "set `trigger-value` to the `name` of each node's Patroni";
+  return {
+    holds: wanted === moment.leader.name,
+    flaw: wanted === host ? undefined : flawAt(manager, value, fact, remedy),
+  };
+}
+
+function blameStart(manager: Manager): Flaw | undefined {
+  const { missing, oldNames, dcsType, version } = manager;
+  if (missing.length > 0) {
+    const names = formatList(missing.map((name) => `\`${name}\``));
+    const isRenamed = oldNames.length > 0 && version !== undefined && isSince(version, STRICT_RELEASE);
+    const fact = `does not start without ${names}${isRenamed ? `; ${version} no longer reads the older names` : ''}`;
+    return flawAt(manager, isRenamed ? oldNames[0] : undefined, fact, `set ${names}`);
+  }
+  const types = [
+    'etcd',
+    'etcd3',
+    'consul',
+    ...(isSince(version ?? PATRONI_RELEASE, PATRONI_RELEASE) ? ['patroni'] : []),
+  ];
+  if (types.includes(dcsType.value)) return undefined;
+  return flawAt(manager, dcsType, 'does not start with this `dcs-type`', `set it to one of ${types.join(', ')}`);
+}
+
+/** It asks only its first endpoint, and compares the HTTP status with its value. */
+function askPatroni(files: Files, manager: Manager, moment: Moment): Stance {
+  const { key, value, endpoints, host } = manager;
+  const [asked = { host, port: USUAL_PORTS.rest, tls: false }] = endpointsOf(manager);
+  const path = key?.value ?? '';
+  const probe = { kind: 'http', ...asked, port: asked.port ?? CLOSED_PORT, path } as const;
+  const answer = answerTo(probe, host, moment, { files, listeners: [] });
+  if (answer === undefined) return { holds: leads(files, moment, host) };
+  const holds = answer !== 'none' && value?.value === (answer.startsWith('ok') ? '200' : '503');
+  const blame = (place: typeof key, fact: string, remedy: string): Stance => ({
+    holds,
+    flaw: flawAt(manager, place, fact, remedy),
+  });
+  const own = "give `dcs-endpoints` only the URL of the node's own REST API";
+  if (value?.value !== '200')
+    return blame(
+      value,
+      "compares `trigger-value` with Patroni's HTTP status, which is 200 on the leader",
+      'set it to 200',
+    );
+  if (!isSameHost(asked.host, host, files.layout))
+    return blame(endpoints[0], "asks only its first endpoint, which is not its own node's Patroni", own);
+  if (answer === 'none')
+    return blame(endpoints[0], 'asks Patroni at an address, port or scheme at which it does not answer', own);
+  const passing = { all: 'replicas pass too', replicas: 'only replicas pass', none: 'no node passes', leader: '' };
+  const others = passing[passedBy(`GET ${path}`) ?? 'none'];
+  return others ? blame(key, `asks Patroni for a path that ${others}`, 'set `trigger-key: /leader`') : { holds };
+}
+
+function endpointsOf({ endpoints, host: own }: Manager): { host: string; port: number | undefined; tls: boolean }[] {
+  return endpoints.map(({ value }) => {
+    const [, scheme, host = '', port] = /^(?:(\w+):\/\/)?([^:/]*)(?::(\d+))?/.exec(value) ?? [];
+    return { host: hostOfStandIn(host) ?? own, port: port ? Number(port) : undefined, tls: scheme === 'https' };
+  });
+}
+
+/** Whether it looks into another store than Patroni writes to. etcd keeps the keys of its two APIs apart. */
+function blameDcs({ nodes }: Files, manager: Manager): Flaw | undefined {
+  const { dcsType, version } = manager;
+  const section = DCS_SECTIONS.find((name) => nodes.some(({ written }) => written && name in written));
+  if (section === undefined) return undefined;
+  const [own, theirs] = [dcsType.value, section].map((name) => name.replace(/3$/, ''));
+  const remedy = `set \`dcs-type: patroni\` with vip-manager ${PATRONI_RELEASE} or later`;
+  if (own !== theirs) return flawAt(manager, dcsType, `asks ${own}, but Patroni uses ${theirs}`, remedy);
+  const isSecure = nodes.some(({ written }) => valueAt(written, [section, 'protocol']) === 'https');
+  // A member may serve its own host without TLS.
+  const isPlain = ({ value }: { value: string }): boolean => value.startsWith('http://dcs');
+  if (own === 'etcd' && isSecure && manager.endpoints.length > 1 && manager.endpoints.every(isPlain))
+    return flawAt(
+      manager,
+      manager.endpoints[0],
+      'asks etcd without TLS, but Patroni asks it with TLS',
+      'begin each endpoint with `https://`',
+    );
+  if (own !== 'etcd' || version === undefined || isSince(version, API_3_RELEASE) === (section === 'etcd3'))
+    return undefined;
+  const fact = `${version} reads etcd by API ${section === 'etcd3' ? 2 : 3}, which does not show the keys of Patroni's \`${section}\``;
+  return flawAt(manager, dcsType, fact, remedy);
+}
+
+function blameKey({ nodes }: Files, manager: Manager): Flaw | undefined {
+  const { key, dcsType, version = API_3_RELEASE } = manager;
+  const lacksSlash = `/${key?.value}` === TWIN_LEADER_KEY;
+  const isExact = dcsType.value !== 'consul' && isSince(version, API_3_RELEASE);
+  if (key?.value === TWIN_LEADER_KEY || (lacksSlash && !isExact)) return undefined;
+  // Source: dcs/__init__.py, client_path.
+  const file = nodes.find(({ written }) => written)?.written;
+  const parts = [file?.['namespace'] ?? 'service', file?.['scope'] ?? '<scope>', valueAt(file, ['citus', 'group'])];
+  const right = `/${parts.map(scalarText).join('/')}/leader`.replaceAll(/\/+/g, '/');
+  const fact = `follows ${lacksSlash ? 'a key without the first slash' : 'another key'}, but the leader key is ${right}`;
+  return flawAt(manager, key, fact, `set \`trigger-key: ${right}\``);
+}
+
+/** Why it cannot read the key in this moment. Consul's agent may run on any host. */
+function blameEndpoints(files: Files, manager: Manager, moment: Moment): Flaw | undefined {
+  const { endpoints, dcsType, host: own } = manager;
+  if (moment.isDcsLost) return needsDcs(manager) ? blameRelease(manager) : undefined;
+  const isConsul = dcsType.value === 'consul';
+  const listed = endpoints.length > 0 ? endpointsOf(manager) : [{ host: own, port: undefined }];
+  const serving = listed.slice(0, isConsul ? 1 : undefined).filter(({ port }) => port !== CLOSED_PORT);
+  const remedy = `list ${isConsul ? "the node's own agent first" : 'the client URL of every member'} under \`dcs-endpoints\``;
+  if (serving.length === 0)
+    return flawAt(manager, endpoints[0], 'has no endpoint at which a member of the DCS listens', remedy);
+  if (serving.every(({ host }) => host.startsWith('nobody'))) {
+    const fact = `asks only ${formatList(serving.map(({ host }) => nameOf(files, host)))}, which is no member of the DCS`;
+    const effect = {
+      title: 'vip-manager asks no member of the DCS',
+      harm: 'unless that is a load balancer, no leader gets the address',
+    };
+    return { ...flawAt(manager, endpoints[0], fact, remedy), effect, mayWork: true };
+  }
+  // A smaller DCS is lost with any member, which has its own rule.
+  if ((files.stack.dcsNodes ?? Infinity) < 3 || serving.some(({ host }) => !isDead(files, moment, host)))
+    return undefined;
+  return {
+    ...flawAt(
+      manager,
+      endpoints[0],
+      `asks only one member of the DCS, on ${describeHost(files, serving[0]?.host ?? '')}`,
+      remedy,
+    ),
+    effect: {
+      title: 'vip-manager needs one member of the DCS',
+      harm: 'while that is away, the address follows no leader',
+    },
+  };
+}
+
+function blameRelease(manager: Manager): Flaw {
+  const fact = `${manager.version} removes the address while the DCS is away`;
+  return {
+    ...flawAt(manager, manager.dcsType, fact, "set `dcs-type: patroni`, with the node's own REST API as the endpoint"),
+    effect: {
+      title: 'vip-manager drops the virtual IP without the DCS',
+      harm: 'writes stop even with failsafe_mode',
+      severity: 'outage',
+    },
+  };
+}
+
+function blameOldNames(manager: Manager): Flaw[] {
+  const { oldNames, version } = manager;
+  if (!oldNames[0] || (version !== undefined && !isSince(version, STRICT_RELEASE))) return [];
+  const fact = `reads ${formatList(oldNames.map(({ value }) => `\`${value}\``))} only up to release 4.2`;
+  const harm = `${STRICT_RELEASE} ignores these names, and does not start without \`trigger-key\``;
+  const effect = {
+    title: `vip-manager ${STRICT_RELEASE} no longer reads these names`,
+    harm,
+    severity: 'advice',
+  } as const;
+  return [
+    {
+      ...flawAt(manager, oldNames[0], fact, 'use the present names, such as `trigger-key` and `dcs-endpoints`'),
+      effect,
+    },
+  ];
+}
