@@ -54,6 +54,25 @@ it.each([
   expect(result.findings).toEqual([]);
 });
 
+it("the twin's scripts for PostgreSQL, patronictl, a port and a process pass on the leader", async () => {
+  const commands = [
+    String.raw`/bin/sh -c 'psql -tAc \"select pg_is_in_recovery()\" | grep -q f'`,
+    "/bin/sh -c 'patronictl list | grep $(hostname) | grep -q Leader'",
+    "/bin/sh -c 'pg_isready && nc -z localhost 8008 && systemctl is-active patroni'",
+  ];
+  const scripts = commands
+    .map((one, at) => `vrrp_script s${at} {\nscript "${one}"\ninterval 5\ntimeout 15\n}\n`)
+    .join('');
+  const { result } = await audit(
+    'scripts',
+    'keepalived',
+    (n) => scripts + keepalived(n, 'track_script { s0\ns1\ns2 }'),
+  );
+  expect(result.drills).toMatchObject([{ state: 'passed' }]);
+  // An unknown script would leave it undecided, and name itself.
+  expect(JSON.stringify(result)).not.toContain('a check of its own');
+});
+
 it('a keepalived that tracks nothing fails the audit', async () => {
   const { exitCode, result } = await audit('tracks-nothing', 'keepalived', (n) => keepalived(n, ''));
   expect(result.objectives).toContainEqual(expect.objectContaining({ name: 'rto', state: 'missed' }));

@@ -5,6 +5,8 @@ import type { Bound } from './bound.js';
 
 /** Which nodes a router sends sessions to, as its configuration says. */
 export interface RoutingPolicy {
+  /** No proxy chooses: a session goes to the node that has an address. */
+  isAddress?: true;
   /** As the configuration words it: `OPTIONS /primary`, `target_session_attrs=any`. */
   text: string;
   /** For writes: only the leader is accepted. */

@@ -29,7 +29,7 @@ export function leaderModel(
     routing,
     ...leaves,
     attempt: () => ({ maxMs: CLIENT_CONNECT_MS, rule: '1 s for an attempt that was under way' }),
-    writePolicy: () => policy,
+    writePolicy: () => ({ ...policy, isAddress: true }),
     readPolicy: () => policy,
     describeEndpoint: (address) => `address ${address}`,
     knobs: [],

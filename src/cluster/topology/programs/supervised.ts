@@ -17,9 +17,9 @@ const SERVICES = {
 
 const WRITTEN = '/opt/twin/written';
 
-/** Each line of a program has its name in the container's log, which it shares. */
+/** Each line of a program has its name in the container's log, which it shares. The last one may lack its end. */
 const RUN = (name: string, script: string): string => `#!/bin/bash
-exec > >(while IFS= read -r line; do printf '${name}: %s\\n' "$$line"; done) 2>&1
+exec > >(while IFS= read -r line || [ -n "$$line" ]; do printf '${name}: %s\\n' "$$line"; done) 2>&1
 ${script}`;
 
 /** s6 gives 256 as the code of a program that a signal has ended. */

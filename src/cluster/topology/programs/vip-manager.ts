@@ -9,7 +9,7 @@ import {
   type Entry,
   type SettingName,
 } from '../../components/vip-manager/config-file.js';
-import { needsFirstRelease } from '../../components/vip-manager/releases.js';
+import { asksAgent, needsFirstRelease } from '../../components/vip-manager/releases.js';
 import { isSince } from '../../components/patroni/versions.js';
 import { reference } from '../twin/variables.js';
 import type { Program } from './program.js';
@@ -26,7 +26,7 @@ export const vipManagerRunner: Runner = {
   packages: ({ file = '', version }) => {
     const dcsType = readVipManager(file).dcsType.value;
     // The image for Consul has its own.
-    if (dcsType === 'consul') return [];
+    if (asksAgent(dcsType)) return [];
     return [needsFirstRelease({ version, dcsType }) ? 'vip-manager' : 'vip-manager2', 'openssl'];
   },
 
@@ -49,9 +49,15 @@ export const vipManagerRunner: Runner = {
 /** Complaints name lines, so each keeps its number, and ours come last. */
 function linesOf({ file = '', host, version }: Program, context: RunnerContext): string[] {
   const isStrict = version !== undefined && isSince(version, STRICT_RELEASE);
-  const entries = entriesOf(file).filter(
-    ({ name }) => /^[\w-]+$/.test(name) && !(isStrict && (settingOf(name) ?? name) !== name),
-  );
+  const written = entriesOf(file).filter(({ name }) => /^[\w-]+$/.test(name));
+  // The twin's release may be on the other side of the one that dropped the older names.
+  const entries = written.flatMap((one) => {
+    const name = settingOf(one.name) ?? one.name;
+    if (name === one.name) return one;
+    return isStrict || written.some((other) => other.name === name && other.value === one.value)
+      ? []
+      : { ...one, name };
+  });
   const { dcsType, value } = readVipManager(entries);
   const hasTls = context.hasTls('etcd') || context.hasTls('rest');
   // Only an etcd of ours has logins. Another one lets each client in.

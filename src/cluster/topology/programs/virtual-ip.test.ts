@@ -55,7 +55,7 @@ it('vip-manager asks no provider, and has the names that its release reads', () 
   const textOf = (version: string): string[] =>
     Object.values(vipManagerRunner.service({ program: 'vip-manager', host: 'patroni2', file, version }, context).files);
   expect(textOf('4.2.0')).toEqual([
-    'hostingtype: basic\nnetmask: 32\nkey: /service/${PATRONI_CHAOS_SCOPE}/leader\ntrigger-value: patroni2',
+    'manager-type: basic\nnetmask: 32\ntrigger-key: /service/${PATRONI_CHAOS_SCOPE}/leader\ntrigger-value: patroni2',
   ]);
   expect(textOf('5.0.0')).toEqual(['\nnetmask: 32\n\ntrigger-value: patroni2']);
 });

@@ -5,7 +5,7 @@ import { isSince } from '../../../cluster/components/patroni/versions.js';
 import { USUAL_PORTS } from '../../../cluster/components/usual-ports.js';
 import { CLOSED_PORT } from '../../../cluster/topology/layout.js';
 import { isLocal, parseHost } from '../layout/addresses.js';
-import type { VipContext } from './context.js';
+import { usesTls, type VipContext } from './context.js';
 import { asSeenBy, type Placed } from './hosts.js';
 import { commandOf, readCheck, type ScriptContext } from './scripts/read-script.js';
 import type { KeepalivedSource } from './sources.js';
@@ -61,7 +61,10 @@ function probeInTwin(probe: Probe, placed: Placed<unknown>, context: VipContext)
   if (!isLocal(named) && !isKnown) return undefined;
   const host = isLocal(named) ? placed.host : asSeenBy(placed, hosts.standInFor(named));
   const port = portInTwin(probe, host, context);
-  return port === undefined ? undefined : { ...probe, host, port };
+  if (port === undefined) return undefined;
+  if (probe.kind !== 'http') return { ...probe, host, port };
+  const { tls = false, ...plain } = probe;
+  return { ...plain, host, port, ...(usesTls(context, 'rest', tls) && { tls: true }) };
 }
 
 function portInTwin(probe: Extract<Probe, { host: string }>, host: string, context: VipContext): number | undefined {

@@ -1,4 +1,5 @@
 import { basename } from 'node:path';
+import type { TlsPart } from '../../../cluster/components/tls.js';
 import type { Change } from '../../../cluster/topology/changes.js';
 import type { Program } from '../../../cluster/topology/programs/program.js';
 import { placeKey } from '../../../cluster/topology/programs/stand-ins.js';
@@ -14,9 +15,15 @@ export interface VipContext {
   findings: Findings;
   /** The twin's port for each of the user's HAProxy; the first is that for writes. Empty without an HAProxy. */
   proxyPorts: ReadonlyMap<number, number>;
+  tls: readonly TlsPart[];
   poolerPort: number | undefined;
   /** The user's release, or else the twin's. */
   patroniVersion: string;
+}
+
+/** A client keeps its scheme, right or wrong, unless no file of Patroni tells that of the server. */
+export function usesTls({ hosts, tls }: VipContext, part: TlsPart, isWritten: boolean): boolean {
+  return hosts.machineOf('patroni1').file ? isWritten : tls.includes(part);
 }
 
 /** A file on a host keeps its whole path. */

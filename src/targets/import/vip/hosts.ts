@@ -12,6 +12,7 @@ export class Hosts {
   readonly nodes: string[];
   private readonly learned = new Map<string, string>();
   private readonly seen = new Map<string, string[]>();
+  private readonly reachedAs = new Map<string, string>();
   private proxies = 0;
 
   constructor(
@@ -25,9 +26,7 @@ export class Hosts {
   at(written: string): string | undefined {
     const host = parseHost(written);
     if (host === undefined || isLocal(host)) return undefined;
-    const isNamed = ({ onHost }: Machine): boolean => onHost?.host.name === written;
-    const machine = this.network.machines.find(isNamed) ?? this.network.named(host)[0];
-    return this.learned.get(host) ?? machine?.node ?? this.membersAt(host)[0];
+    return this.learned.get(host) ?? this.network.named(host)[0]?.node ?? this.membersAt(host)[0];
   }
 
   /** The members of the DCS at an address, or on the host with that stand-in. */
@@ -81,8 +80,14 @@ export class Hosts {
 
   /** The host that `--ssh` knows by this name. */
   reached({ name, addresses = [] }: { name: string; addresses?: readonly string[] }): string {
+    // Other hosts may have some of its addresses too, such as that of Docker's bridge.
     const own = addresses.filter((one) => !this.vipAt(one));
-    const host = [name, ...own].map((one) => this.at(one)).find(Boolean) ?? this.addProxy();
+    const host =
+      this.reachedAs.get(name) ??
+      this.network.machines.find(({ onHost }) => onHost?.host.name === name)?.node ??
+      [name, ...own].map((one) => this.network.at(one)[0]?.node ?? this.membersAt(one)[0]).find(Boolean) ??
+      this.addProxy();
+    this.reachedAs.set(name, host);
     for (const one of [name, ...own]) this.learn(host, one);
     return host;
   }

@@ -21,7 +21,7 @@ const INTERFACE = 'eth0';
 const USUAL_GROUP = '224.0.0.18';
 const KEYWORD = /^[A-Z]?[a-z][a-z_-]{0,39}(?:[346][a-z_]*2?)?$/;
 const PLAIN_VALUE =
-  /^([+-]?\d{1,6}([.,]\d{1,6})?(ms|s)?|\+|master|backup|pass|ah|true|false|on|off|yes|no|weight|(no)?reverse|dev|label|brd|scope|global|link|host|no_track|noprefixroute|(min|max)_ttl|initial|partial)$/i;
+  /^([+-]?\d{1,9}([.,]\d{1,6})?(ms|s)?|\+|master|backup|pass|ah|true|false|on|off|yes|no|weight|(no)?reverse|dev|label|brd|scope|global|link|host|no_track|noprefixroute|(min|max)_ttl|initial|partial|mtu|advert|all|never|allow_if_changes|input|output|preferred_lft|forever)$/i;
 /** Also misspelled: the value of such a setting may be a plain number. */
 export const SECRET_NAME = /pas|pw|secr|tok|pin/i;
 const NAMED_BLOCK = /^(vrrp_(instance|script|sync_group|track_(process|file))|track_(file|group))$/;
@@ -221,7 +221,7 @@ class Translation {
       lacking(
         this.byScript
           ? "assumed: it moves the address at once; the twin's keepalived holds one itself"
-          : 'left out: the twin runs no script of yours, and this one may do more than report',
+          : 'left out: the twin runs no script of yours, and this one was not found or does more than log',
       );
     else if (
       was === 'virtual_server' &&

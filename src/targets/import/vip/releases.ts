@@ -1,6 +1,6 @@
 import { isSince } from '../../../cluster/components/patroni/versions.js';
 import { STRICT_RELEASE } from '../../../cluster/components/vip-manager/config-file.js';
-import { twinRelease } from '../../../cluster/components/vip-manager/releases.js';
+import { asksAgent, FIRST_RELEASE, twinRelease } from '../../../cluster/components/vip-manager/releases.js';
 import type { Change } from '../../../cluster/topology/changes.js';
 import type { Suite } from '../../../infra/images/packages.js';
 
@@ -24,8 +24,8 @@ export function compareReleases(facts: ReleaseFacts): {
   changes: Change[];
 } {
   const { stated, dcsType, section, suite, hasProxy, hasFailsafe } = facts;
-  const isOnApi2 = stated === undefined && section === 'etcd' && dcsType === 'etcd';
-  const version = isOnApi2 ? '1.0.2' : stated;
+  const isOnApi2 = stated === undefined && section === dcsType && !asksAgent(dcsType) && !section.endsWith('3');
+  const version = isOnApi2 ? FIRST_RELEASE : stated;
   const own = twinRelease({ version, dcsType }, suite);
   const [at, was] =
     stated === undefined ? ['not known', 'the release of vip-manager'] : ['--running', `vip-manager ${stated}`];
@@ -35,7 +35,7 @@ export function compareReleases(facts: ReleaseFacts): {
     changes: [{ at, was, why, ...(decides && { replaces: 'way' as const }) }],
   });
   // The one for Consul is only in the nodes' image, which is not that of an HAProxy.
-  if (own === undefined || (dcsType === 'consul' && hasProxy))
+  if (own === undefined || (asksAgent(dcsType) && (hasProxy || section === undefined)))
     return saying('left out: the twin has no release of it for this DCS and these versions', true);
   if (isOnApi2)
     return saying("assumed: 1.x, since later ones do not see Patroni's keys in etcd's API 2; --running names yours");
@@ -43,7 +43,7 @@ export function compareReleases(facts: ReleaseFacts): {
   const loss = asksPatroni ? 'Patroni does not answer' : 'the DCS has no leader';
   // Release 1 gives it up at each error, as 5 does.
   const dropsIn = (release: string): boolean =>
-    isSince(release, STRICT_RELEASE) || (!isSince(release, '2') && dcsType !== 'consul');
+    isSince(release, STRICT_RELEASE) || (!isSince(release, '2') && !asksAgent(dcsType));
   const keeps = (release: string): string => `${dropsIn(release) ? 'gives up' : 'keeps'} the address while ${loss}`;
   const later = asksPatroni
     ? ''

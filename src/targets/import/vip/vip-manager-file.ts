@@ -10,12 +10,13 @@ import {
   TWIN_SCOPE,
   type Entry,
 } from '../../../cluster/components/vip-manager/config-file.js';
+import { asksAgent } from '../../../cluster/components/vip-manager/releases.js';
 import { CLOSED_PORT } from '../../../cluster/topology/layout.js';
 import type { Program } from '../../../cluster/topology/programs/program.js';
 import { addressStandIn } from '../../../cluster/topology/programs/stand-ins.js';
 import { decidedText, isLocal, parseEndpoints } from '../layout/addresses.js';
 import { placeholderIn } from '../placeholders.js';
-import { note, withFile, type VipContext } from './context.js';
+import { note, usesTls, withFile, type VipContext } from './context.js';
 import { asSeenBy, type Placed } from './hosts.js';
 import { isAddress, SECRET_NAME } from './keepalived-file.js';
 import type { VipManagerSource } from './sources.js';
@@ -177,7 +178,12 @@ class Translation {
   }
 
   private endpoint(written: string, index: number): string {
-    const [, scheme = '', slash = ''] = /^(https?:\/\/)?.*?(\/?)$/s.exec(written) ?? [];
+    const [, own = '', slash = ''] = /^(https?:\/\/)?.*?(\/?)$/s.exec(written) ?? [];
+    // The twin's Consul has no TLS.
+    const hasTls =
+      !asksAgent(this.config.dcsType.value) &&
+      usesTls(this.context, this.asksPatroni ? 'rest' : 'etcd', own === 'https://');
+    const scheme = own && (hasTls ? 'https://' : 'http://');
     const [endpoint] = parseEndpoints(written);
     const [host, port] = this.asksPatroni ? this.restAt(endpoint) : this.dcsAt(endpoint, index);
     return `${scheme}${host === undefined ? '127.0.0.1' : addressStandIn(host)}:${port}${slash}`;
@@ -203,7 +209,7 @@ class Translation {
     index: number,
   ): [string | undefined, number] {
     const { hosts, findings } = this.context;
-    if (this.config.dcsType.value === 'consul') return [undefined, USUAL_PORTS.consul];
+    if (asksAgent(this.config.dcsType.value)) return [undefined, USUAL_PORTS.consul];
     const [, dcs] = dcsSectionOf(this.context);
     const listed = ['hosts', 'host', 'url']
       .flatMap((key) => listOf(dcs[key]))
