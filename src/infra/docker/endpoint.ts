@@ -105,13 +105,16 @@ export interface Reach {
   bindAddress: '127.0.0.1' | '0.0.0.0';
 }
 
+/** A value of `TESTCONTAINERS_HOST_OVERRIDE` that names no host. It keeps Testcontainers from looking for one. */
+export const NO_HOST = '0.0.0.0';
+
 /**
  * How the harness reaches containers of that engine. `TESTCONTAINERS_HOST_OVERRIDE` wins: a harness in a container has
  * the engine's socket, but not the host's loopback.
  */
 export function reachOf(endpoint: EngineEndpoint, env: Environment = process.env, sshHost?: string): Reach {
   const override = env['TESTCONTAINERS_HOST_OVERRIDE'];
-  if (override) return { isLocal: false, host: override, bindAddress: '0.0.0.0' };
+  if (override && override !== NO_HOST) return { isLocal: false, host: override, bindAddress: '0.0.0.0' };
   const name = /^(?:unix|npipe):/.test(endpoint.url) ? 'localhost' : (sshHost ?? new URL(endpoint.url).hostname);
   const isLocal = ['localhost', '[::1]', '::1'].includes(name) || name.startsWith('127.');
   return isLocal

@@ -6,6 +6,7 @@ import { EnvironmentError, messageOf } from '../../core/errors.js';
 import { withTemporaryFolder } from '../../core/temporary-folder.js';
 import { timeout } from '../../core/timeouts.js';
 import { within } from '../../core/wait.js';
+import { NO_HOST } from '../../infra/docker/endpoint.js';
 import type { Engine } from '../../infra/docker/engine.js';
 import { NO_PROXY } from '../../infra/docker/no-proxy.js';
 
@@ -74,7 +75,10 @@ async function startServices(
  * Testcontainers knows no contexts. It reads the engine's address from the process's environment, once. The variables
  * are restored: a worker that inherited them would take a tunnel for a local engine.
  */
-async function connectTestcontainers({ environment }: Engine): Promise<void> {
+async function connectTestcontainers(engine: Engine): Promise<void> {
+  // In a container it would pull and run an image of its own to find the engine's host, which we do not ask it for.
+  const host = process.env['TESTCONTAINERS_HOST_OVERRIDE'] || NO_HOST;
+  const environment = { ...engine.environment, TESTCONTAINERS_HOST_OVERRIDE: host };
   const before = Object.keys(environment).map((name) => [name, process.env[name]] as const);
   Object.assign(process.env, environment);
   try {
