@@ -22,6 +22,7 @@ const EXCLUSIVE = tests(
   'kube',
   'kube-safety',
   'swarm',
+  'rootless',
   'exclusive',
 );
 const WITHOUT_ENGINE = tests('suite');

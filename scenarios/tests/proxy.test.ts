@@ -1,36 +1,27 @@
-import { once } from 'node:events';
 import { mkdtempSync, symlinkSync, writeFileSync } from 'node:fs';
-import { createServer, type AddressInfo } from 'node:net';
 import { homedir, tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { beforeEach, expect, it, onTestFinished } from 'vitest';
+import { afterEach, beforeEach, expect, it, onTestFinished, vi } from 'vitest';
 import { connectEngine } from '../../src/infra/docker/engine.js';
-import { newRunOwner, runLabelOf } from '../../src/infra/docker/labels.js';
-import { createNetwork } from '../../src/targets/stack/network.js';
-import { removeStack } from '../../src/targets/stack/stack.js';
+import { ensureImages } from '../../src/infra/images/images.js';
+import { MIRROR_VARIABLE } from '../../src/infra/images/mirror.js';
+import { DEFAULT_SUITE } from '../../src/infra/images/packages.js';
+import { baseImageName } from '../../src/infra/setup/base-image.js';
 import type { RunResult } from '../../src/verdict/judge/run-result.js';
 import { REPORTS, startCli } from './support/cli.js';
+import { claimAddress, MIRROR, startProxy } from './support/company-network.js';
 import { skipWithout } from './support/platform.js';
 
 beforeEach((context) => skipWithout(context, 'host-engine'));
+afterEach(() => void vi.unstubAllEnvs());
 
-/** A server that refuses every request, and keeps its first line. It is on a bridge, so containers reach it too. */
-async function refusingServer(): Promise<{ url: string; requests: string[] }> {
-  const engine = await connectEngine();
-  const runId = runLabelOf(newRunOwner(false));
-  onTestFinished(() => removeStack(engine, runId));
-  const { gateway: host } = await createNetwork(engine.docker, `patroni-chaos-${runId.slice(0, 8)}`, runId);
-  const requests: string[] = [];
-  const server = createServer((socket) => {
-    socket.on('error', () => undefined);
-    socket.once('data', (bytes) => {
-      requests.push(bytes.toString().split('\r\n')[0] ?? '');
-      socket.end('HTTP/1.1 403 Forbidden\r\nContent-Length: 0\r\nConnection: close\r\n\r\n');
-    });
-  }).listen(0, host);
-  onTestFinished(() => void server.close());
-  await once(server, 'listening');
-  return { url: `http://${host}:${(server.address() as AddressInfo).port}`, requests };
+/** On a bridge, containers reach the proxy too. */
+async function proxyOn(place: 'bridge' | 'loopback'): ReturnType<typeof startProxy> {
+  const claimed = place === 'bridge' ? await claimAddress() : undefined;
+  if (claimed) onTestFinished(claimed.release);
+  const proxy = await startProxy(claimed?.address ?? '127.0.0.1');
+  onTestFinished(proxy.stop);
+  return proxy;
 }
 
 /** A folder for DOCKER_CONFIG with that proxy, and the user's plugins. */
@@ -45,12 +36,36 @@ function configWith(proxy: string): string {
   return folder;
 }
 
+/** Builds an image that installs a package, and removes it. No cache has it. */
+async function build(): Promise<void> {
+  const composeDir = mkdtempSync(join(tmpdir(), 'build-'));
+  const install = `apt-get update --error-on=any && apt-get install --yes netbase # ${composeDir}`;
+  writeFileSync(join(composeDir, 'Dockerfile'), `ARG SUITE\nFROM ${baseImageName()} AS tools\nRUN ${install}\n`);
+  const engine = await connectEngine();
+  const { names } = await ensureImages(engine, { composeDir, targets: ['tools'] });
+  await engine.docker.getImage(names.tools).remove();
+}
+
 it("a run sends nothing to the proxy of the environment or of Docker's config.json", async () => {
-  const { url, requests } = await refusingServer();
+  const { url, requests } = await proxyOn('bridge');
   const variables = ['http_proxy', 'https_proxy', 'HTTP_PROXY', 'HTTPS_PROXY'].map((name) => [name, url] as const);
   const environment = { ...Object.fromEntries(variables), no_proxy: '', NO_PROXY: '', NODE_USE_ENV_PROXY: '1' };
   const options = ['--out', join(REPORTS, 'proxy'), '--json'];
   const run = await startCli(['run', 'leader-kill', ...options], { ...environment, DOCKER_CONFIG: configWith(url) });
   expect(requests).toEqual([]);
   expect(JSON.parse(run.stdout) as RunResult, run.stderr).toMatchObject({ verdict: 'pass' });
+});
+
+it.for([
+  { setting: 'http_proxy', place: 'loopback' },
+  { setting: 'config.json', place: 'bridge' },
+] as const)('a build uses the proxy of $setting on $place, and only the named mirror', async ({ setting, place }) => {
+  const { url, requests } = await proxyOn(place);
+  for (const name of ['http_proxy', 'HTTP_PROXY', 'no_proxy', 'NO_PROXY']) vi.stubEnv(name, '');
+  if (setting === 'http_proxy') vi.stubEnv('http_proxy', url);
+  else vi.stubEnv('DOCKER_CONFIG', configWith(url));
+  vi.stubEnv(MIRROR_VARIABLE, `${MIRROR}/`);
+  await build();
+  expect(requests).toContain(`${MIRROR}/dists/${DEFAULT_SUITE}/InRelease`);
+  expect(requests.filter((one) => !one.startsWith(MIRROR))).toEqual([]);
 });

@@ -1,12 +1,31 @@
+import { existsSync } from 'node:fs';
+import { release } from 'node:os';
 import { execa } from 'execa';
 import type { TestContext } from 'vitest';
 import { bridgeObstacle } from '../../../src/cluster/components/vip/bridge-access.js';
-import { connectEngine } from '../../../src/infra/docker/engine.js';
+import { readMounts } from '../../../src/core/mounts.js';
+import { connectEngine, olderThan } from '../../../src/infra/docker/engine.js';
+import { readHost } from '../../../src/infra/setup/host.js';
 import type { RunResult } from '../../../src/verdict/judge/run-result.js';
+import { CONDA } from './conda.js';
 
 /** For each need of a test: why this platform does not meet it, or null. */
 const OBSTACLES = {
   linux: () => (process.platform === 'linux' ? null : `needs Linux, not ${process.platform}`),
+  apt: () => (readHost().usesApt ? null : 'needs apt, to install the tools of rootless engines'),
+  /** `cgroup.kill` came with Linux 5.14. */
+  'cgroup-v2': () =>
+    readMounts().some(({ type }) => type === 'cgroup2') && !olderThan(release().replace(/-.*/, ''), '5.14')
+      ? null
+      : 'needs cgroup v2, also in a hybrid setup, and Linux 5.14',
+  'user-namespaces': async () => {
+    const asNobody = ['--reuid', '65534', '--regid', '65534', '--clear-groups'];
+    const { failed } = await execa('setpriv', [...asNobody, 'unshare', '--map-root-user', '--net', 'true'], {
+      reject: false,
+    });
+    return failed || !existsSync('/dev/net/tun') ? 'needs user namespaces for ordinary users, and /dev/net/tun' : null;
+  },
+  conda: () => (CONDA === undefined ? 'needs micromamba, mamba or conda' : null),
   /** Root of a container often may not mount. */
   mounts: async () => {
     const { failed } = await execa('unshare', ['--mount', 'true'], { reject: false });
