@@ -1,10 +1,11 @@
-import { describe, expect, it } from 'vitest';
+import { assert, describe, expect, it } from 'vitest';
 import { parseEtcdFile, renderEtcdFile, type EtcdSetting } from '../../cluster/topology/programs/etcd/file.js';
 import { readCompose } from '../../cluster/topology/compose-services.js';
 import { resolveStack } from '../../cluster/topology/resolve-stack.js';
 import { seededRandom } from '../../core/random.js';
 import { withSources } from '../../targets/import/testing/import-texts.js';
 import { threeNodes, type Replacement } from '../../targets/import/testing/three-nodes.js';
+import { renderStack } from '../../targets/import/write-stack.js';
 import { warningsOf } from './configuration.js';
 import { readInput, type Input } from './input.js';
 import { placeOf } from './places.js';
@@ -140,6 +141,7 @@ describe('the way from Patroni to etcd', () => {
     ['variables', AS_VARIABLES, ''],
     ['the variables of etcd 3.4', AS_VARIABLES, 'the defaults of your release', '3.4.23'],
     ['flags', AS_UNIT, ''],
+    ['a name that systemd fills in', [['etcd', /name: .*/, 'name: %H'], ...AS_UNIT], ''],
     ['one file for all', only(2), 'like the first, for 2 of 3 members'],
     ['API 2 that is on', [API_2, add('etcd', 'enable-v2: true')], ''],
     ['API 2 on etcd 3.3', [API_2], '', '3.3.27'],
@@ -210,6 +212,15 @@ describe('the way from Patroni to etcd', () => {
         ?.rulesOut;
     expect(await ruledOut()).toBe('rto');
     expect(await ruledOut(API_2)).toBeUndefined();
+  });
+
+  it('names the line of a stack file', async () => {
+    const { imported } = await read([add('etcd2', 'force-new-cluster: true')]);
+    assert(imported);
+    const text = renderStack(imported, 'import');
+    const line = text.split('\n').findIndex((one) => one.includes('force-new-cluster')) + 1;
+    const input = await withSources({ stack: text }, ({ patroni = [] }) => readInput({ stack: [patroni].flat()[0] }));
+    expect(await warningsIn(input)).toEqual([`dcs-force-new-cluster stack:${line}`]);
   });
 
   it('gives no hint at etcd for Consul', async () => {

@@ -190,6 +190,22 @@ it("lets a process's variables win over its directory of files", async () => {
   expect(warnings).toEqual(['postgres-listen db2:environment of Patroni', 'no-watchdog db2:/z.yaml:2']);
 });
 
+it('runs the flags of an etcd on the hosts, as one cluster of the members that it lists', async () => {
+  const urls = (flag: string, port: number) => `--${flag}-urls=http://192.0.2.21:${port}`;
+  const flags = [urls('listen-client', 2379), urls('advertise-client', 2379), urls('listen-peer', 2380), '--of-4.0'];
+  const { warnings, stack } = await audit({
+    programs: (usual, host, root) => [
+      ...usual,
+      ...(host === 'db1' ? [program(root, 'etcd', ['etcd', ...flags], 2379)] : []),
+    ],
+  });
+  expect(rules(warnings)).toEqual([]);
+  const files = stack.programs?.flatMap(({ program, file }) => (program === 'etcd' ? file : []));
+  expect(files).toEqual(
+    [1, 2, 3].map((n) => expect.stringMatching(`client-urls=http://dcs${n}[^]*member3=`) as string),
+  );
+});
+
 it("counts the DCS's own members, and takes etcd's timers from its command line", async () => {
   const etcd = (root: string) =>
     program(root, 'etcd', ['etcd', '--election-timeout=5000', '--heartbeat-interval', '250'], 2379);

@@ -57,7 +57,7 @@ it.each([
   [proxy('default-server check-ssl\n default-server no-check-ssl'), undefined],
 ])("carries over the TLS of HAProxy's checks: %j", (text, options) => {
   const sources = { nodes: [], current: undefined, rest: undefined, haproxy: parseHaproxy(text, 'haproxy.cfg', {}) };
-  const { tls, haproxy } = takeTls(sources, proxy(), new Findings());
+  const { tls, haproxy } = takeTls({ ...sources, poolers: [] }, proxy(), new Findings());
   expect(tls).toEqual(options && ['rest']);
   expect(haproxy?.match(/8008 (.*)/)?.[1]).toBe(options);
 });

@@ -98,6 +98,7 @@ export const CASES = {
     change: replace(':2379', ':2380', 'db2.yml'),
     rules: ['dcs-address'],
     at: ['db2.yml', '2380'],
+    rulesOut: 'rto',
     isByHand: true,
   },
   'etcd-two-on-a-host': {

@@ -15,7 +15,7 @@ const WHY =
   'assumed: as in a cluster that has grown or found its members since; the twin starts them together as a new one';
 
 /** A member of a cluster with a history, with its file in stand-ins. */
-export interface Starter {
+interface Starter {
   host: string;
   name: string;
   settings: Written[];

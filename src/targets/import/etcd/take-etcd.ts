@@ -23,7 +23,7 @@ import type { Findings } from '../section.js';
 import { asNewCluster } from './first-start.js';
 import { clientPortsOf, findMembers, hasJoined, hasPeers, memberAt, urlsOf, type UsersMember } from './members.js';
 import { placeOf, TIMERS, type EtcdSource, type Written } from './source.js';
-import { takesUrls, Translator } from './translate.js';
+import { SPECIFIER, takesUrls, Translator } from './translate.js';
 
 /** What is known of the user's etcd. */
 export interface EtcdSources {
@@ -33,7 +33,7 @@ export interface EtcdSources {
   release: string | undefined;
 }
 
-export interface TakenEtcd {
+interface TakenEtcd {
   declared: DeclaredDcs | undefined;
   /** For a DCS of that many members. Empty where no file says more than the stack's settings do. */
   programsFor: (size: number | undefined) => Program[];
@@ -97,7 +97,7 @@ function isRunnable(sources: readonly EtcdSource[], findings: Findings): boolean
       const flag = flagOf(setting) ?? '';
       const isKept = takesUrls(flag) || /timeout|interval|state|mode|retention|bytes|count|^enable-|auth$/.test(flag);
       const text = typeof setting.value === 'string' && isKept ? setting.value : '';
-      const placeholder = placeholderIn(text) ?? /%[Hml]\b/.exec(text)?.[0];
+      const placeholder = placeholderIn(text) ?? SPECIFIER.exec(text)?.[0];
       return placeholder === undefined ? [] : { setting, placeholder };
     });
   for (const { setting, placeholder } of open) {

@@ -17,6 +17,7 @@ import { addressStandIn } from '../../../cluster/topology/programs/stand-ins.js'
 import { isLocal, isSameHost, isWildcard, LOOPBACK, parseHost } from '../layout/addresses.js';
 import type { StandIns } from '../layout/stand-ins.js';
 import { leftOut, routine } from '../patroni-rules.js';
+import { placeholderIn } from '../placeholders.js';
 import type { Findings, Reason } from '../section.js';
 import { memberAt, urlsOf, type UsersMember } from './members.js';
 import { placeOf, type EtcdSource, type Written } from './source.js';
@@ -27,6 +28,8 @@ const PLAIN = /^(|-?\d{1,20}|true|false|[tf]|yes|no|on|off|(\d+(\.\d+)?[a-zµ]{1
 /** These take a word of etcd's own, which stays also if it is misspelled. */
 const HAS_WORDS =
   /^(initial-cluster-state|auto-compaction-mode|log-level|logger|metrics|proxy|cipher-suites|tls-m..-version|v2-deprecation)$|freelist-type$/;
+/** What systemd fills in, such as the host's name. */
+export const SPECIFIER = /%[Hilm]\b/;
 const SECRET = /pass|secret|token|user|key/i;
 
 /** By flag, the first that matches: the value that the twin has, or why it has no such line. */
@@ -95,7 +98,9 @@ export class Translator {
         if (value === undefined || value === null || value === '' || typeof value === 'boolean') return value;
         if (typeof value !== 'string' && typeof value !== 'number') return REDACTED;
         if (typeof ours === 'string') return ours;
-        if (flag === 'name') return self && self !== owner ? this.nameOf(self) : this.standInFor(String(value));
+        const isOpen = (placeholderIn(String(value)) ?? SPECIFIER.exec(String(value))) !== null;
+        if (flag === 'name')
+          return self && (self !== owner || isOpen) ? this.nameOf(self) : this.standInFor(String(value));
         if (flag === 'initial-cluster-token') return `token${numberIn(this.tokens, String(value))}`;
         if (takesUrls(flag))
           return formatUrls(parseUrls(String(value)).map((url) => this.url(url, flag, { source, owner, self })));

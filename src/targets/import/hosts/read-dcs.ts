@@ -5,7 +5,7 @@ import { scalarText, sectionOf, type Mapping } from '../../../cluster/components
 import { UsageError } from '../../../core/errors.js';
 import type { Host } from '../../inspect/connect.js';
 import type { HostProgram } from '../../inspect/survey.js';
-import { settingOf } from '../../../cluster/topology/programs/etcd/file.js';
+import { flagOf, settingOf } from '../../../cluster/topology/programs/etcd/file.js';
 import { flagsOf, variablesIn } from '../etcd/command-line.js';
 import { parseYamlSource, type EtcdSource } from '../etcd/source.js';
 import { isLocal, parseEndpoints, type Endpoint } from '../layout/addresses.js';
@@ -121,7 +121,13 @@ async function sourceOf(host: Host, program: HostProgram, notes: Notes): Promise
   ];
   const path = scalarText(settingOf(started, 'config-file')?.value);
   const [file] = path ? await readFiles(host, { path: pathFromHost(program, pathFor(program, path)) }) : [];
-  if (!file) return started;
+  if (!file) {
+    // This etcd runs, so it has each of its flags.
+    const unknown = started.filter((one) => one.way !== 'variable' && !flagOf(one));
+    for (const { name } of unknown.filter(({ way }) => way === 'flag'))
+      notes.changes.push({ at, was: name, why: "left out: the twin's etcd lacks it" });
+    return started.filter((one) => !unknown.includes(one));
+  }
   noteChanged([file], 'etcd', program.startedAtMs, notes);
   try {
     return parseYamlSource(file);

@@ -14,7 +14,7 @@ export interface Break extends Fault {
 }
 
 /** What a node finds at the addresses that it lists, and then at those that the members advertise. */
-export interface NodeWalk {
+interface NodeWalk {
   breaks: Break[];
   /** The first members of the clusters that it can use. */
   clusters: string[];
