@@ -81,7 +81,7 @@ export async function readEtcdSources(
   const ofEnv = membersInEnv(envFiles);
   if (!takesEnv)
     for (const { name, file, line } of new Set(ofEnv.flat()))
-      if (!texts.some(({ text }) => new RegExp(`[${'$'}{ ]${name}\\b`).test(text)))
+      if (!texts.some(({ text }) => new RegExp(`[$ {]${name}\\b`).test(text)))
         changes.push({
           at: placeOf({ path: file, line }),
           was: name,
