@@ -19,7 +19,7 @@ import { ACCOUNTS, HIDDEN, isBefore, isTakenAsWritten, STAND_IN, translateValue 
 import { placeholderIn } from './placeholders.js';
 
 /** One host's pgbouncer.ini in stand-ins. Each line is kept, also one that PgBouncer refuses; comments are not. */
-export interface PgbouncerFile {
+interface PgbouncerFile {
   /** The twin's lines, each with the place of the user's. */
   lines: FileLine[];
   changes: Change[];

@@ -19,7 +19,7 @@ interface Twin extends Surroundings {
   suite: Suite;
 }
 
-export interface ImportedPoolers {
+interface ImportedPoolers {
   programs: Program[];
   changes: Change[];
 }

@@ -5,7 +5,7 @@ import { Members } from '../members.js';
 import { parsePgbouncer } from '../pgbouncer-source.js';
 import { importProxies } from '../proxies.js';
 
-const topology = await loadTopology('haproxy');
+const topology = loadTopology('haproxy');
 
 /** A section of five lines with two databases. */
 export function listen(name: string, port: number | string, check: string, options = 'check port 8008'): string {
@@ -28,7 +28,7 @@ export async function importTexts(
   const result = importProxies(sources, {
     members,
     network: new Network(),
-    topology,
+    topology: await topology,
     isComplete: false,
     ...target,
   });
