@@ -29,7 +29,7 @@ import { parseProxy, withEdits } from './edit-stack.js';
 import { labelOf, type Input, type Stack } from './input.js';
 import { placeOf, versionOf } from './places.js';
 import { softwareOf } from './known-bugs.js';
-import { programsOf } from './programs.js';
+import { wayIn } from './way.js';
 
 /** What the rules say of the user's configuration, or of that with some edits. @throws as withEdits */
 export async function warningsOf(
@@ -89,7 +89,7 @@ async function filesOf(input: Input, stack: Stack, configuration: Configuration)
     })),
     ports: ports.filter(({ side }) => side === undefined),
     otherPorts: ports.filter(({ side }) => side !== undefined),
-    programs: programsOf({ ...input, stack }),
+    way: wayIn({ ...input, stack }),
     isFromHosts: read?.hosts !== undefined,
     dynamic: read?.dynamic.values ?? {},
     names: legend?.names ?? {},
@@ -123,7 +123,7 @@ export async function configurationOf(input: Input): Promise<Configuration> {
           }
         : undefined,
     ...boundsOf(stack, resolved, config, written.commitsWait),
-    addressNeedsDcs: programsOf(input).some(needsDcs),
+    addressNeedsDcs: wayIn(input).movers.some(needsDcs),
     knowsUnits: nodes.some((name) => stack.layout?.nodes[name]?.unit),
     isStandbyCluster: stack.layout?.isStandbyCluster,
     consumerSlot: consumerSlotOf(input),

@@ -4,6 +4,7 @@ import { importWithDefaults } from '../../targets/import/import-stack.js';
 import { withSources } from '../../targets/import/testing/import-texts.js';
 import { threeNodes } from '../../targets/import/testing/three-nodes.js';
 import { describeCluster, formatCluster } from './cluster/describe.js';
+import { warningsOf } from './configuration.js';
 import { readInput, type Input } from './input.js';
 import { program, sampleHosts } from './testing/hosts.js';
 

@@ -402,6 +402,16 @@ const MISTAKES: Mistake[] = [
     'port 5001, which is for reads',
   ],
   [
+    'goes to the port for reads at the virtual IP',
+    'balancers',
+    [
+      ['h', /$/, FOR_READS],
+      ['p.ini', '', WAYS.central['p.ini'].replace('30 port=5000', '100 port=5001')],
+    ],
+    'writes-to-replicas p.ini:2 fails',
+    'for reads',
+  ],
+  [
     'listens on another port',
     'pooled',
     [['p', '6432', '6543']],

@@ -1,6 +1,6 @@
 import { valueAt } from '../../cluster/components/patroni/node-config.js';
 import { parseInteger, scalarText, type Mapping } from '../../cluster/components/patroni/values.js';
-import type { Program } from '../../cluster/topology/programs/program.js';
+import type { Way } from '../../cluster/topology/programs/way.js';
 import type { Scenario } from '../../scenario/file/schema.js';
 import type { Layout, NodeLayout } from '../../cluster/topology/layout.js';
 import type { Setting } from './edit.js';
@@ -26,8 +26,7 @@ export interface Files {
   /** Those of the drills, that for writes first. `onEveryPort` puts each of `otherPorts` in their place. */
   ports: readonly ProxyPort[];
   otherPorts: readonly ProxyPort[];
-  /** Those of the stack, with the releases that the user has named. */
-  programs: readonly Program[];
+  way: Way;
   /** The hosts were read, so a program that is not listed does not run on them. */
   isFromHosts: boolean;
   /** The dynamic configuration as the user has it, before any fix; empty where no source has it. */

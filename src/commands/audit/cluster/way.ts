@@ -3,14 +3,13 @@ import { USUAL_PORTS } from '../../../cluster/components/usual-ports.js';
 import { readVipManager, TWIN_LEADER_KEY } from '../../../cluster/components/vip-manager/config-file.js';
 import type { Program } from '../../../cluster/topology/programs/program.js';
 import { ADDRESS_STAND_IN } from '../../../cluster/topology/programs/stand-ins.js';
-import { wayOf, type Way } from '../../../cluster/topology/programs/way.js';
 import { plural } from '../../../core/units.js';
 import { formatList } from '../../../verdict/rules/describe.js';
 import type { Warning } from '../../../verdict/rules/rule.js';
 import { TITLES, VIRTUAL_IP } from '../../../verdict/rules/way/hop.js';
 import { routersOf, tracksOf } from '../../../verdict/rules/way/vrrp.js';
 import { labelOf, type Input } from '../input.js';
-import { programsOf } from '../programs.js';
+import { wayIn } from '../way.js';
 
 /** The programs between the applications and the leader, in the user's names. */
 
@@ -26,10 +25,6 @@ export interface Entry {
   name: string;
   detail: string;
   hosts: string[];
-}
-
-function wayIn(input: Input): Way {
-  return wayOf({ ...input.stack, programs: programsOf(input) });
 }
 
 /** Empty for a stack without `programs`, whose way is that of its topology. */
@@ -53,7 +48,7 @@ export function hopsOf(input: Input, warnings: readonly Warning[]): Hop[] {
   const hops = [
     ...(upstream ? [pooler] : []),
     ...(proxies.length > 0 ? [proxy] : []),
-    ...(isPooled || (!upstream && atAddress === 'pgbouncer') ? [pooler] : []),
+    ...(isPooled || (!upstream && TITLES[atAddress] === pooler.name) ? [pooler] : []),
     hop(
       'postgres',
       TITLES.postgres,
@@ -108,8 +103,9 @@ export function addressEntries(input: Input): Entry[] {
 }
 
 function describeMoves(movers: readonly Program[]): string {
-  if (movers[0]?.program === 'keepalived') {
-    const tracks = routersOf(movers).flatMap((router) => tracksOf(router).map(({ name }) => name));
+  const routers = routersOf(movers);
+  if (routers.length > 0) {
+    const tracks = routers.flatMap((router) => tracksOf(router).map(({ name }) => name));
     return `tracks ${tracks.length > 0 ? formatList(tracks) : 'nothing'}`;
   }
   const follows = movers.map(({ file = '', version }) => {

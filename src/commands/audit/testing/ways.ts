@@ -44,7 +44,7 @@ vrrp_instance PG {
 const manager = (source: string): string => `ip: 192.0.2.100\nnetmask: 24\ninterface: eth0\n${source}\n`;
 const ENDPOINTS = [1, 2, 3].map((n) => `http://192.0.2.2${n}:2379`).join(',');
 
-const pooler = (entry: string): Texts => ({
+const pooler = (entry: string): { 'p.ini': string } => ({
   'p.ini': `[databases]\nshop = ${entry}\n[pgbouncer]\nlisten_addr = *\nlisten_port = 6432\nauth_type = md5\nauth_file = /u.txt\n`,
 });
 
@@ -80,6 +80,13 @@ export const WAYS = {
   managedProxies: { ...proxied, ...managers },
   managedPoolers: { ...NODES, ...managers, ...pooler('host=127.0.0.1 port=5432') },
   pooled: { ...NODES, 'h.cfg': HAPROXY.replaceAll('5432', '6432'), ...pooler('host=127.0.0.1 port=5432') },
+  // As Autobase has it: the address is on a node, and its HAProxy leads to the leader's PgBouncer.
+  balancedPoolers: {
+    ...NODES,
+    'h.cfg': HAPROXY.replaceAll('5432', '6432'),
+    ...pooler('host=127.0.0.1 port=5432'),
+    ...each(3, (n) => [`k${n}-db${n}.conf`, keepalived('/usr/bin/killall -0 haproxy', 100)]),
+  },
   central: { ...NODES, 'h.cfg': HAPROXY + FOR_READS, ...pooler('host=192.0.2.30 port=5000') },
 } satisfies Record<string, Texts>;
 

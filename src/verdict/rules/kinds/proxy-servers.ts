@@ -15,12 +15,11 @@ function asksRest({ servers, restPort }: ProxyPort): boolean[] {
 function describeDefect(files: Files, port: ProxyPort, server: ProxyServer): string | undefined {
   const { host, check } = server;
   const name = nameOf(files, host);
-  const hasPooler = files.programs.some(({ program }) => program === 'pgbouncer');
   if (host.startsWith('nobody')) return `${name} is no node`;
   if (port.servers.find((one) => one.host === host && one.port === server.port) !== server)
     return `${name} has a second server`;
   if (server.port === CLOSED_PORT || String(server.port) === port.restPort)
-    return `the server of ${name} has a port that is not PostgreSQL's${hasPooler ? " or PgBouncer's" : ''}`;
+    return `the server of ${name} has a port that is not PostgreSQL's${files.way.poolers[0] ? " or PgBouncer's" : ''}`;
   if (server.isDisabled) return `the server of ${name} is disabled`;
   if (port.check === NO_HTTP_CHECK) return undefined;
   if (!check) return `the server of ${name} has no check, and is always up`;

@@ -1,5 +1,6 @@
 import { CLOSED_PORT } from '../../../cluster/topology/layout.js';
-import { isSameHost, wayOf, type Way } from '../../../cluster/topology/programs/way.js';
+import type { ProgramName } from '../../../cluster/topology/programs/program.js';
+import { isSameHost, type Way } from '../../../cluster/topology/programs/way.js';
 import type { Files } from '../files.js';
 import { haproxyListeners } from './haproxy.js';
 import {
@@ -29,6 +30,11 @@ export interface Break {
 
 const USUAL_DCS_SIZE = 3;
 
+const MOVERS: Partial<Record<ProgramName, typeof keepalivedMover>> = {
+  keepalived: keepalivedMover,
+  'vip-manager': vipManagerMover,
+};
+
 /** Follows a write from the application's address to its commit: under each leader, and then with each thing dead. */
 export function followWrites(files: Files): Break[] {
   const walk = new Walk(files);
@@ -49,22 +55,21 @@ class Walk {
   private readonly listeners: Listener[];
 
   constructor(private readonly files: Files) {
-    this.way = wayOf({ ...files.stack, programs: files.programs });
+    this.way = files.way;
     const { movers, proxies, poolers } = this.way;
     this.listeners = [
       ...haproxyListeners(files, proxies),
       ...files.nodes.map((node) => postgresListener(files, node)),
-      ...poolers.map((pooler) => pgbouncerListener(files, pooler, proxies.length)),
+      ...poolers.map((pooler) => pgbouncerListener(files, pooler)),
     ];
     const own = movers.filter(({ program }) => program === movers[0]?.program);
-    if (own[0]?.program === 'keepalived') this.mover = keepalivedMover(files, own, this.listeners);
-    else if (own[0]) this.mover = vipManagerMover(files, own);
+    this.mover = own[0] && MOVERS[own[0].program]?.(files, own, this.listeners);
   }
 
   failuresUnder(leader: Moment['leader']): Moment[] {
-    const { stack, layout, programs } = this.files;
+    const { stack, layout } = this.files;
     const members = Array.from({ length: stack.dcsNodes ?? USUAL_DCS_SIZE }, (_one, index) => `dcs${index + 1}`);
-    const hosts = new Set([...[...this.listeners, ...programs].map(({ host }) => host), ...members]);
+    const hosts = new Set([...[...this.listeners, ...this.way.movers].map(({ host }) => host), ...members]);
     const proxies = this.listeners.filter(({ program }) => program !== 'postgres');
     return [
       ...proxies.map(({ host, program }) => ({ leader, dead: { host, program } })),
@@ -105,9 +110,9 @@ class Walk {
       if (!seen.has(host)) seen.set(host, this.arrive(host, call, moment));
       return seen.get(host) ?? [];
     };
-    const { holders, flaws } = this.mover.elect(moment, (host) => stopsAt(host).every(isFlaw));
+    const { holders, flaws } = this.mover.elect(moment, (host) => !stopsAt(host).some(isOfHost));
     const stops = holders.flatMap(stopsAt);
-    if (flaws.some(({ mayWork }) => !mayWork)) return [...flaws, ...stops.filter(isFlaw)];
+    if (flaws.some(({ mayWork }) => !mayWork)) return [...flaws, ...stops.filter((stop) => !isOfHost(stop))];
     const isOrphaned = this.way.movers.every(({ host }) => isDead(this.files, moment, host));
     return isOrphaned ? this.way.movers.flatMap(({ host }) => stopsAt(host)) : [...flaws, ...stops];
   }
@@ -135,7 +140,7 @@ class Walk {
 
   /** What no hop has taken the blame for. A replica is left open: a file that would tell is not given. */
   private blameEntry({ end, host, program }: DeadEnd): Flaw | undefined {
-    if (program === undefined || program === 'postgres' || end === 'replica') return undefined;
+    if (program === undefined || program === 'postgres' || end === 'replica' || end === 'for-reads') return undefined;
     const title = TITLES[program];
     const all = this.listeners.filter((one) => one.program === program);
     const setting = all[0]?.setting;
@@ -163,6 +168,11 @@ class Walk {
         : `${title}: a single point of failure, unless a second one runs that the files do not show`,
     };
   }
+}
+
+/** Whether another holder of the address could do better. */
+function isOfHost(stop: Stop): boolean {
+  return !isFlaw(stop) && stop.end !== 'for-reads' && stop.program !== undefined;
 }
 
 function circleAt({ program, setting }: Listener): Flaw {

@@ -42,7 +42,7 @@ export function haproxyListeners(files: Files, proxies: readonly Program[]): Lis
     const sharing = reached.find((one) => !isForWrites(one));
     if (sharing && reached.some(isForWrites)) return [sharedPort(sharing)];
     const { section } = reached[0];
-    if (sharing && !acceptsLeaderOnly(section.check)) return [{ end: 'replica', host: to, program: 'haproxy' }];
+    if (sharing && !acceptsLeaderOnly(section.check)) return [{ end: 'for-reads', host: to, program: 'haproxy' }];
     const server = section.servers.find(({ host, port }) => host === leader.name && port !== CLOSED_PORT);
     if (!server) return [];
     return connect({ to: leader.name, at: server.port ?? section.port }).map((stop): Stop => {

@@ -68,7 +68,8 @@ export interface Flaw {
 
 /** A call that has found no leader. The hop that has chosen this host is to blame. */
 export interface DeadEnd {
-  end: 'replica' | 'dead' | 'closed';
+  /** `replica`, `dead` and a program's `closed` port are of this host. A port `for-reads` is so on each. */
+  end: 'replica' | 'dead' | 'closed' | 'for-reads';
   host: string;
   program: Service | undefined;
 }
@@ -120,7 +121,7 @@ export function describeHost(files: Files, host: string): string {
   const name = nameOf(files, nodeOn(files, host)?.name ?? host);
   if (name !== host) return name;
   if (Object.keys(files.names).length === 0) return name;
-  const own = files.programs.find((one) => one.host === host && one.program === 'keepalived');
+  const own = files.way.movers.find((one) => one.host === host);
   const place = own && files.placeOf(lineOf(own, { line: 1 }));
   return place ? `the host of ${place.replace(/:\d+$/, '')}` : name;
 }

@@ -115,8 +115,9 @@ class Round {
     );
     const [best] = this.good.flatMap((one) => this.candidate(one) ?? []).toSorted((a, b) => b.priority - a.priority);
     const failing = this.good.flatMap((one) => this.blameAbsence(one));
-    // With nowhere better to go, or with an address that follows the leader on purpose, a dead program is no fault of this file.
-    if (dead && (this.good.length === 0 || (noticing.length === 0 && this.followsLeader(router)))) return [];
+    // A dead program is no fault of this file where no host does better, or where the address follows the leader.
+    if (moment.dead && this.good.length === 0) return [];
+    if (dead && noticing.length === 0 && this.followsLeader(router)) return [];
     const flaws = ((): Flaw[] => {
       if (noticing.length === 0) return failing.length > 0 ? failing : [blameBlindness(router, dead && TITLES[dead])];
       if (!best || (failing.length > 0 && best.priority <= priority))
@@ -136,7 +137,7 @@ class Round {
   /** Only the hosts can tell that the leader has no keepalived. */
   private blameGap(): Flaw[] {
     const { files, moment } = this;
-    const isThere = files.programs.some(({ program, host }) => program === 'keepalived' && leads(files, moment, host));
+    const isThere = files.way.movers.some(({ host }) => leads(files, moment, host));
     if (!files.isFromHosts || isThere || moment.dead) return [];
     const fact = `${moment.leader.label} runs no keepalived`;
     return [{ rule: 'virtual-ip', fact, setting: undefined, remedy: 'run keepalived on each node that may lead' }];

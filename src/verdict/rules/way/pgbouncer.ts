@@ -31,8 +31,8 @@ import {
 export const ONE_HOST =
   'give PgBouncer one host: for a central one a proxy that checks /primary, and behind such a proxy its own node';
 
-/** One PgBouncer, with the entry that the applications' writes take. `proxies` is the number of HAProxies. */
-export function pgbouncerListener(files: Files, pooler: Program, proxies: number): Listener {
+/** One PgBouncer, with the entry that the applications' writes take. */
+export function pgbouncerListener(files: Files, pooler: Program): Listener {
   const config = parsePgbouncerConfig(pooler.file ?? '');
   const { listens, write, statements } = config;
   const at = (line: number): Setting =>
@@ -57,8 +57,12 @@ export function pgbouncerListener(files: Files, pooler: Program, proxies: number
       const isCentral = call.trail.length === 0 && call.to !== VIRTUAL_IP && !targets.includes(VIRTUAL_IP);
       const isToBlame = {
         closed: true,
-        replica: stop.program === 'haproxy' || isCentral || targets.some(isChosen),
-        dead: targets.includes(stop.host) && isChosen(stop.host) && (stop.program !== 'haproxy' || proxies > 1),
+        'for-reads': true,
+        replica: isCentral || targets.some(isChosen),
+        dead:
+          targets.includes(stop.host) &&
+          isChosen(stop.host) &&
+          (stop.program === 'postgres' || files.way.proxies.length > 1),
       }[stop.end];
       return isToBlame ? { ...blameEntry(files, write, targets, stop), setting: at(write.line) } : stop;
     });
@@ -108,7 +112,7 @@ function blameEntry(files: Files, entry: Database, targets: readonly string[], s
       fact: 'PgBouncer connects to a port at which neither PostgreSQL nor HAProxy listens',
       remedy: 'correct `host` and `port` of that entry, and reload PgBouncer',
     };
-  if (stop.end === 'replica' && stop.program === 'haproxy')
+  if (stop.end === 'for-reads')
     return {
       rule: 'writes-to-replicas',
       fact: `PgBouncer connects to HAProxy's port ${entry.port}, which is for reads`,

@@ -15,9 +15,9 @@ export interface AddressTimes {
 }
 
 /** Undefined without keepalived. vip-manager follows the key, which comes before the promotion. */
-export function addressTimesOf({ movers, atAddress, upstream }: Way): AddressTimes | undefined {
-  const followsLeader = atAddress === 'postgres' || (atAddress === 'pgbouncer' && upstream === undefined);
-  const all = routersOf(movers.filter(({ program }) => program === 'keepalived')).map(timesOf);
+export function addressTimesOf({ movers, proxies, atAddress, upstream }: Way): AddressTimes | undefined {
+  const followsLeader = atAddress === 'postgres' || (proxies.length === 0 && upstream === undefined);
+  const all = routersOf(movers).map(timesOf);
   const [slowest] = all.toSorted((a, b) => Math.max(b.followMs, b.leaveMs) - Math.max(a.followMs, a.leaveMs));
   if (!slowest) return undefined;
   const most = (key: 'followMs' | 'leaveMs'): number => Math.max(...all.map((one) => one[key]));

@@ -39,6 +39,11 @@ type Stance = { holds: boolean; flaw?: Flaw | undefined };
 const API_3_RELEASE = '2.0';
 const PATRONI_RELEASE = '2.8';
 
+/** Whether its client for this `dcs-type` is etcd's. That of Consul asks one agent, and adds a key's first slash. */
+function hasEtcdClient({ dcsType }: VipManagerConfig): boolean {
+  return dcsType.value.startsWith('etcd');
+}
+
 /** vip-manager on each of its nodes. What the files leave open is taken to be right. */
 export function vipManagerMover(files: Files, programs: readonly Program[]): Mover {
   const managers = programs.map((one) => ({ ...one, ...readVipManager(one.file ?? '', one.version) }));
@@ -62,11 +67,11 @@ export function vipManagerMover(files: Files, programs: readonly Program[]): Mov
 }
 
 /** Whether the leader loses the address while the DCS is away. For an unknown release, the import lists an assumption. */
-export function needsDcs({ program, file = '', version }: Program): boolean {
-  if (program !== 'vip-manager' || version === undefined) return false;
-  const dcsType = readVipManager(file, version).dcsType.value;
-  if (isSince(version, STRICT_RELEASE)) return dcsType !== 'patroni';
-  return dcsType.startsWith('etcd') && !isSince(version, API_3_RELEASE);
+export function needsDcs({ file = '', version }: Program): boolean {
+  if (version === undefined) return false;
+  const config = readVipManager(file, version);
+  if (isSince(version, STRICT_RELEASE)) return config.dcsType.value !== 'patroni';
+  return hasEtcdClient(config) && !isSince(version, API_3_RELEASE);
 }
 
 function flawAt(manager: Manager, place: { line: number } | undefined, fact: string, remedy: string): Flaw {
@@ -160,23 +165,23 @@ function blameDcs({ nodes }: Files, manager: Manager): Flaw | undefined {
   const isSecure = nodes.some(({ written }) => valueAt(written, [section, 'protocol']) === 'https');
   // A member may serve its own host without TLS.
   const isPlain = ({ value }: { value: string }): boolean => value.startsWith('http://dcs');
-  if (own === 'etcd' && isSecure && manager.endpoints.length > 1 && manager.endpoints.every(isPlain))
+  if (hasEtcdClient(manager) && isSecure && manager.endpoints.length > 1 && manager.endpoints.every(isPlain))
     return flawAt(
       manager,
       manager.endpoints[0],
       'asks etcd without TLS, but Patroni asks it with TLS',
       'begin each endpoint with `https://`',
     );
-  if (own !== 'etcd' || version === undefined || isSince(version, API_3_RELEASE) === (section === 'etcd3'))
+  if (!hasEtcdClient(manager) || version === undefined || isSince(version, API_3_RELEASE) === (section === 'etcd3'))
     return undefined;
   const fact = `${version} reads etcd by API ${section === 'etcd3' ? 2 : 3}, which does not show the keys of Patroni's \`${section}\``;
   return flawAt(manager, dcsType, fact, remedy);
 }
 
 function blameKey({ nodes }: Files, manager: Manager): Flaw | undefined {
-  const { key, dcsType, version = API_3_RELEASE } = manager;
+  const { key, version = API_3_RELEASE } = manager;
   const lacksSlash = `/${key?.value}` === TWIN_LEADER_KEY;
-  const isExact = dcsType.value !== 'consul' && isSince(version, API_3_RELEASE);
+  const isExact = hasEtcdClient(manager) && isSince(version, API_3_RELEASE);
   if (key?.value === TWIN_LEADER_KEY || (lacksSlash && !isExact)) return undefined;
   // Source: dcs/__init__.py, client_path.
   const file = nodes.find(({ written }) => written)?.written;
@@ -188,9 +193,9 @@ function blameKey({ nodes }: Files, manager: Manager): Flaw | undefined {
 
 /** Why it cannot read the key in this moment. Consul's agent may run on any host. */
 function blameEndpoints(files: Files, manager: Manager, moment: Moment): Flaw | undefined {
-  const { endpoints, dcsType, host: own } = manager;
+  const { endpoints, host: own } = manager;
   if (moment.isDcsLost) return needsDcs(manager) ? blameRelease(manager) : undefined;
-  const isConsul = dcsType.value === 'consul';
+  const isConsul = !hasEtcdClient(manager);
   const listed = endpoints.length > 0 ? endpointsOf(manager) : [{ host: own, port: undefined }];
   const serving = listed.slice(0, isConsul ? 1 : undefined).filter(({ port }) => port !== CLOSED_PORT);
   const remedy = `list ${isConsul ? "the node's own agent first" : 'the client URL of every member'} under \`dcs-endpoints\``;
