@@ -18,6 +18,7 @@ const EXCLUSIVE = tests(
   'drill',
   'hosts-outage',
   'explore',
+  'twin-agrees',
   'tutorial',
   'kube',
   'kube-safety',

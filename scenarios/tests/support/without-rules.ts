@@ -29,7 +29,7 @@ export async function auditWithoutRules(
   writeFileSync(preload, RULES_OFF);
   const out = join(REPORTS, 'audit', name);
   const { exitCode, stdout, stderr } = await startCli(
-    ['audit', ...sources, ...options, '--workers', '1', '--seed', '86', '--out', out, '--json'],
+    ['audit', ...sources, '--workers', '1', ...options, '--seed', '86', '--out', out, '--json'],
     { NODE_OPTIONS: `--import=${pathToFileURL(preload).href}` },
   );
   const result = JSON.parse(stdout || '{}') as Partial<AuditResult>;
