@@ -8,6 +8,9 @@ import { walk, type Node } from './syntax.js';
 
 /** What the code may know of DCS, routers and ports: as tidy.test.ts, which has the other rules. */
 
+/** The homes of a stack's `programs`, which have a model of each program: how a twin runs it, and how a rule follows it. */
+const isOfPrograms = (path: string) => /^(cluster\/topology\/programs|verdict\/rules\/way)\//.test(path);
+
 /** Where the name of a router or a DCS may be asked for: its own folder. */
 const inFolderOf = (path: string, names: readonly string[]) =>
   names.some((name) => path.startsWith(`cluster/components/${name}/`));
@@ -18,7 +21,7 @@ function asksForRouters(files: readonly SourceFile[], names: readonly string[]):
   const asking = [`[\\w.)\\]]+\\s*[!=]==?\\s*${name}`, `${name}\\s*[!=]==?`, `\\bcase ${name}`, `\\.get\\(${name}\\)`];
   const pattern = new RegExp(asking.join('|'), 'g');
   return files
-    .filter((file) => !isExempt(file) && !inFolderOf(file.path, names))
+    .filter((file) => !isExempt(file) && !inFolderOf(file.path, names) && !isOfPrograms(file.path))
     .flatMap(({ path, text }) => [...text.matchAll(pattern)].map(([found]) => `${path}: ${found}`));
 }
 
@@ -47,7 +50,10 @@ function asksForComponents(files: readonly SourceFile[], names: readonly string[
   ];
   const pattern = new RegExp(asking.join('|'), 'g');
   return files
-    .filter((file) => !isExempt(file) && !inFolderOf(file.path, names) && !LISTS.includes(file.path))
+    .filter(
+      (file) =>
+        !isExempt(file) && !inFolderOf(file.path, names) && !LISTS.includes(file.path) && !isOfPrograms(file.path),
+    )
     .flatMap((file) => [
       ...[...file.text.matchAll(pattern)].map(([found]) => `${file.path}: ${found}`),
       ...importsOf(file)

@@ -56,7 +56,7 @@ export function translateValue(section: string, name: string, value: string, sui
     const why = "left out: the twin's PgBouncer is too old for it";
     return { value: undefined, fate: { why, ...(name === 'load_balance_hosts' && { replaces: 'way' }) } };
   }
-  // The observer needs the console.
+  // The observer needs the admin console too.
   if (value === '' && name !== 'admin_users') return { value };
   const standIn = standInFor(section, name, value);
   if (standIn !== undefined) return { value: standIn, fate: standIn === value ? undefined : STAND_IN };

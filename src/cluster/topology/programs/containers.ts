@@ -50,3 +50,9 @@ export function containersOf(stack: WayKeys): ProgramContainer[] {
 function numbered(name: string, index: number, all: readonly unknown[]): string {
   return all.length === 1 ? name : `${name}${index + 1}`;
 }
+
+/** Whether clients come to an HAProxy through a PgBouncer on its host, whose container does not share its loopback. */
+export function hasPoolerBefore(proxy: string, onHost: readonly ProgramContainer[]): boolean {
+  const isAlone = onHost.some(({ name, programs }) => name === proxy && programs.length === 1);
+  return isAlone && onHost.some(({ programs }) => programs.some(({ program }) => program === 'pgbouncer'));
+}

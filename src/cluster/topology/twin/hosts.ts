@@ -63,13 +63,6 @@ export class TwinHosts {
     return service === undefined ? this.addressOf(host) : addressOf(service);
   }
 
-  /** Whether clients come to an HAProxy through a PgBouncer on its host, whose container does not share its loopback. */
-  hasPoolerBefore(proxy: string): boolean {
-    const near = this.containers.filter(({ name }) => this.beside(proxy).includes(name));
-    const isAlone = near.some(({ name, programs }) => name === proxy && programs.length === 1);
-    return isAlone && near.some(({ programs }) => programs.some(({ program }) => program === 'pgbouncer'));
-  }
-
   /** "address:port", as a node writes it. */
   endpointOf(address: Address, node: string): string {
     const host = address.host === 'loopback' ? address.host : (this.listener(address, node) ?? address.host);

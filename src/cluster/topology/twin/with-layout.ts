@@ -6,7 +6,7 @@ import { changeNodes, type NodeChange, type StackPlan } from '../add-ons/add-on.
 import type { AddOnValues } from '../add-ons/registry.js';
 import { joined, type ComposeService } from '../compose-services.js';
 import type { Layout } from '../layout.js';
-import { containersOf } from '../programs/containers.js';
+import { containersOf, hasPoolerBefore } from '../programs/containers.js';
 import { loopbackRules, withEtcd } from '../programs/etcd/with-etcd.js';
 import { ADDRESS_STAND_IN } from '../programs/stand-ins.js';
 import type { WayKeys } from '../programs/way.js';
@@ -107,7 +107,8 @@ function atFixedAddress(name: string, service: ComposeService, hosts: TwinHosts)
   const fixed = { ...service, networks: { cluster: { ipv4_address: addressOf(name) } } };
   const file = valueAt(service, ['environment', 'CHAOS_OWN_HAPROXY_CFG']);
   if (typeof file !== 'string') return fixed;
-  const CHAOS_OWN_HAPROXY_CFG = (hosts.hasPoolerBefore(name) ? file.replace(LOOPBACK_BIND, addressOf(name)) : file)
+  const onHost = hosts.containers.filter((one) => hosts.beside(name).includes(one.name));
+  const CHAOS_OWN_HAPROXY_CFG = (hasPoolerBefore(name, onHost) ? file.replace(LOOPBACK_BIND, addressOf(name)) : file)
     .replaceAll(ADDRESS_STAND_IN, (_all, host: string) =>
       hosts.addressFor(host, { port: undefined, program: 'haproxy' }),
     )

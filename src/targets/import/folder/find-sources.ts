@@ -180,7 +180,7 @@ class Choice {
     const paths = [...new Set(files.map(({ path }) => path)), ...this.given(kind)];
     this.taken.push(...paths.map((path) => ({ path, kind })));
     this.texts.push(...files);
-    const isSingle = kind === 'showConfig' || kind === 'pgbouncer';
+    const isSingle = ['showConfig', 'pgbouncer'].includes(kind);
     if (paths.length > 0) Object.assign(this.sources, { [kind]: isSingle ? paths[0] : paths });
   }
 
