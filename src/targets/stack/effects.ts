@@ -7,6 +7,7 @@ import type { FaultContext, Injection } from '../../scenario/faults/fault.js';
 import { killContainer, restartContainer } from '../../scenario/faults/containers.js';
 import { pauseContainer } from './freeze.js';
 import { stopContainer } from './stop.js';
+import { withdrawingAddresses } from './withdraw-address.js';
 import { isSite } from '../../cluster/components/sites.js';
 import { EVERYONE } from '../../scenario/faults/target-schema.js';
 import { filterPackets } from '../../scenario/faults/packet-filter.js';
@@ -55,5 +56,7 @@ function cutContainer(node: StackNode, cut: EffectOf<'cut'>, scene: Scene, conte
   const spared = nodesHit([node], cut, context.cluster)
     .filter((other) => other !== node && !beside.includes(other))
     .map(({ ip }) => ip);
-  return filterPackets(node, peers, { direction, action, ports, spared }, context);
+  const filtered = filterPackets(node, peers, { direction, action, ports, spared }, context);
+  const isAlone = peers === EVERYONE && direction === 'both' && ports.length === 0;
+  return isAlone ? withdrawingAddresses(filtered, node, context) : filtered;
 }

@@ -1,3 +1,4 @@
+import { execute } from '../../../infra/remote/remote.js';
 import { runScript, type Remotes } from '../../../infra/remote/remotes.js';
 import { defineUndo, type UndoTarget } from './define-undo.js';
 
@@ -5,10 +6,12 @@ export interface DeleteRules {
   undo: 'delete-rules';
   /** The comment of each rule of this injection, and of no other. */
   tag: string;
+  /** Starts again in the node what was stopped for as long as the rules stood. */
+  resume?: string[];
 }
 
 /** The data needed to delete tagged rules. Shared by several kinds of undo. */
-type TaggedRules = Pick<DeleteRules, 'tag'> & UndoTarget;
+type TaggedRules = Pick<DeleteRules, 'tag' | 'resume'> & UndoTarget;
 
 /** Deletes the packet filter rules of one injection in the node's network namespace. */
 export const deleteRules = defineUndo<DeleteRules>({
@@ -22,6 +25,7 @@ export async function deleteTaggedRules(remotes: Remotes, record: TaggedRules): 
   if ((await remotes.remoteOf(record.ref).state()).is === 'down')
     return 'its network namespace, and the rules, are gone';
   await runScript(remotes, record, 'network', deleteRulesScript(record.tag));
+  if (record.resume) await execute(remotes.remoteOf(record.ref), record.resume);
   return 'no rule of ours is left';
 }
 
