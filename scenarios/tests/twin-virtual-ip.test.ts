@@ -63,14 +63,14 @@ it("the twin's scripts for PostgreSQL, patronictl, a port and a process pass on 
   const scripts = commands
     .map((one, at) => `vrrp_script s${at} {\nscript "${one}"\ninterval 5\ntimeout 15\n}\n`)
     .join('');
-  const { result } = await audit(
+  const { result, directory } = await audit(
     'scripts',
     'keepalived',
     (n) => scripts + keepalived(n, 'track_script { s0\ns1\ns2 }'),
   );
   expect(result.drills).toMatchObject([{ state: 'passed' }]);
-  // An unknown script would leave it undecided, and name itself.
-  expect(JSON.stringify(result)).not.toContain('a check of its own');
+  // In place of an unknown script, the twin would have a check that works.
+  expect(readFileSync(join(directory, 'stack.yaml'), 'utf8')).not.toContain('replaces:');
 });
 
 it('a keepalived that tracks nothing fails the audit', async () => {

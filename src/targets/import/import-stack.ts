@@ -191,7 +191,14 @@ async function importSources(sources: Sources, refusesBroken: boolean): Promise<
   const way = takePrograms(
     hosts ?? vipFiles,
     {
-      ...{ network, layout, facts: hosts, tls: tls.tls ?? [], patroniVersion: versions.patroni ?? twin.patroni },
+      ...{
+        network,
+        layout,
+        dcsPrograms,
+        facts: hosts,
+        tls: tls.tls ?? [],
+        patroniVersion: versions.patroni ?? twin.patroni,
+      },
       haproxy: proxyFiles.haproxy && {
         source: proxyFiles.haproxy,
         text: tls.haproxy ?? proxies.parts.haproxy,

@@ -1,3 +1,4 @@
+import { stripVTControlCharacters } from 'node:util';
 import type { ClusterProblem } from '../../../history/no-cluster.js';
 import type { Program, ProgramName } from './program.js';
 import { placeKey } from './stand-ins.js';
@@ -107,7 +108,9 @@ export function wordsOf(line: string): string {
   const fields = [...line.matchAll(/"(?:msg|error|environment-variable)":"((?:\\.|[^"\\])*)"/g)];
   const text =
     fields.length > 0 ? fields.map(([, value = '']) => value.replaceAll(/\\(["\\])/g, '$1')).join(': ') : line;
-  return text
+  // vip-manager colours its levels.
+  return stripVTControlCharacters(text)
+    .replaceAll('\t', ' ')
     .replace(/^(\w{3} \w{3} +\d+ [\d:]+ \d{4}: |\d{4}[-/]\d\d[-/]\d\d[ T][\d:.]+\S*( UTC)?( \[\d+\])?\s+)/, '')
     .replaceAll(/\((\S+: )?Line \d+\) | \(\S+\.ini:\d+\)/g, '')
     .slice(0, MOST_COLUMNS);

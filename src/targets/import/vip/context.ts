@@ -15,6 +15,7 @@ export interface VipContext {
   findings: Findings;
   /** The twin's port for each of the user's HAProxy; the first is that for writes. Empty without an HAProxy. */
   proxyPorts: ReadonlyMap<number, number>;
+  dcsPrograms: readonly Program[];
   tls: readonly TlsPart[];
   poolerPort: number | undefined;
   /** The user's release, or else the twin's. */

@@ -19,6 +19,7 @@ function read(
       patroni: named('db'),
       haproxy,
       envFile,
+      etcd: named('etcd'),
       keepalived: named('k'),
       vipManager: named('vip'),
       ...more,
@@ -179,6 +180,23 @@ describe("vip-manager's file", () => {
     const imported = await read({ vip: manager(lines) });
     expect(filesOf(imported)[0]).toContain(expected);
     expect(JSON.stringify(imported.stack)).not.toMatch(/CANARY|192\.0\.2/);
+  });
+
+  it("asks a closed port where its host's etcd does not listen on the loopback", async () => {
+    const peers = [1, 2, 3].map((n) => `e${n}=http://192.0.2.1${n}:2380`).join();
+    const etcd = (n: number): [string, string] => [
+      `etcd${n}`,
+      `name: e${n}\ninitial-cluster: ${peers}\nlisten-client-urls: http://${n === 2 ? '192.0.2.12' : '0.0.0.0'}:2379
+advertise-client-urls: http://192.0.2.1${n}:2379\nlisten-peer-urls: http://0.0.0.0:2380
+initial-advertise-peer-urls: http://192.0.2.1${n}:2380`,
+    ];
+    const files = { vip: manager(), ...Object.fromEntries([1, 2, 3].map(etcd)) };
+    const imported = await read(files, [['db', /192\.0\.2\.2/g, '192.0.2.1']]);
+    expect(
+      filesOf(imported)
+        .map((file) => /dcs\d[^"]*/.exec(file)?.[0])
+        .join(' '),
+    ).toBe('dcs1.twin:2379 dcs2.twin:9 dcs3.twin:2379');
   });
 
   it('gets its address from an env file', async () => {

@@ -23,7 +23,7 @@ import { dcsSectionOf, translateVipManager } from './vip-manager-file.js';
 
 /** The stack's `programs` for keepalived, vip-manager and HAProxy. */
 
-interface Cluster extends Pick<VipContext, 'patroniVersion' | 'tls'> {
+interface Cluster extends Pick<VipContext, 'patroniVersion' | 'tls' | 'dcsPrograms'> {
   network: Network;
   layout: Layout;
   haproxy: HaproxyTexts | undefined;
@@ -46,13 +46,21 @@ export function takePrograms(
   cluster: Cluster,
   findings: Findings,
 ): { programs: Program[]; settings: SettingOverrides; haproxy?: string } {
-  const { haproxy, pooler, patroniVersion, tls } = cluster;
+  const { haproxy, pooler, patroniVersion, tls, dcsPrograms } = cluster;
   const hosts = new Hosts(cluster.network, cluster.layout);
   const binds = haproxy ? bindsOf(haproxy) : [];
   const proxyPorts = new Map(
     binds.map(({ port, twinPort, use }) => [port, use ? twinPort : (binds[0]?.twinPort ?? port)]),
   );
-  const context: VipContext = { hosts, findings, proxyPorts, poolerPort: pooler?.port, patroniVersion, tls };
+  const context: VipContext = {
+    hosts,
+    findings,
+    proxyPorts,
+    poolerPort: pooler?.port,
+    patroniVersion,
+    tls,
+    dcsPrograms,
+  };
   numberAddresses(sources, binds, context);
   const keepalived = takeKeepalived(sources.keepalived, cluster, binds, context);
   const managers = takeVipManagers(sources, cluster, context);

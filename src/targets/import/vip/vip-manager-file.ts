@@ -12,6 +12,7 @@ import {
 } from '../../../cluster/components/vip-manager/config-file.js';
 import { asksAgent } from '../../../cluster/components/vip-manager/releases.js';
 import { CLOSED_PORT } from '../../../cluster/topology/layout.js';
+import { membersOf } from '../../../cluster/topology/programs/etcd/member.js';
 import type { Program } from '../../../cluster/topology/programs/program.js';
 import { addressStandIn } from '../../../cluster/topology/programs/stand-ins.js';
 import { decidedText, isLocal, parseEndpoints } from '../layout/addresses.js';
@@ -219,7 +220,9 @@ class Translation {
     const { members } = hosts;
     const node = endpoint && (isLocal(endpoint.host) ? this.placed.host : hosts.at(endpoint.host));
     const [member] = endpoint ? hosts.membersAt(node ?? endpoint.host) : [];
-    if (member) return [member, port];
+    const own = membersOf(this.context.dcsPrograms).find((one) => one.host === member && one.isWhole);
+    const isRefused = endpoint && isLocal(endpoint.host) && own?.listenersAt('client', port, true).length === 0;
+    if (member) return [member, isRefused ? CLOSED_PORT : port];
     const knowsAll = members.length > 1 && members.every((one) => isIP(hosts.network.standIns.names[one] ?? '') !== 0);
     if (knowsAll && node) return [node, CLOSED_PORT];
     if (knowsAll && endpoint && hosts.isNearNodes(endpoint.host)) return [hosts.standInFor(endpoint.host), port];
