@@ -50,16 +50,15 @@ export function fallbackCheck({ host }: Program, context: RunnerContext): Check 
 }
 
 function commandOf(probe: Probe, program: Program, context: RunnerContext): string {
-  const { addressOf } = context;
   switch (probe.kind) {
     case 'http':
-      return `http 'http${probe.tls ? 's' : ''}://${addressOf(probe.host, probe.port)}:${probe.port}${probe.path}'`;
+      return `http 'http${probe.tls ? 's' : ''}://${context.addressOf(probe.host, probe.port)}:${probe.port}${probe.path}'`;
     case 'tcp':
-      return `tcp ${addressOf(probe.host, probe.port)} ${probe.port}`;
+      return `tcp ${context.addressOf(probe.host, probe.port)} ${probe.port}`;
     case 'ready':
-      return `yes_if pg_isready -t 0 -h ${addressOf(probe.host, probe.port)} -p ${probe.port}`;
+      return `yes_if pg_isready -t 0 -h ${context.addressOf(probe.host, probe.port)} -p ${probe.port}`;
     case 'recovery':
-      return `recovery ${addressOf(program.host, USUAL_PORTS.postgres)}`;
+      return `recovery ${context.addressOf(program.host, USUAL_PORTS.postgres)}`;
     case 'leader':
       return `leader ${program.host}`;
     case 'process':

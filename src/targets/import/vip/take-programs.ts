@@ -248,7 +248,7 @@ function takeVipManagers(
   const [section] = dcsSectionOf(context);
   const { version, isRunnable, changes } = compareReleases({
     ...release,
-    hasFailsafe: Boolean(readDynamicConfig(dynamic.values).failsafe_mode),
+    hasFailsafe: readDynamicConfig(dynamic.values).failsafe_mode,
     dcsType,
     section,
     hasProxy: haproxy !== undefined,

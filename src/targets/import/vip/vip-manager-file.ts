@@ -9,6 +9,7 @@ import {
   TWIN_LEADER_KEY,
   TWIN_SCOPE,
   type Entry,
+  type SettingName,
 } from '../../../cluster/components/vip-manager/config-file.js';
 import { asksAgent } from '../../../cluster/components/vip-manager/releases.js';
 import { CLOSED_PORT } from '../../../cluster/topology/layout.js';
@@ -27,6 +28,7 @@ import type { VipManagerSource } from './sources.js';
 /** Patroni's other keys below its scope (dcs/__init__.py). */
 const KEY_PART = /^(leader|members|optime|status|config|initialize|sync|failover|history|failsafe|master|primary)$/i;
 const PLAIN_VALUE = /^(|-?\d{1,6}(\.\d+)?(ms|s)?|true|false|basic|etcd\d?|consul|patroni|zookeeper)$/i;
+const DEFAULTS: Partial<Record<SettingName, string>> = { 'dcs-type': 'etcd', interval: '1000', 'retry-after': '250', 'retry-num': '3' };
 
 /** Patroni's section for the DCS, by its name. */
 export function dcsSectionOf({ hosts }: VipContext): [name: string | undefined, values: Mapping] {
@@ -133,9 +135,7 @@ class Translation {
         if (SECRET_NAME.test(name)) return `secret${hosts.numberOf('secret', value)}`;
         if (!setting || !placeholderIn(value)) return this.plain(value);
         note(this.context, entry, { was: name, why: 'assumed: its default; give the variable with --env-file' });
-        return (
-          { 'dcs-type': 'etcd', interval: '1000', 'retry-after': '250', 'retry-num': '3' }[String(setting)] ?? 'false'
-        );
+        return DEFAULTS[setting] ?? 'false';
     }
   }
 

@@ -40,7 +40,7 @@ class Parser {
   list(): Command {
     if ((this.depth += 1) > DEEPEST) throw new Unreadable();
     const commands: Command[] = [];
-    for (this.skipLines(); !this.sees(END_OF_LIST); this.skipLines()) {
+    while (!this.skipLines().sees(END_OF_LIST)) {
       commands.push(this.andOr());
       if (!this.sees(END_OF_LIST)) this.expect(/[;\n]/y);
     }
@@ -70,8 +70,9 @@ class Parser {
     return found !== null;
   }
 
-  private skipLines(): void {
+  private skipLines(): this {
     while (this.token(/\n/y));
+    return this;
   }
 
   private andOr(): Command {
@@ -134,7 +135,7 @@ class Parser {
     const word = this.word();
     this.expect(/\s*in\s/y);
     const arms = [];
-    for (this.skipLines(); !this.token(/esac/y); this.skipLines()) {
+    while (!this.skipLines().token(/esac/y)) {
       const patterns = [this.word()];
       while (this.token(/\|/y)) patterns.push(this.word());
       this.expect(/\)/y);
