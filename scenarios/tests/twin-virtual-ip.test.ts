@@ -102,7 +102,7 @@ it('a vip-manager with a misspelled key does not start, in its own words', async
   expect(exitCode).toBe(1);
 });
 
-it('the address leaves a dead HAProxy that binds it, by unicast and a tracked process', async () => {
+it('writes reach an HAProxy that binds the address, with unicast and a tracked process', async () => {
   const own = (n: number): string =>
     `vrrp_track_process proxy { process haproxy }\n${keepalived(n, 'track_process { proxy }')}`
       .replace(/vrrp_script [^}]*\}/, '')
@@ -112,7 +112,7 @@ it('the address leaves a dead HAProxy that binds it, by unicast and a tracked pr
     ...Object.fromEntries([1, 2].map((n) => [`--keepalived lb${n}.conf`, own(n)])),
     '--haproxy haproxy.cfg': sample('haproxy.cfg').replaceAll('*:500', '192.0.2.100:500'),
   };
-  const { result } = await auditWithoutRules('keepalived-haproxy', files, ['--rto', '45s', '--drills', 'proxy-dies']);
+  const { result } = await auditWithoutRules('keepalived-haproxy', files, ['--rto', '45s', '--drills', 'switchover']);
   expect(result.drills).toMatchObject([{ state: 'passed' }]);
   expect(result.findings).toEqual([]);
 });

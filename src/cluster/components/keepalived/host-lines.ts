@@ -13,7 +13,7 @@ const KINDS = {
     /^(smtp_\w+|notification_email\w*|instance|(enable_)?(dbus|snmp)\w*|enable_traps|reload_\w+|\w+_(dump_file|dir|directory)|init_file|include_check|\w+_(cpu_affinity|rt_priority|no_swap)|\w*process_names?)$/,
 };
 
-export type HostLineKind = keyof typeof KINDS;
+type HostLineKind = keyof typeof KINDS;
 
 export function hostLineKind(keyword: string): HostLineKind | undefined {
   return (Object.keys(KINDS) as HostLineKind[]).find((kind) => KINDS[kind].test(keyword));

@@ -7,7 +7,7 @@ import type { FileLine } from '../../../core/user-text.js';
 import type { Findings } from '../section.js';
 import type { Hosts } from './hosts.js';
 
-export type Origin = Omit<FileLine, 'text'>;
+type Origin = Omit<FileLine, 'text'>;
 
 /** What the files of keepalived and vip-manager are translated with. */
 export interface VipContext {

@@ -32,7 +32,7 @@ export function isAddress(text: string): boolean {
 }
 
 /** An instance without addresses may have a script take one from a provider. */
-export function movesByScript({ name, addresses }: VrrpInstance, statements: readonly Statement[]): boolean {
+function movesByScript({ name, addresses }: VrrpInstance, statements: readonly Statement[]): boolean {
   const isOwn = ({ keyword, parent }: Statement): boolean =>
     /^notify(_master)?$/.test(keyword) && parent?.values[0] === name;
   return addresses.length === 0 && statements.some(isOwn);

@@ -28,7 +28,12 @@ import type { VipManagerSource } from './sources.js';
 /** Patroni's other keys below its scope (dcs/__init__.py). */
 const KEY_PART = /^(leader|members|optime|status|config|initialize|sync|failover|history|failsafe|master|primary)$/i;
 const PLAIN_VALUE = /^(|-?\d{1,6}(\.\d+)?(ms|s)?|true|false|basic|etcd\d?|consul|patroni|zookeeper)$/i;
-const DEFAULTS: Partial<Record<SettingName, string>> = { 'dcs-type': 'etcd', interval: '1000', 'retry-after': '250', 'retry-num': '3' };
+const DEFAULTS: Partial<Record<SettingName, string>> = {
+  'dcs-type': 'etcd',
+  interval: '1000',
+  'retry-after': '250',
+  'retry-num': '3',
+};
 
 /** Patroni's section for the DCS, by its name. */
 export function dcsSectionOf({ hosts }: VipContext): [name: string | undefined, values: Mapping] {

@@ -6,7 +6,7 @@ export class Unreadable extends Error {}
 type Part = { isQuoted: boolean } & ({ text: string } | { variable: string; fallback: string } | { output: Command });
 export type Word = Part[];
 
-export interface Redirection {
+interface Redirection {
   operator: string;
   target: Word;
 }
