@@ -1,7 +1,10 @@
-import { writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
+import type { AuditResult } from '../../src/commands/audit/result.js';
 import type { Lab } from '../../src/targets/lab/lab.js';
+import type { RunResult } from '../../src/verdict/judge/run-result.js';
+import { REPORTS } from './support/cli.js';
 import { drill, labDown, labUp, onHost, startDrill, troubleOf } from './support/lab.js';
 
 const DRILL = { timeout: 600_000 };
@@ -59,6 +62,20 @@ it('goes on through another host where this machine has only ssh, and the holder
   expect([result.route?.write, first?.node, result.leader.before]).toEqual([`${vip}:5000`, holder, holder]);
   expect(second?.node).not.toBe(holder);
   expect(second?.fromMs).toBeGreaterThan(result.faults[0]?.effectiveAtMs ?? Infinity);
+});
+
+it('drills the proxy at the virtual IP, and then its host', DRILL, async () => {
+  const options = ['--via', via, '--rto', '60s', '--drills', 'proxy-dies,holder-dies', '--json'];
+  const { stdout, stderr } = await startDrill(lab, ['drill', ...options]);
+  const { drills } = JSON.parse(stdout) as AuditResult;
+  expect(drills.map(({ name, state }) => `${name} ${state}`), stderr).toEqual(['proxy-dies passed', 'holder-dies passed']);
+  for (const { run } of drills) {
+    const path = join(REPORTS, lab.name, 'drill', 'latest', run ?? '', 'run.json');
+    const { virtualIps, timings } = JSON.parse(readFileSync(path, 'utf8')) as RunResult;
+    expect(new Set(virtualIps?.[0]?.holders.map(({ node }) => node)).size).toBeGreaterThan(1);
+    expect(timings.writeOutages?.longestMs).toBeGreaterThan(500);
+  }
+  expect(await onEach('systemctl is-active haproxy keepalived')).toEqual(Array(3).fill('active\nactive'));
 });
 
 it('leaves no table and no watcher behind', DRILL, async () => {

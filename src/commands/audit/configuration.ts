@@ -26,6 +26,7 @@ import { withRoleSettings } from './by-role.js';
 import { consumerSlotOf } from './consumer-stack.js';
 import { LOAD } from './drills/parts.js';
 import { parseProxy, withEdits } from './edit-stack.js';
+import { entranceOf } from './entrance.js';
 import { labelOf, type Input, type Stack } from './input.js';
 import { placeOf, versionOf } from './places.js';
 import { softwareOf } from './known-bugs.js';
@@ -124,6 +125,7 @@ export async function configurationOf(input: Input): Promise<Configuration> {
         : undefined,
     ...boundsOf(stack, resolved, config, written.commitsWait),
     addressNeedsDcs: wayIn(input).movers.some(needsDcs),
+    entrance: entranceOf(input),
     knowsUnits: nodes.some((name) => stack.layout?.nodes[name]?.unit),
     isStandbyCluster: stack.layout?.isStandbyCluster,
     consumerSlot: consumerSlotOf(input),

@@ -29,6 +29,7 @@ export function expectationsOf(drill: Drill, standard: Standard, { project }: St
     writeOutage: forces.includes('outage') || !Number.isFinite(limitMs) ? 'any' : atMost(limitMs),
     lostWrites: lossOf(drill, standard),
     readsOnPrimary: '>= 0',
+    ...(forces.includes('misroutes') && { misroutes: '>= 0' }),
     // A consumer can get a row that the cluster then loses, whatever keeps its slot.
     ...(drill.consumer && { subscriber: { ahead: '>= 0' } }),
     // `any` gives a node up after a minute, and a recovery with data can take longer.

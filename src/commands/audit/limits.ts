@@ -3,6 +3,8 @@ import { grouped } from '../../verdict/judge/events/grouped.js';
 import { groupedChanges } from '../../verdict/report/changes.js';
 import { formatList } from '../../verdict/rules/describe.js';
 import { describeSubjects, isAssumption } from './assumptions.js';
+import type { Standard } from './drills/define-drill.js';
+import { absentDrills } from './drills/registry.js';
 import { limitsOfReleases, limitsOfTables } from './known-bugs.js';
 import { resultsOf, type Endings } from './outcomes.js';
 import type { Plan } from './plan.js';
@@ -17,8 +19,12 @@ const ONLY_MEMBERS =
   'Before Patroni 4.0, `allowlist_include_members` without an `allowlist` defeats `failsafe_mode`. ' +
   'Name your release with --running.';
 
+const RESTARTED =
+  'The virtual IP follows the leader, so it stays with a proxy that has died there. The twin restarts that at once; ' +
+  '`drill` shows whether your hosts do.';
+
 /** What the twin cannot show, and what the audit has not looked at. */
-export function limitsOf({ input, standard, leftOut }: Plan, endings: Endings): string[] {
+export function limitsOf({ input, standard, leftOut, usersStack }: Plan, endings: Endings): string[] {
   const runs = resultsOf(endings);
   const conditions = runs.flatMap((run) => run.conditions ?? []).filter(({ name }) => !IMMATERIAL.includes(name));
   const method =
@@ -37,6 +43,7 @@ export function limitsOf({ input, standard, leftOut }: Plan, endings: Endings): 
     ...(configuration.patroni.failsafeMode && admitsOnlyMembers && !input.running?.patroni ? [ONLY_MEMBERS] : []),
     ...limitsOfWal(input),
     ...(mayCommitAlone ? [ONE_FAILURE] : []),
+    ...(usersStack ? [] : limitsOfEntrance(standard)),
     ...(leftOut.length > 0 ? [`Left out by --drills: ${leftOut.map(({ name }) => name).join(', ')}.`] : []),
     ...limitsOfReleases(configuration, runs),
     ...(runs.length > 0 ? [method] : []),
@@ -45,6 +52,13 @@ export function limitsOf({ input, standard, leftOut }: Plan, endings: Endings): 
       ({ why, lines }) => `${[...grouped(lines, ({ was }) => was).values()].map(describeSubjects).join(', ')}: ${why}`,
     ),
   ];
+}
+
+function limitsOfEntrance(standard: Standard): string[] {
+  const absent = [...grouped(absentDrills(standard), ({ reason }) => reason)].map(
+    ([reason, same]) => `Left out: ${same.map(({ name }) => name).join(', ')}. ${reason}`,
+  );
+  return standard.configuration.entrance?.address === 'leader' ? [...absent, RESTARTED] : absent;
 }
 
 /** Of a running cluster: where nothing is known of slots and the archive. */

@@ -10,13 +10,15 @@ import { requireFit } from '../../targets/shared/use-project.js';
 import { promisesOf, type Configuration } from '../../verdict/rules/promises.js';
 import { configurationOf, warningsOf } from '../audit/configuration.js';
 import { prepareDrill, type Standard } from '../audit/drill-job.js';
-import { closingDrill } from '../audit/drills/registry.js';
+import { absentDrills, closingDrill } from '../audit/drills/registry.js';
 import type { Drill } from '../audit/drills/define-drill.js';
+import { entranceOf } from '../audit/entrance.js';
 import type { Input, Stack } from '../audit/input.js';
 import { chooseDrills, type Plan } from '../audit/plan.js';
 import type { AuditRequest } from '../audit/request.js';
 import type { DrillRecord } from '../audit/result.js';
 import { drillsOfDcs, realDrills, withFailsafeOver } from './drills.js';
+import { entranceOn, obstacleAtEntrance } from './entrance.js';
 import { forecastOf, mildestFirst, type Forecast } from './forecast.js';
 import { planRound, type Round } from './round.js';
 import { sentence } from '../audit/report/words.js';
@@ -78,7 +80,8 @@ export async function planDrills(
   if (state) refuseState(state, found.scope);
   const usersStack = stackOfProject({ ...found, settings: { ...slowDcsOf(read), ...found.settings } });
   const objectives = { rtoMs: request.rtoMs, rpoMs: request.rpoMs };
-  const configuration = await configurationOfCluster(usersStack, members, read);
+  const ofCluster = await configurationOfCluster(usersStack, members, read);
+  const configuration = { ...ofCluster, entrance: entranceOn(found, read && entranceOf(read)) };
   const standard = { configuration, promises: promisesOf(configuration), objectives };
   const leader = request.leader ?? now;
   const ports = [...new Set(patroniNodes(found).map((node) => portOf(node, 'postgres').container))];
@@ -93,6 +96,7 @@ export async function planDrills(
   const whyLeftOut = [
     ...chosen.leftOut.map(({ name }) => ({ name, reason: 'Not among --drills.' })),
     ...twinOnly.map((name) => ({ name, reason: ONLY_ON_TWIN })),
+    ...absentDrills(standard),
   ];
   const { whyNoDcs } = found;
   if (whyNoDcs !== undefined)
@@ -176,6 +180,8 @@ async function firstPossible(
   let stakes: Stake[] = [];
   const refusals: ChaosError[] = [];
   for (const drill of ways) {
+    const reason = obstacleAtEntrance(drill, found, standard.configuration.entrance);
+    if (reason !== undefined) return { reason, stakes };
     try {
       const { scenario } = await prepareDrill(drill, usersStack, standard, request);
       await requireFit(scenario);

@@ -4,7 +4,7 @@ import { timeout } from '../../core/timeouts.js';
 import { sleep, waitFor, type Seen } from '../../core/wait.js';
 import { dcsNodes, dcsOf } from '../../cluster/components/dcs-registry.js';
 import { majorityOf } from '../../cluster/components/dcs.js';
-import { holdersOf, movingAddresses } from '../../cluster/components/vip/holders.js';
+import { holdersOf, movingAddresses, usersAddress } from '../../cluster/components/vip/holders.js';
 import { patroniMembers, SYNCHRONOUS_ROLES, type PatroniMember } from '../../cluster/components/patroni/client.js';
 import { nodeOf, patroniNodes, type Cluster, type StackNode } from '../../cluster/components/cluster.js';
 import type { Remotes } from '../../infra/remote/remotes.js';
@@ -107,7 +107,7 @@ async function select(role: Role, stack: ResolveContext): Promise<StackNode[]> {
 
 /** The nodes that may have the first moving address of the stack: those that have it now, and the others. */
 async function ofMovingAddress({ cluster, remoteOf }: ResolveContext) {
-  const [moving] = movingAddresses(cluster);
+  const [moving = usersAddress(cluster, cluster.topology.routes)] = movingAddresses(cluster);
   if (!moving) return { holders: [], others: [] };
   const { holders, others } = await holdersOf(remoteOf, moving);
   return { holders, others: holders.length === 0 ? [] : others };

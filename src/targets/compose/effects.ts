@@ -1,4 +1,5 @@
 import { NotPossibleError } from '../../core/errors.js';
+import { PROXY_MODELS } from '../../cluster/components/router-models.js';
 import { injectionOf } from '../scripts/inject.js';
 import type { FoundTarget } from '../shared/target.js';
 import { hostScript } from '../scripts/host-script.js';
@@ -12,7 +13,13 @@ import type { Scene, Effect } from '../../scenario/faults/effect.js';
 export const IN_PROJECT: FoundTarget = {
   undoKinds: [hostScript],
   act: (node, effect, scene) => {
-    if (!takesScripts(node, effect, scene)) return CONTAINERS.act(node, effect, scene);
+    if (!takesScripts(node, effect, scene)) {
+      if (effect.kind === 'signal' && effect.signal === 'keep-down' && effect.process in PROXY_MODELS)
+        throw new NotPossibleError(
+          `${effect.process} in ${node.name} has no systemd service, by which to keep it down`,
+        );
+      return CONTAINERS.act(node, effect, scene);
+    }
     const programs = [node, ...nodesBeside(node, scene)].flatMap(({ program }) => program ?? []);
     const action = withDependants(onProgram(node, effect, []), programs);
     const device = action.hits?.find(({ watchdog }) => watchdog !== undefined)?.watchdog;

@@ -28,6 +28,7 @@ import {
 import { slotReader, type ReadSlots } from './proxy-slots.js';
 import { portsOf, reachOf } from './reach.js';
 import { describeChoice, formatPort, formatPorts } from './route-notes.js';
+import { servesOthers } from './shared-haproxy.js';
 import { ROUTE_NOT_READY } from '../shared/open.js';
 
 /** In a project with several kinds, clients usually come in by the first. `proxy` is one that we do not know. */
@@ -48,6 +49,8 @@ export interface FoundRoutes {
   routeNotes: string[];
   /** The ways that applications may take and the load cannot, for want of a login, unless the user has chosen one. */
   unmeasured: string[];
+  /** The HAProxy at the load's virtual IP also leads elsewhere than to this cluster. */
+  isProxyShared: boolean;
   /** One for each HAProxy that leads to the cluster, also past the load. */
   slotReaders: ReadSlots[];
   logins: Logins;
@@ -116,10 +119,18 @@ export async function routesAmong(places: readonly Place[], given: RouteSearch):
     unready: searches.filter((one) => isUnready(one, search)).map(({ place }) => place.service),
     routeNotes: notes,
     unmeasured: map.length > 0 ? [] : refusing,
+    isProxyShared: await isSharedAtAddress(used[0], search),
     slotReaders: await slotReadersOf(places, search),
     logins,
     way: { ...addressesOf(taken, places, [...search.known, ...nodes]), role: logins.role },
   };
+}
+
+async function isSharedAtAddress(proxy: Proxy | undefined, search: RouteSearch): Promise<boolean> {
+  if (!proxy?.haproxy || !isAddress(proxy)) return false;
+  const running = await proxy.place.readHaproxy();
+  const hasOtherCluster = otherPortsIn(proxy.place, running, search).barred.length > 0;
+  return hasOtherCluster || servesOthers(running?.sections ?? [], proxy.haproxy.write);
 }
 
 async function slotReadersOf(places: readonly Place[], search: RouteSearch): Promise<ReadSlots[]> {

@@ -6,7 +6,7 @@ import {
   writeListenersOf,
   type Listener,
 } from '../../cluster/components/haproxy/listeners.js';
-import { isSameNode, type Server } from '../../cluster/components/haproxy/servers.js';
+import { isSameNode, serversOf, type Server } from '../../cluster/components/haproxy/servers.js';
 
 /** What tells this cluster's servers from others in the same HAProxy. */
 export interface ClusterSigns {
@@ -49,4 +49,10 @@ export function portsOfOthers(sections: readonly ConfigSection[], signs: Cluster
     (isOnForeignPort(one) || (named.length > 0 && !named.includes(one)));
   const portsOf = (some: readonly Listener[]): number[] => some.flatMap(({ front }) => boundPorts(front));
   return { barred: portsOf(all.filter((one) => !ours.includes(one))), foreign: portsOf(all.filter(isForeign)) };
+}
+
+/** Whether it also leads to other hosts than those of `own`, as for another cluster or a web service. */
+export function servesOthers(sections: readonly ConfigSection[], own: Listener): boolean {
+  const isOurs = (server: Server): boolean => own.servers.some((one) => isSameNode(server, one));
+  return sections.map((one) => serversOf(one, sections)).some((servers) => servers.length > 0 && !servers.some(isOurs));
 }

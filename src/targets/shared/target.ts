@@ -116,6 +116,7 @@ export interface FoundProject extends Pick<
   unready: string[];
   routeNotes?: string[];
   unmeasured?: string[];
+  isProxyShared?: boolean;
   /** Why no member of its DCS is among the nodes, with the remedy. */
   whyNoDcs?: string | undefined;
   dcsUsers?: DcsUsers | undefined;

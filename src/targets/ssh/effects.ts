@@ -11,6 +11,8 @@ import type { FoundTarget } from '../shared/target.js';
 import { type HostAction, notOnHosts } from '../scripts/action.js';
 import { LEASE_S, RENEW_EVERY_MS, leaseScript, releaseScript } from '../scripts/guard.js';
 import { withSideEffects, describeVirtualIps } from './side-effects.js';
+import { refuseSshAtVirtualIp } from './virtual-ip.js';
+import { PROXY_MODELS } from '../../cluster/components/router-models.js';
 import { leaseHosts, watchGateway } from './lease.js';
 import type { StackNode } from '../../cluster/components/cluster.js';
 import { hitsProgramAlone, onProgram } from '../scripts/effects.js';
@@ -66,6 +68,7 @@ export function onHosts(drill: DrillHosts, consent: readonly string[]): FoundTar
 
 function scriptsOf(node: StackNode, effect: Effect, scene: Scene, drill: DrillHosts): HostAction {
   const host = hostOfNode(node, drill);
+  if (effect.kind === 'signal' && effect.process in PROXY_MODELS) refuseSshAtVirtualIp(host);
   if (hitsProgramAlone(node, effect)) return onProgram(node, effect, host.programs);
   if (effect.kind === 'power-off') return killHost(host, drill, scene.tag);
   if (effect.kind === 'restart') return reboot(host);

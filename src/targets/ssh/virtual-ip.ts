@@ -13,15 +13,14 @@ interface Withdrawal extends Pick<HostAction, 'undo' | 'left' | 'alsoStops' | 'w
  * that is cut off gives up its virtual IPs until the heal. Undefined where it has none.
  * @throws NotPossibleError where that cannot be done safely.
  */
-export function withdrawVirtualIps({ name, programs, sshAddress }: DrillHost): Withdrawal | undefined {
+export function withdrawVirtualIps(host: DrillHost): Withdrawal | undefined {
+  const { name, programs } = host;
   const movers = programs.filter(({ virtualIps }) => virtualIps);
   if (movers.length === 0) return undefined;
   const unread = movers.find(({ virtualIps = [] }) => virtualIps.length === 0);
   if (unread) throw notOnHosts(`the virtual IP of ${unread.name} on ${name} is not known, so ${name} could keep it`);
   const addresses = movers.flatMap(({ virtualIps = [] }) => virtualIps);
-  if (addresses.includes(sshAddress ?? '')) {
-    throw notOnHosts(`ssh reaches ${name} at the virtual IP ${sshAddress}, which would move to another host`);
-  }
+  refuseSshAtVirtualIp(host);
   const units = movers.map(unitOf).join(' ');
   const held = `for ip in ${addresses.join(' ')}; do ip -o address show to $ip; done`;
   return {
@@ -33,4 +32,10 @@ export function withdrawVirtualIps({ name, programs, sshAddress }: DrillHost): W
 ${held} | while read -r x device x address x; do ip address del "$address" dev "$device"; done
 held=$(${held}); [ -z "$held" ] || { echo "it keeps a virtual IP: $held"; exit 1; }`,
   };
+}
+
+/** @throws NotPossibleError where the undo of a fault that moves the virtual IP would reach another host. */
+export function refuseSshAtVirtualIp({ name, programs, sshAddress = '' }: DrillHost): void {
+  if (programs.some(({ virtualIps }) => virtualIps?.includes(sshAddress)))
+    throw notOnHosts(`ssh reaches ${name} at the virtual IP ${sshAddress}, which would move to another host`);
 }

@@ -1,6 +1,7 @@
 import { acceptsLeaderOnly, passedBy } from '../../cluster/components/haproxy/health-check.js';
 import type { MemberTags } from '../../cluster/components/patroni/tags.js';
 import { isSince } from '../../cluster/components/patroni/versions.js';
+import type { ProxyName } from '../../cluster/components/router-models.js';
 import type { EffectiveConfig } from '../../history/events.js';
 import type { AddressTimes } from './way/timing.js';
 import type { Software } from '../../cluster/components/known-bugs/bug.js';
@@ -23,6 +24,16 @@ export interface ConfiguredNode {
 }
 
 type ConfiguredProxy = NonNullable<EffectiveConfig['haproxy']> & { timeoutServerMs: number };
+
+/** The proxies at which applications come in. */
+export interface Entrance {
+  program: ProxyName;
+  count: number;
+  /** `leader`: it goes with the lead, so no other proxy can take it. Absent: there is no virtual IP. */
+  address?: 'shared' | 'leader' | undefined;
+  /** Some of them are on the hosts of the nodes. */
+  isBesideNodes?: boolean;
+}
 
 /** How a cluster is set up. An optional field is absent where the source cannot tell. */
 export interface Configuration {
@@ -58,6 +69,8 @@ export interface Configuration {
   address?: AddressTimes | undefined;
   /** The applications' address goes away with the DCS. */
   addressNeedsDcs?: boolean | undefined;
+  /** Absent where applications connect to PostgreSQL itself, or nothing tells. */
+  entrance?: Entrance | undefined;
   /** The longest that the proxy keeps sessions at a leader whose host is silent. */
   leaderDropMs?: number | undefined;
   /** The judge's upper bound of the write outage when the leader's host dies. */

@@ -177,6 +177,7 @@ export const PGBOUNCER_PROCESS: ProxyModel = {
   isServer: true,
   // Since 1.23.
   waitsForClients: true,
+  canBeKeptDown: true,
   usualPorts: [6432, 6433],
   observer: 'pgbouncer-stats',
   poolMode: ({ pgbouncer }) => pgbouncer?.poolMode,

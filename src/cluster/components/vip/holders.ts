@@ -5,7 +5,8 @@ import { within } from '../../../core/wait.js';
 import { describeError } from '../../../infra/docker/engine-errors.js';
 import type { RecordEvent } from '../../../history/events.js';
 import type { Cluster, StackNode } from '../cluster.js';
-import { execute, type Remote, type RemoteOf } from '../../../infra/remote/remote.js';
+import type { TopologyRoute } from '../topology-routes.js';
+import { execute, isSameRef, type Remote, type RemoteOf } from '../../../infra/remote/remote.js';
 import { addressOf } from './address.js';
 
 /** A moving address of a stack, and the nodes that may have it. */
@@ -18,10 +19,26 @@ interface MovingAddress {
 export function movingAddresses(cluster: Pick<Cluster, 'topology' | 'nodes' | 'network'>): MovingAddress[] {
   return Object.values(cluster.topology.routes).flatMap((route) => {
     if (route.vip === undefined) return [];
-    const named = route.service === undefined ? null : [route.service, ...(route.standbys ?? [])];
-    const nodes = cluster.nodes.filter(({ name, role }) => named?.includes(name) ?? role === 'patroni');
-    return [{ address: addressOf(route, cluster.network), nodes }];
+    return [{ address: addressOf(route, cluster.network), nodes: nodesOn(route, cluster.nodes) }];
   });
+}
+
+/** In a user's cluster: the virtual IP that the load connects to, with the nodes that answer there. */
+export function usersAddress(
+  { nodes, way }: Pick<Cluster, 'nodes' | 'way'>,
+  routes: Cluster['topology']['routes'],
+): MovingAddress | undefined {
+  const route = Object.values(routes).find(({ write }) => write.address !== undefined);
+  const found = way?.virtualIps.find(({ address }) => route?.write.address?.startsWith(`${address}:`));
+  if (!route || !found) return undefined;
+  const carriers = nodes.filter(({ ref }) => found.hosts.some((host) => isSameRef(host.ref, ref)));
+  return { address: found.address, nodes: nodesOn(route, carriers) };
+}
+
+function nodesOn({ service, standbys = [] }: TopologyRoute, nodes: readonly StackNode[]): StackNode[] {
+  return nodes.filter(({ name, role }) =>
+    service === undefined ? role === 'patroni' : [service, ...standbys].includes(name),
+  );
 }
 
 /**

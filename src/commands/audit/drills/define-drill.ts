@@ -84,6 +84,8 @@ export interface DrillKind {
   noRemedy?: string;
   /** Its course on a twin; undefined where it does not apply to the cluster. */
   course: (standard: Standard) => Course | undefined;
+  /** Why it has no course, where a reader would miss it. */
+  whyNot?: (standard: Standard) => string | undefined;
   /** A twin does not run it. */
   isOnlyReal?: true;
   /**

@@ -1,3 +1,4 @@
+import { PROXY_MODELS } from '../../../cluster/components/router-models.js';
 import { usesWatchdog } from '../../../cluster/topology/twin/unit.js';
 import { DEMOTED_WITHIN_MS } from '../../../scenario/file/adapt.js';
 import type { Configuration } from '../../../verdict/rules/promises.js';
@@ -76,4 +77,35 @@ export function brief({ configuration: { patroni } }: Standard, fault: Steps[num
 /** Hands the lead to a node, and waits for a whole cluster. */
 export function leadTo(node: string, { configuration: { patroni } }: Standard): Steps[number] {
   return { lead: node, timeout: seconds(40_000 + 5 * patroni.loopWaitMs) };
+}
+
+const HOLDER_HOLD_MS = 3000;
+/** For the address to come back, which ends the sessions once more. */
+const SETTLE = { wait: '10s' } as const;
+
+/**
+ * A fault on the holder of the virtual IP, which lasts until writes are back, or the limit is missed. An HAProxy that
+ * starts counts every server as up until its first check (docs/findings.md#haproxy-start), so the heal can misroute.
+ */
+export function atHolder(fault: Steps[number] & { fault: string }, standard: Standard): Pick<Course, 'steps' | 'forces'> {
+  const wait = { wait: seconds(beyondLimitMs(standard)), whileDown: true };
+  return { steps: [{ ...fault, hold: seconds(HOLDER_HOLD_MS) }, wait, HEAL, SETTLE], forces: ['misroutes'] };
+}
+
+/** The course for a user's cluster. Only its scripts decide when the address moves, so the heal is the only bound. */
+export function boundByHeal(course: Course, standard: Standard): Course {
+  const outageMs = Math.max(course.forecast?.outageMs ?? 0, beyondLimitMs(standard) + 2 * HOLDER_HOLD_MS);
+  return { ...course, forecast: { ...course.forecast, outageMs } };
+}
+
+/** Longer than any outage that a drill accepts. */
+function beyondLimitMs({ configuration, promises, objectives }: Standard): number {
+  const foretoldMs = (configuration.failoverMs ?? configuration.patroni.ttlMs) + promises.spreadMs;
+  return beyondObjectiveMs({ rtoMs: objectives.rtoMs ?? foretoldMs });
+}
+
+/** Why no drill hits the way in. */
+export function whySingle({ configuration: { entrance } }: Standard): string | undefined {
+  if (entrance?.count !== 1) return undefined;
+  return `The one ${PROXY_MODELS[entrance.program].title} is a single point of failure: no write arrives while it is down.`;
 }

@@ -5,6 +5,7 @@ import { fitted, type Drill, type DrillKind, type RealCluster, type Standard } f
 import { diskStalls } from './disk-stalls.js';
 import { divergedLeaderReturns } from './diverged-leader-returns.js';
 import { everyNodeLeads } from './every-node-leads.js';
+import { holderDies } from './holder-dies.js';
 import { hostDiesWithDcsMember } from './host-dies-with-dcs-member.js';
 import { hostDies } from './host-dies.js';
 import { leadReturns } from './lead-returns.js';
@@ -12,6 +13,7 @@ import { leaderStops } from './leader-stops.js';
 import { patroniFrozen } from './patroni-frozen.js';
 import { patroniKilled } from './patroni-killed.js';
 import { postgresqlCrashes } from './postgresql-crashes.js';
+import { proxyDies } from './proxy-dies.js';
 import { replicaLags } from './replica-lags.js';
 import { shortCut } from './short-cut.js';
 import { shortDcsStall } from './short-dcs-stall.js';
@@ -27,6 +29,7 @@ export const DRILLS: readonly DrillKind[] = [
   patroniFrozen,
   divergedLeaderReturns,
   hostDies,
+  holderDies,
   consumerFollows,
   patroniKilled,
   switchover,
@@ -36,6 +39,7 @@ export const DRILLS: readonly DrillKind[] = [
   dcsMemberLost,
   diskStalls,
   postgresqlCrashes,
+  proxyDies,
   replicaLags,
   shortCut,
   shortDcsStall,
@@ -53,6 +57,14 @@ export function twinDrills(standard: Standard): Drill[] {
   return DRILLS.flatMap((kind) => {
     const course = kind.isOnlyReal ? undefined : kind.course(standard);
     return course ? fitted(kind, course) : [];
+  });
+}
+
+/** The drills that do not apply to a cluster for a reason that is worth telling. */
+export function absentDrills(standard: Standard): { name: string; reason: string }[] {
+  return DRILLS.flatMap(({ name, whyNot }) => {
+    const reason = whyNot?.(standard);
+    return reason === undefined ? [] : [{ name, reason }];
   });
 }
 

@@ -73,7 +73,7 @@ export function roleOf(target: string, topology: Topology): NodeRole | undefined
 
 /** The role of the nodes that may have the first moving address of a topology. */
 function roleOfMovingAddress({ routes, services }: Topology): NodeRole | undefined {
-  const route = Object.values(routes).find(({ vip }) => vip !== undefined);
+  const route = Object.values(routes).find(({ vip, write }) => (vip ?? write.address) !== undefined);
   if (!route) return undefined;
   return route.service === undefined ? 'patroni' : services.find(({ name }) => name === route.service)?.role;
 }
