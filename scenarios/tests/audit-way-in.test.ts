@@ -40,7 +40,10 @@ const outagesOf = ({ drills }: AuditResult): (number | undefined)[] =>
 it('passes a pair whose address leaves a dead proxy and a dead host', AUDIT, async () => {
   const files = filesWith('track_script {\n    proxy\n  }');
   const { result } = await auditWithoutRules('way-in', files, ['--rto', '15s', '--drills', 'proxy-dies,holder-dies']);
-  expect(result.drills.map(({ name, state }) => `${name} ${state}`)).toEqual(['holder-dies passed', 'proxy-dies passed']);
+  expect(result.drills.map(({ name, state }) => `${name} ${state}`)).toEqual([
+    'holder-dies passed',
+    'proxy-dies passed',
+  ]);
   for (const outageMs of outagesOf(result)) expect(outageMs).toBeGreaterThan(300);
 });
 

@@ -68,7 +68,10 @@ it('drills the proxy at the virtual IP, and then its host', DRILL, async () => {
   const options = ['--via', via, '--rto', '60s', '--drills', 'proxy-dies,holder-dies', '--json'];
   const { stdout, stderr } = await startDrill(lab, ['drill', ...options]);
   const { drills } = JSON.parse(stdout) as AuditResult;
-  expect(drills.map(({ name, state }) => `${name} ${state}`), stderr).toEqual(['proxy-dies passed', 'holder-dies passed']);
+  expect(
+    drills.map(({ name, state }) => `${name} ${state}`),
+    stderr,
+  ).toEqual(['proxy-dies passed', 'holder-dies passed']);
   for (const { run } of drills) {
     const path = join(REPORTS, lab.name, 'drill', 'latest', run ?? '', 'run.json');
     const { virtualIps, timings } = JSON.parse(readFileSync(path, 'utf8')) as RunResult;

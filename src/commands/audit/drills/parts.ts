@@ -87,7 +87,10 @@ const SETTLE = { wait: '10s' } as const;
  * A fault on the holder of the virtual IP, which lasts until writes are back, or the limit is missed. An HAProxy that
  * starts counts every server as up until its first check (docs/findings.md#haproxy-start), so the heal can misroute.
  */
-export function atHolder(fault: Steps[number] & { fault: string }, standard: Standard): Pick<Course, 'steps' | 'forces'> {
+export function atHolder(
+  fault: Steps[number] & { fault: string },
+  standard: Standard,
+): Pick<Course, 'steps' | 'forces'> {
   const wait = { wait: seconds(beyondLimitMs(standard)), whileDown: true };
   return { steps: [{ ...fault, hold: seconds(HOLDER_HOLD_MS) }, wait, HEAL, SETTLE], forces: ['misroutes'] };
 }
