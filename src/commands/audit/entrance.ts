@@ -1,7 +1,11 @@
 import { POOLER_NAMES } from '../../cluster/components/router-models.js';
+import type { ProgramName } from '../../cluster/topology/programs/program.js';
 import { wayOf } from '../../cluster/topology/programs/way.js';
 import type { Entrance } from '../../verdict/rules/promises.js';
 import type { Input } from './input.js';
+
+/** They give the address to the leader's host, whatever else runs there. */
+const READ_THE_LEADER: readonly ProgramName[] = ['vip-manager'];
 
 /** The user's own proxies that a twin's load reaches at the virtual IP, or else first. */
 export function entranceOf({ stack, whyNoAddress }: Input): Entrance | undefined {
@@ -13,7 +17,7 @@ export function entranceOf({ stack, whyNoAddress }: Input): Entrance | undefined
   const count = own.length;
   if (movers.length === 0) return { program, count };
   // A pooler that serves only the node beside it is of use on the leader alone.
-  const followsLeader = movers.some((one) => one.program !== 'keepalived') || (isPooler && upstream === undefined);
+  const followsLeader = movers.some((one) => READ_THE_LEADER.includes(one.program)) || (isPooler && upstream === undefined);
   const beside = (host: string): readonly string[] =>
     stack.layout?.sharedHosts?.find((one) => one.includes(host)) ?? [host];
   const isBesideNodes = own.some(({ host }) => beside(host).some((one) => one.startsWith('patroni')));

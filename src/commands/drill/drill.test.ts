@@ -450,3 +450,69 @@ describe('the drills', () => {
     );
   });
 });
+
+describe('the drills of the way in', () => {
+  const [VIP, OF_WAY] = ['192.0.2.100', ['proxy-dies', 'holder-dies']];
+  const haproxy = { name: 'haproxy' as const, argv: ['haproxy'], unit: 'haproxy.service' };
+  const keepalived = {
+    name: 'keepalived' as const,
+    argv: ['keepalived'],
+    unit: 'keepalived.service',
+    virtualIps: [VIP],
+  };
+
+  interface Way extends Pick<FoundProject, 'isProxyShared'> {
+    proxies?: number;
+    sshAddress?: string;
+    hasAddress?: boolean;
+  }
+
+  /** With HAProxy and keepalived beside the members. Returns why each of the two drills is left out. */
+  async function reasonsWith({ proxies = 3, sshAddress, hasAddress = true, ...more }: Way): Promise<string[]> {
+    const own = cluster({})
+      .nodes.slice(0, 2)
+      .flatMap(({ program }) => program ?? []);
+    const found = cluster({ host: { programs: [...own, haproxy, keepalived], ...(sshAddress && { sshAddress }) } });
+    const members = found.nodes.filter(({ role }) => role === 'patroni').slice(0, proxies);
+    const added = members.map((node): StackNode => ({
+      ...node,
+      name: `${node.name}-haproxy`,
+      role: 'haproxy',
+      program: haproxy,
+    }));
+    const [service = '', ...standbys] = added.map(({ name }) => name);
+    const end = { port: 'rest', targetSessionAttrs: 'any', loadBalanceHosts: 'disable' } as const;
+    const write = { ...end, ...(hasAddress && { address: `${VIP}:5000` }) };
+    const nodes = [...found.nodes, ...added];
+    const routes = { way: { router: 'address' as const, service, standbys, write, read: write } };
+    const description = describeProject(
+      found.description,
+      { nodes, routes },
+      { user: 'postgres', password: '', database: 'postgres', needsTls: false },
+    );
+    const way = { addresses: new Map(), virtualIps: hasAddress ? [{ address: VIP, hosts: members }] : [] };
+    const now = { members: membersWith('db2'), leader: 'db2' };
+    const { drills, whyLeftOut } = await planDrills(
+      { ...found, ...more, nodes, description, way },
+      now,
+      undefined,
+      REQUEST,
+    );
+    return OF_WAY.map((name) =>
+      drills.some((one) => one.name === name)
+        ? 'planned'
+        : (whyLeftOut.find((one) => one.name === name)?.reason ?? 'absent'),
+    );
+  }
+
+  it.for<[Way, string]>([
+    [{}, 'planned'],
+    [{ hasAddress: false }, 'absent'],
+    [{ hasAddress: false, proxies: 1 }, 'single point of failure'],
+    [{ proxies: 1 }, 'Name all of them'],
+    [{ isProxyShared: true }, '--allow-faults staging,haproxy'],
+    [{ sshAddress: VIP }, 'which would move to another host'],
+  ])('with %j: %s', async ([way, text]) => {
+    expect(await reasonsWith(way)).toEqual([expect.stringContaining(text), expect.stringContaining(text)]);
+  });
+});
