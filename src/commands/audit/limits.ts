@@ -1,3 +1,4 @@
+import { wayOf } from '../../cluster/topology/programs/way.js';
 import { formatBound } from '../../core/units.js';
 import { grouped } from '../../verdict/judge/events/grouped.js';
 import { groupedChanges } from '../../verdict/report/changes.js';
@@ -23,6 +24,10 @@ const RESTARTED =
   'The virtual IP follows the leader, so it stays with a proxy that has died there. The twin restarts that at once; ' +
   '`drill` shows whether your hosts do.';
 
+const STRANDED =
+  'The RTO holds for clients with a timeout or TCP keepalives. One that waits at the virtual IP while that leaves its ' +
+  'host gets no answer, whatever the settings of the cluster.';
+
 /** What the twin cannot show, and what the audit has not looked at. */
 export function limitsOf({ input, standard, leftOut, usersStack }: Plan, endings: Endings): string[] {
   const runs = resultsOf(endings);
@@ -36,6 +41,7 @@ export function limitsOf({ input, standard, leftOut, usersStack }: Plan, endings
   const admitsOnlyMembers = Object.values(input.stack.layout?.nodes ?? {}).some(
     ({ rest }) => rest?.allowsMembers && !rest.allowlist,
   );
+  const hasAddress = wayOf(input.stack).movers.length > 0;
   // The drawing of the cluster lists the assumptions.
   const changes = (input.stack.changes ?? []).filter((one) => !input.stack.layout || !isAssumption(one));
   return [
@@ -43,6 +49,7 @@ export function limitsOf({ input, standard, leftOut, usersStack }: Plan, endings
     ...(configuration.patroni.failsafeMode && admitsOnlyMembers && !input.running?.patroni ? [ONLY_MEMBERS] : []),
     ...limitsOfWal(input),
     ...(mayCommitAlone ? [ONE_FAILURE] : []),
+    ...(runs.some(({ virtualIps = [] }) => virtualIps.length > 0) || hasAddress ? [STRANDED] : []),
     ...(usersStack ? [] : limitsOfEntrance(standard)),
     ...(leftOut.length > 0 ? [`Left out by --drills: ${leftOut.map(({ name }) => name).join(', ')}.`] : []),
     ...limitsOfReleases(configuration, runs),

@@ -33,9 +33,10 @@ export function withStakes(measures: readonly Measure[], run: DrillRun): Measure
 
 /** Without a limit, the RTO asks only that writes have a way to the leader, and that a failover comes. */
 function objectiveOf(
-  { kind, follows, lastsUntilHeal }: Measure,
+  { kind, sign, follows, lastsUntilHeal }: Measure,
   { objectives, drill, result }: DrillRun,
 ): ObjectiveName | undefined {
+  if (sign === 'no-way-in') return 'rto';
   const name = OBJECTIVES.find((one) => HARMS_OF[one].includes(kind));
   if (name !== 'rto') return name;
   if (follows === 'outage') return undefined;

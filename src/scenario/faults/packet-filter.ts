@@ -16,6 +16,8 @@ export interface FilterParameters {
   ports?: readonly number[];
   /** Addresses that stay reachable: the other programs of the node's host. */
   spared?: readonly string[];
+  /** Addresses of the node itself that are silent for everyone, the harness too. */
+  silenced?: readonly string[];
   /** Percentage of packets to drop; all if absent. */
   percent?: number;
   /** Limit in each direction. Packets beyond it are dropped. */
@@ -171,7 +173,7 @@ export function rulesFor(
     ...(parameters.direction === 'out' ? [] : [{ chain: 'INPUT', match: '-s', device: '! -i lo' }]),
     ...(parameters.direction === 'in' ? [] : [{ chain: 'OUTPUT', match: '-d', device: '! -o lo' }]),
   ];
-  const { ports = [], spared = [], percent, kilobytesPerSecond } = parameters;
+  const { ports = [], spared = [], silenced = [], percent, kilobytesPerSecond } = parameters;
   const comment = `-m comment --comment ${tag}`;
   const tcp = ports.length > 0 ? `-p tcp -m multiport --ports ${ports.join(',')} ` : '';
   const share = percent === undefined ? '' : `-m statistic --mode random --probability ${percent / 100} `;
@@ -193,6 +195,7 @@ export function rulesFor(
     ...[...spared, ...(gateway === null ? [] : [gateway])].map(
       (one) => `-I ${chain} 1 ${match} ${one} ${comment} -j ACCEPT`,
     ),
+    ...silenced.map((own) => `-I ${chain} 1 ${match === '-s' ? '-d' : '-s'} ${own} ${device} ${comment} -j DROP`),
   ]);
 }
 

@@ -56,7 +56,8 @@ function cutContainer(node: StackNode, cut: EffectOf<'cut'>, scene: Scene, conte
   const spared = nodesHit([node], cut, context.cluster)
     .filter((other) => other !== node && !beside.includes(other))
     .map(({ ip }) => ip);
-  const filtered = filterPackets(node, peers, { direction, action, ports, spared }, context);
+  const filter = (silenced?: string[]): Injection =>
+    filterPackets(node, peers, { direction, action, ports, spared, ...(silenced && { silenced }) }, context);
   const isAlone = peers === EVERYONE && direction === 'both' && ports.length === 0;
-  return isAlone ? withdrawingAddresses(filtered, node, context) : filtered;
+  return isAlone ? withdrawingAddresses(filter, node, context) : filter();
 }

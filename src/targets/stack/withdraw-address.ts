@@ -1,4 +1,5 @@
 import type { StackNode } from '../../cluster/components/cluster.js';
+import { movingAddresses } from '../../cluster/components/vip/holders.js';
 import { programsSchema } from '../../cluster/topology/programs/program.js';
 import { wayOf } from '../../cluster/topology/programs/way.js';
 import { execute } from '../../infra/remote/remote.js';
@@ -11,11 +12,17 @@ const STOP_MS = 10_000;
  * keepalived that hears no peer announces the address by ARP, which no packet rule stops: the load would follow it to
  * a host that has no network. It is stopped after the cut, so its peers hear no farewell.
  */
-export function withdrawingAddresses(cut: Injection, node: StackNode, context: FaultContext): Injection {
+export function withdrawingAddresses(
+  filter: (silenced?: string[]) => Injection,
+  node: StackNode,
+  context: FaultContext,
+): Injection {
   const programs = programsSchema.parse(context.cluster.topology.twin?.programs?.[node.name] ?? []);
   const services = wayOf({ programs }).movers.map(({ program }) => `/run/service/${program}`);
+  if (services.length === 0) return filter();
+  const cut = filter(movingAddresses(context.cluster).map(({ address }) => address));
   const { undo, again } = cut;
-  if (services.length === 0 || undo.undo !== 'delete-rules') return cut;
+  if (undo.undo !== 'delete-rules') throw new Error(`a cut with the undo ${undo.undo}`);
   const each = (option: string): string => services.map((service) => `s6-svc ${option} ${service}`).join(' && ');
   const held = `ip -4 -o address show scope global | grep -vF ' ${node.ip}/'`;
   const remove = `${held} | while read -r x device x address x; do ip address del "$address" dev "$device"; done`;

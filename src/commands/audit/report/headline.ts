@@ -128,6 +128,7 @@ function describeWorstCosts(judged: Judged): string | undefined {
 /** "the loss of the DCS stopped writes for 64.7 s (RTO 45 s), and a hung Patroni left two primaries" */
 function describeCosts(costs: readonly Observation[], judged: Judged): string {
   const unformed = costs.find(({ kind }) => kind === 'no-cluster');
+  if (unformed?.sign === 'no-way-in') return `even before any fault, ${unformed.text}`;
   if (unformed) return `before any fault, the twin formed no cluster: ${unformed.text}`;
   const clauses = [...grouped(costs, ({ drill }) => drill)].map(
     ([drill, own]) => `${drillNamed(drill).failure} ${formatList(own.map((one) => describeCost(one, judged)))}`,

@@ -1,6 +1,7 @@
 import type { Analysis } from '../analysis.js';
 import { longestWriteMs } from '../outage/longest-write.js';
 import { durationOf } from '../outage/outage.js';
+import { strandedAtMs } from '../routes/stranded.js';
 import { faultTimeOf } from './until-heal.js';
 
 /** Sessions that still hang this long after the cluster's outage are not about to end with it. */
@@ -23,7 +24,8 @@ export function longestHangOf(analysis: Analysis): Hang | undefined {
     return { client: name, ms: outageMs, lastsUntilHeal: outlastedFault || state === 'not-recovered', suspectedBug };
   });
   if (scenario.load.statementTimeout.ms >= PATIENT_MS) {
-    const [ms, fault] = [longestWriteMs(facts), faultTimeOf(analysis)];
+    const writes = facts.writes.filter((one) => one.t - one.startMs < HANG_MS || !strandedAtMs(one, facts));
+    const [ms, fault] = [longestWriteMs({ ...facts, writes }), faultTimeOf(analysis)];
     hangs.unshift({ ms, lastsUntilHeal: fault !== null && ms > durationOf(fault) - 1000 });
   }
   return hangs.toSorted((a, b) => b.ms - a.ms)[0];
@@ -37,9 +39,15 @@ export function describeHang({ client }: Hang): string {
   return client === undefined ? 'open sessions hung' : `${client} could not write`;
 }
 
-/** The connections without a timeout that never got an answer. `bug` is a known one that explains some of them. */
+/**
+ * The connections without a timeout that never got an answer, but those that a virtual IP left behind, as it does in
+ * every cluster. `bug` is a known one that explains some of them.
+ */
 export function neverAnsweredOf({ scenario, unanswered }: Analysis): { count: number; bug?: string | undefined } {
   const { excusedBugs = [] } = scenario.expect.drill ?? {};
   const places = (unanswered?.places ?? []).filter(({ bug }) => bug === undefined || !excusedBugs.includes(bug));
-  return { count: places.reduce((sum, { hung }) => sum + hung, 0), bug: places.find(({ bug }) => bug)?.bug };
+  return {
+    count: places.reduce((sum, { hung, stranded = 0 }) => sum + hung - stranded, 0),
+    bug: places.find(({ bug }) => bug)?.bug,
+  };
 }

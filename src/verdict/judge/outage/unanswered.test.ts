@@ -50,6 +50,24 @@ describe('a connection without a timeout', () => {
     expect(shownIn(result)).toEqual([BUG]);
   });
 
+  it.each([
+    ['just after it began', 200, 'pass', /since the virtual IP had left that host/],
+    ['before it began', -2000, 'fail', /for an unknown reason/],
+    ['long after it began', 12_000, 'fail', /for an unknown reason/],
+  ])('counts in a drill unless a virtual IP left under it: %s', (_when, afterMs, verdict, why) => {
+    const address = '172.20.255.245';
+    const route = { name: 'haproxy', router: 'keepalived', write: `${address}:5000`, read: `${address}:5001` };
+    const move = { kind: 'vip', unc: 1, src: 'log:haproxy1', node: 'haproxy1', address } as const;
+    const builder = untimed()
+      .without(({ kind }) => kind === 'config')
+      .config({ route })
+      .add({ ...move, t: 500, held: true })
+      .add({ ...move, t: HUNG.startMs + afterMs, held: false });
+    const result = judged(builder, { haproxy: '3.2.26' }, scenario({}, { drill: { hungSessions: '<= 45s' } }));
+    expect(result.unanswered?.text).toMatch(why);
+    expect(result.checks.find(({ name }) => name === 'never-answered')?.verdict).toBe(verdict);
+  });
+
   it('of a reader names the bug where one port serves writes and reads', () => {
     const route = { name: 'haproxy', router: 'haproxy', write: '5000', read: '5000', hosts: 1 };
     const events = leaderKill()

@@ -8,6 +8,7 @@ import type { Analysis } from '../analysis.js';
 import { formatList, plural } from '../checks/check.js';
 import type { Facts } from '../events/facts.js';
 import { grouped } from '../events/grouped.js';
+import { strandedAtMs } from '../routes/stranded.js';
 import { departureDuring, SHUTDOWN_MS } from './marked-down.js';
 import { bugsInForce } from '../cluster/software.js';
 
@@ -16,8 +17,8 @@ export interface Unanswered {
   tried: number;
   /** Those that were neither answered nor closed, although later ones on their route had long got through. */
   hung: number;
-  /** `bug`: the known bug that explains them. */
-  places: { route: string; where: string; hung: number; bug?: string }[];
+  /** `bug`: the known bug that explains them. `stranded`: how many of them a virtual IP left behind. */
+  places: { route: string; where: string; hung: number; bug?: string; stranded?: number }[];
   /** The sentence of the headline; empty if none hung. */
   text: string;
   /** The known bug, if it explains all. */
@@ -87,7 +88,10 @@ interface Hang {
   freeze: Freeze | undefined;
   /** What its router does by design, if it began while a node was silent. */
   why: string | undefined;
+  isStranded: boolean;
 }
+
+const STRANDED = 'the virtual IP had left that host';
 
 function hangOf(attempt: UntimedConnect, analysis: Analysis): Hang | undefined {
   const { id, startMs, t, port, route } = attempt;
@@ -101,8 +105,12 @@ function hangOf(attempt: UntimedConnect, analysis: Analysis): Hang | undefined {
   const [record, router] = [routeOf(config), routerModelOf(config)];
   const where = `${route === undefined ? router.title : `route ${route}`} (${router.describeEndpoint(record[port])})`;
   const isInFault = analysis.injections.some((one) => one.beganMs <= startMs && startMs <= (one.healed?.t ?? Infinity));
-  const why = isInFault ? router.whyHangs : undefined;
-  return { id, route: record.name, where, afterMs: t - back.t, freeze, why };
+  const leftMs = record[port].includes(':') ? strandedAtMs(attempt, facts) : undefined;
+  const isStranded = leftMs !== undefined && leftMs < (freeze?.markedDown.t ?? Infinity);
+  const seen = { id, route: record.name, where, afterMs: t - back.t, isStranded };
+  return isStranded
+    ? { ...seen, freeze: undefined, why: STRANDED }
+    : { ...seen, freeze, why: isInFault ? router.whyHangs : undefined };
 }
 
 /** Null where none was tried: in a run without an outage, through a list of hosts, and in older histories. */
@@ -111,12 +119,15 @@ export function unansweredOf(analysis: Analysis): Unanswered | null {
   if (untimed.length === 0) return null;
   const hangs = untimed.flatMap((one) => (one.outcome === 'unanswered' ? (hangOf(one, analysis) ?? []) : []));
   const bugOf = (some: readonly Hang[]): Pick<Unanswered, 'bug'> =>
-    some.length > 0 && some.every(({ freeze }) => freeze) ? { bug: FROZEN_CONNECTIONS.id } : {};
+    some.some(({ freeze }) => freeze) && some.every(({ freeze, isStranded }) => freeze ?? isStranded)
+      ? { bug: FROZEN_CONNECTIONS.id }
+      : {};
   const places = [...grouped(hangs, ({ where }) => where)].map(([where, some]) => ({
     route: some[0]?.route ?? '',
     where,
     hung: some.length,
     ...bugOf(some),
+    ...(some.some((one) => one.isStranded) && { stranded: some.filter((one) => one.isStranded).length }),
   }));
   return {
     tried: untimed.length,
