@@ -77,7 +77,7 @@ function ofRemark(remark: Remark): Problem {
     level: LEVELS[severity],
     text: [sentence(remark.text), ...remedyRows(remark).map((row) => row.join(': '))].join('\n\n'),
     help: [
-      `${title}. Its severity is \`${severity}\`: ${SEVERITY_TITLES[severity]}.`,
+      `${title}. Severity: ${SEVERITY_TITLES[severity]}.`,
       'Read what a fix needs and costs before you make it; `runbook.md` beside the report has the steps.',
       `To live with the warning, add \`${rule}: your reason\` to the file of \`--accept-file\`.`,
       'The manual describes each rule in `docs/rules.md`.',

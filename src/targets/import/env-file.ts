@@ -1,4 +1,5 @@
 import { UsageError } from '../../core/errors.js';
+import { nearestTo } from '../../core/nearest-path.js';
 import { readUserTextOrLatin1 } from '../../core/user-text.js';
 import { describeOtherSource } from './foreign-files.js';
 import { fillIn, type Variables } from './placeholders.js';
@@ -58,4 +59,29 @@ export function parseEnvFile(text: string, file: string): EnvEntry[] {
 /** The last value of each name. */
 export function variablesOf(entries: readonly EnvEntry[]): Variables {
   return Object.fromEntries(entries.map(({ name, value }) => [name, value]));
+}
+
+/**
+ * The env files that apply to each host, if every host has one that lies nearer to its files than to the others'. That
+ * one comes last, and so wins. Undefined otherwise.
+ */
+export function envFilesOfHosts(
+  hosts: readonly (readonly { path: string }[])[],
+  envFiles: readonly EnvEntry[][],
+): EnvEntry[][][] | undefined {
+  const all = envFiles.map((entries) => ({ entries, owners: nearestTo(entries[0]?.file ?? '', hosts, (own) => own) }));
+  const byHost = hosts.map((host) =>
+    all.filter(({ owners }) => owners.includes(host)).toSorted((a, b) => b.owners.length - a.owners.length),
+  );
+  const hasOwn = hosts.length > 1 && byHost.every((own) => own.at(-1)?.owners.length === 1);
+  return hasOwn ? byHost.map((own) => own.map(({ entries }) => entries)) : undefined;
+}
+
+/** The variables for the placeholders of each file, where these are the files of one program on several hosts. */
+export function variablesOfHosts(paths: readonly string[], envFiles: readonly EnvEntry[][]): Variables[] {
+  const byHost = envFilesOfHosts(
+    paths.map((path) => [{ path }]),
+    envFiles,
+  );
+  return paths.map((_path, index) => variablesOf((byHost?.[index] ?? envFiles).flat()));
 }

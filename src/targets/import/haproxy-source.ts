@@ -78,7 +78,7 @@ export function parseHaproxyFiles(
   // Web pages indent with no-break spaces. A template's {{ name }} has to be one word.
   const plain = joinedText({ files })
     .replace(/[^\S\n\t]/g, ' ')
-    .replace(/\{\{[^{}\n]*\}\}/g, (all) => fillIn(all.replaceAll(' ', ''), variables));
+    .replace(/\{\{[^{}\n]*\}\}|__\w{1,80}__/g, (all) => fillIn(all.replaceAll(' ', ''), variables));
   const text = withVariables(
     isStandbyCluster
       ? plain.replaceAll(/^(\s*(?:(?:option|type)\s+httpchk|(?:http|tcp)-check)\s.*\/)standby[-_]leader/gm, '$1leader')

@@ -119,7 +119,7 @@ async function importSources(sources: Sources, refusesBroken: boolean): Promise<
   const env = hosts?.env ?? envFiles.flat();
   const variables = variablesOf(env);
   const etcdFiles = hosts?.etcd ?? (await readEtcdSources(sources.etcd ?? [], envFiles, findings.changes));
-  const vipFiles = await readVipFiles(sources, variables);
+  const vipFiles = await readVipFiles(sources, envFiles);
   const paths = {
     patroni: [...(sources.nodeFiles ?? []), ...[sources.patroni ?? []].flat()],
     showConfig: sources.showConfig,

@@ -9,8 +9,7 @@ import {
 import { scalarText, sectionOf, type Mapping } from '../../cluster/components/patroni/values.js';
 import { withNewNames } from '../../cluster/components/patroni/versions.js';
 import { UsageError } from '../../core/errors.js';
-import { nearestTo } from '../../core/nearest-path.js';
-import { variablesOf, type EnvEntry } from './env-file.js';
+import { envFilesOfHosts, variablesOf, type EnvEntry } from './env-file.js';
 import type { HostFacts } from './hosts/facts.js';
 import {
   fileSection,
@@ -94,9 +93,8 @@ export function pairWithEnv<File extends Pick<Text, 'path' | 'text'>>(
   texts: readonly File[][],
   envFiles: readonly EnvEntry[][],
 ): [File[], EnvEntry[]][] {
-  const owners = envFiles.map(([first]) => nearestTo(first?.file ?? '', texts, (own) => own));
-  if (texts.length > 1 && texts.every((own) => owners.some(([only, second]) => only === own && !second)))
-    return texts.map((own) => [own, envFiles.filter((_file, index) => owners[index]?.includes(own)).flat()]);
+  const byFolder = envFilesOfHosts(texts, envFiles);
+  if (byFolder) return texts.map((own, index) => [own, byFolder[index]?.flat() ?? []]);
   const lines = texts
     .flat()
     .flatMap(({ text }) => /^name:[^#\n]*/m.exec(text)?.[0] ?? [])

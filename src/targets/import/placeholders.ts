@@ -3,7 +3,8 @@ import { UsageError } from '../../core/errors.js';
 /** The variables of `--env-file`. */
 export type Variables = Readonly<Record<string, string>>;
 
-const VARIABLE = /\$\{(\w+)(?:(:?[-=?])((?:\$\{\w+\}|[^{}\n]){0,500}))?\}|\$([A-Za-z_]\w*)|\{\{ *\.?(\w+) *\}\}/g;
+const VARIABLE =
+  /\$\{(\w+)(?:(:?[-=?])((?:\$\{\w+\}|[^{}\n]){0,500}))?\}|\$([A-Za-z_]\w*)|\{\{ *\.?(\w+) *\}\}|__([A-Z][A-Z_\d]{0,80}?)__/g;
 /** Of the shell, Jinja, Go and ERB. They may hold characters that mean something to YAML. */
 const BRACKETED =
   /\$\{[^}\n]{1,200}\}|\$\([^)\n]{1,200}\)|\{\{.{1,200}?\}\}|<%=.{1,200}?%>|(?<=[ :])([%@]{1,2})[A-Z_\d]{2,80}\1/g;
@@ -13,12 +14,12 @@ const BARE =
 /** Characters that one text may gain. Further placeholders stay, so that a small file cannot fill the memory. */
 const MAX_GROWTH = 1024 * 1024;
 
-/** Replaces `${A}`, `${A:-default}`, `$A` and `{{ A }}`. Each line keeps its number, and an unknown name stays. */
+/** Replaces `${A}`, `${A:-default}`, `$A`, `{{ A }}` and `__A__`. Lines keep their numbers; an unknown name stays. */
 export function fillIn(text: string, variables: Variables): string {
   let growth = 0;
   return text.replaceAll(VARIABLE, (all: string, ...groups: (string | undefined)[]) => {
-    const [braced, operator = '', fallback = '', bare, templated] = groups;
-    const name = braced ?? bare ?? templated ?? '';
+    const [braced, operator = '', fallback = '', bare, templated, underlined] = groups;
+    const name = braced ?? bare ?? templated ?? underlined ?? '';
     const value = Object.hasOwn(variables, name) ? variables[name] : undefined;
     const isUnset = value === undefined || (value === '' && operator.startsWith(':'));
     if (growth > MAX_GROWTH || (isUnset && !/[-=]/.test(operator))) return all;

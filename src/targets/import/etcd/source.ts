@@ -10,7 +10,7 @@ import {
 } from '../../../cluster/topology/programs/etcd/file.js';
 import { UsageError } from '../../../core/errors.js';
 import { readUserText } from '../../../core/user-text.js';
-import { parseEnvFile, variablesOf, type EnvEntry } from '../env-file.js';
+import { parseEnvFile, variablesOf, variablesOfHosts, type EnvEntry } from '../env-file.js';
 import { fillIn, maskPlaceholders, placeholderIn, refuseStatements, unmask, type Variables } from '../placeholders.js';
 import { isUnit, parseUnit, variablesIn } from './command-line.js';
 
@@ -72,7 +72,12 @@ export async function readEtcdSources(
   const units = texts.filter(({ text }) => isUnit(text));
   const others = texts.filter((one) => !units.includes(one));
   const ofVariables = others.filter(({ text }) => /^\s*(export\s+)?(ETCD_\w+|DAEMON_ARGS)=/m.test(text));
-  const yaml = others.filter((one) => !ofVariables.includes(one)).map((one) => parseYamlSource(one, variables));
+  const ofYaml = others.filter((one) => !ofVariables.includes(one));
+  const ofHosts = variablesOfHosts(
+    ofYaml.map(({ path }) => path),
+    envFiles,
+  );
+  const yaml = ofYaml.map((one, index) => parseYamlSource(one, ofHosts[index] ?? variables));
   const own = ofVariables.map(({ path, text }) =>
     parseEnvFile(text, path).map((one) => ({ ...one, value: fillIn(one.value, variables) })),
   );

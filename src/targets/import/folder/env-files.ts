@@ -1,16 +1,25 @@
 import { pathOfVariable } from '../../../cluster/components/patroni/node-config.js';
 import { UsageError } from '../../../core/errors.js';
-import { parseEnvFile, variablesOf, type EnvEntry } from '../env-file.js';
+import { envFilesOfHosts, parseEnvFile, variablesOf, type EnvEntry } from '../env-file.js';
 import { pairWithEnv } from '../patroni-file.js';
 import type { Node } from './clusters.js';
 import { AMBIGUOUS, type Found, type Leave } from './file-list.js';
 
 const READ_ANYWAY = /^(PATRONI_CONFIGURATION|ETCD_(INITIAL_CLUSTER|HEARTBEAT_INTERVAL|ELECTION_TIMEOUT))$/;
 
+/** What reads the env files. */
+interface Readers {
+  nodes: readonly Node[];
+  /** For each other program, its file of each host. */
+  hosts: readonly (readonly string[])[];
+  isUsed: (name: string) => boolean;
+  chosen: readonly Found[];
+}
+
 /** Tells whether a program reads a variable, or one of these texts has a placeholder for it. */
 export function usedBy(texts: readonly { text: string }[]): (name: string) => boolean {
-  const placeholders = texts.flatMap(({ text }) => [...text.matchAll(/(?:\$\{?|\{\{ *\.?)(\w+)/g)]);
-  const names = new Set(placeholders.map(([, name]) => name));
+  const placeholders = texts.flatMap(({ text }) => [...text.matchAll(/(?:\$\{?|\{\{ *\.?)(\w+)|__(\w{1,80}?)__/g)]);
+  const names = new Set(placeholders.map(([, name, underlined]) => name ?? underlined));
   return (name) => names.has(name) || READ_ANYWAY.test(name) || pathOfVariable(name) !== undefined;
 }
 
@@ -25,12 +34,22 @@ export function namesIn({ text }: Pick<Found, 'text'>): string[] {
  */
 export function orderEnvFiles(
   files: readonly Found[],
-  { nodes, isUsed, chosen }: { nodes: readonly Node[]; isUsed: (name: string) => boolean; chosen: readonly Found[] },
+  { nodes, hosts, isUsed, chosen }: Readers,
   leave: Leave,
 ): Found[] {
   const entries = new Map(files.map((file) => [file, parseEnvFile(file.text, file.path)]));
-  const pairs = pairWithEnv(nodes, [...entries.values()]);
-  const shared = files.filter(({ path }) => pairs.every(([, own]) => own.some(({ file }) => file === path)));
+  const all = [...entries.values()];
+  const readers = [
+    ...pairWithEnv(nodes, all).map(([, own]) => own),
+    ...hosts.flatMap(
+      (paths) =>
+        envFilesOfHosts(
+          paths.map((path) => [{ path }]),
+          all,
+        )?.map((own) => own.flat()) ?? [],
+    ),
+  ];
+  const shared = files.filter(({ path }) => readers.every((own) => own.some(({ file }) => file === path)));
   const disagreement = (file: Found, other: Found): EnvEntry | undefined => {
     const [ours, theirs] = [variablesOf(entries.get(file) ?? []), variablesOf(entries.get(other) ?? [])];
     return entries.get(file)?.findLast(({ name }) => isUsed(name) && name in theirs && theirs[name] !== ours[name]);

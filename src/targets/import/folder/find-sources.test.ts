@@ -265,6 +265,13 @@ describe('copies', () => {
     ]);
   });
 
+  it('of a pgbouncer.ini may each lead to their own node, but no two to the same', async () => {
+    const leadingTo = (...hosts: number[]): Tree =>
+      onHosts('pgbouncer.ini', ...hosts.map((n) => PGBOUNCER.replace('127.0.0.1', `192.0.2.${n}`)));
+    expect((await found(leadingTo(1, 2, 3))).taken).toContain('pgbouncer lb3/pgbouncer.ini = lb1/pgbouncer.ini');
+    await expect(found(leadingTo(1, 2, 1))).rejects.toThrow('lb2/pgbouncer.ini:2:1: expected a copy of');
+  });
+
   it('may each have a conf.d', async () => {
     const reads = port('reads', ':5001', '/replica');
     const { taken } = await found({
@@ -293,13 +300,12 @@ it('takes an included file only through the one that includes it', async () => {
   expect(sources.keepalived).toHaveLength(1);
 });
 
-it("takes etcd's unit only where it is all that the member has", async () => {
+it("takes etcd's unit and its variables as one member", async () => {
   const unit = `${ETCD_UNIT}EnvironmentFile=/etc/etcd.conf\n`;
-  const { taken, left } = await found({ ...nodes(), 'etcd.service': unit, 'etcd.conf': 'ETCD_NAME=e1\n' });
-  expect([taken[3], ...left]).toEqual([
-    'etcd etcd.conf',
-    'etcd.service: a unit of systemd, whose etcd has a file of its own',
-  ]);
+  const variables = 'ETCD_LISTEN_CLIENT_URLS=http://192.0.2.21:2379\n';
+  const { taken, sources } = await found({ ...nodes(), 'etcd.service': unit, 'etcd.conf': variables });
+  expect(taken.slice(3)).toEqual(['etcd etcd.conf', 'etcd etcd.service']);
+  expect((await importWithDefaults(sources)).stack.programs?.map(({ program }) => program)).toEqual(['etcd']);
 });
 
 describe('templates, examples and backups', () => {
@@ -337,4 +343,28 @@ it('refuses env files that disagree, until an option chooses', async () => {
   await expect(found(tree)).rejects.toThrow('test.env:2:1: expected one value for SCOPE, got another than in prod.env');
   const { taken, left } = await found(tree, (root) => ({ envFile: [join(root, 'prod.env')] }));
   expect([taken[1], ...left]).toEqual(['envFile prod.env', 'test.env: --env-file chooses prod.env']);
+});
+
+it('fills in the placeholders of every kind of file, on each host with its own variables', async () => {
+  const host = (n: number): Tree => ({
+    [`lb${n}/.env`]: `PRIORITY=10${n}\n`,
+    [`lb${n}/keepalived.conf`]: KEEPALIVED.replace('{', '{\n  virtual_router_id 51\n  priority ${PRIORITY}'),
+  });
+  const tree = {
+    ...nodes(),
+    ...host(1),
+    ...host(2),
+    '.env': 'TTL=44\nMAXCONN=321\nPOOL=17\nELECTION=2500\nINTERVAL=750\n',
+    'config.yml': 'ttl: ${TTL}\nloop_wait: 5\n',
+    'haproxy.cfg': HAPROXY.replace('100', '__MAXCONN__'),
+    'pgbouncer.ini': `${PGBOUNCER}default_pool_size = \${POOL}\n`,
+    'etcd.yml': 'name: e1\ninitial-cluster: e1=http://192.0.2.21:2380\nelection-timeout: ${ELECTION}\n',
+    'vip.yml':
+      'ip: 192.0.2.101\nnetmask: 24\ninterface: eth0\ntrigger-key: /service/shop/leader\ninterval: ${INTERVAL}\n',
+  };
+  const { stack } = await importWithDefaults((await found(tree)).sources);
+  expect(stack).toMatchObject({ patroni: { ttl: 44 }, settings: { etcdElectionMs: 2500 } });
+  const texts = [stack.haproxy, ...(stack.programs ?? []).map(({ file }) => file)].join('\n');
+  for (const line of [/maxconn 321/, /pool_size = 17/, /priority 101/, /priority 102/, /interval: 750/])
+    expect(texts).toMatch(line);
 });

@@ -13,6 +13,7 @@ import { namesIn, orderEnvFiles, usedBy } from './env-files.js';
 import { FILE_KINDS, type FileKind, type FileList, type Found, type Leave, type TakenFile } from './file-list.js';
 import { haproxyInstances } from './haproxy-instances.js';
 import { mainFiles, type MainFile } from './included.js';
+import { poolerInstances } from './pooler-instances.js';
 import { survey, type Candidate } from './survey.js';
 
 export type FileOptions = Partial<Record<FileKind, string | readonly string[] | undefined>> & {
@@ -93,9 +94,9 @@ class Choice {
     this.takeOne('showConfig', (await of('showConfig')).map(dynamicInstance), 'patroni.dynamic.json');
     this.takeOne('haproxy', haproxyInstances(await of('haproxy'), this.leave), 'haproxy.cfg');
     const poolers = await mainFiles('pgbouncer', await of('pgbouncer'));
-    this.takeOne('pgbouncer', poolers.map(poolerInstance), 'pgbouncer.ini');
+    this.takeOne('pgbouncer', poolerInstances(poolers, nodes), 'pgbouncer.ini');
     this.noteIncluded('pgbouncer', poolers);
-    this.take('etcd', withoutUnits(await of('etcd'), this.leave));
+    this.take('etcd', await of('etcd'));
     const includers = files.filter(({ kind, draft }) => kind === 'includer' && draft === undefined);
     const keepalived = await mainFiles('keepalived', await of('keepalived'), includers);
     this.take(
@@ -148,7 +149,8 @@ class Choice {
     const used = own.filter((file) => namesIn(file).some(isUsed));
     const plain = await readWhole(withoutDrafts(used, takesDrafts && chosen.length === 0, this.leave));
     const named = used.length === 0 ? [] : await readWhole(chosen);
-    const ordered = orderEnvFiles([...plain, ...named], { nodes, isUsed, chosen: named }, this.leave);
+    const hosts = [this.sources.etcd, this.sources.keepalived, this.sources.vipManager].map((paths) => paths ?? []);
+    const ordered = orderEnvFiles([...plain, ...named], { nodes, hosts, isUsed, chosen: named }, this.leave);
     this.take(
       'envFile',
       ordered.filter((file) => plain.some((one) => one === file)),
@@ -217,31 +219,6 @@ async function readWhole(files: readonly Candidate[]): Promise<Candidate[]> {
 
 function dynamicInstance(file: Found): Instance {
   return { files: [file], lines: linesOf(file, (line) => line.replace(/(^|\s)#.*/, '').trimEnd()) };
-}
-
-function poolerInstance({ file, lines }: MainFile): Instance {
-  const address = lines.map(({ text }) => /^\s*listen_addr\s*=\s*(?!0\.|127\.)([\d.]+)/.exec(text)?.[1]).find(Boolean);
-  const gist = (text: string): string =>
-    text
-      .replace(/^\s*[;#].*/, '')
-      .replaceAll(/[\d.]+/g, (found) => (found === address ? 'own' : found))
-      .replaceAll(/\s/g, '');
-  return { files: [file], lines: lines.map((line) => ({ ...line, text: gist(line.text) })).filter(({ text }) => text) };
-}
-
-/** A unit that names a file of settings is the same member as that file. */
-function withoutUnits(files: readonly Found[], leave: Leave): Found[] {
-  const isUnit = ({ text }: Found): boolean => /^\[Service\]/m.test(text);
-  const hasFlags = ({ text }: Found): boolean => /^[^#\n]*\s--(?!config-file)\w/m.test(text);
-  const units = files.filter(
-    (file) =>
-      isUnit(file) &&
-      /^[^#\n]*(EnvironmentFile=|config.file)/im.test(file.text) &&
-      !hasFlags(file) &&
-      !files.every(isUnit),
-  );
-  for (const unit of units) leave(unit, 'a unit of systemd, whose etcd has a file of its own');
-  return files.filter((file) => !units.includes(file));
 }
 
 function nothingIn(paths: readonly string[], left: FileList['left'], hints: ReadonlyMap<string, string>): UsageError {

@@ -37,7 +37,7 @@ const DYNAMIC_KEYS = [...SCALAR_NAMES, 'postgresql', 'slots', 'standby_cluster',
 const ETCD_KEY =
   /^(initial-cluster|(listen|advertise)-client-urls|listen-peer-urls|heartbeat-interval|election-timeout)$/;
 const ETCD_MEMBER = /^\s*(export\s+)?ETCD_((LISTEN|ADVERTISE)_CLIENT_URLS|LISTEN_PEER_URLS|NAME)=/m;
-const ETCD_IN_UNIT = /(initial.cluster|(listen|advertise).client.urls)[= ]+["']?[^\s$"'\\]/i;
+const ETCD_IN_UNIT = /(initial.cluster|(listen|advertise).client.urls)[= ]/i;
 const VIP_KEY = /^(trigger-(key|value)|dcs-(type|endpoints)|(hosting|manager)-type|endpoint_type|hosting_type)$/;
 const VIP_VARIABLE = /^\s*(export\s+)?VIP_(TRIGGER_\w+|KEY|DCS_\w+|ENDPOINTS?)=/m;
 const HAPROXY_SECTION = /^[ \t]*(global|defaults( +\S+)*|(listen|frontend|backend)[ \t]+[^\s=]\S*.*)[ \t]*(#.*)?$/m;
@@ -66,7 +66,7 @@ const KINDS: readonly [FileKind | 'stack', Form, (text: string, keys: readonly s
 const ANY_SIGN =
   /^[ \t]*(["']?(scope|restapi|bootstrap|postgresql|loop_wait|ttl|topology|ip)["']? *:|global|defaults|listen|frontend|backend|\[(pgbouncer|databases)\]|%include)|^\s*\{|vrrp_instance|etcd|trigger-|VIP_|-urls|initial-cluster|heartbeat-interval|election-timeout/im;
 const SETTINGS_INSIDE =
-  /^\s*((restapi|loop_wait|trigger-key):|option httpchk|vrrp_instance\s|listen_port *=)|initial.cluster[=: ]/im;
+  /^\s*((restapi|loop_wait|trigger-key):|option httpchk|vrrp_instance\s|listen_port *=)|(initial-cluster|INITIAL_CLUSTER)[=: ].*=http/m;
 const PROGRAM = /patroni|spilo|haproxy|pgbouncer|etcd|keepalived|vip.manager/i;
 const NOT_READ = /^(pg_hba|postgresql|pgpool)\.conf$|^zoo\.cfg$|^consul.*\.(hcl|json)$/;
 

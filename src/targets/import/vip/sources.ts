@@ -16,7 +16,7 @@ import {
 } from '../../../cluster/components/vip-manager/config-file.js';
 import { UsageError } from '../../../core/errors.js';
 import { readUserText, readUserTextOrLatin1, type FileLine } from '../../../core/user-text.js';
-import { parseEnvFile } from '../env-file.js';
+import { parseEnvFile, variablesOfHosts, type EnvEntry } from '../env-file.js';
 import { findIncluded, readWithIncludes } from '../includes.js';
 import { fillIn, maskPlaceholders, refuseStatements, unmask, type Variables } from '../placeholders.js';
 import { RUNS_COMMAND, scriptFileOf } from './scripts/read-script.js';
@@ -57,18 +57,19 @@ export async function readVipFiles(
     keepalived = [],
     vipManager = [],
   }: { keepalived?: readonly string[] | undefined; vipManager?: readonly string[] | undefined },
-  variables: Variables,
+  envFiles: readonly EnvEntry[][],
 ): Promise<VipSources & { texts: { text: string }[] }> {
   const found: VipSources = { keepalived: [], vipManager: [] };
   const texts: { text: string }[] = [];
   for (const [index, path] of keepalived.entries()) {
     const lines = await readWithIncludes(path, { what: 'a keepalived.conf', code, include: KEEPALIVED_INCLUDE });
-    const all = await keepalivedIn(path, filled(lines, variables));
+    const all = await keepalivedIn(path, filled(lines, variablesOfHosts(keepalived, envFiles)[index] ?? {}));
     const own = all.find(({ id }) => id && path.includes(id)) ?? all[index];
     found.keepalived.push(...(keepalived.length > 1 && own ? [own] : all));
     texts.push(...lines);
   }
-  for (const path of vipManager) {
+  for (const [index, path] of vipManager.entries()) {
+    const variables = variablesOfHosts(vipManager, envFiles)[index] ?? {};
     const text = await readUserText(path, "vip-manager's file");
     found.vipManager.push({ path, entries: vipManagerIn(path, text, variables) });
     texts.push({ text });
