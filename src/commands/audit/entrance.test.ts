@@ -43,7 +43,7 @@ it.for<[string, InputOptions, string[], string | undefined]>([
   const plan = await planAudit(await readInput(options), OBJECTIVES);
   const faults = plan.drills.flatMap(({ name, steps: [step = {}] }) =>
     'fault' in step && 'target' in step && step.target === 'vip-holder'
-      ? `${name} ${String('signal' in step ? step.signal : step.fault)}`
+      ? `${name} ${'signal' in step ? step.signal : step.fault}`
       : [],
   );
   expect(faults).toEqual(expected);

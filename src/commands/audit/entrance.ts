@@ -17,7 +17,8 @@ export function entranceOf({ stack, whyNoAddress }: Input): Entrance | undefined
   const count = own.length;
   if (movers.length === 0) return { program, count };
   // A pooler that serves only the node beside it is of use on the leader alone.
-  const followsLeader = movers.some((one) => READ_THE_LEADER.includes(one.program)) || (isPooler && upstream === undefined);
+  const followsLeader =
+    movers.some((one) => READ_THE_LEADER.includes(one.program)) || (isPooler && upstream === undefined);
   const beside = (host: string): readonly string[] =>
     stack.layout?.sharedHosts?.find((one) => one.includes(host)) ?? [host];
   const isBesideNodes = own.some(({ host }) => beside(host).some((one) => one.startsWith('patroni')));
