@@ -3,6 +3,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { assert, describe, expect, it, onTestFinished } from 'vitest';
 import { stringify } from 'yaml';
+import { readHosts } from '../../targets/import/hosts/read-hosts.js';
+import { importWithDefaults } from '../../targets/import/import-stack.js';
+import { parseImported } from '../../targets/import/parse-imported.js';
 import type { Replacement } from '../../targets/import/testing/three-nodes.js';
 import { promisesOf } from '../../verdict/rules/promises.js';
 import type { Warning } from '../../verdict/rules/rule.js';
@@ -12,6 +15,7 @@ import { diagnose } from './diagnose.js';
 import { readInput, type Input, type InputOptions } from './input.js';
 import { placeOf } from './places.js';
 import type { Observation } from './result.js';
+import { sampleHosts } from './testing/hosts.js';
 import { FOR_READS, readWay, WAYS } from './testing/ways.js';
 
 const OF_THE_WAY = /^(virtual-ip|pooler-|write|hba-application|single-proxy|postgres-listen|\w+-address)/;
@@ -586,6 +590,15 @@ describe('the walk of a write', () => {
     expect(warning.rulesOut).toBe('rto');
     expect(text.split('\n')[Number(placeOf(input, warning.cause)?.split(':').at(-1)) - 1]).toContain('weight 15');
   });
+
+  it('warns of a single proxy where the hosts show that there is no other', async () => {
+    const { hosts } = await sampleHosts({
+      programs: (usual, host) => usual.filter(({ name }) => name !== 'haproxy' || host === 'db1'),
+    });
+    const imported = await importWithDefaults({ hosts: await readHosts(hosts, {}) });
+    const warnings = await wayWarnings({ stack: await parseImported(imported, {}), imported });
+    expect(warnings).toMatchObject([{ about: 'single-proxy', severity: 'outage', rulesOut: undefined }]);
+  }, 30_000);
 
   it('finds the fixed node of a stack without programs', async () => {
     const { stack } = await readWay(WAYS.haproxy);

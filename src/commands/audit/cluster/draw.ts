@@ -45,8 +45,8 @@ export function drawCluster(picture: ClusterPicture): Markup {
   );
   const hops = way.map(({ name, detail, isOdd }, index): Box => {
     const rows = [
-      { text: name, isOdd: false, isName: true },
-      { text: detail, isOdd },
+      { text: name, isOdd, isName: true },
+      { text: detail, isOdd: false },
     ];
     const tall = heightOf([rows]);
     return { rows, x: index * (WIDTHS.hop + WIDTHS.arrow), y: -tall - GAP, width: WIDTHS.hop, height: tall - GAP };

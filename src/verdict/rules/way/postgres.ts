@@ -38,7 +38,9 @@ function notListening(files: Files, node: FileNode, { to }: Call): Flaw | undefi
  * another leader admits. Where that hop has no known address, each network of a line stands for it.
  */
 function notAdmitting(files: Files, node: FileNode, { to, from, hasTls }: Call): Flaw | undefined {
-  const leaders = files.nodes.filter(({ mayLead, postgres }) => mayLead && postgres?.hba);
+  const leaders = files.nodes.filter(
+    ({ mayLead, postgres }) => mayLead && postgres?.hba?.every(({ method }) => method !== 'invalid'),
+  );
   const rules = leaders.flatMap(({ postgres }) => postgres?.hba ?? []);
   const hop = /^(loopback|socket)$/.test(to) ? to : from && nodeOn(files, from)?.name;
   const networks = ['all', ...rules.flatMap((rule) => rule.from ?? []).filter((one) => one.startsWith('nobody'))];
