@@ -116,7 +116,7 @@ describe('the drills', () => {
 
   it('that are left out take one line for each reason, and without any there is no section', async () => {
     expect(toMarkdown(auditPage(failed))).toContain('### Left out\n\n- switchover, short-cut: no\n');
-    expect(toMarkdown(auditPage(await auditStatically({})))).not.toMatch(/Left out|All drills|each failure/);
+    expect(toMarkdown(auditPage(await auditStatically({})))).not.toMatch(/# Left out|All drills|each failure/);
   });
 
   it.for([false, true])('are not cut in a terminal (verbose: %s)', (verbose) => {

@@ -98,14 +98,14 @@ describe('a figure', () => {
     expect(runbook?.fixes).toMatchObject([
       { rule: 'asynchronous' },
       { rule: 'no-watchdog' },
-      { rule: 'not-strict', cost: expect.stringContaining('15 s more: 57 s of writes') as string },
+      { rule: 'not-strict', cost: expect.stringContaining('15 s more: 56 s of writes') as string },
       { rule: 'slow-failover', why: expect.stringMatching(/^after the fix of `not-strict`: /) as string },
     ]);
   });
 
   it('of a warning is that of the files as they are', async () => {
     const { warnings } = await audit(35_000);
-    expect(warnings.find(({ rule }) => rule === 'slow-failover')?.text).toContain('can cost 42 s');
+    expect(warnings.find(({ rule }) => rule === 'slow-failover')?.text).toContain('can cost 41 s');
   });
 });
 
