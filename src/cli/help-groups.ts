@@ -14,7 +14,7 @@ const COMMANDS: Groups = {
 };
 
 const OPTIONS: Groups = {
-  'Your objectives:': 'rto rpo accept accept-file',
+  'Your objectives:': 'rto rpo accept accept-file fail-on',
   'What to run:':
     'for faults shrink shrink-for static drills all tag only shard runs rounds seed bail resume allow-commands',
   'What to compare:': 'suites good bad matrix baseline max-regression save-baseline',
@@ -29,7 +29,7 @@ const OPTIONS: Groups = {
   "TLS of Patroni's REST API:": 'cacert cert key insecure',
   'TLS of etcd:': 'dcs-cacert dcs-cert dcs-key',
   'The load:': 'rate read-only table drop duration connect-timeout statement-timeout',
-  'Output:': 'out output force interval junit json verbose',
+  'Output:': 'out output force interval junit sarif json verbose',
 };
 
 /** A list up to this length is read faster without headings. */

@@ -9,8 +9,6 @@ import { condaPrefix } from './conda.js';
 const SCRIPTS = join(import.meta.dirname, 'rootless');
 const DEBIAN = ['rootlesskit', 'slirp4netns', 'uidmap', 'catatonit', 'dbus-user-session', 'systemd'];
 
-export type RootlessMachine = Awaited<ReturnType<typeof startRootless>>;
-
 interface MachineOptions {
   /** Loaded from the engine of this machine. */
   images: readonly string[];

@@ -59,7 +59,7 @@ function restsOn(part: Untested['part'], { kind, sign, follows }: Measure, run: 
 function missesWithAnyWay({ result: { checks, timings }, drill, objectives }: DrillRun): boolean {
   const { T0, T6 } = timings.milestones;
   if (T0 && T6 && T6.atMs - T0.atMs > (objectives.rtoMs ?? Infinity)) return true;
-  const isOfWay = drill.situations.some((one) => one === 'proxy-dies' || one === 'holder-lost');
+  const isOfWay = drill.situations.some((one) => one === 'proxy-lost' || one === 'holder-lost');
   return (
     (!drill.isSurvived && !isOfWay) || checks.some(({ name, verdict }) => name === 'takeover' && verdict === 'fail')
   );

@@ -34,7 +34,7 @@ export function obstacleAtEntrance(
   found: FoundProject,
   entrance: Entrance | undefined,
 ): string | undefined {
-  if (!entrance || !situations.some((one) => one === 'proxy-dies' || one === 'holder-lost')) return undefined;
+  if (!entrance || !situations.some((one) => one === 'proxy-lost' || one === 'holder-lost')) return undefined;
   const { title } = PROXY_MODELS[entrance.program];
   const { nodes = [] } = usersAddress(found, found.description.routes) ?? {};
   if (nodes.length < 2)

@@ -17,10 +17,12 @@ async function rulesWith(nameserver: string): Promise<string[]> {
 
 const CLOSED = [
   '*filter',
+  '-A OUTPUT -d 224.0.0.18 -p 51 -j RETURN',
   '-A OUTPUT ! -o lo -d 10.89.0.1 -m conntrack --ctstate NEW -j REJECT',
   '-A OUTPUT ! -o lo ! -d 10.89.0.0/24 ! -p 112 -m conntrack --ctstate NEW -j REJECT',
   'COMMIT',
   '*mangle',
+  '-A POSTROUTING -d 224.0.0.18 -p 51 -j RETURN',
   '-A POSTROUTING ! -o lo -d 10.89.0.1 -m conntrack --ctstate NEW -j DROP',
   '-A POSTROUTING ! -o lo ! -d 10.89.0.0/24 ! -p 112 -m conntrack --ctstate NEW -j DROP',
   'COMMIT',
@@ -34,6 +36,6 @@ it('lets only lookups through where the gateway is the name server', async () =>
   const lookups = (chain: string) =>
     `-A ${chain} -d 10.89.0.1 -p udp --dport 53 -m comment --comment engine-resolver -j RETURN`;
   expect(await rulesWith('10.89.0.1')).toEqual(
-    CLOSED.toSpliced(5, 0, lookups('POSTROUTING')).toSpliced(1, 0, lookups('OUTPUT')),
+    CLOSED.toSpliced(6, 0, lookups('POSTROUTING')).toSpliced(1, 0, lookups('OUTPUT')),
   );
 });

@@ -71,7 +71,7 @@ export type Situation =
   | 'standby-gone'
   | 'replica-behind'
   | 'consumer-moves'
-  | 'proxy-dies'
+  | 'proxy-lost'
   | 'holder-lost'
   | 'dcs-gone'
   | 'dcs-member-gone'

@@ -6,7 +6,7 @@ import { checkSchema } from '../../components/keepalived/check.js';
  * and the rules read them. Each line is kept, with stand-ins for addresses, secrets, paths and sizes.
  */
 
-export const PROGRAM_NAMES = ['etcd', 'haproxy', 'pgbouncer', 'keepalived', 'vip-manager'] as const;
+const PROGRAM_NAMES = ['etcd', 'haproxy', 'pgbouncer', 'keepalived', 'vip-manager'] as const;
 export type ProgramName = (typeof PROGRAM_NAMES)[number];
 
 /** `proxy<n>` has neither a node nor a member of the DCS. `layout.sharedHosts` says which of the others are one. */

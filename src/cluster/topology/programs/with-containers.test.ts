@@ -90,7 +90,7 @@ describe("a twin with the user's programs", () => {
     const programs = [...on(PROXIES, 'haproxy'), ...keepalived(PROXIES)];
     const { composeFile } = await twinOf(programs, { haproxy: haproxy(5432, 'vip1.twin') });
     expect(readCompose(composeFile).services['haproxy2']).toMatchObject({
-      environment: { CHAOS_OWN_HAPROXY_CFG: expect.stringContaining('bind ${PATRONI_CHAOS_NET_VIP1}:5000') },
+      environment: { CHAOS_OWN_HAPROXY_CFG: expect.stringContaining('bind ${PATRONI_CHAOS_NET_VIP1}:5000') as string },
       sysctls: { 'net.ipv4.ip_nonlocal_bind': '1' },
     });
   });

@@ -23,7 +23,7 @@ export interface ClusterHost {
 }
 
 /** A way in for clients. Each target's `host` is the id of a host. */
-export interface ClusterEntry {
+interface ClusterEntry {
   name: string;
   detail: string;
   targets: (Fact & { host: string })[];

@@ -8,7 +8,7 @@ export const proxyDies: DrillKind = {
   failure: 'the death of the proxy at the virtual IP',
   hits: "the proxy on the virtual IP's host",
   harshness: 35,
-  situations: ['proxy-dies'],
+  situations: ['proxy-lost'],
   neededBy: ['rto'],
   demands: ['writes-return', 'leader-stays'],
   // An address that follows the leader cannot leave a dead proxy, so there only its restart can help.

@@ -25,7 +25,7 @@ export interface TakenFile {
 }
 
 /** A file that may belong to a cluster, and that is not judged. */
-export interface LeftFile {
+interface LeftFile {
   path: string;
   /** A phrase that many files may share: "a template". */
   why: string;

@@ -85,7 +85,7 @@ export function recognise(name: string, text: string): Recognition {
     const [kind] = KINDS.find(([, form, hasSign]) => hasSign(text, keys) && hasForm(form, name, text)) ?? [];
     if (kind !== undefined) return { kind };
     const isPart = keys.length > 0 && keys.every((key) => NODE_KEYS.includes(key));
-    // patronictl.yaml has the keys of a node's file, and Patroni does not read it.
+    // The file of patronictl has the keys of a node's file, and Patroni does not read it.
     if (isPart && /\.ya?ml$/.test(name) && !name.startsWith('patronictl')) return { kind: 'part' };
   }
   if (/^\s*(export\s+)?\w+=/m.test(text) && hasForm(VARIABLES, name, text) && !/^\[/m.test(text))

@@ -63,14 +63,13 @@ describe("a connection that hangs at a user's HAProxy, whose view is not recorde
     ['if it began when the server was down already', { startMs: AT.killed + 8000 }],
     ['if the proxy was hit', { change: (builder) => hit(builder, 'lb1') }],
     ['if no member was seen to go', { change: (builder) => builder.without(({ kind }) => kind === 'member') }],
-    [
-      'if the virtual IP moved',
-      {
-        address: VIP,
-        change: (builder) => holds(holds(holds(builder, 'lb2', 500), 'lb2', 15_000, false), 'lb1', 15_100),
-      },
-    ],
   ])('has no known reason %s', (_why, way) => {
     expect(judged(way).unanswered?.text).toContain('for an unknown reason');
+  });
+
+  it('is put down to the virtual IP if that moved', () => {
+    const change: Way['change'] = (builder) =>
+      holds(holds(holds(builder, 'lb2', 500), 'lb2', 15_000, false), 'lb1', 15_100);
+    expect(judged({ address: VIP, change }).unanswered?.text).toContain('since the virtual IP had left that host');
   });
 });

@@ -144,7 +144,7 @@ function ofDrills(subject: Subject): Found | undefined {
       { harm: 'outage', when: ['leader-gone'], lastsUntilHeal: false, upToMs },
       {
         harm: 'outage',
-        when: ['proxy-dies', 'holder-lost'],
+        when: ['proxy-lost', 'holder-lost'],
         lastsUntilHeal: false,
         upToMs: configuration.address ? upToMs : 0,
       },

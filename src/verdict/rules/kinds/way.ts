@@ -152,7 +152,7 @@ function symptomsIn(files: Files, { dead, isDcsLost }: Moment): Symptom[] {
   const outageWhen = (...when: Situation[]): Symptom[] => [{ harm: 'outage', when, lastsUntilHeal: true }];
   if (isDcsLost) return outageWhen('dcs-gone');
   if (!dead) return [...inAnyDrill('no-cluster', 'no-route', 'misroutes'), LASTING_OUTAGE, failing('two-holders')];
-  if (dead.program) return outageWhen('proxy-dies');
+  if (dead.program) return outageWhen('proxy-lost');
   if (nodeOn(files, dead.host)) return outageWhen('host-lost', 'holder-lost');
   return outageWhen(dead.host.startsWith('dcs') ? 'dcs-member-gone' : 'holder-lost');
 }

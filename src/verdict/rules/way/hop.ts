@@ -8,7 +8,7 @@ import type { Fix, Severity } from '../rule.js';
 
 /** What the walk of a write (follow.ts) and the model of each program know of each other. */
 
-export type Service = Way['first'];
+type Service = Way['first'];
 
 export const TITLES = { haproxy: 'HAProxy', pgbouncer: 'PgBouncer', postgres: 'PostgreSQL' } as const;
 
