@@ -59,7 +59,7 @@ describe('targets', () => {
       'a backend kept down',
       [{ fault: 'process', target: 'leader', process: 'walwriter', signal: 'keep-down' }],
       'steps.0.signal: expected kill, terminate or stop for walwriter, since only patroni, postmaster, haproxy, ' +
-        'keepalived can be kept down, got keep-down',
+        'keepalived, pgbouncer can be kept down, got keep-down',
     ],
     [
       'one of several at once',
