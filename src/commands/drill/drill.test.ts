@@ -21,6 +21,7 @@ import { AuditStore } from '../audit/store.js';
 import { carryOut, type Shown } from '../audit/testing/runs.js';
 import { replayCommand } from '../../cli/run/replay.js';
 import { ClusterDrills } from './drill.js';
+import { toLines } from '../../verdict/report/document/terminal.js';
 import { planBlocks, shownPlanOf } from './plan-page.js';
 import { planDrills } from './plan.js';
 import { findLast } from './record.js';
@@ -159,6 +160,12 @@ describe('the plan', () => {
     expect(text).toMatch(/db2 cannot get the lead back.*nosync.*up to 3 switchovers/);
     expect(text).not.toContain('leads again');
     expect(JSON.stringify(planBlocks(shownPlanOf(await plan())))).not.toContain('switchovers');
+  });
+
+  it('says which drills can lose writes, however narrow the terminal', async () => {
+    const lines = planBlocks(shownPlanOf(await plan())).flatMap((block) => toLines(block, { width: 50, color: false }));
+    expect(lines.filter((line) => line.includes('…'))).toEqual([]);
+    expect(lines).toContainEqual(expect.stringMatching(/host-dies .* can lose$/));
   });
 
   it('lists the drills of a DCS whose hosts are not named as left out', async () => {

@@ -101,7 +101,10 @@ export function planBlocks(plan: ShownPlan): Block[] {
         ? `No drill can run on ${cluster} without more consent.`
         : `${formatCount(drills.length, 'drill')} on ${cluster}, about ${roughly(usualMs)} in all. ${end}`,
     ),
-    drills.length > 0 && { columns: [{ title: 'drill', whole: true }, 'hits', 'outage', 'writes'], cells },
+    drills.length > 0 && {
+      columns: [{ title: 'drill', whole: true }, 'hits', 'outage', { title: 'writes', whole: true }],
+      cells,
+    },
     { list: [...way.map(sentence), ...describeHandovers(plan), ...notes] },
     { title: "The cluster's state", blocks: stakeBlocks(state) },
     { title: 'Left out', blocks: { list: byReason(leftOut) } },

@@ -6,7 +6,7 @@ export const proxyDies: DrillKind = {
   name: 'proxy-dies',
   title: 'The proxy at the virtual IP dies',
   failure: 'the death of the proxy at the virtual IP',
-  hits: "the proxy on the virtual IP's host",
+  hits: "the virtual IP's proxy",
   harshness: 35,
   situations: ['proxy-lost'],
   neededBy: ['rto'],

@@ -1,5 +1,5 @@
 import { clientTable } from '../terminal/clients.js';
-import { cell, colorsFor, columns, printable, wrap, type Colors } from '../terminal/text.js';
+import { alignedLines, cell, colorsFor, columns, printable, wrap, type Colors } from '../terminal/text.js';
 import { partsOf, plainText, type Block, type Part, type Span } from './model.js';
 
 export interface Screen {
@@ -43,7 +43,10 @@ function renderPart(part: Part, screen: Screen): string[] {
   if ('cells' in part) {
     const titles = part.columns.map(({ title }) => title);
     const rows = part.cells.map((row) => row.map((one) => toLines(one, { width: Infinity, color: false }).join(' ')));
-    return clientTable(titles, rows, screen.width, c);
+    if (!part.columns.at(-1)?.whole) return clientTable(titles, rows, screen.width, c);
+    // A narrow screen breaks these lines itself.
+    const [head = '', ...lines] = alignedLines([titles, ...rows], ' ').map((line) => `  ${line}`);
+    return [c.dim(head), ...lines];
   }
   const longest = (key: 'name' | 'value'): number => Math.max(...part.cards.map((card) => columns(card[key]))) + 2;
   return part.cards.flatMap(({ name, value, note, tone }) =>
