@@ -1,4 +1,3 @@
-import { availableParallelism } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import { Audit } from '../../commands/audit/audit.js';
 import { readInput, type Stack } from '../../commands/audit/input.js';
@@ -18,11 +17,9 @@ import { interruptible } from '../interrupt.js';
 import type { CommandResult } from '../scenarios/list.js';
 import { log } from '../run/run-progress.js';
 import { type AuditCommandOptions, requestOf } from './request.js';
+import { twinsAtOnce } from './twins-at-once.js';
 import { printFileList } from './file-list.js';
 import { checkOutputs, listenerOf, endAudit } from './output.js';
-
-/** A twin that waits for its key to expire needs little of a core. */
-const TWINS_AT_ONCE = Math.min(6, availableParallelism() + 1);
 
 /** @throws UsageError for bad input; all later errors end with the page as far as it is known. */
 export async function auditCommand(url: string | undefined, options: AuditCommandOptions): Promise<CommandResult> {
@@ -40,7 +37,7 @@ export async function auditCommand(url: string | undefined, options: AuditComman
   const audit = new Audit(plan, { ...kept, startedAt }, store);
   const report = shownPath(join(store.path, 'report.html'));
   const needsMachine = withData || stack.clients !== undefined;
-  const atOnce = isSpread(execution) || needsMachine ? 1 : Math.min(TWINS_AT_ONCE, plan.drills.length);
+  const atOnce = isSpread(execution) || needsMachine ? 1 : Math.min(twinsAtOnce(plan.input.stack), plan.drills.length);
   const how = { ...execution, ...(atOnce > 1 && { workers: atOnce }), reuseStacks: true, keepAll: true };
   const openContext = () => ({ signal: interruptible(log), log });
   const failure = await failureOf(
