@@ -167,3 +167,8 @@ export interface Legend {
   /** By the path in the layout: `nodes.patroni1.rest.announces`, `nodes.patroni1.postgres.hba.3`, `paused`. */
   places: Readonly<Record<string, { path: string; line: number }>>;
 }
+
+/** The programs on the host of a program, that one too. */
+export function programsOnHostOf(program: string, layout: Pick<Layout, 'sharedHosts'> | undefined): readonly string[] {
+  return layout?.sharedHosts?.find((programs) => programs.includes(program)) ?? [program];
+}

@@ -3,6 +3,7 @@ import type { ProgramName } from '../../cluster/topology/programs/program.js';
 import { wayOf } from '../../cluster/topology/programs/way.js';
 import type { Entrance } from '../../verdict/rules/promises.js';
 import type { Input } from './input.js';
+import { programsOnHostOf } from '../../cluster/topology/layout.js';
 
 /** They give the address to the leader's host, whatever else runs there. */
 const READ_THE_LEADER: readonly ProgramName[] = ['vip-manager'];
@@ -19,8 +20,8 @@ export function entranceOf({ stack, whyNoAddress }: Input): Entrance | undefined
   // A pooler that serves only the node beside it is of use on the leader alone.
   const followsLeader =
     movers.some((one) => READ_THE_LEADER.includes(one.program)) || (isPooler && upstream === undefined);
-  const beside = (host: string): readonly string[] =>
-    stack.layout?.sharedHosts?.find((one) => one.includes(host)) ?? [host];
-  const isBesideNodes = own.some(({ host }) => beside(host).some((one) => one.startsWith('patroni')));
+  const isBesideNodes = own.some(({ host }) =>
+    programsOnHostOf(host, stack.layout).some((one) => one.startsWith('patroni')),
+  );
   return { program, count, address: followsLeader ? 'leader' : 'shared', isBesideNodes };
 }

@@ -1,15 +1,14 @@
 import type Docker from 'dockerode';
 import { endpointOf, patroniNodes, type Cluster } from '../../cluster/components/cluster.js';
 import { loadEndpoints } from '../../cluster/components/routers.js';
-import { observerTls } from '../../cluster/components/tls.js';
 import { movingAddresses } from '../../cluster/components/vip/holders.js';
 import { messageOf } from '../../core/errors.js';
-import { queryOnce } from '../../core/postgres.js';
 import type { RouteHost } from '../../core/route-endpoint.js';
 import type { ClusterProblem } from '../../history/no-cluster.js';
 import { execute } from '../../infra/docker/exec.js';
 import { containerIdOf } from '../../infra/remote/docker.js';
 import type { ProxyCheck } from './no-route.js';
+import { runAsApplication, WRITE } from './as-application.js';
 
 type Twin = Omit<Cluster, 'versions'>;
 
@@ -19,8 +18,6 @@ const MARGIN_MS = 20_000;
 const LEAST_LOOKS = 5;
 /** The kernel gives up an address that no host answers for after 3 s. */
 const ANSWER_MS = 4000;
-/** Fails on a replica, and leaves no data behind. */
-const WRITE = 'SELECT pg_current_xact_id()';
 
 /** How long bring-up may take to show that the user's programs make no way; 0 for a stack without them. */
 export function wayPatienceMs({ topology: { twin } }: Pick<Twin, 'topology'>): number {
@@ -50,11 +47,9 @@ export function wayChecks(docker: Docker, cluster: Twin): ProxyCheck[] {
   return [check];
 }
 
-function errorAt(cluster: Twin, { host, port, needsTls = cluster.needsTls }: RouteHost): Promise<string | undefined> {
-  const { user, database = user } = cluster.topology.accounts.app;
-  const login = { host, port, user, database, password: cluster.credentials.app, ssl: observerTls({ needsTls }) };
+function errorAt(cluster: Twin, host: RouteHost): Promise<string | undefined> {
   const limits = { connectionTimeoutMillis: ANSWER_MS, query_timeout: ANSWER_MS };
-  return queryOnce({ ...login, ...limits }, WRITE).then(() => undefined, messageOf);
+  return runAsApplication(cluster, host, WRITE, limits).then(() => undefined, messageOf);
 }
 
 async function explain(docker: Docker, cluster: Twin, leader: string, error: string): Promise<ClusterProblem> {

@@ -7,18 +7,17 @@ import { dcsNodes, dcsOf } from '../../cluster/components/dcs-registry.js';
 import { isLeader, isStreaming, patroniStatus, type PatroniStatus } from '../../cluster/components/patroni/client.js';
 import { awaitPoolerUpstream } from '../../cluster/components/pgbouncer/upstream.js';
 import { loadEndpoints, routerPrograms, settleRouters } from '../../cluster/components/routers.js';
-import { queryOnce } from '../../core/postgres.js';
-import type { RouteEndpoint, RouteHost } from '../../core/route-endpoint.js';
+import type { RouteEndpoint } from '../../core/route-endpoint.js';
 import { lastLogLines } from '../../infra/docker/container-log.js';
 import type { Engine } from '../../infra/docker/engine.js';
 import { patroniNodes, type Cluster, type StackNode } from '../../cluster/components/cluster.js';
 import { containerIdOf } from '../../infra/remote/docker.js';
 import { wakeNowAndThen, type Wake } from './wake.js';
-import { observerTls } from '../../cluster/components/tls.js';
 import { awaitNoCluster, noClusterOf, type Member } from './no-cluster.js';
 import { DcsLooks } from './no-dcs.js';
 import { Refusals } from './refusals.js';
 import { wayPatienceMs } from './no-way.js';
+import { runAsApplication, WRITE } from './as-application.js';
 
 /** When bring-up reached each stage, in ms since it began. */
 export interface ReadyTimes {
@@ -45,8 +44,6 @@ const ASK_EVERY_MS = 100;
 const LOOK_EVERY_MS = 50;
 /** Each look opens a session at every member. */
 const LOOK_AT_CONSUMERS_EVERY_MS = 300;
-/** Assigns a transaction id, so that the commit is written to the WAL and acknowledged; leaves no data behind. */
-const WRITE = 'SELECT pg_current_xact_id()';
 const READ = 'SELECT 1';
 
 /**
@@ -184,24 +181,13 @@ async function once(cluster: Unversioned, { hosts }: RouteEndpoint, statement: s
   let failure: unknown;
   for (const host of hosts) {
     try {
-      await runOn(cluster, host, statement);
+      await runAsApplication(cluster, host, statement, { connectionTimeoutMillis: 1000, query_timeout: 2000 });
       return { done: true, value: null };
     } catch (error) {
       failure = error;
     }
   }
   throw failure;
-}
-
-async function runOn(
-  cluster: Unversioned,
-  { host, port, needsTls = cluster.needsTls }: RouteHost,
-  statement: string,
-): Promise<void> {
-  const { app } = cluster.topology.accounts;
-  const limits = { connectionTimeoutMillis: 1000, query_timeout: 2000 };
-  const login = { user: app.user, database: app.database ?? app.user, password: cluster.credentials.app };
-  await queryOnce({ host, port, ssl: observerTls({ needsTls }), ...login, ...limits }, statement);
 }
 
 /** What runs there, by the versions that it reports. */

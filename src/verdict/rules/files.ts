@@ -2,7 +2,7 @@ import { valueAt } from '../../cluster/components/patroni/node-config.js';
 import { parseInteger, scalarText, type Mapping } from '../../cluster/components/patroni/values.js';
 import type { Way } from '../../cluster/topology/programs/way.js';
 import type { Scenario } from '../../scenario/file/schema.js';
-import type { Layout, NodeLayout } from '../../cluster/topology/layout.js';
+import { programsOnHostOf, type Layout, type NodeLayout } from '../../cluster/topology/layout.js';
 import type { Setting } from './edit.js';
 import type { ProxyPort } from './proxy-ports.js';
 import { rule, type Found, type Problem, type Subject } from './rule.js';
@@ -49,7 +49,7 @@ export function inLayout({ name }: { name: string }, path: string): Setting {
 
 /** Whether a list of hosts has that of a program. */
 export function covers({ layout }: Files, hosts: readonly string[], program: string): boolean {
-  const beside = layout.sharedHosts?.find((programs) => programs.includes(program)) ?? [program];
+  const beside = programsOnHostOf(program, layout);
   return hosts.some((host) => host === 'all' || beside.includes(host));
 }
 

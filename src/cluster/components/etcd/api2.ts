@@ -1,14 +1,12 @@
-import { EventEmitter } from 'node:events';
 import { z } from 'zod';
 import { askForLines, get } from '../../../core/http.js';
-import { sleep } from '../../../core/wait.js';
 import { endpointOf, type StackNode } from '../cluster.js';
 import type { DcsRevision, DcsSnapshot } from '../dcs-keys.js';
 import { ETCD_CLIENT_PORT } from './gateway.js';
+import { RenewedWatcher } from './renewed-watcher.js';
 
 /** API 2 has a store of its own, which Patroni's section `etcd` uses. Its index counts changes as a revision does. */
 
-const AGAIN_MS = 1000;
 const CONNECT_TIMEOUT_MS = 2000;
 
 export const folderSchema = z.object({
@@ -41,34 +39,17 @@ export async function readApi2(node: StackNode, prefix: string, timeoutMs: numbe
 const changeSchema = z.object({ action: z.string(), node: folderSchema });
 
 /** A watch with the events of the npm client's watcher. Each request waits for one change. */
-export class Api2Watcher extends EventEmitter {
-  private readonly stop = new AbortController();
-  private readonly running: Promise<void>;
-
+export class Api2Watcher extends RenewedWatcher {
   constructor(
     private readonly node: StackNode,
     private readonly prefix: string,
     private fromIndex: number,
   ) {
     super();
-    this.running = this.run();
+    this.begin();
   }
 
-  cancel(): Promise<void> {
-    this.stop.abort();
-    return this.running;
-  }
-
-  /** The observer's reads report a member that does not answer, and renew a watch whose index etcd has forgotten. */
-  private async run(): Promise<void> {
-    const { signal } = this.stop;
-    while (!signal.aborted) {
-      await this.follow().catch(() => undefined);
-      await sleep(AGAIN_MS, signal).catch(() => undefined);
-    }
-  }
-
-  private async follow(): Promise<void> {
+  protected async follow(): Promise<void> {
     const { node, prefix, stop } = this;
     const { revision } = await readApi2(node, prefix, CONNECT_TIMEOUT_MS);
     this.emit('connected', { header: { revision } });

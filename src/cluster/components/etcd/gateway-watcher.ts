@@ -1,11 +1,9 @@
-import { EventEmitter } from 'node:events';
 import { z } from 'zod';
 import { askForLines } from '../../../core/http.js';
-import { sleep } from '../../../core/wait.js';
 import type { StackNode } from '../cluster.js';
 import { gatewayOf, pairSchema, postV3, prefixRange } from './gateway.js';
+import { RenewedWatcher } from './renewed-watcher.js';
 
-const AGAIN_MS = 1000;
 const LOGIN_TIMEOUT_MS = 2000;
 
 const messageSchema = z.object({
@@ -21,34 +19,17 @@ const messageSchema = z.object({
  * A watch through the JSON gateway, as Patroni has one, with the events of the npm client's watcher. That one renews no
  * token, and cannot accept an expired certificate.
  */
-export class GatewayWatcher extends EventEmitter {
-  private readonly stop = new AbortController();
-  private readonly running: Promise<void>;
-
+export class GatewayWatcher extends RenewedWatcher {
   constructor(
     private readonly node: StackNode,
     private readonly prefix: string,
     private fromRevision: number,
   ) {
     super();
-    this.running = this.run();
+    this.begin();
   }
 
-  cancel(): Promise<void> {
-    this.stop.abort();
-    return this.running;
-  }
-
-  /** The observer's reads report a member that does not answer. */
-  private async run(): Promise<void> {
-    const { signal } = this.stop;
-    while (!signal.aborted) {
-      await this.follow().catch(() => undefined);
-      await sleep(AGAIN_MS, signal).catch(() => undefined);
-    }
-  }
-
-  private async follow(): Promise<void> {
+  protected async follow(): Promise<void> {
     const range = prefixRange(this.prefix);
     // For a valid token.
     await postV3(this.node, '/kv/range', JSON.stringify({ ...range, count_only: true }), LOGIN_TIMEOUT_MS);

@@ -1,5 +1,6 @@
 import type { Program } from './program.js';
 import { isSameHost, wayOf, type WayKeys } from './way.js';
+import { programsOnHostOf } from '../layout.js';
 
 /** A container of a twin that has some of the user's programs. A shared host has several, which fail together. */
 export interface ProgramContainer {
@@ -20,9 +21,7 @@ export function containersOf(stack: WayKeys): ProgramContainer[] {
   const { movers, proxies, poolers, atAddress } = wayOf(stack);
   const containers: ProgramContainer[] = [];
   const nodeOn = (host: string): string | undefined =>
-    [host, ...(stack.layout?.sharedHosts?.find((one) => one.includes(host)) ?? [])].find((one) =>
-      one.startsWith('patroni'),
-    );
+    [host, ...programsOnHostOf(host, stack.layout)].find((one) => one.startsWith('patroni'));
   const add = (program: Program, role: ProgramContainer['role'], name: string, host = program.host): void => {
     const known = containers.find((one) => one.name === name);
     if (known) known.programs.push(program);

@@ -1,7 +1,7 @@
 import { NO_HTTP_CHECK } from '../../../cluster/components/haproxy/health-check.js';
 import { useOf, type Listener } from '../../../cluster/components/haproxy/listeners.js';
 import { DCS_SECTIONS } from '../../../cluster/components/patroni/node-config.js';
-import { CLOSED_PORT, type Address, type NodeLayout } from '../../../cluster/topology/layout.js';
+import { programsOnHostOf, CLOSED_PORT, type Address, type NodeLayout } from '../../../cluster/topology/layout.js';
 import type { Warning } from '../../../verdict/rules/rule.js';
 import { assumptionsOf } from '../assumptions.js';
 import { parseProxy } from '../edit-stack.js';
@@ -54,7 +54,7 @@ export function describeCluster(input: Input, warnings: readonly Warning[] = [])
   const numbered = (prefix: string, length: number): string[] =>
     Array.from({ length }, (_one, index) => `${prefix}${index + 1}`);
   const programs = [...numbered('patroni', nodes), ...numbered('dcs', dcsNodes)];
-  const hostOf = (program: string): string => layout.sharedHosts?.find((one) => one.includes(program))?.[0] ?? program;
+  const hostOf = (program: string): string => programsOnHostOf(program, layout)[0] ?? program;
   const entries = entriesOf(input, hostOf);
   const ids = new Set([...programs.map(hostOf), ...entries.flatMap(({ targets }) => targets.map(({ host }) => host))]);
   const hosts = [...ids].map((id) => ({

@@ -5,6 +5,7 @@ import type { Configuration } from '../../../verdict/rules/promises.js';
 import type { Objectives } from '../../../verdict/rules/rule.js';
 import type { Stack } from '../input.js';
 import type { Course, DrillKind, Standard, Steps } from './define-drill.js';
+import { programsOnHostOf } from '../../../cluster/topology/layout.js';
 
 /** What several drills are made of. */
 
@@ -35,7 +36,7 @@ export function holdMs({ patroni }: Configuration, objectives: Objectives): numb
 /** What the drills have in common in which the leader goes for good. */
 export const FAILOVER = {
   demands: ['takeover', 'writes-return', 'old-leader-returns'],
-  weakness: (node, { layout }) => layout?.sharedHosts?.find((programs) => programs.includes(node))?.length ?? 1,
+  weakness: (node, { layout }) => programsOnHostOf(node, layout).length,
 } as const satisfies Partial<DrillKind>;
 
 /** The fault comes right after the leader has renewed its key, when the wait for its expiry is longest. */

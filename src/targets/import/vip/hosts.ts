@@ -1,6 +1,6 @@
 import { isIP } from 'node:net';
 import { basename, dirname } from 'node:path';
-import type { Layout } from '../../../cluster/topology/layout.js';
+import { programsOnHostOf, type Layout } from '../../../cluster/topology/layout.js';
 import { isLocal, isSameHost, LOOPBACK, parseHost } from '../layout/addresses.js';
 import type { Machine, ServiceName } from '../layout/machines.js';
 import type { Network } from '../layout/network.js';
@@ -31,7 +31,7 @@ export class Hosts {
 
   /** The members of the DCS at an address, or on the host with that stand-in. */
   membersAt(host: string): string[] {
-    const beside = this.layout.sharedHosts?.find((some) => some.includes(host)) ?? [host];
+    const beside = programsOnHostOf(host, this.layout);
     return this.members.filter(
       (one) => beside.includes(one) || isSameHost(this.network.standIns.names[one] ?? '', host),
     );
