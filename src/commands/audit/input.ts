@@ -1,4 +1,5 @@
 import { discoverCluster } from '../../cluster/components/patroni/discover.js';
+import { DCS_SECTIONS } from '../../cluster/components/patroni/node-config.js';
 import { restEndpoint } from '../../cluster/components/patroni/rest.js';
 import type { WalReport } from '../../cluster/state/lasting-troubles.js';
 import { readUserText } from '../../core/user-text.js';
@@ -45,7 +46,8 @@ export async function readInput(options: InputOptions, onFiles?: (files: FileLis
   if (options.clients !== undefined) await readClients(options.clients);
   const { sources, files } = await findSources(options);
   if (options.paths) onFiles?.(files);
-  const input = { ...(await readSources(options, sources)), ...(files.taken.length > 0 && { files }) };
+  const read = await readSources(options, sources);
+  const input = { ...read, ...(files.taken.length > 0 && { files: withDcs(files, read) }) };
   const { suite, versions, patroniSource } = options;
   const chosen = Object.entries({ suite, versions, patroniSource }).filter(([, value]) => value !== undefined);
   // The versions that were found for one release say nothing of another.
@@ -57,6 +59,14 @@ export async function readInput(options: InputOptions, onFiles?: (files: FileLis
     await parseImported({ ...input.imported, stack: written }, options);
   } else if (chosen.length > 0) await checkedStack(stack, `${input.stackFile?.path}: `);
   return { ...input, stack };
+}
+
+/** A cluster with another DCS lacks no file of etcd. */
+function withDcs(files: FileList, { imported }: Input): FileList {
+  const nodes = [...(imported?.read.nodes.values() ?? [])];
+  const [dcs, ...others] = DCS_SECTIONS.filter((section) => nodes.some(({ values }) => section in values));
+  if (dcs === undefined || [dcs, ...others].some((section) => section.startsWith('etcd'))) return files;
+  return { ...files, kindsNotGiven: files.kindsNotGiven.filter((kind) => kind !== 'etcd'), otherDcs: dcs };
 }
 
 async function readSources(options: InputOptions, sources: FoundSources['sources']): Promise<Input> {

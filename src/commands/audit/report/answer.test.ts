@@ -87,6 +87,13 @@ describe('the headline', () => {
       /^Nothing found in the files: \S*db1\.yml, .*haproxy\.cfg; no drill has run\. Not judged: etcd\.j2; PgBouncer, etcd/,
     );
   });
+
+  it('asks for no file of etcd where the DCS is another, and says that this was not judged', async () => {
+    const result = await auditStatically({ change: (text) => text.replace(/^etcd3:\n(  .*\n)+/m, 'consul: {}\n') });
+    const page = toMarkdown(auditPage(result));
+    expect(page).toContain("only etcd's files are read");
+    expect(page).toContain('PgBouncer, keepalived and vip-manager: no file was given');
+  });
 });
 
 it('the RTO shows an outage that misses it, rather than a misrouted session', () => {

@@ -16,12 +16,13 @@ export function describeFiles({ subject, files }: Pick<AuditResult, 'subject' | 
   left?: string;
 } {
   if (!files) return { taken: subject };
-  const { taken, left } = files;
+  const { taken, left, otherDcs } = files;
   const missing = programsNotGiven(files);
   const unjudged = [
     left.length > MOST_NAMED.left
       ? `${left.length} files that the report lists`
       : formatList(left.map(({ path }) => path)),
+    otherDcs && `the DCS (${otherDcs})`,
     missing && `${missing}, of which no file was given`,
   ].filter(Boolean);
   const kinds = formatList(taken.map(({ kind }) => nameOfKind(kind)));
@@ -34,7 +35,7 @@ export function describeFiles({ subject, files }: Pick<AuditResult, 'subject' | 
 /** The files that were judged by their kinds, and the others by their reasons. */
 export function filesSection({ files }: AuditResult): Block {
   if (!files) return false;
-  const { taken, left, others } = files;
+  const { taken, left, others, otherDcs } = files;
   const missing = programsNotGiven(files);
   const rows = [...grouped(taken, ({ kind }) => kind)].map(([kind, same]): Row => [
     nameOfKind(kind),
@@ -43,6 +44,7 @@ export function filesSection({ files }: AuditResult): Block {
   const list = [
     ...[...grouped(left, ({ why }) => why)].map(([why, same]) => ({ text: [listPaths(same), `: ${why}`] })),
     ...(others > 0 ? [`${formatCount(others, 'file')} of no known kind`] : []),
+    ...(otherDcs ? [`The DCS (${otherDcs}): only etcd's files are read`] : []),
     ...(missing ? [`${missing}: no file was given`] : []),
   ];
   return {

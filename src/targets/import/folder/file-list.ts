@@ -37,6 +37,8 @@ export interface FileList {
   /** The number of files that have nothing to do with a cluster. */
   others: number;
   kindsNotGiven: FileKind[];
+  /** Patroni's section for the nodes' DCS, where that is not etcd. No file of such a DCS is read. */
+  otherDcs?: string;
 }
 
 /** A file that was known by its content. */
