@@ -88,6 +88,14 @@ describe('an assumption', () => {
   });
 });
 
+it("the page folds the runbook's commands away, and keeps its preconditions in sight", async () => {
+  const [html = ''] = formsOf(await auditStatically({ change: drop('failsafe_mode') }));
+  const inSight = html.replaceAll(/<details>.*?<\/details>/gs, '');
+  expect(html).toContain('<pre');
+  expect(inSight).not.toContain('<pre');
+  expect(inSight).toContain('Before you begin');
+});
+
 describe('a figure', () => {
   const change = all(timers(30, 10, 10), drop('synchronous_mode'), replace('mode: required', 'mode: off'));
   const audit = (rtoMs: number) => auditStatically({ change, objectives: { rtoMs, rpoMs: 0 } }, { haproxy: undefined });

@@ -35,6 +35,7 @@ export function runbookSection(result: AuditResult): Section | undefined {
     { title: 'Before you begin', blocks: { list: preconditions.map(coded) } },
     {
       title: 'Steps',
+      foldedIn: ['html'],
       blocks: [numbered(steps), back.length > 0 && { only: ['terminal'], blocks: 'The way back is in runbook.md.' }],
     },
     {
