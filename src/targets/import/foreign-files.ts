@@ -69,7 +69,9 @@ const KINDS: readonly [sign: RegExp, kind: string, hint?: string][] = [
     fromPod('', 'patronictl -c FILE'),
   ],
   [/^services:/m, 'a Compose file', 'Give it as --compose FILE, or give the files that its containers run with.'],
-  [/^(- (hosts|import_playbook|name|block|ansible\.[\w.]+):)/m, 'an Ansible playbook'],
+  [/^- (hosts|import_playbook|block|ansible\.[\w.]+):/m, 'an Ansible playbook'],
+  // Below a key, any list may have names.
+  [/^([ \t]*(#.*|---.*)?\r?\n)*- name:/, 'an Ansible playbook'],
   [/^\$ANSIBLE_VAULT|^(patroni|postgresql|pg|etcd|dcs|haproxy|ansible)_\w+:/m, 'variables of Ansible'],
   ...OTHER_SOURCES,
   [/^\[Service\]/m, 'a unit of systemd', "Give the file that its ExecStart names, or etcd's unit as --etcd FILE."],

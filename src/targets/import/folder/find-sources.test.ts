@@ -88,6 +88,8 @@ describe('a file is known by its content', () => {
     ['readme.md', `# Set-up\n\n\`\`\`yaml\n${node(1)}\`\`\`\n`, 'a script or a document with settings in it'],
     ['set-up.sh', `cat > patroni.yml <<EOF\n${node(1)}EOF\n`, 'a script or a document with settings in it'],
     ['patroni.yml', '- hosts: patroni\n  tasks: []\n', 'an Ansible playbook'],
+    ['site.yml', '---\n# Roles\n- name: patroni\n  hosts: all\n', 'an Ansible playbook'],
+    ['config.yml', 'contact_links:\n- name: Ask about patroni\n', undefined],
     ['all.yml', 'patroni_ttl: 30\nsynchronous_mode: true\n', 'variables of Ansible'],
     ['map.yml', `kind: ConfigMap\ndata:\n  haproxy.cfg: |\n${HAPROXY.replace(/^/gm, '    ')}`, 'a Kubernetes manifest'],
     ['etcd.service', '[Service]\nExecStart=/usr/bin/etcd --config-file /etc/etcd.yml\n', 'a unit of systemd'],
