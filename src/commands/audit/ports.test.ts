@@ -134,6 +134,11 @@ describe('the rules', () => {
     expect(patched.startsWith(ADMIN + REPORTS)).toBe(true);
   });
 
+  it('name no check of a port for reads that has none', async () => {
+    const { said } = await audit(WRITES + READS.replace('four', 'reads').replace(/^ *option httpchk .*\n/m, ''));
+    expect(said).toContainEqual(expect.stringMatching(/^no-lag-limit: .*\(5434\) does not ask Patroni, and so has no/));
+  });
+
   it.each([
     ['no-shutdown-sessions', '5436', keeping(ADMIN)],
     ['writes-to-replicas', '5436', ADMIN.replace('one', 'primary_direct').replace('/primary', '/health')],

@@ -1,6 +1,6 @@
 import { LAG_PATH } from '../promises.js';
 import { setCheck, setProxy } from '../edit.js';
-import { passedBy } from '../../../cluster/components/haproxy/health-check.js';
+import { NO_HTTP_CHECK, passedBy } from '../../../cluster/components/haproxy/health-check.js';
 import { rule } from '../rule.js';
 import { checkAtRest } from './proxy-servers.js';
 import { shutdownSessionsCaveats } from './frozen-connections.js';
@@ -22,10 +22,14 @@ export const noLagLimit = rule('no-lag-limit', ({ configuration, promises, files
   // So is one to the synchronous standby, which has received every commit.
   if (port?.side !== undefined && / \/(sync|quorum)/.test(port.check)) return undefined;
   const keepsSessions = (port?.valuesOf('on-marked-down') ?? [proxy.onMarkedDown]).some((value) => !value);
+  const flaw =
+    proxy.roCheck === NO_HTTP_CHECK
+      ? 'does not ask Patroni, and so has no limit of lag'
+      : `checks ${proxy.roCheck}, without a limit of lag`;
   return {
     title: 'A replica that falls behind keeps its readers',
     severity: 'advice',
-    text: `the ${port?.label ?? 'port for reads'} checks ${proxy.roCheck}, without a limit of lag: a replica that falls behind keeps its readers`,
+    text: `the ${port?.label ?? 'port for reads'} ${flaw}: a replica that falls behind keeps its readers`,
     symptoms: [{ harm: 'stale-reads', when: ['replica-behind'] }],
     fix: {
       edits: [
