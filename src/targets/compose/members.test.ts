@@ -63,9 +63,24 @@ it('a member whose container has failed is missing, unless --map leaves it out',
   const containers = [
     alive,
     container('db-b', { command: 'patroni', exitCode: 1 }),
-    container('migrations', { command: 'patroni', exitCode: 0 }),
+    container('migrations', { command: 'psql', exitCode: 0 }),
     container('web', { command: 'nginx', exitCode: 1 }),
   ];
   expect(deadMembers(containers, [{ container: alive }], [])).toEqual(['db-b (exited with code 1)']);
   expect(deadMembers(containers, [{ container: alive }], [{ what: 'patroni', service: 'db-a' }])).toEqual([]);
 });
+
+it.each([
+  ['the same command', '/start', '/start', {}, true],
+  ['a file with another number', '/start db1.yml', '/start db2.yml', {}, true],
+  ['a file with another name', 'patroni a.yml', 'patroni b.yml', {}, true],
+  ['a check of the file', 'patroni a.yml', 'patroni --validate-config a.yml', {}, false],
+  ['a run by hand', '/start', '/start', { 'com.docker.compose.oneoff': 'True' }, false],
+])(
+  'after exit code 0, with which a crashed Patroni ends as PID 1: %s',
+  (_what, ofMember, command, labels, isMissing) => {
+    const alive = container('db-a', { command: ofMember });
+    const dead = deadMembers([alive, container('db-b', { command, labels, exitCode: 0 })], [{ container: alive }], []);
+    expect(dead).toEqual(isMissing ? ['db-b (exited with code 0)'] : []);
+  },
+);

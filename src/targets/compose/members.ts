@@ -5,14 +5,16 @@ import { EnvironmentError, messageOf, UsageError } from '../../core/errors.js';
 import { getOnce } from '../../core/http.js';
 import type { Engine } from '../../infra/docker/engine.js';
 import type { PublishedPort, StackNode } from '../../cluster/components/cluster.js';
-import { addressOf, hasFailed, type ProjectContainer } from './containers.js';
+import { addressOf, type ProjectContainer } from './containers.js';
 import type { Mapping } from '../shared/map-option.js';
 import { readMemberSettings, type Login, type MemberSettings } from './member-settings.js';
-import type { Programs } from './programs.js';
+import { programsIn, type Programs } from './programs.js';
 import { reachOf } from './reach.js';
 import type { UsualPort } from './usual-ports.js';
 
 const ANSWER_MS = 2000;
+/** Marks what `docker compose run` has left. */
+const ONE_OFF = 'com.docker.compose.oneoff';
 /** The oldest Patroni that the harness has measured. */
 const OLDEST_PATRONI = '2.0';
 
@@ -68,8 +70,9 @@ export async function findMembers(
 }
 
 /**
- * The services that have ended with an error, and have the image and the command of a member. Without them the cluster
- * would look whole, only smaller. None where `--map patroni=` names the members.
+ * The services that do not run, and would start Patroni or the same as a member. Without them the cluster would look
+ * whole, only smaller. The exit code tells nothing: a Patroni that is PID 1 ends with 0 after a crash too.
+ * None where `--map patroni=` names the members.
  */
 export function deadMembers(
   containers: readonly ProjectContainer[],
@@ -77,11 +80,21 @@ export function deadMembers(
   map: readonly Mapping[],
 ): string[] {
   if (map.some(({ what }) => what === 'patroni')) return [];
-  const kindOf = ({ inspected: { Config } }: ProjectContainer) => JSON.stringify([Config.Image, Config.Cmd]);
+  const commandOf = ({ inspected: { Config } }: ProjectContainer): string =>
+    [Config.Entrypoint, Config.Cmd].flat().filter(Boolean).join(' ');
+  // The files of the members differ in their numbers, as do the images that Compose builds for them.
+  const kindOf = (one: ProjectContainer): string =>
+    `${one.inspected.Config.Image} ${commandOf(one)}`.replaceAll(/\d+/g, '');
   const ofMembers = members.map(({ container }) => kindOf(container));
   return containers
-    .filter((one) => hasFailed(one) && ofMembers.includes(kindOf(one)))
+    .filter(({ inspected: { State, Config } }) => !State.Running && Config.Labels[ONE_OFF] !== 'True')
+    .filter((one) => ofMembers.includes(kindOf(one)) || isDaemon(commandOf(one)))
     .map(({ service, inspected }) => `${service} (exited with code ${inspected.State.ExitCode})`);
+}
+
+/** An option such as `--validate-config` makes a job of Patroni. */
+function isDaemon(command: string): boolean {
+  return programsIn([command]).has('patroni') && !command.includes(' --');
 }
 
 async function identify(
