@@ -87,9 +87,10 @@ describe('a compose project', () => {
     const project = ['--compose', 'compose/examples/lab-c/docker-compose.yml', '--allow-faults'];
     const chosen = ['--drills', 'dcs-lost,disk-stalls', '--clients', 'psycopg', '--rto', '45s'];
     const { stdout, stderr, exitCode } = await startCli(['audit', ...project, ...chosen, '--out', REPORTS, '--json']);
-    const { findings, drills, remedies } = JSON.parse(stdout) as AuditResult;
+    const { findings, drills, remedies, record } = JSON.parse(stdout) as AuditResult;
     expect(findings[0], stderr).toMatchObject({ cause: { rule: 'no-failsafe', fix: { status: 'not-tried' } } });
-    expect(drills.map(({ state }) => state)).toEqual(['harm', 'skipped']);
+    expect(drills.map(({ state }) => state)).toEqual(['harm']);
+    expect(record?.leftOut.find(({ name }) => name === 'disk-stalls')?.reason).toContain('on a twin');
     expect(drills[0]?.measures.map(({ text }) => text)).toContainEqual(expect.stringContaining('psycopg'));
     expect(remedies).toMatchObject({ patchCommand: null, editConfig: expect.stringContaining('failsafe') as string });
     expect(exitCode).toBe(1);
