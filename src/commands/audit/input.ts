@@ -1,9 +1,10 @@
+import { DCS_MODELS, isDcs } from '../../cluster/components/dcs-models.js';
 import { discoverCluster } from '../../cluster/components/patroni/discover.js';
 import { DCS_SECTIONS } from '../../cluster/components/patroni/node-config.js';
 import { restEndpoint } from '../../cluster/components/patroni/rest.js';
 import type { WalReport } from '../../cluster/state/lasting-troubles.js';
 import { readUserText } from '../../core/user-text.js';
-import type { FileList } from '../../targets/import/folder/file-list.js';
+import { FILE_KINDS, type FileList } from '../../targets/import/folder/file-list.js';
 import { findSources, type FoundSources } from '../../targets/import/folder/find-sources.js';
 import { importWithDefaults, type ImportedStack } from '../../targets/import/import-stack.js';
 import { parseImported } from '../../targets/import/parse-imported.js';
@@ -64,9 +65,11 @@ export async function readInput(options: InputOptions, onFiles?: (files: FileLis
 /** A cluster with another DCS lacks no file of etcd. */
 function withDcs(files: FileList, { imported }: Input): FileList {
   const nodes = [...(imported?.read.nodes.values() ?? [])];
-  const [dcs, ...others] = DCS_SECTIONS.filter((section) => nodes.some(({ values }) => section in values));
-  if (dcs === undefined || [dcs, ...others].some((section) => section.startsWith('etcd'))) return files;
-  return { ...files, kindsNotGiven: files.kindsNotGiven.filter((kind) => kind !== 'etcd'), otherDcs: dcs };
+  const dcs = DCS_SECTIONS.find((section) => nodes.some(({ values }) => section in values));
+  if (dcs === undefined) return files;
+  const unused = FILE_KINDS.filter((kind) => isDcs(kind) && !(dcs in DCS_MODELS[kind].sections));
+  if (unused.length === 0) return files;
+  return { ...files, kindsNotGiven: files.kindsNotGiven.filter((kind) => !unused.includes(kind)), otherDcs: dcs };
 }
 
 async function readSources(options: InputOptions, sources: FoundSources['sources']): Promise<Input> {
