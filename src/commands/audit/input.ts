@@ -1,6 +1,6 @@
 import { DCS_MODELS, isDcs } from '../../cluster/components/dcs-models.js';
 import { discoverCluster } from '../../cluster/components/patroni/discover.js';
-import { DCS_SECTIONS } from '../../cluster/components/patroni/node-config.js';
+import { usedDcsSection } from '../../cluster/components/patroni/node-config.js';
 import { restEndpoint } from '../../cluster/components/patroni/rest.js';
 import type { WalReport } from '../../cluster/state/lasting-troubles.js';
 import { readUserText } from '../../core/user-text.js';
@@ -65,7 +65,7 @@ export async function readInput(options: InputOptions, onFiles?: (files: FileLis
 /** A cluster with another DCS lacks no file of etcd. */
 function withDcs(files: FileList, { imported }: Input): FileList {
   const nodes = [...(imported?.read.nodes.values() ?? [])];
-  const dcs = DCS_SECTIONS.find((section) => nodes.some(({ values }) => section in values));
+  const dcs = usedDcsSection(...nodes.map(({ values }) => values));
   if (dcs === undefined) return files;
   const unused = FILE_KINDS.filter((kind) => isDcs(kind) && !(dcs in DCS_MODELS[kind].sections));
   if (unused.length === 0) return files;

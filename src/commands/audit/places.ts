@@ -1,5 +1,5 @@
 import { lineOfSetting, listenerOf } from '../../cluster/components/haproxy/edit-file.js';
-import { DCS_SECTIONS, valueAt } from '../../cluster/components/patroni/node-config.js';
+import { usedDcsSection, valueAt } from '../../cluster/components/patroni/node-config.js';
 import { tryPyYaml } from '../../cluster/components/patroni/pyyaml.js';
 import { PATRONI_IN, withNamesOf } from '../../cluster/components/patroni/versions.js';
 import { shownPath } from '../../core/shown-path.js';
@@ -53,10 +53,7 @@ function inSources(
     case 'node':
       return lineIn(setting.node === undefined ? first : nodes.get(setting.node), setting.path);
     case 'dcs-members':
-      return (
-        legend?.places['dcsNodes'] ??
-        lineIn(first, [DCS_SECTIONS.find((name) => first?.keys.includes(name)) ?? '', 'hosts'])
-      );
+      return legend?.places['dcsNodes'] ?? lineIn(first, [usedDcsSection(first?.values) ?? '', 'hosts']);
     case 'layout': {
       const line = haproxyLines[Number(setting.path.split('haproxy:')[1]) - 1];
       return haproxy && line !== undefined ? fileLineOf(haproxy, line) : legend?.places[setting.path];

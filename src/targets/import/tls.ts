@@ -7,7 +7,7 @@ import {
   withPlainChecks,
   withTlsChecks,
 } from '../../cluster/components/haproxy/tls-checks.js';
-import { DCS_SECTIONS, valueAt } from '../../cluster/components/patroni/node-config.js';
+import { usedDcsSection, valueAt } from '../../cluster/components/patroni/node-config.js';
 import {
   isTruthy,
   parseBoolean,
@@ -90,7 +90,7 @@ function hasRestTls(node: Section): boolean {
 }
 
 function hasDcsTls(node: Section, hasOwnEtcd: boolean): boolean {
-  const name = DCS_SECTIONS.find((key) => key in node.values);
+  const name = usedDcsSection(node.values);
   if (name === undefined) return false;
   const section = node.section(name);
   const { use_ssl: usesSsl, cert } = section.values;

@@ -1,6 +1,6 @@
 import { DCS_OF_PODS } from '../../cluster/components/dcs-models.js';
 import { DCS } from '../../cluster/components/dcs-registry.js';
-import { DCS_SECTIONS, valueAt } from '../../cluster/components/patroni/node-config.js';
+import { usedDcsSection, valueAt } from '../../cluster/components/patroni/node-config.js';
 import { isTruthy, scalarText, sectionOf } from '../../cluster/components/patroni/values.js';
 import type { DrillPods } from './pods.js';
 import { messageOf, NotPossibleError } from '../../core/errors.js';
@@ -136,7 +136,7 @@ export async function findOnPods(named: NamedPods): Promise<FoundProject> {
 
 /** With Patroni's defaults (dcs/kubernetes.py). @throws NotPossibleError for another DCS. */
 function dcsOf(patroni: PodPatroni, scope: string): { labels: Labels; kind: string; roleLabels: string[] } {
-  const section = DCS_SECTIONS.find((key) => key in patroni.values);
+  const section = usedDcsSection(patroni.values);
   if (section !== DCS_OF_PODS)
     throw new NotPossibleError(
       `${scope} has its keys in ${section ?? 'no known DCS'}: a run on pods needs them in Kubernetes`,

@@ -3,7 +3,7 @@ import type { PublishedPort, StackNode } from '../../cluster/components/cluster.
 import { DCS_MODELS, DCS_NAMES } from '../../cluster/components/dcs-models.js';
 import { DCS } from '../../cluster/components/dcs-registry.js';
 import type { KeyPlace } from '../../cluster/components/dcs.js';
-import { DCS_SECTIONS, listOf, valueAt } from '../../cluster/components/patroni/node-config.js';
+import { listOf, usedDcsSection, valueAt } from '../../cluster/components/patroni/node-config.js';
 import { messageOf } from '../../core/errors.js';
 import { timeout } from '../../core/timeouts.js';
 import type { Host } from '../inspect/connect.js';
@@ -110,7 +110,7 @@ export async function findDcs(
 }
 
 function sectionOf({ values }: Patroni): string {
-  return DCS_SECTIONS.find((key) => key in values) ?? '';
+  return usedDcsSection(values) ?? '';
 }
 
 function roleOf(patroni: Patroni): (typeof DCS_NAMES)[number] | undefined {

@@ -14,6 +14,11 @@ export const DCS_SECTIONS: readonly string[] = [
   'zookeeper',
 ];
 
+/** The name of the section that Patroni takes its DCS from, among those that any of these configurations has. */
+export function usedDcsSection(...configs: readonly (Mapping | undefined)[]): string | undefined {
+  return DCS_SECTIONS.find((name) => configs.some((config) => config && name in config));
+}
+
 /** The variables after `PATRONI_`, in lower case, and the paths that they set (docs/ENVIRONMENT.rst). */
 const VARIABLES: readonly [RegExp, string][] = [
   [/^(name|namespace|scope)$/, '$1'],

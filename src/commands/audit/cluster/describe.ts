@@ -1,6 +1,6 @@
 import { NO_HTTP_CHECK } from '../../../cluster/components/haproxy/health-check.js';
 import { useOf, type Listener } from '../../../cluster/components/haproxy/listeners.js';
-import { DCS_SECTIONS } from '../../../cluster/components/patroni/node-config.js';
+import { usedDcsSection } from '../../../cluster/components/patroni/node-config.js';
 import { programsOnHostOf, CLOSED_PORT, type Address, type NodeLayout } from '../../../cluster/topology/layout.js';
 import type { Warning } from '../../../verdict/rules/rule.js';
 import { assumptionsOf } from '../assumptions.js';
@@ -74,7 +74,7 @@ function programOf(program: string, input: Input): ClusterHost['programs'][numbe
       facts: factsOf(program, input.stack.layout?.nodes[program] ?? {}, input),
     };
   const [file] = input.imported?.read.nodes.values() ?? [];
-  const kind = DCS_SECTIONS.find((name) => file && name in file.values)?.replace(/3$/, '') ?? 'DCS';
+  const kind = usedDcsSection(file?.values)?.replace(/3$/, '') ?? 'DCS';
   const isKnown = input.stack.dcsNodes !== undefined || program === 'dcs1' || input.imported?.legend?.names[program];
   return { kind: 'dcs', name: `${kind} member ${program.slice(3)}${isKnown ? '' : ' (assumed)'}`, facts: [] };
 }

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { DCS_SECTIONS, listOf, valueAt } from '../../../cluster/components/patroni/node-config.js';
+import { listOf, usedDcsSection, valueAt } from '../../../cluster/components/patroni/node-config.js';
 import { tryPyYaml } from '../../../cluster/components/patroni/pyyaml.js';
 import { scalarText, sectionOf, type Mapping } from '../../../cluster/components/patroni/values.js';
 import { UsageError } from '../../../core/errors.js';
@@ -51,7 +51,7 @@ const answerSchema = z.union([
 ]);
 
 function dcsOf({ values }: Patroni): [name: string, section: Mapping] {
-  const name = DCS_SECTIONS.find((key) => key in values) ?? 'the DCS';
+  const name = usedDcsSection(values) ?? 'the DCS';
   return [name, sectionOf(values[name])];
 }
 

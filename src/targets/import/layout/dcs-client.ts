@@ -1,4 +1,4 @@
-import { DCS_SECTIONS, listOf } from '../../../cluster/components/patroni/node-config.js';
+import { listOf, usedDcsSection } from '../../../cluster/components/patroni/node-config.js';
 import { isTruthy, scalarText, type Mapping } from '../../../cluster/components/patroni/values.js';
 import type { NodeLayout } from '../../../cluster/topology/layout.js';
 import { placeholderIn } from '../placeholders.js';
@@ -19,7 +19,7 @@ export function takeDcsClient(
   { file, network, findings, locate }: NodeContext,
   hasEtcdFiles: boolean,
 ): NodeLayout['dcsClient'] {
-  const name = DCS_SECTIONS.find((key) => file && key in file.values) ?? '';
+  const name = usedDcsSection(file?.values) ?? '';
   const api = API_OF[name];
   if (!file || !api || (api === 3 && !hasEtcdFiles)) return undefined;
   locate('dcsClient', file.place(name));

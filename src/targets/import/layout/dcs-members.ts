@@ -1,6 +1,6 @@
 import { isIP } from 'node:net';
 import { DCS_MODELS } from '../../../cluster/components/dcs-models.js';
-import { DCS_SECTIONS, listOf } from '../../../cluster/components/patroni/node-config.js';
+import { listOf, usedDcsSection } from '../../../cluster/components/patroni/node-config.js';
 import { isTruthy } from '../../../cluster/components/patroni/values.js';
 import { USUAL_PORTS } from '../../../cluster/components/usual-ports.js';
 import { MOST_NODES } from '../../../cluster/topology/custom-parts.js';
@@ -104,7 +104,7 @@ function hasIp({ addresses }: Machine): boolean {
 }
 
 function dcsName({ file }: Machine): string | undefined {
-  return DCS_SECTIONS.find((name) => file && name in file.values);
+  return usedDcsSection(file?.values);
 }
 
 /** A node without a file lists what the first file lists; where that is only the member beside it, its own. */

@@ -1,5 +1,5 @@
 import { readDynamicConfig } from '../../../cluster/components/patroni/dynamic-config.js';
-import { DCS_SECTIONS } from '../../../cluster/components/patroni/node-config.js';
+import { usedDcsSection } from '../../../cluster/components/patroni/node-config.js';
 import { isTruthy, parseInteger } from '../../../cluster/components/patroni/values.js';
 import type { Layout, Legend, NodeLayout } from '../../../cluster/topology/layout.js';
 import type { Program } from '../../../cluster/topology/programs/program.js';
@@ -71,7 +71,7 @@ function identityOf({ machine, network, locate }: NodeContext, files: readonly S
   const part = (one: Section, key: string, unset?: string): string | undefined =>
     [one, ...files].map(({ values }) => decidedText(values[key] ?? unset)).find(Boolean);
   const dcsOf = (one: Section): string =>
-    [one, ...files].flatMap(({ values }) => DCS_SECTIONS.filter((key) => key in values))[0] ?? '';
+    [one, ...files].flatMap(({ values }) => usedDcsSection(values) ?? [])[0] ?? '';
   const pathOf = (one: Section): string =>
     `${dcsOf(one)}/${part(one, 'namespace', 'service')}/${part(one, 'scope')}/`.replaceAll(/\/+/g, '/');
   const cluster = [...new Set(files.map(pathOf))].indexOf(pathOf(file)) + 1;

@@ -1,5 +1,5 @@
 import { isIP } from 'node:net';
-import { DCS_SECTIONS, listOf, valueAt } from '../../../cluster/components/patroni/node-config.js';
+import { listOf, usedDcsSection, valueAt } from '../../../cluster/components/patroni/node-config.js';
 import { scalarText, sectionOf, type Mapping } from '../../../cluster/components/patroni/values.js';
 import { USUAL_PORTS } from '../../../cluster/components/usual-ports.js';
 import {
@@ -38,7 +38,7 @@ const DEFAULTS: Partial<Record<SettingName, string>> = {
 /** Patroni's section for the DCS, by its name. */
 export function dcsSectionOf({ hosts }: VipContext): [name: string | undefined, values: Mapping] {
   const values = hosts.machineOf('patroni1').file?.values ?? {};
-  const name = DCS_SECTIONS.find((one) => one in values);
+  const name = usedDcsSection(values);
   return [name, sectionOf(values[name ?? ''])];
 }
 

@@ -1,5 +1,5 @@
 import { passedBy } from '../../../cluster/components/haproxy/health-check.js';
-import { DCS_SECTIONS, valueAt } from '../../../cluster/components/patroni/node-config.js';
+import { usedDcsSection, valueAt } from '../../../cluster/components/patroni/node-config.js';
 import { scalarText } from '../../../cluster/components/patroni/values.js';
 import { isSince } from '../../../cluster/components/patroni/versions.js';
 import { USUAL_PORTS } from '../../../cluster/components/usual-ports.js';
@@ -157,7 +157,7 @@ function endpointsOf({ endpoints, host: own }: Manager): { host: string; port: n
 /** Whether it looks into another store than Patroni writes to. etcd keeps the keys of its two APIs apart. */
 function blameDcs({ nodes }: Files, manager: Manager): Flaw | undefined {
   const { dcsType, version } = manager;
-  const section = DCS_SECTIONS.find((name) => nodes.some(({ written }) => written && name in written));
+  const section = usedDcsSection(...nodes.map(({ written }) => written));
   if (section === undefined) return undefined;
   const [own, theirs] = [dcsType.value, section].map((name) => name.replace(/3$/, ''));
   const remedy = `set \`dcs-type: patroni\` with vip-manager ${PATRONI_RELEASE} or later`;
