@@ -50,10 +50,15 @@ export function wrap(text: string, width: number, unbroken?: readonly string[]):
   return lines;
 }
 
+const BEFORE_UNIT = /(?<=\d) (?=(ms|s|min)\b)/g;
+
 function wordsOf(line: string, unbroken: readonly string[]): string[] {
   // `line` has no control characters, so one can stand in for the spaces that must stay.
   const joined = unbroken.reduce((text, one) => text.replaceAll(one, () => one.replaceAll(' ', '\0')), line);
-  return joined.split(/ +/).map((word) => word.replaceAll('\0', ' '));
+  return joined
+    .replace(BEFORE_UNIT, '\0')
+    .split(/ +/)
+    .map((word) => word.replaceAll('\0', ' '));
 }
 
 /** Wrapped text, with every line indented. */

@@ -1,0 +1,10 @@
+import { expect, it } from 'vitest';
+import { wrap } from './text.js';
+
+it.each(['45 s.', '250 ms', '2 min,'])('keeps the time "%s" on one line', (time) => {
+  expect(wrap(`it takes over ${time}`, 17)).toEqual(['it takes over', time]);
+});
+
+it('breaks between a number and a word that only begins like a unit', () => {
+  expect(wrap('it has found 45 stale writes', 17)).toEqual(['it has found 45', 'stale writes']);
+});
