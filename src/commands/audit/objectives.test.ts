@@ -169,7 +169,7 @@ describe('a pass', () => {
     const runs = { 'host-dies': { other: { writes } } };
     expect(await rpoOf(runs)).toEqual([expect.stringContaining('had 3, and 1 of them is lost, and 1 may be.')]);
     expect((await judgedBy(plan, runs)).headline).toContain(
-      '3 commits returned without a standby after a cancel, 1 of them lost.',
+      '3 commits returned without a standby after a cancel, 1 of them lost, and 1 may be.',
     );
   });
 

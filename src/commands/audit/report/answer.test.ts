@@ -63,6 +63,21 @@ describe('the headline', () => {
     expect((await audited({ 'host-dies': 'skipped' })).headline).toMatch(/^No drill has a result/);
   });
 
+  it('does not say that no write was lost where a drill could not tell, and counts the drill that it quotes', async () => {
+    const result = await audited({ 'host-dies': { downMs: 20_000 }, 'patroni-frozen': {} });
+    const drills = result.drills.map((drill) => {
+      const measures = drill.measures.map((one) => (one.kind === 'loss' ? { ...one, doubt: 'No final read.' } : one));
+      return drill.name === 'host-dies' ? { ...drill, state: 'inconclusive' as const, measures } : drill;
+    });
+    expect(headlineOf({ ...result, drills })).toMatch(/^In 2 drills, at worst the death .* 20\.0 s \(RTO 45 s\)\. All/);
+  });
+
+  it('does not say so either where the fate of a cancelled commit is unknown', async () => {
+    const result = await audited({ 'host-dies': {} });
+    const drills = result.drills.map((drill) => ({ ...drill, cancelled: { count: 1, lost: 0, unknown: 1 } }));
+    expect(headlineOf({ ...result, drills })).toMatch(/\(RTO 45 s\)\. All .* 0 of them lost, and 1 may be\.$/);
+  });
+
   it('says for which way the RTO holds, where no proxy was given', async () => {
     const result = await audited({ 'host-dies': {} });
     const objectives = result.objectives.map((one) => ({ ...one, state: 'met' as const }));

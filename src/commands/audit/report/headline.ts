@@ -7,8 +7,16 @@ import { byGravity } from '../diagnose.js';
 import { drillNamed } from '../drills/registry.js';
 import { NO_RULE } from '../findings.js';
 import { cancelledIn, observationsOf } from '../outcomes.js';
-import { allDrills, type Finding, type ObjectiveOutcome, type Observation, type Remark } from '../result.js';
+import {
+  allDrills,
+  type DrillOutcome,
+  type Finding,
+  type ObjectiveOutcome,
+  type Observation,
+  type Remark,
+} from '../result.js';
 import type { Judged } from '../verdict.js';
+import { measureOf } from './drill-rows.js';
 import { describeFiles } from './files.js';
 import { listObjectives, nameOfObjective, sentence, shownObjectives, titleOf } from './words.js';
 
@@ -18,11 +26,12 @@ import { listObjectives, nameOfObjective, sentence, shownObjectives, titleOf } f
  */
 export function headlineOf(judged: Judged): string {
   const { state, record, unmatchedAcceptances: unmatched = [] } = judged;
-  const { count, lost } = cancelledIn(allDrills(judged));
+  const { count, lost, unknown } = cancelledIn(allDrills(judged));
+  const fate = `${lost} of them lost${unknown > 0 ? `, and ${unknown} may be` : ''}`;
   const sentences = [
     ...(state === 'static' ? ofFiles(judged) : ofDrills(judged)),
     describeWay(judged),
-    count > 0 && `${formatCount(count, 'commit')} returned without a standby after a cancel, ${lost} of them lost`,
+    count > 0 && `${formatCount(count, 'commit')} returned without a standby after a cancel, ${fate}`,
     unmatched.length > 0 && `Accepted, but not found: ${unmatched.join(', ')}`,
     state === 'incomplete' && `The ${record ? 'drills have' : 'audit has'} not ended`,
   ];
@@ -79,8 +88,8 @@ function ofDrills(judged: Judged): Sentences {
   if (undecided === undefined)
     return [costs === undefined ? 'All objectives met' : `All objectives met: ${costs}`, firstStep(judged)];
   if (costs === undefined) return ['No drill has a result, so no objective is decided'];
-  const { length } = allDrills(judged).filter(({ state }) => state === 'passed' || state === 'harm');
-  return [`In ${formatCount(length, 'drill')}, ${costs}`, undecided];
+  const { size } = new Set(observationsOf(allDrills(judged)).map(({ drill }) => drill));
+  return [`In ${formatCount(size, 'drill')}, ${costs}`, undecided];
 }
 
 const UNTESTED: Readonly<Record<NonNullable<ObjectiveOutcome['untested']>, string>> = {
@@ -119,10 +128,16 @@ function describeWorstCosts(judged: Judged): string | undefined {
   const others = judged.objectives.flatMap(({ name, worst }) => (worst && name !== 'rto' ? worst : []));
   if (!longest && others.length === 0) return undefined;
   const costs = longest?.value ? [longest, ...others] : others;
-  const losses = seen.filter(({ kind }) => kind === 'loss');
-  const isKept = losses.length > 0 && losses.every(({ value }) => value === 0) && !cancelledIn(allDrills(judged)).lost;
   const worst = costs.length > 0 ? `at worst ${describeCosts(costs, judged)}` : 'no failure stopped the writes';
-  return isKept ? `${worst}, and no acknowledged write was lost` : worst;
+  return isEveryWriteKept(allDrills(judged)) ? `${worst}, and no acknowledged write was lost` : worst;
+}
+
+/** Every drill that has run must have shown it: one that could not tell may have lost writes. */
+function isEveryWriteKept(drills: readonly DrillOutcome[]): boolean {
+  const { lost, unknown } = cancelledIn(drills);
+  const hasKept = ({ run, measures }: DrillOutcome): boolean =>
+    run === null || measureOf(measures, 'loss')?.value === 0;
+  return lost + unknown === 0 && drills.every(hasKept);
 }
 
 /** "the loss of the DCS stopped writes for 64.7 s (RTO 45 s), and a hung Patroni left two primaries" */
