@@ -2,10 +2,11 @@ import type Docker from 'dockerode';
 import { PROCESS_MODELS, PROCESS_NAMES } from '../../cluster/components/process-models.js';
 import type { ProgramName } from '../../cluster/components/host.js';
 import type { StackNode } from '../../cluster/components/cluster.js';
+import { MOVERS } from '../../cluster/topology/programs/program.js';
 import type { Engine } from '../../infra/docker/engine.js';
 import { inspectProgram } from '../inspect/inspect.js';
 import { programOfNode, runningOf } from '../inspect/running.js';
-import { findVirtualIps, MOVERS } from '../inspect/virtual-ips.js';
+import { findVirtualIps } from '../inspect/virtual-ips.js';
 import { surveyHost, VIP_MANAGER } from '../inspect/survey.js';
 import { remotesOf } from '../../infra/remote/remotes.js';
 

@@ -5,7 +5,7 @@ import { OWN_DIRECTORY, POSTGRES_SOCKETS } from '../../cluster/components/pgboun
 import { USUAL_PORTS } from '../../cluster/components/usual-ports.js';
 import type { Change } from '../../cluster/topology/changes.js';
 import { CLOSED_PORT } from '../../cluster/topology/layout.js';
-import type { Program } from '../../cluster/topology/programs/program.js';
+import { MOVERS, type Program } from '../../cluster/topology/programs/program.js';
 import { addressStandIn } from '../../cluster/topology/programs/stand-ins.js';
 import { isLocal, isWildcard, LOOPBACK, parseHost } from './layout/addresses.js';
 import {
@@ -184,7 +184,7 @@ export function listenAddresses(site: Site): { value: string; fate?: Fate | unde
     return there && addressStandIn(there.startsWith('vip') || !isCopy ? there : own);
   });
   const value = [...new Set(found.map((host) => host ?? addressStandIn(own)))].join(',');
-  const isEntrance = !site.isBeside && !hostsWith(site.programs, 'keepalived', 'vip-manager').includes(own);
+  const isEntrance = !site.isBeside && !hostsWith(site.programs, ...MOVERS).includes(own);
   if (isEntrance && value === LOOPBACK) {
     const why =
       "assumed: the applications run on PgBouncer's host, since no other can connect; the twin's listens on all addresses";

@@ -1,7 +1,7 @@
 import { boundPorts, type Listener } from '../../cluster/components/haproxy/listeners.js';
 import { isSocketDirectory, type Database } from '../../cluster/components/pgbouncer/config-file.js';
 import { USUAL_PORTS } from '../../cluster/components/usual-ports.js';
-import type { Program, ProgramName } from '../../cluster/topology/programs/program.js';
+import { MOVERS, type Program, type ProgramName } from '../../cluster/topology/programs/program.js';
 import type { HaproxyPlan } from './haproxy-plan.js';
 import type { HaproxySource } from './haproxy-source.js';
 import { isLocal, isSameHost, parseHost } from './layout/addresses.js';
@@ -110,7 +110,7 @@ export function guessHosts(
   const [targets = [OWN], listens = []] = [write?.hosts, source.listens.hosts].map((hosts) =>
     hosts?.map((host) => hostAt(host, around) ?? ''),
   );
-  const movers = hostsWith(programs, 'keepalived', 'vip-manager');
+  const movers = hostsWith(programs, ...MOVERS);
   const [target = ''] = targets;
   const isToOwn = targets.length === 1 && target === OWN;
   const isOneNode = targets.length === 1 && target.startsWith('patroni');

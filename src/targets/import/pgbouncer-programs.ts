@@ -1,7 +1,7 @@
 import { basename } from 'node:path';
 import { listOf } from '../../cluster/components/patroni/node-config.js';
 import type { Change } from '../../cluster/topology/changes.js';
-import type { Program } from '../../cluster/topology/programs/program.js';
+import { MOVERS, type Program } from '../../cluster/topology/programs/program.js';
 import { addressStandIn, placeKey } from '../../cluster/topology/programs/stand-ins.js';
 import type { Suite } from '../../infra/images/packages.js';
 import { decidedText } from './layout/addresses.js';
@@ -120,7 +120,7 @@ function assumptionsOf({ source, isBeside }: Placed, twin: Twin): Change[] {
   const at = source.host === undefined ? basename(source.path) : source.path;
   if (isBeside && servers?.every(({ reaches }) => reaches !== 'pooler' && reaches !== 'closed'))
     changes.push({ at, was: 'PgBouncer', why: "kept, but in no drill: HAProxy's port for writes leads past it" });
-  if (isBeside && hostsWith(programs, 'haproxy', 'keepalived', 'vip-manager').length === 0) {
+  if (isBeside && hostsWith(programs, 'haproxy', ...MOVERS).length === 0) {
     const why = "kept, but in no drill: no file says how applications find the leader's PgBouncer";
     changes.push({ at, was: 'PgBouncer', why, replaces: 'way' });
   }

@@ -8,6 +8,7 @@ import {
   vipManagerIps,
   type Entry,
 } from '../../cluster/components/vip-manager/config-file.js';
+import { isMover } from '../../cluster/topology/programs/program.js';
 import { timeout } from '../../core/timeouts.js';
 import type { FileLine } from '../../core/user-text.js';
 import type { Remote } from '../../infra/remote/remote.js';
@@ -41,10 +42,8 @@ for file; do show "$file" 0 ''; done`;
 
 const KEEPALIVED_FILES = ['/etc/keepalived/keepalived.conf', '/usr/local/etc/keepalived/keepalived.conf'];
 
-export const MOVERS = ['keepalived', 'vip-manager'] as const;
-
 export function movesVirtualIps({ name }: HostProgram): boolean {
-  return MOVERS.some((mover) => mover === name);
+  return isMover(name);
 }
 
 /**

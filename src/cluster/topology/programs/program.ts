@@ -6,8 +6,14 @@ import { checkSchema } from '../../components/keepalived/check.js';
  * and the rules read them. Each line is kept, with stand-ins for addresses, secrets, paths and sizes.
  */
 
-const PROGRAM_NAMES = ['etcd', 'haproxy', 'pgbouncer', 'keepalived', 'vip-manager'] as const;
+/** The programs that move a virtual IP between hosts. */
+export const MOVERS = ['keepalived', 'vip-manager'] as const;
+const PROGRAM_NAMES = ['etcd', 'haproxy', 'pgbouncer', ...MOVERS] as const;
 export type ProgramName = (typeof PROGRAM_NAMES)[number];
+
+export function isMover(program: string): boolean {
+  return MOVERS.some((mover) => mover === program);
+}
 
 /** `proxy<n>` has neither a node nor a member of the DCS. `layout.sharedHosts` says which of the others are one. */
 const host = z.string().regex(/^(patroni|dcs|proxy)[1-9]$/, 'expected a host: patroni1, dcs1 or proxy1');

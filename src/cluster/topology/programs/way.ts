@@ -3,7 +3,7 @@ import { listenersOfStack } from '../../components/haproxy/listeners.js';
 import { parsePgbouncerConfig } from '../../components/pgbouncer/config-file.js';
 import { USUAL_PORTS } from '../../components/usual-ports.js';
 import type { Layout } from '../layout.js';
-import type { Program, ProgramName } from './program.js';
+import { MOVERS, type Program, type ProgramName } from './program.js';
 import { hostOfStandIn } from './stand-ins.js';
 
 /** The keys of a stack that decide how applications reach the cluster. */
@@ -32,7 +32,7 @@ export interface Way {
 /** The way that a stack's programs make. The twin's load takes it, and the rules follow it. */
 export function wayOf({ programs = [], haproxy, layout }: WayKeys): Way {
   const named = (...names: ProgramName[]): Program[] => programs.filter(({ program }) => names.includes(program));
-  const [movers, poolers, listed] = [named('keepalived', 'vip-manager'), named('pgbouncer'), named('haproxy')];
+  const [movers, poolers, listed] = [named(...MOVERS), named('pgbouncer'), named('haproxy')];
   const proxies: Program[] =
     listed.length === 0 && haproxy !== undefined ? [{ program: 'haproxy', host: 'proxy1' }] : listed;
   const upstream = poolers.map((pooler) => upstreamOf(pooler, layout)).find(Boolean);

@@ -5,13 +5,12 @@ import { escaped } from '../custom-haproxy.js';
 import type { TwinHosts } from '../twin/hosts.js';
 import { PREFIX_LENGTH } from '../twin/variables.js';
 import type { ProgramContainer } from './containers.js';
-import type { Program } from './program.js';
+import { isMover, type Program } from './program.js';
 import type { RunnerContext } from './runner.js';
 import { RUNNERS } from './runners.js';
 import { ADDRESS_STAND_IN } from './stand-ins.js';
 import { supervised, supervisorsOf } from './supervised.js';
 
-const MOVERS: readonly Program['program'][] = ['keepalived', 'vip-manager'];
 const WITH_PORT = new RegExp(`${ADDRESS_STAND_IN.source}(:(\\d+))?`, 'g');
 
 /** The plan in which each container runs the user's programs, on their files with the twin's addresses. */
@@ -53,7 +52,7 @@ function serviceOf(
         runner.service(program, { ...contextOf(program, { container, programs, hosts }), hasTls }),
       ] as const,
   );
-  const movesAddress = container.programs.some(({ program }) => MOVERS.includes(program));
+  const movesAddress = container.programs.some(({ program }) => isMover(program));
   const needs = programs.flatMap((one) => (container.role === 'patroni' && RUNNERS[one.program]?.onNodes?.(one)) || []);
   const otherFiles = Object.fromEntries(needs.flatMap(({ files }) => Object.entries(files)));
   const service = joined(compose[container.name] ?? {}, {
@@ -74,7 +73,7 @@ function serviceOf(
  * does not hold: no file tells whether the user's hosts allow that.
  */
 function sysctlsOf({ programs }: ProgramContainer): Record<string, string> {
-  const hasProxy = programs.some(({ program }) => !MOVERS.includes(program));
+  const hasProxy = programs.some(({ program }) => !isMover(program));
   return { 'net.ipv4.ip_forward': '0', ...(hasProxy && { 'net.ipv4.ip_nonlocal_bind': '1' }) };
 }
 
