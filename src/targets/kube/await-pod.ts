@@ -1,5 +1,5 @@
 import { timeout } from '../../core/timeouts.js';
-import { waitFor, type Seen } from '../../core/wait.js';
+import { waitFor, within, type Seen } from '../../core/wait.js';
 import { ask } from '../../infra/remote/kube/api.js';
 import { describeWait, readPod } from '../../infra/remote/kube/pod.js';
 import type { NodeRef } from '../../infra/remote/remote.js';
@@ -39,7 +39,8 @@ export async function answers(remotes: Remotes, ref: NodeRef, timeoutMs: number)
     ref.via === 'kube' && ref.pod === undefined
       ? ask(ref.access, { path: 'pods?limit=1' }, timeoutMs)
       : runOnHost(remotes, { ref }, 'true', timeoutMs);
-  return asked.then(
+  // After its timeout, a remote tries to kill the command. On a dead node that takes a further, longer timeout.
+  return within(asked, ref.id, timeoutMs).then(
     () => true,
     () => false,
   );
