@@ -41,15 +41,18 @@ export function overriding(nodes: Iterable<Section>, path: readonly string[]): S
 }
 
 function inSources(
-  { stack }: Input,
+  input: Input,
   { read: { dynamic, nodes, haproxy }, haproxyLines, legend }: ImportedStack,
   setting: Setting,
 ): FileLine | undefined {
   const [first] = nodes.values();
   switch (setting.of) {
-    case 'dynamic':
+    case 'dynamic': {
       if (setting.isAsStored) return lineIn(dynamic, setting.path);
-      return lineIn(overriding(nodes.values(), setting.path)[0] ?? dynamic, setting.path);
+      const section = overriding(nodes.values(), setting.path)[0] ?? dynamic;
+      const names = [versionOf(input), PATRONI_IN.bullseye].map((version) => pathIn(version, setting.path));
+      return lineIn(section, names.find((path) => valueAt(section?.values, path) !== undefined) ?? setting.path);
+    }
     case 'node':
       return lineIn(setting.node === undefined ? first : nodes.get(setting.node), setting.path);
     case 'dcs-members':
@@ -59,7 +62,7 @@ function inSources(
       return haproxy && line !== undefined ? fileLineOf(haproxy, line) : legend?.places[setting.path];
     }
     case 'proxy': {
-      const file = parseProxy(stack.haproxy ?? '');
+      const file = parseProxy(input.stack.haproxy ?? '');
       const line = file && haproxyLines[lineOfSetting(file, setting) - 1];
       return haproxy && line ? fileLineOf(haproxy, line) : undefined;
     }
