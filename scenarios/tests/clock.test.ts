@@ -12,8 +12,14 @@ restapi: { certfile: /etc/patroni/rest.pem }
 etcd3: { hosts: 'etcd.example:2379', protocol: https }
 bootstrap: { dcs: { ttl: 20, loop_wait: 1, retry_timeout: 5, postgresql: { use_pg_rewind: true } } }
 postgresql: { parameters: { ssl: on } }`,
-  'pgbouncer.ini':
-    '[databases]\n* = host=127.0.0.1 port=5432\n[pgbouncer]\nlisten_port = 6432\nserver_login_retry = 1\n',
+  'pgbouncer.ini': `
+[databases]
+* = host=127.0.0.1 port=5432
+[pgbouncer]
+listen_addr = *
+listen_port = 6432
+auth_file = /etc/pgbouncer/userlist.txt
+server_login_retry = 1`,
   'haproxy.cfg': `
 listen primary
     bind *:5000
