@@ -51,7 +51,7 @@ function inSources(
       if (setting.isAsStored) return lineIn(dynamic, setting.path);
       const section = overriding(nodes.values(), setting.path)[0] ?? dynamic;
       const names = [versionOf(input), PATRONI_IN.bullseye].map((version) => pathIn(version, setting.path));
-      return lineIn(section, names.find((path) => valueAt(section?.values, path) !== undefined) ?? setting.path);
+      return lineIn(section, names.find((path) => valueAt(section.values, path) !== undefined) ?? setting.path);
     }
     case 'node':
       return lineIn(setting.node === undefined ? first : nodes.get(setting.node), setting.path);
