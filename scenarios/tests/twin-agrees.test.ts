@@ -30,17 +30,13 @@ function gameDay() {
   });
 }
 
-// One after the other: two cores do not carry the lab beside two twins.
+// One cluster at a time: beside a second twin, a crashed PostgreSQL can start too late for PgBouncer's first retry.
 it(
   "the twin of the lab's shape production has the objectives and outages of a game day",
   { timeout: 3_600_000 },
   async () => {
     const { stack, real } = await gameDay();
-    const { result: twin } = await auditWithoutRules('agrees', { '--stack stack.yaml': stack }, [
-      ...RTO,
-      '--workers',
-      '2',
-    ]);
+    const { result: twin } = await auditWithoutRules('agrees', { '--stack stack.yaml': stack }, RTO);
     expect.soft(statesOf(twin)).toEqual(statesOf(real));
     expect.soft(Object.values(statesOf(real))).not.toContain('unknown');
 
