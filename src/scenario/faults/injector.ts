@@ -88,8 +88,10 @@ export class Injector {
 
   /** Describes what healed faults have left in their nodes, such as rules and stopped processes. Should be empty. */
   async leftovers(): Promise<string[]> {
-    const found = this.undone.map((record) => this.kindOf({ undo: record }).leftover(this.context, record));
-    return (await Promise.all(found)).filter((item) => item !== null);
+    const found: (string | null)[] = [];
+    // One at a time: by default, sshd refuses an eleventh session on a connection (MaxSessions).
+    for (const record of this.undone) found.push(await this.kindOf({ undo: record }).leftover(this.context, record));
+    return found.filter((item) => item !== null);
   }
 
   /**
