@@ -2,6 +2,7 @@ import type { Clock, ClockOffset } from '../../core/clock.js';
 import type { PollRate } from '../../history/poll-rate.js';
 import type { RecordEvent } from '../../history/events.js';
 import { classify } from './classify.js';
+import type { OwnWal } from './own-wal.js';
 import type { Prepared } from './prepared.js';
 import { Session, type SessionTarget } from './session.js';
 import { INSERT_PATIENT } from './tables.js';
@@ -33,6 +34,8 @@ export interface ProbeContext {
   ticker: Ticker;
   /** The node is asked less often while nothing happens. If absent, always as often as possible. */
   pollRate?: PollRate | undefined;
+  /** If absent, the writes to a primary never pause. */
+  ownWal?: OwnWal;
   /** Null: the time at which a node executed a write is known from its answer only. */
   nodeClock: ClockOffset | null;
 }

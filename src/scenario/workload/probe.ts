@@ -78,7 +78,7 @@ export class NodeProbe {
     private readonly sessionTarget: SessionTarget,
     private readonly context: ProbeContext,
   ) {
-    this.patient = new PatientWriter(target, sessionTarget, () => this.isPrimary, context);
+    this.patient = new PatientWriter(target, sessionTarget, () => this.isPrimary && !this.pauses(), context);
   }
 
   start(): void {
@@ -133,9 +133,14 @@ export class NodeProbe {
     });
     this.isPrimary = !row.by.inRecovery;
     const isRefusalDue = startMs - this.lastRefusedMs >= REFUSED_WRITE_EVERY_MS;
-    if (row.by.inRecovery ? isRefusalDue : this.patient.waitingMs < HANGING_MS) await this.write(session);
+    const isWriteDue = this.patient.waitingMs < HANGING_MS && !this.pauses();
+    if (row.by.inRecovery ? isRefusalDue : isWriteDue) await this.write(session);
     if (!row.by.inRecovery) return PRIMARY_INTERVAL_MS;
     return row.walReceiver === null ? ORPHAN_INTERVAL_MS : REPLICA_INTERVAL_MS;
+  }
+
+  private pauses(): boolean {
+    return this.context.ownWal?.pauses(this.context.clock.now()) ?? false;
   }
 
   private async write(session: Session): Promise<void> {

@@ -6,6 +6,7 @@ import type { NewEvent } from '../../history/events.js';
 import { ConnectionLimit } from './connection-limit.js';
 import { readLoad, writeLoad, type Load } from './load.js';
 import { nameNodes } from './node-identity.js';
+import { OwnWal } from './own-wal.js';
 import type { ProbeContext } from './patient.js';
 import { NodeProbe } from './probe.js';
 import type { FromWorkload, ToWorkload, WorkloadConfig } from './protocol.js';
@@ -25,9 +26,11 @@ function main(port: NonNullable<typeof parentPort>): void {
   let batch: NewEvent[] = [];
   const pollRate = config.slowsWhenIdle ? new PollRate(clock) : undefined;
   const reachability = new ProxyReachability();
+  const ownWal = new OwnWal(Object.keys(config.direct).length);
   const record = (event: NewEvent) => {
     batch.push(event);
     if (event.kind === 'direct-write' && event.outcome === 'ok') reachability.takesWrites(event.target, event.t);
+    ownWal.follow(event);
     pollRate?.follow(event);
   };
   const send = (message: FromWorkload) => port.postMessage(message);
@@ -46,6 +49,7 @@ function main(port: NonNullable<typeof parentPort>): void {
     sparesProxy: config.sparesProxy,
     ticker,
     pollRate,
+    ownWal,
   };
   const loads: Load[] = [writeLoad(config, context), ...routeLoads(config, context)];
   if (config.readers > 0) loads.push(readLoad(config, context));
