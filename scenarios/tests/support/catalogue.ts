@@ -37,12 +37,14 @@ export async function scenarioNamed(name: string): Promise<Scenario> {
   return (await loadScenarioFile(await findScenario(name))).scenario;
 }
 
-/** A writer that logs in anew after most writes takes a core. A base backup must not cause the least pause. */
-const HEAVY = ['pgbouncer-hosts', 'reinit-killed', 'wal-removed'];
+/** With its proxies, poolers and movers of addresses, it does not carry its load beside another stack. */
+const HEAVY_TOPOLOGY = 'routes';
+/** A base backup must not cause the least pause. */
+const HEAVY = ['reinit-killed', 'wal-removed'];
 
 /** Whether a second stack on two cores makes it inconclusive. */
 export function needsMachineAlone({ name, stack }: Scenario): boolean {
-  return hasData(stack) || HEAVY.includes(name);
+  return hasData(stack) || stack.topology === HEAVY_TOPOLOGY || HEAVY.includes(name);
 }
 
 function longestFirst(names: readonly string[]): string[] {
