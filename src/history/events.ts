@@ -246,6 +246,8 @@ export interface Gap extends Base {
   reason: string;
   /** No line of the node's log was read in the whole run. */
   isEmptyLog?: true;
+  /** The members of the DCS held an election meanwhile, as its term shows. */
+  hasElected?: true;
 }
 
 /** Leftovers found by our labels: rules and stopped processes after the heal, the rest after the tear-down. */

@@ -12,6 +12,8 @@ export interface DcsSnapshot {
   /** Changes if the DCS begins a new history; empty where a DCS has no such name. */
   clusterId: string;
   revision: number;
+  /** Rises with each election among its members. */
+  term?: number | undefined;
   keys: DcsRevision[];
 }
 

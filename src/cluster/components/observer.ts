@@ -1,7 +1,7 @@
 import type { Clock } from '../../core/clock.js';
 import { messageOf } from '../../core/errors.js';
 import type { PollRate } from '../../history/poll-rate.js';
-import type { RecordEvent } from '../../history/events.js';
+import type { Gap, RecordEvent } from '../../history/events.js';
 
 /** Turns some state of the cluster into events until it is stopped. */
 export interface Observer {
@@ -83,8 +83,8 @@ export class GapKeeper {
     this.lastGoodMs = clock.now();
   }
 
-  good(): void {
-    this.close();
+  good(learned: Pick<Gap, 'hasElected'> = {}): void {
+    this.close(learned);
     this.lastGoodMs = this.clock.now();
   }
 
@@ -92,12 +92,12 @@ export class GapKeeper {
     this.reason = messageOf(error);
   }
 
-  close(): void {
+  close(learned: Pick<Gap, 'hasElected'> = {}): void {
     const t = this.clock.now();
     if (this.reason !== null && t - this.lastGoodMs > this.afterMs) {
       const base = { kind: 'gap' as const, t, unc: 0, src: this.observer, observer: this.observer };
       const node = this.node === undefined ? {} : { node: this.node };
-      this.record({ ...base, ...node, fromMs: this.lastGoodMs, reason: this.reason });
+      this.record({ ...base, ...node, ...learned, fromMs: this.lastGoodMs, reason: this.reason });
     }
     this.reason = null;
   }

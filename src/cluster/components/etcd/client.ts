@@ -52,7 +52,7 @@ export function etcdClient(node: StackNode): WatchClient {
 }
 
 const rangeSchema = z.object({
-  header: z.object({ cluster_id: z.string(), revision: z.coerce.number() }),
+  header: z.object({ raft_term: z.coerce.number().optional(), cluster_id: z.string(), revision: z.coerce.number() }),
   kvs: z.array(pairSchema).default([]),
 });
 
@@ -70,6 +70,7 @@ export async function readEtcd(node: StackNode, prefix: string, timeoutMs: numbe
   return {
     clusterId: header.cluster_id,
     revision: header.revision,
+    term: header.raft_term,
     keys: kvs.map(({ key, value, mod_revision: revision }) => ({ key: key.slice(prefix.length), value, revision })),
   };
 }

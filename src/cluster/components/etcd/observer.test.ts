@@ -78,6 +78,14 @@ it('is blind while no member answers', async () => {
   expect((gaps()[0]?.t ?? 0) - (gaps()[0]?.fromMs ?? 0)).toBeGreaterThan(8000);
 });
 
+it('says of a gap whether etcd has elected in it', async () => {
+  for (const read of [{ ...LED, term: 3 }, null, { ...LED, term: 30 }, null, { ...LED, term: 30 }]) {
+    hold(read);
+    await pass(5000);
+  }
+  expect(gaps().map(({ hasElected }) => hasElected)).toEqual([true, undefined]);
+});
+
 it('tells of what no watch has told as a gap, with its error, and watches anew', async () => {
   await pass(2500);
   hold(snapshot(12, { leader: ['patroni2', 12] }));

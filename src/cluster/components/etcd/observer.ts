@@ -68,6 +68,7 @@ export async function observeMembers(
   }
 
   const gap = new GapKeeper(etcdModel.observer, BLIND_AFTER_MS, clock, record);
+  let { term } = first;
   const supervisor = poll({
     src: etcdModel.observer,
     everyMs: CHECK_EVERY_MS,
@@ -82,7 +83,8 @@ export async function observeMembers(
       return { asked, read: await firstSuccess(reads) };
     },
     seen: ({ asked, read }) => {
-      gap.good();
+      gap.good(term !== undefined && (read.term ?? 0) > term ? { hasElected: true } : {});
+      term = read.term;
       follower.compare(read, asked);
     },
     failed: (error) => gap.bad(new Error(`no member of etcd answers: ${messageOf(error)}`)),

@@ -37,3 +37,23 @@ it('a blind watch of etcd is not explained by faults that it goes on under, nor 
 it('a failure that was seen, and not injected, explains a blind observer', () => {
   expect(verdictDuring('failure', { fault: 'kill', target }, { seenMode: 'gone' })).toBe('pass');
 });
+
+it.for([
+  ['pass', 'etcd1', { fromMs: 11_300, hasElected: true }],
+  ['inconclusive', 'etcd1', { fromMs: 11_300 }],
+  ['inconclusive', 'etcd1', { fromMs: 6_000, hasElected: true }],
+  ['inconclusive', 'patroni3', { fromMs: 11_300, hasElected: true }],
+] as const)(
+  'the leader is judged %s where %s returns at 12 s, and the watch has the gap %o',
+  ([verdict, node, gap]) => {
+    const base = { kind: 'fault', unc: 0, src: 'fault', injection: 1, fault: 'partition', target: node, node } as const;
+    const builder = steady()
+      .add({ ...base, t: 5_000, stage: 'effective' })
+      .add({ ...base, t: 12_000, stage: 'healed' })
+      .add({ kind: 'gap', t: 15_200, unc: 0, src: 'etcd-watch', observer: 'etcd-watch', reason: 'silent', ...gap });
+    const steps: Step[] = [{ fault: 'partition', target: node, from: 'all-etcd' }, { heal: 'all' }];
+    expect(checkOf('leader', scenario({ steps }, { leader: 'stays', writeOutage: 'any' }), builder).verdict).toBe(
+      verdict,
+    );
+  },
+);

@@ -150,6 +150,7 @@ function isExplained(gap: Gap, { start, config }: Facts, injections: readonly In
   if (kind !== 'dcs') return down.length > 0;
   // What a slow DCS changes meanwhile, the observer learns late.
   if (around.some(({ node, step }) => nodes.includes(node) && step !== null && traitsOf(step).slowsNode)) return true;
+  if (around.some((injection) => down.includes(injection.node) && isElectionAtReturn(gap, injection))) return true;
   const hasMajority = nodes.length - down.length >= majorityOf(nodes.length);
   return nodes.length > 0 && (!hasMajority || isElection(gap, { start, config }, injections));
 }
@@ -181,6 +182,14 @@ function isElection(
       fromMs >= injection.beganMs - LAST_LOOK_MS &&
       t <= injection.beganMs + electedWithinMs,
   );
+}
+
+/**
+ * Without pre-vote, as in etcd before 3.5, a member that was cut off returns with a higher term and deposes the leader.
+ * It cannot win, so the election may take several rounds.
+ */
+function isElectionAtReturn({ fromMs, hasElected }: Gap, { healed }: Injection): boolean {
+  return hasElected === true && healed !== null && fromMs >= healed.t - LAST_LOOK_MS;
 }
 
 function namesOf(start: Facts['start'], isWatched: (role: string) => boolean): string[] {
