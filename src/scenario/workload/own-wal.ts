@@ -9,7 +9,8 @@ const LONGEST_PAUSE_MS = 5000;
 
 interface Look {
   t: number;
-  role: 'primary' | 'streaming' | 'other';
+  target: string;
+  inRecovery: boolean | undefined;
   receivedLsn: string | null | undefined;
   /** When WAL was last seen to arrive. */
   movedMs: number;
@@ -21,34 +22,33 @@ interface Look {
  * another `loop_wait`. A primary that the load no longer reaches, as one whose Patroni hangs, would send none.
  */
 export class OwnWal {
+  /** By node; none for a node that did not answer the last time. */
   private readonly looks = new Map<string, Look>();
-  private loadWroteMs = Number.POSITIVE_INFINITY;
-  private probeWroteMs = Number.NEGATIVE_INFINITY;
-
-  constructor(private readonly nodes: number) {}
+  /** The last acknowledgement to a load, or else its first attempt. */
+  private loadMs = Number.POSITIVE_INFINITY;
+  private written: { t: number; target: string } | undefined;
 
   follow(event: NewEvent): void {
-    if (event.kind === 'write' && event.outcome === 'ok') this.loadWroteMs = event.t;
-    else if (event.kind === 'direct-write' && event.outcome === 'ok') this.probeWroteMs = event.t;
+    if (event.kind === 'write') this.loadMs = event.outcome === 'ok' ? event.t : Math.min(this.loadMs, event.t);
+    else if (event.kind === 'direct-write' && event.outcome === 'ok') this.written = event;
+    else if (event.kind === 'probe' && event.outcome !== 'ok') this.looks.delete(event.target);
     else if (event.kind === 'probe') {
-      const { t, target, receivedLsn } = event;
-      const before = this.looks.get(target);
-      const movedMs = before && before.receivedLsn === receivedLsn ? before.movedMs : t;
-      this.looks.set(target, { t, role: roleOf(event), receivedLsn, movedMs });
+      const { t, target, inRecovery, receivedLsn } = event;
+      const before = this.looks.get(target) ?? { receivedLsn, movedMs: Number.NEGATIVE_INFINITY };
+      const movedMs = before.receivedLsn === receivedLsn ? before.movedMs : t;
+      this.looks.set(target, { t, target, inRecovery, receivedLsn, movedMs });
     }
   }
 
-  /** Whether the primary gets no direct write now. None could be stale, since every other node is seen to stream. */
-  pauses(nowMs: number): boolean {
-    if (this.nodes < 3 || nowMs - this.probeWroteMs >= LONGEST_PAUSE_MS) return false;
+  /**
+   * Whether this node gets no direct write now. No stale write is missed: a second primary ends the pause as soon as it
+   * answers a probe or the load.
+   */
+  pauses(target: string, nowMs: number): boolean {
+    if (this.written?.target !== target || nowMs - this.written.t >= LONGEST_PAUSE_MS) return false;
     const current = [...this.looks.values()].filter(({ t }) => nowMs - t < CURRENT_MS);
-    const fed = current.filter(({ role, movedMs }) => role === 'streaming' && movedMs > this.loadWroteMs + QUIET_MS);
-    return fed.length === this.nodes - 1 && current.some(({ role }) => role === 'primary');
+    const [primary, second] = current.filter(({ inRecovery }) => !inRecovery);
+    const rivals = current.filter(({ inRecovery, movedMs }) => inRecovery && movedMs > this.loadMs + QUIET_MS);
+    return primary?.target === target && !second && rivals.length > 1;
   }
-}
-
-function roleOf({ outcome, inRecovery, walReceiver }: Extract<NewEvent, { kind: 'probe' }>): Look['role'] {
-  if (outcome !== 'ok') return 'other';
-  if (!inRecovery) return 'primary';
-  return walReceiver === 'streaming' ? 'streaming' : 'other';
 }

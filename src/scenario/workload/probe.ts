@@ -140,7 +140,7 @@ export class NodeProbe {
   }
 
   private pauses(): boolean {
-    return this.context.ownWal?.pauses(this.context.clock.now()) ?? false;
+    return this.context.ownWal?.pauses(this.target, this.context.clock.now()) ?? false;
   }
 
   private async write(session: Session): Promise<void> {

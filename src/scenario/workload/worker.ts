@@ -26,7 +26,7 @@ function main(port: NonNullable<typeof parentPort>): void {
   let batch: NewEvent[] = [];
   const pollRate = config.slowsWhenIdle ? new PollRate(clock) : undefined;
   const reachability = new ProxyReachability();
-  const ownWal = new OwnWal(Object.keys(config.direct).length);
+  const ownWal = new OwnWal();
   const record = (event: NewEvent) => {
     batch.push(event);
     if (event.kind === 'direct-write' && event.outcome === 'ok') reachability.takesWrites(event.target, event.t);
