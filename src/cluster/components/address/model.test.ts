@@ -19,3 +19,9 @@ it('goes by the checks of an HAProxy whose file was read, and by the silent host
     rule: '2 × connect_timeout 2 s + 1 s for an attempt that was under way',
   });
 });
+
+it('may drop a leader whose Patroni is silent: at once, or after the checks of a known HAProxy', () => {
+  const haproxy = { interMs: 3000, fastinterMs: 1000, timeoutCheckMs: 2000, fall: 3 };
+  expect(ADDRESS_MODEL.untilGivenUp(config({}), 'silent')).toEqual({ minMs: 0, maxMs: Infinity });
+  expect(ADDRESS_MODEL.untilGivenUp(config({ haproxy }), 'silent')).toEqual({ minMs: 8000, maxMs: Infinity });
+});

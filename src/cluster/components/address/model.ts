@@ -29,7 +29,11 @@ export const ADDRESS_MODEL: RouterModel = {
   endsSessions: false,
   routing,
   leastRoutingMs: () => 0,
-  untilGivenUp: () => ({ minMs: Number.POSITIVE_INFINITY, maxMs: Number.POSITIVE_INFINITY }),
+  // A proxy that checks Patroni may end the sessions, or leave them alone.
+  untilGivenUp: (config, rest) => ({
+    minMs: config.haproxy ? HAPROXY_MODEL.untilGivenUp(config, rest).minMs : 0,
+    maxMs: Number.POSITIVE_INFINITY,
+  }),
   untilDropped: (config, isFrozen) => HAPROXY_MODEL.untilDropped?.(config, isFrozen),
   noticeMs: (config) => (config.haproxy ? HAPROXY_MODEL.noticeMs(config) : PROXY_NOTICES_MS),
   attempt: (config, mode) => {

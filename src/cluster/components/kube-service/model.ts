@@ -14,6 +14,7 @@ export const SERVICE_MODEL: RouterModel = {
   keepsLastLeader: true,
   whyHangs: 'a Service ends no connection to a pod that has fallen silent',
   routing: () => ({ minMs: 0, maxMs: FOLLOWS_MS, rule: '2 s taken for the Service to follow' }),
+  untilGivenUp: () => ({ minMs: Number.POSITIVE_INFINITY, maxMs: Number.POSITIVE_INFINITY }),
   noticeMs: () => FOLLOWS_MS,
   attempt: (config, mode) => {
     const { connectTimeoutMs = 0 } = routeOf(config);
