@@ -7,10 +7,12 @@ import { changePatroniConfig, patroniMembers, restOf } from '../../src/cluster/c
 import { post } from '../../src/core/http.js';
 import { packageRoot } from '../../src/core/paths.js';
 import { waitFor } from '../../src/core/wait.js';
+import { readHistory } from '../../src/history/read.js';
 import { connectEngine } from '../../src/infra/docker/engine.js';
 import { execute } from '../../src/infra/docker/exec.js';
 import { newRunOwner, runLabelOf } from '../../src/infra/docker/labels.js';
 import { remotesOf, runScript } from '../../src/infra/remote/remotes.js';
+import { PROCESS_MODELS } from '../../src/cluster/components/process-models.js';
 import type { RunResult } from '../../src/verdict/judge/run-result.js';
 import { provideImages } from '../../src/infra/setup/stack-images.js';
 import { bringUp, removeStack } from '../../src/targets/stack/stack.js';
@@ -47,6 +49,13 @@ async function startStack(named: Parameters<typeof resolveStack>[0], signal: Abo
     sql: (at: StackNode, text: string) => run(at, 'psql', '-c', text),
     configure: async (change: object) =>
       expect((await changePatroniConfig(restOf(node('patroni1')), change)).status).toBe(200),
+    signalPatroni: (at: StackNode, name: 'STOP' | 'CONT') =>
+      runScript(
+        remotesOf(engine, cluster),
+        at,
+        'processes',
+        `kill -${name} $(pgrep -o ${PROCESS_MODELS.patroni.pgrep})`,
+      ),
     container: ({ ref }: StackNode) => engine.docker.getContainer(ref.id),
     /** Adds or deletes the rule that drops its packets to the DCS. */
     dcsRule: (at: StackNode, change: '-A' | '-D', port: number) =>
@@ -80,13 +89,16 @@ async function startWatch({ cluster, sql, withRole }: Awaited<ReturnType<typeof 
       },
       { what: String(sign), timeoutMs: 120_000 },
     );
-  /** Expects the next report to name that cause, and no check of it to fail. */
-  const reports = async (cause: string): Promise<RunResult> => {
+  /** Expects the next report to name that cause, and no other checks of it to fail than those. */
+  const reports = async (cause: string, failing: string[] = []) => {
     const [page] = await says(/\S+\/report\.html/);
-    const result = JSON.parse(readFileSync(resolve(packageRoot(), dirname(page), 'run.json'), 'utf8')) as RunResult;
+    const folder = resolve(packageRoot(), dirname(page));
+    const result = JSON.parse(readFileSync(join(folder, 'run.json'), 'utf8')) as RunResult;
     expect.soft(result.title).toContain(cause);
-    expect.soft(result.checks.filter(({ verdict }) => verdict === 'fail')).toEqual([]);
-    return result;
+    expect
+      .soft(result.checks.filter(({ verdict }) => verdict === 'fail'))
+      .toMatchObject(failing.map((name) => ({ name })));
+    return { ...result, folder };
   };
   return { says, reports };
 }
@@ -174,4 +186,22 @@ it('watch with Consul forecasts what Patroni then does', async ({ signal }) => {
   await says(/BACK after.*timeline 3/);
   await stack.container(second).start();
   expectAsForecast(await reports(`${second.name} stopped answering`), forecast);
+});
+
+it('watch writes little to a leader whose Patroni hangs, and still finds the split-brain', async ({ signal }) => {
+  const stack = await startStack({ topology: 'haproxy', profile: 'fast' }, signal);
+  const { says, reports } = await startWatch(stack, '--route', `app=${address(stack.node('haproxy'), 'readWrite')}`);
+  await says(ALL_ELIGIBLE);
+  const leader = await stack.withRole('leader');
+  await stack.signalPatroni(leader, 'STOP');
+  await says(/BACK after.*timeline 2/);
+  await stack.signalPatroni(leader, 'CONT');
+  const { folder } = await reports(`${leader.name} fell silent; its PostgreSQL went on`, ['stale-writes']);
+
+  const events = await readHistory(join(folder, 'history.ndjson'));
+  const writes = events.filter((event) => event.kind === 'direct-write');
+  const promotedMs = writes.find(({ target }) => target !== leader.name)?.t ?? 0;
+  const inElection = writes.filter(({ t }) => t > promotedMs - 9000 && t < promotedMs - 1000);
+  expect(inElection.length).toBeGreaterThan(0);
+  expect(inElection.length).toBeLessThanOrEqual(2);
 });

@@ -7,6 +7,7 @@ import { insertInto, POSTMASTER_START } from './hatest/statements.js';
 import type { PollRate } from '../../history/poll-rate.js';
 import type { RecordEvent } from '../../history/events.js';
 import { classify } from '../../scenario/workload/classify.js';
+import type { OwnWal } from '../../scenario/workload/own-wal.js';
 import type { Prepared } from '../../scenario/workload/prepared.js';
 import { NO_PROGRESS, type Session } from '../../scenario/workload/session.js';
 import { writeInSlot } from './hatest/backend-limit.js';
@@ -54,6 +55,7 @@ export interface MemberProbeOptions {
   clock: Clock;
   record: RecordEvent;
   pollRate: PollRate;
+  ownWal: OwnWal;
 }
 
 /**
@@ -97,7 +99,7 @@ export class MemberProbe {
   }
 
   private async look(): Promise<void> {
-    const { clock, record, target } = this.options;
+    const { clock, record, target, settings, ownWal } = this.options;
     const startMs = clock.now();
     const base = () => ({ kind: 'probe' as const, t: clock.now(), unc: 0, src: 'probe', startMs, target });
     let stage: 'connect' | 'execute' = 'connect';
@@ -114,7 +116,7 @@ export class MemberProbe {
       record({ ...base(), t, outcome: 'ok', stage, ...recorded(status) });
       if (this.isStopped) {
         this.session.drop();
-      } else if (!status.inRecovery && !this.options.settings.readOnly) {
+      } else if (!status.inRecovery && !settings.readOnly && !ownWal.pauses(target, t)) {
         this.writing = this.write(this.session);
         await this.writing;
       }

@@ -3,6 +3,7 @@ import { clockFrom, newClockOrigin } from '../../core/clock.js';
 import type { HatestSettings } from './hatest/hatest-settings.js';
 import { PollRate } from '../../history/poll-rate.js';
 import { endpointOf, type StackNode } from '../../cluster/components/cluster.js';
+import { OwnWal } from '../../scenario/workload/own-wal.js';
 import { Ticker } from '../../scenario/workload/ticker.js';
 import { MemberWatch } from './member-watch.js';
 
@@ -30,7 +31,7 @@ it('follows members that join, and those that get another address', async () => 
   const clock = { ...origin, now: () => origin.now() + laterMs };
   const members = new MemberWatch({
     ...{ settingsOf, clock, record: () => undefined, pollRate: new PollRate(clock), leader: () => undefined },
-    ...{ ticker: new Ticker(clock), silent: () => undefined },
+    ...{ ticker: new Ticker(clock), silent: () => undefined, ownWal: new OwnWal() },
   });
   onTestFinished(() => members.stop());
   const ports = () => members.hosts.map(({ port }) => port).sort();

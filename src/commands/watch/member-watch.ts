@@ -6,6 +6,7 @@ import type { HatestHost, HatestSettings, HostList } from './hatest/hatest-setti
 import { PollRate } from '../../history/poll-rate.js';
 import type { NewEvent, RecordEvent } from '../../history/events.js';
 import type { StackNode } from '../../cluster/components/cluster.js';
+import type { OwnWal } from '../../scenario/workload/own-wal.js';
 import type { Ticker } from '../../scenario/workload/ticker.js';
 import { patroniStatus } from '../../cluster/components/patroni/client.js';
 import { dcsUnseenMs } from './dcs-contact.js';
@@ -36,6 +37,7 @@ interface Context {
   clock: Clock;
   record: RecordEvent;
   pollRate: PollRate;
+  ownWal: OwnWal;
 }
 
 /** Watches every member over REST and SQL, also those that join later or move to another address. */
@@ -69,12 +71,12 @@ export class MemberWatch {
   }
 
   add(found: readonly StackNode[]): void {
-    const { settingsOf, clock, record, pollRate } = this.context;
+    const { settingsOf, clock, record, pollRate, ownWal } = this.context;
     const recordMember = (event: NewEvent) => record(this.datedByPulse(event));
     for (const node of found) {
       if (this.probes.has(node.name)) continue;
       this.nodes.push(node);
-      const probe = new MemberProbe({ target: node.name, settings: settingsOf(node), clock, record, pollRate });
+      const probe = new MemberProbe({ target: node.name, settings: settingsOf(node), clock, record, pollRate, ownWal });
       this.probes.set(node.name, probe);
       this.runs.push(probe.run);
       const own = new PollRate(clock);

@@ -17,6 +17,7 @@ import type { NewEvent, RecordEvent } from '../../history/events.js';
 import { reportDelay } from '../../history/loop-delay.js';
 import type { StackNode } from '../../cluster/components/cluster.js';
 import { codeOf } from '../../scenario/workload/classify.js';
+import { OwnWal } from '../../scenario/workload/own-wal.js';
 import type { ClusterState } from '../../verdict/rules/cluster-state.js';
 import { unconfirmingReplicas } from '../../verdict/rules/confirmers.js';
 import { reportFailover, type Reported } from './failover-report.js';
@@ -99,6 +100,7 @@ export class Watch {
   private readonly sessions: readonly RouteSession[];
   private readonly answers: readonly RouteAnswers[];
   private readonly troubles = new LastingTroubles();
+  private readonly ownWal = new OwnWal();
   private readonly observers: Observer[] = [];
   /** Since when there has been a sign of a failure, without an acknowledged attempt after it; null: there is none. */
   private failingSinceMs: number | null = null;
@@ -129,6 +131,7 @@ export class Watch {
       clock,
       record: this.record,
       pollRate: this.pollRate,
+      ownWal: this.ownWal,
       ticker: pace.ticker,
       leader: () => this.reports.leader,
       silent: () => this.speedUp(),
@@ -213,6 +216,7 @@ export class Watch {
   private readonly record = (event: NewEvent): void => {
     const { leader } = this.reports;
     this.reports.see(event);
+    this.ownWal.follow(event);
     if (leader !== undefined && leader !== this.reports.leader) this.pace.newLeader();
     if (leader !== undefined && event.kind === 'leader-key' && event.holder !== leader) {
       void this.members.recordDcsContact(leader);
