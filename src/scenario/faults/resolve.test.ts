@@ -47,12 +47,12 @@ function answerOf(name: string): object {
 }
 
 /** A stack in which HAProxy has the address that may move to etcd1. */
-function stack() {
+function stack(services: object[] = []) {
   const engine = new FakeEngine(nodes.map(({ name }) => name));
   engine.print = (_script, id) => `7: eth0 inet 10.0.0.${id === 'haproxy' ? 245 : 2}/24 scope global secondary eth0`;
   const routes = { libpq: {}, vip: { vip: 10, service: 'haproxy', standbys: ['etcd1'] } };
   const network = { name: 'net', subnet: '10.0.0.0/24', gateway: '10.0.0.1', hasIpv6: false };
-  return { ...engine.remotes, cluster: { nodes, network, topology: { routes } } };
+  return { ...engine.remotes, cluster: { nodes, network, topology: { routes, services } } };
 }
 
 async function resolved(target: string, more: Partial<ResolveContext> = {}): Promise<string[]> {
@@ -119,6 +119,16 @@ describe('a target', () => {
     const context = stack() as unknown as ResolveContext;
     const taken = context.cluster.nodes.filter(({ name }) => name === 'patroni2');
     expect(await resolved('any-replica', { cluster: context.cluster, taken })).toEqual(['patroni3']);
+  });
+
+  it.each(['a twin', 'hosts'])('commit-standby spares the host with the virtual IP if it can, on %s', async (where) => {
+    const own = stack(where === 'hosts' ? [] : ['patroni2', 'haproxy'].map((name) => ({ name, host: 'db2' })));
+    if (where === 'hosts') Object.assign(nodes[1] ?? {}, { ref: nodes.at(-1)?.ref });
+    const context = own as unknown as ResolveContext;
+    expect(await resolved('commit-standby', context)).toEqual(['patroni2']);
+    members[1] = { name: 'patroni2', role: 'replica', state: 'streaming' };
+    expect(await resolved('commit-standby', context)).toEqual(['patroni3']);
+    expect(await resolved('commit-standby', { ...context, taken: nodes.slice(2, 3) })).toEqual(['patroni2']);
   });
 
   it('whose lag is not known is further behind than any', async () => {

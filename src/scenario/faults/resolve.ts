@@ -9,6 +9,7 @@ import { patroniMembers, SYNCHRONOUS_ROLES, type PatroniMember } from '../../clu
 import { nodeOf, patroniNodes, type Cluster, type StackNode } from '../../cluster/components/cluster.js';
 import type { Remotes } from '../../infra/remote/remotes.js';
 import { isSelector, roleNamed, type Role } from './selectors.js';
+import { nodesBeside, nodesHit } from './whole-host.js';
 import { atSite, eachSite, isSite, siteOf } from '../../cluster/components/sites.js';
 
 /** The context for resolving a target. */
@@ -83,7 +84,8 @@ async function select(role: Role, stack: ResolveContext): Promise<StackNode[]> {
       return one(await withRole(context, ['replica']));
     case 'commit-standby': {
       const synchronous = await withRole(context, SYNCHRONOUS_ROLES);
-      return one(synchronous.length > 0 ? synchronous : await withRole(context, REPLICA_ROLES));
+      const standbys = synchronous.length > 0 ? synchronous : await withRole(context, REPLICA_ROLES);
+      return one(await sparingAddress(standbys.filter(isFree), context));
     }
     case 'most-lagging':
       return mostLagging(context);
@@ -111,6 +113,22 @@ async function ofMovingAddress({ cluster, remoteOf }: ResolveContext) {
   if (!moving) return { holders: [], others: [] };
   const { holders, others } = await holdersOf(remoteOf, moving);
   return { holders, others: holders.length === 0 ? [] : others };
+}
+
+/**
+ * Leaves out the node whose host is known to have the moving address, if there is another. Otherwise chance would
+ * decide whether the loss of a standby is also that of the clients' way in.
+ */
+async function sparingAddress(nodes: StackNode[], context: ResolveContext): Promise<StackNode[]> {
+  if (nodes.length < 2) return nodes;
+  const { cluster } = context;
+  const { holders } = await ofMovingAddress(context).catch(() => ({ holders: [] }));
+  const onHost = nodesHit(holders, { wholeHost: true }, cluster).flatMap((node) => [
+    node,
+    ...nodesBeside(node, cluster),
+  ]);
+  const others = nodes.filter((node) => !onHost.includes(node));
+  return others.length > 0 ? others : nodes;
 }
 
 const REPLICA_ROLES: readonly string[] = ['replica', ...SYNCHRONOUS_ROLES];
