@@ -29,6 +29,8 @@ export interface FaultStage extends Base {
   beside?: string;
   /** The node was hit with its host or as one of a list, and led the DCS at that time. */
   leadsDcs?: true;
+  /** The host gave up its virtual IPs, which it would not do in a real failure. */
+  withdraws?: true;
   /** The proof of this stage: "exit code 137", "DROP counter 14 packets". */
   proof?: string;
   /**

@@ -38,6 +38,8 @@ export interface Proof {
   outcome?: FaultOutcome;
   /** Its proof has taken seconds, so the step's `hold` counts from `atMs`. */
   startsHold?: true;
+  /** The host has given up its virtual IPs. */
+  withdraws?: true;
 }
 
 /** Whether a program is back, and how that was seen. */

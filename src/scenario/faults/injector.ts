@@ -260,6 +260,7 @@ export class Injector {
           ...(stepNumber === undefined ? {} : { step: stepNumber }),
           ...(text === undefined ? {} : { proof: text }),
           ...(outcome === undefined ? {} : { outcome }),
+          ...(seen.withdraws && { withdraws: true }),
           ...(isPassedOver ? { isPassedOver } : {}),
           ...(isStillDown ? { isStillDown } : {}),
           ...(checkedMs === undefined ? {} : { checkedMs }),

@@ -71,7 +71,11 @@ export function injectionOf(
     const own =
       typeof boots === 'object' ? await switchOff(node, boots, context) : await proofIn(output, node, context);
     const text = boots === 'by-itself' ? await awaitBoot(node, before, context) : own.text;
-    const proof: Proof = { ...own, text: [text, ...notes].join('; '), ...(action.withdraws && { startsHold: true }) };
+    const proof: Proof = {
+      ...own,
+      text: [text, ...notes].join('; '),
+      ...(action.withdraws && { startsHold: true, withdraws: true }),
+    };
     last = { proof, bootId: before, output };
     return proof;
   };

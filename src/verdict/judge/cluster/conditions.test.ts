@@ -67,3 +67,11 @@ it.each([
 ])('quotes what compose/%s has: %s', (file, text) => {
   expect(readFileSync(join(composeDirectory(), file), 'utf8')).toContain(text);
 });
+
+it('says when a host gave up its virtual IP', () => {
+  const events = leaderKill()
+    .events()
+    .map((event) => (event.kind === 'fault' ? { ...event, withdraws: true as const } : event));
+  expect(judge(scenario(), events).conditions?.map(({ name }) => name)).toContain('virtual-ip-given-up');
+  expect(conditions()).not.toHaveProperty('virtual-ip-given-up');
+});

@@ -49,6 +49,9 @@ export function conditionsOf(
       faults.some(({ proof }) => proof?.includes(STAND_IN)) &&
       !faults.some(({ proof }) => proof?.startsWith(WAS_RESET)) &&
       'The host kept its power: SIGKILL of its programs and a cut of its network stood in for its death. So it kept unflushed data, and did not have to boot.',
+    'virtual-ip-given-up':
+      faults.some(({ withdraws }) => withdraws) &&
+      'The host gave up any virtual IP that it had. After a real failure the address can move later: keepalived waits three times advert_int.',
     ...(isOurs && { ...ofData(run), ...ofPrograms(run), ...ofConnections(run) }),
     ...ofLoad(run),
     ...ofHarness(run),
