@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
+import { parse } from 'yaml';
 import { Audit } from '../../commands/audit/audit.js';
 import { readInput } from '../../commands/audit/input.js';
 import { planAudit } from '../../commands/audit/plan.js';
@@ -84,6 +85,14 @@ describe.each(RELEASES)('what %s stored', (release) => {
 it.for(RELEASES.slice(1))('a stack file of %s means the same stack', async (release) => {
   const stack = await resolveStack(await loadStackFile(storedPath(release, 'stack.yaml')));
   expect(stack).toMatchObject(storedJson(release, 'stack.resolved.json') as object);
+});
+
+it.for(['stack', 'poolers'])('the programs of %s.yaml of b14b2d8e open whole, and give the same twin', async (name) => {
+  const path = storedPath('b14b2d8e', `${name}.yaml`);
+  const stack = await loadStackFile(path);
+  const { programs } = parse(readFileSync(path, 'utf8')) as { programs: object[] };
+  expect(stack.programs).toMatchObject(programs);
+  expect(await resolveStack(stack)).toMatchObject(storedJson('b14b2d8e', `${name}.resolved.json`) as object);
 });
 
 /** A copy of a command's directory, as if the command had begun here. */
