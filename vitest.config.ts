@@ -12,6 +12,8 @@ const QUICK_EXCLUSIVE = tests('audit-short');
 const EXCLUSIVE = tests(
   'published-bugs',
   'library',
+  'own-application',
+  'sample-project',
   'audit',
   'audit-short',
   'audit-drills',

@@ -2,7 +2,8 @@
  * patroni-chaos as a library: run a scenario or your own code on a real Patroni cluster and look at the result.
  * For vitest see `patroni-chaos/vitest`.
  */
-export { runScenario, type RunScenarioOptions } from './commands/library/run-scenario.js';
+export { runScenario } from './commands/library/run-scenario.js';
+export type { RunScenarioOptions } from './commands/library/options.js';
 export { startCluster } from './commands/library/start-cluster.js';
 export type {
   ClusterOptions,

@@ -1,12 +1,15 @@
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { test, type TestContext } from 'vitest';
+import { beforeAll, test, type TestContext } from 'vitest';
 import { InterruptedError } from './core/errors.js';
 import { withLinksInto } from './commands/library/attachment.js';
 import type { ClusterOptions, TestCluster } from './commands/library/cluster.js';
 import { explain } from './commands/library/explain.js';
-import { runScenario, type RunScenarioOptions } from './commands/library/run-scenario.js';
+import { reserveSlot } from './commands/library/cluster-slot.js';
+import type { RunScenarioOptions } from './commands/library/options.js';
+import { parseOptions } from './commands/library/parse-options.js';
+import { runRequest } from './commands/library/prepare-and-run.js';
 import { startCluster } from './commands/library/start-cluster.js';
 import type { RunOutcome } from './commands/library/outcome.js';
 import type { ScenarioInput } from './scenario/file/schema.js';
@@ -36,6 +39,7 @@ export function scenarioTest(
   inspect?: (outcome: RunOutcome) => Promise<void> | void,
 ): void {
   const { title = nameOf(scenario), timeoutMs = TIMEOUT_MS, ...run } = options;
+  waitForSlot();
   test(title, { timeout: timeoutMs }, async (context) => {
     const outcome = await runInTest(scenario, run, context);
     await attach(outcome, context);
@@ -52,6 +56,7 @@ export function scenarioTest(
 export function clusterFixture(
   options: Omit<ClusterOptions, 'signal'> = {},
 ): (context: TestContext, use: (cluster: TestCluster) => Promise<void>) => Promise<void> {
+  waitForSlot();
   // Vitest reads the dependencies of a fixture from this destructuring.
   return async ({ task, signal, annotate, onTestFinished }, use) => {
     const starting = startCluster({ title: task.name, ...options, signal });
@@ -76,6 +81,11 @@ export function clusterFixture(
   };
 }
 
+/** Waits in a hook, so that the other files' clusters do not use up a test's timeout. The wait has its own deadline. */
+function waitForSlot(): void {
+  beforeAll(() => reserveSlot(), Number.POSITIVE_INFINITY);
+}
+
 function nameOf(scenario: string | ScenarioInput): string {
   return typeof scenario === 'string' ? scenario : scenario.name;
 }
@@ -88,7 +98,8 @@ async function runInTest(
 ): Promise<RunOutcome> {
   const stop = new AbortController();
   signal.addEventListener('abort', () => stop.abort(new InterruptedError('vitest')), { once: true });
-  const running = runScenario(scenario, { ...options, signal: stop.signal });
+  const request = parseOptions(options, ['title', 'timeoutMs']);
+  const running = runRequest(scenario, request, { ...options, signal: stop.signal });
   onTestFinished(() => running.then(nothing, nothing), CLEAN_UP_MS);
   return running;
 }

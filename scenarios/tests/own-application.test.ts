@@ -53,28 +53,10 @@ beforeAll(async () => {
   writeFileSync(join(project, 'endings.test.ts'), ENDINGS);
   writeFileSync(join(project, 'shop.sql'), "CREATE TABLE stock AS SELECT 'book' AS item;");
   const strict = ['--strict', '--module', 'nodenext', '--target', 'es2023', '--skipLibCheck', '--outDir', 'built'];
-  const compiled = await npx('tsc', ...strict, 'orders.test.ts', 'twin.ts');
+  const compiled = await npx('tsc', ...strict, 'twin.ts');
   expect(compiled.exitCode, compiled.all).toBe(0);
 }, 600_000);
 afterAll(() => rmSync(project, { recursive: true, force: true }));
-
-/** Only a busy machine may keep a run from passing. */
-function expectSound({ verdict, checks, cause }: RunResult): void {
-  const wasBusy = checks.some((check) => check.name === 'machine' && check.verdict === 'inconclusive');
-  expect(verdict, cause ?? '').toBe(wasBusy ? 'inconclusive' : 'pass');
-}
-
-it("the manual's order service doubles only the blind order, and its run replays", async () => {
-  const { exitCode, all } = await npx('vitest', 'run', 'orders.test.ts');
-  expect(exitCode, all).toBe(0);
-  const result = resultOf('orders');
-  expect(result.faults.map(({ fault }) => fault)).toEqual(['partition', 'kill']);
-  const replayed = await npx('patroni-chaos', 'replay', latest('orders'), '--json');
-  expect(JSON.parse(replayed.stdout)).toEqual(result);
-  const validated = await npx('patroni-chaos', 'validate', latest('orders', 'scenario.yaml'));
-  expect(validated.exitCode, validated.all).toBe(0);
-  expectSound(result);
-});
 
 it("the manual's script switches over in an imported twin", async () => {
   const patroni = 'name: a\netcd3: { hosts: etcd.example:2379 }\nbootstrap: { dcs: { ttl: 23, loop_wait: 1 } }\n';
@@ -86,7 +68,7 @@ it("the manual's script switches over in an imported twin", async () => {
   expect(all).toMatch(/: patroni\d leads\./);
   const events = await readHistory(latest('application', 'history.ndjson'));
   expect(events.find(({ kind }) => kind === 'config')).toMatchObject({ patroni: { ttlMs: 23_000 } });
-  expectSound(resultOf('application'));
+  expect(resultOf('application').verdict).toBe('pass');
 });
 
 // A process for each: the start of the next cluster must not be what removes this one.

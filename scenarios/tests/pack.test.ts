@@ -39,7 +39,11 @@ describe('npm pack', () => {
       expect(paths).toContain(needed);
     expect(
       paths.filter((path) => /^(src|reports|node_modules)\/|\/tests?\/|testing\/|\.test\.|tsbuildinfo/.test(path)),
-    ).toEqual(['src/cli/launcher.js']);
+    ).toEqual([
+      'compose/examples/failover-tests/failover.test.ts',
+      'compose/examples/failover-tests/orders.test.ts',
+      'src/cli/launcher.js',
+    ]);
   });
 
   it('starts from there', async () => {

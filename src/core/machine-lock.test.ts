@@ -24,6 +24,17 @@ describe('exclusively', () => {
     expect(trace).toContain('b waits');
   });
 
+  it('admits as many holders as it is told, and the next when any of them leaves', async () => {
+    const waits: string[] = [];
+    const take = (who: string) => acquireLock(`several-${process.pid}`, { holders: 2, onWait: () => waits.push(who) });
+    const [first, second] = [await take('first'), await take('second')];
+    const third = take('third');
+    await expect.poll(() => waits).toEqual(['third']);
+    second();
+    (await third)();
+    first();
+  });
+
   it('is free again after work that failed', async () => {
     const name = `failing-${process.pid}`;
     await expect(

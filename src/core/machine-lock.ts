@@ -15,23 +15,24 @@ export async function withLock<T>(name: string, onWait: () => void, work: () => 
  * Acquires the lock `name` among the processes of this user on this machine; returns its release. The lock is a socket
  * in Linux's abstract namespace: the kernel closes it when its owner dies, so it is never stale. A waiter is connected
  * to it and learns at once that it is free. Outside Linux there is no lock: set-up installs nothing there, and the
- * engine copes with two identical builds.
+ * engine copes with two identical builds. Up to `holders` processes hold the lock at a time.
  * @throws the signal's reason when it is aborted.
  */
 export async function acquireLock(
   name: string,
-  { onWait, signal }: { onWait: () => void; signal?: AbortSignal },
+  { onWait, signal, holders = 1 }: { onWait: () => void; signal?: AbortSignal; holders?: number },
 ): Promise<() => void> {
   if (process.platform !== 'linux') return () => undefined;
-  const address = addressOf(name);
-  let release = await listenAt(address);
-  if (!release) onWait();
-  while (!release) {
-    await untilFree(address, signal);
+  const addresses = Array.from({ length: holders }, (_one, index) => addressOf(index ? `${name}-${index}` : name));
+  for (let isFirst = true; ; isFirst = false) {
+    for (const address of addresses) {
+      const release = await listenAt(address);
+      if (release) return release;
+    }
+    if (isFirst) onWait();
+    await untilOneIsFree(addresses, signal);
     signal?.throwIfAborted();
-    release = await listenAt(address);
   }
-  return release;
 }
 
 /** Listens at the address; returns the release, or null when another process listens there. */
@@ -59,18 +60,18 @@ function addressOf(name: string): string {
   return `\0patroni-chaos-${process.geteuid?.()}-${name}`;
 }
 
-/** Waits until the lock is free. True when another process held it, or still held it when the wait was aborted. */
-function untilFree(address: string, signal?: AbortSignal): Promise<boolean> {
+/** Waits until one of the addresses is free, or the signal is aborted. */
+function untilOneIsFree(addresses: readonly string[], signal?: AbortSignal): Promise<void> {
   return new Promise((resolve) => {
-    let isTaken = false;
-    const socket = connect(address, () => (isTaken = true));
-    const settle = () => socket.destroy();
-    signal?.addEventListener('abort', settle, { once: true });
-    if (signal?.aborted) settle();
-    socket.on('error', () => undefined); // refused or reset: free as well
-    socket.once('close', () => {
+    const sockets = addresses.map((address) => connect(address));
+    const settle = (): void => {
       signal?.removeEventListener('abort', settle);
-      resolve(isTaken);
-    });
+      for (const socket of sockets) socket.destroy();
+      resolve();
+    };
+    // Refused or reset means free as well.
+    for (const socket of sockets) socket.on('error', settle).once('close', settle);
+    signal?.addEventListener('abort', settle);
+    if (signal?.aborted) settle();
   });
 }

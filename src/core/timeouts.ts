@@ -41,6 +41,7 @@ const TABLE = {
   tearDown: 60_000,
   queueAnswer: 60_000,
   queueBack: 600_000,
+  clusterSlot: 7_200_000,
 } as const;
 
 export type TimeoutName = keyof typeof TABLE;

@@ -1,9 +1,10 @@
 import { InvalidArgumentError, type Command } from 'commander';
+import { NAMESPACE_AND_CLUSTER } from '../../commands/request/parts.js';
 
 const OF_HOSTS = ['ssh', 'sshConfig', 'cluster', 'powerOff', 'powerOn'];
 
 function namespaceAndCluster(text: string): string {
-  if (/^[a-z0-9]([-a-z0-9]*[a-z0-9])?\/\w[-\w.]*$/.test(text)) return text;
+  if (NAMESPACE_AND_CLUSTER.test(text)) return text;
   throw new InvalidArgumentError('Expected a namespace and the name of a cluster: staging/orders.');
 }
 

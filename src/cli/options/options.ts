@@ -4,6 +4,7 @@ import { REPLICATION_MODES } from '../../cluster/topology/replication-modes.js';
 import { PATRONI_SOURCE_OPTION, SUITE_OPTION, VERSIONS_OPTION } from './package-options.js';
 import { addDataOptions } from './data-options.js';
 import { viaOption } from './via-option.js';
+import { NOT_ON_PROJECTS } from '../../commands/request/parts.js';
 
 /** Parses a whole number. @throws InvalidArgumentError, which commander turns into exit code 64. */
 export function wholeNumber(text: string): number {
@@ -99,12 +100,6 @@ export function addSourceOptions(command: Command): Command {
     .option('--key <file>', 'its key (default: in the same file)')
     .option('--insecure', 'accept any certificate of the REST API');
 }
-
-/** The user's own cluster is as it is, and takes one run at a time. */
-export const NOT_ON_PROJECTS = [
-  ...['stack', 'profile', 'replication', 'suite', 'versions', 'patroniSource'],
-  ...['workers', 'swarm', 'queue', 'keepAll'],
-];
 
 /** The user's own compose project, which decides what all other options would choose. */
 export function addProjectOptions(command: Command, conflicts: readonly string[]): Command {

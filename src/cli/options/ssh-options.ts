@@ -1,11 +1,11 @@
 import { InvalidArgumentError, type Command } from 'commander';
-import { NOT_ON_PROJECTS } from './options.js';
+import { NOT_ON_PROJECTS, SSH_DESTINATION } from '../../commands/request/parts.js';
 import { addKubeOptions } from './kube-options.js';
 
-/** Parses `db1,admin@db2`. A destination must not look like an option of ssh, or mean anything to a shell. */
+/** Parses `db1,admin@db2`. */
 export function destinations(text: string, before: readonly string[] = []): string[] {
   const named = text.split(',').map((word) => word.trim());
-  if (named.some((word) => !/^\w[\w.@:/[\]-]*$/.test(word))) {
+  if (named.some((word) => !SSH_DESTINATION.test(word))) {
     throw new InvalidArgumentError('Expected hosts as ssh takes them, with commas: db1,admin@db2,ssh://db3:2222.');
   }
   return [...before, ...named];

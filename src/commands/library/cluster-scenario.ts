@@ -1,61 +1,39 @@
 import { UsageError } from '../../core/errors.js';
+import { didYouMean } from '../../core/nearest.js';
 import { scenarioFrom } from '../../scenario/file/load.js';
-import type { Scenario } from '../../scenario/file/schema.js';
-import { loadStackFile } from '../../scenario/file/stack-file.js';
+import { scenarioSchema, type Scenario } from '../../scenario/file/schema.js';
+import { loadToRun } from '../../scenario/file/to-run.js';
+import type { Request } from '../request/request.js';
 import type { ClusterOptions } from './cluster.js';
-import type { RunScenarioOptions } from './run-scenario.js';
+import { parseOptions, TEST_CLUSTER_OPTIONS } from './parse-options.js';
 
 const DEFAULT_EXPECT = { leader: 'any', writeOutage: 'any', lostWrites: { sync: 0, async: 'bounded' } } as const;
 /** Light, to leave the machine to the application. */
 const DEFAULT_LOAD = { writesPerSecond: 20, readsPerSecond: 10 };
 
-/** All other keys belong to the scenario, which refuses those that it does not know. */
-const OF_RUN: Record<keyof RunScenarioOptions, true> = {
-  out: true,
-  seed: true,
-  profile: true,
-  replication: true,
-  suite: true,
-  versions: true,
-  patroniSource: true,
-  keep: true,
-  signal: true,
-  onEvent: true,
-  log: true,
-  install: true,
-  clients: true,
-};
-
 /** The scenario of a cluster, still without steps. @throws UsageError with all that is wrong with the options. */
-export async function clusterScenario(options: ClusterOptions): Promise<Scenario> {
-  const { name = 'application', title = 'A test of an application', stack, data, load, expect, ...others } = options;
+export async function clusterScenario(options: ClusterOptions): Promise<{ scenario: Scenario; request: Request }> {
+  const { name = 'application', title = 'A test of an application', load, expect, ...others } = options;
   if ('steps' in others || 'rounds' in others)
     throw new UsageError('a cluster has no steps or rounds: call its inject() or step(), or use runScenario()');
-  const clients = typeof options.clients === 'string' ? options.clients : undefined;
-  const input = {
-    ...Object.fromEntries(Object.entries(others).filter(([key]) => !Object.hasOwn(OF_RUN, key))),
-    name,
-    title,
-    ...(typeof stack === 'string' ? {} : { stack }),
-    ...(typeof options.clients === 'string' ? {} : { clients: options.clients }),
-    load: { ...DEFAULT_LOAD, ...load },
-    expect: { ...DEFAULT_EXPECT, ...expect },
-  };
-  const { profile, replication, suite, versions, patroniSource } = options;
-  const userStack = typeof stack === 'string' ? await loadStackFile(stack) : undefined;
-  const chosen = {
-    data,
-    clients,
-    profile,
-    replication,
-    suite,
-    versions,
-    patroniSource,
-    userStack,
-    checksVersions: true,
-  };
+  const entries = Object.entries(others).filter(([, value]) => value !== undefined);
+  const known = [...new Set([...TEST_CLUSTER_OPTIONS, ...Object.keys(scenarioSchema.shape)])];
+  const [unknown] = entries.find(([key]) => !known.includes(key)) ?? [];
+  if (unknown !== undefined)
+    throw new UsageError(`unknown option ${unknown}${didYouMean(unknown, known)}`, { code: 'SCENARIO_INVALID' });
+  const request = parseOptions(Object.fromEntries(entries.filter(isRunOption)));
+  const written = Object.fromEntries(entries.filter((entry) => !isRunOption(entry)));
+  const input = { ...written, name, title, load: { ...DEFAULT_LOAD, ...load }, expect: DEFAULT_EXPECT };
   // Until the steps are known, only the form of the expectations can be checked.
-  const expecting = await scenarioFrom(input, { ...chosen, hasRun: true });
-  const { scenario } = await scenarioFrom({ ...input, expect: DEFAULT_EXPECT }, chosen);
-  return { ...scenario, expect: expecting.scenario.expect };
+  const expecting = await scenarioFrom(
+    { ...input, expect: { ...DEFAULT_EXPECT, ...expect } },
+    { clients: request.stack.clients, hasRun: true },
+  );
+  const scenario = await loadToRun(input, { ...request.stack, checksVersions: true });
+  return { scenario: { ...scenario, expect: expecting.scenario.expect }, request };
+}
+
+/** `stack` and `clients` are keys of a scenario too. As options of a run, they are texts. */
+function isRunOption([key, value]: [string, unknown]): boolean {
+  return TEST_CLUSTER_OPTIONS.includes(key) && (typeof value === 'string' || !(key in scenarioSchema.shape));
 }

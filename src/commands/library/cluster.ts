@@ -1,7 +1,7 @@
 /// <reference lib="esnext.disposable" preserve="true" />
 import type { ScenarioInput } from '../../scenario/file/schema.js';
 import type { RunOutcome } from './outcome.js';
-import type { RunScenarioOptions } from './run-scenario.js';
+import type { TestClusterOptions } from './options.js';
 
 /** A step, as written in a scenario. */
 export type StepInput = NonNullable<ScenarioInput['steps']>[number];
@@ -11,12 +11,10 @@ export type FaultInput = Extract<StepInput, { fault: string }>;
 /** The keys of a scenario without its steps, and the options of a run. */
 export interface ClusterOptions
   extends
-    Omit<RunScenarioOptions, 'clients'>,
+    Omit<TestClusterOptions, 'clients' | 'stack'>,
     Partial<Omit<ScenarioInput, 'stack' | 'steps' | 'rounds' | 'expect' | 'clients' | 'clientsOption'>> {
   /** A scenario's `stack`, or the path of a stack file such as the twin that `patroni-chaos import` writes. */
   stack?: string | ScenarioInput['stack'];
-  /** In the place of the stack's `data`: a size such as `1GB`, SQL files or a pg_dump archive. */
-  data?: string | readonly string[] | undefined;
   /** Real drivers in the same run: a scenario's `clients`, or what `--clients` takes. */
   clients?: string | Exclude<ScenarioInput['clients'], string>;
   /** By default any leader and any outage pass, and only the loss that the replication mode allows. */

@@ -10,7 +10,9 @@ import { scenarioSchema, type ScenarioInput } from '../../scenario/file/schema.j
 export function defineScenario<const S extends ScenarioInput>(scenario: S): S {
   const { error } = scenarioSchema.safeParse(scenario);
   if (!error) return scenario;
-  throw new UsageError(`scenario ${scenario.name}:\n${z.prettifyError(error)}`, {
+  const isPath = typeof scenario.stack === 'string';
+  const hint = isPath ? '\nA stack file is an option of the run: scenarioTest(scenario, { stack: FILE })' : '';
+  throw new UsageError(`scenario ${scenario.name}:\n${z.prettifyError(error)}${hint}`, {
     code: 'SCENARIO_INVALID',
     cause: error,
   });

@@ -1,11 +1,9 @@
 import { stateDirectory } from '../../core/paths.js';
-import { connectEngine, type Engine } from '../../infra/docker/engine.js';
+import { connectEngine } from '../../infra/docker/engine.js';
 import { readHost } from '../../infra/setup/host.js';
-import { ensureImages, type StackImages } from '../../infra/images/images.js';
 import { withLock } from '../../core/machine-lock.js';
 import { setupSteps } from '../../infra/setup/setup.js';
 import { firstError, StepFlow, type StepLogger } from '../../infra/setup/setup-flow.js';
-import { sweepKilledRuns } from '../../run/stack/killed-runs.js';
 
 interface ReadyOptions {
   /** Whether to allow installing packages and starting an engine. Images are pulled and built in any case. */
@@ -15,14 +13,10 @@ interface ReadyOptions {
 }
 
 /**
- * Makes sure that the engine and the images are there, and removes what killed runs left behind.
+ * Makes sure that the engine and the images are there.
  * @throws EnvironmentError for the first thing that is missing and may not or cannot be installed, with a hint.
  */
-export async function makeReady({
-  install,
-  log,
-  signal,
-}: ReadyOptions): Promise<{ engine: Engine; images: StackImages }> {
+export async function makeReady({ install, log, signal }: ReadyOptions): Promise<void> {
   // Set-up would start an installed engine. A test suite that did not ask for that gets an error instead.
   if (!install) await connectEngine();
   const host = readHost();
@@ -35,8 +29,4 @@ export async function makeReady({
   const results = await withLock('setup', onWait, () => new StepFlow(steps, { dry: false }).runAll(loggerOf));
   const failed = firstError(results);
   if (failed) throw failed;
-  const engine = await connectEngine();
-  const images = await ensureImages(engine, { log, signal });
-  await sweepKilledRuns(engine);
-  return { engine, images };
 }

@@ -1,24 +1,48 @@
 import { resolve } from 'node:path';
+import { resolveStack } from '../../cluster/topology/resolve-stack.js';
 import { asChaosError, ChaosError, InterruptedError } from '../../core/errors.js';
 import { freshSeed } from '../../core/random.js';
-import { runScenario as carryOut } from '../../run/run.js';
-import type { RunOptions } from '../../run/run-state.js';
-import type { Scenario } from '../../scenario/file/schema.js';
-import { pinSource } from '../../scenario/file/to-run.js';
-import { provideImages } from '../../infra/setup/stack-images.js';
-import { resolveStack } from '../../cluster/topology/resolve-stack.js';
-import { makeReady } from './make-ready.js';
-import type { RunOutcome } from './outcome.js';
-import type { RunScenarioOptions } from './run-scenario.js';
+import type { Job, JobContext } from '../../run/jobs/job.js';
+import { LocalExecutor } from '../../run/jobs/local.js';
+import { prepareJob } from '../../run/jobs/prepare.js';
 import { runImageNeeds } from '../../run/stack/image-needs.js';
+import { prepareEngine } from '../../run/stack/prepare-engine.js';
+import type { Scenario, ScenarioInput } from '../../scenario/file/schema.js';
+import { loadToRun } from '../../scenario/file/to-run.js';
+import type { Request } from '../request/request.js';
+import { reserveSlot } from './cluster-slot.js';
+import { makeReady } from './make-ready.js';
+import type { RunScenarioOptions } from './options.js';
+import type { RunOutcome } from './outcome.js';
 
-/** Loads a scenario, provides the engine and the images, and runs it. @throws as runScenario */
-export async function prepareAndRun(
-  load: () => Promise<Scenario> | Scenario,
-  options: Omit<RunScenarioOptions, 'clients'>,
-  liveSteps?: RunOptions['liveSteps'],
+/** The options that are no part of a request. */
+type CallOptions = Pick<RunScenarioOptions, 'out' | 'seed' | 'signal' | 'onEvent' | 'log' | 'install' | 'ssh' | 'kube'>;
+
+/** Makes a job. On a user's cluster it is called again with that cluster's stack. */
+type JobFactory = (place: Pick<Job, 'out' | 'seed'>, userStack?: Scenario['stack']) => Promise<Job>;
+
+const ignore = (): void => undefined;
+
+/** Runs a scenario with the choices of a request. @throws as runScenario */
+export function runRequest(
+  source: string | ScenarioInput,
+  request: Request,
+  options: CallOptions,
 ): Promise<RunOutcome> {
-  const { signal } = options;
+  const makeJob: JobFactory = async (place, userStack) => {
+    // The routes of a user's cluster are known only with its stack.
+    const routes = request.target && !userStack ? undefined : request.stack.routes;
+    const choices = { ...request.stack, routes, userStack, checksVersions: true };
+    if (typeof source === 'string') return prepareJob(source, { ...choices, ...place });
+    const scenario = await loadToRun(source, choices);
+    return { scenario, ...(await resolveStack(scenario.stack)), ...place };
+  };
+  return prepareAndRun(makeJob, request, options);
+}
+
+/** Checks a job, provides the engine and the images, and runs it. @throws as runScenario */
+export async function prepareAndRun(makeJob: JobFactory, request: Request, options: CallOptions): Promise<RunOutcome> {
+  const { signal, log = ignore } = options;
   const interrupted = new AbortController();
   const interrupt = () => {
     const reason: unknown = signal?.reason;
@@ -27,7 +51,7 @@ export async function prepareAndRun(
   if (signal?.aborted) interrupt();
   signal?.addEventListener('abort', interrupt);
   try {
-    return await runLoaded(await load(), { ...options, liveSteps, signal: interrupted.signal });
+    return await runJob(makeJob, request, options, { log, signal: interrupted.signal });
   } catch (error) {
     throw asChaosError(error);
   } finally {
@@ -35,19 +59,30 @@ export async function prepareAndRun(
   }
 }
 
-async function runLoaded(
-  loaded: Scenario,
-  options: Omit<RunScenarioOptions, 'clients'> & Pick<RunOptions, 'signal' | 'liveSteps'>,
+async function runJob(
+  makeJob: JobFactory,
+  { target, execution }: Request,
+  options: CallOptions,
+  context: JobContext,
 ): Promise<RunOutcome> {
-  const { out = 'reports', seed = freshSeed(), profile, keep = false, install = false, onEvent } = options;
-  const { liveSteps, log = () => undefined, signal } = options;
-  const { stack } = loaded;
-  if (profile !== undefined) stack.profile = profile;
-  await pinSource(loaded);
-  const { topology, settings } = await resolveStack(stack);
-  signal.throwIfAborted();
-  const { engine, images } = await makeReady({ install, log, signal });
-  await provideImages(engine, runImageNeeds([{ scenario: loaded, topology, settings }]), { log, signal });
-  const run = { scenario: loaded, topology, settings, engine, images, seed, out: resolve(out), keep, signal };
-  return carryOut({ ...run, liveSteps, ...(onEvent ? { onEvent } : {}) });
+  const { out = 'reports', seed = freshSeed(), install = false, onEvent = ignore } = options;
+  const place = { out: resolve(out), seed };
+  const checked = await makeJob(place);
+  context.signal.throwIfAborted();
+  const release = await reserveSlot(context);
+  let executor: LocalExecutor | undefined;
+  try {
+    if ((options.ssh ?? options.kube) === undefined) await makeReady({ install, ...context });
+    // Not withLocalExecutor, which would raise the priority of the caller's process.
+    const ready = await prepareEngine(target, runImageNeeds([checked]), context);
+    executor = new LocalExecutor({ ...context, ...ready }, execution);
+    const { userStack } = executor;
+    if (userStack?.project && target) userStack.project.options = target.options;
+    const job = userStack ? await makeJob(place, userStack) : checked;
+    const view = { event: onEvent, line: ignore, close: ignore };
+    const { result, events, directory, failure } = await executor.run(job, () => view);
+    return { result, events, directory, failure };
+  } finally {
+    await Promise.resolve(executor?.close()).finally(release);
+  }
 }

@@ -5,6 +5,7 @@ import type { RunState } from '../../run/run-state.js';
 import type { Targets } from '../../run/load/targets.js';
 import { checkScenario, type StackContext } from '../../scenario/file/check.js';
 import { loadProfile } from '../../cluster/topology/profile.js';
+import { resolveStack } from '../../cluster/topology/resolve-stack.js';
 import { topologyOf } from '../../cluster/topology/topology.js';
 import { clusterScenario } from './cluster-scenario.js';
 import type { ClusterOptions, TestCluster } from './cluster.js';
@@ -28,18 +29,19 @@ interface WaitingRun {
  * @throws ChaosError as `runScenario` does, and when the cluster does not come up. Nothing is left running then.
  */
 export async function startCluster(options: ClusterOptions = {}): Promise<TestCluster> {
-  const scenario = await clusterScenario(options);
+  const { scenario, request } = await clusterScenario(options);
   const profile = await loadProfile(scenario.stack.profile);
   const context = { topology: await topologyOf(scenario.stack), profile };
   return new Promise((resolve, reject) => {
+    const liveSteps = (run: RunState, targets: Targets): StepQueue => {
+      const queue = new StepQueue(run, context);
+      resolve(clusterOf({ run, targets, context, queue, running }));
+      return queue;
+    };
     const running = prepareAndRun(
-      () => scenario,
+      async (place) => ({ scenario, ...(await resolveStack(scenario.stack)), ...place, liveSteps }),
+      request,
       options,
-      (run, targets) => {
-        const queue = new StepQueue(run, context);
-        resolve(clusterOf({ run, targets, context, queue, running }));
-        return queue;
-      },
     );
     running.then(throwEnded).catch(reject);
   });

@@ -29,7 +29,10 @@ export interface SourceOptions extends RestOptions {
 export type PlaceOptions = Pick<TargetOptions, 'ssh' | 'sshConfig' | 'kube' | 'context' | 'kubeconfig' | 'via'>;
 
 /** What a command chooses in the place of a scenario's `stack`. */
-export type StackOptions = Omit<Choices, 'userStack' | 'patroniUpgrade' | 'postgresqlUpgrade' | 'minorUpgrade'>;
+export type StackOptions = Omit<
+  Choices,
+  'userStack' | 'checksVersions' | 'patroniUpgrade' | 'postgresqlUpgrade' | 'minorUpgrade'
+>;
 
 /** What runs the jobs; without any of the first three this process does. */
 export interface SpreadOptions {
@@ -77,6 +80,17 @@ export const STACK: Part<StackOptions> = {
 export const SPREAD: Part<SpreadOptions> = all('again', 'workers', 'swarm', 'queue', 'keepAll', 'allowCommands');
 
 export const EXECUTION: Part<Execution> = { ...SPREAD, ...all('again', 'keep', 'reuseStacks', 'bail') };
+
+/** The user's own cluster is as it is, and takes one run at a time. */
+export const NOT_ON_PROJECTS = [
+  ...['stack', 'profile', 'replication', 'suite', 'versions', 'patroniSource'],
+  ...['workers', 'swarm', 'queue', 'keepAll'],
+];
+
+/** A destination must not look like an option of ssh, or mean anything to a shell. */
+export const SSH_DESTINATION: RegExp = /^\w[\w.@:/[\]-]*$/;
+
+export const NAMESPACE_AND_CLUSTER: RegExp = /^[a-z0-9]([-a-z0-9]*[a-z0-9])?\/\w[-\w.]*$/;
 
 /** The options of one part that are given; with `only`, those of that kind. */
 export function partOf<Options>(part: Part<Options>, options: NoInfer<Options>, only?: 'stored'): Options {

@@ -66,6 +66,8 @@ export class LocalExecutor implements Executor {
     if (project || this.options.keep || signal.aborted || !isExcusedByMachine(first)) return first;
     // An audit repeats its drills itself, since it keeps every run and a worker hands in only one.
     if (job.scenario.expect.drill) return first;
+    // The caller's own steps cannot be taken again.
+    if (job.liveSteps) return first;
     const repeatedAfter = first.result.cause ?? first.result.verdict;
     log(`${job.scenario.name} is repeated once: ${repeatedAfter}`);
     return { ...(await this.runOnce(job, openView, true)), repeatedAfter };

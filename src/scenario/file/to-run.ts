@@ -1,7 +1,7 @@
 import { pinPatroniSource } from '../../infra/images/patroni-source.js';
 import { onRoutes } from './on-routes.js';
-import { loadScenarioFile, type Chosen } from './load.js';
-import type { Scenario } from './schema.js';
+import { loadScenarioFile, scenarioFrom, type Chosen } from './load.js';
+import type { Scenario, ScenarioInput } from './schema.js';
 import { loadStackFile } from './stack-file.js';
 
 /** What a command line or a program may choose in the place of a scenario. */
@@ -11,17 +11,25 @@ export interface Choices extends Chosen {
   profile?: string | undefined;
   /** `all`, or names of routes with commas between them. */
   routes?: string | undefined;
+  /** Refuse a scenario that the chosen versions cannot run, instead of skipping it. */
+  checksVersions?: boolean;
 }
 
 /**
- * Reads a scenario in order to run it, with these choices.
+ * Reads a scenario, from a file or an object, in order to run it, with these choices.
  * @throws UsageError as loadScenarioFile, onRoutes and pinPatroniSource
  */
-export async function loadToRun(file: string, { profile, routes, stack, ...chosen }: Choices): Promise<Scenario> {
+export async function loadToRun(
+  source: string | ScenarioInput,
+  { profile, routes, stack, ...chosen }: Choices,
+): Promise<Scenario> {
   const userStack = stack === undefined ? chosen.userStack : await loadStackFile(stack);
   // A run with versions that the command chose is skipped instead, so that its other runs go on.
   const checksVersions = chosen.suite === undefined && chosen.versions === undefined;
-  const { scenario } = await loadScenarioFile(file, { ...chosen, userStack, checksVersions });
+  const options = { checksVersions, ...chosen, userStack };
+  const { scenario } = await (typeof source === 'string'
+    ? loadScenarioFile(source, options)
+    : scenarioFrom(source, options));
   if (profile !== undefined) scenario.stack.profile = profile;
   await pinSource(scenario);
   return routes === undefined ? scenario : onRoutes(scenario, routes);

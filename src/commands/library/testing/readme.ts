@@ -9,7 +9,7 @@ export interface Example {
 }
 
 /** Where people look for examples. */
-const PAGES = ['docs/scenarios.md', 'docs/ci.md', 'docs/application.md'];
+const PAGES = ['docs/scenarios.md', 'docs/library.md'];
 
 /** The TypeScript examples of the manual, as they stand there. */
 export function readmeExamples(): Example[] {

@@ -1,0 +1,71 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterEach, expect, it, vi } from 'vitest';
+import { packageRoot } from '../../core/paths.js';
+import { parseRequest } from '../request/request.js';
+import { clusterScenario } from './cluster-scenario.js';
+import type { RunScenarioOptions } from './options.js';
+import { ALL_OPTIONS, parseOptions } from './parse-options.js';
+import { runScenario } from './run-scenario.js';
+
+afterEach(() => vi.restoreAllMocks());
+
+it('makes the request of the command line', () => {
+  const options = {
+    stack: 'a.yaml',
+    routes: ['vip', 'libpq'],
+    data: 'a,b.sql',
+    extension: 'postgis, vector',
+    keep: true,
+  };
+  const flags = { ...options, routes: 'vip,libpq', data: ['a,b.sql'], extension: ['postgis', 'vector'] };
+  expect(parseOptions(options)).toEqual(parseRequest(flags));
+  expect(parseOptions({ ssh: 'db1,db2', allowFaults: 'shop' }).target?.options).toBe(
+    '--ssh db1,db2 --allow-faults shop',
+  );
+});
+
+it.for([
+  ['stak', 'stack'],
+  ['stackFile', 'stack'],
+  ['patroni_source', 'patroniSource'],
+  ['timeout', 'timeoutMs'],
+] as const)('warns of %s, and names %s', ([name, meant]) => {
+  const warn = vi.spyOn(process, 'emitWarning').mockReturnValue();
+  parseOptions({ [name]: 'x', seed: 1 }, ['timeoutMs']);
+  expect(warn.mock.calls.map(([text]) => text)).toEqual([
+    `unknown option ${name} (the nearest is ${meant}). The run ignores it.`,
+  ]);
+});
+
+const own = { name: 'own', expect: { leader: 'any', writeOutage: 'any' } } as const;
+
+it.for([
+  [{ stack: 'missing.yaml' }, /missing\.yaml/],
+  [{ stack: { profile: 'fast' } }, /option stack: expected the path/],
+  [{ routes: 'vipp' }, /vipp/],
+  [{ data: 'missing.sql' }, /missing\.sql/],
+  [{ replication: 'synchronous' }, /option replication: .*"sync"/],
+  [{ ssh: '-V' }, /expected a host/],
+  [{ ssh: 'localhost', allowFaults: 'shop', dryRun: true }, /unknown option dryRun/],
+  [{ ssh: 'localhost', stack: 'a.yaml' }, /stack cannot be used with ssh/],
+  [{ compose: 'a.yml', kube: 'a/b' }, /kube cannot be used with compose/],
+  [{ compose: 'a.yml', allowFaults: '' }, /option allowFaults/],
+  [{ ssh: undefined, allowFaults: 'shop' }, /with --allow-faults/],
+] as const)('refuses %j before it starts anything', async ([options, message]) => {
+  for (const scenario of ['switchover', own])
+    await expect(
+      runScenario(scenario, { ...(options as RunScenarioOptions), signal: AbortSignal.abort() }),
+    ).rejects.toThrow(message);
+});
+
+it('gives a cluster its stack file and the other choices', async () => {
+  const stack = join(packageRoot(), 'compose/examples/failover-tests/stack.yaml');
+  const { scenario } = await clusterScenario({ stack, background: 5, profile: 'production' });
+  expect(scenario.stack).toMatchObject({ replication: 'sync', background: { rate: 5 }, profile: 'production' });
+});
+
+it('has every option in the manual', () => {
+  const page = readFileSync(join(packageRoot(), 'docs/library.md'), 'utf8');
+  expect(ALL_OPTIONS.filter((name) => !page.includes(`\`${name}\``))).toEqual([]);
+});

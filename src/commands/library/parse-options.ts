@@ -1,0 +1,104 @@
+import { closest } from 'fastest-levenshtein';
+import { z } from 'zod';
+import { packagesShape } from '../../cluster/topology/packages.js';
+import { REPLICATION_MODES } from '../../cluster/topology/replication-modes.js';
+import { UsageError } from '../../core/errors.js';
+import { nearest } from '../../core/nearest.js';
+import { SUITES } from '../../infra/images/packages.js';
+import { TARGETS } from '../../targets/registry.js';
+import { NAMESPACE_AND_CLUSTER, NOT_ON_PROJECTS, SSH_DESTINATION, type StackOptions } from '../request/parts.js';
+import { parseRequest, type Request } from '../request/request.js';
+import type { RunScenarioOptions, TestClusterOptions } from './options.js';
+
+const text = z.string();
+const list = z.union([text, z.array(text)], 'expected a text or a list of texts').transform((given) => [given].flat());
+const names = list.transform((items) => items.flatMap((item) => item.trim().split(/\s*,\s*/)));
+
+/** The compiler asks for every choice of the command line here. */
+const STACK_SHAPE = {
+  stack: z.string("expected the path of a stack file; a stack as an object belongs in the scenario's own `stack`"),
+  profile: text,
+  replication: z.enum(REPLICATION_MODES),
+  routes: names.transform((items) => items.join()),
+  clients: text,
+  suite: z.enum(SUITES),
+  versions: packagesShape.versions,
+  patroniSource: text,
+  data: list,
+  extension: names,
+  locale: names,
+  background: z.union([z.number(), z.literal('max')], 'expected a number or max'),
+  backgroundClients: z.number(),
+  backgroundScript: list,
+  walToReplay: text,
+} satisfies Record<keyof StackOptions, z.ZodType>;
+
+const TARGET_SHAPE = {
+  compose: text,
+  ssh: names.pipe(z.array(text.regex(SSH_DESTINATION, 'expected a host as ssh takes it: admin@db1')).min(1)),
+  sshConfig: text,
+  kube: text.regex(NAMESPACE_AND_CLUSTER, 'expected a namespace and the name of a cluster: staging/orders'),
+  context: text,
+  kubeconfig: text,
+  toolsImage: text,
+  allowFaults: z.union([z.boolean(), names.pipe(z.array(text.min(1)).min(1))], "expected true or the cluster's name"),
+  allowCommands: z.boolean(),
+  via: list,
+  map: list,
+  dsn: text,
+  powerOff: text,
+  powerOn: text,
+} satisfies Record<Exclude<keyof RunScenarioOptions, keyof TestClusterOptions>, z.ZodType>;
+
+const RUN_OPTIONS: Record<Exclude<keyof TestClusterOptions, keyof StackOptions>, true> = {
+  out: true,
+  seed: true,
+  keep: true,
+  signal: true,
+  onEvent: true,
+  log: true,
+  install: true,
+};
+
+export const TEST_CLUSTER_OPTIONS: readonly string[] = Object.keys({ ...STACK_SHAPE, ...RUN_OPTIONS });
+export const ALL_OPTIONS: readonly string[] = [...TEST_CLUSTER_OPTIONS, ...Object.keys(TARGET_SHAPE)];
+
+const schema = z.object({ ...STACK_SHAPE, ...TARGET_SHAPE }).partial();
+
+/**
+ * Turns a program's options into the request that `run` makes of its flags. They are checked here, since vitest runs
+ * no compiler. `ownOptions` are those that the caller has taken for itself.
+ * @throws UsageError `OPTIONS_INVALID`, and as parseRequest
+ */
+export function parseOptions(options: RunScenarioOptions, ownOptions: readonly string[] = []): Request {
+  const { data, error } = schema.safeParse(options);
+  if (error) refuse(error.issues.map(({ path, message }) => `option ${path.join('.')}: ${message}`));
+  const given = Object.entries(options).flatMap(([name, value]) =>
+    value === undefined || value === false ? [] : name,
+  );
+  const unknown = describeUnknown(Object.keys(options), [...ALL_OPTIONS, ...ownOptions]);
+  const [place, ...otherPlaces] = given.filter((name) => TARGETS.some(({ option }) => option === name));
+  if (place !== undefined) {
+    const excluded = given.filter((name) => [...otherPlaces, ...NOT_ON_PROJECTS, 'keep'].includes(name));
+    // A warning is too little here: with an ignored `dryRun` or `contxt`, the faults would hit a real cluster.
+    const problems = [...unknown, ...excluded.map((name) => `option ${name} cannot be used with ${place}`)];
+    if (problems.length > 0) refuse(problems);
+  }
+  for (const message of unknown) process.emitWarning(`${message}. The run ignores it.`, 'PatroniChaosWarning');
+  const { allowFaults, ...choices } = data;
+  const consent =
+    Array.isArray(allowFaults) && place !== undefined
+      ? { allowFaultsOn: allowFaults }
+      : { allowFaults: Boolean(allowFaults) };
+  return parseRequest({ ...choices, ...consent, keep: options.keep });
+}
+
+function describeUnknown(given: readonly string[], known: readonly string[]): string[] {
+  return given
+    .filter((name) => !known.includes(name))
+    .map((name) => `unknown option ${name} (the nearest is ${nearest(name, known)[0] ?? closest(name, known)})`);
+}
+
+function refuse(problems: readonly string[]): never {
+  throw new UsageError(problems.join('\n'), { code: 'OPTIONS_INVALID' });
+}
