@@ -101,7 +101,7 @@ export function program(finish: (result: CommandResult) => void): Command {
     .action(act(async (files: string[]) => (await import('./scenarios/validate.js')).validateCommand({ files })));
   cli
     .command('samples')
-    .description("copy a sample cluster's files and a sample scenario into a folder")
+    .description('copy a sample cluster, scenario and test project into a folder')
     .argument('[dir]', 'the folder; no file in it is replaced', 'samples')
     .action(act(async (directory: string) => (await import('./scenarios/samples.js')).samplesCommand(directory)));
   cli

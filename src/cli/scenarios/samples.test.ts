@@ -7,10 +7,22 @@ import { validateCommand } from './validate.js';
 
 const empty = () => mkdtempSync(join(tmpdir(), 'samples-'));
 
-it('copies the cluster and a valid scenario into a new folder', async () => {
+it('copies the cluster, a valid scenario and the project into a new folder', async () => {
   const folder = join(empty(), 'a', 'b');
   const { stdout } = await samplesCommand(folder);
   const names = ['db1.yml', 'db2.yml', 'db3.yml', 'haproxy.cfg', 'scenario.yaml'];
+  const project = [
+    '.github/workflows/failover.yml',
+    'README.md',
+    'failover.test.ts',
+    '.gitignore',
+    'orders.test.ts',
+    'orders.ts',
+    'package.json',
+    'stack.yaml',
+    'vitest.config.js',
+  ];
+  names.push(...project.map((name) => join('failover-tests', name)));
   expect(stdout.trim().split('\n')).toEqual(names.map((name) => join(folder, name)));
   expect(await validateCommand({ files: [join(folder, 'scenario.yaml')] })).toMatchObject({ exitCode: 0 });
 });
