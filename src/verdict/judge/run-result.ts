@@ -77,6 +77,8 @@ export interface Timings {
   writeOutages?: OutageTotals | null;
   /** The longest that a write of the load waited, from the first fault on, however it ended. Absent in older runs. */
   longestWriteMs?: number;
+  /** A busy machine may have distorted these times. Absent in older runs, and where its load was not measured. */
+  isMachineBusy?: boolean;
   milestones: Partial<Record<MilestoneName, Milestone>>;
   phases: Partial<Record<PhaseName, PhaseTiming>>;
   /** The phase that took most of the outage and the setting that governs it; null where there was no failover. */

@@ -3,6 +3,7 @@ import { dominantPhase } from './failover/dominant-phase.js';
 import type { FailoverFacts } from './failover/failovers.js';
 import { boundedOutage } from './failover/predictions.js';
 import { whatIf } from './failover/what-if.js';
+import { wasTimedWhileBusy } from './harness/busy-timings.js';
 import { orElse } from './or-else.js';
 import { longestWriteMs } from './outage/longest-write.js';
 import { outageTotals } from './outage/outage-totals.js';
@@ -35,7 +36,7 @@ export function measureTimings(analysis: Analysis): void {
   for (const part of [writeTimings, readTimings, phaseTimings]) part(analysis);
 }
 
-function writeTimings({ outage, facts }: Analysis): Partial<Timings> {
+function writeTimings({ outage, facts, machine }: Analysis): Partial<Timings> {
   const listed = [...outage.others].sort((a, b) => durationOf(b) - durationOf(a)).slice(0, LISTED_OUTAGES);
   return {
     writeOutageMs: facts.acks.length === 0 ? null : outageLength(outage),
@@ -45,6 +46,7 @@ function writeTimings({ outage, facts }: Analysis): Partial<Timings> {
     otherWriteOutagesMs: totalOf(outage.others),
     writeOutages: facts.acks.length === 0 ? null : outageTotals(outage.all),
     longestWriteMs: longestWriteMs(facts),
+    ...(machine.measured && { isMachineBusy: wasTimedWhileBusy(machine, outage.all) }),
   };
 }
 
