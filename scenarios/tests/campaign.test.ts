@@ -2,6 +2,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import type { CampaignResult } from '../../src/commands/campaign/campaign.js';
+import type { RunResult } from '../../src/verdict/judge/run-result.js';
 import { newestOfSeed, REPORTS, startCli } from './support/cli.js';
 import { leftBy } from './support/engine.js';
 import { withReducedLoad } from './support/reduced-load.js';
@@ -59,4 +60,30 @@ describe('a campaign', () => {
       expect(run.writes).toMatchObject({ lost: 0, unexpected: 0, duplicated: 0 });
     }
   });
+});
+
+it.each([
+  { where: 'in this process', seed: 510, options: ['--runs', '2'], ttl: 'ttl=25', order: [1, 1, 2, 2] },
+  {
+    where: 'on a worker',
+    seed: 520,
+    options: ['--runs', '1', '--workers', '1'],
+    ttl: 'ttl=20,30',
+    order: [1, 1, 1, 1],
+  },
+])('a matrix takes turns, with its settings in force in each round: $where', async ({ seed, options, ttl, order }) => {
+  const begin = ['campaign', withReducedLoad('switchover'), '--seed', String(seed), '--out', REPORTS, ...options];
+  const { stderr, stdout } = await startCli([...begin, '--matrix', 'synchronous_mode=on,off', ttl]);
+  expect(stderr, stdout).toMatch(/Too few rounds.*\[1\/4\]/s);
+  const directory = newestOfSeed(join(REPORTS, 'switchover', 'campaigns'), seed);
+  const rounds = readResult(directory).cells.flatMap((cell) => cell.rounds.map((round) => ({ ...round, cell })));
+  expect(rounds.toSorted((a, b) => a.startedAt.localeCompare(b.startedAt)).map(({ round }) => round)).toEqual(order);
+  expect(new Set(rounds.map(({ stack }) => stack)).size).toBe(4);
+  for (const round of rounds) {
+    const run = JSON.parse(readFileSync(join(directory, round.directory, 'run.json'), 'utf8')) as RunResult;
+    expect(`synchronous_mode=${run.settings['synchronous_mode']} ttl=${run.settings['ttl']}`).toBe(
+      `${round.cell.name} s`,
+    );
+    expect(round).toHaveProperty('isMachineBusy', run.timings.isMachineBusy);
+  }
 });

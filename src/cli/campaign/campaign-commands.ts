@@ -20,15 +20,31 @@ const WITH_RESUME = ['runs', 'baseline', 'maxRegression', 'saveBaseline', 'out',
   (name) => name !== 'dryRun',
 );
 
+const EXAMPLES = `
+Examples:
+  # How long are writes down when the leader dies?
+  patroni-chaos campaign leader-kill --runs 20
+
+  # Compare settings
+  patroni-chaos campaign leader-kill --runs 6 --matrix ttl=20,30
+  patroni-chaos campaign switchover --runs 6 --matrix synchronous_mode=off,on
+
+  # Store a baseline, and fail later if failovers have become slower
+  patroni-chaos campaign leader-kill --save-baseline baseline.json
+  patroni-chaos campaign leader-kill --baseline baseline.json
+
+  # Continue a campaign, or add rounds to it
+  patroni-chaos campaign --resume reports/leader-kill/campaigns/latest --runs 30`;
+
 /** Adds the commands that repeat a scenario, here or on several machines. */
 export function addCampaignCommands(cli: Command, act: Act): void {
   const campaign = addChoices(
     cli
       .command('campaign')
-      .description('repeat a scenario at random phases of the HA loop and report the distribution')
+      .description('repeat a scenario across the HA loop and report its timings')
       .argument('[name|file.yaml]', 'a scenario from `list`, or a file')
       .option('--runs <n>', 'number of rounds, per combination of a matrix (default: 10)', wholeNumber)
-      .option('--matrix <setting=a,b...>', 'compare settings: every combination gets its own stack')
+      .option('--matrix <setting=a,b...>', 'compare settings: the combinations take turns')
       .option('--baseline <file>', 'compare with a stored campaign; exit with 1 on a regression')
       .option('--max-regression <length|percent>', 'how much longer writes may be down (default: 10%, at least 500ms)')
       .option('--save-baseline [file]', 'store this campaign (default: reports/baseline.json)')
@@ -39,6 +55,7 @@ export function addCampaignCommands(cli: Command, act: Act): void {
   // On a compose project rounds take turns, with the settings that it has.
   addDrillOptions(addProjectOptions(addSpreadOptions(campaign), ['matrix']))
     .addOption(JSON_OPTION)
+    .addHelpText('after', EXAMPLES)
     .action(
       act(async (name: string | undefined, options: CampaignCommandOptions) =>
         (await import('./campaign.js')).campaignCommand(name, options),

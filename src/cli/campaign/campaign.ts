@@ -1,10 +1,13 @@
+import { countBaselineRounds } from '../../commands/campaign/baseline.js';
 import { carryOutCampaign } from '../../commands/campaign/carry-out.js';
 import type { CampaignCommandOptions, CheckedCampaign } from '../../commands/campaign/check-campaign.js';
 import { formatRoundOutages } from '../../commands/campaign/format-measures.js';
 import { valuesOf } from '../../commands/campaign/measures.js';
 import { renderCampaignSummary } from '../../commands/campaign/report/terminal.js';
 import { resumeCommand } from '../../commands/campaign/resume.js';
-import { missingRounds, type CampaignReporter } from '../../commands/campaign/run-campaign.js';
+import type { CampaignReporter } from '../../commands/campaign/run-campaign.js';
+import { predictShortfall } from '../../commands/campaign/sample-size.js';
+import { missingRounds } from '../../commands/campaign/schedule.js';
 import { quantile } from '../../commands/campaign/stats/quantile.js';
 import { shellQuoted } from '../../core/shell.js';
 import { shownPath } from '../../core/shown-path.js';
@@ -31,7 +34,14 @@ export async function campaignCommand(
   const { target, stack } = request;
   if (options.dryRun && target)
     return (await import('../run/dry-run.js')).dryRunCommand([name ?? ''], target, stack, options.json);
-  const reporterFor = (checked: CheckedCampaign) => reporterOf(checked, options);
+  let announced = '';
+  const reporterFor = (checked: CheckedCampaign): CampaignReporter => {
+    const { campaign, baseline } = checked;
+    const reporter = reporterOf(checked, options);
+    announced = predictShortfall(campaign, baseline ? countBaselineRounds(campaign, baseline.campaign) : []);
+    if (announced !== '') log(announced);
+    return reporter;
+  };
   const context = { interruption: () => interruptible(log), log, reporterFor };
   const { result, failure, directory: path } = await carryOutCampaign(name, options, request, context);
   const directory = shownPath(path);
@@ -41,7 +51,7 @@ export async function campaignCommand(
       failure,
       resume: resumeCommand('campaign', directory, optionsToRepeat(target?.options, options)),
       document: result,
-      summary: (screen) => renderCampaignSummary(result, { ...screen, directory }),
+      summary: (screen) => renderCampaignSummary(result, { ...screen, directory, announced }),
     },
     options.json,
   );
@@ -72,8 +82,8 @@ function reporterOf({ campaign, cells }: CheckedCampaign, options: CampaignComma
     roundEnds: (cell, round) => {
       const own = campaign.cells.find(({ name }) => name === cell);
       const p50 = duration(own ? quantile(valuesOf(own, 'writeOutage'), 0.5) : null);
-      const outage = `${formatRoundOutages(round)}${round.leftOut === null ? '' : ' (not counted)'}`;
-      const outcome = `${round.verdict}, writes down ${outage}, p50 ${p50}`;
+      const why = round.isMachineBusy ? 'busy machine, not counted' : 'not counted';
+      const outcome = `${round.verdict}, writes down ${formatRoundOutages(round)}, ${round.leftOut === null ? `p50 ${p50}` : why}`;
       const cause = round.verdict === 'pass' ? null : round.cause;
       log(progress.add({ name: `${cell} round ${round.round}`.trim(), outcome, cause }, round));
     },

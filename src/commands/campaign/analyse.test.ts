@@ -72,18 +72,16 @@ describe('which setting buys what', () => {
     expect(loopWait?.sentence).toMatch(/^loop_wait 2 instead of 1: no change of the write outage was found/);
   });
 
-  it('says that there are too few rounds for an interval', () => {
+  it('claims nothing with too few rounds for an interval', () => {
     const cells = [20, 30].map((ttl) => cellByHand(roundsAround(ttl * 1000, 3), `ttl=${ttl}`, { ttl }));
     const [effect] = analyse(campaignByHand(cells, { matrix: { ttl: ['20', '30'] } })).effects;
-    expect(effect?.sentence).toBe(
-      'ttl 30 instead of 20: writes were down 10.0 s longer (too few rounds for an interval, 4 a side give one).',
-    );
+    expect(effect?.sentence).toBe('ttl 30 instead of 20: not compared (3 rounds against 3).');
   });
 
   it('has nothing to say of a setting with one value, or of cells without a measurement', () => {
     expect(analyse(campaignByHand([cellByHand(twelve(), 'ttl=20')], { matrix: { ttl: ['20'] } })).effects).toEqual([]);
     const cells = [20, 30].map((ttl) => cellByHand([], `ttl=${ttl}`, { ttl }));
     const [effect] = analyse(campaignByHand(cells, { matrix: { ttl: ['20', '30'] } })).effects;
-    expect(effect?.sentence).toBe('ttl 30 instead of 20: nothing was measured on both sides.');
+    expect(effect?.sentence).toBe('ttl 30 instead of 20: not compared (0 rounds against 0).');
   });
 });

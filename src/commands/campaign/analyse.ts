@@ -40,7 +40,7 @@ export function analyse(campaign: Campaign, comparison: Comparison | null = null
     ...campaign,
     versions: commonVersions(campaign),
     verdict,
-    headline: [headlineOf(analysis, counts, comparison), ...repeats].join(' '),
+    headline: [headlineOf(analysis, counts, comparison, effects), ...repeats].join(' '),
     counts,
     analysis,
     effects,
@@ -67,6 +67,7 @@ function countsOf(rounds: readonly Round[], asked: number): Counts {
     inconclusive: of('inconclusive', 'skipped'),
     error: of('error'),
     counted: rounds.filter(({ leftOut }) => leftOut === null).length,
+    busy: rounds.filter(({ isMachineBusy }) => isMachineBusy).length,
     neverBack: rounds.filter(neverCameBack).length,
   };
 }

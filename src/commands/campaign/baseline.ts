@@ -10,9 +10,9 @@ import { settingLabel } from './matrix.js';
 import { allowedMs, type MaxRegression } from './regression.js';
 import { valuesOf } from './measures.js';
 import { hasNoTimings, neverCameBack } from './round.js';
-import { quantile } from './stats/quantile.js';
+import { excludesZero, quantile } from './stats/quantile.js';
 import type { Shift } from './stats/shift.js';
-import { formatChange, formatInterval, formatP } from './format-measures.js';
+import { formatChange, formatInterval, formatP, formatSampleSizes } from './format-measures.js';
 import { commonVersions, withoutOtherVersions } from './versions.js';
 import type { Campaign, Cell, CellComparison, Comparison, ComparisonOutcome } from './campaign.js';
 
@@ -118,6 +118,12 @@ export function compareWithBaseline(
   };
 }
 
+/** How many rounds of a baseline each cell of a campaign will be compared with. */
+export function countBaselineRounds({ cells }: Campaign, baseline: Campaign): number[] {
+  const old = { ...baseline, cells: ofComparableHosts(baseline) };
+  return cells.map((cell) => valuesOf(counterpart(cell, old) ?? { rounds: [] }, 'writeOutage').length);
+}
+
 /** As in the distributions of a campaign: without rounds of other versions, and of hosts that differ too much. */
 function ofComparableHosts(campaign: Campaign): Cell[] {
   const cells = withoutOtherVersions(campaign);
@@ -167,25 +173,28 @@ function describeComparison(
   rounds: number,
   before: number,
 ): { summary: string; numbers: string } {
-  const sizes = `${rounds} rounds against ${before}`;
-  if (!shift) return { summary: 'Nothing to compare with the baseline', numbers: sizes };
-  const change =
-    shift.estimate === 0
-      ? 'writes were down as long as in the baseline'
-      : `writes were down ${formatChange(shift.estimate)} than in the baseline`;
-  if (shift.interval.low === null) {
-    const summary = `Too few rounds to compare with the baseline: ${change}`;
-    return { summary, numbers: `${sizes}; 4 a side are the least` };
-  }
+  const sizes = formatSampleSizes(rounds, before);
+  if (shift?.interval.low == null) return { summary: 'Not compared with the baseline', numbers: sizes };
+  const change = excludesZero(shift.interval)
+    ? `writes were down ${formatChange(shift.estimate)} than in the baseline`
+    : null;
   const numbers = `95 % CI ${formatInterval(shift.interval)}, ${sizes}, p ${formatP(shift.p)}`;
   const limit = `the ${formatDuration(allowed)} that are allowed`;
   switch (outcome) {
     case 'regression':
       return { summary: `Regression: ${change}, more than ${limit}`, numbers };
     case 'none':
-      return { summary: `No regression: ${change}, within ${limit}`, numbers };
+      return {
+        summary: `No regression: ${change ? `${change},` : 'any change of the write outage is'} within ${limit}`,
+        numbers,
+      };
     case 'inconclusive':
-      return { summary: `More rounds are needed to tell whether it is more than ${limit}: ${change}`, numbers };
+      return {
+        summary: change
+          ? `More rounds are needed to tell whether it is more than ${limit}: ${change}`
+          : `More rounds are needed to rule out a regression of more than ${limit}`,
+        numbers,
+      };
   }
 }
 

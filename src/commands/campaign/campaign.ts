@@ -92,6 +92,8 @@ export const roundSchema = z.object({
   repeatedAfter: z.string().optional(),
   /** Why the round's times do not count; null if they do. */
   leftOut: z.string().nullable(),
+  /** As in run.json. None of the times of such a round count. */
+  isMachineBusy: z.boolean().optional(),
   leader: z.object({ before: z.string().nullable(), after: z.string().nullable() }),
   writeOutageMs: z.number().nullable(),
   /** All of them, as in run.json; `writeOutageMs` is the main one. Absent in older campaigns. */
@@ -157,6 +159,8 @@ export const campaignSchema = z.object({
   load: z.record(z.string(), z.unknown()),
   steps: z.array(z.unknown()),
   seed: z.int(),
+  /** Cells alternate, and rounds spread evenly over the HA loop. Absent in older campaigns, whose phases are random. */
+  schedule: z.literal('balanced').optional(),
   /** Requested rounds per cell. */
   runs: z.int(),
   /** The values of each setting of the matrix, as text. The first value is the reference for the others. */
@@ -213,6 +217,8 @@ export interface Counts {
   error: number;
   /** Rounds whose times are in the distributions. */
   counted: number;
+  /** Rounds on a busy machine, whatever their verdict. */
+  busy: number;
   /** Failed rounds in which writes never came back. */
   neverBack: number;
 }
@@ -222,6 +228,8 @@ export interface Effect {
   setting: string;
   from: string;
   to: string;
+  /** Whether the interval of the write outage's change excludes zero; null: too few rounds for an interval. */
+  isDifferent: boolean | null;
   changes: Partial<Record<Measure, Shift>>;
   sentence: string;
 }

@@ -7,7 +7,7 @@ import { newCampaign, takeUp } from './new-campaign.js';
 import { planCampaign } from './plan.js';
 import { DEFAULT_MAX_REGRESSION, parseMaxRegression, type MaxRegression } from './regression.js';
 import { resumeCommand } from './resume.js';
-import { missingRounds } from './run-campaign.js';
+import { missingRounds } from './schedule.js';
 import { CampaignStore, readCampaign, readCampaignDirectory } from './store.js';
 import { parseRequest, type Request, type RequestOptions } from '../request/request.js';
 import type { Campaign } from './campaign.js';

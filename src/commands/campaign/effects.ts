@@ -1,6 +1,7 @@
 import { valuesOf } from './measures.js';
+import { excludesZero } from './stats/quantile.js';
 import { shiftOf, type Shift, type Stratum } from './stats/shift.js';
-import { formatChange, formatInterval, MEASURE_LABELS } from './format-measures.js';
+import { formatChange, formatInterval, formatSampleSizes, MEASURE_LABELS } from './format-measures.js';
 import { MEASURES, type Campaign, type Cell, type Effect, type Measure } from './campaign.js';
 
 /**
@@ -10,11 +11,14 @@ import { MEASURES, type Campaign, type Cell, type Effect, type Measure } from '.
 export function effectsOf(campaign: Pick<Campaign, 'matrix' | 'cells'>): Effect[] {
   const several = Object.entries(campaign.matrix).filter(([, values]) => values.length > 1);
   return several.flatMap(([setting, [from = '', ...others]]) =>
-    others.map((to) => {
-      const pairs = pairsOf(campaign.cells, setting, from, to);
+    others.map((to, index) => {
+      const pairs = pairsOf(campaign, setting, index + 1);
       const changes = changesOf(pairs);
       const averaged = several.map(([name]) => name).filter((name) => name !== setting);
-      return { setting, from, to, changes, sentence: sentenceOf(setting, from, to, changes, averaged) };
+      const interval = changes.writeOutage?.interval;
+      const isDifferent = interval?.low == null ? null : excludesZero(interval);
+      const sentence = `${setting} ${to} instead of ${from}: ${describeEffect(pairs, changes, averaged)}.`;
+      return { setting, from, to, isDifferent, changes, sentence };
     }),
   );
 }
@@ -37,45 +41,35 @@ export function changesOf(pairs: readonly Pair[]): Partial<Record<Measure, Shift
   return Object.fromEntries(changes);
 }
 
-/** Pairs of cells that differ only in the value of one setting. */
-function pairsOf(cells: readonly Cell[], setting: string, from: string, to: string): Pair[] {
-  return cells.flatMap((before) => {
-    const parts = before.name.split(' ');
-    const at = parts.indexOf(`${setting}=${from}`);
-    if (at < 0) return [];
-    const name = parts.with(at, `${setting}=${to}`).join(' ');
-    const after = cells.find((cell) => cell.name === name);
-    return after ? [{ before, after }] : [];
+/**
+ * Pairs of cells that differ only in one setting: its first value, and the one with that index. Cells are in the order
+ * of the matrix, whose last setting changes fastest.
+ */
+function pairsOf({ matrix, cells }: Pick<Campaign, 'matrix' | 'cells'>, setting: string, valueIndex: number): Pair[] {
+  const sizes = Object.values(matrix).map(({ length }) => length);
+  const [size = 1, ...later] = sizes.slice(Object.keys(matrix).indexOf(setting));
+  const stride = later.reduce((product, one) => product * one, 1);
+  return cells.flatMap((before, index) => {
+    const after = cells[index + valueIndex * stride];
+    return after && Math.floor(index / stride) % size === 0 ? [{ before, after }] : [];
   });
 }
 
-function sentenceOf(
-  setting: string,
-  from: string,
-  to: string,
-  changes: Effect['changes'],
-  averaged: readonly string[],
-): string {
-  const begin = `${setting} ${to} instead of ${from}`;
+function describeEffect(pairs: readonly Pair[], changes: Effect['changes'], averaged: readonly string[]): string {
   const { writeOutage: whole } = changes;
-  if (!whole) return `${begin}: nothing was measured on both sides.`;
-  const { low, high } = whole.interval;
+  const count = (side: keyof Pair): number => pairs.flatMap((pair) => valuesOf(pair[side], 'writeOutage')).length;
+  if (whole?.interval.low == null) return `not compared (${formatSampleSizes(count('after'), count('before'))})`;
   const over = averaged.length > 0 ? `, ${averaged.join(' and ')} averaged` : '';
-  if (low === null || high === null) {
-    const hint = 'too few rounds for an interval, 4 a side give one';
-    return `${begin}: writes were down ${formatChange(whole.estimate)} (${hint}${over}).`;
-  }
   const certain = `95 % CI ${formatInterval(whole.interval)}${over}`;
-  if (low <= 0 && high >= 0)
-    return `${begin}: no change of the write outage was found (${formatChange(whole.estimate)}, ${certain}).`;
-  return `${begin}: writes were down ${formatChange(whole.estimate)} (${certain})${mostlyIn(changes, whole)}.`;
+  if (!excludesZero(whole.interval)) return `no change of the write outage was found (${certain})`;
+  return `writes were down ${formatChange(whole.estimate)} (${certain})${mostlyIn(changes, whole)}`;
 }
 
 /** The phase that changed most, if it explains at least half of the whole change; else empty. */
 function mostlyIn(changes: Effect['changes'], whole: Shift): string {
   const parts = MEASURES.filter((measure) => measure !== 'writeOutage' && measure !== 'rejoin').flatMap((measure) => {
     const part = changes[measure];
-    return part ? [{ measure, estimate: part.estimate }] : [];
+    return part && excludesZero(part.interval) ? [{ measure, estimate: part.estimate }] : [];
   });
   const [most] = parts.sort((a, b) => Math.abs(b.estimate) - Math.abs(a.estimate));
   if (!most || most.estimate * whole.estimate <= 0 || Math.abs(most.estimate) < Math.abs(whole.estimate) / 2) return '';

@@ -1,11 +1,13 @@
 import { formatDuration } from '../../core/units.js';
 import { formatOutages } from '../../verdict/judge/outage/outage-totals.js';
 import { duration, formatCount } from '../../verdict/report/format.js';
-import type { ConfidenceInterval } from './stats/quantile.js';
+import { excludesZero, type ConfidenceInterval } from './stats/quantile.js';
 import { describeRoutesDown } from './route-analysis.js';
-import type { CampaignResult, Comparison, Counts, Measure, Round } from './campaign.js';
+import type { CampaignResult, Comparison, Counts, Effect, Measure, Round } from './campaign.js';
 
 /** The vocabulary of the campaign's reports. */
+
+export const NO_FIGURE = '–';
 
 export const MEASURE_LABELS: Readonly<Record<Measure, string>> = {
   writeOutage: 'write outage',
@@ -24,14 +26,26 @@ export function formatChange(ms: number): string {
 }
 
 /** "+9.80 s", "−120 ms". */
-export function signed(ms: number): string {
+function signed(ms: number): string {
   if (ms === 0) return '0';
   return `${ms < 0 ? '−' : '+'}${formatDuration(Math.abs(ms))}`;
 }
 
-/** The confidence interval of a change: "+9.10 s … +10.4 s"; "too few rounds" where there is none. */
+/** A difference in a table. It has a figure only if its interval excludes zero. */
+export function formatDifference(ms: number, interval: ConfidenceInterval): string {
+  if (excludesZero(interval)) return signed(ms);
+  return interval.low === null ? NO_FIGURE : 'none found';
+}
+
+/** "3 rounds against 12". */
+export function formatSampleSizes(rounds: number, others: number): string {
+  return `${formatCount(rounds, 'round')} against ${others}`;
+}
+
+/** The confidence interval of a change: "+9.10 s … +10.4 s"; a dash where there is none. */
 export function formatInterval({ low, high }: ConfidenceInterval): string {
-  return low === null || high === null ? 'too few rounds' : `${signed(low)} … ${signed(high)}`;
+  if (low === null) return NO_FIGURE;
+  return high === null ? `≥ ${signed(low)}` : `${signed(low)} … ${signed(high)}`;
 }
 
 /** A p-value as it follows the letter p: "= 0.031", "< 0.001". */
@@ -42,7 +56,7 @@ export function formatP(p: number | null): string {
 
 /** A confidence interval of a duration: "22.4 s – 23.0 s"; names an open end. */
 export function formatBounds({ low, high }: ConfidenceInterval): string {
-  if (low === null && high === null) return 'too few rounds';
+  if (low === null && high === null) return NO_FIGURE;
   if (high === null) return `≥ ${duration(low)}`;
   return low === null ? `≤ ${duration(high)}` : `${duration(low)} – ${duration(high)}`;
 }
@@ -55,8 +69,9 @@ export function formatCounts(counts: Counts): string {
     counts.error > 0 ? `${counts.error} ended with an error` : '',
     counts.done < counts.asked ? `${counts.asked - counts.done} not run` : '',
   ].filter((text) => text !== '');
-  const left = counts.done - counts.counted;
-  if (left > 0) others.push(`${left} not in the distributions`);
+  if (counts.busy > 0) others.push(`${counts.busy} on a busy machine and not counted`);
+  const left = counts.done - counts.counted - counts.busy;
+  if (left > 0) others.push(`${left}${counts.busy > 0 ? ' more' : ''} not in the distributions`);
   return [`${counts.pass} of ${formatCount(counts.asked, 'round')} passed`, ...others].join(', ');
 }
 
@@ -78,29 +93,37 @@ export function headlineOf(
   analysis: CampaignResult['analysis'],
   counts: Counts,
   comparison: Comparison | null,
+  effects: readonly Effect[],
 ): string {
   const compared = (comparison?.cells ?? []).filter(({ outcome }) => outcome === comparison?.outcome);
   return [
     ...(counts.neverBack > 0 ? [`Writes never came back in ${formatCount(counts.neverBack, 'round')}.`] : []),
     ...describeRoutesDown(analysis),
-    describeOutage(analysis),
+    describeOutage(analysis, effects),
     `${formatCounts(counts)}.`,
     ...compared.slice(0, 1).map(({ summary }) => summary),
   ].join(' ');
 }
 
-/** The median of the only cell, or of the best and the worst cell. */
-function describeOutage(analysis: CampaignResult['analysis']): string {
+/** The median of the only cell, or the range of the medians. Cells are ranked only if a setting made a difference. */
+function describeOutage(analysis: CampaignResult['analysis'], effects: readonly Effect[]): string {
   const outages = analysis.flatMap(({ cell, distributions }) => {
     const outage = distributions.find(({ measure }) => measure === 'writeOutage');
     return outage ? [{ cell, outage }] : [];
   });
   const ordered = outages.toSorted((a, b) => a.outage.p50Ms - b.outage.p50Ms);
   const [best, worst] = [ordered[0], ordered.at(-1)];
-  if (!best || !worst) return 'No round measured a write outage.';
-  if (ordered.every(({ outage }) => outage.maxMs === 0)) return 'No write outage.';
-  if (best === worst)
+  if (!best || !worst)
+    return analysis.some(({ counts }) => counts.busy > 0) ? 'No usable timings.' : 'No round measured a write outage.';
+  if (ordered.length === analysis.length && ordered.every(({ outage }) => outage.maxMs === 0))
+    return 'No write outage.';
+  if (analysis.length === 1)
     return `Median write outage: ${duration(best.outage.p50Ms)} (at most ${duration(best.outage.maxMs)}).`;
   const describe = ({ cell, outage }: typeof best) => `${duration(outage.p50Ms)} with ${cell}`;
-  return `Median write outage: from ${describe(best)} to ${describe(worst)}.`;
+  if (best === worst) return `Median write outage: ${describe(best)}.`;
+  if (effects.some(({ isDifferent }) => isDifferent))
+    return `Median write outage: from ${describe(best)} to ${describe(worst)}.`;
+  const medians = [...new Set([best, worst].map(({ outage }) => duration(outage.p50Ms)))].join(' to ');
+  const isCompared = effects.length > 0 && effects.every(({ isDifferent }) => isDifferent === false);
+  return `Median write outage: ${medians}.${isCompared ? ' No difference between the settings was found.' : ''}`;
 }

@@ -77,7 +77,7 @@ describe('hosts that shared a campaign', () => {
     expect(b).toMatchObject({ isLeftOut: false, shift: { estimate: 1000, interval: { low: -5000, high: 7000 } } });
     const few = compareHosts([cellByHand([...on('a', 22_000, 2, 1), ...on('b', 24_000, 2, 3)])]);
     expect(few.map(({ isLeftOut }) => isLeftOut)).toEqual([false, false]);
-    expect(few[1]?.sentence).toMatch(/ longer than on the others \(too few rounds for an interval\)\.$/);
+    expect(few[1]?.sentence).toBe('b ran 2 rounds; not compared with the others.');
   });
 
   it('are not told for a campaign of one machine', () => {

@@ -3,6 +3,7 @@ import { formatCount } from '../../verdict/report/format.js';
 import { countsForRoutes } from './route-analysis.js';
 import { formatChange, formatInterval } from './format-measures.js';
 import { valuesOf } from './measures.js';
+import { excludesZero } from './stats/quantile.js';
 import { shiftOf, type Shift } from './stats/shift.js';
 import type { CampaignResult, Cell, HostFacts } from './campaign.js';
 import { withoutOtherVersions } from './versions.js';
@@ -119,9 +120,7 @@ function valuesOn({ rounds }: Cell, names: readonly string[]): number[] {
  * that is a second slower would be pooled for dozens of rounds. Too few rounds for an interval: the host stays.
  */
 function isApart(shift: Shift | null): boolean {
-  const { low = null, high = null } = shift?.interval ?? {};
-  if (!shift || low === null || high === null) return false;
-  return Math.abs(shift.estimate) > MOST_APART_MS && (low > 0 || high < 0);
+  return shift !== null && Math.abs(shift.estimate) > MOST_APART_MS && excludesZero(shift.interval);
 }
 
 function roundsOn(host: string, cells: readonly Cell[]): number {
@@ -134,11 +133,11 @@ function sentenceOf(comparison: Omit<HostComparison, 'sentence'>): string {
   const missing = unmeasured.length === 0 ? '' : ` Not measured there: ${unmeasured.join(', ')}.`;
   const about = facts ? `${missing} ${describeHost(facts)}.` : missing;
   if (!shift) return `${begin}; nothing to compare.${about}`;
-  const change = shift.estimate === 0 ? 'as long as' : `${formatChange(shift.estimate)} than`;
-  const isKnown = shift.interval.low !== null;
-  const numbers = isKnown ? `95 % CI ${formatInterval(shift.interval)}` : 'too few rounds for an interval';
+  if (shift.interval.low === null) return `${begin}; not compared with the others.${about}`;
+  const numbers = `95 % CI ${formatInterval(shift.interval)}`;
+  if (!excludesZero(shift.interval)) return `${begin}; no difference from the others was found (${numbers}).${about}`;
   const end = isLeftOut ? '. Its rounds are not in the distributions' : '';
-  return `${begin}, with writes down ${change} on the others (${numbers})${end}.${about}`;
+  return `${begin}, with writes down ${formatChange(shift.estimate)} than on the others (${numbers})${end}.${about}`;
 }
 
 /** "Kernel 6.8.0, Docker 29.1.0, overlay2, 4 cores, 1 % steal". */

@@ -1,10 +1,14 @@
+import fc from 'fast-check';
 import { beforeAll, describe, expect, it } from 'vitest';
 import type { StackContext } from '../../scenario/file/check.js';
 import { scenarioFrom } from '../../scenario/file/load.js';
 import type { Scenario } from '../../scenario/file/schema.js';
 import { loadProfile } from '../../cluster/topology/profile.js';
 import { loadTopology } from '../../cluster/topology/topology.js';
-import { matrixAsText, matrixFromText, parseMatrix, planCells } from './matrix.js';
+import { SETTING_ROWS } from '../../cluster/components/settings-table.js';
+import { formatBytes } from '../../core/units.js';
+import { parseMatrixValue } from './matrix-value.js';
+import { alignCells, matrixAsText, matrixFromText, parseMatrix, planCells } from './matrix.js';
 
 let context: StackContext;
 let scenario: Scenario;
@@ -36,11 +40,50 @@ describe('--matrix', () => {
 
   it('reads texts, switches and the names of scenario files', () => {
     expect(parseMatrix(['haproxyInter=1s,3s', 'synchronous_mode=false,true'])).toEqual([
-      { name: 'haproxyInter', values: ['1s', '3s'] },
-      { name: 'synchronousMode', values: [false, true] },
+      { name: 'haproxyInter', values: ['1s', '3s'], labels: ['1s', '3s'] },
+      { name: 'synchronousMode', values: [false, true], labels: ['false', 'true'] },
     ]);
     const dimensions = parseMatrix(['haproxy_rw_check=OPTIONS /primary,GET /master', 'ttl=25']);
     expect(matrixFromText(matrixAsText(dimensions))).toEqual(dimensions);
+  });
+
+  it.each([
+    ['synchronous_mode=on,off,quorum', 'synchronousMode', [true, false, 'quorum']],
+    ['failsafe_mode=OFF,on', 'failsafeMode', [false, true]],
+    ['ttl=20 s,30s', 'ttl', [20, 30]],
+    ['haproxy_inter=0.5 s,3 s,1.001 s', 'haproxyInter', ['500ms', '3s', '1001ms']],
+    ['haproxy_on_marked_down=none,shutdown-sessions', 'haproxyOnMarkedDown', ['', 'shutdown-sessions']],
+    [
+      `maximum_lag_on_syncnode=off,${[0, 512, 2 ** 20].map(formatBytes).join()}`,
+      'maximumLagOnSyncnode',
+      [-1, 0, 512, 2 ** 20],
+    ],
+  ] as const)('takes the values as reports print them: %s', (item, name, values) => {
+    const dimensions = parseMatrix([item]);
+    expect(planCells(scenario, dimensions, context).map(({ settings }) => settings[name])).toEqual(values);
+    expect(matrixFromText(matrixAsText(dimensions))).toEqual(dimensions);
+  });
+
+  it('reads a stored label as the value that it names', () => {
+    const amount = fc.nat(100_000).map((number) => number / 1000);
+    const time = fc.tuple(amount, fc.constantFrom('', 's', ' s', 'ms', ' min', 'm')).map((parts) => parts.join(''));
+    const texts = fc.oneof(time, fc.constantFrom('on', 'Off', 'none', 'true'), fc.string());
+    const property = fc.property(texts, fc.constantFrom(...SETTING_ROWS), (text, [, { unit }]) => {
+      const read = parseMatrixValue(text, unit);
+      expect(parseMatrixValue(read.label, unit)).toEqual(read);
+    });
+    fc.assert(property, { seed: 1, numRuns: 300 });
+  });
+
+  it("gives a worker the campaign's cells, although jsonb puts short keys first", () => {
+    const own = planCells(scenario, parseMatrix(['synchronous_mode=on,off', 'ttl=20,30']), context);
+    const planned = planCells(
+      scenario,
+      matrixFromText({ ttl: ['20', '30'], synchronous_mode: ['on', 'off'] }),
+      context,
+    );
+    expect(own[1]?.name).toBe('synchronous_mode=on ttl=30');
+    expect(alignCells(planned, own)).toEqual(own);
   });
 
   it('is one cell without a name where there is none', () => {
@@ -51,7 +94,9 @@ describe('--matrix', () => {
     ['ttl', 'expected a setting with its values, name=value,value, got ttl'],
     ['tll=20', /expected a setting \(ttl, loop_wait, .*\), got tll: did you mean ttl\?/],
     ['ttl=10,30', /^ttl=10: expected at least 20: Patroni runs a shorter ttl as 20 s.*got 10$/],
-    ['ttl=20s', /^ttl=20s: expected whole seconds, without a unit/],
+    ['synchronous_mode=on,true', 'expected different values, got one twice'],
+    ['ttl=off', /^ttl=off: expected whole seconds/],
+    ['ttl=20.5s', /^ttl=20.5s: expected whole seconds, without a unit/],
     ['ttl=', /^ttl=: expected whole seconds/],
     ['haproxy_inter=1', /expected a time as HAProxy writes it/],
     ['ttl=20,20', 'ttl=20,20: expected different values, got one twice'],

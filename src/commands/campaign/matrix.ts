@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import { UsageError } from '../../core/errors.js';
 import { didYouMean } from '../../core/nearest.js';
 import { checkScenario, type StackContext } from '../../scenario/file/check.js';
@@ -12,14 +13,18 @@ import {
   type SettingOverrides,
   type StackSettings,
 } from '../../cluster/components/settings.js';
+import { SETTINGS } from '../../cluster/components/settings-table.js';
+import { parseMatrixValue, type MatrixValue } from './matrix-value.js';
 
 /** A setting of `--matrix` with its values in the given order. */
 export interface Dimension {
   name: SettingName;
-  values: (string | number | boolean)[];
+  values: MatrixValue[];
+  /** The values as the campaign names them: `on` stays `on`. */
+  labels: string[];
 }
 
-/** One combination of the matrix; each gets a stack of its own. */
+/** One combination of the matrix. */
 export interface PlannedCell {
   name: string;
   chosen: Record<string, string | number | boolean>;
@@ -62,20 +67,16 @@ function parseDimension(item: string, addProblem: (problem: string) => void): Di
     return [];
   }
   const texts = list.split(',').map((text) => text.trim());
-  if (new Set(texts).size < texts.length) addProblem(`${item}: expected different values, got one twice`);
-  const values = texts.map((text) => {
-    const value = valueOf(text);
+  const given = texts.map((text) => {
+    const { value, label } = parseMatrixValue(text, SETTINGS[name].unit);
     const read = settingsSchema.shape[name].safeParse(value);
     if (!read.success)
       addProblem(`${written}=${text}: ${read.error.issues[0]?.message ?? 'not understood'}, got ${text}`);
-    return value;
+    return { value, label };
   });
-  return [{ name, values }];
-}
-
-function valueOf(text: string): string | number | boolean {
-  if (text === 'true' || text === 'false') return text === 'true';
-  return /^-?\d+(\.\d+)?$/.test(text) ? Number(text) : text;
+  const values = given.map(({ value }) => value);
+  if (new Set(values).size < values.length) addProblem(`${item}: expected different values, got one twice`);
+  return [{ name, values, labels: given.map(({ label }) => label) }];
 }
 
 /**
@@ -85,9 +86,9 @@ function valueOf(text: string): string | number | boolean {
 export function planCells(scenario: Scenario, dimensions: readonly Dimension[], context: StackContext): PlannedCell[] {
   const problems: string[] = [];
   const cells = combinations(dimensions).map((values) => {
-    const chosen = Object.fromEntries(values);
+    const chosen = Object.fromEntries(values.map(([setting, value]) => [setting, value]));
     const settings = { ...scenario.stack.settings, ...(chosen as SettingOverrides) };
-    const name = values.map(([setting, value]) => `${settingLabel(setting)}=${String(value)}`).join(' ');
+    const name = values.map(([setting, , label]) => `${settingLabel(setting)}=${label}`).join(' ');
     const own = { ...scenario, stack: { ...scenario.stack, settings } };
     const issues = checkScenario(own, context).map(({ message }) => (name === '' ? message : `${name}: ${message}`));
     problems.push(...issues);
@@ -99,18 +100,31 @@ export function planCells(scenario: Scenario, dimensions: readonly Dimension[], 
   throw new UsageError(problems.join('\n'), { code: 'MATRIX_REFUSED', ...(dimensions.length > 0 ? { hint } : {}) });
 }
 
-type Choice = [SettingName, string | number | boolean][];
+/** Puts planned cells into the order of a campaign's own. The queue's jsonb reorders the settings of a matrix. */
+export function alignCells(
+  planned: readonly PlannedCell[],
+  own: readonly Pick<PlannedCell, 'name' | 'chosen'>[],
+): PlannedCell[] {
+  return own.map(({ name, chosen }) => {
+    const cell = planned.find((one) => isDeepStrictEqual(one.chosen, chosen));
+    if (!cell) throw new Error(`the matrix has no cell ${name}`);
+    return { ...cell, name };
+  });
+}
+
+type Choice = [setting: SettingName, value: MatrixValue, label: string][];
 
 function combinations(dimensions: readonly Dimension[]): Choice[] {
   return dimensions.reduce<Choice[]>(
-    (all, { name, values }) => all.flatMap((choice) => values.map((value): Choice => [...choice, [name, value]])),
+    (all, { name, values, labels }) =>
+      all.flatMap((choice) => values.map((value, index): Choice => [...choice, [name, value, labels[index] ?? '']])),
     [[]],
   );
 }
 
 /** The matrix as campaign.json stores it: values as text, by the setting's label. */
 export function matrixAsText(dimensions: readonly Dimension[]): Record<string, string[]> {
-  return Object.fromEntries(dimensions.map(({ name, values }) => [settingLabel(name), values.map(String)]));
+  return Object.fromEntries(dimensions.map(({ name, labels }) => [settingLabel(name), labels]));
 }
 
 /** Parses the matrix of a stored campaign. @throws UsageError `MATRIX_INVALID` for a file that was edited by hand. */

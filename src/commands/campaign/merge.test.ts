@@ -58,6 +58,22 @@ it('takes the repetition of a round that ended with an error', async () => {
   expect(campaign.cells[0]?.rounds).toMatchObject([{ seed: 7, host: 'b', verdict: 'pass' }]);
 });
 
+it('takes the repetition of a round on a busy machine, unless that round failed', async () => {
+  const busy = { isMachineBusy: true, leftOut: 'busy' };
+  const rounds = [roundByHand(1, 0, { ...busy, seed: 7 }), roundByHand(2, 0, { ...busy, seed: 8, verdict: 'fail' })];
+  const parts = [stored('a', [7, 8], { cells: [cellByHand(rounds)] }), stored('b', [7, 8])];
+  const { campaign } = await mergeCampaigns(parts, join(folder, 'out'));
+  expect(campaign).toMatchObject({
+    schedule: 'balanced',
+    cells: [{ rounds: [{ host: 'b' }, { host: 'a', ...busy }] }],
+  });
+});
+
+it('is not balanced if a part was not', async () => {
+  const { campaign } = await mergeCampaigns([stored('a', [1]), stored('b', [2], { schedule: undefined })], folder);
+  expect(campaign.schedule).toBeUndefined();
+});
+
 it('refuses campaigns that measured something else, and a single one', async () => {
   await expect(mergeCampaigns([stored('e', []), stored('f', [])], folder)).rejects.toThrow(/campaigns with rounds/);
   const [a, b] = [stored('a', [1]), stored('b', [2], { topology: 'consul' })];

@@ -57,21 +57,32 @@ export async function mergeCampaigns(
   }
   const all = parts.flatMap(({ campaign }) => campaign.cells.flatMap(({ rounds }) => rounds));
   const doubled = all.length - merged.flatMap(({ rounds }) => rounds).length;
-  return { campaign: { ...first.campaign, startedAt, seed, runs, state: 'complete', cells: merged }, store, doubled };
+  const schedule = parts.every(({ campaign }) => campaign.schedule === 'balanced') ? 'balanced' : undefined;
+  return {
+    campaign: { ...first.campaign, startedAt, seed, schedule, runs, state: 'complete', cells: merged },
+    store,
+    doubled,
+  };
 }
 
 /** The rounds of a cell in all parts, in the order of their seeds. */
-function roundsOf({ name }: Cell, parts: readonly Part[]): Found[] {
+function roundsOf({ chosen }: Cell, parts: readonly Part[]): Found[] {
   const bySeed = new Map<number, Found>();
   for (const { campaign, directory } of parts) {
-    for (const round of campaign.cells.find((cell) => cell.name === name)?.rounds ?? []) {
+    for (const round of campaign.cells.find((cell) => isDeepStrictEqual(cell.chosen, chosen))?.rounds ?? []) {
       const host = round.host ?? campaign.host;
       const found = { round: { ...round, ...(host ? { host } : {}) }, path: join(directory, round.directory) };
-      // One that ended with an error of the harness measured nothing.
-      if ((bySeed.get(round.seed)?.round.verdict ?? 'error') === 'error') bySeed.set(round.seed, found);
+      const known = bySeed.get(round.seed);
+      if (!known || supersedes(round, known.round)) bySeed.set(round.seed, found);
     }
   }
   return [...bySeed.values()].sort((a, b) => a.round.seed - b.round.seed);
+}
+
+/** Whether a round takes the place of one with the same seed that measured nothing. A failure always stays. */
+function supersedes(round: Round, known: Round): boolean {
+  if (known.verdict === 'error') return true;
+  return known.isMachineBusy === true && known.verdict !== 'fail' && round.leftOut === null;
 }
 
 function requireSame(first: Part, other: Part): void {

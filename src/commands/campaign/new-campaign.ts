@@ -31,6 +31,7 @@ export function newCampaign(
     load: scenario.load,
     steps: scenario.steps,
     seed,
+    schedule: 'balanced',
     runs,
     matrix: matrixAsText(dimensions),
     ...(scenario.stack.routes ? { routes: scenario.stack.routes } : {}),

@@ -1,10 +1,12 @@
 import { readFile } from 'node:fs/promises';
+import { shellQuoted } from '../../core/shell.js';
 import type { Job } from '../../run/jobs/job.js';
 import type { LocalOutcome } from '../../run/jobs/local.js';
 import { formatChoices } from '../../run/output/reproduce.js';
 import type { Topology } from '../../cluster/topology/topology.js';
-import type { PlannedCell } from './matrix.js';
-import { loopOffsetOf, planRound, roundOf, sinceLastCycle, type RoundPlan } from './round.js';
+import { settingLabel, type PlannedCell } from './matrix.js';
+import { loopOffsetOf, roundOf, sinceLastCycle } from './round.js';
+import { alternateRounds, planRound, type RoundPlan } from './schedule.js';
 import type { CampaignStore } from './store.js';
 import type { Campaign, Round } from './campaign.js';
 
@@ -29,21 +31,32 @@ export function roundJob(context: RoundContext, index: number, round: number): R
   const { campaign, cells, topology, store, argument } = context;
   const cell = cells[index];
   if (!cell) throw new Error(`the campaign has no cell ${index}`);
-  const { name, scenario, settings } = cell;
-  const plan = planRound(campaign.seed, round);
-  const matrix = name === '' ? '' : ` --matrix ${name}`;
+  const { name, chosen, scenario, settings } = cell;
+  const plan = planRound(campaign, round);
+  const values = Object.entries(chosen).map(([setting, value]) => shellQuoted(`${settingLabel(setting)}=${value}`));
+  const matrix = name === '' ? '' : ` --matrix ${values.join(' ')}`;
+  const alternates = campaign.schedule === 'balanced' && cells.length > 1;
   return {
     plan,
     cell: { index, name },
     scenario,
     topology,
     settings,
+    // A group of its own keeps the round's place in the order, and gives it a stack that starts with its settings.
+    ...(alternates && { stackGroup: `${name} round ${round}` }),
     seed: plan.seed,
     loopShare: plan.loopShare,
     reproduce: `patroni-chaos campaign ${argument}${formatChoices(campaign)} --runs 1 --seed ${plan.seed}${matrix}`,
     out: store.path,
     createDirectory: (isRepeat) => store.roundDirectory(index + 1, name, round, isRepeat ? 'inconclusive' : undefined),
   };
+}
+
+/** The jobs of the missing rounds, for this process. An older campaign goes on with one cell after the other. */
+export function listLocalJobs(context: RoundContext): RoundJob[] {
+  const jobs = alternateRounds(context.campaign).map(({ cell, round }) => roundJob(context, cell, round));
+  if (context.campaign.schedule === 'balanced') return jobs;
+  return jobs.map((job) => ({ ...job, stackGroup: job.cell.name })).sort((a, b) => a.cell.index - b.cell.index);
 }
 
 /** What a campaign keeps of the outcome of a job. */

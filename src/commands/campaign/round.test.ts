@@ -3,14 +3,15 @@ import { judge } from '../../verdict/judge/judge.js';
 import type { Check } from '../../verdict/judge/run-result.js';
 import { AT, leaderKill, scenario } from '../../verdict/judge/testing/cases.js';
 import { downTwice } from '../../verdict/judge/testing/red-histories.js';
-import { leftOutBecause, loopOffsetOf, planRound, roundOf, sinceLastCycle } from './round.js';
+import { leftOutBecause, loopOffsetOf, roundOf, sinceLastCycle } from './round.js';
+import { planRound } from './schedule.js';
 
 const result = judge(scenario(), leaderKill().events());
 const rest = { stack: 1, directory: 'rounds/01', loopOffsetMs: 300, sinceLoopMs: null };
 
 describe('what a campaign keeps of a run', () => {
   it('is its times, its verdict and where its reports are', () => {
-    const round = roundOf(planRound(42, 1), result, rest);
+    const round = roundOf(planRound({ seed: 42 }, 1), result, rest);
     expect(round).toMatchObject({
       round: 1,
       seed: 42,
@@ -27,7 +28,7 @@ describe('what a campaign keeps of a run', () => {
   });
 
   it('has all its write outages', () => {
-    const { writeOutages } = roundOf(planRound(42, 1), judge(scenario(), downTwice().events()), rest);
+    const { writeOutages } = roundOf(planRound({ seed: 42 }, 1), judge(scenario(), downTwice().events()), rest);
     expect(writeOutages).toMatchObject({ count: 2, downAtEnd: false });
     expect(writeOutages?.totalMs).toBeGreaterThan(12_000);
   });

@@ -1,4 +1,3 @@
-import { seededRandom } from '../../core/random.js';
 import type { HistoryEvent } from '../../history/events.js';
 import type { Condition } from '../../verdict/judge/cluster/conditions.js';
 import { totalsOf } from '../../verdict/judge/outage/outage-totals.js';
@@ -9,22 +8,12 @@ import { HA_CYCLE } from '../../run/steps/ha-cycle.js';
 import { wallMsOf } from '../../infra/docker/container-log.js';
 import type { Campaign, Round, RoundRoute } from './campaign.js';
 import type { ClientOutcome } from '../../verdict/judge/routes/clients.js';
-
-/** What is known of a round before it runs. */
-export type RoundPlan = Pick<Round, 'round' | 'seed' | 'loopShare'>;
-
-/**
- * Seeds are consecutive, and a round's seed alone decides it: `--runs 1 --seed <seed of round 7>` repeats round 7. The
- * same round of another cell has the same seed, so cells differ only in their settings.
- */
-export function planRound(campaignSeed: number, round: number): RoundPlan {
-  const seed = campaignSeed + round - 1;
-  // A random stream separate from the one that chooses targets: the phase must not depend on the chosen node.
-  return { round, seed, loopShare: seededRandom(seed ^ 0x5f3759df)() };
-}
+import type { RoundPlan } from './schedule.js';
 
 /** Why a round is left out whose outage has no end. Its other routes may have come back. */
 export const NO_END = 'the write outage did not end, or cannot be told';
+/** Why a round is left out that is sound apart from its times. */
+export const BUSY_MACHINE = 'the machine was busy';
 
 /**
  * Why the times of a run do not enter a distribution; null if they do. A failed run's times do: a long outage is a
@@ -37,7 +26,7 @@ export function leftOutBecause(result: Pick<RunResult, 'verdict' | 'cause' | 'ch
   if (doubtful) return reasonOf(doubtful);
   if (result.verdict !== 'pass' && result.verdict !== 'fail') return result.cause ?? result.verdict;
   if (result.timings.writeOutageMs === null) return NO_END;
-  return null;
+  return result.timings.isMachineBusy ? BUSY_MACHINE : null;
 }
 
 /** Whether writes were still down when the round ended. It has no length then, and is in no distribution. */
@@ -73,6 +62,7 @@ export function roundOf(
     verdict: result.verdict,
     cause: result.cause,
     leftOut: leftOutBecause(result),
+    ...(timings.isMachineBusy !== undefined && { isMachineBusy: timings.isMachineBusy }),
     leader: { before: leader.before, after: leader.after },
     writeOutageMs: timings.writeOutageMs,
     writeOutages: totalsOf(timings),
@@ -122,7 +112,7 @@ export function loopOffsetOf(events: readonly HistoryEvent[]): number {
 
 /**
  * The time (ms) between the leader's last HA cycle and the fault, read from the log with the engine's timestamps. It is
- * the actual value of the random phase. Null where the log has no such line.
+ * the actual value of the planned phase. Null where the log has no such line.
  */
 export function sinceLastCycle(log: string, faultAtEpochMs: number): number | null {
   let last: number | null = null;

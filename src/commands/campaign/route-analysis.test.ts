@@ -32,7 +32,7 @@ const rounds = [20_000, 22_000, 24_000, 21_000, 23_000, 25_000].map((ms, index) 
     },
   }),
 );
-const doubtful = roundByHand(7, 90_000, { leftOut: 'the machine was busy', routes: { best: route(90_000) } });
+const doubtful = roundByHand(7, 90_000, { leftOut: 'observation: a gap', routes: { best: route(90_000) } });
 const cell = cellByHand([...rounds, doubtful]);
 
 describe('the routes of a campaign', () => {

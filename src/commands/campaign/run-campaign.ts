@@ -2,7 +2,7 @@ import { asChaosError, BaselineError, type ChaosError } from '../../core/errors.
 import type { RunView } from '../../run/jobs/job.js';
 import type { LocalExecutor, LocalOutcome } from '../../run/jobs/local.js';
 import { analyse } from './analyse.js';
-import { roundFrom, roundJob, type RoundContext, type RoundJob } from './round-job.js';
+import { listLocalJobs, roundFrom, type RoundContext, type RoundJob } from './round-job.js';
 import type { Campaign, CampaignResult, Comparison, Round } from './campaign.js';
 
 /** `campaign` has the request and the results so far; rounds are added as they finish. */
@@ -31,9 +31,7 @@ const MOST_ERRORS = 3;
 /** Runs the missing rounds of a campaign in this process. Even after an error it writes the results so far. */
 export function runCampaign(options: CampaignOptions, executor: LocalExecutor): Promise<CampaignOutcome> {
   const { campaign, store, signal, reporter } = options;
-  const jobs = campaign.cells.flatMap(({ name, rounds }, cell) =>
-    missingRounds(rounds, campaign.runs).map((round) => ({ ...roundJob(options, cell, round), stackGroup: name })),
-  );
+  const jobs = listLocalJobs(options);
   const stacksBefore = Math.max(0, ...campaign.cells.flatMap(({ rounds }) => rounds.map(({ stack }) => stack)));
   const earlier = campaign.differences ?? [];
   let errors = 0;
@@ -72,10 +70,4 @@ export async function recordCampaign(
   const result = analyse(campaign, failure ? null : compare(campaign));
   await store.write(result);
   return { result, failure };
-}
-
-/** Numbers of the rounds that have not been run yet. */
-export function missingRounds(done: readonly Pick<Round, 'round'>[], runs: number): number[] {
-  const made = new Set(done.map(({ round }) => round));
-  return Array.from({ length: runs }, (_, index) => index + 1).filter((round) => !made.has(round));
 }

@@ -1,6 +1,7 @@
 import { existsSync, mkdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { EnvironmentError, messageOf, UsageError } from '../../core/errors.js';
+import { LEAST_FOR_COMPARISON } from './sample-size.js';
 import { readCampaign, writeWhole } from './store.js';
 import { campaignSchema, type Campaign, type CampaignResult } from './campaign.js';
 
@@ -40,6 +41,8 @@ export async function writableBaseline(
 export async function saveBaseline(file: string, result: CampaignResult): Promise<string> {
   const { counts } = result;
   if (result.state !== 'complete') return `${file} was not written: the campaign is not complete`;
+  if (result.analysis.some((cell) => cell.counts.busy > 0 && cell.counts.counted < LEAST_FOR_COMPARISON))
+    return `${file} was not written: the machine was busy, and fewer than ${LEAST_FOR_COMPARISON} rounds of a setting count`;
   if (counts.fail + counts.error > 0 || counts.counted === 0)
     return (
       `${file} was not written: a baseline has to be sound, and ` +

@@ -5,8 +5,7 @@ import { beforeEach, describe, expect, it } from 'vitest';
 import { analyse } from './analyse.js';
 import { takeUp } from './new-campaign.js';
 import { thisOwner } from './resume.js';
-import { planRound } from './round.js';
-import { missingRounds } from './run-campaign.js';
+import { missingRounds, planRound } from './schedule.js';
 import { CampaignStore, readCampaign, readCampaignDirectory } from './store.js';
 import { campaignByHand, cellByHand, matrixByHand, roundsAround } from './testing/example.js';
 
@@ -93,11 +92,11 @@ describe('a campaign that was interrupted', () => {
   });
 
   it('goes on with the seeds and phases that it would have had', () => {
-    const { cells, seed } = cut();
+    const { cells, seed, schedule } = takeUp(cut(), 30, 'd');
     const [first] = cells[0]?.rounds ?? [];
-    expect(planRound(seed, 1)).toEqual({ round: 1, seed: first?.seed, loopShare: first?.loopShare });
+    expect(planRound({ seed, schedule }, 1)).toEqual({ round: 1, seed: first?.seed, loopShare: first?.loopShare });
     // Round 7 alone, by the command that its report names.
-    expect(planRound(seed + 6, 1).loopShare).toBe(planRound(seed, 7).loopShare);
+    expect(planRound({ seed: seed + 6, schedule }, 1).loopShare).toBe(planRound({ seed, schedule }, 7).loopShare);
   });
 
   it('is left alone while its process lives, and taken up after a kill -9', () => {
@@ -105,17 +104,5 @@ describe('a campaign that was interrupted', () => {
     const running = { ...cut(), state: 'running' as const, owner };
     expect(() => takeUp(running, undefined, 'd')).toThrow('the campaign in d is still running, as process 1');
     expect(takeUp({ ...running, owner: owner.replace('.p1.', '.p999999999.') }, undefined, 'd').state).toBe('running');
-  });
-});
-
-describe('the phases of the HA loop', () => {
-  it('are spread over the whole loop by the seeds', () => {
-    const shares = Array.from({ length: 1000 }, (_, index) => planRound(7, index + 1).loopShare);
-    const tenths = Array<number>(10).fill(0);
-    for (const share of shares) tenths[Math.floor(share * 10)] = (tenths[Math.floor(share * 10)] ?? 0) + 1;
-    for (const count of tenths) {
-      expect(count).toBeGreaterThan(65);
-      expect(count).toBeLessThan(140);
-    }
   });
 });

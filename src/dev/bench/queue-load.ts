@@ -3,7 +3,7 @@ import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { newCampaign } from '../../commands/campaign/new-campaign.js';
 import { planCampaign } from '../../commands/campaign/plan.js';
-import { planRound } from '../../commands/campaign/round.js';
+import { planRound } from '../../commands/campaign/schedule.js';
 import type { Campaign, Round } from '../../commands/campaign/campaign.js';
 import { CampaignStore } from '../../commands/campaign/store.js';
 import { Cleanup } from '../../core/cleanup.js';
@@ -128,7 +128,7 @@ function simulate(what: string, measured: readonly Measured[]): string[][] {
 async function workOff(queue: RoundQueue, id: string, files: Buffer): Promise<void> {
   for (let task = await queue.take(); task; task = await queue.take()) {
     const round: Round = {
-      ...planRound(1, task.round),
+      ...planRound({ seed: 1 }, task.round),
       loopOffsetMs: 0,
       sinceLoopMs: null,
       stack: 1,

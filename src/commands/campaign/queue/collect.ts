@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { missingRounds } from '../run-campaign.js';
+import { missingRounds } from '../schedule.js';
 import type { Campaign } from '../campaign.js';
 import { asChaosError, ChaosError, EnvironmentError, firstLine, messageOf } from '../../../core/errors.js';
 import { sleep } from '../../../core/wait.js';

@@ -3,8 +3,7 @@ import PgBoss from 'pg-boss';
 import { z } from 'zod';
 import { EnvironmentError, messageOf } from '../../../core/errors.js';
 import type { Campaign } from '../campaign.js';
-import { missingRounds } from '../run-campaign.js';
-import { seededRandom, shuffled } from '../../../core/random.js';
+import { alternateRounds } from '../schedule.js';
 import { timeout } from '../../../core/timeouts.js';
 import type { QueueAddress } from './address.js';
 import { CampaignTables } from './tables.js';
@@ -62,7 +61,7 @@ export class RoundQueue {
 
   /** Adds the missing rounds of a campaign. Adding one again changes nothing. */
   async add(id: string, campaign: Campaign): Promise<void> {
-    const tasks = inOrder(campaign).map((one) => ({ campaign: id, ...one }));
+    const tasks = alternateRounds(campaign).map((one) => ({ campaign: id, ...one }));
     const jobs = tasks.map((data, index) => ({ id: idOf(data), name: this.name, data, priority: -index }));
     if (jobs.length > 0) await this.boss.insert(jobs);
   }
@@ -151,25 +150,6 @@ export class RoundQueue {
   async close(): Promise<void> {
     await this.boss.stop({ graceful: false }).catch(() => undefined);
   }
-}
-
-/**
- * The missing rounds in the order in which workers get them: the first of all cells, then the second. In as many rounds
- * as there are cells, each of them comes first once, in an order that is drawn. In a fixed order, some of several hosts
- * in step would measure only some of the cells.
- */
-export function inOrder({
-  cells,
-  runs,
-  seed,
-}: Pick<Campaign, 'cells' | 'runs' | 'seed'>): Omit<TaskData, 'campaign'>[] {
-  const random = seededRandom(seed);
-  // A shift for each round, and more than are needed.
-  const shifts = Array.from({ length: runs }, () => shuffled(random, [...cells.keys()])).flat();
-  const place = ({ cell, round }: { cell: number; round: number }) => (cell + (shifts[round - 1] ?? 0)) % cells.length;
-  return cells
-    .flatMap(({ rounds }, cell) => missingRounds(rounds, runs).map((round) => ({ cell, round })))
-    .sort((a, b) => a.round - b.round || place(a) - place(b));
 }
 
 /** For the connections to a queue whose host may vanish without a word. A result has some MB. */

@@ -2,7 +2,7 @@ import { mkdir, rm, writeFile } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
 import type { HostFacts } from '../campaign.js';
-import { matrixFromText } from '../matrix.js';
+import { alignCells, matrixFromText } from '../matrix.js';
 import { planCampaign } from '../plan.js';
 import { roundFrom, roundJob, type RoundContext } from '../round-job.js';
 import { CampaignStore } from '../store.js';
@@ -137,7 +137,7 @@ async function joinCampaign(task: Task, { queue, engine, out, signal, log }: Wor
   const { cells, topology } = await planCampaign(scenario, matrixFromText(campaign.matrix));
   const needs = runImageNeeds(cells.map(({ settings }) => ({ scenario, topology, settings })));
   const images = await provideImages(engine, needs, { log, signal });
-  return { ...stored, id: task.campaign, cells, topology, store, images };
+  return { ...stored, id: task.campaign, cells: alignCells(cells, campaign.cells), topology, store, images };
 }
 
 /**
@@ -156,8 +156,8 @@ async function hostFactsFor(
   const known = await queue.tables.hostFacts(id, hostname());
   if (known) return known;
   log(`measuring this host before its first round of ${campaign.scenario}`);
-  const facts = await measureHost(engine, campaign.seed, async (plan) => {
-    const job = roundJob(joined, 0, plan.round);
+  const facts = await measureHost(engine, async (number) => {
+    const job = roundJob(joined, 0, number);
     const outcome = await executor.run(job);
     const round = await roundFrom(job, outcome, store);
     await rm(store.file(round.directory), { recursive: true, force: true });

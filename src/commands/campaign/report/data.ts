@@ -22,10 +22,13 @@ export function describeCampaignData({ cells }: Pick<Campaign, 'cells'>): string
         all.map((data) => data[key]),
         formatBytes,
       );
-    const pieces = all.flatMap((data) => data.work);
+    const pieces = rounds.flatMap(({ data, isMachineBusy }) =>
+      (data?.work ?? []).map((one) => (isMachineBusy ? { ...one, ms: null } : one)),
+    );
     const work = [...grouped(pieces, ({ kind }) => kind)].map(([kind, own]) => {
       const [bytes, ms] = [own.map((one) => one.bytes), own.map((one) => one.ms)];
-      return `; ${labels[kind] ?? kind} of ${span(bytes, formatBytes)} in ${span(ms, formatDuration)}`;
+      const time = ms.some((one) => one !== null) ? ` in ${span(ms, formatDuration)}` : '';
+      return `; ${labels[kind] ?? kind} of ${span(bytes, formatBytes)}${time}`;
     });
     return (
       `${name === '' ? 'Database' : `${name}: database`} ${size('databaseBytes')}, WAL rate ` +

@@ -9,25 +9,36 @@ import {
   type Card,
   type Document,
 } from '../../../verdict/report/document/model.js';
-import { duration, formatProfile, formatVersions, range, VERDICT_LABELS } from '../../../verdict/report/format.js';
-import { MEASURES, type CampaignResult } from '../campaign.js';
+import {
+  duration,
+  formatCount,
+  formatProfile,
+  formatVersions,
+  range,
+  VERDICT_LABELS,
+} from '../../../verdict/report/format.js';
+import { MEASURES, type CampaignResult, type Effect, type Measure } from '../campaign.js';
 import {
   describeCause,
   formatBounds,
   formatCounts,
+  formatDifference,
   formatInterval,
   formatP,
   formatRoundOutages,
   MEASURE_LABELS,
-  signed,
 } from '../format-measures.js';
 import { asCounted } from '../hosts.js';
 import { conditionsOfRounds } from '../round.js';
+import { describeShortfall, supportsP95 } from '../sample-size.js';
+import { excludesZero } from '../stats/quantile.js';
+import type { Shift } from '../stats/shift.js';
 import { clientTable } from './clients.js';
 import { commandOf } from './command.js';
 import { describeCampaignData } from './data.js';
+import { listCaveats, SHIFT_NOTE } from './notes.js';
 import { campaignRoutes } from './routes.js';
-import { STRIP_LEGEND, STRIP_STYLE, stripPlot } from './strip.js';
+import { drawLegend, STRIP_STYLE, stripPlot } from './strip.js';
 import { differencesSection } from '../../../verdict/report/differences.js';
 
 const STYLE = `${STRIP_STYLE}li{margin:0 0 6px}
@@ -49,6 +60,8 @@ export function campaignPage(all: CampaignResult, scenario = all.scenario): Docu
     headline: result.headline,
     notes: [
       state !== 'complete' && { text: unfinished, tone: 'inconclusive' },
+      listCaveats(result).map((text) => ({ text, tone: 'inconclusive' })),
+      soft(describeShortfall(result)),
       soft(`${programs} · ${formatProfile(result)} · seed ${seed} · ${cores} cores · ${startedAt}`),
       { code: [commandOf(result, scenario)] },
     ],
@@ -56,7 +69,11 @@ export function campaignPage(all: CampaignResult, scenario = all.scenario): Docu
       { cards: cards(result) },
       differencesSection(result),
       { id: 'comparison', title: 'Against the baseline', blocks: comparisonOf(result) },
-      { id: 'outage', title: 'Write outage', blocks: outage ? [outage, STRIP_LEGEND] : soft('No round measured one.') },
+      {
+        id: 'outage',
+        title: 'Write outage',
+        blocks: outage ? [outage, drawLegend(result)] : counts.busy === 0 && soft('No round measured one.'),
+      },
       { id: 'clients', title: 'Clients', blocks: clientTable(result) },
       { id: 'routes', title: 'Routes', blocks: campaignRoutes(result) },
       { id: 'data', title: 'Data and recovery work', blocks: describeCampaignData(result) },
@@ -76,10 +93,13 @@ function cards({ counts, analysis }: CampaignResult): Card[] {
   const passed: Card = { name: 'rounds', value: `${counts.pass} of ${counts.asked}`, note: formatCounts(counts), tone };
   const outage = analysis[0]?.distributions.find(({ measure }) => measure === 'writeOutage');
   if (!outage || analysis.length > 1) return [passed];
-  const { p50Ms, p50Interval, p95Ms, p95Interval, maxMs, predicted } = outage;
+  const { n, p50Ms, p50Interval, p95Ms, p95Interval, maxMs, predicted } = outage;
+  const note = p50Interval.low === null ? `of ${formatCount(n, 'round')}` : `95 % CI ${formatBounds(p50Interval)}`;
   return [
-    { name: 'median write outage', value: duration(p50Ms), note: `95 % CI ${formatBounds(p50Interval)}` },
-    { name: '95th percentile', value: duration(p95Ms), note: `95 % CI ${formatBounds(p95Interval)}` },
+    { name: 'median write outage', value: duration(p50Ms), note },
+    ...(supportsP95(outage)
+      ? [{ name: '95th percentile', value: duration(p95Ms), note: `95 % CI ${formatBounds(p95Interval)}` }]
+      : []),
     { name: 'longest', value: duration(maxMs), note: `predicted ${range(predicted?.minMs, predicted?.maxMs)}` },
     passed,
   ];
@@ -93,42 +113,53 @@ function phases(result: CampaignResult): Block {
   return plots.some(Boolean) && [plots, small('Each phase has an axis of its own.')];
 }
 
+/**
+ * The changes that have an interval. The phases of the write outage are listed only to explain a change of it: among so
+ * many intervals, one often excludes zero by chance.
+ */
+function listChanges(changes: Effect['changes']): (Shift & { measure: Measure })[] {
+  const hasChanged = changes.writeOutage !== undefined && excludesZero(changes.writeOutage.interval);
+  const measures: readonly Measure[] = hasChanged ? MEASURES : ['writeOutage', 'rejoin'];
+  return measures.flatMap((measure) => {
+    const change = changes[measure];
+    return change?.interval.low == null ? [] : [{ ...change, measure }];
+  });
+}
+
 function effectsOf({ effects }: CampaignResult): Block {
-  if (effects.length === 0) return false;
   const cells = effects.flatMap(({ setting, from, to, changes }) =>
-    MEASURES.flatMap((measure) => {
-      const change = changes[measure];
-      const name = measure === 'writeOutage' ? `${setting} ${from} → ${to}` : '';
-      return change ? [[name, MEASURE_LABELS[measure], signed(change.estimate), formatInterval(change.interval)]] : [];
-    }),
+    listChanges(changes).map(({ measure, estimate, interval }) => [
+      measure === 'writeOutage' ? `${setting} ${from} → ${to}` : '',
+      MEASURE_LABELS[measure],
+      formatDifference(estimate, interval),
+      formatInterval(interval),
+    ]),
   );
-  const note =
-    'Change: the median of all differences between two rounds that differ in this setting only (Hodges–Lehmann); ' +
-    'its interval comes from the exact distribution of the rank-sum statistic.';
-  const columns = ['setting', 'of', ...numbers('change', '95 % CI')];
-  return [{ list: effects.map(({ sentence }) => sentence) }, { columns, cells }, small(note)];
+  const columns = ['setting', 'of', ...numbers('difference', '95 % CI')];
+  return [
+    { list: effects.map(({ sentence }) => sentence) },
+    cells.length > 0 && [{ columns, cells }, small(SHIFT_NOTE)],
+  ];
 }
 
 function comparisonOf({ comparison, analysis }: CampaignResult): Block {
   if (!comparison) return false;
   const { cells, warnings, baseline, baselineStartedAt, maxRegression, outcome } = comparison;
   const rows = cells.flatMap(({ cell, changes }) =>
-    MEASURES.flatMap((measure) => {
-      const change = changes[measure];
-      if (!change) return [];
+    listChanges(changes).map(({ measure, estimate, interval, p }) => {
       const now = analysis.find((one) => one.cell === cell)?.distributions.find((one) => one.measure === measure);
-      const shift = [signed(change.estimate), formatInterval(change.interval), formatP(change.p).replace('= ', '')];
-      return [[cells.length > 1 && cell, MEASURE_LABELS[measure], duration(now?.p50Ms), ...shift]];
+      const shift = [formatDifference(estimate, interval), formatInterval(interval), formatP(p).replace('= ', '')];
+      return [cells.length > 1 && cell, MEASURE_LABELS[measure], duration(now?.p50Ms), ...shift];
     }),
   );
   const tone = ({ regression: 'fail', none: 'pass', inconclusive: 'inconclusive' } as const)[outcome];
   const note =
     `Baseline ${baseline} of ${baselineStartedAt}; allowed: ${maxRegression}. The write outage alone decides; the ` +
-    'phases show where a change comes from. Change by Hodges and Lehmann, p two-sided by Mann and Whitney.';
+    `phases show where a change comes from. ${SHIFT_NOTE} p is two-sided (Mann–Whitney).`;
   return [
     cells.map(({ sentence }) => strong(sentence, tone)),
     warnings.map((text) => ({ text: `Note: ${text}.`, tone: 'inconclusive' })),
-    { columns: ['settings', 'of', ...numbers('median now', 'change', '95 % CI', 'p')], cells: rows },
+    { columns: ['settings', 'of', ...numbers('median now', 'difference', '95 % CI', 'p')], cells: rows },
     small(note),
   ];
 }
@@ -141,19 +172,15 @@ function distributions({ analysis }: CampaignResult): Block {
       String(d.n),
       duration(d.minMs),
       duration(d.p50Ms),
-      formatBounds(d.p50Interval),
-      duration(d.p95Ms),
-      formatBounds(d.p95Interval),
+      d.p50Interval.low !== null && formatBounds(d.p50Interval),
+      supportsP95(d) && duration(d.p95Ms),
+      supportsP95(d) && formatBounds(d.p95Interval),
       duration(d.maxMs),
       range(d.predicted?.minMs, d.predicted?.maxMs),
     ]),
   );
   const measured = numbers('rounds', 'least', 'p50', '95 % CI', 'p95', '95 % CI', 'most', 'predicted');
-  const note =
-    'Confidence intervals are those of order statistics: they assume nothing of the distribution. The median needs 6 ' +
-    'rounds for one, the 95th percentile 72 for its upper end; with fewer only its lower end is known.';
-  if (cells.length === 0) return soft('Nothing was measured.');
-  return [{ columns: ['settings', '', ...measured], cells }, small(note)];
+  return { columns: ['settings', '', ...measured], cells };
 }
 
 function rounds(result: CampaignResult): Block {
@@ -164,6 +191,7 @@ function rounds(result: CampaignResult): Block {
       { text: String(round.round), href: `${round.directory}/report.html`, markdownHref: null },
       verdictMark(round.verdict),
       formatRoundOutages(round),
+      round.isMachineBusy === true && strong('busy', 'inconclusive'),
       `${round.leader.before ?? '–'} → ${round.leader.after ?? '–'}`,
       `${Math.round(round.loopShare * 100)} %`,
       duration(round.sinceLoopMs),
@@ -172,6 +200,6 @@ function rounds(result: CampaignResult): Block {
     ]),
   );
   const injection = numbers('share of loop_wait', 'after the last HA cycle', 'seed');
-  const columns = ['settings', 'round', 'verdict', ...numbers('write outage'), 'leader', ...injection, ''];
+  const columns = ['settings', 'round', 'verdict', ...numbers('write outage'), 'machine', 'leader', ...injection, ''];
   return cells.length === 0 ? soft('None was made.') : { columns, cells };
 }

@@ -1,8 +1,9 @@
 import { numbers, small, type Block } from '../../../verdict/report/document/model.js';
 import { duration, tenths } from '../../../verdict/report/format.js';
-import { formatBounds, formatInterval, signed } from '../format-measures.js';
+import { formatBounds, formatDifference, formatInterval, NO_FIGURE } from '../format-measures.js';
 import type { RouteDistribution } from '../route-analysis.js';
 import type { CampaignResult } from '../campaign.js';
+import { excludesZero } from '../stats/quantile.js';
 import { routeStrips } from './strip.js';
 
 /** What the tables of all reports of a campaign show of its routes. */
@@ -29,12 +30,17 @@ const CAMPAIGN_ROUTES_NOTE =
 
 /** The cells of each route of a cell of the matrix. */
 export function campaignRouteRows(routes: readonly RouteDistribution[]): string[][] {
+  const isRanked = routes.some(({ behindBest }) => behindBest && excludesZero(behindBest.interval));
   return routes.map((route) => [
     route.name,
     route.back < route.rounds ? `${route.back} of ${route.rounds} came back` : String(route.rounds),
     duration(route.p50Ms),
     formatBounds(route.p50Interval),
-    route.isBest ? 'best' : route.behindBest ? signed(route.behindBest.ms) : '–',
+    route.isBest && isRanked
+      ? 'best'
+      : route.behindBest
+        ? formatDifference(route.behindBest.ms, route.behindBest.interval)
+        : NO_FIGURE,
     route.behindBest ? formatInterval(route.behindBest.interval) : '–',
     duration(route.readOutageMs),
     duration(route.routingMs),

@@ -5,10 +5,12 @@ import { duration, formatCount, range, VERDICT_LABELS } from '../../../verdict/r
 import { measured } from '../measures.js';
 import type { CampaignResult, Distribution, Measure, Round } from '../campaign.js';
 import { formatBounds, MEASURE_LABELS } from '../format-measures.js';
-import { countsForRoutes, type RouteDistribution } from '../route-analysis.js';
+import { supportsP95 } from '../sample-size.js';
+import { hasRouteTimes, type RouteDistribution } from '../route-analysis.js';
 
 /** One row of a strip plot: the rounds of one cell, or of one route. */
-interface Row extends Partial<Pick<Distribution, 'p95Ms' | 'predicted'>> {
+interface Row extends Partial<Pick<Distribution, 'predicted'>> {
+  p95Ms?: number | null;
   name: string;
   /** Below its name. */
   note?: string;
@@ -49,15 +51,17 @@ export function stripPlot({ cells, analysis }: CampaignResult, measure: Measure)
   const rows = cells.flatMap(({ name, rounds }, index): Row[] => {
     const distribution = analysis[index]?.distributions.find((candidate) => candidate.measure === measure);
     if (!distribution) return [];
-    const { n, p50Ms, p50Interval, p95Ms, maxMs, predicted, outside } = distribution;
+    const { n, p50Ms, p50Interval, maxMs, predicted, outside } = distribution;
+    const p95Ms = supportsP95(distribution) ? distribution.p95Ms : null;
     const expected = `predicted ${range(predicted?.minMs, predicted?.maxMs)}`;
     const label =
-      `${MEASURE_LABELS[measure]} ${name}: ${formatCount(n, 'round')}, median ${duration(p50Ms)}, 95th percentile ` +
-      `${duration(p95Ms)}, longest ${duration(maxMs)}; ${expected}`;
+      `${MEASURE_LABELS[measure]} ${name}: ${formatCount(n, 'round')}, median ${duration(p50Ms)}, ` +
+      `${p95Ms === null ? '' : `95th percentile ${duration(p95Ms)}, `}longest ${duration(maxMs)}; ${expected}`;
     const dots = dotsOf(rounds, (round) => (round.leftOut === null ? measured(round, measure)?.measuredMs : null));
     const note = `${formatCount(n, 'round')}, at most ${duration(maxMs)}`;
-    const remarks = [formatBounds(p50Interval), outside > 0 ? `${expected}, ${outside} outside` : expected];
-    return [{ ...distribution, name: name || MEASURE_LABELS[measure], note, dots, remarks, label }];
+    const bounds = p50Interval.low === null ? [] : [formatBounds(p50Interval)];
+    const remarks = [...bounds, outside > 0 ? `${expected}, ${outside} outside` : expected];
+    return [{ ...distribution, p95Ms, name: name || MEASURE_LABELS[measure], note, dots, remarks, label }];
   });
   return plot(rows, measure);
 }
@@ -65,7 +69,7 @@ export function stripPlot({ cells, analysis }: CampaignResult, measure: Measure)
 /** The write outages, one row per route. */
 export function routeStrips(routes: readonly RouteDistribution[], rounds: readonly Round[]): Markup | undefined {
   const rows = routes.map(({ name, p50Ms, p50Interval }) => {
-    const dots = dotsOf(rounds.filter(countsForRoutes), (round) => round.routes?.[name]?.writeOutageMs);
+    const dots = dotsOf(rounds.filter(hasRouteTimes), (round) => round.routes?.[name]?.writeOutageMs);
     return { name, dots, p50Ms, p50Interval, remarks: [], label: `${name}: median ${duration(p50Ms)}` };
   });
   return plot(rows, 'routes');
@@ -89,11 +93,20 @@ ${rows.map((row) => rowMarkup(row, axis, ticks))}
 </div>`;
 }
 
-/** The legend of a strip plot. */
-export const STRIP_LEGEND = markup`<p class="legend"><span class="item"><span class="key dot"></span> a round, linked to
-its report</span> <span class="item"><span class="key predicted"></span> predicted from the effective settings</span>
-<span class="item"><span class="key median"></span> median and its 95 % confidence interval</span> <span
-class="item"><span class="key p95"></span> 95th percentile</span></p>`;
+/** The legend of the strip plots. It names only what they draw. */
+export function drawLegend({ analysis }: CampaignResult): Markup {
+  const all = analysis.flatMap(({ distributions }) => distributions);
+  const item = (key: string, text: string): Markup =>
+    markup`<span class="item"><span class="key ${key}"></span> ${text}</span> `;
+  const hasInterval = all.some(({ p50Interval }) => p50Interval.low !== null);
+  const items = [
+    item('dot', 'a round, linked to its report'),
+    item('predicted', 'predicted from the effective settings'),
+    item('median', hasInterval ? 'median and its 95 % confidence interval' : 'median'),
+    all.some(supportsP95) ? item('p95', '95th percentile') : NOTHING,
+  ];
+  return markup`<p class="legend">${items}</p>`;
+}
 
 /**
  * Limits how far the axis follows a prediction beyond the measured range, in multiples of that range: the rounds must

@@ -1,5 +1,5 @@
 import asciichart from 'asciichart';
-import { sorted } from '../stats/quantile.js';
+import { excludesZero, sorted } from '../stats/quantile.js';
 import {
   duration,
   formatCount,
@@ -27,19 +27,36 @@ import { formatBounds, MEASURE_LABELS } from '../format-measures.js';
 import type { RouteDistribution } from '../route-analysis.js';
 import { CAMPAIGN_ROUTE_COLUMNS, campaignRouteRows } from './routes.js';
 import { clientTable } from './clients.js';
+import { listCaveats, SHIFT_NOTE } from './notes.js';
+import { BUSY_MACHINE } from '../round.js';
+import { describeShortfall, supportsP95 } from '../sample-size.js';
 import { describeCampaignData } from './data.js';
 import { differenceLines } from '../../../verdict/report/differences.js';
 
+interface SummaryOptions extends Screen {
+  directory: string;
+  /** What the command said of too few rounds before the start. The summary does not repeat it. */
+  announced?: string;
+}
+
 /** The final summary on a terminal: verdict first, then the distributions, then the next command. */
-export function renderCampaignSummary(all: CampaignResult, options: Screen & { directory: string }): string {
+export function renderCampaignSummary(all: CampaignResult, options: SummaryOptions): string {
   const result = asCounted(all);
   const width = Math.max(40, options.width);
   const c = colorsFor(options.color);
   const lines = (block: Block): string[] => toLines(block, { width, color: options.color });
-  const sentences = [...(result.comparison?.cells ?? []), ...result.effects, ...result.hosts];
+  const compared = [...(result.comparison?.cells ?? []), ...result.effects];
+  const hasDifference = compared.some(
+    ({ changes: { writeOutage } }) => writeOutage && excludesZero(writeOutage.interval),
+  );
+  const shortfall = describeShortfall(result);
   return joinGroups([
     lines(head(result)),
-    lines({ list: sentences.map(({ sentence }) => sentence) }),
+    lines([
+      { list: [...compared, ...result.hosts].map(({ sentence }) => sentence) },
+      hasDifference && soft(SHIFT_NOTE),
+      shortfall !== options.announced && soft(shortfall),
+    ]),
     ...result.cells.map((one, index) => [
       ...lines(distributionTable(one, result.analysis[index]?.distributions ?? [])),
       ...chartLines(valuesOf(one, 'writeOutage'), width, c),
@@ -61,13 +78,15 @@ function head(result: CampaignResult): Block {
     strong(`${VERDICT_LABELS[verdict]} ${scenario} ${headline}`, verdict),
     state === 'interrupted' && { text: 'Interrupted: this is what there is.', tone: 'inconclusive' },
     comparison?.warnings.map((text) => ({ text: `Note: ${text}.`, tone: 'inconclusive' })),
+    listCaveats(result).map((text) => ({ text, tone: 'inconclusive' })),
     soft(`seed ${seed} · ${formatProfile(result)} · ${programs} · ${cost}`),
   ];
 }
 
 function distributionTable({ name }: Cell, distributions: readonly Distribution[]): Block {
   const cells = distributions.map((d) => {
-    const numbers = [duration(d.p50Ms), formatBounds(d.p50Interval), duration(d.p95Ms), duration(d.maxMs)];
+    const bounds = d.p50Interval.low !== null && formatBounds(d.p50Interval);
+    const numbers = [duration(d.p50Ms), bounds, supportsP95(d) && duration(d.p95Ms), duration(d.maxMs)];
     return [MEASURE_LABELS[d.measure], ...numbers, range(d.predicted?.minMs, d.predicted?.maxMs)];
   });
   return cells.length > 0 && [strong(name), { columns: ['', 'p50', '95 % CI', 'p95', 'max', 'predicted'], cells }];
@@ -133,7 +152,7 @@ function chartLines(values: readonly number[], width: number, c: Colors): string
   ];
 }
 
-/** One mark per round, and a line for each round that did not pass. */
+/** One mark per round, a line for the busy ones, and one for each round that did not pass. */
 function roundLines({ cells }: CampaignResult, width: number, c: Colors): string[] {
   const mark = {
     pass: c.green('✓'),
@@ -144,10 +163,17 @@ function roundLines({ cells }: CampaignResult, width: number, c: Colors): string
   };
   return cells.flatMap(({ name, rounds }) => {
     if (rounds.length === 0) return [];
-    const marks = rounds.map(({ verdict }) => mark[verdict]).join('');
-    const listed = rounds.filter(({ verdict, leftOut }) => verdict !== 'pass' || leftOut !== null);
+    const marks = rounds
+      .map(({ verdict, isMachineBusy }) => (verdict === 'pass' && isMachineBusy ? c.yellow('~') : mark[verdict]))
+      .join('');
+    const listed = rounds.filter(
+      ({ verdict, leftOut }) => verdict !== 'pass' || (leftOut !== null && leftOut !== BUSY_MACHINE),
+    );
+    const busy = rounds.filter(({ isMachineBusy }) => isMachineBusy).map(({ round }) => round);
+    const busyText = `~ on a busy machine: ${busy.length === 1 ? 'round' : 'rounds'} ${busy.join(', ')}`;
     return [
       `  ${c.dim(cell('rounds', LABEL_WIDTH))}${marks}${name === '' ? '' : `  ${c.dim(name)}`}`,
+      ...(busy.length > 0 ? paragraph(busyText, width, 2 + LABEL_WIDTH) : []),
       ...listed.flatMap((round) => {
         const left = round.leftOut === null ? '' : ', not in the distributions';
         const why = round.cause ?? round.leftOut ?? '';

@@ -9,6 +9,11 @@ export interface ConfidenceInterval {
   high: number | null;
 }
 
+/** Whether the interval of a difference lies wholly on one side of zero. Only then may a report claim a difference. */
+export function excludesZero({ low, high }: ConfidenceInterval): boolean {
+  return (low !== null && low > 0) || (high !== null && high < 0);
+}
+
 /** Returns a sorted copy, ascending. */
 export function sorted(values: readonly number[]): number[] {
   return values.toSorted((a, b) => a - b);

@@ -36,6 +36,13 @@ export function shiftOf(strata: readonly Stratum[], confidence = CONFIDENCE): Sh
   return { estimate, interval, p };
 }
 
+/** Whether that many strata, each with samples of these sizes, are enough for an interval of their shift. */
+export function givesInterval(before: number, after: number, strata = 1): boolean {
+  if (before === 0 || after === 0) return false;
+  const stratum = { before: Array<number>(before).fill(0), after: Array<number>(after).fill(0) };
+  return cutOff(Array<Stratum>(strata).fill(stratum), (1 - CONFIDENCE) / 2) > 0;
+}
+
 /**
  * The rank, from either end, of the difference that bounds the interval: the largest c with P(U ≤ c − 1) ≤ tail; 0
  * where there is none. With ties the interval is too wide rather than too narrow. (Hollander and Wolfe, Nonparametric

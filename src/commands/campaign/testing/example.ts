@@ -1,6 +1,6 @@
 import { seededRandom } from '../../../core/random.js';
 import { mergeSettings, profileSchema, type TableSettings } from '../../../cluster/components/settings.js';
-import { planRound } from '../round.js';
+import { planRound } from '../schedule.js';
 import type { Campaign, Cell, Round } from '../campaign.js';
 
 /** Campaigns by hand, to draw and to test with. */
@@ -46,7 +46,7 @@ export function roundByHand(round: number, writeOutageMs: number | null, changes
     predictedMaxMs,
   });
   return {
-    ...planRound(SEED, round),
+    ...planRound({ seed: SEED, schedule: 'balanced' }, round),
     loopOffsetMs: 500,
     sinceLoopMs: 420,
     stack: 1,
@@ -91,6 +91,7 @@ export function campaignByHand(cells: Cell[], changes: Partial<Campaign> = {}): 
     load: { writesPerSecond: 100, readsPerSecond: 50, writers: 10, readers: 5 },
     steps: [{ fault: 'kill', target: 'leader', hold: 'until-failover' }, { heal: 'all' }],
     seed: SEED,
+    schedule: 'balanced',
     runs: Math.max(0, ...cells.map(({ rounds }) => rounds.length)),
     matrix: {},
     state: 'complete',
