@@ -16,7 +16,7 @@ import type { RunScenarioOptions } from './options.js';
 import type { RunOutcome } from './outcome.js';
 
 /** The options that are no part of a request. */
-type CallOptions = Pick<RunScenarioOptions, 'out' | 'seed' | 'signal' | 'onEvent' | 'log' | 'install' | 'ssh' | 'kube'>;
+type CallOptions = Pick<RunScenarioOptions, 'out' | 'seed' | 'signal' | 'onEvent' | 'log' | 'install'>;
 
 /** Makes a job. On a user's cluster it is called again with that cluster's stack. */
 type JobFactory = (place: Pick<Job, 'out' | 'seed'>, userStack?: Scenario['stack']) => Promise<Job>;
@@ -72,7 +72,7 @@ async function runJob(
   const release = await reserveSlot(context);
   let executor: LocalExecutor | undefined;
   try {
-    if ((options.ssh ?? options.kube) === undefined) await makeReady({ install, ...context });
+    if (!target || install) await makeReady({ install, ...context });
     // Not withLocalExecutor, which would raise the priority of the caller's process.
     const ready = await prepareEngine(target, runImageNeeds([checked]), context);
     executor = new LocalExecutor({ ...context, ...ready }, execution);

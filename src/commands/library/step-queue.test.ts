@@ -18,7 +18,7 @@ async function startQueue() {
   const folder = mkdtempSync(join(tmpdir(), 'steps-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const file = (name: string) => join(folder, name);
-  const scenario = await clusterScenario({ expect: { leader: 'changes' } });
+  const { scenario } = await clusterScenario({ expect: { leader: 'changes' } });
   const time = { ms: 0 };
   const stop = new AbortController();
   const run = {
