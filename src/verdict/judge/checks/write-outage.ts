@@ -148,7 +148,7 @@ function judgeOthers(analysis: Analysis, one: MeasuredDuration, worst: MeasuredD
   return fail(expected, measured, `writes were down once more, for ${formatDuration(worst.lengthMs)}`, evidence);
 }
 
-function upperBound({ scenario, predictions }: Analysis): number | null {
+export function upperBound({ scenario, predictions }: Analysis): number | null {
   const { writeOutage: expectation } = scenario.expect;
   if (expectation === 'predicted') return predictions?.outage.maxMs ?? null;
   if (typeof expectation === 'string') return null;
