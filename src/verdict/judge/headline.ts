@@ -36,6 +36,7 @@ const BADLY_STALE_MS = 5000;
  */
 export function headlineOf(analysis: Analysis, verdict: Verdict, checks: readonly Check[]): string {
   const { facts } = analysis;
+  if (facts.aborted?.reason === 'interrupted') return describeInterruption(analysis, checks);
   if (facts.aborted?.reason === 'inconclusive')
     return facts.firstFaultMs === null
       ? 'This machine does not carry the load of the scenario: no fault was injected.'
@@ -78,6 +79,19 @@ export function headlineOf(analysis: Analysis, verdict: Verdict, checks: readonl
     held && hung,
   ];
   return machine + happened.filter(Boolean).join(' ');
+}
+
+/** Says that the run was interrupted, and adds only the harm that was proven by then. */
+function describeInterruption(analysis: Analysis, checks: readonly Check[]): string {
+  const { facts, ledger, splitBrain } = analysis;
+  const failed = checks.filter(({ verdict }) => verdict === 'fail').map(({ name }) => name);
+  const sentences = [
+    `The run was interrupted${neverBegan(facts) ? ' before its load began' : ''}.`,
+    ledger.lost.length > 0 && describeLoss(analysis),
+    splitBrain.all.witness && describeSplitBrain(analysis, checks),
+    failed.length > 0 && `${plural(failed.length, 'check')} failed regardless: ${formatList(failed)}.`,
+  ];
+  return sentences.filter(Boolean).join(' ');
 }
 
 /** Empty where the machine kept up, where the run passed, and where the failure is proof under any load. */

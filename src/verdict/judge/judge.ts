@@ -14,6 +14,7 @@ import { conditionsOf } from './cluster/conditions.js';
 import { neverBegan, phaseStart, type Facts } from './events/facts.js';
 import { harnessLoadOf } from './harness/harness-load.js';
 import { headlineOf } from './headline.js';
+import { discountInterruption } from './interruption.js';
 import { countEvidenceOf } from './events/evidence.js';
 import { summaryOf } from './events/injections.js';
 import { totalOf } from './outage/outage.js';
@@ -46,14 +47,15 @@ const UNKNOWN_LEADER = { before: null, after: null, timelineBefore: null, timeli
 export function judge(written: Scenario, events: readonly HistoryEvent[]): RunResult {
   const analysis = analyse(written, events);
   const { facts, scenario } = analysis;
-  const checks: Check[] = [];
+  const found: Check[] = [];
   for (const definition of CHECKS) {
-    const check = runCheck(definition, analysis, checks);
+    const check = runCheck(definition, analysis, found);
     const isShown = !neverBegan(facts) || (BEFORE_LOAD.includes(definition) && check?.verdict === 'fail');
-    if (check && isShown) checks.push(check);
+    if (check && isShown) found.push(check);
   }
   const compared = events.findLast((event) => event.kind === 'state-compared');
-  const standing = standingFailures(analysis, checks);
+  const standing = standingFailures(analysis, found);
+  const checks = found.map((check) => (standing.includes(check) ? check : discountInterruption(check, analysis)));
   const [deciding, aborted] = standing.length > 0 ? [standing, null] : [checks, facts.aborted];
   const verdict = mergeVerdicts(deciding, aborted);
   const { ignoredLines } = facts.aborted?.noCluster ?? facts.start ?? {};

@@ -135,9 +135,15 @@ export function describeMeans({ means, hadDiverged }: RunResult['rejoin']): stri
   return hadDiverged ? 'pg_rewind or base backup' : REJOIN_LABELS[means];
 }
 
-/** Whether the run ended before its load, so that its report has only a cause to show. */
-export function hasOnlyCause({ checks, writes, cause }: RunResult): boolean {
-  return cause !== null && checks.length === 0 && writes.attempted === 0;
+/** Whether the run was interrupted or ended before its load, so that its report has no measurements to show. */
+export function hasOnlyCause({ checks, writes, cause, interrupted }: RunResult): boolean {
+  return interrupted || (cause !== null && checks.length === 0 && writes.attempted === 0);
+}
+
+/** The result as reports show it. Of an interrupted run they show only the checks whose failure is proven. */
+export function omitUnproven(result: RunResult): RunResult {
+  if (!result.interrupted) return result;
+  return { ...result, hazard: null, checks: result.checks.filter(({ verdict }) => verdict === 'fail') };
 }
 
 /** Describes how the member that was hit came back. */
@@ -226,9 +232,15 @@ export function formatReadOutage({ readOutageMs, readOutage }: RunResult['timing
 }
 
 /** The write outages in one phrase: "none", "20.7 s; 2 outages, 23.1 s in all". `detail` describes the longest one. */
-export function formatWriteOutages({ timings }: RunResult, detail = ''): string {
+export function formatWriteOutages({ timings, interrupted }: RunResult, detail = ''): string {
+  if (interrupted) return 'unknown';
   const totals = totalsOf(timings);
   return totals ? formatOutages(totals, detail) : formatOutage(null);
+}
+
+/** What follows the verdict where a run has one line: "writes down 20.7 s". */
+export function summarizeWrites(result: RunResult): string {
+  return result.interrupted ? 'interrupted' : `writes down ${formatWriteOutages(result)}`;
 }
 
 /** How long the service itself was down in the longest write outage; empty if that is unknown. */

@@ -22,7 +22,7 @@ import { evidenceTable, milestonesTable } from './html/tables.js';
 import { shownFailovers } from './shape/failovers.js';
 import { milestonesSeen } from './shape/milestones-and-phases.js';
 import { timeline } from './svg/timeline.js';
-import { hasOnlyCause, VERDICT_LABELS } from './format.js';
+import { hasOnlyCause, omitUnproven, VERDICT_LABELS } from './format.js';
 import { dataSection } from './data.js';
 import { clientsSection } from './clients-section.js';
 import { stepsSection } from './steps.js';
@@ -37,9 +37,12 @@ export interface HtmlOptions {
 }
 
 /** Renders the run as one page, without network or scripts. Its size does not grow with the length of the run. */
-export function renderHtml(result: RunResult, events: readonly HistoryEvent[], options: HtmlOptions): string {
+export function renderHtml(judged: RunResult, events: readonly HistoryEvent[], options: HtmlOptions): string {
   const { reproduce, beside = [] } = options;
+  const result = omitUnproven(judged);
   const shown = evidenceOf(result, events);
+  const course = panel('story', 'What happened', story(result, events, { beside, shown }));
+  const evidence = shown.size > 0 ? panel('evidence', 'Evidence', evidenceTable(shown)) : NOTHING;
   const sections = [
     differencesSection(result),
     clientsSection(result),
@@ -58,13 +61,20 @@ export function renderHtml(result: RunResult, events: readonly HistoryEvent[], o
       panel('split-brain', 'Split-brain and misroutes', splitBrain(result, shown)),
     ]}</div>`,
     panel('milestones', 'Milestones', milestonesTable(result, shown)),
-    panel('story', 'What happened', story(result, events, { beside, shown })),
+    course,
     panel('settings', 'Effective settings', settings(result)),
     otherBugsSection(result),
     files(beside),
-    shown.size > 0 ? panel('evidence', 'Evidence', evidenceTable(shown)) : NOTHING,
+    evidence,
   ];
-  const body = hasOnlyCause(result) ? files(beside) : [cards(result), findings(result), panels(sections)];
+  const unmeasured = [
+    differencesSection(result),
+    result.checks.length > 0 && panel('checks', 'Checks', checks(result, shown)),
+    result.interrupted && course,
+    files(beside),
+    evidence,
+  ];
+  const body = hasOnlyCause(result) ? panels(unmeasured) : [cards(result), findings(result), panels(sections)];
   return shell(`${VERDICT_LABELS[result.verdict]} ${result.scenario}`, markup`${head(result, reproduce)}${body}`);
 }
 

@@ -29,6 +29,7 @@ import {
   describeSplitBrain,
   formatTimelines,
   hasOnlyCause,
+  omitUnproven,
   isLedgerOpen,
   formatVersions,
 } from './format.js';
@@ -43,13 +44,10 @@ export function renderMarkdown(result: RunResult, events: readonly HistoryEvent[
   const { versions, seed, durationMs, startedAt } = result;
   const failovers = shownFailovers(result);
   const milestones = failovers.map(({ title, timings }) => [strong(title ?? ''), milestonesOf(timings)]);
-  const blocks = [
-    result.headline,
-    labelled('Cause:', result.cause),
+  const measured = [
     labelled('On call:', result.act && coded(result.act)),
     tellingBugs(result).map(coded),
     labelled('Known hazard:', result.hazard),
-    result.interrupted && 'Interrupted: this is what there was.',
     openChecks(result),
     differencesSection(result),
     adaptedSection(result),
@@ -66,6 +64,11 @@ export function renderMarkdown(result: RunResult, events: readonly HistoryEvent[
     folded('Milestones', milestones),
     folded('Evidence of what is not a pass', evidence(result, events)),
     otherBugsSection(result),
+  ];
+  const blocks = [
+    result.headline,
+    labelled('Cause:', result.cause),
+    result.interrupted ? [checks(omitUnproven(result).checks), differencesSection(result)] : measured,
     folded('Effective settings', { columns: ['setting', 'in force'], cells: Object.entries(result.settings) }),
     folded(countChanges(result.changes, result.projectOptions !== undefined), changes(result)),
     small(

@@ -8,7 +8,7 @@ import { checkLines, painter } from './terminal/checks.js';
 import { countLines } from './terminal/counts.js';
 import { routeLines } from './terminal/routes.js';
 import { clip, colorsFor, columns, LABEL_WIDTH, labelled, oneLine, paragraph, type Colors } from './terminal/text.js';
-import { duration, formatProfile, formatVersions, hasOnlyCause, VERDICT_LABELS } from './format.js';
+import { duration, formatProfile, formatVersions, hasOnlyCause, omitUnproven, VERDICT_LABELS } from './format.js';
 import { dataLines } from './data.js';
 import { clientLines } from './terminal/clients.js';
 import { stepLines } from './steps.js';
@@ -34,7 +34,8 @@ export function renderSummary(result: RunResult, events: readonly HistoryEvent[]
   const c = colorsFor(options.color);
   if (hasOnlyCause(result))
     return joined([
-      headlineLines(result, width, c),
+      headlineLines(omitUnproven(result), width, c),
+      checkLines(omitUnproven(result).checks, width, c),
       differenceLines(result, options),
       nextLines(result, options, width, c).flat(),
     ]);
@@ -68,6 +69,7 @@ export function renderBriefSummary(
   events: readonly HistoryEvent[],
   options: SummaryOptions,
 ): string {
+  if (result.interrupted) return renderSummary(result, events, options);
   const width = Math.max(20, options.width);
   const c = colorsFor(options.color);
   const [, ...paths] = nextLines(result, options, width, c);
@@ -131,9 +133,6 @@ function headlineLines(result: RunResult, width: number, c: Colors): string[] {
     ...briefBugs(result).flatMap((text) => paragraph(text, width, 0).map((line) => c.yellow(line))),
     ...(result.hazard ? paragraph(`Known hazard: ${result.hazard}`, width, 0).map((line) => c.yellow(line)) : []),
     ...onCallLine(result, width),
-    ...(result.interrupted
-      ? paragraph('Interrupted: what is below is what there was.', width, 0).map((line) => c.yellow(line))
-      : []),
   ];
 }
 
@@ -155,7 +154,7 @@ function nextLines(result: RunResult, options: SummaryOptions, width: number, c:
   const { runDir, reproduce, next = null } = options;
   const directory = oneLine(runDir).replace(/\/+$/, '');
   // The user's own project stays anyway.
-  const isKept = result.verdict === 'pass' || result.projectOptions !== undefined;
+  const isKept = result.verdict === 'pass' || result.interrupted || result.projectOptions !== undefined;
   const keep = isKept ? '' : ' --keep';
   const paths = [pathLines('run', directory, width, c), pathLines('report', `${directory}/report.html`, width, c)];
   // The same command would be skipped again.

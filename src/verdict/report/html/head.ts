@@ -21,7 +21,6 @@ export function head(result: RunResult, reproduce: string): Markup {
           </p>`
     }
     ${tellingBugs(result).map((text) => markup`<p>${withCode(text)}</p>`)}${result.act ? markup`<p><b>On call.</b> ${withCode(result.act)}</p>` : NOTHING}
-    ${result.interrupted ? markup`<p class="inconclusive">Interrupted: this page shows what there was.</p>` : NOTHING}
     <p class="soft">
       ${formatVersions(result.versions)} · ${formatProfile(result)} · seed ${result.seed} ·
       ${result.startedAt.replace('T', ' ').replace(/(\.\d+)?Z$/, ' UTC')} · took ${duration(result.durationMs)}

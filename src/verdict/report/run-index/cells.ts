@@ -20,9 +20,11 @@ export interface Cell {
 }
 
 const UNKNOWN = '–';
+const INTERRUPTED: Cell = { value: 'unknown', note: 'interrupted', state: 'warn' };
 
 /** The write outages, worded as in the headline, with the longest one separate. */
-export function outageCell({ timings }: RunResult): Cell {
+export function outageCell({ timings, interrupted }: RunResult): Cell {
+  if (interrupted) return INTERRUPTED;
   const totals = totalsOf(timings);
   if (!totals) return { value: formatOutage(null), note: '', state: 'warn' };
   const [value = '', ...more] = describeOutages(totals);
@@ -43,6 +45,7 @@ export function lostCell(result: RunResult): Cell {
 /** Writes acknowledged on an older timeline after a newer one had taken writes. */
 export function staleCell(result: RunResult): Cell {
   const { staleWrites: stale, routedStaleWrites: routed } = result.splitBrain;
+  if (stale === 0 && result.interrupted) return INTERRUPTED;
   if (stale === 0) return sawTooLittle(result) ? { value: 'unknown', note: '', state: 'warn' } : good('0');
   const state = checkVerdict(result, 'stale-writes') === 'pass' ? 'warn' : 'bad';
   return { value: count(stale), note: `${count(routed)} ${describeRoute(result)}`, state };
@@ -51,6 +54,7 @@ export function staleCell(result: RunResult): Cell {
 /** How long the hit member took to stream again, and by what means. */
 export function rejoinCell(result: RunResult): Cell {
   const { rejoin } = result;
+  if (result.interrupted) return INTERRUPTED;
   if (rejoin.node === null) return good(UNKNOWN);
   if (leadsAgain(result)) return good(UNKNOWN, `${rejoin.node} leads`);
   if (rejoin.means === 'unknown' && rejoin.ms === null) return { value: 'unknown', note: '', state: 'warn' };

@@ -51,9 +51,9 @@ export function totals(index: RunIndex): Totals {
   const sum = (of: (result: RunResult) => number) => results.reduce((total, result) => total + of(result), 0);
   const failing = (name: string) =>
     results.filter(({ checks }) => checks.some((check) => check.name === name && check.verdict === 'fail')).length;
-  const outages = results.flatMap(({ timings, scenario }) => {
+  const outages = results.flatMap(({ timings, scenario, interrupted }) => {
     const ms = totalsOf(timings)?.longestMs ?? 0;
-    return ms > 0 ? [{ ms, scenario }] : [];
+    return ms > 0 && !interrupted ? [{ ms, scenario }] : [];
   });
   return {
     acknowledged: sum(({ writes }) => writes.acknowledged),
@@ -62,7 +62,9 @@ export function totals(index: RunIndex): Totals {
     stale: sum(({ splitBrain }) => splitBrain.staleWrites),
     staleBeyond: failing('stale-writes'),
     longest: outages.sort((a, b) => b.ms - a.ms)[0] ?? null,
-    unmeasured: results.filter(({ timings, writes }) => writes.attempted > 0 && !totalsOf(timings)).length,
+    unmeasured: results.filter(
+      ({ timings, writes, interrupted }) => writes.attempted > 0 && (interrupted || !totalsOf(timings)),
+    ).length,
     durationMs: sum(({ durationMs }) => durationMs),
   };
 }
