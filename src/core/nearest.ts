@@ -4,6 +4,8 @@ import { distance } from 'fastest-levenshtein';
 const TOLERANCE = 0.4;
 /** A name that is further off than the nearest one by more than this share is not suggested. */
 const MARGIN = 0.15;
+/** A text of more words is no name. */
+const MOST_WORDS = 6;
 
 /** What people write for one of our words. No distance of letters finds these. */
 const MEANT: ReadonlyMap<string, string> = new Map([
@@ -40,7 +42,17 @@ export function nearest(name: string, known: readonly string[]): string[] {
 /** The distance of two names as a share of the longer one. A name that begins or ends like the other counts as near. */
 function slip(wanted: string, candidate: string): number {
   if (wanted.length >= 3 && (candidate.startsWith(wanted) || candidate.endsWith(wanted))) return 0.1;
-  return distance(wanted, candidate) / Math.max(wanted.length, candidate.length);
+  const spellings = [wanted, ...(candidate.includes('-') ? reorderWords(wanted) : [])];
+  return Math.min(...spellings.map((one) => distance(one, candidate) / Math.max(one.length, candidate.length)));
+}
+
+/** A name of several words in our terms, beginning with each word in turn: `kill-primary` also gives `leader-kill`. */
+function reorderWords(name: string): string[] {
+  const words = name.split(/[-_ ]/);
+  if (words.length < 2 || words.length > MOST_WORDS) return [];
+  return [words, words.map((word) => MEANT.get(word) ?? word)].flatMap((all) =>
+    all.map((_, first) => [...all.slice(first), ...all.slice(0, first)].join('-')),
+  );
 }
 
 /** ": did you mean leader-kill or leader-stop?", or an empty string when no known name is near. */

@@ -1,4 +1,4 @@
-import { didYouMean } from '../../core/nearest.js';
+import { suggestDrills } from '../../scenario/file/suggest.js';
 import { UsageError } from '../../core/errors.js';
 import { promisesOf } from '../../verdict/rules/promises.js';
 import type { Objectives, Warning } from '../../verdict/rules/rule.js';
@@ -57,7 +57,7 @@ export function chooseDrills(fitting: readonly Drill[], only: string | undefined
 }
 
 function noDrill(pattern: string, names: readonly string[]): UsageError {
-  const message = `expected --drills with names of drills, got ${pattern}${didYouMean(pattern, names)}`;
+  const message = `expected --drills with names of drills, got ${pattern}${suggestDrills(pattern, names)}`;
   return new UsageError(message, { hint: `There are: ${names.join(', ')}.` });
 }
 

@@ -5,6 +5,8 @@ import type { Path } from './source.js';
 interface SchemaNode {
   const?: unknown;
   deprecated?: boolean;
+  /** Only the harness writes this key. */
+  readOnly?: boolean;
   properties?: { [key: string]: SchemaNode };
   additionalProperties?: SchemaNode | boolean;
   items?: SchemaNode;
@@ -24,7 +26,7 @@ export function knownKeys(schema: z.ZodType, path: Path, value: unknown): string
     .filter((properties) => agrees(properties, written));
   const shared = (properties: object) => Object.keys(written).filter((key) => key in properties).length;
   const best = maps.toSorted((a, b) => shared(b) - shared(a))[0];
-  return Object.keys(best ?? {}).filter((key) => !best?.[key]?.deprecated);
+  return Object.keys(best ?? {}).filter((key) => !best?.[key]?.deprecated && !best?.[key]?.readOnly);
 }
 
 function alternatives(node: SchemaNode): SchemaNode[] {

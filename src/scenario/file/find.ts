@@ -1,11 +1,11 @@
 import { access } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
 import { UsageError } from '../../core/errors.js';
-import { nearest, oneOf } from '../../core/nearest.js';
 import { scenariosDirectory } from '../../core/paths.js';
 import { TRACK_RECORD } from './bug.js';
 import { EXTENSION, fileOfScenario, scenarioFiles } from './files.js';
 import { loadScenarioFile, type LoadedScenario } from './load.js';
+import { suggestScenarios } from './suggest.js';
 
 export { fileOfScenario, scenarioFiles };
 
@@ -33,9 +33,9 @@ export async function findScenario(nameOrPath: string, directory = scenariosDire
   const moved = await movedFile(nameOrPath);
   if (moved !== undefined) return moved;
   const names = await scenarioNames(directory);
-  const near = nearest(nameOrPath.replace(/^.*\/|\.ya?ml$/g, ''), names);
+  const near = suggestScenarios(nameOrPath.replace(/^.*\/|\.ya?ml$/g, ''), names);
   const looksLikeFile = /\/|\.ya?ml$/.test(nameOrPath);
-  const more = near.length > 0 ? `: did you mean ${oneOf(near)}?` : looksLikeFile ? ': there is no such file' : '';
+  const more = near || (looksLikeFile ? ': there is no such file' : '');
   throw new UsageError(`expected the name of a scenario or the path of a .yaml file, got ${nameOrPath}${more}`, {
     code: 'SCENARIO_UNKNOWN',
     hint: 'Run `patroni-chaos list` to see all scenarios.',

@@ -22,6 +22,7 @@ import { dataIssues, splitDataChoices, withDataChoices, withDataPaths, type Data
 import { chooseClients } from './chosen-clients.js';
 import { fileOfScenario } from './files.js';
 import { adaptToCluster } from './adapt.js';
+import { refuseOtherFile } from './other-file.js';
 
 export interface LoadedScenario {
   scenario: Scenario;
@@ -65,6 +66,7 @@ export async function loadScenarioFile(path: string, options: LoadOptions = {}):
 export async function parseScenario(text: string, file: string, options: LoadOptions = {}): Promise<LoadedScenario> {
   const { checksVersions = false, hasRun = false, userStack, clients, ...choices } = options;
   const [dataChoices, chosen] = splitDataChoices(choices);
+  refuseOtherFile(text, file, 'a scenario', INVALID);
   const { value: scenario, source } = readYaml(text, scenarioSchema, { file, code: INVALID, variantOf: stepVariant });
   scenario.title ||= scenario.name;
   scenario.stack = withDataPaths(scenario.stack, dirname(file));

@@ -250,7 +250,11 @@ const plainSchema = z.strictObject({
     })
     .prefault({}),
   clients: clientsSchema.optional(),
-  clientsOption: z.string().optional().describe('What `--clients` said, for the command that repeats the run.'),
+  clientsOption: z
+    .string()
+    .optional()
+    .meta({ readOnly: true })
+    .describe('What `--clients` said, for the command that repeats the run.'),
   steady: durationOr('2500ms', 'Undisturbed load before the first fault.'),
   after: durationOr('1s', 'Undisturbed load after the cluster has recovered.'),
   failoverTimeout: duration('How long `until-failover` waits; 3min by default.').optional(),
@@ -266,12 +270,14 @@ const plainSchema = z.strictObject({
   isBuiltIn: z
     .literal(true)
     .optional()
+    .meta({ readOnly: true })
     .describe(
       "Its expectations were written for our stack, and it runs on the user's cluster: written by the harness.",
     ),
   adapted: z
     .array(z.strictObject({ what: z.string(), why: z.string() }))
     .optional()
+    .meta({ readOnly: true })
     .describe("How it was fitted to the user's cluster: written by the harness, for `replay`."),
 });
 

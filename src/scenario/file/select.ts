@@ -2,6 +2,7 @@ import { UsageError } from '../../core/errors.js';
 import { didYouMean } from '../../core/nearest.js';
 import { scenariosDirectory } from '../../core/paths.js';
 import { isInCatalogue, loadScenarios, scenarioNames } from './find.js';
+import { suggestScenarios } from './suggest.js';
 
 export interface Selection {
   /** Names or files, as given. */
@@ -40,9 +41,14 @@ async function fromCatalogue(tag: string | undefined, directory: string): Promis
   const [names, loaded] = await Promise.all([scenarioNames(directory), loadScenarios(directory)]);
   const entries = loaded.map(({ scenario }, index) => ({ name: names[index] ?? scenario.name, tags: scenario.tags }));
   if (tag === undefined) return entries.filter(isInCatalogue).map(({ name }) => name);
-  const tagged = entries.filter(({ tags }) => tags.includes(tag));
-  if (tagged.length > 0) return tagged.map(({ name }) => name);
-  const known = [...new Set(entries.flatMap(({ tags }) => tags))].sort();
+  requireTag(tag, entries);
+  return entries.filter(({ tags }) => tags.includes(tag)).map(({ name }) => name);
+}
+
+/** @throws UsageError `TAG_UNKNOWN` if none of the scenarios has the tag. */
+export function requireTag(tag: string, scenarios: readonly { tags: readonly string[] }[]): void {
+  const known = [...new Set(scenarios.flatMap(({ tags }) => tags))].sort();
+  if (known.includes(tag)) return;
   throw new UsageError(`expected a tag (${known.join(', ')}), got ${tag}${didYouMean(tag, known)}`, {
     code: 'TAG_UNKNOWN',
   });
@@ -73,7 +79,7 @@ function matchingOne(names: readonly string[], only: string, refuse: typeof noSc
 
 function noScenario(only: string, names: readonly string[]): UsageError {
   return new UsageError(
-    `expected --only with a pattern that a scenario's name matches, got ${only}${didYouMean(only, names)}`,
+    `expected --only with a pattern that a scenario's name matches, got ${only}${suggestScenarios(only, names)}`,
     {
       code: 'NOTHING_TO_RUN',
       hint: 'Run `patroni-chaos list` to see all scenarios.',

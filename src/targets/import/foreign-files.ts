@@ -68,7 +68,11 @@ const KINDS: readonly [sign: RegExp, kind: string, hint?: string][] = [
     'a file of a Helm chart',
     fromPod('', 'patronictl -c FILE'),
   ],
-  [/^services:/m, 'a Compose file', 'Give it as --compose FILE, or give the files that its containers run with.'],
+  [
+    /^services:/m,
+    'a Compose file',
+    `Give the patroni.yml that each container runs with; \`docker compose cp SERVICE:${PATRONI_FILE} db1.yml\` gets one, if that is its path. Or give the URL of a running Patroni: http://HOST:PORT.`,
+  ],
   [/^- (hosts|import_playbook|block|ansible\.[\w.]+):/m, 'an Ansible playbook'],
   // Below a key, any list may have names.
   [/^([ \t]*(#.*|---.*)?\r?\n)*- name:/, 'an Ansible playbook'],
