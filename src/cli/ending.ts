@@ -1,6 +1,7 @@
 import { asChaosError, ExitCode, type ChaosError } from '../core/errors.js';
 import { terminalWidth, useColor } from './run/screen.js';
 import type { CommandResult } from './scenarios/list.js';
+import { formatError } from './messages.js';
 
 export type SummaryScreen = { width: number; color: boolean };
 
@@ -32,7 +33,7 @@ export function errorOf(failure: ChaosError | null | undefined): string | undefi
 /** Prints what was measured, however the command has ended, and last how to go on. */
 export function endWith({ exitCode, failure, resume, document, summary }: Ending, json: boolean): CommandResult {
   const error = errorOf(failure);
-  if (error !== undefined) process.stderr.write(`error: ${[error, failure?.hint].filter(Boolean).join('\n  ')}\n`);
+  if (error !== undefined) process.stderr.write(formatError({ message: error, hint: failure?.hint }));
   const next = failure && resume !== undefined ? `\nTo go on: ${resume}\n` : '';
   if (json) process.stderr.write(next);
   const screen = { width: terminalWidth(process.stdout), color: useColor(process.stdout) };

@@ -4,6 +4,7 @@ import { ChaosError, ExitCode, messageOf } from '../core/errors.js';
 import { pathHint } from './path-hint.js';
 import { program } from './program.js';
 import { namesHosts, withNamedConsent } from './options/ssh-options.js';
+import { formatError } from './messages.js';
 
 // A terminal that is closed, or a `tee` that dies of the same Ctrl-C, must not end a run before it has healed.
 for (const stream of [process.stdout, process.stderr]) stream.on('error', () => undefined);
@@ -33,7 +34,7 @@ function explain(error: unknown): ExitCode {
     );
   }
   if (known) {
-    process.stderr.write(`error: ${error.message}\n${error.hint === undefined ? '' : `  ${error.hint}\n`}`);
+    process.stderr.write(formatError(error));
     return error.exitCode;
   }
   const trace = error instanceof Error ? error.stack : String(error);

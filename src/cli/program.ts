@@ -11,7 +11,7 @@ import { addExploreCommand } from './explore/explore-command.js';
 import type { HatestCommandOptions } from './watch/hatest-options.js';
 import { groupItems } from './help-groups.js';
 import type { ImportCommandOptions } from './audit/import.js';
-import type { CommandResult } from './scenarios/list.js';
+import type { CommandResult, ListOptions } from './scenarios/list.js';
 import {
   addChoices,
   addProjectOptions,
@@ -34,13 +34,22 @@ import { withoutPassword } from '../core/libpq/conninfo.js';
 import { DATA_OPTION, EXTENSION_OPTION, LOCALE_OPTION } from './options/data-options.js';
 import { announceIgnoredOptions } from './options/ignored-options.js';
 import { addDrillOptions } from './options/ssh-options.js';
+import { formatExamples, formatExitCodes } from './help-text.js';
+import { fitMessage } from './messages.js';
 
 // Each command's module is loaded when called: loading all of them takes longer than most commands run.
-const EXIT_CODES = `
-Exit codes: 0 pass · 1 an expectation or invariant is violated · 2 inconclusive or skipped
-            3 environment or harness error · 64 bad usage or scenario file · 130 interrupted`;
+const EXIT_CODES = formatExitCodes({
+  0: 'pass',
+  1: 'an expectation or invariant is violated',
+  2: 'inconclusive or skipped',
+});
 
-const VERBOSE_OPTION = new Option('--verbose', 'end with all checks, charts and counts').default(false);
+const RUN_EXAMPLES = formatExamples({
+  'Kill the leader of a test cluster; `list` shows more scenarios': 'run leader-kill',
+  'The same with your configuration, as `import` has written it': 'run leader-kill --stack stack.yaml',
+  'A switchover on PostgreSQL 15': 'run switchover --versions postgresql=15',
+  'Several scenarios in CI': 'run switchover leader-stop --junit junit.xml',
+});
 
 /** Defines all commands. `finish` gets the stdout and the exit code of the one that ran. */
 export function program(finish: (result: CommandResult) => void): Command {
@@ -52,10 +61,12 @@ export function program(finish: (result: CommandResult) => void): Command {
     .description('Breaks a real Patroni cluster, and reports with evidence how long it was down and what was lost.')
     .version(packageVersion())
     .addHelpText('after', EXIT_CODES)
-    .configureHelp({ groupItems })
+    .configureHelp({ groupItems, subcommandTerm: (command) => command.name(), minWidthToWrap: 20 })
     .showSuggestionAfterError()
     // It repeats a mistyped option with its value.
-    .configureOutput({ outputError: (text, write) => write(text.replace(/(?<=').*(?=')/g, withoutPassword)) })
+    .configureOutput({
+      outputError: (text, write) => write(fitMessage(text.replace(/(?<=').*(?=')/g, withoutPassword))),
+    })
     .exitOverride();
 
   const run = addChoices(
@@ -71,7 +82,8 @@ export function program(finish: (result: CommandResult) => void): Command {
     .option('--reuse-stacks', 'scenarios with the same settings share a stack, one after another', false)
     .addOption(new Option('--bring-up-ahead', 'has no effect').default(false).hideHelp())
     .option('--junit <file>', 'also write all runs to one JUnit file (each run always has its own)')
-    .addOption(VERBOSE_OPTION)
+    .option('--verbose', 'show the start-up too, and end with all checks, charts and counts', false)
+    .addHelpText('after', RUN_EXAMPLES)
     .option('--setup', 'prepare this machine first, as `setup` does', false)
     .addOption(JSON_OPTION)
     .action(
@@ -86,12 +98,14 @@ export function program(finish: (result: CommandResult) => void): Command {
   addVersionCommands(cli, act);
   cli
     .command('list')
-    .description('list the scenarios and the topologies')
-    .option('--topologies', 'only the topologies', false)
+    .description('list the scenarios, beginning with the ten to try first')
+    .argument('[word...]', 'only those with these words in their name, title or tags')
+    .option('--tag <tag>', 'only those with this tag')
+    .option('--topologies', 'list the topologies that they run on instead', false)
     .addOption(JSON_OPTION)
     .action(
-      act(async (options: { topologies: boolean; json: boolean }) =>
-        (await import('./scenarios/list.js')).listCommand(options),
+      act(async (words: string[], options: ListOptions) =>
+        (await import('./scenarios/list.js')).listCommand({ ...options, words }),
       ),
     );
   cli
@@ -108,7 +122,7 @@ export function program(finish: (result: CommandResult) => void): Command {
     .command('replay')
     .description('judge the history of a run again, without writing anything')
     .argument('<run-dir>')
-    .addOption(VERBOSE_OPTION)
+    .option('--verbose', 'show all checks, charts and counts', false)
     .addOption(JSON_OPTION)
     .action(
       act(async (directory: string, options: { json: boolean; verbose: boolean }) =>
@@ -242,7 +256,11 @@ export function program(finish: (result: CommandResult) => void): Command {
   return announceIgnoredOptions(cli);
 }
 
-const HATEST_HELP = `
-Exit codes: 0 no acknowledged write is missing, even after outages · 1 acknowledged writes are missing, or two
-            nodes took writes · 2 undetermined · 3 the table is not ours or cannot be created · 64 bad usage
-            With several routes: the worst of theirs, 1 before 2 before 0`;
+const HATEST_CODES = {
+  0: 'no acknowledged write is missing, even after outages',
+  1: 'acknowledged writes are missing, or two nodes took writes',
+  2: 'undetermined',
+  3: 'the table is not ours or cannot be created',
+  64: 'bad usage',
+};
+const HATEST_HELP = `${formatExitCodes(HATEST_CODES, {})}\nWith several routes the worst code counts: 1 before 2 before 0.`;

@@ -2,6 +2,7 @@ import { wallNow } from '../core/clock.js';
 import { roughly } from '../verdict/report/format.js';
 import { oneLine } from '../verdict/report/terminal/text.js';
 import type { SpreadOptions } from '../commands/request/parts.js';
+import { fitMessage } from './messages.js';
 
 /** A run that has ended, as its line of progress tells it. */
 interface EndedRun {
@@ -14,7 +15,7 @@ interface EndedRun {
 /** `[3/20] round 5: pass, writes down 22.9 s (about 12 min left)`, and below it the cause, if there is one. */
 export function progressLine(place: string, { name, outcome, cause }: EndedRun, leftMs = 0): string {
   const left = leftMs > 0 ? ` (about ${roughly(leftMs)} left)` : '';
-  return `[${place}] ${name}: ${oneLine(outcome)}${left}${cause ? `\n  ${oneLine(cause)}` : ''}`;
+  return `[${place}] ${name}: ${oneLine(outcome)}${left}${cause ? `\n${fitMessage(oneLine(cause), '  ')}` : ''}`;
 }
 
 /** Counts the runs of a command as they end, and estimates how long the rest will take. */

@@ -9,9 +9,13 @@ export const REPORTS = join(packageRoot(), 'reports', 'ci');
 export const CATALOGUE_REPORTS = join(REPORTS, 'catalogue');
 const MAIN = join(packageRoot(), 'dist', 'cli', 'main.js');
 
-/** Starts the compiled command line as a user would, without a terminal. */
+/** Starts the compiled command line as a user would, without a terminal. COLUMNS keeps each message on one line. */
 export function startCli(args: readonly string[], environment: Record<string, string> = {}) {
-  return execa('node', [MAIN, ...args], { reject: false, cwd: packageRoot(), env: { NO_COLOR: '1', ...environment } });
+  return execa('node', [MAIN, ...args], {
+    reject: false,
+    cwd: packageRoot(),
+    env: { NO_COLOR: '1', COLUMNS: '10000', ...environment },
+  });
 }
 
 /** Resolves when the process has written that on stderr, or has ended. */

@@ -22,15 +22,31 @@ import { addResumeOption } from '../options/resume.js';
 import { addDrillOptions } from '../options/ssh-options.js';
 import { TARGET } from '../../commands/request/parts.js';
 import { SEVERITIES } from '../../verdict/rules/rule.js';
+import { formatExamples, formatExitCodes } from '../help-text.js';
 
 const SOURCES = [...SOURCE_FILES, 'via'];
 
 /** They may differ when a command is resumed. */
 const OUTPUT = ['verbose', 'sarif', 'failOn'];
 
-const EXIT_CODES = `
-Exit codes: 0 no objective is missed · 1 one is missed, or --fail-on · 2 one is undecided
-            3 environment or harness error · 64 bad usage · 130 interrupted`;
+const EXIT_CODES = formatExitCodes({
+  0: 'no objective is missed',
+  1: 'one is missed, or --fail-on',
+  2: 'one is undecided',
+});
+
+const AUDIT_EXAMPLES = formatExamples({
+  'Check the files in this folder, in seconds and without Docker': 'audit . --static',
+  'Run the drills on a twin, and hold them to your objectives': 'audit . --rto 45s --rpo 0',
+  'Read the files from your hosts, which stay unchanged': 'audit --ssh db1,db2,db3 --static',
+});
+
+const DRILL_EXAMPLES = formatExamples({
+  'Print the plan, and change nothing': 'drill --ssh db1,db2,db3 --rto 45s --rpo 0',
+  'Print the commands that one drill would run on your pods':
+    'drill --kube staging/orders --drills host-dies --dry-run',
+  'Break the cluster named staging': 'drill --ssh db1,db2,db3 --rto 45s --allow-faults staging',
+});
 
 /** The only options with which an audit breaks the user's own cluster. */
 const OLD_NAME: Readonly<Record<string, string>> = {
@@ -51,7 +67,7 @@ function addSharedOptions(command: Command): Command {
     .option('--junit <file>', 'also write its JUnit file there')
     .option('--sarif <file>', 'also write the warnings as SARIF there')
     .addOption(
-      new Option('--fail-on <severity>', 'fail on warnings at least that grave, unless accepted').choices(SEVERITIES),
+      new Option('--fail-on <severity>', 'fail on warnings at least that severe, unless accepted').choices(SEVERITIES),
     )
     .option('--verbose', 'also print the fixes with their costs, the assumptions and the runbook', false)
     .addOption(outOption('where the directory with the results is created'))
@@ -70,7 +86,7 @@ export function addAuditCommand(cli: Command, act: Act): void {
     .addOption(VERSIONS_OPTION)
     .addOption(PATRONI_SOURCE_OPTION);
   addProjectOptions(addSpreadOptions(addDataOptions(addSourceOptions(audit))), SOURCES);
-  addHostSources(audit);
+  addHostSources(audit).addHelpText('after', AUDIT_EXAMPLES);
   // Its drills run on a twin, whose route is that of the files.
   audit.options.find((option) => option.name() === 'map')?.conflicts(['ssh', 'kube']);
   for (const option of audit.options) option.description = OLD_NAME[option.name()] ?? option.description;
@@ -93,7 +109,7 @@ export function addDrillCommand(cli: Command, act: Act): void {
   const drill = addSharedOptions(cli.command('drill')).description(
     'run the drills on your own cluster, which breaks it; without --allow-faults, only print the plan',
   );
-  addDrillOptions(addProjectOptions(drill, []));
+  addDrillOptions(addProjectOptions(drill, [])).addHelpText('after', DRILL_EXAMPLES);
   addResumeOption(drill, 'run the drills that an interruption has left', [...OUTPUT, ...Object.keys(TARGET)]).action(
     act(async (options: AuditCommandOptions) => (await import('./drill.js')).drillCommand(options)),
   );

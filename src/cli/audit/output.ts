@@ -67,7 +67,7 @@ export function listenerOf(spread: SpreadOptions, report: string, verbose = fals
   let progress: Progress;
   return {
     // The log of a run is long, and has the twin's names.
-    openView: verbose ? (job) => openRunView(job) : undefined,
+    openView: verbose ? (job) => openRunView(job, null, true) : undefined,
     // The summary has them at the end.
     onPlan: ({ warnings: { length } }) =>
       log(

@@ -13,6 +13,7 @@ import {
 } from '../options/options.js';
 import { PATRONI_SOURCE_OPTION, SUITE_OPTION, VERSIONS_OPTION } from '../options/package-options.js';
 import { addResumeOption } from '../options/resume.js';
+import { formatExitCodes } from '../help-text.js';
 
 /** What is drawn. A search keeps them, and a failed run has its own. */
 const OF_SEARCH = [
@@ -27,9 +28,11 @@ const OF_SEARCH = [
   'patroniSource',
 ];
 
-const EXIT_CODES = `
-Exit codes: 0 no failure · 1 a failure · 2 more than a tenth of the runs could not tell
-            3 environment or harness error · 64 bad usage · 130 interrupted`;
+const EXIT_CODES = formatExitCodes({
+  0: 'no failure',
+  1: 'a failure',
+  2: 'more than a tenth of the runs could not tell',
+});
 
 const length = lengthOrZero('Expected a length with its unit: 30min, 2h.');
 

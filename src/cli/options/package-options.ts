@@ -1,27 +1,62 @@
 import { InvalidArgumentError, Option } from 'commander';
 import { oneOf } from '../../core/nearest.js';
-import { SUITES, type Packages, type Suite } from '../../infra/images/packages.js';
+import {
+  DEFAULT_SUITE,
+  HAPROXY_IN,
+  POSTGRESQL_IN,
+  SUITES,
+  type Packages,
+  type Suite,
+} from '../../infra/images/packages.js';
 import { PROGRAMS } from '../../cluster/topology/packages.js';
 import type { Running } from '../../cluster/components/known-bugs/bug.js';
+import { isSince, PATRONI_IN } from '../../cluster/components/patroni/versions.js';
 
 /** The options of a stack for the packages that it is made of; scenarios have the same keys in `stack`. */
 export const SUITE_OPTION = new Option('--suite <name>', 'the Debian release of all programs').choices(SUITES);
 export const VERSIONS_OPTION = new Option(
   '--versions <program=suite,...>',
-  'programs from another release: patroni=forky',
+  'programs from another Debian release, by its name or their version: patroni=forky,postgresql=15',
 ).argParser(parseVersions);
 export const PATRONI_SOURCE_OPTION = new Option(
   '--patroni-source <dir[@ref]>',
   'a git checkout of Patroni instead of its package',
 );
 
-/** Parses `patroni=forky,etcd=bookworm`. @throws InvalidArgumentError, which commander turns into exit code 64. */
+const BUILT_IN: Readonly<Record<string, Readonly<Record<Suite, string>>>> = {
+  patroni: PATRONI_IN,
+  postgresql: POSTGRESQL_IN,
+  haproxy: HAPROXY_IN,
+};
+
+/** The Debian release of that name, or with that version of the program. @throws InvalidArgumentError */
+function findSuite(program: string, wanted: string): Suite {
+  const versions = BUILT_IN[program];
+  const [suite, second] = SUITES.filter(
+    (one) => one === wanted || (versions && `${versions[one]}.`.startsWith(`${wanted}.`)),
+  );
+  if (suite !== undefined && second === undefined) return suite;
+  if (!versions)
+    throw new InvalidArgumentError(
+      `Expected the Debian release of ${program}: ${oneOf(SUITES)}. docs/stacks.md lists their versions.`,
+    );
+  const choices = oneOf(SUITES.map((one) => `${versions[one]} (${one})`));
+  const next = SUITES.find((one) => isSince(versions[one], wanted)) ?? DEFAULT_SUITE;
+  const source = program === 'patroni' ? ' --patroni-source DIR@TAG runs any other.' : '';
+  throw new InvalidArgumentError(
+    `Expected a built-in version of ${program}: ${choices}. Try \`--versions ${program}=${versions[next]}\`.${source}`,
+  );
+}
+
+/** Parses `patroni=4.1,etcd=bookworm`. @throws InvalidArgumentError, which commander turns into exit code 64. */
 export function parseVersions(text: string, before: Packages['versions'] = {}): NonNullable<Packages['versions']> {
   const pairs = text.split(',').map((pair) => {
     const [program = '', suite = '', ...more] = pair.trim().split('=');
-    const isKnown = PROGRAMS.includes(program) && SUITES.includes(suite as Suite) && more.length === 0;
-    if (isKnown) return [program, suite];
-    throw new InvalidArgumentError(`Expected ${oneOf(PROGRAMS)}, = and ${oneOf(SUITES)}: patroni=forky.`);
+    const isKnown = PROGRAMS.includes(program) && suite !== '' && more.length === 0;
+    if (isKnown) return [program, findSuite(program, suite)];
+    throw new InvalidArgumentError(
+      `Expected ${oneOf(PROGRAMS)}, with a version or a Debian release: patroni=forky,postgresql=15.`,
+    );
   });
   return { ...before, ...(Object.fromEntries(pairs) as NonNullable<Packages['versions']>) };
 }

@@ -1,40 +1,44 @@
 import { shownPath } from '../../core/shown-path.js';
 import type { Verdict } from '../../verdict/judge/run-result.js';
 import { formatChanges } from '../../verdict/report/changes.js';
-import { formatWriteOutages } from '../../verdict/report/format.js';
+import { summarizeWrites } from '../../verdict/report/format.js';
 import type { LiveSuite } from '../../verdict/report/live.js';
 import type { Job, JobListener, RunView } from '../../run/jobs/job.js';
 import { livePlan, suitePlace } from './live-plan.js';
 import { Progress } from '../progress.js';
-import { openScreen } from './screen.js';
+import { openScreen, printMessage } from './screen.js';
 import type { SpreadOptions } from '../../commands/request/parts.js';
 
 export function log(line: string): void {
-  process.stderr.write(`${line}\n`);
+  printMessage(line);
 }
 
 /** Shows a run of this process on stderr. `suite` is its place among several. */
-export async function openRunView({ scenario, out }: Job, suite: LiveSuite | null = null): Promise<RunView> {
-  const screen = openScreen(await livePlan(scenario, out, suite));
+export async function openRunView(
+  { scenario, out }: Job,
+  suite: LiveSuite | null = null,
+  verbose = false,
+): Promise<RunView> {
+  const screen = openScreen(await livePlan(scenario, out, suite), true, verbose);
   screen.line(`${suite ? `run ${suite.number} of ${suite.of}, ` : ''}${scenario.name}: ${scenario.title}`);
   return screen;
 }
 
 /** Shows the runs of this process while they last, and a line for each job that ends. */
-export function progressOf(jobs: readonly Job[], options: SpreadOptions): JobListener<Job> {
+export function progressOf(jobs: readonly Job[], options: SpreadOptions, verbose = false): JobListener<Job> {
   const ended = new Map<Job, Verdict>();
   const progress = new Progress(jobs.length, options);
   return {
     openView: async (job) => {
       const scenarios = [...new Set([...ended.keys(), job, ...jobs])].map(({ scenario }) => scenario);
-      return openRunView(job, await suitePlace(scenarios, ended.size, [...ended.values()], job.out));
+      return openRunView(job, await suitePlace(scenarios, ended.size, [...ended.values()], job.out), verbose);
     },
     onEnd: (job, { result, directory, events, repeatedAfter }) => {
       ended.set(job, result.verdict);
       // Its summary follows at once.
       if (events && jobs.length === 1) return;
       const verdict = `${result.verdict}${repeatedAfter === undefined ? '' : ' (repeated)'}`;
-      const outcome = `${verdict}, writes down ${formatWriteOutages(result)}, in ${shownPath(directory)}`;
+      const outcome = `${verdict}, ${summarizeWrites(result)}, in ${shownPath(directory)}`;
       log(progress.add({ name: result.scenario, outcome, cause: result.cause }, result));
     },
   };

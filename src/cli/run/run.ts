@@ -3,7 +3,7 @@ import { withExecutor } from '../../commands/campaign/executor.js';
 import { asChaosError, UsageError } from '../../core/errors.js';
 import { shownPath } from '../../core/shown-path.js';
 import { clip } from '../../verdict/report/terminal/text.js';
-import { formatWriteOutages } from '../../verdict/report/format.js';
+import { summarizeWrites } from '../../verdict/report/format.js';
 import type { JobOutcome } from '../../run/jobs/job.js';
 import { writeOverview } from '../../run/jobs/overview.js';
 import { prepareJobs } from '../../run/jobs/prepare.js';
@@ -18,6 +18,7 @@ import type { CommandResult } from '../scenarios/list.js';
 import { log, notifyOfChanges, progressOf } from './run-progress.js';
 import { terminalWidth } from './screen.js';
 import { summaryOptions } from './summary-options.js';
+import { fitMessage } from '../messages.js';
 
 export interface RunCommandOptions extends RequestOptions, Partial<Omit<Selection, 'names'>> {
   out: string;
@@ -82,7 +83,7 @@ async function runSelected(
     if (userStack?.project && request.target) userStack.project.options = request.target.options;
     const jobs = userStack ? await prepareJobs(selection, { ...choices, userStack }, log) : checked;
     notifyOfChanges(jobs);
-    const progress = progressOf(jobs, request.execution);
+    const progress = progressOf(jobs, request.execution, options.verbose);
     await executor.runAll(jobs, {
       ...progress,
       onEnd: async (job, outcome) => {
@@ -107,7 +108,7 @@ async function summaryOf(
   const render = verbose ? renderSummary : renderBriefSummary;
   const summary = render(result, events, await summaryOptions(result, directory, file, routes));
   const kept = keep ? '\nThe stack is left running; `patroni-chaos down` removes it.\n' : '';
-  return `${summary}${kept}${failure?.hint === undefined ? '' : `\n${failure.hint}\n`}`;
+  return `${summary}${kept}${failure?.hint === undefined ? '' : `\n${fitMessage(failure.hint)}\n`}`;
 }
 
 function verdictLines(outcomes: readonly Done[]): string[] {
@@ -115,7 +116,7 @@ function verdictLines(outcomes: readonly Done[]): string[] {
   const longest = Math.max(...outcomes.map(({ result }) => result.scenario.length));
   const width = terminalWidth(process.stdout);
   const lines = outcomes.map(({ result }) => {
-    const outage = `writes down ${formatWriteOutages(result)}`;
+    const outage = summarizeWrites(result);
     const text = `${result.verdict.padEnd(13)} ${result.scenario.padEnd(longest)}  ${outage}`;
     return clip(result.cause === null ? text : `${text}  ${result.cause}`, width);
   });

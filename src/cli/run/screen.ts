@@ -9,17 +9,27 @@ import {
   type LivePlan,
 } from '../../verdict/report/live.js';
 import type { RunView } from '../../run/jobs/job.js';
+import { fitMessage, measureStderr } from '../messages.js';
 
 const REDRAW_EVERY_MS = 200;
 const DEFAULT_WIDTH = 80;
 
+/** The view that is open on stderr. Its next redraw would erase a line that was written past it. */
+let openView: Pick<RunView, 'line'> | null = null;
+
+/** Prints a message on stderr, above the view of a run if one is open. */
+export function printMessage(text: string): void {
+  if (openView) openView.line(fitMessage(text));
+  else process.stderr.write(`${fitMessage(text)}\n`);
+}
+
 /**
  * Prints lines, and on a terminal the view of the cluster below them. With `printEvents` false, events update the view
- * but only the loading of data prints lines: for many runs in a row.
+ * but only the loading of data prints lines: for many runs in a row. `verbose` adds the lines of the cluster's start-up.
  */
-export function openScreen(plan: LivePlan, printEvents = true): RunView {
+export function openScreen(plan: LivePlan, printEvents = true, verbose = false): RunView {
   const reporter = printEvents
-    ? plainReporter()
+    ? plainReporter({ verbose, width: measureStderr() })
     : (event: HistoryEvent) => (event.kind === 'data-progress' ? `data: ${event.text}` : null);
   const { stderr } = process;
   let state = initialLiveState(plan);
@@ -34,7 +44,12 @@ export function openScreen(plan: LivePlan, printEvents = true): RunView {
     const text = reporter(seen);
     if (text !== null) lines.line(text);
   };
-  return { ...lines, event };
+  openView = lines;
+  const close = (): void => {
+    openView = null;
+    lines.close();
+  };
+  return { line: printMessage, event, close };
 }
 
 /** Prints lines. On a terminal the text of `render` stands below them, and is redrawn five times a second. */

@@ -1,5 +1,6 @@
 import type { Scenario } from '../../scenario/file/schema.js';
 import { listTopologies, loadTopology, topologyOf } from '../../cluster/topology/topology.js';
+import { wrap } from '../../verdict/report/terminal/text.js';
 
 /** A topology that `stack.topology`, `up --topology` and `doctor --topology` know. */
 export interface ListedTopology {
@@ -11,9 +12,6 @@ export interface ListedTopology {
   /** The names of the scenarios that run on it. */
   scenarios: string[];
 }
-
-const WIDTH = 100;
-const INDENT = '  ';
 
 /** All topologies, with those of the scenarios that run on each. @throws UsageError as loadTopology */
 export async function listedTopologies(scenarios: readonly Scenario[]): Promise<ListedTopology[]> {
@@ -32,31 +30,18 @@ export async function listedTopologies(scenarios: readonly Scenario[]): Promise<
 }
 
 /** A topology as text: its title, and one paragraph each for services, routes and scenarios. */
-export function topologyLines({ name, title, services, routes, scenarios }: ListedTopology): string {
+export function topologyLines({ name, title, services, routes, scenarios }: ListedTopology, width: number): string {
   const ways = routes.map((route) => (route.name === route.router ? route.name : `${route.name} (${route.router})`));
+  const formatItems = (heading: string, items: readonly string[]): string =>
+    `  ${wrap(`${heading}: ${items.join(', ') || 'none'}`, width - 4, []).join('\n    ')}`;
   const lines = [
-    `TOPOLOGY ${name}: ${title}`,
-    ...paragraph(
+    wrap(`TOPOLOGY ${name}: ${title}`, width - 4).join('\n    '),
+    formatItems(
       'services',
       services.map((service) => service.name),
     ),
-    ...paragraph('routes', ways),
-    ...paragraph(`scenarios (${scenarios.length})`, scenarios),
+    formatItems('routes', ways),
+    formatItems(`scenarios (${scenarios.length})`, scenarios),
   ];
   return `${lines.join('\n')}\n`;
-}
-
-/** Words after a heading, wrapped. */
-function paragraph(heading: string, words: readonly string[]): string[] {
-  const lines: string[] = [];
-  let line = `${INDENT}${heading}:`;
-  for (const [index, word] of words.entries()) {
-    const next = ` ${word}${index === words.length - 1 ? '' : ','}`;
-    if (line.length + next.length > WIDTH) {
-      lines.push(line);
-      line = `${INDENT} `;
-    }
-    line += next;
-  }
-  return [...lines, words.length === 0 ? `${line} none` : line];
 }

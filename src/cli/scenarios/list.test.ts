@@ -1,21 +1,35 @@
 import { describe, expect, it } from 'vitest';
-import { listCommand } from './list.js';
+import { listCommand, type CommandResult, type ListOptions } from './list.js';
 import type { ListedTopology } from './list-topologies.js';
+import { loadScenarios, scenarioFiles } from '../../scenario/file/find.js';
+
+const catalogue = loadScenarios();
+const list = (options?: ListOptions): Promise<CommandResult> => listCommand(options, catalogue);
 
 describe('list', () => {
-  it('shows a line a scenario, without colours or trailing blanks', async () => {
-    const { exitCode, stdout } = await listCommand();
-    const lines = stdout.split('\n');
+  it('begins with ten scenarios, and has one line of at most 80 columns for each', async () => {
+    const { exitCode, stdout } = await list();
     expect(exitCode).toBe(0);
-    expect(lines[0]).toMatch(/^NAME +TITLE +TAGS +REFERENCE$/);
-    expect(lines.find((line) => line.startsWith('leader-kill '))).toMatch(
-      /^leader-kill +The leader dies +leader failover +Patroni's docs\/replication_modes\.rst$/,
-    );
-    expect(stdout).not.toMatch(/\u001B| \n/);
+    expect(stdout).toMatch(/^Try these first:\n {2}leader-kill +The leader dies\n( {2}.+\n){9}\n/);
+    const names = [...scenarioFiles().keys()].map((name) => name.replace(/.*\//, ''));
+    expect(stdout.match(/(?<=^ {2})\S+(?= {2})/gm)?.toSorted()).toEqual(names.toSorted());
+    expect(stdout).not.toMatch(/\u001B| \n|.{81}/);
+  });
+
+  it('filters by words of the name, the title or the tags, and by a tag', async () => {
+    const { stdout } = await list({ words: ['Kill', 'dies', 'failover'], tag: 'zookeeper' });
+    expect(stdout).toMatch(/^ {2}zookeeper-leader-kill +The leader dies in a cluster on ZooKeeper\n$/);
+  });
+
+  it.each([
+    [{ tag: 'synk' }, 'did you mean sync?'],
+    [{ words: ['host-dies'] }, 'did you mean leader-kill?'],
+  ])('has a suggestion where %j matches nothing', async (options, suggestion) => {
+    await expect(list(options)).rejects.toThrow(suggestion);
   });
 
   it('gives the same as one JSON document', async () => {
-    const { exitCode, stdout } = await listCommand({ json: true });
+    const { exitCode, stdout } = await list({ json: true });
     const scenarios = JSON.parse(stdout) as { name: string }[];
     expect(exitCode).toBe(0);
     expect(scenarios.find(({ name }) => name === 'leader-kill')).toMatchObject({
@@ -28,24 +42,23 @@ describe('list', () => {
   });
 
   it('shows each topology with its services, its routes and the scenarios that run on it', async () => {
-    const { stdout } = await listCommand();
+    const { stdout } = await list({ topologies: true });
     const [, minimal = ''] = /^TOPOLOGY minimal: (.*?)\n(?:\n|$)/ms.exec(stdout) ?? [];
-    expect(minimal.split('\n')).toEqual([
+    expect(minimal.replaceAll('\n    ', ' ').split('\n')).toEqual([
       '1 × etcd, 2 × Patroni/PostgreSQL, no proxy',
       '  services: etcd1, patroni1, patroni2',
       '  routes: libpq',
       expect.stringMatching(/^ {2}scenarios \(\d+\): .*minimal-leader-stop/),
     ]);
-    const lengths = stdout.split('\n').flatMap((line) => (line.startsWith('  ') ? [line.length] : []));
-    expect(Math.max(...lengths)).toBeLessThanOrEqual(100);
+    expect(stdout).not.toMatch(/.{81}/);
   });
 
   it('counts a scenario where its routes are, and gives the topologies as JSON', async () => {
-    const { stdout } = await listCommand({ json: true, topologies: true });
+    const { stdout } = await list({ json: true, topologies: true });
     const topologies = JSON.parse(stdout) as ListedTopology[];
     const names = topologies.flatMap(({ scenarios }) => scenarios);
     expect(new Set(names).size).toBe(names.length);
-    expect(names).toHaveLength((JSON.parse((await listCommand({ json: true })).stdout) as unknown[]).length);
+    expect(names).toHaveLength((JSON.parse((await list({ json: true })).stdout) as unknown[]).length);
     expect(topologies.find(({ name }) => name === 'zookeeper')?.routes).toEqual([
       { name: 'haproxy', router: 'haproxy' },
     ]);

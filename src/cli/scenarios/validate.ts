@@ -11,6 +11,7 @@ import { scenarioSchema } from '../../scenario/file/schema.js';
 import { parseStack } from '../../scenario/file/stack-file.js';
 import { topologyOf } from '../../cluster/topology/topology.js';
 import type { CommandResult } from './list.js';
+import { fitMessage } from '../messages.js';
 
 interface ValidateOptions {
   /** Paths or names of scenarios, or paths of stack files. */
@@ -34,7 +35,7 @@ export async function validateCommand({
     } catch (error) {
       if (!(error instanceof UsageError)) throw error;
       exitCode = ExitCode.usage;
-      lines.push(error.message);
+      lines.push(error.message, ...(error.hint === undefined ? [] : [fitMessage(error.hint, '  ')]));
     }
   }
   return { exitCode, stdout: `${lines.join('\n')}\n` };

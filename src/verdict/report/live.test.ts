@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { HistoryEvent } from '../../history/events.js';
-import { initialLiveState, noPlan, plainLine, plainReporter, reduceLive, renderLive, type LiveState } from './live.js';
+import { initialLiveState, noPlan, plainReporter, reduceLive, renderLive, type LiveState } from './live.js';
 import { CONFIG } from '../judge/testing/example-stack.js';
 import { judge } from '../judge/judge.js';
 import { FIRST, SECOND, TWO_FAILOVERS, twoFailovers } from '../judge/testing/two-failovers.js';
@@ -11,6 +11,7 @@ import { formatWriteOutages } from './format.js';
 
 const ESC = String.fromCharCode(27);
 const events = exampleRun().events;
+const plainLine = (event: HistoryEvent): string | null => plainReporter({ verbose: true })(event);
 const stateAt = (ms: number): LiveState =>
   events.filter((event) => event.t <= ms).reduce(reduceLive, initialLiveState('leader-kill'));
 

@@ -1,7 +1,7 @@
 import type { FaultStage, HistoryEvent, LogTag } from '../../../history/events.js';
 import { describeEvent } from '../describe.js';
 import { newsFilter } from '../shape/event-filter.js';
-import { oneLine } from '../terminal/text.js';
+import { wrap } from '../terminal/text.js';
 
 /** Log lines that matter for a failover; the others are only in the history. */
 const SHOWN_TAGS: ReadonlySet<LogTag> = new Set([
@@ -20,21 +20,39 @@ const SHOWN_TAGS: ReadonlySet<LogTag> = new Set([
   'failsafe',
 ]);
 
-/** The progress line of an event where there is no live view: `+12.3s  fault  kill leader …`. Null for most events. */
-export function plainLine(event: HistoryEvent): string | null {
-  const said = lineOf(event);
-  return said === null
-    ? null
-    : `${`+${(event.t / 1000).toFixed(1)}s`.padEnd(8)} ${said[0].padEnd(7)} ${oneLine(said[1])}`;
+/** An event that is printed at least this much after its time says so. */
+const LATE_MS = 500;
+
+/**
+ * Returns the reporter of one run, which gives an event's progress line: `+12.3s  fault  kill leader …`, or null for
+ * most events. Observers report with different delays, so a late event gets the time of the line before it.
+ */
+export function plainReporter({ verbose = false, width = Infinity } = {}): (event: HistoryEvent) => string | null {
+  const isNews = newsFilter('tag');
+  let shownMs = 0;
+  let startedMs: number | null = null;
+  return (event) => {
+    if (event.kind === 'phase' && event.phase !== 'bring-up') startedMs ??= event.t;
+    const said = lineOf(event);
+    if (said === null) return null;
+    const isHidden = !verbose && isStartUpNoise(event, startedMs);
+    // A proxy repeats the state of its servers, so that is remembered. A log line after a hidden one is still news.
+    if ((isHidden && event.kind === 'log') || !isNews(event) || isHidden) return null;
+    shownMs = Math.max(shownMs, event.t);
+    const late = shownMs - event.t < LATE_MS ? '' : ` (${((shownMs - event.t) / 1000).toFixed(1)} s earlier)`;
+    const head = `${`+${(shownMs / 1000).toFixed(1)}s`.padEnd(8)} ${said[0].padEnd(7)} `;
+    return head + wrap(said[1] + late, width - head.length).join(`\n${' '.repeat(head.length)}`);
+  };
 }
 
-/** `plainLine` with a memory for one run: drops the repetitions that HAProxy and Patroni log. */
-export function plainReporter(): (event: HistoryEvent) => string | null {
-  const isNews = newsFilter('tag');
-  return (event) => {
-    const line = plainLine(event);
-    return line !== null && isNews(event) ? line : null;
-  };
+/**
+ * Whether every healthy cluster has such an event while it starts: the proxy finds its servers down, and the replicas
+ * take their base backups. `startedMs` is the end of the bring-up, or null during it.
+ */
+function isStartUpNoise(event: HistoryEvent, startedMs: number | null): boolean {
+  if (startedMs !== null && event.t >= startedMs) return false;
+  if (event.kind === 'log') return event.tag === 'basebackup-start' || event.tag === 'basebackup-done';
+  return event.kind === 'proxy-server';
 }
 
 function lineOf(event: HistoryEvent): [string, string] | null {

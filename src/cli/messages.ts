@@ -1,0 +1,28 @@
+import { columns, wrap } from '../verdict/report/terminal/text.js';
+
+const COMMAND = /`[^`]+`|(?<=^|: )patroni-chaos .*/g;
+
+/** The width of messages and progress: that of the terminal; in a pipe COLUMNS, or 80. */
+export function measureStderr(): number {
+  return Math.max(40, process.stderr.columns || Number(process.env['COLUMNS']) || 80);
+}
+
+/**
+ * Wraps the long lines of a message, and indents their continuations. Paths and commands stay whole, so that they can
+ * be copied. So do indented lines, which are tables, commands or quotations. `indent` goes before every line.
+ */
+export function fitMessage(text: string, indent = '', width = measureStderr()): string {
+  const fit = (line: string): string =>
+    columns(indent + line) <= width || line.startsWith(' ')
+      ? line
+      : wrap(line, width - 2, line.match(COMMAND) ?? []).join('\n  ');
+  return text
+    .split('\n')
+    .map((line) => indent + fit(line))
+    .join('\n');
+}
+
+/** An error for stderr, with its hint below it. */
+export function formatError({ message, hint }: { message: string; hint?: string | undefined }): string {
+  return `${fitMessage(`error: ${message}`)}\n${hint ? `${fitMessage(hint, '  ')}\n` : ''}`;
+}

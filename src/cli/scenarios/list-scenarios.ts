@@ -1,0 +1,57 @@
+import { basename, dirname } from 'node:path';
+import { clip, paragraph } from '../../verdict/report/terminal/text.js';
+
+interface ListedScenario {
+  name: string;
+  title: string;
+  tags: readonly string[];
+  file: string;
+}
+
+/** The most common failures. All run on the default stack. */
+const TRY_FIRST = [
+  'leader-kill',
+  'switchover',
+  'leader-stop',
+  'leader-network-loss',
+  'postmaster-kill',
+  'replica-kill',
+  'sync-leader-kill',
+  'etcd-quorum-loss',
+  'etcd-quorum-loss-failsafe',
+  'patroni-freeze',
+];
+
+/** A longer name shifts its own title, so that it does not shorten all others. */
+const NAME_COLUMNS = 26;
+
+const NEXT_COMMANDS = [
+  'Next:',
+  '  patroni-chaos run leader-kill     runs a scenario',
+  '  patroni-chaos list etcd           lists those with a word',
+  '  patroni-chaos list --tag sync     lists those with a tag',
+  '  patroni-chaos list --topologies   lists the clusters that they run on',
+];
+
+/** All scenarios, one on each line: those to try first, then the others by their folders. */
+export function formatCatalogue(all: readonly ListedScenario[], width: number): string {
+  const first = TRY_FIRST.flatMap((name) => all.filter((one) => one.name === name));
+  const others = all.filter((one) => !first.includes(one));
+  const folders = [...new Set(others.map(({ file }) => dirname(file)))].toSorted();
+  const groups = folders.map((folder) => {
+    const own = others.filter(({ file }) => dirname(file) === folder);
+    return `${basename(folder)}:\n${formatMatches(own, width)}`;
+  });
+  const tags = [...new Set(all.flatMap((one) => one.tags))].toSorted();
+  const end = ['Tags:', ...paragraph(tags.join(', '), width, 2), '', ...NEXT_COMMANDS, ''];
+  return [`Try these first:\n${formatMatches(first, width)}`, ...groups, ...end].join('\n');
+}
+
+/** A line for each scenario. A title may be cut, but never a name. */
+export function formatMatches(scenarios: readonly ListedScenario[], width: number): string {
+  const lines = scenarios.map(({ name, title }) => {
+    const start = `  ${name.padEnd(NAME_COLUMNS)}  `;
+    return `${(start + clip(title, width - start.length)).trimEnd()}\n`;
+  });
+  return lines.join('');
+}

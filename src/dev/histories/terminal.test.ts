@@ -1,0 +1,32 @@
+import { readFileSync } from 'node:fs';
+import { gunzipSync } from 'node:zlib';
+import { describe, expect, it } from 'vitest';
+import type { HistoryEvent } from '../../history/events.js';
+import { plainReporter } from '../../verdict/report/live.js';
+
+const stored = gunzipSync(readFileSync(new URL('leader-kill.json.gz', import.meta.url)));
+const { events } = JSON.parse(stored.toString()) as { events: HistoryEvent[] };
+
+function print(verbose: boolean): string {
+  return events
+    .map(plainReporter({ verbose, width: 80 }))
+    .filter(Boolean)
+    .join('\n');
+}
+
+describe('the progress of a real run', () => {
+  it('has the noise of the start-up only with --verbose', () => {
+    const [before, after] = print(false).split('phase   faults');
+    expect(before).not.toMatch(/DOWN|bootstrap|basebackup/);
+    expect(after).toContain('patroni1 DOWN');
+    expect(print(true)).toContain('patroni1 DOWN (Layer4 timeout) (4.1 s earlier)');
+  });
+
+  it.each([false, true])('fits 80 columns, and its times never go back (verbose: %s)', (verbose) => {
+    const text = print(verbose);
+    const times = (text.match(/^\+[\d.]+/gm) ?? []).map(Number);
+    expect(times.length).toBeGreaterThan(20);
+    expect(times).toEqual(times.toSorted((a, b) => a - b));
+    expect(text).not.toMatch(/.{81}/);
+  });
+});
