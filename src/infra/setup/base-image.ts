@@ -103,7 +103,7 @@ function thisArchitecture(): string {
 }
 
 function failed(name: string, why: string, cause?: unknown): EnvironmentError {
-  const hint = `On a machine with access to a registry: docker pull ${name}; docker save. Then here: docker load.`;
+  const hint = `On a machine with access to a registry: \`docker pull ${name}\`, \`docker save\`. Then here: \`docker load\`.`;
   return new EnvironmentError(`the base image ${name} can neither be pulled nor built: ${why}`, {
     code: 'BASE_IMAGE',
     hint,

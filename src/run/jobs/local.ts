@@ -110,7 +110,7 @@ export class LocalExecutor implements Executor {
       const onEvent = view ? { onEvent: view.event } : {};
       const outcome = await this.carryOut({ ...job, ...where, ...onEvent, directory, signal });
       // In full, with the last log lines of a node that did not come up; the summary has only one sentence.
-      if (outcome.failure) view?.line(`error: ${outcome.failure.message}`);
+      if (outcome.failure && !outcome.result.interrupted) view?.line(`error: ${outcome.failure.message}`);
       // A cluster that failed this run may fail the next one for the same reason.
       const hasFailed = outcome.result.verdict === 'fail' && !(keepsData && wasOnlySlow(outcome));
       if (hasFailed || !isFit(outcome)) await stacks?.replace();

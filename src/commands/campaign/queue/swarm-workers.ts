@@ -103,6 +103,6 @@ async function problemsOf(docker: Docker, service: string, images: readonly stri
 function taken(): EnvironmentError {
   return new EnvironmentError('another campaign has its workers in this Swarm', {
     code: 'SWARM_TAKEN',
-    hint: `Wait for its end. If it was killed on another machine: docker service rm ${SERVICE}`,
+    hint: `Wait for its end. If it was killed on another machine: \`docker service rm ${SERVICE}\``,
   });
 }
