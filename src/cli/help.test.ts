@@ -25,7 +25,7 @@ it.each(HELPS)('the help of %s fits 80 columns', (_name, help) => {
   expect(help.split('\n').filter((line) => columns(line) > 80)).toEqual([]);
 });
 
-it.each(['run', 'audit', 'drill'])('the help of %s has examples', (name) => {
+it.each(['run', 'campaign', 'audit', 'drill'])('the help of %s has examples', (name) => {
   expect(EXAMPLES.filter((example) => example.startsWith(`${name} `)).length).toBeGreaterThan(1);
 });
 
