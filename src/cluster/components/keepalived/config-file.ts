@@ -59,7 +59,7 @@ export interface VrrpInstance {
   /** `nopreempt` has no effect with `state MASTER`. */
   preempts: Valued<boolean>;
   isStrict: Valued<boolean>;
-  /** Whether its holder takes packets for the address. Strict mode drops them, unless the instance has `accept`. */
+  /** Whether its holder takes packets for the address. Strict mode drops them, unless version 3 has `accept`. */
   accepts: Valued<boolean>;
   preemptDelayMs: Valued<number>;
   /** As the owner of its address, or in a sync group, it ignores each script and process that has a weight. */
@@ -151,7 +151,9 @@ function instanceOf(head: Statement, all: readonly Statement[]): VrrpInstance {
     preempts: { value: master !== undefined || preempt?.keyword !== 'nopreempt', line: (preempt ?? head).line },
     isStrict: { value: isStrict, line: (strict ?? head).line },
     accepts: {
-      value: priority.value === 255 || (accept ? accept.keyword === 'accept' : !isStrict),
+      value:
+        priority.value === 255 ||
+        (accept ? accept.keyword === 'accept' && !(isStrict && version.value === 2) : !isStrict),
       line: (accept ?? strict ?? head).line,
     },
     preemptDelayMs: own.number('preempt_delay', 0, [0, 1000], 1000),
