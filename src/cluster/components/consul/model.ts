@@ -73,7 +73,8 @@ export const consulModel: DcsModel = {
     // A new leader begins the timers of all sessions anew (consul: session_ttl.go, initializeSessionTimers).
     leaseRenewalMs: electionMs,
     assumed: `Consul has its default raft_multiplier of ${DEFAULT_RAFT_MULTIPLIER}`,
-    quickerElection: "set performance.raft_multiplier to 1 on Consul's servers, one at a time; then shorten ttl",
+    quickerElection:
+      "set performance.raft_multiplier to 1 on Consul's servers, one at a time; then shorten ttl, to no less than loop_wait + 2 × retry_timeout",
   },
 };
 

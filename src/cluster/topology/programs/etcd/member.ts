@@ -21,6 +21,8 @@ import { hasFlag, isSwitch } from './flags.js';
 export interface Fault {
   why: string;
   setting: string;
+  /** The client's own settings for TLS do not fit the member. */
+  isOfTls?: boolean;
 }
 
 export const WILDCARD = /^(0\.0\.0\.0|\[::\])$/;

@@ -161,10 +161,11 @@ function whyUnheard(member: EtcdMember, request: Request, hasCertificate = true)
     return {
       why: `listens with ${https ? 'http, and is asked with https' : 'https, and is asked with http'}`,
       setting,
+      isOfTls: line === undefined,
     };
   if (!https || hasCertificate || !member.demandsCertificate) return undefined;
   const why = 'demands a client certificate, and Patroni has no `cert`';
-  return { why, setting: member.placeOf('trusted-ca-file', 'client-cert-auth') };
+  return { why, setting: member.placeOf('trusted-ca-file', 'client-cert-auth'), isOfTls: true };
 }
 
 function hearsPeers(member: EtcdMember): boolean {
