@@ -15,6 +15,7 @@ export type Setting =
   | { of: 'layout'; path: string };
 
 export type Value = string | number | boolean;
+export type Values = Readonly<Record<string, Value>>;
 
 /** Where a node's layout has each. */
 export const UNIT_PATHS = {
@@ -45,16 +46,22 @@ export type Edit =
   | ({ of: 'proxy'; inTwin?: string } & ProxyEdit)
   /** A key of the node's systemd unit, with times in seconds. `device` is that of its watchdog. */
   | { of: 'unit'; node: string; key: UnitKey; value: Value }
-  /** What a person has to do, as an imperative. */
-  | { of: 'hand'; value: string };
+  /** What a person has to do, as an imperative. `sets` has the settings that it names. */
+  | { of: 'hand'; value: string; sets?: Values };
 
 /** The edits that change what the user has written. */
 export function changing(edits: readonly Edit[]): Edit[] {
   return edits.filter((edit) => !('isRestated' in edit));
 }
 
-export function byHand(value: string): Edit {
-  return { of: 'hand', value };
+export function byHand(remedy: string): Edit {
+  return { of: 'hand', value: remedy };
+}
+
+/** A person sets keys of a YAML file. `remedy` ends the sentence: where they go, and what puts them in force. */
+export function setByHand(sets: Values, remedy: string): Edit {
+  const pairs = Object.entries(sets).map(([key, value]) => `\`${key}: ${value}\``);
+  return { of: 'hand', value: `set ${new Intl.ListFormat('en-GB').format(pairs)} ${remedy}`, sets };
 }
 
 export function setUnit({ name }: { name: string }, key: UnitKey, value: Value): Edit {

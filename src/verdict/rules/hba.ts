@@ -62,7 +62,11 @@ export function admit(files: Files, connections: readonly Connection[]): Edit[] 
 
 function editFor(files: Files, { to, from, user, database }: Connection, refusing: readonly FileNode[]): Edit {
   const source = to.postgres?.hbaFrom;
-  const nodes = source === 'dynamic' ? files.nodes.filter(({ postgres }) => postgres?.hbaFrom === source) : refusing;
+  // A replica gets its pg_hba.conf with each copy or rewind, so a line has to be on every node.
+  const nodes =
+    source === 'dynamic' || source === 'bootstrap'
+      ? files.nodes.filter(({ postgres }) => postgres?.hbaFrom === source)
+      : refusing;
   const lines = listOf(writtenFor(files, to, 'pg_hba')).join('\n');
   // md5 takes a password that is stored for SCRAM too, but not the other way round.
   const method = lines.includes('scram-sha-256') && !/\b(md5|password)\b/.test(lines) ? 'scram-sha-256' : 'md5';
@@ -75,12 +79,15 @@ function editFor(files: Files, { to, from, user, database }: Connection, refusin
   const value = [type, named, account, ...(from === 'socket' ? [] : [network]), method].join(' ');
   // A command repeats the whole dynamic list, whose options and comments may hold secrets.
   const isMechanical = source === 'dynamic' ? !/[=#${]/.test(lines) : source === 'file';
-  if (!isMechanical || !/^[\w ./:-]+$/.test(value)) {
-    const written = source === 'host' ? 'pg_hba.conf' : 'postgresql.pg_hba';
-    const list = source === 'bootstrap' ? 'pg_hba.conf itself, and of bootstrap.pg_hba,' : written;
-    return byHand(`put \`${value}\` at the top of ${list} on ${formatNodes(nodes)}, and reload`);
-  }
+  if (!isMechanical || !/^[\w ./:-]+$/.test(value))
+    return byHand(`put \`${value}\` at the top of ${describeHba(to)} on ${formatNodes(nodes)}, and reload`);
   const hosts = from === 'socket' ? {} : { from: [from] };
   const rule: HbaRule = { type, databases: [database], users: [user], ...hosts, method: 'password' };
   return { of: 'hba', nodes: nodes.map(({ name }) => name), rule, value };
+}
+
+/** Where a change of a node's pg_hba lasts. Patroni overwrites pg_hba.conf if it has a list of its own. */
+export function describeHba({ postgres }: FileNode): string {
+  if (postgres?.hbaFrom === 'bootstrap') return 'both pg_hba.conf and bootstrap.pg_hba';
+  return postgres?.hbaFrom === 'host' ? 'pg_hba.conf' : 'postgresql.pg_hba';
 }

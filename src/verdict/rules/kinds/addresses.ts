@@ -52,7 +52,9 @@ function announceOwn(files: Files, node: FileNode, service: Service): Edit {
   const { section } = SERVICES[service];
   const [host, port] = [files.names[node.name], listenPortOf(node, section)];
   if (host === undefined || port === undefined)
-    return byHand(`set \`${section}.connect_address\` of ${node.label} to its own address, and reload Patroni`);
+    return byHand(
+      `set \`${section}.connect_address\` of ${node.label} to its own address and port, and reload Patroni`,
+    );
   return {
     of: 'node',
     node: node.name,
@@ -92,10 +94,12 @@ export function listenOnAll(files: Files, nodes: readonly FileNode[], service: S
   const { section, guard, cost } = SERVICES[service];
   const edits = nodes.map((node): Edit => {
     const port = listenPortOf(node, section);
+    const isIpv6 = files.names[node.name]?.includes(':');
+    const all = isIpv6 ? { rest: '[::]', postgres: '*' }[service] : '0.0.0.0';
     // Without connect_address, Patroni announces what it listens on.
-    if (port === undefined || describeAnnounced(files, node, service) || files.names[node.name]?.includes(':'))
+    if (port === undefined || describeAnnounced(files, node, service) || isIpv6)
       return byHand(
-        `give \`${section}.listen\` and \`connect_address\` of ${node.label} its own address, and restart it`,
+        `on ${node.label}, give \`${section}.listen\` the host \`${all}\` and \`connect_address\` the node's own address, and restart it`,
       );
     const twin = { path: [service, 'listens'], value: ['all'] };
     return { of: 'node', node: node.name, path: [section, 'listen'], value: `0.0.0.0:${port}`, inLayout: twin };

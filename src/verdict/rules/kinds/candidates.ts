@@ -18,7 +18,9 @@ export const delayedCandidate = fileRule('delayed-candidate', (files, { configur
   };
   const removeDelay: Fix = {
     edits: [
-      byHand('remove recovery_min_apply_delay from at least two nodes, tag the others nofailover, and reload Patroni'),
+      byHand(
+        `remove recovery_min_apply_delay from at least two nodes that may lead, tag the others ${formatList(tags)}, and reload Patroni`,
+      ),
     ],
     preconditions: ['You do not need their delayed state to undo a recent mistake.'],
     cost: 'They replay all their WAL at once, and are delayed copies no longer.',

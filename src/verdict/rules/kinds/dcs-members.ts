@@ -13,9 +13,9 @@ const MEMBER_LOST: Symptom = {
 
 const HOST_LOST: Symptom = { ...LASTING_OUTAGE, when: ['host-lost'] };
 
-function changeMembers(what: string): Fix {
+function changeMembers(remedy: string): Fix {
   return {
-    edits: [byHand(`${what}, one member at a time, and list them all in each node's file`)],
+    edits: [byHand(`${remedy}, one member at a time, and list them all in each node's file`)],
     preconditions: [
       'All members of the DCS are healthy, and you have a snapshot of it.',
       'Patroni is paused meanwhile, so that the leader stays if the DCS loses its majority.',
@@ -44,7 +44,7 @@ const evenDcs = fileRule('even-dcs', (_files, { configuration: { dcsMembers = 0 
     severity: 'advice',
     text: `the DCS has ${dcsMembers} members: it survives no more failures than ${dcsMembers - 1} would, and no half of it has a majority`,
     cause: { of: 'dcs-members' },
-    fix: changeMembers('give the DCS an odd size'),
+    fix: changeMembers(`give the DCS ${dcsMembers - 1} or ${dcsMembers + 1} members`),
   };
 });
 

@@ -3,7 +3,8 @@ import { flagOf, intendedFlag } from '../../../cluster/topology/programs/etcd/fi
 import { DcsWalk, type Break } from '../../../cluster/topology/programs/etcd/walk.js';
 import { placeKey } from '../../../cluster/topology/programs/stand-ins.js';
 import { formatList, formatNodes, withPlace } from '../describe.js';
-import { byHand, type Setting } from '../edit.js';
+import { byHand, setByHand, type Setting } from '../edit.js';
+import { bothFixes } from '../every-port.js';
 import { fileRule, type FileNode, type Files } from '../files.js';
 import { inAnyDrill, type Fix, type Found, type Problem, type Subject } from '../rule.js';
 
@@ -13,12 +14,12 @@ const UNFORMED = inAnyDrill('no-cluster');
 const SNAPSHOT = 'You have a snapshot of etcd, and Patroni is paused meanwhile.';
 const PAUSED = 'There is no failover until you resume Patroni.';
 
-function byHandOnly(what: string, precondition = SNAPSHOT, cost = PAUSED): Fix {
-  return { edits: [byHand(what)], preconditions: [precondition], cost };
+function byHandOnly(remedy: string, precondition = SNAPSHOT, cost = PAUSED): Fix {
+  return { edits: [byHand(remedy)], preconditions: [precondition], cost };
 }
 
 export const LIST_ALL = byHandOnly(
-  'list the client address of every member under `hosts`, and restart each Patroni in a paused cluster',
+  'list the client address of every member under `hosts`, in place of any `host` or `url`, with their scheme as `protocol`, and restart each Patroni in a paused cluster',
   'The DCS has three members or more, and each node reaches them all.',
 );
 
@@ -91,7 +92,7 @@ const splitDcs = dcsRule('split-dcs', (walk, files) => {
     symptoms: inAnyDrill('split-brain', 'no-cluster'),
     rulesOut: 'one-primary',
     fix: byHandOnly(
-      'keep the etcd that has the leader key; empty the data directory of each other member, and join it with `etcdctl member add`',
+      'keep the etcd that has the leader key; one at a time, stop each member outside its cluster, move its data directory aside, run `etcdctl member add`, and start it with the settings that this prints',
       `\`etcdctl member list\` differs between the members, and only one node is a primary. ${SNAPSHOT}`,
     ),
   };
@@ -105,6 +106,7 @@ const memberOut = dcsRule('dcs-member-out', (walk, files) => {
   const faults = all.some(({ isRefusal }) => isRefusal) ? all.filter(({ isRefusal }) => isRefusal) : all;
   if (!faults[0]) return undefined;
   const { so, ...outcome } = outcomeFor(breaksOf('member', walk, files).cutOff, 'the DCS survives one failure less');
+  const hosts = formatList(faults.map(({ host }) => hostOf(files, host)));
   return {
     ...outcome,
     title: faults[0].isRefusal ? 'etcd does not start with its settings' : 'A member of etcd cannot join the others',
@@ -113,13 +115,31 @@ const memberOut = dcsRule('dcs-member-out', (walk, files) => {
     sign: 'dcs-member-out',
     logged: /programs\.etcd\./,
     symptoms: UNFORMED,
-    fix: byHandOnly("correct etcd's settings, and restart one member at a time"),
+    // With one member out, the restart of a healthy one can cost the majority.
+    fix: byHandOnly(
+      faults[0].isRefusal
+        ? `correct that setting in each file that has it, and start etcd on ${hosts}; restart no member that runs`
+        : `on ${hosts}, give etcd the \`initial-cluster\` and token of its peers, and its advertised URL in \`listen-peer-urls\`; restart it only there, with a new data directory if it has never joined`,
+    ),
   };
 });
+
+const OPEN_GATEWAY: Fix = {
+  edits: [setByHand({ 'enable-grpc-gateway': true }, 'for etcd, and restart one member at a time')],
+  preconditions: [SNAPSHOT],
+  cost: PAUSED,
+};
+
+const USE_V3 = byHandOnly(
+  'rename the section `etcd` to `etcd3` on all nodes, and restart all Patronis together in a paused cluster',
+  'You have the output of `patronictl show-config`: the two APIs do not see the same keys.',
+  `You have to set the dynamic configuration again. ${PAUSED}`,
+);
 
 const dcsApi = dcsRule('dcs-api', (walk, files) => {
   const { breaks, nodes, cutOff } = breaksOf('api', walk, files);
   if (!breaks[0] || !nodes[0]) return undefined;
+  const lacksGateway = walk.members.some((member) => member.whyNotServing(3));
   const isOld = nodes[0].dcsClient?.api === 2;
   const { so, ...outcome } = outcomeFor(cutOff, 'its requests fail there');
   const section = withPlace(files, isOld ? '`etcd`' : '`etcd3`', at(`nodes.${nodes[0].name}.dcsClient`));
@@ -130,15 +150,18 @@ const dcsApi = dcsRule('dcs-api', (walk, files) => {
     cause: at(isOld ? `nodes.${nodes[0].name}.dcsClient` : breaks[0].setting),
     sign: 'dcs-api',
     symptoms: UNFORMED,
-    fix: isOld
-      ? byHandOnly(
-          'rename the section `etcd` to `etcd3` on all nodes, and restart all Patronis together in a paused cluster',
-          'You have the output of `patronictl show-config`: the two APIs do not see the same keys.',
-          `You have to set the dynamic configuration again. ${PAUSED}`,
-        )
-      : byHandOnly('set `enable-grpc-gateway: true`, and restart one member of etcd at a time'),
+    fix: isOld ? { ...USE_V3, edits: [...(lacksGateway ? OPEN_GATEWAY.edits : []), ...USE_V3.edits] } : OPEN_GATEWAY,
   };
 });
+
+function mendAddress({ setting, isOfTls }: Break): Fix {
+  if (setting.startsWith('nodes.')) return LIST_ALL;
+  return byHandOnly(
+    isOfTls
+      ? 'give each Patroni the `protocol` at which all members of etcd listen, for https with `cacert`, `cert` and `key`, and restart it in a paused cluster'
+      : 'add the URLs at which Patroni asks a member to its `listen-client-urls`, put only the one with its own address in `advertise-client-urls`, and restart one member at a time',
+  );
+}
 
 const dcsAddress = dcsRule('dcs-address', (walk, files) => {
   const { breaks, nodes, cutOff } = breaksOf('address', walk, files);
@@ -153,9 +176,7 @@ const dcsAddress = dcsRule('dcs-address', (walk, files) => {
     sign: 'dcs-address',
     logged: /nodes\.\w+\.dcs/,
     symptoms: UNFORMED,
-    fix: isOfList
-      ? LIST_ALL
-      : byHandOnly("make etcd's addresses and TLS agree with Patroni's, and restart one member at a time"),
+    fix: breaks.map(mendAddress).reduce(bothFixes),
   };
 });
 

@@ -1,7 +1,7 @@
 import { formatList, formatNodes, nameOf } from '../describe.js';
 import { byHand } from '../edit.js';
 import { covers, fileRule, inLayout, type FileNode, type Files } from '../files.js';
-import { admit, refusalOf, type Connection } from '../hba.js';
+import { admit, describeHba, refusalOf, type Connection } from '../hba.js';
 import {
   cannotStream,
   inAnyDrill,
@@ -89,7 +89,11 @@ const invalidLine = fileRule('hba-invalid', ({ nodes }) => {
     logged: /could not load \S*pg_hba/,
     symptoms: inAnyDrill('no-cluster', 'stuck'),
     fix: {
-      edits: [byHand('correct the line and reload, before any restart')],
+      edits: [
+        byHand(
+          `in ${describeHba(wrong[0])}, correct each line that has an error in \`pg_hba_file_rules\`, and reload before any restart`,
+        ),
+      ],
       preconditions: ['The other lines in `pg_hba_file_rules` are as you want them.'],
       cost: 'All changes since the last good reload come into force.',
     },

@@ -2,7 +2,7 @@ import { listOf, valueAt } from '../../../cluster/components/patroni/node-config
 import { parseBoolean } from '../../../cluster/components/patroni/values.js';
 import { isSince } from '../../../cluster/components/patroni/versions.js';
 import { formatList, formatNodes } from '../describe.js';
-import { byHand, setDynamic, type Edit } from '../edit.js';
+import { byHand, setByHand, setDynamic, type Edit } from '../edit.js';
 import { parameterOf, usesSlots, type Files } from '../files.js';
 import { hasLogicalWal, logicalSlotsOf, type LogicalSlot } from '../logical-slots.js';
 import type { Subject } from '../rule.js';
@@ -25,26 +25,28 @@ interface Successor {
 const DEFAULT_MAX_SLOTS = 10;
 const LIST_IT = byHand('list each logical slot below `slots`, with its exact name, `database` and `plugin`');
 
-function firstOf(obstacles: readonly [applies: boolean, why: string, edit: Edit][]): Obstacle | undefined {
-  const [, why, edit] = obstacles.find(([applies]) => applies) ?? [];
-  return why === undefined || edit === undefined ? undefined : { why, edit };
+function keepApplying(obstacles: readonly [applies: boolean, why: string, edit: Edit][]): Obstacle[] {
+  return obstacles.flatMap(([applies, why, edit]) => (applies ? { why, edit } : []));
 }
 
 /** Sources: dcs/__init__.py, _get_permanent_slots. Patroni turns hot_standby_feedback on by itself for these. */
-function againstPermanent({ node, earlier, files, subject }: Successor): Obstacle | undefined {
+function againstPermanent({ node, earlier, files, subject }: Successor): Obstacle[] {
   const needed = files.nodes.length - 1 + logicalSlotsOf(files.stack).length;
   const most = Number(files.stack.postgresql?.['max_replication_slots'] ?? DEFAULT_MAX_SLOTS);
-  return firstOf([
+  return keepApplying([
     [
       !hasLogicalWal(files.stack),
       'wal_level is not logical, so Patroni cannot create such a slot',
-      byHand('set `wal_level: logical` in the dynamic configuration, and restart each PostgreSQL'),
+      setByHand(
+        { 'postgresql.parameters.wal_level': 'logical' },
+        'in the dynamic configuration, and restart each PostgreSQL',
+      ),
     ],
     [!usesSlots(files), 'with use_slots off, Patroni ignores `slots`', setDynamic('postgresql.use_slots', true)],
     [
       !isSince(subject.configuration.version, '2.1'),
       'before 2.1, Patroni creates it anew after the promotion',
-      byHand('upgrade Patroni'),
+      byHand('upgrade Patroni to 2.1 or later'),
     ],
     [
       most < needed,
@@ -54,21 +56,18 @@ function againstPermanent({ node, earlier, files, subject }: Successor): Obstacl
     [
       chainOf(node, earlier).some((one) => one !== earlier.leader && one.tags.nostream),
       'Patroni copies no logical slot to a nostream node, or to one behind it',
-      byHand('tag each nostream node, and each that replicates from one, `nofailover`'),
+      byHand('tag each nostream node, and each that replicates from one, `nofailover`, and reload Patroni'),
     ],
   ]);
 }
 
 /** Sources: PostgreSQL's slotsync.c, ValidateSlotSyncParams, and Patroni's release notes of 4.0 and 4.1. */
-function againstFailover(
-  { isIgnored }: LogicalSlot,
-  { node, earlier, files, subject }: Successor,
-): Obstacle | undefined {
+function againstFailover({ isIgnored }: LogicalSlot, { node, earlier, files, subject }: Successor): Obstacle[] {
   const { version, software } = subject.configuration;
   const isOff = (name: string): boolean => parseBoolean(parameterOf(files, node, name)) !== true;
   const turnOn = (name: string): Edit => setDynamic(`postgresql.parameters.${name}`, 'on');
   const hasPermanent = logicalSlotsOf(files.stack).some(({ kind }) => kind === 'permanent');
-  return firstOf([
+  return keepApplying([
     [isOff('sync_replication_slots'), 'sync_replication_slots is off', turnOn('sync_replication_slots')],
     [
       !usesSlots(files),
@@ -94,9 +93,15 @@ function againstFailover(
   ]);
 }
 
-function obstacleTo(slot: LogicalSlot, successor: Successor): Obstacle | undefined {
+function findObstacles(slot: LogicalSlot, successor: Successor): Obstacle[] {
   if (slot.kind === 'permanent') return againstPermanent(successor);
-  if (slot.kind === 'failover') return againstFailover(slot, successor);
+  const all = slot.kind === 'failover' ? againstFailover(slot, successor) : [explainUnlisted(slot)];
+  const unlisted = all.find(({ edit }) => edit === LIST_IT);
+  // Once the slot is listed, it needs what every permanent slot needs.
+  return unlisted ? [unlisted, ...againstPermanent(successor)] : all;
+}
+
+function explainUnlisted(slot: LogicalSlot): Obstacle {
   if (slot.isIgnored)
     return { why: '`ignore_slots` keeps Patroni from dropping a slot, but nothing copies it', edit: LIST_IT };
   const why =
@@ -112,8 +117,8 @@ export const lostSlots = walkRule<Obstacle & { slot: LogicalSlot }>('lost-logica
     const earlier = beforeTakeover(situation, subject);
     if (!earlier || subject.configuration.isStandbyCluster) return [];
     return logicalSlotsOf(files.stack).flatMap((slot) => {
-      const obstacle = obstacleTo(slot, { node: situation.leader, earlier, files, subject });
-      return obstacle ? [{ ...obstacle, slot }] : [];
+      const obstacles = findObstacles(slot, { node: situation.leader, earlier, files, subject });
+      return obstacles.map((obstacle) => ({ ...obstacle, slot }));
     });
   },
   warn: (breaks) => {

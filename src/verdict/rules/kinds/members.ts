@@ -15,15 +15,15 @@ function memberRule(name: string, check: (member: MemberState, cluster: ClusterS
 }
 
 const RESUME: Fix = {
-  edits: [byHand('call pg_wal_replay_resume()')],
+  edits: [byHand('call pg_wal_replay_resume() on it')],
   preconditions: ['Replay was not paused for a dump, or to rescue data.'],
   cost: 'The replica leaves its present state for good.',
 };
 
 const KEEP_OUT: Fix = {
-  edits: [byHand('tag it nofailover')],
+  edits: [byHand('tag it nofailover and nosync, and reload its Patroni')],
   preconditions: ['It is delayed on purpose, and another replica may lead.'],
-  cost: 'Fewer nodes can take over.',
+  cost: 'Fewer nodes can take over, or be a synchronous standby.',
 };
 
 export const replayBacklog = memberRule('replay-backlog', (member) => {

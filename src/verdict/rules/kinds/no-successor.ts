@@ -57,17 +57,23 @@ function freeTwoNodes({ nodes, patroni }: Configuration, files: Files | undefine
     .filter(({ name, tags }) => !tags.nostream && !(files && applyDelayOf(files, name)))
     .toSorted((a, b) => rank(a) - rank(b))
     .slice(0, 2);
+  const edits = pair.flatMap((node) =>
+    obstaclesOf(node).map((tag) => switchTag(files?.stack.tags?.[node.name], node.name, tag, false)),
+  );
   if (pair.length < 2)
     return {
-      edits: [byHand('add a replica that streams without a delay, and may lead')],
-      preconditions: ['It has a host of its own that can carry the load of the leader.'],
-      cost: 'The leader sends it a copy of all data.',
+      edits: [
+        byHand(
+          'add replicas until two nodes stream without a delay and may lead, and list them in each pg_hba and proxy',
+        ),
+        ...edits,
+      ],
+      preconditions: ['Each has a host of its own that can carry the load of the leader.'],
+      cost: 'The leader sends each a copy of all data.',
     };
   const freed = formatNodes(pair.filter((node) => rank(node) > 0));
   return {
-    edits: pair.flatMap((node) =>
-      obstaclesOf(node).map((tag) => switchTag(files?.stack.tags?.[node.name], node.name, tag, false)),
-    ),
+    edits,
     preconditions: [`The reason for the tag is gone: clients reach ${freed}, which can carry the load of the leader.`],
     cost: `${freed} may become the leader${patroni.synchronousMode ? ', or the standby for which commits wait' : ''}.`,
   };

@@ -17,7 +17,11 @@ export const nodesOnOneHost = fileRule('nodes-on-one-host', ({ layout, nodes }, 
     symptoms: [{ ...LASTING_OUTAGE, when: ['host-lost'] }],
     rulesOut: hasSurvivor ? undefined : 'rto',
     fix: {
-      edits: [byHand('add a replica on another host, and remove one of these once it streams')],
+      edits: [
+        byHand(
+          'replace all but one of them by replicas on hosts of their own, also in each pg_hba and proxy; remove an old node once its successor streams',
+        ),
+      ],
       preconditions: ['The addresses in the files are right, and the node that you remove does not lead.'],
       cost: 'It takes another host, and a copy of all data.',
     },

@@ -17,8 +17,8 @@ function inPods({ nodes }: Files, isWanted: (pod: PodLayout) => boolean = () => 
   return nodes.filter((node): node is InPod => node.pod !== undefined && isWanted(node.pod));
 }
 
-function fixOf(change: string, cost: string, ...preconditions: string[]): Fix {
-  return { edits: [byHand(change)], preconditions: [IN_OPERATOR, ...preconditions], cost };
+function fixOf(remedy: string, cost: string, ...preconditions: string[]): Fix {
+  return { edits: [byHand(remedy)], preconditions: [IN_OPERATOR, ...preconditions], cost };
 }
 
 /** A change of the template would replace the pods faster than each copies the data. */
@@ -40,7 +40,7 @@ const oneNode = fileRule('pods-on-one-node', (files, { configuration: { patroni 
     text: `${formatNodes(together)} run on the same node: they fail together${hasSurvivor ? standby : ', and no other pod may lead'}`,
     rulesOut: hasSurvivor ? undefined : 'rto',
     fix: fixOf(
-      'give the pods a required `podAntiAffinity` with `topologyKey: kubernetes.io/hostname`',
+      'give the pods a required `podAntiAffinity` against each other, with `topologyKey: kubernetes.io/hostname`',
       `${ROLLS} A pod for which no node is free stays pending.`,
       'There is a node for each pod, and their volumes can move there. A pod with a local volume needs a new one, and a copy of the data.',
       ...replacing(files),

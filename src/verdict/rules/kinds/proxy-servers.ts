@@ -66,7 +66,7 @@ export function wrongServers(use: ProxyPort['use']): Problem {
       fix: {
         edits: (mended.length > 0 || mayAdd ? repair(files, port, { sound, wrong, unserved: mended }) : undefined) ?? [
           byHand(
-            `give each node that belongs on the ${port.label} one enabled server, with a check at its own REST API, and reload HAProxy`,
+            `give each node that belongs on the ${port.label} one enabled server at the port of its PostgreSQL or PgBouncer, with a check at its own REST API, remove all other servers there, and reload HAProxy`,
           ),
         ],
         preconditions: [
@@ -84,7 +84,7 @@ export function checkAtRest(files: Files, port: ProxyPort): Edit[] {
   if (asksRest(port).every(Boolean)) return [];
   const [value, other] = new Set(files.nodes.flatMap((node) => listenPortOf(node, 'restapi') ?? []));
   if (value === undefined || other !== undefined)
-    return [byHand("give each server `check port` with the port of its node's REST API")];
+    return [byHand("give each server `check port` with the port of its node's REST API, and reload HAProxy")];
   return [{ of: 'proxy', port: port.use, option: 'port', value, inTwin: port.restPort }];
 }
 

@@ -63,7 +63,11 @@ const checkWithoutTls = checkRule(
   (nodes, ports) => ({
     text: `the REST API of ${formatNodes(nodes)} has TLS, and ${ports} checks it without`,
     fix: {
-      edits: [byHand('give the servers `check-ssl` and `ca-file`, and reload HAProxy')],
+      edits: [
+        byHand(
+          `give each server of ${formatNodes(nodes)} \`check-ssl\` and \`ca-file\`${nodes.some(({ rest }) => rest?.verifyClient === 'required') ? ', with a client certificate as `crt`' : ''}, and reload HAProxy`,
+        ),
+      ],
       preconditions: ["HAProxy has the API's CA, and a certificate of its own where `verify_client` is required."],
       cost: 'Each check takes a TLS handshake.',
     },
@@ -76,9 +80,12 @@ const checkWithTls = checkRule(
   (nodes, ports) => ({
     text: `the REST API of ${formatNodes(nodes)} has no restapi.certfile, and ${ports} checks it with TLS`,
     fix: {
-      edits: [byHand(`give ${formatNodes(nodes)} \`restapi.certfile\` and \`keyfile\`, and send Patroni a SIGHUP`)],
+      // TLS on the API would lock out every caller that works now.
+      edits: [
+        byHand(`take \`check-ssl\` and \`ssl\` off the checks of ${formatNodes(nodes)} only, and reload HAProxy`),
+      ],
       preconditions: ['No variable sets the certificate already: --env-file FILE tells the audit of variables.'],
-      cost: 'Every caller of these nodes needs https from then on.',
+      cost: 'The checks are not encrypted, like all other calls of that API.',
     },
   }),
 );

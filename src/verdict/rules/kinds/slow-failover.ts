@@ -50,7 +50,7 @@ function isSlowToMove(configuration: Configuration): boolean {
 const MOVE_SOONER: Fix = {
   edits: [
     byHand(
-      'give keepalived on all hosts `advert_int 1`, checks with `interval 1` and few repeats, and no `preempt_delay`',
+      'give keepalived on all hosts `advert_int 1`, checks with `interval 1`, `rise 2` and `fall 2`, and no `preempt_delay`; reload them together, then audit again',
     ),
   ],
   preconditions: ['Its checks answer within a second, and you can reload all hosts within a few seconds.'],
@@ -219,9 +219,9 @@ function checksOf({ servers, valuesOf }: ProxyPort): Checks {
   };
 }
 
-function electSooner(how: string): Fix {
+function electSooner(remedy: string): Fix {
   return {
-    edits: [byHand(how)],
+    edits: [byHand(remedy)],
     preconditions: ['The members of the DCS answer each other, and flush to their disks, within a few milliseconds.'],
     cost: 'A slow disk or network makes the DCS elect more often. Until then, a shorter ttl leaves no time for an election.',
   };

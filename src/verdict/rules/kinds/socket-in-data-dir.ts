@@ -20,7 +20,7 @@ export const socketInDataDir = fileRule('socket-in-data-dir', (files, { configur
     value: DIRECTORY,
     inLayout: { path: ['postgres', 'sockets'], value: 'own-directory' },
   }));
-  const stopped = `stop one replica at a time, and start it with \`unix_socket_directories: ${DIRECTORY}\` and \`local\` lines in pg_hba for Patroni; switch over for the last`;
+  const remedy = `stop one replica at a time, and start it with \`unix_socket_directories: ${DIRECTORY}\` and \`local\` lines in pg_hba for Patroni's accounts, with a password and at the top; switch over for the last`;
   return {
     title: 'A socket in the data directory can break pg_rewind',
     severity: 'outage',
@@ -29,7 +29,7 @@ export const socketInDataDir = fileRule('socket-in-data-dir', (files, { configur
     logged: /\.s\.PGSQL/,
     symptoms: STAYS_OUT,
     fix: {
-      edits: needsSocket ? [byHand(stopped)] : edits,
+      edits: needsSocket ? [byHand(remedy)] : edits,
       preconditions: [
         `PostgreSQL may write to ${DIRECTORY} on each host, also after a boot. Otherwise it does not start.`,
       ],

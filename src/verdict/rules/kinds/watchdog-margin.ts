@@ -1,8 +1,23 @@
 import { usesWatchdog } from '../../../cluster/topology/twin/unit.js';
-import { byHand, setDynamic } from '../edit.js';
+import { setByHand, setDynamic } from '../edit.js';
 import { fileRule, type FileNode } from '../files.js';
-import { inAnyDrill, rule } from '../rule.js';
+import { inAnyDrill, rule, type Fix } from '../rule.js';
 import { LEAST_LOOP_S, timersOf } from '../timers.js';
+
+const DEFAULT_MARGIN_S = 5;
+
+/** Patroni's default margin is neither late nor early beside a shorter loop, for every ttl and retry_timeout that it runs. */
+function resetMargin(loopS: number, remedy: string): Fix {
+  const isSlow = loopS >= DEFAULT_MARGIN_S;
+  return {
+    edits: [
+      ...(isSlow ? [setDynamic('loop_wait', DEFAULT_MARGIN_S - 1)] : []),
+      setByHand({ 'watchdog.safety_margin': DEFAULT_MARGIN_S }, `on each node, and ${remedy}`),
+    ],
+    preconditions: [`The watchdog resets a host within ${DEFAULT_MARGIN_S} s of its timeout.`],
+    cost: `A leader whose Patroni hangs is reset ${DEFAULT_MARGIN_S} s before its key expires.${isSlow ? ' Each Patroni asks the DCS more often.' : ''}`,
+  };
+}
 
 /** A shorter loop closes the gap. A wider margin would too, but resets a host whose DCS is merely slow. */
 export const lateWatchdog = rule('late-watchdog', ({ configuration: { patroni, watchdogMarginMs = 0 }, promises }) => {
@@ -17,11 +32,7 @@ export const lateWatchdog = rule('late-watchdog', ({ configuration: { patroni, w
     cause: { of: 'node', path: ['watchdog', 'safety_margin'] },
     symptoms: [{ harm: 'split-brain', when: margin === 0 ? ['patroni-hangs'] : [] }],
     fix: isTiny
-      ? {
-          edits: [byHand('raise `watchdog.safety_margin` above loop_wait, and reload Patroni')],
-          preconditions: ['ttl minus the margin is well above loop_wait + retry_timeout.'],
-          cost: 'A leader whose Patroni is merely slow is reset sooner.',
-        }
+      ? resetMargin(timersOf(patroni).loop_wait, 'reload Patroni')
       : {
           edits: [setDynamic('loop_wait', margin - 1)],
           preconditions: ['The DCS can take more requests.'],
@@ -53,14 +64,6 @@ export const earlyWatchdog = fileRule('early-watchdog', ({ nodes }, { configurat
     logged: /nodes\.\w+\.watchdog/,
     rulesOut: isRefused && able.length < 2 ? 'rto' : undefined,
     symptoms: isRefused ? inAnyDrill('no-cluster', 'no-lead') : [{ harm: 'outage', when: ['dcs-gone'] }],
-    fix: {
-      edits: [
-        byHand(
-          `raise ttl or lower safety_margin until the watchdog has more than ${loop + retry} s, and restart each Patroni in a paused cluster`,
-        ),
-      ],
-      preconditions: ['The margin stays above loop_wait.'],
-      cost: 'A longer ttl makes each failover longer by as much.',
-    },
+    fix: resetMargin(loop, 'restart each Patroni in a paused cluster'),
   };
 });

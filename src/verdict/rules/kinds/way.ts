@@ -1,5 +1,4 @@
 import { formatList } from '../describe.js';
-import { byHand } from '../edit.js';
 import { bothFixes } from '../every-port.js';
 import { writtenFor, type Files } from '../files.js';
 import {
@@ -15,7 +14,7 @@ import {
   type Symptom,
 } from '../rule.js';
 import { followWrites, type Break } from '../way/follow.js';
-import { describeHost, nodeOn, TITLES, type Flaw, type Moment, type WayRule } from '../way/hop.js';
+import { describeHost, nodeOn, TITLES, toFix, type Flaw, type Moment, type WayRule } from '../way/hop.js';
 
 /** Makes warnings of what the walk of a write has met. */
 
@@ -122,7 +121,7 @@ function tell(files: Files, { flaws, breaks }: Mistake): Told {
         ? new RegExp(setting.path.split('.', 2).join('.'))
         : undefined,
     rulesOut: isFatal && assumption === undefined ? 'rto' : undefined,
-    fix: flaws.map(({ remedy }) => fixOf(remedy)).reduce(bothFixes),
+    fix: flaws.map(({ remedy }) => toFix(remedy)).reduce(bothFixes),
   };
 }
 
@@ -155,15 +154,6 @@ function symptomsIn(files: Files, { dead, isDcsLost }: Moment): Symptom[] {
   if (dead.program) return outageWhen('proxy-lost');
   if (nodeOn(files, dead.host)) return outageWhen('host-lost', 'holder-lost');
   return outageWhen(dead.host.startsWith('dcs') ? 'dcs-member-gone' : 'holder-lost');
-}
-
-function fixOf(remedy: Flaw['remedy']): Fix {
-  if (typeof remedy !== 'string') return remedy;
-  return {
-    edits: [byHand(remedy)],
-    preconditions: ['This is the way of your applications, and no flag, variable or script overrules the file.'],
-    cost: 'Sessions on this way can end once. Change one host at a time.',
-  };
 }
 
 /** Facts with the same harm share a sentence. */

@@ -3,7 +3,6 @@ import { byHand, setCheck } from '../edit.js';
 import { fileRule } from '../files.js';
 import { DEAD_END } from '../proxy-ports.js';
 import { inAnyDrill, rule, type Fix, type Found, type RouteState } from '../rule.js';
-import { ONE_HOST } from '../way/pgbouncer.js';
 import { checkAtRest } from './proxy-servers.js';
 
 const PASSING = {
@@ -13,7 +12,11 @@ const PASSING = {
 };
 
 const FOLLOW_LEADER: Fix = {
-  edits: [byHand(ONE_HOST)],
+  edits: [
+    byHand(
+      'give PgBouncer one host: for a central one a proxy that checks /primary, and behind such a proxy its own node',
+    ),
+  ],
   preconditions: ['You know whether PgBouncer stands before or behind the proxy, and pg_hba admits its new way.'],
   cost: 'PgBouncer opens its connections anew, and all of them go to the leader.',
 };

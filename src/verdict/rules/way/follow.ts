@@ -18,7 +18,7 @@ import {
   type Stop,
 } from './hop.js';
 import { keepalivedMover } from './keepalived.js';
-import { pgbouncerListener } from './pgbouncer.js';
+import { OWN_POSTGRES, pgbouncerListener } from './pgbouncer.js';
 import { postgresListener } from './postgres.js';
 import { vipManagerMover } from './vip-manager.js';
 
@@ -180,6 +180,6 @@ function circleAt({ program, setting }: Listener): Flaw {
     rule: 'pooler-address',
     fact: `connections go in a circle through ${TITLES[program]}`,
     setting,
-    remedy: 'have the last PgBouncer on the way connect to the PostgreSQL beside it',
+    remedy: OWN_POSTGRES,
   };
 }

@@ -12,6 +12,7 @@ import { USUAL_PORTS } from '../../../cluster/components/usual-ports.js';
 import { CLOSED_PORT } from '../../../cluster/topology/layout.js';
 import type { Program } from '../../../cluster/topology/programs/program.js';
 import { hostOfStandIn } from '../../../cluster/topology/programs/stand-ins.js';
+import { formatHost } from '../describe.js';
 import type { Setting } from '../edit.js';
 import type { Files } from '../files.js';
 import { describeAddress, describeHost, isFlaw, VIRTUAL_IP, type Flaw, type Listener, type Stop } from './hop.js';
@@ -78,13 +79,16 @@ function reachedAt(to: string, binds: readonly Bind[]): Bind[] {
   return [own, any, to === VIRTUAL_IP ? [] : binds.slice(0, 1)].find((some) => some.length > 0) ?? [];
 }
 
+/** A bind to all addresses would fail where PostgreSQL has the same port on that host. */
 function unbound(files: Files, { host, port, setting }: Bind): Flaw {
   const where = host === 'loopback' ? 'the loopback' : (files.names[host] ?? host);
+  const address = files.names[VIRTUAL_IP] ?? '<virtual IP>';
+  const family = address.includes(':') ? 'ipv6' : 'ipv4';
   return {
     rule: 'virtual-ip',
     fact: `HAProxy binds port ${port} on ${where}, and not on ${describeAddress(files)}`,
     setting,
-    remedy: `give that section \`bind :${port}\`, and reload HAProxy`,
+    remedy: `set \`net.${family}.ip_nonlocal_bind = 1\` on HAProxy's hosts, now and in sysctl.conf, add \`bind ${formatHost(address)}:${port}\` to that section, and reload HAProxy`,
   };
 }
 

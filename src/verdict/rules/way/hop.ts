@@ -2,7 +2,7 @@ import type { Program } from '../../../cluster/topology/programs/program.js';
 import { placeKey } from '../../../cluster/topology/programs/stand-ins.js';
 import { isSameHost, type Way } from '../../../cluster/topology/programs/way.js';
 import { nameOf } from '../describe.js';
-import type { Setting } from '../edit.js';
+import { byHand, type Edit, type Setting } from '../edit.js';
 import type { FileNode, Files } from '../files.js';
 import type { Fix, Severity } from '../rule.js';
 
@@ -53,7 +53,7 @@ export interface Flaw {
   fact: string;
   setting: Setting | undefined;
   /** A text is an imperative for a person. */
-  remedy: string | Fix;
+  remedy: string | Edit | Fix;
   /** In place of failing writes. */
   effect?: { title: string; harm: string; severity?: Severity };
   /** Writes may get through all the same, so it rules out no objective. */
@@ -92,6 +92,24 @@ export interface Mover {
   remarks: Flaw[];
   /** All hosts that can have the address, and the lines by which it is on none, on several, or on a wrong one. */
   elect: (moment: Moment, works: (host: string) => boolean) => { holders: string[]; flaws: Flaw[] };
+}
+
+export const NOT_OVERRULED =
+  'This is the way of your applications, and no flag, variable or script overrules the file.';
+
+/** Gives a remedy the precondition and the cost that all changes of the way share. */
+export function toFix(remedy: Flaw['remedy'], ...preconditions: string[]): Fix {
+  if (typeof remedy !== 'string' && 'edits' in remedy) return remedy;
+  return {
+    edits: [typeof remedy === 'string' ? byHand(remedy) : remedy],
+    preconditions: [NOT_OVERRULED, ...preconditions],
+    cost: 'Sessions on this way can end once. Change one host at a time.',
+  };
+}
+
+/** Whether the virtual IP has to be on the leader's host, since no proxy behind it finds the leader. */
+export function needsLeader({ atAddress, proxies, upstream }: Way): boolean {
+  return atAddress === 'postgres' || (proxies.length === 0 && upstream === undefined);
 }
 
 export function isFlaw(stop: Stop): stop is Flaw {

@@ -4,15 +4,20 @@ import type { Program } from '../../../cluster/topology/programs/program.js';
 import { hostOfStandIn } from '../../../cluster/topology/programs/stand-ins.js';
 import { isSameHost } from '../../../cluster/topology/programs/way.js';
 import { formatList } from '../describe.js';
-import type { Files } from '../files.js';
+import { bothFixes } from '../every-port.js';
+import type { FileNode, Files } from '../files.js';
+import type { Fix } from '../rule.js';
+import { findRestUrl, groupHosts } from './endpoints.js';
 import {
   describeAddress,
   describeHost,
   isDead,
   leads,
   lineOf,
+  needsLeader,
   nodeOn,
   TITLES,
+  toFix,
   type Flaw,
   type Listener,
   type Moment,
@@ -71,8 +76,45 @@ export function keepalivedMover(files: Files, programs: readonly Program[], list
   return { remarks, elect };
 }
 
-function flawAt(router: Router, place: { line: number }, fact: string, remedy: string): Flaw {
-  return { rule: 'virtual-ip', fact, setting: lineOf(router, place), remedy: `${remedy}, and reload keepalived` };
+function flawAt(router: Router, place: { line: number }, fact: string, remedy: string | Fix): Flaw {
+  const setting = lineOf(router, place);
+  return {
+    rule: 'virtual-ip',
+    fact,
+    setting,
+    remedy: typeof remedy === 'string' ? `${remedy}, and reload keepalived` : remedy,
+  };
+}
+
+const CHECK_PASSES =
+  "The check passes as keepalived's `script_user` on a host that should have the address. With `weight 0`, no host takes it otherwise.";
+
+/** Strict mode ignores `authentication`, which comes into force without it. */
+const LEAVE_STRICT_MODE =
+  'remove `vrrp_strict`, `strict_mode` and `no_accept` on all hosts, give them the same `authentication`';
+
+/** A failed check without a weight gives up the address whatever the priorities are, also with `nopreempt`. */
+function removeWeights(tracks: readonly Track[]): Fix {
+  const names = formatList(tracks.map(({ name }) => name));
+  return toFix(`change each weight of ${names} to \`weight 0\` on all hosts, and reload keepalived`, CHECK_PASSES);
+}
+
+/** Tracks a program's process, or else the primary role. Unlike `killall -0`, pgrep needs no right to signal. */
+function trackScript(files: Files, program: string | undefined, replaced?: Track): Fix {
+  const findScript = (node: FileNode | undefined): string => {
+    if (program) return `/usr/bin/pgrep -x ${program}`;
+    const url = findRestUrl(files, node);
+    const login = node?.rest?.verifyClient === 'required' ? ' --cert <certificate> --key <key>' : '';
+    return `/usr/bin/curl -sf${url.startsWith('https') ? 'k' : ''}${login} ${url}/${files.layout.isStandbyCluster ? 'leader' : 'primary'}`;
+  };
+  return groupHosts(files, findScript)
+    .map(({ value, where }) =>
+      toFix(
+        `on ${where}, put a new \`vrrp_script\` with \`script "${value}"\` and \`weight 0\` above the instance, list it in \`track_script\`${replaced ? ` in place of ${replaced.name}` : ''}, and reload keepalived`,
+        CHECK_PASSES,
+      ),
+    )
+    .reduce(bothFixes);
 }
 
 /** The election in one moment. `good` are the routers whose hosts would lead the calls to the leader. */
@@ -99,7 +141,8 @@ class Round {
       .filter((track) => this.isUp(router, track, this.moment) === false)
       .map((track) => {
         const fact = `keepalived's check ${track.name} fails on a host that should have the address`;
-        return flawAt(router, track.check ?? track, fact, 'correct what that check asks');
+        const program = needsLeader(this.files.way) ? undefined : this.files.way.atAddress;
+        return flawAt(router, track.check ?? track, fact, trackScript(this.files, program, track));
       });
   }
 
@@ -119,16 +162,15 @@ class Round {
     if (moment.dead && this.good.length === 0) return [];
     if (dead && noticing.length === 0 && this.followsLeader(router)) return [];
     const flaws = ((): Flaw[] => {
-      if (noticing.length === 0) return failing.length > 0 ? failing : [blameBlindness(router, dead && TITLES[dead])];
+      if (noticing.length === 0) return failing.length > 0 ? failing : [blameBlindness(files, router, dead)];
       if (!best || (failing.length > 0 && best.priority <= priority))
         return failing.length > 0 ? failing : this.blameGap();
       if (best.priority > priority) {
         const fact = 'with `nopreempt`, keepalived does not take the address from a host whose weight has fallen';
-        return [flawAt(best.router, best.router.preempts, fact, 'remove `nopreempt`, or give the check `weight 0`')];
+        return [flawAt(best.router, best.router.preempts, fact, removeWeights(noticing))];
       }
       const fact = `keepalived's weight is too small: a failed check leaves priority ${priority}, against ${best.priority} on a host that works`;
-      const remedy = 'make the weight larger than the difference of the priorities, or 0';
-      return [flawAt(router, noticing[0]?.weight ?? router, fact, remedy)];
+      return [flawAt(router, noticing[0]?.weight ?? router, fact, removeWeights(noticing))];
     })();
     const isUnread = tracks.some((track) => this.isUp(router, track, moment) === undefined);
     return flaws.map((flaw) => ({ ...flaw, isScriptable: !flaw.isRefusal, ...(isUnread && { mayWork: true }) }));
@@ -140,7 +182,14 @@ class Round {
     const isThere = files.way.movers.some(({ host }) => leads(files, moment, host));
     if (!files.isFromHosts || isThere || moment.dead) return [];
     const fact = `${moment.leader.label} runs no keepalived`;
-    return [{ rule: 'virtual-ip', fact, setting: undefined, remedy: 'run keepalived on each node that may lead' }];
+    return [
+      {
+        rule: 'virtual-ip',
+        fact,
+        setting: undefined,
+        remedy: 'run keepalived with the same instance and checks on each node that may lead',
+      },
+    ];
   }
 
   private followsLeader(router: Router): boolean {
@@ -160,12 +209,13 @@ class Round {
   }
 }
 
-/** No track changes when the host stops working. `dead` names the program that has died; without it, the node is a replica. */
-function blameBlindness(router: Router, dead: string | undefined): Flaw {
+/** No track changes when the host stops working. `program` has died; without it, the node is a replica. */
+function blameBlindness(files: Files, router: Router, program: Listener['program'] | undefined): Flaw {
+  const dead = program && TITLES[program];
   const [ignored] = blameIgnored(router);
   if (ignored) return ignored;
   const tracks = tracksOf(router).filter(({ kind }) => kind !== 'interface');
-  const remedy = `have keepalived on each host track ${dead ? `${dead}'s process` : "its own Patroni's /primary"} with \`weight 0\``;
+  const remedy = trackScript(files, program);
   const [first] = tracks;
   if (!first)
     return flawAt(
@@ -187,13 +237,13 @@ function blameIgnored(router: Router): Flaw[] {
           router,
           track.weight,
           `keepalived ignores ${track.name}, since it has a weight beside priority 255 or a sync group`,
-          'give that check `weight 0`',
+          removeWeights([track]),
         )
       : flawAt(
           router,
           track,
           `keepalived ignores ${track.name}, which no block above defines`,
-          'define that name above the instance',
+          `put the block of that check above the instance, with the name ${track.name}`,
         ),
   );
 }
@@ -201,23 +251,23 @@ function blameIgnored(router: Router): Flaw[] {
 function blameStart(files: Files, router: Router): Flaw | undefined {
   const { routerId, isStrict, peers, source } = router;
   const refusal = (place: { line: number }, fact: string, remedy: string): Flaw => ({
-    ...flawAt(router, place, fact, remedy),
+    ...flawAt(router, place, fact, toFix(`${remedy}, and restart keepalived`)),
     isRefusal: true,
   });
   if (!(Number(routerId?.value) >= 1 && Number(routerId?.value) <= 255))
     return refusal(
       routerId ?? router,
       'keepalived does not start without a `virtual_router_id` from 1 to 255',
-      'give all hosts the same one',
+      'give all hosts the same `virtual_router_id`, which no other cluster on the network has',
     );
   if (isStrict.value && peers.length > 0)
-    return refusal(isStrict, 'keepalived does not start with `unicast_peer` in strict mode', 'remove `vrrp_strict`');
+    return refusal(isStrict, 'keepalived does not start with `unicast_peer` in strict mode', LEAVE_STRICT_MODE);
   const sender = hostOfStandIn(source?.value ?? '') ?? 'nobody';
   if (!source || /^nobody/.test(sender) || isSameHost(sender, router.host, files.layout)) return undefined;
   return refusal(
     source,
     "keepalived's `unicast_src_ip` is not an address of its host",
-    "set it to the host's own address",
+    'give each host its own address as `unicast_src_ip`, and all others as `unicast_peer`',
   );
 }
 
@@ -225,13 +275,18 @@ function blameStart(files: Files, router: Router): Flaw | undefined {
 function blameUseless(files: Files, router: Router): Flaw[] {
   if (!router.hasAddress) {
     const fact = `keepalived has another address than ${describeAddress(files)} on ${describeHost(files, router.host)}`;
-    const flaw = flawAt(router, router.addresses[0] ?? router, fact, 'give all hosts the same `virtual_ipaddress`');
+    const flaw = flawAt(
+      router,
+      router.addresses[0] ?? router,
+      fact,
+      'give all hosts the `virtual_ipaddress` that the applications use',
+    );
     // The applications may use that one.
     return [{ ...flaw, mayWork: !nodeOn(files, router.host) }];
   }
   if (router.accepts.value) return [];
   const fact = `with ${router.isStrict.value ? '`vrrp_strict`' : '`no_accept`'}, keepalived has the firewall drop all packets to the address`;
-  return [flawAt(router, router.accepts, fact, 'remove that line')];
+  return [flawAt(router, router.accepts, fact, LEAVE_STRICT_MODE)];
 }
 
 function blameDeafness(files: Files, receiver: Router, sender: Router): Flaw | undefined {
@@ -244,13 +299,15 @@ function blameDeafness(files: Files, receiver: Router, sender: Router): Flaw | u
           router,
           found,
           "keepalived's `unicast_peer` lacks another host with the address",
-          'list all other hosts there',
+          'list all other hosts in `unicast_peer` of each host',
         )
       : flawAt(
           router,
           found,
           `keepalived's \`${setting}\` differs among the hosts, so they ignore each other's adverts`,
-          `give all hosts the same \`${setting}\``,
+          setting === 'vrrp_version'
+            ? 'give all hosts the same `version` in the instance'
+            : `give all hosts the same \`${setting}\``,
         );
   return { ...flaw, effect: TWO_HOLDERS };
 }

@@ -14,12 +14,14 @@ import { isSameHost } from '../../../cluster/topology/programs/way.js';
 import { formatList } from '../describe.js';
 import type { Setting } from '../edit.js';
 import { covers, type Files } from '../files.js';
+import type { Fix } from '../rule.js';
 import {
   describeAddress,
   describeHost,
   isFlaw,
   lineOf,
   nodeOn,
+  toFix,
   VIRTUAL_IP,
   type Call,
   type DeadEnd,
@@ -28,8 +30,18 @@ import {
   type Stop,
 } from './hop.js';
 
-export const ONE_HOST =
-  'give PgBouncer one host: for a central one a proxy that checks /primary, and behind such a proxy its own node';
+export const OWN_POSTGRES =
+  "give each PgBouncer an entry with only the `host` and `port` at which its own node's PostgreSQL listens, and reload it";
+
+/** Where the entry has to lead. That depends on whether an earlier hop has found the leader. */
+function redirectEntry({ way: { proxies, movers } }: Files, { to, trail }: Call): Fix {
+  const isAtLeader = trail.includes('haproxy') || (to === VIRTUAL_IP && proxies.length === 0);
+  const toProxy =
+    proxies.length === 0
+      ? "set up an HAProxy that checks /primary on all nodes, give PgBouncer's entry only its `host` and `port`, and reload PgBouncer"
+      : `give PgBouncer's entry only ${movers.length > 0 ? 'the virtual IP' : "HAProxy's hosts"} as \`host\`, with HAProxy's \`port\` for writes, and reload PgBouncer`;
+  return toFix(isAtLeader ? OWN_POSTGRES : toProxy);
+}
 
 /** One PgBouncer, with the entry that the applications' writes take. */
 export function pgbouncerListener(files: Files, pooler: Program): Listener {
@@ -64,7 +76,9 @@ export function pgbouncerListener(files: Files, pooler: Program): Listener {
           isChosen(stop.host) &&
           (stop.program === 'postgres' || files.way.proxies.length > 1),
       }[stop.end];
-      return isToBlame ? { ...blameEntry(files, write, targets, stop), setting: at(write.line) } : stop;
+      return isToBlame
+        ? { ...blameEntry(files, write, targets, stop), remedy: redirectEntry(files, call), setting: at(write.line) }
+        : stop;
     });
   };
   return { program: 'pgbouncer', host: pooler.host, ports: [listens.port], setting: at(write?.line ?? 1), take };
@@ -78,11 +92,21 @@ function refusalOf(files: Files, { host }: Program, config: PgbouncerConfig, cal
   const malformed = statements.find(({ kind }) => kind === 'malformed');
   if (malformed) {
     const fact = 'PgBouncer cannot read a line, and does not start';
-    return { fact, line: malformed.line, remedy: 'correct that line', isRefusal: true };
+    return {
+      fact,
+      line: malformed.line,
+      remedy: 'write that line as `name = value`, or remove it, and start PgBouncer',
+      isRefusal: true,
+    };
   }
   if (listens.port === USUAL_PORTS.postgres && nodeOn(files, host)) {
     const fact = "PgBouncer has PostgreSQL's port, and cannot listen there";
-    return { fact, line: listens.portLine, remedy: 'give it a `listen_port` of its own', isRefusal: true };
+    return {
+      fact,
+      line: listens.portLine,
+      remedy: 'give PgBouncer a free `listen_port`, start it, and send its clients there',
+      isRefusal: true,
+    };
   }
   const listensOn = (to: string): boolean =>
     listens.hosts.some(
@@ -92,25 +116,33 @@ function refusalOf(files: Files, { host }: Program, config: PgbouncerConfig, cal
   const mayReach = call.to === VIRTUAL_IP ? false : !call.from || listens.hosts.some((one) => one.startsWith('nobody'));
   if (!mayReach && /^(vip|patroni|proxy)/.test(call.to) && !listensOn(call.to)) {
     const address = call.to === VIRTUAL_IP ? describeAddress(files) : "its host's address, to which HAProxy connects";
-    const remedy = 'set `listen_addr = *`, and restart PgBouncer';
+    const remedy = toFix(
+      'set `listen_addr = *`, and restart PgBouncer',
+      "PgBouncer's `auth_type` is neither `trust` nor `any`, or a firewall keeps strangers out: it then listens on all interfaces.",
+    );
     return { fact: `PgBouncer does not listen on ${address}`, line: listens.line, remedy };
   }
-  if (!write) return { fact: 'PgBouncer has no entry under [databases]', line: 1, remedy: 'add the database there' };
+  if (!write) return { fact: 'PgBouncer has no entry under [databases]', line: 1, remedy: redirectEntry(files, call) };
   const sockets = write.hosts.filter(isSocketDirectory);
   if (!host.startsWith('patroni') || sockets.every((one) => one === POSTGRES_SOCKETS)) return undefined;
   return {
     fact: "PgBouncer looks for PostgreSQL's socket in a directory that is not among `unix_socket_directories`",
     line: write.line,
-    remedy: "set `host` of that entry to PostgreSQL's directory, and reload PgBouncer",
+    remedy:
+      'set `host` of that entry to one of `unix_socket_directories`, admit the applications by a `local` line with a password at the top of pg_hba, and reload both programs',
   };
 }
 
-function blameEntry(files: Files, entry: Database, targets: readonly string[], stop: DeadEnd): Omit<Flaw, 'setting'> {
+function blameEntry(
+  files: Files,
+  entry: Database,
+  targets: readonly string[],
+  stop: DeadEnd,
+): Omit<Flaw, 'setting' | 'remedy'> {
   if (stop.end === 'closed')
     return {
       rule: 'pooler-address',
       fact: 'PgBouncer connects to a port at which neither PostgreSQL nor HAProxy listens',
-      remedy: 'correct `host` and `port` of that entry, and reload PgBouncer',
     };
   if (stop.end === 'for-reads')
     return {
@@ -120,9 +152,8 @@ function blameEntry(files: Files, entry: Database, targets: readonly string[], s
         title: "PgBouncer sends writes to HAProxy's port for reads",
         harm: 'replicas get them and refuse them',
       },
-      remedy: "give that entry HAProxy's port for writes, and reload PgBouncer",
     };
   const hosts = formatList(targets.map((to) => describeHost(files, /^(socket|loopback)$/.test(to) ? stop.host : to)));
   const fact = targets.length > 1 ? `PgBouncer takes ${hosts} in turn, replicas too` : `PgBouncer stays with ${hosts}`;
-  return { rule: 'pooler-fixed-node', fact, remedy: ONE_HOST, isScriptable: targets.length === 1 };
+  return { rule: 'pooler-fixed-node', fact, isScriptable: targets.length === 1 };
 }

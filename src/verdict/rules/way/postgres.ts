@@ -2,13 +2,11 @@ import { USUAL_PORTS } from '../../../cluster/components/usual-ports.js';
 import type { HbaRule } from '../../../cluster/topology/layout.js';
 import { formatNodes, nameOf } from '../describe.js';
 import { covers, inLayout, type FileNode, type Files } from '../files.js';
-import { refusalOf, type Connection } from '../hba.js';
+import { describeHba, refusalOf, type Connection } from '../hba.js';
 import { listenOnAll } from '../kinds/addresses.js';
 import { describeAddress, describeHost, nodeOn, VIRTUAL_IP, type Call, type Flaw, type Listener } from './hop.js';
 
 type Login = Pick<Connection, 'user' | 'database' | 'from' | 'hasTls'>;
-
-const REMEDY = "add the applications' line to pg_hba on each node that may lead, and reload";
 
 /** A node's PostgreSQL: it commits if it leads, listens at that address, and admits the caller. */
 export function postgresListener(files: Files, node: FileNode): Listener {
@@ -47,12 +45,12 @@ function notAdmitting(files: Files, node: FileNode, { to, from, hasTls }: Call):
   const sources = hop ? [hop] : [...new Set(networks)];
   const logins = loginsIn(rules, sources, hasTls);
   const admits = (one: FileNode, login: Login): boolean => !refusalOf(files, { ...login, to: one });
-  const common = { rule: 'hba-application', remedy: REMEDY } as const;
   const ofOthers = (login: Login): FileNode[] => leaders.filter((one) => admits(one, login));
   const lacking = logins.find((one) => one.user !== 'postgres' && !admits(node, one) && ofOthers(one).length > 0);
   if (lacking)
     return {
-      ...common,
+      rule: 'hba-application',
+      remedy: `copy the lines for applications from ${formatNodes(ofOthers(lacking))} to ${describeHba(node)} on ${node.label}, above any line that refuses them, and reload`,
       fact: `pg_hba does not admit ${describeLogin(files, lacking)}, although it does on ${formatNodes(ofOthers(lacking))}`,
       setting: refusalOf(files, { ...lacking, to: node }),
       effect: {
@@ -66,8 +64,10 @@ function notAdmitting(files: Files, node: FileNode, { to, from, hasTls }: Call):
   const [first, ...others] = logins.filter(({ user }) => !(isByPeer && user === 'postgres'));
   if (!hop || !first || [first, ...others].some((login) => admits(node, login))) return undefined;
   const how = hasTls === undefined || hop === 'socket' ? '' : ` ${hasTls ? 'with' : 'without'} TLS`;
+  const type = hop === 'socket' ? 'local' : hasTls ? 'hostssl' : 'host';
   return {
-    ...common,
+    rule: 'hba-application',
+    remedy: `admit the applications from ${nodeOn(files, hop) ? 'each host of the proxy' : describeSource(files, hop)} by a \`${type}\` line with a password, at the top of ${describeHba(node)} on each node that may lead, and reload`,
     fact: `pg_hba admits no application from ${describeSource(files, hop)}${how}, where the last proxy's connections come from`,
     setting: refusalOf(files, { ...first, to: node }),
     mayWork: isByPeer || node.postgres?.hbaFrom === 'bootstrap',

@@ -1,7 +1,7 @@
 import type { Track } from '../../../cluster/components/keepalived/config-file.js';
 import type { Way } from '../../../cluster/topology/programs/way.js';
 import type { Setting } from '../edit.js';
-import { lineOf } from './hop.js';
+import { lineOf, needsLeader } from './hop.js';
 import { routersOf, tracksOf, type Router } from './vrrp.js';
 
 /** How long keepalived takes to move the virtual IP, by its slowest host. */
@@ -15,13 +15,12 @@ export interface AddressTimes {
 }
 
 /** Undefined without keepalived. vip-manager follows the key, which comes before the promotion. */
-export function addressTimesOf({ movers, proxies, atAddress, upstream }: Way): AddressTimes | undefined {
-  const followsLeader = atAddress === 'postgres' || (proxies.length === 0 && upstream === undefined);
-  const all = routersOf(movers).map(timesOf);
+export function addressTimesOf(way: Way): AddressTimes | undefined {
+  const all = routersOf(way.movers).map(timesOf);
   const [slowest] = all.toSorted((a, b) => Math.max(b.followMs, b.leaveMs) - Math.max(a.followMs, a.leaveMs));
   if (!slowest) return undefined;
   const most = (key: 'followMs' | 'leaveMs'): number => Math.max(...all.map((one) => one[key]));
-  return { followMs: followsLeader ? most('followMs') : 0, leaveMs: most('leaveMs'), cause: slowest.cause };
+  return { followMs: needsLeader(way) ? most('followMs') : 0, leaveMs: most('leaveMs'), cause: slowest.cause };
 }
 
 function timesOf(router: Router): AddressTimes {

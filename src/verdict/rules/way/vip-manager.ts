@@ -14,6 +14,8 @@ import type { Program } from '../../../cluster/topology/programs/program.js';
 import { addressStandIn, hostOfStandIn } from '../../../cluster/topology/programs/stand-ins.js';
 import { isSameHost } from '../../../cluster/topology/programs/way.js';
 import { formatList, nameOf } from '../describe.js';
+import { setByHand } from '../edit.js';
+import { bothFixes } from '../every-port.js';
 import type { Files } from '../files.js';
 import {
   describeAddress,
@@ -21,12 +23,14 @@ import {
   isDead,
   leads,
   lineOf,
+  toFix,
   VIRTUAL_IP,
   type Flaw,
   type Moment,
   type Mover,
 } from './hop.js';
 import { answerTo } from './probes.js';
+import { followPatroni, PATRONI_RELEASE, renameSettings } from './vip-manager-fixes.js';
 
 /** Sources: checker/ and vipconfig/config.go of vip-manager 1.0.2 to 5.0.0. */
 
@@ -37,7 +41,6 @@ type Stance = { holds: boolean; flaw?: Flaw | undefined };
 
 /** It reads etcd by API 3, and asks for exactly its key. */
 const API_3_RELEASE = '2.0';
-const PATRONI_RELEASE = '2.8';
 
 /** Whether its client for this `dcs-type` is etcd's. That of Consul asks one agent, and adds a key's first slash. */
 function hasEtcdClient({ dcsType }: VipManagerConfig): boolean {
@@ -55,7 +58,7 @@ export function vipManagerMover(files: Files, programs: readonly Program[]): Mov
     const own = stances.filter(({ host }) => leads(files, moment, host));
     if (holders.length === 0 && own.length === 0 && files.isFromHosts) {
       const fact = `${moment.leader.label} runs no vip-manager`;
-      const remedy = 'run vip-manager on each node that may lead';
+      const remedy = "run vip-manager on each node that may lead, with that node's own name and address in its file";
       return { holders, flaws: [{ rule: 'virtual-ip', fact, setting: undefined, remedy }] };
     }
     const wrong = holding.filter(({ host }) => !leads(files, moment, host) && (holders.length > 1 || !works(host)));
@@ -74,39 +77,64 @@ export function needsDcs({ file = '', version }: Program): boolean {
   return hasEtcdClient(config) && !isSince(version, API_3_RELEASE);
 }
 
-function flawAt(manager: Manager, place: { line: number } | undefined, fact: string, remedy: string): Flaw {
+function flawAt(manager: Manager, place: { line: number } | undefined, fact: string, remedy: Flaw['remedy']): Flaw {
   const setting = lineOf(manager, place ?? { line: 1 });
-  return { rule: 'virtual-ip', fact: `vip-manager ${fact}`, setting, remedy: `${remedy}, and restart vip-manager` };
+  return {
+    rule: 'virtual-ip',
+    fact: `vip-manager ${fact}`,
+    setting,
+    remedy: typeof remedy === 'string' ? `${remedy}, and restart vip-manager` : remedy,
+  };
 }
 
+/** A release that needs the DCS is told to ask Patroni anyway. A fix of its key or endpoints would contradict that. */
 function stanceOf(files: Files, manager: Manager, moment: Moment): Stance {
-  const { ip, dcsType, value, host } = manager;
-  const refusal = blameStart(manager);
-  if (refusal) return { holds: false, flaw: { ...refusal, isRefusal: true } };
-  if (ip?.value !== addressStandIn(VIRTUAL_IP)) {
-    const fact = `has another address than ${describeAddress(files)}`;
-    return { holds: false, flaw: flawAt(manager, ip, fact, 'give all nodes the same `ip`') };
-  }
-  if (dcsType.value === 'patroni') return askPatroni(files, manager, moment);
+  const unfit = blameStart(files, manager);
+  const flaw = unfit ? { ...unfit, isRefusal: true } : blameAddress(files, manager);
+  const ask = manager.dcsType.value === 'patroni' ? askPatroni : askDcs;
+  const stance = flaw ? { holds: false, flaw } : ask(files, manager, moment);
+  if (!stance.flaw || !needsDcs(manager)) return stance;
+  const fix = followPatroni(files, manager);
+  const isReplaced = !flaw || manager.missing.join() === 'trigger-key';
+  return { ...stance, flaw: { ...stance.flaw, remedy: isReplaced ? fix : bothFixes(toFix(flaw.remedy), fix) } };
+}
+
+function blameAddress(files: Files, manager: Manager): Flaw | undefined {
+  if (manager.ip?.value === addressStandIn(VIRTUAL_IP)) return undefined;
+  const fact = `has another address than ${describeAddress(files)}`;
+  return flawAt(manager, manager.ip, fact, 'give all nodes the `ip` that the applications use');
+}
+
+function askDcs(files: Files, manager: Manager, moment: Moment): Stance {
+  const { value, host } = manager;
   const flaw = blameDcs(files, manager) ?? blameKey(files, manager) ?? blameEndpoints(files, manager, moment);
   if (flaw) return { holds: false, flaw };
   const wanted = value?.value ?? host;
   const isNode = files.nodes.some(({ name }) => name === wanted);
   const fact = `on ${describeHost(files, host)} waits for the leader ${nameOf(files, wanted)}, which is ${isNode ? 'another node' : "no member's name"}`;
-  const remedy = "set `trigger-value` to the `name` of each node's Patroni";
+  const remedy = 'set `trigger-value` on each node to the `name` of its own Patroni';
   return {
     holds: wanted === moment.leader.name,
     flaw: wanted === host ? undefined : flawAt(manager, value, fact, remedy),
   };
 }
 
-function blameStart(manager: Manager): Flaw | undefined {
+function blameStart(files: Files, manager: Manager): Flaw | undefined {
   const { missing, oldNames, dcsType, version } = manager;
   if (missing.length > 0) {
     const names = formatList(missing.map((name) => `\`${name}\``));
     const isRenamed = oldNames.length > 0 && version !== undefined && isSince(version, STRICT_RELEASE);
     const fact = `does not start without ${names}${isRenamed ? `; ${version} no longer reads the older names` : ''}`;
-    return flawAt(manager, isRenamed ? oldNames[0] : undefined, fact, `set ${names}`);
+    if (isRenamed) return flawAt(manager, oldNames[0], fact, renameSettings(manager));
+    const values = missing.map(
+      (name) => [name, name === 'trigger-key' ? findLeaderKey(files) : `<your ${name}>`] as const,
+    );
+    return flawAt(
+      manager,
+      undefined,
+      fact,
+      setByHand(Object.fromEntries(values), 'where that is missing, and start vip-manager'),
+    );
   }
   const types = [
     'etcd',
@@ -115,7 +143,7 @@ function blameStart(manager: Manager): Flaw | undefined {
     ...(isSince(version ?? PATRONI_RELEASE, PATRONI_RELEASE) ? ['patroni'] : []),
   ];
   if (types.includes(dcsType.value)) return undefined;
-  return flawAt(manager, dcsType, 'does not start with this `dcs-type`', `set it to one of ${types.join(', ')}`);
+  return flawAt(manager, dcsType, 'does not start with this `dcs-type`', followPatroni(files, manager));
 }
 
 /** It asks only its first endpoint, and compares the HTTP status with its value. */
@@ -127,24 +155,19 @@ function askPatroni(files: Files, manager: Manager, moment: Moment): Stance {
   const answer = answerTo(probe, host, moment, { files, listeners: [] });
   if (answer === undefined) return { holds: leads(files, moment, host) };
   const holds = answer !== 'none' && value?.value === (answer.startsWith('ok') ? '200' : '503');
-  const blame = (place: typeof key, fact: string, remedy: string): Stance => ({
+  const blame = (place: typeof key, fact: string): Stance => ({
     holds,
-    flaw: flawAt(manager, place, fact, remedy),
+    flaw: flawAt(manager, place, fact, followPatroni(files, manager)),
   });
-  const own = "give `dcs-endpoints` only the URL of the node's own REST API";
   if (value?.value !== '200')
-    return blame(
-      value,
-      "compares `trigger-value` with Patroni's HTTP status, which is 200 on the leader",
-      'set it to 200',
-    );
+    return blame(value, "compares `trigger-value` with Patroni's HTTP status, which is 200 on the leader");
   if (!isSameHost(asked.host, host, files.layout))
-    return blame(endpoints[0], "asks only its first endpoint, which is not its own node's Patroni", own);
+    return blame(endpoints[0], "asks only its first endpoint, which is not its own node's Patroni");
   if (answer === 'none')
-    return blame(endpoints[0], 'asks Patroni at an address, port or scheme at which it does not answer', own);
+    return blame(endpoints[0], 'asks Patroni at an address, port or scheme at which it does not answer');
   const passing = { all: 'replicas pass too', replicas: 'only replicas pass', none: 'no node passes', leader: '' };
   const others = passing[passedBy(`GET ${path}`) ?? 'none'];
-  return others ? blame(key, `asks Patroni for a path that ${others}`, 'set `trigger-key: /leader`') : { holds };
+  return others ? blame(key, `asks Patroni for a path that ${others}`) : { holds };
 }
 
 function endpointsOf({ endpoints, host: own }: Manager): { host: string; port: number | undefined; tls: boolean }[] {
@@ -155,13 +178,14 @@ function endpointsOf({ endpoints, host: own }: Manager): { host: string; port: n
 }
 
 /** Whether it looks into another store than Patroni writes to. etcd keeps the keys of its two APIs apart. */
-function blameDcs({ nodes }: Files, manager: Manager): Flaw | undefined {
+function blameDcs(files: Files, manager: Manager): Flaw | undefined {
+  const { nodes } = files;
   const { dcsType, version } = manager;
   const section = usedDcsSection(...nodes.map(({ written }) => written));
   if (section === undefined) return undefined;
   const [own, theirs] = [dcsType.value, section].map((name) => name.replace(/3$/, ''));
-  const remedy = `set \`dcs-type: patroni\` with vip-manager ${PATRONI_RELEASE} or later`;
-  if (own !== theirs) return flawAt(manager, dcsType, `asks ${own}, but Patroni uses ${theirs}`, remedy);
+  if (own !== theirs)
+    return flawAt(manager, dcsType, `asks ${own}, but Patroni uses ${theirs}`, followPatroni(files, manager));
   const isSecure = nodes.some(({ written }) => valueAt(written, [section, 'protocol']) === 'https');
   // A member may serve its own host without TLS.
   const isPlain = ({ value }: { value: string }): boolean => value.startsWith('http://dcs');
@@ -170,31 +194,35 @@ function blameDcs({ nodes }: Files, manager: Manager): Flaw | undefined {
       manager,
       manager.endpoints[0],
       'asks etcd without TLS, but Patroni asks it with TLS',
-      'begin each endpoint with `https://`',
+      "begin each endpoint with `https://`, copy Patroni's `cacert`, `cert` and `key` to `etcd-ca-file`, `etcd-cert-file` and `etcd-key-file`",
     );
   if (!hasEtcdClient(manager) || version === undefined || isSince(version, API_3_RELEASE) === (section === 'etcd3'))
     return undefined;
   const fact = `${version} reads etcd by API ${section === 'etcd3' ? 2 : 3}, which does not show the keys of Patroni's \`${section}\``;
-  return flawAt(manager, dcsType, fact, remedy);
+  return flawAt(manager, dcsType, fact, followPatroni(files, manager));
 }
 
-function blameKey({ nodes }: Files, manager: Manager): Flaw | undefined {
+/** Source: dcs/__init__.py, client_path. */
+function findLeaderKey({ nodes }: Files): string {
+  const file = nodes.find(({ written }) => written)?.written;
+  const parts = [file?.['namespace'] ?? 'service', file?.['scope'] ?? '<scope>', valueAt(file, ['citus', 'group'])];
+  return `/${parts.map(scalarText).join('/')}/leader`.replaceAll(/\/+/g, '/');
+}
+
+function blameKey(files: Files, manager: Manager): Flaw | undefined {
   const { key, version = API_3_RELEASE } = manager;
   const lacksSlash = `/${key?.value}` === TWIN_LEADER_KEY;
   const isExact = hasEtcdClient(manager) && isSince(version, API_3_RELEASE);
   if (key?.value === TWIN_LEADER_KEY || (lacksSlash && !isExact)) return undefined;
-  // Source: dcs/__init__.py, client_path.
-  const file = nodes.find(({ written }) => written)?.written;
-  const parts = [file?.['namespace'] ?? 'service', file?.['scope'] ?? '<scope>', valueAt(file, ['citus', 'group'])];
-  const right = `/${parts.map(scalarText).join('/')}/leader`.replaceAll(/\/+/g, '/');
+  const right = findLeaderKey(files);
   const fact = `follows ${lacksSlash ? 'a key without the first slash' : 'another key'}, but the leader key is ${right}`;
-  return flawAt(manager, key, fact, `set \`trigger-key: ${right}\``);
+  return flawAt(manager, key, fact, setByHand({ 'trigger-key': right }, 'on each node, and restart vip-manager'));
 }
 
 /** Why it cannot read the key in this moment. Consul's agent may run on any host. */
 function blameEndpoints(files: Files, manager: Manager, moment: Moment): Flaw | undefined {
   const { endpoints, host: own } = manager;
-  if (moment.isDcsLost) return needsDcs(manager) ? blameRelease(manager) : undefined;
+  if (moment.isDcsLost) return needsDcs(manager) ? blameRelease(files, manager) : undefined;
   const isConsul = !hasEtcdClient(manager);
   const listed = endpoints.length > 0 ? endpointsOf(manager) : [{ host: own, port: undefined }];
   const serving = listed.slice(0, isConsul ? 1 : undefined).filter(({ port }) => port !== CLOSED_PORT);
@@ -226,10 +254,10 @@ function blameEndpoints(files: Files, manager: Manager, moment: Moment): Flaw | 
   };
 }
 
-function blameRelease(manager: Manager): Flaw {
+function blameRelease(files: Files, manager: Manager): Flaw {
   const fact = `${manager.version} removes the address while the DCS is away`;
   return {
-    ...flawAt(manager, manager.dcsType, fact, "set `dcs-type: patroni`, with the node's own REST API as the endpoint"),
+    ...flawAt(manager, manager.dcsType, fact, followPatroni(files, manager)),
     effect: {
       title: 'vip-manager drops the virtual IP without the DCS',
       harm: 'writes stop even with failsafe_mode',
@@ -250,7 +278,7 @@ function blameOldNames(manager: Manager): Flaw[] {
   } as const;
   return [
     {
-      ...flawAt(manager, oldNames[0], fact, 'use the present names, such as `trigger-key` and `dcs-endpoints`'),
+      ...flawAt(manager, oldNames[0], fact, renameSettings(manager)),
       effect,
     },
   ];
