@@ -1,4 +1,5 @@
 import { assert, describe, expect, it } from 'vitest';
+import { stringify } from 'yaml';
 import { parseEtcdFile, renderEtcdFile, type EtcdSetting } from '../../cluster/topology/programs/etcd/file.js';
 import { readCompose } from '../../cluster/topology/compose-services.js';
 import { resolveStack } from '../../cluster/topology/resolve-stack.js';
@@ -9,6 +10,7 @@ import { renderStack } from '../../targets/import/write-stack.js';
 import { warningsOf } from './configuration.js';
 import { readInput, type Input } from './input.js';
 import { placeOf } from './places.js';
+import { expectFixed, type Step, type Steps } from './testing/make-fix.js';
 
 const LIST = [1, 2, 3].map((n) => `e${n}=http://192.0.2.2${n}:2380`).join(',');
 
@@ -226,6 +228,101 @@ describe('the way from Patroni to etcd', () => {
   it('gives no hint at etcd for Consul', async () => {
     expect(notesOf(await read([['db', /etcd3:\n.*/, 'consul: { host: localhost }'], ...only()]))).not.toMatch(/etcd/i);
   });
+});
+
+describe('a fix of etcd by hand', () => {
+  const edit =
+    (...more: Replacement[]): Step<Replacement[]> =>
+    (earlier) => [...earlier, ...more];
+  const set = (file: string, flag: string, value: string): Replacement => [
+    file,
+    new RegExp(`^${flag}: .*`, 'm'),
+    `${flag}: ${value}`,
+  ];
+  const each = (flag: string, value: string): Replacement[] =>
+    [1, 2, 3].map((n) => set(`etcd${n}`, flag, value.replace('OWN', `192.0.2.2${n}`)));
+
+  it.for<[rule: string, planted: Replacement[], steps: Steps<Replacement[]>, release?: string]>([
+    [
+      'dcs-api',
+      [API_2],
+      {
+        'set `enable-grpc-gateway: true` for etcd, and restart one member at a time': (earlier, sets) => [
+          ...earlier,
+          add('etcd', stringify(sets)),
+        ],
+        'rename the section `etcd` to `etcd3` on all nodes, and restart all Patronis together in a paused cluster':
+          edit(['db', 'etcd:', 'etcd3:']),
+      },
+      '3.4.23',
+    ],
+    [
+      'split-dcs',
+      [['etcd', /^(name: (e\d).*\ninitial-cluster: ).*?(\2=[^,\n]*)[^\n]*/s, '$1$3']],
+      {
+        'keep the etcd that has the leader key; one at a time, stop each member outside its cluster, move its data directory aside, run `etcdctl member add`, and start it with the settings that this prints':
+          edit(set('etcd2', 'initial-cluster', LIST), set('etcd3', 'initial-cluster', LIST), ...GROWN),
+      },
+    ],
+    [
+      'dcs-force-new-cluster',
+      [add('etcd2', 'force-new-cluster: true')],
+      { 'remove `force-new-cluster`': edit(['etcd', /force-.*/, '']) },
+    ],
+    [
+      'dcs-member-out',
+      [['etcd', 'e3=http://192.0.2.23', 'e3=http://192.0.2.32']],
+      {
+        'correct that setting in each file that has it, and start etcd on 192.0.2.23; restart no member that runs':
+          edit(['etcd', '.32', '.23']),
+      },
+    ],
+    [
+      'dcs-member-out',
+      [set('etcd3', 'initial-cluster-token', 'other')],
+      {
+        'on 192.0.2.23, give etcd the `initial-cluster` and token of its peers, and its advertised URL in `listen-peer-urls`; restart it only there, with a new data directory if it has never joined':
+          edit(set('etcd3', 'initial-cluster-token', 'CANARY')),
+      },
+    ],
+    [
+      'dcs-address',
+      [['etcd', /192[\d.]+:2379/g, 'localhost:2379']],
+      {
+        'add the URLs at which Patroni asks a member to its `listen-client-urls`, put only the one with its own address in `advertise-client-urls`, and restart one member at a time':
+          edit(
+            ...each('listen-client-urls', 'http://127.0.0.1:2379,http://OWN:2379'),
+            ...each('advertise-client-urls', 'http://OWN:2379'),
+          ),
+      },
+    ],
+    [
+      'dcs-address',
+      TLS,
+      {
+        'give each Patroni the `protocol` at which all members of etcd listen, for https with `cacert`, `cert` and `key`, and restart it in a paused cluster':
+          edit(client('  protocol: https\n  cacert: /a\n  cert: /b\n  key: /c')),
+      },
+    ],
+    [
+      'dcs-ignored-setting',
+      [add('etcd', 'electon-timeout: 2000')],
+      {
+        'correct the setting or remove it, and restart one member of etcd at a time': edit([
+          'etcd',
+          'electon',
+          'election',
+        ]),
+      },
+    ],
+  ])('ends %s (%#)', ([rule, setup, steps, release]) =>
+    expectFixed({
+      rule,
+      setup,
+      steps,
+      audit: async (replacements) => warningsOf(await read(replacements, release), {}),
+    }),
+  );
 });
 
 describe("etcd's files in the twin", () => {

@@ -10,6 +10,7 @@ import { Audit } from './audit.js';
 import { planAudit } from './plan.js';
 import { AuditStore } from './store.js';
 import { sampleHosts, type HostsVariation } from './testing/hosts.js';
+import { expectFixed, type Step, type Steps } from './testing/make-fix.js';
 import { drop, replace } from './testing/sample.js';
 
 const budget = (selector: object, disruptionsAllowed: number): Budget => ({
@@ -63,11 +64,30 @@ async function audit(
   };
 }
 
-it.each<[string, Pods, string[]]>([
+const set =
+  (changed: Pods): Step<Pods> =>
+  (pods) => ({ ...pods, ...changed });
+const PROBE = set({ probe: { httpGet: { path: '/liveness' }, periodSeconds: 5, failureThreshold: 4 } });
+
+it.each<[string, Pods, string[], Steps<Pods>?]>([
   ['sound pods', {}, []],
-  ['one node', { nodes: ['a', 'a', 'a'] }, ['pods-on-one-node rto']],
+  [
+    'one node',
+    { nodes: ['a', 'a', 'a'] },
+    ['pods-on-one-node rto'],
+    {
+      'give the pods a required `podAntiAffinity` against each other, with `topologyKey: kubernetes.io/hostname`': set({
+        nodes: ['a', 'b', 'c'],
+      }),
+    },
+  ],
   ['two on a node', { nodes: ['a', 'b', 'b'] }, ['pods-on-one-node']],
-  ['no budget', { budgets: [] }, ['no-disruption-budget']],
+  [
+    'no budget',
+    { budgets: [] },
+    ['no-disruption-budget'],
+    { 'give the members one PodDisruptionBudget with `maxUnavailable: 1`': set({ budgets: [budget(ALL, 1)] }) },
+  ],
   [
     'the budget of another cluster',
     { budgets: [budget({ matchLabels: { cluster: 'x' } }, 0)] },
@@ -79,10 +99,24 @@ it.each<[string, Pods, string[]]>([
     { budgets: [budget({ matchExpressions: [{ key: 'role', operator: 'In', values: ['master'] }] }, 0)] },
     [],
   ],
-  ['an emptyDir', { volume: { emptyDir: {} } }, ['data-on-emptydir rpo']],
+  [
+    'an emptyDir',
+    { volume: { emptyDir: {} } },
+    ['data-on-emptydir rpo'],
+    {
+      'make a new cluster with a PersistentVolumeClaim, as a standby or from a backup, and move the clients': set({
+        volume: { persistentVolumeClaim: { claimName: 'data' } },
+      }),
+    },
+  ],
   ['a volume beside the data', { mountPath: '/pg' }, ['data-on-emptydir rpo']],
   ['a quick probe', { probe: { periodSeconds: 2 } }, ['short-liveness-probe']],
-  ['a probe of /health', { probe: { httpGet: { path: '/health' } } }, ['short-liveness-probe']],
+  [
+    'a probe of /health',
+    { probe: { httpGet: { path: '/health' } } },
+    ['short-liveness-probe'],
+    { "let the probe ask Patroni's `/liveness`, with a `periodSeconds` × `failureThreshold` of 20": PROBE },
+  ],
   [
     'a probe by pg_isready',
     { probe: { httpGet: undefined, exec: { command: ['pg_isready'] } } },
@@ -95,11 +129,33 @@ it.each<[string, Pods, string[]]>([
   ],
   ["a probe of Patroni's port", { probe: { httpGet: undefined, tcpSocket: { port: 8008 } } }, []],
   ['a probe by curl', { probe: { httpGet: undefined, exec: { command: ['curl', 'localhost:8008/liveness'] } } }, []],
-  ['a short grace period', { grace: 10 }, ['short-grace-period']],
-])('the rules for pods, with %s', async (_title, pods, expected) => {
+  [
+    'a short grace period',
+    { grace: 10 },
+    ['short-grace-period'],
+    { 'set `terminationGracePeriodSeconds: 90`': set({ grace: 90 }) },
+  ],
+])('the rules for pods, with %s', async (_title, pods, expected, steps) => {
   const { warnings } = (await audit(pods)).plan;
   const own = warnings.filter(({ about }) => /pod|budget|emptydir|liveness|grace/.test(about));
   expect(own.map(({ about, rulesOut }) => [about, rulesOut].filter(Boolean).join(' '))).toEqual(expected);
+  const again = async (fixed: Pods) => (await audit(fixed)).plan.warnings;
+  if (steps) await expectFixed({ rule: own[0]?.about ?? '', setup: pods, before: warnings, steps, audit: again });
+});
+
+it('has nothing more to fix once a probe stands in for the watchdog', async () => {
+  const variation = { change: replace('mode: required', 'mode: off') };
+  await expectFixed<Pods>({
+    rule: 'no-watchdog',
+    setup: { probe: { httpGet: undefined, tcpSocket: { port: 8008 } } },
+    steps: {
+      "give Patroni's container a liveness probe of `/liveness`, with a `periodSeconds` × `failureThreshold` of 20":
+        PROBE,
+    },
+    // A probe only shortens the time with two primaries, so that warning stays, without a fix.
+    audit: async (pods) =>
+      (await audit(pods, variation)).plan.warnings.filter(({ about, fix }) => about !== 'no-watchdog' || fix),
+  });
 });
 
 it('gives no command for pods, and no advice to replace pods without a warning of their lost data', async () => {

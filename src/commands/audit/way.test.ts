@@ -16,12 +16,16 @@ import { readInput, type Input, type InputOptions } from './input.js';
 import { placeOf } from './places.js';
 import type { Observation } from './result.js';
 import { sampleHosts } from './testing/hosts.js';
-import { FOR_READS, readWay, WAYS } from './testing/ways.js';
+import { auditFiles, makeFix } from './testing/make-fix.js';
+import { WAY_STEPS } from './testing/way-steps.js';
+import { FOR_READS, readWay, replaceIn, WAYS } from './testing/ways.js';
 
 const OF_THE_WAY = /^(virtual-ip|pooler-|write|hba-application|single-proxy|postgres-listen|\w+-address)/;
 
+const isOfWay = ({ about, isGuess }: Warning): boolean => OF_THE_WAY.test(about) && !isGuess;
+
 async function wayWarnings(input: Input): Promise<Warning[]> {
-  return (await warningsOf(input, {})).filter(({ about, isGuess }) => OF_THE_WAY.test(about) && !isGuess);
+  return (await warningsOf(input, {})).filter(isOfWay);
 }
 
 const release = (version: string): InputOptions => ({ running: { 'vip-manager': version } });
@@ -98,6 +102,20 @@ const MISTAKES: Mistake[] = [
     [weight(50), ['k1', '110', '255']],
     'virtual-ip k1.conf:7 fails',
     'ignores chk',
+  ],
+  [
+    'checks one node without its TLS',
+    'keepalived',
+    [['db3', 'restapi:', '$&\n  certfile: /c.pem']],
+    'virtual-ip k3.conf:5 fails',
+    'db3',
+  ],
+  [
+    'is strict in spite of accept, and has other passwords',
+    'balancers',
+    [['k', 'script_user root', 'vrrp_strict'], added('k', 'accept'), ['k2', 'CANARYvr', 'CANARYxy']],
+    'virtual-ip k1.conf:11 fails',
+    'firewall',
   ],
   ['is strict', 'keepalived', [['k', 'script_user root', 'vrrp_strict']], 'virtual-ip k1.conf:2 fails', 'firewall'],
   [
@@ -342,6 +360,48 @@ const MISTAKES: Mistake[] = [
     'even with failsafe_mode',
     release('5.0.0'),
   ],
+  [
+    'has one wrong key in 5.0',
+    'managers',
+    [['vip2', 'service', 'pg']],
+    'virtual-ip vip2.yml:6 fails',
+    'another key',
+    release('5.0.0'),
+  ],
+  [
+    'needs the DCS in release 1',
+    'managers',
+    [['db', 'etcd3:', 'etcd:'], ...OLD_NAMES],
+    'virtual-ip vip1.yml:4 outage',
+    'removes the address',
+    release('1.0.2'),
+  ],
+  [
+    'needs the DCS, beside a REST API elsewhere',
+    'managers',
+    [
+      ['db', /8008/g, '8010'],
+      ['db3', '0.0.0.0', '192.0.2.13'],
+    ],
+    'virtual-ip vip1.yml:4 outage',
+    'removes the address',
+    release('5.0.0'),
+  ],
+  [
+    'needs the DCS, beside client certificates',
+    'managers',
+    [['db', 'restapi:', '$&\n  certfile: /c.pem\n  verify_client: required']],
+    'virtual-ip vip1.yml:4 outage',
+    'removes the address',
+    release('5.0.0'),
+  ],
+  [
+    'has only the type for Patroni',
+    'managers',
+    [['vip', 'type: etcd', 'type: patroni']],
+    'virtual-ip vip1.yml:7 fails',
+    'HTTP status',
+  ],
   ['asks /health', 'askers', [['vip', '/leader', '/health']], 'virtual-ip vip2.yml:6 fails', 'replicas pass too'],
   [
     'asks all Patronis',
@@ -451,6 +511,7 @@ const MISTAKES: Mistake[] = [
     'neither PostgreSQL nor',
   ],
   ["has PostgreSQL's port", 'managedPoolers', [['p', '6432', '5432']], 'pooler-address p.ini:5 fails', 'cannot listen'],
+  ['has a broken line', 'pooled', [['p', 'auth_type =', 'auth_type']], 'pooler-address p.ini:6 fails', 'cannot read'],
   ['connects to itself', 'pooled', [['p', '5432', '6432']], 'pooler-address p.ini:2 fails', 'in a circle'],
   [
     'looks for the socket elsewhere',
@@ -562,9 +623,13 @@ const SOUND: [name: string, way: Way, changed: Replacement[], options?: InputOpt
 ];
 
 describe('the walk of a write', () => {
-  it.for(MISTAKES)('finds a way that %s (%s)', async ([, way, planted, expected, says, options]) => {
+  const made: string[] = [];
+  const tried = new Set<string>();
+
+  it.for(MISTAKES)('finds and fixes a way that %s (%s)', async ([, way, planted, expected, says, options]) => {
     const input = await readWay(WAYS[way], planted, options);
-    const warnings = await wayWarnings(input);
+    const before = await warningsOf(input, {});
+    const warnings = before.filter(isOfWay);
     const found = warnings.map(({ about, cause, rulesOut, severity }) =>
       [about, cause && placeOf(input, cause)?.split('/').at(-1), rulesOut ? 'fails' : severity].join(' '),
     );
@@ -572,6 +637,18 @@ describe('the walk of a write', () => {
     expect(warnings[0]?.text).toContain(says);
     expect(warnings[0]?.title).toMatch(/^.{9,59}[^.]$/);
     expect(JSON.stringify(warnings)).not.toMatch(/CANARY|\.twin/);
+    // Many mistakes have the same fix, which is made once on each way.
+    const fix = JSON.stringify([way, warnings[0]?.fix?.edits]);
+    if (tried.has(fix)) return;
+    tried.add(fix);
+    const setup = { texts: replaceIn(WAYS[way], planted), options };
+    made.push(
+      ...(await makeFix({ setup, before, rule: warnings[0]?.about ?? '', audit: auditFiles, steps: WAY_STEPS })),
+    );
+  });
+
+  it('has made every step by hand for one of those mistakes', () => {
+    expect(Object.keys(WAY_STEPS).filter((sentence) => !made.includes(sentence))).toEqual([]);
   });
 
   it.for(SOUND)('passes a way %s (%s)', async ([, way, changed, options]) => {

@@ -68,6 +68,6 @@ export function writeCluster(
   };
 }
 
-function sampleText(file: string): string {
+export function sampleText(file: string): string {
   return readFileSync(new URL(`../../../../compose/examples/audit/${file}`, import.meta.url), 'utf8');
 }

@@ -90,12 +90,8 @@ export const WAYS = {
   central: { ...NODES, 'h.cfg': HAPROXY + FOR_READS, ...pooler('host=192.0.2.30 port=5000') },
 } satisfies Record<string, Texts>;
 
-/** Reads a way with some texts replaced. A replacement for a file that is not there makes that file. */
-export function readWay(
-  way: Texts,
-  replacements: readonly Replacement[] = [],
-  options: InputOptions = {},
-): Promise<Input> {
+/** A replacement for a file that is not there makes that file. @throws Error if one changes nothing. */
+export function replaceIn(way: Texts, replacements: readonly Replacement[]): Texts {
   const texts = { ...way };
   for (const [file, from, to] of replacements) {
     const names = Object.keys(texts).filter((name) => name.startsWith(file));
@@ -103,14 +99,24 @@ export function readWay(
     for (const name of names.length > 0 ? names : [file]) texts[name] = (texts[name] ?? '').replace(from, to);
     if (JSON.stringify(texts) === before) throw new Error(`no ${String(from)} in ${file}`);
   }
-  return withSources(texts, ({ patroni = [], pgbouncer }) => {
+  return texts;
+}
+
+/** Reads a way with some texts replaced. */
+export function readWay(
+  way: Texts,
+  replacements: readonly Replacement[] = [],
+  options: InputOptions = {},
+): Promise<Input> {
+  const texts = replaceIn(way, replacements);
+  return withSources(texts, ({ patroni = [], pgbouncer, envFile }) => {
     const directory = dirname([patroni].flat()[0] ?? '');
     const named = (pattern: RegExp): string[] =>
       Object.keys(texts).flatMap((name) => (pattern.test(name) && texts[name] ? join(directory, name) : []));
     const haproxy = named(/\.cfg$/);
     return readInput({
       ...{ patroni: named(/^db/), keepalived: named(/^k\d/), vipManager: named(/^vip/) },
-      ...{ haproxy: haproxy.length > 0 ? haproxy : undefined, pgbouncer, ...options },
+      ...{ haproxy: haproxy.length > 0 ? haproxy : undefined, pgbouncer, envFile, ...options },
     });
   });
 }
