@@ -26,6 +26,7 @@ const documentOf = (text: string): Document => ({
   ],
 });
 
+const QUOTED_MENTION = /<code>(@[\w@-]+)<\/code>/g;
 const NAMED = { amp: '&', lt: '<', gt: '>', quot: '"' } as Record<string, string>;
 const decoded = (text: string) =>
   text.replace(/&(#?\w+);/g, (_all, name: string) => NAMED[name] ?? String.fromCharCode(Number(name.slice(1))));
@@ -47,7 +48,10 @@ describe("a user's text", () => {
   });
 
   it('adds no line, cell, emphasis, link or element to Markdown', () => {
-    const syntax = (text: string) => toMarkdown(documentOf(text)).replace(/[^\n|*~`[\]<>\\]/g, '');
+    const syntax = (text: string) =>
+      toMarkdown(documentOf(text))
+        .replace(QUOTED_MENTION, '')
+        .replace(/[^\n|*~`[\]<>\\]/g, '');
     forAll((text) => {
       expect(syntax(text)).toBe(syntax('x'));
     });
@@ -56,17 +60,24 @@ describe("a user's text", () => {
   it('begins no heading, list or rule in Markdown, mentions nobody, and reads the same', () => {
     forAll((text) => {
       const paragraph = blocksToMarkdown(text, 1);
-      expect(paragraph).not.toMatch(/^(#+|[-+]|\d+[.)])( |$)|^--|^ |(^|[ ;])_|_( |$)|@\w/);
+      expect(paragraph).not.toMatch(/^(#+|[-+]|\d+[.)])( |$)|^--|^ |(^|[ ;])_|_( |$)/);
+      expect(paragraph.replace(QUOTED_MENTION, ' ')).not.toMatch(/(?<![a-z\d])@\w/i);
       expect(blocksToMarkdown({ text: [text, { text: 'link', href: 'a' }] }, 1)).not.toContain('![');
-      expect(decoded(paragraph).replaceAll('\u200b', '')).toBe(oneLine(text));
+      expect(decoded(paragraph.replace(QUOTED_MENTION, '$1'))).toBe(oneLine(text));
     });
+  });
+
+  it('can be copied from Markdown where it is a name', () => {
+    expect(blocksToMarkdown('Restart patroni@17-main.service.', 1)).toBe('Restart patroni@17-main.service.');
   });
 
   it('ends neither a fence, nor a code span, nor a link', () => {
     forAll((text) => {
       const [fence = '', line, end, ...more] = blocksToMarkdown({ code: [text] }, 1).split('\n');
       expect([end, more, line?.includes(fence)]).toEqual([fence, [], false]);
-      expect(blocksToMarkdown({ text, style: 'code' }, 1)).toMatch(/^`[^`|\n]+`$|^<code>[^`|<\n]+<\/code>$/);
+      expect(blocksToMarkdown({ text, style: 'code' }, 1).replace(QUOTED_MENTION, '$1')).toMatch(
+        /^`[^`|\n]+`$|^<code>[^`|<\n]+<\/code>$/,
+      );
       expect(blocksToMarkdown({ text, href: text }, 1)).toMatch(/^\[[^[\]]+\]\([^\s():]+\)$/);
     });
   });

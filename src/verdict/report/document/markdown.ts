@@ -94,6 +94,9 @@ function inline(text: Text): string {
 /** An underscore inside a word and a `#` that begins one mean nothing, and stay readable. A last `!` makes a link an image. */
 const MARKUP = /[\\`*[\]|~]|(?<![\p{L}\d])_|_(?![\p{L}\d])|(?<!\S)#(?=#*(?!\S))|!$/gu;
 
+/** An `@` within a name mentions nobody, and neither does one in code. */
+const MENTION = /(?<![a-z\d])@\w[\w@-]*/gi;
+
 /** One line, no markup, no table cell, no mention. */
 function escape(text: string): string {
   return printable(text)
@@ -101,7 +104,7 @@ function escape(text: string): string {
     .replace(/</g, '&lt;')
     .replace(/>/g, '&gt;')
     .replace(MARKUP, entity)
-    .replace(/@(?=\w)/g, '@\u200b');
+    .replace(MENTION, '<code>$&</code>');
 }
 
 function entity(character: string): string {
