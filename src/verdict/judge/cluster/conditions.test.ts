@@ -73,5 +73,6 @@ it('says when a host gave up its virtual IP', () => {
     .events()
     .map((event) => (event.kind === 'fault' ? { ...event, withdraws: true as const } : event));
   expect(judge(scenario(), events).conditions?.map(({ name }) => name)).toContain('virtual-ip-given-up');
+  expect(JSON.stringify(judge(scenario(), events).conditions)).not.toMatch(/keepalived|advert_int/);
   expect(conditions()).not.toHaveProperty('virtual-ip-given-up');
 });

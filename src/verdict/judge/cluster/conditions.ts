@@ -51,7 +51,7 @@ export function conditionsOf(
       'The host kept its power: SIGKILL of its programs and a cut of its network stood in for its death. So it kept unflushed data, and did not have to boot.',
     'virtual-ip-given-up':
       faults.some(({ withdraws }) => withdraws) &&
-      'The host gave up any virtual IP that it had. After a real failure the address can move later: keepalived waits three times advert_int.',
+      'The host gave up any virtual IP that it had. After a real failure the address can move later, since the other hosts first have to notice it.',
     ...(isOurs && { ...ofData(run), ...ofPrograms(run), ...ofConnections(run) }),
     ...ofLoad(run),
     ...ofHarness(run),
