@@ -106,8 +106,8 @@ describe('audit --accept', () => {
     const resumed = await auditCommand(undefined, { resume: latest, out: '', static: true, json: false });
     for (const { exitCode, stdout = '' } of [first, resumed]) {
       expect(exitCode).toBe(1);
-      expect(stdout.replaceAll(/\s+/g, ' ')).toContain(
-        'You have accepted 1 warning; no drill has run. Accepted, but not found: no-rewind.',
+      expect(stdout.replaceAll(/\s+/g, ' ')).toMatch(
+        /You have accepted the cause\. .*Accepted, but not found: no-rewind\./,
       );
     }
     const result = JSON.parse(read('audit.json')) as AuditResult;

@@ -8,9 +8,9 @@ import { byGravity, diagnose, unexplained, type Diagnosis } from './diagnose.js'
 import { drillNamed } from './drills/registry.js';
 import { CORRECT_LINE, ignoredLines } from './ignored-lines.js';
 import type { Input } from './input.js';
-import { harmsOf, observationsOf, resultsOf, type Endings } from './outcomes.js';
+import { harmsOf, observationsOf, type Endings } from './outcomes.js';
 import type { CombinedFixes } from './patch/combine-fixes.js';
-import { describeEdit, placeOf } from './places.js';
+import { describeEdit, nameSetting, placeOf } from './places.js';
 import type { Plan } from './plan.js';
 import { sentence } from './report/words.js';
 import type { AuditResult, DrillOutcome, Finding, Observation, Remark, TriedFix } from './result.js';
@@ -23,7 +23,6 @@ interface Fixes extends Pick<CombinedFixes, 'made' | 'leftOut'> {
   proofs: ReadonlyMap<string, Proof>;
 }
 
-export const NO_RULE = 'No rule knows its cause: see the run.';
 const TIMEOUTS =
   'Give your applications `connect_timeout`, `tcp_user_timeout` and keepalives, or what their driver has instead.';
 const OF_DRIVER =
@@ -139,6 +138,7 @@ export function remarkOf(
     severity,
     accepted,
     text,
+    setting: blamed && nameSetting(input, blamed),
     at: blamed ? placeOf(input, blamed) : null,
     fix: fix && untried(fix),
     whyNoFix,
@@ -164,22 +164,24 @@ function unavoidable(drills: readonly DrillOutcome[]): Finding[] {
   });
 }
 
-/** One finding for each kind of harm and setting. */
+/** One finding for each kind of harm, setting and advice. */
 function withoutCause(harms: readonly Observation[], endings: Endings): Finding[] {
-  const results = resultsOf(endings);
-  const hasClients = results.some(({ clients }) => clients?.length);
-  const why = results.map(({ route }) => route && modelOf(route.router)?.whyHangs).find(Boolean);
-  const ofRouter = why && `${sentence(why)} ${TIMEOUTS}`;
-  const advice: Partial<Record<Observation['kind'], string | undefined>> = {
-    hang: hasClients ? OF_DRIVER : ofRouter,
-    unanswered: ofRouter,
-  };
-  const groupOf = ({ kind, sign, logLine, setting }: Observation): string =>
-    `${kind} ${sign === 'program-refuses' ? logLine : setting}`;
-  return [...new Set(harms.map(groupOf))].flatMap((group): Finding[] => {
-    const [harm, ...others] = harms.filter((one) => groupOf(one) === group).toSorted(byGravity);
-    if (!harm) return [];
-    const own = harm.sign === 'program-refuses' ? CORRECT_LINE : advice[harm.kind];
-    return [{ harm, others, advice: own ?? NO_RULE, isUnreachable: false }];
+  const alike = grouped(harms, (harm) => {
+    const { kind, check, sign, logLine, setting } = harm;
+    return [kind, check, sign === 'program-refuses' ? logLine : setting, advise(harm, endings)].join();
   });
+  return [...alike.values()].flatMap((same): Finding[] => {
+    const [harm, ...others] = same.toSorted(byGravity);
+    return harm ? [{ harm, others, advice: advise(harm, endings), isUnreachable: false }] : [];
+  });
+}
+
+/** The advice that follows from the harm's own run. Most harms without a rule have none. */
+function advise({ kind, sign, drill, run }: Observation, endings: Endings): string | undefined {
+  if (sign === 'program-refuses') return CORRECT_LINE;
+  const ending = endings.get(drill);
+  const result = ending && 'runs' in ending ? ending.runs.find((one) => one.run === run)?.result : undefined;
+  if (kind === 'hang' && result?.drill?.hang?.client !== undefined) return OF_DRIVER;
+  const why = result?.route && modelOf(result.route.router)?.whyHangs;
+  return why && (kind === 'hang' || kind === 'unanswered') ? `${sentence(why)} ${TIMEOUTS}` : undefined;
 }

@@ -1,5 +1,4 @@
 import { modelOf } from '../../cluster/components/router-models.js';
-import { PROOFS } from '../../verdict/judge/drill/summary.js';
 import type { Check, RunResult } from '../../verdict/judge/run-result.js';
 import { tellingCheck } from '../../verdict/judge/verdict.js';
 import type { HarmKind } from '../../verdict/rules/rule.js';
@@ -39,6 +38,12 @@ const TOPICS: readonly Topic[] = [
   },
   { kind: 'unanswered', checks: ['never-answered'], read: read.unanswered },
   {
+    kind: 'read-outage',
+    checks: ['read-outage'],
+    isOf: (one, { checks }) => demands(one, 'writes-return') && checks.some(({ name }) => name === 'read-outage'),
+    read: read.readOutage,
+  },
+  {
     kind: 'failover',
     checks: ['leader', 'timeline'],
     isOf: (one) => demands(one, 'leader-stays'),
@@ -70,7 +75,7 @@ const INVARIANTS: Topic = {
   read: read.noFailedCheck,
 };
 
-/** No objective is about reads, and `machine` only repeats which other checks are in doubt. */
+/** A doubt about reads leaves no objective open, and `machine` only repeats which other checks are in doubt. */
 const BEAR_ON_NOTHING = ['read-outage', 'read-routing', 'machine'];
 
 /** All that a run has measured. One that was broken off has only the harms that it proves. */
@@ -89,7 +94,7 @@ export function measuresOf(result: RunResult, drill: Drill, standard: Standard):
 
 function measuredBy(result: RunResult, drill: Drill): Measure[] {
   const isBrokenOff = result.drill?.brokenOff !== undefined;
-  const checks = result.checks.filter(({ name }) => !isBrokenOff || PROOFS.includes(name));
+  const checks = result.checks.filter((check) => !isBrokenOff || isStanding(check, result));
   const topics = TOPICS.filter(({ isOf }) => isOf?.(drill, result) ?? true);
   const ofRun = doubtOfRun(checks, [...topics, INVARIANTS], drill);
   const measureOf = (topic: Topic): Measure[] => {
@@ -98,16 +103,28 @@ function measuredBy(result: RunResult, drill: Drill): Measure[] {
     const doubt = isHarm ? undefined : (ofRun ?? doubtOf(topic, checks));
     const isForced = !isHarm && drill.forces?.includes(topic.kind);
     const readings = [topic.read(result, isHarm)].flat();
-    return readings.map((one) => ({ ...one, isHarm, doubt, reason, ...(isForced && one.value > 0 && { isForced }) }));
+    return readings.map((one) => ({ reason, ...one, isHarm, doubt, ...(isForced && one.value > 0 && { isForced }) }));
   };
   const measures = topics.flatMap(measureOf);
-  // A node that stays out has other rows than the leader.
-  const isStuck = measures.some(({ kind, isHarm }) => isHarm && (kind === 'stuck' || kind === 'no-lead'));
-  const others = checks.filter((check) => check.verdict === 'fail' && !topics.some((topic) => hasFailed(check, topic)));
-  const failed = others.filter(({ name }) => !isStuck || name !== 'convergence').map(failedCheck);
+  const harms = measures.filter(({ isHarm }) => isHarm);
+  const shown = topics.filter((topic) => harms.some(({ kind }) => kind === topic.kind));
+  const others = checks.filter((check) => check.verdict === 'fail' && !shown.some((topic) => hasFailed(check, topic)));
+  const failed = others.filter((check) => !isConsequence(check, harms)).map(failedCheck);
   const unbroken = others.some((check) => hasFailed(check, INVARIANTS)) ? [] : measureOf(INVARIANTS);
   const all = [...withConsequences(measures, result), ...failed, ...unbroken];
   return isBrokenOff ? all.filter(({ isHarm }) => isHarm) : all;
+}
+
+/** Of a run that was broken off. An earlier release listed no excused checks, so only the run's verdict tells. */
+function isStanding({ name }: Check, { drill, verdict }: RunResult): boolean {
+  return drill?.excused ? !drill.excused.includes(name) : verdict === 'fail';
+}
+
+/** A node that stays out has other rows than the leader, and serves no reads. Nor does a cluster that stays down. */
+function isConsequence({ name }: Check, harms: readonly Measure[]): boolean {
+  const isStuck = harms.some(({ kind }) => kind === 'stuck' || kind === 'no-lead');
+  if (name === 'read-outage') return isStuck || harms.some(({ unended }) => unended === 'for-good');
+  return isStuck && name === 'convergence';
 }
 
 function isAbout({ name }: Check, { checks, more = [] }: Topic): boolean {
@@ -119,9 +136,11 @@ function hasFailed(check: Check, topic: Topic): boolean {
 }
 
 function failedCheck(check: Check): Measure {
-  const text = (check.reason ?? check.measured).replace(/\.$/, '');
-  const misses = hasFailed(check, INVARIANTS) ? 'integrity' : undefined;
-  return { ...read.occurred('failed-check', true, 'fails', text), isHarm: true, misses, check: check.name };
+  const { name, reason = check.measured } = check;
+  // Reads that are still down after the heal show a cluster that has not recovered.
+  const misses = hasFailed(check, INVARIANTS) || name === 'read-outage' ? 'integrity' : undefined;
+  const reading = read.occurred('failed-check', true, 'fails', read.describeFailedCheck(name));
+  return { ...reading, isHarm: true, reason, misses, check: name };
 }
 
 function whyOpen(

@@ -13,7 +13,7 @@ import { drillTrials, planAudit, type Plan } from './plan.js';
 import { describeDrill, describeWorst } from './report/words.js';
 import { writeCluster } from './testing/plants.js';
 import { endingsOf, FAULT_MS, type Shown } from './testing/runs.js';
-import { headlineOf } from './report/headline.js';
+import { describeCaveats } from './report/caveats.js';
 import { verdictOf } from './verdict.js';
 
 const sound = await readInput(writeCluster(mkdtempSync(join(tmpdir(), 'objectives-'))));
@@ -44,7 +44,7 @@ async function judgedBy(plan: Plan, runs: Runs) {
   const page = { state: 'complete' as const, subject: '', objectives: all, drills, findings: [], warnings: [] };
   return {
     ...page,
-    headline: headlineOf(page),
+    caveats: describeCaveats(page),
     verdict: verdictOf(page),
     unmet: all.flatMap(({ name, state }) => (state === 'met' ? [] : `${name} ${state}`)),
     harms: harmsOf(drills).map(({ text }) => text),
@@ -160,7 +160,7 @@ describe('a pass', () => {
     expect(missed.map(({ name }) => `${name} missed`)).toEqual(unmet);
   });
 
-  it('names cancelled commits beside the RPO, and in the headline where a drill had any', async () => {
+  it('names cancelled commits beside the RPO, and below the headline where a drill had any', async () => {
     const plan = await planAudit(sound, STRICT);
     const rpoOf = async (runs: Runs) =>
       (await judgedBy(plan, runs)).objectives.filter(({ name }) => name === 'rpo').map(describeWorst);
@@ -168,7 +168,7 @@ describe('a pass', () => {
     const writes = { lost: 0, cancelled: { count: 3, lost: 1, unknown: 1 } } as RunResult['writes'];
     const runs = { 'host-dies': { other: { writes } } };
     expect(await rpoOf(runs)).toEqual([expect.stringContaining('had 3, and 1 of them is lost, and 1 may be.')]);
-    expect((await judgedBy(plan, runs)).headline).toContain(
+    expect((await judgedBy(plan, runs)).caveats).toContain(
       '3 commits returned without a standby after a cancel, 1 of them lost, and 1 may be.',
     );
   });

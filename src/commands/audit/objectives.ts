@@ -6,12 +6,17 @@ import { isDeciding } from './drills/registry.js';
 import { cancelledIn, observationsOf } from './outcomes.js';
 import type { Plan } from './plan.js';
 import type { DrillOutcome, Measure, ObjectiveOutcome } from './result.js';
-import { HARMS_OF, OBJECTIVES } from './stakes.js';
+import { HARMS_OF, isUnsettled, OBJECTIVES } from './stakes.js';
 import { untestedFor } from './untested.js';
 
-/** Without a limit, the RTO is listed only where it is missed: by an outage without an end. */
-function isListed({ name, limit, state }: Pick<ObjectiveOutcome, 'name' | 'limit' | 'state'>): boolean {
-  return name !== 'rto' || limit !== null || state === 'missed';
+/** Without a limit, the RTO is listed only where an outage without an end misses it, or may have. */
+function isListed({
+  name,
+  limit,
+  state,
+  worst,
+}: Pick<ObjectiveOutcome, 'name' | 'limit' | 'state' | 'worst'>): boolean {
+  return name !== 'rto' || limit !== null || state === 'missed' || (worst?.unended !== undefined && isUnsettled(worst));
 }
 
 export function objectivesOf(plan: Plan, drills: readonly DrillOutcome[]): ObjectiveOutcome[] {
@@ -49,6 +54,7 @@ function decide(plan: Plan, drills: readonly DrillOutcome[]): ObjectiveOutcome[]
     if (untested) return { name, limit, worst, state: 'unknown', reason: untested.reason, untested: untested.part };
     const reason =
       seen.find(({ assumption }) => assumption !== undefined)?.assumption ??
+      seen.filter(isUnsettled).map(({ drill, text }) => `In ${drill}, ${text}.`)[0] ??
       missingDrills(name, plan, drills) ??
       (name === 'rto' ? unshownOutage(plan, drills) : undefined) ??
       beyondDrills(name, plan);

@@ -29,6 +29,28 @@ export function placeOf(input: Input, setting: Setting | Edit): string | null {
   return found ? `${shownPath(found.path)}:${found.line}` : null;
 }
 
+/** A setting as a noun in a sentence: "failsafe_mode". Undefined where only its line names it. */
+export function nameSetting(input: Input, setting: Setting | Edit): string | undefined {
+  switch (setting.of) {
+    case 'dynamic':
+    case 'node': {
+      const path = setting.of === 'dynamic' ? pathIn(versionOf(input), setting.path) : setting.path;
+      return path.join('.').replace(/^postgresql\.parameters\./, '') || undefined;
+    }
+    case 'proxy':
+      return `HAProxy's port for ${setting.port}s`;
+    case 'hba':
+      return 'pg_hba';
+    case 'unit':
+      return setting.key === 'device' ? 'the watchdog device' : "Patroni's systemd unit";
+    case 'dcs-members':
+      return 'the members of the DCS';
+    case 'layout':
+    case 'hand':
+      return undefined;
+  }
+}
+
 /** Undefined for what a running cluster has answered. */
 export function lineIn(section: Section | undefined, path: readonly string[]): FileLine | undefined {
   const [, file, line] = /^(.*):(\d+):\d+$/.exec(section?.place(...path).exact ?? '') ?? [];

@@ -2,6 +2,7 @@ import { formatDuration } from '../../core/units.js';
 import type { NoCluster } from '../../history/no-cluster.js';
 import { describeHang } from '../../verdict/judge/drill/hang.js';
 import { NO_STANDBY } from '../../verdict/judge/outage/no-standby.js';
+import { durationOf } from '../../verdict/judge/outage/outage.js';
 import type { RunResult } from '../../verdict/judge/run-result.js';
 import { formatCount } from '../../verdict/report/format.js';
 import type { HarmKind } from '../../verdict/rules/rule.js';
@@ -53,14 +54,28 @@ export function misroutes({ misroutes: { writeSessionsOnReplica: count } }: RunR
 export function outage({ timings: { writeOutages }, rejoin, drill }: RunResult): Reading {
   if (!writeOutages) return occurred('outage', false, 'unknown', 'it is unknown for how long writes were down');
   const { count, longestMs, totalMs } = writeOutages;
+  const { downtime: { ms, outages } = { ms: longestMs, outages: 1 }, lastsUntilHeal = false, unended } = drill ?? {};
   const reading: Reading = {
-    ...timed('outage', longestMs, drill?.lastsUntilHeal ?? false, 'writes were down'),
-    ...(count > 1 && { further: { count: count - 1, totalMs: totalMs - longestMs } }),
+    ...timed('outage', ms, lastsUntilHeal, 'writes were down'),
+    ...(count > outages && { further: { count: count - outages, totalMs: totalMs - ms } }),
+    ...(unended && { unended }),
   };
-  if (reading.value === 0) return { ...reading, short: 'none', text: 'writes went on' };
-  if (!rejoin.lacksStandby) return reading;
+  if (ms === 0) return { ...reading, short: 'none', text: 'writes went on' };
+  if (unended === 'cut-short' && !lastsUntilHeal) {
+    const short = `at least ${reading.short}`;
+    return { ...reading, short, text: `writes were down for ${short}, until the run was broken off` };
+  }
+  if (unended !== 'for-good')
+    return outages > 1 ? { ...reading, text: `${reading.text}, in ${outages} outages` } : reading;
+  if (!rejoin.lacksStandby) return { ...reading, short: 'for good', text: 'writes never came back' };
   const text = `writes never came back: ${NO_STANDBY}`;
   return { ...reading, short: 'for good, without a standby', text, follows: 'stuck' };
+}
+
+export function readOutage({ drill, timings }: RunResult, isHarm: boolean): Reading {
+  const ms = drill?.lastingReadOutageMs ?? (timings.readOutage ? durationOf(timings.readOutage) : 0);
+  const reading = timed('read-outage', ms, isHarm, 'reads were down');
+  return ms === 0 && !isHarm ? { ...reading, short: 'none', text: 'reads went on' } : reading;
 }
 
 export function hang({ drill }: RunResult, isHarm: boolean): Reading {
@@ -87,11 +102,10 @@ export function staleReads({ reads }: RunResult, isHarm: boolean): Reading {
   return timed('stale-reads', reads.maxStalenessMs ?? 0, isHarm, 'readers got ever older rows');
 }
 
-export function oldLeader({ rejoin: { node, ms, reason }, leader }: RunResult): Reading[] {
+export function oldLeader({ rejoin: { node, ms }, leader }: RunResult): Reading[] {
   if (node === null || node === leader.after) return [occurred('stuck', false, 'none', 'no leader was replaced')];
   const who = node === leader.before ? 'the old leader' : node;
-  const text = `${who} did not come back${reason === undefined ? '' : `: ${reason}`}`;
-  if (ms === null) return [{ ...broken('stuck', 'stays out', text), node }];
+  if (ms === null) return [{ ...broken('stuck', 'stays out', `${who} did not come back`), node }];
   const length = formatDuration(ms);
   return [{ ...occurred('stuck', false, `back in ${length}`, `${who} streamed again after ${length}`), node }];
 }
@@ -107,12 +121,30 @@ export function leads(kind: 'no-lead' | 'no-route' | 'stuck', { steps = [] }: Ru
     if (problem?.kind !== kind) return [];
     const { node, logLine, setting, sign, text = `${node} did not follow ${leader}` } = problem;
     const reading = {
-      'no-lead': broken(kind, 'refused', `${node} did not get the lead: ${outcome}`),
+      'no-lead': { ...broken(kind, 'refused', `${node} did not get the primary role`), reason: outcome ?? undefined },
       'no-route': broken(kind, 'no way', `clients were not served while ${node} led`),
       stuck: broken(kind, 'stays out', text),
     }[kind];
     return [{ ...reading, node, logLine, setting, sign }];
   });
+}
+
+const FAILED_CHECKS: Readonly<Record<string, string>> = {
+  convergence: 'a node did not recover',
+  'unexpected-writes': 'the cluster had rows that it had not accepted',
+  'duplicated-writes': 'rows were duplicated',
+  answers: 'Patroni did not carry out the operation',
+  'two-holders': 'two hosts had the virtual IP',
+  archive: 'the archive did not restore the same rows',
+  subscriber: "the consumer's rows differed from the leader's",
+  clients: 'a driver failed',
+  'read-outage': 'reads never came back',
+  'nothing-left-behind': 'the clean-up left something behind',
+};
+
+/** A clause that fits a heading. The check's own sentences are the measure's `reason`. */
+export function describeFailedCheck(name: string): string {
+  return FAILED_CHECKS[name] ?? `the check ${name} failed`;
 }
 
 export function noFailedCheck({ consumers }: RunResult): Reading {

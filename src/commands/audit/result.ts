@@ -1,5 +1,6 @@
 import type { RunStart } from '../../history/events.js';
 import type { Sign } from '../../history/no-cluster.js';
+import type { DrillSummary } from '../../verdict/judge/drill/summary.js';
 import type { CancelledCounts, Verdict } from '../../verdict/judge/run-result.js';
 import type { HarmKind, Severity } from '../../verdict/rules/rule.js';
 import type { Operation } from '../../scenario/steps/operations.js';
@@ -27,6 +28,8 @@ export interface Measure {
   isForced?: boolean;
   /** Only the heal ended it, so in production it lasts until a person acts. */
   lastsUntilHeal?: boolean;
+  /** Of an `outage` whose end the run did not see. */
+  unended?: DrillSummary['unended'];
   /** It is the consequence of this harm in the same drill, and so has its causes. */
   follows?: HarmKind;
   misses?: ObjectiveName | undefined;
@@ -90,6 +93,8 @@ export interface Remark {
   /** The reason with which the user has accepted it. */
   accepted?: string | undefined;
   text: string;
+  /** The setting to blame, where it has a name: "failsafe_mode". */
+  setting?: string | undefined;
   /** "patroni.yml:12"; null where no file has a place for it. */
   at: string | null;
   fix?: TriedFix | undefined;
@@ -106,7 +111,7 @@ export interface Finding {
   cause?: Remark;
   /** Other mistakes could explain the harm too, and the run does not tell which one did it. */
   hasRivals?: boolean;
-  /** What is left to do where no fix is recommended. */
+  /** What is left to do where no fix is recommended. Absent where nothing is known. */
   advice?: string | undefined;
   /** No setting meets the objective that it misses. */
   isUnreachable: boolean;
@@ -243,7 +248,7 @@ export interface DrillRecord {
 export interface AuditResult {
   schemaVersion: 1;
   state: 'static' | 'incomplete' | 'complete';
-  /** `fail`: an objective is missed. */
+  /** `fail`: an objective is missed. `pass`: all are met, though findings that no objective covers may remain. */
   verdict: 'pass' | 'fail' | 'inconclusive' | 'error';
   headline: string;
   /** What was audited. */

@@ -16,6 +16,14 @@ export const HARMS_OF: Readonly<Record<ObjectiveName, readonly HarmKind[]>> = {
 
 export const OBJECTIVES = Object.keys(HARMS_OF) as ObjectiveName[];
 
+/** The harms that only `--rto` limits, or no objective at all. No other harm leaves the objectives met. */
+const TOLERABLE: readonly HarmKind[] = ['outage', 'hang', 'unanswered', 'read-outage', 'failover', 'stale-reads'];
+
+/** Whether a harm misses no objective, and yet keeps the audit from passing. */
+export function isUnsettled({ isHarm, kind, follows, misses, assumption }: Measure): boolean {
+  return isHarm && misses === undefined && (assumption !== undefined || !TOLERABLE.includes(follows ?? kind));
+}
+
 interface DrillRun extends Standard {
   result: RunResult;
   drill: Drill;
@@ -24,16 +32,20 @@ interface DrillRun extends Standard {
 /** Gives each harm the objective that it misses, or the assumption that keeps it from deciding one. */
 export function withStakes(measures: readonly Measure[], run: DrillRun): Measure[] {
   return measures.map((measure) => {
-    if (!measure.isHarm || measure.kind === 'failed-check') return measure;
+    if (!measure.isHarm) return measure;
+    if (measure.kind === 'failed-check') {
+      const way = measure.check === 'read-outage' ? run.untested?.find(({ part }) => part === 'way') : undefined;
+      return way ? { ...measure, misses: undefined, assumption: way.reason } : measure;
+    }
     const assumption =
       run.untested?.find(({ part }) => restsOn(part, measure, run))?.reason ?? assumptionOf(measure, run);
     return assumption === undefined ? { ...measure, misses: objectiveOf(measure, run) } : { ...measure, assumption };
   });
 }
 
-/** Without a limit, the RTO asks only that writes have a way to the leader, and that a failover comes. */
+/** Without a limit, the RTO asks only that writes have a way to the leader, that a failover comes, and that they return. */
 function objectiveOf(
-  { kind, sign, follows, lastsUntilHeal }: Measure,
+  { kind, sign, follows, lastsUntilHeal, unended }: Measure,
   { objectives, drill, result }: DrillRun,
 ): ObjectiveName | undefined {
   if (sign === 'no-way-in') return 'rto';
@@ -41,8 +53,11 @@ function objectiveOf(
   if (name !== 'rto') return name;
   if (follows === 'outage') return undefined;
   if (objectives.rtoMs !== undefined || kind === 'misroutes' || kind === 'no-route') return name;
-  const lacksTakeover = result.checks.some((check) => check.name === 'takeover' && check.verdict === 'fail');
-  return kind === 'outage' && (lacksTakeover || (lastsUntilHeal && drill.isBasic)) ? name : undefined;
+  const hasFailed = (checkName: string): boolean =>
+    result.checks.some((check) => check.name === checkName && check.verdict === 'fail') &&
+    !result.drill?.excused?.includes(checkName);
+  const isEndless = unended === 'for-good' || hasFailed('routes') || hasFailed('takeover');
+  return kind === 'outage' && (isEndless || (lastsUntilHeal && drill.isBasic)) ? name : undefined;
 }
 
 /** Whether the harm may come from what the twin has in the place of that part. */
@@ -51,6 +66,7 @@ function restsOn(part: Untested['part'], { kind, sign, follows }: Measure, run: 
   if (part === 'settings') return kind === 'loss';
   if (part === 'dcs') return kind !== 'no-cluster' && drill.situations.some((one) => one.startsWith('dcs-'));
   if (kind === 'loss') return follows === 'split-brain';
+  if (kind === 'read-outage') return true;
   if (kind === 'no-cluster') return sign === 'no-way-in';
   return HARMS_OF.rto.includes(kind) && !(kind === 'outage' && (follows === 'stuck' || missesWithAnyWay(run)));
 }
@@ -67,11 +83,13 @@ function missesWithAnyWay({ result: { checks, timings }, drill, objectives }: Dr
 
 /** Why a harm that the run has shown need not be one of the user's cluster, or has no known size. */
 function assumptionOf(
-  { kind, bug }: Measure,
+  { kind, bug, unended, lastsUntilHeal }: Measure,
   { result, drill, configuration, objectives }: DrillRun,
 ): string | undefined {
   if (kind === 'unanswered' && bug === undefined && objectives.rtoMs !== undefined)
     return 'Sessions still hung when the drill ended, so their outage has no known length.';
+  if (unended === 'cut-short' && !lastsUntilHeal && objectives.rtoMs === undefined && drill.isSurvived)
+    return 'Writes were still down when the drill was broken off, so it is unknown whether they would have come back.';
   if (result.projectOptions !== undefined) return undefined;
   if (kind === 'hang' && isBugOfTwin(bug, result, configuration))
     return "A bug of the twin's release held the driver up. Name your releases with --running.";

@@ -12,13 +12,13 @@ import { parseResult } from '../../verdict/report/run-index/parse.js';
 
 /**
  * The result of a stored run; undefined if it left nothing to judge. Two kinds are judged from their history first, and
- * get new reports: one that was killed, and one of a release whose drills lacked the expectations `expect`.
+ * get new reports: one that was killed, and one of a release that held its drills to less than `expect`.
  */
 export async function readRun(directory: string, expect: Scenario['expect']): Promise<RunResult | undefined> {
   const file = (name: string): string => join(directory, name);
   const parsed = existsSync(file('run.json')) ? parseResult(readFileSync(file('run.json'), 'utf8')) : undefined;
   const stored = parsed && 'result' in parsed ? parsed.result : undefined;
-  if (stored && (stored.drill || !expect.drill)) return stored;
+  if (stored && (stored.drill?.excused || !expect.drill)) return stored;
   if (!existsSync(file('history.ndjson')) || !existsSync(file('scenario.yaml'))) return stored;
   try {
     const events = await readHistory(file('history.ndjson'));

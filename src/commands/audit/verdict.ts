@@ -1,5 +1,6 @@
 import { isDeciding } from './drills/registry.js';
 import { allDrills, type AuditResult } from './result.js';
+import { isUnsettled } from './stakes.js';
 
 export type Judged = Pick<
   AuditResult,
@@ -26,8 +27,8 @@ export function verdictOf(judged: Judged): AuditResult['verdict'] {
   if (state === 'static')
     return objectives.some(({ untested }) => untested && untested !== 'dcs') ? 'inconclusive' : 'pass';
   const isOpen =
-    deciding.some(
-      (one) => (one.state !== 'passed' && one.state !== 'harm') || one.measures.some(({ assumption }) => assumption),
-    ) || objectives.some((one) => one.state === 'unknown');
+    deciding.some((one) => one.state !== 'passed' && one.state !== 'harm') ||
+    allDrills(judged).some(({ measures }) => measures.some(isUnsettled)) ||
+    objectives.some((one) => one.state === 'unknown');
   return isOpen || state === 'incomplete' ? 'inconclusive' : 'pass';
 }

@@ -8,7 +8,7 @@ export const expectedDrillSchema = z
     takeover: z.boolean().describe('Another node leads before the first heal.'),
     writesReturn: z
       .union([z.literal(true), z.literal('any')], { error: 'expected true or any' })
-      .describe('Writes come back while the fault lasts. any: the run only tells whether they did.'),
+      .describe('Writes and reads come back while the fault lasts. any: the run only tells whether writes did.'),
     oldLeaderReturns: z.boolean().describe('The old leader streams again before the run gives it up.'),
     readersLeave: z.boolean().describe('Readers leave a replica that stays behind, before the first heal.'),
     lagLimitBytes: z.int().nonnegative().describe('The lag at which they should. A run with less WAL proves nothing.'),
@@ -24,5 +24,5 @@ export const expectedDrillSchema = z
   .partial()
   .describe(
     'What `audit` and `drill` ask beyond the other keys. With it, a cluster that does not form fails the run, and so ' +
-      'does a lost or stale write in a run that is broken off.',
+      'does harm in a run that is broken off. Write outages with only a moment between them count together.',
   );

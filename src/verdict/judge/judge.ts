@@ -8,7 +8,8 @@ import { brokenPartOf } from './cluster/broken-part.js';
 import { runCheck } from './checks/check.js';
 import { CHECKS } from './checks/index.js';
 import { clusterForms } from './checks/cluster-forms.js';
-import { drillSummaryIn, standingFailures } from './drill/summary.js';
+import { standingFailures } from './drill/broken-off.js';
+import { drillSummaryIn } from './drill/summary.js';
 import { nothingLeftBehind } from './checks/nothing-left-behind.js';
 import { conditionsOf } from './cluster/conditions.js';
 import { neverBegan, phaseStart, type Facts } from './events/facts.js';
@@ -116,7 +117,7 @@ export function judge(written: Scenario, events: readonly HistoryEvent[]): RunRe
     }),
     misroutes: orElse(() => misroutesResult(analysis), { writeSessionsOnReplica: 0, readSessionsOnPrimary: 0 }),
     rejoin: orElse(() => rejoinResult(analysis), { node: null, means: 'none', ms: null, evidence: [] }),
-    ...orElse(() => drillSummaryIn(analysis), {}),
+    ...orElse(() => drillSummaryIn(analysis, checks), {}),
     checks,
     ...orElse<Pick<RunResult, 'evidence'>>(() => ({ evidence: countEvidenceOf(analysis) }), {}),
     harness: harnessOf(analysis),

@@ -50,6 +50,7 @@ export const HARMS = [
   'no-lead',
   'stuck',
   'failed-check',
+  'read-outage',
   'failover',
   'stale-reads',
 ] as const;

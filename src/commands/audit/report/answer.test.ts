@@ -2,6 +2,7 @@ import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import type { RunResult } from '../../../verdict/judge/run-result.js';
 import { toHtml } from '../../../verdict/report/document/html.js';
 import { toMarkdown } from '../../../verdict/report/document/markdown.js';
 import { conclude } from '../findings.js';
@@ -14,6 +15,8 @@ import { endingsOf, type Shown } from '../testing/runs.js';
 import { drop, OBJECTIVES, writeCluster } from '../testing/sample.js';
 import { auditStatically, terminalOf } from '../testing/static-audit.js';
 import { verdictOf } from '../verdict.js';
+import { describeCaveats } from './caveats.js';
+import { compactLists } from './compact.js';
 import { headlineOf } from './headline.js';
 import { auditPage } from './page.js';
 
@@ -37,28 +40,27 @@ async function audited(runs: Record<string, Shown | 'skipped'>): Promise<AuditRe
 
 const failed = await audited({
   'dcs-lost': { downMs: 60_000, untilHeal: true },
-  'host-dies': { misrouted: 1, stall: { fromMs: 12_000, toMs: 14_000 } },
+  'host-dies': { misrouted: 1, stall: { fromMs: 17_000, toMs: 19_000 } },
   'patroni-frozen': { stale: 7 },
   switchover: 'skipped',
   'short-cut': 'skipped',
 });
 
 describe('the headline', () => {
-  it('says what failure costs what, the gravest first, and where to begin', () => {
+  it('says what the worst failure cost, and where to begin', () => {
     expect(failed.headline).toBe(
-      'A hung Patroni let a second primary take 7 writes, and the loss of the DCS stopped writes for as long as it ' +
-        'lasted (60.0 s; RTO 45 s). No rule knows the cause: begin with the run of patroni-frozen.',
+      'A hung Patroni let a second primary take 7 writes. No rule knows the cause: start with the run of patroni-frozen.',
     );
   });
 
   it('names the line of the first cause', async () => {
     const { headline } = await audited({ 'dcs-lost': { downMs: 60_000, untilHeal: true } });
-    expect(headline).toMatch(/\. Fix no-failsafe first \(\S*db1\.yml:\d+\)\.$/);
+    expect(headline).toMatch(/\. Start with failsafe_mode \(\S*db1\.yml:\d+\)\.$/);
   });
 
   it('claims of undecided objectives only what the drills have shown', async () => {
     expect((await audited({ 'host-dies': {} })).headline).toMatch(
-      /^In 1 drill, at worst the death .* for 10\.0 s \(RTO 45 s\), and no .* lost\. All objectives are undecided/,
+      /^In 1 drill, at worst the death .* for 10\.0 s \(RTO 45 s\)\. All objectives are undecided/,
     );
     expect((await audited({ 'host-dies': 'skipped' })).headline).toMatch(/^No drill has a result/);
   });
@@ -75,14 +77,18 @@ describe('the headline', () => {
   it('does not say so either where the fate of a cancelled commit is unknown', async () => {
     const result = await audited({ 'host-dies': {} });
     const drills = result.drills.map((drill) => ({ ...drill, cancelled: { count: 1, lost: 0, unknown: 1 } }));
-    expect(headlineOf({ ...result, drills })).toMatch(/\(RTO 45 s\)\. All .* 0 of them lost, and 1 may be\.$/);
+    expect(headlineOf({ ...result, drills })).toMatch(/\(RTO 45 s\)\. All/);
+    const objectives = result.objectives.map((one) => ({ ...one, state: 'met' as const }));
+    expect(headlineOf({ ...result, objectives })).toMatch(/^All objectives met, and no acknowledged write was lost\./);
+    expect(headlineOf({ ...result, objectives, drills })).toMatch(/^All objectives met\. At worst/);
+    expect(describeCaveats({ ...result, drills })).toMatch(/0 of them lost, and 1 may be\.$/);
   });
 
   it('says for which way the RTO holds, where no proxy was given', async () => {
     const result = await audited({ 'host-dies': {} });
     const objectives = result.objectives.map((one) => ({ ...one, state: 'met' as const }));
-    expect(headlineOf({ ...result, objectives, assumedWay: 'hosts' })).toMatch(
-      /^All objectives met: .* No proxy was given, so the RTO holds for clients that list all nodes\.$/,
+    expect(describeCaveats({ ...result, objectives, assumedWay: 'hosts' })).toMatch(
+      /^No proxy was given, so the RTO holds for clients that list all nodes\.$/,
     );
   });
 
@@ -91,15 +97,16 @@ describe('the headline', () => {
     const untested = { untested: 'way', reason: 'Not tested: notify_master.' } as const;
     const objectives = sound.objectives.map((one) => (one.limit === null ? one : { ...one, ...untested }));
     const result = { ...sound, objectives };
-    expect(headlineOf(result)).toMatch(/^RTO 45 s and RPO 0 are undecided, since .*: run patroni-chaos drill/);
+    expect(headlineOf(result)).toMatch(/^RTO 45 s and RPO 0 are undecided, since .*\. Run patroni-chaos drill/);
     expect(terminalOf(result).match(/notify_master/g)).toHaveLength(1);
   });
 
   it('says which files gave nothing, and what was not judged', async () => {
     const result = await auditStatically({});
     const left = [{ path: 'etcd.j2', why: 'a template' }];
-    expect(headlineOf({ ...result, files: result.files && { ...result.files, left } })).toMatch(
-      /^Nothing found in the files: \S*db1\.yml, .*haproxy\.cfg; no drill has run\. Not judged: etcd\.j2; PgBouncer, etcd/,
+    expect(result.headline).toBe('Nothing found in the files. No drill has run.');
+    expect(describeCaveats({ ...result, files: result.files && { ...result.files, left } })).toMatch(
+      /^Judged: \S*db1\.yml, .*haproxy\.cfg\. Not judged: etcd\.j2; PgBouncer, etcd/,
     );
   });
 
@@ -109,6 +116,35 @@ describe('the headline', () => {
     expect(page).toContain("only etcd's files are read");
     expect(page).toContain('PgBouncer, keepalived and vip-manager: no file was given');
   });
+});
+
+describe('a finding without a rule', () => {
+  it("has the run's sentences below its heading, and nowhere else", async () => {
+    const result = await audited({ 'postgresql-crashes': { moves: true, staysOut: true } });
+    const page = toMarkdown(auditPage(result));
+    expect(result.headline).toMatch(/^After a crash of PostgreSQL, a node did not recover\. No rule/);
+    expect(page).toContain('### 1. PostgreSQL crashes on the leader: a node did not recover\n');
+    expect(page.match(/^.*At the end db1/gm)).toEqual(['- **The run:** At the end db1']);
+    expect(result.findings.map(({ advice }) => advice)).toEqual([undefined]);
+  });
+
+  it('has its own advice in the terminal, and no other', async () => {
+    const ignoredLines = [{ node: 'etcd1', text: 'etcd ignores ETCD_TYPO', logLine: 'unrecognized' }];
+    const text = terminalOf(await audited({ 'host-dies': { other: { ignoredLines } } }));
+    expect(text).toContain('Correct the line or remove it.');
+    expect(text).not.toContain('timeouts');
+  });
+
+  it('gets no advice about a driver that did not hang', async () => {
+    const clients = [{ name: 'jdbc', lost: 0 }] as NonNullable<RunResult['clients']>;
+    const { findings } = await audited({ 'silent-cut': { hangMs: 60_000, other: { clients } } });
+    expect(findings.map(({ harm, advice }) => [harm.kind, advice])).toEqual([['hang', undefined]]);
+  });
+});
+
+it('the terminal lists every finding, however little room is left', () => {
+  const text = compactLists(failed, { width: 80, color: false }, 3).flat().join('\n');
+  expect(failed.findings.map(({ harm }) => text.includes(`${harm.drill}: `))).toEqual([true, true, true]);
 });
 
 it('the RTO shows an outage that misses it, rather than a misrouted session', () => {

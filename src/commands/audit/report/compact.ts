@@ -5,7 +5,6 @@ import { formatCount } from '../../../verdict/report/format.js';
 import { colorsFor, columns, oneLine } from '../../../verdict/report/terminal/text.js';
 import { formatList } from '../../../verdict/rules/describe.js';
 import { SEVERITY_TITLES } from '../../../verdict/rules/rule.js';
-import { NO_RULE } from '../findings.js';
 import type { AuditResult, Finding, FixStatus, ObjectiveOutcome, Remark } from '../result.js';
 import {
   describeDrill,
@@ -14,6 +13,7 @@ import {
   objectiveCards,
   OBJECTIVE_STATES,
   openDrills,
+  quoteRun,
   sentence,
   titleOf,
 } from './words.js';
@@ -42,7 +42,7 @@ export function heightOf(groups: readonly (readonly string[])[], width: number):
 
 /**
  * Findings and warnings, the gravest first, in at most `room` rows. Nothing is cut: where room is short, the mildest
- * items keep only their titles, and then are only counted.
+ * items keep only their titles, and then are only counted. Every finding is listed, even beyond the room.
  */
 export function compactLists(result: AuditResult, screen: Screen, room: number): string[][] {
   const items = itemsOf(result);
@@ -52,9 +52,10 @@ export function compactLists(result: AuditResult, screen: Screen, room: number):
     const groups = groupsOf([...items.slice(0, whole), ...short.slice(whole)], screen);
     if (fits(groups)) return groups;
   }
-  for (let count = Math.max(1, items.length - 1); ; count -= 1) {
+  const least = Math.max(1, result.findings.filter(({ standsApart }) => !standsApart).length);
+  for (let count = Math.max(least, items.length - 1); ; count -= 1) {
     const groups = [...groupsOf(short.slice(0, count), screen), toLines(describeOmitted(items.slice(count)), screen)];
-    if (count === 1 || fits(groups)) return groups;
+    if (count === least || fits(groups)) return groups;
   }
 }
 
@@ -109,10 +110,9 @@ function itemsOf(result: AuditResult): Item[] {
 
 function ofFinding(finding: Finding): Item {
   const { harm, cause, at, advice, hasRivals } = finding;
-  const instead = advice === NO_RULE ? 'no rule knows its cause' : 'the clients need timeouts';
   const tags = [
     cause?.at ?? at,
-    cause ? cause.rule : instead,
+    cause ? cause.rule : advice === undefined && 'no rule knows its cause',
     hasRivals === true && 'one possible cause',
     harm.assumption !== undefined && 'rests on an assumption',
     cause?.accepted !== undefined && 'accepted',
@@ -122,6 +122,7 @@ function ofFinding(finding: Finding): Item {
     group: 'Shown by the drills',
     title: cause ? titleOf(cause) : harm.when,
     measured: `${harm.drill}: ${harm.text}`,
+    detail: cause ? undefined : (advice ?? (harm.unit === 'times' ? quoteRun(finding) : undefined)),
     tags: tags.filter((tag) => typeof tag === 'string'),
   };
 }

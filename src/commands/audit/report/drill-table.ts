@@ -116,6 +116,8 @@ function furtherOutages({ measures }: DrillOutcome): Block {
 }
 
 function reads({ readOutage, measures }: DrillOutcome): Block {
+  const lasting = measureOf(measures, 'read-outage');
+  if (lasting?.isHarm) return { text: lasting.short, tone: 'inconclusive' };
   if (!readOutage) return false;
   const stale = measureOf(measures, 'stale-reads');
   const length = readOutage.ms === null ? 'never back' : formatOutage(readOutage.ms);

@@ -5,12 +5,12 @@ import { formatCount } from '../../../verdict/report/format.js';
 import { formatList } from '../../../verdict/rules/describe.js';
 import type { AuditResult } from '../result.js';
 
-/** A headline names at most this many files, and counts more. */
+/** The line below a headline names at most this many files, and counts more. */
 const MOST_NAMED = { taken: 6, left: 2 };
 /** They only add to the files of a program. */
 const SUPPLEMENTS: readonly FileKind[] = ['showConfig', 'envFile'];
 
-/** For a headline: the files that were judged, and a sentence on those that were not. */
+/** The files that were judged, and a sentence on those that were not. */
 export function describeFiles({ subject, files }: Pick<AuditResult, 'subject' | 'files'>): {
   taken: string;
   left?: string;

@@ -1,6 +1,7 @@
 import { testcase, totals, type Case } from '../../../verdict/report/junit.js';
 import { isDeciding } from '../drills/registry.js';
 import { allDrills, type AuditResult, type DrillOutcome, type ObjectiveOutcome } from '../result.js';
+import { describeCaveats } from './caveats.js';
 import { describeRehearsal } from './runbook.js';
 import {
   describeCause,
@@ -51,7 +52,8 @@ function describeWarnings({ warnings }: AuditResult): string {
 function ofFiles(result: AuditResult): Case[] {
   const { state, warnings, unmatchedAcceptances = [], headline } = result;
   if (state !== 'static' && warnings.length + unmatchedAcceptances.length === 0) return [];
-  return [{ name: 'files', outcome: 'skipped', message: headline, body: describeWarnings(result) }];
+  const message = `${headline} ${describeCaveats(result)}`.trimEnd();
+  return [{ name: 'files', outcome: 'skipped', message, body: describeWarnings(result) }];
 }
 
 function ofRunbook({ runbook, rtoMs, verdict }: AuditResult): Case[] {
@@ -75,9 +77,7 @@ function ofDrill(drill: DrillOutcome, { findings }: AuditResult): Case {
   const message = describeDrill(drill) || state;
   if (measures.some(({ misses, doubt }) => misses && doubt === undefined))
     return { name, outcome: 'failure', message, body };
-  const isUndecided =
-    own.some(({ standsApart }) => standsApart) || measures.some(({ isHarm, assumption }) => isHarm && assumption);
-  if (isUndecided) return { name, outcome: 'skipped', message, body };
+  if (own.some(({ standsApart }) => standsApart)) return { name, outcome: 'skipped', message, body };
   if (state === 'error' && isDeciding(name)) return { name, outcome: 'error', message, body };
-  return { name, outcome: state === 'passed' || state === 'harm' ? 'passed' : 'skipped', message, body };
+  return { name, outcome: state === 'passed' ? 'passed' : 'skipped', message, body };
 }

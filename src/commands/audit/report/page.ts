@@ -7,6 +7,7 @@ import { SEVERITIES, SEVERITY_TITLES, type Severity } from '../../../verdict/rul
 import { formatCluster } from '../cluster/describe.js';
 import { drawCluster } from '../cluster/draw.js';
 import type { AuditResult, Finding, Observation, Remark } from '../result.js';
+import { describeCaveats } from './caveats.js';
 import { CHART_STYLE } from './drill-chart.js';
 import { leftOutSection, overviewSection, tableSection } from './drill-table.js';
 import { filesSection } from './files.js';
@@ -48,7 +49,7 @@ export function auditPage(result: AuditResult): Document {
     verdict,
     subject: [strong(commandOf(result)), ' ', soft(describeAudit(result))],
     headline,
-    notes: [alarms.map((text) => ({ text, style: 'alarm' })), pointers(result)],
+    notes: [describeCaveats(result), alarms.map((text) => ({ text, style: 'alarm' })), pointers(result)],
     blocks: [{ cards: objectiveCards(result, describeWorst) }, overviewSection(result), detailSections(result)],
     style: STYLE,
   };

@@ -2,6 +2,7 @@ import { dirname, join } from 'node:path';
 import { small, strong, type Block } from '../../../verdict/report/document/model.js';
 import { joinGroups, toLines, type Screen } from '../../../verdict/report/document/terminal.js';
 import type { AuditResult } from '../result.js';
+import { describeCaveats } from './caveats.js';
 import { compactLists, describeRest, heightOf, objectiveSummary } from './compact.js';
 import { detailSections } from './page.js';
 import { describeRehearsal } from './runbook.js';
@@ -48,6 +49,7 @@ function verdictBlock(result: AuditResult, report: string): Block {
   const runbook = result.runbook ? [`runbook ${join(dirname(report), 'runbook.md')}`] : [];
   return [
     strong(`${label} ${result.headline}`, tone),
+    describeCaveats(result),
     result.state !== 'static' && result.record && describeRecord(result.record),
     small(describeAudit(result)),
     { code: [`report  ${report}`, ...runbook] },

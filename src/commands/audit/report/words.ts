@@ -21,11 +21,14 @@ import type { AuditCommand } from '../request.js';
 
 /** The words that all forms of the page share. Backticks mark code. */
 
-/** The files alone never make a pass. `tone`: the verdict whose colour it has. */
-export function verdictLabel({ state, verdict }: AuditResult): {
+/** The files alone never make a PASS, and none stands above a failed run. `tone`: the verdict whose colour it has. */
+export function verdictLabel(result: Pick<AuditResult, 'state' | 'verdict' | 'drills' | 'closing'>): {
   label: string;
   tone: AuditResult['verdict'];
 } {
+  const { state, verdict } = result;
+  if (verdict === 'pass' && allDrills(result).some((drill) => drill.state === 'harm'))
+    return { label: 'FINDINGS', tone: 'inconclusive' };
   if (state !== 'static' || verdict !== 'pass') return { label: VERDICT_LABELS[verdict], tone: verdict };
   return { label: 'FILES ONLY', tone: 'inconclusive' };
 }
@@ -118,12 +121,20 @@ function fixRows(fix: TriedFix): Row[] {
   return [[isOffered ? 'Fix' : 'Tried', text.trimEnd()], ...termsOf(fix)];
 }
 
+/** What the run says beyond a finding's title. Where a rule explains a time or a count, the run adds nothing. */
+export function quoteRun({ harm, others, cause }: Finding): string | undefined {
+  return cause
+    ? [harm, ...others].find(({ unit, unended }) => unit === 'times' || unended === 'for-good')?.reason
+    : harm.reason;
+}
+
 /** The rows below the title of a finding. */
-export function rowsOf({ harm, cause, others, advice, at, hasRivals }: Finding): Row[] {
+export function rowsOf(finding: Finding): Row[] {
+  const { harm, cause, others, advice, at, hasRivals } = finding;
   const also = new Set(others.map((one) => `${one.drill} (${describeBriefly(one)})`));
   const logLine = [harm, ...others].find((one) => one.logLine !== undefined)?.logLine;
   return present([
-    ['The run', !cause && harm.reason],
+    ['The run', quoteRun(finding)],
     ['Assumed', harm.assumption],
     ['Log', logLine && `\`${logLine.replaceAll('`', "'")}\``],
     ['See', at !== undefined && at !== cause?.at && `\`${at}\``],
@@ -131,6 +142,7 @@ export function rowsOf({ harm, cause, others, advice, at, hasRivals }: Finding):
       'Cause',
       cause && `\`${cause.rule}\`: ${describeCause(cause)}${hasRivals ? ' It is one of several possible causes.' : ''}`,
     ],
+    ['Cause', !cause && advice === undefined && 'No rule knows its cause: see the run.'],
     ...(cause ? remedyRows(cause) : []),
     ['Advice', advice],
     ['Also in', [...also].join(', ')],
@@ -168,6 +180,7 @@ const KIND: Readonly<Record<Measure['kind'], string>> = {
   'no-lead': 'lead',
   stuck: 'a node',
   'failed-check': 'a check',
+  'read-outage': 'reads down',
   failover: 'leader',
   'stale-reads': 'stale reads',
 };

@@ -28,6 +28,8 @@ export interface Shown {
   stall?: { fromMs: number; toMs: number };
   /** Writes never come back. */
   isDownForGood?: boolean;
+  /** Reads fail for this long, from the fault on. */
+  readsDownMs?: number;
   /** Whether another node takes over; by default where the drill asks for that. */
   moves?: boolean;
   /** The leader is demoted and promoted again. */
@@ -49,6 +51,8 @@ export interface Shown {
   /** The run ends before its final read. `early`: before its fault. */
   brokenOff?: 'interrupted' | 'error' | 'inconclusive' | 'killed';
   isEarly?: boolean;
+  /** When it is broken off, from the fault on. By default at the end of the load. */
+  brokenOffMs?: number;
   errorCode?: string;
   noCluster?: NoCluster;
   spoil?: (builder: HistoryBuilder) => HistoryBuilder;
@@ -74,6 +78,7 @@ function historyOf(scenario: Scenario, shown: Shown = {}): HistoryEvent[] {
   const hasMoved = moves || stale + routedStale > 0;
   const [node, timeline] = [hasMoved ? 'patroni2' : 'patroni1', isPromoted ? 2 : 1];
   const every = PACE_MS;
+  const readsBackAt = Math.min(endAt, FAULT_MS + (shown.readsDownMs ?? 0));
   const span = (from: number, to: number): { from: number; to: number; every: number } => ({
     from,
     to,
@@ -89,9 +94,12 @@ function historyOf(scenario: Scenario, shown: Shown = {}): HistoryEvent[] {
     .acks({ from: FAULT_MS - (lost - 1) * PACE_MS - 1, to: FAULT_MS, every, lost: true })
     .phase('faults', FAULT_MS - 100)
     .fails({ from: FAULT_MS, to: isDownForGood ? endAt : backAt, every })
-    .reads({ ...span(1000, endAt), node: 'patroni3' })
+    .reads({ ...span(1000, FAULT_MS), node: 'patroni3' })
+    .reads({ ...span(readsBackAt, endAt), node: 'patroni3' })
     .replica('patroni3', span(1000, endAt), timeline)
     .loopDelay({ from: 0, to: endAt }, shown.isBusy ? 1500 : 5);
+  const refused = { kind: 'read', unc: 0, src: 'reader-0', reader: 0, outcome: 'rejected', stage: 'connect' } as const;
+  for (let t = FAULT_MS; t < readsBackAt; t += PROBE_MS) builder.add({ ...refused, t, startMs: t - 5, code: 'CLOSED' });
   const [stallFrom, stallTo] = stall ? [FAULT_MS + stall.fromMs, FAULT_MS + stall.toMs] : [endAt, endAt];
   if (!isDownForGood)
     builder
@@ -171,7 +179,9 @@ function ended(
   shown: Shown,
   end: { endAt: number; node: string; timeline: number },
 ): HistoryEvent[] {
-  const { endAt, node, timeline } = end;
+  const { node, timeline } = end;
+  const endAt = Math.min(end.endAt, FAULT_MS + (shown.brokenOffMs ?? Infinity));
+  if (endAt < end.endAt) builder.without(({ t }) => t > endAt);
   const { noCluster, brokenOff = noCluster && 'error', isEarly = noCluster !== undefined } = shown;
   if (isEarly) builder.without(({ t, kind }) => t > 0 || kind === 'run-start');
   if (brokenOff === 'killed') return builder.events();

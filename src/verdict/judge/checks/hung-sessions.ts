@@ -1,5 +1,7 @@
 import { formatDuration } from '../../../core/units.js';
+import type { Analysis } from '../analysis.js';
 import { describeHang, HANG_MS, longestHangOf } from '../drill/hang.js';
+import { findLongestDowntime } from '../drill/downtime.js';
 import { durationOf } from '../outage/outage.js';
 import { fail, pass, type CheckDefinition } from './check.js';
 
@@ -12,7 +14,7 @@ export const hungSessions: CheckDefinition = {
     const limit = analysis.scenario.expect.drill?.hungSessions;
     const hang = limit === undefined ? undefined : longestHangOf(analysis);
     if (limit === undefined || !hang) return null;
-    const [length, outageMs] = [formatDuration(hang.ms), analysis.outage.worst ? durationOf(analysis.outage.worst) : 0];
+    const [length, outageMs] = [formatDuration(hang.ms), measureOutageMs(analysis)];
     if (limit === 'any') return pass(limit, length);
     const outlasts = hang.ms > outageMs + HANG_MS;
     // A hang that misses the limit together with the outage is the outage's.
@@ -27,3 +29,8 @@ export const hungSessions: CheckDefinition = {
     return fail(expected, length, reason, []);
   },
 };
+
+/** A session can hang through all outages of a downtime, and through the clean-up of a run that was cut short. */
+function measureOutageMs(analysis: Analysis): number {
+  return Math.max(findLongestDowntime(analysis)?.downMs ?? 0, ...analysis.outage.all.map(durationOf));
+}

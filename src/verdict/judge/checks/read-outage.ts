@@ -1,4 +1,8 @@
 import { formatDuration } from '../../../core/units.js';
+import type { Analysis } from '../analysis.js';
+import { isCutShort } from '../drill/downtime.js';
+import { findLastingReadOutage, READS_FOLLOW_MS } from '../drill/until-heal.js';
+import { hits } from '../events/injections.js';
 import { explainStall } from '../harness/machine.js';
 import { durationOf } from '../outage/outage.js';
 import { hadNoReaders } from '../reads/reads.js';
@@ -10,10 +14,12 @@ const OWN_LATENESS = 'the harness itself was late, and no read failed';
 /** The longest time without a successful read on the read-only port. */
 export const readOutage: CheckDefinition = {
   name: 'read-outage',
-  machineCanExplain: true,
+  machineCanExplain: (analysis) => !(findLastingReadOutage(analysis) && wasEveryReplicaHit(analysis)),
   during: ({ readOutage: outage }) => [outage.main],
-  endless: ({ readOutage: outage }) => (outage.neverEnded ? outage.main : null),
-  judge: ({ facts, scenario, readOutage: outage }) => {
+  endless: (analysis) =>
+    findLastingReadOutage(analysis) ?? (analysis.readOutage.neverEnded ? analysis.readOutage.main : null),
+  judge: (analysis) => {
+    const { facts, scenario, readOutage: outage } = analysis;
     if (hadNoReaders(facts)) return null;
     const { readOutage: expectation } = scenario.expect;
     const expected = expectation.toString();
@@ -22,7 +28,24 @@ export const readOutage: CheckDefinition = {
     const lengthMs = main ? durationOf(main) : 0;
     const text = main ? formatDuration(lengthMs) : 'none';
     const evidence = main ? [main.last.id, ...(main.first ? [main.first.id] : [])] : [];
-    if (outage.neverEnded) return fail(expected, `> ${text}`, 'reads never came back', evidence);
+    const lasting = findLastingReadOutage(analysis);
+    if (lasting && (!outage.neverEnded || isCutShort(analysis) || endedTooSoon(analysis))) {
+      const length = formatDuration(durationOf(lasting));
+      const seen = `reads were down for as long as the fault lasted (${length}), although writes worked`;
+      return {
+        ...fail('reads come back while the fault lasts', length, seen, [lasting.last.id]),
+        harms: ['read-outage'],
+      };
+    }
+    if (outage.neverEnded && endedTooSoon(analysis))
+      return inconclusive(
+        expected,
+        `> ${text}`,
+        'the run ended before reads could reach the replica that had just come back',
+        evidence,
+      );
+    if (outage.neverEnded)
+      return { ...fail(expected, `> ${text}`, 'reads never came back', evidence), harms: ['failed-check'] };
     if (expectation === 'any') return pass(expected, text, evidence);
     const reason = `reads on the read-only port were ${main ? `down for ${text}` : 'never down'}`;
     const minMs = outage.mayBeOurs ? 0 : Math.max(0, lengthMs - error);
@@ -39,3 +62,19 @@ export const readOutage: CheckDefinition = {
     return fail(expected, text, reason, evidence);
   },
 };
+
+/** Then no replica could have served reads, however idle the machine. */
+function wasEveryReplicaHit({ facts, injections, leadership }: Analysis): boolean {
+  return facts.patroniNodes.every((node) => node === leadership.after || injections.some((one) => hits(one, node)));
+}
+
+/** A drill that has given its only replica up does not wait for reads, though that replica may return just then. */
+function endedTooSoon(analysis: Analysis): boolean {
+  const {
+    scenario,
+    facts,
+    rejoin: { healedMs, ms },
+  } = analysis;
+  if (!scenario.expect.drill || healedMs === null || ms === null || !wasEveryReplicaHit(analysis)) return false;
+  return facts.load.toMs - (healedMs + ms) < READS_FOLLOW_MS && !facts.waits.some(({ what }) => what === 'reads');
+}

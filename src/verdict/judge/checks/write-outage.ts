@@ -3,6 +3,7 @@ import { formatDuration, formatServiceOutage, type DurationRange } from '../../.
 import type { Write } from '../../../history/events.js';
 import type { Analysis } from '../analysis.js';
 import { AWAITS_OLD_LEADER } from '../bounds/strict-mode.js';
+import { boundDowntime, findLongestDowntime, isCutShort, type Downtime } from '../drill/downtime.js';
 import { isOutageForetold } from '../drill/until-heal.js';
 import type { Injection } from '../events/injections.js';
 import { isOutage, durationOf, longestUnseenMs, TIMEOUT, wasAbandoned } from '../outage/outage.js';
@@ -31,8 +32,10 @@ import { judgeDuration, type MeasuredDuration } from './durations.js';
 export const writeOutage: CheckDefinition = {
   name: 'write-outage',
   machineCanExplain: (analysis) => !isOutageForetold(analysis),
-  during: (analysis) => [breachOf(analysis)?.outage ?? analysis.outage.worst],
+  during: (analysis) => [breachOf(analysis)?.outage ?? findJudgedDowntime(analysis) ?? analysis.outage.worst],
   endless: (analysis) => {
+    const downtime = findJudgedDowntime(analysis);
+    if (downtime) return downtime.first ? null : downtime;
     if (analysis.outage.neverEnded) return analysis.outage.worst;
     // A failover that has not come when the heal ends the wait might never have come.
     const breach = breachOf(analysis);
@@ -45,6 +48,8 @@ export const writeOutage: CheckDefinition = {
     const expected = describeExpected(analysis);
     if (analysis.facts.acks.length === 0)
       return inconclusive(expected, '–', 'no write was acknowledged in the whole run');
+    const downtime = findJudgedDowntime(analysis);
+    if (scenario.expect.drill && isCutShort(analysis)) return judgeCutShort(analysis, expected, downtime);
     if (outage.neverEnded && outage.main) {
       const since = formatDuration(durationOf(outage.main));
       const cause = lacksStandby(analysis)
@@ -56,15 +61,38 @@ export const writeOutage: CheckDefinition = {
     // A slow load does not see a short hang.
     const unseen = { minMs: 0, maxMs: longestUnseenMs(analysis.facts.writePacingMs) };
     const main = measuredOf(outage.main, outage.main ? outage.between : unseen);
-    const worst = measuredWorst(analysis, main);
+    const worst = downtime ? measureDowntime(analysis, downtime) : measuredWorst(analysis, main);
     // With several rounds, the worst one counts.
-    const one = scenario.rounds > 1 ? worst : main;
+    const one = scenario.rounds > 1 || downtime ? worst : main;
     const finding = judgeLength(analysis, expected, one, worst);
     if (harness.late.length === 0 || (finding.verdict === 'fail' && isBeyondLateness(analysis, worst))) return finding;
     const reason = `the harness itself was late (${harness.maxLoopDelayMs.toFixed(0)} ms)`;
     return inconclusive(expected, one.text, reason, one.evidence);
   },
 };
+
+/** The downtime of a drill, where it takes the place of a single outage. */
+function findJudgedDowntime(analysis: Analysis): Downtime | null {
+  const downtime = findLongestDowntime(analysis);
+  return downtime && (isCutShort(analysis) || (downtime.parts.length > 1 && !analysis.outage.neverEnded))
+    ? downtime
+    : null;
+}
+
+function measureDowntime({ facts }: Analysis, downtime: Downtime): MeasuredDuration {
+  const { downMs, parts, last, first } = downtime;
+  const text = `${first ? '' : 'at least '}${formatDuration(downMs)}${parts.length > 1 ? ` in ${parts.length} outages` : ''}`;
+  return { lengthMs: downMs, between: boundDowntime(facts, downtime), text, evidence: [last.id, first?.id ?? last.id] };
+}
+
+/** A drill that was cut short fails if writes had been down for too long by then. It cannot pass. */
+function judgeCutShort(analysis: Analysis, expected: string, downtime: Downtime | null): Finding {
+  const [measured, limitMs] = [downtime && measureDowntime(analysis, downtime), upperBound(analysis)];
+  if (!measured || limitMs === null || !isBeyondLateness(analysis, measured))
+    return inconclusive(expected, measured?.text ?? '–', 'the run was broken off', measured?.evidence);
+  const reason = `writes were down for ${measured.text}, but the scenario expects at most ${formatDuration(limitMs)}`;
+  return fail(expected, measured.text, reason, measured.evidence);
+}
 
 function judgeLength(analysis: Analysis, expected: string, one: MeasuredDuration, worst: MeasuredDuration): Finding {
   const { writeOutage: expectation } = analysis.scenario.expect;

@@ -1,7 +1,8 @@
 import { formatDuration } from '../../../core/units.js';
+import { findLongestDowntime } from '../drill/downtime.js';
 import { outageUntilHeal } from '../drill/until-heal.js';
 import { durationOf } from '../outage/outage.js';
-import { fail, pass, type CheckDefinition } from './check.js';
+import { fail, inconclusive, pass, type CheckDefinition } from './check.js';
 
 const EXPECTED = 'writes come back while the fault lasts';
 
@@ -17,6 +18,8 @@ export const writesReturn: CheckDefinition = {
     if (expectation === undefined) return null;
     const expected = expectation === 'any' ? expectation : EXPECTED;
     const outage = outageUntilHeal(analysis);
+    if (!outage && (analysis.outage.neverEnded || findLongestDowntime(analysis)?.first === null))
+      return inconclusive(expected, '–', 'the run was broken off while writes were down');
     if (!outage) return pass(expected, analysis.outage.worst ? 'they did' : 'they went on');
     const [length, evidence] = [formatDuration(durationOf(outage)), [outage.last.id]];
     const measured = `down until the heal, ${length}`;

@@ -2,6 +2,7 @@ import type { Analysis } from '../analysis.js';
 import { longestWriteMs } from '../outage/longest-write.js';
 import { durationOf } from '../outage/outage.js';
 import { strandedAtMs } from '../routes/stranded.js';
+import { isCutShort } from './downtime.js';
 import { faultTimeOf } from './until-heal.js';
 
 /** Sessions that still hang this long after the cluster's outage are not about to end with it. */
@@ -21,7 +22,8 @@ export interface Hang {
 export function longestHangOf(analysis: Analysis): Hang | undefined {
   const { scenario, facts, clients } = analysis;
   const hangs = clients.map(({ name, outageMs, outlastedFault, state, suspectedBug }): Hang => {
-    return { client: name, ms: outageMs, lastsUntilHeal: outlastedFault || state === 'not-recovered', suspectedBug };
+    const lastsUntilHeal = !isCutShort(analysis) && (outlastedFault || state === 'not-recovered');
+    return { client: name, ms: outageMs, lastsUntilHeal, suspectedBug };
   });
   if (scenario.load.statementTimeout.ms >= PATIENT_MS) {
     const writes = facts.writes.filter((one) => one.t - one.startMs < HANG_MS || !strandedAtMs(one, facts));

@@ -1,37 +1,47 @@
 import type { Analysis } from '../analysis.js';
+import { durationOf } from '../outage/outage.js';
 import type { Check } from '../run-result.js';
 import { causeOf } from '../verdict.js';
+import { standingFailures } from './broken-off.js';
+import { findLongestDowntime, isCutShort } from './downtime.js';
 import { longestHangOf, neverAnsweredOf, type Hang } from './hang.js';
-import { outageUntilHeal } from './until-heal.js';
+import { findLastingReadOutage, outageUntilHeal } from './until-heal.js';
 
 /** What the checks of `expect.drill` have measured, for the page of an audit or a game day. */
 export interface DrillSummary {
-  /** Why the run did not come to its end; absent if it did. Only the checks of PROOFS count then. */
+  /** Why the run did not come to its end; absent if it did. */
   brokenOff?: string;
   /** The code of the error that broke it off. */
   errorCode?: string;
+  /** The checks that failed only because the run was broken off. Absent in results of earlier releases. */
+  excused?: string[];
+  /** The longest series of write outages that count together. */
+  downtime?: { ms: number; outages: number };
+  /** Writes were still down when the run gave up waiting, or when it was cut short during that downtime. */
+  unended?: 'for-good' | 'cut-short' | undefined;
+  /** The length of a read outage that only a heal ended. */
+  lastingReadOutageMs?: number;
   /** Only a heal ended a write outage, or nothing did. */
   lastsUntilHeal: boolean;
   hang?: Hang | undefined;
   neverAnswered: ReturnType<typeof neverAnsweredOf>;
 }
 
-/** A failure of these is proof, however little of a run took place. */
-export const PROOFS = ['cluster-forms', 'stale-writes', 'routed-split-brain', 'lost-writes', 'misroutes'];
-
-/** The failed checks that stand although the drill was broken off. */
-export function standingFailures({ scenario, facts }: Analysis, checks: readonly Check[]): Check[] {
-  if (!scenario.expect.drill || !facts.aborted) return [];
-  return checks.filter(({ name, verdict }) => verdict === 'fail' && PROOFS.includes(name));
-}
-
-export function drillSummaryIn(analysis: Analysis): { drill?: DrillSummary } {
+export function drillSummaryIn(analysis: Analysis, checks: readonly Check[]): { drill?: DrillSummary } {
   const { scenario, facts } = analysis;
   if (!scenario.expect.drill) return {};
   const brokenOff = causeOf('pass', [], facts.aborted);
+  const standing = standingFailures(analysis, checks);
+  const excused = checks.filter((check) => facts.aborted && check.verdict === 'fail' && !standing.includes(check));
+  const [downtime, reads] = [findLongestDowntime(analysis), findLastingReadOutage(analysis)];
+  const isUnended = isCutShort(analysis) ? downtime?.first === null : analysis.outage.neverEnded;
   return {
     drill: {
       ...(brokenOff !== null && { brokenOff, errorCode: facts.aborted?.code ?? '' }),
+      excused: excused.map(({ name }) => name),
+      ...(downtime && { downtime: { ms: downtime.downMs, outages: downtime.parts.length } }),
+      ...(isUnended && { unended: isCutShort(analysis) ? 'cut-short' : 'for-good' }),
+      ...(reads && { lastingReadOutageMs: durationOf(reads) }),
       lastsUntilHeal: outageUntilHeal(analysis) !== null,
       hang: longestHangOf(analysis),
       neverAnswered: neverAnsweredOf(analysis),

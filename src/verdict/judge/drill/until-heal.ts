@@ -1,15 +1,16 @@
 import type { Write } from '../../../history/events.js';
 import type { Analysis } from '../analysis.js';
-import { durationOf, type Outage } from '../outage/outage.js';
+import { durationOf, overlapMs, wasAbandoned, type Outage } from '../outage/outage.js';
 import type { Interval } from '../run-result.js';
+import { findCutOffMs, findLongestDowntime, isCutShort } from './downtime.js';
 
 /** What begins later than this before a heal may be the heal's own. */
 export const BEFORE_HEAL_MS = 2000;
 
-/** From the first fault until the first heal began; null for faults that are over by themselves. */
-export function faultTimeOf({ injections }: Analysis): Interval | null {
+/** From the first fault until the first heal began; null for faults that are over by themselves, or were cut short. */
+export function faultTimeOf({ injections, facts }: Analysis): Interval | null {
   const faults = injections.filter(({ command }) => !command);
-  const heals = faults.flatMap(({ healing }) => healing?.t ?? []);
+  const heals = faults.flatMap(({ healing }) => healing?.t ?? []).filter((ms) => ms < findCutOffMs(facts));
   return heals.length === 0 ? null : { fromMs: faults[0]?.effective?.t ?? 0, toMs: Math.min(...heals) };
 }
 
@@ -24,11 +25,30 @@ export function outageUntilHeal(analysis: Analysis): Outage<Write> | null {
     const isOfFault = foretoldOutage === 'until-heal' || first?.timeline !== last.timeline;
     return fromMs < fault.toMs - (isOfFault ? BEFORE_HEAL_MS : durationOf(fault) / 2);
   };
-  return outage.all.find(lasts) ?? (outage.neverEnded ? outage.main : null);
+  return outage.all.find(lasts) ?? (outage.neverEnded && !isCutShort(analysis) ? outage.main : null);
 }
 
 /** Whether the settings foretell the longest outage, so that a busy machine does not excuse it. */
-export function isOutageForetold({ scenario, outage: { worst } }: Analysis): boolean {
-  const { foretoldOutage: foretold } = scenario.expect.drill ?? {};
-  return typeof foretold === 'object' && worst !== null && worst.first !== null && durationOf(worst) <= foretold.ms;
+export function isOutageForetold(analysis: Analysis): boolean {
+  const { foretoldOutage: foretold } = analysis.scenario.expect.drill ?? {};
+  if (typeof foretold !== 'object' || analysis.outage.neverEnded) return false;
+  return (findLongestDowntime(analysis)?.downMs ?? Infinity) <= foretold.ms;
+}
+
+/** A proxy with usual checks has found another server for reads this long after it has found one for writes. */
+export const READS_FOLLOW_MS = 15_000;
+
+/** The read outage that lasted until the heal although writes worked. Reads that fail with the writes are no news. */
+export function findLastingReadOutage(analysis: Analysis): Outage | null {
+  const fault = analysis.scenario.expect.drill?.writesReturn === true ? faultTimeOf(analysis) : null;
+  if (!fault) return null;
+  const lasting = analysis.readOutage.all.find(({ fromMs, toMs }) => fromMs < fault.toMs && toMs >= fault.toMs);
+  if (!lasting) return null;
+  const untilHeal = { fromMs: lasting.fromMs, toMs: fault.toMs };
+  const sharedMs = analysis.outage.all.reduce((sum, one) => sum + overlapMs(one, untilHeal), 0);
+  // Readers that hang in old sessions do not show whether a new one would be served.
+  const wasTried = analysis.facts.reads.some(
+    (read) => read.startMs > fault.toMs - READS_FOLLOW_MS && read.t <= fault.toMs && !wasAbandoned(read),
+  );
+  return wasTried && durationOf(untilHeal) - sharedMs > READS_FOLLOW_MS ? lasting : null;
 }

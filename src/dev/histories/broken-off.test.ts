@@ -1,0 +1,29 @@
+import { readFileSync } from 'node:fs';
+import { gunzipSync } from 'node:zlib';
+import { expect, it } from 'vitest';
+import type { HistoryEvent } from '../../history/events.js';
+import { scenarioSchema, type ScenarioInput } from '../../scenario/file/schema.js';
+import { judge } from '../../verdict/judge/judge.js';
+
+const DRILL = { takeover: true, writesReturn: true, oldLeaderReturns: true, hungSessions: '<= 60s' };
+
+it.for(['leader-kill', 'switchover', 'hosts-leader-network-loss'])(
+  'the real run %s passes as a drill, and a kill at any time fails it only for an outage beyond the limit',
+  (name) => {
+    const text = gunzipSync(readFileSync(new URL(`${name}.json.gz`, import.meta.url))).toString();
+    const { scenario, events } = JSON.parse(text) as { scenario: ScenarioInput; events: HistoryEvent[] };
+    const judgeUntil = (ms: number, writeOutage = '<= 60s') =>
+      judge(
+        scenarioSchema.parse({ ...scenario, expect: { ...scenario.expect, writeOutage, drill: DRILL } }),
+        events.filter(({ t }) => t <= ms),
+      );
+    const { verdict, cause, timings, durationMs } = judgeUntil(Infinity);
+    expect(verdict, cause ?? '').toBe('pass');
+    const { fromMs = 0, toMs = 0 } = timings.writeOutage ?? {};
+    for (let ms = fromMs; ms < durationMs; ms += (durationMs - fromMs) / 8) {
+      const killed = judgeUntil(ms);
+      expect(killed.verdict, `${ms}: ${killed.cause}`).not.toBe('fail');
+    }
+    expect(judgeUntil(toMs - 100, `<= ${Math.round((toMs - fromMs) / 4)}ms`).verdict).toBe('fail');
+  },
+);

@@ -1,0 +1,31 @@
+import type { Analysis } from '../analysis.js';
+import { isStuckUnderAnyLoad } from '../checks/rejoin.js';
+import type { Check } from '../run-result.js';
+import { findCutOffMs, isCutShort } from './downtime.js';
+
+type Excuse = (analysis: Analysis, check: Check) => boolean;
+
+const mayStillRejoin: Excuse = (analysis) => isCutShort(analysis) && !isStuckUnderAnyLoad(analysis);
+
+/** The checks that can fail merely because a run ended too early, and when. A check without a row is never excused. */
+const EXCUSES: Readonly<Record<string, Excuse>> = {
+  'never-answered': isCutShort,
+  routes: isCutShort,
+  rejoin: mayStillRejoin,
+  'old-leader': mayStillRejoin,
+  'read-outage': (analysis, { harms = [] }) => isCutShort(analysis) && !harms.includes('read-outage'),
+  clients: (analysis, { harms = [] }) => isCutShort(analysis) && harms.every((harm) => harm === 'hang'),
+  leader: (analysis) =>
+    isCutShort(analysis) && (analysis.scenario.expect.leader !== 'stays' || !analysis.leadership.change),
+  timeline: (analysis) => isCutShort(analysis) && analysis.scenario.expect.timeline !== 'same',
+  steps: ({ facts }) => facts.steps.every(({ missed, t }) => missed === undefined || t >= findCutOffMs(facts)),
+  convergence: ({ facts }) => facts.patroniNodes.some((name) => !facts.finalReads.some(({ node }) => node === name)),
+  // A failed clean-up must not hide the error that ended the run.
+  'nothing-left-behind': () => true,
+};
+
+/** The failed checks that stand although the drill was broken off. */
+export function standingFailures(analysis: Analysis, checks: readonly Check[]): Check[] {
+  if (!analysis.scenario.expect.drill || !analysis.facts.aborted) return [];
+  return checks.filter((check) => check.verdict === 'fail' && !EXCUSES[check.name]?.(analysis, check));
+}

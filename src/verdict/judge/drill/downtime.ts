@@ -1,0 +1,63 @@
+import type { DurationRange } from '../../../core/units.js';
+import type { Write } from '../../../history/events.js';
+import type { Analysis } from '../analysis.js';
+import { phaseStart, type Facts } from '../events/facts.js';
+import { durationOf, type Outage } from '../outage/outage.js';
+import { outageBounds } from '../outage/write-outage.js';
+
+/** Write outages of one fault with only a moment between them. A drill holds their sum against the RTO. */
+export interface Downtime extends Outage<Write> {
+  parts: Outage<Write>[];
+  /** The sum of the parts, without the moments between them. */
+  downMs: number;
+}
+
+/** Writes have recovered once they have been back for this long, or for longer than they were down. */
+const RECOVERED_MS = 5000;
+/** A step can see that writes are back, and the next one begin, this long before the load does. */
+const STEP_AHEAD_MS = 1000;
+
+/** When an interrupt, an error or a kill cut the load short; Infinity if the load ran to its end. */
+export function findCutOffMs({ aborted, phases }: Facts): number {
+  return aborted && phaseStart(phases, 'drain') === undefined ? aborted.t : Infinity;
+}
+
+export function isCutShort({ facts }: Pick<Analysis, 'facts'>): boolean {
+  return findCutOffMs(facts) < Infinity;
+}
+
+/** Null where writes were never down, and for a run that is no drill. */
+export function findLongestDowntime({ scenario, facts, outage, injections }: Analysis): Downtime | null {
+  if (!scenario.expect.drill) return null;
+  const actionsMs = [
+    ...injections.map(({ beganMs }) => beganMs),
+    ...facts.steps.filter(({ stage }) => stage === 'began').map(({ t }) => t),
+  ];
+  const continues = (before: Downtime, next: Outage<Write>): boolean =>
+    next.fromMs - before.toMs < Math.min(RECOVERED_MS, Math.max(before.downMs, durationOf(next))) &&
+    !actionsMs.some((ms) => ms > before.toMs - STEP_AHEAD_MS && ms < Math.min(next.toMs, next.fromMs + STEP_AHEAD_MS));
+  const all: Downtime[] = [];
+  for (const part of outage.all.flatMap((one) => clipAtCutOff(one, facts))) {
+    const before = all.at(-1);
+    if (before && continues(before, part)) {
+      before.parts.push(part);
+      Object.assign(before, { toMs: part.toMs, first: part.first, downMs: before.downMs + durationOf(part) });
+    } else all.push({ ...part, parts: [part], downMs: durationOf(part) });
+  }
+  return all.toSorted((a, b) => b.downMs - a.downMs)[0] ?? null;
+}
+
+/** The clean-up after a break is no part of the drill. A lost engine takes the twin with it, at an unknown time. */
+function clipAtCutOff(outage: Outage<Write>, facts: Facts): Outage<Write>[] {
+  const cutOffMs = findCutOffMs(facts);
+  if (cutOffMs === Infinity || (outage.first && outage.toMs <= cutOffMs)) return [outage];
+  if (outage.fromMs >= cutOffMs || facts.aborted?.code === 'ENGINE_LOST') return [];
+  return [{ ...outage, toMs: Math.min(outage.toMs, cutOffMs), first: null }];
+}
+
+/** The least and the most that the true downtime can have been, as far as the run saw it. */
+export function boundDowntime(facts: Facts, { parts }: Downtime): DurationRange {
+  return parts
+    .map((part) => outageBounds(facts, part))
+    .reduce((sum, one) => ({ minMs: sum.minMs + one.minMs, maxMs: sum.maxMs + one.maxMs }));
+}
