@@ -301,16 +301,16 @@ describe('the drills', () => {
   });
 
   it.for([
-    ['kube-service', 'tcp_user_timeout', 'the clients need timeouts'],
-    ['haproxy', 'No rule knows', 'no rule knows its cause'],
+    ['kube-service', expect.stringContaining('tcp_user_timeout'), 'tcp_user_timeout'],
+    ['haproxy', undefined, 'no rule knows its cause'],
   ] as const)('advise on sessions that hang at %s', async ([router, advice, short]) => {
     const route = { name: 'way', router, write: '', read: '' };
-    const drill = { lastsUntilHeal: false, neverAnswered: { count: 3 } };
+    const drill = { excused: [], lastsUntilHeal: false, neverAnswered: { count: 3 } };
     const { result, store } = await day({
       shows: (name) => (name === 'host-dies' ? { other: { route, drill }, checks: { 'never-answered': 'fail' } } : {}),
     });
     expect(readFileSync(join(store.path, 'report.md'), 'utf8')).toMatch(/\| 10\.0 s; 3 sessions without a timeout/);
-    expect(result.findings.find(({ harm }) => harm.kind === 'unanswered')?.advice).toContain(advice);
+    expect(result.findings.find(({ harm }) => harm.kind === 'unanswered')?.advice).toEqual(advice);
     expect(compactLists(result, { width: 200, color: false }, 99).flat().join(' ')).toContain(short);
   });
 
